@@ -53,7 +53,7 @@ engines: tools
 
 .PHONY: lint
 lint: form
-	go test ./internal/lint
+	go test ./internal/tools/lint
 
 .PHONY: form
 form:
@@ -82,7 +82,7 @@ build: engine
 # Both are embedded in the program and ignored by git.
 .PHONY: engine
 engine:
-	go run ./cmd/engine internal/engine/built
+	go run ./cmd/engine internal/web/engine/built
 
 # The files in the archives have the time of the commit, so that another clone gives the
 # same bytes.

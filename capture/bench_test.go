@@ -5,7 +5,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
 )
 
 // BenchmarkAssembler finds exchanges of up to 100 KiB, without reading their bodies.
@@ -19,7 +19,7 @@ func BenchmarkAssembler(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		a := capture.NewAssembler(codec, func(*capture.Exchange) {})
-		for s := range pcap.Segments(traffic.Source(packets)) {
+		for s := range pcap.Segments(synth.Source(packets)) {
 			a.Add(s)
 		}
 		a.Close()

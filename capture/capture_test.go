@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/message"
 )
 
@@ -53,7 +53,7 @@ func read(t testing.TB, a *capture.Assembler, source pcap.Source) {
 // assemble returns a line for each exchange in a capture.
 func assemble(packets []pcap.Packet) (lines []string, stats capture.Stats) {
 	a := capture.NewAssembler(codec, func(x *capture.Exchange) { lines = append(lines, describe(x)) })
-	for s := range pcap.Segments(traffic.Source(packets)) {
+	for s := range pcap.Segments(synth.Source(packets)) {
 		a.Add(s)
 	}
 	a.Close()
@@ -68,12 +68,12 @@ func TestTimes(t *testing.T) {
 	a := capture.NewAssembler(codec, func(x *capture.Exchange) {
 		n++
 		for _, m := range []exchange.Message{x.Request, x.Response} {
-			if m.Frame != nil && (m.First.Before(traffic.Start) || m.Last.Before(m.First)) {
+			if m.Frame != nil && (m.First.Before(synth.Start) || m.Last.Before(m.First)) {
 				t.Errorf("exchange %d: a message from %v to %v", x.Number, m.First, m.Last)
 			}
 		}
 	})
-	for s := range pcap.Segments(traffic.Source(packets[len(packets)/3:])) {
+	for s := range pcap.Segments(synth.Source(packets[len(packets)/3:])) {
 		a.Add(s)
 	}
 	a.Close()
@@ -86,7 +86,7 @@ func TestTimes(t *testing.T) {
 // capture of a connection begins. A response looks like a request, whose key and version are
 // its correlation id.
 func TestRoles(t *testing.T) {
-	r := &traffic.Recorder{}
+	r := &synth.Recorder{}
 	app := r.App(t, codec, "app-7", "10.0.0.5:51734", "10.0.0.9:9092")
 	for i := range 100 {
 		app.Call("Fetch", 12, `{"topics":[{"topic":"orders","partitions":[{"partition":2}]}]}`,
@@ -98,7 +98,7 @@ func TestRoles(t *testing.T) {
 				t.Errorf("from packet %d: the broker is %v", i, x.Conn.Broker)
 			}
 		})
-		for s := range pcap.Segments(traffic.Source(r.Packets[i:])) {
+		for s := range pcap.Segments(synth.Source(r.Packets[i:])) {
 			a.Add(s)
 		}
 		a.Close()
@@ -112,8 +112,8 @@ func records(n int) string {
 
 // capturedTraffic makes a capture of n times four requests with responses of 16 B to 100 KiB.
 func capturedTraffic(t testing.TB, n int) []pcap.Packet {
-	r := &traffic.Recorder{}
-	conns := []*traffic.Conn{
+	r := &synth.Recorder{}
+	conns := []*synth.Conn{
 		r.Dial("10.0.0.5:51734", "10.0.0.9:9092"),
 		r.Dial("[fd00::5]:40112", "[fd00::9]:9092"),
 	}
@@ -122,14 +122,14 @@ func capturedTraffic(t testing.TB, n int) []pcap.Packet {
 	for i := range int32(n) {
 		c := conns[i%2]
 		id := 4 * i
-		c.Send(traffic.Client, frame(t, "MetadataRequest", 12, id, `{"topics":null}`))
-		c.Send(traffic.Broker, frame(t, "MetadataResponse", 12, id, `{}`))
-		c.Send(traffic.Client, frame(t, "ProduceRequest", 9, id+1, produce))
-		c.Send(traffic.Client, frame(t, "HeartbeatRequest", 4, id+2, `{"groupId":"billing"}`)) // before the response
-		c.Send(traffic.Broker, frame(t, "ProduceResponse", 9, id+1, `{}`))
-		c.Send(traffic.Broker, frame(t, "HeartbeatResponse", 4, id+2, `{}`))
-		c.Send(traffic.Client, frame(t, "FetchRequest", 12, id+3, `{"topics":[{"topic":"orders","partitions":[{"partition":2}]}]}`))
-		c.Send(traffic.Broker, frame(t, "FetchResponse", 12, id+3, fetched))
+		c.Send(synth.Client, frame(t, "MetadataRequest", 12, id, `{"topics":null}`))
+		c.Send(synth.Broker, frame(t, "MetadataResponse", 12, id, `{}`))
+		c.Send(synth.Client, frame(t, "ProduceRequest", 9, id+1, produce))
+		c.Send(synth.Client, frame(t, "HeartbeatRequest", 4, id+2, `{"groupId":"billing"}`)) // before the response
+		c.Send(synth.Broker, frame(t, "ProduceResponse", 9, id+1, `{}`))
+		c.Send(synth.Broker, frame(t, "HeartbeatResponse", 4, id+2, `{}`))
+		c.Send(synth.Client, frame(t, "FetchRequest", 12, id+3, `{"topics":[{"topic":"orders","partitions":[{"partition":2}]}]}`))
+		c.Send(synth.Broker, frame(t, "FetchResponse", 12, id+3, fetched))
 	}
 	for _, c := range conns {
 		c.Close()
@@ -158,11 +158,11 @@ func TestAssembler(t *testing.T) {
 		packets []pcap.Packet
 		same    int // number of exchanges that are as in the original
 	}{
-		{"128 bytes", traffic.Snap(packets, 128), 200},
-		{"duplicates", traffic.Repeat(packets, 0.05, rng), 200},
-		{"1 % lost", traffic.Lose(packets, 0.01, rng), 194},
-		{"5 % lost", traffic.Lose(packets, 0.05, rng), 185},
-		{"reordered", traffic.Reorder(packets, 0.01, rng), 196},
+		{"128 bytes", synth.Snap(packets, 128), 200},
+		{"duplicates", synth.Repeat(packets, 0.05, rng), 200},
+		{"1 % lost", synth.Lose(packets, 0.01, rng), 194},
+		{"5 % lost", synth.Lose(packets, 0.05, rng), 185},
+		{"reordered", synth.Reorder(packets, 0.01, rng), 196},
 		{"from the middle", packets[len(packets)/3:], 132},
 	} {
 		got, stats := assemble(c.packets)
@@ -182,20 +182,20 @@ func TestAssembler(t *testing.T) {
 // TestSilence checks that a connection without further packets ends although one of its
 // packets is missing.
 func TestSilence(t *testing.T) {
-	r := &traffic.Recorder{}
+	r := &synth.Recorder{}
 	c, other := r.Dial("10.0.0.5:51734", "10.0.0.9:9092"), r.Dial("10.0.0.6:51734", "10.0.0.9:9092")
-	c.Send(traffic.Client, frame(t, "HeartbeatRequest", 4, 1, `{"groupId":"billing"}`))
-	c.Send(traffic.Broker, frame(t, "HeartbeatResponse", 4, 1, `{}`))
+	c.Send(synth.Client, frame(t, "HeartbeatRequest", 4, 1, `{"groupId":"billing"}`))
+	c.Send(synth.Broker, frame(t, "HeartbeatResponse", 4, 1, `{}`))
 	lost := len(r.Packets) - 2 // the response
 	c.Close()
 	r.Packets = slices.Delete(r.Packets, lost, lost+1)
 	r.Now = r.Now.Add(time.Hour)
-	other.Send(traffic.Client, frame(t, "HeartbeatRequest", 4, 1, `{"groupId":"billing"}`))
+	other.Send(synth.Client, frame(t, "HeartbeatRequest", 4, 1, `{"groupId":"billing"}`))
 
 	ended := 0
 	a := capture.NewAssembler(codec, func(*capture.Exchange) {})
 	a.Ended = func(*capture.Conn) { ended++ }
-	for s := range pcap.Segments(traffic.Source(r.Packets)) {
+	for s := range pcap.Segments(synth.Source(r.Packets)) {
 		a.Add(s)
 	}
 	if ended != 1 {
@@ -207,15 +207,15 @@ func TestSilence(t *testing.T) {
 // the size of each request separately, as some libraries do. The responses end with bytes that
 // look like a large size and their correlation id, as the fields of record batches often do.
 func TestSingleLoss(t *testing.T) {
-	r := &traffic.Recorder{}
+	r := &synth.Recorder{}
 	c := r.Dial("10.0.0.5:51734", "10.0.0.9:9092")
 	for id := range int32(5) {
 		request := frame(t, "ListOffsetsRequest", 1, id, `{}`)
-		c.Send(traffic.Client, request[:4])
-		c.Send(traffic.Client, request[4:])
+		c.Send(synth.Client, request[:4])
+		c.Send(synth.Client, request[4:])
 		response := frame(t, "ListOffsetsResponse", 1, id, fmt.Sprintf(`{"topics":[{"partitions":[{"offset":%d}]}]}`, 1<<50+int64(id)))
-		c.Send(traffic.Broker, response[:len(response)-8])
-		c.Send(traffic.Broker, response[len(response)-8:])
+		c.Send(synth.Broker, response[:len(response)-8])
+		c.Send(synth.Broker, response[len(response)-8:])
 	}
 	c.Close()
 	all, _ := assemble(r.Packets)

@@ -14,15 +14,15 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/capture/tls"
-	"github.com/kscope/kscope/internal/certs"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/certs"
+	"github.com/kscope/kscope/internal/testkit/synth"
 )
 
 // secure makes a capture like capturedTraffic with one connection, plain and with TLS. It
 // returns the key log, too.
 func secure(t *testing.T, version uint16, n int) (plain, encrypted []pcap.Packet, keys []byte) {
 	t.Helper()
-	a, b := &traffic.Recorder{}, &traffic.Recorder{}
+	a, b := &synth.Recorder{}, &synth.Recorder{}
 	open, hidden := a.Dial("10.0.0.5:51734", "10.0.0.9:9092"), b.Dial("10.0.0.5:51734", "10.0.0.9:9093")
 	client, broker := hidden.Pipe()
 	log := &bytes.Buffer{}
@@ -46,12 +46,12 @@ func secure(t *testing.T, version uint16, n int) (plain, encrypted []pcap.Packet
 		}
 	}
 	for i := range int32(n) {
-		send(traffic.Client, frame(t, "MetadataRequest", 12, 3*i, `{"topics":null}`))
-		send(traffic.Broker, frame(t, "MetadataResponse", 12, 3*i, `{}`))
-		send(traffic.Client, frame(t, "ProduceRequest", 9, 3*i+1, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":`+records(20)+`}]}]}`))
-		send(traffic.Broker, frame(t, "ProduceResponse", 9, 3*i+1, `{}`))
-		send(traffic.Client, frame(t, "FetchRequest", 12, 3*i+2, `{"topics":[{"topic":"orders","partitions":[{"partition":2}]}]}`))
-		send(traffic.Broker, frame(t, "FetchResponse", 12, 3*i+2, `{"responses":[{"topic":"orders","partitions":[{"partitionIndex":2,"records":`+records(40)+`}]}]}`))
+		send(synth.Client, frame(t, "MetadataRequest", 12, 3*i, `{"topics":null}`))
+		send(synth.Broker, frame(t, "MetadataResponse", 12, 3*i, `{}`))
+		send(synth.Client, frame(t, "ProduceRequest", 9, 3*i+1, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":`+records(20)+`}]}]}`))
+		send(synth.Broker, frame(t, "ProduceResponse", 9, 3*i+1, `{}`))
+		send(synth.Client, frame(t, "FetchRequest", 12, 3*i+2, `{"topics":[{"topic":"orders","partitions":[{"partition":2}]}]}`))
+		send(synth.Broker, frame(t, "FetchResponse", 12, 3*i+2, `{"responses":[{"topic":"orders","partitions":[{"partitionIndex":2,"records":`+records(40)+`}]}]}`))
 	}
 	open.Close()
 	hidden.Close()
@@ -68,7 +68,7 @@ func sizes(t *testing.T, packets []pcap.Packet, keys []byte) (lines []string, co
 	a.Ended = func(c *capture.Conn) { conns = append(conns, c) }
 	a.Keys = &tls.KeyLog{}
 	_, _ = a.Keys.Write(keys)
-	for s, err := range pcap.Segments(traffic.Source(packets)) {
+	for s, err := range pcap.Segments(synth.Source(packets)) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -97,11 +97,11 @@ func TestEncrypted(t *testing.T) {
 			packets []pcap.Packet
 			least   int
 		}{
-			{"128 bytes", traffic.Snap(packets, 128), 150},
-			{"duplicates", traffic.Repeat(packets, 0.05, rng), 150},
-			{"1 % lost", append(handshake[:12:12], traffic.Lose(packets[12:], 0.01, rng)...), 140},
-			{"5 % lost", append(handshake[:12:12], traffic.Lose(packets[12:], 0.05, rng)...), 110},
-			{"reordered", traffic.Reorder(packets, 0.01, rng), 140},
+			{"128 bytes", synth.Snap(packets, 128), 150},
+			{"duplicates", synth.Repeat(packets, 0.05, rng), 150},
+			{"1 % lost", append(handshake[:12:12], synth.Lose(packets[12:], 0.01, rng)...), 140},
+			{"5 % lost", append(handshake[:12:12], synth.Lose(packets[12:], 0.05, rng)...), 110},
+			{"reordered", synth.Reorder(packets, 0.01, rng), 140},
 		} {
 			got, _ := sizes(t, c.packets, keys)
 			same := 0
@@ -137,7 +137,7 @@ func TestJava(t *testing.T) {
 	}
 	want := []string{"18 v5 id 0: 58 B, 899 B, answered", "3 v13 id 1: 32 B, 65 B, answered"}
 	for _, snap := range []int{1 << 16, 256, 128} {
-		if got, _ := sizes(t, traffic.Snap(packets, snap), r.Secrets()); !slices.Equal(got, want) {
+		if got, _ := sizes(t, synth.Snap(packets, snap), r.Secrets()); !slices.Equal(got, want) {
 			t.Errorf("%d bytes of each packet: %q", snap, got)
 		}
 	}

@@ -7,14 +7,14 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
 )
 
 // TestWriter checks that a written capture has the same exchanges as the original.
 func TestWriter(t *testing.T) {
 	for name, packets := range map[string][]pcap.Packet{
 		"complete":  capturedTraffic(t, 20),
-		"truncated": traffic.Snap(capturedTraffic(t, 20), 128),
+		"truncated": synth.Snap(capturedTraffic(t, 20), 128),
 	} {
 		var file bytes.Buffer
 		w, err := capture.NewWriter(&file)
@@ -32,7 +32,7 @@ func TestWriter(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		read(t, a, traffic.Source(packets))
+		read(t, a, synth.Source(packets))
 
 		r, err := pcap.NewReader(&file)
 		if err != nil {

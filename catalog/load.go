@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kscope/kscope/internal/schemafile"
+	"github.com/kscope/kscope/internal/facts/schemafile"
 	"github.com/kscope/kscope/schema"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kscope/kscope/internal/misread"
+	"github.com/kscope/kscope/internal/foreign/misread"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/layout"

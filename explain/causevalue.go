@@ -6,7 +6,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kscope/kscope/internal/misread"
+	"github.com/kscope/kscope/internal/foreign/misread"
 	"github.com/kscope/kscope/internal/prose"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/body"
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/match"
 	"github.com/kscope/kscope/schema"

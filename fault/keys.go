@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/body"
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/schema"
 )

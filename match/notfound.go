@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kscope/kscope/internal/near"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // NotFoundError reports that a path selects nothing. It describes the value at the last

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/schema"
 )
 

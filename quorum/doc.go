@@ -24,7 +24,7 @@
 //
 // # Guarantees
 //
-// The package cannot change a quorum. All requests pass through package internal/guard,
+// The package cannot change a quorum. All requests pass through package internal/kraft/guard,
 // which sends only those of a short list. Votes, the requests of a leader, and fetches in
 // the name of a replica are not among them. Nothing that a node stores changes, and the
 // leader does not list the client as an observer. Controllers can log requests.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/guard"
+	"github.com/kscope/kscope/internal/kraft/guard"
 	"github.com/kscope/kscope/message"
 )
 

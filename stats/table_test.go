@@ -9,7 +9,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
 )
@@ -17,7 +17,7 @@ import (
 var codec = message.New(catalog.Builtin(), "")
 
 // table returns the statistics of recorded traffic.
-func table(t *testing.T, r *traffic.Recorder, by ...string) *stats.Table {
+func table(t *testing.T, r *synth.Recorder, by ...string) *stats.Table {
 	t.Helper()
 	table, err := stats.New(codec, by...)
 	if err != nil {
@@ -29,8 +29,8 @@ func table(t *testing.T, r *traffic.Recorder, by ...string) *stats.Table {
 
 // shop is traffic about two topics: a request that writes to both, where one is rejected,
 // and two long polls, of which the first returns records.
-func shop(t *testing.T) *traffic.Recorder {
-	r := &traffic.Recorder{}
+func shop(t *testing.T) *synth.Recorder {
+	r := &synth.Recorder{}
 	writer := r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
 	records := `[{"records":[{"value":"QUJD"},{"value":"QUJD"}]}]`
 	writer.Call("Produce", 9, `{"acks":-1,"topicData":[
@@ -126,7 +126,7 @@ func TestManyGroups(t *testing.T) {
 
 // TestLost checks that a request is not lost if the capture ends while it waits.
 func TestLost(t *testing.T) {
-	r := &traffic.Recorder{}
+	r := &synth.Recorder{}
 	closed := r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
 	closed.Request("Heartbeat", 4, `{}`)
 	closed.Close()

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/golden"
+	"github.com/kscope/kscope/internal/testkit/golden"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/tape"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/capture/tls"
-	"github.com/kscope/kscope/internal/certs"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/certs"
+	"github.com/kscope/kscope/internal/testkit/synth"
 )
 
 // talk is a recorded connection.
@@ -28,7 +28,7 @@ const clientPort = 51734
 // record lets a client and a server exchange requests and responses of these sizes.
 func record(t testing.TB, client, server *gotls.Config, sizes ...int) *talk {
 	t.Helper()
-	r, log := &traffic.Recorder{}, &talk{}
+	r, log := &synth.Recorder{}, &talk{}
 	a, b := r.Dial("10.0.0.5:51734", "10.0.0.9:9093").Pipe()
 	client.KeyLogWriter = &log.keys
 	if client.RootCAs == nil {
@@ -236,7 +236,7 @@ func TestSnap(t *testing.T) {
 	for _, v := range variants {
 		t.Run(v.name, func(t *testing.T) {
 			log := record(t, &gotls.Config{}, server(t, v.version, v.suite), sizes...)
-			_, out := read(t, traffic.Snap(log.packets, 128), keyLog(log.keys.Bytes()), nil)
+			_, out := read(t, synth.Snap(log.packets, 128), keyLog(log.keys.Bytes()), nil)
 			if out.agrees(t, log.plain); !bytes.Equal(out.bytes[0][:30], log.plain[0][:30]) {
 				t.Error("the first bytes are missing")
 			}

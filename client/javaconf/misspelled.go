@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // Misspelled returns the security settings that look like typos of Kafka's, sorted

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // Config returns the settings of a connection. If a setting cannot be honored, the

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/engine"
+	"github.com/kscope/kscope/internal/web/engine"
 )
 
 // program is the package of kscope. Its full name works in every folder of a clone.
@@ -63,7 +63,7 @@ func (b *builder) addPlayground(ctx context.Context) error {
 	}
 	replace := map[string]string{}
 	for _, part := range parts {
-		replace[filepath.Join(b.root, "internal", "engine", "built", part.Name())] = filepath.Join(dir, part.Name())
+		replace[filepath.Join(b.root, "internal", "web", "engine", "built", part.Name())] = filepath.Join(dir, part.Name())
 	}
 	text, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {

@@ -1,5 +1,5 @@
 // Command engine compiles the playground's engine, so that it can be embedded in
 // kscope:
 //
-//	go run ./cmd/engine internal/engine/built
+//	go run ./cmd/engine internal/web/engine/built
 package main

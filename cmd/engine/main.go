@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/kscope/kscope/internal/engine"
+	"github.com/kscope/kscope/internal/web/engine"
 )
 
 func main() {

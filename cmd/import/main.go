@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/kscope/kscope/internal/importer"
+	"github.com/kscope/kscope/internal/tools/importer"
 )
 
 func main() {

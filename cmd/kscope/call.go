@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/explain"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/message"
 )
 

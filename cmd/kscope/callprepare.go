@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/kscope/kscope/explain"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/message"
 )
 

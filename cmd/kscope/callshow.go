@@ -13,7 +13,7 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/frame"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"

@@ -13,8 +13,8 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/tls"
-	"github.com/kscope/kscope/internal/row"
-	tables "github.com/kscope/kscope/internal/table"
+	"github.com/kscope/kscope/internal/traffic/row"
+	tables "github.com/kscope/kscope/internal/traffic/table"
 )
 
 // captureFlags are the flags of capture.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
-	invented "github.com/kscope/kscope/internal/traffic"
+	invented "github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/message"
 )
 

@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/capture"
-	"github.com/kscope/kscope/internal/metrics"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/sampling"
-	"github.com/kscope/kscope/internal/spans"
+	"github.com/kscope/kscope/internal/traffic/metrics"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/sampling"
+	"github.com/kscope/kscope/internal/traffic/spans"
 )
 
 // serviceFlags are the flags for captures that run all the time.

@@ -11,7 +11,7 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/row"
-	tables "github.com/kscope/kscope/internal/table"
+	"github.com/kscope/kscope/internal/traffic/row"
+	tables "github.com/kscope/kscope/internal/traffic/table"
 )
 
 // tableFlags are the flags for -o parquet:DIR.

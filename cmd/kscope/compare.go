@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/diff"
+	"github.com/kscope/kscope/internal/inspect/diff"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/view"
 )

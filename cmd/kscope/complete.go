@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/explain"
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // complete makes the shell complete the values of a flag.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/internal/conform"
+	"github.com/kscope/kscope/internal/node/conform"
 )
 
 // conformFlags are the flags of conform.

@@ -3,7 +3,7 @@ package main
 import (
 	"io"
 
-	"github.com/kscope/kscope/internal/conform"
+	"github.com/kscope/kscope/internal/node/conform"
 	"github.com/kscope/kscope/message"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/client/sasl"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/message"
 )
 

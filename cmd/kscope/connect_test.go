@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/certs"
+	"github.com/kscope/kscope/internal/testkit/certs"
 )
 
 // parseConnect returns the configuration for the given flags, and the output.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/explain"
-	"github.com/kscope/kscope/internal/input"
+	"github.com/kscope/kscope/internal/inspect/input"
+	"github.com/kscope/kscope/internal/inspect/requestlog"
+	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/requestlog"
-	"github.com/kscope/kscope/internal/vector"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/tape"
 )

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/explain"
-	"github.com/kscope/kscope/internal/input"
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/match"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"

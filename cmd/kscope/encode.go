@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/kscope/kscope/internal/input"
-	"github.com/kscope/kscope/internal/requestlog"
-	"github.com/kscope/kscope/internal/vector"
+	"github.com/kscope/kscope/internal/inspect/input"
+	"github.com/kscope/kscope/internal/inspect/requestlog"
+	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/message"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/logline"
-	"github.com/kscope/kscope/internal/near"
+	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 func (a *app) errorCommand() *cobra.Command {

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/internal/wireshark"
+	"github.com/kscope/kscope/internal/inspect/wireshark"
 )
 
 func (a *app) exportCommand() *cobra.Command {

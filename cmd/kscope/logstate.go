@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/image"
+	"github.com/kscope/kscope/internal/kraft/image"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/quorum"
 	"github.com/kscope/kscope/segment"

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"path/filepath"
 
-	"github.com/kscope/kscope/internal/listing"
+	"github.com/kscope/kscope/internal/inspect/listing"
 	"github.com/kscope/kscope/internal/prose"
-	tables "github.com/kscope/kscope/internal/table"
+	tables "github.com/kscope/kscope/internal/traffic/table"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/segment"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/internal/listing"
+	"github.com/kscope/kscope/internal/inspect/listing"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/segment"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/kscope/kscope/internal/golden"
+	"github.com/kscope/kscope/internal/testkit/golden"
 )
 
 func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"kscope": main}) }

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/probe"
 )
 
 func (a *app) probeCommand() *cobra.Command {

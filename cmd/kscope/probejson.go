@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/message"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"

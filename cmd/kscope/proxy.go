@@ -11,8 +11,8 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/authority"
-	"github.com/kscope/kscope/internal/probe"
+	"github.com/kscope/kscope/internal/node/authority"
+	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/proxy"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/fault"
-	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/proxy"
 )

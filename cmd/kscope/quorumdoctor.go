@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/internal/doctor"
-	"github.com/kscope/kscope/internal/findings"
+	"github.com/kscope/kscope/internal/kraft/doctor"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic/rules"
 )
 
 func (a *app) quorumDoctorCommand() *cobra.Command {
@@ -57,7 +57,7 @@ or another error.`,
 func (a *app) showDiagnosis(exam *doctor.Exam, output string) (err error) {
 	all := exam.Findings()
 	for i, f := range all {
-		if f.Severity == findings.Error {
+		if f.Severity == rules.Error {
 			err = errDamage
 		}
 		if output == "json" {

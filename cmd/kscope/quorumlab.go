@@ -14,9 +14,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/internal/election"
-	"github.com/kscope/kscope/internal/launch"
-	"github.com/kscope/kscope/internal/tui"
+	"github.com/kscope/kscope/internal/kraft/election"
+	"github.com/kscope/kscope/internal/node/launch"
+	"github.com/kscope/kscope/internal/term/tui"
 	"github.com/kscope/kscope/message"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/image"
-	"github.com/kscope/kscope/internal/listing"
+	"github.com/kscope/kscope/internal/inspect/listing"
+	"github.com/kscope/kscope/internal/kraft/image"
 	"github.com/kscope/kscope/match"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/quorum"

@@ -10,10 +10,10 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/findings"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/row"
-	tables "github.com/kscope/kscope/internal/table"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
+	tables "github.com/kscope/kscope/internal/traffic/table"
 )
 
 func (a *app) reportCommand() *cobra.Command {
@@ -39,7 +39,7 @@ Clients are compared with the newest release that kscope knows, or with that of
 			if err != nil {
 				return err
 			}
-			r := findings.New(t.codec, release)
+			r := rules.New(t.codec, release)
 			t.add = func(line *row.Row, x *capture.Exchange) { r.Add(t.rows, line, x) }
 			t.addSaved = func(s *tables.Saved) { t.add(&s.Row, &capture.Exchange{Conn: &capture.Conn{}}) }
 			t.refused, t.ended = r.Refused, r.Ended
@@ -77,14 +77,14 @@ func (a *app) targetRelease() (catalog.Release, error) {
 }
 
 // showFindings lists findings. The error is errDamage if one of them is an error.
-func (a *app) showFindings(all []findings.Finding, t *traffic) error {
+func (a *app) showFindings(all []rules.Finding, t *traffic) error {
 	if len(all) == 0 && t.stats.Exchanges > 0 {
 		a.note("no problems found")
 	}
 	var err error
 	for i := range all {
 		f := &all[i]
-		if f.Severity == findings.Error {
+		if f.Severity == rules.Error {
 			err = errDamage
 		}
 		a.paragraph("", f.Severity.String()+": "+f.Text)
@@ -113,9 +113,9 @@ func (a *app) paragraph(indent, text string) {
 	fmt.Fprintln(a.out, indent+text)
 }
 
-func (a *app) reportJSON(all []findings.Finding) (err error) {
+func (a *app) reportJSON(all []rules.Finding) (err error) {
 	for _, f := range all {
-		if f.Severity == findings.Error {
+		if f.Severity == rules.Error {
 			err = errDamage
 		}
 		if failed := writeJSON(a.out, map[string]any{

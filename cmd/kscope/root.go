@@ -12,8 +12,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/near"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/message"
 )
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
-	packet "github.com/kscope/kscope/internal/traffic"
+	packet "github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"

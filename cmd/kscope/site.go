@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/internal/engine"
-	"github.com/kscope/kscope/internal/site"
+	"github.com/kscope/kscope/internal/web/engine"
+	"github.com/kscope/kscope/internal/web/site"
 )
 
 // defaultAddr is the address of serve. Only the same machine can connect to it.

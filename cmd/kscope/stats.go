@@ -13,7 +13,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/stats"
 )
 

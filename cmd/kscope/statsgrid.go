@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/stats"
 )
 

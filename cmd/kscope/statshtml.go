@@ -7,8 +7,8 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/dashboard"
-	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic/dashboard"
+	"github.com/kscope/kscope/internal/traffic/row"
 )
 
 // html writes a page with charts. It marks versions that a release does not support.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
-	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic/row"
 )
 
 // redrawEvery is the interval at which a live table changes.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/prose"
-	tables "github.com/kscope/kscope/internal/table"
+	tables "github.com/kscope/kscope/internal/traffic/table"
 )
 
 // addSaved adds an exchange of a table, and those that were not sampled in its place.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/vector"
 )
 
 // stream converts the vector lines of a file, or of stdin if args is empty.

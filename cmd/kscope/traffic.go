@@ -20,9 +20,9 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/atomicfile"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/sampling"
-	tables "github.com/kscope/kscope/internal/table"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/sampling"
+	tables "github.com/kscope/kscope/internal/traffic/table"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
 )

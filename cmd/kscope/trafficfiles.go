@@ -10,8 +10,8 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/row"
-	tables "github.com/kscope/kscope/internal/table"
+	"github.com/kscope/kscope/internal/traffic/row"
+	tables "github.com/kscope/kscope/internal/traffic/table"
 )
 
 // splitFiles returns the files at the beginning of args, of which there is at least one.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/live"
-	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/tui"
+	"github.com/kscope/kscope/internal/term/tui"
+	"github.com/kscope/kscope/internal/traffic/live"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/message"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/fault"
-	"github.com/kscope/kscope/internal/live"
-	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/site"
+	"github.com/kscope/kscope/internal/traffic/live"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/message"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/vector"
 )
 
 func (a *app) verifyCommand() *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"syscall/js"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/session"
+	"github.com/kscope/kscope/internal/web/session"
 )
 
 func main() {

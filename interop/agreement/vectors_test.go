@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/golden"
+	"github.com/kscope/kscope/internal/testkit/golden"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -37,7 +37,7 @@ func TestVectorsConfirmed(t *testing.T) {
 		left = b.confirm(left, release, by)
 	}
 	t.Logf("%d of %d pairs confirmed", len(by), len(all))
-	golden.File(t, filepath.Join("..", "..", "internal", "vector", "confirmed.txt"), rows(all, by))
+	golden.File(t, filepath.Join("..", "..", "internal", "inspect", "vector", "confirmed.txt"), rows(all, by))
 }
 
 // confirm checks the specs that a release has, and returns the others.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
 )
@@ -124,14 +124,14 @@ func (r *captureRow) write(codec *message.Codec, path string) (packets int, err 
 	if err != nil {
 		return 0, err
 	}
-	recorder := &traffic.Recorder{}
-	var conns []*traffic.Conn
+	recorder := &synth.Recorder{}
+	var conns []*synth.Conn
 	for i := range 50 {
 		conns = append(conns, recorder.Dial(fmt.Sprintf("10.0.0.%d:51734", i+1), "10.0.1.9:9092"))
 	}
 	for i := range r.exchanges {
-		conns[i%len(conns)].Send(traffic.Client, frames[0])
-		conns[i%len(conns)].Send(traffic.Broker, frames[1])
+		conns[i%len(conns)].Send(synth.Client, frames[0])
+		conns[i%len(conns)].Send(synth.Broker, frames[1])
 		for j := range recorder.Packets {
 			if err := w.Write(&recorder.Packets[j]); err != nil {
 				return 0, err

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/internal/input"
+	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/interop/browser"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/fault"
-	"github.com/kscope/kscope/internal/live"
-	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic/live"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -22,7 +22,7 @@ import (
 func livePage(t testing.TB, n int, prepare ...func(*live.Server)) *browser.Page {
 	t.Helper()
 	l := open(t)
-	r := &traffic.Recorder{}
+	r := &synth.Recorder{}
 	shop := r.App(t, l.codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
 	mail := r.App(t, l.codec, "mail", "10.0.0.6:50001", "10.0.0.9:9092")
 	for i := range n {
@@ -37,7 +37,7 @@ func livePage(t testing.TB, n int, prepare ...func(*live.Server)) *browser.Page 
 }
 
 // pageOf opens the live page with recorded traffic.
-func pageOf(t testing.TB, r *traffic.Recorder, prepare ...func(*live.Server)) *browser.Page {
+func pageOf(t testing.TB, r *synth.Recorder, prepare ...func(*live.Server)) *browser.Page {
 	t.Helper()
 	l := open(t)
 	store, err := live.NewStore(l.codec, "trace.pcap", l.codec.Catalog.Latest())
@@ -105,7 +105,7 @@ func TestLive(t *testing.T) {
 
 // TestLiveCompressed checks that the bytes of compressed records leave room for their tree.
 func TestLiveCompressed(t *testing.T) {
-	r := &traffic.Recorder{}
+	r := &synth.Recorder{}
 	r.App(t, message.New(catalog.Builtin(), ""), "shop", "10.0.0.5:50001", "10.0.0.9:9092").Call("Produce", 9,
 		`{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":[{"attributes":3,"records":[{"value":"QUJD"}]}]}]}]}`, `{}`)
 	p := pageOf(t, r)

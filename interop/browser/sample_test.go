@@ -4,7 +4,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/kscope/kscope/internal/site"
+	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"

@@ -11,8 +11,8 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/tape"
@@ -56,7 +56,7 @@ func exchanges(t *testing.T, packets []pcap.Packet, complete bool) (rows []row.R
 			}
 		}
 	})
-	for s, err := range pcap.Segments(traffic.Source(packets)) {
+	for s, err := range pcap.Segments(synth.Source(packets)) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -147,12 +147,12 @@ func damage(t *testing.T, packets []pcap.Packet, rows []row.Row) {
 		packets []pcap.Packet
 		percent int // of the exchanges that must be the same
 	}{
-		{"128 bytes a packet", traffic.Snap(packets, 128), 99},
-		{"duplicates", traffic.Repeat(packets, 0.05, rng), 99},
-		{"reordered", traffic.Reorder(packets, 0.01, rng), 95},
-		{"0.1 % lost", traffic.Lose(packets, 0.001, rng), 99},
-		{"1 % lost", traffic.Lose(packets, 0.01, rng), 96},
-		{"5 % lost", traffic.Lose(packets, 0.05, rng), 80},
+		{"128 bytes a packet", synth.Snap(packets, 128), 99},
+		{"duplicates", synth.Repeat(packets, 0.05, rng), 99},
+		{"reordered", synth.Reorder(packets, 0.01, rng), 95},
+		{"0.1 % lost", synth.Lose(packets, 0.001, rng), 99},
+		{"1 % lost", synth.Lose(packets, 0.01, rng), 96},
+		{"5 % lost", synth.Lose(packets, 0.05, rng), 80},
 		{"without the first tenth", packets[len(packets)/10:], 80},
 	} {
 		same := 0

@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
-	"github.com/kscope/kscope/internal/conform"
+	"github.com/kscope/kscope/internal/node/conform"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/message"
 )

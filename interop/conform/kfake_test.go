@@ -16,8 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/conform"
-	"github.com/kscope/kscope/internal/golden"
+	"github.com/kscope/kscope/internal/node/conform"
+	"github.com/kscope/kscope/internal/testkit/golden"
 )
 
 // asKfake is the environment variable with which the test program runs kfake instead of

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/conform"
-	"github.com/kscope/kscope/internal/golden"
-	"github.com/kscope/kscope/internal/replay"
+	"github.com/kscope/kscope/internal/node/conform"
+	"github.com/kscope/kscope/internal/testkit/golden"
+	"github.com/kscope/kscope/internal/testkit/replay"
 	"github.com/kscope/kscope/interop/lab"
 )
 
 // recording is the file with the responses of Kafka for the tests of package conform.
-const recording = "../../internal/conform/testdata/kafka-4.4.0.txt"
+const recording = "../../internal/node/conform/testdata/kafka-4.4.0.txt"
 
 // TestRecord records the requests and responses of each check. The file differs each
 // time, so it is written only with -update.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/table"
+	"github.com/kscope/kscope/internal/traffic/table"
 )
 
 func main() {

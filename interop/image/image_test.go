@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/image"
+	"github.com/kscope/kscope/internal/kraft/image"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	sequences = "../../internal/image/testdata/*.txt"
+	sequences = "../../internal/kraft/image/testdata/*.txt"
 	realLog   = "../../segment/testdata/real/4.4.0/__cluster_metadata-0/00000000000000000000.log"
 )
 

@@ -8,7 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"github.com/kscope/kscope/internal/process"
+	"github.com/kscope/kscope/internal/node/process"
 	"github.com/kscope/kscope/interop/tool"
 )
 

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/process"
+	"github.com/kscope/kscope/internal/node/process"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )

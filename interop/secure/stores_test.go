@@ -10,11 +10,11 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/kscope/kscope/internal/process"
+	"github.com/kscope/kscope/internal/node/process"
 
 	"software.sslmate.com/src/go-pkcs12"
 
-	"github.com/kscope/kscope/internal/certs"
+	"github.com/kscope/kscope/internal/testkit/certs"
 	"github.com/kscope/kscope/interop/tool"
 )
 

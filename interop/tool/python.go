@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"github.com/kscope/kscope/internal/process"
+	"github.com/kscope/kscope/internal/node/process"
 )
 
 // Python returns a command that runs a Python script with packages, which pip downloads once.

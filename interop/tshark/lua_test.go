@@ -16,7 +16,7 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/wireshark"
+	"github.com/kscope/kscope/internal/inspect/wireshark"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/interop/tshark"
 	"github.com/kscope/kscope/message"

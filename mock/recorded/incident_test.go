@@ -16,7 +16,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/body"
-	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/mock/recorded"
@@ -80,10 +80,10 @@ func replay(t *testing.T, codec *message.Codec, s *message.Spec, response []byte
 	fields := map[string]any{"acks": 1, "clientSoftwareName": "a", "clientSoftwareVersion": "1"}
 	request, err := body.Append(nil, codec.Catalog, spec, fields, message.Frame, message.Header{CorrelationID: int32(binary.BigEndian.Uint32(response[4:]))})
 	check(t, err)
-	r, cluster := &traffic.Recorder{}, recorded.New(codec)
+	r, cluster := &synth.Recorder{}, recorded.New(codec)
 	c := r.Dial("10.0.0.5:50001", "10.0.0.9:9092")
-	c.Send(traffic.Client, request)
-	c.Send(traffic.Broker, response)
+	c.Send(synth.Client, request)
+	c.Send(synth.Broker, response)
 	r.Exchanges(codec, func(a *capture.Assembler) { a.Done = cluster.Add })
 
 	o := mock.Options{Handler: cluster, Offer: mock.Offer{int16(s.APIKey): {Lo: s.Version, Hi: s.Version}}}

@@ -1,0 +1,24 @@
+// Package lint checks the house rules of the repository. Its test applies them:
+//
+//	go test ./internal/tools/lint
+//
+// # Rules
+//
+//	imports   packages import only what imports.txt allows, and ARCHITECTURE.md
+//	          lists every package
+//	docs      packages are documented in doc.go, exported names have comments, and
+//	          public packages have an Example with output
+//	sizes     files and functions are short, and statements are not deeply nested
+//	state     there are no init functions, and package-level variables do not change
+//	calls     panic, os.Exit, fmt.Print, reflect, unsafe and time.Sleep are only used
+//	          where calls.go allows them
+//	errors    error texts begin with a lower-case letter and have no full stop
+//	words     there are no unfinished parts, paths of a single machine, or phrases that
+//	          are hard to read
+//	laws      every law in ARCHITECTURE.md has a test with its name
+//	deps      RATIONALE.md has a reason for each module that go.mod requires
+//
+// The rules parse files without building them, so they also cover the interop module.
+// For each rule, testdata has a small tree that violates it and a golden file with the
+// expected findings.
+package lint

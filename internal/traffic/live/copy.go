@@ -1,0 +1,118 @@
+package live
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/explain"
+	"github.com/kscope/kscope/internal/inspect/vector"
+	"github.com/kscope/kscope/jsonform"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/nested"
+)
+
+// forms are the forms in which an exchange can be copied.
+var forms = map[string]func(*Server, *entry) (string, error){
+	"command": (*Server).command,
+	"vectors": (*Server).vectors,
+	"json":    (*Server).body,
+}
+
+// copy writes an exchange as a text for other programs.
+func (v *Server) copy(w http.ResponseWriter, r *http.Request) {
+	e := v.wanted(w, r)
+	if e == nil {
+		return
+	}
+	form, ok := forms[r.FormValue("form")]
+	if !ok {
+		http.NotFound(w, r)
+		return
+	}
+	text, err := "", errors.New("the messages were removed")
+	if e.messages != nil {
+		text, err = form(v, e)
+	}
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusConflict)
+		return
+	}
+	write(w, "text/plain", []byte(text))
+}
+
+// request decodes the request of an exchange without secrets. Nested formats stay bytes, as
+// in the JSON of Kafka's tools.
+func (v *Server) request(x *exchange.Exchange) (*explain.Reading, error) {
+	r, err := v.explainer.Glance(x.Request.Frame, explain.As{Unit: string(message.Frame)}, nil)
+	switch {
+	case err != nil:
+		return nil, err
+	case r.Spec == nil || r.Request == nil:
+		return nil, errors.New("the request is unknown")
+	case r.Damaged:
+		return nil, errors.New("the request is incomplete or invalid")
+	}
+	return v.explainer.WithNester(nested.New(v.store.codec, nested.Options{})).Redact(r), nil
+}
+
+// body returns the body of the request as JSON.
+func (v *Server) body(e *entry) (string, error) {
+	r, err := v.request(e.messages)
+	if err != nil {
+		return "", err
+	}
+	var b bytes.Buffer
+	err = json.Indent(&b, r.AppendJSON(nil, jsonform.Options{}), "", "  ")
+	return b.String(), err
+}
+
+// command returns the kscope call that sends the request again.
+func (v *Server) command(e *entry) (string, error) {
+	r, err := v.request(e.messages)
+	if err != nil {
+		return "", err
+	}
+	body := strings.ReplaceAll(string(r.AppendJSON(nil, jsonform.Options{})), "'", `'\''`)
+	text := fmt.Sprintf("kscope call %s %s@%d '%s'", e.Broker, e.API, e.Version, body)
+	if v.store.codec.Effect(r.Tape, r.Spec).Effect == catalog.Writes {
+		text += " --write"
+	}
+	return text, nil
+}
+
+// vectors returns a line for each message.
+func (v *Server) vectors(e *entry) (string, error) {
+	m, err := v.read(e.messages)
+	if err != nil {
+		return "", err
+	}
+	if m.secret {
+		return "", errors.New("test vectors contain all bytes, but these messages have secrets")
+	}
+	coder := vector.New(v.store.codec)
+	var text []byte
+	for _, part := range []struct {
+		reading *explain.Reading
+		message *exchange.Message
+	}{{m.request, &e.messages.Request}, {m.response, &e.messages.Response}} {
+		switch r := part.reading; {
+		case r == nil:
+		case r.Spec == nil || part.message.Len() > len(part.message.Frame):
+			return "", errors.New("a message is unknown or incomplete")
+		default:
+			line := fmt.Appendf(nil, `{"message":%q,"version":%d,"unit":%q,"hex":"%x"}`, r.Spec.Name, r.Spec.Version, message.Frame, part.message.Frame)
+			line, ok := coder.Decode(nil, line)
+			if !ok {
+				return "", fmt.Errorf("%s", line)
+			}
+			text = append(append(text, line...), '\n')
+		}
+	}
+	return string(text), nil
+}

@@ -1,0 +1,167 @@
+package live
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"fmt"
+	"html/template"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic/dashboard"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
+	"github.com/kscope/kscope/stats"
+)
+
+// mostConnections is the number of connections on the page.
+const mostConnections = 500
+
+// panels are the tabs of the page with their data, which their templates show.
+var panels = map[string]func(*Server, *selected) any{
+	"connections": func(v *Server, _ *selected) any { return v.store.connections() },
+	"topics":      func(v *Server, _ *selected) any { return v.store.topics() },
+	"groups":      func(_ *Server, s *selected) any { return newTimelines(s) },
+	"problems":    func(v *Server, _ *selected) any { return v.store.problems() },
+}
+
+// panel writes a tab of the page.
+func (v *Server) panel(w http.ResponseWriter, r *http.Request) {
+	name := r.FormValue("name")
+	data, ok := panels[name]
+	if !ok {
+		http.NotFound(w, r)
+		return
+	}
+	if s, ok := v.selected(w, r); ok {
+		v.execute(w, name+".html", data(v, &s))
+	}
+}
+
+func (s *Store) connections() []connection {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.conns.list(mostConnections)
+}
+
+// The statistics sort their groups when they are read, so these methods need the whole lock.
+
+func (s *Store) topics() []*dashboard.Topic {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.report.Topics()
+}
+
+// problems returns the findings. Those with the same remedy belong together.
+func (s *Store) problems() (all [][]rules.Finding) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, f := range s.report.Findings() {
+		if last := len(all) - 1; last >= 0 && all[last][0].Remedy == f.Remedy {
+			all[last] = append(all[last], f)
+		} else {
+			all = append(all, []rules.Finding{f})
+		}
+	}
+	return all
+}
+
+// countEvery is the interval at which problems are counted, because that takes longer than to
+// add an exchange.
+const countEvery = 2 * time.Second
+
+// counted returns the number of problems a short time ago.
+func (s *Store) counted() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now := time.Now(); now.Sub(s.count.at) > countEvery || s.ended && s.count.changes != s.changes {
+		s.count = count{now, s.changes, len(s.report.Findings())}
+	}
+	return s.count.problems
+}
+
+// count is the number of problems at one time.
+type count struct {
+	at       time.Time
+	changes  int64
+	problems int
+}
+
+// statistics writes the page with the statistics of everything.
+func (v *Server) statistics(w http.ResponseWriter, _ *http.Request) {
+	var b bytes.Buffer
+	v.store.mu.Lock()
+	v.store.report.Seen = v.store.seen
+	err := v.store.report.Write(&b)
+	v.store.mu.Unlock()
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	// The page is a single file, with its style and script in it. Package dashboard escapes all text.
+	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; frame-ancestors 'self'")
+	write(w, "text/html", b.Bytes())
+}
+
+// save writes the messages of a selection as a pcapng file, without secrets and with the
+// comments.
+func (v *Server) save(w http.ResponseWriter, r *http.Request) {
+	s, ok := v.selected(w, r)
+	if !ok {
+		return
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/octet-stream")
+	h.Set("Content-Disposition", `attachment; filename="exchanges.pcapng"`)
+	buffer := bufio.NewWriterSize(w, 1<<20)
+	out, err := capture.NewWriter(buffer)
+	for _, number := range s.numbers {
+		e := v.store.entry(number)
+		if err != nil {
+			return // the browser has gone
+		}
+		if e != nil && e.messages != nil {
+			x := capture.Exchange{Exchange: *e.messages.Redact(v.store.codec), Conn: e.conn}
+			x.Request.Comment = cmp.Or(e.comment, x.Request.Comment)
+			err = out.Write(&x)
+		}
+	}
+	_ = buffer.Flush()
+}
+
+// functions returns the functions of the templates.
+func functions() template.FuncMap {
+	return template.FuncMap{
+		"count":    func(n int64) string { return prose.Number(int(n)) },
+		"size":     row.SizeText,
+		"evidence": evidence,
+		"names": func(all stats.Counts) string {
+			var names []string
+			for i, c := range all.Sorted() {
+				if i == 4 {
+					names = append(names, fmt.Sprintf("%d more", len(all)-i))
+					break
+				}
+				names = append(names, c.Name)
+			}
+			return strings.Join(names, ", ")
+		},
+	}
+}
+
+// evidence returns a filter for the exchanges of a finding, or "".
+func evidence(f rules.Finding) string {
+	var numbers []string
+	for _, n := range f.Exchanges {
+		numbers = append(numbers, strconv.Itoa(n))
+	}
+	if numbers == nil {
+		return ""
+	}
+	return "number in [" + strings.Join(numbers, ", ") + "]"
+}

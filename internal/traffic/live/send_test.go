@@ -1,0 +1,56 @@
+package live_test
+
+import (
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/mock"
+)
+
+// TestSend sends requests again, with other bodies, to a fake broker.
+func TestSend(t *testing.T) {
+	node, err := mock.New(codec, mock.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go node.Serve(t.Context(), l)
+	p := open(t, nil, func(r *synth.Recorder) {
+		a := r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
+		a.Call("ListOffsets", 7, `{"topics":[{"name":"orders"}]}`, `{}`)
+		a.Call("DeleteTopics", 5, `{"topicNames":["old"]}`, `{}`)
+	})
+	send := func(number, json, write string) (int, string) {
+		r, err := http.PostForm(p.url+"send", url.Values{"number": {number}, "address": {l.Addr().String()}, "json": {json}, "write": {write}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Body.Close()
+		text, err := io.ReadAll(r.Body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.StatusCode, strings.TrimSpace(string(text))
+	}
+	for _, c := range []struct{ number, json, write, want string }{
+		{"0", `{"topics":[{"name":"payments"}]}`, "", "2"},
+		{"0", `{"tpics":[]}`, "", `did you mean "topics"?`},
+		{"1", `{"topicNames":["new"]}`, "", "it would have deleted topics"},
+		{"1", `{"topicNames":["new"]}`, "true", "3"},
+	} {
+		if _, body := send(c.number, c.json, c.write); !strings.Contains(body, c.want) {
+			t.Errorf("%+v: %s", c, body)
+		}
+	}
+	if _, body := p.get("exchange", "number", "2"); strings.Count(body, `"payments"`) != 2 {
+		t.Error(body)
+	}
+}

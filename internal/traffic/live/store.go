@@ -1,0 +1,292 @@
+package live
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/traffic/dashboard"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/stats"
+)
+
+// Default limits of a Store.
+const (
+	defaultExchanges = 200_000
+	defaultBytes     = 256 << 20
+	maxFrame         = 4 << 20 // bytes of each message
+	maxAbout         = 400     // bytes of the description in the list
+)
+
+// Store keeps the last exchanges. It is safe for concurrent use.
+type Store struct {
+	// MaxExchanges is the number of exchanges to keep. It must not change after the first
+	// call of Add.
+	MaxExchanges int
+	// MaxBytes bounds the size of the messages and of the lists in rows.
+	MaxBytes int64
+	// Live reports that exchanges are added while they happen. The page then follows them.
+	Live bool
+
+	codec  *message.Codec
+	source string
+
+	mu      sync.RWMutex // for everything below
+	entries []*entry     // never changed in place, so that readers can keep a slice of it
+	gone    int          // entries that were removed; also the number of entries[0]
+	bare    int          // entries whose messages were removed, including those that are gone
+	bytes   int64
+	changes int64              // number of calls that changed something
+	recent  map[subject]*entry // the last entry of each connection and API
+	usual   map[string]*stats.Histogram
+	conns   connections
+	report  *dashboard.Page
+	seen    capture.Stats
+	count   count
+	ended   bool
+	err     error
+}
+
+// entry is an exchange, or a connection without known exchanges. The row and the texts do
+// not change. The other fields are protected by the mutex of the store.
+type entry struct {
+	row.Row
+	about string
+	conn  *capture.Conn // only its addresses and number are constant
+	size  int64         // see Store.bytes
+
+	messages *exchange.Exchange // nil if they were removed
+	marked   bool
+	comment  string
+}
+
+// subject is what the exchanges have in common whose rows often contain the same lists.
+type subject struct {
+	conn int
+	api  string
+}
+
+// maxRecent bounds Store.recent.
+const maxRecent = 1 << 14
+
+// NewStore returns an empty Store. Source is the name of the capture. Findings compare
+// clients with a release of Kafka.
+func NewStore(c *message.Codec, source string, release catalog.Release) (*Store, error) {
+	report, err := dashboard.New(c, source, release)
+	return &Store{
+		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, report: report,
+		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
+	}, err
+}
+
+// Add adds the exchange that rows has read last, and its row. It copies what it keeps.
+func (s *Store) Add(rows *row.Reader, r *row.Row, x *capture.Exchange) {
+	e := &entry{Row: *r, about: shorten(rows.Summary(nil)), conn: x.Conn, messages: keep(&x.Exchange)}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.report.Add(rows, r, x)
+	s.conns.add(r, x.Conn)
+	if r.Wait == "" && r.Time > 0 {
+		h := s.usual[r.API]
+		if h == nil {
+			h = &stats.Histogram{}
+			s.usual[r.API] = h
+		}
+		h.Add(int64(r.Time), 1)
+	}
+	s.share(e)
+	s.append(e)
+}
+
+// AddRow adds a row without messages, such as that of an encrypted connection.
+func (s *Store) AddRow(r *row.Row, about string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.append(&entry{Row: *r, about: shorten([]byte(about))})
+}
+
+// Refused adds an attempt to open a connection that failed. See capture.Assembler.
+func (s *Store) Refused(client, server netip.AddrPort) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.report.Refused(client, server)
+	s.changes++
+}
+
+// Ended adds the end of a connection. See capture.Assembler.
+func (s *Store) Ended(c *capture.Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.report.Ended(c)
+	s.conns.end(c)
+	s.changes++
+}
+
+// Seen sets the statistics of the whole source, also of the parts without exchanges.
+func (s *Store) Seen(all capture.Stats) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.seen = all
+}
+
+// Finish reports the end of the source. The error explains why it ended early.
+func (s *Store) Finish(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.ended, s.err = true, err
+	s.changes++
+}
+
+// keep returns a copy of the messages of an exchange without the end of very long ones.
+func keep(x *exchange.Exchange) *exchange.Exchange {
+	short := *x
+	for _, m := range []*exchange.Message{&short.Request, &short.Response} {
+		if len(m.Frame) > maxFrame {
+			m.Size, m.Frame = m.Len(), m.Frame[:maxFrame]
+		}
+	}
+	return short.Clone()
+}
+
+func shorten(text []byte) string {
+	if len(text) > maxAbout {
+		return strings.ToValidUTF8(string(text[:maxAbout]), "") + "…"
+	}
+	return string(text)
+}
+
+// share copies the lists of a row, which its reader uses again. A client mostly repeats the
+// same topics and partitions, so the entries of a connection share them.
+func (s *Store) share(e *entry) {
+	key := subject{e.Conn, e.API}
+	last := s.recent[key]
+	if last == nil {
+		last = &entry{}
+	}
+	size := int64(0)
+	names := func(list, before row.Names) row.Names {
+		if slices.Equal(list, before) {
+			return before
+		}
+		size += int64(16 * len(list))
+		return slices.Clone(list)
+	}
+	e.Topic, e.Group, e.Transaction = names(e.Topic, last.Topic), names(e.Group, last.Group), names(e.Transaction, last.Transaction)
+	e.Detail, e.Error, e.Inferred = names(e.Detail, last.Detail), names(e.Error, last.Error), names(e.Inferred, last.Inferred)
+	e.Clients, e.Brokers = names(e.Clients, last.Clients), names(e.Brokers, last.Brokers)
+	if slices.Equal(e.Partition, last.Partition) {
+		e.Partition = last.Partition
+	} else {
+		e.Partition = slices.Clone(e.Partition)
+		size += int64(8 * len(e.Partition))
+	}
+	e.size = size
+	if len(s.recent) >= maxRecent {
+		clear(s.recent)
+	}
+	s.recent[key] = e
+}
+
+// append adds an entry and removes old ones if necessary.
+func (s *Store) append(e *entry) {
+	s.changes++
+	s.entries = append(s.entries, e)
+	s.bytes += e.size + e.frames()
+	for s.bytes > s.MaxBytes && s.bare < s.gone+len(s.entries)-1 {
+		s.strip(s.entries[s.bare-s.gone])
+		s.bare++
+	}
+	// Entries are removed in groups, because each time copies the list.
+	if n := len(s.entries) - s.MaxExchanges; n > s.MaxExchanges/16 {
+		s.remove(n)
+	} else if s.bytes > s.MaxBytes && len(s.entries) > 1 {
+		s.remove((len(s.entries) + 1) / 2) // all messages were removed, and the lists are still too long
+	}
+}
+
+func (s *Store) strip(e *entry) {
+	s.bytes -= e.frames()
+	e.messages = nil
+}
+
+// remove removes the first n entries.
+func (s *Store) remove(n int) {
+	for _, e := range s.entries[:n] {
+		s.strip(e)
+		s.bytes -= e.size
+	}
+	s.entries = slices.Clone(s.entries[n:])
+	s.gone += n
+	s.bare = max(s.bare, s.gone)
+}
+
+func (e *entry) frames() int64 {
+	if e.messages == nil {
+		return 0
+	}
+	return int64(len(e.messages.Request.Frame) + len(e.messages.Response.Frame))
+}
+
+// kept is the state of a store at one time. The entries must not be changed.
+type kept struct {
+	entries []*entry
+	first   int // the number of entries[0]
+	changes int64
+}
+
+func (s *Store) kept() kept {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return kept{s.entries, s.gone, s.changes}
+}
+
+// entry returns a copy of an entry, or nil if the store does not have it any more.
+func (s *Store) entry(number int) *entry {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if number < s.gone || number >= s.gone+len(s.entries) {
+		return nil
+	}
+	e := *s.entries[number-s.gone]
+	return &e
+}
+
+// mark marks an entry and sets its comment. It reports whether the store has it.
+func (s *Store) mark(number int, marked bool, comment string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if number < s.gone || number >= s.gone+len(s.entries) {
+		return false
+	}
+	e := s.entries[number-s.gone]
+	e.marked, e.comment = marked, comment
+	s.changes++
+	return true
+}
+
+// slowFactor is how much longer than the median of its API a slow response takes, and
+// leastSlow how long it takes at least.
+const (
+	slowFactor = 10
+	leastSlow  = 5 * time.Millisecond
+	leastUsual = 20 // responses that the median needs
+)
+
+// slow returns the durations from which on responses of each API are slow.
+func (s *Store) slow() map[string]time.Duration {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	all := make(map[string]time.Duration, len(s.usual))
+	for api, h := range s.usual {
+		if median, ok := h.Percentile(50); ok && h.Count >= leastUsual {
+			all[api] = max(slowFactor*time.Duration(median), leastSlow)
+		}
+	}
+	return all
+}

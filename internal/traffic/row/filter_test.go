@@ -1,0 +1,70 @@
+package row_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/message"
+)
+
+func TestFilter(t *testing.T) {
+	r := &row.Row{
+		API: "Fetch", Time: 120 * time.Millisecond, Topic: row.Names{"orders-1", "payments"}, Partition: row.Ints{0, 2},
+		Received: 2 << 20, Clients: row.Names{"10.0.0.5:50001", "app"}, At: time.Date(2026, 1, 2, 15, 4, 5, 6e8, time.Local), Error: row.Names{"NOT_LEADER_OR_FOLLOWER"},
+	}
+	for text, want := range map[string]bool{
+		`api == "Fetch" && time > 100ms && topic startsWith "orders"`: true,
+		`time > 0.2s`:                                      false,
+		`topic == "payments"`:                              true,
+		`topic != "payments"`:                              false,
+		`topic == "orders"`:                                false,
+		`"payments" in topics`:                             true,
+		`partition == 2 and partition != 1`:                true,
+		`responseBytes >= 2MiB && responseBytes < 3 * 1MB`: true,
+		`client == "100ms" or client == "app"`:             true,
+		`client startsWith "10.0.0.5:"`:                    true,
+		`durationMs > 100 && time < 150.5 && 0.1s < time`:  true,
+		`time >= "15:04" && time < "15:04:06"`:             true,
+		`time > "2026-01-02 15:04:05" || time == "15:05"`:  false,
+		`error contains "LEADER"`:                          true,
+		`api matches "^F" && not (version > 3)`:            true,
+		`len(topics) == 2 && any(topic, # == "x")`:         false,
+	} {
+		f, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
+		if err != nil {
+			t.Errorf("%s: %v", text, err)
+			continue
+		}
+		if got, err := f.Matches(r, nil); got != want || err != nil {
+			t.Errorf("%s: %v, %v", text, got, err)
+		}
+	}
+}
+
+// TestFields checks that filters know all fields.
+func TestFields(t *testing.T) {
+	for _, f := range row.Fields() {
+		if _, err := row.NewFilter(message.New(catalog.Builtin(), ""), f.Name+" == "+f.Name); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestFilterErrors(t *testing.T) {
+	for text, want := range map[string]string{
+		`time > 100ms && topik == "x"`: "filter: character 17: unknown field topik; did you mean topic?",
+		`number > "x"`:                 "mismatched types int and string",
+		`api == Produce`:               "unknown field Produce; see kscope capture --fields, or enclose a text in quotes",
+		`api`:                          "expected bool",
+		`api = "Fetch"`:                "character 5: expected ==, found =",
+		`api == `:                      "unexpected token EOF",
+	} {
+		_, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v\nwant %s", text, err, want)
+		}
+	}
+}

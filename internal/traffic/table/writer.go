@@ -1,0 +1,238 @@
+package table
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/traffic/row"
+)
+
+// Options configure a Writer.
+type Options struct {
+	Cluster string // value of the column cluster
+	// Host begins the names of files, so that several machines can write to the same
+	// folder. The default is the name of this machine.
+	Host string
+	// Every is the length of an interval. It must divide an hour.
+	Every time.Duration
+}
+
+// Writer writes exchanges to a folder. A goroutine sorts and compresses them.
+type Writer struct {
+	// Lost is the beginning of the first interval whose exchanges were lost because a
+	// process was killed. It is zero if there is none.
+	Lost time.Time
+
+	dir     string
+	options Options
+
+	mu     sync.Mutex // for the fields up to jobs
+	fill   filler
+	buffer *buffer
+	from   time.Time // end of the interval's first exchange
+	until  time.Time // end of the interval; zero between intervals
+	jobs   chan job
+
+	free    chan *buffer
+	done    chan struct{}
+	folder  *atomicfile.Folder // for the next interval, or nil
+	current *interval          // nil between intervals
+	failed  atomic.Pointer[error]
+	rows    atomic.Int64
+}
+
+// job is a task for the goroutine of a Writer.
+type job struct {
+	from   time.Time // of the interval
+	buffer *buffer   // rows to write, or nil
+	last   bool      // the interval is over
+}
+
+// Open returns a Writer for a folder, which it creates if necessary. The rows.Reader is that
+// of the exchanges for Add.
+func Open(dir string, rows *row.Reader, c *catalog.Catalog, o Options) (*Writer, error) {
+	if o.Every <= 0 || time.Hour%o.Every != 0 {
+		return nil, fmt.Errorf("the interval %v does not divide an hour", o.Every)
+	}
+	name, err := os.Hostname()
+	if o.Host = cmp.Or(o.Host, name); o.Host == "" {
+		return nil, fmt.Errorf("name of this machine: %w", err)
+	}
+	o.Host = strings.Map(plain, o.Host)
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, err
+	}
+	folder, err := atomicfile.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	w := &Writer{
+		dir: dir, options: o, fill: newFiller(o.Cluster, rows), buffer: newBuffer(), folder: folder,
+		jobs: make(chan job, 1), free: make(chan *buffer, 1), done: make(chan struct{}),
+	}
+	w.free <- newBuffer()
+	for _, name := range folder.Abandoned {
+		if at, ok := began(name); ok && (w.Lost.IsZero() || at.Before(w.Lost)) {
+			w.Lost = at
+		}
+	}
+	if err := writeVersions(folder, c); err != nil {
+		return nil, errors.Join(err, folder.Close())
+	}
+	go w.run()
+	return w, nil
+}
+
+// plain replaces characters that are not suitable for the name of a file.
+func plain(c rune) rune {
+	if c == '/' || c == '\\' || c == ':' || c <= ' ' {
+		return '_'
+	}
+	return c
+}
+
+// Add adds the exchange that the row.Reader has read last, and its row. The weight is the
+// number of exchanges that it represents. If writing has failed, Add returns the error.
+func (w *Writer) Add(r *row.Row, x *capture.Exchange, weight int64) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	end := x.Response.Last
+	if end.IsZero() {
+		end = x.Request.Last
+	}
+	w.begin(end)
+	w.fill.add(w.buffer, r, x, weight)
+	return w.added()
+}
+
+// Put is like Add for rows that are already in the form of the tables.
+func (w *Writer) Put(x *Exchange, partitions []Partition, end time.Time) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.begin(end)
+	w.buffer.exchanges = append(w.buffer.exchanges, *x)
+	w.buffer.partitions = append(w.buffer.partitions, partitions...)
+	return w.added()
+}
+
+// begin begins a new interval if the exchange that ends at a time is not in the current one.
+func (w *Writer) begin(end time.Time) {
+	w.advance(end)
+	if w.until.IsZero() {
+		w.from, w.until = end, end.Truncate(w.options.Every).Add(w.options.Every)
+		w.jobs <- job{from: end}
+	}
+}
+
+func (w *Writer) added() error {
+	if w.buffer.full() {
+		w.flush(false)
+	}
+	return w.err()
+}
+
+// Advance completes the files of the interval if it is over at a time. Callers of Add only
+// need it while there are no exchanges.
+func (w *Writer) Advance(now time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.advance(now)
+}
+
+func (w *Writer) advance(now time.Time) {
+	if !w.until.IsZero() && !now.Before(w.until) {
+		w.flush(true)
+		w.until = time.Time{}
+	}
+}
+
+// flush passes the buffer to the goroutine.
+func (w *Writer) flush(last bool) {
+	w.jobs <- job{w.from, w.buffer, last}
+	w.buffer = <-w.free
+}
+
+// Rows returns the number of exchanges in complete files.
+func (w *Writer) Rows() int64 { return w.rows.Load() }
+
+// Close completes the files.
+func (w *Writer) Close() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.until.IsZero() {
+		w.flush(true)
+	}
+	close(w.jobs)
+	<-w.done
+	if w.folder != nil {
+		return errors.Join(w.err(), w.folder.Close())
+	}
+	return w.err()
+}
+
+func (w *Writer) err() error {
+	if err := w.failed.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// run executes jobs until Close. After an error, it only returns buffers.
+func (w *Writer) run() {
+	defer close(w.done)
+	for j := range w.jobs {
+		if w.failed.Load() == nil {
+			if err := w.do(j); err != nil {
+				err = fmt.Errorf("write tables to %s: %w", w.dir, err)
+				w.failed.Store(&err)
+			}
+		}
+		if j.buffer != nil {
+			j.buffer.reset()
+			w.free <- j.buffer
+		}
+	}
+	if w.current != nil { // after an error
+		_ = w.current.discard()
+	}
+}
+
+func (w *Writer) do(j job) (err error) {
+	if w.current == nil {
+		if j.buffer != nil && len(j.buffer.exchanges) == 0 {
+			return nil // the files were completed early, because of their size
+		}
+		if w.folder == nil {
+			if w.folder, err = atomicfile.Open(w.dir); err != nil {
+				return err
+			}
+		}
+		w.current, err = newInterval(w.folder, w.dir, w.options.Host, j.from)
+		w.folder = nil // belongs to the interval
+		if err != nil {
+			return err
+		}
+	}
+	if j.buffer != nil {
+		if err := w.current.write(j.buffer); err != nil {
+			return err
+		}
+	}
+	if j.last || w.current.exchanges.size() > maxFile {
+		if err := w.current.commit(); err != nil {
+			return err
+		}
+		w.rows.Add(w.current.rows)
+		w.current = nil
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+package site
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"github.com/kscope/kscope/internal/inspect/diff"
+	"github.com/kscope/kscope/view"
+)
+
+// scripts returns the sources of kscope.js, in order. They share the object
+// kscope.
+func scripts() []string {
+	return []string{"core.js", "codes.js", "section.js", "bytes.js", "fragment.js", "card.js", "copy.js", "search.js",
+		"share.js", "ask.js", "pane.js", "verdict.js", "source.js", "play.js", "messages.js", "cursor.js", "alter.js", "jsonpane.js", "compare.js", "matrix.js", "home.js", "exercise.js", "election.js"}
+}
+
+// styles returns the sources of kscope.css, which follow those of packages view and diff.
+func styles() []string {
+	return []string{"base.css", "home.css", "message.css", "bytes.css", "reference.css", "play.css", "course.css", "election.css"}
+}
+
+// joined appends the named static files to text.
+func joined(text []byte, names []string) ([]byte, error) {
+	for _, name := range names {
+		source, err := embedded.ReadFile("static/" + name)
+		if err != nil {
+			return nil, err
+		}
+		text = append(text, withoutComments(source)...)
+	}
+	return text, nil
+}
+
+// withoutComments removes the comment lines of a script to make it smaller. It
+// assumes that no string in the script spans lines.
+func withoutComments(source []byte) (out []byte) {
+	for line := range bytes.Lines(source) {
+		if !bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("//")) {
+			out = append(out, line...)
+		}
+	}
+	return out
+}
+
+// assets returns the files that are not pages.
+func (s *Site) assets() ([]file, error) {
+	style, err := joined([]byte(view.Style()+diff.Style), styles())
+	if err != nil {
+		return nil, err
+	}
+	script, err := joined(nil, scripts())
+	if err != nil {
+		return nil, err
+	}
+	lessons, err := json.Marshal(view.Lessons())
+	if err != nil {
+		return nil, err
+	}
+	script = fmt.Appendf(script, "kscope.lessons = %s;\n", lessons)
+	icon, err := embedded.ReadFile("static/icon.svg")
+	if err != nil {
+		return nil, err
+	}
+	files := []file{fixed("kscope.css", style), fixed("kscope.js", script), fixed("icon.svg", icon), s.searchIndex()}
+	if s.opt.Engine != nil {
+		files = append(files, s.engine())
+	}
+	return files, nil
+}
+
+// engine returns the script with the engine.
+func (s *Site) engine() file {
+	return file{"engine.js", func(w io.Writer) error {
+		script, err := s.opt.Engine()
+		if err != nil {
+			return err
+		}
+		_, err = w.Write(script)
+		return err
+	}}
+}
+
+// fixed returns a file with constant contents.
+func fixed(path string, data []byte) file {
+	return file{path, func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	}}
+}
