@@ -80,9 +80,9 @@ func allowedImports(file string) (map[string][]string, error) {
 	return allowed, nil
 }
 
-// architecture compares the packages listed between the marks in
-// ARCHITECTURE.md with those in the list of imports.
-func architecture(t *Tree, allowed map[string][]string) []Finding {
+// architecture compares the folders listed between the marks in ARCHITECTURE.md with the
+// packages in the list of imports. A folder stands for all packages below it.
+func architecture(t *Tree, allowed map[string][]string) (found []Finding) {
 	const file = "ARCHITECTURE.md"
 	text, err := os.ReadFile(filepath.Join(t.Root, file))
 	if err != nil {
@@ -93,15 +93,21 @@ func architecture(t *Tree, allowed map[string][]string) []Finding {
 	if !ok {
 		return []Finding{{File: file, Text: "has no list between <!-- packages --> and <!-- /packages -->"}}
 	}
-	var names []string
+	packages := slices.Sorted(maps.Keys(allowed))
+	missing := slices.Clone(packages)
 	for line := range strings.Lines(list) {
-		if words := strings.Fields(line); len(words) > 1 {
-			names = append(names, words[0])
+		words := strings.Fields(line)
+		if len(words) < 2 {
+			continue
 		}
+		below := func(name string) bool { return in(name, words[0]) }
+		if !slices.ContainsFunc(packages, below) {
+			found = append(found, Finding{File: file, Text: "lists " + words[0] + ", which has no package"})
+		}
+		missing = slices.DeleteFunc(missing, below)
 	}
-	slices.Sort(names)
-	if want := slices.Sorted(maps.Keys(allowed)); !slices.Equal(names, want) {
-		return []Finding{{File: file, Text: fmt.Sprintf("lists the packages %v, not %v", names, want)}}
+	for _, name := range missing {
+		found = append(found, Finding{File: file, Text: "does not list the package " + name})
 	}
-	return nil
+	return found
 }
