@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -21,44 +20,6 @@ func must(err error) {
 		panic(err)
 	}
 }
-
-func (a *app) completeGlobals(root *cobra.Command) {
-	root.InitDefaultHelpCmd()
-	root.InitDefaultCompletionCmd()
-	if help, _, err := root.Find([]string{"help"}); err == nil {
-		help.Short, help.Long = "show the help of a command", "help shows the help of a command, like --help."
-		help.Example = "  kscope help decode"
-		help.Run, help.RunE = nil, func(_ *cobra.Command, args []string) error {
-			if found, rest, err := root.Find(args); err == nil && len(rest) == 0 {
-				return found.Help()
-			}
-			return a.noCommand(root, args[len(args)-1:])
-		}
-	}
-	if all, _, err := root.Find([]string{"completion"}); err == nil {
-		all.Short = "print a completion script for a shell"
-		all.Long = `completion prints a script that completes commands, flags, messages and
-versions. The help of each shell's command describes how to load it.`
-		all.Example = "  source <(kscope completion bash)\n  kscope completion zsh > \"${fpath[1]}/_kscope\""
-		all.Args, all.RunE = cobra.ArbitraryArgs, func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return cmd.Help()
-			}
-			return fmt.Errorf("no completion for shell %q; see kscope completion --help", args[0])
-		}
-	}
-	if bash, _, err := root.Find([]string{"completion", "bash"}); err == nil {
-		bash.PreRun = func(*cobra.Command, []string) { fmt.Fprintln(a.out, bashPrelude) }
-	}
-	complete(root, "color", colorNames())
-	must(root.RegisterFlagCompletionFunc("release", func(_ *cobra.Command, _ []string, toComplete string) ([]string, cobra.ShellCompDirective) {
-		return a.releaseNames(toComplete), cobra.ShellCompDirectiveNoFileComp
-	}))
-}
-
-// bashPrelude removes @ from the characters at which bash splits words, so that names
-// such as FetchRequest@17 can be completed.
-const bashPrelude = `COMP_WORDBREAKS=${COMP_WORDBREAKS//@/}`
 
 func (a *app) releaseNames(prefix string) []string {
 	c, err := a.codec()

@@ -17,10 +17,6 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// maxInput is the maximum size of an input, so that a large file that is passed by
-// mistake does not exhaust the memory.
-const maxInput = 1 << 30
-
 // decodeFlags are the flags of decode.
 type decodeFlags struct {
 	view    viewFlags

@@ -5,15 +5,12 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/inspect/requestlog"
@@ -174,43 +171,6 @@ func bodyIn(text []byte, name string) ([]byte, error) {
 		return nil, fmt.Errorf(`"message" in the JSON is %s, expected %s`, object.Message, name)
 	}
 	return object.Body, nil
-}
-
-// noteDropped reports fields of the JSON that the version of the message does not have.
-func (a *app) noteDropped(spec *message.Spec, json []byte) {
-	for _, f := range spec.Dropped(json) {
-		a.note("%s is ignored: %s does not have it, only versions %s", f.Name, spec, f.Versions)
-	}
-}
-
-// jsonArg returns the JSON of an argument: the argument itself, a file (@name), or
-// stdin (-).
-func (a *app) jsonArg(arg string) (text []byte, err error) {
-	name, isFile := strings.CutPrefix(arg, "@")
-	switch {
-	case isFile:
-		text, err = os.ReadFile(name)
-		if errors.Is(err, os.ErrNotExist) {
-			err = fmt.Errorf("%s: there is no such file", name)
-		}
-	case arg == "-":
-		name = "stdin"
-		a.promptFor("JSON")
-		text, err = io.ReadAll(a.in)
-	default:
-		return []byte(arg), nil
-	}
-	if err == nil && len(bytes.TrimSpace(text)) == 0 {
-		err = fmt.Errorf("%s: contains no JSON", name)
-	}
-	return text, err
-}
-
-// promptFor prints a note if stdin is a terminal, because the command would seem to hang.
-func (a *app) promptFor(what string) {
-	if term.IsTerminal(int(a.in.Fd())) {
-		a.note("reading %s from the terminal; end with Ctrl-D", what)
-	}
 }
 
 func (a *app) writeBytes(b []byte, format string) error {

@@ -67,7 +67,7 @@ are damaged, missing, unknown, or contradict earlier ones.`,
 				}
 			}
 			if f.output = remote.output; len(args) == 0 || isAddress(args[0]) {
-				t, err := remote.tail(cmd.Context(), args, quorum.TailOptions{Until: q.Offset, History: q.Oldest, Existing: true})
+				t, err := a.tail(cmd.Context(), remote, args, quorum.TailOptions{Until: q.Offset, History: q.Oldest, Existing: true})
 				if err != nil {
 					return err
 				}

@@ -3,15 +3,18 @@ package main
 import (
 	"encoding/json"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/view"
-	"github.com/spf13/cobra"
 )
 
 // onTerminal is the number of elements of an array that are shown on a terminal without
@@ -111,4 +114,35 @@ func writeDoc(w io.Writer, d *view.Doc, s *message.Spec, format string, o view.O
 		return err
 	}
 	return view.Grid(w, d, o)
+}
+
+// newTable returns a table on stdout. full turns off the shortening of lines.
+func (a *app) newTable(full bool) *table {
+	t := &table{out: a.out, held: [][]string{}}
+	if !full {
+		t.width = a.out.width()
+	}
+	return t
+}
+
+// table writes a whole table, whose last column is wrapped on terminals.
+func (a *app) table(rows [][]string) error {
+	t := a.newTable(false)
+	t.wraps = true
+	for _, row := range rows {
+		t.row(row...)
+	}
+	return t.close()
+}
+
+func featuresJSON(o *client.Offer) any {
+	all := []any{}
+	for _, name := range slices.Sorted(maps.Keys(o.Supported)) {
+		var level any
+		if v, ok := o.Finalized[name]; ok {
+			level = v.Hi
+		}
+		all = append(all, map[string]any{"name": name, "min": o.Supported[name].Lo, "max": o.Supported[name].Hi, "level": level})
+	}
+	return map[string]any{"epoch": o.FinalizedEpoch, "features": all}
 }

@@ -88,15 +88,3 @@ func quorumJSON(q *probe.Quorum) any {
 	return map[string]any{"leaderId": idJSON(q.Leader), "leaderEpoch": q.LeaderEpoch, "voters": append([]int32{}, q.Voters...),
 		"observers": append([]int32{}, q.Observers...), "addresses": q.Addrs}
 }
-
-func featuresJSON(o *client.Offer) any {
-	all := []any{}
-	for _, name := range slices.Sorted(maps.Keys(o.Supported)) {
-		var level any
-		if v, ok := o.Finalized[name]; ok {
-			level = v.Hi
-		}
-		all = append(all, map[string]any{"name": name, "min": o.Supported[name].Lo, "max": o.Supported[name].Hi, "level": level})
-	}
-	return map[string]any{"epoch": o.FinalizedEpoch, "features": all}
-}

@@ -51,7 +51,7 @@ func (a *app) quorumTailCommand() *cobra.Command {
 			case o.Until != quorum.End && o.Until < o.From:
 				return fmt.Errorf("--until %d is before --from %d", o.Until, o.From)
 			}
-			t, err := flags.tail(cmd.Context(), args, o)
+			t, err := a.tail(cmd.Context(), flags, args, o)
 			if err != nil {
 				return err
 			}
@@ -106,10 +106,10 @@ type quorumTail struct {
 	connect quorum.Options
 }
 
-func (f *quorumFlags) tail(ctx context.Context, args []string, o quorum.TailOptions) (t *quorumTail, err error) {
-	t = &quorumTail{TailOptions: o, app: f.app}
-	t.Lost = func(err error) { f.app.note("%v; waiting for a leader", err) }
-	t.Found = func(l quorum.Leader) { f.app.note("continuing with leader %d in epoch %d", l.ID, l.Epoch) }
+func (a *app) tail(ctx context.Context, f *quorumFlags, args []string, o quorum.TailOptions) (t *quorumTail, err error) {
+	t = &quorumTail{TailOptions: o, app: a}
+	t.Lost = func(err error) { a.note("%v; waiting for a leader", err) }
+	t.Found = func(l quorum.Leader) { a.note("continuing with leader %d in epoch %d", l.ID, l.Epoch) }
 	t.codec, t.addrs, t.connect, err = f.target(ctx, args)
 	return t, err
 }

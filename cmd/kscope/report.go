@@ -10,7 +10,6 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/traffic/rules"
 	tables "github.com/kscope/kscope/internal/traffic/table"
@@ -102,15 +101,6 @@ func (a *app) showFindings(all []rules.Finding, t *traffic) error {
 		a.note("to see an exchange: kscope capture %s --exchange %d", strings.Join(t.files, " "), all[0].Exchanges[0])
 	}
 	return err
-}
-
-// paragraph writes a text, which is wrapped and indented on a terminal.
-func (a *app) paragraph(indent, text string) {
-	text = oneLine(text)
-	if width := a.out.width(); width > 0 {
-		text = strings.ReplaceAll(prose.Wrap(text, max(width-2, 1)), "\n", "\n  ")
-	}
-	fmt.Fprintln(a.out, indent+text)
 }
 
 func (a *app) reportJSON(all []rules.Finding) (err error) {

@@ -3,30 +3,12 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"math"
-	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
-	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/prose/near"
-	"github.com/kscope/kscope/message"
 )
-
-// app contains the streams and the global flags, which all commands share.
-type app struct {
-	in       *os.File
-	out, err *screen
-	overdue  chan struct{} // receives a value if a command does not end after an interrupt
-	release  string
-	schemas  []string
-	color    string
-	quiet    bool // print no notes
-}
 
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
@@ -89,78 +71,40 @@ func (a *app) noCommand(cmd *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q%s", args[0], cmp.Or(hint, "; see kscope --help"))
 }
 
-// argCount checks that a command has from least to most arguments.
-func argCount(least, most int) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if len(args) >= least && len(args) <= most {
-			return nil
-		}
-		usage := cmd.CommandPath() + strings.TrimPrefix(cmd.Use, cmd.Name())
-		return fmt.Errorf("expected %s, found %s; see %s --help", usage, prose.Count(len(args), "argument"), cmd.CommandPath())
-	}
-}
-
-// atLeast checks that a command has n or more arguments.
-func atLeast(n int) cobra.PositionalArgs { return argCount(n, math.MaxInt) }
-
-func (a *app) checkGlobals(*cobra.Command, []string) error {
-	a.out.colors = a.colored()
-	return oneOf("--color", a.color, colorNames())
-}
-
-func colorNames() []string { return []string{"auto", "always", "never"} }
-
-// oneOf returns an error if a value is not in the list of allowed ones.
-func oneOf(what, value string, allowed []string) error {
-	if slices.Contains(allowed, value) {
-		return nil
-	}
-	return fmt.Errorf("%s %q is not one of %s%s", what, value, strings.Join(allowed, ", "), near.Hint(near.Some(value, allowed, 1)...))
-}
-
-// codec returns a codec for the global flags --release and --schemas.
-func (a *app) codec() (*message.Codec, error) {
-	c := catalog.Builtin()
-	if len(a.schemas) > 0 {
-		var err error
-		if c, err = c.WithSchemas(a.schemas...); err != nil {
-			return nil, err
+func (a *app) completeGlobals(root *cobra.Command) {
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	if help, _, err := root.Find([]string{"help"}); err == nil {
+		help.Short, help.Long = "show the help of a command", "help shows the help of a command, like --help."
+		help.Example = "  kscope help decode"
+		help.Run, help.RunE = nil, func(_ *cobra.Command, args []string) error {
+			if found, rest, err := root.Find(args); err == nil && len(rest) == 0 {
+				return found.Help()
+			}
+			return a.noCommand(root, args[len(args)-1:])
 		}
 	}
-	release := catalog.Release("")
-	if a.release != "" {
-		var err error
-		if release, err = c.ParseRelease(a.release); err != nil {
-			return nil, err
+	if all, _, err := root.Find([]string{"completion"}); err == nil {
+		all.Short = "print a completion script for a shell"
+		all.Long = `completion prints a script that completes commands, flags, messages and
+versions. The help of each shell's command describes how to load it.`
+		all.Example = "  source <(kscope completion bash)\n  kscope completion zsh > \"${fpath[1]}/_kscope\""
+		all.Args, all.RunE = cobra.ArbitraryArgs, func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return cmd.Help()
+			}
+			return fmt.Errorf("no completion for shell %q; see kscope completion --help", args[0])
 		}
 	}
-	return message.New(c, release), nil
+	if bash, _, err := root.Find([]string{"completion", "bash"}); err == nil {
+		bash.PreRun = func(*cobra.Command, []string) { fmt.Fprintln(a.out, bashPrelude) }
+	}
+	complete(root, "color", colorNames())
+	must(root.RegisterFlagCompletionFunc("release", func(_ *cobra.Command, _ []string, toComplete string) ([]string, cobra.ShellCompDirective) {
+		return a.releaseNames(toComplete), cobra.ShellCompDirectiveNoFileComp
+	}))
 }
 
-// colored reports whether to use colors. --color takes precedence over NO_COLOR
-// (https://no-color.org), and NO_COLOR over the terminal.
-func (a *app) colored() bool {
-	switch a.color {
-	case "always":
-		return true
-	case "never":
-		return false
-	}
-	return os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && term.IsTerminal(int(a.out.Fd()))
-}
-
-// note prints a remark to stderr, so that stdout contains only the result.
-func (a *app) note(format string, args ...any) {
-	if !a.quiet {
-		a.tell("note: " + fmt.Sprintf(format, args...))
-	}
-}
-
-// tell prints a line to stderr. On a terminal, it is wrapped.
-func (a *app) tell(text string) {
-	text = oneLine(text)
-	if width := a.err.width(); width > 0 {
-		text = prose.Wrap(text, width)
-	}
-	fmt.Fprintln(a.err, text)
-}
+// bashPrelude removes @ from the characters at which bash splits words, so that names
+// such as FetchRequest@17 can be completed.
+const bashPrelude = `COMP_WORDBREAKS=${COMP_WORDBREAKS//@/}`

@@ -34,16 +34,6 @@ type screen struct {
 
 func newScreen(f *os.File) *screen { return &screen{file: f, text: f} }
 
-// render returns what a function prints, as it would appear on the terminal.
-func (a *app) render(write func(*app) error) string {
-	var b strings.Builder
-	inner := *a
-	inner.out = &screen{file: a.out.file, text: &b, colors: a.out.colors}
-	inner.err = inner.out
-	inner.finish(write(&inner))
-	return b.String()
-}
-
 // redirect sends further text to another writer.
 func (s *screen) redirect(w io.Writer) {
 	s.mu.Lock()

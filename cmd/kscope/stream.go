@@ -1,15 +1,19 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/message"
 )
 
 // stream converts the vector lines of a file, or of stdin if args is empty.
@@ -57,3 +61,44 @@ func (a *app) open(name string) (io.ReadCloser, error) {
 	}
 	return os.Open(name)
 }
+
+// noteDropped reports fields of the JSON that the version of the message does not have.
+func (a *app) noteDropped(spec *message.Spec, json []byte) {
+	for _, f := range spec.Dropped(json) {
+		a.note("%s is ignored: %s does not have it, only versions %s", f.Name, spec, f.Versions)
+	}
+}
+
+// jsonArg returns the JSON of an argument: the argument itself, a file (@name), or
+// stdin (-).
+func (a *app) jsonArg(arg string) (text []byte, err error) {
+	name, isFile := strings.CutPrefix(arg, "@")
+	switch {
+	case isFile:
+		text, err = os.ReadFile(name)
+		if errors.Is(err, os.ErrNotExist) {
+			err = fmt.Errorf("%s: there is no such file", name)
+		}
+	case arg == "-":
+		name = "stdin"
+		a.promptFor("JSON")
+		text, err = io.ReadAll(a.in)
+	default:
+		return []byte(arg), nil
+	}
+	if err == nil && len(bytes.TrimSpace(text)) == 0 {
+		err = fmt.Errorf("%s: contains no JSON", name)
+	}
+	return text, err
+}
+
+// promptFor prints a note if stdin is a terminal, because the command would seem to hang.
+func (a *app) promptFor(what string) {
+	if term.IsTerminal(int(a.in.Fd())) {
+		a.note("reading %s from the terminal; end with Ctrl-D", what)
+	}
+}
+
+// maxInput is the maximum size of an input, so that a large file that is passed by
+// mistake does not exhaust the memory.
+const maxInput = 1 << 30

@@ -25,25 +25,6 @@ type table struct {
 	err    error
 }
 
-// newTable returns a table on stdout. full turns off the shortening of lines.
-func (a *app) newTable(full bool) *table {
-	t := &table{out: a.out, held: [][]string{}}
-	if !full {
-		t.width = a.out.width()
-	}
-	return t
-}
-
-// table writes a whole table, whose last column is wrapped on terminals.
-func (a *app) table(rows [][]string) error {
-	t := a.newTable(false)
-	t.wraps = true
-	for _, row := range rows {
-		t.row(row...)
-	}
-	return t.close()
-}
-
 // row adds a row.
 func (t *table) row(cells ...string) {
 	for i := range cells {
