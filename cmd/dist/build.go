@@ -112,7 +112,7 @@ func (b *builder) addDocuments(ctx context.Context) error {
 // build builds kscope with the playground, with additional variables and build tags.
 func (b *builder) build(ctx context.Context, env []string, tags, name string) error {
 	_, err := b.run(ctx, append(env, "CGO_ENABLED=0"), "go", "build", "-trimpath", "-buildvcs=false", "-tags=engine,"+tags,
-		"-overlay="+b.overlay, "-ldflags=-s -w -X main.released="+b.version, "-o", name, program)
+		"-overlay="+b.overlay, "-ldflags=-s -w -X github.com/kscope/kscope/internal/cli.released="+b.version, "-o", name, program)
 	return err
 }
 

@@ -10,6 +10,8 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/cli"
+	"github.com/kscope/kscope/internal/cli/env"
 	invented "github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/message"
 )
@@ -42,7 +44,7 @@ func BenchmarkCapture(b *testing.B) {
 	for title, flags := range map[string][]string{"list": nil, "json": {"-o", "json", "--full"}, "parquet": {"-o", "parquet:" + b.TempDir()}} {
 		b.Run(title, func(b *testing.B) {
 			for b.Loop() {
-				root := (&app{out: newScreen(null), err: newScreen(null)}).root()
+				root := cli.Root(env.New(nil, null, null))
 				root.SetArgs(append([]string{"capture", name}, flags...))
 				if err := root.Execute(); err != nil {
 					b.Fatal(err)

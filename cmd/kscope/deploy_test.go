@@ -5,6 +5,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/cli"
+	"github.com/kscope/kscope/internal/cli/env"
 )
 
 // TestDeploy checks that the commands in the examples for systemd and Kubernetes have only
@@ -26,7 +29,7 @@ func TestDeploy(t *testing.T) {
 		args["kubernetes"] = append(args["kubernetes"], string(line[1]))
 	}
 	for _, name := range []string{"systemd", "kubernetes"} {
-		root := (&app{in: os.Stdin, out: newScreen(os.Stdout), err: newScreen(os.Stderr)}).root()
+		root := cli.Root(env.New(os.Stdin, os.Stdout, os.Stderr))
 		cmd, rest, err := root.Find(args[name])
 		if err != nil || cmd.Name() != "capture" {
 			t.Errorf("%s: %q: %v", name, args[name], err)

@@ -6,7 +6,6 @@
 //	kscope encode MetadataRequest@12 '{"topics":null}' --unit frame
 //
 // Results go to standard output and everything else to standard error. Exit codes: 0
-// success, 1 damaged input or a failed check, 2 any other error. Each file of this
-// package contains one command with its flags and output; the work is done by other
-// packages of this module.
+// success, 1 damaged input or a failed check, 2 any other error. The commands are in
+// internal/cli; the scripts in testdata specify them.
 package main

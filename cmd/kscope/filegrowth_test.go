@@ -18,6 +18,8 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/cli"
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/inspect/requestlog"
 	"github.com/kscope/kscope/internal/web/session"
@@ -223,7 +225,7 @@ func TestFileGrowth(t *testing.T) {
 	for _, h := range growthCases() {
 		t.Run(h.args+" "+h.name, func(t *testing.T) {
 			each := checkLinear(t, "allocated bytes", cmp.Or(h.size, 16<<10), 1<<20, func(n int) int64 {
-				root := (&app{in: null, out: newScreen(null), err: newScreen(null)}).root()
+				root := cli.Root(env.New(null, null, null))
 				root.SetArgs(h.arguments(t, n))
 				return allocated(func() { err = root.Execute() })
 			})

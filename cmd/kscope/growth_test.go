@@ -10,6 +10,8 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/internal/cli"
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 )
@@ -116,7 +118,7 @@ func TestGrowth(t *testing.T) {
 				args[1] = hostileNode(t, n)
 				var before, after runtime.MemStats
 				runtime.ReadMemStats(&before)
-				root := (&app{in: null, out: newScreen(null), err: newScreen(null)}).root()
+				root := cli.Root(env.New(null, null, null))
 				root.SetArgs(args)
 				err := root.Execute()
 				runtime.ReadMemStats(&after)

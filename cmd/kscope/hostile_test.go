@@ -14,6 +14,8 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/cli"
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 )
@@ -129,7 +131,7 @@ func TestHostileNames(t *testing.T) {
 	for _, args := range commands {
 		checkPrintable(t, strconv.Quote(strings.Join(args, " ")), execute(t, args...))
 	}
-	for _, cmd := range (&app{out: newScreen(os.Stdout), err: newScreen(os.Stderr)}).root().Commands() {
+	for _, cmd := range cli.Root(env.New(nil, os.Stdout, os.Stderr)).Commands() {
 		if !slices.ContainsFunc(commands, func(args []string) bool { return args[0] == cmd.Name() }) {
 			t.Errorf("%s is not tested", cmd.Name())
 		}

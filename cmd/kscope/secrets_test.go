@@ -14,6 +14,12 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/cli"
+	"github.com/kscope/kscope/internal/cli/decodecmd"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/cli/nodecmd"
+	"github.com/kscope/kscope/internal/cli/trafficcmd"
+	"github.com/kscope/kscope/internal/term"
 	packet "github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/layout"
@@ -53,10 +59,10 @@ func execute(t *testing.T, args ...string) string {
 		t.Fatal(err)
 	}
 	defer out.Close()
-	a := &app{in: os.Stdin, out: newScreen(out), err: newScreen(out)}
-	root := a.root()
+	a := &env.Env{In: os.Stdin, Out: term.NewScreen(out), Err: term.NewScreen(out)}
+	root := cli.Root(a)
 	root.SetArgs(args)
-	a.finish(root.Execute())
+	a.Finish(root.Execute())
 	text, err := os.ReadFile(out.Name())
 	if err != nil {
 		t.Fatal(err)
@@ -145,7 +151,7 @@ func TestSecretsAreHidden(t *testing.T) {
 // effect.
 func checkDecode(t *testing.T, data []byte, as string, reveal bool) {
 	t.Helper()
-	for _, output := range append(readingFormats(), "table") {
+	for _, output := range append(decodecmd.ReadingFormats(), "table") {
 		args := []string{"decode", hex.EncodeToString(data), "--full", "-o", output, "--as", as}
 		if got := execute(t, args...); leaks(got) {
 			t.Errorf("%s: %s contains a secret:\n%s", as, output, got)
@@ -165,7 +171,7 @@ func TestCaptureHidesSecrets(t *testing.T) {
 	for _, output := range []string{"table", "json", "json --full", "nodes", "short", "tree", "page", "hex", "dump", "body", "html"} {
 		args := append([]string{"capture", name, "-o"}, strings.Fields(output)...)
 		bodies := output != "table" && output != "json"
-		if !slices.Contains(listFormats, strings.Fields(output)[0]) {
+		if !slices.Contains(trafficcmd.ListFormats, strings.Fields(output)[0]) {
 			args = append(args, "--follow", "1")
 		}
 		if got := execute(t, args...); leaks(got) || len(got) < 50 {
@@ -201,14 +207,14 @@ func checkExchangeLog(t *testing.T, c *message.Codec, request []byte) {
 	t.Helper()
 	for _, reveal := range []bool{false, true} {
 		name := filepath.Join(t.TempDir(), "log")
-		l, err := (&app{err: newScreen(os.Stderr)}).exchangeLog(c, &mockFlags{log: name, quiet: true, reveal: reveal})
+		l, err := nodecmd.NewExchangeLog(env.New(nil, nil, os.Stderr), c, name, true, reveal)
 		if err != nil {
 			t.Fatal(err)
 		}
 		x := &mock.Exchange{}
 		x.Request.Frame = request
-		l.add(x)
-		if err := l.close(); err != nil {
+		l.Add(x)
+		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(name)

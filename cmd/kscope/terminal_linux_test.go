@@ -18,6 +18,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/record"
 )
 
@@ -63,7 +65,7 @@ func TestInterruptPassword(t *testing.T) {
 		control, terminal := openTerminal(t)
 		cmd := exec.Command(program)
 		cmd.Args = append(append([]string{"kscope"}, args...), "--sasl", "PLAIN", "--user", "a")
-		cmd.Env = append(os.Environ(), passwordVariable+"=")
+		cmd.Env = append(os.Environ(), env.PasswordVariable+"=")
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, terminal
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 		if err := cmd.Start(); err != nil {
@@ -80,7 +82,7 @@ func TestInterruptPassword(t *testing.T) {
 		}
 		control.Write([]byte{3}) // Ctrl-C
 		failed := (*exec.ExitError)(nil)
-		if err := cmd.Wait(); !errors.As(err, &failed) || failed.ExitCode() != exitInterrupted {
+		if err := cmd.Wait(); !errors.As(err, &failed) || failed.ExitCode() != env.ExitInterrupted {
 			t.Errorf("%v: %v", args, err)
 		}
 		if !hasEcho(t, terminal) {
@@ -153,8 +155,8 @@ func TestBrokenPipe(t *testing.T) {
 	}
 	defer w.Close()
 	r.Close()
-	a := &app{out: newScreen(w), err: newScreen(w)}
-	ctx, stop := a.withCleanup(t.Context())
+	a := &env.Env{Out: term.NewScreen(w), Err: term.NewScreen(w)}
+	ctx, stop := a.WithCleanup(t.Context())
 	defer stop()
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGPIPE)
@@ -166,7 +168,7 @@ func TestBrokenPipe(t *testing.T) {
 	if ctx.Err() != nil {
 		t.Error("a write to a closed connection has canceled the context")
 	}
-	if fmt.Fprint(a.out, "result"); ctx.Err() == nil {
+	if fmt.Fprint(a.Out, "result"); ctx.Err() == nil {
 		t.Error("a write to the closed output has not canceled the context")
 	}
 }
@@ -198,7 +200,7 @@ func interrupt(t *testing.T, cmd *exec.Cmd, temporary string) {
 	cmd.Process.Signal(os.Interrupt)
 	cmd.Wait()
 	status, ok := cmd.ProcessState.Sys().(syscall.WaitStatus)
-	if !ok || status.ExitStatus() != exitInterrupted && !(status.Signaled() && status.Signal() == syscall.SIGINT) {
+	if !ok || status.ExitStatus() != env.ExitInterrupted && !(status.Signaled() && status.Signal() == syscall.SIGINT) {
 		t.Errorf("%v", cmd.ProcessState)
 	}
 	if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {

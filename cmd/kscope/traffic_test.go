@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/cli/env"
 	packet "github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/message"
 )
@@ -52,7 +53,7 @@ func TestInterruptPipe(t *testing.T) {
 	cmd.Process.Signal(os.Interrupt)
 	in.Close()
 	err = cmd.Wait()
-	if cmd.ProcessState.ExitCode() == exitInterrupted {
+	if cmd.ProcessState.ExitCode() == env.ExitInterrupted {
 		t.Skip("the program had too little time for the rest of the pipe")
 	}
 	if err != nil || !bytes.Contains(out.Bytes(), []byte(`"api":"Produce"`)) {

@@ -24,7 +24,7 @@ func bans() []ban {
 		{pkg: "fmt", names: []string{"Print", "Printf", "Println"}, why: "write to an io.Writer that the caller passes", but: []string{"cmd", "interop/bench", "internal/web/site/learn/topics"}},
 		{names: []string{"panic"}, why: "return an error", but: []string{
 			"catalog/catalog.go",     // the built-in data is invalid, which tests exclude
-			"cmd/kscope/complete.go", // a completion is defined for a missing flag
+			"internal/cli/env/complete.go", // a completion is defined for a missing flag
 		}},
 		{names: []string{"print", "println"}, why: "write to an io.Writer that the caller passes", tests: true},
 		{pkg: "reflect", why: "use layouts, which describe all types"},

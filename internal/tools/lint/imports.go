@@ -96,15 +96,16 @@ func architecture(t *Tree, allowed map[string][]string) (found []Finding) {
 	packages := slices.Sorted(maps.Keys(allowed))
 	missing := slices.Clone(packages)
 	for line := range strings.Lines(list) {
-		words := strings.Fields(line)
-		if len(words) < 2 {
-			continue
+		for word := range strings.FieldsSeq(line) {
+			folder, more := strings.CutSuffix(word, ",")
+			below := func(name string) bool { return in(name, folder) }
+			if !slices.ContainsFunc(packages, below) {
+				found = append(found, Finding{File: file, Text: "lists " + folder + ", which has no package"})
+			}
+			if missing = slices.DeleteFunc(missing, below); !more {
+				break
+			}
 		}
-		below := func(name string) bool { return in(name, words[0]) }
-		if !slices.ContainsFunc(packages, below) {
-			found = append(found, Finding{File: file, Text: "lists " + words[0] + ", which has no package"})
-		}
-		missing = slices.DeleteFunc(missing, below)
 	}
 	for _, name := range missing {
 		found = append(found, Finding{File: file, Text: "does not list the package " + name})

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package main
-
-import "time"
-
-// processorTime is only needed for captures from interfaces, which need Linux.
-func processorTime() time.Duration { return 0 }

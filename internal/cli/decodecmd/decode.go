@@ -1,0 +1,209 @@
+package decodecmd
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/explain"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/inspect/input"
+	"github.com/kscope/kscope/internal/inspect/requestlog"
+	"github.com/kscope/kscope/internal/inspect/vector"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/jsonform"
+	"github.com/kscope/kscope/tape"
+)
+
+// Flags are the flags of decode.
+type Flags struct {
+	View    env.ViewFlags
+	as      string
+	request string
+	input   string
+	JSON    jsonform.Options
+	stream  bool
+	topic   string
+	Reveal  bool
+	frame   int
+	where   string
+	fields  string
+}
+
+// check returns an error for flags that cannot be combined, and for invalid values.
+func (f *Flags) check() error {
+	switch o := f.View.Output; {
+	case f.frame < 0:
+		return fmt.Errorf("--frame: expected the number of a message from 1 on, found %d", f.frame)
+	case f.fields != "" && o != "short" && o != "table" && o != "json":
+		return fmt.Errorf("--fields cannot be used with -o %s, only with table and json", o)
+	case f.View.Path != "" && (f.fields != "" || o == "table"):
+		return errors.New("--path shows parts of messages, and cannot be used with a table; use --fields")
+	}
+	return nil
+}
+
+func decodeHelp() string {
+	return `decode shows the names and values of a message, without lengths and fields that
+have their default; -o tree shows the meaning of each byte. If the bytes are
+damaged, decode shows the position of the error, the likely cause, and everything
+before it.
+
+INPUT is text, a file, or - for stdin, which is the default. It can contain raw
+bytes, hex, base64, a dump of xxd, hexdump, tcpdump or Wireshark, a literal of
+Go, Rust, Python, Java, C, Erlang or Node.js, or a line of Kafka's request log. The
+format is detected, and found inside log lines, code and posts.
+
+The type of requests, record batches and metadata records is detected too.
+Responses do not contain their type: the most likely one is used, and a note says
+how sure that is. --as or --request removes the doubt.
+--as accepts a message in a frame (FetchResponse@17) or its body alone
+(body:FetchResponse@17), records, batch, record, and primitive types such as
+compact_string.
+
+If the input has several messages, such as a stream or several packets, decode
+lists them. A response is read with its request if that comes first. --frame
+selects a message by its number, --where by a condition. --fields shows single
+fields. Both accept the fields of messages, at any depth, and
+` + prose.Wrap(prose.List(factNames()), 80) + `.
+
+-o json writes an object for each message, which encode accepts:
+{"message":"FetchRequest","version":17,"unit":"frame","correlationId":7,
+"clientId":"app","body":{...}}, and "error" if the message is damaged. The body has
+the JSON format of Kafka's own tools. -o body writes it alone, as -o json does if
+--as selects a body, records or a primitive type.
+
+Fields with nested messages are decoded as well: the metadata and assignments of
+group members, requests in envelopes, SASL tokens, metrics, and records of
+internal topics.
+
+Secrets are hidden in all outputs unless --reveal is given: passwords, keys,
+tokens, proofs and sensitive configurations. They are ** in hex and
+{"_hidden":true} in JSON, which encode rejects. Their sizes and the checksums
+over them remain visible.
+
+With --stream, decode reads JSON Lines with "message", "version" and "hex", and
+adds "json" to each of them. That is lossless and includes secrets.`
+}
+
+func (a *app) decodeCommand() *cobra.Command {
+	var f Flags
+	cmd := &cobra.Command{
+		Use:   "decode [INPUT]",
+		Short: "decode a message, and explain errors in it",
+		Long:  decodeHelp(),
+		Example: `  kscope decode 00000010001200000000000100066b73636f7065
+  kscope decode message.bin --as FetchResponse@17 -o json
+  kscope decode response.hex --request request.hex
+  xxd message.bin | kscope decode
+  kscope decode stream.bin --where 'api=Produce topic=orders errors'
+  kscope decode stream.bin --fields correlationId,clientId,topics[*].name
+  kscope decode --stream < lines.jsonl`,
+		Args: env.ArgCount(0, 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.check(); err != nil {
+				return err
+			}
+			c, err := a.Codec()
+			if err != nil {
+				return err
+			}
+			if f.stream {
+				if err := env.StreamAlone(cmd, "as", "request", "input", "output", "path", "full", "topic", "reveal", "frame", "where", "fields"); err != nil {
+					return err
+				}
+				coder := vector.New(c)
+				coder.JSON = f.JSON
+				return a.Stream(args, coder.Decode)
+			}
+			return a.decode(c, append(args, "")[0], &f)
+		},
+	}
+	f.add(cmd)
+	a.CompleteAs(cmd)
+	return cmd
+}
+
+func (f *Flags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.as, "as", "", "`type` of the bytes: [frame:|payload:|body:]MESSAGE, records, batch, record, or a primitive type")
+	flags.StringVar(&f.request, "request", "", "`INPUT` with the request of the response to decode")
+	flags.StringVar(&f.input, "input", string(input.FormatAuto), "`format` of the input: "+strings.Join(inputFormats(), ", "))
+	flags.BoolVar(&f.JSON.OpaqueRecords, "opaque-records", false, "show records as base64 in JSON")
+	flags.BoolVar(&f.JSON.Unpacked, "unpacked", false, "omit the compressed bytes of batches in JSON; encoding compresses the records again, possibly to other bytes")
+	flags.StringVar(&f.topic, "topic", "", "`topic` of batches that are not part of a message, such as __consumer_offsets")
+	flags.BoolVar(&f.Reveal, "reveal", false, env.RevealUsage)
+	flags.BoolVar(&f.stream, "stream", false, "read and write JSON Lines")
+	flags.IntVar(&f.frame, "frame", 0, "show only the message with this `number`, from 1 on")
+	flags.StringVar(&f.where, "where", "", "show only messages for which this `condition` holds, such as 'api=Fetch topic=orders'")
+	flags.StringVar(&f.fields, "fields", "", "show these `paths` as columns, such as correlationId,topics[*].name; -o json writes JSON Lines")
+	f.View.Add(cmd, append(ReadingFormats(), "table"))
+	env.Complete(cmd, "input", inputFormats())
+}
+
+func inputFormats() []string {
+	var names []string
+	for _, f := range input.Formats() {
+		names = append(names, string(f))
+	}
+	return names
+}
+
+// readRequest reads the request that --request contains. Without the flag, the reading
+// is empty.
+func (a *app) readRequest(x *explain.Explainer, f *Flags) (*explain.Reading, error) {
+	if f.request == "" {
+		return &explain.Reading{Tape: &tape.Tape{}}, nil
+	}
+	data, err := Load(a.Env, x, f.request, f.input)
+	if err != nil {
+		return nil, fmt.Errorf("--request: %w", err)
+	}
+	r, err := x.ReadRequest(data)
+	if err != nil {
+		return nil, fmt.Errorf("--request: %w", err)
+	}
+	return r, nil
+}
+
+// Load reads an input, and returns its first message if it has several dumps.
+func Load(e *env.Env, x *explain.Explainer, arg, format string) ([]byte, error) {
+	a := &app{e}
+	pieces, err := a.loadAll(x, explain.As{}, arg, format)
+	if err != nil {
+		return nil, err
+	}
+	return pieces[0], nil
+}
+
+// loadAll reads an input: one or more pieces, which have one or more messages each. Headers
+// of network packets are removed. In a text with several literals, x selects those that are
+// messages.
+func (a *app) loadAll(x *explain.Explainer, as explain.As, arg, format string) ([][]byte, error) {
+	if arg == "" || arg == "-" {
+		a.PromptFor("bytes")
+	}
+	res, err := input.Load(arg, a.In, input.Format(format), env.MaxInput)
+	if err != nil {
+		return nil, err
+	}
+	if pcap.IsCapture(res.Data) {
+		return nil, errors.New("this is a capture file, not a message; use kscope capture, stats or report")
+	}
+	res = res.Choose(func(parts [][]byte) []int { return x.Pick(parts, as) })
+	if res.Note != "" {
+		a.Note("%s", res.Note)
+	}
+	if res.Format != input.FormatRequestLog {
+		return explain.Join(res.Dumps()), nil
+	}
+	c, err := a.Codec()
+	if err != nil {
+		return nil, err
+	}
+	data, err := requestlog.Frames(c, res.Data)
+	return [][]byte{data}, err
+}

@@ -1,0 +1,249 @@
+package decodecmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"iter"
+	"strings"
+
+	"github.com/kscope/kscope/explain"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/inspect/input"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/match"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/nested"
+	"github.com/kscope/kscope/query"
+	"github.com/kscope/kscope/subject"
+	"github.com/kscope/kscope/view"
+)
+
+// Decoder shows the messages of an input.
+type Decoder struct {
+	app     *app
+	codec   *message.Codec
+	flags   *Flags
+	as      explain.As
+	request *explain.Reading   // of --request; empty without it
+	reader  *explain.Explainer // for the output format
+	deep    *explain.Explainer // also reads nested fields
+
+	names    *message.Names
+	subjects *subject.Reader
+	where    *query.Filter[*decoded]
+	columns  *query.Columns[*decoded]
+	total    int // messages in the input
+	damaged  bool
+}
+
+func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
+	d, err := NewDecoder(a.Env, c, f)
+	if err != nil {
+		return err
+	}
+	pieces, err := a.loadAll(d.reader, d.as, arg, f.input)
+	if e, ok := errors.AsType[*input.Error](err); ok && f.View.Output == "short" && strings.Contains(strings.TrimSpace(e.Text), " ") {
+		if line, unknown := explainError(c.Catalog, []string{e.Text[:min(len(e.Text), maxLog)]}); unknown == nil {
+			a.Note("the text contains no bytes; explained as a log line, as by kscope error")
+			return cmp.Or(a.writeExplained(line, "text"), env.ErrDamage)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	all, err := d.messages(pieces)
+	if err != nil {
+		return err
+	}
+	if err := d.show(all); err != nil {
+		return err
+	}
+	if d.damaged {
+		return env.ErrDamage
+	}
+	return nil
+}
+
+// NewDecoder returns a Decoder for the flags of decode.
+func NewDecoder(e *env.Env, c *message.Codec, f *Flags) (*Decoder, error) {
+	a := &app{e}
+	d := &Decoder{app: a, codec: c, flags: f, names: message.NewNames(c.Catalog), subjects: subject.NewReader(c.Catalog)}
+	list := &query.List[*decoded]{Facts: d.facts(), Messages: func(m *decoded) []*view.Doc { return []*view.Doc{m.doc} }}
+	var err error
+	if d.where, err = list.Filter(f.where); err != nil {
+		return nil, fmt.Errorf("--where: %w", err)
+	}
+	if d.columns, err = list.Columns(f.fields); err != nil {
+		return nil, fmt.Errorf("--fields: %w", err)
+	}
+	inside := nested.Options{Topic: f.topic}
+	d.reader = explain.New(c)
+	d.deep = d.reader.WithNester(nested.New(c, inside))
+	if d.as, err = d.reader.ParseAs(f.as); err != nil {
+		return nil, err
+	}
+	if u := message.Unit(d.as.Unit); f.View.Output == "json" && f.fields == "" && u != "" && u != message.Frame && u != message.Payload {
+		f.View.Output = "body" // there is no header, and the user knows the type
+	}
+	if d.request, err = a.readRequest(d.deep, f); err != nil {
+		return nil, err
+	}
+	if inside.Enveloped = nested.Enveloped(d.request.Tape); inside.Enveloped != nil {
+		d.deep = d.reader.WithNester(nested.New(c, inside))
+	}
+	if !IsBody(f.View.Output) || f.View.Path != "" || f.where != "" || f.fields != "" {
+		d.reader = d.deep
+	}
+	d.names.Learn(d.request.Tape)
+	return d, nil
+}
+
+// IsBody reports whether a format is Kafka's JSON, which represents nested fields as
+// base64.
+func IsBody(output string) bool { return output == "json" || output == "body" }
+
+// messages returns the messages of an input that --where selects. The error is about
+// invalid arguments.
+func (d *Decoder) messages(pieces [][]byte) (iter.Seq[*decoded], error) {
+	var parts []iter.Seq2[int, *explain.Reading]
+	for _, data := range pieces {
+		part, err := d.reader.All(data, d.as, d.request.Request)
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, part)
+	}
+	return func(yield func(*decoded) bool) {
+		start := 0
+		for i, part := range parts {
+			for offset, r := range part {
+				d.total++
+				m := d.decoded(r, start+offset)
+				if (d.flags.frame == 0 || d.flags.frame == d.total) && d.where.Holds(m) && !yield(m) {
+					return
+				}
+			}
+			start += len(pieces[i])
+		}
+	}, nil
+}
+
+// decoded prepares a reading for output.
+func (d *Decoder) decoded(r *explain.Reading, offset int) *decoded {
+	d.names.Learn(r.Tape)
+	if !d.flags.Reveal {
+		r = d.deep.Redact(r)
+	}
+	m := &decoded{Reading: r, number: d.total, offset: offset, doc: &view.Doc{Tape: r.Tape, Names: d.names}}
+	d.subjects.Read(&m.about, r.Tape)
+	return m
+}
+
+// show writes the messages: a single one, or a request with its response, in the given
+// format, and more as a list unless the user chose a format.
+func (d *Decoder) show(all iter.Seq[*decoded]) error {
+	next, stop := iter.Pull(all)
+	defer stop()
+	var first []*decoded // enough to choose the form
+	for len(first) < 3 {
+		m, ok := next()
+		if !ok {
+			break
+		}
+		first = append(first, m)
+	}
+	if len(first) == 0 {
+		return d.nothing()
+	}
+	rest := func(yield func(*decoded) bool) {
+		for i, ok := 0, true; ok; i++ {
+			var m *decoded
+			if i < len(first) {
+				m = first[i]
+			} else if m, ok = next(); !ok {
+				return
+			}
+			d.damaged = d.damaged || m.Damaged
+			ok = yield(m)
+		}
+	}
+	f := d.flags
+	isExchange := len(first) == 2 && first[1].answers(first[0])
+	switch {
+	case f.fields != "":
+		return d.columnsOf(rest)
+	case f.View.Output == "table", f.View.Output == "short" && f.View.Path == "" && len(first) > 1 && !isExchange:
+		return d.list(rest)
+	}
+	return WriteReadings(d.app.Env, func(yield func(*explain.Reading) bool) {
+		for m := range rest {
+			if len(first) == 1 {
+				d.notes(m)
+			}
+			if !yield(m.Reading) {
+				return
+			}
+		}
+	}, d.names, f)
+}
+
+// notes prints the remarks on the only message that is shown.
+func (d *Decoder) notes(m *decoded) {
+	if d.total > 1 {
+		d.app.Note("message %d, at offset 0x%04x", m.number, m.offset)
+	}
+	for _, text := range m.Notes {
+		if strings.HasPrefix(text, "detected: ") && !IsLines(d.flags.View.Output) {
+			continue // the message has its name on the first line
+		}
+		d.app.Note("%s", text)
+	}
+}
+
+// list writes a line for each message.
+func (d *Decoder) list(all iter.Seq[*decoded]) error {
+	t := d.app.NewTable(d.flags.View.Full)
+	t.Row(listHeads()...)
+	for m := range all {
+		t.Row(d.listRow(m)...)
+	}
+	return t.Close()
+}
+
+// columnsOf writes the columns of --fields, as a table or as JSON Lines.
+func (d *Decoder) columnsOf(all iter.Seq[*decoded]) error {
+	defer func() { d.unfound("--fields", d.columns.Unfound()) }()
+	if d.flags.View.Output == "json" {
+		for m := range all {
+			if _, err := d.app.Out.Write(append(d.columns.AppendJSON(nil, m), '\n')); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	t := d.app.NewTable(d.flags.View.Full)
+	t.Row(d.columns.Heads()...)
+	for m := range all {
+		t.Row(d.columns.Cells(m)...)
+	}
+	return t.Close()
+}
+
+// nothing explains why no message was selected.
+func (d *Decoder) nothing() error {
+	if d.flags.frame > d.total {
+		return fmt.Errorf("--frame %d: the input has %s", d.flags.frame, prose.Count(d.total, "message"))
+	}
+	d.app.Note("--where selects none of %s", prose.Count(d.total, "message"))
+	d.unfound("--where", d.where.Unfound())
+	return nil
+}
+
+// unfound reports paths that no message has.
+func (d *Decoder) unfound(flag string, paths []match.Path) {
+	for _, p := range paths {
+		d.app.Note("%s: no message has %s%s", flag, p, near.Hint(near.Some(p.String(), factNames(), 1)...))
+	}
+}

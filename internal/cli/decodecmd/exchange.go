@@ -1,0 +1,65 @@
+package decodecmd
+
+import (
+	"iter"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/explain"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/message"
+)
+
+// ExchangeText returns both messages of an exchange in an output format. x may be nil.
+func ExchangeText(e *env.Env, c *message.Codec, x *exchange.Exchange, number int, format string, reveal bool) string {
+	a := &app{e}
+	if x == nil {
+		return "There are no messages for this line."
+	}
+	return a.Render(func(e *env.Env) error {
+		d, err := NewDecoder(e, c, &Flags{Reveal: reveal, View: env.ViewFlags{Output: format}})
+		if err != nil {
+			return err
+		}
+		return d.ShowExchange(&capture.Exchange{Exchange: *x, Number: number})
+	})
+}
+
+// ShowExchange writes both messages of an exchange.
+func (d *Decoder) ShowExchange(x *capture.Exchange) error {
+	if n := x.Request.Missing + x.Response.Missing; n > 0 {
+		d.app.Note("exchange %d: %s not captured", x.Number, prose.CountOf(n, "byte was", "bytes were"))
+	}
+	var all []*explain.Reading
+	read := func(m *exchange.Message, request *message.RequestHead) error {
+		if m.Frame == nil {
+			return nil
+		}
+		r, err := d.reader.Read(m.Frame, explain.As{}, request)
+		all = append(all, r)
+		return err
+	}
+	if err := read(&x.Request, nil); err != nil {
+		return err
+	}
+	var request *message.RequestHead
+	if head, ok := x.Head(); ok {
+		request = &head
+	}
+	if err := read(&x.Response, request); err != nil {
+		return err
+	}
+	return d.show(d.readings(all))
+}
+
+// readings prepares readings for output.
+func (d *Decoder) readings(all []*explain.Reading) iter.Seq[*decoded] {
+	return func(yield func(*decoded) bool) {
+		for _, r := range all {
+			if d.total++; !yield(d.decoded(r, 0)) {
+				return
+			}
+		}
+	}
+}

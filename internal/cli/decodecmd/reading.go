@@ -1,0 +1,128 @@
+package decodecmd
+
+import (
+	"io"
+	"iter"
+
+	"github.com/kscope/kscope/explain"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/jsonform"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/view"
+)
+
+// ReadingFormats are the output formats for readings. The first is the default.
+func ReadingFormats() []string {
+	return []string{"short", "tree", "page", "hex", "dump", "json", "body", "nodes", "html"}
+}
+
+// JsonOptions returns the options of JSON for people, which has the text of records.
+func (f *Flags) JsonOptions() jsonform.Options {
+	o := f.JSON
+	o.Text = true
+	return o
+}
+
+// WriteReadings writes readings in the format of the flags. Those without the field of
+// --path are left out; if none has it, writeReadings returns the last error.
+func WriteReadings(e *env.Env, all iter.Seq[*explain.Reading], names *message.Names, f *Flags) error {
+	a := &app{e}
+	if f.View.Output == "html" {
+		return view.Document(a.Out, "kscope", "", func(w io.Writer) error { return a.writeEach(w, all, names, f) })
+	}
+	return a.writeEach(a.Out, all, names, f)
+}
+
+func (a *app) writeEach(w io.Writer, all iter.Seq[*explain.Reading], names *message.Names, f *Flags) error {
+	var missing error
+	shown := 0
+	for r := range all {
+		doc := &view.Doc{Tape: r.Tape, Names: names}
+		if err := view.CheckPath(doc, f.View.Path); err != nil {
+			missing = err
+			continue
+		}
+		if shown > 0 && !IsLines(f.View.Output) {
+			if _, err := io.WriteString(w, "\n"); err != nil {
+				return err
+			}
+		}
+		if err := a.writeReading(w, r, doc, f); err != nil {
+			return err
+		}
+		shown++
+	}
+	if shown > 0 {
+		return nil
+	}
+	return missing
+}
+
+// IsLines reports whether a format consists of lines for programs, without empty ones.
+func IsLines(output string) bool {
+	return output == "json" || output == "body" || output == "nodes" || output == "html"
+}
+
+// writeReading writes one reading.
+func (a *app) writeReading(w io.Writer, r *explain.Reading, doc *view.Doc, f *Flags) error {
+	o := f.View.Options(a.Env)
+	switch f.View.Output {
+	case "json", "body", "nodes":
+		if r.Tape.Err != nil {
+			a.Tell("kscope: " + r.Tape.Err.Error())
+		}
+	}
+	switch f.View.Output {
+	case "json":
+		if f.View.Path == "" {
+			return writeObject(w, r, f)
+		}
+		return writeBody(w, r, doc, f)
+	case "body":
+		return writeBody(w, r, doc, f)
+	case "nodes":
+		return view.Nodes(w, doc, o)
+	case "html":
+		return view.HTML(w, doc, o)
+	case "page":
+		return view.NewBytesPage(doc, r.Spec, r.Unit).Text(w, o)
+	case "short":
+		if err := view.Short(w, doc, r.Spec, o); err != nil {
+			return err
+		}
+	default:
+		if err := env.WriteDoc(w, doc, r.Spec, f.View.Output, o); err != nil {
+			return err
+		}
+	}
+	if r.Tape.Err == nil {
+		return nil
+	}
+	if _, err := io.WriteString(w, "\n"); err != nil {
+		return err
+	}
+	return view.Caret(w, doc)
+}
+
+// writeBody writes the JSON of a body, or of the values that --path selects. An error
+// follows on a line of its own.
+func writeBody(w io.Writer, r *explain.Reading, doc *view.Doc, f *Flags) error {
+	var text []byte
+	if f.View.Path != "" {
+		text = env.AppendValues(text, doc, f.View.Path, f.JsonOptions())
+	} else if text = r.AppendJSON(nil, f.JsonOptions()); len(text) > 0 {
+		text = append(text, '\n')
+	}
+	if r.Tape.Err != nil {
+		text = append(jsonform.AppendError(append(text, `{"error":`...), r.Tape.Err), "}\n"...)
+	}
+	_, err := w.Write(text)
+	return err
+}
+
+// writeObject writes a message as an object with its name and header.
+func writeObject(w io.Writer, r *explain.Reading, f *Flags) error {
+	body := r.AppendJSON(nil, f.JsonOptions())
+	_, err := w.Write(append(message.AppendObject(nil, r.Tape, r.Spec, r.Unit, body), '\n'))
+	return err
+}

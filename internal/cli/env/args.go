@@ -1,0 +1,35 @@
+package env
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/prose/near"
+)
+
+// ArgCount checks that a command has from least to most arguments.
+func ArgCount(least, most int) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) >= least && len(args) <= most {
+			return nil
+		}
+		usage := cmd.CommandPath() + strings.TrimPrefix(cmd.Use, cmd.Name())
+		return fmt.Errorf("expected %s, found %s; see %s --help", usage, prose.Count(len(args), "argument"), cmd.CommandPath())
+	}
+}
+
+// AtLeast checks that a command has n or more arguments.
+func AtLeast(n int) cobra.PositionalArgs { return ArgCount(n, math.MaxInt) }
+
+// OneOf returns an error if a value is not in the list of allowed ones.
+func OneOf(what, value string, allowed []string) error {
+	if slices.Contains(allowed, value) {
+		return nil
+	}
+	return fmt.Errorf("%s %q is not one of %s%s", what, value, strings.Join(allowed, ", "), near.Hint(near.Some(value, allowed, 1)...))
+}

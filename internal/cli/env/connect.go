@@ -1,0 +1,316 @@
+package env
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/client/javaconf"
+	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/node/probe"
+	"github.com/kscope/kscope/message"
+)
+
+// ConnectFlags are the connection settings of call, probe and conform.
+type ConnectFlags struct {
+	app      *Env
+	File     string
+	clientID string
+	Timeout  time.Duration
+	// Bootstrap replaces bootstrap.servers of the file.
+	Bootstrap string
+
+	tls       bool
+	ca        string
+	cert, key string
+	sni       string
+	insecure  bool
+	keyLog    string
+
+	sasl         string
+	user         string
+	passwordFile string
+
+	maxResponse     int
+	trustAdvertised bool
+}
+
+// Seconds is a duration flag that also accepts a number of seconds.
+type Seconds time.Duration
+
+// String returns the duration, or "" for zero.
+func (s *Seconds) String() string {
+	if *s == 0 {
+		return ""
+	}
+	return time.Duration(*s).String()
+}
+
+// Set parses a duration.
+func (s *Seconds) Set(text string) error {
+	if n, err := strconv.ParseUint(text, 10, 31); err == nil {
+		*s = Seconds(time.Duration(n) * time.Second)
+		return nil
+	}
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		return errors.New(`expected a duration such as 500ms, 30s or 5m`)
+	}
+	*s = Seconds(d)
+	return nil
+}
+
+// Type returns the word for the value in the help.
+func (s *Seconds) Type() string { return "duration" }
+
+// PasswordVariable is an environment variable with the password. There is no flag for
+// it, because other users can see the arguments of a process.
+const PasswordVariable = "KSCOPE_PASSWORD"
+
+// SmallResponse is the default of --max-response for commands that only send their own
+// requests, whose responses are small.
+const SmallResponse = 16 << 20
+
+// AddConnect adds the connection flags to a command.
+func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
+	f := &ConnectFlags{app: a}
+	flags := cmd.Flags()
+	flags.StringVar(&f.File, "command-config", "", "properties `file` with connection settings, as for Kafka's own tools")
+	flags.StringVar(&f.clientID, "client-id", "", "client id of requests (default kscope)")
+	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
+	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, as for Kafka's own tools, instead of ADDR")
+	flags.BoolVar(&f.tls, "tls", false, "use TLS; implied by --ca, --cert, --insecure, --sni and --tls-key-log")
+	flags.StringVar(&f.ca, "ca", "", "PEM `file` with the trusted authorities (default those of the system)")
+	flags.StringVar(&f.cert, "cert", "", "PEM `file` with the client's certificate; requires --key")
+	flags.StringVar(&f.key, "key", "", "PEM `file` with the private key for --cert")
+	flags.StringVar(&f.sni, "sni", "", "server `name` to request and verify (default the host)")
+	flags.BoolVar(&f.insecure, "insecure", false, "accept any certificate; the connection can be intercepted")
+	flags.StringVar(&f.keyLog, "tls-key-log", "", "append the TLS keys to `file`, for decryption with Wireshark (default $SSLKEYLOGFILE)")
+	flags.StringVar(&f.sasl, "sasl", "", "SASL `mechanism`: "+strings.Join(sasl.Mechanisms(), ", "))
+	flags.StringVar(&f.user, "user", "", "user `name` for SASL")
+	flags.StringVar(&f.passwordFile, "password-file", "", "`file` with the password, or with the token for OAUTHBEARER (default $"+PasswordVariable+" or a prompt)")
+	flags.IntVar(&f.maxResponse, "max-response", maxResponse, "maximum size of a response in `bytes`")
+	Complete(cmd, "sasl", sasl.Mechanisms())
+	return f
+}
+
+// AddTrust adds the flag for commands that connect to addresses from responses.
+func (f *ConnectFlags) AddTrust(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.trustAdvertised, "trust-advertised", false,
+		"send a password or token without TLS also to addresses that only the cluster reports")
+}
+
+// MayConnect returns an error if connecting to addr would reveal a password or token to
+// an address that the user has not given.
+func (f *ConnectFlags) MayConnect(cfg client.Config, given []string, addr string) error {
+	if !cfg.RevealsSecret() || f.trustAdvertised || slices.ContainsFunc(given, func(g string) bool { return probe.SameAddr(g, addr) }) {
+		return nil
+	}
+	return fmt.Errorf("not connected to %s: %s without TLS would reveal the password or token to an address that only the cluster reported; --trust-advertised allows it",
+		addr, cfg.SASL)
+}
+
+// Config returns the settings of the file, overridden by the flags.
+func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
+	switch {
+	case f.Timeout < 0:
+		return client.Config{}, fmt.Errorf("--timeout %v is negative", f.Timeout)
+	case f.maxResponse < 1 || f.maxResponse > message.MaxFrame:
+		return client.Config{}, fmt.Errorf("--max-response %d is not between 1 and %d", f.maxResponse, message.MaxFrame)
+	}
+	p := &javaconf.Properties{}
+	if f.File != "" {
+		var err error
+		if p, err = javaconf.Load(f.File); err != nil {
+			return client.Config{}, fmt.Errorf("--command-config: %w", err)
+		}
+	}
+	for _, e := range p.Misspelled() {
+		f.app.Note("%v", e)
+	}
+	if err := f.override(p); err != nil {
+		return client.Config{}, err
+	}
+	cfg, err := p.Config()
+	if err != nil {
+		return client.Config{}, err
+	}
+	cfg.ClientID, cfg.MaxResponse = cmp.Or(f.clientID, cfg.ClientID, "kscope"), f.maxResponse
+	if f.Timeout > 0 {
+		cfg.Timeout, cfg.ConnectTimeout = f.Timeout, f.Timeout
+	}
+	if f.Bootstrap != "" {
+		if cfg.Bootstrap, err = client.Addresses(f.Bootstrap); err != nil {
+			return client.Config{}, fmt.Errorf("--bootstrap-server: %w", err)
+		}
+	}
+	if f.sasl != "" {
+		if cfg.SASL, err = f.mechanism(ctx); err != nil {
+			return client.Config{}, err
+		}
+	}
+	if cfg.TLS != nil {
+		err = f.adapt(cfg.TLS)
+	}
+	if cfg.RevealsSecret() {
+		f.app.Tell(fmt.Sprintf("warning: %s sends the password or token without encryption; use TLS or SCRAM if the listener supports it", cfg.SASL))
+	}
+	return cfg, err
+}
+
+// override replaces the settings that have flags.
+func (f *ConnectFlags) override(p *javaconf.Properties) error {
+	flag := f.tlsFlag()
+	if flag != "" || f.sasl != "" {
+		configured, _ := p.Get("security.protocol")
+		protocol := "PLAINTEXT"
+		if flag != "" || strings.HasSuffix(configured, "SSL") {
+			protocol = "SSL"
+		}
+		if f.sasl == "" && strings.HasPrefix(configured, "SASL_") { // otherwise --sasl replaces the mechanism
+			protocol = "SASL_" + protocol
+		}
+		p.Set("security.protocol", protocol, cmp.Or(flag, "--sasl"))
+	}
+	if f.ca != "" {
+		for key, value := range map[string]string{"type": "PEM", "location": f.ca, "certificates": "", "password": ""} {
+			p.Set("ssl.truststore."+key, value, "--ca")
+		}
+	}
+	if f.cert == "" && f.key == "" {
+		return nil
+	}
+	chain, err := pemFile("--cert", f.cert)
+	if err != nil {
+		return err
+	}
+	key, err := pemFile("--key", f.key)
+	if err != nil {
+		return err
+	}
+	for name, value := range map[string]string{"type": "PEM", "location": "", "certificate.chain": chain, "key": key, "password": ""} {
+		p.Set("ssl.keystore."+name, value, "--cert, --key")
+	}
+	return nil
+}
+
+// tlsFlag returns the first flag that implies TLS, or "".
+func (f *ConnectFlags) tlsFlag() string {
+	for _, flag := range []struct {
+		name string
+		set  bool
+	}{{"--tls", f.tls}, {"--ca", f.ca != ""}, {"--cert", f.cert != ""}, {"--key", f.key != ""}, {"--sni", f.sni != ""}, {"--insecure", f.insecure},
+		{"--tls-key-log", f.keyLog != ""}} {
+		if flag.set {
+			return flag.name
+		}
+	}
+	return ""
+}
+
+func pemFile(flag, name string) (string, error) {
+	if name == "" {
+		return "", errors.New("--cert and --key require each other: " + flag + " is missing")
+	}
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", flag, err)
+	}
+	return string(text), nil
+}
+
+// adapt applies the TLS flags that have no equivalent in Kafka's settings.
+func (f *ConnectFlags) adapt(cfg *tls.Config) error {
+	cfg.ServerName = f.sni
+	if f.insecure {
+		cfg.InsecureSkipVerify, cfg.VerifyConnection = true, nil
+	}
+	name := cmp.Or(f.keyLog, os.Getenv("SSLKEYLOGFILE"))
+	if name == "" {
+		return nil
+	}
+	log, err := f.app.AppendPrivate(name)
+	if err != nil {
+		return fmt.Errorf("--tls-key-log: %w", err)
+	}
+	f.app.Note("writing TLS keys to %s; anyone with this file and the traffic can decrypt it", name)
+	cfg.KeyLogWriter = log // until the program ends
+	return nil
+}
+
+// mechanism returns the mechanism of --sasl.
+func (f *ConnectFlags) mechanism(ctx context.Context) (*client.Mechanism, error) {
+	name := strings.ToUpper(f.sasl)
+	if err := OneOf("--sasl", name, sasl.Mechanisms()); err != nil {
+		return nil, err
+	}
+	if name == "GSSAPI" && f.user == "" {
+		return sasl.Kerberos(sasl.Ticket{Service: "kafka", Cache: sasl.TicketCache()}), nil
+	}
+	if f.user == "" && name != "OAUTHBEARER" {
+		return nil, fmt.Errorf("--sasl %s requires --user", name)
+	}
+	password, err := f.password(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	switch name {
+	case "PLAIN":
+		return sasl.Plain(f.user, password.Reveal()), nil
+	case "OAUTHBEARER":
+		return sasl.OAuthBearer(sasl.StaticToken(password), nil), nil
+	case "GSSAPI":
+		return sasl.Kerberos(sasl.Ticket{Service: "kafka", Principal: f.user, Password: password}), nil
+	}
+	return sasl.Scram(name, f.user, password.Reveal())
+}
+
+// password reads the password or token from a file, the environment or the terminal.
+func (f *ConnectFlags) password(ctx context.Context, mechanism string) (sasl.Secret, error) {
+	if f.passwordFile != "" {
+		text, err := os.ReadFile(f.passwordFile)
+		if err != nil {
+			return sasl.Secret{}, fmt.Errorf("--password-file: %w", err)
+		}
+		return sasl.Hide(strings.TrimRight(string(text), "\r\n")), nil
+	}
+	if text := os.Getenv(PasswordVariable); text != "" {
+		return sasl.Hide(text), nil
+	}
+	in := int(f.app.In.Fd())
+	if !term.IsTerminal(in) {
+		return sasl.Secret{}, fmt.Errorf("--sasl %s requires a password: use --password-file or $%s", mechanism, PasswordVariable)
+	}
+	prompt := "password of " + f.user
+	if mechanism == "OAUTHBEARER" {
+		prompt = "bearer token"
+	}
+	fmt.Fprintf(f.app.Err, "%s: ", prompt)
+	text, err := readPassword(ctx, in)
+	fmt.Fprintln(f.app.Err)
+	return sasl.Hide(text), err
+}
+
+// HintFor returns the hint of a client error, with the matching flag after each
+// setting.
+func HintFor(err error) string {
+	return strings.NewReplacer(
+		"security.protocol", "security.protocol (--tls, --sasl)",
+		"sasl.mechanism", "sasl.mechanism (--sasl)",
+		"sasl.jaas.config", "sasl.jaas.config (--user, --password-file)",
+		"ssl.truststore.location", "ssl.truststore.location (--ca)",
+		"ssl.keystore.location", "ssl.keystore.location (--cert, --key)",
+		"the server name", "the server name (--sni)",
+	).Replace(client.Hint(err))
+}

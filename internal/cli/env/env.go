@@ -1,0 +1,106 @@
+package env
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+	xterm "golang.org/x/term"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/message"
+)
+
+// Env contains the streams and the global flags, which all commands share.
+type Env struct {
+	In       *os.File
+	Out, Err *term.Screen
+	Overdue  chan struct{} // receives a value if a command does not end after an interrupt
+	Release  string
+	Schemas  []string
+	Color    string
+	Quiet    bool // print no notes
+}
+
+// CheckGlobals applies the global flags, and returns an error for invalid values.
+func (a *Env) CheckGlobals(*cobra.Command, []string) error {
+	a.Out.Colors = a.colored()
+	return OneOf("--color", a.Color, ColorNames())
+}
+
+// ColorNames returns the values of --color.
+func ColorNames() []string { return []string{"auto", "always", "never"} }
+
+// Codec returns a codec for the global flags --release and --schemas.
+func (a *Env) Codec() (*message.Codec, error) {
+	c := catalog.Builtin()
+	if len(a.Schemas) > 0 {
+		var err error
+		if c, err = c.WithSchemas(a.Schemas...); err != nil {
+			return nil, err
+		}
+	}
+	release := catalog.Release("")
+	if a.Release != "" {
+		var err error
+		if release, err = c.ParseRelease(a.Release); err != nil {
+			return nil, err
+		}
+	}
+	return message.New(c, release), nil
+}
+
+// colored reports whether to use colors. --color takes precedence over NO_COLOR
+// (https://no-color.org), and NO_COLOR over the terminal.
+func (a *Env) colored() bool {
+	switch a.Color {
+	case "always":
+		return true
+	case "never":
+		return false
+	}
+	return os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && xterm.IsTerminal(int(a.Out.Fd()))
+}
+
+// Note prints a remark to stderr, so that stdout contains only the result.
+func (a *Env) Note(format string, args ...any) {
+	if !a.Quiet {
+		a.Tell("note: " + fmt.Sprintf(format, args...))
+	}
+}
+
+// Tell prints a line to stderr. On a terminal, it is wrapped.
+func (a *Env) Tell(text string) {
+	text = term.OneLine(text)
+	if width := a.Err.Width(); width > 0 {
+		text = prose.Wrap(text, width)
+	}
+	fmt.Fprintln(a.Err, text)
+}
+
+// Paragraph writes a text, which is wrapped and indented on a terminal.
+func (a *Env) Paragraph(indent, text string) {
+	text = term.OneLine(text)
+	if width := a.Out.Width(); width > 0 {
+		text = strings.ReplaceAll(prose.Wrap(text, max(width-2, 1)), "\n", "\n  ")
+	}
+	fmt.Fprintln(a.Out, indent+text)
+}
+
+// Render returns what a function prints, as it would appear on the terminal.
+func (a *Env) Render(write func(*Env) error) string {
+	var b strings.Builder
+	inner := *a
+	inner.Out = &term.Screen{File: a.Out.File, Text: &b, Colors: a.Out.Colors}
+	inner.Err = inner.Out
+	inner.Finish(write(&inner))
+	return b.String()
+}
+
+// New returns an environment with the given streams.
+func New(in, out, err *os.File) *Env {
+	return &Env{In: in, Out: term.NewScreen(out), Err: term.NewScreen(err), Overdue: make(chan struct{}, 1)}
+}

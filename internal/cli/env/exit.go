@@ -1,0 +1,38 @@
+package env
+
+import (
+	"context"
+	"errors"
+	"strings"
+)
+
+// Exit codes.
+const (
+	exitFine   = 0
+	exitDamage = 1 // the input is damaged, or a check failed
+	exitUse    = 2 // incorrect usage, an unreachable node, or another error
+
+	ExitInterrupted = 130 // by Ctrl-C; 128 + SIGINT, as in shells
+)
+
+// ErrDamage ends a command that has already reported the damage.
+var ErrDamage = errors.New("the input is damaged")
+
+// Finish prints the error of a command and returns the exit code.
+func (a *Env) Finish(err error) int {
+	switch {
+	case err == nil:
+		return exitFine
+	case errors.Is(err, ErrDamage):
+		return exitDamage
+	case errors.Is(err, context.Canceled):
+		a.Tell("kscope: interrupted")
+		return ExitInterrupted
+	}
+	// Some errors of the system and of flags have several lines.
+	a.Tell("kscope: " + strings.Join(strings.Fields(err.Error()), " "))
+	if hint := HintFor(err); hint != "" {
+		a.Tell("hint: " + hint)
+	}
+	return exitUse
+}

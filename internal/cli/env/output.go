@@ -1,0 +1,160 @@
+package env
+
+import (
+	"encoding/json"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/jsonform"
+	"github.com/kscope/kscope/match"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/schema"
+	"github.com/kscope/kscope/view"
+)
+
+// OnTerminal is the number of elements of an array that are shown on a terminal without
+// --full.
+const OnTerminal = 20
+
+// RevealUsage is the help of --reveal.
+const RevealUsage = "show secrets: passwords, keys, tokens and proofs"
+
+// ViewFlags are the flags of commands that show bytes.
+type ViewFlags struct {
+	Output string
+	Path   string
+	Full   bool
+}
+
+// Add defines the flags. The first of the formats is the default.
+func (v *ViewFlags) Add(cmd *cobra.Command, formats []string) {
+	AddOutput(cmd, &v.Output, formats)
+	cmd.Flags().StringVar(&v.Path, "path", "", "show only the fields at this `path`, such as 'Topics[0].Partitions[*]'")
+	cmd.Flags().BoolVar(&v.Full, "full", false, "do not shorten long bytes, text and arrays")
+}
+
+// Options returns the options of views for the flags and the terminal.
+func (v *ViewFlags) Options(a *Env) view.Options {
+	o := view.Options{Full: v.Full, Path: v.Path, Color: a.colored(), Width: a.Out.Width()}
+	if o.Width > 0 && !v.Full {
+		o.Limit = OnTerminal
+	}
+	return o
+}
+
+// AddOutput defines the flag -o. Its value is checked before the command runs.
+func AddOutput(cmd *cobra.Command, output *string, formats []string) {
+	cmd.Flags().StringVarP(output, "output", "o", formats[0], "`format` of the result: "+strings.Join(formats, ", "))
+	Complete(cmd, "output", formats)
+	before := cmd.PreRunE
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		format := *output
+		if kind, dir, ok := strings.Cut(format, ":"); ok && dir != "" && slices.Contains(formats, kind+":DIR") {
+			format = kind + ":DIR"
+		}
+		if err := OneOf("--output", format, formats); err != nil {
+			return err
+		}
+		if before != nil {
+			return before(cmd, args)
+		}
+		return nil
+	}
+}
+
+// WriteJSON writes a value on one line.
+func WriteJSON(w io.Writer, v any) error {
+	e := json.NewEncoder(w)
+	e.SetEscapeHTML(false)
+	return e.Encode(v)
+}
+
+// VersionsJSON returns the JSON of a range of versions; an empty range is null.
+func VersionsJSON(v schema.Versions) any {
+	if v.Empty() {
+		return nil
+	}
+	return map[string]any{"min": v.Lo, "max": v.Hi}
+}
+
+// IDJSON returns the JSON of a node's id; an unknown id is null.
+func IDJSON(id int32) any {
+	if id < 0 {
+		return nil
+	}
+	return id
+}
+
+// Milliseconds returns a duration with a precision of a microsecond.
+func Milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
+
+// WriteDoc writes a document in the given format.
+func WriteDoc(w io.Writer, d *view.Doc, s *message.Spec, format string, o view.Options) error {
+	switch format {
+	case "tree":
+		return view.Tree(w, d, o)
+	case "dump":
+		return view.Dump(w, d, o)
+	case "nodes":
+		return view.Nodes(w, d, o)
+	case "json":
+		if err := view.CheckPath(d, o.Path); err != nil {
+			return err
+		}
+		text := append(s.AppendJSON(nil, d.Tape, s.Whole(), jsonform.Options{}), '\n')
+		if o.Path != "" {
+			text = AppendValues(nil, d, o.Path, jsonform.Options{})
+		}
+		_, err := w.Write(text)
+		return err
+	}
+	return view.Grid(w, d, o)
+}
+
+// NewTable returns a table on stdout. full turns off the shortening of lines.
+func (a *Env) NewTable(full bool) *term.Table {
+	t := &term.Table{Out: a.Out, Held: [][]string{}}
+	if !full {
+		t.Width = a.Out.Width()
+	}
+	return t
+}
+
+// Table writes a whole table, whose last column is wrapped on terminals.
+func (a *Env) Table(rows [][]string) error {
+	t := a.NewTable(false)
+	t.Wraps = true
+	for _, row := range rows {
+		t.Row(row...)
+	}
+	return t.Close()
+}
+
+// FeaturesJSON returns the JSON of the features that a node supports.
+func FeaturesJSON(o *client.Offer) any {
+	all := []any{}
+	for _, name := range slices.Sorted(maps.Keys(o.Supported)) {
+		var level any
+		if v, ok := o.Finalized[name]; ok {
+			level = v.Hi
+		}
+		all = append(all, map[string]any{"name": name, "min": o.Supported[name].Lo, "max": o.Supported[name].Hi, "level": level})
+	}
+	return map[string]any{"epoch": o.FinalizedEpoch, "features": all}
+}
+
+// AppendValues appends the JSON of the values that --path selects, one on each line.
+func AppendValues(dst []byte, doc *view.Doc, path string, o jsonform.Options) []byte {
+	p, _ := match.ParsePath(path) // view.CheckPath has reported errors
+	for field := range view.Fields(doc, p) {
+		dst = append(jsonform.AppendValue(dst, doc.Tape, field.Ref, o), '\n')
+	}
+	return dst
+}

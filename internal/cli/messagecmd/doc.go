@@ -1,0 +1,3 @@
+// Package messagecmd contains the commands that work with the schemas alone: show, encode,
+// list, diff, vectors, verify and export.
+package messagecmd

@@ -1,0 +1,125 @@
+package messagecmd
+
+import (
+	"bufio"
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/inspect/vector"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/sample"
+)
+
+func (a *app) vectorsCommand() *cobra.Command {
+	var unit, archive string
+	var seed uint64
+	var random uint
+	cmd := &cobra.Command{
+		Use:   "vectors [MESSAGE...]",
+		Short: "write test vectors: messages as bytes and as JSON",
+		Long: `vectors writes test vectors for every version of the given messages, or of all
+messages. Each line contains a sample as bytes and as JSON:
+
+  {"message":"FetchResponse","version":17,"unit":"body","sample":"full","hex":"...","json":{...}}
+
+There are samples with the smallest values, with all fields set, with the
+minimum and maximum of each type, with nulls, and with random values. The same
+arguments produce the same output. decode --stream, encode --stream and verify
+read it.
+
+--archive writes a zip file with one file of test vectors for each message,
+samples in which each byte is explained, a manifest, and instructions for
+authors of clients.`,
+		Example: `  kscope vectors > vectors.jsonl
+  kscope vectors Fetch Produce@9 --random 10 --seed 42
+  kscope vectors --release 3.9 --unit frame
+  kscope vectors --archive vectors.zip && kscope verify vectors.zip`,
+		ValidArgsFunction: func(_ *cobra.Command, _ []string, toComplete string) ([]string, cobra.ShellCompDirective) {
+			return a.CompleteMessages(nil, toComplete)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := a.Codec()
+			if err != nil {
+				return err
+			}
+			coder := vector.New(c)
+			if coder.Unit, err = message.ParseUnit(unit); err != nil {
+				return err
+			}
+			specs, err := resolveAll(c, args)
+			if err != nil {
+				return err
+			}
+			kinds := append([]sample.Kind{sample.Smallest, sample.Full}, sample.Edges()...)
+			for i := range random {
+				kinds = append(kinds, sample.Random(seed+uint64(i)))
+			}
+			if archive != "" {
+				return a.archive(cmd.Context(), archive, coder, specs, kinds)
+			}
+			w := bufio.NewWriter(a.Out)
+			if err := coder.Write(w, specs, kinds); err != nil {
+				return err
+			}
+			return w.Flush()
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&unit, "unit", "body", "`unit` of the bytes: frame (size, header, body), payload (header, body) or body")
+	f.Uint64Var(&seed, "seed", 1, "seed of the first random sample; it increases by 1 for each further one")
+	f.UintVar(&random, "random", 1, "`number` of random samples of each version")
+	f.StringVar(&archive, "archive", "", "write a zip `file` instead of printing lines")
+	env.Complete(cmd, "unit", message.Units())
+	return cmd
+}
+
+// archive writes an archive, or leaves no file if it fails or is interrupted.
+func (a *app) archive(ctx context.Context, name string, c *vector.Coder, specs []*message.Spec, kinds []sample.Kind) error {
+	ctx, stop := a.WithCleanup(ctx)
+	defer stop()
+	var m vector.Manifest
+	err := atomicfile.WriteFile(name, func(w io.Writer) (err error) {
+		m, err = c.Archive(interruptedWriter{ctx, w}, specs, kinds)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	a.Note("%s: %d lines for %d messages in %d versions, of which Kafka's classes confirm %d",
+		name, m.Lines, m.Messages, m.Versions, m.Confirmed)
+	return nil
+}
+
+// resolveAll returns all versions of the messages in args, or of all messages if args is
+// empty.
+func resolveAll(c *message.Codec, args []string) ([]*message.Spec, error) {
+	if len(args) == 0 {
+		return c.ResolveAll("")
+	}
+	var all []*message.Spec
+	for _, arg := range args {
+		specs, err := c.ResolveAll(arg)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, specs...)
+	}
+	return all, nil
+}
+
+// interruptedWriter is a writer that fails when its context ends.
+type interruptedWriter struct {
+	ctx context.Context
+	io.Writer
+}
+
+func (w interruptedWriter) Write(b []byte) (int, error) {
+	if err := w.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return w.Writer.Write(b)
+}

@@ -1,0 +1,177 @@
+package nodecmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/node/conform"
+)
+
+// conformFlags are the flags of conform.
+type conformFlags struct {
+	connect *env.ConnectFlags
+	options conform.Options
+	level   string
+	output  string
+	list    bool
+	each    bool
+	full    bool
+	brief   bool
+	reveal  bool
+}
+
+func (a *app) conformCommand() *cobra.Command {
+	var f conformFlags
+	cmd := &cobra.Command{
+		Use:   "conform [ADDR]",
+		Short: "check that a node behaves as Apache Kafka does",
+		Long: `conform checks whether a node behaves as Apache Kafka does. It is for authors of
+brokers and proxies. It checks frames, versions, the responses of all supported
+versions, and with --write also records, groups and transactions. It skips
+checks of APIs and versions that the node does not support. For a failed check,
+it prints why clients depend on it, the source, and both messages with the
+mismatch. ADDR is as in kscope call.
+
+The level of a check is must if clients fail or lose data without it, should if
+clients or their users notice, and may otherwise. Kafka 4.4 passes all checks.
+--list shows them. JSON output has one object a line: the results and a summary.
+
+Without --write, conform changes nothing on the node. With --write, it creates
+the topic kscope-conform-… and deletes it at the end, even after Ctrl-C; a second
+Ctrl-C ends it at once. Its groups and transactional ids have the same prefix.
+
+Exit codes: 0 all checks passed, 1 a check failed, 2 wrong usage or no
+connection, 130 interrupted.`,
+		Example: `  kscope conform localhost:9092
+  kscope conform localhost:9092 --write --level may --brief
+  kscope conform localhost:9092 --only answers --each
+  kscope conform localhost:9092 --only 'produce.*,fetch' --skip fetch.codecs --write
+  kscope conform localhost:9092 -o junit > conform.xml
+  kscope conform --list`,
+		Args: env.ArgCount(0, 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.check(); err != nil {
+				return err
+			}
+			if f.list {
+				if !cmd.Flags().Changed("level") {
+					f.options.Level = conform.May
+				}
+				return a.conformList(&f)
+			}
+			until := a.Interruptible
+			if f.options.Write {
+				until = a.WithCleanup
+			}
+			ctx, stop := until(cmd.Context())
+			defer stop()
+			return a.conform(ctx, args, &f)
+		},
+	}
+	f.connect = a.AddConnect(cmd, env.SmallResponse)
+	flags := cmd.Flags()
+	flags.Lookup("timeout").Usage = fmt.Sprintf("time limit of each check (default %v)", conform.DefaultTimeout)
+	flags.BoolVar(&f.options.Write, "write", false, "include checks that write, to their own topic, groups and transactions")
+	flags.StringSliceVar(&f.options.Only, "only", nil, "run only these checks, of any level: `IDs`, groups, or patterns with *")
+	flags.StringSliceVar(&f.options.Skip, "skip", nil, "skip these checks: `IDs`, groups, or patterns with *")
+	flags.StringVar(&f.level, "level", string(conform.Should), "least important `level` to run: must, should or may")
+	flags.IntVar(&f.options.Parallel, "parallel", conform.DefaultParallel, "number of concurrent checks")
+	flags.BoolVar(&f.list, "list", false, "list the checks and exit")
+	flags.BoolVar(&f.each, "each", false, "show the result of each API and version")
+	flags.BoolVar(&f.brief, "brief", false, "omit the messages of failed checks")
+	flags.BoolVar(&f.full, "full", false, "do not truncate long bytes, text and arrays")
+	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
+	env.AddOutput(cmd, &f.output, []string{"table", "json", "junit"})
+	env.Complete(cmd, "level", levelNames())
+	env.Complete(cmd, "only", checkNames())
+	env.Complete(cmd, "skip", checkNames())
+	return cmd
+}
+
+func levelNames() (names []string) {
+	for _, l := range conform.Levels() {
+		names = append(names, string(l))
+	}
+	return names
+}
+
+func checkNames() (names []string) {
+	for _, c := range conform.Checks() {
+		names = append(names, c.ID)
+	}
+	return names
+}
+
+func (f *conformFlags) check() error {
+	if f.options.Parallel < 1 {
+		return fmt.Errorf("--parallel %d is below 1", f.options.Parallel)
+	}
+	if err := env.OneOf("--level", f.level, levelNames()); err != nil {
+		return err
+	}
+	f.options.Level, f.options.Timeout = conform.Level(f.level), f.connect.Timeout
+	return nil
+}
+
+func (a *app) conformList(f *conformFlags) error {
+	checks, err := conform.Select(f.options)
+	if err != nil {
+		return err
+	}
+	r := &env.RowSet{Columns: env.Columns("CHECK", "id", "LEVEL", "level", "NEEDS", "needs", "REQUIREMENT", "title")}
+	for _, c := range checks {
+		var needs any
+		if c.Needs != conform.Nothing {
+			needs = string(c.Needs)
+		}
+		r.Add(c.ID, string(c.Level), needs, c.Title)
+	}
+	if f.output == "json" {
+		return r.JSON(a.Out)
+	}
+	return a.Table(r.Cells())
+}
+
+func (a *app) conform(ctx context.Context, args []string, f *conformFlags) error {
+	c, err := a.Codec()
+	if err != nil {
+		return err
+	}
+	cfg, err := f.connect.Config(ctx)
+	if err != nil {
+		return err
+	}
+	addrs, err := env.Addresses(args, cfg)
+	if err != nil {
+		return err
+	}
+	addr, err := a.Reachable(ctx, c, cfg, addrs)
+	if err != nil {
+		return err
+	}
+	report := a.conformReport(c, addr, f)
+	s, err := conform.Run(ctx, c, addr, cfg, f.options, func(r conform.Result) {
+		r.Reveal = f.reveal
+		report.Result(r)
+	})
+	if err != nil {
+		return err
+	}
+	err = report.Summary(s)
+	if s.Left != "" {
+		a.Note("could not delete %s", strings.TrimSpace(s.Left))
+	}
+	switch {
+	case err != nil:
+		return err
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case s.Failed > 0:
+		return env.ErrDamage
+	}
+	return nil
+}

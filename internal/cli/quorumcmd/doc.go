@@ -1,0 +1,2 @@
+// Package quorumcmd contains the commands that inspect a KRaft quorum.
+package quorumcmd

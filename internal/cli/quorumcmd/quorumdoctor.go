@@ -1,0 +1,83 @@
+package quorumcmd
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/kraft/doctor"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic/rules"
+)
+
+func (a *app) quorumDoctorCommand() *cobra.Command {
+	var flags *env.QuorumFlags
+	period := 5 * time.Second
+	cmd := &cobra.Command{
+		Use:   "doctor [ADDR...]",
+		Short: "find problems of a quorum, with evidence and a remedy",
+		Long: `doctor reads the state of all controllers twice, and lists problems with their
+evidence and a remedy. It finds controllers that have failed, are cut off or
+behind, replaced disks, wrong addresses, repeated elections, a quorum that the
+next failure would stop, and what blocks an upgrade. Pass the addresses of all
+controllers, so that it also works without a leader.
+
+Each controller writes a few lines to its log, and changes nothing.
+
+Exit codes: 0 no errors, 1 errors, not only warnings, 2 no controller responds,
+or another error.`,
+		Example: `  kscope quorum doctor controller-1:9093,controller-2:9093,controller-3:9093
+  kscope quorum doctor -b broker-1:9092 --command-config client.properties -o json`,
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ctx, stop := a.Interruptible(cmd.Context())
+			defer stop()
+			cluster, err := flags.Cluster(ctx, args)
+			if err != nil {
+				return err
+			}
+			defer cluster.Close()
+			exam, err := doctor.Examine(ctx, cluster, period)
+			if err == nil {
+				err = exam.After.Err()
+			}
+			if err != nil {
+				return err
+			}
+			return a.showDiagnosis(exam, flags.Output)
+		},
+	}
+	flags = a.AddQuorum(cmd, []string{"list", "json"})
+	cmd.Flags().Var((*env.Seconds)(&period), "for", "`time` between the two readings, such as 10s")
+	return cmd
+}
+
+// showDiagnosis prints the findings. The error is errDamage if one of them is an error.
+func (a *app) showDiagnosis(exam *doctor.Exam, output string) (err error) {
+	all := exam.Findings()
+	for i, f := range all {
+		if f.Severity == rules.Error {
+			err = env.ErrDamage
+		}
+		if output == "json" {
+			out := map[string]any{"rule": f.Rule, "severity": f.Severity.String(), "text": f.Text, "evidence": f.Evidence, "remedy": f.Remedy}
+			if failed := env.WriteJSON(a.Out, out); failed != nil {
+				return failed
+			}
+			continue
+		}
+		if i > 0 {
+			fmt.Fprintln(a.Out)
+		}
+		a.Paragraph("", f.Severity.String()+": "+f.Text)
+		a.Paragraph("  ", f.Evidence)
+		a.Paragraph("  ", f.Remedy)
+	}
+	if len(all) == 0 {
+		s := exam.After
+		a.Note("no problems found: %s, %s", leaderText(s.Quorum.Leader), prose.Count(len(s.Quorum.Voters), "voter"))
+	}
+	return err
+}

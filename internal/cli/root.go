@@ -1,0 +1,118 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/decodecmd"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/cli/logcmd"
+	"github.com/kscope/kscope/internal/cli/messagecmd"
+	"github.com/kscope/kscope/internal/cli/nodecmd"
+	"github.com/kscope/kscope/internal/cli/quorumcmd"
+	"github.com/kscope/kscope/internal/cli/sitecmd"
+	"github.com/kscope/kscope/internal/cli/trafficcmd"
+	"github.com/kscope/kscope/internal/prose/near"
+)
+
+func (a *app) root() *cobra.Command {
+	root := &cobra.Command{
+		Use:   "kscope",
+		Short: "decode, encode and send messages of the Apache Kafka protocol",
+		Long: `kscope shows how the messages of the Apache Kafka protocol are encoded. It
+decodes and encodes them, reads log directories, and sends requests to brokers.
+It supports every version of every message since Kafka 0.11.
+
+MESSAGE is the name of a message, such as FetchRequest@17, or the name or key of
+an API, such as Fetch@17 or 1@17, for its request and response. Without
+@VERSION, the newest stable version is used. Names are not case-sensitive.
+
+Exit codes: 0 success, 1 damaged input or a failed check, 2 any other error.`,
+		Example: `  kscope show BeginQuorumEpoch
+  kscope decode 00000010001200000000000100066b73636f7065
+  kscope encode MetadataRequest@12 '{"topics":null}' --unit frame`,
+		SilenceErrors:     true,
+		SilenceUsage:      true,
+		Args:              cobra.ArbitraryArgs,
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE:              a.noCommand,
+		PersistentPreRunE: a.CheckGlobals,
+		Version:           version(),
+	}
+	root.SetVersionTemplate("kscope {{.Version}}\n")
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", ".FlagUsagesWrapped 80"))
+	root.SuggestionsMinimumDistance = 2 // letters
+	root.SetIn(a.In)
+	root.SetOut(a.Out)
+	root.SetErr(a.Err)
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		return fmt.Errorf("%w; see %s --help", err, cmd.CommandPath())
+	})
+	f := root.PersistentFlags()
+	f.StringVar(&a.Release, "release", "", "use the messages of this `release` of Kafka, such as 3.9")
+	f.StringArrayVar(&a.Schemas, "schemas", nil, "prefer the message schemas at this `path`: a kafka-clients jar, folder or .json file (repeatable)")
+	f.StringVar(&a.Color, "color", "auto", "`when` to use colors: auto, always or never")
+	root.AddCommand(slices.Concat(messagecmd.Commands(a.Env), decodecmd.Commands(a.Env), logcmd.Commands(a.Env), nodecmd.Commands(a.Env),
+		trafficcmd.Commands(a.Env), quorumcmd.Commands(a.Env), sitecmd.Commands(a.Env))...)
+	root.AddCommand(a.versionCommand())
+	root.AddCommand(a.manCommands()...)
+	a.completeGlobals(root)
+	return root
+}
+
+// noCommand prints the help if there are no arguments. Otherwise it returns an error
+// with a suggestion for the unknown command.
+func (a *app) noCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return cmd.Help()
+	}
+	hint := near.Hint(cmd.SuggestionsFor(args[0])...)
+	if c, err := a.Codec(); hint == "" && err == nil {
+		if _, err := c.Resolve(args[0]); err == nil {
+			hint = near.Hint("kscope show " + args[0])
+		}
+	}
+	return fmt.Errorf("unknown command %q%s", args[0], cmp.Or(hint, "; see kscope --help"))
+}
+
+func (a *app) completeGlobals(root *cobra.Command) {
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	if help, _, err := root.Find([]string{"help"}); err == nil {
+		help.Short, help.Long = "show the help of a command", "help shows the help of a command, like --help."
+		help.Example = "  kscope help decode"
+		help.Run, help.RunE = nil, func(_ *cobra.Command, args []string) error {
+			if found, rest, err := root.Find(args); err == nil && len(rest) == 0 {
+				return found.Help()
+			}
+			return a.noCommand(root, args[len(args)-1:])
+		}
+	}
+	if all, _, err := root.Find([]string{"completion"}); err == nil {
+		all.Short = "print a completion script for a shell"
+		all.Long = `completion prints a script that completes commands, flags, messages and
+versions. The help of each shell's command describes how to load it.`
+		all.Example = "  source <(kscope completion bash)\n  kscope completion zsh > \"${fpath[1]}/_kscope\""
+		all.Args, all.RunE = cobra.ArbitraryArgs, func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return cmd.Help()
+			}
+			return fmt.Errorf("no completion for shell %q; see kscope completion --help", args[0])
+		}
+	}
+	if bash, _, err := root.Find([]string{"completion", "bash"}); err == nil {
+		bash.PreRun = func(*cobra.Command, []string) { fmt.Fprintln(a.Out, bashPrelude) }
+	}
+	env.Complete(root, "color", env.ColorNames())
+	env.Must(root.RegisterFlagCompletionFunc("release", func(_ *cobra.Command, _ []string, toComplete string) ([]string, cobra.ShellCompDirective) {
+		return a.ReleaseNames(toComplete), cobra.ShellCompDirectiveNoFileComp
+	}))
+}
+
+// bashPrelude removes @ from the characters at which bash splits words, so that names
+// such as FetchRequest@17 can be completed.
+const bashPrelude = `COMP_WORDBREAKS=${COMP_WORDBREAKS//@/}`

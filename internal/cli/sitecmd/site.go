@@ -1,0 +1,140 @@
+package sitecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"runtime/debug"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/web/engine"
+	"github.com/kscope/kscope/internal/web/site"
+)
+
+// defaultAddr is the address of serve. Only the same machine can connect to it.
+const defaultAddr = "127.0.0.1:8080"
+
+func (a *app) siteCommand() *cobra.Command {
+	var base string
+	cmd := &cobra.Command{
+		Use:   "site DIR",
+		Short: "write the web reference as static files",
+		Long: `site writes the web reference to a folder: a page for every version of every
+message, overviews, a search, and a playground that decodes and edits messages
+in the browser. A browser can open the folder directly, and any web server can
+serve it.
+
+With --base-url, search engines find all pages, and links to them have previews: the
+site then also has a sitemap, canonical addresses, and pictures of messages.`,
+		Example: `  kscope site out && xdg-open out/index.html
+  kscope site --release 3.9 out
+  kscope site --base-url https://example.org/kafka/ out`,
+		Args: env.ArgCount(1, 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ctx, stop := a.WithCleanup(cmd.Context())
+			defer stop()
+			s, err := a.site(base)
+			if err != nil {
+				return err
+			}
+			start := time.Now()
+			defer debug.SetGCPercent(debug.SetGCPercent(400)) // most memory is garbage after each page
+			total, err := s.Write(ctx, args[0])
+			if err != nil {
+				return err
+			}
+			a.Note("%d files, %.1f MB in %.1f s", total.Files, float64(total.Bytes)/1e6, time.Since(start).Seconds())
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&base, "base-url", "", "`URL` at which the site will be public")
+	return cmd
+}
+
+func (a *app) serveCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "serve [ADDR]",
+		Short: "serve the web reference",
+		Long: `serve starts a web server with the web reference, which kscope site describes.
+The default address is ` + defaultAddr + `. Short addresses such as /fetch, /53 and
+/Fetch@17 redirect to the page of the message.
+
+With --schemas, browsers have to use an IP address, localhost or the name in
+ADDR. Otherwise any website could read the schemas through the user's browser.`,
+		Example: `  kscope serve 127.0.0.1:9000
+  kscope serve 127.0.0.1:0 --release 3.9`,
+		Args: env.ArgCount(0, 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s, err := a.site("")
+			if err != nil {
+				return err
+			}
+			addr := append(args, defaultAddr)[0]
+			l, err := net.Listen("tcp", addr)
+			if err != nil {
+				return err
+			}
+			if len(a.Schemas) == 0 {
+				return a.serve(cmd.Context(), l, s)
+			}
+			host, _, _ := net.SplitHostPort(addr) // Listen has accepted it
+			return a.serve(cmd.Context(), l, checkHost(host, s))
+		},
+	}
+}
+
+// site returns the web reference, which is public at the URL base if that is not empty. It has a playground if this program contains one; no
+// code is compiled, because the current directory can contain anything.
+func (a *app) site(base string) (*site.Site, error) {
+	c, err := a.Codec()
+	if err != nil {
+		return nil, err
+	}
+	if !engine.Embedded {
+		a.Note("this kscope was built without the playground; make build, in a clone of the repository, builds one that has it")
+	}
+	return site.New(c, SiteOptions(base))
+}
+
+// SiteOptions returns the options of a site that is public at the URL base, which may be empty.
+func SiteOptions(base string) site.Options {
+	if !engine.Embedded {
+		return site.Options{Base: base}
+	}
+	return site.Options{Engine: engine.Script, Base: base}
+}
+
+// checkHost refuses requests for other host names than the given one. A website could
+// otherwise resolve its own name to this server and read the pages (DNS rebinding), which
+// is impossible with addresses.
+func checkHost(name string, h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		host := (&url.URL{Host: r.Host}).Hostname()
+		if net.ParseIP(host) == nil && !strings.EqualFold(host, "localhost") && !strings.EqualFold(host, name) {
+			http.Error(w, "use the IP address of this server, or start it with this name: kscope serve NAME:PORT", http.StatusMisdirectedRequest)
+			return
+		}
+		h.ServeHTTP(w, r)
+	})
+}
+
+// serve handles requests until it is interrupted.
+func (a *app) serve(ctx context.Context, l net.Listener, h http.Handler) error {
+	ctx, stop := env.UntilInterrupt(ctx)
+	defer stop()
+	server := env.NewServer(h)
+	fmt.Fprintf(a.Out, "http://%s/\n", l.Addr())
+	ended := context.AfterFunc(ctx, func() { server.Close() })
+	defer ended()
+	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,8 @@
+//go:build !linux
+
+package trafficcmd
+
+import "time"
+
+// processorTime is only needed for captures from interfaces, which need Linux.
+func processorTime() time.Duration { return 0 }

@@ -1,0 +1,228 @@
+package trafficcmd
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/node/authority"
+	"github.com/kscope/kscope/internal/node/probe"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/proxy"
+)
+
+// proxyAddress is the default address of proxy.
+const proxyAddress = "127.0.0.1:9092"
+
+// keepResponse is how much of each response is read for the list. Others are only needed for a file.
+const keepResponse = 64 << 10
+
+// discoverTimeout bounds the search for the other brokers at the start.
+const discoverTimeout = 5 * time.Second
+
+// proxyFlags are the flags of proxy.
+type proxyFlags struct {
+	listFlags
+	listen  string
+	keep    bool
+	byName  bool
+	resolve []string
+	filter  string
+	ui      uiFlags
+	keyLog  string
+	fault   faultFlags
+	connect *env.ConnectFlags
+}
+
+func (a *app) proxyCommand() *cobra.Command {
+	var f proxyFlags
+	cmd := &cobra.Command{
+		Use:   "proxy BROKER...",
+		Short: "forward clients to a cluster, and list their requests as they happen",
+		Long: `Proxy forwards connections between clients and brokers, and lists the requests
+with their responses until Ctrl-C. It listens at --listen for the first BROKER,
+and at the next ports for all others. Responses contain addresses of brokers:
+proxy replaces them with its own, so that clients do not go around it. All other
+bytes stay the same. With --keep-addresses, these do too: proxy then has an
+address of this machine for each broker, and prints lines for /etc/hosts.
+
+The list never delays a client. If it is too slow, requests are missing in it,
+which the last line reports. --filter is an expression over the fields that
+kscope capture --fields lists. With --ui, the requests are on a web page, as for
+kscope capture --ui, and with --tui in a list for the arrow keys.
+
+If the brokers use TLS, pass the settings of a client, such as --command-config.
+Clients can then connect with or without TLS. Those with TLS must trust a
+certificate that proxy creates the first time. Without such settings, proxy
+forwards TLS as it is; the list has the requests if --keylog has the secrets of
+the client. Clients authenticate with SASL as without proxy.
+
+--fault injects a fault into the responses to some requests, to test how clients
+react. Such exchanges are marked in the list and in the file of -w. With --ui,
+a button of each exchange injects a fault into the next similar ones.`,
+		Example: `  kscope proxy broker-1:9092
+  kscope proxy broker-1:9092 --filter 'api == "Produce" && len(errors) > 0'
+  kscope proxy broker-1:9092 --ui
+  kscope proxy broker-1:9092 --listen 0.0.0.0:19092 -w trace.pcapng
+  kscope proxy broker-1:9093 --command-config client.properties
+  kscope proxy broker-1:9092 --fault 'api == "Produce" && topic == "orders"' \
+      --error NOT_LEADER_OR_FOLLOWER --times 3
+  kscope proxy broker-1:9092 --fault 'client == "billing"' --delay 2s --chance 0.1`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.proxy(cmd.Context(), args, &f, !cmd.Flags().Changed("listen"))
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.listen, "listen", proxyAddress, "`address` for clients of the first broker; by default another port if this one is in use")
+	flags.BoolVar(&f.keep, "keep-addresses", false, "do not replace addresses in responses; clients find the proxy through /etc/hosts")
+	flags.BoolVar(&f.byName, "route-by-sni", false, "like --keep-addresses, but all brokers share the host of --listen, and the server name of TLS selects one")
+	flags.StringArrayVar(&f.resolve, "resolve", nil, "`HOST=IP`: connect to a broker at this address, because /etc/hosts has that of the proxy (repeatable)")
+	flags.StringVar(&f.filter, "filter", "", "list only exchanges for which this `expression` is true")
+	f.listFlags.add(cmd, ListFormats)
+	f.ui.add(cmd)
+	flags.StringVar(&f.keyLog, "keylog", "", keyLogUsage)
+	f.fault.add(cmd)
+	f.connect = a.AddConnect(cmd, env.SmallResponse)
+	return cmd
+}
+
+func (a *app) proxy(ctx context.Context, args []string, f *proxyFlags, anyPort bool) error {
+	cfg, err := f.connect.Config(ctx)
+	if err != nil {
+		return err
+	}
+	brokers, err := env.Addresses(args, cfg)
+	if err != nil {
+		return err
+	}
+	t, err := a.trafficFrom(brokers[0], f.filter)
+	if err != nil {
+		return err
+	}
+	l := t.list(&f.listFlags)
+	o := proxy.Options{
+		Listen: f.listen, AnyPort: anyPort, KeepAddresses: f.keep || f.byName, Brokers: cfg,
+		Idle:    l.flush,
+		Opened:  func(r proxy.Route) { a.Note("%s forwards to %s", r.Addr, r.Broker) },
+		OnError: func(err error) { a.Note("%v%s", err, withHint(err)) },
+	}
+	if err := f.fault.compile(t.codec, &o, &f.ui); err != nil {
+		return err
+	}
+	if cfg.TLS != nil {
+		if err := a.acceptTLS(&o); err != nil {
+			return err
+		}
+	}
+	t.live, t.keyLog = true, f.keyLog
+	t.segments = func(ctx context.Context, as *capture.Assembler) error {
+		ctx, stop := env.UntilInterrupt(ctx)
+		defer stop()
+		faults := 0
+		as.Done = countFaults(&faults, as.Done)
+		o.Observe = as.Add
+		p := proxy.New(t.codec, o)
+		err := t.forward(ctx, p, brokers, cfg, f)
+		err = errors.Join(err, p.Close())
+		if n := p.Lost(); n > 0 {
+			a.Note("%s not observed, because kscope was too slow", prose.CountOf(int(n), "byte was", "bytes were"))
+		}
+		if faults > 0 || o.Faults != nil && o.Faults.Active() {
+			a.Note("%s injected", prose.CountOf(faults, "fault was", "faults were"))
+		}
+		return err
+	}
+	if f.ui.given() {
+		f.ui.client = cfg
+		return t.serveLive(ctx, &f.ui, f.file, f.reveal)
+	}
+	if f.file == "" && !f.full && f.output != "nodes" {
+		o.Keep = keepResponse
+	}
+	return l.run(ctx)
+}
+
+// withHint returns the hint for an error in parentheses.
+func withHint(err error) string {
+	if hint := env.HintFor(err); hint != "" {
+		return " (" + hint + ")"
+	}
+	return ""
+}
+
+// acceptTLS lets clients connect with TLS.
+func (a *app) acceptTLS(o *proxy.Options) error {
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		return err
+	}
+	ca, err := authority.Open(filepath.Join(dir, "kscope"))
+	if err != nil {
+		return err
+	}
+	if ca.Created {
+		a.Note("created a certificate authority in %s; keep its key private, because it can imitate any server to clients that trust it", filepath.Dir(ca.File))
+	}
+	a.Note("clients can connect without TLS, or with ssl.truststore.type=PEM and ssl.truststore.location=%s", ca.File)
+	o.Clients = ca.ServerConfig()
+	if o.Brokers.TLS != nil {
+		o.Clients.KeyLogWriter = o.Brokers.TLS.KeyLogWriter
+	}
+	return nil
+}
+
+// forward opens the listeners and waits for the end of ctx.
+func (t *traffic) forward(ctx context.Context, p *proxy.Proxy, brokers []string, cfg client.Config, f *proxyFlags) error {
+	if f.keep || f.byName {
+		hosts, err := newHosts(f)
+		if err != nil {
+			return err
+		}
+		if err := hosts.open(ctx, t, p, brokers, cfg); err != nil {
+			return err
+		}
+		<-ctx.Done()
+		return nil
+	}
+	for _, broker := range brokers {
+		if _, err := p.Open(broker); err != nil {
+			return err
+		}
+	}
+	// Without the other brokers, their listeners open when a client learns about them.
+	for _, node := range t.discover(ctx, brokers[0], cfg) {
+		if _, err := p.Open(node); err != nil {
+			return err
+		}
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// discover returns the addresses of all brokers, or nothing if it cannot ask for them.
+func (t *traffic) discover(ctx context.Context, broker string, cfg client.Config) (all []string) {
+	ctx, cancel := context.WithTimeout(ctx, discoverTimeout)
+	defer cancel()
+	var nodes []probe.Node
+	s, err := probe.Open(ctx, t.codec, broker, cfg)
+	if err == nil {
+		defer s.Close()
+		nodes, err = s.Nodes(ctx)
+	}
+	if err != nil {
+		t.app.Note("could not ask for the addresses of other brokers: %v%s", err, withHint(err))
+	}
+	for _, n := range nodes {
+		if n.Addr != "" {
+			all = append(all, n.Addr)
+		}
+	}
+	return all
+}

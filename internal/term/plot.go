@@ -1,0 +1,23 @@
+package term
+
+import (
+	"math"
+	"slices"
+	"strings"
+)
+
+// levels are the heights of a sparkline, from nothing to full.
+var levels = [...]string{" ", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"}
+
+// Sparkline returns a plot with one character for each value. Only 0 is blank.
+func Sparkline(values []int64) string {
+	if len(values) == 0 {
+		return ""
+	}
+	top := max(slices.Max(values), 1)
+	var b strings.Builder
+	for _, v := range values {
+		b.WriteString(levels[min(int(math.Ceil(float64(v)*8/float64(top))), 8)])
+	}
+	return b.String()
+}
