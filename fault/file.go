@@ -9,8 +9,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // ReadRules reads the rules in a file, or in all .json and .jsonl files of a folder
@@ -31,7 +33,7 @@ func ReadRules(path string) ([]Rule, error) {
 		}
 		files = nil
 		for _, e := range entries {
-			if ext := filepath.Ext(e.Name()); ext == ".json" || ext == ".jsonl" {
+			if ext := filepath.Ext(e.Name()); (ext == ".json" || ext == ".jsonl") && !strings.HasPrefix(e.Name(), "._") { // macOS adds these
 				files = append(files, filepath.Join(path, e.Name()))
 			}
 		}
@@ -41,7 +43,7 @@ func ReadRules(path string) ([]Rule, error) {
 	}
 	var all []Rule
 	for _, file := range files {
-		text, err := os.ReadFile(file)
+		text, err := textfile.Read(file)
 		if err != nil {
 			return nil, err
 		}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/kscope/kscope/internal/body"
 	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/textfile"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/schema"
 )
@@ -122,7 +122,7 @@ func template(v json.RawMessage, dir string) (fields map[string]any, err error) 
 	if !filepath.IsAbs(name) {
 		name = filepath.Join(dir, name)
 	}
-	content, err := os.ReadFile(name)
+	content, err := textfile.Read(name)
 	if err != nil {
 		return nil, err
 	}

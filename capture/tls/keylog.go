@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"encoding/hex"
 	"io"
+	"slices"
+
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // KeyLog contains the secrets of TLS connections. It is an io.Writer for text in the NSS
@@ -77,14 +80,25 @@ func (k *KeyLog) Write(text []byte) (int, error) {
 	}
 	if k.skip = k.skip || len(k.rest)+len(text) > maxLine; !k.skip {
 		k.rest = append(k.rest, text...)
+		if endsWithSecret(k.rest) {
+			k.add(k.rest) // the last line of a file may lack its newline
+		}
 	}
 	return n, nil
+}
+
+// endsWithSecret reports whether the last word of a line has the length of a secret. If the
+// line turns out to be longer, its secret replaces this one.
+func endsWithSecret(line []byte) bool {
+	line = bytes.TrimSpace(line)
+	digits := len(line) - 1 - bytes.LastIndexAny(line, " \t:")
+	return digits == 2*48 || digits == 2*32 && bytes.Contains(line, []byte("_SECRET"))
 }
 
 // Follow makes the KeyLog read the rest of r, now and whenever a connection needs a secret
 // that the KeyLog does not contain. So r can be a file that a program is still writing.
 func (k *KeyLog) Follow(r io.Reader) error {
-	k.source = r
+	k.source = textfile.NewReader(r)
 	return k.read()
 }
 
@@ -144,4 +158,27 @@ func (k *KeyLog) find(l label, random []byte) []byte {
 		return nil
 	}
 	return s.b[:s.n]
+}
+
+// Missing returns the labels of the secrets that are missing for connections with TLS 1.3 of
+// which the log has other secrets, and the number of these connections. Their traffic can be
+// decrypted only in part.
+func (k *KeyLog) Missing() (names []string, connections int) {
+	incomplete := map[[32]byte]bool{}
+	for name, l := range labels {
+		lacking := false
+		for id := range k.secrets {
+			if l < clientHandshake || id.label < clientTraffic {
+				continue
+			}
+			if _, ok := k.secrets[secretID{id.random, l}]; !ok {
+				incomplete[id.random], lacking = true, true
+			}
+		}
+		if lacking {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names, len(incomplete)
 }

@@ -22,6 +22,7 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"kscope": mai
 //	exits CODE PROGRAM ARGS...   like exec, and checks the exit code
 //	patch FILE OFFSET HEX        overwrites or appends bytes
 //	cut FILE SIZE                truncates a file
+//	saveas FORM FROM TO          copies a file as utf16, notepad, gzip or zstd
 //	mock ARGS...                 starts kscope mock on a free port; sets $NODE to its
 //	                             address and writes its stderr to node.log
 //	mock -stop                   interrupts it
@@ -52,7 +53,7 @@ func TestScripts(t *testing.T) {
 		UpdateScripts:       golden.Update(),
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "until": until},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "until": until, "saveas": saveAs},
 	})
 }
 

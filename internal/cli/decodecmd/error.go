@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/logline"
 	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 func (a *app) errorCommand() *cobra.Command {
@@ -47,7 +48,7 @@ read from stdin.`,
 				return errors.New("expected kscope error CODE|NAME|LOG LINE, found nothing; see kscope list errors")
 			}
 			if len(args) == 1 && args[0] == "-" {
-				text, err := io.ReadAll(io.LimitReader(a.In, maxLog))
+				text, err := io.ReadAll(io.LimitReader(textfile.NewReader(a.In), maxLog))
 				if err != nil {
 					return err
 				}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/textfile"
 	"github.com/kscope/kscope/message"
 )
 
@@ -75,14 +76,14 @@ func (a *Env) JsonArg(arg string) (text []byte, err error) {
 	name, isFile := strings.CutPrefix(arg, "@")
 	switch {
 	case isFile:
-		text, err = os.ReadFile(name)
+		text, err = textfile.Read(name)
 		if errors.Is(err, os.ErrNotExist) {
 			err = fmt.Errorf("%s: there is no such file", name)
 		}
 	case arg == "-":
 		name = "stdin"
 		a.PromptFor("JSON")
-		text, err = io.ReadAll(a.In)
+		text, err = textfile.ReadAll(name, a.In)
 	default:
 		return []byte(arg), nil
 	}

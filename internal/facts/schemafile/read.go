@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/kscope/kscope/internal/textfile"
 	"github.com/kscope/kscope/schema"
 )
 
@@ -93,6 +94,9 @@ func readFile(tree fs.FS, file, shown string) (*schema.Message, error) {
 	}
 	if len(data) > maxSize {
 		return nil, fmt.Errorf("%s exceeds the maximum size of a schema (%d bytes)", shown, maxSize)
+	}
+	if data, err = textfile.Decode(shown, data); err != nil {
+		return nil, err
 	}
 	return schema.Parse(shown, data)
 }

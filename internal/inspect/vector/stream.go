@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // Sizes in bytes.
@@ -18,8 +20,8 @@ const (
 func Stream(w io.Writer, r io.Reader, convert func(dst, line []byte) ([]byte, bool)) (bad int, err error) {
 	out := bufio.NewWriterSize(w, readSize)
 	var buf []byte
-	in := bufio.NewReaderSize(r, readSize)
-	err = eachLine(in, maxInput, func(_ int, line []byte) error {
+	in := bufio.NewReaderSize(textfile.NewReader(r), readSize)
+	err = eachVector(in, maxInput, func(_ int, line []byte) error {
 		var ok bool
 		if buf, ok = convert(buf[:0], line); !ok {
 			bad++

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // Mismatch is a difference between a vector and the result of converting it.
@@ -43,7 +45,7 @@ func (c *Coder) VerifyAll(r io.Reader, report func(Mismatch)) (lines, bad int, e
 }
 
 func (c *Coder) verifyLines(r io.Reader, most int, report func(Mismatch)) (lines, bad int, err error) {
-	err = eachLine(bufio.NewReaderSize(r, readSize), most, func(n int, line []byte) error {
+	err = eachVector(bufio.NewReaderSize(textfile.NewReader(r), readSize), most, func(n int, line []byte) error {
 		found := c.Verify(line)
 		for _, m := range found {
 			m.Line = n
