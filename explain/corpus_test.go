@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -17,7 +16,8 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// corpusRow is a case from a public report with the expected result.
+// corpusRow is a case with the expected result. Its source is a public report, or "kscope"
+// for bytes that were made for this test.
 type corpusRow struct {
 	ID      string            `json:"id"`
 	Source  string            `json:"source"`
@@ -38,10 +38,7 @@ type corpusRow struct {
 
 func readCorpus(t testing.TB) (rows []corpusRow) {
 	t.Helper()
-	data, err := os.ReadFile("testdata/corpus.jsonl")
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := samples(t, "corpus.jsonl")
 	lines := bufio.NewScanner(bytes.NewReader(data))
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
@@ -80,7 +77,7 @@ func TestCorpus(t *testing.T) {
 		}
 	}
 	t.Logf("%v", count)
-	if total := count["ok"] + count["damaged"] + count["no bytes"]; total < 125 {
+	if total := count["ok"] + count["damaged"] + count["no bytes"]; total < 120 {
 		t.Errorf("only %d cases", total)
 	}
 }
@@ -208,10 +205,7 @@ func TestCorpusAlone(t *testing.T) {
 
 // TestVerdicts checks that cases get the same explanation with and without their names.
 func TestVerdicts(t *testing.T) {
-	data, err := os.ReadFile("testdata/verdicts.jsonl")
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := samples(t, "verdicts.jsonl")
 	x := newExplainer()
 	for row := range bytes.Lines(data) {
 		var c struct {

@@ -113,7 +113,7 @@ var hintCases = []hintCase{
 	{"frame-next", "", func(t *testing.T, x *Explainer) []byte {
 		return append(full(t, x, "MetadataRequest", 9, message.Frame), full(t, x, "FetchRequest", 12, message.Frame)...)
 	}, "followed by a FetchRequest@12"},
-	{"array-empty", "frame:ApiVersionsRequest@0", given("000000150012000000000081000772646b61666b6100000000"), "empty array"},
+	{"array-empty", "frame:ApiVersionsRequest@0", given("000000120012000000000029000473686f7000000000"), "empty array"},
 	{"line-end", "body:MetadataResponse@12", changed("MetadataResponse", 12, message.Body, func(b []byte) []byte { return append(b, '\n') }), "line break"},
 	{"prefix-wrong", "payload:PartitionRecord@1", changed("TopicRecord", 0, message.Payload, bytes.Clone), "record type"},
 	{"prefix-wrong", "payload:TopicRecord@0", changed("TopicRecord", 0, message.Payload, func(b []byte) []byte {
@@ -155,7 +155,7 @@ var hintCases = []hintCase{
 	{"crc", "records", brokenSum(func(b []byte) uint32 { return crc32.Checksum(append([]byte{2}, b[21:]...), castagnoli) }), "covers the magic"},
 	{"batch-cut", "batch", func(*testing.T, *Explainer) []byte { return record.AppendSample(nil, 1)[:30] }, "30 of the 61"},
 	{"batch-cut", "", func(*testing.T, *Explainer) []byte { return record.AppendSample(nil, 1)[:70] }, "only 70 are present"},
-	{"batch-length", "records", given("000000000000000080000000000000000200000000000000000000000000"), "-2147483648"},
+	{"batch-length", "records", given("0000000000000005 fffffff9 00000001 02 00000000"), "-7"},
 	{"record-cut", "record", given("3400f0e7f7dd5b060e746573744b6579127465737456616c7565"), "count of headers"},
 	{"ends-early", "body:ApiVersionsResponse@1", given("0000 00000001 001200000004"), "before ThrottleTimeMs (it exists in versions 1+), the last field"},
 	{"count-large", "body:ProduceRequest@3", given("0000 0001 00000100 20000002 0001"), "do not fit"},

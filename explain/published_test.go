@@ -3,22 +3,18 @@ package explain
 import (
 	"bytes"
 	"encoding/json"
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/kscope/kscope/message"
 )
 
-// TestPublished reads messages from the tests of other clients without their names, and
-// counts how many are read as what they are, or as a message with the same layout.
+// TestPublished reads messages without their names, and counts how many are read as what
+// they are, or as a message with the same layout. KSCOPE_SAMPLES adds those of other clients.
 func TestPublished(t *testing.T) {
 	const least = 94 // percent; the others fit several messages
-	data, err := os.ReadFile("testdata/published.jsonl")
-	if err != nil {
-		t.Fatal(err)
-	}
 	x := newExplainer()
+	data := append(ownMessages(t, x), extraSamples(t, "published.jsonl")...)
 	named := map[string]*message.Spec{}
 	for _, s := range x.all() {
 		named[strings.ToLower(s.String())] = s

@@ -9,8 +9,8 @@ import (
 func TestRemarks(t *testing.T) {
 	x := newExplainer()
 	for _, c := range []struct{ as, hex, want string }{
-		{"payload:ApiVersionsResponse@4", "c61574e1 0000 01 00120003 00", "two int16 18 and 3"},
-		{"batch", "00000000000000000000004b00000000022724fecd0000000000000000000061d59b770000000061d59b77ffffffffffffffffffffffffffff000000013200000001146b6579", "looks like seconds"},
+		{"payload:ApiVersionsResponse@4", "1b2c3d4e 0000 01 00120004 00", "two int16 18 and 4"},
+		{"batch", "00000000000000000000004a00000000020b182d2800000000000000000000684ee18000000000684ee180ffffffffffffffffffffffffffff00000001300000000e6f726465722d311674776f20636f666665657300", "looks like seconds"},
 		{"body:ApiVersionsRequest@3", "03 2d61 02 31 00", "brokers reject"},
 		{"body:MetadataRequest@1", "00000001 0003 612062", "not a valid topic name"},
 		{"body:SyncGroupResponse@0", "0000 00000000", "Assignment is empty"},

@@ -14,9 +14,8 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// joinGroup is a JoinGroup request of a Java consumer with two protocols, from
-// a public capture (case pc-11-join-group-v7-req of the explainer's corpus).
-const joinGroup = "0000008d000b0007000000780011636f6e73756d65722d7a7a7a7a31322d3100077a7a7a7a31320000afc8000493e0010009636f6e73756d6572030672616e67651b000100000001000a6162632d746f70696331ffffffff000000000013636f6f70657261746976652d737469636b791f000100000001000a6162632d746f7069633100000004ffffffff000000000000"
+// joinGroup is a JoinGroup request of a consumer with two protocols.
+const joinGroup = "00000079000b000700000029000473686f70000862696c6c696e670000afc8000493e0010009636f6e73756d6572030672616e67651700010000000100066f7264657273ffffffff000000000013636f6f70657261746976652d737469636b791b00010000000100066f726465727300000004ffffffff000000000000"
 
 func unhex(t testing.TB, s string) []byte {
 	t.Helper()
@@ -33,8 +32,8 @@ func TestJoinGroup(t *testing.T) {
 	s := c.ReadRequest(tp, unhex(t, joinGroup), message.Frame, n)
 	checkClean(t, "JoinGroup", tp)
 	for path, want := range map[string]string{
-		"Protocols[0].Metadata.Topics[0]":           "abc-topic1",
-		"Protocols[1].Metadata.Topics[0]":           "abc-topic1",
+		"Protocols[0].Metadata.Topics[0]":           "orders",
+		"Protocols[1].Metadata.Topics[0]":           "orders",
 		"Protocols[1].Metadata.UserData.generation": "\xff\xff\xff\xff",
 	} {
 		r, ok := tp.Find(path)
