@@ -26,4 +26,10 @@
 //
 // Every request ends exactly once, with one of the outcomes of package exchange. Memory is
 // bounded and does not depend on the length of a capture.
+//
+// # Design
+//
+// Long frames share their memory. A buffer for each connection would grow with the number
+// of consumers. If more than 80 MiB of frames are incomplete or wait for a response,
+// further ones keep only their beginning, and the rest counts as missing.
 package capture

@@ -50,4 +50,17 @@
 //
 // A Catalog is safe for concurrent use. Its results are shared, so callers must not
 // change messages or slices.
+//
+// # Design
+//
+// Importing a release extends the newest edition of a message or adds one, so that the
+// diff shows what the release changed.
+//
+// Descriptions belong to field names. Kafka's descriptions are not copied because of their
+// license. The catalog has one line for each field name, and overrides for paths where the
+// meaning differs. Schemas that are loaded at run time have their own descriptions.
+//
+// The default of a field is not always useful in a request. For example, brokers reject an
+// empty software name, and a request for the metadata of a topic creates the topic.
+// presets.txt has better values for these fields.
 package catalog

@@ -31,4 +31,10 @@
 //
 // The package is not a producer or consumer: it has no connection pool, no
 // metadata cache and no retries.
+//
+// # Design
+//
+// The client has three packages. Kerberos, OAuth and Java's key stores need large
+// libraries. They are in client/sasl and client/javaconf, so that programs that do not
+// import these packages do not link them.
 package client

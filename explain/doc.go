@@ -50,4 +50,12 @@
 //
 // Compressed and nested data is read with the codec's Nester, but causes are only
 // searched for in the input itself.
+//
+// # Design
+//
+// Damaged readings compete with their repairs. A message with a mistake in its first
+// fields has less evidence than any other whose numbers happen to fit. The best candidates
+// of a short input are therefore repaired before they are compared. If the best one still
+// has no names, times or checksums, the type is unknown, because a wrong verdict costs
+// more time than none.
 package explain

@@ -98,4 +98,9 @@
 // A response keeps the bytes that no rule is about: only a change of its content
 // encodes it again. The result depends only on the rules, the requests and the
 // responses.
+//
+// # Design
+//
+// Faults apply to frames. The package does not depend on the fake broker, so that the same
+// rules can apply to the responses of a real one.
 package fault

@@ -33,4 +33,13 @@
 // unless they are ignorable or have their default value. It also rejects words, such as
 // "test", that are valid base64 by accident, in records without timestampDelta or
 // offsetDelta, which only people write. Errors contain the path, the line and the column.
+//
+// # Design
+//
+// JSON cannot express that a varint was over-long. _raw avoids a notation for each such
+// case. Encoding returns it unless a field was changed.
+//
+// Compressed records are in JSON twice. Libraries do not compress to the same bytes, so
+// decompressed records alone would not restore the input. JSON contains the compressed
+// bytes as well, and encoding uses them if they still match the records.
 package jsonform

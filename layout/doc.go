@@ -23,4 +23,13 @@
 // instead of schemas, such as frames and record batches.
 //
 // Package tape reads bytes with a layout; [Layout.Append] writes values with it.
+//
+// # Design
+//
+// Default values are compared as bytes. A tagged field is omitted if its bytes are those
+// of the default value. This is a single rule for numbers, strings, arrays and structs.
+//
+// A nullable struct has two encodings. It begins with an int8, but in a tagged field
+// Kafka's generator writes an unsigned varint. ConsumerGroupMemberMetadataValue is the
+// only message in which the difference is visible.
 package layout

@@ -32,4 +32,15 @@
 // files, it waits until some connections end.
 //
 // A node is a single node, not a proxy. For TLS, serve a listener of crypto/tls.
+//
+// # Design
+//
+// The fake broker has two levels. Most APIs only need a plausible response. A generic
+// function (internal/body) creates it by copying fields of the request to fields of the
+// response with the same name and type. Only about 30 APIs, which clients need to produce
+// and consume, depend on state. mock/broker has code for each of them.
+//
+// The fake broker has limits. It often runs in test environments with little memory, and
+// clients under test can be faulty. The limits are far above what tests need, and most of
+// them are Kafka's own.
 package mock

@@ -1,4 +1,4 @@
-// Package query selects the entries of a list, such as messages or exchanges, by
+// Package query selects the entries of a list, such as the messages of an input, by
 // conditions, and returns their fields as columns of a table or as JSON.
 //
 // A [List] describes the entries: facts that each of them has, such as its size, and the

@@ -41,4 +41,20 @@
 // not voters, and all controllers if there is no leader.
 //
 // The package does not repair a quorum. It has no functions that add or remove voters.
+//
+// # Design
+//
+// Every controller is asked. The leader describes the quorum best, but after a failure
+// there is none, or some nodes follow an old one. A Fetch in epoch 0 makes every
+// controller return its leader and epoch in an error, before it changes anything. A report
+// of another node does not prove that a leader works, so only its own response counts.
+//
+// PreVotes find the end of a log. Without a leader, no request returns it. A node grants a
+// PreVote if the candidate's log is at least as long as its own, so a binary search finds
+// the exact offset.
+//
+// Tail never passes the high watermark. Kafka's observers store uncommitted records and
+// remove them if the next leader lacks them. Tail fetches them again until they are
+// committed, so it has nothing to take back. It cannot pass a gap unnoticed either,
+// because it checks the offset of each batch.
 package quorum

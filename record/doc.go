@@ -54,4 +54,16 @@
 // The tape's Nester reads keys and values, including those of control records: see
 // [NewMarkedLayouts]. Offsets and epochs of consecutive entries are checked by package
 // segment.
+//
+// # Design
+//
+// Decompression has three limits. A batch can expand to at most 64 MiB, because Kafka's
+// own limits make larger batches unlikely, and to at most 1 MiB plus 1,024 bytes for each
+// compressed byte, because deflate cannot exceed that ratio. All batches together can
+// expand to 64 MiB plus 16 times the size of the input, so that many small batches cannot
+// exhaust the memory. The number of nodes in decompressed data is limited too.
+//
+// In browsers, the package writes valid snappy, LZ4 and zstd data without compressing it,
+// and uses the gzip of the standard library. The encoders would add 0.28 MB to the
+// playground, and only edits of compressed batches need them.
 package record

@@ -12,4 +12,9 @@
 // Parse reads Kafka's JSON form, including comments; its errors contain line and
 // column. Print writes that form. How a message is encoded in a version is defined
 // by package layout.
+//
+// # Design
+//
+// A default of JSON null means no default. Kafka's schemas write "default": "null" for a
+// null value.
 package schema

@@ -33,4 +33,9 @@
 // which need about 2 MiB each.
 //
 // The package does not write files, and does not read remote storage.
+//
+// # Design
+//
+// The batch after a gap must continue the offsets before it, because the value of a record
+// can contain a batch. The number of bytes for which the search computes CRCs is limited.
 package segment

@@ -21,4 +21,15 @@
 //
 // A table has a limited number of groups. When it is reached, the smallest ones are merged
 // into a single group, [Table.Rest]. Memory does not depend on the number of exchanges.
+//
+// # Design
+//
+// Intended waits, such as a Fetch without new data or a JoinGroup that waits for all
+// members, would hide the slow requests. A Produce with acks=all counts as latency,
+// because packets do not show which part of its time was replication, and most producers
+// would have no latency otherwise. The filter request.acks == -1 separates them.
+//
+// Statistics drop the smallest groups. A client that opens a connection for each request
+// creates millions of groups. Their exchanges are merged into one group, so the memory is
+// bounded, the totals stay exact, and large groups survive.
 package stats

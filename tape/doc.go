@@ -48,4 +48,22 @@
 //
 // A tape can be reused; reading then allocates nothing. It is not safe for concurrent
 // use, not even for lookups, because [Tape.Find] remembers its last position.
+//
+// # Design
+//
+// Parts have no nodes, because that halves the tape of a typical Metadata response.
+//
+// A tape and its builder are two types. Most callers only read tapes, and the methods that
+// build one depend on its state and are easy to misuse.
+//
+// A full tape is read twice. If a tape has too little room, the first run only counts the
+// remaining nodes. The second run has exactly the memory that it needs. Doubling the size
+// instead would let a hostile input use twice the memory of its nodes.
+//
+// In a truncated frame, array counts are checked against the size of the frame instead of
+// the available bytes, so that everything before the end stays readable.
+//
+// Records have their own loop. Each kind of field in the main loop of the tape slows down
+// all messages by some percent. The varints in records are therefore read by a second
+// loop.
 package tape

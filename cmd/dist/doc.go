@@ -9,4 +9,11 @@
 //
 // The same source gives the same bytes in every folder, with the same version of Go. All
 // files have the time in the variable SOURCE_DATE_EPOCH, or that of 1980-01-01.
+//
+// # Design
+//
+// Archives are packed in Go, because the options of tar and zip for reproducible archives
+// differ between systems, and compressed data between versions of gzip. The manual pages
+// come from the generator of cobra, which needs large libraries, so only the kscope that
+// this command runs contains it (build tag man).
 package main

@@ -8,4 +8,9 @@
 //
 // The files can be lost if the machine fails before the system has written them to disk,
 // unless the caller has synchronized them, see [Folder.Create].
+//
+// # Design
+//
+// google/renameio replaces single files, but not the files of a website together, and not
+// on Windows.
 package atomicfile

@@ -19,4 +19,9 @@
 // Conditions that contain the epoch of the node use the newest one that the node has
 // reported on the same connection, 0 before that. An address that leads to another node
 // later, as with a load balancer, therefore does not matter.
+//
+// # Design
+//
+// The check reads the bytes, because a vote differs from a harmless PreVote in one field,
+// which old versions lack.
 package guard

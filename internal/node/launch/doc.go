@@ -18,4 +18,9 @@
 // Stop ends the processes and removes the directory. It is called at the end of
 // the context. If this process ends in another way, Linux kills the nodes, and
 // the next Start removes the directory.
+//
+// # Design
+//
+// The package needs only jars, so that kscope quorum lab and the tests share it. The lab
+// takes them from the Kafka of the user, and the tests from Maven.
 package launch

@@ -4,4 +4,9 @@
 //
 // The page is a single file that works without a server and without scripts. It uses the
 // colors of package view, with a light and a dark theme.
+//
+// # Design
+//
+// Templates write the charts as SVG, without a library, so that the page has about 100 kB
+// and can be attached to a ticket.
 package dashboard

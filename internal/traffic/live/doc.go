@@ -5,7 +5,8 @@
 //	store.Add(rows, row, exchange)                 for each exchange; rows has read it
 //	store.Ended(conn)                              for each connection that ends
 //	store.Finish(err)                              after the last one
-//	http.Serve(listener, live.NewServer(store, reference))
+//	server, err := live.NewServer(store, reference)
+//	http.Serve(listener, server)
 //
 // # Terminology
 //
@@ -48,4 +49,13 @@
 //
 // The server accepts only requests with its token, for a name of the local machine, and
 // not from pages of other sites. The Content-Security-Policy allows no other sources.
+//
+// # Design
+//
+// The filter runs on the server, because it is the one of kscope capture, and because the
+// browser does not have the exchanges.
+//
+// The token of the live page is in its path. Cookies would be sent to all servers of the
+// same host, and parameters would have to be added to each address. All relative addresses
+// of a page contain its path.
 package live

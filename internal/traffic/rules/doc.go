@@ -7,4 +7,9 @@
 //
 // Memory is bounded: rules forget what they know about old connections and partitions when
 // there are very many.
+//
+// # Design
+//
+// Findings contain exchange numbers. A rule can be wrong about a cluster that it does not
+// know. With the numbers, users can look at the messages and decide.
 package rules

@@ -7,4 +7,10 @@
 //
 // Spans are sent as JSON over HTTP (OTLP). If the collector is slow or missing, they are
 // discarded: a capture never waits for it.
+//
+// # Design
+//
+// Spans are written without the SDK of OpenTelemetry. Its JSON format over HTTP needs a
+// few structs. The SDK with its exporter adds 8 MB to a program, mostly for gRPC, which is
+// not used.
 package spans

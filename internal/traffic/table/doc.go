@@ -29,4 +29,14 @@
 // The types and encodings are those that all engines support. Numbers that queries add up
 // have 64 bits, since some engines add in the type of the column. Missing text is empty
 // instead of null. No column has a name that is reserved in SQL.
+//
+// # Design
+//
+// Partitions have a table of their own. A list inside a row would be smaller, but DuckDB,
+// Spark and ClickHouse have different syntax for it. An idle Fetch with thousands of
+// partitions has no row there, because nothing happened to them.
+//
+// Numbers are not delta encoded, because some readers do not support it. The option of
+// parquet-go that omits the bounds of pages is not used either: it writes empty text as
+// the bounds, and readers then skip pages that match.
 package table

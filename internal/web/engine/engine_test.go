@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// largest limits the size of the script, in bytes. RATIONALE.md lists what was measured.
+// largest limits the size of the script, in bytes.
 const largest = 3_600_000
 
 // TestCompile compiles the engine and checks the size of the script.

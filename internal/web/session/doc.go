@@ -78,4 +78,12 @@
 // An engine uses no files and no network, and stores only the open reading. It returns
 // a result for any input, and agrees with kscope decode. It is not safe for concurrent
 // use.
+//
+// # Design
+//
+// Results are limited to a window, because decoding takes a fraction of a millisecond, but
+// rendering 20,000 lines of HTML does not.
+//
+// Hints appear after a pause in typing. The position of an error is shown at once. Finding
+// its cause reads the input many times, which would delay the next key.
 package session

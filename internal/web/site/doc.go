@@ -94,4 +94,22 @@
 // the output of kscope show, except for the column with the bytes as text, and facts
 // that the page shows elsewhere. Ids are unique on a page. The output depends only on
 // the catalog and the options.
+//
+// # Design
+//
+// Write replaces the files of the site and keeps all others, so that a site can be updated
+// in place or be a part of another one.
+//
+// The course uses the engine. An exercise contains the bytes of its solution. The engine
+// reads those of the reader, and its error messages explain what is still wrong, so no
+// exercise needs code or texts of its own. All bytes are encoded from JSON when a page is
+// rendered.
+//
+// The server keeps each file. A page is rendered and compressed when it is first
+// requested. All files together have about 40 MB, but a copy for each response would let
+// clients that read slowly fill the memory.
+//
+// The server checks names only for loaded schemas. A website can resolve its own name to a
+// local server and then read its pages. The built-in catalog is public, but schemas from
+// --schemas may not be.
 package site
