@@ -1,0 +1,100 @@
+package cause
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Cause is a reason for problems with Kafka. Its slices must not be modified.
+type Cause struct {
+	ID       string   // such as max-poll-exceeded
+	Subject  string   // from the name of its file, such as groups
+	Title    string   // begins with a capital letter, and has no full stop
+	Errors   []string // names of the Kafka errors of which this is the usual cause
+	Follows  []string // ids of the causes of which this one can be an effect
+	Harmless bool     // part of normal operation, unless it persists
+
+	meaning, remedy string
+	remedies        map[Library]string
+	next, shows     string
+	settings        settings
+}
+
+// All returns all causes, in the order of the data files.
+func (c *Catalog) All() []Cause { return slices.Clone(c.data().causes) }
+
+// ByID returns the cause with the given id.
+func (c *Catalog) ByID(id string) (Cause, bool) { return c.data().find(c.data().ids, id) }
+
+// ForError returns the usual cause of the Kafka error with the given name, such as
+// FENCED_INSTANCE_ID. Not every error has one.
+func (c *Catalog) ForError(name string) (Cause, bool) { return c.data().find(c.data().errors, name) }
+
+// Meaning returns what happens and why, with the settings of a library.
+func (c Cause) Meaning(l Library) string { return c.settings.replace(c.meaning, l, false) }
+
+// Remedy returns what to change, with the settings of a library. Where their names differ,
+// the name in Java follows in parentheses, because most documentation uses it.
+func (c Cause) Remedy(l Library) string {
+	if own, ok := c.remedies[l]; ok {
+		return c.settings.translate(own, l)
+	}
+	return c.settings.translate(c.remedy, l)
+}
+
+// Settings returns the names that a library has for the settings in the texts.
+func (c Cause) Settings(l Library) []string {
+	remedy, ok := c.remedies[l]
+	if !ok {
+		remedy = c.remedy
+	}
+	var names []string
+	for _, mark := range marks.FindAllStringSubmatch(c.meaning+remedy, -1) {
+		java, _, _ := strings.Cut(mark[1], "=")
+		if name, ok := c.settings.of(l, java); ok && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Place has the values for the command of a next step. The words ADDR, GROUP and TOPIC
+// remain in the command for those that are empty.
+type Place struct{ Addr, Group, Topic string }
+
+// Step is a command that shows more about a problem.
+type Step struct {
+	Command string // for a POSIX shell; "" if the cause has no next step
+	Shows   string // continues "It shows", without a full stop; can be ""
+}
+
+// String returns the command, followed by what it shows as a comment of the shell.
+func (s Step) String() string {
+	if s.Shows == "" {
+		return s.Command
+	}
+	return s.Command + "  # shows " + s.Shows
+}
+
+// Next returns the next step. Values of the place are quoted where a shell requires it.
+func (c Cause) Next(at Place) Step {
+	values := map[string]string{"ADDR": at.Addr, "GROUP": at.Group, "TOPIC": at.Topic}
+	words := strings.Split(c.next, " ")
+	for i, word := range words {
+		// A value that begins with a hyphen would be read as a flag.
+		if value := values[word]; value != "" && value[0] != '-' {
+			words[i] = quote(value)
+		}
+	}
+	return Step{strings.Join(words, " "), c.shows}
+}
+
+var plainWord = regexp.MustCompile(`^[\w.:@/,+-]+$`)
+
+func quote(s string) string {
+	if plainWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

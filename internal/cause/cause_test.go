@@ -1,0 +1,117 @@
+package cause
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+func get(t *testing.T, id string) Cause {
+	t.Helper()
+	c, ok := New().ByID(id)
+	if !ok {
+		t.Fatalf("no cause %s", id)
+	}
+	return c
+}
+
+func TestEveryLibraryHasTexts(t *testing.T) {
+	for _, c := range New().All() {
+		for _, l := range append(Libraries(), Unknown) {
+			for _, text := range []string{c.Meaning(l), c.Remedy(l)} {
+				if !strings.HasSuffix(text, ".") || marks.MatchString(text) {
+					t.Errorf("%s for %q: %q", c.ID, l, text)
+				}
+			}
+		}
+		if strings.HasSuffix(c.Title, ".") || c.shows != "" && c.next == "" {
+			t.Errorf("%s: title %q, next step %q", c.ID, c.Title, c.Next(Place{}))
+		}
+	}
+}
+
+func TestMarkedSettingsAreInTheTable(t *testing.T) {
+	for _, c := range New().All() {
+		text := c.meaning + c.remedy
+		for _, own := range c.remedies {
+			text += own
+		}
+		for _, mark := range marks.FindAllStringSubmatch(text, -1) {
+			if name, _, _ := strings.Cut(mark[1], "="); c.settings[name] == nil {
+				t.Errorf("%s: settings.txt lacks %s", c.ID, name)
+			}
+		}
+	}
+}
+
+func TestTranslate(t *testing.T) {
+	const text = "Lower {max.poll.records}. Set {auto.offset.reset=earliest} or {linger.ms=5}."
+	for l, want := range map[Library]string{
+		Unknown:    "Lower max.poll.records. Set auto.offset.reset=earliest or linger.ms=5.",
+		Librdkafka: "Set auto.offset.reset=earliest or linger.ms=5.",
+		KafkaJS:    "",
+		Aiokafka: "Lower max_poll_records (Java: max.poll.records). " +
+			"Set auto_offset_reset=earliest (Java: auto.offset.reset) or linger_ms=5 (Java: linger.ms).",
+	} {
+		if got := New().Translate(text, l); got != want {
+			t.Errorf("%q: got %q, want %q", l, got, want)
+		}
+	}
+	if got, _ := New().Setting(Spring, "linger.ms"); got != "spring.kafka.producer.properties.linger.ms" {
+		t.Errorf("Spring: %s", got)
+	}
+	c := get(t, "session-timeout")
+	if got := c.Remedy(KafkaJS); !strings.Contains(got, "heartbeat()") || !slices.Contains(c.Settings(KafkaJS), "sessionTimeout") {
+		t.Errorf("kafkajs: %s %q", got, c.Settings(KafkaJS))
+	}
+}
+
+func TestDetect(t *testing.T) {
+	for _, c := range []struct {
+		software, id string
+		want         Library
+	}{
+		{"apache-kafka-java", "rdkafka", Java},
+		{"confluent-kafka-python", "producer-1", Librdkafka},
+		{"kgo", "", FranzGo},
+		{"", "consumer-billing-1", Java},
+		{"", "app@host (github.com/segmentio/kafka-go)", KafkaGo},
+		{"", "kafka-python-producer-1", KafkaPython},
+		{"", "billing", Unknown},
+		{"", "", Unknown},
+	} {
+		if got := New().Detect(c.software, c.id); got != c.want {
+			t.Errorf("Detect(%q, %q) = %q, want %q", c.software, c.id, got, c.want)
+		}
+	}
+}
+
+func TestNextQuotesValues(t *testing.T) {
+	c, _ := New().ForError("FENCED_INSTANCE_ID")
+	for at, want := range map[Place]string{
+		{}:                               "kscope doctor ADDR --group GROUP",
+		{Addr: "b:9092", Group: "TOPIC"}: "kscope doctor b:9092 --group TOPIC",
+		{Addr: "-x", Group: "a'; $(b)"}:  `kscope doctor ADDR --group 'a'\''; $(b)'`,
+	} {
+		if got := c.Next(at).Command; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestInvalidData(t *testing.T) {
+	const valid = "a\n  title: A\n  meaning: B.\n  remedy: C.\n"
+	for text, want := range map[string]string{
+		"a\n  title: A\n":             "causes.txt:1: a needs",
+		valid + valid:                 "causes.txt:5: a is defined twice",
+		valid + "  remedy cobol: D\n": `causes.txt:5: unknown library "cobol"`,
+		valid + "  nxet: D\n":         `causes.txt:5: unknown key "nxet"`,
+		valid + "  follows: b\n":      "unknown cause b",
+	} {
+		_, err := parse(fstest.MapFS{"data/causes.txt": {Data: []byte(text)}})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}

@@ -1,0 +1,184 @@
+package cause
+
+import (
+	"embed"
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/kscope/kscope/internal/facts"
+)
+
+//go:embed data/*.txt
+var files embed.FS
+
+// tables are the contents of the data files.
+type tables struct {
+	causes      []Cause
+	ids, errors map[string]int // indexes of causes
+	settings    settings
+	signs       []sign
+}
+
+// sign has the names by which a library identifies itself.
+type sign struct {
+	library            Library
+	software, clientID *regexp.Regexp
+}
+
+// Catalog has the causes and the settings of libraries. It is safe for concurrent use.
+type Catalog struct{ data func() *tables }
+
+// New returns the built-in catalog, which parses its files on first use. Keep it for
+// further lookups.
+func New() *Catalog {
+	return &Catalog{sync.OnceValue(func() *tables {
+		t, err := parse(files)
+		if err != nil {
+			panic(err) // the files are part of the program, and a test parses them
+		}
+		return t
+	})}
+}
+
+func (t *tables) find(index map[string]int, key string) (Cause, bool) {
+	i, ok := index[key]
+	if !ok {
+		return Cause{}, false
+	}
+	return t.causes[i], true
+}
+
+func parse(fsys fs.FS) (*tables, error) {
+	t := &tables{ids: map[string]int{}, errors: map[string]int{}, settings: settings{}}
+	for _, kind := range []struct {
+		pattern string
+		add     func(facts.Entry) error
+	}{{"data/settings.txt", t.addSetting}, {"data/libraries.txt", t.addSign}, {"data/causes*.txt", t.addCause}} {
+		names, _ := fs.Glob(fsys, kind.pattern)
+		for _, name := range names {
+			text, err := fs.ReadFile(fsys, name)
+			if err == nil {
+				err = facts.Entries(path.Base(name), string(text), kind.add)
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, c := range t.causes {
+		for _, id := range c.Follows {
+			if _, ok := t.ids[id]; !ok {
+				return nil, fmt.Errorf("cause %s follows the unknown cause %s", c.ID, id)
+			}
+		}
+	}
+	return t, nil
+}
+
+func (t *tables) addCause(e facts.Entry) error {
+	subject := strings.TrimPrefix(strings.TrimSuffix(e.File, ".txt"), "causes")
+	c := Cause{ID: e.Text, Subject: strings.TrimLeft(subject, "-_"), remedies: map[Library]string{}, settings: t.settings}
+	for _, f := range e.Fields {
+		if err := c.set(f); err != nil {
+			return err
+		}
+	}
+	if c.Title == "" || c.meaning == "" || c.remedy == "" {
+		return e.Errorf("%s needs a title, a meaning and a remedy", c.ID)
+	}
+	if _, ok := t.ids[c.ID]; ok {
+		return e.Errorf("%s is defined twice", c.ID)
+	}
+	for _, name := range c.Errors {
+		if other, ok := t.errors[name]; ok {
+			return e.Errorf("%s already has the cause %s", name, t.causes[other].ID)
+		}
+		t.errors[name] = len(t.causes)
+	}
+	t.ids[c.ID] = len(t.causes)
+	t.causes = append(t.causes, c)
+	return nil
+}
+
+func (c *Cause) set(f facts.Field) error {
+	switch f.Key {
+	case "title":
+		c.Title = f.Text
+	case "meaning":
+		c.meaning = f.Text
+	case "remedy":
+		c.remedy = f.Text
+	case "next":
+		c.next = f.Text
+	case "shows":
+		c.shows = f.Text
+	case "errors":
+		c.Errors = strings.Fields(f.Text)
+	case "follows":
+		c.Follows = strings.Fields(f.Text)
+	case "harmless":
+		c.Harmless = f.Text == "yes"
+	default:
+		names, ok := strings.CutPrefix(f.Key, "remedy ")
+		if !ok {
+			return f.Errorf("unknown key %q", f.Key)
+		}
+		return setFor(c.remedies, names, f)
+	}
+	return nil
+}
+
+// setFor stores the text of a field for each library in a list of names.
+func setFor(texts map[Library]string, names string, f facts.Field) error {
+	for _, name := range strings.Fields(names) {
+		if !slices.Contains(Libraries(), Library(name)) {
+			return f.Errorf("unknown library %q", name)
+		}
+		texts[Library(name)] = f.Text
+	}
+	return nil
+}
+
+// addSetting adds a row of the table, which has a column for each library.
+func (t *tables) addSetting(e facts.Entry) error {
+	cells := strings.Split(e.Text, " | ")
+	if len(cells) != len(Libraries()) {
+		return e.Errorf("expected %d columns, found %d", len(Libraries()), len(cells))
+	}
+	java, row := cells[0], map[Library]string{}
+	for i, l := range Libraries() {
+		switch cell := cells[i]; cell {
+		case "=":
+			row[l] = java
+		case "_":
+			row[l] = strings.ReplaceAll(java, ".", "_")
+		default:
+			row[l] = strings.Replace(cell, "*", java, 1)
+		}
+	}
+	if row[Spring] != "-" && row[Spring] != java {
+		row[Spring] = "spring.kafka." + row[Spring]
+	}
+	t.settings[java] = row
+	return nil
+}
+
+func (t *tables) addSign(e facts.Entry) (err error) {
+	s := sign{library: Library(e.Text)}
+	if !slices.Contains(Libraries(), s.library) || len(e.Fields) != 2 {
+		return e.Errorf("expected a library with software and client id")
+	}
+	if s.software, err = regexp.Compile(e.Fields[0].Text); err == nil {
+		s.clientID, err = regexp.Compile(e.Fields[1].Text)
+	}
+	if err != nil {
+		return e.Errorf("%v", err)
+	}
+	t.signs = append(t.signs, s)
+	return nil
+}
