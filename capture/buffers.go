@@ -1,25 +1,42 @@
 package capture
 
-import "math/bits"
+import (
+	"cmp"
+	"math/bits"
+)
 
 // Limits on the memory for frames that are incomplete or wait for their responses.
 const (
-	maxUsed = 80 << 20 // bytes in all, apart from the frame that exceeds it
+	maxUsed = 80 << 20 // default of Assembler.Memory
 	maxFree = 16 << 20
-	// cutTo is how many bytes of a request are kept when there are maxUsed already:
+	// cutTo is how many bytes of a request are kept when the limit is reached:
 	// enough for the header and usually the topic.
 	cutTo = 1 << 10
 )
 
 // buffers is the memory for the frames of all connections.
 type buffers struct {
+	owner        *Assembler
 	used, unused int          // bytes
 	free         [32][][]byte // by the number of bits of their capacity
 }
 
+func (b *buffers) limit() int { return cmp.Or(b.owner.Memory, maxUsed) }
+
+// room returns the memory for an incomplete frame. While there is plenty, that is the announced size,
+// which saves copies. Otherwise the memory grows with the bytes that arrive, because the rest may
+// never come.
+func (b *buffers) room(have, size int) int {
+	if size <= maxFree && b.used+size <= b.limit()/4 {
+		return size
+	}
+	return 2 * have
+}
+
 // Get implements frame.Pool.
 func (b *buffers) Get(size int) []byte {
-	if b.used > maxUsed && size > cutTo {
+	if b.used > b.limit() && size > cutTo {
+		b.owner.Stats.Cut++
 		return nil
 	}
 	var to []byte

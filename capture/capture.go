@@ -2,6 +2,7 @@ package capture
 
 import (
 	"cmp"
+	"maps"
 	"net/netip"
 	"slices"
 	"time"
@@ -34,9 +35,48 @@ type Conn struct {
 	SASL           *exchange.Authentication // nil if the client has not authenticated
 	TLS            *tls.Facts               // nil if the client does not use TLS
 	NeedsTLS       bool                     // the broker uses TLS, but not the client
+
+	// ClosedBy is the end that was the first to close or reset the connection, and Closed the time of
+	// that. Both are set before the requests that the connection leaves without a response end.
+	ClosedBy Party
+	Closed   time.Time
+	Reset    bool // ClosedBy sent RST instead of FIN
+
+	Requests int64 // complete ones so far
+	// Unrecognized reports that the client sent nothing, or nothing that is Kafka's protocol. Such a
+	// connection is only known because it goes to the address of a broker.
+	Unrecognized bool
+	// ClientBytes and BrokerBytes are the bytes that each end has sent. They are set when the
+	// connection ends.
+	ClientBytes, BrokerBytes int64
+	// OneWay reports that the broker sent packets, but that the capture has none of them. Requests
+	// without a response then say nothing about the broker.
+	OneWay bool
+	// Via is the protocol of a proxy with which the connection began: "PROXY", "SOCKS5" or
+	// "HTTP CONNECT". Client and Broker are the addresses that it names, and Proxy is the address in
+	// the packets that one of them replaces.
+	Via   string
+	Proxy netip.AddrPort
 }
 
-// Stats counts what an Assembler has seen.
+// Party is an end of a connection.
+type Party string
+
+// The ends of a connection. The zero value is neither of them.
+const (
+	Client Party = "client"
+	Broker Party = "broker"
+)
+
+// Attempt is an attempt to open a connection that failed.
+type Attempt struct {
+	Client, Server netip.AddrPort
+	Time           time.Time // of the first packet
+	Reset          bool      // the server refused the connection; otherwise it did not respond
+}
+
+// Stats counts what an Assembler has seen. After Close, Connections is the sum of Kafka, Encrypted,
+// FailedTLS, Unrecognized, Empty, Unopened and Copies.
 type Stats struct {
 	Segments    int64
 	Connections int64
@@ -47,6 +87,20 @@ type Stats struct {
 	Bytes       int64 // of frames, as far as they were captured
 	Lost        int64 // bytes of Kafka connections that were not captured, for any reason
 	Skipped     int64 // bytes of Kafka connections that belong to no frame
+
+	FailedTLS    int64 // connections whose TLS handshake failed
+	Unrecognized int64 // connections with bytes in which no request was found; see Assembler.Unrecognized
+	Empty        int64 // connections without bytes
+	Unopened     int64 // attempts to open a connection that failed
+	Copies       int64 // connections that were captured again, at other addresses or by another machine
+
+	OneWay     int64 // Kafka connections of which only the client's packets were captured
+	HalfSecret int64 // Kafka connections with TLS for which the secrets of one direction are unknown
+	Forwarded  int64 // Kafka connections whose exchanges a proxy repeats on another captured connection
+	Evicted    int64 // connections that were ended because too many were open
+	Repeated   int64 // segments whose bytes were all captured before
+	Cut        int64 // frames that were truncated because of Assembler.Memory
+	Unused     int64 // captured bytes of Kafka connections that have ended, which are in no exchange
 }
 
 // maxFlows bounds the connections that are open at the same time. The limit is for
@@ -60,11 +114,17 @@ type Assembler struct {
 	Done func(*Exchange)
 	// Keep is how many bytes of each frame exchanges contain; 0 means all.
 	Keep int
-	// Ended is called for each connection when it ends, after its exchanges. It may be nil.
+	// Ended is called for each connection when it ends, after its exchanges. That includes connections
+	// to brokers that never had a complete request. It may be nil.
 	Ended func(*Conn)
 	// Refused is called for each attempt to open a connection that the server refused or
 	// did not answer. It may be nil.
 	Refused func(client, server netip.AddrPort)
+	// Failed is like Refused, with the time and the way in which the attempt failed. It may be nil.
+	Failed func(Attempt)
+	// Memory is the number of bytes for frames that are incomplete or wait for their responses; 0
+	// means 80 MiB. Beyond it, frames are truncated and counted in Stats.Cut.
+	Memory int
 	// Keys has the secrets of TLS connections. Without it, they have no exchanges.
 	Keys *tls.KeyLog
 
@@ -76,7 +136,15 @@ type Assembler struct {
 	recent [1 << 10]*flow // by slot; hashing a flowKey takes several times as long
 	probe  tape.Tape
 
+	waiting    []*flow // those with held segments
+	connecting []*flow // those that began with a SYN lately, oldest first
+	copies     copies
+	brokers    memo[netip.AddrPort, bool]
+	others     map[Others]int64
+	relayed    memo[uint64, relayed]
+
 	closing  bool      // the capture has ended
+	now      time.Time // at which it has ended
 	due      time.Time // of the next sweep
 	buffers  buffers
 	exchange Exchange // the last one, to save allocations
@@ -87,7 +155,9 @@ type flowKey struct{ a, b netip.AddrPort }
 
 // NewAssembler returns an Assembler that reads messages with a codec.
 func NewAssembler(c *message.Codec, done func(*Exchange)) *Assembler {
-	return &Assembler{Done: done, codec: c, flows: map[flowKey]*flow{}}
+	a := &Assembler{Done: done, codec: c, flows: map[flowKey]*flow{}, others: map[Others]int64{}}
+	a.buffers.owner = a
+	return a
 }
 
 // Add adds the next segment.
@@ -106,20 +176,34 @@ func (a *Assembler) Add(p *pcap.Segment) {
 		f = a.flows[key]
 	}
 	if f != nil && f.reused(s, p) {
-		a.remove(key, f)
+		a.remove(f)
 		f = nil
 	}
 	if f == nil {
-		if p.Len == 0 && p.Flags&pcap.SYN == 0 {
+		if p.Flags&pcap.SYN == 0 && (p.Len == 0 || a.repeatsEnded(key, s, p)) {
 			return
 		}
-		f = a.open(key)
-		f.opened = p.Time
+		f = a.open(key, p)
 	}
 	*recent = f
+	if f.marked < maxMarked && p.Len > 0 {
+		a.mark(f, s, p)
+	}
+	if f.original != nil {
+		a.addCopy(f, s, p)
+		return
+	}
 	f.add(s, p)
+	a.settle(f)
+}
+
+// settle removes a connection that has ended, and remembers one that waits for a segment.
+func (a *Assembler) settle(f *flow) {
 	if f.ended() {
-		a.remove(key, f)
+		a.remove(f)
+	} else if !f.waiting && f.holds() {
+		f.waiting = true
+		a.waiting = append(a.waiting, f)
 	}
 }
 
@@ -129,59 +213,102 @@ func (a *Assembler) slot(k *flowKey) **flow {
 	return &a.recent[(int(k.a.Port()^k.b.Port())+int(hosts)*31)%len(a.recent)]
 }
 
-// sweep continues connections that wait for a missing segment, in case nothing follows it.
+// Times after which a server that has not responded to a SYN counts as unreachable: while the capture
+// goes on, and at its end.
+const (
+	connectTime    = 5 * time.Second
+	minConnectTime = time.Second
+)
+
+// sweep continues connections that wait for a missing segment, in case nothing follows it, and
+// reports those that were not accepted in time.
 func (a *Assembler) sweep(now time.Time) {
 	a.due = now.Add(maxHeldTime)
-	for key, f := range a.flows {
-		if f.advance(now); f.ended() {
-			a.remove(key, f)
+	waiting := a.waiting
+	a.waiting = nil
+	for _, f := range waiting {
+		if f.waiting = false; f.out != nil {
+			f.advance(now)
+			a.settle(f)
 		}
+	}
+	for len(a.connecting) > 0 && now.Sub(a.connecting[0].opened) > connectTime {
+		a.fail(a.connecting[0])
+		a.connecting[0], a.connecting = nil, a.connecting[1:]
 	}
 }
 
-func (a *Assembler) open(key flowKey) *flow {
+func (a *Assembler) open(key flowKey, p *pcap.Segment) *flow {
 	if len(a.flows) >= maxFlows {
 		a.closeIdle()
 	}
 	a.Stats.Connections++
-	f := &flow{ends: [2]end{{addr: key.a}, {addr: key.b}}}
+	f := &flow{ends: [2]end{{addr: key.a}, {addr: key.b}}, stats: &a.Stats, opened: p.Time, origin: p.Origin, openedAt: a.Stats.Segments}
 	f.out = &conn{assembler: a, flow: f}
 	a.flows[key] = f
+	if p.Flags&(pcap.SYN|pcap.ACK) == pcap.SYN && len(a.connecting) < maxFlows {
+		a.connecting = append(a.connecting, f)
+	}
 	return f
 }
 
-func (a *Assembler) remove(key flowKey, f *flow) {
-	f.close()
-	if s, ok := f.refused(); ok && a.Refused != nil {
-		a.Refused(f.ends[s].addr, f.ends[s.other()].addr)
+func (a *Assembler) remove(f *flow) {
+	key := f.key()
+	if f.original == nil {
+		a.fail(f)
+		f.close()
+		a.copies.ended.set(key, f)
 	}
+	f.out, f.ends[0].held, f.ends[1].held = nil, nil, nil
 	delete(a.flows, key)
 	*a.slot(&key) = nil
 }
 
-// closeIdle ends the half of the connections that was silent for longest.
-func (a *Assembler) closeIdle() {
-	for _, key := range a.sorted(func(x, y *flow) int { return x.last.Compare(y.last) })[:len(a.flows)/2] {
-		a.remove(key, a.flows[key])
+// fail reports a connection that the server has not accepted, once.
+func (a *Assembler) fail(f *flow) {
+	s, ok := f.refused()
+	if !ok || f.failed || f.out == nil || a.closing && !f.over && a.now.Sub(f.opened) < minConnectTime {
+		return
+	}
+	if f.failed = true; a.failedBefore(f, s) {
+		return
+	}
+	client, server := f.ends[s].addr, f.ends[s.other()].addr
+	if a.Refused != nil {
+		a.Refused(client, server)
+	}
+	if a.Failed != nil {
+		a.Failed(Attempt{Client: client, Server: server, Time: f.opened, Reset: f.reset && f.closer != s})
 	}
 }
 
-func (a *Assembler) sorted(compare func(x, y *flow) int) []flowKey {
-	keys := make([]flowKey, 0, len(a.flows))
-	for key := range a.flows {
-		keys = append(keys, key)
+// closeIdle ends the half of the connections that was silent for longest.
+func (a *Assembler) closeIdle() {
+	for _, f := range a.sorted()[:len(a.flows)/2] {
+		a.Stats.Evicted++
+		a.remove(f)
 	}
-	slices.SortFunc(keys, func(x, y flowKey) int {
-		return cmp.Or(compare(a.flows[x], a.flows[y]), x.a.Compare(y.a), x.b.Compare(y.b))
+}
+
+// sorted returns the connections in the order of their last segments.
+func (a *Assembler) sorted() []*flow {
+	return slices.SortedFunc(maps.Values(a.flows), func(x, y *flow) int {
+		if c := x.last.Compare(y.last); c != 0 {
+			return c
+		}
+		return cmp.Or(x.ends[0].addr.Compare(y.ends[0].addr), x.ends[1].addr.Compare(y.ends[1].addr))
 	})
-	return keys
 }
 
 // Close ends all connections, in the order of their last segments. Requests that could still get
 // a response are open, not lost.
 func (a *Assembler) Close() {
 	a.closing = true
-	for _, key := range a.sorted(func(x, y *flow) int { return x.last.Compare(y.last) }) {
-		a.remove(key, a.flows[key])
+	flows := a.sorted()
+	if len(flows) > 0 {
+		a.now = later(a.due.Add(-maxHeldTime), flows[len(flows)-1].last)
+	}
+	for _, f := range flows {
+		a.remove(f)
 	}
 }

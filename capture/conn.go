@@ -20,6 +20,11 @@ type conn struct {
 	info      *Conn
 	answered  time.Time // last byte of the last response
 	found     int32     // correlation id of the last response that a search has found
+	open      openRequests
+	lost      int64 // bytes in gaps, while the protocol is unknown
+	unused    int64 // captured bytes that are in no frame yet
+	route     route
+	relay     relay
 }
 
 // state is what is known about the protocol of a connection.
@@ -36,11 +41,19 @@ type stream struct {
 	frame.Splitter
 	first, now time.Time // of the current frame and of the current chunk
 	solid      bool      // frames follow each other without a contradiction
+	chunk      int       // length of the current chunk
+	aligned    bool      // the search has found a frame at the beginning of a chunk
+	look       look      // of the first bytes
+
+	// While the protocol is unknown:
+	candidates []candidate
+	size       []byte // the last chunk, if it can be the size of a frame
 }
 
 func (c *conn) begin(s side, first bool) {
 	t := &c.streams[s]
 	t.Max, t.Keep, t.Pool = message.MaxFrame, c.assembler.Keep, &c.assembler.buffers
+	t.Room = c.assembler.buffers.room
 	t.Emit = func(f frame.Frame) { c.emit(s, f) }
 	t.Sync = func(b []byte) int { return c.sync(s, b) }
 	t.solid = first
@@ -50,9 +63,15 @@ func (c *conn) begin(s side, first bool) {
 }
 
 func (c *conn) data(s side, b []byte, at time.Time) {
-	if c.state == unknown && tls.IsClientHello(b) {
-		c.encrypted(s).data(s, b, at)
-		return
+	if c.state == unknown {
+		if tls.IsClientHello(b) {
+			c.encrypted(s).data(s, b, at)
+			return
+		}
+		if p := c.preamble(s, b); p != nil {
+			p.data(s, b, at)
+			return
+		}
 	}
 	c.add(s, b, at, at)
 }
@@ -63,46 +82,42 @@ func (c *conn) add(s side, b []byte, first, last time.Time) {
 		return
 	}
 	t := &c.streams[s]
-	if c.state == unknown && c.flow.ends[s].accepts { // the first request was not captured
-		t.Lose()
+	c.unused += int64(len(b))
+	if c.state == unknown && !c.recognize(s, b) {
 		return
 	}
-	if c.state == unknown && t.solid && !c.recognize(s, b) {
-		return
-	}
-	if s != c.client && c.answered.IsZero() && c.state == kafka && tls.IsAlert(b) {
+	if s != c.client && c.state == kafka && c.answered.IsZero() && tls.IsAlert(b) {
 		c.info.NeedsTLS = true
 	}
-	if !t.solid && s != c.client && c.state == kafka && !t.Between() && c.interrupts(b) {
+	if !t.solid && !t.Between() && c.interrupts(s, b) {
 		t.Lose()
 	}
 	if t.Between() {
 		t.first = first
 	}
-	t.now = last
+	t.now, t.chunk = last, len(b)
 	t.Add(b)
 }
 
-// recognize looks at the first bytes of a connection, which are the client's.
-func (c *conn) recognize(s side, b []byte) bool {
-	if !c.assembler.request(b) && !exchange.IsToken(b) {
-		c.state = foreign
-		return false
-	}
-	c.open(s)
-	return true
-}
-
-// open begins a Kafka connection with a known client.
-func (c *conn) open(client side) {
+// accept begins a Kafka connection with a known client.
+func (c *conn) accept(client side) {
 	a := c.assembler
 	a.Stats.Kafka++
+	a.Stats.Lost += c.lost
 	c.state = kafka
 	c.describe(client)
 	if !c.info.Complete {
 		a.Stats.Partial++
 	}
+	a.brokers.set(c.flow.ends[client.other()].addr, true)
 	c.pairer = exchange.NewPairer(a.codec, c.info.Client.String(), c.done)
+	if t := &c.streams[client.other()]; !t.solid && c.flow.ends[client.other()].begun {
+		t.Lose() // what it has found was no request
+	}
+	for _, x := range c.streams[client].candidates {
+		c.request(x.Message)
+	}
+	c.streams[0].candidates, c.streams[1].candidates = nil, nil
 }
 
 // describe creates the description of a connection when its client is known.
@@ -117,6 +132,7 @@ func (c *conn) describe(client side) {
 		Number: a.conns, Complete: c.flow.ends[client].syn,
 		Client: c.flow.ends[client].addr, Broker: c.flow.ends[client.other()].addr, First: c.flow.opened,
 	}
+	c.route.apply(c.info)
 }
 
 func (c *conn) gap(s side, n int, at time.Time) {
@@ -124,6 +140,7 @@ func (c *conn) gap(s side, n int, at time.Time) {
 		c.assembler.Stats.Lost += int64(n)
 	}
 	if c.state == unknown {
+		c.lost += int64(n)
 		c.streams[s].solid = false // the next bytes are not the first ones
 	}
 	if c.state != foreign {
@@ -133,19 +150,44 @@ func (c *conn) gap(s side, n int, at time.Time) {
 }
 
 func (c *conn) end() {
+	a, f := c.assembler, c.flow
+	if c.state == unknown {
+		c.lastChance()
+	}
+	if c.state != kafka {
+		c.countOther()
+	}
+	if c.info != nil {
+		c.conclude()
+	}
 	if c.state == kafka {
-		c.assembler.Stats.Skipped += c.streams[0].Skipped() + c.streams[1].Skipped()
-		if f := c.flow; f.over || f.ends[0].fin || f.ends[1].fin || !c.assembler.closing {
+		a.Stats.Skipped += c.streams[0].Skipped() + c.streams[1].Skipped()
+		if f.over || f.ends[0].fin || f.ends[1].fin || !a.closing {
 			c.pairer.Close()
 		} else {
 			c.pairer.Stop()
 		}
+		c.countKafka()
 	}
 	c.streams[0].Lose() // releases the memory of incomplete frames
 	c.streams[1].Lose()
-	if c.info != nil && c.assembler.Ended != nil {
-		c.info.Last = c.flow.last
-		c.assembler.Ended(c.info)
+	if c.info != nil && a.Ended != nil {
+		c.info.Last = f.last
+		a.Ended(c.info)
+	}
+}
+
+// conclude adds to the description how the connection has ended.
+func (c *conn) conclude() {
+	f, broker := c.flow, &c.flow.ends[c.client.other()]
+	c.info.ClientBytes, c.info.BrokerBytes = f.ends[c.client].sent, broker.sent
+	c.info.OneWay = broker.missed && !broker.seen
+	if f.closed.IsZero() {
+		return
+	}
+	c.info.ClosedBy, c.info.Closed, c.info.Reset = Broker, f.closed, f.reset
+	if f.closer == c.client {
+		c.info.ClosedBy = Client
 	}
 }
 
@@ -153,22 +195,38 @@ func (c *conn) end() {
 func (c *conn) emit(s side, f frame.Frame) {
 	t := &c.streams[s]
 	m := exchange.Message{Frame: f.Data, Size: f.Size, Missing: f.Missing, First: t.first, Last: t.now}
-	c.assembler.Stats.Bytes += int64(f.Size - f.Missing)
 	t.first = t.now
 	m.Comment, c.flow.ends[s].comment = c.flow.ends[s].comment, ""
-	if s != c.client {
+	switch {
+	case c.state == unknown:
+		c.consider(s, m)
+	case c.state == foreign:
+	case s != c.client:
+		c.count(&m)
 		t.solid = t.solid || c.response(f.Data)
 		c.pairer.Response(m)
 		c.answered = m.Last
-		return
-	}
-	if !t.solid && !c.assembler.confirmed(f.Data, f.Size) {
+	case t.solid || c.grade(s, &m) > unlikely:
+		t.solid = true
+		c.request(m)
+	default:
 		t.Lose()
-		return
 	}
-	t.solid = true
-	m.Frame = c.assembler.buffers.copy(f.Data)
-	m.Missing += len(f.Data) - len(m.Frame)
+}
+
+func (c *conn) count(m *exchange.Message) {
+	c.assembler.Stats.Bytes += int64(m.Size - m.Missing)
+	c.unused -= int64(m.Size - m.Missing)
+}
+
+// request passes a copy of a request on to the pairer.
+func (c *conn) request(m exchange.Message) {
+	c.count(&m)
+	c.info.Requests++
+	n := len(m.Frame)
+	m.Frame = c.assembler.buffers.copy(m.Frame)
+	m.Missing += n - len(m.Frame)
+	c.open.add(m.Frame)
 	c.pairer.Request(m)
 }
 
@@ -183,7 +241,14 @@ func (c *conn) done(x *exchange.Exchange) {
 	if from := later(x.Request.Last, c.answered); x.Request.Frame != nil && x.Response.Frame != nil && x.Response.First.After(from) {
 		e.Service = x.Response.First.Sub(from)
 	}
+	if broker := &c.flow.ends[c.client.other()]; !broker.seen {
+		c.info.OneWay = broker.missed
+	}
+	if c.relay.exchanges < maxRelayed {
+		c.compare(x)
+	}
 	a.Done(e)
+	c.open.remove(x.Request.Frame)
 	a.buffers.Put(x.Request.Frame)
 }
 

@@ -17,14 +17,23 @@
 // covers the beginning of a frame, or the capture began in the middle of a connection,
 // the next frame is found by its contents.
 //
-// Connections are recognized as Kafka's by their first request, on any port.
+// Connections are recognized as Kafka's by their first request, on any port. A frame that leaves a
+// doubt, because it has no client id or is truncated, counts when a response or another request
+// confirms it. The headers of the PROXY protocol, SOCKS5 and HTTP CONNECT are skipped, and provide
+// the addresses.
+//
+// # Copies
+//
+// A connection counts once if it was captured before and after a translation of its addresses, inside
+// and outside a tunnel, or by two machines. It has the addresses that were captured first.
 //
 // Connections with TLS are decrypted by package capture/tls if their secrets are known.
 // Otherwise, a Conn has what their handshakes reveal.
 //
 // # Guarantees
 //
-// Every request ends exactly once, with one of the outcomes of package exchange. Memory is
+// Every request ends exactly once, with one of the outcomes of package exchange. Every connection is
+// counted in Stats. Memory is
 // bounded and does not depend on the length of a capture.
 //
 // # Design

@@ -22,7 +22,9 @@ func (c *Conn) MayHideKafka() bool {
 // encrypted is called when a client begins with TLS.
 func (c *conn) encrypted(client side) *encrypted {
 	c.describe(client)
-	c.streams = [2]stream{}
+	c.streams[0].Lose()
+	c.streams[1].Lose()
+	c.streams, c.unused = [2]stream{}, 0
 	c.begin(client, true)
 	c.begin(client.other(), true)
 	e := &encrypted{conn: c}
@@ -46,9 +48,7 @@ func (e *encrypted) data(s side, b []byte, at time.Time) { e.tls.Add(e.role(s), 
 func (e *encrypted) gap(s side, n int, at time.Time) { e.tls.Gap(e.role(s), n, at) }
 
 func (e *encrypted) end() {
-	if e.tls.Close(e.conn.flow.ended()); !e.tls.Decrypted && e.tls.Failure() == nil {
-		e.conn.assembler.Stats.Encrypted++
-	}
+	e.tls.Close(e.conn.flow.ended())
 	e.conn.end()
 }
 
@@ -71,7 +71,7 @@ func (e *encrypted) Gap(from tls.Side, n int, at time.Time) {
 // Begins implements tls.Sink.
 func (e *encrypted) Begins(from tls.Side, b []byte) bool {
 	if from == tls.Client {
-		return e.conn.assembler.known(b)
+		return e.conn.assembler.known(b, false)
 	}
 	return e.conn.state == kafka && len(b) >= 2*frame.SizeLen && e.conn.response(b)
 }

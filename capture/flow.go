@@ -35,12 +35,26 @@ const (
 
 // flow reassembles a TCP connection.
 type flow struct {
-	out    sink
+	out    sink // nil when the connection has ended
+	stats  *Stats
 	ends   [2]end
 	bytes  int // held
 	opened time.Time
 	last   time.Time
 	over   bool // by a reset
+
+	closed  time.Time // of the first FIN or RST
+	closer  side
+	reset   bool // it was RST
+	failed  bool // the server has not accepted the connection in time
+	waiting bool // the flow is in Assembler.waiting
+
+	// The rest is for finding copies.
+	origin               int
+	openedAt, acceptedAt int64 // numbers of the segments
+	marked               int   // segments
+	original             *flow // of which this one is a copy
+	flip                 side  // 1 if the ends of the original are in the other order
 }
 
 // end is the stream that one side sends.
@@ -55,28 +69,74 @@ type end struct {
 	acked   uint32         // by the other side
 	held    []pcap.Segment // in the order of Seq; they wait for earlier ones
 	initial uint32
+	seen    bool   // a packet of the side was captured
+	missed  bool   // the other side has acknowledged bytes before that
+	sent    int64  // bytes before next
 	comment string // of the segments since the last message
 }
 
 // before reports whether sequence number a precedes b. They wrap around.
 func before(a, b uint32) bool { return int32(a-b) < 0 }
 
+func (f *flow) key() flowKey { return flowKey{f.ends[0].addr, f.ends[1].addr} }
+
+func (f *flow) holds() bool { return len(f.ends[0].held)+len(f.ends[1].held) > 0 }
+
+// maxEarlier is how many bytes earlier than another one a machine can have begun to capture a
+// connection, for its SYN to be recognized.
+const maxEarlier = 16 << 20
+
 // reused reports whether a segment begins another connection between the same ports.
 func (f *flow) reused(s side, p *pcap.Segment) bool {
 	e := &f.ends[s]
-	return p.Flags&pcap.SYN != 0 && e.known && (!e.syn || e.initial != p.Seq)
+	if p.Flags&pcap.SYN == 0 || !e.known {
+		return false
+	}
+	if e.syn {
+		return e.initial != p.Seq
+	}
+	return p.Origin == f.origin || !isRandom(p.Seq) || e.next-uint32(e.sent)-p.Seq > maxEarlier
+}
+
+// start notes the sequence number of a side's SYN.
+func (e *end) start(seq uint32) {
+	if !e.known {
+		e.known, e.syn, e.initial, e.next, e.acked = true, true, seq, seq+1, seq+1
+	}
+}
+
+// control processes the flags that open and close a connection.
+func (f *flow) control(s side, p *pcap.Segment) {
+	e, o := &f.ends[s], &f.ends[s.other()]
+	if p.Flags&pcap.SYN != 0 {
+		answers := p.Flags&pcap.ACK != 0
+		e.accepts, o.accepts = answers, !answers
+		e.start(p.Seq)
+		if answers && f.acceptedAt == 0 {
+			f.acceptedAt = f.stats.Segments
+			o.start(p.Ack - 1) // two taps can deliver the client's packets later
+		}
+		p.Seq++
+		return
+	}
+	if f.closed.IsZero() {
+		f.closed, f.closer, f.reset = p.Time, s, p.Flags&pcap.RST != 0
+	}
+	if !e.known && p.Len == 0 {
+		f.over = f.over || p.Flags&pcap.RST != 0
+		e.fin = p.Flags&pcap.FIN != 0
+	}
 }
 
 func (f *flow) add(s side, p *pcap.Segment) {
 	e, o := &f.ends[s], &f.ends[s.other()]
-	f.last = p.Time
-	if p.Flags&pcap.SYN != 0 {
-		answers := p.Flags&pcap.ACK != 0
-		e.accepts, o.accepts = answers, !answers
-		if !e.known {
-			e.known, e.syn, e.initial, e.next, e.acked = true, true, p.Seq, p.Seq+1, p.Seq+1
-		}
-		p.Seq++
+	f.last, e.seen = p.Time, true
+	if p.Flags&(pcap.SYN|pcap.FIN|pcap.RST) != 0 {
+		f.control(s, p)
+	}
+	if !o.seen && !o.known && p.Flags&pcap.ACK != 0 {
+		o.missed = o.missed || e.syn || e.known && o.acked != p.Ack
+		o.acked = p.Ack
 	}
 	if !e.known {
 		if p.Len == 0 {
@@ -100,7 +160,7 @@ func (f *flow) add(s side, p *pcap.Segment) {
 // advance delivers held segments that are ready, and those whose predecessors will not
 // arrive any more.
 func (f *flow) advance(now time.Time) {
-	if len(f.ends[0].held)+len(f.ends[1].held) == 0 {
+	if !f.holds() {
 		return
 	}
 	f.drain()
@@ -137,6 +197,9 @@ func (f *flow) deliver(s side, p *pcap.Segment) {
 			f.out.gap(s, n-len(b), p.Time)
 		}
 		e.next += uint32(n)
+		e.sent += int64(n)
+	} else if p.Len > 0 {
+		f.stats.Repeated++
 	}
 	if p.Flags&pcap.FIN != 0 && !e.fin {
 		e.fin = true
@@ -155,7 +218,7 @@ func (f *flow) begin(s side) {
 // accepted it.
 func (f *flow) refused() (client side, ok bool) {
 	for s := range side(2) {
-		if f.ends[s].syn && !f.ends[s].begun && !f.ends[s.other()].known {
+		if o := &f.ends[s.other()]; f.ends[s].syn && !f.ends[s].begun && !f.ends[s].accepts && !o.known && !o.missed {
 			return s, true
 		}
 	}
@@ -177,6 +240,8 @@ func (f *flow) hold(s side, p *pcap.Segment) {
 		h.Payload = append([]byte(nil), p.Payload...)
 		e.held = slices.Insert(e.held, at, h)
 		f.bytes += len(h.Payload)
+	} else {
+		f.stats.Repeated++
 	}
 }
 
@@ -242,17 +307,19 @@ func (f *flow) skip() {
 	s, _ := f.first()
 	missing, to := f.hole(s)
 	e := &f.ends[missing]
+	if !e.seen { // the capture has only one direction
+		e.known, e.syn, e.missed = false, false, true
+		return
+	}
 	f.begin(missing)
+	e.sent += int64(to - e.next)
 	f.out.gap(missing, int(to-e.next), f.ends[s].held[0].Time)
 	e.next = to
 }
 
 // close delivers everything that is held and ends the connection.
 func (f *flow) close() {
-	for {
-		if _, ok := f.first(); !ok {
-			break
-		}
+	for f.holds() {
 		f.skip()
 		f.drain()
 	}

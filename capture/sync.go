@@ -3,6 +3,7 @@ package capture
 import (
 	"encoding/binary"
 
+	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/frame"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
@@ -52,22 +53,30 @@ func plausibleSize(b []byte) bool {
 
 // known is like request for the middle of a stream, where most bytes are no request: the
 // catalog must have the API and version, and the client id must not be empty unless
-// another request follows.
-func (a *Assembler) known(b []byte) bool {
+// another request follows or b is the beginning of a packet.
+func (a *Assembler) known(b []byte, aligned bool) bool {
 	if len(b) < headLen || !a.request(b) {
 		return false
 	}
-	key, version := int(binary.BigEndian.Uint16(b[4:])), int16(binary.BigEndian.Uint16(b[6:]))
-	next := int(binary.BigEndian.Uint32(b)) + frame.SizeLen
-	spec, err := a.codec.APISpec(key, version, schema.Request)
-	if err != nil || !a.readable(spec, b[:min(next, len(b))], next) {
+	next := frameLen(b)
+	if !a.decodes(b[:min(next, len(b))], next) {
 		return false
 	}
 	if next+headLen <= len(b) {
 		return a.request(b[next:])
 	}
-	return int16(binary.BigEndian.Uint16(b[12:])) > 0 || next == len(b)
+	return named(b) || next == len(b) || aligned
 }
+
+// frameLen returns the length of the frame that b begins with, including its size.
+func frameLen(b []byte) int { return int(binary.BigEndian.Uint32(b)) + frame.SizeLen }
+
+// named reports whether a request has a client id that is not empty.
+func named(b []byte) bool { return len(b) > headLen && int16(binary.BigEndian.Uint16(b[12:])) > 0 }
+
+// fills reports whether a packet has the head of a request with a client id, and exactly its size.
+// The request can be of an unknown version, or have a defect.
+func (a *Assembler) fills(b []byte) bool { return named(b) && a.request(b) && frameLen(b) == len(b) }
 
 // maxProbe is how much of a possible request is read. It bounds the time for bytes in which
 // many positions look like one.
@@ -87,9 +96,8 @@ func (a *Assembler) readable(spec *message.Spec, b []byte, size int) bool {
 	return len(b) < size && (count || err.Code == tape.Short || err.Code == tape.BadLength || err.Code == tape.BadVarint)
 }
 
-// confirmed reports whether the first frame after a search is a request. The search could
-// often see only its beginning.
-func (a *Assembler) confirmed(b []byte, size int) bool {
+// decodes reports whether b, which may be truncated, is a request of the catalog.
+func (a *Assembler) decodes(b []byte, size int) bool {
 	head, ok := message.Head(b, message.Frame)
 	if !ok {
 		return false
@@ -100,14 +108,19 @@ func (a *Assembler) confirmed(b []byte, size int) bool {
 
 // sync returns the index of the first byte in b that begins a frame, or -1.
 func (c *conn) sync(s side, b []byte) int {
-	c.streams[s].solid = false
+	t := &c.streams[s]
+	t.solid, t.aligned = false, false
+	packet := len(b) - t.chunk
 	switch {
 	case c.state == unknown || s == c.client:
 		for i := range b {
-			if c.assembler.known(b[i:]) {
-				if c.state == unknown {
-					c.open(s)
-				}
+			if b[i] > message.MaxFrame>>24 { // most bytes cannot begin a size
+				continue
+			}
+			if c.assembler.known(b[i:], i == packet) {
+				return i
+			}
+			if t.aligned = i == packet && c.assembler.fills(b[i:]); t.aligned {
 				return i
 			}
 		}
@@ -115,6 +128,7 @@ func (c *conn) sync(s side, b []byte) int {
 		for i := range b {
 			if c.response(b[i:]) {
 				c.found = int32(binary.BigEndian.Uint32(b[i+frame.SizeLen:]))
+				t.aligned = i == packet || i == packet-frame.SizeLen
 				return i
 			}
 		}
@@ -122,39 +136,94 @@ func (c *conn) sync(s side, b []byte) int {
 	return -1
 }
 
+// correlation returns the correlation id of the response that b seems to begin with.
+func correlation(b []byte) (id int32, ok bool) {
+	if len(b) < 2*frame.SizeLen {
+		return 0, false
+	}
+	size := binary.BigEndian.Uint32(b)
+	return int32(binary.BigEndian.Uint32(b[frame.SizeLen:])), size >= frame.SizeLen && size <= message.MaxFrame
+}
+
 // requestOf returns the head of the open request whose response b seems to begin with.
 func (c *conn) requestOf(b []byte) (head message.RequestHead, ok bool) {
-	if len(b) < 2*frame.SizeLen {
+	id, ok := correlation(b)
+	if !ok {
 		return head, false
 	}
-	if size := binary.BigEndian.Uint32(b); size < frame.SizeLen || size > message.MaxFrame {
-		return head, false
-	}
-	id := int32(binary.BigEndian.Uint32(b[frame.SizeLen:]))
-	for _, x := range c.pairer.Open() {
-		if head, ok := x.Head(); ok && head.CorrelationID == id {
-			return head, true
-		}
-	}
-	return head, false
+	return c.open.find(id, c.pairer.Open())
 }
 
 // response reports whether b, which may be truncated, begins with the response to an open request.
 // It checks the fields if the catalog has their schema.
 func (c *conn) response(b []byte) bool {
 	head, ok := c.requestOf(b)
-	if !ok {
-		return false
-	}
-	size := int(binary.BigEndian.Uint32(b)) + frame.SizeLen
-	spec, err := c.assembler.codec.APISpec(int(head.APIKey), head.Version, schema.Response)
-	return err != nil || c.assembler.readable(spec, b[:min(size, len(b))], size)
+	return ok && c.assembler.answers(head, b)
 }
 
-// interrupts reports whether a packet begins with another response than the one that a search has
-// found. Records can contain a size and a correlation id by chance, and such a frame would hide
-// all later responses.
-func (c *conn) interrupts(b []byte) bool {
+// answers reports whether the fields of the frame that b begins with fit the response to a request.
+func (a *Assembler) answers(head message.RequestHead, b []byte) bool {
+	size := frameLen(b)
+	spec, err := a.codec.APISpec(int(head.APIKey), head.Version, schema.Response)
+	return err != nil || a.readable(spec, b[:min(size, len(b))], size)
+}
+
+// interrupts reports whether a packet begins with another frame than the one that a search has
+// found. Records can contain the beginning of a frame by chance, and such a frame would hide
+// all later ones.
+func (c *conn) interrupts(s side, b []byte) bool {
+	if c.state == unknown || s == c.client {
+		return c.assembler.known(b, false)
+	}
 	head, ok := c.requestOf(b)
-	return ok && head.CorrelationID != c.found && c.response(b)
+	return ok && (head.CorrelationID != c.found || !c.streams[s].aligned) && c.response(b)
+}
+
+// openRequests finds the open requests of a connection by their correlation ids. A search asks
+// for each byte, so that many requests need an index. Other connections never build it.
+type openRequests map[int32]openRequest
+
+type openRequest struct {
+	head  message.RequestHead
+	count int // of requests with the id
+}
+
+// maxUnindexed is the number of open requests that are compared one by one.
+const maxUnindexed = 8
+
+func (o *openRequests) find(id int32, open []*exchange.Exchange) (message.RequestHead, bool) {
+	if *o == nil && len(open) > maxUnindexed {
+		*o = openRequests{}
+		for _, x := range open {
+			o.add(x.Request.Frame)
+		}
+	}
+	if *o != nil {
+		r, ok := (*o)[id]
+		return r.head, ok
+	}
+	for _, x := range open {
+		if head, ok := x.Head(); ok && head.CorrelationID == id {
+			return head, true
+		}
+	}
+	return message.RequestHead{}, false
+}
+
+func (o *openRequests) add(request []byte)    { o.change(request, 1) }
+func (o *openRequests) remove(request []byte) { o.change(request, -1) }
+
+func (o *openRequests) change(request []byte, by int) {
+	if *o == nil {
+		return
+	}
+	head, ok := message.Head(request, message.Frame)
+	if !ok {
+		return
+	}
+	if n := (*o)[head.CorrelationID].count + by; n > 0 {
+		(*o)[head.CorrelationID] = openRequest{head, n}
+	} else {
+		delete(*o, head.CorrelationID)
+	}
 }

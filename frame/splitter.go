@@ -31,6 +31,9 @@ type Splitter struct {
 	Keep int         // bytes to keep of each frame; 0 keeps all
 	Emit func(Frame) // called for each frame
 	Pool Pool        // may be nil; bytes for which it has no room are missing
+	// Room returns how much memory to take from the Pool for a frame of which have of size
+	// bytes have arrived. If it is nil, the whole size is taken at once.
+	Room func(have, size int) int
 
 	// Header and Measure are for formats other than Kafka's: the length of the header that
 	// frames begin with, and a function that returns the size after a header, or -1 if the
@@ -147,14 +150,34 @@ func (s *Splitter) take(chunk []byte) int {
 
 // store adds bytes to the current frame.
 func (s *Splitter) store(b []byte) {
-	if s.Pool != nil && s.own == nil && len(s.buf)+len(b) > ownSize {
-		if large := s.Pool.Get(min(s.keep(), s.size)); large != nil {
-			s.own, s.buf = s.buf, append(large, s.buf...)
-		} else {
-			b, s.missing = b[:ownSize-len(s.buf)], s.size-ownSize
-		}
+	room := ownSize
+	if s.own != nil {
+		room = cap(s.buf)
+	}
+	if have := len(s.buf) + len(b); s.Pool != nil && have > room && !s.grow(have) {
+		b, s.missing = b[:room-len(s.buf)], s.size-room
 	}
 	s.buf = append(s.buf, b...)
+}
+
+// grow moves the current frame to memory from the Pool with room for at least have bytes.
+func (s *Splitter) grow(have int) bool {
+	size := min(s.keep(), s.size)
+	if s.Room != nil {
+		size = max(have, min(size, s.Room(have, size)))
+	}
+	large := s.Pool.Get(size)
+	if large == nil {
+		return false
+	}
+	large = append(large, s.buf...)
+	if s.own == nil {
+		s.own = s.buf
+	} else {
+		s.Pool.Put(s.buf)
+	}
+	s.buf = large
+	return true
 }
 
 func (s *Splitter) measure() int {

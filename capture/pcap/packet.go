@@ -15,6 +15,9 @@ type Packet struct {
 	Len  int    // length on the wire, at least len(Data)
 	// Comment is the text that a pcapng file has for the packet.
 	Comment string
+	// Origin is the same for packets of one file, and differs between files. Their times can be
+	// from different clocks.
+	Origin int
 }
 
 // Link is the type of the headers that packets begin with, as registered at

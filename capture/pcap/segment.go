@@ -15,6 +15,7 @@ type Segment struct {
 	Payload  []byte // captured bytes; valid as long as those of the packet
 	Len      int    // length of the payload on the wire, at least len(Payload)
 	Comment  string // of the packet
+	Origin   int    // of the packet
 }
 
 // Flags are the control bits of a TCP header.
@@ -53,7 +54,7 @@ func (d *Decoder) Decode(p *Packet, s *Segment) bool {
 	if len(ip) == 0 {
 		return false
 	}
-	s.Time, s.Comment = p.Time, p.Comment
+	s.Time, s.Comment, s.Origin = p.Time, p.Comment, p.Origin
 	switch ip[0] >> 4 {
 	case 4:
 		return d.ipv4(ip, full, s)

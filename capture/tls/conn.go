@@ -203,6 +203,7 @@ func (c *Conn) replay() {
 // release drops the records that wait.
 func (c *Conn) release() {
 	if len(c.held) > 0 {
+		c.LacksSecret[c.held[0].from] = true
 		c.keys.held -= c.size
 		c.held, c.size = nil, 0
 	}

@@ -32,6 +32,9 @@ type Facts struct {
 	Closed       bool     // the server closed the connection instead of responding to the hello
 	Bytes        [2]int64 // sent by client and server, with everything that belongs to TLS
 	Decrypted    bool     // the secrets are known
+	// LacksSecret reports for client and server that there is a KeyLog, but that it lacks a secret
+	// for some of their records.
+	LacksSecret [2]bool
 }
 
 // Certificate contains the important fields of a certificate.

@@ -1,0 +1,205 @@
+package capture
+
+import (
+	"hash/crc32"
+	"net/netip"
+	"time"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/exchange"
+)
+
+// Copies of packets with the same addresses look like retransmissions while their connection is open.
+// This file finds the other copies: those with translated addresses, and those that another machine
+// has captured and that come after the end of the connection, because its clock differs.
+
+// copies remembers connections in order to recognize their copies.
+type copies struct {
+	marks  memo[mark, marked]
+	ended  memo[flowKey, *flow]
+	failed memo[uint32, *flow] // by initial sequence number
+}
+
+// mark is what a segment has in common with its copies.
+type mark struct {
+	seq, ack uint32
+	length   int
+	sum      uint32 // of the first bytes
+}
+
+// marked is the connection of a mark.
+type marked struct {
+	flow *flow
+	from side
+	at   time.Time
+}
+
+const (
+	// maxMarked is how many segments of a connection are marked. A capture can begin between a
+	// segment and its copy.
+	maxMarked = 2
+	markedLen = 14 // bytes of the payload, which even short packets of a capture have
+
+	// maxSkew is the largest difference between the clocks of two files, and maxDelay the longest time
+	// between copies in one file, which can be merged from several.
+	maxSkew  = time.Hour
+	maxDelay = 10 * time.Second
+)
+
+// isRandom reports whether a sequence number can be that of a real system. Programs that make up
+// packets, such as Writer, begin all connections at the same small number.
+func isRandom(seq uint32) bool { return seq+1<<16 > 1<<17 }
+
+// near reports whether a segment is close enough in time to a connection to be a copy.
+func (f *flow) near(at time.Time, p *pcap.Segment) bool {
+	limit := maxDelay
+	if p.Origin != f.origin && isRandom(p.Seq) {
+		limit = maxSkew
+	}
+	return p.Time.Sub(at).Abs() <= limit
+}
+
+// mark remembers one of the first segments of a connection, or makes the connection the copy of
+// another one with the same segment.
+func (a *Assembler) mark(f *flow, s side, p *pcap.Segment) {
+	m := mark{p.Seq, p.Ack, p.Len, crc32.ChecksumIEEE(p.Payload[:min(len(p.Payload), markedLen)])}
+	if f.marked++; f.marked == 1 {
+		if o, ok := a.copies.marks.get(m); ok && o.isOriginal(f, s, p) {
+			a.Stats.Copies++
+			f.original, f.flip, f.marked = o.flow, o.from^s, maxMarked
+			f.ends[0].known, f.ends[1].known = true, true
+			f.ends[0].held, f.ends[1].held = nil, nil
+			return
+		}
+	}
+	a.copies.marks.set(m, marked{f, s, p.Time})
+}
+
+// isOriginal reports whether f, whose first segment p has the mark, is a copy.
+func (o marked) isOriginal(f *flow, s side, p *pcap.Segment) bool {
+	g, random := o.flow, isRandom(p.Seq) && isRandom(p.Ack)
+	from, to := &g.ends[o.from], &g.ends[o.from.other()]
+	switch {
+	case !g.near(o.at, p):
+		return false
+	case g.key() == f.key():
+		return random || p.Origin != g.origin
+	case p.Origin != g.origin:
+		return random
+	case before(p.Seq, from.acked): // a packet passes a translation before it is acknowledged
+		return false
+	case from.syn && f.ends[s].syn:
+		translated := from.addr.Addr() != p.Src.Addr() || to.addr.Addr() != p.Dst.Addr()
+		return (g.acceptedAt == 0 || f.openedAt < g.acceptedAt) && (random || translated)
+	}
+	return random
+}
+
+// addCopy adds a segment of a copy to the original, which may lack it.
+func (a *Assembler) addCopy(f *flow, s side, p *pcap.Segment) {
+	f.last = p.Time
+	f.over = f.over || p.Flags&pcap.RST != 0
+	f.ends[s].fin = f.ends[s].fin || p.Flags&pcap.FIN != 0
+	if g := f.original; g.out != nil {
+		g.add(s^f.flip, p)
+		a.settle(g)
+	} else if p.Len > 0 {
+		a.Stats.Repeated++
+	}
+	if f.ended() {
+		a.remove(f)
+	}
+}
+
+// repeatsEnded reports whether a segment has only bytes of a connection that has ended.
+func (a *Assembler) repeatsEnded(key flowKey, s side, p *pcap.Segment) bool {
+	f, ok := a.copies.ended.get(key)
+	if !ok || !f.near(f.last, p) {
+		return false
+	}
+	e := &f.ends[s]
+	back := int64(e.next - p.Seq)
+	if !e.known || back < int64(p.Len) || back > e.sent+1 { // FIN has a sequence number too
+		return false
+	}
+	a.Stats.Repeated++
+	return true
+}
+
+// failedBefore reports whether a failed attempt to open a connection is the copy of another one.
+func (a *Assembler) failedBefore(f *flow, client side) bool {
+	seq := f.ends[client].initial
+	g, ok := a.copies.failed.get(seq)
+	a.copies.failed.set(seq, f)
+	return ok && isRandom(seq) && f.opened.Sub(g.opened).Abs() <= maxDelay
+}
+
+// relay counts the first exchanges of a connection that another connection had at the same time, with
+// the same bytes. A proxy on the machine, such as the sidecar of a service mesh, causes that. Both
+// connections are real, so they are only counted.
+type relay struct {
+	exchanges, same uint8
+	local           bool // the addresses show a proxy
+}
+
+// relayed is an exchange that another connection may repeat.
+type relayed struct {
+	client, broker netip.AddrPort
+	start, end     time.Time
+}
+
+const (
+	maxRelayed = 4   // exchanges of a connection that are compared
+	relayedLen = 256 // bytes of each message that are compared
+	relayTime  = 100 * time.Millisecond
+)
+
+func (r relay) forwarded() bool {
+	return r.same == r.exchanges && (r.same == maxRelayed || r.local && r.same > 1)
+}
+
+// compare compares an exchange with the first ones of other connections.
+func (c *conn) compare(x *exchange.Exchange) {
+	if x.Request.Frame == nil || x.Response.Frame == nil {
+		return
+	}
+	sum := func(b []byte) uint64 { return uint64(crc32.ChecksumIEEE(b[:min(len(b), relayedLen)])) }
+	key := sum(x.Request.Frame)<<32 | sum(x.Response.Frame)
+	client, broker := c.flow.ends[c.client].addr, c.flow.ends[c.client.other()].addr
+	o, ok := c.assembler.relayed.get(key)
+	c.assembler.relayed.set(key, relayed{client, broker, x.Request.First, x.Response.Last})
+	c.relay.exchanges++
+	if !ok || !x.Request.First.Before(o.start) || x.Response.Last.Sub(o.end).Abs() > relayTime {
+		return
+	}
+	// The connections of clients that start together can begin with the same exchanges, too.
+	chained := broker.Addr() == o.client.Addr() && client.Addr() != o.client.Addr()
+	c.relay.local = chained || o.broker.Addr().IsLoopback() != broker.Addr().IsLoopback() || o.client.Addr().IsLoopback() != client.Addr().IsLoopback()
+	if c.relay.local || o.broker != broker {
+		c.relay.same++
+	}
+}
+
+// memo is a map that keeps its last memoSize entries at least, and twice as many at most.
+type memo[K comparable, V any] struct{ young, old map[K]V }
+
+const memoSize = 1 << 13
+
+func (m *memo[K, V]) get(k K) (V, bool) {
+	v, ok := m.young[k]
+	if !ok {
+		v, ok = m.old[k]
+	}
+	return v, ok
+}
+
+func (m *memo[K, V]) set(k K, v V) {
+	if len(m.young) >= memoSize {
+		m.young, m.old = m.old, m.young
+		clear(m.young)
+	}
+	if m.young == nil {
+		m.young = map[K]V{}
+	}
+	m.young[k] = v
+}
