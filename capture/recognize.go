@@ -38,7 +38,7 @@ const (
 )
 
 // recognize looks at a chunk of a connection whose protocol is unknown. It reports whether the
-// chunk is to be searched for frames.
+// chunk can contain frames.
 func (c *conn) recognize(s side, b []byte) bool {
 	t := &c.streams[s]
 	first := t.look == unseen
