@@ -3,6 +3,7 @@ package catalog
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/kscope/kscope/internal/facts"
 	"github.com/kscope/kscope/match"
@@ -12,21 +13,32 @@ import (
 type Secret struct {
 	Path string // names separated by dots
 	// Named is the field beside it with the name of the value, such as that of a
-	// configuration. The value is secret if [Catalog.IsSecretName] reports true for
+	// configuration. The value is secret if [Catalog.IsSecretSetting] reports true for
 	// that name, or always if Named is "".
 	Named string
 }
 
-// secrets is the content of secrets.txt.
+// secrets is the content of secrets.txt and settings.txt.
 type secrets struct {
-	fields map[string][]Secret // by message
-	names  match.Path          // patterns of names
+	fields map[string][]Secret    // by message
+	names  match.Path             // patterns of names
+	values map[string]bool        // harmless ones
+	known  func() map[string]bool // names of harmless settings
 }
 
 func readSecrets() *secrets {
-	s := &secrets{fields: map[string][]Secret{}}
+	s := &secrets{fields: map[string][]Secret{}, values: map[string]bool{}, known: sync.OnceValue(readSettings)}
 	must(facts.Lines("secrets.txt", readData("secrets.txt"), s.line))
 	return s
+}
+
+func readSettings() map[string]bool {
+	known := map[string]bool{}
+	must(facts.Lines("settings.txt", readData("settings.txt"), func(l facts.Line) error {
+		known[l.Text] = true
+		return nil
+	}))
+	return known
 }
 
 func (s *secrets) line(l facts.Line) error {
@@ -40,6 +52,11 @@ func (s *secrets) line(l facts.Line) error {
 			return l.Errorf("%s", err)
 		}
 		s.names = append(s.names, pattern...)
+		return nil
+	case len(words) > 1 && words[0] == "values":
+		for _, value := range words[1:] {
+			s.values[value] = true
+		}
 		return nil
 	case len(words) == 1, len(words) == 3 && words[1] == "named":
 		message, path, ok := strings.Cut(words[0], ".")
@@ -56,8 +73,24 @@ func (s *secrets) line(l facts.Line) error {
 // lack them.
 func (c *Catalog) Secrets(message string) []Secret { return c.secrets().fields[message] }
 
-// IsSecretName reports whether a value with this name, such as that of a
-// configuration, is secret.
+// IsSecretSetting reports whether the value of a setting is secret. As in Kafka, that is the case
+// unless the setting is known and no password, because settings of plugins can have any name.
+func (c *Catalog) IsSecretSetting(name string) bool {
+	known := c.secrets().known()
+	if rest, ok := strings.CutPrefix(name, "listener.name."); ok {
+		_, name, _ = strings.Cut(rest, ".")
+		if _, after, _ := strings.Cut(name, "."); !known[name] && (strings.HasPrefix(after, "sasl.") || strings.HasPrefix(after, "connections.")) {
+			name = after // without the SASL mechanism
+		}
+	}
+	return !known[name]
+}
+
+// IsHarmlessValue reports whether a value is harmless in any setting, as the level of a logger is.
+func (c *Catalog) IsHarmlessValue(value []byte) bool { return c.secrets().values[string(value)] }
+
+// IsSecretName reports whether a name suggests a secret. For settings in messages, use
+// [Catalog.IsSecretSetting], which also covers names that do not.
 func (c *Catalog) IsSecretName(name string) bool {
 	return slices.ContainsFunc(c.secrets().names, func(s match.Step) bool { return s.MatchesKey(name) })
 }

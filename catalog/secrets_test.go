@@ -25,7 +25,7 @@ func TestSecretsAreFields(t *testing.T) {
 		for path := range fields {
 			name := path[strings.LastIndex(path, ".")+1:]
 			listed := slices.ContainsFunc(left[e.Name], func(s Secret) bool { return s.Path == path })
-			if !listed && (c.IsSecretName(name) || slices.Contains([]string{"Hmac", "Salt", "AuthBytes"}, name) || strings.HasSuffix(path, ".Configs.Value")) {
+			if !listed && (c.IsSecretName(name) || slices.Contains([]string{"Hmac", "Salt", "AuthBytes"}, name) || strings.HasSuffix(strings.ToLower(path), ".configs.value")) {
 				t.Errorf("%s.%s is not in secrets.txt", e.Name, path)
 			}
 		}
@@ -47,9 +47,41 @@ func addFields(all map[string]bool, m *schema.Message, fields []*schema.Field, i
 	for _, f := range fields {
 		if f.Type.IsStruct() {
 			addFields(all, m, m.FieldsOf(f), in+f.Name+".")
-		} else if f.Type.Elem == "string" || f.Type.Elem == "bytes" {
+		} else if f.Type.Elem == "string" || f.Type.Elem == "bytes" || f.Type.Elem == "records" {
 			all[in+f.Name] = true
 		}
+	}
+}
+
+func TestSecretSettings(t *testing.T) {
+	c := Builtin()
+	for name := range c.secrets().known() {
+		if c.IsSecretName(name) {
+			t.Errorf("%s is in settings.txt", name)
+		}
+	}
+	for name, want := range map[string]bool{
+		"ssl.keystore.password":                      true,
+		"rsm.config.storage.azure.connection.string": true,
+		"my.plugin.auth":                             true,
+		"":                                           true,
+		"plugin.retention.ms":                        true,
+		"listener.name.external.ssl.key.password":                         true,
+		"listener.name.external.plugin.retention.ms":                      true,
+		"listener.name.external.plain.sasl.jaas.config":                   true,
+		"listener.name.external.plain.sasl.server.callback.handler.class": false,
+		"listener.name.external.ssl.keystore.location":                    false,
+		"retention.ms":                      false,
+		"leader.replication.throttled.rate": false,
+		"consumer.session.timeout.ms":       false,
+		"interval.ms":                       false,
+	} {
+		if c.IsSecretSetting(name) != want {
+			t.Errorf("%q: not %v", name, want)
+		}
+	}
+	if !c.IsHarmlessValue([]byte("DEBUG")) || c.IsHarmlessValue([]byte("DEBUG2")) {
+		t.Error("levels of loggers")
 	}
 }
 

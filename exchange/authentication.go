@@ -69,6 +69,9 @@ func (p *Pairer) authenticate(x *Exchange) {
 		return
 	}
 	d := x.Decode(p.codec, nil)
+	if d.Request.Misread() || d.Response.Misread() {
+		d.Request, d.Response = d.Request.RedactUnread(), d.Response.RedactUnread()
+	}
 	if api == saslHandshake {
 		p.auth.handshake(d)
 	} else {

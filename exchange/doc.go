@@ -16,11 +16,17 @@
 // A response whose request was not seen forms an exchange of its own.
 //
 // After a SaslHandshake in version 0 both sides send SASL tokens without Kafka headers,
-// until the client sends the next request. Such exchanges have Token set.
+// until the client sends the next request. Such exchanges have Token set, also if the response
+// to the handshake is missing, or if a client sends a token at another time.
 //
 // # Decoding
 //
 // [Exchange.Decode] indexes both frames. It reads a response in the version that the broker
 // used, uses the request to decode nested fields of the response, and collects the names
 // of topic ids from both messages.
+//
+// # Secrets
+//
+// A [Redactor] keeps only bytes that it has decoded and that are no secrets. A [Scanner] returns
+// no names from damaged messages, and learns the names of topic ids only from responses.
 package exchange

@@ -54,12 +54,12 @@ const (
 )
 
 // Head returns the first fields of the request, or Inferred if there is none; ok is false for
-// SASL tokens and incomplete requests.
+// SASL tokens, incomplete requests, and frames that do not begin with a header.
 func (x *Exchange) Head() (h message.RequestHead, ok bool) {
 	if x.Inferred != nil {
 		return *x.Inferred, true
 	}
-	if x.Token {
+	if x.Token || !hasHeader(x.Request.Frame) {
 		return h, false
 	}
 	return message.Head(x.Request.Frame, message.Frame)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/frame"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/tape"
 )
@@ -69,8 +70,11 @@ func (p *Pairer) Request(m Message) {
 	}
 	p.begun = true
 	switch {
-	case p.sasl == tokens && spec == nil:
+	case spec == nil && p.isToken(m.Frame):
 		x.Token = true
+		if p.sasl == handshake { // its response is late or was not captured
+			p.sasl = tokens
+		}
 	case p.sasl == tokens:
 		p.sasl = normal
 	case spec != nil && spec.Name == "SaslHandshakeRequest" && head.Version == 0:
@@ -85,6 +89,18 @@ func (p *Pairer) Request(m Message) {
 	if len(p.open) > maxOpen {
 		p.end(1, Lost)
 	}
+}
+
+// isToken reports whether a frame that is no request of the catalog is a SASL token. Some clients
+// send one without a handshake or after one in version 1. After a rejection, the broker expects none.
+func (p *Pairer) isToken(data []byte) bool {
+	if p.sasl != normal {
+		return true
+	}
+	if hasHeader(data) || p.auth != nil && p.auth.State == Rejected {
+		return false
+	}
+	return p.auth != nil && p.auth.State == InProgress || nested.IsClientToken(data[min(frame.SizeLen, len(data)):])
 }
 
 // identify returns the head and the Spec of a request; the Spec is nil if the bytes are
@@ -144,14 +160,22 @@ func (p *Pairer) match(data []byte) int {
 	if len(p.open) > 0 && p.open[0].Token {
 		return 0
 	}
+	token := -1 // the response to the handshake before it can be missing
+	if len(p.open) > 1 && p.open[1].Token {
+		token = 1
+	}
 	if len(data) < frame.SizeLen+4 {
-		return min(len(p.open), 1) - 1 // too short to disagree
+		return max(token, min(len(p.open), 1)-1) // too short to disagree
 	}
 	id := int32(binary.BigEndian.Uint32(data[frame.SizeLen:]))
-	return slices.IndexFunc(p.open, func(x *Exchange) bool {
+	at := slices.IndexFunc(p.open, func(x *Exchange) bool {
 		head, ok := x.Head()
 		return ok && head.CorrelationID == id
 	})
+	if at < 0 {
+		return token
+	}
+	return at
 }
 
 // accepted reports whether a SaslHandshake response has no error.

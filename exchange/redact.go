@@ -4,44 +4,163 @@ import (
 	"bytes"
 
 	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
-	"github.com/kscope/kscope/subject"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/tape"
 )
 
-// Redact returns an exchange in which asterisks replace the bytes of all secrets: x itself
-// if it has none. Sizes stay the same. Tokens and messages that the catalog lacks are
-// replaced as a whole, except for the header.
-func (x *Exchange) Redact(c *message.Codec) *Exchange {
-	r := *x
-	if x.Token {
-		r.Request.Frame = hide(x.Request.Frame, frame.SizeLen)
-		r.Response.Frame = hide(x.Response.Frame, frame.SizeLen)
-		return &r
-	}
-	d := x.Decode(c, &nested.Options{})
-	if d.RequestSpec == nil {
-		r.Request.Frame = hide(x.Request.Frame, clientIDAt+2+len(clientID(x.Request.Frame)))
-	} else {
-		r.Request.Frame = d.Request.Redact().Data
-	}
-	if d.ResponseSpec == nil {
-		r.Response.Frame = hide(x.Response.Frame, frame.SizeLen+4) // the correlation id
-	} else {
-		r.Response.Frame = d.Response.Redact().Data
-	}
-	return &r
+// Unread is the reason why a message, or a part of it, could not be decoded.
+type Unread string
+
+// The reasons. A message has the first one that applies.
+const (
+	UnknownMessage Unread = "an unknown type or version"
+	DamagedMessage Unread = "invalid fields"
+	DamagedRecords Unread = "damaged records"
+	SnapshotPart   Unread = "a part of a snapshot"
+	TrailingBytes  Unread = "bytes after the end"
+	TruncatedField Unread = "a truncated field"
+	UnknownFormat  Unread = "a field of an unknown format"
+)
+
+// A Redactor replaces the secrets in exchanges by asterisks, and all bytes that it cannot decode,
+// because they can be secrets. Sizes stay the same. It is not safe for concurrent use.
+type Redactor struct {
+	// Records makes it replace the contents of records too, see record.Codecs.Conceal.
+	Records bool
+	// Unread counts the messages in which bytes were replaced because they could not be decoded.
+	Unread map[Unread]int
+
+	codec   *message.Codec
+	decoder *Decoder
 }
 
-// Blank replaces the contents of all records in x, see record.Codecs.Blank. The frames must not
-// be in use elsewhere, as after Redact and Clone.
-func (s *Scanner) Blank(x *Exchange) {
-	s.Scan(x)
-	for _, m := range []*subject.Message{&s.Request, &s.Response} {
-		for i := range m.Partitions {
-			s.codec.Records.Codecs.Blank(m.Partitions[i].Records)
+// NewRedactor returns a Redactor that reads messages with a codec.
+func NewRedactor(c *message.Codec) *Redactor {
+	return &Redactor{Unread: map[Unread]int{}, codec: c, decoder: NewDecoder(c, &nested.Options{})}
+}
+
+// Redact is like [Redactor.Redact] for a single exchange.
+func (x *Exchange) Redact(c *message.Codec) *Exchange { return NewRedactor(c).Redact(x) }
+
+// Redact returns a copy of x without secrets. It shares the frames that have none. Tokens and
+// messages that the catalog lacks are replaced as a whole, except for the header.
+func (r *Redactor) Redact(x *Exchange) *Exchange {
+	d, safe := r.decoder.Decode(x), *x
+	request, response := x.headerEnds()
+	safe.Request.Frame = r.frame(x.Request.Frame, d.RequestSpec, d.Request, request, x.Token)
+	safe.Response.Frame = r.frame(x.Response.Frame, d.ResponseSpec, d.Response, response, x.Token)
+	return &safe
+}
+
+// headerEnds returns how many bytes of both frames are known to be harmless without a schema.
+func (x *Exchange) headerEnds() (request, response int) {
+	b := x.Request.Frame
+	switch _, fits := clientIDLen(b); {
+	case x.Token:
+		return frame.SizeLen, frame.SizeLen
+	case !hasHeader(b):
+		return frame.SizeLen, responseEnd
+	case !fits:
+		return clientIDAt, responseEnd
+	}
+	return clientIDAt + 2 + len(plausibleClientID(b)), responseEnd
+}
+
+// frame returns a frame without secrets. If it has no Spec, only its header stays.
+func (r *Redactor) frame(data []byte, spec *message.Spec, t *tape.Tape, header int, token bool) []byte {
+	if spec == nil {
+		if !token && len(data) > header {
+			r.Unread[UnknownMessage]++
+		}
+		return hide(data, header)
+	}
+	safe, why := t.RedactUnread().Data, unread(t)
+	switch {
+	case !r.Records:
+	case why == DamagedMessage:
+		body, _ := bodySpan(t)
+		safe = hide(safe, body) // also its numbers can be bytes of records
+	default:
+		if safe = bytes.Clone(safe); !conceal(&r.codec.Records.Codecs, safe, t) {
+			why = DamagedRecords
 		}
 	}
+	if why != "" {
+		r.Unread[why]++
+	}
+	return safe
+}
+
+// unread returns why a tape has bytes that were not decoded, or "" if it has none.
+func unread(t *tape.Tape) (why Unread) {
+	if t.Misread() {
+		return DamagedMessage
+	}
+	_, end := bodySpan(t)
+	for i := range t.Nodes {
+		if !t.IsUnread(i) {
+			continue
+		}
+		switch info, last := t.Info(t.At(i)), i == len(t.Nodes)-1; {
+		case info.Nest == record.ChunkField:
+			return SnapshotPart
+		case info.Layer != layout.NoLayer:
+			why = UnknownFormat
+		case last && t.Err != nil:
+			return TruncatedField
+		case int(t.Nodes[i].Off) >= end && t.SpaceOf(i) == 0:
+			return TrailingBytes
+		default:
+			return DamagedRecords // other formats inside fields are decoded completely or not at all
+		}
+	}
+	return why
+}
+
+// bodySpan returns the range of the body of a message, or the end of the data if it has none.
+func bodySpan(t *tape.Tape) (off, end int) {
+	if r, ok := t.Body().Ref(); ok {
+		return t.Span(r)
+	}
+	return len(t.Data), len(t.Data)
+}
+
+// conceal writes the records on a tape without their contents to dst, a copy of its data. It
+// reports whether they are intact.
+func conceal(codecs *record.Codecs, dst []byte, t *tape.Tape) (intact bool) {
+	intact = true
+	for i := 0; i < len(t.Nodes); i++ {
+		r, next := t.At(i), int(t.Nodes[i].Next)
+		if nest := t.Info(r).Nest; nest != tape.RecordsField && nest != record.ChunkField || next == i+1 {
+			continue // a leaf is empty or was replaced as a whole
+		}
+		b, _ := t.Bytes(r)
+		end := int(t.Nodes[i].End)
+		copy(dst[end-len(b):], b)
+		for ; i < next-1; i++ {
+			// The checksum of a control batch with an unknown value is then wrong, so it is not kept.
+			if n := t.Nodes[i+1]; t.Info(t.At(i+1)).Nest == record.ControlValueField && int(n.Next) == i+2 && t.SpaceOf(i+1) == 0 {
+				value, _ := t.Bytes(t.At(i + 1))
+				fill(dst[int(n.End)-len(value) : n.End])
+			}
+		}
+		intact = codecs.Conceal(dst[end-len(b):end]) && intact
+	}
+	return intact
+}
+
+// Blank replaces the contents of all records in x, and everything that Redact replaces. The frames
+// must not be in use elsewhere, as after Clone. For many exchanges, a Redactor is faster.
+func (s *Scanner) Blank(x *Exchange) {
+	r := NewRedactor(s.codec)
+	r.Records = true
+	safe := r.Redact(x)
+	copy(x.Request.Frame, safe.Request.Frame)
+	copy(x.Response.Frame, safe.Response.Frame)
+	s.Scan(x)
 }
 
 // Clone returns a copy of x that shares no memory with it.
@@ -51,10 +170,18 @@ func (x *Exchange) Clone() *Exchange {
 	return &c
 }
 
-// hide replaces everything from an offset on.
+// hide returns data, or a copy in which asterisks replace everything from an offset on.
 func hide(data []byte, from int) []byte {
 	if len(data) <= from {
 		return data
 	}
-	return append(bytes.Clone(data[:from]), bytes.Repeat([]byte{'*'}, len(data)-from)...)
+	data = bytes.Clone(data)
+	fill(data[from:])
+	return data
+}
+
+func fill(b []byte) {
+	for i := range b {
+		b[i] = '*'
+	}
 }

@@ -1,8 +1,8 @@
 package exchange
 
 import (
-	"encoding/binary"
 	"maps"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/message"
@@ -62,18 +62,27 @@ func (s *Scanner) Scan(x *Exchange) {
 		if s.RequestSpec = s.codec.ReadRequest(&s.tape[0], s.request, message.Frame, flat{}); s.RequestSpec == nil {
 			return
 		}
-		s.subjects.Read(&s.Request, &s.tape[0])
-		s.learn(&s.Request)
+		s.read(&s.Request, &s.tape[0])
 	}
 	if x.Response.Frame != nil {
 		s.ResponseSpec, _ = s.codec.ReadResponse(&s.tape[1], x.Response.Frame, message.Frame, head, flat{})
 	}
 	if s.ResponseSpec != nil {
-		s.subjects.Read(&s.Response, &s.tape[1])
+		s.read(&s.Response, &s.tape[1])
 		s.learn(&s.Response)
 	}
 	if s.RequestSpec != nil {
 		s.follow(x)
+	}
+}
+
+// read reads the subjects of a message. A damaged one has no names, because any of its bytes can
+// have taken their place.
+func (s *Scanner) read(m *subject.Message, t *tape.Tape) {
+	if s.subjects.Read(m, t); t.Misread() {
+		errors, throttle := m.Errors, m.Throttle
+		m.Reset()
+		m.Errors, m.Throttle = errors, throttle
 	}
 }
 
@@ -88,14 +97,15 @@ func (s *Scanner) Body(response bool) tape.Value {
 	return tape.Value{}
 }
 
-// learn remembers topics that a message names with their ids.
+// learn remembers topics that a response names with their ids. A client can send any name with an
+// id, and brokers repeat both with an error.
 func (s *Scanner) learn(m *subject.Message) {
 	for i := range m.Topics {
 		t := &m.Topics[i]
-		if t.ID == ([16]byte{}) || len(t.Name) == 0 || s.topics[t.ID] == string(t.Name) {
+		if t.ID == ([16]byte{}) || t.Error != 0 || len(t.Name) == 0 || s.topics[t.ID] == string(t.Name) {
 			continue
 		}
-		if len(s.topics) < maxTopics {
+		if len(s.topics) < maxTopics && utf8.Valid(t.Name) {
 			s.topics[t.ID] = string(t.Name)
 		}
 	}
@@ -112,23 +122,13 @@ func (s *Scanner) Summary(dst []byte) []byte {
 	return subject.Summary(dst, &s.Request, &s.Response, s.Topic)
 }
 
-// clientIDAt is the offset of the client id's length in a frame.
-const clientIDAt = 12
-
 // ClientID returns the client id in the last request, or nil.
 func (s *Scanner) ClientID() []byte {
-	if s.RequestSpec != nil && s.RequestSpec.HeaderVersion == 0 {
+	switch {
+	case s.RequestSpec != nil && s.RequestSpec.HeaderVersion == 0:
 		return nil // version 0 of the header has no client id
+	case s.RequestSpec != nil && s.tape[0].Err == nil && s.tape[0].Leftover() < 0:
+		return clientID(s.request)
 	}
-	return clientID(s.request)
-}
-
-// clientID returns the client id in a request frame, which may be truncated.
-func clientID(b []byte) []byte {
-	if len(b) < clientIDAt+2 {
-		return nil
-	}
-	n := int(int16(binary.BigEndian.Uint16(b[clientIDAt:])))
-	b = b[clientIDAt+2:]
-	return b[:min(max(n, 0), len(b))]
+	return plausibleClientID(s.request)
 }

@@ -49,7 +49,12 @@ func (r *Reading) appendRoots(dst []byte, o jsonform.Options) []byte {
 // Redact returns the reading for output: r itself or, if it contains secrets, a copy
 // without them (see tape.Tape.Redact). Secrets inside fields with formats of their own
 // are found if the explainer has a Nester for these, even if r was read without it.
-func (x *Explainer) Redact(r *Reading) *Reading {
+func (x *Explainer) Redact(r *Reading) *Reading { return x.redact(r, (*tape.Tape).Redact) }
+
+// RedactUnread is like Redact for the traffic of others; see tape.Tape.RedactUnread.
+func (x *Explainer) RedactUnread(r *Reading) *Reading { return x.redact(r, (*tape.Tape).RedactUnread) }
+
+func (x *Explainer) redact(r *Reading, hide func(*tape.Tape) *tape.Tape) *Reading {
 	t := r.Tape
 	if r.nester != x.nester {
 		switch {
@@ -60,7 +65,7 @@ func (x *Explainer) Redact(r *Reading) *Reading {
 			t = x.readRecords(r.Tape.Data, r.Unit).Tape
 		}
 	}
-	redacted := t.Redact()
+	redacted := hide(t)
 	if redacted == t {
 		return r
 	}

@@ -69,6 +69,9 @@ func (a *appender) lookup(ref uint32) (*layout.Op, *layout.Info) {
 // value appends the JSON of a node. The depth of its recursion depends on the
 // schema and not on the input.
 func (a *appender) value(i uint32, op *layout.Op) {
+	if a.redacted && (op.Kind.Fixed() || op.Run) && a.hidden(i) {
+		return
+	}
 	n := &a.t.Nodes[i]
 	switch k := op.Kind; k {
 	case layout.Int32:

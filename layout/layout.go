@@ -42,6 +42,7 @@ type Info struct {
 	// bytes.
 	Show   func(b []byte) string
 	Secret *Secret // nil if outputs can show the value
+	Opaque bool    // a Raw leaf with bytes that the format does not describe
 	Packed bool    // JSON may contain only the contents, which are packed when the field is written
 	// Element means that the value can repeat, so that views add an index to its
 	// name.
@@ -55,6 +56,8 @@ type Secret struct {
 	Named string
 	// Matches reports whether a value with that name is secret.
 	Matches func(name string) bool
+	// Harmless reports whether a value can be shown whatever its name is. It may be nil.
+	Harmless func(value []byte) bool
 }
 
 // RecordsField is the Nest of records fields.

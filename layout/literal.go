@@ -16,6 +16,7 @@ type Part struct {
 	Nest     string
 	Contents string // JSON name of the unpacked contents
 	Packed   bool
+	Opaque   bool
 	Relation Relation
 	Show     func(b []byte) string
 	Secret   *Secret
@@ -52,7 +53,7 @@ func (b *builder) part(p Part, outer Layer) uint32 {
 	info := Info{
 		Name: p.Name, Type: p.Type, About: p.About, Key: Key(p.Name), Member: member(p.Name), Layer: layer,
 		Default: p.Default, Measure: p.Measure, Nest: p.Nest,
-		Relation: p.Relation, Show: p.Show, Secret: p.Secret, Packed: p.Packed,
+		Relation: p.Relation, Show: p.Show, Secret: p.Secret, Packed: p.Packed, Opaque: p.Opaque,
 	}
 	if p.Contents != "" {
 		info.Contents = member(p.Contents)

@@ -25,7 +25,7 @@ func (c *Codec) mark(body *layout.Layout) {
 	}
 	for _, s := range c.Catalog.Secrets(body.Name) {
 		if op, ok := find(body, s.Path); ok {
-			body.Info[op].Secret = &layout.Secret{Named: s.Named, Matches: c.Catalog.IsSecretName}
+			body.Info[op].Secret = &layout.Secret{Named: s.Named, Matches: c.Catalog.IsSecretSetting, Harmless: c.Catalog.IsHarmlessValue}
 		}
 	}
 }

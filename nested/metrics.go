@@ -82,8 +82,8 @@ func newProtoMessage(name string, rows []string) *protoMessage {
 	m := &protoMessage{fields: map[protowire.Number]protoField{}}
 	parts := []layout.Part{
 		{Name: "field", Type: "varint", Kind: layout.Raw, About: "number and type of the field, and how many bytes follow", Show: showHead},
-		{Name: "unknown", Type: "field", Kind: layout.Raw, About: "unknown field", Show: showUnknown},
-		{Name: "bytes", Type: "bytes", Kind: layout.Raw, About: "not metrics"},
+		{Name: "unknown", Type: "field", Kind: layout.Raw, About: "unknown field", Show: showUnknown, Opaque: true},
+		{Name: "bytes", Type: "bytes", Kind: layout.Raw, About: "not metrics", Opaque: true},
 	}
 	op := opaqueOp
 	for _, row := range rows {

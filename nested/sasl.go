@@ -46,7 +46,8 @@ var saslLeaves = []struct {
 	{"p", "proof", "proof that the client knows the password", 2, 0, true},
 	{"v", "signature", "proof that the server knows the password", 2, 0, true},
 	{"e", "error", "reason for the rejection", 2, 0, false},
-	{"extension", "extension", "name and value", 0, 0, false},
+	{"extension", "extension", "extension, or its name if the value can be secret", 0, 0, false},
+	{"value", "extension_value", "value of an extension", 0, 0, true},
 	{"separator", "separator", "", 0, 0, false},
 	{"auth", "auth", "scheme and bearer token", 5, 1, true},
 	{"kvsep", "end", "end of the token, or the response to an error", 0, 0, false},
@@ -94,11 +95,12 @@ func (s *sasl) token(t tape.Builder, mechanism *layout.Layout, read func(piece f
 }
 
 var (
-	gs2         = regexp.MustCompile(`^(?:n|y|p=[^,]*),(?:a=[^,]*)?,`)
-	clientFinal = regexp.MustCompile(`^c=[^,]*,r=[^,]*(?:,[^,]*)*,p=[^,]*$`)
-	serverFirst = regexp.MustCompile(`^(?:m=[^,]*,)?r=[^,]*,s=[^,]*,i=[0-9]+(?:,[^,]*)*$`)
-	serverFinal = regexp.MustCompile(`^[ve]=[^,]+(?:,[^,]*)*$`)
-	nonce       = regexp.MustCompile(`^(?:m=[^,]*,)?n=[^,]+,r=[^,]+`)
+	gs2          = regexp.MustCompile(`^(?:n|y|p=[^,]*),(?:a=[^,]*)?,`)
+	clientFinal  = regexp.MustCompile(`^c=[^,]*,r=[^,]*(?:,[^,]*)*,p=[^,]*$`)
+	serverFirst  = regexp.MustCompile(`^(?:m=[^,]*,)?r=[^,]*,s=[^,]*,i=[0-9]+(?:,[^,]*)*$`)
+	serverFinal  = regexp.MustCompile(`^[ve]=[^,]+(?:,[^,]*)*$`)
+	harmlessPart = regexp.MustCompile(`^(?:tokenauth=(?:true|false)$|[A-Za-z]+=)`)
+	nonce        = regexp.MustCompile(`^(?:m=[^,]*,)?n=[^,]+,r=[^,]+`)
 )
 
 // clientToken returns the mechanism of a client's token, "" if it is not text, and the
@@ -109,7 +111,7 @@ func clientToken(b []byte) (mechanism string, head int) {
 	}
 	head = len(gs2.Find(b))
 	switch {
-	case bytes.Count(b, []byte{0}) == 2 && bytes.IndexByte(b, 0)+1 < bytes.LastIndexByte(b, 0):
+	case isPlain(b):
 		return "PLAIN", 0
 	case head > 0 && nonce.Match(b[head:]):
 		return "SCRAM", head
@@ -119,6 +121,19 @@ func clientToken(b []byte) (mechanism string, head int) {
 		return "OAUTHBEARER", head
 	}
 	return "", 0
+}
+
+// isPlain reports whether b is a PLAIN token. In one that has a first field but no last one, the
+// fields are in the wrong places, so that the password would be shown as the user.
+func isPlain(b []byte) bool {
+	first, last := bytes.IndexByte(b, 0), bytes.LastIndexByte(b, 0)
+	return bytes.Count(b, []byte{0}) == 2 && first+1 < last && (first == 0 || last < len(b)-1)
+}
+
+// IsClientToken reports whether b is the token of a client for PLAIN, SCRAM, OAUTHBEARER or GSSAPI.
+func IsClientToken(b []byte) bool {
+	mechanism, _ := clientToken(b)
+	return mechanism != "" || IsGSSToken(b)
 }
 
 // client reads the token of a client.
@@ -198,17 +213,25 @@ func (s *sasl) readSCRAM(t tape.Builder, b []byte, head int) {
 			if n < 0 {
 				n = len(b)
 			}
-			leaf := "extension"
 			if key, _, ok := strings.Cut(string(b[:n]), "="); ok && len(key) == 1 && strings.Contains("nrsicpve", key) {
-				leaf = key
+				piece(key, n)
+			} else {
+				extension(b[:n], piece)
 			}
-			piece(leaf, n)
 			if b = b[n:]; len(b) > 0 {
 				piece("separator", 1)
 				b = b[1:]
 			}
 		}
 	})
+}
+
+// extension reads a pair of name and value. Applications put keys of their own there, so only the
+// value of Kafka's extension for delegation tokens (KIP-48) is known to be harmless.
+func extension(b []byte, piece func(string, int)) {
+	n := len(harmlessPart.Find(b))
+	piece("extension", n)
+	piece("value", len(b)-n)
 }
 
 // kvsep ends each pair of an OAUTHBEARER token.
@@ -227,7 +250,9 @@ func (s *sasl) readOAuth(t tape.Builder, b []byte, head int) {
 				n = len(b)
 			}
 			if !bytes.HasPrefix(b, []byte("auth=")) {
-				piece("extension", n)
+				value := bytes.TrimSuffix(b[:n], []byte{kvsep})
+				extension(value, piece)
+				piece("separator", n-len(value))
 			} else {
 				piece("auth", n)
 				if who := subject(b[:n]); who != "" {

@@ -17,13 +17,20 @@ const ChunkField = "chunk"
 
 // NewMarkedLayouts returns layouts that pass keys and values to the tape's Nester, for
 // topics with known records. They are slower than others. The secrecy, which may be nil, is
-// that of values which the Nester cannot decode.
+// that of all contents which are not decoded: keys, values, headers, and the bytes of incomplete,
+// compressed or unknown entries.
 func NewMarkedLayouts(secrecy *layout.Secret) *Layouts {
 	l := NewLayouts()
 	for _, one := range l.all() {
 		mark(one, KeyField, ValueField)
-		for i := range one.Info {
-			if one.Info[i].Nest == ValueField {
+	}
+	others := []*layout.Layout{l.Compressed, l.Opaque, l.partial, l.set}
+	for _, m := range l.messages {
+		others = append(others, m.wrapper, m.partial)
+	}
+	for _, one := range append(l.all(), others...) {
+		for i, op := range one.Ops {
+			if op.Kind.IsBytes() || op.Kind == layout.Raw {
 				one.Info[i].Secret = secrecy
 			}
 		}

@@ -25,7 +25,14 @@ const hiddenByte = '*'
 // is replaced if it contains a secret. Beside messages that can have secrets, bytes that
 // could not be read are replaced too, because they may be the rest of one.
 func (t *Tape) Redact() *Tape {
-	hidden := t.secrets()
+	if !t.canHaveSecrets() {
+		return t
+	}
+	return t.without(t.spans(func(node int) bool { return t.Nodes[node].Op == opUndecoded || t.Nodes[node].Op == opTrailing }))
+}
+
+// without returns a copy of t in which asterisks replace ranges, or t if there are none.
+func (t *Tape) without(hidden []span) *Tape {
 	if len(hidden) == 0 {
 		return t
 	}
@@ -78,21 +85,26 @@ func (t *Tape) Checksum(space, off, end int, polynomial uint32) uint32 {
 	return crc32.Checksum(t.SpaceData(space)[off:end], crc32.MakeTable(polynomial))
 }
 
-// secrets returns the ranges of secret bytes, in order.
-func (t *Tape) secrets() (all []span) {
-	canHave := func(l *layout.Layout) bool {
+// canHaveSecrets reports whether a layout on the tape has a secret field.
+func (t *Tape) canHaveSecrets() bool {
+	return slices.ContainsFunc(t.layouts, func(l *layout.Layout) bool {
 		for i := range l.Info { // by index, because an Info is large
 			if l.Info[i].Secret != nil {
 				return true
 			}
 		}
 		return false
-	}
-	if !slices.ContainsFunc(t.layouts, canHave) {
-		return nil
-	}
+	})
+}
+
+// spans returns the ranges of secrets and of the leaves that also selects, in order. It calls
+// also for each leaf, in order.
+func (t *Tape) spans(also func(node int) bool) (all []span) {
 	add := func(node int) {
 		b, _ := t.Bytes(t.At(node))
+		if op := t.op(t.Nodes[node].Op); op.Kind.IsArray() {
+			b = b[prefixSize(op, b, 0):]
+		}
 		if end := int(t.Nodes[node].End); len(b) > 0 {
 			all = append(all, span{t.SpaceOf(node), end - len(b), end})
 		}
@@ -107,7 +119,7 @@ func (t *Tape) secrets() (all []span) {
 			if t.op(n.Op).Kind.IsStruct() {
 				structs = append(structs, i)
 			}
-		case n.Op == opUndecoded, n.Op == opTrailing, t.isSecret(i, structs):
+		case also(i), t.isSecret(i, structs):
 			add(i)
 		}
 	}
@@ -127,6 +139,9 @@ func (t *Tape) isSecret(node int, structs []int) bool {
 	s := t.info(t.Nodes[node].Op).Secret
 	if s == nil || s.Named == "" || len(structs) == 0 {
 		return s != nil
+	}
+	if value, _ := t.Bytes(t.At(node)); s.Harmless != nil && s.Harmless(value) {
+		return false
 	}
 	return s.Matches(t.Value(t.At(structs[len(structs)-1])).Get(s.Named).Text())
 }

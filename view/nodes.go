@@ -158,6 +158,10 @@ func (n *nodePrinter) hidden(size int) { n.text(`,"hidden":`, prose.Count(size, 
 // scalar writes a value without a length prefix.
 func (n *nodePrinter) scalar(it *item) (note []byte) {
 	p, v := n.pen, &n.values
+	if k := it.op.Kind; k.Fixed() && v.t.IsHidden(it.ref) {
+		n.hidden(k.Width())
+		return nil
+	}
 	switch it.op.Kind {
 	case layout.Raw:
 		b, _ := v.t.Bytes(it.ref)

@@ -29,6 +29,8 @@ func (v *values) append(dst []byte, it *item) (value, note []byte) {
 	k := it.op.Kind
 	switch {
 	case it.root:
+	case k.Fixed() && v.t.IsHidden(it.ref):
+		return appendHidden(dst, k.Width()), nil
 	case it.ref.IsPart():
 		return v.number(dst, it)
 	case k.IsStruct():

@@ -22,6 +22,7 @@ import (
 
 // Decoder shows the messages of an input.
 type Decoder struct {
+	traffic bool // the messages were captured, so that undecoded bytes can be secrets
 	app     *app
 	codec   *message.Codec
 	flags   *Flags
@@ -133,7 +134,11 @@ func (d *Decoder) messages(pieces [][]byte) (iter.Seq[*decoded], error) {
 // decoded prepares a reading for output.
 func (d *Decoder) decoded(r *explain.Reading, offset int) *decoded {
 	d.names.Learn(r.Tape)
-	if !d.flags.Reveal {
+	switch {
+	case d.flags.Reveal:
+	case d.traffic:
+		r = d.deep.RedactUnread(r)
+	default:
 		r = d.deep.Redact(r)
 	}
 	m := &decoded{Reading: r, number: d.total, offset: offset, doc: &view.Doc{Tape: r.Tape, Names: d.names}}

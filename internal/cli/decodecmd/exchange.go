@@ -31,6 +31,10 @@ func (d *Decoder) ShowExchange(x *capture.Exchange) error {
 	if n := x.Request.Missing + x.Response.Missing; n > 0 {
 		d.app.Note("exchange %d: %s not captured", x.Number, prose.CountOf(n, "byte was", "bytes were"))
 	}
+	if _, known := x.Head(); !known && !d.flags.Reveal { // a token, or bytes whose type would be a guess
+		x = &capture.Exchange{Exchange: *x.Redact(d.codec)}
+	}
+	d.traffic = true
 	var all []*explain.Reading
 	read := func(m *exchange.Message, request *message.RequestHead) error {
 		if m.Frame == nil {

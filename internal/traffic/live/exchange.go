@@ -30,6 +30,9 @@ type messages struct {
 
 // read decodes both messages.
 func (v *Server) read(x *exchange.Exchange) (m messages, err error) {
+	if _, known := x.Head(); !known { // the type would be a guess
+		x = x.Redact(v.store.codec)
+	}
 	inside := nested.Options{}
 	var head *message.RequestHead
 	decode := func(frame []byte) (*explain.Reading, error) {
@@ -42,7 +45,7 @@ func (v *Server) read(x *exchange.Exchange) (m messages, err error) {
 			return nil, err
 		}
 		head, inside.Enveloped = r.Request, nested.Enveloped(r.Tape)
-		clean := x.Redact(r)
+		clean := x.RedactUnread(r)
 		m.secret = m.secret || clean != r
 		return clean, nil
 	}

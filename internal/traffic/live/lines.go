@@ -37,7 +37,7 @@ func (s *Store) body(number int, response bool) tape.Value {
 	}
 	d := x.Decode(s.codec, nil)
 	if response {
-		return d.Response.Redact().Body()
+		return d.Response.RedactUnread().Body()
 	}
-	return d.Request.Redact().Body()
+	return d.Request.RedactUnread().Body()
 }
