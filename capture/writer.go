@@ -15,6 +15,8 @@ import (
 type Writer struct {
 	out   *pcap.Writer
 	conns map[*Conn]*pcap.Conn
+	last  time.Time // of all packets
+	next  bool      // Continue has begun a file, which has no packet yet
 }
 
 // The ends of a connection that a Writer writes.
@@ -30,6 +32,14 @@ const maxSegment = 64_000
 func NewWriter(out io.Writer) (*Writer, error) {
 	w, err := pcap.NewWriter(out)
 	return &Writer{out: w, conns: map[*Conn]*pcap.Conn{}}, err
+}
+
+// Continue writes all further exchanges to another file, and writes its header. Connections
+// continue there, so that the files can be read alone or together.
+func (w *Writer) Continue(out io.Writer) (err error) {
+	w.out, err = pcap.NewWriter(out)
+	w.next = true
+	return err
 }
 
 // Write writes an exchange. The comments of its messages are those of their first packets.
@@ -81,6 +91,20 @@ func (w *Writer) message(c *pcap.Conn, from int, m *exchange.Message) error {
 }
 
 func (w *Writer) segment(s pcap.Segment) error {
+	if w.next {
+		// Exchanges are written when they end, so a file can begin with an early request. An empty
+		// packet that is later than all before makes readers that merge by time keep the order.
+		w.next = false
+		empty := pcap.Segment{Time: w.last.Add(1), Src: s.Src, Dst: s.Dst, Flags: s.Flags &^ (pcap.PSH | pcap.FIN), Seq: s.Seq, Ack: s.Ack}
+		if s.Flags&pcap.SYN != 0 {
+			empty.Src, empty.Dst = netip.AddrPortFrom(s.Src.Addr(), 0), netip.AddrPortFrom(s.Dst.Addr(), 0)
+			empty.Flags = pcap.ACK
+		}
+		if err := w.segment(empty); err != nil {
+			return err
+		}
+	}
+	w.last = later(w.last, s.Time)
 	p := pcap.PacketOf(&s)
 	return w.out.Write(&p)
 }

@@ -17,6 +17,9 @@ type Files struct {
 	// Both count only files that have ended.
 	Dropped   uint64
 	Truncated int
+	// Format is the highest Reader.Format so far. Files with a higher one than the constant Format
+	// are read as plain pcapng.
+	Format int
 
 	open  func(name string) (io.ReadCloser, error)
 	files []*file // by the time of the next packet, except for the first one
@@ -95,6 +98,7 @@ func (all *Files) read(f *file) (err error) {
 		}
 	}
 	err = f.reader.Next(&f.packet)
+	all.Format = max(all.Format, f.reader.Format())
 	if s := f.reader.Secrets(); len(s) > f.secrets && all.Secrets != nil {
 		if _, err := all.Secrets.Write(s[f.secrets:]); err != nil {
 			return err

@@ -55,6 +55,8 @@ func (r *Reader) nextNG(p *Packet) error {
 		}
 		found := false
 		switch kind {
+		case blockSection:
+			r.addSection(body)
 		case blockInterface:
 			err = r.addInterface(body)
 		case blockPacket, blockOldPacket:

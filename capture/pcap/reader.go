@@ -29,6 +29,7 @@ type Reader struct {
 	interfaces []iface
 	secrets    []byte
 	dropped    uint64
+	format     int
 }
 
 // A FormatError reports that the input is not a capture file, or is damaged.

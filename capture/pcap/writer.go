@@ -3,6 +3,7 @@ package pcap
 import (
 	"encoding/binary"
 	"io"
+	"strconv"
 )
 
 // Writer writes a pcapng file. Timestamps have nanoseconds.
@@ -20,6 +21,8 @@ func NewWriter(out io.Writer) (*Writer, error) {
 	b = binary.LittleEndian.AppendUint16(b, 1) // version 1.0
 	b = binary.LittleEndian.AppendUint16(b, 0)
 	b = binary.LittleEndian.AppendUint64(b, 1<<64-1) // the length of the section is unknown
+	b = appendOption(b, optionApplication, applicationPrefix+strconv.Itoa(Format))
+	b = appendOption(b, optionEnd, "")
 	return w, w.end(b)
 }
 
@@ -86,6 +89,7 @@ func (w *Writer) end(b []byte) error {
 }
 
 func appendOption(b []byte, code uint16, value string) []byte {
+	value = value[:min(len(value), 1<<16-1)]
 	b = binary.LittleEndian.AppendUint16(b, code)
 	b = binary.LittleEndian.AppendUint16(b, uint16(len(value)))
 	return pad(append(b, value...))

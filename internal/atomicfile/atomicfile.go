@@ -122,6 +122,16 @@ func (f *Folder) Commit() error {
 	})
 }
 
+// Add moves a new file to the folder, under another name if as differs. It replaces no file: the
+// error is fs.ErrExist if the name is taken, also by a process that adds it at the same time.
+func (f *Folder) Add(name, as string) error {
+	to := filepath.Join(f.dir, as)
+	if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
+		return err
+	}
+	return move(filepath.Join(f.files, name), to)
+}
+
 // Close removes the files that were not committed.
 func (f *Folder) Close() error {
 	// The lock is held as long as possible, but Windows cannot remove an open file.

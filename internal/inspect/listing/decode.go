@@ -98,7 +98,7 @@ func (d *Decoder) read(s *message.Spec, b []byte) (t *tape.Tape, hidden bool) {
 	}
 	hidden = t.IsRedacted()
 	if t.Err != nil {
-		t = nil
+		t, hidden = nil, hidden || d.metadata && !d.reveal // its type can be wrong, too
 	}
 	return t, hidden
 }
