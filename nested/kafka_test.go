@@ -90,7 +90,7 @@ func TestKafkasOwn(t *testing.T) {
 		"cooperative-generation": "generation=5",
 		"connect-subscription":   "version=0 version=1 version=2 url=http://w:8083/ configOffset=7 allocation=null connector=c2 task=3 delay=300000",
 		"connect-assignment":     "version=0 version=1 version=2 error=0 leader=leader leaderUrl=http://l:8083/ configOffset=7 connector=c1 task=-1 task=0 task=1 connector=c2 delay=300000",
-		"sasl-client":            "auth=hidden extension=traceId=123\x01 username=user nonce=nonce1 extension=tokenauth=true channel_binding=biws proof=hidden",
+		"sasl-client":            "auth=hidden extension=traceId= extension_value=hidden username=user nonce=nonce1 extension=tokenauth=true channel_binding=biws proof=hidden",
 		"sasl-server":            "nonce=nonce12 salt=CQgH iterations=4096 signature=hidden error=invalid-proof",
 		"otlp-metrics":           "name=org.apache.kafka.producer.connection.creation.total as_double=2.5 start_time_unix_nano=2023-11-14T22:13:20Z time_unix_nano=2023-11-14T22:13:21Z is_monotonic=true aggregation_temporality=delta string_value=p-1 as_int=-3 count=3 sum=1.5 explicit_bounds=[0.5] quantile=0.99 value=7 int_value=4",
 	} {
