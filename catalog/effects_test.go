@@ -25,7 +25,7 @@ func TestEffects(t *testing.T) {
 				t.Errorf("%s %s: %q", api.Name, r.Effect, r.Text)
 			}
 			for _, w := range r.When {
-				if !hasField(t, c, api, w.Path.String()) {
+				if !hasField(t, c, api, strings.NewReplacer("[*]", "", "[0]", "").Replace(w.Path.String())) {
 					t.Errorf("%s has no field %s", api.Request.Name, w.Path)
 				}
 			}
@@ -95,7 +95,7 @@ func TestEffectsThatWrite(t *testing.T) {
 
 func TestEffectConditions(t *testing.T) {
 	rules := Builtin().Effects("Metadata")
-	if len(rules) != 3 || rules[1].When.String() != "AllowAutoTopicCreation=false" {
+	if len(rules) != 5 || rules[3].When.String() != "AllowAutoTopicCreation=false" {
 		t.Errorf("%+v", rules)
 	}
 	if w := Builtin().Silent("Produce"); w.String() != "Acks=0" || len(Builtin().Silent("Fetch")) > 0 {
