@@ -48,12 +48,16 @@ It does not change the cluster. Exit codes: 0 success, 2 a node is unreachable.`
 			nodes := probe.Survey(ctx, c, addrs, cfg)
 			if all {
 				allowed, refused := others(connect, cfg, addrs, nodes)
-				nodes = slices.Concat(nodes, probe.Survey(ctx, c, allowed, cfg), refused)
+				nodes = slices.Concat(nodes, advertised(probe.Survey(ctx, c, allowed, cfg)), refused)
 			}
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			return a.writeProbe(c, nodes, output)
+			err = a.writeProbe(c, nodes, output)
+			if !all {
+				a.noteOtherAddresses(nodes)
+			}
+			return err
 		},
 	}
 	connect = a.AddConnect(cmd, env.SmallResponse)
@@ -61,6 +65,29 @@ It does not change the cluster. Exit codes: 0 success, 2 a node is unreachable.`
 	cmd.Flags().BoolVar(&all, "all", false, "also probe the other nodes of the cluster; ends after 10 timeouts")
 	env.AddOutput(cmd, &output, []string{"table", "json"})
 	return cmd
+}
+
+// noteOtherAddresses warns if a node responds at an address that its cluster does not advertise,
+// because then the result says nothing about the addresses that clients use.
+func (a *app) noteOtherAddresses(nodes []probe.Report) {
+	for i := range nodes {
+		if n := &nodes[i]; n.Err == nil && n.Cluster.Self < 0 && len(n.Cluster.Nodes) > 0 {
+			a.Note("%s is not among the advertised.listeners of the cluster, so clients continue at addresses such as %s; --all checks them",
+				n.Addr, n.Cluster.Nodes[0].Addr)
+			return
+		}
+	}
+}
+
+// advertised changes the hints for addresses that the cluster has reported and that are
+// unreachable. It returns nodes.
+func advertised(nodes []probe.Report) []probe.Report {
+	for i := range nodes {
+		if e := (*client.Error)(nil); errors.As(nodes[i].Err, &e) && isUnreachable(e) {
+			e.Hint = "the cluster sends its clients to this address: if the node is running, correct its advertised.listeners"
+		}
+	}
+	return nodes
 }
 
 // others returns the addresses of further nodes in the reports, and a report with an error

@@ -1,8 +1,10 @@
 package nodecmd
 
 import (
+	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,11 +30,31 @@ func (a *app) writeProbe(c *message.Codec, nodes []probe.Report, output string) 
 		return err
 	}
 	for i := range nodes {
-		if nodes[i].Err != nil {
-			return fmt.Errorf("%w: %w", errUnreachable, nodes[i].Err)
+		err := nodes[i].Err
+		switch {
+		case err == nil:
+		case output != "json" && a.oneOutput():
+			return fmt.Errorf("%s could not be probed", nodes[i].Addr) // the table has the error and the hint
+		case isUnreachable(err):
+			return fmt.Errorf("%w: %w", errUnreachable, err)
+		default:
+			return err
 		}
 	}
 	return nil
+}
+
+// oneOutput reports whether stdout and stderr are the same terminal, pipe or file.
+func (a *app) oneOutput() bool {
+	out, err1 := a.Out.File.Stat()
+	errs, err2 := a.Err.File.Stat()
+	return err1 == nil && err2 == nil && os.SameFile(out, errs)
+}
+
+// isUnreachable reports whether an error occurred before there was a connection.
+func isUnreachable(err error) bool {
+	e := (*client.Error)(nil)
+	return !errors.As(err, &e) || e.Step == client.Resolve || e.Step == client.Connect
 }
 
 func (a *app) writeProbeTable(c *message.Codec, nodes []probe.Report, differences []probe.Disagreement) error {
@@ -75,7 +97,11 @@ func clusters(nodes []*probe.Report) []string {
 // nodeRows returns the rows about one node. The first starts with its address.
 func nodeRows(n *probe.Report) [][]string {
 	if n.Err != nil {
-		rows := [][]string{{n.Addr, "unreachable: " + n.Err.Error()}}
+		state := "connected, but failed: "
+		if isUnreachable(n.Err) {
+			state = "unreachable: "
+		}
+		rows := [][]string{{n.Addr, state + n.Err.Error()}}
 		if hint := env.HintFor(n.Err); hint != "" {
 			rows = append(rows, []string{"  hint", hint})
 		}
