@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -14,6 +16,7 @@ const DefaultPort = "9092"
 // Addresses splits a comma-separated list of addresses, as in
 // bootstrap.servers, and returns each as "host:port". Unlike in Kafka, the port
 // is optional and defaults to DefaultPort. IPv6 addresses need brackets.
+// A scheme, as in SSL://host:9093, is removed; see [ListenerOf].
 func Addresses(text string) (all []string, err error) {
 	for part := range strings.SplitSeq(text, ",") {
 		part = strings.TrimSpace(part)
@@ -32,7 +35,31 @@ func Addresses(text string) (all []string, err error) {
 	return all, nil
 }
 
+// ListenerOf returns the security that the schemes in a list of addresses name, such as
+// SASL_SSL:// or kafka+ssl://. Other schemes are names of listeners and say nothing about it.
+func ListenerOf(addresses string) (l Listener) {
+	for part := range strings.SplitSeq(addresses, ",") {
+		scheme, _ := cutScheme(strings.TrimSpace(part))
+		l.TLS = l.TLS || slices.Contains([]string{"SSL", "SASL_SSL", "KAFKA+SSL"}, scheme)
+		l.SASL = l.SASL || scheme == "SASL_SSL" || scheme == "SASL_PLAINTEXT"
+	}
+	return l
+}
+
+var schemeForm = regexp.MustCompile(`^([\w.+-]+)://(.+?)/?$`)
+
+// cutScheme returns the scheme of an address in upper case, and the rest. A URL of HTTP stays as
+// it is, because it belongs to another service, such as a REST proxy.
+func cutScheme(text string) (scheme, rest string) {
+	m := schemeForm.FindStringSubmatch(text)
+	if m == nil || strings.EqualFold(m[1], "http") || strings.EqualFold(m[1], "https") {
+		return "", text
+	}
+	return strings.ToUpper(m[1]), m[2]
+}
+
 func address(text string) (string, error) {
+	_, text = cutScheme(text)
 	host, port, err := net.SplitHostPort(text)
 	switch {
 	case strings.Contains(text, "://"):

@@ -70,7 +70,7 @@ func (c *Conn) connect(ctx context.Context) error {
 			err = os.ErrDeadlineExceeded
 		}
 		step := Connect
-		if c.opened.Resolved.IsZero() {
+		if c.opened.Resolved.IsZero() && !outOfFiles(err) {
 			step = Resolve
 		}
 		return c.fail(step, err)

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/url"
 	"strings"
 	"syscall"
 
@@ -30,6 +31,8 @@ func (c *Conn) hint(s Step, err error) string {
 		return "the port uses TLS: set security.protocol to SSL or SASL_SSL"
 	case errors.As(err, &size):
 		return foreign.Describe(size.Start)
+	case outOfFiles(err):
+		return "this process has no free file descriptor: raise the limit with ulimit -n, or LimitNOFILE in a systemd unit"
 	case s == Resolve && !timedOut(err):
 		return "check the host name; names that are used inside a cluster often cannot be resolved outside of it"
 	case errors.Is(err, syscall.ECONNREFUSED):
@@ -42,10 +45,18 @@ func (c *Conn) hint(s Step, err error) string {
 		return "if this listener does not use TLS, " + c.cfg.withoutTLS()
 	case (s == Receive || s == Send) && closed:
 		return c.closedHint()
+	case s == Authenticate && errors.As(err, new(*url.Error)) && errors.As(err, new(x509.UnknownAuthorityError)):
+		return "add the issuer of the token endpoint's certificate with the option ssl.truststore.location inside the login module, or with https.ca.location"
 	case s == Authenticate:
 		return kerberosHint(err.Error())
 	}
 	return c.tlsHint(err)
+}
+
+// outOfFiles reports whether err is due to the limit of open files. The errors of the resolver
+// contain only the text of their cause.
+func outOfFiles(err error) bool {
+	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) || strings.Contains(err.Error(), syscall.EMFILE.Error())
 }
 
 // withoutTLS returns what to do if a listener has no TLS. It does not suggest to send a

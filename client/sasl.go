@@ -91,6 +91,9 @@ func (e *AuthError) hint() string {
 	case e.Name == illegalSaslState:
 		return "the listener does not use SASL: set security.protocol to PLAINTEXT or SSL"
 	}
+	if e.Mechanism == "AWS_MSK_IAM" {
+		return "check that the policy of the AWS identity allows kafka-cluster:Connect on this cluster, and the clock of this machine"
+	}
 	return "check the user name and password, or the token, in sasl.jaas.config"
 }
 
@@ -99,7 +102,7 @@ func (e *AuthError) hint() string {
 func mechanismHint(offered []string) string {
 	safe := slices.DeleteFunc([]string{"SCRAM-SHA-512", "SCRAM-SHA-256", "GSSAPI"}, func(name string) bool { return !slices.Contains(offered, name) })
 	if len(safe) == 0 {
-		return "check the address: this listener supports no mechanism that keeps the password secret from it"
+		return "if the address is right and you trust this listener, set sasl.mechanism to one that it supports; it then receives the password or token itself"
 	}
 	return "set sasl.mechanism to " + strings.Join(safe, " or ")
 }
@@ -196,7 +199,12 @@ func (c *Conn) handshake(ctx context.Context) error {
 // sendTokens exchanges tokens until the mechanism ends the authentication. It
 // returns the session's lifetime, 0 if it has no end.
 func (c *Conn) sendTokens(ctx context.Context) (lifetime time.Duration, err error) {
-	next, err := c.cfg.SASL.Start(ctx, c.host)
+	start, cancel := context.WithTimeoutCause(ctx, c.cfg.timeout(), fmt.Errorf("no credentials after %v", c.cfg.timeout()))
+	defer cancel()
+	next, err := c.cfg.SASL.Start(start, c.host)
+	if err != nil && start.Err() != nil && ctx.Err() == nil {
+		return 0, &Error{Step: Authenticate, Addr: c.addr, Err: err, Hint: "the server that issues the token or ticket has not succeeded within the timeout"}
+	}
 	if err != nil {
 		return 0, c.fail(Authenticate, err)
 	}

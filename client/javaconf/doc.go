@@ -11,13 +11,20 @@
 // The package supports security.protocol, ssl.*, sasl.*, client.id,
 // request.timeout.ms, socket.connection.setup.timeout.ms, bootstrap.servers, and
 // the configuration providers for environment variables, files and directories.
-// It reads key stores of type JKS, PKCS12 and PEM. Settings that do not affect
-// connections are ignored, and so are unknown ones; see [Properties.Misspelled].
+// It reads key stores of type JKS, PKCS12 and PEM. [Properties.Evaluate] lists every
+// setting that has no effect, with the reason.
+//
+// It also accepts the settings of other clients:
+//
+//   - librdkafka and kcat: sasl.username, sasl.password, ssl.ca.*, ssl.certificate.*,
+//     ssl.key.*, and those for Kerberos and OAuth. Kafka's names take precedence
+//   - Spring Boot: spring.kafka.*, as properties or YAML, with placeholders
+//   - Amazon MSK: the mechanism AWS_MSK_IAM, and its handler for OAUTHBEARER
 //
 // Settings that cannot be honored are errors of type [*Error]. These are:
 //
 //   - Java classes: ssl.engine.factory.class, sasl.login.class, and callback
-//     handlers and providers other than Kafka's own
+//     handlers and providers other than Kafka's own and those of Amazon MSK
 //   - other types of key stores
 //   - SSLv3, and an ssl.enabled.protocols that skips a version
 //   - an ssl.cipher.suites that contains no cipher suite of Go. For TLS 1.3, Go

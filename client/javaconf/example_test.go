@@ -26,5 +26,5 @@ sasl.jaas.config = org.apache.kafka.common.security.scram.ScramLoginModule requi
 	fmt.Println(err)
 	// Output:
 	// SCRAM-SHA-512 true <nil>
-	// --sasl: sasl.mechanism: "SCRAM-SHA-1" is not one of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI; did you mean SCRAM-SHA-512?
+	// --sasl: sasl.mechanism: "SCRAM-SHA-1" is not one of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI, AWS_MSK_IAM; did you mean SCRAM-SHA-512?
 }

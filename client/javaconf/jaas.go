@@ -3,6 +3,8 @@ package javaconf
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -17,6 +19,29 @@ import (
 type login struct {
 	module  string
 	options map[string]string
+	used    []string // names of the options that were read
+}
+
+// option returns the value of an option, and marks it as used.
+func (l *login) option(name string) string {
+	l.used = append(l.used, name)
+	return l.options[name]
+}
+
+// withPrefix returns the options whose names begin with a prefix, and marks them as used.
+func (l *login) withPrefix(prefix string) map[string]string {
+	found := map[string]string{}
+	for name := range l.options {
+		if strings.HasPrefix(name, prefix) {
+			found[name] = l.option(name)
+		}
+	}
+	return found
+}
+
+// unused returns the names of the options that were not read, sorted.
+func (l *login) unused() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.options)), func(name string) bool { return slices.Contains(l.used, name) })
 }
 
 func parseLogin(text string) (*login, error) {

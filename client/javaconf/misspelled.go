@@ -12,7 +12,7 @@ import (
 // by name. Kafka and this package ignore such settings, so the connection would be
 // less secure than intended.
 func (p *Properties) Misspelled() (all []*Error) {
-	known := securitySettings()
+	known := slices.Concat(securitySettings(), librdkafkaSettings())
 	for _, key := range p.Keys() {
 		if slices.Contains(known, key) || !slices.ContainsFunc([]string{"security.", "ssl.", "sasl."}, func(s string) bool { return strings.HasPrefix(key, s) }) {
 			continue

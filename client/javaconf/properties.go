@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // Properties are the settings of a configuration file. Formatting them does not
@@ -20,12 +22,16 @@ import (
 type Properties struct {
 	name    string // of the file
 	entries map[string]entry
+	skipped []*Error // parts of the file that are not among the entries
 }
 
 // entry is a value with its origin.
 type entry struct {
-	value sasl.Secret // because any value can be a password
-	where string
+	value   sasl.Secret // because any value can be a password
+	where   string
+	line    int    // 0 if it is not from the file
+	written string // the key in the file, if Translate may have changed it
+	err     error  // why the value cannot be used
 }
 
 // Error reports a setting that cannot be honored.
@@ -44,8 +50,7 @@ func (e *Error) Error() string {
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Load reads a properties file. As in Java, its encoding is ISO 8859-1 with \u
-// escapes for other characters.
+// Load reads a file of settings. See [Parse] for its format.
 func Load(file string) (*Properties, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -55,30 +60,67 @@ func Load(file string) (*Properties, error) {
 }
 
 // Parse parses the text of a properties file. The name is used in errors.
-func Parse(name string, text []byte) (*Properties, error) {
+//
+// As in Java, the encoding is ISO 8859-1 with \u escapes for other characters, unless the text
+// has a byte order mark or is UTF-16. A file for librdkafka is UTF-8 without escapes. If the
+// name ends with .yml, .yaml or .json, the text can be YAML.
+func Parse(name string, data []byte) (*Properties, error) {
+	text, err := textfile.Decode(name, data)
+	if err != nil {
+		return nil, err
+	}
 	p := &Properties{name: name}
+	switch {
+	case slices.Contains([]string{".yml", ".yaml", ".json"}, filepath.Ext(name)) && isYAML(text):
+		err = p.parseYAML(text)
+	case isForLibrdkafka(text):
+		p.parseLiteral(text)
+	default:
+		err = p.parseJava(text, textfile.IsUnicode(data))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// parseJava adds the properties of a text in ISO 8859-1 or UTF-8.
+func (p *Properties) parseJava(text []byte, isUTF8 bool) error {
 	line := 0
 	for len(text) > 0 {
 		logical, rest, lines := logicalLine(text)
 		text = rest
 		line++
-		at := fmt.Sprintf("%s: line %d", name, line)
+		first := line
 		line += lines - 1
 		if len(logical) == 0 {
 			continue
 		}
 		key, value := splitProperty(logical)
-		k, err := unescape(key)
+		k, err := unescape(key, isUTF8)
 		if err != nil {
-			return nil, &Error{at, "", err}
+			return &Error{p.place(first), "", err}
 		}
-		v, err := unescape(value)
+		v, err := unescape(value, isUTF8)
 		if err != nil {
-			return nil, &Error{at, k, err}
+			return &Error{p.place(first), k, err}
 		}
-		p.Set(k, v, at)
+		p.add(k, v, first)
 	}
-	return p, nil
+	return nil
+}
+
+func (p *Properties) place(line int) string { return fmt.Sprintf("%s: line %d", p.name, line) }
+
+// add adds a setting of the file. As in Java, it replaces an earlier one.
+func (p *Properties) add(key, value string, line int) {
+	if e, ok := p.entries[key]; ok && e.value.Reveal() != value && securityWord.MatchString(key) && settingName.MatchString(key) {
+		p.skipped = append(p.skipped, &Error{e.where, key, fmt.Errorf("ignored, because line %d sets it again", line)})
+	}
+	if p.entries == nil {
+		p.entries = map[string]entry{}
+	}
+	p.entries[key] = entry{value: sasl.Hide(value), where: p.place(line), line: line}
 }
 
 // Set changes a setting. Errors about it refer to where, such as the name of a flag.
@@ -86,7 +128,7 @@ func (p *Properties) Set(key, value, where string) {
 	if p.entries == nil {
 		p.entries = map[string]entry{}
 	}
-	p.entries[key] = entry{sasl.Hide(value), where}
+	p.entries[key] = entry{value: sasl.Hide(value), where: where}
 }
 
 // Keys returns the names of the settings, sorted.
@@ -109,7 +151,7 @@ const blank = " \t\f"
 func logicalLine(text []byte) (line, rest []byte, lines int) {
 	for {
 		var natural []byte
-		natural, text = cutLine(text)
+		natural, text, _ = bytes.Cut(text, []byte("\n"))
 		lines++
 		natural = bytes.TrimLeft(natural, blank)
 		if lines == 1 && len(natural) > 0 && (natural[0] == '#' || natural[0] == '!') {
@@ -124,20 +166,6 @@ func logicalLine(text []byte) (line, rest []byte, lines int) {
 			return line, nil, lines
 		}
 	}
-}
-
-// cutLine returns the first line of text and the rest. Lines end with \n, \r or
-// \r\n.
-func cutLine(text []byte) (line, rest []byte) {
-	end := bytes.IndexAny(text, "\r\n")
-	if end < 0 {
-		return text, nil
-	}
-	line, rest = text[:end], text[end+1:]
-	if text[end] == '\r' {
-		rest = bytes.TrimPrefix(rest, []byte("\n"))
-	}
-	return line, rest
 }
 
 // splitProperty splits a line at the first =, : or space that is not escaped.
@@ -160,12 +188,19 @@ func splitProperty(line []byte) (key, value []byte) {
 	return line[:end], value
 }
 
-// unescape decodes ISO 8859-1 with escapes.
-func unescape(b []byte) (string, error) {
-	var units []rune
+// unescape decodes ISO 8859-1 or UTF-8 with escapes.
+func unescape(text []byte, isUTF8 bool) (string, error) {
+	var b, units []rune
+	if isUTF8 {
+		b = bytes.Runes(text)
+	} else {
+		for _, c := range text {
+			b = append(b, rune(c))
+		}
+	}
 	for i := 0; i < len(b); i++ {
 		if b[i] != '\\' || i+1 == len(b) {
-			units = append(units, rune(b[i]))
+			units = append(units, b[i])
 			continue
 		}
 		i++
@@ -187,7 +222,7 @@ func unescape(b []byte) (string, error) {
 }
 
 // escaped returns the character for a letter after a backslash.
-func escaped(letter byte) rune {
+func escaped(letter rune) rune {
 	switch letter {
 	case 't':
 		return '\t'
@@ -198,7 +233,7 @@ func escaped(letter byte) rune {
 	case 'f':
 		return '\f'
 	}
-	return rune(letter)
+	return letter
 }
 
 // joinSurrogates converts surrogate pairs, which need two escapes, to single

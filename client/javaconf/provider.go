@@ -9,6 +9,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
+
+	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // Configuration providers insert values from other sources (KIP-297):
@@ -26,7 +30,7 @@ type provider func(path, key string) (string, error)
 // resolved returns the settings with the values of providers inserted. As in Kafka,
 // references to unknown providers remain unchanged.
 func (p *Properties) resolved() (*settings, error) {
-	s := &settings{Properties: &Properties{name: p.name, entries: maps.Clone(p.entries)}}
+	s := &settings{Properties: p.Translate(), used: map[string]bool{}}
 	providers := map[string]provider{}
 	for _, name := range s.list("config.providers") {
 		class := "config.providers." + name + ".class"
@@ -65,7 +69,8 @@ func (s *settings) resolve(key string, providers map[string]provider) {
 		}
 		return v
 	})
-	s.Set(key, value, e.where)
+	e.value = sasl.Hide(value)
+	s.entries[key] = e
 }
 
 func fromEnvironment(_, key string) (string, error) {
@@ -76,9 +81,14 @@ func fromEnvironment(_, key string) (string, error) {
 	return v, nil
 }
 
+// fromFile reads a properties file. Unlike the file of the settings, Kafka reads it as UTF-8.
 func fromFile(path, key string) (string, error) {
-	p, err := Load(path)
+	text, err := textfile.Read(path)
 	if err != nil {
+		return "", err
+	}
+	p := &Properties{name: path}
+	if err := p.parseJava(text, utf8.Valid(text)); err != nil {
 		return "", err
 	}
 	e, ok := p.entries[key]
@@ -89,6 +99,6 @@ func fromFile(path, key string) (string, error) {
 }
 
 func fromDirectory(path, key string) (string, error) {
-	text, err := os.ReadFile(filepath.Join(path, filepath.Base(key)))
+	text, err := textfile.Read(filepath.Join(path, filepath.Base(key)))
 	return strings.TrimRight(string(text), "\r\n"), err
 }

@@ -1,6 +1,7 @@
 package javaconf
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -10,26 +11,41 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/textfile"
+)
+
+// Settings that several parts of the package refer to.
+const (
+	bootstrapKey = "bootstrap.servers"
+	protocolKey  = "security.protocol"
 )
 
 // Config returns the settings of a connection. If a setting cannot be honored, the
 // error is of type *Error. Settings that do not affect connections are ignored.
 func (p *Properties) Config() (client.Config, error) {
+	cfg, _, err := p.Evaluate()
+	return cfg, err
+}
+
+// Evaluate is like Config, and also returns every setting of the file that has no effect, with
+// the reason. For those that are not about connections, the reason is [ErrUnrelated]. If there
+// is an error, only unknown settings are returned, because one of them may be its cause.
+func (p *Properties) Evaluate() (_ client.Config, ignored []*Error, _ error) {
 	s, err := p.resolved()
 	if err != nil {
-		return client.Config{}, err
+		return client.Config{}, p.Misspelled(), err
 	}
 	cfg := client.Config{
 		ClientID:       s.text("client.id", ""),
 		Timeout:        s.millis("request.timeout.ms"),
 		ConnectTimeout: s.millis("socket.connection.setup.timeout.ms"),
-		Bootstrap:      s.addresses("bootstrap.servers"),
+		Bootstrap:      s.addresses(bootstrapKey),
 	}
-	protocol := strings.ToUpper(s.text("security.protocol", "PLAINTEXT"))
+	protocol := strings.ToUpper(s.text(protocolKey, "PLAINTEXT"))
 	switch protocol {
 	case "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL":
 	default:
-		s.refuse("security.protocol", fmt.Errorf("%q is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", protocol))
+		s.refuse(protocolKey, fmt.Errorf("%q is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", protocol))
 	}
 	if strings.HasSuffix(protocol, "SSL") {
 		cfg.TLS = s.tls()
@@ -38,22 +54,45 @@ func (p *Properties) Config() (client.Config, error) {
 		cfg.SASL = s.sasl()
 	}
 	if s.err != nil {
-		return client.Config{}, s.err
+		return client.Config{}, s.Misspelled(), s.err
 	}
-	return cfg, nil
+	if l := client.ListenerOf(s.text(bootstrapKey, "")); l.TLS && cfg.TLS == nil || l.SASL && cfg.SASL == nil {
+		s.note(bootstrapKey, fmt.Errorf("the scheme %s is ignored, because security.protocol is %s", l.Protocol(), protocol))
+	}
+	if v := s.text("client.dns.lookup", ""); strings.EqualFold(v, "resolve_canonical_bootstrap_servers_only") {
+		s.note("client.dns.lookup", errors.New("ignored: names are not replaced by canonical ones"))
+	}
+	return cfg, s.ignored(), nil
 }
 
-// settings reads properties and keeps the first error.
+// settings reads properties. It keeps the first error, and the keys that were read.
 type settings struct {
 	*Properties
-	err error
+	used map[string]bool
+	err  error
+}
+
+// Get returns the value of a setting, and marks it as used.
+func (s *settings) Get(key string) (value string, ok bool) {
+	s.used[key] = true
+	if err := s.entries[key].err; err != nil {
+		s.refuse(key, err)
+	}
+	return s.Properties.Get(key)
 }
 
 // refuse records that a setting cannot be honored.
 func (s *settings) refuse(key string, err error) {
 	if s.err == nil {
-		s.err = &Error{s.where(key), key, err}
+		s.err = s.about(key, err)
 	}
+}
+
+// note records that a part of a setting has no effect.
+func (s *settings) note(key string, err error) { s.skipped = append(s.skipped, s.about(key, err)) }
+
+func (s *settings) about(key string, err error) *Error {
+	return &Error{s.where(key), cmp.Or(s.entries[key].written, key), err}
 }
 
 // where returns the place of a setting, or the file if the setting is missing.
@@ -107,6 +146,21 @@ func (s *settings) millis(key string) time.Duration {
 	return time.Duration(n) * time.Millisecond
 }
 
+// delay is like millis for a duration that can be 0.
+func (s *settings) delay(key string, otherwise time.Duration) time.Duration {
+	switch s.text(key, "") {
+	case "":
+		return otherwise
+	case "0":
+		return 0
+	}
+	return s.millis(key)
+}
+
+func (s *settings) boolean(key string, otherwise bool) bool {
+	return s.oneOf(key, strconv.FormatBool(otherwise), "true", "false") == "true"
+}
+
 // oneOf returns the value of a setting that must be one of the given words.
 func (s *settings) oneOf(key, otherwise string, words ...string) string {
 	v := s.text(key, otherwise)
@@ -121,9 +175,13 @@ func (s *settings) oneOf(key, otherwise string, words ...string) string {
 	return ""
 }
 
-// file returns the contents of the file that a setting names.
-func (s *settings) file(key string) []byte {
-	data, err := os.ReadFile(s.text(key, ""))
+// file returns the contents of the store that a setting names.
+func (s *settings) file(key, kind string) []byte {
+	read := os.ReadFile
+	if kind == "PEM" {
+		read = textfile.Read
+	}
+	data, err := read(s.text(key, ""))
 	if err != nil {
 		s.refuse(key, err)
 	}

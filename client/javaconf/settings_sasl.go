@@ -2,43 +2,51 @@ package javaconf
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"net/url"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/node/msk"
 )
 
 // jaasKey is the setting with the credentials.
 const jaasKey = "sasl.jaas.config"
 
+// mskBearerHandler is the class of Amazon's library that creates tokens for OAUTHBEARER.
+const mskBearerHandler = "IAMOAuthBearerLoginCallbackHandler"
+
 // sasl returns the mechanism that the sasl.* settings configure.
 func (s *settings) sasl() *client.Mechanism {
-	s.class("sasl.client.callback.handler.class")
+	s.class("sasl.client.callback.handler.class", "IAMClientCallbackHandler", mskBearerHandler)
 	s.class("sasl.login.class")
 	const key = "sasl.mechanism"
-	name := s.oneOf(key, "GSSAPI", sasl.Mechanisms()...)
+	name := s.oneOf(key, "GSSAPI", append(sasl.Mechanisms(), msk.Name)...)
 	if s.err != nil {
 		return nil
 	}
-	text, ok := s.Get(jaasKey)
-	if !ok {
-		s.refuse(jaasKey, fmt.Errorf("missing, but %s requires it", name))
-		return nil
+	text, hasJAAS := s.Get(jaasKey)
+	l, err := &login{}, error(nil)
+	switch {
+	case hasJAAS:
+		l, err = parseLogin(text)
+	case name != msk.Name:
+		l = s.librdkafkaLogin(name)
 	}
-	l, err := parseLogin(text)
-	if err != nil {
-		s.refuse(jaasKey, err)
+	if _, named := s.entries[key]; l == nil && err == nil && !named {
+		s.refuse(key, errors.New("missing; the default is GSSAPI, for which there are no settings"))
+	}
+	if l == nil {
+		s.refuse(jaasKey, cmp.Or(err, fmt.Errorf("missing, but %s requires it", name)))
 		return nil
 	}
 	m, err := s.mechanism(name, l)
 	if err != nil {
 		s.refuse(jaasKey, err)
+	}
+	if unused := l.unused(); hasJAAS && len(unused) > 0 {
+		s.note(jaasKey, fmt.Errorf("options without an effect on %s are ignored: %s", name, strings.Join(unused, ", ")))
 	}
 	return m
 }
@@ -49,14 +57,16 @@ func (s *settings) mechanism(name string, l *login) (*client.Mechanism, error) {
 		return s.oauth(l)
 	case "GSSAPI":
 		return s.kerberos(l)
+	case msk.Name:
+		return mskIdentity(l).Mechanism(), nil
 	}
-	user, password := l.options["username"], l.options["password"]
+	user, password := l.option("username"), l.option("password")
 	switch {
 	case user == "":
 		return nil, errors.New("option username is missing")
 	case password == "":
 		return nil, errors.New("option password is missing")
-	case l.options["tokenauth"] == "true":
+	case l.option("tokenauth") == "true":
 		return nil, errors.New("option tokenauth: delegation tokens are not supported")
 	case name == "PLAIN":
 		return sasl.Plain(user, password), nil
@@ -64,74 +74,30 @@ func (s *settings) mechanism(name string, l *login) (*client.Mechanism, error) {
 	return sasl.Scram(name, user, password)
 }
 
-// oauth returns the mechanism OAUTHBEARER with the token source that Kafka's login
-// callback handlers would use.
-func (s *settings) oauth(l *login) (*client.Mechanism, error) {
-	const (
-		handler  = "sasl.login.callback.handler.class"
-		endpoint = "sasl.oauthbearer.token.endpoint.url"
-	)
-	s.class("sasl.oauthbearer.jwt.retriever.class", "DefaultJwtRetriever", "ClientCredentialsJwtRetriever", "FileJwtRetriever")
-	extensions := map[string]string{}
-	for name, value := range l.options {
-		for _, prefix := range []string{"unsecuredLoginExtension_", "extension_"} {
-			if key, ok := strings.CutPrefix(name, prefix); ok {
-				extensions[key] = value
-			}
-		}
+// mskIdentity returns the identity in the options of Amazon's IAMLoginModule.
+func mskIdentity(l *login) msk.Identity {
+	id := msk.Identity{Profile: l.option("awsProfileName"), Role: l.option("awsRoleArn")}
+	if id.Role != "" {
+		id.Session, id.ExternalID, id.STSRegion = l.option("awsRoleSessionName"), l.option("awsRoleExternalId"), l.option("awsStsRegion")
+		id.KeyID, id.Key, id.Token = l.option("awsRoleAccessKeyId"), sasl.Hide(l.option("awsRoleSecretAccessKey")), sasl.Hide(l.option("awsRoleSessionToken"))
 	}
-	class := s.class(handler, "OAuthBearerUnsecuredLoginCallbackHandler", "OAuthBearerLoginCallbackHandler")
-	where := s.text(endpoint, "")
-	if where == "" && class != "OAuthBearerLoginCallbackHandler" {
-		source, err := unsecured(l.options)
-		return sasl.OAuthBearer(source, extensions), err
-	}
-	u, err := url.Parse(where)
-	switch {
-	case err != nil || where == "":
-		s.refuse(endpoint, errors.New("expected a URL of scheme https or file"))
-		return nil, nil
-	case u.Scheme == "file":
-		return sasl.OAuthBearer(tokenFile(filepath.FromSlash(u.Path)), extensions), nil
-	case u.Scheme != "https":
-		s.refuse(endpoint, fmt.Errorf("expected a URL of scheme https or file, found %q", u.Scheme))
-		return nil, nil
-	}
-	const credentials = "sasl.oauthbearer.client.credentials.client."
-	e := sasl.TokenEndpoint{URL: where,
-		ID:     s.text(credentials+"id", l.options["clientId"]),
-		Secret: sasl.Hide(s.text(credentials+"secret", l.options["clientSecret"])),
-		Scope:  s.text("sasl.oauthbearer.scope", l.options["scope"])}
-	if e.ID == "" || e.Secret.Reveal() == "" {
-		return nil, errors.New("options clientId and clientSecret are required for the token endpoint")
-	}
-	return sasl.OAuthBearer(e.Token, extensions), nil
-}
-
-// tokenFile returns a source that reads the token from a file each time.
-func tokenFile(name string) sasl.TokenSource {
-	return func(context.Context) (sasl.Secret, error) {
-		text, err := os.ReadFile(name)
-		if err == nil && len(text) == 0 {
-			err = errors.New(name + ": the file is empty")
-		}
-		return sasl.Hide(string(text)), err
-	}
+	return id
 }
 
 // kerberos returns the mechanism GSSAPI with the options of Java's Krb5LoginModule.
 func (s *settings) kerberos(l *login) (*client.Mechanism, error) {
 	const serviceKey = "sasl.kerberos.service.name"
-	t := sasl.Ticket{Service: s.text(serviceKey, l.options["serviceName"]), Principal: l.options["principal"]}
+	l.used = append(l.used, "storeKey", "doNotPrompt") // the key is always kept, and there is no prompt
+	t := sasl.Ticket{Service: s.text(serviceKey, l.option("serviceName")), Principal: l.option("principal")}
 	switch {
 	case t.Service == "":
 		return nil, fmt.Errorf("%s and option serviceName are missing", serviceKey)
-	case l.options["useKeyTab"] == "true":
-		if t.Keytab = l.options["keyTab"]; t.Keytab == "" {
+	case l.option("useKeyTab") == "true":
+		if t.Keytab = l.option("keyTab"); t.Keytab == "" {
 			return nil, errors.New("option keyTab is missing")
 		}
-	case l.options["useTicketCache"] == "true":
-		t.Cache = cmp.Or(l.options["ticketCache"], sasl.TicketCache())
+	case l.option("useTicketCache") == "true":
+		t.Cache = cmp.Or(l.option("ticketCache"), sasl.TicketCache())
 	default:
 		return nil, errors.New("expected useKeyTab=true with keyTab and principal, or useTicketCache=true, found neither")
 	}

@@ -12,6 +12,7 @@ import (
 // tls returns the configuration for the ssl.* settings.
 func (s *settings) tls() *tls.Config {
 	s.class("ssl.engine.factory.class", "DefaultSslEngineFactory")
+	const verifyKey = "enable.ssl.certificate.verification"
 	cfg := &tls.Config{RootCAs: s.truststore()}
 	if cert := s.keystore(); cert != nil {
 		cfg.Certificates = []tls.Certificate{*cert}
@@ -19,7 +20,10 @@ func (s *settings) tls() *tls.Config {
 	cfg.MinVersion, cfg.MaxVersion = s.protocols()
 	s.suites(cfg)
 	switch v := s.text("ssl.endpoint.identification.algorithm", "https"); {
-	case v == "":
+	case !s.boolean(verifyKey, true):
+		cfg.InsecureSkipVerify = true
+		s.note(verifyKey, errors.New("any certificate is accepted, so the connection can be intercepted"))
+	case v == "" || strings.EqualFold(v, "none"):
 		skipHostname(cfg)
 	case !strings.EqualFold(v, "https"):
 		s.refuse("ssl.endpoint.identification.algorithm", fmt.Errorf("%q is neither https nor empty", v))
@@ -52,7 +56,7 @@ func (s *settings) truststore() *x509.CertPool {
 	const prefix = "ssl.truststore."
 	key, store := s.store(prefix, prefix+"certificates")
 	if store == nil {
-		return nil
+		return s.authorities("ssl.ca")
 	}
 	pool, err := store.trusted()
 	if err != nil {
@@ -66,7 +70,7 @@ func (s *settings) keystore() *tls.Certificate {
 	const prefix = "ssl.keystore."
 	key, store := s.store(prefix, prefix+"key")
 	if store == nil {
-		return nil
+		return s.keyPair()
 	}
 	password := s.text("ssl.key.password", store.password)
 	cert, err := (*tls.Certificate)(nil), error(nil)
@@ -100,7 +104,7 @@ func (s *settings) store(prefix, inline string) (key string, _ *store) {
 	case kind == "PEM" && password != "":
 		s.refuse(prefix+"password", errors.New("PEM files have no password; set ssl.key.password for an encrypted private key"))
 	default:
-		return prefix + "location", &store{kind: kind, data: s.file(prefix + "location"), password: password}
+		return prefix + "location", &store{kind: kind, data: s.file(prefix+"location", kind), password: password}
 	}
 	return "", nil
 }
@@ -141,6 +145,12 @@ func (s *settings) protocols() (lowest, highest uint16) {
 		versions = append(versions, tls.VersionTLS10+uint16(i))
 	}
 	lowest, highest = slices.Min(versions), slices.Max(versions)
+	if i := slices.Index(tlsNames(), newest); i >= 0 { // Java uses no version above that of its context
+		highest = min(highest, tls.VersionTLS10+uint16(i))
+	}
+	if highest < lowest {
+		s.refuse(key, fmt.Errorf("all versions are newer than %s of ssl.protocol", newest))
+	}
 	for v := lowest; v <= highest; v++ {
 		if !slices.Contains(versions, v) {
 			s.refuse(key, fmt.Errorf("%s is missing between other versions, which is not supported", tlsNames()[v-tls.VersionTLS10]))
@@ -156,6 +166,10 @@ func (s *settings) suites(cfg *tls.Config) {
 	const key = "ssl.cipher.suites"
 	names := s.list(key)
 	if len(names) == 0 {
+		return
+	}
+	if !strings.Contains(s.text(key, ""), "_") {
+		s.note(key, errors.New("ignored: OpenSSL's names of ciphers are not supported; use those of the standard, such as TLS_AES_128_GCM_SHA256"))
 		return
 	}
 	allowed := map[uint16]bool{}

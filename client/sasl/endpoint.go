@@ -2,12 +2,15 @@ package sasl
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 )
 
 // TokenEndpoint is an OAuth 2.0 token endpoint with the client credentials to
@@ -18,6 +21,13 @@ type TokenEndpoint struct {
 	Secret Secret
 	Scope  string       // "" for the endpoint's default
 	HTTP   *http.Client // nil for http.DefaultClient
+
+	// URLEncode encodes ID and Secret before they are sent, as RFC 6749 requires and only some
+	// endpoints expect.
+	URLEncode bool
+	// Backoff is the pause after the first attempt that fails for a reason that may pass. It
+	// doubles after each further one, until RetryFor is over. If either is 0, there is one attempt.
+	Backoff, RetryFor time.Duration
 }
 
 // maxToken bounds the response of an endpoint, in bytes.
@@ -25,30 +35,55 @@ const maxToken = 1 << 20
 
 // Token requests a token from the endpoint. The method is a TokenSource.
 func (e TokenEndpoint) Token(ctx context.Context) (Secret, error) {
+	end := time.Now().Add(e.RetryFor)
+	for pause := e.Backoff; ; pause *= 2 {
+		token, again, err := e.attempt(ctx)
+		pause = min(pause, time.Until(end))
+		if !again || pause <= 0 {
+			return token, err
+		}
+		select {
+		case <-ctx.Done():
+			return Secret{}, err
+		case <-time.After(pause):
+		}
+	}
+}
+
+// attempt sends one request. again reports whether another one may succeed.
+func (e TokenEndpoint) attempt(ctx context.Context) (token Secret, again bool, err error) {
 	form := url.Values{"grant_type": {"client_credentials"}}
 	if e.Scope != "" {
 		form.Set("scope", e.Scope)
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, e.URL, strings.NewReader(form.Encode()))
 	if err != nil {
-		return Secret{}, err
+		return Secret{}, false, err
 	}
 	if r.URL.Scheme != "https" {
-		return Secret{}, fmt.Errorf("token endpoint %s: expected https, because the request contains the client's secret", r.URL.Redacted())
+		return Secret{}, false, fmt.Errorf("token endpoint %s: expected https, because the request contains the client's secret", r.URL.Redacted())
 	}
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	r.Header.Set("Accept", "application/json")
-	r.SetBasicAuth(e.ID, e.Secret.Reveal())
+	id, secret := e.ID, e.Secret.Reveal()
+	if e.URLEncode {
+		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
+	}
+	r.SetBasicAuth(id, secret)
 	c := e.HTTP
 	if c == nil {
 		c = http.DefaultClient
 	}
 	response, err := c.Do(r)
 	if err != nil {
-		return Secret{}, err
+		untrusted := (*tls.CertificateVerificationError)(nil)
+		return Secret{}, !errors.As(err, &untrusted), err
 	}
 	defer response.Body.Close()
-	return readToken(response)
+	token, err = readToken(response)
+	status := response.StatusCode
+	return token, status == http.StatusRequestTimeout || status == http.StatusTooManyRequests ||
+		status >= http.StatusInternalServerError && status != http.StatusNotImplemented && status != http.StatusHTTPVersionNotSupported, err
 }
 
 func readToken(response *http.Response) (Secret, error) {

@@ -3,6 +3,7 @@ package env
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/message"
@@ -12,7 +13,7 @@ import (
 // configuration.
 func Addresses(args []string, cfg client.Config) (all []string, err error) {
 	for _, arg := range args {
-		some, err := client.Addresses(arg)
+		some, err := secureAddresses(arg, cfg)
 		if err != nil {
 			return nil, err
 		}
@@ -25,6 +26,18 @@ func Addresses(args []string, cfg client.Config) (all []string, err error) {
 		return nil, errors.New("no address: pass one, or set bootstrap.servers in --command-config")
 	}
 	return all, nil
+}
+
+// secureAddresses parses a list of addresses. It returns an error if their schemes name
+// security that cfg lacks.
+func secureAddresses(text string, cfg client.Config) ([]string, error) {
+	switch l := client.ListenerOf(text); {
+	case l.TLS && cfg.TLS == nil:
+		return nil, fmt.Errorf("address %q: the scheme requires TLS; add --tls, or set security.protocol in --command-config", text)
+	case l.SASL && cfg.SASL == nil:
+		return nil, fmt.Errorf("address %q: the scheme requires SASL; add --sasl, or set security.protocol in --command-config", text)
+	}
+	return client.Addresses(text)
 }
 
 // Reachable returns the first address that accepts a connection, like Kafka's tools. It

@@ -18,7 +18,10 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/node/msk"
 	"github.com/kscope/kscope/internal/node/probe"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/textfile"
 	"github.com/kscope/kscope/message"
 )
 
@@ -86,7 +89,7 @@ const SmallResponse = 16 << 20
 func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	f := &ConnectFlags{app: a}
 	flags := cmd.Flags()
-	flags.StringVar(&f.File, "command-config", "", "properties `file` with connection settings, as for Kafka's own tools")
+	flags.StringVar(&f.File, "command-config", "", "properties `file` with connection settings, as for Kafka's own tools, librdkafka or Spring")
 	flags.StringVar(&f.clientID, "client-id", "", "client id of requests (default kscope)")
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, as for Kafka's own tools, instead of ADDR")
@@ -97,11 +100,11 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	flags.StringVar(&f.sni, "sni", "", "server `name` to request and verify (default the host)")
 	flags.BoolVar(&f.insecure, "insecure", false, "accept any certificate; the connection can be intercepted")
 	flags.StringVar(&f.keyLog, "tls-key-log", "", "append the TLS keys to `file`, for decryption with Wireshark (default $SSLKEYLOGFILE)")
-	flags.StringVar(&f.sasl, "sasl", "", "SASL `mechanism`: "+strings.Join(sasl.Mechanisms(), ", "))
-	flags.StringVar(&f.user, "user", "", "user `name` for SASL")
+	flags.StringVar(&f.sasl, "sasl", "", "SASL `mechanism`: "+strings.Join(mechanisms(), ", "))
+	flags.StringVar(&f.user, "user", "", "user `name` for SASL, or the AWS profile for "+msk.Name)
 	flags.StringVar(&f.passwordFile, "password-file", "", "`file` with the password, or with the token for OAUTHBEARER (default $"+PasswordVariable+" or a prompt)")
 	flags.IntVar(&f.maxResponse, "max-response", maxResponse, "maximum size of a response in `bytes`")
-	Complete(cmd, "sasl", sasl.Mechanisms())
+	Complete(cmd, "sasl", mechanisms())
 	return f
 }
 
@@ -136,13 +139,12 @@ func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
 			return client.Config{}, fmt.Errorf("--command-config: %w", err)
 		}
 	}
-	for _, e := range p.Misspelled() {
-		f.app.Note("%v", e)
-	}
+	p = p.Translate()
 	if err := f.override(p); err != nil {
 		return client.Config{}, err
 	}
-	cfg, err := p.Config()
+	cfg, ignored, err := p.Evaluate()
+	f.noteIgnored(ignored)
 	if err != nil {
 		return client.Config{}, err
 	}
@@ -150,14 +152,17 @@ func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
 	if f.Timeout > 0 {
 		cfg.Timeout, cfg.ConnectTimeout = f.Timeout, f.Timeout
 	}
-	if f.Bootstrap != "" {
-		if cfg.Bootstrap, err = client.Addresses(f.Bootstrap); err != nil {
-			return client.Config{}, fmt.Errorf("--bootstrap-server: %w", err)
-		}
+	if f.sasl == "" && (f.user != "" || f.passwordFile != "") {
+		f.app.Note("--user and --password-file are ignored without --sasl")
 	}
 	if f.sasl != "" {
 		if cfg.SASL, err = f.mechanism(ctx); err != nil {
 			return client.Config{}, err
+		}
+	}
+	if f.Bootstrap != "" {
+		if cfg.Bootstrap, err = secureAddresses(f.Bootstrap, cfg); err != nil {
+			return client.Config{}, fmt.Errorf("--bootstrap-server: %w", err)
 		}
 	}
 	if cfg.TLS != nil {
@@ -169,19 +174,44 @@ func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
 	return cfg, err
 }
 
+// noteIgnored reports the settings of the file that have no effect. Those that are not about
+// connections share one note.
+func (f *ConnectFlags) noteIgnored(ignored []*javaconf.Error) {
+	const most = 8
+	var unrelated []string
+	for _, e := range ignored {
+		if errors.Is(e, javaconf.ErrUnrelated) {
+			unrelated = append(unrelated, e.Key)
+		} else {
+			f.app.Note("%v", e)
+		}
+	}
+	n := len(unrelated)
+	if n > most {
+		unrelated = append(unrelated[:most], fmt.Sprintf("%d more", n-most))
+	}
+	if n > 0 {
+		f.app.Note("%s: %s no effect on kscope: %s", f.File, prose.CountOf(n, "setting has", "settings have"), prose.List(unrelated))
+	}
+}
+
 // override replaces the settings that have flags.
 func (f *ConnectFlags) override(p *javaconf.Properties) error {
 	flag := f.tlsFlag()
 	if flag != "" || f.sasl != "" {
 		configured, _ := p.Get("security.protocol")
+		configured = strings.ToUpper(configured)
 		protocol := "PLAINTEXT"
 		if flag != "" || strings.HasSuffix(configured, "SSL") {
 			protocol = "SSL"
 		}
-		if f.sasl == "" && strings.HasPrefix(configured, "SASL_") { // otherwise --sasl replaces the mechanism
+		source := flag
+		if f.sasl != "" { // it replaces the mechanism
+			source = "--sasl"
+		} else if strings.HasPrefix(configured, "SASL_") {
 			protocol = "SASL_" + protocol
 		}
-		p.Set("security.protocol", protocol, cmp.Or(flag, "--sasl"))
+		p.Set("security.protocol", protocol, source)
 	}
 	if f.ca != "" {
 		for key, value := range map[string]string{"type": "PEM", "location": f.ca, "certificates": "", "password": ""} {
@@ -223,7 +253,7 @@ func pemFile(flag, name string) (string, error) {
 	if name == "" {
 		return "", errors.New("--cert and --key require each other: " + flag + " is missing")
 	}
-	text, err := os.ReadFile(name)
+	text, err := textfile.Read(name)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", flag, err)
 	}
@@ -249,11 +279,17 @@ func (f *ConnectFlags) adapt(cfg *tls.Config) error {
 	return nil
 }
 
+// mechanisms returns the values of --sasl.
+func mechanisms() []string { return append(sasl.Mechanisms(), msk.Name) }
+
 // mechanism returns the mechanism of --sasl.
 func (f *ConnectFlags) mechanism(ctx context.Context) (*client.Mechanism, error) {
 	name := strings.ToUpper(f.sasl)
-	if err := OneOf("--sasl", name, sasl.Mechanisms()); err != nil {
+	if err := OneOf("--sasl", name, mechanisms()); err != nil {
 		return nil, err
+	}
+	if name == msk.Name {
+		return msk.Identity{Profile: f.user}.Mechanism(), nil
 	}
 	if name == "GSSAPI" && f.user == "" {
 		return sasl.Kerberos(sasl.Ticket{Service: "kafka", Cache: sasl.TicketCache()}), nil
@@ -279,7 +315,7 @@ func (f *ConnectFlags) mechanism(ctx context.Context) (*client.Mechanism, error)
 // password reads the password or token from a file, the environment or the terminal.
 func (f *ConnectFlags) password(ctx context.Context, mechanism string) (sasl.Secret, error) {
 	if f.passwordFile != "" {
-		text, err := os.ReadFile(f.passwordFile)
+		text, err := textfile.Read(f.passwordFile)
 		if err != nil {
 			return sasl.Secret{}, fmt.Errorf("--password-file: %w", err)
 		}
@@ -306,6 +342,7 @@ func (f *ConnectFlags) password(ctx context.Context, mechanism string) (sasl.Sec
 // setting.
 func HintFor(err error) string {
 	return strings.NewReplacer(
+		"option ssl.truststore.location", "option ssl.truststore.location", // --ca is only for brokers
 		"security.protocol", "security.protocol (--tls, --sasl)",
 		"sasl.mechanism", "sasl.mechanism (--sasl)",
 		"sasl.jaas.config", "sasl.jaas.config (--user, --password-file)",

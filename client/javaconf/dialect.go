@@ -1,0 +1,70 @@
+package javaconf
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/kscope/kscope/client"
+)
+
+// Translate returns a copy in which settings of Spring and other names for Kafka's settings
+// have Kafka's names. If security.protocol is missing, it is taken from the scheme of the
+// addresses. [Properties.Config] translates by itself; Translate is for callers that use Get
+// and Set before it.
+func (p *Properties) Translate() *Properties {
+	t := &Properties{name: p.name, entries: map[string]entry{}, skipped: slices.Clone(p.skipped)}
+	type candidate struct {
+		name string
+		rank int
+		entry
+	}
+	var all []candidate
+	for key, e := range p.entries {
+		c := candidate{name: key, entry: e}
+		c.written = cmp.Or(e.written, key)
+		if name, ok := synonyms()[key]; ok {
+			c.name, c.rank = name, 1
+		} else if name, rank, ok := springName(key); ok {
+			c.name, c.rank, c.entry = name, 2+rank, p.springValue(name, c.entry)
+		}
+		all = append(all, c)
+	}
+	slices.SortFunc(all, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, b.line-a.line) })
+	for _, c := range all {
+		first, taken := t.entries[c.name]
+		if !taken {
+			t.entries[c.name] = c.entry
+		} else if first.value.Reveal() != c.value.Reveal() {
+			t.skipped = append(t.skipped, &Error{c.where, c.written, fmt.Errorf("ignored, because %s takes precedence", first.written)})
+		}
+	}
+	t.springLogin()
+	if _, ok := t.entries[protocolKey]; !ok {
+		if l := client.ListenerOf(t.entries[bootstrapKey].value.Reveal()); l.TLS || l.SASL {
+			t.Set(protocolKey, l.Protocol(), t.entries[bootstrapKey].where)
+		}
+	}
+	return t
+}
+
+// synonyms returns Kafka's names for those settings of librdkafka that have the same values.
+func synonyms() map[string]string {
+	return map[string]string{
+		"metadata.broker.list":           bootstrapKey,
+		"sasl.mechanisms":                "sasl.mechanism",
+		"socket.timeout.ms":              "request.timeout.ms",
+		"sasl.oauthbearer.client.id":     "sasl.oauthbearer.client.credentials.client.id",
+		"sasl.oauthbearer.client.secret": "sasl.oauthbearer.client.credentials.client.secret",
+	}
+}
+
+// librdkafkaSettings returns the settings of connections that only librdkafka has.
+func librdkafkaSettings() []string {
+	return append(slices.Sorted(maps.Keys(synonyms())),
+		"enable.sasl.oauthbearer.unsecure.jwt", "enable.ssl.certificate.verification", "https.ca.location", "https.ca.pem",
+		"sasl.kerberos.keytab", "sasl.kerberos.principal", "sasl.oauthbearer.config", "sasl.oauthbearer.extensions",
+		"sasl.oauthbearer.method", "sasl.password", "sasl.username", "ssl.ca.location", "ssl.ca.pem",
+		"ssl.certificate.location", "ssl.certificate.pem", "ssl.crl.location", "ssl.key.location", "ssl.key.pem")
+}

@@ -1,0 +1,77 @@
+package javaconf
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose/near"
+)
+
+// ErrUnrelated is the reason why a setting is ignored that is not about security, such as one
+// for producers.
+var ErrUnrelated = errors.New("ignored, because it does not apply to single requests")
+
+var (
+	// securityWord matches the names of security settings, with any prefix and spelling.
+	securityWord = regexp.MustCompile(`(?i)(^|[._\[-])(ssl|tls|sasl|security|jaas|https)([._-]|$)`)
+	// settingName matches what is certainly a name. A line that has lost its place in a password
+	// or a private key also has a key, which must not be printed.
+	settingName = regexp.MustCompile(`^([a-z][a-zA-Z0-9_-]*([.\[]+[\w\]-]+)+|[A-Z]+(_[A-Z]+)+|acks|retries|debug)$`)
+)
+
+// ignored returns the settings that were not read, with the reasons, in the order of the file.
+func (s *settings) ignored() []*Error {
+	keys := slices.DeleteFunc(s.Keys(), func(key string) bool {
+		e := s.entries[key]
+		return s.used[key] || e.line == 0 || e.value.Reveal() == "" && settingName.MatchString(key)
+	})
+	slices.SortFunc(keys, func(a, b string) int { return s.entries[a].line - s.entries[b].line })
+	all := slices.Clone(s.skipped)
+	for _, key := range keys {
+		e := s.entries[key]
+		if name := cmp.Or(e.written, key); settingName.MatchString(name) {
+			all = append(all, &Error{e.where, name, s.whyIgnored(key)})
+		} else {
+			all = append(all, &Error{e.where, "", errors.New("ignored, because it does not begin with the name of a setting")})
+		}
+	}
+	return all
+}
+
+func (s *settings) whyIgnored(key string) error {
+	known := slices.Concat(securitySettings(), librdkafkaSettings(), []string{bootstrapKey})
+	isSASL := strings.Contains(key, "sasl.") || strings.HasPrefix(key, "https.")
+	protocol := strings.ToUpper(s.text(protocolKey, "PLAINTEXT"))
+	switch {
+	case !slices.Contains(known, key):
+		return unknown(key, known)
+	case !securityWord.MatchString(key):
+		return ErrUnrelated
+	case isSASL && !strings.HasPrefix(protocol, "SASL_"), strings.Contains(key, "ssl.") && !strings.HasSuffix(protocol, "SSL"):
+		if e, ok := s.entries[protocolKey]; ok && e.line == 0 {
+			return fmt.Errorf("ignored because of %s", e.where)
+		}
+		return fmt.Errorf("ignored, because security.protocol is %s", protocol)
+	}
+	return errors.New("ignored: it is not supported, or has no effect with the other settings")
+}
+
+// unknown returns the reason for a key that is not the name of a setting of connections.
+func unknown(key string, known []string) error {
+	dotted := strings.NewReplacer("_", ".", "-", ".").Replace(strings.ToLower(key))
+	meant := near.Best(key, known)
+	if i := slices.IndexFunc(known, func(name string) bool { return strings.HasSuffix("."+dotted, "."+name) }); i >= 0 {
+		meant = known[i] // with the prefix of a framework, or as an environment variable
+	}
+	switch {
+	case meant != "":
+		return errors.New("unknown setting, ignored" + near.Hint(meant))
+	case securityWord.MatchString(key):
+		return errors.New("unknown setting, ignored")
+	}
+	return ErrUnrelated
+}
