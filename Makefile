@@ -1,6 +1,7 @@
 # make test         run all tests, including those with real Kafka clusters
 # make engines      ask ClickHouse and a Spark cluster about tables of exchanges; downloads 850 MB once
 # make lint         check the format and the house rules
+# make checks       compare the Go API with the releases, and lint new files; CHECKS=tsc selects some
 # make build        build ./kscope with the playground
 # make dist         build the archives of a release in dist; VERSION=v1.0.0 names it
 # make bench        run the benchmarks and compare the speed with other programs
@@ -22,15 +23,16 @@ TOOLS := javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump k
 
 # Tests use the flags of a release, because some of them build one, and would otherwise compile
 # all packages again. They leave out vet, because the target form has run it.
-test interop lint: export CGO_ENABLED := 0
-test interop lint: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -vet=off
+test interop lint checks: export CGO_ENABLED := 0
+test interop lint checks: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -vet=off
 # The compiler and the tests are faster with fewer garbage collections.
-test interop lint: export GOGC := 400
+test interop lint checks: export GOGC := 400
 
 # TestFileSteps compiles the program again, to count statements. It is separate because that
 # would take most of the time of go test ./cmd/kscope.
 .PHONY: test
 test: form tools
+	@$(MAKE) --no-print-directory checks
 	go test ./...
 	go test ./cmd/kscope -run '^TestFileSteps$$' -steps
 	@$(MAKE) --no-print-directory interop
@@ -54,6 +56,10 @@ engines: tools
 .PHONY: lint
 lint: form
 	go test ./internal/tools/lint
+
+.PHONY: checks
+checks:
+	go -C interop run ./checks $(CHECKS)
 
 .PHONY: form
 form:

@@ -1,0 +1,141 @@
+package main
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/interop/tool"
+)
+
+// newTree returns a tree with files, of which those with the name old.* are exempt.
+func newTree(t *testing.T, files map[string]string) *tree {
+	t.Helper()
+	root := t.TempDir()
+	write(t, root, map[string]string{"go.mod": "module " + module + "\n\ngo 1.26\n", home + "/exempt.txt": "a/old.go\na/old.js\na/old.py\n"})
+	write(t, root, files)
+	tr, err := readTree(t.Context(), root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tr
+}
+
+func write(t *testing.T, root string, files map[string]string) {
+	t.Helper()
+	for name, text := range files {
+		file := filepath.Join(root, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// TestLinters has the same mistakes in new files, which must be reported, and in exempt ones.
+func TestLinters(t *testing.T) {
+	const (
+		badScript = "{\n  const twice = n => 2 * n;\n}\n"
+		badPython = "import os\n\n\ndef twice(n):\n    return 2 * n\n"
+	)
+	tr := newTree(t, map[string]string{
+		"a/old.go": "package a\n\nfunc old() {}\n", "a/bad.go": "package a\n\nfunc bad() {}\n", "a/good.go": "package a\n\nfunc Good() {}\n",
+		"a/bad_test.go": "package a\n\nfunc badTest() {}\n", "a/tagged.go": "//go:build man\n\npackage a\n\nfunc tagged() {}\n",
+		"b/go.mod": "module b\n\ngo 1.26\n", "b/other.go": "package b\n\nfunc other() {}\n",
+		"a/old.js": badScript, "a/bad.js": badScript,
+		"a/good.js": "/** @param {string} id */\nkscope.find = id => document.getElementById(id);\n",
+		"b/good.js": "const {Kafka} = require('kafkajs');\nconsole.log(new Kafka({brokers: [process.argv[2]]}));\n",
+		"a/old.py":  badPython, "a/bad.py": badPython, "a/test_bad.py": badPython, "a/good.py": "def twice(n: int) -> int:\n    return 2 * n\n",
+	})
+	want := map[string][]string{
+		"staticcheck": {"a/bad.go", "a/bad_test.go", "a/tagged.go", "b/other.go"},
+		"eslint":      {"a/bad.js"}, "tsc": {"a/bad.js"},
+		"ruff": {"a/bad.py", "a/test_bad.py"}, "mypy": {"a/bad.py"},
+	}
+	for _, c := range checks()[1:] {
+		t.Run(c.name, func(t *testing.T) {
+			problems, err := c.run(t.Context(), tr)
+			tool.Require(t, err)
+			text := strings.Join(problems, "\n")
+			for _, name := range append([]string{"a/old.go", "a/old.js", "a/old.py"}, tr.added...) {
+				if reported := strings.Contains(text, name); reported != slices.Contains(want[c.name], name) {
+					t.Errorf("%s is reported: %t\n%s", name, reported, text)
+				}
+			}
+		})
+	}
+}
+
+func TestAPIDiff(t *testing.T) {
+	tr := newTree(t, map[string]string{
+		"internal/x/x.go": "package x\n\ntype Row struct{ N int }\n",
+		"gone/gone.go":    "package gone\n\nfunc F() {}\n",
+		"a/a.go": `package a
+import "` + module + `/internal/x"
+const Value, Rune = 1, 'a'
+type Key struct{ n int }
+type Sink interface{ Add() }
+type List[T any] struct{ Items []T }
+func (l *List[T]) Len() int { return 0 }
+func Rows() []x.Row { return nil }
+func Read(n int) {}
+func Lost() {}`})
+	release := filepath.Join(tr.root, home, "testdata", "v1")
+	if err := os.Mkdir(filepath.Dir(release), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := writeAPI(t.Context(), tr.root, release); err != nil {
+		t.Fatal(err)
+	}
+	problems, err := apidiff(t.Context(), tr)
+	if tool.Require(t, err); len(problems) > 0 {
+		t.Errorf("without changes: %q", problems)
+	}
+
+	write(t, release, map[string]string{"lost.txt": "a.Lost\n"})
+	write(t, tr.root, map[string]string{
+		"internal/y/y.go": "package y\n\ntype Row struct{ N int }\n",
+		"a/a.go": `package a
+import "` + module + `/internal/y"
+const Value, Rune = 2, 'a'
+type Key struct{ n []int }
+type Sink interface{ Add(); Close() }
+type List[T any] struct{ Items []T }
+func Rows() []y.Row { return nil }
+func Read(n int64) {}
+func Added() {}`})
+	if err := os.RemoveAll(filepath.Join(tr.root, "gone")); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	err = run(t.Context(), &out, tr, []string{"apidiff"})
+	want := []string{"a.Value: value changed", "a.Key: old is comparable", "a.Sink.Close: added", ".Len: removed", "a.Read: changed", "gone: removed"}
+	missing := slices.ContainsFunc(want, func(text string) bool { return !strings.Contains(out.String(), text) })
+	if err == nil || missing || strings.Count(out.String(), "since release v1") != len(want) {
+		t.Errorf("%v\n%swant %q", err, &out, want)
+	}
+}
+
+func TestMissingTool(t *testing.T) {
+	tr := newTree(t, nil)
+	t.Setenv("PATH", "")
+	t.Setenv("KSCOPE_REQUIRE", "")
+	for ci, fails := range map[string]bool{"": false, "true": true} {
+		t.Setenv("CI", ci)
+		if err := run(t.Context(), io.Discard, tr, []string{"ruff"}); (err != nil) != fails {
+			t.Errorf("CI=%s: %v", ci, err)
+		}
+	}
+}
+
+func TestMoved(t *testing.T) {
+	got := moved([]string{"a", "b", "c"}, []string{"R100\ta\tx/a", "D\tb", "R090\tnew\tb", "R100\tx/a\ty/a"})
+	if want := []string{"c", "y/a"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,24 @@
+// Command checks compares the Go API with that of the releases, and runs linters on new
+// files. It installs its tools in pinned versions, in the cache of package tool.
+//
+//	go run ./checks                  all checks, as make checks does
+//	go run ./checks staticcheck tsc  only these
+//	go run ./checks -moved           update exempt.txt after files were moved or deleted
+//	go run ./checks -release NAME    record the current API as that of a release
+//
+// # Checks
+//
+//	apidiff      the API has no incompatible change since any release in testdata
+//	staticcheck  Go files of both modules, including tests
+//	eslint, tsc  scripts; tsc requires types in JSDoc
+//	ruff, mypy   Python; mypy requires type hints, except in tests
+//
+// The linters skip the files in exempt.txt, which are older than these checks. The list only
+// shrinks. A check whose tool cannot be installed is left out with a note, or fails if CI=true.
+//
+// # Releases
+//
+// The API of a release is a module in testdata with only the declarations, so that the check
+// needs no history. Its file lost.txt, if there is one, lists the names that later releases
+// have changed; docs/upgrading.md has their replacements.
+package main

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"go/build"
+	"os"
+	"path"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// A platform is a configuration in which files with build constraints are compiled.
+type platform struct{ os, arch, tags string }
+
+// platforms are tried in this order. Each one that a file needs compiles its imports again.
+func platforms() []platform {
+	return []platform{{runtime.GOOS, runtime.GOARCH, ""}, {runtime.GOOS, runtime.GOARCH, "engine,man"},
+		{"linux", "amd64", ""}, {"windows", "amd64", ""}, {"darwin", "arm64", ""}, {"js", "wasm", ""}}
+}
+
+func (p platform) compiles(file string) bool {
+	c := build.Default
+	c.GOOS, c.GOARCH, c.BuildTags = p.os, p.arch, strings.Split(p.tags, ",")
+	ok, err := c.MatchFile(filepath.Split(file))
+	return ok || err != nil // staticcheck reports the error
+}
+
+// A goRun is one run of staticcheck, in the folder of a module.
+type goRun struct {
+	platform
+	module string
+}
+
+func staticcheck(ctx context.Context, t *tree) (problems []string, err error) {
+	program, err := goTool(ctx, staticcheckCommand)
+	if err != nil {
+		return nil, err
+	}
+	files := map[goRun][]string{}
+	for _, name := range t.new(isGo) {
+		i := slices.IndexFunc(platforms(), func(p platform) bool { return p.compiles(filepath.Join(t.root, name)) })
+		if i < 0 {
+			problems = append(problems, name+": no platform in "+home+"/staticcheck.go compiles this file")
+			continue
+		}
+		r := goRun{platforms()[i], t.moduleOf(name)}
+		files[r] = append(files[r], name)
+	}
+	for r, names := range files {
+		found, err := r.check(ctx, program, t, names)
+		if err != nil {
+			return nil, err
+		}
+		problems = append(problems, found...)
+	}
+	slices.Sort(problems)
+	return problems, nil
+}
+
+// moduleOf returns the folder of the module that contains a file.
+func (t *tree) moduleOf(name string) string {
+	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(t.root, dir, "go.mod")); err == nil {
+			return dir
+		}
+	}
+	return "."
+}
+
+// check checks the packages of some files, and returns the problems in these files.
+func (r goRun) check(ctx context.Context, program string, t *tree, names []string) (problems []string, err error) {
+	args := []string{"-f", "json", "-tags", r.tags}
+	for _, name := range names {
+		if dir := filepath.Join(t.root, path.Dir(name)); !slices.Contains(args, dir) {
+			args = append(args, dir)
+		}
+	}
+	cmd := command(ctx, filepath.Join(t.root, r.module), program, args...)
+	cmd.Env = append(cmd.Env, "GOOS="+r.os, "GOARCH="+r.arch)
+	found, err := complaints(cmd)
+	for _, line := range found {
+		var p struct {
+			Code, Message string
+			Location      struct {
+				File string
+				Line int
+			}
+		}
+		if err := json.Unmarshal([]byte(line), &p); err != nil {
+			return nil, fmt.Errorf("output of staticcheck: %w: %s", err, line)
+		}
+		name := filepath.ToSlash(strings.TrimPrefix(p.Location.File, t.root+string(filepath.Separator)))
+		// A package that does not compile is not checked, whichever file is the cause.
+		if slices.Contains(names, name) || p.Code == "compile" || p.Code == "config" {
+			problems = append(problems, fmt.Sprintf("%s:%d: %s (%s)", name, p.Location.Line, p.Message, p.Code))
+		}
+	}
+	return problems, err
+}
