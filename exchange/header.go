@@ -27,7 +27,7 @@ func hasHeader(b []byte) bool {
 		return true
 	}
 	_, fits := clientIDLen(b)
-	return fits && b[frame.SizeLen] < ' ' // the key is no text
+	return fits && b[frame.SizeLen] < ' ' && b[versionAt] < ' ' // neither key nor version is text
 }
 
 // clientIDLen returns the length of the client id in a request, and whether it ends inside the

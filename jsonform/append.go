@@ -2,6 +2,7 @@ package jsonform
 
 import (
 	"encoding/binary"
+	"io"
 	"math"
 	"strconv"
 	"unicode/utf8"
@@ -19,6 +20,10 @@ type Options struct {
 	Unpacked bool
 	// Text adds keyText and valueText to records and headers whose key or value is UTF-8.
 	Text bool
+	// Spill, if it is not nil, receives the beginning of the result whenever that grows large,
+	// including the earlier contents of dst, so that only the rest is returned. Its errors are
+	// ignored: use a writer that keeps the first one, such as a bufio.Writer.
+	Spill io.Writer
 }
 
 // Append appends the JSON of the struct at node, which is the root of a body,
@@ -97,7 +102,7 @@ func (a *appender) value(i uint32, op *layout.Op) {
 		if a.hidden(i) {
 			break
 		}
-		a.out = appendBase64(a.out, a.data[n.Off:n.End])
+		a.base64(a.data[n.Off:n.End])
 	default:
 		a.out = appendInt(a.out, tape.ReadInt(k, a.data, int(n.Off)))
 	}
@@ -166,7 +171,8 @@ func (a *appender) text(i uint32, info *layout.Info) {
 		return
 	}
 	a.out = AppendString(append(a.out, ','), []byte(info.Key+textEnding))
-	a.out = AppendString(append(a.out, ':'), b)
+	a.out = append(a.out, ':')
+	a.quoted(b)
 }
 
 // opener returns the node from which the contents of a field were unpacked: the
@@ -189,15 +195,17 @@ func (a *appender) contents(i uint32) {
 	outer := a.data
 	a.data = a.t.SpaceData(number)
 	a.out = append(a.out, '[')
-	first := len(a.out)
+	first := true
 	for c, end := i+1, a.t.Nodes[i].Next; c < end; c = a.t.Nodes[c].Next {
 		op, info := a.lookup(a.t.Nodes[c].Op)
 		if info.Key == "" {
 			continue
 		}
-		if len(a.out) > first {
+		if !first {
 			a.out = append(a.out, ',')
 		}
+		first = false
+		a.spill()
 		a.value(c, op)
 	}
 	a.out = append(a.out, ']')
@@ -312,6 +320,7 @@ func (a *appender) list(i uint32) {
 			a.out = append(a.out, ',')
 		}
 		op, _ := a.lookup(a.t.Nodes[c].Op)
+		a.spill()
 		a.value(c, op)
 	}
 	a.out = append(a.out, ']')
@@ -358,7 +367,7 @@ func (a *appender) bytes(i uint32) {
 	case a.hidden(i):
 		return
 	}
-	a.out = appendBase64(a.out, b)
+	a.base64(b)
 }
 
 func (a *appender) string(i uint32) {
@@ -370,5 +379,5 @@ func (a *appender) string(i uint32) {
 	case a.hidden(i):
 		return
 	}
-	a.out = AppendString(a.out, b)
+	a.quoted(b)
 }

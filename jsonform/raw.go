@@ -23,13 +23,12 @@ type RecordFormat interface {
 // if the bytes are not canonical. Unpacked data may be in any form, because the
 // JSON contains it packed too.
 func AppendLossless(dst []byte, t *tape.Tape, node int, raw []byte, opt Options) []byte {
-	start := len(dst)
 	dst = Append(dst, t, node, opt)
 	if t.Err == nil && !slices.ContainsFunc(t.NotCanonical(), func(f tape.Finding) bool { return t.SpaceOf(f.Node) == 0 }) {
 		return dst
 	}
 	dst = dst[:len(dst)-1]
-	if len(dst) > start+1 {
+	if dst[len(dst)-1] != '{' { // a value follows each spill
 		dst = append(dst, ',')
 	}
 	dst = append(dst, `"`+rawKey+`":`...)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
@@ -126,7 +127,8 @@ func (n *Nester) readChunk(t tape.Builder) error {
 	if b, ok := record.ReadBatch(t.Upcoming()); !first && !(ok && b.Valid()) {
 		return errors.New("the chunk begins inside a batch")
 	}
-	n.readRecords(t)
+	topic := n.topics()[catalog.MetadataTopic] // no other log has snapshots, and this one has secrets
+	t.WithNester(topic, func() { topic.layouts().Read(t) })
 	return nil
 }
 

@@ -286,6 +286,7 @@ var errNoGSS = errors.New("not a GSS-API token")
 // object identifier of the mechanism.
 func gssToken(b []byte) (head, oid int, err error) {
 	const application, objectID, long = 0x60, 0x06, 0x80
+	const longestID = 10 // of the known mechanisms; a wrong length would show a part of the token
 	if len(b) < 4 || b[0] != application {
 		return 0, 0, errNoGSS
 	}
@@ -293,7 +294,7 @@ func gssToken(b []byte) (head, oid int, err error) {
 	if b[1] >= long {
 		head += int(b[1] - long)
 	}
-	if head > 6 || head+2 > len(b) || b[head] != objectID || b[head+1] >= long || head+2+int(b[head+1]) > len(b) {
+	if head > 6 || head+2 > len(b) || b[head] != objectID || b[head+1] > longestID || head+2+int(b[head+1]) > len(b) {
 		return 0, 0, errNoGSS
 	}
 	return head, 2 + int(b[head+1]), nil

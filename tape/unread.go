@@ -11,7 +11,7 @@ import (
 // others. It also replaces
 //
 //   - all bytes that were not decoded, see [Tape.IsUnread];
-//   - all strings and bytes of a tape that was misread, except for the client id;
+//   - all strings, bytes and large numbers of a tape that was misread, except for its header;
 //   - where there can be secrets, all values of such a tape, and those after damage in records.
 func (t *Tape) RedactUnread() *Tape {
 	misread, secrets := t.Misread(), t.canHaveSecrets()
@@ -26,8 +26,11 @@ func (t *Tape) RedactUnread() *Tape {
 			return false
 		case t.info(n.Op).Layer == layout.Header || t.info(n.Op).Layer == layout.Frame:
 			return t.overruns(node)
+		case op.Kind.Fixed() || op.Run:
+			b, _ := t.Bytes(t.At(node))
+			return secrets || len(b) > 2 && b[0] != 0 && b[0] != 0xff || len(b) > 8
 		default:
-			return op.Kind.IsBytes() || op.Kind == layout.Raw || secrets && (op.Kind.Fixed() || op.Run)
+			return op.Kind.IsBytes() || op.Kind == layout.Raw
 		}
 	}))
 }
@@ -52,11 +55,14 @@ func (t *Tape) IsUnread(node int) bool {
 // the input contradicts the layout. A wrong length or version usually shows only later, so that
 // the values before the error are no more reliable than the rest. Truncated input is not misread.
 func (t *Tape) Misread() bool {
-	if t.Err == nil {
-		// Bytes after a complete message are common, but can also be the rest of a value.
-		return t.Leftover() >= 0 && (len(t.Findings) > 0 || t.canHaveSecrets())
-	}
-	if t.missing == 0 || !slices.Contains([]Code{Short, BadLength, BadVarint}, t.Err.Code) {
+	switch {
+	case t.Err == nil && t.Leftover() < 0:
+		return false
+	case t.Err == nil: // bytes after a complete message are common, but can be the rest of a value
+		if len(t.Findings) > 0 || t.canHaveSecrets() || int(t.Nodes[t.Leftover()].Off) < len(t.Data)/2 {
+			return true
+		}
+	case t.missing == 0 || !slices.Contains([]Code{Short, BadLength, BadVarint}, t.Err.Code):
 		return true
 	}
 	for node := range t.Nodes {
