@@ -16,23 +16,24 @@ var files embed.FS
 // Catalog contains facts about Kafka's messages. The zero value is not usable;
 // call Builtin.
 type Catalog struct {
-	addresses func() map[string][]Address // by message
-	index     func() *index
-	codes     func() *errorCodes
-	fields    func() *descriptions
-	headers   func() []HeaderRule
-	meanings  func() *meanings
-	nested    func() *nested
-	effects   func() *effects
-	offers    func() *offers
-	presets   func() map[string][]Preset // by message
-	secrets   func() *secrets
-	subjects  func() map[roleKey]Role
-	waits     func() map[string]Wait
-	kips      func() map[int]Proposal
-	logs      func() *logFacts
-	loaded    map[string]*schema.Message // schemas from run time, by lower-case name
-	histories sync.Map                   // message name -> func() *history
+	addresses  func() map[string][]Address // by message
+	index      func() *index
+	codes      func() *errorCodes
+	fields     func() *descriptions
+	headers    func() []HeaderRule
+	meanings   func() *meanings
+	nested     func() *nested
+	effects    func() *effects
+	offers     func() *offers
+	presets    func() map[string][]Preset // by message
+	secrets    func() *secrets
+	subjects   func() map[roleKey]Role
+	errorKinds func() map[string][]errorKind
+	waits      func() map[string]Wait
+	kips       func() map[int]Proposal
+	logs       func() *logFacts
+	loaded     map[string]*schema.Message // schemas from run time, by lower-case name
+	histories  sync.Map                   // message name -> func() *history
 }
 
 // Builtin returns the catalog that is embedded in the program. Each call
@@ -41,22 +42,23 @@ func Builtin() *Catalog { return newCatalog(nil) }
 
 func newCatalog(loaded map[string]*schema.Message) *Catalog {
 	return &Catalog{
-		addresses: sync.OnceValue(readAddresses),
-		index:     sync.OnceValue(func() *index { return readIndex(loaded) }),
-		codes:     sync.OnceValue(readErrorCodes),
-		fields:    sync.OnceValue(readDescriptions),
-		headers:   sync.OnceValue(readHeaderRules),
-		meanings:  sync.OnceValue(readMeanings),
-		nested:    sync.OnceValue(readNested),
-		effects:   sync.OnceValue(readEffects),
-		offers:    sync.OnceValue(readOffers),
-		presets:   sync.OnceValue(readPresets),
-		secrets:   sync.OnceValue(readSecrets),
-		subjects:  sync.OnceValue(readSubjects),
-		waits:     sync.OnceValue(readWaits),
-		kips:      sync.OnceValue(readProposals),
-		logs:      sync.OnceValue(readLogFacts),
-		loaded:    loaded,
+		addresses:  sync.OnceValue(readAddresses),
+		index:      sync.OnceValue(func() *index { return readIndex(loaded) }),
+		codes:      sync.OnceValue(readErrorCodes),
+		fields:     sync.OnceValue(readDescriptions),
+		headers:    sync.OnceValue(readHeaderRules),
+		meanings:   sync.OnceValue(readMeanings),
+		nested:     sync.OnceValue(readNested),
+		effects:    sync.OnceValue(readEffects),
+		offers:     sync.OnceValue(readOffers),
+		presets:    sync.OnceValue(readPresets),
+		secrets:    sync.OnceValue(readSecrets),
+		subjects:   sync.OnceValue(readSubjects),
+		errorKinds: sync.OnceValue(readErrorKinds),
+		waits:      sync.OnceValue(readWaits),
+		kips:       sync.OnceValue(readProposals),
+		logs:       sync.OnceValue(readLogFacts),
+		loaded:     loaded,
 	}
 }
 

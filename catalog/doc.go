@@ -29,6 +29,7 @@
 //	data/clienterrors.txt errors of librdkafka
 //	data/logs.txt         phrases in logs, with their causes
 //	data/subjects.txt     which fields say what a message is about
+//	data/errorkinds.txt   errors that are normal steps, or that clients recover from
 //	data/waits.txt        responses that brokers delay on purpose
 //	data/presets.txt      better defaults for fields of requests
 //	data/addresses.txt    addresses of nodes, and what a proxy does with them

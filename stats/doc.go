@@ -6,10 +6,10 @@
 // # Latency
 //
 // The latency of an exchange is the time from the last byte of its request to the first
-// byte of its response. Exchanges whose response the broker delayed on purpose, such as a
-// Fetch without new data, are counted but not measured. If a Fetch waited for records that
-// were older than itself, but still on their way to the broker, the wait is measured too,
-// because a capture does not show it. Percentiles are within 3 %, and
+// byte of its response, without the time in which the request waited behind earlier ones of
+// its connection, or for the end of a throttle. Exchanges whose response the broker delayed
+// on purpose are counted but not measured: a Fetch of a consumer that is at the end of its
+// partitions, and the requests that wait for other members of a group. Percentiles are within 3 %, and
 // unknown if there are too few exchanges for them: a 99th percentile needs 100.
 //
 // # Topics

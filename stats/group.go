@@ -13,7 +13,7 @@ type Group struct {
 	Key []string // the values; "" if an exchange has none
 
 	Exchanges int64
-	Failed    int64 // exchanges with errors
+	Failed    int64 // exchanges with errors, other than normal steps of the protocol
 	Lost      int64 // requests without the response that they should have
 	Delayed   int64 // exchanges whose response the broker delayed on purpose
 	Throttled int64 // exchanges after which the broker delayed the client because of a quota
@@ -31,51 +31,58 @@ type Group struct {
 	last, failed int // numbers of the last exchange and of the last one with an error
 }
 
+// counted is a row that a Table adds.
+type counted struct {
+	*row.Row
+	serial int   // in the table, from 1
+	weight int64 // exchanges that it represents
+}
+
 // Bytes returns the size of all requests and responses.
 func (g *Group) Bytes() int64 { return g.Sent + g.Received }
 
 // exchange adds what an exchange has only once.
-func (g *Group) exchange(r *row.Row) {
-	g.Exchanges++
-	g.Missing += int64(r.Missing)
-	g.last = r.Number
-	switch {
+func (g *Group) exchange(r *counted) {
+	g.Exchanges += r.weight
+	g.Missing += int64(r.Missing) * r.weight
+	g.last = r.serial
+	switch latency, measured := r.Latency(); {
 	case r.Outcome == string(exchange.Lost):
-		g.Lost++
+		g.Lost += r.weight
 	case r.Outcome == string(exchange.Open): // the response is after the end of the capture
 	case r.Wait != "":
-		g.Delayed++
-	case r.Time > 0:
-		g.Latency.Add(int64(r.Time), 1)
+		g.Delayed += r.weight
+	case measured:
+		g.Latency.Add(int64(latency), r.weight)
 	}
 	if r.Throttle > 0 {
-		g.Throttled++
+		g.Throttled += r.weight
 	}
-	g.Timeline.Add(r.At, Bin{Exchanges: 1})
+	g.Timeline.Add(r.At, Bin{Exchanges: r.weight})
 }
 
-func (g *Group) bytes(r *row.Row, sent, received int) {
-	g.Sent += int64(sent)
-	g.Received += int64(received)
-	g.Timeline.Add(r.At, Bin{Bytes: int64(sent + received)})
+func (g *Group) bytes(r *counted, sent, received int) {
+	g.Sent += int64(sent) * r.weight
+	g.Received += int64(received) * r.weight
+	g.Timeline.Add(r.At, Bin{Bytes: int64(sent+received) * r.weight})
 }
 
-func (g *Group) fail(r *row.Row, name string) {
-	if g.failed != r.Number {
-		g.failed = r.Number
-		g.Failed++
-		g.Timeline.Add(r.At, Bin{Failed: 1})
+func (g *Group) fail(r *counted, name string) {
+	if g.failed != r.serial {
+		g.failed = r.serial
+		g.Failed += r.weight
+		g.Timeline.Add(r.At, Bin{Failed: r.weight})
 	}
-	g.Errors.Add(name, 1)
+	g.Errors.Add(name, r.weight)
 }
 
-func (g *Group) records(records, batches, bytes int, codec string) {
+func (g *Group) records(r *counted, records, batches, bytes int, codec string) {
 	if batches == 0 {
 		return
 	}
-	g.Records.Add(int64(records), 1)
-	g.Batches.Add(int64(bytes/batches), int64(batches))
-	g.Codecs.Add(codec, int64(batches))
+	g.Records.Add(int64(records), r.weight)
+	g.Batches.Add(int64(bytes/batches), int64(batches)*r.weight)
+	g.Codecs.Add(codec, int64(batches)*r.weight)
 }
 
 // Merge adds the exchanges of another group.

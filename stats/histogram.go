@@ -36,7 +36,7 @@ func middle(bucket int) int64 {
 	return int64(bucket-shift<<precision)<<shift + 1<<shift/2
 }
 
-// Add adds a value n times. Negative values count as 0.
+// Add adds a value n times. Negative values count as 0. Sum stops at the largest int64.
 func (h *Histogram) Add(value, n int64) {
 	if n <= 0 {
 		return
@@ -46,7 +46,12 @@ func (h *Histogram) Add(value, n int64) {
 		h.Min = value
 	}
 	h.Max = max(h.Max, value)
-	h.Count, h.Sum = h.Count+n, h.Sum+value*n
+	h.Count += n
+	if high, low := bits.Mul64(uint64(value), uint64(n)); high > 0 || low > uint64(math.MaxInt64-h.Sum) {
+		h.Sum = math.MaxInt64
+	} else {
+		h.Sum += int64(low)
+	}
 	*h.at(bucketOf(value)) += n
 }
 

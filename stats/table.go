@@ -28,6 +28,8 @@ type Table struct {
 	rows       *row.Reader
 	row        row.Row
 	parts      []row.Part
+	sharer     row.Sharer
+	added      int
 	byPart     bool
 	values     []func(*row.Row, []string) []string // of the fields, or else partValues
 	partValues []func(*row.Part) string
@@ -36,6 +38,16 @@ type Table struct {
 	key        []string
 	buf        []byte
 }
+
+// Types of the arguments of AddRow, and of the result of Fields.
+type (
+	// Row is an exchange as named values.
+	Row = row.Row
+	// Part is what one message of an exchange says about a partition.
+	Part = row.Part
+	// Field describes a field of a Row.
+	Field = row.Field
+)
 
 // Fields returns the fields that exchanges can be grouped by.
 func Fields() []row.Field { return row.Grouping() }
@@ -76,7 +88,13 @@ type Parts interface {
 
 // AddRow is like Add for the row of an exchange and its partitions. It is for callers that
 // use the row themselves, or have no message.
-func (t *Table) AddRow(parts Parts, r *row.Row) {
+func (t *Table) AddRow(parts Parts, r *row.Row) { t.AddWeighted(parts, r, 1) }
+
+// AddWeighted is like AddRow for a row that represents a positive number of exchanges, as in
+// traffic of which only some connections were captured.
+func (t *Table) AddWeighted(parts Parts, line *row.Row, weight int64) {
+	t.added++
+	r := &counted{line, t.added, weight}
 	t.Total.exchange(r)
 	t.whole(&t.Total, r)
 	if len(t.By) == 0 {
@@ -84,13 +102,13 @@ func (t *Table) AddRow(parts Parts, r *row.Row) {
 	}
 	for i, values := range t.values {
 		if values != nil {
-			t.current[i] = values(r, t.current[i][:0])
+			t.current[i] = values(line, t.current[i][:0])
 		}
 	}
 	left := maxKeys
 	if !t.byPart {
 		t.each(0, &left, func(g *Group) {
-			if g.last != r.Number {
+			if g.last != r.serial {
 				g.exchange(r)
 				t.whole(g, r)
 			}
@@ -102,47 +120,30 @@ func (t *Table) AddRow(parts Parts, r *row.Row) {
 	if len(t.parts) == 0 {
 		t.parts = append(t.parts, row.Part{Partition: row.NoPartition})
 	}
-	sent, received := share(r, t.parts)
-	for i := range t.parts {
-		p := &t.parts[i]
-		t.place(p)
+	shares := t.sharer.Shares(line, t.parts)
+	for i := range shares {
+		p := &shares[i]
+		t.place(&p.Part)
 		t.each(0, &left, func(g *Group) {
-			if g.last != r.Number {
+			if g.last != r.serial {
 				g.exchange(r)
 			}
-			if p.Error != "" {
+			if r.IsFailure(p.Error) {
 				g.fail(r, p.Error)
 			}
-			if p.Response {
-				g.bytes(r, sent, received+p.Bytes)
-			} else {
-				g.bytes(r, sent+p.Bytes, received)
-			}
-			g.records(p.Records, p.Count, p.Bytes, p.First.Codec.String())
+			g.bytes(r, p.Sent, p.Received)
+			g.records(r, p.Records, p.Count, p.Bytes, p.First.Codec.String())
 		})
 	}
 }
 
-// share divides the bytes of both messages that are not records among the partitions.
-func share(r *row.Row, parts []row.Part) (sent, received int) {
-	sent, received = r.Sent, r.Received
-	for i := range parts {
-		if p := &parts[i]; p.Response {
-			received -= p.Bytes
-		} else {
-			sent -= p.Bytes
-		}
-	}
-	return max(sent, 0) / len(parts), max(received, 0) / len(parts)
-}
-
 // whole adds the bytes, records and errors of all partitions.
-func (t *Table) whole(g *Group, r *row.Row) {
+func (t *Table) whole(g *Group, r *counted) {
 	g.bytes(r, r.Sent, r.Received)
-	for _, name := range r.Error {
+	for _, name := range r.Failure {
 		g.fail(r, name)
 	}
-	g.records(r.Records, r.Batches, r.BatchBytes, r.Codec)
+	g.records(r, r.Records, r.Batches, r.BatchBytes, r.Codec)
 }
 
 // place sets the values of the fields that differ between the parts of an exchange.

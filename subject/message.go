@@ -38,6 +38,9 @@ type Partition struct {
 	Error   int16
 	Offset  int64  // the position in a request or response, or NoOffset
 	Records []byte // entries as in package record; may be truncated
+	// End is the high watermark, Stable the last stable offset, and Start the first offset
+	// of the log. They are negative if the message lacks them.
+	End, Stable, Start int64
 }
 
 // Batches describes the batches of records in a partition, or the messages of old message
@@ -47,6 +50,7 @@ type Batches struct {
 	Records int          // in all batches; unknown for compressed message sets
 	Bytes   int          // size of all batches
 	First   record.Batch // zero if there is none
+	Next    int64        // the offset after the last batch that is complete; 0 if there is none
 }
 
 // Batches reads the headers of the partition's batches.
@@ -62,6 +66,9 @@ func (p *Partition) Batches() (all Batches) {
 		all.Records += int(max(h.Count, 0))
 		all.Count++
 		all.Bytes += int(max(h.Size, 0))
+		if h.Size <= int64(len(b)) {
+			all.Next = h.LastOffset + 1
+		}
 		if h.Size <= 0 || h.Size >= int64(len(b)) {
 			break
 		}

@@ -100,7 +100,7 @@ func (s *scan) open(k *mark, node int) {
 }
 
 func (s *scan) addPartition(index int32) {
-	s.Partitions = append(s.Partitions, Partition{Topic: len(s.Topics) - 1, Index: index, Offset: NoOffset})
+	s.Partitions = append(s.Partitions, Partition{Topic: len(s.Topics) - 1, Index: index, Offset: NoOffset, End: -1, Stable: -1, Start: -1})
 }
 
 // add adds a field with a role.
@@ -121,13 +121,9 @@ func (s *scan) add(k *mark, r tape.Ref, node int) {
 	switch role {
 	case catalog.TopicRole, catalog.TopicIDRole:
 		s.addTopic(role, r, node)
-	case catalog.PartitionRole:
+	case catalog.PartitionRole, catalog.OffsetRole, catalog.EndRole, catalog.StableRole, catalog.StartRole:
 		if p != nil {
-			p.Index = int32(s.tape.Int(r))
-		}
-	case catalog.OffsetRole:
-		if p != nil && p.Offset == NoOffset {
-			p.Offset = s.tape.Int(r)
+			p.set(role, s.tape.Int(r))
 		}
 	case catalog.RecordsRole:
 		if p != nil {
@@ -158,6 +154,24 @@ func (s *scan) add(k *mark, r tape.Ref, node int) {
 		}
 	case catalog.ThrottleRole:
 		s.Throttle = int32(s.tape.Int(r))
+	}
+}
+
+// set sets the number with a role.
+func (p *Partition) set(role catalog.Role, n int64) {
+	switch role {
+	case catalog.PartitionRole:
+		p.Index = int32(n)
+	case catalog.OffsetRole:
+		if p.Offset == NoOffset {
+			p.Offset = n
+		}
+	case catalog.EndRole:
+		p.End = n
+	case catalog.StableRole:
+		p.Stable = n
+	case catalog.StartRole:
+		p.Start = n
 	}
 }
 

@@ -37,7 +37,7 @@ func compare(field ast.Node, value *ast.Node) {
 	if f.Value == "time" && (isNumber || isDuration(*value)) {
 		f.Value = "durationMs"
 	}
-	if isNumber && slices.ContainsFunc(fields, func(x Field) bool { return x.Name == f.Value && x.Type == "duration" }) {
+	if isNumber && slices.ContainsFunc(Fields(), func(x Field) bool { return x.Name == f.Value && x.Type == "duration" }) {
 		ast.Patch(value, &ast.ConstantNode{Value: number})
 	}
 }

@@ -128,7 +128,7 @@ func describe(err error, text string, places []place) error {
 	}
 	if name, ok := strings.CutPrefix(message, "unknown name "); ok {
 		message = "unknown field " + name
-		message += cmp.Or(Suggest(name, fields), "; see kscope capture --fields, or enclose a text in quotes inside of the filter's quotes")
+		message += cmp.Or(Suggest(name, Fields()), "; see kscope capture --fields, or enclose a text in quotes inside of the filter's quotes")
 	}
 	return fmt.Errorf("filter: character %d: %s", min(max(at, 0), len(text))+1, message)
 }

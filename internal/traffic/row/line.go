@@ -93,6 +93,8 @@ func (r *Row) appendResult(b []byte) []byte {
 		b = append(b, r.Outcome...)
 	case r.Wait != "":
 		b = append(b, r.Wait...)
+	case r.Throttle > 0:
+		b = AppendDuration(append(b, "throttled for "...), r.Throttle)
 	}
 	if r.Comment != "" {
 		b = append(append(append(b, " ("...), r.Comment...), ')')

@@ -34,17 +34,26 @@ func (r *Reader) parts(dst []Part, m *subject.Message, response bool) []Part {
 			n++
 		}
 		if n == 0 && !response || t.Error != 0 {
-			dst = append(dst, Part{Topic: r.topic(t), Partition: NoPartition, Response: response, Error: r.errorName(t.Error)})
+			dst = append(dst, Part{Topic: r.Topic(t), Partition: NoPartition, Response: response, Error: r.errorName(t.Error)})
 		}
 		for j := range partitions[:n] {
 			p := &partitions[j]
 			if len(p.Records) > 0 || p.Error != 0 || !response {
-				dst = append(dst, Part{r.topic(t), int(p.Index), r.errorName(p.Error), response, p.Batches()})
+				dst = append(dst, Part{r.Topic(t), int(p.Index), r.errorName(p.Error), response, r.Batches(response, len(m.Partitions)-len(partitions)+j)})
 			}
 		}
 		partitions = partitions[n:]
 	}
 	return dst
+}
+
+// Batches describes the records of a partition in the request or the response of the last Read.
+func (r *Reader) Batches(response bool, partition int) subject.Batches {
+	b := r.Message(response).Partitions[partition].Batches()
+	if response && partition < len(r.acquired) {
+		b.Records = min(b.Records, r.acquired[partition])
+	}
+	return b
 }
 
 // Message returns the request or the response of the last Read.

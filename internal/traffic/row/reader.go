@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -11,30 +12,36 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/traffic/bounded"
 	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/message"
-	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/subject"
 )
 
 // Reader converts exchanges to rows. It is not safe for concurrent use.
 type Reader struct {
-	codec   *message.Codec
-	scanner *exchange.Scanner
-	names   map[string]string // texts that rows have in common
-	apis    map[int]*api
-	conns   map[*capture.Conn]*connText
-	orphans orphans
-	nodes   nodes
-	unnamed bool // see LacksNames
+	codec       *message.Codec
+	scanner     *exchange.Scanner
+	names       map[string]string // texts that rows have in common
+	apis        map[int]*api
+	conns       *bounded.Map[*capture.Conn, connText]
+	generations *bounded.Map[string, int64] // of groups
+	acquired    []int                       // see acquiredRecords; empty for other APIs
+	orphans     orphans
+	nodes       nodes
+	unnamed     bool // see LacksNames
 }
 
 // maxNames bounds the texts that a Reader keeps.
 const maxNames = 1 << 16
 
+// maxErrors bounds the different errors of a response. Kafka has fewer.
+const maxErrors = 256
+
 // NewReader returns a Reader that reads messages with a codec.
 func NewReader(c *message.Codec) *Reader {
-	return &Reader{codec: c, scanner: exchange.NewScanner(c), names: map[string]string{}, apis: map[int]*api{}, conns: map[*capture.Conn]*connText{}, orphans: orphans{codec: c},
+	return &Reader{codec: c, scanner: exchange.NewScanner(c), names: map[string]string{}, apis: map[int]*api{},
+		conns: bounded.New[*capture.Conn, connText](maxNames), generations: bounded.New[string, int64](maxNames), orphans: orphans{codec: c},
 		nodes: nodes{codec: c, names: map[int64]string{}, leaders: map[partition]int64{}, found: map[netip.AddrPort]string{}}}
 }
 
@@ -44,39 +51,61 @@ type connText struct {
 	id                             string // of the last request
 	node                           string // name of the broker, as of a number of changes
 	changes                        int
-	responses                      typesOf // without their requests
+	responses                      typesOf   // without their requests
+	muted                          time.Time // end of the last throttle
+	position                       position
 }
 
 func (r *Reader) conn(c *capture.Conn) *connText {
-	t, ok := r.conns[c]
-	if !ok {
-		if len(r.conns) >= maxNames {
-			clear(r.conns)
-		}
-		t = &connText{client: c.Client.String(), host: c.Client.Addr().String(), broker: c.Broker.String(), changes: -1}
-		r.conns[c] = t
+	t, added := r.conns.At(c)
+	if added {
+		*t = connText{client: c.Client.String(), host: c.Client.Addr().String(), broker: c.Broker.String(), changes: -1}
 	}
 	return t
 }
 
+// Forget releases the state of a connection that has ended.
+func (r *Reader) Forget(c *capture.Conn) { r.conns.Delete(c) }
+
 // Summary appends what the exchange of the last Read is about.
 func (r *Reader) Summary(dst []byte) []byte { return r.scanner.Summary(dst) }
+
+// ReadHeads is like Read, but decodes no message. It sets addresses, sizes, times and the API.
+func (r *Reader) ReadHeads(row *Row, x *capture.Exchange) { r.heads(row, x, r.conn(x.Conn)) }
 
 // Read replaces the contents of row with those of an exchange. If the request was not
 // captured, it sets x.Inferred.
 func (r *Reader) Read(row *Row, x *capture.Exchange) {
-	r.unnamed = false
 	conn := r.conn(x.Conn)
+	api := r.heads(row, x, conn)
+	r.scanner.Scan(&x.Exchange)
+	if api != nil {
+		r.clientID(row, conn)
+	}
+	if r.acquired = r.acquired[:0]; row.API == "ShareFetch" {
+		r.acquired = r.acquiredRecords(r.acquired)
+	}
+	r.subjects(row)
+	r.node(row, x, conn)
+	if row.API == "ApiVersions" && len(row.Detail) == 2 { // only this request has the client's software
+		conn.software = r.text([]byte(row.Detail[0] + " " + row.Detail[1]))
+	}
+	row.Software, row.Rebalance = conn.software, r.isRebalance(row)
+	r.timing(row, x, conn, api)
+}
+
+// heads replaces the contents of row, and returns its API or nil.
+func (r *Reader) heads(row *Row, x *capture.Exchange, conn *connText) *api {
+	r.unnamed = false
 	if x.Request.Frame == nil && x.Inferred == nil {
 		x.Inferred = r.orphans.infer(&conn.responses, &x.Response)
 	}
-	r.scanner.Scan(&x.Exchange)
 	*row = Row{
 		Number: x.Number, At: x.Request.First, Conn: x.Conn.Number, Host: conn.host, ClientAddr: conn.client, Broker: conn.broker, BrokerAddr: conn.broker, Brokers: append(row.Brokers[:0], conn.broker),
 		Sent: x.Request.Len(), Received: x.Response.Len(), Missing: x.Request.Missing + x.Response.Missing,
 		Service: x.Service, Transfer: x.Request.Transfer() + x.Response.Transfer(), Outcome: string(x.Outcome), Comment: comment(&x.Exchange),
 		Detail: row.Detail[:0], Inferred: row.Inferred[:0], Clients: row.Clients[:0],
-		Topic: row.Topic[:0], Partition: row.Partition[:0], Group: row.Group[:0], Transaction: row.Transaction[:0], Error: row.Error[:0],
+		Topic: row.Topic[:0], Partition: row.Partition[:0], Group: row.Group[:0], Transaction: row.Transaction[:0], Error: row.Error[:0], Failure: row.Failure[:0],
 	}
 	if row.At.IsZero() {
 		row.At = x.Response.First
@@ -87,16 +116,7 @@ func (r *Reader) Read(row *Row, x *capture.Exchange) {
 	if x.Conn.SASL != nil {
 		row.User = x.Conn.SASL.User
 	}
-	api := r.head(row, x, conn)
-	r.subjects(row)
-	r.node(row, x, conn)
-	if row.API == "ApiVersions" && len(row.Detail) == 2 { // only this request has the client's software
-		conn.software = r.text([]byte(row.Detail[0] + " " + row.Detail[1]))
-	}
-	row.Software = conn.software
-	if api != nil && api.waits && x.Response.Frame != nil && (!api.wait.Empty || r.isNewer(x.Request.Last, &x.Response)) {
-		row.Wait, row.Waited = api.wait.Reason, row.Service
-	}
+	return r.head(row, x)
 }
 
 // comment returns the comments of both messages.
@@ -128,6 +148,18 @@ func (r *Reader) node(row *Row, x *capture.Exchange, conn *connText) {
 // LacksNames reports whether the exchange of the last Read has a topic whose name is unknown.
 func (r *Reader) LacksNames() bool { return r.unnamed }
 
+// Rename sets the names in the row of the last Read again, after Learn.
+func (r *Reader) Rename(row *Row) {
+	before := slices.Clone(row.Inferred)
+	row.Topic, row.Partition, row.Inferred = row.Topic[:0], row.Partition[:0], row.Inferred[:0]
+	r.topics(row)
+	for _, name := range before {
+		if !slices.Contains(row.Inferred, name) {
+			row.Inferred = append(row.Inferred, name)
+		}
+	}
+}
+
 // Learn adds the names of topics and brokers that another Reader has found.
 func (r *Reader) Learn(o *Reader) {
 	r.scanner.Learn(o.scanner)
@@ -135,25 +167,8 @@ func (r *Reader) Learn(o *Reader) {
 	r.nodes.changes++
 }
 
-// isNewer reports whether the response has no records, or only ones that are newer than a
-// request, so that the broker had to wait for them. Timestamps have a precision of a
-// millisecond, and come from the clocks of producers. If part of the response is missing, it
-// was too long for one without records.
-func (r *Reader) isNewer(sent time.Time, response *exchange.Message) bool {
-	if response.Missing > 0 {
-		return false
-	}
-	p := r.scanner.Response.Partitions
-	for i := range p {
-		if h, ok := record.ReadHeader(p[i].Records); ok && h.BaseTimestamp <= sent.UnixMilli() {
-			return false
-		}
-	}
-	return true
-}
-
 // head sets the fields that the request's header contains, and returns its API or nil.
-func (r *Reader) head(row *Row, x *capture.Exchange, conn *connText) *api {
+func (r *Reader) head(row *Row, x *capture.Exchange) *api {
 	row.Client, row.Clients = row.ClientAddr, append(row.Clients, row.ClientAddr)
 	head, ok := x.Head()
 	if !ok {
@@ -168,13 +183,16 @@ func (r *Reader) head(row *Row, x *capture.Exchange, conn *connText) *api {
 	if x.Inferred != nil {
 		row.Inferred = append(row.Inferred, "api", "apiKey", "version")
 	}
+	return api
+}
+
+func (r *Reader) clientID(row *Row, conn *connText) {
 	if id := r.scanner.ClientID(); string(id) != conn.id {
 		conn.id = r.text(id)
 	}
 	if row.ClientID = conn.id; row.ClientID != "" {
 		row.Client, row.Clients = row.ClientID, append(row.Clients, row.ClientID)
 	}
-	return api
 }
 
 // api contains the facts of the catalog about an API.
@@ -199,21 +217,9 @@ func (r *Reader) api(key int) *api {
 
 // subjects sets the fields about the contents of both messages.
 func (r *Reader) subjects(row *Row) {
-	inferred := r.scanner.FromSession
+	r.topics(row)
 	for _, m := range []*subject.Message{&r.scanner.Request, &r.scanner.Response} {
 		first := m == &r.scanner.Request
-		if first || len(row.Topic) == 0 {
-			for i := range m.Topics {
-				t := &m.Topics[i]
-				if name := r.topic(t); name != "" {
-					row.Topic = append(row.Topic, name)
-				}
-				inferred = inferred || len(t.Name) == 0 && r.scanner.Topic(t.ID) != ""
-			}
-			for i := range m.Partitions {
-				row.Partition = append(row.Partition, int(m.Partitions[i].Index))
-			}
-		}
 		if first || len(row.Group) == 0 {
 			row.Group = r.texts(row.Group, m.Groups)
 		}
@@ -224,11 +230,38 @@ func (r *Reader) subjects(row *Row) {
 			row.Detail = r.texts(row.Detail, m.Details)
 		}
 		for i := range m.Partitions {
-			b := m.Partitions[i].Batches()
+			b := r.Batches(!first, i)
 			if b.Count > 0 && row.Codec == "" {
 				row.Codec = b.First.Codec.String()
 			}
 			row.Records, row.Batches, row.BatchBytes = row.Records+b.Records, row.Batches+b.Count, row.BatchBytes+b.Bytes
+		}
+	}
+	row.Throttle = time.Duration(r.scanner.Response.Throttle) * time.Millisecond
+	for _, code := range r.scanner.Response.Errors {
+		if name := r.errorName(code); !slices.Contains(row.Error, name) && len(row.Error) < maxErrors {
+			row.Error = append(row.Error, name)
+		}
+	}
+	row.Failure = Failures(row.Failure, r.codec.Catalog, row)
+}
+
+// topics sets the topics and partitions: those of the request, or else of the response.
+func (r *Reader) topics(row *Row) {
+	inferred := r.scanner.FromSession
+	for _, m := range [...]*subject.Message{&r.scanner.Request, &r.scanner.Response} {
+		if len(row.Topic) > 0 {
+			break
+		}
+		for i := range m.Topics {
+			t := &m.Topics[i]
+			if name := r.Topic(t); name != "" {
+				row.Topic = append(row.Topic, name)
+			}
+			inferred = inferred || len(t.Name) == 0 && r.scanner.Topic(t.ID) != ""
+		}
+		for i := range m.Partitions {
+			row.Partition = append(row.Partition, int(m.Partitions[i].Index))
 		}
 	}
 	if inferred {
@@ -236,12 +269,6 @@ func (r *Reader) subjects(row *Row) {
 	}
 	if r.scanner.FromSession {
 		row.Inferred = append(row.Inferred, "partitions")
-	}
-	row.Throttle = time.Duration(r.scanner.Response.Throttle) * time.Millisecond
-	for _, code := range r.scanner.Response.Errors {
-		if name := r.errorName(code); len(row.Error) == 0 || row.Error[len(row.Error)-1] != name {
-			row.Error = append(row.Error, name)
-		}
 	}
 }
 
@@ -254,7 +281,8 @@ func (r *Reader) errorName(code int16) string {
 	return cmp.Or(e.Name, strconv.Itoa(int(code)))
 }
 
-func (r *Reader) topic(t *subject.Topic) string {
+// Topic returns the name of a topic in a message, or else its id.
+func (r *Reader) Topic(t *subject.Topic) string {
 	if len(t.Name) > 0 {
 		return r.text(t.Name)
 	}

@@ -45,5 +45,5 @@ func (s *Selector) Learn(x *exchange.Exchange) {
 func (s *Selector) read(x *exchange.Exchange) {
 	conn := &capture.Conn{}
 	s.reader.Read(&s.row, &capture.Exchange{Exchange: *x, Conn: conn})
-	delete(s.reader.conns, conn)
+	s.reader.Forget(conn)
 }

@@ -1,0 +1,55 @@
+package bounded
+
+import "github.com/hashicorp/golang-lru/v2/simplelru"
+
+// Map is a map that evicts the entry that was unused for longest when it is full. It is not
+// safe for concurrent use.
+type Map[K comparable, V any] struct {
+	// Evicted is the number of entries that were evicted.
+	Evicted int
+	lru     *simplelru.LRU[K, *V]
+	lastKey K // traffic mostly asks for the same key several times
+	last    *V
+}
+
+// New returns a Map for a positive number of entries.
+func New[K comparable, V any](size int) *Map[K, V] {
+	lru, _ := simplelru.NewLRU[K, *V](max(size, 1), nil) // only the size can be invalid
+	return &Map[K, V]{lru: lru}
+}
+
+// Get returns the value of a key, or nil.
+func (m *Map[K, V]) Get(key K) *V {
+	if m.last == nil || m.lastKey != key {
+		m.lastKey = key
+		m.last, _ = m.lru.Get(key)
+	}
+	return m.last
+}
+
+// At returns the value of a key. If there is none, it adds the zero value.
+func (m *Map[K, V]) At(key K) (v *V, added bool) {
+	if v = m.Get(key); v != nil {
+		return v, false
+	}
+	m.last = new(V)
+	if m.lru.Add(key, m.last) {
+		m.Evicted++
+	}
+	return m.last, true
+}
+
+// Delete removes a key.
+func (m *Map[K, V]) Delete(key K) {
+	m.last = nil
+	m.lru.Remove(key)
+}
+
+// Len returns the number of entries.
+func (m *Map[K, V]) Len() int { return m.lru.Len() }
+
+// Keys returns all keys, beginning with the one that was unused for longest.
+func (m *Map[K, V]) Keys() []K { return m.lru.Keys() }
+
+// Values returns all values in the order of Keys.
+func (m *Map[K, V]) Values() []*V { return m.lru.Values() }

@@ -1,0 +1,88 @@
+package row
+
+// Share is a partition with everything that both messages of an exchange say about it.
+type Share struct {
+	Part
+	// Sent and Received are the bytes of its records, and an equal part of all other bytes.
+	// The shares of an exchange add up to the sizes of its messages.
+	Sent, Received int
+}
+
+// manyParts is the number of parts above which those without records or errors have one share
+// for each topic. A Fetch can list thousands of partitions several times a second.
+const manyParts = 64
+
+// Sharer divides exchanges among their partitions. The zero value is ready to use.
+type Sharer struct {
+	shares []Share
+	at     map[shareKey]int // index in shares
+}
+
+// shareKey is a partition of a topic.
+type shareKey struct {
+	topic     string
+	partition int
+}
+
+// Shares returns the shares of a row with its parts. They are valid until the next call.
+func (s *Sharer) Shares(r *Row, parts []Part) []Share {
+	s.shares = s.shares[:0]
+	if len(parts) == 0 {
+		return nil
+	}
+	s.merge(parts)
+	sent, received := r.Sent, r.Received
+	for i := range s.shares {
+		sent, received = sent-s.shares[i].Sent, received-s.shares[i].Received
+	}
+	sent, received = max(sent, 0), max(received, 0)
+	n := len(s.shares)
+	for i := range s.shares {
+		s.shares[i].Sent += sent / n
+		s.shares[i].Received += received / n
+	}
+	s.shares[0].Sent += sent % n
+	s.shares[0].Received += received % n
+	return s.shares
+}
+
+// merge combines the parts of the same partition.
+func (s *Sharer) merge(parts []Part) {
+	if len(parts) == 1 {
+		s.shares = append(s.shares, Share{Part: Part{Topic: parts[0].Topic, Partition: parts[0].Partition}})
+		s.shares[0].add(&parts[0])
+		return
+	}
+	if s.at == nil {
+		s.at = map[shareKey]int{}
+	}
+	clear(s.at)
+	for i := range parts {
+		p := &parts[i]
+		key := shareKey{p.Topic, p.Partition}
+		if len(parts) > manyParts && p.Count == 0 && p.Error == "" {
+			key.partition = NoPartition
+		}
+		at, ok := s.at[key]
+		if !ok {
+			at, s.at[key] = len(s.shares), len(s.shares)
+			s.shares = append(s.shares, Share{Part: Part{Topic: key.topic, Partition: key.partition}})
+		}
+		s.shares[at].add(p)
+	}
+}
+
+func (s *Share) add(p *Part) {
+	if s.Count == 0 && p.Count > 0 {
+		s.First, s.Response = p.First, p.Response
+	}
+	s.Count, s.Records, s.Bytes = s.Count+p.Count, s.Records+p.Records, s.Bytes+p.Bytes
+	if p.Response {
+		s.Received += p.Bytes
+	} else {
+		s.Sent += p.Bytes
+	}
+	if p.Error != "" {
+		s.Error = p.Error
+	}
+}
