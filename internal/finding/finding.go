@@ -1,0 +1,139 @@
+package finding
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/prose"
+)
+
+// Severity is the importance of a Finding.
+type Severity int
+
+// The severities.
+const (
+	Notice  Severity = iota // a setting that could be better
+	Warning                 // it costs time, or data in some cases
+	Error                   // requests fail, or will fail
+)
+
+// String returns the name of the severity.
+func (s Severity) String() string { return [...]string{"notice", "warning", "error"}[s] }
+
+// Subject is what a finding is about. Fields that do not apply are empty.
+type Subject struct {
+	Client      string      `json:"client,omitempty"` // the client id, or else its host
+	Host        string      `json:"host,omitempty"`   // of the client
+	User        string      `json:"user,omitempty"`
+	Group       string      `json:"group,omitempty"`
+	Transaction string      `json:"transaction,omitempty"` // the transactional id
+	Topic       string      `json:"topic,omitempty"`
+	Partition   json.Number `json:"partition,omitempty"`
+	Node        string      `json:"node,omitempty"` // its address, or else its id
+}
+
+// MaxExchanges is the number of exchanges that a finding cites.
+const MaxExchanges = 5
+
+// Finding is a problem.
+type Finding struct {
+	Rule     string
+	Severity Severity
+	Subject  Subject
+	Text     string   // what is wrong, as a sentence without a full stop
+	Evidence []string // sentences with the numbers that show it
+	Remedy   string
+	Cause    string // the id in package cause, or ""
+
+	// Count is the number of exchanges that show the problem, with their weights, or of
+	// connections if Exchanges is empty. It is 0 for findings that are not about traffic.
+	Count       int64
+	Exchanges   []int     // numbers of the first ones
+	First, Last time.Time // of the evidence
+
+	EffectOf string // the rule of the finding that caused this one, or ""
+}
+
+// Cited lists the exchanges of a finding: "exchanges 1, 5 and 7 more". It is "" if there are none.
+func (f *Finding) Cited() string {
+	if len(f.Exchanges) == 0 {
+		return ""
+	}
+	var numbers []string
+	for _, n := range f.Exchanges {
+		numbers = append(numbers, strconv.Itoa(n))
+	}
+	if more := int(f.Count) - len(numbers); more > 0 && len(numbers) == MaxExchanges {
+		numbers = append(numbers, prose.Number(more)+" more")
+	}
+	if len(numbers) == 1 {
+		return "exchange " + numbers[0]
+	}
+	return "exchanges " + prose.List(numbers)
+}
+
+// JSON returns the value that represents a finding in JSON.
+func (f *Finding) JSON() any {
+	exchanges := f.Exchanges
+	if f.Count > 0 && exchanges == nil {
+		exchanges = []int{}
+	}
+	return struct {
+		Count     int64     `json:"count,omitzero"`
+		Exchanges []int     `json:"exchanges,omitzero"`
+		Evidence  string    `json:"evidence,omitzero"`
+		Remedy    string    `json:"remedy"`
+		Rule      string    `json:"rule"`
+		Severity  string    `json:"severity"`
+		Text      string    `json:"text"`
+		Subject   Subject   `json:"subject,omitzero"`
+		Cause     string    `json:"cause,omitzero"`
+		EffectOf  string    `json:"effectOf,omitzero"`
+		First     time.Time `json:"first,omitzero"`
+		Last      time.Time `json:"last,omitzero"`
+	}{
+		f.Count, exchanges, strings.Join(f.Evidence, " "), f.Remedy, f.Rule, f.Severity.String(), f.Text,
+		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(),
+	}
+}
+
+// HasErrors reports whether one of the findings is an error.
+func HasErrors(all []Finding) bool {
+	return slices.ContainsFunc(all, func(f Finding) bool { return f.Severity == Error })
+}
+
+// SortBySeverity moves the most severe findings to the front, and keeps the order otherwise.
+func SortBySeverity(all []Finding) {
+	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(b.Severity, a.Severity) })
+}
+
+// Incident is a finding with its effects.
+type Incident struct {
+	Finding
+	Effects []Finding
+	// SameRemedy reports that the next incident has the same remedy, which is then shown once.
+	SameRemedy bool
+}
+
+// Incidents combines findings with their effects.
+func Incidents(all []Finding) (list []Incident) {
+	for _, f := range all {
+		last := len(list) - 1
+		if last >= 0 && f.EffectOf != "" {
+			list[last].Effects = append(list[last].Effects, f)
+			continue
+		}
+		if last >= 0 && list[last].Effects == nil {
+			list[last].SameRemedy = list[last].Remedy == f.Remedy
+		}
+		list = append(list, Incident{Finding: f})
+	}
+	return list
+}
+
+// Source returns the current findings. It is safe for concurrent use.
+type Source interface{ Findings() []Finding }
