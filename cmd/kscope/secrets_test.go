@@ -18,9 +18,9 @@ import (
 	"github.com/kscope/kscope/internal/cli/decodecmd"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/nodecmd"
-	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/term"
 	packet "github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic/list"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
@@ -171,7 +171,7 @@ func TestCaptureHidesSecrets(t *testing.T) {
 	for _, output := range []string{"table", "json", "json --full", "nodes", "short", "tree", "page", "hex", "dump", "body", "html"} {
 		args := append([]string{"capture", name, "-o"}, strings.Fields(output)...)
 		bodies := output != "table" && output != "json"
-		if !slices.Contains(trafficcmd.ListFormats, strings.Fields(output)[0]) {
+		if !slices.Contains(list.Formats(), strings.Fields(output)[0]) {
 			args = append(args, "--follow", "1")
 		}
 		if got := execute(t, args...); leaks(got) || len(got) < 50 {

@@ -6,12 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic/live"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -29,7 +28,7 @@ func livePage(t testing.TB, n int, prepare ...func(*live.Server)) *browser.Page 
 		shop.Call("Metadata", 12, `{"topics":[{"name":"orders"}]}`, `{"topics":[{"name":"orders"}]}`)
 		code := 0
 		if i == 1 {
-			code = 27
+			code = 16
 		}
 		mail.Call("Heartbeat", 4, `{"groupId":"mailers"}`, fmt.Sprintf(`{"errorCode":%d}`, code))
 	}
@@ -40,18 +39,12 @@ func livePage(t testing.TB, n int, prepare ...func(*live.Server)) *browser.Page 
 func pageOf(t testing.TB, r *synth.Recorder, prepare ...func(*live.Server)) *browser.Page {
 	t.Helper()
 	l := open(t)
-	store, err := live.NewStore(l.codec, "trace.pcap", l.codec.Catalog.Latest())
+	report := rules.New(l.codec, l.codec.Catalog.Latest())
+	store, err := live.NewStore(l.codec, "trace.pcap", l.codec.Catalog.Latest(), report)
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows, line := row.NewReader(l.codec), row.Row{}
-	r.Exchanges(l.codec, func(a *capture.Assembler) {
-		a.Done = func(x *capture.Exchange) {
-			rows.Read(&line, x)
-			store.Add(rows, &line, x)
-		}
-	})
-	store.Finish(nil)
+	r.Run(t, l.codec, report, store)
 	v, err := live.NewServer(store, l.site)
 	if err != nil {
 		t.Fatal(err)
@@ -71,7 +64,7 @@ func pageOf(t testing.TB, r *synth.Recorder, prepare ...func(*live.Server)) *bro
 func TestLive(t *testing.T) {
 	p := livePage(t, 5000)
 	p.Click("#l-rows .failed")
-	p.WaitText("#l-detail .l-fault", "REBALANCE_IN_PROGRESS")
+	p.WaitText("#l-detail .l-fault", "NOT_COORDINATOR")
 	p.Click("#response .k-tree [id='response:ErrorCode']")
 	p.WaitText(".k-card", "ErrorCode int16 = 27")
 	p.Press("j")
@@ -136,7 +129,7 @@ func TestLiveAccessible(t *testing.T) {
 		"list": func(*browser.Page) {},
 		"exchange": func(p *browser.Page) {
 			p.Click("#l-rows .failed")
-			p.WaitText("#l-detail .l-fault", "REBALANCE_IN_PROGRESS")
+			p.WaitText("#l-detail .l-fault", "NOT_COORDINATOR")
 			p.Click("#response .k-tree [id='response:ErrorCode']")
 		},
 		"connections": func(p *browser.Page) {
@@ -184,7 +177,7 @@ func TestLiveFault(t *testing.T) {
 	p.Click("[data-do=fault]")
 	p.Click(".l-send [type=submit]")
 	p.Wait("!document.querySelector('.l-send')")
-	if got, want := <-injected, `api == "Heartbeat" && clientId == "mail" REBALANCE_IN_PROGRESS 1`+"\n"; got != want {
+	if got, want := <-injected, `api == "Heartbeat" && clientId == "mail" NOT_COORDINATOR 1`+"\n"; got != want {
 		t.Errorf("got %swant %s", got, want)
 	}
 }

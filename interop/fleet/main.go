@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/table"
 )
 
@@ -73,7 +74,7 @@ func (o *options) write(rows int, keep bool) (time.Duration, error) {
 		var w *table.Writer
 		if keep {
 			var err error
-			w, err = table.Open(o.dir, nil, c, table.Options{Host: fmt.Sprintf("broker-%04d", number), Every: 5 * time.Minute})
+			w, err = table.Open(o.dir, c, table.Options{Host: fmt.Sprintf("broker-%04d", number), Every: 5 * time.Minute})
 			if err != nil {
 				return 0, err
 			}
@@ -85,7 +86,7 @@ func (o *options) write(rows int, keep bool) (time.Duration, error) {
 			}
 		}
 		if keep {
-			if err := w.Close(); err != nil {
+			if err := w.Close(&traffic.Summary{}); err != nil {
 				return 0, err
 			}
 		}

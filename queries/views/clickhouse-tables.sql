@@ -23,11 +23,15 @@ CREATE TABLE exchanges (
   batch_count Int64 COMMENT 'number of batches of these records',
   record_bytes Int64 COMMENT 'size of these batches',
   compression LowCardinality(String) COMMENT 'compression of the first batch of records',
-  latency_us Int64 COMMENT 'microseconds from the last byte of the request to the first byte of the response; 0 without a response',
+  latency_us Int64 COMMENT 'microseconds that the broker took, without the wait behind earlier requests or for a throttle; 0 without a response',
   throttle_us Int64 COMMENT 'microseconds for which the broker delays the client because of a quota',
   wait_reason LowCardinality(String) COMMENT 'why the broker delayed the response on purpose, as for a Fetch without new data',
   error LowCardinality(String) COMMENT 'name of the first error in the response',
   outcome LowCardinality(String) COMMENT 'answered, no response expected, lost or open',
+  machine LowCardinality(String) COMMENT 'name of the machine that captured the exchange',
+  duration_us Int64 COMMENT 'microseconds from the last byte of the request to the first byte of the response',
+  failure LowCardinality(String) COMMENT 'name of the first error that is not a normal step of the protocol',
+  rebalance Int32 COMMENT '1 if the response is the first one with a new generation or epoch of its group',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
 ) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id);
 CREATE TABLE topic_partitions (
@@ -54,6 +58,7 @@ CREATE TABLE topic_partitions (
   batch_count Int64 COMMENT 'number of batches of these records',
   record_bytes Int64 COMMENT 'size of these batches',
   error LowCardinality(String) COMMENT 'name of the error of the partition',
+  machine LowCardinality(String) COMMENT 'name of the machine that captured the exchange',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
 ) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id, topic, topic_partition);
 CREATE TABLE addresses (
@@ -66,6 +71,29 @@ CREATE TABLE addresses (
   response_count Int64 COMMENT 'number of responses with this address',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
 ) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (cluster, learned_host, learned_port, broker_ip, broker_port, ts);
+CREATE TABLE findings (
+  ts DateTime64(6, 'UTC') COMMENT 'last evidence when the row was written',
+  first_ts DateTime64(6, 'UTC') COMMENT 'first evidence',
+  cluster LowCardinality(String) COMMENT 'name of the cluster, from --cluster',
+  machine LowCardinality(String) COMMENT 'name of the machine that captured the evidence',
+  rule LowCardinality(String) COMMENT 'name of the rule, such as throttled',
+  severity LowCardinality(String) COMMENT 'error, warning or notice',
+  cause LowCardinality(String) COMMENT 'id of the cause in the web reference',
+  effect_of LowCardinality(String) COMMENT 'rule of the finding that caused this one',
+  client_id LowCardinality(String) COMMENT 'client id, or the address of a client without one',
+  client_ip LowCardinality(String) COMMENT 'address of the client',
+  principal LowCardinality(String) COMMENT 'name that the client authenticated with',
+  group_id LowCardinality(String) COMMENT 'consumer group',
+  transactional_id LowCardinality(String) COMMENT 'transactional id',
+  topic LowCardinality(String) COMMENT 'name of the topic',
+  topic_partition Int32 COMMENT 'index of the partition, or -1',
+  node LowCardinality(String) COMMENT 'address or id of the broker or controller',
+  evidence_count Int64 COMMENT 'exchanges or connections that show the problem, from first_ts on',
+  problem LowCardinality(String) COMMENT 'what is wrong',
+  evidence LowCardinality(String) COMMENT 'the numbers that show it',
+  remedy LowCardinality(String) COMMENT 'what to do',
+  ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
+) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, first_ts, ts);
 CREATE TABLE api_versions (
   kafka_release LowCardinality(String) COMMENT 'release of Kafka, such as 4.0',
   api_key Int32 COMMENT 'key of the API',

@@ -18,6 +18,9 @@ const (
 // ErrDamage ends a command that has already reported the damage.
 var ErrDamage = errors.New("the input is damaged")
 
+// ErrReported ends a command that has already printed its error.
+var ErrReported = errors.New("the command has failed")
+
 // Finish prints the error of a command and returns the exit code.
 func (a *Env) Finish(err error) int {
 	switch {
@@ -25,6 +28,8 @@ func (a *Env) Finish(err error) int {
 		return exitFine
 	case errors.Is(err, ErrDamage):
 		return exitDamage
+	case errors.Is(err, ErrReported):
+		return exitUse
 	case errors.Is(err, context.Canceled):
 		a.Tell("kscope: interrupted")
 		return ExitInterrupted

@@ -34,29 +34,6 @@ func (a *Env) Interruptible(ctx context.Context) (context.Context, context.Cance
 	return ctx, stop
 }
 
-// Graceful lets a command continue after an interrupt, because its input will end too. If the
-// returned function is not called within grace, the program ends.
-func (a *Env) Graceful(ctx context.Context) (stop func()) {
-	ctx, cancel := UntilInterrupt(ctx)
-	stopped := make(chan struct{})
-	go func() {
-		select {
-		case <-ctx.Done():
-		case <-stopped:
-			return
-		}
-		select {
-		case <-time.After(Grace):
-			a.Overdue <- struct{}{}
-		case <-stopped:
-		}
-	}()
-	return func() {
-		close(stopped)
-		cancel()
-	}
-}
-
 // WithCleanup is like untilInterrupt, for commands that must undo changes before they end.
 // These have more time, but a second signal ends the program at once. A closed terminal or
 // output also cancels the context, instead of killing the process.

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/finding"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/match"
@@ -157,4 +158,18 @@ func AppendValues(dst []byte, doc *view.Doc, path string, o jsonform.Options) []
 		dst = append(jsonform.AppendValue(dst, doc.Tape, field.Ref, o), '\n')
 	}
 	return dst
+}
+
+// Findings prints findings as text, or in the format json. The error is ErrDamage if one of
+// them is an error.
+func (a *Env) Findings(all []finding.Finding, format string) (err error) {
+	if format == "json" {
+		err = finding.WriteJSON(a.Out, all)
+	} else {
+		err = finding.WriteText(a.Out, all, a.Out.Width())
+	}
+	if err == nil && finding.HasErrors(all) {
+		return ErrDamage
+	}
+	return err
 }

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/mock/recorded"
 )
@@ -23,11 +23,11 @@ func (a *app) readRecording(ctx context.Context, file string) (*recorded.Cluster
 		return nil, err
 	}
 	c, n := recorded.New(codec), 0
-	add := func(x *capture.Exchange) {
+	sink := traffic.Func{Need: traffic.Messages | traffic.Records, Do: func(e *traffic.Event) {
 		n++
-		c.Add(x)
-	}
-	if err := trafficcmd.Replay(ctx, a.Env, file, add); err != nil {
+		c.Add(e.Exchange)
+	}}
+	if err := trafficcmd.Read(ctx, a.Env, file, sink); err != nil {
 		return nil, err
 	}
 	if n == 0 {

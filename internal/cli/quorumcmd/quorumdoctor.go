@@ -1,7 +1,6 @@
 package quorumcmd
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -9,7 +8,6 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/kraft/doctor"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/traffic/rules"
 )
 
 func (a *app) quorumDoctorCommand() *cobra.Command {
@@ -54,30 +52,12 @@ or another error.`,
 	return cmd
 }
 
-// showDiagnosis prints the findings. The error is errDamage if one of them is an error.
-func (a *app) showDiagnosis(exam *doctor.Exam, output string) (err error) {
+// showDiagnosis prints the findings.
+func (a *app) showDiagnosis(exam *doctor.Exam, output string) error {
 	all := exam.Findings()
-	for i, f := range all {
-		if f.Severity == rules.Error {
-			err = env.ErrDamage
-		}
-		if output == "json" {
-			out := map[string]any{"rule": f.Rule, "severity": f.Severity.String(), "text": f.Text, "evidence": f.Evidence, "remedy": f.Remedy}
-			if failed := env.WriteJSON(a.Out, out); failed != nil {
-				return failed
-			}
-			continue
-		}
-		if i > 0 {
-			fmt.Fprintln(a.Out)
-		}
-		a.Paragraph("", f.Severity.String()+": "+f.Text)
-		a.Paragraph("  ", f.Evidence)
-		a.Paragraph("  ", f.Remedy)
-	}
 	if len(all) == 0 {
 		s := exam.After
 		a.Note("no problems found: %s, %s", leaderText(s.Quorum.Leader), prose.Count(len(s.Quorum.Voters), "voter"))
 	}
-	return err
+	return a.Findings(all, output)
 }

@@ -9,12 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/node/authority"
 	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/proxy"
 )
 
@@ -29,13 +30,12 @@ const discoverTimeout = 5 * time.Second
 
 // proxyFlags are the flags of proxy.
 type proxyFlags struct {
-	listFlags
+	outputFlags
 	listen  string
 	keep    bool
 	byName  bool
 	resolve []string
 	filter  string
-	ui      uiFlags
 	keyLog  string
 	fault   faultFlags
 	connect *env.ConnectFlags
@@ -85,8 +85,7 @@ a button of each exchange injects a fault into the next similar ones.`,
 	flags.BoolVar(&f.byName, "route-by-sni", false, "like --keep-addresses, but all brokers share the host of --listen, and the server name of TLS selects one")
 	flags.StringArrayVar(&f.resolve, "resolve", nil, "`HOST=IP`: connect to a broker at this address, because /etc/hosts has that of the proxy (repeatable)")
 	flags.StringVar(&f.filter, "filter", "", "list only exchanges for which this `expression` is true")
-	f.listFlags.add(cmd, ListFormats)
-	f.ui.add(cmd)
+	f.outputFlags.add(cmd)
 	flags.StringVar(&f.keyLog, "keylog", "", keyLogUsage)
 	f.fault.add(cmd)
 	f.connect = a.AddConnect(cmd, env.SmallResponse)
@@ -102,51 +101,67 @@ func (a *app) proxy(ctx context.Context, args []string, f *proxyFlags, anyPort b
 	if err != nil {
 		return err
 	}
-	t, err := a.trafficFrom(brokers[0], f.filter)
+	p, err := a.newPipeline(f.filter, f.keyLog)
 	if err != nil {
 		return err
 	}
-	l := t.list(&f.listFlags)
-	o := proxy.Options{
+	s := &proxySource{app: a, codec: p.options.Codec, flags: f, brokers: brokers, options: proxy.Options{
 		Listen: f.listen, AnyPort: anyPort, KeepAddresses: f.keep || f.byName, Brokers: cfg,
-		Idle:    l.flush,
 		Opened:  func(r proxy.Route) { a.Note("%s forwards to %s", r.Addr, r.Broker) },
 		OnError: func(err error) { a.Note("%v%s", err, withHint(err)) },
-	}
-	if err := f.fault.compile(t.codec, &o, &f.ui); err != nil {
+	}}
+	p.source, f.ui.client = s, cfg
+	p.options.Failed = func(err error) { a.Tell("kscope: " + err.Error()) } // clients must not notice it
+	if err := f.fault.compile(s.codec, &s.options, &f.ui); err != nil {
 		return err
 	}
 	if cfg.TLS != nil {
-		if err := a.acceptTLS(&o); err != nil {
+		if err := a.acceptTLS(&s.options); err != nil {
 			return err
 		}
 	}
-	t.live, t.keyLog = true, f.keyLog
-	t.segments = func(ctx context.Context, as *capture.Assembler) error {
-		ctx, stop := env.UntilInterrupt(ctx)
-		defer stop()
-		faults := 0
-		as.Done = countFaults(&faults, as.Done)
-		o.Observe = as.Add
-		p := proxy.New(t.codec, o)
-		err := t.forward(ctx, p, brokers, cfg, f)
-		err = errors.Join(err, p.Close())
-		if n := p.Lost(); n > 0 {
-			a.Note("%s not observed, because kscope was too slow", prose.CountOf(int(n), "byte was", "bytes were"))
-		}
-		if faults > 0 || o.Faults != nil && o.Faults.Active() {
-			a.Note("%s injected", prose.CountOf(faults, "fault was", "faults were"))
-		}
+	if f.lists() {
+		p.list(f.listOptions(a.Out.Width()))
+	}
+	if err := f.apply(p); err != nil {
 		return err
 	}
-	if f.ui.given() {
-		f.ui.client = cfg
-		return t.serveLive(ctx, &f.ui, f.file, f.reveal)
-	}
-	if f.file == "" && !f.full && f.output != "nodes" {
+	_, err = f.finish(ctx, p)
+	return err
+}
+
+// proxySource is a traffic.Source that forwards clients to brokers.
+type proxySource struct {
+	app     *app
+	codec   *message.Codec
+	flags   *proxyFlags
+	brokers []string
+	options proxy.Options
+}
+
+// Info implements traffic.Source.
+func (s *proxySource) Info() traffic.Info {
+	return traffic.Info{Name: s.brokers[0], Provides: traffic.Everything, Live: true, Present: true}
+}
+
+// Read implements traffic.Source.
+func (s *proxySource) Read(ctx context.Context, feed *traffic.Feed) error {
+	o := s.options
+	if o.Observe, o.Idle = feed.Segment, feed.Idle; feed.Needs()&traffic.Records == 0 {
 		o.Keep = keepResponse
 	}
-	return l.run(ctx)
+	p := proxy.New(s.codec, o)
+	err := s.forward(ctx, p)
+	err = errors.Join(err, p.Close())
+	if n := p.Lost(); n > 0 {
+		s.app.Note("%s not observed, because kscope was too slow", prose.CountOf(int(n), "byte was", "bytes were"))
+	}
+	faults := 0
+	feed.Update(func(all *traffic.Summary) { faults = int(all.Faults) })
+	if faults > 0 || o.Faults != nil && o.Faults.Active() {
+		s.app.Note("%s injected", prose.CountOf(faults, "fault was", "faults were"))
+	}
+	return err
 }
 
 // withHint returns the hint for an error in parentheses.
@@ -179,13 +194,14 @@ func (a *app) acceptTLS(o *proxy.Options) error {
 }
 
 // forward opens the listeners and waits for the end of ctx.
-func (t *traffic) forward(ctx context.Context, p *proxy.Proxy, brokers []string, cfg client.Config, f *proxyFlags) error {
+func (s *proxySource) forward(ctx context.Context, p *proxy.Proxy) error {
+	f, brokers, cfg := s.flags, s.brokers, s.options.Brokers
 	if f.keep || f.byName {
 		hosts, err := newHosts(f)
 		if err != nil {
 			return err
 		}
-		if err := hosts.open(ctx, t, p, brokers, cfg); err != nil {
+		if err := hosts.open(ctx, s, p, brokers, cfg); err != nil {
 			return err
 		}
 		<-ctx.Done()
@@ -197,7 +213,7 @@ func (t *traffic) forward(ctx context.Context, p *proxy.Proxy, brokers []string,
 		}
 	}
 	// Without the other brokers, their listeners open when a client learns about them.
-	for _, node := range t.discover(ctx, brokers[0], cfg) {
+	for _, node := range s.discover(ctx, brokers[0], cfg) {
 		if _, err := p.Open(node); err != nil {
 			return err
 		}
@@ -207,17 +223,17 @@ func (t *traffic) forward(ctx context.Context, p *proxy.Proxy, brokers []string,
 }
 
 // discover returns the addresses of all brokers, or nothing if it cannot ask for them.
-func (t *traffic) discover(ctx context.Context, broker string, cfg client.Config) (all []string) {
+func (s *proxySource) discover(ctx context.Context, broker string, cfg client.Config) (all []string) {
 	ctx, cancel := context.WithTimeout(ctx, discoverTimeout)
 	defer cancel()
 	var nodes []probe.Node
-	s, err := probe.Open(ctx, t.codec, broker, cfg)
+	session, err := probe.Open(ctx, s.codec, broker, cfg)
 	if err == nil {
-		defer s.Close()
-		nodes, err = s.Nodes(ctx)
+		defer session.Close()
+		nodes, err = session.Nodes(ctx)
 	}
 	if err != nil {
-		t.app.Note("could not ask for the addresses of other brokers: %v%s", err, withHint(err))
+		s.app.Note("could not ask for the addresses of other brokers: %v%s", err, withHint(err))
 	}
 	for _, n := range nodes {
 		if n.Addr != "" {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/message"
@@ -107,14 +106,4 @@ func (f *faultFlags) compile(c *message.Codec, o *proxy.Options, page *uiFlags) 
 	o.Learn = requests.Learn
 	o.Faults, err = fault.Compile(c, nil, rules)
 	return err
-}
-
-// countFaults counts the exchanges with faults, so that a rule without effect is noticed.
-func countFaults(n *int, observe func(*capture.Exchange)) func(*capture.Exchange) {
-	return func(x *capture.Exchange) {
-		if x.Request.Comment != "" {
-			*n++
-		}
-		observe(x)
-	}
 }

@@ -44,7 +44,7 @@ func newHosts(f *proxyFlags) (*hosts, error) {
 }
 
 // open listens for the clients of all brokers, and prints the lines for /etc/hosts.
-func (h *hosts) open(ctx context.Context, t *traffic, p *proxy.Proxy, brokers []string, cfg client.Config) error {
+func (h *hosts) open(ctx context.Context, s *proxySource, p *proxy.Proxy, brokers []string, cfg client.Config) error {
 	host, port, err := net.SplitHostPort(brokers[0])
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func (h *hosts) open(ctx context.Context, t *traffic, p *proxy.Proxy, brokers []
 		cfg.TLS.ServerName = host
 	}
 	var lines []string
-	for _, broker := range append(brokers, t.discover(ctx, net.JoinHostPort(ip, port), cfg)...) {
+	for _, broker := range append(brokers, s.discover(ctx, net.JoinHostPort(ip, port), cfg)...) {
 		host, port, err := net.SplitHostPort(broker)
 		if err != nil {
 			return err
@@ -83,9 +83,9 @@ func (h *hosts) open(ctx context.Context, t *traffic, p *proxy.Proxy, brokers []
 			return err
 		}
 	}
-	t.app.Note("clients must have these lines in /etc/hosts; remove them afterwards")
+	s.app.Note("clients must have these lines in /etc/hosts; remove them afterwards")
 	for _, line := range lines {
-		t.app.Tell(line)
+		s.app.Tell(line)
 	}
 	return nil
 }

@@ -3,13 +3,12 @@ package trafficcmd
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/recording"
 )
 
 func (a *app) redactCommand() *cobra.Command {
-	var flags trafficFlags
+	var flags sourceFlags
 	cmd := &cobra.Command{
 		Use:   "redact IN OUT [FILTER]",
 		Short: "copy a capture without secrets and the contents of records",
@@ -24,12 +23,13 @@ kscope capture before you share it.`,
   kscope redact trace.pcap shared.pcapng 'client == "billing"'`,
 		Args: env.ArgCount(2, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			t, err := a.traffic(append(args[:1:1], args[2:]...), &flags)
+			p, err := a.pipeline(append(args[:1:1], args[2:]...), &flags)
 			if err != nil {
 				return err
 			}
-			t.add = func(*row.Row, *capture.Exchange) {}
-			return t.save(cmd.Context(), args[1], false, true)
+			p.record(args[1], recording.Options{Blank: true})
+			_, err = p.run(cmd.Context())
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&flags.keyLog, "keylog", "", keyLogUsage)

@@ -4,22 +4,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
+	"maps"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/dashboard"
+	"github.com/kscope/kscope/internal/traffic/statistics"
+	"github.com/kscope/kscope/internal/traffic/table"
 	"github.com/kscope/kscope/stats"
 )
 
 func (a *app) statsCommand() *cobra.Command {
-	var flags trafficFlags
+	var flags sourceFlags
 	var output string
 	var by []string
 	cmd := &cobra.Command{
@@ -30,10 +30,11 @@ broker took, and which errors it returned, for each API or other field. FILE and
 FILTER are those of kscope capture. FILE can also be a folder with the tables of
 kscope capture -o parquet.
 
-Latencies do not include responses that the broker delayed on purpose, such as
-a Fetch without new data; the column WAITED counts these. P99 needs at least 100
-requests. A request for several topics counts for each of them, with its own
-records and errors.
+Latencies do not include the wait behind earlier requests or for a throttle, nor
+responses that the broker delayed on purpose, such as a Fetch at the end of its
+partitions; the column WAITED counts these. P99 needs at least 100 requests. A
+request for several topics counts for each of them, with its own records and
+errors. Normal steps, such as MEMBER_ID_REQUIRED, do not count as errors.
 
 With -i or stdin, a terminal shows the table while it changes, until the input
 ends or Ctrl-C is pressed. With -o html, the result is a web page with charts of
@@ -43,31 +44,23 @@ everything.`,
   kscope stats trace.pcap -o html > trace.html
   kscope stats trace.pcap --by error,api 'len(errors) > 0'
   tcpdump -i any -s 256 -U -w - port 9092 | kscope stats -`,
-		Args: cobra.ArbitraryArgs, // see traffic
+		Args: cobra.ArbitraryArgs, // see pipeline
 		RunE: func(cmd *cobra.Command, args []string) error {
-			t, release, err := a.comparedTraffic(args, &flags)
+			if err := a.compareWithRelease(); err != nil {
+				return err
+			}
+			p, err := a.pipeline(args, &flags)
 			if err != nil {
 				return err
 			}
-			v := &statsView{app: a, out: a.Out, traffic: t, used: map[string]bool{}}
-			if v.table, err = stats.New(t.codec, by...); err != nil {
+			view, err := statistics.New(p.options.Codec, by...)
+			if err != nil {
 				return fmt.Errorf("--by: %w", err)
 			}
-			if t.add = v.add; output != "html" {
-				t.addSaved = v.addSaved
+			if output == "html" {
+				return a.statsPage(cmd.Context(), p)
 			}
-			v.addresses = t.folder && t.filter == nil && slices.Contains(by, "broker")
-			switch output {
-			case "json":
-				return errors.Join(v.run(cmd.Context()), v.json())
-			case "html":
-				return v.html(cmd.Context(), release)
-			}
-			if t.live && a.OnTerminal() {
-				return v.live(cmd.Context())
-			}
-			err = v.run(cmd.Context())
-			return errors.Join(v.print(a.Out.Width(), 0), err)
+			return a.stats(cmd.Context(), p, view, output)
 		},
 	}
 	env.AddOutput(cmd, &output, []string{"table", "json", "html"})
@@ -77,101 +70,62 @@ everything.`,
 	}
 	cmd.Flags().StringSliceVar(&by, "by", []string{"api"}, "group by these `fields`, separated by commas; kscope capture --fields describes them")
 	env.Complete(cmd, "by", fields)
-	flags.add(cmd)
+	flags.add(a, cmd)
 	return cmd
 }
 
-// statsView shows the statistics of captured traffic.
-type statsView struct {
-	app     *app
-	out     io.Writer
-	traffic *traffic
-	table   *stats.Table
-	seen    capture.Stats // of the whole capture, after the last exchange
-
-	// For tables.
-	saved     int             // exchanges so far
-	used      map[string]bool // addresses of brokers
-	addresses bool            // compare them with those that clients learned
-}
-
-func (v *statsView) add(r *row.Row, _ *capture.Exchange) {
-	v.table.AddRow(v.traffic.rows, r)
-	v.seen = *v.traffic.stats
-}
-
-// run reads the whole source.
-func (v *statsView) run(ctx context.Context) error {
-	err := v.traffic.run(ctx)
-	if v.seen = *v.traffic.stats; err == nil && v.addresses {
-		return v.compareAddresses()
+// stats prints a table or JSON.
+func (a *app) stats(ctx context.Context, p *pipeline, view *statistics.View, output string) error {
+	if p.source.Info().Live && a.OnTerminal() && output == "table" {
+		view.Screen = a.Out
 	}
-	return err
-}
-
-// print writes the summary, the table and the coverage. A width or height of 0 is unlimited.
-func (v *statsView) print(width, height int) error {
-	if v.table.Total.Exchanges == 0 {
-		if v.traffic.filter != nil && v.seen.Exchanges > 0 {
-			v.app.Note("no exchange matches the filter")
-		}
-		return nil
+	p.add(view)
+	if folder, ok := p.source.(*table.Folder); ok && p.options.Filter == nil && slices.Contains(view.Table().By, "broker") {
+		p.compareAddresses(folder.Dir)
 	}
-	text := v.summary(width)
-	after := v.coverage()
-	if len(after) > 0 {
-		after = append([]string{""}, after...)
-	}
-	g := v.grid()
-	if height > 0 {
-		g.Limit(height - len(text) - len(after) - 2)
-	}
-	for _, line := range text {
-		fmt.Fprintln(v.out, prose.Cut(line, width))
-	}
-	fmt.Fprintln(v.out)
-	if err := g.Write(v.out, width); err != nil {
+	s, err := p.run(ctx)
+	if err != nil && s.Empty() {
 		return err
 	}
-	for _, line := range after {
-		fmt.Fprintln(v.out, prose.Cut(line, width))
+	if output == "json" {
+		return errors.Join(err, env.WriteJSON(a.Out, view.JSON()))
 	}
-	return nil
+	if s.Selected == 0 && s.Exchanges > 0 {
+		a.Note("no exchange matches the filter")
+	}
+	return errors.Join(view.Write(a.Out, a.Out.Width(), 0), err)
 }
 
-// summary describes the whole traffic, with a plot of its exchanges over time that fits in
-// a width, unless that is 0.
-func (v *statsView) summary(width int) []string {
-	all := &v.table.Total
-	line := &all.Timeline
-	bins := line.Bins()
-	length := time.Duration(len(bins)) * line.Step()
-	const layout = "15:04:05"
-	from, to, room := line.Start().Format("2006-01-02 "+layout+" "), line.Start().Add(length).Format(" "+layout), len(bins)
-	if width > 0 {
-		room = min(room, max(width-len(from)-len(to), 1))
+// statsPage prints a page with charts.
+func (a *app) statsPage(ctx context.Context, p *pipeline) error {
+	page, err := dashboard.New(p.options.Codec, p.title(), p.release, p.diagnosis())
+	if err != nil {
+		return err
 	}
-	parts := []string{
-		prose.Count(int(all.Exchanges), "request"),
-		row.SizeText(all.Sent) + " sent", row.SizeText(all.Received) + " received", prose.Number(int(all.Failed)) + " with errors",
+	p.add(page)
+	s, err := p.run(ctx)
+	if err != nil && s.Exchanges == 0 {
+		return err
 	}
-	return []string{strings.Join(parts, ", "), from + trend(bins, room) + to}
+	return errors.Join(page.Write(a.Out), err)
 }
 
-// coverage describes what the numbers do not include.
-func (v *statsView) coverage() (lines []string) {
-	s := &v.seen
-	if v.table.Merged > 0 {
-		lines = append(lines, fmt.Sprintf("%s of smaller groups are not shown", prose.Count(int(v.table.Rest.Exchanges), "request")))
+// compareAddresses adds notes about the addresses in tables that clients either learned or used.
+func (p *pipeline) compareAddresses(dir string) {
+	used := map[string]bool{}
+	p.add(traffic.Func{Need: traffic.Heads, Do: func(e *traffic.Event) { used[e.BrokerAddr] = true }})
+	only := func(a, b map[string]bool, what string) {
+		if all := slices.DeleteFunc(slices.Sorted(maps.Keys(a)), func(addr string) bool { return b[addr] }); len(all) > 0 {
+			p.app.Note("%s: %s", what, prose.List(all))
+		}
 	}
-	if s.Lost > 0 {
-		lines = append(lines, fmt.Sprintf("%s of the data was not captured (%s)", prose.Percent(s.Lost, s.Lost+s.Bytes), row.SizeText(s.Lost)))
-	}
-	if s.Partial > 0 {
-		lines = append(lines, prose.CountOf(int(s.Partial), "connection", "connections")+" began before the capture")
-	}
-	if s.Encrypted > 0 {
-		lines = append(lines, prose.CountOf(int(s.Encrypted), "connection", "connections")+" with TLS could not be decrypted")
-	}
-	return lines
+	p.results = append(p.results, func() {
+		learned, err := table.Learned(dir)
+		if err != nil {
+			p.app.Note("the addresses that brokers returned were not compared: %v", err)
+			return
+		}
+		only(learned, used, "brokers returned addresses that no exchange has")
+		only(used, learned, "clients used addresses that no broker returned")
+	})
 }

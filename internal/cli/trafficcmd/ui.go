@@ -7,19 +7,16 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"path/filepath"
 	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/sitecmd"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/live"
-	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/message"
 )
@@ -34,7 +31,7 @@ type uiFlags struct {
 	inject   func(string, fault.Rule) error // see live.Server
 	client   client.Config                  // for requests that the page sends
 
-	service *serviceFlags // may be nil
+	show func(context.Context) error // set by apply
 }
 
 func (f *uiFlags) add(cmd *cobra.Command) {
@@ -46,87 +43,55 @@ func (f *uiFlags) add(cmd *cobra.Command) {
 
 func (f *uiFlags) given() bool { return f.addr != "" || f.terminal }
 
-// store returns a store for the exchanges that t will read.
-func (t *traffic) store() (*live.Store, error) {
-	release, err := t.app.targetRelease()
-	if err != nil {
-		return nil, err
+// apply adds the page or the list on the terminal to a pipeline, if the flags ask for one.
+func (f *uiFlags) apply(p *pipeline, reveal bool) error {
+	if !f.given() {
+		return nil
 	}
-	name := t.source
-	if !t.live {
-		name = filepath.Base(name)
-	}
-	store, err := live.NewStore(t.codec, name, release)
-	if err != nil {
-		return nil, err
-	}
-	store.Live = t.live
-	t.add = func(r *row.Row, x *capture.Exchange) {
-		store.Add(t.rows, r, x)
-		store.Seen(*t.stats)
-	}
-	t.refused = store.Refused
-	t.ended = func(c *capture.Conn) {
-		store.Ended(c)
-		if r, about := encryptedRow(c); r != nil {
-			store.AddRow(r, about)
-		}
-	}
-	return store, nil
-}
-
-// serveLive reads the source, as t.reading does, and shows it on a page or on the terminal until
-// the user ends that. It returns at once if the source cannot be read at all.
-func (t *traffic) serveLive(ctx context.Context, f *uiFlags, file string, reveal bool) error {
-	if f.terminal && !t.app.OnTerminal() {
+	if f.terminal && !p.app.OnTerminal() {
 		return errors.New("--tui needs a terminal")
 	}
-	store, err := t.store()
+	store, err := live.NewStore(p.options.Codec, p.title(), p.release, p.diagnosis())
 	if err != nil {
 		return err
 	}
-	if f.service != nil {
-		stop, err := t.service(f.service)
-		defer stop()
-		if err != nil {
-			return err
+	store.Live = p.source.Info().Live
+	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {
+		if f.terminal {
+			f.show = p.browse(store, reveal)
+		} else {
+			f.show, err = p.app.listen(f, p.options.Codec, store)
 		}
+		return store, err
+	})
+	return nil
+}
+
+// run reads the traffic, and shows it until the user ends that. It returns at once if the source
+// cannot be read at all.
+func (f *uiFlags) run(ctx context.Context, p *pipeline) (s *traffic.Summary, err error) {
+	if err := p.open(); err != nil {
+		return &traffic.Summary{}, err
 	}
-	show := func(ctx context.Context) error { return t.app.serveStore(ctx, f, t.codec, store) }
-	if f.terminal {
-		show = t.browse(store, reveal)
-	}
-	t.interrupts = true
 	ctx, stop := env.UntilInterrupt(ctx)
 	defer stop()
-	serving, end := context.WithCancelCause(ctx)
-	defer end(nil)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		err := t.reading(file, reveal)(ctx)
-		if err != nil && t.stats.Segments == 0 {
-			end(err)
-			return
+		if s, err = p.read(ctx); errors.Is(err, context.Canceled) {
+			err = nil // the user has left before the end of a file
 		}
-		store.Seen(*t.stats)
-		if store.Finish(err); err != nil {
-			t.app.Note("%v", err)
+		if p.notes(s, err); err != nil && s.Empty() {
+			stop()
+		} else if err != nil && !errors.Is(err, env.ErrReported) {
+			p.app.Tell("kscope: " + err.Error())
+			err = env.ErrReported
 		}
 	}()
-	if err = show(serving); ctx.Err() == nil && (err != nil || serving.Err() != nil) {
-		return cmp.Or(err, context.Cause(serving))
-	}
-	stop() // a second interrupt ends the program at once
-	if file != "" {
-		<-done
-		return err
-	}
-	select {
-	case <-done:
-	case <-time.After(env.Grace): // the reader waits for input
-	}
-	return err
+	shown := f.show(ctx)
+	stop()
+	<-done
+	return s, cmp.Or(err, shown)
 }
 
 // reference returns the web reference. It is created in the background, because that takes
@@ -144,32 +109,34 @@ func reference(codec *message.Codec) http.Handler {
 	})
 }
 
-// serveStore serves the page of a store until the context ends.
-func (a *app) serveStore(ctx context.Context, f *uiFlags, codec *message.Codec, store *live.Store) error {
+// listen returns a function that serves the page of a store until the context ends.
+func (a *app) listen(f *uiFlags, codec *message.Codec, store *live.Store) (serve func(context.Context) error, err error) {
 	host, _, err := net.SplitHostPort(f.addr)
 	if err != nil {
-		return fmt.Errorf("--ui: %w", err)
+		return nil, fmt.Errorf("--ui: %w", err)
 	}
 	if ip := net.ParseIP(host); host != "localhost" && !ip.IsLoopback() {
-		return fmt.Errorf("--ui %s: expected an address of this machine, such as 127.0.0.1:8081; use ssh -L to open the page on another one", f.addr)
+		return nil, fmt.Errorf("--ui %s: expected an address of this machine, such as 127.0.0.1:8081; use ssh -L to open the page on another one", f.addr)
 	}
 	page, err := live.NewServer(store, reference(codec))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	page.Client, page.Inject = f.client, f.inject
 	l, err := net.Listen("tcp", f.addr)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	server := env.NewServer(page)
-	if ctx.Err() == nil {
-		fmt.Fprintf(a.Out, "http://%s%s\n", l.Addr(), page.Path())
-	}
-	ended := context.AfterFunc(ctx, func() { server.Close() })
-	defer ended()
-	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-		return err
-	}
-	return nil
+	return func(ctx context.Context) error {
+		server := env.NewServer(page)
+		if ctx.Err() == nil {
+			fmt.Fprintf(a.Out, "http://%s%s\n", l.Addr(), page.Path())
+		}
+		ended := context.AfterFunc(ctx, func() { server.Close() })
+		defer ended()
+		if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+			return err
+		}
+		return nil
+	}, nil
 }

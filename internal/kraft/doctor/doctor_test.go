@@ -140,7 +140,7 @@ func TestRules(t *testing.T) {
 		var got []string
 		for _, f := range e.Findings() {
 			got = append(got, f.Rule)
-			if text := f.Text + f.Evidence + f.Remedy; strings.ContainsAny(text, "{}%") || f.Evidence == "" {
+			if text := f.Text + f.Evidence[0] + f.Remedy; strings.ContainsAny(text, "{}%") || f.Evidence[0] == "" {
 				t.Errorf("%s: %+v", f.Rule, f)
 			}
 		}

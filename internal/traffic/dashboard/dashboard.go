@@ -1,17 +1,15 @@
 package dashboard
 
 import (
-	"net/netip"
-
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/traffic/row"
-	"github.com/kscope/kscope/internal/traffic/rules"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
 )
 
-// Page collects what a page shows. It is not safe for concurrent use.
+// Page collects what a page shows. It is a traffic.Sink, and not safe for concurrent use.
 type Page struct {
 	Source   string        // name of the capture
 	Coverage []string      // what the numbers do not include
@@ -20,12 +18,12 @@ type Page struct {
 	codec                                        *message.Codec
 	release                                      catalog.Release
 	apis, versions, writes, reads, errors, hosts *stats.Table
-	findings                                     *rules.Report
+	findings                                     finding.Source
 }
 
 // New returns an empty Page. Clients are compared with a release of Kafka.
-func New(c *message.Codec, source string, release catalog.Release) (*Page, error) {
-	p := &Page{Source: source, codec: c, release: release, findings: rules.New(c, release)}
+func New(c *message.Codec, source string, release catalog.Release, found finding.Source) (*Page, error) {
+	p := &Page{Source: source, codec: c, release: release, findings: found}
 	for table, by := range map[**stats.Table][]string{
 		&p.apis: {"api"}, &p.versions: {"software", "api", "version"}, &p.errors: {"error", "api", "client"},
 		&p.writes: {"client", "topic"}, &p.reads: {"client", "topic"}, &p.hosts: {"client"},
@@ -38,31 +36,31 @@ func New(c *message.Codec, source string, release catalog.Release) (*Page, error
 	return p, nil
 }
 
-// Add adds the exchange that rows has read last, and its row.
-func (p *Page) Add(rows *row.Reader, r *row.Row, x *capture.Exchange) {
-	p.findings.Add(rows, r, x)
-	p.apis.AddRow(rows, r)
-	if x.Request.Frame != nil {
-		p.versions.AddRow(rows, r)
-		p.hosts.AddRow(rows, r)
+// Needs implements traffic.Sink.
+func (p *Page) Needs() traffic.Need { return traffic.Bodies | traffic.Messages }
+
+// Add implements traffic.Sink.
+func (p *Page) Add(r *traffic.Event) error {
+	p.apis.AddWeighted(r, &r.Row, r.Weight)
+	if r.Exchange.Request.Frame != nil {
+		p.versions.AddWeighted(r, &r.Row, r.Weight)
+		p.hosts.AddWeighted(r, &r.Row, r.Weight)
 	}
-	if len(r.Error) > 0 {
-		p.errors.AddRow(rows, r)
+	if r.Failed() {
+		p.errors.AddWeighted(r, &r.Row, r.Weight)
 	}
 	wait, _ := p.codec.Catalog.Wait(r.API)
 	switch {
 	case wait.Empty: // an API that waits for records reads them
-		p.reads.AddRow(rows, r)
+		p.reads.AddWeighted(r, &r.Row, r.Weight)
 	case r.Batches > 0:
-		p.writes.AddRow(rows, r)
+		p.writes.AddWeighted(r, &r.Row, r.Weight)
 	}
+	return nil
 }
 
-// Findings returns the problems, the most severe ones first.
-func (p *Page) Findings() []rules.Finding { return p.findings.Findings() }
-
-// Refused adds an attempt to open a connection that failed.
-func (p *Page) Refused(client, server netip.AddrPort) { p.findings.Refused(client, server) }
-
-// Ended adds a connection that has ended.
-func (p *Page) Ended(c *capture.Conn) { p.findings.Ended(c) }
+// Close implements traffic.Sink.
+func (p *Page) Close(s *traffic.Summary) error {
+	p.Coverage, p.Seen = s.Coverage(), s.Stats
+	return nil
+}

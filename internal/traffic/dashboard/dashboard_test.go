@@ -8,11 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic/dashboard"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/message"
 )
 
@@ -20,18 +19,12 @@ var codec = message.New(catalog.Builtin(), "")
 
 func render(t *testing.T, r *synth.Recorder) string {
 	t.Helper()
-	page, err := dashboard.New(codec, "<trace>.pcap", "4.4")
+	report := rules.New(codec, "4.4")
+	page, err := dashboard.New(codec, "<trace>.pcap", "4.4", report)
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows, line := row.NewReader(codec), row.Row{}
-	page.Seen = r.Exchanges(codec, func(a *capture.Assembler) {
-		a.Refused = page.Refused
-		a.Done = func(x *capture.Exchange) {
-			rows.Read(&line, x)
-			page.Add(rows, &line, x)
-		}
-	})
+	r.Run(t, codec, report, page)
 	var b bytes.Buffer
 	if err := page.Write(&b); err != nil {
 		t.Fatal(err)

@@ -6,9 +6,9 @@ import (
 	"io"
 	"time"
 
+	"github.com/kscope/kscope/internal/finding"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic/row"
-	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/stats"
 	"github.com/kscope/kscope/view"
 )
@@ -40,7 +40,7 @@ type data struct {
 	Topics        []*Topic
 	Software      []*software
 	Failures      []*failure
-	Findings      [][]rules.Finding // by rule and remedy
+	Findings      []finding.Incident
 	Problems      int
 	Worst         string // how many problems have the highest severity
 	Release       string
@@ -85,19 +85,15 @@ func (p *Page) Write(w io.Writer) error {
 	return t.Execute(w, d)
 }
 
-// problems groups findings with the same remedy.
-func (d *data) problems(all []rules.Finding) {
-	d.Problems = len(all)
+// problems sets the findings.
+func (d *data) problems(all []finding.Finding) {
+	d.Findings = finding.Incidents(all)
+	d.Problems = len(d.Findings)
 	worst := 0
-	for i, f := range all {
-		if f.Severity == all[0].Severity {
+	for i := range d.Findings {
+		if d.Findings[i].Severity == all[0].Severity {
 			worst++
 		}
-		if i == 0 || all[i-1].Remedy != f.Remedy {
-			d.Findings = append(d.Findings, nil)
-		}
-		last := len(d.Findings) - 1
-		d.Findings[last] = append(d.Findings[last], f)
 	}
 	if len(all) > 0 {
 		d.Worst = prose.Count(worst, all[0].Severity.String())

@@ -62,8 +62,8 @@ func newCharts(s *selected) *charts {
 		if e.At.After(last) {
 			last = e.At
 		}
-		if e.Wait == "" && e.Time > 0 {
-			low, high = min(low, e.Time), max(high, e.Time)
+		if latency, ok := e.Latency(); ok {
+			low, high = min(low, latency), max(high, latency)
 		}
 	}
 	if first.IsZero() {
@@ -117,9 +117,10 @@ func (c *charts) fill(s *selected, start time.Time, step time.Duration) {
 		at := e.At.Sub(start)
 		bin := &c.Bins[at/step]
 		bin[0]++
-		failed := min(len(e.Error), 1)
+		failed := min(len(e.Failure), 1)
 		bin[1] += failed
-		if e.Wait != "" || e.Time <= 0 {
+		latency, ok := e.Latency()
+		if !ok {
 			continue
 		}
 		api, ok := index[e.API]
@@ -127,7 +128,7 @@ func (c *charts) fill(s *selected, start time.Time, step time.Duration) {
 			api = mostAPIs
 		}
 		x := int(at * pointsPerBin / step)
-		y := int((math.Log10(float64(e.Time)) - float64(c.Low)) / float64(c.High-c.Low) * levels)
+		y := int((math.Log10(float64(latency)) - float64(c.Low)) / float64(c.High-c.Low) * levels)
 		if cell := ((x*levels+y)*(mostAPIs+1)+api)*2 + failed; !seen[cell] {
 			seen[cell] = true
 			c.Points = append(c.Points, [4]int{x, y, api, failed})

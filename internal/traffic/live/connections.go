@@ -63,7 +63,7 @@ func (s *connections) of(c *capture.Conn) *connection {
 func (s *connections) add(r *row.Row, c *capture.Conn) {
 	x := s.of(c)
 	x.Exchanges++
-	x.Failed += int64(min(len(r.Error), 1))
+	x.Failed += int64(min(len(r.Failure), 1))
 	x.Sent, x.Received = x.Sent+int64(r.Sent), x.Received+int64(r.Received)
 	if x.Last.Before(r.At) {
 		x.Last = r.At

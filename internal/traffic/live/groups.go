@@ -21,7 +21,7 @@ type group struct {
 	Name       string
 	Exchanges  int64
 	Failed     int64
-	Rebalances int64 // as seen by the client that joined most often
+	Rebalances int64
 	Members    []*member
 	More       int // members that are not shown
 }
@@ -31,8 +31,7 @@ type member struct {
 	Client string
 	Events []event
 
-	joins int64
-	last  event
+	last event
 }
 
 // event is a request about a group on the timeline.
@@ -83,7 +82,10 @@ func newTimelines(s *selected) *timelines {
 				t.Groups = append(t.Groups, g)
 			}
 			g.Exchanges++
-			g.Failed += int64(min(len(e.Error), 1))
+			g.Failed += int64(min(len(e.Failure), 1))
+			if e.Rebalance {
+				g.Rebalances++
+			}
 			t.add(g, members, &e.Row)
 		}
 	}
@@ -110,11 +112,7 @@ func (t *timelines) add(g *group, members map[[2]string]*member, r *row.Row) {
 		members[[2]string{g.Name, r.Client}] = m
 		g.Members = append(g.Members, m)
 	}
-	if kind == "join" {
-		m.joins++
-		g.Rebalances = max(g.Rebalances, m.joins)
-	}
-	if len(r.Error) > 0 {
+	if r.Failed() {
 		kind = "failed"
 	}
 	position := func(at time.Time) int {

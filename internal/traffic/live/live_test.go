@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic/live"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/message"
 )
 
@@ -23,15 +24,17 @@ var codec = message.New(catalog.Builtin(), "")
 
 // page is a running page for a test.
 type page struct {
-	t     *testing.T
-	store *live.Store
-	url   string // ends with the token and a slash
+	t      *testing.T
+	store  *live.Store
+	report *rules.Report
+	url    string // ends with the token and a slash
 }
 
 // open serves the exchanges that a function records.
 func open(t *testing.T, set func(*live.Store), record func(*synth.Recorder)) *page {
 	t.Helper()
-	store, err := live.NewStore(codec, "trace.pcap", "4.4")
+	report := rules.New(codec, "4.4")
+	store, err := live.NewStore(codec, "trace.pcap", "4.4", report)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +47,7 @@ func open(t *testing.T, set func(*live.Store), record func(*synth.Recorder)) *pa
 	}
 	s := httptest.NewServer(v)
 	t.Cleanup(s.Close)
-	p := &page{t, store, s.URL + v.Path()}
+	p := &page{t, store, report, s.URL + v.Path()}
 	p.record(record)
 	return p
 }
@@ -53,14 +56,7 @@ func open(t *testing.T, set func(*live.Store), record func(*synth.Recorder)) *pa
 func (p *page) record(write func(*synth.Recorder)) {
 	r := &synth.Recorder{}
 	write(r)
-	rows, line := row.NewReader(codec), row.Row{}
-	r.Exchanges(codec, func(a *capture.Assembler) {
-		a.Ended = p.store.Ended
-		a.Done = func(x *capture.Exchange) {
-			rows.Read(&line, x)
-			p.store.Add(rows, &line, x)
-		}
-	})
+	r.Run(p.t, codec, p.report, p.store)
 }
 
 func (p *page) get(address string, parameters ...string) (status int, body string) {
@@ -104,15 +100,15 @@ func (p *page) rows(filter string, from int) (first int, all []string) {
 func shop(t *testing.T, r *synth.Recorder) {
 	a := r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
 	a.Call("Metadata", 12, `{"topics":[{"name":"orders"}]}`, `{"topics":[{"name":"orders"}]}`)
-	a.Call("Heartbeat", 4, `{"groupId":"mail"}`, `{"errorCode":27}`)
+	a.Call("Heartbeat", 4, `{"groupId":"mail"}`, `{"errorCode":16}`)
 	a.Call("Fetch", 12, `{"topics":[{"topic":"orders","partitions":[{"partition":0}]}]}`, `{"responses":[]}`)
 }
 
 func TestRows(t *testing.T) {
 	p := open(t, nil, func(r *synth.Recorder) { shop(t, r) })
 	for filter, want := range map[string][]string{
-		"":                  {"1 Metadata orders", "2 Heartbeat group mail failed REBALANCE_IN_PROGRESS", "3 Fetch orders/0 at 0 waited waited for data"},
-		`len(errors) > 0`:   {"2 Heartbeat group mail failed REBALANCE_IN_PROGRESS"},
+		"":                  {"1 Metadata orders", "2 Heartbeat group mail failed NOT_COORDINATOR", "3 Fetch orders/0 at 0 waited waited for data"},
+		`len(errors) > 0`:   {"2 Heartbeat group mail failed NOT_COORDINATOR"},
 		`api == "Metadata"`: {"1 Metadata orders"},
 		`time < date("2020-01-01T00:00:00.001002Z")`: nil,
 	} {
@@ -232,14 +228,15 @@ func TestPanels(t *testing.T) {
 	p := open(t, nil, func(r *synth.Recorder) {
 		shop(t, r)
 		a := r.App(t, codec, "mail", "10.0.0.6:50001", "10.0.0.9:9092")
-		a.Call("JoinGroup", 7, `{"groupId":"mail"}`, `{}`)
+		a.Call("JoinGroup", 7, `{"groupId":"mail"}`, `{"generationId":1}`)
+		a.Call("JoinGroup", 7, `{"groupId":"mail"}`, `{"generationId":2}`)
 		a.Call("Produce", 2, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":[{"records":[{"value":"QUJD"}]}]}]}]}`, `{}`)
 	})
 	for name, want := range map[string][]string{
 		"connections": {`data-filter="connection == 2"`, "Fetch <b>12</b>", "10.0.0.6:50001"},
 		"topics":      {`data-filter="topic == &#34;orders&#34;"`, "mail"},
 		"groups":      {`data-filter="group == &#34;mail&#34;"`, `class="join"`, `class="failed"`, "1 rebalance"},
-		"problems":    {"which Kafka 4.4 does not support", `data-filter="number in [5]"`},
+		"problems":    {"which Kafka 4.4 does not support", `data-filter="number in [6]"`},
 	} {
 		status, body := p.get("panel", "name", name)
 		for _, text := range want {

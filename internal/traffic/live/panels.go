@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -12,10 +13,10 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/finding"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic/dashboard"
 	"github.com/kscope/kscope/internal/traffic/row"
-	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/stats"
 )
 
@@ -27,7 +28,7 @@ var panels = map[string]func(*Server, *selected) any{
 	"connections": func(v *Server, _ *selected) any { return v.store.connections() },
 	"topics":      func(v *Server, _ *selected) any { return v.store.topics() },
 	"groups":      func(_ *Server, s *selected) any { return newTimelines(s) },
-	"problems":    func(v *Server, _ *selected) any { return v.store.problems() },
+	"problems":    func(v *Server, _ *selected) any { return finding.Incidents(v.store.report.Findings()) },
 }
 
 // panel writes a tab of the page.
@@ -49,26 +50,12 @@ func (s *Store) connections() []connection {
 	return s.conns.list(mostConnections)
 }
 
-// The statistics sort their groups when they are read, so these methods need the whole lock.
+// The statistics sort their groups when they are read, so this method needs the whole lock.
 
 func (s *Store) topics() []*dashboard.Topic {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.report.Topics()
-}
-
-// problems returns the findings. Those with the same remedy belong together.
-func (s *Store) problems() (all [][]rules.Finding) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, f := range s.report.Findings() {
-		if last := len(all) - 1; last >= 0 && all[last][0].Remedy == f.Remedy {
-			all[last] = append(all[last], f)
-		} else {
-			all = append(all, []rules.Finding{f})
-		}
-	}
-	return all
+	return s.page.Topics()
 }
 
 // countEvery is the interval at which problems are counted, because that takes longer than to
@@ -80,7 +67,7 @@ func (s *Store) counted() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now(); now.Sub(s.count.at) > countEvery || s.ended && s.count.changes != s.changes {
-		s.count = count{now, s.changes, len(s.report.Findings())}
+		s.count = count{now, s.changes, len(finding.Incidents(s.report.Findings()))}
 	}
 	return s.count.problems
 }
@@ -96,8 +83,7 @@ type count struct {
 func (v *Server) statistics(w http.ResponseWriter, _ *http.Request) {
 	var b bytes.Buffer
 	v.store.mu.Lock()
-	v.store.report.Seen = v.store.seen
-	err := v.store.report.Write(&b)
+	err := errors.Join(v.store.page.Close(&v.store.seen), v.store.page.Write(&b))
 	v.store.mu.Unlock()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
@@ -155,7 +141,7 @@ func functions() template.FuncMap {
 }
 
 // evidence returns a filter for the exchanges of a finding, or "".
-func evidence(f rules.Finding) string {
+func evidence(f finding.Finding) string {
 	var numbers []string
 	for _, n := range f.Exchanges {
 		numbers = append(numbers, strconv.Itoa(n))

@@ -72,13 +72,13 @@ func list(e *entry, number int, slow map[string]time.Duration) listed {
 // state returns why a row stands out, or "".
 func state(r *row.Row, slow map[string]time.Duration) string {
 	switch {
-	case len(r.Error) > 0:
+	case r.Failed():
 		return "failed"
 	case r.Outcome == string(exchange.Lost):
 		return "lost"
 	case r.Wait != "":
 		return "waited"
-	case slow[r.API] > 0 && r.Time >= slow[r.API]:
+	case slow[r.API] > 0 && r.Service > slow[r.API]:
 		return "slow"
 	}
 	return ""

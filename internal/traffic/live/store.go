@@ -10,8 +10,10 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/dashboard"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
 )
@@ -24,7 +26,7 @@ const (
 	maxAbout         = 400     // bytes of the description in the list
 )
 
-// Store keeps the last exchanges. It is safe for concurrent use.
+// Store keeps the last exchanges. It is a traffic.Sink, and safe for concurrent use.
 type Store struct {
 	// MaxExchanges is the number of exchanges to keep. It must not change after the first
 	// call of Add.
@@ -36,6 +38,7 @@ type Store struct {
 
 	codec  *message.Codec
 	source string
+	report *rules.Report
 
 	mu      sync.RWMutex // for everything below
 	entries []*entry     // never changed in place, so that readers can keep a slice of it
@@ -46,8 +49,8 @@ type Store struct {
 	recent  map[subject]*entry // the last entry of each connection and API
 	usual   map[string]*stats.Histogram
 	conns   connections
-	report  *dashboard.Page
-	seen    capture.Stats
+	page    *dashboard.Page
+	seen    traffic.Summary
 	count   count
 	ended   bool
 	err     error
@@ -75,72 +78,71 @@ type subject struct {
 // maxRecent bounds Store.recent.
 const maxRecent = 1 << 14
 
-// NewStore returns an empty Store. Source is the name of the capture. Findings compare
-// clients with a release of Kafka.
-func NewStore(c *message.Codec, source string, release catalog.Release) (*Store, error) {
-	report, err := dashboard.New(c, source, release)
+// NewStore returns an empty Store. Source is the name of the capture. Its statistics compare
+// clients with a release of Kafka. The report must receive the same traffic.
+func NewStore(c *message.Codec, source string, release catalog.Release, report *rules.Report) (*Store, error) {
+	page, err := dashboard.New(c, source, release, report)
 	return &Store{
-		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, report: report,
+		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, page: page, report: report,
 		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
 	}, err
 }
 
-// Add adds the exchange that rows has read last, and its row. It copies what it keeps.
-func (s *Store) Add(rows *row.Reader, r *row.Row, x *capture.Exchange) {
-	e := &entry{Row: *r, about: shorten(rows.Summary(nil)), conn: x.Conn, messages: keep(&x.Exchange)}
+// Needs implements traffic.Sink.
+func (s *Store) Needs() traffic.Need { return traffic.Everything }
+
+// Add adds an exchange. It copies what it keeps.
+func (s *Store) Add(x *traffic.Event) error {
+	e := &entry{Row: x.Row, about: shorten(x.AppendSummary(nil)), conn: x.Exchange.Conn, messages: keep(&x.Exchange.Exchange)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.report.Add(rows, r, x)
-	s.conns.add(r, x.Conn)
-	if r.Wait == "" && r.Time > 0 {
-		h := s.usual[r.API]
+	s.conns.add(&x.Row, x.Exchange.Conn)
+	if latency, ok := x.Latency(); ok {
+		h := s.usual[x.API]
 		if h == nil {
 			h = &stats.Histogram{}
-			s.usual[r.API] = h
+			s.usual[x.API] = h
 		}
-		h.Add(int64(r.Time), 1)
+		h.Add(int64(latency), x.Weight)
 	}
 	s.share(e)
 	s.append(e)
+	return s.page.Add(x)
 }
 
-// AddRow adds a row without messages, such as that of an encrypted connection.
-func (s *Store) AddRow(r *row.Row, about string) {
+// Refused implements traffic.ConnSink.
+func (s *Store) Refused(_, _ netip.AddrPort, _ time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.append(&entry{Row: *r, about: shorten([]byte(about))})
-}
-
-// Refused adds an attempt to open a connection that failed. See capture.Assembler.
-func (s *Store) Refused(client, server netip.AddrPort) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.report.Refused(client, server)
 	s.changes++
 }
 
-// Ended adds the end of a connection. See capture.Assembler.
+// Ended adds the end of a connection. One whose exchanges are unknown because of TLS gets a row.
 func (s *Store) Ended(c *capture.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.report.Ended(c)
 	s.conns.end(c)
 	s.changes++
+	if r, about := row.Encrypted(c); r != nil {
+		s.append(&entry{Row: *r, about: shorten([]byte(about))})
+	}
 }
 
-// Seen sets the statistics of the whole source, also of the parts without exchanges.
-func (s *Store) Seen(all capture.Stats) {
+// Tick implements traffic.Ticker.
+func (s *Store) Tick(all *traffic.Summary) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.seen = all
+	s.seen = *all
+	return nil
 }
 
-// Finish reports the end of the source. The error explains why it ended early.
-func (s *Store) Finish(err error) {
+// Close reports the end of the source. The page can still be served.
+func (s *Store) Close(all *traffic.Summary) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.ended, s.err = true, err
+	s.seen, s.ended, s.err = *all, true, all.Err
 	s.changes++
+	return nil
 }
 
 // keep returns a copy of the messages of an exchange without the end of very long ones.
@@ -179,7 +181,7 @@ func (s *Store) share(e *entry) {
 	}
 	e.Topic, e.Group, e.Transaction = names(e.Topic, last.Topic), names(e.Group, last.Group), names(e.Transaction, last.Transaction)
 	e.Detail, e.Error, e.Inferred = names(e.Detail, last.Detail), names(e.Error, last.Error), names(e.Inferred, last.Inferred)
-	e.Clients, e.Brokers = names(e.Clients, last.Clients), names(e.Brokers, last.Brokers)
+	e.Clients, e.Brokers, e.Failure = names(e.Clients, last.Clients), names(e.Brokers, last.Brokers), names(e.Failure, last.Failure)
 	if slices.Equal(e.Partition, last.Partition) {
 		e.Partition = last.Partition
 	} else {
@@ -270,22 +272,15 @@ func (s *Store) mark(number int, marked bool, comment string) bool {
 	return true
 }
 
-// slowFactor is how much longer than the median of its API a slow response takes, and
-// leastSlow how long it takes at least.
-const (
-	slowFactor = 10
-	leastSlow  = 5 * time.Millisecond
-	leastUsual = 20 // responses that the median needs
-)
-
-// slow returns the durations from which on responses of each API are slow.
+// slow returns the latencies above which responses of each API are slow.
 func (s *Store) slow() map[string]time.Duration {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	all := make(map[string]time.Duration, len(s.usual))
 	for api, h := range s.usual {
-		if median, ok := h.Percentile(50); ok && h.Count >= leastUsual {
-			all[api] = max(slowFactor*time.Duration(median), leastSlow)
+		median, _ := h.Percentile(50)
+		if limit, ok := row.SlowAbove(time.Duration(median), h.Count); ok {
+			all[api] = limit
 		}
 	}
 	return all

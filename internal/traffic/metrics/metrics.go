@@ -2,21 +2,24 @@ package metrics
 
 import (
 	"net/http"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Metrics are the metrics of captured exchanges. Add is not safe for concurrent use.
+// Metrics are the metrics of captured exchanges. They are a traffic.Sink. Add is not safe for concurrent use.
 type Metrics struct {
 	registry                 *prometheus.Registry
 	requests, sent, received *prometheus.CounterVec
 	errors                   *prometheus.CounterVec
-	latency                  *prometheus.HistogramVec
-	missing                  prometheus.Counter
+	latency                  *latencies
+	missing, rebalances      prometheus.Counter
+	dropped, weight          atomic.Int64 // of the source
 	apis                     map[string]*api
 }
 
@@ -24,41 +27,32 @@ type Metrics struct {
 type api struct {
 	requests, sent, received prometheus.Counter
 	errors                   map[string]prometheus.Counter
-	latency                  prometheus.Observer
+	latency                  *histogram
 }
 
-// buckets are the limits of latencies in seconds: each one is twice the last.
-var buckets = prometheus.ExponentialBuckets(0.00025, 2, 16)
-
-// New returns Metrics without exchanges.
-func New() *Metrics {
+// New returns Metrics without exchanges, which also show the findings of a source.
+func New(found finding.Source) *Metrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
 	m := &Metrics{
 		registry: prometheus.NewRegistry(), apis: map[string]*api{},
-		requests: counter("kscope_requests_total", "Requests, also those without a response.", "api"),
-		sent:     counter("kscope_request_bytes_total", "Size of requests.", "api"),
-		received: counter("kscope_response_bytes_total", "Size of responses.", "api"),
-		errors:   counter("kscope_errors_total", "Responses that contain an error.", "api", "error"),
-		latency: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "kscope_latency_seconds", Help: "Time until the response, without those that were delayed on purpose.", Buckets: buckets,
-		}, []string{"api"}),
-		missing: prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_missing_bytes_total", Help: "Bytes of messages that were not captured."}),
+		requests:   counter("kscope_requests_total", "Requests, also those without a response.", "api"),
+		sent:       counter("kscope_request_bytes_total", "Size of requests.", "api"),
+		received:   counter("kscope_response_bytes_total", "Size of responses.", "api"),
+		errors:     counter("kscope_errors_total", "Responses that contain an error, other than normal steps of the protocol.", "api", "error"),
+		latency:    newLatencies(),
+		rebalances: prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_rebalances_total", Help: "New generations and epochs of groups."}),
+		missing:    prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_missing_bytes_total", Help: "Bytes of messages that were not captured."}),
 	}
-	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing,
+	m.weight.Store(1)
+	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing, m.rebalances, newFindings(found),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "kscope_dropped_packets_total", Help: "Packets that were not captured, because kscope was too slow."},
+			func() float64 { return float64(m.dropped.Load()) }),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "kscope_sampled_ratio", Help: "Share of connections that are captured."},
+			func() float64 { return 1 / float64(m.weight.Load()) }),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), collectors.NewGoCollector())
 	return m
-}
-
-// Count adds a counter whose value comes from a function, which can be called concurrently.
-func (m *Metrics) Count(name, help string, value func() float64) {
-	m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help}, value))
-}
-
-// Gauge is like Count for a value that can decrease.
-func (m *Metrics) Gauge(name, help string, value func() float64) {
-	m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value))
 }
 
 // Handler returns the page that Prometheus reads.
@@ -80,25 +74,38 @@ func bounded[V any](known map[string]V, label string, most int) string {
 	return label
 }
 
-// Add adds an exchange that represents a number of them.
-func (m *Metrics) Add(r *row.Row, weight int64) {
+// Needs implements traffic.Sink.
+func (m *Metrics) Needs() traffic.Need { return traffic.Bodies }
+
+// Tick implements traffic.Ticker.
+func (m *Metrics) Tick(s *traffic.Summary) error {
+	m.dropped.Store(int64(s.Dropped))
+	m.weight.Store(max(s.Weight, 1))
+	return nil
+}
+
+// Close implements traffic.Sink.
+func (m *Metrics) Close(s *traffic.Summary) error { return m.Tick(s) }
+
+// Add implements traffic.Sink.
+func (m *Metrics) Add(r *traffic.Event) error {
 	label := bounded(m.apis, r.API, maxAPIs)
 	a := m.apis[label]
 	if a == nil {
 		a = &api{
 			requests: m.requests.WithLabelValues(label), sent: m.sent.WithLabelValues(label), received: m.received.WithLabelValues(label),
-			errors: map[string]prometheus.Counter{}, latency: m.latency.WithLabelValues(label),
+			errors: map[string]prometheus.Counter{}, latency: m.latency.of(label),
 		}
 		m.apis[label] = a
 	}
-	n := float64(weight)
+	n := float64(r.Weight)
 	a.requests.Add(n)
 	a.sent.Add(n * float64(r.Sent))
 	a.received.Add(n * float64(r.Received))
 	if r.Missing > 0 {
 		m.missing.Add(n * float64(r.Missing))
 	}
-	for _, name := range r.Error {
+	for _, name := range r.Failure {
 		name = bounded(a.errors, name, maxErrors)
 		counter := a.errors[name]
 		if counter == nil {
@@ -107,9 +114,11 @@ func (m *Metrics) Add(r *row.Row, weight int64) {
 		}
 		counter.Add(n)
 	}
-	if r.Wait == "" && r.Time > 0 {
-		for range weight {
-			a.latency.Observe(r.Time.Seconds())
-		}
+	if r.Rebalance { // each member sees it, so that it has no weight
+		m.rebalances.Inc()
 	}
+	if latency, ok := r.Latency(); ok {
+		m.latency.add(a.latency, latency.Seconds(), r.Weight)
+	}
+	return nil
 }

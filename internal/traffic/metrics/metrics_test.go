@@ -6,16 +6,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/metrics"
 	"github.com/kscope/kscope/internal/traffic/row"
 )
 
 func TestMetrics(t *testing.T) {
-	m := metrics.New()
-	m.Count("kscope_dropped_packets_total", "Test.", func() float64 { return 7 })
-	m.Add(&row.Row{API: "Fetch", Sent: 100, Received: 2000, Time: 3 * time.Millisecond}, 1)
-	m.Add(&row.Row{API: "Fetch", Sent: 100, Time: time.Second, Wait: "waited for data"}, 1) // has no latency
-	m.Add(&row.Row{API: "Produce", Sent: 10, Time: time.Millisecond, Error: row.Names{"NOT_LEADER_OR_FOLLOWER"}}, 4)
+	m := metrics.New(found{{Rule: "throttled"}, {Rule: "throttled"}})
+	m.Tick(&traffic.Summary{Dropped: 7})
+	m.Add(&traffic.Event{Row: row.Row{API: "Fetch", Sent: 100, Received: 2000, Service: 3 * time.Millisecond}, Weight: 1})
+	m.Add(&traffic.Event{Row: row.Row{API: "Fetch", Sent: 100, Service: time.Second, Wait: "waited for data"}, Weight: 1}) // has no latency
+	m.Add(&traffic.Event{Row: row.Row{API: "Produce", Sent: 10, Service: time.Millisecond, Failure: row.Names{"NOT_LEADER_OR_FOLLOWER"}}, Weight: 4})
 	page := httptest.NewRecorder()
 	m.Handler().ServeHTTP(page, httptest.NewRequest("GET", "/metrics", nil))
 	for _, want := range []string{
@@ -28,9 +30,14 @@ func TestMetrics(t *testing.T) {
 		`kscope_latency_seconds_bucket{api="Fetch",le="0.004"} 1`,
 		`kscope_latency_seconds_bucket{api="Fetch",le="0.002"} 0`,
 		`kscope_dropped_packets_total 7`,
+		`kscope_findings{rule="throttled",severity="notice"} 2`,
 	} {
 		if !strings.Contains(page.Body.String(), "\n"+want+"\n") {
 			t.Errorf("no line %s", want)
 		}
 	}
 }
+
+type found []finding.Finding
+
+func (f found) Findings() []finding.Finding { return f }

@@ -63,7 +63,7 @@ func isLocal(host string) bool {
 
 // addresses calls add for each address that the client learned from a response.
 func (e *event) addresses(add func(host string, port int)) {
-	m := e.rows.Message(true)
+	m := e.Message(true)
 	for i := range m.Addresses {
 		if a := &m.Addresses[i]; len(a.Host) > 0 {
 			add(string(a.Host), int(a.Port))

@@ -29,7 +29,7 @@ func failingRequests(_ *Report, t *tally) watcher {
 			return
 		}
 		if name := e.failure(); name != "" {
-			t.hit(accusation{e.client, name}, e.API, e.Number, e.At)
+			t.weighted(accusation{e.client, name}, e.API, e.Number, e.At, int(e.Weight))
 		} else {
 			t.clear(e.client)
 		}

@@ -9,11 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/finding"
 	"github.com/kscope/kscope/internal/testkit/certs"
 	"github.com/kscope/kscope/internal/testkit/synth"
-	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/message"
 )
@@ -21,16 +20,9 @@ import (
 var codec = message.New(catalog.Builtin(), "")
 
 // report returns the findings in recorded traffic.
-func report(r *synth.Recorder) []rules.Finding {
-	rows, line := row.NewReader(codec), row.Row{}
+func report(t *testing.T, r *synth.Recorder) []finding.Finding {
 	found := rules.New(codec, "4.4")
-	r.Exchanges(codec, func(a *capture.Assembler) {
-		a.Refused, a.Ended = found.Refused, found.Ended
-		a.Done = func(x *capture.Exchange) {
-			rows.Read(&line, x)
-			found.Add(rows, &line, x)
-		}
-	})
+	r.Run(t, codec, found)
 	return found.Findings()
 }
 
@@ -306,8 +298,8 @@ func TestRules(t *testing.T) {
 			} else {
 				test.clean(s)
 			}
-			found := report(s.r)
-			i := slices.IndexFunc(found, func(f rules.Finding) bool { return f.Rule == test.rule })
+			found := report(t, s.r)
+			i := slices.IndexFunc(found, func(f finding.Finding) bool { return f.Rule == test.rule })
 			if i >= 0 != bad {
 				t.Errorf("%s: found %v, want %v in %+v", test.rule, i >= 0, bad, found)
 			} else if bad && (found[i].Text != test.text || found[i].Count == 0 || found[i].Remedy == "") {

@@ -4,63 +4,27 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strconv"
+	"sync"
+	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/message"
 )
 
-// Severity is the importance of a Finding.
-type Severity int
-
-// The severities.
-const (
-	Notice  Severity = iota // a setting that could be better
-	Warning                 // it costs time, or data in some cases
-	Error                   // requests fail, or will fail
-)
-
-// String returns the name of the severity.
-func (s Severity) String() string { return [...]string{"notice", "warning", "error"}[s] }
-
-// Finding is a problem in captured traffic.
-type Finding struct {
-	Rule      string
-	Severity  Severity
-	Text      string // what happened
-	Remedy    string
-	Count     int   // exchanges that show it, or connections if Exchanges is empty
-	Exchanges []int // numbers of the first ones
-}
-
-// Evidence lists the exchanges of a finding: "exchanges 1, 5 and 7 more".
-func (f *Finding) Evidence() string {
-	if len(f.Exchanges) == 0 {
-		return prose.Count(f.Count, "connection")
-	}
-	var numbers []string
-	for _, n := range f.Exchanges {
-		numbers = append(numbers, strconv.Itoa(n))
-	}
-	if more := f.Count - len(numbers); more > 0 && len(numbers) == maxNumbers {
-		numbers = append(numbers, prose.Number(more)+" more")
-	}
-	if len(numbers) == 1 {
-		return "exchange " + numbers[0]
-	}
-	return "exchanges " + prose.List(numbers)
-}
-
-// Report collects findings. It is not safe for concurrent use.
+// Report collects findings. It is a traffic.Sink, and safe for concurrent use.
 type Report struct {
+	// Window is how long a finding stays after its last evidence; 0 is for ever.
+	Window time.Duration
+
+	mu      sync.Mutex
 	codec   *message.Codec
 	release catalog.Release
 	running []running
 	clients memory[[2]string, string] // descriptions, by client id and host
-	parts   []row.Part                // of the last exchange
 }
 
 // running is a rule with what it has seen.
@@ -80,9 +44,8 @@ type watcher struct {
 
 // event is an exchange as rules see it.
 type event struct {
-	*row.Row
+	*traffic.Event
 	exchange *capture.Exchange
-	rows     *row.Reader
 	parts    []row.Part // of Produce and Fetch
 	client   string     // describes the client
 }
@@ -97,18 +60,26 @@ func New(c *message.Codec, release catalog.Release) *Report {
 	return r
 }
 
-// Add adds the exchange that rows has read last, and its row.
-func (r *Report) Add(rows *row.Reader, line *row.Row, x *capture.Exchange) {
-	e := &event{Row: line, exchange: x, rows: rows, client: r.client(line)}
+// Needs implements traffic.Sink.
+func (r *Report) Needs() traffic.Need { return traffic.Bodies }
+
+// Close implements traffic.Sink.
+func (r *Report) Close(*traffic.Summary) error { return nil }
+
+// Add implements traffic.Sink.
+func (r *Report) Add(line *traffic.Event) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	e := &event{Event: line, exchange: cmp.Or(line.Exchange, &capture.Exchange{Conn: &capture.Conn{}}), client: r.client(&line.Row)}
 	if line.API == "Produce" || line.API == "Fetch" {
-		r.parts = rows.Parts(r.parts[:0])
-		e.parts = r.parts
+		e.parts = line.AllParts()
 	}
 	for _, rule := range r.running {
 		if rule.watch.exchange != nil {
 			rule.watch.exchange(e)
 		}
 	}
+	return nil
 }
 
 // client describes the client of an exchange. Not all connections of a client contain its
@@ -134,7 +105,9 @@ func (r *Report) client(line *row.Row) string {
 }
 
 // Refused adds an attempt to open a connection that failed. See capture.Assembler.
-func (r *Report) Refused(client, server netip.AddrPort) {
+func (r *Report) Refused(client, server netip.AddrPort, _ time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	for _, rule := range r.running {
 		if rule.watch.refused != nil {
 			rule.watch.refused(client, server)
@@ -145,6 +118,8 @@ func (r *Report) Refused(client, server netip.AddrPort) {
 // Ended adds a connection that has ended, also one without exchanges. See
 // capture.Assembler.
 func (r *Report) Ended(c *capture.Conn) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	for _, rule := range r.running {
 		if rule.watch.ended != nil {
 			rule.watch.ended(c)
@@ -154,14 +129,16 @@ func (r *Report) Ended(c *capture.Conn) {
 
 // Findings returns the findings, the most severe ones first. Those of the same rule follow
 // each other.
-func (r *Report) Findings() []Finding {
-	var all []Finding
+func (r *Report) Findings() []finding.Finding {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var all []finding.Finding
 	for _, rule := range r.running {
 		for _, a := range rule.tally.order {
 			if c := rule.tally.cases[a]; rule.applies(c, rule.tally.seen(a)) {
-				all = append(all, Finding{
+				all = append(all, finding.Finding{
 					Rule: rule.name, Severity: rule.severity, Text: rule.fill(rule.text, a, c), Remedy: rule.fill(rule.remedy, a, c),
-					Count: c.hits, Exchanges: append([]int{}, c.numbers...),
+					First: c.first, Last: c.last, Count: int64(c.hits), Exchanges: append([]int{}, c.numbers...),
 				})
 			}
 		}
@@ -170,7 +147,7 @@ func (r *Report) Findings() []Finding {
 	for i, rule := range r.running {
 		order[rule.name] = i
 	}
-	slices.SortStableFunc(all, func(a, b Finding) int {
+	slices.SortStableFunc(all, func(a, b finding.Finding) int {
 		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(order[a.Rule], order[b.Rule]), cmp.Compare(b.Count, a.Count))
 	})
 	return all

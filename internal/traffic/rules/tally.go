@@ -44,12 +44,16 @@ func (t *tally) clear(who string) {
 
 // hit records an exchange that shows a problem, or a connection with the number 0.
 func (t *tally) hit(a accusation, what string, number int, at time.Time) {
+	t.weighted(a, what, number, at, 1)
+}
+
+func (t *tally) weighted(a accusation, what string, number int, at time.Time, weight int) {
 	t.clear(a.who)
 	c := t.of(a)
 	if c == nil {
 		return
 	}
-	c.hits++
+	c.hits += weight
 	if n := len(c.numbers); number > 0 && n < maxNumbers && (n == 0 || c.numbers[n-1] != number) {
 		c.numbers = append(c.numbers, number)
 	}

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
 )
 
@@ -47,20 +47,24 @@ func New(collector string, codecs *record.Codecs) (*Exporter, error) {
 	return e, nil
 }
 
-// Add sends the spans of an exchange that rows has read last, and its row.
-func (e *Exporter) Add(rows *row.Reader, r *row.Row, end time.Time) {
+// Needs is what an Exporter needs.
+const Needs = traffic.Bodies | traffic.Messages | traffic.Records
+
+// Needs implements traffic.Sink.
+func (e *Exporter) Needs() traffic.Need { return Needs }
+
+// Add sends the spans of an exchange.
+func (e *Exporter) Add(x *traffic.Event) error {
+	r, end := &x.Row, x.End()
 	if r.Batches == 0 {
-		return
+		return nil
 	}
 	clear(e.seen)
 	for _, response := range []bool{false, true} {
-		m := rows.Message(response)
+		m := x.Message(response)
 		for i := range m.Partitions {
 			p := &m.Partitions[i]
-			topic := string(m.Topics[p.Topic].Name)
-			if topic == "" && len(r.Topic) == 1 {
-				topic = r.Topic[0] // the message has only its id
-			}
+			topic := x.TopicName(&m.Topics[p.Topic])
 			e.partition(p.Records, func(c parent) {
 				select {
 				case e.queue <- newSpan(c, r, topic, response, end):
@@ -70,6 +74,7 @@ func (e *Exporter) Add(rows *row.Reader, r *row.Row, end time.Time) {
 			})
 		}
 	}
+	return nil
 }
 
 // partition calls add for each new context in the records of a partition. Producers write many
@@ -99,10 +104,15 @@ func (e *Exporter) partition(records []byte, add func(parent)) {
 // Dropped returns the number of spans that were discarded.
 func (e *Exporter) Dropped() int64 { return e.dropped.Load() }
 
-// Close sends the remaining spans. The error is the last one of the collector.
-func (e *Exporter) Close() error {
+// Close sends the remaining spans.
+func (e *Exporter) Close(*traffic.Summary) error {
 	close(e.queue)
 	<-e.done
+	return nil
+}
+
+// Err returns the last error of the collector.
+func (e *Exporter) Err() error {
 	if err := e.failed.Load(); err != nil {
 		return *err
 	}

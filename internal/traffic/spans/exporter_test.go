@@ -8,13 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/testkit/synth"
-	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/traffic/spans"
 	"github.com/kscope/kscope/message"
-	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/record"
 )
 
@@ -42,18 +39,8 @@ func send(t *testing.T, status int, headers ...string) (body string, err error) 
 	app := r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
 	app.Call("Produce", 9, `{"acks":1,"topicData":[{"name":"orders","partitionData":[{"index":0,"records":[{"records":[`+strings.Join(records, ",")+`]}]}]}]}`,
 		`{"responses":[{"name":"orders","partitionResponses":[{"index":0,"errorCode":6}]}]}`)
-	rows, line := row.NewReader(codec), row.Row{}
-	r.Exchanges(codec, func(a *capture.Assembler) {
-		a.Done = func(x *capture.Exchange) {
-			rows.Read(&line, x)
-			d := x.Decode(codec, &nested.Options{})
-			if d.Request.Err != nil {
-				t.Fatal(d.Request.Err)
-			}
-			e.Add(rows, &line, x.Response.Last)
-		}
-	})
-	return body, e.Close()
+	r.Run(t, codec, e)
+	return body, e.Err()
 }
 
 func TestExporter(t *testing.T) {

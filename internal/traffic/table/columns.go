@@ -31,11 +31,15 @@ type Exchange struct {
 	Batches     int64  `parquet:"batch_count,dict" about:"number of batches of these records"`
 	RecordBytes int64  `parquet:"record_bytes" about:"size of these batches"`
 	Codec       string `parquet:"compression,dict" about:"compression of the first batch of records"`
-	Latency     int64  `parquet:"latency_us" about:"microseconds from the last byte of the request to the first byte of the response; 0 without a response"`
+	Latency     int64  `parquet:"latency_us" about:"microseconds that the broker took, without the wait behind earlier requests or for a throttle; 0 without a response"`
 	Throttle    int64  `parquet:"throttle_us,dict" about:"microseconds for which the broker delays the client because of a quota"`
 	Wait        string `parquet:"wait_reason,dict" about:"why the broker delayed the response on purpose, as for a Fetch without new data"`
 	Error       string `parquet:"error,dict" about:"name of the first error in the response"`
 	Outcome     string `parquet:"outcome,dict" about:"answered, no response expected, lost or open"`
+	Machine     string `parquet:"machine,dict" since:"2" about:"name of the machine that captured the exchange"`
+	Duration    int64  `parquet:"duration_us" since:"2" about:"microseconds from the last byte of the request to the first byte of the response"`
+	Failure     string `parquet:"failure,dict" since:"2" about:"name of the first error that is not a normal step of the protocol"`
+	Rebalance   int32  `parquet:"rebalance,dict" since:"2" about:"1 if the response is the first one with a new generation or epoch of its group"`
 }
 
 // Partition is a row of the table topic_partitions.
@@ -49,6 +53,7 @@ type Partition struct {
 	Batches     int64  `parquet:"batch_count,dict" about:"number of batches of these records"`
 	RecordBytes int64  `parquet:"record_bytes" about:"size of these batches"`
 	Error       string `parquet:"error,dict" about:"name of the error of the partition"`
+	Machine     string `parquet:"machine,dict" since:"2" about:"name of the machine that captured the exchange"`
 }
 
 // Address is a row of the table addresses.
@@ -60,6 +65,30 @@ type Address struct {
 	Host       string `parquet:"learned_host,dict" about:"name or address that the response contains"`
 	Port       int32  `parquet:"learned_port,dict" about:"port that the response contains"`
 	Responses  int64  `parquet:"response_count" about:"number of responses with this address"`
+}
+
+// Finding is a row of the table findings.
+type Finding struct {
+	Time        int64  `parquet:"ts,timestamp(microsecond)" about:"last evidence when the row was written"`
+	First       int64  `parquet:"first_ts,timestamp(microsecond)" about:"first evidence"`
+	Cluster     string `parquet:"cluster,dict" about:"name of the cluster, from --cluster"`
+	Machine     string `parquet:"machine,dict" about:"name of the machine that captured the evidence"`
+	Rule        string `parquet:"rule,dict" about:"name of the rule, such as throttled"`
+	Severity    string `parquet:"severity,dict" about:"error, warning or notice"`
+	Cause       string `parquet:"cause,dict" about:"id of the cause in the web reference"`
+	EffectOf    string `parquet:"effect_of,dict" about:"rule of the finding that caused this one"`
+	ClientID    string `parquet:"client_id,dict" about:"client id, or the address of a client without one"`
+	ClientIP    string `parquet:"client_ip,dict" about:"address of the client"`
+	User        string `parquet:"principal,dict" about:"name that the client authenticated with"`
+	Group       string `parquet:"group_id,dict" about:"consumer group"`
+	Transaction string `parquet:"transactional_id,dict" about:"transactional id"`
+	Topic       string `parquet:"topic,dict" about:"name of the topic"`
+	Partition   int32  `parquet:"topic_partition,dict" about:"index of the partition, or -1"`
+	Node        string `parquet:"node,dict" about:"address or id of the broker or controller"`
+	Count       int64  `parquet:"evidence_count" about:"exchanges or connections that show the problem, from first_ts on"`
+	Text        string `parquet:"problem" about:"what is wrong"`
+	Evidence    string `parquet:"evidence" about:"the numbers that show it"`
+	Remedy      string `parquet:"remedy" about:"what to do"`
 }
 
 // APIVersion is a row of the table api_versions.

@@ -4,11 +4,12 @@
 //	exchanges         one row for each exchange
 //	topic_partitions  one row for each exchange and partition
 //	addresses         addresses of brokers that clients learned from responses
+//	findings          the problems that kscope report finds
 //	api_versions      the versions of each API that releases of Kafka support
 //
 // A [LogWriter] writes the tables batches and records, with the contents of log directories.
 //
-// The structs [Exchange], [Partition], [Address] and [APIVersion] define the columns. Their
+// The structs [Exchange], [Partition], [Address], [Finding] and [APIVersion] define the columns. Their
 // tags have the names, encodings and descriptions. The tests of the package generate the
 // documentation, the tables of ClickHouse and a dashboard from them.
 //

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strconv"
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress/zstd"
@@ -16,6 +17,7 @@ const (
 	exchangesTable   = "exchanges"
 	partitionsTable  = "topic_partitions"
 	addressesTable   = "addresses"
+	findingsTable    = "findings"
 	apiVersionsTable = "api_versions"
 
 	extension = ".parquet"
@@ -48,6 +50,7 @@ func options() []parquet.WriterOption {
 	return []parquet.WriterOption{
 		parquet.Compression(&zstd.Codec{Level: zstd.SpeedFastest}),
 		parquet.DataPageStatistics(false), // the index of pages has the same
+		parquet.KeyValueMetadata(versionKey, strconv.Itoa(Version)),
 		parquet.MaxRowsPerRowGroup(groupRows),
 	}
 }

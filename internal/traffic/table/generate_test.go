@@ -63,6 +63,7 @@ func definitions() []definition {
 		{"exchanges", "One row for each request with its response", reflect.TypeFor[table.Exchange](), exchange},
 		{"topic_partitions", "One row for each exchange and partition of a topic", reflect.TypeFor[table.Partition](), exchange + ", topic, topic_partition"},
 		{"addresses", "Addresses of brokers that clients learned from responses", reflect.TypeFor[table.Address](), "cluster, learned_host, learned_port, broker_ip, broker_port, ts"},
+		{"findings", "The problems that `kscope report` finds. A service writes a row in each interval with new evidence", reflect.TypeFor[table.Finding](), "cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, first_ts, ts"},
 		{"api_versions", "Versions of each API that releases of Kafka support", reflect.TypeFor[table.APIVersion](), "kafka_release, api_key"},
 		{"batches", "One row for each batch of a log directory", reflect.TypeFor[table.Batch](), "topic, topic_partition, base_offset"},
 		{"records", "One row for each record of a log directory", reflect.TypeFor[table.Record](), "topic, topic_partition, record_offset"},

@@ -23,6 +23,7 @@ type interval struct {
 	exchanges  *file[Exchange]
 	partitions *file[Partition]
 	addresses  *file[Address]
+	findings   string // name of the file, which exists only if there are any
 	rows       int64
 }
 
@@ -36,6 +37,7 @@ func newInterval(folder *atomicfile.Folder, dir, host string, from time.Time) (*
 	for n := 2; exists(filepath.Join(dir, partOf(exchangesTable, hour, name))); n++ {
 		name = fmt.Sprintf("%s-%s-%d", host, from.Format(startLayout), n)
 	}
+	in.findings = partOf(findingsTable, hour, name)
 	var errs [3]error
 	in.exchanges, errs[0] = create[Exchange](folder, partOf(exchangesTable, hour, name))
 	in.partitions, errs[1] = create[Partition](folder, partOf(partitionsTable, hour, name))
@@ -71,6 +73,14 @@ func (in *interval) write(b *buffer) error {
 	return errors.Join(err,
 		in.exchanges.write(b.exchanges, order(b.exchanges)),
 		in.partitions.write(b.partitions, order(b.partitions)))
+}
+
+// writeFindings writes all findings of the interval.
+func (in *interval) writeFindings(rows []Finding) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	return writeFile(in.folder, in.findings, rows)
 }
 
 // commit completes the files and moves them to their folder.

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,10 +22,11 @@ import (
 
 // Saved is an exchange in a table.
 type Saved struct {
-	row.Row       // without Detail, Service and Conn, which the tables lack
+	row.Row       // without Detail and Conn, which the tables lack
 	Weight  int64 // see Origin
 
 	parts []row.Part
+	total float64 // bytes of all rows so far, with their weights
 }
 
 // Parts appends the partitions of the exchange, as row.Reader does.
@@ -70,6 +72,15 @@ func Learned(dir string) (map[string]bool, error) {
 	return all, nil
 }
 
+// weigh checks the weight of a row. Sums of bytes would otherwise overflow without a sign.
+func (s *Saved) weigh(x *Exchange) error {
+	s.total += float64(x.Weight) * max(float64(x.Sent)+float64(x.Received), 1)
+	if x.Weight < 1 || s.total > 1<<62 {
+		return fmt.Errorf("expected a positive weight, and less than 4 EB in all rows, found the weight %d", x.Weight)
+	}
+	return nil
+}
+
 // readFile reads the exchanges of an interval. Both tables have the same order, so that the
 // partitions of an exchange follow those of the exchange before it.
 func (s *Saved) readFile(name, partitionsName string, add func(*Saved) bool) error {
@@ -92,6 +103,12 @@ func (s *Saved) readFile(name, partitionsName string, add func(*Saved) bool) err
 			return err
 		}
 		exchanges.next++
+		if exchanges.version == 1 { // its latency includes the wait behind earlier requests
+			x.Duration = x.Latency
+		}
+		if err := s.weigh(x); err != nil {
+			return fmt.Errorf("row %d: %w", s.Number+1, err)
+		}
 		s.fill(x)
 		for {
 			p, err := partitions.peek()
@@ -124,8 +141,19 @@ func (s *Saved) fill(x *Exchange) {
 		API: x.API, Key: int(x.Key), Version: int(x.Version), Correlation: int(x.Correlation),
 		Topic: s.Topic[:0], Partition: s.Partition[:0], Group: some(s.Group, x.Group), Transaction: some(s.Transaction, x.Transaction),
 		Records: int(x.Records), Batches: int(x.Batches), BatchBytes: int(x.RecordBytes), Codec: x.Codec,
-		Sent: int(x.Sent), Received: int(x.Received), Missing: int(x.Missing), Time: time.Duration(x.Latency) * time.Microsecond,
+		Sent: int(x.Sent), Received: int(x.Received), Missing: int(x.Missing), Time: time.Duration(x.Duration) * time.Microsecond,
+		Service: time.Duration(x.Latency) * time.Microsecond, Rebalance: x.Rebalance != 0,
 		Throttle: time.Duration(x.Throttle) * time.Microsecond, Wait: x.Wait, Error: some(s.Error, x.Error), Outcome: x.Outcome,
+	}
+	if s.addError(x.Failure); s.Wait != "" {
+		s.Waited = s.Service
+	}
+}
+
+// addError adds the name of an error to the row, unless it is empty or there already.
+func (s *Saved) addError(name string) {
+	if name != "" && !slices.Contains(s.Error, name) {
+		s.Error = append(s.Error, name)
 	}
 }
 
@@ -143,8 +171,9 @@ func (s *Saved) addPart(p *Partition) {
 	if n := len(s.Topic); n == 0 || s.Topic[n-1] != p.Topic {
 		s.Topic = append(s.Topic, p.Topic)
 	}
+	s.addError(p.Error)
 	part := row.Part{
-		Topic: p.Topic, Partition: int(p.Partition), Error: p.Error, Response: p.Received > p.Sent,
+		Topic: p.Topic, Partition: int(p.Partition), Error: p.Error, Response: s.API != "Produce",
 		Batches: subject.Batches{Count: int(p.Batches), Records: int(p.Records), Bytes: int(p.RecordBytes)},
 	}
 	if p.Partition != row.NoPartition {
@@ -165,6 +194,8 @@ type input[T any] struct {
 	buf  []T
 	next int // index in buf
 	err  error
+
+	version int // of the format
 }
 
 func open[T any](name string) (*input[T], error) {
@@ -181,7 +212,11 @@ func open[T any](name string) (*input[T], error) {
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	return &input[T]{file: file, rows: parquet.NewGenericReader[T](parsed), buf: make([]T, 0, chunkRows)}, nil
+	version, err := versionOf(parsed)
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return &input[T]{version: version, file: file, rows: parquet.NewGenericReader[T](parsed), buf: make([]T, 0, chunkRows)}, nil
 }
 
 // peek returns the next row, which is valid until the next call. The error is io.EOF at the

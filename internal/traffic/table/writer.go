@@ -10,23 +10,27 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/atomicfile"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // Options configure a Writer.
 type Options struct {
 	Cluster string // value of the column cluster
-	// Host begins the names of files, so that several machines can write to the same
+	// Host is the column machine, and begins the names of files, so that several machines can write to the same
 	// folder. The default is the name of this machine.
 	Host string
 	// Every is the length of an interval. It must divide an hour.
 	Every time.Duration
+	// Findings has the rows of the table findings. It may be nil.
+	Findings finding.Source
+	// Live writes the findings of each interval with it. Otherwise, the last one has all of them.
+	Live bool
 }
 
-// Writer writes exchanges to a folder. A goroutine sorts and compresses them.
+// Writer is a traffic.Sink that writes exchanges to a folder. A goroutine sorts and compresses them.
 type Writer struct {
 	// Lost is the beginning of the first interval whose exchanges were lost because a
 	// process was killed. It is zero if there is none.
@@ -35,12 +39,13 @@ type Writer struct {
 	dir     string
 	options Options
 
-	mu     sync.Mutex // for the fields up to jobs
-	fill   filler
-	buffer *buffer
-	from   time.Time // end of the interval's first exchange
-	until  time.Time // end of the interval; zero between intervals
-	jobs   chan job
+	mu       sync.Mutex // for the fields up to jobs
+	fill     filler
+	buffer   *buffer
+	from     time.Time // end of the interval's first exchange
+	until    time.Time // end of the interval; zero between intervals
+	reported time.Time // end of the last interval with findings
+	jobs     chan job
 
 	free    chan *buffer
 	done    chan struct{}
@@ -52,14 +57,14 @@ type Writer struct {
 
 // job is a task for the goroutine of a Writer.
 type job struct {
-	from   time.Time // of the interval
-	buffer *buffer   // rows to write, or nil
-	last   bool      // the interval is over
+	from     time.Time // of the interval
+	buffer   *buffer   // rows to write, or nil
+	findings []Finding
+	last     bool // the interval is over
 }
 
-// Open returns a Writer for a folder, which it creates if necessary. The rows.Reader is that
-// of the exchanges for Add.
-func Open(dir string, rows *row.Reader, c *catalog.Catalog, o Options) (*Writer, error) {
+// Open returns a Writer for a folder, which it creates if necessary.
+func Open(dir string, c *catalog.Catalog, o Options) (*Writer, error) {
 	if o.Every <= 0 || time.Hour%o.Every != 0 {
 		return nil, fmt.Errorf("the interval %v does not divide an hour", o.Every)
 	}
@@ -76,7 +81,7 @@ func Open(dir string, rows *row.Reader, c *catalog.Catalog, o Options) (*Writer,
 		return nil, err
 	}
 	w := &Writer{
-		dir: dir, options: o, fill: newFiller(o.Cluster, rows), buffer: newBuffer(), folder: folder,
+		dir: dir, options: o, fill: newFiller(&o), buffer: newBuffer(), folder: folder,
 		jobs: make(chan job, 1), free: make(chan *buffer, 1), done: make(chan struct{}),
 	}
 	w.free <- newBuffer()
@@ -100,18 +105,27 @@ func plain(c rune) rune {
 	return c
 }
 
-// Add adds the exchange that the row.Reader has read last, and its row. The weight is the
-// number of exchanges that it represents. If writing has failed, Add returns the error.
-func (w *Writer) Add(r *row.Row, x *capture.Exchange, weight int64) error {
+// Needs is what a Writer needs.
+const Needs = traffic.Bodies | traffic.Messages
+
+// Needs implements traffic.Sink.
+func (w *Writer) Needs() traffic.Need { return Needs }
+
+// Add adds an exchange. If writing has failed, it returns the error.
+func (w *Writer) Add(e *traffic.Event) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	end := x.Response.Last
-	if end.IsZero() {
-		end = x.Request.Last
-	}
-	w.begin(end)
-	w.fill.add(w.buffer, r, x, weight)
+	w.begin(e.End())
+	w.fill.add(w.buffer, e)
 	return w.added()
+}
+
+// Tick completes the files of an interval that is over, also while there are no exchanges.
+func (w *Writer) Tick(s *traffic.Summary) error {
+	if s.Present {
+		w.Advance(s.Now)
+	}
+	return w.err()
 }
 
 // Put is like Add for rows that are already in the form of the tables.
@@ -135,7 +149,7 @@ func (w *Writer) begin(end time.Time) {
 
 func (w *Writer) added() error {
 	if w.buffer.full() {
-		w.flush(false)
+		w.flush(nil, false)
 	}
 	return w.err()
 }
@@ -150,27 +164,37 @@ func (w *Writer) Advance(now time.Time) {
 
 func (w *Writer) advance(now time.Time) {
 	if !w.until.IsZero() && !now.Before(w.until) {
-		w.flush(true)
+		w.complete(w.options.Live)
 		w.until = time.Time{}
 	}
 }
 
 // flush passes the buffer to the goroutine.
-func (w *Writer) flush(last bool) {
-	w.jobs <- job{w.from, w.buffer, last}
+func (w *Writer) flush(findings []Finding, last bool) {
+	w.jobs <- job{w.from, w.buffer, findings, last}
 	w.buffer = <-w.free
+}
+
+// complete ends the interval, with the findings that have new evidence if withFindings is true.
+func (w *Writer) complete(withFindings bool) {
+	var rows []Finding
+	if o := &w.options; withFindings && o.Findings != nil {
+		rows, w.reported = findingRows(o.Findings.Findings(), w.reported, o), w.until
+	}
+	w.flush(rows, true)
 }
 
 // Rows returns the number of exchanges in complete files.
 func (w *Writer) Rows() int64 { return w.rows.Load() }
 
 // Close completes the files.
-func (w *Writer) Close() error {
+func (w *Writer) Close(s *traffic.Summary) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.until.IsZero() {
-		w.flush(true)
+	if w.until.IsZero() { // connections can fail without any exchange
+		w.from = s.Now
 	}
+	w.complete(true)
 	close(w.jobs)
 	<-w.done
 	if w.folder != nil {
@@ -208,7 +232,7 @@ func (w *Writer) run() {
 
 func (w *Writer) do(j job) (err error) {
 	if w.current == nil {
-		if j.buffer != nil && len(j.buffer.exchanges) == 0 {
+		if j.buffer != nil && len(j.buffer.exchanges)+len(j.findings) == 0 {
 			return nil // the files were completed early, because of their size
 		}
 		if w.folder == nil {
@@ -226,6 +250,9 @@ func (w *Writer) do(j job) (err error) {
 		if err := w.current.write(j.buffer); err != nil {
 			return err
 		}
+	}
+	if err := w.current.writeFindings(j.findings); err != nil {
+		return err
 	}
 	if j.last || w.current.exchanges.size() > maxFile {
 		if err := w.current.commit(); err != nil {

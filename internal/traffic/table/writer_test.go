@@ -12,10 +12,9 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/testkit/synth"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/table"
 	"github.com/kscope/kscope/message"
 )
@@ -25,22 +24,11 @@ var codec = message.New(catalog.Builtin(), "")
 // write writes recorded traffic to a folder.
 func write(t *testing.T, dir string, r *synth.Recorder) {
 	t.Helper()
-	rows, line := row.NewReader(codec), row.Row{}
-	w, err := table.Open(dir, rows, codec.Catalog, table.Options{Cluster: "lab", Host: "broker/1", Every: 5 * time.Minute})
+	w, err := table.Open(dir, codec.Catalog, table.Options{Cluster: "lab", Host: "broker/1", Every: 5 * time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Exchanges(codec, func(a *capture.Assembler) {
-		a.Done = func(x *capture.Exchange) {
-			rows.Read(&line, x)
-			if err := w.Add(&line, x, 1); err != nil {
-				t.Fatal(err)
-			}
-		}
-	})
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
+	r.Run(t, codec, w)
 }
 
 // files returns the names of all files of a table.
@@ -171,14 +159,14 @@ func TestKilled(t *testing.T) {
 		}
 	}
 	for _, want := range []time.Time{began, {}} {
-		w, err := table.Open(dir, row.NewReader(codec), codec.Catalog, table.Options{Every: time.Hour})
+		w, err := table.Open(dir, codec.Catalog, table.Options{Every: time.Hour})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if !w.Lost.Equal(want) {
 			t.Errorf("lost from %v on, want %v", w.Lost, want)
 		}
-		if err := w.Close(); err != nil {
+		if err := w.Close(&traffic.Summary{}); err != nil {
 			t.Error(err)
 		}
 	}

@@ -1,22 +1,21 @@
-package trafficcmd
+package compare
 
 import (
 	"bufio"
-	"context"
 	"fmt"
+	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
-	"github.com/kscope/kscope/capture"
-	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
 )
 
-// recording is what a capture file says about the behavior of clients.
-type recording struct {
+// Recording is what traffic shows about the behavior of clients. It is a traffic.Sink; the
+// zero value is empty.
+type Recording struct {
 	apis  map[string]*usage
 	steps []string // requests in order; repeated ones count once
 }
@@ -32,83 +31,71 @@ type usage struct {
 // maxSteps bounds the requests whose order is compared, because that takes quadratic time.
 const maxSteps = 3000
 
-// IsFile reports whether the argument is a file, and not the name of a message.
-func IsFile(name string) bool {
-	info, err := os.Stat(name)
-	return err == nil && info.Mode().IsRegular()
+// Needs implements traffic.Sink.
+func (r *Recording) Needs() traffic.Need { return traffic.Bodies | traffic.Messages }
+
+// Add implements traffic.Sink.
+func (r *Recording) Add(x *traffic.Event) error {
+	if x.API == "" {
+		return nil // only the response was captured
+	}
+	u := r.apis[x.API]
+	if u == nil {
+		if u = (&usage{errors: map[string]bool{}}); r.apis == nil {
+			r.apis = map[string]*usage{}
+		}
+		r.apis[x.API] = u
+	}
+	if !slices.Contains(u.versions, x.Version) && x.IsRequest() {
+		u.versions = append(u.versions, x.Version)
+	}
+	u.count, u.sent, u.received = u.count+1, u.sent+x.Sent, u.received+x.Received
+	for _, e := range x.Error {
+		u.errors[e] = true
+	}
+	step := strings.TrimSpace(x.API + " " + strings.Join(slices.Concat(x.Group, x.Transaction, x.Topic), ", "))
+	if n := len(r.steps); (n == 0 || r.steps[n-1] != step) && n < maxSteps {
+		r.steps = append(r.steps, step)
+	}
+	return nil
 }
 
-// DiffTraffic compares the requests in two capture files.
-func DiffTraffic(ctx context.Context, e *env.Env, files []string, output string) error {
-	a := &app{e}
-	if output != "table" && output != "json" {
-		return fmt.Errorf("-o %s is for messages and releases; captures have table and json", output)
-	}
-	var both [2]*recording
-	for i, file := range files {
-		var err error
-		if both[i], err = a.record(ctx, file); err != nil {
-			return err
-		}
-	}
-	names := map[string]bool{}
-	for _, r := range both {
-		for name := range r.apis {
-			names[name] = true
-		}
-	}
-	w := bufio.NewWriter(a.Out)
+// Close implements traffic.Sink.
+func (r *Recording) Close(*traffic.Summary) error { return nil }
+
+// apis returns the names of the APIs in either recording.
+func apis(from, to *Recording) []string {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(from.apis)), maps.Keys(to.apis))
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Table returns the heads of a table, and a row for each API.
+func Table(from, to *Recording) [][]string {
 	rows := [][]string{{"REQUEST", "VERSION", "COUNT", "SENT", "RECEIVED", "ERRORS"}}
-	for _, name := range slices.Sorted(maps.Keys(names)) {
-		cells := [2][]string{both[0].apis[name].cells(), both[1].apis[name].cells()}
-		line := []string{name}
-		for i := range cells[0] {
-			line = append(line, change(cells[0][i], cells[1][i]))
+	for _, name := range apis(from, to) {
+		line, after := []string{name}, to.apis[name].cells()
+		for i, before := range from.apis[name].cells() {
+			line = append(line, change(before, after[i]))
 		}
 		rows = append(rows, line)
-		if output == "json" {
-			env.WriteJSON(w, map[string]any{"request": name, "from": both[0].apis[name].json(), "to": both[1].apis[name].json()})
-		}
 	}
-	if output == "json" {
-		return w.Flush()
-	}
-	if err := a.Table(rows); err != nil {
-		return err
-	}
-	writeSteps(w, both[0].steps, both[1].steps)
-	return w.Flush()
+	return rows
 }
 
-// record reads a capture file.
-func (a *app) record(ctx context.Context, file string) (*recording, error) {
-	t, err := a.traffic([]string{file}, &trafficFlags{})
-	if err != nil {
-		return nil, err
+// JSON returns an object for each API.
+func JSON(from, to *Recording) (all []any) {
+	for _, name := range apis(from, to) {
+		all = append(all, map[string]any{"request": name, "from": from.apis[name].json(), "to": to.apis[name].json()})
 	}
-	r := &recording{apis: map[string]*usage{}}
-	t.add = func(x *row.Row, _ *capture.Exchange) {
-		if x.API == "" {
-			return // only the response was captured
-		}
-		u := r.apis[x.API]
-		if u == nil {
-			u = &usage{errors: map[string]bool{}}
-			r.apis[x.API] = u
-		}
-		if !slices.Contains(u.versions, x.Version) && x.Key != row.NoKey {
-			u.versions = append(u.versions, x.Version)
-		}
-		u.count, u.sent, u.received = u.count+1, u.sent+x.Sent, u.received+x.Received
-		for _, e := range x.Error {
-			u.errors[e] = true
-		}
-		step := strings.TrimSpace(x.API + " " + strings.Join(slices.Concat(x.Group, x.Transaction, x.Topic), ", "))
-		if n := len(r.steps); (n == 0 || r.steps[n-1] != step) && n < maxSteps {
-			r.steps = append(r.steps, step)
-		}
-	}
-	return r, t.read(ctx)
+	return all
+}
+
+// WriteOrder writes where the order of requests differs.
+func WriteOrder(w io.Writer, from, to *Recording) error {
+	b := bufio.NewWriter(w)
+	writeSteps(b, from.steps, to.steps)
+	return b.Flush()
 }
 
 // cells returns the values for a table. Sizes are averages.

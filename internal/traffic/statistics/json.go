@@ -1,14 +1,13 @@
-package trafficcmd
+package statistics
 
 import (
 	"time"
 
-	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/stats"
 )
 
-// json writes the statistics as one object.
-func (v *statsView) json() error {
+// JSON returns the statistics as one object.
+func (v *View) JSON() map[string]any {
 	groups := []any{}
 	for _, g := range v.table.Groups() {
 		key := map[string]string{}
@@ -33,12 +32,12 @@ func (v *statsView) json() error {
 		},
 	}
 	if len(over) > 0 {
-		o["timeline"] = map[string]any{"start": line.Start().Format(time.RFC3339Nano), "stepMs": env.Milliseconds(line.Step()), "steps": over}
+		o["timeline"] = map[string]any{"start": line.Start().Format(time.RFC3339Nano), "stepMs": line.Step().Milliseconds(), "steps": over}
 	}
 	if v.table.Merged > 0 {
 		o["rest"] = groupJSON(&v.table.Rest)
 	}
-	return env.WriteJSON(v.out, o)
+	return o
 }
 
 func groupJSON(g *stats.Group) map[string]any {

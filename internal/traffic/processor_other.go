@@ -1,6 +1,6 @@
 //go:build !linux
 
-package trafficcmd
+package traffic
 
 import "time"
 

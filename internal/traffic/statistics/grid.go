@@ -1,4 +1,4 @@
-package trafficcmd
+package statistics
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ const (
 )
 
 // grid returns the groups as a table.
-func (v *statsView) grid() *term.Grid {
+func (v *View) grid() *term.Grid {
 	groups := v.table.Groups()
 	low, high := latencies(groups)
 	g := &term.Grid{}
@@ -54,7 +54,7 @@ func latencies(groups []*stats.Group) (low, high int64) {
 	return low, high
 }
 
-func (v *statsView) cells(g *stats.Group, low, high int64) []string {
+func (v *View) cells(g *stats.Group, low, high int64) []string {
 	var cells []string
 	for _, value := range g.Key {
 		cells = append(cells, cmp.Or(value, "-"))

@@ -1,0 +1,51 @@
+package trafficcmd
+
+import (
+	"github.com/kscope/kscope/internal/cli/decodecmd"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/row"
+)
+
+// messages is a sink that prints both messages of each exchange, as decode does.
+type messages struct {
+	decoder *decodecmd.Decoder
+	out     *term.Screen
+	titled  bool // each exchange follows its line in the list
+	shown   int
+}
+
+// showMessages adds the messages on stdout.
+func (p *pipeline) showMessages(f *outputFlags) error {
+	output := f.output
+	if output == "table" {
+		output = "short"
+	}
+	d, err := decodecmd.NewDecoder(p.app.Env, p.options.Codec, &decodecmd.Flags{Reveal: f.reveal, View: env.ViewFlags{Output: output, Full: f.full}})
+	if err == nil {
+		p.add(&messages{decoder: d, out: p.app.Out, titled: p.options.Conn != 0 && !decodecmd.IsLines(output)})
+	}
+	return err
+}
+
+// Needs implements traffic.Sink.
+func (m *messages) Needs() traffic.Need { return traffic.Bodies | traffic.Messages | traffic.Records }
+
+// Add implements traffic.Sink.
+func (m *messages) Add(e *traffic.Event) error {
+	if m.titled {
+		text := []byte{'\n'}
+		if m.shown == 0 {
+			text = row.Title(nil, m.out.Width())
+		}
+		if _, err := m.out.Write(append(e.AppendLine(text, e.AppendSummary(nil), m.out.Width()), '\n')); err != nil {
+			return err
+		}
+	}
+	m.shown++
+	return m.decoder.ShowExchange(e.Exchange)
+}
+
+// Close implements traffic.Sink.
+func (m *messages) Close(*traffic.Summary) error { return nil }

@@ -1,0 +1,171 @@
+package trafficcmd
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/list"
+	"github.com/kscope/kscope/internal/traffic/metrics"
+	"github.com/kscope/kscope/internal/traffic/recording"
+	"github.com/kscope/kscope/internal/traffic/spans"
+	"github.com/kscope/kscope/internal/traffic/table"
+)
+
+// outputFlags choose the outputs of a command that lists traffic. All of them can be combined.
+type outputFlags struct {
+	output string
+	file   string
+	reveal bool
+	full   bool
+	ui     uiFlags
+
+	cluster, machine string
+	interval         time.Duration
+	metrics, otlp    string
+
+	changed func(flag string) bool
+}
+
+// add defines the flags. More formats follow those of lists and tables.
+func (f *outputFlags) add(cmd *cobra.Command, more ...string) {
+	formats := append(list.Formats(), "parquet:DIR")
+	for _, name := range more {
+		if !slices.Contains(formats, name) {
+			formats = append(formats, name)
+		}
+	}
+	env.AddOutput(cmd, &f.output, formats)
+	flags := cmd.Flags()
+	flags.BoolVar(&f.full, "full", false, "add request and response in Kafka's JSON format to -o json; do not shorten long values")
+	flags.StringVarP(&f.file, "write", "w", "", "write the selected exchanges to `file` in the pcapng format, decrypted and without other traffic")
+	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
+	flags.StringVar(&f.cluster, "cluster", "", "with -o parquet, the `name` of the cluster in the tables")
+	flags.StringVar(&f.machine, "machine", "", "with -o parquet, the `name` of the machine that captured the traffic (default: this one)")
+	flags.DurationVar(&f.interval, "interval", 5*time.Minute, "with -o parquet, how often files are completed")
+	flags.StringVar(&f.metrics, "metrics", "", "serve metrics for Prometheus at this `address`, such as :9464")
+	flags.StringVar(&f.otlp, "otlp", "", "send spans for traced records to the OpenTelemetry collector at this `URL`, such as http://localhost:4318")
+	f.ui.add(cmd)
+	f.changed = flags.Changed
+}
+
+// tables returns the folder of -o parquet:DIR.
+func (f *outputFlags) tables() (dir string, ok bool) { return strings.CutPrefix(f.output, "parquet:") }
+
+// lists reports whether exchanges are listed on stdout. A page replaces the list, unless the
+// user has chosen a format.
+func (f *outputFlags) lists() bool {
+	return slices.Contains(list.Formats(), f.output) && (!f.ui.given() || f.changed("output"))
+}
+
+func (f *outputFlags) listOptions(width int) list.Options {
+	return list.Options{Format: f.output, Full: f.full, Reveal: f.reveal, Width: width}
+}
+
+// apply adds the outputs to a pipeline that has a source, except the one on stdout.
+func (f *outputFlags) apply(p *pipeline) error {
+	dir, tables := f.tables()
+	if f.ui.terminal && f.changed("output") && !tables {
+		return fmt.Errorf("--tui and -o %s both need the terminal; use -w to keep the exchanges", f.output)
+	}
+	for _, name := range []string{"cluster", "machine", "interval"} {
+		if f.changed(name) && !tables {
+			p.app.Note("--%s has no effect without -o parquet:DIR", name)
+		}
+	}
+	if f.otlp != "" {
+		p.sendSpans(f.otlp)
+	}
+	if f.metrics != "" {
+		p.serveMetrics(f.metrics)
+	}
+	if tables {
+		p.writeTables(dir, table.Options{Cluster: f.cluster, Host: f.machine, Every: f.interval})
+	}
+	if f.file != "" {
+		p.record(f.file, recording.Options{Reveal: f.reveal})
+	}
+	if (tables || f.metrics != "") && p.source.Info().Present && !f.ui.given() {
+		p.diagnosis().Window = window
+	}
+	return f.ui.apply(p, f.reveal)
+}
+
+// list adds the list on stdout.
+func (p *pipeline) list(o list.Options) { p.add(list.New(p.app.Out, p.options.Codec, o)) }
+
+// record adds a pcapng file.
+func (p *pipeline) record(name string, o recording.Options) {
+	p.plan(recording.Needs, func() (traffic.Sink, error) { return recording.Create(name, p.options.Codec, o) })
+}
+
+// writeTables adds Parquet tables in a folder.
+func (p *pipeline) writeTables(dir string, o table.Options) {
+	o.Findings, o.Live = p.diagnosis(), p.source.Info().Live
+	p.plan(table.Needs, func() (traffic.Sink, error) {
+		w, err := table.Open(dir, p.options.Codec.Catalog, o)
+		if err != nil {
+			return nil, err
+		}
+		if !w.Lost.IsZero() { // also with --quiet
+			p.app.Tell(fmt.Sprintf("note: the last kscope was killed: exchanges from %s on are missing in %s", w.Lost.Format(time.DateTime), dir))
+		}
+		p.results = append(p.results, func() { p.app.Note("%s in %s", prose.Count(int(w.Rows()), "row"), dir) })
+		return w, nil
+	})
+}
+
+// serveMetrics adds metrics for Prometheus.
+func (p *pipeline) serveMetrics(address string) {
+	report := p.diagnosis()
+	p.plan(traffic.Bodies, func() (traffic.Sink, error) {
+		l, err := net.Listen("tcp", address)
+		if err != nil {
+			return nil, fmt.Errorf("--metrics: %w", err)
+		}
+		m := metrics.New(report)
+		mux := http.NewServeMux()
+		mux.Handle("GET /metrics", m.Handler())
+		server := env.NewServer(mux)
+		go server.Serve(l)
+		p.after = append(p.after, func() {
+			ctx, cancel := context.WithTimeout(context.Background(), env.Grace)
+			defer cancel()
+			_ = server.Shutdown(ctx)
+		})
+		return m, nil
+	})
+}
+
+// sendSpans adds spans for a collector.
+func (p *pipeline) sendSpans(collector string) {
+	p.plan(spans.Needs, func() (traffic.Sink, error) {
+		e, err := spans.New(collector, &p.options.Codec.Records.Codecs)
+		if err != nil {
+			return nil, fmt.Errorf("--otlp: %w", err)
+		}
+		p.after = append(p.after, func() {
+			if err := e.Err(); err != nil {
+				p.app.Note("%s not sent: %v", prose.CountOf(int(e.Dropped()), "span was", "spans were"), err)
+			}
+		})
+		return e, nil
+	})
+}
+
+// finish runs a pipeline with these outputs. A page stays until the user ends it.
+func (f *outputFlags) finish(ctx context.Context, p *pipeline) (*traffic.Summary, error) {
+	if f.ui.given() {
+		return f.ui.run(ctx, p)
+	}
+	return p.run(ctx)
+}

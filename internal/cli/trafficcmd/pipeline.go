@@ -1,0 +1,190 @@
+package trafficcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"time"
+
+	"github.com/kscope/kscope/capture/tls"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
+)
+
+// pipeline is a source with the outputs that a command has chosen.
+type pipeline struct {
+	app     *app
+	source  traffic.Source
+	files   []string // of the source, if it has any
+	options traffic.Options
+	keyLog  string
+	release catalog.Release // that clients are compared with
+
+	brief bool // print no notes about the source if events were selected
+
+	outputs []output
+	sinks   []traffic.Sink // of the outputs, after open
+	report  *rules.Report  // see diagnosis
+	after   []func()       // called when the run has ended
+	results []func()       // print notes about outputs, after a run without errors
+}
+
+// output is a sink that does not exist yet. All outputs are checked before the first one is
+// opened, so that a usage error leaves no files.
+type output struct {
+	needs traffic.Need
+	open  func() (traffic.Sink, error)
+}
+
+// newPipeline returns a pipeline without a source. The filter and the key log may be empty.
+func (a *app) newPipeline(filter, keyLog string) (*pipeline, error) {
+	c, err := a.Codec()
+	if err != nil {
+		return nil, err
+	}
+	p := &pipeline{app: a, keyLog: keyLog, release: cmp.Or(a.compared, c.Catalog.Latest()), options: traffic.Options{Codec: c, Keys: &tls.KeyLog{}}}
+	if filter != "" {
+		p.options.Filter, err = row.NewFilter(c, filter)
+	}
+	return p, err
+}
+
+// compareWithRelease makes --release the release that clients are compared with. Messages are
+// not limited to it, because the traffic can have versions that it lacks.
+func (a *app) compareWithRelease() (err error) {
+	a.compared, err = catalog.Builtin().ParseRelease(a.Release)
+	a.Release = ""
+	return err
+}
+
+// add adds a sink that has nothing to open.
+func (p *pipeline) add(s traffic.Sink) {
+	p.plan(s.Needs(), func() (traffic.Sink, error) { return s, nil })
+}
+
+// plan adds an output.
+func (p *pipeline) plan(needs traffic.Need, open func() (traffic.Sink, error)) {
+	p.outputs = append(p.outputs, output{needs, open})
+}
+
+// window is how long a pipeline that runs without end keeps a finding after its last evidence.
+const window = 15 * time.Minute
+
+// diagnosis returns the rules, which all outputs share. The first call adds them as a sink.
+func (p *pipeline) diagnosis() *rules.Report {
+	if p.report == nil {
+		p.report = rules.New(p.options.Codec, p.release)
+		p.plan(traffic.Bodies, func() (traffic.Sink, error) { return p.report, nil })
+	}
+	return p.report
+}
+
+// open checks and opens all outputs, and the key log.
+func (p *pipeline) open() error {
+	for _, o := range p.outputs {
+		if err := traffic.Check(p.source, o.needs); err != nil {
+			return err
+		}
+	}
+	if p.keyLog != "" {
+		file, err := p.app.openKeyLog(p.keyLog, p.options.Keys)
+		if err != nil {
+			return err
+		}
+		p.after = append(p.after, func() { file.Close() })
+	}
+	for _, o := range p.outputs {
+		s, err := o.open()
+		if err != nil {
+			return traffic.Abandon(err, p.sinks...)
+		}
+		p.sinks = append(p.sinks, s)
+	}
+	return nil
+}
+
+// read passes the traffic to the open outputs, until it ends or the user interrupts it.
+func (p *pipeline) read(ctx context.Context) (*traffic.Summary, error) {
+	ctx, stop := env.UntilInterrupt(ctx)
+	defer stop()
+	context.AfterFunc(ctx, stop) // a second interrupt ends the program at once
+	s, err := traffic.Run(ctx, p.source, p.options, p.sinks...)
+	for _, f := range p.after {
+		f()
+	}
+	if errors.Is(err, traffic.ErrReported) {
+		err = env.ErrReported
+	}
+	return s, err
+}
+
+// run opens the outputs, reads the traffic, and prints notes about it. The summary is never nil.
+func (p *pipeline) run(ctx context.Context) (*traffic.Summary, error) {
+	if err := p.open(); err != nil {
+		return &traffic.Summary{}, err
+	}
+	s, err := p.read(ctx)
+	p.notes(s, err)
+	return s, err
+}
+
+// notes prints what was read and written, unless the source could not be read at all.
+func (p *pipeline) notes(s *traffic.Summary, err error) {
+	if (err == nil || !s.Empty()) && (!p.brief || s.Selected == 0) {
+		for _, text := range s.Notes() {
+			p.app.Note("%s", text)
+		}
+	}
+	if err == nil {
+		for _, f := range p.results {
+			f()
+		}
+	}
+}
+
+// openKeyLog reads a file with TLS secrets. The file stays open, because a program may
+// still be writing it.
+func (a *app) openKeyLog(name string, keys *tls.KeyLog) (io.Closer, error) {
+	file, err := a.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	if err := keys.Follow(file); err != nil {
+		file.Close()
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if keys.Len() == 0 {
+		a.Note("%s has no TLS secrets; lines look like CLIENT_RANDOM <hex> <hex>", name)
+	}
+	return file, nil
+}
+
+// Read passes the exchanges of a capture file to a sink.
+func Read(ctx context.Context, e *env.Env, file string, to traffic.Sink) error {
+	p, err := (&app{Env: e}).pipeline([]string{file}, &sourceFlags{})
+	if err != nil {
+		return err
+	}
+	p.add(to)
+	if err = p.open(); err == nil {
+		_, err = p.read(ctx)
+	}
+	return err
+}
+
+// title returns the name of the source on pages.
+func (p *pipeline) title() string {
+	if len(p.files) > 0 && p.files[0] == traffic.Stdin {
+		return "Captured traffic"
+	}
+	if info := p.source.Info(); info.Live {
+		return info.Name
+	}
+	return filepath.Base(p.source.Info().Name)
+}

@@ -1,0 +1,60 @@
+package traffic
+
+import (
+	"context"
+	"time"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/traffic/sampling"
+)
+
+// Device is a Source that captures from a network interface until the context ends.
+type Device struct {
+	Name string
+	// Limit is the share of a processor above which connections are left out; 0 for no limit.
+	Limit float64
+}
+
+// Info implements Source.
+func (d *Device) Info() Info {
+	return Info{Name: d.Name, Provides: Everything, Live: true, Present: true}
+}
+
+// Read implements Source.
+func (d *Device) Read(ctx context.Context, f *Feed) error {
+	device, err := pcap.Open(d.Name)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	context.AfterFunc(ctx, device.Close)
+	sampler := sampling.New(d.Limit)
+	update := func(s *Summary) { s.Dropped, s.Weight = device.Dropped(), sampler.Weight() }
+	go d.watch(ctx, sampler, func() { f.Update(update) })
+	defer f.Update(update)
+	return segments(device, f, func(s *pcap.Segment) {
+		if sampler.Keep(s) {
+			f.Segment(s)
+		}
+	})
+}
+
+// watch adapts the number of connections to the load once a second, and then calls changed.
+func (d *Device) watch(ctx context.Context, sampler *sampling.Sampler, changed func()) {
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
+	at, used := time.Now(), processorTime()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case now := <-ticker.C:
+			if total := processorTime(); d.Limit > 0 {
+				sampler.Adjust(float64(total-used) / float64(now.Sub(at)))
+				at, used = now, total
+			}
+			changed()
+		}
+	}
+}

@@ -1,0 +1,20 @@
+// Package traffic connects a source of Kafka traffic to any number of outputs:
+//
+//	source → segments → exchanges → events → filter → sinks
+//
+// A [Source] passes TCP segments or stored rows to a [Feed]. [Run] turns them into events, and
+// passes those that the filter selects to each [Sink]. The packages below this one contain the
+// sinks, and package row the values of an event with the definitions that all sinks share.
+//
+// # Needs
+//
+// A sink declares what it reads. Run decodes no more than all sinks and the filter need
+// together, and refuses a source that cannot provide it before it reads anything.
+//
+// # Order and concurrency
+//
+// Events arrive in the order in which their exchanges ended. The methods of sinks are never
+// called concurrently, but not always by the same goroutine. An event contains everything about
+// its exchange, and is valid until Add returns. Sinks have no access to the decoder, so that it
+// can work ahead of them on other processors.
+package traffic

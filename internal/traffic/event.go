@@ -1,0 +1,82 @@
+package traffic
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/subject"
+	"github.com/kscope/kscope/tape"
+)
+
+// Event is an exchange. It is valid until the sink that receives it returns.
+type Event struct {
+	row.Row
+	// Weight is the number of exchanges that the event represents: more than 1 if the source
+	// leaves out connections.
+	Weight int64
+	// Exchange has the frames and the connection. It is nil if the source has no Messages.
+	Exchange *capture.Exchange
+
+	decoded  *row.Reader // nil if the messages were not decoded
+	parts    []row.Part
+	hasParts bool
+}
+
+// Stored returns an event without messages, as a source of rows passes it to Feed.Event.
+func Stored(r row.Row, parts []row.Part, weight int64) Event {
+	return Event{Row: r, Weight: weight, parts: parts, hasParts: true}
+}
+
+// End returns the time of the last byte of the exchange.
+func (e *Event) End() time.Time {
+	switch x := e.Exchange; {
+	case x == nil:
+		return e.At.Add(e.Time)
+	case x.Response.Frame != nil:
+		return x.Response.Last
+	default:
+		return x.Request.Last
+	}
+}
+
+// AllParts returns the partitions and topics that the exchange is about.
+func (e *Event) AllParts() []row.Part {
+	if !e.hasParts && e.decoded != nil {
+		e.parts, e.hasParts = e.decoded.Parts(e.parts[:0]), true
+	}
+	return e.parts
+}
+
+// Parts appends AllParts, as package stats expects it.
+func (e *Event) Parts(dst []row.Part) []row.Part { return append(dst, e.AllParts()...) }
+
+// Message returns the subjects of the request or the response. They are empty without messages.
+func (e *Event) Message(response bool) *subject.Message {
+	if e.decoded == nil {
+		return &subject.Message{}
+	}
+	return e.decoded.Message(response)
+}
+
+// Body returns the fields of the request or the response. The value does not exist if the
+// message is missing.
+func (e *Event) Body(response bool) tape.Value {
+	if e.decoded == nil {
+		return tape.Value{}
+	}
+	return e.decoded.Body(response)
+}
+
+// TopicName returns the name of a topic in a Message, or its id if no exchange had the name.
+func (e *Event) TopicName(t *subject.Topic) string { return e.decoded.Topic(t) }
+
+// AppendSummary appends what the exchange is about, on one line.
+func (e *Event) AppendSummary(dst []byte) []byte {
+	if e.decoded == nil {
+		return append(dst, strings.Join(slices.Concat(e.Group, e.Topic), ", ")...)
+	}
+	return e.decoded.Summary(dst)
+}

@@ -1,0 +1,240 @@
+package traffic
+
+import (
+	"fmt"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/capture/tls"
+	"github.com/kscope/kscope/internal/traffic/row"
+)
+
+// Feed receives the traffic of a Source. It is safe for concurrent use.
+type Feed struct {
+	source  Source
+	options Options
+	needs   Need
+	cancel  func() // ends the source
+	done    atomic.Bool
+
+	mu        sync.Mutex // for everything below, and for all calls of sinks
+	sinks     []sink
+	assembler *capture.Assembler // nil for a source of rows
+	rows      *row.Reader
+	event     Event
+	bodies    row.Bodies // of event
+	summary   Summary
+	reread    bool // learnAhead was called
+	closed    bool
+	filterErr error
+	errs      []error // of sinks
+	reported  bool    // Options.Failed was called
+}
+
+// sink is a Sink of a run.
+type sink struct {
+	Sink
+	failed bool
+}
+
+func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
+	if o.Keys == nil {
+		o.Keys = &tls.KeyLog{}
+	}
+	f := &Feed{source: from, options: o, needs: Heads, cancel: cancel, summary: Summary{Info: from.Info(), Weight: 1}}
+	if f.summary.Filtered = o.Filter != nil; f.summary.Filtered {
+		f.needs |= Bodies
+	}
+	if o.Exchange != 0 || o.Conn != 0 {
+		f.needs |= Messages
+	}
+	for _, s := range to {
+		if a, ok := s.(Adapter); ok {
+			a.Adapt(f.summary.Provides)
+		}
+		f.needs |= s.Needs()
+		f.sinks = append(f.sinks, sink{Sink: s})
+	}
+	if f.summary.Provides&Messages != 0 {
+		f.rows = row.NewReader(o.Codec)
+		f.bodies = f.event.Body
+		f.assembler = capture.NewAssembler(o.Codec, f.exchange)
+		f.assembler.Keys, f.assembler.Ended, f.assembler.Refused = o.Keys, f.ended, f.refused
+	}
+	return f
+}
+
+// Needs returns what the sinks and the filter need.
+func (f *Feed) Needs() Need { return f.needs }
+
+// Keys returns the secrets of TLS connections, to which a source can add.
+func (f *Feed) Keys() *tls.KeyLog { return f.options.Keys }
+
+// Done reports whether more traffic would have no effect.
+func (f *Feed) Done() bool { return f.done.Load() }
+
+// Update lets a source change the fields of the summary that only it knows.
+func (f *Feed) Update(change func(*Summary)) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	change(&f.summary)
+}
+
+// Segment adds a TCP segment.
+func (f *Feed) Segment(s *pcap.Segment) {
+	f.mu.Lock()
+	if !f.closed {
+		if s.Time.After(f.summary.Now) {
+			f.summary.Now = s.Time
+		}
+		f.assembler.Add(s)
+	}
+	f.mu.Unlock()
+}
+
+// Event adds an event of a source without messages.
+func (f *Feed) Event(e *Event) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed {
+		return
+	}
+	if f.summary.Exchanges++; e.At.After(f.summary.Now) {
+		f.summary.Now = e.At
+	}
+	f.deliver(e)
+}
+
+// Idle reports that the source is going to wait for more traffic.
+func (f *Feed) Idle() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i := range f.sinks {
+		if s, ok := f.sinks[i].Sink.(Flusher); ok && !f.closed && !f.sinks[i].failed {
+			f.check(&f.sinks[i], s.Flush())
+		}
+	}
+}
+
+func (f *Feed) summarize() *Summary {
+	s := f.summary
+	if f.assembler != nil {
+		s.Stats = f.assembler.Stats
+	}
+	if s.Present {
+		s.Now = time.Now()
+	}
+	return &s
+}
+
+// exchange decodes an exchange as far as necessary.
+func (f *Feed) exchange(x *capture.Exchange) {
+	if x.Request.Comment != "" {
+		f.summary.Faults++
+	}
+	e := &f.event
+	e.Exchange, e.Weight, e.hasParts, e.parts = x, f.summary.Weight, false, e.parts[:0]
+	if f.needs&Bodies == 0 {
+		f.rows.ReadHeads(&e.Row, x)
+	} else {
+		e.decoded = f.rows
+		if f.rows.Read(&e.Row, x); f.rows.LacksNames() && f.learnAhead() {
+			f.rows.Rename(&e.Row)
+		}
+	}
+	f.deliver(e)
+}
+
+// deliver passes an event to the sinks if it is selected.
+func (f *Feed) deliver(e *Event) {
+	if f.Done() || !f.selects(e) {
+		return
+	}
+	f.summary.Selected++
+	for i := range f.sinks {
+		if s := &f.sinks[i]; !s.failed {
+			f.check(s, s.Add(e))
+		}
+	}
+	if o := &f.options; o.Exchange != 0 && o.Conn == 0 {
+		f.stop()
+	}
+}
+
+func (f *Feed) selects(e *Event) bool {
+	o := &f.options
+	if (o.Exchange != 0 || o.Conn != 0) && e.Number != o.Exchange && e.Conn != o.Conn {
+		return false
+	}
+	if o.Filter == nil {
+		return true
+	}
+	matches, err := o.Filter.Matches(&e.Row, f.bodies)
+	if err != nil && f.filterErr == nil {
+		f.filterErr = fmt.Errorf("filter: exchange %d: %w", e.Number, err)
+		if !f.summary.Live { // a recording goes on, because the error can depend on the exchange
+			f.stop()
+		}
+	}
+	return matches
+}
+
+// check handles the first error of a sink.
+func (f *Feed) check(s *sink, err error) {
+	if err == nil || s.failed {
+		return
+	}
+	if s.failed = true; f.options.Failed != nil {
+		f.options.Failed(err)
+		f.reported = true
+		return
+	}
+	f.errs = append(f.errs, err)
+	f.stop()
+}
+
+func (f *Feed) stop() {
+	f.done.Store(true)
+	f.cancel()
+}
+
+func (f *Feed) ended(c *capture.Conn) {
+	f.rows.Forget(c)
+	for _, s := range f.sinks {
+		if to, ok := s.Sink.(ConnSink); ok && !s.failed {
+			to.Ended(c)
+		}
+	}
+}
+
+func (f *Feed) refused(client, server netip.AddrPort) {
+	for _, s := range f.sinks {
+		if to, ok := s.Sink.(ConnSink); ok && !s.failed {
+			to.Refused(client, server, f.summary.Now)
+		}
+	}
+}
+
+// learnAhead reads the whole source for the names of topics, which the first exchanges of a
+// connection can lack. It returns false if that is not possible, or was done before.
+func (f *Feed) learnAhead() bool {
+	source, ok := f.source.(Rereader)
+	if f.reread || !ok {
+		return false
+	}
+	f.reread = true
+	rows := row.NewReader(f.options.Codec)
+	var last row.Row
+	a := capture.NewAssembler(f.options.Codec, func(x *capture.Exchange) { rows.Read(&last, x) })
+	a.Keys, a.Ended = f.options.Keys, rows.Forget
+	if !source.Reread(f, a.Add) {
+		return false
+	}
+	a.Close()
+	f.rows.Learn(rows)
+	return true
+}

@@ -1,0 +1,110 @@
+package list
+
+import (
+	"io"
+	"net/netip"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/nested"
+)
+
+// Formats returns the formats of a List. The first one is the default.
+func Formats() []string { return []string{"table", "json", "nodes"} }
+
+// Options configure a List.
+type Options struct {
+	Format string
+	Full   bool // add both messages to JSON
+	Reveal bool // do not hide secrets
+	Width  int  // of the terminal, or 0
+	// Unbuffered writes each line at once, for sources that do not report when they are idle.
+	Unbuffered bool
+}
+
+// Needs returns what a List with these options needs.
+func (o Options) Needs() traffic.Need {
+	if o.Full || o.Format == "nodes" {
+		return traffic.Bodies | traffic.Messages | traffic.Records
+	}
+	return traffic.Bodies
+}
+
+// List is a traffic.Sink.
+type List struct {
+	Options
+	out     io.Writer
+	decoder *exchange.Decoder
+	titled  bool
+	buf     []byte
+	about   []byte
+}
+
+// New returns a List that writes to out.
+func New(out io.Writer, c *message.Codec, o Options) *List {
+	return &List{Options: o, out: out, decoder: exchange.NewDecoder(c, &nested.Options{})}
+}
+
+// bufferSize is the amount of text that is written at once.
+const bufferSize = 1 << 15
+
+// Add implements traffic.Sink.
+func (l *List) Add(e *traffic.Event) error {
+	switch l.Format {
+	case "json":
+		l.buf = e.AppendJSON(append(l.buf, '{'))
+		if l.Full {
+			l.buf = l.appendMessages(l.buf, e.Exchange)
+		}
+		l.buf = append(l.buf, "}\n"...)
+	case "nodes":
+		l.buf = l.appendNodes(l.buf, e.Exchange)
+	default:
+		l.about = e.AppendSummary(l.about[:0])
+		l.line(&e.Row)
+	}
+	if l.Unbuffered || len(l.buf) > bufferSize {
+		return l.Flush()
+	}
+	return nil
+}
+
+// Ended adds a line for a connection whose exchanges are unknown because of TLS.
+func (l *List) Ended(c *capture.Conn) {
+	if r, about := row.Encrypted(c); r != nil && l.Format == "table" {
+		l.about = append(l.about[:0], about...)
+		l.line(r)
+	}
+}
+
+// Refused implements traffic.ConnSink.
+func (l *List) Refused(_, _ netip.AddrPort, _ time.Time) {}
+
+// line adds a line of the table.
+func (l *List) line(r *row.Row) {
+	if !l.titled {
+		l.titled = true
+		l.buf = row.Title(l.buf, l.Width)
+	}
+	l.buf = r.AppendLine(l.buf, l.about, l.Width)
+}
+
+// Flush implements traffic.Flusher.
+func (l *List) Flush() error {
+	if len(l.buf) == 0 {
+		return nil
+	}
+	_, err := l.out.Write(l.buf)
+	l.buf = l.buf[:0]
+	return err
+}
+
+// Tick implements traffic.Ticker.
+func (l *List) Tick(*traffic.Summary) error { return l.Flush() }
+
+// Close implements traffic.Sink.
+func (l *List) Close(*traffic.Summary) error { return l.Flush() }

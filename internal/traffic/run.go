@@ -1,0 +1,119 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/kscope/kscope/capture/tls"
+	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/message"
+)
+
+// Options configure Run.
+type Options struct {
+	Codec  *message.Codec
+	Keys   *tls.KeyLog // secrets of TLS connections; may be nil
+	Filter *row.Filter // nil selects all events
+	// Exchange and Conn select the exchange and the connection with these numbers, unless they
+	// are 0. The run ends after that exchange if no connection is selected.
+	Exchange, Conn int
+	// Failed, if it is not nil, receives the error of a sink at once, and the other sinks
+	// continue. Otherwise the first error ends the run.
+	Failed func(error)
+}
+
+// ErrReported is the error of Run if Options.Failed has received all errors.
+var ErrReported = errors.New("an output is incomplete")
+
+// patience is the time that a source has to end after its context. A pipe that ends because
+// of the same interrupt still has packets, but one that stays open blocks its reader.
+const patience = 500 * time.Millisecond
+
+// Check returns an error if a source does not provide what a sink needs.
+func Check(from Source, need Need) error {
+	if info := from.Info(); need&^info.Provides != 0 {
+		return fmt.Errorf("%s is a folder, but this needs a capture: tables do not contain the messages", info.Name)
+	}
+	return nil
+}
+
+// Run passes the traffic of a source to sinks, and closes them. The error has those of the
+// source, the filter and the sinks.
+func Run(ctx context.Context, from Source, o Options, to ...Sink) (*Summary, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	f := newFeed(from, o, to, cancel)
+	if err := Check(from, f.needs); err != nil {
+		return f.close(err)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- from.Read(ctx, f) }()
+	ticker := time.NewTicker(TickEvery)
+	defer ticker.Stop()
+	interrupted := ctx.Done()
+	var overdue <-chan time.Time
+	for {
+		select {
+		case err := <-ended:
+			return f.close(err)
+		case <-ticker.C:
+			f.tick()
+		case <-interrupted:
+			if interrupted = nil; !f.summary.Present { // these sources end by themselves, and can have more to do
+				overdue = time.After(patience)
+			}
+		case <-overdue:
+			if !f.summary.Live {
+				return f.close(ctx.Err())
+			}
+			s, err := f.close(nil) // the outputs have everything that has arrived
+			return s, cmp.Or(err, ctx.Err())
+		}
+	}
+}
+
+// Abandon closes sinks that will not be used, because of an error.
+func Abandon(err error, sinks ...Sink) error {
+	for _, s := range sinks {
+		err = errors.Join(err, s.Close(&Summary{Err: err}))
+	}
+	return err
+}
+
+// tick calls the tickers.
+func (f *Feed) tick() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	s := f.summarize()
+	for i := range f.sinks {
+		if t, ok := f.sinks[i].Sink.(Ticker); ok && !f.sinks[i].failed {
+			f.check(&f.sinks[i], t.Tick(s))
+		}
+	}
+}
+
+// close ends all connections and closes the sinks. The error is that of the source.
+func (f *Feed) close(err error) (*Summary, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.done.Load() && errors.Is(err, context.Canceled) {
+		err = nil // the feed has ended the source
+	}
+	if f.assembler != nil {
+		f.assembler.Close()
+	}
+	f.closed = true
+	f.done.Store(true)
+	s := f.summarize()
+	s.Err = cmp.Or(err, f.filterErr)
+	for i := range f.sinks {
+		f.check(&f.sinks[i], f.sinks[i].Close(s))
+	}
+	if f.reported && s.Err == nil {
+		return s, ErrReported
+	}
+	return s, errors.Join(append([]error{s.Err}, f.errs...)...)
+}

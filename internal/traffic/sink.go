@@ -1,0 +1,85 @@
+package traffic
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+)
+
+// Need is a set of the things that sinks read and sources provide.
+type Need uint8
+
+// The needs.
+const (
+	// Heads are the addresses, sizes, times and the API of an exchange. Every source has them.
+	Heads Need = 1 << iota
+	// Bodies are the other fields of the row, and its parts.
+	Bodies
+	// Messages are Event.Exchange and, together with Bodies, the fields of both messages.
+	Messages
+	// Records are the ends of long messages, which a source can leave out otherwise.
+	Records
+	// Connections are the calls of a ConnSink.
+	Connections
+
+	// Everything is what captured packets provide.
+	Everything = Heads | Bodies | Messages | Records | Connections
+)
+
+// Sink is an output.
+type Sink interface {
+	// Needs returns what the sink reads. Run calls it before the first event.
+	Needs() Need
+	// Add adds an event. After an error, the sink is only closed.
+	Add(*Event) error
+	// Close completes the output. It is called once, also after errors.
+	Close(*Summary) error
+}
+
+// Adapter is a Sink that also works with less than it needs.
+type Adapter interface {
+	// Adapt is called before Needs with what the source provides.
+	Adapt(provided Need)
+}
+
+// ConnSink is a Sink that needs Connections. The filter does not apply to them.
+type ConnSink interface {
+	// Ended adds a connection that has ended, also one without exchanges.
+	Ended(*capture.Conn)
+	// Refused adds an attempt to open a connection that was refused or not answered.
+	Refused(client, server netip.AddrPort, at time.Time)
+}
+
+// Ticker is a Sink with work that is due at intervals, also while there are no events.
+type Ticker interface {
+	// Tick is called about every TickEvery, with what was read so far.
+	Tick(*Summary) error
+}
+
+// TickEvery is the interval of Ticker.Tick.
+const TickEvery = 500 * time.Millisecond
+
+// Flusher is a Sink with a buffer.
+type Flusher interface {
+	// Flush is called when a live source waits for more traffic.
+	Flush() error
+}
+
+// Func is a Sink that passes events to a function.
+type Func struct {
+	Need Need
+	Do   func(*Event)
+}
+
+// Needs implements Sink.
+func (f Func) Needs() Need { return f.Need }
+
+// Add implements Sink.
+func (f Func) Add(e *Event) error {
+	f.Do(e)
+	return nil
+}
+
+// Close implements Sink.
+func (Func) Close(*Summary) error { return nil }

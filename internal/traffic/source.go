@@ -1,0 +1,90 @@
+package traffic
+
+import (
+	"context"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic/row"
+)
+
+// Source is where traffic comes from.
+type Source interface {
+	// Info describes the source.
+	Info() Info
+	// Read passes the traffic to a feed, until it ends, the context ends or the feed is done.
+	Read(context.Context, *Feed) error
+}
+
+// Info describes a Source.
+type Info struct {
+	Name     string // in messages and titles
+	Provides Need
+	// Live reports that events can arrive slowly, so that outputs must not wait for more.
+	Live bool
+	// Present reports that the traffic happens while it is read. A pipe can have an old capture.
+	Present bool
+}
+
+// Rereader is a Source that can be read a second time, for the names of topics that only
+// later exchanges have.
+type Rereader interface {
+	// Reread passes all segments to add, and reports whether that was possible.
+	Reread(f *Feed, add func(*pcap.Segment)) bool
+}
+
+// Summary describes what was read.
+type Summary struct {
+	Info
+	capture.Stats
+	Selected  int64  // events that the filter selected
+	Filtered  bool   // there is a filter
+	Dropped   uint64 // packets that the system has lost
+	Truncated bool   // a file ends inside a packet
+	Faults    int64  // exchanges whose request has a comment, as those with injected faults do
+	Weight    int64  // of the current events
+	// Now is the time of the traffic: that of the clock if it is Present, and else of its last packet.
+	Now time.Time
+	// Err is the reason why the source was not read to its end, or nil.
+	Err error
+}
+
+// Empty reports whether nothing at all was read.
+func (s *Summary) Empty() bool { return s.Segments == 0 && s.Exchanges == 0 }
+
+// Notes returns sentences about what was read, and what was left out.
+func (s *Summary) Notes() (notes []string) {
+	if s.Truncated {
+		notes = append(notes, "the file ends inside a packet, as while it is being written")
+	}
+	if s.Dropped > 0 {
+		notes = append(notes, prose.CountOf(int(s.Dropped), "packet was", "packets were")+" not captured, because the system was too busy")
+	}
+	if s.Provides&Messages == 0 {
+		return append(notes, prose.Count(int(s.Exchanges), "exchange")+" in the tables")
+	}
+	if s.Exchanges == 0 && s.Encrypted == 0 {
+		return append(notes, "no Kafka requests in "+prose.CountOf(int(s.Segments), "TCP packet", "TCP packets"))
+	}
+	notes = append(notes, prose.Count(int(s.Exchanges), "exchange")+" on "+prose.Count(int(s.Kafka), "connection"))
+	if s.Encrypted > 0 {
+		notes = append(notes, prose.Count(int(s.Encrypted), "connection")+" with TLS could not be decrypted: --keylog needs a file with their secrets")
+	}
+	return notes
+}
+
+// Coverage returns sentences about what figures of this traffic do not include.
+func (s *Summary) Coverage() (lines []string) {
+	if s.Lost > 0 {
+		lines = append(lines, prose.Percent(s.Lost, s.Lost+s.Bytes)+" of the data was not captured ("+row.SizeText(s.Lost)+")")
+	}
+	if s.Partial > 0 {
+		lines = append(lines, prose.Count(int(s.Partial), "connection")+" began before the capture")
+	}
+	if s.Encrypted > 0 {
+		lines = append(lines, prose.Count(int(s.Encrypted), "connection")+" with TLS could not be decrypted")
+	}
+	return lines
+}

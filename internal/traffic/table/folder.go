@@ -1,0 +1,33 @@
+package table
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/row"
+)
+
+// Folder is a traffic.Source of the tables that a Writer has written.
+type Folder struct {
+	Dir     string
+	Catalog *catalog.Catalog
+}
+
+// Info implements traffic.Source.
+func (s *Folder) Info() traffic.Info {
+	return traffic.Info{Name: s.Dir, Provides: traffic.Heads | traffic.Bodies}
+}
+
+// Read implements traffic.Source.
+func (s *Folder) Read(ctx context.Context, f *traffic.Feed) error {
+	var e traffic.Event
+	err := Read(s.Dir, func(saved *Saved) bool {
+		saved.Failure = row.Failures(e.Failure[:0], s.Catalog, &saved.Row)
+		e = traffic.Stored(saved.Row, saved.parts, saved.Weight)
+		f.Event(&e)
+		return ctx.Err() == nil
+	})
+	return cmp.Or(err, ctx.Err())
+}
