@@ -135,5 +135,8 @@ func Incidents(all []Finding) (list []Incident) {
 	return list
 }
 
-// Source returns the current findings. It is safe for concurrent use.
-type Source interface{ Findings() []Finding }
+// Source has the current findings. It is safe for concurrent use.
+type Source interface {
+	// Findings returns the findings, the most severe incidents first.
+	Findings() []Finding
+}

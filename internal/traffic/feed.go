@@ -2,7 +2,6 @@ package traffic
 
 import (
 	"fmt"
-	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -63,7 +62,7 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 		f.rows = row.NewReader(o.Codec)
 		f.bodies = f.event.Body
 		f.assembler = capture.NewAssembler(o.Codec, f.exchange)
-		f.assembler.Keys, f.assembler.Ended, f.assembler.Refused = o.Keys, f.ended, f.refused
+		f.assembler.Keys, f.assembler.Ended, f.assembler.Failed = o.Keys, f.ended, f.refused
 	}
 	return f
 }
@@ -211,10 +210,10 @@ func (f *Feed) ended(c *capture.Conn) {
 	}
 }
 
-func (f *Feed) refused(client, server netip.AddrPort) {
+func (f *Feed) refused(a capture.Attempt) {
 	for _, s := range f.sinks {
 		if to, ok := s.Sink.(ConnSink); ok && !s.failed {
-			to.Refused(client, server, f.summary.Now)
+			to.Refused(a)
 		}
 	}
 }

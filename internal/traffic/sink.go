@@ -1,7 +1,6 @@
 package traffic
 
 import (
-	"net/netip"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -48,7 +47,7 @@ type ConnSink interface {
 	// Ended adds a connection that has ended, also one without exchanges.
 	Ended(*capture.Conn)
 	// Refused adds an attempt to open a connection that was refused or not answered.
-	Refused(client, server netip.AddrPort, at time.Time)
+	Refused(capture.Attempt)
 }
 
 // Ticker is a Sink with work that is due at intervals, also while there are no events.

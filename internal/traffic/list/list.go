@@ -2,8 +2,6 @@ package list
 
 import (
 	"io"
-	"net/netip"
-	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
@@ -82,7 +80,7 @@ func (l *List) Ended(c *capture.Conn) {
 }
 
 // Refused implements traffic.ConnSink.
-func (l *List) Refused(_, _ netip.AddrPort, _ time.Time) {}
+func (l *List) Refused(capture.Attempt) {}
 
 // line adds a line of the table.
 func (l *List) line(r *row.Row) {

@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/view"
 )
 
-// bodies returns the messages of an exchange, without secrets unless they are to be revealed.
+// bodies returns the messages of an exchange, without secrets unless Reveal is set.
 func (l *List) bodies(x *capture.Exchange) *exchange.Decoded {
 	d := l.decoder.Decode(&x.Exchange)
 	if !l.Reveal {

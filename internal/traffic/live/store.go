@@ -1,7 +1,6 @@
 package live
 
 import (
-	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -111,7 +110,7 @@ func (s *Store) Add(x *traffic.Event) error {
 }
 
 // Refused implements traffic.ConnSink.
-func (s *Store) Refused(_, _ netip.AddrPort, _ time.Time) {
+func (s *Store) Refused(capture.Attempt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.changes++

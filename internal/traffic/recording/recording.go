@@ -4,9 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"io"
-	"net/netip"
 	"os"
-	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
@@ -90,7 +88,7 @@ func (r *Recording) Ended(c *capture.Conn) {
 }
 
 // Refused implements traffic.ConnSink.
-func (r *Recording) Refused(_, _ netip.AddrPort, _ time.Time) {}
+func (r *Recording) Refused(capture.Attempt) {}
 
 // Close implements traffic.Sink. After an error of the source, it discards the file.
 func (r *Recording) Close(s *traffic.Summary) error {

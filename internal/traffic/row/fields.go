@@ -25,7 +25,7 @@ type definition struct {
 }
 
 // definitions are all fields, in the order of lists and of JSON.
-var definitions = []definition{
+var definitions = []*definition{
 	number("number", "number of the exchange in the capture", func(r *Row) int { return r.Number }).or("0"),
 	moment("time", "first byte of the request; compared with a duration, it is durationMs", func(r *Row) time.Time { return r.At }),
 	party("client", "address and port of the client; filters also compare its id", func(r *Row) (string, string) { return r.ClientAddr, r.Client }),
@@ -62,6 +62,7 @@ var definitions = []definition{
 	text("user", "name that the client authenticated with", func(r *Row) string { return r.User }),
 	text("software", "library of the client, which it sends in ApiVersions", func(r *Row) string { return r.Software }),
 	text("outcome", "answered, no response expected, lost or open", func(r *Row) string { return r.Outcome }).or(`""`),
+	text("closed", "for a lost request, who closed the connection, and how long after the request", func(r *Row) string { return r.Closed }),
 	text("comment", "remarks in the capture file, and faults that kscope proxy has injected", func(r *Row) string { return r.Comment }),
 	names("inferred", "names of the fields whose values other exchanges show, not this one", func(r *Row) Names { return r.Inferred }).or("[]"),
 }
@@ -88,7 +89,7 @@ func Grouping() (all []Field) {
 // find returns the field with a name, which can be its singular, or nil.
 func find(name string) *definition {
 	for i := range definitions {
-		if d := &definitions[i]; d.Name == name || name != "" && d.Singular() == name {
+		if d := definitions[i]; d.Name == name || name != "" && d.Singular() == name {
 			return d
 		}
 	}

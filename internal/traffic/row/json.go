@@ -13,7 +13,7 @@ func (r *Row) AppendJSON(dst []byte) []byte {
 	start := len(dst)
 	for _, optional := range [...]bool{false, true} {
 		for i := range definitions {
-			if d := &definitions[i]; (d.empty == "") == optional {
+			if d := definitions[i]; (d.empty == "") == optional {
 				dst = d.appendMember(dst, r, len(dst) > start)
 			}
 		}

@@ -89,6 +89,8 @@ func (r *Row) appendResult(b []byte) []byte {
 	}
 	switch {
 	case len(r.Error) > 0:
+	case r.Closed != "":
+		b = append(append(append(b, r.Outcome...), ": "...), r.Closed...)
 	case r.Outcome != "answered":
 		b = append(b, r.Outcome...)
 	case r.Wait != "":

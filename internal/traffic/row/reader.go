@@ -113,10 +113,30 @@ func (r *Reader) heads(row *Row, x *capture.Exchange, conn *connText) *api {
 	if x.Request.Frame != nil && x.Response.Frame != nil {
 		row.Time = max(x.Response.First.Sub(x.Request.Last), 0)
 	}
+	if x.Outcome == exchange.Lost {
+		row.Closed = closed(x)
+	}
 	if x.Conn.SASL != nil {
 		row.User = x.Conn.SASL.User
 	}
 	return r.head(row, x)
+}
+
+// closed describes the end of the connection of a lost request. It is "" if the connection is
+// open, so that the capture must lack the response.
+func closed(x *capture.Exchange) string {
+	c := x.Conn
+	if c.ClosedBy == "" {
+		return ""
+	}
+	text := "closed by the " + string(c.ClosedBy)
+	if c.Reset {
+		text = "reset by the " + string(c.ClosedBy)
+	}
+	if after := DurationText(int64(c.Closed.Sub(x.Request.Last))); after != "" {
+		text += " after " + after
+	}
+	return text
 }
 
 // comment returns the comments of both messages.

@@ -48,6 +48,7 @@ type Row struct {
 	Failure   Names         `expr:"failures"`
 	Rebalance bool          `expr:"rebalance"`
 	Outcome   string        `expr:"outcome"`
+	Closed    string        `expr:"closed"`
 	Comment   string        `expr:"comment"`
 	Inferred  Names         `expr:"inferred"`
 }

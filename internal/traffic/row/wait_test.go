@@ -85,3 +85,14 @@ func TestAcquiredRecords(t *testing.T) {
 		t.Errorf("records of the row and the part: %v", got)
 	}
 }
+
+func TestLostNamesWhoClosed(t *testing.T) {
+	got := values(t, func(r *synth.Recorder, a *synth.App) {
+		a.Request("Metadata", 9, `{}`)
+		r.Now = r.Now.Add(2 * time.Second)
+		a.Close()
+	}, func(e *traffic.Event) string { return e.Result() })
+	if want := "lost: closed by the client after 2.0 s"; got[0] != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

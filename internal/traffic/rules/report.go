@@ -105,12 +105,12 @@ func (r *Report) client(line *row.Row) string {
 }
 
 // Refused adds an attempt to open a connection that failed. See capture.Assembler.
-func (r *Report) Refused(client, server netip.AddrPort, _ time.Time) {
+func (r *Report) Refused(a capture.Attempt) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, rule := range r.running {
 		if rule.watch.refused != nil {
-			rule.watch.refused(client, server)
+			rule.watch.refused(a.Client, a.Server)
 		}
 	}
 }
