@@ -18,6 +18,12 @@
 //	Verifier                    findings in any files
 //	Diff                        the first difference between two logs
 //
+// # Other files
+//
+// Open reads files that are compressed with gzip, zstd, lz4, bzip2 or xz, and knows the names
+// of copies in tiered storage. It recognizes files that are often mistaken for segments; see
+// [Alien].
+//
 // # Damage
 //
 // A batch with a wrong CRC still counts as a batch if the log continues where it
@@ -32,7 +38,7 @@
 // batch, up to [MaxHeld]. A Verifier that checks records uses up to four workers,
 // which need about 2 MiB each.
 //
-// The package does not write files, and does not read remote storage.
+// The package writes only temporary files without a name, and does not connect to remote storage.
 //
 // # Design
 //

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/kscope/kscope/catalog"
@@ -20,11 +21,18 @@ type File struct {
 	Kind Kind
 	Size int64 // when it was opened; what a broker appends later is ignored
 
-	close func() error
+	// Compression is the format of a compressed file, such as gzip. Kind, Size and the bytes
+	// are then those of its contents.
+	Compression string
+	Damage      error // why the contents of a compressed file are incomplete
+	Alien       Alien // what a file of kind Other is
+
+	packed compression
+	close  func() error
 }
 
 // Open opens a file for reading and detects its kind. A named pipe is read like a
-// stream. If the file does not exist, the error is an fs.ErrNotExist.
+// stream, and a compressed file is expanded to a temporary one. If the file does not exist, the error is an fs.ErrNotExist.
 func Open(path string) (*File, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -39,7 +47,16 @@ func Open(path string) (*File, error) {
 		f.Close()
 		return nil, err
 	}
-	return file, nil
+	return expanded(file)
+}
+
+// expanded returns the file, or its contents if it is compressed. Then it closes the file.
+func expanded(f *File) (*File, error) {
+	if f.packed.name == "" {
+		return f, nil
+	}
+	defer f.Close()
+	return expand(f, f.packed)
 }
 
 // OpenStream opens a stream, such as standard input. Unless it is a regular file,
@@ -47,11 +64,24 @@ func Open(path string) (*File, error) {
 func OpenStream(f *os.File, name string) (*File, error) {
 	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
 		file, err := describeFile(f, name)
-		if file != nil {
-			file.close = nil // the caller closes it
+		if err != nil {
+			return nil, err
 		}
-		return file, err
+		file.close = nil // the caller closes it
+		return expanded(file)
 	}
+	file, err := temporary(name, func(to *os.File) error {
+		_, err := io.Copy(to, f)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return expanded(file)
+}
+
+// temporary returns a file with a name and the bytes that fill writes.
+func temporary(name string, fill func(*os.File) error) (*File, error) {
 	temporary, err := os.CreateTemp("", "kscope")
 	if err != nil {
 		return nil, err
@@ -66,8 +96,7 @@ func OpenStream(f *os.File, name string) (*File, error) {
 		}
 		return err
 	}
-	_, err = io.Copy(temporary, f)
-	if err == nil {
+	if err = fill(temporary); err == nil {
 		var file *File
 		if file, err = describeFile(temporary, name); err == nil {
 			file.close = remove
@@ -92,6 +121,11 @@ func describeFile(f *os.File, path string) (*File, error) {
 	}
 	file := &File{ReaderAt: f, Path: path, Name: ParseName(path), Size: info.Size(), close: f.Close}
 	file.Kind = Sniff(head[:n], file.Size, path)
+	if c, ok := compressionOf(head[:n], path); ok {
+		file.Kind, file.packed = Other, c // unless it is expanded
+	} else if file.Kind == Other {
+		file.Alien = alienOf(head[:n], path)
+	}
 	return file, nil
 }
 
@@ -113,12 +147,24 @@ func (f *File) Topic() string {
 	if f.Name.Snapshot() || strings.HasPrefix(base, "bootstrap.checkpoint") {
 		return catalog.MetadataTopic
 	}
+	return f.Partition().Topic
+}
+
+// remoteDirectory matches the directories of tiered storage: topic-partition-id, and
+// topic-id/partition.
+var remoteDirectory = regexp.MustCompile(`([^/]+)(?:(-\d+)-[\w-]{22}|-[\w-]{22}(/\d+))$`)
+
+// Partition returns the partition in the name of the file's directory, or the zero value.
+func (f *File) Partition() Partition {
 	dir, err := filepath.Abs(filepath.Dir(f.Path))
 	if err != nil {
-		return ""
+		return Partition{}
+	}
+	if m := remoteDirectory.FindStringSubmatch(filepath.ToSlash(dir)); m != nil && f.Name.Remote() {
+		dir = m[1] + "-" + (m[2] + m[3])[1:]
 	}
 	p, _ := ParsePartition(dir)
-	return p.Topic
+	return p
 }
 
 // maxSize returns the size in bytes of the largest file of a kind that ReadAll reads.
@@ -149,16 +195,21 @@ func (f *File) ReadAll() ([]byte, error) {
 // Sibling opens the file of the same segment with another extension, such as
 // ".index". It returns nil if there is none.
 func (f *File) Sibling(ending string) *File {
-	dir, base := filepath.Split(f.Path)
+	dir, base := filepath.Split(withoutCompression(f.Path))
 	_, out, _ := strings.Cut(strings.TrimPrefix(base, f.Name.Stem), ".")
 	path := dir + f.Name.Stem + ending
 	if _, after, ok := strings.Cut(out, "."); ok { // .log.deleted goes with .index.deleted
 		path += "." + after
 	}
-	if path == f.Path || f.Name.Kind == "" {
+	if path == dir+base || f.Name.Kind == "" {
 		return nil
 	}
 	s, err := Open(path)
+	for _, c := range compressions() {
+		if errors.Is(err, fs.ErrNotExist) {
+			s, err = Open(path + c.extension)
+		}
+	}
 	if err != nil {
 		return nil
 	}
@@ -226,8 +277,11 @@ func OpenLogs(path string) (logs []*File, err error) {
 		return nil, err
 	}
 	for _, p := range paths {
-		if n := ParseName(p); p != path && (n.Kind != Log || n.Ending != "" || n.Snapshot() || filepath.Dir(p) != filepath.Clean(path)) {
+		if n := ParseName(p); p != path && (n.Kind != Log || n.Ending != "" || n.Snapshot() || alienOf(nil, p).Incidental || filepath.Dir(p) != filepath.Clean(path)) {
 			continue
+		}
+		if len(logs) > 0 && logs[len(logs)-1].Path == withoutCompression(p) {
+			continue // a compressed copy
 		}
 		f, err := Open(p)
 		if err != nil {

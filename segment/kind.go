@@ -33,6 +33,7 @@ const epochFile = "leader-epoch-checkpoint"
 const (
 	offsetDigits = 20 // of a base offset
 	epochDigits  = 10 // of the epoch after it, in the name of a snapshot
+	idLen        = 22 // of an id in Kafka's form
 )
 
 // Text reports whether files of the kind are text.
@@ -58,9 +59,10 @@ type Name struct {
 	Ending string // deleted, cleaned, swap or part; "" for files in use
 }
 
-// ParseName parses the last element of a path.
+// ParseName parses the last element of a path. It ignores the extension of a compression. In
+// tiered storage, the id of the copy follows the base offset.
 func ParseName(path string) Name {
-	base := filepath.Base(path)
+	base := withoutCompression(filepath.Base(path))
 	n := Name{Base: -1}
 	for {
 		cut := strings.TrimSuffix(strings.TrimSuffix(strings.TrimSuffix(strings.TrimSuffix(base, ".deleted"), ".cleaned"), ".swap"), ".part")
@@ -75,16 +77,19 @@ func ParseName(path string) Name {
 		stem = base[:i]
 	}
 	n.Stem = stem
-	digits, epoch, snapshot := strings.Cut(stem, "-")
+	digits, rest, more := strings.Cut(stem, "-")
 	offset, err := strconv.ParseInt(digits, 10, 64)
-	if err == nil && len(digits) == offsetDigits && offset >= 0 && (!snapshot || len(epoch) == epochDigits) {
+	if err == nil && len(digits) == offsetDigits && offset >= 0 && (!more || len(rest) == epochDigits || len(rest) >= idLen) {
 		n.Base = offset
 	}
 	return n
 }
 
 // Snapshot reports whether the name is that of a metadata snapshot.
-func (n Name) Snapshot() bool { return n.Base >= 0 && strings.Contains(n.Stem, "-") }
+func (n Name) Snapshot() bool { return n.Base >= 0 && len(n.Stem) == offsetDigits+1+epochDigits }
+
+// Remote reports whether the name is that of a copy in tiered storage.
+func (n Name) Remote() bool { return n.Base >= 0 && len(n.Stem) > offsetDigits+idLen }
 
 func kindOfName(base string) Kind {
 	switch base {
@@ -112,6 +117,8 @@ func kindOfName(base string) Kind {
 		return TxnIndex
 	case ".snapshot":
 		return ProducerSnapshot
+	case ".leader_epoch_checkpoint": // in tiered storage
+		return EpochCheckpoint
 	}
 	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
+	"path/filepath"
 	"regexp"
 
 	"github.com/kscope/kscope/record"
@@ -17,12 +18,16 @@ const SniffLen = 64 << 10
 func Sniff(head []byte, size int64, name string) Kind {
 	named := ParseName(name).Kind
 	switch {
+	case alienOf(nil, name).Incidental:
+		return Other
 	case size == 0 && named != "":
 		return named
 	case size == 0:
 		return Empty
 	case beginsLog(head, size):
 		return Log
+	case alienOf(head, name).Name != "":
+		return Other
 	case isText(head) && !allZero(head):
 		if k := sniffText(head, named); k != "" {
 			return k
@@ -32,6 +37,8 @@ func Sniff(head []byte, size int64, name string) Kind {
 	}
 	fits := func(k Kind) bool { return size%int64(k.EntrySize()) == 0 && plausible(k, head, true) }
 	switch {
+	case filepath.Ext(withoutCompression(name)) == ".indexes": // several in one file, in tiered storage
+		return Other
 	case fits(TxnIndex):
 		return TxnIndex
 	case named.Index() && (allZero(head) || plausible(named, head, false)), named != "" && !named.Text() && !named.Index():

@@ -26,14 +26,19 @@ type Verifier struct {
 	Found    func(*File, Finding)
 	Gap      func(*File, Gap) // if set, called for gaps instead of Found
 	Progress func(done int64) // if set, called now and then with the bytes checked so far
-	Codecs   *record.Codecs
-	Summary  Summary
+	// Unchecked is called, if set, for files of kind Other, which the Summary does not count,
+	// and for indexes that are checked without their segment.
+	Unchecked func(*File)
+	Codecs    *record.Codecs
+	Summary   Summary
 
 	walker  *record.Walker
 	deep    *deep // for the current log
 	checker Checker
 	dir     string // of the segment that checker has checked last
 	done    int64
+
+	transactions transactions
 }
 
 // Files checks files in the given order. Segments of a partition should be in the
@@ -55,8 +60,10 @@ func (v *Verifier) Files(paths []string) error {
 			return err
 		}
 		if log := v.logOf(f); log != nil {
-			f.Close()
-			f = log
+			if !seen[log.Path] {
+				v.File(log, seen)
+			}
+			log.Close()
 		}
 		if !seen[f.Path] {
 			v.File(f, seen)
@@ -80,6 +87,16 @@ func (v *Verifier) File(f *File, seen map[string]bool) {
 	if v.walker == nil {
 		v.walker = record.NewWalker(v.Codecs)
 	}
+	if v.Unchecked != nil && (f.Kind == Other && f.Damage == nil || f.Kind.Index()) {
+		v.Unchecked(f)
+	}
+	if f.Kind == Other && f.Damage == nil {
+		v.done += f.Size
+		if seen != nil {
+			seen[f.Path] = true
+		}
+		return
+	}
 	v.count(f, seen)
 	switch {
 	case f.Kind == Log:
@@ -101,6 +118,9 @@ func (v *Verifier) count(f *File, seen map[string]bool) {
 	v.Summary.Bytes += f.Size
 	if seen != nil {
 		seen[f.Path] = true
+	}
+	if f.Damage != nil {
+		v.found(f, Finding{f.Size, Unreadable, f.Damage.Error()})
 	}
 }
 
@@ -186,6 +206,9 @@ func (v *Verifier) batch(f *File, b *record.Batch, checks []logCheck) {
 	for _, c := range checks {
 		c.batch(b)
 	}
+	if v.dir != "" {
+		v.transactions.batch(f, b)
+	}
 	v.Summary.Batches++
 	switch {
 	case v.deep != nil && b.Valid() && b.Bytes != nil:
@@ -200,11 +223,17 @@ func (v *Verifier) batch(f *File, b *record.Batch, checks []logCheck) {
 func (v *Verifier) begin(f *File) {
 	dir := filepath.Dir(f.Path)
 	based := f.Name.Base >= 0 && !f.Name.Snapshot() && f.Name.Kind == Log
-	if !based || f.Name.Ending != "" || dir != v.dir {
+	// Copies in tiered storage overlap if the leader has changed.
+	inUse := based && f.Name.Ending == "" && !f.Name.Remote()
+	if !inUse || dir != v.dir || f.Name.Base == v.checker.Base { // the last is a compressed copy
 		v.checker = Checker{}
 	}
+	if inUse && dir != v.transactions.dir {
+		v.transactions.end()
+		v.transactions.dir = dir
+	}
 	v.dir = ""
-	if based && f.Name.Ending == "" {
+	if inUse {
 		v.dir = dir
 	}
 	v.checker.Base, v.checker.Based = f.Name.Base, based

@@ -42,7 +42,8 @@ func (a *app) logCommand() *cobra.Command {
 segment or snapshot, with --deep one for each record; the entries of indexes and
 producer snapshots; the lines of checkpoints and other text files. PATH is a
 file, a directory, or - for stdin. The type of a file is detected from its
-contents, so files may have been renamed.
+contents, so files may have been renamed, as in tiered storage. They may be
+compressed with gzip, zstd, lz4, bzip2 or xz.
 
 Records of Kafka's internal topics are decoded, and the secrets in them are hidden
 unless --reveal is given. With -o parquet:DIR, batches and, with --deep, records
@@ -129,6 +130,8 @@ type logView struct {
 	// damaged is set if a byte view shows damage that the lister does not detect.
 	damaged bool
 	shown   int // files with a heading
+	used    int64
+	skipped skippedFiles
 
 	table  listing.Table
 	lines  listing.Lines
@@ -216,6 +219,10 @@ func (a *app) log(c *message.Codec, args []string, f *logFlags, filter listing.F
 	if err != nil {
 		return err
 	}
+	a.noteAccount(v.skipped.account(v.used, "read"))
+	if v.used == 0 {
+		return nothingFound(args)
+	}
 	if v.lister.Damaged() || v.damaged {
 		return env.ErrDamage
 	}
@@ -246,6 +253,16 @@ func (v *logView) file(path string, several bool) error {
 		return err
 	}
 	defer f.Close()
+	switch {
+	case f.Kind != segment.Other || f.Damage != nil:
+		v.used++
+	case !several && !f.Alien.Incidental:
+		return otherError(f)
+	default:
+		if v.skipped.add(f); f.Alien.Incidental {
+			return nil
+		}
+	}
 	if several && v.flags.key != "" && f.Kind != segment.Log {
 		return nil // other files have no keys
 	}
@@ -262,27 +279,23 @@ func (v *logView) file(path string, several bool) error {
 	bar := v.app.Bar(f.Size, !v.app.OnTerminal())
 	defer bar.Clear()
 	v.lister.Progress = bar.At
-	return listFile(&v.lister, f, several)
-}
-
-func listFile(l *listing.Lister, f *segment.File, several bool) error {
-	if f.Kind == segment.Other && !several {
-		return otherError(f.Path)
+	if f.Damage != nil {
+		v.damaged = true
+		defer v.app.Tell(fmt.Sprintf("kscope: %s: %v", f.Path, f.Damage))
 	}
 	if f.Kind == segment.Other {
 		return nil
 	}
-	return l.File(f)
-}
-
-func otherError(path string) error {
-	return fmt.Errorf("%s: not a file of a Kafka log directory", path)
+	return v.lister.File(f)
 }
 
 func heading(a *app, f *segment.File) {
 	state := ""
 	if f.Name.Ending != "" {
 		state = ", " + f.Name.Ending
+	}
+	if f.Compression != "" {
+		state += ", compressed with " + f.Compression
 	}
 	fmt.Fprintf(a.Out, "%s: %s, %d bytes%s\n", term.OneLine(f.Path), f.Kind, f.Size, state)
 }

@@ -44,6 +44,9 @@ func (a *app) logDiff(c *message.Codec, args []string, json bool) error {
 			return err
 		}
 		defer segment.CloseAll(logs[i])
+		if err := usable(logs[i]); err != nil {
+			return err
+		}
 	}
 	d := segment.Diff{Nester: c.Records}
 	v, err := d.Logs(logs[0], logs[1])

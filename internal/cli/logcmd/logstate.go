@@ -103,6 +103,9 @@ func (a *app) logState(c *message.Codec, args []string, f *stateFlags, q image.Q
 		return err
 	}
 	defer segment.CloseAll(files)
+	if err := usable(files); err != nil {
+		return err
+	}
 	im, err := image.Read(c, files, q)
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package logcmd
 
 import (
 	"errors"
-	"path/filepath"
 
 	"github.com/kscope/kscope/internal/inspect/listing"
 	"github.com/kscope/kscope/internal/prose"
@@ -21,9 +20,7 @@ type logTables struct {
 
 // begin sets the partition of the next file. Without one in its path, it is 0.
 func (l *logTables) begin(f *segment.File, topic string) {
-	dir, _ := filepath.Abs(filepath.Dir(f.Path)) // the file was opened, so that there is one
-	p, _ := segment.ParsePartition(dir)
-	l.out.Topic, l.out.Partition, l.last = topic, int32(p.Number), -1
+	l.out.Topic, l.out.Partition, l.last = topic, int32(f.Partition().Number), -1
 }
 
 // AppendHead implements listing.Format.

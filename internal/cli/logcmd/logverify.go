@@ -2,11 +2,15 @@ package logcmd
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/account"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/listing"
 	"github.com/kscope/kscope/internal/prose"
@@ -26,7 +30,8 @@ batches, index entries against their segment, transaction indexes against
 markers, and the format of snapshots and checkpoints. With --deep it also checks
 every record. It prints a line for each problem and a summary. The exit code is
 1 if there are problems. A batch that is too large to be checked completely is
-reported, but is not a problem.
+reported, but is not a problem. Notes name the files that were not checked, and
+transactions that have no marker.
 
 Files are only read, never written, so this is safe while a broker is running.
 Data that the broker appends in the meantime is not checked.`,
@@ -46,7 +51,7 @@ Data that the broker appends in the meantime is not checked.`,
 			if err := rejectOthers(args); err != nil {
 				return err
 			}
-			return a.logVerify(c, paths, deep, output == "json")
+			return a.logVerify(c, args, paths, deep, output == "json")
 		},
 	}
 	env.AddOutput(cmd, &output, []string{"table", "json"})
@@ -54,7 +59,7 @@ Data that the broker appends in the meantime is not checked.`,
 	return cmd
 }
 
-func (a *app) logVerify(c *message.Codec, paths []string, deep, json bool) error {
+func (a *app) logVerify(c *message.Codec, args, paths []string, deep, json bool) error {
 	w := bufio.NewWriter(a.Out)
 	var total int64
 	for _, path := range paths {
@@ -64,7 +69,8 @@ func (a *app) logVerify(c *message.Codec, paths []string, deep, json bool) error
 	}
 	bar := a.Bar(total, true)
 	lines := &listing.Lines{}
-	v := segment.Verifier{Deep: deep, Codecs: &c.Records.Codecs, Progress: bar.At}
+	var skipped skippedFiles
+	v := segment.Verifier{Deep: deep, Codecs: &c.Records.Codecs, Progress: bar.At, Unchecked: skipped.add}
 	v.Found = func(f *segment.File, x segment.Finding) {
 		bar.Clear()
 		fmt.Fprintf(w, "%s: %s\n", term.OneLine(f.Path), x)
@@ -83,25 +89,46 @@ func (a *app) logVerify(c *message.Codec, paths []string, deep, json bool) error
 	}
 	err := a.verifyPaths(&v, paths)
 	bar.Clear()
-	if err != nil {
-		w.Flush()
+	if err := errors.Join(err, w.Flush()); err != nil {
 		return err
 	}
-	s := &v.Summary
+	checked := skipped.account(v.Summary.Files, "checked")
+	a.noteTransactions(v.OpenTransactions())
+	a.noteAccount(checked)
+	if v.Summary.Files == 0 {
+		return nothingFound(args)
+	}
+	return a.writeSummary(&v.Summary, checked, json)
+}
+
+// writeSummary prints the last line of verify, and returns ErrDamage if there are problems.
+func (a *app) writeSummary(s *segment.Summary, checked *account.Account, json bool) (err error) {
 	if json {
-		env.WriteJSON(w, map[string]any{"type": "summary", "files": s.Files, "bytes": s.Bytes, "batches": s.Batches, "records": s.Records, "findings": s.Findings, "remarks": s.Remarks})
+		all := map[string]any{"type": "summary", "files": s.Files, "bytes": s.Bytes, "batches": s.Batches, "records": s.Records, "findings": s.Findings, "remarks": s.Remarks}
+		if len(checked.Notes()) > 0 {
+			all["account"] = checked
+		}
+		err = env.WriteJSON(a.Out, all)
 	} else {
 		count := func(n int64, unit string) string { return prose.Count(int(n), unit) }
-		fmt.Fprintf(w, "%s, %s, %s, %s: %s\n", count(s.Files, "file"), count(s.Bytes, "byte"), prose.CountOf(int(s.Batches), "batch", "batches"),
-			count(s.Records, "record"), verdict(s.Findings))
+		_, err = fmt.Fprintf(a.Out, "%s, %s, %s, %s: %s\n", count(s.Files, "file"), count(s.Bytes, "byte"), prose.CountOf(int(s.Batches), "batch", "batches"),
+			count(s.Records, "record"), verdict(s, checked))
 	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	if s.Findings > 0 {
+	if err == nil && s.Findings > 0 {
 		return env.ErrDamage
 	}
-	return nil
+	return err
+}
+
+// noteTransactions names the oldest open transaction of each partition, which is no damage but
+// blocks consumers.
+func (a *app) noteTransactions(open []segment.Transaction) {
+	for i, t := range open {
+		if i == 0 || filepath.Dir(t.Path) != filepath.Dir(open[i-1].Path) {
+			a.Note("%s: the transaction of producer %d from offset %d has no marker in these files; consumers with read_committed wait there until it ends",
+				t.Path, t.ProducerID, t.Offset)
+		}
+	}
 }
 
 func (a *app) verifyPaths(v *segment.Verifier, paths []string) error {
@@ -113,8 +140,8 @@ func (a *app) verifyPaths(v *segment.Verifier, paths []string) error {
 		return err
 	}
 	defer f.Close()
-	if f.Kind == segment.Other {
-		return otherError(f.Path)
+	if f.Kind == segment.Other && f.Damage == nil {
+		return otherError(f)
 	}
 	v.File(f, nil)
 	return nil
@@ -132,16 +159,36 @@ func rejectOthers(args []string) error {
 			return err
 		}
 		f.Close()
-		if f.Kind == segment.Other {
-			return otherError(arg)
+		if f.Kind == segment.Other && f.Damage == nil && !f.Alien.Incidental {
+			return otherError(f)
 		}
 	}
 	return nil
 }
 
-func verdict(findings int64) string {
-	if findings == 0 {
-		return "no problems"
+// verdict says "no problems" only if everything was checked.
+func verdict(s *segment.Summary, checked *account.Account) string {
+	var gaps []string
+	files := 0
+	for _, e := range slices.Concat(checked.LeftOut, checked.Remarks) {
+		if !e.Harmless {
+			files += int(e.Count)
+		}
 	}
-	return prose.Count(int(findings), "problem")
+	if files > 0 {
+		gaps = append(gaps, prose.Count(files, "file"))
+	}
+	if s.Remarks > 0 {
+		gaps = append(gaps, prose.CountOf(int(s.Remarks), "batch", "batches"))
+	}
+	problems := prose.Count(int(s.Findings), "problem")
+	switch {
+	case len(gaps) == 0 && s.Findings == 0:
+		return "no problems"
+	case len(gaps) == 0:
+		return problems
+	case s.Findings == 0:
+		problems = "intact as far as checked"
+	}
+	return fmt.Sprintf("%s; not checked, or only in part: %s", problems, prose.List(gaps))
 }

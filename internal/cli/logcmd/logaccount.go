@@ -1,0 +1,102 @@
+package logcmd
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/account"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/segment"
+)
+
+// skippedFiles collects the files that a command does not use completely, by reason.
+type skippedFiles []skippedGroup
+
+type skippedGroup struct {
+	segment.Alien
+	partly bool // the files were used, but not all checks were possible
+	count  int
+	first  []string // paths
+}
+
+// namedFiles is the number of files that a note names.
+const namedFiles = 3
+
+const unknownFile = "not a file of a Kafka log directory"
+
+// add adds a file of kind Other, or an index that lacks its segment.
+func (s *skippedFiles) add(f *segment.File) {
+	why := f.Alien
+	why.Name = cmp.Or(why.Name, unknownFile)
+	if f.Kind.Index() {
+		why = segment.Alien{Name: "an index without its segment", Advice: "only the order of the entries was checked"}
+	}
+	i := slices.IndexFunc(*s, func(g skippedGroup) bool { return g.Alien == why })
+	if i < 0 {
+		i, *s = len(*s), append(*s, skippedGroup{Alien: why, partly: f.Kind.Index()})
+	}
+	g := &(*s)[i]
+	if g.count++; g.count <= namedFiles {
+		g.first = append(g.first, f.Path)
+	}
+}
+
+// account returns the account of a command that has used the given number of files. The verb is
+// what it has done with them.
+func (s skippedFiles) account(used int64, verb string) *account.Account {
+	var a account.Account
+	a.Count(account.Files, used, used)
+	for _, g := range s {
+		names := g.first
+		if g.count > namedFiles {
+			names = append(slices.Clip(names), fmt.Sprintf("%d more", g.count-namedFiles))
+		}
+		e := account.Entry{Unit: account.Files, Count: int64(g.count), Reason: g.Name, Harmless: g.Incidental}
+		done, add := verb, a.Remark
+		if g.partly {
+			done += " completely"
+		} else {
+			a.Count(account.Files, e.Count, 0)
+			add = a.Leave
+		}
+		e.Text = fmt.Sprintf("%s not %s (%s): %s", prose.CountOf(g.count, "file was", "files were"), done, prose.List(names), describe(g.Alien))
+		add(e)
+	}
+	return &a
+}
+
+func describe(a segment.Alien) string { return strings.TrimSuffix(a.Name+"; "+a.Advice, "; ") }
+
+// otherError returns the error for a file of kind Other that the user has named.
+func otherError(f *segment.File) error {
+	if f.Alien.Name == "" {
+		return fmt.Errorf("%s: %s", f.Path, unknownFile)
+	}
+	return fmt.Errorf("%s: %s, but %s", f.Path, unknownFile, describe(f.Alien))
+}
+
+// usable returns an error if one of the files is not Kafka's or could not be decompressed, for
+// commands whose result would then be wrong.
+func usable(files []*segment.File) error {
+	for _, f := range files {
+		if f.Alien.Name != "" {
+			return otherError(f)
+		}
+		if f.Damage != nil {
+			return fmt.Errorf("%s: %w", f.Path, f.Damage)
+		}
+	}
+	return nil
+}
+
+func (a *app) noteAccount(of *account.Account) {
+	for _, text := range of.Notes() {
+		a.Note("%s", text)
+	}
+}
+
+func nothingFound(args []string) error {
+	return fmt.Errorf("%s: no files of a Kafka log directory found", prose.List(args))
+}
