@@ -4,6 +4,9 @@
 #   FROM scratch
 #   COPY kscope /kscope
 #   ENTRYPOINT ["/kscope"]
+#
+# Build it with docker build -t kscope:local . and load it on the nodes, or push it to your
+# registry and change the name below. Then label the nodes: kubectl label node NAME kafka=true
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -22,9 +25,12 @@ spec:
       hostNetwork: true # the traffic of all pods on the node
       nodeSelector:
         kafka: "true" # the label of nodes with brokers
+      tolerations: # nodes for brokers often have taints that keep other pods away
+        - {operator: Exists, effect: NoSchedule}
       containers:
         - name: kscope
-          image: kscope:latest
+          image: kscope:local
+          imagePullPolicy: IfNotPresent
           args:
             - capture
             - --interface=any

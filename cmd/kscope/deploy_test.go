@@ -43,3 +43,17 @@ func TestDeploy(t *testing.T) {
 		}
 	}
 }
+
+// TestDeployPitfalls checks for settings that are valid, but keep the examples from working.
+func TestDeployPitfalls(t *testing.T) {
+	for file, pitfall := range map[string]string{
+		"kscope.service":          `(?m)^DynamicUser=`,             // hides the tables from other users
+		"kubernetes.yaml":         `(?m)image: [^:\n]*(:latest)?$`, // is always pulled
+		"grafana-prometheus.json": `job=`,                          // depends on the user's Prometheus
+	} {
+		text, err := os.ReadFile("../../deploy/" + file)
+		if err != nil || regexp.MustCompile(pitfall).Match(text) {
+			t.Errorf("%s matches %s, or cannot be read: %v", file, pitfall, err)
+		}
+	}
+}
