@@ -22,6 +22,7 @@ type change struct {
 	spec    *message.Spec
 	rewrite []address
 	hide    uint32 // the Tagged op of a field that clients must not see; 0 for none
+	lower   bool   // the response offers versions
 }
 
 // address is a pair of fields with an address.
@@ -30,14 +31,19 @@ type address struct {
 	port string
 }
 
-// changeOf returns the change to the responses of an API, or nil if they have no addresses.
+// changeOf returns the change to the responses of an API, or nil if there is none.
 // That includes requests that the catalog does not know.
 func (p *Proxy) changeOf(v apiVersion) *change {
 	spec, err := p.codec.APISpec(int(v.key), v.version, schema.Response)
 	if err != nil {
+		p.noticeUnknown(v)
 		return nil
 	}
 	c := &change{spec: spec}
+	if v.key == apiVersionsKey && !p.opts.KeepAddresses {
+		c.lower = true
+		return c
+	}
 	for _, a := range p.codec.Catalog.Addresses(spec.Name) {
 		path := strings.Split(a.Host, ".")
 		op, ok := spec.Body.Find(0, path[0])
@@ -63,6 +69,9 @@ func (p *Proxy) changeOf(v apiVersion) *change {
 // apply returns a response frame with the addresses of the proxy's listeners. The host is the
 // one that the client has connected to, because it can reach that.
 func (p *Proxy) apply(c *change, response []byte, host string) ([]byte, error) {
+	if c.lower {
+		return p.lower(c.spec, response)
+	}
 	if c.hide != 0 {
 		var h hider
 		h.begin(c)

@@ -41,7 +41,7 @@ func (p *Proxy) serve(from net.Conn, r *route) {
 		}
 		return
 	}
-	broker, err := client.Open(p.ctx, r.dial, p.settings(r))
+	broker, err := p.dial(r)
 	if err != nil {
 		p.fail(fmt.Errorf("client %s: %w", from.RemoteAddr(), err))
 		reset(from)
@@ -65,9 +65,9 @@ func (p *Proxy) serve(from net.Conn, r *route) {
 
 // settings returns the settings for the connection to a broker. Its certificate has the name that
 // clients know.
-func (p *Proxy) settings(r *route) client.Config {
+func (p *Proxy) settings(broker string) client.Config {
 	cfg := p.opts.Brokers
-	if host, _, err := net.SplitHostPort(r.Broker); err == nil && cfg.TLS != nil && cfg.TLS.ServerName == "" {
+	if host, _, err := net.SplitHostPort(broker); err == nil && cfg.TLS != nil && cfg.TLS.ServerName == "" {
 		cfg.TLS = cfg.TLS.Clone()
 		cfg.TLS.ServerName = host
 	}

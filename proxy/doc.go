@@ -13,6 +13,9 @@
 // fields with addresses (see catalog.Address). All other bytes are forwarded as they arrive,
 // without waiting for the end of a message.
 //
+// The addresses in a version that the catalog lacks cannot be replaced. For APIs with addresses,
+// the proxy therefore lowers the versions that brokers offer in ApiVersions to the known ones.
+//
 // # Observation
 //
 // An observer receives the traffic as TCP segments, like those of a capture: package capture
@@ -36,7 +39,7 @@
 //
 // # Guarantees
 //
-// Apart from addresses, both sides receive the bytes that the other one has sent, also if they
+// Apart from addresses and these versions, both sides receive the bytes that the other one has sent, also if they
 // are not Kafka's. If one side stops reading, the proxy stops reading from the other one. If
 // a side closes one direction of a connection, or resets it, the other side sees the same.
 // An idle connection holds no buffers.

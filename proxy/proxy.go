@@ -31,6 +31,7 @@ type Options struct {
 	// resolve them to the proxy; see OpenAt.
 	KeepAddresses bool
 	// Brokers has the TLS settings for the connections to brokers. SASL is left to the clients.
+	// A client certificate in them is presented for every client, which then has its rights.
 	Brokers client.Config
 	// Clients is for clients that use TLS, although others need not. If it is nil, the proxy does
 	// not decrypt their connections, and cannot replace addresses in them.
@@ -54,12 +55,15 @@ type Options struct {
 	// of a client. They may be nil, and can be called concurrently.
 	Opened  func(Route)
 	OnError func(error)
+	// Notice is called once for each API whose versions the proxy lowers, or in which it cannot
+	// replace addresses. It may be nil, and can be called concurrently.
+	Notice func(text string)
 }
 
 // Route is a listener with the broker to which it forwards.
 type Route struct {
 	Addr   net.Addr // where clients connect
-	Broker string   // host:port
+	Broker string   // host:port, or several with "or" for OpenAny
 }
 
 // Proxy forwards connections to brokers. It has a listener for each of them.
@@ -71,6 +75,7 @@ type Proxy struct {
 	ctx      context.Context
 	cancel   context.CancelFunc
 	running  sync.WaitGroup // listeners and connections
+	noticed  sync.Map       // subjects of notices
 
 	mu     sync.Mutex // guards all below
 	routes map[string]*route
@@ -83,8 +88,9 @@ type Proxy struct {
 type route struct {
 	Route
 	net.Listener
-	dial   string // address of the broker for the proxy
-	listen string // argument of OpenAt, or ""
+	dial   string  // address of the broker for the proxy
+	listen string  // argument of OpenAt, or ""
+	choice *choice // for OpenAny
 }
 
 // New returns a Proxy that reads messages with a codec.
@@ -103,20 +109,20 @@ var errClosed = errors.New("proxy: closed")
 // Open listens for clients of a broker, "host:port", unless the proxy does so already. It
 // returns the address of the listener.
 func (p *Proxy) Open(broker string) (net.Addr, error) {
-	return p.open(broker, broker, "")
+	return p.open(&route{Route: Route{Broker: broker}, dial: broker})
 }
 
 // OpenAt is like Open with the address of the listener. The proxy connects to the broker at
 // another address, because broker can be a name that leads to the listener. Brokers with the same
 // listen address share a listener, whose clients must use TLS with the broker's name (SNI).
 func (p *Proxy) OpenAt(listen, broker, dial string) (net.Addr, error) {
-	return p.open(broker, dial, listen)
+	return p.open(&route{Route: Route{Broker: broker}, dial: dial, listen: listen})
 }
 
-func (p *Proxy) open(broker, dial, listen string) (net.Addr, error) {
-	r, opened, err := p.route(broker, dial, listen)
+func (p *Proxy) open(wanted *route) (net.Addr, error) {
+	r, opened, err := p.route(wanted)
 	if err != nil {
-		return nil, fmt.Errorf("listen for clients of %s: %w", broker, err)
+		return nil, fmt.Errorf("listen for clients of %s: %w", wanted.Broker, err)
 	}
 	if opened && p.opts.Opened != nil {
 		p.opts.Opened(r.Route)
@@ -124,27 +130,26 @@ func (p *Proxy) open(broker, dial, listen string) (net.Addr, error) {
 	return r.Route.Addr, nil
 }
 
-// route returns the route to a broker, and whether it is new.
-func (p *Proxy) route(broker, dial, listen string) (r *route, opened bool, err error) {
+// route returns the existing route to the broker of r, or r with a listener, and whether it is new.
+func (p *Proxy) route(r *route) (_ *route, opened bool, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if r := p.routes[broker]; r != nil {
+	if r := p.routes[r.Broker]; r != nil {
 		return r, false, nil
 	}
 	if p.closed {
 		return nil, false, errClosed
 	}
-	if others := p.sharing(listen); others != nil {
-		r = &route{Route{others[0].Route.Addr, broker}, others[0].Listener, dial, listen}
-		p.routes[broker] = r
+	if others := p.sharing(r.listen); others != nil {
+		r.Route.Addr, r.Listener = others[0].Route.Addr, others[0].Listener
+		p.routes[r.Broker] = r
 		return r, true, nil
 	}
-	l, err := p.listen(listen)
-	if err != nil {
+	if r.Listener, err = p.listen(r.listen); err != nil {
 		return nil, false, err
 	}
-	r = &route{Route{l.Addr(), broker}, l, dial, listen}
-	p.routes[broker], p.closers[l] = r, true
+	r.Route.Addr = r.Listener.Addr()
+	p.routes[r.Broker], p.closers[r.Listener] = r, true
 	p.running.Go(func() { p.accept(r) })
 	return r, true, nil
 }

@@ -17,7 +17,7 @@ type expected struct {
 
 // isPlain reports whether the response can be forwarded as it arrives.
 func (e *expected) isPlain() bool {
-	return e.fault == nil && (e.change == nil || e.change.rewrite == nil)
+	return e.fault == nil && (e.change == nil || e.change.rewrite == nil && !e.change.lower)
 }
 
 // waiting contains the expected responses of a connection in the order of their requests.
