@@ -88,11 +88,14 @@ func WrongCRC(sum, stored uint32, from, to int64) string {
 
 // Wrap returns the words of s in lines of at most width characters, or on one
 // line if width is 0. A longer word has a line of its own.
-func Wrap(s string, width int) string {
+func Wrap(s string, width int) string { return WrapFunc(s, width, utf8.RuneCountInString) }
+
+// WrapFunc is like Wrap, with a function that returns the width of a word.
+func WrapFunc(s string, width int, measure func(string) int) string {
 	var b strings.Builder
 	column := 0
 	for i, word := range strings.Fields(s) {
-		n := utf8.RuneCountInString(word)
+		n := measure(word)
 		switch {
 		case i == 0:
 		case width > 0 && column+1+n > width:

@@ -3,8 +3,6 @@ package term
 import (
 	"io"
 	"slices"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/prose"
 )
@@ -16,7 +14,7 @@ type GridColumn struct {
 	Rank  int  // columns with a higher one are left out first if there is no room
 }
 
-// Grid is a table whose numbers are aligned to the right.
+// Grid has all rows of a [Table], so that it can leave out rows and columns that do not fit.
 type Grid struct {
 	Columns []GridColumn
 	Rows    [][]string
@@ -47,16 +45,16 @@ func (g *Grid) Limit(lines int) {
 	}
 }
 
-func (g *Grid) widths() (widths []int, total int) {
-	widths = make([]int, len(g.Columns))
-	for i, c := range g.Columns {
-		widths[i] = utf8.RuneCountInString(c.Title)
-		for _, r := range g.Rows {
-			widths[i] = max(widths[i], utf8.RuneCountInString(r[i]))
-		}
-		total += widths[i] + 2
+// table returns the Table that writes the grid, and the width of its lines.
+func (g *Grid) table(w io.Writer, width int) (t *Table, total int) {
+	t = &Table{Out: w, Width: width, Held: append([][]string{nil}, g.Rows...)}
+	for _, c := range g.Columns {
+		t.Held[0], t.right = append(t.Held[0], c.Title), append(t.right, c.Right)
 	}
-	return widths, total - 2
+	for _, n := range measure(nil, t.Held) {
+		total += n + 2
+	}
+	return t, total - 2
 }
 
 // Write writes the table in a width, or in any if it is 0.
@@ -67,7 +65,7 @@ func (g *Grid) Write(w io.Writer, width int) error {
 			g.Rows[i][j] = OneLine(cell)
 		}
 	}
-	widths, total := g.widths()
+	t, total := g.table(w, width)
 	for width > 0 && total > width {
 		least, at := 0, -1
 		for i, c := range g.Columns {
@@ -79,33 +77,11 @@ func (g *Grid) Write(w io.Writer, width int) error {
 			break
 		}
 		g.remove(at)
-		widths, total = g.widths()
+		t, total = g.table(w, width)
 	}
-	titles := make([]string, len(g.Columns))
-	for i, c := range g.Columns {
-		titles[i] = c.Title
+	if err := t.Close(); err != nil || g.hidden == 0 {
+		return err
 	}
-	var b strings.Builder
-	for _, r := range append([][]string{titles}, g.Rows...) {
-		b.WriteString(prose.Cut(g.line(r, widths), width) + "\n")
-	}
-	if g.hidden > 0 {
-		b.WriteString(prose.Number(g.hidden) + " more\n")
-	}
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(w, prose.Number(g.hidden)+" more\n")
 	return err
-}
-
-func (g *Grid) line(cells []string, widths []int) string {
-	var b strings.Builder
-	for i, cell := range cells {
-		gap := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell))
-		if g.Columns[i].Right {
-			b.WriteString(gap + cell)
-		} else {
-			b.WriteString(cell + gap)
-		}
-		b.WriteString("  ")
-	}
-	return strings.TrimRight(b.String(), " ")
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/kscope/kscope/internal/prose"
 )
 
@@ -17,9 +19,10 @@ const measured = 1000
 // after a word, because the last column usually is a description.
 type Table struct {
 	Out    io.Writer
-	Width  int  // of the terminal in characters, or 0
+	Width  int  // of the terminal in columns, or 0
 	Wraps  bool // the last column continues on more lines
 	widths []int
+	right  []bool     // by column: its cells are aligned to the right
 	Held   [][]string // rows before the widths are known; nil after that
 	buf    []byte
 	err    error
@@ -41,38 +44,49 @@ func (t *Table) Row(cells ...string) {
 
 // release writes the rows that were held to measure them.
 func (t *Table) release() {
-	for _, row := range t.Held {
-		for i, cell := range row {
-			if i == len(t.widths) {
-				t.widths = append(t.widths, 0)
-			}
-			t.widths[i] = max(t.widths[i], utf8.RuneCountInString(cell))
-		}
-	}
+	t.widths = measure(t.widths, t.Held)
 	for _, row := range t.Held {
 		t.write(row)
 	}
 	t.Held = nil
 }
 
+// measure increases the widths of columns to those of their cells. Widths are in columns of a
+// terminal, of which a character takes none, one or two.
+func measure(widths []int, rows [][]string) []int {
+	for _, row := range rows {
+		for i, cell := range row {
+			if i == len(widths) {
+				widths = append(widths, 0)
+			}
+			widths[i] = max(widths[i], ansi.StringWidth(cell))
+		}
+	}
+	return widths
+}
+
 func (t *Table) write(cells []string) {
 	line, start := "", 0
 	for i, cell := range cells {
 		if i == len(cells)-1 {
-			start = utf8.RuneCountInString(line)
+			start = len(line)
 		}
-		line += cell
+		gap := ""
 		if i < len(t.widths) {
-			line += strings.Repeat(" ", max(0, t.widths[i]-utf8.RuneCountInString(cell)))
+			gap = strings.Repeat(" ", max(0, t.widths[i]-ansi.StringWidth(cell)))
 		}
-		line += "  "
+		if i < len(t.right) && t.right[i] {
+			line += gap + cell + "  "
+		} else {
+			line += cell + gap + "  "
+		}
 	}
 	line = strings.TrimRight(line, " ")
-	if t.Wraps && t.Width > 0 && utf8.RuneCountInString(line) > t.Width {
-		line = t.wrap(line, start)
+	if t.Wraps && t.Width > 0 && start < len(line) && ansi.StringWidth(line) > t.Width {
+		line = t.wrap(line[:start], line[start:])
 	}
 	for part := range strings.SplitSeq(line, "\n") {
-		t.buf = append(append(t.buf, prose.Cut(part, t.Width)...), '\n')
+		t.buf = append(append(t.buf, cut(part, t.Width)...), '\n')
 	}
 	const enough = 32 << 10
 	if len(t.buf) >= enough {
@@ -80,16 +94,27 @@ func (t *Table) write(cells []string) {
 	}
 }
 
-// wrap continues the last cell, which starts at a column, below itself. If it has little
-// room there, it has lines of its own.
-func (t *Table) wrap(line string, start int) string {
+// wrap continues the last cell below itself. If it has little room there, it has lines of
+// its own.
+func (t *Table) wrap(before, last string) string {
 	const enough, indent = 30, 6
-	runes := []rune(line)
-	before, last := string(runes[:start]), string(runes[start:])
+	start := ansi.StringWidth(before)
 	if t.Width-start < enough {
 		before, start = strings.TrimRight(before, " ")+"\n"+strings.Repeat(" ", indent), indent
 	}
-	return before + strings.ReplaceAll(prose.Wrap(last, t.Width-start), "\n", "\n"+strings.Repeat(" ", start))
+	return before + strings.ReplaceAll(prose.WrapFunc(last, t.Width-start, ansi.StringWidth), "\n", "\n"+strings.Repeat(" ", start))
+}
+
+// cut is like [prose.Cut], with a width in columns of a terminal.
+func cut(line string, width int) string {
+	if width <= 0 || len(line) <= width || ansi.StringWidth(line) <= width {
+		return line
+	}
+	if strings.Contains(line, "\x1b") { // colors must be ended
+		return ansi.Truncate(line, width, "…")
+	}
+	// The space makes Cut shorten a line that is too long only because of its last character.
+	return prose.Cut(line+" ", utf8.RuneCountInString(ansi.Truncate(line, width-1, ""))+1)
 }
 
 func (t *Table) flush() {
@@ -121,7 +146,7 @@ func (c *Cutter) Write(text []byte) (int, error) {
 			c.line = append(c.line, part...)
 			break
 		}
-		out = append(out, prose.Cut(string(append(c.line, part[:len(part)-1]...)), c.Width)...)
+		out = append(out, cut(string(append(c.line, part[:len(part)-1]...)), c.Width)...)
 		out = append(out, '\n')
 		c.line = c.line[:0]
 	}
