@@ -73,6 +73,9 @@ func NewDecoder(e *env.Env, c *message.Codec, f *Flags) (*Decoder, error) {
 	d := &Decoder{app: a, codec: c, flags: f, names: message.NewNames(c.Catalog), subjects: subject.NewReader(c.Catalog)}
 	list := &query.List[*decoded]{Facts: d.facts(), Messages: func(m *decoded) []*view.Doc { return []*view.Doc{m.doc} }}
 	var err error
+	if err := checkWhere(f.where); err != nil {
+		return nil, fmt.Errorf("--where: %w", err)
+	}
 	if d.where, err = list.Filter(f.where); err != nil {
 		return nil, fmt.Errorf("--where: %w", err)
 	}
