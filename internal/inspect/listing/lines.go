@@ -97,7 +97,11 @@ func (l *Lines) AppendRecord(dst []byte, b *record.Batch, r *record.Record) []by
 	if b.Control {
 		dst = append(append(append(dst, `,"control":"`...), l.Decoder.control(r)...), '"')
 	}
-	dst = l.message(dst, `,"key`, l.Decoder.key(b, r), r.Key)
+	if b.Control && len(r.Key) == record.ControlKeyLen { // a version and a type, so no secret
+		dst = l.value(dst, `,"key`, r.Key)
+	} else {
+		dst = l.message(dst, `,"key`, l.Decoder.key(b, r), r.Key)
+	}
 	dst = l.message(dst, `,"value`, l.Decoder.value(b, r), r.Value)
 	dst = append(dst, `,"headers":[`...)
 	headers := r.Headers
