@@ -29,10 +29,12 @@ type home struct {
 	Exchange *exchange
 	Tasks    []listing // the APIs
 	Others   []listing // the other messages
+	Former   []string  // ids of groups of APIs that links can still contain; they lead to Tasks
 }
 
 func (s *Site) home(p *page) (*home, error) {
-	h := &home{Messages: s.count(), Covered: s.covered(), Engine: s.opt.Engine != nil}
+	h := &home{Messages: s.count(), Covered: s.covered(), Engine: s.opt.Engine != nil,
+		Former: []string{"brokers", "controllers", "both", "gone"}}
 	if s.has(learnDir) {
 		h.Course = p.To(learnDir)
 	}

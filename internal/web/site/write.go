@@ -21,8 +21,8 @@ type Total struct {
 	Bytes int64
 }
 
-// makeFolder creates the folder dir.
-func makeFolder(dir string) error {
+// MakeFolder creates the folder dir.
+func MakeFolder(dir string) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("site: expected a folder to write into, %s is a file", dir)
 	}
@@ -36,7 +36,7 @@ func makeFolder(dir string) error {
 // after all new ones are complete, and does not remove any others. If it fails or ctx
 // ends, the folder is unchanged.
 func (s *Site) Write(ctx context.Context, dir string) (Total, error) {
-	if err := makeFolder(dir); err != nil {
+	if err := MakeFolder(dir); err != nil {
 		return Total{}, err
 	}
 	folder, err := atomicfile.Open(dir)
