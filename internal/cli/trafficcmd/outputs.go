@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -53,7 +54,7 @@ func (f *outputFlags) add(cmd *cobra.Command, more ...string) {
 	flags.StringVar(&f.machine, "machine", "", "with -o parquet, the `name` of the machine that captured the traffic (default: this one)")
 	flags.DurationVar(&f.interval, "interval", 5*time.Minute, "with -o parquet, how often files are completed")
 	flags.StringVar(&f.metrics, "metrics", "", "serve metrics for Prometheus at this `address`, such as :9464")
-	flags.StringVar(&f.otlp, "otlp", "", "send spans for traced records to the OpenTelemetry collector at this `URL`, such as http://localhost:4318")
+	flags.StringVar(&f.otlp, "otlp", "", "send spans for traced records to the OpenTelemetry collector at this `URL`, such as http://localhost:4318, or env for $OTEL_EXPORTER_OTLP_ENDPOINT")
 	f.ui.add(cmd)
 	f.changed = flags.Changed
 }
@@ -149,15 +150,11 @@ func (p *pipeline) serveMetrics(address string) {
 // sendSpans adds spans for a collector.
 func (p *pipeline) sendSpans(collector string) {
 	p.plan(spans.Needs, func() (traffic.Sink, error) {
-		e, err := spans.New(collector, &p.options.Codec.Records.Codecs)
+		e, err := spans.New(spans.Options{Collector: collector, Environment: os.Environ(), Codecs: &p.options.Codec.Records.Codecs,
+			Wait: !p.source.Info().Present, Warn: func(text string) { p.app.Tell("warning: " + text) }})
 		if err != nil {
 			return nil, fmt.Errorf("--otlp: %w", err)
 		}
-		p.after = append(p.after, func() {
-			if err := e.Err(); err != nil {
-				p.app.Note("%s not sent: %v", prose.CountOf(int(e.Dropped()), "span was", "spans were"), err)
-			}
-		})
 		return e, nil
 	})
 }

@@ -3,14 +3,19 @@
 // Clients that trace their records write the context into a header, traceparent (W3C Trace
 // Context). A Produce request or Fetch response with such records becomes a span of the same
 // trace, which shows how long the broker took and where the time between producer and consumer
-// went. Other exchanges have no context, and no span.
+// went. There is one span for each context in a partition. Other exchanges have no context, and
+// no span.
 //
-// Spans are sent as JSON over HTTP (OTLP). If the collector is slow or missing, they are
-// discarded: a capture never waits for it.
+// # Delivery
+//
+// Spans are sent over HTTP (OTLP), as JSON or protobuf, with the settings of the OTEL_ variables.
+// Requests are repeated if the collector is unreachable or its status permits it. A live capture
+// never waits for the collector: spans that do not fit into the queue are discarded. Every span
+// that is discarded or rejected is counted in a warning, which contains no credentials.
 //
 // # Design
 //
-// Spans are written without the SDK of OpenTelemetry. Its JSON format over HTTP needs a
+// Spans are written without the SDK of OpenTelemetry. Its formats over HTTP need a
 // few structs. The SDK with its exporter adds 8 MB to a program, mostly for gRPC, which is
 // not used.
 package spans

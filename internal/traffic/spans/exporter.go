@@ -1,49 +1,57 @@
 package spans
 
 import (
-	"bytes"
-	"encoding/json"
+	"context"
 	"fmt"
-	"io"
-	"net/http"
-	"net/url"
-	"sync/atomic"
+	"sync"
 	"time"
 
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/record"
 )
 
-const (
-	maxQueue   = 4096 // spans that wait
-	maxBatch   = 512  // spans in a request to the collector
-	maxParents = 64   // spans of an exchange
-	delay      = time.Second
-	timeout    = 10 * time.Second
-)
-
-// Exporter sends spans. Add is not safe for concurrent use.
-type Exporter struct {
-	url     string
-	walker  *record.Walker
-	seen    map[parent]bool
-	queue   chan span
-	done    chan struct{}
-	dropped atomic.Int64
-	failed  atomic.Pointer[error]
+// Options configure an Exporter.
+type Options struct {
+	Collector   string   // a URL such as http://localhost:4318, or FromEnvironment
+	Environment []string // as from os.Environ
+	Codecs      *record.Codecs
+	// Wait makes Add wait for the collector if the queue is full, for traffic that is read from files.
+	Wait bool
+	// Warn receives problems when they occur, and at the end the number of spans that were not
+	// delivered. It is not called concurrently.
+	Warn func(text string)
 }
 
-// New returns an Exporter for a collector, such as http://localhost:4318.
-func New(collector string, codecs *record.Codecs) (*Exporter, error) {
-	u, err := url.Parse(collector)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("%q is not the URL of a collector, such as http://localhost:4318", collector)
+// Exporter is a traffic.Sink that sends spans.
+type Exporter struct {
+	settings settings
+	wait     bool
+	walker   *record.Walker
+	queue    chan span
+	done     chan struct{}
+	cancel   context.CancelFunc // of the requests
+	losses   losses
+	total    int64 // spans
+}
+
+// New returns an Exporter. It does not connect to the collector before there is a span.
+func New(o Options) (*Exporter, error) {
+	s, ignored, err := readSettings(o.Collector, o.Environment)
+	if err != nil {
+		return nil, err
 	}
-	e := &Exporter{
-		url: u.JoinPath("v1/traces").String(), walker: record.NewWalker(codecs), seen: map[parent]bool{},
-		queue: make(chan span, maxQueue), done: make(chan struct{}),
+	if len(ignored) > 0 {
+		o.Warn("variables without an effect on spans: " + prose.List(ignored))
 	}
-	go e.run()
+	if s.disabled {
+		o.Warn("no spans are sent, because OTEL_SDK_DISABLED is true")
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	e := &Exporter{settings: s, wait: o.Wait, walker: record.NewWalker(o.Codecs), queue: make(chan span, s.queue),
+		done: make(chan struct{}), cancel: cancel, losses: losses{warn: o.Warn}}
+	go e.run(ctx)
 	return e, nil
 }
 
@@ -53,118 +61,158 @@ const Needs = traffic.Bodies | traffic.Messages | traffic.Records
 // Needs implements traffic.Sink.
 func (e *Exporter) Needs() traffic.Need { return Needs }
 
+// place is a partition of a topic.
+type place struct {
+	topic     string
+	partition int
+}
+
 // Add sends the spans of an exchange.
 func (e *Exporter) Add(x *traffic.Event) error {
-	r, end := &x.Row, x.End()
-	if r.Batches == 0 {
+	if x.Batches == 0 || e.settings.disabled {
 		return nil
 	}
-	clear(e.seen)
+	var parts map[place]row.Part // only for exchanges with a context
 	for _, response := range []bool{false, true} {
 		m := x.Message(response)
 		for i := range m.Partitions {
 			p := &m.Partitions[i]
-			topic := x.TopicName(&m.Topics[p.Topic])
-			e.partition(p.Records, func(c parent) {
-				select {
-				case e.queue <- newSpan(c, r, topic, response, end):
-				default:
-					e.dropped.Add(1)
-				}
-			})
-		}
-	}
-	return nil
-}
-
-// partition calls add for each new context in the records of a partition. Producers write many
-// records of a trace in the same batch.
-func (e *Exporter) partition(records []byte, add func(parent)) {
-	for {
-		b, ok := record.ReadBatch(records)
-		if !ok {
-			return
-		}
-		records = records[b.Size:]
-		for e.walker.Start(&b); e.walker.Next(); {
-			headers := e.walker.Record.Headers
-			for key, value, ok := headers.Next(); ok; key, value, ok = headers.Next() {
-				if string(key) != "traceparent" {
-					continue
-				}
-				if c, ok := parse(value); ok && !e.seen[c] && len(e.seen) < maxParents {
-					e.seen[c] = true
-					add(c)
-				}
+			contexts := e.contexts(p.Records)
+			if len(contexts) == 0 {
+				continue
+			}
+			if parts == nil {
+				parts = partsOf(x)
+			}
+			common := partitionSpan(x, parts[place{x.TopicName(&m.Topics[p.Topic]), int(p.Index)}])
+			for _, c := range contexts {
+				e.enqueue(common.under(c))
 			}
 		}
 	}
-}
-
-// Dropped returns the number of spans that were discarded.
-func (e *Exporter) Dropped() int64 { return e.dropped.Load() }
-
-// Close sends the remaining spans.
-func (e *Exporter) Close(*traffic.Summary) error {
-	close(e.queue)
-	<-e.done
 	return nil
 }
 
-// Err returns the last error of the collector.
-func (e *Exporter) Err() error {
-	if err := e.failed.Load(); err != nil {
-		return *err
+// partsOf returns for each partition the part with its records and the error of the response.
+func partsOf(x *traffic.Event) map[place]row.Part {
+	parts := map[place]row.Part{}
+	for _, p := range x.AllParts() {
+		at := place{p.Topic, p.Partition}
+		if request := parts[at]; request.Records > 0 && p.Records == 0 {
+			request.Error = p.Error
+			p = request
+		}
+		parts[at] = p
+	}
+	return parts
+}
+
+// contexts returns the different contexts in the records of a partition. Producers write many
+// records of a trace in the same batch.
+func (e *Exporter) contexts(records []byte) (all []parent) {
+	seen := map[parent]bool{}
+	for {
+		b, ok := record.ReadBatch(records)
+		if !ok {
+			return all
+		}
+		records = records[b.Size:]
+		for e.walker.Start(&b); e.walker.Next(); {
+			if c, ok := parentOf(e.walker.Record.Headers); ok && !seen[c] {
+				seen[c], all = true, append(all, c)
+			}
+		}
+		if e.walker.Err() != nil {
+			e.losses.add(0, "the records of a batch cannot be read, so their spans are missing")
+		}
+	}
+}
+
+func (e *Exporter) enqueue(s span) {
+	if e.total++; e.wait {
+		e.queue <- s
+		return
+	}
+	select {
+	case e.queue <- s:
+	default:
+		e.losses.add(1, "the queue of spans is full; OTEL_BSP_MAX_QUEUE_SIZE raises its size")
+	}
+}
+
+// closeTimeout bounds the time for the remaining spans of a live capture, whose user has asked
+// for its end.
+const closeTimeout = 5 * time.Second
+
+// Close sends the remaining spans.
+func (e *Exporter) Close(*traffic.Summary) error {
+	defer e.cancel()
+	close(e.queue)
+	if !e.wait {
+		defer time.AfterFunc(closeTimeout, e.cancel).Stop()
+	}
+	<-e.done
+	if n := e.losses.spans; n > 0 {
+		e.losses.warn(fmt.Sprintf("%d of %s not delivered", n, prose.CountOf(int(e.total), "span was", "spans were")))
 	}
 	return nil
 }
 
 // run sends spans in batches until Close.
-func (e *Exporter) run() {
+func (e *Exporter) run(ctx context.Context) {
 	defer close(e.done)
-	client := &http.Client{Timeout: timeout}
-	ticker := time.NewTicker(delay)
+	to := newCollector(&e.settings, e.wait, &e.losses)
+	defer to.client.CloseIdleConnections()
+	ticker := time.NewTicker(e.settings.delay)
 	defer ticker.Stop()
 	var batch []span
-	send := func() {
-		if len(batch) == 0 {
-			return
-		}
-		if err := e.send(client, batch); err != nil {
-			e.failed.Store(&err)
-			e.dropped.Add(int64(len(batch)))
-		}
-		batch = batch[:0]
-	}
-	for {
+	for open := true; open; {
+		var s span
 		select {
-		case s, ok := <-e.queue:
-			if !ok {
-				send()
-				return
+		case s, open = <-e.queue:
+			if open {
+				batch = append(batch, s)
 			}
-			if batch = append(batch, s); len(batch) == maxBatch {
-				send()
+			if open && len(batch) < e.settings.batch {
+				continue
 			}
 		case <-ticker.C:
-			send()
+		}
+		if len(batch) > 0 {
+			to.deliver(ctx, batch)
+			batch = batch[:0]
 		}
 	}
 }
 
-func (e *Exporter) send(client *http.Client, batch []span) error {
-	body, err := json.Marshal(requestOf(batch))
-	if err != nil {
-		return err
+// losses counts the spans that were not delivered, and reports the reasons.
+type losses struct {
+	warn  func(string)
+	mu    sync.Mutex
+	spans int64
+	told  map[string]bool // reasons since the time below
+	since time.Time
+}
+
+// Limits of warnings. A reason that persists is repeated after the interval.
+const (
+	warnInterval = 5 * time.Minute
+	maxWarnings  = 5 // in an interval
+)
+
+func (l *losses) add(spans int64, reason string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.spans += spans
+	if time.Since(l.since) > warnInterval {
+		l.told, l.since = map[string]bool{}, time.Now()
 	}
-	response, err := client.Post(e.url, "application/json", bytes.NewReader(body))
-	if err != nil {
-		return err
+	if l.told[reason] || len(l.told) >= maxWarnings {
+		return
 	}
-	defer response.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(response.Body, 1<<10)) // only for the error
-	if response.StatusCode/100 != 2 {
-		return fmt.Errorf("%s: %s: %s", e.url, response.Status, bytes.TrimSpace(text))
+	l.told[reason] = true
+	if spans > 0 {
+		reason = fmt.Sprintf("%s lost so far: %s", prose.CountOf(int(l.spans), "span is", "spans are"), reason)
 	}
-	return nil
+	l.warn(reason)
 }

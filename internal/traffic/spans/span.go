@@ -3,20 +3,40 @@ package spans
 import (
 	"crypto/rand"
 	"encoding/hex"
+	"net"
 	"strconv"
 	"strings"
-	"time"
 
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/record"
 )
 
 // parent is the context that a record belongs to.
-type parent struct{ trace, span string }
+type parent struct{ trace, span, state string }
 
-// parse reads the value of a header such as 00-<32 digits>-<16 digits>-01. It returns false for
-// traces that are not sampled.
+// maxState is the length of the longest tracestate that is passed on, as W3C recommends.
+const maxState = 512
+
+// parentOf returns the context in the headers of a record. It returns false if there is none,
+// or if its trace is not sampled.
+func parentOf(headers record.Headers) (p parent, ok bool) {
+	state := ""
+	for key, value, more := headers.Next(); more; key, value, more = headers.Next() {
+		switch {
+		case string(key) == "traceparent":
+			p, ok = parse(value)
+		case string(key) == "tracestate" && len(value) <= maxState:
+			state = valid(string(value))
+		}
+	}
+	p.state = state
+	return p, ok
+}
+
+// parse reads the value of a header such as 00-<32 digits>-<16 digits>-01.
 func parse(value []byte) (p parent, ok bool) {
-	parts := strings.Split(string(value), "-")
+	parts := strings.SplitN(strings.ToLower(string(value[:min(len(value), 64)])), "-", 5)
 	if len(parts) < 4 || len(parts[0]) != 2 || parts[0] == "ff" || len(parts[1]) != 32 || len(parts[2]) != 16 || len(parts[3]) != 2 {
 		return p, false
 	}
@@ -26,85 +46,46 @@ func parse(value []byte) (p parent, ok bool) {
 		}
 	}
 	flags, _ := strconv.ParseUint(parts[3], 16, 8) // has two digits
-	return parent{parts[1], parts[2]}, flags&1 != 0
+	return parent{trace: parts[1], span: parts[2]}, flags&1 != 0 && strings.Trim(parts[1], "0") != "" && strings.Trim(parts[2], "0") != ""
 }
 
-// The types below have the names of OTLP's JSON format.
-type (
-	span struct {
-		TraceID    string      `json:"traceId"`
-		SpanID     string      `json:"spanId"`
-		Parent     string      `json:"parentSpanId"`
-		Name       string      `json:"name"`
-		Kind       int         `json:"kind"`
-		Start      string      `json:"startTimeUnixNano"`
-		End        string      `json:"endTimeUnixNano"`
-		Attributes []attribute `json:"attributes"`
-		Status     *status     `json:"status,omitempty"`
+// partitionSpan returns what the spans of a partition have in common. Names and attributes are
+// those of OpenTelemetry's conventions for Kafka.
+func partitionSpan(x *traffic.Event, p row.Part) span {
+	operation, kind := "send", "send"
+	if p.Response {
+		operation, kind = "poll", "receive"
 	}
-	attribute struct {
-		Key   string            `json:"key"`
-		Value map[string]string `json:"value"`
+	s := span{Name: valid(strings.TrimSpace(operation + " " + p.Topic)), Kind: kindClient, Attributes: []attribute{
+		text("messaging.system", "kafka"), text("messaging.operation.name", operation), text("messaging.operation.type", kind),
+		text("messaging.destination.name", p.Topic), text("messaging.destination.partition.id", strconv.Itoa(p.Partition)),
+		number("messaging.batch.message_count", p.Records),
+		text("kafka.api", x.API), text("kafka.outcome", x.Outcome), number("kafka.request.size", x.Sent), number("kafka.response.size", x.Received),
+	}}
+	s.Start = uint64(max(x.At.UnixMicro(), 0))*1000 + uint64(x.At.Nanosecond()%1000)
+	s.End = s.Start + uint64(max(x.End().Sub(x.At), 0)) // the clocks of two taps can differ
+	if host, port, err := net.SplitHostPort(x.Broker); err == nil {
+		n, _ := strconv.Atoi(port)
+		s.Attributes = append(s.Attributes, text("server.address", host), number("server.port", n))
 	}
-	status struct {
-		Code    int    `json:"code"`
-		Message string `json:"message"`
+	if x.ClientID != "" {
+		s.Attributes = append(s.Attributes, text("messaging.client.id", x.ClientID))
 	}
-	scopeSpans struct {
-		Scope map[string]string `json:"scope"`
-		Spans []span            `json:"spans"`
+	if p.Response && len(x.Group) == 1 {
+		s.Attributes = append(s.Attributes, text("messaging.consumer.group.name", x.Group[0]))
 	}
-	resourceSpans struct {
-		Resource map[string][]attribute `json:"resource"`
-		Scopes   []scopeSpans           `json:"scopeSpans"`
-	}
-	request struct {
-		Resources []resourceSpans `json:"resourceSpans"`
-	}
-)
-
-// Numbers in OTLP.
-const (
-	kindClient  = 3
-	statusError = 2
-)
-
-func text(key, value string) attribute {
-	return attribute{key, map[string]string{"stringValue": value}}
-}
-
-func number(key string, value int) attribute {
-	return attribute{key, map[string]string{"intValue": strconv.Itoa(value)}}
-}
-
-// newSpan returns the span of an exchange. Its names and attributes are those of OpenTelemetry's
-// conventions for Kafka.
-func newSpan(c parent, r *row.Row, topic string, response bool, end time.Time) span {
-	var id [8]byte
-	_, _ = rand.Read(id[:]) // never fails
-	operation := "send"
-	if response {
-		operation = "poll"
-	}
-	s := span{
-		TraceID: c.trace, SpanID: hex.EncodeToString(id[:]), Parent: c.span, Name: strings.TrimSpace(operation + " " + topic), Kind: kindClient,
-		Start: strconv.FormatInt(r.At.UnixNano(), 10), End: strconv.FormatInt(end.UnixNano(), 10),
-		Attributes: []attribute{
-			text("messaging.system", "kafka"), text("messaging.operation.name", operation), text("messaging.destination.name", topic),
-			text("messaging.client.id", r.Client), text("server.address", r.Broker), number("messaging.batch.message_count", r.Records),
-			text("kafka.api", r.API), number("kafka.request.size", r.Sent), number("kafka.response.size", r.Received),
-		},
-	}
-	if len(r.Error) > 0 {
-		s.Status = &status{statusError, r.Error[0]}
-		s.Attributes = append(s.Attributes, text("error.type", r.Error[0]))
+	if p.Error != "" {
+		s.Status = &status{statusError, p.Error}
+		s.Attributes = append(s.Attributes, text("error.type", p.Error))
 	}
 	return s
 }
 
-func requestOf(spans []span) request {
-	return request{[]resourceSpans{{
-		Resource: map[string][]attribute{"attributes": {text("service.name", "kscope")}},
-		Scopes:   []scopeSpans{{Scope: map[string]string{"name": "kscope"}, Spans: spans}},
-	}}}
+// under returns the span as a child of a context. The conventions also ask for a link to it.
+func (s span) under(c parent) span {
+	var id [8]byte
+	_, _ = rand.Read(id[:]) // never fails
+	s.TraceID, s.SpanID, s.Parent, s.State = c.trace, hex.EncodeToString(id[:]), c.span, c.state
+	s.Links = []link{{c.trace, c.span}}
+	return s
 }

@@ -1,0 +1,2 @@
+// Package otlp reads the spans of kscope with the parser of OpenTelemetry's collector.
+package otlp
