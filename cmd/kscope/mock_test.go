@@ -42,7 +42,7 @@ func startProxy(ts *testscript.TestScript, neg bool, args []string) {
 		out, err := cmd.StderrPipe()
 		ts.Check(err)
 		return out, func(line string) (string, bool) {
-			addr, ok := strings.CutSuffix(strings.TrimPrefix(line, "note: "), " forwards to "+ts.Getenv("NODE"))
+			addr, ok := strings.CutSuffix(strings.TrimPrefix(line, "note: "), " forwards to "+strings.ReplaceAll(ts.Getenv("NODE"), ",", " or "))
 			return addr, ok
 		}
 	}, "PROXY")

@@ -29,9 +29,12 @@ Packets may be truncated: with tcpdump -s 128, the sizes and times are still
 exact, and only topics and errors late in a message are missing.
 
 Connections with TLS are decrypted if their secrets are in the pcapng file or in
-that of --keylog. Programs write them to the file that SSLKEYLOGFILE names if
-their TLS library supports it; Java clients and brokers need an agent, such as
-extract-tls-secrets. Without secrets, the list has a line for each connection.
+that of --keylog. Some programs write them to the file that SSLKEYLOGFILE names.
+Java clients and brokers need the agent extract-tls-secrets:
+  KAFKA_OPTS=-javaagent:extract-tls-secrets.jar=keys.log
+librdkafka, and so kcat and confluent-kafka, cannot write them: use the secrets of
+the broker, or kscope proxy. Without secrets, the list has a line for each
+connection.
 
 With --ui, the exchanges are on a web page, which shows new ones while they
 happen. kscope prints its address, which only works on this machine; for another

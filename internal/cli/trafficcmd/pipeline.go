@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/traffic/rules"
@@ -161,6 +162,9 @@ func (a *app) openKeyLog(name string, keys *tls.KeyLog) (io.Closer, error) {
 	}
 	if keys.Len() == 0 {
 		a.Note("%s has no TLS secrets; lines look like CLIENT_RANDOM <hex> <hex>", name)
+	}
+	if missing, n := keys.Missing(); n > 0 {
+		a.Note("%s lacks a secret for %s (%s), so exchanges can be missing or look lost", name, prose.Count(n, "connection"), prose.List(missing))
 	}
 	return file, nil
 }

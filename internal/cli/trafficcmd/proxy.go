@@ -3,6 +3,9 @@ package trafficcmd
 import (
 	"context"
 	"errors"
+	"fmt"
+	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"time"
@@ -34,6 +37,7 @@ type proxyFlags struct {
 	listen  string
 	keep    bool
 	byName  bool
+	share   bool // the client certificate with other machines
 	resolve []string
 	filter  string
 	keyLog  string
@@ -47,11 +51,12 @@ func (a *app) proxyCommand() *cobra.Command {
 		Use:   "proxy BROKER...",
 		Short: "forward clients to a cluster, and list their requests as they happen",
 		Long: `Proxy forwards connections between clients and brokers, and lists the requests
-with their responses until Ctrl-C. It listens at --listen for the first BROKER,
-and at the next ports for all others. Responses contain addresses of brokers:
-proxy replaces them with its own, so that clients do not go around it. All other
-bytes stay the same. With --keep-addresses, these do too: proxy then has an
-address of this machine for each broker, and prints lines for /etc/hosts.
+with their responses until Ctrl-C. --listen leads to the first BROKER that
+works, and the next ports to each broker. Responses contain addresses of brokers:
+proxy replaces them with its own, so that clients do not go around it, and offers
+no versions in which it cannot. All other bytes stay the same. With
+--keep-addresses, these do too: proxy then has an address of this machine for
+each broker, and prints lines for /etc/hosts.
 
 The list never delays a client. If it is too slow, requests are missing in it,
 which the last line reports. --filter is an expression over the fields that
@@ -62,7 +67,8 @@ If the brokers use TLS, pass the settings of a client, such as --command-config.
 Clients can then connect with or without TLS. Those with TLS must trust a
 certificate that proxy creates the first time. Without such settings, proxy
 forwards TLS as it is; the list has the requests if --keylog has the secrets of
-the client. Clients authenticate with SASL as without proxy.
+the client. Clients authenticate with SASL as without proxy. A client certificate
+in the settings is presented for all clients, which then have its rights.
 
 --fault injects a fault into the responses to some requests, to test how clients
 react. Such exchanges are marked in the list and in the file of -w. With --ui,
@@ -80,9 +86,10 @@ a button of each exchange injects a fault into the next similar ones.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.listen, "listen", proxyAddress, "`address` for clients of the first broker; by default another port if this one is in use")
+	flags.StringVar(&f.listen, "listen", proxyAddress, "`address` at which clients bootstrap; by default another port if this one is in use")
 	flags.BoolVar(&f.keep, "keep-addresses", false, "do not replace addresses in responses; clients find the proxy through /etc/hosts")
 	flags.BoolVar(&f.byName, "route-by-sni", false, "like --keep-addresses, but all brokers share the host of --listen, and the server name of TLS selects one")
+	flags.BoolVar(&f.share, "share-certificate", false, "listen beyond this machine although all clients then act as the user of the client certificate")
 	flags.StringArrayVar(&f.resolve, "resolve", nil, "`HOST=IP`: connect to a broker at this address, because /etc/hosts has that of the proxy (repeatable)")
 	flags.StringVar(&f.filter, "filter", "", "list only exchanges for which this `expression` is true")
 	f.outputFlags.add(cmd)
@@ -101,6 +108,9 @@ func (a *app) proxy(ctx context.Context, args []string, f *proxyFlags, anyPort b
 	if err != nil {
 		return err
 	}
+	if err := a.checkCertificate(cfg, f); err != nil {
+		return err
+	}
 	p, err := a.newPipeline(f.filter, f.keyLog)
 	if err != nil {
 		return err
@@ -109,6 +119,7 @@ func (a *app) proxy(ctx context.Context, args []string, f *proxyFlags, anyPort b
 		Listen: f.listen, AnyPort: anyPort, KeepAddresses: f.keep || f.byName, Brokers: cfg,
 		Opened:  func(r proxy.Route) { a.Note("%s forwards to %s", r.Addr, r.Broker) },
 		OnError: func(err error) { a.Note("%v%s", err, withHint(err)) },
+		Notice:  func(text string) { a.Note("%s", text) },
 	}}
 	p.source, f.ui.client = s, cfg
 	p.options.Failed = func(err error) { a.Tell("kscope: " + err.Error()) } // clients must not notice it
@@ -172,6 +183,27 @@ func withHint(err error) string {
 	return ""
 }
 
+// checkCertificate warns that clients act as the user of the proxy's client certificate, if it has
+// one. It returns an error if other machines could do so without the user's consent.
+func (a *app) checkCertificate(cfg client.Config, f *proxyFlags) error {
+	if cfg.TLS == nil || len(cfg.TLS.Certificates) == 0 {
+		return nil
+	}
+	user := cfg.TLS.Certificates[0].Leaf.Subject
+	if local := f.keep && !f.byName || isLoopback(f.listen); !local && !f.share {
+		return fmt.Errorf("--listen %s: everyone who reaches it would act as %s, the user of the client certificate; listen on 127.0.0.1, or add --share-certificate", f.listen, user)
+	}
+	a.Tell(fmt.Sprintf("warning: the proxy presents the client certificate for every client, so everyone who reaches it acts as %s", user))
+	return nil
+}
+
+// isLoopback reports whether only this machine can reach an address.
+func isLoopback(addr string) bool {
+	host, _, _ := net.SplitHostPort(addr)
+	ip, err := netip.ParseAddr(host)
+	return host == "localhost" || err == nil && ip.IsLoopback()
+}
+
 // acceptTLS lets clients connect with TLS.
 func (a *app) acceptTLS(o *proxy.Options) error {
 	dir, err := os.UserConfigDir()
@@ -207,13 +239,20 @@ func (s *proxySource) forward(ctx context.Context, p *proxy.Proxy) error {
 		<-ctx.Done()
 		return nil
 	}
-	for _, broker := range brokers {
+	if _, err := p.OpenAny(brokers); err != nil {
+		return err
+	}
+	for _, broker := range brokers[1:] {
 		if _, err := p.Open(broker); err != nil {
 			return err
 		}
 	}
 	// Without the other brokers, their listeners open when a client learns about them.
-	for _, node := range s.discover(ctx, brokers[0], cfg) {
+	var nodes []string
+	for i := 0; i < len(brokers) && nodes == nil && ctx.Err() == nil; i++ {
+		nodes = s.discover(ctx, brokers[i], cfg)
+	}
+	for _, node := range nodes {
 		if _, err := p.Open(node); err != nil {
 			return err
 		}

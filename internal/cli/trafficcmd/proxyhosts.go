@@ -3,6 +3,7 @@ package trafficcmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -45,20 +46,12 @@ func newHosts(f *proxyFlags) (*hosts, error) {
 
 // open listens for the clients of all brokers, and prints the lines for /etc/hosts.
 func (h *hosts) open(ctx context.Context, s *proxySource, p *proxy.Proxy, brokers []string, cfg client.Config) error {
-	host, port, err := net.SplitHostPort(brokers[0])
+	brokers, err := h.discover(ctx, s, brokers, cfg)
 	if err != nil {
 		return err
-	}
-	ip, err := h.lookup(ctx, host)
-	if err != nil {
-		return err
-	}
-	if cfg.TLS != nil && cfg.TLS.ServerName == "" {
-		cfg.TLS = cfg.TLS.Clone()
-		cfg.TLS.ServerName = host
 	}
 	var lines []string
-	for _, broker := range append(brokers, s.discover(ctx, net.JoinHostPort(ip, port), cfg)...) {
+	for _, broker := range brokers {
 		host, port, err := net.SplitHostPort(broker)
 		if err != nil {
 			return err
@@ -66,7 +59,8 @@ func (h *hosts) open(ctx context.Context, s *proxySource, p *proxy.Proxy, broker
 		if _, err := netip.ParseAddr(host); err == nil {
 			return fmt.Errorf("--keep-addresses: the brokers have the address %s instead of a name, which clients do not look up", host)
 		}
-		if ip, err = h.lookup(ctx, host); err != nil {
+		ip, err := h.lookup(ctx, host)
+		if err != nil {
 			return err
 		}
 		local, known := h.local[host]
@@ -88,6 +82,32 @@ func (h *hosts) open(ctx context.Context, s *proxySource, p *proxy.Proxy, broker
 		s.app.Tell(line)
 	}
 	return nil
+}
+
+// discover returns the given brokers whose names resolve, and the others that the first one
+// which works reports.
+func (h *hosts) discover(ctx context.Context, s *proxySource, given []string, cfg client.Config) (all []string, err error) {
+	var others []string
+	for i, broker := range given {
+		host, port, _ := net.SplitHostPort(broker) // was parsed before
+		ip, err := h.lookup(ctx, host)
+		if errors.As(err, new(*net.DNSError)) && (len(all) > 0 || i < len(given)-1) {
+			s.app.Note("%v; using the other addresses", err)
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		named := cfg
+		if cfg.TLS != nil && cfg.TLS.ServerName == "" {
+			named.TLS = cfg.TLS.Clone()
+			named.TLS.ServerName = host
+		}
+		if all = append(all, broker); others == nil {
+			others = s.discover(ctx, net.JoinHostPort(ip, port), named)
+		}
+	}
+	return append(all, others...), nil
 }
 
 // lookup returns the address of a broker.

@@ -21,7 +21,7 @@ type sourceFlags struct {
 }
 
 // keyLogUsage is the help of --keylog.
-const keyLogUsage = "decrypt TLS with the secrets in `file`, which clients or brokers wrote to their SSLKEYLOGFILE"
+const keyLogUsage = "decrypt TLS with the secrets in `file`, a key log in the format of SSLKEYLOGFILE"
 
 func (f *sourceFlags) add(a *app, cmd *cobra.Command) {
 	cmd.Flags().StringVarP(&f.iface, "interface", "i", "", "capture from a network interface such as `eth0`, or from any, instead of a file")
