@@ -71,6 +71,7 @@ func TestSettingsOfOtherClients(t *testing.T) {
 	t.Setenv("KAFKA_PASSWORD", "hush")
 	for text, want := range map[string]string{
 		"metadata.broker.list=a:1\nsecurity.protocol=sasl_plaintext\nsasl.mechanisms=PLAIN\nsasl.username=al\nsasl.password=é\\u\\": `a:1 PLAIN al é\u\`,
+		"security.protocol=SASL_PLAINTEXT\nsasl.jaas.config=M required username=a password=b;":                                      "x: sasl.mechanism: missing; the default is GSSAPI, for which there are no settings",
 		plain + "sasl.username=al": "x: line 3: sasl.username: sasl.password is missing",
 		ssl + "ssl.ca.location=.\nssl.certificate.location=cert.pem\nssl.key.location=key.pem": "TLS 1.3 roots=true certs=1 insecure=false",
 		ssl + "ssl.ca.pem=" + strings.ReplaceAll(cert, "\n", `\n`):                             "TLS 1.3 roots=true certs=0 insecure=false",
@@ -113,6 +114,7 @@ spring.kafka.bootstrap-servers: c:3`
 
 func TestEverySettingIsUsedOrReported(t *testing.T) {
 	for text, want := range map[string]string{
+		plain + `sasl.jaas.config=M required username=a password="é";`: `line 3: sasl.jaas.config: the value looks like UTF-8, but is read as ISO 8859-1, as in Java; write other characters as \uXXXX`,
 		"acks=all":                                                       "line 1: acks: ignored, because it does not apply to single requests",
 		"ssl.ca.location=a":                                              "line 1: ssl.ca.location: ignored, because security.protocol is PLAINTEXT",
 		ssl + "sasl.username=a":                                          "line 2: sasl.username: ignored, because security.protocol is SSL",

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf16"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/client/sasl"
 	"github.com/kscope/kscope/internal/textfile"
@@ -71,7 +72,7 @@ func Parse(name string, data []byte) (*Properties, error) {
 	}
 	p := &Properties{name: name}
 	switch {
-	case slices.Contains([]string{".yml", ".yaml", ".json"}, filepath.Ext(name)) && isYAML(text):
+	case slices.Contains([]string{".yml", ".yaml", ".json"}, strings.ToLower(filepath.Ext(name))) && isYAML(text):
 		err = p.parseYAML(text)
 	case isForLibrdkafka(text):
 		p.parseLiteral(text)
@@ -106,6 +107,9 @@ func (p *Properties) parseJava(text []byte, isUTF8 bool) error {
 			return &Error{p.place(first), k, err}
 		}
 		p.add(k, v, first)
+		if !isUTF8 && utf8.Valid(value) && utf8.RuneCount(value) < len(value) && securityWord.MatchString(k) && settingName.MatchString(k) {
+			p.skipped = append(p.skipped, &Error{p.place(first), k, errors.New(`the value looks like UTF-8, but is read as ISO 8859-1, as in Java; write other characters as \uXXXX`)})
+		}
 	}
 	return nil
 }

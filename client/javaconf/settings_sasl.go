@@ -34,7 +34,7 @@ func (s *settings) sasl() *client.Mechanism {
 	case name != msk.Name:
 		l = s.librdkafkaLogin(name)
 	}
-	if _, named := s.entries[key]; l == nil && err == nil && !named {
+	if _, named := s.entries[key]; !named && err == nil && (l == nil || l.options["username"] != "") {
 		s.refuse(key, errors.New("missing; the default is GSSAPI, for which there are no settings"))
 	}
 	if l == nil {

@@ -219,6 +219,7 @@ func (a *app) log(c *message.Codec, args []string, f *logFlags, filter listing.F
 	if err != nil {
 		return err
 	}
+	v.skipped.addLinks(args)
 	a.noteAccount(v.skipped.account(v.used, "read"))
 	if v.used == 0 {
 		return nothingFound(args)

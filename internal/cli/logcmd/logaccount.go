@@ -3,6 +3,9 @@ package logcmd
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -33,13 +36,34 @@ func (s *skippedFiles) add(f *segment.File) {
 	if f.Kind.Index() {
 		why = segment.Alien{Name: "an index without its segment", Advice: "only the order of the entries was checked"}
 	}
+	s.addPath(f.Path, why, f.Kind.Index())
+}
+
+// addLinks adds what segment.Files leaves out of the directories among args.
+func (s *skippedFiles) addLinks(args []string) {
+	why := segment.Alien{Name: "a link to a directory or to nothing, or a special file", Advice: "pass its path to include it"}
+	for _, arg := range args {
+		// Files has reported the errors of directories.
+		filepath.WalkDir(arg+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
+			if err != nil || d.IsDir() || d.Type().IsRegular() {
+				return nil
+			}
+			if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+				s.addPath(path, why, false)
+			}
+			return nil
+		})
+	}
+}
+
+func (s *skippedFiles) addPath(path string, why segment.Alien, partly bool) {
 	i := slices.IndexFunc(*s, func(g skippedGroup) bool { return g.Alien == why })
 	if i < 0 {
-		i, *s = len(*s), append(*s, skippedGroup{Alien: why, partly: f.Kind.Index()})
+		i, *s = len(*s), append(*s, skippedGroup{Alien: why, partly: partly})
 	}
 	g := &(*s)[i]
 	if g.count++; g.count <= namedFiles {
-		g.first = append(g.first, f.Path)
+		g.first = append(g.first, path)
 	}
 }
 

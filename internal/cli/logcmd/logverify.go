@@ -92,6 +92,7 @@ func (a *app) logVerify(c *message.Codec, args, paths []string, deep, json bool)
 	if err := errors.Join(err, w.Flush()); err != nil {
 		return err
 	}
+	skipped.addLinks(args)
 	checked := skipped.account(v.Summary.Files, "checked")
 	a.noteTransactions(v.OpenTransactions())
 	a.noteAccount(checked)
