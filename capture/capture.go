@@ -146,6 +146,7 @@ type Assembler struct {
 	closing  bool      // the capture has ended
 	now      time.Time // at which it has ended
 	due      time.Time // of the next sweep
+	steps    int64     // of the loops whose length depends on the input, for the tests of growth
 	buffers  buffers
 	exchange Exchange // the last one, to save allocations
 }
@@ -226,6 +227,7 @@ func (a *Assembler) sweep(now time.Time) {
 	a.due = now.Add(maxHeldTime)
 	waiting := a.waiting
 	a.waiting = nil
+	a.steps += int64(len(waiting))
 	for _, f := range waiting {
 		if f.waiting = false; f.out != nil {
 			f.advance(now)

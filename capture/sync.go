@@ -151,7 +151,11 @@ func (c *conn) requestOf(b []byte) (head message.RequestHead, ok bool) {
 	if !ok {
 		return head, false
 	}
-	return c.open.find(id, c.pairer.Open())
+	open := c.pairer.Open()
+	if c.assembler.steps++; c.open == nil {
+		c.assembler.steps += int64(len(open))
+	}
+	return c.open.find(id, open)
 }
 
 // response reports whether b, which may be truncated, begins with the response to an open request.

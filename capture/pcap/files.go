@@ -20,6 +20,11 @@ type Files struct {
 	// Format is the highest Reader.Format so far. Files with a higher one than the constant Format
 	// are read as plain pcapng.
 	Format int
+	// Empty is the number of files without any bytes. One file alone must not be empty.
+	Empty int
+	// Text is the number of bytes of text around the packets of the files that have ended, such as the
+	// messages of tcpdump.
+	Text int64
 
 	open  func(name string) (io.ReadCloser, error)
 	files []*file // by the time of the next packet, except for the first one
@@ -27,26 +32,30 @@ type Files struct {
 
 // file is one of Files.
 type file struct {
-	name    string
-	in      io.Closer
-	reader  *Reader // nil if the file is not open
-	packet  Packet
-	fresh   bool // packet was not returned yet
-	secrets int  // bytes that were passed on
+	name   string
+	in     io.Closer
+	reader *Reader // nil if the file is not open
+	packet Packet
+	fresh  bool // packet was not returned yet
+	number int
 }
 
 // OpenFiles returns the files with the given names. If there are several, it calls open twice for
 // each of them. The caller must call Close.
 func OpenFiles(names []string, open func(name string) (io.ReadCloser, error)) (*Files, error) {
 	all := &Files{open: open}
-	for _, name := range names {
+	for i, name := range names {
 		f := &file{name: name}
 		if len(names) > 1 {
 			err := all.read(f)
-			if f.close(); err != nil && !isEnd(err) {
+			if f.close(); isEmpty(err) && all.Empty < len(names)-1 {
+				all.Empty++
+				continue
+			}
+			if err != nil && !isEnd(err) {
 				return nil, err
 			}
-			f = &file{name: name, packet: Packet{Time: f.packet.Time}}
+			f = &file{name: name, number: i, packet: Packet{Time: f.packet.Time}}
 		}
 		all.files = append(all.files, f)
 	}
@@ -56,12 +65,18 @@ func OpenFiles(names []string, open func(name string) (io.ReadCloser, error)) (*
 
 func isEnd(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
 
+func isEmpty(err error) bool {
+	e, ok := errors.AsType[*FormatError](err)
+	return ok && e.Text == emptyFile
+}
+
 // Next implements Source.
 func (all *Files) Next(p *Packet) error {
 	for len(all.files) > 0 {
 		f := all.files[0]
 		if f.fresh {
 			*p, f.fresh = f.packet, false
+			p.Origin = f.number<<10 + p.Origin
 			return nil
 		}
 		if err := all.read(f); err != nil {
@@ -73,6 +88,7 @@ func (all *Files) Next(p *Packet) error {
 			}
 			if f.reader != nil {
 				all.Dropped += f.reader.Dropped()
+				all.Text += f.reader.text
 			}
 			f.close()
 			all.files = all.files[1:]
@@ -96,15 +112,12 @@ func (all *Files) read(f *file) (err error) {
 		if f.reader, err = NewReader(in); err != nil {
 			return fmt.Errorf("%s: %w", f.name, err)
 		}
+		if f.reader.keys = all.Secrets; all.Secrets == nil {
+			f.reader.keys = io.Discard
+		}
 	}
 	err = f.reader.Next(&f.packet)
 	all.Format = max(all.Format, f.reader.Format())
-	if s := f.reader.Secrets(); len(s) > f.secrets && all.Secrets != nil {
-		if _, err := all.Secrets.Write(s[f.secrets:]); err != nil {
-			return err
-		}
-		f.secrets = len(s)
-	}
 	if f.fresh = err == nil; err != nil {
 		return fmt.Errorf("%s: %w", f.name, err)
 	}

@@ -12,6 +12,7 @@ const (
 type fragments struct {
 	packets map[fragmentKey]*fragmented
 	oldest  []fragmentKey // in the order of their first fragment
+	joined  int64         // earlier fragments of the packets that add has returned
 }
 
 // fragmentKey identifies the packet that a fragment belongs to.
@@ -22,16 +23,17 @@ type fragmentKey struct {
 
 // fragmented is an incomplete packet.
 type fragmented struct {
-	data []byte
-	have []bool // for each unit of 8 bytes
-	got  int    // units that are there
-	end  int    // length of the packet; 0 while unknown
+	data    []byte
+	have    []bool // for each unit of 8 bytes
+	got     int    // units that are there
+	end     int    // length of the packet; 0 while unknown
+	packets int64  // captured ones that it consists of
 }
 
 // add adds a fragment and returns the packet's payload if that is now complete. Truncated
 // fragments are ignored.
 func (f *fragments) add(key fragmentKey, offset int, data []byte, full int, more bool) []byte {
-	if len(data) < full || offset+full > maxIP || full == 0 || more && full%8 != 0 {
+	if len(data) < full || offset+full > maxIP || full <= 0 || more && full%8 != 0 {
 		return nil
 	}
 	p := f.packets[key]
@@ -43,10 +45,12 @@ func (f *fragments) add(key fragmentKey, offset int, data []byte, full int, more
 	}
 	p.put(offset, data[:full])
 	if p.end == 0 || p.got < (p.end+7)/8 {
+		p.packets += 1 + f.joined // a fragment can be in a fragmented tunnel
 		return nil
 	}
 	delete(f.packets, key)
-	return p.data[:p.end]
+	f.joined += p.packets
+	return p.data[:min(p.end, len(p.data))]
 }
 
 func (f *fragments) begin(key fragmentKey) *fragmented {

@@ -16,6 +16,12 @@ func Open(string) (*Interface, error) {
 	return nil, errors.New("live capture works only on Linux; pipe the output of tcpdump -w - instead")
 }
 
+// OpenPorts is like Open.
+func OpenPorts(name string, _ Ports) (*Interface, error) { return Open(name) }
+
+// Outages returns 0.
+func (i *Interface) Outages() int { return 0 }
+
 // Next returns io.EOF.
 func (i *Interface) Next(*Packet) error { return io.EOF }
 

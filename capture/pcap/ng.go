@@ -2,7 +2,9 @@ package pcap
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"io"
 	"math/bits"
 	"time"
 )
@@ -66,7 +68,7 @@ func (r *Reader) nextNG(p *Packet) error {
 		case blockStatistics:
 			r.statistics(body)
 		case blockSecrets:
-			r.addSecrets(body)
+			err = r.addSecrets(body)
 		}
 		if err != nil {
 			return &FormatError{start, err.Error()}
@@ -81,21 +83,27 @@ func (r *Reader) nextNG(p *Packet) error {
 func (r *Reader) block() (kind uint32, body []byte, err error) {
 	head, err := r.in.Peek(12)
 	if err != nil {
-		_, err = r.take(12)
-		return 0, nil, err
+		return 0, nil, r.end(head, err)
 	}
 	if binary.BigEndian.Uint32(head) == blockSection { // a palindrome, the same in both orders
 		if err := r.section(head[8:]); err != nil {
 			return 0, nil, err
 		}
 	}
+	if IsCapture(head) && binary.BigEndian.Uint32(head) != blockSection {
+		return 0, nil, r.resume("")
+	}
 	kind = r.order.Uint32(head)
 	size := r.order.Uint32(head[4:])
 	if size < 12 || size%4 != 0 || size > maxBlock && kind != blockSecrets {
-		return 0, nil, &FormatError{r.offset, fmt.Sprintf("invalid block size %d", size)}
+		problem := fmt.Sprintf("invalid block size %d", size)
+		if kind == blockSection {
+			return 0, nil, &FormatError{r.offset, problem}
+		}
+		return 0, nil, r.resume(problem)
 	}
 	if size > maxBlock {
-		return 0, nil, &FormatError{r.offset, fmt.Sprintf("secrets of %d bytes exceed 1 MiB", size)}
+		return 0, nil, r.longSecrets(int64(size))
 	}
 	b, err := r.take(int(size))
 	if err != nil {
@@ -113,6 +121,9 @@ func (r *Reader) section(magic []byte) error {
 		r.order = binary.LittleEndian
 	default:
 		return &FormatError{r.offset, fmt.Sprintf("invalid byte order mark %x", magic)}
+	}
+	if len(r.interfaces) > 0 {
+		r.origin++
 	}
 	r.interfaces = r.interfaces[:0]
 	return nil
@@ -167,8 +178,7 @@ func (r *Reader) options(b []byte, add func(code uint16, value []byte)) {
 	}
 }
 
-// packet reads a packet block. It returns false for packets of interfaces without TCP,
-// such as a USB port.
+// packet reads a packet block.
 func (r *Reader) packet(p *Packet, kind uint32, body []byte) (bool, error) {
 	if len(body) < 20 {
 		return false, fmt.Errorf("truncated packet block")
@@ -178,7 +188,7 @@ func (r *Reader) packet(p *Packet, kind uint32, body []byte) (bool, error) {
 		number = uint32(r.order.Uint16(body))
 	}
 	i, err := r.iface(number)
-	if err != nil || !i.link.Supported() {
+	if err != nil {
 		return false, err
 	}
 	size, full := r.order.Uint32(body[12:]), r.order.Uint32(body[16:])
@@ -198,7 +208,7 @@ func (r *Reader) packet(p *Packet, kind uint32, body []byte) (bool, error) {
 // simple reads a packet without a timestamp.
 func (r *Reader) simple(p *Packet, body []byte) (bool, error) {
 	i, err := r.iface(0)
-	if err != nil || !i.link.Supported() {
+	if err != nil {
 		return false, err
 	}
 	if len(body) < 4 {
@@ -247,13 +257,46 @@ func (r *Reader) statistics(body []byte) {
 	})
 }
 
-func (r *Reader) addSecrets(body []byte) {
+func (r *Reader) addSecrets(body []byte) error {
 	if len(body) < 8 || r.order.Uint32(body) != secretsTLS {
-		return
+		return nil
 	}
-	size := min(int(r.order.Uint32(body[4:])), len(body)-8)
-	if len(r.secrets)+size < maxSecrets {
-		r.secrets = append(r.secrets, body[8:8+size]...)
-		r.secrets = append(r.secrets, '\n')
+	size := min(int64(r.order.Uint32(body[4:])), int64(len(body)-8))
+	return errors.Join(r.keep(body[8:8+size]), r.keep([]byte("\n")))
+}
+
+// longSecrets reads a block of secrets that does not fit into the buffer.
+func (r *Reader) longSecrets(size int64) error {
+	const header = 16
+	b, err := r.take(header)
+	if err != nil {
+		return err
 	}
+	text := int64(0)
+	if r.order.Uint32(b[8:]) == secretsTLS {
+		text = int64(r.order.Uint32(b[12:]))
+	}
+	for left := size - header; left > 0; left -= int64(len(b)) {
+		if b, err = r.take(int(min(left, maxBlock))); err == io.EOF {
+			err = io.ErrUnexpectedEOF
+		}
+		n := min(text, int64(len(b)))
+		if text -= n; err == nil {
+			err = r.keep(b[:n])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return r.keep([]byte("\n"))
+}
+
+// keep adds text to the key log.
+func (r *Reader) keep(text []byte) (err error) {
+	if r.keys != nil {
+		_, err = r.keys.Write(text)
+	} else if len(r.secrets)+len(text) < maxSecrets {
+		r.secrets = append(r.secrets, text...)
+	}
+	return err
 }

@@ -36,12 +36,22 @@ const (
 	IPv4     Link = 228
 	IPv6     Link = 229
 	Cooked2  Link = 276
+	WiFi     Link = 105 // IEEE 802.11 without encryption, as Windows captures it
+	NFLOG    Link = 239 // Linux, netfilter
+	PKTAP    Link = 258 // macOS, interface "any"
+
+	linkPPP        Link = 9
+	linkPPPSerial  Link = 50
+	linkHDLC       Link = 104
+	linkRadiotap   Link = 127
+	linkPKTAPApple Link = 149 // the number that macOS itself writes
 )
 
 // Supported reports whether a Decoder can read packets of the type.
 func (l Link) Supported() bool {
 	switch l {
-	case Null, Ethernet, rawBSD, rawOther, Raw, Loop, Cooked, IPv4, IPv6, Cooked2:
+	case Null, Ethernet, rawBSD, rawOther, Raw, Loop, Cooked, IPv4, IPv6, Cooked2,
+		WiFi, NFLOG, PKTAP, linkPPP, linkPPPSerial, linkHDLC, linkRadiotap, linkPKTAPApple:
 		return true
 	}
 	return false
@@ -49,6 +59,28 @@ func (l Link) Supported() bool {
 
 // String returns the number of the type.
 func (l Link) String() string { return strconv.Itoa(int(l)) }
+
+// Name describes the type for users: its number and, for some that are not supported, their name.
+func (l Link) Name() string {
+	name := "link type " + l.String()
+	switch l {
+	case 117:
+		return name + " (pflog)"
+	case 189, 220, 249:
+		return name + " (USB)"
+	case 192:
+		return name + " (PPI)"
+	case 197:
+		return name + " (ERF)"
+	case 252:
+		return name + " (Wireshark's exported PDUs)"
+	case 253:
+		return name + " (netlink)"
+	case 290:
+		return name + " (Windows ETW)"
+	}
+	return name
+}
 
 // Source is a source of packets: a Reader or an Interface.
 type Source interface {
@@ -58,10 +90,12 @@ type Source interface {
 
 // Segments iterates over the TCP segments in the packets of a source. A segment is valid
 // until the next one. The last value is an error, unless the source ended.
-func Segments(source Source) iter.Seq2[*Segment, error] {
+func Segments(source Source) iter.Seq2[*Segment, error] { return new(Decoder).Segments(source) }
+
+// Segments is like the function Segments, and counts the packets in d.
+func (d *Decoder) Segments(source Source) iter.Seq2[*Segment, error] {
 	return func(yield func(*Segment, error) bool) {
 		var p Packet
-		var d Decoder
 		var s Segment
 		for {
 			if err := source.Next(&p); err != nil {

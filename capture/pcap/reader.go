@@ -8,8 +8,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zstd"
+	"github.com/kscope/kscope/internal/unpack"
 )
 
 // maxBlock is the largest packet record that a Reader accepts. Packets that network cards
@@ -18,16 +17,24 @@ const maxBlock = 1 << 20
 
 // Reader reads packets from a capture file.
 type Reader struct {
-	in     *bufio.Reader
-	order  binary.ByteOrder
-	next   func(*Packet) error
-	offset int64 // of the next record in the uncompressed file
-	link   Link  // pcap only, as the next field
-	nano   bool
+	in       *bufio.Reader
+	order    binary.ByteOrder
+	next     func(*Packet) error
+	offset   int64 // of the next record in the uncompressed file
+	origin   int   // files that were joined before the current one
+	text     int64 // bytes of text between the records
+	terminal bool  // the first bytes look as if a terminal has changed their line ends
+
+	// pcap only
+	link     Link
+	nano     bool
+	header   int // bytes before each packet
+	checksum int // bytes after each packet
 
 	// pcapng only
 	interfaces []iface
 	secrets    []byte
+	keys       io.Writer // receives the secrets instead, unless it is nil
 	dropped    uint64
 	format     int
 }
@@ -43,23 +50,23 @@ func (e *FormatError) Error() string { return fmt.Sprintf("offset %d: %s", e.Off
 
 // Magic numbers at the beginning of files, as big-endian integers.
 const (
-	magicMicro     = 0xa1b2c3d4
-	magicNano      = 0xa1b23c4d
-	magicMicroSwap = 0xd4c3b2a1
-	magicNanoSwap  = 0x4d3cb2a1
-	magicNG        = 0x0a0d0d0a
-	magicZstd      = 0x28b52ffd
-	magicGzip      = 0x1f8b0000 // the first two bytes
+	magicMicro        = 0xa1b2c3d4
+	magicNano         = 0xa1b23c4d
+	magicMicroSwap    = 0xd4c3b2a1
+	magicNanoSwap     = 0x4d3cb2a1
+	magicNG           = 0x0a0d0d0a
+	magicModified     = 0xa1b2cd34 // of some Linux systems and routers
+	magicModifiedSwap = 0x34cdb2a1
 )
 
-// IsCapture reports whether a file that begins with b is a capture file or compressed.
+// IsCapture reports whether a file that begins with b is a capture file.
 // It needs four bytes.
 func IsCapture(b []byte) bool {
 	if len(b) < 4 {
 		return false
 	}
 	switch binary.BigEndian.Uint32(b) {
-	case magicMicro, magicNano, magicMicroSwap, magicNanoSwap, magicNG:
+	case magicMicro, magicNano, magicMicroSwap, magicNanoSwap, magicNG, magicModified, magicModifiedSwap:
 		return true
 	}
 	return false
@@ -67,67 +74,44 @@ func IsCapture(b []byte) bool {
 
 // NewReader returns a Reader for a file in one of the supported formats.
 func NewReader(in io.Reader) (*Reader, error) {
-	r := &Reader{in: bufio.NewReaderSize(in, maxBlock)}
-	magic, err := r.magic()
+	content, err := unpack.Decompress(bufio.NewReaderSize(in, maxBlock))
 	if err != nil {
 		return nil, err
 	}
-	var unpacked io.Reader
-	switch {
-	case magic&0xffff0000 == magicGzip:
-		unpacked, err = gzip.NewReader(r.in)
-	case magic == magicZstd:
-		// Low concurrency and window keep the memory for hostile files small.
-		unpacked, err = zstd.NewReader(r.in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(64<<20))
-	}
-	if err != nil {
+	r := &Reader{in: content}
+	if err := r.find(); err != nil {
 		return nil, err
 	}
-	if unpacked != nil {
-		r.in = bufio.NewReaderSize(unpacked, maxBlock)
-		if magic, err = r.magic(); err != nil {
-			return nil, err
-		}
-	}
-	return r, r.begin(magic)
+	return r, r.blameTerminal(r.begin())
 }
 
-func (r *Reader) magic() (uint32, error) {
-	b, err := r.in.Peek(4)
-	if err == io.EOF {
-		return 0, &FormatError{Text: "the file is empty or shorter than any capture"}
-	}
-	if err != nil {
-		return 0, err
-	}
-	return binary.BigEndian.Uint32(b), nil
-}
-
-func (r *Reader) begin(magic uint32) error {
-	switch magic {
-	case magicMicro, magicNano:
-		r.order = binary.BigEndian
-	case magicMicroSwap, magicNanoSwap:
-		r.order = binary.LittleEndian
-	case magicNG:
+// begin reads the header of a file, which has a magic number.
+func (r *Reader) begin() error {
+	b, _ := r.in.Peek(4)
+	magic := binary.BigEndian.Uint32(b)
+	if magic == magicNG {
 		r.next = r.nextNG
 		return nil
-	default:
-		return &FormatError{Text: fmt.Sprintf("not a capture file: pcap and pcapng don't begin with %08x", magic)}
+	}
+	r.order, r.header, r.next = binary.LittleEndian, 16, r.nextPcap
+	if b[0] == 0xa1 {
+		r.order = binary.BigEndian
 	}
 	r.nano = magic == magicNano || magic == magicNanoSwap
-	r.next = r.nextPcap
+	if magic == magicModified || magic == magicModifiedSwap {
+		r.header = 24
+	}
 	head, err := r.take(24)
 	if err != nil {
 		return err
 	}
-	r.link = Link(r.order.Uint32(head[20:]) & 0x0fffffff) // the upper bits are flags
-	return r.check(r.link)
-}
-
-func (r *Reader) check(l Link) error {
-	if !l.Supported() {
-		return &FormatError{Offset: r.offset, Text: "unsupported link type " + l.String()}
+	const hasChecksum = 1 << 26 // the highest four bits then are its length in pairs of bytes
+	link := r.order.Uint32(head[20:])
+	if r.link, r.checksum = Link(link&0xffff), 0; link&hasChecksum != 0 {
+		r.checksum = int(link>>28) * 2
+	}
+	if !r.link.Supported() {
+		return &FormatError{Offset: r.offset, Text: "unsupported " + r.link.Name()}
 	}
 	return nil
 }
@@ -135,9 +119,21 @@ func (r *Reader) check(l Link) error {
 // Next reads the next packet into p. At the end of the file the error is io.EOF; if the
 // file ends inside a packet, as one that tcpdump was still writing, it is
 // io.ErrUnexpectedEOF.
-func (r *Reader) Next(p *Packet) error { return r.next(p) }
+func (r *Reader) Next(p *Packet) error {
+	for {
+		err := r.next(p)
+		if err == nil {
+			p.Origin = r.origin
+			return nil
+		}
+		if err != errResumed {
+			return r.blameTerminal(err)
+		}
+	}
+}
 
-// Secrets returns the TLS key logs that the file has contained so far, in the NSS format.
+// Secrets returns the TLS key logs that the file has contained so far, in the NSS format, up
+// to 64 MiB. Files passes on any amount.
 func (r *Reader) Secrets() []byte { return r.secrets }
 
 // Dropped returns the number of packets that the capturing system reported as lost.
@@ -158,23 +154,25 @@ func (r *Reader) take(n int) ([]byte, error) {
 }
 
 func (r *Reader) nextPcap(p *Packet) error {
-	const header = 16
-	b, err := r.in.Peek(header)
+	b, err := r.in.Peek(r.header)
 	if err != nil {
-		_, err = r.take(header)
-		return err
+		return r.end(b, err)
 	}
 	seconds, fraction := r.order.Uint32(b), r.order.Uint32(b[4:])
 	size, full := r.order.Uint32(b[8:]), r.order.Uint32(b[12:])
-	if size > maxBlock-header {
-		return &FormatError{r.offset, fmt.Sprintf("a packet of %d bytes is larger than any network allows", size)}
+	if size > uint32(maxBlock-r.header) {
+		return r.resume(fmt.Sprintf("a packet of %d bytes is larger than any network allows", size))
 	}
-	if b, err = r.take(header + int(size)); err != nil {
+	if size == 0 && (IsCapture(b) || seconds|fraction|full == 0) {
+		return r.resume("")
+	}
+	if b, err = r.take(r.header + int(size)); err != nil {
 		return err
 	}
 	if !r.nano {
 		fraction *= 1000
 	}
-	*p = Packet{Time: time.Unix(int64(seconds), int64(fraction)), Link: r.link, Data: b[header:], Len: max(int(full), int(size))}
+	n := max(int(max(full, size))-r.checksum, 0)
+	*p = Packet{Time: time.Unix(int64(seconds), int64(fraction)), Link: r.link, Data: b[r.header:][:min(n, int(size))], Len: n}
 	return nil
 }

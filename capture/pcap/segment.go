@@ -2,6 +2,7 @@ package pcap
 
 import (
 	"encoding/binary"
+	"maps"
 	"net/netip"
 	"time"
 )
@@ -30,149 +31,180 @@ const (
 	ACK
 )
 
-// Decoder finds TCP segments in packets. Its zero value is ready for use.
+// Decoder finds TCP segments in packets, also in tunnels. Its zero value is ready for use.
 type Decoder struct {
 	fragments fragments
+	counts    Counts
+
+	// Of the current packet:
+	segment *Segment
+	headers int // of tunnels, tags and labels
 }
 
-// Numbers of protocols in link and IP headers.
-const (
-	etherIPv4  = 0x0800
-	etherIPv6  = 0x86dd
-	etherVLAN  = 0x8100
-	etherQinQ  = 0x88a8
-	etherQinQ2 = 0x9100
+// maxHeaders bounds the tunnels, VLAN tags and MPLS labels of a packet.
+const maxHeaders = 16
 
-	protocolTCP      = 6
-	protocolFragment = 44
+// Counts has the packets that a Decoder was given. Packets is the sum of Used and all of Skipped.
+type Counts struct {
+	Packets int64
+	Used    int64 // with a TCP segment, or a fragment of one
+	Skipped map[Skip]int64
+	Snap    int // the length to which packets with segments were truncated; 0 if none was
+}
+
+// Skip is the reason why a packet has no TCP segment: one of the constants, or the name of a tunnel
+// or link type that a Decoder cannot read.
+type Skip string
+
+// The reasons that are no tunnel or link type.
+const (
+	SkipUDP       Skip = "UDP"
+	SkipICMP      Skip = "ICMP"
+	SkipARP       Skip = "ARP"
+	SkipOther     Skip = "other protocols"
+	SkipTruncated Skip = "truncated headers"
+	SkipInvalid   Skip = "invalid headers"
+	SkipFragment  Skip = "fragments of incomplete packets"
+	SkipNested    Skip = "more than 16 nested headers"
 )
 
+// MayHideTCP reports whether packets that were skipped for the reason can contain TCP segments.
+func (s Skip) MayHideTCP() bool {
+	return s != SkipUDP && s != SkipICMP && s != SkipARP && s != SkipOther
+}
+
+// Counts returns the numbers of packets so far.
+func (d *Decoder) Counts() Counts {
+	c := d.counts
+	c.Skipped = maps.Clone(c.Skipped)
+	maps.DeleteFunc(c.Skipped, func(_ Skip, n int64) bool { return n == 0 })
+	return c
+}
+
 // Decode reads the headers of p into s. It returns false for packets that aren't TCP, are
-// truncated inside the headers, or are fragments of a packet that is still incomplete.
+// truncated inside the headers, or are fragments of a packet that is still incomplete. The
+// addresses of a packet in a tunnel are the innermost ones.
 func (d *Decoder) Decode(p *Packet, s *Segment) bool {
-	ip, full := network(p)
-	if len(ip) == 0 {
+	d.counts.Packets++
+	d.segment, d.headers, d.fragments.joined = s, 0, 0
+	skip := d.link(p.Link, layer{p.Data, p.Len})
+	if skip != "" && d.counts.Skipped == nil {
+		d.counts.Skipped = map[Skip]int64{}
+	}
+	n := 1 + d.fragments.joined
+	if n > 1 { // the earlier fragments share the fate of the last one
+		d.counts.Skipped[SkipFragment] -= n - 1
+	}
+	if skip != "" {
+		d.counts.Skipped[skip] += n
 		return false
+	}
+	d.counts.Used += n
+	if len(s.Payload) < s.Len {
+		d.counts.Snap = max(d.counts.Snap, len(p.Data))
 	}
 	s.Time, s.Comment, s.Origin = p.Time, p.Comment, p.Origin
-	switch ip[0] >> 4 {
-	case 4:
-		return d.ipv4(ip, full, s)
-	case 6:
-		return d.ipv6(ip, full, s)
-	}
-	return false
+	return true
 }
 
-// network returns the packet from its IP header on, and the length of that on the wire.
-func network(p *Packet) (ip []byte, full int) {
-	b, at := p.Data, 0
-	switch p.Link {
-	case Ethernet:
-		at = 14
-		for len(b) >= at+4 && isVLAN(binary.BigEndian.Uint16(b[at-2:])) {
-			at += 4
-		}
-		if len(b) < at || !isIP(binary.BigEndian.Uint16(b[at-2:])) {
-			return nil, 0
-		}
-	case Cooked:
-		if at = 16; len(b) < at || !isIP(binary.BigEndian.Uint16(b[14:])) {
-			return nil, 0
-		}
-	case Cooked2:
-		if at = 20; len(b) < at || !isIP(binary.BigEndian.Uint16(b)) {
-			return nil, 0
-		}
-	case Null, Loop:
-		at = 4 // the IP header has the version, so the address family doesn't matter
+func (d *Decoder) ip(l layer) Skip {
+	switch {
+	case len(l.b) < 20:
+		return SkipTruncated
+	case l.b[0]>>4 == 4:
+		return d.ipv4(l)
+	case l.b[0]>>4 == 6:
+		return d.ipv6(l)
 	}
-	if len(b) <= at {
-		return nil, 0
-	}
-	return b[at:], p.Len - at
+	return SkipOther // an Interface returns all protocols without their link header
 }
 
-func isVLAN(kind uint16) bool {
-	return kind == etherVLAN || kind == etherQinQ || kind == etherQinQ2
+// sized returns a packet with the length in its IP header. Packets that the network card splits or has
+// merged can have the length 0. Ethernet pads short packets, and switches truncate those that they
+// mirror into a tunnel, so otherwise the length counts.
+func (d *Decoder) sized(l layer, header, n int) layer {
+	if n != 0 && (header+n < l.full || d.headers > 0) {
+		l.full = header + n
+	}
+	l.b = l.b[:max(0, min(len(l.b), l.full))]
+	return l
 }
 
-func isIP(kind uint16) bool { return kind == etherIPv4 || kind == etherIPv6 }
-
-func (d *Decoder) ipv4(b []byte, full int, s *Segment) bool {
-	if len(b) < 20 {
-		return false
-	}
+func (d *Decoder) ipv4(l layer) Skip {
+	b := l.b
 	header := int(b[0]&0x0f) * 4
-	// Packets that the network card splits or has merged can have the length 0. Ethernet
-	// pads short packets, so otherwise the length counts.
-	if n := int(binary.BigEndian.Uint16(b[2:])); n != 0 {
-		full = min(full, n)
-	}
-	if header < 20 || len(b) < header || full < header || b[9] != protocolTCP {
-		return false
+	if l = d.sized(l, 0, int(l.uint16(2))); header < 20 || l.full < header {
+		return SkipInvalid
 	}
 	src, dst := netip.AddrFrom4([4]byte(b[12:16])), netip.AddrFrom4([4]byte(b[16:20]))
-	payload := b[header:min(len(b), full)]
+	l = l.after(header)
 	const more, offset = 0x2000, 0x1fff
 	if f := binary.BigEndian.Uint16(b[6:]); f&(more|offset) != 0 {
-		key := fragmentKey{src, dst, uint32(binary.BigEndian.Uint16(b[4:]))}
-		if payload = d.fragments.add(key, int(f&offset)*8, payload, full-header, f&more != 0); payload == nil {
-			return false
+		key := fragmentKey{src, dst, uint32(b[9])<<16 | uint32(binary.BigEndian.Uint16(b[4:]))}
+		whole := d.fragments.add(key, int(f&offset)*8, l.b, l.full, f&more != 0)
+		if l = (layer{whole, len(whole)}); whole == nil {
+			return SkipFragment
 		}
-		return tcp(payload, len(payload), src, dst, s)
 	}
-	return tcp(payload, full-header, src, dst, s)
+	if b[9] == protocolTCP {
+		return d.tcp(l, src, dst)
+	}
+	return d.transport(b[9], l, src, dst)
 }
 
-func (d *Decoder) ipv6(b []byte, full int, s *Segment) bool {
-	if len(b) < 40 {
-		return false
-	}
-	if n := int(binary.BigEndian.Uint16(b[4:])); n != 0 { // 0 for jumbograms
-		full = min(full, 40+n)
+func (d *Decoder) ipv6(l layer) Skip {
+	const header = 40
+	b := l.b
+	if len(b) < header {
+		return SkipTruncated
 	}
 	src, dst := netip.AddrFrom16([16]byte(b[8:24])), netip.AddrFrom16([16]byte(b[24:40]))
-	next, at := b[6], 40
-	for next != protocolTCP {
-		if len(b) < at+8 {
-			return false
-		}
-		switch next {
-		case 0, 43, 60: // options and routing
-			next, at = b[at], at+8+int(b[at+1])*8
-		case protocolFragment:
-			f := binary.BigEndian.Uint16(b[at+2:])
-			key := fragmentKey{src, dst, binary.BigEndian.Uint32(b[at+4:])}
-			next, at = b[at], at+8
-			if next != protocolTCP || full < at {
-				return false
-			}
-			payload := d.fragments.add(key, int(f&^7), b[at:min(len(b), full)], full-at, f&1 != 0)
-			return payload != nil && tcp(payload, len(payload), src, dst, s)
-		default:
-			return false
-		}
-	}
-	if full < at || len(b) < at {
-		return false
-	}
-	return tcp(b[at:min(len(b), full)], full-at, src, dst, s)
+	return d.transport(b[6], d.sized(l, header, int(l.uint16(4))).after(header), src, dst)
 }
 
-func tcp(b []byte, full int, src, dst netip.Addr, s *Segment) bool {
+// transport reads the payload of an IP packet, which may begin with further headers of IP.
+func (d *Decoder) transport(next byte, l layer, src, dst netip.Addr) Skip {
+	for next != protocolTCP {
+		options := next == 0 || next == 43 || next == 60 // or routing
+		b := l.b
+		switch {
+		case !options && next != protocolAH && next != protocolFragment:
+			return d.tunnel(next, l)
+		case len(b) < 8:
+			return SkipTruncated
+		case options:
+			l = l.after(8 + int(b[1])*8)
+		case next == protocolAH:
+			l = l.after(8 + int(b[1])*4)
+		default:
+			if d.headers++; d.headers > maxHeaders {
+				return SkipNested
+			}
+			f, key := l.uint16(2), fragmentKey{src, dst, binary.BigEndian.Uint32(b[4:])}
+			whole := d.fragments.add(key, int(f&^7), b[8:], l.full-8, f&1 != 0)
+			if l = (layer{whole, len(whole)}); whole == nil {
+				return SkipFragment
+			}
+		}
+		next = b[0]
+	}
+	return d.tcp(l, src, dst)
+}
+
+func (d *Decoder) tcp(l layer, src, dst netip.Addr) Skip {
+	b, s := l.b, d.segment
 	if len(b) < 20 {
-		return false
+		return SkipTruncated
 	}
 	header := int(b[12]>>4) * 4
-	if header < 20 || full < header {
-		return false
+	if header < 20 || l.full < header {
+		return SkipInvalid
 	}
 	s.Src = netip.AddrPortFrom(src, binary.BigEndian.Uint16(b))
 	s.Dst = netip.AddrPortFrom(dst, binary.BigEndian.Uint16(b[2:]))
 	s.Seq, s.Ack = binary.BigEndian.Uint32(b[4:]), binary.BigEndian.Uint32(b[8:])
 	s.Flags = Flags(b[13])
 	s.Payload = b[min(header, len(b)):]
-	s.Len = full - header
-	return true
+	s.Len = l.full - header
+	return ""
 }

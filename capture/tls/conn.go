@@ -49,6 +49,9 @@ type half struct {
 	first, now        time.Time // of the current record and of the current chunk
 	protected         bool      // all records are encrypted, whatever their type
 	probe             int       // size of the first encrypted record
+	latest            int       // size of the last one
+	later             int       // records of the server after the client's first encrypted one
+	alerted           bool      // a record had the size of an alert before any of those
 	decrypter
 }
 
@@ -94,11 +97,23 @@ func (c *Conn) Close(complete bool) {
 	c.Closed = complete && c.Offered != nil && c.Bytes[Server] == 0
 	c.replay()
 	c.release()
-	if isModern(c.Version) && !c.Decrypted && c.sides[Client].probe == alertSize {
-		// Clients that accept the handshake send a longer record first.
+	if !isModern(c.Version) || c.Decrypted || c.EarlyData {
+		return
+	}
+	client, server := &c.sides[Client], &c.sides[Server]
+	switch {
+	case isAlertSize(client.probe): // clients that accept the handshake send a longer record first
 		c.alert(Client, encryptedAlert)
+	case client.probe > 0 && server.later == 1 && isAlertSize(server.latest) && !client.alerted:
+		// A server that accepts the client's part of the handshake responds to its first request. One
+		// that ends the connection without an error does so because the client has.
+		c.alert(Server, encryptedAlert)
 	}
 }
+
+// isAlertSize reports whether an encrypted record of TLS 1.3 has the size of an alert, without padding
+// or with that of Java.
+func isAlertSize(n int) bool { return n == alertSize || n == alertSize+javaPadding }
 
 // alertSize is the size of an encrypted alert in TLS 1.3.
 const alertSize = headerLen + 2 + 1 + tagLen
@@ -110,6 +125,10 @@ func (c *Conn) record(from Side, f frame.Frame) {
 	if r.kind() == applicationData || h.protected && r.kind() != changeCipherSpec {
 		if h.probe == 0 {
 			h.probe = r.size
+		}
+		h.latest, h.alerted = r.size, h.alerted || isAlertSize(r.size) && c.sides[Server].later == 0
+		if from == Server && c.sides[Client].probe > 0 {
+			h.later++
 		}
 		c.encrypted(r)
 		return

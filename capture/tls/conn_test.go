@@ -282,6 +282,8 @@ func TestAlerts(t *testing.T) {
 			"client sent an encrypted alert: most often the client does not trust the broker's certificate"},
 		{"client certificate", gotls.VersionTLS12, false, func(_, s *gotls.Config) { s.ClientAuth = gotls.RequireAnyClientCert },
 			"broker sent alert 40, handshake failure: client and broker have no cipher suite in common, or the broker requires a client certificate"},
+		{"client certificate, encrypted", gotls.VersionTLS13, false, func(_, s *gotls.Config) { s.ClientAuth = gotls.RequireAnyClientCert },
+			"broker sent an encrypted alert: most often the broker requires a certificate that it trusts from the client"},
 		{"version", gotls.VersionTLS13, false, func(c, _ *gotls.Config) { c.MaxVersion = gotls.VersionTLS12 },
 			"broker sent alert 70, protocol version not supported: client and broker have no TLS version in common"},
 		{"success", gotls.VersionTLS13, false, func(_, _ *gotls.Config) {}, "<nil>"},

@@ -70,6 +70,8 @@ var causes = map[Alert]string{
 
 	{Client, encryptedAlert}: "most often the client does not trust the broker's certificate",
 
+	{Server, encryptedAlert}: "most often the broker requires a certificate that it trusts from the client",
+
 	{Server, 42}:  "the broker requires a certificate that it trusts from the client",
 	{Server, 43}:  "the broker does not accept the client's certificate",
 	{Server, 44}:  "the client's certificate was revoked",

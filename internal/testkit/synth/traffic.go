@@ -77,6 +77,9 @@ func (c *Conn) Close() {
 	c.packet(Client, pcap.ACK, nil)
 }
 
+// Reset ends the connection with RST from one end.
+func (c *Conn) Reset(from int) { c.packet(from, pcap.ACK|pcap.RST, nil) }
+
 func (c *Conn) packet(from int, flags pcap.Flags, data []byte) {
 	r := c.recorder
 	if r.Now.IsZero() {
