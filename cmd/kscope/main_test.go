@@ -33,7 +33,9 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"kscope": mai
 //
 // $REAL is a directory with log files of real brokers, and $CAPTURES one with captures of
 // real connections.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { testscript.Run(t, scriptParams(t)) }
+
+func scriptParams(t *testing.T) testscript.Params {
 	brokers, err := filepath.Abs("../../segment/testdata/real")
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +44,7 @@ func TestScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testscript.Run(t, testscript.Params{
+	return testscript.Params{
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("REAL", brokers)
 			env.Setenv("CAPTURES", captures)
@@ -54,7 +56,7 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "until": until, "saveas": saveAs},
-	})
+	}
 }
 
 func exits(ts *testscript.TestScript, neg bool, args []string) {

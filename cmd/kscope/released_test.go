@@ -1,0 +1,134 @@
+package main
+
+import (
+	"flag"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/parquet-go/parquet-go"
+	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli"
+	"github.com/kscope/kscope/internal/cli/env"
+)
+
+var recordRelease = flag.String("record", "", "add to the members.txt of the release with this `name`, instead of comparing")
+
+// releases calls f with the folder of each release. It has files that the release wrote, and
+// lists of what users of the release depend on. Nothing in it is changed or removed.
+func releases(t *testing.T, f func(t *testing.T, dir string)) {
+	dirs, _ := filepath.Glob("testdata/released/*")
+	if len(dirs) == 0 {
+		t.Fatal("no releases")
+	}
+	for _, dir := range dirs {
+		dir, err := filepath.Abs(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Run(filepath.Base(dir), func(t *testing.T) { f(t, dir) })
+	}
+}
+
+// TestReleasedScripts runs the scripts of each release, whose folder is $RELEASED. They have
+// these commands in addition to those of TestScripts:
+//
+//	members NAME [FILE]   checks that the JSON in stdout has the members of NAME in members.txt
+//	sum PATH NUMBER       checks the sum of the numbers, or of the lengths of the strings, in stdout
+//	columns OLD NEW       checks that the tables in a folder have the columns of those in another
+func TestReleasedScripts(t *testing.T) {
+	releases(t, func(t *testing.T, dir string) {
+		p := scriptParams(t)
+		setup := p.Setup
+		p.Dir, p.UpdateScripts = "", false
+		p.Files, _ = filepath.Glob(filepath.Join("testdata/released", filepath.Base(dir), "*.txtar"))
+		p.Setup = func(e *testscript.Env) error {
+			e.Setenv("RELEASED", dir)
+			return setup(e)
+		}
+		p.Cmds["members"], p.Cmds["sum"], p.Cmds["columns"] = members, sum, columns
+		testscript.Run(t, p)
+	})
+}
+
+// TestReleasedFlags checks flags.txt. A line has a command, its flags, and the formats of
+// --output. A flag is followed by = if it needs a value, and by its short form.
+func TestReleasedFlags(t *testing.T) {
+	root := cli.Root(env.New(os.Stdin, os.Stdout, os.Stderr))
+	root.InitDefaultHelpFlag()
+	root.InitDefaultVersionFlag()
+	releases(t, func(t *testing.T, dir string) {
+		text, err := os.ReadFile(filepath.Join(dir, "flags.txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(text)) {
+			path, flags, _ := strings.Cut(line, " -")
+			cmd, rest, err := root.Find(strings.Fields(path)[1:])
+			if err != nil || len(rest) > 0 {
+				t.Errorf("%s is gone", path)
+				continue
+			}
+			for _, word := range strings.Fields(flags) {
+				if !accepts(cmd, strings.TrimLeft(word, "-")) {
+					t.Errorf("%s: %s is gone or has changed", path, strings.TrimLeft(word, "-"))
+				}
+			}
+		}
+	})
+}
+
+// accepts reports whether a command has a flag or format of flags.txt.
+func accepts(cmd *cobra.Command, word string) bool {
+	if format, ok := strings.CutPrefix(word, "output:"); ok {
+		complete, ok := cmd.GetFlagCompletionFunc("output")
+		if !ok {
+			return false
+		}
+		formats, _ := complete(cmd, nil, "")
+		return slices.ContainsFunc(formats, func(f string) bool { return f == format || strings.HasPrefix(f, format+":") })
+	}
+	name, short, _ := strings.Cut(word, ",-")
+	name, hasValue := strings.CutSuffix(name, "=")
+	f := cmd.Flag(name)
+	return f != nil && hasValue == (f.NoOptDefVal == "") && (short == "" || short == f.Shorthand)
+}
+
+func columns(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: columns old new")
+	}
+	old, now := columnsIn(ts, args[0]), columnsIn(ts, args[1])
+	if len(old) == 0 {
+		ts.Fatalf("no tables in %s", args[0])
+	}
+	if gone := slices.DeleteFunc(old, func(c string) bool { return slices.Contains(now, c) }); len(gone) > 0 {
+		ts.Fatalf("these columns are gone or have another type:\n%s", strings.Join(gone, "\n"))
+	}
+}
+
+// columnsIn returns the table, name and type of each column in a folder of tables.
+func columnsIn(ts *testscript.TestScript, dir string) (all []string) {
+	ts.Check(fs.WalkDir(os.DirFS(ts.MkAbs(dir)), ".", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(name) != ".parquet" {
+			return err
+		}
+		data := strings.NewReader(ts.ReadFile(filepath.Join(dir, name)))
+		f, err := parquet.OpenFile(data, data.Size())
+		if err != nil {
+			return err
+		}
+		table, _, _ := strings.Cut(name, "/")
+		for _, path := range f.Schema().Columns() {
+			leaf, _ := f.Schema().Lookup(path...)
+			all = append(all, table+" "+strings.Join(path, ".")+" "+leaf.Node.Type().String())
+		}
+		return nil
+	}))
+	return all
+}
