@@ -29,8 +29,11 @@ const (
 const maxSegment = 64_000
 
 // NewWriter returns a Writer and writes the header of the file.
-func NewWriter(out io.Writer) (*Writer, error) {
-	w, err := pcap.NewWriter(out)
+func NewWriter(out io.Writer) (*Writer, error) { return NewCommentedWriter(out, "") }
+
+// NewCommentedWriter is like NewWriter for a file with a comment, which may be empty.
+func NewCommentedWriter(out io.Writer, comment string) (*Writer, error) {
+	w, err := pcap.NewCommentedWriter(out, comment)
 	return &Writer{out: w, conns: map[*Conn]*pcap.Conn{}}, err
 }
 

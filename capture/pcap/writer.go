@@ -14,7 +14,10 @@ type Writer struct {
 }
 
 // NewWriter returns a Writer and writes the header of the file.
-func NewWriter(out io.Writer) (*Writer, error) {
+func NewWriter(out io.Writer) (*Writer, error) { return NewCommentedWriter(out, "") }
+
+// NewCommentedWriter is like NewWriter for a file with a comment, which may be empty.
+func NewCommentedWriter(out io.Writer, comment string) (*Writer, error) {
 	w := &Writer{out: out}
 	b := w.begin(blockSection)
 	b = binary.LittleEndian.AppendUint32(b, byteOrderMagic)
@@ -22,6 +25,9 @@ func NewWriter(out io.Writer) (*Writer, error) {
 	b = binary.LittleEndian.AppendUint16(b, 0)
 	b = binary.LittleEndian.AppendUint64(b, 1<<64-1) // the length of the section is unknown
 	b = appendOption(b, optionApplication, applicationPrefix+strconv.Itoa(Format))
+	if comment != "" {
+		b = appendOption(b, optionComment, comment)
+	}
 	b = appendOption(b, optionEnd, "")
 	return w, w.end(b)
 }

@@ -51,7 +51,7 @@ func (s *Files) Read(ctx context.Context, f *Feed) error {
 	defer files.Close()
 	done = 0 // opening has read the beginning of each file
 	err = segments(files, f, f.Segment)
-	f.Update(func(s *Summary) { s.Dropped, s.Truncated = files.Dropped, files.Truncated > 0 })
+	f.Update(func(s *Summary) { s.Dropped, s.Truncated, s.Format = files.Dropped, files.Truncated > 0, files.Format })
 	return err
 }
 

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -43,6 +44,7 @@ type Summary struct {
 	Filtered  bool   // there is a filter
 	Dropped   uint64 // packets that the system has lost
 	Truncated bool   // a file ends inside a packet
+	Format    int    // the highest pcap.Format of the files
 	Faults    int64  // exchanges whose request has a comment, as those with injected faults do
 	Weight    int64  // of the current events
 	// Now is the time of the traffic: that of the clock if it is Present, and else of its last packet.
@@ -58,6 +60,9 @@ func (s *Summary) Empty() bool { return s.Segments == 0 && s.Exchanges == 0 }
 func (s *Summary) Notes() (notes []string) {
 	if s.Truncated {
 		notes = append(notes, "the file ends inside a packet, as while it is being written")
+	}
+	if s.Format > pcap.Format {
+		notes = append(notes, fmt.Sprintf("a newer kscope wrote the file in version %d of its format; this one knows version %d, and reads only the packets", s.Format, pcap.Format))
 	}
 	if s.Dropped > 0 {
 		notes = append(notes, prose.CountOf(int(s.Dropped), "packet was", "packets were")+" not captured, because the system was too busy")

@@ -45,6 +45,9 @@ With -o parquet:DIR, the requests become tables for DuckDB, Spark, ClickHouse an
 kscope stats: files that are completed every --interval. They contain names,
 sizes and times, but no records or secrets.
 
+With -w and live traffic, the file exists from the start and can be read while it
+grows. -C and -W rotate it, as in tcpdump.
+
 Outputs can be combined: -w, -o, --ui, --metrics and --otlp all get the same
 exchanges.
 
@@ -65,6 +68,7 @@ func (a *app) captureCommand() *cobra.Command {
   kscope capture trace.pcap --exchange 17 -o tree
   kscope capture trace.pcap 'client == "billing"' -w billing.pcapng
   kscope capture -i eth0 'api == "Produce"'
+  kscope capture -i eth0 -w trace.pcapng -C 100MB -W 10
   kscope capture trace.pcap --ui
   kscope capture -i eth0 -o parquet:/var/lib/kscope --cluster orders
   tcpdump -i any -s 128 -w - port 9092 | kscope capture -`,

@@ -17,7 +17,6 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/list"
 	"github.com/kscope/kscope/internal/traffic/metrics"
-	"github.com/kscope/kscope/internal/traffic/recording"
 	"github.com/kscope/kscope/internal/traffic/spans"
 	"github.com/kscope/kscope/internal/traffic/table"
 )
@@ -25,7 +24,7 @@ import (
 // outputFlags choose the outputs of a command that lists traffic. All of them can be combined.
 type outputFlags struct {
 	output string
-	file   string
+	record recordFlags
 	reveal bool
 	full   bool
 	ui     uiFlags
@@ -48,7 +47,7 @@ func (f *outputFlags) add(cmd *cobra.Command, more ...string) {
 	env.AddOutput(cmd, &f.output, formats)
 	flags := cmd.Flags()
 	flags.BoolVar(&f.full, "full", false, "add request and response in Kafka's JSON format to -o json; do not shorten long values")
-	flags.StringVarP(&f.file, "write", "w", "", "write the selected exchanges to `file` in the pcapng format, decrypted and without other traffic")
+	f.record.add(cmd)
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
 	flags.StringVar(&f.cluster, "cluster", "", "with -o parquet, the `name` of the cluster in the tables")
 	flags.StringVar(&f.machine, "machine", "", "with -o parquet, the `name` of the machine that captured the traffic (default: this one)")
@@ -92,8 +91,8 @@ func (f *outputFlags) apply(p *pipeline) error {
 	if tables {
 		p.writeTables(dir, table.Options{Cluster: f.cluster, Host: f.machine, Every: f.interval})
 	}
-	if f.file != "" {
-		p.record(f.file, recording.Options{Reveal: f.reveal})
+	if err := f.record.apply(p, f.reveal); err != nil {
+		return err
 	}
 	if (tables || f.metrics != "") && p.source.Info().Present && !f.ui.given() {
 		p.diagnosis().Window = window
@@ -102,16 +101,15 @@ func (f *outputFlags) apply(p *pipeline) error {
 }
 
 // list adds the list on stdout.
-func (p *pipeline) list(o list.Options) { p.add(list.New(p.app.Out, p.options.Codec, o)) }
-
-// record adds a pcapng file.
-func (p *pipeline) record(name string, o recording.Options) {
-	p.plan(recording.Needs, func() (traffic.Sink, error) { return recording.Create(name, p.options.Codec, o) })
+func (p *pipeline) list(o list.Options) {
+	p.lists = true
+	p.add(list.New(p.app.Out, p.options.Codec, o))
 }
 
 // writeTables adds Parquet tables in a folder.
 func (p *pipeline) writeTables(dir string, o table.Options) {
 	o.Findings, o.Live = p.diagnosis(), p.source.Info().Live
+	p.writesFiles = true
 	p.plan(table.Needs, func() (traffic.Sink, error) {
 		w, err := table.Open(dir, p.options.Codec.Catalog, o)
 		if err != nil {
@@ -120,7 +118,12 @@ func (p *pipeline) writeTables(dir string, o table.Options) {
 		if !w.Lost.IsZero() { // also with --quiet
 			p.app.Tell(fmt.Sprintf("note: the last kscope was killed: exchanges from %s on are missing in %s", w.Lost.Format(time.DateTime), dir))
 		}
-		p.results = append(p.results, func() { p.app.Note("%s in %s", prose.Count(int(w.Rows()), "row"), dir) })
+		p.results = append(p.results, func() {
+			p.app.Note("%s in %s", prose.Count(int(w.Rows()), "row"), dir)
+			for _, note := range w.Notes() {
+				p.app.Tell("note: " + note) // also with --quiet
+			}
+		})
 		return w, nil
 	})
 }

@@ -27,7 +27,9 @@ type pipeline struct {
 	keyLog  string
 	release catalog.Release // that clients are compared with
 
-	brief bool // print no notes about the source if events were selected
+	brief       bool // print no notes about the source if events were selected
+	lists       bool // exchanges are listed on stdout
+	writesFiles bool // so that the run goes on without stdout
 
 	outputs []output
 	sinks   []traffic.Sink // of the outputs, after open
@@ -112,9 +114,14 @@ func (p *pipeline) open() error {
 
 // read passes the traffic to the open outputs, until it ends or the user interrupts it.
 func (p *pipeline) read(ctx context.Context) (*traffic.Summary, error) {
-	ctx, stop := env.UntilInterrupt(ctx)
+	ctx, stop := env.UntilEnd(ctx)
 	defer stop()
-	context.AfterFunc(ctx, stop) // a second interrupt ends the program at once
+	if p.writesFiles {
+		p.app.OutliveOutput()
+	}
+	if p.lists && (p.writesFiles || p.source.Info().Live) {
+		p.app.AbandonOutput(ctx)
+	}
 	s, err := traffic.Run(ctx, p.source, p.options, p.sinks...)
 	for _, f := range p.after {
 		f()

@@ -1,6 +1,9 @@
 package trafficcmd
 
 import (
+	"cmp"
+	"fmt"
+
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
@@ -13,11 +16,16 @@ func (a *app) redactCommand() *cobra.Command {
 		Use:   "redact IN OUT [FILTER]",
 		Short: "copy a capture without secrets and the contents of records",
 		Long: `Redact copies the exchanges of a capture file to a pcapng file that can be
-shared. Asterisks replace passwords, keys, tokens, proofs, and the keys, values
-and header values of records, also of compressed ones. Sizes, times and all other
-fields stay the same, and checksums are correct. Other traffic is left out.
+shared. Asterisks replace passwords, keys, tokens, proofs, the values of settings
+that Kafka does not define, and the keys, values and header values of records,
+also of compressed ones. They also replace all bytes that cannot be decoded, such
+as damaged records and unknown versions; a note counts these messages. Sizes,
+times and all other fields stay the same, and checksums are correct if they were
+before. Other traffic is left out.
 
-Names of topics, groups, clients and hosts stay: look at the result with
+OUT replaces no capture except an earlier result of redact.
+
+Names of topics, groups, clients, users and hosts stay: look at the result with
 kscope capture before you share it.`,
 		Example: `  kscope redact trace.pcap shared.pcapng
   kscope redact trace.pcap shared.pcapng 'client == "billing"'`,
@@ -27,7 +35,12 @@ kscope capture before you share it.`,
 			if err != nil {
 				return err
 			}
-			p.record(args[1], recording.Options{Blank: true})
+			if len(p.files) > 1 {
+				return fmt.Errorf("expected IN, OUT and a filter, found the file %s; to merge files, use kscope capture FILE... -w first", p.files[1])
+			}
+			if err := cmp.Or(p.record(args[1], recording.Options{Blank: true}), recording.CheckOriginal(args[1])); err != nil {
+				return err
+			}
 			_, err = p.run(cmd.Context())
 			return err
 		},

@@ -73,7 +73,7 @@ func (f *uiFlags) run(ctx context.Context, p *pipeline) (s *traffic.Summary, err
 	if err := p.open(); err != nil {
 		return &traffic.Summary{}, err
 	}
-	ctx, stop := env.UntilInterrupt(ctx)
+	ctx, stop := env.UntilEnd(ctx)
 	defer stop()
 	done := make(chan struct{})
 	go func() {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
 )
@@ -18,6 +19,7 @@ import (
 type Recording struct {
 	apis  map[string]*usage
 	steps []string // requests in order; repeated ones count once
+	more  bool     // steps are missing because of maxSteps
 }
 
 // usage is how the clients used an API.
@@ -54,8 +56,13 @@ func (r *Recording) Add(x *traffic.Event) error {
 		u.errors[e] = true
 	}
 	step := strings.TrimSpace(x.API + " " + strings.Join(slices.Concat(x.Group, x.Transaction, x.Topic), ", "))
-	if n := len(r.steps); (n == 0 || r.steps[n-1] != step) && n < maxSteps {
+	step = term.OneLine(step)
+	switch n := len(r.steps); {
+	case n > 0 && r.steps[n-1] == step:
+	case n < maxSteps:
 		r.steps = append(r.steps, step)
+	default:
+		r.more = true
 	}
 	return nil
 }
@@ -95,6 +102,9 @@ func JSON(from, to *Recording) (all []any) {
 func WriteOrder(w io.Writer, from, to *Recording) error {
 	b := bufio.NewWriter(w)
 	writeSteps(b, from.steps, to.steps)
+	if from.more || to.more {
+		fmt.Fprintf(b, "Only the order of the first %s different requests was compared.\n", prose.Number(maxSteps))
+	}
 	return b.Flush()
 }
 

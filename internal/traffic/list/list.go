@@ -35,7 +35,7 @@ func (o Options) Needs() traffic.Need {
 // List is a traffic.Sink.
 type List struct {
 	Options
-	out     io.Writer
+	out     *sticky
 	decoder *exchange.Decoder
 	titled  bool
 	buf     []byte
@@ -44,7 +44,7 @@ type List struct {
 
 // New returns a List that writes to out.
 func New(out io.Writer, c *message.Codec, o Options) *List {
-	return &List{Options: o, out: out, decoder: exchange.NewDecoder(c, &nested.Options{})}
+	return &List{Options: o, out: &sticky{w: out}, decoder: exchange.NewDecoder(c, &nested.Options{})}
 }
 
 // bufferSize is the amount of text that is written at once.
@@ -94,7 +94,7 @@ func (l *List) line(r *row.Row) {
 // Flush implements traffic.Flusher.
 func (l *List) Flush() error {
 	if len(l.buf) == 0 {
-		return nil
+		return l.out.err
 	}
 	_, err := l.out.Write(l.buf)
 	l.buf = l.buf[:0]

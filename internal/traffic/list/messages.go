@@ -3,6 +3,7 @@ package list
 import (
 	"bytes"
 	"fmt"
+	"io"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
@@ -16,7 +17,7 @@ import (
 func (l *List) bodies(x *capture.Exchange) *exchange.Decoded {
 	d := l.decoder.Decode(&x.Exchange)
 	if !l.Reveal {
-		d.Request, d.Response = d.Request.Redact(), d.Response.Redact()
+		d.Request, d.Response = d.Request.RedactUnread(), d.Response.RedactUnread()
 	}
 	return d
 }
@@ -26,11 +27,10 @@ func (l *List) appendMessages(dst []byte, x *capture.Exchange) []byte {
 	d := l.bodies(x)
 	add := func(name string, spec *message.Spec, tp *tape.Tape) {
 		dst = append(append(append(dst, `,"`...), name...), `":`...)
-		size := len(dst)
 		if spec != nil {
-			dst = spec.AppendJSON(dst, tp, message.Frame, jsonform.Options{Text: true})
+			dst = spec.AppendJSON(dst, tp, message.Frame, jsonform.Options{Text: true, Spill: l.out})
 		}
-		if len(dst) == size {
+		if dst[len(dst)-1] == ':' {
 			dst = append(dst, "null"...)
 		}
 		if spec != nil && tp.Err != nil {
@@ -50,14 +50,48 @@ func (l *List) appendNodes(dst []byte, x *capture.Exchange) []byte {
 		if spec == nil {
 			return
 		}
-		var lines bytes.Buffer
-		_ = view.Nodes(&lines, &view.Doc{Tape: tp, Names: d.Names()}, view.Options{}) // a buffer has no errors
-		for line := range bytes.Lines(lines.Bytes()) {
-			dst = fmt.Appendf(dst, `{"exchange":%d,"message":%q,`, x.Number, name)
-			dst = append(dst, line[1:]...)
-		}
+		lines := &prefixer{out: l.out, buf: dst, prefix: fmt.Sprintf(`{"exchange":%d,"message":%q,`, x.Number, name)}
+		_ = view.Nodes(lines, &view.Doc{Tape: tp, Names: d.Names()}, view.Options{}) // Flush returns the error
+		dst = lines.buf
 	}
 	add("request", d.RequestSpec, d.Request)
 	add("response", d.ResponseSpec, d.Response)
 	return dst
+}
+
+// prefixer replaces the first byte of each line. It writes its buffer when that is large, because
+// a small message can have millions of compressed records.
+type prefixer struct {
+	out    io.Writer
+	buf    []byte
+	prefix string
+	inside bool // of a line
+}
+
+func (p *prefixer) Write(b []byte) (n int, err error) {
+	for line := range bytes.Lines(b) {
+		text := line
+		if !p.inside {
+			p.buf, text = append(p.buf, p.prefix...), line[1:]
+		}
+		p.buf, p.inside = append(p.buf, text...), line[len(line)-1] != '\n'
+	}
+	if len(p.buf) > bufferSize {
+		_, err = p.out.Write(p.buf)
+		p.buf = p.buf[:0]
+	}
+	return len(b), err
+}
+
+// sticky is a writer that fails for good after an error.
+type sticky struct {
+	w   io.Writer
+	err error
+}
+
+func (s *sticky) Write(b []byte) (n int, err error) {
+	if s.err == nil {
+		n, s.err = s.w.Write(b)
+	}
+	return n, s.err
 }

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/inspect/vector"
+	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
@@ -23,6 +25,11 @@ var forms = map[string]func(*Server, *entry) (string, error){
 	"vectors": (*Server).vectors,
 	"json":    (*Server).body,
 }
+
+// maxCopied is the size in bytes of uncompressed records above which a message is not copied.
+const maxCopied = 8 << 20
+
+var errTooLarge = errors.New("the records have more than 8 MiB uncompressed; kscope capture -o json --full writes them")
 
 // copy writes an exchange as a text for other programs.
 func (v *Server) copy(w http.ResponseWriter, r *http.Request) {
@@ -43,12 +50,18 @@ func (v *Server) copy(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusConflict)
 		return
 	}
-	write(w, "text/plain", []byte(text))
+	// The text is pasted into terminals. Only its JSON can have control characters, so the escapes are valid.
+	var escaped bytes.Buffer
+	_, _ = (&term.Screen{Text: &escaped}).Write([]byte(text)) // a buffer has no errors
+	write(w, "text/plain", escaped.Bytes())
 }
 
 // request decodes the request of an exchange without secrets. Nested formats stay bytes, as
 // in the JSON of Kafka's tools.
 func (v *Server) request(x *exchange.Exchange) (*explain.Reading, error) {
+	if _, ok := x.Head(); !ok {
+		return nil, errors.New("the request is unknown")
+	}
 	r, err := v.explainer.Glance(x.Request.Frame, explain.As{Unit: string(message.Frame)}, nil)
 	switch {
 	case err != nil:
@@ -57,8 +70,10 @@ func (v *Server) request(x *exchange.Exchange) (*explain.Reading, error) {
 		return nil, errors.New("the request is unknown")
 	case r.Damaged:
 		return nil, errors.New("the request is incomplete or invalid")
+	case r.Tape.Unpacked() > maxCopied:
+		return nil, errTooLarge
 	}
-	return v.explainer.WithNester(nested.New(v.store.codec, nested.Options{})).Redact(r), nil
+	return v.explainer.WithNester(nested.New(v.store.codec, nested.Options{})).RedactUnread(r), nil
 }
 
 // body returns the body of the request as JSON.
@@ -72,6 +87,9 @@ func (v *Server) body(e *entry) (string, error) {
 	return b.String(), err
 }
 
+// plainAddress matches a host name and a port that are a single word for all shells.
+var plainAddress = regexp.MustCompile(`^\w[\w.-]*:\d+$`)
+
 // command returns the kscope call that sends the request again.
 func (v *Server) command(e *entry) (string, error) {
 	r, err := v.request(e.messages)
@@ -79,7 +97,14 @@ func (v *Server) command(e *entry) (string, error) {
 		return "", err
 	}
 	body := strings.ReplaceAll(string(r.AppendJSON(nil, jsonform.Options{})), "'", `'\''`)
-	text := fmt.Sprintf("kscope call %s %s@%d '%s'", e.Broker, e.API, e.Version, body)
+	broker := e.Broker
+	if !plainAddress.MatchString(broker) { // it comes from a response, and can be a command or a flag
+		broker = e.BrokerAddr
+	}
+	if strings.HasPrefix(broker, "[") {
+		broker = "'" + broker + "'" // the brackets of IPv6 are a pattern for shells
+	}
+	text := fmt.Sprintf("kscope call %s %s@%d '%s'", broker, e.API, e.Version, body)
 	if v.store.codec.Effect(r.Tape, r.Spec).Effect == catalog.Writes {
 		text += " --write"
 	}
@@ -93,7 +118,7 @@ func (v *Server) vectors(e *entry) (string, error) {
 		return "", err
 	}
 	if m.secret {
-		return "", errors.New("test vectors contain all bytes, but these messages have secrets")
+		return "", errors.New("test vectors contain all bytes, but these messages have secrets, or bytes that cannot be decoded")
 	}
 	coder := vector.New(v.store.codec)
 	var text []byte
@@ -105,6 +130,8 @@ func (v *Server) vectors(e *entry) (string, error) {
 		case r == nil:
 		case r.Spec == nil || part.message.Len() > len(part.message.Frame):
 			return "", errors.New("a message is unknown or incomplete")
+		case r.Tape.Unpacked() > maxCopied:
+			return "", errTooLarge
 		default:
 			line := fmt.Appendf(nil, `{"message":%q,"version":%d,"unit":%q,"hex":"%x"}`, r.Spec.Name, r.Spec.Version, message.Frame, part.message.Frame)
 			line, ok := coder.Decode(nil, line)

@@ -2,13 +2,21 @@ package recording
 
 import (
 	"bufio"
+	"context"
 	"errors"
-	"io"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net/netip"
 	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -20,45 +28,112 @@ const Needs = traffic.Messages | traffic.Records | traffic.Connections
 type Options struct {
 	Reveal bool // keep secrets
 	Blank  bool // overwrite the contents of records
+	Live   bool // the traffic cannot be read again
+	// Size is the number of bytes after which the next file begins, or 0 for a single file.
+	Size int64
+	// Keep is the number of files that stay while the oldest ones are removed, or 0 for all.
+	Keep int
 }
+
+// delay is the longest time that live traffic stays in memory.
+const delay = 250 * time.Millisecond
+
+// blanked is the comment of files without the contents of records.
+const blanked = "kscope redact has overwritten secrets and the contents of records"
 
 // Recording is a traffic.Sink.
 type Recording struct {
-	options Options
-	codec   *message.Codec
-	scanner *exchange.Scanner
+	options  Options
+	redactor *exchange.Redactor
+
+	// A timer writes the buffer, because other sinks can block the pipeline.
+	mu      sync.Mutex
+	timer   *time.Timer // nil if the buffer is empty
+	file    target
 	buffer  *bufio.Writer
 	writer  *capture.Writer
-	err     error
-	finish  chan error // receives the reason to discard the file, or nil
-	written chan error
+	size    int64 // of the current file
+	written int64 // exchanges
+	err     error // the first one
 }
 
-// Create returns a Recording whose file appears when it is closed.
-func Create(name string, c *message.Codec, o Options) (*Recording, error) {
-	r := &Recording{options: o, codec: c, scanner: exchange.NewScanner(c), finish: make(chan error), written: make(chan error, 1)}
-	opened := make(chan struct{})
-	go func() {
-		r.written <- atomicfile.WriteFile(name, func(out io.Writer) (err error) {
-			if f, ok := out.(*os.File); ok {
-				if err := f.Chmod(0o600); err != nil {
-					return err
-				}
-			}
-			r.buffer = bufio.NewWriterSize(out, 1<<20)
-			if r.writer, err = capture.NewWriter(r.buffer); err != nil {
-				return err
-			}
-			close(opened)
-			return <-r.finish
-		})
-	}()
-	select {
-	case <-opened:
-		return r, nil
-	case err := <-r.written:
-		return nil, err
+// target is where a Recording goes.
+type target interface {
+	// Write writes to the current file.
+	Write([]byte) (int, error)
+	// name returns the name of the current file.
+	name() string
+	// close completes the file if keep is true. Otherwise, it removes what it can of the recording.
+	close(keep bool) error
+}
+
+// Create returns a Recording. The caller must call Close.
+func Create(name string, c *message.Codec, o Options) (r *Recording, err error) {
+	r = &Recording{options: o, redactor: exchange.NewRedactor(c)}
+	r.redactor.Records = o.Blank
+	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("write %s: not a regular file", name)
 	}
+	replaces := false
+	switch {
+	case o.Size > 0:
+		r.file, err = openSeries(name, o.Keep)
+	case o.Live:
+		var file *growing
+		if file, err = openGrowing(name, true); err == nil {
+			r.file, replaces = file, file.old
+		}
+	default:
+		r.file, err = openStaged(name)
+	}
+	if err != nil {
+		return nil, failure(name, err)
+	}
+	r.buffer = bufio.NewWriterSize(r.file, 1<<20)
+	comment := ""
+	if o.Blank {
+		comment = blanked
+	}
+	r.writer, _ = capture.NewCommentedWriter(counter{r}, comment) // the buffer is empty
+	// An older file stays until the first Tick, in case the source cannot be opened.
+	if !replaces {
+		if err := r.do(r.flush); err != nil {
+			_ = r.file.close(false)
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// counter writes to the buffer of a Recording, and counts the bytes.
+type counter struct{ *Recording }
+
+func (c counter) Write(b []byte) (int, error) {
+	c.size += int64(len(b))
+	return c.buffer.Write(b)
+}
+
+// failure returns an error with the name that the user knows, and not that of a temporary file.
+func failure(name string, err error) error {
+	if path, ok := errors.AsType[*fs.PathError](err); ok {
+		err = path.Err
+	}
+	if strings.HasPrefix(err.Error(), "write ") {
+		return err
+	}
+	return fmt.Errorf("write %s: %w", name, err)
+}
+
+// do calls a function unless there was an error, and returns the first one.
+func (r *Recording) do(f func() error) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.err == nil {
+		if err := f(); err != nil {
+			r.err = failure(r.file.name(), err)
+		}
+	}
+	return r.err
 }
 
 // Needs implements traffic.Sink.
@@ -66,38 +141,82 @@ func (r *Recording) Needs() traffic.Need { return Needs }
 
 // Add implements traffic.Sink.
 func (r *Recording) Add(e *traffic.Event) error {
-	written := *e.Exchange
+	x := *e.Exchange
 	if !r.options.Reveal {
-		written.Exchange = *written.Redact(r.codec)
+		x.Exchange = *r.redactor.Redact(&x.Exchange)
 	}
-	if r.options.Blank {
-		written.Exchange = *written.Clone()
-		r.scanner.Blank(&written.Exchange)
+	return r.do(func() error {
+		if files, ok := r.file.(*series); ok && r.size >= r.options.Size && r.written > 0 {
+			if err := r.rotate(files); err != nil {
+				return err
+			}
+		}
+		if r.written++; r.options.Live && r.timer == nil {
+			r.timer = time.AfterFunc(delay, func() { _ = r.do(r.flush) }) // the next Tick returns the error
+		}
+		return r.writer.Write(&x)
+	})
+}
+
+func (r *Recording) rotate(files *series) error {
+	if err := r.buffer.Flush(); err != nil {
+		return err
 	}
-	if r.err == nil {
-		r.err = r.writer.Write(&written)
+	if err := files.next(); err != nil {
+		return err
 	}
-	return r.err
+	r.size = 0
+	return errors.Join(r.writer.Continue(counter{r}), r.buffer.Flush())
 }
 
 // Ended implements traffic.ConnSink.
 func (r *Recording) Ended(c *capture.Conn) {
-	if r.err == nil {
-		r.err = r.writer.Close(c)
-	}
+	_ = r.do(func() error { return r.writer.Close(c) }) // the next call returns the error
 }
 
 // Refused implements traffic.ConnSink.
-func (r *Recording) Refused(capture.Attempt) {}
+func (r *Recording) Refused(_, _ netip.AddrPort, _ time.Time) {}
 
-// Close implements traffic.Sink. After an error of the source, it discards the file.
+// flush writes the buffer to the file.
+func (r *Recording) flush() error {
+	if r.timer != nil {
+		r.timer.Stop()
+		r.timer = nil
+	}
+	return r.buffer.Flush()
+}
+
+// Tick implements traffic.Ticker.
+func (r *Recording) Tick(*traffic.Summary) error { return r.do(r.flush) }
+
+// Close implements traffic.Sink. The exchanges before an error of the source stay, unless the user
+// has interrupted the reading of a file.
 func (r *Recording) Close(s *traffic.Summary) error {
-	if r.err == nil {
-		r.err = r.buffer.Flush()
+	keep := s.Err == nil || r.written > 0 && (r.options.Live || !errors.Is(s.Err, context.Canceled))
+	var err error
+	if keep {
+		err = r.do(r.flush)
 	}
-	r.finish <- errors.Join(s.Err, r.err)
-	if err := <-r.written; s.Err == nil {
-		return err
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.err = fs.ErrClosed // for the timer
+	if closed := r.file.close(keep && err == nil); closed != nil && err == nil {
+		return failure(r.file.name(), closed)
 	}
-	return r.err
+	return err
+}
+
+// Note returns a sentence about the bytes that were overwritten because they could not be decoded,
+// or "" if there are none.
+func (r *Recording) Note() string {
+	counts, total := r.redactor.Unread, 0
+	var kinds []string
+	for _, why := range slices.Sorted(maps.Keys(counts)) {
+		total += counts[why]
+		kinds = append(kinds, prose.Number(counts[why])+" with "+string(why))
+	}
+	if total == 0 {
+		return ""
+	}
+	return "bytes that could not be decoded were overwritten in " + prose.Count(total, "message") + ": " + strings.Join(kinds, ", ")
 }

@@ -41,7 +41,7 @@ func (f *filler) add(b *buffer, r *traffic.Event) {
 	f.partitions(b, r, &o)
 	for _, a := range r.Message(true).Addresses {
 		if len(a.Host) > 0 {
-			b.learn(&o, string(a.Host), a.Port)
+			b.learn(&o, valid(string(a.Host)), a.Port)
 		}
 	}
 }

@@ -1,8 +1,12 @@
 package table
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,7 +27,9 @@ type interval struct {
 	exchanges  *file[Exchange]
 	partitions *file[Partition]
 	addresses  *file[Address]
-	findings   string // name of the file, which exists only if there are any
+	dir, hour  string
+	name       string // of the files, unless the folder has it already
+	findings   bool   // the file exists only if there are any
 	rows       int64
 }
 
@@ -31,13 +37,8 @@ type interval struct {
 // if this one is killed.
 func newInterval(folder *atomicfile.Folder, dir, host string, from time.Time) (*interval, error) {
 	from = from.UTC()
-	in := &interval{folder: folder}
-	hour := from.Format("dt=2006-01-02/hh=15")
-	name := host + "-" + from.Format(startLayout)
-	for n := 2; exists(filepath.Join(dir, partOf(exchangesTable, hour, name))); n++ {
-		name = fmt.Sprintf("%s-%s-%d", host, from.Format(startLayout), n)
-	}
-	in.findings = partOf(findingsTable, hour, name)
+	hour, name := from.Format("dt=2006-01-02/hh=15"), host+"-"+from.Format(startLayout)
+	in := &interval{folder: folder, dir: dir, hour: hour, name: name}
 	var errs [3]error
 	in.exchanges, errs[0] = create[Exchange](folder, partOf(exchangesTable, hour, name))
 	in.partitions, errs[1] = create[Partition](folder, partOf(partitionsTable, hour, name))
@@ -46,11 +47,6 @@ func newInterval(folder *atomicfile.Folder, dir, host string, from time.Time) (*
 		return nil, errors.Join(err, folder.Close())
 	}
 	return in, nil
-}
-
-func exists(name string) bool {
-	_, err := os.Stat(name)
-	return err == nil
 }
 
 // began returns the beginning of the interval of a file.
@@ -80,16 +76,74 @@ func (in *interval) writeFindings(rows []Finding) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	return writeFile(in.folder, in.findings, rows)
+	in.findings = true
+	return writeFile(in.folder, partOf(findingsTable, in.hour, in.name), rows)
 }
 
-// commit completes the files and moves them to their folder.
-func (in *interval) commit() error {
-	err := errors.Join(in.exchanges.close(), in.partitions.close(), in.addresses.close())
+// overlap is how an interval relates to the files that its folder has already.
+type overlap int
+
+const (
+	noOverlap overlap = iota
+	sameStart         // files of the same machine begin with an exchange of the same microsecond
+	sameRows          // and have the same contents
+)
+
+// commit completes the files and moves them to their folder, unless it has the same ones.
+func (in *interval) commit() (o overlap, err error) {
+	err = errors.Join(in.exchanges.close(), in.partitions.close(), in.addresses.close())
 	if err == nil {
-		err = in.folder.Commit()
+		o, err = in.publish()
 	}
-	return errors.Join(err, in.folder.Close())
+	return o, errors.Join(err, in.folder.Close())
+}
+
+// publish moves the files under the first name that is free. All writers begin with the same
+// table, so that its file reserves the name, and end with the one that readers look for.
+func (in *interval) publish() (o overlap, err error) {
+	add := func(table, as string) error {
+		return in.folder.Add(partOf(table, in.hour, in.name), partOf(table, in.hour, as))
+	}
+	name := in.name
+	for n := 2; ; n++ {
+		other := filepath.Join(in.dir, partOf(exchangesTable, in.hour, name))
+		if _, err = os.Stat(other); err != nil {
+			if err = add(partitionsTable, name); !errors.Is(err, fs.ErrExist) {
+				break
+			}
+		} else if in.rows > 0 && equal(other, in.exchanges.out.Name()) {
+			return sameRows, nil
+		}
+		o, name = sameStart, fmt.Sprintf("%s-%d", in.name, n)
+	}
+	if err == nil {
+		err = add(addressesTable, name)
+	}
+	if err == nil && in.findings {
+		err = add(findingsTable, name)
+	}
+	if err != nil {
+		return o, err
+	}
+	return o, add(exchangesTable, name)
+}
+
+// equal reports whether two files have the same contents.
+func equal(a, b string) bool {
+	sum := func(name string) []byte {
+		file, err := os.Open(name)
+		if err != nil {
+			return nil
+		}
+		defer file.Close()
+		h := sha256.New()
+		if _, err := io.Copy(h, file); err != nil {
+			return nil
+		}
+		return h.Sum(nil)
+	}
+	first := sum(a)
+	return first != nil && bytes.Equal(first, sum(b))
 }
 
 // discard removes the files.

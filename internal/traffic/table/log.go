@@ -76,7 +76,9 @@ func CreateLog(dir string, records bool) (*LogWriter, error) {
 	return w, nil
 }
 
-func (w *LogWriter) place(b *record.Batch) Place { return Place{w.Topic, w.Partition, b.BaseOffset} }
+func (w *LogWriter) place(b *record.Batch) Place {
+	return Place{valid(w.Topic), w.Partition, b.BaseOffset}
+}
 
 // AddBatch adds a batch.
 func (w *LogWriter) AddBatch(b *record.Batch) {

@@ -1,7 +1,6 @@
 package table
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -12,8 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"time"
-
-	"github.com/parquet-go/parquet-go"
 
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/record"
@@ -48,10 +45,7 @@ func Read(dir string, add func(*Saved) bool) error {
 		if err != nil {
 			return err
 		}
-		if err = saved.readFile(name, filepath.Join(dir, partitionsTable, relative), add); err != nil && !errors.Is(err, fs.SkipAll) {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		return err
+		return saved.readFile(name, filepath.Join(dir, partitionsTable, relative), add)
 	})
 	return err
 }
@@ -61,12 +55,8 @@ func Learned(dir string) (map[string]bool, error) {
 	all := map[string]bool{}
 	names, _ := fs.Glob(os.DirFS(dir), addressesTable+"/*/*/*"+extension) // the pattern is valid
 	for _, name := range names {
-		rows, err := parquet.ReadFile[Address](filepath.Join(dir, name))
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
-		}
-		for _, a := range rows {
-			all[address(a.Host, a.Port)] = true
+		if err := readAll(filepath.Join(dir, name), func(a *Address) { all[address(a.Host, a.Port)] = true }); err != nil {
+			return nil, err
 		}
 	}
 	return all, nil
@@ -126,7 +116,7 @@ func (s *Saved) readFile(name, partitionsName string, add func(*Saved) bool) err
 		}
 	}
 	if _, err := partitions.peek(); !errors.Is(err, io.EOF) {
-		return errors.Join(fmt.Errorf("%s has rows in another order", partitionsName), err)
+		return errors.Join(fmt.Errorf("%s has rows in another order than %s", partitionsName, name), err)
 	}
 	return nil
 }
@@ -185,58 +175,4 @@ func (s *Saved) addPart(p *Partition) {
 		}
 	}
 	s.parts = append(s.parts, part)
-}
-
-// input is a Parquet file that is being read.
-type input[T any] struct {
-	file *os.File
-	rows *parquet.GenericReader[T]
-	buf  []T
-	next int // index in buf
-	err  error
-
-	version int // of the format
-}
-
-func open[T any](name string) (*input[T], error) {
-	file, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	info, err := file.Stat()
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	// Opened in this way, an invalid file is an error instead of a panic.
-	parsed, err := parquet.OpenFile(file, info.Size())
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	version, err := versionOf(parsed)
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	return &input[T]{version: version, file: file, rows: parquet.NewGenericReader[T](parsed), buf: make([]T, 0, chunkRows)}, nil
-}
-
-// peek returns the next row, which is valid until the next call. The error is io.EOF at the
-// end.
-func (in *input[T]) peek() (*T, error) {
-	if in.next == len(in.buf) {
-		if in.err != nil {
-			return nil, in.err
-		}
-		n := 0
-		n, in.err = in.rows.Read(in.buf[:cap(in.buf)])
-		in.buf, in.next = in.buf[:n], 0
-		if n == 0 {
-			return nil, cmp.Or(in.err, io.EOF)
-		}
-	}
-	return &in.buf[in.next], nil
-}
-
-func (in *input[T]) close() {
-	_ = in.rows.Close()
-	_ = in.file.Close()
 }

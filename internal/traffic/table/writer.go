@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/atomicfile"
 	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -52,7 +53,7 @@ type Writer struct {
 	folder  *atomicfile.Folder // for the next interval, or nil
 	current *interval          // nil between intervals
 	failed  atomic.Pointer[error]
-	rows    atomic.Int64
+	rows    [sameRows + 1]atomic.Int64 // by overlap
 }
 
 // job is a task for the goroutine of a Writer.
@@ -72,7 +73,7 @@ func Open(dir string, c *catalog.Catalog, o Options) (*Writer, error) {
 	if o.Host = cmp.Or(o.Host, name); o.Host == "" {
 		return nil, fmt.Errorf("name of this machine: %w", err)
 	}
-	o.Host = strings.Map(plain, o.Host)
+	o.Host, o.Cluster = strings.Map(plain, o.Host), valid(o.Cluster)
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, err
 	}
@@ -185,7 +186,18 @@ func (w *Writer) complete(withFindings bool) {
 }
 
 // Rows returns the number of exchanges in complete files.
-func (w *Writer) Rows() int64 { return w.rows.Load() }
+func (w *Writer) Rows() int64 { return w.rows[noOverlap].Load() + w.rows[sameStart].Load() }
+
+// Notes returns sentences about exchanges that the folder seems to have had already.
+func (w *Writer) Notes() (notes []string) {
+	if n := w.rows[sameRows].Load(); n > 0 {
+		notes = append(notes, fmt.Sprintf("%s in %s already, and not added again", prose.CountOf(int(n), "exchange is", "exchanges are"), w.dir))
+	}
+	if w.rows[sameStart].Load() > 0 {
+		notes = append(notes, w.dir+" already has files that begin at the same time; exchanges that are in both count twice")
+	}
+	return notes
+}
 
 // Close completes the files.
 func (w *Writer) Close(s *traffic.Summary) error {
@@ -255,10 +267,11 @@ func (w *Writer) do(j job) (err error) {
 		return err
 	}
 	if j.last || w.current.exchanges.size() > maxFile {
-		if err := w.current.commit(); err != nil {
+		found, err := w.current.commit()
+		if err != nil {
 			return err
 		}
-		w.rows.Add(w.current.rows)
+		w.rows[found].Add(w.current.rows)
 		w.current = nil
 	}
 	return nil

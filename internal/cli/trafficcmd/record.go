@@ -1,0 +1,117 @@
+package trafficcmd
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/recording"
+)
+
+// recordFlags are the flags for a pcapng file.
+type recordFlags struct {
+	file string
+	size string
+	keep int
+	all  *pflag.FlagSet
+}
+
+func (f *recordFlags) add(cmd *cobra.Command) {
+	f.all = cmd.Flags()
+	f.all.StringVarP(&f.file, "write", "w", "", "write the selected exchanges to `file` in the pcapng format, decrypted and without other traffic")
+	f.all.StringVarP(&f.size, "file-size", "C", "", "with -w, continue in a file with the next number after this `size`, such as 500kB; a plain number is megabytes")
+	f.all.IntVarP(&f.keep, "file-count", "W", 0, "with -C, keep only this `number` of the newest files")
+}
+
+// apply adds the file to a pipeline, if the flags ask for one.
+func (f *recordFlags) apply(p *pipeline, reveal bool) (err error) {
+	o := recording.Options{Reveal: reveal, Keep: f.keep}
+	switch sized, counted := f.all.Changed("file-size"), f.all.Changed("file-count"); {
+	case sized && f.file == "":
+		return errors.New("-C needs -w and the name of a file")
+	case counted && (!sized || f.keep < 1):
+		return errors.New("-W needs a positive number of files, and their size (-C)")
+	case f.file == "":
+		return nil
+	case sized:
+		if o.Size, err = parseSize(f.size); err != nil {
+			return err
+		}
+	}
+	var others []string // such as the settings of a client
+	f.all.Visit(func(flag *pflag.Flag) {
+		if flag.Name != "write" && flag.Value.Type() == "string" {
+			others = append(others, flag.Value.String())
+		}
+	})
+	return p.record(f.file, o, others...)
+}
+
+var sizeSyntax = regexp.MustCompile(`^(\d{1,9}(?:\.\d+)?) ?([kmg]i?b?|b)?$`)
+
+// parseSize returns the bytes of -C. As in tcpdump, the default unit is a million bytes.
+func parseSize(text string) (int64, error) {
+	if m := sizeSyntax.FindStringSubmatch(strings.ToLower(text)); m != nil {
+		n, _ := strconv.ParseFloat(m[1], 64) // the syntax is valid
+		units := map[string]float64{"": 1e6, "b": 1, "k": 1e3, "m": 1e6, "g": 1e9, "ki": 1 << 10, "mi": 1 << 20, "gi": 1 << 30}
+		if m[2] != "b" {
+			m[2] = strings.TrimSuffix(m[2], "b")
+		}
+		if size := int64(n * units[m[2]]); size > 0 {
+			return size, nil
+		}
+	}
+	return 0, fmt.Errorf("-C: expected a positive size such as 100, 500kB or 1GiB, found %q", text)
+}
+
+// record adds a pcapng file, which must be none of the inputs. Those are the files of the
+// pipeline, and others.
+func (p *pipeline) record(name string, o recording.Options, others ...string) error {
+	outputs := []string{name}
+	if o.Size > 0 {
+		outputs = recording.Series(name)
+	}
+	for _, output := range outputs {
+		if p.reads(output, others) {
+			return fmt.Errorf("%s is an input, and cannot also be the output: choose another name", output)
+		}
+	}
+	o.Live, p.writesFiles = p.source.Info().Live, true
+	p.plan(recording.Needs, func() (traffic.Sink, error) {
+		r, err := recording.Create(name, p.options.Codec, o)
+		if err != nil {
+			return nil, err
+		}
+		p.after = append(p.after, func() {
+			switch note := r.Note(); {
+			case note == "":
+			case o.Blank:
+				p.app.Note("%s", note)
+			default:
+				p.app.Note("%s: %s; --reveal keeps them, with all secrets", name, note)
+			}
+		})
+		return r, nil
+	})
+	return nil
+}
+
+// reads reports whether a file is an input of the pipeline or one of others, under any name.
+func (p *pipeline) reads(name string, others []string) bool {
+	output, err := os.Stat(name)
+	return err == nil && slices.ContainsFunc(slices.Concat(p.files, others, []string{p.keyLog}), func(input string) bool {
+		info, err := os.Stat(input)
+		if input == traffic.Stdin {
+			info, err = p.app.In.Stat()
+		}
+		return err == nil && os.SameFile(info, output)
+	})
+}
