@@ -30,7 +30,8 @@ type messages struct {
 
 // read decodes both messages.
 func (v *Server) read(x *exchange.Exchange) (m messages, err error) {
-	if _, known := x.Head(); !known { // the type would be a guess
+	first, known := x.Head()
+	if !known { // the type would be a guess
 		x = x.Redact(v.store.codec)
 	}
 	inside := nested.Options{}
@@ -44,13 +45,16 @@ func (v *Server) read(x *exchange.Exchange) (m messages, err error) {
 		if err != nil {
 			return nil, err
 		}
-		head, inside.Enveloped = r.Request, nested.Enveloped(r.Tape)
+		inside.Enveloped = nested.Enveloped(r.Tape)
 		clean := x.RedactUnread(r)
 		m.secret = m.secret || clean != r
 		return clean, nil
 	}
 	if m.request, err = decode(x.Request.Frame); err != nil {
 		return m, err
+	}
+	if known {
+		head = &first
 	}
 	m.response, err = decode(x.Response.Frame)
 	return m, err

@@ -192,7 +192,10 @@ func (r *Recording) Tick(*traffic.Summary) error { return r.do(r.flush) }
 // Close implements traffic.Sink. The exchanges before an error of the source stay, unless the user
 // has interrupted the reading of a file.
 func (r *Recording) Close(s *traffic.Summary) error {
-	keep := s.Err == nil || r.written > 0 && (r.options.Live || !errors.Is(s.Err, context.Canceled))
+	keep := s.Err == nil || r.written > 0
+	if errors.Is(s.Err, context.Canceled) {
+		keep = r.options.Live
+	}
 	var err error
 	if keep {
 		err = r.do(r.flush)

@@ -18,9 +18,10 @@ const maxSearches = 16
 
 // orphans infers the types of responses whose requests were not captured.
 type orphans struct {
-	codec *message.Codec
-	all   *explain.Explainer // created on first use
-	tape  tape.Tape
+	secret []message.RequestHead // of the responses that can have secrets; see harmless
+	codec  *message.Codec
+	all    *explain.Explainer // created on first use
+	tape   tape.Tape
 }
 
 // typesOf are the types of responses that a connection has had.

@@ -98,7 +98,7 @@ func (r *Reader) Read(row *Row, x *capture.Exchange) {
 func (r *Reader) heads(row *Row, x *capture.Exchange, conn *connText) *api {
 	r.unnamed = false
 	if x.Request.Frame == nil && x.Inferred == nil {
-		x.Inferred = r.orphans.infer(&conn.responses, &x.Response)
+		x.Inferred = r.orphans.harmless(r.orphans.infer(&conn.responses, &x.Response), x.Response.Frame)
 	}
 	*row = Row{
 		Number: x.Number, At: x.Request.First, Conn: x.Conn.Number, Host: conn.host, ClientAddr: conn.client, Broker: conn.broker, BrokerAddr: conn.broker, Brokers: append(row.Brokers[:0], conn.broker),

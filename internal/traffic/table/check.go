@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"reflect"
 	"strconv"
@@ -35,7 +36,8 @@ func checkColumns[T any](f *parquet.File, version int) error {
 	return nil
 }
 
-// checkPages returns an error if the header of a page announces more than the file can contain.
+// checkPages returns an error if the header of a page announces more than the file can contain,
+// or if a dictionary is damaged.
 func checkPages(f *parquet.File) error {
 	left, buf := f.Size(), make([]byte, maxPageHeader)
 	for _, group := range f.Metadata().RowGroups {
@@ -75,5 +77,12 @@ func pageSize(f io.ReaderAt, buf []byte, at int64) (int64, error) {
 	if h.CompressedPageSize < 0 || uint32(h.UncompressedPageSize) > maxPage || values > maxPageValues {
 		return 0, fmt.Errorf("expected at most %d bytes and %d values, found %d and %d", maxPage, maxPageValues, h.UncompressedPageSize, values)
 	}
-	return int64(r.BytesRead()) + int64(h.CompressedPageSize), nil
+	head, size := int64(r.BytesRead()), int64(h.CompressedPageSize)
+	if h.Type != format.DataPage && h.Type != format.DataPageV2 && h.CRC != 0 { // the library checks only those
+		sum := crc32.NewIEEE()
+		if _, err := io.CopyBuffer(sum, io.NewSectionReader(f, at+head, size), buf); err != nil || sum.Sum32() != uint32(h.CRC) {
+			return 0, cmp.Or(err, errors.New("its checksum is wrong"))
+		}
+	}
+	return head + size, nil
 }

@@ -97,7 +97,7 @@ func (s *Saved) readFile(name, partitionsName string, add func(*Saved) bool) err
 			x.Duration = x.Latency
 		}
 		if err := s.weigh(x); err != nil {
-			return fmt.Errorf("row %d: %w", s.Number+1, err)
+			return fmt.Errorf("%s: row %d: %w", name, s.Number+1, err)
 		}
 		s.fill(x)
 		for {

@@ -114,8 +114,8 @@ func TestWriter(t *testing.T) {
 	if err != nil || saved != 2 {
 		t.Errorf("read %d exchanges, %v", saved, err)
 	}
-	write(t, dir, r) // does not replace files
-	if n := len(read[table.Exchange](t, dir, "exchanges")); n != 4 {
+	write(t, dir, r) // the same exchanges are not added again
+	if n := len(read[table.Exchange](t, dir, "exchanges")); n != 2 {
 		t.Errorf("%d exchanges after writing them twice", n)
 	}
 }
