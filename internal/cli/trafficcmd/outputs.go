@@ -121,7 +121,7 @@ func (p *pipeline) writeTables(dir string, o table.Options) {
 		p.results = append(p.results, func() {
 			p.app.Note("%s in %s", prose.Count(int(w.Rows()), "row"), dir)
 			for _, note := range w.Notes() {
-				p.app.Tell("note: " + note) // also with --quiet
+				p.app.Note("%s", note)
 			}
 		})
 		return w, nil

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"reflect"
-	"strconv"
 	"strings"
 
 	"github.com/parquet-go/parquet-go"
@@ -23,15 +21,18 @@ const (
 	maxPageHeader = 4 << 10 // bytes
 )
 
-// checkColumns returns an error if a file lacks a column of its version, which the library would
-// read as zeros.
+// checkColumns returns an error if a file lacks a column, which the library would read as zeros.
+// Files of older versions can lack some, but then have no unknown ones.
 func checkColumns[T any](f *parquet.File, version int) error {
-	for _, field := range reflect.VisibleFields(reflect.TypeFor[T]()) {
-		name, _, _ := strings.Cut(field.Tag.Get("parquet"), ",")
-		since, _ := strconv.Atoi(field.Tag.Get("since"))
-		if _, ok := f.Schema().Lookup(name); !ok && name != "" && since <= version {
-			return fmt.Errorf("the column %s is missing", name)
+	var missing []string
+	columns := parquet.SchemaOf(new(T)).Columns()
+	for _, path := range columns {
+		if _, ok := f.Schema().Lookup(path...); !ok {
+			missing = append(missing, path...)
 		}
+	}
+	if len(missing) > 0 && (version == Version || len(f.Schema().Columns()) > len(columns)-len(missing)) {
+		return fmt.Errorf("columns are missing: %s", strings.Join(missing, ", "))
 	}
 	return nil
 }
