@@ -31,7 +31,7 @@ const pollTime = 200 * time.Millisecond
 // systems the output of tcpdump -w - can be read instead.
 type Interface struct {
 	name   string
-	ports  Ports
+	ports  *Ports // a pointer, because Interface is comparable
 	closed atomic.Pointer[time.Time]
 
 	mu      sync.Mutex // for the fields below, which only Next changes
@@ -51,7 +51,7 @@ func Open(name string) (*Interface, error) { return OpenPorts(name, nil) }
 // OpenPorts is like Open, but the system drops the TCP packets that are not from or to one of the
 // ports. It does not look into tunnels, so Next can still return packets of other ports.
 func OpenPorts(name string, ports Ports) (*Interface, error) {
-	i := &Interface{name: name, ports: ports}
+	i := &Interface{name: name, ports: &ports}
 	var err error
 	if i.packets, err = i.socket(); err != nil {
 		return nil, fmt.Errorf("interface %s: %w", name, err)
@@ -92,7 +92,7 @@ func (i *Interface) socket() (*afpacket.TPacket, error) {
 // filter returns the program that selects packets in the kernel. It drops those that the loopback
 // interface sends, because it receives them as well. There is one in each network namespace.
 func (i *Interface) filter() ([]bpf.RawInstruction, error) {
-	if len(i.ports) > MaxPortRanges {
+	if len(*i.ports) > MaxPortRanges {
 		return nil, fmt.Errorf("more than %d ranges of ports", MaxPortRanges)
 	}
 	all, err := net.Interfaces()
@@ -110,7 +110,7 @@ func (i *Interface) filter() ([]bpf.RawInstruction, error) {
 			bpf.RetConstant{Val: 0},
 		}
 	}
-	return bpf.Assemble(append(program, portFilter(i.ports)...))
+	return bpf.Assemble(append(program, portFilter(*i.ports)...))
 }
 
 // portFilter returns a program for IP packets that drops TCP at other ports.
