@@ -1,41 +1,30 @@
 package segment
 
 import (
+	"bufio"
 	"bytes"
-	"compress/bzip2"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zstd"
-	"github.com/pierrec/lz4/v4"
-	"github.com/ulikunitz/xz"
+	"github.com/kscope/kscope/internal/unpack"
 )
 
 // MaxExpanded is the size in bytes up to which a compressed file is read. Kafka writes no larger
 // segments, because positions are int32.
 const MaxExpanded = 1 << 31
 
-// maxWindow bounds the memory of the decoder for zstd, in bytes.
-const maxWindow = 128 << 20
-
 // compression is a format in which users store the files of a log directory.
-type compression struct {
-	name, extension, magic string
-	open                   func(io.Reader) (io.Reader, error)
-}
+type compression struct{ name, extension, magic string }
 
 func compressions() []compression {
 	return []compression{
-		{"gzip", ".gz", "\x1f\x8b\x08", func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) }},
-		{"zstd", ".zst", "\x28\xb5\x2f\xfd", func(r io.Reader) (io.Reader, error) {
-			return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow)) // starts no goroutine
-		}},
-		{"lz4", ".lz4", "\x04\x22\x4d\x18", func(r io.Reader) (io.Reader, error) { return lz4.NewReader(r), nil }},
-		{"bzip2", ".bz2", "BZh", func(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil }},
-		{"xz", ".xz", "\xfd7zXZ\x00", func(r io.Reader) (io.Reader, error) { return xz.NewReader(r) }},
+		{"gzip", ".gz", "\x1f\x8b\x08"},
+		{"zstd", ".zst", "\x28\xb5\x2f\xfd"},
+		{"lz4", ".lz4", "\x04\x22\x4d\x18"},
+		{"bzip2", ".bz2", "BZh"},
+		{"xz", ".xz", "\xfd7zXZ\x00"},
 	}
 }
 
@@ -66,7 +55,7 @@ func expand(f *File, c compression) (*File, error) {
 	var damage error
 	out, err := temporary(f.Path, func(to *os.File) error {
 		var in io.Reader
-		if in, damage = c.open(io.NewSectionReader(f, 0, f.Size)); damage != nil {
+		if in, damage = unpack.Decompress(bufio.NewReader(io.NewSectionReader(f, 0, f.Size))); damage != nil {
 			return nil
 		}
 		var err error
@@ -78,7 +67,7 @@ func expand(f *File, c compression) (*File, error) {
 	}
 	out.Compression = c.name
 	if damage != nil {
-		out.Damage = fmt.Errorf("the %s data is damaged after %s of its contents: %w", c.name, bytesOf(out.Size), damage)
+		out.Damage = fmt.Errorf("the compressed data is damaged after %s of its contents: %w", bytesOf(out.Size), damage)
 	}
 	return out, nil
 }

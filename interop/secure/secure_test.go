@@ -70,6 +70,11 @@ func (s *secured) connects(t *testing.T) {
 		{"SCRAM-SHA-512", "SASL", saslPlain + scramLogin("SCRAM-SHA-512", password)},
 		{"OAUTHBEARER", "SASL", saslPlain + bearerLogin()},
 		{"PLAIN over TLS", "BOTH", saslSSL + trustJKS + plainLogin(password)},
+		{"librdkafka, mutual", "MUTUAL", fmt.Sprintf("%sssl.ca.location=%s\nssl.certificate.location=%s\nssl.key.location=%s",
+			ssl, s.path("server.pem"), s.path("client.pem"), s.path("client-key.pem"))},
+		{"librdkafka, SCRAM", "SASL", saslPlain + "sasl.mechanisms=SCRAM-SHA-512\nsasl.username=" + user + "\nsasl.password=" + password},
+		{"librdkafka, OAUTHBEARER", "SASL", saslPlain + "sasl.mechanisms=OAUTHBEARER\nenable.sasl.oauthbearer.unsecure.jwt=true\nsasl.oauthbearer.config=principal=alice"},
+		{"Spring", "TLS", "spring.kafka.security.protocol=SSL\nspring.kafka.ssl.trust-store-location=file:" + s.path("trust.jks")},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if err := s.connect(t.Context(), test.listener, s.config(t, test.text)); err != nil {
@@ -129,7 +134,7 @@ func (s *secured) mistakes(t *testing.T) {
 		{"old TLS", "TLS", ssl + trust + "ssl.enabled.protocols=TLSv1.1\n", nil, "protocol version", "ssl.enabled.protocols"},
 		{"password of PLAIN", "SASL", saslPlain + plainLogin("guess"), nil, "Invalid username or password", "sasl.jaas.config"},
 		{"password of SCRAM", "SASL", saslPlain + scramLogin("SCRAM-SHA-256", "guess"), nil, "invalid credentials with SASL mechanism SCRAM-SHA-256", "sasl.jaas.config"},
-		{"mechanism", "BOTH", saslSSL + trust + scramLogin("SCRAM-SHA-256", password), nil, "SCRAM-SHA-256 is not enabled on this listener, which supports PLAIN", "check the address"},
+		{"mechanism", "BOTH", saslSSL + trust + scramLogin("SCRAM-SHA-256", password), nil, "SCRAM-SHA-256 is not enabled on this listener, which supports PLAIN", "if the address is right"},
 		{"token", "SASL", saslPlain + bearerLogin(), func(cfg *client.Config) { cfg.SASL = sasl.OAuthBearer(sasl.StaticToken(sasl.Hide("guess")), nil) },
 			"OAUTHBEARER rejected", "sasl.jaas.config"},
 	} {
