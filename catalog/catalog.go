@@ -31,7 +31,8 @@ type Catalog struct {
 	errorKinds func() map[string][]errorKind
 	waits      func() map[string]Wait
 	kips       func() map[int]Proposal
-	logs       func() *logFacts
+	local      func() []ClientError
+	phrases    func() []LogPhrase
 	loaded     map[string]*schema.Message // schemas from run time, by lower-case name
 	histories  sync.Map                   // message name -> func() *history
 }
@@ -57,7 +58,8 @@ func newCatalog(loaded map[string]*schema.Message) *Catalog {
 		errorKinds: sync.OnceValue(readErrorKinds),
 		waits:      sync.OnceValue(readWaits),
 		kips:       sync.OnceValue(readProposals),
-		logs:       sync.OnceValue(readLogFacts),
+		local:      sync.OnceValue(readClientErrors),
+		phrases:    sync.OnceValue(readLogPhrases),
 		loaded:     loaded,
 	}
 }

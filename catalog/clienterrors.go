@@ -1,9 +1,13 @@
 package catalog
 
 import (
+	"cmp"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/cause"
 
 	"github.com/kscope/kscope/internal/facts"
 )
@@ -18,7 +22,7 @@ type ClientError struct {
 }
 
 // ClientErrors returns the errors of librdkafka.
-func (c *Catalog) ClientErrors() []ClientError { return c.logs().errors }
+func (c *Catalog) ClientErrors() []ClientError { return c.local() }
 
 // ClientError returns the error of librdkafka with the given code or name. The prefixes
 // ERR_ and RD_KAFKA_RESP_ERR_ do not matter.
@@ -42,16 +46,9 @@ type LogPhrase struct {
 }
 
 // LogPhrases returns the phrases that logs contain, the most specific first.
-func (c *Catalog) LogPhrases() []LogPhrase { return c.logs().phrases }
+func (c *Catalog) LogPhrases() []LogPhrase { return c.phrases() }
 
-// logFacts are the facts about logs.
-type logFacts struct {
-	errors  []ClientError
-	phrases []LogPhrase
-}
-
-func readLogFacts() *logFacts {
-	all := &logFacts{}
+func readClientErrors() (all []ClientError) {
 	must(facts.Lines("clienterrors.txt", readData("clienterrors.txt"), func(l facts.Line) error {
 		head, rest, _ := strings.Cut(l.Text, `"`)
 		text, meaning, ok := strings.Cut(rest, `"`)
@@ -60,30 +57,28 @@ func readLogFacts() *logFacts {
 		if !ok || err != nil || meaning == "" {
 			return l.Errorf(`expected CODE NAME "TEXT" MEANING`)
 		}
-		all.errors = append(all.errors, ClientError{number, name, text, strings.TrimSpace(meaning)})
+		all = append(all, ClientError{number, name, text, strings.TrimSpace(meaning)})
 		return nil
 	}))
-	must(facts.Lines("logs.txt", readData("logs.txt"), func(l facts.Line) error {
-		last := len(all.phrases) - 1
-		next, isNext := strings.CutPrefix(l.Text, "next: ")
-		name, isError := strings.CutPrefix(l.Text, "error: ")
-		switch {
-		case l.Indent == 0:
-			pattern, err := regexp.Compile(strings.Trim(l.Text, "/"))
-			if err != nil {
-				return l.Errorf("%v", err)
-			}
-			all.phrases = append(all.phrases, LogPhrase{Pattern: pattern})
-		case last < 0:
-			return l.Errorf("expected a pattern")
-		case isError:
-			all.phrases[last].Error = name
-		case isNext:
-			all.phrases[last].Next = next
-		default:
-			all.phrases[last].Cause = l.Text
+	return all
+}
+
+// readLogPhrases converts the symptoms in the catalog of causes.
+func readLogPhrases() (all []LogPhrase) {
+	causes := cause.New()
+	symptoms := causes.Symptoms()
+	slices.SortStableFunc(symptoms, func(a, b cause.Symptom) int { return cmp.Compare(b.Rank, a.Rank) })
+	for _, s := range symptoms {
+		p := LogPhrase{Error: s.Error}
+		if c, ok := causes.ByID(s.Cause); ok {
+			p.Cause, p.Next = cmp.Or(s.Meaning(cause.Unknown), c.Meaning(cause.Unknown)), c.Remedy(cause.Unknown)
+		} else if s.Error == "" {
+			continue
 		}
-		return nil
-	}))
+		for _, phrase := range s.Phrases {
+			p.Pattern = phrase.Regexp()
+			all = append(all, p)
+		}
+	}
 	return all
 }

@@ -27,7 +27,6 @@
 //	data/offers.txt       which nodes offer which APIs
 //	data/kips.txt         titles, descriptions and addresses of proposals
 //	data/clienterrors.txt errors of librdkafka
-//	data/logs.txt         phrases in logs, with their causes
 //	data/subjects.txt     which fields say what a message is about
 //	data/errorkinds.txt   errors that are normal steps, or that clients recover from
 //	data/waits.txt        responses that brokers delay on purpose

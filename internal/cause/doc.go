@@ -28,5 +28,20 @@
 // topics are not marked. data/libraries.txt lists the names by which libraries identify
 // themselves.
 //
+// # Logs
+//
+// The files data/logs*.txt describe how causes show in logs. Each entry is a [Symptom]:
+//
+//	ID, or the NAME of an error, or "from LIBRARY", or "about SUBJECT"
+//	  lines: phrases, separated by " | "
+//	  rank: code, generic, broad or vague (see [Rank]), and network if other services fail alike
+//	  meaning: replaces the meaning of the cause; $1 and $2 stand for the wildcards
+//	  examine: sizes or versions, if the numbers in the line can explain it better
+//	  routine: yes, if the line is only a problem at the level WARN or above
+//
+// In a phrase, * stands for any text of up to [MaxGap] bytes and %d for digits. A final $
+// requires the end of a word. Case matters only if the part before the first wildcard has
+// no lower-case letter. That part needs at least [MinPrefix] bytes.
+//
 // A [Catalog] parses the files on first use. The package does not detect causes.
 package cause

@@ -2,6 +2,7 @@ package cause
 
 import (
 	"embed"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -31,18 +32,35 @@ type sign struct {
 }
 
 // Catalog has the causes and the settings of libraries. It is safe for concurrent use.
-type Catalog struct{ data func() *tables }
+type Catalog struct {
+	data     func() *tables
+	symptoms func() []Symptom
+}
 
 // New returns the built-in catalog, which parses its files on first use. Keep it for
 // further lookups.
 func New() *Catalog {
-	return &Catalog{sync.OnceValue(func() *tables {
-		t, err := parse(files)
-		if err != nil {
-			panic(err) // the files are part of the program, and a test parses them
+	data := sync.OnceValue(func() *tables { return must(parse(files)) })
+	return &Catalog{data, sync.OnceValue(func() []Symptom { return must(data().parseSymptoms(files)) })}
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err) // the files are part of the program, and a test parses them
+	}
+	return v
+}
+
+// entries calls add for the entries of all files that match a pattern.
+func entries(fsys fs.FS, pattern string, add func(facts.Entry) error) error {
+	names, err := fs.Glob(fsys, pattern)
+	for i := 0; err == nil && i < len(names); i++ {
+		var text []byte
+		if text, err = fs.ReadFile(fsys, names[i]); err == nil {
+			err = facts.Entries(path.Base(names[i]), string(text), add)
 		}
-		return t
-	})}
+	}
+	return err
 }
 
 func (t *tables) find(index map[string]int, key string) (Cause, bool) {
@@ -55,20 +73,10 @@ func (t *tables) find(index map[string]int, key string) (Cause, bool) {
 
 func parse(fsys fs.FS) (*tables, error) {
 	t := &tables{ids: map[string]int{}, errors: map[string]int{}, settings: settings{}}
-	for _, kind := range []struct {
-		pattern string
-		add     func(facts.Entry) error
-	}{{"data/settings.txt", t.addSetting}, {"data/libraries.txt", t.addSign}, {"data/causes*.txt", t.addCause}} {
-		names, _ := fs.Glob(fsys, kind.pattern)
-		for _, name := range names {
-			text, err := fs.ReadFile(fsys, name)
-			if err == nil {
-				err = facts.Entries(path.Base(name), string(text), kind.add)
-			}
-			if err != nil {
-				return nil, err
-			}
-		}
+	err := errors.Join(entries(fsys, "data/settings.txt", t.addSetting), entries(fsys, "data/libraries.txt", t.addSign),
+		entries(fsys, "data/causes*.txt", t.addCause))
+	if err != nil {
+		return nil, err
 	}
 	for _, c := range t.causes {
 		for _, id := range c.Follows {

@@ -7,6 +7,9 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/kscope/kscope/internal/cause"
+	"github.com/kscope/kscope/internal/inspect/logline"
+
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/input"
@@ -46,9 +49,9 @@ func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
 	}
 	pieces, err := a.loadAll(d.reader, d.as, arg, f.input)
 	if e, ok := errors.AsType[*input.Error](err); ok && f.View.Output == "short" && strings.Contains(strings.TrimSpace(e.Text), " ") {
-		if line, unknown := explainError(c.Catalog, []string{e.Text[:min(len(e.Text), maxLog)]}); unknown == nil {
+		if r := logline.Explain(c.Catalog, cause.New(), e.Text); len(r.Problems) > 0 {
 			a.Note("the text contains no bytes; explained as a log line, as by kscope error")
-			return cmp.Or(a.writeExplained(line, "text"), env.ErrDamage)
+			return cmp.Or(a.writeReport(r, "text"), env.ErrDamage)
 		}
 	}
 	if err != nil {

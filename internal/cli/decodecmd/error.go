@@ -1,12 +1,14 @@
 package decodecmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/cause"
 
 	"github.com/spf13/cobra"
 
@@ -14,26 +16,32 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/logline"
 	"github.com/kscope/kscope/internal/prose/near"
-	"github.com/kscope/kscope/internal/textfile"
 )
 
 func (a *app) errorCommand() *cobra.Command {
 	var output string
 	var negative digits
 	cmd := &cobra.Command{
-		Use:   "error CODE|NAME|LOG LINE...",
-		Short: "explain error codes and log lines",
-		Long: `error prints the meaning of error codes, the APIs that return them, whether
+		Use:   "error [CODE|NAME|LOG LINE|FILE]...",
+		Short: "explain error codes, and find the causes in logs",
+		Long: `error reads a log of Kafka's clients or brokers, and lists each problem in it once,
+with its count, its first time, its cause and a remedy. Causes come before their
+effects, and remedies name the settings of the library that printed the line.
+
+The log is text in the arguments, files, or stdin. It can have any size, JSON lines,
+stack traces, and the prefixes of Docker, Kubernetes and journald, and be compressed
+with gzip. Dumps of settings and routine lines are skipped. Errors without an
+explanation are counted.
+
+For error codes, error prints the meaning, the APIs that return them, whether
 clients may retry, and the first release that has them. It accepts codes, present
 and former names, Java exceptions, and the local errors of librdkafka.
 
-It also explains whole lines from the logs of brokers and clients: numbers that are
-really the text or the TLS handshake of another protocol, values that were read from
-the wrong place or with swapped bytes, and well-known messages. With -, the lines are
-read from stdin.`,
-		Example: `  kscope error 74
-  kscope error NotLeaderOrFollowerException _TRANSPORT -o json
-  kscope error "Invalid receive (size = 369295617 larger than 104857600)"`,
+-o json writes an object for each problem, and then one for each error code.`,
+		Example: `  kscope error app.log
+  kubectl logs deploy/billing | kscope error
+  kscope error "Invalid receive (size = 369295617 larger than 104857600)"
+  kscope error 74 NotLeaderOrFollowerException _TRANSPORT -o json`,
 		Args: cobra.ArbitraryArgs,
 		ValidArgsFunction: func(_ *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 			return a.CompleteErrors(args, toComplete)
@@ -43,22 +51,7 @@ read from stdin.`,
 			if err != nil {
 				return err
 			}
-			args = append(args, negative.codes()...)
-			if len(args) == 0 {
-				return errors.New("expected kscope error CODE|NAME|LOG LINE, found nothing; see kscope list errors")
-			}
-			if len(args) == 1 && args[0] == "-" {
-				text, err := io.ReadAll(io.LimitReader(textfile.NewReader(a.In), maxLog))
-				if err != nil {
-					return err
-				}
-				args[0] = string(text)
-			}
-			e, err := explainError(c.Catalog, args)
-			if err != nil {
-				return err
-			}
-			return a.writeExplained(e, output)
+			return a.explainErrors(c.Catalog, append(args, negative.codes()...), output)
 		},
 	}
 	env.AddOutput(cmd, &output, []string{"text", "json"})
@@ -70,9 +63,6 @@ read from stdin.`,
 	}
 	return cmd
 }
-
-// maxLog bounds the size of a log that is explained.
-const maxLog = 1 << 20
 
 // digits collects the digits of negative codes.
 type digits string
@@ -91,79 +81,92 @@ func (d *digits) codes() (all []string) {
 	return all
 }
 
-// explained is what the arguments of the command mean.
-type explained struct {
-	findings []logline.Finding
-	codes    []catalog.ErrorCode
-	local    []catalog.ClientError
+// explainErrors looks up each argument, or else reads the arguments as files or as a log.
+func (a *app) explainErrors(c *catalog.Catalog, args []string, output string) error {
+	causes := cause.New()
+	codes, unknown := findErrors(c, args)
+	if unknown == nil && len(args) > 0 && !isClientTimeout(args) {
+		return a.writeCodes(codes, causes, output)
+	}
+	r, err := a.readLogs(logline.New(c, causes), args)
+	switch {
+	case r == nil:
+		return err
+	case len(r.Problems) > 0:
+		return cmp.Or(a.writeReport(r, output), err)
+	case err != nil:
+		return err
+	case r.Entries == 0 && len(args) == 0:
+		return errNoInput
+	case len(args) == 1 && !isLogFile(args[0]) && len(strings.Fields(args[0])) == 1:
+		return unknown
+	case r.IsShort() || r.Unexplained > 0:
+		a.noteSkipped(r)
+		return errors.New("no explanation: I can't tell what this means; it contains no known error, message or number; the lines before it or the log of the other side may have the cause")
+	}
+	return a.writeReport(r, output)
 }
 
-// explainError looks up each argument, or explains all of them as a log line.
-func explainError(c *catalog.Catalog, args []string) (e explained, err error) {
-	var unknown error
+var errNoInput = errors.New("expected kscope error CODE|NAME|LOG LINE, found nothing; see kscope list errors")
+
+// isClientTimeout reports whether the only argument is Java's TimeoutException. It is the class
+// of REQUEST_TIMED_OUT, but nearly always reports a timeout in the client.
+func isClientTimeout(args []string) bool {
+	return len(args) == 1 && args[0][strings.LastIndexByte(args[0], '.')+1:] == "TimeoutException"
+}
+
+// errorCodes are errors of Kafka and of librdkafka.
+type errorCodes struct {
+	kafka []catalog.ErrorCode
+	local []catalog.ClientError
+}
+
+// findErrors looks up each argument, and returns the error for the first unknown one.
+func findErrors(c *catalog.Catalog, args []string) (all errorCodes, err error) {
 	for _, arg := range args {
 		if local, ok := c.ClientError(arg); ok {
-			e.local = append(e.local, local)
-		} else if code, err := findError(c, arg); err == nil {
-			e.codes = append(e.codes, code)
-		} else if unknown == nil {
-			unknown = err
+			all.local = append(all.local, local)
+			continue
 		}
+		code, err := findError(c, arg)
+		if err != nil {
+			return all, err
+		}
+		all.kafka = append(all.kafka, code)
 	}
-	if unknown == nil {
-		return e, nil
-	}
-	text := strings.Join(args, " ")
-	line := explained{findings: logline.Explain(c, text)}
-	line.codes, line.local = logline.Errors(c, text)
-	switch {
-	case len(line.findings)+len(line.codes)+len(line.local) > 0:
-		return line, nil
-	case len(strings.Fields(text)) == 1:
-		return e, unknown
-	}
-	return e, errors.New("no explanation: I can't tell what this means; it contains no known error, message or number; the lines before it or the log of the other side may have the cause")
+	return all, nil
 }
 
-func (a *app) writeExplained(e explained, output string) error {
+func (a *app) writeCodes(all errorCodes, causes *cause.Catalog, output string) error {
 	if output == "json" {
-		return a.writeExplainedJSON(e)
+		return a.writeCodesJSON(all)
 	}
 	var rows [][]string
-	add := func(more [][]string) {
+	add := func(name string, lib cause.Library, more [][]string) {
 		if len(rows) > 0 {
 			rows = append(rows, nil)
 		}
 		rows = append(rows, more...)
-	}
-	for _, f := range e.findings {
-		part := [][]string{{"Found", f.Found}, {"Cause", f.Cause}}
-		if f.Next != "" {
-			part = append(part, []string{"Next", f.Next})
+		if c, ok := causes.ForError(name); ok {
+			rows = appendRows(rows, "Cause", c.Meaning(lib), "Remedy", c.Remedy(lib), "Next", c.Next(cause.Place{}).String())
 		}
-		add(part)
 	}
-	for _, l := range e.local {
-		add([][]string{{"Code", strconv.Itoa(l.Code)}, {"Name", l.Name}, {"Meaning", l.Meaning}, {"Reported by", "librdkafka in the client, not a broker"}})
+	for _, l := range all.local {
+		add(l.Name, cause.Librdkafka, appendRows(nil, "Code", strconv.Itoa(l.Code), "Name", l.Name, "Meaning", l.Meaning, "Reported by", "librdkafka in the client, not a broker"))
 	}
-	for _, code := range e.codes {
-		add(errorRows(code))
+	for _, code := range all.kafka {
+		add(code.Name, cause.Unknown, errorRows(code))
 	}
 	return a.Table(rows)
 }
 
-func (a *app) writeExplainedJSON(e explained) error {
-	for _, f := range e.findings {
-		if err := env.WriteJSON(a.Out, map[string]string{"found": f.Found, "cause": f.Cause, "next": f.Next}); err != nil {
-			return err
-		}
-	}
-	for _, l := range e.local {
+func (a *app) writeCodesJSON(all errorCodes) error {
+	for _, l := range all.local {
 		if err := env.WriteJSON(a.Out, map[string]any{"code": l.Code, "name": l.Name, "meaning": l.Meaning, "local": true}); err != nil {
 			return err
 		}
 	}
-	for _, code := range e.codes {
+	for _, code := range all.kafka {
 		if err := env.WriteJSON(a.Out, errorJSON(code)); err != nil {
 			return err
 		}
@@ -185,8 +188,11 @@ func findError(c *catalog.Catalog, arg string) (catalog.ErrorCode, error) {
 		all := c.Errors()
 		return catalog.ErrorCode{}, fmt.Errorf("unknown error code %d; Kafka has %d to %d", n, all[0].Code, all[len(all)-1].Code)
 	}
-	if e, ok := c.ErrorByName(arg[strings.LastIndexByte(arg, '.')+1:]); ok {
+	if e, ok := c.ErrorByName(arg[strings.LastIndexByte(arg, '.')+1:]); ok && !strings.ContainsAny(arg, " \n") {
 		return e, nil
+	}
+	if strings.ContainsAny(arg, " \n") {
+		return catalog.ErrorCode{}, fmt.Errorf("unknown error %q", arg)
 	}
 	var names []string
 	for _, e := range c.Errors() {

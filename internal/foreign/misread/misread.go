@@ -36,6 +36,9 @@ func Size(n int64) string {
 	if isCommon(n) {
 		return ""
 	}
+	if n == -1 {
+		return "a size of -1 stands for null, which a frame cannot be: the writer sent a null or a placeholder, or the reader lost its position and is at a null field"
+	}
 	if string(bytesOf(n+4)) == "HTTP" {
 		return "Old versions of librdkafka subtract 4 from the size. " + Size(n+4)
 	}
@@ -97,7 +100,7 @@ func Text(n int64) string {
 	switch b := bytesOf(n); {
 	case isText(b), isText(b[:3]) && b[3] == 0:
 		return fmt.Sprintf("%d is 0x%08x, the text %q: the reader is inside a string, so the fields before it are shifted", n, n, b)
-	case b[0] == 0 && b[1] > 1 && isText(b[2:]):
+	case b[0] == 0 && b[1] > 1 && isName(b[2:]):
 		return fmt.Sprintf("%d is 0x%08x: the length %d and the first letters %q of a string. Reading started 4 bytes late, so a field before it is missing or the version is another one, and all is shifted", n, n, b[1], b[2:])
 	}
 	return ""
@@ -108,6 +111,8 @@ func Key(n int64) string {
 	b := binary.BigEndian.AppendUint16(nil, uint16(n))
 	hex := fmt.Sprintf("API key %d is 0x%04x", n, uint16(n))
 	switch {
+	case IsVendorKey(n):
+		return fmt.Sprintf("API key %d is not one of Apache Kafka. Vendors use such keys for APIs of their own, Confluent from 10000 on: a vendor's client or tool is connected to a broker that lacks the extension", n)
 	case n >= 0 && n < 1000:
 		return ""
 	case foreign.IsProtocol(append(b, 0, 0)) && !isText(b):
@@ -118,6 +123,11 @@ func Key(n int64) string {
 		return hex + ", which are the bytes 5 and 6 of a TLS ClientHello: a client uses TLS on a plaintext port"
 	}
 	return Short(n)
+}
+
+// IsVendorKey reports whether an API key is in a range that vendors use for their extensions.
+func IsVendorKey(n int64) bool {
+	return n >= 500 && n < 1000 && n&0xff != 1 && n&0xff != 0 || n >= 10000 && n < 10200
 }
 
 // Short explains an int16 that is text.
@@ -140,14 +150,15 @@ func Code(n int64) string {
 	return fmt.Sprintf("%d is 0x%04x: with its bytes swapped it is error %d, so the code was read as little-endian", n, n, n>>8)
 }
 
-// Any explains numbers without a known context. Only other protocols are certain
-// enough.
-func Any(n int64) string {
-	b := bytesOf(n)
-	if !foreign.IsProtocol(b) {
-		return ""
-	}
-	return Size(n)
+// IsProtocol reports whether a size is really a part of another protocol. Unlike the other
+// explanations, that is hardly ever a coincidence.
+func IsProtocol(n int64) bool {
+	return foreign.IsProtocol(bytesOf(n)) || string(bytesOf(n+4)) == "HTTP" || isHello(bytesOf(n))
+}
+
+// isName reports whether b could be a part of the name of a topic, group or host.
+func isName(b []byte) bool {
+	return strings.Trim(strings.ToLower(string(b)), "abcdefghijklmnopqrstuvwxyz0123456789._-") == ""
 }
 
 func isText(b []byte) bool {

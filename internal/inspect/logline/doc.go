@@ -1,10 +1,19 @@
-// Package logline explains lines from the logs of Kafka's brokers and clients.
+// Package logline finds the problems in the logs of Kafka's brokers and clients, and their
+// causes.
 //
-// The evidence in a log line is often a number: a frame size that is really the text
-// "GET ", an array size that is the length and the beginning of a string, or an error
-// code with its bytes swapped. Numbers are therefore examined as the bytes from which
-// they were read. Known phrases, error names and exceptions follow.
+//	lines -> entries -> phrases -> problems -> causes before their effects
 //
-// The phrases are in catalog/data/logs.txt. Explain returns nothing for lines without
-// evidence, instead of a guess.
+// A [Log] reads lines as a stream. It removes the prefixes of Docker, Kubernetes and
+// journald and the escapes of JSON, and joins a line with its stack trace to an entry.
+// Dumps of settings are skipped. Of the phrases in an entry, those with the highest rank
+// explain it. The phrases are the symptoms in package cause, and the names of errors.
+//
+// A number is examined as the bytes from which it was read only where the line calls it a
+// size, length, key, version or error code, and either reports that reading failed or has no
+// other explanation. A frame size can be the text "GET ", for example.
+//
+// An explanation has a doubt if its evidence also occurs outside Kafka or by chance. Errors
+// without an explanation are counted, and not guessed at.
+//
+// Time is linear in the size of the log, and memory does not depend on it.
 package logline

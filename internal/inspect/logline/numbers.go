@@ -1,92 +1,194 @@
 package logline
 
 import (
+	"bytes"
 	"fmt"
 	"math"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/foreign/misread"
 )
 
-// number is a pattern for numbers that were read from the wire.
-type number struct {
-	pattern *regexp.Regexp
-	explain func(n int64) string
+// detail is an explanation that follows from the numbers in a line.
+type detail struct {
+	found, text string
+	cause       string // id
+	unsure      bool   // the number can look like that by chance
 }
 
-// wireNumbers are the places of such numbers in logs. The first that explains one wins.
-var wireNumbers = []number{
-	{regexp.MustCompile(`array of size (\d+), only`), misread.Count},
-	{regexp.MustCompile(`(?:byte array of|collection of size) (\d+)`), misread.Length},
-	{regexp.MustCompile(`(?i)(?:array|bytes|string|buffer|field)[^\d]{0,40}(?:size|length)[ :=]+(-?\d+)`), misread.Length},
-	{regexp.MustCompile(`(?i)(?:size|length|minimumReadableBytes|allocate|bytes)["')]*\s*(?:of|is|was)?\s*[ :=(]+\s*(-?\d+)`), misread.Size},
-	{regexp.MustCompile(`(?i)(?:message|frame|response|request|packet|receive)[^\d\n]{0,30}?(-?\d{7,})`), misread.Size},
-	{regexp.MustCompile(`(?i)(?:api ?_?keys?["']?(?: with key| id)?|request type)[ :=(\x60]*(-?\d+)`), misread.Key},
-	{regexp.MustCompile(`(?i)(?:key |unknown )?version["']?[ :=(]*(-?\d{4,})`), misread.Short},
-	{regexp.MustCompile(`(?i)err(?:or)?[ _]?code["'\]]*\s*(?:=>|[:=]|is|was)?\s*(?:int\()?["']?(-?\d+)`), misread.Code},
-	{regexp.MustCompile(`(?i)correlation[ _]?id["']?[ :=(]*(-?\d{6,})`), misread.Text},
-	{regexp.MustCompile(`(?:^|[^\d.:-])(-?\d{9,10})\b`), misread.Any},
-	{regexp.MustCompile(`^(-?\d{6,})$`), misread.Size},
-	{regexp.MustCompile(`(?i)(?:^|\berror:? )(\d{3,5})$`), misread.Code},
-}
+// role is what a line calls a number.
+type role uint8
 
-// numbers explains numbers that cannot be what the log calls them.
-func numbers(text string) []Finding {
-	limits := statedLimit.FindAllStringSubmatch(text, maxLimits)
-	text = correlationIDs.ReplaceAllString(text, "")
-	for _, w := range wireNumbers {
-		for _, m := range w.pattern.FindAllStringSubmatch(text, -1) {
-			n, err := strconv.ParseInt(m[1], 10, 64)
-			if err != nil || n < math.MinInt32 || n > math.MaxUint32 {
-				continue
-			}
-			if limit, ok := nearLimit(limits, n); ok && n > limit {
-				return []Finding{{Found: m[1], Cause: fmt.Sprintf(aboveLimit, n, n-limit), Next: raiseLimit}}
-			} else if ok {
-				continue
-			}
-			if cause := w.explain(n); cause != "" {
-				return []Finding{{Found: m[1], Cause: cause, Next: nextFor(cause)}}
-			}
-		}
-	}
-	return nil
-}
-
-// correlationIDs matches numbers that follow the words response and request, but are not sizes.
-var correlationIDs = regexp.MustCompile(`Correlation id for response \(\d+\) does not match request \(\d+\)`)
-
-// statedLimit matches the limit that a size exceeds.
-var statedLimit = regexp.MustCompile(`(?:\(0\.\.|larger than |> limit |maximum size of )(\d+)`)
-
-// maxLimits bounds the number of limits that each number is compared with.
-const maxLimits = 10
-
-// The explanation of a size that nearLimit accepts.
 const (
-	aboveLimit = "%d is a real size, only %d bytes larger than the limit of the reader. A message is larger than the records in it, so that a limit on these is not enough"
-	raiseLimit = "raise the limit of the reader (receive.message.max.bytes, socket.request.max.bytes) above that of the writer (fetch.max.bytes, max.request.size)"
+	noRole role = iota
+	frameSize
+	arrayCount
+	fieldLength
+	apiKey
+	version
+	errorCode
+	limit
 )
 
-// nearLimit returns the match of statedLimit that n exceeds by at most 1 %. Such a size is
-// real, whatever its bytes look like.
-func nearLimit(limits [][]string, n int64) (limit int64, ok bool) {
-	for _, m := range limits {
-		if limit, _ = strconv.ParseInt(m[1], 10, 64); n >= limit && n-limit <= limit/100 {
-			return limit, true
-		}
-	}
-	return 0, false
+// labels are the words before numbers, the longer ones first.
+var labels = []struct {
+	words string
+	role  role
+}{
+	{"array of size", arrayCount}, {"collection of size", fieldLength}, {"byte array", fieldLength}, {"string of length", fieldLength},
+	{"array size", fieldLength}, {"array length", fieldLength}, {"string size", fieldLength}, {"string length", fieldLength},
+	{"bytes size", fieldLength}, {"bytes of size", fieldLength}, {"bytes length", fieldLength}, {"field length", fieldLength},
+	{"larger than", limit}, {"> limit", limit}, {"maximum size", limit}, {"(0..", limit},
+	{"size", frameSize}, {"length", frameSize}, {"minimumreadablebytes", frameSize}, {"allocate", frameSize},
+	{"api key", apiKey}, {"apikey", apiKey}, {"api_key", apiKey}, {"apikeys id", apiKey}, {"api with key", apiKey}, {"request type", apiKey},
+	{"version", version},
+	{"error code", errorCode}, {"errorcode", errorCode}, {"error_code", errorCode}, {"errcode", errorCode}, {"err_code", errorCode},
+	{"error", errorCode}, {",val", errorCode},
 }
 
-func nextFor(cause string) string {
+// number is an integer in a line.
+type number struct {
+	value int64
+	role  role
+}
+
+// roleAfter returns the role that the end of a text in lower case gives to a number.
+func roleAfter(before []byte) role {
+	before = before[max(0, len(before)-48):]
+	for n := -1; n != len(before); {
+		n = len(before)
+		before = bytes.TrimRight(before, " :=>()[]\"'`")
+		for _, filler := range [...]string{" of", " is", " was", " int"} {
+			before = bytes.TrimSuffix(before, []byte(filler))
+		}
+	}
+	for _, l := range labels {
+		if len(before) >= len(l.words) && string(before[len(before)-len(l.words):]) == l.words {
+			return l.role
+		}
+	}
+	return noRole
+}
+
+// maxNumbers is how many numbers of a line are examined.
+const maxNumbers = 32
+
+// appendNumbers appends the integers of a line in lower case that fit into 32 bits, except
+// for parts of words, times, addresses and releases.
+func appendNumbers(all []number, lower []byte) []number {
+	for i := 0; i < len(lower) && len(all) < maxNumbers; i++ {
+		if !isDigit(lower[i]) {
+			continue
+		}
+		start := i
+		i += digits(lower[i:])
+		if start > 0 && lower[start-1] == '-' {
+			start--
+		}
+		inWord := start > 0 && isWord(lower[start-1]) || i < len(lower) && isWord(lower[i])
+		continues := i+1 < len(lower) && (lower[i] == '.' || lower[i] == ':' || lower[i] == '-') && isDigit(lower[i+1])
+		if inWord || continues || i-start > 11 {
+			continue
+		}
+		if n, _ := strconv.ParseInt(string(lower[start:i]), 10, 64); n >= math.MinInt32 && n <= math.MaxUint32 {
+			all = append(all, number{n, roleOf(lower, start, i)})
+		}
+	}
+	return all
+}
+
+// roleOf returns the role of the number between two positions. A number alone in its line is
+// what users have copied from a message about a size or an error.
+func roleOf(lower []byte, start, end int) role {
 	switch {
-	case strings.Contains(cause, "TLS"):
-		return "kscope probe ADDR shows whether the port speaks plain Kafka; then set security.protocol alike on both sides"
-	case strings.Contains(cause, "shifted"), strings.Contains(cause, "position"):
-		return "kscope decode HEX --as MESSAGE@VERSION, with the bytes of the message, names the first field that does not fit"
+	case start > 0 || end < len(lower):
+		return roleAfter(lower[:start])
+	case end > 5:
+		return frameSize
+	}
+	return errorCode
+}
+
+// examineSizes explains the first number that cannot be what the line calls it. reading
+// tells that a phrase reports a failure to read Kafka's protocol.
+func examineSizes(numbers []number, lower []byte, reading bool) detail {
+	for _, n := range numbers {
+		d := detail{found: strconv.FormatInt(n.value, 10), cause: "malformed-message", unsure: !reading}
+		// Small excesses are real, whatever their bytes look like.
+		near := slices.IndexFunc(numbers, func(l number) bool { return l.role == limit && n.value > l.value && n.value-l.value <= l.value/100 })
+		switch {
+		case n.role == frameSize && near >= 0 && reading:
+			d.cause, d.text = "frame-too-large", fmt.Sprintf(aboveLimit, n.value, n.value-numbers[near].value)
+		case n.role != limit && n.value>>24 != 0 && misread.IsProtocol(n.value) && (n.role == frameSize || containsAny(lower, "size", "length", "bytes")):
+			d.text, d.unsure = misread.Size(n.value), n.role != frameSize && !reading
+		case n.role == frameSize && near < 0 && n.value>>24 != 0 && (reading || isAboutFrames(lower)):
+			d.text = misread.Size(n.value)
+			d.unsure = d.unsure || n.value > 0 && n.value < math.MaxInt32/4 && !strings.Contains(d.text, "MiB") // real frames can be that large
+		default:
+			d.text = explainField(n)
+		}
+		if d.text != "" {
+			d.cause = causeOf(d.text, d.cause)
+			return d
+		}
+	}
+	return detail{}
+}
+
+const aboveLimit = "%d is a real size, only %d bytes larger than the limit of the reader. A message is larger than the records in it, so that a limit on these is not enough"
+
+func explainField(n number) string {
+	switch {
+	case n.role == arrayCount:
+		return misread.Count(n.value)
+	case n.role == fieldLength:
+		return misread.Length(n.value)
+	case n.value < math.MinInt16 || n.value > math.MaxUint16:
+		return ""
+	case n.role == apiKey:
+		return misread.Key(n.value)
+	case n.role == version:
+		return misread.Short(n.value)
+	case n.role == errorCode:
+		return misread.Code(n.value)
 	}
 	return ""
+}
+
+// isAboutFrames reports whether the size in a line can be that of a frame, or is all of it.
+func isAboutFrames(lower []byte) bool {
+	return isNumber(lower) || containsAny(lower, "frame", "packet", "response", "request", "message size", "receive", "allocat", "readable")
+}
+
+func isNumber(line []byte) bool {
+	line = bytes.TrimPrefix(line, []byte("-"))
+	return len(line) > 0 && digits(line) == len(line)
+}
+
+// reportsFailure reports whether a line says that something failed.
+func reportsFailure(lower []byte) bool {
+	return containsAny(lower, "err", "exception", "invalid", "unexpected", "unknown", "illegal", "negative", "too ", "exceed", "cannot", "fail", "unsupported", "out of range", "panic")
+}
+
+func containsAny(b []byte, words ...string) bool {
+	return slices.ContainsFunc(words, func(w string) bool { return bytes.Contains(b, []byte(w)) })
+}
+
+// causeOf returns the cause that the explanation of a number describes.
+func causeOf(text, otherwise string) string {
+	switch {
+	case strings.Contains(text, "(alert)"):
+		return "tls-required"
+	case strings.Contains(text, "TLS") && !strings.Contains(text, "PostgreSQL"):
+		return "tls-not-offered"
+	case strings.Contains(text, "not a size"):
+		return "not-kafka"
+	case strings.Contains(text, "MiB"), strings.Contains(text, "GiB"):
+		return "frame-too-large"
+	case strings.Contains(text, "Vendors"):
+		return "unsupported-version"
+	}
+	return otherwise
 }

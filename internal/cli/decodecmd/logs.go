@@ -1,0 +1,224 @@
+package decodecmd
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/textfile"
+)
+
+// logName matches words that are meant as files, even if there is none.
+var logName = regexp.MustCompile(`^\S+\.(?:log|txt|out|jsonl?|gz)$`)
+
+func isLogFile(arg string) bool {
+	_, err := os.Stat(arg)
+	return arg == "-" || err == nil || logName.MatchString(arg)
+}
+
+// readLogs reads stdin, or the files that all arguments name, or the arguments themselves.
+// After an error, the report has the lines before it, if there are any.
+func (a *app) readLogs(l *logline.Log, args []string) (*logline.Report, error) {
+	if len(args) == 0 {
+		if term.IsTerminal(int(a.In.Fd())) {
+			return nil, errNoInput
+		}
+		args = []string{"-"}
+	}
+	if slices.ContainsFunc(args, func(arg string) bool { return !isLogFile(arg) }) {
+		err := l.Read("", textfile.NewReader(strings.NewReader(strings.Join(args, " "))))
+		return l.Report(), err
+	}
+	for _, name := range args {
+		if err := a.readLog(l, name, len(args) > 1); err != nil {
+			return l.Report(), err
+		}
+	}
+	return l.Report(), nil
+}
+
+func (a *app) readLog(l *logline.Log, name string, several bool) error {
+	f, err := a.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if name == "-" {
+		a.PromptFor("a log")
+		name = "stdin"
+	}
+	text, err := logText(f)
+	if err == nil && several {
+		err = l.Read(name, text)
+	} else if err == nil {
+		err = l.Read("", text)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// logText returns the text of a log, which can be compressed.
+func logText(r io.Reader) (io.Reader, error) {
+	in := bufio.NewReader(r)
+	start, _ := in.Peek(64) // an error recurs in the next read
+	switch {
+	case pcap.IsCapture(start):
+		return nil, errors.New("this is a capture file, not a log; use kscope report")
+	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
+		z, err := gzip.NewReader(in)
+		return textfile.NewReader(z), err
+	case bytes.HasPrefix(start, []byte("\x00\x00\x00\x00")):
+		if len(bytes.Trim(start, "\x00")) > 0 { // rotation by truncation leaves zeros before the text
+			return nil, errors.New("this is binary data, not the text of a log; for the segments of a partition, use kscope log")
+		}
+	}
+	return textfile.NewReader(in), nil
+}
+
+// appendRows appends a row for each pair of a name and a value that is not empty.
+func appendRows(rows [][]string, pairs ...string) [][]string {
+	for pair := range slices.Chunk(pairs, 2) {
+		if pair[1] != "" {
+			rows = append(rows, pair)
+		}
+	}
+	return rows
+}
+
+func (a *app) writeReport(r *logline.Report, output string) error {
+	defer a.noteSkipped(r)
+	if output == "json" {
+		return a.writeReportJSON(r)
+	}
+	if len(r.Problems) == 0 {
+		_, err := fmt.Fprintf(a.Out, "no errors and no known problems in %s\n", prose.Count(r.Lines, "line"))
+		return err
+	}
+	var rows [][]string
+	for i, p := range r.Problems {
+		label, found, seen := "Problem", p.Found, ""
+		if i > 0 {
+			rows = append(rows, nil)
+		}
+		if len(r.Problems) > 1 {
+			label += " " + strconv.Itoa(i+1)
+		}
+		if r.Entries > 1 {
+			found, seen = p.Line, seenText(p)
+		}
+		if p.Harmless {
+			p.Title += " (harmless, unless it persists)"
+		}
+		rows = appendRows(rows, label, p.Title, "Found", found, "Seen", seen, "Topics", names(p, p.Topics), "Groups", names(p, p.Groups),
+			"Error", codesText(p), "Doubt", p.Doubt, "Cause", p.Meaning)
+		if p.EffectOf > 0 {
+			rows = appendRows(rows, "Remedy", fmt.Sprintf("Solve problem %d first: this is probably an effect of it.", p.EffectOf))
+		} else {
+			rows = appendRows(rows, "Remedy", p.Remedy, "Next", p.Next.String())
+		}
+	}
+	return a.Table(rows)
+}
+
+// noteSkipped accounts for the entries that are not among the problems.
+func (a *app) noteSkipped(r *logline.Report) {
+	if r.Unexplained > 0 && r.Entries > 1 {
+		a.Note("no explanation for %s; the first is in %s: %s", prose.Count(r.Unexplained, "error"), positionText(r.FirstUnexplained), r.UnexplainedText)
+	}
+	if r.Routine > 0 {
+		a.Note("skipped %s at the levels INFO and below", prose.Count(r.Routine, "routine event"))
+	}
+}
+
+func positionText(at logline.Position) string {
+	if at.File != "" {
+		return fmt.Sprintf("%s:%d", at.File, at.Line)
+	}
+	return fmt.Sprintf("line %d", at.Line)
+}
+
+func seenText(p logline.Problem) string {
+	text := "once,"
+	if p.Count > 1 {
+		text = prose.Count(p.Count, "time") + ", first"
+	}
+	if p.Time != "" {
+		text += " at " + p.Time
+	}
+	return text + " in " + positionText(p.First)
+}
+
+// names lists the topics or groups of a problem.
+func names(p logline.Problem, all []string) string {
+	const most = 5
+	text := strings.Join(all[:min(len(all), most)], ", ")
+	if len(all) > most {
+		text += fmt.Sprintf(" and %d more", len(all)-most)
+	}
+	if text != "" && p.Count > logline.MaxNamed {
+		text += fmt.Sprintf(" (in the first %d)", logline.MaxNamed)
+	}
+	return text
+}
+
+func codesText(p logline.Problem) string {
+	var all []string
+	for _, e := range p.Codes {
+		retries := ""
+		if e.Retriable {
+			retries = ", retriable"
+		}
+		all = append(all, fmt.Sprintf("%s (%d%s)", e.Name, e.Code, retries))
+	}
+	for _, e := range p.Local {
+		all = append(all, fmt.Sprintf("%s (%d, reported by librdkafka in the client, not a broker)", e.Name, e.Code))
+	}
+	return strings.Join(all, ", ")
+}
+
+func (a *app) writeReportJSON(r *logline.Report) error {
+	var codes errorCodes
+	for _, p := range r.Problems {
+		errs := []string{}
+		for _, e := range p.Codes {
+			errs = append(errs, e.Name)
+		}
+		for _, e := range p.Local {
+			errs = append(errs, e.Name)
+		}
+		codes.kafka, codes.local = append(codes.kafka, p.Codes...), append(codes.local, p.Local...)
+		object := map[string]any{
+			"found": p.Found, "cause": p.Meaning, "next": p.Next.Command, "id": p.ID, "title": p.Title, "remedy": p.Remedy, "text": p.Line,
+			"count": p.Count, "line": p.First.Line, "harmless": p.Harmless, "errors": errs,
+			"topics": append([]string{}, p.Topics...), "groups": append([]string{}, p.Groups...),
+		}
+		for name, value := range map[string]string{"file": p.First.File, "time": p.Time, "doubt": p.Doubt, "library": string(p.Library)} {
+			if value != "" {
+				object[name] = value
+			}
+		}
+		if p.EffectOf > 0 {
+			object["effectOf"] = p.EffectOf
+		}
+		if err := env.WriteJSON(a.Out, object); err != nil {
+			return err
+		}
+	}
+	return a.writeCodesJSON(codes)
+}

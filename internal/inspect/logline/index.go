@@ -1,0 +1,220 @@
+package logline
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/cause"
+)
+
+// pattern is a phrase, prepared for matching.
+type pattern struct {
+	symptom *cause.Symptom
+	order   int      // in the data files
+	parts   []string // in lower case
+	upper   string   // the first part, if its case matters
+}
+
+// index finds all phrases in a line in one pass. It has the patterns by a hash of their
+// first bytes, so that most positions of a line cost one lookup.
+type index struct {
+	slots   []uint16 // 1 + the index in buckets, or 0
+	buckets [][]*pattern
+	texts   map[string]bool // the phrases, in lower case
+}
+
+const slotBits = 16
+
+// slot hashes the last cause.MinPrefix bytes of a window.
+func slot(window uint64) uint64 {
+	return window << (64 - 8*cause.MinPrefix) * 0x9e3779b97f4a7c15 >> (64 - slotBits)
+}
+
+func newIndex(c *catalog.Catalog, causes *cause.Catalog) *index {
+	x := &index{slots: make([]uint16, 1<<slotBits), texts: map[string]bool{}}
+	for _, s := range causes.Symptoms() {
+		for _, phrase := range s.Phrases {
+			x.add(&s, phrase)
+		}
+	}
+	for _, s := range errorSymptoms(c) {
+		for _, phrase := range s.Phrases {
+			// The data files overrule names, such as TimeoutException for REQUEST_TIMED_OUT.
+			if !x.texts[strings.ToLower(string(phrase))] {
+				x.add(&s, phrase)
+			}
+		}
+	}
+	return x
+}
+
+// errorSymptoms returns the ways in which clients spell the names of errors.
+func errorSymptoms(c *catalog.Catalog) (all []cause.Symptom) {
+	for _, e := range c.Errors() {
+		s := cause.Symptom{Error: e.Name, Rank: cause.Code}
+		names := []string{e.Name}
+		for _, f := range e.Former {
+			names = append(names, f.Name)
+		}
+		for _, name := range names {
+			s.Phrases = append(s.Phrases, spellings(name)...)
+		}
+		if class, ok := strings.CutSuffix(e.Exception, "Exception"); ok {
+			s.Phrases = append(s.Phrases, cause.Phrase(e.Exception))
+			if class != "Timeout" && class != "Network" { // languages have such classes of their own
+				s.Phrases = append(s.Phrases, cause.Phrase(class+"Error"))
+			}
+		}
+		all = append(all, s)
+	}
+	for _, e := range c.ClientErrors() {
+		s := cause.Symptom{Error: e.Name, Rank: cause.Broad}
+		for _, text := range []string{"Local: " + e.Text, "ERR_" + e.Name + "$", "code=" + e.Name + "$", "KafkaError." + e.Name + "$", "Local" + e.Name + "$"} {
+			s.Phrases = append(s.Phrases, cause.Phrase(text))
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// spellings returns the forms of a name such as NOT_ENOUGH_REPLICAS. Names of fewer than
+// three words could be anything, unless they are in upper case or the name of a class.
+func spellings(name string) []cause.Phrase {
+	words := strings.Split(strings.ToLower(name), "_")
+	join := func(sep, end string) cause.Phrase { return cause.Phrase(strings.Join(words, sep) + end) }
+	switch len(words) {
+	case 1:
+		return nil
+	case 2:
+		return []cause.Phrase{cause.Phrase(name + "$"), join("", "error"), "] " + join(" ", ":"), "kafka::" + join("", "")}
+	}
+	return []cause.Phrase{join("_", ""), join(" ", ""), join("", "")}
+}
+
+func (x *index) add(s *cause.Symptom, phrase cause.Phrase) {
+	lower := cause.Phrase(strings.ToLower(string(phrase)))
+	p := &pattern{symptom: s, order: len(x.texts), parts: lower.Parts()}
+	if phrase.MatchesCase() {
+		p.upper = phrase.Parts()[0]
+	}
+	x.texts[string(lower)] = true
+	var window uint64
+	for _, c := range []byte(p.parts[0][:cause.MinPrefix]) {
+		window = window<<8 | uint64(c)
+	}
+	at := &x.slots[slot(window)]
+	if *at == 0 {
+		x.buckets = append(x.buckets, nil)
+		*at = uint16(len(x.buckets))
+	}
+	x.buckets[*at-1] = append(x.buckets[*at-1], p)
+}
+
+// hit is the place of a phrase in a line.
+type hit struct {
+	*pattern
+	start, end int
+	wild       [2][2]int // the places of the first wildcards
+}
+
+// find appends the first place of each phrase in a line, of which lower is the lower case.
+func (x *index) find(hits []hit, line, lower []byte) []hit {
+	var window uint64
+	for i, c := range lower {
+		window = window<<8 | uint64(c)
+		n := x.slots[slot(window)]
+		if n == 0 || i < cause.MinPrefix-1 {
+			continue
+		}
+		start := i + 1 - cause.MinPrefix
+		for _, p := range x.buckets[n-1] {
+			if !hasPrefix(lower[start:], p.parts[0]) || !hasPrefix(line[start:], p.upper) {
+				continue
+			}
+			if h, ok := p.match(lower, start); ok && !slices.ContainsFunc(hits, func(o hit) bool { return o.pattern == p }) {
+				hits = append(hits, h)
+			}
+		}
+	}
+	return hits
+}
+
+// match reports whether the parts after the first follow it.
+func (p *pattern) match(lower []byte, start int) (hit, bool) {
+	h := hit{pattern: p, start: start, end: start + len(p.parts[0])}
+	wildcards := 0
+	for i := 1; i < len(p.parts); i++ {
+		n := p.length(i, lower[h.end:])
+		if n < 0 {
+			return h, false
+		}
+		if part := p.parts[i]; (part == "*" || part == "%d") && wildcards < len(h.wild) {
+			h.wild[wildcards] = [2]int{h.end, h.end + n}
+			wildcards++
+		}
+		h.end += n
+	}
+	return h, true
+}
+
+// length returns the number of bytes that a part matches at the beginning of rest, or -1.
+func (p *pattern) length(i int, rest []byte) int {
+	switch part := p.parts[i]; {
+	case part == "*" && i+1 < len(p.parts):
+		next := p.parts[i+1]
+		return bytes.Index(rest[:min(len(rest), cause.MaxGap+len(next))], []byte(next))
+	case part == "%d":
+		if n := digits(rest); n > 0 {
+			return n
+		}
+	case part == "$":
+		if len(rest) == 0 || !isWord(rest[0]) {
+			return 0
+		}
+	case hasPrefix(rest, part):
+		return len(part)
+	}
+	return -1
+}
+
+// within reports whether a hit is only a part of a longer phrase, as one name of an error
+// can be of another.
+func (h hit) within(hits []hit) bool {
+	return slices.ContainsFunc(hits, func(o hit) bool {
+		end := o.start + len(o.parts[0])
+		return !isMark(o.symptom) && o.start <= h.start && h.end <= end && h.end-h.start < end-o.start
+	})
+}
+
+func isMark(s *cause.Symptom) bool { return s.From != "" || s.About != "" }
+
+func hasPrefix(b []byte, prefix string) bool {
+	return len(b) >= len(prefix) && string(b[:len(prefix)]) == prefix
+}
+
+func isDigit(c byte) bool { return c >= '0' && c <= '9' }
+func isUpper(c byte) bool { return c >= 'A' && c <= 'Z' }
+func isWord(c byte) bool  { return isDigit(c) || isUpper(c) || c >= 'a' && c <= 'z' || c == '_' }
+
+// digits returns the number of digits with which b begins.
+func digits(b []byte) (n int) {
+	for n < len(b) && isDigit(b[n]) {
+		n++
+	}
+	return n
+}
+
+// appendLower appends ASCII letters in lower case and other bytes unchanged, so that
+// positions in both texts agree.
+func appendLower(dst, b []byte) []byte {
+	n := len(dst)
+	dst = append(dst, b...)
+	for i, c := range dst[n:] {
+		if isUpper(c) {
+			dst[n+i] = c | 0x20
+		}
+	}
+	return dst
+}

@@ -1,0 +1,172 @@
+package logline
+
+import (
+	"bytes"
+	"strconv"
+	"strings"
+)
+
+// level is the severity that a line states.
+type level uint8
+
+const (
+	noLevel level = iota
+	debug
+	info
+	warning
+	failure
+)
+
+func levelNamed(word []byte) level {
+	switch string(word) {
+	case "TRACE", "DEBUG", "FINE", "DBG", "trace", "debug":
+		return debug
+	case "INFO", "INF", "NOTICE", "info":
+		return info
+	case "WARN", "WARNING", "WRN", "warn", "warning":
+		return warning
+	case "ERROR", "ERR", "FATAL", "SEVERE", "CRITICAL", "error", "fatal":
+		return failure
+	}
+	return noLevel
+}
+
+// levelOf returns the level of a line: the digit of librdkafka's prefix, the value of a
+// member "level", or the first such word in upper case near the beginning.
+func levelOf(line []byte) level {
+	if len(line) > 2 && line[0] == '%' && line[2] == '|' && line[1] >= '0' && line[1] <= '7' {
+		return [...]level{failure, failure, failure, failure, warning, warning, info, debug}[line[1]-'0']
+	}
+	if _, rest, ok := bytes.Cut(line, []byte("level")); ok {
+		value := bytes.TrimLeft(rest, `":= `)
+		n := 0
+		for n < len(value) && isWord(value[n]) {
+			n++
+		}
+		if l := levelNamed(value[:n]); l != noLevel {
+			return l
+		}
+	}
+	const near = 160
+	for i := 0; i < min(len(line), near); i++ {
+		start := i
+		for i < len(line) && isWord(line[i]) {
+			i++
+		}
+		if i > start && isUpper(line[start]) {
+			if l := levelNamed(line[start:i]); l != noLevel {
+				return l
+			}
+		}
+	}
+	return noLevel
+}
+
+// withoutColors removes the escape sequences of terminals, in place.
+func withoutColors(line []byte) []byte {
+	out := line[:0]
+	for {
+		before, rest, ok := bytes.Cut(line, []byte("\x1b["))
+		if !ok && len(out) == 0 {
+			return before
+		}
+		if out = append(out, before...); !ok {
+			return out
+		}
+		line = bytes.TrimLeft(rest, "0123456789;")
+		line = line[min(1, len(line)):]
+	}
+}
+
+// withoutPrefixes removes what the collectors of logs put before each line, including
+// those of a stack trace.
+func withoutPrefixes(line []byte) []byte {
+	word, rest, _ := bytes.Cut(line, []byte(" "))
+	switch after := bytes.TrimLeft(rest, " "); {
+	case len(word) > 0 && isWord(word[0]) && hasPrefix(after, "|"): // docker compose
+		line = bytes.TrimPrefix(after[1:], []byte(" "))
+	case hasPrefix(word, "[pod/"): // kubectl logs --prefix
+		line = rest
+	case len(line) > 16 && isUpper(line[0]) && line[3] == ' ' && line[9] == ':' && line[12] == ':': // journald
+		if _, text, ok := bytes.Cut(line[16:min(len(line), 120)], []byte(": ")); ok {
+			line = line[min(len(line), 120)-len(text):]
+		}
+	}
+	word, rest, _ = bytes.Cut(line, []byte(" "))
+	if len(word) < 20 || word[10] != 'T' || word[13] != ':' || digits(word) != 4 || len(word) > 35 {
+		return line
+	}
+	if hasPrefix(rest, "stdout ") || hasPrefix(rest, "stderr ") { // the files of container runtimes
+		return rest[min(len(rest), len("stdout F ")):]
+	}
+	if i := bytes.Index(rest[:min(len(rest), 100)], []byte("]: ")); i > 0 && isDigit(rest[i-1]) && bytes.Count(rest[:i], []byte(" ")) == 1 {
+		return rest[i+3:] // syslog, with a host and a process
+	}
+	return rest
+}
+
+// isEscaped reports whether a line has the escapes of JSON strings.
+func isEscaped(line []byte) bool {
+	return bytes.IndexByte(line, '\\') >= 0 && (line[0] == '{' || bytes.Contains(line, []byte(`\n\t`)) || bytes.Contains(line, []byte(`\"`)))
+}
+
+// unescape replaces the escapes of JSON for printable ASCII, tabs and line ends, in place.
+// It does not parse the line, because people paste parts of objects.
+func unescape(line []byte) []byte {
+	out := line[:0]
+	for i := 0; i < len(line); i++ {
+		c := line[i]
+		if c == '\\' && i+1 < len(line) {
+			if k := strings.IndexByte(`"\/ntr`, line[i+1]); k >= 0 {
+				c, i = "\"\\/\n\t "[k], i+1
+			} else if r, ok := printableEscape(line[i:]); ok {
+				c, i = r, i+5
+			}
+		}
+		out = append(out, c)
+	}
+	return out
+}
+
+func printableEscape(b []byte) (byte, bool) {
+	if len(b) < 6 || b[1] != 'u' {
+		return 0, false
+	}
+	r, err := strconv.ParseUint(string(b[2:6]), 16, 7)
+	return byte(r), err == nil && r >= ' '
+}
+
+// isFrame reports whether a trimmed line is a frame of a stack trace. Its names show the
+// library and the service, but are not errors.
+func isFrame(text []byte) bool {
+	return (hasPrefix(text, "at ") || hasPrefix(text, `File "`) || hasPrefix(text, "... ")) && !bytes.Contains(text, []byte("Caused by"))
+}
+
+// isLink reports whether a trimmed line connects the parts of a stack trace.
+func isLink(text []byte) bool {
+	for _, start := range [...]string{"Caused by", "Suppressed:", "Traceback (", "During handling of", "The above exception", "---> "} {
+		if hasPrefix(text, start) {
+			return true
+		}
+	}
+	return false
+}
+
+// isException reports whether a trimmed line begins with the class of an exception.
+func isException(text []byte) bool {
+	n := 0
+	for n < len(text) && (isWord(text[n]) || text[n] == '.' || text[n] == '$') {
+		n++
+	}
+	return bytes.HasSuffix(text[:n], []byte("Exception")) || n > len("Error") && bytes.HasSuffix(text[:n], []byte("Error"))
+}
+
+// isSetting reports whether a trimmed line is a part of a dump of settings, such as
+// "max.poll.interval.ms = 300000".
+func isSetting(text []byte) bool {
+	n := 0
+	for n < len(text) && (isWord(text[n]) || text[n] == '.') {
+		n++
+	}
+	return n > 0 && !isUpper(text[0]) && bytes.IndexByte(text[:n], '.') > 0 && (hasPrefix(text[n:], " =") || hasPrefix(text[n:], "="))
+}
