@@ -291,7 +291,11 @@ func TestAlerts(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			client, server := &gotls.Config{ServerName: "broker.example"}, server(t, test.version, 0)
 			test.change(client, server)
-			log := record(t, client, server, 10, 10)
+			sizes := []int{10, 10}
+			if server.ClientAuth != gotls.NoClientCert {
+				sizes = nil // a pipe has no buffer, so that a request and the alert would wait for each other
+			}
+			log := record(t, client, server, sizes...)
 			var keys *tls.KeyLog
 			if test.keys {
 				keys = keyLog(log.keys.Bytes())
