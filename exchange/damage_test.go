@@ -122,3 +122,27 @@ func TestRequestsDoNotNameTopics(t *testing.T) {
 		t.Errorf("the topic is %q", got)
 	}
 }
+
+// TestManyOpenRequests checks the pairing while requests are indexed.
+func TestManyOpenRequests(t *testing.T) {
+	c, outcomes := message.New(catalog.Builtin(), ""), map[string]int{}
+	p := exchange.NewPairer(c, "", func(x *exchange.Exchange) {
+		if x.Request.Frame == nil {
+			outcomes["without request"]++
+		} else {
+			outcomes[string(x.Outcome)]++
+		}
+	})
+	for range 2 {
+		for id := range int32(100) {
+			p.Request(encode(t, c, "HeartbeatRequest", 4, id, "{}"))
+		}
+		for id := int32(1); id < 100; id += 2 {
+			p.Response(encode(t, c, "HeartbeatResponse", 4, id, "{}"))
+			p.Response(encode(t, c, "HeartbeatResponse", 4, id-1, "{}")) // its request has ended
+		}
+	}
+	if outcomes["answered"] != 100 || outcomes["lost"] != 100 || outcomes["without request"] != 100 {
+		t.Error(outcomes)
+	}
+}

@@ -16,6 +16,9 @@ import (
 // a handful at a time, so more mean that responses are not captured.
 const maxOpen = 10_000
 
+// fewOpen is the number of open requests up to which each response is compared with all of them.
+const fewOpen = 16
+
 // Pairer matches the requests and responses of one connection. It is not safe for
 // concurrent use.
 type Pairer struct {
@@ -23,6 +26,7 @@ type Pairer struct {
 	conn  string
 	done  func(*Exchange)
 	open  []*Exchange
+	ids   map[int32]int // counts the correlation ids in open; nil while there are few
 	sasl  phase
 	begun bool // a request was added
 	auth  *Authentication
@@ -86,8 +90,26 @@ func (p *Pairer) Request(m Message) {
 		return
 	}
 	p.open = append(p.open, x)
+	if p.count(x, 1); p.ids == nil && len(p.open) > fewOpen {
+		p.ids = map[int32]int{}
+		for _, x := range p.open {
+			p.count(x, 1)
+		}
+	}
 	if len(p.open) > maxOpen {
 		p.end(1, Lost)
+	}
+}
+
+// count adds an open request to ids, or removes it.
+func (p *Pairer) count(x *Exchange, change int) {
+	if p.ids == nil {
+		return
+	}
+	if head, ok := x.Head(); ok {
+		if p.ids[head.CorrelationID] += change; p.ids[head.CorrelationID] == 0 {
+			delete(p.ids, head.CorrelationID)
+		}
 	}
 }
 
@@ -143,7 +165,11 @@ func (p *Pairer) Response(m Message) {
 	}
 	p.end(at, Lost)
 	x := p.open[0]
-	p.open = slices.Delete(p.open, 0, 1)
+	if p.count(x, -1); len(p.open) > fewOpen {
+		p.open = p.open[1:]
+	} else {
+		p.open, p.ids = slices.Delete(p.open, 0, 1), nil // keeps the memory for the next request
+	}
 	x.Response, x.Outcome = m, Answered
 	if p.sasl == handshake && !x.Token {
 		if p.sasl = normal; accepted(m.Frame) {
@@ -168,6 +194,9 @@ func (p *Pairer) match(data []byte) int {
 		return max(token, min(len(p.open), 1)-1) // too short to disagree
 	}
 	id := int32(binary.BigEndian.Uint32(data[frame.SizeLen:]))
+	if p.ids != nil && p.ids[id] == 0 {
+		return token
+	}
 	at := slices.IndexFunc(p.open, func(x *Exchange) bool {
 		head, ok := x.Head()
 		return ok && head.CorrelationID == id
@@ -193,6 +222,7 @@ func (p *Pairer) Stop() { p.end(len(p.open), Open) }
 // end ends the first n open requests without a response.
 func (p *Pairer) end(n int, outcome Outcome) {
 	for _, x := range p.open[:n] {
+		p.count(x, -1)
 		x.Outcome = outcome
 		p.authenticate(x)
 		p.done(x)

@@ -6,6 +6,8 @@
 // killed leaves the temporary folder, whose name begins with .kscope-. The next call of
 // [Open] or [WriteFile] removes it.
 //
+// Processes that share a folder use [Folder.Add], which replaces no file, and [Claim].
+//
 // The files can be lost if the machine fails before the system has written them to disk,
 // unless the caller has synchronized them, see [Folder.Create].
 //
