@@ -146,3 +146,17 @@ func TestManyOpenRequests(t *testing.T) {
 		t.Error(outcomes)
 	}
 }
+
+func TestHead(t *testing.T) {
+	for frame, want := range map[string]bool{
+		"\x00\x00\x00\x0b\x00\x12\x7f\xff\x00\x00\x00\x01\x00\x01a": true, // ApiVersions in a version that no broker has
+		"\x00\x00\x00\x0b\x27\x10\x00\x01\x00\x00\x00\x01\x00\x01a": true, // the API of a vendor
+		"\x00\x00\x00\x0b\x00\x03\x00\x01\x00\x00\x00\x01\x7f\x01a": true, // a wrong length
+		"\x00\x00\x00\x0f\x00a\x00secretsecret":                     false,
+		"\x00\x00\x00\x50\x00billing\x000123456789":                 false, // truncated; a client id would fit
+	} {
+		if _, ok := (&exchange.Exchange{Request: exchange.Message{Frame: []byte(frame)}}).Head(); ok != want {
+			t.Errorf("%q: not %v", frame, want)
+		}
+	}
+}

@@ -27,7 +27,8 @@ func hasHeader(b []byte) bool {
 		return true
 	}
 	_, fits := clientIDLen(b)
-	return fits && b[frame.SizeLen] < ' ' && b[versionAt] < ' ' // neither key nor version is text
+	// A PLAIN token begins with a zero and text, and other tokens with text or 0x60.
+	return fits && b[frame.SizeLen] < ' ' && (b[frame.SizeLen+1] < ' ' || b[versionAt] < ' ')
 }
 
 // clientIDLen returns the length of the client id in a request, and whether it ends inside the
