@@ -84,6 +84,9 @@ func (a *app) stats(ctx context.Context, p *pipeline, view *statistics.View, out
 		p.compareAddresses(folder.Dir)
 	}
 	s, err := p.run(ctx)
+	if view.Screen != nil && errors.Is(err, context.Canceled) {
+		err = nil // Ctrl-C is the normal end of a live table
+	}
 	if err != nil && s.Empty() {
 		return err
 	}
