@@ -49,6 +49,13 @@
 //
 // If another format is as plausible and results in other bytes, Result.Note names it.
 //
+// # Conversations
+//
+// Before the steps above, a text is checked for the chunks of a conversation: Wireshark's
+// Follow Stream as YAML, C arrays, raw or hex; tshark -x, -T json, -T ek and -T fields;
+// tcpdump -x and -X; socat -x; and strace. The chunks of each direction are joined, without
+// retransmissions if the text has sequence numbers. Data and More then have one message each.
+//
 // # Dumps
 //
 // Each row has to start at the offset where the previous one ended. The text column is

@@ -15,6 +15,12 @@ func isDump(f Format) bool {
 // packet, or 0. The length in the IP header has to match the dump, because messages may
 // look like packets.
 func packetHeaders(b []byte) (int, string) {
+	_, size, names := packetLayout(b)
+	return size, names
+}
+
+// packetLayout is like packetHeaders, and also returns the size of the link header.
+func packetLayout(b []byte) (link, size int, names string) {
 	links := []struct {
 		size, etherType int // etherType is its offset in the link header, or -1
 		name            string
@@ -35,11 +41,11 @@ func packetHeaders(b []byte) (int, string) {
 		if size, version := ipHeader(ip); size > 0 && len(ip) >= size+20 {
 			tcp := int(ip[size+12]>>4) * 4
 			if tcp >= 20 && size+tcp <= len(ip) {
-				return l.size + size + tcp, l.name + version + " and TCP headers"
+				return l.size, l.size + size + tcp, l.name + version + " and TCP headers"
 			}
 		}
 	}
-	return 0, ""
+	return 0, 0, ""
 }
 
 // ipHeader returns the size of the IP header at the start of b, if it is followed by TCP.

@@ -98,6 +98,9 @@ func Parse(text []byte, f Format) (Result, error) {
 
 // sniff detects the format. If the text as a whole is in none, it is searched for one.
 func (d document) sniff() (Result, error) {
+	if res, ok, err := d.conversation(); ok {
+		return res, err
+	}
 	res, err := d.wholly()
 	if err != nil && d.isEmbedded(err) {
 		if found, ok := d.find(); ok {
