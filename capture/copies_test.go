@@ -211,3 +211,17 @@ func TestTrailingBytes(t *testing.T) {
 		t.Errorf("%q", lines)
 	}
 }
+
+// TestRecordedNAT reads what Linux did with two connections: see testdata/record.sh.
+func TestRecordedNAT(t *testing.T) {
+	packets := packetsOf(t, "testdata/vxlan-nat.pcap")
+	conns, _, a := ended(t, packets)
+	if s := a.Stats; s.Exchanges != 4 || s.Copies != 2 || s.Lost+s.Unused != 0 || len(conns) != 2 || conns[0].Client.Addr().String() != "10.244.1.5" {
+		t.Errorf("%+v, %+v", s, conns)
+	}
+	const protocolAt, udp = 20 + 9, 17 // after the cooked header
+	conns, _, a = ended(t, slices.DeleteFunc(packets, func(p pcap.Packet) bool { return p.Data[protocolAt] != udp }))
+	if a.Stats.Exchanges != 4 || len(conns) != 2 || conns[0].Broker.String() != "10.244.2.7:9092" {
+		t.Errorf("only the tunnel: %+v, %+v", a.Stats, conns)
+	}
+}

@@ -311,6 +311,10 @@ func (f *flow) skip() {
 		e.known, e.syn, e.missed = false, false, true
 		return
 	}
+	if missing != s && to-e.next == 1 && f.ends[s].held[0].Flags&(pcap.FIN|pcap.RST) != 0 {
+		e.fin, e.next = true, to // only a FIN is missing
+		return
+	}
 	f.begin(missing)
 	e.sent += int64(to - e.next)
 	f.out.gap(missing, int(to-e.next), f.ends[s].held[0].Time)

@@ -22,7 +22,7 @@ func (d *Device) Info() Info {
 
 // Read implements Source.
 func (d *Device) Read(ctx context.Context, f *Feed) error {
-	device, err := pcap.Open(d.Name)
+	device, err := pcap.OpenPorts(d.Name, f.options.Ports)
 	if err != nil {
 		return err
 	}
@@ -30,14 +30,12 @@ func (d *Device) Read(ctx context.Context, f *Feed) error {
 	defer cancel()
 	context.AfterFunc(ctx, device.Close)
 	sampler := sampling.New(d.Limit)
-	update := func(s *Summary) { s.Dropped, s.Weight = device.Dropped(), sampler.Weight() }
+	update := func(s *Summary) {
+		s.Dropped, s.Outages, s.Weight = device.Dropped(), device.Outages(), sampler.Weight()
+	}
 	go d.watch(ctx, sampler, func() { f.Update(update) })
 	defer f.Update(update)
-	return segments(device, f, func(s *pcap.Segment) {
-		if sampler.Keep(s) {
-			f.Segment(s)
-		}
-	})
+	return f.packets(device, sampler.Keep)
 }
 
 // watch adapts the number of connections to the load once a second, and then calls changed.

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -23,6 +24,8 @@ type Feed struct {
 	mu        sync.Mutex // for everything below, and for all calls of sinks
 	sinks     []sink
 	assembler *capture.Assembler // nil for a source of rows
+	decoder   pcap.Decoder
+	segment   pcap.Segment // of the last packet
 	rows      *row.Reader
 	event     Event
 	bodies    row.Bodies // of event
@@ -63,6 +66,8 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 		f.bodies = f.event.Body
 		f.assembler = capture.NewAssembler(o.Codec, f.exchange)
 		f.assembler.Keys, f.assembler.Ended, f.assembler.Failed = o.Keys, f.ended, f.refused
+		f.summary.Memory = cmp.Or(o.Memory, DefaultMemory)
+		f.assembler.Memory = f.summary.Memory
 	}
 	return f
 }
@@ -87,12 +92,31 @@ func (f *Feed) Update(change func(*Summary)) {
 func (f *Feed) Segment(s *pcap.Segment) {
 	f.mu.Lock()
 	if !f.closed {
-		if s.Time.After(f.summary.Now) {
-			f.summary.Now = s.Time
-		}
-		f.assembler.Add(s)
+		f.add(s)
 	}
 	f.mu.Unlock()
+}
+
+// Packet adds the TCP segment of a packet unless keep, which may be nil, rejects it.
+func (f *Feed) Packet(p *pcap.Packet, keep func(*pcap.Segment) bool) {
+	f.mu.Lock()
+	switch s := &f.segment; {
+	case f.closed || !f.decoder.Decode(p, s):
+	case !f.options.Ports.Match(s):
+		f.summary.OtherPorts++
+	case keep != nil && !keep(s):
+		f.summary.Unsampled++
+	default:
+		f.add(s)
+	}
+	f.mu.Unlock()
+}
+
+func (f *Feed) add(s *pcap.Segment) {
+	if s.Time.After(f.summary.Now) {
+		f.summary.Now = s.Time
+	}
+	f.assembler.Add(s)
 }
 
 // Event adds an event of a source without messages.
@@ -122,7 +146,7 @@ func (f *Feed) Idle() {
 func (f *Feed) summarize() *Summary {
 	s := f.summary
 	if f.assembler != nil {
-		s.Stats = f.assembler.Stats
+		s.Stats, s.Others, s.Packets = f.assembler.Stats, f.assembler.Unrecognized(), f.decoder.Counts()
 	}
 	if s.Present {
 		s.Now = time.Now()
@@ -229,7 +253,7 @@ func (f *Feed) learnAhead() bool {
 	rows := row.NewReader(f.options.Codec)
 	var last row.Row
 	a := capture.NewAssembler(f.options.Codec, func(x *capture.Exchange) { rows.Read(&last, x) })
-	a.Keys, a.Ended = f.options.Keys, rows.Forget
+	a.Keys, a.Ended, a.Memory = f.options.Keys, rows.Forget, f.summary.Memory
 	if !source.Reread(f, a.Add) {
 		return false
 	}

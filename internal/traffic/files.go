@@ -1,11 +1,14 @@
 package traffic
 
 import (
+	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"os"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/unpack"
 )
 
 // Stdin is the name of the standard input in Files.
@@ -13,11 +16,13 @@ const Stdin = "-"
 
 // Files is a Source of capture files, which are merged by time.
 type Files struct {
-	Names []string
-	// Open opens a file, or the standard input.
+	Names []string // of files, archives and folders
+	// Open opens the standard input, and returns the error for a missing file.
 	Open func(name string) (io.ReadCloser, error)
 	// Progress receives the number of bytes that were read. It may be nil.
 	Progress func(done int64)
+
+	set unpack.Set
 }
 
 // Info implements Source.
@@ -33,7 +38,7 @@ func (s *Files) Info() Info {
 func (s *Files) Read(ctx context.Context, f *Feed) error {
 	live := s.Info().Live
 	done := int64(0)
-	files, err := s.open(f, func(in io.Reader, b []byte) (int, error) {
+	read := func(in io.Reader, b []byte) (int, error) {
 		if live {
 			f.Idle()
 		} else if err := ctx.Err(); err != nil {
@@ -44,20 +49,63 @@ func (s *Files) Read(ctx context.Context, f *Feed) error {
 			s.Progress(done)
 		}
 		return n, err
-	})
+	}
+	s.set = unpack.Set{Wanted: isCapture}
+	defer s.set.Close()
+	if err := s.collect(read); err != nil {
+		return err
+	}
+	if live {
+		read = io.Reader.Read // the pipe itself is watched
+	}
+	files, err := s.open(f, read)
 	if err != nil {
 		return err
 	}
 	defer files.Close()
 	done = 0 // opening has read the beginning of each file
-	err = segments(files, f, f.Segment)
-	f.Update(func(s *Summary) { s.Dropped, s.Truncated, s.Format = files.Dropped, files.Truncated > 0, files.Format })
-	return err
+	update := func(all *Summary) {
+		all.Files, all.EmptyFiles, all.SkippedFiles, all.Text = len(s.set.Files), files.Empty, s.set.Skipped, files.Text
+		all.Dropped, all.Truncated, all.Format = files.Dropped, files.Truncated > 0, files.Format
+	}
+	defer f.Update(update)
+	return f.packets(files, nil)
+}
+
+// isCapture reports whether a file of a folder or an archive is a capture. One that is empty may be the
+// newest of tcpdump's.
+func isCapture(content *bufio.Reader) bool {
+	_, err := content.Peek(1)
+	return err != nil || pcap.Begins(content)
+}
+
+// collect finds the captures. The standard input is read with a function.
+func (s *Files) collect(read func(io.Reader, []byte) (int, error)) error {
+	for _, name := range s.Names {
+		var err error
+		if _, missing := os.Stat(name); name != Stdin && missing == nil {
+			err = s.set.Add(name)
+		} else if in, failed := s.Open(name); failed != nil {
+			err = failed
+		} else {
+			err = s.set.AddStream(s.Info().Name, watched{in, read})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if len(s.set.Files) > 0 {
+		return nil
+	}
+	if info, err := os.Stat(s.Names[0]); err == nil && info.IsDir() {
+		return fmt.Errorf("%s has no capture files; otherwise expected a folder with tables, found no folder exchanges", s.Names[0])
+	}
+	return fmt.Errorf("%s has no capture files", s.Info().Name)
 }
 
 // Reread implements Rereader.
 func (s *Files) Reread(f *Feed, add func(*pcap.Segment)) bool {
-	if info, err := os.Stat(s.Names[0]); err != nil || !info.Mode().IsRegular() || s.Info().Live { // a pipe can only be read once
+	if info, err := os.Stat(s.Names[0]); err != nil || !info.Mode().IsRegular() && !info.IsDir() || s.Info().Live { // a pipe can only be read once
 		return false
 	}
 	files, err := s.open(f, io.Reader.Read)
@@ -65,18 +113,27 @@ func (s *Files) Reread(f *Feed, add func(*pcap.Segment)) bool {
 		return false
 	}
 	defer files.Close()
-	_ = segments(files, f, add) // Read finds the same error
+	for segment, err := range pcap.Segments(files) {
+		if err != nil || f.Done() { // Read finds the same error
+			break
+		}
+		add(segment)
+	}
 	return true
 }
 
 // open opens the files. They are read with a function.
 func (s *Files) open(f *Feed, read func(io.Reader, []byte) (int, error)) (*pcap.Files, error) {
-	names, open := s.Names, s.Open
-	if info := s.Info(); info.Live {
-		names, open = []string{info.Name}, func(string) (io.ReadCloser, error) { return s.Open(Stdin) }
+	var names []string
+	byName := map[string]unpack.File{}
+	for i, file := range s.set.Files {
+		if _, ok := byName[file.Name]; ok { // archives can repeat a name
+			file.Name += fmt.Sprintf(" (file %d)", i+1)
+		}
+		names, byName[file.Name] = append(names, file.Name), file
 	}
 	files, err := pcap.OpenFiles(names, func(name string) (io.ReadCloser, error) {
-		in, err := open(name)
+		in, err := byName[name].Open()
 		return watched{in, read}, err
 	})
 	if err == nil {
@@ -94,15 +151,16 @@ type watched struct {
 // Read implements io.Reader.
 func (w watched) Read(b []byte) (int, error) { return w.read(w.ReadCloser, b) }
 
-// segments passes the segments of packets to add until the feed is done.
-func segments(packets pcap.Source, f *Feed, add func(*pcap.Segment)) error {
-	for segment, err := range pcap.Segments(packets) {
-		if err != nil {
+// packets adds the packets of a source until the feed is done. See Packet for keep.
+func (f *Feed) packets(source pcap.Source, keep func(*pcap.Segment) bool) error {
+	var p pcap.Packet
+	for !f.Done() {
+		if err := source.Next(&p); err == io.EOF {
+			break
+		} else if err != nil {
 			return err
 		}
-		if add(segment); f.Done() {
-			break
-		}
+		f.Packet(&p, keep)
 	}
 	return nil
 }
@@ -117,4 +175,4 @@ type Packets struct {
 func (s Packets) Info() Info { return Info{Name: s.Name, Provides: Everything} }
 
 // Read implements Source.
-func (s Packets) Read(_ context.Context, f *Feed) error { return segments(s.Source, f, f.Segment) }
+func (s Packets) Read(_ context.Context, f *Feed) error { return f.packets(s.Source, nil) }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/message"
@@ -20,10 +21,17 @@ type Options struct {
 	// Exchange and Conn select the exchange and the connection with these numbers, unless they
 	// are 0. The run ends after that exchange if no connection is selected.
 	Exchange, Conn int
+	// Ports limits the segments of packets to those from or to these ports, unless it is empty.
+	Ports pcap.Ports
+	// Memory is the number of bytes for incomplete messages; 0 means DefaultMemory.
+	Memory int
 	// Failed, if it is not nil, receives the error of a sink at once, and the other sinks
 	// continue. Otherwise the first error ends the run.
 	Failed func(error)
 }
+
+// DefaultMemory is enough for 250 responses of 1 MB at the same time.
+const DefaultMemory = 256 << 20
 
 // ErrReported is the error of Run if Options.Failed has received all errors.
 var ErrReported = errors.New("an output is incomplete")
@@ -105,7 +113,7 @@ func (f *Feed) close(err error) (*Summary, error) {
 	if f.assembler != nil {
 		f.assembler.Close()
 	}
-	f.closed = true
+	f.closed, f.summary.Ended = true, true
 	f.done.Store(true)
 	s := f.summarize()
 	s.Err = cmp.Or(err, f.filterErr)

@@ -2,7 +2,7 @@ package traffic
 
 import (
 	"context"
-	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -47,6 +47,18 @@ type Summary struct {
 	Format    int    // the highest pcap.Format of the files
 	Faults    int64  // exchanges whose request has a comment, as those with injected faults do
 	Weight    int64  // of the current events
+	Ended     bool   // the source and all connections have ended
+
+	// The figures for Account that Stats does not have.
+	Files, EmptyFiles     int
+	SkippedFiles          []string // of folders and archives
+	Text                  int64    // see pcap.Files
+	Packets               pcap.Counts
+	OtherPorts, Unsampled int64 // packets
+	Outages               int   // of the interface
+	Others                map[capture.Others]int64
+	Memory                int // see Options
+
 	// Now is the time of the traffic: that of the clock if it is Present, and else of its last packet.
 	Now time.Time
 	// Err is the reason why the source was not read to its end, or nil.
@@ -57,27 +69,15 @@ type Summary struct {
 func (s *Summary) Empty() bool { return s.Segments == 0 && s.Exchanges == 0 }
 
 // Notes returns sentences about what was read, and what was left out.
-func (s *Summary) Notes() (notes []string) {
-	if s.Truncated {
-		notes = append(notes, "the file ends inside a packet, as while it is being written")
+func (s *Summary) Notes() []string {
+	read := prose.Count(int(s.Exchanges), "exchange") + " on " + prose.Count(int(s.Kafka), "connection")
+	switch {
+	case s.Provides&Messages == 0:
+		read = prose.Count(int(s.Exchanges), "exchange") + " in the tables"
+	case s.Exchanges == 0 && s.Encrypted == 0:
+		read = "no Kafka requests in " + prose.CountOf(int(s.Segments), "TCP packet", "TCP packets")
 	}
-	if s.Format > pcap.Format {
-		notes = append(notes, fmt.Sprintf("a newer kscope wrote the file in version %d of its format; this one knows version %d, and reads only the packets", s.Format, pcap.Format))
-	}
-	if s.Dropped > 0 {
-		notes = append(notes, prose.CountOf(int(s.Dropped), "packet was", "packets were")+" not captured, because the system was too busy")
-	}
-	if s.Provides&Messages == 0 {
-		return append(notes, prose.Count(int(s.Exchanges), "exchange")+" in the tables")
-	}
-	if s.Exchanges == 0 && s.Encrypted == 0 {
-		return append(notes, "no Kafka requests in "+prose.CountOf(int(s.Segments), "TCP packet", "TCP packets"))
-	}
-	notes = append(notes, prose.Count(int(s.Exchanges), "exchange")+" on "+prose.Count(int(s.Kafka), "connection"))
-	if s.Encrypted > 0 {
-		notes = append(notes, prose.Count(int(s.Encrypted), "connection")+" with TLS could not be decrypted: --keylog needs a file with their secrets")
-	}
-	return notes
+	return append([]string{read}, s.Account().Notes()...)
 }
 
 // Coverage returns sentences about what figures of this traffic do not include.
@@ -90,6 +90,12 @@ func (s *Summary) Coverage() (lines []string) {
 	}
 	if s.Encrypted > 0 {
 		lines = append(lines, prose.Count(int(s.Encrypted), "connection")+" with TLS could not be decrypted")
+	}
+	a := s.Account()
+	for _, e := range slices.Concat(a.LeftOut, a.Remarks) {
+		if !e.Harmless && e.Reason != "missing" && e.Reason != "encrypted" { // those are above
+			lines = append(lines, e.Text)
+		}
 	}
 	return lines
 }

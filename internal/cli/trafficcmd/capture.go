@@ -21,7 +21,8 @@ type captureFlags struct {
 
 // captureHelp describes the command capture.
 const captureHelp = `Capture lists the requests in a capture file with their responses. FILE is a
-pcap or pcapng file, also compressed with gzip or zstd, or - for stdin. On Linux,
+pcap or pcapng file, also compressed, a zip or tar archive or a folder of such
+files, or - for stdin. The last notes say what was left out. On Linux,
 -i captures from a network interface until Ctrl-C. Kafka is recognized on any
 port. Several files are merged by time, and a folder of -o parquet is listed too.
 

@@ -3,6 +3,7 @@ package trafficcmd
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -28,6 +29,7 @@ type pipeline struct {
 	release catalog.Release // that clients are compared with
 
 	brief       bool // print no notes about the source if events were selected
+	accountJSON bool // print the account as JSON instead of notes
 	lists       bool // exchanges are listed on stdout
 	writesFiles bool // so that the run goes on without stdout
 
@@ -144,7 +146,9 @@ func (p *pipeline) run(ctx context.Context) (*traffic.Summary, error) {
 
 // notes prints what was read and written, unless the source could not be read at all.
 func (p *pipeline) notes(s *traffic.Summary, err error) {
-	if (err == nil || !s.Empty()) && (!p.brief || s.Selected == 0) {
+	if p.accountJSON {
+		_ = json.NewEncoder(p.app.Err).Encode(map[string]any{"account": s.Account()}) // like a note
+	} else if (err == nil || !s.Empty()) && (!p.brief || s.Selected == 0) {
 		for _, text := range s.Notes() {
 			p.app.Note("%s", text)
 		}
@@ -183,8 +187,12 @@ func Read(ctx context.Context, e *env.Env, file string, to traffic.Sink) error {
 		return err
 	}
 	p.add(to)
-	if err = p.open(); err == nil {
-		_, err = p.read(ctx)
+	if err = p.open(); err != nil {
+		return err
+	}
+	s, err := p.read(ctx)
+	for _, text := range s.Account().Notes() {
+		e.Note("%s: %s", file, text)
 	}
 	return err
 }

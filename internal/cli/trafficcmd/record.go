@@ -107,7 +107,7 @@ func (p *pipeline) record(name string, o recording.Options, others ...string) er
 // reads reports whether a file is an input of the pipeline or one of others, under any name.
 func (p *pipeline) reads(name string, others []string) bool {
 	output, err := os.Stat(name)
-	return err == nil && slices.ContainsFunc(slices.Concat(p.files, others, []string{p.keyLog}), func(input string) bool {
+	return err == nil && slices.ContainsFunc(slices.Concat(withMembers(p.files), others, []string{p.keyLog}), func(input string) bool {
 		info, err := os.Stat(input)
 		if input == traffic.Stdin {
 			info, err = p.app.In.Stat()

@@ -46,5 +46,6 @@ kscope capture before you share it.`,
 		},
 	}
 	cmd.Flags().StringVar(&flags.keyLog, "keylog", "", keyLogUsage)
+	flags.addReading(cmd)
 	return cmd
 }

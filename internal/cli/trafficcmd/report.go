@@ -53,7 +53,7 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 	}
 	all := report.Findings()
 	if len(all) == 0 && s.Exchanges > 0 && output != "json" {
-		a.Note("no problems found")
+		a.Note("%s", verdict(s))
 	}
 	found := a.Findings(all, output)
 	if s.Provides&traffic.Messages == 0 {
@@ -62,4 +62,12 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 		a.Note("to see an exchange: kscope capture %s --exchange %d", strings.Join(p.files, " "), all[0].Exchanges[0])
 	}
 	return cmp.Or(err, found)
+}
+
+// verdict returns the note for a report without findings. It says "no problems" only if everything was checked.
+func verdict(s *traffic.Summary) string {
+	if s.Err != nil || !s.Account().Complete() {
+		return "the part that could be read has no findings; the rest was not checked"
+	}
+	return "no problems found"
 }

@@ -3,21 +3,30 @@ package trafficcmd
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"math"
 	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/table"
 )
 
 // sourceFlags are the flags of all commands that read captured traffic.
 type sourceFlags struct {
-	keyLog string
-	iface  string
-	limit  float64 // percent of a processor
+	keyLog  string
+	iface   string
+	limit   float64 // percent of a processor
+	ports   string
+	memory  int // MiB
+	account string
 }
 
 // keyLogUsage is the help of --keylog.
@@ -27,6 +36,34 @@ func (f *sourceFlags) add(a *app, cmd *cobra.Command) {
 	cmd.Flags().StringVarP(&f.iface, "interface", "i", "", "capture from a network interface such as `eth0`, or from any, instead of a file")
 	cmd.Flags().StringVar(&f.keyLog, "keylog", "", keyLogUsage)
 	cmd.Flags().BoolVarP(&a.Quiet, "quiet", "q", false, "print no notes")
+	f.addReading(cmd)
+}
+
+// addReading adds the flags about reading packets.
+func (f *sourceFlags) addReading(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.ports, "port", "", "read only TCP packets from or to these `ports`, such as 9092,19092-19094")
+	cmd.Flags().IntVar(&f.memory, "max-memory", traffic.DefaultMemory>>20, "`MiB` for messages that are incomplete or wait for a response; beyond it, they are truncated")
+	cmd.Flags().StringVar(&f.account, "account", "text", "`format` of the last notes, about what was read and left out: text, or json for one line on stderr")
+	env.Complete(cmd, "account", []string{"text", "json"})
+}
+
+// configure sets the options that addReading has the flags for.
+func (f *sourceFlags) configure(p *pipeline) (err error) {
+	const most = min(math.MaxInt>>20, 1<<20)
+	if f.memory < 0 || f.memory > most {
+		return fmt.Errorf("--max-memory: expected up to %d MiB, found %d", most, f.memory)
+	}
+	if f.account != "" && f.account != "text" && f.account != "json" {
+		return fmt.Errorf("--account: expected text or json, found %q", f.account)
+	}
+	p.options.Memory, p.accountJSON = f.memory<<20, f.account == "json"
+	if f.ports == "" {
+		return nil
+	}
+	if p.options.Ports, err = pcap.ParsePorts(f.ports); err != nil {
+		return fmt.Errorf("--port: %w", err)
+	}
+	return nil
 }
 
 // pipeline returns a pipeline for the source in args, and the filter after it if there is one.
@@ -52,10 +89,15 @@ func (a *app) pipeline(args []string, f *sourceFlags) (*pipeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	switch info, err := os.Stat(files[0]); {
+	if err := f.configure(p); err != nil {
+		return nil, err
+	}
+	switch {
 	case f.iface != "":
 		p.source = &traffic.Device{Name: f.iface, Limit: f.limit / 100}
-	case err == nil && info.IsDir():
+	case slices.ContainsFunc(files, table.IsFolder) && (len(files) > 1 || f.ports != ""):
+		return nil, errors.New("a folder with tables cannot be read with other files, or with --port")
+	case table.IsFolder(files[0]):
 		p.source = &table.Folder{Dir: files[0], Catalog: p.options.Codec.Catalog}
 	default:
 		p.source, p.files = a.files(p, files), files
@@ -76,6 +118,19 @@ func (a *app) files(p *pipeline, names []string) traffic.Source {
 	return &traffic.Files{Names: names, Open: a.Open, Progress: bar.At}
 }
 
+// withMembers returns the names of files, and of those in the folders among them.
+func withMembers(names []string) []string {
+	all := slices.Clone(names)
+	for _, name := range names {
+		// Reading the source reports the errors.
+		_ = fs.WalkDir(os.DirFS(name), ".", func(member string, _ fs.DirEntry, _ error) error {
+			all = append(all, filepath.Join(name, member))
+			return nil
+		})
+	}
+	return all
+}
+
 // splitFiles returns the files at the beginning of args, of which there is at least one.
 func splitFiles(args []string) (files, rest []string, err error) {
 	n := 1
@@ -85,7 +140,7 @@ func splitFiles(args []string) (files, rest []string, err error) {
 		}
 	}
 	for _, name := range args[:n] {
-		if info, err := os.Stat(name); n > 1 && (name == traffic.Stdin || err == nil && !info.Mode().IsRegular()) {
+		if info, err := os.Stat(name); n > 1 && (name == traffic.Stdin || err == nil && !info.Mode().IsRegular() && !info.IsDir()) {
 			return nil, nil, fmt.Errorf("%s: only regular files can be read together", name)
 		}
 	}
@@ -93,4 +148,4 @@ func splitFiles(args []string) (files, rest []string, err error) {
 }
 
 // captureName matches names of captures, so that a missing file is not reported as an invalid filter.
-var captureName = regexp.MustCompile(`^[^"' ]*\.p?cap(ng)?\d*(\.gz|\.zst)?$`)
+var captureName = regexp.MustCompile(`^[^"' ]*\.(p?cap(ng)?\d*|zip|tar|tgz)(\.(gz|zst|xz|bz2|lz4))?$`)

@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic/row"
 )
 
@@ -157,8 +157,5 @@ func (s *Store) update(l *selected) update {
 
 // notes describes what the source lacks.
 func (s *Store) notes() string {
-	if s.seen.Encrypted == 0 {
-		return ""
-	}
-	return prose.Count(int(s.seen.Encrypted), "connection") + " with TLS could not be decrypted: --keylog needs a file with their secrets"
+	return strings.Join(s.seen.Account().Gaps(), "; ")
 }

@@ -16,12 +16,20 @@ import (
 // because they take milliseconds. Later responses are only compared with what was found.
 const maxSearches = 16
 
+// maxAllSearches bounds them for all connections. One more is allowed for each searchEvery responses.
+const (
+	maxAllSearches = 8 * maxSearches
+	searchEvery    = 256
+)
+
 // orphans infers the types of responses whose requests were not captured.
 type orphans struct {
 	secret []message.RequestHead // of the responses that can have secrets; see harmless
 	codec  *message.Codec
 	all    *explain.Explainer // created on first use
 	tape   tape.Tape
+
+	searches, responses int
 }
 
 // typesOf are the types of responses that a connection has had.
@@ -37,7 +45,7 @@ func (o *orphans) infer(t *typesOf, m *exchange.Message) *message.RequestHead {
 		return nil
 	}
 	id := int32(binary.BigEndian.Uint32(m.Frame[frame.SizeLen:]))
-	if t.searches == maxSearches {
+	if o.responses++; t.searches == maxSearches || o.searches >= maxAllSearches+o.responses/searchEvery {
 		var found *message.RequestHead
 		for _, h := range t.known {
 			if h.CorrelationID = id; o.fits(h, m.Frame) {
@@ -50,6 +58,7 @@ func (o *orphans) infer(t *typesOf, m *exchange.Message) *message.RequestHead {
 		return found
 	}
 	t.searches++
+	o.searches++
 	if o.all == nil {
 		o.all = explain.New(o.codec)
 	}

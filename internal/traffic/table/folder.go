@@ -3,6 +3,8 @@ package table
 import (
 	"cmp"
 	"context"
+	"os"
+	"path/filepath"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/traffic"
@@ -13,6 +15,12 @@ import (
 type Folder struct {
 	Dir     string
 	Catalog *catalog.Catalog
+}
+
+// IsFolder reports whether a folder has tables.
+func IsFolder(dir string) bool {
+	info, err := os.Stat(filepath.Join(dir, exchangesTable))
+	return err == nil && info.IsDir()
 }
 
 // Info implements traffic.Source.

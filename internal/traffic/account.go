@@ -1,0 +1,190 @@
+package traffic
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/account"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic/row"
+)
+
+// Account returns what was read, and what was left out. Connections that are still open and not known
+// to be Kafka's are in no total.
+func (s *Summary) Account() *account.Account {
+	a := &account.Account{}
+	if s.Provides&Messages != 0 {
+		s.accountFiles(a)
+		s.accountPackets(a)
+		s.accountConnections(a)
+		s.accountBytes(a)
+	}
+	return a
+}
+
+// entry returns an entry whose text is a count, its noun and the rest of a sentence. In the rest, "[was|were]"
+// stands for the singular and the plural.
+func entry(unit account.Unit, n int64, reason, rest string) account.Entry {
+	if before, after, ok := strings.Cut(rest, "["); ok {
+		forms, after, _ := strings.Cut(after, "]")
+		one, many, _ := strings.Cut(forms, "|")
+		if n != 1 {
+			one = many
+		}
+		rest = before + one + after
+	}
+	return account.Entry{Unit: unit, Count: n, Reason: reason, Text: prose.Count(int(n), strings.TrimSuffix(string(unit), "s")) + " " + rest}
+}
+
+func harmless(e account.Entry) account.Entry {
+	e.Harmless = true
+	return e
+}
+
+// some lists the first few of many words.
+func some(words []string) string {
+	const most = 5
+	if len(words) > most {
+		words = append(words[:most-1:most-1], prose.Number(len(words)-most+1)+" more")
+	}
+	return prose.List(words)
+}
+
+// captureName matches the names of files that their owner takes for captures. macOS adds those with "._".
+var captureName = regexp.MustCompile(`(?i)^(?:[^.]|\.[^_]).*\.(?:p?cap|etl|dmp)`)
+
+func (s *Summary) accountFiles(a *account.Account) {
+	if s.Files == 0 {
+		return
+	}
+	a.Count(account.Files, int64(s.Files+len(s.SkippedFiles)), int64(s.Files-s.EmptyFiles))
+	a.Leave(harmless(entry(account.Files, int64(s.EmptyFiles), "empty", "[is|are] empty")))
+	var damaged, others []string
+	for _, name := range s.SkippedFiles {
+		if captureName.MatchString(path.Base(name)) {
+			damaged = append(damaged, strconv.Quote(name))
+		} else {
+			others = append(others, strconv.Quote(name))
+		}
+	}
+	a.Leave(entry(account.Files, int64(len(damaged)), "unknown format", "[is|are] in no known format of captures: "+some(damaged)))
+	a.Leave(harmless(entry(account.Files, int64(len(others)), "no capture", "[is not a capture|are not captures]: "+some(others))))
+	a.Remark(harmless(entry(account.Bytes, s.Text, "text", "of text around the packets, such as messages of tcpdump, [was|were] skipped")))
+	if s.Truncated {
+		a.Remark(account.Entry{Unit: account.Files, Count: 1, Reason: "truncated", Harmless: true, Text: "the file ends inside a packet, as while it is being written"})
+	}
+	if s.Format > pcap.Format {
+		text := fmt.Sprintf("a newer kscope wrote the file in version %d of its format; this one knows version %d, and reads only the packets", s.Format, pcap.Format)
+		a.Remark(account.Entry{Unit: account.Files, Count: 1, Reason: "newer format", Text: text})
+	}
+}
+
+func (s *Summary) accountPackets(a *account.Account) {
+	if p := &s.Packets; p.Packets > 0 {
+		a.Count(account.Packets, p.Packets, p.Used-s.OtherPorts-s.Unsampled)
+	}
+	var others []string
+	notTCP := int64(0)
+	for _, skip := range slices.Sorted(maps.Keys(s.Packets.Skipped)) {
+		if n := s.Packets.Skipped[skip]; skip.MayHideTCP() {
+			a.Leave(entry(account.Packets, n, string(skip), "[was|were] not read: "+string(skip)))
+		} else {
+			notTCP, others = notTCP+n, append(others, string(skip))
+		}
+	}
+	a.Leave(harmless(entry(account.Packets, notTCP, "not TCP", "[is|are] not TCP: "+prose.List(others))))
+	a.Leave(harmless(entry(account.Packets, s.OtherPorts, "other ports", "[has|have] other ports than --port")))
+	a.Leave(entry(account.Packets, s.Unsampled, "sampling", "[was|were] left out to stay within --cpu-limit"))
+	a.Remark(entry(account.Packets, int64(s.Dropped), "dropped", "[was|were] not captured, because the system was too busy"))
+	a.Remark(harmless(entry(account.Packets, s.Repeated, "repeated", "[was|were] captured twice or retransmitted; the bytes count once")))
+	a.Remark(account.Entry{
+		Unit: account.Packets, Count: int64(s.Outages), Reason: "interface down", Harmless: true,
+		Text: "the interface went down " + prose.Count(s.Outages, "time"),
+	})
+}
+
+func (s *Summary) accountConnections(a *account.Account) {
+	const unit = account.Connections
+	st := &s.Stats
+	seen := st.Connections
+	if !s.Ended {
+		seen = st.Kafka + st.Encrypted + st.FailedTLS + st.Unrecognized + st.Empty + st.Unopened + st.Copies
+	}
+	a.Count(unit, seen, st.Kafka)
+	a.Leave(entry(unit, st.Encrypted, "encrypted", "with TLS could not be decrypted: --keylog needs a file with their secrets"))
+	a.Leave(harmless(entry(unit, st.FailedTLS, "TLS failed", "failed in the TLS handshake")))
+	a.Leave(harmless(entry(unit, st.Empty, "empty", "had no data")))
+	a.Leave(harmless(entry(unit, st.Unopened, "not opened", "[was|were] refused or got no response")))
+	a.Leave(harmless(entry(unit, st.Copies, "copy", "[was a copy|were copies] from address translation or another machine; the exchanges count once")))
+	s.accountOthers(a)
+	a.Remark(harmless(entry(unit, st.Partial, "late start", "began before the capture")))
+	a.Remark(account.Entry{
+		Unit: unit, Count: st.OneWay, Reason: "only requests",
+		Text: "only requests were captured on " + prose.Count(int(st.OneWay), "connection") + ", so they look lost; capture both directions, as with \"port\" instead of \"dst port\"",
+	})
+	a.Remark(entry(unit, st.HalfSecret, "missing secret", "[was|were] decrypted only in part, because the key log lacks a secret"))
+	a.Remark(harmless(entry(unit, st.Forwarded, "forwarded", "[has|have] the same exchanges as another one, as with a sidecar or a proxy on the machine; "+
+		"these count twice unless a filter selects one address")))
+	a.Remark(entry(unit, st.Evicted, "too many connections", "[was|were] ended early, because more than 100,000 were open"))
+}
+
+// accountOthers adds the connections that were not recognized: those of brokers for each port, and the
+// others together.
+func (s *Summary) accountOthers(a *account.Account) {
+	why := map[capture.Cause]string{
+		capture.OtherProtocol: "the first bytes are not a Kafka request",
+		capture.LateStart:     "the capture has neither the beginning nor a request",
+		capture.LateTLS:       "the capture lacks the handshake of TLS",
+		capture.OnlyResponses: "only responses were captured",
+	}
+	kinds := slices.SortedFunc(maps.Keys(s.Others), func(x, y capture.Others) int {
+		return cmp.Or(cmp.Compare(x.Port, y.Port), cmp.Compare(x.Cause, y.Cause))
+	})
+	var ports []string
+	rest := int64(0)
+	for _, k := range kinds {
+		n, port := s.Others[k], strconv.Itoa(int(k.Port))
+		if k.Port != 0 && (k.Broker || k.Cause == capture.OnlyResponses) {
+			e := entry(account.Connections, n, string(k.Cause), "on port "+port+" [was|were] not recognized: "+why[k.Cause])
+			a.Leave(e)
+		} else if rest += n; k.Port != 0 {
+			ports = append(ports, port)
+		}
+	}
+	where := "on port "
+	if ports = slices.Compact(ports); len(ports) > 1 {
+		where = "on ports "
+	}
+	e := entry(account.Connections, rest, "other ports", where+some(ports)+" [was|were] not recognized as Kafka's")
+	e.Harmless = s.Kafka > 0 // otherwise a broker is probably among them
+	a.Leave(e)
+}
+
+func (s *Summary) accountBytes(a *account.Account) {
+	all := s.Bytes + s.Lost + s.Unused
+	a.Count(account.Bytes, all, s.Bytes)
+	why := "packets were not captured"
+	if s.Packets.Snap > 0 {
+		why = fmt.Sprintf("the capture has %d bytes of each packet, and the rest was not captured", s.Packets.Snap)
+	}
+	a.Leave(account.Entry{
+		Unit: account.Bytes, Count: s.Lost, Reason: "missing",
+		Text: prose.Percent(s.Lost, all) + " of the bytes are missing: " + why,
+	})
+	a.Leave(account.Entry{
+		Unit: account.Bytes, Count: s.Unused, Reason: "incomplete messages",
+		Text: row.SizeText(s.Unused) + " of Kafka connections belong to no complete exchange",
+		// A capture begins and ends somewhere. Other reasons have their own entries.
+		Harmless: s.Unused < s.Bytes,
+	})
+	a.Remark(entry(account.Messages, s.Cut, "memory limit", "[was|were] truncated, because incomplete messages exceeded the limit of "+
+		strconv.Itoa(s.Memory>>20)+" MiB; --max-memory raises it"))
+}
