@@ -27,6 +27,12 @@ func (m *Map[K, V]) Get(key K) *V {
 	return m.last
 }
 
+// Peek is like Get, but does not count as a use.
+func (m *Map[K, V]) Peek(key K) *V {
+	v, _ := m.lru.Peek(key)
+	return v
+}
+
 // At returns the value of a key. If there is none, it adds the zero value.
 func (m *Map[K, V]) At(key K) (v *V, added bool) {
 	if v = m.Get(key); v != nil {

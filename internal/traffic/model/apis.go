@@ -1,0 +1,65 @@
+package model
+
+// api is what the model does with the exchanges of an API. It finds fields by their names, which
+// are the same in all versions that have them.
+type api struct {
+	read         func(*Cluster, *exchange) // nil if the row has everything
+	betweenNodes bool                      // only brokers and controllers send it
+	setUp        bool                      // brokers respond to it before the authentication
+	work         bool                      // it goes to a leader or coordinator, not to any broker
+	used         *Evidence
+}
+
+func newAPIs() map[string]*api {
+	all := map[string]*api{
+		"ApiVersions":      {read: (*Cluster).apiVersions, setUp: true},
+		"SaslHandshake":    {read: (*Cluster).saslHandshake, setUp: true},
+		"SaslAuthenticate": {setUp: true},
+		"SASL token":       {setUp: true},
+
+		"Metadata":        {read: (*Cluster).metadata},
+		"FindCoordinator": {read: (*Cluster).findCoordinator},
+		"InitProducerId":  {read: (*Cluster).initProducer},
+
+		"Produce":            {read: (*Cluster).produce, work: true},
+		"AddPartitionsToTxn": {read: (*Cluster).transact, work: true},
+		"AddOffsetsToTxn":    {read: (*Cluster).transact, work: true},
+		"EndTxn":             {read: (*Cluster).transact, work: true},
+
+		"Fetch":            {read: (*Cluster).fetch, work: true},
+		"ShareFetch":       {read: (*Cluster).share, work: true},
+		"ShareAcknowledge": {read: (*Cluster).share, work: true},
+		"ListOffsets":      {read: (*Cluster).listOffsets, work: true},
+		"OffsetFetch":      {read: (*Cluster).offsetFetch, work: true},
+		"OffsetCommit":     {read: (*Cluster).offsetCommit, work: true},
+		"TxnOffsetCommit":  {read: (*Cluster).offsetCommit, work: true},
+
+		"JoinGroup":              {read: (*Cluster).joinGroup, work: true},
+		"SyncGroup":              {read: (*Cluster).syncGroup, work: true},
+		"Heartbeat":              {read: (*Cluster).heartbeat, work: true},
+		"LeaveGroup":             {read: (*Cluster).leaveGroup, work: true},
+		"ConsumerGroupHeartbeat": {read: (*Cluster).groupHeartbeat, work: true},
+		"ShareGroupHeartbeat":    {read: (*Cluster).groupHeartbeat, work: true},
+		"StreamsGroupHeartbeat":  {read: (*Cluster).groupHeartbeat, work: true},
+
+		"Vote":             {read: (*Cluster).vote, betweenNodes: true},
+		"BeginQuorumEpoch": {read: (*Cluster).beginEpoch, betweenNodes: true},
+		"EndQuorumEpoch":   {read: (*Cluster).endEpoch, betweenNodes: true},
+		"BrokerHeartbeat":  {read: (*Cluster).brokerHeartbeat, betweenNodes: true},
+		"AlterPartition":   {read: (*Cluster).alterPartition, betweenNodes: true},
+	}
+	for _, name := range []string{
+		"FetchSnapshot", "UpdateRaftVoter", "BrokerRegistration", "ControllerRegistration", "AllocateProducerIds", "AssignReplicasToDirs",
+		"Envelope", "LeaderAndIsr", "StopReplica", "UpdateMetadata", "ControlledShutdown", "WriteTxnMarkers", "InitializeShareGroupState",
+		"ReadShareGroupState", "WriteShareGroupState", "DeleteShareGroupState", "ReadShareGroupStateSummary",
+	} {
+		all[name] = &api{betweenNodes: true}
+	}
+	return all
+}
+
+// IsEssential reports whether producers or consumers cannot work if requests of an API fail.
+func (c *Cluster) IsEssential(name string) bool {
+	a := c.apis[name]
+	return a != nil && !a.betweenNodes && name != "LeaveGroup"
+}

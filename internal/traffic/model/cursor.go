@@ -1,0 +1,185 @@
+package model
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/tape"
+)
+
+// Cursor is how far a group, or a consumer without a known group, has read a partition.
+type Cursor struct {
+	Group     *Group // nil for a single connection
+	Partition *Partition
+	Client    *Client // that fetched or committed last; nil if there is none
+	Owner     *Member // nil if unknown
+
+	Committed Value[int64] // negative if the group has no offset
+	// Moved is when Committed got its value, as far as the traffic shows it.
+	Moved   time.Time
+	Commits Evidence // that changed the offset
+	Singles int64    // how many of them added a single record
+
+	Position  Value[int64] // the offset of the last Fetch
+	Delivered Value[int64] // the offset after the last records that it got
+	Repeat    Repeat
+	Reset     Reset
+	// StartedAtEnd is the offset at which it began, if that was the end and it had no offset.
+	StartedAtEnd Value[int64]
+
+	history series[Sample]
+}
+
+// Repeat is an offset that a consumer went back to.
+type Repeat struct {
+	Offset   int64
+	Evidence               // the responses that began there
+	Conns    int           // on how many connections in a row
+	Format   format.Format // of the value at the offset
+	HasValue bool
+	conn     int
+}
+
+// Reset is a position that was outside of the log.
+type Reset struct {
+	Evidence
+	From int64
+	To   Value[int64] // where the consumer continued
+}
+
+// Sample is the progress of a group at a time.
+type Sample struct {
+	At             time.Time
+	Committed, End int64
+}
+
+func (s Sample) time() time.Time { return s.At }
+
+// Lag returns the number of offsets from the committed one to the end.
+func (s Sample) Lag() int64 { return max(s.End-s.Committed, 0) }
+
+// History returns the progress at the times at which the committed offset was seen. Long
+// histories have only some of them.
+func (u *Cursor) History() []Sample { return u.history.points }
+
+// Lag returns the records between the committed offset and the high watermark, as Kafka's tools
+// count them. If one of both is unknown, ok is false.
+func (u *Cursor) Lag() (records int64, ok bool) {
+	end := u.Partition.End
+	return max(end.V-u.Committed.V, 0), end.Known() && u.Committed.Known() && u.Committed.V >= 0
+}
+
+// LagTime returns for how long the record at the committed offset has waited; see Partition.Age.
+func (u *Cursor) LagTime(now time.Time) (age time.Duration, exact bool) {
+	if lag, ok := u.Lag(); !ok || lag == 0 {
+		return 0, ok
+	}
+	return u.Partition.Age(u.Committed.V, now)
+}
+
+// cursorKey has a group or the number of a connection.
+type cursorKey struct {
+	group     *Group
+	conn      int
+	partition *Partition
+}
+
+func (c *Cluster) cursor(key cursorKey) *Cursor {
+	u, added := c.cursors.At(key)
+	if added {
+		u.Group, u.Partition = key.group, key.partition
+	}
+	return u
+}
+
+// cursorFor returns the cursor that a Fetch of a partition moves.
+func (c *Cluster) cursorFor(x *exchange, p *Partition) *Cursor {
+	var found *Cursor
+	for _, g := range x.client.groups {
+		if u := c.cursors.Get(cursorKey{group: g, partition: p}); u != nil {
+			if found != nil {
+				return c.cursor(cursorKey{conn: x.Conn, partition: p})
+			}
+			found = u
+		}
+	}
+	if found == nil {
+		return c.cursor(cursorKey{conn: x.Conn, partition: p})
+	}
+	return found
+}
+
+// commits sets the committed offset.
+func (u *Cursor) commits(offset int64, s Seen) {
+	if !u.Committed.Known() || offset != u.Committed.V {
+		u.Moved = s.At
+	}
+	u.Committed = Value[int64]{offset, s}
+	if end := u.Partition.End; end.Known() && offset >= 0 {
+		u.history.add(Sample{s.At, offset, max(end.V, offset)})
+	}
+	if offset > u.Repeat.Offset {
+		u.Repeat = Repeat{}
+	}
+}
+
+func (c *Cluster) offsetCommit(x *exchange) {
+	g := c.groupIn(x)
+	if g == nil {
+		return
+	}
+	if x.API == "TxnOffsetCommit" {
+		c.transact(x)
+	}
+	c.hears(x, g)
+	request, response := x.Message(false), x.Message(true)
+	for i := range response.Partitions {
+		if r := &response.Partitions[i]; r.Error == 0 {
+			c.partitionIn(x, response, r).replyTo = x.Number
+		}
+	}
+	for i := range request.Partitions {
+		sent := &request.Partitions[i]
+		p := c.partitionIn(x, request, sent)
+		u := c.cursor(cursorKey{group: g, partition: p})
+		if u.Client = x.client; p.replyTo != x.Number || sent.Offset < 0 {
+			continue
+		}
+		if sent.Offset != u.Committed.V {
+			u.Commits.Add(x.Seen, 1)
+		}
+		if sent.Offset == u.Committed.V+1 {
+			u.Singles++
+		}
+		u.commits(sent.Offset, x.Seen)
+	}
+}
+
+func (c *Cluster) offsetFetch(x *exchange) {
+	body := x.response()
+	if groups := body.Get("Groups"); groups.Exists() {
+		for g := range groups.Elements() {
+			c.committed(x, g.Get("GroupId").Text(), g)
+		}
+	} else if len(x.Group) == 1 {
+		c.committed(x, x.Group[0], body)
+	}
+}
+
+// committed reads the offsets of a group in a response to OffsetFetch.
+func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
+	if v.Get("ErrorCode").Int() != 0 {
+		return
+	}
+	g := c.group(name)
+	x.client.joins(g)
+	for t := range v.Get("Topics").Elements() {
+		topic := x.topicName(t)
+		for part := range t.Get("Partitions").Elements() {
+			if code := part.Get("ErrorCode"); code.Exists() && code.Int() == 0 {
+				p := c.partition(topic, int32(part.Get("PartitionIndex").Int()))
+				c.cursor(cursorKey{group: g, partition: p}).commits(part.Get("CommittedOffset").Int(), x.Seen)
+			}
+		}
+	}
+}

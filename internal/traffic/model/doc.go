@@ -1,0 +1,26 @@
+// Package model keeps the state of a cluster and its clients, as far as traffic shows it.
+//
+//	Partition    leader, replicas in sync, log start, high watermark, last stable offset
+//	Topic        its partitions, and a sample of its keys and values
+//	Group        members of all protocols, their assignments, and each rebalance
+//	Cursor       how far a group or a single consumer has read a partition, and its lag
+//	Transaction  who holds a transactional id, and since when a transaction is open
+//	Client       what a program has sent, and which errors it got
+//	Node         where a broker or controller is, and when it was absent
+//	Quorum       the leader of the controllers, and each election
+//
+// The model has no opinions and no texts: package rules asks it. A [Value] has the exchange that
+// showed it last, and is unknown if there is none. Nothing is assumed about the time before the
+// first exchange, so traffic can begin anywhere.
+//
+// # Clients and groups
+//
+// Kafka has no identity for a process. A [Client] is a client id on a host, which several
+// processes can share. A Fetch does not name its group either: it counts for the group in which
+// its client has used the partition, and for its connection alone if there is none or several.
+//
+// # Memory
+//
+// Each kind of state has a limit, above which the entries that were unused for longest are
+// evicted. [Cluster.Evicted] reports that. Histories keep their last entries.
+package model

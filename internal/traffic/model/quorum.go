@@ -1,0 +1,160 @@
+package model
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/tape"
+)
+
+// Quorum is the state of the controllers.
+type Quorum struct {
+	Leader    Value[int32] // Seen is its last sign of life
+	Epoch     int32
+	Elections []*Election // the last ones
+}
+
+// Election is the time from the first request for votes, or the resignation of a leader, to the
+// next leader.
+type Election struct {
+	Period
+	// Before is the leader before it, with its last sign of life. Resigned reports that it said so.
+	Before   Value[int32]
+	Resigned bool
+	// Winner is the next leader, of Epoch. It is unknown while the election lasts. If the epoch is
+	// the one before, the other voters have refused to replace their leader.
+	Winner Value[int32]
+	Epoch  int32
+	Stayed bool
+	Steps  []Step // the first ones
+}
+
+// Step is a request of an election.
+type Step struct {
+	Seen
+	API      string // Vote, BeginQuorumEpoch or EndQuorumEpoch
+	Version  int
+	PreVote  bool
+	From, To int32 // To is negative if it is unknown
+	Epoch    int32
+	Answered time.Time // zero without a response
+	Granted  bool      // of a vote
+	Error    string
+}
+
+// current returns the election that has not ended, or nil.
+func (q *Quorum) current() *Election {
+	if n := len(q.Elections); n > 0 && q.Elections[n-1].To.IsZero() {
+		return q.Elections[n-1]
+	}
+	return nil
+}
+
+// begin returns the current election, which it begins if there is none.
+func (q *Quorum) begin(at time.Time) *Election {
+	if q.current() == nil {
+		q.Elections = keepLast(q.Elections, &Election{Period: Period{From: at}, Before: q.Leader}, maxHistory)
+	}
+	return q.current()
+}
+
+// leads adds a sign of life of a leader.
+func (q *Quorum) leads(leader, epoch int32, s Seen) {
+	e := q.current()
+	switch {
+	case leader < 0 || epoch < q.Epoch:
+		return
+	case epoch > q.Epoch && (e != nil || q.Leader.Known()):
+		e = q.begin(s.At) // the capture can lack the votes
+	case e == nil || e.Resigned || s.At.Sub(e.From) < pause:
+		if q.Epoch = epoch; e == nil {
+			q.Leader = Value[int32]{leader, s}
+		}
+		return
+	default:
+		e.Stayed = true
+	}
+	q.Leader, q.Epoch = Value[int32]{leader, s}, epoch
+	e.To, e.Winner, e.Epoch = s.At, q.Leader, epoch
+}
+
+// only returns the partition in a message of the quorum, which has exactly one.
+func only(body tape.Value) tape.Value {
+	return firstOf(body, "Topics", "Responses").Index(0).Get("Partitions").Index(0)
+}
+
+// step returns the step of an exchange, and notes which controllers take part.
+func (c *Cluster) step(x *exchange, from, epoch int64) Step {
+	s := Step{Seen: Seen{x.Event.At, x.Number}, API: x.API, Version: x.Version, From: int32(from), To: -1, Epoch: int32(epoch)}
+	sender := c.node(from)
+	sender.IsController = true
+	for v := range x.request().Get("LeaderEndpoints").Elements() {
+		sender.Addrs = remember(sender.Addrs, address(v))
+	}
+	e := x.conn.Endpoint
+	if id := x.request().Get("VoterId"); id.Exists() && id.Int() >= 0 {
+		e.Node = c.node(id.Int())
+		e.Node.IsController = true
+	}
+	if e.Node != nil {
+		s.To = e.Node.ID
+	}
+	if x.answered() {
+		s.Answered = x.Seen.At
+	}
+	if len(x.Error) > 0 {
+		s.Error = x.Error[0]
+	}
+	return s
+}
+
+// add adds a step to the current election, or to the last one if it belongs to that. Requests end
+// in another order than they began.
+func (q *Quorum) add(s Step) {
+	n := len(q.Elections)
+	if n == 0 {
+		return
+	}
+	const most, late = 200, 2 * time.Second
+	if e := q.Elections[n-1]; len(e.Steps) < most && (e.To.IsZero() || s.At.Sub(e.To) < late) {
+		e.Steps = append(e.Steps, s)
+	}
+}
+
+func (c *Cluster) vote(x *exchange) {
+	p, q := only(x.request()), &c.Quorum
+	s := c.step(x, firstOf(p, "ReplicaId", "CandidateId").Int(), firstOf(p, "ReplicaEpoch", "CandidateEpoch").Int())
+	s.PreVote, s.Granted = p.Get("PreVote").Bool(), only(x.response()).Get("VoteGranted").Bool()
+	// A PreVote has the current epoch, and a vote the next one.
+	if s.Epoch > q.Epoch || s.PreVote && s.Epoch == q.Epoch || !q.Leader.Known() {
+		q.begin(s.At)
+	}
+	q.add(s)
+}
+
+func (c *Cluster) beginEpoch(x *exchange) {
+	p := only(x.request())
+	s := c.step(x, p.Get("LeaderId").Int(), p.Get("LeaderEpoch").Int())
+	c.Quorum.leads(s.From, s.Epoch, s.Seen)
+	c.Quorum.add(s)
+}
+
+func (c *Cluster) endEpoch(x *exchange) {
+	p, q := only(x.request()), &c.Quorum
+	s := c.step(x, p.Get("LeaderId").Int(), p.Get("LeaderEpoch").Int())
+	if mark(&c.node(int64(s.From)).Stopping, s.At); s.Epoch >= q.Epoch {
+		q.Leader, q.Epoch = Value[int32]{s.From, s.Seen}, s.Epoch
+		q.begin(s.At).Resigned = true
+	}
+	q.add(s)
+}
+
+// fetchMetadata adds a Fetch of the metadata log, which only its leader serves.
+func (c *Cluster) fetchMetadata(x *exchange) {
+	x.client.IsNode = true
+	leader := only(x.response()).Get("CurrentLeader")
+	if id := leader.Get("LeaderId"); x.succeeded() && id.Exists() && id.Int() >= 0 {
+		n := c.node(id.Int())
+		n.IsController, x.conn.Endpoint.Node = true, n
+		c.Quorum.leads(n.ID, epochIn(leader), x.Seen)
+	}
+}

@@ -1,0 +1,129 @@
+package model
+
+import (
+	"slices"
+	"time"
+)
+
+// Transaction is a transactional id.
+type Transaction struct {
+	ID      string
+	Client  *Client // that used it last
+	Timeout Value[time.Duration]
+	// Began is the first request of the open transaction; it is unknown between transactions.
+	Began Seen
+	// First has the first offset that the open transaction wrote to each partition.
+	First map[Place]int64
+	// Claim is the last start of a producer with this id.
+	Claim Claim
+	// Refusals are the requests with an epoch that is no longer current.
+	Refusals []*Refusal
+}
+
+// Claim is an InitProducerId of a new producer.
+type Claim struct {
+	Seen
+	Client *Client
+	Epoch  int16 // negative while the coordinator aborts the transaction of the last producer
+}
+
+// Refusal is a client whose epoch was no longer current.
+type Refusal struct {
+	Evidence
+	Client *Client
+	Error  string
+	By     Claim         // the producer that replaced it; unknown if the traffic shows none
+	Open   time.Duration // for how long its transaction had been open; 0 if unknown
+}
+
+// StaleEpochErrors returns the names of the errors of a Refusal.
+func StaleEpochErrors() []string { return []string{"PRODUCER_FENCED", "INVALID_PRODUCER_EPOCH"} }
+
+func (c *Cluster) transaction(id string) *Transaction {
+	t, _ := c.transactions.At(id)
+	t.ID = id
+	return t
+}
+
+func (c *Cluster) initProducer(x *exchange) {
+	id := x.request().Get("ProducerId")
+	isNew := !id.Exists() || id.Int() < 0 // others only raise their epoch
+	if len(x.Transaction) == 0 {
+		if isNew && x.succeeded() {
+			x.client.ProducerIDs.Add(x.Seen, x.Weight)
+		}
+		return
+	}
+	t := c.transaction(x.Transaction[0])
+	if !isNew {
+		t.refuses(x, int16(x.request().Get("ProducerEpoch").Int()))
+	} else if !x.Failed() && x.answered() {
+		t.Claim = Claim{x.Seen, x.client, -1}
+		if x.succeeded() {
+			t.Claim.Epoch = int16(x.response().Get("ProducerEpoch").Int())
+		}
+	}
+	if x.succeeded() {
+		t.Client, t.Began, t.First = x.client, Seen{}, nil
+		t.Timeout = Value[time.Duration]{milliseconds(x.request().Get("TransactionTimeoutMs")), x.Seen}
+	}
+}
+
+// transact adds a request to the coordinator of a transaction.
+func (c *Cluster) transact(x *exchange) {
+	if x.request().Get("Transactions").Exists() { // a leader checks a transaction of its client
+		x.client.IsNode = true
+	}
+	if len(x.Transaction) != 1 || x.client.IsNode {
+		return
+	}
+	t := c.transaction(x.Transaction[0])
+	switch t.refuses(x, int16(x.request().Get("ProducerEpoch").Int())); {
+	case !x.succeeded():
+	case x.API == "EndTxn":
+		t.Client, t.Began, t.First = x.client, Seen{}, nil
+	default:
+		t.begins(x)
+	}
+}
+
+func (t *Transaction) begins(x *exchange) {
+	if t.Client = x.client; !t.Began.Known() {
+		t.Began = Seen{x.Event.At, x.Number}
+	}
+}
+
+// writes adds a batch of the transaction.
+func (t *Transaction) writes(x *exchange, p *Partition, epoch int16, stored bool, base int64) {
+	if !stored {
+		t.refuses(x, epoch)
+		return
+	}
+	t.begins(x)
+	if _, ok := t.First[p.Place]; !ok && base >= 0 && len(t.First) < 256 {
+		if t.First == nil {
+			t.First = map[Place]int64{}
+		}
+		t.First[p.Place] = base
+	}
+}
+
+// refuses adds an exchange if it failed because of its epoch.
+func (t *Transaction) refuses(x *exchange, epoch int16) {
+	i := slices.IndexFunc(x.Failure, func(name string) bool { return slices.Contains(StaleEpochErrors(), name) })
+	if i < 0 {
+		return
+	}
+	at := slices.IndexFunc(t.Refusals, func(r *Refusal) bool { return r.Client == x.client })
+	if at < 0 {
+		r := &Refusal{Client: x.client, Error: x.Failure[i]}
+		if t.Claim.Known() && (t.Claim.Epoch > epoch || t.Claim.Epoch < 0) {
+			r.By = t.Claim
+		} else if t.Began.Known() {
+			r.Open = x.Event.At.Sub(t.Began.At)
+		}
+		t.Refusals = keepLast(t.Refusals, r, 8)
+		at = len(t.Refusals) - 1
+	}
+	t.Refusals[at].Add(x.Seen, 1)
+}
