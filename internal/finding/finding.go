@@ -46,8 +46,10 @@ type Finding struct {
 	Subject  Subject
 	Text     string   // what is wrong, as a sentence without a full stop
 	Evidence []string // sentences with the numbers that show it
-	Remedy   string
-	Cause    string // the id in package cause, or ""
+	// Excerpt is a sentence that quotes records, which outputs for other readers leave out.
+	Excerpt string
+	Remedy  string
+	Cause   string // the id in package cause, or ""
 
 	// Count is the number of exchanges that show the problem, with their weights, or of
 	// connections if Exchanges is empty. It is 0 for findings that are not about traffic.
@@ -96,7 +98,7 @@ func (f *Finding) JSON() any {
 		First     time.Time `json:"first,omitzero"`
 		Last      time.Time `json:"last,omitzero"`
 	}{
-		f.Count, exchanges, strings.Join(f.Evidence, " "), f.Remedy, f.Rule, f.Severity.String(), f.Text,
+		f.Count, exchanges, strings.TrimSpace(strings.Join(f.Evidence, " ") + " " + f.Excerpt), f.Remedy, f.Rule, f.Severity.String(), f.Text,
 		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"io"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
@@ -13,21 +14,22 @@ import (
 func WriteText(w io.Writer, all []Finding, width int) error {
 	p := printer{bufio.NewWriter(w), width}
 	incidents := Incidents(all)
+	same := 0 // incidents of the current rule so far
 	for i := range incidents {
 		in := &incidents[i]
-		p.paragraph("", "  ", in.Severity.String()+": "+in.Text)
-		for _, text := range in.Evidence {
-			p.paragraph("  ", "  ", text)
+		if same++; i > 0 && (in.Rule != incidents[i-1].Rule || in.Severity != incidents[i-1].Severity) {
+			same = 1
 		}
-		p.paragraph("  ", "  ", in.Cited())
-		for _, effect := range in.Effects {
-			text := effect.Text
-			if cited := effect.Cited(); cited != "" {
-				text += " (" + cited + ")"
-			}
-			p.paragraph("  effect: ", "    ", text)
+		isLast := i == len(incidents)-1 || in.Rule != incidents[i+1].Rule || in.Severity != incidents[i+1].Severity
+		switch {
+		case same <= mostAlike:
+			p.incident(in)
+		case isLast:
+			p.paragraph("", "  ", in.Severity.String()+": "+more(same-mostAlike, "finding")+" of the rule "+in.Rule)
+		default:
+			continue
 		}
-		if in.SameRemedy {
+		if in.SameRemedy && (same <= mostAlike || !isLast) {
 			continue
 		}
 		if p.paragraph("  ", "  ", in.Remedy); i < len(incidents)-1 {
@@ -35,6 +37,37 @@ func WriteText(w io.Writer, all []Finding, width int) error {
 		}
 	}
 	return p.out.Flush()
+}
+
+// mostAlike is the number of findings of one rule in a text, and mostEffects that for the
+// effects of one cause. JSON has all of them.
+const (
+	mostAlike   = 50
+	mostEffects = 3
+)
+
+func more(n int, unit string) string { return "-o json has " + prose.Count(n, "more "+unit) }
+
+// incident writes an incident without its remedy.
+func (p printer) incident(in *Incident) {
+	p.paragraph("", "  ", in.Severity.String()+": "+in.Text)
+	p.paragraph("  ", "  ", strings.TrimSpace(strings.Join(in.Evidence, " ")+" "+in.Excerpt))
+	p.paragraph("  ", "  ", in.Cited())
+	shown, hidden := map[string]int{}, 0
+	for _, effect := range in.Effects {
+		if shown[effect.Rule]++; shown[effect.Rule] > mostEffects {
+			hidden++
+			continue
+		}
+		text := effect.Text
+		if len(effect.Exchanges) > 0 {
+			text += " (exchange " + strconv.Itoa(effect.Exchanges[0]) + ")"
+		}
+		p.paragraph("  effect: ", "    ", text)
+	}
+	if hidden > 0 {
+		p.paragraph("  ", "  ", more(hidden, "effect")+" like these")
+	}
 }
 
 type printer struct {

@@ -25,7 +25,7 @@ func TestWrite(t *testing.T) {
 	}
 	const want = `error: Broker 2 is down
   It refused 3 connections.
-  effect: Requests failed (exchanges 1, 2, 3, 4, 5 and 2 more)
+  effect: Requests failed (exchange 1)
   Start it.
 
 notice: Client a\nerror: b

@@ -1,46 +1,214 @@
 package rules
 
 import (
-	"net/netip"
-	"strconv"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic/bounded"
+	"github.com/kscope/kscope/internal/traffic/model"
 )
+
+func connectionRules() []*rule {
+	return []*rule{
+		{
+			name: "refused-version", severity: failure, cause: "unsupported-version", rows: true,
+			about: "A request has a version that the release of `--release`, or the newest one, has removed.",
+			count: &counter{text: "{who} uses {what}, which Kafka {release} does not support", start: refusedVersion, nodes: true},
+		},
+		{
+			name: "tls-failed", severity: failure, cause: "untrusted-certificate",
+			about: "A TLS handshake ends with an alert or a closed connection, or a broker responds to a plain request with TLS.",
+			count: &counter{text: "connections from {who} failed {times}: {what}", start: tlsFailed},
+		},
+		{
+			name: "certificate-expires", severity: warning, cause: "certificate-expired",
+			about: "A certificate ends within 30 days. With TLS 1.3, certificates are only visible with `--keylog`.",
+			count: &counter{text: "the certificate of {who} expires within 30 days: {what}", start: certificateExpires},
+		},
+		{
+			name: "authentication-rejected", severity: failure, cause: "bad-credentials",
+			errors: []string{"SASL_AUTHENTICATION_FAILED", "UNSUPPORTED_SASL_MECHANISM", "ILLEGAL_SASL_STATE"},
+			about:  "A SASL exchange fails. The error and the offered mechanisms tell wrong credentials from a wrong mechanism or listener.",
+			count:  &counter{text: "brokers rejected {who}: {what}", start: authenticationRejected, finish: explainRejection, nodes: true},
+		},
+		{
+			name: "authentication-missing", severity: failure, cause: "sasl-required", find: authenticationMissing,
+			about: "A broker closes connections without SASL at their first request after ApiVersions, and serves no such connection.",
+		},
+		{
+			name: "authentication-expired", severity: warning, cause: "reauthentication",
+			about: "A request follows the end of its SASL session, or a broker closes the connection of a client that cannot authenticate again.",
+			count: &counter{text: "{who} sent {requests} after its authentication had expired", start: authenticationExpired},
+		},
+		{
+			name: "unmatched-response", severity: failure, cause: "wrong-correlation",
+			about: "A response has no request, on a connection of which nothing is missing.",
+			count: &counter{text: "{who} responded {times} without a matching request, to {what}", start: unmatchedResponse},
+		},
+	}
+}
+
+// refusedVersion looks for versions that are older than those of the release. Clients lower
+// newer ones themselves. APIs that are gone were for brokers only. Inferred versions are no
+// evidence, because responses of several versions can look the same.
+func refusedVersion(r *Report, t *tally) watcher {
+	oldest := map[int]int{}
+	for _, api := range r.codec.Catalog.APIs() {
+		if span, ok := api.Request.At(r.release); ok && span.Versions.Lo > 0 {
+			oldest[api.Key] = int(span.Versions.Lo)
+		}
+	}
+	return watcher{exchange: func(e *event) {
+		if e.IsRequest() && e.Sent > 0 && e.Version < oldest[e.Key] {
+			e.hit(t, fmt.Sprintf("%s v%d", e.API, e.Version))
+		}
+	}}
+}
+
+// tlsFailed looks for connections on which client and broker do not agree on TLS.
+func tlsFailed(_ *Report, t *tally) watcher {
+	return watcher{ended: func(c *capture.Conn) {
+		what, cause := "the broker uses TLS, but not the client", "tls-required"
+		if !c.NeedsTLS {
+			if !c.MayHideKafka() || c.TLS.Failure() == nil {
+				return
+			}
+			what, cause = c.TLS.Failure().Error(), tlsCause(c.TLS.Failure())
+		}
+		found := t.hit(party{name: fmt.Sprintf("%s to %s", c.Client.Addr(), c.Broker), cause: cause}, what, model.Seen{At: c.First}, 1)
+		found.subject = finding.Subject{Host: c.Client.Addr().String(), Node: c.Broker.String()}
+	}}
+}
+
+// tlsCause returns the usual cause of a failed handshake.
+func tlsCause(err error) string {
+	const expired, unknownName = 45, 112
+	switch a, isAlert := errors.AsType[tls.Alert](err); {
+	case !isAlert:
+		return "tls-not-offered"
+	case a.Code == expired:
+		return "certificate-expired"
+	case a.Code == unknownName:
+		return "hostname-mismatch"
+	case a.From == tls.Server:
+		return "client-certificate"
+	}
+	return "untrusted-certificate"
+}
+
+// soon is how long before its end a certificate should be replaced.
+const soon = 30 * 24 * time.Hour
+
+func certificateExpires(_ *Report, t *tally) watcher {
+	return watcher{ended: func(c *capture.Conn) {
+		if !c.MayHideKafka() {
+			return
+		}
+		host, node := c.Client.Addr().String(), c.Broker.String()
+		subjects := [...]finding.Subject{tls.Client: {Host: host}, tls.Server: {Node: node}}
+		for side, who := range []string{tls.Client: "the client at " + host, tls.Server: "broker " + node} {
+			if cert := c.TLS.Certificates[side]; cert != nil && cert.Expires.Before(c.Last.Add(soon)) {
+				t.hit(party{name: who}, cert.Subject+" on "+cert.Expires.Format(time.DateOnly), model.Seen{At: c.First}, 1).subject = subjects[side]
+			}
+		}
+	}}
+}
 
 // authenticationRejected reports each connection once.
 func authenticationRejected(_ *Report, t *tally) watcher {
-	known := memory[int, bool]{}
+	known := bounded.New[int, struct{}](maxCases)
 	return watcher{exchange: func(e *event) {
-		a := e.exchange.Conn.SASL
-		if a == nil || a.State != exchange.Rejected || known[e.Conn] {
+		a := e.Exchange.Conn.SASL
+		if a == nil || a.State != exchange.Rejected {
 			return
 		}
-		known.set(e.Conn, true)
-		who := e.client
-		if a.User != "" {
-			who = "user " + a.User + " of " + who
+		if _, added := known.At(e.Conn); !added {
+			return
 		}
-		e.hit(t, who, a.Error)
+		p, what := party{client: e.client}, a.Error
+		if a.User != "" {
+			p.name = "user " + a.User + " of " + describe(e.client)
+		}
+		switch offered := e.Body(true).Get("Mechanisms"); {
+		case slices.Contains(e.Error, "ILLEGAL_SASL_STATE") && offered.Exists() && offered.Len() == 0:
+			p.cause, what = "sasl-not-offered", "the listener does not use SASL, but the client asks for "+a.Mechanism
+		case slices.Contains(e.Error, "UNSUPPORTED_SASL_MECHANISM"):
+			p.cause = "sasl-mechanism"
+		}
+		t.hit(p, what, e.seen(), e.Weight).subject = finding.Subject{Client: e.client.Name(), Host: e.Host, User: a.User, Node: e.BrokerAddr}
 	}}
 }
+
+func explainRejection(f *entry, c *evidence) {
+	f.say("The listener at %s did so %s", c.subject.Node, howOften(&c.Evidence))
+}
+
+func authenticationMissing(q *inquiry) {
+	for _, e := range q.Endpoints() {
+		for _, all := range groupBy(where(e.Unanswered, q.lacksSASL(e)), unansweredClient) {
+			if len(all) < 2 && !e.Authenticated && !all[0].Greeted {
+				continue
+			}
+			v := seenAt(each(all, unansweredSeen)...)
+			f := q.add(v, all[0].Client, "%s does not authenticate, but %s requires SASL", describe(all[0].Client), q.endpointName(e)).on(e.Addr.String())
+			f.say("The broker closed the connection at the first %s request, %s", all[0].API, howOften(v))
+			if m := e.Mechanisms.V; len(m) > 0 {
+				f.say("The listener offers %s", prose.List(m))
+			}
+		}
+	}
+}
+
+// lacksSASL returns a function that reports whether an endpoint has dropped a request because its
+// client did not authenticate. Brokers always respond to ApiVersions.
+func (q *inquiry) lacksSASL(e *model.Endpoint) func(model.Unanswered) bool {
+	return func(u model.Unanswered) bool {
+		isSetUp := u.API == "ApiVersions" || strings.HasPrefix(strings.ToLower(u.API), "sasl")
+		stopped := slices.ContainsFunc(e.Outages, func(o *model.Outage) bool { return o.From.Sub(u.At).Abs() < 2*time.Second })
+		return u.Unserved && !isSetUp && u.ClosedBy == capture.Broker && u.Waited < 2*time.Second && !e.Anonymous && !u.Client.IsNode && !stopped
+	}
+}
+
+func unansweredClient(u model.Unanswered) *model.Client { return u.Client }
+func unansweredSeen(u model.Unanswered) model.Seen      { return u.Seen }
 
 // slack is how much later than the end of its session a request may begin. Clocks of a
 // capture and a broker are not the same.
 const slack = time.Second
 
+// authenticationExpired compares requests with the lifetime of their session. Version 0 of
+// SaslAuthenticate does not have it, but a broker closes a connection at once for no other reason
+// than a request that it cannot parse.
 func authenticationExpired(_ *Report, t *tally) watcher {
-	until := memory[int, time.Time]{}
+	type session struct {
+		began   time.Time
+		version int
+	}
+	sessions := bounded.New[int, session](maxCases)
 	return watcher{exchange: func(e *event) {
-		a := e.exchange.Conn.SASL
-		if a == nil || a.Lifetime == 0 || a.State != exchange.Accepted {
+		c := e.Exchange.Conn
+		if c.SASL == nil || c.SASL.State != exchange.Accepted || e.API == "SaslHandshake" {
 			return
 		}
-		if e.API == "SaslAuthenticate" {
-			until.set(e.Conn, e.exchange.Response.Last.Add(a.Lifetime))
+		if e.API == "SaslAuthenticate" || e.Exchange.Token {
+			s, _ := sessions.At(e.Conn)
+			*s = session{e.End(), e.Version}
 		}
-		if end, ok := until[e.Conn]; ok && e.API != "SaslHandshake" && e.At.After(end.Add(slack)) {
-			e.hit(t, e.client, "")
+		s := sessions.Get(e.Conn)
+		if s == nil {
+			return
+		}
+		dropped := e.Outcome == string(exchange.Lost) && c.ClosedBy == capture.Broker && c.Closed.Sub(e.End()).Abs() < 100*time.Millisecond
+		if age := e.At.Sub(s.began); c.SASL.Lifetime > 0 && age > c.SASL.Lifetime && (dropped || age > c.SASL.Lifetime+slack) || s.version == 0 && dropped && age > slack {
+			e.hit(t, "")
 		}
 	}}
 }
@@ -49,75 +217,8 @@ func authenticationExpired(_ *Report, t *tally) watcher {
 // missing.
 func unmatchedResponse(_ *Report, t *tally) watcher {
 	return watcher{exchange: func(e *event) {
-		if c := e.exchange.Conn; e.exchange.Request.Frame == nil && c.Complete && c.Skipped == 0 {
-			e.hit(t, "broker "+e.Broker, e.ClientAddr)
+		if c := e.Exchange.Conn; e.Sent == 0 && c.Complete && c.Skipped == 0 && c.Requests > 0 {
+			t.hit(party{name: "broker " + e.Broker}, e.ClientAddr, e.seen(), e.Weight).subject.Node = e.BrokerAddr
 		}
 	}}
-}
-
-// isLocal reports whether a host is the machine itself.
-func isLocal(host string) bool {
-	a, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && a.IsLoopback()
-}
-
-// addresses calls add for each address that the client learned from a response.
-func (e *event) addresses(add func(host string, port int)) {
-	m := e.Message(true)
-	for i := range m.Addresses {
-		if a := &m.Addresses[i]; len(a.Host) > 0 {
-			add(string(a.Host), int(a.Port))
-		}
-	}
-}
-
-func localAddress(_ *Report, t *tally) watcher {
-	return watcher{exchange: func(e *event) {
-		if isLocal(e.Host) || isLocal(e.exchange.Conn.Broker.Addr().String()) {
-			return
-		}
-		e.addresses(func(host string, port int) {
-			if isLocal(host) {
-				e.hit(t, e.client, host+":"+strconv.Itoa(port))
-			}
-		})
-	}}
-}
-
-// unreachableAddress remembers which exchange told a client an address. Names cannot be
-// compared with the addresses in packets, so their port must do.
-func unreachableAddress(_ *Report, t *tally) watcher {
-	type target struct {
-		client, host string
-		port         int
-	}
-	type source struct {
-		who, address string
-		number       int
-		at           time.Time
-	}
-	learned := memory[target, source]{}
-	return watcher{
-		exchange: func(e *event) {
-			e.addresses(func(host string, port int) {
-				s := source{e.client, host + ":" + strconv.Itoa(port), e.Number, e.At}
-				if _, err := netip.ParseAddr(host); err != nil {
-					host = ""
-				}
-				if key := (target{e.Host, host, port}); learned[key].number == 0 {
-					learned.set(key, s)
-				}
-			})
-		},
-		refused: func(client, server netip.AddrPort) {
-			host, port := client.Addr().String(), int(server.Port())
-			s, ok := learned[target{host, server.Addr().String(), port}]
-			if !ok {
-				s, ok = learned[target{host, "", port}]
-			}
-			if ok {
-				t.hit(accusation{s.who, ""}, s.address, s.number, s.at)
-			}
-		},
-	}
 }

@@ -1,121 +1,140 @@
 package rules
 
 import (
-	"fmt"
+	"cmp"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
-	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/bounded"
+	"github.com/kscope/kscope/internal/traffic/model"
 	"github.com/kscope/kscope/stats"
 )
 
-const (
-	maxCases   = 1000
-	maxNumbers = 5
-)
+// counter is the part of a rule that counts single exchanges. Its text can contain
+//
+//	{who}      the party, such as a client
+//	{what}     the most frequent details
+//	{n} {all}  the number of exchanges that show the problem, and of those that could
+//	{times}    {n} times; {requests} is {n} requests
+//	{rate}     {n} in each second
+//	{release}  the release of Kafka to compare with
+type counter struct {
+	text string
+	// A finding needs this much evidence: exchanges, percent of all that could show the
+	// problem, and exchanges in each second.
+	least, share, rate int64
+	all                func(*model.Client) int64 // that could show the problem; nil to use tally.clear
+	nodes              bool                      // it also applies to brokers and controllers
+	start              func(*Report, *tally) watcher
+	finish             func(*entry, *evidence) // adds to a finding; may be nil
+}
 
-// tally collects the evidence of a rule against each client, group or other party.
+// watcher are the functions of a counter. Each may be nil.
+type watcher struct {
+	api      string // exchange is called only for this one, unless it is empty
+	exchange func(*event)
+	ended    func(*capture.Conn)
+	rows     bool // see rule
+}
+
+// event is an exchange as counters see it.
+type event struct {
+	*traffic.Event
+	client *model.Client
+}
+
+// maxCases bounds the parties of a rule. Those with evidence never make room for those without.
+const maxCases = 20_000
+
+// tally collects the evidence of a rule against each party.
 type tally struct {
-	cases map[accusation]*evidence
-	order []accusation
+	cases   *bounded.Map[party, evidence]
+	cleared *bounded.Map[party, int64] // exchanges without the problem
 }
 
-// accusation is a party with one of several problems of the same rule, or "" if there is
-// only one.
-type accusation struct{ who, problem string }
+// party is a client, or something else with a name.
+type party struct {
+	client *model.Client
+	name   string // replaces the description of the client
+	cause  string // replaces that of the rule
+}
 
-// evidence are the exchanges for an accusation.
+// evidence are the exchanges against a party.
 type evidence struct {
-	seen        int // exchanges of the party, also without the problem
-	hits        int // exchanges that show it
-	numbers     []int
-	what        stats.Counts // details, such as the topics
-	first, last time.Time    // of the hits
+	model.Evidence
+	party
+	subject  finding.Subject // replaces the client
+	what     stats.Counts    // details, such as the topics
+	sum, max time.Duration   // for rules about times
 }
 
-// clear records an exchange that does not show a problem.
-func (t *tally) clear(who string) {
-	if c := t.of(accusation{who, ""}); c != nil {
-		c.seen++
-	}
+func newTally() *tally {
+	return &tally{bounded.New[party, evidence](maxCases), bounded.New[party, int64](maxCases)}
 }
 
-// hit records an exchange that shows a problem, or a connection with the number 0.
-func (t *tally) hit(a accusation, what string, number int, at time.Time) {
-	t.weighted(a, what, number, at, 1)
+// clear records an exchange that does not show the problem.
+func (t *tally) clear(p party, weight int64) {
+	n, _ := t.cleared.At(p)
+	*n += weight
 }
 
-func (t *tally) weighted(a accusation, what string, number int, at time.Time, weight int) {
-	t.clear(a.who)
-	c := t.of(a)
-	if c == nil {
-		return
-	}
-	c.hits += weight
-	if n := len(c.numbers); number > 0 && n < maxNumbers && (n == 0 || c.numbers[n-1] != number) {
-		c.numbers = append(c.numbers, number)
-	}
-	if what != "" {
-		c.what.Add(what, 1)
-	}
-	if c.first.IsZero() {
-		c.first = at
-	}
-	c.last = at
-}
-
-// of returns the evidence for an accusation, or nil if there are too many.
-func (t *tally) of(a accusation) *evidence {
-	c := t.cases[a]
-	if c == nil && len(t.cases) < maxCases {
-		if c = (&evidence{}); t.cases == nil {
-			t.cases = map[accusation]*evidence{}
-		}
-		t.cases[a] = c
-		t.order = append(t.order, a)
+// hit records a place that shows the problem.
+func (t *tally) hit(p party, what string, s model.Seen, weight int64) *evidence {
+	c, _ := t.cases.At(p)
+	c.party = p
+	if c.Add(s, weight); what != "" {
+		c.what.Add(what, weight)
 	}
 	return c
 }
 
-// seen returns how many exchanges the party of an accusation has.
-func (t *tally) seen(a accusation) int { return t.cases[accusation{a.who, ""}].seen }
-
-// rate returns the number of hits in a second.
-func (c *evidence) rate() float64 {
-	return float64(c.hits) / max(c.last.Sub(c.first).Seconds(), 1)
+// hit records an exchange against its client.
+func (e *event) hit(t *tally, what string) *evidence {
+	return t.hit(party{client: e.client}, what, e.seen(), e.Weight)
 }
 
-// fill replaces the placeholders in a text of a rule.
-func (r *running) fill(text string, a accusation, c *evidence) string {
-	var what []string
-	top := c.what.Sorted()
-	for i, x := range top {
-		if i == 3 {
-			what = append(what, fmt.Sprintf("%d more", len(top)-i))
-			break
+func (e *event) seen() model.Seen { return model.Seen{At: e.At, Exchange: e.Number} }
+
+// forget removes the cases whose evidence ended before a time.
+func (t *tally) forget(before time.Time) {
+	for _, c := range t.cases.Values() {
+		if c.Last.Before(before) {
+			t.cases.Delete(c.party)
+			t.cleared.Delete(c.party)
 		}
-		what = append(what, x.Name)
 	}
-	known, _ := r.report.codec.Catalog.ErrorByName(a.problem)
-	text = strings.NewReplacer(
-		"{who}", a.who, "{problem}", a.problem, "{meaning}", known.Meaning, "{what}", prose.List(what),
-		"{n}", prose.Number(c.hits), "{all}", prose.Number(r.tally.seen(a)), "{times}", prose.Count(c.hits, "time"), "{requests}", prose.Count(c.hits, "request"),
-		"{rate}", fmt.Sprintf("%.0f", c.rate()), "{release}", string(r.report.release),
-	).Replace(text)
-	first, size := utf8.DecodeRuneInString(text)
-	return string(unicode.ToUpper(first)) + text[size:]
 }
 
-// memory is a map that forgets everything when it becomes large.
-type memory[K comparable, V any] map[K]V
-
-const maxMemory = 100_000
-
-func (m memory[K, V]) set(key K, value V) {
-	if len(m) >= maxMemory {
-		clear(m)
+// report adds a finding for each party with enough evidence.
+func (t *tally) report(q *inquiry) {
+	k := q.rule.count
+	for _, c := range t.cases.Values() {
+		all := c.Count
+		if k.all != nil {
+			all = k.all(c.client)
+		} else if n := t.cleared.Peek(c.party); n != nil {
+			all += *n
+		}
+		if c.Count < k.least || c.Count < all/100*k.share+all%100*k.share/100 || c.Rate() < float64(k.rate) || c.client != nil && c.client.IsNode && !k.nodes {
+			continue
+		}
+		who := c.name
+		if who == "" {
+			who = describe(c.client)
+		}
+		f := q.add(&c.Evidence, c.client, "%s", strings.NewReplacer(
+			"{who}", who, "{what}", some(each(c.what.Sorted(), func(x stats.Count) string { return x.Name })),
+			"{n}", number(c.Count), "{all}", number(all), "{times}", count(c.Count, "time"), "{requests}", count(c.Count, "request"),
+			"{rate}", number(int(c.Rate()+0.5)), "{release}", string(q.report.release),
+		).Replace(k.text))
+		if c.subject != (finding.Subject{}) {
+			f.Subject = c.subject
+		}
+		if f.Cause = cmp.Or(c.cause, f.Cause); k.finish != nil {
+			k.finish(f, c)
+		}
 	}
-	m[key] = value
 }

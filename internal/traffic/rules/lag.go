@@ -1,0 +1,140 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/traffic/model"
+)
+
+// markers is the lag that a consumer at the end can have: transactions end with a control record.
+const markers = 2
+
+// LagTimeText returns for how long the oldest record of a cursor has waited, or "" if none does.
+func LagTimeText(u *model.Cursor, now time.Time) string {
+	switch age, exact := u.LagTime(now); {
+	case age < 100*time.Millisecond:
+		return ""
+	case exact:
+		return duration(age)
+	default:
+		return "at least " + duration(age)
+	}
+}
+
+// active returns the last sign that somebody reads with a cursor.
+func active(u *model.Cursor) time.Time {
+	if m := u.Owner; m != nil && m.Heard.Known() && m.Left.Known() {
+		return m.Left.At
+	}
+	return u.Group.Heard.At
+}
+
+// stalledFor returns for how long a group has had a member without moving its offset, while records
+// waited. It is 0 if that is normal for the group.
+func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
+	lag, ok := u.Lag()
+	if !ok || lag <= markers || u.Group == nil || len(q.IDs) > 1 {
+		return 0
+	}
+	if u.Owner == nil && u.Commits.Count == 0 && !u.Position.Known() && u.Client == nil {
+		return 0 // the group may no longer read the topic
+	}
+	until := active(u)
+	age, _ := u.LagTime(until)
+	length, least := min(until.Sub(u.Moved), age), 15*time.Second
+	switch {
+	case q.Asked:
+		least = max(min(least, q.Now.Sub(q.Start)*6/10), time.Second)
+	case u.Commits.Count > 1:
+		least = max(least, 4*u.Commits.Span()/time.Duration(u.Commits.Count-1))
+	case until.Sub(u.Delivered.At) < least: // it still reads, and may commit once a minute
+		least = 150 * time.Second
+	}
+	if length < least {
+		return 0
+	}
+	return length
+}
+
+func stalled(q *inquiry) {
+	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.stalledFor(u) > 0 && !q.isStuck(u) }) {
+		u, sum := all[0], int64(0)
+		for _, o := range all {
+			lag, _ := o.Lag()
+			sum += lag
+		}
+		length := q.stalledFor(u)
+		v := seenAt(u.Committed.Seen, u.Partition.End.Seen)
+		v.First, v.Last = active(u).Add(-length), active(u)
+		f := q.reads(v, all, "%s makes no progress: it is stuck at offset %d of %s for %s, with a lag of %s",
+			reader(u), u.Committed.V, u.Partition.Place, duration(length), count(sum, "record"))
+		if len(all) > 1 {
+			f.say("That is the lag of %s together", places(each(all, cursorPlace)))
+		}
+		if u.Owner != nil {
+			f.say("The partition is assigned to %s, which stayed in the group", u.Owner.Name())
+		}
+		if length < lasting {
+			f.Severity = notice
+			f.say("Consumers commit every 5 s by default, so watch it for longer")
+		}
+	}
+}
+
+// rise returns the last part of the history of a cursor in which its lag has grown, or nil. As in
+// Burrow, a consumer is fine as long as it reaches its usual lag again.
+func (q *inquiry) rise(u *model.Cursor) []model.Sample {
+	all := u.History()
+	if len(all) < 3 || u.Group == nil || len(q.IDs) > 1 {
+		return nil
+	}
+	lowest := 0
+	for i, s := range all {
+		if s.Lag() <= all[lowest].Lag() {
+			lowest = i
+		}
+	}
+	all = all[lowest:]
+	first, last := all[0], all[len(all)-1]
+	least := 8 * time.Second
+	if q.Asked {
+		least = min(least, q.Now.Sub(q.Start)*6/10)
+	}
+	if len(all) < 3 || last.At.Sub(first.At) < least || last.Committed <= first.Committed {
+		return nil
+	}
+	age, _ := u.Partition.Age(last.Committed, last.At)
+	peak := slices.MaxFunc(all, func(a, b model.Sample) int { return cmp.Compare(a.Lag(), b.Lag()) })
+	middle := all[len(all)/2]
+	read, written := last.Committed-first.Committed, last.End-first.End
+	if age < least/2 || last.Lag() < first.Lag()+10 || last.Lag()*10 < peak.Lag()*9 || last.Lag() <= middle.Lag() || read*10 > written*9 {
+		return nil
+	}
+	return all
+}
+
+func lagGrowing(q *inquiry) {
+	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.rise(u) != nil }) {
+		v := &model.Evidence{}
+		var before, now int64
+		var read, written float64
+		for _, u := range all {
+			part := q.rise(u)
+			first, last := part[0], part[len(part)-1]
+			lag, _ := u.Lag()
+			seconds := last.At.Sub(first.At).Seconds()
+			before, now = before+first.Lag(), now+lag
+			read, written = read+float64(last.Committed-first.Committed)/seconds, written+float64(last.End-first.End)/seconds
+			v.Merge(seenAt(model.Seen{At: first.At}, u.Committed.Seen))
+		}
+		v.Count = int64(len(v.Exchanges))
+		u := all[0]
+		f := q.reads(v, all, "%s falls behind on %s: its lag grew from %s to %s in %s", reader(u), places(each(all, cursorPlace)), number(before), count(now, "record"), duration(v.Span()))
+		f.say("It commits %s records a second, but %s are written", perSecond(read), perSecond(written))
+		if age := LagTimeText(u, u.Committed.At); age != "" {
+			f.say("The oldest record had waited %s at the last commit", age)
+		}
+	}
+}
