@@ -3,42 +3,56 @@ package trafficcmd
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/dashboard"
+	"github.com/kscope/kscope/internal/traffic/rules"
 )
 
 func (a *app) reportCommand() *cobra.Command {
 	var flags sourceFlags
 	var output string
+	var timeline bool
 	cmd := &cobra.Command{
 		Use:   "report [FILE...] [FILTER]",
 		Short: "find problems in captured traffic",
-		Long: `Report lists problems in a capture file, with the exchanges that show them and
-a remedy: clients that a release of Kafka will refuse, failing requests and
-retries without a pause, frequent rebalances, addresses that clients learned but
-cannot reach, slow partitions, small batches and others. FILE and FILTER are
-those of kscope capture.
+		Long: `Report says what is wrong in captured traffic: a group that is stuck or falls
+behind, the member that causes rebalances, a fenced producer, an open
+transaction, a broker that died, an election, a wrong address, a missing ACL, and
+others. Each finding has its evidence, and a remedy for the client's library.
+Effects follow their cause. FILE and FILTER are those of kscope capture.
+
+--timeline tells the events in their order instead. -o html writes one file for
+a ticket, with lag charts, rebalances and elections, but without records.
 
 Clients are compared with the newest release that kscope knows, or with that of
 --release. The exit code is 1 if there are errors, not only warnings.`,
 		Example: `  kscope report trace.pcap
+  kscope report trace.pcap --timeline
+  kscope report trace.pcap -o html > incident.html
   kscope report trace.pcap --release 4.0 -o json
   kscope capture trace.pcap --exchange 17    # show the evidence`,
 		Args: cobra.ArbitraryArgs, // see pipeline
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.report(cmd.Context(), args, &flags, output)
+			return a.report(cmd.Context(), args, &flags, output, timeline)
 		},
 	}
-	env.AddOutput(cmd, &output, []string{"list", "json"})
+	env.AddOutput(cmd, &output, []string{"list", "json", "html"})
+	cmd.Flags().BoolVar(&timeline, "timeline", false, "list the events in their order, one sentence each")
 	flags.add(a, cmd)
 	return cmd
 }
 
-func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, output string) error {
+func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, output string, timeline bool) error {
 	if err := a.compareWithRelease(); err != nil {
 		return err
 	}
@@ -46,28 +60,71 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 	if err != nil {
 		return err
 	}
-	report := p.diagnosis()
+	p.diagnosis()
 	s, err := p.run(ctx)
 	if err != nil && s.Exchanges == 0 {
 		return err
 	}
-	all := report.Findings()
-	if len(all) == 0 && s.Exchanges > 0 && output != "json" {
-		a.Note("%s", verdict(s))
-	}
-	found := a.Findings(all, output)
-	if s.Provides&traffic.Messages == 0 {
-		a.Note("tables show only refused versions, failing requests and throttling; other problems need a capture")
-	} else if len(all) > 0 && len(all[0].Exchanges) > 0 && !s.Live && output != "json" {
-		a.Note("to see an exchange: kscope capture %s --exchange %d", strings.Join(p.files, " "), all[0].Exchanges[0])
-	}
-	return cmp.Or(err, found)
+	return cmp.Or(err, p.conclude(s, output, timeline))
 }
 
-// verdict returns the note for a report without findings. It says "no problems" only if everything was checked.
-func verdict(s *traffic.Summary) string {
-	if s.Err != nil || !s.Account().Complete() {
-		return "the part that could be read has no findings; the rest was not checked"
+// conclude prints the result of the rules in a format: list, json or html. The error is ErrDamage
+// if a finding is an error.
+func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (err error) {
+	a, all := p.app, p.report.Findings()
+	verdict, notes := p.report.Verdict()
+	switch {
+	case format == "html":
+		ticket := dashboard.Ticket{Source: p.title(), Findings: all, Verdict: verdict, Notes: slices.Concat(notes, s.Account().Gaps())}
+		err = ticket.Write(a.Out, p.report)
+	case timeline:
+		err = a.timeline(p.report.Timeline(), format)
+	default:
+		err = a.Findings(all, format)
 	}
-	return "no problems found"
+	if len(all) == 0 {
+		a.Note("%s", lowered(verdict))
+	} else if all[0].Severity > finding.Notice {
+		notes = p.report.Coverage().Gaps // the findings matter more than what else was checked
+	}
+	for _, text := range notes {
+		a.Note("%s", lowered(text))
+	}
+	if len(all) > 0 && len(all[0].Exchanges) > 0 && len(p.files) > 0 && !s.Live && format == "list" {
+		a.Note("to see an exchange: kscope capture %s --exchange %d", strings.Join(p.files, " "), all[0].Exchanges[0])
+	}
+	if err == nil && finding.HasErrors(all) {
+		return env.ErrDamage
+	}
+	return err
+}
+
+// lowered returns a sentence for a note. It must begin with a letter of ASCII.
+func lowered(sentence string) string { return strings.ToLower(sentence[:1]) + sentence[1:] }
+
+// timeline prints a line for each moment.
+func (a *app) timeline(all []rules.Moment, format string) error {
+	if len(all) == 0 {
+		a.Note("nothing has happened that belongs in a timeline")
+	}
+	for _, m := range all {
+		if format == "json" {
+			m.Time = m.Time.UTC()
+			if err := env.WriteJSON(a.Out, m); err != nil {
+				return err
+			}
+			continue
+		}
+		at, text := m.Time.Format("15:04:05.000  "), term.OneLine(m.Text)
+		if m.Exchange > 0 {
+			text += fmt.Sprintf(" (exchange %d)", m.Exchange)
+		}
+		if width := a.Out.Width(); width > 2*len(at) {
+			text = strings.ReplaceAll(prose.Wrap(text, width-len(at)), "\n", "\n"+strings.Repeat(" ", len(at)))
+		}
+		if _, err := fmt.Fprintln(a.Out, at+text); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/traffic/dashboard"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
 )
 
 // Limits of the panel of groups, and the resolution of its timelines.
@@ -24,6 +26,11 @@ type group struct {
 	Rebalances int64
 	Members    []*member
 	More       int // members that are not shown
+
+	// The state of the group, for all exchanges.
+	Lag     []rules.Lag
+	MoreLag int            // partitions that are not shown
+	Story   []rules.Moment // the last rebalances
 }
 
 // member is a client of a group.
@@ -92,6 +99,18 @@ func newTimelines(s *selected) *timelines {
 	slices.SortStableFunc(t.Groups, func(a, b *group) int { return cmp.Compare(b.Exchanges, a.Exchanges) })
 	if more := len(t.Groups) - mostGroups; more > 0 {
 		t.Groups, t.More = t.Groups[:mostGroups], more
+	}
+	return t
+}
+
+// with adds the state of the groups.
+func (t *timelines) with(all []rules.Group) *timelines {
+	const mostRebalances = 20
+	for _, g := range t.Groups {
+		if i, ok := slices.BinarySearchFunc(all, g.Name, func(x rules.Group, name string) int { return cmp.Compare(x.Name, name) }); ok {
+			g.Lag, g.MoreLag = dashboard.WorstLags(&all[i])
+			g.Story = all[i].Rebalances[max(len(all[i].Rebalances)-mostRebalances, 0):]
+		}
 	}
 	return t
 }

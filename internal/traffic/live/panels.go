@@ -27,8 +27,8 @@ const mostConnections = 500
 var panels = map[string]func(*Server, *selected) any{
 	"connections": func(v *Server, _ *selected) any { return v.store.connections() },
 	"topics":      func(v *Server, _ *selected) any { return v.store.topics() },
-	"groups":      func(_ *Server, s *selected) any { return newTimelines(s) },
-	"problems":    func(v *Server, _ *selected) any { return finding.Incidents(v.store.report.Findings()) },
+	"groups":      func(v *Server, s *selected) any { return newTimelines(s).with(v.store.report.Groups()) },
+	"problems":    func(v *Server, _ *selected) any { return v.store.problems() },
 }
 
 // panel writes a tab of the page.
@@ -56,6 +56,18 @@ func (s *Store) topics() []*dashboard.Topic {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.page.Topics()
+}
+
+// problems are the findings with what they are based on.
+type problems struct {
+	Incidents []finding.Incident
+	Verdict   string
+	Notes     []string
+}
+
+func (s *Store) problems() problems {
+	verdict, notes := s.report.Verdict()
+	return problems{finding.Incidents(s.report.Findings()), verdict, notes}
 }
 
 // countEvery is the interval at which problems are counted, because that takes longer than to
@@ -126,6 +138,7 @@ func functions() template.FuncMap {
 		"count":    func(n int64) string { return prose.Number(int(n)) },
 		"size":     row.SizeText,
 		"evidence": evidence,
+		"line":     dashboard.LagLine,
 		"names": func(all stats.Counts) string {
 			var names []string
 			for i, c := range all.Sorted() {

@@ -8,7 +8,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/kscope/kscope/internal/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -30,8 +29,8 @@ type api struct {
 	latency                  *histogram
 }
 
-// New returns Metrics without exchanges, which also show the findings of a source.
-func New(found finding.Source) *Metrics {
+// New returns Metrics without exchanges, which also show the findings and the lag of a diagnosis.
+func New(found Diagnosis) *Metrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
@@ -46,7 +45,7 @@ func New(found finding.Source) *Metrics {
 		missing:    prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_missing_bytes_total", Help: "Bytes of messages that were not captured."}),
 	}
 	m.weight.Store(1)
-	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing, m.rebalances, newFindings(found),
+	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing, m.rebalances, newFindings(found), newLags(found),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "kscope_dropped_packets_total", Help: "Packets that were not captured, because kscope was too slow."},
 			func() float64 { return float64(m.dropped.Load()) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "kscope_sampled_ratio", Help: "Share of connections that are captured."},

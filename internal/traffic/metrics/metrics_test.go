@@ -9,7 +9,9 @@ import (
 	"github.com/kscope/kscope/internal/finding"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/metrics"
+	"github.com/kscope/kscope/internal/traffic/model"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic/rules"
 )
 
 func TestMetrics(t *testing.T) {
@@ -30,6 +32,8 @@ func TestMetrics(t *testing.T) {
 		`kscope_latency_seconds_bucket{api="Fetch",le="0.004"} 1`,
 		`kscope_latency_seconds_bucket{api="Fetch",le="0.002"} 0`,
 		`kscope_dropped_packets_total 7`,
+		`kscope_group_lag_records{group="billing",topic="orders"} 40`,
+		`kscope_group_lag_seconds{group="billing",topic="orders"} 3`,
 		`kscope_findings{rule="throttled",severity="notice"} 2`,
 	} {
 		if !strings.Contains(page.Body.String(), "\n"+want+"\n") {
@@ -41,3 +45,8 @@ func TestMetrics(t *testing.T) {
 type found []finding.Finding
 
 func (f found) Findings() []finding.Finding { return f }
+
+func (found) Groups() []rules.Group {
+	lag := rules.Lag{Place: model.Place{Topic: "orders"}, Records: 20, Age: 3 * time.Second}
+	return []rules.Group{{Name: "billing", Partitions: []rules.Lag{lag, lag}}}
+}

@@ -18,8 +18,9 @@ type Quorum struct {
 type Election struct {
 	Period
 	// Before is the leader before it, with its last sign of life. Resigned reports that it said so.
-	Before   Value[int32]
-	Resigned bool
+	Before      Value[int32]
+	EpochBefore int32
+	Resigned    bool
 	// Winner is the next leader, of Epoch. It is unknown while the election lasts. If the epoch is
 	// the one before, the other voters have refused to replace their leader.
 	Winner Value[int32]
@@ -52,7 +53,7 @@ func (q *Quorum) current() *Election {
 // begin returns the current election, which it begins if there is none.
 func (q *Quorum) begin(at time.Time) *Election {
 	if q.current() == nil {
-		q.Elections = keepLast(q.Elections, &Election{Period: Period{From: at}, Before: q.Leader}, maxHistory)
+		q.Elections = keepLast(q.Elections, &Election{Period: Period{From: at}, Before: q.Leader, EpochBefore: q.Epoch}, maxHistory)
 	}
 	return q.current()
 }

@@ -124,13 +124,32 @@ func describe(err error, text string, places []place) error {
 	}
 	message := e.Message
 	if strings.HasSuffix(message, `Operator("=")`) {
-		message = "expected ==, found ="
+		message = "expected ==, found =" + asFilter(text)
 	}
 	if name, ok := strings.CutPrefix(message, "unknown name "); ok {
 		message = "unknown field " + name
 		message += cmp.Or(Suggest(name, Fields()), "; see kscope capture --fields, or enclose a text in quotes inside of the filter's quotes")
 	}
 	return fmt.Errorf("filter: character %d: %s", min(max(at, 0), len(text))+1, message)
+}
+
+// condition matches a comparison as kscope decode --where has it.
+var condition = regexp.MustCompile(`^([a-zA-Z]+)=([\w.-]+)$`)
+
+// asFilter returns a hint with the filter for conditions such as api=Produce, or "".
+func asFilter(text string) string {
+	var terms []string
+	for word := range strings.FieldsSeq(text) {
+		m := condition.FindStringSubmatch(word)
+		if m == nil || find(m[1]) == nil {
+			return ""
+		}
+		if strings.HasPrefix(find(m[1]).Type, "text") {
+			m[2] = strconv.Quote(m[2])
+		}
+		terms = append(terms, m[1]+" == "+m[2])
+	}
+	return "; write '" + strings.Join(terms, " && ") + "'"
 }
 
 // overload lets an operator compare a field of several values with a single one, or a time with

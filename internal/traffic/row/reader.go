@@ -67,9 +67,6 @@ func (r *Reader) conn(c *capture.Conn) *connText {
 // Forget releases the state of a connection that has ended.
 func (r *Reader) Forget(c *capture.Conn) { r.conns.Delete(c) }
 
-// Summary appends what the exchange of the last Read is about.
-func (r *Reader) Summary(dst []byte) []byte { return r.scanner.Summary(dst) }
-
 // ReadHeads is like Read, but decodes no message. It sets addresses, sizes, times and the API.
 func (r *Reader) ReadHeads(row *Row, x *capture.Exchange) { r.heads(row, x, r.conn(x.Conn)) }
 

@@ -82,3 +82,26 @@ func unseen(c *model.Cluster) (all []string) {
 	}
 	return all
 }
+
+// Verdict returns a sentence for the case that there are no findings, and sentences about what was
+// checked and what was not. It only says that there are no problems if all of the traffic was used.
+func (r *Report) Verdict() (verdict string, notes []string) {
+	c := r.Coverage()
+	r.mu.Lock()
+	s := r.summary
+	r.mu.Unlock()
+	notes = []string{"Checked " + c.Checked}
+	if len(c.Unseen) > 0 {
+		notes = append(notes, "The traffic does not show "+prose.List(c.Unseen))
+	}
+	notes = append(notes, each(c.Gaps, capital)...)
+	switch {
+	case s.Selected == 0 && s.Filtered:
+		return "No exchange matches the filter, so nothing was checked", nil
+	case s.Selected == 0:
+		return "There are no Kafka requests, so nothing was checked", nil
+	case s.Err != nil || len(c.Gaps) > 0 || !s.Account().Complete():
+		return "The part that could be read has no findings; the rest was not checked", notes
+	}
+	return "No problems found", notes
+}
