@@ -140,15 +140,17 @@ type Assembler struct {
 	connecting []*flow // those that began with a SYN lately, oldest first
 	copies     copies
 	brokers    memo[netip.AddrPort, bool]
+	broker     netip.AddrPort // the last one of brokers
 	others     map[Others]int64
-	relayed    memo[uint64, relayed]
+	relayed    [256]relayed
 
 	closing  bool      // the capture has ended
 	now      time.Time // at which it has ended
 	due      time.Time // of the next sweep
 	steps    int64     // of the loops whose length depends on the input, for the tests of growth
 	buffers  buffers
-	exchange Exchange // the last one, to save allocations
+	room     func(have, size int) int // buffers.room, which allocates each time that it becomes a value
+	exchange Exchange                 // the last one, to save allocations
 }
 
 // flowKey identifies a connection; the smaller address comes first.
@@ -157,7 +159,7 @@ type flowKey struct{ a, b netip.AddrPort }
 // NewAssembler returns an Assembler that reads messages with a codec.
 func NewAssembler(c *message.Codec, done func(*Exchange)) *Assembler {
 	a := &Assembler{Done: done, codec: c, flows: map[flowKey]*flow{}, others: map[Others]int64{}}
-	a.buffers.owner = a
+	a.buffers.owner, a.room = a, a.buffers.room
 	return a
 }
 
@@ -259,7 +261,7 @@ func (a *Assembler) remove(f *flow) {
 	if f.original == nil {
 		a.fail(f)
 		f.close()
-		a.copies.ended.set(key, f)
+		a.copies.ended.set(key.hash(), f)
 	}
 	f.out, f.ends[0].held, f.ends[1].held = nil, nil, nil
 	delete(a.flows, key)

@@ -53,7 +53,7 @@ type stream struct {
 func (c *conn) begin(s side, first bool) {
 	t := &c.streams[s]
 	t.Max, t.Keep, t.Pool = message.MaxFrame, c.assembler.Keep, &c.assembler.buffers
-	t.Room = c.assembler.buffers.room
+	t.Room = c.assembler.room
 	t.Emit = func(f frame.Frame) { c.emit(s, f) }
 	t.Sync = func(b []byte) int { return c.sync(s, b) }
 	t.solid = first
@@ -109,7 +109,10 @@ func (c *conn) accept(client side) {
 	if !c.info.Complete {
 		a.Stats.Partial++
 	}
-	a.brokers.set(c.flow.ends[client.other()].addr, true)
+	if broker := c.flow.ends[client.other()].addr; broker != a.broker {
+		a.broker = broker
+		a.brokers.set(broker, true)
+	}
 	c.pairer = exchange.NewPairer(a.codec, c.info.Client.String(), c.done)
 	if t := &c.streams[client.other()]; !t.solid && c.flow.ends[client.other()].begun {
 		t.Lose() // what it has found was no request

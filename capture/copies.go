@@ -1,6 +1,7 @@
 package capture
 
 import (
+	"encoding/binary"
 	"hash/crc32"
 	"net/netip"
 	"time"
@@ -15,9 +16,9 @@ import (
 
 // copies remembers connections in order to recognize their copies.
 type copies struct {
-	marks  memo[mark, marked]
-	ended  memo[flowKey, *flow]
-	failed memo[uint32, *flow] // by initial sequence number
+	marks  memo[uint64, marked] // by mark.hash
+	ended  memo[uint64, *flow]  // by flowKey.hash
+	failed memo[uint32, *flow]  // by initial sequence number
 }
 
 // mark is what a segment has in common with its copies.
@@ -27,8 +28,22 @@ type mark struct {
 	sum      uint32 // of the first bytes
 }
 
+// mix is an odd number without a pattern. Maps are several times as fast with hashes as with structs as keys.
+const mix = 0x9e3779b97f4a7c15
+
+func (m mark) hash() uint64 { return (uint64(m.seq)<<32|uint64(m.ack))*mix + uint64(m.sum) }
+
+func (k *flowKey) hash() uint64 {
+	h := uint64(k.a.Port())<<16 | uint64(k.b.Port())
+	for _, addr := range [...][16]byte{k.a.Addr().As16(), k.b.Addr().As16()} {
+		h = (h*mix+binary.LittleEndian.Uint64(addr[:]))*mix + binary.BigEndian.Uint64(addr[8:])
+	}
+	return h
+}
+
 // marked is the connection of a mark.
 type marked struct {
+	mark mark
 	flow *flow
 	from side
 	at   time.Time
@@ -64,7 +79,7 @@ func (f *flow) near(at time.Time, p *pcap.Segment) bool {
 func (a *Assembler) mark(f *flow, s side, p *pcap.Segment) {
 	m := mark{p.Seq, p.Ack, p.Len, crc32.ChecksumIEEE(p.Payload[:min(len(p.Payload), markedLen)])}
 	if f.marked++; f.marked == 1 {
-		if o, ok := a.copies.marks.get(m); ok && o.isOriginal(f, s, p) {
+		if o, ok := a.copies.marks.get(m.hash()); ok && o.mark == m && o.isOriginal(f, s, p) {
 			a.Stats.Copies++
 			f.original, f.flip, f.marked = o.flow, o.from^s, maxMarked
 			f.ends[0].known, f.ends[1].known = true, true
@@ -72,7 +87,7 @@ func (a *Assembler) mark(f *flow, s side, p *pcap.Segment) {
 			return
 		}
 	}
-	a.copies.marks.set(m, marked{f, s, p.Time})
+	a.copies.marks.set(m.hash(), marked{m, f, s, p.Time})
 }
 
 // isOriginal reports whether f, whose first segment p has the mark, is a copy.
@@ -113,8 +128,8 @@ func (a *Assembler) addCopy(f *flow, s side, p *pcap.Segment) {
 
 // repeatsEnded reports whether a segment has only bytes of a connection that has ended.
 func (a *Assembler) repeatsEnded(key flowKey, s side, p *pcap.Segment) bool {
-	f, ok := a.copies.ended.get(key)
-	if !ok || !f.near(f.last, p) {
+	f, ok := a.copies.ended.get(key.hash())
+	if !ok || f.key() != key || !f.near(f.last, p) {
 		return false
 	}
 	e := &f.ends[s]
@@ -144,6 +159,7 @@ type relay struct {
 
 // relayed is an exchange that another connection may repeat.
 type relayed struct {
+	sums           uint64
 	client, broker netip.AddrPort
 	start, end     time.Time
 }
@@ -166,10 +182,11 @@ func (c *conn) compare(x *exchange.Exchange) {
 	sum := func(b []byte) uint64 { return uint64(crc32.ChecksumIEEE(b[:min(len(b), relayedLen)])) }
 	key := sum(x.Request.Frame)<<32 | sum(x.Response.Frame)
 	client, broker := c.flow.ends[c.client].addr, c.flow.ends[c.client.other()].addr
-	o, ok := c.assembler.relayed.get(key)
-	c.assembler.relayed.set(key, relayed{client, broker, x.Request.First, x.Response.Last})
+	slot := &c.assembler.relayed[key*mix>>56] // the other exchange has just ended, so few are kept
+	o := *slot
+	*slot = relayed{key, client, broker, x.Request.First, x.Response.Last}
 	c.relay.exchanges++
-	if !ok || !x.Request.First.Before(o.start) || x.Response.Last.Sub(o.end).Abs() > relayTime {
+	if o.sums != key || !x.Request.First.Before(o.start) || x.Response.Last.Sub(o.end).Abs() > relayTime {
 		return
 	}
 	// The connections of clients that start together can begin with the same exchanges, too.

@@ -53,6 +53,10 @@ func TestCopies(t *testing.T) {
 			t.Errorf("%s: %q, %+v", name, lines, stats)
 		}
 	}
+	// The machine with the later clock began first. Its first request comes too late, and is counted.
+	if lines, stats := assemble(synth.Merge(plain[7:], synth.Delay(other, 75*time.Microsecond))); len(lines) != 3 || stats.Unused != 33 {
+		t.Errorf("earlier start: %q, %+v", lines, stats)
+	}
 	// Each copy has what the other one lacks.
 	if lines, stats := assemble(synth.Merge(slices.Delete(slices.Clone(plain), 7, 8), slices.Delete(dnat, 9, 10))); len(lines) != 3 || stats.Lost != 0 {
 		t.Errorf("with losses: %q, %+v", lines, stats)

@@ -45,9 +45,10 @@ type flow struct {
 
 	closed  time.Time // of the first FIN or RST
 	closer  side
-	reset   bool // it was RST
-	failed  bool // the server has not accepted the connection in time
-	waiting bool // the flow is in Assembler.waiting
+	reset   bool  // it was RST
+	failed  bool  // the server has not accepted the connection in time
+	early   int64 // bytes that precede the first captured ones in their stream, but came after them
+	waiting bool  // the flow is in Assembler.waiting
 
 	// The rest is for finding copies.
 	origin               int
@@ -199,7 +200,7 @@ func (f *flow) deliver(s side, p *pcap.Segment) {
 		e.next += uint32(n)
 		e.sent += int64(n)
 	} else if p.Len > 0 {
-		f.stats.Repeated++
+		f.discard(e, p)
 	}
 	if p.Flags&pcap.FIN != 0 && !e.fin {
 		e.fin = true
@@ -240,6 +241,15 @@ func (f *flow) hold(s side, p *pcap.Segment) {
 		h.Payload = append([]byte(nil), p.Payload...)
 		e.held = slices.Insert(e.held, at, h)
 		f.bytes += len(h.Payload)
+	} else {
+		f.discard(e, p)
+	}
+}
+
+// discard counts a segment whose place in the stream has passed.
+func (f *flow) discard(e *end, p *pcap.Segment) {
+	if early := int64(e.next-p.Seq) - e.sent; !e.syn && early > 1 { // FIN has a sequence number too
+		f.early += min(early, int64(p.Len))
 	} else {
 		f.stats.Repeated++
 	}

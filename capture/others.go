@@ -108,7 +108,7 @@ func (c *conn) cause(client side) Cause {
 // countKafka counts what is special about a Kafka connection that ends.
 func (c *conn) countKafka() {
 	s := &c.assembler.Stats
-	s.Unused += c.unused
+	s.Unused += c.unused + c.flow.early
 	if c.info.OneWay {
 		s.OneWay++
 	}

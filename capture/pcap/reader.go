@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/bits"
 	"time"
 
 	"github.com/kscope/kscope/internal/unpack"
@@ -27,6 +28,7 @@ type Reader struct {
 
 	// pcap only
 	link     Link
+	swapped  bool // the order is big-endian
 	nano     bool
 	header   int // bytes before each packet
 	checksum int // bytes after each packet
@@ -94,7 +96,7 @@ func (r *Reader) begin() error {
 		return nil
 	}
 	r.order, r.header, r.next = binary.LittleEndian, 16, r.nextPcap
-	if b[0] == 0xa1 {
+	if r.swapped = b[0] == 0xa1; r.swapped {
 		r.order = binary.BigEndian
 	}
 	r.nano = magic == magicNano || magic == magicNanoSwap
@@ -158,8 +160,11 @@ func (r *Reader) nextPcap(p *Packet) error {
 	if err != nil {
 		return r.end(b, err)
 	}
-	seconds, fraction := r.order.Uint32(b), r.order.Uint32(b[4:])
-	size, full := r.order.Uint32(b[8:]), r.order.Uint32(b[12:])
+	le := binary.LittleEndian // calls of r.order are not inlined
+	seconds, fraction, size, full := le.Uint32(b), le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[12:])
+	if r.swapped {
+		seconds, fraction, size, full = bits.ReverseBytes32(seconds), bits.ReverseBytes32(fraction), bits.ReverseBytes32(size), bits.ReverseBytes32(full)
+	}
 	if size > uint32(maxBlock-r.header) {
 		return r.resume(fmt.Sprintf("a packet of %d bytes is larger than any network allows", size))
 	}
@@ -173,6 +178,6 @@ func (r *Reader) nextPcap(p *Packet) error {
 		fraction *= 1000
 	}
 	n := max(int(max(full, size))-r.checksum, 0)
-	*p = Packet{Time: time.Unix(int64(seconds), int64(fraction)), Link: r.link, Data: b[r.header:][:min(n, int(size))], Len: n}
+	p.Time, p.Link, p.Data, p.Len, p.Comment = time.Unix(int64(seconds), int64(fraction)), r.link, b[r.header:][:min(n, int(size))], n, ""
 	return nil
 }

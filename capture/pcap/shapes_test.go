@@ -262,3 +262,20 @@ func FuzzReader(f *testing.F) {
 		}
 	})
 }
+
+// FuzzDecoder is like FuzzReader for single packets, which is much faster.
+func FuzzDecoder(f *testing.F) {
+	for _, s := range shapes() {
+		p := synth.Wrap(sample()[3:4], s.link, s.layers...)[0]
+		f.Add(uint16(p.Link), uint8(0), p.Data, p.Data)
+	}
+	f.Fuzz(func(t *testing.T, link uint16, missing uint8, first, second []byte) {
+		var d pcap.Decoder
+		var s pcap.Segment
+		for _, b := range [][]byte{first, second} { // two can be fragments of one
+			if d.Decode(&pcap.Packet{Link: pcap.Link(link), Data: b, Len: len(b) + int(missing)}, &s) && len(s.Payload) > s.Len {
+				t.Fatalf("%d of %d bytes", len(s.Payload), s.Len)
+			}
+		}
+	})
+}

@@ -107,7 +107,7 @@ func (s *Summary) accountPackets(a *account.Account) {
 	a.Remark(harmless(entry(account.Packets, s.Repeated, "repeated", "[was|were] captured twice or retransmitted; the bytes count once")))
 	a.Remark(account.Entry{
 		Unit: account.Packets, Count: int64(s.Outages), Reason: "interface down", Harmless: true,
-		Text: "the interface went down " + prose.Count(s.Outages, "time"),
+		Text: "the interface had " + prose.Count(s.Outages, "outage") + "; the capture continued",
 	})
 }
 
@@ -179,9 +179,13 @@ func (s *Summary) accountBytes(a *account.Account) {
 		Unit: account.Bytes, Count: s.Lost, Reason: "missing",
 		Text: prose.Percent(s.Lost, all) + " of the bytes are missing: " + why,
 	})
+	where := " of Kafka connections belong to no complete exchange"
+	if s.Cut > 0 {
+		where += ", or to truncated messages"
+	}
 	a.Leave(account.Entry{
 		Unit: account.Bytes, Count: s.Unused, Reason: "incomplete messages",
-		Text: row.SizeText(s.Unused) + " of Kafka connections belong to no complete exchange",
+		Text: row.SizeText(s.Unused) + where,
 		// A capture begins and ends somewhere. Other reasons have their own entries.
 		Harmless: s.Unused < s.Bytes,
 	})

@@ -141,7 +141,11 @@ func tsharkFields(text []byte) (chunks []chunk, _ error) {
 			continue
 		}
 		line := string(raw)
-		row := strings.FieldsFunc(strings.ReplaceAll(line, "\t", " \t"), func(r rune) bool { return r == '\t' || r == ',' || r == ';' })
+		separator := "\t"
+		if i := strings.IndexAny(line, ",;"); i >= 0 && !strings.Contains(line, separator) {
+			separator = line[i : i+1]
+		}
+		row := strings.Split(line, separator)
 		if len(rows) > 0 && len(row) != len(rows[0]) && strings.TrimSpace(line) != "" {
 			return nil, nil
 		}
