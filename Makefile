@@ -51,7 +51,7 @@ interop:
 # The packages of these engines are too large for every run of the tests.
 .PHONY: engines
 engines: tools
-	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 60m ./tables -run '^TestQuestions$$' -engines
+	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 60m ./tables -run '^Test(Questions|Folders)$$' -engines
 
 .PHONY: lint
 lint: form

@@ -10,7 +10,7 @@ FROM (
     FROM (
       SELECT cluster, api, weight, CEIL(latency_us / 1e2) * 100 AS latency
       FROM exchanges
-      WHERE outcome = 'answered' AND wait_reason = ''
+      WHERE latency_us > 0 AND wait_reason = ''
     ) measured
     GROUP BY cluster, api, latency
   ) counted

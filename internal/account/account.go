@@ -14,6 +14,7 @@ const (
 	Packets     Unit = "packets"
 	Connections Unit = "connections"
 	Messages    Unit = "messages"
+	Rows        Unit = "rows"
 	Bytes       Unit = "bytes"
 	Settings    Unit = "settings"
 )

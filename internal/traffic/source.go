@@ -46,6 +46,7 @@ type Summary struct {
 	Truncated bool   // a file ends inside a packet
 	Format    int    // the highest pcap.Format of the files
 	Faults    int64  // exchanges whose request has a comment, as those with injected faults do
+	Copies    int64  // rows of tables whose exchange another machine has captured too
 	Weight    int64  // of the current events
 	Ended     bool   // the source and all connections have ended
 

@@ -26,6 +26,7 @@ func main() {
 // options are the flags.
 type options struct {
 	brokers, rows, hours int
+	replicate            int
 	dir                  string
 }
 
@@ -35,6 +36,7 @@ func run(args []string, out io.Writer) error {
 	flags.IntVar(&o.brokers, "brokers", 50, "number of brokers")
 	flags.IntVar(&o.rows, "rows", 1_000_000, "number of exchanges of all brokers")
 	flags.IntVar(&o.hours, "hours", 1, "length of the simulated time")
+	flags.IntVar(&o.replicate, "replicate", 0, "after so many exchanges, add one between two brokers, which both capture")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -74,15 +76,18 @@ func (o *options) write(rows int, keep bool) (time.Duration, error) {
 		var w *table.Writer
 		if keep {
 			var err error
-			w, err = table.Open(o.dir, c, table.Options{Host: fmt.Sprintf("broker-%04d", number), Every: 5 * time.Minute})
+			w, err = table.Open(o.dir, c, table.Options{Host: b.name, Every: 5 * time.Minute})
 			if err != nil {
 				return 0, err
 			}
 		}
-		for range each {
+		for i := range each {
 			x, parts, end := b.next()
 			if keep && w.Put(x, parts, end) != nil {
 				break // Close returns the error
+			}
+			if keep && o.replicate > 0 && i%o.replicate == 0 && b.replicate(w, o.brokers, int32(i/o.replicate)) != nil {
+				break
 			}
 		}
 		if keep {

@@ -83,6 +83,7 @@ type broker struct {
 	*model
 	number int
 	ip     string
+	name   string
 	random *rand.Rand
 	now    time.Time
 	rate   float64 // exchanges in a second
@@ -92,10 +93,12 @@ type broker struct {
 
 func newBroker(m *model, number int, begin time.Time, rate float64) *broker {
 	return &broker{
-		model: m, number: number, ip: fmt.Sprintf("10.0.%d.%d", number/250, number%250),
+		model: m, number: number, name: machine(number), ip: brokerIP(number),
 		random: rand.New(rand.NewPCG(1, uint64(number))), now: begin, rate: rate,
 	}
 }
+
+func machine(number int) string { return fmt.Sprintf("broker-%04d", number) }
 
 // next returns an exchange with its partitions, and its end.
 func (b *broker) next() (*table.Exchange, []table.Partition, time.Time) {
@@ -105,7 +108,7 @@ func (b *broker) next() (*table.Exchange, []table.Partition, time.Time) {
 	c, s := &b.clients[i], &b.services[i/instances]
 	a := b.api()
 	b.sent[i]++
-	x := &table.Exchange{Outcome: "answered", Latency: 100 + int64(r.ExpFloat64()*700), Sent: 60 + int64(r.IntN(40)), Received: int64(a.response + r.IntN(30))}
+	x := &table.Exchange{Machine: b.name, Outcome: "answered", Latency: 100 + int64(r.ExpFloat64()*700), Sent: 60 + int64(r.IntN(40)), Received: int64(a.response + r.IntN(30))}
 	x.Origin = table.Origin{
 		Time: b.now.UnixMicro(), Cluster: "simulated", BrokerIP: b.ip, BrokerPort: 9092,
 		ClientIP: c.ip, ClientPort: int32(32768 + (i*37+b.number)%28000), Correlation: b.sent[i],
@@ -125,7 +128,11 @@ func (b *broker) next() (*table.Exchange, []table.Partition, time.Time) {
 		b.write(x, s.writes, &x.Sent, 4000)
 	case "JoinGroup":
 		x.Wait, x.Latency = "waited for members", x.Latency+int64(r.ExpFloat64()*3e6)
+		if r.IntN(instances) == 0 {
+			x.Rebalance = 1
+		}
 	}
+	x.Duration, x.Failure = x.Latency, x.Error
 	return x, b.parts, b.now.Add(time.Duration(x.Latency) * time.Microsecond)
 }
 
@@ -159,7 +166,7 @@ func (b *broker) write(x *table.Exchange, of []int, size *int64, mean float64) {
 		if topic%10 == 0 && r.IntN(2) == 0 {
 			index = 0
 		}
-		p := table.Partition{Origin: x.Origin, Topic: b.topics[topic], Partition: int32(index), Batches: 1}
+		p := table.Partition{Origin: x.Origin, Machine: b.name, Topic: b.topics[topic], Partition: int32(index), Batches: 1}
 		p.RecordBytes = 100 + int64(r.ExpFloat64()*mean)
 		p.Records = 1 + p.RecordBytes/300
 		if r.IntN(100) == 0 {

@@ -26,7 +26,7 @@ public class Ask {
                 List<Object> values = new ArrayList<>();
                 for (int column = 0; column < row.size(); column++) {
                     Object value = row.get(column);
-                    values.add(value instanceof Timestamp at ? at.toLocalDateTime().toString().replace('T', ' ') + ":00" : value);
+                    values.add(value instanceof Timestamp at ? at.toString().substring(0, 19) : value);
                 }
                 rows.add(values);
             }

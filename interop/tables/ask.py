@@ -5,6 +5,7 @@ import decimal
 import glob
 import json
 import os
+import re
 import sys
 
 engine, tables, queries = sys.argv[1:4]
@@ -27,22 +28,11 @@ def clickhouse():
     return lambda sql: [json.loads(line) for line in read(sql) if line]
 
 
-def importing():
-    run = clickhouse()
-
-    def load(sql):
-        run(sql)
-        name = sql.split()[sql.split().index("TABLE") + 1]
-        source = name if name == "api_versions" else f"{name}/*/*/*"
-        if name not in ("batches", "records"):
-            run(f"INSERT INTO {name} SELECT * FROM file('{source}.parquet', Parquet) SETTINGS use_hive_partitioning = 0")
-
-    return lambda sql: load(sql) if "CREATE TABLE" in sql else run(sql)
-
-
 def value(v):
     if isinstance(v, datetime.datetime):
         return v.strftime("%Y-%m-%d %H:%M:%S")
+    if isinstance(v, str) and re.fullmatch(r"[\d-]{10} [\d:]{8}\.\d{6}", v):  # a time in ClickHouse
+        return v[:19]
     if isinstance(v, (decimal.Decimal, float)):
         return float(v)
     return v
@@ -53,10 +43,13 @@ def read(name):
         return [s for s in file.read().split(";\n") if s.strip()]
 
 
-run = {"duckdb": duckdb, "clickhouse": clickhouse, "clickhouse-tables": importing}[engine]()
+run = {"duckdb": duckdb, "clickhouse": clickhouse, "clickhouse-tables": clickhouse}[engine]()
 os.chdir(tables)
 for statement in read(f"{queries}/views/{engine}.sql"):
     run(statement)
+if engine == "clickhouse-tables":
+    for statement in read(f"{queries}/views/clickhouse-import.sql"):
+        run(statement)
 for name in sorted(glob.glob(f"{queries}/*.sql")):
     (statement,) = read(name)
     rows = [[value(v) for v in row] for row in run(statement)]

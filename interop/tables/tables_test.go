@@ -141,9 +141,10 @@ var known = map[string][]string{
 	"errors":     {`"lab","typo","UNKNOWN_TOPIC_OR_PARTITION",3,0\.\d+`},
 	"upgrade":    {`"lab","legacy","[^"]*","ListOffsets",0,1,1`, ""},
 	"topics":     {`"20..-..-.. ..:..:00","lab","orders",[1-9]\d+`},
-	"rebalances": {`"20..-..-.. ..:..:00","lab","invoices",1,1,[1-9]\d*`, ""},
+	"rebalances": {`"20..-..-.. ..:..:00","lab","invoices",1,1,[1-9]\d*,0`, ""},
 	"partitions": {`"lab","orders",1,[1-9]\d+,2\.\d+`, ""},
 	"addresses":  {`"lab","127.0.0.1",\d+,0,[1-9]\d*`, ""},
+	"findings":   {},
 	"accuracy":   {`"lab","Produce",100,0`},
 }
 

@@ -1,5 +1,5 @@
 -- Tables for importing the files into ClickHouse. Generated from internal/traffic/table/columns.go.
-CREATE TABLE exchanges (
+CREATE TABLE IF NOT EXISTS exchanges (
   ts DateTime64(6, 'UTC') COMMENT 'first byte of the request',
   cluster LowCardinality(String) COMMENT 'name of the cluster, from --cluster',
   broker_ip LowCardinality(String) COMMENT 'address of the broker',
@@ -31,10 +31,10 @@ CREATE TABLE exchanges (
   machine LowCardinality(String) COMMENT 'name of the machine that captured the exchange',
   duration_us Int64 COMMENT 'microseconds from the last byte of the request to the first byte of the response',
   failure LowCardinality(String) COMMENT 'name of the first error that is not a normal step of the protocol',
-  rebalance Int32 COMMENT '1 if the response is the first one with a new generation or epoch of its group',
+  rebalance Nullable(Int32) COMMENT '1 if the response is the first one with a new generation or epoch of its group',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
-) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id);
-CREATE TABLE topic_partitions (
+) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id, machine);
+CREATE TABLE IF NOT EXISTS topic_partitions (
   ts DateTime64(6, 'UTC') COMMENT 'first byte of the request',
   cluster LowCardinality(String) COMMENT 'name of the cluster, from --cluster',
   broker_ip LowCardinality(String) COMMENT 'address of the broker',
@@ -60,8 +60,8 @@ CREATE TABLE topic_partitions (
   error LowCardinality(String) COMMENT 'name of the error of the partition',
   machine LowCardinality(String) COMMENT 'name of the machine that captured the exchange',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
-) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id, topic, topic_partition);
-CREATE TABLE addresses (
+) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id, topic, topic_partition, machine);
+CREATE TABLE IF NOT EXISTS addresses (
   ts DateTime64(6, 'UTC') COMMENT 'first of the responses that the row counts',
   cluster LowCardinality(String) COMMENT 'name of the cluster, from --cluster',
   broker_ip LowCardinality(String) COMMENT 'address of the broker that responded',
@@ -71,7 +71,7 @@ CREATE TABLE addresses (
   response_count Int64 COMMENT 'number of responses with this address',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
 ) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (cluster, learned_host, learned_port, broker_ip, broker_port, ts);
-CREATE TABLE findings (
+CREATE TABLE IF NOT EXISTS findings (
   ts DateTime64(6, 'UTC') COMMENT 'last evidence when the row was written',
   first_ts DateTime64(6, 'UTC') COMMENT 'first evidence',
   cluster LowCardinality(String) COMMENT 'name of the cluster, from --cluster',
@@ -93,15 +93,15 @@ CREATE TABLE findings (
   evidence LowCardinality(String) COMMENT 'the numbers that show it',
   remedy LowCardinality(String) COMMENT 'what to do',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
-) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, first_ts, ts);
-CREATE TABLE api_versions (
+) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, cause, first_ts, ts, problem);
+CREATE TABLE IF NOT EXISTS api_versions (
   kafka_release LowCardinality(String) COMMENT 'release of Kafka, such as 4.0',
   api_key Int32 COMMENT 'key of the API',
   api LowCardinality(String) COMMENT 'name of the API',
   min_version Int32 COMMENT 'oldest version that the release supports',
   max_version Int32 COMMENT 'newest version that the release supports'
 ) ENGINE = ReplacingMergeTree ORDER BY (kafka_release, api_key);
-CREATE TABLE batches (
+CREATE TABLE IF NOT EXISTS batches (
   topic LowCardinality(String) COMMENT 'name of the topic',
   topic_partition Int32 COMMENT 'index of the partition',
   base_offset Int64 COMMENT 'offset of the first record of the batch',
@@ -117,7 +117,7 @@ CREATE TABLE batches (
   is_transactional Bool COMMENT 'whether the batch is part of a transaction',
   is_control Bool COMMENT 'whether the records are markers of the brokers, which consumers skip'
 ) ENGINE = ReplacingMergeTree ORDER BY (topic, topic_partition, base_offset);
-CREATE TABLE records (
+CREATE TABLE IF NOT EXISTS records (
   topic LowCardinality(String) COMMENT 'name of the topic',
   topic_partition Int32 COMMENT 'index of the partition',
   base_offset Int64 COMMENT 'offset of the first record of the batch',

@@ -1,7 +1,7 @@
 package sampling
 
 import (
-	"hash/maphash"
+	"encoding/binary"
 	"net/netip"
 	"sync/atomic"
 
@@ -19,15 +19,26 @@ const (
 type Sampler struct {
 	limit float64
 	shift atomic.Int32 // the binary logarithm of the weight
-	seed  maphash.Seed
-	calm  int // calls of Adjust with a low load
+	calm  int          // calls of Adjust with a low load
 }
 
 // New returns a Sampler that begins with all connections. The limit is a share of a processor.
-func New(limit float64) *Sampler { return &Sampler{limit: limit, seed: maphash.MakeSeed()} }
+func New(limit float64) *Sampler { return &Sampler{limit: limit} }
 
-// connection has the addresses of a connection; the smaller one comes first.
-type connection struct{ a, b netip.AddrPort }
+// hash is the same on all machines, so that both ends of a connection agree on its selection.
+// Otherwise, the tables of two brokers would each have a sample with the weight of all traffic
+// between them.
+func hash(a netip.AddrPort) uint64 {
+	ip := a.Addr().As16()
+	return mix(mix(mix(binary.BigEndian.Uint64(ip[:8]))^binary.BigEndian.Uint64(ip[8:])) ^ uint64(a.Port()))
+}
+
+// mix lets each bit of x affect all bits of the result, with the constants of SplitMix64.
+func mix(x uint64) uint64 {
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
 
 // Keep reports whether the connection of a segment is selected. Connections that were selected
 // with a larger weight still are with a smaller one.
@@ -36,11 +47,7 @@ func (s *Sampler) Keep(p *pcap.Segment) bool {
 	if shift == 0 {
 		return true
 	}
-	c := connection{p.Src, p.Dst}
-	if p.Dst.Compare(p.Src) < 0 {
-		c = connection{p.Dst, p.Src}
-	}
-	return maphash.Comparable(s.seed, c)&(1<<shift-1) == 0
+	return mix(hash(p.Src)+hash(p.Dst))&(1<<shift-1) == 0
 }
 
 // Weight returns the number of exchanges that each exchange represents.

@@ -1,6 +1,7 @@
 package sampling_test
 
 import (
+	"maps"
 	"net/netip"
 	"testing"
 
@@ -57,5 +58,14 @@ func TestSampler(t *testing.T) {
 	}
 	if s.Weight() != 1 {
 		t.Errorf("weight %d without load, want 1", s.Weight())
+	}
+}
+
+func TestMachinesAgree(t *testing.T) {
+	a, b := sampling.New(0.05), sampling.New(0.05)
+	a.Adjust(1)
+	b.Adjust(1)
+	if !maps.Equal(selected(t, a, 1000), selected(t, b, 1000)) {
+		t.Error("two samplers select different connections")
 	}
 }

@@ -11,7 +11,7 @@
 //
 // The structs [Exchange], [Partition], [Address], [Finding] and [APIVersion] define the columns. Their
 // tags have the names, encodings and descriptions. The tests of the package generate the
-// documentation, the tables of ClickHouse and a dashboard from them.
+// documentation, the views of all engines, the tables of ClickHouse and a dashboard from them.
 //
 // # Files
 //

@@ -11,7 +11,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic/row"
 )
 
-// Folder is a traffic.Source of the tables that a Writer has written.
+// Folder is a traffic.Source of the tables that a Writer has written. An exchange that several
+// machines have captured is one event.
 type Folder struct {
 	Dir     string
 	Catalog *catalog.Catalog
@@ -30,8 +31,16 @@ func (s *Folder) Info() traffic.Info {
 
 // Read implements traffic.Source.
 func (s *Folder) Read(ctx context.Context, f *traffic.Feed) error {
+	copies, err := findCopies(ctx, s.Dir)
+	if err != nil {
+		return err
+	}
 	var e traffic.Event
-	err := Read(s.Dir, func(saved *Saved) bool {
+	err = Read(s.Dir, func(saved *Saved) bool {
+		if copies.has(saved.stored) {
+			f.Update(func(all *traffic.Summary) { all.Copies++ })
+			return ctx.Err() == nil
+		}
 		saved.Failure = row.Failures(e.Failure[:0], s.Catalog, &saved.Row)
 		e = traffic.Stored(saved.Row, saved.parts, saved.Weight)
 		f.Event(&e)

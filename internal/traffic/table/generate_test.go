@@ -60,10 +60,10 @@ type definition struct {
 func definitions() []definition {
 	const exchange = "api, client_id, ts, client_ip, client_port, correlation_id"
 	return []definition{
-		{"exchanges", "One row for each request with its response", reflect.TypeFor[table.Exchange](), exchange},
-		{"topic_partitions", "One row for each exchange and partition of a topic", reflect.TypeFor[table.Partition](), exchange + ", topic, topic_partition"},
+		{"exchanges", "One row for each request with its response", reflect.TypeFor[table.Exchange](), exchange + ", machine"},
+		{"topic_partitions", "One row for each exchange and partition of a topic", reflect.TypeFor[table.Partition](), exchange + ", topic, topic_partition, machine"},
 		{"addresses", "Addresses of brokers that clients learned from responses", reflect.TypeFor[table.Address](), "cluster, learned_host, learned_port, broker_ip, broker_port, ts"},
-		{"findings", "The problems that `kscope report` finds. A service writes a row in each interval with new evidence", reflect.TypeFor[table.Finding](), "cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, first_ts, ts"},
+		{"findings", "The problems that `kscope report` finds. A service writes a row in each interval with new evidence", reflect.TypeFor[table.Finding](), "cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, cause, first_ts, ts, problem"},
 		{"api_versions", "Versions of each API that releases of Kafka support", reflect.TypeFor[table.APIVersion](), "kafka_release, api_key"},
 		{"batches", "One row for each batch of a log directory", reflect.TypeFor[table.Batch](), "topic, topic_partition, base_offset"},
 		{"records", "One row for each record of a log directory", reflect.TypeFor[table.Record](), "topic, topic_partition, record_offset"},
@@ -71,7 +71,10 @@ func definitions() []definition {
 }
 
 // column is a column of a table, with its type in the documentation and in ClickHouse.
-type column struct{ name, typ, clickHouse, about string }
+type column struct {
+	name, typ, clickHouse, about string
+	added                        bool // files of version 1 lack it
+}
 
 func (d *definition) columns() (all []column) {
 	for _, f := range reflect.VisibleFields(d.row) {
@@ -79,7 +82,7 @@ func (d *definition) columns() (all []column) {
 		if name == "" {
 			continue // Origin, whose fields follow
 		}
-		c := column{name, f.Type.Name(), strings.ToUpper(f.Type.Name()[:1]) + f.Type.Name()[1:], f.Tag.Get("about")}
+		c := column{name, f.Type.Name(), strings.ToUpper(f.Type.Name()[:1]) + f.Type.Name()[1:], f.Tag.Get("about"), f.Tag.Get("since") != ""}
 		switch unit, _, _ := strings.Cut(encoding, ","); unit {
 		case "timestamp(microsecond)":
 			c.typ, c.clickHouse = "timestamp", "DateTime64(6, 'UTC')"
@@ -88,6 +91,9 @@ func (d *definition) columns() (all []column) {
 		}
 		if c.typ == "string" {
 			c.clickHouse = "LowCardinality(String)"
+		}
+		if name == "rebalance" { // unknown in files of version 1
+			c.clickHouse = "Nullable(Int32)"
 		}
 		all = append(all, c)
 	}
@@ -109,7 +115,7 @@ func documentation() (b []byte) {
 func clickHouse() []byte {
 	b := []byte("-- Tables for importing the files into ClickHouse. Generated from internal/traffic/table/columns.go.\n")
 	for _, d := range definitions() {
-		b = fmt.Appendf(b, "CREATE TABLE %s (\n", d.name)
+		b = fmt.Appendf(b, "CREATE TABLE IF NOT EXISTS %s (\n", d.name)
 		columns := d.columns()
 		for i, c := range columns {
 			if i > 0 {
@@ -130,7 +136,8 @@ func clickHouse() []byte {
 // selected limits a question to the time that the user of a dashboard has selected.
 const selected = `WITH exchanges AS (SELECT *, ts_minute FROM default.exchanges WHERE $__timeFilter(ts)),
      topic_partitions AS (SELECT *, ts_minute FROM default.topic_partitions WHERE $__timeFilter(ts)),
-     addresses AS (SELECT * FROM default.addresses WHERE $__timeFilter(ts))
+     addresses AS (SELECT * FROM default.addresses WHERE $__timeFilter(ts)),
+     findings AS (SELECT * FROM default.findings WHERE $__timeFilter(ts))
 `
 
 // question returns the beginning of the comment in a file up to the first colon or full stop,

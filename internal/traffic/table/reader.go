@@ -22,8 +22,9 @@ type Saved struct {
 	row.Row       // without Detail and Conn, which the tables lack
 	Weight  int64 // see Origin
 
-	parts []row.Part
-	total float64 // bytes of all rows so far, with their weights
+	stored *Exchange
+	parts  []row.Part
+	total  float64 // bytes of all rows so far, with their weights
 }
 
 // Parts appends the partitions of the exchange, as row.Reader does.
@@ -123,7 +124,7 @@ func (s *Saved) readFile(name, partitionsName string, add func(*Saved) bool) err
 
 // fill sets the row to that of an exchange, without its partitions.
 func (s *Saved) fill(x *Exchange) {
-	s.parts, s.Weight = s.parts[:0], x.Weight
+	s.stored, s.parts, s.Weight = x, s.parts[:0], x.Weight
 	client, broker := address(x.ClientIP, x.ClientPort), address(x.BrokerIP, x.BrokerPort)
 	s.Row = row.Row{
 		Number: s.Number + 1, At: time.UnixMicro(x.Time), Client: x.ClientID, ClientID: x.ClientID, Software: x.Software, User: x.User, Host: x.ClientIP,
