@@ -9,6 +9,7 @@ ALTER TABLE exchanges
     OR error = 'FETCH_SESSION_ID_NOT_FOUND'
     OR error = 'TOPIC_ALREADY_EXISTS' AND api IN ('CreateTopics')
     OR error = 'ELECTION_NOT_NEEDED'
+    OR error = 'GROUP_ID_NOT_FOUND' AND api IN ('ConsumerGroupDescribe')
     OR error = 'REPLICA_NOT_AVAILABLE' AND api IN ('Metadata')
     OR error = 'DUPLICATE_SEQUENCE_NUMBER' THEN '' ELSE error END COMMENT 'name of the first error that is not a normal step of the protocol',
   ADD COLUMN rebalance Nullable(Int32) COMMENT '1 if the response is the first one with a new generation or epoch of its group',

@@ -11,6 +11,7 @@ CREATE TEMPORARY VIEW all_exchanges AS SELECT ts, cluster, broker_ip, broker_por
     OR error = 'FETCH_SESSION_ID_NOT_FOUND'
     OR error = 'TOPIC_ALREADY_EXISTS' AND api IN ('CreateTopics')
     OR error = 'ELECTION_NOT_NEEDED'
+    OR error = 'GROUP_ID_NOT_FOUND' AND api IN ('ConsumerGroupDescribe')
     OR error = 'REPLICA_NOT_AVAILABLE' AND api IN ('Metadata')
     OR error = 'DUPLICATE_SEQUENCE_NUMBER' THEN '' ELSE error END) AS failure, rebalance, dt, hh, date_trunc('MINUTE', ts) AS ts_minute
 FROM stored_exchanges;
@@ -23,8 +24,8 @@ CREATE TEMPORARY VIEW copies AS WITH sightings AS (
   SELECT cluster, broker_ip, broker_port, client_ip, client_port, correlation_id, api_key, weight, machine, ts, unix_micros(ts) DIV 60000000 AS minutes
   FROM all_exchanges
   WHERE machine <> '' AND (broker_ip, client_ip) IN (
-    SELECT broker_ip, client_ip FROM all_exchanges WHERE machine <> '' GROUP BY broker_ip, client_ip
-    HAVING MIN(machine) <> MAX(machine) AND broker_ip NOT LIKE '127.%' AND broker_ip <> '::1'))
+    SELECT broker_ip, client_ip FROM (SELECT DISTINCT broker_ip, client_ip, machine FROM all_exchanges) routes WHERE machine <> ''
+    GROUP BY broker_ip, client_ip HAVING COUNT(*) > 1 AND broker_ip NOT LIKE '127.%' AND broker_ip <> '::1'))
 SELECT a.machine, a.ts, a.broker_ip, a.client_ip, a.client_port, a.correlation_id
 FROM sightings a JOIN sightings b
   ON a.cluster = b.cluster AND a.broker_ip = b.broker_ip AND a.broker_port = b.broker_port AND a.client_ip = b.client_ip AND a.client_port = b.client_port AND a.correlation_id = b.correlation_id AND a.api_key = b.api_key
