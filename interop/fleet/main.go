@@ -36,7 +36,7 @@ func run(args []string, out io.Writer) error {
 	flags.IntVar(&o.brokers, "brokers", 50, "number of brokers")
 	flags.IntVar(&o.rows, "rows", 1_000_000, "number of exchanges of all brokers")
 	flags.IntVar(&o.hours, "hours", 1, "length of the simulated time")
-	flags.IntVar(&o.replicate, "replicate", 0, "after so many exchanges, add one between two brokers, which both capture")
+	flags.IntVar(&o.replicate, "replicate", 0, "add an exchange between two brokers, which both capture, after each `N` others")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
