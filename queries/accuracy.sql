@@ -7,5 +7,5 @@ FROM (
   GROUP BY cluster, api, client_ip, client_port, broker_ip, broker_port, weight
 ) connections
 GROUP BY cluster, api
-ORDER BY exchange_count DESC, api
+ORDER BY exchange_count DESC, api, cluster
 LIMIT 100

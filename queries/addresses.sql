@@ -10,5 +10,5 @@ FROM (
 ) both_sides
 GROUP BY cluster, host, port
 HAVING SUM(learned) = 0 OR SUM(used) = 0
-ORDER BY response_count DESC, exchange_count DESC, host, port
+ORDER BY response_count DESC, exchange_count DESC, host, port, cluster
 LIMIT 100

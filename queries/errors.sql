@@ -9,5 +9,5 @@ FROM (
   ) counted
 ) compared
 WHERE failure <> ''
-ORDER BY exchange_count DESC, client_id, error
+ORDER BY exchange_count DESC, client_id, error, cluster
 LIMIT 100

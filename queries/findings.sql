@@ -10,5 +10,5 @@ FROM (
   FROM findings
 ) ranked
 WHERE place = 1
-ORDER BY CASE severity WHEN 'error' THEN 1 WHEN 'warning' THEN 2 ELSE 3 END, last_ts DESC, rule, machine, problem
+ORDER BY CASE severity WHEN 'error' THEN 1 WHEN 'warning' THEN 2 ELSE 3 END, last_ts DESC, rule, machine, problem, cluster
 LIMIT 100

@@ -17,5 +17,5 @@ FROM (
 ) ranked
 WHERE up_to >= total * 0.99
 GROUP BY cluster, api
-ORDER BY p99_us DESC, api
+ORDER BY p99_us DESC, api, cluster
 LIMIT 100

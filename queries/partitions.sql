@@ -12,5 +12,5 @@ FROM (
   ) summed
 ) compared
 WHERE n * partition_count > 2 * total
-ORDER BY total_bytes DESC, topic, topic_partition
+ORDER BY total_bytes DESC, topic, topic_partition, cluster
 LIMIT 100

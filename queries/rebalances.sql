@@ -6,5 +6,5 @@ SELECT ts_minute, cluster, group_id, SUM(CASE WHEN api = 'JoinGroup' THEN weight
 FROM exchanges
 WHERE rebalance = 1 OR api = 'JoinGroup' AND error = ''
 GROUP BY ts_minute, cluster, group_id
-ORDER BY COALESCE(rebalance_count, 0) DESC, join_count DESC, ts_minute, group_id
+ORDER BY COALESCE(rebalance_count, 0) DESC, join_count DESC, ts_minute, group_id, cluster
 LIMIT 100

@@ -5,5 +5,5 @@ SELECT cluster, client_id, topic,
 FROM topic_partitions
 WHERE api IN ('Produce', 'Fetch', 'ShareFetch')
 GROUP BY cluster, client_id, topic
-ORDER BY written_bytes + read_bytes DESC, client_id, topic
+ORDER BY written_bytes + read_bytes DESC, client_id, topic, cluster
 LIMIT 100

@@ -8,5 +8,5 @@ FROM (
 ) used
 JOIN api_versions supported ON supported.api_key = used.api_key
 WHERE supported.kafka_release = '4.0' AND used.api_version < supported.min_version
-ORDER BY exchange_count DESC, used.client_id, used.api, used.api_version
+ORDER BY exchange_count DESC, used.client_id, used.api, used.api_version, used.cluster
 LIMIT 100

@@ -29,14 +29,14 @@ INSERT INTO api_versions SELECT * FROM file('api_versions.parquet', Parquet);
 OPTIMIZE TABLE api_versions FINAL;
 -- copies are rows whose exchange another machine has captured too, with less weight or else an earlier name.
 CREATE OR REPLACE TABLE copies ENGINE = MergeTree ORDER BY tuple() AS WITH sightings AS (
-  SELECT cluster, broker_ip, broker_port, client_ip, client_port, correlation_id, api_key, weight, machine, ts, intDiv(toUnixTimestamp64Micro(ts), 60000000) AS minutes
+  SELECT cluster, broker_ip, broker_port, client_ip, client_port, api_key, correlation_id, weight, machine, ts, intDiv(toUnixTimestamp64Micro(ts), 60000000) AS minutes
   FROM exchanges
   WHERE machine <> '' AND (broker_ip, client_ip) IN (
     SELECT broker_ip, client_ip FROM (SELECT DISTINCT broker_ip, client_ip, machine FROM exchanges) routes WHERE machine <> ''
     GROUP BY broker_ip, client_ip HAVING COUNT(*) > 1 AND broker_ip NOT LIKE '127.%' AND broker_ip <> '::1'))
 SELECT a.machine, a.ts, a.broker_ip, a.client_ip, a.client_port, a.correlation_id
 FROM sightings a JOIN sightings b
-  ON a.cluster = b.cluster AND a.broker_ip = b.broker_ip AND a.broker_port = b.broker_port AND a.client_ip = b.client_ip AND a.client_port = b.client_port AND a.correlation_id = b.correlation_id AND a.api_key = b.api_key
+  ON a.cluster = b.cluster AND a.broker_ip = b.broker_ip AND a.broker_port = b.broker_port AND a.client_ip = b.client_ip AND a.client_port = b.client_port AND a.api_key = b.api_key AND a.correlation_id = b.correlation_id
 WHERE a.machine <> b.machine AND ABS(a.minutes - b.minutes) <= 60 AND (b.weight < a.weight OR b.weight = a.weight AND b.machine < a.machine);
 DELETE FROM exchanges WHERE (machine, ts, broker_ip, client_ip, client_port, correlation_id) IN (SELECT * FROM copies);
 DELETE FROM topic_partitions WHERE (machine, ts, broker_ip, client_ip, client_port, correlation_id) IN (SELECT * FROM copies);

@@ -20,20 +20,25 @@ CREATE VIEW all_topic_partitions AS SELECT ts, cluster, broker_ip, broker_port, 
 FROM (FROM read_parquet('topic_partitions/*/*/*.parquet', hive_partitioning = true, union_by_name = true)
   UNION ALL BY NAME SELECT NULL::VARCHAR AS machine WHERE false);
 -- copies are rows whose exchange another machine has captured too, with less weight or else an earlier name.
+-- Each of their rows has the bits of 32 correlation ids.
 CREATE VIEW copies AS WITH sightings AS (
-  SELECT cluster, broker_ip, broker_port, client_ip, client_port, correlation_id, api_key, weight, machine, ts, epoch_us(ts) // 60000000 AS minutes
+  SELECT cluster, broker_ip, broker_port, client_ip, client_port, api_key, weight, machine, epoch_us(ts) // 60000000 AS minutes,
+         correlation_id >> 5 AS series, bit_or(1::BIGINT << (correlation_id & 31)) AS ids
   FROM all_exchanges
   WHERE machine <> '' AND (broker_ip, client_ip) IN (
     SELECT broker_ip, client_ip FROM (SELECT DISTINCT broker_ip, client_ip, machine FROM all_exchanges) routes WHERE machine <> ''
-    GROUP BY broker_ip, client_ip HAVING COUNT(*) > 1 AND broker_ip NOT LIKE '127.%' AND broker_ip <> '::1'))
-SELECT a.machine, a.ts, a.broker_ip, a.client_ip, a.client_port, a.correlation_id
+    GROUP BY broker_ip, client_ip HAVING COUNT(*) > 1 AND broker_ip NOT LIKE '127.%' AND broker_ip <> '::1')
+  GROUP BY ALL)
+SELECT a.* REPLACE (a.ids & b.ids AS ids)
 FROM sightings a JOIN sightings b
-  ON a.cluster = b.cluster AND a.broker_ip = b.broker_ip AND a.broker_port = b.broker_port AND a.client_ip = b.client_ip AND a.client_port = b.client_port AND a.correlation_id = b.correlation_id AND a.api_key = b.api_key
+  ON a.cluster = b.cluster AND a.broker_ip = b.broker_ip AND a.broker_port = b.broker_port AND a.client_ip = b.client_ip AND a.client_port = b.client_port AND a.api_key = b.api_key AND a.series = b.series
 WHERE a.machine <> b.machine AND ABS(a.minutes - b.minutes) <= 60 AND (b.weight < a.weight OR b.weight = a.weight AND b.machine < a.machine);
 CREATE VIEW exchanges AS SELECT a.* FROM all_exchanges a ANTI JOIN copies b
-  ON a.machine = b.machine AND a.ts = b.ts AND a.broker_ip = b.broker_ip AND a.client_ip = b.client_ip AND a.client_port = b.client_port AND a.correlation_id = b.correlation_id;
+  ON a.machine = b.machine AND a.broker_ip = b.broker_ip AND a.broker_port = b.broker_port AND a.client_ip = b.client_ip AND a.client_port = b.client_port
+  AND epoch_us(a.ts) // 60000000 = b.minutes AND a.correlation_id >> 5 = b.series AND (b.ids >> (a.correlation_id & 31)) & 1 = 1;
 CREATE VIEW topic_partitions AS SELECT a.* FROM all_topic_partitions a ANTI JOIN copies b
-  ON a.machine = b.machine AND a.ts = b.ts AND a.broker_ip = b.broker_ip AND a.client_ip = b.client_ip AND a.client_port = b.client_port AND a.correlation_id = b.correlation_id;
+  ON a.machine = b.machine AND a.broker_ip = b.broker_ip AND a.broker_port = b.broker_port AND a.client_ip = b.client_ip AND a.client_port = b.client_port
+  AND epoch_us(a.ts) // 60000000 = b.minutes AND a.correlation_id >> 5 = b.series AND (b.ids >> (a.correlation_id & 31)) & 1 = 1;
 CREATE VIEW addresses AS SELECT * FROM read_parquet('addresses/*/*/*.parquet', hive_partitioning = true);
 CREATE VIEW api_versions AS SELECT * FROM 'api_versions.parquet';
 -- A pattern must match a file, so this one includes the folder addresses, whose rows have no rule.

@@ -99,31 +99,52 @@ func equal(a, b, columns string) string {
 	return strings.Join(all, " AND ")
 }
 
-// copies returns the question for the rows of a table that do not count, by the same rule as
-// table.Folder. Only hosts whose traffic several machines have captured take part in the join.
-// minute is the engine's number of the minute of ts.
-func copies(from, minute string) string {
-	return fmt.Sprintf(`WITH sightings AS (
-  SELECT cluster, broker_ip, broker_port, client_ip, client_port, correlation_id, api_key, weight, machine, ts, %[2]s AS minutes
-  FROM %[1]s
+// connection has the columns that are the same in all rows of an exchange, besides its correlation id.
+const connection = "cluster, broker_ip, broker_port, client_ip, client_port, api_key"
+
+// shared returns the rows of a table between hosts whose traffic several machines have captured.
+// Only these take part in the search for copies.
+func shared(from string) string {
+	return fmt.Sprintf(`FROM %[1]s
   WHERE machine <> '' AND (broker_ip, client_ip) IN (
     SELECT broker_ip, client_ip FROM (SELECT DISTINCT broker_ip, client_ip, machine FROM %[1]s) routes WHERE machine <> ''
-    GROUP BY broker_ip, client_ip HAVING COUNT(*) > 1 AND broker_ip NOT LIKE '127.%%' AND broker_ip <> '::1'))
-SELECT a.%[3]s
-FROM sightings a JOIN sightings b
-  ON %[4]s
-WHERE a.machine <> b.machine AND ABS(a.minutes - b.minutes) <= %[5]d AND (b.weight < a.weight OR b.weight = a.weight AND b.machine < a.machine);
-`, from, minute, strings.ReplaceAll(rowKey, ", ", ", a."),
-		equal("a", "b", "cluster, broker_ip, broker_port, client_ip, client_port, correlation_id, api_key"), table.MaxSkew/time.Minute)
+    GROUP BY broker_ip, client_ip HAVING COUNT(*) > 1 AND broker_ip NOT LIKE '127.%%' AND broker_ip <> '::1')`, from)
+}
+
+// yields returns the sightings a that do not count because of a sighting b, by the same rule as
+// table.Folder. id is their column with the correlation id.
+func yields(id string) string {
+	return fmt.Sprintf(`FROM sightings a JOIN sightings b
+  ON %s
+WHERE a.machine <> b.machine AND ABS(a.minutes - b.minutes) <= %d AND (b.weight < a.weight OR b.weight = a.weight AND b.machine < a.machine);
+`, equal("a", "b", connection+", "+id), table.MaxSkew/time.Minute)
+}
+
+// copies returns the question for the rows of a table that do not count. minute is the engine's
+// number of the minute of ts.
+func copies(from, minute string) string {
+	return fmt.Sprintf("WITH sightings AS (\n  SELECT %s, correlation_id, weight, machine, ts, %s AS minutes\n  %s)\nSELECT a.%s\n%s",
+		connection, minute, shared(from), strings.ReplaceAll(rowKey, ", ", ", a."), yields("correlation_id"))
 }
 
 const aboutCopies = "-- copies are rows whose exchange another machine has captured too, with less weight or else an earlier name.\n"
 
-// once returns the views that count each exchange once, for engines with ANTI JOIN.
-func once(create, minute string) string {
-	s := aboutCopies + create + " copies AS " + copies("all_exchanges", minute)
+// duckDBOnce returns the views that count each exchange once. They join sets of ids instead of
+// rows, which takes a third less time.
+func duckDBOnce() string {
+	s := aboutCopies + fmt.Sprintf(`-- Each of their rows has the bits of 32 correlation ids.
+CREATE VIEW copies AS WITH sightings AS (
+  SELECT %s, weight, machine, epoch_us(ts) // 60000000 AS minutes,
+         correlation_id >> 5 AS series, bit_or(1::BIGINT << (correlation_id & 31)) AS ids
+  %s
+  GROUP BY ALL)
+SELECT a.* REPLACE (a.ids & b.ids AS ids)
+%s`, connection, shared("all_exchanges"), yields("series"))
 	for _, name := range perExchange {
-		s += fmt.Sprintf("%s %s AS SELECT a.* FROM all_%[2]s a ANTI JOIN copies b\n  ON %s;\n", create, name, equal("a", "b", rowKey))
+		s += fmt.Sprintf(`CREATE VIEW %s AS SELECT a.* FROM all_%[1]s a ANTI JOIN copies b
+  ON %s
+  AND epoch_us(a.ts) // 60000000 = b.minutes AND a.correlation_id >> 5 = b.series AND (b.ids >> (a.correlation_id & 31)) & 1 = 1;
+`, name, equal("a", "b", "machine, broker_ip, broker_port, client_ip, client_port"))
 	}
 	return s
 }
@@ -151,7 +172,7 @@ CREATE VIEW findings AS SELECT %s, dt, hh
 FROM (FROM read_parquet('[fa][id][nd][dr]*s/*/*/*.parquet', hive_partitioning = true, union_by_name = true)
   UNION ALL BY NAME SELECT %s WHERE false)
 WHERE rule IS NOT NULL;
-`, once("CREATE VIEW", "epoch_us(ts) // 60000000"), g.values("findings"), g.each("findings", null))
+`, duckDBOnce(), g.values("findings"), g.each("findings", null))
 }
 
 func (g *views) spark() []byte {
@@ -165,7 +186,10 @@ func (g *views) spark() []byte {
 FROM stored_%[2]s;
 `, create, name, g.each(name, typed), g.values(name))
 	}
-	b = append(b, once(create, "unix_micros(ts) DIV 60000000")...)
+	b = append(b, aboutCopies+create+" copies AS "+copies("all_exchanges", "unix_micros(ts) DIV 60000000")...)
+	for _, name := range perExchange {
+		b = fmt.Appendf(b, "%s %s AS SELECT a.* FROM all_%[2]s a ANTI JOIN copies b\n  ON %s;\n", create, name, equal("a", "b", rowKey))
+	}
 	b = fmt.Appendf(b, "%s addresses AS SELECT * FROM parquet.`addresses`;\n%[1]s api_versions AS SELECT * FROM parquet.`api_versions.parquet`;\n", create)
 	return fmt.Appendf(b, `-- A pattern must match a file, so this one includes api_versions, whose rows have no rule.
 %s stored_findings (%s)
