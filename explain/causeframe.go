@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kscope/kscope/internal/value/format"
+
 	"github.com/kscope/kscope/internal/foreign"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/message"
@@ -75,7 +77,11 @@ func trySizeSmall(p *problem) []explanation {
 		return single(conclusive, "%s, but the bytes after the size look like %s: the size is probably incorrect", fact, s)
 	}
 	if rest := len(p.data) - 4; size == 0 && rest >= 4 && rest <= blankResponse && !isBlank(p.data[4:8]) {
-		return single(conclusive, "the size is 0, but %d bytes follow: the writer probably left out the size of a response with correlation id %d", rest, int32(binary.BigEndian.Uint32(p.data[4:])))
+		text := fmt.Sprintf("the size is 0, but %d bytes follow: the writer probably left out the size of a response with correlation id %d", rest, int32(binary.BigEndian.Uint32(p.data[4:])))
+		if f := format.Prefix(p.data); f.Kind == format.Confluent {
+			text += "; or this is the value of a record in the wire format of a schema registry, with schema id " + f.SchemaID()
+		}
+		return single(conclusive, "%s", text)
 	}
 	return single(p.frameRole(), "%s: "+notAFrame, fact)
 }
@@ -168,7 +174,7 @@ func tryUnknownAPI(p *problem) []explanation {
 	case err == nil:
 		fact = fmt.Sprintf("%s has no known version %d, so its body is not decoded; the schemas of a newer Kafka can be loaded with --schemas", api.Name, h.Version)
 	case h.APIKey >= vendorKeys:
-		fact = fmt.Sprintf("Kafka has no API key %d; vendors use keys from %d on, and their schemas can be loaded with --schemas", h.APIKey, vendorKeys)
+		fact = fmt.Sprintf("Kafka has no API key %d; vendors use keys from %d on (Confluent from 10000), and their schemas can be loaded with --schemas", h.APIKey, vendorKeys)
 	case h.APIKey < 0:
 		fact = "API keys are never negative: this is probably not a request"
 	default:
@@ -202,6 +208,9 @@ func tryCandidates(p *problem) []explanation {
 		}
 	}
 	if len(names) == 0 {
+		if p.r.Unit == Unknown && p.data[0] != 0 { // most messages begin with a small number
+			return single(factual, "%s; no message fits exactly, so these bytes are probably not a Kafka message; the key or value of a record, for example in Avro, needs its schema to be read", why)
+		}
 		return single(factual, "%s; no message fits exactly", why)
 	}
 	return single(factual, "%s; it could be %s", why, strings.Join(names, " or "))

@@ -136,6 +136,9 @@ func tryOtherMessage(p *problem) []explanation {
 	if p.asked.Message == "" || p.others == nil || p.repaired {
 		return nil
 	}
+	if _, place := p.beginning(p.r.Spec); place != "" {
+		return nil // truncated input is more likely than a mistake about its type
+	}
 	for _, c := range p.others() {
 		if c.Spec == nil || c.fit != exact || c.odd || !c.significant || c.Score < 4*margin {
 			return nil
@@ -161,9 +164,11 @@ type fragment struct {
 
 // allFragments returns the elements of all arrays of structs. Those that are encoded like
 // one of an earlier message are left out.
-func (x *Explainer) allFragments() (all []fragment) {
+func (x *Explainer) allFragments() []fragment { return x.fragmentsOf(x.all()...) }
+
+func (x *Explainer) fragmentsOf(specs ...*message.Spec) (all []fragment) {
 	seen := map[string]bool{}
-	for _, s := range x.all() {
+	for _, s := range specs {
 		l := s.Body
 		for i := range l.Ops {
 			if !l.Ops[i].Kind.IsArray() || l.Ops[i].Run || !l.Ops[i+1].Kind.IsStruct() {
@@ -205,14 +210,20 @@ const (
 
 // tryFragment reads the input as elements of an array.
 func tryFragment(p *problem) []explanation {
-	if len(p.data) > maxFragment || p.asked != (As{}) {
+	if len(p.data) > maxFragment || p.asked != (As{}) && p.asked.Message == "" {
 		return nil
 	}
 	best, bits, count := -1, float64(leastFragment), 0
 	if len(p.r.Candidates) > 0 {
 		bits = max(bits, p.r.Candidates[0].Score-fragmentary)
 	}
-	all := p.x.fragments()
+	var all []fragment
+	if p.asked.Message != "" {
+		all = p.x.fragmentsOf(p.r.Spec)
+	} else {
+		all = p.x.fragments()
+	}
+	contents := ""
 	for i, f := range all {
 		if !p.spend(len(p.data)) {
 			break
@@ -229,13 +240,21 @@ func tryFragment(p *problem) []explanation {
 		w := weigher{x: p.x, t: &p.scratch, own: f.layout, profile: f.profile}
 		if e := w.all(); e.odd == 0 && e.texts > 0 && e.bits+commonness(f.spec) > bits {
 			best, bits, count = i, e.bits+commonness(f.spec), n
+			contents = p.x.notable(&p.scratch, &f)
 		}
 	}
 	if best < 0 {
 		return nil
 	}
 	f := all[best]
-	return single(conclusive, "the bytes fit %s of %s in %s exactly: they begin inside the message", prose.Count(count, "element"), f.path, f.spec)
+	text := fmt.Sprintf("the bytes fit %s of %s in %s exactly: they begin inside the message", prose.Count(count, "element"), f.path, f.spec)
+	if contents != "" {
+		text += ", with " + contents
+	}
+	if p.asked.Message != "" {
+		return []explanation{repaired(evidence{bits: bits + fragmentary}, 0, "%s", text)}
+	}
+	return single(conclusive, "%s", text)
 }
 
 // lengthAt reads a length or count. The size is that of the length itself.

@@ -51,6 +51,9 @@ var causes = slices.Concat(plainCauses, layoutCauses, lastCauses)
 
 // plainCauses need only a look at the bytes.
 var plainCauses = []cause{
+	{"value", unrecognized, tryValue, 0},              // the key or value of a record
+	{"entry-small", unrecognized, tryEntrySmall, 0},   // a message of a log with an impossible length
+	{"marker", known, tryMarker, 0},                   // the end of a transaction in an internal topic
 	{"not-kafka", atStart, tryForeign, 0},             // TLS, HTTP, SSH or other text
 	{"raw-sasl", unrecognized, trySASL, 0},            // a SASL token without a Kafka header
 	{"batch-inside", unrecognized, tryBatchInside, 0}, // the middle of a message with records
@@ -102,6 +105,8 @@ var layoutCauses = []cause{
 	{"field-order", known, tryFieldOrder, -8},          // the last field at the beginning, or the first at the end
 	{"surplus", known, trySurplus, -16},                // bytes that belong to no field, or missing ones
 	{"field-width", known, tryFieldWidth, -12},         // a number with the size of another type
+	{"counts-missing", known, tryCountsMissing, -4},    // arrays of numbers without their counts
+	{"relative-cut", known, tryRelativeCut, -14},       // the beginning of another version or of the sister
 	{"other-message", known, tryOtherMessage, -16},     // another message than the user named
 }
 
@@ -132,9 +137,9 @@ func unrecognized(p *problem) bool {
 }
 
 // unclear reports whether the bytes do not fit what they were read as, and that was only a
-// guess.
+// guess or has no frame that confirms it.
 func unclear(p *problem) bool {
-	if p.r.Unit == Unknown {
+	if p.r.Unit == Unknown || p.asked.Message != "" && p.r.Unit != message.Frame && p.err != nil {
 		return true
 	}
 	c := p.r.Candidates

@@ -36,6 +36,7 @@
 //	weights.go, evidence*.go     what is evidence, and how much it counts
 //	verdict.go                   the choice, and how it is described
 //	problem.go, causes.go        the table of causes; cause*.go has their functions
+//	values.go                    keys and values of records, which are no messages
 //	stream.go, pieces.go         inputs with several messages
 //
 // # Guarantees
@@ -57,5 +58,5 @@
 // fields has less evidence than any other whose numbers happen to fit. The best candidates
 // of a short input are therefore repaired before they are compared. If the best one still
 // has no names, times or checksums, the type is unknown, because a wrong verdict costs
-// more time than none.
+// more time than none. Numbers of a fixed size alone are no evidence for a body.
 package explain

@@ -88,7 +88,8 @@ type Reading struct {
 	// first.
 	Candidates []Candidate
 
-	nester tape.Nester // of the explainer
+	nester  tape.Nester // of the explainer
+	isValue bool        // the bytes are the key or value of a record
 }
 
 // Hint is a likely cause of damage.

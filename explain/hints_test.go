@@ -69,6 +69,23 @@ func changed(name string, v int16, u message.Unit, change func([]byte) []byte) f
 }
 
 var hintCases = []hintCase{
+	{"value", "", given("00 00000029 0a416c696365 54"), "Confluent's schema registry with schema id 41, then 7 bytes that fit Avro"},
+	{"value", "", given("00 000186a1 00 0a05416c696365 102a"), "schema id 100001, then the message indexes 00"},
+	{"value", "", given("00 00000002 00"), "schema id 2, then 1 byte"},
+	{"value", "", given("00 0000000000000007 0a416c696365"), "Apicurio's schema registry with the global id 7"},
+	{"value", "", given("0300 0123456789ab4def8123456789abcdef 0a416c696365"), "Glue's schema registry with schema version 01234567-89ab-4def"},
+	{"value", "", raw("\x00\x00\x00\x00\x07{\"a\":1}"), "schema id 7, then 7 bytes of JSON"},
+	{"value", "", raw(`{"id":1}`), "the key or value of a record: JSON"},
+	{"value", "", given("0a05416c696365 102a"), "fields of Protobuf"},
+	{"value", "", given("0a416c696365 0c4265726c696e"), "lengths of Avro"},
+	{"value", "", raw(`\x00\x00\x00\x00\x01abc`), `text with \xNN escapes`},
+	{"value", "", given("00 000000efbfbd 0a416c696365"), "went through a UTF-8 string: 1 byte or sequence was replaced"},
+	{"entry-small", "", given("0000000000000009 00000002 aabb"), "offset 9 of a log: its length is 2, less than the 14"},
+	{"marker", "GroupMetadataKey", given("0000 0000"), "ABORT marker"},
+	{"marker", "OffsetCommitValue", given("0000 00000005"), "coordinator epoch 5"},
+	{"counts-missing", "body:ConsumerProtocolAssignment@0", given("00000002 0006746f70696361 00000003 00000009 0006746f70696362 00000004 00000007 ffffffff"), "the count of AssignedPartitions.Partitions is missing: with 2 elements"},
+	{"relative-cut", "body:MetadataResponse@9", given("00000001 00000001 00096c6f63616c686f7374 00002384 00000001 0000 00066f7264657273 0000"), "the beginning of the body of MetadataResponse@0"},
+	{"fragment", "body:MetadataResponse@0", given("0003 00066f7264657273 00000000"), `ErrorCode=3 (UNKNOWN_TOPIC_OR_PARTITION) Name="orders"`},
 	{"not-kafka", "", given("16030100650100006103"), "TLS, not Kafka: record type 22 (handshake), version 3.1"},
 	{"not-kafka", "frame", given("15030300020228"), "level 2, description 40"},
 	{"not-kafka", "FetchResponse@12", given("15030300020228"), "security.protocol"},

@@ -112,9 +112,12 @@ func inSpace(number int) string {
 }
 
 // isLayoutDamage reports damage that a wrong layout could cause, unlike a CRC
-// mismatch or tagged fields in the wrong order.
+// mismatch, tagged fields in the wrong order, or damage in the records of a batch.
 func (r *Reading) isLayoutDamage(f tape.Finding) bool {
 	op, info := r.Tape.Lookup(r.Tape.Nodes[f.Node].Op)
+	if inBatch := r.Tape.SpaceOf(f.Node) != 0 || info.Layer == layout.Record || f.Err != nil && strings.Contains(f.Err.Path, "].records["); inBatch && r.Spec != nil {
+		return false
+	}
 	return f.Damage && op.Kind != layout.Tagged && info.Name != "crc"
 }
 

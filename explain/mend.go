@@ -80,7 +80,7 @@ func (x *Explainer) repair(data []byte, c *Candidate, budget *int) {
 }
 
 // notMistakes are the causes whose evidence belongs to another candidate.
-var notMistakes = []string{"unit", "direction", "other-message"}
+var notMistakes = []string{"unit", "direction", "other-message", "relative-cut", "counts-missing"}
 
 // mistakes returns the repairs that fit. Another version is only a mistake if the bytes name
 // this one.

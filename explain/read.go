@@ -20,8 +20,21 @@ func (x *Explainer) Read(data []byte, as As, request *message.RequestHead) (*Rea
 	r, err := x.Glance(data, as, request)
 	if err == nil && r.Damaged {
 		x.diagnose(r, data, as)
+		r = x.withoutGuess(r, data, as)
 	}
 	return r, err
+}
+
+// withoutGuess replaces a reading that was only a guess, if the bytes turn out to be a part of
+// another message.
+func (x *Explainer) withoutGuess(r *Reading, data []byte, as As) *Reading {
+	if as != (As{}) || r.Unit == Unknown || len(r.Hints) == 0 || r.Hints[0].ID != "fragment" {
+		return r
+	}
+	u := x.unknown(data, "")
+	u.nester, u.Hints, u.Candidates, u.Tape.Err.Hint = x.nester, r.Hints, r.Candidates, text(r.Hints)
+	u.judge()
+	return u
 }
 
 // Glance is Read without the search for causes, which is slow because it reads the
@@ -63,7 +76,7 @@ func (x *Explainer) read(data []byte, as As, request *message.RequestHead) (*Rea
 	case isPrimitive:
 		return x.readPrimitive(data, as.Unit), nil
 	case unit == Records || unit == Batch || unit == Record || unit == Message:
-		return x.readRecords(data, unit), nil
+		return x.readRecordsAs(data, unit), nil
 	case as.Message != "":
 		return x.readAs(data, as, request)
 	case request != nil:

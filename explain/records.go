@@ -37,6 +37,26 @@ func (x *Explainer) readRecords(data []byte, unit message.Unit) *Reading {
 	return &Reading{Tape: t, Unit: unit, Root: -1}
 }
 
+// readRecordsAs reads the unit that the user named, or else a message without its offset and
+// size, which people also call a record or a batch.
+func (x *Explainer) readRecordsAs(data []byte, unit message.Unit) *Reading {
+	r := x.readRecords(data, unit)
+	if unit == Message || !isBareMessage(data) || validCRC(data) {
+		return r
+	}
+	m := x.readRecords(data, Message)
+	if !fits(m.Tape) || len(m.Tape.Findings) > 0 && unit == Record && fits(r.Tape) {
+		return r
+	}
+	m.Notes = append(m.Notes, fmt.Sprintf("read as %s, because the bytes do not fit --as %s", describeUnit(Message), unit))
+	return m
+}
+
+// isBareMessage reports whether data has the magic and attributes of a message after a CRC.
+func isBareMessage(data []byte) bool {
+	return len(data) >= minMessage && data[4] <= 1 && data[5]&^0x0f == 0 && !isBlank(data[:4])
+}
+
 // badLength reports whether the length of a batch is too small for its header.
 func badLength(data []byte) bool {
 	return len(data) > record.MagicAt && int32(binary.BigEndian.Uint32(data[record.LengthAt:])) < record.HeaderLen-record.LogOverhead

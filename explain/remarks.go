@@ -1,11 +1,15 @@
 package explain
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/layout"
@@ -29,6 +33,9 @@ func (x *Explainer) remark(r *Reading) {
 		ref := t.At(i)
 		l, op := t.Layout(ref)
 		text := remarkOn(t, ref, &l.Ops[op], &l.Info[op], x.profile(l).at(op))
+		if text == "" && r.Spec != nil && l == r.Spec.Body && l.Info[op].Nest != "" && int(t.Nodes[i].Next) == i+1 {
+			text = x.remarkOnNested(t, ref, r.Spec, opName(l, op))
+		}
 		if text == "" || said[l.Info[op].Name] || len(said) == maxRemarks {
 			continue
 		}
@@ -48,6 +55,8 @@ func remarkOn(t *tape.Tape, ref tape.Ref, op *layout.Op, info *layout.Info, m ca
 		return remarkOnThrottle(t.Int(ref))
 	case k == layout.Int32 && info.Name == "Port" && (t.Int(ref) > 1<<16-1 || t.Int(ref) < -1):
 		return fmt.Sprintf("Port is %d, but ports end at 65535: these bytes probably belong to another field", t.Int(ref))
+	case k == layout.Int8 && info.Layer == layout.Batch && info.Name == "attributes" && record.Codec(t.Int(ref)&7) == record.Zstd:
+		return "attributes has the codec 4, zstd, which only record batches (magic 2) may use, and not messages of magic 0 or 1"
 	case k.IsString():
 		return remarkOnName(t, ref, info)
 	case k == layout.Uvarint && info.Name == "value" && t.Int(ref) > math.MaxInt32:
@@ -56,6 +65,26 @@ func remarkOn(t *tape.Tape, ref tape.Ref, op *layout.Op, info *layout.Info, m ca
 	case k.IsBytes() && info.Nest != "" && info.Field != nil && !k.IsRecords() && info.Name != "UserData":
 		if n, null := t.Count(ref); n == 0 && !null {
 			return info.Name + " is empty, so the message that it usually contains is missing"
+		}
+	}
+	return ""
+}
+
+// remarkOnNested describes bytes that were not read as the message that their field usually
+// contains, if they are its beginning.
+func (x *Explainer) remarkOnNested(t *tape.Tape, ref tape.Ref, s *message.Spec, path string) string {
+	data, _ := t.Bytes(ref)
+	for _, n := range x.codec.Catalog.Nested(s.Name) {
+		if n.Path != path || !n.IsMessage() || len(data) < 2 || len(data) > maxMended {
+			continue
+		}
+		inner, err := x.codec.Spec(n.Format, int16(binary.BigEndian.Uint16(data)))
+		if err != nil {
+			continue
+		}
+		in := x.try(data, plan{inner, message.Payload}).tape
+		if e := x.weigh(in); in.Err != nil && atEnd(in.Err, data) && e.texts > 0 && e.odd == 0 {
+			return fmt.Sprintf("%s is the beginning of a %s, but ends before %s is complete", path, inner, in.Err.Path)
 		}
 	}
 	return ""

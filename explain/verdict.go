@@ -19,14 +19,24 @@ func (x *Explainer) detect(data []byte, unit message.Unit) *Reading {
 		return x.unknown(data, unit)
 	}
 	ranked := x.rankFirst(data, unit)
-	if len(ranked) == 0 || ranked[0].isChance(data) {
+	var best *Candidate
+	if len(ranked) > 0 {
+		best = &ranked[0]
+	}
+	isValue := unit == "" && isRecordValue(data, best)
+	if best != nil && !isValue && unit == "" && best.hasOnlyNumbers() {
+		if r := x.brokenFrame(data); r != nil {
+			return r
+		}
+	}
+	if best == nil || isValue || best.isChance(data) {
 		r := x.unknown(data, unit)
+		r.isValue = isValue
 		if len(ranked) > 0 && ranked[0].Unit != Unknown {
 			r.Candidates = ranked[:min(len(ranked), maxCandidates)]
 		}
 		return r
 	}
-	best := &ranked[0]
 	var r *Reading
 	switch {
 	case best.Spec != nil:
@@ -44,6 +54,7 @@ func (x *Explainer) detect(data []byte, unit message.Unit) *Reading {
 		r.Candidates = ranked[:min(len(ranked), maxCandidates)]
 	}
 	r.Notes = append(r.Notes, best.choice(ranked[1:]))
+	noteValue(r, data, best)
 	return r
 }
 
@@ -55,6 +66,8 @@ func (c *Candidate) isChance(data []byte) bool {
 		return true
 	case isBlank(data):
 		return c.fit != exact || len(data) > blankResponse
+	case c.hasOnlyNumbers():
+		return true
 	case len(data) <= maxValue && c.Spec != nil && !c.named && c.prior < 2*margin:
 		return c.odd || c.fit != exact && c.evidence.texts == 0 && (c.Unit != message.Frame || c.resized || len(data) == 4)
 	case c.Spec != nil && c.fit != exact && !c.named && !c.sized && c.evidence.crcs == 0 && batchInside(data) > 0:
@@ -63,6 +76,40 @@ func (c *Candidate) isChance(data []byte) bool {
 		return c.evidence.texts+c.evidence.crcs+c.evidence.times == 0 && c.evidence.codes < 2
 	}
 	return false
+}
+
+// hasOnlyNumbers reports whether a body has nothing but numbers of a fixed size and empty lists
+// and strings. Such a layout fits any bytes of its size that have zeros in a few places.
+func (c *Candidate) hasOnlyNumbers() bool {
+	if c.Spec == nil || c.Unit != message.Body || c.fit != exact || c.significant {
+		return false
+	}
+	t := c.tape
+	for i := range t.Nodes {
+		ref := t.At(i)
+		switch op, info := t.Lookup(t.Nodes[i].Op); {
+		case op.Kind.IsArray() || op.Kind.IsBytes():
+			if n, null := t.Count(ref); n > 0 || null {
+				return false
+			}
+		case op.Kind == layout.Tagged, strings.HasSuffix(info.Name, "ErrorCode") && t.Int(ref) != 0:
+			return false
+		}
+	}
+	return true
+}
+
+// brokenFrame reads data as a request if it has a plausible size and a valid header, or
+// returns nil.
+func (x *Explainer) brokenFrame(data []byte) *Reading {
+	size, _ := frameSize(data)
+	s := x.requestIn(data, message.Frame)
+	if s == nil || size < 0 || size > maxCutValue || s.APIKey == 0 && s.Version == 0 && size != len(data)-4 {
+		return nil
+	}
+	r := x.try(data, plan{s, message.Frame}).reading()
+	r.Notes = append(r.Notes, fmt.Sprintf("read as %s (%s: its header names it)", describe(s, message.Frame), possible))
+	return r
 }
 
 // rankFirst ranks the first of several frames, or all of data if that is more likely.

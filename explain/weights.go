@@ -45,6 +45,8 @@ const (
 	fragmentary   = -16 // the bytes begin inside a message
 	knownMagic    = 12  // a batch with a known magic and without unknown attributes
 	validSum      = 32  // a CRC
+	schemaID      = 40  // the prefix of a schema registry
+	valueByte     = 3   // for each byte after it that fits Avro or Protobuf
 	tokenForm     = 40  // the structure of a SASL token
 )
 

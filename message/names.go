@@ -57,6 +57,9 @@ func (n *Names) UUID(l *layout.Layout, op int, id []byte) string {
 // Topic returns the name of the topic with an id, or "" if Learn has not seen it.
 func (n *Names) Topic(id [16]byte) string { return n.topics[id] }
 
+// SetTopic records the name of a topic that is known from elsewhere.
+func (n *Names) SetTopic(id [16]byte, name string) { n.topics[id] = name }
+
 // Learn records the names of topics from a message whose structs contain both
 // their ids and their names, such as a MetadataResponse.
 func (n *Names) Learn(t *tape.Tape) {

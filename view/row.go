@@ -100,6 +100,9 @@ func (s *shortPrinter) value(it *item) string {
 	if it.op.Kind.IsArray() && !s.values.t.IsNull(it.ref) {
 		return s.list(it)
 	}
+	if s.isEmptyTag(it) {
+		return `""`
+	}
 	value, _ := s.values.append(nil, it)
 	text := string(value)
 	if it.op.Kind == layout.UUID {

@@ -21,7 +21,8 @@ import (
 //	Brokers[0] NodeId=10 Host=127.0.0.1 Port=19100
 //
 // Short leaves out the frame, the header, lengths and fields with their default,
-// except for those that identify a struct. A record takes one line. Errors and
+// except for those that identify a struct and those whose zero has a meaning, such as an
+// offset. If all fields of a message have their defaults, it shows them. A record takes one line. Errors and
 // findings are the same as in Tree.
 func Short(w io.Writer, d *Doc, s *message.Spec, o Options) error {
 	p := newPen(w, o.markup())
@@ -49,21 +50,29 @@ func short(p *pen, d *Doc, s *message.Spec, o Options) error {
 		p.styled(styleHead, summary(d.Tape, s))
 		p.newline()
 	}
+	short.roots(d)
+	if !short.wrote && d.Tape.Err == nil {
+		short.defaults = true
+		short.roots(d)
+	}
+	short.remark(len(d.Tape.Nodes), 0)
+	if !short.wrote && s != nil && d.Tape.Err == nil {
+		p.styled(styleFaint, "no fields")
+		p.newline()
+	}
+	short.line.failure(d.Tape.Err)
+	return nil
+}
+
+func (s *shortPrinter) roots(d *Doc) {
 	elements := d.First
 	for r := range d.Tape.Roots() {
 		it := newItem(d.Tape, r, nil, elements)
 		if it.info.Element {
 			elements++
 		}
-		short.write(&it, 0)
+		s.write(&it, 0)
 	}
-	short.remark(len(d.Tape.Nodes), 0)
-	if !short.wrote && s != nil && d.Tape.Err == nil {
-		p.styled(styleFaint, "all fields have their defaults")
-		p.newline()
-	}
-	short.line.failure(d.Tape.Err)
-	return nil
 }
 
 // OneLine returns the fields of the outermost struct that are no structs themselves, as Short
@@ -101,11 +110,12 @@ func summary(t *tape.Tape, s *message.Spec) string {
 // because a struct's line contains all its fields, also those after a nested struct.
 type shortPrinter struct {
 	line
-	walker walker
-	width  int // of the terminal in characters, or 0
-	row    row
-	wrote  bool   // any line
-	items  []item // of the structs that are being written, the innermost last
+	walker   walker
+	width    int // of the terminal in characters, or 0
+	row      row
+	wrote    bool   // any line
+	defaults bool   // fields with their default are written too
+	items    []item // of the structs that are being written, the innermost last
 }
 
 // item writes an item that the path selects. The walker also passes the contents of
@@ -150,6 +160,11 @@ func (s *shortPrinter) structure(it *item, indent int) {
 		s.row.add(label, nameStyle(s.values.t.Layer(it.ref), true), "")
 		inner = s.fields(it)
 	}
+	if it.root && it.outer != nil && len(s.row.words) == 1 && len(inner) == 0 && !s.defaults {
+		s.defaults = true // a message inside a field would seem to be missing
+		s.fields(it)
+		s.defaults = false
+	}
 	if label != "" && len(s.row.words) == 1 && len(inner) == 0 && !it.info.Element {
 		s.row.words = s.row.words[:0] // all fields have their defaults
 	}
@@ -179,14 +194,26 @@ func (s *shortPrinter) fields(it *item) (inner []item) {
 		identifies := !identified && !s.isCode(f) && !(f.op.Kind == layout.UUID && s.isDefault(f)) || f.info.Field != nil && f.info.Field.MapKey
 		identified = identified || identifies
 		if identifies || !s.isDefault(f) && !(implied && isImplied(f)) {
-			name := f.info.Name
-			if f.tagged && f.info.Field == nil {
-				name = "tag " + strconv.Itoa(int(s.values.tag(f.outer)))
-			}
-			s.field(f, name)
+			s.field(f, s.name(f))
 		}
 	}
 	return inner
+}
+
+// name returns the name of a field, or its number if it is an unknown tagged field.
+func (s *shortPrinter) name(it *item) string {
+	if it.outer != nil && it.outer.op.Kind == layout.Tagged && it.info.Field == nil {
+		return "tag " + strconv.Itoa(int(s.values.tag(it.outer)))
+	}
+	if s.isEmptyTag(it) {
+		return "tag " + strconv.Itoa(int(s.values.tag(it)))
+	}
+	return it.info.Name
+}
+
+// isEmptyTag reports whether an item is an unknown tagged field without data.
+func (s *shortPrinter) isEmptyTag(it *item) bool {
+	return it.op.Kind == layout.Tagged && it.info.Field == nil && int(s.values.t.Nodes[it.ref.Node()].Next) == it.ref.Node()+1
 }
 
 // isCode reports whether an item is a number whose values have names, such as an error
@@ -227,7 +254,7 @@ func (s *shortPrinter) members(it *item, all []item) []item {
 		layer := s.values.t.Layer(r)
 		switch {
 		case r.IsPart() || isUndecoded(&f) || !it.chosen && (layer == layout.Frame || layer == layout.Header):
-		case f.op.Kind == layout.Tags || f.op.Kind == layout.Tagged || f.root && it.root:
+		case f.op.Kind == layout.Tags || f.op.Kind == layout.Tagged && !s.isEmptyTag(&f) || f.root && it.root:
 			section := f // so that only these items are allocated, not each f
 			all = s.members(&section, all)
 		default:
@@ -318,7 +345,7 @@ func isRecord(it *item) bool {
 // isInline reports whether an item is written as NAME=VALUE: it has no contents, or
 // is an array whose elements have none.
 func (s *shortPrinter) isInline(it *item) bool {
-	if !it.children || it.op.Run {
+	if !it.children || it.op.Run || s.isEmptyTag(it) {
 		return true
 	}
 	if !it.op.Kind.IsArray() {
@@ -332,48 +359,10 @@ func (s *shortPrinter) isInline(it *item) bool {
 	return true
 }
 
-// isDefault reports whether a field can be left out, because it has its default or
-// describes only the encoding. The ids of brokers and producers begin with 0, so that
-// 0 is not a default for them.
-func (s *shortPrinter) isDefault(it *item) bool {
-	t, k, d := s.values.t, it.op.Kind, it.info.Default
-	switch {
-	case it.info.Measure == layout.Extent:
-		return true
-	case it.info.Measure.Polynomial() != 0:
-		return s.values.word(it) != "wrong"
-	case k == layout.Raw:
-		return false
-	case k.IsString() && t.IsNull(it.ref):
-		return true
-	case t.IsNull(it.ref) || d.Null:
-		return t.IsNull(it.ref) == d.Null
-	case k.IsStruct():
-		return false
-	case k.IsArray():
-		n, _ := t.Count(it.ref)
-		return n == 0
-	case k.IsBytes():
-		b, _ := t.Bytes(it.ref)
-		return string(b) == d.Text
-	case k == layout.UUID:
-		b, _ := t.Bytes(it.ref)
-		return string(b) == d.Text || d.Text == "" && !slices.ContainsFunc(b, func(c byte) bool { return c != 0 })
-	case k == layout.Float64:
-		return t.Float(it.ref) == d.Float
-	}
-	n, f := t.Int(it.ref), it.info.Field
-	if f == nil && n == -1 && t.Layer(it.ref) == layout.Batch { // none or unknown
-		return true
-	}
-	isID := f != nil && f.EntityType != "" && !f.HasDefault
-	return n == d.Int && !isID
-}
-
 // label returns the name of a struct: with its index if it is an element, and with
 // the name of its field if it is a message inside one. The outermost struct has none.
 func (s *shortPrinter) label(it *item) string {
-	name := it.info.Name
+	name := s.name(it)
 	switch {
 	case it.chosen:
 		return it.path.String()

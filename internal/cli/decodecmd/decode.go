@@ -59,7 +59,8 @@ format is detected, and found inside log lines, code and posts.
 
 The type of requests, record batches and metadata records is detected too.
 Responses do not contain their type: the most likely one is used, and a note says
-how sure that is. --as or --request removes the doubt.
+how sure that is. --as or --request removes the doubt. Keys and values of records
+are named by their format, with the id of their schema if they have one.
 --as accepts a message in a frame (FetchResponse@17) or its body alone
 (body:FetchResponse@17), records, batch, record, and primitive types such as
 compact_string.

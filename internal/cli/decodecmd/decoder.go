@@ -54,6 +54,12 @@ func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
 			return cmp.Or(a.writeReport(r, "text"), env.ErrDamage)
 		}
 	}
+	if e, ok := errors.AsType[*input.Error](err); ok && f.input == string(input.FormatAuto) {
+		if value := printedValue(e.Text); value != nil {
+			a.Note("the text is in no format for bytes; read as a string that was printed with escapes, or as JSON")
+			pieces, err = [][]byte{value}, nil
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -206,7 +212,7 @@ func (d *Decoder) notes(m *decoded) {
 		d.app.Note("message %d, at offset 0x%04x", m.number, m.offset)
 	}
 	for _, text := range m.Notes {
-		if strings.HasPrefix(text, "detected: ") && !IsLines(d.flags.View.Output) {
+		if strings.HasPrefix(text, "detected: ") && !IsLines(d.flags.View.Output) && m.Unit != explain.Message {
 			continue // the message has its name on the first line
 		}
 		d.app.Note("%s", text)

@@ -67,3 +67,6 @@ func (d *Decoder) readings(all []*explain.Reading) iter.Seq[*decoded] {
 		}
 	}
 }
+
+// NameTopic sets the name of a topic id for the messages that follow.
+func (d *Decoder) NameTopic(id [16]byte, name string) { d.names.SetTopic(id, name) }

@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/wire"
 )
 
 // messages is a sink that prints both messages of each exchange, as decode does.
@@ -44,6 +45,13 @@ func (m *messages) Add(e *traffic.Event) error {
 		}
 	}
 	m.shown++
+	for _, response := range []bool{false, true} {
+		for _, t := range e.Message(response).Topics {
+			if name := e.TopicName(&t); len(t.Name) == 0 && name != string(wire.AppendUUIDText(nil, t.ID[:])) {
+				m.decoder.NameTopic(t.ID, name)
+			}
+		}
+	}
 	return m.decoder.ShowExchange(e.Exchange)
 }
 

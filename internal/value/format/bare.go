@@ -43,12 +43,19 @@ func fieldSize(wireType uint64, data []byte) int {
 func isAvro(data []byte) bool {
 	covered, rest := 0, data[:min(len(data), 4096)]
 	for i := 0; i < len(rest); i++ {
-		if size := avroString(data[i:], len(rest)-i); size > 0 {
+		if size := avroString(data[i:], len(rest)-i); size > 0 && !isInsideText(data, i, i+size) {
 			covered += size
 			i += size - 1
 		}
 	}
 	return covered*3 >= len(rest)*2
+}
+
+// isInsideText reports whether a string with its length is only a part of a longer text, whose
+// letters can all be read as lengths.
+func isInsideText(data []byte, start, end int) bool {
+	isLetter := func(c byte) bool { return c >= '0' && c <= 'z' }
+	return isLetter(data[start]) && end < len(data) && isLetter(data[end]) && avroString(data[end:], 1) == 0
 }
 
 // avroString returns the size of the string of at least 3 bytes with which data begins,

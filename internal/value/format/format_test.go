@@ -2,6 +2,7 @@ package format
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 )
 
@@ -57,5 +58,25 @@ func TestReplaced(t *testing.T) {
 		if got := Replaced([]byte(value)); got != want {
 			t.Errorf("Replaced(%q) = %d, want %d", value, got, want)
 		}
+	}
+}
+
+func TestDescribe(t *testing.T) {
+	const prefix = "\x00\x00\x00\x00\x29"
+	for value, want := range map[string]string{
+		prefix + "\x00\x08\x01":     "schema id 41, then the message indexes 00 and 2 bytes that fit Protobuf",
+		prefix + "\x02\x04\x08\x01": "the message indexes 02 04 and",
+		prefix + `{"a":1}`:          "7 bytes of JSON",
+		prefix + "\x0aAlice":        "6 bytes that fit Avro",
+		prefix + "\xff":             "probably Avro",
+		prefix:                      "no data",
+		`b'\x00\x01'`:               `text with \xNN escapes`,
+	} {
+		if got := Describe([]byte(value)); !strings.Contains(got, want) {
+			t.Errorf("%q: got %q, want %q", value, got, want)
+		}
+	}
+	if got := Describe([]byte("plain text")); got != "" {
+		t.Errorf("got %q for text", got)
 	}
 }

@@ -1,0 +1,46 @@
+package decodecmd
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/internal/value/format"
+)
+
+var (
+	// printedByte matches how programs and pagers print a control character.
+	printedByte = regexp.MustCompile(`\\u00[0-7][[:xdigit:]]|\\x[[:xdigit:]]{2}|\\[0nrtbf\\"']|\^[@A-Z\[\]\\^_]`)
+	// quoted matches the text between the first and the last quote of a line.
+	quoted = regexp.MustCompile(`^[^'"\\]*(?:'(.*)'|"(.*)")[^'"\\]*$`)
+)
+
+// leastEscapes is the number of escapes from which on a text is taken for bytes.
+const leastEscapes = 4
+
+// printedValue returns the bytes of a text that is the printed key or value of a record: JSON,
+// or binary data that was printed as a string. It returns nil for other text.
+func printedValue(text string) []byte {
+	text = strings.TrimSpace(text)
+	if format.Of([]byte(text)).Kind == format.JSON && text[0] == '{' {
+		return []byte(text)
+	}
+	if m := quoted.FindStringSubmatch(text); m != nil && printedByte.MatchString(m[1]+m[2]) {
+		text = m[1] + m[2]
+	} else if first := printedByte.FindStringIndex(text); first != nil {
+		text = text[strings.LastIndexAny(text[:first[0]], " \t")+1:] // console consumers print other columns first
+	}
+	value := []byte(printedByte.ReplaceAllStringFunc(strings.ReplaceAll(text, `\ufffd`, "\ufffd"), func(s string) string {
+		if s[0] == '^' {
+			return string(rune(s[1] - '@'))
+		}
+		if n, err := strconv.ParseUint(s[2:], 16, 8); err == nil {
+			return string([]byte{byte(n)})
+		}
+		return string("\x00\n\r\t\b\f\\\"'"[strings.IndexByte(`0nrtbf\"'`, s[1])])
+	}))
+	if format.Replaced(value) == 0 && !format.Prefix(value).HasSchemaID() && strings.Count(text, `\x`) < leastEscapes {
+		return nil
+	}
+	return value
+}
