@@ -64,7 +64,7 @@ func (s *Site) assets() ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
-	files := []file{fixed("kscope.css", style), fixed("kscope.js", script), fixed("icon.svg", icon), s.searchIndex()}
+	files := []file{fixed("kscope.css", style), fixed("kscope.js", script), fixed("icon.svg", icon), s.searchIndex(), s.causeIndex()}
 	if s.opt.Engine != nil {
 		files = append(files, s.engine())
 	}

@@ -24,12 +24,14 @@
 //	matrix/index.html                  the API versions of each release
 //	matrix/Fetch.html                  the versions that two releases have in common
 //	errors/FENCED_LEADER_EPOCH.html    an error code; errors/index.html#e74 is its row in the list
+//	causes/max-poll-exceeded.html      a cause of problems, with its lines in logs and its remedies
 //	kips/KIP-853.html                  a Kafka improvement proposal
 //	learn/index.html                   a course in steps, each on a page: learn/frame/index.html
 //	election/1.html                    an exchange of the recorded election, which the pages of its APIs show
 //	types/, records/, coverage/, diff/, play/
 //	kscope.css, kscope.js, icon.svg
 //	search.js                          the search index, loaded for the first search
+//	causes.js                          the lines and settings by which the search finds causes
 //	engine.js                          kscope as WebAssembly, loaded for the first edit
 //
 // # Markup

@@ -14,6 +14,7 @@ type errorPage struct {
 	errorRow
 	Everywhere     bool // any API may return the code
 	APIs           []returning
+	Cause          *link // the usual one, if there is one
 	Previous, Next *link
 }
 
@@ -54,6 +55,9 @@ func (s *Site) errorPage(p *page, all []catalog.ErrorCode, i int) *errorPage {
 		if x.api != nil && slices.Contains(e.ReturnedBy, x.name) {
 			d.APIs = append(d.APIs, returning{link{Text: x.name, Href: p.To(x.name)}, s.introduced(x, e), s.errorFields(p, x)})
 		}
+	}
+	if c, ok := s.causes.ForError(e.Name); ok {
+		d.Cause = new(causeLink(p, c))
 	}
 	if i > 0 {
 		d.Previous = new(errorLink(p, all[i-1]))

@@ -18,7 +18,7 @@ func menu() []menuEntry {
 	return []menuEntry{
 		{"Learn", []menuPage{{"Learn", learnDir}}},
 		{"Messages", []menuPage{{"All messages", "messages"}, {"Records", "records"}, {"Types", "types"}}},
-		{"Errors", []menuPage{{"Errors", "errors"}}},
+		{"Errors", []menuPage{{"Errors", "errors"}, {"Causes", "causes"}}},
 		{"Versions", []menuPage{{"Releases", "releases"}, {"Matrix", "matrix"}, {"Compare", "diff"}, {"KIPs", "kips"}, {"Other programs", "coverage"}}},
 		{"Playground", []menuPage{{"Playground", "play"}}},
 	}

@@ -16,6 +16,8 @@ func (s *Site) references() (pages []*page) {
 		func(p *page) (any, error) { return s.recordsData(p), nil })
 	add("errors", "Kafka error codes", "Every error code of Kafka: what it means, what to do, whether clients may retry, and the APIs that return it.",
 		func(p *page) (any, error) { return s.errorList(p), nil })
+	add("causes", "Causes of Kafka problems", "Why Kafka's clients and brokers fail: how each cause shows in logs, and its remedy for each client library.",
+		func(p *page) (any, error) { return s.causeList(p), nil })
 	add("releases", "Kafka releases", "The APIs and versions of each Kafka release, and what it changed in the protocol.",
 		func(*page) (any, error) { return s.releaseRows() })
 	add("kips", "KIPs that changed the protocol", "The Kafka Improvement Proposals that changed messages, with the versions that they introduced.",

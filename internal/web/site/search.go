@@ -27,7 +27,7 @@ import (
 // A row is [kind, name, detail, where, about]. Matches in name rank before those
 // in detail, and these before those in about.
 //
-//	kind    api, message, version, field, error, kip, release, type, page
+//	kind    api, message, version, field, error, cause, kip, release, type, page
 //	name    "Fetch", "FetchRequest", "Fetch v17", the path of a field in its
 //	        schema, "NOT_COORDINATOR", "KIP-853", "Kafka 4.0"
 //	detail  distinguishes rows with the same name: keys, codes, versions, and former
@@ -53,7 +53,7 @@ func (s *Site) searchIndex() file {
 func (s *Site) searchRows() []row {
 	var rows []row
 	for _, of := range []func() []row{
-		s.apiRows, s.messageRows, s.versionRows, s.recordRows, s.fieldRows, s.errorRows, s.kipRows, s.releaseSearch, s.typeRows, s.pageRows,
+		s.apiRows, s.messageRows, s.versionRows, s.recordRows, s.fieldRows, s.errorRows, s.causeRows, s.kipRows, s.releaseSearch, s.typeRows, s.pageRows,
 	} {
 		rows = append(rows, of()...)
 	}

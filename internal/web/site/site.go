@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/kscope/kscope/internal/cause"
+
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/message"
 )
@@ -32,6 +34,7 @@ type Site struct {
 	opt     Options
 	base    *url.URL // ends with a slash; nil if it is unknown
 
+	causes   *cause.Catalog
 	subjects []*subject
 	tasks    []groupKind  // groups of APIs
 	steps    []courseStep // of the course
@@ -62,7 +65,7 @@ func New(c *message.Codec, o Options) (*Site, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Site{codec: c, builtin: message.New(catalog.Builtin(), ""), opt: o,
+	s := &Site{codec: c, builtin: message.New(catalog.Builtin(), ""), opt: o, causes: cause.New(),
 		at: map[string]int{}, aliases: map[string]string{}, templates: t, releases: map[catalog.Release]*message.Codec{}}
 	if s.base, err = parseBase(o.Base); err != nil {
 		return nil, err
@@ -110,7 +113,7 @@ func New(c *message.Codec, o Options) (*Site, error) {
 // pages returns all HTML files.
 func (s *Site) pages() []*page {
 	return slices.Concat([]*page{s.front(), s.play()}, s.references(), s.messages(), s.batchPages(), s.diffPages(),
-		s.course(), s.electionPages(), s.errorPages(), s.kipPages(), s.releasePages(), s.matrixPages())
+		s.course(), s.electionPages(), s.errorPages(), s.causePages(), s.kipPages(), s.releasePages(), s.matrixPages())
 }
 
 // Paths returns the addresses of all files, relative to the site's root.

@@ -4,7 +4,7 @@
   const {el} = kscope;
   const perKind = 8; // results shown for each kind
   const kinds = {
-    api: 'APIs', message: 'Messages', version: 'Versions', field: 'Fields', error: 'Errors', kip: 'KIPs',
+    api: 'APIs', message: 'Messages', version: 'Versions', field: 'Fields', error: 'Errors', cause: 'Causes', kip: 'KIPs',
     release: 'Releases', type: 'Types', page: 'Pages', comparison: 'Comparison',
   };
 
@@ -20,7 +20,7 @@
     return {
       kind, name, detail, where, about: text, at,
       lower: name.toLowerCase(), flat: flat(kind === 'field' ? name.slice(name.lastIndexOf('.') + 1) : name), path: flat(name), words: wordsOf(name),
-      more: wordsOf(`${kind} ${detail}`), flatMore: flat(detail), rest: text.toLowerCase(),
+      more: wordsOf(`${kind} ${detail}`), flatMore: flat(detail), rest: `${text} ${kscope.causes[where]?.settings ?? ''}`.toLowerCase(),
       number: /^(?:API key|code) (-?\d+)/.exec(detail)?.[1],
     };
   });
@@ -102,19 +102,35 @@
     return compared(`${subject} v${from}`, `${subject}@${from}&to=${subject}@${to}`, `v${to}`, to === from + 1 && `${subject}/${to}/diff.html`, `${subject}#versions`);
   };
 
-  // find returns the rows that match all words of a query, best first. If there are
-  // none, words may have a mistake.
+  /**
+   * causesOf returns the causes with a phrase that is in a line of a log, the most specific first.
+   * @param {{where: string}[]} rows
+   * @param {string} line
+   */
+  const causesOf = (rows, line) => {
+    const found = [];
+    for (const row of rows) {
+      const matches = (kscope.causes[row.where]?.lines ?? []).map(([level, pattern]) => [level, new RegExp(pattern, 'i').exec(line)?.[0].length ?? 0]);
+      const [best] = matches.filter(([, size]) => size > 0).sort((a, b) => b[0] - a[0] || b[1] - a[1]);
+      if (best) found.push({row, best});
+    }
+    return found.sort((a, b) => b.best[0] - a.best[0] || b.best[1] - a.best[1]).map(f => f.row);
+  };
+
+  // find returns the rows that match all words of a query, best first, and the causes that it
+  // shows as a line of a log. If there are none, words may have a mistake.
   const find = (rows, query) => {
     let all = query.trim().toLowerCase();
     if (/^0x[0-9a-f]{1,4}$/.test(all)) all = String(new Int16Array([+all])[0]); // a code or key copied from bytes
     const words = all.split(/\s+/).filter(Boolean).map(word => [word, flat(word)]);
     if (!words.length) return [];
-    const found = [...comparison(rows, query), ...search(rows, all, words, rank)];
+    const named = search(rows, all, words, rank), causes = causesOf(rows, all);
+    const found = [...new Set([...comparison(rows, query), ...words.length > 2 ? causes : [], ...named, ...causes])];
     return found.length ? found : search(rows, all, words, guess);
   };
 
   let prepared;
-  const index = () => prepared ??= kscope.load('search.js').then(() => prepare(kscope.index), error => {
+  const index = () => prepared ??= Promise.all([kscope.load('search.js'), kscope.load('causes.js')]).then(() => prepare(kscope.index), error => {
     prepared = undefined;
     throw error;
   });
