@@ -70,11 +70,13 @@ func (c *Conn) Send(from int, data []byte) {
 }
 
 // Close closes the connection from both ends.
-func (c *Conn) Close() {
-	for from := range 2 {
-		c.packet(from, pcap.ACK|pcap.FIN, nil)
-	}
-	c.packet(Client, pcap.ACK, nil)
+func (c *Conn) Close() { c.CloseFrom(Client) }
+
+// CloseFrom closes the connection from both ends, beginning with one of them.
+func (c *Conn) CloseFrom(first int) {
+	c.packet(first, pcap.ACK|pcap.FIN, nil)
+	c.packet(1-first, pcap.ACK|pcap.FIN, nil)
+	c.packet(first, pcap.ACK, nil)
 }
 
 // Reset ends the connection with RST from one end.

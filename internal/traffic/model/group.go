@@ -266,7 +266,7 @@ func (c *Cluster) assign(g *Group, m *Member, places []Place, s Seen, r *Rebalan
 	}
 	for _, place := range places {
 		u := c.cursor(cursorKey{group: g, partition: c.partition(place.Topic, place.Index)})
-		if r != nil && u.Owner != nil && u.Owner != m && (u.Owner.conn != m.conn || m.conn == 0) {
+		if r != nil && u.Owner != nil && u.Owner != m && (u.Owner.Client != m.Client || m.Client == nil || m.Twin || !u.Owner.Left.Known()) {
 			if r.MovedCount++; len(r.Moved) < 32 {
 				r.Moved = append(r.Moved, Move{place, u.Owner, m})
 			}

@@ -289,7 +289,7 @@ var samples = []sample{
 
 // TestRules shows that each rule can report a problem, and does not always do so.
 func TestRules(t *testing.T) {
-	for _, test := range samples {
+	for _, test := range allSamples() {
 		for _, bad := range []bool{true, false} {
 			s := &scene{r: &synth.Recorder{}, t: t}
 			s.App = s.r.App(t, codec, "app", clientAddr, brokerAddr)

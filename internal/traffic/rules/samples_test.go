@@ -1,0 +1,324 @@
+package rules_test
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+const second = time.Second
+
+// pair returns a sample whose two scenes differ in one thing.
+func pair(rule, text string, play func(s *scene, bad bool)) sample {
+	return sample{rule, text, func(s *scene) { play(s, true) }, func(s *scene) { play(s, false) }}
+}
+
+// either returns the first value for a scene with the problem.
+func either[T any](bad bool, with, without T) T {
+	if bad {
+		return with
+	}
+	return without
+}
+
+func allSamples() []sample {
+	return slices.Concat(samples, nodeSamples(), requestSamples(), producerSamples(), groupSamples(), consumerSamples())
+}
+
+func nodeSamples() []sample {
+	const all = "1,2,3"
+	return []sample{
+		pair("node-down", "Broker 2 at 10.0.0.10:9092 is down since 12:00:00", func(s *scene, bad bool) {
+			s.cluster([]int{1, 2}, led(2, 0, "2,1", "2,1"))
+			lost := s.other("app", brokerAt(2))
+			lost.write(0, 0, 0, batchOf("", "k=v"))
+			if lost.hangUp(); bad {
+				s.r.Refuse("10.0.0.5:50009", brokerAt(2))
+			}
+		}),
+		pair("election", "The leading controller 1 stopped responding, and controller 2 won the election in epoch 5 after 3.0 s without a leader", func(s *scene, bad bool) {
+			s.quorum("BeginQuorumEpoch", 1, 3, `"leaderId":1,"leaderEpoch":4`, "")
+			if s.wait(3 * second); bad {
+				s.quorum("Vote", 2, 3, `"replicaId":2,"replicaEpoch":4,"preVote":true`, `"voteGranted":true`)
+				s.quorum("Vote", 2, 3, `"replicaId":2,"replicaEpoch":5`, `"voteGranted":true`)
+			}
+			s.quorum("BeginQuorumEpoch", 1, 3, either(bad, `"leaderId":2,"leaderEpoch":5`, `"leaderId":1,"leaderEpoch":4`), "")
+		}),
+		pair("shared-address", "Brokers 1 and 2 advertise the same address, kafka:9092", func(s *scene, bad bool) {
+			s.Call("Metadata", 9, `{}`, fmt.Sprintf(`{"brokers":[{"nodeId":1,"host":"kafka","port":9092},{"nodeId":2,"host":"kafka","port":%d}]}`, either(bad, 9092, 9093)))
+		}),
+		pair("unused-address", "Client app at 10.0.0.5 sends nothing to kafka:9092, which brokers advertise", func(s *scene, bad bool) {
+			s.Call("InitProducerId", 4, `{"transactionalId":null}`, `{}`)
+			if s.repeat(6, 2*second, func(int) { s.metadata("kafka", 9092) }); !bad {
+				s.produce(0, 1, "")
+			}
+		}),
+		pair("bootstrap-failed", "Connections from 10.0.0.5 to 10.0.0.20:9092 fail", func(s *scene, bad bool) {
+			s.repeat(3, second, func(i int) {
+				s.r.Refuse(fmt.Sprint("10.0.0.5:", 50010+i), either(bad, "10.0.0.20:9092", "10.0.0.20:5432"))
+			})
+		}),
+		pair("slow-follower", "Writes with acks=all to orders/0 waited up to 2.5 s for the stalled follower on broker 3", func(s *scene, bad bool) {
+			s.cluster([]int{1, 2, 3}, led(1, 0, all, all))
+			two, three := s.other("fetcher-2", brokerAddr), s.other("fetcher-3", brokerAddr)
+			three.fetch(`"replicaId":3,`, 0, "")
+			s.send(`"acks":-1,`, 0, batchOf("", "k=v"))
+			s.repeat(5, second/2, func(int) {
+				if two.fetch(`"replicaId":2,`, 0, ""); !bad {
+					three.fetch(`"replicaId":3,`, 0, "")
+				}
+			})
+			s.stored(0, 0, 0)
+		}),
+		pair("no-leader", "There is no leader for orders/0, whose replicas are on broker 2", func(s *scene, bad bool) {
+			if s.cluster(either(bad, []int{1}, []int{1, 2}), led(-1, 0, "2", "2")); !bad {
+				s.cluster([]int{1, 2}, led(2, 1, "2", "2"))
+			}
+		}),
+		pair("under-replicated", "Broker 3 is missing from the replicas in sync (ISR) of orders/0", func(s *scene, bad bool) {
+			s.cluster([]int{1, 2, 3}, led(1, 0, all, "1,2"))
+			s.wait(2 * second)
+			s.cluster([]int{1, 2, 3}, led(1, 0, all, either(bad, "1,2", all)))
+		}),
+		pair("not-enough-replicas", "Client app at 10.0.0.5 cannot write to orders/0: fewer replicas are in sync than min.insync.replicas requires (NOT_ENOUGH_REPLICAS)",
+			func(s *scene, bad bool) { s.write(0, 0, either(bad, 19, 0), batchOf("", "k=v")) }),
+		pair("leaders-moved", "The leader of orders/0 moved from broker 1 to broker 2", func(s *scene, bad bool) {
+			s.cluster([]int{1, 2}, led(1, 5, "1,2", "1,2"))
+			s.cluster([]int{1, 2}, led(2, either(bad, 6, 4), "1,2", "1,2")) // or old news
+		}),
+		pair("stale-leader", "Client app at 10.0.0.5 keeps sending requests for orders/0 to 10.0.0.9:9092, which is not the leader (NOT_LEADER_OR_FOLLOWER)", func(s *scene, bad bool) {
+			if s.repeat(4, second, func(int) { s.write(0, -1, 6, batchOf("", "k=v")) }); !bad {
+				s.other("app", brokerAt(2)).write(0, 0, 0, batchOf("", "k=v"))
+			}
+		}),
+		pair("mixed-releases", "The broker at 10.0.0.9:9092 runs an older release than the broker at 10.0.0.10:9092", func(s *scene, bad bool) {
+			const versions = `{"apiKeys":[{"apiKey":0,"maxVersion":9},{"apiKey":1,"maxVersion":%d}]}`
+			s.Call("ApiVersions", 0, `{}`, fmt.Sprintf(versions, either(bad, 16, 17)))
+			s.other("app", brokerAt(2)).Call("ApiVersions", 0, `{}`, fmt.Sprintf(versions, 17))
+		}),
+	}
+}
+
+func requestSamples() []sample {
+	topic := func(s *scene, name string, code int) {
+		s.Call("Metadata", 9, fmt.Sprintf(`{"topics":[{"name":%q}]}`, name), fmt.Sprintf(`{"topics":[{"name":%q,"errorCode":%d}]}`, name, code))
+	}
+	coordinator := func(s *scene, code int) {
+		s.Call("FindCoordinator", 3, `{"key":"billing"}`, fmt.Sprintf(`{"errorCode":%d}`, code))
+	}
+	return []sample{
+		pair("authentication-missing", "Client app at 10.0.0.5 does not authenticate, but the broker at 10.0.0.9:9092 requires SASL", func(s *scene, bad bool) {
+			if !bad {
+				s.other("mail", brokerAddr).single(1)
+			}
+			s.Call("ApiVersions", 0, `{}`, `{}`)
+			s.Request("Metadata", 9, `{}`)
+			s.hangUp()
+		}),
+		pair("not-authorized", "User alice of client app at 10.0.0.5 is not authorized for group billing (GROUP_AUTHORIZATION_FAILED)", func(s *scene, bad bool) {
+			s.login(0, 0)
+			coordinator(s, either(bad, 30, 0))
+		}),
+		pair("unknown-topic", "Client app at 10.0.0.5 asks for topic order, which does not exist (UNKNOWN_TOPIC_OR_PARTITION)", func(s *scene, bad bool) {
+			s.repeat(3, second, func(int) { topic(s, "order", 3) })
+			topic(s, "order", either(bad, 3, 0))
+		}),
+		pair("no-coordinator", "Client app at 10.0.0.5 finds no coordinator for group billing (COORDINATOR_NOT_AVAILABLE)", func(s *scene, bad bool) {
+			s.repeat(6, second, func(int) { coordinator(s, 15) })
+			coordinator(s, either(bad, 15, 0))
+		}),
+		pair("idle-drop", "Client app at 10.0.0.5 got no response on a connection that had been idle, once", func(s *scene, bad bool) {
+			s.single(1)
+			s.wait(either(bad, time.Minute, second))
+			s.Request("Metadata", 9, `{}`)
+			s.wait(3 * second)
+			s.Close()
+			s.other("app", brokerAddr).single(1)
+		}),
+		pair("unanswered", "Client app at 10.0.0.5 waited in vain for a response of the broker at 10.0.0.9:9092, once: Fetch", func(s *scene, bad bool) {
+			s.Call("ApiVersions", 0, `{}`, `{}`)
+			s.Request("Fetch", 12, fmt.Sprintf(`{"maxWaitMs":%d}`, either(bad, 500, 10_000)))
+			s.wait(5 * second)
+			s.Close()
+		}),
+		pair("metadata-storm", "Client app at 10.0.0.5 asks for metadata 10 times a second", func(s *scene, bad bool) {
+			s.repeat(60, either(bad, second/10, second), func(int) { topic(s, "orders", 0) })
+		}),
+		pair("busy-polling", "Client app at 10.0.0.5 sends 100 fetches a second that return nothing", func(s *scene, bad bool) {
+			s.repeat(250, second/100, func(i int) { s.read(either(bad, 0, i), either(bad, 0, 1), either(bad, 0, i+1)) })
+		}),
+	}
+}
+
+func producerSamples() []sample {
+	start := func(s *scene, epoch int) {
+		s.Call("InitProducerId", 4, `{"transactionalId":"tx","transactionTimeoutMs":2000}`, fmt.Sprintf(`{"producerId":7,"producerEpoch":%d}`, epoch))
+	}
+	inTransaction := func(s *scene, code int) {
+		s.send(`"acks":-1,"transactionalId":"tx",`, 0, batchOf(fmt.Sprintf(idempotent, 0), "k=v"))
+		s.stored(0, 0, code)
+	}
+	const avro = "k=\x00\x00\x00\x00\x29\x02a"
+	return []sample{
+		pair("message-too-large", "Client app at 10.0.0.5 sends batches that are too large for orders/0 (MESSAGE_TOO_LARGE)",
+			func(s *scene, bad bool) { s.write(0, 0, either(bad, 10, 0), batchOf("", "k=v")) }),
+		pair("producer-fenced", "Client app at 10.0.0.5 was fenced, and cannot write with the transactional id tx any more (INVALID_PRODUCER_EPOCH)", func(s *scene, bad bool) {
+			start(s, 0)
+			inTransaction(s, 0)
+			if s.wait(5 * second); bad {
+				start(s.other("twin", brokerAddr), 2)
+			}
+			inTransaction(s, 47)
+		}),
+		pair("transaction-timeout", "A transaction of client app at 10.0.0.5 timed out, and the coordinator aborted it (INVALID_PRODUCER_EPOCH)", func(s *scene, bad bool) {
+			start(s, 0)
+			inTransaction(s, 0)
+			s.wait(either(bad, 5*second, second))
+			inTransaction(s, 47)
+		}),
+		pair("open-transaction", "An open transaction holds the last stable offset of orders/0 at 0 for 11 s", func(s *scene, bad bool) {
+			s.repeat(12, second, func(i int) {
+				s.fetch(`"isolationLevel":1,`, 0, fmt.Sprintf(`"highWatermark":%d,"lastStableOffset":%d`, i+5, either(bad, 0, i)))
+			})
+		}),
+		pair("mixed-formats", "The value at offset 6 of orders/0 is JSON, but 6 of 7 values in the topic are in Confluent's wire format (schema id 41)", func(s *scene, bad bool) {
+			s.write(0, 0, 0, batchOf("", avro, avro, avro, avro, avro, avro))
+			s.other("backfill", brokerAddr).write(0, 6, 0, batchOf("", either(bad, `k={"a":1}`, "k=")))
+		}),
+		pair("partitioner-mismatch", "Client app at 10.0.0.5 and client java at 10.0.0.5 write the same keys to different partitions of orders", func(s *scene, bad bool) {
+			s.single(6)
+			if s.write(0, 0, 0, batchOf("", "a=1", "b=1")); !bad {
+				s.single(12) // which moves keys too
+			}
+			s.other("java", brokerAddr).write(1, 0, 0, batchOf("", "a=2", "b=2"))
+		}),
+		pair("hot-key", "Partition orders/0 gets 90 % of the records of a topic with 4 partitions, because most have the same key", func(s *scene, bad bool) {
+			s.single(4)
+			s.repeat(200, 0, func(i int) {
+				if bad && i%10 > 0 {
+					s.write(0, i, 0, batchOf("", "default=v"))
+				} else {
+					s.write(1+i%3, i, 0, batchOf("", fmt.Sprint(i, "=v")))
+				}
+			})
+		}),
+		pair("resent-batches", "Client app at 10.0.0.5 sent 1 batch again without idempotence, so orders/0 can have duplicates", func(s *scene, bad bool) {
+			s.send(`"acks":1,`, 0, batchOf(`"baseTimestamp":1000,`, "k=first"))
+			s.wait(second)
+			s.Close()
+			s.other("app", brokerAddr).write(0, 1, 0, batchOf(`"baseTimestamp":2000,`, either(bad, "k=first", "k=second")))
+		}),
+		pair("producer-per-record", "Client producer-N at 10.0.0.5 created 12 producers and 12 connections for 12 records", func(s *scene, bad bool) {
+			s.repeat(12, second/10, func(i int) {
+				p := s.other(fmt.Sprint("producer-", i), brokerAddr)
+				p.Call("InitProducerId", 4, `{"transactionalId":null}`, `{}`)
+				if p.write(0, i, 0, batchOf("", "k=v")); bad {
+					p.Close()
+				}
+			})
+		}),
+		pair("no-acks", "Client app at 10.0.0.5 writes to orders with acks=0, and would not notice lost records", func(s *scene, bad bool) {
+			s.send(either(bad, `"acks":0,`, `"acks":1,`), 0, batchOf("", "k=v"))
+		}),
+	}
+}
+
+func groupSamples() []sample {
+	return []sample{
+		pair("assignor-mismatch", "Client app at 10.0.0.5 cannot join group billing, because they have no assignor in common (INCONSISTENT_GROUP_PROTOCOL)", func(s *scene, bad bool) {
+			s.Call("JoinGroup", 9, s.joining("", "sticky"), fmt.Sprintf(`{"errorCode":%d}`, either(bad, 23, 79)))
+		}),
+		pair("duplicate-instance-id", "Two consumers of group billing have the same group.instance.id pod", func(s *scene, bad bool) {
+			s.Call("Heartbeat", 4, `{"groupId":"billing","memberId":"m","groupInstanceId":"pod"}`, fmt.Sprintf(`{"errorCode":%d}`, either(bad, 82, 0)))
+		}),
+		pair("slow-poll", "Consumer app of group billing takes too long between two polls, and left the group once", func(s *scene, bad bool) {
+			s.epoch(0, 1)
+			s.wait(either(bad, 4*second, second))
+			s.epoch(-1, -1)
+			s.epoch(0, 3)
+		}),
+		pair("session-expired", "The coordinator removed app from group billing once, although its process ran", func(s *scene, bad bool) {
+			s.enter(1, true, "0")
+			if s.wait(2 * second); !bad {
+				s.leave()
+			}
+			s.wait(6 * second)
+			s.beat(25)
+		}),
+		pair("rebalance-loop", "Consumer check keeps joining and leaving group billing, which rebalanced 6 times", func(s *scene, bad bool) {
+			s.enter(1, true, "0")
+			s.repeat(3, second, func(i int) {
+				visitor := s.other(either(bad, "check", fmt.Sprint("pod-", i)), brokerAddr)
+				visitor.enter(2+2*i, true, "1")
+				visitor.stay(8)
+				visitor.leave()
+				s.beat(27)
+				s.enter(3+2*i, false, "0,1")
+			})
+		}),
+		pair("idle-members", "Group billing has members with no partition: spare", func(s *scene, bad bool) {
+			s.single(either(bad, 1, 2))
+			spare := s.other("spare", brokerAddr)
+			s.enter(1, true, "0")
+			spare.enter(1, true, either(bad, "", "1"))
+			spare.stay(12)
+		}),
+		pair("classic-protocol", "All members of group billing stop reading for each rebalance, 6.0 s so far", func(s *scene, bad bool) {
+			s.Call("ApiVersions", 0, `{}`, either(bad, `{"apiKeys":[{"apiKey":68,"maxVersion":1}]}`, `{}`))
+			s.repeat(4, second, func(i int) {
+				s.Request("JoinGroup", 9, s.joining("m", "range"))
+				s.wait(2 * second)
+				s.Respond(fmt.Sprintf(`{"generationId":%d,"memberId":"m","protocolName":"range"}`, i+1))
+			})
+		}),
+	}
+}
+
+func consumerSamples() []sample {
+	share := func(s *scene, deliveries int) {
+		s.Call("ShareFetch", 1, `{"groupId":"jobs"}`, fmt.Sprintf(`{"acquisitionLockTimeoutMs":2000,"responses":[{"topicId":"AAAAAAAAAAAAAAAAAAAABQ","partitions":[`+
+			`{"acquiredRecords":[{"firstOffset":3,"lastOffset":3,"deliveryCount":%d}]}]}]}`, deliveries))
+	}
+	return []sample{
+		pair("stuck", "Group billing is stuck at offset 7 of orders/0", func(s *scene, bad bool) {
+			s.resume(7)
+			if s.repeat(4, 2*second, func(int) { s.read(7, 5, 12) }); !bad {
+				s.commit(12, 0)
+			}
+		}),
+		pair("offset-reset", "Group billing skipped 90 records of orders/0, because its offset was out of range", func(s *scene, bad bool) {
+			s.resume(10)
+			s.fetch("", 10, fmt.Sprintf(`"errorCode":%d,"logStartOffset":40`, either(bad, 1, 0)))
+			s.read(100, 0, 100)
+		}),
+		pair("starts-at-latest", "Group billing had no committed offset, and started at the end of orders/0", func(s *scene, bad bool) {
+			s.resume(either(bad, -1, 10))
+			s.Call("ListOffsets", 7, `{"replicaId":-1,"topics":[{"name":"orders","partitions":[{"timestamp":-1}]}]}`, `{"topics":[{"name":"orders","partitions":[{"offset":10}]}]}`)
+			s.read(10, 0, 10)
+		}),
+		pair("stalled", "Group billing makes no progress: it is stuck at offset 2 of orders/0 for 20 s, with a lag of 48 records", func(s *scene, bad bool) {
+			s.enter(1, true, "0")
+			s.read(0, 50, 50)
+			s.commit(1, 0)
+			s.commit(either(bad, 2, 49), 0) // the last offset is a marker
+			s.stay(20)
+		}),
+		pair("lag-growing", "Group billing falls behind on orders/0: its lag grew from 18 to 198 records in 10 s", func(s *scene, bad bool) {
+			s.repeat(11, second, func(i int) {
+				s.read(i*20, 20, either(bad, (i+1)*20, 500)) // or it catches up
+				s.commit((i+1)*2, 0)
+			})
+		}),
+		pair("commit-per-record", "Group billing commits after each record of orders, 10 times a second", func(s *scene, bad bool) {
+			s.repeat(60, second/10, func(i int) { s.commit((i+1)*either(bad, 1, 20), 0) })
+		}),
+		pair("share-lock-expired", "Client app at 10.0.0.5 acknowledges records of group jobs after their acquisition lock has expired (INVALID_RECORD_STATE)", func(s *scene, bad bool) {
+			share(s, 1)
+			s.wait(3 * second)
+			s.Call("ShareAcknowledge", 1, `{"groupId":"jobs"}`, fmt.Sprintf(`{"errorCode":%d}`, either(bad, 121, 0)))
+		}),
+		pair("share-redelivery", "Group jobs got the record at offset 3 of AAAAAAAAAAAAAAAAAAAABQ/0 4 times", func(s *scene, bad bool) {
+			s.repeat(either(bad, 4, 2), second, func(i int) { share(s, i+1) })
+		}),
+	}
+}
