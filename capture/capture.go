@@ -250,6 +250,9 @@ func (a *Assembler) open(key flowKey, p *pcap.Segment) *flow {
 	f := &flow{ends: [2]end{{addr: key.a}, {addr: key.b}}, stats: &a.Stats, opened: p.Time, origin: p.Origin, openedAt: a.Stats.Segments}
 	f.out = &conn{assembler: a, flow: f}
 	a.flows[key] = f
+	if n := len(a.connecting); n > 0 && a.connecting[n-1].acceptedAt != 0 { // as nearly all are
+		a.connecting = a.connecting[:n-1]
+	}
 	if p.Flags&(pcap.SYN|pcap.ACK) == pcap.SYN && len(a.connecting) < maxFlows {
 		a.connecting = append(a.connecting, f)
 	}

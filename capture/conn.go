@@ -21,9 +21,9 @@ type conn struct {
 	answered  time.Time // last byte of the last response
 	found     int32     // correlation id of the last response that a search has found
 	open      openRequests
-	lost      int64 // bytes in gaps, while the protocol is unknown
-	unused    int64 // captured bytes that are in no frame yet
-	route     route
+	lost      int64  // bytes in gaps, while the protocol is unknown
+	unused    int64  // captured bytes that are in no frame yet
+	route     *route // nil without a proxy
 	relay     relay
 }
 
@@ -135,7 +135,9 @@ func (c *conn) describe(client side) {
 		Number: a.conns, Complete: c.flow.ends[client].syn,
 		Client: c.flow.ends[client].addr, Broker: c.flow.ends[client.other()].addr, First: c.flow.opened,
 	}
-	c.route.apply(c.info)
+	if c.route != nil {
+		c.route.apply(c.info)
+	}
 }
 
 func (c *conn) gap(s side, n int, at time.Time) {

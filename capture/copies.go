@@ -87,6 +87,9 @@ func (a *Assembler) mark(f *flow, s side, p *pcap.Segment) {
 			return
 		}
 	}
+	if f.ends[s].syn { // the capture began earlier
+		f.marked = maxMarked
+	}
 	a.copies.marks.set(m.hash(), marked{m, f, s, p.Time})
 }
 

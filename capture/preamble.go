@@ -2,6 +2,7 @@ package capture
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"net/netip"
 	"strings"
@@ -51,9 +52,10 @@ const proxyV2 = "\r\n\r\n\x00\r\nQUIT\n"
 
 // preamble returns the reader for a proxy's protocol if the first bytes of a side begin with one.
 func (c *conn) preamble(s side, b []byte) *preamble {
-	if c.streams[s].look != unseen || c.flow.ends[s].accepts || c.route.protocols == maxPreambles {
+	if c.streams[s].look != unseen || c.flow.ends[s].accepts || c.route != nil && c.route.protocols == maxPreambles {
 		return nil
 	}
+	var via string
 	var client, server step
 	begins := func(prefix string) bool {
 		n := min(len(b), len(prefix))
@@ -61,16 +63,18 @@ func (c *conn) preamble(s side, b []byte) *preamble {
 	}
 	switch {
 	case begins("PROXY "):
-		c.route.via, client = "PROXY", proxyLine
+		via, client = "PROXY", proxyLine
 	case begins(proxyV2):
-		c.route.via, client = "PROXY", proxyHeader
+		via, client = "PROXY", proxyHeader
 	case begins("CONNECT "):
-		c.route.via, client, server = "HTTP CONNECT", httpRequest, httpResponse
+		via, client, server = "HTTP CONNECT", httpRequest, httpResponse
 	case c.streams[s].solid && len(b) > 2 && b[0] == socksVersion && len(b) == 2+int(b[1]):
-		c.route.via, client, server = "SOCKS5", socksGreeting, socksMethod
+		via, client, server = "SOCKS5", socksGreeting, socksMethod
 	default:
 		return nil
 	}
+	c.route = cmp.Or(c.route, &route{})
+	c.route.via = via
 	c.route.protocols++
 	p := &preamble{conn: c}
 	p.steps[s], p.steps[s.other()] = client, server
@@ -87,7 +91,7 @@ func (p *preamble) data(s side, b []byte, at time.Time) {
 	}
 	b = append(p.buf[s], b...)
 	for p.steps[s] != nil && len(b) > 0 {
-		n, next := p.steps[s](&p.conn.route, b)
+		n, next := p.steps[s](p.conn.route, b)
 		if n < 0 || n == 0 && len(b) > maxPreamble {
 			p.steps = [2]step{}
 		}
