@@ -40,7 +40,9 @@ type Info struct {
 	Relation Relation
 	// Show converts the bytes of a Raw leaf to text. If it is nil, views show the
 	// bytes.
-	Show   func(b []byte) string
+	Show func(b []byte) string
+	// JSON appends the value of a Raw leaf as JSON. If it is nil, the value is the bytes.
+	JSON   func(dst, b []byte) []byte
 	Secret *Secret // nil if outputs can show the value
 	Opaque bool    // a Raw leaf with bytes that the format does not describe
 	Packed bool    // JSON may contain only the contents, which are packed when the field is written

@@ -34,6 +34,7 @@
 //
 // Package message reads whole messages and [Tape.Decode] a single layout. Formats
 // that no layout can express use a [Builder], which [Tape.Read] passes to a function.
+// [Tape.Refine] adds contents to the leaves of a finished tape.
 //
 // # Guarantees
 //

@@ -61,6 +61,8 @@ type Tape struct {
 
 	original *Tape  // the tape that this one is a redacted copy of, or nil
 	hidden   []span // the replaced bytes, in order
+
+	summaries []summary // of the fields that Refine has indexed, in order
 }
 
 // RecordsField is the name of the format of records fields: record batches and
@@ -130,7 +132,7 @@ func (t *Tape) reset(data []byte) {
 		t.limit = MaxInput
 	}
 	t.floor, t.bound = 0, t.limit
-	t.original, t.hidden = nil, nil
+	t.original, t.hidden, t.summaries = nil, nil, nil
 	t.cursors = [maxCursors]cursor{}
 }
 

@@ -28,6 +28,7 @@ import (
 // ConnectFlags are the connection settings of call, probe and conform.
 type ConnectFlags struct {
 	app      *Env
+	cmd      *cobra.Command
 	File     string
 	clientID string
 	Timeout  time.Duration
@@ -87,7 +88,7 @@ const SmallResponse = 16 << 20
 
 // AddConnect adds the connection flags to a command.
 func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
-	f := &ConnectFlags{app: a}
+	f := &ConnectFlags{app: a, cmd: cmd}
 	flags := cmd.Flags()
 	flags.StringVar(&f.File, "command-config", "", "properties `file` with connection settings, as for Kafka's own tools, librdkafka or Spring")
 	flags.StringVar(&f.clientID, "client-id", "", "client id of requests (default kscope)")
@@ -180,9 +181,11 @@ func (f *ConnectFlags) noteIgnored(ignored []*javaconf.Error) {
 	const most = 8
 	var unrelated []string
 	for _, e := range ignored {
-		if errors.Is(e, javaconf.ErrUnrelated) {
+		switch {
+		case f.cmd.Flags().Lookup("registry") != nil && javaconf.IsForRegistry(e.Key):
+		case errors.Is(e, javaconf.ErrUnrelated):
 			unrelated = append(unrelated, e.Key)
-		} else {
+		default:
 			f.app.Note("%v", e)
 		}
 	}

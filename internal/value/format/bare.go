@@ -71,3 +71,18 @@ func avroString(data []byte, limit int) int {
 	}
 	return end
 }
+
+// Bare is like [Of] for bytes that cannot have a prefix, such as those of a field. It returns
+// Empty, Text, Protobuf or Binary.
+func Bare(data []byte) Kind {
+	switch {
+	case len(data) == 0:
+		return Empty
+	// A message whose first field is a string begins with a line feed and its length.
+	case isText(data) && (data[0] != '\n' || len(data) < 2 || data[1] == '\n' || !IsProtobuf(data)):
+		return Text
+	case IsProtobuf(data):
+		return Protobuf
+	}
+	return Binary
+}

@@ -71,21 +71,13 @@ func Of(value []byte) Format {
 		return f
 	}
 	trimmed := bytes.TrimLeft(bytes.TrimPrefix(value, []byte("\ufeff")), " \t\r\n")
-	switch {
-	case len(trimmed) > 0 && (trimmed[0] == '{' || trimmed[0] == '[') && json.Valid(trimmed):
+	if len(trimmed) > 0 && (trimmed[0] == '{' || trimmed[0] == '[') && json.Valid(trimmed) {
 		return Format{Kind: JSON}
-	case isText(value):
-		// A message whose first field is a string begins with a line feed and its length.
-		if value[0] != '\n' || len(value) < 2 || value[1] == '\n' || !IsProtobuf(value) {
-			return Format{Kind: Text}
-		}
-		return Format{Kind: Protobuf}
-	case IsProtobuf(value):
-		return Format{Kind: Protobuf}
-	case isAvro(value):
-		return Format{Kind: Avro}
 	}
-	return Format{}
+	if k := Bare(value); k != Binary || !isAvro(value) {
+		return Format{Kind: k}
+	}
+	return Format{Kind: Avro}
 }
 
 // Prefix is like [Of], but looks only at the first bytes. The kind is Binary for all

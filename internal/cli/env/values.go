@@ -1,0 +1,98 @@
+package env
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/client/javaconf"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/registry"
+)
+
+// RegistryPasswordVariable is an environment variable with the password of the user in the
+// URL of --registry.
+const RegistryPasswordVariable = "KSCOPE_REGISTRY_PASSWORD"
+
+// ValueFlags are the flags that name the schemas of keys and values.
+type ValueFlags struct {
+	app          *Env
+	cmd          *cobra.Command
+	registry     string
+	values, keys []string
+}
+
+// AddValues adds the flags for schemas to a command. If the command has connection flags, they
+// must be added first, because both read --command-config.
+func (a *Env) AddValues(cmd *cobra.Command) *ValueFlags {
+	f := &ValueFlags{app: a, cmd: cmd}
+	flags := cmd.Flags()
+	flags.StringVar(&f.registry, "registry", "", "`URL` of the schema registry for keys and values, or a log directory with the topic _schemas")
+	flags.StringArrayVar(&f.values, "value-schema", nil, "schema of values as `[TOPIC=]FILE`: .avsc, .proto, a descriptor set or a JSON Schema; FILE#NAME selects a message")
+	flags.StringArrayVar(&f.keys, "key-schema", nil, "schema of keys as `[TOPIC=]FILE`, like --value-schema")
+	if flags.Lookup("command-config") == nil {
+		flags.String("command-config", "", "properties `file` with the URL, credentials and TLS settings of the schema registry")
+	}
+	return f
+}
+
+// HasFiles reports whether a schema was given as a file.
+func (f *ValueFlags) HasFiles() bool { return len(f.values)+len(f.keys) > 0 }
+
+// Decoder returns a decoder for the flags, which prints problems with schemas as notes. Without
+// a registry, it uses the topic _schemas of the log directories around the given paths. It reads
+// the files of schemas at once, and contacts the registry only when a value needs it.
+func (f *ValueFlags) Decoder(logs ...string) (*value.Decoder, error) {
+	o := value.Options{
+		Note:     func(text string) { f.app.Note("%s", text) },
+		NoSource: "keys or values have the ids of schemas; --registry, --value-schema or --key-schema decodes them",
+	}
+	var err error
+	if o.Values, err = value.LoadAll(f.values); err != nil {
+		return nil, fmt.Errorf("--value-schema: %w", err)
+	}
+	if o.Keys, err = value.LoadAll(f.keys); err != nil {
+		return nil, fmt.Errorf("--key-schema: %w", err)
+	}
+	if o.Source, err = f.source(logs); err != nil {
+		return nil, err
+	}
+	return value.NewDecoder(o), nil
+}
+
+// source returns nil if there is no registry.
+func (f *ValueFlags) source(logs []string) (value.Source, error) {
+	if info, err := os.Stat(f.registry); err == nil && (info.IsDir() || strings.HasSuffix(f.registry, ".log")) {
+		if log := registry.OpenLog(f.registry); log != nil {
+			return log, nil
+		}
+		return nil, fmt.Errorf("--registry: %s has no directory %s", f.registry, registry.Partition)
+	}
+	var settings javaconf.Registry
+	if file := f.cmd.Flags().Lookup("command-config").Value.String(); file != "" {
+		p, err := javaconf.Load(file)
+		if err == nil {
+			settings, err = p.Registry()
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--command-config: %w", err)
+		}
+	}
+	flag := "--command-config: schema.registry.url"
+	if f.registry != "" {
+		flag, settings.URLs = "--registry", strings.Split(f.registry, ",")
+	}
+	if len(settings.URLs) == 0 {
+		if log := registry.FindLog(logs...); log != nil {
+			return log, nil
+		}
+		return nil, nil
+	}
+	c, err := registry.NewClient(settings, os.Getenv(RegistryPasswordVariable))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", flag, err)
+	}
+	return c, nil
+}

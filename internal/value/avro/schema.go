@@ -1,0 +1,242 @@
+package avro
+
+import (
+	"cmp"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	library "github.com/twmb/avro"
+
+	"github.com/kscope/kscope/internal/value/walk"
+	"github.com/kscope/kscope/layout"
+)
+
+// Schema reads the values of one schema. It is safe for concurrent use.
+type Schema struct {
+	Name        string // full name of the outermost type
+	Fingerprint int64  // as in the single-object encoding
+
+	layout *layout.Layout
+	root   slot
+	kinds  map[int]kind // of the ops of arrays and maps
+	// Ops that all containers share.
+	count, size, entry, key int
+}
+
+type kind uint8
+
+const (
+	sized kind = iota // a fixed number of bytes
+	boolean
+	integer
+	long
+	enum
+	binaryData
+	text
+	record
+	array
+	mapping
+	union
+)
+
+// slot is a place for a value: a field, an element, or a branch of their union.
+type slot struct {
+	name   string
+	typ    string
+	kind   kind
+	op     int
+	branch int // op of the index of a container in its union
+	size   int // bytes of a sized value, or symbols of an enum
+	most   int // limit of the bytes of a decimal, or 0
+	inner  *[]slot
+}
+
+// Parse parses a schema. It can use the named types of the references, each of which can use
+// those before it.
+func Parse(text string, references ...string) (*Schema, error) {
+	var cache library.SchemaCache
+	c := compiler{named: map[string]*library.SchemaNode{}, records: map[*library.SchemaNode]*[]slot{}}
+	var parsed *library.Schema
+	var root *library.SchemaNode
+	for _, one := range append(references[:len(references):len(references)], text) {
+		var err error
+		if parsed, err = parse(&cache, one); err != nil {
+			return nil, err
+		}
+		root = parsed.Root()
+		c.define(root)
+	}
+	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}}
+	s.Fingerprint = int64(fingerprint(parsed))
+	c.Schema, s.layout = s, walk.NewLayout(s.Name, "avro", root.Doc)
+	s.count = walk.AddLeaf(s.layout, walk.Place{Name: "count", About: "number of items in this block; 0 ends the list, and a size follows a negative one"}, announcement())
+	s.size = walk.AddLeaf(s.layout, walk.Place{Name: "size", About: "bytes in this block"}, announcement())
+	s.entry = walk.AddContainer(s.layout, walk.Place{Name: "entry", Element: true}, "entry")
+	s.key = walk.AddLeaf(s.layout, walk.Place{Name: "key"}, walk.String().After(afterVarint))
+	if s.root = c.slot(root, "", walk.Place{Name: "value"}, ""); s.root.kind == record {
+		s.root.op = 0
+	}
+	if len(s.layout.Ops) > maxOps {
+		return nil, fmt.Errorf("the schema has more than %d parts", maxOps)
+	}
+	return s, c.err
+}
+
+func fingerprint(s *library.Schema) uint64 {
+	h := library.NewRabin()
+	_, _ = h.Write(s.Canonical())
+	return h.Sum64()
+}
+
+// maxOps is below the number of ops that a tape can distinguish.
+const maxOps = 1 << 18
+
+// parse accepts the names and defaults that registries accept although the specification does
+// not. Neither changes the encoding.
+func parse(cache *library.SchemaCache, text string) (*library.Schema, error) {
+	lax := library.WithLaxNames(nil)
+	s, err := cache.Parse(text, lax)
+	var tree any
+	if err == nil || json.Unmarshal([]byte(text), &tree) != nil {
+		return s, err
+	}
+	removeDefaults(tree)
+	plain, _ := json.Marshal(tree)
+	return cache.Parse(string(plain), lax)
+}
+
+func removeDefaults(tree any) {
+	switch v := tree.(type) {
+	case map[string]any:
+		delete(v, "default")
+		for _, inner := range v {
+			removeDefaults(inner)
+		}
+	case []any:
+		for _, inner := range v {
+			removeDefaults(inner)
+		}
+	}
+}
+
+type compiler struct {
+	*Schema
+	named   map[string]*library.SchemaNode
+	records map[*library.SchemaNode]*[]slot
+	err     error
+}
+
+func isNamed(n *library.SchemaNode) bool {
+	return n.Name != "" && (n.Type == "record" || n.Type == "error" || n.Type == "enum" || n.Type == "fixed")
+}
+
+func fullName(namespace, name string) string {
+	if namespace == "" || strings.Contains(name, ".") {
+		return strings.TrimPrefix(name, ".")
+	}
+	return namespace + "." + name
+}
+
+// define collects the named types.
+func (c *compiler) define(n *library.SchemaNode) {
+	if n == nil {
+		return
+	}
+	if isNamed(n) {
+		c.named[fullName(n.Namespace, n.Name)] = n
+	}
+	for i := range n.Fields {
+		c.define(&n.Fields[i].Type)
+	}
+	for i := range n.Branches {
+		c.define(&n.Branches[i])
+	}
+	c.define(n.Items)
+	c.define(n.Values)
+}
+
+// resolve returns the definition that n refers to, or n.
+func (c *compiler) resolve(n *library.SchemaNode, namespace string) *library.SchemaNode {
+	if _, primitive := scalarOf(n); primitive || isNamed(n) || n.Items != nil || n.Values != nil || n.Branches != nil {
+		return n
+	}
+	return cmp.Or(c.named[fullName(namespace, n.Type)], c.named[n.Type], n)
+}
+
+func (c *compiler) typeName(n *library.SchemaNode, namespace string) string {
+	switch {
+	case isNamed(n):
+		return fullName(n.Namespace, n.Name)
+	case n.Type == "array" && n.Items != nil:
+		return "[]" + c.shortName(n.Items, namespace)
+	case n.Type == "map" && n.Values != nil:
+		return "map[string]" + c.shortName(n.Values, namespace)
+	}
+	return n.Type
+}
+
+func (c *compiler) shortName(n *library.SchemaNode, namespace string) string {
+	n = c.resolve(n, namespace)
+	if isNamed(n) {
+		return n.Name[strings.LastIndexByte(n.Name, '.')+1:]
+	}
+	return c.typeName(n, namespace)
+}
+
+// slot compiles a type at a place. If it is in a union, branch describes that.
+func (c *compiler) slot(n *library.SchemaNode, namespace string, p walk.Place, branch string) slot {
+	n = c.resolve(n, namespace)
+	if v, ok := scalarOf(n); ok {
+		if branch != "" {
+			v.Scalar, p.About = v.After(afterVarint), strings.TrimPrefix(p.About+"; "+branch, "; ")
+		}
+		return slot{name: p.Name, typ: v.Type, kind: v.kind, size: v.size, most: v.most, op: walk.AddLeaf(c.layout, p, v.Scalar)}
+	}
+	s := slot{name: p.Name, typ: c.shortName(n, namespace), inner: new([]slot)}
+	if n.Type == "union" {
+		s.kind = union
+		for i := range n.Branches {
+			*s.inner = append(*s.inner, c.slot(&n.Branches[i], namespace, p, fmt.Sprintf("the first byte selects branch %d of a union", i)))
+		}
+		return s
+	}
+	s.op = walk.AddContainer(c.layout, p, s.typ)
+	if branch != "" {
+		s.branch = walk.AddLeaf(c.layout, walk.Place{Name: "branch", About: "index of " + s.typ + " in the union"}, announcement())
+	}
+	switch {
+	case isNamed(n):
+		s.kind, s.inner = record, c.fields(n)
+	case n.Items != nil:
+		s.kind, *s.inner = array, []slot{c.slot(n.Items, namespace, walk.Place{Name: p.Name, Element: true}, "")}
+	case n.Values != nil:
+		s.kind, *s.inner = mapping, []slot{c.slot(n.Values, namespace, walk.Place{Name: "value"}, "")}
+	default:
+		c.err = fmt.Errorf("unknown type %q", n.Type)
+	}
+	c.kinds[s.op] = s.kind
+	return s
+}
+
+// fields compiles a record once, so that it can contain itself.
+func (c *compiler) fields(n *library.SchemaNode) *[]slot {
+	if all, ok := c.records[n]; ok {
+		return all
+	}
+	all := new([]slot)
+	c.records[n] = all
+	name := fullName(n.Namespace, n.Name)
+	namespace := name[:max(strings.LastIndexByte(name, '.'), 0)]
+	for i := range n.Fields {
+		f := &n.Fields[i]
+		*all = append(*all, c.slot(&f.Type, namespace, walk.Place{Name: f.Name, About: f.Doc}, ""))
+	}
+	return all
+}
+
+func afterVarint(b []byte) []byte {
+	_, n := binary.Uvarint(b)
+	return b[max(n, 0):]
+}

@@ -1,0 +1,244 @@
+package value
+
+import (
+	"cmp"
+	"errors"
+	"sync"
+
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/internal/value/proto"
+	"github.com/kscope/kscope/internal/value/walk"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/tape"
+)
+
+const (
+	maxJSON  = walk.MaxJSON
+	maxNotes = 10 // that Options.Note receives
+)
+
+// Options are the schemas of a Decoder. All are optional.
+type Options struct {
+	Source       Source
+	Keys, Values Files
+	// Note receives each problem with schemas once, from any goroutine that decodes.
+	Note func(text string)
+	// NoSource is the note for values with an id if there is no Source and no file for them.
+	NoSource string
+}
+
+// Decoder decodes keys, values and headers. It is safe for concurrent use.
+type Decoder struct {
+	*shared
+	wait bool
+}
+
+type shared struct {
+	Options
+	layouts
+	cache *cache // nil without a Source
+	tapes sync.Pool
+
+	mu    sync.Mutex
+	noted map[string]bool
+}
+
+// NewDecoder returns a Decoder that waits for its Source.
+func NewDecoder(o Options) *Decoder {
+	s := &shared{Options: o, noted: map[string]bool{}}
+	s.layouts = layouts{sync.OnceValue(newParts), proto.NewNumbers()}
+	s.tapes.New = func() any { return new(tape.Tape) }
+	if o.Source != nil {
+		s.cache = newCache(o.Source)
+	}
+	return &Decoder{s, true}
+}
+
+// NoWait returns a Decoder with the same schemas that never waits for the Source. It requests
+// them in the background, and its results are Pending until they have arrived.
+func (d *Decoder) NoWait() *Decoder { return &Decoder{d.shared, false} }
+
+// HasSchemas reports whether there is a Source or a file.
+func (d *Decoder) HasSchemas() bool { return d.Source != nil || len(d.Keys)+len(d.Values) > 0 }
+
+// Header is a header of a record. Its value is nil for null.
+type Header struct {
+	Name  string
+	Value []byte
+}
+
+// AppendHeaders appends the headers of a record. Their values are not copied.
+func AppendHeaders(dst []Header, headers record.Headers) []Header {
+	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
+		dst = append(dst, Header{string(name), value})
+	}
+	return dst
+}
+
+// Result is a decoded key, value or header. It does not refer to the bytes.
+type Result struct {
+	Format Format
+	ID     ID     // of the schema, from the prefix or the headers
+	Type   string // name of the Avro type or Protobuf message
+	// JSON is the value on one line: null for null, a string for text, and decimals and times as
+	// text. It is nil if the bytes were not decoded.
+	JSON []byte
+	// Fields is a guess for Protobuf without a schema: JSON with numbers as names.
+	Fields []byte
+	// Err is set if the value does not fit its schema. Its offset is in the value.
+	Err     *tape.Error
+	Notes   []string // why a schema is missing
+	Pending bool     // the schema may arrive later; see [Decoder.NoWait]
+}
+
+// Key decodes the key of a record, which is nil for null. The topic is "" if it is unknown.
+func (d *Decoder) Key(topic string, key []byte, headers []Header) Result {
+	_, r := d.decode(d.input("key", topic, key, headers))
+	return r
+}
+
+// Value is like Key for the value of a record.
+func (d *Decoder) Value(topic string, value []byte, headers []Header) Result {
+	_, r := d.decode(d.input("value", topic, value, headers))
+	return r
+}
+
+// Header decodes the value of a header. That of a header with the id of a schema is the id as
+// text.
+func (d *Decoder) Header(h Header) Result {
+	if id, _, _ := h.schemaID(); id.Kind != NoID {
+		return Result{Format: Text, JSON: []byte(`"` + id.String() + `"`)}
+	}
+	_, r := d.decode(input{data: h.Value, doubtful: true})
+	return r
+}
+
+// input is a key, value or header with what determines its schema.
+type input struct {
+	data     []byte
+	header   envelope
+	file     *Schema
+	anyTopic bool // the file is not for this topic only
+	doubtful bool // the bytes may be a number that resembles a prefix or Protobuf
+}
+
+func (d *Decoder) input(part, topic string, data []byte, headers []Header) input {
+	in, files := input{data: data, header: headerOf(headers, part)}, d.Values
+	if part == "key" {
+		files, in.doubtful = d.Keys, len(data) == 4 || len(data) == 8 || len(data) == 16
+	}
+	if in.file = files[topic]; in.file == nil || topic == "" {
+		in.file, in.anyTopic = files[""], true
+	}
+	return in
+}
+
+// decode returns the first plan that fits or else the first of all, with its result.
+func (d *Decoder) decode(in input) (chosen plan, r Result) {
+	if in.data == nil {
+		return plan{}, Result{Format: Null, JSON: []byte("null")}
+	}
+	t := d.tapes.Get().(*tape.Tape)
+	defer d.tapes.Put(t)
+	var room [3]plan
+	plans, missing := d.plans(room[:0], &in)
+	for i := range plans {
+		p := plans[i]
+		p.layouts = &d.layouts
+		t.Read(in.data, nil, p.read)
+		fits := failure(t) == nil
+		if i == 0 || fits {
+			chosen, r = p, p.result(t)
+		}
+		if fits {
+			break
+		}
+	}
+	if in.doubtful && !in.header.inHeader && r.JSON == nil && (in.file == nil || in.anyTopic && r.Err == nil) {
+		return plan{format: Binary}, Result{Format: Binary, Pending: errors.Is(missing, errPending)}
+	}
+	if r.Pending = errors.Is(missing, errPending); missing != nil && !r.Pending && (r.ID.Kind != NoID || r.JSON == nil) {
+		r.Notes = append(r.Notes, d.note(missing, r.JSON != nil)...)
+	}
+	return chosen, r
+}
+
+// plans appends the ways to read a value, the most likely first. The error is the reason why the
+// schema of its id is missing.
+func (d *Decoder) plans(all []plan, in *input) (_ []plan, missing error) {
+	e := in.header
+	if !e.inHeader {
+		e = prefixOf(in.data)
+	}
+	file := in.file
+	if e.id.Kind != NoID {
+		var s *Schema
+		if s, missing = d.schema(e.id, file); s != nil {
+			all = append(all, plan{envelope: e, schema: s})
+		} else if file != nil && e.id.Kind != Fingerprint {
+			all = append(all, plan{envelope: e, schema: file})
+		}
+	}
+	if file != nil && !e.inHeader && (len(all) > 0 || e.id.Kind != Fingerprint) {
+		all = append(all, plan{schema: file})
+	}
+	isOther := in.anyTopic && file != nil && file.json == nil && e.id.Kind == NoID && isJSON(in.data)
+	if len(all) == 0 || isOther {
+		all = append(all, plan{envelope: e})
+	}
+	return all, missing
+}
+
+var errNoSource = errors.New("no registry was given")
+
+// schema returns the schema with an id. Both results are nil if the file has to do.
+func (d *Decoder) schema(id ID, file *Schema) (*Schema, error) {
+	switch {
+	case id.Kind == Fingerprint && file != nil && file.avro != nil && file.avro.Fingerprint == id.Number:
+		return file, nil
+	case id.Kind == Fingerprint:
+		return nil, errors.New("schema " + id.String() + ": no file of a schema has this fingerprint")
+	case file != nil && (id.Kind == GlueVersion || d.cache == nil):
+		return nil, nil
+	case id.Kind == GlueVersion:
+		return nil, errors.New("the schemas of AWS Glue are only read from files")
+	case d.cache == nil:
+		return nil, errNoSource
+	}
+	return d.cache.get(id, d.wait)
+}
+
+// note passes the reason for a missing schema to Options.Note unless it has it already, and
+// returns the notes for a result.
+func (d *Decoder) note(reason error, decoded bool) []string {
+	text := reason.Error()
+	about := text
+	if down, ok := errors.AsType[*SourceError](reason); ok {
+		about = down.Source
+	}
+	if errors.Is(reason, errNoSource) {
+		if decoded { // JSON needs no schema
+			return nil
+		}
+		text = cmp.Or(d.NoSource, text)
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.Note != nil && !d.noted[about] && len(d.noted) <= maxNotes {
+		if d.noted[about] = true; len(d.noted) > maxNotes {
+			d.Note("more schemas are missing")
+		} else {
+			d.Note(text)
+		}
+	}
+	return []string{text}
+}
+
+// isPlain reports whether a value is certainly text or bytes without fields, which is faster
+// than decoding it.
+func (in *input) isPlain() bool {
+	if in.file != nil || in.header.inHeader {
+		return false
+	}
+	return format.Prefix(in.data).Start == 0 && format.Bare(in.data) != format.Protobuf && !isJSON(in.data)
+}

@@ -1,0 +1,102 @@
+package value
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/kscope/kscope/internal/textfile"
+	"github.com/kscope/kscope/internal/value/proto"
+)
+
+// Files contains schemas by their topic. That of "" is for all other topics.
+type Files map[string]*Schema
+
+// LoadAll reads schemas that are given as [TOPIC=]FILE[#MESSAGE].
+func LoadAll(args []string) (Files, error) {
+	all := Files{}
+	for _, arg := range args {
+		topic, name := "", arg
+		if before, after, ok := strings.Cut(arg, "="); ok && !exists(arg) && regexp.MustCompile(`^[\w.-]+$`).MatchString(before) {
+			topic, name = before, after
+		}
+		s, err := Load(name)
+		switch {
+		case err != nil:
+			return nil, err
+		case all[topic] != nil && topic == "":
+			return nil, fmt.Errorf("%s is the second schema for all topics; write TOPIC=%[1]s", name)
+		case all[topic] != nil:
+			return nil, fmt.Errorf("%s is the second schema for the topic %s", name, topic)
+		}
+		all[topic] = s
+	}
+	return all, nil
+}
+
+func exists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+// Load reads a schema that is given as FILE[#MESSAGE]. The files that it imports are searched
+// from its directory, and from those above it.
+func Load(name string) (*Schema, error) {
+	message := ""
+	if i := strings.LastIndexByte(name, '#'); i >= 0 && !exists(name) {
+		name, message = name[:i], name[i+1:]
+	}
+	text, err := readFile(name)
+	if err != nil {
+		return nil, err
+	}
+	d := Definition{Text: text, Format: map[string]Format{".avsc": Avro, ".proto": Protobuf}[strings.ToLower(filepath.Ext(name))]}
+	if d.Format == "" {
+		d.Format = FormatOf(text)
+	}
+	size := len(text)
+	s, err := parse(name, d, func(path string) ([]byte, error) {
+		text, err := readImport(name, path)
+		if size += len(text); size > MaxSchema {
+			return nil, fmt.Errorf("it has more than %d MiB with its imports", MaxSchema>>20)
+		}
+		return text, err
+	})
+	if err == nil && message != "" {
+		s, err = s.Select(message)
+	}
+	return s, named(name, err)
+}
+
+func readFile(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, MaxSchema+1))
+	switch {
+	case err != nil:
+		return nil, err
+	case len(data) > MaxSchema:
+		return nil, fmt.Errorf("%s: it has more than %d MiB", name, MaxSchema>>20)
+	case proto.IsDescriptor(data):
+		return data, nil
+	}
+	return textfile.Decode(name, data)
+}
+
+// readImport returns nil if there is no such file.
+func readImport(from, path string) ([]byte, error) {
+	dir, err := filepath.Abs(from)
+	for err == nil && filepath.IsLocal(path) && dir != filepath.Dir(dir) {
+		dir = filepath.Dir(dir)
+		if info, err := os.Stat(filepath.Join(dir, path)); err == nil && info.Mode().IsRegular() {
+			return readFile(filepath.Join(dir, path))
+		}
+	}
+	return nil, err
+}

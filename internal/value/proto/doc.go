@@ -1,0 +1,10 @@
+// Package proto indexes Protobuf messages on a tape, and writes them as JSON.
+//
+// Schemas are the text of .proto files or descriptors. Their options are ignored, so the
+// files that only define options need not exist. The types in known.proto need no file.
+//
+// The JSON has the names of the schema, 64-bit integers as numbers, enums as names and bytes
+// as base64. A field without presence that is not on the wire has its zero value. Times,
+// durations, dates and decimals are text, and wrappers and Struct are their contents. Unknown
+// fields, which include extensions, have their numbers as names.
+package proto

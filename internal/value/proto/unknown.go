@@ -1,0 +1,110 @@
+package proto
+
+import (
+	"fmt"
+	"strconv"
+	"sync"
+
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/types/descriptorpb"
+
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/internal/value/walk"
+	"github.com/kscope/kscope/layout"
+)
+
+// Numbers describes fields without a schema. It is safe for concurrent use.
+type Numbers struct{ get func() *numbered }
+
+// NewNumbers returns Numbers, whose layouts are made on first use.
+func NewNumbers() Numbers { return Numbers{sync.OnceValue(newNumbered)} }
+
+// Message returns a message without fields, which reads all fields by their numbers.
+func (n Numbers) Message() *Message { return n.get().message }
+
+// The ops of a field without a schema, relative to the first for its number.
+const (
+	varintOp = iota
+	fixed32Op
+	fixed64Op
+	bytesOp
+	stringOp
+	messageOp
+	opsPerNumber = messageOp + 2
+)
+
+const (
+	maxNamed      = 100 // fields with higher numbers have their number in the value
+	maxGuessDepth = 16  // deeper bytes are not tried as a message
+)
+
+type numbered struct {
+	message *Message
+	layout  *layout.Layout // the only one without a name
+	first   int            // op of the fields above maxNamed, after which those of 1 follow
+}
+
+func newNumbered() *numbered {
+	u := &numbered{message: newMessage("Protobuf"), layout: walk.NewLayout("", "", "")}
+	u.message.layout.Info[0].About = "fields by their numbers, because the schema is unknown"
+	u.first = len(u.layout.Ops)
+	var types []walk.Scalar
+	for _, t := range []descriptorpb.FieldDescriptorProto_Type{
+		descriptorpb.FieldDescriptorProto_TYPE_INT64, descriptorpb.FieldDescriptorProto_TYPE_FIXED32, descriptorpb.FieldDescriptorProto_TYPE_FIXED64,
+		descriptorpb.FieldDescriptorProto_TYPE_BYTES, descriptorpb.FieldDescriptorProto_TYPE_STRING,
+	} {
+		s, _ := scalarOf(t)
+		types = append(types, s.After(contents))
+	}
+	types[varintOp].Type = "varint"
+	for number := range maxNamed + 1 {
+		place := walk.Place{Name: strconv.Itoa(number), About: fmt.Sprintf("field %d, without a schema", number)}
+		if number == 0 {
+			place = walk.Place{Name: "unknown", About: "number and value of a field without a schema"}
+		}
+		for _, s := range types {
+			if number == 0 {
+				s = withNumber(s)
+			}
+			walk.AddLeaf(u.layout, place, s)
+		}
+		walk.AddContainer(u.layout, place, "message")
+	}
+	return u
+}
+
+func withNumber(s walk.Scalar) walk.Scalar {
+	return walk.Scalar{Type: "field", JSON: s.JSON, Show: func(b []byte) string { return fmt.Sprintf("%d: %s", varint(b)>>3, s.JSON(nil, b)) }}
+}
+
+// unknown reads a field that the schema lacks. Its size is valid.
+func (r *reader) unknown(t tag, size int) bool {
+	u := r.numbers.get()
+	op := u.first
+	if t.number <= maxNamed {
+		op += int(t.number) * opsPerNumber
+	}
+	switch data := contents(r.Upcoming()[:size]); {
+	case t.wire == protowire.VarintType:
+		op += varintOp
+	case t.wire == protowire.Fixed32Type:
+		op += fixed32Op
+	case t.wire == protowire.Fixed64Type:
+		op += fixed64Op
+	case t.wire == protowire.StartGroupType:
+		op += bytesOp
+	default:
+		switch format.Bare(data) {
+		case format.Text, format.Empty:
+			op += stringOp
+		case format.Protobuf:
+			if r.Depth() < maxGuessDepth {
+				return r.embedded(u.layout, op+messageOp, u.message, t)
+			}
+			op += bytesOp
+		default:
+			op += bytesOp
+		}
+	}
+	return r.Leaf(u.layout, op, size)
+}

@@ -1,0 +1,200 @@
+package value
+
+import (
+	"cmp"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/layout"
+	"github.com/kscope/kscope/tape"
+)
+
+// Limits of what Refine adds to one tape.
+const (
+	maxNodes    = 1 << 23
+	maxInflated = 64 << 20 // bytes
+	maxErrors   = 1000
+)
+
+// Topics finds the topics of records on a tape.
+type Topics struct {
+	Default string                   // of records outside of messages
+	ByID    func(id [16]byte) string // may be nil, and return ""
+}
+
+// Refine returns a tape for views, in which the keys, values and headers of records have their
+// fields: t itself, or a copy. Text, bytes in an unknown format, the records of internal topics
+// and secrets that were redacted stay as they are. The notes are the reasons for missing schemas.
+func (d *Decoder) Refine(t *tape.Tape, topics Topics) (_ *tape.Tape, notes []string) {
+	f := finder{Decoder: d, t: t, topics: topics}
+	for r := range t.Roots() {
+		f.visit(r, topics.Default)
+	}
+	if len(f.leaves) == 0 {
+		return t, nil
+	}
+	note := func(texts ...string) {
+		for _, text := range texts {
+			if len(notes) < maxNotes && !slices.Contains(notes, text) {
+				notes = append(notes, text)
+			}
+		}
+	}
+	if f.unnamed {
+		note(d.note(errUnnamed, false)...)
+	}
+	refined := t.Refine(f.leaves, func(b tape.Builder, i int) string {
+		if b.Next() > len(t.Nodes)+maxNodes || b.Unpacked() > t.Unpacked()+maxInflated || len(b.Findings) >= maxErrors {
+			note(d.note(errCrowded, false)...)
+			return ""
+		}
+		if h := f.found[i].header; h != nil {
+			return d.readHeader(b, *h)
+		}
+		p, r := d.decode(f.found[i].input)
+		if note(r.Notes...); r.ID.Kind == NoID && (r.Format == Binary || r.Format == Text) {
+			return ""
+		}
+		data := b.Upcoming()
+		p.read(b)
+		return r.Summary(data[p.size:])
+	})
+	return refined, notes
+}
+
+var (
+	errUnnamed = errors.New("records have only the id of their topic, so that a schema for a topic does not apply to them")
+	errCrowded = fmt.Errorf("further values stay bytes, because a message has more than %s or %d errors in its values", prose.Count(maxNodes, "field"), maxErrors)
+)
+
+// Read indexes a key or value alone.
+func (d *Decoder) Read(t *tape.Tape, isKey bool, topic string, data []byte) Result {
+	part := "value"
+	if isKey {
+		part = "key"
+	}
+	in := d.input(part, topic, append([]byte{}, data...), nil)
+	in.anyTopic = false // the user has chosen the schema for these bytes
+	p, r := d.decode(in)
+	t.Read(data, nil, func(b tape.Builder) {
+		b.Open(d.parts())
+		if r.Format == Binary && r.ID.Kind == NoID {
+			b.RunLeaf(d.parts(), dataOp)
+		} else {
+			p.read(b)
+		}
+		b.Close()
+	})
+	return r
+}
+
+// Describe returns the format, the type and the id of the schema, such as "Avro shop.Order,
+// schema 7".
+func (r *Result) Describe() string {
+	text := strings.TrimSpace(string(r.Format) + " " + r.Type)
+	switch {
+	case r.ID.Kind == NoID:
+		return text
+	case r.Format == Binary:
+		return "schema " + r.ID.String()
+	}
+	return text + ", schema " + r.ID.String()
+}
+
+// Summary returns the value on one line: its JSON or, after what is known about it, the fields
+// of Protobuf or the bytes in hex.
+func (r *Result) Summary(data []byte) string {
+	switch {
+	case r.JSON != nil:
+		return string(r.JSON)
+	case r.Fields != nil:
+		return "(" + r.Describe() + ") " + string(r.Fields)
+	}
+	return strings.TrimSpace("(" + r.Describe() + ") " + hex.EncodeToString(data))
+}
+
+// readHeader indexes a header with the id of a schema.
+func (d *Decoder) readHeader(b tape.Builder, h Header) string {
+	id, _, size := h.schemaID()
+	if strings.HasPrefix(h.Name, "__") {
+		b.Field(d.parts(), magicOp, 1)
+		size--
+	}
+	b.Field(d.parts(), id.op(), size)
+	if _, n := readIndexes(b.Upcoming()); n > 0 {
+		b.Field(d.parts(), indexesOp, n)
+	}
+	return id.String()
+}
+
+// finder collects the leaves that may have fields.
+type finder struct {
+	*Decoder
+	t       *tape.Tape
+	topics  Topics
+	leaves  []int
+	found   []found // parallel to leaves
+	headers []Header
+	unnamed bool // a schema for a topic may have been missed
+}
+
+type found struct {
+	input
+	header *Header // with the id of a schema
+}
+
+func (f *finder) visit(r tape.Ref, topic string) {
+	t := f.t
+	if info := t.Info(r); info.Field == nil && t.Op(r).Kind.IsStruct() && (info.Name == "Record" || info.Name == "Message") {
+		f.record(r, topic)
+	}
+	for i := r.Node() + 1; i < int(t.Nodes[r.Node()].Next); i = int(t.Nodes[i].Next) {
+		switch op, info := t.Lookup(t.Nodes[i].Op); {
+		case int(t.Nodes[i].Next) > i+1:
+			f.visit(t.At(i), topic)
+		case info.Field == nil:
+		case op.Kind.IsString() && (info.Field.EntityType == "topicName" || info.Name == "Topic"):
+			topic = t.Value(t.At(i)).Text()
+		case op.Kind == layout.UUID && info.Name == "TopicId":
+			if topic = f.topics.Default; f.topics.ByID != nil {
+				topic = cmp.Or(f.topics.ByID([16]byte(t.Value(t.At(i)).Bytes())), topic)
+			}
+		}
+	}
+}
+
+func (f *finder) record(r tape.Ref, topic string) {
+	record := f.t.Value(r)
+	f.headers = f.headers[:0]
+	for h := range record.Get("headers").Elements() {
+		f.headers = append(f.headers, Header{h.Get("key").Text(), h.Get("value").Bytes()})
+	}
+	for _, part := range [...]string{"key", "value"} {
+		v := record.Get(part)
+		f.add(v, found{input: f.input(part, topic, v.Bytes(), f.headers)})
+	}
+	f.unnamed = f.unnamed || topic == "" && (f.Keys.hasTopics() || f.Values.hasTopics())
+	i := 0
+	for h := range record.Get("headers").Elements() {
+		header := f.headers[i]
+		one := found{input: input{data: header.Value, doubtful: true}}
+		if id, _, _ := header.schemaID(); id.Kind != NoID {
+			one.header = &header
+		}
+		f.add(h.Get("value"), one)
+		i++
+	}
+}
+
+func (f *finder) add(v tape.Value, one found) {
+	r, ok := v.Ref()
+	if ok && len(one.data) > 0 && !f.t.HasChildren(r) && f.t.Info(r).Nest == "" && (one.header != nil || !one.isPlain()) {
+		f.leaves, f.found = append(f.leaves, r.Node()), append(f.found, one)
+	}
+}
+
+func (f Files) hasTopics() bool { return len(f) > 1 || len(f) == 1 && f[""] == nil }

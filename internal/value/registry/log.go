@@ -1,0 +1,149 @@
+package registry
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/sr"
+
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/segment"
+)
+
+// Partition is the directory of the topic in which Confluent's registry, Karapace and Redpanda
+// store their schemas.
+const Partition = "_schemas-0"
+
+// maxStored limits the bytes of all different schemas of a log.
+const maxStored = 256 << 20
+
+// Log is a [value.Source] for the topic of a registry. It reads the topic on first use.
+type Log struct {
+	path string
+	once sync.Once
+	err  error
+
+	byID      map[value.ID]sr.Schema
+	byVersion map[version]sr.Schema
+	size      int
+	damaged   bool
+}
+
+// OpenLog returns the topic in a log directory, in the directory of its partition or in one
+// segment. It returns nil for a directory that has neither the partition nor segments.
+func OpenLog(path string) *Log {
+	if isDir(filepath.Join(path, Partition)) {
+		return &Log{path: filepath.Join(path, Partition)}
+	}
+	if entries, err := os.ReadDir(path); err == nil {
+		for _, e := range entries {
+			if strings.HasSuffix(e.Name(), ".log") {
+				return &Log{path: path}
+			}
+		}
+		return nil
+	}
+	return &Log{path: path}
+}
+
+// FindLog returns the topic in the first log directory that is one of the paths, or contains one
+// as a partition or segment. It returns nil if there is none.
+func FindLog(paths ...string) *Log {
+	for _, path := range paths {
+		for _, up := range []string{".", "..", "../.."} {
+			if dir := filepath.Join(path, up, Partition); path != "-" && isDir(dir) {
+				return &Log{path: dir}
+			}
+		}
+	}
+	return nil
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// Schema implements [value.Source]. Schemas that were deleted are found until compaction has
+// removed them, because records still have their ids.
+func (l *Log) Schema(id value.ID) (value.Definition, error) {
+	if l.once.Do(l.read); l.err != nil {
+		return value.Definition{}, &value.SourceError{Source: l.path, Reason: l.err.Error()}
+	}
+	missing := fmt.Errorf("%s does not have it", l.path)
+	if l.damaged {
+		missing = fmt.Errorf("%s is damaged, and its readable part does not have it", l.path)
+	}
+	if id.Kind == value.GlobalID {
+		id.Kind = value.Number
+	}
+	s, ok := l.byID[id]
+	if !ok {
+		return value.Definition{}, missing
+	}
+	return define(s, func(v version) (sr.Schema, error) {
+		if s, ok := l.byVersion[v]; ok {
+			return s, nil
+		}
+		return s, missing
+	})
+}
+
+func (l *Log) read() {
+	files, err := segment.OpenLogs(l.path)
+	if l.err = err; err != nil {
+		return
+	}
+	defer segment.CloseAll(files)
+	l.byID, l.byVersion = map[value.ID]sr.Schema{}, map[version]sr.Schema{}
+	w := record.NewWalker(&record.NewLayouts().Codecs)
+	for _, f := range files {
+		r := segment.NewReader(f, f.Size)
+		for step := r.Next(); step != segment.AtEnd && l.err == nil; step = r.Next() {
+			if step != segment.AtBatch || !r.Batch.Valid() {
+				l.damaged = true
+				continue
+			}
+			for w.Start(&r.Batch); w.Next(); {
+				l.add(w.Record.Value)
+			}
+			l.damaged = l.damaged || w.Err() != nil
+		}
+		l.damaged = l.damaged || r.Err() != nil
+	}
+}
+
+// add stores the schema in a record. Other records have settings, or delete schemas.
+func (l *Log) add(data []byte) {
+	var stored struct {
+		Subject, GUID, Schema string
+		Version               int
+		ID                    int64
+		SchemaType            sr.SchemaType
+		References            []sr.SchemaReference
+	}
+	if json.Unmarshal(data, &stored) != nil || stored.Schema == "" {
+		return
+	}
+	s, id := sr.Schema{Schema: stored.Schema, Type: stored.SchemaType, References: stored.References}, value.ID{Kind: value.Number, Number: stored.ID}
+	if known := l.byID[id]; known.Schema == s.Schema {
+		s.Schema = known.Schema
+	} else {
+		l.size += len(s.Schema)
+	}
+	if l.size += len(data) - len(s.Schema); l.size > maxStored {
+		l.err = fmt.Errorf("it has more than %d MiB of schemas", maxStored>>20)
+	}
+	if !strings.HasPrefix(stored.Subject, ":.") || strings.HasPrefix(stored.Subject, ":.:") { // other contexts count their own ids
+		l.byID[id] = s
+	}
+	if guid, ok := value.ParseGUID(stored.GUID); ok {
+		l.byID[guid] = s
+	}
+	l.byVersion[version{stored.Subject, stored.Version}] = s
+}

@@ -1,0 +1,132 @@
+package value
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value/avro"
+	"github.com/kscope/kscope/internal/value/jsonschema"
+	"github.com/kscope/kscope/internal/value/proto"
+)
+
+// Format is the encoding of a key or value.
+type Format string
+
+// The formats.
+const (
+	Null       Format = "null"
+	Binary     Format = "binary" // also after a prefix whose schema is unknown
+	Text       Format = "text"
+	JSON       Format = "JSON"
+	JSONSchema Format = "JSON Schema"
+	Avro       Format = "Avro"
+	Protobuf   Format = "Protobuf"
+)
+
+// MaxSchema is the limit on the bytes of a schema with its references.
+const MaxSchema = 8 << 20
+
+// Definition is a schema as a file or a registry has it.
+type Definition struct {
+	Format     Format
+	Text       []byte
+	References []Reference // each after those that it refers to
+}
+
+// Reference is a schema that another one refers to by its name.
+type Reference struct {
+	Name string
+	Text []byte
+}
+
+// Schema is a parsed schema. It is safe for concurrent use.
+type Schema struct {
+	avro    *avro.Schema
+	proto   *proto.Schema
+	message *proto.Message // for values that do not select one
+	json    *jsonschema.Schema
+}
+
+// FormatOf returns the format that the text of a schema is for.
+func FormatOf(text []byte) Format {
+	text = bytes.TrimSpace(text)
+	if len(text) == 0 || !strings.Contains(`{["`, string(text[:1])) || proto.IsDescriptor(text) {
+		return Protobuf
+	}
+	var top map[string]any
+	if json.Unmarshal(text, &top) != nil || !isJSONSchema(top) {
+		return Avro
+	}
+	return JSONSchema
+}
+
+func isJSONSchema(s map[string]any) bool {
+	typ, _ := s["type"].(string)
+	if items, ok := s["items"].(map[string]any); ok && typ == "array" && s["$schema"] == nil {
+		return isJSONSchema(items)
+	}
+	return s["$schema"] != nil || s["type"] == nil && s["fields"] == nil || s["properties"] != nil && typ != "record" ||
+		typ == "object" || typ == "integer" || typ == "number"
+}
+
+// Parse parses a schema. For Protobuf, name is that of its file in errors.
+func Parse(name string, d Definition) (*Schema, error) {
+	return parse(name, d, func(path string) ([]byte, error) {
+		if i := slices.IndexFunc(d.References, func(r Reference) bool { return r.Name == path }); i >= 0 {
+			return d.References[i].Text, nil
+		}
+		return nil, nil
+	})
+}
+
+func parse(name string, d Definition, imported func(path string) ([]byte, error)) (s *Schema, err error) {
+	if len(d.Text) > MaxSchema {
+		return nil, fmt.Errorf("%s has more than %d MiB", name, MaxSchema>>20)
+	}
+	s = &Schema{}
+	if d.Format == Protobuf {
+		if s.proto, err = proto.Parse(name, d.Text, imported); err != nil {
+			return nil, named(name, err)
+		}
+		s.message = s.proto.At([]int{0})
+		return s, nil
+	}
+	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(d.Text, new(json.RawMessage))); ok {
+		line, column := prose.Position(d.Text, max(int(syntax.Offset)-1, 0))
+		return nil, fmt.Errorf("%s:%d:%d: %w", name, line, column, syntax)
+	}
+	if d.Format == JSONSchema {
+		s.json, err = jsonschema.Parse(d.Text, imported)
+		return s, named(name, err)
+	}
+	var texts []string
+	for _, r := range d.References {
+		texts = append(texts, string(r.Text))
+	}
+	s.avro, err = avro.Parse(string(d.Text), texts...)
+	return s, named(name, err)
+}
+
+func named(name string, err error) error {
+	if err == nil || strings.HasPrefix(err.Error(), name+":") {
+		return err
+	}
+	return fmt.Errorf("%s: %w", name, err)
+}
+
+// Select returns the schema with another message of Protobuf for values that do not select one.
+func (s *Schema) Select(message string) (*Schema, error) {
+	if s.proto == nil {
+		return nil, fmt.Errorf("only schemas of Protobuf have messages such as %q", message)
+	}
+	m := s.proto.Named(message)
+	if m == nil {
+		return nil, fmt.Errorf("there is no message %q, only %s", message, prose.Cut(prose.List(s.proto.Names()), 200))
+	}
+	return &Schema{proto: s.proto, message: m}, nil
+}

@@ -1,0 +1,183 @@
+package value
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"github.com/kscope/kscope/internal/wire"
+)
+
+// IDKind is the kind of the id of a schema.
+type IDKind uint8
+
+// The kinds of ids.
+const (
+	NoID        IDKind = iota
+	Number             // Confluent's id, or Apicurio's id of the contents
+	GlobalID           // Apicurio's id of a version
+	GUID               // Confluent's
+	GlueVersion        // the UUID of a version in AWS Glue
+	Fingerprint        // of Avro's single-object encoding
+)
+
+// ID identifies a schema. It is comparable.
+type ID struct {
+	Kind   IDKind
+	Number int64
+	UUID   [wire.UUIDLen]byte
+}
+
+// String returns the id as its registry writes it, or "" for NoID.
+func (id ID) String() string {
+	switch id.Kind {
+	case NoID:
+		return ""
+	case GUID, GlueVersion:
+		return string(wire.AppendUUIDHex(nil, id.UUID[:]))
+	case Fingerprint:
+		return fmt.Sprintf("%016x", uint64(id.Number))
+	}
+	return strconv.FormatInt(id.Number, 10)
+}
+
+// ParseGUID parses the text of a GUID.
+func ParseGUID(text string) (id ID, ok bool) {
+	uuid, err := wire.ParseUUID(text)
+	return ID{Kind: GUID, UUID: uuid}, err == nil
+}
+
+// Source finds the schemas of the kinds Number, GlobalID and GUID. It must be safe for
+// concurrent use, and return in a few seconds.
+type Source interface {
+	// Schema returns a *SourceError if the reason is not about this schema.
+	Schema(id ID) (Definition, error)
+}
+
+// SourceError reports that a source has failed for all schemas.
+type SourceError struct{ Source, Reason string }
+
+// Error returns the source and the reason.
+func (e *SourceError) Error() string { return e.Source + " is unavailable: " + e.Reason }
+
+// Limits of the requests to a source.
+const (
+	maxCached   = 4096 // schemas
+	maxPending  = 8    // requests in the background
+	maxFailures = 256  // in the time of retry
+	retry       = 30 * time.Second
+	maxPause    = 8 * time.Minute
+)
+
+var (
+	errPending = errors.New("the schema has not arrived yet")
+	errTooMany = fmt.Errorf("more than %d schemas were not found, so that others are not requested for %v", maxFailures, retry)
+)
+
+// cache keeps the results of a source, and protects callers from one that is down.
+type cache struct {
+	source Source
+	now    func() time.Time
+
+	mu       sync.Mutex
+	entries  *simplelru.LRU[ID, *entry]
+	pending  int
+	failures int       // since window
+	window   time.Time // start of the time in which failures count
+	down     error
+	until    time.Time     // when down ends
+	pause    time.Duration // doubles while the source is down
+}
+
+// entry is a schema or an error. They are set when done is closed.
+type entry struct {
+	done    chan struct{}
+	schema  *Schema
+	err     error
+	expires time.Time // of an error
+}
+
+func newCache(s Source) *cache {
+	entries, _ := simplelru.NewLRU[ID, *entry](maxCached, nil) // the size is valid
+	return &cache{source: s, now: time.Now, entries: entries}
+}
+
+// get returns a schema. Unless wait is set, it returns errPending instead of waiting.
+func (c *cache) get(id ID, wait bool) (*Schema, error) {
+	e, err := c.entry(id, wait)
+	if err != nil {
+		return nil, err
+	}
+	if wait {
+		<-e.done
+	}
+	select {
+	case <-e.done:
+		return e.schema, e.err
+	default:
+		return nil, errPending
+	}
+}
+
+func (c *cache) entry(id ID, wait bool) (*entry, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e, ok := c.entries.Get(id)
+	if ok && e.err == nil {
+		return e, nil
+	}
+	now := c.now()
+	if now.Sub(c.window) > retry {
+		c.window, c.failures = now, 0
+	}
+	switch {
+	case ok && now.Before(e.expires):
+		return e, nil
+	case now.Before(c.until):
+		return nil, c.down
+	case c.failures >= maxFailures:
+		return nil, errTooMany
+	case !wait && c.pending >= maxPending:
+		return nil, errPending
+	}
+	e = &entry{done: make(chan struct{})}
+	c.entries.Add(id, e)
+	c.pending++
+	go c.fetch(id, e)
+	return e, nil
+}
+
+func (c *cache) fetch(id ID, e *entry) {
+	defer close(e.done)
+	var s *Schema
+	d, err := c.source.Schema(id)
+	down, isDown := errors.AsType[*SourceError](err)
+	switch name := "schema " + id.String(); {
+	case isDown:
+		err = down
+	case err != nil:
+		err = named(name, err)
+	default:
+		s, err = Parse(name, d)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := c.now()
+	c.pending--
+	if e.err, e.expires = err, now.Add(retry); err == nil {
+		e.schema = s
+	} else {
+		c.failures++
+	}
+	switch {
+	case !isDown:
+		c.pause = 0
+	case !now.Before(c.until):
+		c.pause = min(max(2*c.pause, retry), maxPause)
+		c.down, c.until = down, now.Add(c.pause)
+	}
+}
