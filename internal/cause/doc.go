@@ -39,9 +39,9 @@
 //	  examine: sizes or versions, if the numbers in the line can explain it better
 //	  routine: yes, if the line is only a problem at the level WARN or above
 //
-// In a phrase, * stands for any text of up to [MaxGap] bytes and %d for digits. A final $
-// requires the end of a word. Case matters only if the part before the first wildcard has
-// no lower-case letter. That part needs at least [MinPrefix] bytes.
+// In a phrase, * stands for any text of up to [MaxGap] bytes, %d for digits and %3d for up
+// to three. A final $ requires the end of a word. Case matters only if the part before the first wildcard has
+// no lower-case letter, or shows a library and has an upper-case one. That part needs at least [MinPrefix] bytes.
 //
 // A [Catalog] parses the files on first use. The package does not detect causes.
 package cause

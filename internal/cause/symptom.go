@@ -54,12 +54,12 @@ const (
 	MaxGap    = 200 // of the text that * stands for
 )
 
-// Parts returns the literal parts and the wildcards *, %d and $ of a phrase, in their order.
+// Parts returns the literal parts and the wildcards *, %d, %3d and $ of a phrase, in their order.
 func (p Phrase) Parts() (parts []string) {
 	rest, atEnd := strings.CutSuffix(string(p), "$")
 	for rest != "" {
 		n := 0
-		for n < len(rest) && rest[n] != '*' && !strings.HasPrefix(rest[n:], "%d") {
+		for n < len(rest) && rest[n] != '*' && !strings.HasPrefix(rest[n:], "%d") && !strings.HasPrefix(rest[n:], "%3d") {
 			n++
 		}
 		switch {
@@ -67,7 +67,7 @@ func (p Phrase) Parts() (parts []string) {
 		case rest[0] == '*':
 			n = 1
 		default:
-			n = 2
+			n = strings.IndexByte(rest, 'd') + 1
 		}
 		parts, rest = append(parts, rest[:n]), rest[n:]
 	}
@@ -92,6 +92,8 @@ func (p Phrase) Regexp() *regexp.Regexp {
 			b.WriteString("(.*?)")
 		case part == "%d":
 			b.WriteString(`(\d+)`)
+		case part == "%3d":
+			b.WriteString(`\d{1,3}`)
 		case part == "$":
 			b.WriteString(`\b`)
 		case i == 0 && p.MatchesCase():
@@ -105,7 +107,7 @@ func (p Phrase) Regexp() *regexp.Regexp {
 
 // String returns the phrase for readers, with an ellipsis for any text and N for digits.
 func (p Phrase) String() string {
-	return strings.NewReplacer("*", "…", "%d", "N").Replace(strings.TrimSuffix(string(p), "$"))
+	return strings.NewReplacer("*", "…", "%d", "N", "%3d", "N").Replace(strings.TrimSuffix(string(p), "$"))
 }
 
 func (t *tables) parseSymptoms(fsys fs.FS) (all []Symptom, err error) {

@@ -20,6 +20,18 @@ var javaScript string
 
 // NewKafkaJS installs the JavaScript client.
 func NewKafkaJS(ctx context.Context) (*Client, error) {
+	command, err := KafkaJSCommand(ctx)
+	if err != nil {
+		return nil, err
+	}
+	call := func(ctx context.Context, lines []string, args ...string) ([]string, error) {
+		return run(ctx, command(javaScript, args...), lines)
+	}
+	return scripted("kafkajs", call), nil
+}
+
+// KafkaJSCommand installs kafkajs, and returns a function for commands that run a script with it.
+func KafkaJSCommand(ctx context.Context) (func(script string, args ...string) *exec.Cmd, error) {
 	node, err := exec.LookPath("node")
 	if err != nil {
 		return nil, fmt.Errorf("node: %w", tool.ErrMissing)
@@ -34,10 +46,9 @@ func NewKafkaJS(ctx context.Context) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	call := func(ctx context.Context, lines []string, args ...string) ([]string, error) {
-		cmd := exec.Command(node, append([]string{"-e", javaScript, "--"}, args...)...)
+	return func(script string, args ...string) *exec.Cmd {
+		cmd := exec.Command(node, append([]string{"-e", script, "--"}, args...)...)
 		cmd.Env = append(os.Environ(), "NODE_PATH="+filepath.Join(dir, "node_modules"), "KAFKAJS_NO_PARTITIONER_WARNING=1")
-		return run(ctx, cmd, lines)
-	}
-	return scripted("kafkajs", call), nil
+		return cmd
+	}, nil
 }

@@ -96,7 +96,7 @@ func spellings(name string) []cause.Phrase {
 func (x *index) add(s *cause.Symptom, phrase cause.Phrase) {
 	lower := cause.Phrase(strings.ToLower(string(phrase)))
 	p := &pattern{symptom: s, order: len(x.texts), parts: lower.Parts()}
-	if phrase.MatchesCase() {
+	if phrase.MatchesCase() || s.From != "" && phrase != lower {
 		p.upper = phrase.Parts()[0]
 	}
 	x.texts[string(lower)] = true
@@ -165,8 +165,8 @@ func (p *pattern) length(i int, rest []byte) int {
 	case part == "*" && i+1 < len(p.parts):
 		next := p.parts[i+1]
 		return bytes.Index(rest[:min(len(rest), cause.MaxGap+len(next))], []byte(next))
-	case part == "%d":
-		if n := digits(rest); n > 0 {
+	case part == "%d", part == "%3d":
+		if n := digits(rest); n > 0 && (n <= 3 || part == "%d") {
 			return n
 		}
 	case part == "$":

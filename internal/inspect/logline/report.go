@@ -127,7 +127,7 @@ func (l *Log) causesFirst(all []*tally) (sorted []*tally) {
 // explains reports whether one problem can be the cause of another, and occurs near the
 // first entry of that one.
 func (l *Log) explains(a, b *tally) bool {
-	const before, after = 1000, 20 // entries; logs can report the effect first
+	const before, after = 1000, 100 // entries; logs can report the effect first
 	near := a.first.File != b.first.File || a.order <= b.order+after && b.order <= a.lastOrder+before
 	return near && l.follows(b.cause, a.cause, map[string]bool{})
 }
