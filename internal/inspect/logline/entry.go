@@ -2,6 +2,7 @@ package logline
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -194,6 +195,12 @@ func excerpt(text []byte, start, end int) string {
 	return left + strings.ToValidUTF8(string(text[from:to]), "\ufffd") + right
 }
 
+// secret matches a password or token with its name, as errors about settings can contain them.
+var secret = regexp.MustCompile(`(?i)((?:password|secret|token)["']?\s*(?:=|":)\s*)(?:"[^"]*"?|'[^']*'?|[^\s;,]+)`)
+
+// withoutSecrets hides the values that a part of a line calls a password, secret or token.
+func withoutSecrets(text string) string { return secret.ReplaceAllString(text, "${1}**") }
+
 // endEntry counts the problems of the entry, and begins the next one.
 func (l *Log) endEntry() {
 	e := &l.entry
@@ -209,7 +216,7 @@ func (l *Log) endEntry() {
 	}
 	if len(e.clues) == 0 && (e.level == failure || e.exception && e.level != debug) {
 		if l.report.Unexplained++; l.report.Unexplained == 1 {
-			l.report.FirstUnexplained, l.report.UnexplainedText = e.at, excerpt(e.first, 0, min(len(e.first), 80))
+			l.report.FirstUnexplained, l.report.UnexplainedText = e.at, withoutSecrets(excerpt(e.first, 0, min(len(e.first), 80)))
 		}
 	}
 	*e = entry{raw: e.raw, head: e.head, first: e.first, clues: e.clues[:0], codes: e.codes[:0]}

@@ -249,3 +249,10 @@ func BenchmarkRead(b *testing.B) {
 		})
 	}
 }
+
+func TestExcerptsHideSecrets(t *testing.T) {
+	r := explainer()(`ERROR JAAS config entry not terminated: username="a" password="s3 cret"` + "\nERROR no access with token=s3cret")
+	if text := fmt.Sprint(r); len(r.Problems) != 1 || strings.Contains(text, "cret") || strings.Count(text, "=**") != 2 {
+		t.Error(text)
+	}
+}

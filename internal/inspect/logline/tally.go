@@ -43,9 +43,10 @@ const (
 
 // The doubts about an explanation.
 const (
-	notKafka  = "The line does not mention Kafka, so this may not apply: other software reports the same."
-	byChance  = "This is only a guess: a number can look like that by chance."
-	codeGuess = "This is only a guess: the number may be an error code of other software."
+	notKafka   = "The line does not mention Kafka, so this may not apply: other software reports the same."
+	onlyFailed = "The lines show that something failed, but not why: the reason is in an exception below them, or in an earlier error."
+	byChance   = "This is only a guess: a number can look like that by chance."
+	codeGuess  = "This is only a guess: the number may be an error code of other software."
 )
 
 // count adds a clue of the present entry to its problem.
@@ -100,6 +101,8 @@ func (l *Log) keyOf(c *clue) key {
 		k.doubt = byChance
 	case (s.Rank == cause.Generic || s.Rank == cause.Vague) && !e.kafka && c.detail.text == "":
 		k.doubt = notKafka
+	case s.Rank == cause.Vague:
+		k.doubt = onlyFailed
 	}
 	known, _ := l.causes.ByID(k.cause)
 	k.routine = e.level == debug || e.level == info && (known.Harmless || s.Routine)
