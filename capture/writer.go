@@ -112,7 +112,7 @@ func (w *Writer) segment(s pcap.Segment) error {
 	return w.out.Write(&p)
 }
 
-// Close ends a connection, which frees memory. Exchanges of the same connection can
+// Close ends a connection as the original ended, which frees memory. Exchanges of the same connection can
 // follow.
 func (w *Writer) Close(c *Conn) error {
 	state := w.conns[c]
@@ -120,10 +120,30 @@ func (w *Writer) Close(c *Conn) error {
 		return nil
 	}
 	delete(w.conns, c)
-	for from := range 2 {
-		if err := w.segment(state.Next(from, pcap.ACK|pcap.FIN, nil, 0, c.Last)); err != nil {
-			return err
-		}
+	if c.ClosedBy == "" && c.Requests > 0 { // it was open at the end of the capture
+		return nil
 	}
-	return nil
+	first, at := fromClient, c.Last
+	if c.ClosedBy == Broker {
+		first = fromBroker
+	}
+	if !c.Closed.IsZero() {
+		at = c.Closed
+	}
+	if c.Reset {
+		return w.segment(state.Next(first, pcap.ACK|pcap.RST, nil, 0, at))
+	}
+	if err := w.segment(state.Next(first, pcap.ACK|pcap.FIN, nil, 0, at)); err != nil {
+		return err
+	}
+	return w.segment(state.Next(1-first, pcap.ACK|pcap.FIN, nil, 0, c.Last))
+}
+
+// Fail writes an attempt to open a connection that failed.
+func (w *Writer) Fail(a Attempt) error {
+	c := &pcap.Conn{Addr: [2]netip.AddrPort{a.Client, a.Server}}
+	if err := w.segment(c.Next(fromClient, pcap.SYN, nil, 0, a.Time)); err != nil || !a.Reset {
+		return err
+	}
+	return w.segment(c.Next(fromBroker, pcap.ACK|pcap.RST, nil, 0, a.Time))
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/bounded"
 	"github.com/kscope/kscope/message"
 )
 
@@ -38,6 +39,9 @@ type Options struct {
 // delay is the longest time that live traffic stays in memory.
 const delay = 250 * time.Millisecond
 
+// maxBrokers bounds the addresses whose failed connections are recorded.
+const maxBrokers = 10_000
+
 // blanked is the comment of files without the contents of records.
 const blanked = "kscope redact has overwritten secrets and the contents of records"
 
@@ -45,6 +49,7 @@ const blanked = "kscope redact has overwritten secrets and the contents of recor
 type Recording struct {
 	options  Options
 	redactor *exchange.Redactor
+	brokers  *bounded.Map[netip.AddrPort, struct{}]
 
 	// A timer writes the buffer, because other sinks can block the pipeline.
 	mu      sync.Mutex
@@ -69,7 +74,7 @@ type target interface {
 
 // Create returns a Recording. The caller must call Close.
 func Create(name string, c *message.Codec, o Options) (r *Recording, err error) {
-	r = &Recording{options: o, redactor: exchange.NewRedactor(c)}
+	r = &Recording{options: o, redactor: exchange.NewRedactor(c), brokers: bounded.New[netip.AddrPort, struct{}](maxBrokers)}
 	r.redactor.Records = o.Blank
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("write %s: not a regular file", name)
@@ -142,6 +147,7 @@ func (r *Recording) Needs() traffic.Need { return Needs }
 // Add implements traffic.Sink.
 func (r *Recording) Add(e *traffic.Event) error {
 	x := *e.Exchange
+	r.brokers.At(x.Conn.Broker)
 	if !r.options.Reveal {
 		x.Exchange = *r.redactor.Redact(&x.Exchange)
 	}
@@ -174,8 +180,15 @@ func (r *Recording) Ended(c *capture.Conn) {
 	_ = r.do(func() error { return r.writer.Close(c) }) // the next call returns the error
 }
 
-// Refused implements traffic.ConnSink.
-func (r *Recording) Refused(_, _ netip.AddrPort, _ time.Time) {}
+// Refused adds an attempt to connect to a broker that failed, because it can show that the broker
+// is down. Attempts to other addresses can be other traffic.
+func (r *Recording) Refused(a capture.Attempt) {
+	if r.brokers.Peek(a.Server) != nil {
+		_ = r.do(func() error { return r.writer.Fail(a) }) // the next call returns the error
+	}
+}
+
+var _ traffic.ConnSink = (*Recording)(nil)
 
 // flush writes the buffer to the file.
 func (r *Recording) flush() error {
