@@ -15,6 +15,7 @@
 //
 // Events arrive in the order in which their exchanges ended. The methods of sinks are never
 // called concurrently, but not always by the same goroutine. An event contains everything about
-// its exchange, and is valid until Add returns. Sinks have no access to the decoder, so that it
-// can work ahead of them on other processors.
+// its exchange, and is valid until Add returns. For files, one goroutine assembles
+// the packets while another one decodes the exchanges and calls the sinks. The results are the same
+// as with one.
 package traffic

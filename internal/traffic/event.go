@@ -61,6 +61,11 @@ func (e *Event) Message(response bool) *subject.Message {
 	return e.decoded.Message(response)
 }
 
+// BatchesOf describes the records of the partition with an index in a Message.
+func (e *Event) BatchesOf(response bool, partition int) *subject.Batches {
+	return e.decoded.Batches(response, partition)
+}
+
 // Body returns the fields of the request or the response. The value does not exist if the
 // message is missing.
 func (e *Event) Body(response bool) tape.Value {

@@ -3,6 +3,7 @@ package traffic
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,6 +25,8 @@ type Feed struct {
 	mu        sync.Mutex // for everything below, and for all calls of sinks
 	sinks     []sink
 	assembler *capture.Assembler // nil for a source of rows
+	relay     *relay             // nil if the assembler calls the sinks itself
+	alone     func(func())       // calls a function while the source stands still; nil if it does anyway
 	decoder   pcap.Decoder
 	segment   pcap.Segment // of the last packet
 	rows      *row.Reader
@@ -66,6 +69,11 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 		f.bodies = f.event.Body
 		f.assembler = capture.NewAssembler(o.Codec, f.exchange)
 		f.assembler.Keys, f.assembler.Ended, f.assembler.Failed = o.Keys, f.ended, f.refused
+		// Live traffic must not wait for a full batch, and a single exchange ends the run.
+		if cmp.Or(o.Processors, runtime.GOMAXPROCS(0)) > 1 && !f.summary.Live && o.Exchange == 0 {
+			f.relay = newRelay(f)
+			f.assembler.Ended, f.assembler.Failed = f.relay.ended, f.relay.refused
+		}
 		f.summary.Memory = cmp.Or(o.Memory, DefaultMemory)
 		f.assembler.Memory = f.summary.Memory
 	}
@@ -85,6 +93,7 @@ func (f *Feed) Done() bool { return f.done.Load() }
 func (f *Feed) Update(change func(*Summary)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.relay.drain()
 	change(&f.summary)
 }
 
@@ -136,6 +145,7 @@ func (f *Feed) Event(e *Event) {
 func (f *Feed) Idle() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.relay.drain()
 	for i := range f.sinks {
 		if s, ok := f.sinks[i].Sink.(Flusher); ok && !f.closed && !f.sinks[i].failed {
 			f.check(&f.sinks[i], s.Flush())
@@ -144,6 +154,7 @@ func (f *Feed) Idle() {
 }
 
 func (f *Feed) summarize() *Summary {
+	f.relay.drain()
 	s := f.summary
 	if f.assembler != nil {
 		s.Stats, s.Others, s.Packets = f.assembler.Stats, f.assembler.Unrecognized(), f.decoder.Counts()
@@ -154,13 +165,21 @@ func (f *Feed) summarize() *Summary {
 	return &s
 }
 
-// exchange decodes an exchange as far as necessary.
 func (f *Feed) exchange(x *capture.Exchange) {
 	if x.Request.Comment != "" {
 		f.summary.Faults++
 	}
+	if f.relay != nil {
+		f.relay.exchange(x, f.summary.Weight)
+	} else {
+		f.decode(x, f.summary.Weight)
+	}
+}
+
+// decode decodes an exchange as far as necessary, and delivers it.
+func (f *Feed) decode(x *capture.Exchange, weight int64) {
 	e := &f.event
-	e.Exchange, e.Weight, e.hasParts, e.parts = x, f.summary.Weight, false, e.parts[:0]
+	e.Exchange, e.Weight, e.hasParts, e.parts = x, weight, false, e.parts[:0]
 	if f.needs&Bodies == 0 {
 		f.rows.ReadHeads(&e.Row, x)
 	} else {
@@ -254,10 +273,16 @@ func (f *Feed) learnAhead() bool {
 	var last row.Row
 	a := capture.NewAssembler(f.options.Codec, func(x *capture.Exchange) { rows.Read(&last, x) })
 	a.Keys, a.Ended, a.Memory = f.options.Keys, rows.Forget, f.summary.Memory
-	if !source.Reread(f, a.Add) {
-		return false
+	reread := func() {
+		if ok = source.Reread(f, a.Add); ok {
+			a.Close()
+			f.rows.Learn(rows)
+		}
 	}
-	a.Close()
-	f.rows.Learn(rows)
-	return true
+	if f.alone != nil { // both readings use the files and the secrets
+		f.alone(reread)
+	} else {
+		reread()
+	}
+	return ok
 }

@@ -25,6 +25,9 @@ type Options struct {
 	Ports pcap.Ports
 	// Memory is the number of bytes for incomplete messages; 0 means DefaultMemory.
 	Memory int
+	// Processors is the number of processors to use; 0 for all. With more than one, packets of files
+	// are read while earlier exchanges are decoded.
+	Processors int
 	// Failed, if it is not nil, receives the error of a sink at once, and the other sinks
 	// continue. Otherwise the first error ends the run.
 	Failed func(error)
@@ -113,6 +116,7 @@ func (f *Feed) close(err error) (*Summary, error) {
 	if f.assembler != nil {
 		f.assembler.Close()
 	}
+	f.relay.close()
 	f.closed, f.summary.Ended = true, true
 	f.done.Store(true)
 	s := f.summarize()

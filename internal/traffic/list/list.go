@@ -82,6 +82,8 @@ func (l *List) Ended(c *capture.Conn) {
 // Refused implements traffic.ConnSink.
 func (l *List) Refused(capture.Attempt) {}
 
+var _ traffic.ConnSink = (*List)(nil)
+
 // line adds a line of the table.
 func (l *List) line(r *row.Row) {
 	if !l.titled {

@@ -127,6 +127,8 @@ func (s *Store) Ended(c *capture.Conn) {
 	}
 }
 
+var _ traffic.ConnSink = (*Store)(nil)
+
 // Tick implements traffic.Ticker.
 func (s *Store) Tick(all *traffic.Summary) error {
 	s.mu.Lock()

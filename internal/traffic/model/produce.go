@@ -66,7 +66,7 @@ func (c *Cluster) produce(x *exchange) {
 	}
 	for i := range request.Partitions {
 		sent := &request.Partitions[i]
-		b := sent.Batches()
+		b := x.BatchesOf(false, i)
 		if b.Count == 0 {
 			continue
 		}
@@ -79,7 +79,7 @@ func (c *Cluster) produce(x *exchange) {
 		if x.Outcome == string(kafka.Unanswered) {
 			code = noError
 		}
-		c.write(x, p, sent, &b, code)
+		c.write(x, p, sent, b, code)
 		if code == noError {
 			c.store(x, p, sent, b.Records, max(base, -1))
 		}

@@ -19,7 +19,8 @@ type Field struct {
 // definition is a field with its forms in JSON and in the keys of groups.
 type definition struct {
 	Field
-	json   func(*Row, []byte) []byte     // appends the value, or nothing if it is empty
+	has    func(*Row) bool               // reports whether the value is not empty; nil if it never is
+	json   func(*Row, []byte) []byte     // appends the value
 	empty  string                        // the JSON of an empty value; "" omits the member
 	values func(*Row, []string) []string // appends the values as text; nil for measurements
 }
@@ -39,7 +40,8 @@ var definitions = []*definition{
 	number("requestBytes", "size of the request", func(r *Row) int { return r.Sent }).or("0"),
 	number("responseBytes", "size of the response", func(r *Row) int { return r.Received }).or("0"),
 	number("missingBytes", "bytes of both messages that were not captured", func(r *Row) int { return r.Missing }),
-	{Field{"durationMs", "duration", "from the last byte of the request to the first of the response"}, (*Row).appendTime, "null", nil},
+	duration("durationMs", "from the last byte of the request to the first of the response", func(r *Row) time.Duration { return r.Time }).
+		onlyIf(func(r *Row) bool { return r.Sent > 0 && r.Received > 0 }),
 	duration("serviceMs", "the latency: durationMs without the wait for earlier requests of the connection, or for a throttle", func(r *Row) time.Duration { return r.Service }),
 	duration("waitedMs", "the part of it in which the broker waited on purpose", func(r *Row) time.Duration { return r.Waited }).or("0"),
 	text("wait", "what it waited for", func(r *Row) string { return r.Wait }),

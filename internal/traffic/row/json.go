@@ -10,48 +10,63 @@ import (
 // Durations are in milliseconds, and null if a message is missing. Fields that most exchanges
 // lack, such as groups, are omitted if they are empty, and follow the others.
 func (r *Row) AppendJSON(dst []byte) []byte {
-	start := len(dst)
-	for _, optional := range [...]bool{false, true} {
-		for i := range definitions {
-			if d := definitions[i]; (d.empty == "") == optional {
-				dst = d.appendMember(dst, r, len(dst) > start)
-			}
+	for i := range always {
+		d := &always[i]
+		key := d.key
+		if i == 0 {
+			key = key[1:]
+		}
+		dst = append(dst, key...)
+		if d.has == nil || d.has(r) {
+			dst = d.json(r, dst)
+		} else {
+			dst = append(dst, d.empty...)
+		}
+	}
+	for i := range optional {
+		if d := &optional[i]; d.has(r) {
+			dst = d.json(r, append(dst, d.key...))
 		}
 	}
 	return dst
 }
 
-func (d *definition) appendMember(dst []byte, r *Row, comma bool) []byte {
-	b := dst
-	if comma {
-		b = append(b, ',')
-	}
-	b = append(append(append(b, '"'), d.Name...), '"', ':')
-	switch whole := d.json(r, b); {
-	case len(whole) > len(b):
-		return whole
-	case d.empty != "":
-		return append(b, d.empty...)
-	}
-	return b[:len(dst)]
+// member is a field with the text before its value in JSON.
+type member struct {
+	definition
+	key string
 }
 
-func (r *Row) appendTime(dst []byte) []byte {
-	if r.Sent == 0 || r.Received == 0 {
-		return dst
+// always are the members that each object has, and optional the others.
+var always, optional = members()
+
+func members() (always, optional []member) {
+	for _, d := range definitions {
+		if m := (member{*d, `,"` + d.Name + `":`}); d.empty != "" {
+			always = append(always, m)
+		} else {
+			optional = append(optional, m)
+		}
 	}
-	return appendMilliseconds(dst, r.Time)
+	return always, optional
 }
 
 func appendMilliseconds(dst []byte, d time.Duration) []byte {
-	return strconv.AppendFloat(dst, float64(d)/float64(time.Millisecond), 'f', -1, 64)
+	if d < 0 {
+		dst, d = append(dst, '-'), -d
+	}
+	dst = strconv.AppendInt(dst, int64(d/time.Millisecond), 10) // several times as fast as a float
+	if d %= time.Millisecond; d > 0 {
+		dst = append(dst, '.')
+	}
+	for unit := time.Millisecond / 10; d > 0; unit /= 10 {
+		dst, d = append(dst, '0'+byte(d/unit)), d%unit
+	}
+	return dst
 }
 
-// appendList appends a JSON array, or nothing for an empty list.
+// appendList appends a JSON array of one or more elements.
 func appendList[T any](dst []byte, list []T, element func([]byte, T) []byte) []byte {
-	if len(list) == 0 {
-		return dst
-	}
 	before := byte('[')
 	for _, v := range list {
 		dst, before = element(append(dst, before), v), ','

@@ -13,21 +13,27 @@ func (d *definition) or(empty string) *definition {
 	return d
 }
 
+// onlyIf makes a value null in the rows for which a condition does not hold.
+func (d *definition) onlyIf(has func(*Row) bool) *definition {
+	d.has, d.empty = has, "null"
+	return d
+}
+
 // grouped lets exchanges be grouped by a number.
 func (d *definition) grouped() *definition {
-	d.values = func(r *Row, dst []string) []string { return append(dst, string(d.json(r, nil))) }
+	d.values = func(r *Row, dst []string) []string {
+		if !d.has(r) {
+			return append(dst, "")
+		}
+		return append(dst, string(d.json(r, nil)))
+	}
 	return d
 }
 
 // scalar returns a field whose zero value is empty.
 func scalar[T comparable](f Field, of func(*Row) T, appendTo func([]byte, T) []byte) *definition {
-	return &definition{Field: f, json: func(r *Row, dst []byte) []byte {
-		var zero T
-		if v := of(r); v != zero {
-			return appendTo(dst, v)
-		}
-		return dst
-	}}
+	var zero T
+	return &definition{Field: f, has: func(r *Row) bool { return of(r) != zero }, json: func(r *Row, dst []byte) []byte { return appendTo(dst, of(r)) }}
 }
 
 func number(name, about string, of func(*Row) int) *definition {
@@ -50,12 +56,7 @@ func text(name, about string, of func(*Row) string) *definition {
 
 // header returns a number in the header of a request, which other rows lack.
 func header(name, about string, of func(*Row) int) *definition {
-	return &definition{Field: Field{name, "number", about}, empty: "null", json: func(r *Row, dst []byte) []byte {
-		if !r.IsRequest() {
-			return dst
-		}
-		return appendNumber(dst, of(r))
-	}}
+	return number(name, about, of).onlyIf((*Row).IsRequest)
 }
 
 func moment(name, about string, of func(*Row) time.Time) *definition {
@@ -86,6 +87,7 @@ func party(name, about string, of func(*Row) (address, name string)) *definition
 func names(name, about string, of func(*Row) Names) *definition {
 	return &definition{
 		Field:  Field{name, "texts", about},
+		has:    func(r *Row) bool { return len(of(r)) > 0 },
 		json:   func(r *Row, dst []byte) []byte { return appendList(dst, of(r), appendText) },
 		values: func(r *Row, dst []string) []string { return append(dst, of(r)...) },
 	}
@@ -94,6 +96,7 @@ func names(name, about string, of func(*Row) Names) *definition {
 func numbers(name, about string, of func(*Row) Ints) *definition {
 	return &definition{
 		Field: Field{name, "numbers", about},
+		has:   func(r *Row) bool { return len(of(r)) > 0 },
 		json:  func(r *Row, dst []byte) []byte { return appendList(dst, of(r), appendNumber) },
 		values: func(r *Row, dst []string) []string {
 			for _, n := range of(r) {

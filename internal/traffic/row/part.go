@@ -39,7 +39,7 @@ func (r *Reader) parts(dst []Part, m *subject.Message, response bool) []Part {
 		for j := range partitions[:n] {
 			p := &partitions[j]
 			if len(p.Records) > 0 || p.Error != 0 || !response {
-				dst = append(dst, Part{r.Topic(t), int(p.Index), r.errorName(p.Error), response, r.Batches(response, len(m.Partitions)-len(partitions)+j)})
+				dst = append(dst, Part{r.Topic(t), int(p.Index), r.errorName(p.Error), response, *r.Batches(response, len(m.Partitions)-len(partitions)+j)})
 			}
 		}
 		partitions = partitions[n:]
@@ -48,12 +48,31 @@ func (r *Reader) parts(dst []Part, m *subject.Message, response bool) []Part {
 }
 
 // Batches describes the records of a partition in the request or the response of the last Read.
-func (r *Reader) Batches(response bool, partition int) subject.Batches {
-	b := r.Message(response).Partitions[partition].Batches()
-	if response && partition < len(r.acquired) {
-		b.Records = min(b.Records, r.acquired[partition])
+func (r *Reader) Batches(response bool, partition int) *subject.Batches {
+	if response {
+		partition += len(r.scanner.Request.Partitions)
 	}
-	return b
+	return &r.batches[partition]
+}
+
+// readBatches reads the headers of the batches in both messages.
+func (r *Reader) readBatches(row *Row) {
+	r.batches = r.batches[:0]
+	for _, m := range [...]*subject.Message{&r.scanner.Request, &r.scanner.Response} {
+		for i := range m.Partitions {
+			if r.batches = append(r.batches, subject.Batches{}); len(m.Partitions[i].Records) == 0 {
+				continue
+			}
+			b := &r.batches[len(r.batches)-1]
+			if *b = m.Partitions[i].Batches(); m == &r.scanner.Response && i < len(r.acquired) {
+				b.Records = min(b.Records, r.acquired[i])
+			}
+			if b.Count > 0 && row.Codec == "" {
+				row.Codec = b.First.Codec.String()
+			}
+			row.Records, row.Batches, row.BatchBytes = row.Records+b.Records, row.Batches+b.Count, row.BatchBytes+b.Bytes
+		}
+	}
 }
 
 // Message returns the request or the response of the last Read.

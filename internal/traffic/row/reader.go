@@ -26,6 +26,7 @@ type Reader struct {
 	apis        map[int]*api
 	conns       *bounded.Map[*capture.Conn, connText]
 	generations *bounded.Map[string, int64] // of groups
+	batches     []subject.Batches           // of the partitions of both messages
 	acquired    []int                       // see acquiredRecords; empty for other APIs
 	orphans     orphans
 	nodes       nodes
@@ -246,14 +247,8 @@ func (r *Reader) subjects(row *Row) {
 		if first || len(row.Detail) == 0 {
 			row.Detail = r.texts(row.Detail, m.Details)
 		}
-		for i := range m.Partitions {
-			b := r.Batches(!first, i)
-			if b.Count > 0 && row.Codec == "" {
-				row.Codec = b.First.Codec.String()
-			}
-			row.Records, row.Batches, row.BatchBytes = row.Records+b.Records, row.Batches+b.Count, row.BatchBytes+b.Bytes
-		}
 	}
+	r.readBatches(row)
 	row.Throttle = time.Duration(r.scanner.Response.Throttle) * time.Millisecond
 	for _, code := range r.scanner.Response.Errors {
 		if name := r.errorName(code); !slices.Contains(row.Error, name) && len(row.Error) < maxErrors {

@@ -49,7 +49,7 @@ func (r *Reader) timing(row *Row, x *capture.Exchange, conn *connText, api *api)
 // producers choose the timestamps of records. But a consumer that has reached the end of its
 // partitions has to wait for the next records.
 func (r *Reader) waitedForRecords(row *Row, x *capture.Exchange, conn *connText) bool {
-	before, drained := conn.position, isDrained(&r.scanner.Response)
+	before, drained := conn.position, r.isDrained()
 	if conn.position = behind; drained {
 		conn.position = atEnd
 	}
@@ -67,15 +67,16 @@ func (r *Reader) waitedForRecords(row *Row, x *capture.Exchange, conn *connText)
 	return before == atEnd || drained && request.Get("MinBytes").Int() > 1
 }
 
-// isDrained reports whether a response has all records that its consumer can read.
-func isDrained(m *subject.Message) bool {
+// isDrained reports whether the response has all records that its consumer can read.
+func (r *Reader) isDrained() bool {
+	m := &r.scanner.Response
 	for i := range m.Partitions {
 		p := &m.Partitions[i]
 		end := p.End
 		if p.Stable >= 0 {
 			end = min(end, p.Stable)
 		}
-		if b := p.Batches(); b.Count > 0 && b.Next < end {
+		if b := r.Batches(true, i); b.Count > 0 && b.Next < end {
 			return false
 		}
 	}

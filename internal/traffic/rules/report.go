@@ -99,6 +99,8 @@ func (r *Report) Ended(c *capture.Conn) {
 	}
 }
 
+var _ traffic.ConnSink = (*Report)(nil)
+
 // Tick implements traffic.Ticker.
 func (r *Report) Tick(s *traffic.Summary) error {
 	r.mu.Lock()

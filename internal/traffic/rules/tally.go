@@ -52,7 +52,8 @@ const maxCases = 20_000
 // tally collects the evidence of a rule against each party.
 type tally struct {
 	cases   *bounded.Map[party, evidence]
-	cleared *bounded.Map[party, int64] // exchanges without the problem
+	clients map[*model.Client]*evidence // some cases, which are faster to find here
+	cleared *bounded.Map[party, int64]  // exchanges without the problem
 }
 
 // party is a client, or something else with a name.
@@ -72,7 +73,7 @@ type evidence struct {
 }
 
 func newTally() *tally {
-	return &tally{bounded.New[party, evidence](maxCases), bounded.New[party, int64](maxCases)}
+	return &tally{bounded.New[party, evidence](maxCases), map[*model.Client]*evidence{}, bounded.New[party, int64](maxCases)}
 }
 
 // clear records an exchange that does not show the problem.
@@ -85,15 +86,27 @@ func (t *tally) clear(p party, weight int64) {
 func (t *tally) hit(p party, what string, s model.Seen, weight int64) *evidence {
 	c, _ := t.cases.At(p)
 	c.party = p
+	c.add(what, s, weight)
+	return c
+}
+
+func (c *evidence) add(what string, s model.Seen, weight int64) {
 	if c.Add(s, weight); what != "" {
 		c.what.Add(what, weight)
 	}
-	return c
 }
 
 // hit records an exchange against its client.
 func (e *event) hit(t *tally, what string) *evidence {
-	return t.hit(party{client: e.client}, what, e.seen(), e.Weight)
+	c := t.clients[e.client]
+	if c == nil || t.cases.Evicted > 0 {
+		if c = t.hit(party{client: e.client}, what, e.seen(), e.Weight); t.cases.Evicted == 0 {
+			t.clients[e.client] = c
+		}
+		return c
+	}
+	c.add(what, e.seen(), e.Weight)
+	return c
 }
 
 func (e *event) seen() model.Seen { return model.Seen{At: e.At, Exchange: e.Number} }
@@ -104,6 +117,7 @@ func (t *tally) forget(before time.Time) {
 		if c.Last.Before(before) {
 			t.cases.Delete(c.party)
 			t.cleared.Delete(c.party)
+			delete(t.clients, c.client)
 		}
 	}
 }

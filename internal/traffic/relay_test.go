@@ -1,0 +1,95 @@
+package traffic_test
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/list"
+	"github.com/kscope/kscope/internal/traffic/recording"
+	"github.com/kscope/kscope/internal/traffic/rules"
+)
+
+// varied writes a capture with many batches, large exchanges, connections that change and end, and a
+// topic whose name follows its id.
+func varied(t *testing.T) string {
+	r := mixed(t)
+	for i := range 150 {
+		a := r.App(t, codec, fmt.Sprint("app-", i%7), fmt.Sprint("10.0.1.5:", 40000+i), "10.0.0.9:9092")
+		a.Call("SaslHandshake", 1, `{"mechanism":"PLAIN"}`, `{}`)
+		a.Call("SaslAuthenticate", 2, `{"authBytes":"AGFsaWNlAHNlY3JldA=="}`, fmt.Sprintf(`{"errorCode":%d}`, i%9/8*58))
+		value := strings.Repeat("QUJD", 1+i%50/49*30_000)
+		for range 8 {
+			a.Call("Produce", 13, `{"acks":1,"topicData":[{"topicId":"AAAAAAAAAAAAAAAAAAAABQ","partitionData":[{"records":[{"records":[{"value":"`+value+`"}]}]}]}]}`, `{}`)
+			value = "QUJD"
+		}
+		if a.Request("Metadata", 12, `{}`); i == 149 {
+			a.Respond(`{"topics":[{"name":"late","topicId":"AAAAAAAAAAAAAAAAAAAABQ"}]}`)
+		}
+		a.CloseFrom(i % 2)
+		r.Refuse(fmt.Sprint("10.0.1.5:", 50000+i), "10.0.0.9:9092")
+	}
+	var b bytes.Buffer
+	w, err := pcap.NewWriter(&b)
+	for i := range r.Packets {
+		if err == nil {
+			err = w.Write(&r.Packets[i])
+		}
+	}
+	name := filepath.Join(t.TempDir(), "trace.pcapng")
+	if err != nil || os.WriteFile(name, b.Bytes(), 0o600) != nil {
+		t.Fatal(err)
+	}
+	return name
+}
+
+// results returns the list, the findings and the recording of a capture.
+func results(t *testing.T, name string, o traffic.Options) (text string, saved string) {
+	var b strings.Builder
+	saved = filepath.Join(t.TempDir(), "saved.pcapng")
+	file, err := recording.Create(saved, codec, recording.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	report := rules.New(codec, "4.4")
+	from := &traffic.Files{Names: []string{name}, Open: func(name string) (io.ReadCloser, error) { return os.Open(name) }}
+	if _, err := traffic.Run(t.Context(), from, o, list.New(&b, codec, list.Options{Format: "json"}), report, file); err != nil {
+		t.Fatal(err)
+	}
+	if err := finding.WriteJSON(&b, report.Findings()); err != nil {
+		t.Fatal(err)
+	}
+	return b.String(), saved
+}
+
+func TestSameResultsOnSeveralProcessors(t *testing.T) {
+	name := varied(t)
+	want, first := results(t, name, traffic.Options{Codec: codec, Processors: 1})
+	got, second := results(t, name, traffic.Options{Codec: codec, Processors: 2})
+	if got != want || strings.Contains(got, "AAAAAAAAAAAAAAAAAAAABQ") {
+		t.Errorf("the results differ, or lack the name of the topic: %d and %d bytes", len(got), len(want))
+	}
+	a, _ := os.ReadFile(first)
+	b, _ := os.ReadFile(second)
+	if len(a) == 0 || !bytes.Equal(a, b) {
+		t.Errorf("the recordings differ: %d and %d bytes", len(a), len(b))
+	}
+}
+
+// TestRecordingKeepsEvidence checks that a recording shows how connections ended or failed.
+func TestRecordingKeepsEvidence(t *testing.T) {
+	before, saved := results(t, varied(t), traffic.Options{Codec: codec})
+	after, _ := results(t, saved, traffic.Options{Codec: codec})
+	for _, text := range []string{`"closed":"closed by the broker`, `"closed":"closed by the client`, `"rule":"node-down"`} {
+		if n := strings.Count(before, text); n == 0 || strings.Count(after, text) != n {
+			t.Errorf("%s: %d times in the capture, %d times in the recording", text, n, strings.Count(after, text))
+		}
+	}
+}
