@@ -128,7 +128,7 @@ func (c *changes) changed(e ast.Expr, how string) {
 			e = x.X
 		case *ast.Ident:
 			spec := c.vars[x.Name]
-			if spec != nil && (x.Obj == nil || x.Obj.Decl == spec) {
+			if spec != nil && x.Name != "_" && (x.Obj == nil || x.Obj.Decl == spec) {
 				c.found = append(c.found, c.tree.at(x, "package-level variable %s is %s", x.Name, how))
 			}
 			return

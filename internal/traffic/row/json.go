@@ -10,8 +10,7 @@ import (
 // Durations are in milliseconds, and null if a message is missing. Fields that most exchanges
 // lack, such as groups, are omitted if they are empty, and follow the others.
 func (r *Row) AppendJSON(dst []byte) []byte {
-	for i := range always {
-		d := &always[i]
+	for i, d := range always {
 		key := d.key
 		if i == 0 {
 			key = key[1:]
@@ -23,8 +22,8 @@ func (r *Row) AppendJSON(dst []byte) []byte {
 			dst = append(dst, d.empty...)
 		}
 	}
-	for i := range optional {
-		if d := &optional[i]; d.has(r) {
+	for _, d := range optional {
+		if d.has(r) {
 			dst = d.json(r, append(dst, d.key...))
 		}
 	}
@@ -40,9 +39,9 @@ type member struct {
 // always are the members that each object has, and optional the others.
 var always, optional = members()
 
-func members() (always, optional []member) {
+func members() (always, optional []*member) {
 	for _, d := range definitions {
-		if m := (member{*d, `,"` + d.Name + `":`}); d.empty != "" {
+		if m := (&member{*d, `,"` + d.Name + `":`}); d.empty != "" {
 			always = append(always, m)
 		} else {
 			optional = append(optional, m)
