@@ -1,0 +1,98 @@
+package trafficcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/demo"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/proxy"
+)
+
+func (a *app) demoCommand() *cobra.Command {
+	var f outputFlags
+	cmd := &cobra.Command{
+		Use:   "demo",
+		Short: "watch a small shop of clients and a fake broker, without any set-up",
+		Long: `Demo starts the fake broker of kscope mock and a small shop of clients, which
+send it real requests on free ports of this machine. It prints the address of a
+web page with their traffic, and runs until Ctrl-C.
+
+In the first half minute, the group shipping rebalances, analytics falls behind,
+and a JSON record among Avro ones blocks billing. The page finds these problems
+in the traffic, with the rules of kscope report. They end after eight minutes,
+and return every ten.
+
+To watch your own program, use kscope run --ui -- COMMAND, kscope proxy BROKER
+--ui, or kscope capture -i INTERFACE --ui.`,
+		Example: `  kscope demo
+  kscope demo --ui=127.0.0.1:8081
+  kscope demo -w shop.pcapng`,
+		Args:              cobra.NoArgs,
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE:              func(cmd *cobra.Command, _ []string) error { return a.demo(cmd.Context(), &f) },
+	}
+	f.add(cmd)
+	return cmd
+}
+
+func (a *app) demo(ctx context.Context, f *outputFlags) error {
+	if err := a.compareWithRelease(); err != nil {
+		return err
+	}
+	p, err := a.newPipeline("", "")
+	if err != nil {
+		return err
+	}
+	if !f.ui.given() {
+		f.ui.addr = anyPort
+	}
+	s := &demoSource{app: a, codec: p.options.Codec, silent: f.ui.terminal}
+	p.source = s
+	if err := new(faultFlags).compile(s.codec, &s.options, &f.ui); err != nil { // for the buttons of the page
+		return err
+	}
+	if f.lists() {
+		p.list(f.listOptions(a.Out.Width()))
+	}
+	if err := f.apply(p); err != nil {
+		return err
+	}
+	_, err = f.finish(ctx, p)
+	return err
+}
+
+// demoSource is a traffic.Source that runs the shop.
+type demoSource struct {
+	app     *app
+	codec   *message.Codec
+	options proxy.Options
+	silent  bool // because the list has the whole terminal
+}
+
+// Info implements traffic.Source.
+func (s *demoSource) Info() traffic.Info {
+	return traffic.Info{Name: "demo shop with a fake broker", Provides: traffic.Everything, Live: true, Present: true}
+}
+
+// Read implements traffic.Source.
+func (s *demoSource) Read(ctx context.Context, feed *traffic.Feed) error {
+	s.options.Observe, s.options.Idle = feed.Segment, feed.Idle
+	shop, err := demo.Open(s.codec, s.options, func(err error) { s.note(err.Error() + "; it tries again") })
+	if err != nil {
+		return err
+	}
+	s.note("the broker at " + shop.Addr() + " is fake, but the clients of the shop send it real requests; Ctrl-C ends both")
+	s.note("within 30 s, the group shipping rebalances, analytics falls behind, and a bad record blocks billing: see the tabs Groups and Problems")
+	s.note("for your own program, use kscope run --ui -- COMMAND, kscope proxy BROKER --ui, or kscope capture -i INTERFACE --ui")
+	shop.Run(ctx)
+	return shop.Close()
+}
+
+func (s *demoSource) note(text string) {
+	if !s.silent {
+		s.app.Note("%s", text)
+	}
+}
