@@ -22,9 +22,9 @@ import (
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kscope",
-		Short: "decode, encode and send messages of the Apache Kafka protocol",
-		Long: `kscope shows how the messages of the Apache Kafka protocol are encoded. It
-decodes and encodes them, reads log directories, and sends requests to brokers.
+		Short: "look up, decode, watch, diagnose and test the Apache Kafka protocol",
+		Long: `kscope shows what Apache Kafka's clients and brokers send each other, and finds
+the causes of their problems. It decodes traffic, bytes and log directories.
 It supports every version of every message since Kafka 0.11.
 
 MESSAGE is the name of a message, such as FetchRequest@17, or the name or key of
@@ -34,7 +34,8 @@ an API, such as Fetch@17 or 1@17, for its request and response. Without
 Exit codes: 0 success, 1 damaged input or a failed check, 2 any other error.`,
 		Example: `  kscope show BeginQuorumEpoch
   kscope decode 00000010001200000000000100066b73636f7065
-  kscope encode MetadataRequest@12 '{"topics":null}' --unit frame`,
+  kscope proxy localhost:9092 --listen 127.0.0.1:19092 --ui
+  kscope report trace.pcap`,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		Args:              cobra.ArbitraryArgs,
@@ -50,6 +51,9 @@ Exit codes: 0 success, 1 damaged input or a failed check, 2 any other error.`,
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		if before := cmd.Flags().Args(); cmd == root && len(before) > 0 {
+			return a.noCommand(root, before) // the flag belongs to an unknown command
+		}
 		return fmt.Errorf("%w; see %s --help", err, cmd.CommandPath())
 	})
 	f := root.PersistentFlags()
@@ -61,6 +65,7 @@ Exit codes: 0 success, 1 damaged input or a failed check, 2 any other error.`,
 	root.AddCommand(a.versionCommand())
 	root.AddCommand(a.manCommands()...)
 	a.completeGlobals(root)
+	groupByTask(root)
 	return root
 }
 
@@ -70,7 +75,7 @@ func (a *app) noCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return cmd.Help()
 	}
-	hint := near.Hint(cmd.SuggestionsFor(args[0])...)
+	hint := near.Hint(suggestions(cmd, args[0])...)
 	if c, err := a.Codec(); hint == "" && err == nil {
 		if _, err := c.Resolve(args[0]); err == nil {
 			hint = near.Hint("kscope show " + args[0])
