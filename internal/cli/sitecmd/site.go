@@ -15,6 +15,7 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/web/engine"
+	"github.com/kscope/kscope/internal/web/remote"
 	"github.com/kscope/kscope/internal/web/site"
 )
 
@@ -29,7 +30,8 @@ func (a *app) siteCommand() *cobra.Command {
 		Long: `site writes the web reference to a folder: a page for every version of every
 message, overviews, a search, and a playground that decodes and edits messages
 in the browser. A browser can open the folder directly, and any web server can
-serve it.
+serve it. A kscope from go install or go run writes the pages without the
+playground.
 
 With --base-url, search engines find all pages, and links to them have previews: the
 site then also has a sitemap, canonical addresses, and pictures of messages.`,
@@ -40,7 +42,13 @@ site then also has a sitemap, canonical addresses, and pictures of messages.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := a.WithCleanup(cmd.Context())
 			defer stop()
-			s, err := a.site(base)
+			options := site.Options{Base: base}
+			if engine.Embedded {
+				options.Engine = engine.Script
+			} else {
+				a.Note("these pages have no playground; kscope serve has one, and so do the pages of a kscope from an archive or from make build")
+			}
+			s, err := a.site(options)
 			if err != nil {
 				return err
 			}
@@ -61,22 +69,25 @@ site then also has a sitemap, canonical addresses, and pictures of messages.`,
 func (a *app) serveCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "serve [ADDR]",
-		Short: "serve the web reference",
+		Short: "serve the web reference with its playground",
 		Long: `serve starts a web server with the web reference, which kscope site describes.
 The default address is ` + defaultAddr + `. Short addresses such as /fetch, /53 and
 /Fetch@17 redirect to the page of the message.
 
-With --schemas, browsers have to use an IP address, localhost or the name in
-ADDR. Otherwise any website could read the schemas through the user's browser.`,
+In a kscope from go install or go run, the playground decodes on the server
+instead of in the browser. For that, and for all pages with --schemas, browsers
+have to use an IP address, localhost or the name in ADDR. Otherwise any website
+could use the server through the user's browser.`,
 		Example: `  kscope serve 127.0.0.1:9000
   kscope serve 127.0.0.1:0 --release 3.9`,
 		Args: env.ArgCount(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, err := a.site("")
+			addr := append(args, defaultAddr)[0]
+			host, _, _ := net.SplitHostPort(addr) // Listen reports an error
+			s, err := a.site(ServerOptions(host))
 			if err != nil {
 				return err
 			}
-			addr := append(args, defaultAddr)[0]
 			l, err := net.Listen("tcp", addr)
 			if err != nil {
 				return err
@@ -84,31 +95,27 @@ ADDR. Otherwise any website could read the schemas through the user's browser.`,
 			if len(a.Schemas) == 0 {
 				return a.serve(cmd.Context(), l, s)
 			}
-			host, _, _ := net.SplitHostPort(addr) // Listen has accepted it
 			return a.serve(cmd.Context(), l, checkHost(host, s))
 		},
 	}
 }
 
-// site returns the web reference, which is public at the URL base if that is not empty. It has a playground if this program contains one; no
-// code is compiled, because the current directory can contain anything.
-func (a *app) site(base string) (*site.Site, error) {
+func (a *app) site(o site.Options) (*site.Site, error) {
 	c, err := a.Codec()
 	if err != nil {
 		return nil, err
 	}
-	if !engine.Embedded {
-		a.Note("this kscope was built without the playground; make build, in a clone of the repository, builds one that has it")
-	}
-	return site.New(c, SiteOptions(base))
+	return site.New(c, o)
 }
 
-// SiteOptions returns the options of a site that is public at the URL base, which may be empty.
-func SiteOptions(base string) site.Options {
-	if !engine.Embedded {
-		return site.Options{Base: base}
+// ServerOptions returns the options of a site that this program serves under a host name. If
+// the program lacks the playground as WebAssembly, its engine runs on the server. No code is
+// compiled, because the current directory can contain anything.
+func ServerOptions(host string) site.Options {
+	if engine.Embedded {
+		return site.Options{Engine: engine.Script}
 	}
-	return site.Options{Engine: engine.Script, Base: base}
+	return site.Options{Engine: remote.Script, Calls: checkHost(host, remote.New())}
 }
 
 // checkHost refuses requests for other host names than the given one. A website could

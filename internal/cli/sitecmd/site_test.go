@@ -5,11 +5,16 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/web/engine"
+	"github.com/kscope/kscope/internal/web/site"
+	"github.com/kscope/kscope/message"
 )
 
 func TestCheckHost(t *testing.T) {
@@ -69,5 +74,25 @@ func TestServerTimeouts(t *testing.T) {
 				close(l)
 			})
 		})
+	}
+}
+
+// TestServedPlayground checks that a program without the WebAssembly module decodes on the
+// server, but not for a website that resolves its own name to it.
+func TestServedPlayground(t *testing.T) {
+	if engine.Embedded {
+		t.Skip("the playground runs in the browser")
+	}
+	s, err := site.New(message.New(catalog.Builtin(), "0.11"), ServerOptions("docs.local"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for host, want := range map[string]string{"localhost": "ApiVersionsRequest@0", "docs.local": "ApiVersionsRequest@0", "other.example": "use the IP address"} {
+		r, w := httptest.NewRequest("POST", "http://"+host+"/engine/decode", strings.NewReader(`{"text":"00000010001200000000000100066b73636f7065"}`)), httptest.NewRecorder()
+		r.Header.Set("Content-Type", "application/json")
+		r.Header.Set("Kscope-Page", "0123456789abcdef")
+		if s.ServeHTTP(w, r); !strings.Contains(w.Body.String(), want) {
+			t.Errorf("host %s: %d %.200s, want %s", host, w.Code, w.Body, want)
+		}
 	}
 }

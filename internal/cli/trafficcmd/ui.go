@@ -97,7 +97,7 @@ func (f *uiFlags) run(ctx context.Context, p *pipeline) (s *traffic.Summary, err
 // reference returns the web reference. It is created in the background, because that takes
 // longer than to read a small capture.
 func reference(codec *message.Codec) http.Handler {
-	create := sync.OnceValues(func() (*site.Site, error) { return site.New(codec, sitecmd.SiteOptions("")) })
+	create := sync.OnceValues(func() (*site.Site, error) { return site.New(codec, sitecmd.ServerOptions("localhost")) })
 	go create()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s, err := create()

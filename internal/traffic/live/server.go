@@ -82,6 +82,7 @@ func NewServer(s *Store, reference http.Handler) (*Server, error) {
 	v.mux.HandleFunc("POST /fault", v.fault)
 	v.mux.HandleFunc("POST /send", v.send)
 	v.mux.Handle("GET /reference/", http.StripPrefix("/reference", reference))
+	v.mux.Handle("POST /reference/", http.StripPrefix("/reference", reference))
 	return v, nil
 }
 

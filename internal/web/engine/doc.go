@@ -6,7 +6,8 @@
 // both in a worker, so that the page stays responsive.
 //
 // make build compiles the module with Pack and then embeds it in kscope (build tag
-// engine). Programs that are built without the tag do not contain it.
+// engine). Programs that are built without the tag do not contain it, and serve
+// the playground with package remote.
 //
 // # Design
 //

@@ -87,6 +87,7 @@
 // Site is an http.Handler. In addition to the files, it redirects names in any
 // case, keys, codes and the notation of commands, such as /53, /errors/74, /Fetch@17
 // and /fetchrequest/17. If there is no page, the response suggests similar names.
+// With Options.Calls, it passes on the calls of the playground (package remote).
 // Files have an ETag and are compressed if the client accepts it.
 //
 // # Guarantees

@@ -19,6 +19,10 @@ import (
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Security-Policy", s.policy)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
+	if s.opt.Calls != nil && r.Method == http.MethodPost && path.Dir(r.URL.Path) == "/engine" {
+		s.opt.Calls.ServeHTTP(w, r)
+		return
+	}
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		w.Header().Set("Allow", "GET, HEAD")
 		http.Error(w, "only GET and HEAD are supported", http.StatusMethodNotAllowed)

@@ -24,6 +24,7 @@ func (s *Site) play() *page {
 		return s.templates.ExecuteTemplate(w, "play.html", map[string]any{
 			"Page":     p,
 			"Engine":   s.opt.Engine != nil,
+			"Remote":   s.opt.Calls != nil,
 			"Formats":  input.Formats()[1:],
 			"Release":  s.codec.Release,
 			"Releases": s.codec.Catalog.Releases(),

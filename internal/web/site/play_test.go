@@ -64,7 +64,14 @@ func TestPlayPage(t *testing.T) {
 		if strings.Contains(page.Body.String(), "data-engine") != has || (script.Code == 200) != has {
 			t.Errorf("engine %t: the script has status %d, the page is\n%s", has, script.Code, page.Body)
 		}
-		for _, part := range []string{`data-release="2.8"`, "<noscript>", "kscope decode", "<option>wireshark</option>", "<option>3.9</option>"} {
+		home := httptest.NewRecorder()
+		s.ServeHTTP(home, httptest.NewRequest("GET", "/", nil))
+		for _, text := range []string{page.Body.String(), home.Body.String()} {
+			if strings.Contains(text, "Paste") != has || strings.Contains(text, "<noscript>") != has {
+				t.Errorf("engine %t: the invitation to paste does not match in\n%s", has, text)
+			}
+		}
+		for _, part := range []string{`data-release="2.8"`, "kscope decode", "<option>wireshark</option>", "<option>3.9</option>"} {
 			if !strings.Contains(page.Body.String(), part) {
 				t.Errorf("no %s", part)
 			}

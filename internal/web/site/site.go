@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"io"
 	"iter"
+	"net/http"
 	"net/url"
 	"slices"
 	"sync"
@@ -21,6 +22,9 @@ type Options struct {
 	// the browser with the built-in catalog. If it is nil, the site has no
 	// interactive features.
 	Engine func() ([]byte, error)
+	// Calls handles the POST requests below engine/, if the script of Engine does not decode
+	// in the browser but on the server. Such a site cannot be written to files.
+	Calls http.Handler
 	// Base is the URL at which the site will be public. If it is not empty, the site has
 	// a sitemap, canonical addresses, and titles and pictures for link previews.
 	Base string
@@ -106,7 +110,9 @@ func New(c *message.Codec, o Options) (*Site, error) {
 		s.contents = append(s.contents, sync.OnceValues(f.contents))
 	}
 	s.known = s.knownNames()
-	s.policy, err = policy()
+	if s.policy, err = policy(); o.Calls != nil {
+		s.policy += "; connect-src 'self'"
+	}
 	return s, err
 }
 
