@@ -113,9 +113,10 @@ func java(ctx context.Context) library {
 // console returns the command for Kafka's console producer or consumer.
 func console(classpath string, j job) *exec.Cmd {
 	args := []string{"-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=INFO", "-cp", classpath}
-	settings := []string{"security.protocol=" + j.Protocol}
+	// The default timeouts of the console producer are too short for a busy machine.
+	settings := []string{"security.protocol=" + j.Protocol, "request.timeout.ms=90000", "socket.connection.setup.timeout.ms=90000", "socket.connection.setup.timeout.max.ms=90000"}
 	if j.Group == "" {
-		args = append(args, "org.apache.kafka.tools.ConsoleProducer")
+		args = append(args, "org.apache.kafka.tools.ConsoleProducer", "--request-timeout-ms", "90000", "--max-block-ms", "180000")
 	} else {
 		args = append(args, "org.apache.kafka.tools.consumer.ConsoleConsumer", "--group", j.Group)
 		settings = append(settings, fmt.Sprint("session.timeout.ms=", j.Session), "heartbeat.interval.ms=100")

@@ -37,7 +37,7 @@ var closed = map[string]string{
 
 var failures = []failure{
 	{"connection-refused", job{Addr: "CLOSED"}, map[string]string{"java": "broker-unreachable"}},
-	{"advertised-listener", job{Addr: "LOST"}, map[string]string{"sarama": "connection-refused", "kafka-python": "connection-refused"}},
+	{"advertised-listener", job{Addr: "LOST"}, map[string]string{"sarama": "connection-refused", "kafkajs": "connection-refused", "kafka-python": "connection-refused"}},
 	{"tls-required", job{Addr: "TLS"}, closed},
 	{"tls-not-offered", job{Protocol: "SSL"}, map[string]string{"java": "sasl-failed", "sarama": "connection-closed", "aiokafka": "no-broker"}},
 	{"untrusted-certificate", job{Addr: "TLS", Protocol: "SSL"}, nil},

@@ -98,6 +98,8 @@ func (a *app) explainErrors(c *catalog.Catalog, args []string, output string) er
 		return err
 	case r.Entries == 0 && len(args) == 0:
 		return errNoInput
+	case r.Lines == 0:
+		return errors.New("the log is empty")
 	case len(args) == 1 && !isLogFile(args[0]) && len(strings.Fields(args[0])) == 1:
 		return unknown
 	case r.IsShort() || r.Unexplained > 0:

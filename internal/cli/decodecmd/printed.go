@@ -44,3 +44,22 @@ func printedValue(text string) []byte {
 	}
 	return value
 }
+
+// comment matches the rest of a line of source code.
+var comment = regexp.MustCompile(`(?://|#|%).*`)
+
+// numberRows returns the bytes of rows of numbers with commas and comments, as people copy them
+// from the inside of a literal. It returns nil for other text.
+func numberRows(text string) (data []byte) {
+	if text = comment.ReplaceAllString(text, ""); !strings.Contains(text, ",") {
+		return nil
+	}
+	for _, word := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
+		n, err := strconv.ParseInt(word, 0, 16)
+		if isOctal := len(word) > 1 && word[0] == '0' && word[1] <= '9'; err != nil || isOctal || n < -128 || n > 255 {
+			return nil
+		}
+		data = append(data, byte(n))
+	}
+	return data
+}

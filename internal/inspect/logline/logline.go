@@ -80,6 +80,9 @@ func (l *Log) Read(name string, r io.Reader) error {
 // addLine adds a line of the file, which can hold a whole stack trace in a string of JSON.
 func (l *Log) addLine(line []byte, continues bool) {
 	l.entry.raw = append(l.entry.raw[:0], line[:min(len(line), maxHead)]...)
+	if noBreak := []byte("\u00a0"); bytes.Contains(line, noBreak) { // in text that was copied from a web page
+		line = bytes.ReplaceAll(line, noBreak, []byte(" "))
+	}
 	line = withoutPrefixes(withoutColors(line))
 	if text, ok := bytes.CutPrefix(line, []byte(`{"log":"`)); ok { // the files of Docker
 		line, _, _ = bytes.Cut(text, []byte(`","stream":"`))
