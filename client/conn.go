@@ -39,6 +39,9 @@ func (c *Conn) Opened() Times { return c.opened }
 // Addr returns the address that was passed to Dial.
 func (c *Conn) Addr() string { return c.addr }
 
+// RemoteAddr returns the network address of the node.
+func (c *Conn) RemoteAddr() net.Addr { return c.net.RemoteAddr() }
+
 // Close closes the connection.
 func (c *Conn) Close() error { return c.net.Close() }
 

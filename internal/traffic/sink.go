@@ -21,6 +21,8 @@ const (
 	Records
 	// Connections are the calls of a ConnSink.
 	Connections
+	// Visits are the calls of a VisitSink. A source that has them sends all requests itself.
+	Visits
 
 	// Everything is what captured packets provide.
 	Everything = Heads | Bodies | Messages | Records | Connections

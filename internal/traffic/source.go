@@ -60,6 +60,8 @@ type Summary struct {
 	Others                map[capture.Others]int64
 	Memory                int // see Options
 
+	Survey // of a source with Visits
+
 	// Now is the time of the traffic: that of the clock if it is Present, and else of its last packet.
 	Now time.Time
 	// Err is the reason why the source was not read to its end, or nil.

@@ -37,7 +37,9 @@ type pipeline struct {
 	sinks   []traffic.Sink // of the outputs, after open
 	report  *rules.Report  // see diagnosis
 	after   []func()       // called when the run has ended
-	results []func()       // print notes about outputs, after a run without errors
+	// appendix prints more after the list of findings, if it is not nil.
+	appendix func(hasFindings bool) error
+	results  []func() // print notes about outputs, after a run without errors
 }
 
 // output is a sink that does not exist yet. All outputs are checked before the first one is

@@ -82,6 +82,9 @@ func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (e
 	default:
 		err = a.Findings(all, format)
 	}
+	if p.appendix != nil && format == "list" {
+		err = cmp.Or(p.appendix(len(all) > 0), err)
+	}
 	if len(all) == 0 {
 		a.Note("%s", lowered(verdict))
 	} else if all[0].Severity > finding.Notice {

@@ -1,5 +1,7 @@
 package model
 
+import "maps"
+
 // api is what the model does with the exchanges of an API. It finds fields by their names, which
 // are the same in all versions that have them.
 type api struct {
@@ -7,6 +9,7 @@ type api struct {
 	betweenNodes bool                      // only brokers and controllers send it
 	setUp        bool                      // brokers respond to it before the authentication
 	work         bool                      // it goes to a leader or coordinator, not to any broker
+	tool         bool                      // it reports state, and clients work without it
 	used         *Evidence
 }
 
@@ -55,11 +58,12 @@ func newAPIs() map[string]*api {
 	} {
 		all[name] = &api{betweenNodes: true}
 	}
+	maps.Copy(all, describingAPIs())
 	return all
 }
 
 // IsEssential reports whether producers or consumers cannot work if requests of an API fail.
 func (c *Cluster) IsEssential(name string) bool {
 	a := c.apis[name]
-	return a != nil && !a.betweenNodes && name != "LeaveGroup"
+	return a != nil && !a.betweenNodes && !a.tool && name != "LeaveGroup"
 }

@@ -27,7 +27,9 @@ type Cursor struct {
 	// StartedAtEnd is the offset at which it began, if that was the end and it had no offset.
 	StartedAtEnd Value[int64]
 
-	history series[Sample]
+	history  series[Sample]
+	wasOwned bool         // by a member that the coordinator has described
+	shareLag Value[int64] // of a share group, without the records that it has acknowledged
 }
 
 // Repeat is an offset that a consumer went back to.
@@ -66,6 +68,9 @@ func (u *Cursor) History() []Sample { return u.history.points }
 // count them. If one of both is unknown, ok is false.
 func (u *Cursor) Lag() (records int64, ok bool) {
 	end := u.Partition.End
+	if u.shareLag.Known() {
+		return u.shareLag.V, true
+	}
 	return max(end.V-u.Committed.V, 0), end.Known() && u.Committed.Known() && u.Committed.V >= 0
 }
 
@@ -172,13 +177,14 @@ func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
 		return
 	}
 	g := c.group(name)
+	g.Polled = x.Seen
 	x.client.joins(g)
 	for t := range v.Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for part := range t.Get("Partitions").Elements() {
 			if code := part.Get("ErrorCode"); code.Exists() && code.Int() == 0 {
 				p := c.partition(topic, int32(part.Get("PartitionIndex").Int()))
-				c.cursor(cursorKey{group: g, partition: p}).commits(part.Get("CommittedOffset").Int(), x.Seen)
+				c.polled(c.cursor(cursorKey{group: g, partition: p}), part.Get("CommittedOffset").Int(), x.Seen)
 			}
 		}
 	}

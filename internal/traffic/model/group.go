@@ -24,6 +24,8 @@ type Group struct {
 	Type     string        // of a classic group, such as consumer or connect
 	Assignor Value[string] // of a classic group
 	Heard    Seen          // the last request of a member
+	Status   Status
+	Polled   Seen // the last response with its offsets
 
 	Former         []*Member // the last ones that have left
 	Rebalances     []*Rebalance

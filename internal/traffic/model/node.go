@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -29,6 +30,9 @@ type Node struct {
 	// Fetched is its last request as a follower, and Silences are the longer pauses before that.
 	Fetched  Seen
 	Silences []Period
+	// Visit is the last use of its address by kscope itself.
+	Visit        traffic.Visit
+	FailedVisits Evidence
 }
 
 // Absence is a time in which a broker was not part of the cluster.
@@ -87,6 +91,7 @@ func (c *Cluster) brokers(x *exchange, list tape.Value) {
 	for _, n := range c.nodes.Values() {
 		if n.Present() && n.Listed != x.Seen {
 			n.Absences = keepLast(n.Absences, &Absence{Period{From: x.Seen.At}, x.Number, n.Listed.At}, maxHistory)
+			n.unlisted(x.Seen.At)
 		}
 	}
 }

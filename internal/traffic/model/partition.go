@@ -36,6 +36,7 @@ type Partition struct {
 	Start, End, Stable Value[int64]
 	// Held is the current time in which Stable stays below End, and Longest the longest earlier one.
 	Held, Longest Hold
+	Open          []OpenWrite // the oldest ones, in their order
 
 	Written int64 // records that were produced in the traffic
 	// Delayed are the requests with acks=all that took a second or more, and Delay is the longest.

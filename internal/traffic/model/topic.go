@@ -12,7 +12,8 @@ import (
 type Topic struct {
 	Name       string
 	Partitions Value[int]
-	Written    Evidence // records that were produced in the traffic
+	MinInSync  Value[int] // min.insync.replicas
+	Written    Evidence   // records that were produced in the traffic
 
 	Formats []*Format
 	// Keyed is the number of produced records with a key in the sample. Keys are the most frequent

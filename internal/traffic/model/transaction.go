@@ -10,6 +10,7 @@ type Transaction struct {
 	ID      string
 	Client  *Client // that used it last
 	Timeout Value[time.Duration]
+	Status  TransactionStatus
 	// Began is the first request of the open transaction; it is unknown between transactions.
 	Began Seen
 	// First has the first offset that the open transaction wrote to each partition.

@@ -92,6 +92,7 @@ func attempts(f *entry, e *model.Endpoint) {
 }
 
 func unreachableAddress(q *inquiry) {
+	failedVisits(q)
 	for _, e := range q.dead() {
 		clients, addr := q.learned(e)
 		n := q.NodeAt(e)

@@ -26,6 +26,9 @@ func (r *Report) Coverage() Coverage {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c := r.cluster
+	if c.Asked {
+		return r.askedCoverage()
+	}
 	parts := []string{count(len(where(c.Clients(), func(x *model.Client) bool { return !x.IsNode })), "client")}
 	for _, p := range []struct {
 		n    int
@@ -91,7 +94,9 @@ func (r *Report) Verdict() (verdict string, notes []string) {
 	s := r.summary
 	r.mu.Unlock()
 	notes = []string{"Checked " + c.Checked}
-	if len(c.Unseen) > 0 {
+	if s.Provides&traffic.Visits != 0 {
+		notes = append(notes, "The responses of the cluster do not show "+prose.List(c.Unseen))
+	} else if len(c.Unseen) > 0 {
 		notes = append(notes, "The traffic does not show "+prose.List(c.Unseen))
 	}
 	notes = append(notes, each(c.Gaps, capital)...)

@@ -205,7 +205,9 @@ func paused(all []*model.Rebalance) (sum time.Duration) {
 
 func idleMembers(q *inquiry) {
 	for _, g := range q.Groups() {
-		all := where(members(g), func(m *model.Member) bool { return m.Idle.To.Sub(m.Idle.From) >= 4*time.Second && m.Among > 1 })
+		all := where(members(g), func(m *model.Member) bool {
+			return m.Idle.To.Sub(m.Idle.From) >= q.atMost(4*time.Second) && m.Among > 1
+		})
 		if len(all) == 0 || g.Protocol == model.ShareProtocol {
 			continue
 		}
@@ -216,14 +218,14 @@ func idleMembers(q *inquiry) {
 				partitions += t.Partitions.V
 			}
 		}
-		if partitions == 0 || partitions >= m.Among && m.Idle.Length(q.Now) < 30*time.Second {
+		if partitions == 0 || partitions >= m.Among && m.Idle.Length(q.Now) < q.atMost(30*time.Second) {
 			continue // its topics are missing, or it waits for the next rebalance
 		}
 		v := seenAt(m.Assigned.Seen, model.Seen{At: m.Idle.From}, model.Seen{At: m.Idle.To})
 		v.Count = 1
 		f := q.add(v, m.Client, "group %s has members with no partition: %s", g.Name, memberNames(all)).in(g)
 		f.say("It has %s for the %s of %s. %s had none for %s", count(m.Among, "member"), count(partitions, "partition"), some(m.Topics), m.Name(), duration(m.Idle.Length(q.Now)))
-		if m.Idle.Length(q.Now) < 10*time.Second {
+		if m.Idle.Length(q.Now) < q.atMost(10*time.Second) {
 			f.Severity = notice
 		}
 	}

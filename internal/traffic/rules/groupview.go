@@ -14,6 +14,11 @@ type Group struct {
 	Lag            int64 // of all partitions
 	Partitions     []Lag // in their order; only those whose lag is known
 	Rebalances     []Moment
+	// Unknown are the partitions with a member or an offset whose lag is unknown. The offsets that
+	// are missing for it are negative.
+	Unknown []Lag
+	State   string // that the coordinator reports; "" if unknown
+	Members int
 }
 
 // Lag is how far a group is behind in a partition.
@@ -33,11 +38,15 @@ func (r *Report) Groups() (all []Group) {
 	defer r.mu.Unlock()
 	q := &inquiry{Cluster: r.cluster, report: r}
 	lags := map[*model.Group][]Lag{}
-	for _, u := range q.cursors(func(u *model.Cursor) bool { _, ok := u.Lag(); return ok && u.Group != nil }) {
+	for _, u := range q.cursors(func(u *model.Cursor) bool {
+		_, ok := u.Lag()
+		return ok && u.Group != nil && r.covers(u.Partition.Topic)
+	}) {
 		lags[u.Group] = append(lags[u.Group], q.lag(u))
 	}
-	for _, g := range q.Groups() {
-		view := Group{Name: g.Name, Protocol: g.Protocol, Partitions: lags[g]}
+	unknown := q.unknownLags()
+	for _, g := range r.coveredGroups() {
+		view := Group{Name: g.Name, Protocol: g.Protocol, Partitions: lags[g], Unknown: unknown[g], State: g.Status.State, Members: len(g.Members())}
 		for i := range view.Partitions {
 			view.Lag += view.Partitions[i].Records
 		}
@@ -50,6 +59,24 @@ func (r *Report) Groups() (all []Group) {
 	return all
 }
 
+func (q *inquiry) unknownLags() map[*model.Group][]Lag {
+	all := map[*model.Group][]Lag{}
+	for _, u := range q.cursors(func(u *model.Cursor) bool {
+		_, ok := u.Lag()
+		return !ok && u.Group != nil && q.report.covers(u.Partition.Topic) && (u.Owner != nil || u.Committed.Known() && u.Committed.V >= 0)
+	}) {
+		l := q.lag(u)
+		if l.Records = -1; !u.Committed.Known() {
+			l.Committed = -1
+		}
+		if !u.Partition.End.Known() {
+			l.End = -1
+		}
+		all[u.Group] = append(all[u.Group], l)
+	}
+	return all
+}
+
 func (q *inquiry) lag(u *model.Cursor) Lag {
 	l := Lag{Place: u.Partition.Place, Committed: u.Committed.V, End: u.Partition.End.V, AgeText: LagTimeText(u, q.Now), History: slices.Clone(u.History())}
 	l.Records, _ = u.Lag()
@@ -58,10 +85,11 @@ func (q *inquiry) lag(u *model.Cursor) Lag {
 		l.Owner = u.Owner.Name()
 	}
 	switch n := len(l.History); {
-	case q.isStuck(u) || q.stalledFor(u) > 0:
+	case q.isStuck(u) || q.stalledFor(u) > 0 && !mayStillCommit(u, q.stalledFor(u)):
 		l.Trend = "stalled"
 	case q.rise(u) != nil:
 		l.Trend = "growing"
+	case mayStillCommit(u, l.Age): // the lag is only that between two commits
 	case n > 1 && l.Records > 0 && l.History[n-1].Lag() < l.History[n/2-1].Lag()*9/10:
 		l.Trend = "shrinking"
 	}

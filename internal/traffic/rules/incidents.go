@@ -95,7 +95,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 			continue
 		}
 		q.complete(f)
-		if cause := c.of(f, q.Now); cause != nil {
+		if cause := c.of(f, q.Now); cause != nil && !f.apart {
 			cause.adopt(f)
 		} else {
 			heads = append(heads, f)

@@ -34,6 +34,7 @@ type entry struct {
 	rule    *rule
 	client  *model.Client // whose library the remedy is for; may be nil
 	outage  *outage       // if the finding is about one
+	apart   bool          // it is no effect, whatever its rule can follow
 	parent  *entry        // its cause
 	effects []*entry
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -34,8 +35,7 @@ func active(u *model.Cursor) time.Time {
 // stalledFor returns for how long a group has had a member without moving its offset, while records
 // waited. It is 0 if that is normal for the group.
 func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
-	lag, ok := u.Lag()
-	if !ok || lag <= markers || u.Group == nil || len(q.IDs) > 1 {
+	if waiting(u) <= markers || u.Group == nil || len(q.IDs) > 1 {
 		return 0
 	}
 	if u.Owner == nil && u.Commits.Count == 0 && !u.Position.Known() && u.Client == nil {
@@ -45,8 +45,11 @@ func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
 	age, _ := u.LagTime(until)
 	length, least := min(until.Sub(u.Moved), age), 15*time.Second
 	switch {
-	case q.Asked:
-		least = max(min(least, q.Now.Sub(q.Start)*6/10), time.Second)
+	case u.Group.OnlyDescribed():
+		length, least = min(length, u.Committed.At.Sub(u.Moved)), q.atMost(least)
+		if u.Commits.Count > 1 {
+			least = max(least, 3*u.Commits.Span()/time.Duration(u.Commits.Count-1))
+		}
 	case u.Commits.Count > 1:
 		least = max(least, 4*u.Commits.Span()/time.Duration(u.Commits.Count-1))
 	case until.Sub(u.Delivered.At) < least: // it still reads, and may commit once a minute
@@ -76,9 +79,11 @@ func stalled(q *inquiry) {
 		if u.Owner != nil {
 			f.say("The partition is assigned to %s, which stayed in the group", u.Owner.Name())
 		}
-		if length < lasting {
-			f.Severity = notice
-			f.say("Consumers commit every 5 s by default, so watch it for longer")
+		f.deleted(all)
+		if usual, who := commitInterval(u.Group); mayStillCommit(u, length) {
+			f.Severity, f.Remedy = notice, "Watch it for longer."
+			f.Text = fmt.Sprintf("Group %s has stayed at offset %d of %s for %s, with a lag of %s", u.Group.Name, u.Committed.V, u.Partition.Place, duration(length), count(sum, "record"))
+			f.say("It may be stuck, or only between two commits. %s commit every %.0f s by default", who, usual.Seconds())
 		}
 	}
 }
@@ -98,10 +103,7 @@ func (q *inquiry) rise(u *model.Cursor) []model.Sample {
 	}
 	all = all[lowest:]
 	first, last := all[0], all[len(all)-1]
-	least := 8 * time.Second
-	if q.Asked {
-		least = min(least, q.Now.Sub(q.Start)*6/10)
-	}
+	least := q.atMost(8 * time.Second)
 	if len(all) < 3 || last.At.Sub(first.At) < least || last.Committed <= first.Committed {
 		return nil
 	}

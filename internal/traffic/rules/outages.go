@@ -157,6 +157,7 @@ func (o *outage) text(now time.Time) string {
 }
 
 func nodesDown(q *inquiry) {
+	missingBrokers(q)
 	for _, o := range q.downtimes() {
 		v := o.refusals
 		v.Add(model.Seen{At: o.From}, 0)

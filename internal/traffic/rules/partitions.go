@@ -21,7 +21,7 @@ func (q *inquiry) partitions(holds func(*model.Partition) bool) []*model.Partiti
 	if len(q.IDs) > 1 {
 		return nil
 	}
-	all := where(q.Partitions(), holds)
+	all := where(q.Partitions(), func(p *model.Partition) bool { return q.report.covers(p.Topic) && holds(p) })
 	slices.SortFunc(all, func(a, b *model.Partition) int { return comparePlaces(a.Place, b.Place) })
 	return all
 }
@@ -173,6 +173,9 @@ func leadersMoved(q *inquiry) {
 		return
 	}
 	for _, same := range moves(q.Cluster) {
+		if same = where(same, func(x model.LeaderChange) bool { return q.report.covers(x.Topic) }); same == nil {
+			continue
+		}
 		v := seenAt(each(same, func(x model.LeaderChange) model.Seen { return x.Seen })...)
 		v.Count = int64(len(v.Exchanges))
 		q.add(v, nil, "%s", moveText(same)).about(each(same, func(x model.LeaderChange) model.Place { return x.Place })).on(strconv.Itoa(int(same[0].From)))

@@ -113,10 +113,13 @@ func (q *inquiry) holder(p *model.Partition, offset int64) *model.Transaction {
 }
 
 func openTransaction(q *inquiry) {
-	all := q.partitions(func(p *model.Partition) bool { return blocks(&p.Held) || p.Longest.Span() >= 30*time.Second })
+	all := q.partitions(func(p *model.Partition) bool {
+		return blocks(&p.Held) || q.heldThroughout(p) || p.Longest.Span() >= 30*time.Second
+	})
+	described := q.holders()
 	for i, p := range all {
 		h, verb := p.Held, "holds"
-		if !blocks(&h) {
+		if !blocks(&h) && !q.heldThroughout(p) {
 			h, verb = p.Longest, "held"
 		}
 		h.Last = h.Until()
@@ -128,14 +131,18 @@ func openTransaction(q *inquiry) {
 			f.Severity = notice
 		}
 		const most = 100 // each search looks at all transactions
-		if i >= most {
-			continue
+		var t *model.Transaction
+		if i < most {
+			t = q.holder(p, h.Offset)
 		}
-		if t := q.holder(p, h.Offset); t != nil {
+		if t != nil {
 			f.Subject.Transaction, f.client = t.ID, t.Client
 			f.say("%s began it %s, with the transactional id %s", capital(describe(t.Client)), moment(t.Began), t.ID)
-		} else if h.FromStart {
+		} else if !f.describeHolder(p, &h, described[p.Place]) && h.FromStart {
 			f.say("It began before the partition was first seen")
+		}
+		if f.Last.Sub(f.First) < 3*time.Second {
+			f.Severity = notice
 		}
 	}
 }

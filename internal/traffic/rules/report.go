@@ -55,14 +55,16 @@ func New(c *message.Codec, release catalog.Release) *Report {
 func (r *Report) Adapt(provided traffic.Need) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.provided = provided
+	if r.provided = provided; provided&traffic.Visits != 0 {
+		r.ask()
+	}
 }
 
 // Needs implements traffic.Sink. Without records, the rules use the beginning of long messages.
 func (r *Report) Needs() traffic.Need {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return traffic.Bodies | r.provided&(traffic.Messages|traffic.Connections)
+	return traffic.Bodies | r.provided&(traffic.Messages|traffic.Connections|traffic.Visits)
 }
 
 // Add implements traffic.Sink.
@@ -137,6 +139,9 @@ func (r *Report) findings() []finding.Finding {
 		default:
 			q.rule.find(q)
 		}
+	}
+	if q.Asked {
+		return q.askedIncidents()
 	}
 	return q.incidents()
 }

@@ -30,7 +30,7 @@ const (
 
 // table returns all rules. Causes come before their effects.
 func table() []*rule {
-	return slices.Concat(connectionRules(), clusterRules(), accessRules(), producerRules(), groupRules(), consumerRules(), requestRules(), tuningRules())
+	return slices.Concat(connectionRules(), clusterRules(), accessRules(), producerRules(), groupRules(), consumerRules(), describedRules(), requestRules(), tuningRules())
 }
 
 // Description describes a rule.

@@ -22,7 +22,7 @@ func either[T any](bad bool, with, without T) T {
 }
 
 func allSamples() []sample {
-	return slices.Concat(samples, nodeSamples(), requestSamples(), producerSamples(), groupSamples(), consumerSamples())
+	return slices.Concat(samples, nodeSamples(), requestSamples(), producerSamples(), groupSamples(), consumerSamples(), describedSamples())
 }
 
 func nodeSamples() []sample {

@@ -1,0 +1,151 @@
+package survey
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/tape"
+)
+
+// The checks of groups, as gaps name them.
+const (
+	allGroups = "the list of groups"
+	members   = "the members of groups"
+	lag       = "the lag of groups"
+)
+
+// batch is the number of groups, topics or transactional ids in a request.
+const batch = 500
+
+// group is a group with the API that describes it.
+type group struct{ name, api string }
+
+// listGroups asks each broker for the groups that it coordinates.
+func (s *survey) listGroups(ctx context.Context) {
+	s.listed = map[*node][]group{}
+	s.each(func(n *node) {
+		var list []group
+		r := s.ask(ctx, n, allGroups, "ListGroups", nil)
+		for g := range r.Get("Groups").Elements() {
+			api := "DescribeGroups"
+			if kind := strings.ToLower(g.Get("GroupType").Text()); slices.Contains([]string{"consumer", "share", "streams"}, kind) {
+				api = strings.ToUpper(kind[:1]) + kind[1:] + "GroupDescribe"
+			}
+			list = append(list, group{g.Get("GroupId").Text(), api})
+		}
+		if !r.Exists() && len(s.Groups) > 0 { // old brokers list groups only for administrators
+			described, _, _ := s.call(ctx, n, "DescribeGroups", object{"groups": elements(s.Groups)})
+			for g := range described.Get("Groups").Elements() {
+				if s.errorIn(g) == "" && g.Get("GroupState").Text() != "Dead" {
+					list = append(list, group{g.Get("GroupId").Text(), "DescribeGroups"})
+				}
+			}
+		}
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.listed[n] = list
+	})
+}
+
+// elements returns a list as package body takes it.
+func elements[T any](list []T) []any {
+	all := make([]any, len(list))
+	for i, v := range list {
+		all[i] = v
+	}
+	return all
+}
+
+// groups asks for the members and offsets of the selected groups.
+func (s *survey) groups(ctx context.Context) {
+	s.each(func(n *node) {
+		byAPI := map[string][]string{}
+		for _, g := range s.listed[n] {
+			if len(s.Groups) == 0 || slices.Contains(s.Groups, g.name) {
+				byAPI[g.api] = append(byAPI[g.api], g.name)
+			}
+		}
+		for api, names := range byAPI {
+			for some := range slices.Chunk(names, batch) {
+				s.describe(ctx, n, api, some)
+				s.committed(ctx, n, api, some)
+			}
+		}
+	})
+}
+
+func (s *survey) describe(ctx context.Context, n *node, api string, names []string) {
+	list := elements(names)
+	for g := range s.ask(ctx, n, members, api, object{"groups": list, "groupIds": list}).Get("Groups").Elements() {
+		if s.errorIn(g) == "GROUP_ID_NOT_FOUND" || s.failed(ctx, members, g, g.Get("GroupId").Text()) || !s.followsGroups() {
+			continue
+		}
+		for m := range g.Get("Members").Elements() {
+			for t := range m.Get("Assignment").Get("TopicPartitions").Elements() {
+				s.selectTopic(t.Get("TopicName").Text())
+			}
+			for t := range s.assignment(m.Get("MemberAssignment").Bytes()).Elements() {
+				s.selectTopic(t.Get("Topic").Text())
+			}
+		}
+	}
+}
+
+// assignment returns the topics in the assignment of a classic member. All versions begin as the
+// first one does.
+func (s *survey) assignment(data []byte) tape.Value {
+	const versionSize = 2
+	spec, err := s.codec.Spec("ConsumerProtocolAssignment", 0)
+	if err != nil || len(data) <= versionSize {
+		return tape.Value{}
+	}
+	t := &tape.Tape{}
+	spec.Read(t, data[versionSize:], message.Body, nil)
+	return t.Body().Get("AssignedPartitions")
+}
+
+// followsGroups reports whether the topics of the groups are the selected ones.
+func (s *survey) followsGroups() bool { return len(s.Groups) > 0 && len(s.Topics) == 0 }
+
+func (s *survey) selectTopic(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.selected != nil && s.followsGroups() {
+		s.selected[name] = true
+	}
+}
+
+// committed asks for the offsets of groups that an API describes.
+func (s *survey) committed(ctx context.Context, n *node, describedBy string, names []string) {
+	const batched = 8 // the first version for several groups
+	api := "OffsetFetch"
+	if describedBy == "ShareGroupDescribe" {
+		api = "DescribeShareGroupOffsets"
+	} else if s.version(n.link, api) < batched {
+		for _, name := range names {
+			s.offsetsIn(ctx, name, s.ask(ctx, n, lag, api, object{"groupId": name, "topics": nil}))
+		}
+		return
+	}
+	var list []any
+	for _, name := range names {
+		list = append(list, object{"groupId": name, "memberId": nil, "topics": nil})
+	}
+	for g := range s.ask(ctx, n, lag, api, object{"groups": list}).Get("Groups").Elements() {
+		if name := g.Get("GroupId").Text(); s.errorIn(g) != "GROUP_ID_NOT_FOUND" && !s.failed(ctx, lag, g, name) {
+			s.offsetsIn(ctx, name, g)
+		}
+	}
+}
+
+// offsetsIn reads the topics and errors in the offsets of a group.
+func (s *survey) offsetsIn(ctx context.Context, name string, g tape.Value) {
+	for t := range g.Get("Topics").Elements() {
+		s.selectTopic(t.Get("Name").Text() + t.Get("TopicName").Text())
+		for p := range t.Get("Partitions").Elements() {
+			s.failed(ctx, lag, p, name)
+		}
+	}
+}

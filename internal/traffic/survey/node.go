@@ -1,0 +1,263 @@
+package survey
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/body"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/schema"
+	"github.com/kscope/kscope/tape"
+)
+
+// object is a struct of a request, as package body takes it.
+type object = map[string]any
+
+// link is a connection with the versions of its broker.
+type link struct {
+	*client.Conn
+	offer *client.Offer
+	info  *capture.Conn
+	next  int32 // correlation id
+}
+
+// node is a broker. One goroutine uses it at a time.
+type node struct {
+	id     int32 // negative for a bootstrap address
+	addr   string
+	link   *link // nil if it is not connected
+	remote netip.AddrPort
+	// detour reports that the link goes to the bootstrap address, because addr does not work.
+	detour  bool
+	dialing chan attempt // nil if no attempt is running
+	tried   time.Time
+}
+
+type attempt struct {
+	link *link
+	err  error
+}
+
+func (n *node) close() {
+	if n.link != nil {
+		n.link.Close()
+		n.link = nil
+	}
+}
+
+// dial connects to an address, and checks that it belongs to the cluster.
+func (s *survey) dial(ctx context.Context, addr string) (*link, error) {
+	conn, err := client.Dial(ctx, s.codec, addr, s.Config)
+	if err != nil {
+		return nil, err
+	}
+	l := &link{Conn: conn, info: &capture.Conn{Number: int(s.conns.Add(1))}}
+	l.info.Broker, _ = netip.ParseAddrPort(conn.RemoteAddr().String())
+	if l.offer, err = conn.Versions(ctx); err == nil {
+		err = s.identify(ctx, l)
+	}
+	if err != nil {
+		conn.Close()
+		return nil, err
+	}
+	return l, nil
+}
+
+// identify returns an error unless a link goes to a broker of the cluster.
+func (s *survey) identify(ctx context.Context, l *link) error {
+	if s.version(l, "Metadata") < 0 {
+		return fmt.Errorf("%s is no broker that kscope can ask: it does not offer Metadata; for a controller, use kscope quorum doctor", l.Addr())
+	}
+	r, _, err := s.send(ctx, l, "Metadata", object{"topics": []any{}, "allowAutoTopicCreation": false})
+	id := r.Get("ClusterId").Text()
+	if first := s.clusterID.Load(); err == nil && !s.clusterID.CompareAndSwap(nil, &id) && first != nil && *first != id {
+		return fmt.Errorf("the broker at %s belongs to the cluster %s, not to %s", l.Addr(), id, *first)
+	}
+	return err
+}
+
+const (
+	// retry is the time between attempts to connect.
+	retry = 2 * time.Second
+	// glance is how long a round waits for an attempt, except for the first one.
+	glance = 200 * time.Millisecond
+)
+
+// visit connects to a broker if necessary, and passes the result to the feed.
+func (s *survey) visit(ctx context.Context, n *node) {
+	if n.link != nil {
+		s.visited(n)
+		return
+	}
+	n.detour = false
+	var patience <-chan time.Time
+	if !n.tried.IsZero() {
+		patience = time.After(glance)
+	}
+	if n.dialing == nil && time.Since(n.tried) >= retry {
+		result, addr := make(chan attempt), n.addr
+		n.dialing, n.tried = result, time.Now()
+		s.dials.Go(func() {
+			l, err := s.dial(ctx, addr)
+			select {
+			case result <- attempt{l, err}:
+			case <-ctx.Done():
+				(&node{link: l}).close()
+			}
+		})
+	}
+	if n.dialing == nil {
+		return
+	}
+	select {
+	case a := <-n.dialing:
+		n.dialing = nil
+		s.connected(ctx, n, a)
+	case <-patience:
+	case <-ctx.Done():
+	}
+}
+
+// connected handles the end of an attempt to connect.
+func (s *survey) connected(ctx context.Context, n *node, a attempt) {
+	if n.link = a.link; n.id < 0 || n.detour || ctx.Err() != nil {
+		return
+	}
+	if a.err != nil {
+		s.feed.Visit(traffic.Visit{At: time.Now(), Node: n.id, Addr: n.addr, Remote: n.remote, Err: a.err})
+		return
+	}
+	n.remote = n.link.info.Broker
+	s.visited(n)
+	if _, x, err := s.send(ctx, n.link, "ApiVersions", nil); err == nil { // so that releases can be compared
+		s.feed.Exchange(x)
+	}
+}
+
+func (s *survey) visited(n *node) {
+	if !n.detour {
+		s.feed.Visit(traffic.Visit{At: time.Now(), Node: n.id, Addr: n.addr, Remote: n.remote})
+	}
+}
+
+// usable returns the versions of an API that the requests are written for.
+func usable(api string) schema.Versions {
+	const newest = 1<<15 - 1
+	switch api {
+	case "ApiVersions":
+		return schema.Versions{Lo: 0, Hi: 0}
+	case "OffsetFetch": // earlier ones cannot return all topics, and later ones lack their names
+		return schema.Versions{Lo: 2, Hi: 9}
+	case "Metadata", "ListOffsets":
+		return schema.Versions{Lo: 1, Hi: newest}
+	}
+	return schema.Versions{Lo: 0, Hi: newest}
+}
+
+// version returns the version in which an API is sent on a link, or -1.
+func (s *survey) version(l *link, name string) int16 {
+	api, err := s.codec.Catalog.APIByName(name, "")
+	if err != nil || l == nil {
+		return -1
+	}
+	both := l.offer.Of(api.Key).Intersect(api.Request.Versions()).Intersect(usable(name))
+	if both.Empty() {
+		return -1
+	}
+	return both.Hi
+}
+
+// errNotSent reports a request that left its connection usable.
+var errNotSent = errors.New("was not sent")
+
+// check returns an error unless a frame is a request that changes nothing.
+func (s *survey) check(frame []byte) error {
+	t := &tape.Tape{}
+	spec := s.codec.ReadRequest(t, frame, message.Frame, body.Opaque{})
+	if spec == nil || t.Err != nil {
+		return fmt.Errorf("an invalid request %w", errNotSent)
+	}
+	api := spec.Schema.APIName()
+	for _, rule := range s.codec.Catalog.Effects(api) {
+		if !rule.When.Holds(t.Body()) {
+			continue
+		}
+		if rule.Effect == catalog.Reads || api == "DescribeShareGroupOffsets" && s.topics[shareState] != nil {
+			return nil
+		}
+		return fmt.Errorf("%s %w, because it could have %s", api, errNotSent, rule.Text)
+	}
+	return fmt.Errorf("%s %w, because its effect is unknown", api, errNotSent)
+}
+
+// send is the only place that sends a request. It returns the body of the response.
+func (s *survey) send(ctx context.Context, l *link, api string, fields object) (tape.Value, *capture.Exchange, error) {
+	version := s.version(l, api)
+	if version < 0 {
+		return tape.Value{}, nil, fmt.Errorf("%s %w, because brokers do not support it", api, errNotSent)
+	}
+	spec, err := s.codec.Spec(api+"Request", version)
+	if err != nil {
+		return tape.Value{}, nil, err
+	}
+	l.next++
+	frame, err := body.Append(nil, s.codec.Catalog, spec, fields, message.Frame, message.Header{CorrelationID: l.next, ClientID: &s.Config.ClientID})
+	if err == nil {
+		err = s.check(frame)
+	}
+	if err != nil {
+		return tape.Value{}, nil, err
+	}
+	x, err := l.Exchange(ctx, frame)
+	if err != nil {
+		return tape.Value{}, nil, err
+	}
+	head, _ := x.Head()
+	t := &tape.Tape{}
+	if _, err = s.codec.ReadResponse(t, x.Response.Frame, message.Frame, head, body.Opaque{}); err == nil && t.Err != nil {
+		err = t.Err
+	}
+	if err != nil {
+		return tape.Value{}, nil, fmt.Errorf("response from %s to %s: %w", l.Addr(), api, err)
+	}
+	return t.Body(), &capture.Exchange{Exchange: *x, Conn: l.info}, nil
+}
+
+// call sends a request to a node, and connects again if that breaks the connection.
+func (s *survey) call(ctx context.Context, n *node, api string, fields object) (tape.Value, *capture.Exchange, error) {
+	if n.link == nil {
+		return tape.Value{}, nil, fmt.Errorf("broker %d was not asked", n.id)
+	}
+	r, x, err := s.send(ctx, n.link, api, fields)
+	if err != nil && !errors.Is(err, errNotSent) {
+		addr, again := n.link.Addr(), attempt{err: err}
+		if n.close(); !errors.Is(err, context.DeadlineExceeded) {
+			again.link, again.err = s.dial(ctx, addr)
+		}
+		n.tried = time.Now()
+		s.connected(ctx, n, again)
+	}
+	return r, x, err
+}
+
+// ask is call for a check whose exchange goes to the feed. If there is no response, it notes the
+// check as skipped, and the result does not exist.
+func (s *survey) ask(ctx context.Context, n *node, check, api string, fields object) tape.Value {
+	r, x, err := s.call(ctx, n, api, fields)
+	if err != nil {
+		s.skip(ctx, check, err.Error())
+		return r
+	}
+	s.feed.Exchange(x)
+	if s.failed(ctx, check, r, "") {
+		return tape.Value{}
+	}
+	return r
+}

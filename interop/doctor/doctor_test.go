@@ -1,0 +1,163 @@
+package doctor_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/interop/tool"
+)
+
+const release = "4.4.0"
+
+type fixture struct {
+	*testing.T
+	kscope string
+	node   *lab.Node
+}
+
+// run runs a program, and returns its output and its notes.
+func (f *fixture) run(program string, args ...string) (out, notes string) {
+	f.Helper()
+	cmd := exec.CommandContext(f.Context(), program, args...)
+	var stderr bytes.Buffer
+	cmd.Stderr, cmd.Env = &stderr, append(os.Environ(), "KSCOPE_PASSWORD=alice-password")
+	text, err := cmd.Output()
+	if err != nil {
+		f.Fatalf("%v: %v\n%s%s", args, err, text, &stderr)
+	}
+	return string(text), stderr.String()
+}
+
+func (f *fixture) doctor(addr string, args ...string) (out, notes string) {
+	f.Helper()
+	out, notes = f.run(f.kscope, append([]string{"doctor", addr, "--timeout", "120"}, args...)...)
+	f.Logf("doctor %v\n%s%s", args, out, notes)
+	return out, notes
+}
+
+func (f *fixture) expect(text string, patterns ...string) {
+	f.Helper()
+	for _, p := range patterns {
+		if !regexp.MustCompile("(?m)" + p).MatchString(text) {
+			f.Errorf("no match for %s in\n%s", p, text)
+		}
+	}
+}
+
+func (f *fixture) client(options ...kgo.Opt) *kgo.Client {
+	f.Helper()
+	c, err := kgo.NewClient(append(options, kgo.SeedBrokers(f.node.Addr), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Cleanup(c.Close)
+	return c
+}
+
+func (f *fixture) produce(c *kgo.Client, topic string, partition int32, n int) {
+	f.Helper()
+	var all []*kgo.Record
+	for range n {
+		all = append(all, &kgo.Record{Topic: topic, Partition: partition, Value: []byte("x")})
+	}
+	if err := c.ProduceSync(f.Context(), all...).FirstErr(); err != nil {
+		f.Fatal(err)
+	}
+}
+
+// consume joins the group billing, commits the first records of both partitions, and stays a member.
+func (f *fixture) consume() {
+	f.Helper()
+	c := f.client(kgo.ClientID("billing-1"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
+	var last []*kgo.Record
+	for len(last) < 2 {
+		fetches := c.PollFetches(f.Context())
+		if err := fetches.Err(); err != nil {
+			f.Fatal(err)
+		}
+		last = append(last, slices.DeleteFunc(fetches.Records(), func(r *kgo.Record) bool { return r.Offset != 6 })...)
+	}
+	if err := c.CommitRecords(f.Context(), last...); err != nil {
+		f.Fatal(err)
+	}
+}
+
+func TestDoctor(t *testing.T) {
+	jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka_2.13:"+release, "org.apache.kafka:kafka-tools:"+release)
+	tool.Require(t, err)
+	cluster := lab.ForTest(t, lab.Options{Release: release, Combined: true, Listeners: map[string]string{"SASL": "SASL_PLAINTEXT"}, Properties: map[string]string{
+		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS",
+		"auto.create.topics.enable": "true", "sasl.enabled.mechanisms": "PLAIN",
+		"listener.name.sasl.plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice-password";`,
+	}})
+	f := &fixture{T: t, node: cluster.Nodes[0]}
+	if f.kscope, err = tool.Build(t.Context(), t.TempDir()); err != nil {
+		t.Fatal(err)
+	}
+	f.fresh()
+
+	f.run(f.kscope, "call", f.node.Addr, "CreateTopics", "--write",
+		`{"topics":[{"name":"orders","numPartitions":2,"replicationFactor":1},{"name":"ledger","numPartitions":1,"replicationFactor":1}]}`)
+	acl := `{"resourceType":%d,"resourceName":%q,"resourcePatternType":3,"principal":"User:alice","host":"*","operation":8,"permissionType":3}`
+	f.run(f.kscope, "call", f.node.Addr, "CreateAcls", "--write", `{"creations":[`+fmt.Sprintf(acl, 2, "ledger")+`]}`)
+	producer, transactional := f.client(), f.client(kgo.TransactionalID("pay-1"), kgo.TransactionTimeout(10*time.Minute))
+	f.produce(producer, "orders", 0, 30)
+	f.produce(producer, "orders", 1, 55)
+	if err := transactional.BeginTransaction(); err != nil {
+		t.Fatal(err)
+	}
+	f.produce(transactional, "ledger", 0, 3)
+	f.consume()
+
+	out, _ := f.doctor(f.node.Addr, "--for", "3s")
+	f.expect(out, `^warning: An open transaction holds the last stable offset of ledger/0 at 0 .*\(transactional id pay-1\)$`,
+		`^\w+: Group billing .* at offset 7 of orders/0 .* lag of 71 records$`, `^billing +\w+ +Stable +1 +2 +71\b`)
+	f.sameLag(jars)
+
+	out, notes := f.doctor(f.node.Listeners["SASL"], "--for", "1s", "--sasl", "PLAIN", "--user", "alice")
+	f.expect(out, `An open transaction holds the last stable offset of ledger/0 `)
+	f.expect(notes, `groups that are hidden.*Describe on the group`, `topics that are hidden.*Describe on the topic`, `transactional ids that are hidden`,
+		`min.insync.replicas of topics \(ledger\).*DescribeConfigs`, `producers of topics.*\(ledger\).*Read`, `the controllers.*CLUSTER_AUTHORIZATION_FAILED`)
+}
+
+// fresh checks that a new cluster has no warning, and gets no topic.
+func (f *fixture) fresh() {
+	out, _ := f.doctor(f.node.Addr, "--for", "2s")
+	if f.expect(out, `^notice: Controller \d+ is the only voter`); strings.Contains(out, "warning:") {
+		f.Errorf("a warning on a healthy cluster:\n%s", out)
+	}
+	for _, args := range [][]string{{"--group", "billing"}, {"--topic", "orders"}, {"--topic", "__consumer_offsets"}} {
+		text, _ := exec.CommandContext(f.Context(), f.kscope, append([]string{"doctor", f.node.Addr, "--timeout", "120"}, args...)...).CombinedOutput()
+		f.expect(string(text), fmt.Sprintf(`the cluster has no %s %q`, args[0][2:], args[1]))
+	}
+	out, _ = f.run(f.kscope, "call", f.node.Addr, "Metadata", `{"topics":null}`, "-o", "json")
+	f.expect(out, `"topics":\[\]`)
+	if dirs, _ := filepath.Glob(filepath.Join(f.node.DataDir, "*-[0-9]*")); len(dirs) != 1 {
+		f.Errorf("partitions beside the metadata log: %v", dirs)
+	}
+}
+
+// sameLag compares the offsets and the lag of each partition with those of kafka-consumer-groups.
+func (f *fixture) sameLag(jars lab.Jars) {
+	theirs, _ := f.run("java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", jars.Classpath,
+		"org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", "--bootstrap-server", f.node.Addr, "--describe", "--group", "billing", "--timeout", "120000")
+	ours, _ := f.doctor(f.node.Addr, "--for", "1s", "--group", "billing")
+	rows := regexp.MustCompile(`(?m)^billing +orders +(\d+) +(\d+) +(\d+) +(\d+) `).FindAllStringSubmatch(theirs, -1)
+	if len(rows) != 2 {
+		f.Fatalf("Kafka's tool prints\n%s", theirs)
+	}
+	for _, row := range rows {
+		f.expect(ours, fmt.Sprintf(`^billing +orders/%s +%s +%s +%s .*billing-1$`, row[1], row[2], row[3], row[4]))
+	}
+}
