@@ -38,7 +38,7 @@ type member struct {
 	Client string
 	Events []event
 
-	last event
+	last map[string]event // of each kind
 }
 
 // event is a request about a group on the timeline.
@@ -53,6 +53,9 @@ var kinds = map[string]string{
 	"JoinGroup": "join", "SyncGroup": "sync", "LeaveGroup": "leave", "Heartbeat": "beat", "OffsetCommit": "commit", "TxnOffsetCommit": "commit",
 	"ConsumerGroupHeartbeat": "beat", "StreamsGroupHeartbeat": "beat", "ShareGroupHeartbeat": "beat",
 }
+
+// layers are the order in which the kinds of events are drawn.
+var layers = map[string]int{"beat": 0, "commit": 1, "sync": 2, "join": 3, "leave": 4, "failed": 5}
 
 // timelines are groups over the time from Start to End.
 type timelines struct {
@@ -100,6 +103,10 @@ func newTimelines(s *selected) *timelines {
 	if more := len(t.Groups) - mostGroups; more > 0 {
 		t.Groups, t.More = t.Groups[:mostGroups], more
 	}
+	for _, m := range members {
+		// Rare events are drawn last, because the others would cover them.
+		slices.SortStableFunc(m.Events, func(a, b event) int { return cmp.Compare(layers[a.Kind], layers[b.Kind]) })
+	}
 	return t
 }
 
@@ -127,7 +134,7 @@ func (t *timelines) add(g *group, members map[[2]string]*member, r *row.Row) {
 			g.More++
 			return
 		}
-		m = &member{Client: r.Client}
+		m = &member{Client: r.Client, last: map[string]event{}}
 		members[[2]string{g.Name, r.Client}] = m
 		g.Members = append(g.Members, m)
 	}
@@ -139,10 +146,10 @@ func (t *timelines) add(g *group, members map[[2]string]*member, r *row.Row) {
 	}
 	e := event{Kind: kind, X: position(r.At)}
 	e.Width = max(position(r.At.Add(r.Time))-e.X, 2)
-	if e == m.last {
+	if e == m.last[kind] {
 		return // it would have the same place
 	}
-	m.last = e
+	m.last[kind] = e
 	e.Text = fmt.Sprintf("%s %s", r.At.Format("15:04:05.000"), r.API)
 	if text := row.DurationText(int64(r.Time)); text != "" {
 		e.Text += ", " + text

@@ -44,9 +44,9 @@
   });
   panel.addEventListener('click', e => {
     const {filter} = e.target.closest('[data-filter]')?.dataset ?? {};
-    if (!filter) return;
+    if (filter === undefined) return;
     live.setFilter(filter);
-    show(tabs[0]);
+    if (filter) show(tabs[0]);
   });
   tabs.forEach((tab, i) => kscope.pressed[i + 1] = () => show(tab));
   kscope.keys.unshift([`1 … ${tabs.length}`, 'exchanges, connections and the other tabs']);
