@@ -55,7 +55,7 @@ func scriptParams(t *testing.T) testscript.Params {
 		UpdateScripts:       golden.Update(),
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "until": until, "saveas": saveAs},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "demo": startDemo, "until": until, "saveas": saveAs},
 	}
 }
 

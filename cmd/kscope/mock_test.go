@@ -33,6 +33,18 @@ func startMock(ts *testscript.TestScript, neg bool, args []string) {
 	}, "NODE")
 }
 
+// startDemo implements the script command demo.
+func startDemo(ts *testscript.TestScript, neg bool, args []string) {
+	start(ts, "demo", neg, args, func(cmd *exec.Cmd) (io.Reader, func(line string) (string, bool)) {
+		log, err := os.Create(ts.MkAbs("demo.log"))
+		ts.Check(err)
+		cmd.Args, cmd.Stderr = append([]string{cmd.Path, "demo"}, args...), log
+		out, err := cmd.StdoutPipe()
+		ts.Check(err)
+		return out, func(line string) (string, bool) { return line, strings.HasPrefix(line, "http://127.0.0.1:") }
+	}, "PAGE")
+}
+
 // startProxy implements the script command proxy.
 func startProxy(ts *testscript.TestScript, neg bool, args []string) {
 	start(ts, "proxy", neg, args, func(cmd *exec.Cmd) (io.Reader, func(line string) (string, bool)) {

@@ -17,6 +17,8 @@ import (
 const (
 	// stepEvery is the interval at which each client acts.
 	stepEvery = 500 * time.Millisecond
+	// grace is the time that steps have to finish at the end.
+	grace = 5 * time.Second
 	// maxLog is the size of a partition, which has room for all records of a cycle.
 	maxLog  = 4 << 20
 	anyPort = "127.0.0.1:0"
@@ -88,11 +90,13 @@ func (s *Shop) Run(ctx context.Context) {
 	// Steps get time to finish, because requests without a response would look like a problem.
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(2*stepEvery, cancel) })()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })()
 	var all sync.WaitGroup
 	start := time.Now()
-	for _, a := range s.actors {
+	for i, a := range s.actors {
 		all.Go(func() {
+			// The clients take turns, so that consumers find the records of the same interval.
+			<-time.After(stepEvery * time.Duration(i) / time.Duration(len(s.actors)))
 			ticker := time.NewTicker(stepEvery)
 			defer ticker.Stop()
 			for failing := false; ctx.Err() == nil; {

@@ -84,8 +84,8 @@ func (s *demoSource) Read(ctx context.Context, feed *traffic.Feed) error {
 	if err != nil {
 		return err
 	}
-	s.note("the broker at " + shop.Addr() + " is fake, but the clients of the shop send it real requests; Ctrl-C ends both")
-	s.note("within 30 s, the group shipping rebalances, analytics falls behind, and a bad record blocks billing: see the tabs Groups and Problems")
+	s.note("the broker is fake, but the clients of the shop send it real requests, through " + shop.Addr() + "; Ctrl-C ends the demo")
+	s.note("open the page: within 30 s, its tabs Groups and Problems show that shipping rebalances, analytics falls behind, and a bad record blocks billing")
 	s.note("for your own program, use kscope run --ui -- COMMAND, kscope proxy BROKER --ui, or kscope capture -i INTERFACE --ui")
 	shop.Run(ctx)
 	return shop.Close()
