@@ -102,6 +102,7 @@ bench:
 	go test -run '^$$' -bench . -benchtime $(BENCHTIME) -benchmem ./... | awk '!/no test files|^(PASS|ok|goos|goarch|cpu)/'
 	cd interop && go run ./bench
 	cd interop && go test -run '^$$' -bench . ./browser
+	cd interop && go test -run '^$$' -bench . -benchtime 5x ./program
 
 # The time for minimizing new inputs is limited, because otherwise a small machine does
 # nothing else.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/traffic/program/agent"
 	"github.com/kscope/kscope/internal/web/engine"
 )
 
@@ -65,11 +67,28 @@ func (b *builder) addPlayground(ctx context.Context) error {
 	for _, part := range parts {
 		replace[filepath.Join(b.root, "internal", "web", "engine", "built", part.Name())] = filepath.Join(dir, part.Name())
 	}
+	if err := b.addAgent(ctx, replace); err != nil {
+		return err
+	}
 	text, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(b.overlay, text, 0o600)
+}
+
+// addAgent adds the compiled Java agent to an overlay, for machines without a JDK.
+func (b *builder) addAgent(ctx context.Context, replace map[string]string) error {
+	jar, err := agent.Compile(ctx, "")
+	if errors.Is(err, agent.ErrNoCompiler) {
+		fmt.Fprintln(os.Stderr, "dist: warning: javac was not found, so that kscope run of these archives needs a JDK")
+		return nil
+	} else if err != nil {
+		return err
+	}
+	name := filepath.Join(b.work, agent.Name)
+	replace[filepath.Join(b.root, "internal", "traffic", "program", "agent", "java", agent.Name)] = name
+	return os.WriteFile(name, jar, 0o600)
 }
 
 // addDocuments adds the license, completions and manual pages. The last two are written by

@@ -3,6 +3,7 @@ package env
 import (
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 )
 
@@ -21,8 +22,16 @@ var ErrDamage = errors.New("the input is damaged")
 // ErrReported ends a command that has already printed its error.
 var ErrReported = errors.New("the command has failed")
 
+// ExitCode ends a command with the exit code of another program.
+type ExitCode int
+
+func (c ExitCode) Error() string { return "exit code " + strconv.Itoa(int(c)) }
+
 // Finish prints the error of a command and returns the exit code.
 func (a *Env) Finish(err error) int {
+	if code, ok := errors.AsType[ExitCode](err); ok {
+		return int(code)
+	}
 	switch {
 	case err == nil:
 		return exitFine

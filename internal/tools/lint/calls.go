@@ -29,7 +29,10 @@ func bans() []ban {
 		}},
 		{names: []string{"print", "println"}, why: "write to an io.Writer that the caller passes", tests: true},
 		{pkg: "reflect", why: "use layouts, which describe all types"},
-		{pkg: "unsafe", why: "avoid it", tests: true},
+		{pkg: "unsafe", why: "avoid it", tests: true, but: []string{
+			"internal/traffic/program/relay/seccomp_linux.go",          // x/sys lacks these system calls
+			"internal/traffic/program/trace/breakpoint_linux_amd64.go", // the same
+		}},
 		{pkg: "time", names: []string{"Sleep"}, why: "wait for an event", tests: true, but: []string{
 			"interop/lab", // brokers must be polled until they are ready
 		}},

@@ -1,0 +1,218 @@
+package trafficcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/list"
+	"github.com/kscope/kscope/internal/traffic/program"
+	"github.com/kscope/kscope/internal/traffic/program/supervisor"
+)
+
+// runFlags are the flags of run.
+type runFlags struct {
+	outputFlags
+	filter   string
+	keyLog   string
+	list     string
+	disabled []string
+	ports    []uint
+}
+
+func (a *app) runCommand() *cobra.Command {
+	var f runFlags
+	cmd := &cobra.Command{
+		Use:   "run [flags] -- COMMAND [ARG...]",
+		Short: "start a program and show its Kafka traffic, also with TLS",
+		Long: `Run starts a program and shows the Kafka requests of it and its children, with
+TLS and mutual TLS too. It needs no privileges, and no change to the program or
+its settings. When the program has ended, run prints the problems that kscope
+report would find.
+
+The program keeps its input, output, signals and exit code. The list of
+exchanges and all notes go to stderr. With -w or --ui there is no list, unless
+-o or --list asks for one. The page of --ui stays until Ctrl-C.
+
+Run has four methods, which --disable turns off:
+
+  agent        the Java client passes on its plaintext; all systems
+  relay        other programs connect through kscope; Linux
+  hooks        Python and Node pass on the secrets of TLS; Linux
+  breakpoints  kscope reads the secrets of Go and OpenSSL; Linux on x86-64
+
+With the relay, programs such as sudo gain no privileges. Breakpoints keep a
+debugger from attaching while a connection opens. If a method is not available,
+the program runs without it, and a note says what is missing.`,
+		Example: `  kscope run -- kcat -b broker-1:9092 -L
+  kscope run --ui -- java -jar billing.jar
+  kscope run -w trace.pcapng -- python app.py
+  kscope run --filter 'len(errors) > 0' -- ./start.sh
+  kscope run -o json --list exchanges.jsonl -- node app.js`,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error { return a.run(cmd.Context(), args, &f) },
+	}
+	flags := cmd.Flags()
+	flags.SetInterspersed(false) // later flags are those of the program
+	flags.StringVar(&f.filter, "filter", "", "show only exchanges for which this `expression` is true")
+	f.outputFlags.add(cmd)
+	env.Must(flags.MarkHidden("tui"))
+	flags.StringVar(&f.list, "list", "", "write the list of exchanges to this `file` instead of stderr")
+	flags.StringVar(&f.keyLog, "keylog", "", "`file` to which the program writes the secrets of a TLS library that kscope does not know")
+	flags.StringSliceVar(&f.disabled, "disable", nil, "do not use these `methods`: "+strings.Join(program.Methods(), ", "))
+	flags.UintSliceVar(&f.ports, "port", nil, "relay only connections to these `ports`")
+	flags.Lookup("port").DefValue = ""
+	env.Complete(cmd, "disable", program.Methods())
+	return cmd
+}
+
+// superviseCommand returns the command with which run starts a second kscope.
+func superviseCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    supervisor.Command + " DESCRIPTOR",
+		Short:  "run a program for kscope run",
+		Hidden: true,
+		Args:   cobra.ExactArgs(1),
+		RunE:   func(_ *cobra.Command, args []string) error { return supervisor.Main(args[0]) },
+	}
+}
+
+// source checks the flags, and returns the source for a command.
+func (f *runFlags) source(command []string) (*program.Source, error) {
+	if len(command) == 0 {
+		return nil, errors.New("expected a command, as in kscope run -- java -jar app.jar")
+	}
+	if f.ui.terminal {
+		return nil, errors.New("--tui and the program both need the terminal; use --ui")
+	}
+	for _, method := range f.disabled {
+		if err := env.OneOf("--disable", method, program.Methods()); err != nil {
+			return nil, err
+		}
+	}
+	s := &program.Source{Command: command, Disabled: f.disabled}
+	for _, port := range f.ports {
+		if port == 0 || port > 0xffff {
+			return nil, fmt.Errorf("--port: expected a number from 1 to 65535, found %d", port)
+		}
+		s.Ports = append(s.Ports, uint16(port))
+	}
+	return s, nil
+}
+
+func (a *app) run(ctx context.Context, command []string, f *runFlags) error {
+	s, err := f.source(command)
+	if err != nil {
+		return err
+	}
+	if err := s.Find(); err != nil {
+		a.Tell("kscope: " + err.Error())
+		return env.ExitCode(s.Exit.Code)
+	}
+	a.Out = term.NewScreen(a.Err.File) // stdout belongs to the program
+	s.Note = func(text string) { a.Note("%s", text) }
+	p, err := a.runPipeline(s, f)
+	if err != nil {
+		return err
+	}
+	report := p.diagnosis()
+	if err := p.open(); err != nil {
+		return err
+	}
+	a.OutliveOutput()
+	page, closePage := context.WithCancel(ctx)
+	defer closePage()
+	if f.ui.given() {
+		go f.ui.show(page)
+	}
+	// Unlike pipeline.read, this leaves signals to the program.
+	all, err := traffic.Run(ctx, s, p.options, p.sinks...)
+	for _, after := range p.after {
+		after()
+	}
+	if all.Err != nil {
+		a.Tell("kscope: " + all.Err.Error())
+	}
+	if s.Exit.Error == "" {
+		for _, text := range s.Notes(all) {
+			a.Note("%s", text)
+		}
+		for _, result := range p.results {
+			result()
+		}
+		a.conclude(report.Findings(), all)
+	}
+	if f.ui.given() && all.Exchanges > 0 && !s.Interrupted {
+		ended, stop := env.UntilEnd(ctx)
+		defer stop()
+		a.Note("the program has ended; the page stays until Ctrl-C")
+		<-ended.Done()
+	}
+	if s.Exit.Code == 0 && err != nil {
+		return env.ErrReported
+	}
+	return env.ExitCode(s.Exit.Code)
+}
+
+// runPipeline returns the pipeline of run with its outputs.
+func (a *app) runPipeline(s *program.Source, f *runFlags) (*pipeline, error) {
+	if err := a.compareWithRelease(); err != nil {
+		return nil, err
+	}
+	p, err := a.newPipeline(f.filter, f.keyLog)
+	if err != nil {
+		return nil, err
+	}
+	p.source, p.files = s, s.Command // -w must not replace the program or its inputs
+	p.options.Failed = func(err error) { a.Tell("kscope: " + err.Error()) }
+	switch _, tables := f.tables(); {
+	case f.list != "" && tables:
+		return nil, errors.New("--list and -o parquet exclude each other")
+	case f.list != "":
+		err = p.listToFile(f.list, f.listOptions(0), f.record.file)
+	case f.lists() && (f.record.file == "" || f.changed("output")):
+		p.list(f.listOptions(a.Out.Width()))
+	}
+	if err != nil {
+		return nil, err
+	}
+	if _, err := os.Stat(f.keyLog); f.keyLog != "" && err != nil { // the program has not run yet
+		if err := os.WriteFile(f.keyLog, nil, 0o600); err != nil {
+			return nil, fmt.Errorf("--keylog: %w", err)
+		}
+	}
+	return p, f.apply(p)
+}
+
+// listToFile adds the list in a file, which must be no input and not the recording.
+func (p *pipeline) listToFile(name string, o list.Options, recording string) error {
+	if p.reads(name, []string{recording}) || name == recording {
+		return fmt.Errorf("--list %s: the file has another use here; choose another name", name)
+	}
+	p.plan(list.New(io.Discard, p.options.Codec, o).Needs(), func() (traffic.Sink, error) {
+		file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+		if err != nil {
+			return nil, fmt.Errorf("--list: %w", err)
+		}
+		p.after = append(p.after, func() { file.Close() })
+		return list.New(term.NewScreen(file), p.options.Codec, o), nil
+	})
+	return nil
+}
+
+// conclude prints the findings of a run.
+func (a *app) conclude(found []finding.Finding, all *traffic.Summary) {
+	if len(found) == 0 && all.Exchanges > 0 {
+		a.Note("no problems found")
+	}
+	_ = finding.WriteText(a.Err, found, a.Err.Width()) // there is no other place for an error
+}

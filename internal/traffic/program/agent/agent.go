@@ -1,0 +1,179 @@
+package agent
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// files has the source, and in a release also the jar.
+//
+//go:embed java
+var files embed.FS
+
+// Name is the name that the jar must have, because its manifest refers to it.
+const Name = "kscope-agent.jar"
+
+// manifest makes the hooks visible to all class loaders.
+const manifest = "Manifest-Version: 1.0\r\nPremain-Class: kscope.Agent\r\nBoot-Class-Path: " + Name + "\r\n\r\n"
+
+// ErrNoCompiler reports that the agent has to be compiled, and that no JDK was found.
+var ErrNoCompiler = errors.New("this kscope has only the source of its agent, and javac was not found")
+
+// Jar returns the agent, from this program, from the cache, or by compiling it. Java is the path of
+// the user's java command, or empty. Cached is the path of the jar in the cache, if it is there.
+func Jar(ctx context.Context, java string) (jar []byte, cached string, err error) {
+	if dir, err := os.UserCacheDir(); err == nil {
+		cached = filepath.Join(dir, "kscope", "agent", version(), Name)
+		if jar, err := os.ReadFile(cached); err == nil && complete(jar) {
+			return jar, cached, nil
+		}
+	}
+	if jar, err = files.ReadFile("java/" + Name); err != nil {
+		if jar, err = Compile(ctx, java); err != nil {
+			return nil, "", err
+		}
+	}
+	if cached == "" || store(cached, jar) != nil {
+		return jar, "", nil
+	}
+	return jar, cached, nil
+}
+
+// complete reports whether a jar can be read. A JVM does not start with one that cannot.
+func complete(jar []byte) bool {
+	r, err := zip.NewReader(bytes.NewReader(jar), int64(len(jar)))
+	return err == nil && len(r.File) > 1 && !slices.ContainsFunc(r.File, func(f *zip.File) bool {
+		_, err := fs.ReadFile(r, f.Name)
+		return err != nil
+	})
+}
+
+// store writes a file so that other processes see all of it or nothing.
+func store(name string, data []byte) error {
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return err
+	}
+	temporary := fmt.Sprintf("%s.%d", name, os.Getpid())
+	defer os.Remove(temporary)
+	if err := os.WriteFile(temporary, data, 0o644); err != nil {
+		return err
+	}
+	return os.Rename(temporary, name)
+}
+
+func sources() []string {
+	names, _ := fs.Glob(files, "java/*.java") // the pattern is valid
+	return names
+}
+
+// version returns a name that changes with the source.
+func version() string {
+	h := sha256.New()
+	h.Write([]byte(manifest))
+	for _, name := range sources() {
+		text, _ := files.ReadFile(name) // it was listed
+		h.Write(text)
+	}
+	return fmt.Sprintf("%.8x", h.Sum(nil))
+}
+
+// Compile compiles the agent with the javac next to a java command, in JAVA_HOME or in PATH.
+func Compile(ctx context.Context, java string) ([]byte, error) {
+	javac, err := compiler(java)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("", "kscope-agent-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	if err := errors.Join(os.CopyFS(dir, files), os.Mkdir(filepath.Join(dir, "classes"), 0o700)); err != nil {
+		return nil, err
+	}
+	// JDK 8 lacks --release.
+	args := []string{"-J-XX:TieredStopAtLevel=1", "-source", "8", "-target", "8", "-nowarn", "-proc:none", "-cp", "classes", "-d", "classes"}
+	cmd := exec.CommandContext(ctx, javac, append(args, sources()...)...)
+	cmd.Dir = dir
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { // they are meant for the user's program
+		return strings.HasPrefix(v, "JAVA_TOOL_OPTIONS=") || strings.HasPrefix(v, "_JAVA_OPTIONS=") || strings.HasPrefix(v, "JDK_JAVAC_OPTIONS=")
+	})
+	if text, err := cmd.CombinedOutput(); err != nil {
+		first, _, _ := strings.Cut(string(text), "\n")
+		return nil, fmt.Errorf("%s: %w: %s", javac, err, first)
+	}
+	return pack(filepath.Join(dir, "classes"))
+}
+
+func compiler(java string) (string, error) {
+	var places []string
+	if java != "" {
+		places = append(places, filepath.Join(filepath.Dir(java), "javac"))
+	}
+	if home := os.Getenv("JAVA_HOME"); home != "" {
+		places = append(places, filepath.Join(home, "bin", "javac"))
+	}
+	for _, place := range append(places, "javac") {
+		if path, err := exec.LookPath(place); err == nil {
+			return filepath.Abs(path)
+		}
+	}
+	return "", ErrNoCompiler
+}
+
+// pack returns a jar with the classes in a folder. It has no times, so that releases are reproducible.
+func pack(dir string) ([]byte, error) {
+	classes, err := os.ReadDir(filepath.Join(dir, "kscope"))
+	if err != nil {
+		return nil, err
+	}
+	var jar bytes.Buffer
+	w := zip.NewWriter(&jar)
+	add := func(name string, data []byte) error {
+		to, err := w.Create(name)
+		if err == nil {
+			_, err = to.Write(data)
+		}
+		return err
+	}
+	err = add("META-INF/MANIFEST.MF", []byte(manifest))
+	for _, class := range classes {
+		data, failed := os.ReadFile(filepath.Join(dir, "kscope", class.Name()))
+		err = errors.Join(err, failed, add("kscope/"+class.Name(), data))
+	}
+	err = errors.Join(err, w.Close())
+	return jar.Bytes(), err
+}
+
+// Check returns an error if a java command belongs to a runtime that does not start with an agent,
+// such as one that jlink has reduced.
+func Check(java string) error {
+	release, err := os.ReadFile(filepath.Join(filepath.Dir(java), "..", "release"))
+	if err == nil && bytes.Contains(release, []byte("MODULES=")) && !bytes.Contains(release, []byte("java.instrument")) {
+		return fmt.Errorf("%s lacks the module java.instrument", java)
+	}
+	return nil
+}
+
+// Option returns the option for JAVA_TOOL_OPTIONS that starts the agent.
+func Option(jar, argument string) (string, error) {
+	option := "-javaagent:" + jar + "=" + argument
+	if strings.Contains(jar, "=") || strings.Contains(option, `"`) {
+		return "", fmt.Errorf("Java does not accept the characters of the path %s", jar)
+	}
+	if strings.ContainsAny(option, " \t\n'") {
+		option = `"` + option + `"`
+	}
+	return option, nil
+}

@@ -1,0 +1,7 @@
+// Package hooks makes Python's module ssl and Node's module tls write the secrets of their
+// connections to a file.
+//
+// Both hooks are loaded through variables of the environment, so that they also reach the children of
+// a program. They print nothing, keep what the variables contained, and have no effect if the
+// file cannot be written.
+package hooks

@@ -1,0 +1,18 @@
+// Package relay leads the TCP connections of child processes through this one, on Linux and without
+// privileges.
+//
+// A seccomp filter reports each call of connect. The relay borrows the socket of the caller, connects
+// to the real address itself, and connects the borrowed socket to a port of the loopback interface.
+// Names, addresses in messages, TLS and listening sockets stay as they are. Calls of getpeername and
+// getsockname are reported too, and return the addresses of the real connection.
+//
+// # Design
+//
+// A connection must stay pending until the real server has responded, or else programs would see a
+// refused connection as one that was accepted and then reset, and a silent server as a slow one. A
+// listener cannot delay its handshake, so the port has a listener that drops all packets. When the server
+// accepts, the relay connects from that port to the waiting socket, which TCP treats as a
+// simultaneous open. When the server refuses, the relay closes the listener, and the system refuses too.
+//
+// The filter is no security boundary. If anything fails, the call continues as without it.
+package relay
