@@ -1,0 +1,126 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"os"
+	"os/signal"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"golang.org/x/sys/unix"
+)
+
+// apiVersions is a request in version 0 from the client "child".
+const apiVersions = "\x00\x00\x00\x0f\x00\x12\x00\x00\x00\x00\x00\x01\x00\x05child"
+
+// TestRunChild is the program that the tests of kscope run start. It prints a line for each
+// line of its input, which has a verb and an argument.
+func TestRunChild(t *testing.T) {
+	if os.Getenv("KSCOPE_TEST_CHILD") == "" {
+		return
+	}
+	c := &child{signals: make(chan os.Signal, 10)}
+	signal.Notify(c.signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1)
+	verbs := map[string]func(string) any{"dial": c.dial, "tls": c.dialTLS, "blocking": c.blocking, "begin": c.begin, "result": c.result,
+		"call": c.call, "send": c.send, "read": c.read,
+		"signal": func(string) any { return <-c.signals },
+		"pid":    func(string) any { return os.Getpid() },
+	}
+	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
+		verb, argument, _ := strings.Cut(in.Text(), " ")
+		result := verbs[verb](argument)
+		if err, ok := result.(error); ok {
+			if errno, ok := errors.AsType[syscall.Errno](err); ok {
+				result = errno
+			}
+		}
+		fmt.Println(result)
+	}
+}
+
+type child struct {
+	signals chan os.Signal
+	conn    net.Conn
+	pending int
+}
+
+func (c *child) dial(addr string) any {
+	conn, err := net.Dial("tcp", addr)
+	if c.conn = conn; err != nil {
+		return err
+	}
+	return fmt.Sprint(conn.LocalAddr(), " ", conn.RemoteAddr())
+}
+
+func (c *child) dialTLS(version string) any {
+	n, _ := strconv.Atoi(version)
+	conn := tls.Client(c.conn, &tls.Config{InsecureSkipVerify: true, MaxVersion: uint16(n)})
+	c.conn = conn
+	return conn.Handshake()
+}
+
+func (c *child) connect(addr string, flags int) (err error) {
+	a := netip.MustParseAddrPort(addr)
+	if c.pending, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|flags, 0); err != nil {
+		return err
+	}
+	return unix.Connect(c.pending, &unix.SockaddrInet4{Addr: a.Addr().As4(), Port: int(a.Port())})
+}
+
+func (c *child) blocking(addr string) any { return c.connect(addr, 0) }
+
+// begin begins to connect, and reports whether the connection is still pending.
+func (c *child) begin(addr string) any {
+	if err := c.connect(addr, unix.SOCK_NONBLOCK); err != unix.EINPROGRESS {
+		return err
+	}
+	n, _ := unix.Poll([]unix.PollFd{{Fd: int32(c.pending), Events: unix.POLLOUT}}, 0)
+	return n <= 0
+}
+
+// result waits for the connection of begin.
+func (c *child) result(string) any {
+	for n := 0; n <= 0; {
+		n, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.pending), Events: unix.POLLOUT}}, -1)
+	}
+	if errno, _ := unix.GetsockoptInt(c.pending, unix.SOL_SOCKET, unix.SO_ERROR); errno != 0 {
+		return syscall.Errno(errno)
+	}
+	return nil
+}
+
+// call sends a number of requests, and reads their responses.
+func (c *child) call(count string) any {
+	n, _ := strconv.Atoi(count)
+	go c.conn.Write(bytes.Repeat([]byte(apiVersions), n))
+	_, err := io.CopyN(io.Discard, c.conn, int64(n*len(noVersions)))
+	return err
+}
+
+// send sends a number of megabytes, and closes that direction.
+func (c *child) send(count string) any {
+	n, _ := strconv.Atoi(count)
+	for b := bytes.Repeat([]byte("x"), 1<<20); n > 0; n-- {
+		if _, err := c.conn.Write(b); err != nil {
+			return err
+		}
+	}
+	return c.conn.(*net.TCPConn).CloseWrite()
+}
+
+func (c *child) read(string) any {
+	b, err := io.ReadAll(c.conn)
+	if err != nil {
+		return err
+	}
+	return string(b)
+}
