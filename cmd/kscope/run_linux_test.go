@@ -174,6 +174,19 @@ func TestRunDecryptsGo(t *testing.T) {
 	o.end(`^note: 20 exchanges on 10 connections$`)
 }
 
+func TestRunKeyLog(t *testing.T) {
+	t.Parallel()
+	config := &tls.Config{Certificates: []tls.Certificate{certs.Issue(t, tls.Certificate{}, certs.Server("localhost"))}}
+	addr := serveEach(t, func(c net.Conn) { respondToAll(tls.Server(c, config)) })
+	for _, c := range [][2]string{{"other", `^note: 1 connection with TLS could not be decrypted`}, {"keys", `^note: 2 exchanges on 1 connection$`}} {
+		o := observe(t, "--disable", "breakpoints", "--keylog", filepath.Join(filepath.Dir(t.TempDir()), c[0]))
+		o.ask("dial %s", addr)
+		o.expect("<nil>", "tls %d", tls.VersionTLS13)
+		o.expect("<nil>", "call 2")
+		o.end(c[1])
+	}
+}
+
 // TestRunKeepsConnections checks that connections have the addresses, errors and ends that they have without kscope.
 func TestRunKeepsConnections(t *testing.T) {
 	t.Parallel()

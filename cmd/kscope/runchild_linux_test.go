@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -63,7 +64,12 @@ func (c *child) dial(addr string) any {
 
 func (c *child) dialTLS(version string) any {
 	n, _ := strconv.Atoi(version)
-	conn := tls.Client(c.conn, &tls.Config{InsecureSkipVerify: true, MaxVersion: uint16(n)})
+	config := &tls.Config{InsecureSkipVerify: true, MaxVersion: uint16(n)}
+	if file, err := os.OpenFile(filepath.Join(os.TempDir(), "..", "keys"), os.O_WRONLY|os.O_APPEND, 0); err == nil { // see TestRunKeyLog
+		defer file.Close()
+		config.KeyLogWriter = file
+	}
+	conn := tls.Client(c.conn, config)
 	c.conn = conn
 	return conn.Handshake()
 }

@@ -25,6 +25,7 @@ var ErrReported = errors.New("the command has failed")
 // ExitCode ends a command with the exit code of another program.
 type ExitCode int
 
+// Error implements error.
 func (c ExitCode) Error() string { return "exit code " + strconv.Itoa(int(c)) }
 
 // Finish prints the error of a command and returns the exit code.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -168,7 +169,7 @@ func (a *app) runPipeline(s *program.Source, f *runFlags) (*pipeline, error) {
 	if err := a.compareWithRelease(); err != nil {
 		return nil, err
 	}
-	p, err := a.newPipeline(f.filter, f.keyLog)
+	p, err := a.newPipeline(f.filter, "")
 	if err != nil {
 		return nil, err
 	}
@@ -178,24 +179,38 @@ func (a *app) runPipeline(s *program.Source, f *runFlags) (*pipeline, error) {
 	case f.list != "" && tables:
 		return nil, errors.New("--list and -o parquet exclude each other")
 	case f.list != "":
-		err = p.listToFile(f.list, f.listOptions(0), f.record.file)
+		err = p.listToFile(f.list, f.listOptions(0), f.record.file, f.keyLog)
 	case f.lists() && (f.record.file == "" || f.changed("output")):
 		p.list(f.listOptions(a.Out.Width()))
 	}
 	if err != nil {
 		return nil, err
 	}
-	if _, err := os.Stat(f.keyLog); f.keyLog != "" && err != nil { // the program has not run yet
-		if err := os.WriteFile(f.keyLog, nil, 0o600); err != nil {
-			return nil, fmt.Errorf("--keylog: %w", err)
-		}
+	if f.keyLog != "" {
+		err = p.awaitKeyLog(f.keyLog)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return p, f.apply(p)
 }
 
-// listToFile adds the list in a file, which must be no input and not the recording.
-func (p *pipeline) listToFile(name string, o list.Options, recording string) error {
-	if p.reads(name, []string{recording}) || name == recording {
+// awaitKeyLog follows a file with TLS secrets that the program is going to write.
+func (p *pipeline) awaitKeyLog(name string) error {
+	file, err := os.OpenFile(name, os.O_RDONLY|os.O_CREATE, 0o600)
+	if err == nil {
+		p.after = append(p.after, func() { file.Close() })
+		err = p.options.Keys.Follow(file)
+	}
+	if err != nil {
+		return fmt.Errorf("--keylog: %w", err)
+	}
+	return nil
+}
+
+// listToFile adds the list in a file, which must be no input and none of others.
+func (p *pipeline) listToFile(name string, o list.Options, others ...string) error {
+	if p.reads(name, others) || slices.Contains(others, name) {
 		return fmt.Errorf("--list %s: the file has another use here; choose another name", name)
 	}
 	p.plan(list.New(io.Discard, p.options.Codec, o).Needs(), func() (traffic.Sink, error) {

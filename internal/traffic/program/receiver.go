@@ -24,6 +24,8 @@ const (
 	tokenLimit = time.Minute
 	// After the end of the program, agents are read until they are silent for this time, or for lastLimit.
 	silence, lastLimit = 50 * time.Millisecond, 2 * time.Second
+	// lastBytes is more than an agent can have queued by then.
+	lastBytes = 64 << 20
 )
 
 // receiver passes the events of other processes to a feed.
@@ -139,6 +141,7 @@ type fading struct {
 	conn   net.Conn
 	ending <-chan struct{}
 	waited time.Duration // since the end of the program
+	read   int           // since then
 	cut    bool          // the JVM is still running
 }
 
@@ -154,7 +157,9 @@ func (f *fading) Read(b []byte) (int, error) {
 		n, err := f.conn.Read(b)
 		if last {
 			f.waited += time.Since(began)
-			f.cut = os.IsTimeout(err) && time.Since(began) < 2*silence || f.waited > lastLimit
+			f.read += n
+			silent := os.IsTimeout(err) && time.Since(began) < 2*silence // on a busy machine, the deadline can precede the attempt
+			f.cut = silent || f.waited > lastLimit || f.read > lastBytes
 		}
 		if !os.IsTimeout(err) {
 			return n, err

@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic/program/tap"
 )
 
-// What is read ahead of the outputs, because the queue of an agent is small if its heap is.
+// These bytes are read ahead of the outputs, because the queue of an agent is small if its heap is.
 const chunkSize, maxChunks = 256 << 10, 128
 
 // stream turns the events of a process into segments.

@@ -9,8 +9,8 @@
 // # Design
 //
 // A connection must stay pending until the real server has responded, or else programs would see a
-// refused connection as one that was accepted and then reset, and a silent server as a slow one. A
-// listener cannot delay its handshake, so the port has a listener that drops all packets. When the server
+// refused connection as one that was accepted and then reset, and a silent server as a slow one. So
+// the call waits briefly for the server. If that is slower, the port gets a listener whose queue is full. When the server
 // accepts, the relay connects from that port to the waiting socket, which TCP treats as a
 // simultaneous open. When the server refuses, the relay closes the listener, and the system refuses too.
 //

@@ -17,8 +17,6 @@ const (
 	// hold is how long a call of connect waits for the server. The caller learns of a later refusal only
 	// when it repeats its first packet, usually after a second.
 	hold = 2 * time.Millisecond
-	// openLimit bounds the connection to the waiting socket, which takes no time unless a firewall drops it.
-	openLimit = 10 * time.Second
 	// handshakeTurns is the number of times that a client begins to send until its secrets exist, also
 	// after the two turns of a proxy.
 	handshakeTurns = 5
@@ -43,7 +41,7 @@ type link struct {
 }
 
 func (r *Relay) newLink(pid, borrowed int, from, to netip.AddrPort) (l *link, err error) {
-	l = &link{relay: r, pid: pid, borrowed: borrowed, real: names{peer: to}}
+	l = &link{relay: r, pid: pid, borrowed: borrowed, real: names{peer: to}, over: func() {}}
 	if l.port, err = newSocket(netip.AddrPortFrom(loopback(to.Addr()), 0)); err != nil {
 		return nil, err
 	}
@@ -54,62 +52,76 @@ func (r *Relay) newLink(pid, borrowed int, from, to netip.AddrPort) (l *link, er
 	return l, nil
 }
 
-// run opens and relays the connection. It calls finish with the result of connect, and sent when
-// all bytes of the program are forwarded.
-func (l *link) run(finish func(error), sent func()) {
-	defer l.port.close()
-	defer l.upstream.close()
-	release := func(result error) {
-		unix.Close(l.borrowed) // or else the program could not close the connection
-		finish(result)
-	}
+// run opens and relays the connection. It calls finish with the result of connect.
+func (l *link) run(finish func(error)) {
+	defer l.close()
 	err := l.upstream.connect(l.real.peer)
 	l.real.local = localAddress(l.upstream.fd)
 	l.tap = l.relay.Tap.Connect(l.real.local, l.real.peer)
-	defer l.tap.Send(tap.Forget, tap.Client)
-	if err != nil {
-		release(err)
-		return
-	}
-	port := localAddress(l.port.fd)
-	if _, done := poll(l.upstream.fd, hold); done {
-		if err = l.awaitServer(); err == unix.ECONNREFUSED {
-			err = redirect(l.borrowed, port) // nothing listens there yet
-		}
-		if err != nil {
-			release(err)
-			return
-		}
-		defer l.conns[tap.Server].Close()
-	}
-	if err := l.port.silence(); err != nil {
-		l.relay.Tap.Note("connections to %s are not observed (%v)", l.real.peer, err)
-		release(errContinue)
-		return
-	}
-	l.over = l.relay.Handshake(l.pid)
-	defer l.over()
 	var stat unix.Stat_t
 	_ = unix.Fstat(l.borrowed, &stat) // the descriptor is valid
-	result := redirect(l.borrowed, port)
+	begun := false
+	if err == nil {
+		begun, err = l.begin()
+	}
 	program := localAddress(l.borrowed)
-	if result != errContinue && result != unix.EINPROGRESS {
-		release(result)
+	sent := func() {}
+	if begun {
+		l.relay.names.Store(stat.Ino, &l.real)
+		defer l.relay.names.CompareAndDelete(stat.Ino, &l.real)
+	}
+	if begun && l.conns[tap.Server] != nil { // the program can send and end at once
+		sent = l.relay.addSender()
+	}
+	if !begun { // the program can end at once, too
+		l.tap.Send(tap.Forget, tap.Client)
+	}
+	unix.Close(l.borrowed) // or else the program could not close the connection
+	switch finish(err); {
+	case !begun:
 		return
+	case l.conns[tap.Server] != nil:
+		l.conns[tap.Client], err = l.port.accept(program)
+	case l.awaitServer() != nil:
+		return
+	default:
+		sent = l.relay.addSender()
+		l.conns[tap.Client], err = dialLocal(localAddress(l.port.fd), program)
 	}
-	l.relay.names.Store(stat.Ino, &l.real)
-	defer l.relay.names.CompareAndDelete(stat.Ino, &l.real)
-	release(result)
-	if l.conns[tap.Server] == nil {
-		sent() // the end of kscope must not wait for a silent server
-		if l.awaitServer() != nil {
-			return
+	l.port.close()
+	l.forward(err, sent)
+}
+
+// begin lets the socket of the program begin to connect to the relay. The error is the result of its call.
+func (l *link) begin() (begun bool, result error) {
+	port := localAddress(l.port.fd)
+	_, responded := poll(l.upstream.fd, hold)
+	if responded {
+		if err := l.awaitServer(); err == unix.ECONNREFUSED {
+			return false, redirect(l.borrowed, port) // nothing listens there
+		} else if err != nil {
+			return false, err
 		}
-		defer l.conns[tap.Server].Close()
-		l.relay.countSender(1)
-		sent = func() { l.relay.countSender(-1) }
 	}
-	l.forward(port, program, sent)
+	if err := l.port.listen(!responded); err != nil {
+		l.relay.Tap.Note("connections to %s are not observed (%v)", l.real.peer, err)
+		return false, errContinue
+	}
+	l.over = l.relay.Handshake(l.pid)
+	result = redirect(l.borrowed, port)
+	return result == errContinue || result == unix.EINPROGRESS, result
+}
+
+func (l *link) close() {
+	l.over()
+	l.port.close()
+	l.upstream.close()
+	for _, c := range l.conns {
+		if c != nil {
+			c.Close()
+		}
+	}
+	l.tap.Send(tap.Forget, tap.Client)
 }
 
 func (l *link) awaitServer() (err error) {
@@ -122,39 +134,23 @@ func (l *link) awaitServer() (err error) {
 	return err
 }
 
-// forward completes the connection of the program, and copies bytes until both sides have ended it.
-func (l *link) forward(port, program netip.AddrPort, sent func()) {
-	client, err := meet(port, program)
-	if l.port.close(); err != nil {
-		if err != unix.ECONNREFUSED { // the program has closed its socket
-			l.relay.Tap.Note("cannot relay a connection to %s (%v); use --disable relay", l.real.peer, err)
+// forward copies bytes until both sides have ended the connection, unless the program's side has failed.
+// It calls sent when all bytes of the program are forwarded.
+func (l *link) forward(failed error, sent func()) {
+	if failed != nil {
+		if failed != unix.ECONNREFUSED { // the program has closed its socket
+			l.relay.Tap.Note("cannot relay a connection to %s (%v); use --disable relay", l.real.peer, failed)
 		}
-		l.tap.Send(tap.Reset, tap.Client)
+		l.aborted(tap.Client)
 		sent()
 		return
 	}
-	defer client.Close()
-	l.conns[tap.Client] = client
 	var wg sync.WaitGroup
 	wg.Go(func() { l.copy(tap.Server) })
 	l.copy(tap.Client)
 	sent()
 	l.over()
 	wg.Wait()
-}
-
-// meet connects to a socket that is itself connecting to the address from.
-func meet(from, to netip.AddrPort) (*net.TCPConn, error) {
-	s, err := newSocket(from)
-	if err != nil {
-		return nil, err
-	}
-	defer s.close()
-	if err := s.connect(to); err != nil {
-		return nil, err
-	}
-	_ = s.file.SetDeadline(time.Now().Add(openLimit)) // sockets support it
-	return s.await()
 }
 
 // copy forwards the bytes of a side. They are observed first, so that no response precedes its request.

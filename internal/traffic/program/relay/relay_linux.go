@@ -64,6 +64,12 @@ func (r *Relay) Drained() <-chan struct{} {
 	return r.drained
 }
 
+// addSender delays Drained until sent is called.
+func (r *Relay) addSender() (sent func()) {
+	r.countSender(1)
+	return func() { r.countSender(-1) }
+}
+
 func (r *Relay) countSender(n int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -108,10 +114,7 @@ func (r *Relay) connect(c *call) {
 		r.filter.finish(c, errContinue)
 		return
 	}
-	r.countSender(1)
-	sent := sync.OnceFunc(func() { r.countSender(-1) })
-	defer sent()
-	l.run(func(result error) { r.filter.finish(c, result) }, sent)
+	l.run(func(result error) { r.filter.finish(c, result) })
 }
 
 // begin returns the link for a call, or nil if the call is left alone.

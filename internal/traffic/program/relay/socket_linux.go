@@ -165,16 +165,61 @@ func (s *socket) await() (*net.TCPConn, error) {
 
 func wasOpen(errno unix.Errno) bool { return errno == unix.ECONNRESET || errno == unix.EPIPE }
 
-// silence makes the socket a listener that drops all packets, so that connections to it stay pending.
-func (s *socket) silence() error {
-	drop := unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K}}
-	if err := unix.SetsockoptSockFprog(s.fd, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &drop); err != nil {
+// listen makes the socket a listener. If it is full, connections to it stay pending.
+func (s *socket) listen(full bool) error {
+	const backlog = 1 // Linux queues one more
+	if err := s.share(); err != nil { // queued connections inherit it
 		return os.NewSyscallError("setsockopt", err)
 	}
-	if err := s.share(); err != nil {
-		return os.NewSyscallError("setsockopt", err)
+	if err := unix.Listen(s.fd, backlog); err != nil || !full {
+		return os.NewSyscallError("listen", err)
 	}
-	return os.NewSyscallError("listen", unix.Listen(s.fd, 1))
+	at := localAddress(s.fd)
+	for range backlog + 1 {
+		c, err := dialLocal(netip.AddrPortFrom(at.Addr(), 0), at)
+		if err != nil {
+			return err
+		}
+		c.Close() // it stays in the queue
+	}
+	return nil
+}
+
+// accept returns the connection from an address. Other processes can connect too.
+func (s *socket) accept(from netip.AddrPort) (*net.TCPConn, error) {
+	l, err := net.FileListener(s.file)
+	if err != nil {
+		return nil, err
+	}
+	defer l.Close()
+	_ = l.(*net.TCPListener).SetDeadline(time.Now().Add(localLimit)) // it is open
+	for {
+		c, err := l.(*net.TCPListener).AcceptTCP()
+		if err != nil {
+			return nil, err
+		}
+		if a := c.RemoteAddr().(*net.TCPAddr).AddrPort(); a.Port() == from.Port() && a.Addr().Unmap() == from.Addr().Unmap() {
+			return c, nil
+		}
+		c.Close()
+	}
+}
+
+// localLimit bounds connections within this machine, which take no time unless a firewall drops them.
+const localLimit = 10 * time.Second
+
+// dialLocal connects to a socket of this machine.
+func dialLocal(from, to netip.AddrPort) (*net.TCPConn, error) {
+	s, err := newSocket(from)
+	if err != nil {
+		return nil, err
+	}
+	defer s.close()
+	if err := s.connect(to); err != nil {
+		return nil, err
+	}
+	_ = s.file.SetDeadline(time.Now().Add(localLimit)) // sockets support it
+	return s.await()
 }
 
 // redirect begins to connect a borrowed socket, without waiting. It returns the result for the caller.
