@@ -167,7 +167,7 @@ func wasOpen(errno unix.Errno) bool { return errno == unix.ECONNRESET || errno =
 
 // listen makes the socket a listener. If it is full, connections to it stay pending.
 func (s *socket) listen(full bool) error {
-	const backlog = 1 // Linux queues one more
+	const backlog = 1                 // Linux queues one more
 	if err := s.share(); err != nil { // queued connections inherit it
 		return os.NewSyscallError("setsockopt", err)
 	}
