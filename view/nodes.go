@@ -23,7 +23,8 @@ import (
 //	name, type   as in trees
 //	value        as in Kafka's JSON: bytes as base64, UUIDs as 22 characters;
 //	             of arrays, the number of elements; of bytes with contents, their
-//	             size; of tagged fields, the tag; structs have none
+//	             size, except for the keys and values of records, whose fields have
+//	             plain JSON; of tagged fields, the tag; structs have none
 //	raw          base64 of a string that is not valid UTF-8
 //	text         the text of bytes that contain text
 //	word         the name of the value, such as FENCED_LEADER_EPOCH, or the text of
@@ -169,6 +170,11 @@ func (n *nodePrinter) scalar(it *item) (note []byte) {
 			n.hidden(len(b))
 			break
 		}
+		if it.info.JSON != nil {
+			p.raw(`,"value":`)
+			p.buf = it.info.JSON(p.buf, b)
+			break
+		}
 		n.base64(`,"value":"`, b)
 		if it.info.Show != nil {
 			key := `,"word":`
@@ -205,8 +211,8 @@ func (n *nodePrinter) bytes(it *item) (note []byte) {
 	p, v := n.pen, &n.values
 	b, _ := v.t.Bytes(it.ref)
 	note = v.lengthNote(it, len(b), false)
-	switch {
-	case it.children:
+	switch _, refined := v.t.Summary(it.ref); {
+	case it.children && !refined:
 		n.number(int64(len(b)))
 	case v.t.IsHidden(it.ref):
 		n.hidden(len(b))

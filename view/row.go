@@ -95,6 +95,9 @@ func (s *shortPrinter) field(it *item, name string) {
 	s.row.add(name+"=", nameStyle(s.values.t.Layer(it.ref), false), s.value(it))
 }
 
+// maxSummary is the number of bytes after which a decoded key or value is cut.
+const maxSummary = 1000
+
 // value returns the value of a field, and its name if it has one.
 func (s *shortPrinter) value(it *item) string {
 	if it.op.Kind.IsArray() && !s.values.t.IsNull(it.ref) {
@@ -102,6 +105,12 @@ func (s *shortPrinter) value(it *item) string {
 	}
 	if s.isEmptyTag(it) {
 		return `""`
+	}
+	if text, ok := s.values.t.Summary(it.ref); ok {
+		if s.values.full || len(text) <= maxSummary {
+			return text
+		}
+		return string(appendMore([]byte(strings.ToValidUTF8(text[:maxSummary], "")+" "), len(text)-maxSummary))
 	}
 	value, _ := s.values.append(nil, it)
 	text := string(value)

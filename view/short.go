@@ -345,7 +345,7 @@ func isRecord(it *item) bool {
 // isInline reports whether an item is written as NAME=VALUE: it has no contents, or
 // is an array whose elements have none.
 func (s *shortPrinter) isInline(it *item) bool {
-	if !it.children || it.op.Run || s.isEmptyTag(it) {
+	if _, refined := s.values.t.Summary(it.ref); refined || !it.children || it.op.Run || s.isEmptyTag(it) {
 		return true
 	}
 	if !it.op.Kind.IsArray() {

@@ -2,6 +2,7 @@ package view
 
 import (
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/prose"
@@ -17,10 +18,12 @@ type values struct {
 	full   bool
 	sample bool // descriptions of lengths mention sample elements
 	tail   tail
+	// assigned has the offsets of produced records, by the nodes of their fields.
+	assigned map[int]int64
 }
 
 func newValues(d *Doc, full bool) values {
-	return values{t: d.Tape, names: d.Names, full: full, sample: d.Sample}
+	return values{t: d.Tape, names: d.Names, full: full, sample: d.Sample, assigned: assigned(d)}
 }
 
 // append appends the value of an item and returns a note on its encoding. Both
@@ -37,7 +40,7 @@ func (v *values) append(dst []byte, it *item) (value, note []byte) {
 		if v.t.IsNull(it.ref) {
 			return append(dst, "null"...), nil
 		}
-		return append(dst, "struct"...), nil
+		return v.structure(dst, it), nil
 	case it.opens != 0:
 		b, _ := v.t.Bytes(it.ref)
 		return prose.AppendCount(dst, len(b), "byte"), v.unpackedNote(it)
@@ -57,6 +60,27 @@ func (v *values) append(dst []byte, it *item) (value, note []byte) {
 		return v.number(dst, it)
 	}
 	return dst, nil
+}
+
+// structure appends the value of a struct. In the values of records, structs also represent
+// lists, and types with a text such as times.
+func (v *values) structure(dst []byte, it *item) []byte {
+	if it.info.Show != nil {
+		b, _ := v.t.Bytes(it.ref)
+		if text := it.info.Show(b); text != "" {
+			return appendCut(dst, text, v.full)
+		}
+	}
+	if typ := it.info.Type; it.info.Field != nil || !strings.HasPrefix(typ, "[]") && !strings.HasPrefix(typ, "map[") {
+		return append(dst, "struct"...)
+	}
+	n := 0
+	for r := range v.t.Children(it.ref) {
+		if v.t.Info(r).Element {
+			n++
+		}
+	}
+	return prose.AppendCount(dst, n, "element")
 }
 
 // raw appends the value of a leaf without a length: its text if its layout can

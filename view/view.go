@@ -22,6 +22,9 @@ type Doc struct {
 	First int
 	// Marks are short remarks on fields, by their paths without indexes.
 	Marks map[string]string
+	// Response is the response to the request on the tape, from which produced records have
+	// their offsets. It is an empty tape if there was none, and nil for a request alone.
+	Response *tape.Tape
 }
 
 // Names returns the names of values: of errors, APIs, topics, points in time.

@@ -1,6 +1,7 @@
 package value
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"sync"
@@ -73,6 +74,25 @@ func AppendHeaders(dst []Header, headers record.Headers) []Header {
 		dst = append(dst, Header{string(name), value})
 	}
 	return dst
+}
+
+// AppendSchemaHeaders is like AppendHeaders for those that can name a schema, which is faster.
+func AppendSchemaHeaders(dst []Header, headers record.Headers) []Header {
+	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
+		if bytes.HasSuffix(name, []byte("_schema_id")) || bytes.HasPrefix(name, []byte("apicurio.")) {
+			dst = append(dst, Header{string(name), value})
+		}
+	}
+	return dst
+}
+
+// MayHaveSchema reports in constant time whether a key or value may have a schema or its id.
+func (d *Decoder) MayHaveSchema(isKey bool, topic string, data []byte, schemaHeaders []Header) bool {
+	files := d.Values
+	if isKey {
+		files = d.Keys
+	}
+	return data != nil && (len(schemaHeaders) > 0 || len(files) > 0 && cmp.Or(files[topic], files[""]) != nil || format.Prefix(data).Start > 0)
 }
 
 // Result is a decoded key, value or header. It does not refer to the bytes.

@@ -150,8 +150,8 @@ func (e *envelope) choose(s *Schema, data []byte) (c selection) {
 		}
 		return c
 	case e.size > 0:
-		if name, c.size = readName(data); c.size > 0 {
-			c.op = nameOp
+		if found, n := readName(data); n > 0 && (s == nil || s.proto.Named(found) != nil || data[0]&1 != 0) {
+			name, c.size, c.op = found, n, nameOp
 		} else if path, c.size = readIndexes(data); c.size > 0 {
 			c.op = indexesOp
 		}

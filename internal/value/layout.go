@@ -58,7 +58,7 @@ func newParts() *layout.Layout {
 		compressedOp:  {"compressed", "the data, compressed with zlib", walk.Scalar{Type: "bytes"}},
 		dataOp:        {"data", "bytes that need their schema to be decoded", walk.Scalar{Type: "bytes"}},
 		textOp:        {"text", "text in UTF-8", walk.String()},
-		jsonOp:        {"json", "", walk.Scalar{Type: "json", JSON: appendCompact, Show: func(b []byte) string { return string(appendCompact(nil, b)) }}},
+		jsonOp:        {"json", "", walk.Scalar{Type: "json", JSON: appendCompact, Show: func(b []byte) string { return Printable(string(appendCompact(nil, b))) }}},
 	} {
 		if op < magicOp {
 			continue

@@ -5,10 +5,13 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/tape"
 )
@@ -61,7 +64,7 @@ func (d *Decoder) Refine(t *tape.Tape, topics Topics) (_ *tape.Tape, notes []str
 		}
 		data := b.Upcoming()
 		p.read(b)
-		return r.Summary(data[p.size:])
+		return r.Summary(data)
 	})
 	return refined, notes
 }
@@ -71,13 +74,19 @@ var (
 	errCrowded = fmt.Errorf("further values stay bytes, because a message has more than %s or %d errors in its values", prose.Count(maxNodes, "field"), maxErrors)
 )
 
-// Read indexes a key or value alone.
+// Read indexes a key or value alone. If its topic is unknown, a single file applies to it.
 func (d *Decoder) Read(t *tape.Tape, isKey bool, topic string, data []byte) Result {
 	part := "value"
 	if isKey {
 		part = "key"
 	}
-	in := d.input(part, topic, append([]byte{}, data...), nil)
+	if data == nil {
+		data = []byte{}
+	}
+	in := d.input(part, topic, data, nil)
+	if files := map[bool]Files{true: d.Keys, false: d.Values}[isKey]; topic == "" && len(files) == 1 {
+		in.file = slices.Collect(maps.Values(files))[0]
+	}
 	in.anyTopic = false // the user has chosen the schema for these bytes
 	p, r := d.decode(in)
 	t.Read(data, nil, func(b tape.Builder) {
@@ -93,29 +102,34 @@ func (d *Decoder) Read(t *tape.Tape, isKey bool, topic string, data []byte) Resu
 }
 
 // Describe returns the format, the type and the id of the schema, such as "Avro shop.Order,
-// schema 7".
+// schema id 7".
 func (r *Result) Describe() string {
 	text := strings.TrimSpace(string(r.Format) + " " + r.Type)
 	switch {
 	case r.ID.Kind == NoID:
 		return text
 	case r.Format == Binary:
-		return "schema " + r.ID.String()
+		return "schema id " + r.ID.String()
 	}
-	return text + ", schema " + r.ID.String()
+	return text + ", schema id " + r.ID.String()
 }
 
 // Summary returns the value on one line: its JSON or, after what is known about it, the fields
-// of Protobuf or the bytes in hex.
+// of Protobuf or the bytes after the prefix in hex.
 func (r *Result) Summary(data []byte) string {
 	switch {
 	case r.JSON != nil:
-		return string(r.JSON)
+		return Printable(string(r.JSON))
 	case r.Fields != nil:
-		return "(" + r.Describe() + ") " + string(r.Fields)
+		return "(" + r.Describe() + ") " + Printable(string(r.Fields))
+	case r.ID.Kind != NoID && format.Prefix(data).ID == r.ID.Number:
+		data = data[format.Prefix(data).Start:]
 	}
 	return strings.TrimSpace("(" + r.Describe() + ") " + hex.EncodeToString(data))
 }
+
+// Printable returns JSON in which characters that terminals do not print are escaped.
+func Printable(json string) string { return walk.Printable(json) }
 
 // readHeader indexes a header with the id of a schema.
 func (d *Decoder) readHeader(b tape.Builder, h Header) string {

@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/inspect/requestlog"
 	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/tape"
 )
@@ -31,6 +32,10 @@ type Flags struct {
 	frame   int
 	where   string
 	fields  string
+
+	Values    *value.Decoder // of the keys and values of records; may be nil
+	Exchanges bool           // a request that no response follows had none
+	misfit    bool           // a value that was shown does not fit its schema
 }
 
 // check returns an error for flags that cannot be combined, and for invalid values.
@@ -62,8 +67,12 @@ Responses do not contain their type: the most likely one is used, and a note say
 how sure that is. --as or --request removes the doubt. Keys and values of records
 are named by their format, with the id of their schema if they have one.
 --as accepts a message in a frame (FetchResponse@17) or its body alone
-(body:FetchResponse@17), records, batch, record, and primitive types such as
-compact_string.
+(body:FetchResponse@17), records, batch, record, key, value, and primitive types
+such as compact_string.
+
+Keys, values and headers of records are decoded as text, JSON, Avro or Protobuf,
+with the schemas of --registry, --value-schema and --key-schema. The JSON of a
+message keeps their bytes; that of --as value is the decoded value.
 
 If the input has several messages, such as a stream or several packets, decode
 lists them. A response is read with its request if that comes first. --frame
@@ -92,6 +101,7 @@ adds "json" to each of them. That is lossless and includes secrets.`
 
 func (a *app) decodeCommand() *cobra.Command {
 	var f Flags
+	var schemas *env.ValueFlags
 	cmd := &cobra.Command{
 		Use:   "decode [INPUT]",
 		Short: "decode a message, and explain errors in it",
@@ -102,6 +112,7 @@ func (a *app) decodeCommand() *cobra.Command {
   xxd message.bin | kscope decode
   kscope decode stream.bin --where 'api=Produce topic=orders errors'
   kscope decode stream.bin --fields correlationId,clientId,topics[*].name
+  kscope decode value.bin --as value --registry http://localhost:8081
   kscope decode --stream < lines.jsonl`,
 		Args: env.ArgCount(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -113,24 +124,29 @@ func (a *app) decodeCommand() *cobra.Command {
 				return err
 			}
 			if f.stream {
-				if err := env.StreamAlone(cmd, "as", "request", "input", "output", "path", "full", "topic", "reveal", "frame", "where", "fields"); err != nil {
+				if err := env.StreamAlone(cmd, "as", "request", "input", "output", "path", "full", "topic", "reveal", "frame", "where", "fields",
+					"registry", "value-schema", "key-schema", "command-config"); err != nil {
 					return err
 				}
 				coder := vector.New(c)
 				coder.JSON = f.JSON
 				return a.Stream(args, coder.Decode)
 			}
+			if f.Values, err = schemas.Decoder(); err != nil {
+				return err
+			}
 			return a.decode(c, append(args, "")[0], &f)
 		},
 	}
 	f.add(cmd)
+	schemas = a.AddValues(cmd)
 	a.CompleteAs(cmd)
 	return cmd
 }
 
 func (f *Flags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.as, "as", "", "`type` of the bytes: [frame:|payload:|body:]MESSAGE, records, batch, record, or a primitive type")
+	flags.StringVar(&f.as, "as", "", "`type` of the bytes: [frame:|payload:|body:]MESSAGE, records, batch, record, key, value, or a primitive type")
 	flags.StringVar(&f.request, "request", "", "`INPUT` with the request of the response to decode")
 	flags.StringVar(&f.input, "input", string(input.FormatAuto), "`format` of the input: "+strings.Join(inputFormats(), ", "))
 	flags.BoolVar(&f.JSON.OpaqueRecords, "opaque-records", false, "show records as base64 in JSON")

@@ -43,6 +43,9 @@ type Decoder struct {
 }
 
 func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
+	if f.isValue() {
+		return a.decodeValue(c, arg, f)
+	}
 	d, err := NewDecoder(a.Env, c, f)
 	if err != nil {
 		return err
@@ -66,6 +69,10 @@ func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
 	if err != nil {
 		return err
 	}
+	if d.isValue(pieces) {
+		a.Note("the bytes are no Kafka message; read as the value of a record")
+		return a.showValue(pieces[0], f)
+	}
 	all, err := d.messages(pieces)
 	if err != nil {
 		return err
@@ -73,7 +80,7 @@ func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
 	if err := d.show(all); err != nil {
 		return err
 	}
-	if d.damaged {
+	if d.damaged || f.misfit {
 		return env.ErrDamage
 	}
 	return nil

@@ -8,17 +8,19 @@ import (
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 )
 
-// ExchangeText returns both messages of an exchange in an output format. x may be nil.
-func ExchangeText(e *env.Env, c *message.Codec, x *exchange.Exchange, number int, format string, reveal bool) string {
+// ExchangeText returns both messages of an exchange in an output format. The decoder of values
+// and x may be nil.
+func ExchangeText(e *env.Env, c *message.Codec, values *value.Decoder, x *exchange.Exchange, number int, format string, reveal bool) string {
 	a := &app{e}
 	if x == nil {
 		return "There are no messages for this line."
 	}
 	return a.Render(func(e *env.Env) error {
-		d, err := NewDecoder(e, c, &Flags{Reveal: reveal, View: env.ViewFlags{Output: format}})
+		d, err := NewDecoder(e, c, &Flags{Values: values, Reveal: reveal, View: env.ViewFlags{Output: format}})
 		if err != nil {
 			return err
 		}
@@ -34,7 +36,7 @@ func (d *Decoder) ShowExchange(x *capture.Exchange) error {
 	if _, known := x.Head(); !known && !d.flags.Reveal { // a token, or bytes whose type would be a guess
 		x = &capture.Exchange{Exchange: *x.Redact(d.codec)}
 	}
-	d.traffic = true
+	d.traffic, d.flags.Exchanges = true, true
 	var all []*explain.Reading
 	read := func(m *exchange.Message, request *message.RequestHead) error {
 		if m.Frame == nil {

@@ -36,8 +36,8 @@ func WriteReadings(e *env.Env, all iter.Seq[*explain.Reading], names *message.Na
 func (a *app) writeEach(w io.Writer, all iter.Seq[*explain.Reading], names *message.Names, f *Flags) error {
 	var missing error
 	shown := 0
-	for r := range all {
-		doc := &view.Doc{Tape: r.Tape, Names: names}
+	for r, response := range withResponses(all) {
+		doc := f.docOf(r, response, names)
 		if err := view.CheckPath(doc, f.View.Path); err != nil {
 			missing = err
 			continue
@@ -56,6 +56,30 @@ func (a *app) writeEach(w io.Writer, all iter.Seq[*explain.Reading], names *mess
 		return nil
 	}
 	return missing
+}
+
+// withResponses iterates over readings, each with its response if that follows it, or nil.
+func withResponses(all iter.Seq[*explain.Reading]) iter.Seq2[*explain.Reading, *explain.Reading] {
+	return func(yield func(r, response *explain.Reading) bool) {
+		var request *explain.Reading
+		for r := range all {
+			response := r
+			if request == nil || r.Request != nil || r.Spec == nil || r.Spec.APIKey != request.Spec.APIKey || r.Header.CorrelationID != request.Header.CorrelationID {
+				response = nil
+			}
+			if request != nil && !yield(request, response) {
+				return
+			}
+			if request = r; r.Request == nil || r.Spec == nil {
+				if request = nil; !yield(r, nil) {
+					return
+				}
+			}
+		}
+		if request != nil {
+			yield(request, nil)
+		}
+	}
 }
 
 // IsLines reports whether a format consists of lines for programs, without empty ones.

@@ -50,7 +50,7 @@ func (a *Env) CompleteAs(cmd *cobra.Command) {
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return explain.New(c).Complete(toComplete), cobra.ShellCompDirectiveNoFileComp
+		return append(explain.New(c).Complete(toComplete), near.Beginning(toComplete, []string{"key", "value"})...), cobra.ShellCompDirectiveNoFileComp
 	}))
 }
 

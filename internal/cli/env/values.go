@@ -73,11 +73,11 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	var settings javaconf.Registry
 	if file := f.cmd.Flags().Lookup("command-config").Value.String(); file != "" {
 		p, err := javaconf.Load(file)
-		if err == nil {
-			settings, err = p.Registry()
-		}
 		if err != nil {
 			return nil, fmt.Errorf("--command-config: %w", err)
+		}
+		if settings, err = p.Registry(); err != nil {
+			return f.unusable(fmt.Errorf("--command-config: %w", err))
 		}
 	}
 	flag := "--command-config: schema.registry.url"
@@ -92,7 +92,23 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	}
 	c, err := registry.NewClient(settings, os.Getenv(RegistryPasswordVariable))
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", flag, err)
+		return f.unusable(fmt.Errorf("%s: %w", flag, err))
 	}
 	return c, nil
+}
+
+// unusable returns the error if the user has named a registry. Otherwise the file may only be
+// meant for brokers, and the error becomes a note when a value needs a schema.
+func (f *ValueFlags) unusable(err error) (value.Source, error) {
+	if f.registry != "" {
+		return nil, err
+	}
+	return unusableRegistry(err.Error()), nil
+}
+
+type unusableRegistry string
+
+// Schema implements value.Source.
+func (u unusableRegistry) Schema(value.ID) (value.Definition, error) {
+	return value.Definition{}, &value.SourceError{Source: "the registry", Reason: string(u)}
 }

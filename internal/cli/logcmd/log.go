@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/inspect/listing"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/segment"
@@ -31,6 +32,7 @@ type logFlags struct {
 	value               string
 	topic               string
 	reveal              bool
+	schemas             *env.ValueFlags
 }
 
 func (a *app) logCommand() *cobra.Command {
@@ -44,6 +46,9 @@ producer snapshots; the lines of checkpoints and other text files. PATH is a
 file, a directory, or - for stdin. The type of a file is detected from its
 contents, so files may have been renamed, as in tiered storage. They may be
 compressed with gzip, zstd, lz4, bzip2 or xz.
+
+Keys and values in Avro and Protobuf are decoded with the schemas of --registry,
+--value-schema and --key-schema, or of the topic _schemas in the same log directory.
 
 Records of Kafka's internal topics are decoded, and the secrets in them are hidden
 unless --reveal is given. With -o parquet:DIR, batches and, with --deep, records
@@ -81,6 +86,7 @@ a few megabytes of memory.`,
 	flags.StringVar(&f.value, "value", string(listing.AutoValue), "`format` of keys and values: "+strings.Join(valueFormats(), ", "))
 	flags.StringVar(&f.topic, "topic", "", "`topic` of the records (default: from the directory name)")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
+	f.schemas = a.AddValues(cmd)
 	env.Complete(cmd, "value", valueFormats())
 	cmd.AddCommand(a.logVerifyCommand(), a.logDiffCommand(), a.logStateCommand())
 	return cmd
@@ -126,6 +132,7 @@ type logView struct {
 	codec  *message.Codec
 	nester *nested.Nester
 	flags  *logFlags
+	values listing.Values
 	lister listing.Lister
 	// damaged is set if a byte view shows damage that the lister does not detect.
 	damaged bool
@@ -177,13 +184,14 @@ func (v *logView) begin(f *segment.File, several bool) {
 		if topic, ok := v.nester.Topic(name); ok {
 			nester = topic
 		}
-		v.lister.Piece = v.pieces(nester)
+		v.lister.Piece = v.pieces(nester, name)
 	}
 }
 
 // decodeAs sets the topic of the next records.
 func (v *logView) decodeAs(topic string) {
 	d := listing.NewDecoder(v.nester, topic, v.flags.reveal)
+	d.Values = &v.values
 	v.lister.Decoder, v.table.Decoder, v.lines.Decoder = d, d, d
 }
 
@@ -211,6 +219,9 @@ func (a *app) log(c *message.Codec, args []string, f *logFlags, filter listing.F
 		return err
 	}
 	v := a.logView(c, f, filter)
+	if v.values.Decoder, err = f.schemas.Decoder(args...); err != nil {
+		return err
+	}
 	if dir, ok := strings.CutPrefix(f.output, "parquet:"); ok {
 		err = v.writeTables(dir, func() error { return v.files(paths) })
 	} else {
@@ -224,7 +235,7 @@ func (a *app) log(c *message.Codec, args []string, f *logFlags, filter listing.F
 	if v.used == 0 {
 		return nothingFound(args)
 	}
-	if v.lister.Damaged() || v.damaged {
+	if v.lister.Damaged() || v.damaged || v.values.Misfits > 0 {
 		return env.ErrDamage
 	}
 	return nil
@@ -326,7 +337,7 @@ func (a *app) openLog(path string) (*segment.File, error) {
 }
 
 // pieces returns a function that prints parts of files in a byte view.
-func (v *logView) pieces(nester tape.Nester) func(listing.Piece) error {
+func (v *logView) pieces(nester tape.Nester, topic string) func(listing.Piece) error {
 	layouts := listing.NewLayouts()
 	names := message.NewNames(v.codec.Catalog)
 	t := &tape.Tape{}
@@ -334,11 +345,14 @@ func (v *logView) pieces(nester tape.Nester) func(listing.Piece) error {
 	o := form.Options(v.app.Env)
 	return func(p listing.Piece) error {
 		layouts.ReadPiece(t, p, nester)
-		v.damaged = v.damaged || t.Err != nil || slices.ContainsFunc(t.Findings, func(f tape.Finding) bool { return f.Damage })
 		shown := t
 		if !v.flags.reveal {
 			shown = t.Redact()
 		}
+		if v.values.Decoder != nil {
+			shown, _ = v.values.Decoder.Refine(shown, value.Topics{Default: topic}) // the decoder prints the notes
+		}
+		v.damaged = v.damaged || t.Err != nil || slices.ContainsFunc(shown.Findings, func(f tape.Finding) bool { return f.Damage })
 		return env.WriteDoc(v.app.Out, &view.Doc{Tape: shown, Names: names, First: int(p.Index)}, nil, form.Output, o)
 	}
 }

@@ -24,6 +24,7 @@ import (
 type callFlags struct {
 	connect *env.ConnectFlags
 	show    decodecmd.Flags
+	values  *env.ValueFlags
 	route   routeFlags
 
 	raw     string
@@ -74,6 +75,10 @@ invalid arguments or no response, 130 interrupted.`,
 			if err := f.check(w); err != nil {
 				return err
 			}
+			var err error
+			if f.show.Values, err = f.values.Decoder(); err != nil {
+				return err
+			}
 			ctx, stop := a.Interruptible(cmd.Context())
 			defer stop()
 			return a.call(ctx, w, &f)
@@ -81,6 +86,7 @@ invalid arguments or no response, 130 interrupted.`,
 	}
 	f.connect = a.AddConnect(cmd, message.MaxFrame)
 	f.connect.AddTrust(cmd)
+	f.values = a.AddValues(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.raw, "raw", "", "send the bytes of an `INPUT`, as for decode, instead of a MESSAGE")
 	flags.BoolVar(&f.write, "write", false, "allow requests that change the cluster")

@@ -88,6 +88,7 @@ func (a *app) captureCommand() *cobra.Command {
 func (f *captureFlags) add(a *app, cmd *cobra.Command) {
 	f.outputFlags.add(cmd, decodecmd.ReadingFormats()...)
 	f.sourceFlags.add(a, cmd)
+	f.values = a.AddValues(cmd)
 	flags := cmd.Flags()
 	flags.IntVar(&f.exchange, "exchange", 0, "show both messages of the exchange with this `number`, which -o json prints")
 	flags.IntVar(&f.follow, "follow", 0, "show all messages of the `connection` with this number, which -o json prints")
@@ -99,6 +100,9 @@ func (f *captureFlags) add(a *app, cmd *cobra.Command) {
 func (a *app) capture(ctx context.Context, args []string, f *captureFlags) error {
 	p, err := a.pipeline(args, &f.sourceFlags)
 	if err != nil {
+		return err
+	}
+	if p.values, err = f.values.Decoder(); err != nil {
 		return err
 	}
 	p.options.Exchange, p.options.Conn = f.exchange, f.follow

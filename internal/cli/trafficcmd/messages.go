@@ -23,7 +23,7 @@ func (p *pipeline) showMessages(f *outputFlags) error {
 	if output == "table" {
 		output = "short"
 	}
-	d, err := decodecmd.NewDecoder(p.app.Env, p.options.Codec, &decodecmd.Flags{Reveal: f.reveal, View: env.ViewFlags{Output: output, Full: f.full}})
+	d, err := decodecmd.NewDecoder(p.app.Env, p.options.Codec, &decodecmd.Flags{Values: p.values, Reveal: f.reveal, View: env.ViewFlags{Output: output, Full: f.full}})
 	if err == nil {
 		p.add(&messages{decoder: d, out: p.app.Out, titled: p.options.Conn != 0 && !decodecmd.IsLines(output)})
 	}

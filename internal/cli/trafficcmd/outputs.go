@@ -28,6 +28,7 @@ type outputFlags struct {
 	reveal bool
 	full   bool
 	ui     uiFlags
+	values *env.ValueFlags
 
 	cluster, machine string
 	interval         time.Duration
@@ -103,6 +104,10 @@ func (f *outputFlags) apply(p *pipeline) error {
 // list adds the list on stdout.
 func (p *pipeline) list(o list.Options) {
 	p.lists = true
+	o.Values = p.values
+	if o.Values != nil && p.source.Info().Present {
+		o.Values = o.Values.NoWait()
+	}
 	p.add(list.New(p.app.Out, p.options.Codec, o))
 }
 

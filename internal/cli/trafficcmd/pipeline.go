@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/traffic/rules"
+	"github.com/kscope/kscope/internal/value"
 )
 
 // pipeline is a source with the outputs that a command has chosen.
@@ -26,6 +27,7 @@ type pipeline struct {
 	files   []string // of the source, if it has any
 	options traffic.Options
 	keyLog  string
+	values  *value.Decoder  // nil for commands without the flags for schemas
 	release catalog.Release // that clients are compared with
 
 	brief       bool // print no notes about the source if events were selected

@@ -96,6 +96,7 @@ a button of each exchange injects a fault into the next similar ones.`,
 	flags.StringVar(&f.keyLog, "keylog", "", keyLogUsage)
 	f.fault.add(cmd)
 	f.connect = a.AddConnect(cmd, env.SmallResponse)
+	f.values = a.AddValues(cmd)
 	return cmd
 }
 
@@ -113,6 +114,9 @@ func (a *app) proxy(ctx context.Context, args []string, f *proxyFlags, anyPort b
 	}
 	p, err := a.newPipeline(f.filter, f.keyLog)
 	if err != nil {
+		return err
+	}
+	if p.values, err = f.values.Decoder(); err != nil {
 		return err
 	}
 	s := &proxySource{app: a, codec: p.options.Codec, flags: f, brokers: brokers, options: proxy.Options{

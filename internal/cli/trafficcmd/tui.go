@@ -29,7 +29,7 @@ func (s storeItems) Line(number, width int) string {
 
 // Detail implements tui.Items.
 func (s storeItems) Detail(number int, view string) string {
-	return decodecmd.ExchangeText(s.pipeline.app.Env, s.pipeline.options.Codec, s.Messages(number), number+1, view, s.reveal)
+	return decodecmd.ExchangeText(s.pipeline.app.Env, s.pipeline.options.Codec, s.pipeline.values, s.Messages(number), number+1, view, s.reveal)
 }
 
 // browse returns a function that shows the exchanges of a store on the whole terminal.

@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/sitecmd"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/live"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/message"
 )
@@ -31,7 +32,9 @@ type uiFlags struct {
 	inject   func(string, fault.Rule) error // see live.Server
 	client   client.Config                  // for requests that the page sends
 
-	show func(context.Context) error // set by apply
+	// These are set by apply.
+	show    func(context.Context) error
+	decoder *value.Decoder
 }
 
 func (f *uiFlags) add(cmd *cobra.Command) {
@@ -55,6 +58,7 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 	if err != nil {
 		return err
 	}
+	f.decoder = p.values
 	store.Live = p.source.Info().Live
 	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {
 		if f.terminal {
@@ -122,7 +126,7 @@ func (a *app) listen(f *uiFlags, codec *message.Codec, store *live.Store) (serve
 	if err != nil {
 		return nil, err
 	}
-	page.Client, page.Inject = f.client, f.inject
+	page.Client, page.Inject, page.Values = f.client, f.inject, f.decoder
 	l, err := net.Listen("tcp", f.addr)
 	if err != nil {
 		return nil, err

@@ -14,6 +14,9 @@ import (
 // Decoder converts keys and values that are messages of Kafka to JSON. A nil
 // Decoder leaves them as they are. It is not safe for concurrent use.
 type Decoder struct {
+	Values *Values // for user data; may be nil
+
+	name     string // of the topic
 	nester   *nested.Nester
 	topic    *nested.Topic // nil for user data
 	reveal   bool          // show secrets
@@ -24,7 +27,7 @@ type Decoder struct {
 // NewDecoder returns a Decoder for the records of a topic. It hides secrets unless reveal
 // is set.
 func NewDecoder(n *nested.Nester, topic string, reveal bool) *Decoder {
-	d := &Decoder{nester: n, reveal: reveal, metadata: topic == catalog.MetadataTopic}
+	d := &Decoder{name: topic, nester: n, reveal: reveal, metadata: topic == catalog.MetadataTopic}
 	d.topic, _ = n.Topic(topic)
 	return d
 }

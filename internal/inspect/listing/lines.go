@@ -18,7 +18,9 @@ import (
 // Keys, values and header values are in base64, or null. Next to them are keyText
 // and valueText if they are valid UTF-8, keyMessage, keyJSON, valueMessage and
 // valueJSON if they are messages of Kafka, and keyJSON and valueJSON with
-// JSONValue if they are JSON. Those with secrets are {"_hidden":true}.
+// JSONValue if they are JSON. Those with secrets are {"_hidden":true}. A value with
+// a schema or its id has valueFormat and, as far as they apply, valueSchemaId, valueJSON,
+// valueFields and valueError; a key has the same.
 type Lines struct {
 	Value   ValueFormat
 	Decoder *Decoder // used with AutoValue
@@ -103,6 +105,7 @@ func (l *Lines) AppendRecord(dst []byte, b *record.Batch, r *record.Record) []by
 		dst = l.message(dst, `,"key`, l.Decoder.key(b, r), r.Key)
 	}
 	dst = l.message(dst, `,"value`, l.Decoder.value(b, r), r.Value)
+	dst = l.decoded(l.decoded(dst, b, r, `,"key`), b, r, `,"value`)
 	dst = append(dst, `,"headers":[`...)
 	headers := r.Headers
 	for i := 0; ; i++ {

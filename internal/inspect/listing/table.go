@@ -118,10 +118,10 @@ func (t *Table) AppendRecord(dst []byte, b *record.Batch, r *record.Record) []by
 	if b.Control {
 		dst = append(dst, t.Decoder.control(r)...)
 	} else {
-		dst = t.value(dst, t.Decoder.key(b, r), r.Key)
+		dst = t.part(dst, b, r, true)
 	}
 	dst = append(pad(dst, start, 16), "  "...)
-	dst = t.value(dst, t.Decoder.value(b, r), r.Value)
+	dst = t.part(dst, b, r, false)
 	headers := r.Headers
 	for {
 		key, value, ok := headers.Next()

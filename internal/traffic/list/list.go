@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
 )
@@ -22,6 +23,7 @@ type Options struct {
 	Width  int  // of the terminal, or 0
 	// Unbuffered writes each line at once, for sources that do not report when they are idle.
 	Unbuffered bool
+	Values     *value.Decoder // of keys and values in nodes; may be nil
 }
 
 // Needs returns what a List with these options needs.
@@ -60,7 +62,7 @@ func (l *List) Add(e *traffic.Event) error {
 		}
 		l.buf = append(l.buf, "}\n"...)
 	case "nodes":
-		l.buf = l.appendNodes(l.buf, e.Exchange)
+		l.buf = l.appendNodes(l.buf, e.Exchange, e.Topic)
 	default:
 		l.about = e.AppendSummary(l.about[:0])
 		l.line(&e.Row)

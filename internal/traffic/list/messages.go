@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
@@ -44,14 +45,21 @@ func (l *List) appendMessages(dst []byte, x *capture.Exchange) []byte {
 
 // appendNodes appends a line for each item in both messages: those of view.Nodes, after the
 // number of the exchange and the direction.
-func (l *List) appendNodes(dst []byte, x *capture.Exchange) []byte {
-	d := l.bodies(x)
+func (l *List) appendNodes(dst []byte, x *capture.Exchange, topics []string) []byte {
+	d, topic := l.bodies(x), ""
+	if len(topics) == 1 {
+		topic = topics[0]
+	}
 	add := func(name string, spec *message.Spec, tp *tape.Tape) {
 		if spec == nil {
 			return
 		}
 		lines := &prefixer{out: l.out, buf: dst, prefix: fmt.Sprintf(`{"exchange":%d,"message":%q,`, x.Number, name)}
-		_ = view.Nodes(lines, &view.Doc{Tape: tp, Names: d.Names()}, view.Options{}) // Flush returns the error
+		names := d.Names()
+		if l.Values != nil {
+			tp, _ = l.Values.Refine(tp, value.Topics{Default: topic, ByID: names.Topic}) // the decoder prints the notes
+		}
+		_ = view.Nodes(lines, &view.Doc{Tape: tp, Names: names, Response: d.Response}, view.Options{}) // Flush returns the error
 		dst = lines.buf
 	}
 	add("request", d.RequestSpec, d.Request)

@@ -11,8 +11,10 @@ import (
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
+	"github.com/kscope/kscope/tape"
 	"github.com/kscope/kscope/view"
 )
 
@@ -129,7 +131,7 @@ func (v *Server) article(d *detail, x *exchange.Exchange) error {
 			continue
 		}
 		names.Learn(r.Tape)
-		s := view.Section{Title: part.title, Summary: prose.Count(part.message.Len(), "byte"), Doc: &view.Doc{Tape: r.Tape, Names: names}}
+		s := view.Section{Title: part.title, Summary: prose.Count(part.message.Len(), "byte"), Doc: v.doc(d, r, m.response, names)}
 		if r.Spec != nil {
 			s.Message, s.Version = r.Spec.Name, r.Spec.Version
 		}
@@ -151,6 +153,26 @@ func (v *Server) article(d *detail, x *exchange.Exchange) error {
 	err = page.HTML(&b, o)
 	d.Article = template.HTML(b.String()) // package view escapes all text
 	return err
+}
+
+// doc returns the document of a message, with the fields of keys and values. The response may be
+// nil.
+func (v *Server) doc(d *detail, r, response *explain.Reading, names *message.Names) *view.Doc {
+	doc := &view.Doc{Tape: r.Tape, Names: names, Response: &tape.Tape{}}
+	if response != nil {
+		doc.Response = response.Tape
+	}
+	if v.Values == nil {
+		return doc
+	}
+	topics := value.Topics{ByID: names.Topic}
+	if len(d.entry.Topic) == 1 {
+		topics.Default = d.entry.Topic[0]
+	}
+	var notes []string
+	doc.Tape, notes = v.Values.Refine(r.Tape, topics)
+	d.Remarks = append(d.Remarks, notes...)
+	return doc
 }
 
 // limit returns how many elements of each array fit on the page, or 0 for all.

@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/view"
 )
 
@@ -32,6 +33,8 @@ type Server struct {
 	// Inject adds a fault for the requests that a filter selects. It is nil if the source is not a
 	// proxy.
 	Inject func(filter string, r fault.Rule) error
+	// Values decodes the keys and values of records. It may be nil.
+	Values *value.Decoder
 
 	store      *Store
 	token      string

@@ -74,7 +74,9 @@ func newNumbered() *numbered {
 }
 
 func withNumber(s walk.Scalar) walk.Scalar {
-	return walk.Scalar{Type: "field", JSON: s.JSON, Show: func(b []byte) string { return fmt.Sprintf("%d: %s", varint(b)>>3, s.JSON(nil, b)) }}
+	return walk.Scalar{Type: "field", JSON: s.JSON, Show: func(b []byte) string {
+		return fmt.Sprintf("%d: %s", varint(b)>>3, walk.Printable(string(s.JSON(nil, b))))
+	}}
 }
 
 // unknown reads a field that the schema lacks. Its size is valid.

@@ -59,7 +59,7 @@ func AddLeaf(l *layout.Layout, p Place, s Scalar) int {
 	op := add(l, layout.Raw, p, s.Type)
 	l.Info[op].JSON, l.Info[op].Show = s.JSON, s.Show
 	if s.Show == nil && s.JSON != nil {
-		l.Info[op].Show = func(b []byte) string { return strings.Trim(string(s.JSON(nil, b)), `"`) }
+		l.Info[op].Show = func(b []byte) string { return Printable(strings.Trim(string(s.JSON(nil, b)), `"`)) }
 	}
 	return op
 }

@@ -2,10 +2,15 @@ package walk
 
 import (
 	"encoding/base64"
+	"fmt"
 	"math"
 	"math/big"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/jsonform"
 )
@@ -80,4 +85,22 @@ func IsTime(seconds int64) bool { return seconds >= -62135596800 && seconds < 25
 // AppendTime appends a time in UTC as a JSON string, in a layout of package time.
 func AppendTime(dst []byte, seconds, nanos int64, layout string) []byte {
 	return append(time.Unix(seconds, nanos).UTC().AppendFormat(append(dst, '"'), layout), '"')
+}
+
+// Printable returns JSON in which characters that terminals do not print are escaped.
+func Printable(json string) string {
+	if !strings.ContainsFunc(json, func(r rune) bool { return !unicode.IsPrint(r) }) {
+		return json
+	}
+	var out []byte
+	for _, r := range json {
+		if unicode.IsPrint(r) {
+			out = utf8.AppendRune(out, r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			out = fmt.Appendf(out, `\u%04x`, unit)
+		}
+	}
+	return string(out)
 }

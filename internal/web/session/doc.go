@@ -19,7 +19,8 @@
 //
 //	method     request                                      result
 //	decode     text or data, input, as, request,            a reading
-//	           release, topic, reveal, number,
+//	           release, topic, schema, reveal,
+//	           number,
 //	           quick, window
 //	explain    window                                       the open reading, with hints and candidates
 //	messages   from, to                                     messages: number, offset, size, what, about and state of each

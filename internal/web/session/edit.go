@@ -105,6 +105,9 @@ func (e *Engine) encode(r *encodeRequest) (*reading, error) {
 	if o == nil {
 		return nil, errNotOpen
 	}
+	if o.decoded {
+		return nil, in("json", errDecoded)
+	}
 	data, err := o.rewritten([]byte(r.JSON))
 	if err != nil {
 		return nil, in("json", err)

@@ -14,6 +14,7 @@ import (
 
 // Engine executes calls. Create one with New.
 type Engine struct {
+	pasted  pasted
 	catalog *catalog.Catalog
 	readers map[catalog.Release]*reader
 	open    *opened // nil before the first decode

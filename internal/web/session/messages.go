@@ -39,7 +39,7 @@ func (q *settings) newContents(parsed *input.Result) *contents {
 // hasFrames reports whether data consists of several messages, of which the first fits in
 // its frame. Otherwise the size of the first is more likely to be wrong.
 func (q *settings) hasFrames(data []byte, ends []int) bool {
-	if len(ends) < 2 || q.as.Unit != "" && q.as.Unit != string(message.Frame) {
+	if len(ends) < 2 || q.part != "" || q.as.Unit != "" && q.as.Unit != string(message.Frame) {
 		return false
 	}
 	r, err := q.explain.Glance(data[:ends[0]], q.as, nil)

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/tape"
@@ -30,6 +31,7 @@ type decodeRequest struct {
 	Request string `json:"request"`
 	Release string `json:"release"`
 	Topic   string `json:"topic"`
+	Schema  string `json:"schema"`
 	Reveal  bool   `json:"reveal"`
 	Number  int    `json:"number"`
 	Quick   bool   `json:"quick"`
@@ -77,6 +79,8 @@ type settings struct {
 	request *explain.Reading // the request for a response; empty if unknown
 	inside  nested.Options
 	reveal  bool
+	values  *value.Decoder // nil without a schema, unless part is set
+	part    message.Unit   // "key" or "value" if the bytes are one
 }
 
 // redact hides the secrets in a reading, unless the user asked for them.
@@ -103,6 +107,8 @@ type opened struct {
 	*explain.Reading
 	data      []byte
 	explained bool
+	decoded   bool   // the tape has the fields of values, and is not for edits
+	plain     []byte // JSON of a key or value
 	doc       *view.Doc
 	outlines  map[bool]*view.Outline // by window.Full
 }
@@ -176,7 +182,11 @@ func (e *Engine) settings(r *decodeRequest) (q settings, err error) {
 	}
 	q.reveal = r.Reveal
 	q.inside = nested.Options{Topic: r.Topic}
-	if q.as, err = q.explain.ParseAs(r.As); err != nil {
+	as, err := e.values(&q, r)
+	if err != nil {
+		return q, in("schema", err)
+	}
+	if q.as, err = q.explain.ParseAs(as); err != nil {
 		return q, in("as", err)
 	}
 	if q.request, err = q.readRequest(r); err != nil {
@@ -203,6 +213,11 @@ func (q *settings) readRequest(r *decodeRequest) (*explain.Reading, error) {
 func (s source) open(quick bool) (*opened, error) {
 	q := s.base.of(s.contents, s.index)
 	data := s.contents.message(s.index)
+	if q.part != "" {
+		r, plain := q.readValue(data)
+		return &opened{source: s, settings: q, Reading: r, data: data, explained: true, decoded: true, plain: plain,
+			doc: &view.Doc{Tape: r.Tape}, outlines: map[bool]*view.Outline{}}, nil
+	}
 	x := q.withNested(q.inside)
 	read := x.Read
 	if quick {
@@ -214,6 +229,9 @@ func (s source) open(quick bool) (*opened, error) {
 	}
 	o := &opened{source: s, settings: q, Reading: r, data: data, explained: !quick || !r.Damaged, outlines: map[bool]*view.Outline{}}
 	o.doc = &view.Doc{Tape: o.redact(r).Tape, Names: message.NewNames(q.codec.Catalog, q.request.Tape, r.Tape)}
+	if q.values != nil {
+		o.refine()
+	}
 	return o, nil
 }
 

@@ -46,6 +46,9 @@ func (e *Engine) value(p *place) (*valued, error) {
 // refusal returns the reason why a node cannot be edited, or nil. To find out, it
 // replaces the value with itself.
 func (o *opened) refusal(r tape.Ref) error {
+	if o.decoded {
+		return errDecoded
+	}
 	if k := o.Tape.Op(r).Kind; !r.IsPart() && (k == layout.Tags || k == layout.Tagged) {
 		return fmt.Errorf("%s is not a single value: edit the values in it or the struct around it", o.Tape.Info(r).Name)
 	}
@@ -138,6 +141,9 @@ func (o *opened) number(r tape.Ref, word string) (int64, bool) {
 // nested formats, because these are base64 in that form.
 func (o *opened) json() string {
 	q := o.settings
+	if q.part != "" {
+		return indented(o.plain)
+	}
 	r, err := q.explain.Glance(o.data, q.as, q.request.Request)
 	if err != nil {
 		r = &explain.Reading{Tape: &tape.Tape{}, Unit: explain.Unknown}

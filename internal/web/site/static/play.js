@@ -5,7 +5,7 @@ document.addEventListener('DOMContentLoaded', () => {
   if (!root) return;
   const $ = id => document.getElementById(`p-${id}`);
   const section = document.getElementById('bytes');
-  const fields = ['text', 'as', 'input', 'request', 'release', 'topic'];
+  const fields = ['text', 'as', 'input', 'request', 'release', 'topic', 'schema'];
   const checks = ['reveal'];
   const detect = $('as').placeholder;
   const {fromBase64} = kscope.codes;
@@ -243,7 +243,7 @@ document.addEventListener('DOMContentLoaded', () => {
     Object.assign(source, changes);
     for (const key of fields) if ($(key).value !== (source[key] || '')) $(key).value = source[key] || '';
     for (const key of checks) $(key).checked = !!source[key];
-    if (['request', 'release', 'topic', 'reveal'].some(key => source[key])) $('more').open = true;
+    if (['request', 'release', 'topic', 'schema', 'reveal'].some(key => source[key])) $('more').open = true;
     $('text').hidden = !!source.file;
     $('file').hidden = !source.file;
     if (source.file) $('file').firstElementChild.textContent = `${source.name}, ${(source.file.length * 3 / 4 | 0).toLocaleString('en')} bytes`;

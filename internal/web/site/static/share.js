@@ -1,12 +1,12 @@
 // The state of the playground as the fragment of its address, so that a link can
 // share it:
 //
-//	#in=00000010…&as=…&request=…&input=…&release=…&topic=…&number=…
+//	#in=00000010…&as=…&request=…&input=…&release=…&topic=…&schema=…&number=…
 //
 // Long text is compressed: z: followed by the deflated text in base64url.
 {
   const {codes, fragment: {escape}} = kscope;
-  const keys = ['in', 'as', 'request', 'input', 'release', 'topic', 'number', 'reveal'];
+  const keys = ['in', 'as', 'request', 'input', 'release', 'topic', 'schema', 'number', 'reveal'];
   const longest = 1000; // characters that are not compressed
   const longestUnpacked = 8 << 20; // bytes, because a short link can unpack to any size
 
@@ -41,7 +41,7 @@
     set('in', state.text && await pack(state.text));
     set('as', state.as);
     set('request', state.request && await pack(state.request));
-    for (const key of ['input', 'release', 'topic', 'number', 'reveal']) set(key, state[key]);
+    for (const key of ['input', 'release', 'topic', 'schema', 'number', 'reveal']) set(key, state[key]);
     for (const [key, value] of others) if (!keys.includes(key)) set(key, value);
     return all.size ? '#' + [...all].map(([key, value]) => `${key}=${escape(value)}`).join('&') : '';
   };
@@ -53,7 +53,7 @@
     if (!keys.some(key => all.has(key))) return null;
     const get = key => all.get(key) || '';
     const [text, request] = await Promise.all([unpack(get('in')), unpack(get('request'))]);
-    return {text, request, as: get('as'), input: get('input'), release: get('release'), topic: get('topic'), number: get('number'),
+    return {text, request, as: get('as'), input: get('input'), release: get('release'), topic: get('topic'), schema: get('schema'), number: get('number'),
       reveal: get('reveal') === '1'};
   };
 

@@ -1,7 +1,7 @@
 // The source is the state of the playground's form, as one object for the undo
 // history and links:
 //
-//	{text, file, name, as, request, input, release, topic, number, reveal}
+//	{text, file, name, as, request, input, release, topic, schema, number, reveal}
 //
 // A file that is too large for the text field is in file, as base64, with its name.
 // The number is that of the open message, from 0, if the input has several.
