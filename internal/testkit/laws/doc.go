@@ -1,0 +1,2 @@
+// Package laws checks the laws of tapes for the readers of values.
+package laws
