@@ -53,6 +53,11 @@ interop:
 engines: tools
 	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 60m ./tables -run '^Test(Questions|Folders)$$' -engines
 
+# So is Apicurio's schema registry.
+.PHONY: registry
+registry: tools
+	cd interop && KSCOPE_REQUIRE=1 go test -v -timeout 20m ./values -apicurio
+
 .PHONY: lint
 lint: form
 	go test ./internal/tools/lint

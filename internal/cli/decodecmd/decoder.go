@@ -44,7 +44,7 @@ type Decoder struct {
 
 func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
 	if f.isValue() {
-		return a.decodeValue(c, arg, f)
+		return a.decodeValue(arg, f)
 	}
 	d, err := NewDecoder(a.Env, c, f)
 	if err != nil {

@@ -23,23 +23,42 @@ import (
 func (f *Flags) isValue() bool { return f.as == "key" || f.as == "value" }
 
 // decodeValue shows an input as one key or value.
-func (a *app) decodeValue(c *message.Codec, arg string, f *Flags) error {
+func (a *app) decodeValue(arg string, f *Flags) error {
 	if f.where != "" || f.fields != "" || f.request != "" || f.frame != 0 || f.View.Output == "table" {
 		return fmt.Errorf("--as %s reads one %[1]s, so that --where, --fields, --request, --frame and -o table do not apply", f.as)
 	}
-	pieces, err := a.loadAll(explain.New(c), explain.As{}, arg, f.input)
-	if e, ok := errors.AsType[*input.Error](err); ok && e.Text != "" && f.input == string(input.FormatAuto) {
-		a.Note("the text is in no format for bytes; read as the %s itself", f.as)
-		data := printedValue(e.Text)
-		if data == nil {
-			data = []byte(e.Text)
-		}
-		pieces, err = [][]byte{data}, nil
-	}
+	data, err := a.loadValue(arg, input.Format(f.input))
 	if err != nil {
 		return err
 	}
-	return a.showValue(slices.Concat(pieces...), f)
+	return a.showValue(data, f)
+}
+
+// loadValue reads an input in which a JSON object, and text that represents no bytes, are the
+// value itself.
+func (a *app) loadValue(arg string, form input.Format) ([]byte, error) {
+	if arg == "" || arg == "-" {
+		a.PromptFor("bytes")
+	}
+	raw, err := input.Load(arg, a.In, input.FormatRaw, env.MaxInput)
+	if err != nil {
+		return nil, err
+	}
+	var object struct{ Type any }
+	if form == input.FormatAuto && bytes.HasPrefix(bytes.TrimSpace(raw.Data), []byte("{")) && json.Unmarshal(raw.Data, &object) == nil && object.Type != "Buffer" {
+		return raw.Data, nil
+	}
+	res, err := input.Parse(raw.Data, form)
+	if e, ok := errors.AsType[*input.Error](err); ok && e.Text != "" {
+		if data := printedValue(e.Text); data != nil {
+			return data, nil
+		}
+		return raw.Data, nil
+	}
+	if err == nil && res.Note != "" && res.Format != input.FormatRaw {
+		a.Note("%s", res.Note)
+	}
+	return res.Data, err
 }
 
 // isValue reports whether the user, who has named schemas but no type, means a value.
@@ -48,7 +67,10 @@ func (d *Decoder) isValue(pieces [][]byte) bool {
 		return false
 	}
 	r, err := d.reader.Glance(pieces[0], d.as, nil)
-	return err == nil && (r.Unit == explain.Unknown || len(r.Candidates) > 0 && r.Unit != message.Frame && format.Prefix(pieces[0]).HasSchemaID())
+	if err != nil || r.Unit != explain.Unknown && (len(r.Candidates) == 0 && !r.Damaged || !format.Prefix(pieces[0]).HasSchemaID()) {
+		return false
+	}
+	return d.flags.Values.Read(&tape.Tape{}, false, d.flags.topic, pieces[0]).Type != ""
 }
 
 func (a *app) showValue(data []byte, f *Flags) error {

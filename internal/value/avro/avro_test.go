@@ -83,7 +83,7 @@ func sorted(tb testing.TB, text []byte) string {
 	return string(text)
 }
 
-func TestLaws(t *testing.T) {
+func TestTilingPrefixTotal(t *testing.T) {
 	g := &generator{Rand: rand.New(rand.NewPCG(1, 2))}
 	for range 500 {
 		text, random := g.schema(4, false)

@@ -9,6 +9,7 @@ import (
 
 	library "github.com/twmb/avro"
 
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/layout"
 )
@@ -173,6 +174,12 @@ func (c *compiler) typeName(n *library.SchemaNode, namespace string) string {
 		return "[]" + c.shortName(n.Items, namespace)
 	case n.Type == "map" && n.Values != nil:
 		return "map[string]" + c.shortName(n.Values, namespace)
+	case n.Type == "union":
+		var names []string
+		for i := range n.Branches {
+			names = append(names, c.shortName(&n.Branches[i], namespace))
+		}
+		return prose.Cut("("+strings.Join(names, "|")+")", 60)
 	}
 	return n.Type
 }

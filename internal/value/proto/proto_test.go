@@ -95,7 +95,7 @@ func normal(tb testing.TB, text []byte) string {
 	return regexp.MustCompile(`"(-?\d+)"`).ReplaceAllString(string(text), "$1")
 }
 
-func TestLaws(t *testing.T) {
+func TestTilingPrefixTotal(t *testing.T) {
 	r, numbers := rand.New(rand.NewPCG(1, 2)), NewNumbers()
 	for range 300 {
 		text := randomSchema(r)
