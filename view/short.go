@@ -257,6 +257,8 @@ func (s *shortPrinter) members(it *item, all []item) []item {
 		case f.op.Kind == layout.Tags || f.op.Kind == layout.Tagged && !s.isEmptyTag(&f) || f.root && it.root:
 			section := f // so that only these items are allocated, not each f
 			all = s.members(&section, all)
+		case len(all) == cap(all): // append would copy large items more often
+			all = append(slices.Grow(all, len(all)), f)
 		default:
 			all = append(all, f)
 		}

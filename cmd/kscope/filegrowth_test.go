@@ -129,7 +129,7 @@ func growthCases() []growthCase {
 		{"array", "decode FILE --as body:ApiVersionsResponse@0", "a.bin", sized("\x00\x00", "\x00\x07\x00\x00\x00\x05"), 400, 0},
 		{"array as JSON", "decode FILE --as body:ApiVersionsResponse@0 -o json", "a.bin", sized("\x00\x00", "\x00\x07\x00\x00\x00\x05"), 400, 0},
 		{"token of dots", "decode FILE --as body:SaslAuthenticateRequest@0", "a.bin", token("n,,\x01auth=Bearer ", "."), 400, 0},
-		{"token of extensions", "decode FILE --as body:SaslAuthenticateRequest@0", "a.bin", token("n,,\x01auth=Bearer a\x01", "k=v\x01"), 400, 0},
+		{"token of extensions", "decode FILE --as body:SaslAuthenticateRequest@0", "a.bin", token("n,,\x01auth=Bearer a\x01", "k=v\x01"), 1000, 0},
 		{"token of SCRAM", "decode FILE --as body:SaslAuthenticateRequest@0", "a.bin", token("n,,n=a,r=b", ",k=v"), 1000, 0},
 		{"batches", "decode FILE", "a.bin", good, 400, 0},
 		{"JSON of braces", "encode MetadataRequest@12 @FILE", "a.json", repeated("", `{"topics":`), 100, 0},
