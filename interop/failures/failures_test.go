@@ -86,12 +86,17 @@ func (w *watcher) Write(b []byte) (int, error) {
 func firstCause() func(string) string {
 	c, causes := catalog.Builtin(), cause.New()
 	return func(log string) string {
-		if r := logline.Explain(c, causes, log); len(r.Problems) > 0 {
-			return r.Problems[0].ID
+		for _, p := range logline.Explain(c, causes, log).Problems {
+			if !isFirstUse(p.ID) {
+				return p.ID
+			}
 		}
 		return ""
 	}
 }
+
+// isFirstUse reports whether the first groups of a new cluster have this problem for a moment.
+func isFirstUse(id string) bool { return id == "no-coordinator" || id == "coordinator-moved" }
 
 // problem is a line of kscope error -o json.
 type problem struct{ ID, Library string }
@@ -102,7 +107,7 @@ func kscopeError(kscope string, log []byte) (problems []problem) {
 	cmd.Stdin = bytes.NewReader(log)
 	text, _ := cmd.Output() // after an error, there are no problems
 	for line := range bytes.Lines(text) {
-		if p := (problem{}); json.Unmarshal(line, &p) == nil && p.ID != "" {
+		if p := (problem{}); json.Unmarshal(line, &p) == nil && p.ID != "" && !isFirstUse(p.ID) {
 			problems = append(problems, p)
 		}
 	}
