@@ -7,7 +7,7 @@
 # make bench        run the benchmarks and compare the speed with other programs
 # make fuzz         run each fuzz test for FUZZTIME
 # make vuln         check the dependencies for known vulnerabilities
-# make screenshots  save pages of the web reference as PNG files in SCREENSHOTS
+# make screenshots  make the pictures in docs/pictures, and save pages of the web reference in SCREENSHOTS
 # make import       add the release KAFKA=4.4.0 to the catalog; JARS=folder keeps its jars
 
 SHELL := bash
@@ -132,6 +132,7 @@ vuln:
 # Look at the screenshots after changes to the appearance of pages.
 .PHONY: screenshots
 screenshots:
+	cd interop && go test ./browser -run '^TestPictures$$' -count 1 -pictures "$(abspath docs/pictures)"
 	cd interop && go test ./browser -run '^TestLooks$$' -count 1 -screenshots "$(abspath $(SCREENSHOTS))"
 
 .PHONY: import

@@ -82,6 +82,21 @@ func (k Kind) Header() (clientID string, correlationID int32) {
 	return "", 0
 }
 
+// HeaderOf is like Header, but the client id is that of the usual sender of a message, such
+// as a controller for VoteRequest.
+func (k Kind) HeaderOf(message string) (clientID string, correlationID int32) {
+	clientID, correlationID = k.Header()
+	if k != Typical {
+		return clientID, correlationID
+	}
+	for _, r := range typicalRules["string"] {
+		if r.name == "clientid" && matches(r.message, strings.ToLower(message)) {
+			return string(r.values[0].Bytes), correlationID
+		}
+	}
+	return clientID, correlationID
+}
+
 // Source returns the values of an instance, for layout.Append.
 func Source(k Kind) layout.Source {
 	if make, ok := choosers()[k]; ok {

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/tape"
 )
 
 func TestParseRules(t *testing.T) {
@@ -81,6 +82,39 @@ func BenchmarkParseRules(b *testing.B) {
 	for b.Loop() {
 		if _, err := parseRules("typical.txt", typicalText); err != nil {
 			b.Fatal(err)
+		}
+	}
+}
+
+// TestControllers checks that the messages of an election are those that controllers send.
+func TestControllers(t *testing.T) {
+	c := message.New(catalog.Builtin(), "")
+	for name, want := range map[string]map[string]int64{
+		"VoteRequest":              {"VoterId": 2, "Topics[0].Partitions[0].ReplicaId": 1, "Topics[0].Partitions[0].LastOffsetEpoch": 4},
+		"VoteResponse":             {"Topics[0].Partitions[0].LeaderId": -1},
+		"BeginQuorumEpochRequest":  {"VoterId": 2, "Topics[0].Partitions[0].LeaderId": 1, "LeaderEndpoints[0].Port": 9093},
+		"BeginQuorumEpochResponse": {"NodeEndpoints[0].NodeId": 1, "NodeEndpoints[0].Port": 9093},
+		"EndQuorumEpochRequest":    {"Topics[0].Partitions[0].LeaderId": 1, "Topics[0].Partitions[0].PreferredCandidates[1].CandidateId": 3},
+	} {
+		specs, err := c.Resolve(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		data, err := specs[0].Append(nil, Source(Typical), message.Body, message.Header{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var tp tape.Tape
+		specs[0].Read(&tp, data, message.Body, nil)
+		for path, value := range want {
+			if r, ok := tp.Find(path); !ok || tp.Int(r) != value {
+				t.Errorf("%s: %s is not %d", name, path, value)
+			}
+		}
+	}
+	for name, want := range map[string]string{"VoteRequest": "raft-client-1", "EndQuorumEpochRequest": "raft-client-1", "FetchRequest": "orders-app"} {
+		if got, _ := Typical.HeaderOf(name); got != want {
+			t.Errorf("%s is from %s, want %s", name, got, want)
 		}
 	}
 }

@@ -119,7 +119,7 @@ type exhibit struct {
 
 func newExhibit(c *message.Codec, s *message.Spec, k sample.Kind) (*exhibit, error) {
 	unit := s.Whole()
-	clientID, correlationID := k.Header()
+	clientID, correlationID := k.HeaderOf(s.Name)
 	data, err := s.Append(nil, sample.Source(k), unit, message.Header{ClientID: &clientID, CorrelationID: correlationID})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s, err)
@@ -182,11 +182,13 @@ func (x *exhibit) section() Section {
 
 func newPage(title string, k sample.Kind, sides []*exhibit) *Page {
 	g := &Page{Title: title, Intro: intro(k, sides), Legend: apiLegend()}
+	var docs []*Doc
 	for _, x := range sides {
-		g.Sections = append(g.Sections, x.section())
+		g.Sections, docs = append(g.Sections, x.section()), append(docs, x.doc)
 	}
-	if !sides[0].spec.IsAPI() {
-		g.Legend = Layers(sides[0].doc)
+	// The smallest sample is the default of kscope show, and has the key to all colors of APIs.
+	if k != sample.Smallest || !sides[0].spec.IsAPI() {
+		g.Legend = Layers(docs...)
 	}
 	return g
 }
@@ -222,7 +224,7 @@ func instance(k sample.Kind, of string) string {
 		return "the smallest legal instance of " + of + ": numeric fields are zero, strings and byte arrays are empty, " +
 			"every array carries exactly one sample element, and any records field holds one empty 61-byte RecordBatch v2."
 	case sample.Typical:
-		return "a typical instance of " + of + ": a client with the id orders-app works with the topic orders, and optional " +
+		return "a typical instance of " + of + ": names and numbers are like those in a real cluster, and optional " +
 			"fields have the values that they usually have."
 	case sample.Full:
 		return "a full instance of " + of + ": every tagged field is present, every array carries two sample elements, " +

@@ -64,10 +64,13 @@ func (s *Section) html(p *pen, o Options) error {
 	}
 	p.raw("</div>\n")
 	if s.Schema != nil {
-		p.element("h3", schemaHeading)
+		// It is folded, so that the response follows the request.
+		p.raw("<details class=\"k-fold\"><summary>")
+		p.text(schemaHeading)
+		p.raw("</summary>\n")
 		p.raw(`<pre class="k-schema" tabindex="0">`) // so that keys can scroll it
 		p.lines(string(schema.Print(s.Schema)))
-		p.raw("</pre>\n")
+		p.raw("</pre></details>\n")
 	}
 	p.raw("</section>\n")
 	return nil

@@ -31,6 +31,8 @@ func TestDashboard(t *testing.T) {
 	p.Phone()
 	p.Open("trace.html")
 	wantNarrow(t, p)
+	p.Wait("document.querySelector('.flowlist').checkVisibility()")
+	p.WaitText(".flowlist", "rdkafka → orders: 3 records")
 	p.Size(1400, 1000)
 	wantAccessible(t, p, axe)
 	p.Hover(".flows path")

@@ -56,6 +56,7 @@
 //	notes       remarks on the whole reading
 //	fault       the error that ended decoding: offset, space, path, expected, found, hint, text; caret: the bytes around it
 //	findings    space, offset, path, text, damage
+//	errors      the error codes in the message, like findings; text is the name
 //	hints       likely causes
 //	candidates  possible messages for unknown bytes: as, what, sure, why
 //	state       valid, guessed if the bytes do not name their message, or damaged

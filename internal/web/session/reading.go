@@ -23,6 +23,7 @@ type reading struct {
 	Notes      []string    `json:"notes"`
 	Fault      *fault      `json:"fault,omitempty"`
 	Findings   []finding   `json:"findings"`
+	Errors     []finding   `json:"errors"`
 	Hints      []string    `json:"hints"`
 	Candidates []candidate `json:"candidates"`
 	Damaged    bool        `json:"damaged"`
@@ -78,7 +79,7 @@ func (o *opened) result(w *window) (*reading, error) {
 	}
 	a := &reading{
 		Data: o.data, Size: len(o.data), Format: o.format, What: o.what(), As: o.As(), Unit: string(o.Unit),
-		Notes: o.notes(), Fault: o.fault(), Findings: o.findings(), Hints: []string{}, Candidates: []candidate{},
+		Notes: o.notes(), Fault: o.fault(), Findings: o.findings(), Errors: o.errorCodes(), Hints: []string{}, Candidates: []candidate{},
 		Damaged: o.Damaged, State: stateOf(o.Reading), Messages: len(o.contents.ends), Number: o.index, Explained: o.explained, Spaces: o.spaces(), View: shown,
 	}
 	if o.Spec != nil {
@@ -143,6 +144,23 @@ func (o *opened) findings() []finding {
 			path = o.Tape.PathAt(f.Offset)
 		}
 		all = append(all, finding{at, f.Offset, path, f.Text, f.Damage})
+	}
+	return all
+}
+
+// errorCodes returns the error codes in the message, with their names.
+func (o *opened) errorCodes() []finding {
+	all := []finding{}
+	values := o.codec.ErrorValues(o.Tape)
+	for _, v := range values[:min(len(values), mostFindings)] {
+		f := finding{Path: v.Path, Text: fmt.Sprintf("error %d", v.Code)}
+		if e, ok := o.codec.Catalog.Error(v.Code); ok {
+			f.Text = fmt.Sprintf("%s (%d)", e.Name, v.Code)
+		}
+		if r, ok := o.Tape.Find(v.Path); ok {
+			f.Offset, _ = o.Tape.Span(r)
+		}
+		all = append(all, f)
 	}
 	return all
 }

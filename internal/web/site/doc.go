@@ -47,7 +47,7 @@
 //	      <pre class="k-tree"> <span><i>|   +-- </i><span id="request:Topics[0].TopicName" data-mark="new in v1"
 //	                             data-off=21 data-end=22 data-depth=4 data-why=c1>
 //	                             <b class=k-request>TopicName</b> ... <i>[0x0015, 1B]</i> <em>...</em></span></span>
-//	    <pre class="k-schema">
+//	    <details class="k-fold"> <pre class="k-schema">
 //
 // Markup is most of the site's size, so attributes have quotes only where necessary.
 // Only the pages of typical samples have the schema.

@@ -85,6 +85,12 @@ func (m *messagePage) Election(p *page) *diagram {
 	return &diagram{e, p, m.subject.name}
 }
 
+// OfControllers reports whether only controllers receive the subject. The election then
+// explains its purpose, and comes before the bytes.
+func (m *messagePage) OfControllers() bool {
+	return slices.Equal(m.site.listeners(m.subject), []string{"controller"})
+}
+
 // electionPages returns a page for each exchange, so that its bytes need no script.
 func (s *Site) electionPages() (pages []*page) {
 	for _, step := range s.election.Steps {

@@ -18,6 +18,12 @@ func TestElection(t *testing.T) {
 	if want := []string{"Fetch", "Vote", "BeginQuorumEpoch", "EndQuorumEpoch"}; !slices.Equal(got, want) {
 		t.Errorf("the election is on the pages of %q, want %q", got, want)
 	}
+	for _, name := range got {
+		before, _, _ := strings.Cut(s.get(t, addressFile(name)), "<article")
+		if first := strings.Contains(before, `id="election"`); first != (name != "Fetch") {
+			t.Errorf("%s: the election is before the bytes: %t", name, first)
+		}
+	}
 	for _, p := range s.electionPages() {
 		if text := s.get(t, p.dir); !strings.Contains(text, "raft-client") || strings.Contains(text, "k-error") {
 			t.Errorf("%s has invalid frames", p.dir)

@@ -61,7 +61,7 @@ document.addEventListener('DOMContentLoaded', () => {
       else return;
       e.preventDefault();
     });
-    box.style.top = `${(v.line + 1) * tree.height + 2}px`;
+    box.style.top = `${tree.edges(v.line)[1] + 2}px`;
     box.style.left = `${tree.scroller.scrollLeft + Math.min(depth * 20, 80)}px`;
     tree.scroller.append(box);
     editor = box;

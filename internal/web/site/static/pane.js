@@ -39,6 +39,7 @@
       const {pre} = this;
       Object.assign(this, {total, from: Math.min(from, total), to: Math.min(to, total)});
       this.replace(html);
+      pre.classList.toggle('p-whole', total <= whole && this.from === 0);
       pre.style.paddingTop = `${this.from * this.height}px`;
       pre.style.paddingBottom = `${Math.max(0, Math.min(total * this.height, tallest) - this.to * this.height)}px`;
     }
@@ -59,14 +60,20 @@
       this.rows = rows;
     }
 
+    // edges returns the top and the bottom of a row, which can have wrapped.
+    edges(row) {
+      const line = this.pre.matches('.k-tree.p-whole') && this.pre.children[row];
+      return line ? [line.offsetTop, line.offsetTop + line.offsetHeight] : [row * this.height, (row + 1) * this.height];
+    }
+
     sees(row) {
-      const top = row * this.height, {scrollTop, clientHeight} = this.scroller;
-      return top >= scrollTop && top + this.height <= scrollTop + clientHeight;
+      const [top, bottom] = this.edges(row), {scrollTop, clientHeight} = this.scroller;
+      return top >= scrollTop && bottom <= scrollTop + clientHeight;
     }
 
     // reveal scrolls a row into view.
     reveal(row) {
-      if (!this.sees(row)) this.scroller.scrollTop = (row + 0.5) * this.height - this.scroller.clientHeight / 2;
+      if (!this.sees(row)) this.scroller.scrollTop = this.edges(row)[0] + this.height / 2 - this.scroller.clientHeight / 2;
     }
   };
 }

@@ -18,6 +18,11 @@
     ...all.slice(0, mostFindings).map(f => el('li', {class: f.damage ? 'damage' : null}, placed(f, go), ' ', f.text)),
     all.length > mostFindings && el('li', {}, `${all.length - mostFindings} more in the tree`));
 
+  // errors returns the error codes that the message reports.
+  const errors = (all, go) => all.length > 0 && el('ul', {class: 'p-codes'},
+    ...all.slice(0, mostFindings).map(e => el('li', {}, placed(e, go), ' ', el('b', {}, e.text))),
+    all.length > mostFindings && el('li', {}, 'more in the tree'));
+
   // candidates returns the reasons for the message that is shown, and the others that
   // are possible.
   const candidates = ([best, ...others], take) => best && el('p', {class: 'p-candidates'},
@@ -35,7 +40,8 @@
     if (a.state === 'damaged' && !a.as) word = 'not recognised';
     if (a.state === 'guessed') word = a.candidates[0].sure;
     const form = a.format && a.format !== 'raw' ? `, from ${a.format}` : '';
-    return el('p', {class: 'p-state'}, el('span', {class: 'p-mark', 'aria-hidden': 'true'}, mark), ' ', el('b', {}, what(a)), `, ${count(a.size)}${form}: ${word}`);
+    return el('p', {class: 'p-state'}, el('span', {class: 'p-mark', 'aria-hidden': 'true'}, mark), ' ', el('b', {}, what(a)), `, ${count(a.size)}${form}: ${word}`,
+      a.errors.length > 0 && `, and reports ${a.errors.length > 1 ? 'errors' : 'an error'}`);
   };
   const what = a => {
     if (a.as) return a.what;
@@ -47,6 +53,7 @@
     box.replaceChildren(...[
       head(a),
       ...(a.fault ? fault(a.fault, go) : []),
+      errors(a.errors, go),
       ...a.hints.map(text => el('p', {class: 'p-cause'}, el('b', {}, 'hint: '), text)),
       !a.explained && el('p', {class: 'p-cause p-wait'}, 'looking for the cause…'),
       candidates(a.candidates, take),
