@@ -66,3 +66,20 @@ func TestDocumentedLibrary(t *testing.T) {
 		t.Errorf("message/example_test.go does not contain\n%s", code)
 	}
 }
+
+// TestPagesAreListed checks that the table in README.md has every page in docs.
+func TestPagesAreListed(t *testing.T) {
+	text, err := os.ReadFile("../../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := filepath.Glob("../../docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		if name := "docs/" + filepath.Base(file); !strings.Contains(string(text), "\n| ["+name+"]("+name+")") {
+			t.Errorf("the table in README.md lacks %s", name)
+		}
+	}
+}
