@@ -7,9 +7,14 @@ import (
 
 	"github.com/kscope/kscope/internal/demo"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/proxy"
 )
+
+// demoExchanges is how many exchanges the page of the demo keeps. They last longer than window, so
+// that each finding leads to its bytes.
+const demoExchanges = 30_000
 
 func (a *app) demoCommand() *cobra.Command {
 	var f outputFlags
@@ -50,7 +55,8 @@ func (a *app) demo(ctx context.Context, f *outputFlags) error {
 		f.ui.addr = anyPort
 	}
 	s := &demoSource{app: a, codec: p.options.Codec, silent: f.ui.terminal}
-	p.source = s
+	p.source, p.values = s, value.NewDecoder(value.Options{Source: demo.Registry{}})
+	p.diagnosis().Window, f.ui.keep = window, demoExchanges
 	if err := new(faultFlags).compile(s.codec, &s.options, &f.ui); err != nil { // for the buttons of the page
 		return err
 	}

@@ -31,6 +31,7 @@ type uiFlags struct {
 	terminal bool                           // show a list on the terminal instead
 	inject   func(string, fault.Rule) error // see live.Server
 	client   client.Config                  // for requests that the page sends
+	keep     int                            // exchanges; 0 for the default of the store
 
 	// These are set by apply.
 	show    func(context.Context) error
@@ -59,6 +60,7 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 		return err
 	}
 	f.decoder = p.values
+	store.MaxExchanges = cmp.Or(f.keep, store.MaxExchanges)
 	store.Live = p.source.Info().Live
 	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {
 		if f.terminal {
