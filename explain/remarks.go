@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
-	"regexp"
 	"strings"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/kscope/kscope/record"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/tape"
 )
@@ -133,8 +133,8 @@ func remarkOnThrottle(v int64) string {
 
 var (
 	// softwareName is what brokers accept as the name and version of a client (KIP-511).
-	softwareName = regexp.MustCompile(`^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)
-	topicName    = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`)
+	softwareName = lazy.Compile(`^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)
+	topicName    = lazy.Compile(`^[a-zA-Z0-9._-]{1,249}$`)
 )
 
 // remarkOnName recognizes names that brokers reject.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose/near"
 )
 
@@ -72,7 +72,7 @@ func (d *digits) Type() string       { return "digit" }
 func (d *digits) Set(s string) error { *d += digits(s); return nil }
 
 // negativeCode matches -1, the only negative code of Kafka, and those of librdkafka.
-var negativeCode = regexp.MustCompile(`1[3-9]\d|\d+`)
+var negativeCode = lazy.Compile(`1[3-9]\d|\d+`)
 
 func (d *digits) codes() (all []string) {
 	for _, code := range negativeCode.FindAllString(string(*d), -1) {
@@ -177,7 +177,7 @@ func (a *app) writeCodesJSON(all errorCodes) error {
 }
 
 // nameAndCode matches NAME(6) and NAME (6).
-var nameAndCode = regexp.MustCompile(`^(\w+) ?\(-?\d+\)$`)
+var nameAndCode = lazy.Compile(`^(\w+) ?\(-?\d+\)$`)
 
 func findError(c *catalog.Catalog, arg string) (catalog.ErrorCode, error) {
 	if m := nameAndCode.FindStringSubmatch(arg); m != nil {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,12 +17,13 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/textfile"
 )
 
 // logName matches words that are meant as files, even if there is none.
-var logName = regexp.MustCompile(`^\S+\.(?:log|txt|out|jsonl?|gz)$`)
+var logName = lazy.Compile(`^\S+\.(?:log|txt|out|jsonl?|gz)$`)
 
 func isLogFile(arg string) bool {
 	_, err := os.Stat(arg)

@@ -1,18 +1,18 @@
 package decodecmd
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
 var (
 	// printedByte matches how programs and pagers print a control character.
-	printedByte = regexp.MustCompile(`\\u00[0-7][[:xdigit:]]|\\x[[:xdigit:]]{2}|\\[0nrtbf\\"']|\^[@A-Z\[\]\\^_]`)
+	printedByte = lazy.Compile(`\\u00[0-7][[:xdigit:]]|\\x[[:xdigit:]]{2}|\\[0nrtbf\\"']|\^[@A-Z\[\]\\^_]`)
 	// quoted matches the text between the first and the last quote of a line.
-	quoted = regexp.MustCompile(`^[^'"\\]*(?:'(.*)'|"(.*)")[^'"\\]*$`)
+	quoted = lazy.Compile(`^[^'"\\]*(?:'(.*)'|"(.*)")[^'"\\]*$`)
 )
 
 // leastEscapes is the number of escapes from which on a text is taken for bytes.
@@ -46,7 +46,7 @@ func printedValue(text string) []byte {
 }
 
 // comment matches the rest of a line of source code.
-var comment = regexp.MustCompile(`(?://|#|%).*`)
+var comment = lazy.Compile(`(?://|#|%).*`)
 
 // numberRows returns the bytes of rows of numbers with commas and comments, as people copy them
 // from the inside of a literal. It returns nil for other text.

@@ -2,17 +2,17 @@ package decodecmd
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/match"
 )
 
 // The syntax of filters of traffic, as far as conditions can express them.
 var (
-	filterWords = regexp.MustCompile(`^(&&|\|\||and|or)$`)
-	filterTerm  = regexp.MustCompile(`^\s*(?:(len\(errors\)\s*>\s*0)|(?:request\.|response\.)?([\w.\[\]*]+)\s*(==|!=|<=|>=|<|>|=)\s*("(?:[^"\\]|\\.)*"|'[^']*'|[\w.+-]+))\s*(?:&&|and\s|$)`)
+	filterWords = lazy.Compile(`^(&&|\|\||and|or)$`)
+	filterTerm  = lazy.Compile(`^\s*(?:(len\(errors\)\s*>\s*0)|(?:request\.|response\.)?([\w.\[\]*]+)\s*(==|!=|<=|>=|<|>|=)\s*("(?:[^"\\]|\\.)*"|'[^']*'|[\w.+-]+))\s*(?:&&|and\s|$)`)
 )
 
 // checkWhere returns an error if a condition is invalid, or is written like a filter of

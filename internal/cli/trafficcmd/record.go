@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/recording"
 )
@@ -55,7 +55,7 @@ func (f *recordFlags) apply(p *pipeline, reveal bool) (err error) {
 	return p.record(f.file, o, others...)
 }
 
-var sizeSyntax = regexp.MustCompile(`^(\d{1,9}(?:\.\d+)?) ?([kmg]i?b?|b)?$`)
+var sizeSyntax = lazy.Compile(`^(\d{1,9}(?:\.\d+)?) ?([kmg]i?b?|b)?$`)
 
 // parseSize returns the bytes of -C. As in tcpdump, the default unit is a million bytes.
 func parseSize(text string) (int64, error) {

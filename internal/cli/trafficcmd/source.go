@@ -7,7 +7,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/table"
 )
@@ -148,4 +148,4 @@ func splitFiles(args []string) (files, rest []string, err error) {
 }
 
 // captureName matches names of captures, so that a missing file is not reported as an invalid filter.
-var captureName = regexp.MustCompile(`^[^"' ]*\.(p?cap(ng)?\d*|zip|tar|tgz)(\.(gz|zst|xz|bz2|lz4))?$`)
+var captureName = lazy.Compile(`^[^"' ]*\.(p?cap(ng)?\d*|zip|tar|tgz)(\.(gz|zst|xz|bz2|lz4))?$`)

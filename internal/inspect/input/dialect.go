@@ -1,12 +1,14 @@
 package input
 
-import "regexp"
+import (
+	"github.com/kscope/kscope/internal/lazy"
+)
 
 // dialect describes the literals of one language for the scanner in literal.go.
 type dialect struct {
 	format   Format
-	head     *regexp.Regexp // matches what may precede the value
-	prefixes string         // letters that may precede a quote
+	head     *lazy.Regexp // matches what may precede the value
+	prefixes string       // letters that may precede a quote
 	quotes   string
 	adjacent bool // adjacent strings are concatenated
 	escapes  escapes
@@ -35,11 +37,11 @@ const assign = `^\s*(?:[^=\n"'{}(]*=\s*)?`
 const simpleC = "a\a" + "b\b" + "f\f" + "n\n" + "r\r" + "t\t" + "v\v" + `\\` + `''` + `""`
 
 var (
-	goHead     = regexp.MustCompile(assign + `(?:\[\s*(?:\d+|\.\.\.)?\s*\]\s*(?:byte|uint8)\s*)?`)
-	rustHead   = regexp.MustCompile(assign + `(?:&\s*)?(?:vec!\s*)?`)
-	pythonHead = regexp.MustCompile(assign + `(?:(?:bytes|bytearray|memoryview)\s*\(\s*)*\$?`)
-	javaHead   = regexp.MustCompile(assign + `(?:byteArrayOf|(?:[\w.]+\()*\s*(?:new\s+s?byte\s*\[\s*\d*\s*\])?)\s*`)
-	cHead      = regexp.MustCompile(assign + `(?:\(\s*[\w\s]+\[\s*\]\s*\)\s*)?`)
+	goHead     = lazy.Compile(assign + `(?:\[\s*(?:\d+|\.\.\.)?\s*\]\s*(?:byte|uint8)\s*)?`)
+	rustHead   = lazy.Compile(assign + `(?:&\s*)?(?:vec!\s*)?`)
+	pythonHead = lazy.Compile(assign + `(?:(?:bytes|bytearray|memoryview)\s*\(\s*)*\$?`)
+	javaHead   = lazy.Compile(assign + `(?:byteArrayOf|(?:[\w.]+\()*\s*(?:new\s+s?byte\s*\[\s*\d*\s*\])?)\s*`)
+	cHead      = lazy.Compile(assign + `(?:\(\s*[\w\s]+\[\s*\]\s*\)\s*)?`)
 )
 
 func goDialect() *dialect {

@@ -3,17 +3,18 @@ package input
 import (
 	"bytes"
 	"encoding/binary"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 var (
 	// sizedSegment matches a big-endian integer with its size in bits, such as -1:32/signed
 	// in Erlang, and 18::16 or 18::big-size(16) in Elixir.
-	sizedSegment = regexp.MustCompile(`^(-?\d[\w#]*) ?::? ?(?:` + integerType + `-)*(?:size\()?(8|16|32|64)\b\)?(?:[-/]` + integerType + `)*`)
+	sizedSegment = lazy.Compile(`^(-?\d[\w#]*) ?::? ?(?:` + integerType + `-)*(?:size\()?(8|16|32|64)\b\)?(?:[-/]` + integerType + `)*`)
 	// stringType matches the type after a string, which does not change its bytes.
-	stringType = regexp.MustCompile(`^ ?(?:::|/) ?(?:binary|bytes|utf8)\b`)
+	stringType = lazy.Compile(`^ ?(?:::|/) ?(?:binary|bytes|utf8)\b`)
 )
 
 const integerType = `(?:signed|unsigned|big|integer)`
@@ -44,7 +45,7 @@ func (c *cursor) segment() (ok bool, err error) {
 }
 
 // listGap matches the text between two binaries in nested lists.
-var listGap = regexp.MustCompile(`>>[\s\[\],]*<<`)
+var listGap = lazy.Compile(`>>[\s\[\],]*<<`)
 
 // joinBinaries returns a text of the same length in which each iolist is one binary.
 func joinBinaries(text []byte) []byte {

@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // A text can contain bytes without being a notation of bytes: a log line, test code, a
@@ -38,8 +39,8 @@ func (d document) isEmbedded(err error) bool {
 }
 
 var (
-	commentedOut = regexp.MustCompile(`^\s*(?://|#) `)
-	inTuple      = regexp.MustCompile(`^\s*[\[({]\s*["'][0-9a-fA-F]{8,}["'],`) // a row of a table of tests
+	commentedOut = lazy.Compile(`^\s*(?://|#) `)
+	inTuple      = lazy.Compile(`^\s*[\[({]\s*["'][0-9a-fA-F]{8,}["'],`) // a row of a table of tests
 )
 
 // hasWords reports whether a text has several letters in words that are not hex.
@@ -244,10 +245,10 @@ type dumpRow struct {
 }
 
 // rowStart matches the offset of a row and what separates it from the bytes.
-var rowStart = regexp.MustCompile(`(?:^|[^0-9A-Za-z.])(?:0x)?([0-9a-fA-F]{4,16})(?: <[^<>]*>:|:| -| ?\|| ?│|  | )[ \t]*((?:0x)?[0-9a-fA-F]{2}[0-9a-fA-Fx \t-]*)`)
+var rowStart = lazy.Compile(`(?:^|[^0-9A-Za-z.])(?:0x)?([0-9a-fA-F]{4,16})(?: <[^<>]*>:|:| -| ?\|| ?│|  | )[ \t]*((?:0x)?[0-9a-fA-F]{2}[0-9a-fA-Fx \t-]*)`)
 
 // emptyRow matches an offset without bytes, as kscope's own dumps have it for structs.
-var emptyRow = regexp.MustCompile(`^[0-9a-fA-F]+ │ +│`)
+var emptyRow = lazy.Compile(`^[0-9a-fA-F]+ │ +│`)
 
 // maxPrefix is how far from the start of a line the offset of a row may be.
 const maxPrefix = 200
@@ -357,28 +358,28 @@ func joinRows(text []byte, rows []dumpRow) (piece, bool) {
 
 // literals are notations of bytes inside other text, with how sure they are.
 var literals = []struct {
-	pattern *regexp.Regexp
+	pattern *lazy.Regexp
 	format  Format
 	weight  int
 	what    string
 }{
-	{regexp.MustCompile(`(?s)<<[^<>]{3,}>>`), FormatErlang, 4, "the Erlang binary"},
-	{regexp.MustCompile(`<Buffer [0-9a-f ]+[^>]*>`), FormatNode, 4, "the Node.js buffer"},
-	{regexp.MustCompile(`\{\s*"type"\s*:\s*"Buffer"\s*,\s*"data"\s*:\s*\[[^\]]*\]\s*\}`), FormatNode, 4, "the Node.js buffer"},
-	{regexp.MustCompile(`\b[bB][rR]?(?:'(?:[^'\\\n]|\\.)+'|"(?:[^"\\\n]|\\.)+")`), FormatPython, 3, "the Python literal"},
-	{regexp.MustCompile(`'(?:[^'\\\n]|\\.)*\\(?:x[0-9a-fA-F]{2}|[0-3][0-7]{2}|0)(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*\\(?:x[0-9a-fA-F]{2}|[0-3][0-7]{2}|0)(?:[^"\\\n]|\\.)*"`), FormatPython, 3, "the string"},
-	{regexp.MustCompile(`"(?:[^"\\\n]|\\.)*\\u00[0-9a-fA-F]{2}(?:[^"\\\n]|\\.)*"`), FormatJava, 3, "the string"},
-	{regexp.MustCompile(`(?s)(?:\[[0-9. ]*\]\s*(?:byte|uint8)|new s?byte\s*\[\s*\]|vec!|byteArrayOf|bytes|bytearray|Uint8Array\([0-9]*\))\s*[\[{(][^\]})]*[\]})]`), FormatAuto, 4, "the array"},
-	{regexp.MustCompile(`(?s)[\[{(]\s*(?:0x[0-9a-fA-F]{1,2}\s*,?\s*){4,}[\]})]`), FormatAuto, 3, "the array"},
-	{regexp.MustCompile(`\[\s*(?:(?:0x[0-9a-fA-F]{1,2}|0b[01]{1,8})\s*,?\s*){4,}\]`), FormatRust, 2, "the array"},
-	{regexp.MustCompile(`\{(?:\s|,|0x[0-9a-fA-F]{1,2}\b|'\\?[ -~]'|/\*[^*]*\*/|//[^\n]*\n){8,}\}`), FormatC, 3, "the array"},
-	{regexp.MustCompile(`[\[({]\s*-?[0-9]{1,3}(?:[, ]\s*-?[0-9]{1,3}){5,}(?:[, ]+(?:\.\.\.|…)[^\])}\n]{0,30})?\s*,?\s*[\])}]`), FormatAuto, 2, "the list of numbers"},
-	{regexp.MustCompile("[\"'`](?:0x)?(?:[0-9a-fA-F]{2}[ :]?){4,}[\"'`]"), FormatHex, 3, "the hex in quotes"},
-	{regexp.MustCompile(`\[[0-9a-f]{2}(?:, [0-9a-f]{2}){3,4}\]`), FormatHex, 1, "the list of hex"},
-	{regexp.MustCompile(`(?:\b0x|\\x|\b)(?:[0-9a-fA-F]{2}){8,}\b`), FormatHex, 1, "the longest hex"},
-	{regexp.MustCompile(`\b(?:0x)?[0-9a-fA-F]{2}(?:(?:[ :-]|, ?)(?:0x)?[0-9a-fA-F]{2}){5,}\b`), FormatHex, 2, "the hex"},
-	{regexp.MustCompile(`\b(?:[0-9a-fA-F]{4,8}[ ]){3,}[0-9a-fA-F]{2,8}\b`), FormatHex, 1, "the hex"},
-	{regexp.MustCompile(`\bAAA[A-Za-z0-9+/_-]{12,}={0,2}|\bA[AQ][A-Za-z0-9+/_-]{30,}={0,2}|\b[A-Za-z0-9+/_-]{14,}={1,2}`), FormatBase64, 0, "the base64"},
+	{lazy.Compile(`(?s)<<[^<>]{3,}>>`), FormatErlang, 4, "the Erlang binary"},
+	{lazy.Compile(`<Buffer [0-9a-f ]+[^>]*>`), FormatNode, 4, "the Node.js buffer"},
+	{lazy.Compile(`\{\s*"type"\s*:\s*"Buffer"\s*,\s*"data"\s*:\s*\[[^\]]*\]\s*\}`), FormatNode, 4, "the Node.js buffer"},
+	{lazy.Compile(`\b[bB][rR]?(?:'(?:[^'\\\n]|\\.)+'|"(?:[^"\\\n]|\\.)+")`), FormatPython, 3, "the Python literal"},
+	{lazy.Compile(`'(?:[^'\\\n]|\\.)*\\(?:x[0-9a-fA-F]{2}|[0-3][0-7]{2}|0)(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*\\(?:x[0-9a-fA-F]{2}|[0-3][0-7]{2}|0)(?:[^"\\\n]|\\.)*"`), FormatPython, 3, "the string"},
+	{lazy.Compile(`"(?:[^"\\\n]|\\.)*\\u00[0-9a-fA-F]{2}(?:[^"\\\n]|\\.)*"`), FormatJava, 3, "the string"},
+	{lazy.Compile(`(?s)(?:\[[0-9. ]*\]\s*(?:byte|uint8)|new s?byte\s*\[\s*\]|vec!|byteArrayOf|bytes|bytearray|Uint8Array\([0-9]*\))\s*[\[{(][^\]})]*[\]})]`), FormatAuto, 4, "the array"},
+	{lazy.Compile(`(?s)[\[{(]\s*(?:0x[0-9a-fA-F]{1,2}\s*,?\s*){4,}[\]})]`), FormatAuto, 3, "the array"},
+	{lazy.Compile(`\[\s*(?:(?:0x[0-9a-fA-F]{1,2}|0b[01]{1,8})\s*,?\s*){4,}\]`), FormatRust, 2, "the array"},
+	{lazy.Compile(`\{(?:\s|,|0x[0-9a-fA-F]{1,2}\b|'\\?[ -~]'|/\*[^*]*\*/|//[^\n]*\n){8,}\}`), FormatC, 3, "the array"},
+	{lazy.Compile(`[\[({]\s*-?[0-9]{1,3}(?:[, ]\s*-?[0-9]{1,3}){5,}(?:[, ]+(?:\.\.\.|…)[^\])}\n]{0,30})?\s*,?\s*[\])}]`), FormatAuto, 2, "the list of numbers"},
+	{lazy.Compile("[\"'`](?:0x)?(?:[0-9a-fA-F]{2}[ :]?){4,}[\"'`]"), FormatHex, 3, "the hex in quotes"},
+	{lazy.Compile(`\[[0-9a-f]{2}(?:, [0-9a-f]{2}){3,4}\]`), FormatHex, 1, "the list of hex"},
+	{lazy.Compile(`(?:\b0x|\\x|\b)(?:[0-9a-fA-F]{2}){8,}\b`), FormatHex, 1, "the longest hex"},
+	{lazy.Compile(`\b(?:0x)?[0-9a-fA-F]{2}(?:(?:[ :-]|, ?)(?:0x)?[0-9a-fA-F]{2}){5,}\b`), FormatHex, 2, "the hex"},
+	{lazy.Compile(`\b(?:[0-9a-fA-F]{4,8}[ ]){3,}[0-9a-fA-F]{2,8}\b`), FormatHex, 1, "the hex"},
+	{lazy.Compile(`\bAAA[A-Za-z0-9+/_-]{12,}={0,2}|\bA[AQ][A-Za-z0-9+/_-]{30,}={0,2}|\b[A-Za-z0-9+/_-]{14,}={1,2}`), FormatBase64, 0, "the base64"},
 }
 
 // findLiterals finds literals, which may be in code or in log lines. Literals with an
@@ -405,7 +406,7 @@ func findLiterals(text []byte) (found []piece) {
 }
 
 // unclosed matches a string with escapes that ends with its line.
-var unclosed = regexp.MustCompile(`(?m)(['"])((?:\\x[0-9a-fA-F]{2}){2}.*?)(?:\\x?[0-9a-fA-F]?)?\r?$`)
+var unclosed = lazy.Compile(`(?m)(['"])((?:\\x[0-9a-fA-F]{2}){2}.*?)(?:\\x?[0-9a-fA-F]?)?\r?$`)
 
 // findUnclosed finds strings without their closing quote, because logs and people cut long lines.
 func findUnclosed(text []byte) (found []piece) {
@@ -421,10 +422,10 @@ func findUnclosed(text []byte) (found []piece) {
 
 // between matches what is between literals that a language concatenates, or a program in
 // several statements.
-var between = regexp.MustCompile(`^[ \t]*(?:(?:\+|\\|\.|<>|\|\||&)?\s*(?:\+|\.|<>|&)?|;?\s*\$?\w+\s*[+.]=)\s*$`)
+var between = lazy.Compile(`^[ \t]*(?:(?:\+|\\|\.|<>|\|\||&)?\s*(?:\+|\.|<>|&)?|;?\s*\$?\w+\s*[+.]=)\s*$`)
 
 // ellipsis matches the end of an abbreviated literal.
-var ellipsis = regexp.MustCompile(`[,\s]*(?:\.\.\.|…)\s*(?:\+?\d+ more(?: \w+)?)?\s*([\])}>]*)$`)
+var ellipsis = lazy.Compile(`[,\s]*(?:\.\.\.|…)\s*(?:\+?\d+ more(?: \w+)?)?\s*([\])}>]*)$`)
 
 // cutNote is added to the note for abbreviated bytes.
 const cutNote = "the text leaves out the last bytes"

@@ -2,23 +2,24 @@ package input
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // Patterns for the start of a text in some language.
 var (
-	goStart     = regexp.MustCompile(assign + `\[\s*(?:\d+|\.\.\.)?\s*\]\s*(?:byte|uint8)\s*[({]`)
-	rustStart   = regexp.MustCompile(assign + `(?:(?:&\s*)?vec!\s*\[|&\s*\[|(?:&\s*)?\[[^\]]*\d_?[ui]8\b|(?:&\s*)?b?r?#*b?")`)
-	rustOnly    = regexp.MustCompile(assign + `(?:&\s*)?(?:br?#*"|c"|r#+")|^\s*(?:let|const|static)\s+(?:mut\s+)?\w+(?:\s*:[^=]*)?=\s*`)
-	pythonStart = regexp.MustCompile(assign + `(?:\(\s*)?(?:(?:bytes|bytearray|memoryview)\s*\(|[bB][rR]?['"]|[rR][bB]['"]|\$?'[^']*\\)`)
-	javaStart   = regexp.MustCompile(assign + `(?:[\w.]+\()*\s*(?:new\s+s?byte\s*\[|byteArrayOf\s*\()|^[^=\n"'(]*\bbyte\s*(?:\[\s*\]\s*\w+|\s+\w+\s*\[\s*\])\s*=\s*\{`)
-	javaObject  = regexp.MustCompile(`^\s*(?:java\.nio\.\w+\[pos=\d+ lim=\d+ cap=\d+\]|\[B@[0-9a-f]+)`)
-	nodeStart   = regexp.MustCompile(assign + `(?:<Buffer\b|(?:new )?Uint8Array\s*\(|Buffer\.from\(\[|\{\s*"?type"?\s*:\s*["']Buffer["'])`)
-	cStart      = regexp.MustCompile(assign + `(?:\(\s*[\w\s]+\[\s*\]\s*\)\s*)?\{\s*(?:[\d}'(-]|/[/*])|^\s*(?:static\s+|const\s+|unsigned\s+)*(?:char|uint8_t)\b[^=\n"]*=`)
+	goStart     = lazy.Compile(assign + `\[\s*(?:\d+|\.\.\.)?\s*\]\s*(?:byte|uint8)\s*[({]`)
+	rustStart   = lazy.Compile(assign + `(?:(?:&\s*)?vec!\s*\[|&\s*\[|(?:&\s*)?\[[^\]]*\d_?[ui]8\b|(?:&\s*)?b?r?#*b?")`)
+	rustOnly    = lazy.Compile(assign + `(?:&\s*)?(?:br?#*"|c"|r#+")|^\s*(?:let|const|static)\s+(?:mut\s+)?\w+(?:\s*:[^=]*)?=\s*`)
+	pythonStart = lazy.Compile(assign + `(?:\(\s*)?(?:(?:bytes|bytearray|memoryview)\s*\(|[bB][rR]?['"]|[rR][bB]['"]|\$?'[^']*\\)`)
+	javaStart   = lazy.Compile(assign + `(?:[\w.]+\()*\s*(?:new\s+s?byte\s*\[|byteArrayOf\s*\()|^[^=\n"'(]*\bbyte\s*(?:\[\s*\]\s*\w+|\s+\w+\s*\[\s*\])\s*=\s*\{`)
+	javaObject  = lazy.Compile(`^\s*(?:java\.nio\.\w+\[pos=\d+ lim=\d+ cap=\d+\]|\[B@[0-9a-f]+)`)
+	nodeStart   = lazy.Compile(assign + `(?:<Buffer\b|(?:new )?Uint8Array\s*\(|Buffer\.from\(\[|\{\s*"?type"?\s*:\s*["']Buffer["'])`)
+	cStart      = lazy.Compile(assign + `(?:\(\s*[\w\s]+\[\s*\]\s*\)\s*)?\{\s*(?:[\d}'(-]|/[/*])|^\s*(?:static\s+|const\s+|unsigned\s+)*(?:char|uint8_t)\b[^=\n"]*=`)
 )
 
-func startsLike(re *regexp.Regexp, text []byte) bool {
+func startsLike(re *lazy.Regexp, text []byte) bool {
 	return re.Match(text[:min(len(text), maxHead)])
 }
 

@@ -3,9 +3,10 @@ package input
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // maxHead is the maximum length of the code before a literal.
@@ -134,8 +135,8 @@ func (c *cursor) atComment() bool {
 }
 
 var (
-	methodCall = regexp.MustCompile(`^\.[\w.]+\([\w.]*\)`)
-	xxdLength  = regexp.MustCompile(`^unsigned int \w+ = (\d+)`)
+	methodCall = lazy.Compile(`^\.[\w.]+\([\w.]*\)`)
+	xxdLength  = lazy.Compile(`^unsigned int \w+ = (\d+)`)
 )
 
 // tail parses the rest of the statement after the literal.
@@ -214,7 +215,7 @@ func (c *cursor) elements(end string) error {
 	}
 }
 
-var cast = regexp.MustCompile(`^\(\s*[A-Za-z_][\w ]*\)\s*`)
+var cast = lazy.Compile(`^\(\s*[A-Za-z_][\w ]*\)\s*`)
 
 func (c *cursor) element() error {
 	if c.format == FormatErlang {

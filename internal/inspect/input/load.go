@@ -7,8 +7,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // Load parses the input that a command line argument refers to as f.
@@ -99,8 +100,8 @@ func tooLong(name string, max int64) error {
 }
 
 var (
-	pathStart = regexp.MustCompile(`^(?:\.{0,2}/|~|\.\.?\\|[A-Za-z]:[\\/])`)
-	extension = regexp.MustCompile(`^[^\s"'\[\]{}<>]*\.[A-Za-z][A-Za-z0-9]{0,7}$`)
+	pathStart = lazy.Compile(`^(?:\.{0,2}/|~|\.\.?\\|[A-Za-z]:[\\/])`)
+	extension = lazy.Compile(`^[^\s"'\[\]{}<>]*\.[A-Za-z][A-Za-z0-9]{0,7}$`)
 )
 
 // looksLikePath reports whether arg is the path of a missing file rather than text.

@@ -2,16 +2,17 @@ package input
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // Searches for bytes that take up whole lines of a text.
 
 // comment matches the start of a remark after hex.
-var comment = regexp.MustCompile(`[ \t]*(?:#|//|;|--|/\*|<-|←|=>|\()`)
+var comment = lazy.Compile(`[ \t]*(?:#|//|;|--|/\*|<-|←|=>|\()`)
 
 // findCommented reads lines of hex or decimals that end in comments.
 func findCommented(text []byte) []piece {
@@ -59,10 +60,10 @@ func findCommented(text []byte) []piece {
 
 // annotated matches a line that starts with hex, which may be in quotes or in a comment,
 // and ends there or with a remark.
-var annotated = regexp.MustCompile("^[\\s/#*>-]*[\"'`]?((?:[0-9a-fA-F]{2}[ :]*)+)[\"'`]?[\\s,+]*(?:$|#|//|/\\*|--|<-|->|[=;(←→])")
+var annotated = lazy.Compile("^[\\s/#*>-]*[\"'`]?((?:[0-9a-fA-F]{2}[ :]*)+)[\"'`]?[\\s,+]*(?:$|#|//|/\\*|--|<-|->|[=;(←→])")
 
 // withOffset matches the row of a dump, whose offset is not data.
-var withOffset = regexp.MustCompile(`^[0-9a-fA-F]{4,}(?::|  ) *[0-9a-fA-F]`)
+var withOffset = lazy.Compile(`^[0-9a-fA-F]{4,}(?::|  ) *[0-9a-fA-F]`)
 
 // findAnnotated finds blocks of hex with a field on each line, inside prose or code. Blank
 // lines and comments do not end a block.
@@ -178,7 +179,7 @@ func findRows(text []byte) (found []piece) {
 
 // indexed matches an element of a list that is printed with its index, as debuggers, PHP and
 // JSON.stringify do for bytes.
-var indexed = regexp.MustCompile(`\b(\d+)["\]]{0,2}\s*(?:=>|=|:)\s*(-?\d{1,3}|0x[0-9a-fA-F]{1,2})\b`)
+var indexed = lazy.Compile(`\b(\d+)["\]]{0,2}\s*(?:=>|=|:)\s*(-?\d{1,3}|0x[0-9a-fA-F]{1,2})\b`)
 
 // findIndexed reads elements whose indexes count up. If the first matches are no such
 // list, the rest is not examined, because each match takes much memory.
@@ -261,7 +262,7 @@ func character(cell string) (b byte, ok bool) {
 }
 
 // shortHex matches hex bytes without their leading zeros, as printf("%x ") writes them.
-var shortHex = regexp.MustCompile(`(?:['"]?\b(?:0x)?(?:[0-9a-fA-F]{1,2}|[12][0-9]{2})\b['"]?[ ,]+){7,}['"]?\b(?:0x)?(?:[0-9a-fA-F]{1,2}|[12][0-9]{2})\b`)
+var shortHex = lazy.Compile(`(?:['"]?\b(?:0x)?(?:[0-9a-fA-F]{1,2}|[12][0-9]{2})\b['"]?[ ,]+){7,}['"]?\b(?:0x)?(?:[0-9a-fA-F]{1,2}|[12][0-9]{2})\b`)
 
 func findShortHex(text []byte) (found []piece) {
 	for _, m := range shortHex.FindAllIndex(text, maxLiterals) {

@@ -3,18 +3,19 @@ package input
 import (
 	"bytes"
 	"errors"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 var (
 	// straceCall matches the process, the name and the file descriptor of a call.
-	straceCall    = regexp.MustCompile(`^(?:\[pid +)?(\d+\]? )?[ \d:.]*(read|readv|recv|recvfrom|recvmsg|write|writev|send|sendto|sendmsg|close)\((\d+)`)
-	straceResumed = regexp.MustCompile(`^(?:\[pid +)?(\d+\]? )?[ \d:.]*<\.\.\. \w+ resumed>`)
-	straceString  = regexp.MustCompile(`(iov_base=)?"((?:[^"\\]|\\.)*)"(\.\.\.)?`)
-	straceResult  = regexp.MustCompile(`\) += (\d+)[^"]*$`)
+	straceCall    = lazy.Compile(`^(?:\[pid +)?(\d+\]? )?[ \d:.]*(read|readv|recv|recvfrom|recvmsg|write|writev|send|sendto|sendmsg|close)\((\d+)`)
+	straceResumed = lazy.Compile(`^(?:\[pid +)?(\d+\]? )?[ \d:.]*<\.\.\. \w+ resumed>`)
+	straceString  = lazy.Compile(`(iov_base=)?"((?:[^"\\]|\\.)*)"(\.\.\.)?`)
+	straceResult  = lazy.Compile(`\) += (\d+)[^"]*$`)
 )
 
 // straceLog reads the calls that have transferred bytes. Other threads can interrupt their lines.

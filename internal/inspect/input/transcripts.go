@@ -8,10 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // unhex decodes hex with any of the separators that tools print. It returns nil for other text.
@@ -27,7 +28,7 @@ func unhex(text []byte) []byte {
 
 func has(text []byte, part string) bool { return bytes.Contains(text, []byte(part)) }
 
-var yamlData = regexp.MustCompile(`(?:peer: (\d)\s+(?:\w+: [\d.]+\s+)*data|peer(\d)_\d+): !!binary \|((?:\s*\n +[A-Za-z0-9+/=]+)+)`)
+var yamlData = lazy.Compile(`(?:peer: (\d)\s+(?:\w+: [\d.]+\s+)*data|peer(\d)_\d+): !!binary \|((?:\s*\n +[A-Za-z0-9+/=]+)+)`)
 
 func followYAML(text []byte) (chunks []chunk, _ error) {
 	if !has(text, "!!binary") {
@@ -43,7 +44,7 @@ func followYAML(text []byte) (chunks []chunk, _ error) {
 	return chunks, nil
 }
 
-var peerArray = regexp.MustCompile(`peer(\d)_\d+\[\] = \{(?: */\*[^*]*\*/)?([^{}]*)`)
+var peerArray = lazy.Compile(`peer(\d)_\d+\[\] = \{(?: */\*[^*]*\*/)?([^{}]*)`)
 
 func followArrays(text []byte) (chunks []chunk, _ error) {
 	if !has(text, "char peer") {
@@ -74,7 +75,7 @@ func followRaw(text []byte) (chunks []chunk, _ error) {
 	return chunks, nil
 }
 
-var followRow = regexp.MustCompile(`^([ \t]*)([0-9A-F]{8})  ((?:[0-9a-f]{2} ){1,8}(?: (?:[0-9a-f]{2} ){1,8})?)`)
+var followRow = lazy.Compile(`^([ \t]*)([0-9A-F]{8})  ((?:[0-9a-f]{2} ){1,8}(?: (?:[0-9a-f]{2} ){1,8})?)`)
 
 // followHex reads a followed stream as a dump. Each direction has its own offsets.
 func followHex(text []byte) (chunks []chunk, _ error) {
@@ -104,7 +105,7 @@ func followHex(text []byte) (chunks []chunk, _ error) {
 	return chunks, nil
 }
 
-var jsonField = regexp.MustCompile(`"(?:tcp_|ip_)?((?:tcp|ip|ipv6)[._](?:payload|stream|srcport|dstport|seq|src|dst))"\s*:\s*\[?\s*"([^"]*)"`)
+var jsonField = lazy.Compile(`"(?:tcp_|ip_)?((?:tcp|ip|ipv6)[._](?:payload|stream|srcport|dstport|seq|src|dst))"\s*:\s*\[?\s*"([^"]*)"`)
 
 // tsharkJSON reads -T json and -T ek, with all fields or with those of -e.
 func tsharkJSON(text []byte) (chunks []chunk, _ error) {
@@ -203,8 +204,8 @@ func isDirection(rows [][]string, column int, chunks []chunk) bool {
 }
 
 var (
-	socatHead = regexp.MustCompile(`^([<>]) \d{4}/\d\d/\d\d [\d:.]+ +length=\d+ from=\d+`)
-	socatRow  = regexp.MustCompile(`^(?: [0-9a-f]{2})+`)
+	socatHead = lazy.Compile(`^([<>]) \d{4}/\d\d/\d\d [\d:.]+ +length=\d+ from=\d+`)
+	socatRow  = lazy.Compile(`^(?: [0-9a-f]{2})+`)
 )
 
 // socatLog reads socat -x, also with -v.
@@ -224,8 +225,8 @@ func socatLog(text []byte) (chunks []chunk, _ error) {
 }
 
 var (
-	packetLine = regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d\.\d+ .*IP6? .*Flags \[.*\r?\n.{0,20}(?:E\.|` + "`" + `)`)
-	odLine     = regexp.MustCompile(`^0000000  \\0  \\0 `)
+	packetLine = lazy.Compile(`(?m)^\d\d:\d\d:\d\d\.\d+ .*IP6? .*Flags \[.*\r?\n.{0,20}(?:E\.|` + "`" + `)`)
+	odLine     = lazy.Compile(`^0000000  \\0  \\0 `)
 )
 
 // packetDumps reads the dumps of tcpdump -x and tshark -x if several have data. It ignores those that are

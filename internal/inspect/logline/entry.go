@@ -2,12 +2,12 @@ package logline
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/cause"
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // maxHead is how much of a line is kept to find its time, topic, group and address.
@@ -196,7 +196,7 @@ func excerpt(text []byte, start, end int) string {
 }
 
 // secret matches a password or token with its name, as errors about settings can contain them.
-var secret = regexp.MustCompile(`(?i)((?:password|secret|token)["']?\s*(?:=|":)\s*)(?:"[^"]*"?|'[^']*'?|[^\s;,]+)`)
+var secret = lazy.Compile(`(?i)((?:password|secret|token)["']?\s*(?:=|":)\s*)(?:"[^"]*"?|'[^']*'?|[^\s;,]+)`)
 
 // withoutSecrets hides the values that a part of a line calls a password, secret or token.
 func withoutSecrets(text string) string { return secret.ReplaceAllString(text, "${1}**") }

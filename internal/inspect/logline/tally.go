@@ -2,13 +2,13 @@ package logline
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/cause"
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // key distinguishes problems.
@@ -134,15 +134,15 @@ func (l *Log) examineVersions(line string) detail {
 
 // The places of names in the lines of clients.
 var (
-	topicName = regexp.MustCompile(`(?i)(?:partition |record\(s\) for )([\w.-]+)-\d+\b|[{ ]([\w.-]+)=[A-Z]+_[A-Z_]+[,}]|topics?:? \[([\w.-]+)|topic(?:\(s\))? ['"]([\w.-]+)['"]|"topic": ?"([\w.-]+)"|topic ([\w.-]+) not (?:present|found)|topic not available: ([\w.-]+)`)
-	groupName = regexp.MustCompile(`groupId=([^\s\],]+)|"groupId": ?"([^"]+)"|access group: ([\w.-]+)|[Gg]roup "([^"]+)"|rebalance group (\S+)`)
-	address   = regexp.MustCompile(`node -\d+ \(([\w.-]*)/(?:<unresolved>|[\d.]+)(:\d+)\)|Bootstrap broker ([\w.-]+)(:\d+)|([\w.-]+)(:\d+)/bootstrap|"broker": ?"([\w.-]+)(:\d+)"|dial tcp ([\w.-]+)(:\d+)|node_id=bootstrap\S* host=([\w.-]+)(:\d+)`)
-	timestamp = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d|\b\d\d:\d\d:\d\d(?:[.,]\d+)?|(?:%\d\||"(?:ts|time|timestamp)": ?)(1\d{9})(?:\.?(\d{3}))?`)
+	topicName = lazy.Compile(`(?i)(?:partition |record\(s\) for )([\w.-]+)-\d+\b|[{ ]([\w.-]+)=[A-Z]+_[A-Z_]+[,}]|topics?:? \[([\w.-]+)|topic(?:\(s\))? ['"]([\w.-]+)['"]|"topic": ?"([\w.-]+)"|topic ([\w.-]+) not (?:present|found)|topic not available: ([\w.-]+)`)
+	groupName = lazy.Compile(`groupId=([^\s\],]+)|"groupId": ?"([^"]+)"|access group: ([\w.-]+)|[Gg]roup "([^"]+)"|rebalance group (\S+)`)
+	address   = lazy.Compile(`node -\d+ \(([\w.-]*)/(?:<unresolved>|[\d.]+)(:\d+)\)|Bootstrap broker ([\w.-]+)(:\d+)|([\w.-]+)(:\d+)/bootstrap|"broker": ?"([\w.-]+)(:\d+)"|dial tcp ([\w.-]+)(:\d+)|node_id=bootstrap\S* host=([\w.-]+)(:\d+)`)
+	timestamp = lazy.Compile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d|\b\d\d:\d\d:\d\d(?:[.,]\d+)?|(?:%\d\||"(?:ts|time|timestamp)": ?)(1\d{9})(?:\.?(\d{3}))?`)
 )
 
 // addNames notes the topic, the group and the address of a bootstrap server in a text.
 func (t *tally) addNames(text string) {
-	add := func(names []string, re *regexp.Regexp) []string {
+	add := func(names []string, re *lazy.Regexp) []string {
 		if name := submatch(re, text); name != "" && name != "null" && !slices.Contains(names, name) {
 			return append(names, name)
 		}
@@ -157,7 +157,7 @@ func (t *tally) addNames(text string) {
 }
 
 // submatch returns the text of all groups of the first match.
-func submatch(re *regexp.Regexp, text string) string {
+func submatch(re *lazy.Regexp, text string) string {
 	if m := re.FindStringSubmatch(text); m != nil {
 		return strings.Join(m[1:], "")
 	}

@@ -2,19 +2,19 @@ package logline
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/schema"
 )
 
 // apiVersion matches an API, by key or name, and a version in broker logs.
-var apiVersion = regexp.MustCompile(`(?i)(?:api(?: ?key)?(?: with key)?|\{key)[:= ]+(-?\d+|[A-Z][A-Z_]+)(?: \(\w+\))?(?:,| and| with)?(?: unsupported)?(?: ?api)? ?version[:= ]+(-?\d+)`)
+var apiVersion = lazy.Compile(`(?i)(?:api(?: ?key)?(?: with key)?|\{key)[:= ]+(-?\d+|[A-Z][A-Z_]+)(?: \(\w+\))?(?:,| and| with)?(?: unsupported)?(?: ?api)? ?version[:= ]+(-?\d+)`)
 
 // invalidVersion matches the error of a broker that knows the API, but not the version.
-var invalidVersion = regexp.MustCompile(`(?i)(?:invalid|unsupported) version for API(?: key)? (\w+): (-?\d+)`)
+var invalidVersion = lazy.Compile(`(?i)(?:invalid|unsupported) version for API(?: key)? (\w+): (-?\d+)`)
 
 // versions explains requests that a broker could not read, often because of their version.
 // isTruncated tells that the log also reports missing bytes.

@@ -3,10 +3,10 @@ package requestlog
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 )
@@ -19,7 +19,7 @@ import (
 // object of a message, MetadataRequestData(topics=[MetadataRequestTopic(name='orders')]).
 
 // header matches the header in such a line, and what is before the request.
-var header = regexp.MustCompile(`RequestHeader\(apiKey=(\w+), apiVersion=(\d+), clientId=(.*?), correlationId=(-?\d+)\) -- `)
+var header = lazy.Compile(`RequestHeader\(apiKey=(\w+), apiVersion=(\d+), clientId=(.*?), correlationId=(-?\d+)\) -- `)
 
 // oldLine parses a line in the old form; ok is false for other lines.
 func oldLine(c *message.Codec, text string) (l line, request, response *object, ok bool, err error) {
@@ -77,7 +77,7 @@ type parser struct {
 const maxDepth = 64
 
 // typeName matches the class before the fields of an object.
-var typeName = regexp.MustCompile(`^[A-Za-z]\w*\(`)
+var typeName = lazy.Compile(`^[A-Za-z]\w*\(`)
 
 func (p *parser) value() (*object, error) {
 	if p.depth++; p.depth > maxDepth {
