@@ -18,6 +18,9 @@ func BenchmarkThroughput(b *testing.B) {
 	w := newWorld(b)
 	for _, name := range clients() {
 		b.Run(name, func(b *testing.B) {
+			if testing.Short() {
+				counts[name] /= 10
+			}
 			command := w.producer(b, name)("tls", counts[name], size)
 			observed := append([]string{w.kscope, "run", "--"}, command...)
 			w.seconds(b, observed) // warms up the broker, and compiles the agent

@@ -128,9 +128,9 @@ func expect(t *testing.T, text string, patterns ...string) {
 
 func (w *world) testJavaFailures(t *testing.T) {
 	java := w.java(t, mockclients.Release)
-	expect(t, w.failure(t, append(java, w.addr("tls"), "t", "distrust", "2", "10")...), `(?m)^(error|warning): .*TLS`)
+	expect(t, w.failure(t, append(java, w.addr("tls"), "t", "distrust", "2", "10")...), `(?m)^error: .*does not trust`)
 	closed := closedPort(t)
-	expect(t, w.failure(t, append(slices.Insert(java, 1, "-Dpatience=3000"), closed, "t", "plain", "2", "10")...), "could not connect to "+closed)
+	expect(t, w.failure(t, append(java, closed, "t", "refused", "2", "10")...), "could not connect to "+closed)
 }
 
 func (w *world) testUnknownLibrary(t *testing.T) {

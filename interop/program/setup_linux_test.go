@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -191,6 +192,9 @@ func (w *world) java(t testing.TB, release string) []string {
 	t.Helper()
 	w.need(t, "javac", "-version")
 	command := []string{"java", "-Xmx256m", "-XX:+UseSerialGC", "-cp", release + "/*:" + release, "Client"}
+	if _, test := t.(*testing.T); test {
+		command = slices.Clip(slices.Insert(command, 1, "-XX:TieredStopAtLevel=1"))
+	}
 	if _, err := os.Stat(w.path(release)); err != nil {
 		jars, err := lab.Fetch(t.Context(), "org.apache.kafka:kafka-clients:"+release)
 		tool.Require(t, err)

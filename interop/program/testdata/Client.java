@@ -11,8 +11,8 @@ public class Client {
         int count = Integer.parseInt(args[3]), size = Integer.parseInt(args[4]);
         Properties p = new Properties();
         p.put("bootstrap.servers", args[0]);
-        p.put("max.block.ms", System.getProperty("patience", "90000"));
-        p.put("security.protocol", security.equals("plain") ? "PLAINTEXT" : security.equals("sasl") ? "SASL_SSL" : "SSL");
+        p.put("max.block.ms", "90000");
+        p.put("security.protocol", security.equals("plain") || security.equals("refused") ? "PLAINTEXT" : security.equals("sasl") ? "SASL_SSL" : "SSL");
         p.put("ssl.truststore.type", "PEM");
         p.put("ssl.truststore.location", security.equals("distrust") ? "other.pem" : "ca.pem");
         p.put("sasl.mechanism", "PLAIN");
@@ -22,6 +22,12 @@ public class Client {
             p.put("ssl.keystore.location", "client.pem");
         }
         KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(p, new ByteArraySerializer(), new ByteArraySerializer());
+        while (security.equals("refused")) {
+            if (producer.metrics().entrySet().stream().anyMatch(m -> m.getKey().name().equals("connection-close-total") && (double) m.getValue().metricValue() > 0)) {
+                System.exit(1);
+            }
+            Thread.sleep(20);
+        }
         producer.send(record(topic, 0, size)).get();
         long began = System.nanoTime();
         for (int i = 1; i < count - 1; i++) {
