@@ -1,6 +1,5 @@
 // A producer for the tests: ADDR TOPIC SECURITY COUNT SIZE.
 const fs = require("fs");
-// @ts-expect-error The tests install the library when they run.
 const { Kafka, logLevel } = require("kafkajs");
 
 const [addr, topic, security, count, size] = process.argv.slice(2);

@@ -170,7 +170,7 @@ func Check(java string) error {
 func Option(jar, argument string) (string, error) {
 	option := "-javaagent:" + jar + "=" + argument
 	if strings.Contains(jar, "=") || strings.Contains(option, `"`) {
-		return "", fmt.Errorf("Java does not accept the characters of the path %s", jar)
+		return "", fmt.Errorf("the path %s has characters that Java does not accept", jar)
 	}
 	if strings.ContainsAny(option, " \t\n'") {
 		option = `"` + option + `"`

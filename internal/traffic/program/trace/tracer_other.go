@@ -1,4 +1,4 @@
-//go:build linux && !amd64
+//go:build unix && !(linux && amd64)
 
 package trace
 
@@ -8,7 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic/program/tap"
 )
 
-// Tracer does nothing on this processor.
+// Tracer does nothing on this system or processor.
 type Tracer struct{}
 
 // New returns a Tracer.
