@@ -136,7 +136,7 @@ func (w *world) testJavaFailures(t *testing.T) {
 func (w *world) testUnknownLibrary(t *testing.T) {
 	command := append([]string{w.kscope, "run", "--disable", "breakpoints", "--"}, w.producer(t, "franz-go")("tls", 10, size)...)
 	_, stderr := w.output(t, w.command(t, command...))
-	if expect(t, stderr, `^note: \d+ connections? with TLS could not be decrypted.*kscope proxy`); strings.Count(stderr, "note:") != 1 {
+	if expect(t, stderr, `(?m)^note: \d+ connections? with TLS could not be decrypted.*kscope proxy`); strings.Count(stderr, "note:") != 1 {
 		t.Errorf("expected one note:\n%s", stderr)
 	}
 }
