@@ -25,6 +25,7 @@ type Options struct {
 	// Note receives each problem with schemas once, from any goroutine that decodes.
 	Note func(text string)
 	// NoSource is the note for values with an id if there is no Source and no file for them.
+	// Note does not receive it, because other bytes can resemble an id.
 	NoSource string
 }
 
@@ -240,7 +241,7 @@ func (d *Decoder) note(reason error, decoded bool) []string {
 		if decoded { // JSON needs no schema
 			return nil
 		}
-		text = cmp.Or(d.NoSource, text)
+		return []string{cmp.Or(d.NoSource, text)}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -76,6 +76,9 @@ func (d *Decoder) isValue(pieces [][]byte) bool {
 func (a *app) showValue(data []byte, f *Flags) error {
 	t := &tape.Tape{}
 	r := f.Values.Read(t, f.as == "key", f.topic, data)
+	if !f.Values.HasSchemas() && r.ID.Kind != value.NoID && r.JSON == nil {
+		a.Note("the schema is unknown; --registry, --value-schema or --key-schema provides it")
+	}
 	doc := &view.Doc{Tape: t}
 	if err := view.CheckPath(doc, f.View.Path); err != nil {
 		return err
