@@ -34,7 +34,9 @@ an API, such as Fetch@17 or 1@17, for its request and response. Without
 Exit codes: 0 success, 1 damaged input or a failed check, 2 any other error.`,
 		Example: `  kscope show BeginQuorumEpoch
   kscope decode 00000010001200000000000100066b73636f7065
-  kscope proxy localhost:9092 --listen 127.0.0.1:19092 --ui
+  kscope demo
+  kscope run --ui -- java -jar billing.jar
+  kscope doctor localhost:9092
   kscope report trace.pcap`,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
