@@ -134,6 +134,19 @@ func (q *Quorum) Now() time.Time {
 	return time.Time{}
 }
 
+// IdleSince reports whether the quorum works, but has nothing to commit: all records of the leader
+// are committed, and a majority of the voters has fetched after an earlier description. The high
+// watermark of such a quorum stays in place if metadata.max.idle.interval.ms is 0.
+func (q *Quorum) IdleSince(before *Quorum) bool {
+	leader, active := q.Voter(q.Leader.ID), 0
+	for _, r := range q.Voters {
+		if r.LastFetch.After(before.Now()) {
+			active++
+		}
+	}
+	return leader != nil && leader.LogEnd == q.HighWatermark && 2*active > len(q.Voters)
+}
+
 // notLeader is the error code of requests that only the leader can respond to.
 const notLeader = "NOT_LEADER_OR_FOLLOWER"
 

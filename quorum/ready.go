@@ -22,12 +22,11 @@ const pollEvery = 100 * time.Millisecond
 const maxPause = 2 * time.Second
 
 // Ready checks that the controller at addr takes part in a working quorum: it follows a
-// leader, the leader confirms that, and the high watermark rises. It returns the leader, or an
-// error that describes what is missing. The timeout of the configuration limits the whole
-// check.
+// leader, the leader confirms that, and the high watermark rises or the quorum is idle (see
+// [Quorum.IdleSince]). It returns the leader, or an error that describes what is missing. The
+// timeout of the configuration limits the whole check.
 //
-// Unlike Read, it connects only to this controller and to its leader. The high watermark of an
-// idle quorum does not rise if metadata.max.idle.interval.ms is 0.
+// Unlike Read, it connects only to this controller and to its leader.
 func Ready(ctx context.Context, c *message.Codec, addr string, o Options) (Leader, error) {
 	limit := cmp.Or(o.Config.Timeout, client.DefaultTimeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not ready within %v", limit))
@@ -63,7 +62,7 @@ func Ready(ctx context.Context, c *message.Codec, addr string, o Options) (Leade
 			return leader, err
 		}
 	}
-	return leader, active.progress(ctx, q.HighWatermark)
+	return leader, active.progress(ctx, q)
 }
 
 // follow connects to the leader that a node reports.
@@ -110,16 +109,16 @@ func attached(ctx context.Context, n *Node, q *Quorum) error {
 	return nil
 }
 
-// progress waits until the high watermark is above a value.
-func (n *Node) progress(ctx context.Context, above int64) error {
+// progress waits until the high watermark has risen, or the quorum has shown that it is idle.
+func (n *Node) progress(ctx context.Context, before *Quorum) error {
 	ticker := time.NewTicker(pollEvery)
 	defer ticker.Stop()
 	for {
 		q, err := n.Describe(ctx)
 		switch {
 		case ctx.Err() != nil:
-			return fmt.Errorf("the high watermark stays at %d", above)
-		case err != nil || q.HighWatermark > above:
+			return fmt.Errorf("the high watermark stays at %d", before.HighWatermark)
+		case err != nil || q.HighWatermark > before.HighWatermark || q.IdleSince(before):
 			return err
 		}
 		select {

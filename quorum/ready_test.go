@@ -31,7 +31,7 @@ func TestReady(t *testing.T) {
 	check(3, "the node follows 1, which does not respond")
 }
 
-// TestIdleQuorum has a leader that does not commit anything.
+// TestIdleQuorum has a leader that commits nothing, and does not report fetches of its voters.
 func TestIdleQuorum(t *testing.T) {
 	q := start(t, 1)
 	_, err := quorum.Ready(t.Context(), codec(), q.addrs[0], quorum.Options{Config: client.Config{Timeout: time.Second}})

@@ -84,6 +84,14 @@ var cases = []struct {
 			e.After.Views[i].Leader.Epoch = 8
 		}
 	}},
+	{"", func(e *Exam) { // metadata.max.idle.interval.ms=0
+		e.Before.Quorum.HighWatermark = e.After.Quorum.HighWatermark
+	}},
+	{"no-progress no-reserve", func(e *Exam) { // all is committed, but the followers no longer fetch
+		before := e.Before.Quorum
+		before.HighWatermark, before.Voters[0].LastFetch = e.After.Quorum.HighWatermark, now.Add(-time.Second)
+		e.After.Quorum.Voters[1].LastFetch, e.After.Quorum.Voters[2].LastFetch = before.Now(), before.Now()
+	}},
 	{"no-progress", func(e *Exam) { e.After.Quorum.HighWatermark = e.Before.Quorum.HighWatermark }},
 	{"down no-reserve", func(e *Exam) {
 		fail(&e.After.Views[1])

@@ -87,7 +87,7 @@ func electionLoop(e *Exam) []evidence {
 
 func noProgress(e *Exam) []evidence {
 	before, after := e.Before.Quorum, e.After.Quorum
-	if before == nil || after == nil || before.Leader.Epoch != after.Leader.Epoch || after.HighWatermark > before.HighWatermark {
+	if before == nil || after == nil || before.Leader.Epoch != after.Leader.Epoch || after.HighWatermark > before.HighWatermark || after.IdleSince(before) {
 		return nil
 	}
 	return []evidence{{what: fmt.Sprintf("The high watermark stayed at %s for %v, although the leader normally writes two records a second.",
