@@ -102,6 +102,8 @@ func (c *Conn) Close(complete bool) {
 	}
 	client, server := &c.sides[Client], &c.sides[Server]
 	switch {
+	case complete && c.Offered != nil && server.probe > 0 && client.probe == 0 && client.end == c.Bytes[Client]:
+		c.Abandoned = true
 	case isAlertSize(client.probe): // clients that accept the handshake send a longer record first
 		c.alert(Client, encryptedAlert)
 	case client.probe > 0 && server.later == 1 && isAlertSize(server.latest) && !client.alerted:

@@ -30,6 +30,7 @@ type Facts struct {
 	EarlyData    bool            // the client sent data before the handshake (0-RTT)
 	Alerts       []Alert
 	Closed       bool     // the server closed the connection instead of responding to the hello
+	Abandoned    bool     // the client closed the connection instead of finishing a handshake of TLS 1.3
 	Bytes        [2]int64 // sent by client and server, with everything that belongs to TLS
 	Decrypted    bool     // the secrets are known
 	// LacksSecret reports for client and server that there is a KeyLog, but that it lacks a secret
@@ -105,6 +106,9 @@ func (a Alert) Error() string {
 // request, and closes the connection.
 var errClosed = errors.New("broker closed the connection without a response: the listener may not use TLS")
 
+// errAbandoned is how Node.js and Python's asyncio refuse a certificate: they send no alert.
+var errAbandoned = errors.New("client closed the connection after the broker's certificate: most often the client does not trust it")
+
 // Failure returns why the client could not connect, or nil if it could: the alert that ended
 // the connection, or the absence of a response.
 func (f *Facts) Failure() error {
@@ -115,6 +119,9 @@ func (f *Facts) Failure() error {
 		if a.Code != closeNotify {
 			return a
 		}
+	}
+	if f.Abandoned {
+		return errAbandoned
 	}
 	return nil
 }

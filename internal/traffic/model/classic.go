@@ -170,7 +170,11 @@ func (c *Cluster) leaveGroup(x *exchange) {
 		return
 	}
 	leave := func(v tape.Value) {
-		m, _ := g.member(v.Get("MemberId").Text())
+		id := v.Get("MemberId").Text()
+		if g.overtaken(id, reasonIn(v), x.Event.At) {
+			return
+		}
+		m, _ := g.member(id)
 		if m.Client == nil {
 			m.Client, m.conn = x.client, x.Conn
 		}
@@ -183,4 +187,19 @@ func (c *Cluster) leaveGroup(x *exchange) {
 	for v := range request.Get("Members").Elements() {
 		leave(v)
 	}
+}
+
+// overtaken corrects the departure of a member that the leader's list already lacks, because the
+// coordinator ended the rebalance before it responded to LeaveGroup. It reports whether that is so.
+func (g *Group) overtaken(id, reason string, sent time.Time) bool {
+	i := slices.IndexFunc(g.Former, func(m *Member) bool { return m.ID == id && m.Left.How == Vanished })
+	if i < 0 || len(g.Rebalances) == 0 {
+		return false
+	}
+	m, changes := g.Former[i], g.Rebalances[len(g.Rebalances)-1].Changes
+	at := slices.Index(changes, Change{Kind: Vanished, Member: m})
+	if at >= 0 && m.Left.At.After(sent) {
+		m.Left.How, m.Left.Reason, changes[at] = Left, reason, Change{Left, m, reason}
+	}
+	return at >= 0
 }

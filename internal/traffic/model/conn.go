@@ -31,11 +31,13 @@ type Conn struct {
 type Unanswered struct {
 	Seen
 	Client   *Client
+	Endpoint *Endpoint
 	API      string
 	Topic    string        // the first one, or ""
 	Quiet    time.Duration // time without traffic before it; 0 if unknown
 	Waited   time.Duration // until the connection or the traffic ended, beyond the time that it asked the broker to wait
 	ClosedBy capture.Party // "" if the connection is open
+	Closed   time.Time
 	Reset    bool
 	// Unserved reports that the connection began in the traffic, without an authentication, and that
 	// the broker responded only to ApiVersions. Greeted reports that it did respond to that.
@@ -60,8 +62,10 @@ type Endpoint struct {
 	RefusedHosts []string
 	Silent       bool // the last attempt got no response, instead of a reset
 	Outages      []*Outage
+	Pauses       []*Pause
 
 	closed time.Time // when it last closed a connection
+	quiet  Period    // the last long time without responses
 }
 
 // Outage is a time in which an endpoint that had responded before accepted no connections.
@@ -69,6 +73,15 @@ type Outage struct {
 	Period
 	Refusals Evidence
 }
+
+// Pause is a time in which an endpoint sent no response at all, and then went on.
+type Pause struct {
+	Period
+	Overdue Evidence // requests that it should have responded to at once
+}
+
+// leastPause is the length of the shortest Pause.
+const leastPause = 4 * time.Second
 
 const maxHistory = 64
 
@@ -102,7 +115,12 @@ func (c *Cluster) converse(x *exchange, a *api) {
 		}
 		return
 	}
-	conn.last = x.Seen.At
+	if conn.last = x.Seen.At; x.Seen.At.Sub(e.Responses.Last) >= leastPause {
+		e.quiet = Period{e.Responses.Last, x.Seen.At}
+	}
+	if x.Service >= leastPause && x.Seen.At.Sub(e.quiet.To) < time.Second {
+		e.resumes(x)
+	}
 	e.Responses.Add(x.Seen, 1)
 	if n := len(e.Outages); n > 0 && e.Outages[n-1].To.IsZero() && x.Seen.At.After(e.Outages[n-1].Refusals.Last) {
 		e.Outages[n-1].To = x.Seen.At
@@ -123,6 +141,27 @@ func (c *Cluster) converse(x *exchange, a *api) {
 	}
 }
 
+// resumes adds a late response after a time without any. Requests that write can wait for other
+// nodes, and so are no sign of a pause.
+func (e *Endpoint) resumes(x *exchange) {
+	switch {
+	case x.API == "Fetch" && x.Service-milliseconds(x.request().Get("MaxWaitMs")) >= leastPause:
+	case x.API != "Metadata" && x.API != "ApiVersions" && x.API != "Heartbeat":
+		return
+	}
+	from := x.Seen.At.Add(-x.Service)
+	if from.Before(e.quiet.From) {
+		from = e.quiet.From
+	}
+	if n := len(e.Pauses); n == 0 || e.Pauses[n-1].To != e.quiet.To {
+		e.Pauses = keepLast(e.Pauses, &Pause{Period: Period{from, e.quiet.To}}, maxHistory)
+	}
+	p := e.Pauses[len(e.Pauses)-1]
+	if p.Overdue.Add(x.Seen, 1); from.Before(p.From) {
+		p.From = from
+	}
+}
+
 // unanswered adds a request without a response, unless the capture may only lack that.
 func (c *Cluster) unanswered(x *exchange) {
 	conn, info := x.conn, x.Event.Exchange.Conn
@@ -131,7 +170,7 @@ func (c *Cluster) unanswered(x *exchange) {
 	}
 	conn.gaveUp = true
 	u := Unanswered{
-		Seen: x.Seen, Client: x.client, API: x.API, Waited: c.waited(x), ClosedBy: info.ClosedBy, Reset: info.Reset,
+		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Waited: c.waited(x), ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset,
 		Unserved: info.Complete && info.SASL == nil && !conn.served, Greeted: conn.greeted,
 	}
 	if len(x.Topic) > 0 {

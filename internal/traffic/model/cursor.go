@@ -28,6 +28,8 @@ type Cursor struct {
 	StartedAtEnd Value[int64]
 
 	history  series[Sample]
+	began    Sample       // its first Fetch, which stands in for a commit if the first one comes late
+	resumes  bool         // a consumer has asked for the committed offset, and has not fetched since
 	wasOwned bool         // by a member that the coordinator has described
 	shareLag Value[int64] // of a share group, without the records that it has acknowledged
 }
@@ -47,6 +49,8 @@ type Reset struct {
 	Evidence
 	From int64
 	To   Value[int64] // where the consumer continued
+	// Checked reports that the consumer detected it without an error of the broker.
+	Checked bool
 }
 
 // Sample is the progress of a group at a time.
@@ -121,6 +125,9 @@ func (u *Cursor) commits(offset int64, s Seen) {
 	}
 	u.Committed = Value[int64]{offset, s}
 	if end := u.Partition.End; end.Known() && offset >= 0 {
+		if len(u.history.points) == 0 && !u.began.At.IsZero() && s.At.Sub(u.began.At) >= 5*time.Second {
+			u.history.add(u.began)
+		}
 		u.history.add(Sample{s.At, offset, max(end.V, offset)})
 	}
 	if offset > u.Repeat.Offset {
@@ -184,7 +191,9 @@ func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
 		for part := range t.Get("Partitions").Elements() {
 			if code := part.Get("ErrorCode"); code.Exists() && code.Int() == 0 {
 				p := c.partition(topic, int32(part.Get("PartitionIndex").Int()))
-				c.polled(c.cursor(cursorKey{group: g, partition: p}), part.Get("CommittedOffset").Int(), x.Seen)
+				u := c.cursor(cursorKey{group: g, partition: p})
+				c.polled(u, part.Get("CommittedOffset").Int(), x.Seen)
+				u.resumes = true
 			}
 		}
 	}

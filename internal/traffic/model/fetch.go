@@ -37,9 +37,11 @@ func (c *Cluster) fetch(x *exchange) {
 		return
 	}
 	var reader *Conn
+	var follower *Node
 	if id := replicaID(request); id >= 0 {
 		x.client.IsNode, x.conn.isReplica = true, true
-		c.node(id).follows(x)
+		follower = c.node(id)
+		follower.follows(x)
 	} else if c.positions(x); request.Get("IsolationLevel").Int() == readCommitted {
 		reader = x.conn
 	}
@@ -56,6 +58,7 @@ func (c *Cluster) fetch(x *exchange) {
 		if r.Error != 0 {
 			c.served(x, p, r.Error)
 		} else {
+			p.followers = remember(p.followers, follower)
 			p.ends(r.End, x.Seen)
 			p.stabilizes(r.Stable, r.End, x.Seen, reader)
 		}
@@ -92,10 +95,24 @@ func (u *Cursor) moves(x *exchange, offset int64) {
 	if !u.Position.Known() && u.Committed.Known() && u.Committed.V < 0 && offset == u.Partition.listed {
 		u.StartedAtEnd = Value[int64]{offset, x.Seen}
 	}
+	if u.resumes && u.Reset.Count == 0 && u.abandons(offset) {
+		u.Reset = Reset{From: u.Committed.V, Checked: true}
+		u.Reset.Add(u.Committed.Seen, 1)
+	}
+	if u.resumes = false; !u.Position.Known() && u.Committed.Known() {
+		u.began = Sample{x.Seen.At, offset, max(u.Partition.End.V, offset)}
+	}
 	if r := &u.Reset; r.Count > 0 && !r.To.Known() && offset != r.From {
 		r.To = Value[int64]{offset, x.Seen}
 	}
 	u.Client, u.Position = x.client, Value[int64]{offset, x.Seen}
+}
+
+// abandons reports whether a consumer begins at one end of the log, because its committed offset is
+// outside. Some libraries compare it with the results of ListOffsets, and so never get an error.
+func (u *Cursor) abandons(offset int64) bool {
+	p, committed := u.Partition, u.Committed.V
+	return p.Start.Known() && p.listed >= 0 && (offset == p.Start.V || offset == p.listed) && committed >= 0 && (committed < p.Start.V || committed > p.End.V)
 }
 
 // deliver adds the records of a partition that a consumer got, or the error about its offset.
@@ -118,6 +135,9 @@ func (c *Cluster) deliver(x *exchange, p *Partition, r *subject.Partition) {
 	}
 	if !known || b.Next <= from {
 		return
+	}
+	if !u.Delivered.Known() {
+		u.began.End = max(u.began.End, r.End) // the end may have been unknown
 	}
 	if u.Delivered.Known() && from < u.Delivered.V {
 		c.repeat(x, u, from, r.Records)

@@ -75,6 +75,8 @@ type Departure struct {
 	// Returned reports that it joined again on the same connection, so that its process has not
 	// ended. Refused reports that it tried to commit afterwards.
 	Returned, Refused bool
+	// Ousted reports that it was Replaced from another connection, and has sent requests since.
+	Ousted bool
 }
 
 // ChangeKind is what a member did.
@@ -305,7 +307,9 @@ func (g *Group) fences(x *exchange) {
 func (g *Group) rejects(x *exchange, id string) {
 	at := Seen{x.Event.At, x.Number}
 	if former := g.formerOn(x); former != nil && g.members[id] == nil && (id == "" || id == former.ID) {
-		if d := &former.Left; d.How == Vanished {
+		if d := &former.Left; d.How == Replaced {
+			d.Ousted = d.Ousted || id == former.ID && at.At.After(d.At) && !d.Returned
+		} else if d.How == Vanished {
 			d.How, d.Silence = Expired, at.At.Sub(former.Heard.At)
 		} else if strings.HasSuffix(x.API, "OffsetCommit") && at.At.Sub(d.At) > 200*time.Millisecond { // not the race of a shutdown
 			d.Refused = true

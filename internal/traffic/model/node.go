@@ -27,7 +27,11 @@ type Node struct {
 	Stopping []time.Time
 	// Deposed are the times at which it responded that it no longer leads a partition.
 	Deposed []time.Time
-	// Fetched is its last request as a follower, and Silences are the longer pauses before that.
+	// Released are the times at which a leader no longer waited for it, just after its last request
+	// as a follower. The controller removes a node from the replicas in sync that quickly only if it
+	// has asked for that.
+	Released []time.Time
+	// Fetched is the end of its last request as a follower, and Silences are the longer pauses before that.
 	Fetched  Seen
 	Silences []Period
 	// Visit is the last use of its address by kscope itself.
@@ -129,8 +133,16 @@ func (n *Node) follows(x *exchange) {
 	if n.Fetched.Known() && x.Event.At.Sub(n.Fetched.At) >= pause {
 		n.Silences = keepLast(n.Silences, Period{n.Fetched.At, x.Event.At}, maxHistory)
 	}
-	if x.Event.At.After(n.Fetched.At) {
-		n.Fetched = Seen{x.Event.At, x.Number}
+	if x.Seen.At.After(n.Fetched.At) { // it is not silent while it waits for a leader
+		n.Fetched = x.Seen
+	}
+}
+
+// release notes that the replicas in sync of a partition do not include the node at a time.
+func (n *Node) release(at time.Time) {
+	const soon = 5 * time.Second // controllers wait for 9 s by default, of which 2 can have passed
+	if k := len(n.Released); at.Sub(n.Fetched.At) < soon && (k == 0 || n.Released[k-1].Before(n.Fetched.At)) {
+		n.Released = keepLast(n.Released, at, maxHistory)
 	}
 }
 

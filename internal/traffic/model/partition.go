@@ -40,16 +40,19 @@ type Partition struct {
 
 	Written int64 // records that were produced in the traffic
 	// Delayed are the requests with acks=all that took a second or more, and Delay is the longest.
-	Delayed Evidence
-	Delay   time.Duration
+	// AckDelay is the longest of those that got a response.
+	Delayed         Evidence
+	Delay, AckDelay time.Duration
+	DelayedAt       *Endpoint // the leader of the longest one
 
-	topic    *Topic
-	arrivals series[arrival]
-	runs     []Run
-	listed   int64 // the last end that ListOffsets returned
-	sampled  int64 // offset up to which records were considered for the sample of the topic
-	reply    *subject.Partition
-	replyTo  int // the exchange of reply
+	topic     *Topic
+	followers []*Node // that have fetched it
+	arrivals  series[arrival]
+	runs      []Run
+	listed    int64 // the last end that ListOffsets returned
+	sampled   int64 // offset up to which records were considered for the sample of the topic
+	reply     *subject.Partition
+	replyTo   int // the exchange of reply
 }
 
 // Hold is a time in which an open transaction keeps the last stable offset in place.
@@ -203,9 +206,16 @@ func (p *Period) set(lasts bool, now time.Time) {
 func (p *Partition) syncs(list tape.Value, s Seen) {
 	p.InSync = Value[[]int32]{ids(p.InSync.V[:0], list), s}
 	short := len(p.InSync.V) < len(p.Replicas.V)
-	if p.Shrunk.set(short, s.At); short {
-		p.Dropped = slices.DeleteFunc(slices.Clone(p.Replicas.V), func(id int32) bool { return slices.Contains(p.InSync.V, id) })
+	if short && !slices.ContainsFunc(p.Dropped, p.isMissing) { // others were missing before
+		p.Shrunk = Period{}
 	}
+	if p.Shrunk.set(short, s.At); short {
+		p.Dropped = slices.DeleteFunc(slices.Clone(p.Replicas.V), func(id int32) bool { return !p.isMissing(id) })
+	}
+}
+
+func (p *Partition) isMissing(replica int32) bool {
+	return !slices.Contains(p.InSync.V, replica)
 }
 
 // ids appends the ids of the replicas in a list.
@@ -255,7 +265,20 @@ func (c *Cluster) metadata(x *exchange) {
 			if c.leads(p, int32(v.Get("LeaderId").Int()), epochIn(v), x.Seen) {
 				p.Replicas = Value[[]int32]{ids(p.Replicas.V[:0], v.Get("ReplicaNodes")), x.Seen}
 				p.syncs(inSync, x.Seen)
+				c.demote(p, x.Seen)
 			}
+		}
+	}
+}
+
+// demote notes the brokers that a Metadata response still names, but no longer has in sync for a partition.
+func (c *Cluster) demote(p *Partition, s Seen) {
+	if !p.Shrunk.From.Equal(s.At) {
+		return
+	}
+	for _, id := range p.Dropped {
+		if n := c.nodes.Peek(id); n != nil && n.Listed == s {
+			n.release(s.At)
 		}
 	}
 }

@@ -34,6 +34,7 @@ type sentBatch struct {
 	crc       uint32
 	conn      int32
 	timestamp int64
+	sent      int64  // in milliseconds
 	first     uint64 // hash of the first record; 0 unless the batch is in doubt
 	stored    bool   // the broker has acknowledged it
 	doubt     bool   // the broker may have stored it without that
@@ -49,6 +50,7 @@ const (
 	requestTimedOut  = 7
 	afterAppend      = 20
 	leastAckDelay    = time.Second
+	leastTimeout     = 1000 // of a request, in milliseconds
 	allReplicas      = -1
 	noError          = 0
 	withoutAResponse = -2 // in place of a code
@@ -101,6 +103,12 @@ func (c *Cluster) store(x *exchange, p *Partition, sent *subject.Partition, reco
 	if base < 0 {
 		return
 	}
+	for _, n := range p.followers {
+		// A follower in sync has fetched the records before the leader acknowledges them.
+		if n.Fetched.At.Before(x.Event.At) && x.request().Get("Acks").Int() == allReplicas {
+			n.release(x.Seen.At)
+		}
+	}
 	end := base + int64(records)
 	p.ends(max(end, p.End.V), x.Seen)
 	p.wrote(x, base, end)
@@ -118,7 +126,12 @@ func (c *Cluster) delays(x *exchange, p *Partition, code int16) {
 	if took >= leastAckDelay && x.request().Get("Acks").Int() == allReplicas {
 		p.Delayed.Add(Seen{x.Event.At, x.Number}, x.Weight)
 		p.Delayed.Add(Seen{At: x.Event.At.Add(took)}, 0)
-		p.Delay = max(p.Delay, took)
+		if took > p.Delay {
+			p.Delay, p.DelayedAt = took, x.conn.Endpoint
+		}
+		if code != withoutAResponse {
+			p.AckDelay = max(p.AckDelay, took)
+		}
 	}
 }
 
@@ -156,7 +169,7 @@ func (w *Writer) sequence(x *exchange, b *subject.Batches) {
 // compare looks for an earlier copy of a batch. Some libraries send the same bytes again, and
 // others build a new batch that begins with the same record.
 func (c *Cluster) compare(x *exchange, w *Writer, sent *subject.Partition, b *subject.Batches, doubt bool) {
-	now := sentBatch{crc: b.First.CRC, conn: int32(x.Conn), timestamp: b.First.BaseTimestamp, stored: !doubt, doubt: doubt}
+	now := sentBatch{crc: b.First.CRC, conn: int32(x.Conn), timestamp: b.First.BaseTimestamp, sent: x.Event.At.UnixMilli(), stored: !doubt, doubt: doubt}
 	recent := w.recent[:min(w.sent, len(w.recent))]
 	if doubt || slices.ContainsFunc(recent, func(s sentBatch) bool { return s.doubt }) {
 		c.walk(sent.Records, func(r *record.Record) bool {
@@ -170,7 +183,8 @@ func (c *Cluster) compare(x *exchange, w *Writer, sent *subject.Partition, b *su
 	for i := range recent {
 		s := &recent[i]
 		identical := s.crc == now.crc && s.timestamp == now.timestamp && now.timestamp > 0 && (s.conn != now.conn || s.doubt)
-		if identical || s.doubt && s.first == now.first && now.first != 0 && (s.conn != now.conn || x.answered()) {
+		isRetry := s.conn != now.conn || x.answered() || now.sent-s.sent >= leastTimeout // KafkaJS keeps its connection after a timeout
+		if identical || s.doubt && s.first == now.first && now.first != 0 && isRetry {
 			w.Resent.Add(x.Seen, x.Weight)
 			if w.ResentRecords += int64(b.Records) * x.Weight; s.stored && now.stored {
 				w.Stored += x.Weight

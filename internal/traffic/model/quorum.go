@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/tape"
@@ -42,6 +43,12 @@ type Step struct {
 	Error    string
 }
 
+// isRefused reports whether the election has only PreVotes, which the voters have refused because
+// they have a leader. A controller sends them when it returns from a pause.
+func (e *Election) isRefused() bool {
+	return len(e.Steps) > 0 && !slices.ContainsFunc(e.Steps, func(s Step) bool { return !s.PreVote || s.Granted || s.Answered.IsZero() })
+}
+
 // current returns the election that has not ended, or nil.
 func (q *Quorum) current() *Election {
 	if n := len(q.Elections); n > 0 && q.Elections[n-1].To.IsZero() {
@@ -66,7 +73,7 @@ func (q *Quorum) leads(leader, epoch int32, s Seen) {
 		return
 	case epoch > q.Epoch && (e != nil || q.Leader.Known()):
 		e = q.begin(s.At) // the capture can lack the votes
-	case e == nil || e.Resigned || s.At.Sub(e.From) < pause:
+	case e == nil || e.Resigned || s.At.Sub(e.From) < pause && !e.isRefused():
 		if q.Epoch = epoch; e == nil {
 			q.Leader = Value[int32]{leader, s}
 		}

@@ -106,7 +106,7 @@ func unreachableAddress(q *inquiry) {
 		if len(clients) > 1 {
 			f.say("%s on these hosts learned it too", some(each(clients[1:], (*model.Client).Name)))
 		}
-		f.outage = &outage{Period: model.Period{From: e.Refusals.First, To: e.Refusals.Last}, endpoint: e}
+		f.outage = &outage{Period: model.Period{From: e.Refusals.First, To: e.Refusals.Last}, endpoint: e, only: clients}
 	}
 }
 

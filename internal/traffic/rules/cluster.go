@@ -8,7 +8,7 @@ func clusterRules() []*rule {
 		{
 			name: nodeDown, severity: failure, cause: "broker-down", find: nodesDown,
 			about: "A broker or controller that had responded refuses connections, or Metadata no longer names it. " +
-				"It is a notice if the node handed over its partitions first.",
+				"It is a warning if the node only responds to nothing for 4 s, and a notice if the node handed over its partitions first.",
 		},
 		{
 			name: "election", severity: warning, cause: "controller-election", find: elections, follows: []string{nodeDown},

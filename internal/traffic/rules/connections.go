@@ -26,7 +26,7 @@ func connectionRules() []*rule {
 		{
 			name: "tls-failed", severity: failure, cause: "untrusted-certificate",
 			about: "A TLS handshake ends with an alert or a closed connection, or a broker responds to a plain request with TLS.",
-			count: &counter{text: "connections from {who} failed {times}: {what}", start: tlsFailed},
+			count: &counter{text: "connections from {who} to {nodes} failed {times}: {what}", start: tlsFailed},
 		},
 		{
 			name: "certificate-expires", severity: warning, cause: "certificate-expired",
@@ -78,22 +78,23 @@ func tlsFailed(_ *Report, t *tally) watcher {
 	return watcher{ended: func(c *capture.Conn) {
 		what, cause := "the broker uses TLS, but not the client", "tls-required"
 		if !c.NeedsTLS {
-			if !c.MayHideKafka() || c.TLS.Failure() == nil {
+			if !c.MayHideKafka() || c.TLS.Failure() == nil || c.TLS.Closed && c.ClosedBy == capture.Client { // it did not wait
 				return
 			}
-			what, cause = c.TLS.Failure().Error(), tlsCause(c.TLS.Failure())
+			what, cause = c.TLS.Failure().Error(), tlsCause(c.TLS)
 		}
-		found := t.hit(party{name: fmt.Sprintf("%s to %s", c.Client.Addr(), c.Broker), cause: cause}, what, model.Seen{At: c.First}, 1)
-		found.subject = finding.Subject{Host: c.Client.Addr().String(), Node: c.Broker.String()}
+		found := t.hit(party{name: c.Client.Addr().String(), cause: cause}, what, model.Seen{At: c.First}, 1)
+		found.at(c.Broker.String(), finding.Subject{Host: found.name})
 	}}
 }
 
 // tlsCause returns the usual cause of a failed handshake.
-func tlsCause(err error) string {
+func tlsCause(f *tls.Facts) string {
 	const expired, unknownName = 45, 112
-	switch a, isAlert := errors.AsType[tls.Alert](err); {
-	case !isAlert:
+	switch a, isAlert := errors.AsType[tls.Alert](f.Failure()); {
+	case f.Closed:
 		return "tls-not-offered"
+	case !isAlert:
 	case a.Code == expired:
 		return "certificate-expired"
 	case a.Code == unknownName:
@@ -143,26 +144,34 @@ func authenticationRejected(_ *Report, t *tally) watcher {
 		case slices.Contains(e.Error, "UNSUPPORTED_SASL_MECHANISM"):
 			p.cause = "sasl-mechanism"
 		}
-		t.hit(p, what, e.seen(), e.Weight).subject = finding.Subject{Client: e.client.Name(), Host: e.Host, User: a.User, Node: e.BrokerAddr}
+		t.hit(p, what, e.seen(), e.Weight).at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host, User: a.User})
 	}}
 }
 
 func explainRejection(f *entry, c *evidence) {
-	f.say("The listener at %s did so %s", c.subject.Node, howOften(&c.Evidence))
+	f.say("The listener at %s did so %s", some(c.nodes), howOften(&c.Evidence))
 }
 
 func authenticationMissing(q *inquiry) {
+	q.unauthenticated = map[*model.Client]bool{}
+	var dropped []model.Unanswered
 	for _, e := range q.Endpoints() {
-		for _, all := range groupBy(where(e.Unanswered, q.lacksSASL(e)), unansweredClient) {
-			if len(all) < 2 && !e.Authenticated && !all[0].Greeted {
-				continue
-			}
-			v := seenAt(each(all, unansweredSeen)...)
-			f := q.add(v, all[0].Client, "%s does not authenticate, but %s requires SASL", describe(all[0].Client), q.endpointName(e)).on(e.Addr.String())
-			f.say("The broker closed the connection at the first %s request, %s", all[0].API, howOften(v))
-			if m := e.Mechanisms.V; len(m) > 0 {
-				f.say("The listener offers %s", prose.List(m))
-			}
+		dropped = append(dropped, where(e.Unanswered, q.lacksSASL(e))...)
+	}
+	for _, all := range groupBy(dropped, unansweredClient) { // clients try one broker after the other
+		u, e := all[0], all[0].Endpoint
+		if len(all) < 2 && !e.Authenticated && !u.Greeted {
+			continue
+		}
+		q.unauthenticated[u.Client] = true
+		v := seenAt(each(all, unansweredSeen)...)
+		f := q.add(v, u.Client, "%s does not authenticate, but %s requires SASL", describe(u.Client), q.endpointName(e)).on(e.Addr.String())
+		f.say("The broker closed the connection at the first %s request, %s", u.API, howOften(v))
+		if others := where(all, func(o model.Unanswered) bool { return o.Endpoint != e }); len(others) > 0 {
+			f.say("That includes %s", some(each(others, func(o model.Unanswered) string { return q.endpointName(o.Endpoint) })))
+		}
+		if m := e.Mechanisms.V; len(m) > 0 {
+			f.say("The listener offers %s", prose.List(m))
 		}
 	}
 }

@@ -44,7 +44,7 @@ func consumerRules() []*rule {
 		},
 		{
 			name: "lag-growing", severity: warning, cause: "lag-growing", find: lagGrowing,
-			follows: append(slices.Clone(interrupted), "rebalance-loop", "hot-key", "open-transaction"),
+			follows: append(slices.Clone(interrupted), "rebalance-loop", "hot-key", "open-transaction", nodeDown, "slow-follower"),
 			about:   "The lag at the commits of a group rises for 8 s up to the last one, the oldest record has waited 4 s, and the group reads at most 90 % of what is written.",
 		},
 		{
@@ -155,7 +155,12 @@ func offsetReset(q *inquiry) {
 		}
 		f := q.reads(v, all, "%s %s %s, because its offset was out of range", reader(u), result, places(each(all, cursorPlace)))
 		r, p := &u.Reset, u.Partition
-		if f.say("It asked for offset %d of %s, and got OFFSET_OUT_OF_RANGE", r.From, p.Place); p.Start.Known() && p.Start.V > r.From {
+		if r.Checked {
+			f.say("Its committed offset in %s is %d", p.Place, r.From)
+		} else {
+			f.say("It asked for offset %d of %s, and got OFFSET_OUT_OF_RANGE", r.From, p.Place)
+		}
+		if p.Start.Known() && p.Start.V > r.From {
 			f.say("The log starts at %d, so %s deleted before it read them", p.Start.V, prose.CountOf(int(p.Start.V-r.From), "record was", "records were"))
 		} else if p.End.Known() && p.End.V < r.From {
 			f.say("The log ends at %d, so the topic was created again or truncated", p.End.V)

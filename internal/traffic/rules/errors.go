@@ -48,7 +48,7 @@ func requestRules() []*rule {
 	return []*rule{
 		{
 			name: "idle-drop", severity: warning, cause: "idle-connection-dropped", find: idleDrop, follows: []string{"authentication-expired", nodeDown},
-			about: "The first request after 5 s without traffic gets no response, but the broker serves a new connection.",
+			about: "The first request after 5 s without traffic gets no response, but the broker uses other connections.",
 		},
 		{
 			name: "failing-requests", severity: warning, find: failingRequests, rows: true,
@@ -57,11 +57,11 @@ func requestRules() []*rule {
 				"or affect 1 % of the requests of its client over 10 s.",
 		},
 		{
-			name: "resent-batches", severity: warning, cause: "duplicates", find: resentBatches, follows: []string{nodeDown},
+			name: "resent-batches", severity: warning, cause: "duplicates", find: resentBatches, follows: []string{nodeDown, "idle-drop", "slow-follower"},
 			about: "A producer without idempotence sends a batch again that the broker has stored, or may have.",
 		},
 		{
-			name: "unanswered", severity: warning, cause: "request-timeout", find: unanswered, follows: upstream(),
+			name: "unanswered", severity: warning, cause: "request-timeout", find: unanswered, follows: append(upstream(), "resent-batches"),
 			about: "A request gets no response for 2 s beyond the time that it allows, or a broker closes the connection instead.",
 		},
 		{
@@ -81,6 +81,9 @@ func requestRules() []*rule {
 // lasting is how long a retriable error must last. It takes a busy cluster several seconds to create
 // the internal topics for the first consumer.
 const lasting = 8 * time.Second
+
+// starting is how long clients may wait at their start for topics that others, or the cluster, create.
+const starting = 30 * time.Second
 
 // failures returns the failures of clients that the current rule explains.
 func (q *inquiry) failures() []*model.Failure {
@@ -172,11 +175,14 @@ func unknownTopic(q *inquiry) {
 	for _, x := range q.failures() {
 		t := q.Topic(x.Topic)
 		exists := t != nil && t.Partitions.Known() && t.Partitions.At.After(x.Last)
+		if p := q.Partition(model.Place{Topic: x.Topic}); p != nil && len(x.Partitions) == 0 && p.End.At.After(x.Last) {
+			exists = true // the client may have asked another broker, which the traffic lacks
+		}
 		if x.Topic == "" || (x.Recovered || exists) && x.Longest < lasting {
 			continue
 		}
 		text := "%s asks for %s, which does not exist (%s)"
-		if x.Recovered {
+		if x.Recovered || exists {
 			text = "%s asked for %s, which did not exist until later (%s)"
 		}
 		f := q.failed(x, text, describe(x.Client), target(x), x.Error)
@@ -191,7 +197,7 @@ func unknownTopic(q *inquiry) {
 			}
 		}
 		switch {
-		case !q.isEssential(x) || x.Count == 1 && q.Now.Sub(x.Last) < time.Second:
+		case !q.isEssential(x) || x.Count == 1 && q.Now.Sub(x.Last) < time.Second || (x.Recovered || exists) && x.Longest < starting:
 			f.Severity = notice
 		case x.Recovered || exists:
 			f.Severity = warning
@@ -208,7 +214,9 @@ func noCoordinator(q *inquiry) {
 		if n := len(where(q.Nodes(), (*model.Node).Present)); n > 0 && n < 3 && !x.Recovered {
 			f.say("The cluster has %s, but the internal topics of coordinators have a replication factor of 3 by default", count(n, "broker"))
 		}
-		if x.Recovered {
+		if x.Recovered && x.Longest < starting {
+			f.Severity = notice
+		} else if x.Recovered {
 			f.Severity = warning
 		}
 	}

@@ -18,7 +18,7 @@ func groupRules() []*rule {
 		},
 		{
 			name: "duplicate-instance-id", severity: failure, cause: "duplicate-instance-id", find: duplicateInstance, rows: true,
-			errors: []string{"FENCED_INSTANCE_ID", "UNRELEASED_INSTANCE_ID"}, about: "A static member is fenced, or cannot join because its instance id is in use.",
+			errors: []string{"FENCED_INSTANCE_ID", "UNRELEASED_INSTANCE_ID"}, about: "A static member is fenced, or replaced while it runs, or cannot join because its instance id is in use.",
 		},
 		{
 			name: "slow-poll", severity: warning, cause: "max-poll-exceeded", find: slowPoll,
@@ -79,6 +79,22 @@ func duplicateInstance(q *inquiry) {
 			f.Severity = notice // the last instance had not left yet
 		}
 	}
+	for _, g := range q.Groups() {
+		oustedMembers(q, g)
+	}
+}
+
+// oustedMembers finds static members that replace each other. Requests in versions without the
+// instance id only get UNKNOWN_MEMBER_ID, after which the client takes its place back.
+func oustedMembers(q *inquiry, g *model.Group) {
+	all := where(g.Former, func(m *model.Member) bool { return m.Left.Ousted && m.Left.Returned })
+	if len(all) == 0 || slices.ContainsFunc(q.failures(), func(x *model.Failure) bool { return x.Group == g.Name }) {
+		return
+	}
+	v, m := seenAt(each(all, leftSeen)...), all[0]
+	f := q.add(v, m.Client, "two consumers of group %s have the same group.instance.id %s", g.Name, m.Instance).in(g)
+	same := where(members(g), func(o *model.Member) bool { return o.Instance == m.Instance })
+	f.say("One fenced the other %s, which got UNKNOWN_MEMBER_ID and joined again. The clients are %s", howOften(v), memberNames(same))
 }
 
 // pollsSlowly reports whether a member lost its place because its application did not poll in time.
@@ -87,7 +103,8 @@ func pollsSlowly(m *model.Member) bool {
 	d := &m.Left
 	switch {
 	case d.How == model.Expired:
-		return d.Delay > 0 && m.Poll > 0 && d.Delay >= m.Poll*8/10 && (m.Session == 0 || d.Silence < m.Session*9/10)
+		// It learned of a rebalance, and was removed although its session had not ended.
+		return d.Delay > 0 && d.Silence < cmp.Or(m.Session*9/10, 5*time.Second)
 	case d.How != model.Left:
 		return false
 	case d.Reason != "":
@@ -103,7 +120,14 @@ func slowPoll(q *inquiry) {
 			continue
 		}
 		v, m := seenAt(each(all, leftSeen)...), all[len(all)-1]
-		f := q.add(v, m.Client, "%s of group %s takes too long between two polls, and left the group %s", "consumer "+memberNames(all), g.Name, howOften(v)).in(g)
+		how := "left"
+		if m.Left.How == model.Expired {
+			how = "was removed from"
+		}
+		f := q.add(v, m.Client, "consumer %s of group %s takes too long between two polls, and %s the group %s", memberNames(all), g.Name, how, howOften(v)).in(g)
+		if m.Left.How == model.Expired {
+			f.say("It sent heartbeats, but did not join a rebalance in time")
+		}
 		if m.Poll > 0 {
 			f.say("It allows itself %s (max.poll.interval.ms)", duration(m.Poll))
 		}

@@ -30,6 +30,9 @@ func links(rule string, s *finding.Subject) []link {
 func fits(effect, cause *entry) bool {
 	a, b := &effect.Subject, &cause.Subject
 	differ := func(x, y string) bool { return x != "" && y != "" && x != y }
+	if b.Client == "" && b.Host != "" && (differ(a.Node, b.Node) || effect.client != nil && effect.client.Work.Count+effect.client.Batches > 0) {
+		return false // the cause is about connections of another program on its host
+	}
 	return !differ(a.Group, b.Group) && !differ(a.Topic, b.Topic) && !differ(string(a.Partition), string(b.Partition)) &&
 		!differ(a.Transaction, b.Transaction) && !effect.First.After(cause.Last.Add(nearby)) && !effect.Last.Before(cause.First.Add(-nearby))
 }
@@ -55,7 +58,13 @@ func (c *causes) add(f *entry) {
 // of returns the cause of a finding, or nil.
 func (c *causes) of(f *entry, now time.Time) *entry {
 	for _, name := range f.rule.follows {
-		if first := c.during(name, f.First, now); first != nil && c.during(name, f.Last, now) != nil {
+		isOwn := func(cause *entry) bool {
+			return cause.outage.isAt(f.Subject.Node) && cause.outage.explains(f.First, now)
+		}
+		if own := where(c.outages[name], isOwn); len(own) > 0 && c.during(name, f, f.Last, now) != nil {
+			return own[len(own)-1]
+		}
+		if first := c.during(name, f, f.First, now); first != nil && c.during(name, f, f.Last, now) != nil {
 			return first
 		}
 		candidates := append(links(name, &f.Subject), link{name, "client", " " + f.Subject.Host})
@@ -68,11 +77,11 @@ func (c *causes) of(f *entry, now time.Time) *entry {
 	return nil
 }
 
-// during returns the outage of a rule that best explains something at a time, or nil.
-func (c *causes) during(rule string, t, now time.Time) (found *entry) {
+// during returns the outage of a rule that best explains a finding at a time, or nil.
+func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *entry) {
 	const margin = 2 * time.Second
 	for _, f := range c.outages[rule] {
-		if o := f.outage; o.explains(t, now) && (found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin))) {
+		if o := f.outage; o.affects(effect.client) && o.explains(t, now) && (found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin))) {
 			found = f
 		}
 	}

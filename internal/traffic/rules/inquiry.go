@@ -22,10 +22,11 @@ type inquiry struct {
 	missed map[*model.Failure]bool // failures that the rule for their error does not explain
 
 	// Results that several rules use.
-	outages    []*outage
-	known      bool // outages is set
-	alive      []*model.Endpoint
-	allCursors []*model.Cursor
+	unauthenticated map[*model.Client]bool
+	outages         []*outage
+	known           bool // outages is set
+	alive           []*model.Endpoint
+	allCursors      []*model.Cursor
 }
 
 // entry is a finding that is being written.

@@ -32,18 +32,39 @@ func active(u *model.Cursor) time.Time {
 	return u.Group.Heard.At
 }
 
+// progress returns the committed offset of a group, or its position if it has never committed, and
+// since when it is there. The offset is negative if it is unknown.
+func progress(u *model.Cursor) (offset int64, since time.Time) {
+	switch {
+	case !u.Committed.Known():
+		return -1, since
+	case u.Committed.V < 0 && u.Position.Known():
+		return u.Position.V, u.Position.At
+	}
+	return u.Committed.V, u.Moved
+}
+
+// backlog returns the records that wait for a group, also if it has never committed.
+func backlog(u *model.Cursor) int64 {
+	if from, _ := progress(u); from >= 0 && u.Committed.V < 0 {
+		return u.Partition.End.V - from
+	}
+	return waiting(u)
+}
+
 // stalledFor returns for how long a group has had a member without moving its offset, while records
 // waited. It is 0 if that is normal for the group.
 func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
-	if waiting(u) <= markers || u.Group == nil || len(q.IDs) > 1 {
+	from, moved := progress(u)
+	if backlog(u) <= markers || u.Group == nil || len(q.IDs) > 1 {
 		return 0
 	}
 	if u.Owner == nil && u.Commits.Count == 0 && !u.Position.Known() && u.Client == nil {
 		return 0 // the group may no longer read the topic
 	}
 	until := active(u)
-	age, _ := u.LagTime(until)
-	length, least := min(until.Sub(u.Moved), age), 15*time.Second
+	age, _ := u.Partition.Age(from, until)
+	length, least := min(until.Sub(moved), age), 15*time.Second
 	switch {
 	case u.Group.OnlyDescribed():
 		length, least = min(length, u.Committed.At.Sub(u.Moved)), q.atMost(least)
@@ -66,13 +87,17 @@ func stalled(q *inquiry) {
 		u, sum := all[0], int64(0)
 		for _, o := range all {
 			lag, _ := o.Lag()
+			if o.Committed.V < 0 {
+				lag = backlog(o)
+			}
 			sum += lag
 		}
+		from, _ := progress(u)
 		length := q.stalledFor(u)
 		v := seenAt(u.Committed.Seen, u.Partition.End.Seen)
 		v.First, v.Last = active(u).Add(-length), active(u)
 		f := q.reads(v, all, "%s makes no progress: it is stuck at offset %d of %s for %s, with a lag of %s",
-			reader(u), u.Committed.V, u.Partition.Place, duration(length), count(sum, "record"))
+			reader(u), from, u.Partition.Place, duration(length), count(sum, "record"))
 		if len(all) > 1 {
 			f.say("That is the lag of %s together", places(each(all, cursorPlace)))
 		}
@@ -92,7 +117,7 @@ func stalled(q *inquiry) {
 // Burrow, a consumer is fine as long as it reaches its usual lag again.
 func (q *inquiry) rise(u *model.Cursor) []model.Sample {
 	all := u.History()
-	if len(all) < 3 || u.Group == nil || len(q.IDs) > 1 {
+	if len(all) < 2 || u.Group == nil || len(q.IDs) > 1 {
 		return nil
 	}
 	lowest := 0
@@ -104,13 +129,16 @@ func (q *inquiry) rise(u *model.Cursor) []model.Sample {
 	all = all[lowest:]
 	first, last := all[0], all[len(all)-1]
 	least := q.atMost(8 * time.Second)
-	if len(all) < 3 || last.At.Sub(first.At) < least || last.Committed <= first.Committed {
+	if len(all) < 2 || last.At.Sub(first.At) < least || last.Committed <= first.Committed {
 		return nil
 	}
 	age, _ := u.Partition.Age(last.Committed, last.At)
 	peak := slices.MaxFunc(all, func(a, b model.Sample) int { return cmp.Compare(a.Lag(), b.Lag()) })
-	middle := all[len(all)/2]
+	middle := all[min(len(all)/2, len(all)-2)]
 	read, written := last.Committed-first.Committed, last.End-first.End
+	if len(all) == 2 && (2*read > written || u.Group.OnlyDescribed()) { // KafkaJS commits after a whole batch, so the slower it is, the fewer commits there are
+		return nil
+	}
 	if age < least/2 || last.Lag() < first.Lag()+10 || last.Lag()*10 < peak.Lag()*9 || last.Lag() <= middle.Lag() || read*10 > written*9 {
 		return nil
 	}

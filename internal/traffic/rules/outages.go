@@ -16,7 +16,9 @@ type outage struct {
 	endpoint *model.Endpoint // nil if no connection was refused
 	refusals model.Evidence
 	absence  *model.Absence // nil if Metadata does not show it
+	pause    *model.Pause   // nil unless it went on with its connections
 	planned  bool
+	only     []*model.Client // that it affects; nil for all
 }
 
 const (
@@ -32,7 +34,20 @@ func (o *outage) explains(t, now time.Time) bool {
 	if o.endpoint == nil || o.planned {
 		before = fencing
 	}
-	return !t.Before(o.From.Add(-before)) && !t.After(o.Until(now).Add(recovery))
+	end := o.Until(now)
+	if a := o.absence; a != nil && a.To.After(end) { // a node listens some time before it is a broker again
+		end = end.Add(min(a.To.Sub(end), nearby))
+	}
+	return !t.Before(o.From.Add(-before)) && !t.After(end.Add(recovery))
+}
+
+// affects reports whether the outage can have effects on a client, which may be nil.
+func (o *outage) affects(c *model.Client) bool { return o.only == nil || slices.Contains(o.only, c) }
+
+// isAt reports whether the node of a subject, which is an id or an address, is that of the outage.
+func (o *outage) isAt(node string) bool {
+	return o.endpoint != nil && node == o.endpoint.Addr.String() ||
+		o.node != nil && (node == strconv.Itoa(int(o.node.ID)) || slices.Contains(o.node.Addrs, node))
 }
 
 // downtimes returns the outages of all nodes.
@@ -49,6 +64,13 @@ func (q *inquiry) downtimes() []*outage {
 			}
 		}
 	}
+	for _, e := range q.Endpoints() {
+		for _, p := range e.Pauses {
+			if p.Overdue.Count > 1 && p.Length(q.Now) >= 3*time.Second && len(q.outages) < most { // one connection can be throttled
+				q.addOutage(&outage{Period: p.Period, node: q.NodeAt(e), endpoint: e, pause: p, refusals: model.Evidence{First: p.From}})
+			}
+		}
+	}
 	for _, n := range q.Nodes() {
 		for _, a := range n.Absences {
 			// Brokers learn of changes at different times, so that short absences can be old news.
@@ -58,9 +80,38 @@ func (q *inquiry) downtimes() []*outage {
 		}
 	}
 	for _, o := range q.outages {
-		o.planned = o.wasPlanned()
+		o.planned = o.pause == nil && o.wasPlanned()
+		if o.endpoint == nil { // Metadata shows it seconds later, and only when a client asks
+			if silent := silentSince(o.node, o.From); o.From.Sub(silent) < 2*fencing && silent.Before(o.From) {
+				o.From = silent
+			}
+		}
+	}
+	for _, n := range q.Nodes() {
+		q.addReleases(n)
 	}
 	return q.outages
+}
+
+// addReleases adds the shutdowns that show only in a follower's requests, as in the traffic of
+// another broker.
+func (q *inquiry) addReleases(n *model.Node) {
+	for _, s := range append(slices.Clone(n.Silences), model.Period{From: n.Fetched.At}) {
+		isKnown := func(o *outage) bool {
+			return o.node == n && o.From.Before(s.Until(q.Now)) && s.From.Before(o.Until(q.Now))
+		}
+		isShrunk := func(p *model.Partition) bool {
+			return slices.Contains(p.Dropped, n.ID) && p.Shrunk.From.Sub(s.From).Abs() < fencing
+		}
+		if s.Length(q.Now) >= 3*time.Second && wasReleased(n, s.From) && !slices.ContainsFunc(q.outages, isKnown) && slices.ContainsFunc(q.Partitions(), isShrunk) {
+			q.outages = append(q.outages, &outage{Period: s, node: n, planned: true})
+		}
+	}
+}
+
+// wasReleased reports whether a follower left the replicas in sync in order after its last request at a time.
+func wasReleased(n *model.Node, silent time.Time) bool {
+	return slices.ContainsFunc(n.Released, func(t time.Time) bool { return !t.Before(silent) && t.Sub(silent) < 5*time.Second })
 }
 
 // addOutage adds an outage, or combines it with another sign of the same one.
@@ -70,7 +121,7 @@ func (q *inquiry) addOutage(o *outage) {
 		case o.node != nil && p.node != nil:
 			return o.node == p.node && o.From.Before(p.Until(q.Now).Add(time.Second)) && p.From.Before(o.Until(q.Now).Add(time.Second))
 		case o.endpoint != nil && p.endpoint != nil: // listeners of one process
-			return o.endpoint.Addr.Addr() == p.endpoint.Addr.Addr() && o.From.Sub(p.From).Abs() < 2*time.Second
+			return o.endpoint.Addr.Addr() == p.endpoint.Addr.Addr() && o.beganBy(p) && p.beganBy(o)
 		}
 		return p.absence == nil && o.From.Sub(p.From).Abs() < fencing
 	})
@@ -79,8 +130,12 @@ func (q *inquiry) addOutage(o *outage) {
 		return
 	}
 	p := q.outages[i]
-	if p.node == nil && o.node != nil && o.endpoint != nil {
+	// Users know a node that is broker and controller by the address for clients.
+	if o.node != nil && o.endpoint != nil && (p.node == nil || p.endpoint.Node != nil && o.endpoint.Node == nil) {
 		p.endpoint = o.endpoint
+	}
+	if o.endpoint != nil && o.From.After(p.From) && o.From.Before(p.refusals.First) {
+		p.From = o.From // the other listener was used less often
 	}
 	p.node, p.absence = cmp.Or(p.node, o.node), cmp.Or(p.absence, o.absence)
 	p.refusals.Merge(&o.refusals)
@@ -88,6 +143,11 @@ func (q *inquiry) addOutage(o *outage) {
 	if p.To.IsZero() || !o.To.IsZero() && o.To.Before(p.To) {
 		p.To = o.To
 	}
+}
+
+// beganBy reports whether the last sign of life is not much later than the first refusal in another outage.
+func (o *outage) beganBy(other *outage) bool {
+	return o.From.Before(other.refusals.First.Add(2*time.Second)) && (other.To.IsZero() || o.From.Before(other.To))
 }
 
 // wasPlanned reports whether the node shut down in order. Then the controller has removed it from
@@ -98,11 +158,14 @@ func (o *outage) wasPlanned() bool {
 		return false
 	}
 	before := func(t time.Time) bool { return o.From.Sub(t) < 30*time.Second && t.Sub(o.From) < time.Second }
-	if slices.ContainsFunc(n.Stopping, before) {
+	silent := silentSince(n, o.From)
+	if slices.ContainsFunc(n.Stopping, before) || wasReleased(n, silent) && (o.endpoint == nil || o.From.Sub(silent) > time.Second) {
 		return true
 	}
-	if o.endpoint == nil { // it is enough that it was still a follower
-		return slices.ContainsFunc(n.Deposed, before) || o.From.Sub(silentSince(n, o.From)) < 1500*time.Millisecond
+	if o.endpoint == nil && !silent.IsZero() { // it is enough that it was still a follower
+		return o.From.Sub(silent) < 1500*time.Millisecond || o.From.Sub(silent) < 5*time.Second && slices.ContainsFunc(n.Deposed, before)
+	} else if o.endpoint == nil {
+		return slices.ContainsFunc(n.Deposed, before)
 	}
 	listed := n.Listed.At
 	if o.absence != nil {
@@ -149,6 +212,8 @@ func (o *outage) text(now time.Time) string {
 		return name + " was shut down in order at " + clock(o.From)
 	case o.planned:
 		return name + " was restarted in order at " + clock(o.From) + ", which took " + length
+	case o.pause != nil:
+		return name + " stalled for " + length + " from " + clock(o.From)
 	case o.To.IsZero():
 		return name + " is down since " + clock(o.From)
 	default:
@@ -165,21 +230,39 @@ func nodesDown(q *inquiry) {
 		if o.absence != nil {
 			v.Exchanges, v.Count = []int{o.absence.Exchange}, 1
 		}
+		if o.pause != nil {
+			v.Exchanges, v.Count = o.pause.Overdue.Exchanges, o.pause.Overdue.Count
+		}
 		_, subject := o.name()
 		f := q.add(&v, nil, "%s", o.text(q.Now)).on(subject)
-		if f.outage = o; o.endpoint != nil {
+		switch f.outage = o; {
+		case o.pause != nil:
+			f.Severity, f.Cause = warning, "broker-paused"
+			f.say("It kept its connections, but responded to nothing, and then to all requests that had waited")
+		case o.planned && o.endpoint == nil:
+			f.say("It handed over its partitions first")
+		case o.endpoint != nil:
 			f.say("It stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
 		}
 		switch a := o.absence; {
-		case a != nil && o.endpoint != nil && !o.planned && a.From.After(o.From):
+		case a != nil && o.endpoint == nil && !o.planned && a.From.After(o.From):
+			f.say("That was its last request as a follower. Metadata no longer named it from %s on", clock(a.From))
+		case a != nil && !o.planned && a.From.After(o.From):
 			f.say("The cluster noticed that after %s, and removed it from its brokers", duration(a.From.Sub(o.From)))
 		case a != nil:
 			f.say("Metadata no longer named it from %s on", clock(a.From))
 		}
 		if o.planned {
 			f.Severity, f.Cause = notice, "broker-restart"
-		} else if o.endpoint == nil && !o.To.IsZero() && silentSince(o.node, o.From).IsZero() {
+		} else if o.endpoint == nil && !o.To.IsZero() && !q.wasMissed(o) {
 			f.Severity = notice // nothing shows how it stopped
 		}
 	}
+}
+
+// wasMissed reports whether the cluster went on waiting for a node that had stopped.
+func (q *inquiry) wasMissed(o *outage) bool {
+	return o.absence.Listed.Sub(o.From) > fencing/2 || slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool {
+		return p.Delay >= 3*time.Second && p.Delayed.First.Before(o.absence.From) && p.Delayed.Last.After(o.From)
+	})
 }

@@ -70,14 +70,25 @@ func (q *inquiry) hasAll(ids []int32) bool {
 	return !slices.ContainsFunc(ids, func(id int32) bool { return q.Node(id) == nil || !q.Node(id).Present() })
 }
 
+// isShrunk reports whether replicas of a partition are still missing. Clients may not ask for
+// metadata again after a broker has returned.
+func (q *inquiry) isShrunk(p *model.Partition) bool {
+	since := p.InSync.At.Add(-5 * time.Second) // it needs some time to catch up
+	return p.Shrunk.To.IsZero() && slices.ContainsFunc(p.Dropped, func(id int32) bool {
+		n := q.Node(id)
+		return n == nil || !slices.ContainsFunc(n.Silences, func(s model.Period) bool { return s.To.After(since) && q.Now.Sub(n.Fetched.At) < 2*time.Second }) &&
+			!slices.ContainsFunc(n.Absences, func(a *model.Absence) bool { return a.To.After(since) && n.Present() })
+	})
+}
+
 func underReplicated(q *inquiry) {
 	all := q.partitions(func(p *model.Partition) bool {
-		return !p.Shrunk.From.IsZero() && (p.Shrunk.To.IsZero() || p.Shrunk.Length(q.Now) >= 10*time.Second) && len(p.Dropped) > 0
+		return !p.Shrunk.From.IsZero() && (q.isShrunk(p) || p.Shrunk.Length(p.InSync.At) >= 10*time.Second) && len(p.Dropped) > 0
 	})
 	for _, same := range groupBy(all, func(p *model.Partition) string { return ids(slices.Sorted(slices.Values(p.Dropped))) }) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Shrunk, p.InSync.Seen })
 		p, verb := same[0], "is"
-		if !slices.ContainsFunc(same, func(p *model.Partition) bool { return p.Shrunk.To.IsZero() }) {
+		if !slices.ContainsFunc(same, q.isShrunk) {
 			verb = "was"
 		}
 		missing := slices.Sorted(slices.Values(p.Dropped))
@@ -99,49 +110,6 @@ func notEnoughReplicas(q *inquiry) {
 		}
 		if x.Recovered && x.Longest < lasting {
 			f.Severity = warning
-		}
-	}
-}
-
-// suspects returns the followers of a partition that were silent, or dropped out, while it delayed
-// its producers.
-func (q *inquiry) suspects(p *model.Partition) []int32 {
-	from, to := p.Delayed.First, p.Delayed.Last
-	return where(p.Replicas.V, func(id int32) bool {
-		if slices.Contains(p.Dropped, id) && p.Shrunk.From.After(from) && p.Shrunk.From.Sub(to) < nearby {
-			return true
-		}
-		n := q.Node(id)
-		if n == nil || id == p.Leader.V {
-			return false
-		}
-		overlaps := func(s model.Period) bool {
-			return s.From.Before(from.Add(time.Second)) && s.To.Sub(from) > time.Second/2 || s.From.After(from) && s.From.Before(to.Add(-time.Second))
-		}
-		isAbsent := func(a *model.Absence) bool { return a.From.After(from) && a.From.Sub(to) < fencing }
-		return slices.ContainsFunc(n.Silences, overlaps) || slices.ContainsFunc(n.Absences, isAbsent) || n.Fetched.Known() && to.Sub(n.Fetched.At) > time.Second
-	})
-}
-
-func slowFollower(q *inquiry) {
-	all := q.partitions(func(p *model.Partition) bool {
-		return p.Delayed.Count > 0 && len(p.Replicas.V) != 1 && (p.Delay >= 3*time.Second && p.Replicas.Known() || len(q.suspects(p)) > 0)
-	})
-	for _, same := range groupBy(all, func(p *model.Partition) string { return ids(q.suspects(p)) }) {
-		v, longest := &model.Evidence{}, time.Duration(0)
-		for _, p := range same {
-			v.Merge(&p.Delayed)
-			longest = max(longest, p.Delay)
-		}
-		suspects := q.suspects(same[0])
-		who := "its followers"
-		if len(suspects) > 0 {
-			who = "the stalled follower on broker " + ids(suspects)
-		}
-		f := q.add(v, nil, "writes with acks=all to %s waited up to %s for %s", places(each(same, placeOf)), duration(longest), who)
-		f.about(each(same, placeOf)).on(ids(suspects)).say("%s took a second or more. The leader responds when all replicas in sync have the records", count(v.Count, "request"))
-		if len(suspects) == 0 {
-			f.say("The capture does not show which replica was slow; %s has broker %s", same[0].Place, ids(same[0].Replicas.V))
 		}
 	}
 }

@@ -23,6 +23,9 @@ func changeText(c model.Change) string {
 	case model.Rejoined:
 		text += " asked for it"
 	default:
+		if pollsSlowly(m) {
+			return text + " did not join in time"
+		}
 		text += " stopped sending heartbeats"
 	}
 	if c.Reason != "" {
@@ -85,8 +88,10 @@ func rebalances(q *inquiry) {
 		v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
 		v.Count = int64(g.RebalanceCount)
 		var changes []model.Change
+		odd := unexplained(g)
 		for _, r := range g.Rebalances {
-			changes = append(changes, reasons(r)...)
+			// The second round of a cooperative rebalance has no reason of its own.
+			changes = append(changes, where(reasons(r), func(c model.Change) bool { return c.Kind != model.Rejoined || slices.Contains(odd, r) })...)
 		}
 		var client *model.Client
 		if len(changes) > 0 {
@@ -96,10 +101,10 @@ func rebalances(q *inquiry) {
 		f.Subject = finding.Subject{Group: g.Name}
 		f.say("They took %s in all, within %s", duration(paused(g.Rebalances)), duration(v.Span()))
 		// Without the list of the leader, members on other hosts cause rebalances unseen.
-		if n := len(where(unexplained(g), func(r *model.Rebalance) bool { return len(r.Changes) > 0 })); n >= 3 && v.Rate() > 1.0/300 {
+		if n := len(where(odd, func(r *model.Rebalance) bool { return len(r.Changes) > 0 })); n >= 3 && v.Rate() > 1.0/300 {
 			f.say("In %d of them, no member came or went", n)
 			f.Severity = warning
-		} else if n := len(unexplained(g)); n >= 10 && v.Rate() > 1.0/60 {
+		} else if len(odd) >= 10 && v.Rate() > 1.0/60 {
 			f.Severity = warning
 		}
 	}

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 // counter is the part of a rule that counts single exchanges. Its text can contain
 //
 //	{who}      the party, such as a client
+//	{nodes}    the addresses of the brokers, if the rule names them
 //	{what}     the most frequent details
 //	{n} {all}  the number of exchanges that show the problem, and of those that could
 //	{times}    {n} times; {requests} is {n} requests
@@ -68,8 +70,19 @@ type evidence struct {
 	model.Evidence
 	party
 	subject  finding.Subject // replaces the client
+	nodes    []string        // the first addresses at which it happened
 	what     stats.Counts    // details, such as the topics
 	sum, max time.Duration   // for rules about times
+}
+
+// at adds the address of a node, and sets the subject. Its node is the first one.
+func (c *evidence) at(node string, s finding.Subject) {
+	const most = 64
+	if len(c.nodes) < most && !slices.Contains(c.nodes, node) {
+		c.nodes = append(c.nodes, node)
+	}
+	s.Node = c.nodes[0]
+	c.subject = s
 }
 
 func newTally() *tally {
@@ -140,7 +153,7 @@ func (t *tally) report(q *inquiry) {
 			who = describe(c.client)
 		}
 		f := q.add(&c.Evidence, c.client, "%s", strings.NewReplacer(
-			"{who}", who, "{what}", some(each(c.what.Sorted(), func(x stats.Count) string { return x.Name })),
+			"{who}", who, "{nodes}", some(c.nodes), "{what}", some(each(c.what.Sorted(), func(x stats.Count) string { return x.Name })),
 			"{n}", number(c.Count), "{all}", number(all), "{times}", count(c.Count, "time"), "{requests}", count(c.Count, "request"),
 			"{rate}", number(int(c.Rate()+0.5)), "{release}", string(q.report.release),
 		).Replace(k.text))

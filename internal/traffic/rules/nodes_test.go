@@ -1,0 +1,65 @@
+package rules_test
+
+import (
+	"fmt"
+	"testing"
+)
+
+// followerStops is the traffic of broker 1 while broker 2 is away for half a minute. After a crash,
+// the leader waits for it until the controller notices.
+func followerStops(crash bool) func(*scene) {
+	return func(s *scene) {
+		s.cluster([]int{1, 2}, led(1, 0, "1,2", "1,2"))
+		s.other("fetcher", brokerAddr).fetch(`"replicaId":2,`, 0, "")
+		s.wait(second / 2)
+		s.send(`"acks":-1,`, 0, batchOf("", "k=v"))
+		s.wait(either(crash, 9*second, 0))
+		s.stored(0, 0, 0)
+		s.wait(4 * second)
+		s.cluster([]int{1}, led(1, 1, "1,2", "1"))
+		s.wait(30 * second)
+		s.other("fetcher", brokerAddr).fetch(`"replicaId":2,`, 0, "")
+		s.cluster([]int{1, 2}, led(1, 2, "1,2", "1,2"))
+	}
+}
+
+// TestNodes has the traffic of clusters with several nodes, some of it from a single one.
+func TestNodes(t *testing.T) {
+	tell(t, []story{
+		{"another broker restarts", "notice node-down > under-replicated", "restarted in order", followerStops(false)},
+		{"another broker crashes", "error node-down > slow-follower > under-replicated", "was down for 44 s from 12:00:00", followerStops(true)},
+		{"a broker pauses", "warning node-down", "Broker 1 at 10.0.0.9:9092 stalled for 9.0 s", func(s *scene) {
+			s.single(1)
+			other := s.other("other", brokerAddr)
+			s.Request("Metadata", 9, `{}`)
+			other.Request("Metadata", 9, `{}`)
+			s.wait(9 * second)
+			s.Respond(`{}`)
+			other.Respond(`{}`)
+		}},
+		{"a controller returns from a pause", "", "", func(s *scene) {
+			s.quorum("BeginQuorumEpoch", 1, 3, `"leaderId":1,"leaderEpoch":4`, "")
+			s.quorum("Vote", 2, 2, `"replicaId":3,"replicaEpoch":4,"preVote":true`, `"voteGranted":false`)
+			s.wait(second + second/2)
+			s.quorum("BeginQuorumEpoch", 1, 3, `"leaderId":1,"leaderEpoch":4`, "")
+		}},
+		{"a node has two listeners and many clients", "error node-down > unanswered", "stopped with 3 requests of 3 clients open", func(s *scene) {
+			s.cluster([]int{1, 2}, led(1, 0, "1", "1"))
+			s.other("voter", "10.0.0.10:9093").Call("ApiVersions", 0, `{}`, `{}`)
+			s.wait(6 * second)
+			s.repeat(3, 0, func(i int) {
+				c := s.other(fmt.Sprint("app-", i), brokerAt(2))
+				c.beat(0)
+				c.Request("Metadata", 9, `{}`)
+				c.hangUp()
+			})
+			s.r.Refuse("10.0.0.5:51000", "10.0.0.10:9093")
+			s.r.Refuse("10.0.0.5:51001", brokerAt(2))
+		}},
+		{"a wrong address affects only its clients", "error unreachable-address; warning failing-requests", "", func(s *scene) {
+			s.other("outside", brokerAddr).metadata("10.0.0.20", 9092)
+			s.repeat(3, second, func(i int) { s.r.Refuse(fmt.Sprint("10.0.0.5:", 51000+i), "10.0.0.20:9092") })
+			s.heartbeats(10, 16, second)
+		}},
+	})
+}
