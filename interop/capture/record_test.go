@@ -3,15 +3,11 @@ package capture_test
 import (
 	"context"
 	"fmt"
-	"net"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/kscope/kscope/internal/node/process"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -38,7 +34,7 @@ type recording struct {
 func record(t *testing.T) *recording {
 	clients := every(t)
 	r := &recording{}
-	var dump *tcpdump
+	var dump *lab.Recorder
 	cluster := lab.ForTest(t, lab.Options{
 		Release: "4.4.0", Controllers: 3, Brokers: 2, Ready: 10 * time.Minute,
 		Properties: map[string]string{"controller.quorum.fetch.timeout.ms": "5000"}, // a busy machine must not cause elections
@@ -47,7 +43,7 @@ func record(t *testing.T) *recording {
 				_, port, _ := strings.Cut(n.Addr, ":")
 				r.ports = append(r.ports, port)
 			}
-			dump, err = startTcpdump(r.ports)
+			dump, err = lab.Record(r.ports)
 			return err
 		},
 	})
@@ -70,7 +66,10 @@ func record(t *testing.T) *recording {
 	createTopics(ctx, t, admin, extraTopic) // waits for the new leader
 	admin.Close()
 	cluster.Stop() // ends all connections
-	r.packets = dump.stop(t)
+	if r.packets, err = dump.Cut(ctx); err != nil {
+		t.Fatal(err)
+	}
+	dump.Stop()
 	return r
 }
 
@@ -155,68 +154,4 @@ func leader(ctx context.Context, t *testing.T, admin *kgo.Client) int32 {
 		t.Fatal(err)
 	}
 	return response.Topics[0].Partitions[0].LeaderID
-}
-
-// tcpdump captures packets on loopback.
-type tcpdump struct {
-	process *process.Process
-	end     net.Listener // a connection to it is the last one to capture
-	packets chan []pcap.Packet
-	stderr  *process.Tail
-}
-
-func startTcpdump(ports []string) (*tcpdump, error) {
-	path, err := tool.Path("tcpdump")
-	if err != nil {
-		return nil, err
-	}
-	end, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return nil, err
-	}
-	filter := "port " + strings.Join(append(ports, fmt.Sprint(end.Addr().(*net.TCPAddr).Port)), " or port ")
-	cmd := exec.Command(path, "-i", "lo", "-B", "65536", "-U", "-w", "-", filter)
-	d := &tcpdump{end: end, packets: make(chan []pcap.Packet, 1), stderr: process.NewTail(1 << 10)}
-	cmd.Stderr = d.stderr
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if d.process, err = process.Start(cmd); err != nil {
-		return nil, err
-	}
-	in, err := pcap.NewReader(out) // returns when the capture has begun
-	if err != nil {
-		d.process.Kill()
-		return nil, fmt.Errorf("tcpdump: %w: %s: %w", err, d.stderr, tool.ErrMissing)
-	}
-	go d.read(in)
-	return d, nil
-}
-
-// read collects the packets up to the connection that marks the end.
-func (d *tcpdump) read(in *pcap.Reader) {
-	var all []pcap.Packet
-	var decoder pcap.Decoder
-	for {
-		var p pcap.Packet
-		var s pcap.Segment
-		if in.Next(&p) != nil || decoder.Decode(&p, &s) && s.Dst.String() == d.end.Addr().String() {
-			break
-		}
-		p.Data = slices.Clone(p.Data)
-		all = append(all, p)
-	}
-	d.process.Kill()
-	d.packets <- all
-}
-
-func (d *tcpdump) stop(t *testing.T) []pcap.Packet {
-	c, err := net.Dial("tcp", d.end.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.Close()
-	d.end.Close()
-	return <-d.packets
 }

@@ -157,7 +157,9 @@ func (c *Cluster) addNodes() {
 	}
 	switch {
 	case c.options.Combined:
-		add(Combined)
+		for range c.options.Controllers {
+			add(Combined)
+		}
 	case c.options.zooKeeper():
 		add(ZooKeeper)
 	default:

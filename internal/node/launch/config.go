@@ -140,7 +140,7 @@ func (c *Cluster) formatFlags(n *Node) []string {
 	switch {
 	case !c.options.dynamic():
 		return nil
-	case n.Role == Combined:
+	case n.Role == Combined && len(c.Nodes) == 1:
 		return []string{"--standalone"}
 	case n.Role == Broker:
 		return []string{"--no-initial-controllers"}

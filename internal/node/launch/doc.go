@@ -3,7 +3,7 @@
 // # Clusters
 //
 // From release 3.3 on, a cluster uses KRaft, with Controllers and Brokers as
-// separate processes or one Combined process. Older releases have a ZooKeeper
+// separate processes or as Combined ones. Older releases have a ZooKeeper
 // instead of the controllers. Each node is a Java process with a small heap, a
 // directory and a log file. It uses free ports on loopback.
 //

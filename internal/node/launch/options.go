@@ -9,9 +9,9 @@ import (
 // Options describe a cluster. Zero values stand for defaults.
 type Options struct {
 	Release     string // such as "4.4.0"; required
-	Controllers int    // KRaft voters; default 1 unless Combined
+	Controllers int    // KRaft voters; default 1
 	Brokers     int
-	Combined    bool // one process that is broker and controller; Controllers and Brokers must be 0
+	Combined    bool // each controller is also a broker; Brokers must be 0
 
 	// Listeners are additional listeners of each broker: security protocols
 	// (PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL) by name. Properties must contain
@@ -50,14 +50,14 @@ func (o *Options) complete() error {
 	if o.Ready == 0 {
 		o.Ready = 3 * time.Minute
 	}
-	if o.Controllers == 0 && !o.Combined {
+	if o.Controllers == 0 {
 		o.Controllers = 1
 	}
 	switch {
 	case o.Release == "":
 		return errors.New("missing release")
-	case o.Combined && (o.Controllers > 0 || o.Brokers > 0):
-		return errors.New("a combined node excludes controllers and brokers")
+	case o.Combined && o.Brokers > 0:
+		return errors.New("combined nodes exclude other brokers")
 	case o.Controllers < 0 || o.Brokers < 0:
 		return fmt.Errorf("%d controllers, %d brokers", o.Controllers, o.Brokers)
 	case o.zooKeeper() && o.Combined:

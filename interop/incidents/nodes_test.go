@@ -1,0 +1,167 @@
+package incidents_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/interop/tool"
+)
+
+// nodes disturbs one node after the other, while all libraries read and write.
+func (s *site) nodes(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	plays := s.cast(t, []scene{{name: "steady", partitions: 3, run: steady}}, libraryNames...)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	s.forget(t)
+	for _, p := range plays {
+		running.Go(func() { p.perform(ctx) })
+	}
+	t.Run("stale leader", s.staleLeader)
+	t.Run("rolling restart", s.rollingRestart)
+	t.Run("stalled follower", s.stalledFollower)
+	if t.Run("killed broker", s.killedBroker) { // otherwise the node may still be down
+		t.Run("killed controller", s.killedController)
+	}
+}
+
+// expect returns the finding of a rule whose subject or text has all of some texts.
+func expect(t *testing.T, found []finding.Finding, rule string, texts ...string) finding.Finding {
+	t.Helper()
+	for _, f := range found {
+		if all := fmt.Sprint(f.Subject, f.Text); f.Rule == rule && !slices.ContainsFunc(texts, func(s string) bool { return !strings.Contains(all, s) }) {
+			return f
+		}
+	}
+	t.Errorf("no finding %s with %q", rule, texts)
+	return finding.Finding{}
+}
+
+// expectIncident checks that a failure of a node is the only cause of all warnings.
+func expectIncident(t *testing.T, found []finding.Finding, n *lab.Node) {
+	t.Helper()
+	if f := expect(t, found, "node-down", fmt.Sprintf("Broker %d ", n.ID)); f.Severity != finding.Error {
+		t.Errorf("the severity is %s: %s", f.Severity, f.Text)
+	}
+	expectNoWarning(t, slices.DeleteFunc(slices.Clone(found), func(f finding.Finding) bool {
+		return f.EffectOf != "" || f.Rule == "node-down" && strings.HasPrefix(f.Text, fmt.Sprintf("Broker %d ", n.ID))
+	}))
+}
+
+// await waits until the capture has a finding of a rule.
+func (s *site) await(t *testing.T, rule string) {
+	ctx, cancel := context.WithTimeout(t.Context(), *patience)
+	defer cancel()
+	for ctx.Err() == nil && !slices.ContainsFunc(s.look(t).Findings(), func(f finding.Finding) bool { return f.Rule == rule }) {
+		pause(ctx, time.Second)
+	}
+}
+
+// writer returns a producer of franz-go, which waits for all replicas in sync. It stops with the test.
+func (s *site) writer(t *testing.T, topic string) *app {
+	a := (&play{site: s, t: t, ctx: t.Context(), name: topic, library: franzGo}).producer(settings{})
+	t.Cleanup(a.stop)
+	a.do(send, events(1)...)
+	return a
+}
+
+// staleLeader has a client that does not read the metadata again after an error.
+func (s *site) staleLeader(t *testing.T) {
+	nodes := s.cluster.Nodes
+	s.create(placed("moved", nil, nodes...))
+	request := kmsg.NewPtrListOffsetsRequest()
+	request.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: "moved", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{CurrentLeaderEpoch: -1, Timestamp: -1}}}}
+	c, err := kgo.NewClient(kgo.SeedBrokers(nodes[1].Addr), kgo.ClientID("stubborn"))
+	tool.Require(t, err)
+	defer c.Close()
+	for range 8 {
+		_, err := c.SeedBrokers()[0].Request(t.Context(), request)
+		tool.Require(t, err)
+		pause(t.Context(), time.Second/2)
+	}
+	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0", nodes[1].Addr)
+}
+
+// restart starts a node again. Meanwhile, a connection of another program can have got one of its ports.
+func (s *site) restart(t *testing.T, n *lab.Node) {
+	err := s.cluster.Restart(t.Context(), n)
+	for left := 5; err != nil && left > 0; left-- {
+		t.Log(err)
+		pause(t.Context(), 15*time.Second)
+		err = s.cluster.Restart(t.Context(), n)
+	}
+	tool.Require(t, err)
+	s.awaitBrokers(3)
+}
+
+// rollingRestart restarts a follower and the leader of the controllers.
+func (s *site) rollingRestart(t *testing.T) {
+	nodes := s.roles()[:2]
+	for _, n := range slices.Backward(nodes) {
+		tool.Require(t, s.cluster.Shutdown(t.Context(), n))
+		s.restart(t, n)
+	}
+	found := s.report(t).Findings()
+	for _, n := range nodes {
+		expect(t, found, "node-down", fmt.Sprintf("Broker %d ", n.ID), "in order")
+	}
+	expectNoWarning(t, found)
+}
+
+func (s *site) stalledFollower(t *testing.T) {
+	nodes := s.roles()
+	s.create(placed("delayed", nil, nodes...))
+	a, follower := s.writer(t, "delayed"), nodes[2]
+	tool.Require(t, syscall.Kill(follower.Pid(), syscall.SIGSTOP))
+	a.do(send, events(1)...) // until the controller has removed the follower
+	tool.Require(t, syscall.Kill(follower.Pid(), syscall.SIGCONT))
+	s.awaitBrokers(3)
+	if f := expect(t, s.report(t).Findings(), "slow-follower", "delayed/0"); f.Subject.Node != fmt.Sprint(follower.ID) {
+		t.Errorf("the subject is node %q, want %d", f.Subject.Node, follower.ID)
+	}
+}
+
+func (s *site) killedBroker(t *testing.T) {
+	nodes := s.roles()
+	victim := nodes[1]
+	s.create(placed("strict", map[string]string{"min.insync.replicas": "3"}, victim, nodes[0], nodes[2]), placed("single", nil, victim))
+	a := s.writer(t, "strict")
+	s.cluster.Kill(victim)
+	s.awaitBrokers(2)
+	go func() { _, _ = a.client(t.Context(), send, events(1)) }() // until the broker is back
+	s.await(t, "not-enough-replicas")
+	found := s.report(t).Findings()
+	expectIncident(t, found, victim)
+	expect(t, found, "leaders-moved", fmt.Sprintf("from broker %d ", victim.ID))
+	expect(t, found, "under-replicated", fmt.Sprintf("Broker %d ", victim.ID))
+	expect(t, found, "not-enough-replicas", "strict/0")
+	expect(t, found, "no-leader", "single/0")
+	s.restart(t, victim)
+}
+
+func (s *site) killedController(t *testing.T) {
+	leader := s.roles()[0]
+	s.forget(t) // the return of the last node
+	s.awaitBrokers(3)
+	pause(t.Context(), time.Second) // for some traffic of the leader
+	s.cluster.Kill(leader)
+	s.awaitBrokers(2)
+	winner := s.roles()[0]
+	found := s.report(t).Findings()
+	expectIncident(t, found, leader)
+	if f := expect(t, found, "election", fmt.Sprintf("controller %d stopped", leader.ID), fmt.Sprintf("controller %d won", winner.ID)); f.EffectOf != "node-down" {
+		t.Errorf("the election is an effect of %q", f.EffectOf)
+	}
+}

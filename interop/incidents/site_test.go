@@ -1,0 +1,269 @@
+package incidents_test
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/testkit/certs"
+	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/interop/mockclients"
+	"github.com/kscope/kscope/interop/tool"
+)
+
+// The listeners of each broker.
+const (
+	plaintext = "PLAINTEXT"
+	sasl      = "LOGIN"
+	secure    = "SECURE"
+	relayed   = "RELAYED"   // clients reach it through a relay
+	misplaced = "MISPLACED" // one broker advertises an address at which nothing listens
+)
+
+const password = "made-up"
+
+// site is a cluster whose traffic is recorded. Its methods fail the test, from any goroutine.
+type site struct {
+	test      *testing.T
+	cluster   *lab.Cluster
+	recorder  *lab.Recorder
+	packets   []pcap.Packet // of the current capture
+	admin     *kgo.Client
+	libraries map[string]library
+	relays    [3]*relay
+}
+
+func port(addr string) string { return addr[strings.LastIndex(addr, ":")+1:] }
+
+func listen(t *testing.T) net.Listener {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	tool.Require(t, err)
+	t.Cleanup(func() { l.Close() })
+	return l
+}
+
+func newSite(t *testing.T) *site {
+	s := &site{test: t, libraries: startLibraries(t)}
+	for i := range s.relays {
+		s.relays[i] = &relay{Listener: listen(t)}
+	}
+	// The port of an open connection refuses others, and no other test can get it.
+	held, err := net.Dial("tcp", listen(t).Addr().String())
+	tool.Require(t, err)
+	t.Cleanup(func() { held.Close() })
+	nowhere := held.LocalAddr().String()
+	s.cluster = lab.ForTest(t, lab.Options{
+		Release: mockclients.Release, Combined: true, Controllers: len(s.relays), Ready: 10 * time.Minute, Heap: "384m", Properties: properties(t),
+		Listeners: map[string]string{sasl: "SASL_PLAINTEXT", secure: "SSL", relayed: plaintext, misplaced: plaintext},
+		NodeProperties: func(n *lab.Node) map[string]string {
+			var all []string
+			for name, addr := range n.Listeners {
+				if name == relayed {
+					addr = s.relays[n.ID-1].Addr().String()
+				} else if name == misplaced && n.ID == 2 {
+					addr = nowhere
+				}
+				all = append(all, name+"://"+addr)
+			}
+			return map[string]string{"advertised.listeners": strings.Join(all, ",")}
+		},
+	})
+	ports := []string{port(nowhere)}
+	for i, n := range s.cluster.Nodes {
+		go s.relays[i].serve(n.Listeners[relayed])
+		for name := range n.Listeners {
+			ports = append(ports, port(s.addr(n, name)))
+		}
+	}
+	s.recorder, err = lab.Record(ports)
+	tool.Require(t, err)
+	t.Cleanup(s.recorder.Stop)
+	s.admin, err = kgo.NewClient(kgo.SeedBrokers(strings.Split(s.cluster.Bootstrap(), ",")...), kgo.ClientID("admin"), kgo.RetryTimeout(time.Minute), kgo.RequestRetries(1000))
+	tool.Require(t, err)
+	t.Cleanup(s.admin.Close)
+	s.restrictUsers()
+	return s
+}
+
+func properties(t *testing.T) map[string]string {
+	key, certificate := certs.PEM(t, certs.Issue(t, tls.Certificate{}, certs.Server("127.0.0.1")))
+	oneLine := strings.NewReplacer("\n", " ")
+	return map[string]string{
+		"controller.quorum.fetch.timeout.ms":                          "5000", // a busy machine must not cause elections
+		"metadata.max.idle.interval.ms":                               "0",
+		"replica.fetch.backoff.ms":                                    "100", // followers wait for this time if a leader lacks a new topic
+		"group.min.session.timeout.ms":                                "1000",
+		"transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
+		"default.replication.factor":                                  "3",
+		"min.insync.replicas":                                         "2",
+
+		"ssl.keystore.type": "PEM", "ssl.keystore.key": oneLine.Replace(key), "ssl.keystore.certificate.chain": oneLine.Replace(certificate),
+		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS;User:bulk",
+		"sasl.enabled.mechanisms": "PLAIN",
+		"listener.name.login.plain.sasl.jaas.config": fmt.Sprintf(
+			"org.apache.kafka.common.security.plain.PlainLoginModule required user_reports=%[1]q user_bulk=%[1]q;", password),
+	}
+}
+
+func (s *site) addr(n *lab.Node, listener string) string {
+	if listener == relayed {
+		return s.relays[n.ID-1].Addr().String()
+	}
+	return n.Listeners[listener]
+}
+
+// addrs returns the bootstrap addresses of a listener.
+func (s *site) addrs(listener string) string {
+	var all []string
+	for _, n := range s.cluster.Nodes {
+		all = append(all, s.addr(n, listener))
+	}
+	return strings.Join(all, ",")
+}
+
+// as returns the settings of a user.
+func (s *site) as(user string) settings {
+	return settings{Addr: s.addrs(sasl), Mechanism: "PLAIN", User: user, Password: password}
+}
+
+// ask sends a request, and repeats it until check accepts the response.
+func ask[R kmsg.Response](s *site, request kmsg.Request, check func(R) error) {
+	ctx, cancel := context.WithTimeout(s.test.Context(), 2*time.Minute)
+	defer cancel()
+	for {
+		attempt, cancel := context.WithTimeout(ctx, 10*time.Second) // the broker may be stopped
+		response, err := s.admin.Request(attempt, request)
+		if cancel(); err == nil {
+			err = check(response.(R))
+		}
+		if err == nil {
+			return
+		}
+		if pause(ctx, time.Second*6/10); ctx.Err() != nil {
+			s.test.Errorf("%T: %v", request, err)
+			return
+		}
+	}
+}
+
+// restrictUsers lets the user reports read and write all topics, but use no group. The user bulk gets a quota.
+func (s *site) restrictUsers() {
+	acls := kmsg.NewPtrCreateACLsRequest()
+	for _, operation := range []kmsg.ACLOperation{kmsg.ACLOperationRead, kmsg.ACLOperationWrite} {
+		acls.Creations = append(acls.Creations, kmsg.CreateACLsRequestCreation{
+			ResourceType: kmsg.ACLResourceTypeTopic, ResourceName: "*", ResourcePatternType: kmsg.ACLResourcePatternTypeLiteral,
+			Principal: "User:reports", Host: "*", Operation: operation, PermissionType: kmsg.ACLPermissionTypeAllow,
+		})
+	}
+	ask(s, acls, func(r *kmsg.CreateACLsResponse) error { return kerr.ErrorForCode(r.Results[0].ErrorCode) })
+	ask(s, &kmsg.AlterClientQuotasRequest{Entries: []kmsg.AlterClientQuotasRequestEntry{{
+		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "user", Name: new("bulk")}},
+		Ops:    []kmsg.AlterClientQuotasRequestEntryOp{{Key: "producer_byte_rate", Value: 10_000}},
+	}}}, func(r *kmsg.AlterClientQuotasResponse) error { return kerr.ErrorForCode(r.Entries[0].ErrorCode) })
+}
+
+// newTopic returns a topic with three replicas of each partition.
+func newTopic(name string, partitions int32, config map[string]string) kmsg.CreateTopicsRequestTopic {
+	t := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: partitions, ReplicationFactor: 3}
+	for key, value := range config {
+		t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: &value})
+	}
+	return t
+}
+
+// placed returns a topic with one partition, whose leader is the first of its replicas.
+func placed(name string, config map[string]string, replicas ...*lab.Node) kmsg.CreateTopicsRequestTopic {
+	t := newTopic(name, -1, config)
+	t.ReplicationFactor, t.ReplicaAssignment = -1, make([]kmsg.CreateTopicsRequestTopicReplicaAssignment, 1)
+	for _, n := range replicas {
+		t.ReplicaAssignment[0].Replicas = append(t.ReplicaAssignment[0].Replicas, int32(n.ID))
+	}
+	return t
+}
+
+// create creates topics, and waits until their leaders serve them.
+func (s *site) create(all ...kmsg.CreateTopicsRequestTopic) {
+	ask(s, &kmsg.CreateTopicsRequest{Topics: all, TimeoutMillis: 10_000}, func(r *kmsg.CreateTopicsResponse) (err error) {
+		for _, t := range r.Topics {
+			if t.ErrorCode != kerr.TopicAlreadyExists.Code {
+				err = errors.Join(err, kerr.ErrorForCode(t.ErrorCode))
+			}
+		}
+		return err
+	})
+	ends := kmsg.NewPtrListOffsetsRequest()
+	for _, t := range all {
+		topic := kmsg.ListOffsetsRequestTopic{Topic: t.Topic}
+		for i := range max(t.NumPartitions, 1) {
+			topic.Partitions = append(topic.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: i, CurrentLeaderEpoch: -1, Timestamp: -1})
+		}
+		ends.Topics = append(ends.Topics, topic)
+	}
+	ask(s, ends, func(r *kmsg.ListOffsetsResponse) (err error) {
+		for _, t := range r.Topics {
+			for _, p := range t.Partitions {
+				err = errors.Join(err, kerr.ErrorForCode(p.ErrorCode))
+			}
+		}
+		return err
+	})
+}
+
+// commitOffset sets the offset of the first partition of a topic, in the group with its name.
+func (s *site) commitOffset(topic string, offset int64) {
+	request := kmsg.NewPtrOffsetCommitRequest()
+	request.Group, request.Generation = topic, -1
+	request.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1}}}}
+	ask(s, request, func(r *kmsg.OffsetCommitResponse) error {
+		return kerr.ErrorForCode(r.Topics[0].Partitions[0].ErrorCode)
+	})
+}
+
+func (s *site) deleteRecords(topic string, before int64) {
+	ask(s, &kmsg.DeleteRecordsRequest{TimeoutMillis: 5000, Topics: []kmsg.DeleteRecordsRequestTopic{
+		{Topic: topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: before}}},
+	}}, func(r *kmsg.DeleteRecordsResponse) error {
+		return kerr.ErrorForCode(r.Topics[0].Partitions[0].ErrorCode)
+	})
+}
+
+// awaitBrokers waits until the cluster has a number of brokers, which are in sync for all their partitions.
+func (s *site) awaitBrokers(n int) {
+	ask(s, kmsg.NewPtrMetadataRequest(), func(r *kmsg.MetadataResponse) error {
+		if len(r.Brokers) != n {
+			return fmt.Errorf("%d brokers, want %d", len(r.Brokers), n)
+		}
+		for _, t := range r.Topics {
+			if slices.ContainsFunc(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return len(p.Replicas) >= n && len(p.ISR) != n }) {
+				return fmt.Errorf("the replicas of %s are not in sync", *t.Topic)
+			}
+		}
+		return nil
+	})
+}
+
+// roles returns the nodes, the leading controller first.
+func (s *site) roles() []*lab.Node {
+	all := slices.Clone(s.cluster.Nodes)
+	ask(s, &kmsg.DescribeQuorumRequest{Topics: []kmsg.DescribeQuorumRequestTopic{{Topic: "__cluster_metadata", Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}},
+		func(r *kmsg.DescribeQuorumResponse) error {
+			if len(r.Topics) == 0 || r.Topics[0].Partitions[0].ErrorCode != 0 {
+				return errors.New("no leader")
+			}
+			i := r.Topics[0].Partitions[0].LeaderID - 1
+			all[0], all[i] = all[i], all[0]
+			return nil
+		})
+	return all
+}
