@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
 )
@@ -28,6 +29,13 @@ type Event struct {
 // Stored returns an event without messages, as a source of rows passes it to Feed.Event.
 func Stored(r row.Row, parts []row.Part, weight int64) Event {
 	return Event{Row: r, Weight: weight, parts: parts, hasParts: true}
+}
+
+// Decoded returns the event of an exchange that no source has passed.
+func Decoded(c *message.Codec, x *capture.Exchange) *Event {
+	e := &Event{Weight: 1, Exchange: x, decoded: row.NewReader(c)}
+	e.decoded.Read(&e.Row, x)
+	return e
 }
 
 // End returns the time of the last byte of the exchange.
@@ -64,6 +72,11 @@ func (e *Event) Message(response bool) *subject.Message {
 // BatchesOf describes the records of the partition with an index in a Message.
 func (e *Event) BatchesOf(response bool, partition int) *subject.Batches {
 	return e.decoded.Batches(response, partition)
+}
+
+// Messages returns both results of Message, with the names of their topics.
+func (e *Event) Messages() row.Messages {
+	return row.Messages{Request: e.Message(false), Response: e.Message(true), Topic: e.TopicName}
 }
 
 // Body returns the fields of the request or the response. The value does not exist if the

@@ -53,6 +53,9 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 	f := &Feed{source: from, options: o, needs: Heads, cancel: cancel, summary: Summary{Info: from.Info(), Weight: 1}}
 	if f.summary.Filtered = o.Filter != nil; f.summary.Filtered {
 		f.needs |= Bodies
+		if o.Filter.NeedsRecords() || o.Filter.ReadsRecords() && f.summary.Provides&Records != 0 {
+			f.needs |= Messages | Records
+		}
 	}
 	if o.Exchange != 0 || o.Conn != 0 {
 		f.needs |= Messages
@@ -215,7 +218,7 @@ func (f *Feed) selects(e *Event) bool {
 	if o.Filter == nil {
 		return true
 	}
-	matches, err := o.Filter.Matches(&e.Row, f.bodies)
+	matches, err := o.Filter.MatchesExchange(&e.Row, f.bodies, e.Messages)
 	if err != nil && f.filterErr == nil {
 		f.filterErr = fmt.Errorf("filter: exchange %d: %w", e.Number, err)
 		if !f.summary.Live { // a recording goes on, because the error can depend on the exchange

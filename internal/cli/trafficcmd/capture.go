@@ -53,7 +53,8 @@ Outputs can be combined: -w, -o, --ui, --metrics and --otlp all get the same
 exchanges.
 
 FILTER is an expression over the fields that --fields lists, which -o json writes
-too. With --exchange or --follow, the messages are shown as decode does.`
+too, or plain words to search in names and records. With --exchange or --follow,
+the messages are shown as decode does.`
 
 func (a *app) captureCommand() *cobra.Command {
 	var f captureFlags
@@ -137,7 +138,7 @@ func (a *app) capture(ctx context.Context, args []string, f *captureFlags) error
 
 func (a *app) listFields() error {
 	var rows [][]string
-	for _, f := range row.Fields() {
+	for _, f := range append(row.Fields(), row.RecordFields()...) {
 		rows = append(rows, []string{f.Name, f.Type, f.About})
 	}
 	rows = append(rows, []string{"request.PATH", "any", "only in filters: a field of the request, such as request.acks"},

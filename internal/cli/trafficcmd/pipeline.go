@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/content"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/internal/value"
@@ -101,6 +102,13 @@ func (p *pipeline) open() error {
 			return err
 		}
 	}
+	if f := p.options.Filter; f != nil && p.values != nil && f.ReadsRecords() {
+		values := p.values
+		if p.source.Info().Present {
+			values = values.NoWait()
+		}
+		f.Decoder = content.NewDecoder(p.options.Codec, values, false)
+	}
 	if p.keyLog != "" {
 		file, err := p.app.openKeyLog(p.keyLog, p.options.Keys)
 		if err != nil {
@@ -156,6 +164,9 @@ func (p *pipeline) notes(s *traffic.Summary, err error) {
 		for _, text := range s.Notes() {
 			p.app.Note("%s", text)
 		}
+	}
+	if f := p.options.Filter; err == nil && f != nil && s.Selected == 0 && f.Hint() != "" {
+		p.app.Note("nothing matches the words%s", f.Hint())
 	}
 	if err == nil {
 		for _, f := range p.results {

@@ -80,12 +80,12 @@ func (a *app) pipeline(args []string, f *sourceFlags) (*pipeline, error) {
 		return nil, err
 	case len(files) > 1 && f.iface != "":
 		return nil, fmt.Errorf("expected either -i or files, found %s", files[1])
-	case len(filter) > 1:
+	case len(filter) > 1 && !plainWords.MatchString(strings.Join(filter, " ")):
 		return nil, fmt.Errorf("expected one filter, found %q; enclose it in quotes", filter)
 	case f.limit < 0 || f.limit > 0 && f.iface == "":
 		return nil, errors.New("--cpu-limit needs a positive percentage, and an interface (-i)")
 	}
-	p, err := a.newPipeline(strings.Join(filter, ""), f.keyLog)
+	p, err := a.newPipeline(strings.Join(filter, " "), f.keyLog)
 	if err != nil {
 		return nil, err
 	}
@@ -146,6 +146,9 @@ func splitFiles(args []string) (files, rest []string, err error) {
 	}
 	return args[:n], args[n:], nil
 }
+
+// plainWords matches arguments that are a search, and not a filter that lacks its quotes.
+var plainWords = regexp.MustCompile(`^[^=<>!&|()"']*$`)
 
 // captureName matches names of captures, so that a missing file is not reported as an invalid filter.
 var captureName = lazy.Compile(`^[^"' ]*\.(p?cap(ng)?\d*|zip|tar|tgz)(\.(gz|zst|xz|bz2|lz4))?$`)

@@ -22,6 +22,7 @@ func (a *app) statsCommand() *cobra.Command {
 	var flags sourceFlags
 	var output string
 	var by []string
+	var values *env.ValueFlags
 	cmd := &cobra.Command{
 		Use:   "stats [FILE...] [FILTER]",
 		Short: "count and measure the requests in captured traffic",
@@ -35,6 +36,9 @@ responses that the broker delayed on purpose, such as a Fetch at the end of its
 partitions; the column WAITED counts these. P99 needs at least 100 requests. A
 request for several topics counts for each of them, with its own records and
 errors. Normal steps, such as MEMBER_ID_REQUIRED, do not count as errors.
+
+A second table has the time from producing records to their first fetch, and to
+their commit by each group. --by key counts records instead of requests.
 
 With -i or stdin, a terminal shows the table while it changes, until the input
 ends or Ctrl-C is pressed. With -o html, the result is a web page with charts of
@@ -53,6 +57,12 @@ everything.`,
 			if err != nil {
 				return err
 			}
+			if p.values, err = values.Decoder(); err != nil {
+				return err
+			}
+			if slices.Contains(by, "key") && output != "html" {
+				return a.statsByKey(cmd.Context(), p, by, output)
+			}
 			view, err := statistics.New(p.options.Codec, by...)
 			if err != nil {
 				return fmt.Errorf("--by: %w", err)
@@ -69,8 +79,9 @@ everything.`,
 		fields = append(fields, f.Name)
 	}
 	cmd.Flags().StringSliceVar(&by, "by", []string{"api"}, "group by these `fields`, separated by commas; kscope capture --fields describes them")
-	env.Complete(cmd, "by", fields)
+	env.Complete(cmd, "by", append(fields, "key"))
 	flags.add(a, cmd)
+	values = a.AddValues(cmd)
 	return cmd
 }
 

@@ -15,4 +15,14 @@
 // compared with constants:
 //
 //	request.acks == -1 || response.topics[*].partitions[*].leaderId < 0
+//
+// A condition that consists of plain words, or of texts in quotes, is a search. Each word has to be
+// in a name of the row, or in the key, value or headers of a record, in any case:
+//
+//	order-1010 && api == "Fetch"
+//
+// A filter with [RecordFields] selects a row if it holds for one of its records. Comparisons of
+// different types are false there, and a missing part is nil:
+//
+//	value.customer.id == 7 || value.items[*].price > 100
 package row

@@ -13,17 +13,30 @@ import (
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/vm"
 
+	"github.com/kscope/kscope/internal/traffic/content"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
 )
 
-// Filter selects rows.
+// Filter selects rows and records. It is not safe for concurrent use.
 type Filter struct {
-	program *vm.Program
-	machine vm.VM
-	codec   *message.Codec
-	terms   []bodyTerm
-	bodies  Bodies // of the current row
+	// Decoder decodes the records. That of NewFilter has no schemas, and hides secrets.
+	Decoder *content.Decoder
+
+	program  *vm.Program
+	machine  vm.VM
+	codec    *message.Codec
+	walker   *record.Walker
+	terms    []bodyTerm
+	searches []search
+	fields   []recordField
+	pattern  *regexp.Regexp // the last one that a field of a record was compared with
+
+	row    *Row
+	named  []byte // the names of row that a search reads; empty until one does
+	bodies Bodies // of row
+	record current
 }
 
 // Bodies returns the body of the request or the response of a row. Filters call it only for terms about
@@ -31,23 +44,51 @@ type Filter struct {
 type Bodies func(response bool) tape.Value
 
 // NewFilter compiles an expression. The error has the place in the text and suggests
-// names for misspelled fields.
+// names for misspelled fields, APIs and errors.
 func NewFilter(c *message.Codec, text string) (*Filter, error) {
-	f := &Filter{codec: c}
+	f := &Filter{codec: c, searches: findSearches(text)}
 	source, places, err := f.expand(text)
 	if err != nil {
 		return nil, err
 	}
+	if f.ReadsRecords() {
+		f.Decoder, f.walker = content.NewDecoder(c, nil, false), record.NewWalker(&c.Records.Codecs)
+	}
+	if len(f.fields) == 1 && strings.TrimSpace(source) == "recordField(0)" {
+		source += " == true"
+	}
+	spelling := &speller{catalog: c.Catalog}
 	// With a pointer as the environment, the program would look up fields by name in each row.
-	options := []expr.Option{expr.Env(Row{}), expr.AsBool(), expr.Patch(corrector{}), expr.Function("bodyTerm", f.holds, new(func(int) bool))}
+	options := []expr.Option{
+		expr.Env(Row{}), expr.AsBool(), expr.Patch(spelling), expr.Patch(corrector{}), expr.Patch(lenient{}),
+		expr.Function("bodyTerm", f.holds, new(func(int) bool)),
+		expr.Function("wordTerm", indexed(f.searches, f.finds), new(func(int) bool)),
+		expr.Function("recordField", indexed(f.fields, f.valueOf), new(func(int) any)),
+		expr.Function("compareField", f.compareField, new(func(string, any, any) bool)),
+		expr.Function("fieldLength", fieldLength, new(func(any) int)),
+	}
 	for _, o := range overloads {
 		options = append(options, expr.Function(o.name, o.call, o.types...), expr.Operator(o.operator, o.name))
 	}
-	if f.program, err = expr.Compile(source, options...); err != nil {
+	if f.program, err = expr.Compile(source, options...); err == nil && spelling.problem != "" {
+		err = &file.Error{Location: file.Location{From: spelling.at}, Message: spelling.problem}
+	}
+	if err != nil {
 		return nil, describe(err, text, places)
 	}
 	return f, nil
 }
+
+// indexed returns a function of the language that passes an element of a list to another function.
+func indexed[E, R any](list []E, do func(*E) R) func(...any) (any, error) {
+	return func(index ...any) (any, error) { return do(&list[index[0].(int)]), nil }
+}
+
+// ReadsRecords reports whether the filter has words, or fields of records.
+func (f *Filter) ReadsRecords() bool { return len(f.searches)+len(f.fields) > 0 }
+
+// NeedsRecords reports whether the filter has fields of records. Words are also found in names.
+func (f *Filter) NeedsRecords() bool { return len(f.fields) > 0 }
 
 // holds evaluates the term with the given index.
 func (f *Filter) holds(index ...any) (any, error) {
@@ -59,10 +100,43 @@ func (f *Filter) holds(index ...any) (any, error) {
 	return body.Exists() && t.Holds(body), nil
 }
 
-// Matches reports whether the filter selects a row. Without messages, bodies is nil.
+// Matches reports whether the filter selects a row without records. Without messages, bodies is nil.
 func (f *Filter) Matches(r *Row, bodies Bodies) (bool, error) {
-	f.bodies = bodies
-	v, err := f.machine.Run(f.program, r)
+	f.SetRecord(nil)
+	return f.MatchesRecord(r, bodies)
+}
+
+// MatchesExchange reports whether the filter selects a row together with one of the records in its messages.
+func (f *Filter) MatchesExchange(r *Row, bodies Bodies, messages func() Messages) (matches bool, err error) {
+	if !f.ReadsRecords() || r.Batches == 0 {
+		return f.Matches(r, bodies)
+	}
+	f.row, f.named, f.bodies = r, f.named[:0], bodies
+	none := true
+	for record := range messages().records(f.walker, r.Client) {
+		f.SetRecord(record)
+		if matches, err = f.run(); matches || err != nil {
+			return matches, err
+		}
+		none = false
+	}
+	if none {
+		return f.Matches(r, bodies)
+	}
+	return false, nil
+}
+
+// SetRecord sets the record for MatchesRecord, which must not change until the next call.
+func (f *Filter) SetRecord(r *content.Record) { f.record.set(r) }
+
+// MatchesRecord reports whether the filter selects the record of SetRecord together with a row.
+func (f *Filter) MatchesRecord(r *Row, bodies Bodies) (bool, error) {
+	f.row, f.named, f.bodies = r, f.named[:0], bodies
+	return f.run()
+}
+
+func (f *Filter) run() (bool, error) {
+	v, err := f.machine.Run(f.program, f.row)
 	if err != nil {
 		return false, err
 	}
@@ -70,8 +144,18 @@ func (f *Filter) Matches(r *Row, bodies Bodies) (bool, error) {
 	return matches, nil
 }
 
-// special matches a text in quotes and, outside of those, a number with a unit or a field of a message.
-var special = regexp.MustCompile("\"(?:[^\"\\\\]|\\\\.)*\"|'(?:[^'\\\\]|\\\\.)*'|`[^`]*`|\\b([0-9]+(?:\\.[0-9]+)?)(us|µs|ms|s|m|h|B|kB|MB|GB|KiB|MiB|GiB)\\b|" + bodyPattern)
+// special matches a text in quotes and, outside of those, a number with a unit, a field of a
+// message or a field of a record.
+var special = regexp.MustCompile(quoted + `|\b([0-9]+(?:\.[0-9]+)?)(us|µs|ms|s|m|h|B|kB|MB|GB|KiB|MiB|GiB)\b|` + bodyPattern + "|" + recordPattern)
+
+// The indexes of the groups of special in a match.
+const (
+	numberAt = 2
+	unitAt   = 4
+	bodyAt   = 6
+	recordAt = 14
+	pathAt   = 16
+)
 
 // sizes are the units of sizes in bytes.
 var sizes = map[string]float64{"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
@@ -79,34 +163,54 @@ var sizes = map[string]float64{"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "KiB": 1
 // place is a difference between the offsets in two texts from an offset on.
 type place struct{ from, shift int }
 
-// expand replaces units and fields of messages, which the language lacks, with expressions. It
-// also returns how offsets have changed.
+// expand replaces words, units and the fields of messages and records, which the language lacks,
+// with expressions. It also returns how offsets have changed.
 func (f *Filter) expand(text string) (string, []place, error) {
 	var b strings.Builder
 	var places []place
 	last := 0
-	for _, m := range special.FindAllStringSubmatchIndex(text, -1) {
-		if m[2] < 0 && m[6] < 0 {
-			continue // in quotes
-		}
-		b.WriteString(text[last:m[0]])
-		if m[6] >= 0 {
-			term, err := parseTerm(f.codec, text[m[0]:m[1]])
-			if err != nil {
-				return "", nil, fmt.Errorf("filter: character %d: %w", m[0]+1, err)
-			}
-			fmt.Fprintf(&b, "bodyTerm(%d)", len(f.terms))
-			f.terms = append(f.terms, term)
-		} else if size, ok := sizes[text[m[4]:m[5]]]; ok {
-			n, _ := strconv.ParseFloat(text[m[2]:m[3]], 64) // the pattern allows only numbers
-			b.WriteString(strconv.FormatFloat(n*size, 'f', -1, 64))
-		} else {
-			fmt.Fprintf(&b, "duration(%q)", text[m[0]:m[1]])
-		}
-		last = m[1]
+	replace := func(from, to int, with string) {
+		b.WriteString(text[last:from] + with)
+		last = to
 		places = append(places, place{b.Len(), last - b.Len()})
 	}
+	for i, s := range append(f.searches, search{from: len(text)}) {
+		start := last
+		for _, m := range special.FindAllStringSubmatchIndex(text[start:s.from], -1) {
+			with, err := f.expansion(text[start:], m)
+			if err != nil {
+				return "", nil, fmt.Errorf("filter: character %d: %w", start+m[0]+1, err)
+			}
+			if with != "" {
+				replace(start+m[0], start+m[1], with)
+			}
+		}
+		if i < len(f.searches) {
+			replace(s.from, s.to, fmt.Sprintf("wordTerm(%d)", i))
+		}
+	}
 	return b.String() + text[last:], places, nil
+}
+
+// expansion returns the expression for a match of special, or "" for a text in quotes.
+func (f *Filter) expansion(text string, m []int) (string, error) {
+	group := func(at int) string { return text[m[at]:m[at+1]] }
+	switch {
+	case m[bodyAt] >= 0:
+		term, err := parseTerm(f.codec, group(0))
+		f.terms = append(f.terms, term)
+		return fmt.Sprintf("bodyTerm(%d)", len(f.terms)-1), err
+	case m[recordAt] >= 0:
+		f.fields = append(f.fields, parseRecordField(group(recordAt), group(pathAt)))
+		return fmt.Sprintf("recordField(%d)", len(f.fields)-1), nil
+	case m[numberAt] < 0:
+		return "", nil
+	}
+	if size, ok := sizes[group(unitAt)]; ok {
+		n, _ := strconv.ParseFloat(group(numberAt), 64) // the pattern allows only numbers
+		return strconv.FormatFloat(n*size, 'f', -1, 64), nil
+	}
+	return fmt.Sprintf("duration(%q)", group(0)), nil
 }
 
 // describe returns an error of the compiler with its place in the original text.
@@ -128,7 +232,11 @@ func describe(err error, text string, places []place) error {
 	}
 	if name, ok := strings.CutPrefix(message, "unknown name "); ok {
 		message = "unknown field " + name
-		message += cmp.Or(Suggest(name, Fields()), "; see kscope capture --fields, or enclose a text in quotes inside of the filter's quotes")
+		hint := Suggest(name, Fields())
+		if hint == "" && name == strings.ToLower(name) { // others are mostly the names of APIs
+			hint = Suggest(name, RecordFields())
+		}
+		message += cmp.Or(hint, "; see kscope capture --fields, or enclose a text in quotes inside of the filter's quotes")
 	}
 	return fmt.Errorf("filter: character %d: %s", min(max(at, 0), len(text))+1, message)
 }
@@ -141,10 +249,10 @@ func asFilter(text string) string {
 	var terms []string
 	for word := range strings.FieldsSeq(text) {
 		m := condition.FindStringSubmatch(word)
-		if m == nil || find(m[1]) == nil {
+		if m == nil || find(m[1]) == nil && !isRecordField(m[1]) {
 			return ""
 		}
-		if strings.HasPrefix(find(m[1]).Type, "text") {
+		if d := find(m[1]); d == nil && m[1] != "offset" || d != nil && strings.HasPrefix(d.Type, "text") {
 			m[2] = strconv.Quote(m[2])
 		}
 		terms = append(terms, m[1]+" == "+m[2])

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/traffic/content"
 	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 )
 
@@ -55,16 +57,51 @@ func TestFields(t *testing.T) {
 
 func TestFilterErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		`time > 100ms && topik == "x"`: "filter: character 17: unknown field topik; did you mean topic?",
-		`number > "x"`:                 "mismatched types int and string",
-		`api == Produce`:               "unknown field Produce; see kscope capture --fields, or enclose a text in quotes",
-		`api`:                          "expected bool",
-		`api = "Fetch"`:                "character 5: expected ==, found =",
-		`api == `:                      "unexpected token EOF",
+		`time > 100ms && topik == "x"`:          "filter: character 17: unknown field topik; did you mean topic?",
+		`number > "x"`:                          "mismatched types int and string",
+		`api == Produce`:                        "unknown field Produce; see kscope capture --fields, or enclose a text in quotes",
+		`len(api)`:                              "expected bool",
+		`api == "Prodcue"`:                      `character 8: unknown API "Prodcue"; did you mean Produce?`,
+		`orders && api in ["Fetch", "produce"]`: `character 28: unknown API "produce"; did you mean Produce?`,
+		`"NOT_LEADR_OR_FOLLOWER" in errors`:     "did you mean NOT_LEADER_OR_FOLLOWER?",
+		`topik contains "x"`:                    "unknown field topik; did you mean topic?",
+		`vaule == "x"`:                          "unknown field vaule; did you mean value?",
+		`key=a`:                                 `write 'key == "a"'`,
+		`api = "Fetch"`:                         "character 5: expected ==, found =",
+		`api == `:                               "unexpected token EOF",
 	} {
 		_, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v\nwant %s", text, err, want)
+		}
+	}
+}
+
+func TestWordsAndRecords(t *testing.T) {
+	r := &row.Row{API: "Produce", Topic: row.Names{"orders"}, ClientID: "checkout", ClientAddr: "10.0.0.5:50001"}
+	record := &content.Record{Topic: "orders", Offset: 41, Key: []byte("order-1010"), Headers: []value.Header{{Name: "trace-id", Value: []byte("abc")}},
+		Value: []byte(`{"customer":{"id":9007199254740993,"name":"Zo\u00eb O'Brien"},"total":"19.90","paid":true,"items":[{"sku":"a"},{"sku":"b"}]}`)}
+	for want, texts := range map[bool][]string{
+		true: {
+			`order-1010`, `"order-1010"`, `ORDERS checkout`, `ZOË O'Brien`, `(abc) && api == "Produce"`, `!missing and (nothing || paid)`, `10.0.0.5`,
+			`key == "order-1010"`, `key matches "^order-[0-9]+$"`, `value.customer.id == 9007199254740993`, `value.total > 19.5 && value.total == 19.9`,
+			`value.paid`, `!value.absent.deep`, `value.items[*].sku == "b"`, `value.items[0].sku in ["a"]`, `len(value.items) == 2`, `value.absent == nil`,
+			`value.absent > 1 || offset in 40..42`, `headers.trace-id == "abc"`, `headers["trace-id"] startsWith "a"`, `"trace-id" in headers`,
+			`value contains "O'Brien"`, `key not in ["x"]`, `40 < offset`,
+		},
+		false: {`order-1011`, `orders missing`, `not orders`, `50001`, `"key == x"`, `sign in failed`, `value.customer.id == 9007199254740992`,
+			`value.customer > 3`, `value.items[1].sku == "a"`, `key != "order-1010"`, `headers.other == "abc"`, `rebalance`, `key == nil`},
+	} {
+		for _, text := range texts {
+			f, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
+			if err != nil {
+				t.Errorf("%s: %v", text, err)
+				continue
+			}
+			f.SetRecord(record)
+			if got, err := f.MatchesRecord(r, nil); got != want || err != nil {
+				t.Errorf("%s: %v, %v", text, got, err)
+			}
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (s *Selector) Where(filter string) (func(request []byte) bool, error) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.read(&exchange.Exchange{Request: exchange.Message{Frame: request}, Outcome: exchange.Open})
-		matches, err := f.Matches(&s.row, s.reader.Body)
+		matches, err := f.MatchesExchange(&s.row, s.reader.Body, s.reader.Messages)
 		return err == nil && matches
 	}, nil
 }

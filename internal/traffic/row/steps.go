@@ -2,7 +2,12 @@ package row
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
 
+	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -22,6 +27,8 @@ func (r *Reader) Summary(dst []byte) []byte {
 	case "EndQuorumEpochRequest":
 		p := quorumPart(r.Body(false))
 		return fmt.Appendf(dst, "%d resigns in epoch %d", p.Get("LeaderId").Int(), p.Get("LeaderEpoch").Int())
+	case "ListOffsetsRequest":
+		return appendListed(r.scanner.Summary(dst), r.Body(false), &r.scanner.Response)
 	case "EndTxnRequest":
 		if committed := r.Body(false).Get("Committed"); committed.Bool() {
 			dst = append(dst, "commit "...)
@@ -53,4 +60,45 @@ func appendVote(dst []byte, request, response tape.Value) []byte {
 		return append(dst, ": refused"...)
 	}
 	return dst
+}
+
+// appendListed appends which offsets a ListOffsets request asks for, and the first ones of its response.
+func appendListed(dst []byte, request tape.Value, response *subject.Message) []byte {
+	const most = 4
+	var asked []string
+	for topic := range request.Get("Topics").Elements() {
+		for p := range topic.Get("Partitions").Elements() {
+			if t := p.Get("Timestamp"); t.Exists() && len(asked) < most && !slices.Contains(asked, offsetName(t.Int())) {
+				asked = append(asked, offsetName(t.Int()))
+			}
+		}
+	}
+	if asked == nil {
+		return dst
+	}
+	dst = append(append(dst, ": "...), strings.Join(asked, " and ")...)
+	before := " is "
+	for i, p := range response.Partitions {
+		switch {
+		case i == most:
+			return append(dst, ", …"...)
+		case p.Error != 0 || p.Offset == subject.NoOffset:
+			return dst
+		case p.Offset < 0:
+			dst = append(append(dst, before...), "none"...)
+		default:
+			dst = strconv.AppendInt(append(dst, before...), p.Offset, 10)
+		}
+		before = ", "
+	}
+	return dst
+}
+
+// offsetName describes the timestamp in a ListOffsets request. Source: ListOffsetsRequest.java.
+func offsetName(timestamp int64) string {
+	names := [...]string{"latest", "earliest", "highest timestamp", "earliest local", "latest tiered", "earliest pending upload"}
+	if timestamp < 0 && timestamp >= -int64(len(names)) {
+		return names[-timestamp-1]
+	}
+	return "first since " + time.UnixMilli(timestamp).UTC().Format("2006-01-02 15:04:05.000Z")
 }

@@ -35,6 +35,9 @@ func (v *View) JSON() map[string]any {
 	if len(over) > 0 {
 		o["timeline"] = map[string]any{"start": line.Start().Format(time.RFC3339Nano), "stepMs": line.Step().Milliseconds(), "steps": over}
 	}
+	if delays := v.delaysJSON(); delays != nil {
+		o["fromProduce"] = delays
+	}
 	if v.table.Merged > 0 {
 		o["rest"] = groupJSON(&v.table.Rest)
 	}

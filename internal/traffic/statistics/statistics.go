@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/records"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
@@ -19,10 +20,11 @@ type View struct {
 	// Screen, if it is not nil, shows the table while it changes, until the View is closed.
 	Screen *term.Screen
 
-	table *stats.Table
-	seen  traffic.Summary
-	drawn int64 // exchanges on the screen
-	lines int   // of the table on the screen
+	table  *stats.Table
+	delays records.Delays
+	seen   traffic.Summary
+	drawn  int64 // exchanges on the screen
+	lines  int   // of the table on the screen
 }
 
 // New returns a View that groups exchanges by fields. The error reports an unknown one.
@@ -40,6 +42,9 @@ func (v *View) Needs() traffic.Need { return traffic.Bodies }
 // Add implements traffic.Sink.
 func (v *View) Add(e *traffic.Event) error {
 	v.table.AddWeighted(e, &e.Row, e.Weight)
+	if e.Exchange != nil {
+		v.delays.Add(e)
+	}
 	return nil
 }
 
@@ -77,6 +82,9 @@ func (v *View) Write(w io.Writer, width, height int) error {
 	if v.table.Merged > 0 {
 		after = append([]string{prose.Count(int(v.table.Rest.Exchanges), "request") + " of smaller groups are not shown"}, after...)
 	}
+	if n := v.delays.Forgotten; n > 0 && len(v.delays.All()) > 0 {
+		after = append(after, "the times from produce lack "+prose.Count(int(n), "record")+" that waited too long")
+	}
 	if len(after) > 0 {
 		after = append([]string{""}, after...)
 	}
@@ -90,6 +98,12 @@ func (v *View) Write(w io.Writer, width, height int) error {
 	fmt.Fprintln(w)
 	if err := g.Write(w, width); err != nil {
 		return err
+	}
+	if delays := v.delayGrid(); delays != nil && height == 0 {
+		fmt.Fprintln(w)
+		if err := delays.Write(w, width); err != nil {
+			return err
+		}
 	}
 	for _, line := range after {
 		fmt.Fprintln(w, prose.Cut(line, width))

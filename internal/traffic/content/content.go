@@ -1,0 +1,201 @@
+package content
+
+import (
+	"bytes"
+	"strings"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/jsonform"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/nested"
+	"github.com/kscope/kscope/tape"
+)
+
+// NoOffset is the Offset of a record that no response has shown one for.
+const NoOffset = -1
+
+// NoPartition is the Partition of a record in a file whose path does not show one.
+const NoPartition = -1
+
+// Record is a record in a partition. Key and Value are nil for null.
+type Record struct {
+	Topic      string
+	Partition  int32
+	Offset     int64
+	Key, Value []byte
+	Headers    []value.Header
+	Producer   string // the name of the client; "" if it is unknown
+}
+
+// Field is a decoded key, value or header.
+type Field struct {
+	value.Result
+	// Bytes are those of the record. They are nil if they contain a secret.
+	Bytes []byte
+}
+
+// Decoder decodes records. It is safe for concurrent use.
+type Decoder struct {
+	values   *value.Decoder
+	nester   *nested.Nester
+	metadata *nested.Topic // nil if the release has none
+	reveal   bool
+}
+
+// NewDecoder returns a Decoder that hides secrets unless reveal is set. Without values, it has no schemas.
+func NewDecoder(c *message.Codec, values *value.Decoder, reveal bool) *Decoder {
+	if values == nil {
+		values = value.NewDecoder(value.Options{})
+	}
+	d := &Decoder{values: values, nester: nested.New(c, nested.Options{}), reveal: reveal}
+	d.metadata, _ = d.nester.Topic(catalog.MetadataTopic)
+	return d
+}
+
+// internal returns the topic of a record if it is one of Kafka's, or else nil.
+func (d *Decoder) internal(r *Record) *nested.Topic {
+	if !strings.HasPrefix(r.Topic, "__") {
+		return nil
+	}
+	topic, _ := d.nester.Topic(r.Topic)
+	return topic
+}
+
+// Key returns the key of a record.
+func (d *Decoder) Key(r *Record) Field {
+	if topic := d.internal(r); topic != nil && r.Key != nil {
+		spec, _ := topic.Key(r.Key) // the type is unknown after an error
+		if f, ok := d.message(spec, r.Key, r.Topic == catalog.MetadataTopic); ok {
+			return f
+		}
+	}
+	return Field{d.values.Key(r.Topic, r.Key, r.Headers), r.Key}
+}
+
+// Value returns the value of a record.
+func (d *Decoder) Value(r *Record) Field {
+	if topic := d.internal(r); topic != nil && r.Value != nil {
+		spec, _ := topic.Value(r.Key, r.Value)
+		if f, ok := d.message(spec, r.Value, r.Topic == catalog.MetadataTopic); ok {
+			return f
+		}
+	} else if d.resemblesMetadata(r) {
+		spec, _ := d.metadata.Value(nil, r.Value)
+		if f, ok := d.message(spec, r.Value, false); ok && f.Bytes == nil && f.Format != Hidden {
+			return f
+		}
+	}
+	return Field{d.values.Value(r.Topic, r.Value, r.Headers), r.Value}
+}
+
+// resemblesMetadata reports whether a record may be one of the metadata log under another name, as
+// in a renamed file.
+func (d *Decoder) resemblesMetadata(r *Record) bool {
+	const frameVersion = 1
+	return !d.reveal && d.metadata != nil && r.Key == nil && len(r.Value) > 3 && r.Value[0] == frameVersion
+}
+
+// Header returns the value of a header.
+func (d *Decoder) Header(h value.Header) Field { return Field{d.values.Header(h), h.Value} }
+
+// The formats that package value lacks.
+const (
+	Message value.Format = "Kafka"  // a record of an internal topic
+	Hidden  value.Format = "hidden" // bytes that may be a secret
+)
+
+// message decodes a key or value of an internal topic, whose spec is nil if the type is unknown.
+// If that fails, bytes that are guarded are hidden, and ok is false for others.
+func (d *Decoder) message(spec *message.Spec, data []byte, guarded bool) (f Field, ok bool) {
+	if spec != nil {
+		t := &tape.Tape{}
+		if spec.Read(t, data, message.Payload, nil); !d.reveal {
+			t = t.Redact()
+		}
+		if t.Err == nil {
+			f.Format, f.Type, f.JSON = Message, spec.Name, spec.AppendJSON(nil, t, message.Payload, jsonform.Options{})
+			if !t.IsRedacted() {
+				f.Bytes = data
+			}
+			return f, true
+		}
+		guarded = guarded || t.IsRedacted()
+	}
+	f.Format, f.JSON = Hidden, []byte(jsonform.Hidden)
+	return f, guarded && !d.reveal
+}
+
+// AppendText appends the lines that a search reads: key, value and headers, in lower case.
+func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
+	start := len(dst)
+	if d.internal(r) == nil && d.isLiteral(r.Key) {
+		dst = append(dst, r.Key...)
+	} else {
+		dst = d.Key(r).appendSearched(dst)
+	}
+	if dst = append(dst, '\n'); d.internal(r) == nil && d.isLiteral(r.Value) {
+		dst = append(dst, r.Value...)
+	} else {
+		dst = d.Value(r).appendSearched(dst)
+	}
+	for _, h := range r.Headers {
+		dst = append(append(append(append(dst, '\n'), h.Name...), '='), h.Value...)
+	}
+	return Lower(dst, start)
+}
+
+// isLiteral reports whether decoding would add no text to some bytes, which is much faster to check.
+func (d *Decoder) isLiteral(b []byte) bool {
+	if len(b) > 0 && b[0] != '{' && d.values.HasSchemas() {
+		return false
+	}
+	for _, c := range b {
+		if c < ' ' || c == '\\' {
+			return false
+		}
+	}
+	return true
+}
+
+// appendSearched appends the decoded text, or the bytes if there is none.
+func (f Field) appendSearched(dst []byte) []byte {
+	if f.JSON == nil || f.Format == value.Text {
+		return append(append(append(dst, f.Bytes...), '\n'), f.Fields...)
+	}
+	if dst = append(dst, f.JSON...); bytes.IndexByte(f.JSON, '\\') >= 0 {
+		dst = appendStrings(dst, f.Any())
+	}
+	return dst
+}
+
+// appendStrings appends the texts in a value without their escapes.
+func appendStrings(dst []byte, v any) []byte {
+	switch v := v.(type) {
+	case string:
+		dst = append(append(dst, '\n'), v...)
+	case []any:
+		for _, e := range v {
+			dst = appendStrings(dst, e)
+		}
+	case map[string]any:
+		for name, e := range v {
+			dst = appendStrings(appendStrings(dst, name), e)
+		}
+	}
+	return dst
+}
+
+// Lower converts a text to lower case from an offset on. It can overwrite the text.
+func Lower(text []byte, from int) []byte {
+	all, rest := byte(0), text[from:]
+	for i, c := range rest {
+		if all |= c; c-'A' < 26 {
+			rest[i] = c + 'a' - 'A'
+		}
+	}
+	if all < 0x80 {
+		return text
+	}
+	return append(text[:from], bytes.ToLower(rest)...)
+}

@@ -1,0 +1,86 @@
+package content
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/jsonform"
+)
+
+// Any returns the field as package json decodes it, with numbers as json.Number. Protobuf without
+// a schema has the numbers of its fields as names, and other bytes are 0x and hex.
+func (f Field) Any() (v any) {
+	text := f.JSON
+	if text == nil {
+		text = f.Fields
+	}
+	d := json.NewDecoder(bytes.NewReader(text))
+	if d.UseNumber(); d.Decode(&v) != nil {
+		return "0x" + hex.EncodeToString(f.Bytes)
+	}
+	return v
+}
+
+// Text returns the field for a list: text without quotes, JSON, or 0x and hex.
+func (f Field) Text() string {
+	switch {
+	case f.Format == value.Text && len(f.JSON) > 2 || f.Format == Hidden:
+		if text, ok := f.Any().(string); ok {
+			return text
+		}
+	case f.JSON == nil && f.Fields != nil:
+		return string(f.Fields)
+	case f.JSON == nil:
+		return "0x" + hex.EncodeToString(f.Bytes)
+	}
+	return string(f.JSON)
+}
+
+// Kind describes the format, such as "Avro shop.Order, schema 7".
+func (f Field) Kind() string {
+	kind := strings.TrimSpace(string(f.Format) + " " + f.Type)
+	if id := f.ID.String(); id != "" {
+		kind += ", schema " + id
+	}
+	return kind
+}
+
+// Problem returns why the field is not decoded or does not fit its schema, or "".
+func (f Field) Problem() string {
+	if f.Err != nil {
+		return f.Err.Error()
+	}
+	return strings.Join(f.Notes, "; ")
+}
+
+// AppendMembers appends the members of a JSON object for a field with a name, such as "value":
+// the decoded field, or else null and the bytes in valueBase64.
+func (f Field) AppendMembers(dst []byte, name string) []byte {
+	if dst = fmt.Appendf(dst, `"%s":`, name); f.JSON != nil {
+		dst = append(dst, f.JSON...)
+	} else {
+		dst = append(base64.StdEncoding.AppendEncode(fmt.Appendf(dst, `null,"%sBase64":"`, name), f.Bytes), '"')
+	}
+	text := func(suffix, text string) {
+		if text != "" {
+			dst = jsonform.AppendString(fmt.Appendf(dst, `,"%s%s":`, name, suffix), []byte(text))
+		}
+	}
+	if f.Format != value.Text && f.Format != value.Null {
+		text("Format", string(f.Format))
+	}
+	text("Type", f.Type)
+	text("SchemaId", f.ID.String())
+	if f.Err != nil {
+		text("Error", f.Err.Error())
+	}
+	if f.Fields != nil {
+		dst = append(fmt.Appendf(dst, `,"%sFields":`, name), f.Fields...)
+	}
+	return dst
+}

@@ -1,0 +1,39 @@
+package model
+
+import "github.com/kscope/kscope/tape"
+
+// Reader is what has received records of a partition.
+type Reader struct {
+	Group   *Group // nil if it is unknown
+	Replica bool   // a broker or controller that copies the partition
+	From    int64  // the offset that it asked for; 0 if that is unknown
+}
+
+// Reader returns the sender of the Fetch that was added last. The event must still be valid.
+func (c *Cluster) Reader(p Place) Reader {
+	x := &c.current
+	if x.conn == nil {
+		return Reader{}
+	}
+	if x.conn.isReplica || x.client.IsNode || IsReplica(x.request()) {
+		return Reader{Replica: true}
+	}
+	partition := c.partition(p.Topic, p.Index)
+	return Reader{Group: c.cursorFor(x, partition).Group, From: x.conn.offsets[partition]}
+}
+
+// Committed returns the offset that a group has committed for a partition, if that is known.
+func (c *Cluster) Committed(group string, p Place) (offset int64, ok bool) {
+	if g, partition := c.Group(group), c.Partition(p); g != nil && partition != nil {
+		if u := c.cursors.Peek(cursorKey{group: g, partition: partition}); u != nil {
+			return u.Committed.V, u.Committed.Known() && u.Committed.V >= 0
+		}
+	}
+	return 0, false
+}
+
+// InDoubt reports whether a broker can have stored records although its response has an error code.
+func InDoubt(code int16) bool { return code == requestTimedOut || code == afterAppend }
+
+// IsReplica reports whether a node has sent a Fetch request, and not a client.
+func IsReplica(request tape.Value) bool { return replicaID(request) >= 0 }
