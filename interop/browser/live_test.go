@@ -1,6 +1,7 @@
 package browser_test
 
 import (
+	"encoding/base64"
 	"fmt"
 	"net/http/httptest"
 	"strings"
@@ -65,6 +66,7 @@ func TestLive(t *testing.T) {
 	p := livePage(t, 5000)
 	p.Click("#l-rows .failed")
 	p.WaitText("#l-detail .l-fault", "NOT_COORDINATOR")
+	p.Click("[data-do=bytes]")
 	p.Click("#response .k-tree [id='response:ErrorCode']")
 	p.WaitText(".k-card", "ErrorCode int16 = 27")
 	p.Press("j")
@@ -103,6 +105,8 @@ func TestLiveCompressed(t *testing.T) {
 		`{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":[{"attributes":3,"records":[{"value":"QUJD"}]}]}]}]}`, `{}`)
 	p := pageOf(t, r)
 	p.Click("#l-rows .l-row")
+	p.WaitText(".l-short", "ABC")
+	p.Click("[data-do=bytes]")
 	p.WaitText("#request .k-grid", "unpacked from")
 	p.Wait("document.querySelector('#request .k-tree').offsetWidth > 250")
 }
@@ -130,6 +134,7 @@ func TestLiveAccessible(t *testing.T) {
 		"exchange": func(p *browser.Page) {
 			p.Click("#l-rows .failed")
 			p.WaitText("#l-detail .l-fault", "NOT_COORDINATOR")
+			p.Click("[data-do=bytes]")
 			p.Click("#response .k-tree [id='response:ErrorCode']")
 		},
 		"connections": func(p *browser.Page) {
@@ -208,4 +213,68 @@ func BenchmarkLive(b *testing.B) {
 			})(%d)`, i), nil)
 		}
 	})
+}
+
+// recordsPage opens the tab Records with batches of 1,000 records, of which a consumer has fetched the first.
+func recordsPage(t testing.TB, batches int) *browser.Page {
+	t.Helper()
+	r, c := &synth.Recorder{}, message.New(catalog.Builtin(), "")
+	shop, billing := r.App(t, c, "checkout", "10.0.0.5:50001", "10.0.0.9:9092"), r.App(t, c, "billing-1", "10.0.0.6:50001", "10.0.0.9:9092")
+	for i := range batches {
+		var all []string
+		for j := range 1000 {
+			key, value := fmt.Append(nil, "order-", 100_000+i*1000+j), fmt.Appendf(nil, `{"customer":{"id":%d,"name":"Ada"},"total":"19.90"}`, j)
+			all = append(all, fmt.Sprintf(`{"offsetDelta":%d,"key":%q,"value":%q}`, j, base64.StdEncoding.EncodeToString(key), base64.StdEncoding.EncodeToString(value)))
+		}
+		batch := `"records":[{"lastOffsetDelta":999,"records":[` + strings.Join(all, ",") + `]}]`
+		shop.Call("Produce", 9, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{`+batch+`}]}]}`,
+			fmt.Sprintf(`{"responses":[{"name":"orders","partitionResponses":[{"baseOffset":%d}]}]}`, i*1000))
+		if i == 0 {
+			billing.Call("Fetch", 12, `{"replicaId":-1,"topics":[{"topic":"orders","partitions":[{}]}]}`, `{"responses":[{"topic":"orders","partitions":[{`+batch+`}]}]}`)
+		}
+	}
+	p := pageOf(t, r)
+	p.Press("7")
+	p.WaitText(".l-pages", "000 records")
+	return p
+}
+
+// TestLiveRecords finds one key among 100,000 records, and follows its trail to an exchange.
+func TestLiveRecords(t *testing.T) {
+	p := recordsPage(t, 100)
+	p.Press("/", "order-100777", browser.Enter)
+	p.WaitText(".l-pages", "1 of 100,000 records")
+	p.WaitText(".l-records h2", "orders/0 at 777")
+	p.WaitText(".l-trail", "produced by checkout")
+	p.WaitText(".l-trail", "fetched by billing-1")
+	p.WaitText(".l-records section", `"id": 777`)
+	p.Click("[data-edit]")
+	p.Click(".l-send [type=submit]")
+	p.WaitText(".l-send .l-fault", "not sent")
+	p.Press(browser.Escape)
+	p.Click("[data-exchange='2']")
+	p.WaitText("#l-detail h2", "Fetch v12 #2")
+	p.WaitText("#l-count", "2 match")
+}
+
+// TestLiveSwitches hides idle exchanges, and those without errors.
+func TestLiveSwitches(t *testing.T) {
+	p := livePage(t, 5)
+	p.Click("#l-idle")
+	p.WaitText("#l-count", "6 match")
+	p.Click("#l-errors")
+	p.WaitText("#l-count", "1 match")
+}
+
+// BenchmarkLiveRecords searches 100,000 records for a key.
+func BenchmarkLiveRecords(b *testing.B) {
+	p := recordsPage(b, 100)
+	for i := 150_000; b.Loop(); i++ {
+		p.Eval(fmt.Sprintf(`(async key => {
+			const input = document.getElementById("l-filter");
+			input.value = key;
+			input.dispatchEvent(new KeyboardEvent("keydown", {key: "Enter"}));
+			while (!document.querySelector(".l-records section")?.textContent.includes(key)) await new Promise(requestAnimationFrame);
+		})("order-%d")`, i), nil)
+	}
 }

@@ -217,6 +217,9 @@ func (p *pipeline) title() string {
 	if len(p.files) > 0 && p.files[0] == traffic.Stdin {
 		return "Captured traffic"
 	}
+	if _, ok := p.source.(*proxySource); ok {
+		return "proxy for " + p.source.Info().Name
+	}
 	if info := p.source.Info(); info.Live {
 		return info.Name
 	}

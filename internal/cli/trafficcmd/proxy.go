@@ -121,7 +121,10 @@ func (a *app) proxy(ctx context.Context, args []string, f *proxyFlags, anyPort b
 	}
 	s := &proxySource{app: a, codec: p.options.Codec, flags: f, brokers: brokers, options: proxy.Options{
 		Listen: f.listen, AnyPort: anyPort, KeepAddresses: f.keep || f.byName, Brokers: cfg,
-		Opened:  func(r proxy.Route) { a.Note("%s forwards to %s", r.Addr, r.Broker) },
+		Opened: func(r proxy.Route) {
+			a.Note("%s forwards to %s", r.Addr, r.Broker)
+			f.ui.listens(fmt.Sprint(r.Addr))
+		},
 		OnError: func(err error) { a.Note("%v%s", err, withHint(err)) },
 		Notice:  func(text string) { a.Note("%s", text) },
 	}}

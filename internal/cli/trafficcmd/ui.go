@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/sitecmd"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/content"
 	"github.com/kscope/kscope/internal/traffic/live"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/web/site"
@@ -28,6 +29,7 @@ const anyPort = "127.0.0.1:0"
 // uiFlags are the flags for the live page.
 type uiFlags struct {
 	addr     string                         // "" for no page
+	store    *live.Store                    // set by apply
 	terminal bool                           // show a list on the terminal instead
 	inject   func(string, fault.Rule) error // see live.Server
 	client   client.Config                  // for requests that the page sends
@@ -43,6 +45,13 @@ func (f *uiFlags) add(cmd *cobra.Command) {
 	cmd.Flags().Lookup("ui").NoOptDefVal = anyPort
 	cmd.Flags().BoolVar(&f.terminal, "tui", false, "show the exchanges on the whole terminal, where Enter opens one")
 	cmd.MarkFlagsMutuallyExclusive("ui", "tui")
+}
+
+// listens tells the page, if there is one, where clients can connect.
+func (f *uiFlags) listens(address string) {
+	if f.store != nil {
+		f.store.Listens(address)
+	}
 }
 
 func (f *uiFlags) given() bool { return f.addr != "" || f.terminal }
@@ -61,7 +70,7 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 	}
 	f.decoder = p.values
 	store.MaxExchanges = cmp.Or(f.keep, store.MaxExchanges)
-	store.Live = p.source.Info().Live
+	store.Live, store.Decoder, f.store = p.source.Info().Live, content.NewDecoder(p.options.Codec, p.values, false), store
 	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {
 		if f.terminal {
 			f.show = p.browse(store, reveal)

@@ -41,7 +41,9 @@ type List struct {
 	selected, top int
 	view          int
 	detail        []string // lines of the open item, or nil
-	scrolled      int      // lines of detail above the screen
+	prompt        prompt
+	helping       bool // detail has the help
+	scrolled      int  // lines of detail above the screen
 }
 
 // Run shows the list until the user quits or the context ends. Keys come from the terminal also if
@@ -71,7 +73,13 @@ func (l *List) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 			l.open()
 		}
 	case tea.KeyPressMsg:
-		next = l.press(m.String())
+		if l.prompt.active && m.String() != "ctrl+c" {
+			l.edit(m)
+		} else {
+			next = l.press(m.String())
+		}
+	case tea.PasteMsg:
+		l.prompt.insert(m.Content)
 	}
 	if first, end := l.Items.Range(); l.detail == nil {
 		if l.Follow {
@@ -84,6 +92,9 @@ func (l *List) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 }
 
 func (l *List) title() []string {
+	if l.helping {
+		return []string{"Keys"}
+	}
 	if l.detail != nil {
 		return []string{l.Items.Line(l.selected, l.width)}
 	}
@@ -108,7 +119,14 @@ func (l *List) press(key string) tea.Cmd {
 		l.selected += by
 		l.Follow = l.selected >= end-1
 	case open && (key == "esc" || key == "left" || key == "enter"):
-		l.detail = nil
+		l.detail, l.helping = nil, false
+	case key == "?":
+		l.helping = true
+		l.open()
+	case key == "/" && l.canFilter():
+		l.detail, l.helping, l.prompt = nil, false, prompt{active: true, text: l.prompt.applied, applied: l.prompt.applied}
+	case key == "esc" && l.prompt.applied != "":
+		l.apply("")
 	case open && key == "tab":
 		l.view = (l.view + 1) % len(l.Views)
 		l.open()
@@ -117,7 +135,7 @@ func (l *List) press(key string) tea.Cmd {
 	}
 	for _, k := range l.Keys {
 		if k.Name == key {
-			l.detail, l.Follow = nil, true // to show the effect
+			l.detail, l.helping, l.Follow = nil, false, true // to show the effect
 			k.Do()
 		}
 	}
@@ -125,7 +143,11 @@ func (l *List) press(key string) tea.Cmd {
 }
 
 func (l *List) open() {
-	l.detail, l.scrolled = lines(l.Items.Detail(l.selected, l.Views[l.view])), 0
+	text := l.keysText()
+	if !l.helping {
+		text = l.Items.Detail(l.selected, l.Views[l.view])
+	}
+	l.detail, l.scrolled = lines(ansi.Hardwrap(text, l.width, true)), 0
 }
 
 // View implements tea.Model.
@@ -161,12 +183,22 @@ func (l *List) View() tea.View {
 
 // help returns the last line.
 func (l *List) help(end int) string {
-	if l.detail != nil {
+	switch {
+	case l.prompt.active:
+		return l.prompt.line(l.width)
+	case l.helping:
+		return "Esc back  q quit"
+	case l.detail != nil:
 		return "↑↓ scroll  Tab " + l.Views[(l.view+1)%len(l.Views)] + "  Esc back  q quit"
 	}
 	text := fmt.Sprintf("%d/%d  ↑↓ select  Enter open", min(l.selected+1, end), end)
 	for _, k := range l.Keys {
 		text += "  " + k.Name + " " + k.About
 	}
-	return text + "  q quit"
+	if l.prompt.applied != "" {
+		text += "  Esc remove /" + l.prompt.applied
+	} else if l.canFilter() {
+		text += "  / search"
+	}
+	return text + "  ? help  q quit"
 }

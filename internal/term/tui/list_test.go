@@ -1,10 +1,13 @@
 package tui
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
+	"unicode"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
@@ -42,6 +45,35 @@ func TestList(t *testing.T) {
 		screen := lines(ansi.Strip(strings.ReplaceAll(l.View().Content, "\x1b[7m", ">")))
 		if got := strings.Join(strings.Fields(strings.Join(screen[:4], " ")), " "); got != c.want || len(screen) != 5 || ansi.StringWidth(screen[4]) > 20 {
 			t.Errorf("step %d: got %q, want %s", i, screen, c.want)
+		}
+	}
+}
+
+// Filter keeps as many numbers as the text has letters.
+func (n *numbers) Filter(text string) error {
+	if text == "?" {
+		return errors.New("invalid")
+	}
+	n.end = cmp.Or(len(text), 9)
+	return nil
+}
+
+func TestFilterAndHelp(t *testing.T) {
+	l := &List{Items: &numbers{0, 9}, Title: func(int) string { return "title" }, Views: []string{"short"}}
+	l.Update(tea.WindowSizeMsg{Width: 80, Height: 12})
+	for _, c := range []struct {
+		key  rune
+		want string
+	}{
+		{'/', "/█"}, {'?', "/?█"}, {tea.KeyEnter, "invalid"}, {tea.KeyBackspace, "/█"}, {'q', "/q█"}, {tea.KeyEnter, "1/1 "},
+		{'?', "search for words"}, {tea.KeyEscape, "Esc remove /q"}, {tea.KeyEscape, "1/9 "},
+	} {
+		key := tea.KeyPressMsg{Code: c.key}
+		if unicode.IsPrint(c.key) {
+			key.Text = string(c.key)
+		}
+		if l.Update(key); !strings.Contains(l.View().Content, c.want) {
+			t.Fatalf("after %s: %q lacks %q", key, l.View().Content, c.want)
 		}
 	}
 }

@@ -24,6 +24,7 @@ var forms = map[string]func(*Server, *entry) (string, error){
 	"command": (*Server).command,
 	"vectors": (*Server).vectors,
 	"json":    (*Server).body,
+	"edit":    (*Server).editable,
 }
 
 // maxCopied is the size in bytes of uncompressed records above which a message is not copied.
@@ -85,6 +86,15 @@ func (v *Server) body(e *entry) (string, error) {
 	var b bytes.Buffer
 	err = json.Indent(&b, r.AppendJSON(nil, jsonform.Options{}), "", "  ")
 	return b.String(), err
+}
+
+// editable returns the body of the request as JSON that can be sent again.
+func (v *Server) editable(e *entry) (string, error) {
+	body, err := v.body(e)
+	if e.API == "Produce" {
+		body = asNewBatches(body)
+	}
+	return body, err
 }
 
 // plainAddress matches a host name and a port that are a single word for all shells.

@@ -28,10 +28,14 @@
 //	GET  values    frequent values of a field, for completion
 //	GET  copy      an exchange as a command, as test vectors, or the JSON of its request: form
 //	GET  panel     connections, topics, groups or problems, as HTML: name
+//	GET  records   records that the filter selects, as HTML: from, record
+//	GET  find      the number of the entry of an exchange: id
+//	GET  draft     a record for editing: record
 //	GET  save      the messages of a selection as a pcapng file, with comments
 //	GET  statistics   all exchanges as a page with charts (package dashboard)
 //	POST mark      marks an entry and sets its comment
 //	POST send      sends a request to a broker, with another body: address, json, write
+//	POST produce   sends a draft as a new record: address, json, write
 //	POST fault     injects a fault into the next requests: filter, kind, value, times
 //	GET  reference/…
 //

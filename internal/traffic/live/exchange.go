@@ -21,6 +21,7 @@ import (
 // Limits of the messages on the page. The command line shows everything.
 const (
 	mostLines = 2500 // of a tree
+	mostShort = 30   // elements of an array in the short view
 	mostRows  = 512  // of a grid
 )
 
@@ -73,9 +74,16 @@ type detail struct {
 	Token     bool
 	Remarks   []string // about the bytes
 	Article   template.HTML
+	Short     []shortView
 	Both      bool   // the article has a request and a response
 	Reference string // address of the page about the API's version
 	Similar   string // filter for a fault; empty if the source cannot inject one
+}
+
+// shortView is a message with only its names and values.
+type shortView struct {
+	Title string
+	Lines template.HTML
 }
 
 // meaning describes an error code.
@@ -141,6 +149,11 @@ func (v *Server) article(d *detail, x *exchange.Exchange) error {
 		for _, h := range r.Hints {
 			d.Remarks = append(d.Remarks, part.title+": "+h.Text)
 		}
+		var short bytes.Buffer
+		if err := view.ShortHTML(&short, s.Doc, r.Spec, view.Options{Limit: mostShort}); err != nil {
+			return err
+		}
+		d.Short = append(d.Short, shortView{part.title, template.HTML(short.String())}) // package view escapes all text
 		page.Sections, docs = append(page.Sections, s), append(docs, s.Doc)
 	}
 	d.Both = len(docs) == 2
@@ -200,7 +213,8 @@ func facts(e *entry) (all []view.Fact) {
 			all = append(all, view.Fact{Label: label, Value: value})
 		}
 	}
-	add("Client", e.ClientAddr)
+	add("Client", e.ClientID)
+	add("Address", e.ClientAddr)
 	add("Software", e.Software)
 	add("User", e.User)
 	add("Broker", e.Broker)

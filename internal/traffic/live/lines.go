@@ -1,15 +1,13 @@
 package live
 
 import (
+	"cmp"
+
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/traffic/row"
+	kafka "github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
 )
-
-// Range returns the number of the first entry, and the one after the last.
-func (s *Store) Range() (first, end int) {
-	k := s.kept()
-	return k.first, k.first + len(k.entries)
-}
 
 // Line returns an entry as a line for a terminal, or "" if it was removed. The text is not escaped.
 func (s *Store) Line(number, width int) string {
@@ -40,4 +38,14 @@ func (s *Store) body(number int, response bool) tape.Value {
 		return d.Response.RedactUnread().Body()
 	}
 	return d.Request.RedactUnread().Body()
+}
+
+// scan returns the subjects of the messages of an entry. They are empty if it has none.
+func (s *Store) scan(scanner *exchange.Scanner, number int) row.Messages {
+	scanner.Scan(cmp.Or(s.Messages(number), &exchange.Exchange{}))
+	return row.Messages{Request: &scanner.Request, Response: &scanner.Response, Topic: func(t *kafka.Topic) string {
+		s.mu.RLock()
+		defer s.mu.RUnlock()
+		return cmp.Or(string(t.Name), s.topicNames[t.ID], scanner.Topic(t.ID))
+	}}
 }

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"encoding/json"
 	"net/http"
 	"strconv"
@@ -16,6 +17,7 @@ type listed struct {
 	Number   int    `json:"number"` // of the entry
 	ID       int    `json:"id"`     // of the exchange in the capture; 0 if it is not one
 	At       string `json:"at"`
+	End      string `json:"end"` // the order of the list
 	Client   string `json:"client"`
 	Address  string `json:"address"`
 	Broker   string `json:"broker"`
@@ -55,7 +57,7 @@ func (v *Server) rows(w http.ResponseWriter, r *http.Request) {
 
 func list(e *entry, number int, slow map[string]time.Duration) listed {
 	l := listed{
-		Number: number, ID: e.Number, At: e.At.Format("15:04:05.000"), Client: e.Client, Address: e.ClientAddr, Broker: e.Broker, API: e.API,
+		Number: number, ID: e.Number, At: e.At.Format("15:04:05.000"), End: cmp.Or(e.end, e.At).Format("15:04:05.000"), Client: e.Client, Address: e.ClientAddr, Broker: e.Broker, API: e.API,
 		About: e.about, Sent: string(row.AppendSize(nil, e.Sent)), Received: string(row.AppendSize(nil, e.Received)),
 		Time: row.DurationText(int64(e.Time)), Nanos: int64(e.Time), Result: e.Result(), Marked: e.marked, Comment: e.comment,
 	}
@@ -96,7 +98,8 @@ type update struct {
 	Error string `json:"error,omitempty"`
 	Notes string `json:"notes,omitempty"` // what the source lacks
 
-	Problems int `json:"problems,omitempty"`
+	Listens  []string `json:"listens,omitempty"` // addresses for clients
+	Problems int      `json:"problems,omitempty"`
 
 	changes int64
 }
@@ -147,7 +150,7 @@ func (s *Store) update(l *selected) update {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	u := update{
-		ID: l.id, All: s.gone + len(s.entries), Gone: s.gone, Bare: s.bare, Count: l.count(), First: l.gone, Ended: s.ended, Notes: s.notes(), changes: l.changes,
+		ID: l.id, All: s.gone + len(s.entries), Gone: s.gone, Bare: s.bare, Count: l.count(), First: l.gone, Ended: s.ended, Notes: s.notes(), Listens: s.listens, changes: l.changes,
 	}
 	if s.err != nil {
 		u.Error = s.err.Error()

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/traffic/row"
-	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -60,8 +60,10 @@ func (l *selection) update(s *Store, how arrangement) (selected, error) {
 	defer l.mu.Unlock()
 	k := s.kept()
 	bodies := func(response bool) tape.Value { return s.body(l.next, response) }
+	scanner := sync.OnceValue(func() *exchange.Scanner { return exchange.NewScanner(s.codec) })
+	messages := func() row.Messages { return s.scan(scanner(), l.next) }
 	for l.next = max(l.next, k.first); l.next < k.first+len(k.entries); l.next++ {
-		if l.matches(&k.entries[l.next-k.first].Row, bodies) {
+		if l.matches(&k.entries[l.next-k.first].Row, bodies, messages) {
 			l.numbers = append(l.numbers, l.next)
 		}
 	}
@@ -94,11 +96,11 @@ func (s selected) arrange(store *Store, how arrangement) selected {
 	return s
 }
 
-func (l *selection) matches(r *row.Row, bodies row.Bodies) bool {
+func (l *selection) matches(r *row.Row, bodies row.Bodies, messages func() row.Messages) bool {
 	if l.filter == nil {
 		return true
 	}
-	matches, err := l.filter.Matches(r, bodies)
+	matches, err := l.filter.MatchesExchange(r, bodies, messages)
 	if err != nil && l.err == nil {
 		l.err = err
 	}
@@ -118,18 +120,16 @@ type selections struct {
 const maxSelections = 16
 
 // of returns the selection for a filter, which may be empty.
-func (s *selections) of(c *message.Codec, text string) (*selection, error) {
+func (s *selections) of(store *Store, text string) (*selection, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	l := s.all[text]
 	if l == nil {
 		s.made++
 		l = &selection{id: s.made}
-		if text != "" {
-			var err error
-			if l.filter, err = row.NewFilter(c, text); err != nil {
-				return nil, err
-			}
+		var err error
+		if l.filter, err = store.newFilter(text); err != nil {
+			return nil, err
 		}
 		s.all[text] = l
 	}

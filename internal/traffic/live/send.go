@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -27,7 +27,12 @@ func (v *Server) send(w http.ResponseWriter, r *http.Request) {
 	if e == nil {
 		return
 	}
-	frame, err := v.encode(e, r.FormValue("json"), r.FormValue("write") == "true")
+	v.sendBody(w, r, e, r.FormValue("json"))
+}
+
+// sendBody sends a request with the API and the version of an entry.
+func (v *Server) sendBody(w http.ResponseWriter, r *http.Request, e *entry, body string) {
+	frame, err := v.encode(e, body, r.FormValue("write") == "true")
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusConflict)
 		return
@@ -90,14 +95,15 @@ func (v *Server) call(ctx context.Context, address string, frame []byte) (*captu
 // addSent adds an exchange that the page has caused, and returns the number of its entry. The
 // statistics are about other clients, and do not include it.
 func (s *Store) addSent(x *capture.Exchange) int {
-	rows, line := row.NewReader(s.codec), row.Row{}
 	if x.Outcome == "" {
 		x.Outcome = exchange.Answered
 	}
-	rows.Read(&line, x)
-	e := &entry{Row: line, about: shorten(rows.Summary(nil)), conn: x.Conn, messages: x.Clone()}
+	event := traffic.Decoded(s.codec, x)
+	event.ClientAddr, event.Host = "this page", "this page"
+	e := &entry{Row: event.Row, end: event.End(), about: shorten(event.AppendSummary(nil)), conn: x.Conn, messages: x.Clone()}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.append(e)
+	_ = s.ledger.Add(event) // only a filter has errors
 	return s.gone + len(s.entries) - 1
 }

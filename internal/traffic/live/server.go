@@ -78,6 +78,10 @@ func NewServer(s *Store, reference http.Handler) (*Server, error) {
 	v.mux.HandleFunc("GET /values", v.values)
 	v.mux.HandleFunc("GET /exchange", v.exchange)
 	v.mux.HandleFunc("GET /panel", v.panel)
+	v.mux.HandleFunc("GET /records", v.records)
+	v.mux.HandleFunc("GET /find", v.find)
+	v.mux.HandleFunc("GET /draft", v.draft)
+	v.mux.HandleFunc("POST /produce", v.produce)
 	v.mux.HandleFunc("GET /copy", v.copy)
 	v.mux.HandleFunc("GET /save", v.save)
 	v.mux.HandleFunc("GET /statistics", v.statistics)
@@ -127,7 +131,7 @@ func isLocal(host string) bool {
 }
 
 func (v *Server) page(w http.ResponseWriter, _ *http.Request) {
-	v.execute(w, "page.html", map[string]any{"Source": v.store.source, "Fields": row.Fields(), "Live": v.store.Live})
+	v.execute(w, "page.html", map[string]any{"Source": v.store.source, "Fields": append(row.Fields(), row.RecordFields()...), "Live": v.store.Live})
 }
 
 func (v *Server) style(w http.ResponseWriter, _ *http.Request) {
@@ -166,7 +170,7 @@ func writeJSON(w http.ResponseWriter, value any) {
 // selected returns the selection for the filter of a request. If it is invalid, selected
 // writes the error and returns false.
 func (v *Server) selected(w http.ResponseWriter, r *http.Request) (selected, bool) {
-	l, err := v.selections.of(v.store.codec, r.FormValue("filter"))
+	l, err := v.selections.of(v.store, r.FormValue("filter"))
 	if err != nil {
 		http.Error(w, reason(err), http.StatusBadRequest)
 		return selected{}, false

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -10,7 +11,9 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/traffic/content"
 	"github.com/kscope/kscope/internal/traffic/dashboard"
+	"github.com/kscope/kscope/internal/traffic/records"
 	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/message"
@@ -34,25 +37,30 @@ type Store struct {
 	MaxBytes int64
 	// Live reports that exchanges are added while they happen. The page then follows them.
 	Live bool
+	// Decoder decodes records. It must not change after the first call of Add.
+	Decoder *content.Decoder
 
 	codec  *message.Codec
 	source string
 	report *rules.Report
 
-	mu      sync.RWMutex // for everything below
-	entries []*entry     // never changed in place, so that readers can keep a slice of it
-	gone    int          // entries that were removed; also the number of entries[0]
-	bare    int          // entries whose messages were removed, including those that are gone
-	bytes   int64
-	changes int64              // number of calls that changed something
-	recent  map[subject]*entry // the last entry of each connection and API
-	usual   map[string]*stats.Histogram
-	conns   connections
-	page    *dashboard.Page
-	seen    traffic.Summary
-	count   count
-	ended   bool
-	err     error
+	mu         sync.RWMutex // for everything below
+	entries    []*entry     // never changed in place, so that readers can keep a slice of it
+	gone       int          // entries that were removed; also the number of entries[0]
+	bare       int          // entries whose messages were removed, including those that are gone
+	bytes      int64
+	changes    int64              // number of calls that changed something
+	recent     map[subject]*entry // the last entry of each connection and API
+	usual      map[string]*stats.Histogram
+	conns      connections
+	ledger     *records.Ledger
+	topicNames map[[16]byte]string // of the topics with records, by their ids
+	listens    []string            // see Listens
+	page       *dashboard.Page
+	seen       traffic.Summary
+	count      count
+	ended      bool
+	err        error
 }
 
 // entry is an exchange, or a connection without known exchanges. The row and the texts do
@@ -60,6 +68,7 @@ type Store struct {
 type entry struct {
 	row.Row
 	about string
+	end   time.Time
 	conn  *capture.Conn // only its addresses and number are constant
 	size  int64         // see Store.bytes
 
@@ -83,6 +92,7 @@ func NewStore(c *message.Codec, source string, release catalog.Release, report *
 	page, err := dashboard.New(c, source, release, report)
 	return &Store{
 		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, page: page, report: report,
+		Decoder: content.NewDecoder(c, nil, false), ledger: records.NewLedger(c, records.Options{KeepRows: true}), topicNames: map[[16]byte]string{},
 		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
 	}, err
 }
@@ -92,7 +102,7 @@ func (s *Store) Needs() traffic.Need { return traffic.Everything }
 
 // Add adds an exchange. It copies what it keeps.
 func (s *Store) Add(x *traffic.Event) error {
-	e := &entry{Row: x.Row, about: shorten(x.AppendSummary(nil)), conn: x.Exchange.Conn, messages: keep(&x.Exchange.Exchange)}
+	e := &entry{Row: x.Row, end: x.End(), about: shorten(x.AppendSummary(nil)), conn: x.Exchange.Conn, messages: keep(&x.Exchange.Exchange)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.conns.add(&x.Row, x.Exchange.Conn)
@@ -106,7 +116,28 @@ func (s *Store) Add(x *traffic.Event) error {
 	}
 	s.share(e)
 	s.append(e)
-	return s.page.Add(x)
+	s.learnTopics(x)
+	return errors.Join(s.page.Add(x), s.ledger.Add(x))
+}
+
+// learnTopics keeps the names that a search in the records of an exchange needs.
+func (s *Store) learnTopics(x *traffic.Event) {
+	if x.Batches == 0 || len(s.topicNames) >= maxRecent {
+		return
+	}
+	for _, t := range x.Message(x.API != "Produce").Topics {
+		if len(t.Name) == 0 {
+			s.topicNames[t.ID] = x.TopicName(&t)
+		}
+	}
+}
+
+// Listens adds an address that clients can connect to. The page shows it until there is traffic.
+func (s *Store) Listens(address string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.listens = append(s.listens, address)
+	s.changes++
 }
 
 // Refused implements traffic.ConnSink.

@@ -38,7 +38,7 @@ func (v *Server) values(w http.ResponseWriter, r *http.Request) {
 // check returns the error in a filter, or "".
 func (v *Server) check(w http.ResponseWriter, r *http.Request) {
 	problem := ""
-	if _, err := v.selections.of(v.store.codec, r.FormValue("filter")); err != nil {
+	if _, err := v.selections.of(v.store, r.FormValue("filter")); err != nil {
 		problem = reason(err)
 	}
 	writeJSON(w, problem)

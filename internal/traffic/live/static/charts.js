@@ -5,6 +5,12 @@
   const {$} = live;
   const charts = $('charts'), times = $('times'), durations = $('durations'), brush = $('brush');
   const hues = ['response', 'batch', 'body', 'record', 'header', 'tags', 'request', 'faint'];
+  // An API keeps its color, whatever its rank becomes.
+  const taken = new Map();
+  const hueOf = api => {
+    if (api && !taken.has(api.name) && taken.size < hues.length - 1) taken.set(api.name, hues[taken.size]);
+    return taken.get(api?.name) ?? hues.at(-1);
+  };
   const levels = 90, pointsPerBin = 2; // see charts.go
   const axis = 16, margin = 52; // pixels for the labels below and to the left
   const every = 500; // milliseconds between two updates
@@ -61,7 +67,7 @@
     for (const failed of [0, 1]) { // errors are above
       for (const [x, y, api, bad] of data.points) {
         if (bad !== failed) continue;
-        g.fillStyle = color(bad ? 'error' : hues[api]);
+        g.fillStyle = color(bad ? 'error' : hueOf(data.apis[api]));
         g.globalAlpha = bad ? 1 : 0.7;
         g.fillRect(margin + x * column, bottom - (y + 1) / levels * bottom - 1, Math.max(3, Math.min(column, 4)), 3);
       }
@@ -82,6 +88,7 @@
     charts.hidden = !data?.bins.length;
     if (charts.hidden) return;
     drawTimes();
+    data.apis.forEach(hueOf);
     drawDurations();
     place();
     legend();
@@ -89,7 +96,7 @@
   const legend = () => $('legend').replaceChildren(...data.apis.map(({name, count}, i) => {
     const button = el('button', {type: 'button', title: 'show only this API', onclick: () => live.setFilter(`api == ${JSON.stringify(name)}`)},
       el('i'), name || 'not captured', ' ', el('small', {}, live.number(count)));
-    button.firstChild.style.background = color(hues[i]);
+    button.firstChild.style.background = color(hueOf(data.apis[i]));
     return el('li', {}, button);
   }));
 

@@ -25,7 +25,18 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
   live.json = async (...request) => (await live.get(...request)).json();
 
   // query is the filter of the list: the text, and what was selected in the charts.
-  live.query = () => [live.filter && `(${live.filter})`, ...live.ranges()].filter(Boolean).join(' && ');
+  live.query = () => [live.filter && `(${live.filter})`, ...live.ranges(), ...switched].filter(Boolean).join(' && ');
+  const switched = new Set();
+  for (const [name, filter] of Object.entries({
+    idle: '(len(errors) > 0 || rebalance || outcome == "lost" || !(api endsWith "Heartbeat" || api in ["Fetch", "ShareFetch"] && batches == 0))',
+    errors: '(len(failures) > 0 || outcome == "lost")',
+  })) {
+    $(name).onclick = () => {
+      if (!switched.delete(filter)) switched.add(filter);
+      $(name).setAttribute('aria-pressed', String(switched.has(filter)));
+      live.tell('query');
+    };
+  }
   live.ranges = () => [];
 
   // selection returns the parameters for the list. With an arrangement, positions change.
@@ -83,7 +94,9 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     $('state').className = error ? 'failed' : ended ? '' : 'on';
     $('count').textContent = live.query() || live.arrangement.marked ? `${live.number(count)} match` : '';
     $('problems').textContent = live.state.problems ? live.number(live.state.problems) : '';
-    const text = error || notes || (all ? '' : ended ? 'There are no Kafka requests in this capture.' : 'Waiting for Kafka requests…');
+    const {listens} = live.state;
+    const waiting = `Waiting for Kafka requests${listens ? `: connect a client with bootstrap.servers=${listens[0]}` : '…'}`;
+    const text = error || notes || (all ? '' : ended ? 'There are no Kafka requests in this capture.' : waiting);
     $('empty').replaceChildren(text);
     $('empty').hidden = !text;
     $('empty').classList.toggle('alone', !all);

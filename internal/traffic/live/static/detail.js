@@ -29,6 +29,7 @@
     split.classList.add('open');
     detail.scrollTop = 0;
     wide(isWide);
+    bytes(hasBytes);
     kscope.bytes.scan();
     kscope.card.show(null);
     live.remember('exchange', of.number || '0');
@@ -65,12 +66,20 @@
     split.classList.toggle('wide', on);
     part('wide')?.setAttribute('aria-pressed', String(on));
   };
+  let hasBytes = false;
+  const bytes = on => {
+    hasBytes = on;
+    detail.classList.toggle('bytes', on);
+    part('bytes')?.setAttribute('aria-pressed', String(on));
+  };
   const text = async form => (await live.get('copy', {number: open.number, form})).text();
   const actions = {
     mark: button => {
       toggle(button);
       mark();
     },
+    bytes: () => bytes(!hasBytes),
+    records: button => live.showRecords(`number == ${button.dataset.number}`),
     wide: () => wide(!isWide),
     copy: button => kscope.copy.menu(button, [
       ['kscope call', () => text('command')],
@@ -95,7 +104,8 @@
   };
   kscope.pressed.m = () => open && actions.mark(part('mark'));
   kscope.pressed.w = () => open && wide(!isWide);
-  kscope.keys.unshift(['m', 'mark the exchange'], ['r', 'scroll to the response and back'], ['w', 'hide the list, so that there is more room for the messages']);
+  kscope.pressed.b = () => open && bytes(!hasBytes);
+  kscope.keys.unshift(['b', 'show the bytes of the exchange'], ['m', 'mark the exchange'], ['r', 'scroll to the response and back'], ['w', 'hide the list, so that there is more room for the messages']);
   // Escape first clears the selected bytes.
   document.addEventListener('keydown', e => {
     if (e.key !== 'Escape' || !open || kscope.bytes.pinned() || e.target.closest('input, dialog, [role=menu]')) return;

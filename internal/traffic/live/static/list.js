@@ -38,11 +38,12 @@
     row.setAttribute('aria-rowindex', position + 2);
     row.style.transform = `translateY(${(position - first) * height}px)`;
     row.first = first;
-    const values = r ? [r.at, r.client, r.broker, r.api + (r.version ? ` ${r.version}` : ''), r.about, r.sent, r.received, r.time, r.result] : [];
+    const values = r ? [r.end, r.client, r.broker, r.api + (r.version ? ` v${r.version}` : ''), r.about, r.sent, r.received, r.time, r.result] : [];
     row.cells.forEach((cell, i) => {
       const text = values[i] || '';
-      if (row.texts[i] !== text) cell.textContent = row.texts[i] = text;
+      if (row.texts[i] !== text) cell.title = cell.textContent = row.texts[i] = text;
     });
+    row.dataset.id = r?.id || '';
     if (r) {
       if (row.comment !== r.comment) row.cells[4].dataset.comment = row.comment = r.comment || '';
       const share = r.ns ? Math.min(1, Math.max(0.02, Math.log(r.ns / 1e4) / Math.log(longest / 1e4))) : 0;
@@ -195,7 +196,7 @@
     if (following && !atEnd) follow(false);
     redraw();
   }, {passive: true});
-  const least = 880; // pixels for all columns
+  const least = 1100; // pixels for all columns
   new ResizeObserver(() => {
     list.classList.toggle('narrow', list.clientWidth < least);
     redraw();

@@ -5,15 +5,20 @@
   const tabs = [...$('tabs').querySelectorAll('[role=tab]')], panel = $('panel'), split = document.querySelector('.l-split');
   const every = 2000; // milliseconds between two updates
 
-  let name = 'exchanges', timer = 0, drawn = '';
+  let name = 'exchanges', timer = 0, drawn = '', asked = 0;
+  let records = {}; // from, record
   const update = async () => {
     timer = 0;
     if (name === 'exchanges' || name === 'statistics') return;
-    const of = name;
-    const response = await live.get('panel', {name, filter: live.query()}).catch(e => kscope.notify(e.message));
+    const of = name, call = ++asked;
+    const request = name === 'records' ? ['records', {filter: live.filter, ...records}] : ['panel', {name, filter: live.query()}];
+    const response = await live.get(...request).catch(e => kscope.notify(e.message));
     const html = await response?.text();
-    if (of !== name || !html || html === drawn) return;
+    if (of !== name || call !== asked || !html || html === drawn) return;
+    const focused = document.activeElement.id, scrolled = panel.querySelector('.l-records section')?.scrollTop;
     panel.innerHTML = drawn = html; // the server has escaped it
+    if (focused) document.getElementById(focused)?.focus({preventScroll: true});
+    if (scrolled) panel.querySelector('.l-records section')?.scrollTo(0, scrolled);
   };
   const show = tab => {
     name = tab.dataset.tab;
@@ -23,7 +28,8 @@
     }
     split.hidden = name !== 'exchanges';
     panel.hidden = name === 'exchanges';
-    $('bar').hidden = name !== 'exchanges' && name !== 'groups'; // the others show everything
+    $('bar').hidden = name !== 'exchanges' && name !== 'groups' && name !== 'records'; // the others show everything
+    $('bar').classList.toggle('records', name === 'records');
     panel.setAttribute('aria-labelledby', tab.id);
     panel.replaceChildren();
     drawn = '';
@@ -32,7 +38,26 @@
     update();
   };
   live.on('changed', () => timer ||= setTimeout(update, every));
-  live.on('query', update);
+  live.on('query', () => {
+    records = {};
+    update();
+  });
+  live.showRecords = async filter => {
+    await live.setFilter(filter);
+    show(tabs.at(-1));
+  };
+  live.showExchange = number => {
+    show(tabs[0]);
+    live.open({number});
+  };
+  panel.addEventListener('click', e => {
+    const {record, from, edit, exchange} = e.target.closest('[data-record], [data-from], [data-edit], [data-exchange]')?.dataset ?? {};
+    if (edit) live.editRecord(edit);
+    if (exchange) live.json('find', {id: exchange}).then(live.showExchange, error => kscope.notify(error.message));
+    if (!record && !from) return;
+    Object.assign(records, record ? {record} : {from});
+    update();
+  });
 
   $('tabs').addEventListener('click', e => e.target.closest('[role=tab]') && show(e.target.closest('[role=tab]')));
   $('tabs').addEventListener('keydown', e => {

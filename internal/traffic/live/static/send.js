@@ -31,7 +31,7 @@
   live.edit = async (number, {broker, title}) => {
     let body = '';
     try {
-      body = await (await live.get('copy', {number, form: 'json'})).text();
+      body = await (await live.get('copy', {number, form: 'edit'})).text();
     } catch (e) {
       return kscope.notify(e.message);
     }
@@ -46,6 +46,28 @@
       live.open({number: await sent.json()});
     });
     text.focus();
+  };
+
+  live.editRecord = async record => {
+    const draft = await live.json('draft', {record}).catch(e => kscope.notify(e.message));
+    if (!draft?.parts) return;
+    const address = input(draft.broker), write = el('input', {type: 'checkbox'});
+    const parts = draft.parts.map((part, i) => {
+      const title = i < 2 ? part.name : `Header ${part.name}`;
+      const text = el('textarea', {spellcheck: 'false', rows: i === 1 ? 8 : 1, 'aria-label': title, oninput: () => part.text = text.value});
+      const form = el('select', {'aria-label': `${title}: form`, onchange: () => part.form = form.value},
+        ...['text', 'JSON', 'base64', 'null'].map(name => el('option', {value: name}, name)));
+      text.value = part.text;
+      form.value = part.form;
+      text.addEventListener('input', () => part.form = form.value = form.value === 'null' ? 'text' : form.value);
+      return el('label', {class: 'l-part'}, title, form, text);
+    });
+    ask(`Send a new record to ${draft.topic}/${draft.partition}`, 'Send', [
+      el('label', {}, 'Broker', address), ...parts, el('label', {class: 'l-write'}, write, 'write it to the topic'),
+    ], async () => {
+      const sent = await post('produce', {address: address.value, json: JSON.stringify(draft), write: write.checked});
+      live.showExchange(await sent.json());
+    });
   };
 
   live.fault = ({similar, error}) => {

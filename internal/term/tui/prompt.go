@@ -1,0 +1,90 @@
+package tui
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
+)
+
+// Filterer is Items that can be reduced to those that match a text.
+type Filterer interface {
+	// Filter replaces the filter, and numbers the items again. After an error, nothing has changed.
+	Filter(text string) error
+}
+
+// prompt is the line in which the user types a filter.
+type prompt struct {
+	active                 bool
+	text, applied, problem string
+}
+
+func (p *prompt) insert(text string) {
+	if p.active {
+		p.problem = ""
+		p.text += strings.Map(func(r rune) rune {
+			if unicode.IsPrint(r) {
+				return r
+			}
+			return ' '
+		}, text)
+	}
+}
+
+// line returns the prompt with its end visible.
+func (p *prompt) line(width int) string {
+	if p.problem != "" {
+		return p.problem
+	}
+	text := "/" + p.text + "█"
+	return ansi.TruncateLeft(text, max(ansi.StringWidth(text)-width, 0), "")
+}
+
+func (l *List) canFilter() bool {
+	_, ok := l.Items.(Filterer)
+	return ok
+}
+
+// edit handles a key while the prompt is active.
+func (l *List) edit(key tea.KeyPressMsg) {
+	switch p := &l.prompt; key.String() {
+	case "enter":
+		l.apply(strings.TrimSpace(p.text))
+	case "esc":
+		p.active = false
+	case "ctrl+u":
+		p.text, p.problem = "", ""
+	case "backspace":
+		_, n := utf8.DecodeLastRuneInString(p.text)
+		p.text, p.problem = p.text[:len(p.text)-n], ""
+	default:
+		p.insert(key.Text)
+	}
+}
+
+func (l *List) apply(text string) {
+	if err := l.Items.(Filterer).Filter(text); err != nil {
+		l.prompt.problem, _, _ = strings.Cut(err.Error(), "\n")
+		return
+	}
+	l.prompt, l.selected, l.top = prompt{applied: text}, 0, 0
+}
+
+// keysText returns the help.
+func (l *List) keysText() string {
+	keys := []Key{
+		{Name: "↑ ↓ PgUp PgDn", About: "select a line, or scroll"}, {Name: "Home End", About: "first line; last line, and follow new ones"},
+		{Name: "Enter", About: "open the line"}, {Name: "Tab", About: "next view: " + strings.Join(l.Views, ", ")}, {Name: "Esc", About: "back, or remove the filter"},
+	}
+	if l.canFilter() {
+		keys = append(keys, Key{Name: "/", About: `search for words, or filter: api == "Fetch" && time > 1s`})
+	}
+	var b strings.Builder
+	for _, k := range append(append(keys, l.Keys...), Key{Name: "q", About: "quit"}) {
+		fmt.Fprintf(&b, "%-15s %s\n", k.Name, k.About)
+	}
+	return b.String()
+}

@@ -1,0 +1,53 @@
+package live
+
+import "github.com/kscope/kscope/exchange"
+
+// View is the exchanges of a Store that a filter selects, for a list on a terminal. Its items are
+// positions. It is not safe for concurrent use.
+type View struct {
+	store     *Store
+	selection *selection
+	selected  selected
+}
+
+// View returns a View of all exchanges.
+func (s *Store) View() *View { return &View{store: s, selection: &selection{}} }
+
+// Filter replaces the filter, unless it is invalid. An empty one selects everything.
+func (v *View) Filter(text string) error {
+	f, err := v.store.newFilter(text)
+	if err != nil {
+		return err
+	}
+	l := &selection{filter: f}
+	if _, err = l.update(v.store, arrangement{}); err == nil {
+		v.selection = l
+	}
+	return err
+}
+
+// Range returns the position of the first item, and the one after the last.
+func (v *View) Range() (first, end int) {
+	v.selected, _ = v.selection.update(v.store, arrangement{}) // an exchange with an error is not selected
+	return v.selected.gone, v.selected.count()
+}
+
+// number returns the number of the entry at a position, or -1.
+func (v *View) number(position int) int {
+	if s := &v.selected; position >= s.gone && position < s.count() {
+		return s.numbers[position-s.gone]
+	}
+	return -1
+}
+
+// Line returns an item as Store.Line does, with the number of its exchange.
+func (v *View) Line(position, width int) (line string, exchange int) {
+	e := v.store.entry(v.number(position))
+	if e == nil {
+		return "", 0
+	}
+	return v.store.Line(v.number(position), width), e.Number
+}
+
+// Messages returns the messages of an item as Store.Messages does.
+func (v *View) Messages(position int) *exchange.Exchange { return v.store.Messages(v.number(position)) }
