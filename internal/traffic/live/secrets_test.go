@@ -38,6 +38,10 @@ func TestDamageRevealsNothing(t *testing.T) {
 	for _, name := range []string{"connections", "topics", "groups", "problems"} {
 		check("panel", "name", name)
 	}
+	for id := range 20 {
+		check("records", "record", fmt.Sprint(id), "from", fmt.Sprint(100*id))
+		check("draft", "record", fmt.Sprint(id))
+	}
 	check("save")
 	check("statistics")
 }

@@ -1,6 +1,7 @@
 package live_test
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -52,5 +53,41 @@ func TestSend(t *testing.T) {
 	}
 	if _, body := p.get("exchange", "number", "2"); strings.Count(body, `"payments"`) != 2 {
 		t.Error(body)
+	}
+}
+
+// TestSendRecord sends the record of an idempotent producer again, as a request and as an edited record.
+func TestSendRecord(t *testing.T) {
+	node, err := mock.New(codec, mock.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go node.Serve(t.Context(), l)
+	p := open(t, nil, func(r *synth.Recorder) {
+		r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092").Call("Produce", 9, `{"transactionalId":"t","acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":
+			[{"attributes":16,"producerId":7,"producerEpoch":0,"baseSequence":3,"records":[{"key":"PGI+","value":"eyJuIjoxfQ=="}]}]}]}]}`, `{}`)
+	})
+	_, request := p.get("copy", "number", "0", "form", "edit")
+	_, draft := p.get("draft", "record", "1")
+	for i, c := range [][2]string{{"send", request}, {"produce", strings.Replace(draft, `{\"n\":1}`, `{\"n\":2}`, 1)}} {
+		r, err := http.PostForm(p.url+c[0], url.Values{"number": {"0"}, "address": {l.Addr().String()}, "json": {c[1]}, "write": {"true"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Body.Close()
+		_, sent := p.get("copy", "number", fmt.Sprint(i+1), "form", "json")
+		for _, want := range []string{`"producerId": -1`, `"baseSequence": -1`, `"transactionalId": null`, `"key": "PGI+"`} {
+			if !strings.Contains(sent, want) || strings.Contains(sent, `"attributes": 16`) {
+				t.Errorf("%s: %s lacks %s", c[0], sent, want)
+			}
+		}
+	}
+	// A record with a wrong checksum would be missing.
+	if _, page := p.get("records", "filter", "value.n == 2"); !strings.Contains(page, "1 of 3 records") || !strings.Contains(page, "&lt;b&gt;") {
+		t.Error(page)
 	}
 }
