@@ -86,8 +86,9 @@ func (s *shop) list(filter string, o records.ListOptions) (*records.List, string
 	return l, times.ReplaceAllString(b.String(), "")
 }
 
+const inTransaction = `"producerId":7,"producerEpoch":0,"attributes":16`
+
 func TestTrail(t *testing.T) {
-	const inTransaction = `"producerId":7,"producerEpoch":0,"attributes":16`
 	for name, c := range map[string]struct {
 		traffic func(*shop)
 		want    string
