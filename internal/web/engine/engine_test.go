@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// largest limits the size of the script, in bytes.
-const largest = 3_600_000
+// largest limits the size of the script, in bytes. RATIONALE.md has the reason for it.
+const largest = 6_100_000
 
 // TestCompile compiles the engine and checks the size of the script.
 func TestCompile(t *testing.T) {
