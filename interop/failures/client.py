@@ -7,6 +7,7 @@ import sys
 from typing import Any
 
 Job = dict[str, Any]
+log = logging.getLogger("app")
 
 
 def confluent(job: Job) -> None:
@@ -19,9 +20,9 @@ def confluent(job: Job) -> None:
         consumer = confluent_kafka.Consumer(config | {"group.id": job["group"], "session.timeout.ms": job["session"], "heartbeat.interval.ms": 100})
         consumer.subscribe([job["topic"]])
         while True:
-            logging.error("consume: %s", consumer.poll().error())
+            log.error("consume: %s", consumer.poll().error())
     producer = confluent_kafka.Producer(config | {"topic.metadata.propagation.max.ms": 100})
-    producer.produce(job["topic"], b"x" * job["size"], on_delivery=lambda err, _: logging.error("produce: %s", err))
+    producer.produce(job["topic"], b"x" * job["size"], on_delivery=lambda err, _: log.error("produce: %s", err))
     producer.flush()
 
 

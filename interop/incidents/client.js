@@ -1,5 +1,4 @@
 // Clients of KafkaJS, which run the calls on stdin. See remote_test.go.
-// @ts-expect-error The test installs the library when it runs.
 const { Kafka, PartitionAssigners, logLevel } = require("kafkajs");
 
 /** @typedef {{offset: number, done: (value?: unknown) => void, fail: (error: Error) => void}} Delivery */

@@ -40,10 +40,14 @@ def options(s: dict[str, Any], **more: Any) -> dict[str, Any]:
 
 def other_assignor() -> Any:
     if IS_ASYNC:
-        from aiokafka.coordinator.assignors.sticky.sticky_assignor import StickyPartitionAssignor as Async
+        from aiokafka.coordinator.assignors.sticky.sticky_assignor import (
+            StickyPartitionAssignor as Async,
+        )
 
         return Async
-    from kafka.coordinator.assignors.sticky.sticky_assignor import StickyPartitionAssignor
+    from kafka.coordinator.assignors.sticky.sticky_assignor import (
+        StickyPartitionAssignor,
+    )
 
     return StickyPartitionAssignor
 
@@ -57,9 +61,11 @@ class Client:
     def open(self, _: Any) -> None:
         s = self.s
         if IS_ASYNC:
-            from aiokafka import AIOKafkaConsumer as Consumer, AIOKafkaProducer as Producer
+            from aiokafka import AIOKafkaConsumer as Consumer
+            from aiokafka import AIOKafkaProducer as Producer
         else:
-            from kafka import KafkaConsumer as Consumer, KafkaProducer as Producer
+            from kafka import KafkaConsumer as Consumer
+            from kafka import KafkaProducer as Producer
         if s["Group"]:
             self.client = do(Consumer, s["Topic"], **options(
                 s, group_id=s["Group"], group_instance_id=s["Instance"], auto_offset_reset="latest" if s["Latest"] else "earliest",
@@ -114,7 +120,7 @@ class Client:
 def serve(client: Client, call: dict[str, Any]) -> None:
     try:
         reply = {"Result": getattr(client, call["Method"])(call["Records"])}
-    except Exception as error:
+    except Exception as error:  # noqa: BLE001 (the test judges each error)
         reply = {"Error": repr(error)}
     with output:
         print(json.dumps({"Client": call["Client"], **reply}), flush=True)

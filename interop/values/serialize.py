@@ -74,7 +74,7 @@ def add_avro() -> None:
     schema = json.dumps({"type": "record", "name": "shop.Order", "fields": [{"name": k, "type": v} for k, v in fields.items()]})
     part: dict[str, Any] = {
         "id": uuid.UUID(int=7), "total": decimal.Decimal("-123456789012345678901234.50"),
-        "at": datetime.datetime(2026, 1, 2, 3, 4, 5, 678000, datetime.timezone.utc), "day": datetime.date(1960, 2, 29),
+        "at": datetime.datetime(2026, 1, 2, 3, 4, 5, 678000, datetime.UTC), "day": datetime.date(1960, 2, 29),
         "state": "PAID", "tags": {"é": None, "b": 0.1, "c": b"\xff"}, "parts": [],
     }
     add("avro", lambda conf: avro.AvroSerializer(CLIENT, schema, conf=conf), avro.AvroDeserializer(CLIENT), {**part, "parts": [part, part]})

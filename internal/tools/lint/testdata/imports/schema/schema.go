@@ -1,7 +1,7 @@
 package schema
 
 import (
-	_ "github.com/kscope/kscope/internal/tools/importer"
 	_ "github.com/kscope/kscope/internal/prose/near"
+	_ "github.com/kscope/kscope/internal/tools/importer"
 	_ "github.com/kscope/kscope/interop/raw"
 )
