@@ -116,6 +116,8 @@ func TestGrowth(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			allocated := func(n int) uint64 {
 				args[1] = hostileNode(t, n)
+				runtime.GC() // two collections empty the pools, whose buffers would only help some runs
+				runtime.GC()
 				var before, after runtime.MemStats
 				runtime.ReadMemStats(&before)
 				root := cli.Root(env.New(null, null, null))

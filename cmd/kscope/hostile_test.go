@@ -125,6 +125,8 @@ func TestHostileNames(t *testing.T) {
 		{"capture", captured}, {"capture", captured, "-o", "json"}, {"capture", captured, hostile}, {"capture", captured, "--exchange", "2"},
 		{"stats", captured, "--by", "client,software,topic"}, {"stats", captured, "-o", "json"},
 		{"report", captured}, {"report", captured, "-o", "json"}, {"stats", captured, "--by", hostile}, {"redact", captured, text, hostile}, {"export", hostile}, {"export", "wireshark"},
+		{"records", captured}, {"records", captured, "--trail"}, {"records", captured, "-o", "json"}, {"records", captured, hostile}, {"records", dir},
+		{"doctor", addr}, {"doctor", addr, "--group", hostile}, {"doctor", hostile}, {"demo", "--" + hostile}, {"run", "--", hostile}, {"supervise", hostile},
 		{"proxy", hostile}, {"quorum", "describe", hostile},
 		{hostile}, {"show", "Fetch", "--" + hostile}, {"show", "Fetch", "--schemas", text}, {"completion", hostile}, {"help", hostile},
 	}

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -55,7 +56,7 @@ func scriptParams(t *testing.T) testscript.Params {
 		UpdateScripts:       golden.Update(),
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "demo": startDemo, "until": until, "saveas": saveAs},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "patch": patch, "cut": cut, "mock": startMock, "proxy": startProxy, "demo": startDemo, "until": until, "saveas": saveAs, "upto": upTo},
 	}
 }
 
@@ -99,4 +100,16 @@ func patch(ts *testscript.TestScript, neg bool, args []string) {
 	_, err = f.WriteAt(bytes, int64(offset))
 	ts.Check(err)
 	ts.Check(f.Close())
+}
+
+// upTo saves the paragraphs of stdout before the one that begins with a text.
+func upTo(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: upto text file")
+	}
+	before, _, ok := strings.Cut(ts.ReadFile("stdout"), "\n"+args[0])
+	if !ok {
+		ts.Fatalf("no line begins with %q", args[0])
+	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(before), 0o600))
 }

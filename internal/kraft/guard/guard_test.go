@@ -90,7 +90,6 @@ func TestForbidden(t *testing.T) {
 	if _, err := c.Call(t.Context(), "Vote", partition(none, preVote)); err != nil {
 		t.Fatal(err)
 	}
-	before := received()
 	for _, r := range []struct {
 		name    string
 		api     string
@@ -139,8 +138,9 @@ func TestForbidden(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if after := received(); !slices.Equal(before, after) {
-		t.Errorf("the controller received %v after %v", after[len(before):], before)
+	// The controller lists a request after its response, so the last one can still be missing.
+	if got, want := received(), []string{"ApiVersions", "Fetch", "Vote"}; !slices.Equal(got, want) && !slices.Equal(got, want[:2]) {
+		t.Errorf("the controller received %v, want %v", got, want)
 	}
 }
 

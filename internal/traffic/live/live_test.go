@@ -233,7 +233,7 @@ func TestPanels(t *testing.T) {
 		a.Call("Produce", 2, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":[{"records":[{"value":"QUJD"}]}]}]}]}`, `{}`)
 	})
 	for name, want := range map[string][]string{
-		"connections": {`data-filter="connection == 2"`, "Fetch <b>12</b>", "10.0.0.6:50001"},
+		"connections": {`data-filter="connection == 2"`, "Fetch <b>v12</b>", "10.0.0.6:50001"},
 		"topics":      {`data-filter="topic == &#34;orders&#34;"`, "mail"},
 		"groups":      {`data-filter="group == &#34;mail&#34;"`, `class="join"`, `class="failed"`, "1 rebalance"},
 		"problems":    {"which Kafka 4.4 does not support", `data-filter="number in [6]"`},
