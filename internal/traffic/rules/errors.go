@@ -252,6 +252,8 @@ func failingRequests(q *inquiry) {
 // judge returns the severity of a failure that no other rule explains; ok is false if it is normal.
 func (q *inquiry) judge(x *model.Failure) (s finding.Severity, ok bool) {
 	switch fatal := q.isFatal(x); {
+	case fatal && x.Client.IsNode && x.Span() < time.Second && q.Now.Sub(x.Last) > 2*time.Second:
+		return notice, true // nodes repeat a request until it succeeds or is obsolete, as in an election
 	case fatal && q.isEssential(x):
 		return failure, true
 	case fatal && x.Count < 3:

@@ -43,6 +43,10 @@ func TestNodes(t *testing.T) {
 			s.wait(second + second/2)
 			s.quorum("BeginQuorumEpoch", 1, 3, `"leaderId":1,"leaderEpoch":4`, "")
 		}},
+		{"a vote is refused in passing", "notice election; notice failing-requests", "INVALID_REQUEST", func(s *scene) {
+			s.quorum("Vote", 2, 2, `"replicaId":3,"replicaEpoch":4,"preVote":true`, `"errorCode":42`)
+			s.repeat(4, second, func(int) { s.quorum("BeginQuorumEpoch", 1, 3, `"leaderId":1,"leaderEpoch":4`, "") })
+		}},
 		{"a node has two listeners and many clients", "error node-down > unanswered", "stopped with 3 requests of 3 clients open", func(s *scene) {
 			s.cluster([]int{1, 2}, led(1, 0, "1", "1"))
 			s.other("voter", "10.0.0.10:9093").Call("ApiVersions", 0, `{}`, `{}`)
