@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"go/build"
@@ -80,7 +81,9 @@ func (r goRun) check(ctx context.Context, program string, t *tree, names []strin
 		}
 	}
 	cmd := command(ctx, filepath.Join(t.root, r.module), program, args...)
-	cmd.Env = append(cmd.Env, "GOOS="+r.os, "GOARCH="+r.arch)
+	// Cached results have absolute paths, and with -trimpath their keys are equal in all clones.
+	cache := filepath.Join(filepath.Dir(program), fmt.Sprintf("cache-%.8x", sha256.Sum256([]byte(t.root))))
+	cmd.Env = append(cmd.Env, "GOOS="+r.os, "GOARCH="+r.arch, "STATICCHECK_CACHE="+cache)
 	found, err := complaints(cmd)
 	for _, line := range found {
 		var p struct {
