@@ -4,7 +4,7 @@ import "testing"
 
 // TestElection checks the animation, its absence, and the link from a step to its bytes.
 func TestElection(t *testing.T) {
-	p := page(t, "Vote/index.html")
+	p := page(t, "Fetch/index.html") // where the diagram is not visible at first
 	p.Eval("(() => { window.delays = []; SVGElement.prototype.animate = (_, {delay}) => delays.push(delay) })()", nil)
 	p.Click(".goto [href='#election']")
 	p.Wait("delays.length == document.querySelectorAll('.election li').length && delays[1] > delays[0]")

@@ -68,7 +68,7 @@ func TestLive(t *testing.T) {
 	p.WaitText("#l-detail .l-fault", "NOT_COORDINATOR")
 	p.Click("[data-do=bytes]")
 	p.Click("#response .k-tree [id='response:ErrorCode']")
-	p.WaitText(".k-card", "ErrorCode int16 = 27")
+	p.WaitText(".k-card", "ErrorCode int16 = 16")
 	p.Press("j")
 	p.WaitText("#l-detail h2", "Metadata v12 #5")
 	p.Press(browser.Escape, browser.Escape) // the first one clears the selected field
@@ -94,6 +94,7 @@ func TestLive(t *testing.T) {
 	p.WaitText("#l-panel [data-filter]", "mailers")
 	p.Click("#l-panel [data-filter]")
 	p.WaitText("#l-count", "5,000 match")
+	p.Click("#l-detail [data-do=close]") // the narrow list has no durations
 	p.Click("[data-sort=duration]")
 	p.Wait("document.querySelector('[aria-sort=descending]')")
 }
@@ -158,6 +159,8 @@ func TestLiveAccessible(t *testing.T) {
 		"completion": func(p *browser.Page) {
 			p.Press("/", "ap")
 			p.WaitText("#l-options", "api")
+			p.WaitText("#l-count", "match") // the letters are also a search
+			p.Wait("!document.querySelector('.stale')")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -249,12 +252,16 @@ func TestLiveRecords(t *testing.T) {
 	p.WaitText(".l-trail", "fetched by billing-1")
 	p.WaitText(".l-records section", `"id": 777`)
 	p.Click("[data-edit]")
+	p.WaitText(".l-send", "Send a new record to orders/0")
 	p.Click(".l-send [type=submit]")
 	p.WaitText(".l-send .l-fault", "not sent")
 	p.Press(browser.Escape)
 	p.Click("[data-exchange='2']")
 	p.WaitText("#l-detail h2", "Fetch v12 #2")
 	p.WaitText("#l-count", "2 match")
+	if got := p.Problems(); len(got) != 1 || !strings.Contains(got[0], "409") {
+		t.Errorf("the browser reported %q, want only the refusal to send", got)
+	}
 }
 
 // TestLiveSwitches hides idle exchanges, and those without errors.

@@ -17,7 +17,8 @@ const lasting = 14 * time.Second
 func consumerScenes() []scene {
 	return []scene{
 		{name: "slow", library: kafkaPython, rule: "slow-poll", subject: "group", partitions: 1, run: slowAlone, except: []string{franzGo, saramaGo, kafkaJS}},
-		{name: "blocked", library: kafkaJS, rule: "session-expired", subject: "group", partitions: 1, run: slowAlone, except: []string{franzGo, saramaGo, kafkaPython, aioKafka}},
+		// KafkaJS keeps sending heartbeats while any broker has no records for it.
+		{name: "blocked", library: kafkaJS, rule: "session-expired", subject: "group", partitions: 3, run: slowAlone, except: []string{franzGo, saramaGo, kafkaPython, aioKafka}},
 		{name: "late", library: franzGo, rule: "slow-poll", subject: "group", partitions: 2, run: missesRebalance, except: []string{kafkaJS}},
 		{name: "loop", library: aioKafka, rule: "rebalance-loop", subject: "group", partitions: 2, run: rebalanceLoop},
 		{name: "assignors", library: saramaGo, rule: "assignor-mismatch", subject: "group", partitions: 2, run: func(p *play) {

@@ -99,8 +99,12 @@ func TestCommandVerify(t *testing.T) {
 	kscope := build(t)
 	for _, r := range logs.Recipes() {
 		m := logs.ForTest(t, r.Name)
-		if out := run(t, kscope, "log", "verify", "--deep", m.Dir); !bytes.Contains(out, []byte("no problems")) {
-			t.Errorf("%s: %s", r.Name, out)
+		out, err := exec.CommandContext(t.Context(), kscope, "log", "verify", "--deep", m.Dir).CombinedOutput()
+		others := slices.DeleteFunc(slices.Collect(strings.Lines(string(out))), func(line string) bool {
+			return strings.Contains(line, "transactions-0") && strings.Contains(line, "has no marker") // their last transaction is open
+		})
+		if err != nil || len(others) != 1 || !strings.Contains(others[0], "no problems") {
+			t.Errorf("%s: %v: %s", r.Name, err, out)
 		}
 	}
 }
