@@ -33,6 +33,7 @@ type Lab struct {
 	seen   map[Summary]bool
 	leader int // 0 for none
 	epoch  int32
+	voted  int32 // the highest epoch of a granted vote, which deposes the leaders before it
 }
 
 // Start starts the controllers with the release and the jars in o. It calls report for each step,
@@ -84,7 +85,10 @@ func (l *Lab) observe(x *capture.Exchange) {
 		return
 	}
 	l.seen[s] = true
-	if s.Name == "Fetch" && s.Epoch > l.epoch { // with one follower, the leader has a majority
+	if s.Name == "Vote" && s.Result == "granted" && s.Epoch > max(l.voted, l.epoch) {
+		l.leader, l.voted = 0, s.Epoch
+	}
+	if s.Name == "Fetch" && s.Epoch > l.epoch && s.Epoch >= l.voted { // with one follower, the leader has a majority
 		l.leader, l.epoch = s.To, s.Epoch
 	}
 	l.report(Step{s, x.Request.First, x.Clone()})
