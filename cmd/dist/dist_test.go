@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -119,12 +120,9 @@ func checkManual(t *testing.T, kscope, dir string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, list, _ := strings.Cut(string(help), "Available Commands:\n")
-		for line := range strings.Lines(list) {
-			if strings.TrimSpace(line) == "" {
-				break
-			}
-			if name := strings.Fields(line)[0]; name != "help" {
+		_, usage, _ := strings.Cut(string(help), "\nUsage:\n")
+		for _, m := range regexp.MustCompile(`(?m)^  ([a-z]+)  +[a-z]`).FindAllStringSubmatch(usage, -1) {
+			if name := m[1]; name != "help" {
 				check(append(command[:len(command):len(command)], name))
 			}
 		}
