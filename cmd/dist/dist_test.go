@@ -121,7 +121,7 @@ func checkManual(t *testing.T, kscope, dir string) {
 			t.Fatal(err)
 		}
 		_, usage, _ := strings.Cut(string(help), "\nUsage:\n")
-		for _, m := range regexp.MustCompile(`(?m)^  ([a-z]+)  +[a-z]`).FindAllStringSubmatch(usage, -1) {
+		for _, m := range regexp.MustCompile(`(?m)^  ([a-z]+)  +\S`).FindAllStringSubmatch(usage, -1) {
 			if name := m[1]; name != "help" {
 				check(append(command[:len(command):len(command)], name))
 			}
