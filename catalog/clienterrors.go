@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kscope/kscope/internal/cause"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 
 	"github.com/kscope/kscope/internal/facts"
 )

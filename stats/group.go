@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // Group has the statistics of exchanges with the same values of the grouping fields.

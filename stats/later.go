@@ -3,7 +3,7 @@ package stats
 import (
 	"slices"
 
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 )
 
 const (

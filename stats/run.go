@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/exchange"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/record"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/capture"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/message"
 )
 

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/traffic/program/agent"
+	"github.com/kscope/kscope/internal/observe/agent"
 	"github.com/kscope/kscope/internal/web/engine"
 )
 

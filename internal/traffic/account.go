@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/account"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // Account returns what was read, and what was left out. Connections that are still open and not known

@@ -14,14 +14,14 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/live"
+	"github.com/kscope/kscope/internal/sink/metrics"
+	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/sink/totals"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/live"
-	"github.com/kscope/kscope/internal/traffic/metrics"
-	"github.com/kscope/kscope/internal/traffic/rules"
-	"github.com/kscope/kscope/internal/traffic/statistics"
-	"github.com/kscope/kscope/internal/traffic/table"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
 )
@@ -77,7 +77,7 @@ func totalsOf(g *stats.Group, rebalances int64) totals {
 // outputs are the sinks that work with every source.
 type outputs struct {
 	report     *rules.Report
-	view       *statistics.View
+	view       *totals.View
 	metrics    *metrics.Metrics
 	rebalances int64
 }
@@ -85,7 +85,7 @@ type outputs struct {
 func newOutputs(t *testing.T) *outputs {
 	o := &outputs{report: rules.New(codec, "4.4")}
 	var err error
-	if o.view, err = statistics.New(codec, "topic", "partition"); err != nil {
+	if o.view, err = totals.New(codec, "topic", "partition"); err != nil {
 		t.Fatal(err)
 	}
 	o.metrics = metrics.New(o.report)

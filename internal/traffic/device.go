@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/traffic/sampling"
+	"github.com/kscope/kscope/internal/source/cpulimit"
 )
 
 // Device is a Source that captures from a network interface until the context ends.
@@ -29,7 +29,7 @@ func (d *Device) Read(ctx context.Context, f *Feed) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	context.AfterFunc(ctx, device.Close)
-	sampler := sampling.New(d.Limit)
+	sampler := cpulimit.New(d.Limit)
 	update := func(s *Summary) {
 		s.Dropped, s.Outages, s.Weight = device.Dropped(), device.Outages(), sampler.Weight()
 	}
@@ -39,7 +39,7 @@ func (d *Device) Read(ctx context.Context, f *Feed) error {
 }
 
 // watch adapts the number of connections to the load once a second, and then calls changed.
-func (d *Device) watch(ctx context.Context, sampler *sampling.Sampler, changed func()) {
+func (d *Device) watch(ctx context.Context, sampler *cpulimit.Sampler, changed func()) {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	at, used := time.Now(), processorTime()

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"

@@ -11,12 +11,12 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/list"
+	"github.com/kscope/kscope/internal/sink/savefile"
+	"github.com/kscope/kscope/internal/sink/totals"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/list"
-	"github.com/kscope/kscope/internal/traffic/recording"
-	"github.com/kscope/kscope/internal/traffic/rules"
-	"github.com/kscope/kscope/internal/traffic/statistics"
 )
 
 // varied writes a capture with many batches, large exchanges, connections that change and end, and a
@@ -59,12 +59,12 @@ func varied(t *testing.T) string {
 func results(t *testing.T, name string, o traffic.Options) (text string, saved string) {
 	var b strings.Builder
 	saved = filepath.Join(t.TempDir(), "saved.pcapng")
-	file, err := recording.Create(saved, codec, recording.Options{})
+	file, err := savefile.Create(saved, codec, savefile.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	report := rules.New(codec, "4.4")
-	view, err := statistics.New(codec, "client", "topic")
+	view, err := totals.New(codec, "client", "topic")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/table"
 )
 
 // probe is a sink that fails at an event.

@@ -9,7 +9,7 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/account"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // Source is where traffic comes from.

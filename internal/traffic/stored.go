@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // PartsField stands for Event.AllParts among the names of fields.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
 // Visit is the result of connecting to the advertised address of a broker, or of using such a

@@ -9,9 +9,9 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/testkit/synth"
-	"github.com/kscope/kscope/internal/traffic/live"
-	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"

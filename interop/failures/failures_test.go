@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/cause"
-	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/interop/tool"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/kscope/kscope/internal/traffic/table"
+	"github.com/kscope/kscope/internal/sink/table"
 )
 
 // Sizes of the model.

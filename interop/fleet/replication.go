@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kscope/kscope/internal/traffic/table"
+	"github.com/kscope/kscope/internal/sink/table"
 )
 
 func brokerIP(number int) string { return fmt.Sprintf("10.0.%d.%d", number/250, number%250) }

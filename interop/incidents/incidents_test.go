@@ -17,10 +17,10 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	kafka "github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/testkit/synth"
-	"github.com/kscope/kscope/internal/traffic/model"
-	"github.com/kscope/kscope/internal/traffic/rules"
 	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"

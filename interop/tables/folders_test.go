@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	flow "github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/rules"
-	"github.com/kscope/kscope/internal/traffic/table"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"

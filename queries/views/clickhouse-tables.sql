@@ -1,4 +1,4 @@
--- Tables for importing the files into ClickHouse. Generated from internal/traffic/table/columns.go.
+-- Tables for importing the files into ClickHouse. Generated from internal/sink/table/columns.go.
 CREATE TABLE IF NOT EXISTS exchanges (
   ts DateTime64(6, 'UTC') COMMENT 'first byte of the request',
   cluster LowCardinality(String) COMMENT 'name of the cluster, from --cluster',

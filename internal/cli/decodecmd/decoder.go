@@ -7,8 +7,8 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/kscope/kscope/internal/cause"
-	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/logline"
 
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/cli/env"

@@ -7,13 +7,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kscope/kscope/internal/cause"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose/near"
 )

@@ -16,7 +16,7 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/inspect/logline"
+	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/textfile"

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/client"
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/match"

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/inspect/listing"
+	"github.com/kscope/kscope/internal/inspect/logdump"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/value"
@@ -83,7 +83,7 @@ a few megabytes of memory.`,
 	flags.StringVar(&f.at, "at", "", "only the batch or entry that contains the byte at this `position` of the file")
 	flags.StringVar(&f.key, "key", "", "only records with this `key`: text, 0x and hex, or a name in the keys of an internal topic, such as a group; implies --deep")
 	flags.Int64Var(&f.most, "max", 0, "maximum number of batches, records or entries; 0 for all")
-	flags.StringVar(&f.value, "value", string(listing.AutoValue), "`format` of keys and values: "+strings.Join(valueFormats(), ", "))
+	flags.StringVar(&f.value, "value", string(logdump.AutoValue), "`format` of keys and values: "+strings.Join(valueFormats(), ", "))
 	flags.StringVar(&f.topic, "topic", "", "`topic` of the records (default: from the directory name)")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
 	f.schemas = a.AddValues(cmd)
@@ -93,15 +93,15 @@ a few megabytes of memory.`,
 }
 
 func valueFormats() (names []string) {
-	for _, f := range listing.ValueFormats() {
+	for _, f := range logdump.ValueFormats() {
 		names = append(names, string(f))
 	}
 	return names
 }
 
 // filter parses the flags that select items.
-func (f *logFlags) filter() (listing.Filter, error) {
-	filter := listing.NewFilter()
+func (f *logFlags) filter() (logdump.Filter, error) {
+	filter := logdump.NewFilter()
 	filter.Max = f.most
 	errs := []error{env.OneOf("--value", f.value, valueFormats())}
 	read := func(flag, text string, parse func() error) {
@@ -112,10 +112,10 @@ func (f *logFlags) filter() (listing.Filter, error) {
 			errs = append(errs, fmt.Errorf("--%s: %w", flag, err))
 		}
 	}
-	read("offset", f.offsets, func() (err error) { filter.Offsets, err = listing.ParseRange(f.offsets); return err })
-	read("time", f.times, func() (err error) { filter.Times, err = listing.ParseTimes(f.times); return err })
-	read("at", f.at, func() (err error) { filter.At, err = listing.ParsePosition(f.at); return err })
-	read("key", f.key, func() (err error) { filter.Key, err = listing.ParseKey(f.key); return err })
+	read("offset", f.offsets, func() (err error) { filter.Offsets, err = logdump.ParseRange(f.offsets); return err })
+	read("time", f.times, func() (err error) { filter.Times, err = logdump.ParseTimes(f.times); return err })
+	read("at", f.at, func() (err error) { filter.At, err = logdump.ParsePosition(f.at); return err })
+	read("key", f.key, func() (err error) { filter.Key, err = logdump.ParseKey(f.key); return err })
 	f.deep = f.deep || filter.Key != nil
 	if f.most < 0 {
 		errs = append(errs, fmt.Errorf("--max: expected 0 or more, found %d", f.most))
@@ -132,28 +132,28 @@ type logView struct {
 	codec  *message.Codec
 	nester *nested.Nester
 	flags  *logFlags
-	values listing.Values
-	lister listing.Lister
+	values logdump.Values
+	lister logdump.Lister
 	// damaged is set if a byte view shows damage that the lister does not detect.
 	damaged bool
 	shown   int // files with a heading
 	used    int64
 	skipped skippedFiles
 
-	table  listing.Table
-	lines  listing.Lines
+	table  logdump.Table
+	lines  logdump.Lines
 	tables *logTables // only for -o parquet
 }
 
-func (a *app) logView(c *message.Codec, f *logFlags, filter listing.Filter) *logView {
+func (a *app) logView(c *message.Codec, f *logFlags, filter logdump.Filter) *logView {
 	v := &logView{app: a, codec: c, flags: f, nester: nested.New(c, nested.Options{Topic: f.topic})}
 	var out io.Writer = a.Out
 	if width := a.Out.Width(); f.output == "table" && width > 0 && !f.full {
 		out = &term.Cutter{W: a.Out, Width: width}
 	}
-	v.lister = listing.Lister{Out: out, Deep: f.deep, Filter: filter, Codecs: &c.Records.Codecs}
-	v.table = listing.Table{Value: listing.ValueFormat(f.value), Full: f.full}
-	v.lines = listing.Lines{Value: listing.ValueFormat(f.value)}
+	v.lister = logdump.Lister{Out: out, Deep: f.deep, Filter: filter, Codecs: &c.Records.Codecs}
+	v.table = logdump.Table{Value: logdump.ValueFormat(f.value), Full: f.full}
+	v.lines = logdump.Lines{Value: logdump.ValueFormat(f.value)}
 	switch f.output {
 	case "json":
 		v.lister.Format = &v.lines
@@ -190,7 +190,7 @@ func (v *logView) begin(f *segment.File, several bool) {
 
 // decodeAs sets the topic of the next records.
 func (v *logView) decodeAs(topic string) {
-	d := listing.NewDecoder(v.nester, topic, v.flags.reveal)
+	d := logdump.NewDecoder(v.nester, topic, v.flags.reveal)
 	d.Values = &v.values
 	v.lister.Decoder, v.table.Decoder, v.lines.Decoder = d, d, d
 }
@@ -213,7 +213,7 @@ func (v *logView) detectTopic(f *segment.File) string {
 	return name
 }
 
-func (a *app) log(c *message.Codec, args []string, f *logFlags, filter listing.Filter) error {
+func (a *app) log(c *message.Codec, args []string, f *logFlags, filter logdump.Filter) error {
 	paths, err := logPaths(args)
 	if err != nil {
 		return err
@@ -337,13 +337,13 @@ func (a *app) openLog(path string) (*segment.File, error) {
 }
 
 // pieces returns a function that prints parts of files in a byte view.
-func (v *logView) pieces(nester tape.Nester, topic string) func(listing.Piece) error {
-	layouts := listing.NewLayouts()
+func (v *logView) pieces(nester tape.Nester, topic string) func(logdump.Piece) error {
+	layouts := logdump.NewLayouts()
 	names := message.NewNames(v.codec.Catalog)
 	t := &tape.Tape{}
 	form := env.ViewFlags{Output: v.flags.output, Full: v.flags.full}
 	o := form.Options(v.app.Env)
-	return func(p listing.Piece) error {
+	return func(p logdump.Piece) error {
 		layouts.ReadPiece(t, p, nester)
 		shown := t
 		if !v.flags.reveal {

@@ -3,17 +3,17 @@ package logcmd
 import (
 	"errors"
 
-	"github.com/kscope/kscope/internal/inspect/listing"
+	"github.com/kscope/kscope/internal/inspect/logdump"
 	"github.com/kscope/kscope/internal/prose"
-	tables "github.com/kscope/kscope/internal/traffic/table"
+	tables "github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/segment"
 )
 
-// logTables is a listing.Format that writes batches and records to tables. Only damage is
+// logTables is a logdump.Format that writes batches and records to tables. Only damage is
 // listed, because the tables have no room for it.
 type logTables struct {
-	listing.Table
+	logdump.Table
 	out  *tables.LogWriter
 	last int64 // position of the last batch in the current file
 }
@@ -23,16 +23,16 @@ func (l *logTables) begin(f *segment.File, topic string) {
 	l.out.Topic, l.out.Partition, l.last = topic, int32(f.Partition().Number), -1
 }
 
-// AppendHead implements listing.Format.
+// AppendHead implements logdump.Format.
 func (l *logTables) AppendHead(dst []byte, _ segment.Kind, _ bool) []byte { return dst }
 
-// AppendBatch implements listing.Format.
+// AppendBatch implements logdump.Format.
 func (l *logTables) AppendBatch(dst []byte, b *record.Batch) []byte {
 	l.out.AddBatch(b)
 	return dst
 }
 
-// AppendRecord implements listing.Format.
+// AppendRecord implements logdump.Format.
 func (l *logTables) AppendRecord(dst []byte, b *record.Batch, r *record.Record) []byte {
 	if b.Position != l.last {
 		l.last = b.Position
@@ -42,13 +42,13 @@ func (l *logTables) AppendRecord(dst []byte, b *record.Batch, r *record.Record) 
 	return dst
 }
 
-// AppendEntry implements listing.Format.
+// AppendEntry implements logdump.Format.
 func (l *logTables) AppendEntry(dst []byte, _ *segment.Entry) []byte { return dst }
 
-// AppendProducer implements listing.Format.
+// AppendProducer implements logdump.Format.
 func (l *logTables) AppendProducer(dst []byte, _ *segment.Producer) []byte { return dst }
 
-// AppendLine implements listing.Format.
+// AppendLine implements logdump.Format.
 func (l *logTables) AppendLine(dst []byte, _ *segment.Line) []byte { return dst }
 
 // writeTables calls list while the batches and records that it lists become tables in a folder.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kscope/kscope/internal/account"
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/inspect/listing"
+	"github.com/kscope/kscope/internal/inspect/logdump"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/message"
@@ -68,7 +68,7 @@ func (a *app) logVerify(c *message.Codec, args, paths []string, deep, json bool)
 		}
 	}
 	bar := a.Bar(total, true)
-	lines := &listing.Lines{}
+	lines := &logdump.Lines{}
 	var skipped skippedFiles
 	v := segment.Verifier{Deep: deep, Codecs: &c.Records.Codecs, Progress: bar.At, Unchecked: skipped.add}
 	v.Found = func(f *segment.File, x segment.Finding) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/inspect/listing"
+	"github.com/kscope/kscope/internal/inspect/logdump"
 	"github.com/kscope/kscope/internal/kraft/image"
 	"github.com/kscope/kscope/match"
 	"github.com/kscope/kscope/message"
@@ -135,9 +135,9 @@ func (t *quorumTail) run(ctx context.Context, each func(*quorum.Part) error) err
 
 // records prints a line for each record.
 func (t *quorumTail) records(ctx context.Context, f *stateFlags) error {
-	v := t.app.logView(t.codec, &logFlags{output: f.output, deep: true, full: f.full, reveal: f.reveal, value: string(listing.AutoValue)}, listing.NewFilter())
+	v := t.app.logView(t.codec, &logFlags{output: f.output, deep: true, full: f.full, reveal: f.reveal, value: string(logdump.AutoValue)}, logdump.NewFilter())
 	v.decodeAs(catalog.MetadataTopic)
-	offsets := listing.Range{From: t.From, To: t.Until}
+	offsets := logdump.Range{From: t.From, To: t.Until}
 	if t.Until == quorum.End { // the high watermark is never inside a batch
 		offsets.To = math.MaxInt64
 	}
@@ -149,7 +149,7 @@ func (t *quorumTail) records(ctx context.Context, f *stateFlags) error {
 			if p.Batches[0].BaseOffset == 0 {
 				t.app.Note("a snapshot replaces the log before offset %d", s.Offset)
 			}
-			v.lister.Filter.Offsets = listing.Everything()
+			v.lister.Filter.Offsets = logdump.Everything()
 			v.lines.SetFile(fmt.Sprintf("%020d-%010d.checkpoint", s.Offset, s.Epoch))
 		}
 		return v.lister.Batches(p.Batches)

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/traffic/compare"
+	"github.com/kscope/kscope/internal/sink/compare"
 )
 
 // IsFile reports whether the argument is a file, and not the name of a message.

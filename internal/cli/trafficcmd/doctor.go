@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/term"
-	"github.com/kscope/kscope/internal/traffic/rules"
-	"github.com/kscope/kscope/internal/traffic/survey"
 	"github.com/kscope/kscope/message"
 )
 

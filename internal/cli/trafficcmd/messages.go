@@ -3,9 +3,9 @@ package trafficcmd
 import (
 	"github.com/kscope/kscope/internal/cli/decodecmd"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/row"
 	"github.com/kscope/kscope/internal/wire"
 )
 

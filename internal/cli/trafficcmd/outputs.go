@@ -14,11 +14,11 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/list"
+	"github.com/kscope/kscope/internal/sink/metrics"
+	"github.com/kscope/kscope/internal/sink/spans"
+	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/list"
-	"github.com/kscope/kscope/internal/traffic/metrics"
-	"github.com/kscope/kscope/internal/traffic/spans"
-	"github.com/kscope/kscope/internal/traffic/table"
 )
 
 // outputFlags choose the outputs of a command that lists traffic. All of them can be combined.

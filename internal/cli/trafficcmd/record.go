@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/sink/savefile"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/recording"
 )
 
 // recordFlags are the flags for a pcapng file.
@@ -33,7 +33,7 @@ func (f *recordFlags) add(cmd *cobra.Command) {
 
 // apply adds the file to a pipeline, if the flags ask for one.
 func (f *recordFlags) apply(p *pipeline, reveal bool) (err error) {
-	o := recording.Options{Reveal: reveal, Keep: f.keep}
+	o := savefile.Options{Reveal: reveal, Keep: f.keep}
 	switch sized, counted := f.all.Changed("file-size"), f.all.Changed("file-count"); {
 	case sized && f.file == "":
 		return errors.New("-C needs -w and the name of a file")
@@ -74,10 +74,10 @@ func parseSize(text string) (int64, error) {
 
 // record adds a pcapng file, which must be none of the inputs. Those are the files of the
 // pipeline, and others.
-func (p *pipeline) record(name string, o recording.Options, others ...string) error {
+func (p *pipeline) record(name string, o savefile.Options, others ...string) error {
 	outputs := []string{name}
 	if o.Size > 0 {
-		outputs = recording.Series(name)
+		outputs = savefile.Series(name)
 	}
 	for _, output := range outputs {
 		if p.reads(output, others) {
@@ -86,8 +86,8 @@ func (p *pipeline) record(name string, o recording.Options, others ...string) er
 	}
 	o.Live, p.writesFiles = p.source.Info().Live, true
 	o.Kept = func(backup string) { p.app.Note("%s had a capture, which is now %s", name, backup) }
-	p.plan(recording.Needs, func() (traffic.Sink, error) {
-		r, err := recording.Create(name, p.options.Codec, o)
+	p.plan(savefile.Needs, func() (traffic.Sink, error) {
+		r, err := savefile.Create(name, p.options.Codec, o)
 		if err != nil {
 			return nil, err
 		}

@@ -15,9 +15,9 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/traffic/content"
-	"github.com/kscope/kscope/internal/traffic/records"
-	"github.com/kscope/kscope/internal/traffic/row"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/segment"
 )
 
@@ -69,7 +69,7 @@ func (a *app) recordsCommand() *cobra.Command {
 	flags.BoolVar(&f.trail, "trail", false, "show what happened to each record")
 	flags.BoolVar(&f.full, "full", false, "do not shorten long keys and values")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
-	flags.IntVar(&f.keep, "keep", records.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits")
+	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits")
 	flags.DurationVar(&f.wait, "wait", time.Second, "with live traffic, how long a record waits for them; 1m with --trail")
 	f.sourceFlags.add(a, cmd)
 	f.values = a.AddValues(cmd)
@@ -92,8 +92,8 @@ func (a *app) records(ctx context.Context, args []string, f *recordsFlags) error
 		return err
 	}
 	filter, decoder := p.takeFilter(f.reveal)
-	list := records.NewList(a.Out, p.options.Codec, records.ListOptions{
-		Options: records.Options{Memory: f.keep << 20, Filter: filter}, Decoder: decoder,
+	list := ledger.NewList(a.Out, p.options.Codec, ledger.ListOptions{
+		Options: ledger.Options{Memory: f.keep << 20, Filter: filter}, Decoder: decoder,
 		JSON: f.output == "json", Trail: f.trail, Full: f.full, Dates: logs != nil, Width: a.Out.Width(), Wait: f.wait,
 	})
 	if logs != nil {
@@ -131,7 +131,7 @@ func (p *pipeline) takeFilter(reveal bool) (*row.Filter, *content.Decoder) {
 }
 
 // noteRecords prints how many records there are. The filter may be nil.
-func (a *app) noteRecords(l *records.Ledger, filter *row.Filter) {
+func (a *app) noteRecords(l *ledger.Ledger, filter *row.Filter) {
 	switch all := prose.Count(l.Count, "record"); {
 	case filter == nil || l.Count == 0:
 		a.Note("%s", all)
@@ -169,7 +169,7 @@ func segmentsIn(paths []string) (logs []string, err error) {
 }
 
 // readLogs passes segments to a list, and closes it.
-func (a *app) readLogs(ctx context.Context, logs []string, list *records.List) (err error) {
+func (a *app) readLogs(ctx context.Context, logs []string, list *ledger.List) (err error) {
 	var damage error
 	for i := 0; i < len(logs) && err == nil; i++ {
 		var f *segment.File
@@ -193,7 +193,7 @@ func (a *app) readLogs(ctx context.Context, logs []string, list *records.List) (
 // statsByKey counts records instead of exchanges.
 func (a *app) statsByKey(ctx context.Context, p *pipeline, by []string, output string) error {
 	filter, decoder := p.takeFilter(false)
-	keys, err := records.NewKeys(p.options.Codec, decoder, filter, by)
+	keys, err := ledger.NewKeys(p.options.Codec, decoder, filter, by)
 	if err != nil {
 		return fmt.Errorf("--by: %w", err)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/traffic/recording"
+	"github.com/kscope/kscope/internal/sink/savefile"
 )
 
 func (a *app) redactCommand() *cobra.Command {
@@ -38,7 +38,7 @@ kscope capture before you share it.`,
 			if len(p.files) > 1 {
 				return fmt.Errorf("expected IN, OUT and a filter, found the file %s; to merge files, use kscope capture FILE... -w first", p.files[1])
 			}
-			if err := cmp.Or(p.record(args[1], recording.Options{Blank: true}), recording.CheckOriginal(args[1])); err != nil {
+			if err := cmp.Or(p.record(args[1], savefile.Options{Blank: true}), savefile.CheckOriginal(args[1])); err != nil {
 				return err
 			}
 			_, err = p.run(cmd.Context())

@@ -10,12 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/dashboard"
-	"github.com/kscope/kscope/internal/traffic/rules"
 )
 
 func (a *app) reportCommand() *cobra.Command {

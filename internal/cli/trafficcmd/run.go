@@ -12,12 +12,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/observe/supervisor"
+	"github.com/kscope/kscope/internal/sink/list"
+	"github.com/kscope/kscope/internal/source/program"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/list"
-	"github.com/kscope/kscope/internal/traffic/program"
-	"github.com/kscope/kscope/internal/traffic/program/supervisor"
 )
 
 // runFlags are the flags of run.

@@ -15,8 +15,8 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/table"
 )
 
 // sourceFlags are the flags of all commands that read captured traffic.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/sink/totals"
 	"github.com/kscope/kscope/internal/traffic"
-	"github.com/kscope/kscope/internal/traffic/dashboard"
-	"github.com/kscope/kscope/internal/traffic/statistics"
-	"github.com/kscope/kscope/internal/traffic/table"
 	"github.com/kscope/kscope/stats"
 )
 
@@ -63,7 +63,7 @@ everything.`,
 			if slices.Contains(by, "key") && output != "html" {
 				return a.statsByKey(cmd.Context(), p, by, output)
 			}
-			view, err := statistics.New(p.options.Codec, by...)
+			view, err := totals.New(p.options.Codec, by...)
 			if err != nil {
 				return fmt.Errorf("--by: %w", err)
 			}
@@ -86,7 +86,7 @@ everything.`,
 }
 
 // stats prints a table or JSON.
-func (a *app) stats(ctx context.Context, p *pipeline, view *statistics.View, output string) error {
+func (a *app) stats(ctx context.Context, p *pipeline, view *totals.View, output string) error {
 	if p.source.Info().Live && a.OnTerminal() && output == "table" {
 		view.Screen = a.Out
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/kscope/kscope/internal/cli/decodecmd"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/term/tui"
-	"github.com/kscope/kscope/internal/traffic/live"
-	"github.com/kscope/kscope/internal/traffic/row"
 )
 
 // storeItems are the exchanges of a store as items of a list.

@@ -3,7 +3,7 @@ package doctor
 import (
 	"strings"
 
-	"github.com/kscope/kscope/internal/finding"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
 // rule describes a problem. {who} in its texts is what the evidence is about, normally a

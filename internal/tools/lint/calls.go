@@ -23,15 +23,15 @@ func bans() []ban {
 		{pkg: "log", names: []string{"Fatal", "Fatalf", "Fatalln", "Panic", "Panicf", "Panicln"}, why: "return an error", tests: true},
 		{pkg: "fmt", names: []string{"Print", "Printf", "Println"}, why: "write to an io.Writer that the caller passes", but: []string{"cmd", "interop/bench", "internal/web/site/learn/topics"}},
 		{names: []string{"panic"}, why: "return an error", but: []string{
-			"catalog/catalog.go",           // the built-in data is invalid, which tests exclude
-			"internal/cause/parse.go",      // the same
-			"internal/cli/env/complete.go", // a completion is defined for a missing flag
+			"catalog/catalog.go",                // the built-in data is invalid, which tests exclude
+			"internal/diagnosis/cause/parse.go", // the same
+			"internal/cli/env/complete.go",      // a completion is defined for a missing flag
 		}},
 		{names: []string{"print", "println"}, why: "write to an io.Writer that the caller passes", tests: true},
 		{pkg: "reflect", why: "use layouts, which describe all types"},
 		{pkg: "unsafe", why: "avoid it", tests: true, but: []string{
-			"internal/traffic/program/relay/seccomp_linux.go",          // x/sys lacks these system calls
-			"internal/traffic/program/trace/breakpoint_linux_amd64.go", // the same
+			"internal/observe/relay/seccomp_linux.go",          // x/sys lacks these system calls
+			"internal/observe/trace/breakpoint_linux_amd64.go", // the same
 		}},
 		{pkg: "time", names: []string{"Sleep"}, why: "wait for an event", tests: true, but: []string{
 			"interop/lab", // brokers must be polled until they are ready

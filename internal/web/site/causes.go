@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kscope/kscope/internal/cause"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/kscope/kscope/internal/cause"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/message"

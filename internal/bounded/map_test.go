@@ -1,0 +1,52 @@
+package bounded_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/kscope/kscope/internal/bounded"
+)
+
+func TestEviction(t *testing.T) {
+	m := bounded.New[string, int](2)
+	for i, key := range []string{"a", "b", "a", "c"} {
+		v, added := m.At(key)
+		if *v++; added != (i != 2) {
+			t.Errorf("%d: added is %v", i, added)
+		}
+	}
+	if keys := m.Keys(); !slices.Equal(keys, []string{"a", "c"}) || m.Evicted != 1 || *m.Get("a") != 2 || m.Get("b") != nil {
+		t.Errorf("keys %v, %d evicted", keys, m.Evicted)
+	}
+	m.Get("a")
+	if m.Delete("a"); m.Get("a") != nil || m.Len() != 1 {
+		t.Error("a deleted key has a value")
+	}
+}
+
+// Near never returns a value that the map no longer has, and keeps a key that is in use.
+func TestNear(t *testing.T) {
+	m, rng := bounded.New[int, int](16), rand.New(rand.NewPCG(1, 2))
+	busy, _ := m.Near(0, -1)
+	for range 10_000 {
+		key := rng.IntN(1 + rng.IntN(24))
+		before := m.Peek(key)
+		switch rng.IntN(8) {
+		case 0:
+			m.Delete(key)
+		case 1:
+			m.Put(key, new(int))
+		default:
+			if v, added := m.Near(1+key%5, key); v != m.Peek(key) || added != (before == nil) {
+				t.Fatalf("key %d: added is %v, or the value is another one", key, added)
+			}
+		}
+		if v, _ := m.Near(0, -1); v != busy {
+			t.Fatal("a busy key was evicted")
+		}
+	}
+	if m.Evicted == 0 {
+		t.Error("the map was never full")
+	}
+}

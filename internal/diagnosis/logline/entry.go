@@ -1,0 +1,257 @@
+package logline
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/lazy"
+)
+
+// maxHead is how much of a line is kept to find its time, topic, group and address.
+const maxHead = 2048
+
+// entry is a line of a log with the stack trace that follows it.
+type entry struct {
+	raw       []byte // the line of the file that is being read
+	head      []byte // the first line, with its prefixes
+	first     []byte // the first line, without them
+	at        Position
+	lines     int
+	level     level
+	exception bool // it has one
+	traceback bool // Python's last line, which names the exception, has not come yet
+
+	from, about *pattern // the marks that come first in the data files
+	kafka       bool     // it mentions Kafka
+	broker      bool     // it mentions a connection to a broker
+	truncated   bool     // it reports missing bytes
+
+	retried bool // the client repeats it as long as its problem lasts
+
+	reason      []byte   // the deepest exception, or else the first line
+	reasonLine  int      // its number in the entry
+	reasonKnown bool     // it has a phrase
+	activity    *pattern // the code that is nearest to it
+	isSettled   bool     // further frames are farther from it
+
+	clues []clue // all of the highest rank
+	codes []string
+}
+
+// clue is a phrase or a number that explains a line.
+type clue struct {
+	symptom *cause.Symptom
+	detail  detail
+	found   string
+	wild    [2]string
+	line    string // an excerpt around found
+	context string // the beginning of the line
+	inEntry int    // the number of the line
+}
+
+// continuesWith reports whether a trimmed line belongs to the entry.
+func (e *entry) continuesWith(text []byte, indented bool) bool {
+	switch {
+	case e.lines == 0, isFrame(text), bytes.Contains(text, []byte("\tat ")) && !isException(text):
+		return true
+	case hasPrefix(text, "Traceback ("):
+		return e.lines == 1 || e.traceback
+	case isLink(text), e.traceback && (indented || levelOf(text) == noLevel):
+		return true
+	case e.lines > 1:
+		return false
+	case e.exception:
+		return bytes.IndexByte(e.first, ' ') < 0 // the message is on the line after the class
+	}
+	return isException(text) && e.level != noLevel && !hasPrefix(text, "Exception in thread")
+}
+
+func (e *entry) add(text []byte, lvl level, at Position) {
+	if e.lines == 0 {
+		e.head, e.first = append(e.head[:0], e.raw...), append(e.first[:0], text[:min(len(text), maxHead)]...)
+		e.at, e.level = at, lvl
+	}
+	e.lines++
+	switch {
+	case e.lines == 1, hasPrefix(text, "Caused by"), hasPrefix(text, "---> "), isException(text):
+		e.setReason(text)
+	case e.lines == 2 && e.exception && !e.traceback && !isFrame(text) && bytes.IndexByte(e.reason, ' ') < 0:
+		e.setReason(slices.Concat(e.reason, []byte(" "), text))
+	}
+	switch {
+	case hasPrefix(text, "Traceback ("), hasPrefix(text, "During handling of"), hasPrefix(text, "The above exception"):
+		e.traceback, e.exception = true, true
+	case isException(text):
+		e.traceback, e.exception = false, true
+	}
+}
+
+// mark notes what a phrase shows about the origin of the entry.
+func (e *entry) mark(h hit) {
+	switch s := h.symptom; {
+	case s.During != "":
+		// Python prints the innermost frame last.
+		if !e.isSettled {
+			e.activity, e.isSettled = h.pattern, !e.traceback
+		}
+	case s.About == "retry":
+		e.retried = true
+	case s.About == "kafka":
+		e.kafka = true
+	case s.About == "broker":
+		e.kafka, e.broker = true, true
+	case s.About != "" && (e.about == nil || h.order < e.about.order):
+		e.about = h.pattern
+	case s.From != "" && (e.from == nil || h.order < e.from.order):
+		e.from, e.kafka = h.pattern, true
+	}
+}
+
+// explainLine adds the clues among the hits of a line to the entry.
+func (l *Log) explainLine(text []byte) {
+	var best *hit
+	for i := range l.hits {
+		h := &l.hits[i]
+		if isMark(h.symptom) || h.within(l.hits) {
+			continue
+		}
+		s := h.symptom
+		l.entry.reasonKnown = l.entry.reasonKnown || l.entry.reasonLine == l.entry.lines
+		l.entry.truncated = l.entry.truncated || s.Cause == "malformed-message" && s.Examine == "sizes"
+		if s.Error != "" && !slices.Contains(l.entry.codes, s.Error) {
+			l.entry.codes = append(l.entry.codes, s.Error)
+		}
+		if s.Rank == cause.Code { // a response can have several errors
+			l.entry.keep(h, text, detail{})
+		}
+		if best == nil || h.isBetter(best.pattern) {
+			best = h
+		}
+	}
+	if best == nil {
+		l.explainNumbers(text)
+		return
+	}
+	var d detail
+	if best.symptom.Examine != "" {
+		l.numbers = appendNumbers(l.numbers[:0], l.lower)
+		d = examineSizes(l.numbers, l.lower, true)
+	}
+	l.entry.keep(best, text, d)
+}
+
+// isBetter reports whether a phrase explains a line better than another one: it has a higher rank, or says more
+// about the same cause, or else comes first in the data.
+func (p *pattern) isBetter(o *pattern) bool {
+	a, b := p.symptom, o.symptom
+	switch {
+	case a.Rank != b.Rank:
+		return a.Rank > b.Rank
+	case a.Cause == b.Cause && a.Error == b.Error && a.Doubt == b.Doubt && a.HasMeaning() != b.HasMeaning():
+		return a.HasMeaning()
+	}
+	return p.order < o.order
+}
+
+// explainNumbers adds a clue for a line without a known phrase, if it reports a failure and
+// has an error code or an impossible size.
+func (l *Log) explainNumbers(text []byte) {
+	if !isNumber(text) && (l.entry.level == info || l.entry.level == debug || !slices.ContainsFunc(text, isDigit) || !reportsFailure(l.lower)) {
+		return
+	}
+	if l.numbers = appendNumbers(l.numbers[:0], l.lower); len(l.numbers) == 0 {
+		return
+	}
+	s := &cause.Symptom{Rank: cause.Vague}
+	d := examineSizes(l.numbers, l.lower, false)
+	if d.text != "" {
+		s.Cause, s.Rank = d.cause, cause.Broad
+	}
+	for _, n := range l.numbers {
+		if n.role == errorCode && n.value != 0 && s.Cause == "" {
+			s.Error, d = l.errorNumbered(n.value), detail{found: strconv.FormatInt(n.value, 10), unsure: true}
+			break
+		}
+	}
+	// A whole log has many numbers of other software, some of which would fit by chance.
+	if d.unsure && !l.entry.kafka && l.report.Entries >= fewEntries {
+		return
+	}
+	if s.Cause != "" || s.Error != "" {
+		at := max(0, bytes.Index(text, []byte(d.found)))
+		l.entry.keep(&hit{pattern: &pattern{symptom: s}, start: at, end: at + len(d.found)}, text, d)
+	}
+}
+
+// errorNumbered returns the name of an error of Kafka or librdkafka, or "".
+func (l *Log) errorNumbered(n int64) string {
+	if e, ok := l.catalog.Error(int16(n)); ok && int64(e.Code) == n {
+		return e.Name
+	}
+	if n < -1 {
+		e, _ := l.catalog.ClientError(strconv.FormatInt(n, 10))
+		return e.Name
+	}
+	return ""
+}
+
+// maxClues bounds the clues of an entry, which a stack trace without an end could exceed.
+const maxClues = 64
+
+// keep adds a clue, unless the entry has better ones or one for the same cause.
+func (e *entry) keep(h *hit, text []byte, d detail) {
+	s := h.symptom
+	if len(e.clues) > 0 && s.Rank > e.clues[0].symptom.Rank {
+		e.clues = e.clues[:0]
+	}
+	if len(e.clues) == maxClues || slices.ContainsFunc(e.clues, func(c clue) bool {
+		return c.symptom.Rank > s.Rank || c.symptom.Cause == s.Cause && c.symptom.Error == s.Error
+	}) {
+		return
+	}
+	c := clue{symptom: s, detail: d, inEntry: e.lines, found: string(text[h.start:min(h.end, len(text))]), line: excerpt(text, h.start, h.end)}
+	c.context = string(text[max(0, h.start-maxHead/2):min(len(text), h.start+maxHead/2)])
+	for i, w := range h.wild {
+		c.wild[i] = string(text[w[0]:w[1]])
+	}
+	e.clues = append(e.clues, c)
+}
+
+// excerpt returns whole words of a line, from shortly before a place to some way after it.
+func excerpt(text []byte, start, end int) string {
+	const before, after = 40, 110
+	from, to, left, right := 0, len(text), "", ""
+	if start > before {
+		from, left = start-before+bytes.IndexByte(text[start-before:start], ' ')+1, "…"
+	}
+	if end+after < to {
+		to, right = end+max(0, bytes.LastIndexByte(text[end:end+after], ' ')), "…"
+	}
+	return left + strings.ToValidUTF8(string(text[from:to]), "\ufffd") + right
+}
+
+// secret matches a password or token with its name, as errors about settings can contain them.
+var secret = lazy.Compile(`(?i)((?:password|secret|token)["']?\s*(?:=|":)\s*)(?:"[^"]*"?|'[^']*'?|[^\s;,]+)`)
+
+// withoutSecrets hides the values that a part of a line calls a password, secret or token.
+func withoutSecrets(text string) string { return secret.ReplaceAllString(text, "${1}**") }
+
+// endEntry counts the problems of the entry, and begins the next one.
+func (l *Log) endEntry() {
+	e := &l.entry
+	if e.lines == 0 {
+		return
+	}
+	l.report.Entries++
+	if e.from != nil {
+		l.libraries[e.from.symptom.From]++
+	}
+	for i := range e.clues {
+		l.count(&e.clues[i])
+	}
+	l.noteUnknown()
+	*e = entry{raw: e.raw, head: e.head, first: e.first, reason: e.reason, clues: e.clues[:0], codes: e.codes[:0]}
+}

@@ -1,0 +1,157 @@
+package logline
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/lazy"
+)
+
+// The doubts about guesses.
+const (
+	cutOff     = "This is only a guess: the line ends in the middle of a known message."
+	byActivity = "This is only a guess: the error is unknown, and the cause follows from the code in which it arose."
+	byWords    = "This is only a guess: the error is unknown, and its words resemble those of this cause."
+	bySubject  = "This is only a guess: the error is unknown, and this is the usual cause of errors about its subject."
+	bySetting  = "This is only a guess: the error is unknown, but it names a setting."
+)
+
+// addGuesses returns the problems with those that are guessed from unknown failures, and lists
+// the other errors in the report.
+func (l *Log) addGuesses(r *Report, all []*tally) []*tally {
+	isCertain := slices.ContainsFunc(all, func(t *tally) bool { return t.doubt == "" && !l.isMinor(t) })
+	for _, u := range l.unknowns() {
+		// A warning is only worth a guess if the user has selected it.
+		if !u.isError && (isCertain || r.Entries > maxExcerpt) {
+			continue
+		}
+		t := l.guess(u)
+		if t != nil && !slices.ContainsFunc(all, func(o *tally) bool { return o.cause == t.cause && !o.routine }) {
+			all = append(all, t)
+			continue
+		}
+		text := summary(u.line)
+		if u.isError && !u.hasPhrase && !slices.ContainsFunc(all, func(o *tally) bool { return o.order == u.order && o.exception == text }) {
+			r.Unknown = append(r.Unknown, Unknown{text, u.count, u.first, u.time})
+			r.Unexplained += u.count
+		}
+	}
+	return all
+}
+
+// guess returns the probable problem of a failure, or nil. The rules are in the order of their reliability.
+func (l *Log) guess(u *unknown) *tally {
+	t := u.tally
+	with := func(s *cause.Symptom, doubt string) *tally {
+		t.cause, t.doubt, t.isGuess, t.isFinal = l.causeOf(s), doubt, true, true
+		t.clue = clue{symptom: s, found: summary(u.line), line: summary(u.line)}
+		return &t
+	}
+	if s := l.completion(u); s != nil {
+		return with(s, cutOff)
+	}
+	if u.activity != nil {
+		return with(u.activity, byActivity)
+	}
+	if !u.isError && !statesFailure.MatchString(u.line) {
+		return nil
+	}
+	message := messageOf(u.line)
+	if u.isKafka {
+		if id := l.vocabulary().nearest(message); id != "" {
+			return with(&cause.Symptom{Cause: id}, byWords)
+		}
+	}
+	// The words of a vague phrase have their explanation already.
+	if s := subject(l.causes.Symptoms(), strings.Replace(message, u.phrase, "", 1)); s != nil && (u.isKafka || s.Rank == cause.Generic) {
+		return with(s, bySubject)
+	}
+	if u.isKafka && l.namesSetting(message) {
+		return with(&cause.Symptom{Cause: "named-setting"}, bySetting)
+	}
+	return nil
+}
+
+var statesFailure = lazy.Compile(`(?i)\b(?:warn|err|fail|invalid|unexpected|unknown|illegal|unsupported|unable|cannot|can't|couldn't|not |no |must |missing|denied|refused|exceed|timed out|too )|error|exception`)
+
+// causeOf returns the id of the cause of a symptom, or "" for an error without one.
+func (l *Log) causeOf(s *cause.Symptom) string {
+	if known, ok := l.causes.ForError(s.Error); ok {
+		return known.ID
+	}
+	return s.Cause + s.During
+}
+
+// completion returns the symptom with a phrase in the middle of which a line ends, or nil. The line needs
+// more than half of the phrase, and no phrase of another cause may begin with as much of it.
+func (l *Log) completion(u *unknown) (found *cause.Symptom) {
+	const least, long = 16, 32
+	line := bytes.TrimRight(appendLower(nil, []byte(u.line)), " .…>$")
+	isMarked := strings.HasSuffix(u.line, "...") || strings.HasSuffix(u.line, "…") || strings.HasSuffix(u.line, ">")
+	most, isMost, agree := least, false, true
+	for p, start := range l.index.starts(line, max(0, len(line)-2*cause.MaxGap)) {
+		s := p.symptom
+		n, total, inWord := p.matchToEnd(line[start:])
+		isCut := inWord || isMarked || n >= long && u.isKafka // a whole line can be the beginning of another one
+		if n < most || !isCut || isMark(s) || s.Rank == cause.Vague || l.causeOf(s) == "" || s.Rank == cause.Generic && !u.isKafka {
+			continue
+		}
+		if found == nil || n > most {
+			found, most, isMost, agree = s, n, false, true
+		}
+		isMost, agree = isMost || 2*n > total, agree && l.causeOf(s) == l.causeOf(found)
+	}
+	if !isMost || !agree {
+		return nil
+	}
+	// The meaning can refer to wildcards that were cut off.
+	return &cause.Symptom{Cause: l.causeOf(found)}
+}
+
+// matchToEnd returns how many literal bytes of a pattern match a text that ends inside one of its literal
+// parts, or 0, and how many the pattern has. inWord reports whether the end divides a word.
+func (p *pattern) matchToEnd(rest []byte) (n, total int, inWord bool) {
+	isLiteral := func(part string) bool { return !slices.Contains([]string{"*", "%d", "%3d", "$"}, part) }
+	for _, part := range p.parts {
+		if isLiteral(part) {
+			total += len(part)
+		}
+	}
+	for i, part := range p.parts {
+		if isLiteral(part) && len(rest) > 0 && len(rest) < len(part) && part[:len(rest)] == string(rest) {
+			return n + len(rest), total, isWord(part[len(rest)-1]) && isWord(part[len(rest)])
+		}
+		length := p.length(i, rest)
+		if length < 0 && part == "*" && i+1 < len(p.parts) {
+			length = overlap(rest, p.parts[i+1])
+		}
+		if length < 0 {
+			break
+		}
+		if rest = rest[length:]; isLiteral(part) {
+			n += length
+		}
+	}
+	return 0, total, false
+}
+
+// overlap returns the place from which on a text is the beginning of a part, or -1.
+func overlap(text []byte, part string) int {
+	for i := max(0, len(text)-len(part)); i <= min(len(text)-cause.MinPrefix, cause.MaxGap); i++ {
+		if strings.HasPrefix(part, string(text[i:])) {
+			return i
+		}
+	}
+	return -1
+}
+
+var dottedName = lazy.Compile(`[A-Za-z][\w-]*(?:\.[\w-]+)+`)
+
+// namesSetting reports whether a message has the name of a setting of clients, brokers or topics.
+func (l *Log) namesSetting(message string) bool {
+	return slices.ContainsFunc(dottedName.FindAllString(message, -1), func(name string) bool {
+		return l.causes.IsSetting(name) || !l.catalog.IsSecretSetting(name) // unknown settings are secret
+	})
+}

@@ -1,0 +1,187 @@
+package logline
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"errors"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+)
+
+// MaxLine is the size in bytes of the pieces in which a longer line is read. A phrase is
+// not found if the end of a piece divides it.
+const MaxLine = 1 << 20
+
+// Log collects the problems in the lines that it reads. It is not safe for concurrent use.
+type Log struct {
+	catalog    *catalog.Catalog
+	causes     *cause.Catalog
+	index      *index
+	vocabulary func() *vocabulary
+
+	at       Position
+	entry    entry
+	tallies  map[key]*tally
+	details  int // tallies that were made for a number
+	versions map[string]detail
+	unknown  map[uint64]*unknown // by the shape of their lines
+	// libraries counts the entries of each library, for those that do not show theirs.
+	libraries map[cause.Library]int
+	report    Report
+
+	lower   []byte
+	hits    []hit
+	numbers []number
+}
+
+// Position is the place of a line.
+type Position struct {
+	File string // as passed to Read
+	Line int    // from 1 on
+}
+
+// New returns an empty Log.
+func New(c *catalog.Catalog, causes *cause.Catalog) *Log {
+	return &Log{catalog: c, causes: causes, index: newIndex(c, causes),
+		vocabulary: sync.OnceValue(func() *vocabulary { return newVocabulary(causes, causes.Symptoms()) }),
+		tallies:    map[key]*tally{}, unknown: map[uint64]*unknown{}, versions: map[string]detail{}, libraries: map[cause.Library]int{}}
+}
+
+// Explain returns the problems in a text.
+func Explain(c *catalog.Catalog, causes *cause.Catalog, text string) *Report {
+	l := New(c, causes)
+	_ = l.Read("", strings.NewReader(text)) // a string cannot fail
+	return l.Report()
+}
+
+// Read adds the lines of a file, which is UTF-8 with \n at the ends of lines. If it returns
+// an error, the lines before it have been added.
+func (l *Log) Read(name string, r io.Reader) error {
+	defer l.endEntry()
+	l.at = Position{File: name}
+	start, err := io.ReadAll(io.LimitReader(r, MaxPaste+1))
+	if len(start) > MaxPaste && err == nil {
+		return l.readLines(bufio.NewReaderSize(io.MultiReader(bytes.NewReader(start), r), MaxLine))
+	}
+	text := l.restore(start)
+	return cmp.Or(l.readLines(bufio.NewReaderSize(bytes.NewReader(text), len(text)+1)), err)
+}
+
+func (l *Log) readLines(in *bufio.Reader) error {
+	for whole := true; ; {
+		line, err := in.ReadSlice('\n')
+		if whole && len(line) > 0 {
+			l.at.Line++
+			l.report.Lines++
+		}
+		if !whole || !l.addShort(line) {
+			l.addLine(bytes.TrimRight(line, "\r\n"), !whole)
+		}
+		if whole = true; err == nil {
+			continue
+		}
+		whole = !errors.Is(err, bufio.ErrBufferFull)
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil && whole:
+			return err
+		}
+	}
+}
+
+// addShort counts a short line that shows nothing, and reports whether it is one. The steps of
+// addLine take too long for a file of many millions of them.
+func (l *Log) addShort(line []byte) bool {
+	const short, shortNumber = 24, 5
+	if e := &l.entry; len(line) > short || e.traceback || e.exception || l.report.Entries < maxExcerpt {
+		return false
+	}
+	text, hasDigit := bytes.TrimSpace(line), false
+	for _, c := range text {
+		if c < ' ' || c == '\\' || c == '|' || c == '{' || c == 0xa0 { // escapes and prefixes
+			return false
+		}
+		hasDigit = hasDigit || isDigit(c)
+	}
+	if len(text) == 0 {
+		return true
+	}
+	if len(text) >= len("ERR") && (levelOf(text) != noLevel || isException(text) || isFrame(text) || isLink(text) || isSetting(text)) {
+		return false
+	}
+	if len(text) >= cause.MinPrefix {
+		l.search(text)
+		if len(l.hits) > 0 || hasDigit && len(text) > shortNumber && (isNumber(text) || reportsFailure(l.lower)) {
+			return false
+		}
+	}
+	l.endEntry()
+	l.report.Entries++
+	return true
+}
+
+// addLine adds a line of the file, which can hold a whole stack trace in a string of JSON.
+func (l *Log) addLine(line []byte, continues bool) {
+	l.entry.raw = append(l.entry.raw[:0], line[:min(len(line), maxHead)]...)
+	if noBreak := []byte("\u00a0"); bytes.Contains(line, noBreak) { // in text that was copied from a web page
+		line = bytes.ReplaceAll(line, noBreak, []byte(" "))
+	}
+	line = withoutPrefixes(withoutColors(line))
+	if text, ok := bytes.CutPrefix(line, []byte(`{"log":"`)); ok { // the files of Docker
+		line, _, _ = bytes.Cut(text, []byte(`","stream":"`))
+		line = bytes.TrimRight(unescape(line), " \n")
+	}
+	if isEscaped(line) {
+		line = unescape(line)
+	}
+	lvl := levelOf(line)
+	for part := range bytes.SplitSeq(withLineEnds(line), []byte("\n")) {
+		l.addPart(part, lvl, continues)
+		continues = true
+	}
+}
+
+// addPart adds a line without prefixes and escapes to its entry.
+func (l *Log) addPart(line []byte, lvl level, continues bool) {
+	line = withSingleSpaces(line)
+	text := bytes.TrimSpace(line)
+	if len(text) == 0 || isSetting(text) {
+		return
+	}
+	e := &l.entry
+	if !continues && !e.continuesWith(text, line[0] == ' ' || line[0] == '\t') {
+		l.endEntry()
+	}
+	e.add(text, lvl, l.at)
+	// With an unknown prefix, a frame is only recognized by its tab.
+	text, frame, _ := bytes.Cut(text, []byte("\tat "))
+	if isFrame(text) {
+		text, frame = nil, text
+	} else if bytes.Contains(frame, []byte("Caused by")) {
+		text, frame = bytes.TrimSpace(line), nil
+	}
+	for _, part := range [...][]byte{frame, text} {
+		if len(part) == 0 {
+			continue
+		}
+		l.search(part)
+		for _, h := range l.hits {
+			e.mark(h)
+		}
+	}
+	if len(text) > 0 {
+		l.explainLine(text)
+	}
+}
+
+// search finds the phrases of a text.
+func (l *Log) search(text []byte) {
+	l.lower = appendLower(l.lower[:0], text)
+	l.hits = l.index.find(l.hits[:0], text, l.lower)
+}

@@ -1,0 +1,244 @@
+package logline
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+)
+
+// Report is the result of reading a log.
+type Report struct {
+	Problems []Problem // causes before their effects, otherwise by their first lines
+	Lines    int
+	Entries  int // lines with their stack traces
+	Routine  int // entries that were left out because they are part of normal operation
+	// Unexplained counts the errors and exceptions that are not among the problems.
+	Unexplained int
+	Unknown     []Unknown // the different ones among them, up to MaxUnknown
+}
+
+// Problem is a cause, or an error without one, with the entries that show it.
+type Problem struct {
+	ID        string // of the cause, or ""
+	Title     string
+	Found     string // the phrase or the number
+	Line      string // the words around it
+	Meaning   string
+	Remedy    string // can be ""
+	Next      cause.Step
+	Doubt     string // why the explanation may be wrong, or ""
+	Harmless  bool
+	IsGuess   bool   // no phrase is in the lines
+	Exception string // the deepest one, if it can have the reason that Line lacks
+	EffectOf  int    // the number of the problem of which this is probably an effect, from 1 on, or 0
+
+	Count   int
+	First   Position
+	Time    string // of the first entry, or ""
+	Library cause.Library
+	// Topics and Groups are those in the first MaxNamed entries.
+	Topics, Groups []string
+	Codes          []catalog.ErrorCode
+	Local          []catalog.ClientError
+}
+
+// Routine entries are shown if a log has no problems, and either has so few entries that the
+// user asks about these, or repeats one so often that it does not seem to pass.
+const (
+	fewEntries  = 5
+	manyRepeats = 20
+)
+
+// maxExcerpt is the number of entries up to which a log is probably a part that the user has selected.
+const maxExcerpt = 30
+
+// IsShort reports whether the input is a few lines, and not a whole log.
+func (r *Report) IsShort() bool { return r.Entries <= fewEntries }
+
+// Report returns the problems in the lines so far.
+func (l *Log) Report() *Report {
+	r := l.report
+	all := l.addGuesses(&r, slices.Collect(maps.Values(l.tallies)))
+	slices.SortFunc(all, l.compare)
+	serious := slices.ContainsFunc(all, func(t *tally) bool { return !t.routine })
+	var shown []*tally
+	for _, t := range all {
+		c, _ := l.causes.ByID(t.cause)
+		normal := c.Harmless || t.clue.symptom.Routine
+		same := slices.IndexFunc(shown, func(o *tally) bool { return o.cause == t.cause && o.code == t.code && o.detail == t.detail })
+		switch {
+		case same >= 0:
+			shown[same] = shown[same].with(t)
+		case t.routine && (serious || normal && !r.IsShort() && t.count < manyRepeats):
+			r.Routine += t.count
+		default:
+			shown = append(shown, t)
+		}
+	}
+	shown = l.causesFirst(shown)
+	for i, t := range shown {
+		p := l.problem(t, addressIn(t, all))
+		p.EffectOf = 1 + slices.IndexFunc(shown[:i], func(o *tally) bool { return l.explains(o, t) })
+		if doubt := l.passing(t, shown, &r); doubt != "" && !p.Harmless {
+			p.Harmless, p.Doubt = true, doubt
+		}
+		r.Problems = append(r.Problems, p)
+	}
+	return &r
+}
+
+// passing returns why a problem is probably part of normal operation, or "".
+func (l *Log) passing(t *tally, all []*tally, r *Report) string {
+	const fewRetries = 8
+	c, _ := l.causes.ByID(t.cause)
+	switch {
+	case t.routine && r.Entries > maxExcerpt:
+		return onlyDetails
+	case !c.Transient, t.isFinal, t.count > fewRetries, r.Entries-t.lastOrder < fewEntries, r.Unexplained > 0,
+		slices.ContainsFunc(all, func(o *tally) bool { return !o.routine && o != t && l.explains(t, o) }):
+		return ""
+	}
+	return onlyBriefly
+}
+
+// isMinor reports whether a problem needs no action.
+func (l *Log) isMinor(t *tally) bool {
+	c, _ := l.causes.ByID(t.cause)
+	return t.routine || c.Harmless || t.clue.symptom.Harmless
+}
+
+// with returns a tally that also has the entries of a less certain or less severe one.
+func (t tally) with(o *tally) *tally {
+	if t.count += o.count; o.order < t.order {
+		t.order, t.first, t.time = o.order, o.first, o.time
+	}
+	if !o.routine {
+		t.lastOrder, t.isFinal = max(t.lastOrder, o.lastOrder), t.isFinal || o.isFinal
+	}
+	return &t
+}
+
+// compare orders problems by how much they tell, and then by their first lines.
+func (l *Log) compare(a, b *tally) int {
+	weakness := func(t *tally) int {
+		return slices.Index([]bool{t.routine, l.isMinor(t), !t.isGuess && t.clue.symptom.Rank == cause.Vague, t.isGuess, t.doubt != "", true}, true)
+	}
+	return cmp.Or(cmp.Compare(weakness(b), weakness(a)), cmp.Compare(a.order, b.order),
+		cmp.Compare(a.cause, b.cause), cmp.Compare(a.code, b.code), cmp.Compare(a.detail, b.detail), cmp.Compare(a.doubt, b.doubt))
+}
+
+// causesFirst moves each problem before the first one that it explains.
+func (l *Log) causesFirst(all []*tally) (sorted []*tally) {
+	seen := map[*tally]bool{}
+	var add func(*tally)
+	add = func(t *tally) {
+		if seen[t] {
+			return
+		}
+		seen[t] = true
+		for _, o := range all {
+			if l.explains(o, t) {
+				add(o)
+			}
+		}
+		sorted = append(sorted, t)
+	}
+	for _, t := range all {
+		add(t)
+	}
+	return sorted
+}
+
+// explains reports whether one problem can be the cause of another, and occurs near the
+// first entry of that one.
+func (l *Log) explains(a, b *tally) bool {
+	const before, after = 1000, 100 // entries; logs can report the effect first
+	// A guess must not replace a remedy, and a failure with an exception of its own has its reason there.
+	if a.isGuess || b.exception != "" && b.clue.symptom.Rank == cause.Vague {
+		return false
+	}
+	near := a.first.File != b.first.File || a.order <= b.order+after && b.order <= a.lastOrder+before
+	return near && l.follows(b.cause, a.cause, map[string]bool{})
+}
+
+// follows reports whether a cause can be an effect of another one, also through others.
+func (l *Log) follows(effect, of string, seen map[string]bool) bool {
+	if seen[effect] {
+		return false
+	}
+	seen[effect] = true
+	c, _ := l.causes.ByID(effect)
+	return slices.ContainsFunc(c.Follows, func(id string) bool { return id == of || l.follows(id, of, seen) })
+}
+
+// addressIn returns the address in the entries of a problem, or else the only one in the log.
+func addressIn(t *tally, all []*tally) string {
+	addr := t.addr
+	for _, o := range all {
+		if t.addr == "" && o.addr != "" && o.doubt == "" && !o.isElsewhere() {
+			if addr != "" && addr != o.addr {
+				return ""
+			}
+			addr = o.addr
+		}
+	}
+	return addr
+}
+
+// isElsewhere reports whether a failed connection was to another service than a broker.
+func (t *tally) isElsewhere() bool { return t.clue.symptom.Network && t.cause != t.clue.symptom.Cause }
+
+// libraryOf returns the library that printed a problem. Spring prints many of the lines of
+// Java's client, and has other names for their settings.
+func (l *Log) libraryOf(t *tally) cause.Library {
+	lib := t.library
+	for _, other := range cause.Libraries() {
+		if t.library == cause.Unknown && l.libraries[other] > l.libraries[lib] {
+			lib = other
+		}
+	}
+	if lib == cause.Java && l.libraries[cause.Spring] > 0 {
+		return cause.Spring
+	}
+	return lib
+}
+
+func (l *Log) problem(t *tally, addr string) Problem {
+	c, hasCause := l.causes.ByID(t.cause)
+	p := Problem{ID: c.ID, Title: c.Title, Found: withoutSecrets(cmp.Or(t.clue.detail.found, t.clue.found)),
+		Line: withoutSecrets(t.clue.line), Doubt: t.doubt, Harmless: !t.isGuess && (c.Harmless || t.clue.symptom.Harmless), IsGuess: t.isGuess, Exception: t.exception,
+		Count: t.count, First: t.first, Time: t.time, Library: l.libraryOf(t), Topics: t.topics, Groups: t.groups}
+	for _, name := range t.codes {
+		// Clients reuse the classes of errors for failures of their own, which have other causes.
+		if usual, _ := l.causes.ForError(name); name != t.code && (!hasCause || usual.ID != c.ID) {
+			continue
+		}
+		if e, ok := l.catalog.ClientError(name); ok {
+			p.Local, p.Meaning, p.Title = append(p.Local, e), e.Meaning, cmp.Or(p.Title, "librdkafka reported "+name)
+		} else if e, ok := l.catalog.ErrorByName(name); ok {
+			p.Codes, p.Meaning, p.Title = append(p.Codes, e), e.Meaning, cmp.Or(p.Title, "A request failed with "+name)
+		}
+	}
+	if !hasCause {
+		return p
+	}
+	p.Meaning, p.Remedy = c.Meaning(p.Library), c.Remedy(p.Library)
+	if own := t.clue.symptom.Meaning(p.Library); t.detail != "" {
+		p.Meaning = t.detail
+	} else if own != "" && !t.isElsewhere() {
+		p.Meaning = strings.NewReplacer("$1", t.clue.wild[0], "$2", t.clue.wild[1]).Replace(own)
+	}
+	at := cause.Place{Addr: addr}
+	if len(t.topics) > 0 {
+		at.Topic = t.topics[0]
+	}
+	if len(t.groups) > 0 {
+		at.Group = t.groups[0]
+	}
+	p.Next = c.Next(at)
+	return p
+}

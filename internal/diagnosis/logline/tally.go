@@ -1,0 +1,190 @@
+package logline
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/lazy"
+)
+
+// key distinguishes problems.
+type key struct {
+	cause, code string // one of them
+	detail      string
+	doubt       string
+	routine     bool
+}
+
+// tally has the entries with one problem.
+type tally struct {
+	key
+	clue        clue // the first of the highest rank
+	count       int
+	first, last Position
+	order       int // of the first entry in all files
+	lastOrder   int
+	time        string
+	library     cause.Library
+	codes       []string
+	addr        string
+	topics      []string
+	groups      []string
+	exception   string // the deepest one, if the clue is in another line and does not name the cause
+	isFinal     bool   // an entry is not of a kind that clients repeat as long as the problem lasts
+	isGuess     bool
+}
+
+// The limits of what is kept about problems.
+const (
+	MaxDetails = 20  // different numbers that are explained; further ones count for their cause
+	MaxNamed   = 200 // entries of a problem that are searched for topics and groups
+)
+
+// The doubts about an explanation.
+const (
+	notKafka    = "The line does not mention Kafka, so this may not apply: other software reports the same."
+	onlyFailed  = "The lines show that something failed, but not why: the reason is in an exception below them, or in an earlier error."
+	byChance    = "This is only a guess: a number can look like that by chance."
+	codeGuess   = "This is only a guess: the number may be an error code of other software."
+	onlyBriefly = "The client reported this only a few times and went on, as it does while a topic or group is created."
+	onlyDetails = "Only lines at the levels INFO and below show this, and healthy programs print such lines too."
+)
+
+// count adds a clue of the present entry to its problem.
+func (l *Log) count(c *clue) {
+	e := &l.entry
+	k := l.keyOf(c)
+	t := l.tallies[k]
+	if t == nil {
+		t = &tally{key: k, clue: *c, first: e.at, order: l.report.Entries, time: timeOf(string(e.head))}
+		l.tallies[k] = t
+		if c.symptom.Rank <= cause.Broad && e.reasonLine > c.inEntry {
+			t.exception = summary(string(e.reason))
+		}
+		if k.detail != "" {
+			l.details++
+		}
+	} else if c.symptom.Rank > t.clue.symptom.Rank {
+		t.clue, t.exception = *c, ""
+	}
+	if t.lastOrder != l.report.Entries {
+		t.count++
+	}
+	t.isFinal = t.isFinal || !e.retried
+	t.last, t.lastOrder = e.at, l.report.Entries
+	if e.from != nil && (t.library == cause.Unknown || e.from.symptom.From == cause.Spring) {
+		t.library = e.from.symptom.From
+	}
+	for _, name := range append(e.codes, c.symptom.Error) {
+		if name != "" && !slices.Contains(t.codes, name) {
+			t.codes = append(t.codes, name)
+		}
+	}
+	if t.count <= MaxNamed {
+		t.addNames(c.context + "\n" + string(e.first))
+	}
+}
+
+// keyOf decides which problem a clue shows, given the rest of its entry.
+func (l *Log) keyOf(c *clue) key {
+	e, s := &l.entry, c.symptom
+	if s.Examine == "versions" && c.detail.text == "" {
+		c.detail = l.examineVersions(c.context)
+	}
+	k := key{cause: cmp.Or(c.detail.cause, s.Cause), detail: c.detail.text}
+	if known, ok := l.causes.ForError(s.Error); ok {
+		k.cause = known.ID
+	} else if k.cause == "" {
+		k.code = s.Error
+	}
+	switch {
+	case s.Network && e.about != nil && !e.broker:
+		k.cause = e.about.symptom.About
+	case c.detail.unsure && s.Error != "":
+		k.doubt = codeGuess
+	case c.detail.unsure:
+		k.doubt = byChance
+	case (s.Rank == cause.Generic || s.Rank == cause.Vague) && !e.kafka && c.detail.text == "":
+		k.doubt = notKafka
+	case s.Doubt != "" && c.detail.text == "":
+		k.doubt = s.Doubt
+	case s.Rank == cause.Vague:
+		k.doubt = onlyFailed
+	}
+	known, _ := l.causes.ByID(k.cause)
+	isWeak := !e.exception && (s.Rank == cause.Vague || k.doubt == notKafka)
+	k.routine = e.level == debug || e.level == info && (known.Harmless || s.Routine || isWeak) || e.level == noLevel && s.Routine && !e.exception
+	if l.tallies[k] == nil && k.detail != "" && l.details >= MaxDetails {
+		k.detail, c.detail = "", detail{}
+	}
+	return k
+}
+
+// examineVersions explains the API and version in a line. Its results are kept, because
+// brokers repeat such lines.
+func (l *Log) examineVersions(line string) detail {
+	const most, length = 1000, 100
+	start := max(0, strings.Index(strings.ToLower(line), "api")-len("unsupported version for "))
+	line = line[min(start, len(line)):]
+	if !strings.Contains(line, "{key") {
+		line, _, _ = strings.Cut(line[:min(len(line), length)], "connectionId")
+	}
+	name := line + strconv.FormatBool(l.entry.truncated)
+	d, ok := l.versions[name]
+	if !ok {
+		d = versions(l.catalog, line, l.entry.truncated)
+	}
+	if len(l.versions) < most {
+		l.versions[name] = d
+	}
+	return d
+}
+
+// The places of names in the lines of clients.
+var (
+	topicName = lazy.Compile(`(?i)(?:partition |record\(s\) for )([\w.-]+)-\d+\b|[{ ]([\w.-]+)=[A-Z]+_[A-Z_]+[,}]|topics?:? \[([\w.-]+)[,\]]|topic: ([\w.-]+), partition|topic(?:\(s\))? ['"]([\w.-]+)['"]|"topic": ?"([\w.-]+)"|topic ([\w.-]+) not (?:present|found)|topic not available: ([\w.-]+)`)
+	groupName = lazy.Compile(`groupId=([^\s\],]+)|"groupId": ?"([^"]+)"|access group: ([\w.-]+)|[Gg]roup "([^"]+)"|rebalance group (\S+)`)
+	address   = lazy.Compile(`node -\d+ \(([\w.-]*)/(?:<unresolved>|[\d.]+)(:\d+)\)|Bootstrap broker ([\w.-]+)(:\d+)|([\w.-]+)(:\d+)/bootstrap|"broker": ?"([\w.-]+)(:\d+)"|dial tcp ([\w.-]+)(:\d+)|node_id=bootstrap\S* host=([\w.-]+)(:\d+)`)
+	timestamp = lazy.Compile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d|\b\d\d:\d\d:\d\d(?:[.,]\d+)?|(?:%\d\||"(?:ts|time|timestamp)": ?)(1\d{9})(?:\.?(\d{3}))?`)
+)
+
+// addNames notes the topic, the group and the address of a bootstrap server in a text.
+func (t *tally) addNames(text string) {
+	add := func(names []string, re *lazy.Regexp) []string {
+		if name := submatch(re, text); name != "" && name != "null" && !slices.Contains(names, name) {
+			return append(names, name)
+		}
+		return names
+	}
+	t.topics, t.groups = add(t.topics, topicName), add(t.groups, groupName)
+	if t.addr == "" && t.count <= MaxNamed/10 {
+		if addr := submatch(address, text); !strings.HasPrefix(addr, ":") {
+			t.addr = addr
+		}
+	}
+}
+
+// submatch returns the text of all groups of the first match.
+func submatch(re *lazy.Regexp, text string) string {
+	if m := re.FindStringSubmatch(text); m != nil {
+		return strings.Join(m[1:], "")
+	}
+	return ""
+}
+
+// timeOf returns the first time in a line as it is written, or in UTC if it is a number.
+func timeOf(line string) string {
+	m := timestamp.FindStringSubmatch(line)
+	if m == nil {
+		return ""
+	}
+	if m[1] == "" {
+		return m[0]
+	}
+	ms, _ := strconv.ParseInt(m[1]+cmp.Or(m[2], "000"), 10, 64)
+	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
+}

@@ -1,0 +1,151 @@
+package logline
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/lazy"
+)
+
+// MaxUnknown is the number of different errors without a known phrase that are kept. Further
+// ones are only counted.
+const MaxUnknown = 100
+
+// Unknown is an error without an explanation, with the entries that differ from it only in numbers.
+type Unknown struct {
+	Text  string // the deepest exception, or else the message
+	Count int
+	First Position
+	Time  string // of the first entry, or ""
+}
+
+// unknown is a failure that no phrase explains. Rules for such failures are slower than
+// phrases, so they run once for each, when the log has been read.
+type unknown struct {
+	tally
+	line      string // the deepest exception, or else the first line
+	phrase    string // a vague one in that line
+	activity  *cause.Symptom
+	isKafka   bool // nothing suggests other software
+	isError   bool // and not a warning or a line without a level
+	hasPhrase bool // a vague one is in the line itself, and not only in those around it
+}
+
+// noteUnknown keeps the present entry if it reports a failure, and has at most vague phrases.
+func (l *Log) noteUnknown() {
+	e := &l.entry
+	isError := e.level == failure || e.exception && e.level != debug
+	switch {
+	case len(e.clues) > 0 && (e.clues[0].symptom.Rank > cause.Vague || e.clues[0].symptom.Phrases == nil):
+		return
+	case !isError && (e.level == info || e.level == debug || l.report.Entries > maxExcerpt):
+		return
+	}
+	id := shapeOf(e.reason)
+	u := l.unknown[id]
+	if u == nil && len(l.unknown) == MaxUnknown {
+		if isError && !e.reasonKnown {
+			l.report.Unexplained++
+		}
+		return
+	}
+	if u == nil {
+		u = l.newUnknown()
+		l.unknown[id] = u
+	}
+	u.count++
+	u.last, u.lastOrder, u.isError = e.at, l.report.Entries, u.isError || isError
+}
+
+func (l *Log) newUnknown() *unknown {
+	e := &l.entry
+	u := &unknown{line: string(e.reason), hasPhrase: e.reasonKnown, isKafka: e.from != nil || e.kafka && e.about == nil,
+		tally: tally{first: e.at, order: l.report.Entries, time: timeOf(string(e.head))}}
+	if e.activity != nil && (e.kafka || e.activity.symptom.Rank == cause.Generic) {
+		u.activity = e.activity.symptom
+	}
+	if e.from != nil {
+		u.library = e.from.symptom.From
+	}
+	for _, c := range e.clues {
+		if c.inEntry == e.reasonLine {
+			u.phrase = c.found
+		}
+	}
+	u.addNames(u.line + "\n" + string(e.first))
+	return u
+}
+
+// shapeOf returns a hash of the words of a line that have no digit.
+func shapeOf(line []byte) (sum uint64) {
+	const prime = 0x100000001b3
+	word, hasDigit := uint64(0), false
+	for _, c := range line {
+		if isWord(c) || c == '-' || c >= 0x80 {
+			word, hasDigit = (word^uint64(c))*prime, hasDigit || isDigit(c)
+			continue
+		}
+		if word != 0 && !hasDigit {
+			sum = (sum ^ word) * prime
+		}
+		word, hasDigit = 0, false
+	}
+	if hasDigit {
+		return sum
+	}
+	return (sum ^ word) * prime
+}
+
+var (
+	// member matches the members of JSON and logfmt with the text of an error.
+	member = lazy.Compile(`(?:"(?:message|msg|error|err|exception)": ?"|\b(?:msg|error|err)=")(.*?)"(?:, ?"\w+":|}| \w+=|$)`)
+	// preamble matches the time, level, thread and logger before a message.
+	preamble = lazy.Compile(`^(?:%\d\|[^|]*\|\w*\|[^|]*\||Caused by:|---> |Exception in thread "[^"]*"|.{0,160}?\b(?:WARN|WARNING|ERROR|FATAL|SEVERE|CRITICAL)\b\]?:?(?: \d+ ---)?|.{0,60}?\[(?:warn|warning|error|fatal)\])?` +
+		`(?:[ :|-]+|\[[^\]]*\]+|[a-z]+(?:\.\w+)+(?::\d+)? [:-] )*`)
+	logger = lazy.Compile(` \([a-z]+(?:\.[\w$]+)+(?::\d+)?\)$`)
+)
+
+// messageOf returns a line without the parts that its logger has added.
+func messageOf(line string) string {
+	var texts []string
+	for rest := line; ; {
+		m := member.FindStringSubmatchIndex(rest) // it includes the name of the next member
+		if m == nil {
+			break
+		}
+		texts, rest = append(texts, rest[m[2]:m[3]]), rest[m[3]+1:]
+	}
+	if texts != nil && (line[0] == '{' || strings.Contains(line, "level=")) {
+		return strings.Join(texts, ": ")
+	}
+	if text := logger.ReplaceAllString(line[len(preamble.FindString(line)):], ""); text != "" {
+		return text
+	}
+	return line
+}
+
+// summary returns the message of a line for the output.
+func summary(line string) string {
+	text := []byte(withoutSecrets(messageOf(line)))
+	return excerpt(text, 0, min(len(text), 130))
+}
+
+// unknowns returns the failures that no phrase explains, in the order of the log.
+func (l *Log) unknowns() (all []*unknown) {
+	for _, u := range l.unknown {
+		all = append(all, u)
+	}
+	slices.SortFunc(all, func(a, b *unknown) int { return a.order - b.order })
+	return all
+}
+
+// setReason makes a line the deepest exception of the entry.
+func (e *entry) setReason(text []byte) {
+	if _, inner, ok := bytes.Cut(text, []byte(" ---> ")); ok { // .NET
+		text = inner
+	}
+	e.reason, e.reasonKnown = append(e.reason[:0], text[:min(len(text), maxHead)]...), false
+	e.reasonLine, e.isSettled = e.lines, false
+}

@@ -1,0 +1,46 @@
+package rules_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+)
+
+// monitor asks for 20 s about the group billing, as tools that export lag do.
+func (s *scene) monitor(state string, hasMember bool, committed int) {
+	members := ""
+	if hasMember {
+		members = `{"memberId":"a","clientId":"billing-1","assignment":{"topicPartitions":[{"topicName":"orders","partitions":[0]}]}}`
+	}
+	s.repeat(5, 5*time.Second, func(int) {
+		s.Call("ListOffsets", 7, `{"replicaId":-1,"topics":[{"name":"orders","partitions":[{"timestamp":-1}]}]}`, `{"topics":[{"name":"orders","partitions":[{"offset":50}]}]}`)
+		s.Call("ConsumerGroupDescribe", 0, `{"groupIds":["billing"]}`, fmt.Sprintf(`{"groups":[{"groupId":"billing","groupState":%q,"members":[%s]}]}`, state, members))
+		s.resume(committed)
+	})
+}
+
+func describedSamples() []sample {
+	return []sample{
+		pair("below-min-isr", "Too few replicas of orders/0 are in sync: 1 of 2, but min.insync.replicas is 2", func(s *scene, bad bool) {
+			s.cluster([]int{1, 2}, led(1, 0, "1,2", "1"))
+			s.Call("DescribeConfigs", 4, `{}`, fmt.Sprintf(
+				`{"results":[{"resourceType":2,"resourceName":"orders","configs":[{"name":"min.insync.replicas","value":"%d"}]}]}`, either(bad, 2, 1)))
+		}),
+		pair("long-rebalance", "Group billing has not been stable for 20 s", func(s *scene, bad bool) { s.monitor(either(bad, "Reconciling", "Stable"), true, 50) }),
+		pair("no-members", "Group billing has no members, but a lag of 43 records on orders/0", func(s *scene, bad bool) { s.monitor("Empty", false, either(bad, 7, 50)) }),
+		pair("no-commits", "Group billing has not committed an offset for orders/0, so its lag is unknown", func(s *scene, bad bool) {
+			s.monitor("Stable", true, either(bad, -1, 50))
+		}),
+	}
+}
+
+func TestWithoutCaptureNamesRules(t *testing.T) {
+	for _, name := range rules.WithoutCapture() {
+		if !slices.ContainsFunc(rules.Descriptions(), func(d rules.Description) bool { return d.Name == name }) {
+			t.Errorf("there is no rule %s", name)
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// Coverage describes what the findings are based on.
+type Coverage struct {
+	// Checked is a phrase such as "2 clients, 1 group and 3 partitions in 30 s".
+	Checked string
+	// Unseen are the things that this traffic cannot show, with the reason for each.
+	Unseen []string
+	// Gaps are sentences about evidence that was there, but was not used.
+	Gaps []string
+}
+
+// Coverage returns what was checked, and what could not be.
+func (r *Report) Coverage() Coverage {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	c := r.cluster
+	if c.Asked {
+		return r.askedCoverage()
+	}
+	parts := []string{count(countClients(c), "client")}
+	for _, p := range []struct {
+		n    int
+		unit string
+	}{{len(c.Groups()), "group"}, {len(c.Partitions()), "partition"}, {len(c.Transactions()), "transactional id"}, {len(c.Nodes()), "node"}} {
+		if p.n > 0 {
+			parts = append(parts, count(p.n, p.unit))
+		}
+	}
+	all := Coverage{Checked: prose.List(parts) + " in " + duration(c.Now.Sub(c.Start))}
+	if r.provided&traffic.Messages == 0 {
+		n := len(where(r.rules, func(x *rule) bool { return x.rows }))
+		all.Gaps = append(all.Gaps, fmt.Sprintf("tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
+	} else {
+		all.Unseen = unseen(c)
+	}
+	if len(c.IDs) > 1 {
+		all.Gaps = append(all.Gaps, fmt.Sprintf("the traffic has %d clusters, so leaders, replicas and lag were not checked; select one with a filter such as 'broker startsWith \"10.1.\"'", len(c.IDs)))
+	}
+	evicted := c.Evicted()
+	for rule, t := range r.tallies {
+		if t.cases.Evicted > 0 {
+			evicted["parties of the rule "+rule.name] = t.cases.Evicted
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(evicted)) {
+		all.Gaps = append(all.Gaps, fmt.Sprintf("the state of %s %s was dropped, because there are too many; select fewer with a filter", number(evicted[kind]), kind))
+	}
+	return all
+}
+
+// countClients returns the number of clients that are no nodes. Exchanges without the header of a request
+// are taken for those of another client on their host, if there is one.
+func countClients(c *model.Cluster) int {
+	known := map[string]bool{}
+	for _, x := range c.Clients() {
+		known[x.Host] = known[x.Host] || x.HasHeaders
+	}
+	return len(where(c.Clients(), func(x *model.Client) bool { return !x.IsNode && (x.HasHeaders || x.ID != "" || !known[x.Host]) }))
+}
+
+// unseen returns what the traffic of a cluster cannot show.
+func unseen(c *model.Cluster) (all []string) {
+	has := func(apis ...string) bool {
+		return slices.ContainsFunc(apis, func(name string) bool { return c.APIs[name] != nil })
+	}
+	if !has("Produce") {
+		all = append(all, "producers (no Produce)")
+	}
+	hasLag := slices.ContainsFunc(c.Cursors(), func(u *model.Cursor) bool { _, ok := u.Lag(); return ok })
+	switch {
+	case !has("Fetch", "ShareFetch") && len(c.Groups()) == 0:
+		all = append(all, "consumers (no Fetch)")
+	case !hasLag:
+		all = append(all, "lag (no commit together with the end of its partition)")
+	case c.Now.Sub(c.Start) < 15*time.Second:
+		all = append(all, "slow trends (less than 15 s)")
+	}
+	if !slices.ContainsFunc(c.Partitions(), func(p *model.Partition) bool { return p.Leader.Known() }) {
+		all = append(all, "leaders and replicas (no Metadata of topics)")
+	}
+	if slices.ContainsFunc(c.Topics(), func(t *model.Topic) bool { return t.Blank }) {
+		all = append(all, "keys and values (they were overwritten)")
+	}
+	if !c.Quorum.Leader.Known() {
+		all = append(all, "elections (no traffic of controllers)")
+	}
+	return all
+}
+
+// Verdict returns a sentence for the case that there are no findings, and sentences about what was
+// checked and what was not. It only says that there are no problems if all of the traffic was used.
+func (r *Report) Verdict() (verdict string, notes []string) {
+	c := r.Coverage()
+	r.mu.Lock()
+	s := r.summary
+	r.mu.Unlock()
+	notes = []string{"Checked " + c.Checked}
+	if s.Provides&traffic.Visits != 0 {
+		notes = append(notes, "The responses of the cluster do not show "+prose.List(c.Unseen))
+	} else if len(c.Unseen) > 0 {
+		notes = append(notes, "The traffic does not show "+prose.List(c.Unseen))
+	}
+	notes = append(notes, each(c.Gaps, capital)...)
+	switch {
+	case s.Selected == 0 && s.Filtered:
+		return "No exchange matches the filter, so nothing was checked", nil
+	case s.Selected == 0:
+		return "There are no Kafka requests, so nothing was checked", nil
+	case s.Err != nil || len(c.Gaps) > 0 || !s.Account().Complete():
+		return "The part that could be read has no findings; the rest was not checked", notes
+	}
+	return "No problems found", notes
+}

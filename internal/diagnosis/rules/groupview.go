@@ -1,0 +1,118 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Group is the state of a group, for pages and metrics.
+type Group struct {
+	Name, Protocol string
+	Lag            int64 // of all partitions
+	Partitions     []Lag // in their order; only those whose lag is known
+	Rebalances     []Moment
+	// Unknown are the partitions with a member or an offset whose lag is unknown. The offsets that
+	// are missing for it are negative.
+	Unknown []Lag
+	State   string // that the coordinator reports; "" if unknown
+	Members int
+}
+
+// Lag is how far a group is behind in a partition.
+type Lag struct {
+	model.Place
+	Committed, End, Records int64
+	Age                     time.Duration // of the oldest record that waits; see model.Partition.Age
+	AgeText                 string
+	Owner                   string // the member; "" if unknown
+	Trend                   string // growing, shrinking, stalled or ""
+	History                 []model.Sample
+}
+
+// Groups returns the groups in the order of their names.
+func (r *Report) Groups() (all []Group) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	q := &inquiry{Cluster: r.cluster, report: r}
+	lags := map[*model.Group][]Lag{}
+	for _, u := range q.cursors(func(u *model.Cursor) bool {
+		_, ok := u.Lag()
+		return ok && u.Group != nil && r.covers(u.Partition.Topic)
+	}) {
+		lags[u.Group] = append(lags[u.Group], q.lag(u))
+	}
+	unknown := q.unknownLags()
+	for _, g := range r.coveredGroups() {
+		view := Group{Name: g.Name, Protocol: g.Protocol, Partitions: lags[g], Unknown: unknown[g], State: g.Status.State, Members: len(g.Members())}
+		for i := range view.Partitions {
+			view.Lag += view.Partitions[i].Records
+		}
+		for _, x := range g.Rebalances {
+			view.Rebalances = append(view.Rebalances, Moment{x.At, "rebalance", RebalanceText(g, x), x.Exchange})
+		}
+		all = append(all, view)
+	}
+	slices.SortFunc(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}
+
+func (q *inquiry) unknownLags() map[*model.Group][]Lag {
+	all := map[*model.Group][]Lag{}
+	for _, u := range q.cursors(func(u *model.Cursor) bool {
+		_, ok := u.Lag()
+		return !ok && u.Group != nil && q.report.covers(u.Partition.Topic) && (u.Owner != nil || u.Committed.Known() && u.Committed.V >= 0)
+	}) {
+		l := q.lag(u)
+		if l.Records = -1; !u.Committed.Known() {
+			l.Committed = -1
+		}
+		if !u.Partition.End.Known() {
+			l.End = -1
+		}
+		all[u.Group] = append(all[u.Group], l)
+	}
+	return all
+}
+
+func (q *inquiry) lag(u *model.Cursor) Lag {
+	l := Lag{Place: u.Partition.Place, Committed: u.Committed.V, End: u.Partition.End.V, AgeText: LagTimeText(u, q.Now), History: slices.Clone(u.History())}
+	l.Records, _ = u.Lag()
+	l.Age, _ = u.LagTime(q.Now)
+	if u.Owner != nil && !u.Owner.Left.Known() {
+		l.Owner = u.Owner.Name()
+	}
+	switch n := len(l.History); {
+	case q.isStuck(u) || q.stalledFor(u) > 0 && !mayStillCommit(u, q.stalledFor(u)):
+		l.Trend = "stalled"
+	case q.growths()[u] != nil:
+		l.Trend = "growing"
+	case mayStillCommit(u, l.Age): // the lag is only that between two commits
+	case n > 1 && l.Records > 0 && l.History[n-1].Lag() < l.History[n/2-1].Lag()*9/10:
+		l.Trend = "shrinking"
+	}
+	if end := u.Partition.End; len(l.History) > 0 && end.At.After(l.History[len(l.History)-1].At) {
+		l.History = append(l.History, model.Sample{At: end.At, Committed: l.Committed, End: l.End})
+	}
+	return l
+}
+
+// Election is an election of the controllers with a sentence about it.
+type Election struct {
+	model.Election
+	Text string
+}
+
+// Elections returns the last elections.
+func (r *Report) Elections() (all []Election) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range r.cluster.Quorum.Elections {
+		view := Election{*e, capital(electionText(e, r.cluster.Now))}
+		view.Steps = slices.SortedStableFunc(slices.Values(e.Steps), func(a, b model.Step) int { return a.At.Compare(b.At) })
+		all = append(all, view)
+	}
+	return all
+}

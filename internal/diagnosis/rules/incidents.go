@@ -1,0 +1,135 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+)
+
+// nearby is the time by which the evidence of a cause and its effect can be apart.
+const nearby = time.Minute
+
+// link is a rule with a part of a subject.
+type link struct{ rule, field, value string }
+
+// links returns the parts of a subject through which findings belong together, the most specific
+// one first.
+func links(rule string, s *finding.Subject) []link {
+	all := []link{{rule, "transaction", s.Transaction}, {rule, "group", s.Group}, {rule, "topic", s.Topic}}
+	if s.Client != "" {
+		all = append(all, link{rule, "client", s.Client + " " + s.Host})
+	} else if s.Host != "" {
+		all = append(all, link{rule, "client", " " + s.Host})
+	}
+	return slices.DeleteFunc(all, func(l link) bool { return l.value == "" })
+}
+
+// fits reports whether a finding can be the effect of another one, with which it has a link.
+func fits(effect, cause *entry) bool {
+	a, b := &effect.Subject, &cause.Subject
+	differ := func(x, y string) bool { return x != "" && y != "" && x != y }
+	if b.Client == "" && b.Host != "" && (differ(a.Node, b.Node) || effect.client != nil && effect.client.Work.Count+effect.client.Batches > 0) {
+		return false // the cause is about connections of another program on its host
+	}
+	return !differ(a.Group, b.Group) && !differ(a.Topic, b.Topic) && !differ(string(a.Partition), string(b.Partition)) &&
+		!differ(a.Transaction, b.Transaction) && !effect.First.After(cause.Last.Add(nearby)) && !effect.Last.Before(cause.First.Add(-nearby))
+}
+
+// causes finds the causes of findings among the earlier ones.
+type causes struct {
+	linked  map[link][]*entry
+	outages map[string][]*entry // by rule
+}
+
+func (c *causes) add(f *entry) {
+	const most = 32 // for each link, so that the time stays linear
+	if f.outage != nil {
+		c.outages[f.Rule] = append(c.outages[f.Rule], f)
+	}
+	for _, l := range links(f.Rule, &f.Subject) {
+		if len(c.linked[l]) < most {
+			c.linked[l] = append(c.linked[l], f)
+		}
+	}
+}
+
+// of returns the cause of a finding, or nil.
+func (c *causes) of(f *entry, now time.Time) *entry {
+	for _, name := range f.rule.follows {
+		isOwn := func(cause *entry) bool {
+			return cause.outage.isAt(f.Subject.Node) && cause.outage.explains(f.First, now)
+		}
+		if own := where(c.outages[name], isOwn); len(own) > 0 && c.during(name, f, f.Last, now) != nil {
+			return own[len(own)-1]
+		}
+		if first := c.during(name, f, f.First, now); first != nil && c.during(name, f, f.Last, now) != nil {
+			return first
+		}
+		candidates := append(links(name, &f.Subject), link{name, "client", " " + f.Subject.Host})
+		for _, l := range candidates {
+			if i := slices.IndexFunc(c.linked[l], func(cause *entry) bool { return fits(f, cause) }); i >= 0 {
+				return c.linked[l][i]
+			}
+		}
+	}
+	return nil
+}
+
+// during returns the outage of a rule that best explains a finding at a time, or nil.
+func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *entry) {
+	const margin = 2 * time.Second
+	for _, f := range c.outages[rule] {
+		if o := f.outage; o.affects(effect.client) && o.explains(t, now) && (found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin))) {
+			found = f
+		}
+	}
+	return found
+}
+
+// incidents returns the findings in their final order.
+func (q *inquiry) incidents() (all []finding.Finding) {
+	order := map[*rule]int{}
+	for i, r := range q.report.rules {
+		order[r] = i
+	}
+	slices.SortStableFunc(q.found, func(a, b *entry) int {
+		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
+	})
+	var heads []*entry
+	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}}
+	for _, f := range q.found {
+		if w := q.report.Window; w > 0 && q.Now.Sub(f.Last) > w {
+			continue
+		}
+		q.complete(f)
+		if cause := c.of(f, q.Now); cause != nil && !f.apart {
+			cause.adopt(f)
+		} else {
+			heads = append(heads, f)
+		}
+		c.add(f)
+	}
+	slices.SortStableFunc(heads, func(a, b *entry) int { return cmp.Compare(b.Severity, a.Severity) })
+	for _, head := range heads {
+		all = append(all, head.Finding)
+		for _, f := range head.effects {
+			all = append(all, f.Finding)
+		}
+	}
+	return all
+}
+
+// adopt adds an effect to the incident of a finding.
+func (f *entry) adopt(effect *entry) {
+	effect.parent, effect.EffectOf = f, f.Rule
+	head := f
+	for head.parent != nil {
+		head = head.parent
+	}
+	if head.outage != nil && head.outage.planned && effect.Severity == warning {
+		effect.Severity = notice
+	}
+	head.Severity, head.effects = max(head.Severity, effect.Severity), append(head.effects, effect)
+}

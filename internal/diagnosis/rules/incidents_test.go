@@ -1,0 +1,168 @@
+package rules_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// outline returns the severity and rule of each incident, with the rules of its effects.
+func outline(all []finding.Finding) string {
+	var lines []string
+	for _, in := range finding.Incidents(all) {
+		line := in.Severity.String() + " " + in.Rule
+		for _, f := range in.Effects {
+			line += " > " + f.Rule
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "; ")
+}
+
+// stopBroker lets broker 2 stop while a producer writes to it.
+func stopBroker(s *scene, inOrder bool) {
+	batch := func() string { return batchOf(fmt.Sprintf(idempotent, 0), "k=v") }
+	s.cluster([]int{1, 2}, led(2, 0, "2,1", "2,1"))
+	lost := s.other("app", brokerAt(2))
+	lost.write(0, 0, 0, batch())
+	if s.wait(time.Minute); inOrder {
+		lost.write(0, -1, 6, batch())
+		s.cluster([]int{1}, led(1, 1, "2,1", "1"))
+	}
+	lost.Request("Metadata", 9, `{}`)
+	lost.hangUp()
+	s.repeat(9, time.Second, func(i int) {
+		if s.r.Refuse(fmt.Sprint("10.0.0.5:", 51000+i), brokerAt(2)); !inOrder {
+			s.cluster([]int{1, 2}, led(2, 0, "2,1", "2,1"))
+		}
+	})
+	s.cluster([]int{1}, led(1, 1, "2,1", "1"))
+	s.write(0, 1, 0, batch())
+}
+
+func TestOneIncident(t *testing.T) {
+	for inOrder, want := range map[bool]string{
+		false: "error node-down > under-replicated > leaders-moved > unanswered",
+		true:  "notice node-down > under-replicated > leaders-moved > unanswered",
+	} {
+		s := newScene(t)
+		stopBroker(s, inOrder)
+		if got := outline(report(t, s.r)); got != want {
+			t.Errorf("in order %v: %s, want %s", inOrder, got, want)
+		}
+	}
+}
+
+func TestTimeline(t *testing.T) {
+	s := newScene(t)
+	stopBroker(s, false)
+	s.enter(1, true, "0,1")
+	late := s.other("late", brokerAddr)
+	s.wait(time.Second)
+	late.enter(2, true, "1")
+	r := rules.New(codec, "4.4")
+	s.r.Run(t, codec, r)
+	var got []string
+	for _, m := range r.Timeline() {
+		if m.Kind != "finding" {
+			got = append(got, m.Text)
+		}
+	}
+	want := []string{
+		"Broker 2 at 10.0.0.10:9092 stopped responding",
+		"The cluster removed broker 2",
+		"The leader of orders/0 moved from broker 2 to broker 1",
+		"Consumer app joined group billing",
+		"Group billing rebalanced to generation 2, because late joined; it took 60 µs; orders/1 moved from app to late",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%q\nwant %q", got, want)
+	}
+}
+
+func TestManyHealthyClients(t *testing.T) {
+	s := newScene(t)
+	for i := range 1500 {
+		healthy := s.r.App(t, codec, fmt.Sprint("healthy-", i), fmt.Sprint("10.0.1.5:", 10000+i), brokerAddr)
+		healthy.Call("Heartbeat", 4, `{"groupId":"other"}`, `{}`)
+	}
+	s.heartbeats(20, 16, time.Second)
+	if got := outline(report(t, s.r)); got != "warning failing-requests" {
+		t.Errorf("%q", got)
+	}
+}
+
+// TestHealthy has traffic with errors that are normal, or that have another meaning than they seem to.
+func TestHealthy(t *testing.T) {
+	for name, play := range map[string]func(*scene){
+		"transactions in a tight loop": func(s *scene) {
+			s.repeat(300, time.Millisecond, func(i int) {
+				s.Call("AddPartitionsToTxn", 3, `{"v3AndBelowTransactionalId":"tx"}`,
+					fmt.Sprintf(`{"resultsByTopicV3AndBelow":[{"name":"orders","resultsByPartition":[{"partitionErrorCode":%d}]}]}`, min(i%30, 1)*51))
+			})
+		},
+		"controllers are no clients": func(s *scene) {
+			s.repeat(200, 20*time.Millisecond, func(int) {
+				s.Call("Fetch", 12, `{"replicaId":2,"topics":[{"topic":"__cluster_metadata"}]}`, `{"responses":[{"topic":"__cluster_metadata","partitions":[{"errorCode":6}]}]}`)
+			})
+		},
+		"a rolling restart with one client id": func(s *scene) {
+			var members []*scene
+			s.repeat(6, time.Second, func(i int) {
+				members = append(members, s.other("rdkafka", brokerAddr))
+				if members[i].enter(2*i+1, true, "0"); i >= 3 {
+					members[i-3].leave()
+				}
+				for _, m := range members[max(i-2, 0):] {
+					m.stay(1)
+				}
+			})
+		},
+	} {
+		s := newScene(t)
+		play(s)
+		if all := report(t, s.r); len(all) > 0 && all[0].Severity > finding.Notice {
+			t.Errorf("%s: %+v", name, all[0])
+		}
+	}
+}
+
+// TestFatalErrors expects a single finding, without advice about retries.
+func TestFatalErrors(t *testing.T) {
+	for code, want := range map[int]string{35: "error failing-requests", 10: "error message-too-large"} {
+		s := newScene(t)
+		s.repeat(30, time.Millisecond, func(i int) { s.write(0, -1, code, batchOf(fmt.Sprintf(idempotent, i), "k=v")) })
+		if got := outline(report(t, s.r)); got != want {
+			t.Errorf("error %d: %s", code, got)
+		}
+	}
+}
+
+func TestRemedyFitsTheLibrary(t *testing.T) {
+	for software, want := range map[string]string{"apache-kafka-java": "enable.idempotence=true", "kgo": "kgo.DisableIdempotentWrite"} {
+		s := newScene(t)
+		s.Call("ApiVersions", 3, fmt.Sprintf(`{"clientSoftwareName":%q,"clientSoftwareVersion":"1"}`, software), `{}`)
+		s.produce(0, 1, "")
+		if all := report(t, s.r); len(all) != 1 || !strings.Contains(all[0].Remedy, want) {
+			t.Errorf("%s: %+v", software, all)
+		}
+	}
+}
+
+func TestWindow(t *testing.T) {
+	s, r := newScene(t), rules.New(codec, "4.4")
+	r.Window = time.Minute
+	s.write(0, -1, 10, batchOf("", "k=v"))
+	if s.r.Run(t, codec, r); len(r.Findings()) == 0 {
+		t.Fatal("no finding")
+	}
+	if err := r.Tick(&traffic.Summary{Now: s.r.Now.Add(2 * time.Minute)}); err != nil || len(r.Findings()) > 0 {
+		t.Errorf("%v, %+v", err, r.Findings())
+	}
+}

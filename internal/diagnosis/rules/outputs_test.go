@@ -1,0 +1,150 @@
+package rules_test
+
+import (
+	"flag"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parquet-go/parquet-go"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/internal/sink/live"
+	"github.com/kscope/kscope/internal/sink/metrics"
+	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+func newScene(t *testing.T) *scene {
+	s := &scene{r: &synth.Recorder{}, t: t}
+	s.App = s.r.App(t, codec, "app", clientAddr, brokerAddr)
+	return s
+}
+
+func body(h http.Handler, path string) string {
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, httptest.NewRequest("GET", "http://127.0.0.1"+path, nil))
+	return w.Body.String()
+}
+
+// TestOutputs expects the finding of each rule in all outputs.
+func TestOutputs(t *testing.T) {
+	for _, rule := range rules.Descriptions() {
+		all := allSamples()
+		i := slices.IndexFunc(all, func(s sample) bool { return s.rule == rule.Name })
+		if i < 0 {
+			t.Errorf("%s has no sample", rule.Name)
+			continue
+		}
+		s, dir, report := newScene(t), t.TempDir(), rules.New(codec, "4.4")
+		all[i].bad(s)
+		tables, err := table.Open(dir, catalog.Builtin(), table.Options{Every: time.Hour, Findings: report})
+		if err != nil {
+			t.Fatal(err)
+		}
+		store, err := live.NewStore(codec, "trace.pcap", "4.4", report)
+		if err != nil {
+			t.Fatal(err)
+		}
+		server, err := live.NewServer(store, http.NotFoundHandler())
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.r.Run(t, codec, report, tables, store)
+		var text, ticket strings.Builder
+		if err := finding.WriteText(&text, report.Findings(), 0); err != nil {
+			t.Fatal(err)
+		}
+		if err := (&dashboard.Ticket{Findings: report.Findings()}).Write(&ticket, report); err != nil {
+			t.Fatal(err)
+		}
+		for name, found := range map[string]bool{
+			"text":    strings.Contains(text.String(), all[i].text),
+			"ticket":  strings.Contains(ticket.String(), `data-rule="`+rule.Name+`"`),
+			"page":    strings.Contains(body(server, server.Path()+"panel?name=problems"), `data-rule="`+rule.Name+`"`),
+			"metrics": strings.Contains(body(metrics.New(report).Handler(), "/"), `kscope_findings{rule="`+rule.Name+`"`),
+			"table":   slices.Contains(rulesIn(t, dir), rule.Name),
+		} {
+			if !found {
+				t.Errorf("%s is not in the %s", rule.Name, name)
+			}
+		}
+	}
+}
+
+func rulesIn(t *testing.T, dir string) (names []string) {
+	files, _ := filepath.Glob(filepath.Join(dir, "findings/*/*/*.parquet"))
+	for _, name := range files {
+		rows, err := parquet.ReadFile[table.Finding](name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range rows {
+			names = append(names, r.Rule)
+		}
+	}
+	return names
+}
+
+// TestOrder checks that causes precede their effects, which the search for incidents relies on.
+func TestOrder(t *testing.T) {
+	var earlier []string
+	for _, rule := range rules.Descriptions() {
+		for _, name := range rule.Follows {
+			if !slices.Contains(earlier, name) {
+				t.Errorf("%s follows %s, which is not an earlier rule", rule.Name, name)
+			}
+		}
+		earlier = append(earlier, rule.Name)
+	}
+}
+
+var updatePage = flag.Bool("update-page", false, "write docs/diagnoses.md")
+
+// TestDocumentation checks the table of docs/diagnoses.md, which is generated from the rules.
+func TestDocumentation(t *testing.T) {
+	const name, mark = "../../../docs/diagnoses.md", "<!-- rules -->\n"
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, _, _ := strings.Cut(string(text), mark)
+	want += mark + "| rule | severity | evidence | remedy | can follow from |\n|---|---|---|---|---|\n"
+	causes := cause.New()
+	for _, rule := range rules.Descriptions() {
+		remedy := "That of the error."
+		if c, ok := causes.ByID(rule.Cause); ok {
+			remedy = c.Remedy(cause.Java)
+		} else if rule.Cause != "" {
+			t.Errorf("%s has the unknown cause %s", rule.Name, rule.Cause)
+		}
+		follows := prose.List(rule.Follows)
+		if len(rule.Follows) > 5 {
+			follows = strings.Join(rule.Follows[:3], ", ") + " and others"
+		}
+		tables := ""
+		if rule.Needs&traffic.Messages == 0 {
+			tables = " †"
+		}
+		want += fmt.Sprintf("| `%s`%s | %s | %s | %s | %s |\n", rule.Name, tables, rule.Severity, rule.Evidence, remedy, follows)
+	}
+	if *updatePage {
+		if err := os.WriteFile(name, []byte(want), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	} else if string(text) != want {
+		t.Error("docs/diagnoses.md is not current: run go test ./internal/diagnosis/rules -run Documentation -update-page")
+	}
+}

@@ -1,0 +1,173 @@
+package rules
+
+import (
+	"sync"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+)
+
+// Report collects findings. It is a traffic.Sink, and safe for concurrent use.
+type Report struct {
+	// Window is how long a finding stays after its last evidence; 0 is for ever. It must not
+	// change after the first event.
+	Window time.Duration
+
+	codec   *message.Codec
+	release catalog.Release
+	causes  *cause.Catalog
+	rules   []*rule
+
+	mu         sync.Mutex // for everything below
+	provided   traffic.Need
+	cluster    *model.Cluster
+	tallies    map[*rule]*tally
+	watchers   []watcher
+	selections [256]selection // by the key of the API
+	event      event
+	summary    traffic.Summary
+	forgot     time.Time
+}
+
+// New returns an empty Report. Clients are compared with a release of Kafka.
+func New(c *message.Codec, release catalog.Release) *Report {
+	r := &Report{
+		codec: c, release: release, causes: cause.New(), rules: table(),
+		provided: traffic.Everything, cluster: model.New(c), tallies: map[*rule]*tally{},
+	}
+	for _, rule := range r.rules {
+		if rule.count != nil {
+			r.tallies[rule] = newTally()
+			w := rule.count.start(r, r.tallies[rule])
+			w.rows = rule.rows
+			r.watchers = append(r.watchers, w)
+		}
+	}
+	return r
+}
+
+// Adapt implements traffic.Adapter.
+func (r *Report) Adapt(provided traffic.Need) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.provided = provided; provided&traffic.Visits != 0 {
+		r.ask()
+	}
+}
+
+// Needs implements traffic.Sink. Without records, the rules use the beginning of long messages.
+func (r *Report) Needs() traffic.Need {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return traffic.Bodies | r.provided&(traffic.Messages|traffic.Connections|traffic.Visits)
+}
+
+// Add implements traffic.Sink.
+func (r *Report) Add(x *traffic.Event) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	e := &r.event
+	e.Event, e.client = x, r.cluster.Add(x)
+	for _, watch := range r.watching(x) {
+		watch(e)
+	}
+	return nil
+}
+
+// selection has the functions of the watchers for an API, with or without messages.
+type selection struct {
+	api      string
+	messages bool
+	watch    []func(*event)
+}
+
+// watching returns the functions of the watchers that get an exchange.
+func (r *Report) watching(x *traffic.Event) []func(*event) {
+	s := &r.selections[uint8(x.Key)]
+	if messages := x.Exchange != nil; s.watch == nil || s.api != x.API || s.messages != messages {
+		s.api, s.messages, s.watch = x.API, messages, s.watch[:0]
+		for _, w := range r.watchers {
+			if w.exchange != nil && (w.api == "" || w.api == x.API) && (w.rows || messages) {
+				s.watch = append(s.watch, w.exchange)
+			}
+		}
+	}
+	return s.watch
+}
+
+// Refused implements traffic.ConnSink.
+func (r *Report) Refused(a capture.Attempt) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.cluster.Refused(a)
+}
+
+// Ended implements traffic.ConnSink.
+func (r *Report) Ended(c *capture.Conn) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.cluster.Ended(c)
+	for _, w := range r.watchers {
+		if w.ended != nil {
+			w.ended(c)
+		}
+	}
+}
+
+var _ traffic.ConnSink = (*Report)(nil)
+
+// Tick implements traffic.Ticker.
+func (r *Report) Tick(s *traffic.Summary) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.summary = *s
+	r.cluster.Advance(s.Now)
+	if r.Window > 0 && s.Now.Sub(r.forgot) > time.Minute {
+		r.forgot = s.Now
+		r.cluster.Forget(s.Now.Add(-r.Window))
+		for _, t := range r.tallies {
+			t.forget(s.Now.Add(-r.Window))
+		}
+	}
+	return nil
+}
+
+// Close implements traffic.Sink. The findings remain.
+func (r *Report) Close(s *traffic.Summary) error { return r.Tick(s) }
+
+// Findings returns the findings: the most severe incidents first, each with its effects.
+func (r *Report) Findings() []finding.Finding {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.findings()
+}
+
+func (r *Report) findings() []finding.Finding {
+	q := &inquiry{Cluster: r.cluster, report: r, missed: map[*model.Failure]bool{}}
+	for _, q.rule = range r.rules {
+		switch {
+		case !q.rule.rows && r.provided&traffic.Messages == 0:
+		case q.rule.count != nil:
+			r.tallies[q.rule].report(q)
+		default:
+			q.rule.find(q)
+		}
+	}
+	if q.Asked {
+		return q.askedIncidents()
+	}
+	return q.incidents()
+}
+
+// Inspect calls a function with the model, which it must not change or keep.
+func (r *Report) Inspect(look func(*model.Cluster)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	look(r.cluster)
+}

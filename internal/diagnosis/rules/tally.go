@@ -1,0 +1,162 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/stats"
+)
+
+// counter is the part of a rule that counts single exchanges. Its text can contain
+//
+//	{who}      the party, such as a client
+//	{nodes}    the addresses of the brokers, if the rule names them
+//	{what}     the most frequent details
+//	{n} {all}  the number of exchanges that show the problem, and of those that could
+//	{times}    {n} times; {requests} is {n} requests
+//	{rate}     {n} in each second
+//	{release}  the release of Kafka to compare with
+type counter struct {
+	text string
+	// A finding needs this much evidence: exchanges, percent of all that could show the
+	// problem, and exchanges in each second.
+	least, share, rate int64
+	all                func(*model.Client) int64 // that could show the problem; nil to use tally.clear
+	nodes              bool                      // it also applies to brokers and controllers
+	start              func(*Report, *tally) watcher
+	finish             func(*entry, *evidence) // adds to a finding; may be nil
+}
+
+// watcher are the functions of a counter. Each may be nil.
+type watcher struct {
+	api      string // exchange is called only for this one, unless it is empty
+	exchange func(*event)
+	ended    func(*capture.Conn)
+	rows     bool // see rule
+}
+
+// event is an exchange as counters see it.
+type event struct {
+	*traffic.Event
+	client *model.Client
+}
+
+// maxCases bounds the parties of a rule. Those with evidence never make room for those without.
+const maxCases = 20_000
+
+// tally collects the evidence of a rule against each party.
+type tally struct {
+	cases   *bounded.Map[party, evidence]
+	cleared *bounded.Map[party, int64] // exchanges without the problem
+}
+
+// party is a client, or something else with a name.
+type party struct {
+	client *model.Client
+	name   string // replaces the description of the client
+	cause  string // replaces that of the rule
+}
+
+// evidence are the exchanges against a party.
+type evidence struct {
+	model.Evidence
+	party
+	subject  finding.Subject // replaces the client
+	nodes    []string        // the first addresses at which it happened
+	what     stats.Counts    // details, such as the topics
+	sum, max time.Duration   // for rules about times
+}
+
+// at adds the address of a node, and sets the subject. Its node is the first one.
+func (c *evidence) at(node string, s finding.Subject) {
+	const most = 64
+	if len(c.nodes) < most && !slices.Contains(c.nodes, node) {
+		c.nodes = append(c.nodes, node)
+	}
+	s.Node = c.nodes[0]
+	c.subject = s
+}
+
+func newTally() *tally {
+	return &tally{bounded.New[party, evidence](maxCases), bounded.New[party, int64](maxCases)}
+}
+
+// clear records an exchange that does not show the problem.
+func (t *tally) clear(p party, weight int64) {
+	n, _ := t.cleared.At(p)
+	*n += weight
+}
+
+// hit records a place that shows the problem.
+func (t *tally) hit(p party, what string, s model.Seen, weight int64) *evidence {
+	c, _ := t.cases.At(p)
+	c.party = p
+	c.add(what, s, weight)
+	return c
+}
+
+func (c *evidence) add(what string, s model.Seen, weight int64) {
+	if c.Add(s, weight); what != "" {
+		c.what.Add(what, weight)
+	}
+}
+
+// hit records an exchange against its client.
+func (e *event) hit(t *tally, what string) *evidence {
+	c, added := t.cases.Near(e.Conn, party{client: e.client})
+	if added {
+		c.client = e.client
+	}
+	c.add(what, e.seen(), e.Weight)
+	return c
+}
+
+func (e *event) seen() model.Seen { return model.Seen{At: e.At, Exchange: e.Number} }
+
+// forget removes the cases whose evidence ended before a time.
+func (t *tally) forget(before time.Time) {
+	for _, c := range t.cases.Values() {
+		if c.Last.Before(before) {
+			t.cases.Delete(c.party)
+			t.cleared.Delete(c.party)
+		}
+	}
+}
+
+// report adds a finding for each party with enough evidence.
+func (t *tally) report(q *inquiry) {
+	k := q.rule.count
+	for _, c := range t.cases.Values() {
+		all := c.Count
+		if k.all != nil {
+			all = k.all(c.client)
+		} else if n := t.cleared.Peek(c.party); n != nil {
+			all += *n
+		}
+		if c.Count < k.least || c.Count < all/100*k.share+all%100*k.share/100 || c.Rate() < float64(k.rate) || c.client != nil && c.client.IsNode && !k.nodes {
+			continue
+		}
+		who := c.name
+		if who == "" {
+			who = describe(c.client)
+		}
+		f := q.add(&c.Evidence, c.client, "%s", strings.NewReplacer(
+			"{who}", who, "{nodes}", some(c.nodes), "{what}", some(each(c.what.Sorted(), func(x stats.Count) string { return x.Name })),
+			"{n}", number(c.Count), "{all}", number(all), "{times}", count(c.Count, "time"), "{requests}", count(c.Count, "request"),
+			"{rate}", number(int(c.Rate()+0.5)), "{release}", string(q.report.release),
+		).Replace(k.text))
+		if c.subject != (finding.Subject{}) {
+			f.Subject = c.subject
+		}
+		if f.Cause = cmp.Or(c.cause, f.Cause); k.finish != nil {
+			k.finish(f, c)
+		}
+	}
+}

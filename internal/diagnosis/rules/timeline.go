@@ -1,0 +1,112 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Moment is something that happened.
+type Moment struct {
+	Time     time.Time `json:"time"`
+	Kind     string    `json:"kind"` // node, election, leader, rebalance, member, transaction or finding
+	Text     string    `json:"text"` // a sentence without a full stop
+	Exchange int       `json:"exchange,omitzero"`
+}
+
+// timeline collects moments.
+type timeline []Moment
+
+func (t *timeline) add(s model.Seen, kind, format string, args ...any) {
+	*t = append(*t, Moment{s.At, kind, capital(fmt.Sprintf(format, args...)), s.Exchange})
+}
+
+// told are the rules whose findings have moments of their own.
+func told() []string { return []string{nodeDown, "election", "leaders-moved", "rebalances"} }
+
+// Timeline returns the events in the cluster, and the beginnings of problems, in their order.
+func (r *Report) Timeline() []Moment {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var t timeline
+	q := &inquiry{Cluster: r.cluster, report: r}
+	t.nodes(q)
+	for _, g := range q.Groups() {
+		t.group(g)
+	}
+	for _, x := range q.Transactions() {
+		if c := x.Claim; c.Known() && len(x.Refusals) > 0 {
+			t.add(c.Seen, "transaction", "%s started with the transactional id %s", describe(c.Client), x.ID)
+		}
+	}
+	for _, f := range r.findings() {
+		if s := (model.Seen{At: f.First}); !slices.Contains(told(), f.Rule) && (f.Severity > notice || f.EffectOf == "") {
+			if len(f.Exchanges) > 0 {
+				s.Exchange = f.Exchanges[0]
+			}
+			t.add(s, "finding", "%s", f.Text)
+		}
+	}
+	slices.SortStableFunc(t, func(a, b Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Text, b.Text)) })
+	return t
+}
+
+func (t *timeline) nodes(q *inquiry) {
+	for _, o := range q.downtimes() {
+		name, _ := o.name()
+		if o.planned {
+			t.add(model.Seen{At: o.From}, "node", "%s shut down in order", name)
+		} else {
+			t.add(model.Seen{At: o.From}, "node", "%s stopped responding", name)
+		}
+		if a := o.absence; a != nil && o.endpoint != nil && !o.planned {
+			t.add(model.Seen{At: a.From, Exchange: a.Exchange}, "node", "the cluster removed %s", nodeName(o.node))
+		}
+		if !o.To.IsZero() {
+			t.add(model.Seen{At: o.To}, "node", "%s was back after %s", name, duration(o.Length(q.Now)))
+		}
+	}
+	for _, e := range q.Quorum.Elections {
+		if len(e.Steps) > 0 && e.Steps[0].API == "Vote" {
+			t.add(e.Steps[0].Seen, "election", "controller %d asked for votes", e.Steps[0].From)
+		}
+		t.add(model.Seen{At: e.Until(q.Now), Exchange: e.Winner.Exchange}, "election", "%s", electionText(e, q.Now))
+	}
+	for _, same := range moves(q.Cluster) {
+		t.add(same[0].Seen, "leader", "%s", moveText(same))
+	}
+}
+
+func (t *timeline) group(g *model.Group) {
+	explained := map[model.Change]bool{}
+	for _, r := range g.Rebalances {
+		t.add(r.Seen, "rebalance", "%s", RebalanceText(g, r))
+		for _, c := range r.Changes {
+			explained[model.Change{Kind: min(c.Kind, model.Left), Member: c.Member}] = true
+		}
+	}
+	for _, m := range members(g) {
+		if m.Joined.Known() && !explained[model.Change{Kind: model.Joined, Member: m}] {
+			t.add(m.Joined, "member", "consumer %s joined group %s", m.Name(), g.Name)
+		}
+		switch d := &m.Left; {
+		case !d.Known():
+		case d.How == model.Replaced:
+			t.add(d.Seen, "member", "another consumer took the instance id %s of %s in group %s", m.Instance, m.Name(), g.Name)
+		case d.How == model.Left:
+			t.add(d.Seen, "member", "consumer %s left group %s%s", m.Name(), g.Name, inParentheses(d.Reason))
+		case d.How == model.Expired:
+			t.add(d.Seen, "member", "consumer %s found that it was no longer in group %s", m.Name(), g.Name)
+		}
+	}
+}
+
+func inParentheses(text string) string {
+	if text == "" {
+		return ""
+	}
+	return " (" + text + ")"
+}

@@ -1,0 +1,138 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+)
+
+// describe returns a client for the subject of a sentence.
+func describe(c *model.Client) string {
+	if c == nil {
+		return "a client"
+	}
+	text := "client " + c.ID
+	if c.ID == "" {
+		text = "a client without an id"
+	}
+	if c.Software != "" {
+		text += " (" + c.Software + ")"
+	}
+	return text + " at " + c.Host
+}
+
+// reader returns who reads with a cursor.
+func reader(u *model.Cursor) string {
+	if u.Group != nil {
+		return "group " + u.Group.Name
+	}
+	return describe(u.Client)
+}
+
+// nodeName returns "broker 2" or "controller 2".
+func nodeName(n *model.Node) string {
+	if n.IsController && !n.Listed.Known() {
+		return "controller " + strconv.Itoa(int(n.ID))
+	}
+	return "broker " + strconv.Itoa(int(n.ID))
+}
+
+// endpointName returns the node at an address: "broker 2 at 10.0.0.9:9092".
+func (q *inquiry) endpointName(e *model.Endpoint) string {
+	addr := cmp.Or(e.Name, e.Addr.String())
+	if n := q.NodeAt(e); n != nil && len(q.IDs) < 2 {
+		return nodeName(n) + " at " + addr
+	}
+	return "the broker at " + addr
+}
+
+// some lists the first of different names: "a, b, c and 4 more".
+func some(names []string) string {
+	const most = 3
+	var shown []string
+	seen := map[string]bool{}
+	for _, name := range names {
+		if !seen[name] && len(shown) <= most {
+			shown = append(shown, name)
+		}
+		seen[name] = true
+	}
+	if len(seen) > most+1 {
+		shown[most] = prose.Number(len(seen)-most) + " more"
+	}
+	return prose.List(shown)
+}
+
+// places lists partitions.
+func places(all []model.Place) string {
+	slices.SortFunc(all, comparePlaces)
+	return some(each(all, model.Place.String))
+}
+
+func comparePlaces(a, b model.Place) int {
+	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
+}
+
+// ids lists the ids of nodes.
+func ids(all []int32) string {
+	return prose.List(each(all, func(id int32) string { return strconv.Itoa(int(id)) }))
+}
+
+func count[N int | int64](n N, unit string) string { return prose.Count(int(n), unit) }
+
+func number[N int | int64](n N) string { return prose.Number(int(n)) }
+
+func batches(n int64) string { return prose.CountOf(int(n), "batch", "batches") }
+
+// times returns "once", "twice" or "3 times".
+func times[N int | int64](n N) string {
+	switch n {
+	case 1:
+		return "once"
+	case 2:
+		return "twice"
+	}
+	return count(n, "time")
+}
+
+// howOften returns "once" or "3 times in 12 s".
+func howOften(v *model.Evidence) string {
+	if v.Count == 1 || v.Span() < time.Millisecond {
+		return times(v.Count)
+	}
+	return times(v.Count) + " in " + duration(v.Span())
+}
+
+func duration(d time.Duration) string {
+	switch {
+	case d >= 2*time.Hour:
+		return fmt.Sprintf("%.1f h", d.Hours())
+	case d >= 5*time.Minute:
+		return fmt.Sprintf("%.0f min", d.Minutes())
+	}
+	return cmp.Or(row.DurationText(int64(d)), "0 ms")
+}
+
+// perSecond returns a rate with two digits at least.
+func perSecond(rate float64) string {
+	if rate < 10 {
+		return strconv.FormatFloat(rate, 'g', 2, 64)
+	}
+	return number(int(rate + 0.5))
+}
+
+func clock(t time.Time) string { return t.Format(time.TimeOnly) }
+
+// moment returns "at 12:00:03 (exchange 41)".
+func moment(s model.Seen) string {
+	if s.Exchange == 0 {
+		return "at " + clock(s.At)
+	}
+	return fmt.Sprintf("at %s (exchange %d)", clock(s.At), s.Exchange)
+}

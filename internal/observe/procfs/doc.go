@@ -1,0 +1,2 @@
+// Package procfs reads the state and the memory of child processes on Linux.
+package procfs

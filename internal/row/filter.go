@@ -1,0 +1,313 @@
+package row
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/expr-lang/expr"
+	"github.com/expr-lang/expr/file"
+	"github.com/expr-lang/expr/vm"
+
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/tape"
+)
+
+// Filter selects rows and records. It is not safe for concurrent use.
+type Filter struct {
+	// Decoder decodes the records. That of NewFilter has no schemas, and hides secrets.
+	Decoder *content.Decoder
+	// Misspelling describes the first name of an API or an error that is unknown but resembles a
+	// known one, or is "". Such a filter is valid, because other releases can have the name.
+	Misspelling string
+
+	program  *vm.Program
+	machine  vm.VM
+	codec    *message.Codec
+	walker   *record.Walker
+	terms    []bodyTerm
+	searches []search
+	fields   []recordField
+	pattern  *regexp.Regexp // the last one that a field of a record was compared with
+
+	hasRecords bool // names such as key are fields of records
+
+	row    *Row
+	named  []byte // the names of row that a search reads; empty until one does
+	bodies Bodies // of row
+	record current
+}
+
+// Bodies returns the body of the request or the response of a row. Filters call it only for terms about
+// fields of messages.
+type Bodies func(response bool) tape.Value
+
+// NewFilter compiles an expression. The error has the place in the text and suggests
+// names for misspelled fields.
+func NewFilter(c *message.Codec, text string) (*Filter, error) {
+	// A valid expression about the row has no words or fields of records, although its variables
+	// and operators can look like them.
+	f := &Filter{codec: c}
+	if f.compile(text) == nil {
+		return f, nil
+	}
+	f = &Filter{
+		Decoder: content.NewDecoder(c, nil, false), codec: c, walker: record.NewWalker(&c.Records.Codecs),
+		hasRecords: true, searches: findSearches(text),
+	}
+	if err := f.compile(text); err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+func (f *Filter) compile(text string) error {
+	source, places, err := f.expand(text)
+	if err != nil {
+		return err
+	}
+	if len(f.fields) == 1 && strings.TrimSpace(source) == "recordField(0)" {
+		source += " == true"
+	}
+	spelling := &speller{catalog: f.codec.Catalog}
+	// With a pointer as the environment, the program would look up fields by name in each row.
+	options := []expr.Option{
+		expr.Env(Row{}), expr.AsBool(), expr.Patch(spelling), expr.Patch(corrector{}), expr.Patch(lenient{}),
+		expr.Function("bodyTerm", f.holds, new(func(int) bool)),
+		expr.Function("wordTerm", indexed(f.searches, f.finds), new(func(int) bool)),
+		expr.Function("recordField", indexed(f.fields, f.valueOf), new(func(int) any)),
+		expr.Function("compareField", f.compareField, new(func(string, any, any) bool)),
+		expr.Function("fieldLength", fieldLength, new(func(any) int)),
+	}
+	for _, o := range overloads {
+		options = append(options, expr.Function(o.name, o.call, o.types...), expr.Operator(o.operator, o.name))
+	}
+	if f.program, err = expr.Compile(source, options...); err != nil {
+		return describe(err, text, places)
+	}
+	f.Misspelling = spelling.problem
+	return nil
+}
+
+// indexed returns a function of the language that passes an element of a list to another function.
+func indexed[E, R any](list []E, do func(*E) R) func(...any) (any, error) {
+	return func(index ...any) (any, error) { return do(&list[index[0].(int)]), nil }
+}
+
+// ReadsRecords reports whether the filter has words, or fields of records.
+func (f *Filter) ReadsRecords() bool { return len(f.searches)+len(f.fields) > 0 }
+
+// NeedsRecords reports whether the filter has fields of records. Words are also found in names.
+func (f *Filter) NeedsRecords() bool { return len(f.fields) > 0 }
+
+// holds evaluates the term with the given index.
+func (f *Filter) holds(index ...any) (any, error) {
+	if f.bodies == nil {
+		return false, errors.New("request and response are not available here")
+	}
+	t := &f.terms[index[0].(int)]
+	body := f.bodies(t.response)
+	return body.Exists() && t.Holds(body), nil
+}
+
+// Matches reports whether the filter selects a row without records. Without messages, bodies is nil.
+func (f *Filter) Matches(r *Row, bodies Bodies) (bool, error) {
+	f.SetRecord(nil)
+	return f.MatchesRecord(r, bodies)
+}
+
+// MatchesExchange reports whether the filter selects a row together with one of the records in its messages.
+func (f *Filter) MatchesExchange(r *Row, bodies Bodies, messages func() Messages) (matches bool, err error) {
+	if !f.ReadsRecords() || r.Batches == 0 {
+		return f.Matches(r, bodies)
+	}
+	f.row, f.named, f.bodies = r, f.named[:0], bodies
+	none := true
+	for record := range messages().records(f.walker, r.Client) {
+		f.SetRecord(record)
+		if matches, err = f.run(); matches || err != nil {
+			return matches, err
+		}
+		none = false
+	}
+	if none {
+		return f.Matches(r, bodies)
+	}
+	return false, nil
+}
+
+// SetRecord sets the record for MatchesRecord, which must not change until the next call.
+func (f *Filter) SetRecord(r *content.Record) { f.record.set(r) }
+
+// MatchesRecord reports whether the filter selects the record of SetRecord together with a row.
+func (f *Filter) MatchesRecord(r *Row, bodies Bodies) (bool, error) {
+	f.row, f.named, f.bodies = r, f.named[:0], bodies
+	return f.run()
+}
+
+func (f *Filter) run() (bool, error) {
+	v, err := f.machine.Run(f.program, f.row)
+	if err != nil {
+		return false, err
+	}
+	matches, _ := v.(bool)
+	return matches, nil
+}
+
+// special matches a text in quotes and, outside of those, a number with a unit, a field of a
+// message or a field of a record.
+var special = lazy.Compile(quoted + `|\b([0-9]+(?:\.[0-9]+)?)(us|µs|ms|s|m|h|B|kB|MB|GB|KiB|MiB|GiB)\b|` + bodyPattern + "|" + recordPattern)
+
+// The indexes of the groups of special in a match.
+const (
+	numberAt = 2
+	unitAt   = 4
+	bodyAt   = 6
+	recordAt = 14
+	pathAt   = 16
+)
+
+// sizes are the units of sizes in bytes.
+var sizes = map[string]float64{"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
+
+// place is a difference between the offsets in two texts from an offset on.
+type place struct{ from, shift int }
+
+// expand replaces words, units and the fields of messages and records, which the language lacks,
+// with expressions. It also returns how offsets have changed.
+func (f *Filter) expand(text string) (string, []place, error) {
+	var b strings.Builder
+	var places []place
+	last := 0
+	replace := func(from, to int, with string) {
+		b.WriteString(text[last:from] + with)
+		last = to
+		places = append(places, place{b.Len(), last - b.Len()})
+	}
+	for i, s := range append(f.searches, search{from: len(text)}) {
+		start := last
+		for _, m := range special.FindAllStringSubmatchIndex(text[start:s.from], -1) {
+			with, err := f.expansion(text[start:], m)
+			if err != nil {
+				return "", nil, fmt.Errorf("filter: character %d: %w", start+m[0]+1, err)
+			}
+			if with != "" {
+				replace(start+m[0], start+m[1], with)
+			}
+		}
+		if i < len(f.searches) {
+			replace(s.from, s.to, fmt.Sprintf("wordTerm(%d)", i))
+		}
+	}
+	return b.String() + text[last:], places, nil
+}
+
+// expansion returns the expression for a match of special, or "" for a text in quotes.
+func (f *Filter) expansion(text string, m []int) (string, error) {
+	group := func(at int) string { return text[m[at]:m[at+1]] }
+	switch {
+	case m[bodyAt] >= 0:
+		term, err := parseTerm(f.codec, group(0))
+		f.terms = append(f.terms, term)
+		return fmt.Sprintf("bodyTerm(%d)", len(f.terms)-1), err
+	case m[recordAt] >= 0 && f.hasRecords:
+		f.fields = append(f.fields, parseRecordField(group(recordAt), group(pathAt)))
+		return fmt.Sprintf("recordField(%d)", len(f.fields)-1), nil
+	case m[numberAt] < 0:
+		return "", nil
+	}
+	if size, ok := sizes[group(unitAt)]; ok {
+		n, _ := strconv.ParseFloat(group(numberAt), 64) // the pattern allows only numbers
+		return strconv.FormatFloat(n*size, 'f', -1, 64), nil
+	}
+	return fmt.Sprintf("duration(%q)", group(0)), nil
+}
+
+// describe returns an error of the compiler with its place in the original text.
+func describe(err error, text string, places []place) error {
+	var e *file.Error
+	if !errors.As(err, &e) {
+		return err
+	}
+	at := e.From
+	for _, p := range slices.Backward(places) {
+		if e.From >= p.from {
+			at += p.shift
+			break
+		}
+	}
+	message := e.Message
+	if strings.HasSuffix(message, `Operator("=")`) {
+		message = "expected ==, found =" + asFilter(text)
+	}
+	if name, ok := strings.CutPrefix(message, "unknown name "); ok {
+		message = "unknown field " + name
+		hint := Suggest(name, Fields())
+		if hint == "" && name == strings.ToLower(name) { // others are mostly the names of APIs
+			hint = Suggest(name, RecordFields())
+		}
+		message += cmp.Or(hint, "; see kscope capture --fields, or enclose a text in quotes inside of the filter's quotes")
+	}
+	return fmt.Errorf("filter: character %d: %s", min(max(at, 0), len(text))+1, message)
+}
+
+// condition matches a comparison as kscope decode --where has it.
+var condition = lazy.Compile(`^([a-zA-Z]+)=([\w.-]+)$`)
+
+// asFilter returns a hint with the filter for conditions such as api=Produce, or "".
+func asFilter(text string) string {
+	var terms []string
+	for word := range strings.FieldsSeq(text) {
+		m := condition.FindStringSubmatch(word)
+		if m == nil || find(m[1]) == nil && !isRecordField(m[1]) {
+			return ""
+		}
+		if d := find(m[1]); d == nil && m[1] != "offset" || d != nil && strings.HasPrefix(d.Type, "text") {
+			m[2] = strconv.Quote(m[2])
+		}
+		terms = append(terms, m[1]+" == "+m[2])
+	}
+	return "; write '" + strings.Join(terms, " && ") + "'"
+}
+
+// overload lets an operator compare a field of several values with a single one, or a time with
+// a text.
+type overload struct {
+	operator, name string
+	call           func(params ...any) (any, error)
+	types          []any
+}
+
+var overloads = []overload{
+	texts("==", "anyIs", func(v, want string) bool { return v == want }),
+	texts("startsWith", "anyStartsWith", strings.HasPrefix),
+	texts("endsWith", "anyEndsWith", strings.HasSuffix),
+	texts("contains", "anyContains", strings.Contains),
+	{"!=", "noneIs", func(p ...any) (any, error) {
+		return !slices.Contains(p[0].(Names), p[1].(string)), nil
+	}, []any{new(func(Names, string) bool)}},
+	{"!=", "noNumberIs", func(p ...any) (any, error) {
+		return !slices.Contains(p[0].(Ints), p[1].(int)), nil
+	}, []any{new(func(Ints, int) bool)}},
+	{"==", "anyNumberIs", func(p ...any) (any, error) {
+		return slices.Contains(p[0].(Ints), p[1].(int)), nil
+	}, []any{new(func(Ints, int) bool)}},
+	times("==", "isAt", func(order int) bool { return order == 0 }),
+	times("<", "isBefore", func(order int) bool { return order < 0 }),
+	times("<=", "isNotAfter", func(order int) bool { return order <= 0 }),
+	times(">", "isAfter", func(order int) bool { return order > 0 }),
+	times(">=", "isNotBefore", func(order int) bool { return order >= 0 }),
+}
+
+func texts(operator, name string, matches func(v, want string) bool) overload {
+	return overload{operator, name, func(p ...any) (any, error) {
+		return slices.ContainsFunc(p[0].(Names), func(v string) bool { return matches(v, p[1].(string)) }), nil
+	}, []any{new(func(Names, string) bool)}}
+}

@@ -1,0 +1,122 @@
+package row_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/message"
+)
+
+func TestFilter(t *testing.T) {
+	r := &row.Row{
+		API: "Fetch", Time: 120 * time.Millisecond, Topic: row.Names{"orders-1", "payments"}, Partition: row.Ints{0, 2},
+		Received: 2 << 20, Clients: row.Names{"10.0.0.5:50001", "app"}, At: time.Date(2026, 1, 2, 15, 4, 5, 6e8, time.Local), Error: row.Names{"NOT_LEADER_OR_FOLLOWER"},
+	}
+	for text, want := range map[string]bool{
+		`api == "Fetch" && time > 100ms && topic startsWith "orders"`: true,
+		`time > 0.2s`:                                            false,
+		`topic == "payments"`:                                    true,
+		`topic != "payments"`:                                    false,
+		`topic == "orders"`:                                      false,
+		`"payments" in topics`:                                   true,
+		`partition == 2 and partition != 1`:                      true,
+		`responseBytes >= 2MiB && responseBytes < 3 * 1MB`:       true,
+		`client == "100ms" or client == "app"`:                   true,
+		`client startsWith "10.0.0.5:"`:                          true,
+		`durationMs > 100 && time < 150.5 && 0.1s < time`:        true,
+		`time >= "15:04" && time < "15:04:06"`:                   true,
+		`time > "2026-01-02 15:04:05" || time == "15:05"`:        false,
+		`error contains "LEADER"`:                                true,
+		`let key = "Fetch"; api == key && {value: 1}.value == 1`: true,
+		`api == "Fetch" /* a && b && c */`:                       true,
+		`api != "Fech" && (true ? true : false) && 1 in 1..3`:    true,
+		`api matches "^F" && not (version > 3)`:                  true,
+		`len(topics) == 2 && any(topic, # == "x")`:               false,
+	} {
+		f, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
+		if err != nil {
+			t.Errorf("%s: %v", text, err)
+			continue
+		}
+		if got, err := f.Matches(r, nil); got != want || err != nil {
+			t.Errorf("%s: %v, %v", text, got, err)
+		}
+	}
+}
+
+// TestFields checks that filters know all fields.
+func TestFields(t *testing.T) {
+	for _, f := range row.Fields() {
+		if _, err := row.NewFilter(message.New(catalog.Builtin(), ""), f.Name+" == "+f.Name); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestFilterErrors(t *testing.T) {
+	for text, want := range map[string]string{
+		`time > 100ms && topik == "x"`: "filter: character 17: unknown field topik; did you mean topic?",
+		`number > "x"`:                 "mismatched types int and string",
+		`api == Produce`:               "unknown field Produce; see kscope capture --fields, or enclose a text in quotes",
+		`len(api)`:                     "expected bool",
+		`topik contains "x"`:           "unknown field topik; did you mean topic?",
+		`vaule == "x"`:                 "unknown field vaule; did you mean value?",
+		`key=a`:                        `write 'key == "a"'`,
+		`api = "Fetch"`:                "character 5: expected ==, found =",
+		`api == `:                      "unexpected token EOF",
+	} {
+		_, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v\nwant %s", text, err, want)
+		}
+	}
+}
+
+func TestMisspelling(t *testing.T) {
+	for text, want := range map[string]string{
+		`api == "Prodcue"`:                      `unknown API "Prodcue"; did you mean Produce?`,
+		`orders && api in ["Fetch", "produce"]`: `unknown API "produce"; did you mean Produce?`,
+		`"NOT_LEADR_OR_FOLLOWER" in errors`:     `unknown error "NOT_LEADR_OR_FOLLOWER"; did you mean NOT_LEADER_OR_FOLLOWER?`,
+		`api == "Produce"`:                      "",
+	} {
+		if f, err := row.NewFilter(message.New(catalog.Builtin(), ""), text); err != nil {
+			t.Errorf("%s: %v", text, err)
+		} else if f.Misspelling != want {
+			t.Errorf("%s: %s\nwant %s", text, f.Misspelling, want)
+		}
+	}
+}
+
+func TestWordsAndRecords(t *testing.T) {
+	r := &row.Row{API: "Produce", Topic: row.Names{"orders"}, ClientID: "checkout", ClientAddr: "10.0.0.5:50001"}
+	record := &content.Record{Topic: "orders", Offset: 41, Key: []byte("order-1010"), Headers: []value.Header{{Name: "trace-id", Value: []byte("abc")}},
+		Value: []byte(`{"customer":{"id":9007199254740993,"name":"Zo\u00eb O'Brien"},"total":"19.90","paid":true,"items":[{"sku":"a"},{"sku":"b"}]}`)}
+	for want, texts := range map[bool][]string{
+		true: {
+			`order-1010`, `"order-1010"`, `ORDERS checkout`, `ZOË O'Brien`, `(abc) && api == "Produce"`, `!missing and (nothing || paid)`, `10.0.0.5`,
+			`key == "order-1010"`, `key matches "^order-[0-9]+$"`, `value.customer.id == 9007199254740993`, `value.total > 19.5 && value.total == 19.9`,
+			`value.paid`, `!value.absent.deep`, `value.items[*].sku == "b"`, `value.items[0].sku in ["a"]`, `len(value.items) == 2`, `value.absent == nil`,
+			`value.absent > 1 || offset in 40..42`, `headers.trace-id == "abc"`, `headers["trace-id"] startsWith "a"`, `"trace-id" in headers`,
+			`value contains "O'Brien"`, `key not in ["x"]`, `40 < offset`,
+		},
+		false: {`order-1011`, `orders missing`, `not orders`, `50001`, `"key == x"`, `sign in failed`, `value.customer.id == 9007199254740992`,
+			`value.customer > 3`, `value.items[1].sku == "a"`, `key != "order-1010"`, `headers.other == "abc"`, `rebalance`, `key == nil`},
+	} {
+		for _, text := range texts {
+			f, err := row.NewFilter(message.New(catalog.Builtin(), ""), text)
+			if err != nil {
+				t.Errorf("%s: %v", text, err)
+				continue
+			}
+			f.SetRecord(record)
+			if got, err := f.MatchesRecord(r, nil); got != want || err != nil {
+				t.Errorf("%s: %v, %v", text, got, err)
+			}
+		}
+	}
+}

@@ -1,0 +1,311 @@
+package row
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math/big"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/expr-lang/expr/ast"
+
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/row/content"
+)
+
+// RecordFields returns the fields of records, which only filters have.
+func RecordFields() []Field {
+	return []Field{
+		{"key", "text", "key of a record, or a part of it, such as key.id"},
+		{"value", "text", "value of a record, or a part of it, such as value.customer.id or value.items[*].sku"},
+		{"headers", "texts", `names and values of the headers of a record; headers.NAME or headers["NAME"] is one value`},
+		{"offset", "number", "offset of a record in its partition"},
+		{"producer", "text", "client that produced a record"},
+	}
+}
+
+// recordPattern matches a field of a record with its path.
+const recordPattern = `\b(key|value|headers|header|offset|producer)\b((?:` + stepPattern + `)*)`
+
+// stepPattern matches a step of a path.
+const stepPattern = `\.[\pL\pN_-]+|\[(?:\*|\d+|` + quoted + `)\]`
+
+var stepSyntax = lazy.Compile(stepPattern)
+
+func isRecordField(name string) bool {
+	return slices.ContainsFunc(RecordFields(), func(f Field) bool { return f.Name == name })
+}
+
+// recordField is a field of a record with the steps of a path: names, indexes, or * for all elements.
+type recordField struct {
+	name  string
+	steps []string
+}
+
+func parseRecordField(name, path string) recordField {
+	f := recordField{name: name}
+	for _, step := range stepSyntax.FindAllString(path, -1) {
+		if step = strings.TrimSuffix(step[1:], "]"); isQuoted(step) {
+			step = unquote(step)
+		}
+		f.steps = append(f.steps, step)
+	}
+	return f
+}
+
+// current is the record that a filter is applied to, with what was decoded of it.
+type current struct {
+	*content.Record // nil if there is none
+	text            []byte
+	decoded         [2]any // the key and the value
+	isDecoded       [2]bool
+}
+
+func (c *current) set(r *content.Record) { *c = current{Record: r, text: c.text[:0]} }
+
+func (c *current) searched(d *content.Decoder) []byte {
+	if len(c.text) == 0 {
+		c.text = d.AppendText(c.text, c.Record)
+	}
+	return c.text
+}
+
+func (c *current) part(i int, decode func(*content.Record) content.Field) any {
+	if !c.isDecoded[i] {
+		c.decoded[i], c.isDecoded[i] = decode(c.Record).Any(), true
+	}
+	return c.decoded[i]
+}
+
+// several are the values of a field, of which one has to match. Without a record there are none.
+type several []any
+
+// valueOf returns a field of the current record. It is nil if the record lacks it.
+func (f *Filter) valueOf(field *recordField) any {
+	c := &f.record
+	if c.Record == nil {
+		return several{}
+	}
+	switch field.name {
+	case "key":
+		return descend(c.part(0, f.Decoder.Key), field.steps)
+	case "value":
+		return descend(c.part(1, f.Decoder.Value), field.steps)
+	case "producer":
+		return c.Producer
+	case "offset":
+		if c.Offset == content.NoOffset {
+			return nil
+		}
+		return int(c.Offset)
+	}
+	var all several
+	for _, h := range c.Headers {
+		if len(field.steps) == 0 {
+			all = append(all, h.Name, f.Decoder.Header(h).Any())
+		} else if h.Name == strings.Join(field.steps, ".") {
+			all = append(all, f.Decoder.Header(h).Any())
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return all
+}
+
+// descend returns the part of a value that some steps lead to, or nil.
+func descend(v any, steps []string) any {
+	if len(steps) == 0 {
+		return v
+	}
+	switch v := v.(type) {
+	case map[string]any:
+		return descend(v[steps[0]], steps[1:])
+	case []any:
+		if i, err := strconv.Atoi(steps[0]); err == nil {
+			if i < 0 || i >= len(v) {
+				return nil
+			}
+			return descend(v[i], steps[1:])
+		}
+		if steps[0] == "*" { // a name applies to all elements, too
+			steps = steps[1:]
+		}
+		all := make(several, len(v))
+		for i, e := range v {
+			all[i] = descend(e, steps)
+		}
+		return all
+	}
+	return nil
+}
+
+// lenient is an ast.Visitor for the fields of records. Their types differ from one record to the next, so a
+// comparison of other types is false and no error.
+type lenient struct{}
+
+// Visit implements ast.Visitor.
+func (lenient) Visit(node *ast.Node) {
+	call := func(name string, arguments ...ast.Node) ast.Node {
+		return &ast.CallNode{Callee: &ast.IdentifierNode{Value: name}, Arguments: arguments}
+	}
+	condition := func(n *ast.Node) {
+		if isRecordCall(*n) {
+			ast.Patch(n, call("compareField", &ast.StringNode{Value: "=="}, *n, &ast.BoolNode{Value: true}))
+		}
+	}
+	switch n := (*node).(type) {
+	case *ast.UnaryNode:
+		if n.Operator == "!" || n.Operator == "not" {
+			condition(&n.Node)
+		}
+	case *ast.BuiltinNode:
+		if n.Name == "len" && len(n.Arguments) == 1 && isRecordCall(n.Arguments[0]) {
+			ast.Patch(node, call("fieldLength", n.Arguments[0]))
+		}
+	case *ast.BinaryNode:
+		switch n.Operator {
+		case "&&", "||", "and", "or":
+			condition(&n.Left)
+			condition(&n.Right)
+		case "==", "!=", "<", "<=", ">", ">=", "in", "contains", "startsWith", "endsWith", "matches":
+			if isRecordCall(n.Left) || isRecordCall(n.Right) {
+				ast.Patch(node, call("compareField", &ast.StringNode{Value: n.Operator}, n.Left, n.Right))
+			}
+		}
+	}
+}
+
+func isRecordCall(n ast.Node) bool {
+	if c, ok := n.(*ast.CallNode); ok {
+		name, ok := c.Callee.(*ast.IdentifierNode)
+		return ok && name.Value == "recordField"
+	}
+	return false
+}
+
+func fieldLength(p ...any) (any, error) {
+	switch v := p[0].(type) {
+	case string:
+		return len(v), nil
+	case []any:
+		return len(v), nil
+	case several:
+		return len(v), nil
+	case map[string]any:
+		return len(v), nil
+	}
+	return 0, nil
+}
+
+// compareField applies an operator to two values.
+func (f *Filter) compareField(p ...any) (any, error) {
+	op, a, b := p[0].(string), p[1], p[2]
+	switch op {
+	case "!=":
+		none, isSeveral := a.(several)
+		return !(isSeveral && len(none) == 0) && !holds("==", a, b), nil
+	case "matches":
+		if text := textOf(b); f.pattern == nil || f.pattern.String() != text {
+			var err error
+			if f.pattern, err = regexp.Compile(text); err != nil {
+				return false, err
+			}
+		}
+		b = f.pattern
+	}
+	return holds(op, a, b), nil
+}
+
+func holds(op string, a, b any) bool {
+	if all, ok := a.(several); ok {
+		return slices.ContainsFunc(all, func(a any) bool { return holds(op, a, b) })
+	}
+	if all, ok := b.(several); ok {
+		if op == "in" {
+			op = "=="
+		}
+		return slices.ContainsFunc(all, func(b any) bool { return holds(op, a, b) })
+	}
+	if a == nil || b == nil {
+		return op == "==" && a == nil && b == nil
+	}
+	switch op {
+	case "in":
+		return slices.ContainsFunc(elements(b), func(b any) bool { return holds("==", a, b) })
+	case "contains":
+		return strings.Contains(textOf(a), textOf(b))
+	case "startsWith":
+		return strings.HasPrefix(textOf(a), textOf(b))
+	case "endsWith":
+		return strings.HasSuffix(textOf(a), textOf(b))
+	case "matches":
+		return b.(*regexp.Regexp).MatchString(textOf(a))
+	}
+	order, ok := orderOf(a, b)
+	return ok && (order == 0 && strings.HasSuffix(op, "=") || order < 0 && op[0] == '<' || order > 0 && op[0] == '>')
+}
+
+// elements returns the elements of a list, or the names in an object.
+func elements(v any) (all []any) {
+	switch v := v.(type) {
+	case []any:
+		return v
+	case []int:
+		for _, n := range v {
+			all = append(all, n)
+		}
+	case Names:
+		for _, name := range v {
+			all = append(all, name)
+		}
+	case map[string]any:
+		for name := range v {
+			all = append(all, name)
+		}
+	}
+	return all
+}
+
+// orderOf compares two texts, or else two numbers. A text counts as a number because decimals are text.
+func orderOf(a, b any) (order int, ok bool) {
+	_, isText := a.(string)
+	_, otherIsText := b.(string)
+	x, y := textOf(a), textOf(b)
+	if x == y || isText && otherIsText {
+		return strings.Compare(x, y), true
+	}
+	i, err := strconv.ParseInt(x, 10, 64)
+	if j, err2 := strconv.ParseInt(y, 10, 64); err == nil && err2 == nil {
+		return cmp.Compare(i, j), true
+	}
+	if !decimal.MatchString(x) || !decimal.MatchString(y) {
+		return 0, false
+	}
+	m, _ := new(big.Rat).SetString(x) // the pattern allows only numbers
+	n, _ := new(big.Rat).SetString(y)
+	return m.Cmp(n), true
+}
+
+// decimal matches the numbers that are compared. Longer ones would take much time.
+var decimal = lazy.Compile(`^-?\d{1,80}(\.\d{1,80})?([eE][-+]?\d{1,3})?$`)
+
+// textOf returns a text itself, and JSON for other values.
+func textOf(v any) string {
+	switch v := v.(type) {
+	case string:
+		return v
+	case json.Number:
+		return string(v)
+	case map[string]any, []any:
+		var b strings.Builder
+		e := json.NewEncoder(&b)
+		e.SetEscapeHTML(false)
+		_ = e.Encode(v) // the values come from JSON, or are constants
+		return strings.TrimSuffix(b.String(), "\n")
+	}
+	return fmt.Sprint(v)
+}

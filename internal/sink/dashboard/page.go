@@ -1,0 +1,114 @@
+package dashboard
+
+import (
+	_ "embed" // for the files of the page
+	"html/template"
+	"io"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/stats"
+	"github.com/kscope/kscope/view"
+)
+
+//go:embed page.html
+var pageHTML string
+
+//go:embed page.css
+var pageCSS string
+
+//go:embed page.js
+var pageJS string
+
+// data is what the template shows.
+type data struct {
+	*Page
+	Style         template.CSS
+	Script        template.JS
+	Total         *stats.Group
+	Start, End    time.Time
+	Seconds       float64
+	Summary       string // who writes and reads how much
+	Clients       int
+	Timeline      timeline
+	APIs          []apiRow
+	Axis          []tick
+	OtherAPIs     int
+	Flows         *flows
+	Topics        []*Topic
+	Software      []*software
+	Failures      []*failure
+	Findings      []finding.Incident
+	Problems      int
+	Worst         string // how many problems have the highest severity
+	Release       string
+	Width, Height float64
+}
+
+// Write writes the page as HTML.
+func (p *Page) Write(w io.Writer) error {
+	t, err := template.New("page").Funcs(template.FuncMap{
+		"count":    func(n int64) string { return prose.Number(int(n)) },
+		"counted":  func(n int64, unit string) string { return prose.Count(int(n), unit) },
+		"size":     row.SizeText,
+		"duration": row.DurationText,
+		"percent":  prose.Percent,
+		"names":    names,
+		"half":     func(f float64) float64 { return f / 2 },
+		"rate":     func(n int64, seconds float64) string { return perSecond(float64(n) / max(seconds, 1e-3)) },
+		"median": func(h *stats.Histogram) string {
+			v, _ := h.Percentile(50)
+			return row.DurationText(v)
+		},
+	}).Parse(pageHTML)
+	if err != nil {
+		return err
+	}
+	d := data{
+		Page: p, Style: template.CSS(view.Style() + pageCSS), Script: template.JS(pageJS), Total: &p.apis.Total, Clients: len(p.hosts.Groups()),
+		Release: string(p.release), Width: chartWidth, Height: chartHeight,
+	}
+	if d.Total.Exchanges > 0 {
+		groups := p.apis.Groups()
+		line := &d.Total.Timeline
+		length := time.Duration(len(line.Bins())) * line.Step()
+		d.Start, d.End, d.Seconds = line.Start(), line.Start().Add(length), length.Seconds()
+		d.Timeline = p.timeline(groups)
+		d.APIs, d.Axis = p.apiTable(groups)
+		d.OtherAPIs = len(groups) - len(d.APIs)
+		d.Summary = p.summary()
+		d.Flows, d.Topics, d.Software, d.Failures = p.flows(), p.Topics(), p.software(), p.failures()
+		d.problems(p.findings.Findings())
+	}
+	return t.Execute(w, d)
+}
+
+// problems sets the findings.
+func (d *data) problems(all []finding.Finding) {
+	d.Findings = finding.Incidents(all)
+	d.Problems = len(d.Findings)
+	worst := 0
+	for i := range d.Findings {
+		if d.Findings[i].Severity == all[0].Severity {
+			worst++
+		}
+	}
+	if len(all) > 0 {
+		d.Worst = prose.Count(worst, all[0].Severity.String())
+	}
+}
+
+// names lists the most frequent names.
+func names(c stats.Counts) string {
+	var list []string
+	for i, x := range c.Sorted() {
+		if i == 4 {
+			list = append(list, prose.Number(len(c)-i)+" more")
+			break
+		}
+		list = append(list, x.Name)
+	}
+	return prose.List(list)
+}

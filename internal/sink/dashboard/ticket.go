@@ -1,0 +1,126 @@
+package dashboard
+
+import (
+	"cmp"
+	_ "embed" // for the files of the page
+	"html/template"
+	"io"
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/web/site"
+	"github.com/kscope/kscope/view"
+)
+
+//go:embed ticket.html
+var ticketHTML string
+
+//go:embed ticket.css
+var ticketCSS string
+
+// Ticket is a page with the findings of a report, in one file. It has no contents of records.
+type Ticket struct {
+	Source   string // name of the traffic
+	Findings []finding.Finding
+	Verdict  string   // for a page without findings
+	Notes    []string // what was checked, and what was left out
+}
+
+// Limits of a Ticket.
+const (
+	mostGroups    = 100
+	mostMoments   = 500
+	mostElections = 10
+)
+
+// ticketData is what the template shows.
+type ticketData struct {
+	*Ticket
+	Style                   template.CSS
+	Incidents               []finding.Incident
+	Groups                  []ticketGroup
+	Elections               []ticketElection
+	Timeline                []rules.Moment
+	MoreGroups, MoreMoments int
+}
+
+type ticketGroup struct {
+	rules.Group
+	Shown []rules.Lag
+	More  int
+}
+
+type ticketElection struct {
+	rules.Election
+	Diagram template.HTML
+}
+
+// Write writes the page, with the groups, the elections and the timeline of a report.
+func (t *Ticket) Write(w io.Writer, r *rules.Report) error {
+	page, err := template.New("ticket").Funcs(template.FuncMap{
+		"count": func(n int64) string { return prose.Number(int(n)) },
+		"line":  LagLine,
+	}).Parse(ticketHTML)
+	if err != nil {
+		return err
+	}
+	d := ticketData{Ticket: t, Style: template.CSS(view.Style() + pageCSS + ticketCSS + site.ElectionStyle()), Incidents: finding.Incidents(t.Findings)}
+	d.Timeline, d.MoreMoments = first(r.Timeline(), mostMoments)
+	groups := slices.DeleteFunc(r.Groups(), func(g rules.Group) bool { return len(g.Partitions)+len(g.Rebalances) == 0 })
+	slices.SortStableFunc(groups, func(a, b rules.Group) int { return cmp.Compare(b.Lag, a.Lag) })
+	groups, d.MoreGroups = first(groups, mostGroups)
+	for i := range groups {
+		shown, more := WorstLags(&groups[i])
+		d.Groups = append(d.Groups, ticketGroup{groups[i], shown, more})
+	}
+	elections, _ := first(r.Elections(), mostElections)
+	for _, e := range elections {
+		diagram, err := site.DrawElection(steps(&e.Election))
+		if err != nil {
+			return err
+		}
+		d.Elections = append(d.Elections, ticketElection{e, diagram})
+	}
+	return page.Execute(w, d)
+}
+
+// first returns the first items, and the number of the others.
+func first[T any](all []T, most int) (shown []T, more int) {
+	n := min(len(all), most)
+	return all[:n], len(all) - n
+}
+
+// steps returns the steps of an election as the web reference draws them.
+func steps(e *model.Election) (all []site.ElectionStep) {
+	if b := e.Before; b.Known() && !e.Resigned && !e.Stayed {
+		all = append(all, site.ElectionStep{Time: b.At, To: int(b.V), Epoch: int(e.EpochBefore), Name: "last response", About: "stops responding"})
+	}
+	for _, s := range e.Steps {
+		step := site.ElectionStep{Time: s.At, From: int(s.From), To: int(s.To), Epoch: int(s.Epoch), API: s.API, Name: s.API, Result: "accepted"}
+		switch {
+		case s.PreVote:
+			step.Name, step.About = "PreVote", "asks if it would vote"
+		case s.API == "Vote":
+			step.About = "asks for its vote"
+		case s.API == "BeginQuorumEpoch":
+			step.About = "announces that it leads"
+		default:
+			step.About = "resigns"
+		}
+		switch {
+		case s.Answered.IsZero():
+			step.Result = "no response"
+		case s.Error != "":
+			step.Result = s.Error
+		case s.API == "Vote" && s.Granted:
+			step.Result = "granted"
+		case s.API == "Vote":
+			step.Result = "refused"
+		}
+		all = append(all, step)
+	}
+	return all
+}

@@ -1,0 +1,190 @@
+package ledger
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/stats"
+)
+
+// Limits of Delays.
+const (
+	maxWrites      = 1 << 19 // batches of all partitions
+	leastWrites    = 16      // that each partition can keep beyond it
+	maxEarlyReads  = 8       // of a partition
+	maxDelayGroups = 10_000
+)
+
+// Delay is the time that the records of a topic took from the request that produced them: to the
+// first response that passed them to a consumer, or to their commit by a group.
+type Delay struct {
+	Topic string
+	Group string // "" for the first fetch
+	stats.Histogram
+}
+
+// Delays measures the delays of records that were produced in the traffic. It reads only the
+// headers of batches. The zero value is ready to use.
+type Delays struct {
+	// Forgotten is the number of records that had to make room before a consumer fetched them.
+	Forgotten int64
+
+	all        map[[2]string]*Delay
+	partitions *bounded.Map[model.Place, progress]
+	pending    *bounded.Map[int64, []commit] // by the producer of the transaction
+	writes     int
+	hasFetches bool // of consumers, also without records
+}
+
+// progress has the last batches of a partition.
+type progress struct {
+	writes    []timed // ascending
+	reads     []timed // that can have overtaken the response to their producer
+	first     int64   // the offset of the first record that a consumer got, if fetched is not 0
+	fetched   int64   // the offset after the last record that a consumer got
+	committed map[string]int64
+}
+
+// timed is a range of offsets with a time in nanoseconds.
+type timed struct {
+	span
+	at int64
+}
+
+// Add adds an exchange with its messages.
+func (d *Delays) Add(e *traffic.Event) {
+	if d.all == nil {
+		d.all, d.partitions, d.pending = map[[2]string]*Delay{}, bounded.New[model.Place, progress](maxPartitions), bounded.New[int64, []commit](maxProducers)
+	}
+	switch e.API {
+	case "Produce":
+		d.produce(e)
+	case "Fetch", "ShareFetch":
+		if (e.Batches > 0 || !d.hasFetches) && !model.IsReplica(e.Body(false)) {
+			d.hasFetches = true
+			d.fetch(e)
+		}
+	case "OffsetCommit":
+		accepted(e, func(group string, p model.Place, offset int64) { d.commit(group, p, offset, e.End()) })
+	case "TxnOffsetCommit":
+		list, _ := d.pending.At(e.Body(false).Get("ProducerId").Int())
+		accepted(e, func(group string, p model.Place, offset int64) {
+			*list = append((*list)[:min(len(*list), maxCommits)], commit{step: &Step{Group: group}, place: p, offset: offset})
+		})
+	case "EndTxn":
+		id := e.Body(false).Get("ProducerId").Int()
+		if list := d.pending.Get(id); list != nil && e.Received > 0 && len(e.Error) == 0 {
+			for _, c := range *list {
+				if e.Body(false).Get("Committed").Bool() {
+					d.commit(c.step.Group, c.place, c.offset, e.End())
+				}
+			}
+			d.pending.Delete(id)
+		}
+	}
+}
+
+func (d *Delays) produce(e *traffic.Event) {
+	m := e.Messages()
+	for i := range m.Request.Partitions {
+		sent, reply := &m.Request.Partitions[i], m.Reply(i)
+		if reply == nil || reply.Error != 0 || reply.Offset < 0 {
+			continue
+		}
+		place, records := placeOf(e, m.Request, sent), e.BatchesOf(false, i).Records
+		p, _ := d.partitions.Near(place.Hint(), place)
+		w := timed{span{reply.Offset, reply.Offset + int64(records)}, e.At.UnixNano()}
+		at := len(p.writes)
+		if at > 0 && p.writes[at-1].to > w.from {
+			if at = p.search(w.from); p.writes[at].from < w.to { // a retry
+				continue
+			}
+		}
+		for _, r := range p.reads {
+			if r.to > w.from {
+				d.measure(place.Topic, "", w, r)
+			}
+		}
+		if n := len(p.writes); n == cap(p.writes) { // append would copy long lists four times as often
+			p.writes = slices.Grow(p.writes, n)
+		}
+		p.writes = slices.Insert(p.writes, at, w)
+		if d.writes++; d.writes > maxWrites && len(p.writes) > leastWrites {
+			d.Forgotten += max(p.writes[0].to-max(p.writes[0].from, p.fetched), 0)
+			p.writes, d.writes = p.writes[1:], d.writes-1
+		}
+	}
+}
+
+// search returns the index of the first batch that ends after an offset.
+func (p *progress) search(offset int64) int {
+	i, _ := slices.BinarySearchFunc(p.writes, offset, func(w timed, offset int64) int { return cmp.Or(cmp.Compare(w.to, offset), -1) })
+	return i
+}
+
+func (d *Delays) fetch(e *traffic.Event) {
+	m := e.Message(true)
+	for i := range m.Partitions {
+		got := &m.Partitions[i]
+		if len(got.Records) == 0 {
+			continue
+		}
+		place, b := placeOf(e, m, got), e.BatchesOf(true, i)
+		p, _ := d.partitions.At(place)
+		if p.fetched == 0 || b.First.BaseOffset < p.first {
+			p.first = b.First.BaseOffset
+		}
+		if r := (timed{span{max(b.First.BaseOffset, p.fetched), b.Next}, e.End().UnixNano()}); r.to > r.from {
+			p.fetched, p.reads = r.to, append(p.reads[max(len(p.reads)-maxEarlyReads+1, 0):], r)
+			d.measureAll(p, place.Topic, "", r)
+		}
+	}
+}
+
+func (d *Delays) commit(group string, place model.Place, offset int64, at time.Time) {
+	p, _ := d.partitions.At(place)
+	from, known := p.committed[group]
+	if offset <= from || !known && len(p.committed) >= maxGroups {
+		return
+	}
+	if p.committed == nil {
+		p.committed = map[string]int64{}
+	}
+	// A group that starts at the end of a partition commits past records that it has skipped.
+	if p.committed[group] = offset; !known && p.fetched > 0 {
+		from = p.first
+	} else if !known && d.hasFetches {
+		return
+	}
+	d.measureAll(p, place.Topic, group, timed{span{from, offset}, at.UnixNano()})
+}
+
+func (d *Delays) measureAll(p *progress, topic, group string, r timed) {
+	for i := p.search(r.from); i < len(p.writes) && p.writes[i].from < r.to; i++ {
+		d.measure(topic, group, p.writes[i], r)
+	}
+}
+
+// measure adds the records that a write and a read have in common.
+func (d *Delays) measure(topic, group string, w, r timed) {
+	n := min(w.to, r.to) - max(w.from, r.from)
+	delay := d.all[[2]string{topic, group}]
+	if n <= 0 || delay == nil && len(d.all) >= maxDelayGroups {
+		return
+	}
+	if delay == nil {
+		delay = &Delay{Topic: topic, Group: group}
+		d.all[[2]string{topic, group}] = delay
+	}
+	delay.Add(r.at-w.at, n)
+}
+
+// All returns the delays in the order of their topics and groups.
+func (d *Delays) All() []*Delay {
+	return slices.SortedFunc(maps.Values(d.all), func(a, b *Delay) int { return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Group, b.Group)) })
+}

@@ -1,0 +1,25 @@
+// Package ledger follows records through traffic: who produced each one, who fetched it, and
+// which group committed it.
+//
+//	Ledger   the last records with their steps; a sink, and the store of the live page
+//	List     writes the records that a filter selects, with their trails
+//	Keys     counts records by their keys
+//	Delays   measures the time from produce to fetch and commit, without reading records
+//
+// # Identity
+//
+// A record is its partition and offset. Until a response shows the offset, as after a refusal or
+// with acks=0, it is its partition, timestamp, key, value and headers. A retry and a later fetch
+// are found by these. If the same record has two offsets, each is a record and names the other.
+//
+// The responses of different connections can overtake each other, so a record can be fetched
+// before it is acknowledged. A trail is in the order of time.
+//
+// # Memory
+//
+// A Ledger releases its oldest records when it is full, those that no filter has selected
+// first. Later fetches of released records are counted, and do not make them records again.
+//
+// Batches that are truncated or have a wrong checksum are counted and not read, because their
+// bytes can be those of another message, with secrets.
+package ledger

@@ -1,0 +1,163 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+)
+
+// Limits of Keys.
+const (
+	maxKeys    = 100_000
+	maxKeyText = 256 // characters
+	maxPlaces  = 8   // partitions that are listed for a key
+	keysMemory = 32 << 20
+	listedKeys = 100 // in the table
+)
+
+// Keys counts the records that a filter selects by their keys and other fields. A record counts
+// once, however often it was fetched. It is a traffic.Sink.
+type Keys struct {
+	*Ledger
+	by      []string
+	decoder *content.Decoder
+	groups  map[string]*keyGroup
+	total   keyGroup
+	dropped int64 // records of groups that were removed
+}
+
+type keyGroup struct {
+	values         []string
+	records, bytes int64
+	places         []string
+}
+
+// NewKeys returns Keys that group by fields: key, producer, and those of the first exchange
+// of a record. The error reports an unknown one.
+func NewKeys(c *message.Codec, d *content.Decoder, f *row.Filter, by []string) (*Keys, error) {
+	k := &Keys{by: by, decoder: d, groups: map[string]*keyGroup{}}
+	for _, name := range by {
+		if name != "key" && name != "producer" && row.Values(name) == nil {
+			return nil, fmt.Errorf("cannot group by %q%s", name, row.Suggest(name, row.Grouping()))
+		}
+	}
+	k.Ledger = NewLedger(c, Options{Memory: keysMemory, Filter: f, KeepRows: len(by) > 1})
+	k.onRelease = k.count
+	return k, nil
+}
+
+// Close implements traffic.Sink.
+func (k *Keys) Close(*traffic.Summary) error {
+	for _, r := range slices.Concat(k.held, k.queue) {
+		k.count(r)
+	}
+	k.late = 0 // they have no effect on the counts
+	return nil
+}
+
+func (k *Keys) valueOf(r *Record, field string) string {
+	switch field {
+	case "key":
+		return prose.Cut(k.decoder.Key(&r.Record).Text(), maxKeyText)
+	case "producer":
+		return r.Producer
+	}
+	return strings.Join(row.Values(field)(cmp.Or(r.find((*Step).produces), r.Steps[0]).Row, nil), ", ")
+}
+
+func (k *Keys) count(r *Record) {
+	if !r.selected || r.gone {
+		return
+	}
+	values := make([]string, len(k.by))
+	for i, field := range k.by {
+		values[i] = k.valueOf(r, field)
+	}
+	name := strings.Join(values, "\x00")
+	g := k.groups[name]
+	if g == nil {
+		if len(k.groups) == maxKeys {
+			k.shrink()
+		}
+		g = &keyGroup{values: values}
+		k.groups[name] = g
+	}
+	size := int64(len(r.Key) + len(r.Value))
+	g.records, g.bytes, k.total.records, k.total.bytes = g.records+1, g.bytes+size, k.total.records+1, k.total.bytes+size
+	if place := r.Place().String(); len(g.places) <= maxPlaces && !slices.Contains(g.places, place) {
+		g.places = append(g.places, place)
+	}
+}
+
+// shrink removes the smaller half of the groups.
+func (k *Keys) shrink() {
+	for _, g := range k.sorted()[maxKeys/2:] {
+		k.dropped += g.records
+		delete(k.groups, strings.Join(g.values, "\x00"))
+	}
+}
+
+func (k *Keys) sorted() []*keyGroup {
+	return slices.SortedFunc(maps.Values(k.groups), func(a, b *keyGroup) int {
+		return cmp.Or(cmp.Compare(b.records, a.records), slices.Compare(a.values, b.values))
+	})
+}
+
+// Notes returns sentences about the records that the counts lack.
+func (k *Keys) Notes() []string {
+	if k.dropped == 0 {
+		return k.Ledger.Notes()
+	}
+	return append(k.Ledger.Notes(), fmt.Sprintf("there are more than %s keys: %s of rare ones are only in the total",
+		prose.Number(maxKeys), prose.Count(int(k.dropped), "record")))
+}
+
+// Write writes the total and the largest groups. A width of 0 is unlimited.
+func (k *Keys) Write(w io.Writer, width int) error {
+	if k.total.records == 0 {
+		return nil
+	}
+	fmt.Fprintf(w, "%s, %s in keys and values\n\n", prose.Count(int(k.total.records), "record"), row.SizeText(k.total.bytes))
+	grid := &term.Grid{}
+	for _, name := range k.by {
+		grid.Columns = append(grid.Columns, term.GridColumn{Title: strings.ToUpper(name)})
+	}
+	grid.Columns = append(grid.Columns, term.GridColumn{Title: "RECORDS", Right: true}, term.GridColumn{Title: "SHARE", Right: true},
+		term.GridColumn{Title: "BYTES", Right: true, Rank: 2}, term.GridColumn{Title: "PARTITIONS", Rank: 1})
+	for _, g := range k.sorted() {
+		var cells []string
+		for _, text := range g.values {
+			cells = append(cells, prose.Cut(cmp.Or(text, "-"), 2*keyWidth))
+		}
+		places := strings.Join(slices.Sorted(slices.Values(g.places[:min(len(g.places), maxPlaces)])), ", ")
+		if len(g.places) > maxPlaces {
+			places += " and more"
+		}
+		grid.Rows = append(grid.Rows, append(cells, prose.Number(int(g.records)), prose.Percent(g.records, k.total.records), row.SizeText(g.bytes), places))
+	}
+	grid.Limit(listedKeys + 2)
+	return grid.Write(w, width)
+}
+
+// JSON returns the total and all groups as one object.
+func (k *Keys) JSON() map[string]any {
+	groups := []any{}
+	for _, g := range k.sorted() {
+		key := map[string]string{}
+		for i, name := range k.by {
+			key[name] = g.values[i]
+		}
+		groups = append(groups, map[string]any{"key": key, "records": g.records, "bytes": g.bytes, "partitions": slices.Sorted(slices.Values(g.places))})
+	}
+	return map[string]any{"by": k.by, "groups": groups, "total": map[string]any{"records": k.total.records, "bytes": k.total.bytes}, "rest": map[string]any{"records": k.dropped}}
+}

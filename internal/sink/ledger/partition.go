@@ -1,0 +1,118 @@
+package ledger
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// pageSize is the number of offsets in a page.
+const pageSize = 16
+
+// partition finds records by their offsets, which can arrive in any order and have gaps.
+type partition struct {
+	model.Place
+	number    int
+	pages     map[int64]*[pageSize]*Record
+	released  []span           // ascending
+	committed map[string]int64 // by group
+	began     map[string]int64 // the lowest offset that each group has asked for
+}
+
+// span is a range of offsets without its end.
+type span struct{ from, to int64 }
+
+// Limits on the lists of a partition.
+const (
+	maxSpans  = 1024
+	maxGroups = 1024
+)
+
+// asked notes that a group has fetched from an offset.
+func (p *partition) asked(group string, offset int64) {
+	if p.began == nil {
+		p.began = map[string]int64{}
+	}
+	if before, ok := p.began[group]; ok && offset < before || !ok && len(p.began) < maxGroups {
+		p.began[group] = offset
+	}
+}
+
+func (p *partition) at(offset int64) *Record {
+	if page := p.pages[offset/pageSize]; page != nil && offset >= 0 {
+		return page[offset%pageSize]
+	}
+	return nil
+}
+
+// set sets the record at an offset that is not negative, or removes it if r is nil.
+func (p *partition) set(offset int64, r *Record) {
+	page := p.pages[offset/pageSize]
+	if page == nil {
+		page = new([pageSize]*Record)
+		p.pages[offset/pageSize] = page
+	}
+	if page[offset%pageSize] = r; r == nil && *page == [pageSize]*Record{} {
+		delete(p.pages, offset/pageSize)
+	}
+}
+
+// within returns the records in a span, in any order.
+func (p *partition) within(s span) iter.Seq[*Record] {
+	return func(yield func(*Record) bool) {
+		visit := func(page *[pageSize]*Record) bool {
+			return page == nil || !slices.ContainsFunc(page[:], func(r *Record) bool {
+				return r != nil && r.Offset >= s.from && r.Offset < s.to && !yield(r)
+			})
+		}
+		first, last := max(s.from, 0)/pageSize, max(s.to, 0)/pageSize
+		if last-first > int64(len(p.pages)) {
+			for _, page := range p.pages {
+				if !visit(page) {
+					return
+				}
+			}
+			return
+		}
+		for i := first; i <= last && visit(p.pages[i]); i++ {
+		}
+	}
+}
+
+// search returns the index of the first released span that does not end before an offset.
+func (p *partition) search(offset int64) int {
+	i, _ := slices.BinarySearchFunc(p.released, offset, func(s span, offset int64) int {
+		if s.to < offset {
+			return -1
+		}
+		return 1
+	})
+	return i
+}
+
+func (p *partition) wasReleased(offset int64) bool {
+	i := p.search(offset + 1)
+	return i < len(p.released) && p.released[i].from <= offset
+}
+
+// release removes the record at an offset. If there are too many spans, the first two become one.
+func (p *partition) release(offset int64) {
+	p.set(offset, nil)
+	i := p.search(offset)
+	if i == len(p.released) || p.released[i].from > offset+1 {
+		p.released = slices.Insert(p.released, i, span{offset, offset + 1})
+	}
+	s := &p.released[i]
+	s.from, s.to = min(s.from, offset), max(s.to, offset+1)
+	join := func(i int) {
+		p.released[i+1].from = p.released[i].from
+		p.released = slices.Delete(p.released, i, i+1)
+	}
+	if i+1 < len(p.released) && p.released[i+1].from <= s.to {
+		join(i)
+	}
+	if len(p.released) > maxSpans {
+		join(0)
+	}
+}

@@ -1,0 +1,199 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/subject"
+)
+
+func placeOf(e *traffic.Event, m *subject.Message, p *subject.Partition) model.Place {
+	return model.Place{Topic: e.TopicName(&m.Topics[p.Topic]), Index: p.Index}
+}
+
+func (l *Ledger) produce(e *traffic.Event) {
+	m := e.Messages()
+	for i := range m.Request.Partitions {
+		sent := &m.Request.Partitions[i]
+		p, s := l.partition(placeOf(e, m.Request, sent)), step(e, Unanswered)
+		s.At, s.took, s.Detail = e.At, e.Time, e.Closed
+		offset, code := int64(content.NoOffset), int16(0)
+		switch reply := m.Reply(i); {
+		case e.Outcome == string(exchange.Unanswered):
+			s.Kind = Sent
+		case reply == nil:
+		case reply.Error == 0:
+			s.Kind, offset = Produced, max(reply.Offset, content.NoOffset)
+		default:
+			if s.Kind, s.Detail, code = Refused, l.errorName(reply.Error), reply.Error; model.InDoubt(code) {
+				s.Kind = Doubtful
+			}
+		}
+		v := l.visit(e, s, p, code)
+		rest := l.read(p, sent.Records, func(seen *sighting) {
+			if r := l.written(seen, p, s, offset); r != nil {
+				l.touch(r, v)
+			}
+			if offset >= 0 {
+				offset++
+			}
+		}, func(*sighting) {})
+		if len(rest) > 0 && e.Missing == 0 {
+			l.Unread++
+		}
+	}
+}
+
+// written returns the record that a step produces at an offset, which is negative if it is unknown.
+func (l *Ledger) written(seen *sighting, p *partition, s *Step, offset int64) *Record {
+	var attempt *Record // of which this is a retry
+	if list := l.unplaced[seen.identity]; len(list) > 0 {
+		if last := list[len(list)-1]; last.find(func(o *Step) bool { return o.failed() && o.sameClient(s) }) != nil {
+			attempt = last
+		}
+	}
+	same := l.placed[seen.identity]
+	if offset < 0 {
+		// A request without a response ends with its connection, which can be after the retry.
+		isEarlier := same != nil && (same.Producer == "" && s.uncertain() || s.failed() && same.Producer == s.Client)
+		switch {
+		case attempt != nil:
+			return attempt
+		case isEarlier:
+			return same
+		}
+		r := l.create(seen, p)
+		l.unplaced[r.identity] = append(l.unplaced[r.identity], r)
+		return r
+	}
+	if r := p.at(offset); r != nil && r.contents == seen.contents {
+		if attempt != nil {
+			l.merge(r, attempt)
+		}
+		pair(r, twinOf(r, same), s)
+		return r
+	}
+	if attempt == nil {
+		attempt = l.create(seen, p)
+	}
+	l.place(attempt, p, offset)
+	pair(attempt, same, s)
+	return attempt
+}
+
+// twinOf returns another record with the identity of one that was fetched before it was acknowledged.
+func twinOf(r, same *Record) *Record {
+	if same != r {
+		return same
+	}
+	return r.before
+}
+
+// pair notes that two records are copies of one, if the step that produces the first is a retry. The
+// second may be nil. Without a failure or a new connection, a client has produced equal records on purpose.
+func pair(r, same *Record, s *Step) {
+	if same == nil || same.gone || same.Offset == r.Offset {
+		return
+	}
+	isRetried := func(o *Step) bool {
+		return o.produces() && o.sameClient(s) && (o.failed() || o.conn != s.conn && r.Timestamp > 0)
+	}
+	if same.find(isRetried) != nil || r.find(isRetried) != nil {
+		r.Twin, same.Twin = same.Offset, r.Offset
+	}
+}
+
+// identify returns the record that a broker has at an offset. It is nil if the record was released.
+func (l *Ledger) identify(seen *sighting, p *partition) *Record {
+	if seen.Offset < 0 {
+		return nil
+	}
+	r := p.at(seen.Offset)
+	if r != nil && r.contents == seen.contents {
+		return r
+	}
+	if r == nil && p.wasReleased(seen.Offset) {
+		l.late++
+		return nil
+	}
+	list, same := l.unplaced[seen.identity], l.placed[seen.identity]
+	if i := slices.IndexFunc(list, func(r *Record) bool { return r.find((*Step).uncertain) != nil }); i >= 0 {
+		r = list[i]
+	} else {
+		r = l.create(seen, p)
+	}
+	l.place(r, p, seen.Offset)
+	if r.before = same; same != nil {
+		// The attempt that failed has left a copy, too.
+		if s := same.find(func(s *Step) bool { return s.Kind == Unanswered || s.Kind == Doubtful }); s != nil {
+			r.Twin, same.Twin, r.Producer = same.Offset, r.Offset, s.Client
+		}
+	}
+	return r
+}
+
+// transaction is what a producer has written since its last transaction ended.
+type transaction struct {
+	records []*Record
+	commits []commit
+}
+
+func (t *transaction) add(r *Record) {
+	for len(t.records) > 0 && t.records[0].gone {
+		pop(&t.records)
+	}
+	t.records = append(t.records, r)
+}
+
+// end adds a step to the records that it applies to, and forgets these.
+func (t *transaction) end(s *Step, applies func(*Record) bool) {
+	t.records = slices.DeleteFunc(t.records, func(r *Record) bool {
+		if r.gone || !applies(r) {
+			return r.gone
+		}
+		if r.Remark() != "refused" {
+			r.add(s)
+		}
+		return true
+	})
+}
+
+func (l *Ledger) endTransaction(e *traffic.Event) {
+	request := e.Body(false)
+	t := l.producers.Get(request.Get("ProducerId").Int())
+	if t == nil || e.Received == 0 || len(e.Error) > 0 || !request.Get("Committed").Exists() {
+		return
+	}
+	s, epoch := step(e, Aborted), int16(request.Get("ProducerEpoch").Int())
+	if s.Detail = request.Get("TransactionalId").Text(); request.Get("Committed").Bool() {
+		s.Kind = Completed
+	}
+	// Records that were only fetched can belong to an earlier transaction.
+	t.end(s, func(r *Record) bool { return r.epoch == epoch && r.Producer != "" })
+	for _, c := range t.commits {
+		if c.epoch == epoch {
+			l.applyCommit(c, s.Kind == Completed)
+		}
+	}
+	t.commits = nil
+}
+
+// mark reads a control record. The step has the time and the exchange.
+func (l *Ledger) mark(marker *sighting, p *partition, s *Step) {
+	kind, ok := record.ControlType(marker.Key)
+	t := l.producers.Get(marker.batch.ProducerID)
+	if !ok || t == nil || kind != record.AbortMarker && kind != record.CommitMarker {
+		return
+	}
+	if s.Kind, s.Client = Aborted, ""; kind == record.CommitMarker {
+		s.Kind = Completed
+	}
+	// A record that nothing has read can be followed by an earlier marker.
+	t.end(s, func(r *Record) bool {
+		return r.Place() == p.Place && r.Offset >= 0 && r.Offset < marker.Offset && r.find(func(o *Step) bool { return o.reads() || o.Kind == Stored }) != nil
+	})
+}

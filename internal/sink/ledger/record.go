@@ -1,0 +1,236 @@
+package ledger
+
+import (
+	"encoding/binary"
+	"hash/maphash"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/record"
+)
+
+// Record is a record with what happened to it. A copy does not change.
+type Record struct {
+	content.Record
+	ID        int     // counts the records of a Ledger from 1
+	Timestamp int64   // in milliseconds since 1970; negative if it has none
+	Steps     []*Step // in the order in which they were seen; only appended
+	More      int     // steps beyond the limit
+	Twin      int64   // another offset with the same record, or content.NoOffset
+
+	transactional bool
+	idempotent    bool
+	epoch         int16 // of the producer
+	selected      bool
+	waiting       bool   // a List has not written it yet
+	gone          bool   // released, or merged with another record
+	contents      uint64 // hash of key, value and headers
+	identity      uint64 // hash of contents, partition and the producer's timestamp
+	size          int
+	before        *Record // the last one with the same identity when this one was fetched; may be nil
+}
+
+// Kind is what an exchange did with a record.
+type Kind string
+
+// The kinds of steps.
+const (
+	Produced     Kind = "produced"   // the broker acknowledged it
+	Sent         Kind = "sent"       // with acks=0
+	Unanswered   Kind = "unanswered" // the capture has no response
+	Doubtful     Kind = "doubtful"   // an error after which the broker can have it
+	Refused      Kind = "refused"
+	Fetched      Kind = "fetched"
+	Skipped      Kind = "skipped" // in a batch, but before the offset that the consumer asked for
+	Replicated   Kind = "replicated"
+	Acquired     Kind = "acquired" // by a member of a share group
+	Acknowledged Kind = "acknowledged"
+	Committed    Kind = "committed"
+	Uncommitted  Kind = "uncommitted" // its offset was in a transaction that was aborted
+	Completed    Kind = "completed"   // its transaction was committed
+	Aborted      Kind = "aborted"
+	Stored       Kind = "stored" // in a file of a log directory
+)
+
+// Step is an exchange that concerns some records of a partition. It does not change.
+type Step struct {
+	Kind     Kind
+	At       time.Time
+	Exchange int    // its number; 0 if it has none
+	Client   string // its id, or else its host
+	Group    string // "" if it is unknown
+	Detail   string // an error, a transactional id, a kind of acknowledgement or a file
+	// Row has the fields of the exchange, with only the partition of the records. It is nil unless
+	// the Ledger keeps rows, and for steps whose messages do not contain the record.
+	Row *row.Row
+
+	took       time.Duration
+	conn       int
+	host       string
+	rebalances int   // of the group so far
+	deliveries int   // in a share group
+	began      int64 // for a commit, the first offset that its group was seen to ask for; 0 if there is none
+}
+
+// produces reports whether the step is an attempt to write the record.
+func (s *Step) produces() bool { return s.Kind == Produced || s.Kind == Sent || s.failed() }
+
+// failed reports whether the step is an attempt that the producer can repeat.
+func (s *Step) failed() bool { return s.Kind == Unanswered || s.Kind == Doubtful || s.Kind == Refused }
+
+// uncertain reports whether the broker can have stored the record without reporting its offset.
+func (s *Step) uncertain() bool { return s.Kind == Sent || s.Kind == Unanswered || s.Kind == Doubtful }
+
+// reads reports whether the step has passed the record to a client or a broker.
+func (s *Step) reads() bool {
+	return s.Kind == Fetched || s.Kind == Skipped || s.Kind == Replicated || s.Kind == Acquired
+}
+
+func (s *Step) sameClient(o *Step) bool { return s.Client == o.Client && s.host == o.host }
+
+// Limits on the steps of a record. Fetches leave room for the commit.
+const (
+	maxSteps   = 64
+	maxFetches = 48
+)
+
+func (r *Record) add(s *Step) {
+	if n := len(r.Steps); n >= maxSteps || n >= maxFetches && s.reads() {
+		r.More++
+		return
+	}
+	if r.Steps = append(r.Steps, s); s.produces() && r.Producer == "" {
+		r.Producer = s.Client
+	}
+}
+
+// find returns the first step that matches, or nil.
+func (r *Record) find(matches func(*Step) bool) *Step {
+	if i := slices.IndexFunc(r.Steps, matches); i >= 0 {
+		return r.Steps[i]
+	}
+	return nil
+}
+
+// Place returns the partition of the record.
+func (r *Record) Place() model.Place { return model.Place{Topic: r.Topic, Index: r.Partition} }
+
+// Time returns when the traffic first had the record, or its timestamp if it is from a file.
+func (r *Record) Time() (first time.Time) {
+	for _, s := range r.Steps {
+		if !s.At.IsZero() && (first.IsZero() || s.At.Before(first)) {
+			first = s.At
+		}
+	}
+	if first.IsZero() && r.Timestamp >= 0 {
+		return time.UnixMilli(r.Timestamp)
+	}
+	return first
+}
+
+// Exchanges returns the numbers of the exchanges of all steps, in ascending order.
+func (r *Record) Exchanges() (all []int) {
+	for _, s := range r.Steps {
+		if s.Exchange > 0 {
+			all = append(all, s.Exchange)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// Remark returns a word for a record that consumers do not get exactly once, or "".
+func (r *Record) Remark() string {
+	switch {
+	case r.find(func(s *Step) bool { return s.Kind == Aborted }) != nil:
+		return "aborted"
+	case r.Offset == content.NoOffset && r.find((*Step).uncertain) == nil && r.find(func(s *Step) bool { return s.Kind == Produced }) == nil:
+		return "refused"
+	case r.Twin != content.NoOffset:
+		return "duplicate"
+	}
+	return ""
+}
+
+// Matches reports whether a filter selects the record with one of the rows of its steps.
+func (r *Record) Matches(f *row.Filter) (bool, error) {
+	f.SetRecord(&r.Record)
+	for _, s := range r.Steps {
+		if s.Row != nil {
+			if ok, err := f.MatchesRecord(s.Row, nil); ok || err != nil {
+				return ok, err
+			}
+		}
+	}
+	return false, nil
+}
+
+// sighting is a record in a batch. Its bytes are valid until the next one is read.
+type sighting struct {
+	*record.Record
+	batch              *record.Batch
+	headers            []value.Header
+	timestamp          int64 // as consumers get it
+	contents, identity uint64
+}
+
+// digest sets the hashes of a sighting. Equal records of one batch differ by their order.
+func (l *Ledger) digest(s *sighting, p *partition) {
+	var h maphash.Hash
+	var b [8]byte
+	number := func(n int64) { h.Write(binary.LittleEndian.AppendUint64(b[:0], uint64(n))) }
+	bytes := func(data []byte) {
+		number(int64(len(data)))
+		h.Write(data)
+	}
+	h.SetSeed(l.seed)
+	bytes(s.Key)
+	bytes(s.Value)
+	for _, header := range s.headers {
+		h.WriteString(header.Name)
+		bytes(header.Value)
+	}
+	s.contents = h.Sum64()
+	number(s.Timestamp)
+	number(int64(p.number))
+	s.identity = h.Sum64()
+	l.repeats[s.identity]++
+	s.identity += l.repeats[s.identity]
+}
+
+// Estimates of the bytes that the parts of a Ledger take.
+const (
+	recordSize = 400
+	headerSize = 48
+	stepSize   = 176
+	rowSize    = 720
+)
+
+// newRecord returns a record with a copy of the bytes of a sighting.
+func newRecord(s *sighting, p model.Place) *Record {
+	size := len(s.Key) + len(s.Value)
+	for _, h := range s.headers {
+		size += len(h.Value)
+	}
+	room := make([]byte, 0, size)
+	keep := func(b []byte) []byte {
+		if b == nil {
+			return nil
+		}
+		room = append(room, b...)
+		return slices.Clip(room[len(room)-len(b):])
+	}
+	r := &Record{
+		Record:    content.Record{Topic: p.Topic, Partition: p.Index, Offset: content.NoOffset, Key: keep(s.Key), Value: keep(s.Value)},
+		Timestamp: s.timestamp, Twin: content.NoOffset, contents: s.contents, identity: s.identity, size: size + recordSize,
+		transactional: s.batch.Transactional, idempotent: s.batch.ProducerID >= 0, epoch: s.batch.ProducerEpoch,
+	}
+	for _, h := range s.headers {
+		r.Headers, r.size = append(r.Headers, value.Header{Name: h.Name, Value: keep(h.Value)}), r.size+headerSize+len(h.Name)
+	}
+	return r
+}

@@ -1,0 +1,175 @@
+package live
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"html/template"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/stats"
+)
+
+// mostConnections is the number of connections on the page.
+const mostConnections = 500
+
+// panels are the tabs of the page with their data, which their templates show.
+var panels = map[string]func(*Server, *selected) any{
+	"connections": func(v *Server, _ *selected) any { return v.store.connections() },
+	"topics":      func(v *Server, _ *selected) any { return v.store.topics() },
+	"groups":      func(v *Server, s *selected) any { return newTimelines(s).with(v.store.report.Groups()) },
+	"problems":    func(v *Server, _ *selected) any { return v.store.problems() },
+}
+
+// panel writes a tab of the page.
+func (v *Server) panel(w http.ResponseWriter, r *http.Request) {
+	name := r.FormValue("name")
+	data, ok := panels[name]
+	if !ok {
+		http.NotFound(w, r)
+		return
+	}
+	if s, ok := v.selected(w, r); ok {
+		v.execute(w, name+".html", data(v, &s))
+	}
+}
+
+func (s *Store) connections() []connection {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.conns.list(mostConnections)
+}
+
+// The statistics sort their groups when they are read, so this method needs the whole lock.
+
+func (s *Store) topics() []*dashboard.Topic {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.page.Topics()
+}
+
+// problems are the findings with what they are based on.
+type problems struct {
+	Incidents []finding.Incident
+	Verdict   string
+	Notes     []string
+}
+
+func (s *Store) problems() problems {
+	verdict, notes := s.report.Verdict()
+	return problems{finding.Incidents(s.report.Findings()), verdict, notes}
+}
+
+// countEvery is the interval at which problems are counted, because that takes longer than to
+// add an exchange.
+const countEvery = 2 * time.Second
+
+// counted returns the number of problems a short time ago.
+func (s *Store) counted() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now := time.Now(); now.Sub(s.count.at) > countEvery || s.ended && s.count.changes != s.changes {
+		s.count = count{now, s.changes, len(finding.Incidents(s.report.Findings()))}
+	}
+	return s.count.problems
+}
+
+// count is the number of problems at one time.
+type count struct {
+	at       time.Time
+	changes  int64
+	problems int
+}
+
+// statistics writes the page with the statistics of everything.
+func (v *Server) statistics(w http.ResponseWriter, _ *http.Request) {
+	var b bytes.Buffer
+	v.store.mu.Lock()
+	err := errors.Join(v.store.page.Close(&v.store.seen), v.store.page.Write(&b))
+	v.store.mu.Unlock()
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	// The page is a single file, with its style and script in it. Package dashboard escapes all text.
+	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; frame-ancestors 'self'")
+	write(w, "text/html", b.Bytes())
+}
+
+// save writes the messages of a selection as a pcapng file, without secrets and with the
+// comments.
+func (v *Server) save(w http.ResponseWriter, r *http.Request) {
+	s, ok := v.selected(w, r)
+	if !ok {
+		return
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/octet-stream")
+	h.Set("Content-Disposition", `attachment; filename="exchanges.pcapng"`)
+	buffer := bufio.NewWriterSize(w, 1<<20)
+	out, err := capture.NewWriter(buffer)
+	for _, number := range s.numbers {
+		e := v.store.entry(number)
+		if err != nil {
+			return // the browser has gone
+		}
+		if e != nil && e.messages != nil {
+			x := capture.Exchange{Exchange: *e.messages.Redact(v.store.codec), Conn: e.conn}
+			x.Request.Comment = cmp.Or(e.comment, x.Request.Comment)
+			err = out.Write(&x)
+		}
+	}
+	_ = buffer.Flush()
+}
+
+// functions returns the functions of the templates.
+func functions() template.FuncMap {
+	return template.FuncMap{
+		"count":    func(n int64) string { return prose.Number(int(n)) },
+		"size":     row.SizeText,
+		"evidence": evidence,
+		"record":   recordFilter,
+		"line":     dashboard.LagLine,
+		"names": func(all stats.Counts) string {
+			var names []string
+			for i, c := range all.Sorted() {
+				if i == 4 {
+					names = append(names, fmt.Sprintf("%d more", len(all)-i))
+					break
+				}
+				names = append(names, c.Name)
+			}
+			return strings.Join(names, ", ")
+		},
+	}
+}
+
+// evidence returns a filter for the exchanges of a finding, or "".
+func evidence(f finding.Finding) string {
+	var numbers []string
+	for _, n := range f.Exchanges {
+		numbers = append(numbers, strconv.Itoa(n))
+	}
+	if numbers == nil {
+		return ""
+	}
+	return "number in [" + strings.Join(numbers, ", ") + "]"
+}
+
+// recordFilter returns a filter for the record that a finding is about, or "".
+func recordFilter(f finding.Finding) string {
+	if f.Offset == nil {
+		return ""
+	}
+	return fmt.Sprintf("topic == %q && partition == %s && offset == %d", f.Subject.Topic, f.Subject.Partition, *f.Offset)
+}

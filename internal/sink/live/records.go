@@ -1,0 +1,209 @@
+package live
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/tape"
+)
+
+// Limits of the tab Records.
+const (
+	pageRecords  = 100
+	cellText     = 200     // characters
+	detailText   = 1 << 18 // characters
+	copiedAtOnce = 512     // records, so that a search does not delay the traffic
+)
+
+// recordPage is the data for records.html.
+type recordPage struct {
+	Lines      []recordLine
+	Count      string
+	From, Next int // positions of this page, and of the next one if there is one
+	Previous   int
+	Notes      []string
+	Open       *recordDetail
+}
+
+// recordLine is a record in the list.
+type recordLine struct {
+	*ledger.Record
+	At, Position, KeyText, ValueText string
+}
+
+// recordDetail is the record that is open.
+type recordDetail struct {
+	*ledger.Record
+	Parts    []recordPart
+	Story    ledger.Trail
+	Exchange int // the first one that contains it, or 0
+}
+
+// recordPart is the key, the value or a header.
+type recordPart struct{ Name, Kind, Text, Problem string }
+
+// copyRecords returns the next records after an ID.
+func (s *Store) copyRecords(dst []ledger.Record, after, n int) []ledger.Record {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.ledger.Copy(dst[:0], after, n)
+}
+
+// record returns the record with an ID, or nil.
+func (s *Store) record(id int) *ledger.Record {
+	if found := s.copyRecords(nil, id-1, 1); len(found) == 1 && found[0].ID == id {
+		return &found[0]
+	}
+	return nil
+}
+
+// search returns the IDs of the records that a filter selects, which may be nil, and the number of all.
+func (s *Store) search(f *row.Filter) (ids []int, all int, err error) {
+	for some := s.copyRecords(nil, 0, copiedAtOnce); len(some) > 0; some = s.copyRecords(some, some[len(some)-1].ID, copiedAtOnce) {
+		for i := range some {
+			matches := f == nil
+			if !matches {
+				if matches, err = some[i].Matches(f); err != nil {
+					return nil, 0, err
+				}
+			}
+			if all++; matches {
+				ids = append(ids, some[i].ID)
+			}
+		}
+	}
+	return ids, all, nil
+}
+
+// records writes the tab Records. Live traffic has the newest record first.
+func (v *Server) records(w http.ResponseWriter, r *http.Request) {
+	s := v.store
+	f, err := s.newFilter(r.FormValue("filter"))
+	var ids []int
+	var all int
+	if err == nil {
+		ids, all, err = s.search(f)
+	}
+	if err != nil {
+		http.Error(w, reason(err), http.StatusBadRequest)
+		return
+	}
+	if s.Live {
+		slices.Reverse(ids)
+	}
+	p := recordPage{Count: prose.Count(all, "record"), From: max(min(number(r, "from"), len(ids)-1), 0), Notes: s.recordNotes()}
+	if f != nil {
+		if p.Count = prose.Number(len(ids)) + " of " + p.Count; len(ids) == 0 {
+			p.Count += hint(f)
+		}
+	}
+	if p.Previous = max(p.From-pageRecords, 0); p.From+pageRecords < len(ids) {
+		p.Next = p.From + pageRecords
+	}
+	for _, id := range ids[p.From:min(p.From+pageRecords, len(ids))] {
+		if found := s.record(id); found != nil {
+			p.Lines = append(p.Lines, s.recordLine(found))
+		}
+	}
+	if open := s.record(number(r, "record")); open != nil {
+		p.Open = s.recordDetail(open)
+	} else if len(p.Lines) == 1 && f != nil {
+		p.Open = s.recordDetail(p.Lines[0].Record)
+	}
+	v.execute(w, "records.html", p)
+}
+
+func (s *Store) recordNotes() []string {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if n := s.ledger.Released; n > 0 {
+		return append(s.ledger.Notes(), "the first "+prose.CountOf(n, "record was", "records were")+" removed")
+	}
+	return s.ledger.Notes()
+}
+
+func (s *Store) recordLine(r *ledger.Record) recordLine {
+	l := recordLine{r, r.Time().Format("15:04:05.000"), "", prose.Cut(s.Decoder.Key(&r.Record).Cell(), cellText), prose.Cut(s.Decoder.Value(&r.Record).Cell(), cellText)}
+	if r.Offset != content.NoOffset {
+		l.Position = strconv.FormatInt(r.Offset, 10)
+	}
+	return l
+}
+
+func (s *Store) recordDetail(r *ledger.Record) *recordDetail {
+	d := &recordDetail{Record: r, Story: r.Trail().Condensed()}
+	if i := slices.IndexFunc(d.Story.Lines, func(l ledger.Line) bool { return l.Row != nil }); i >= 0 {
+		d.Exchange = d.Story.Lines[i].Exchange
+	}
+	add := func(name string, f content.Field) {
+		text := f.Text()
+		var indented bytes.Buffer
+		if f.Format != value.Text && len(text) < detailText && json.Indent(&indented, []byte(text), "", "  ") == nil {
+			text = indented.String()
+		}
+		d.Parts = append(d.Parts, recordPart{name, f.Kind(), prose.Cut(text, detailText), f.Problem()})
+	}
+	add("Key", s.Decoder.Key(&r.Record))
+	add("Value", s.Decoder.Value(&r.Record))
+	for _, h := range r.Headers {
+		add("Header "+h.Name, s.Decoder.Header(h))
+	}
+	return d
+}
+
+// placeOf returns where a message with a title has the value of a record, for the script: the id
+// of the section, the byte space and the offset. It is "" if the message lacks the record.
+func placeOf(t *tape.Tape, r *ledger.Record, title string) string {
+	for i := range t.Nodes {
+		if info := t.Info(t.At(i)); info.Field != nil || info.Name != "Record" && info.Name != "Message" {
+			continue
+		}
+		v := t.Value(t.At(i))
+		if at, ok := v.Get("value").Ref(); ok && bytes.Equal(v.Get("value").Bytes(), r.Value) && bytes.Equal(v.Get("key").Bytes(), r.Key) {
+			off, end := t.Span(at)
+			return fmt.Sprint(strings.ToLower(title), " ", t.SpaceOf(i), " ", off, " ", end)
+		}
+	}
+	return ""
+}
+
+// hint returns a suffix for a count of 0 if a filter, which may be nil, has a misspelled name.
+func hint(f *row.Filter) string {
+	switch {
+	case f == nil:
+		return ""
+	case f.Misspelling != "":
+		return ": " + f.Misspelling
+	}
+	return f.Hint()
+}
+
+// find writes the number of the entry for the exchange in the parameter id.
+func (v *Server) find(w http.ResponseWriter, r *http.Request) {
+	k, id := v.store.kept(), number(r, "id")
+	if i := slices.IndexFunc(k.entries, func(e *entry) bool { return e.Number == id }); i >= 0 {
+		writeJSON(w, k.first+i)
+		return
+	}
+	http.Error(w, "this exchange was removed", http.StatusNotFound)
+}
+
+// newFilter returns a filter that decodes records as the page does, or nil for an empty text.
+func (s *Store) newFilter(text string) (f *row.Filter, err error) {
+	if text != "" {
+		if f, err = row.NewFilter(s.codec, text); err == nil {
+			f.Decoder = s.Decoder
+		}
+	}
+	return f, err
+}

@@ -1,0 +1,347 @@
+package live
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/wire"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/stats"
+)
+
+// Default limits of a Store.
+const (
+	defaultExchanges = 200_000
+	defaultBytes     = 256 << 20
+	maxFrame         = 4 << 20 // bytes of each message
+	maxAbout         = 400     // bytes of the description in the list
+)
+
+// Store keeps the last exchanges. It is a traffic.Sink, and safe for concurrent use.
+type Store struct {
+	// MaxExchanges is the number of exchanges to keep. It must not change after the first
+	// call of Add.
+	MaxExchanges int
+	// MaxBytes bounds the size of the messages and of the lists in rows.
+	MaxBytes int64
+	// Live reports that exchanges are added while they happen. The page then follows them.
+	Live bool
+	// Decoder decodes records. It must not change after the first call of Add.
+	Decoder *content.Decoder
+
+	codec  *message.Codec
+	source string
+	report *rules.Report
+
+	mu         sync.RWMutex // for everything below
+	entries    []*entry     // never changed in place, so that readers can keep a slice of it
+	gone       int          // entries that were removed; also the number of entries[0]
+	bare       int          // entries whose messages were removed, including those that are gone
+	bytes      int64
+	changes    int64              // number of calls that changed something
+	recent     map[subject]*entry // the last entry of each connection and API
+	usual      map[string]*stats.Histogram
+	conns      connections
+	ledger     *ledger.Ledger
+	topicNames map[[16]byte]string // by their ids
+	listens    []string            // see Listens
+	page       *dashboard.Page
+	seen       traffic.Summary
+	count      count
+	ended      bool
+	err        error
+}
+
+// entry is an exchange, or a connection without known exchanges. The row and the texts do
+// not change. The other fields are protected by the mutex of the store.
+type entry struct {
+	row.Row
+	about string
+	end   time.Time
+	conn  *capture.Conn // only its addresses and number are constant
+	size  int64         // see Store.bytes
+
+	messages *exchange.Exchange // nil if they were removed
+	marked   bool
+	comment  string
+}
+
+// subject is what the exchanges have in common whose rows often contain the same lists.
+type subject struct {
+	conn int
+	api  string
+}
+
+// maxRecent bounds Store.recent.
+const maxRecent = 1 << 14
+
+// NewStore returns an empty Store. Source is the name of the capture. Its statistics compare
+// clients with a release of Kafka. The report must receive the same traffic.
+func NewStore(c *message.Codec, source string, release catalog.Release, report *rules.Report) (*Store, error) {
+	page, err := dashboard.New(c, source, release, report)
+	return &Store{
+		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, page: page, report: report,
+		Decoder: content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true}), topicNames: map[[16]byte]string{},
+		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
+	}, err
+}
+
+// Needs implements traffic.Sink.
+func (s *Store) Needs() traffic.Need { return traffic.Everything }
+
+// Add adds an exchange. It copies what it keeps.
+func (s *Store) Add(x *traffic.Event) error {
+	e := &entry{Row: x.Row, end: x.End(), about: shorten(x.AppendSummary(nil)), conn: x.Exchange.Conn, messages: keep(&x.Exchange.Exchange)}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.conns.add(&x.Row, x.Exchange.Conn)
+	if latency, ok := x.Latency(); ok {
+		h := s.usual[x.API]
+		if h == nil {
+			h = &stats.Histogram{}
+			s.usual[x.API] = h
+		}
+		h.Add(int64(latency), x.Weight)
+	}
+	s.share(e)
+	s.append(e)
+	s.learnTopics(x)
+	return errors.Join(s.page.Add(x), s.ledger.Add(x))
+}
+
+// maxTopics bounds Store.topicNames.
+const maxTopics = 1 << 17
+
+// learnTopics keeps the names of the topics that an exchange has only the ids of.
+func (s *Store) learnTopics(x *traffic.Event) {
+	var id [32]byte
+	for _, response := range []bool{false, true} {
+		for _, t := range x.Message(response).Topics {
+			if len(t.Name) > 0 || s.topicNames[t.ID] != "" || len(s.topicNames) >= maxTopics {
+				continue
+			}
+			if name := x.TopicName(&t); name != string(wire.AppendUUIDText(id[:0], t.ID[:])) {
+				s.topicNames[t.ID] = name
+			}
+		}
+	}
+}
+
+// topicsOf returns the known names for the ids of topics in an exchange, which may be nil.
+func (s *Store) topicsOf(x *exchange.Exchange) map[[16]byte]string {
+	scanner, names := exchange.NewScanner(s.codec), map[[16]byte]string{}
+	scanner.Scan(cmp.Or(x, &exchange.Exchange{}))
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	for _, t := range slices.Concat(scanner.Request.Topics, scanner.Response.Topics) {
+		if name := s.topicNames[t.ID]; name != "" {
+			names[t.ID] = name
+		}
+	}
+	return names
+}
+
+// KeepRecords sets the bytes for records and their trails, or the default for 0. It must be called
+// before Add.
+func (s *Store) KeepRecords(bytes int) {
+	s.ledger = ledger.NewLedger(s.codec, ledger.Options{Memory: bytes, KeepRows: true})
+}
+
+// Listens adds an address that clients can connect to. The page shows it until there is traffic.
+func (s *Store) Listens(address string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.listens = append(s.listens, address)
+	s.changes++
+}
+
+// Refused implements traffic.ConnSink.
+func (s *Store) Refused(capture.Attempt) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.changes++
+}
+
+// Ended adds the end of a connection. One whose exchanges are unknown because of TLS gets a row.
+func (s *Store) Ended(c *capture.Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.conns.end(c)
+	s.changes++
+	if r, about := row.Encrypted(c); r != nil {
+		s.append(&entry{Row: *r, about: shorten([]byte(about))})
+	}
+}
+
+var _ traffic.ConnSink = (*Store)(nil)
+
+// Tick implements traffic.Ticker.
+func (s *Store) Tick(all *traffic.Summary) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.seen = *all
+	return nil
+}
+
+// Close reports the end of the source. The page can still be served.
+func (s *Store) Close(all *traffic.Summary) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.seen, s.ended, s.err = *all, true, all.Err
+	s.changes++
+	return nil
+}
+
+// keep returns a copy of the messages of an exchange without the end of very long ones.
+func keep(x *exchange.Exchange) *exchange.Exchange {
+	short := *x
+	for _, m := range []*exchange.Message{&short.Request, &short.Response} {
+		if len(m.Frame) > maxFrame {
+			m.Size, m.Frame = m.Len(), m.Frame[:maxFrame]
+		}
+	}
+	return short.Clone()
+}
+
+func shorten(text []byte) string {
+	if len(text) > maxAbout {
+		return strings.ToValidUTF8(string(text[:maxAbout]), "") + "…"
+	}
+	return string(text)
+}
+
+// share copies the lists of a row, which its reader uses again. A client mostly repeats the
+// same topics and partitions, so the entries of a connection share them.
+func (s *Store) share(e *entry) {
+	key := subject{e.Conn, e.API}
+	last := s.recent[key]
+	if last == nil {
+		last = &entry{}
+	}
+	size := int64(0)
+	names := func(list, before row.Names) row.Names {
+		if slices.Equal(list, before) {
+			return before
+		}
+		size += int64(16 * len(list))
+		return slices.Clone(list)
+	}
+	e.Topic, e.Group, e.Transaction = names(e.Topic, last.Topic), names(e.Group, last.Group), names(e.Transaction, last.Transaction)
+	e.Detail, e.Error, e.Inferred = names(e.Detail, last.Detail), names(e.Error, last.Error), names(e.Inferred, last.Inferred)
+	e.Clients, e.Brokers, e.Failure = names(e.Clients, last.Clients), names(e.Brokers, last.Brokers), names(e.Failure, last.Failure)
+	if slices.Equal(e.Partition, last.Partition) {
+		e.Partition = last.Partition
+	} else {
+		e.Partition = slices.Clone(e.Partition)
+		size += int64(8 * len(e.Partition))
+	}
+	e.size = size
+	if len(s.recent) >= maxRecent {
+		clear(s.recent)
+	}
+	s.recent[key] = e
+}
+
+// append adds an entry and removes old ones if necessary.
+func (s *Store) append(e *entry) {
+	s.changes++
+	s.entries = append(s.entries, e)
+	s.bytes += e.size + e.frames()
+	for s.bytes > s.MaxBytes && s.bare < s.gone+len(s.entries)-1 {
+		s.strip(s.entries[s.bare-s.gone])
+		s.bare++
+	}
+	// Entries are removed in groups, because each time copies the list.
+	if n := len(s.entries) - s.MaxExchanges; n > s.MaxExchanges/16 {
+		s.remove(n)
+	} else if s.bytes > s.MaxBytes && len(s.entries) > 1 {
+		s.remove((len(s.entries) + 1) / 2) // all messages were removed, and the lists are still too long
+	}
+}
+
+func (s *Store) strip(e *entry) {
+	s.bytes -= e.frames()
+	e.messages = nil
+}
+
+// remove removes the first n entries.
+func (s *Store) remove(n int) {
+	for _, e := range s.entries[:n] {
+		s.strip(e)
+		s.bytes -= e.size
+	}
+	s.entries = slices.Clone(s.entries[n:])
+	s.gone += n
+	s.bare = max(s.bare, s.gone)
+}
+
+func (e *entry) frames() int64 {
+	if e.messages == nil {
+		return 0
+	}
+	return int64(len(e.messages.Request.Frame) + len(e.messages.Response.Frame))
+}
+
+// kept is the state of a store at one time. The entries must not be changed.
+type kept struct {
+	entries []*entry
+	first   int // the number of entries[0]
+	changes int64
+}
+
+func (s *Store) kept() kept {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return kept{s.entries, s.gone, s.changes}
+}
+
+// entry returns a copy of an entry, or nil if the store does not have it any more.
+func (s *Store) entry(number int) *entry {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if number < s.gone || number >= s.gone+len(s.entries) {
+		return nil
+	}
+	e := *s.entries[number-s.gone]
+	return &e
+}
+
+// mark marks an entry and sets its comment. It reports whether the store has it.
+func (s *Store) mark(number int, marked bool, comment string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if number < s.gone || number >= s.gone+len(s.entries) {
+		return false
+	}
+	e := s.entries[number-s.gone]
+	e.marked, e.comment = marked, comment
+	s.changes++
+	return true
+}
+
+// slow returns the latencies above which responses of each API are slow.
+func (s *Store) slow() map[string]time.Duration {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	all := make(map[string]time.Duration, len(s.usual))
+	for api, h := range s.usual {
+		median, _ := h.Percentile(50)
+		if limit, ok := row.SlowAbove(time.Duration(median), h.Count); ok {
+			all[api] = limit
+		}
+	}
+	return all
+}

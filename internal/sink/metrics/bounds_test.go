@@ -1,0 +1,19 @@
+package metrics
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+func TestLabelsAreBounded(t *testing.T) {
+	m := New(nil)
+	for i := range 1000 {
+		m.Add(&traffic.Event{Row: row.Row{API: strconv.Itoa(i), Failure: row.Names{strconv.Itoa(i)}}, Weight: 1})
+	}
+	if apis, errors := len(m.apis), len(m.apis["other"].errors); apis != maxAPIs+1 || errors != maxErrors+1 {
+		t.Errorf("%d APIs, %d errors", apis, errors)
+	}
+}

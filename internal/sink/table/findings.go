@@ -1,0 +1,33 @@
+package table
+
+import (
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+)
+
+// findingRows returns the findings with evidence from a time on as rows.
+func findingRows(all []finding.Finding, from time.Time, o *Options) (rows []Finding) {
+	for i := range all {
+		f := &all[i]
+		if f.Last.Before(from) {
+			continue
+		}
+		s := &f.Subject
+		partition, err := s.Partition.Int64()
+		if err != nil {
+			partition = -1
+		}
+		rows = append(rows, Finding{
+			Time: f.Last.UnixMicro(), First: f.First.UnixMicro(), Cluster: o.Cluster, Machine: o.Host,
+			Rule: f.Rule, Severity: f.Severity.String(), Cause: f.Cause, EffectOf: f.EffectOf,
+			ClientID: s.Client, ClientIP: s.Host, User: s.User, Group: s.Group, Transaction: s.Transaction, Topic: s.Topic, Partition: int32(partition), Node: s.Node,
+			Count: f.Count, Text: valid(f.Text), Evidence: valid(strings.Join(f.Evidence, " ")), Remedy: valid(f.Remedy),
+		})
+	}
+	return rows
+}
+
+// valid replaces invalid UTF-8, with which engines refuse a whole file.
+func valid(text string) string { return strings.ToValidUTF8(text, "\ufffd") }

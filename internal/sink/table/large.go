@@ -1,0 +1,34 @@
+package table
+
+import (
+	"errors"
+	"os"
+	"strconv"
+
+	"github.com/parquet-go/parquet-go"
+
+	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/sink/table/columnar"
+)
+
+// largeFile is a file of a table with rows for each exchange, which is written column by column.
+type largeFile struct {
+	*columnar.Writer
+	out *os.File
+}
+
+func createLarge[T any](folder *atomicfile.Folder, name string) (*largeFile, error) {
+	out, err := folder.Create(name)
+	if err != nil {
+		return nil, err
+	}
+	w, err := columnar.NewWriter(out, parquet.SchemaOf(new(T)))
+	if err != nil {
+		return nil, errors.Join(err, out.Close())
+	}
+	w.SetMetadata(versionKey, strconv.Itoa(Version))
+	return &largeFile{w, out}, nil
+}
+
+// close completes the file.
+func (f *largeFile) close() error { return errors.Join(f.Close(), f.out.Sync(), f.out.Close()) }

@@ -1,0 +1,271 @@
+package survey_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/body"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/mock"
+	"github.com/kscope/kscope/tape"
+)
+
+var codec = message.New(catalog.Builtin(), "")
+
+type object = map[string]any
+
+type partition struct {
+	leader            int
+	replicas, inSync  []any
+	start, end, holds int64 // holds is the number of offsets after the last stable one
+}
+
+type group struct {
+	kind, state string
+	topic       string
+	offsets     []int64
+	members     [][]any // the partitions of each
+}
+
+// cluster is the state that fake brokers report. Broker 1 coordinates everything.
+type cluster struct {
+	t       testing.TB
+	mu      sync.Mutex
+	servers map[int]*mock.Server
+	addrs   map[int]*net.TCPAddr // as Metadata lists them
+	topics  map[string][]*partition
+	groups  map[string]*group
+	minimum string            // min.insync.replicas
+	txn     string            // the id of the transaction that holds partitions
+	denied  map[string]string // errors by API
+	sent    map[string]int    // requests by API
+}
+
+// newCluster starts two brokers of a release with the topic orders and the group billing, which has no lag.
+func newCluster(t testing.TB, release catalog.Release) *cluster {
+	c := &cluster{
+		t: t, servers: map[int]*mock.Server{}, addrs: map[int]*net.TCPAddr{}, minimum: "1", denied: map[string]string{}, sent: map[string]int{},
+		topics: map[string][]*partition{"orders": {replicated(1), replicated(2)}},
+		groups: map[string]*group{"billing": {"classic", "Stable", "orders", []int64{100, 100}, [][]any{{0}, {1}}}},
+	}
+	for id := 1; id <= 2; id++ {
+		s, err := mock.New(message.New(catalog.Builtin(), release), mock.Options{Handler: c, Node: mock.Node{ID: int32(id)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.servers[id], c.addrs[id] = s, l.Addr().(*net.TCPAddr)
+		var served sync.WaitGroup
+		served.Go(func() { _ = s.Serve(t.Context(), l) })
+		t.Cleanup(served.Wait)
+	}
+	return c
+}
+
+func replicated(leader int) *partition {
+	return &partition{leader: leader, replicas: []any{1, 2}, inSync: []any{1, 2}, end: 100}
+}
+
+func (c *cluster) source() *survey.Source {
+	s := &survey.Source{Codec: codec, Addrs: []string{c.addrs[1].String()}, MayConnect: func(string) error { return nil }}
+	s.Config.ClientID = "kscope"
+	return s
+}
+
+// run runs a survey, with a step before each round but the first.
+func (c *cluster) run(s *survey.Source, rounds int, step func(round int)) (*rules.Report, error) {
+	round := 0
+	s.Pause = func(context.Context) bool {
+		if round++; round < rounds && step != nil {
+			step(round)
+		}
+		return round < rounds
+	}
+	report := rules.New(codec, "4.4")
+	_, err := traffic.Run(c.t.Context(), s, traffic.Options{Codec: codec}, report)
+	return report, err
+}
+
+// change changes the state while brokers can read it.
+func (c *cluster) change(do func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	do()
+}
+
+func list(v tape.Value, of func(tape.Value) object) (all []any) {
+	for e := range v.Elements() {
+		all = append(all, of(e))
+	}
+	return all
+}
+
+func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sent[r.API]++
+	code := any(0)
+	if name := c.denied[r.API]; name != "" {
+		code = name
+	}
+	switch r.API {
+	case "Metadata":
+		return c.metadata(r), nil
+	case "ListOffsets":
+		return c.listOffsets(r), nil
+	case "ListGroups":
+		var all []any
+		for name, g := range c.groups {
+			if r.Node.ID == 1 && code == 0 {
+				all = append(all, object{"groupId": name, "groupType": g.kind})
+			}
+		}
+		return object{"errorCode": code, "groups": all}, nil
+	case "DescribeGroups", "ConsumerGroupDescribe", "ShareGroupDescribe", "StreamsGroupDescribe":
+		describe := func(v tape.Value) object { return c.describe(r, v.Text(), code) }
+		return object{"groups": append(list(r.Body.Get("Groups"), describe), list(r.Body.Get("GroupIds"), describe)...)}, nil
+	case "OffsetFetch", "DescribeShareGroupOffsets":
+		if id := r.Body.Get("GroupId"); id.Exists() {
+			return c.offsets(id.Text(), code), nil
+		}
+		return object{"groups": list(r.Body.Get("Groups"), func(g tape.Value) object { return c.offsets(g.Get("GroupId").Text(), code) })}, nil
+	case "DescribeConfigs":
+		return object{"results": list(r.Body.Get("Resources"), func(v tape.Value) object {
+			return object{"errorCode": code, "resourceType": 2, "resourceName": v.Get("ResourceName").Text(), "configs": []any{object{"name": "min.insync.replicas", "value": c.minimum}}}
+		})}, nil
+	}
+	return c.transactions(r, code), nil
+}
+
+func (c *cluster) metadata(r *mock.Request) object {
+	var brokers, topics []any
+	for id, addr := range c.addrs {
+		brokers = append(brokers, object{"nodeId": id, "host": addr.IP.String(), "port": addr.Port})
+	}
+	asked := r.Body.Get("Topics")
+	if asked.Len() > 0 && (r.Version < 4 || r.Body.Get("AllowAutoTopicCreation").Bool()) {
+		c.t.Error("a Metadata request can create topics")
+	}
+	topics = list(asked, func(v tape.Value) object {
+		return object{"name": v.Get("Name").Text(), "errorCode": "UNKNOWN_TOPIC_OR_PARTITION"}
+	})
+	for _, name := range slices.Sorted(maps.Keys(c.topics)) {
+		if !asked.IsNull() {
+			break
+		}
+		var all []any
+		for i, p := range c.topics[name] {
+			all = append(all, object{"partitionIndex": i, "leaderId": p.leader, "replicaNodes": p.replicas, "isrNodes": p.inSync})
+		}
+		topics = append(topics, object{"name": name, "partitions": all})
+	}
+	return object{"clusterId": "test", "brokers": brokers, "topics": topics}
+}
+
+func (c *cluster) listOffsets(r *mock.Request) object {
+	return object{"topics": list(r.Body.Get("Topics"), func(t tape.Value) object {
+		name := t.Get("Name").Text()
+		return object{"name": name, "partitions": list(t.Get("Partitions"), func(v tape.Value) object {
+			index := v.Get("PartitionIndex").Int()
+			p := c.topics[name][index]
+			offset := p.end - p.holds*r.Body.Get("IsolationLevel").Int()
+			if p.leader != int(r.Node.ID) {
+				return object{"partitionIndex": index, "errorCode": "NOT_LEADER_OR_FOLLOWER"}
+			} else if v.Get("Timestamp").Int() == -2 {
+				offset = p.start
+			}
+			return object{"partitionIndex": index, "offset": offset}
+		})}
+	})}
+}
+
+func (c *cluster) describe(r *mock.Request, name string, code any) object {
+	g := c.groups[name]
+	if g == nil || code != 0 || r.Node.ID != 1 {
+		return object{"groupId": name, "groupState": "Dead", "errorCode": code}
+	}
+	if want := strings.Replace(g.kind+"groupdescribe", "classicgroupdescribe", "describegroups", 1); !strings.EqualFold(r.API, want) {
+		c.t.Errorf("%s for a %s group", r.API, g.kind)
+	}
+	var members []any
+	for i, indexes := range g.members {
+		members = append(members, object{
+			"memberId": fmt.Sprint("id-", i), "clientId": fmt.Sprint(name, "-", i), "clientHost": "/10.0.0.5", "subscribedTopicNames": []any{g.topic},
+			"memberMetadata":   c.nested("ConsumerProtocolSubscription", object{"topics": []any{g.topic}}),
+			"memberAssignment": c.nested("ConsumerProtocolAssignment", object{"assignedPartitions": []any{object{"topic": g.topic, "partitions": indexes}}}),
+			"assignment": object{
+				"topicPartitions": []any{object{"topicName": g.topic, "partitions": indexes}},
+				"activeTasks":     []any{object{"subtopologyId": "0", "partitions": indexes}},
+			},
+		})
+	}
+	return object{
+		"groupId": name, "groupState": g.state, "protocolType": "consumer", "members": members,
+		"topology": object{"subtopologies": []any{object{"subtopologyId": "0", "sourceTopics": []any{g.topic}}}},
+	}
+}
+
+func (c *cluster) nested(name string, fields object) []byte {
+	spec, err := codec.Spec(name, 0)
+	if err != nil {
+		c.t.Error(err)
+		return nil
+	}
+	data, err := body.Append([]byte{0, 0}, codec.Catalog, spec, fields, message.Body, message.Header{})
+	if err != nil {
+		c.t.Error(err)
+	}
+	return data
+}
+
+func (c *cluster) offsets(name string, code any) object {
+	g := c.groups[name]
+	if code != 0 {
+		return object{"groupId": name, "errorCode": code}
+	}
+	var all []any
+	for i, offset := range g.offsets {
+		all = append(all, object{"partitionIndex": i, "committedOffset": offset, "startOffset": offset, "lag": max(c.topics[g.topic][i].end-offset-1, 0)})
+	}
+	return object{"groupId": name, "topics": []any{object{"name": g.topic, "topicName": g.topic, "partitions": all}}}
+}
+
+// transactions reports c.txn as producer 7, and an older transaction that has not written yet.
+func (c *cluster) transactions(r *mock.Request, code any) object {
+	switch r.API {
+	case "ListTransactions":
+		if r.Node.ID != 1 || c.txn == "" {
+			return object{}
+		}
+		return object{"transactionStates": []any{object{"transactionalId": c.txn}, object{"transactionalId": "other"}}}
+	case "DescribeTransactions":
+		return object{"transactionStates": list(r.Body.Get("TransactionalIds"), func(v tape.Value) object {
+			id := map[bool]int{true: 7, false: 6}[v.Text() == c.txn]
+			return object{
+				"errorCode": code, "transactionalId": v.Text(), "transactionState": "Ongoing", "producerId": id, "transactionStartTimeMs": id * 1e9,
+				"topics": []any{object{"topic": "orders", "partitions": []any{0}}},
+			}
+		})}
+	case "DescribeProducers":
+		p := c.topics["orders"][0]
+		producers := []any{object{"producerId": 6}, object{"producerId": 7, "currentTxnStartOffset": p.end - p.holds}}
+		return object{"topics": []any{object{"name": "orders", "partitions": []any{object{"errorCode": code, "activeProducers": producers}}}}}
+	}
+	if r.API != "DescribeQuorum" {
+		c.t.Errorf("unexpected request %s", r.API)
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+package survey_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// clock is a Report for which each round takes a second.
+type clock struct {
+	*rules.Report
+	round func() int
+	now   time.Time
+}
+
+func (c *clock) Add(e *traffic.Event) error {
+	c.now = c.now.Add(time.Microsecond)
+	at := c.now.Add(time.Duration(c.round()) * time.Second)
+	e.At, e.Exchange.Request.Last, e.Exchange.Response.Last = at, at, at
+	return c.Report.Add(e)
+}
+
+// TestTrends covers the problems that show over time. Producers write 100 records a second to orders/0.
+func TestTrends(t *testing.T) {
+	every := func(seconds int) func(*group, int, int64) {
+		return func(g *group, round int, end int64) {
+			if round%seconds == 2%seconds {
+				g.offsets[0] = end - 5
+			}
+		}
+	}
+	for name, test := range map[string]struct {
+		seconds int
+		before  func(*group)
+		step    func(g *group, round int, end int64)
+		want    []string
+	}{
+		"healthy":                 {seconds: 20, step: every(5)},
+		"healthy, briefly":        {seconds: 6, step: every(5), want: []string{"notice stalled: …Consumers commit every 5 s by default…"}},
+		"healthy, between rounds": {seconds: 11, step: every(5)},
+		"catches up":              {seconds: 20, before: func(g *group) { g.offsets[0] = 0 }, step: func(g *group, _ int, end int64) { g.offsets[0] = min(g.offsets[0]+104, end) }},
+		"streams":                 {seconds: 20, before: func(g *group) { g.kind = "streams" }, want: []string{"notice stalled: …Kafka Streams commit every 30 s…"}},
+		"stuck": {seconds: 20, want: []string{
+			"warning stalled: Group billing makes no progress: it is stuck at offset 100 of orders/0 for …, with a lag of 2,000 records. …assigned to billing-0…",
+		}},
+		"slow": {seconds: 20, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{
+			"warning lag-growing: Group billing falls behind on orders/0: its lag grew from 0 to 1,600 records in …. It commits 20 records a second, but 100 are written…",
+		}},
+		"slow, briefly": {seconds: 4, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{"warning lag-growing: …"}},
+		"starts late": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: func(g *group, round int, _ int64) {
+			if round == 18 {
+				g.state, g.members = "Stable", [][]any{{0, 1}}
+			}
+		}},
+		"commits without members": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: every(5)},
+		"idle member": {seconds: 3, before: func(g *group) { g.members = append(g.members, []any{}) }, step: every(1), want: []string{
+			"warning idle-members: Group billing has members with no partition: billing-2. It has 3 members for the 2 partitions of orders…",
+		}},
+		"rebalance": {seconds: 20, before: func(g *group) { g.state = "PreparingRebalance" }, want: []string{
+			"warning long-rebalance: Group billing has not been stable for …PreparingRebalance…",
+		}},
+		"no commits": {seconds: 20, before: func(g *group) { g.offsets = nil }, want: []string{"notice no-commits: …orders/0 and orders/1…"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, round := newCluster(t, ""), 0
+			g, p, s := c.groups["billing"], c.topics["orders"][0], c.source()
+			if test.before != nil {
+				c.change(func() { test.before(g) })
+			}
+			s.Pause = func(context.Context) bool {
+				if round == test.seconds {
+					return false
+				}
+				round++
+				c.change(func() {
+					if p.end += 100; test.step != nil {
+						test.step(g, round, p.end)
+					}
+				})
+				return true
+			}
+			report := &clock{Report: rules.New(codec, "4.4"), round: func() int { return round }, now: time.Now().Add(time.Hour)}
+			if _, err := traffic.Run(t.Context(), s, traffic.Options{Codec: codec}, report); err != nil {
+				t.Fatal(err)
+			}
+			expect(t, summary(report.Report), test.want...)
+		})
+	}
+}

@@ -1,2 +1,0 @@
-// Package proc reads the state and the memory of child processes on Linux.
-package proc
