@@ -67,11 +67,11 @@ func (s sampled) Read(ctx context.Context, f *traffic.Feed) error {
 	return s.Source.Read(ctx, f)
 }
 
-// totals are the figures that all outputs must agree on.
-type totals struct{ requests, failed, sent, received, measured, rebalances int64 }
+// sums are the figures that all outputs must agree on.
+type sums struct{ requests, failed, sent, received, measured, rebalances int64 }
 
-func totalsOf(g *stats.Group, rebalances int64) totals {
-	return totals{g.Exchanges, g.Failed, g.Sent, g.Received, g.Latency.Count, rebalances}
+func totalsOf(g *stats.Group, rebalances int64) sums {
+	return sums{g.Exchanges, g.Failed, g.Sent, g.Received, g.Latency.Count, rebalances}
 }
 
 // outputs are the sinks that work with every source.
@@ -125,10 +125,10 @@ func sum(text, pattern string) (total int64) {
 }
 
 // check compares all outputs with the figures that the traffic was made with.
-func (o *outputs) check(t *testing.T, weight int64) totals {
+func (o *outputs) check(t *testing.T, weight int64) sums {
 	t.Helper()
 	got := totalsOf(&o.view.Table().Total, o.rebalances)
-	if want := (totals{49 * weight, 12 * weight, got.sent, got.received, 39 * weight, 6}); got != want {
+	if want := (sums{49 * weight, 12 * weight, got.sent, got.received, 39 * weight, 6}); got != want {
 		t.Errorf("stats: %+v, want %+v", got, want)
 	}
 	var sent, received int64
@@ -140,7 +140,7 @@ func (o *outputs) check(t *testing.T, weight int64) totals {
 	}
 	text := page(t, o.metrics.Handler(), "/")
 	metric := func(name string) int64 { return sum(text, `(?m)^kscope_`+name+`(?:\{.*\})? (\S+)$`) }
-	if m := (totals{
+	if m := (sums{
 		metric("requests_total"), metric("errors_total"), metric("request_bytes_total"), metric("response_bytes_total"),
 		metric("latency_seconds_count"), metric("rebalances_total"),
 	}); m != got {

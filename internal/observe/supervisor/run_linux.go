@@ -17,7 +17,7 @@ import (
 // Available reports whether this system has a supervisor, and so a relay.
 const Available = true
 
-// Run runs a program and sends it signals. Receive reads the events of the supervisor up to tap.Done,
+// Run runs a program and sends it signals. Receive reads the events of the supervisor up to uplink.Done,
 // and returns the payload of that.
 func Run(p *Plan, signals <-chan os.Signal, receive func(io.Reader) []byte) (exit Exit, err error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)

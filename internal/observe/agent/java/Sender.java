@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 
 /**
- * Sender writes the events of package tap in the background. If too much is queued, it leaves out the
+ * Sender writes the events of package uplink in the background. If too much is queued, it leaves out the
  * bytes of connections. Only a JVM that is ending waits for it, for a limited time.
  */
 final class Sender implements Runnable {
