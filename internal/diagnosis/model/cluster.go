@@ -61,7 +61,8 @@ type Cluster struct {
 // exchange is an event with its client.
 type exchange struct {
 	*traffic.Event
-	Seen   // the end of the exchange
+	Seen         // the end of the exchange
+	serial int64 // counts from 1; the numbers of events can repeat, and early tables have none
 	client *Client
 	conn   *Conn // nil without messages
 }
@@ -111,6 +112,7 @@ func New(c *message.Codec) *Cluster {
 func (c *Cluster) Add(e *traffic.Event) *Client {
 	x := &c.current
 	x.Event, x.Seen.At, x.Seen.Exchange, x.client, x.conn = e, e.End(), e.Number, nil, nil
+	x.serial++
 	c.Advance(e.At)
 	c.Advance(x.Seen.At)
 	c.identify(x)

@@ -159,14 +159,14 @@ func (c *Cluster) offsetCommit(x *exchange) {
 	}
 	for i := range response.Partitions {
 		if r := &response.Partitions[i]; r.Error == 0 {
-			c.partitionIn(x, response, r).replyTo = x.Number
+			c.partitionIn(x, response, r).replyTo = x.serial
 		}
 	}
 	for i := range request.Partitions {
 		sent := &request.Partitions[i]
 		p := c.partitionIn(x, request, sent)
 		u := c.cursor(cursorKey{group: g, partition: p})
-		if u.Client = x.client; p.replyTo != x.Number || sent.Offset < 0 {
+		if u.Client = x.client; p.replyTo != x.serial || sent.Offset < 0 {
 			continue
 		}
 		if sent.Offset != u.Committed.V {

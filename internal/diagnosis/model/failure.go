@@ -34,7 +34,7 @@ type Failure struct {
 	api   string    // of the last one
 	part  int       // its partition
 	since time.Time // the first one after the last success
-	last  int       // number of the exchange
+	last  int64     // serial of the exchange
 }
 
 type failureKey struct {
@@ -126,11 +126,11 @@ func (c *Cluster) fail(x *exchange, name string, p *row.Part) {
 	if x.API == "Produce" {
 		f.refused(x, p)
 	}
-	if f.last == x.Number {
+	if f.last == x.serial {
 		return
 	}
 	f.Add(x.Seen, x.Weight)
-	f.last, f.api, f.part = x.Number, x.API, p.Partition
+	f.last, f.api, f.part = x.serial, x.API, p.Partition
 	f.APIs, f.Brokers = remember(f.APIs, x.API), remember(f.Brokers, x.BrokerAddr)
 	if f.Recovered {
 		f.since, f.Recovered = x.Seen.At, false

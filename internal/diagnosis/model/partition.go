@@ -61,8 +61,8 @@ type Partition struct {
 	sampled   int64 // offset up to which records were considered for the sample of the topic
 	fetched   int64 // offset up to which fetched records were added to it
 	obsolete  bool  // another Partition has taken its place
-	reply     *subject.Partition
-	replyTo   int // the exchange of reply
+	reply     int32 // its index in the partitions of a response
+	replyTo   int64 // the serial of that exchange
 }
 
 // Hold is a time in which an open transaction keeps the last stable offset in place.

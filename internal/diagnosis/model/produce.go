@@ -62,7 +62,7 @@ func (c *Cluster) produce(x *exchange) {
 	request, response := x.Message(false), x.Message(true)
 	for i := range response.Partitions {
 		p := c.partitionIn(x, response, &response.Partitions[i])
-		p.reply, p.replyTo = &response.Partitions[i], x.Number
+		p.reply, p.replyTo = int32(i), x.serial
 	}
 	var t *Transaction
 	if len(x.Transaction) > 0 {
@@ -76,8 +76,12 @@ func (c *Cluster) produce(x *exchange) {
 		}
 		p := c.partitionIn(x, request, sent)
 		code, base := int16(withoutAResponse), int64(-1)
-		if p.replyTo == x.Number {
-			code, base = p.reply.Error, p.reply.Offset
+		if p.replyTo == x.serial {
+			reply := &response.Partitions[p.reply]
+			code, base = reply.Error, reply.Offset
+			if code == noError && base >= 0 && reply.Start >= 0 {
+				p.Start = Value[int64]{reply.Start, x.Seen}
+			}
 			c.served(x, p, code)
 		} else if x.Event.Exchange.Response.Missing > 0 {
 			code = notCaptured
@@ -93,7 +97,6 @@ func (c *Cluster) produce(x *exchange) {
 		if t != nil {
 			t.writes(x, p, b.First.ProducerEpoch, code == noError, base)
 		}
-		p.reply = nil
 	}
 }
 
@@ -116,9 +119,7 @@ func (c *Cluster) store(x *exchange, p *Partition, sent *subject.Partition, reco
 	end := base + int64(records)
 	p.ends(max(end, p.End.V), x.Seen)
 	p.wrote(x, base, end)
-	if p.sampled = max(p.sampled, end); p.reply.Start >= 0 {
-		p.Start = Value[int64]{p.reply.Start, x.Seen}
-	}
+	p.sampled = max(p.sampled, end)
 }
 
 // delays notes a request that waited long for the followers.
