@@ -41,6 +41,7 @@ func releases(t *testing.T, f func(t *testing.T, dir string)) {
 //	members NAME [FILE]   checks that the JSON in stdout has the members of NAME in members.txt
 //	sum PATH NUMBER       checks the sum of the numbers, or of the lengths of the strings, in stdout
 //	columns OLD NEW       checks that the tables in a folder have the columns of those in another
+//	keep FROM TEXT TO     copies the lines of a file that contain a text
 func TestReleasedScripts(t *testing.T) {
 	releases(t, func(t *testing.T, dir string) {
 		p := scriptParams(t)
@@ -52,6 +53,7 @@ func TestReleasedScripts(t *testing.T) {
 			return setup(e)
 		}
 		p.Cmds["members"], p.Cmds["sum"], p.Cmds["columns"] = members, sum, columns
+		p.Cmds["keep"] = keepLines
 		testscript.Run(t, p)
 	})
 }
@@ -97,6 +99,19 @@ func accepts(cmd *cobra.Command, word string) bool {
 	name, hasValue := strings.CutSuffix(name, "=")
 	f := cmd.Flag(name)
 	return f != nil && hasValue == (f.NoOptDefVal == "") && (short == "" || short == f.Shorthand)
+}
+
+func keepLines(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: keep from text to")
+	}
+	var kept []byte
+	for line := range strings.Lines(ts.ReadFile(args[0])) {
+		if strings.Contains(line, args[1]) {
+			kept = append(kept, line...)
+		}
+	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[2]), kept, 0o600))
 }
 
 func columns(ts *testscript.TestScript, neg bool, args []string) {

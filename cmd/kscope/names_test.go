@@ -1,0 +1,68 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/metrics"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+)
+
+// keepsLines checks that the lines of a file of each release are among some current ones. Early
+// releases lack the file.
+func keepsLines(t *testing.T, file string, current []string) {
+	checked := 0
+	releases(t, func(t *testing.T, dir string) {
+		text, err := os.ReadFile(filepath.Join(dir, file))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(text)) {
+			checked++
+			if line = strings.TrimSpace(line); !slices.Contains(current, line) {
+				t.Errorf("%s: %s is gone or has changed", file, line)
+			}
+		}
+	})
+	if checked == 0 {
+		t.Errorf("no release has lines in %s", file)
+	}
+}
+
+// TestReleasedRules checks rules.txt, because alerts and queries select findings by these names.
+func TestReleasedRules(t *testing.T) {
+	var names []string
+	for _, d := range rules.Descriptions() {
+		names = append(names, d.Name)
+	}
+	keepsLines(t, "rules.txt", names)
+}
+
+// TestReleasedMetrics checks metrics.txt, which has the type of each metric and the labels of its series.
+func TestReleasedMetrics(t *testing.T) {
+	codec := message.New(catalog.Builtin(), "")
+	report := rules.New(codec, codec.Catalog.Latest())
+	m := metrics.New(report)
+	from := &traffic.Files{
+		Names: []string{"testdata/released/4a23664c/saved.pcapng"},
+		Open:  func(name string) (io.ReadCloser, error) { return os.Open(name) },
+	}
+	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec}, report, m); err != nil {
+		t.Fatal(err)
+	}
+	page := httptest.NewRecorder()
+	m.Handler().ServeHTTP(page, httptest.NewRequest("GET", "/metrics", nil))
+	values := regexp.MustCompile(`(?m)="[^"]*"| [-+.\de]+$`)
+	keepsLines(t, "metrics.txt", strings.Split(values.ReplaceAllString(page.Body.String(), ""), "\n"))
+}
