@@ -52,7 +52,7 @@ var schemeForm = lazy.Compile(`^([\w.+-]+)://(.+?)/?$`)
 // cutScheme returns the scheme of an address in upper case, and the rest. A URL of HTTP stays as
 // it is, because it belongs to another service, such as a REST proxy.
 func cutScheme(text string) (scheme, rest string) {
-	m := schemeForm.FindStringSubmatch(text)
+	m := schemeForm().FindStringSubmatch(text)
 	if m == nil || strings.EqualFold(m[1], "http") || strings.EqualFold(m[1], "https") {
 		return "", text
 	}

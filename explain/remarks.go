@@ -148,9 +148,9 @@ func remarkOnName(t *tape.Tape, ref tape.Ref, info *layout.Info) string {
 	switch {
 	case null || info.Field == nil:
 		return ""
-	case strings.HasPrefix(info.Name, "ClientSoftware") && !softwareName.Match(b):
+	case strings.HasPrefix(info.Name, "ClientSoftware") && !softwareName().Match(b):
 		return fmt.Sprintf("%s is %q, which brokers reject with INVALID_REQUEST: it may only have letters, digits, dots and dashes, and begins and ends with a letter or digit", info.Name, clip(b))
-	case info.Field.EntityType == "topicName" && len(b) > 0 && (!topicName.Match(b) || string(b) == "." || string(b) == ".."):
+	case info.Field.EntityType == "topicName" && len(b) > 0 && (!topicName().Match(b) || string(b) == "." || string(b) == ".."):
 		return fmt.Sprintf("%s is %q, which is not a valid topic name: it may have up to 249 letters, digits, dots, dashes and underscores", info.Name, clip(b))
 	}
 	return ""

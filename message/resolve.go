@@ -96,7 +96,7 @@ func (c *Codec) named(arg string) (entries []catalog.Entry, version int, err err
 		return nil, 0, err
 	}
 	entries, err = c.Entries(name)
-	if m := otherForm.FindStringSubmatch(arg); err != nil && m != nil {
+	if m := otherForm().FindStringSubmatch(arg); err != nil && m != nil {
 		if _, known := c.Entries(m[1]); known == nil {
 			err = fmt.Errorf("unknown message %q%s", arg, near.Hint(m[1]+"@"+m[2]))
 		}

@@ -16,7 +16,7 @@ var software = lazy.Compile(`^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)
 // apiVersions returns the response to an ApiVersions request of any version.
 func (o Offer) apiVersions(r *Request) map[string]any {
 	for _, name := range []string{"clientSoftwareName", "clientSoftwareVersion"} {
-		if field := r.Body.Get(name); field.Exists() && !software.MatchString(field.Text()) {
+		if field := r.Body.Get(name); field.Exists() && !software().MatchString(field.Text()) {
 			return map[string]any{"errorCode": "INVALID_REQUEST"}
 		}
 	}

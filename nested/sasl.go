@@ -109,13 +109,13 @@ func clientToken(b []byte) (mechanism string, head int) {
 	if !utf8.Valid(b) {
 		return "", 0
 	}
-	head = len(gs2.Find(b))
+	head = len(gs2().Find(b))
 	switch {
 	case isPlain(b):
 		return "PLAIN", 0
-	case head > 0 && nonce.Match(b[head:]):
+	case head > 0 && nonce().Match(b[head:]):
 		return "SCRAM", head
-	case clientFinal.Match(b):
+	case clientFinal().Match(b):
 		return "SCRAM", 0
 	case head > 0 && len(b) > head && b[head] == kvsep || len(b) == 1 && b[0] == kvsep:
 		return "OAUTHBEARER", head
@@ -185,7 +185,7 @@ func (s *sasl) server(t tape.Builder) error {
 	b := t.Upcoming()
 	text := utf8.Valid(b)
 	switch {
-	case text && (serverFirst.Match(b) || serverFinal.Match(b)):
+	case text && (serverFirst().Match(b) || serverFinal().Match(b)):
 		s.readSCRAM(t, b, 0)
 	case text && b[0] == '{':
 		s.token(t, s.oauth, func(piece func(string, int)) { piece("status", len(b)) })
@@ -229,7 +229,7 @@ func (s *sasl) readSCRAM(t tape.Builder, b []byte, head int) {
 // extension reads a pair of name and value. Applications put keys of their own there, so only the
 // value of Kafka's extension for delegation tokens (KIP-48) is known to be harmless.
 func extension(b []byte, piece func(string, int)) {
-	n := len(harmlessPart.Find(b))
+	n := len(harmlessPart().Find(b))
 	piece("extension", n)
 	piece("value", len(b)-n)
 }

@@ -50,7 +50,7 @@ func alienOf(head []byte, path string) Alien {
 		return Alien{Name: "metadata of macOS", Incidental: true}
 	case slices.Contains([]string{"Thumbs.db", "desktop.ini"}, base), strings.HasSuffix(base, ":Zone.Identifier"):
 		return Alien{Name: "metadata of Windows", Incidental: true}
-	case beginsRedpanda(head), redpandaName.MatchString(base):
+	case beginsRedpanda(head), redpandaName().MatchString(base):
 		return Alien{Name: "a file of Redpanda", Advice: "its format on disk is not Kafka's"}
 	}
 	for _, s := range alienStarts {

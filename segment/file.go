@@ -160,7 +160,7 @@ func (f *File) Partition() Partition {
 	if err != nil {
 		return Partition{}
 	}
-	if m := remoteDirectory.FindStringSubmatch(filepath.ToSlash(dir)); m != nil && f.Name.Remote() {
+	if m := remoteDirectory().FindStringSubmatch(filepath.ToSlash(dir)); m != nil && f.Name.Remote() {
 		dir = m[1] + "-" + (m[2] + m[3])[1:]
 	}
 	p, _ := ParsePartition(dir)

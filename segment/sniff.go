@@ -83,19 +83,19 @@ var (
 // sniffText returns the kind of a text file, or "".
 func sniffText(head []byte, named Kind) Kind {
 	switch {
-	case checkpointText.Match(head):
+	case checkpointText().Match(head):
 		lines := bytes.SplitN(head, []byte("\n"), 4)
 		line := bytes.TrimSpace(lines[2])
 		switch {
 		case len(line) == 0 && named.Text():
 			return named
-		case epochLine.Match(line):
+		case epochLine().Match(line):
 			return EpochCheckpoint
 		}
 		return OffsetCheckpoint
-	case topicIDLine.Match(head):
+	case topicIDLine().Match(head):
 		return PartitionMetadata
-	case propertyLine.Match(head):
+	case propertyLine().Match(head):
 		return MetaProperties
 	case head[0] == '{' && bytes.Contains(head, []byte(`"leaderEpoch"`)):
 		return QuorumState

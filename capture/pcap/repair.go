@@ -124,7 +124,7 @@ func describe(b []byte, n int) string {
 	}
 	line, _, _ := bytes.Cut(bytes.TrimSpace(b[:n]), []byte("\n"))
 	switch {
-	case dumpRow.Match(b[:n]):
+	case dumpRow().Match(b[:n]):
 		return "not a capture file, but a dump as text; kscope decode reads it, and tcpdump -w FILE writes a capture"
 	case len(line) >= 8:
 		return fmt.Sprintf("not a capture file, but text that begins with %.80q; tcpdump -w FILE writes a capture", bytes.TrimSpace(line))

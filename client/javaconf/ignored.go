@@ -27,13 +27,13 @@ var (
 func (s *settings) ignored() []*Error {
 	keys := slices.DeleteFunc(s.Keys(), func(key string) bool {
 		e := s.entries[key]
-		return s.used[key] || e.line == 0 || e.value.Reveal() == "" && settingName.MatchString(key)
+		return s.used[key] || e.line == 0 || e.value.Reveal() == "" && settingName().MatchString(key)
 	})
 	slices.SortFunc(keys, func(a, b string) int { return s.entries[a].line - s.entries[b].line })
 	all := slices.Clone(s.skipped)
 	for _, key := range keys {
 		e := s.entries[key]
-		if name := cmp.Or(e.written, key); settingName.MatchString(name) {
+		if name := cmp.Or(e.written, key); settingName().MatchString(name) {
 			all = append(all, &Error{e.where, name, s.whyIgnored(key)})
 		} else {
 			all = append(all, &Error{e.where, "", errors.New("ignored, because it does not begin with the name of a setting")})
@@ -49,7 +49,7 @@ func (s *settings) whyIgnored(key string) error {
 	switch {
 	case !slices.Contains(known, key):
 		return unknown(key, known)
-	case !securityWord.MatchString(key):
+	case !securityWord().MatchString(key):
 		return ErrUnrelated
 	case isSASL && !strings.HasPrefix(protocol, "SASL_"), strings.Contains(key, "ssl.") && !strings.HasSuffix(protocol, "SSL"):
 		if e, ok := s.entries[protocolKey]; ok && e.line == 0 {
@@ -70,7 +70,7 @@ func unknown(key string, known []string) error {
 	switch {
 	case meant != "":
 		return errors.New("unknown setting, ignored" + near.Hint(meant))
-	case securityWord.MatchString(key):
+	case securityWord().MatchString(key):
 		return errors.New("unknown setting, ignored")
 	}
 	return ErrUnrelated

@@ -23,7 +23,7 @@ type pemBlock struct {
 }
 
 func pemBlocks(text []byte) (blocks []pemBlock, err error) {
-	for _, m := range pemForm.FindAllSubmatch(text, -1) {
+	for _, m := range pemForm().FindAllSubmatch(text, -1) {
 		kind, body := string(m[1]), string(m[2])
 		if strings.Contains(body, "ENCRYPTED") {
 			return nil, fmt.Errorf("the %s is encrypted in OpenSSL's legacy format; convert it with openssl pkcs8 -topk8", kind)

@@ -107,7 +107,7 @@ func (p *Properties) parseJava(text []byte, isUTF8 bool) error {
 			return &Error{p.place(first), k, err}
 		}
 		p.add(k, v, first)
-		if !isUTF8 && utf8.Valid(value) && utf8.RuneCount(value) < len(value) && securityWord.MatchString(k) && settingName.MatchString(k) {
+		if !isUTF8 && utf8.Valid(value) && utf8.RuneCount(value) < len(value) && securityWord().MatchString(k) && settingName().MatchString(k) {
 			p.skipped = append(p.skipped, &Error{p.place(first), k, errors.New(`the value looks like UTF-8, but is read as ISO 8859-1, as in Java; write other characters as \uXXXX`)})
 		}
 	}
@@ -118,7 +118,7 @@ func (p *Properties) place(line int) string { return fmt.Sprintf("%s: line %d", 
 
 // add adds a setting of the file. As in Java, it replaces an earlier one.
 func (p *Properties) add(key, value string, line int) {
-	if e, ok := p.entries[key]; ok && e.value.Reveal() != value && securityWord.MatchString(key) && settingName.MatchString(key) {
+	if e, ok := p.entries[key]; ok && e.value.Reveal() != value && securityWord().MatchString(key) && settingName().MatchString(key) {
 		p.skipped = append(p.skipped, &Error{e.where, key, fmt.Errorf("ignored, because line %d sets it again", line)})
 	}
 	if p.entries == nil {

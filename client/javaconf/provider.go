@@ -57,8 +57,8 @@ func (p *Properties) resolved() (*settings, error) {
 // resolve replaces the references in one setting.
 func (s *settings) resolve(key string, providers map[string]provider) {
 	e := s.entries[key]
-	value := reference.ReplaceAllStringFunc(e.value.Reveal(), func(ref string) string {
-		m := reference.FindStringSubmatch(ref)
+	value := reference().ReplaceAllStringFunc(e.value.Reveal(), func(ref string) string {
+		m := reference().FindStringSubmatch(ref)
 		get, ok := providers[m[1]]
 		if !ok {
 			return ref

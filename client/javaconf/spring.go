@@ -42,7 +42,7 @@ func springNames() map[string]string {
 // Spring's own admin client, that is admin, then the common settings; those of other clients
 // fill the gaps. In each group, properties.* comes first.
 func springName(key string) (name string, rank int, ok bool) {
-	m := springKey.FindStringSubmatch(strings.NewReplacer(".[", ".", "[", ".", "]", "").Replace(key))
+	m := springKey().FindStringSubmatch(strings.NewReplacer(".[", ".", "[", ".", "]", "").Replace(key))
 	if m == nil {
 		return "", 0, false
 	}
@@ -70,8 +70,8 @@ func (p *Properties) springValue(name string, e entry) entry {
 	value := e.value.Reveal()
 	for range maxPlaceholderDepth {
 		size := len(value)
-		value = placeholder.ReplaceAllStringFunc(value, func(ref string) string {
-			v, err := p.lookUp(placeholder.FindStringSubmatch(ref))
+		value = placeholder().ReplaceAllStringFunc(value, func(ref string) string {
+			v, err := p.lookUp(placeholder().FindStringSubmatch(ref))
 			if size += len(v); size > maxExpanded {
 				v, err = "", fmt.Errorf("the placeholders expand to more than %d bytes", maxExpanded)
 			}

@@ -99,7 +99,7 @@ func Match(data []byte) (words string, n int) {
 			return "this is " + p.words + asSize(data), len(p.begin)
 		}
 	}
-	if m := redis.Find(data[:min(len(data), 64)]); m != nil {
+	if m := redis().Find(data[:min(len(data), 64)]); m != nil {
 		return "this is a Redis command or response: one side speaks the Redis protocol" + asSize(data), len(m)
 	}
 	if text := data[:min(len(data), 64)]; len(text) >= 4 && isText(text) {

@@ -3,7 +3,7 @@ package lazy
 import "testing"
 
 func TestCompileOnFirstUse(t *testing.T) {
-	if got := Compile(`a(b+)`).FindStringSubmatch("xabb"); len(got) != 2 || got[1] != "bb" {
+	if got := Compile(`a(b+)`)().FindStringSubmatch("xabb"); len(got) != 2 || got[1] != "bb" {
 		t.Errorf("got %q, want the group bb", got)
 	}
 	invalid := Compile(`(`)
@@ -12,5 +12,5 @@ func TestCompileOnFirstUse(t *testing.T) {
 			t.Error("an invalid pattern did not panic on its first use")
 		}
 	}()
-	invalid.MatchString("")
+	invalid()
 }

@@ -26,7 +26,7 @@ type bodyTerm struct {
 
 // parseTerm parses a text that bodyPattern matches, and checks it against the messages of all APIs.
 func parseTerm(c *message.Codec, text string) (t bodyTerm, err error) {
-	m := bodySyntax.FindStringSubmatch(text)
+	m := bodySyntax().FindStringSubmatch(text)
 	name, op, value := m[1]+"."+m[2], m[3], m[4]
 	t.response = m[1] == "response"
 	if t.Path, err = match.ParsePath(m[2]); err != nil {

@@ -193,7 +193,7 @@ func (f *Filter) expand(text string) (string, []place, error) {
 	}
 	for i, s := range append(f.searches, search{from: len(text)}) {
 		start := last
-		for _, m := range special.FindAllStringSubmatchIndex(text[start:s.from], -1) {
+		for _, m := range special().FindAllStringSubmatchIndex(text[start:s.from], -1) {
 			with, err := f.expansion(text[start:], m)
 			if err != nil {
 				return "", nil, fmt.Errorf("filter: character %d: %w", start+m[0]+1, err)
@@ -265,7 +265,7 @@ var condition = lazy.Compile(`^([a-zA-Z]+)=([\w.-]+)$`)
 func asFilter(text string) string {
 	var terms []string
 	for word := range strings.FieldsSeq(text) {
-		m := condition.FindStringSubmatch(word)
+		m := condition().FindStringSubmatch(word)
 		if m == nil || find(m[1]) == nil && !isRecordField(m[1]) {
 			return ""
 		}

@@ -47,7 +47,7 @@ type recordField struct {
 
 func parseRecordField(name, path string) recordField {
 	f := recordField{name: name}
-	for _, step := range stepSyntax.FindAllString(path, -1) {
+	for _, step := range stepSyntax().FindAllString(path, -1) {
 		if step = strings.TrimSuffix(step[1:], "]"); isQuoted(step) {
 			step = unquote(step)
 		}
@@ -282,7 +282,7 @@ func orderOf(a, b any) (order int, ok bool) {
 	if j, err2 := strconv.ParseInt(y, 10, 64); err == nil && err2 == nil {
 		return cmp.Compare(i, j), true
 	}
-	if !decimal.MatchString(x) || !decimal.MatchString(y) {
+	if !decimal().MatchString(x) || !decimal().MatchString(y) {
 		return 0, false
 	}
 	m, _ := new(big.Rat).SetString(x) // the pattern allows only numbers

@@ -32,7 +32,7 @@ func findSearches(text string) []search {
 	if strings.Count(text, "(") > maxNesting {
 		return nil
 	}
-	return appendSearches(nil, text, token.FindAllStringIndex(text, -1))
+	return appendSearches(nil, text, token().FindAllStringIndex(text, -1))
 }
 
 // maxNesting bounds the parentheses of a filter with words, because each level reads its tokens again.
@@ -116,11 +116,11 @@ func unquote(token string) string {
 
 // arePlain reports whether tokens are words to search for, and not an expression.
 func arePlain(tokens []string) bool {
-	isOperand := func(t string) bool { return isQuoted(t) || find(t) != nil || isRecordField(t) || path.MatchString(t) }
+	isOperand := func(t string) bool { return isQuoted(t) || find(t) != nil || isRecordField(t) || path().MatchString(t) }
 	for i, t := range tokens {
 		switch {
 		case isQuoted(t):
-		case strings.ContainsAny(t[:1], "()[]{}!=<>&|\"'`"), path.MatchString(t):
+		case strings.ContainsAny(t[:1], "()[]{}!=<>&|\"'`"), path().MatchString(t):
 			return false
 		case i > 0 && i < len(tokens)-1 && slices.Contains([]string{"in", "contains", "matches", "startsWith", "endsWith"}, t):
 			if isOperand(tokens[0]) || isOperand(tokens[len(tokens)-1]) {

@@ -78,7 +78,7 @@ func (s *Summary) accountFiles(a *account.Account) {
 	a.Leave(harmless(entry(account.Files, int64(s.EmptyFiles), "empty", "[is|are] empty")))
 	var damaged, others []string
 	for _, name := range s.SkippedFiles {
-		if captureName.MatchString(path.Base(name)) {
+		if captureName().MatchString(path.Base(name)) {
 			damaged = append(damaged, strconv.Quote(name))
 		} else {
 			others = append(others, strconv.Quote(name))

@@ -76,7 +76,7 @@ func withoutComments(text []byte) []byte {
 	if json.Valid(text) {
 		return text
 	}
-	return commentOrString.ReplaceAllFunc(text, func(match []byte) []byte {
+	return commentOrString().ReplaceAllFunc(text, func(match []byte) []byte {
 		if match[0] == '"' {
 			return match
 		}

@@ -23,7 +23,7 @@ const maxTopicName = 249
 
 // isTopicName is the check of org.apache.kafka.common.internals.Topic.
 func isTopicName(name string) bool {
-	return len(name) <= maxTopicName && topicName.MatchString(name) && name != "." && name != ".."
+	return len(name) <= maxTopicName && topicName().MatchString(name) && name != "." && name != ".."
 }
 
 // create creates a topic, or returns the name of an error code.

@@ -76,7 +76,7 @@ func (d *digits) Set(s string) error { *d += digits(s); return nil }
 var negativeCode = lazy.Compile(`1[3-9]\d|\d+`)
 
 func (d *digits) codes() (all []string) {
-	for _, code := range negativeCode.FindAllString(string(*d), -1) {
+	for _, code := range negativeCode().FindAllString(string(*d), -1) {
 		all = append(all, "-"+code)
 	}
 	return all
@@ -185,7 +185,7 @@ func (a *app) writeCodesJSON(all errorCodes) error {
 var nameAndCode = lazy.Compile(`^(\w+) ?\(-?\d+\)$`)
 
 func findError(c *catalog.Catalog, arg string) (catalog.ErrorCode, error) {
-	if m := nameAndCode.FindStringSubmatch(arg); m != nil {
+	if m := nameAndCode().FindStringSubmatch(arg); m != nil {
 		arg = m[1]
 	}
 	if n, err := strconv.ParseInt(arg, 0, 16); err == nil {

@@ -27,7 +27,7 @@ var logName = lazy.Compile(`^\S+\.(?:log|txt|out|jsonl?|gz)$`)
 
 func isLogFile(arg string) bool {
 	_, err := os.Stat(arg)
-	return arg == "-" || err == nil || logName.MatchString(arg)
+	return arg == "-" || err == nil || logName().MatchString(arg)
 }
 
 // readLogs reads stdin, or the files that all arguments name, or the arguments themselves.

@@ -35,7 +35,7 @@ func resemblesFilter(text string, c match.Condition) bool {
 	for _, t := range c {
 		// A value can begin with = if it is in quotes.
 		doubled := t.Op == match.Equal && strings.HasPrefix(t.Value, "=") && strings.Contains(text, "="+t.Value)
-		if doubled || filterWords.MatchString(t.String()) {
+		if doubled || filterWords().MatchString(t.String()) {
 			return true
 		}
 	}
@@ -46,7 +46,7 @@ func resemblesFilter(text string, c match.Condition) bool {
 // must all hold.
 func asCondition(filter string) (c match.Condition) {
 	for filter != "" {
-		m := filterTerm.FindStringSubmatch(filter)
+		m := filterTerm().FindStringSubmatch(filter)
 		if m == nil {
 			return nil
 		}

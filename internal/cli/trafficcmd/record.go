@@ -59,7 +59,7 @@ var sizeSyntax = lazy.Compile(`^(\d{1,9}(?:\.\d+)?) ?([kmg]i?b?|b)?$`)
 
 // parseSize returns the bytes of -C. As in tcpdump, the default unit is a million bytes.
 func parseSize(text string) (int64, error) {
-	if m := sizeSyntax.FindStringSubmatch(strings.ToLower(text)); m != nil {
+	if m := sizeSyntax().FindStringSubmatch(strings.ToLower(text)); m != nil {
 		n, _ := strconv.ParseFloat(m[1], 64) // the syntax is valid
 		units := map[string]float64{"": 1e6, "b": 1, "k": 1e3, "m": 1e6, "g": 1e9, "ki": 1 << 10, "mi": 1 << 20, "gi": 1 << 30}
 		if m[2] != "b" {

@@ -80,7 +80,7 @@ func (a *app) pipeline(args []string, f *sourceFlags) (*pipeline, error) {
 		return nil, err
 	case len(files) > 1 && f.iface != "":
 		return nil, fmt.Errorf("expected either -i or files, found %s", files[1])
-	case len(filter) > 1 && !plainWords.MatchString(strings.Join(filter, " ")):
+	case len(filter) > 1 && !plainWords().MatchString(strings.Join(filter, " ")):
 		return nil, fmt.Errorf("expected one filter, found %q; enclose it in quotes", filter)
 	case f.limit < 0 || f.limit > 0 && f.iface == "":
 		return nil, errors.New("--cpu-limit needs a positive percentage, and an interface (-i)")
@@ -135,7 +135,7 @@ func withMembers(names []string) []string {
 func splitFiles(args []string) (files, rest []string, err error) {
 	n := 1
 	for ; n < len(args); n++ {
-		if _, err := os.Stat(args[n]); err != nil && !captureName.MatchString(args[n]) {
+		if _, err := os.Stat(args[n]); err != nil && !captureName().MatchString(args[n]) {
 			break
 		}
 	}

@@ -52,7 +52,7 @@ func (c Cause) Settings(l Library) []string {
 		remedy = c.remedy
 	}
 	var names []string
-	for _, mark := range marks.FindAllStringSubmatch(c.meaning+remedy, -1) {
+	for _, mark := range marks().FindAllStringSubmatch(c.meaning+remedy, -1) {
 		java, _, _ := strings.Cut(mark[1], "=")
 		if name, ok := c.settings.of(l, java); ok && !slices.Contains(names, name) {
 			names = append(names, name)
@@ -95,7 +95,7 @@ func (c Cause) Next(at Place) Step {
 var plainWord = lazy.Compile(`^[\w.:@/,+-]+$`)
 
 func quote(s string) string {
-	if plainWord.MatchString(s) {
+	if plainWord().MatchString(s) {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"

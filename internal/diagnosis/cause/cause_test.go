@@ -20,7 +20,7 @@ func TestEveryLibraryHasTexts(t *testing.T) {
 	for _, c := range New().All() {
 		for _, l := range append(Libraries(), Unknown) {
 			for _, text := range []string{c.Meaning(l), c.Remedy(l)} {
-				if !strings.HasSuffix(text, ".") || marks.MatchString(text) {
+				if !strings.HasSuffix(text, ".") || marks().MatchString(text) {
 					t.Errorf("%s for %q: %q", c.ID, l, text)
 				}
 			}
@@ -37,7 +37,7 @@ func TestMarkedSettingsAreInTheTable(t *testing.T) {
 		for _, own := range c.remedies {
 			text += own
 		}
-		for _, mark := range marks.FindAllStringSubmatch(text, -1) {
+		for _, mark := range marks().FindAllStringSubmatch(text, -1) {
 			if name, _, _ := strings.Cut(mark[1], "="); c.settings[name] == nil {
 				t.Errorf("%s: settings.txt lacks %s", c.ID, name)
 			}

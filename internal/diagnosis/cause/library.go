@@ -112,7 +112,7 @@ func (s settings) translate(text string, l Library) string {
 }
 
 func (s settings) has(sentence string, l Library) bool {
-	for _, mark := range marks.FindAllStringSubmatch(sentence, -1) {
+	for _, mark := range marks().FindAllStringSubmatch(sentence, -1) {
 		if _, ok := s.of(l, mark[1]); !ok {
 			return false
 		}
@@ -123,7 +123,7 @@ func (s settings) has(sentence string, l Library) bool {
 // replace replaces marks. With both, the first use of a setting also has its Java name.
 func (s settings) replace(text string, l Library, both bool) string {
 	seen := map[string]bool{}
-	return marks.ReplaceAllStringFunc(text, func(mark string) string {
+	return marks().ReplaceAllStringFunc(text, func(mark string) string {
 		java := mark[1 : len(mark)-1]
 		name, _, _ := strings.Cut(java, "=")
 		own, ok := s.of(l, java)

@@ -237,7 +237,7 @@ func excerpt(text []byte, start, end int) string {
 var secret = lazy.Compile(`(?i)((?:password|secret|token)["']?\s*(?:=|":)\s*)(?:"[^"]*"?|'[^']*'?|[^\s;,]+)`)
 
 // withoutSecrets hides the values that a part of a line calls a password, secret or token.
-func withoutSecrets(text string) string { return secret.ReplaceAllString(text, "${1}**") }
+func withoutSecrets(text string) string { return secret().ReplaceAllString(text, "${1}**") }
 
 // endEntry counts the problems of the entry, and begins the next one.
 func (l *Log) endEntry() {

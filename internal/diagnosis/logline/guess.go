@@ -55,7 +55,7 @@ func (l *Log) guess(u *unknown) *tally {
 	if u.activity != nil {
 		return with(u.activity, byActivity)
 	}
-	if !u.isError && !statesFailure.MatchString(u.line) {
+	if !u.isError && !statesFailure().MatchString(u.line) {
 		return nil
 	}
 	message := messageOf(u.line)
@@ -151,7 +151,7 @@ var dottedName = lazy.Compile(`[A-Za-z][\w-]*(?:\.[\w-]+)+`)
 
 // namesSetting reports whether a message has the name of a setting of clients, brokers or topics.
 func (l *Log) namesSetting(message string) bool {
-	return slices.ContainsFunc(dottedName.FindAllString(message, -1), func(name string) bool {
+	return slices.ContainsFunc(dottedName().FindAllString(message, -1), func(name string) bool {
 		return l.causes.IsSetting(name) || !l.catalog.IsSecretSetting(name) // unknown settings are secret
 	})
 }

@@ -67,7 +67,7 @@ var noise = lazy.Compile(`\b(?:[a-z]+\.){2,}([A-Z])|\[[^\]]*\]`)
 func (v *vocabulary) nearest(message string) string {
 	const length = 400
 	scores, words, total := make([]float64, len(v.causes)), make([]int, len(v.causes)), 0.0
-	for _, term := range termsOf(noise.ReplaceAllString(message[:min(len(message), length)], " $1")) {
+	for _, term := range termsOf(noise().ReplaceAllString(message[:min(len(message), length)], " $1")) {
 		uses, isWord := v.uses[term], !strings.Contains(term, " ")
 		weight := float64(otherWeight)
 		if len(uses) > 0 {
@@ -100,7 +100,7 @@ var circumstance = lazy.Compile(`\[[^\]]*\]|\w+://\S+|common\.serialization\.`)
 
 // subject returns the first symptom with words that a message has, or nil.
 func subject(symptoms []cause.Symptom, message string) *cause.Symptom {
-	terms := termsOf(circumstance.ReplaceAllString(message, " "))
+	terms := termsOf(circumstance().ReplaceAllString(message, " "))
 	lacks := func(term string) bool { return !slices.Contains(terms, term) }
 	for i, s := range symptoms {
 		if slices.ContainsFunc(s.Words, func(words string) bool { return !slices.ContainsFunc(termsOf(words), lacks) }) {

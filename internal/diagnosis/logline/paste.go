@@ -28,16 +28,16 @@ var (
 
 // withoutMarkup returns a line without the additions of Markdown, HTML and editors.
 func withoutMarkup(line string) string {
-	line = tag.ReplaceAllStringFunc(line, func(t string) string {
+	line = tag().ReplaceAllStringFunc(line, func(t string) string {
 		if strings.HasPrefix(strings.ToLower(t), "<br") {
 			return " "
 		}
 		return ""
 	})
-	line = entity.ReplaceAllStringFunc(line, func(e string) string {
+	line = entity().ReplaceAllStringFunc(line, func(e string) string {
 		return strings.ReplaceAll(html.UnescapeString(html.UnescapeString(e)), "\n", " ")
 	})
-	line = typography().Replace(strong.ReplaceAllString(quoting.ReplaceAllString(line, ""), "$1"))
+	line = typography().Replace(strong().ReplaceAllString(quoting().ReplaceAllString(line, ""), "$1"))
 	// Some messages have backticks of their own.
 	if text := strings.TrimSpace(line); strings.HasPrefix(text, "`") && !strings.Contains(strings.Trim(text, "`"), "`") {
 		return strings.Trim(text, "`")
@@ -120,7 +120,7 @@ func (l *Log) gapBetween(line, next []byte) (gap string, ok bool) {
 // heading matches the beginning of a line with a time, a level, or the prefix of librdkafka or JSON.
 var heading = lazy.Compile(`^(?:\W{0,2}(?:\d{2,4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d|(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)[ :\]])|%\d\||\{"|time=|level=|[\w.-]+ +\| |\[pod/|\[sarama\]|[A-Z][a-z]{2} [ \d]\d \d\d:|Exception in thread)`)
 
-func hasHeading(text []byte) bool { return heading.Match(text[:min(len(text), 80)]) }
+func hasHeading(text []byte) bool { return heading().Match(text[:min(len(text), 80)]) }
 
 // startsEntry reports whether a line begins like an entry or like a line of a stack trace.
 func startsEntry(line []byte) bool {

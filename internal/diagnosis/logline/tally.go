@@ -154,7 +154,7 @@ var (
 
 // addNames notes the topic, the group and the address of a bootstrap server in a text.
 func (t *tally) addNames(text string) {
-	add := func(names []string, re *lazy.Regexp) []string {
+	add := func(names []string, re lazy.Regexp) []string {
 		if name := submatch(re, text); name != "" && name != "null" && !slices.Contains(names, name) {
 			return append(names, name)
 		}
@@ -169,8 +169,8 @@ func (t *tally) addNames(text string) {
 }
 
 // submatch returns the text of all groups of the first match.
-func submatch(re *lazy.Regexp, text string) string {
-	if m := re.FindStringSubmatch(text); m != nil {
+func submatch(re lazy.Regexp, text string) string {
+	if m := re().FindStringSubmatch(text); m != nil {
 		return strings.Join(m[1:], "")
 	}
 	return ""
@@ -178,7 +178,7 @@ func submatch(re *lazy.Regexp, text string) string {
 
 // timeOf returns the first time in a line as it is written, or in UTC if it is a number.
 func timeOf(line string) string {
-	m := timestamp.FindStringSubmatch(line)
+	m := timestamp().FindStringSubmatch(line)
 	if m == nil {
 		return ""
 	}

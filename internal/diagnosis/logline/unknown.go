@@ -111,7 +111,7 @@ var (
 func messageOf(line string) string {
 	var texts []string
 	for rest := line; ; {
-		m := member.FindStringSubmatchIndex(rest) // it includes the name of the next member
+		m := member().FindStringSubmatchIndex(rest) // it includes the name of the next member
 		if m == nil {
 			break
 		}
@@ -120,7 +120,7 @@ func messageOf(line string) string {
 	if texts != nil && (line[0] == '{' || strings.Contains(line, "level=")) {
 		return strings.Join(texts, ": ")
 	}
-	if text := logger.ReplaceAllString(line[len(preamble.FindString(line)):], ""); text != "" {
+	if text := logger().ReplaceAllString(line[len(preamble().FindString(line)):], ""); text != "" {
 		return text
 	}
 	return line

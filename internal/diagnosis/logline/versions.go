@@ -19,10 +19,10 @@ var invalidVersion = lazy.Compile(`(?i)(?:invalid|unsupported) version for API(?
 // versions explains requests that a broker could not read, often because of their version.
 // isTruncated tells that the log also reports missing bytes.
 func versions(c *catalog.Catalog, text string, isTruncated bool) detail {
-	m := invalidVersion.FindStringSubmatch(text)
+	m := invalidVersion().FindStringSubmatch(text)
 	isUnknown := m != nil
 	if !isUnknown {
-		m = apiVersion.FindStringSubmatch(text)
+		m = apiVersion().FindStringSubmatch(text)
 	}
 	if m == nil {
 		return detail{}

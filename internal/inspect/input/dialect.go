@@ -7,7 +7,7 @@ import (
 // dialect describes the literals of one language for the scanner in literal.go.
 type dialect struct {
 	format   Format
-	head     *lazy.Regexp // matches what may precede the value
+	head     lazy.Regexp // matches what may precede the value
 	prefixes string       // letters that may precede a quote
 	quotes   string
 	adjacent bool // adjacent strings are concatenated

@@ -25,11 +25,11 @@ func (c *cursor) segment() (ok bool, err error) {
 	ahead := func() []byte { return c.text[c.pos:min(len(c.text), c.pos+64)] }
 	if c.atString() {
 		if err = c.oneString(); err == nil {
-			c.pos += len(stringType.Find(ahead()))
+			c.pos += len(stringType().Find(ahead()))
 		}
 		return true, err
 	}
-	m := sizedSegment.FindSubmatch(ahead())
+	m := sizedSegment().FindSubmatch(ahead())
 	if m == nil {
 		return false, nil
 	}
@@ -49,5 +49,5 @@ var listGap = lazy.Compile(`>>[\s\[\],]*<<`)
 
 // joinBinaries returns a text of the same length in which each iolist is one binary.
 func joinBinaries(text []byte) []byte {
-	return listGap.ReplaceAllFunc(text, func(gap []byte) []byte { return bytes.Repeat([]byte(" "), len(gap)) })
+	return listGap().ReplaceAllFunc(text, func(gap []byte) []byte { return bytes.Repeat([]byte(" "), len(gap)) })
 }

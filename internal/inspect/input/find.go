@@ -35,7 +35,7 @@ type piece struct {
 // several dumps, or is commented out. Otherwise its error is more useful.
 func (d document) isEmbedded(err error) bool {
 	return hasWords(d.plain) || len(d.plain) <= maxSearched &&
-		(commentedOut.Match(d.plain) || inTuple.Match(d.plain) || strings.Contains(err.Error(), oneDump) || strings.Contains(err.Error(), halfByte) && shortHex.Match(d.plain))
+		(commentedOut().Match(d.plain) || inTuple().Match(d.plain) || strings.Contains(err.Error(), oneDump) || strings.Contains(err.Error(), halfByte) && shortHex().Match(d.plain))
 }
 
 var (
@@ -271,7 +271,7 @@ func findDumps(text []byte) (found []piece) {
 		}
 		r, ok := parseRow(line, at, col)
 		if !ok {
-			if len(rows) > 0 && !isStar(line) && !(len(line) > col+4 && hexRun(line[col:]) >= 4 && emptyRow.Match(line[col:])) {
+			if len(rows) > 0 && !isStar(line) && !(len(line) > col+4 && hexRun(line[col:]) >= 4 && emptyRow().Match(line[col:])) {
 				finish()
 				// The line may start a dump in another column, because prose can look like a row.
 				if r, ok = parseRow(line, at, 0); ok {
@@ -303,7 +303,7 @@ func findDumps(text []byte) (found []piece) {
 func parseRow(line []byte, at, col int) (r dumpRow, ok bool) {
 	head := line[:min(len(line), maxPrefix+200)]
 	base := min(max(col-len(" 0x"), 0), len(head))
-	m := rowStart.FindSubmatchIndex(head[base:])
+	m := rowStart().FindSubmatchIndex(head[base:])
 	if m == nil {
 		return r, false
 	}
@@ -358,7 +358,7 @@ func joinRows(text []byte, rows []dumpRow) (piece, bool) {
 
 // literals are notations of bytes inside other text, with how sure they are.
 var literals = []struct {
-	pattern *lazy.Regexp
+	pattern lazy.Regexp
 	format  Format
 	weight  int
 	what    string
@@ -387,13 +387,13 @@ var literals = []struct {
 func findLiterals(text []byte) (found []piece) {
 	for _, l := range literals {
 		end := -1 // of the previous literal of this kind
-		for _, m := range l.pattern.FindAllIndex(text, maxLiterals) {
+		for _, m := range l.pattern().FindAllIndex(text, maxLiterals) {
 			literal, cut := withoutEllipsis(text[m[0]:m[1]])
 			got, err := parseLiteral(literal, l.format)
 			if err != nil || len(got.Data) == 0 || l.format == FormatBase64 && firstNonText(got.Data) < 0 {
 				continue
 			}
-			if end >= 0 && between.Match(text[end:m[0]]) {
+			if end >= 0 && between().Match(text[end:m[0]]) {
 				last := &found[len(found)-1]
 				last.data, last.cut = append(last.data, got.Data...), cut
 			} else {
@@ -410,7 +410,7 @@ var unclosed = lazy.Compile(`(?m)(['"])((?:\\x[0-9a-fA-F]{2}){2}.*?)(?:\\x?[0-9a
 
 // findUnclosed finds strings without their closing quote, because logs and people cut long lines.
 func findUnclosed(text []byte) (found []piece) {
-	for _, m := range unclosed.FindAllSubmatchIndex(text, maxLiterals) {
+	for _, m := range unclosed().FindAllSubmatchIndex(text, maxLiterals) {
 		quote := text[m[2]:m[3]]
 		content, _ := withoutEllipsis(text[m[4]:m[5]])
 		if got, err := parseLiteral(slices.Concat([]byte("b"), quote, content, quote), FormatPython); err == nil {
@@ -432,7 +432,7 @@ const cutNote = "the text leaves out the last bytes"
 
 // withoutEllipsis returns an abbreviated literal without the mark for the missing bytes.
 func withoutEllipsis(literal []byte) (rest []byte, cut bool) {
-	if m := ellipsis.FindSubmatchIndex(literal); m != nil {
+	if m := ellipsis().FindSubmatchIndex(literal); m != nil {
 		return append(literal[:m[0]:m[0]], literal[m[2]:m[3]]...), true
 	}
 	return literal, false

@@ -19,8 +19,8 @@ var (
 	cStart      = lazy.Compile(assign + `(?:\(\s*[\w\s]+\[\s*\]\s*\)\s*)?\{\s*(?:[\d}'(-]|/[/*])|^\s*(?:static\s+|const\s+|unsigned\s+)*(?:char|uint8_t)\b[^=\n"]*=`)
 )
 
-func startsLike(re *lazy.Regexp, text []byte) bool {
-	return re.Match(text[:min(len(text), maxHead)])
+func startsLike(re lazy.Regexp, text []byte) bool {
+	return re().Match(text[:min(len(text), maxHead)])
 }
 
 func matchesErlang(text []byte) bool {

@@ -43,7 +43,7 @@ func headEnd(d *dialect, text []byte) int {
 	if d.head == nil {
 		return blankRun(text)
 	}
-	if m := d.head.FindIndex(text[:min(len(text), maxHead)]); m != nil {
+	if m := d.head().FindIndex(text[:min(len(text), maxHead)]); m != nil {
 		return m[1]
 	}
 	return blankRun(text)
@@ -148,10 +148,10 @@ func (c *cursor) tail() error {
 		}
 		rest := c.text[c.pos:min(len(c.text), c.pos+maxHead)]
 		switch ch := c.peek(); {
-		case ch == '.' && methodCall.Match(rest):
-			c.pos += len(methodCall.Find(rest))
-		case ch == 'u' && xxdLength.Match(rest):
-			m := xxdLength.FindSubmatch(rest)
+		case ch == '.' && methodCall().Match(rest):
+			c.pos += len(methodCall().Find(rest))
+		case ch == 'u' && xxdLength().Match(rest):
+			m := xxdLength().FindSubmatch(rest)
 			if n, err := strconv.Atoi(string(m[1])); err != nil || n != len(c.data) {
 				return failf(c.pos, "the list has %d bytes, but its length is given as %s", len(c.data), m[1])
 			}
@@ -224,7 +224,7 @@ func (c *cursor) element() error {
 		}
 	}
 	if c.peek() == '(' {
-		c.pos += len(cast.Find(c.text[c.pos:min(len(c.text), c.pos+64)]))
+		c.pos += len(cast().Find(c.text[c.pos:min(len(c.text), c.pos+64)]))
 	}
 	if c.atString() {
 		return c.oneString()

@@ -110,10 +110,10 @@ func looksLikePath(arg string) bool {
 	if strings.ContainsAny(arg, "\n\"") || len(arg) > 4096 || strings.HasSuffix(arg, "=") {
 		return false
 	}
-	if extension.MatchString(arg) {
+	if extension().MatchString(arg) {
 		return true
 	}
-	if pathStart.MatchString(arg) && arg[0] != '/' {
+	if pathStart().MatchString(arg) && arg[0] != '/' {
 		return true
 	}
 	dir := filepath.Dir(arg)

@@ -25,12 +25,12 @@ func PrintedValue(text string) []byte {
 	if format.Of([]byte(text)).Kind == format.JSON && text[0] == '{' {
 		return []byte(text)
 	}
-	if m := inQuotes.FindStringSubmatch(text); m != nil && printedByte.MatchString(m[1]+m[2]) {
+	if m := inQuotes().FindStringSubmatch(text); m != nil && printedByte().MatchString(m[1]+m[2]) {
 		text = m[1] + m[2]
-	} else if first := printedByte.FindStringIndex(text); first != nil {
+	} else if first := printedByte().FindStringIndex(text); first != nil {
 		text = text[strings.LastIndexAny(text[:first[0]], " \t")+1:] // console consumers print other columns first
 	}
-	value := []byte(printedByte.ReplaceAllStringFunc(strings.ReplaceAll(text, `\ufffd`, "\ufffd"), func(s string) string {
+	value := []byte(printedByte().ReplaceAllStringFunc(strings.ReplaceAll(text, `\ufffd`, "\ufffd"), func(s string) string {
 		if s[0] == '^' {
 			return string(rune(s[1] - '@'))
 		}
@@ -51,7 +51,7 @@ var codeComment = lazy.Compile(`(?://|#|%).*`)
 // NumberRows returns the bytes of rows of numbers with commas and comments, as people copy them
 // from the inside of a literal. It returns nil for other text.
 func NumberRows(text string) (data []byte) {
-	if text = codeComment.ReplaceAllString(text, ""); !strings.Contains(text, ",") {
+	if text = codeComment().ReplaceAllString(text, ""); !strings.Contains(text, ",") {
 		return nil
 	}
 	for _, word := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {

@@ -16,7 +16,7 @@ var comment = lazy.Compile(`[ \t]*(?:#|//|;|--|/\*|<-|←|=>|\()`)
 
 // findCommented reads lines of hex or decimals that end in comments.
 func findCommented(text []byte) []piece {
-	if !comment.Match(text) {
+	if !comment().Match(text) {
 		return nil
 	}
 	p := piece{format: FormatHex, weight: 3, what: "the bytes before the comments", at: -1}
@@ -24,7 +24,7 @@ func findCommented(text []byte) []piece {
 	var tokens [][]byte
 	eachLine(text, func(line []byte, at int) bool {
 		body := bytes.TrimSpace(line)
-		if m := comment.FindIndex(body); m != nil {
+		if m := comment().FindIndex(body); m != nil {
 			body = body[:m[0]]
 			comments++
 		}
@@ -72,8 +72,8 @@ func findAnnotated(text []byte) (found []piece) {
 	inBlock := false
 	eachLine(text, func(line []byte, at int) bool {
 		line = bytes.TrimSpace(line)
-		m := annotated.FindSubmatch(line)
-		if m == nil || withOffset.Match(m[1]) {
+		m := annotated().FindSubmatch(line)
+		if m == nil || withOffset().Match(m[1]) {
 			inBlock = inBlock && (len(line) == 0 || line[0] == '#' || line[0] == '/')
 			return true
 		}
@@ -195,7 +195,7 @@ func findIndexed(text []byte) []piece {
 func readIndexed(text []byte, n int) piece {
 	const least = 8
 	p := piece{format: FormatNode, weight: 4, what: "the list with indexes"}
-	for _, m := range indexed.FindAllSubmatchIndex(text, n) {
+	for _, m := range indexed().FindAllSubmatchIndex(text, n) {
 		index, _ := strconv.Atoi(string(text[m[2]:m[3]]))
 		v, err := strconv.ParseInt(string(text[m[4]:m[5]]), 0, 16)
 		if err != nil || v < -128 || v > 255 || index != len(p.data) {
@@ -265,7 +265,7 @@ func character(cell string) (b byte, ok bool) {
 var shortHex = lazy.Compile(`(?:['"]?\b(?:0x)?(?:[0-9a-fA-F]{1,2}|[12][0-9]{2})\b['"]?[ ,]+){7,}['"]?\b(?:0x)?(?:[0-9a-fA-F]{1,2}|[12][0-9]{2})\b`)
 
 func findShortHex(text []byte) (found []piece) {
-	for _, m := range shortHex.FindAllIndex(text, maxLiterals) {
+	for _, m := range shortHex().FindAllIndex(text, maxLiterals) {
 		p := piece{at: m[0], format: FormatHex, weight: 1, what: "the hex without leading zeros"}
 		var fields [][]byte
 		for _, f := range bytes.FieldsFunc(text[m[0]:m[1]], func(r rune) bool { return r == ' ' || r == ',' }) {

@@ -27,11 +27,11 @@ func straceLog(text []byte) (chunks []chunk, _ error) {
 	closed := map[string]int{} // descriptors are used again
 	var shortened []string
 	for line := range bytes.Lines(text) {
-		if m := straceResumed.FindSubmatch(line); m != nil {
+		if m := straceResumed().FindSubmatch(line); m != nil {
 			line = slices.Concat(unfinished[string(m[1])], line[len(m[0]):])
 			delete(unfinished, string(m[1]))
 		}
-		m := straceCall.FindSubmatch(line)
+		m := straceCall().FindSubmatch(line)
 		if m == nil {
 			continue
 		}
@@ -65,13 +65,13 @@ func straceLog(text []byte) (chunks []chunk, _ error) {
 
 // transferred returns the bytes of a call, and whether the line has all of them.
 func transferred(line []byte) (data []byte, complete bool) {
-	result := straceResult.FindSubmatch(line)
+	result := straceResult().FindSubmatch(line)
 	if result == nil || has(line, "MSG_PEEK") {
 		return nil, true
 	}
 	n, _ := strconv.Atoi(string(result[1]))
 	vector := has(line, "iov_base=")
-	for _, m := range straceString.FindAllSubmatch(line, -1) {
+	for _, m := range straceString().FindAllSubmatch(line, -1) {
 		if !vector || m[1] != nil {
 			data = append(data, unescape(m[2])...)
 		}

@@ -34,7 +34,7 @@ func followYAML(text []byte) (chunks []chunk, _ error) {
 	if !has(text, "!!binary") {
 		return nil, nil
 	}
-	for _, m := range yamlData.FindAllSubmatch(text, -1) {
+	for _, m := range yamlData().FindAllSubmatch(text, -1) {
 		data, err := base64.StdEncoding.AppendDecode(nil, bytes.Join(bytes.Fields(m[3]), nil))
 		if err != nil {
 			return nil, fmt.Errorf("packet %d of the YAML: %w", len(chunks)+1, err)
@@ -50,7 +50,7 @@ func followArrays(text []byte) (chunks []chunk, _ error) {
 	if !has(text, "char peer") {
 		return nil, nil
 	}
-	for _, m := range peerArray.FindAllSubmatch(text, -1) {
+	for _, m := range peerArray().FindAllSubmatch(text, -1) {
 		data := unhex(m[2])
 		if data == nil {
 			return nil, nil // the search for literals knows abbreviations and comments
@@ -85,7 +85,7 @@ func followHex(text []byte) (chunks []chunk, _ error) {
 	var sent [2]uint64
 	streams := 0
 	for line := range bytes.Lines(text) {
-		m := followRow.FindSubmatch(line)
+		m := followRow().FindSubmatch(line)
 		if bytes.HasPrefix(line, []byte("Follow: ")) {
 			sent, streams = [2]uint64{}, streams+1
 		}
@@ -114,7 +114,7 @@ func tsharkJSON(text []byte) (chunks []chunk, _ error) {
 	}
 	for packet := range bytes.SplitSeq(text, []byte(`"layers"`)) {
 		f := map[string]string{}
-		for _, m := range jsonField.FindAllSubmatch(packet, -1) {
+		for _, m := range jsonField().FindAllSubmatch(packet, -1) {
 			f[strings.NewReplacer("_", ".", "ipv6", "ip").Replace(string(m[1]))] = string(m[2])
 		}
 		c := chunk{conn: f["tcp.stream"], from: f["ip.src"] + f["tcp.srcport"] + f["ip.dst"] + f["tcp.dstport"], data: unhex([]byte(f["tcp.payload"]))}
@@ -215,9 +215,9 @@ func socatLog(text []byte) (chunks []chunk, _ error) {
 	}
 	from := ""
 	for line := range bytes.Lines(text) {
-		if m := socatHead.FindSubmatch(line); m != nil {
+		if m := socatHead().FindSubmatch(line); m != nil {
 			from = string(m[1])
-		} else if row := socatRow.Find(line); row != nil && from != "" {
+		} else if row := socatRow().Find(line); row != nil && from != "" {
 			chunks = append(chunks, chunk{from: from, data: unhex(row)})
 		}
 	}
@@ -232,7 +232,7 @@ var (
 // packetDumps reads the dumps of tcpdump -x and tshark -x if several have data. It ignores those that are
 // no packets, such as the messages that tshark has reassembled.
 func packetDumps(text []byte) (chunks []chunk, _ error) {
-	if !has(text, "0x0000:") && has(text, " Flags [") && packetLine.Match(text) {
+	if !has(text, "0x0000:") && has(text, " Flags [") && packetLine().Match(text) {
 		return nil, errors.New("tcpdump -A prints most bytes as dots; use tcpdump -X, or tcpdump -w FILE and kscope capture")
 	}
 	if bytes.Count(text, []byte("0x0000:"))+bytes.Count(text, []byte("\n0000  ")) < 2 || has(text, "Decrypted TLS") {
@@ -268,7 +268,7 @@ func packetChunk(b []byte) chunk {
 
 // odCharacters reads od -c, which has a column of four characters for each byte.
 func odCharacters(text []byte) ([]chunk, error) {
-	if !odLine.Match(text) || has(text, "\n*") {
+	if !odLine().Match(text) || has(text, "\n*") {
 		return nil, nil
 	}
 	const offset, width = 7, 4

@@ -23,7 +23,7 @@ var header = lazy.Compile(`RequestHeader\(apiKey=(\w+), apiVersion=(\d+), client
 
 // oldLine parses a line in the old form; ok is false for other lines.
 func oldLine(c *message.Codec, text string) (l line, request, response *object, ok bool, err error) {
-	m := header.FindStringSubmatchIndex(text)
+	m := header().FindStringSubmatchIndex(text)
 	if m == nil {
 		return l, nil, nil, false, nil
 	}
@@ -105,7 +105,7 @@ func (p *parser) value() (*object, error) {
 		p.pos += end + 2
 		return &object{text: rest[1 : end+1], quoted: true}, nil
 	}
-	if class := typeName.FindString(rest); class != "" {
+	if class := typeName().FindString(rest); class != "" {
 		p.pos += len(class)
 		return p.fields(")")
 	}

@@ -26,7 +26,7 @@ func Find(home string) (Options, error) {
 		return Options{}, err
 	}
 	for _, f := range files {
-		if m := serverJar.FindStringSubmatch(f.Name()); m != nil {
+		if m := serverJar().FindStringSubmatch(f.Name()); m != nil {
 			return Options{Release: m[1], Classpath: []string{filepath.Join(dir, "*")}}, nil
 		}
 	}

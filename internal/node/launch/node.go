@@ -73,7 +73,7 @@ func (n *Node) Log() string {
 		return err.Error()
 	}
 	end := max(0, len(text)-2<<10)
-	parts := append(errorLines.FindAll(text[:end], 3), bytes.TrimSpace(text[end:]))
+	parts := append(errorLines().FindAll(text[:end], 3), bytes.TrimSpace(text[end:]))
 	return string(bytes.Join(parts, []byte("\n...\n")))
 }
 

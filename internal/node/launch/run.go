@@ -137,7 +137,7 @@ func serves(ctx context.Context, n *Node) error {
 	if err != nil {
 		return err
 	}
-	if n.Role != ZooKeeper && !startedLine.Match(text) {
+	if n.Role != ZooKeeper && !startedLine().Match(text) {
 		return errors.New("not started according to its log")
 	}
 	conn, err := (&net.Dialer{Timeout: limit}).DialContext(ctx, "tcp", n.Addr)

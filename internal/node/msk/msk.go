@@ -158,7 +158,7 @@ var brokerName = lazy.Compile(`\.([a-z]{2,4}(?:-[a-z]+)+-\d+)\.(?:amazonaws\.com
 
 // regionOf returns the region in the name of a broker, or "".
 func regionOf(host string) string {
-	if m := brokerName.FindStringSubmatch(strings.ToLower(host)); m != nil {
+	if m := brokerName().FindStringSubmatch(strings.ToLower(host)); m != nil {
 		return m[1]
 	}
 	return ""

@@ -87,7 +87,7 @@ func inspect(thread int, libraries []library) (line string, callback uint64) {
 			line = fmt.Sprintf("%s %x %x", read(r.Rbx, r.Rcx), read(r.Rdi, r.Rsi), read(r.R9, r.R10))
 		}
 	}
-	if !secretLine.MatchString(line) {
+	if !secretLine().MatchString(line) {
 		return "", 0
 	}
 	return line, 0

@@ -60,7 +60,7 @@ func (f *finder) find(pid int) (all []library) {
 		id, file := fields[3]+" "+fields[4]+" "+path, dir+"root"+path
 		if path == program {
 			file = dir + "exe" // also exists if the file was deleted
-		} else if !candidates.MatchString(filepath.Base(path)) {
+		} else if !candidates().MatchString(filepath.Base(path)) {
 			continue
 		}
 		if seen[id] {

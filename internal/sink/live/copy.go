@@ -108,7 +108,7 @@ func (v *Server) command(e *entry) (string, error) {
 	}
 	body := strings.ReplaceAll(string(r.AppendJSON(nil, jsonform.Options{})), "'", `'\''`)
 	broker := e.Broker
-	if !plainAddress.MatchString(broker) { // it comes from a response, and can be a command or a flag
+	if !plainAddress().MatchString(broker) { // it comes from a response, and can be a command or a flag
 		broker = e.BrokerAddr
 	}
 	if strings.HasPrefix(broker, "[") {

@@ -170,13 +170,13 @@ func (v *Server) produce(w http.ResponseWriter, r *http.Request) {
 // asNewBatches removes the producer from the JSON of a Produce request, because a broker refuses
 // or ignores a sequence number that it has had.
 func asNewBatches(body string) string {
-	if !producerID.MatchString(body) {
+	if !producerID().MatchString(body) {
 		return body
 	}
-	body = producerMember.ReplaceAllString(body, `"$1": -1`)
-	body = computedMember.ReplaceAllString(body, "")
-	body = transactionalID.ReplaceAllString(body, `"transactionalId": null`)
-	return attributes.ReplaceAllStringFunc(body, func(member string) string {
+	body = producerMember().ReplaceAllString(body, `"$1": -1`)
+	body = computedMember().ReplaceAllString(body, "")
+	body = transactionalID().ReplaceAllString(body, `"transactionalId": null`)
+	return attributes().ReplaceAllStringFunc(body, func(member string) string {
 		n, _ := strconv.Atoi(strings.TrimPrefix(member, `"attributes": `)) // the pattern allows only numbers
 		return fmt.Sprintf(`"attributes": %d`, n&^record.TransactionalFlag)
 	})

@@ -32,7 +32,7 @@ func Describe(value []byte) string {
 	case AvroFile, JavaObject, JSON:
 		return f.Kind.String()
 	case Text:
-		if len(escape.FindAllIndex(value, 2)) == 2 {
+		if len(escape().FindAllIndex(value, 2)) == 2 {
 			return `text with \xNN escapes: a program wrote the printed form of bytes instead of the bytes`
 		}
 	}

@@ -83,7 +83,7 @@ var decimalSyntax = lazy.Compile(`^(-?\d+)(?:\.(\d+))?(?:[eE]([-+]?\d{1,4}))?$`)
 
 // Decimal is the inverse of AppendDecimal. It also accepts numbers.
 func (n *Node) Decimal() (unscaled *big.Int, scale int, ok bool) {
-	m := decimalSyntax.FindStringSubmatch(strings.Trim(string(n.Text), `"`))
+	m := decimalSyntax().FindStringSubmatch(strings.Trim(string(n.Text), `"`))
 	if m == nil || len(n.Text) > 2*MaxDecimal {
 		return nil, 0, false
 	}

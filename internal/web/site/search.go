@@ -222,7 +222,7 @@ func (s *Site) recordRows() (rows []row) {
 				continue
 			}
 			last = path
-			info, name := t.Info(r), strings.TrimPrefix(arrayIndex.ReplaceAllString(path, ""), ".")
+			info, name := t.Info(r), strings.TrimPrefix(arrayIndex().ReplaceAllString(path, ""), ".")
 			rows = append(rows, row{"field", name, "RecordBatch " + info.Type, one.Dir() + "#f=[0]." + path + "&in=" + section.ID(), info.About})
 		}
 	}
