@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/facts"
@@ -84,6 +85,17 @@ func (c *Catalog) Error(code int16) (ErrorCode, bool) {
 		return ErrorCode{}, false
 	}
 	return all[i], true
+}
+
+// ErrorName returns the name of an error code, its number if it is unknown, and "" for 0.
+func (c *Catalog) ErrorName(code int16) string {
+	if code == 0 {
+		return ""
+	}
+	if e, ok := c.Error(code); ok {
+		return e.Name
+	}
+	return strconv.Itoa(int(code))
 }
 
 // ErrorByName returns the error code with the given name, which can also be a

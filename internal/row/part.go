@@ -46,14 +46,14 @@ func (r *Reader) parts(dst []Part, m *subject.Message, response bool) []Part {
 			n++
 		}
 		if n == 0 && !response || t.Error != 0 {
-			dst = append(dst, Part{Topic: r.Topic(t), Partition: NoPartition, Response: response, Error: r.errorName(t.Error)})
+			dst = append(dst, Part{Topic: r.Topic(t), Partition: NoPartition, Response: response, Error: r.codec.Catalog.ErrorName(t.Error)})
 		}
 		for j := range partitions[:n] {
 			p := &partitions[j]
 			if len(p.Records) > 0 || p.Error != 0 || !response {
 				dst = append(dst, Part{})
 				part := &dst[len(dst)-1]
-				part.Topic, part.Partition, part.Error, part.Response = r.Topic(t), int(p.Index), r.errorName(p.Error), response
+				part.Topic, part.Partition, part.Error, part.Response = r.Topic(t), int(p.Index), r.codec.Catalog.ErrorName(p.Error), response
 				part.Batches = *r.Batches(response, len(m.Partitions)-len(partitions)+j)
 			}
 		}

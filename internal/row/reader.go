@@ -1,7 +1,6 @@
 package row
 
 import (
-	"cmp"
 	"maps"
 	"net/netip"
 	"slices"
@@ -273,7 +272,7 @@ func (r *Reader) subjects(row *Row) {
 	r.readBatches(row)
 	row.Throttle = time.Duration(r.scanner.Response.Throttle) * time.Millisecond
 	for _, code := range r.scanner.Response.Errors {
-		if name := r.errorName(code); !slices.Contains(row.Error, name) && len(row.Error) < maxErrors {
+		if name := r.codec.Catalog.ErrorName(code); !slices.Contains(row.Error, name) && len(row.Error) < maxErrors {
 			row.Error = append(row.Error, name)
 		}
 	}
@@ -306,15 +305,6 @@ func (r *Reader) topics(row *Row) {
 	if r.scanner.FromSession {
 		row.Inferred = append(row.Inferred, "partitions")
 	}
-}
-
-// errorName returns the name of an error code, or "" for 0.
-func (r *Reader) errorName(code int16) string {
-	if code == 0 {
-		return ""
-	}
-	e, _ := r.codec.Catalog.Error(code)
-	return cmp.Or(e.Name, strconv.Itoa(int(code)))
 }
 
 // Topic returns the name of a topic in a message, or else its id.

@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -198,10 +199,7 @@ func (r *response) noError(paths string) { r.code(paths, "NONE") }
 
 // errorName returns the name of an error code, or its number if it is undefined.
 func (n *node) errorName(code int16) string {
-	if e, ok := n.codec.Catalog.Error(code); ok {
-		return e.Name
-	}
-	return fmt.Sprint(code)
+	return cmp.Or(n.codec.Catalog.ErrorName(code), "NONE")
 }
 
 // errorText lists errors with their codes.

@@ -179,7 +179,7 @@ func (l *Ledger) acknowledge(e *traffic.Event) {
 	shared(e, request.Get("Topics"), func(place model.Place, v tape.Value) {
 		result := ""
 		if code := cmp.Or(int16(e.Body(true).Get("ErrorCode").Int()), refusals[place]); code != 0 {
-			result = ", but refused with " + l.errorName(code)
+			result = ", but refused with " + l.codec.Catalog.ErrorName(code)
 		} else if e.Received == 0 {
 			result = ", without a response"
 		}

@@ -169,17 +169,12 @@ func (l *Ledger) visit(e *traffic.Event, s *Step, p *partition, code int16) *vis
 		r.Group = row.Names{s.Group}
 	}
 	if code != 0 {
-		r.Error = row.Names{l.errorName(code)}
+		r.Error = row.Names{l.codec.Catalog.ErrorName(code)}
 	}
 	if r.Failure, v.row, v.bodies = r.Error, &r, e.Body; l.options.KeepRows {
 		s.Row, v.size = v.row, v.size+rowSize
 	}
 	return v
-}
-
-func (l *Ledger) errorName(code int16) string {
-	e, _ := l.codec.Catalog.Error(code)
-	return cmp.Or(e.Name, fmt.Sprint("error ", code))
 }
 
 // read calls do for the records in the complete batches of some bytes, and control for those of

@@ -29,7 +29,7 @@ func (l *Ledger) produce(e *traffic.Event) {
 		case reply.Error == 0:
 			s.Kind, offset = Produced, max(reply.Offset, content.NoOffset)
 		default:
-			if s.Kind, s.Detail, code = Refused, l.errorName(reply.Error), reply.Error; model.InDoubt(code) {
+			if s.Kind, s.Detail, code = Refused, l.codec.Catalog.ErrorName(reply.Error), reply.Error; model.InDoubt(code) {
 				s.Kind = Doubtful
 			}
 		}
