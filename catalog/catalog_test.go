@@ -396,7 +396,7 @@ func TestProposals(t *testing.T) {
 
 func TestErrorName(t *testing.T) {
 	for code, want := range map[int16]string{0: "", -1: "UNKNOWN_SERVER_ERROR", 6: "NOT_LEADER_OR_FOLLOWER", 9999: "9999"} {
-		if got := catalog.Builtin().ErrorName(code); got != want {
+		if got := Builtin().ErrorName(code); got != want {
 			t.Errorf("code %d has the name %q, want %q", code, got, want)
 		}
 	}
