@@ -109,9 +109,27 @@ func TestInvalidData(t *testing.T) {
 		valid + "  nxet: D\n":         `causes.txt:5: unknown key "nxet"`,
 		valid + "  follows: b\n":      "unknown cause b",
 	} {
-		_, err := parse(fstest.MapFS{"data/causes.txt": {Data: []byte(text)}})
+		_, err := parse(fstest.MapFS{"data/causes/causes.txt": {Data: []byte(text)}})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+func TestSymptomsStandWithTheirCause(t *testing.T) {
+	const text = "a\n  title: A\n  meaning: B.\n  remedy: C.\n" +
+		"  log 7\n    lines: general\n      | common\n    meaning: D.\n  log\n    lines: specific\n"
+	fsys := fstest.MapFS{"data/causes/x.txt": {Data: []byte(text)}}
+	tables := must(parse(fsys))
+	all := must(tables.parseSymptoms(fsys))
+	if len(all) != 2 || all[0].Phrases[0] != "specific" || len(all[1].Phrases) != 2 {
+		t.Fatalf("symptoms: %+v", all)
+	}
+	if all[1].Cause != "a" || all[1].meaning != "D." || tables.causes[0].meaning != "B." {
+		t.Errorf("symptom %+v of %+v", all[1], tables.causes[0])
+	}
+	fsys["data/causes/x.txt"].Data = []byte(text + "    rank: high\n")
+	if _, err := tables.parseSymptoms(fsys); err == nil || !strings.Contains(err.Error(), "x.txt:11: unknown rank") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -7,7 +7,7 @@
 //
 // # Data
 //
-// All files data/causes*.txt contain entries of this form:
+// data/causes has a file for each subject, with entries of this form:
 //
 //	ID
 //	  title: a few words, without a full stop
@@ -20,6 +20,8 @@
 //	  follows: the ids of the causes of which this one can be an effect
 //	  harmless: yes, if this is part of normal operation unless it persists
 //	  transient: yes, if clients report this a few times while a topic or group is created
+//	  log N
+//	    lines: phrases by which the cause shows in logs, as described below
 //
 // The first three are required. A line with a deeper indentation continues the one before.
 //
@@ -31,9 +33,9 @@
 //
 // # Logs
 //
-// The files data/logs*.txt describe how causes show in logs. Each entry is a [Symptom]:
+// A cause ends with any number of sections of this form, each of which is a [Symptom]:
 //
-//	ID, or the NAME of an error, or "from LIBRARY", or "about SUBJECT", or "during ID", or "normal"
+//	log N
 //	  lines: phrases, separated by " | "
 //	  rank: code, generic, broad or vague (see [Rank]), and network if other services fail alike
 //	  meaning: replaces the meaning of the cause; $1 and $2 stand for the wildcards
@@ -42,9 +44,17 @@
 //	  routine: yes, if the line is only a problem at the level WARN or above
 //	  harmless: yes, if the line needs no action, although its cause otherwise does
 //
-// "during ID" has the usual cause of errors that no phrase explains. Its lines name code in stack
-// traces. Instead, it can have words, which show the subject of a message in any of their forms. With
-// the rank generic, the entry need not mention Kafka. The phrases of "about retry" are in lines that
+// If a line has several phrases of the same rank, the one with the lowest N applies, unless only
+// another one has a meaning for the same cause. N need not be unique. It can be left out for
+// phrases that are specific enough to precede all others.
+//
+// A section "during N" makes the cause the guess for errors that no phrase explains. Its lines name
+// code in stack traces, where the frame nearest to the deepest exception applies. Instead, it can
+// have words, which show the subject of a message in any of their forms. With the rank generic, the
+// message need not mention Kafka.
+//
+// data/errors.txt has sections for the texts of error codes. data/marks.txt has phrases that show no
+// cause: "from LIBRARY", "about SUBJECT" and "normal". Those of "about retry" are in lines that
 // a client repeats as long as their problem lasts. Those of "normal" cancel the phrases within them.
 //
 // In a phrase, * stands for any text of up to [MaxGap] bytes, %d for digits and %3d for up

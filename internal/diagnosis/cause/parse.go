@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"bytes"
 	"embed"
 	"errors"
 	"fmt"
@@ -14,13 +15,8 @@ import (
 	"github.com/kscope/kscope/internal/facts"
 )
 
-// The phrases are separate, so that programs that read no logs do not contain them.
-var (
-	//go:embed data/causes*.txt data/settings.txt data/libraries.txt
-	files embed.FS
-	//go:embed data/logs*.txt
-	logFiles embed.FS
-)
+//go:embed data
+var files embed.FS
 
 // tables are the contents of the data files.
 type tables struct {
@@ -57,16 +53,51 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// entries calls add for the entries of all files that match a pattern.
-func entries(fsys fs.FS, pattern string, add func(facts.Entry) error) error {
+// entries calls add for the entries in one part of all files that match a pattern.
+func entries(fsys fs.FS, pattern string, p part, add func(facts.Entry) error) error {
 	names, err := fs.Glob(fsys, pattern)
 	for i := 0; err == nil && i < len(names); i++ {
 		var text []byte
 		if text, err = fs.ReadFile(fsys, names[i]); err == nil {
-			err = facts.Entries(path.Base(names[i]), string(text), add)
+			err = facts.Entries(path.Base(names[i]), p.of(text), add)
 		}
 	}
 	return err
+}
+
+// part selects lines of a data file. Only commands that read logs need the symptoms, which are
+// half of the text.
+type part bool
+
+const (
+	texts    part = false // the entries without their symptoms
+	symptoms part = true  // the first line of each entry, followed by its symptoms as entries
+)
+
+// of returns the part of a file, which it overwrites. The other lines become empty, so that errors
+// have the right line numbers.
+func (p part) of(file []byte) string {
+	kept, current := file[:0], texts
+	for line := range bytes.Lines(file) {
+		rest, isIndented := bytes.CutPrefix(line, []byte("  "))
+		switch {
+		case !isIndented:
+			current = texts
+		case bytes.HasPrefix(rest, []byte("log")), bytes.HasPrefix(rest, []byte("during")):
+			current = symptoms
+		case !bytes.HasPrefix(rest, []byte(" ")):
+			current = texts
+		}
+		switch {
+		case isIndented && current != p:
+			kept = append(kept, '\n')
+		case p == symptoms:
+			kept = append(kept, rest...)
+		default:
+			kept = append(kept, line...)
+		}
+	}
+	return string(kept)
 }
 
 func (t *tables) find(index map[string]int, key string) (Cause, bool) {
@@ -79,8 +110,10 @@ func (t *tables) find(index map[string]int, key string) (Cause, bool) {
 
 func parse(fsys fs.FS) (*tables, error) {
 	t := &tables{ids: map[string]int{}, errors: map[string]int{}, settings: settings{}}
-	err := errors.Join(entries(fsys, "data/settings.txt", t.addSetting), entries(fsys, "data/libraries.txt", t.addSign),
-		entries(fsys, "data/causes*.txt", t.addCause))
+	err := errors.Join(
+		entries(fsys, "data/settings.txt", texts, t.addSetting),
+		entries(fsys, "data/libraries.txt", texts, t.addSign),
+		entries(fsys, "data/causes/*.txt", texts, t.addCause))
 	if err != nil {
 		return nil, err
 	}
@@ -95,8 +128,7 @@ func parse(fsys fs.FS) (*tables, error) {
 }
 
 func (t *tables) addCause(e facts.Entry) error {
-	subject := strings.TrimPrefix(strings.TrimSuffix(e.File, ".txt"), "causes")
-	c := Cause{ID: e.Text, Subject: strings.TrimLeft(subject, "-_"), remedies: map[Library]string{}, settings: t.settings}
+	c := Cause{ID: e.Text, Subject: strings.TrimSuffix(e.File, ".txt"), remedies: map[Library]string{}, settings: t.settings}
 	for _, f := range e.Fields {
 		if err := c.set(f); err != nil {
 			return err
@@ -150,12 +182,12 @@ func (c *Cause) set(f facts.Field) error {
 }
 
 // setFor stores the text of a field for each library in a list of names.
-func setFor(texts map[Library]string, names string, f facts.Field) error {
+func setFor(own map[Library]string, names string, f facts.Field) error {
 	for _, name := range strings.Fields(names) {
 		if !slices.Contains(Libraries(), Library(name)) {
 			return f.Errorf("unknown library %q", name)
 		}
-		texts[Library(name)] = f.Text
+		own[Library(name)] = f.Text
 	}
 	return nil
 }

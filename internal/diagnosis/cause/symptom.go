@@ -1,9 +1,12 @@
 package cause
 
 import (
+	"cmp"
+	"errors"
 	"io/fs"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/facts"
@@ -39,6 +42,7 @@ type Symptom struct {
 	Doubt    string // another reason for which libraries print the same; "" if there is none
 	Examine  string // sizes, versions, or ""
 
+	order    int
 	meaning  string
 	settings settings
 }
@@ -50,9 +54,9 @@ func (s Symptom) Meaning(l Library) string { return s.settings.replace(s.meaning
 // HasMeaning reports whether Meaning returns a text.
 func (s Symptom) HasMeaning() bool { return s.meaning != "" }
 
-// Symptoms returns how causes show in logs, in the order of the data files.
+// Symptoms returns how causes show in logs. Of two with the same rank, the earlier one applies.
 func (c *Catalog) Symptoms() []Symptom {
-	c.once.Do(func() { c.symptoms = must(c.data().parseSymptoms(logFiles)) })
+	c.once.Do(func() { c.symptoms = must(c.data().parseSymptoms(files)) })
 	return slices.Clone(c.symptoms)
 }
 
@@ -121,35 +125,70 @@ func (p Phrase) String() string {
 	return strings.NewReplacer("*", "…", "%d", "N", "%3d", "N").Replace(strings.TrimSuffix(string(p), "$"))
 }
 
-func (t *tables) parseSymptoms(fsys fs.FS) (all []Symptom, err error) {
-	err = entries(fsys, "data/logs*.txt", func(e facts.Entry) error {
-		s := Symptom{settings: t.settings}
-		_, isCause := t.ids[e.Text]
-		switch kind, name, _ := strings.Cut(e.Text, " "); {
-		case isCause:
-			s.Cause, s.Rank = e.Text, Exact
-		case kind == "from" && slices.Contains(Libraries(), Library(name)):
-			s.From = Library(name)
-		case kind == "about":
-			s.About = name
-		case kind == "during" && slices.ContainsFunc(t.causes, func(c Cause) bool { return c.ID == name }):
-			s.During, s.Rank = name, Exact
-		case e.Text == "normal":
-			s.Normal = true
-		case e.Text == strings.ToUpper(e.Text):
-			s.Error, s.Rank = e.Text, Code
-		default:
-			return e.Errorf("expected a cause, an error or a library, found %q", e.Text)
-		}
-		for _, f := range e.Fields {
-			if err := s.set(f); err != nil {
-				return err
-			}
-		}
-		all = append(all, s)
-		return nil
-	})
+func (t *tables) parseSymptoms(fsys fs.FS) ([]Symptom, error) {
+	p := symptomParser{tables: t}
+	err := errors.Join(
+		entries(fsys, "data/marks.txt", texts, p.addMark),
+		entries(fsys, "data/causes/*.txt", symptoms, p.addNested),
+		entries(fsys, "data/errors.txt", symptoms, p.addNested))
+	// Symptoms are large, so it is quicker to sort pointers.
+	slices.SortStableFunc(p.all, func(a, b *Symptom) int { return a.order - b.order })
+	all := make([]Symptom, len(p.all))
+	for i, s := range p.all {
+		all[i] = *s
+	}
 	return all, err
+}
+
+type symptomParser struct {
+	*tables
+	owner string // the cause or error whose symptoms follow
+	all   []*Symptom
+}
+
+func (p *symptomParser) addMark(e facts.Entry) error {
+	switch kind, name, _ := strings.Cut(e.Text, " "); {
+	case kind == "from" && slices.Contains(Libraries(), Library(name)):
+		return p.add(&Symptom{From: Library(name)}, e)
+	case kind == "about":
+		return p.add(&Symptom{About: name}, e)
+	case e.Text == "normal":
+		return p.add(&Symptom{Normal: true}, e)
+	}
+	return e.Errorf(`expected "from LIBRARY", "about SUBJECT" or "normal", found %q`, e.Text)
+}
+
+// addNested adds a symptom of a cause or an error, or notes the one whose symptoms follow.
+func (p *symptomParser) addNested(e facts.Entry) error {
+	if len(e.Fields) == 0 {
+		p.owner = e.Text
+		return nil
+	}
+	kind, number, _ := strings.Cut(e.Text, " ")
+	order, err := strconv.Atoi(cmp.Or(number, "0"))
+	_, isCause := p.ids[p.owner]
+	switch {
+	case err != nil:
+		return e.Errorf("expected a number, found %q", number)
+	case kind == "log" && isCause:
+		return p.add(&Symptom{Cause: p.owner, Rank: Exact, order: order}, e)
+	case kind == "during" && isCause:
+		return p.add(&Symptom{During: p.owner, Rank: Exact, order: order}, e)
+	case kind == "log" && p.owner == strings.ToUpper(p.owner):
+		return p.add(&Symptom{Error: p.owner, Rank: Code, order: order}, e)
+	}
+	return e.Errorf("%q cannot have the symptom %q", p.owner, e.Text)
+}
+
+func (p *symptomParser) add(s *Symptom, e facts.Entry) error {
+	s.settings = p.settings
+	for _, f := range e.Fields {
+		if err := s.set(f); err != nil {
+			return err
+		}
+	}
+	p.all = append(p.all, s)
+	return nil
 }
 
 func (s *Symptom) set(f facts.Field) error {
