@@ -7,6 +7,7 @@
 # make bench        run the benchmarks and compare the speed with other programs
 # make race         compare the results of one and several processors under the race detector; needs a C compiler
 # make fuzz         run each fuzz test for FUZZTIME
+# make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
 # make vuln         check the dependencies for known vulnerabilities
 # make screenshots  make the pictures in docs/pictures, and save pages of the web reference in SCREENSHOTS
 # make import       add the release KAFKA=4.4.0 to the catalog; JARS=folder keeps its jars
@@ -126,6 +127,13 @@ fuzz:
 			go test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x $$pkg; \
 		done; \
 	done
+
+# FILES is a regular expression for paths, such as rules/stuck. N=0 takes all of their clauses.
+N ?= 100
+SEED ?= 1
+.PHONY: mutate
+mutate:
+	go run ./cmd/mutate -n $(N) -seed $(SEED) -files '$(FILES)'
 
 # govulncheck downloads its database. VULNDB can be the address of a copy.
 VULNDB ?= https://vuln.go.dev

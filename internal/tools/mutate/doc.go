@@ -1,0 +1,10 @@
+// Package mutate measures how many wrong conditions the tests of some packages notice.
+//
+// A clause is an operand of && or || that is not itself such an expression. To disable it is to
+// make it true for && and false for ||, as if it had been deleted. A clause survives if all tests
+// pass without it: either a test is missing, or the clause cannot matter.
+//
+// The tests of each package are compiled once, with a switch around each clause, from an overlay
+// that leaves the source files as they are. A first run of each test records the clauses that
+// decided something. Only these tests run again for a clause, beginning with the fastest.
+package mutate

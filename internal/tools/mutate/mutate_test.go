@@ -1,0 +1,61 @@
+package mutate_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/tools/mutate"
+)
+
+const code = `package p
+
+const always = true || false
+
+func Fits(n int) bool { return n > 0 && (n < 10 || n == 99) }
+
+func Odd(n int) bool { return !(n%2 == 0 || n < 0) && n != 7 }
+`
+
+const tests = `package p
+
+import "testing"
+
+func TestFits(t *testing.T) {
+	if Fits(0) || !Fits(5) || Fits(10) {
+		t.Fail()
+	}
+}
+
+func TestOdd(t *testing.T) {
+	if Odd(7); Odd(2) {
+		t.Fail()
+	}
+}
+`
+
+func TestSurvivorsAreThoseWithoutAssertions(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.Mkdir("p", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{"go.mod": "module m\n", "p/p.go": code, "p/p_test.go": tests} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var out strings.Builder
+	share, err := mutate.Run(t.Context(), mutate.Options{Packages: []string{"p"}}, &out)
+	const want = `p/p.go:5:52: n == 99  (it decides nothing in any test)
+p/p.go:7:45: n < 0  (it decides nothing in any test)
+p/p.go:7:55: n != 7  (no test checks its effect)
+The tests notice 4 of 7 disabled clauses: 57 % (seed 0).
+`
+	if got := filepath.ToSlash(out.String()); err != nil || share != 57 || got != want {
+		t.Errorf("share %d, error %v, output:\n%s", share, err, got)
+	}
+	if after, _ := os.ReadFile("p/p.go"); string(after) != code {
+		t.Errorf("the source has changed:\n%s", after)
+	}
+}
