@@ -160,13 +160,20 @@ func AppendValues(dst []byte, doc *view.Doc, path string, o jsonform.Options) []
 	return dst
 }
 
+// NewPrinter returns a printer of findings with the width and the colours of a screen.
+func NewPrinter(s *term.Screen) *finding.Printer {
+	return finding.NewPrinter(s, view.Options{Width: s.Width(), Color: s.Colors})
+}
+
 // Findings prints findings as text, or in the format json. The error is ErrDamage if one of
 // them is an error.
 func (a *Env) Findings(all []finding.Finding, format string) (err error) {
 	if format == "json" {
 		err = finding.WriteJSON(a.Out, all)
 	} else {
-		err = finding.WriteText(a.Out, all, a.Out.Width())
+		p := NewPrinter(a.Out)
+		p.Findings(all)
+		err = p.Flush()
 	}
 	if err == nil && finding.HasErrors(all) {
 		return ErrDamage

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture/tls"
@@ -33,6 +34,7 @@ type pipeline struct {
 	release catalog.Release // that clients are compared with
 
 	brief       bool // print no notes about the source if events were selected
+	oneNote     bool // print the notes about the source on one line
 	accountJSON bool // print the account as JSON instead of notes
 	lists       bool // exchanges are listed on stdout
 	writesFiles bool // so that the run goes on without stdout
@@ -185,7 +187,11 @@ func (p *pipeline) notes(s *traffic.Summary, err error) {
 	if p.accountJSON {
 		_ = json.NewEncoder(p.app.Err).Encode(map[string]any{"account": s.Account()}) // like a note
 	} else if (err == nil || !s.Empty()) && (!p.brief || s.Selected == 0) {
-		for _, text := range s.Notes() {
+		all := s.Notes()
+		if p.oneNote {
+			all = []string{strings.Join(all, "; ")}
+		}
+		for _, text := range all {
 			p.app.Note("%s", text)
 		}
 	}

@@ -60,12 +60,28 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 	if err != nil {
 		return err
 	}
-	p.diagnosis()
-	s, err := p.run(ctx)
+	p.diagnosis().Source = p.arguments()
+	if err := p.open(); err != nil {
+		return err
+	}
+	s, err := p.read(ctx)
+	p.oneNote = output == "list"
+	defer p.notes(s, err)
 	if err != nil && s.Exchanges == 0 {
 		return err
 	}
 	return cmp.Or(err, p.conclude(s, output, timeline))
+}
+
+// arguments returns those with which another command reads the same traffic, or nil if none can.
+func (p *pipeline) arguments() []string {
+	if p.source.Info().Live || slices.Contains(p.files, traffic.Stdin) {
+		return nil
+	}
+	if p.keyLog != "" {
+		return append(slices.Clone(p.files), "--keylog", p.keyLog)
+	}
+	return p.files
 }
 
 // conclude prints the result of the rules in a format: list, json or html. The error is ErrDamage
@@ -79,27 +95,61 @@ func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (e
 		err = ticket.Write(a.Out, p.report)
 	case timeline:
 		err = a.timeline(p.report.Timeline(), format)
+	case format == "json":
+		err = finding.WriteJSON(a.Out, all)
 	default:
-		err = a.Findings(all, format)
+		err = p.print(a.Out)
+	}
+	if format != "list" || timeline {
+		p.noteVerdict()
 	}
 	if p.appendix != nil && format != "html" {
-		err = cmp.Or(p.appendix(len(all) > 0), err)
+		err = cmp.Or(p.appendix(true), err)
 	}
+	if err = cmp.Or(err, p.report.Err()); err == nil && finding.HasErrors(all) {
+		return env.ErrDamage
+	}
+	return err
+}
+
+// print writes the result of the rules for people. Without errors and warnings, it begins with what was checked.
+func (p *pipeline) print(to *term.Screen) error {
+	out, all := env.NewPrinter(to), p.report.Findings()
+	if len(all) == 0 || all[0].Severity == finding.Notice {
+		verdict, notes := p.report.Verdict()
+		out.Paragraph(verdict+".", sentences(notes)...)
+		out.Findings(all)
+	} else {
+		out.Findings(all)
+		if gaps := p.report.Coverage().Gaps; len(gaps) > 0 {
+			out.Paragraph("Not everything was checked.", sentences(gaps)...)
+		}
+	}
+	if last := p.report.Totals(); last != "" {
+		out.Paragraph(last)
+	}
+	return out.Flush()
+}
+
+func sentences(all []string) (ended []string) {
+	for _, text := range all {
+		ended = append(ended, strings.ToUpper(text[:1])+text[1:]+".")
+	}
+	return ended
+}
+
+// noteVerdict prints as notes what print has besides the findings.
+func (p *pipeline) noteVerdict() {
+	all := p.report.Findings()
+	verdict, notes := p.report.Verdict()
 	if len(all) == 0 {
-		a.Note("%s", lowered(verdict))
+		p.app.Note("%s", lowered(verdict))
 	} else if all[0].Severity > finding.Notice {
 		notes = p.report.Coverage().Gaps // the findings matter more than what else was checked
 	}
 	for _, text := range notes {
-		a.Note("%s", lowered(text))
+		p.app.Note("%s", lowered(text))
 	}
-	if len(all) > 0 && len(all[0].Exchanges) > 0 && len(p.files) > 0 && !s.Live && format == "list" {
-		a.Note("to see an exchange: kscope capture %s --exchange %d", strings.Join(p.files, " "), all[0].Exchanges[0])
-	}
-	if err == nil && finding.HasErrors(all) {
-		return env.ErrDamage
-	}
-	return err
 }
 
 // lowered returns a sentence for a note. It must begin with a letter of ASCII.

@@ -230,5 +230,7 @@ func (a *app) conclude(found []finding.Finding, all *traffic.Summary) {
 	if len(found) == 0 && all.Exchanges > 0 {
 		a.Note("no problems found")
 	}
-	_ = finding.WriteText(a.Err, found, a.Err.Width()) // there is no other place for an error
+	p := env.NewPrinter(a.Err)
+	p.Findings(found)
+	_ = p.Flush() // there is no other place for an error
 }

@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 	"encoding/json"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +25,20 @@ const (
 // String returns the name of the severity.
 func (s Severity) String() string { return [...]string{"notice", "warning", "error"}[s] }
 
+// Kind is the role of a Finding in its incident.
+type Kind int
+
+// The kinds. An incident is shown by its finding with the last of them.
+const (
+	Advice  Kind = iota - 1 // for any client with such settings; it explains nothing
+	Problem                 // a cause, or the party that is responsible
+	Harm                    // records are late or do not arrive
+	Damage                  // records are lost, skipped, duplicated or reordered
+)
+
+// String returns the name of the kind.
+func (k Kind) String() string { return [...]string{"advice", "problem", "harm", "damage"}[k-Advice] }
+
 // Subject is what a finding is about. Fields that do not apply are empty.
 type Subject struct {
 	Client      string      `json:"client,omitempty"` // the client id, or else its host
@@ -43,14 +58,19 @@ const MaxExchanges = 5
 type Finding struct {
 	Rule     string
 	Severity Severity
+	Kind     Kind
 	Subject  Subject
 	Offset   *int64   // of the record in the partition of the subject that it is about, or nil
-	Text     string   // what is wrong, as a sentence without a full stop
+	Text     string   // what is wrong, in about 80 characters without a full stop
 	Evidence []string // sentences with the numbers that show it
 	// Excerpt is a sentence that quotes records, which outputs for other readers leave out.
 	Excerpt string
 	Remedy  string
 	Cause   string // the id in package cause, or ""
+	// Commands show more, or carry out the remedy. They are for a POSIX shell.
+	Commands []string
+	// Records is the number of records that are damaged, or 0 if that is unknown.
+	Records int64
 
 	// Count is the number of exchanges that show the problem, with their weights, or of
 	// connections if Exchanges is empty. It is 0 for findings that are not about traffic.
@@ -98,10 +118,25 @@ func (f *Finding) JSON() any {
 		EffectOf  string    `json:"effectOf,omitzero"`
 		First     time.Time `json:"first,omitzero"`
 		Last      time.Time `json:"last,omitzero"`
+		Kind      string    `json:"kind"`
+		Records   int64     `json:"records,omitzero"`
+		Commands  []string  `json:"commands,omitzero"`
 	}{
 		f.Count, exchanges, strings.TrimSpace(strings.Join(f.Evidence, " ") + " " + f.Excerpt), f.Remedy, f.Rule, f.Severity.String(), f.Text,
-		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(),
+		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Commands,
 	}
+}
+
+// WriteJSON writes an object on a line for each finding.
+func WriteJSON(w io.Writer, all []Finding) error {
+	e := json.NewEncoder(w)
+	e.SetEscapeHTML(false)
+	for i := range all {
+		if err := e.Encode(all[i].JSON()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // HasErrors reports whether one of the findings is an error.
@@ -112,30 +147,6 @@ func HasErrors(all []Finding) bool {
 // SortBySeverity moves the most severe findings to the front, and keeps the order otherwise.
 func SortBySeverity(all []Finding) {
 	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(b.Severity, a.Severity) })
-}
-
-// Incident is a finding with its effects.
-type Incident struct {
-	Finding
-	Effects []Finding
-	// SameRemedy reports that the next incident has the same remedy, which is then shown once.
-	SameRemedy bool
-}
-
-// Incidents combines findings with their effects.
-func Incidents(all []Finding) (list []Incident) {
-	for _, f := range all {
-		last := len(list) - 1
-		if last >= 0 && f.EffectOf != "" {
-			list[last].Effects = append(list[last].Effects, f)
-			continue
-		}
-		if last >= 0 && list[last].Effects == nil {
-			list[last].SameRemedy = list[last].Remedy == f.Remedy
-		}
-		list = append(list, Incident{Finding: f})
-	}
-	return list
 }
 
 // Source has the current findings. It is safe for concurrent use.

@@ -2,100 +2,155 @@ package finding
 
 import (
 	"bufio"
-	"encoding/json"
+	"cmp"
 	"io"
-	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/view"
 )
 
-// WriteText writes findings for people. Lines are wrapped at a width, unless that is 0.
-func WriteText(w io.Writer, all []Finding, width int) error {
-	p := printer{bufio.NewWriter(w), width}
-	incidents := Incidents(all)
-	same := 0 // incidents of the current rule so far
-	for i := range incidents {
-		in := &incidents[i]
-		if same++; i > 0 && (in.Rule != incidents[i-1].Rule || in.Severity != incidents[i-1].Severity) {
-			same = 1
-		}
-		isLast := i == len(incidents)-1 || in.Rule != incidents[i+1].Rule || in.Severity != incidents[i+1].Severity
-		switch {
-		case same <= mostAlike:
-			p.incident(in)
-		case isLast:
-			p.paragraph("", "  ", in.Severity.String()+": "+more(same-mostAlike, "finding")+" of the rule "+in.Rule)
-		default:
-			continue
-		}
-		if in.SameRemedy && (same <= mostAlike || !isLast) {
-			continue
-		}
-		if p.paragraph("  ", "  ", in.Remedy); i < len(incidents)-1 {
-			p.out.WriteByte('\n')
-		}
-	}
-	return p.out.Flush()
+// Printer writes paragraphs for people, with an empty line between them.
+type Printer struct {
+	out     *bufio.Writer
+	options view.Options
+	started bool
 }
 
-// mostAlike is the number of findings of one rule in a text, and mostEffects that for the
-// effects of one cause. JSON has all of them.
-const (
-	mostAlike   = 50
-	mostEffects = 3
-)
+// NewPrinter returns a Printer that uses the width and the colour of the options.
+func NewPrinter(w io.Writer, o view.Options) *Printer {
+	return &Printer{out: bufio.NewWriter(w), options: o}
+}
 
-func more(n int, unit string) string { return "-o json has " + prose.Count(n, "more "+unit) }
+// Flush writes what is buffered, and returns the first error of the writer.
+func (p *Printer) Flush() error { return p.out.Flush() }
 
-// incident writes an incident without its remedy.
-func (p printer) incident(in *Incident) {
-	p.paragraph("", "  ", in.Severity.String()+": "+in.Text)
-	p.paragraph("  ", "  ", strings.TrimSpace(strings.Join(in.Evidence, " ")+" "+in.Excerpt))
-	p.paragraph("  ", "  ", in.Cited())
-	shown, hidden := map[string]int{}, 0
-	for _, effect := range in.Effects {
-		if shown[effect.Rule]++; shown[effect.Rule] > mostEffects {
-			hidden++
-			continue
-		}
-		text := effect.Text
-		if len(effect.Exchanges) > 0 {
-			text += " (exchange " + strconv.Itoa(effect.Exchanges[0]) + ")"
-		}
-		p.paragraph("  effect: ", "    ", text)
-	}
-	if hidden > 0 {
-		p.paragraph("  ", "  ", more(hidden, "effect")+" like these")
+// AdviceTitle introduces the findings of the kind Advice.
+const AdviceTitle = "General advice, not a cause:"
+
+// Findings writes the incidents, and then the advice.
+func (p *Printer) Findings(all []Finding) {
+	problems, advice := Apart(all)
+	p.incidents(problems)
+	if len(advice) > 0 {
+		p.Paragraph(AdviceTitle)
+		p.started = false
+		p.incidents(advice)
 	}
 }
 
-type printer struct {
-	out   *bufio.Writer
-	width int
+// mostAlike is the number of incidents of one rule in a text. JSON has all of them.
+const mostAlike = 50
+
+func (p *Printer) incidents(all []Incident) {
+	for len(all) > 0 {
+		first, n := &all[0], 1
+		for n < len(all) && all[n].Rule == first.Rule && all[n].Severity == first.Severity {
+			n++
+		}
+		p.alike(all[:min(n, mostAlike)])
+		if n > mostAlike {
+			p.Block(Block{Severity: first.Severity.String(), Title: "-o json has " + prose.Count(n-mostAlike, "more finding"), Rule: first.Rule})
+		}
+		all = all[n:]
+	}
 }
 
-// paragraph writes a text after a prefix, unless it is empty. Further lines are indented.
-func (p printer) paragraph(prefix, indent, text string) {
-	if text == "" {
-		return
-	}
-	// Names from the traffic could otherwise add lines that look like findings.
-	text = strings.NewReplacer("\n", `\n`, "\t", `\t`).Replace(text)
-	if p.width > 0 {
-		text = strings.ReplaceAll(prose.Wrap(text, max(p.width-max(len(prefix), len(indent)), 1)), "\n", "\n"+indent)
-	}
-	p.out.WriteString(prefix + text + "\n")
-}
-
-// WriteJSON writes an object on a line for each finding.
-func WriteJSON(w io.Writer, all []Finding) error {
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
+// alike writes incidents of one rule. A remedy that neighbours share stands once, in the first of them.
+func (p *Printer) alike(all []Incident) {
+	isFix := func(l Line) bool { return l.Label == Fix }
+	isOther := func(l Line) bool { return l.Label != Fix }
+	var before []Line
 	for i := range all {
-		if err := e.Encode(all[i].JSON()); err != nil {
-			return err
+		b := all[i].Block(true)
+		fix := slices.DeleteFunc(slices.Clone(b.Lines), isOther)
+		if len(fix) > 0 && slices.Equal(fix, before) {
+			at := slices.IndexFunc(b.Lines, isFix)
+			b.Lines = slices.Replace(b.Lines, at, at+len(fix), Line{Label: Fix, Text: "As above."})
+		}
+		before = fix
+		p.Block(b)
+	}
+}
+
+// labelWidth is the column at which the texts of a block begin.
+const labelWidth = 8
+
+// Block writes a problem.
+func (p *Printer) Block(b Block) {
+	p.separate()
+	tones := map[string]view.Tone{Error.String(): view.Bad, Warning.String(): view.Notice}
+	p.write(b.Severity+": ", cmp.Or(tones[b.Severity], view.Heading), 2, text{b.Title, view.Heading, b.Rule})
+	for i, l := range b.Lines {
+		label := ""
+		if i == 0 || l.Label != b.Lines[i-1].Label {
+			label = l.Label
+		}
+		prefix := "  " + label + strings.Repeat(" ", max(labelWidth-2-len(label), 1))
+		switch {
+		case l.Label == See:
+			p.out.WriteString(p.options.Paint(view.Aside, prefix) + inert(l.Text) + "\n")
+		case l.Of != nil:
+			p.write(prefix, view.Aside, labelWidth, text{words: l.Text, rule: l.Of.Rule})
+		default:
+			p.write(prefix, view.Aside, labelWidth, text{words: l.Text})
 		}
 	}
-	return nil
+}
+
+// Paragraph writes a sentence, and indented ones below it.
+func (p *Printer) Paragraph(first string, details ...string) {
+	p.separate()
+	t := text{words: first}
+	if len(details) > 0 {
+		t.tone = view.Heading
+	}
+	p.write("", view.Plain, 0, t)
+	for _, detail := range details {
+		p.write("  ", view.Plain, 4, text{words: detail})
+	}
+}
+
+func (p *Printer) separate() {
+	if p.started {
+		p.out.WriteByte('\n')
+	}
+	p.started = true
+}
+
+// text is a sentence, with the name of a rule after it unless that is empty.
+type text struct {
+	words string
+	tone  view.Tone
+	rule  string
+}
+
+// write writes a text after a prefix. Further lines are indented.
+func (p *Printer) write(prefix string, tone view.Tone, indent int, t text) {
+	lines, room := []string{inert(t.words)}, p.options.Width-max(len(prefix), indent)
+	if p.options.Width > 0 {
+		lines = strings.Split(prose.Wrap(lines[0], max(room, 1)), "\n")
+	}
+	margin := "\n" + strings.Repeat(" ", indent)
+	p.out.WriteString(p.options.Paint(tone, prefix))
+	for i, line := range lines {
+		if i > 0 {
+			p.out.WriteString(margin)
+		}
+		p.out.WriteString(p.options.Paint(t.tone, line))
+	}
+	if t.rule != "" {
+		gap, name := "  ", "["+t.rule+"]"
+		if p.options.Width > 0 && len(lines[len(lines)-1])+len(gap)+len(name) > room {
+			gap = margin
+		}
+		p.out.WriteString(gap + p.options.Paint(view.Aside, name))
+	}
+	p.out.WriteByte('\n')
+}
+
+// inert escapes the characters with which names from the traffic could add lines or colours.
+func inert(s string) string {
+	return strings.NewReplacer("\n", `\n`, "\t", `\t`, "\x1b", `\u001b`).Replace(s)
 }

@@ -1,43 +1,116 @@
 package finding_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/view"
 )
 
-func TestWrite(t *testing.T) {
-	at := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
-	all := []finding.Finding{
-		{
-			Rule: "down", Severity: finding.Error, Text: "Broker 2 is down", Evidence: []string{"It refused 3 connections."}, Remedy: "Start it.",
-			Subject: finding.Subject{Topic: "orders", Partition: "0"}, Count: 3, First: at, Last: at,
-		},
-		{Rule: "failing", Text: "Requests failed", EffectOf: "down", Count: 7, Exchanges: []int{1, 2, 3, 4, 5}, Remedy: "Wait."},
-		{Rule: "small", Text: "Client a\nerror: b", Remedy: "Batch."},
-		{Rule: "small", Text: "Client c", Remedy: "Batch."},
-	}
-	var text, lines strings.Builder
-	if err := finding.WriteText(&text, all, 0); err != nil {
+func printed(t *testing.T, o view.Options, all ...finding.Finding) string {
+	t.Helper()
+	var text strings.Builder
+	p := finding.NewPrinter(&text, o)
+	p.Findings(all)
+	if err := p.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	const want = `error: Broker 2 is down
-  It refused 3 connections.
-  effect: Requests failed (exchange 1)
-  Start it.
+	return text.String()
+}
 
-notice: Client a\nerror: b
-notice: Client c
-  Batch.
-`
-	if text.String() != want {
-		t.Errorf("text:\n%s", &text)
+func down() finding.Finding {
+	at := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
+	return finding.Finding{
+		Rule: "down", Severity: finding.Error, Text: "Broker 2 is down", Evidence: []string{"It refused 3 connections."}, Remedy: "Start it.",
+		Subject: finding.Subject{Topic: "orders", Partition: "0"}, Count: 3, First: at, Last: at,
 	}
+}
+
+func TestDamageComesFirstAndAdviceLast(t *testing.T) {
+	all := []finding.Finding{
+		down(),
+		{Rule: "moved", Text: "The leader moved", EffectOf: "down", Remedy: "Wait."},
+		{Rule: "failing", Text: "Requests failed", EffectOf: "down"},
+		{
+			Rule: "lost", Kind: finding.Damage, Severity: finding.Warning, Text: "7 records were lost", EffectOf: "moved",
+			Evidence: []string{"Offsets 1 to 7.", "They had acks=1."}, Remedy: "Set acks=all.", Commands: []string{"kscope records a.pcap"},
+		},
+		{Rule: "small", Kind: finding.Advice, Text: "Client a\nerror: \x1b[1mb", Remedy: "Batch."},
+		{Rule: "small", Kind: finding.Advice, Text: "Client c", Remedy: "Batch."},
+	}
+	const want = `error: 7 records were lost  [lost]
+  Why   Offsets 1 to 7.
+        They had acks=1.
+  Cause The leader moved  [moved]
+        Broker 2 is down  [down]
+        It refused 3 connections.
+  Also  Requests failed  [failing]
+  Fix   Set acks=all.
+        Start it.
+  See   kscope records a.pcap
+
+General advice, not a cause:
+notice: Client a\nerror: \u001b[1mb  [small]
+  Fix   Batch.
+
+notice: Client c  [small]
+  Fix   As above.
+`
+	if got := printed(t, view.Options{}, all...); got != want {
+		t.Errorf("text:\n%s", got)
+	}
+	if got := finding.Tally(all); got != "1 error, 2 notices" {
+		t.Errorf("tally: %s", got)
+	}
+}
+
+func TestOnlyASingleHarmIsTheTitle(t *testing.T) {
+	stalled := finding.Finding{Rule: "stalled", Kind: finding.Harm, Severity: finding.Warning, EffectOf: "down"}
+	for n, want := range []string{"down", "stalled", "down"} {
+		all := append([]finding.Finding{down()}, slices.Repeat([]finding.Finding{stalled}, n)...)
+		if in := finding.Incidents(all); len(in) != 1 || in[0].Rule != want || in[0].Severity != finding.Error {
+			t.Errorf("%d harms: %+v", n, in)
+		}
+	}
+}
+
+func TestLimitsAreReported(t *testing.T) {
+	effects := slices.Repeat([]finding.Finding{{Rule: "failing", Text: "Requests failed", EffectOf: "down"}}, 5)
+	got := printed(t, view.Options{}, slices.Concat([]finding.Finding{down()}, effects, slices.Repeat([]finding.Finding{down()}, 52))...)
+	for _, want := range []string{"-o json has 2 more effects", "error: -o json has 3 more findings  [down]"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the text lacks %q", want)
+		}
+	}
+}
+
+func TestTerminal(t *testing.T) {
+	f := down()
+	f.Commands = []string{"kscope capture trace.pcap --exchange 17"}
+	const want = `error: Broker 2 is down
+  [down]
+  Why   It refused 3
+        connections.
+  Fix   Start it.
+  See   kscope capture trace.pcap --exchange 17
+`
+	if got := printed(t, view.Options{Width: 26}, f); got != want {
+		t.Errorf("text:\n%s", got)
+	}
+	color := view.Options{Color: true}
+	if got := printed(t, color, f); !strings.HasPrefix(got, color.Paint(view.Bad, "error: ")) {
+		t.Errorf("text: %q", got)
+	}
+}
+
+func TestJSON(t *testing.T) {
 	const line = `{"count":3,"exchanges":[],"evidence":"It refused 3 connections.","remedy":"Start it.","rule":"down","severity":"error","text":"Broker 2 is down",` +
-		`"subject":{"topic":"orders","partition":0},"first":"2026-01-02T12:00:00Z","last":"2026-01-02T12:00:00Z"}` + "\n"
-	if err := finding.WriteJSON(&lines, all[:1]); err != nil || lines.String() != line {
+		`"subject":{"topic":"orders","partition":0},"first":"2026-01-02T12:00:00Z","last":"2026-01-02T12:00:00Z","kind":"problem"}` + "\n"
+	var lines strings.Builder
+	if err := finding.WriteJSON(&lines, []finding.Finding{down()}); err != nil || lines.String() != line {
 		t.Errorf("JSON: %v, %s", err, &lines)
 	}
 }

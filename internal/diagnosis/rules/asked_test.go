@@ -2,11 +2,7 @@ package rules_test
 
 import (
 	"fmt"
-	"slices"
-	"testing"
 	"time"
-
-	"github.com/kscope/kscope/internal/diagnosis/rules"
 )
 
 // monitor asks for 20 s about the group billing, as tools that export lag do.
@@ -34,13 +30,5 @@ func describedSamples() []sample {
 		pair("no-commits", "Group billing has not committed an offset for orders/0, so its lag is unknown", func(s *scene, bad bool) {
 			s.monitor("Stable", true, either(bad, -1, 50))
 		}),
-	}
-}
-
-func TestWithoutCaptureNamesRules(t *testing.T) {
-	for _, name := range rules.WithoutCapture() {
-		if !slices.ContainsFunc(rules.Descriptions(), func(d rules.Description) bool { return d.Name == name }) {
-			t.Errorf("there is no rule %s", name)
-		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
@@ -38,9 +39,9 @@ func (r *Report) Coverage() Coverage {
 			parts = append(parts, count(p.n, p.unit))
 		}
 	}
-	all := Coverage{Checked: prose.List(parts) + " in " + duration(c.Now.Sub(c.Start))}
+	all := Coverage{Checked: prose.List(parts) + " in " + duration(c.Now.Sub(c.Start)), Gaps: slices.Clone(r.current().gaps)}
 	if r.provided&traffic.Messages == 0 {
-		n := len(where(r.rules, func(x *rule) bool { return x.rows }))
+		n := len(where(r.rules, r.applies))
 		all.Gaps = append(all.Gaps, fmt.Sprintf("tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
 	} else {
 		all.Unseen = unseen(c)
@@ -99,7 +100,7 @@ func unseen(c *model.Cluster) (all []string) {
 	return all
 }
 
-// Verdict returns a sentence for the case that there are no findings, and sentences about what was
+// Verdict returns a sentence for the case that there are no errors and warnings, and sentences about what was
 // checked and what was not. It only says that there are no problems if all of the traffic was used.
 func (r *Report) Verdict() (verdict string, notes []string) {
 	c := r.Coverage()
@@ -113,13 +114,42 @@ func (r *Report) Verdict() (verdict string, notes []string) {
 		notes = append(notes, "The traffic does not show "+prose.List(c.Unseen))
 	}
 	notes = append(notes, each(c.Gaps, capital)...)
+	all := r.Findings()
 	switch {
 	case s.Selected == 0 && s.Filtered:
 		return "No exchange matches the filter, so nothing was checked", nil
 	case s.Selected == 0:
 		return "There are no Kafka requests, so nothing was checked", nil
 	case s.Err != nil || len(c.Gaps) > 0 || !s.Account().Complete():
-		return "The part that could be read has no findings; the rest was not checked", notes
+		return "The part that could be read has no errors or warnings; the rest was not checked", notes
+	case slices.ContainsFunc(all, func(f finding.Finding) bool { return f.Kind != finding.Advice }):
+		return "No errors or warnings", notes
+	case len(all) > 0:
+		return "No cause found", notes
 	}
 	return "No problems found", notes
+}
+
+// Totals returns the last line of a report: "1 error. 2,616 exchanges, 2026-12-26 09:11 to 09:14 UTC."
+// It is "" if there was no traffic.
+func (r *Report) Totals() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	from, to := r.cluster.Start, r.cluster.Now
+	if from.IsZero() {
+		return ""
+	}
+	const minute = "2006-01-02 15:04"
+	end := to.Format(minute + " MST")
+	if from.Format(time.DateOnly) == to.Format(time.DateOnly) {
+		end = to.Format("15:04 MST")
+	}
+	text := from.Format(minute) + " to " + end + "."
+	if !r.cluster.Asked { // otherwise the exchanges are those of kscope
+		text = count(r.summary.Selected, "exchange") + ", " + text
+	}
+	if tally := finding.Tally(r.current().findings); tally != "" {
+		text = tally + ". " + text
+	}
+	return text
 }

@@ -1,9 +1,23 @@
 // Package rules finds the problems in traffic and their causes.
 //
-// A [Report] is a sink that feeds a model of the cluster. Each problem is a rule in the table of
-// rules.go. Most rules ask the model when findings are needed, so a problem that has ended
-// without a trace, such as a lag that was caught up, is no finding. Rules about single exchanges
-// count them in a tally instead. Remedies come from package cause, for the library of the client.
+// A [Report] is a sink that feeds a model of the cluster. Most rules ask the model when findings are
+// needed, so a problem that has ended without a trace, such as a lag that was caught up, is no
+// finding. Rules about single exchanges count them in a tally instead. Remedies come from package
+// cause, for the library of the client.
+//
+// # The form of a rule
+//
+// Each rule has a file rule_NAME.go, a place in table.go, and scenes in testdata/scenes/NAME.txt.
+// The file has its thresholds as constants, its declaration, and its code. The description names
+// the constants, and docs/diagnoses.md is generated from it. Each early return has a reason. A line
+// has at most three clauses, and the head of an if has no effects.
+//
+// A rule declares what it needs from the source. Rules share results only as facts, which are
+// computed on demand, so no finding depends on the order in which they run. A rule that panics
+// is an error of the report, and the others still work.
+//
+// Counts are exact, and only examples are limited. A limit that can change a result is reported with
+// omit. No text claims what the traffic does not show.
 //
 // # Incidents
 //
@@ -12,9 +26,6 @@
 // has the severity of its worst finding. The exception is a node that was stopped in order: the
 // warnings that it causes are expected.
 //
-// # Thresholds
-//
 // Healthy clients get errors whenever a topic is created, a leader moves or a member joins. A
 // retriable error is therefore only a finding if it lasts, or if the client does not recover.
-// docs/diagnoses.md is generated from the table, and has the evidence that each rule needs.
 package rules

@@ -36,7 +36,7 @@ type Lag struct {
 func (r *Report) Groups() (all []Group) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	q := &inquiry{Cluster: r.cluster, report: r}
+	q := r.inquire()
 	lags := map[*model.Group][]Lag{}
 	for _, u := range q.cursors(func(u *model.Cursor) bool {
 		_, ok := u.Lag()
@@ -87,7 +87,7 @@ func (q *inquiry) lag(u *model.Cursor) Lag {
 	switch n := len(l.History); {
 	case q.isStuck(u) || q.stalledFor(u) > 0 && !mayStillCommit(u, q.stalledFor(u)):
 		l.Trend = "stalled"
-	case q.growths()[u] != nil:
+	case growths.of(q)[u] != nil:
 		l.Trend = "growing"
 	case mayStillCommit(u, l.Age): // the lag is only that between two commits
 	case n > 1 && l.Records > 0 && l.History[n-1].Lag() < l.History[n/2-1].Lag()*9/10:

@@ -41,6 +41,7 @@ func fits(effect, cause *entry) bool {
 type causes struct {
 	linked  map[link][]*entry
 	outages map[string][]*entry // by rule
+	asked   bool                // see model.Cluster
 }
 
 func (c *causes) add(f *entry) {
@@ -57,7 +58,12 @@ func (c *causes) add(f *entry) {
 
 // of returns the cause of a finding, or nil.
 func (c *causes) of(f *entry, now time.Time) *entry {
-	for _, name := range f.rule.follows {
+	for _, earlier := range f.rule.follows {
+		// Without the errors of clients, nothing shows that a broker is the reason for their problems.
+		if c.asked && earlier == nodeDown && f.rule.asked == aboutClients {
+			continue
+		}
+		name := earlier.name
 		isOwn := func(cause *entry) bool {
 			return cause.outage.isAt(f.Subject.Node) && cause.outage.explains(f.First, now)
 		}
@@ -98,7 +104,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
 	})
 	var heads []*entry
-	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}}
+	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}, asked: q.Asked}
 	for _, f := range q.found {
 		if w := q.report.Window; w > 0 && q.Now.Sub(f.Last) > w {
 			continue
@@ -111,7 +117,9 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		}
 		c.add(f)
 	}
-	slices.SortStableFunc(heads, func(a, b *entry) int { return cmp.Compare(b.Severity, a.Severity) })
+	slices.SortStableFunc(heads, func(a, b *entry) int {
+		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(b.worstKind(), a.worstKind()))
+	})
 	for _, head := range heads {
 		all = append(all, head.Finding)
 		for _, f := range head.effects {
@@ -119,6 +127,15 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		}
 	}
 	return all
+}
+
+// worstKind returns the last kind among a finding and its effects.
+func (f *entry) worstKind() finding.Kind {
+	kind := f.Kind
+	for _, effect := range f.effects {
+		kind = max(kind, effect.Kind)
+	}
+	return kind
 }
 
 // adopt adds an effect to the incident of a finding.

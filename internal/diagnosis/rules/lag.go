@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -78,36 +77,4 @@ func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
 		return 0
 	}
 	return length
-}
-
-func stalled(q *inquiry) {
-	stoppedFetching(q)
-	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.stalledFor(u) > 0 && !q.isStuck(u) }) {
-		u, sum := all[0], int64(0)
-		for _, o := range all {
-			lag, _ := o.Lag()
-			if o.Committed.V < 0 {
-				lag = backlog(o)
-			}
-			sum += lag
-		}
-		from, _ := progress(u)
-		length := q.stalledFor(u)
-		v := seenAt(u.Committed.Seen, u.Partition.End.Seen)
-		v.First, v.Last = active(u).Add(-length), active(u)
-		f := q.reads(v, all, "%s makes no progress: it is stuck at offset %d of %s for %s, with a lag of %s",
-			reader(u), from, u.Partition.Place, duration(length), count(sum, "record"))
-		if len(all) > 1 {
-			f.say("That is the lag of %s together", places(each(all, cursorPlace)))
-		}
-		if u.Owner != nil {
-			f.say("The partition is assigned to %s, which stayed in the group", u.Owner.Name())
-		}
-		f.deleted(all)
-		if usual, who := commitInterval(u.Group); mayStillCommit(u, length) {
-			f.Severity, f.Remedy = notice, "Watch it for longer."
-			f.Text = fmt.Sprintf("Group %s has stayed at offset %d of %s for %s, with a lag of %s", u.Group.Name, u.Committed.V, u.Partition.Place, duration(length), count(sum, "record"))
-			f.say("It may be stuck, or only between two commits. %s commit every %.0f s by default", who, usual.Seconds())
-		}
-	}
 }

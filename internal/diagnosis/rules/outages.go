@@ -50,12 +50,16 @@ func (o *outage) isAt(node string) bool {
 		o.node != nil && (node == strconv.Itoa(int(o.node.ID)) || slices.Contains(o.node.Addrs, node))
 }
 
-// downtimes returns the outages of all nodes.
-func (q *inquiry) downtimes() []*outage {
-	if q.known {
-		return q.outages
-	}
-	q.known = true
+// downtimes are the outages of all nodes.
+var downtimes = &fact[[]*outage]{func(q *inquiry) []*outage { return (&outageSearch{inquiry: q}).all() }}
+
+// outageSearch collects outages.
+type outageSearch struct {
+	*inquiry
+	outages []*outage
+}
+
+func (q *outageSearch) all() []*outage {
 	const most = 500
 	for _, e := range q.Endpoints() {
 		for _, o := range e.Outages {
@@ -96,7 +100,7 @@ func (q *inquiry) downtimes() []*outage {
 
 // addReleases adds the shutdowns that show only in a follower's requests, as in the traffic of
 // another broker.
-func (q *inquiry) addReleases(n *model.Node) {
+func (q *outageSearch) addReleases(n *model.Node) {
 	for _, s := range append(slices.Clone(n.Silences), model.Period{From: n.Fetched.At}) {
 		isKnown := func(o *outage) bool {
 			return o.node == n && o.From.Before(s.Until(q.Now)) && s.From.Before(o.Until(q.Now))
@@ -112,7 +116,7 @@ func (q *inquiry) addReleases(n *model.Node) {
 
 // addHandovers adds the shutdowns of which the traffic has only the beginning and the return of the
 // replicas, because no client asked for metadata in between.
-func (q *inquiry) addHandovers(n *model.Node) {
+func (q *outageSearch) addHandovers(n *model.Node) {
 	for _, at := range n.Stopping {
 		if slices.ContainsFunc(q.outages, func(o *outage) bool {
 			return (o.node == n || o.node == nil) && (o.explains(at, q.Now) || o.From.Sub(at).Abs() < nearby) // it can take long to stop
@@ -135,7 +139,7 @@ func wasReleased(n *model.Node, silent time.Time) bool {
 }
 
 // addOutage adds an outage, or combines it with another sign of the same one.
-func (q *inquiry) addOutage(o *outage) {
+func (q *outageSearch) addOutage(o *outage) {
 	i := slices.IndexFunc(q.outages, func(p *outage) bool {
 		switch {
 		case o.node != nil && p.node != nil:
@@ -239,50 +243,4 @@ func (o *outage) text(now time.Time) string {
 	default:
 		return name + " was down for " + length + " from " + clock(o.From)
 	}
-}
-
-func nodesDown(q *inquiry) {
-	missingBrokers(q)
-	for _, o := range q.downtimes() {
-		v := o.refusals
-		v.Add(model.Seen{At: o.From}, 0)
-		v.Add(model.Seen{At: o.Until(q.Now)}, 0)
-		if o.absence != nil {
-			v.Exchanges, v.Count = []int{o.absence.Exchange}, 1
-		}
-		if o.pause != nil {
-			v.Exchanges, v.Count = o.pause.Overdue.Exchanges, o.pause.Overdue.Count
-		}
-		_, subject := o.name()
-		f := q.add(&v, nil, "%s", o.text(q.Now)).on(subject)
-		switch f.outage = o; {
-		case o.pause != nil:
-			f.Severity, f.Cause = warning, "broker-paused"
-			f.say("It kept its connections, but responded to nothing, and then to all requests that had waited")
-		case o.planned && o.endpoint == nil:
-			f.say("It handed over its partitions first")
-		case o.endpoint != nil:
-			f.say("It stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
-		}
-		switch a := o.absence; {
-		case a != nil && o.endpoint == nil && !o.planned && a.From.After(o.From):
-			f.say("That was its last request as a follower. Metadata no longer named it from %s on", clock(a.From))
-		case a != nil && !o.planned && a.From.After(o.From):
-			f.say("The cluster noticed that after %s, and removed it from its brokers", duration(a.From.Sub(o.From)))
-		case a != nil:
-			f.say("Metadata no longer named it from %s on", clock(a.From))
-		}
-		if o.planned {
-			f.Severity, f.Cause = notice, "broker-restart"
-		} else if o.endpoint == nil && !o.To.IsZero() && !q.wasMissed(o) {
-			f.Severity = notice // nothing shows how it stopped
-		}
-	}
-}
-
-// wasMissed reports whether the cluster went on waiting for a node that had stopped.
-func (q *inquiry) wasMissed(o *outage) bool {
-	return o.absence.Listed.Sub(o.From) > fencing/2 || slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool {
-		return p.Delay >= 3*time.Second && p.Delayed.First.Before(o.absence.From) && p.Delayed.Last.After(o.From)
-	})
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/view"
 )
 
 func newScene(t *testing.T) *scene {
@@ -64,7 +65,9 @@ func TestOutputs(t *testing.T) {
 		}
 		s.r.Run(t, codec, report, tables, store)
 		var text, ticket strings.Builder
-		if err := finding.WriteText(&text, report.Findings(), 0); err != nil {
+		p := finding.NewPrinter(&text, view.Options{})
+		p.Findings(report.Findings())
+		if err := p.Flush(); err != nil {
 			t.Fatal(err)
 		}
 		if err := (&dashboard.Ticket{Findings: report.Findings()}).Write(&ticket, report); err != nil {
@@ -113,7 +116,7 @@ func TestOrder(t *testing.T) {
 
 var updatePage = flag.Bool("update-page", false, "write docs/diagnoses.md")
 
-// TestDocumentation checks the table of docs/diagnoses.md, which is generated from the rules.
+// TestDocumentation checks the sections of docs/diagnoses.md, which are generated from the rules.
 func TestDocumentation(t *testing.T) {
 	const name, mark = "../../../docs/diagnoses.md", "<!-- rules -->\n"
 	text, err := os.ReadFile(name)
@@ -121,7 +124,7 @@ func TestDocumentation(t *testing.T) {
 		t.Fatal(err)
 	}
 	want, _, _ := strings.Cut(string(text), mark)
-	want += mark + "| rule | severity | evidence | remedy | can follow from |\n|---|---|---|---|---|\n"
+	want += mark
 	causes := cause.New()
 	for _, rule := range rules.Descriptions() {
 		remedy := "That of the error."
@@ -130,15 +133,24 @@ func TestDocumentation(t *testing.T) {
 		} else if rule.Cause != "" {
 			t.Errorf("%s has the unknown cause %s", rule.Name, rule.Cause)
 		}
-		follows := prose.List(rule.Follows)
+		facts := []string{rule.Severity.String()}
+		if rule.Kind != finding.Problem {
+			facts = append(facts, rule.Kind.String())
+		}
+		if rule.Needs == traffic.Bodies {
+			facts = append(facts, "also in tables")
+		}
+		if rule.Asked {
+			facts = append(facts, "also in `doctor`")
+		}
+		evidence := "*" + strings.Join(facts, ", ") + ".* " + rule.Evidence
 		if len(rule.Follows) > 5 {
-			follows = strings.Join(rule.Follows[:3], ", ") + " and others"
+			rule.Follows = append(rule.Follows[:3], "others")
 		}
-		tables := ""
-		if rule.Needs&traffic.Messages == 0 {
-			tables = " †"
+		if len(rule.Follows) > 0 {
+			evidence += " It can follow from " + prose.List(rule.Follows) + "."
 		}
-		want += fmt.Sprintf("| `%s`%s | %s | %s | %s | %s |\n", rule.Name, tables, rule.Severity, rule.Evidence, remedy, follows)
+		want += fmt.Sprintf("\n### %s\n\n%s\n\n%s\n", rule.Name, prose.Wrap(evidence, 120), prose.Wrap("**Fix:** "+remedy, 120))
 	}
 	if *updatePage {
 		if err := os.WriteFile(name, []byte(want), 0o666); err != nil {

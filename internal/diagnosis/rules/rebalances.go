@@ -3,11 +3,8 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
-	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -63,64 +60,4 @@ func RebalanceText(g *model.Group, r *model.Rebalance) string {
 		parts = append(parts, fmt.Sprintf("%s moved from %s to %s", moved, same[0].From.Name(), same[0].To.Name()))
 	}
 	return text + "; " + strings.Join(parts, "; ")
-}
-
-// unexplained returns the rebalances in which no member came or went. The second round of a
-// cooperative rebalance does not count.
-func unexplained(g *model.Group) (all []*model.Rebalance) {
-	var last *model.Rebalance // with such a member
-	for _, r := range g.Rebalances {
-		switch changes := reasons(r); {
-		case len(changes) > 0 && changes[0].Kind != model.Rejoined:
-			last = r
-		case last == nil || r.Generation > last.Generation+2 || r.At.Sub(last.At) > 15*time.Second:
-			all = append(all, r)
-		}
-	}
-	return all
-}
-
-func rebalances(q *inquiry) {
-	for _, g := range q.Groups() {
-		if g.RebalanceCount < 3 || g.Protocol == model.ShareProtocol { // its members go on reading
-			continue
-		}
-		v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
-		v.Count = int64(g.RebalanceCount)
-		var changes []model.Change
-		odd := unexplained(g)
-		if g.Obscured { // the reasons can be in the requests that were not read
-			odd = nil
-		}
-		for _, r := range g.Rebalances {
-			// The second round of a cooperative rebalance has no reason of its own.
-			changes = append(changes, where(reasons(r), func(c model.Change) bool { return c.Kind != model.Rejoined || slices.Contains(odd, r) })...)
-		}
-		var client *model.Client
-		if len(changes) > 0 {
-			client = changes[0].Member.Client
-		}
-		f := q.add(v, client, "group %s rebalanced %s: %s", g.Name, count(v.Count, "time"), cmp.Or(some(each(changes, changeText)), "the capture does not show why"))
-		f.Subject = finding.Subject{Group: g.Name}
-		f.say("They took %s in all, within %s", duration(paused(g.Rebalances)), duration(v.Span()))
-		// Without the list of the leader, members on other hosts cause rebalances unseen.
-		if n := len(where(odd, func(r *model.Rebalance) bool { return len(r.Changes) > 0 })); n >= 3 && v.Rate() > 1.0/300 {
-			f.say("In %d of them, no member came or went", n)
-			f.Severity = warning
-		} else if len(odd) >= 10 && v.Rate() > 1.0/60 {
-			f.Severity = warning
-		}
-	}
-}
-
-func classicProtocol(q *inquiry) {
-	const consumerGroupHeartbeat = 68
-	offers := func(e *model.Endpoint) bool { return e.Versions.V[consumerGroupHeartbeat] >= 1 }
-	for _, g := range q.Groups() {
-		isEager := g.Type == "consumer" && g.Assignor.Known() && !strings.HasPrefix(g.Assignor.V, "cooperative") && g.Assignor.V != "stream"
-		if pause := paused(g.Rebalances); isEager && g.RebalanceCount >= 3 && pause >= 5*time.Second && slices.ContainsFunc(q.responding(), offers) {
-			v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
-			q.add(v, members(g)[0].Client, "all members of group %s stop reading for each rebalance, %s so far", g.Name, duration(pause)).in(g)
-		}
-	}
 }

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"cmp"
+	"slices"
 	"sync"
 	"time"
 
@@ -18,6 +20,8 @@ type Report struct {
 	// Window is how long a finding stays after its last evidence; 0 is for ever. It must not
 	// change after the first event.
 	Window time.Duration
+	// Source are the arguments with which commands read the same traffic, or nil. The same applies.
+	Source []string
 
 	codec   *message.Codec
 	release catalog.Release
@@ -33,6 +37,14 @@ type Report struct {
 	event      event
 	summary    traffic.Summary
 	forgot     time.Time
+	result     *result // nil after each change
+	err        error   // of the first result that had one
+}
+
+// result is what the rules have found.
+type result struct {
+	findings []finding.Finding
+	gaps     []string // see Coverage
 }
 
 // New returns an empty Report. Clients are compared with a release of Kafka.
@@ -45,7 +57,7 @@ func New(c *message.Codec, release catalog.Release) *Report {
 		if rule.count != nil {
 			r.tallies[rule] = newTally()
 			w := rule.count.start(r, r.tallies[rule])
-			w.rows = rule.rows
+			w.rows = rule.needs&traffic.Messages == 0
 			r.watchers = append(r.watchers, w)
 		}
 	}
@@ -56,8 +68,9 @@ func New(c *message.Codec, release catalog.Release) *Report {
 func (r *Report) Adapt(provided traffic.Need) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.provided = provided; provided&traffic.Visits != 0 {
-		r.ask()
+	r.provided, r.result = provided, nil
+	if provided&traffic.Visits != 0 {
+		r.cluster.Asked, r.watchers = true, nil
 	}
 }
 
@@ -72,6 +85,7 @@ func (r *Report) Needs() traffic.Need {
 func (r *Report) Add(x *traffic.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.result = nil
 	e := &r.event
 	e.Event, e.client = x, r.cluster.Add(x)
 	for _, watch := range r.watching(x) {
@@ -105,6 +119,7 @@ func (r *Report) watching(x *traffic.Event) []func(*event) {
 func (r *Report) Refused(a capture.Attempt) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.result = nil
 	r.cluster.Refused(a)
 }
 
@@ -112,6 +127,7 @@ func (r *Report) Refused(a capture.Attempt) {
 func (r *Report) Ended(c *capture.Conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.result = nil
 	r.cluster.Ended(c)
 	for _, w := range r.watchers {
 		if w.ended != nil {
@@ -126,7 +142,7 @@ var _ traffic.ConnSink = (*Report)(nil)
 func (r *Report) Tick(s *traffic.Summary) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.summary = *s
+	r.summary, r.result = *s, nil
 	r.cluster.Advance(s.Now)
 	if r.Window > 0 && s.Now.Sub(r.forgot) > time.Minute {
 		r.forgot = s.Now
@@ -139,30 +155,38 @@ func (r *Report) Tick(s *traffic.Summary) error {
 }
 
 // Close implements traffic.Sink. The findings remain.
-func (r *Report) Close(s *traffic.Summary) error { return r.Tick(s) }
+func (r *Report) Close(s *traffic.Summary) error { return cmp.Or(r.Tick(s), r.Err()) }
+
+// Err returns an error if a rule has failed in a call so far.
+func (r *Report) Err() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.err
+}
 
 // Findings returns the findings: the most severe incidents first, each with its effects.
 func (r *Report) Findings() []finding.Finding {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.findings()
+	return slices.Clone(r.current().findings)
 }
 
-func (r *Report) findings() []finding.Finding {
-	q := &inquiry{Cluster: r.cluster, report: r, missed: map[*model.Failure]bool{}}
-	for _, q.rule = range r.rules {
-		switch {
-		case !q.rule.rows && r.provided&traffic.Messages == 0:
-		case q.rule.count != nil:
-			r.tallies[q.rule].report(q)
-		default:
-			q.rule.find(q)
-		}
+// current applies the rules, unless nothing has changed since the last time.
+func (r *Report) current() *result {
+	if r.result != nil {
+		return r.result
 	}
+	q := r.inquire()
+	for _, x := range where(r.rules, r.applies) {
+		q.apply(x)
+	}
+	incidents := q.incidents
 	if q.Asked {
-		return q.askedIncidents()
+		incidents = q.askedIncidents
 	}
-	return q.incidents()
+	all := incidents()
+	r.result, r.err = &result{all, slices.Sorted(slices.Values(q.gaps))}, cmp.Or(r.err, q.err)
+	return r.result
 }
 
 // Inspect calls a function with the model, which it must not change or keep.

@@ -27,11 +27,12 @@ type counter struct {
 	text string
 	// A finding needs this much evidence: exchanges, percent of all that could show the
 	// problem, and exchanges in each second.
-	least, share, rate int64
-	all                func(*model.Client) int64 // that could show the problem; nil to use tally.clear
-	nodes              bool                      // it also applies to brokers and controllers
-	start              func(*Report, *tally) watcher
-	finish             func(*entry, *evidence) // adds to a finding; may be nil
+	least, rate int64
+	share       percent
+	all         func(*model.Client) int64 // that could show the problem; nil to use tally.clear
+	nodes       bool                      // it also applies to brokers and controllers
+	start       func(*Report, *tally) watcher
+	finish      func(*entry, *evidence) // adds to a finding; may be nil
 }
 
 // watcher are the functions of a counter. Each may be nil.
@@ -140,7 +141,7 @@ func (t *tally) report(q *inquiry) {
 		} else if n := t.cleared.Peek(c.party); n != nil {
 			all += *n
 		}
-		if c.Count < k.least || c.Count < all/100*k.share+all%100*k.share/100 || c.Rate() < float64(k.rate) || c.client != nil && c.client.IsNode && !k.nodes {
+		if c.Count < k.least || !k.share.reached(c.Count, all) || c.Rate() < float64(k.rate) || c.client != nil && c.client.IsNode && !k.nodes {
 			continue
 		}
 		who := c.name

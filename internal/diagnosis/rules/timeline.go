@@ -25,14 +25,16 @@ func (t *timeline) add(s model.Seen, kind, format string, args ...any) {
 }
 
 // told are the rules whose findings have moments of their own.
-func told() []string { return []string{nodeDown, "election", "leaders-moved", "rebalances"} }
+func told() []string {
+	return []string{nodeDown.name, election.name, leadersMoved.name, rebalances.name}
+}
 
 // Timeline returns the events in the cluster, and the beginnings of problems, in their order.
 func (r *Report) Timeline() []Moment {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var t timeline
-	q := &inquiry{Cluster: r.cluster, report: r}
+	q := r.inquire()
 	t.nodes(q)
 	for _, g := range q.Groups() {
 		t.group(g)
@@ -42,7 +44,7 @@ func (r *Report) Timeline() []Moment {
 			t.add(c.Seen, "transaction", "%s started with the transactional id %s", describe(c.Client), x.ID)
 		}
 	}
-	for _, f := range r.findings() {
+	for _, f := range r.current().findings {
 		if s := (model.Seen{At: f.First}); !slices.Contains(told(), f.Rule) && (f.Severity > notice || f.EffectOf == "") {
 			if len(f.Exchanges) > 0 {
 				s.Exchange = f.Exchanges[0]
@@ -55,7 +57,7 @@ func (r *Report) Timeline() []Moment {
 }
 
 func (t *timeline) nodes(q *inquiry) {
-	for _, o := range q.downtimes() {
+	for _, o := range downtimes.of(q) {
 		name, _ := o.name()
 		if o.planned {
 			t.add(model.Seen{At: o.From}, "node", "%s shut down in order", name)

@@ -121,19 +121,18 @@ type growth struct {
 	part []model.Sample
 }
 
-// growths returns the rise that each cursor is part of. A consumer that reads one partition after the
+// growths has the rise that each cursor is part of. A consumer that reads one partition after the
 // other catches up with each in turn, so that only the sum of its partitions shows it.
-func (q *inquiry) growths() map[*model.Cursor]*growth {
-	if q.grown != nil {
-		return q.grown
-	}
-	q.grown = map[*model.Cursor]*growth{}
+var growths = &fact[map[*model.Cursor]*growth]{findGrowths}
+
+func findGrowths(q *inquiry) map[*model.Cursor]*growth {
+	grown := map[*model.Cursor]*growth{}
 	for _, read := range q.byReader(func(u *model.Cursor) bool { return u.Group != nil && len(u.History()) > 0 && u.Committed.V >= 0 }) {
 		for _, all := range groupBy(read, func(u *model.Cursor) *model.Client { return u.Client }) {
 			var lag, explained int64
 			for _, u := range all {
 				if lag += waiting(u); q.rise(u) != nil {
-					q.grown[u], explained = &growth{q.rise(u)}, explained+waiting(u)
+					grown[u], explained = &growth{q.rise(u)}, explained+waiting(u)
 				}
 			}
 			isStalled := func(u *model.Cursor) bool { return q.stalledFor(u) > 0 || q.isStuck(u) }
@@ -142,38 +141,10 @@ func (q *inquiry) growths() map[*model.Cursor]*growth {
 			}
 			if joint := (&growth{q.riseIn(jointHistory(all), all...)}); len(joint.part) > 2 {
 				for _, u := range all {
-					q.grown[u] = joint
+					grown[u] = joint
 				}
 			}
 		}
 	}
-	return q.grown
-}
-
-func lagGrowing(q *inquiry) {
-	grown := q.growths()
-	for _, all := range q.byReader(func(u *model.Cursor) bool { return grown[u] != nil }) {
-		v := &model.Evidence{}
-		var before, now int64
-		var read, written float64
-		for _, same := range groupBy(all, func(u *model.Cursor) *growth { return grown[u] }) {
-			part, lag := grown[same[0]].part, int64(0)
-			first, last := part[0], part[len(part)-1]
-			for _, u := range same {
-				n, _ := u.Lag()
-				lag += n
-				v.Merge(seenAt(model.Seen{At: first.At}, u.Committed.Seen))
-			}
-			seconds := last.At.Sub(first.At).Seconds()
-			before, now = before+first.Lag(), now+max(lag, last.Lag())
-			read, written = read+float64(last.Committed-first.Committed)/seconds, written+float64(last.End-first.End)/seconds
-		}
-		v.Count = int64(len(v.Exchanges))
-		u := all[0]
-		f := q.reads(v, all, "%s falls behind on %s: its lag grew from %s to %s in %s", reader(u), places(each(all, cursorPlace)), number(before), count(now, "record"), duration(v.Span()))
-		f.say("It commits %s records a second, but %s are written", perSecond(read), perSecond(written))
-		if age := LagTimeText(u, u.Committed.At); age != "" {
-			f.say("The oldest record had waited %s at the last commit", age)
-		}
-	}
+	return grown
 }

@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
@@ -136,3 +139,28 @@ func moment(s model.Seen) string {
 	}
 	return fmt.Sprintf("at %s (exchange %d)", clock(s.At), s.Exchange)
 }
+
+func capital(text string) string {
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + strings.ToValidUTF8(text[size:], "\ufffd")
+}
+
+// quoted returns a name that users have chosen, so that it stands out in a sentence.
+func quoted(name string) string {
+	const longest = 120
+	return strconv.Quote(prose.Cut(name, longest))
+}
+
+// clientName returns `client "billing"`. The evidence of a finding has the library and the host of its client.
+func clientName(c *model.Client) string {
+	switch {
+	case c == nil:
+		return "a client"
+	case c.ID == "":
+		return "the client at " + c.Host
+	}
+	return "client " + quoted(c.ID)
+}
+
+// groupName returns `group "billing"`.
+func groupName(g *model.Group) string { return "group " + quoted(g.Name) }

@@ -1,0 +1,178 @@
+package finding
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose"
+)
+
+// Incident is a fault with everything that follows from it.
+type Incident struct {
+	// Finding is what the user suffers, with the severity of the whole incident.
+	Finding
+	// Causes lead from the direct cause of Finding to the first one. Effects are all others.
+	Causes, Effects []Finding
+}
+
+// Incidents combines findings with their effects.
+func Incidents(all []Finding) (list []Incident) {
+	for len(all) > 0 {
+		n := 1
+		for n < len(all) && all[n].EffectOf != "" {
+			n++
+		}
+		list, all = append(list, incident(all[:n])), all[n:]
+	}
+	return list
+}
+
+// incident returns the incident of a cause and its effects.
+func incident(all []Finding) Incident {
+	i := lead(all)
+	in := Incident{Finding: all[i]}
+	in.Severity = all[0].Severity
+	shown := []int{i}
+	for i > 0 {
+		isCause := func(f Finding) bool { return f.Rule == all[i].EffectOf }
+		i = max(slices.IndexFunc(all[:i], isCause), 0)
+		in.Causes, shown = append(in.Causes, all[i]), append(shown, i)
+	}
+	for i := range all {
+		if !slices.Contains(shown, i) {
+			in.Effects = append(in.Effects, all[i])
+		}
+	}
+	return in
+}
+
+// lead returns the index of the finding by which an incident is shown: the worst damage, or else
+// the only harm. A cause that harms many is the better title.
+func lead(all []Finding) int {
+	damage, harms := -1, []int{}
+	for i := range all {
+		switch f := &all[i]; {
+		case f.Severity == Notice:
+		case f.Kind == Harm:
+			harms = append(harms, i)
+		case f.Kind == Damage && (damage < 0 || f.Severity > all[damage].Severity):
+			damage = i
+		}
+	}
+	if damage < 0 && len(harms) == 1 {
+		return harms[0]
+	}
+	return max(damage, 0)
+}
+
+// The labels of the lines of a Block.
+const (
+	Why   = "Why"
+	Cause = "Cause"
+	Also  = "Also"
+	Fix   = "Fix"
+	See   = "See" // its lines are commands, which are never wrapped
+)
+
+// Block is a problem as people read it.
+type Block struct {
+	Severity string // or another word, such as "unknown"
+	Title    string
+	Rule     string // may be ""
+	Lines    []Line
+}
+
+// Line is a sentence or a command in a Block. Neighbours with the same label belong together.
+type Line struct {
+	Label, Text string
+	Of          *Finding // whose first line it is, or nil
+}
+
+// Add adds a line for each text that is not empty.
+func (b *Block) Add(label string, texts ...string) {
+	for _, text := range texts {
+		isSame := func(l Line) bool { return l.Text == text }
+		if text != "" && !slices.ContainsFunc(b.Lines, isSame) {
+			b.Lines = append(b.Lines, Line{Label: label, Text: text})
+		}
+	}
+}
+
+// mostEffects is the number of effects with one rule in a Block. JSON has all of them.
+const mostEffects = 3
+
+// Block returns the layout of an incident. Quotes of records are left out unless excerpts is true.
+func (in *Incident) Block(excerpts bool) Block {
+	b := Block{Severity: in.Severity.String(), Title: in.Text, Rule: in.Rule}
+	explain := func(label string, f *Finding) {
+		b.Add(label, f.Evidence...)
+		if excerpts {
+			b.Add(label, f.Excerpt)
+		}
+	}
+	explain(Why, &in.Finding)
+	first := &in.Finding
+	for i := range in.Causes {
+		first = &in.Causes[i]
+		b.Lines = append(b.Lines, Line{Cause, first.Text, first})
+		explain(Cause, first)
+	}
+	in.addEffects(&b)
+	// Damage has a remedy of its own: the setting that allowed it.
+	if in.Kind == Damage {
+		b.Add(Fix, in.Remedy)
+	}
+	b.Add(Fix, first.Remedy)
+	b.Add(See, in.Commands...)
+	b.Add(See, first.Commands...)
+	return b
+}
+
+func (in *Incident) addEffects(b *Block) {
+	shown, hidden := map[string]int{}, 0
+	for i := range in.Effects {
+		effect := &in.Effects[i]
+		shown[effect.Rule]++
+		switch {
+		case effect.Kind == Advice: // it stands apart
+		case shown[effect.Rule] > mostEffects:
+			hidden++
+		default:
+			b.Lines = append(b.Lines, Line{Also, effect.Text, effect})
+		}
+	}
+	if hidden > 0 {
+		b.Add(Also, "-o json has "+prose.Count(hidden, "more effect")+" like these.")
+	}
+}
+
+// Apart returns the incidents of findings, and the advice that explains none of them.
+func Apart(all []Finding) (problems, advice []Incident) {
+	for _, in := range Incidents(all) {
+		if in.Kind != Advice {
+			problems = append(problems, in)
+		}
+	}
+	for _, f := range all {
+		if f.Kind == Advice {
+			advice = append(advice, Incident{Finding: f})
+		}
+	}
+	return problems, advice
+}
+
+// Tally returns the number of incidents of each severity: "1 error, 2 warnings". It is "" if there are none.
+func Tally(all []Finding) string {
+	var counts [Error + 1]int
+	problems, advice := Apart(all)
+	for _, in := range slices.Concat(problems, advice) {
+		counts[in.Severity]++
+	}
+	var parts []string
+	for severity, n := range slices.Backward(counts[:]) {
+		if n > 0 {
+			parts = append(parts, prose.Count(n, Severity(severity).String()))
+		}
+	}
+	return strings.Join(parts, ", ")
+}

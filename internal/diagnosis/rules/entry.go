@@ -1,0 +1,121 @@
+package rules
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// entry is a finding that is being written.
+type entry struct {
+	finding.Finding
+	rule    *rule
+	client  *model.Client // whose library the remedy is for; may be nil
+	outage  *outage       // if the finding is about one
+	apart   bool          // it is no effect, whatever its rule can follow
+	source  []string      // see Report.Source
+	parent  *entry        // its cause
+	effects []*entry
+}
+
+// add adds a finding of the current rule. The client may be nil.
+func (q *inquiry) add(v *model.Evidence, client *model.Client, format string, args ...any) *entry {
+	f := &entry{rule: q.rule, client: client, source: q.report.Source, Finding: finding.Finding{
+		Rule: q.rule.name, Severity: q.rule.severity, Kind: q.rule.kind, Cause: q.rule.cause, Text: capital(fmt.Sprintf(format, args...)),
+		Count: max(v.Count, 1), Exchanges: slices.Sorted(slices.Values(v.Exchanges)), First: v.First, Last: v.Last,
+	}}
+	if client != nil {
+		f.Subject = finding.Subject{Client: client.Name(), Host: client.Host, User: client.User}
+	}
+	q.found = append(q.found, f)
+	return f
+}
+
+// say adds a sentence to the evidence.
+func (f *entry) say(format string, args ...any) {
+	f.Evidence = append(f.Evidence, fmt.Sprintf(format, args...)+".")
+}
+
+// in sets the group of the subject. It may be nil.
+func (f *entry) in(g *model.Group) *entry {
+	if g != nil {
+		f.Subject.Group = g.Name
+	}
+	return f
+}
+
+// at sets the partition of the subject.
+func (f *entry) at(p model.Place) *entry {
+	f.Subject.Topic, f.Subject.Partition = p.Topic, json.Number(strconv.Itoa(int(p.Index)))
+	return f
+}
+
+// on sets the node of the subject.
+func (f *entry) on(node string) *entry {
+	f.Subject.Node = node
+	return f
+}
+
+// see adds a command of kscope for the source of the traffic, if that can be read again.
+func (f *entry) see(command string, args ...string) {
+	if len(f.source) > 0 {
+		f.run(slices.Concat([]string{"kscope", command}, f.source, args)...)
+	}
+}
+
+// run adds a command, unless a name in it could not be shown as it is.
+func (f *entry) run(words ...string) {
+	command := prose.Command(words...)
+	if utf8.ValidString(command) && !strings.ContainsFunc(command, func(r rune) bool { return !unicode.IsPrint(r) }) {
+		f.Commands = append(f.Commands, command)
+	}
+}
+
+// complete adds what all findings have, unless the rule has done so: the client, the remedy and a command.
+func (q *inquiry) complete(f *entry) {
+	if c, ok := q.report.causes.ByID(f.Cause); ok && f.Remedy == "" {
+		f.Remedy = c.Remedy(q.libraryOf(f.client))
+	}
+	if t := q.Topic(f.Subject.Topic); t != nil && t.Inferred {
+		f.say("Fetch has only the id of the topic; the name is that in the commits of its consumer")
+	}
+	if c := f.client; c != nil && c.Software != "" {
+		f.say("%s uses %s, at %s", capital(clientName(c)), c.Software, c.Host)
+	} else if c != nil && c.ID != "" {
+		f.say("%s is at %s", capital(clientName(c)), c.Host)
+	}
+	hasMessages := q.report.provided&traffic.Messages != 0
+	if hasMessages && len(f.Commands) == 0 && len(f.Exchanges) > 0 {
+		f.see("capture", "--exchange", strconv.Itoa(f.Exchanges[0]))
+	}
+}
+
+// libraryOf returns the library of a client, which may be nil.
+func (q *inquiry) libraryOf(c *model.Client) cause.Library {
+	if c == nil {
+		return cause.Unknown
+	}
+	return cmp.Or(q.report.causes.Detect(c.Software, c.ID), q.report.causes.DetectAssignor(c.Assignor))
+}
+
+// seenAt returns the evidence of some places.
+func seenAt(places ...model.Seen) *model.Evidence {
+	v := &model.Evidence{}
+	for _, s := range places {
+		if s.Known() {
+			v.Add(s, 1)
+		}
+	}
+	return v
+}

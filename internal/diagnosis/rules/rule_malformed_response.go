@@ -1,0 +1,15 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var malformedResponse = &rule{
+	name:     "malformed-response",
+	severity: failure,
+	cause:    "malformed-message",
+	needs:    traffic.Bodies,
+	doc:      doc("A response contradicts the schema of its version."),
+	count:    &counter{text: "{who} got a malformed response from {nodes} {times}: {what}", start: malformed(row.MalformedResponse), nodes: true},
+}

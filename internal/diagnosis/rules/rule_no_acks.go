@@ -1,0 +1,20 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var noAcks = &rule{
+	name:     "no-acks",
+	severity: notice,
+	kind:     finding.Advice,
+	cause:    "no-acks",
+	needs:    traffic.Messages,
+	doc:      doc("A producer writes with acks=0."),
+	count:    &counter{text: "{who} writes to {what} with acks=0, and would not notice lost records", start: perBatch(hasNoAcks)},
+}
+
+func hasNoAcks(e *event, _ *row.Part) bool { return e.Outcome == string(exchange.Unanswered) }

@@ -1,0 +1,20 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var notIdempotent = &rule{
+	name:     "not-idempotent",
+	severity: notice,
+	kind:     finding.Advice,
+	cause:    "not-idempotent",
+	needs:    traffic.Messages,
+	follows:  []*rule{resentBatches, noAcks},
+	doc:      doc("A batch has no producer id."),
+	count:    &counter{text: "{who} writes without idempotence to {what}", start: perBatch(lacksProducerID)},
+}
+
+func lacksProducerID(_ *event, p *row.Part) bool { return p.First.ProducerID < 0 }

@@ -1,0 +1,38 @@
+package rules
+
+// table returns all rules. Causes come before their effects, and reports and the documentation have this order.
+func table() []*rule {
+	return []*rule{
+		// Connections.
+		refusedVersion, tlsFailed, certificateExpires, authenticationRejected, authenticationMissing, authenticationExpired,
+		unmatchedResponse, malformedRequest, malformedResponse,
+		// Nodes and addresses.
+		nodeDown, election, localAddress, sharedAddress, unreachableAddress, unusedAddress, bootstrapFailed, slowFollower,
+		noLeader, underReplicated, notEnoughReplicas, leadersMoved, staleLeader, slowPartition, mixedReleases,
+		// Access.
+		notAuthorized, unknownTopic, noCoordinator,
+		// Producers.
+		messageTooLarge, producerFenced, transactionTimeout, openTransaction, sequenceGap, mixedFormats, partitionerMismatch,
+		hotKey,
+		// Groups.
+		assignorMismatch, duplicateInstanceID, mixedSubscriptions, slowPoll, sessionExpired,
+		// Consumers.
+		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, offsetReset, startsAtLatest, stalled, lagGrowing,
+		shareLockExpired, shareRedelivery,
+		// What brokers report to tools.
+		belowMinISR, longRebalance, noMembers, noCommits,
+		// Requests.
+		idleDrop, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled,
+		// Tuning.
+		producerPerRecord, shortConnections, metadataStorm, busyPolling, commitPerRecord, classicProtocol, noAcks,
+		notIdempotent, tinyBatches, noCompression,
+	}
+}
+
+// upstream returns the rules that let any request fail.
+func upstream() []*rule {
+	return []*rule{
+		refusedVersion, tlsFailed, authenticationRejected, authenticationMissing, authenticationExpired, sharedAddress,
+		unreachableAddress, nodeDown, noLeader, slowFollower, notEnoughReplicas, noCoordinator,
+	}
+}
