@@ -87,7 +87,7 @@ func (b *builder) addAgent(ctx context.Context, replace map[string]string) error
 		return err
 	}
 	name := filepath.Join(b.work, agent.Name)
-	replace[filepath.Join(b.root, "internal", "traffic", "program", "agent", "java", agent.Name)] = name
+	replace[filepath.Join(b.root, "internal", "observe", "agent", "java", agent.Name)] = name
 	return os.WriteFile(name, jar, 0o600)
 }
 
