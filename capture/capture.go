@@ -52,6 +52,9 @@ type Conn struct {
 	// Unrecognized reports that the client sent nothing, or nothing that is Kafka's protocol. Such a
 	// connection is only known because it goes to the address of a broker.
 	Unrecognized bool
+	// Foreign reports that the connection, or its plaintext, has another protocol than Kafka's. It is
+	// set when the connection ends.
+	Foreign bool
 	// ClientBytes and BrokerBytes are the bytes that each end has sent. They are set when the
 	// connection ends.
 	ClientBytes, BrokerBytes int64

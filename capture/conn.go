@@ -181,7 +181,7 @@ func (c *conn) end() {
 	c.streams[0].Lose() // releases the memory of incomplete frames
 	c.streams[1].Lose()
 	if c.info != nil && a.Ended != nil {
-		c.info.Last = f.last
+		c.info.Last, c.info.Foreign = f.last, c.state == foreign
 		a.Ended(c.info)
 	}
 }

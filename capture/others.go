@@ -29,6 +29,25 @@ const maxOthers = 1 << 10
 // Unrecognized returns the numbers of the connections in Stats.Unrecognized.
 func (a *Assembler) Unrecognized() map[Others]int64 { return maps.Clone(a.others) }
 
+// IsForeign reports whether the open connection between two addresses has shown another protocol than
+// Kafka's, so that its further bytes have no effect.
+func (a *Assembler) IsForeign(x, y netip.AddrPort) bool {
+	if x.Compare(y) > 0 {
+		x, y = y, x
+	}
+	f := a.flows[flowKey{x, y}]
+	if f == nil {
+		return false
+	}
+	switch out := f.out.(type) {
+	case *conn:
+		return out.state == foreign
+	case *encrypted:
+		return out.conn.state == foreign
+	}
+	return false
+}
+
 // isBroker reports whether an address has received Kafka's requests, or has a port of the kind that
 // brokers usually have: 9092 to 9094, also after other digits.
 func (a *Assembler) isBroker(addr netip.AddrPort) bool {

@@ -3,6 +3,7 @@ package traffic
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -146,6 +147,13 @@ func (f *Feed) add(s *pcap.Segment) {
 	f.assembler.Add(s)
 }
 
+// IsForeign reports whether the connection between two addresses has another protocol than Kafka's.
+func (f *Feed) IsForeign(x, y netip.AddrPort) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.assembler.IsForeign(x, y)
+}
+
 // Idle reports that the source is going to wait for more traffic.
 func (f *Feed) Idle() {
 	f.mu.Lock()
@@ -256,6 +264,9 @@ func (f *Feed) stop() {
 
 func (f *Feed) ended(c *capture.Conn) {
 	f.rows.Forget(c)
+	if s, ok := f.source.(Screener); ok && !s.Shows(c) {
+		return
+	}
 	for _, s := range f.sinks {
 		if to, ok := s.Sink.(ConnSink); ok && !s.failed {
 			to.Ended(c)

@@ -37,6 +37,12 @@ type Rereader interface {
 	Reread(f *Feed, add func(*pcap.Segment)) bool
 }
 
+// Screener is a Source that also has traffic which is not meant for the outputs.
+type Screener interface {
+	// Shows reports whether a connection that has ended is passed to the sinks.
+	Shows(*capture.Conn) bool
+}
+
 // Summary describes what was read.
 type Summary struct {
 	Info
