@@ -60,6 +60,11 @@ func (r *Recorder) Refuse(client, server string) {
 	c.packet(Broker, pcap.RST|pcap.ACK, nil)
 }
 
+// Ignore tries to open a connection, and gets no response.
+func (r *Recorder) Ignore(client, server string) {
+	r.conn(client, server, 1000, 0).packet(Client, pcap.SYN, nil)
+}
+
 // Send sends data from one end in as many packets as necessary. The other end
 // acknowledges it.
 func (c *Conn) Send(from int, data []byte) {

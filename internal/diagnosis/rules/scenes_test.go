@@ -1,0 +1,169 @@
+package rules_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	scenes "github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var (
+	showScenes = flag.Bool("show", false, "log the findings of each case of TestScenes")
+	saveScenes = flag.String("save", "", "write the capture of each case of TestScenes to this `folder`")
+)
+
+var sharedCauses = cause.New()
+
+func newReport() *rules.Report {
+	r := rules.New(codec, "4.4")
+	r.UseCauses(sharedCauses)
+	return r
+}
+
+// findingsIn returns the findings about packets, which it also passes to other sinks.
+func findingsIn(t *testing.T, packets []pcap.Packet, also ...traffic.Sink) []finding.Finding {
+	t.Helper()
+	r := newReport()
+	from := traffic.Packets{Name: "trace.pcap", Source: synth.Source(packets)}
+	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec, Processors: 1}, append(also, r)...); err != nil {
+		t.Fatal(err)
+	}
+	return r.Findings()
+}
+
+// played is a case with the findings about its whole capture.
+type played struct {
+	*scenes.Case
+	rule   string
+	found  []finding.Finding
+	needed []string // excuses
+}
+
+// differs reports a difference in a variant, unless the case excuses it.
+func (p *played) differs(t *testing.T, excuse, format string, args ...any) {
+	t.Helper()
+	p.needed = append(p.needed, excuse)
+	if !p.Excuses(excuse) {
+		t.Errorf("%s: %s: %s(if that is right, add \"%s: REASON\")", p.Place, p.Title, fmt.Sprintf(format, args...), excuse)
+	}
+}
+
+// TestScenes runs the cases in testdata/scenes; package scene describes the format. A file is called RULE.txt
+// or RULE.TOPIC.txt, or all.TOPIC.txt if it is about no rule in particular. To work on one:
+//
+//	go test ./internal/diagnosis/rules -run 'TestScenes/^stalled$' -v -show
+func TestScenes(t *testing.T) {
+	names, err := filepath.Glob("testdata/scenes/*.txt")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("no scenes: %v", err)
+	}
+	tables := newSceneTables(t)
+	for _, name := range names {
+		base := strings.TrimSuffix(filepath.Base(name), ".txt")
+		t.Run(base, func(t *testing.T) {
+			rule, _, _ := strings.Cut(base, ".")
+			if rule != "all" && !slices.ContainsFunc(rules.Descriptions(), func(d rules.Description) bool { return d.Name == rule }) {
+				t.Fatalf("%s: there is no rule %s", name, rule)
+			}
+			for _, c := range casesIn(t, name) {
+				runCase(t, &played{Case: c, rule: rule}, tables)
+			}
+		})
+	}
+	tables.check(t)
+	for _, p := range tables.cases {
+		for _, excuse := range p.OwnExcuses() {
+			if !t.Failed() && !slices.Contains(p.needed, excuse) {
+				t.Errorf("%s: %q is not needed", p.Place, excuse)
+			}
+		}
+	}
+}
+
+func casesIn(t *testing.T, name string) []*scenes.Case {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, err := scenes.Parse(name, string(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func runCase(t *testing.T, p *played, tables *sceneTables) {
+	capture, err := p.Play(codec, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.found = findingsIn(t, capture.Packets, tables.sinkFor(p))
+	if *showScenes {
+		t.Logf("%s: %s\n%s", p.Place, p.Title, scenes.Format(p.found))
+	}
+	if *saveScenes != "" {
+		name := strings.Replace(filepath.Base(p.Place), ".txt:", "-", 1) + ".pcapng"
+		if err := os.WriteFile(filepath.Join(*saveScenes, name), synth.Pcapng(capture.Packets, nil), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if problems := p.Check(p.rule, p.found, false); problems != nil {
+		t.Errorf("%s\n%s\n%s", p.Title, strings.Join(problems, "\n"), scenes.Format(p.found))
+		return
+	}
+	crowded, err := p.Play(codec, true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(crowded.Packets) != len(capture.Packets) {
+		found := findingsIn(t, crowded.Packets)
+		if problems := p.Check(p.rule, found, true); problems != nil {
+			p.differs(t, scenes.CrowdDiffers, "in a crowd:\n%s\n%s", strings.Join(problems, "\n"), scenes.Format(found))
+		}
+	}
+	checkLateStarts(t, p, capture)
+}
+
+// checkLateStarts checks that no part of a capture shows a problem that the whole one does not have, or that
+// is less severe there.
+func checkLateStarts(t *testing.T, p *played, c *scenes.Capture) {
+	var reported []string
+	for _, first := range lateStarts(c) {
+		for _, f := range findingsIn(t, c.Packets[first:]) {
+			isKnown := slices.ContainsFunc(p.found, func(k finding.Finding) bool { return k.Rule == f.Rule && k.Severity >= f.Severity })
+			if f.Severity == finding.Notice || isKnown || slices.Contains(reported, f.Rule) {
+				continue
+			}
+			reported = append(reported, f.Rule)
+			p.differs(t, scenes.LateAllows+f.Rule, "from packet %d on:\n%s", first+1, scenes.Format([]finding.Finding{f}))
+		}
+	}
+}
+
+// lateStarts returns indexes of packets: of the second and third statement, of two later ones, and of the
+// response to the one in the middle.
+func lateStarts(c *scenes.Capture) (starts []int) {
+	const responsePackets = 2
+	n := len(c.Statements)
+	for _, i := range []int{1, 2, n / 3, 2 * n / 3} {
+		if i > 0 && i < n {
+			starts = append(starts, c.Statements[i])
+		}
+	}
+	if middle := (n + 1) / 2; middle < n {
+		starts = append(starts, max(c.Statements[middle]-responsePackets, 1))
+	}
+	slices.Sort(starts)
+	return slices.Compact(starts)
+}

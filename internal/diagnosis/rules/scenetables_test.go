@@ -1,0 +1,149 @@
+package rules_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parquet-go/parquet-go"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/table"
+	scenes "github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// sceneTables has the exchanges of all cases in one folder, because a folder for each would take most of the
+// time of the test. The upper bits of the correlation id are the index of the case.
+type sceneTables struct {
+	dir    string
+	writer *table.Writer
+	cases  []*played
+}
+
+const correlationBits = 16
+
+func newSceneTables(t *testing.T) *sceneTables {
+	dir := t.TempDir()
+	w, err := table.Open(dir, catalog.Builtin(), table.Options{Every: time.Hour, Host: "scenes"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &sceneTables{dir: dir, writer: w}
+}
+
+// sinkFor returns the sink for the exchanges of a case.
+func (s *sceneTables) sinkFor(p *played) traffic.Sink {
+	index := len(s.cases)
+	s.cases = append(s.cases, p)
+	return traffic.Func{Need: table.Needs, Do: func(e *traffic.Event) {
+		original := e.Correlation
+		e.Correlation = index<<correlationBits | int(uint16(original))
+		_ = s.writer.Add(e) // Close returns the error too
+		e.Correlation = original
+	}}
+}
+
+// check compares the findings in the tables of each version with those in the captures.
+func (s *sceneTables) check(t *testing.T) {
+	if err := s.writer.Close(&traffic.Summary{}); err != nil {
+		t.Fatal(err)
+	}
+	if t.Failed() {
+		return
+	}
+	fromRows := map[string]bool{}
+	for _, d := range rules.Descriptions() {
+		fromRows[d.Name] = d.Needs&traffic.Messages == 0
+	}
+	current := s.findings(t)
+	rewriteAsVersion1(t, s.dir, "exchanges", func(x *table.Exchange) { x.Latency = x.Duration })
+	rewriteAsVersion1(t, s.dir, "topic_partitions", func(*table.Partition) {})
+	old := s.findings(t)
+	for i, p := range s.cases {
+		want := p.outline(slices.DeleteFunc(slices.Clone(p.found), func(f finding.Finding) bool { return !fromRows[f.Rule] }))
+		got := p.outline(current[i])
+		if got != want {
+			p.differs(t, scenes.TablesDiffer, "from tables, want [%s]:\n%s", want, scenes.Format(current[i]))
+		}
+		if p.outline(old[i]) != got {
+			p.differs(t, scenes.OldTablesDiffer, "from tables of version 1, want [%s]:\n%s", got, scenes.Format(old[i]))
+		}
+	}
+}
+
+// outline returns what must be the same in tables. Their texts can lack details, such as the ids of brokers.
+func (p *played) outline(found []finding.Finding) string {
+	var all []string
+	for _, f := range found {
+		if f.Rule == p.rule || f.Severity > finding.Notice {
+			all = append(all, fmt.Sprintf("%s (%d)", scenes.Head(&f), f.Count))
+		}
+	}
+	slices.Sort(all)
+	return strings.Join(all, ", ")
+}
+
+// findings reads the folder, and returns the findings of each case.
+func (s *sceneTables) findings(t *testing.T) (all [][]finding.Finding) {
+	from := &table.Folder{Dir: s.dir, Catalog: catalog.Builtin()}
+	reports, summaries := make([]*rules.Report, len(s.cases)), make([]traffic.Summary, len(s.cases))
+	for i := range reports {
+		reports[i] = newReport()
+		reports[i].Adapt(from.Info().Provides)
+	}
+	var failed error
+	_, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec}, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) {
+		i := e.Correlation >> correlationBits
+		if e.At.After(summaries[i].Now) {
+			summaries[i].Now = e.At
+		}
+		failed = errors.Join(failed, reports[i].Add(e))
+	}})
+	for i, r := range reports {
+		err = errors.Join(err, r.Close(&summaries[i]))
+		all = append(all, r.Findings())
+	}
+	if err := errors.Join(err, failed); err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+// rewriteAsVersion1 removes the version and the later columns from the files of a table.
+func rewriteAsVersion1[T any](t *testing.T, dir, name string, change func(*T)) {
+	later := map[string]bool{}
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[T]()) {
+		column, _, _ := strings.Cut(field.Tag.Get("parquet"), ",")
+		later[column] = field.Tag.Get("since") != ""
+	}
+	columns := parquet.Group{}
+	for _, field := range parquet.SchemaOf(new(T)).Fields() {
+		if !later[field.Name()] {
+			columns[field.Name()] = field
+		}
+	}
+	files, _ := filepath.Glob(filepath.Join(dir, name, "*/*/*.parquet")) // the pattern is valid
+	for _, file := range files {
+		rows, err := parquet.ReadFile[T](file)
+		for i := range rows {
+			change(&rows[i])
+		}
+		var out bytes.Buffer
+		buffer, w := parquet.NewGenericBuffer[T](), parquet.NewWriter(&out, parquet.NewSchema(name, columns))
+		_, bufferErr := buffer.Write(rows)
+		_, copyErr := parquet.CopyRows(w, buffer.Rows())
+		if err := errors.Join(err, bufferErr, copyErr, w.Close(), os.WriteFile(file, out.Bytes(), 0o666)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package scene
+
+import "time"
+
+// settings returns the statements that send nothing.
+func settings() map[string]verb {
+	return map[string]verb{
+		"wait":      wait,
+		"client":    setClient,
+		"broker":    setBroker,
+		"brokers":   setBrokers,
+		"partition": setPartition,
+		"recreate":  recreate,
+		"write":     write,
+		"truncate":  truncate,
+		"delete":    deleteRecords,
+		"marker":    marker,
+	}
+}
+
+// verbs returns the statements of clients.
+func verbs() map[string]verb {
+	return map[string]verb{
+		"connect":     connect,
+		"close":       closeConn,
+		"reset":       reset,
+		"exit":        exit,
+		"keepalive":   keepalive,
+		"bytes":       sendBytes,
+		"call":        call,
+		"send":        send,
+		"respond":     respond,
+		"versions":    versions,
+		"login":       login,
+		"metadata":    metadata,
+		"coordinator": coordinator,
+		"init":        initProducer,
+		"produce":     produce,
+		"add":         addPartitions,
+		"txncommit":   commitInTransaction,
+		"endtxn":      endTransaction,
+		"fetch":       fetch,
+		"offsets":     listOffsets,
+		"join":        join,
+		"sync":        syncGroup,
+		"heartbeat":   heartbeat,
+		"leave":       leave,
+		"commit":      commit,
+		"committed":   committed,
+		"vote":        vote,
+		"lead":        lead,
+		"resign":      resign,
+	}
+}
+
+func wait(s *statement) {
+	d, err := time.ParseDuration(s.next(""))
+	if err != nil {
+		s.fail("%v", err)
+	}
+	s.wait(d)
+}
