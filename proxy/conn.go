@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/contain"
 )
 
 // The ends of a connection.
@@ -58,9 +59,18 @@ func (p *Proxy) serve(from net.Conn, r *route) {
 		defer c.tap.close()
 	}
 	var both sync.WaitGroup
-	both.Go(func() { c.end(c.broker, c.forwardRequests()) })
-	c.end(c.client, c.forwardResponses())
+	both.Go(func() { c.end(c.broker, c.guard(c.forwardRequests)) })
+	c.end(c.client, c.guard(c.forwardResponses))
 	both.Wait()
+}
+
+// guard returns the error of a function. A panic ends only this connection.
+func (c *conn) guard(forward func() error) error {
+	err := contain.Call(forward)
+	if contain.Is(err) {
+		c.proxy.fail(fmt.Errorf("client %s: %w", c.client.RemoteAddr(), err))
+	}
+	return err
 }
 
 // settings returns the settings for the connection to a broker. Its certificate has the name that

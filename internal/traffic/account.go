@@ -31,6 +31,10 @@ func (s *Summary) Account() *account.Account {
 	for _, e := range s.Recorded {
 		a.Remark(e)
 	}
+	a.Remark(account.Entry{
+		Unit: account.Messages, Count: s.Panics, Reason: "internal error",
+		Text: "results are incomplete because of " + prose.Count(int(s.Panics), "internal error") + " of kscope",
+	})
 	if s.Copies > 0 {
 		a.Count(account.Rows, s.Exchanges+s.Copies, s.Exchanges)
 		a.Leave(harmless(entry(account.Rows, s.Copies, "copy", "[was|were] left out, because another machine captured the same exchange")))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/contain"
 )
 
 // A batch fits into the cache of a processor, and takes much longer than to wake one.
@@ -20,6 +21,8 @@ type batch struct {
 	frames  []byte
 	spread  capture.Exchange  // of the current item
 	skimmer *exchange.Skimmer // of its briefs; nil if the sinks need no bodies
+	skimErr error             // a panic
+	panics  int64             // of the feed before this batch
 }
 
 // item is an exchange, the end of a connection, or a failed attempt to open one. It is small, so that a
@@ -76,6 +79,7 @@ func (b *batch) skim() {
 	if b.skimmer == nil {
 		return
 	}
+	defer contain.Recover(&b.skimErr)
 	b.skimmer.Reset()
 	for i := range b.items {
 		if it := &b.items[i]; it.request.to > 0 {
@@ -106,7 +110,11 @@ func (b *batch) pass(it *item, f *Feed) {
 		x.Number, x.Conn, x.Service, x.Exchange.Conn, x.Outcome = it.number, &m.Conn, it.service, m.name, exchange.Answered
 		it.request.spread(&x.Request, b.frames)
 		it.response.spread(&x.Response, b.frames)
-		f.decode(x, it.weight, b.skimmer)
+		skimmer := b.skimmer
+		if f.panics > b.panics { // it can be at another exchange
+			skimmer = nil
+		}
+		f.decode(x, it.weight, skimmer)
 	}
 }
 

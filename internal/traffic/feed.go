@@ -7,7 +7,6 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
@@ -34,6 +33,7 @@ type Feed struct {
 	segment   pcap.Segment // of the last packet
 	summary   Summary
 	closed    bool
+	clock     clock
 
 	_ cacheLine
 
@@ -45,18 +45,13 @@ type Feed struct {
 	selected  int64
 	reread    bool // learnAhead was called
 	filterErr error
-	errs      []error // of sinks
-	reported  bool    // Options.Failed was called
+	errs      []error // of sinks, and panics
+	reported  bool    // Options.Failed or Options.Contained was called
+	panics    int64
 }
 
 // cacheLine separates fields that different processors write to.
 type cacheLine [128]byte
-
-// sink is a Sink of a run.
-type sink struct {
-	Sink
-	failed bool
-}
 
 func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 	if o.Keys == nil {
@@ -115,17 +110,19 @@ func (f *Feed) Update(change func(*Summary)) {
 // Segment adds a TCP segment.
 func (f *Feed) Segment(s *pcap.Segment) {
 	f.mu.Lock()
+	defer f.mu.Unlock()
+	defer f.recoverPacket()
 	if !f.closed {
 		f.add(s)
 	}
-	f.mu.Unlock()
 }
 
 // Packet adds the TCP segment of a packet unless keep, which may be nil, rejects it.
 func (f *Feed) Packet(p *pcap.Packet, keep func(*pcap.Segment) bool) {
 	f.mu.Lock()
+	defer f.mu.Unlock()
+	defer f.recoverPacket()
 	f.packet(p, keep)
-	f.mu.Unlock()
 }
 
 func (f *Feed) packet(p *pcap.Packet, keep func(*pcap.Segment) bool) {
@@ -159,22 +156,17 @@ func (f *Feed) Idle() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.relay.drain()
-	for i := range f.sinks {
-		if s, ok := f.sinks[i].Sink.(Flusher); ok && !f.closed && !f.sinks[i].failed {
-			f.check(&f.sinks[i], s.Flush())
-		}
+	if !f.closed {
+		each(f, f.position, Flusher.Flush)
 	}
 }
 
 func (f *Feed) summarize() *Summary {
 	f.relay.drain()
 	s := f.summary
-	s.Selected = f.selected
+	s.Selected, s.Panics = f.selected, f.panics
 	if f.assembler != nil {
 		s.Stats, s.Others, s.Packets = f.assembler.Stats, f.assembler.Unrecognized(), f.decoder.Counts()
-	}
-	if s.Present {
-		s.Now = time.Now()
 	}
 	return &s
 }
@@ -194,6 +186,8 @@ func (f *Feed) exchange(x *capture.Exchange) {
 // exchange is next in it.
 func (f *Feed) decode(x *capture.Exchange, weight int64, k *exchange.Skimmer) {
 	e := &f.event
+	defer f.recoverExchange(e)
+	e.Number = x.Number // for the error of a panic
 	e.Exchange, e.Weight, e.hasParts, e.parts = x, weight, false, e.parts[:0]
 	if f.needs&Bodies == 0 {
 		f.rows.ReadHeads(&e.Row, x)
@@ -215,11 +209,7 @@ func (f *Feed) deliver(e *Event) {
 		return
 	}
 	f.selected++
-	for i := range f.sinks {
-		if s := &f.sinks[i]; !s.failed {
-			f.check(s, s.Add(e))
-		}
-	}
+	f.pass(e)
 	if o := &f.options; o.Exchange != 0 && o.Conn == 0 {
 		f.stop()
 	}
@@ -243,20 +233,6 @@ func (f *Feed) selects(e *Event) bool {
 	return matches
 }
 
-// check handles the first error of a sink.
-func (f *Feed) check(s *sink, err error) {
-	if err == nil || s.failed {
-		return
-	}
-	if s.failed = true; f.options.Failed != nil {
-		f.options.Failed(err)
-		f.reported = true
-		return
-	}
-	f.errs = append(f.errs, err)
-	f.stop()
-}
-
 func (f *Feed) stop() {
 	f.done.Store(true)
 	f.cancel()
@@ -267,19 +243,17 @@ func (f *Feed) ended(c *capture.Conn) {
 	if s, ok := f.source.(Screener); ok && !s.Shows(c) {
 		return
 	}
-	for _, s := range f.sinks {
-		if to, ok := s.Sink.(ConnSink); ok && !s.failed {
-			to.Ended(c)
-		}
-	}
+	each(f, func() string { return fmt.Sprint("end of connection ", c.Number) }, func(to ConnSink) error {
+		to.Ended(c)
+		return nil
+	})
 }
 
 func (f *Feed) refused(a capture.Attempt) {
-	for _, s := range f.sinks {
-		if to, ok := s.Sink.(ConnSink); ok && !s.failed {
-			to.Refused(a)
-		}
-	}
+	each(f, func() string { return fmt.Sprint("attempt to connect to ", a.Server) }, func(to ConnSink) error {
+		to.Refused(a)
+		return nil
+	})
 }
 
 // learnAhead reads the whole source for the names of topics, which the first exchanges of a

@@ -164,13 +164,19 @@ func (f *Feed) packets(source pcap.Source, keep func(*pcap.Segment) bool) error 
 		} else if err != nil {
 			return err
 		}
-		f.mu.Lock() // once for all packets of a buffer
-		for f.packet(&p, keep); files != nil && !f.Done() && files.Buffered(&p); {
-			f.packet(&p, keep)
-		}
-		f.mu.Unlock()
+		f.buffered(&p, files, keep)
 	}
 	return nil
+}
+
+// buffered adds a packet, and those that follow in the buffer of some files, which may be nil.
+func (f *Feed) buffered(p *pcap.Packet, files *pcap.Files, keep func(*pcap.Segment) bool) {
+	f.mu.Lock() // once for all of them
+	defer f.mu.Unlock()
+	defer f.recoverPacket()
+	for f.packet(p, keep); files != nil && !f.Done() && files.Buffered(p); {
+		f.packet(p, keep)
+	}
 }
 
 // Packets is a Source of packets that are in memory, or come from elsewhere.

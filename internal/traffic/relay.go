@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/contain"
 )
 
 // relay collects the results of the assembler in batches. Each one gets a goroutine, which skims it at
@@ -183,6 +184,11 @@ func (r *relay) handle(b *batch, other bool) {
 	if f.alone = nil; other {
 		f.alone = r.alone
 	}
+	b.panics = f.panics
+	if b.skimErr != nil { // decoding each exchange by itself shows the one with the panic
+		f.contain(at(f.position(), b.skimErr))
+		b.skimErr = nil
+	}
 	for i := range b.items {
 		b.pass(&b.items[i], f)
 	}
@@ -191,10 +197,9 @@ func (r *relay) handle(b *batch, other bool) {
 
 // alone calls a function while the source is not being read.
 func (r *relay) alone(do func()) {
-	done := make(chan struct{})
-	r.calls <- func() {
-		do()
-		close(done)
+	done := make(chan error)
+	r.calls <- func() { done <- new(contain.Guard).Do(do) }
+	if err := <-done; err != nil {
+		r.feed.contain(at(r.feed.position(), err))
 	}
-	<-done
 }

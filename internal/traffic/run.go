@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/capture/tls"
+	"github.com/kscope/kscope/internal/contain"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/message"
 )
@@ -31,12 +32,15 @@ type Options struct {
 	// Failed, if it is not nil, receives the error of a sink at once, and the other sinks
 	// continue. Otherwise the first error ends the run.
 	Failed func(error)
+	// Contained, if it is not nil, receives the error for a panic at once. Otherwise Run returns it.
+	// A panic ends only its sink, or leaves out its exchange or packet.
+	Contained func(error)
 }
 
 // DefaultMemory is enough for 250 responses of 1 MB at the same time.
 const DefaultMemory = 256 << 20
 
-// ErrReported is the error of Run if Options.Failed has received all errors.
+// ErrReported is the error of Run if Options.Failed and Options.Contained have received all errors.
 var ErrReported = errors.New("an output is incomplete")
 
 // patience is the time that a source has to end after its context. A pipe that ends because
@@ -61,7 +65,7 @@ func Run(ctx context.Context, from Source, o Options, to ...Sink) (*Summary, err
 		return f.close(err)
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- from.Read(ctx, f) }()
+	go func() { ended <- contain.Call(func() error { return from.Read(ctx, f) }) }()
 	ticker := time.NewTicker(TickEvery)
 	defer ticker.Stop()
 	interrupted := ctx.Done()
@@ -99,11 +103,31 @@ func (f *Feed) tick() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s := f.summarize()
-	for i := range f.sinks {
-		if t, ok := f.sinks[i].Sink.(Ticker); ok && !f.sinks[i].failed {
-			f.check(&f.sinks[i], t.Tick(s))
-		}
+	if s.Present {
+		s.Now = f.clock.reached(s, time.Now())
 	}
+	each(f, f.position, func(to Ticker) error { return to.Tick(s) })
+	f.checkGuards()
+}
+
+// clock has the time up to which traffic that happens now was read. That is earlier than the time
+// of the machine while packets wait, and sinks must not conclude anything from their absence.
+type clock struct {
+	ticked time.Time
+	read   int64 // segments and exchanges by then
+}
+
+// reached returns the time for a tick.
+func (c *clock) reached(s *Summary, now time.Time) time.Time {
+	before := *c
+	*c = clock{now, s.Segments + s.Exchanges}
+	switch {
+	case c.read != before.read:
+		return s.Now
+	case before.ticked.IsZero():
+		return now
+	}
+	return before.ticked // nothing has waited then, or it would have arrived by now
 }
 
 // close ends all connections and closes the sinks. The error is that of the source.
@@ -114,18 +138,30 @@ func (f *Feed) close(err error) (*Summary, error) {
 		err = nil // the feed has ended the source
 	}
 	if f.assembler != nil {
-		f.assembler.Close()
+		f.closeAssembler()
 	}
 	f.relay.drain()
 	f.closed, f.summary.Ended = true, true
 	f.done.Store(true)
+	f.checkGuards()
 	s := f.summarize()
+	if s.Present {
+		s.Now = time.Now()
+	}
 	s.Err = cmp.Or(err, f.filterErr)
 	for i := range f.sinks {
-		f.check(&f.sinks[i], f.sinks[i].Close(s))
+		to := &f.sinks[i]
+		f.check(to, at(f.position(), contain.Call(func() error { return to.Close(s) })))
 	}
-	if f.reported && s.Err == nil {
+	f.checkGuards()
+	s.Panics = f.panics
+	if f.reported && s.Err == nil && f.errs == nil {
 		return s, ErrReported
 	}
 	return s, errors.Join(append([]error{s.Err}, f.errs...)...)
+}
+
+func (f *Feed) closeAssembler() {
+	defer f.recoverPacket()
+	f.assembler.Close()
 }

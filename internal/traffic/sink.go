@@ -67,6 +67,13 @@ type Flusher interface {
 	Flush() error
 }
 
+// Guarded is a Sink that also works outside of the calls of Run, such as for a scrape, and
+// recovers from panics there. Run reports the first one, and the sink continues.
+type Guarded interface {
+	// Err returns the first panic, or nil. It is safe for concurrent use.
+	Err() error
+}
+
 // Func is a Sink that passes events to a function.
 type Func struct {
 	Need Need

@@ -55,6 +55,7 @@ type Summary struct {
 	Faults    int64  // exchanges whose request has a comment, as those with injected faults do
 	Copies    int64  // rows of tables whose exchange another machine has captured too
 	Weight    int64  // of the current events
+	Panics    int64  // that were contained; see Options.Contained
 	Ended     bool   // the source and all connections have ended
 
 	// The figures for Account that Stats does not have.
@@ -73,7 +74,8 @@ type Summary struct {
 
 	Survey // of a source with Visits
 
-	// Now is the time of the traffic: that of the clock if it is Present, and else of its last packet.
+	// Now is the time of the traffic: that of its last packet. If it is Present and no packets wait, it is
+	// about that of the clock.
 	Now time.Time
 	// Err is the reason why the source was not read to its end, or nil.
 	Err error

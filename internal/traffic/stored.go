@@ -72,6 +72,8 @@ func (f *Feed) Rows(add func(*Rows) error) error {
 // values as in the call before.
 func (r *Rows) Selects(e *Event, repeats bool) bool {
 	if !repeats && !r.feed.Done() {
+		defer r.feed.recoverExchange(e)
+		r.selected = false
 		r.selected = r.feed.selects(e)
 	}
 	return r.selected
@@ -95,14 +97,13 @@ func (r *Rows) Add(e *Event, run *row.Run) bool {
 		return true
 	}
 	f.selected += n
-	for i := range f.sinks {
-		switch s := &f.sinks[i]; {
-		case s.failed:
-		case run != nil:
-			s.Sink.(RunSink).AddRun(e, run)
-		default:
-			f.check(s, s.Add(e))
-		}
+	if run == nil {
+		f.pass(e)
+		return true
 	}
+	each(f, e.name, func(to RunSink) error {
+		to.AddRun(e, run)
+		return nil
+	})
 	return true
 }

@@ -51,9 +51,11 @@ func (f *Feed) Exchange(x *capture.Exchange) {
 func (f *Feed) Visit(v Visit) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, s := range f.sinks {
-		if to, ok := s.Sink.(VisitSink); ok && !f.closed && !s.failed {
-			to.Visited(v)
-		}
+	if f.closed {
+		return
 	}
+	each(f, func() string { return "visit of " + v.Addr }, func(to VisitSink) error {
+		to.Visited(v)
+		return nil
+	})
 }

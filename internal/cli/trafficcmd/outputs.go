@@ -95,7 +95,7 @@ func (f *outputFlags) apply(p *pipeline) error {
 	if err := f.record.apply(p, f.reveal); err != nil {
 		return err
 	}
-	if (tables || f.metrics != "") && p.source.Info().Present && !f.ui.given() {
+	if (tables || f.metrics != "") && p.source.Info().Present {
 		p.diagnosis().Window = window
 	}
 	return f.ui.apply(p, f.reveal)

@@ -62,6 +62,7 @@ func (a *app) newPipeline(filter, keyLog string) (*pipeline, error) {
 		return nil, err
 	}
 	p := &pipeline{app: a, keyLog: keyLog, release: cmp.Or(a.compared, c.Catalog.Latest()), options: traffic.Options{Codec: c, Keys: &tls.KeyLog{}}}
+	p.options.Contained = func(err error) { a.Tell("kscope: " + err.Error()) }
 	if filter != "" {
 		p.options.Filter, err = a.newFilter(c, filter)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/contain"
 	"github.com/kscope/kscope/internal/node/authority"
 	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/internal/prose"
@@ -167,6 +168,13 @@ func (s *proxySource) Read(ctx context.Context, feed *traffic.Feed) error {
 	o := s.options
 	if o.Observe, o.Idle = feed.Segment, feed.Idle; feed.Needs()&traffic.Records == 0 {
 		o.Keep = keepResponse
+	}
+	o.OnError = func(err error) {
+		if contain.Is(err) {
+			feed.Contained(err)
+		} else {
+			s.options.OnError(err)
+		}
 	}
 	p := proxy.New(s.codec, o)
 	err := s.forward(ctx, p)

@@ -108,7 +108,7 @@ func (f *uiFlags) run(ctx context.Context, p *pipeline) (s *traffic.Summary, err
 	shown := f.show(ctx)
 	stop()
 	<-done
-	return s, cmp.Or(err, shown)
+	return s, cmp.Or(err, shown, f.store.Err())
 }
 
 // reference returns the web reference. It is created in the background, because that takes

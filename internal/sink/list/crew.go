@@ -1,9 +1,12 @@
 package list
 
 import (
+	"cmp"
+	"fmt"
 	"io"
 
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/contain"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
@@ -33,6 +36,8 @@ const (
 type job struct {
 	printer    printer
 	exchanges  []exchange.Exchange
+	numbers    []int  // of the exchanges
+	number     int    // of the one that is being written
 	ends       []int  // of their rows
 	rows       []byte // the beginning of each line
 	frames     []byte
@@ -59,6 +64,7 @@ func (w *crew) add(e *traffic.Event) error {
 	j := w.current
 	j.rows = e.AppendJSON(append(j.rows, '{'))
 	j.exchanges, j.ends = append(j.exchanges, e.Exchange.Exchange), append(j.ends, len(j.rows))
+	j.numbers = append(j.numbers, e.Number)
 	x := &j.exchanges[len(j.exchanges)-1]
 	if len(x.Request.Frame)+len(x.Response.Frame) > jobBytes || e.BatchBytes > maxCompressed && e.Codec != record.None.String() {
 		return w.flush()
@@ -69,7 +75,11 @@ func (w *crew) add(e *traffic.Event) error {
 	ended := make(chan struct{})
 	j.before, w.last = w.last, ended
 	go func() {
-		j.run()
+		err := j.guarded()
+		<-j.before // also after a panic, because the next job writes when this one has ended
+		if err != nil {
+			j.err, w.out.err = err, cmp.Or(w.out.err, err)
+		}
 		close(ended)
 		w.idle <- j
 	}()
@@ -80,22 +90,33 @@ func (w *crew) add(e *traffic.Event) error {
 // flush returns when everything was written.
 func (w *crew) flush() error {
 	w.current.before = w.last
-	w.current.run()
+	err := w.current.guarded()
+	<-w.last
+	w.out.err = cmp.Or(w.out.err, err)
 	return w.out.err
 }
 
-// run writes all exchanges, and removes them.
+// guarded writes all exchanges, and removes them. The error is that of a panic.
+func (j *job) guarded() error {
+	err := new(contain.Guard).Do(j.run)
+	if err != nil {
+		err = fmt.Errorf("exchange %d: %w", j.number, err)
+	}
+	clear(j.exchanges)
+	j.exchanges, j.numbers, j.ends, j.rows, j.frames = j.exchanges[:0], j.numbers[:0], j.ends[:0], j.rows[:0], j.frames[:0]
+	return err
+}
+
 func (j *job) run() {
 	from := 0
 	for i, end := range j.ends {
+		j.number = j.numbers[i]
 		j.line, from = j.printer.appendMessages(append(j.line[:0], j.rows[from:end]...), &j.exchanges[i], j), end
 		_, _ = j.Write(j.line) // the output keeps its error
 	}
 	if j.pass(); j.large { // releases the memory of its tapes
 		j.printer, j.large = newPrinter(j.printer.codec, j.printer.reveal), false
 	}
-	clear(j.exchanges)
-	j.exchanges, j.ends, j.rows, j.frames = j.exchanges[:0], j.ends[:0], j.rows[:0], j.frames[:0]
 }
 
 // Write adds to the text.

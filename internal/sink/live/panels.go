@@ -67,7 +67,7 @@ type problems struct {
 
 func (s *Store) problems() problems {
 	verdict, notes := s.report.Verdict()
-	return problems{finding.Incidents(s.report.Findings()), verdict, notes}
+	return problems{finding.Incidents(s.found.Get()), verdict, notes}
 }
 
 // countEvery is the interval at which problems are counted, because that takes longer than to
@@ -79,7 +79,7 @@ func (s *Store) counted() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now(); now.Sub(s.count.at) > countEvery || s.ended && s.count.changes != s.changes {
-		s.count = count{now, s.changes, len(finding.Incidents(s.report.Findings()))}
+		s.count = count{now, s.changes, len(finding.Incidents(s.found.Get()))}
 	}
 	return s.count.problems
 }
@@ -91,13 +91,16 @@ type count struct {
 	problems int
 }
 
+func (s *Store) statistics(to *bytes.Buffer) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return errors.Join(s.page.Close(&s.seen), s.page.Write(to))
+}
+
 // statistics writes the page with the statistics of everything.
 func (v *Server) statistics(w http.ResponseWriter, _ *http.Request) {
 	var b bytes.Buffer
-	v.store.mu.Lock()
-	err := errors.Join(v.store.page.Close(&v.store.seen), v.store.page.Write(&b))
-	v.store.mu.Unlock()
-	if err != nil {
+	if err := v.store.statistics(&b); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}

@@ -46,13 +46,18 @@ func (v *Server) rows(w http.ResponseWriter, r *http.Request) {
 	from := max(number(r, "from"), s.gone)
 	to := min(from+min(max(number(r, "count"), 0), maxRows), s.count())
 	slow := v.store.slow()
+	writeJSON(w, map[string]any{"from": from, "rows": v.store.listed(&s, from, to, slow)})
+}
+
+// listed returns the rows at some positions of a selection.
+func (s *Store) listed(of *selected, from, to int, slow map[string]time.Duration) []listed {
+	s.mu.RLock() // for marks
+	defer s.mu.RUnlock()
 	rows := make([]listed, 0, max(to-from, 0))
-	v.store.mu.RLock() // for marks
 	for i := from; i < to; i++ {
-		rows = append(rows, list(s.at(i), s.numbers[i-s.gone], slow))
+		rows = append(rows, list(of.at(i), of.numbers[i-of.gone], slow))
 	}
-	v.store.mu.RUnlock()
-	writeJSON(w, map[string]any{"from": from, "rows": rows})
+	return rows
 }
 
 func list(e *entry, number int, slow map[string]time.Duration) listed {

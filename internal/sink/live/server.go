@@ -121,7 +121,10 @@ func (v *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "use the whole address that kscope printed, with the token at its end", http.StatusForbidden)
 		return
 	}
-	http.StripPrefix("/"+v.token, v.mux).ServeHTTP(w, r)
+	err := v.store.guard.Do(func() { http.StripPrefix("/"+v.token, v.mux).ServeHTTP(w, r) })
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	}
 }
 
 // isLocal reports whether the host of a request is the local machine.

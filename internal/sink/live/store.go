@@ -11,7 +11,10 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/contain"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/dashboard"
@@ -45,6 +48,8 @@ type Store struct {
 	codec  *message.Codec
 	source string
 	report *rules.Report
+	found  paced
+	guard  contain.Guard // for the handlers of the page
 
 	mu         sync.RWMutex // for everything below
 	entries    []*entry     // never changed in place, so that readers can keep a slice of it
@@ -88,16 +93,26 @@ type subject struct {
 // maxRecent bounds Store.recent.
 const maxRecent = 1 << 14
 
+// paced has the findings of a report, whose rules stop the reading while they run.
+type paced struct{ *pace.Value[[]finding.Finding] }
+
+// Findings implements finding.Source.
+func (p paced) Findings() []finding.Finding { return p.Get() }
+
 // NewStore returns an empty Store. Source is the name of the capture. Its statistics compare
 // clients with a release of Kafka. The report must receive the same traffic.
 func NewStore(c *message.Codec, source string, release catalog.Release, report *rules.Report) (*Store, error) {
-	page, err := dashboard.New(c, source, release, report)
+	found := paced{pace.New(report.Findings)}
+	page, err := dashboard.New(c, source, release, found)
 	return &Store{
-		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, page: page, report: report,
+		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, page: page, report: report, found: found,
 		Decoder: content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true}), topicNames: map[[16]byte]string{},
 		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
 	}, err
 }
+
+// Err implements traffic.Guarded. The page can have further panics after Close.
+func (s *Store) Err() error { return s.guard.Err() }
 
 // Needs implements traffic.Sink.
 func (s *Store) Needs() traffic.Need { return traffic.Everything }
@@ -201,6 +216,7 @@ func (s *Store) Close(all *traffic.Summary) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen, s.ended, s.err = *all, true, all.Err
+	s.found.Expire()
 	s.changes++
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestLabelsAreBounded(t *testing.T) {
-	m := New(nil)
+	m := New(struct{ Diagnosis }{})
 	for i := range 1000 {
 		m.Add(&traffic.Event{Row: row.Row{API: strconv.Itoa(i), Failure: row.Names{strconv.Itoa(i)}}, Weight: 1})
 	}

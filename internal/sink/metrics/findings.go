@@ -4,18 +4,19 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // findings is a prometheus.Collector of the current findings. Their subjects are no labels,
 // because their number has no limit.
 type findings struct {
-	source finding.Source
-	desc   *prometheus.Desc
+	found *pace.Value[[]finding.Finding]
+	desc  *prometheus.Desc
 }
 
 func newFindings(source finding.Source) *findings {
 	const help = "Problems that the rules of kscope report currently find."
-	return &findings{source, prometheus.NewDesc("kscope_findings", help, []string{"rule", "severity"}, nil)}
+	return &findings{pace.New(source.Findings), prometheus.NewDesc("kscope_findings", help, []string{"rule", "severity"}, nil)}
 }
 
 // Describe implements prometheus.Collector.
@@ -24,7 +25,7 @@ func (f *findings) Describe(to chan<- *prometheus.Desc) { to <- f.desc }
 // Collect implements prometheus.Collector.
 func (f *findings) Collect(to chan<- prometheus.Metric) {
 	counts := map[[2]string]float64{}
-	for _, found := range f.source.Findings() {
+	for _, found := range f.found.Get() {
 		counts[[2]string{found.Rule, found.Severity.String()}]++
 	}
 	for labels, n := range counts {

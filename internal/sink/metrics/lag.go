@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // Diagnosis is what the rules have found. A rules.Report is one.
@@ -22,14 +23,14 @@ const maxLags = 2000
 
 // lags is a prometheus.Collector of the lag of each group in each topic.
 type lags struct {
-	source                   Diagnosis
+	groups                   *pace.Value[[]rules.Group]
 	records, seconds, hidden *prometheus.Desc
 }
 
 func newLags(source Diagnosis) *lags {
 	labels := []string{"group", "topic"}
 	return &lags{
-		source:  source,
+		groups:  pace.New(source.Groups),
 		records: prometheus.NewDesc("kscope_group_lag_records", "Offsets between the commits of a group and the ends of the partitions.", labels, nil),
 		seconds: prometheus.NewDesc("kscope_group_lag_seconds", "Time for which the oldest record that a group has not committed has waited.", labels, nil),
 		hidden:  prometheus.NewDesc("kscope_group_lag_omitted", "Groups and topics that have no series, because there are too many.", nil, nil),
@@ -50,7 +51,7 @@ func (l *lags) Collect(to chan<- prometheus.Metric) {
 		records, seconds float64
 	}
 	var all []series
-	for _, g := range l.source.Groups() {
+	for _, g := range l.groups.Get() {
 		for i, p := range g.Partitions {
 			if i == 0 || p.Topic != g.Partitions[i-1].Topic {
 				all = append(all, series{group: g.Name, topic: p.Topic})

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/kscope/kscope/internal/contain"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -18,7 +19,8 @@ type Metrics struct {
 	errors                   *prometheus.CounterVec
 	latency                  *latencies
 	missing, rebalances      prometheus.Counter
-	dropped, weight          atomic.Int64 // of the source
+	dropped, weight, panics  atomic.Int64 // of the source
+	guard                    contain.Guard
 	apis                     map[string]*api
 }
 
@@ -45,7 +47,10 @@ func New(found Diagnosis) *Metrics {
 		missing:    prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_missing_bytes_total", Help: "Bytes of messages that were not captured."}),
 	}
 	m.weight.Store(1)
-	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing, m.rebalances, newFindings(found), newLags(found),
+	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing, m.rebalances,
+		guarded{newFindings(found), &m.guard}, guarded{newLags(found), &m.guard},
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "kscope_internal_errors_total", Help: "Defects of kscope, after which outputs are incomplete."},
+			func() float64 { return float64(m.panics.Load()) }),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "kscope_dropped_packets_total", Help: "Packets that were not captured, because kscope was too slow."},
 			func() float64 { return float64(m.dropped.Load()) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "kscope_sampled_ratio", Help: "Share of connections that are captured."},
@@ -53,6 +58,20 @@ func New(found Diagnosis) *Metrics {
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), collectors.NewGoCollector())
 	return m
 }
+
+// guarded is a collector whose panic leaves out only its own metrics.
+type guarded struct {
+	prometheus.Collector
+	guard *contain.Guard
+}
+
+// Collect implements prometheus.Collector.
+func (g guarded) Collect(to chan<- prometheus.Metric) {
+	_ = g.guard.Do(func() { g.Collector.Collect(to) }) // Err returns it
+}
+
+// Err implements traffic.Guarded.
+func (m *Metrics) Err() error { return m.guard.Err() }
 
 // Handler returns the page that Prometheus reads.
 func (m *Metrics) Handler() http.Handler {
@@ -80,6 +99,7 @@ func (m *Metrics) Needs() traffic.Need { return traffic.Bodies }
 func (m *Metrics) Tick(s *traffic.Summary) error {
 	m.dropped.Store(int64(s.Dropped))
 	m.weight.Store(max(s.Weight, 1))
+	m.panics.Store(s.Panics)
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kscope/kscope/internal/contain"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
@@ -33,6 +34,7 @@ type Exporter struct {
 	done     chan struct{}
 	cancel   context.CancelFunc // of the requests
 	losses   losses
+	guard    contain.Guard
 	total    int64 // spans
 }
 
@@ -158,6 +160,9 @@ func (e *Exporter) Close(*traffic.Summary) error {
 	return nil
 }
 
+// Err implements traffic.Guarded.
+func (e *Exporter) Err() error { return e.guard.Err() }
+
 // run sends spans in batches until Close.
 func (e *Exporter) run(ctx context.Context) {
 	defer close(e.done)
@@ -179,7 +184,9 @@ func (e *Exporter) run(ctx context.Context) {
 		case <-ticker.C:
 		}
 		if len(batch) > 0 {
-			to.deliver(ctx, batch)
+			if e.guard.Do(func() { to.deliver(ctx, batch) }) != nil {
+				e.losses.add(int64(len(batch)), "an internal error")
+			}
 			batch = batch[:0]
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/contain"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
@@ -45,6 +46,7 @@ type Writer struct {
 	buffer    *buffer
 	from      time.Time // end of the interval's first exchange
 	until     time.Time // end of the interval; zero between intervals
+	ended     time.Time // end of the last interval
 	reported  time.Time // end of the last interval with findings
 	recording recording
 	noted     string // the last text of recording that a file has
@@ -55,6 +57,7 @@ type Writer struct {
 	folder  *atomicfile.Folder // for the next interval, or nil
 	current *interval          // nil between intervals
 	failed  atomic.Pointer[error]
+	guard   contain.Guard
 	rows    [sameRows + 1]atomic.Int64 // by overlap
 }
 
@@ -148,6 +151,9 @@ func (w *Writer) Put(x *Exchange, partitions []Partition, end time.Time) error {
 func (w *Writer) begin(end time.Time) {
 	w.advance(end)
 	if w.until.IsZero() {
+		if end.Before(w.ended) { // otherwise, each late exchange would complete files and run the rules again
+			end = w.ended
+		}
 		w.from, w.until = end, end.Truncate(w.options.Every).Add(w.options.Every)
 		w.jobs <- job{from: end}
 	}
@@ -171,7 +177,7 @@ func (w *Writer) Advance(now time.Time) {
 func (w *Writer) advance(now time.Time) {
 	if !w.until.IsZero() && !now.Before(w.until) {
 		w.complete(w.options.Live)
-		w.until = time.Time{}
+		w.ended, w.until = w.until, time.Time{}
 	}
 }
 
@@ -193,10 +199,14 @@ func (w *Writer) flush(findings []Finding, last bool) {
 func (w *Writer) complete(withFindings bool) {
 	var rows []Finding
 	if o := &w.options; withFindings && o.Findings != nil {
-		rows, w.reported = findingRows(o.Findings.Findings(), w.reported, o), w.until
+		// The exchanges do not depend on the findings, so they are written after a panic too.
+		_ = w.guard.Do(func() { rows, w.reported = findingRows(o.Findings.Findings(), w.reported, o), w.until })
 	}
 	w.flush(rows, true)
 }
+
+// Err implements traffic.Guarded.
+func (w *Writer) Err() error { return w.guard.Err() }
 
 // Rows returns the number of exchanges in complete files.
 func (w *Writer) Rows() int64 { return w.rows[noOverlap].Load() + w.rows[sameStart].Load() }
@@ -241,7 +251,7 @@ func (w *Writer) run() {
 	defer close(w.done)
 	for j := range w.jobs {
 		if w.failed.Load() == nil {
-			if err := w.do(j); err != nil {
+			if err := contain.Call(func() error { return w.do(j) }); err != nil {
 				err = fmt.Errorf("write tables to %s: %w", w.dir, err)
 				w.failed.Store(&err)
 			}
