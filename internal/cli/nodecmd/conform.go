@@ -2,6 +2,7 @@ package nodecmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -44,8 +45,8 @@ Without --write, conform changes nothing on the node. With --write, it creates
 the topic kscope-conform-… and deletes it at the end, even after Ctrl-C; a second
 Ctrl-C ends it at once. Its groups and transactional ids have the same prefix.
 
-Exit codes: 0 all checks passed, 1 a check failed, 2 wrong usage or no
-connection, 130 interrupted.`,
+Exit codes: 0 all checks passed, 1 a check failed, 2 wrong usage, no connection,
+or no check has run for --write or for a name in --only, 130 interrupted.`,
 		Example: `  kscope conform localhost:9092
   kscope conform localhost:9092 --write --level may --brief
   kscope conform localhost:9092 --only answers --each
@@ -73,6 +74,7 @@ connection, 130 interrupted.`,
 		},
 	}
 	f.connect = a.AddConnect(cmd, env.SmallResponse)
+	f.connect.AddTrust(cmd)
 	flags := cmd.Flags()
 	flags.Lookup("timeout").Usage = fmt.Sprintf("time limit of each check (default %v)", conform.DefaultTimeout)
 	flags.BoolVar(&f.options.Write, "write", false, "include checks that write, to their own topic, groups and transactions")
@@ -153,6 +155,7 @@ func (a *app) conform(ctx context.Context, args []string, f *conformFlags) error
 	if err != nil {
 		return err
 	}
+	f.options.MayConnect = func(other string) error { return f.connect.MayConnect(cfg, addrs, other) }
 	report := a.conformReport(c, addr, f)
 	s, err := conform.Run(ctx, c, addr, cfg, f.options, func(r conform.Result) {
 		r.Reveal = f.reveal
@@ -171,7 +174,13 @@ func (a *app) conform(ctx context.Context, args []string, f *conformFlags) error
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case s.Failed > 0:
+		for _, g := range s.Unchecked {
+			a.Note("%s", g)
+		}
 		return env.ErrDamage
 	}
-	return nil
+	for _, g := range s.Unchecked {
+		err = errors.Join(err, errors.New(g.String()))
+	}
+	return err
 }

@@ -46,7 +46,11 @@ func (j jsonReport) Result(r conform.Result) error {
 }
 
 func (j jsonReport) Summary(s conform.Summary) error {
-	return env.WriteJSON(j.out, map[string]any{"type": "summary", "ok": s.OK, "failed": s.Failed, "skipped": s.Skipped})
+	line := map[string]any{"type": "summary", "ok": s.OK, "failed": s.Failed, "skipped": s.Skipped}
+	if len(s.Unchecked) > 0 {
+		line["unchecked"] = s.Unchecked
+	}
+	return env.WriteJSON(j.out, line)
 }
 
 // junitReport collects the results, because JUnit XML starts with totals.

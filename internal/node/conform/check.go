@@ -138,4 +138,6 @@ type Summary struct {
 	Took                time.Duration
 	// Left names the scratch topic and the reason if it could not be deleted.
 	Left string
+	// Unchecked is what the options asked for, but was skipped. A run only passes without it.
+	Unchecked []Gap
 }

@@ -53,7 +53,8 @@
 //
 // A check that fails reports one mismatch: its offset, its path, the expected and
 // the found value. No response makes a run panic or hang. Results are reported in
-// the order of Checks.
+// the order of Checks. Summary.Unchecked reports if no check has run at all, none
+// that writes, or none of a pattern in Options.Only.
 //
 // # Limits
 //

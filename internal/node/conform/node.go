@@ -29,10 +29,13 @@ type node struct {
 	offerError     string                    // why offer is nil, or incomplete in the newest version
 	offerExchanges []*Exchange               // the requests for offer
 	id             int64                     // of the node; -1 if unknown
+	controller     string                    // the address that Metadata has for it, or ""
 	topic          topic                     // for checks that need one
 	noTopic        string                    // why there is no topic
 	scratch        bool                      // topic is the scratch topic
 	created        bool                      // the node responded to the creation of the scratch topic
+
+	mayConnect func(addr string) error
 
 	write  bool            // whether checks may write
 	whole  context.Context // of the run
@@ -60,7 +63,7 @@ func (n *node) spec(api string, version int16, t schema.Type) (*message.Spec, er
 // try starts a check, or a step of the preparation.
 func (n *node) try(ctx context.Context, id string) *try {
 	key := "kscope-conform-" + n.seed + "-" + id
-	return &try{node: n, ctx: ctx, topic: n.topic, key: key, names: [2]string{groupKey: key, transactionKey: key}}
+	return &try{node: n, ctx: ctx, addr: n.addr, topic: n.topic, key: key, names: [2]string{groupKey: key, transactionKey: key}}
 }
 
 // fetchOffer requests the versions that the node supports. If the response to the
@@ -116,7 +119,7 @@ func (r *response) offered() (key int16, versions schema.Versions) {
 }
 
 // identify sets the id of the node: that of the only broker of the cluster, or of the
-// broker that advertises the address of the connection.
+// broker that advertises the address of the connection. It also notes the controller.
 func (n *node) identify(ctx context.Context) {
 	n.id = -1
 	if n.span("Metadata").Empty() {
@@ -129,9 +132,14 @@ func (n *node) identify(ctx context.Context) {
 	for broker := range r.elements("Brokers") {
 		addr := net.JoinHostPort(broker.text("Host"), fmt.Sprint(broker.int("Port")))
 		same := func(a netip.AddrPort) bool { return slices.Contains(own, a) }
+		if r.has("ControllerId") && r.int("ControllerId") == broker.int("NodeId") {
+			n.controller = addr
+		}
+		if n.id >= 0 {
+			continue
+		}
 		if r.count("Brokers") == 1 || addr == n.addr || slices.ContainsFunc(resolve(ctx, addr), same) {
 			n.id = broker.int("NodeId")
-			return
 		}
 	}
 }

@@ -38,6 +38,9 @@ type Options struct {
 	Seed string
 	// Now is the timestamp of records; zero is the current time.
 	Now time.Time
+	// MayConnect returns an error if the advertised address of the controller must not be used.
+	// If it is nil, any address may.
+	MayConnect func(addr string) error
 }
 
 // Defaults of Options.
@@ -97,10 +100,13 @@ func Run(ctx context.Context, c *message.Codec, addr string, cfg client.Config, 
 	n.whole = ctx
 	partitions := n.prepare(ctx, checks)
 	s := Summary{}
+	var results []Result
 	n.runAll(ctx, checks, partitions, cmp.Or(o.Parallel, DefaultParallel), func(r Result) {
 		s.count(r.Verdict)
+		results = append(results, Result{Check: r.Check, Verdict: r.Verdict, Words: r.Words})
 		report(r)
 	})
+	s.Unchecked = n.unchecked(o, results)
 	s.Left, s.Took = n.remove(ctx), time.Since(began)
 	return s, nil
 }
@@ -120,6 +126,10 @@ func newNode(c *message.Codec, addr string, cfg client.Config, o Options) *node 
 	n := &node{codec: c, addr: addr, cfg: cfg, id: -1, write: o.Write, timeout: cmp.Or(o.Timeout, DefaultTimeout), seed: o.Seed, now: o.Now}
 	n.cfg.ClientID = cmp.Or(cfg.ClientID, "kscope")
 	n.cfg.Timeout = 10 * n.timeout // contexts expire earlier, which identifies the check
+	n.mayConnect = o.MayConnect
+	if n.mayConnect == nil {
+		n.mayConnect = func(string) error { return nil }
+	}
 	if n.seed == "" {
 		var b [4]byte
 		rand.Read(b[:]) // never fails

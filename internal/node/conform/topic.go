@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/schema"
@@ -90,15 +91,46 @@ func (n *node) create(ctx context.Context, partitions int) {
 	sure, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*n.timeout)
 	defer cancel()
 	t.ctx = sure
-	r := t.call("CreateTopics", object{"timeoutMs": 10_000, "topics": list{
+	r := t.administer("CreateTopics", "Topics[0].ErrorCode", object{"timeoutMs": 10_000, "topics": list{
 		object{"name": name, "numPartitions": -1, "replicationFactor": -1, "assignments": assigned}}})
 	n.created = r.has("Topics[0].ErrorCode")
+	// After a refusal there is nothing to delete, and a topic with this name would be another run's.
+	if n.created && !slices.Contains([]string{"", "REQUEST_TIMED_OUT"}, r.errorName("Topics[0].ErrorCode")) {
+		n.scratch = false
+	}
 	r.noError("Topics[0].ErrorCode")
 	t.ctx = ctx
 	t.awaitTopic(name, partitions)
 	if !t.running() {
 		n.noTopic = "the scratch topic could not be created: " + t.words
 	}
+}
+
+// errorName returns the name of the error code at a path, or "" if there is no error.
+func (r *response) errorName(path string) string {
+	if !r.has(path) {
+		return ""
+	}
+	return r.t.codec.Catalog.ErrorName(int16(r.int(path)))
+}
+
+// administer is like call, but repeats the request at the controller if the error code at a path
+// requires that. Brokers with ZooKeeper do not forward it.
+func (t *try) administer(api, path string, body object) *response {
+	r := t.call(api, body)
+	if r.errorName(path) != "NOT_CONTROLLER" || t.controller == "" {
+		return r
+	}
+	if err := t.mayConnect(t.controller); err != nil {
+		t.fail("%s needs the controller: %v", api, err)
+	}
+	t.addr = t.controller
+	l := t.dial()
+	t.addr = t.node.addr
+	if l == nil && api == "CreateTopics" {
+		t.scratch = false // no node has accepted the request
+	}
+	return l.call(api, t.newest(api), body)
 }
 
 // awaitTopic waits until the node leads all partitions of the scratch topic, which is
@@ -114,6 +146,12 @@ func (t *try) awaitTopic(name string, partitions int) {
 			t.pause()
 		}
 	}
+	last := ""
+	defer func() {
+		if t.verdict == Failed && last != "" { // the deadline hides the reason
+			t.words = "the node does not lead its partitions: ListOffsets kept returning " + last
+		}
+	}()
 	for t.running() && !t.span("ListOffsets").Empty() {
 		var all list
 		for i := range partitions {
@@ -122,7 +160,9 @@ func (t *try) awaitTopic(name string, partitions int) {
 		r := t.call("ListOffsets", object{"replicaId": -1, "topics": list{object{"name": name, "partitions": all}}})
 		waits := false
 		for partition := range r.elements("Topics[0].Partitions") {
-			waits = waits || partition.int("ErrorCode") != 0
+			if partition.int("ErrorCode") != 0 {
+				waits, last = true, partition.errorName("ErrorCode")
+			}
 		}
 		if !waits {
 			return
@@ -141,7 +181,7 @@ func (n *node) remove(ctx context.Context) string {
 	defer cancel()
 	t := n.try(ctx, "remove")
 	defer t.close()
-	r := t.call("DeleteTopics", object{"timeoutMs": 10_000, "topicNames": list{n.topic.name},
+	r := t.administer("DeleteTopics", "Responses[0].ErrorCode", object{"timeoutMs": 10_000, "topicNames": list{n.topic.name},
 		"topics": list{object{"name": n.topic.name, "topicId": noID}}})
 	gone := r.code("Responses[0].ErrorCode", "NONE", "UNKNOWN_TOPIC_OR_PARTITION") != "NONE"
 	switch {

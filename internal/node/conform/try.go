@@ -15,6 +15,7 @@ import (
 type try struct {
 	*node
 	ctx   context.Context
+	addr  string // to connect to; only the scratch topic can need another node
 	topic topic
 	key   string // prefix of the check's own names
 	// names are those of its group and of its transactional id, by type of
@@ -39,7 +40,7 @@ func (t *try) undo(f func(*try)) {
 
 // aside returns a try with the same names and topic, whose failure does not end t.
 func (t *try) aside(ctx context.Context) *try {
-	return &try{node: t.node, ctx: ctx, topic: t.topic, key: t.key, names: t.names}
+	return &try{node: t.node, ctx: ctx, addr: t.addr, topic: t.topic, key: t.key, names: t.names}
 }
 
 // undoAll calls the functions that were registered with undo. Their failures do not

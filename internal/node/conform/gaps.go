@@ -1,0 +1,56 @@
+package conform
+
+import "slices"
+
+// Gap is a part of a run that the options asked for, but of which no check has run.
+type Gap struct {
+	// Check is "write" for the checks with the scratch topic, a pattern of Options.Only, or "*"
+	// for the whole run.
+	Check  string `json:"check"`
+	Node   string `json:"node"`
+	Reason string `json:"reason"`
+}
+
+// String returns the gap as a sentence without a full stop.
+func (g Gap) String() string {
+	switch g.Check {
+	case "write":
+		return "no check that writes has run: " + g.Reason
+	case "*":
+		return "no check has run: " + g.Reason
+	}
+	return "no check of " + g.Check + " has run: " + g.Reason
+}
+
+// unchecked returns the gaps of a run. Other checks can be skipped without a gap, because a
+// node need not support every API.
+func (n *node) unchecked(o Options, results []Result) (gaps []Gap) {
+	require := func(name string, includes func(Check) bool) {
+		reason := ""
+		for _, r := range results {
+			if !includes(r.Check) {
+				continue
+			}
+			if r.Verdict != Skipped {
+				return
+			}
+			if reason == "" || r.Words == n.noTopic {
+				reason = r.Words
+			}
+		}
+		isKnown := slices.ContainsFunc(gaps, func(g Gap) bool { return g.Check == "write" && g.Reason == reason })
+		if reason != "" && !isKnown {
+			gaps = append(gaps, Gap{name, n.addr, reason})
+		}
+	}
+	if o.Write {
+		require("write", func(c Check) bool { return c.Needs == Write })
+	}
+	for _, pattern := range o.Only {
+		require(pattern, func(c Check) bool { return c.matches(pattern) })
+	}
+	if len(gaps) == 0 {
+		require("*", func(Check) bool { return true })
+	}
+	return gaps
+}
