@@ -20,12 +20,37 @@ type Visit struct {
 
 // Survey describes what a source with Visits has asked.
 type Survey struct {
-	Topics    map[string]bool   // the selected ones; nil for all
-	Groups    []string          // that the user has named
-	Unchecked []string          // sentences about checks that were not possible
-	Unseen    []string          // things that are normally out of reach, with the reason for each
-	Findings  []finding.Finding // about the controllers, which are asked separately
+	Topics   map[string]bool // the selected ones; nil for all
+	Groups   []string        // that the user has named
+	Gaps     []Gap
+	Unseen   []string          // things that are normally out of reach, with the reason for each
+	Findings []finding.Finding // about the controllers, which are asked separately
 }
+
+// Gap is a check that a survey could not make, in one round or more.
+type Gap struct {
+	finding.Unchecked
+	What     string // the check in words, such as "the lag of groups"
+	Obstacle Obstacle
+	// Lasting reports that the check still failed at the end, and not only in the last round.
+	Lasting bool
+	// Required reports that the user has asked for this check, by name or because nothing else of its
+	// kind could be checked.
+	Required    bool
+	First, Last time.Time
+}
+
+// Obstacle is the kind of reason for a Gap.
+type Obstacle int
+
+// The obstacles.
+const (
+	Denied      Obstacle = iota // the user lacks a permission
+	NotSent                     // kscope cannot or must not send the request
+	Unreachable                 // there is no connection to the broker
+	Failed                      // the broker returned an error or an invalid response, or closed the connection
+	TimedOut                    // the broker did not respond in time
+)
 
 // VisitSink is a Sink that needs Visits.
 type VisitSink interface {

@@ -38,12 +38,13 @@ block consumers, partitions without a leader or enough replicas, advertised
 addresses that do not work from here, and problems of the controllers. A table
 with the lag of the groups follows; --group shows each partition.
 
-It only reads, and creates nothing, not even internal topics. Notes list the
-checks that were not possible, such as those that need another permission.
+It only reads, and creates nothing, not even internal topics. A check that
+was not possible, as for lack of a permission, is a finding too.
 Ctrl-C ends it early, with the findings so far.
 
-Exit codes: 0 no errors, 1 errors, not only warnings, 2 the cluster does not
-respond, the group or topic does not exist, or another error.`,
+Exit codes: 0 no errors, 1 errors, which include a group or topic that could not
+be checked, 2 the cluster does not respond, the group or topic does not exist,
+or another error.`,
 		Example: `  kscope doctor localhost:9092
   kscope doctor localhost:9092 --group billing --for 5s    # the lag of each partition
   kscope doctor --command-config client.properties -o html > incident.html`,

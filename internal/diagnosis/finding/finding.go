@@ -71,6 +71,8 @@ type Finding struct {
 	Commands []string
 	// Records is the number of records that are damaged, or 0 if that is unknown.
 	Records int64
+	// Unchecked are the checks that the problem has prevented.
+	Unchecked []Unchecked
 
 	// Count is the number of exchanges that show the problem, with their weights, or of
 	// connections if Exchanges is empty. It is 0 for findings that are not about traffic.
@@ -106,24 +108,26 @@ func (f *Finding) JSON() any {
 		exchanges = []int{}
 	}
 	return struct {
-		Count     int64     `json:"count,omitzero"`
-		Exchanges []int     `json:"exchanges,omitzero"`
-		Evidence  string    `json:"evidence,omitzero"`
-		Remedy    string    `json:"remedy"`
-		Rule      string    `json:"rule"`
-		Severity  string    `json:"severity"`
-		Text      string    `json:"text"`
-		Subject   Subject   `json:"subject,omitzero"`
-		Cause     string    `json:"cause,omitzero"`
-		EffectOf  string    `json:"effectOf,omitzero"`
-		First     time.Time `json:"first,omitzero"`
-		Last      time.Time `json:"last,omitzero"`
-		Kind      string    `json:"kind"`
-		Records   int64     `json:"records,omitzero"`
-		Commands  []string  `json:"commands,omitzero"`
+		Count     int64       `json:"count,omitzero"`
+		Exchanges []int       `json:"exchanges,omitzero"`
+		Evidence  string      `json:"evidence,omitzero"`
+		Remedy    string      `json:"remedy"`
+		Rule      string      `json:"rule"`
+		Severity  string      `json:"severity"`
+		Text      string      `json:"text"`
+		Subject   Subject     `json:"subject,omitzero"`
+		Cause     string      `json:"cause,omitzero"`
+		EffectOf  string      `json:"effectOf,omitzero"`
+		First     time.Time   `json:"first,omitzero"`
+		Last      time.Time   `json:"last,omitzero"`
+		Kind      string      `json:"kind"`
+		Records   int64       `json:"records,omitzero"`
+		Commands  []string    `json:"commands,omitzero"`
+		Unchecked []Unchecked `json:"unchecked,omitzero"`
 	}{
 		f.Count, exchanges, strings.TrimSpace(strings.Join(f.Evidence, " ") + " " + f.Excerpt), f.Remedy, f.Rule, f.Severity.String(), f.Text,
 		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Commands,
+		f.Unchecked,
 	}
 }
 

@@ -2,8 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -44,7 +42,7 @@ func (q *inquiry) askedIncidents() (all []finding.Finding) {
 	for _, g := range q.report.coveredGroups() {
 		covered[g.Name] = true
 	}
-	q.found = where(q.found, func(f *entry) bool { return covered[f.Subject.Group] })
+	q.found = where(q.found, func(f *entry) bool { return covered[f.Subject.Group] || f.Unchecked != nil })
 	for _, f := range q.found {
 		f.Exchanges, f.Count = nil, 0
 	}
@@ -74,17 +72,10 @@ func (r *Report) askedCoverage() Coverage {
 			count(len(where(c.Nodes(), (*model.Node).Present)), "broker"), count(len(partitions), "partition"), count(len(r.coveredGroups()), "group"),
 		}) + " in " + duration(c.Watched()),
 		Unseen: append([]string{"the errors and settings of clients (they need a capture)"}, r.summary.Unseen...),
-		Gaps:   slices.Concat(r.summary.Unchecked, r.current().gaps),
+		Gaps:   slices.Clone(r.current().gaps),
 	}
 	if c.Watched() < 15*time.Second {
 		all.Unseen = append(all.Unseen, "slow trends (less than 15 s)")
-	}
-	if len(c.IDs) > 1 {
-		all.Gaps = append(all.Gaps, fmt.Sprintf("the address leads to %d clusters, so leaders, replicas and lag were not checked", len(c.IDs)))
-	}
-	evicted := c.Evicted()
-	for _, kind := range slices.Sorted(maps.Keys(evicted)) {
-		all.Gaps = append(all.Gaps, fmt.Sprintf("not all %s were checked, because there are too many; select fewer with --group", kind))
 	}
 	return all
 }

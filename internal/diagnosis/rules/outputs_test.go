@@ -43,6 +43,9 @@ func body(h http.Handler, path string) string {
 // TestOutputs expects the finding of each rule in all outputs.
 func TestOutputs(t *testing.T) {
 	for _, rule := range rules.Descriptions() {
+		if rule.Needs&traffic.Visits != 0 {
+			continue // only doctor has such rules; package survey tests them
+		}
 		all := allSamples()
 		i := slices.IndexFunc(all, func(s sample) bool { return s.rule == rule.Name })
 		if i < 0 {

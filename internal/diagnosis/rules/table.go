@@ -20,7 +20,7 @@ func table() []*rule {
 		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, offsetReset, startsAtLatest, stalled, lagGrowing,
 		shareLockExpired, shareRedelivery,
 		// What brokers report to tools.
-		belowMinISR, longRebalance, noMembers, noCommits,
+		belowMinISR, longRebalance, noMembers, noCommits, checkFailed, checkTimedOut, notChecked,
 		// Requests.
 		idleDrop, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled,
 		// Tuning.

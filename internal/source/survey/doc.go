@@ -17,9 +17,10 @@
 // one that only reads. FindCoordinator is therefore never sent: it creates the internal topics.
 // The exception is DescribeShareGroupOffsets, if the topic that it would create exists.
 //
-// Everything that could not be asked is in the Unchecked of the summary, with the reason. Brokers
+// Everything that could not be asked is in the Gaps of the summary, with its obstacle. Brokers
 // leave out the topics, groups and transactions that a user may not see without an error, so the
 // first round asks for a name that does not exist to detect that.
 //
-// A broker that does not respond delays one round. Later attempts to reach it run beside the rounds.
+// After a timeout, a broker gets no more requests in that round. It only counts as down if a new
+// connection fails too. Later attempts to reach it run beside the rounds.
 package survey

@@ -9,13 +9,6 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// The checks of groups, as gaps name them.
-const (
-	allGroups = "the list of groups"
-	members   = "the members of groups"
-	lag       = "the lag of groups"
-)
-
 // batch is the number of groups, topics or transactional ids in a request.
 const batch = 500
 
@@ -78,8 +71,8 @@ func (s *survey) groups(ctx context.Context) {
 
 func (s *survey) describe(ctx context.Context, n *node, api string, names []string) {
 	list := elements(names)
-	for g := range s.ask(ctx, n, members, api, object{"groups": list, "groupIds": list}).Get("Groups").Elements() {
-		if s.errorIn(g) == "GROUP_ID_NOT_FOUND" || s.failed(ctx, members, g, g.Get("GroupId").Text()) || !s.followsGroups() {
+	for g := range s.ask(ctx, n, members, api, object{"groups": list, "groupIds": list}, names...).Get("Groups").Elements() {
+		if s.errorIn(g) == "GROUP_ID_NOT_FOUND" || s.failed(ctx, n, members, g, g.Get("GroupId").Text()) || !s.followsGroups() {
 			continue
 		}
 		for m := range g.Get("Members").Elements() {
@@ -125,7 +118,7 @@ func (s *survey) committed(ctx context.Context, n *node, describedBy string, nam
 		api = "DescribeShareGroupOffsets"
 	} else if s.version(n.link, api) < batched {
 		for _, name := range names {
-			s.offsetsIn(ctx, name, s.ask(ctx, n, lag, api, object{"groupId": name, "topics": nil}))
+			s.offsetsIn(ctx, n, name, s.ask(ctx, n, lag, api, object{"groupId": name, "topics": nil}, name))
 		}
 		return
 	}
@@ -133,19 +126,22 @@ func (s *survey) committed(ctx context.Context, n *node, describedBy string, nam
 	for _, name := range names {
 		list = append(list, object{"groupId": name, "memberId": nil, "topics": nil})
 	}
-	for g := range s.ask(ctx, n, lag, api, object{"groups": list}).Get("Groups").Elements() {
-		if name := g.Get("GroupId").Text(); s.errorIn(g) != "GROUP_ID_NOT_FOUND" && !s.failed(ctx, lag, g, name) {
-			s.offsetsIn(ctx, name, g)
+	for g := range s.ask(ctx, n, lag, api, object{"groups": list}, names...).Get("Groups").Elements() {
+		if s.errorIn(g) != "GROUP_ID_NOT_FOUND" {
+			s.offsetsIn(ctx, n, g.Get("GroupId").Text(), g)
 		}
 	}
 }
 
 // offsetsIn reads the topics and errors in the offsets of a group.
-func (s *survey) offsetsIn(ctx context.Context, name string, g tape.Value) {
+func (s *survey) offsetsIn(ctx context.Context, n *node, name string, g tape.Value) {
+	if !g.Exists() || s.failed(ctx, n, lag, g, name) {
+		return
+	}
 	for t := range g.Get("Topics").Elements() {
 		s.selectTopic(t.Get("Name").Text() + t.Get("TopicName").Text())
 		for p := range t.Get("Partitions").Elements() {
-			s.failed(ctx, lag, p, name)
+			s.failed(ctx, n, lag, p, name)
 		}
 	}
 }

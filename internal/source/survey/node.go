@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,18 @@ type node struct {
 	detour  bool
 	dialing chan attempt // nil if no attempt is running
 	tried   time.Time
+	// stalled is the timeout after which the node gets no more requests in this round.
+	stalled   *obstacle
+	forbidden *obstacle // why addr must not be used
+}
+
+func (n *node) isReady() bool { return n.link != nil && n.stalled == nil }
+
+func (n *node) name() string {
+	if n.id < 0 {
+		return "the broker at " + n.addr
+	}
+	return fmt.Sprint("broker ", n.id)
 }
 
 type attempt struct {
@@ -230,33 +243,57 @@ func (s *survey) send(ctx context.Context, l *link, api string, fields object) (
 	return t.Body(), &capture.Exchange{Exchange: *x, Conn: l.info}, nil
 }
 
+// reconnectTimeout limits the attempt that shows whether a broker that is slow still responds at all.
+const reconnectTimeout = 3 * time.Second
+
 // call sends a request to a node, and connects again if that breaks the connection.
-func (s *survey) call(ctx context.Context, n *node, api string, fields object) (tape.Value, *capture.Exchange, error) {
+func (s *survey) call(ctx context.Context, n *node, api string, fields object) (tape.Value, *capture.Exchange, *obstacle) {
 	if n.link == nil {
-		return tape.Value{}, nil, fmt.Errorf("broker %d was not asked", n.id)
+		unreachable := &obstacle{kind: traffic.Unreachable, node: n.id, reason: n.name() + " cannot be reached"}
+		return tape.Value{}, nil, cmp.Or(n.forbidden, unreachable)
+	}
+	if n.stalled != nil {
+		return tape.Value{}, nil, n.stalled
 	}
 	r, x, err := s.send(ctx, n.link, api, fields)
-	if err != nil && !errors.Is(err, errNotSent) {
-		addr, again := n.link.Addr(), attempt{err: err}
-		if n.close(); !errors.Is(err, context.DeadlineExceeded) {
-			again.link, again.err = s.dial(ctx, addr)
-		}
-		n.tried = time.Now()
-		s.connected(ctx, n, again)
+	if err == nil {
+		return r, x, nil
 	}
-	return r, x, err
+	why := s.failure(n, api, err)
+	if why.kind == traffic.NotSent {
+		return r, x, &why
+	}
+	s.reconnect(ctx, n)
+	if n.link == nil { // the broker is down, and other rules report that
+		return s.call(ctx, n, api, fields)
+	}
+	if why.kind == traffic.TimedOut {
+		n.stalled = &why
+	}
+	return r, x, &why
 }
 
-// ask is call for a check whose exchange goes to the feed. If there is no response, it notes the
-// check as skipped, and the result does not exist.
-func (s *survey) ask(ctx context.Context, n *node, check, api string, fields object) tape.Value {
-	r, x, err := s.call(ctx, n, api, fields)
-	if err != nil {
-		s.skip(ctx, check, err.Error())
-		return r
+func (s *survey) reconnect(ctx context.Context, n *node) {
+	addr := n.link.Addr()
+	n.close()
+	limited, cancel := context.WithTimeout(ctx, max(s.Config.ConnectTimeout, reconnectTimeout))
+	defer cancel()
+	l, err := s.dial(limited, addr)
+	n.tried = time.Now()
+	s.connected(ctx, n, attempt{l, err})
+}
+
+// ask is call for a check of some names, whose exchange goes to the feed. If there is no response, it
+// notes the check as skipped, and the result does not exist.
+func (s *survey) ask(ctx context.Context, n *node, c *check, api string, fields object, names ...string) tape.Value {
+	r, x, why := s.call(ctx, n, api, fields)
+	if why != nil {
+		s.skip(ctx, c, *why, names...)
+		return tape.Value{}
 	}
 	s.feed.Exchange(x)
-	if s.failed(ctx, check, r, "") {
+	if code := s.errorIn(r); code != "" {
+		s.skip(ctx, c, refusal(c, n, code), names...)
 		return tape.Value{}
 	}
 	return r

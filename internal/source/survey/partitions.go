@@ -6,14 +6,6 @@ import (
 	"slices"
 )
 
-// The checks of partitions, as gaps name them.
-const (
-	ends      = "the offsets of topics"
-	producers = "the producers of topics with open transactions"
-	txnIDs    = "the ids of open transactions"
-	minInSync = "min.insync.replicas of topics"
-)
-
 type partition struct {
 	topic string
 	index int32
@@ -21,6 +13,8 @@ type partition struct {
 
 // byTopic are partitions.
 type byTopic map[string][]int32
+
+func (b byTopic) names() []string { return slices.Collect(maps.Keys(b)) }
 
 func (s *survey) isSelected(topic string) bool { return s.selected == nil || s.selected[topic] }
 
@@ -81,10 +75,10 @@ func (s *survey) listOffsets(ctx context.Context, n *node, list byTopic, timesta
 	}
 	request := object{"replicaId": -1, "isolationLevel": isolation, "topics": topics, "timeoutMs": 5000}
 	found := map[partition]int64{}
-	for t := range s.ask(ctx, n, ends, "ListOffsets", request).Get("Topics").Elements() {
+	for t := range s.ask(ctx, n, ends, "ListOffsets", request, list.names()...).Get("Topics").Elements() {
 		name := t.Get("Name").Text()
 		for p := range t.Get("Partitions").Elements() {
-			if offset := p.Get("Offset").Int(); !s.failed(ctx, ends, p, name) && offset >= 0 {
+			if offset := p.Get("Offset").Int(); !s.failed(ctx, n, ends, p, name) && offset >= 0 {
 				found[partition{name, int32(p.Get("PartitionIndex").Int())}] = offset
 			}
 		}
@@ -106,7 +100,7 @@ func (s *survey) transactions(ctx context.Context, held map[*node]byTopic) {
 		}
 		for some := range slices.Chunk(ids, batch) {
 			for t := range s.ask(ctx, n, txnIDs, "DescribeTransactions", object{"transactionalIds": some}).Get("TransactionStates").Elements() {
-				s.failed(ctx, txnIDs, t, t.Get("TransactionalId").Text())
+				s.failed(ctx, n, txnIDs, t, t.Get("TransactionalId").Text())
 			}
 		}
 	})
@@ -120,9 +114,9 @@ func (s *survey) describeProducers(ctx context.Context, n *node, list byTopic) {
 	if topics == nil {
 		return
 	}
-	for t := range s.ask(ctx, n, producers, "DescribeProducers", object{"topics": topics}).Get("Topics").Elements() {
+	for t := range s.ask(ctx, n, producers, "DescribeProducers", object{"topics": topics}, list.names()...).Get("Topics").Elements() {
 		for p := range t.Get("Partitions").Elements() {
-			s.failed(ctx, producers, p, t.Get("Name").Text())
+			s.failed(ctx, n, producers, p, t.Get("Name").Text())
 		}
 	}
 }
@@ -137,8 +131,9 @@ func (s *survey) settings(ctx context.Context) {
 		}
 	}
 	for some := range slices.Chunk(list, batch) {
-		for r := range s.ask(ctx, s.any(), minInSync, "DescribeConfigs", object{"resources": some}).Get("Results").Elements() {
-			s.failed(ctx, minInSync, r, r.Get("ResourceName").Text())
+		n := s.any()
+		for r := range s.ask(ctx, n, minInSync, "DescribeConfigs", object{"resources": some}).Get("Results").Elements() {
+			s.failed(ctx, n, minInSync, r, r.Get("ResourceName").Text())
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (s *survey) examine(ctx context.Context) (finish func()) {
 		defer cluster.Close()
 		exam, err := doctor.Examine(ctx, cluster, s.Quorum)
 		if err != nil {
-			result <- traffic.Survey{Unchecked: []string{"not checked: the controllers: the time was too short"}}
+			result <- withoutControllers(obstacle{kind: traffic.NotSent, node: -1, reason: "the time was too short"})
 			return
 		}
 		result <- conclusions(exam, addr)
@@ -38,9 +38,15 @@ func (s *survey) examine(ctx context.Context) (finish func()) {
 	return func() {
 		r := <-result
 		s.feed.Update(func(sum *traffic.Summary) {
-			sum.Findings, sum.Unseen, sum.Unchecked = r.Findings, r.Unseen, append(sum.Unchecked, r.Unchecked...)
+			sum.Findings, sum.Unseen, sum.Gaps = r.Findings, r.Unseen, append(sum.Gaps, r.Gaps...)
 		})
 	}
+}
+
+func withoutControllers(why obstacle) traffic.Survey {
+	g := gap{target{check: controllers}, why}.value()
+	g.Lasting, g.First, g.Last = true, time.Now(), time.Now()
+	return traffic.Survey{Gaps: []traffic.Gap{g}}
 }
 
 // conclusions returns what an exam that began at a broker shows.
@@ -58,9 +64,10 @@ func conclusions(exam *doctor.Exam, broker string) (r traffic.Survey) {
 	case after.Quorum != nil && len(after.Quorum.Voters) > 0:
 		r.Unseen = []string{"the views of single controllers (none can be asked from here; see kscope quorum doctor)"}
 	case errors.As(failure, &denied) && isDenied(denied.Code.Name):
-		return traffic.Survey{Unchecked: []string{"not checked: the controllers: " + reason("", denied.Code.Name)}}
+		return withoutControllers(refusal(controllers, nil, denied.Code.Name))
 	case after.Quorum == nil && failure != nil:
-		return traffic.Survey{Unchecked: []string{"not checked: the controllers: " + failure.Error() + "; try kscope quorum doctor with their addresses"}}
+		reason := failure.Error() + "; try kscope quorum doctor with their addresses"
+		return withoutControllers(obstacle{kind: traffic.Unreachable, node: -1, reason: reason})
 	default:
 		return traffic.Survey{Unseen: []string{"the controllers (brokers report none)"}}
 	}

@@ -77,13 +77,13 @@ type survey struct {
 	bootstrap *node
 	nodes     map[int32]*node
 	topics    map[string][]leader
+	denied    map[string]obstacle // the named groups that the user may not see
 
 	mu       sync.Mutex      // for the following, while requests run on several nodes
 	selected map[string]bool // topics; nil for all
 	listed   map[*node][]group
 	stable   map[partition]int64 // the last stable offsets that were below the end
-	gaps     gaps                // of the current round
-	lasting  gaps                // of the requests that are sent once
+	gaps     gaps
 }
 
 // leader is a partition of a topic with its leader.
@@ -91,7 +91,9 @@ type leader struct{ index, node int32 }
 
 // Read implements traffic.Source. It ends without an error if the context ends after the first round.
 func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
-	s := &survey{Source: src, codec: src.Codec.Newest(), feed: feed, nodes: map[int32]*node{}, gaps: gaps{}}
+	s := &survey{Source: src, codec: src.Codec.Newest(), feed: feed, nodes: map[int32]*node{}, denied: map[string]obstacle{}}
+	s.gaps.all = map[gap]span{}
+	s.gaps.beginRound()
 	ctx, cancel := context.WithCancel(ctx)
 	defer s.close(cancel)
 	if err := s.begin(ctx); err != nil {
@@ -100,12 +102,9 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	defer s.examine(ctx)()
 	for first := true; first || src.Pause(ctx); first = false {
 		if !first {
-			s.gaps = gaps{}
-			if err := s.metadata(ctx); err != nil {
-				s.skip(ctx, "brokers and leaders", err.Error())
-			}
-			s.listGroups(ctx)
+			s.beginRound(ctx)
 		}
+		s.missingGroups(ctx)
 		held := s.offsets(ctx)
 		s.groups(ctx)
 		s.transactions(ctx, held)
@@ -115,10 +114,23 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 			break
 		}
 		feed.Update(func(sum *traffic.Summary) {
-			sum.Topics, sum.Groups, sum.Unchecked = maps.Clone(s.selected), src.Groups, s.gaps.sentences(s.lasting)
+			sum.Topics, sum.Groups, sum.Gaps = maps.Clone(s.selected), src.Groups, s.unchecked()
 		})
 	}
 	return nil
+}
+
+// beginRound asks again for the brokers, leaders and groups.
+func (s *survey) beginRound(ctx context.Context) {
+	s.gaps.beginRound()
+	s.bootstrap.stalled = nil
+	for _, n := range s.nodes {
+		n.stalled = nil
+	}
+	if why := s.metadata(ctx); why != nil {
+		s.skip(ctx, allBrokers, *why)
+	}
+	s.listGroups(ctx)
 }
 
 func (s *survey) close(cancel func()) {
@@ -144,18 +156,20 @@ func (s *survey) begin(ctx context.Context) (err error) {
 	if err != nil {
 		return client.Diagnose(ctx, s.codec, s.Config, err)
 	}
-	if err := s.metadata(ctx); err != nil {
-		return err
+	if why := s.metadata(ctx); why != nil {
+		return why
 	}
 	s.listGroups(ctx)
-	round, complete := s.gaps, !s.gaps.has(allGroups)
-	s.gaps = gaps{}
-	if err := errors.Join(s.selectTopics(ctx), s.selectGroups(ctx, complete)); err != nil {
+	s.gaps.once = true
+	err = s.selectTopics(ctx)
+	s.gaps.once = false
+	if err := errors.Join(err, s.selectGroups(ctx)); err != nil {
 		return err
 	}
+	s.gaps.once = true
 	s.permissions(ctx)
 	s.settings(ctx)
-	s.gaps, s.lasting = round, s.gaps
+	s.gaps.once = false
 	return context.Cause(ctx)
 }
 
@@ -170,9 +184,9 @@ func (s *survey) each(do func(*node)) {
 
 // any returns a node for requests that every broker can serve.
 func (s *survey) any() *node {
-	if s.bootstrap.link == nil {
+	if !s.bootstrap.isReady() {
 		for _, id := range slices.Sorted(maps.Keys(s.nodes)) {
-			if s.nodes[id].link != nil {
+			if s.nodes[id].isReady() {
 				return s.nodes[id]
 			}
 		}
@@ -181,21 +195,23 @@ func (s *survey) any() *node {
 }
 
 // metadata reads the brokers and leaders, and connects to the brokers.
-func (s *survey) metadata(ctx context.Context) error {
+func (s *survey) metadata(ctx context.Context) *obstacle {
 	defer s.connect(ctx)
 	all := object{"topics": nil, "allowAutoTopicCreation": false}
-	if n := s.any(); n.link == nil {
-		return errors.New("no broker responds")
+	n := s.any()
+	if n.link == nil {
+		return &obstacle{kind: traffic.Unreachable, node: -1, reason: "no broker responds"}
 	}
-	r, x, err := s.call(ctx, s.any(), "Metadata", all)
-	if err != nil && s.any().link != nil {
-		r, x, err = s.call(ctx, s.any(), "Metadata", all)
+	r, x, why := s.call(ctx, n, "Metadata", all)
+	if why != nil && s.any().isReady() {
+		n = s.any()
+		r, x, why = s.call(ctx, n, "Metadata", all)
 	}
-	if err != nil {
-		return err
+	if why != nil {
+		return why
 	}
-	if name := s.errorIn(r); name != "" {
-		return fmt.Errorf("%s: Metadata failed with %s", s.any().addr, name)
+	if code := s.errorIn(r); code != "" {
+		return new(refusal(allBrokers, n, code))
 	}
 	s.feed.Exchange(x)
 	s.brokers(ctx, r.Get("Brokers"))
@@ -205,7 +221,7 @@ func (s *survey) metadata(ctx context.Context) error {
 		for p := range t.Get("Partitions").Elements() {
 			list = append(list, leader{int32(p.Get("PartitionIndex").Int()), int32(p.Get("LeaderId").Int())})
 		}
-		if name := t.Get("Name").Text(); !s.failed(ctx, "topics", t, name) {
+		if name := t.Get("Name").Text(); !s.failed(ctx, n, leaders, t, name) {
 			s.topics[name] = list
 		}
 	}
@@ -221,7 +237,8 @@ func (s *survey) brokers(ctx context.Context, list tape.Value) {
 		switch n := before[id]; {
 		case id < 0 || s.nodes[id] != nil:
 		case len(s.nodes) == maxBrokers:
-			s.skip(ctx, "some brokers", fmt.Sprintf("kscope connects to %d at most", maxBrokers))
+			reason := fmt.Sprintf("kscope connects to %d brokers at most", maxBrokers)
+			s.skip(ctx, allBrokers, obstacle{kind: traffic.NotSent, node: -1, reason: reason})
 		case n != nil && n.addr == addr:
 			s.nodes[id] = n
 			delete(before, id)
@@ -238,7 +255,8 @@ func (s *survey) brokers(ctx context.Context, list tape.Value) {
 func (s *survey) connect(ctx context.Context) {
 	s.each(func(n *node) {
 		if err := s.MayConnect(n.addr); err != nil {
-			s.skip(ctx, "the addresses of brokers", err.Error())
+			n.forbidden = &obstacle{kind: traffic.NotSent, node: n.id, reason: err.Error()}
+			s.skip(ctx, addresses, *n.forbidden)
 		} else {
 			s.visit(ctx, n)
 		}

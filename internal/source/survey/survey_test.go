@@ -69,7 +69,7 @@ var states = map[string]struct {
 	},
 	"broker dies": {
 		then: func(c *cluster) { c.servers[2].Close() },
-		want: []string{"error node-down: Broker 2 at … is down since …", "not checked: …broker 2 was not asked"},
+		want: []string{"error node-down: Broker 2 at … is down since …", "effect not-checked: …broker 2 cannot be reached. Not checked: the list of groups; the offsets of topics…"},
 	},
 	"broker shuts down": {
 		then: func(c *cluster) {
@@ -79,7 +79,7 @@ var states = map[string]struct {
 	},
 	"wrong address": {
 		before: func(c *cluster, _ *survey.Source) { c.addrs[2] = hangsUp(c.t) },
-		want:   []string{"error unreachable-address: Broker 2 advertises the address 127.0.0.1:…, which does not work from here…", "not checked: …broker 2 was not asked"},
+		want:   []string{"error unreachable-address: Broker 2 advertises the address 127.0.0.1:…, which does not work from here…", "error not-checked: …broker 2 cannot be reached…"},
 	},
 	"wrong address of the only broker": {
 		before: func(c *cluster, _ *survey.Source) {
@@ -98,7 +98,7 @@ var states = map[string]struct {
 				}
 			})
 		},
-		want: []string{"not checked: the addresses of brokers: no", "not checked: the list of groups; the offsets of topics: broker 2 was not asked"},
+		want: []string{`error not-checked: …: no. Not checked: the advertised addresses; the list of groups; the offsets of topics ("orders").`},
 	},
 	"no members": {
 		before: func(c *cluster, _ *survey.Source) {
@@ -133,9 +133,9 @@ var states = map[string]struct {
 			}
 		},
 		want: []string{
-			"not checked: groups that are hidden from the user; the lag of groups (billing); the members of groups (billing): …Describe on the group…",
-			"not checked: min.insync.replicas of topics (orders): the user lacks the permission DescribeConfigs on the topic (TOPIC_AUTHORIZATION_FAILED)",
-			"not checked: transactional ids that are hidden from the user: …",
+			`error not-checked: …Describe on the group. Not checked: groups that are hidden from the user; the lag of groups ("billing"); …`,
+			"notice not-checked: …Describe on the transactional id. Not checked: transactional ids that are hidden from the user…",
+			`notice not-checked: …DescribeConfigs on the topic. Not checked: min.insync.replicas of topics ("orders"). …TOPIC_AUTHORIZATION_FAILED.`,
 		},
 	},
 	"other topic": {
@@ -224,7 +224,7 @@ func TestCreatesNoTopic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expect(t, summary(report), "not checked: the lag of groups: DescribeShareGroupOffsets was not sent, because it could have created the internal topic…")
+	expect(t, summary(report), "error not-checked: …DescribeShareGroupOffsets was not sent, because it could have created the internal topic…")
 	c.change(func() {
 		if c.sent["DescribeShareGroupOffsets"] > 0 {
 			t.Error("the request was sent")

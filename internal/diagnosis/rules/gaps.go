@@ -1,0 +1,68 @@
+package rules
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// gapsWith returns the checks that some obstacles have prevented, grouped by their reason.
+func (q *inquiry) gapsWith(obstacles ...traffic.Obstacle) [][]traffic.Gap {
+	all := where(q.report.summary.Gaps, func(g traffic.Gap) bool { return slices.Contains(obstacles, g.Obstacle) })
+	return groupBy(all, func(g traffic.Gap) string { return g.Reason })
+}
+
+// addGaps adds a finding for gaps with the same reason. It is an error if a check that the user has
+// asked for is still missing.
+func (q *inquiry) addGaps(gaps []traffic.Gap, format string, args ...any) *entry {
+	var times model.Evidence
+	for _, g := range gaps {
+		times.Add(model.Seen{At: g.First}, 0)
+		times.Add(model.Seen{At: g.Last}, 0)
+	}
+	f := q.add(&times, nil, format, args...)
+	f.Severity, f.Subject = warning, gaps[0].Subject
+	var missing, delayed []traffic.Gap
+	for _, g := range gaps {
+		f.Unchecked = append(f.Unchecked, g.Unchecked)
+		if g.Subject != gaps[0].Subject {
+			f.Subject.Topic, f.Subject.Group, f.Subject.Transaction = "", "", ""
+		}
+		if g.Lasting {
+			missing = append(missing, g)
+		} else {
+			delayed = append(delayed, g)
+		}
+	}
+	if node := gaps[0].Node; node != nil {
+		f.on(strconv.Itoa(int(*node)))
+	}
+	if slices.ContainsFunc(missing, func(g traffic.Gap) bool { return g.Required }) {
+		f.Severity = failure
+	}
+	if len(missing) > 0 {
+		f.say("Not checked: %s", checksOf(missing))
+	}
+	if len(delayed) > 0 {
+		f.say("That did not happen in every round, and affected %s", checksOf(delayed))
+	}
+	return f
+}
+
+// checksOf lists the checks of some gaps, each with examples of its names.
+func checksOf(gaps []traffic.Gap) string {
+	var parts []string
+	for _, same := range groupBy(gaps, func(g traffic.Gap) string { return g.What }) {
+		names := each(same, func(g traffic.Gap) string { return g.Subject.Topic + g.Subject.Group + g.Subject.Transaction })
+		names = where(names, func(name string) bool { return name != "" })
+		text := same[0].What
+		if len(names) > 0 {
+			text += " (" + some(each(names, quoted)) + ")"
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, "; ")
+}

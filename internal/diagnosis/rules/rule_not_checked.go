@@ -1,0 +1,56 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var notChecked = &rule{
+	name:     "not-checked",
+	severity: failure,
+	cause:    "not-checked",
+	needs:    traffic.Visits,
+	asked:    aboutNodes,
+	follows:  []*rule{nodeDown},
+	doc: doc("`doctor` lacks a permission or a connection for a check, or cannot send its request. It is an error for a group " +
+		"or topic that was named, for a whole broker, and if no group or no topic could be checked. Otherwise it is a notice."),
+	find: findNotChecked,
+}
+
+func findNotChecked(q *inquiry) {
+	all := q.gapsWith(traffic.Denied, traffic.NotSent, traffic.Unreachable)
+	for _, gaps := range append(all, q.modelGaps()...) {
+		g := gaps[0]
+		f := q.addGaps(gaps, "not everything was checked: %s", g.Reason)
+		if f.Severity != failure {
+			f.Severity = notice
+		}
+		if g.Obstacle == traffic.Denied {
+			f.Cause = "check-denied"
+			f.say("Brokers returned %s", g.Error)
+		}
+		// Only the lack of a connection is the effect of an outage.
+		f.apart = g.Obstacle != traffic.Unreachable
+	}
+}
+
+// modelGaps returns the checks for which there were responses that the model could not use.
+func (q *inquiry) modelGaps() (all [][]traffic.Gap) {
+	add := func(check, what, reason string) {
+		all = append(all, []traffic.Gap{{
+			Unchecked: finding.Unchecked{Check: check, Reason: reason}, What: what, Obstacle: traffic.NotSent,
+			Lasting: true, Required: true, First: q.Start, Last: q.Now,
+		}})
+	}
+	if len(q.IDs) > 1 {
+		add("leaders", "leaders, replicas and lag", fmt.Sprintf("the address leads to %d clusters", len(q.IDs)))
+	}
+	for _, kind := range slices.Sorted(maps.Keys(q.Evicted())) {
+		add("limits", "some "+kind, "there are too many "+kind+"; select fewer with --group")
+	}
+	return all
+}

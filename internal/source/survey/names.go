@@ -1,0 +1,120 @@
+package survey
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// absent is a name that no cluster is expected to have.
+const absent = "kscope-doctor-permission-check"
+
+// permissions notes the kinds of resources that the user may not see completely.
+func (s *survey) permissions(ctx context.Context) {
+	for _, p := range []struct {
+		skip    bool
+		check   *check
+		api     string
+		request object
+		list    string
+	}{
+		{len(s.Topics) > 0, hiddenTopics, "Metadata", topicRequest(absent), "Topics"},
+		{len(s.Groups) > 0, hiddenGroups, "DescribeGroups", object{"groups": []any{absent}}, "Groups"},
+		{false, hiddenTxnIDs, "DescribeTransactions", object{"transactionalIds": []any{absent}}, "TransactionStates"},
+	} {
+		if p.skip {
+			continue
+		}
+		r, _, _ := s.call(ctx, s.any(), p.api, p.request) // other errors show in the rounds
+		if code := s.errorIn(r.Get(p.list).Index(0)); isDenied(code) {
+			s.skip(ctx, p.check, refusal(p.check, nil, code))
+		}
+	}
+}
+
+func topicRequest(name string) object {
+	return object{"topics": []any{object{"name": name}}, "allowAutoTopicCreation": false}
+}
+
+// unknown returns the error for a name that the cluster does not have.
+func unknown(kind, name string, names []string) error {
+	slices.Sort(names)
+	return fmt.Errorf("the cluster has no %s %q%s", kind, name, near.Hint(near.Some(name, names, 3)...))
+}
+
+// selectTopics checks the topics that the user has named.
+func (s *survey) selectTopics(ctx context.Context) error {
+	if len(s.Topics) > 0 {
+		s.selected = map[string]bool{}
+	}
+	for _, name := range s.Topics {
+		s.selected[name] = true
+		if s.topics[name] != nil || s.gaps.has(leaders, name) {
+			continue
+		}
+		r, _, _ := s.call(ctx, s.any(), "Metadata", topicRequest(name)) // the list of all topics is enough
+		code := s.errorIn(r.Get("Topics").Index(0))
+		if !isDenied(code) {
+			return unknown("topic", name, slices.Collect(maps.Keys(s.topics)))
+		}
+		s.skip(ctx, leaders, refusal(leaders, nil, code), name)
+	}
+	return nil
+}
+
+// groupNames returns the groups that brokers have listed. Complete reports that there are no others
+// that the user may see.
+func (s *survey) groupNames() (names []string, complete bool) {
+	for _, list := range s.listed {
+		for _, g := range list {
+			names = append(names, g.name)
+		}
+	}
+	isOffline := func(p leader) bool { return s.nodes[p.node] == nil }
+	return names, !s.gaps.has(allGroups, "") && !slices.ContainsFunc(s.topics["__consumer_offsets"], isOffline)
+}
+
+// selectGroups checks the groups that the user has named, and selects their topics.
+func (s *survey) selectGroups(ctx context.Context) error {
+	names, complete := s.groupNames()
+	isKnown := true
+	for _, name := range s.Groups {
+		if slices.Contains(names, name) {
+			continue
+		}
+		r, _, _ := s.call(ctx, s.any(), "DescribeGroups", object{"groups": []any{name}}) // the lists are enough
+		switch code := s.errorIn(r.Get("Groups").Index(0)); {
+		case isDenied(code):
+			s.denied[name] = refusal(members, nil, code)
+		case complete:
+			return unknown("group", name, names)
+		default:
+			isKnown = false // the problem can be in any topic
+		}
+	}
+	if isKnown && s.followsGroups() {
+		s.selected = map[string]bool{}
+		s.groups(ctx)
+	}
+	return nil
+}
+
+// missingGroups notes the groups that the user has named, but that no broker has listed.
+func (s *survey) missingGroups(ctx context.Context) {
+	names, complete := s.groupNames()
+	for _, name := range s.Groups {
+		why, isDenied := s.denied[name]
+		if slices.Contains(names, name) || complete && !isDenied { // then it has just been deleted
+			continue
+		}
+		if !isDenied {
+			why = obstacle{kind: traffic.Unreachable, node: -1, reason: "the group does not exist, or its coordinator could not be asked"}
+		}
+		s.skip(ctx, members, why, name)
+		s.skip(ctx, lag, why, name)
+	}
+}
