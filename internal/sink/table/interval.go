@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/atomicfile"
-	"github.com/kscope/kscope/internal/sink/table/columnar"
+	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
 // maxFile is the size at which the files of an interval are completed early.

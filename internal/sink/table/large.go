@@ -8,7 +8,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/kscope/kscope/internal/atomicfile"
-	"github.com/kscope/kscope/internal/sink/table/columnar"
+	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
 // largeFile is a file of a table with rows for each exchange, which is written column by column.

@@ -10,8 +10,8 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dataset/columnar"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/sink/table/columnar"
 	"github.com/kscope/kscope/internal/traffic"
 )
 

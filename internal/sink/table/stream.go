@@ -3,7 +3,7 @@ package table
 import (
 	"context"
 
-	"github.com/kscope/kscope/internal/sink/table/columnar"
+	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
 // ahead is the number of batches of a stream: one is in use, one is being read, and one waits.

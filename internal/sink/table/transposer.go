@@ -3,7 +3,7 @@ package table
 import (
 	"slices"
 
-	"github.com/kscope/kscope/internal/sink/table/columnar"
+	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
 // transposer passes the rows of a buffer to a file, in the order of the fields of Exchange and Partition.

@@ -3,7 +3,7 @@ package table
 import (
 	"slices"
 
-	"github.com/kscope/kscope/internal/sink/table/columnar"
+	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
 // vectors are successive rows of a table, with a slice for each column.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/kscope/kscope/internal/sink/table/columnar"
+	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
 type sample struct {
