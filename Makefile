@@ -114,7 +114,7 @@ bench:
 # The race detector compiles all packages again, which would take too much of the time of test.
 .PHONY: race
 race:
-	CGO_ENABLED=1 go test -race ./internal/traffic ./internal/sink/table -run 'SeveralProcessors|^TestRuns'
+	CGO_ENABLED=1 go test -race ./internal/traffic ./internal/source/stored -run 'SeveralProcessors|^TestLargeFiles'
 
 # The time for minimizing new inputs is limited, because otherwise a small machine does
 # nothing else.

@@ -12,8 +12,7 @@ import (
 type Group struct {
 	Key []string // the values; "" if an exchange has none
 
-	last, failed int   // numbers of the last exchange and of the last one with an error
-	waiting      int32 // 1 + its index in later.groups, or 0
+	last, failed int // numbers of the last exchange and of the last one with an error
 
 	Exchanges int64
 	Failed    int64 // exchanges with errors, other than normal steps of the protocol

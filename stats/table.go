@@ -25,20 +25,18 @@ type Table struct {
 	Rest   Group // exchanges of groups that were too small to keep
 	Merged int   // number of these groups; those that came back count again
 
-	rows        *row.Reader
-	row         row.Row
-	parts       []row.Part
-	sharer      row.Sharer
-	added       int
-	byPart      bool
-	byPartition bool                                // parts of one topic can have different groups
-	values      []func(*row.Row, []string) []string // of the fields, or else partValues
-	partValues  []func(*row.Part) string
-	groups      map[string]*Group
-	current     [][]string // values of the current exchange
-	key         []string
-	buf         []byte
-	later       later
+	rows       *row.Reader
+	row        row.Row
+	parts      []row.Part
+	sharer     row.Sharer
+	added      int
+	byPart     bool
+	values     []func(*row.Row, []string) []string // of the fields, or else partValues
+	partValues []func(*row.Part) string
+	groups     map[string]*Group
+	current    [][]string // values of the current exchange
+	key        []string
+	buf        []byte
 }
 
 // Types of the arguments of AddRow, and of the result of Fields.
@@ -69,7 +67,7 @@ func New(c *message.Codec, by ...string) (*Table, error) {
 		}
 		of := row.PartValue(name)
 		if of != nil {
-			t.byPart, t.byPartition, values = true, t.byPartition || row.Canonical(name) != "topics", nil
+			t.byPart, values = true, nil
 		}
 		t.values, t.partValues = append(t.values, values), append(t.partValues, of)
 	}
@@ -198,7 +196,6 @@ func (t *Table) group() *Group {
 // shrink merges the groups with the fewest exchanges. It is called when there are twice as
 // many as allowed, so that the time for sorting is spread over many exchanges.
 func (t *Table) shrink() {
-	t.later.settle()
 	type ranked struct {
 		exchanges int64
 		key       string
@@ -224,7 +221,7 @@ func (t *Table) shrink() {
 // Groups returns the groups, the most important ones first: those with the largest share
 // of all exchanges, of all bytes, or of all exchanges with errors.
 func (t *Table) Groups() []*Group {
-	if t.later.settle(); len(t.groups) > MaxGroups {
+	if len(t.groups) > MaxGroups {
 		t.shrink()
 	}
 	all := make([]*Group, 0, len(t.groups))

@@ -1,6 +1,7 @@
 package row
 
 import (
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
 )
@@ -15,6 +16,16 @@ type Part struct {
 	Error     string // "" if there is none
 	Response  bool   // the message is the response
 	subject.Batches
+}
+
+// CodecOf returns the compression that the Codec of a row names, or none.
+func CodecOf(name string) record.Codec {
+	for codec := record.None; codec.Known(); codec++ {
+		if codec.String() == name {
+			return codec
+		}
+	}
+	return record.None
 }
 
 // Parts appends the partitions and topics that the last exchange was about: those in the

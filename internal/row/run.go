@@ -1,16 +1,12 @@
 package row
 
-// Run is a range of similar rows in Columns. They have no errors, and the same value, or none, in each
-// field that selects or groups them, apart from their parts. No row has a partition twice, or more than
-// MaxRunParts.
+// Run is a range of similar rows in Columns, for stats.Table.AddRun. They have no errors, and the same
+// value, or none, in each field that groups them, apart from their parts.
 type Run struct {
 	*Columns
 	From, To int
 	Part     int // the first one of row From
 }
-
-// MaxRunParts is the largest number of parts of a row in a Run. Up to it, each part is a Share.
-const MaxRunParts = manyParts
 
 // Columns have the measures of rows, with a slice for each. Times are in microseconds.
 type Columns struct {

@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/metrics"
 	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/sink/totals"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -187,7 +188,7 @@ func TestAgreement(t *testing.T) {
 		}
 
 		saved := newOutputs(t)
-		saved.run(t, &table.Folder{Dir: dir, Catalog: codec.Catalog})
+		saved.run(t, &stored.Folder{Dir: dir, Catalog: codec.Catalog})
 		if got := saved.check(t, weight); got != want {
 			t.Errorf("tables: %+v, capture: %+v", got, want)
 		}

@@ -20,6 +20,8 @@ type Event struct {
 	Weight int64
 	// Exchange has the frames and the connection. It is nil if the source has no Messages.
 	Exchange *capture.Exchange
+	// Unknown names the fields of the row that the file of a table has no column for. They are zero.
+	Unknown row.Names
 
 	decoded  *row.Reader // nil if the messages were not decoded
 	parts    []row.Part

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -54,7 +54,7 @@ func TestOnlyNeedsAreDecoded(t *testing.T) {
 
 func TestNeedIsRefused(t *testing.T) {
 	p := &probe{need: traffic.Messages}
-	if _, err := traffic.Run(t.Context(), &table.Folder{Dir: "missing"}, traffic.Options{Codec: codec}, p); err == nil || p.closed != 1 || p.summary.Err == nil {
+	if _, err := traffic.Run(t.Context(), &stored.Folder{Dir: "missing"}, traffic.Options{Codec: codec}, p); err == nil || p.closed != 1 || p.summary.Err == nil {
 		t.Errorf("%v, %+v", err, p)
 	}
 }

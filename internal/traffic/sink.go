@@ -78,7 +78,11 @@ type Guarded interface {
 type Func struct {
 	Need Need
 	Do   func(*Event)
+	Only []string // the result of Fields
 }
+
+// Fields implements Selective.
+func (f Func) Fields() []string { return f.Only }
 
 // Needs implements Sink.
 func (f Func) Needs() Need { return f.Need }

@@ -5,7 +5,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/dataset"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // Sizes of the model.
@@ -88,7 +89,8 @@ type broker struct {
 	now    time.Time
 	rate   float64 // exchanges in a second
 	sent   [services * instances]int32
-	parts  []table.Partition
+	row    row.Row
+	parts  []row.Share
 
 	exchanges int64 // so far
 }
@@ -103,24 +105,23 @@ func newBroker(m *model, number int, begin time.Time, rate float64) *broker {
 func machine(number int) string { return fmt.Sprintf("broker-%04d", number) }
 
 // next returns an exchange with its partitions, and its end.
-func (b *broker) next() (*table.Exchange, []table.Partition, time.Time) {
+func (b *broker) next() (*dataset.Exchange, []row.Share, time.Time) {
 	r := b.random
 	b.now = b.now.Add(time.Duration(r.ExpFloat64() / b.rate * float64(time.Second)))
 	i := r.IntN(services*instances) * (1 + r.IntN(4)) / 4 // some are more active
 	c, s := &b.clients[i], &b.services[i/instances]
 	a := b.api()
 	b.sent[i]++
-	x := &table.Exchange{Machine: b.name, Outcome: "answered", Latency: 100 + int64(r.ExpFloat64()*700), Sent: 60 + int64(r.IntN(40)), Received: int64(a.response + r.IntN(30))}
-	x.Origin = table.Origin{
-		Time: b.now.UnixMicro(), Cluster: "simulated", BrokerIP: b.ip, BrokerPort: 9092,
-		ClientIP: c.ip, ClientPort: int32(32768 + (i*37+b.number)%28000), Correlation: b.sent[i],
-		ClientID: c.id, Software: s.software, API: a.name, Key: a.key, Version: a.version, Weight: 1,
+	x := &dataset.Exchange{Row: &b.row, Cluster: "simulated", Machine: b.name, BrokerIP: b.ip, BrokerPort: 9092, ClientPort: 32768 + (i*37+b.number)%28000, Weight: 1}
+	b.row = row.Row{
+		Outcome: "answered", Service: micros(100 + r.ExpFloat64()*700), Sent: 60 + r.IntN(40), Received: a.response + r.IntN(30),
+		At: b.now, Host: c.ip, Correlation: int(b.sent[i]), Client: c.id, Software: s.software, API: a.name, Key: int(a.key), Version: int(a.version),
 	}
 	if s.old {
-		x.Version = a.old
+		x.Version = int(a.old)
 	}
 	if a.grouped {
-		x.Group = s.name
+		x.Group = row.Names{s.name}
 	}
 	b.parts = b.parts[:0]
 	switch a.name {
@@ -129,15 +130,17 @@ func (b *broker) next() (*table.Exchange, []table.Partition, time.Time) {
 	case "Produce":
 		b.write(x, s.writes, &x.Sent, 4000)
 	case "JoinGroup":
-		x.Wait, x.Latency = "waited for members", x.Latency+int64(r.ExpFloat64()*3e6)
+		x.Wait, x.Service = "waited for members", x.Service+micros(r.ExpFloat64()*3e6)
 		if r.IntN(instances) == 0 {
-			x.Rebalance = 1
+			x.Rebalance = true
 		}
 	}
 	b.exchanges++
-	x.Duration, x.Failure, x.Number = x.Latency, x.Error, b.exchanges
-	return x, b.parts, b.now.Add(time.Duration(x.Latency) * time.Microsecond)
+	x.Time, x.Failure, x.Number = x.Service, x.Error, int(b.exchanges)
+	return x, b.parts, b.now.Add(x.Service)
 }
+
+func micros(n float64) time.Duration { return time.Duration(n) * time.Microsecond }
 
 func (b *broker) api() *api {
 	at := b.random.Float64()
@@ -150,9 +153,9 @@ func (b *broker) api() *api {
 }
 
 // fetch returns records in four of ten cases. Otherwise, the broker waits for new ones.
-func (b *broker) fetch(x *table.Exchange, s *service) {
+func (b *broker) fetch(x *dataset.Exchange, s *service) {
 	if b.random.IntN(10) < 6 {
-		x.Wait, x.Latency = "waited for data", x.Latency+500_000
+		x.Wait, x.Service = "waited for data", x.Service+micros(500_000)
 		return
 	}
 	b.write(x, s.reads, &x.Received, 20_000)
@@ -160,7 +163,7 @@ func (b *broker) fetch(x *table.Exchange, s *service) {
 
 // write adds the records of one to three partitions to one of the messages. One partition in
 // a hundred has moved to another broker, and some topics have a hot one.
-func (b *broker) write(x *table.Exchange, of []int, size *int64, mean float64) {
+func (b *broker) write(x *dataset.Exchange, of []int, size *int, mean float64) {
 	r := b.random
 	topic := of[r.IntN(len(of))]
 	x.Codec = []string{"none", "lz4", "zstd"}[topic%3]
@@ -170,18 +173,19 @@ func (b *broker) write(x *table.Exchange, of []int, size *int64, mean float64) {
 	}
 	for i := range 1 + r.IntN(3) {
 		index := (first + 5*i) % partitions
-		p := table.Partition{Origin: x.Origin, Machine: b.name, Topic: b.topics[topic], Partition: int32(index), Batches: 1}
-		p.RecordBytes = 100 + int64(r.ExpFloat64()*mean)
-		p.Records = 1 + p.RecordBytes/300
+		var p row.Share
+		p.Topic, p.Partition, p.Count = b.topics[topic], index, 1
+		p.Bytes = 100 + int(r.ExpFloat64()*mean)
+		p.Records = 1 + p.Bytes/300
 		if r.IntN(100) == 0 {
-			p.Error, x.Error = "NOT_LEADER_OR_FOLLOWER", "NOT_LEADER_OR_FOLLOWER"
+			p.Error, x.Error = "NOT_LEADER_OR_FOLLOWER", row.Names{"NOT_LEADER_OR_FOLLOWER"}
 		}
-		*size += p.RecordBytes
-		x.Records, x.RecordBytes, x.Batches = x.Records+p.Records, x.RecordBytes+p.RecordBytes, x.Batches+1
+		*size += p.Bytes
+		x.Records, x.BatchBytes, x.Batches = x.Records+p.Records, x.BatchBytes+p.Bytes, x.Batches+1
 		if size == &x.Sent {
-			p.Sent = p.RecordBytes
+			p.Sent = p.Bytes
 		} else {
-			p.Received = p.RecordBytes
+			p.Received = p.Bytes
 		}
 		b.parts = append(b.parts, p)
 	}

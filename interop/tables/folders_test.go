@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	flow "github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/interop/lab"
@@ -178,7 +179,7 @@ func (c contents) write(t *testing.T) (dir string, want totals) {
 		if err := os.CopyFS(dir, os.DirFS(released)); err != nil {
 			t.Fatal(err)
 		}
-		want.add(t, &table.Folder{Dir: released, Catalog: codec.Catalog})
+		want.add(t, &stored.Folder{Dir: released, Catalog: codec.Catalog})
 	}
 	for _, w := range c.counted {
 		want.add(t, w.source(t))
@@ -197,9 +198,9 @@ func TestFolders(t *testing.T) {
 	for name, c := range folders() {
 		t.Run(name, func(t *testing.T) {
 			dir, want := c.write(t)
-			var stored totals
-			if stored.add(t, &table.Folder{Dir: dir, Catalog: codec.Catalog}); stored != want {
-				t.Errorf("kscope reads %+v, want %+v", stored, want)
+			var read totals
+			if read.add(t, &stored.Folder{Dir: dir, Catalog: codec.Catalog}); read != want {
+				t.Errorf("kscope reads %+v, want %+v", read, want)
 			}
 			cmd, err := tool.Python(t.Context(), []string{"duckdb==2.0.1"}, script, "duckdb", dir, queries)
 			tool.Require(t, err)

@@ -15,7 +15,7 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/lazy"
-	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -95,10 +95,10 @@ func (a *app) pipeline(args []string, f *sourceFlags) (*pipeline, error) {
 	switch {
 	case f.iface != "":
 		p.source = &traffic.Device{Name: f.iface, Limit: f.limit / 100}
-	case slices.ContainsFunc(files, table.IsFolder) && (len(files) > 1 || f.ports != ""):
+	case slices.ContainsFunc(files, stored.IsFolder) && (len(files) > 1 || f.ports != ""):
 		return nil, errors.New("a folder with tables cannot be read with other files, or with --port")
-	case table.IsFolder(files[0]):
-		p.source = &table.Folder{Dir: files[0], Catalog: p.options.Codec.Catalog}
+	case stored.IsFolder(files[0]):
+		p.source = &stored.Folder{Dir: files[0], Catalog: p.options.Codec.Catalog}
 	default:
 		p.source, p.files = a.files(p, files), files
 	}

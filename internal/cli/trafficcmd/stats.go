@@ -12,8 +12,8 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/sink/dashboard"
-	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/sink/totals"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/stats"
 )
@@ -91,7 +91,7 @@ func (a *app) stats(ctx context.Context, p *pipeline, view *totals.View, output 
 		view.Screen = a.Out
 	}
 	p.add(view)
-	if folder, ok := p.source.(*table.Folder); ok && p.options.Filter == nil && slices.Contains(view.Table().By, "broker") {
+	if folder, ok := p.source.(*stored.Folder); ok && p.options.Filter == nil && slices.Contains(view.Table().By, "broker") {
 		p.compareAddresses(folder.Dir)
 	}
 	s, err := p.run(ctx)
@@ -127,14 +127,14 @@ func (a *app) statsPage(ctx context.Context, p *pipeline) error {
 // compareAddresses adds notes about the addresses in tables that clients either learned or used.
 func (p *pipeline) compareAddresses(dir string) {
 	used := map[string]bool{}
-	p.add(traffic.Distinct{Keys: []string{"broker"}, Func: traffic.Func{Need: traffic.Heads, Do: func(e *traffic.Event) { used[e.BrokerAddr] = true }}})
+	p.add(traffic.Func{Need: traffic.Heads, Only: []string{"broker"}, Do: func(e *traffic.Event) { used[e.BrokerAddr] = true }})
 	only := func(a, b map[string]bool, what string) {
 		if all := slices.DeleteFunc(slices.Sorted(maps.Keys(a)), func(addr string) bool { return b[addr] }); len(all) > 0 {
 			p.app.Note("%s: %s", what, prose.List(all))
 		}
 	}
 	p.results = append(p.results, func() {
-		learned, err := table.Learned(dir)
+		learned, err := stored.Learned(dir)
 		if err != nil {
 			p.app.Note("the addresses that brokers returned were not compared: %v", err)
 			return

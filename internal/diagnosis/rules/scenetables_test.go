@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -15,9 +14,12 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dataset"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/stored"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -66,8 +68,9 @@ func (s *sceneTables) check(t *testing.T) {
 		fromRows[d.Name] = d.Needs&traffic.Messages == 0
 	}
 	current := s.findings(t)
-	rewriteAsVersion1(t, s.dir, "exchanges", func(x *table.Exchange) { x.Latency = x.Duration })
-	rewriteAsVersion1(t, s.dir, "topic_partitions", func(*table.Partition) {})
+	x := &dataset.Exchange{Row: &row.Row{}}
+	rewriteAsVersion1(t, s.dir, dataset.Exchanges, dataset.ExchangeColumns(x))
+	rewriteAsVersion1(t, s.dir, dataset.Partitions, dataset.PartitionColumns(x, &row.Share{}))
 	old := s.findings(t)
 	for i, p := range s.cases {
 		want := p.outline(slices.DeleteFunc(slices.Clone(p.found), func(f finding.Finding) bool { return !fromRows[f.Rule] }))
@@ -95,7 +98,7 @@ func (p *played) outline(found []finding.Finding) string {
 
 // findings reads the folder, and returns the findings of each case.
 func (s *sceneTables) findings(t *testing.T) (all [][]finding.Finding) {
-	from := &table.Folder{Dir: s.dir, Catalog: catalog.Builtin()}
+	from := &stored.Folder{Dir: s.dir, Catalog: catalog.Builtin()}
 	reports, summaries := make([]*rules.Report, len(s.cases)), make([]traffic.Summary, len(s.cases))
 	for i := range reports {
 		reports[i] = newReport()
@@ -120,29 +123,30 @@ func (s *sceneTables) findings(t *testing.T) (all [][]finding.Finding) {
 }
 
 // rewriteAsVersion1 removes the version and the later columns from the files of a table.
-func rewriteAsVersion1[T any](t *testing.T, dir, name string, change func(*T)) {
-	later := map[string]bool{}
-	for _, field := range reflect.VisibleFields(reflect.TypeFor[T]()) {
-		column, _, _ := strings.Cut(field.Tag.Get("parquet"), ",")
-		later[column] = field.Tag.Get("since") != ""
-	}
-	columns := parquet.Group{}
-	for _, field := range parquet.SchemaOf(new(T)).Fields() {
-		if !later[field.Name()] {
-			columns[field.Name()] = field
-		}
+func rewriteAsVersion1(t *testing.T, dir, name string, columns []dataset.Column) {
+	old := slices.DeleteFunc(slices.Clone(columns), func(c dataset.Column) bool { return c.Since != 1 })
+	var sources []int // for each old column, the index of its values
+	for _, c := range old {
+		source := strings.Replace(c.Name, "latency_us", "duration_us", 1)
+		sources = append(sources, slices.IndexFunc(columns, func(o dataset.Column) bool { return o.Name == source }))
 	}
 	files, _ := filepath.Glob(filepath.Join(dir, name, "*/*/*.parquet")) // the pattern is valid
 	for _, file := range files {
-		rows, err := parquet.ReadFile[T](file)
-		for i := range rows {
-			change(&rows[i])
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
 		}
 		var out bytes.Buffer
-		buffer, w := parquet.NewGenericBuffer[T](), parquet.NewWriter(&out, parquet.NewSchema(name, columns))
-		_, bufferErr := buffer.Write(rows)
-		_, copyErr := parquet.CopyRows(w, buffer.Rows())
-		if err := errors.Join(err, bufferErr, copyErr, w.Close(), os.WriteFile(file, out.Bytes(), 0o666)); err != nil {
+		r, w := parquet.NewGenericReader[any](bytes.NewReader(data)), parquet.NewWriter(&out, dataset.Schema(name, old))
+		rows := make([]parquet.Row, 1)
+		for n, _ := r.ReadRows(rows); n > 0 && err == nil; n, _ = r.ReadRows(rows) {
+			var values parquet.Row
+			for i, source := range sources {
+				values = append(values, rows[0][source].Level(0, 0, i))
+			}
+			_, err = w.WriteRows([]parquet.Row{values})
+		}
+		if err := errors.Join(err, w.Close(), os.WriteFile(file, out.Bytes(), 0o666)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -2,6 +2,7 @@ package table_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -11,7 +12,9 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // produced returns traffic with a first exchange that is always the same, and n of a client.
@@ -33,17 +36,22 @@ func openTables(t testing.TB, dir string) *table.Writer {
 	return w
 }
 
+// each calls a function for each exchange in a folder.
+func each(dir string, do func(*traffic.Event)) error {
+	_, err := traffic.Run(context.Background(), &stored.Folder{Dir: dir, Catalog: codec.Catalog}, traffic.Options{Codec: codec}, traffic.Func{Do: do})
+	return err
+}
+
 // contents returns all rows of a folder as text.
 func contents(dir string) (string, error) {
 	var b strings.Builder
-	err := table.Read(dir, func(s *table.Saved) bool {
+	err := each(dir, func(s *traffic.Event) {
 		fmt.Fprintln(&b, s.At.UnixMicro(), s.Client, s.API, s.Topic, s.Partition, s.Sent, s.Received)
-		return true
 	})
 	if err != nil {
 		return "", err
 	}
-	learned, err := table.Learned(dir)
+	learned, err := stored.Learned(dir)
 	return b.String() + fmt.Sprint(learned), err
 }
 
@@ -126,10 +134,10 @@ func TestConcurrentWriters(t *testing.T) {
 	dir := t.TempDir()
 	first, second := openTables(t, dir), openTables(t, dir)
 	done := make(chan struct{})
-	traffic := produced(t, "a", 3)
+	recorded := produced(t, "a", 3)
 	go func() {
 		defer close(done)
-		traffic.Run(t, codec, first)
+		recorded.Run(t, codec, first)
 	}()
 	produced(t, "b", 3).Run(t, codec, second)
 	<-done
@@ -146,7 +154,7 @@ func TestInvalidUTF8(t *testing.T) {
 		}
 	}
 	r.Run(t, codec, openTables(t, dir))
-	if learned, err := table.Learned(dir); err != nil || !learned["br\ufffdker-1:9092"] {
+	if learned, err := stored.Learned(dir); err != nil || !learned["br\ufffdker-1:9092"] {
 		t.Errorf("%v, %v", learned, err)
 	}
 }

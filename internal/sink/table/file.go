@@ -10,17 +10,7 @@ import (
 	"github.com/parquet-go/parquet-go/compress/zstd"
 
 	"github.com/kscope/kscope/internal/atomicfile"
-)
-
-// Names of the tables, and of their folders or files.
-const (
-	exchangesTable   = "exchanges"
-	partitionsTable  = "topic_partitions"
-	addressesTable   = "addresses"
-	findingsTable    = "findings"
-	apiVersionsTable = "api_versions"
-
-	extension = ".parquet"
+	"github.com/kscope/kscope/internal/dataset"
 )
 
 // file is a Parquet file that the library writes, from rows of any type.
@@ -50,7 +40,7 @@ func options() []parquet.WriterOption {
 	return []parquet.WriterOption{
 		parquet.Compression(&zstd.Codec{Level: zstd.SpeedFastest}),
 		parquet.DataPageStatistics(false), // the index of pages has the same
-		parquet.KeyValueMetadata(versionKey, strconv.Itoa(Version)),
+		parquet.KeyValueMetadata(dataset.VersionKey, strconv.Itoa(dataset.Version)),
 		parquet.MaxRowsPerRowGroup(groupRows),
 	}
 }
@@ -84,5 +74,5 @@ func writeFile[T any](folder *atomicfile.Folder, name string, rows []T) error {
 
 // partOf returns the name of a table's file for an interval.
 func partOf(table, dir, name string) string {
-	return filepath.Join(table, dir, name+extension)
+	return filepath.Join(table, dir, name+dataset.Extension)
 }

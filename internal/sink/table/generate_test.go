@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dataset"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/table"
 )
 
@@ -53,46 +55,69 @@ func compare(t *testing.T, name string, want []byte) {
 // definition describes a table.
 type definition struct {
 	name, about string
-	row         reflect.Type
+	columns     []column
 	order       string // columns that ClickHouse sorts by; they identify a row
 }
 
 func definitions() []definition {
 	const exchange = "api, client_id, ts, client_ip, client_port, correlation_id"
+	x := &dataset.Exchange{Row: &row.Row{}}
 	return []definition{
-		{"exchanges", "One row for each request with its response", reflect.TypeFor[table.Exchange](), exchange + ", machine"},
-		{"topic_partitions", "One row for each exchange and partition of a topic", reflect.TypeFor[table.Partition](), exchange + ", topic, topic_partition, machine"},
-		{"addresses", "Addresses of brokers that clients learned from responses", reflect.TypeFor[table.Address](), "cluster, learned_host, learned_port, broker_ip, broker_port, ts"},
-		{"findings", "The problems that `kscope report` finds. A service writes a row in each interval with new evidence", reflect.TypeFor[table.Finding](), "cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, cause, first_ts, ts, problem"},
-		{"api_versions", "Versions of each API that releases of Kafka support", reflect.TypeFor[table.APIVersion](), "kafka_release, api_key"},
-		{"batches", "One row for each batch of a log directory", reflect.TypeFor[table.Batch](), "topic, topic_partition, base_offset"},
-		{"records", "One row for each record of a log directory", reflect.TypeFor[table.Record](), "topic, topic_partition, record_offset"},
+		{"exchanges", "One row for each request with its response", declared(dataset.ExchangeColumns(x)), exchange + ", machine"},
+		{"topic_partitions", "One row for each exchange and partition of a topic", declared(dataset.PartitionColumns(x, &row.Share{})), exchange + ", topic, topic_partition, machine"},
+		{"addresses", "Addresses of brokers that clients learned from responses", tagged[table.Address](), "cluster, learned_host, learned_port, broker_ip, broker_port, ts"},
+		{"findings", "The problems that `kscope report` finds. A service writes a row in each interval with new evidence", tagged[table.Finding](), "cluster, machine, rule, client_id, client_ip, principal, group_id, transactional_id, topic, topic_partition, node, cause, first_ts, ts, problem"},
+		{"api_versions", "Versions of each API that releases of Kafka support", tagged[table.APIVersion](), "kafka_release, api_key"},
+		{"batches", "One row for each batch of a log directory", tagged[table.Batch](), "topic, topic_partition, base_offset"},
+		{"records", "One row for each record of a log directory", tagged[table.Record](), "topic, topic_partition, record_offset"},
 	}
 }
 
 // column is a column of a table, with its type in the documentation and in ClickHouse.
 type column struct {
 	name, typ, clickHouse, about string
-	added                        bool // files of version 1 lack it
+	added                        bool // files can lack it
 }
 
-func (d *definition) columns() (all []column) {
-	for _, f := range reflect.VisibleFields(d.row) {
-		name, encoding, _ := strings.Cut(f.Tag.Get("parquet"), ",")
-		if name == "" {
-			continue // Origin, whose fields follow
+// newColumn returns a column with a type of Go. The encoding is that of a tag.
+func newColumn(name, typ, encoding, about string) column {
+	c := column{name: name, typ: typ, clickHouse: strings.ToUpper(typ[:1]) + typ[1:], about: about}
+	switch {
+	case encoding == "timestamp(microsecond)":
+		c.typ, c.clickHouse = "timestamp", "DateTime64(6, 'UTC')"
+	case encoding == "timestamp(millisecond)":
+		c.typ, c.clickHouse = "timestamp", "DateTime64(3, 'UTC')"
+	case typ == "string":
+		c.clickHouse = "LowCardinality(String)"
+	}
+	return c
+}
+
+// tagged returns the columns that the tags of a struct declare.
+func tagged[T any]() (all []column) {
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[T]()) {
+		if name, encoding, _ := strings.Cut(f.Tag.Get("parquet"), ","); name != "" { // otherwise its fields follow
+			all = append(all, newColumn(name, f.Type.Name(), encoding, f.Tag.Get("about")))
 		}
-		c := column{name, f.Type.Name(), strings.ToUpper(f.Type.Name()[:1]) + f.Type.Name()[1:], f.Tag.Get("about"), f.Tag.Get("since") != ""}
-		switch unit, _, _ := strings.Cut(encoding, ","); unit {
-		case "timestamp(microsecond)":
-			c.typ, c.clickHouse = "timestamp", "DateTime64(6, 'UTC')"
-		case "timestamp(millisecond)":
-			c.typ, c.clickHouse = "timestamp", "DateTime64(3, 'UTC')"
-		}
-		if c.typ == "string" {
-			c.clickHouse = "LowCardinality(String)"
-		}
-		if slices.Contains([]string{"rebalance", "exchange_number", "partition_count"}, name) { // unknown in files of version 1
+	}
+	return all
+}
+
+func declared(columns []dataset.Column) (all []column) {
+	types := map[dataset.Type]string{
+		dataset.Text: "string", dataset.Timestamp: "int64",
+		dataset.Int32: "int32", dataset.Int32Dict: "int32", dataset.Int64: "int64", dataset.Int64Dict: "int64",
+	}
+	encodings := map[dataset.Type]string{dataset.Timestamp: "timestamp(microsecond)"}
+	for _, d := range columns {
+		c := newColumn(d.Name, types[d.Type], encodings[d.Type], d.About)
+		c.added = d.Since != 1
+		switch {
+		case d.Since == 0 && d.Type == dataset.Text:
+			c.clickHouse = "Nullable(String)"
+		case d.Since == 0:
+			c.clickHouse = "Nullable(" + c.clickHouse + ")"
+		case c.added && d.Type != dataset.Text && d.Substitute == "": // as users have created them
 			c.clickHouse = "Nullable(Int32)"
 		}
 		all = append(all, c)
@@ -104,7 +129,7 @@ func (d *definition) columns() (all []column) {
 func documentation() (b []byte) {
 	for _, d := range definitions() {
 		b = fmt.Appendf(b, "\n### %s\n\n%s.\n\n| column | type | meaning |\n|---|---|---|\n", d.name, d.about)
-		for _, c := range d.columns() {
+		for _, c := range d.columns {
 			b = fmt.Appendf(b, "| `%s` | %s | %s |\n", c.name, c.typ, c.about)
 		}
 	}
@@ -113,10 +138,10 @@ func documentation() (b []byte) {
 
 // clickHouse returns the statements that create the tables in ClickHouse.
 func clickHouse() []byte {
-	b := []byte("-- Tables for importing the files into ClickHouse. Generated from internal/sink/table/columns.go.\n")
+	b := []byte("-- Tables for importing the files into ClickHouse. Generated by the tests of internal/sink/table.\n")
 	for _, d := range definitions() {
 		b = fmt.Appendf(b, "CREATE TABLE IF NOT EXISTS %s (\n", d.name)
-		columns := d.columns()
+		columns := d.columns
 		for i, c := range columns {
 			if i > 0 {
 				b = append(b, ",\n"...)

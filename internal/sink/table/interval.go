@@ -8,18 +8,16 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/dataset"
 	"github.com/kscope/kscope/internal/dataset/columnar"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // maxFile is the size at which the files of an interval are completed early.
 const maxFile = 256 << 20
-
-// startLayout is how file names contain the beginning of their interval.
-const startLayout = "20060102T150405.000000Z"
 
 // interval contains the files of the exchanges that end in an interval.
 type interval struct {
@@ -27,7 +25,6 @@ type interval struct {
 	exchanges  *largeFile
 	partitions *largeFile
 	addresses  *file[Address]
-	transposer transposer
 	dir, hour  string
 	name       string // of the files, unless the folder has it already
 	findings   bool   // the file exists only if there are any
@@ -38,36 +35,24 @@ type interval struct {
 // if this one is killed.
 func newInterval(folder *atomicfile.Folder, dir, host string, from time.Time) (*interval, error) {
 	from = from.UTC()
-	hour, name := from.Format("dt=2006-01-02/hh=15"), host+"-"+from.Format(startLayout)
+	hour, name := from.Format("dt=2006-01-02/hh=15"), host+"-"+from.Format(dataset.StartLayout)
 	in := &interval{folder: folder, dir: dir, hour: hour, name: name}
+	x := &dataset.Exchange{Row: &row.Row{}}
 	var errs [3]error
-	in.exchanges, errs[0] = createLarge[Exchange](folder, partOf(exchangesTable, hour, name))
-	in.partitions, errs[1] = createLarge[Partition](folder, partOf(partitionsTable, hour, name))
-	in.addresses, errs[2] = create[Address](folder, partOf(addressesTable, hour, name))
+	in.exchanges, errs[0] = createLarge(folder, partOf(dataset.Exchanges, hour, name), "Exchange", dataset.ExchangeColumns(x))
+	in.partitions, errs[1] = createLarge(folder, partOf(dataset.Partitions, hour, name), "Partition", dataset.PartitionColumns(x, &row.Share{}))
+	in.addresses, errs[2] = create[Address](folder, partOf(dataset.Addresses, hour, name))
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, errors.Join(err, folder.Close())
 	}
 	return in, nil
 }
 
-// began returns the beginning of the interval of a file.
-func began(name string) (at time.Time, ok bool) {
-	name = strings.TrimSuffix(filepath.Base(name), extension)
-	for i := range name {
-		if i == 0 || name[i-1] == '-' {
-			if at, err := time.Parse(startLayout, name[i:min(i+len(startLayout), len(name))]); err == nil {
-				return at, true
-			}
-		}
-	}
-	return at, false
-}
-
 // write adds the rows of a buffer.
 func (in *interval) write(b *buffer) error {
-	in.rows += int64(len(b.entries))
+	in.rows += int64(b.rows())
 	_, err := in.addresses.table.Write(b.learnedRows())
-	in.transposer.write(b, in.exchanges, in.partitions)
+	b.write(in.exchanges, in.partitions)
 	return errors.Join(err, in.exchanges.Err(), in.partitions.Err())
 }
 
@@ -77,7 +62,7 @@ func (in *interval) writeFindings(rows []Finding) error {
 		return nil
 	}
 	in.findings = true
-	return writeFile(in.folder, partOf(findingsTable, in.hour, in.name), rows)
+	return writeFile(in.folder, partOf(dataset.Findings, in.hour, in.name), rows)
 }
 
 // overlap is how an interval relates to the files that its folder has already.
@@ -106,9 +91,9 @@ func (in *interval) publish() (o overlap, err error) {
 	}
 	name := in.name
 	for n := 2; ; n++ {
-		other := filepath.Join(in.dir, partOf(exchangesTable, in.hour, name))
+		other := filepath.Join(in.dir, partOf(dataset.Exchanges, in.hour, name))
 		if _, err = os.Stat(other); err != nil {
-			if err = add(partitionsTable, name); !errors.Is(err, fs.ErrExist) {
+			if err = add(dataset.Partitions, name); !errors.Is(err, fs.ErrExist) {
 				break
 			}
 		} else if in.rows > 0 && equal(other, in.exchanges.out.Name()) {
@@ -117,15 +102,15 @@ func (in *interval) publish() (o overlap, err error) {
 		o, name = sameStart, fmt.Sprintf("%s-%d", in.name, n)
 	}
 	if err == nil {
-		err = add(addressesTable, name)
+		err = add(dataset.Addresses, name)
 	}
 	if err == nil && in.findings {
-		err = add(findingsTable, name)
+		err = add(dataset.Findings, name)
 	}
 	if err != nil {
 		return o, err
 	}
-	return o, add(exchangesTable, name)
+	return o, add(dataset.Exchanges, name)
 }
 
 // equal reports whether two files have the same exchanges. Their numbers and notes can differ,

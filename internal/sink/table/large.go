@@ -5,9 +5,8 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/parquet-go/parquet-go"
-
 	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/dataset"
 	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
@@ -17,16 +16,16 @@ type largeFile struct {
 	out *os.File
 }
 
-func createLarge[T any](folder *atomicfile.Folder, name string) (*largeFile, error) {
+func createLarge(folder *atomicfile.Folder, name, root string, columns []dataset.Column) (*largeFile, error) {
 	out, err := folder.Create(name)
 	if err != nil {
 		return nil, err
 	}
-	w, err := columnar.NewWriter(out, parquet.SchemaOf(new(T)))
+	w, err := columnar.NewWriter(out, dataset.Schema(root, columns))
 	if err != nil {
 		return nil, errors.Join(err, out.Close())
 	}
-	w.SetMetadata(versionKey, strconv.Itoa(Version))
+	w.SetMetadata(dataset.VersionKey, strconv.Itoa(dataset.Version))
 	return &largeFile{w, out}, nil
 }
 

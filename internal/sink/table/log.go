@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/dataset"
 	"github.com/kscope/kscope/record"
 )
 
@@ -66,7 +67,7 @@ func CreateLog(dir string, records bool) (*LogWriter, error) {
 	if err != nil {
 		return nil, err
 	}
-	w, name := &LogWriter{folder: folder}, time.Now().UTC().Format(startLayout)+extension
+	w, name := &LogWriter{folder: folder}, time.Now().UTC().Format(dataset.StartLayout)+dataset.Extension
 	if w.batches, err = create[Batch](folder, filepath.Join("batches", name)); err == nil && records {
 		w.records, err = create[Record](folder, filepath.Join("records", name))
 	}

@@ -7,14 +7,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dataset"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 func readFolder(t *testing.T, dir string, to ...traffic.Sink) *traffic.Summary {
-	s, err := traffic.Run(t.Context(), &table.Folder{Dir: dir, Catalog: codec.Catalog}, traffic.Options{Codec: codec}, to...)
+	s, err := traffic.Run(t.Context(), &stored.Folder{Dir: dir, Catalog: codec.Catalog}, traffic.Options{Codec: codec}, to...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +47,7 @@ func TestNotesOfServices(t *testing.T) {
 		}
 		s := &traffic.Summary{Info: traffic.Info{Provides: traffic.Everything, Present: true}, Now: start}
 		for range 3 {
-			err := w.Put(&table.Exchange{Origin: table.Origin{Weight: 1}}, nil, s.Now)
+			err := w.Put(&dataset.Exchange{Row: &row.Row{At: s.Now}, Weight: 1}, nil, s.Now)
 			if s.Now, s.Dropped = s.Now.Add(time.Minute), s.Dropped+dropped; err != nil || w.Tick(s) != nil {
 				t.Fatal(err)
 			}
@@ -89,7 +92,7 @@ func TestReport(t *testing.T) {
 	r.Run(t, codec, fromCapture, openTables(t, dir))
 	// A response without its request has no client id. In a capture, its connection shows the client.
 	w := openTables(t, dir)
-	orphan := table.Exchange{Origin: table.Origin{Time: r.Now.UnixMicro(), ClientID: "10.0.0.5", ClientIP: "10.0.0.5", Weight: 1}, Machine: "a", Received: 58}
+	orphan := dataset.Exchange{Row: &row.Row{At: r.Now, Client: "10.0.0.5", Host: "10.0.0.5", Received: 58}, Weight: 1, Machine: "a"}
 	if err := errors.Join(w.Put(&orphan, nil, r.Now), w.Close(&traffic.Summary{})); err != nil {
 		t.Fatal(err)
 	}

@@ -3,6 +3,7 @@ package table
 import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/dataset"
 )
 
 // APIVersions returns the table api_versions: the versions of each API in every release.
@@ -22,7 +23,7 @@ func APIVersions(c *catalog.Catalog) (rows []APIVersion) {
 
 // writeVersions replaces the table api_versions in a folder.
 func writeVersions(folder *atomicfile.Folder, c *catalog.Catalog) error {
-	if err := writeFile(folder, apiVersionsTable+extension, APIVersions(c)); err != nil {
+	if err := writeFile(folder, dataset.APIVersions+dataset.Extension, APIVersions(c)); err != nil {
 		return err
 	}
 	return folder.Commit()

@@ -5,16 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/account"
 	"github.com/kscope/kscope/internal/atomicfile"
 	"github.com/kscope/kscope/internal/contain"
+	"github.com/kscope/kscope/internal/dataset"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -42,13 +46,12 @@ type Writer struct {
 	options Options
 
 	mu        sync.Mutex // for the fields up to jobs
-	fill      filler
 	buffer    *buffer
 	from      time.Time // end of the interval's first exchange
 	until     time.Time // end of the interval; zero between intervals
 	ended     time.Time // end of the last interval
 	reported  time.Time // end of the last interval with findings
-	recording recording
+	recording dataset.Recording
 	noted     string // the last text of recording that a file has
 	jobs      chan job
 
@@ -66,7 +69,7 @@ type job struct {
 	from     time.Time // of the interval
 	buffer   *buffer   // rows to write, or nil
 	findings []Finding
-	notes    string // see notesKey
+	notes    string // see dataset.NotesKey
 	newNotes bool   // they need a file, also without rows
 	last     bool   // the interval is over
 }
@@ -89,11 +92,11 @@ func Open(dir string, c *catalog.Catalog, o Options) (*Writer, error) {
 		return nil, err
 	}
 	w := &Writer{
-		dir: dir, options: o, fill: newFiller(&o), buffer: newBuffer(), folder: folder,
+		dir: dir, options: o, buffer: newBuffer(), folder: folder,
 		jobs: make(chan job, 1), free: make(chan *buffer, 1), done: make(chan struct{}),
 	}
 	w.free <- newBuffer()
-	w.Lost, w.recording.Machine = firstBegan(folder.Abandoned), o.Host
+	w.Lost, w.recording.Machine = dataset.FirstBegan(folder.Abandoned), o.Host
 	if err := writeVersions(folder, c); err != nil {
 		return nil, errors.Join(err, folder.Close())
 	}
@@ -120,7 +123,7 @@ func (w *Writer) Add(e *traffic.Event) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.begin(e.End())
-	w.fill.add(w.buffer, e)
+	w.buffer.add(e, &w.options)
 	return w.added()
 }
 
@@ -137,9 +140,14 @@ func (w *Writer) Tick(s *traffic.Summary) error {
 	return w.err()
 }
 
-// Put is like Add for rows that are already in the form of the tables. The partitions get the
-// Origin and the Machine of the exchange.
-func (w *Writer) Put(x *Exchange, partitions []Partition, end time.Time) error {
+// entriesOf returns all entries of the account of a source.
+func entriesOf(s *traffic.Summary) []account.Entry {
+	a := s.Account()
+	return slices.Concat(a.LeftOut, a.Remarks)
+}
+
+// Put is like Add for rows that are already in the form of the tables.
+func (w *Writer) Put(x *dataset.Exchange, partitions []row.Share, end time.Time) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.begin(end)
@@ -188,8 +196,8 @@ func (w *Writer) flush(findings []Finding, last bool) {
 		w.recording.Start = w.from.UTC()
 	}
 	if last {
-		j.notes = w.recording.text()
-		j.newNotes, w.noted = j.notes != w.noted && w.recording.hasGaps(), j.notes
+		j.notes = w.recording.Text()
+		j.newNotes, w.noted = j.notes != w.noted && w.recording.HasGaps(), j.notes
 	}
 	w.jobs <- j
 	w.buffer = <-w.free
@@ -268,7 +276,7 @@ func (w *Writer) run() {
 
 func (w *Writer) do(j job) (err error) {
 	if w.current == nil {
-		if j.buffer != nil && len(j.buffer.entries)+len(j.findings) == 0 && !j.newNotes {
+		if j.buffer != nil && j.buffer.rows()+len(j.findings) == 0 && !j.newNotes {
 			return nil // the files were completed early, because of their size
 		}
 		if w.folder == nil {
@@ -291,7 +299,7 @@ func (w *Writer) do(j job) (err error) {
 		return err
 	}
 	if j.notes != "" {
-		w.current.exchanges.SetMetadata(notesKey, j.notes)
+		w.current.exchanges.SetMetadata(dataset.NotesKey, j.notes)
 	}
 	if j.last || w.current.exchanges.Size() > maxFile {
 		found, err := w.current.commit()

@@ -56,6 +56,39 @@ func read[T any](t *testing.T, dir, name string) (all []T) {
 	return all
 }
 
+// Origin has the columns that both large tables begin with. The library needs it exported.
+type Origin struct {
+	Time        int64  `parquet:"ts,timestamp(microsecond)"`
+	Cluster     string `parquet:"cluster"`
+	BrokerIP    string `parquet:"broker_ip"`
+	BrokerPort  int32  `parquet:"broker_port"`
+	ClientIP    string `parquet:"client_ip"`
+	ClientPort  int32  `parquet:"client_port"`
+	Correlation int32  `parquet:"correlation_id"`
+	ClientID    string `parquet:"client_id"`
+	API         string `parquet:"api"`
+	Version     int32  `parquet:"api_version"`
+	Weight      int64  `parquet:"weight"`
+}
+
+type exchange struct {
+	Origin
+	Sent    int64  `parquet:"request_bytes"`
+	Records int64  `parquet:"record_count"`
+	Latency int64  `parquet:"latency_us"`
+	Error   string `parquet:"error"`
+	Outcome string `parquet:"outcome"`
+}
+
+type partition struct {
+	Origin
+	Topic     string `parquet:"topic"`
+	Partition int32  `parquet:"topic_partition"`
+	Sent      int64  `parquet:"request_bytes"`
+	Records   int64  `parquet:"record_count"`
+	Error     string `parquet:"error"`
+}
+
 func TestWriter(t *testing.T) {
 	dir, r := t.TempDir(), &synth.Recorder{}
 	app := r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
@@ -66,12 +99,12 @@ func TestWriter(t *testing.T) {
 	app.Call("Metadata", 9, `{"topics":[{"name":"orders"}]}`, `{"brokers":[{"nodeId":1,"host":"broker-1","port":9092}]}`)
 	write(t, dir, r)
 
-	exchanges := read[table.Exchange](t, dir, "exchanges")
+	exchanges := read[exchange](t, dir, "exchanges")
 	if len(exchanges) != 2 {
 		t.Fatalf("%+v", exchanges)
 	}
 	x := &exchanges[0]
-	want := table.Origin{
+	want := Origin{
 		Time: x.Time, Cluster: "lab", BrokerIP: "10.0.0.9", BrokerPort: 9092, ClientIP: "10.0.0.5", ClientPort: 50001,
 		Correlation: x.Correlation, ClientID: "shop", API: "Produce", Version: 9, Weight: 1,
 	}
@@ -80,7 +113,7 @@ func TestWriter(t *testing.T) {
 	}
 	var got []string
 	sent := int64(0)
-	for _, p := range read[table.Partition](t, dir, "topic_partitions") {
+	for _, p := range read[partition](t, dir, "topic_partitions") {
 		got = append(got, fmt.Sprintf("%s %s-%d %d %s", p.API, p.Topic, p.Partition, p.Records, p.Error))
 		if p.API == "Produce" {
 			sent += p.Sent
@@ -105,17 +138,16 @@ func TestWriter(t *testing.T) {
 		}
 	}
 	saved := 0
-	err := table.Read(dir, func(s *table.Saved) bool {
+	err := each(dir, func(s *traffic.Event) {
 		if saved++; s.API == "Produce" && (len(s.Parts(nil)) != 2 || s.Topic[0] != "orders" || s.ClientAddr != "10.0.0.5:50001") {
 			t.Errorf("%+v", s)
 		}
-		return true
 	})
 	if err != nil || saved != 2 {
 		t.Errorf("read %d exchanges, %v", saved, err)
 	}
 	write(t, dir, r) // the same exchanges are not added again
-	if n := len(read[table.Exchange](t, dir, "exchanges")); n != 2 {
+	if n := len(read[exchange](t, dir, "exchanges")); n != 2 {
 		t.Errorf("%d exchanges after writing them twice", n)
 	}
 }
@@ -132,7 +164,7 @@ func TestOrder(t *testing.T) {
 	write(t, dir, r)
 	var got []string
 	last := int64(0)
-	for _, x := range read[table.Exchange](t, dir, "exchanges") {
+	for _, x := range read[exchange](t, dir, "exchanges") {
 		if name := x.API + " " + x.ClientID; len(got) == 0 || got[len(got)-1] != name {
 			got, last = append(got, name), 0
 		}

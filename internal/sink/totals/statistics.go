@@ -39,6 +39,25 @@ func (v *View) Table() *stats.Table { return v.table }
 // Needs implements traffic.Sink.
 func (v *View) Needs() traffic.Need { return traffic.Bodies }
 
+// Fields implements traffic.Selective.
+func (v *View) Fields() []string {
+	fields := []string{
+		"time", "requestBytes", "responseBytes", "missingBytes", "serviceMs", "wait", "throttleMs", "outcome", "failures",
+		"records", "batches", "batchBytes", "compression",
+	}
+	for _, name := range v.table.By {
+		switch {
+		case row.PartValue(name) != nil:
+			fields = append(fields, traffic.PartsField)
+		case name == "client": // a group has only its name
+			fields = append(fields, "clientId")
+		default:
+			fields = append(fields, row.Canonical(name))
+		}
+	}
+	return fields
+}
+
 // Add implements traffic.Sink.
 func (v *View) Add(e *traffic.Event) error {
 	v.table.AddWeighted(e, &e.Row, e.Weight)

@@ -1,66 +1,29 @@
-package table
+package stored
 
 import (
-	"encoding/json"
 	"fmt"
-	"hash/crc32"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/account"
 	"github.com/kscope/kscope/internal/atomicfile"
+	"github.com/kscope/kscope/internal/dataset"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/traffic"
 )
-
-// notesKey is the key of a recording in the metadata of a file of exchanges. The value is a checksum,
-// because the footer has none, a space, and JSON.
-const notesKey = "kscope.notes"
-
-// recording has what a Writer's source has left out, from its start to the end of an interval.
-type recording struct {
-	Machine string          `json:"machine"`
-	Start   time.Time       `json:"start"`
-	Entries []account.Entry `json:"entries"`
-}
-
-// entriesOf returns all entries of the account of a source.
-func entriesOf(s *traffic.Summary) []account.Entry {
-	a := s.Account()
-	return slices.Concat(a.LeftOut, a.Remarks)
-}
-
-// hasGaps reports whether an entry can make results incomplete.
-func (r *recording) hasGaps() bool {
-	return slices.ContainsFunc(r.Entries, func(e account.Entry) bool { return !e.Harmless })
-}
-
-func checksum(text string) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(text))) }
-
-// text returns the value for notesKey, or "" if there is nothing to note.
-func (r *recording) text() string {
-	b, err := json.Marshal(r)
-	if err != nil || len(r.Entries) == 0 { // the error is a year beyond 9999
-		return ""
-	}
-	return checksum(string(b)) + " " + string(b)
-}
 
 // notes has the last state of each recording in a folder.
 type notes struct {
-	all []recording
+	all []dataset.Recording
 	at  map[string]int // index in all, by machine and start
 }
 
-// add adds the value of notesKey in the next file.
+// add adds the value of dataset.NotesKey in the next file.
 func (n *notes) add(value string) error {
 	if value == "" {
 		return nil
 	}
-	var r recording
-	if sum, text, _ := strings.Cut(value, " "); sum != checksum(text) || json.Unmarshal([]byte(text), &r) != nil {
-		return fmt.Errorf("the metadata %s is invalid", notesKey)
+	r, err := dataset.ParseRecording(value)
+	if err != nil {
+		return err
 	}
 	if n.at == nil {
 		n.at = map[string]int{}
@@ -111,19 +74,9 @@ func (n *notes) entries() (all []account.Entry) {
 	return all
 }
 
-// firstBegan returns the beginning of the first interval among some files, or zero.
-func firstBegan(names []string) (first time.Time) {
-	for _, name := range names {
-		if at, ok := began(name); ok && (first.IsZero() || at.Before(first)) {
-			first = at
-		}
-	}
-	return first
-}
-
 // killed returns an entry if a process was killed before it had completed an interval.
 func killed(dir string) []account.Entry {
-	from := firstBegan(atomicfile.Abandoned(dir))
+	from := dataset.FirstBegan(atomicfile.Abandoned(dir))
 	if from.IsZero() {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package table_test
+package stored_test
 
 import (
 	"cmp"
@@ -8,7 +8,10 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dataset"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -28,10 +31,8 @@ func (s sight) write(t *testing.T, dir string) {
 	}
 	for id := s.from; id < s.to; id++ {
 		at := time.Unix(1_800_000_000+int64(id), 0).Add(s.skew)
-		x := table.Exchange{Machine: s.machine, Origin: table.Origin{
-			Time: at.UnixMicro(), Cluster: s.cluster, BrokerIP: cmp.Or(s.broker, "10.0.0.1"), BrokerPort: 9092, ClientIP: "10.0.0.2", ClientPort: 40000,
-			Correlation: id, API: "Fetch", Key: 1, Weight: max(s.weight, 1),
-		}}
+		x := dataset.Exchange{Machine: s.machine, Cluster: s.cluster, BrokerIP: cmp.Or(s.broker, "10.0.0.1"), BrokerPort: 9092, ClientPort: 40000, Weight: max(s.weight, 1)}
+		x.Row = &row.Row{At: at, Host: "10.0.0.2", Correlation: int(id), API: "Fetch", Key: 1}
 		if err := w.Put(&x, nil, at); err != nil {
 			t.Fatal(err)
 		}
@@ -50,8 +51,8 @@ func TestCopies(t *testing.T) {
 	}{
 		{"both ends", []sight{a, {machine: "b", to: 200}}, 200, 200},
 		{"three machines", []sight{a, {machine: "b", to: 200}, {machine: "c", to: 200}}, 200, 400},
-		{"clocks differ", []sight{a, {machine: "b", to: 200, skew: -table.MaxSkew}}, 200, 200},
-		{"the same ports later", []sight{a, {machine: "b", to: 200, skew: table.MaxSkew + time.Minute}}, 400, 0},
+		{"clocks differ", []sight{a, {machine: "b", to: 200, skew: -stored.MaxSkew}}, 200, 200},
+		{"the same ports later", []sight{a, {machine: "b", to: 200, skew: stored.MaxSkew + time.Minute}}, 400, 0},
 		{"one was down", []sight{{machine: "a", to: 50}, {machine: "a", from: 150, to: 200}, {machine: "b", to: 200}}, 200, 100},
 		{"the least weight counts", []sight{{machine: "a", to: 200, weight: 8}, {machine: "b", to: 200, weight: 2}}, 400, 200},
 		{"loopback", []sight{{machine: "a", broker: "127.0.0.1", to: 200}, {machine: "b", broker: "127.0.0.1", to: 200}}, 400, 0},
@@ -64,7 +65,7 @@ func TestCopies(t *testing.T) {
 		var requests int64
 		count := traffic.Func{Need: traffic.Heads, Do: func(e *traffic.Event) { requests += e.Weight }}
 		c := catalog.Builtin()
-		s, err := traffic.Run(t.Context(), &table.Folder{Dir: dir, Catalog: c}, traffic.Options{Codec: message.New(c, "")}, count)
+		s, err := traffic.Run(t.Context(), &stored.Folder{Dir: dir, Catalog: c}, traffic.Options{Codec: message.New(c, "")}, count)
 		if err != nil {
 			t.Fatal(err)
 		}

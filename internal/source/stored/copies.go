@@ -1,4 +1,4 @@
-package table
+package stored
 
 import (
 	"cmp"
@@ -7,6 +7,9 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/kscope/kscope/internal/dataset"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // MaxSkew is how much the clocks of two machines can differ for their rows to be the same
@@ -30,11 +33,14 @@ type witness struct {
 	ids            uint64 // a bit for each
 }
 
-func (v *sightings) hosts(i int) hosts { return hosts{v.brokerIP[i], v.clientIP[i]} }
+// sighting names the columns that show whether another machine has captured the same exchange.
+const sighting = identity + " cluster machine weight"
 
-func (v *sightings) split(i int) (series, witness) {
-	return series{v.hosts(i), v.cluster[i], int32(v.brokerPort[i]), int32(v.clientPort[i]), int32(v.key[i]), int32(v.correlation[i] >> 6)},
-		witness{v.machine[i], v.weight[i], v.time[i] / time.Minute.Microseconds(), 1 << (v.correlation[i] & 63)}
+func hostsOf(x *dataset.Exchange) hosts { return hosts{x.BrokerIP, x.Host} }
+
+func split(x *dataset.Exchange) (series, witness) {
+	return series{hostsOf(x), x.Cluster, int32(x.BrokerPort), int32(x.ClientPort), int32(x.Key), int32(x.Correlation >> 6)},
+		witness{x.Machine, x.Weight, x.At.UnixMicro() / time.Minute.Microseconds(), 1 << (x.Correlation & 63)}
 }
 
 // copies finds the rows of exchanges that several machines have captured, as the view of the
@@ -53,40 +59,34 @@ func findCopies(ctx context.Context, names []string) (*copies, error) {
 	if len(names) < 2 {
 		return nil, nil
 	}
-	brokers, err := findShared(ctx, names, []string{"machine", "broker_ip"}, func(v *sightings, i int) hosts { return hosts{broker: v.brokerIP[i]} })
+	brokers, err := findShared(ctx, names, "machine broker_ip", func(x *dataset.Exchange) hosts { return hosts{broker: x.BrokerIP} })
 	if err != nil || len(brokers) == 0 {
 		return nil, err
 	}
-	shared, err := findShared(ctx, names, []string{"machine", "broker_ip", "client_ip"}, (*sightings).hosts)
+	shared, err := findShared(ctx, names, "machine broker_ip client_ip", hostsOf)
 	if err != nil || len(shared) == 0 {
 		return nil, err
 	}
 	c := &copies{shared: shared, witnesses: map[series][]witness{}}
-	return c, scan(ctx, names, namesOf(&sightings{}), func(v *sightings, rows int) {
-		for i := range rows {
-			if c.isShared(v, i) {
-				c.add(v.split(i))
-			}
+	return c, scan(ctx, names, sighting, func(x *dataset.Exchange) {
+		if c.isShared(x) {
+			c.add(split(x))
 		}
 	})
 }
 
 // findShared returns the hosts whose traffic several machines have captured.
-func findShared(ctx context.Context, names, columns []string, of func(*sightings, int) hosts) (map[hosts]bool, error) {
+func findShared(ctx context.Context, names []string, columns string, of func(*dataset.Exchange) hosts) (map[hosts]bool, error) {
 	first, shared := map[hosts]string{}, map[hosts]bool{}
-	return shared, scan(ctx, names, columns, func(v *sightings, rows int) {
-		var last hosts
-		for i, machine := range v.machine[:rows] {
-			h := of(v, i)
-			if machine == "" || i > 0 && h == last && machine == v.machine[i-1] {
-				continue
-			}
-			last = h
-			if other, ok := first[h]; !ok {
-				first[h] = machine
-			} else if other != machine && !isLoopback(h.broker) {
-				shared[h] = true
-			}
+	return shared, scan(ctx, names, columns, func(x *dataset.Exchange) {
+		if x.Machine == "" {
+			return
+		}
+		h := of(x)
+		if other, ok := first[h]; !ok {
+			first[h] = x.Machine
+		} else if other != x.Machine && !isLoopback(h.broker) {
+			shared[h] = true
 		}
 	})
 }
@@ -95,11 +95,11 @@ func findShared(ctx context.Context, names, columns []string, of func(*sightings
 func isLoopback(ip string) bool { return strings.HasPrefix(ip, "127.") || ip == "::1" }
 
 // isShared reports whether a row names its machine, and another one has captured the same hosts.
-func (c *copies) isShared(v *sightings, i int) bool {
-	if h := v.hosts(i); h != c.last {
+func (c *copies) isShared(x *dataset.Exchange) bool {
+	if h := hostsOf(x); h != c.last {
 		c.last, c.wasShared = h, c.shared[h]
 	}
-	return c.wasShared && v.machine[i] != ""
+	return c.wasShared && x.Machine != ""
 }
 
 func (c *copies) add(key series, w witness) {
@@ -112,12 +112,12 @@ func (c *copies) add(key series, w witness) {
 	all[i].ids |= w.ids
 }
 
-// has reports whether the row of another machine counts instead of row i.
-func (c *copies) has(v *sightings, i int) bool {
-	if !c.isShared(v, i) {
+// has reports whether the row of another machine counts instead of this one.
+func (c *copies) has(x *dataset.Exchange) bool {
+	if !c.isShared(x) {
 		return false
 	}
-	key, w := v.split(i)
+	key, w := split(x)
 	return slices.ContainsFunc(c.witnesses[key], func(o witness) bool {
 		same := o.machine != w.machine && o.ids&w.ids != 0 && max(o.minute-w.minute, w.minute-o.minute) <= int64(MaxSkew/time.Minute)
 		return same && (o.weight < w.weight || o.weight == w.weight && o.machine < w.machine)
@@ -129,25 +129,30 @@ const scanners = 4
 
 // scan calls do with the distinct rows of some columns, in any order, but not concurrently. It skips the files
 // of version 1, which name no machine, and those that it cannot open, for which a reader returns an error.
-func scan(ctx context.Context, names, columns []string, do func(v *sightings, rows int)) error {
-	var mu sync.Mutex
+func scan(ctx context.Context, names []string, columns string, do func(*dataset.Exchange)) error {
+	var mu sync.Mutex // for x
+	x := &dataset.Exchange{Row: &row.Row{}}
+	declared := dataset.ExchangeColumns(x)
 	var all sync.WaitGroup
 	errs := make([]error, len(names))
 	for first := range scanners {
 		all.Go(func() {
-			v := &sightings{}
-			targets := only(v, columns)
+			v := dataset.NewVectors(named(declared, columns))
+			pass := func(rows int) {
+				mu.Lock()
+				defer mu.Unlock()
+				for i := range rows {
+					v.Load(i)
+					do(x)
+				}
+			}
 			for i := first; i < len(names) && ctx.Err() == nil; i += scanners {
-				f, version, err := open[Exchange](names[i])
+				f, err := dataset.Open(names[i], declared)
 				if err != nil {
 					continue
 				}
-				if version > 1 {
-					errs[i] = f.Distinct(targets, func(rows int) {
-						mu.Lock()
-						defer mu.Unlock()
-						do(v, rows)
-					})
+				if f.Version > 1 {
+					errs[i] = f.Distinct(v.Targets, pass)
 				}
 				f.Close()
 			}
