@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/sink/metrics"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -54,7 +55,7 @@ func TestReleasedMetrics(t *testing.T) {
 	codec := message.New(catalog.Builtin(), "")
 	report := rules.New(codec, codec.Catalog.Latest())
 	m := metrics.New(report)
-	from := &traffic.Files{
+	from := &packet.Files{
 		Names: []string{"testdata/released/4a23664c/saved.pcapng"},
 		Open:  func(name string) (io.ReadCloser, error) { return os.Open(name) },
 	}

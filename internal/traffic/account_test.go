@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/account"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -38,7 +39,7 @@ func assorted(t *testing.T, c *message.Codec, rng *rand.Rand, n int) []pcap.Pack
 }
 
 func accountOf(t *testing.T, c *message.Codec, packets []pcap.Packet, memory int) *account.Account {
-	s, err := traffic.Run(t.Context(), traffic.Packets{Source: synth.Source(packets)}, traffic.Options{Codec: c, Memory: memory},
+	s, err := traffic.Run(t.Context(), packet.Stream{Source: synth.Source(packets)}, traffic.Options{Codec: c, Memory: memory},
 		traffic.Func{Need: traffic.Bodies, Do: func(*traffic.Event) {}})
 	if err != nil {
 		t.Fatal(err)

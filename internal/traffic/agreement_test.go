@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/metrics"
 	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/sink/totals"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -173,7 +174,7 @@ func TestAgreement(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o.run(t, sampled{traffic.Packets{Source: synth.Source(mixed(t).Packets)}, weight}, w, store)
+		o.run(t, sampled{packet.Stream{Source: synth.Source(mixed(t).Packets)}, weight}, w, store)
 		want := o.check(t, weight)
 
 		server, err := live.NewServer(store, http.NotFoundHandler())

@@ -3,8 +3,8 @@
 //	source → segments → exchanges → events → filter → sinks
 //
 // A [Source] passes TCP segments or stored rows to a [Feed]. [Run] turns them into events, and
-// passes those that the filter selects to each [Sink]. The packages below this one contain the
-// sinks, and package row the values of an event with the definitions that all sinks share.
+// passes those that the filter selects to each [Sink]. The folders source and sink contain
+// both, and package row the values of an event with the definitions that all sinks share.
 //
 // # Needs
 //

@@ -130,7 +130,7 @@ func (f *Feed) contain(err error) {
 func (f *Feed) Contained(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.relay.drain()
+	f.batcher.drain()
 	f.contain(err)
 }
 
@@ -138,7 +138,7 @@ func (f *Feed) Contained(err error) {
 func (f *Feed) recoverPacket() {
 	if value := recover(); value != nil {
 		err := fmt.Errorf("after exchange %d: %w; a packet is left out", f.assembler.Stats.Exchanges, contain.New(value))
-		f.relay.drain()
+		f.batcher.drain()
 		f.contain(err)
 	}
 }

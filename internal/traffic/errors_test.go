@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/sink/metrics"
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -90,7 +91,7 @@ func TestPanicEndsOneSink(t *testing.T) {
 		"Flush": "after 0 exchanges", "Tick": "after 0 exchanges", "Close": "after exchange 49",
 	} {
 		for _, processors := range []int{1, 2} {
-			from := scripted{traffic.Packets{Source: synth.Source(r.Packets)}, func(f *traffic.Feed) {
+			from := scripted{packet.Stream{Source: synth.Source(r.Packets)}, func(f *traffic.Feed) {
 				f.Visit(traffic.Visit{Addr: "a:1"})
 				f.Idle()
 				f.Tick()
@@ -120,7 +121,7 @@ func TestPanicInGoroutineOfSink(t *testing.T) {
 		app.Call("Heartbeat", 4, `{"groupId":"mail"}`, `{}`)
 	}
 	to := list.New(faulty("Write"), codec, list.Options{Format: "json", Full: true, Processors: 2})
-	survives(t, traffic.Packets{Source: synth.Source(r.Packets)}, traffic.Options{}, "defect in Write", 1000, to)
+	survives(t, packet.Stream{Source: synth.Source(r.Packets)}, traffic.Options{}, "defect in Write", 1000, to)
 }
 
 func TestPanicInFindingsKeepsOutputs(t *testing.T) {

@@ -28,7 +28,7 @@ type Feed struct {
 
 	mu        sync.Mutex         // for everything below, and for all calls of sinks
 	assembler *capture.Assembler // nil for a source of rows
-	relay     *relay             // nil if the assembler calls the sinks itself
+	batcher   *batcher           // nil if the assembler calls the sinks itself
 	decoder   pcap.Decoder
 	segment   pcap.Segment // of the last packet
 	summary   Summary
@@ -37,7 +37,7 @@ type Feed struct {
 
 	_ cacheLine
 
-	// With a relay, these belong to the goroutine that handles a batch.
+	// With a batcher, these belong to the goroutine that handles a batch.
 	alone     func(func()) // calls a function while the source stands still; nil if it does anyway
 	rows      *row.Reader
 	event     Event
@@ -81,8 +81,8 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 		f.assembler.Keys, f.assembler.Ended, f.assembler.Failed = o.Keys, f.ended, f.refused
 		// Live traffic must not wait for a full batch, and a single exchange ends the run.
 		if cmp.Or(o.Processors, runtime.GOMAXPROCS(0)) > 1 && !f.summary.Live && o.Exchange == 0 {
-			f.relay = newRelay(f)
-			f.assembler.Ended, f.assembler.Failed = f.relay.ended, f.relay.refused
+			f.batcher = newBatcher(f)
+			f.assembler.Ended, f.assembler.Failed = f.batcher.ended, f.batcher.refused
 		}
 		f.summary.Memory = cmp.Or(o.Memory, DefaultMemory)
 		f.assembler.Memory = f.summary.Memory
@@ -103,7 +103,7 @@ func (f *Feed) Done() bool { return f.done.Load() }
 func (f *Feed) Update(change func(*Summary)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.relay.drain()
+	f.batcher.drain()
 	change(&f.summary)
 }
 
@@ -155,14 +155,14 @@ func (f *Feed) IsForeign(x, y netip.AddrPort) bool {
 func (f *Feed) Idle() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.relay.drain()
+	f.batcher.drain()
 	if !f.closed {
 		each(f, f.position, Flusher.Flush)
 	}
 }
 
 func (f *Feed) summarize() *Summary {
-	f.relay.drain()
+	f.batcher.drain()
 	s := f.summary
 	s.Selected, s.Panics = f.selected, f.panics
 	if f.assembler != nil {
@@ -175,8 +175,8 @@ func (f *Feed) exchange(x *capture.Exchange) {
 	if x.Request.Comment != "" {
 		f.summary.Faults++
 	}
-	if f.relay != nil {
-		f.relay.exchange(x, f.summary.Weight)
+	if f.batcher != nil {
+		f.batcher.exchange(x, f.summary.Weight)
 	} else {
 		f.decode(x, f.summary.Weight, nil)
 	}

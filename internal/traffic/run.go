@@ -140,7 +140,7 @@ func (f *Feed) close(err error) (*Summary, error) {
 	if f.assembler != nil {
 		f.closeAssembler()
 	}
-	f.relay.drain()
+	f.batcher.drain()
 	f.closed, f.summary.Ended = true, true
 	f.done.Store(true)
 	f.checkGuards()

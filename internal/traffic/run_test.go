@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -40,7 +41,7 @@ func (p *probe) Close(s *traffic.Summary) error {
 }
 
 func packets(t *testing.T) traffic.Source {
-	return traffic.Packets{Source: synth.Source(mixed(t).Packets)}
+	return packet.Stream{Source: synth.Source(mixed(t).Packets)}
 }
 
 func TestOnlyNeedsAreDecoded(t *testing.T) {

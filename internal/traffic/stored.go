@@ -40,7 +40,7 @@ func (e *Event) SetParts(parts []row.Part) { e.parts, e.hasParts = parts, true }
 func (f *Feed) Rows(read func(add func(*Event) bool) error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return read(func(e *Event) bool {
+	return read(func(e *Event) (more bool) {
 		if f.Done() {
 			return false
 		}
@@ -48,7 +48,9 @@ func (f *Feed) Rows(read func(add func(*Event) bool) error) error {
 		if e.At.After(f.summary.Now) {
 			f.summary.Now = e.At
 		}
+		more = true // also after a panic
+		defer f.recoverExchange(e)
 		f.deliver(e)
-		return true
+		return more
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -95,7 +96,7 @@ func TestProducedCapture(t *testing.T) {
 	if err := writeProduced(codec, path, 200); err != nil {
 		t.Fatal(err)
 	}
-	s, err := traffic.Run(t.Context(), &traffic.Files{Names: []string{path}}, traffic.Options{Codec: codec})
+	s, err := traffic.Run(t.Context(), &packet.Files{Names: []string{path}}, traffic.Options{Codec: codec})
 	if err != nil || s.Exchanges != 200 || s.Kafka != 50 || s.Segments != 50*3+200*2 || s.Lost != 0 {
 		t.Errorf("%+v, %v", s.Stats, err)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
@@ -245,7 +246,7 @@ func Read(ctx context.Context, e *env.Env, file string, to traffic.Sink) error {
 
 // title returns the name of the source on pages.
 func (p *pipeline) title() string {
-	if len(p.files) > 0 && p.files[0] == traffic.Stdin {
+	if len(p.files) > 0 && p.files[0] == packet.Stdin {
 		return "Captured traffic"
 	}
 	if _, ok := p.source.(*proxySource); ok {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/sink/savefile"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -110,7 +111,7 @@ func (p *pipeline) reads(name string, others []string) bool {
 	output, err := os.Stat(name)
 	return err == nil && slices.ContainsFunc(slices.Concat(withMembers(p.files), others, []string{p.keyLog}), func(input string) bool {
 		info, err := os.Stat(input)
-		if input == traffic.Stdin {
+		if input == packet.Stdin {
 			info, err = p.app.In.Stat()
 		}
 		return err == nil && os.SameFile(info, output)

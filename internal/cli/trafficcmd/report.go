@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -75,7 +76,7 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 
 // arguments returns those with which another command reads the same traffic, or nil if none can.
 func (p *pipeline) arguments() []string {
-	if p.source.Info().Live || slices.Contains(p.files, traffic.Stdin) {
+	if p.source.Info().Live || slices.Contains(p.files, packet.Stdin) {
 		return nil
 	}
 	if p.keyLog != "" {

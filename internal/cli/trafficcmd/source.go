@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -94,7 +95,7 @@ func (a *app) pipeline(args []string, f *sourceFlags) (*pipeline, error) {
 	}
 	switch {
 	case f.iface != "":
-		p.source = &traffic.Device{Name: f.iface, Limit: f.limit / 100}
+		p.source = &packet.Device{Name: f.iface, Limit: f.limit / 100}
 	case slices.ContainsFunc(files, stored.IsFolder) && (len(files) > 1 || f.ports != ""):
 		return nil, errors.New("a folder with tables cannot be read with other files, or with --port")
 	case stored.IsFolder(files[0]):
@@ -115,7 +116,7 @@ func (a *app) files(p *pipeline, names []string) traffic.Source {
 	}
 	bar := a.Bar(size, !a.OnTerminal())
 	p.after = append(p.after, bar.Clear)
-	return &traffic.Files{Names: names, Open: a.Open, Progress: bar.At}
+	return &packet.Files{Names: names, Open: a.Open, Progress: bar.At}
 }
 
 // withMembers returns the names of files, and of those in the folders among them.
@@ -140,7 +141,7 @@ func splitFiles(args []string) (files, rest []string, err error) {
 		}
 	}
 	for _, name := range args[:n] {
-		if info, err := os.Stat(name); n > 1 && (name == traffic.Stdin || err == nil && !info.Mode().IsRegular() && !info.IsDir()) {
+		if info, err := os.Stat(name); n > 1 && (name == packet.Stdin || err == nil && !info.Mode().IsRegular() && !info.IsDir()) {
 			return nil, nil, fmt.Errorf("%s: only regular files can be read together", name)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/source/packet"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -35,7 +36,7 @@ func newReport() *rules.Report {
 func findingsIn(t *testing.T, packets []pcap.Packet, also ...traffic.Sink) []finding.Finding {
 	t.Helper()
 	r := newReport()
-	from := traffic.Packets{Name: "trace.pcap", Source: synth.Source(packets)}
+	from := packet.Stream{Name: "trace.pcap", Source: synth.Source(packets)}
 	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec, Processors: 1}, append(also, r)...); err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/marked"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -70,7 +71,7 @@ func FuzzRedact(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := traffic.Run(t.Context(), traffic.Packets{Source: r}, traffic.Options{Codec: codec}); err != nil {
+		if _, err := traffic.Run(t.Context(), packet.Stream{Source: r}, traffic.Options{Codec: codec}); err != nil {
 			t.Error(err)
 		}
 	})

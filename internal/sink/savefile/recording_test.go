@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/atomicfile"
 	"github.com/kscope/kscope/internal/sink/savefile"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -58,7 +59,7 @@ func describe(lines *[]string) traffic.Sink {
 // exchanges returns a line for each exchange in files.
 func exchanges(t *testing.T, names ...string) (lines []string) {
 	t.Helper()
-	files := &traffic.Files{Names: names, Open: func(name string) (io.ReadCloser, error) { return os.Open(name) }}
+	files := &packet.Files{Names: names, Open: func(name string) (io.ReadCloser, error) { return os.Open(name) }}
 	if _, err := traffic.Run(t.Context(), files, traffic.Options{Codec: codec}, describe(&lines)); err != nil {
 		t.Fatal(err)
 	}

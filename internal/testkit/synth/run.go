@@ -3,6 +3,7 @@ package synth
 import (
 	"testing"
 
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -10,7 +11,7 @@ import (
 // Run passes the recorded packets to sinks, and closes them. An error ends the test.
 func (r *Recorder) Run(t testing.TB, c *message.Codec, to ...traffic.Sink) *traffic.Summary {
 	t.Helper()
-	s, err := traffic.Run(t.Context(), traffic.Packets{Name: "trace.pcap", Source: Source(r.Packets)}, traffic.Options{Codec: c}, to...)
+	s, err := traffic.Run(t.Context(), packet.Stream{Name: "trace.pcap", Source: Source(r.Packets)}, traffic.Options{Codec: c}, to...)
 	if err != nil {
 		t.Fatal(err)
 	}

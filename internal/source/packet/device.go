@@ -1,28 +1,29 @@
-package traffic
+package packet
 
 import (
 	"context"
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/source/cpulimit"
+	"github.com/kscope/kscope/internal/source/packet/cpulimit"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Device is a Source that captures from a network interface until the context ends.
+// Device is a traffic.Source that captures from a network interface until the context ends.
 type Device struct {
 	Name string
 	// Limit is the share of a processor above which connections are left out; 0 for no limit.
 	Limit float64
 }
 
-// Info implements Source.
-func (d *Device) Info() Info {
-	return Info{Name: d.Name, Provides: Everything, Live: true, Present: true}
+// Info implements traffic.Source.
+func (d *Device) Info() traffic.Info {
+	return traffic.Info{Name: d.Name, Provides: traffic.Everything, Live: true, Present: true}
 }
 
-// Read implements Source.
-func (d *Device) Read(ctx context.Context, f *Feed) error {
-	device, err := pcap.OpenPorts(d.Name, f.options.Ports)
+// Read implements traffic.Source.
+func (d *Device) Read(ctx context.Context, f *traffic.Feed) error {
+	device, err := pcap.OpenPorts(d.Name, f.Ports())
 	if err != nil {
 		return err
 	}
@@ -30,12 +31,12 @@ func (d *Device) Read(ctx context.Context, f *Feed) error {
 	defer cancel()
 	context.AfterFunc(ctx, device.Close)
 	sampler := cpulimit.New(d.Limit)
-	update := func(s *Summary) {
+	update := func(s *traffic.Summary) {
 		s.Dropped, s.Outages, s.Weight = device.Dropped(), device.Outages(), sampler.Weight()
 	}
 	go d.watch(ctx, sampler, func() { f.Update(update) })
 	defer f.Update(update)
-	return f.packets(device, sampler.Keep)
+	return f.Packets(device, sampler.Keep)
 }
 
 // watch adapts the number of connections to the load once a second, and then calls changed.

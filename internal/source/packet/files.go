@@ -1,4 +1,4 @@
-package traffic
+package packet
 
 import (
 	"bufio"
@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/unpack"
 )
 
@@ -17,7 +18,7 @@ const Stdin = "-"
 // readSize is how much of a file is read at once. It fits into the cache of a processor.
 const readSize = 128 << 10
 
-// Files is a Source of capture files, which are merged by time.
+// Files is a traffic.Source of capture files, which are merged by time.
 type Files struct {
 	Names []string // of files, archives and folders
 	// Open opens the standard input, and returns the error for a missing file.
@@ -28,17 +29,17 @@ type Files struct {
 	set unpack.Set
 }
 
-// Info implements Source.
-func (s *Files) Info() Info {
+// Info implements traffic.Source.
+func (s *Files) Info() traffic.Info {
 	if s.Names[0] == Stdin {
-		return Info{Name: "stdin", Provides: Everything, Live: true}
+		return traffic.Info{Name: "stdin", Provides: traffic.Everything, Live: true}
 	}
-	return Info{Name: s.Names[0], Provides: Everything}
+	return traffic.Info{Name: s.Names[0], Provides: traffic.Everything}
 }
 
-// Read implements Source. The standard input is read to its end even if the context ends,
+// Read implements traffic.Source. The standard input is read to its end even if the context ends,
 // because an interrupt also ends the program that writes to it.
-func (s *Files) Read(ctx context.Context, f *Feed) error {
+func (s *Files) Read(ctx context.Context, f *traffic.Feed) error {
 	live := s.Info().Live
 	done := int64(0)
 	read := func(in io.Reader, b []byte) (int, error) {
@@ -67,12 +68,12 @@ func (s *Files) Read(ctx context.Context, f *Feed) error {
 	}
 	defer files.Close()
 	done = 0 // opening has read the beginning of each file
-	update := func(all *Summary) {
+	update := func(all *traffic.Summary) {
 		all.Files, all.EmptyFiles, all.SkippedFiles, all.Text = len(s.set.Files), files.Empty, s.set.Skipped, files.Text
 		all.Dropped, all.Truncated, all.Format = files.Dropped, files.Truncated > 0, files.Format
 	}
 	defer f.Update(update)
-	return f.packets(files, nil)
+	return f.Packets(files, nil)
 }
 
 // isCapture reports whether a file of a folder or an archive is a capture. One that is empty may be the
@@ -106,8 +107,8 @@ func (s *Files) collect(read func(io.Reader, []byte) (int, error)) error {
 	return fmt.Errorf("%s has no capture files", s.Info().Name)
 }
 
-// Reread implements Rereader.
-func (s *Files) Reread(f *Feed, add func(*pcap.Segment)) bool {
+// Reread implements traffic.Rereader.
+func (s *Files) Reread(f *traffic.Feed, add func(*pcap.Segment)) bool {
 	if info, err := os.Stat(s.Names[0]); err != nil || !info.Mode().IsRegular() && !info.IsDir() || s.Info().Live { // a pipe can only be read once
 		return false
 	}
@@ -126,7 +127,7 @@ func (s *Files) Reread(f *Feed, add func(*pcap.Segment)) bool {
 }
 
 // open opens the files. They are read with a function.
-func (s *Files) open(f *Feed, read func(io.Reader, []byte) (int, error)) (*pcap.Files, error) {
+func (s *Files) open(f *traffic.Feed, read func(io.Reader, []byte) (int, error)) (*pcap.Files, error) {
 	var names []string
 	byName := map[string]unpack.File{}
 	for i, file := range s.set.Files {
@@ -154,39 +155,14 @@ type watched struct {
 // Read implements io.Reader.
 func (w watched) Read(b []byte) (int, error) { return w.read(w.ReadCloser, b) }
 
-// packets adds the packets of a source until the feed is done. See Packet for keep.
-func (f *Feed) packets(source pcap.Source, keep func(*pcap.Segment) bool) error {
-	var p pcap.Packet
-	files, _ := source.(*pcap.Files)
-	for !f.Done() {
-		if err := source.Next(&p); err == io.EOF {
-			break
-		} else if err != nil {
-			return err
-		}
-		f.buffered(&p, files, keep)
-	}
-	return nil
-}
-
-// buffered adds a packet, and those that follow in the buffer of some files, which may be nil.
-func (f *Feed) buffered(p *pcap.Packet, files *pcap.Files, keep func(*pcap.Segment) bool) {
-	f.mu.Lock() // once for all of them
-	defer f.mu.Unlock()
-	defer f.recoverPacket()
-	for f.packet(p, keep); files != nil && !f.Done() && files.Buffered(p); {
-		f.packet(p, keep)
-	}
-}
-
-// Packets is a Source of packets that are in memory, or come from elsewhere.
-type Packets struct {
+// Stream is a traffic.Source of packets that are in memory, or come from elsewhere.
+type Stream struct {
 	Name string
 	pcap.Source
 }
 
-// Info implements Source.
-func (s Packets) Info() Info { return Info{Name: s.Name, Provides: Everything} }
+// Info implements traffic.Source.
+func (s Stream) Info() traffic.Info { return traffic.Info{Name: s.Name, Provides: traffic.Everything} }
 
-// Read implements Source.
-func (s Packets) Read(_ context.Context, f *Feed) error { return f.packets(s.Source, nil) }
+// Read implements traffic.Source.
+func (s Stream) Read(_ context.Context, f *traffic.Feed) error { return f.Packets(s.Source, nil) }

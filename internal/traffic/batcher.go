@@ -8,12 +8,12 @@ import (
 	"github.com/kscope/kscope/internal/contain"
 )
 
-// relay collects the results of the assembler in batches. Each one gets a goroutine, which skims it at
-// once, and decodes it and calls the sinks when the one before has ended. The methods of a relay belong
+// batcher collects the results of the assembler in batches. Each one gets a goroutine, which skims it at
+// once, and decodes it and calls the sinks when the one before has ended. The methods of a batcher belong
 // to the goroutine that holds Feed.mu.
 //
 // The assembler reuses its memory and keeps changing its connections, so a batch has copies of both.
-type relay struct {
+type batcher struct {
 	feed    *Feed
 	current *batch
 	spare   []*batch
@@ -45,8 +45,8 @@ type mirror struct {
 	name string // see exchange.Exchange.Conn
 }
 
-func newRelay(f *Feed) *relay {
-	r := &relay{feed: f, last: make(chan struct{}), done: make(chan *batch, batches), calls: make(chan func()), links: map[*capture.Conn]*link{}}
+func newBatcher(f *Feed) *batcher {
+	r := &batcher{feed: f, last: make(chan struct{}), done: make(chan *batch, batches), calls: make(chan func()), links: map[*capture.Conn]*link{}}
 	close(r.last)
 	for range batches {
 		r.spare = append(r.spare, newBatch(f))
@@ -56,7 +56,7 @@ func newRelay(f *Feed) *relay {
 }
 
 // add appends an item with the state of a connection, which may be nil.
-func (r *relay) add(c *capture.Conn) *item {
+func (r *batcher) add(c *capture.Conn) *item {
 	if len(r.current.items) == batchItems {
 		r.send()
 	}
@@ -81,7 +81,7 @@ func (r *relay) add(c *capture.Conn) *item {
 	return it
 }
 
-func (r *relay) link(c *capture.Conn) *link {
+func (r *batcher) link(c *capture.Conn) *link {
 	recent := &r.recent[uint8(c.Number)]
 	if *recent == nil || (*recent).of != c {
 		if *recent = r.links[c]; *recent == nil {
@@ -92,7 +92,7 @@ func (r *relay) link(c *capture.Conn) *link {
 	return *recent
 }
 
-func (r *relay) exchange(x *capture.Exchange, weight int64) {
+func (r *batcher) exchange(x *capture.Exchange, weight int64) {
 	size := len(x.Request.Frame) + len(x.Response.Frame)
 	isLarge := size > batchBytes/4
 	if !isLarge && len(r.current.frames)+size > batchBytes {
@@ -118,16 +118,16 @@ func (r *relay) exchange(x *capture.Exchange, weight int64) {
 	r.current.frames = CopyFrames(r.current.frames, &whole.Exchange)
 }
 
-func (r *relay) ended(c *capture.Conn) {
+func (r *batcher) ended(c *capture.Conn) {
 	r.add(c)
 	r.recent[uint8(c.Number)] = nil
 	delete(r.links, c)
 }
 
-func (r *relay) refused(a capture.Attempt) { r.add(nil).rare = &rare{attempt: &a} }
+func (r *batcher) refused(a capture.Attempt) { r.add(nil).rare = &rare{attempt: &a} }
 
 // send passes the current batch to a new goroutine.
-func (r *relay) send() {
+func (r *batcher) send() {
 	b, before, ended := r.current, r.last, make(chan struct{})
 	r.last = ended
 	r.away++
@@ -145,7 +145,7 @@ func (r *relay) send() {
 }
 
 // next takes the batch that was handled last, probably by this processor.
-func (r *relay) next() {
+func (r *batcher) next() {
 	for len(r.spare) == 0 || len(r.done) > 0 {
 		r.receive()
 	}
@@ -154,7 +154,7 @@ func (r *relay) next() {
 }
 
 // receive waits until a batch was handled.
-func (r *relay) receive() {
+func (r *batcher) receive() {
 	for {
 		select {
 		case b := <-r.done:
@@ -166,8 +166,8 @@ func (r *relay) receive() {
 	}
 }
 
-// drain returns when the sinks have everything. The relay may be nil.
-func (r *relay) drain() {
+// drain returns when the sinks have everything. The batcher may be nil.
+func (r *batcher) drain() {
 	if r == nil {
 		return
 	}
@@ -179,7 +179,7 @@ func (r *relay) drain() {
 }
 
 // handle passes the items of a batch to the feed, on its own goroutine or on this one.
-func (r *relay) handle(b *batch, other bool) {
+func (r *batcher) handle(b *batch, other bool) {
 	f := r.feed
 	if f.alone = nil; other {
 		f.alone = r.alone
@@ -196,7 +196,7 @@ func (r *relay) handle(b *batch, other bool) {
 }
 
 // alone calls a function while the source is not being read.
-func (r *relay) alone(do func()) {
+func (r *batcher) alone(do func()) {
 	done := make(chan error)
 	r.calls <- func() { done <- new(contain.Guard).Do(do) }
 	if err := <-done; err != nil {

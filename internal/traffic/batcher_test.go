@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/list"
 	"github.com/kscope/kscope/internal/sink/savefile"
 	"github.com/kscope/kscope/internal/sink/totals"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -68,7 +69,7 @@ func results(t *testing.T, name string, o traffic.Options) (text string, saved s
 	if err != nil {
 		t.Fatal(err)
 	}
-	from := &traffic.Files{Names: []string{name}, Open: func(name string) (io.ReadCloser, error) { return os.Open(name) }}
+	from := &packet.Files{Names: []string{name}, Open: func(name string) (io.ReadCloser, error) { return os.Open(name) }}
 	if _, err := traffic.Run(t.Context(), from, o, list.New(&b, codec, list.Options{Format: "json", Full: true, Processors: o.Processors}), report, view, file); err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/source/cpulimit"
+	"github.com/kscope/kscope/internal/source/packet/cpulimit"
 )
 
 // selected returns which of some connections are selected, and checks that both directions
