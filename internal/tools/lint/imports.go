@@ -54,6 +54,8 @@ func (t *Tree) imports(p *Package, f *File, allowed []string, used map[string]bo
 		case in(name, "interop"):
 			found = append(found, t.at(spec, "the root module must not import %s", name))
 		case f.Test:
+		case p.public() && isProgram(name):
+			found = append(found, t.at(spec, "the public package %s must not import %s, a part of the program", p.Dir, name))
 		case !slices.Contains(allowed, name):
 			found = append(found, t.at(spec, "%s does not allow %s to import %s", importsFile, p.Dir, name))
 		default:
@@ -61,6 +63,12 @@ func (t *Tree) imports(p *Package, f *File, allowed []string, used map[string]bo
 		}
 	}
 	return found
+}
+
+// isProgram reports whether a package belongs to the pipeline or to the commands.
+func isProgram(dir string) bool {
+	folders := []string{"internal/traffic", "internal/source", "internal/sink", "internal/cli"}
+	return slices.ContainsFunc(folders, func(folder string) bool { return in(dir, folder) })
 }
 
 // allowedImports reads lines of the form "package: import import …".
