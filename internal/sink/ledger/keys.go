@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"maps"
@@ -31,12 +32,16 @@ type Keys struct {
 	*Ledger
 	by      []string
 	decoder *content.Decoder
-	groups  map[string]*keyGroup
+	groups  map[groupID]*keyGroup
 	total   keyGroup
 	dropped int64 // records of groups that were removed
 }
 
+// groupID is a hash of the whole values of a group, whose texts can be cut.
+type groupID [sha256.Size]byte
+
 type keyGroup struct {
+	id             groupID
 	values         []string
 	records, bytes int64
 	places         []string
@@ -45,7 +50,7 @@ type keyGroup struct {
 // NewKeys returns Keys that group by fields: key, producer, and those of the first exchange
 // of a record. The error reports an unknown one.
 func NewKeys(c *message.Codec, d *content.Decoder, f *row.Filter, by []string) (*Keys, error) {
-	k := &Keys{by: by, decoder: d, groups: map[string]*keyGroup{}}
+	k := &Keys{by: by, decoder: d, groups: map[groupID]*keyGroup{}}
 	for _, name := range by {
 		if name != "key" && name != "producer" && row.Values(name) == nil {
 			return nil, fmt.Errorf("cannot group by %q%s", name, row.Suggest(name, row.Grouping()))
@@ -68,7 +73,7 @@ func (k *Keys) Close(*traffic.Summary) error {
 func (k *Keys) valueOf(r *Record, field string) string {
 	switch field {
 	case "key":
-		return prose.Cut(k.decoder.Key(&r.Record).Text(), maxKeyText)
+		return k.decoder.Key(&r.Record).Text()
 	case "producer":
 		return r.Producer
 	}
@@ -83,14 +88,17 @@ func (k *Keys) count(r *Record) {
 	for i, field := range k.by {
 		values[i] = k.valueOf(r, field)
 	}
-	name := strings.Join(values, "\x00")
-	g := k.groups[name]
+	id := groupID(sha256.Sum256([]byte(strings.Join(values, "\x00"))))
+	g := k.groups[id]
 	if g == nil {
 		if len(k.groups) == maxKeys {
 			k.shrink()
 		}
-		g = &keyGroup{values: values}
-		k.groups[name] = g
+		for i, text := range values {
+			values[i] = prose.Cut(text, maxKeyText)
+		}
+		g = &keyGroup{id: id, values: values}
+		k.groups[id] = g
 	}
 	size := int64(len(r.Key) + len(r.Value))
 	g.records, g.bytes, k.total.records, k.total.bytes = g.records+1, g.bytes+size, k.total.records+1, k.total.bytes+size
@@ -103,13 +111,13 @@ func (k *Keys) count(r *Record) {
 func (k *Keys) shrink() {
 	for _, g := range k.sorted()[maxKeys/2:] {
 		k.dropped += g.records
-		delete(k.groups, strings.Join(g.values, "\x00"))
+		delete(k.groups, g.id)
 	}
 }
 
 func (k *Keys) sorted() []*keyGroup {
 	return slices.SortedFunc(maps.Values(k.groups), func(a, b *keyGroup) int {
-		return cmp.Or(cmp.Compare(b.records, a.records), slices.Compare(a.values, b.values))
+		return cmp.Or(cmp.Compare(b.records, a.records), slices.Compare(a.values, b.values), slices.Compare(a.id[:], b.id[:]))
 	})
 }
 
