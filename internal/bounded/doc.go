@@ -1,2 +1,18 @@
-// Package bounded contains a map of limited size for state that traffic can grow without end.
+// Package bounded contains collections for state that traffic can grow without end. Each counts what
+// it drops.
+//
+//	Map      a cache with a limited number of entries
+//	Budget   a limit in bytes for the tables that belong to it
+//	Table    a map whose least recently used entries are evicted when its Budget is exceeded
+//	Set      distinct values in ascending order
+//	History  values in the order of their addition
+//
+// A Set or History is complete unless [Budget.Dropped] has its kind.
+//
+// # Measuring
+//
+// Entries of tables point to each other, and their lists grow in many places. So a Budget works like
+// a garbage collector. Additions are charged with a generous guess. When the guesses exceed the limit,
+// a [Meter] measures all that the tables keep alive, and the largest tables shrink until a quarter of
+// the limit is free. The time for that is linear in the charges.
 package bounded

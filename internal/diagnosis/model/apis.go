@@ -1,6 +1,9 @@
 package model
 
-import "maps"
+import (
+	"cmp"
+	"maps"
+)
 
 // api is what the model does with the exchanges of an API. It finds fields by their names, which
 // are the same in all versions that have them.
@@ -10,12 +13,19 @@ type api struct {
 	setUp        bool                      // brokers respond to it before the authentication
 	work         bool                      // it goes to a leader or coordinator, not to any broker
 	tool         bool                      // it reports state, and clients work without it
+	bulky        bool                      // its messages are mostly records
+	other        bool                      // it stands for all APIs that the model does not know
 	needs        extent                    // of messages that were captured in part
-	used         *Evidence
+	used         Evidence
 }
+
+// otherAPIs is the name of the api for all that have none of their own.
+const otherAPIs = ""
 
 func newAPIs() map[string]*api {
 	all := map[string]*api{
+		otherAPIs: {other: true, bulky: true},
+
 		"ApiVersions":      {read: (*Cluster).apiVersions, setUp: true},
 		"SaslHandshake":    {read: (*Cluster).saslHandshake, setUp: true},
 		"SaslAuthenticate": {setUp: true},
@@ -25,13 +35,13 @@ func newAPIs() map[string]*api {
 		"FindCoordinator": {read: (*Cluster).findCoordinator},
 		"InitProducerId":  {read: (*Cluster).initProducer},
 
-		"Produce":            {read: (*Cluster).produce, work: true},
+		"Produce":            {read: (*Cluster).produce, work: true, bulky: true},
 		"AddPartitionsToTxn": {read: (*Cluster).transact, work: true},
 		"AddOffsetsToTxn":    {read: (*Cluster).transact, work: true},
 		"EndTxn":             {read: (*Cluster).transact, work: true},
 
-		"Fetch":            {read: (*Cluster).fetch, work: true},
-		"ShareFetch":       {read: (*Cluster).share, work: true},
+		"Fetch":            {read: (*Cluster).fetch, work: true, bulky: true},
+		"ShareFetch":       {read: (*Cluster).share, work: true, bulky: true},
 		"ShareAcknowledge": {read: (*Cluster).share, work: true},
 		"ListOffsets":      {read: (*Cluster).listOffsets, work: true},
 		"OffsetFetch":      {read: (*Cluster).offsetFetch, work: true},
@@ -53,9 +63,10 @@ func newAPIs() map[string]*api {
 		"AlterPartition":   {read: (*Cluster).alterPartition, betweenNodes: true},
 	}
 	for _, name := range []string{
-		"FetchSnapshot", "UpdateRaftVoter", "BrokerRegistration", "ControllerRegistration", "AllocateProducerIds", "AssignReplicasToDirs",
-		"Envelope", "LeaderAndIsr", "StopReplica", "UpdateMetadata", "ControlledShutdown", "WriteTxnMarkers", "InitializeShareGroupState",
-		"ReadShareGroupState", "WriteShareGroupState", "DeleteShareGroupState", "ReadShareGroupStateSummary",
+		"FetchSnapshot", "UpdateRaftVoter", "BrokerRegistration", "ControllerRegistration", "AllocateProducerIds",
+		"AssignReplicasToDirs", "Envelope", "LeaderAndIsr", "StopReplica", "UpdateMetadata", "ControlledShutdown",
+		"WriteTxnMarkers", "InitializeShareGroupState", "ReadShareGroupState", "WriteShareGroupState",
+		"DeleteShareGroupState", "ReadShareGroupStateSummary",
 	} {
 		all[name] = &api{betweenNodes: true}
 	}
@@ -66,8 +77,19 @@ func newAPIs() map[string]*api {
 	return all
 }
 
+// apiNamed returns the api with a name. Traffic often repeats the last one.
+func (c *Cluster) apiNamed(name string) *api {
+	if name != c.lastAPI {
+		c.lastAPI, c.api = name, cmp.Or(c.apis[name], c.apis[otherAPIs])
+	}
+	return c.api
+}
+
 // IsEssential reports whether producers or consumers cannot work if requests of an API fail.
 func (c *Cluster) IsEssential(name string) bool {
 	a := c.apis[name]
-	return a != nil && !a.betweenNodes && !a.tool && name != "LeaveGroup"
+	if a == nil || a.other {
+		return false
+	}
+	return !a.betweenNodes && !a.tool && name != "LeaveGroup"
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
@@ -16,69 +17,71 @@ const consumerType = "consumer"
 
 func (c *Cluster) joinGroup(x *exchange) {
 	g := c.groupIn(x)
-	if g == nil {
-		return
-	}
-	request, response := x.request(), x.response()
-	g.fences(x)
-	if slices.Contains(x.Error, "INCONSISTENT_GROUP_PROTOCOL") {
+	switch {
+	case g == nil:
+	case x.succeeded():
+		c.admit(x, g)
+	case x.hasError("INCONSISTENT_GROUP_PROTOCOL"):
 		m := &Member{Client: x.client, Heard: x.Seen}
-		c.describe(m, request)
-		g.Rejected = keepLast(g.Rejected, m, 8)
-		return
-	}
-	if !x.succeeded() {
-		if slices.Contains(x.Error, "MEMBER_ID_REQUIRED") {
-			x.conn.invited = response.Get("MemberId").Text()
-		} else if x.Failed() {
-			c.hears(x, g)
-		}
-		return
-	}
-	g.Protocol, g.Type = ClassicProtocol, request.Get("ProtocolType").Text()
-	g.Assignor = Value[string]{response.Get("ProtocolName").Text(), x.Seen}
-	m, added := g.member(response.Get("MemberId").Text())
-	isNew := m.Client == nil && (x.conn.invited == m.ID || request.Get("MemberId").Text() == "")
-	announced := !added && m.Joined.Known() // by the list of the leader
-	asked := !isNew && m.Heard.Known() && m.noticed.IsZero()
-	c.describe(m, request)
-	x.client.Assignor = g.Assignor.V
-	m.Rejoined, m.noticed = x.Event.At, time.Time{}
-	g.heard(m, x)
-	if isNew {
-		g.welcome(m, x)
-	}
-	if isNew && !announced {
-		g.pending = append(g.pending, Change{Kind: Joined, Member: m})
-	} else if asked {
-		reason, _, _ := strings.Cut(reasonIn(request), ":") // the member id may follow
-		g.pending = append(g.pending, Change{Rejoined, m, reason})
-	}
-	g.roster(x, response)
-	if r := g.rebalance(x, response.Get("GenerationId").Int()); r != nil && x.Event.At.Before(r.Pause.From) {
-		r.Pause.From = x.Event.At
+		c.describe(m, x.request())
+		g.Rejected = slices.DeleteFunc(g.Rejected, func(before *Member) bool { return before.Client == x.client })
+		g.Rejected.Add(c.budget, kindMembers, m)
+	case x.hasError("MEMBER_ID_REQUIRED"):
+		x.conn.invited = x.response().Get("MemberId").Text()
+	case x.Failed():
+		c.hears(x, g)
 	}
 }
 
+// admit adds a JoinGroup that has succeeded.
+func (c *Cluster) admit(x *exchange, g *Group) {
+	request, response := x.request(), x.response()
+	g.Protocol, g.Type = ClassicProtocol, request.Get("ProtocolType").Text()
+	g.Assignor = Value[string]{response.Get("ProtocolName").Text(), x.Seen}
+	x.client.Assignor = g.Assignor.V
+	m, _ := g.member(response.Get("MemberId").Text())
+	isNew := m.Client == nil && (x.conn.invited == m.ID || request.Get("MemberId").Text() == "")
+	c.describe(m, request)
+	switch {
+	case isNew:
+		announced := m.Joined.Known() // by the list of the leader
+		g.welcome(m, x)
+		if !announced {
+			g.change(Change{Kind: Joined, Member: m})
+		}
+	case m.Heard.Known() && m.noticed.IsZero(): // it does not follow the others
+		reason, _, _ := strings.Cut(reasonIn(request), ":") // the member id may follow
+		g.change(Change{Rejoined, m, reason})
+	}
+	m.Rejoined, m.noticed = x.Event.At, time.Time{}
+	g.heard(m, x)
+	g.roster(x, response)
+	g.prolong(g.rebalance(x, response.Get("GenerationId").Int()), x.Event.At)
+}
+
 func reasonIn(v tape.Value) string {
-	return strings.TrimSuffix(prose.Cut(strings.ToValidUTF8(v.Get("Reason").Text(), "\ufffd"), 120), ".")
+	const most = 120 // characters
+	return strings.TrimSuffix(prose.Cut(validText(v.Get("Reason")), most), ".")
 }
 
 // describe sets what a JoinGroup request says about its member.
 func (c *Cluster) describe(m *Member, request tape.Value) {
-	m.Instance, m.Session, m.Poll = request.Get("GroupInstanceId").Text(), milliseconds(request.Get("SessionTimeoutMs")), milliseconds(request.Get("RebalanceTimeoutMs"))
+	m.Instance = request.Get("GroupInstanceId").Text()
+	m.Session, m.Poll = milliseconds(request.Get("SessionTimeoutMs")), milliseconds(request.Get("RebalanceTimeoutMs"))
 	m.Assignors, m.Topics = nil, nil
-	if !request.Get("Protocols").Complete() {
+	protocols := request.Get("Protocols")
+	if !protocols.Complete() { // a part would seem to be all
 		return
 	}
-	for p := range request.Get("Protocols").Elements() {
-		m.Assignors = remember(m.Assignors, p.Get("Name").Text())
-	}
+	m.Assignors = c.texts(protocols, "Name")
 	if request.Get("ProtocolType").Text() == consumerType {
-		for t := range c.inside("ConsumerProtocolSubscription", request.Get("Protocols").Index(0).Get("Metadata")).Get("Topics").Elements() {
-			m.Topics = remember(m.Topics, t.Text())
-		}
+		m.Topics = c.subscription(protocols.Index(0).Get("Metadata"))
 	}
+}
+
+// subscription returns the topics in the bytes of a subscription.
+func (c *Cluster) subscription(field tape.Value) bounded.Set[string] {
+	return bounded.SetOf(c.texts(c.inside("ConsumerProtocolSubscription", field).Get("Topics"), ""))
 }
 
 // inside reads a subscription or an assignment as version 0, with which all later ones begin.
@@ -102,15 +105,14 @@ func (g *Group) roster(x *exchange, response tape.Value) {
 	listed := map[string]bool{}
 	for v := range list.Elements() {
 		m, added := g.member(v.Get("MemberId").Text())
-		if listed[m.ID] = true; added && g.complete {
+		listed[m.ID] = true
+		if added && g.complete {
 			m.Joined = x.Seen
-			g.pending = keepLast(g.pending, Change{Kind: Joined, Member: m}, 16)
+			g.change(Change{Kind: Joined, Member: m})
 		}
 	}
-	for _, m := range g.Members() {
-		if !listed[m.ID] {
-			g.depart(m, Departure{Seen: x.Seen, How: Vanished})
-		}
+	for _, m := range g.membersWhere(func(m *Member) bool { return !listed[m.ID] }) {
+		g.depart(m, Departure{Seen: x.Seen, How: Vanished})
 	}
 	g.complete = true
 }
@@ -121,10 +123,13 @@ func (c *Cluster) syncGroup(x *exchange) {
 		return
 	}
 	m, request := c.hears(x, g), x.request()
-	if m != nil && slices.Contains(x.Error, "REBALANCE_IN_PROGRESS") {
+	if m == nil {
+		return
+	}
+	if x.hasError("REBALANCE_IN_PROGRESS") {
 		m.noticed = x.Seen.At
 	}
-	if m == nil || !x.succeeded() || x.Missing > 0 || g.Type != consumerType {
+	if !x.succeeded() || x.Missing > 0 || g.Type != consumerType { // there is no assignment that can be read
 		return
 	}
 	r := g.latest(request.Get("GenerationId").Int())
@@ -139,15 +144,23 @@ func (c *Cluster) syncGroup(x *exchange) {
 // assignment returns the partitions in the bytes of an assignment.
 func (c *Cluster) assignment(field tape.Value) (all []Place) {
 	for t := range c.inside("ConsumerProtocolAssignment", field).Get("AssignedPartitions").Elements() {
-		all = appendPlaces(all, strings.ToValidUTF8(t.Get("Topic").Text(), "\ufffd"), t.Get("Partitions"))
+		all = c.appendPlaces(all, t, validText(t.Get("Topic")))
 	}
 	return all
 }
 
-func appendPlaces(dst []Place, topic string, indexes tape.Value) []Place {
-	const most = 10_000
+// maxPlaces bounds the partitions of a member. With Kafka Streams, they are the product of two lists.
+const maxPlaces = 1 << 18
+
+// appendPlaces appends the partitions in a struct, for each of some topics.
+func (c *Cluster) appendPlaces(dst []Place, v tape.Value, topics ...string) []Place {
+	indexes := v.Get("Partitions")
+	if n := len(topics) * indexes.Len(); len(dst)+n > maxPlaces {
+		c.budget.Drop(kindPlaces, n)
+		return dst
+	}
 	for index := range indexes.Elements() {
-		if len(dst) < most {
+		for _, topic := range topics {
 			dst = append(dst, Place{topic, int32(index.Int())})
 		}
 	}
@@ -162,7 +175,7 @@ func (c *Cluster) heartbeat(x *exchange) {
 	g.Protocol = ClassicProtocol
 	if m := c.hears(x, g); m != nil {
 		m.Instance = cmp.Or(m.Instance, x.request().Get("GroupInstanceId").Text())
-		if m.noticed.IsZero() && slices.Contains(x.Error, "REBALANCE_IN_PROGRESS") {
+		if m.noticed.IsZero() && x.hasError("REBALANCE_IN_PROGRESS") {
 			m.noticed = x.Seen.At
 		}
 	}
@@ -175,14 +188,15 @@ func (c *Cluster) leaveGroup(x *exchange) {
 	}
 	leave := func(v tape.Value) {
 		id := v.Get("MemberId").Text()
-		if g.overtaken(id, reasonIn(v), x.Event.At) {
+		corrected := g.overtaken(id, reasonIn(v), x.Event.At)
+		if corrected {
 			return
 		}
 		m, _ := g.member(id)
 		if m.Client == nil {
 			m.Client, m.conn = x.client, x.Conn
 		}
-		g.depart(m, Departure{Seen: Seen{x.Event.At, x.Number}, How: Left, Reason: reasonIn(v)})
+		g.depart(m, Departure{Seen: x.began(), How: Left, Reason: reasonIn(v)})
 	}
 	request := x.request()
 	if request.Get("MemberId").Exists() {
@@ -196,14 +210,13 @@ func (c *Cluster) leaveGroup(x *exchange) {
 // overtaken corrects the departure of a member that the leader's list already lacks, because the
 // coordinator ended the rebalance before it responded to LeaveGroup. It reports whether that is so.
 func (g *Group) overtaken(id, reason string, sent time.Time) bool {
-	i := slices.IndexFunc(g.Former, func(m *Member) bool { return m.ID == id && m.Left.How == Vanished })
-	if i < 0 || len(g.Rebalances) == 0 {
+	m, r := g.former(id), g.Rebalances.Last()
+	if m == nil || r == nil || m.Left.How != Vanished {
 		return false
 	}
-	m, changes := g.Former[i], g.Rebalances[len(g.Rebalances)-1].Changes
-	at := slices.Index(changes, Change{Kind: Vanished, Member: m})
+	at := slices.Index(r.Changes, Change{Kind: Vanished, Member: m})
 	if at >= 0 && m.Left.At.After(sent) {
-		m.Left.How, m.Left.Reason, changes[at] = Left, reason, Change{Left, m, reason}
+		m.Left.How, m.Left.Reason, r.Changes[at] = Left, reason, Change{Left, m, reason}
 	}
 	return at >= 0
 }

@@ -3,10 +3,13 @@ package model
 import (
 	"cmp"
 	"slices"
+
+	"github.com/kscope/kscope/internal/bounded"
 )
 
 // Client is a client id on a host.
 type Client struct {
+	entry
 	ID         string // "" if it sends none
 	Host       string
 	Software   string // the library and its version; "" if unknown
@@ -23,16 +26,16 @@ type Client struct {
 	Records     int64
 	// Metadata are its requests for the metadata of topics, and AllTopics those among them for all.
 	Metadata, AllTopics Evidence
-	MetadataBytes       int64    // of the responses
-	Coordinators        Evidence // responses with the address of a coordinator
-	Work                Evidence // responses of leaders and coordinators
-	LastFetch           Seen     // unknown if it failed
-	Learned             []string // addresses of nodes in its responses
+	MetadataBytes       int64               // of the responses
+	Coordinators        Evidence            // responses with the address of a coordinator
+	Work                Evidence            // responses of leaders and coordinators
+	LastFetch           Seen                // unknown if it failed
+	Learned             bounded.Set[string] // addresses of nodes in its responses
 
-	unnamed   []string // ids of topics without a known name that it fetches
-	committed []string // topics that it has committed since
-	groups    []*Group
-	failing   []*Failure // that it has not recovered from
+	unnamed   sole               // ids of topics without a known name that it fetches
+	committed sole               // topics that it has committed since
+	groups    map[*Group]*Member // that it uses, with the last member that it was heard as, or nil
+	failing   watched
 }
 
 // Name returns the id of the client, or else its host.
@@ -42,25 +45,16 @@ type clientKey struct{ id, host string }
 
 // identify sets the client and the connection of an exchange.
 func (c *Cluster) identify(x *exchange) {
-	id := x.ClientID
 	if x.Event.Exchange != nil {
 		x.conn = c.connOf(x)
-		// Responses without their requests, and SASL tokens, have no client id.
-		if known := x.conn.Client; known != nil && (known.ID == id || id == "") {
-			x.client = known
-		}
-	} else if id == x.Host {
-		id = ""
 	}
-	if x.client == nil {
-		x.client, _ = c.clients.At(clientKey{id, x.Host})
-		x.client.ID, x.client.Host = id, x.Host
-	}
-	client := x.client
+	client := c.clientOf(x)
+	x.client = client
 	client.Requests += x.Weight
 	client.HasHeaders = client.HasHeaders || x.IsRequest()
-	client.Software, client.User = cmp.Or(x.Software, client.Software), cmp.Or(x.User, client.User)
-	if x.conn == nil || x.conn.Client == client {
+	c.name(&client.Software, x.Software)
+	c.name(&client.User, x.User)
+	if x.conn == nil {
 		return
 	}
 	if x.conn.Client == nil && x.Event.Exchange.Conn.Complete {
@@ -71,9 +65,55 @@ func (c *Cluster) identify(x *exchange) {
 	x.conn.Client = client
 }
 
+func (c *Cluster) clientOf(x *exchange) *Client {
+	id := x.ClientID
+	if x.conn == nil && id == x.Host { // tables have the host in place of a missing id
+		id = ""
+	}
+	if x.conn != nil && x.conn.Client != nil {
+		known := x.conn.Client
+		if id == "" { // responses without their requests, and SASL tokens, have no client id
+			id = known.ID
+		}
+		if id == known.ID && known.Kept() {
+			c.budget.Use(&known.entry)
+			return known
+		}
+	}
+	client, added := c.clients.At(clientKey{id, x.Host}, len(id)+len(x.Host))
+	if added {
+		client.ID, client.Host = id, x.Host
+	}
+	return client
+}
+
+// name sets a name, unless the new one is empty.
+func (c *Cluster) name(field *string, name string) {
+	if name != "" && name != *field {
+		*field = name
+		c.budget.Charge(len(name))
+	}
+}
+
+// learn adds addresses from a response to a client. Most clients learn the same ones.
+func (c *Cluster) learn(client *Client, addrs ...string) {
+	before := len(client.Learned)
+	client.Learned.Add(c.budget, kindAddresses, addrs...)
+	switch {
+	case len(client.Learned) == before:
+	case slices.Equal(client.Learned, c.learned):
+		client.Learned = c.learned
+	default:
+		c.learned = client.Learned
+	}
+}
+
 // joins notes that the client uses a group.
 func (c *Client) joins(g *Group) {
-	if !slices.Contains(c.groups, g) {
-		c.groups = keepLast(c.groups, g, 32)
+	if c.groups == nil {
+		c.groups = map[*Group]*Member{}
+	}
+	if _, ok := c.groups[g]; !ok {
+		c.groups[g] = nil
 	}
 }

@@ -6,26 +6,27 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	kafka "github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/bounded"
 )
 
 // Conn is a connection.
 type Conn struct {
+	entry
 	Client   *Client
 	Endpoint *Endpoint
 	// LastFetch is the end of its last Fetch. A fetch session leaves out partitions that have not
 	// changed, so their last values still hold then.
 	LastFetch time.Time
 
-	opener    *Client   // counts it as open
-	last      time.Time // end of the last response
-	greeted   bool      // ApiVersions got a response
-	served    bool      // so did a request that needs an authentication
-	gaveUp    bool      // a request without a response was counted
-	offsets   map[*Partition]int64
-	acquired  time.Time // when a share consumer last got records
-	invited   string    // the member id that the coordinator last offered
-	isReplica bool
-	obscured  bool // a request could not be read as a whole
+	opener   *Client   // counts it as open
+	last     time.Time // end of the last response
+	greeted  bool      // ApiVersions got a response
+	served   bool      // so did a request that needs an authentication
+	gaveUp   bool      // a request without a response was counted
+	offsets  map[*Partition]int64
+	acquired time.Time // when a share consumer last got records
+	invited  string    // the member id that the coordinator last offered
+	obscured bool      // a request could not be read as a whole
 }
 
 // Unanswered is the first request of a connection that got no response.
@@ -36,7 +37,7 @@ type Unanswered struct {
 	API      string
 	Topic    string        // the first one, or ""
 	Quiet    time.Duration // time without traffic before it; 0 if unknown
-	Waited   time.Duration // until the connection or the traffic ended, beyond the time that it asked the broker to wait
+	Waited   time.Duration // until the connection or the traffic ended, beyond the wait that it allowed
 	ClosedBy capture.Party // "" if the connection is open
 	Closed   time.Time
 	Reset    bool
@@ -47,6 +48,7 @@ type Unanswered struct {
 
 // Endpoint is an address that clients have connected to, or tried to.
 type Endpoint struct {
+	entry
 	Addr netip.AddrPort
 	Name string // host and port under which clients know it; "" if unknown
 	Node *Node  // nil if unknown
@@ -58,12 +60,12 @@ type Endpoint struct {
 	Mechanisms               Value[[]string] // of SASL that it offers
 	Versions                 Value[map[int]int]
 
-	Unanswered   []Unanswered // the last ones
-	Refusals     Evidence     // attempts to connect that failed
-	RefusedHosts []string
+	Unanswered   bounded.History[Unanswered]
+	Refusals     Evidence // attempts to connect that failed
+	RefusedHosts bounded.Set[string]
 	Silent       bool // the last attempt got no response, instead of a reset
-	Outages      []*Outage
-	Pauses       []*Pause
+	Outages      bounded.History[*Outage]
+	Pauses       bounded.History[*Pause]
 
 	closed time.Time // when it last closed a connection
 	quiet  Period    // the last long time without responses
@@ -81,13 +83,14 @@ type Pause struct {
 	Overdue Evidence // requests that it should have responded to at once
 }
 
-// leastPause is the length of the shortest Pause.
-const leastPause = 4 * time.Second
-
-const maxHistory = 64
+const (
+	leastPause   = 4 * time.Second // the length of the shortest Pause
+	resumeTime   = time.Second     // in which an endpoint sends its overdue responses after one
+	versionsTime = time.Minute     // for which the versions of an endpoint without outages are not read again
+)
 
 func (c *Cluster) endpoint(addr netip.AddrPort) *Endpoint {
-	e, added := c.endpoints.At(addr)
+	e, added := c.endpoints.At(addr, 0)
 	if added {
 		e.Addr = addr
 	}
@@ -95,42 +98,33 @@ func (c *Cluster) endpoint(addr netip.AddrPort) *Endpoint {
 }
 
 func (c *Cluster) connOf(x *exchange) *Conn {
-	conn, added := c.conns.Near(x.Conn, x.Conn)
-	if added {
+	conn, added := c.conns.Near(x.Conn, x.Conn, 0)
+	if added || !conn.Endpoint.Kept() {
 		conn.Endpoint = c.endpoint(x.Event.Exchange.Conn.Broker)
 	}
+	c.budget.Use(&conn.Endpoint.entry)
 	return conn
 }
 
-// converse updates a connection and its endpoint. The API is nil for unknown ones.
+// converse updates a connection and its endpoint.
 func (c *Cluster) converse(x *exchange, a *api) {
 	conn, e := x.conn, x.conn.Endpoint
-	if x.Node != "" {
-		e.Name = x.Node
-	}
-	if !x.answered() {
-		if x.Outcome != string(kafka.Unanswered) {
-			c.unanswered(x)
-		} else {
-			conn.last = x.Seen.At
-		}
+	c.name(&e.Name, x.Node)
+	if x.Outcome == string(kafka.Unanswered) { // it needs no response
+		conn.last = x.Seen.At
 		return
 	}
-	if conn.last = x.Seen.At; x.Seen.At.Sub(e.Responses.Last) >= leastPause {
-		e.quiet = Period{e.Responses.Last, x.Seen.At}
+	if !x.answered() {
+		c.unanswered(x)
+		return
 	}
-	if x.Service >= leastPause && x.Seen.At.Sub(e.quiet.To) < time.Second {
-		e.resumes(x)
-	}
-	e.Responses.Add(x.Seen, 1)
-	if n := len(e.Outages); n > 0 && e.Outages[n-1].To.IsZero() && x.Seen.At.After(e.Outages[n-1].Refusals.Last) {
-		e.Outages[n-1].To = x.Seen.At
-	}
-	if a != nil && a.work {
+	conn.last = x.Seen.At
+	c.responds(x, e)
+	if a.work {
 		x.client.Work.Add(x.Seen, x.Weight)
 		e.HasWorked = true
 	}
-	if conn.served || a != nil && a.setUp {
+	if conn.served || a.setUp {
 		conn.greeted = true
 		return
 	}
@@ -142,23 +136,54 @@ func (c *Cluster) converse(x *exchange, a *api) {
 	}
 }
 
-// resumes adds a late response after a time without any. Requests that write can wait for other
-// nodes, and so are no sign of a pause.
-func (e *Endpoint) resumes(x *exchange) {
-	switch {
-	case x.API == "Fetch" && x.Service-milliseconds(x.request().Get("MaxWaitMs")) >= leastPause:
-	case x.API != "Metadata" && x.API != "ApiVersions" && x.API != "Heartbeat":
-		return
+// responds adds a response of an endpoint, which can end a pause or an outage.
+func (c *Cluster) responds(x *exchange, e *Endpoint) {
+	now := x.Seen.At
+	if now.Sub(e.Responses.Last) >= leastPause {
+		e.quiet = Period{e.Responses.Last, now}
 	}
+	if x.isOverdue() && now.Sub(e.quiet.To) < resumeTime {
+		c.resumes(x, e)
+	}
+	e.Responses.Add(x.Seen, 1)
+	if o := e.outage(); o != nil && now.After(o.Refusals.Last) {
+		o.To = now
+	}
+}
+
+// outage returns the outage that has not ended, or nil.
+func (e *Endpoint) outage() *Outage {
+	if o := e.Outages.Last(); o != nil && o.To.IsZero() {
+		return o
+	}
+	return nil
+}
+
+// isOverdue reports whether a response took as long as a pause, although the broker needs no other node
+// for it. Requests that write can wait for those.
+func (x *exchange) isOverdue() bool {
+	if x.Service < leastPause {
+		return false
+	}
+	if x.API == "Fetch" {
+		return x.Service-milliseconds(x.request().Get("MaxWaitMs")) >= leastPause
+	}
+	return x.API == "Metadata" || x.API == "ApiVersions" || x.API == "Heartbeat"
+}
+
+// resumes adds an overdue response after a time without any.
+func (c *Cluster) resumes(x *exchange, e *Endpoint) {
 	from := x.Seen.At.Add(-x.Service)
 	if from.Before(e.quiet.From) {
 		from = e.quiet.From
 	}
-	if n := len(e.Pauses); n == 0 || e.Pauses[n-1].To != e.quiet.To {
-		e.Pauses = keepLast(e.Pauses, &Pause{Period: Period{from, e.quiet.To}}, maxHistory)
+	p := e.Pauses.Last()
+	if p == nil || p.To != e.quiet.To {
+		p = &Pause{Period: Period{from, e.quiet.To}}
+		e.Pauses.Add(c.budget, kindOutages, p)
 	}
-	p := e.Pauses[len(e.Pauses)-1]
-	if p.Overdue.Add(x.Seen, 1); from.Before(p.From) {
+	p.Overdue.Add(x.Seen, 1)
+	if from.Before(p.From) {
 		p.From = from
 	}
 }
@@ -166,22 +191,28 @@ func (e *Endpoint) resumes(x *exchange) {
 // unanswered adds a request without a response, unless the capture may only lack that.
 func (c *Cluster) unanswered(x *exchange) {
 	conn, info := x.conn, x.Event.Exchange.Conn
-	if conn.gaveUp || x.Event.Exchange.InvalidSize || info.OneWay || info.NeedsTLS || info.ClosedBy == "" && x.Outcome == string(kafka.Lost) {
+	switch {
+	case conn.gaveUp: // brokers respond in order, so only the first one tells something
+		return
+	case x.Event.Exchange.InvalidSize, info.NeedsTLS: // the broker did not take it for a request
+		return
+	case info.OneWay, info.ClosedBy == "" && x.Outcome == string(kafka.Lost): // the capture lacks the response
 		return
 	}
 	conn.gaveUp = true
+	isAnonymous := info.Complete && info.SASL == nil
 	u := Unanswered{
-		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Waited: c.waited(x), ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset,
-		Unserved: info.Complete && info.SASL == nil && !conn.served && !info.InResponse, Greeted: conn.greeted,
+		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Waited: c.waited(x),
+		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset,
+		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted,
 	}
 	if len(x.Topic) > 0 {
-		u.Topic = x.Topic[0]
+		c.name(&u.Topic, x.Topic[0])
 	}
 	if !conn.last.IsZero() {
 		u.Quiet = max(x.Event.At.Sub(conn.last), 0)
 	}
-	e := conn.Endpoint
-	e.Unanswered = keepLast(e.Unanswered, u, 4*maxHistory)
+	conn.Endpoint.Unanswered.Add(c.budget, kindUnanswered, u)
 }
 
 // waited returns how long a request was without a response, beyond the time that it allows.
@@ -193,7 +224,7 @@ func (c *Cluster) waited(x *exchange) time.Duration {
 	d := end.Sub(x.Seen.At)
 	wait, waits := c.codec.Catalog.Wait(x.API)
 	switch {
-	case waits && wait.Empty && x.request().Get("MaxWaitMs").Exists():
+	case wait.Empty && x.request().Get("MaxWaitMs").Exists():
 		d -= milliseconds(x.request().Get("MaxWaitMs"))
 	case waits, x.API == "": // for other members, as long as their settings allow; or for an unknown time
 		d = 0
@@ -208,8 +239,7 @@ func (c *Cluster) Ended(info *capture.Conn) {
 		if conn.opener != nil && info.ClosedBy != "" {
 			conn.opener.Open--
 		}
-		conn.offsets = nil
-		c.conns.Delete(info.Number)
+		c.conns.Remove(conn)
 	}
 	if e := c.endpoints.Peek(info.Broker); e != nil && info.ClosedBy == capture.Broker && info.Closed.After(e.closed) {
 		e.closed = info.Closed
@@ -219,32 +249,36 @@ func (c *Cluster) Ended(info *capture.Conn) {
 // Refused adds an attempt to connect that failed. One without a response can be reported long
 // after later traffic.
 func (c *Cluster) Refused(a capture.Attempt) {
+	defer c.settle()
 	c.Advance(a.Time)
 	e, at := c.endpoint(a.Server), Seen{At: a.Time}
 	e.Refusals.Add(at, 1)
-	e.RefusedHosts, e.Silent = remember(e.RefusedHosts, a.Client.Addr().String()), !a.Reset
-	if e.Responses.Count == 0 || a.Time.Before(e.Responses.Last) {
+	e.RefusedHosts.Add(c.budget, kindHosts, a.Client.Addr().String())
+	e.Silent = !a.Reset
+	if e.Responses.Count == 0 || a.Time.Before(e.Responses.Last) { // it has never worked, or works again
 		return
 	}
-	if n := len(e.Outages); n == 0 || !e.Outages[n-1].To.IsZero() {
+	if e.outage() == nil {
 		from := e.Responses.Last
 		if e.closed.After(from) && e.closed.Before(a.Time) {
 			from = e.closed
 		}
-		e.Outages = keepLast(e.Outages, &Outage{Period: Period{From: from}}, maxHistory)
+		e.Outages.Add(c.budget, kindOutages, &Outage{Period: Period{From: from}})
 	}
-	e.Outages[len(e.Outages)-1].Refusals.Add(at, 1)
+	e.outage().Refusals.Add(at, 1)
 }
 
 func (c *Cluster) apiVersions(x *exchange) {
 	e := x.conn.Endpoint
-	if !x.succeeded() || x.Missing > 0 || e.Versions.Known() && x.Seen.At.Sub(e.Versions.At) < time.Minute && len(e.Outages) == 0 {
+	isFresh := x.Seen.At.Sub(e.Versions.At) < versionsTime && len(e.Outages) == 0
+	if !x.succeeded() || x.Missing > 0 || isFresh {
 		return
 	}
 	newest := map[int]int{}
 	for key := range x.response().Get("ApiKeys").Elements() {
 		newest[int(key.Get("ApiKey").Int())] = int(key.Get("MaxVersion").Int())
 	}
+	c.budget.Charge(len(newest) * textCost)
 	e.Versions = Value[map[int]int]{newest, x.Seen}
 }
 
@@ -252,9 +286,6 @@ func (c *Cluster) saslHandshake(x *exchange) {
 	if !x.answered() {
 		return
 	}
-	var offered []string
-	for m := range x.response().Get("Mechanisms").Elements() {
-		offered = remember(offered, m.Text())
-	}
+	offered := c.texts(x.response().Get("Mechanisms"), "")
 	x.conn.Endpoint.Mechanisms = Value[[]string]{offered, x.Seen}
 }

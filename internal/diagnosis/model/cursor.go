@@ -9,12 +9,13 @@ import (
 
 // Cursor is how far a group, or a consumer without a known group, has read a partition.
 type Cursor struct {
+	entry
 	Group     *Group // nil for a single connection
 	Partition *Partition
 	Client    *Client // that fetched or committed last; nil if there is none
 	Owner     *Member // nil if unknown
 
-	Committed Value[int64] // negative if the group has no offset
+	Committed Value[int64] // negative if the group has none; see Offset
 	// Moved is when Committed got its value, as far as the traffic shows it.
 	Moved   time.Time
 	Commits Evidence // that changed the offset
@@ -22,16 +23,22 @@ type Cursor struct {
 
 	Position  Value[int64] // the offset of the last Fetch
 	Delivered Value[int64] // the offset after the last records that it got
-	Repeat    Repeat
-	Reset     Reset
-	// StartedAtEnd is the offset at which it began, if that was the end and it had no offset.
-	StartedAtEnd Value[int64]
+	*Jumps
 
 	history  series[Sample]
 	began    Sample       // its first Fetch, which stands in for a commit if the first one comes late
 	resumes  bool         // a consumer has asked for the committed offset, and has not fetched since
 	wasOwned bool         // by a member that the coordinator has described
 	shareLag Value[int64] // of a share group, without the records that it has acknowledged
+}
+
+// Jumps is the part of a Cursor that most do not need.
+type Jumps struct {
+	rare
+	Repeat Repeat
+	Reset  Reset
+	// StartedAtEnd is the offset at which it began, if that was the end and it had no offset.
+	StartedAtEnd Value[int64]
 }
 
 // Repeat is an offset that a consumer went back to.
@@ -70,19 +77,30 @@ func (s Sample) Lag() int64 { return max(s.End-s.Committed, 0) }
 // histories have only some of them.
 func (u *Cursor) History() []Sample { return u.history.points }
 
+// Offset returns the committed offset. If it is unknown, or the group has none, ok is false.
+func (u *Cursor) Offset() (offset int64, ok bool) {
+	if !u.Committed.Known() || u.Committed.V < 0 {
+		return 0, false
+	}
+	return u.Committed.V, true
+}
+
 // Lag returns the records between the committed offset and the high watermark, as Kafka's tools
-// count them. If one of both is unknown, ok is false.
+// count them. Without one of both, the result is 0, and ok is false.
 func (u *Cursor) Lag() (records int64, ok bool) {
-	end := u.Partition.End
 	if u.shareLag.Known() {
 		return u.shareLag.V, true
 	}
-	return max(end.V-u.Committed.V, 0), end.Known() && u.Committed.Known() && u.Committed.V >= 0
+	offset, ok := u.Offset()
+	if !ok || !u.Partition.End.Known() {
+		return 0, false
+	}
+	return max(u.Partition.End.V-offset, 0), true
 }
 
 // LagTime returns for how long the record at the committed offset has waited; see Partition.Age.
 func (u *Cursor) LagTime(now time.Time) (age time.Duration, exact bool) {
-	if lag, ok := u.Lag(); !ok || lag == 0 {
+	if lag, ok := u.Lag(); lag == 0 {
 		return 0, ok
 	}
 	return u.Partition.Age(u.Committed.V, now)
@@ -96,29 +114,53 @@ type cursorKey struct {
 }
 
 func (c *Cluster) cursor(key cursorKey) *Cursor {
-	u, added := c.cursors.At(key)
-	if added {
-		u.Group, u.Partition = key.group, key.partition
+	u, added := c.cursors.At(key, 0)
+	if !added {
+		return u
+	}
+	u.Group, u.Partition, u.Jumps = key.group, key.partition, &c.none.jumps
+	if u.Group != nil && u.Kept() {
+		u.Partition.cursors = append(u.Partition.cursors, u)
 	}
 	return u
 }
 
 // cursorFor returns the cursor that a Fetch of a partition moves.
 func (c *Cluster) cursorFor(x *exchange, p *Partition) *Cursor {
-	var found *Cursor
-	for _, g := range x.client.groups {
-		if u := c.cursors.Get(cursorKey{group: g, partition: p}); u != nil {
-			if found != nil {
-				return c.cursor(cursorKey{conn: x.Conn, partition: p})
+	u := c.groupCursor(x.client, p)
+	if u == nil {
+		return c.cursor(cursorKey{conn: x.Conn, partition: p})
+	}
+	c.budget.Use(&u.entry)
+	c.budget.Use(&u.Group.entry)
+	return u
+}
+
+// groupCursor returns the cursor of a partition in the groups of a client, or nil if there is none or several.
+// Both can have very many groups, so it searches the shorter list.
+func (c *Cluster) groupCursor(client *Client, p *Partition) (found *Cursor) {
+	n := 0
+	if len(p.cursors) <= len(client.groups) {
+		for _, u := range p.cursors {
+			if _, ok := client.groups[u.Group]; ok {
+				found, n = u, n+1
 			}
-			found = u
+		}
+	} else {
+		for g := range client.groups {
+			if u := c.cursors.Peek(cursorKey{group: g, partition: p}); u != nil {
+				found, n = u, n+1
+			}
 		}
 	}
-	if found == nil {
-		return c.cursor(cursorKey{conn: x.Conn, partition: p})
+	if n > 1 {
+		return nil
 	}
 	return found
 }
+
+// lateCommit is the time after the first Fetch from which that stands in for an earlier commit.
+const lateCommit = 5 * time.Second
 
 // commits sets the committed offset.
 func (u *Cursor) commits(offset int64, s Seen) {
@@ -127,12 +169,13 @@ func (u *Cursor) commits(offset int64, s Seen) {
 	}
 	u.Committed = Value[int64]{offset, s}
 	if end := u.Partition.End; end.Known() && offset >= 0 && !u.isBuffering(offset) {
-		if len(u.history.points) == 0 && !u.began.At.IsZero() && s.At.Sub(u.began.At) >= 5*time.Second {
+		isLate := !u.began.At.IsZero() && s.At.Sub(u.began.At) >= lateCommit
+		if isLate && len(u.history.points) == 0 {
 			u.history.add(u.began)
 		}
 		u.history.add(Sample{s.At, offset, max(end.V, offset)})
 	}
-	if offset > u.Repeat.Offset {
+	if u.Repeat.Count > 0 && offset > u.Repeat.Offset {
 		u.Repeat = Repeat{}
 	}
 }
@@ -141,7 +184,11 @@ func (u *Cursor) commits(offset int64, s Seen) {
 // the last sample. The end of the log is then out of date, and the lag would only seem to fall.
 func (u *Cursor) isBuffering(committed int64) bool {
 	all, end := u.History(), &u.Partition.End
-	return len(all) > 0 && !end.At.After(all[len(all)-1].At) && u.Position.Known() && u.Position.V < end.V && committed < u.Delivered.V-2
+	if len(all) == 0 || end.At.After(all[len(all)-1].At) {
+		return false
+	}
+	const markers = 2 // of transactions, which consumers get, but need not commit
+	return u.Position.V < end.V && committed < u.Delivered.V-markers
 }
 
 func (c *Cluster) offsetCommit(x *exchange) {
@@ -154,7 +201,7 @@ func (c *Cluster) offsetCommit(x *exchange) {
 	}
 	c.hears(x, g)
 	request, response := x.Message(false), x.Message(true)
-	if len(x.client.unnamed) > 0 {
+	if x.client.unnamed.first != "" {
 		c.inferName(x, request)
 	}
 	for i := range response.Partitions {
@@ -166,13 +213,15 @@ func (c *Cluster) offsetCommit(x *exchange) {
 		sent := &request.Partitions[i]
 		p := c.partitionIn(x, request, sent)
 		u := c.cursor(cursorKey{group: g, partition: p})
-		if u.Client = x.client; p.replyTo != x.serial || sent.Offset < 0 {
+		u.Client = x.client
+		if p.replyTo != x.serial || sent.Offset < 0 { // it failed, or has no offset
 			continue
 		}
-		if sent.Offset != u.Committed.V {
+		before, known := u.Offset()
+		if !known || sent.Offset != before {
 			u.Commits.Add(x.Seen, 1)
 		}
-		if sent.Offset == u.Committed.V+1 {
+		if known && sent.Offset == before+1 {
 			u.Singles++
 		}
 		u.commits(sent.Offset, x.Seen)
@@ -201,7 +250,7 @@ func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
 	for t := range v.Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for part := range t.Get("Partitions").Elements() {
-			if code := part.Get("ErrorCode"); code.Exists() && code.Int() == 0 {
+			if isFine(part) {
 				p := c.partition(topic, int32(part.Get("PartitionIndex").Int()))
 				u := c.cursor(cursorKey{group: g, partition: p})
 				c.polled(u, part.Get("CommittedOffset").Int(), x.Seen)

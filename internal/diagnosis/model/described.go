@@ -2,12 +2,14 @@ package model
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -61,12 +63,10 @@ func (c *Cluster) Watched() time.Duration {
 // OnlyDescribed reports whether the members of a group are known from its coordinator alone.
 func (g *Group) OnlyDescribed() bool { return g.Status.Known() && g.Heard == g.Status.heard }
 
-func validText(v tape.Value) string { return strings.ToValidUTF8(v.Text(), "\ufffd") }
-
 func (c *Cluster) describeGroups(x *exchange) {
 	for v := range x.response().Get("Groups").Elements() {
 		state := validText(v.Get("GroupState"))
-		if x.Missing > 0 || v.Get("ErrorCode").Int() != 0 || state == "" || state == "Dead" {
+		if !isFine(v) || state == "" || state == "Dead" { // it does not exist
 			continue
 		}
 		g := c.group(v.Get("GroupId").Text())
@@ -82,7 +82,8 @@ func (c *Cluster) describeGroups(x *exchange) {
 		s.First = cmp.Or(s.First, x.Seen.At)
 		s.Empty.set(empty, x.Seen.At)
 		s.Rebalancing.set(!empty && state != "Stable", x.Seen.At)
-		if s.State = state; g.Heard == s.heard { // otherwise the requests of members show more
+		s.State = state
+		if g.Heard == s.heard { // otherwise the requests of members show more
 			c.describeMembers(x, g, v)
 		}
 		s.Seen = x.Seen
@@ -91,50 +92,33 @@ func (c *Cluster) describeGroups(x *exchange) {
 
 // describeMembers replaces the members of a group with those in its description.
 func (c *Cluster) describeMembers(x *exchange, g *Group, described tape.Value) {
-	for part := range described.Get("Topology").Get("Subtopologies").Elements() {
-		if g.sources == nil {
-			g.sources = map[string][]string{}
-		}
-		id := part.Get("SubtopologyId").Text()
-		for t := range part.Get("SourceTopics").Elements() {
-			g.sources[id] = remember(g.sources[id], validText(t))
-		}
-		for t := range part.Get("RepartitionSourceTopics").Elements() {
-			g.sources[id] = remember(g.sources[id], validText(t.Get("Name")))
-		}
-	}
+	c.describeTopology(g, described.Get("Topology").Get("Subtopologies"))
+	members, stable := described.Get("Members"), g.Status.State == "Stable"
 	// Classic coordinators report no assignments during a rebalance.
-	assigned := g.Protocol != ClassicProtocol || g.Type == consumerType && g.Status.State == "Stable"
-	if assigned || described.Get("Members").Len() == 0 {
+	assigned := g.Protocol != ClassicProtocol || g.Type == consumerType && stable
+	if assigned || members.Len() == 0 {
 		for _, m := range g.members {
-			c.release(g, m, g.Status.State == "Stable")
+			c.release(g, m, stable)
 		}
 	}
-	var topics []string // of the group, for members that subscribe with a pattern
-	for v := range described.Get("Members").Elements() {
-		m, _ := g.member(v.Get("MemberId").Text())
-		if m.Client == nil {
-			m.Client = &Client{ID: validText(v.Get("ClientId")), Host: strings.TrimPrefix(validText(v.Get("ClientHost")), "/")}
-		}
-		m.Instance, m.Heard, g.Heard, g.Status.heard = firstOf(v, "GroupInstanceId", "InstanceId").Text(), x.Seen, x.Seen, x.Seen
+	var read []string
+	for v := range members.Elements() {
+		m := c.describedMember(x, g, v)
 		if assigned {
-			m.Topics = c.subscription(v)
+			m.Topics = c.describedTopics(v)
 			c.owns(g, m, c.describedPlaces(x, g, v), x.Seen)
 		}
 		for _, p := range m.Assigned.V {
-			topics = remember(topics, p.Topic)
+			read = append(read, p.Topic)
 		}
 	}
+	maps.DeleteFunc(g.members, func(_ string, m *Member) bool { return m.Heard != x.Seen })
+	topics := slices.Clone(bounded.SetOf(read))
 	for _, m := range g.members {
-		if m.Heard != x.Seen {
-			delete(g.members, m.ID)
-		}
-	}
-	for _, m := range g.members {
-		if len(m.Topics) == 0 {
+		if len(m.Topics) == 0 { // it subscribes with a pattern
 			m.Topics = topics
 		}
-		if g.Status.State != "Stable" {
+		if !stable {
 			m.empty = time.Time{}
 		} else if !m.empty.IsZero() {
 			m.Idle, m.Among = Period{m.empty, x.Seen.At}, len(g.members)
@@ -142,28 +126,45 @@ func (c *Cluster) describeMembers(x *exchange, g *Group, described tape.Value) {
 	}
 }
 
-// subscription returns the topics of a described member.
-func (c *Cluster) subscription(member tape.Value) (topics []string) {
-	list := member.Get("SubscribedTopicNames")
-	if !list.Exists() {
-		list = c.inside("ConsumerProtocolSubscription", member.Get("MemberMetadata")).Get("Topics")
+// describeTopology reads the topics of the subtopologies of Kafka Streams.
+func (c *Cluster) describeTopology(g *Group, parts tape.Value) {
+	if parts.Len() > 0 {
+		g.sources = map[string]bounded.Set[string]{}
 	}
-	for t := range list.Elements() {
-		topics = remember(topics, validText(t))
+	for part := range parts.Elements() {
+		topics := append(c.texts(part.Get("SourceTopics"), ""), c.texts(part.Get("RepartitionSourceTopics"), "Name")...)
+		g.sources[part.Get("SubtopologyId").Text()] = bounded.SetOf(topics)
 	}
-	return topics
+}
+
+// describedMember returns the member in a description, which counts as a request of it.
+func (c *Cluster) describedMember(x *exchange, g *Group, v tape.Value) *Member {
+	m, _ := g.member(v.Get("MemberId").Text())
+	if m.Client == nil {
+		m.Client = &Client{ID: validText(v.Get("ClientId")), Host: strings.TrimPrefix(validText(v.Get("ClientHost")), "/")}
+		c.budget.Charge(bounded.SizeOf[Client]())
+	}
+	m.Instance = firstOf(v, "GroupInstanceId", "InstanceId").Text()
+	m.Heard, g.Heard, g.Status.heard = x.Seen, x.Seen, x.Seen
+	return m
+}
+
+// describedTopics returns the topics to which a described member subscribes.
+func (c *Cluster) describedTopics(member tape.Value) bounded.Set[string] {
+	if list := member.Get("SubscribedTopicNames"); list.Exists() {
+		return bounded.SetOf(c.texts(list, ""))
+	}
+	return c.subscription(member.Get("MemberMetadata"))
 }
 
 // describedPlaces returns the partitions of a described member.
 func (c *Cluster) describedPlaces(x *exchange, g *Group, member tape.Value) []Place {
 	all := c.assignment(member.Get("MemberAssignment"))
 	for t := range member.Get("Assignment").Get("TopicPartitions").Elements() {
-		all = appendPlaces(all, x.topicName(t), t.Get("Partitions"))
+		all = c.appendPlaces(all, t, x.topicName(t))
 	}
 	for t := range member.Get("Assignment").Get("ActiveTasks").Elements() {
-		for _, topic := range g.sources[t.Get("SubtopologyId").Text()] {
-			all = appendPlaces(all, topic, t.Get("Partitions"))
-		}
+		all = c.appendPlaces(all, t, g.sources[t.Get("SubtopologyId").Text()]...)
 	}
 	return all
 }
@@ -172,7 +173,8 @@ func (c *Cluster) describedPlaces(x *exchange, g *Group, member tape.Value) []Pl
 func (c *Cluster) release(g *Group, m *Member, stable bool) {
 	for _, place := range m.Assigned.V {
 		if u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(place)}); u != nil {
-			if u.Owner = nil; stable {
+			u.Owner = nil
+			if stable {
 				u.Client = nil
 			}
 		}
@@ -211,8 +213,9 @@ func (c *Cluster) shareOffsets(x *exchange) {
 			g, topic := c.group(v.Get("GroupId").Text()), x.topicName(t)
 			g.Polled = x.Seen
 			for part := range t.Get("Partitions").Elements() {
-				if code := part.Get("ErrorCode"); code.Exists() && code.Int() == 0 {
-					c.shareOffset(cursorKey{group: g, partition: c.partition(topic, int32(part.Get("PartitionIndex").Int()))}, part, x.Seen)
+				if isFine(part) {
+					p := c.partition(topic, int32(part.Get("PartitionIndex").Int()))
+					c.shareOffset(cursorKey{group: g, partition: p}, part, x.Seen)
 				}
 			}
 		}
@@ -235,7 +238,7 @@ func (c *Cluster) shareOffset(key cursorKey, v tape.Value, s Seen) {
 
 func (c *Cluster) describeTransactions(x *exchange) {
 	for v := range x.response().Get("TransactionStates").Elements() {
-		if x.Missing > 0 || v.Get("ErrorCode").Int() != 0 {
+		if !isFine(v) {
 			continue
 		}
 		t := c.transaction(validText(v.Get("TransactionalId")))
@@ -245,7 +248,7 @@ func (c *Cluster) describeTransactions(x *exchange) {
 			t.Status.Started = time.UnixMilli(ms)
 		}
 		for topic := range v.Get("Topics").Elements() {
-			t.Status.Places = appendPlaces(t.Status.Places, x.topicName(topic), topic.Get("Partitions"))
+			t.Status.Places = c.appendPlaces(t.Status.Places, topic, x.topicName(topic))
 		}
 	}
 }
@@ -253,7 +256,7 @@ func (c *Cluster) describeTransactions(x *exchange) {
 func (c *Cluster) describeProducers(x *exchange) {
 	for t := range x.response().Get("Topics").Elements() {
 		for v := range t.Get("Partitions").Elements() {
-			if x.Missing > 0 || v.Get("ErrorCode").Int() != 0 {
+			if !isFine(v) {
 				continue
 			}
 			var open []OpenWrite
@@ -263,7 +266,10 @@ func (c *Cluster) describeProducers(x *exchange) {
 				}
 			}
 			slices.SortFunc(open, func(a, b OpenWrite) int { return cmp.Compare(a.First, b.First) })
-			c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int())).Open = slices.Clone(open[:min(len(open), 8)])
+			p := c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int()))
+			if len(open)+len(p.Open) > 0 {
+				own(c, &p.Trouble).Open = open
+			}
 		}
 	}
 }
@@ -284,23 +290,26 @@ func (c *Cluster) describeConfigs(x *exchange) {
 
 // Visited adds the result of using the advertised address of a broker.
 func (c *Cluster) Visited(v traffic.Visit) {
+	defer c.settle()
 	n := c.node(int64(v.Node))
-	if n.Visit = v; v.Err != nil {
+	n.Visit = v
+	if v.Err != nil {
 		n.FailedVisits.Add(Seen{At: v.At}, 1)
 	}
 	if !v.Remote.IsValid() {
 		return
 	}
 	e := c.endpoint(v.Remote)
-	if e.Node = n; v.Err != nil {
+	e.Node = n
+	if v.Err != nil {
 		c.Refused(capture.Attempt{Server: v.Remote, Time: v.At, Reset: true})
 	}
 }
 
 // unlisted notes that Metadata no longer names a node. If the node has just responded, it is
 // shutting down in order: controllers take longer to notice a crash.
-func (n *Node) unlisted(at time.Time) {
-	if n.Visit.Err == nil && at.Sub(n.Visit.At) < 5*time.Second {
-		mark(&n.Stopping, at)
+func (c *Cluster) unlisted(n *Node, at time.Time) {
+	if n.Visit.Err == nil && at.Sub(n.Visit.At) < beforeFencing {
+		c.mark(&n.Stopping, at)
 	}
 }

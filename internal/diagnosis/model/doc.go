@@ -26,6 +26,11 @@
 //
 // # Memory
 //
-// Each kind of state has a limit, above which the entries that were unused for longest are
-// evicted. [Cluster.Evicted] reports that. Histories keep their last entries.
+// The state has a limit in bytes, [Cluster.Memory]. Above it, the kinds that take most lose the older
+// half of their long histories, and the entries that were unused for longest.
+//
+// Counts and sums are exact, and sets and histories are complete, unless [Cluster.Evicted] has their
+// kind. Only lists that are called examples or samples are limited without that.
+//
+// Lists of the cluster are in the order in which the traffic first showed their entries.
 package model

@@ -33,19 +33,26 @@ type Evidence struct {
 // Add adds a place that represents a number of them.
 func (v *Evidence) Add(s Seen, weight int64) {
 	v.Count += weight
-	later := s.At.After(v.Last)
-	if later {
-		v.Last = s.At
-	}
-	if v.First.IsZero() || !later && s.At.Before(v.First) {
-		v.First = s.At
-	}
-	if n := len(v.Exchanges); s.Exchange <= 0 || n == maxCited && s.Exchange >= v.Exchanges[n-1] {
+	widen(&v.First, &v.Last, s.At)
+	isFull := len(v.Exchanges) == maxCited && s.Exchange >= v.Exchanges[maxCited-1]
+	if s.Exchange <= 0 || isFull {
 		return
 	}
 	if i, found := slices.BinarySearch(v.Exchanges, s.Exchange); !found { // tables have another order than captures
 		v.Exchanges = slices.Insert(slices.Clip(v.Exchanges), i, s.Exchange) // a copy, as Evidence is a value
 		v.Exchanges = v.Exchanges[:min(len(v.Exchanges), maxCited)]
+	}
+}
+
+// widen extends the range between two times, which are zero at first, to a third one.
+func widen(first, last *time.Time, at time.Time) {
+	if at.After(*last) {
+		*last = at
+	} else if at.Before(*first) {
+		*first = at
+	}
+	if first.IsZero() {
+		*first = at
 	}
 }
 
@@ -71,6 +78,20 @@ func (v *Evidence) Rate() float64 { return float64(v.Count) / max(v.Span().Secon
 // Period is a time with a beginning, and an end unless it still lasts.
 type Period struct{ From, To time.Time }
 
+// lasts reports whether the period has begun and not ended.
+func (p Period) lasts() bool { return !p.From.IsZero() && p.To.IsZero() }
+
+// set begins or ends a period.
+func (p *Period) set(lasts bool, now time.Time) {
+	switch {
+	case lasts == p.lasts():
+	case lasts:
+		*p = Period{From: now}
+	default:
+		p.To = now
+	}
+}
+
 // Until returns the end of the period, or now if it still lasts.
 func (p Period) Until(now time.Time) time.Time {
 	if p.To.IsZero() {
@@ -81,23 +102,3 @@ func (p Period) Until(now time.Time) time.Time {
 
 // Length returns how long the period has lasted.
 func (p Period) Length(now time.Time) time.Duration { return p.Until(now).Sub(p.From) }
-
-// keepLast appends to a history, and drops its older half when it has a number of entries.
-func keepLast[T any](history []T, v T, most int) []T {
-	if len(history) >= most {
-		history = slices.Delete(history, 0, most/2)
-	}
-	return append(history, v)
-}
-
-// MaxListed is the length of the short lists of names.
-const MaxListed = 16
-
-// remember adds a name to a short list, unless it is empty or there already.
-func remember[T comparable](list []T, v T) []T {
-	var zero T
-	if v == zero || len(list) >= MaxListed || slices.Contains(list, v) {
-		return list
-	}
-	return append(list, v)
-}

@@ -2,11 +2,11 @@ package model
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/lazy"
 )
 
@@ -20,6 +20,7 @@ const (
 
 // Group is a group of any protocol.
 type Group struct {
+	entry
 	Name     string
 	Protocol string        // "" if unknown
 	Type     string        // of a classic group, such as consumer or connect
@@ -30,21 +31,29 @@ type Group struct {
 	// Obscured reports that requests of members could not be read, so that some changes are unknown.
 	Obscured bool
 
-	Former         []*Member // the last ones that have left
-	Rebalances     []*Rebalance
+	Former     bounded.History[*Member] // that have left
+	Rebalances bounded.History[*Rebalance]
+	// RebalanceCount is the number of all rebalances since FirstRebalance, and Paused the sum of their
+	// pauses. They include those that the history has dropped.
 	RebalanceCount int
-	Rejected       []*Member // whose assignors the group does not have
-	Fenced         string    // the last instance id that was in use twice
-	Locks          Locks
+	FirstRebalance Seen
+	Paused         time.Duration
 
+	Rejected bounded.History[*Member] // the last attempt of each client whose assignors the group does not have
+	Fenced   string                   // the last instance id that was in use twice
+	Locks    Locks
+
+	key      string // the name as it was sent
+	budget   *bounded.Budget
 	members  map[string]*Member
-	pending  []Change // since the last rebalance
-	complete bool     // members has had the list of the leader
-	sources  map[string][]string
+	pending  bounded.History[Change]        // since the last rebalance
+	complete bool                           // members has had the list of the leader
+	sources  map[string]bounded.Set[string] // the topics of each subtopology of Kafka Streams
 }
 
 // Member is a member of a group, from joining to leaving.
 type Member struct {
+	entry
 	ID, Instance string
 	Client       *Client // nil if the traffic has none of its requests
 	Joined       Seen    // unknown if that was before the traffic
@@ -54,7 +63,7 @@ type Member struct {
 	// from max.poll.interval.ms. They are 0 if unknown.
 	Session, Poll time.Duration
 	Assignors     []string
-	Topics        []string // the first MaxListed
+	Topics        bounded.Set[string]
 	Assigned      Value[[]Place]
 	// Idle is the longest time in which it had no partitions, while the group had Among members.
 	Idle  Period
@@ -82,43 +91,6 @@ type Departure struct {
 	Ousted bool
 }
 
-// ChangeKind is what a member did.
-type ChangeKind int
-
-// The kinds of changes.
-const (
-	Joined   ChangeKind = iota + 1
-	Left                // it said so
-	Expired             // the coordinator removed it while its process ran
-	Vanished            // it stopped without saying so
-	Replaced            // by another member with its instance id
-	Rejoined            // it asked for a rebalance
-)
-
-// Change is a reason for a rebalance.
-type Change struct {
-	Kind   ChangeKind
-	Member *Member
-	Reason string // that the member gave
-}
-
-// Rebalance is a new generation or epoch of a group.
-type Rebalance struct {
-	Seen
-	Generation int64
-	Changes    []Change
-	// Pause is from the first member that joined to the last that got its partitions.
-	Pause      Period
-	Moved      []Move // the first ones
-	MovedCount int
-}
-
-// Move is a partition that another member has got.
-type Move struct {
-	Place
-	From, To *Member
-}
-
 // uuidSuffix matches what coordinators append to the client id of a member.
 var uuidSuffix = lazy.Compile(`-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
@@ -131,28 +103,37 @@ func (m *Member) Name() string {
 }
 
 // Members returns the current members in the order of their ids.
-func (g *Group) Members() []*Member {
-	return slices.SortedFunc(maps.Values(g.members), func(a, b *Member) int { return cmp.Compare(a.ID, b.ID) })
+func (g *Group) Members() []*Member { return g.membersWhere(func(*Member) bool { return true }) }
+
+// membersWhere returns the current members for which a condition holds, in the order of their ids.
+func (g *Group) membersWhere(holds func(*Member) bool) (all []*Member) {
+	for _, m := range g.members {
+		if holds(m) {
+			all = append(all, m)
+		}
+	}
+	slices.SortFunc(all, func(a, b *Member) int { return cmp.Compare(a.ID, b.ID) })
+	return all
 }
 
 // Deserted returns the member that left last, if the traffic has shown all members and none remains.
 func (g *Group) Deserted() *Member {
-	if !g.complete || len(g.members) > 0 || len(g.Former) == 0 {
+	if !g.complete || len(g.members) > 0 {
 		return nil
 	}
-	return g.Former[len(g.Former)-1]
+	return g.Former.Last()
 }
 
-// maxMembers bounds the members of a group, and manyMembers those that are compared with each other.
-const (
-	maxMembers  = 5000
-	manyMembers = 64
-)
+// maxMembers bounds the members of a group, which some requests search.
+const maxMembers = bounded.MaxLen
+
+// shutdownRace is the time after leaving in which a commit is part of the shutdown of a consumer.
+const shutdownRace = 200 * time.Millisecond
 
 func (c *Cluster) group(name string) *Group {
-	g, added := c.groups.At(name)
+	g, added := c.groups.At(name, 2*len(name))
 	if added {
-		g.Name, g.members = strings.ToValidUTF8(name, "\ufffd"), map[string]*Member{}
+		g.Name, g.key, g.budget, g.members = strings.ToValidUTF8(name, "\ufffd"), name, c.budget, map[string]*Member{}
 	}
 	return g
 }
@@ -169,11 +150,15 @@ func (c *Cluster) groupIn(x *exchange) *Group {
 
 // member returns the member with an id, which it adds if necessary.
 func (g *Group) member(id string) (m *Member, added bool) {
-	if m = g.members[id]; m != nil {
-		return m, false
+	if known := g.members[id]; known != nil {
+		return known, false
 	}
-	if m = (&Member{ID: id}); len(g.members) < maxMembers {
+	m = &Member{ID: id}
+	g.budget.Charge(2 * bounded.SizeOf[Member]())
+	if len(g.members) < maxMembers {
 		g.members[id] = m
+	} else {
+		g.budget.Drop(kindMembers, 1)
 	}
 	return m, true
 }
@@ -184,34 +169,42 @@ func (g *Group) heard(m *Member, x *exchange) {
 	if !m.empty.IsZero() && x.Seen.At.Sub(m.empty) > m.Idle.To.Sub(m.Idle.From) {
 		m.Idle, m.Among = Period{m.empty, x.Seen.At}, len(g.members)
 	}
+	if other := x.client.groups[g]; other != nil && other != m {
+		g.markTwins(m, other)
+	}
+	x.client.groups[g] = m
 }
 
-// welcome adds the beginning of a membership, after heard.
+// welcome adds the beginning of a membership, before heard.
 func (g *Group) welcome(m *Member, x *exchange) {
-	m.Joined = Seen{x.Event.At, x.Number}
+	m.Joined = x.began()
 	if before := g.formerOn(x); before != nil {
 		before.Left.Returned = true
 		before.Session, before.Poll = cmp.Or(before.Session, m.Session), cmp.Or(before.Poll, m.Poll)
 	}
-	if len(g.members) > manyMembers {
+	if m.Instance == "" {
 		return
 	}
-	for _, other := range g.Members() {
-		if other != m && m.Instance != "" && other.Instance == m.Instance {
-			g.depart(other, Departure{Seen: x.Seen, How: Replaced})
-		}
+	for _, other := range g.membersWhere(func(o *Member) bool { return o != m && o.Instance == m.Instance }) {
+		g.depart(other, Departure{Seen: x.Seen, How: Replaced})
 	}
 }
 
-// markTwins notes the members that share their client with another one.
-func (g *Group) markTwins() {
-	for _, m := range g.members {
-		for _, other := range g.members {
-			if other != m && m.Client != nil && m.Client == other.Client && m.Heard.At.After(other.Joined.At) && other.Heard.At.After(m.Joined.At) {
-				m.Twin = true
-			}
+// markTwins compares a member that was just heard with the one that its client was heard as before.
+func (g *Group) markTwins(m, before *Member) {
+	if g.members[before.ID] == before && before.Heard.At.After(m.Joined.At) {
+		m.Twin, before.Twin = true, true
+	}
+}
+
+// former returns the last former member with an id, or nil.
+func (g *Group) former(id string) *Member {
+	for _, m := range slices.Backward(g.Former) {
+		if m.ID == id {
+			return m
 		}
 	}
+	return nil
 }
 
 // formerOn returns the last former member that used the connection of an exchange, or nil.
@@ -230,9 +223,6 @@ func (g *Group) depart(m *Member, d Departure) {
 		delete(g.members, m.ID)
 		return
 	}
-	if len(g.members) <= manyMembers {
-		g.markTwins()
-	}
 	if m.Heard.Known() {
 		d.Silence = d.At.Sub(m.Heard.At)
 	}
@@ -241,56 +231,9 @@ func (g *Group) depart(m *Member, d Departure) {
 	}
 	m.Left, m.empty = d, time.Time{}
 	delete(g.members, m.ID)
-	g.Former = keepLast(g.Former, m, 2*maxHistory)
+	g.Former.Add(g.budget, kindFormer, m)
 	if d.How != Replaced {
-		g.pending = keepLast(g.pending, Change{d.How, m, d.Reason}, 16)
-	}
-}
-
-// rebalance begins a rebalance if an exchange shows one. It returns the rebalance of a
-// generation, with the pending changes, or nil if the traffic began with that generation.
-func (g *Group) rebalance(x *exchange, generation int64) *Rebalance {
-	if x.Rebalance {
-		g.RebalanceCount++
-		g.Rebalances = keepLast(g.Rebalances, &Rebalance{Seen: x.Seen, Generation: generation, Pause: Period{x.Event.At, x.Seen.At}}, 2*maxHistory)
-	}
-	r, changes := g.latest(generation), g.pending
-	if g.pending = nil; r != nil && len(r.Changes) < manyMembers {
-		r.Changes = append(r.Changes, changes...)
-	}
-	return r
-}
-
-// latest returns the last rebalance if it has a generation, or else nil.
-func (g *Group) latest(generation int64) *Rebalance {
-	if n := len(g.Rebalances); n > 0 && g.Rebalances[n-1].Generation == generation {
-		return g.Rebalances[n-1]
-	}
-	return nil
-}
-
-// assign sets the partitions of a member in a rebalance, which may be nil.
-func (c *Cluster) assign(g *Group, m *Member, places []Place, s Seen, r *Rebalance) {
-	m.Assigned = Value[[]Place]{places, s}
-	if len(places) > 0 {
-		m.empty = time.Time{}
-	} else if m.empty.IsZero() {
-		m.empty = s.At
-	}
-	if r != nil && s.At.After(r.Pause.To) {
-		r.Pause.To = s.At
-	}
-	if g.Protocol == ShareProtocol { // its members share partitions, and have no offsets
-		return
-	}
-	for _, place := range places {
-		u := c.cursor(cursorKey{group: g, partition: c.partition(place.Topic, place.Index)})
-		if r != nil && u.Owner != nil && u.Owner != m && (u.Owner.Client != m.Client || m.Client == nil || m.Twin || !u.Owner.Left.Known()) {
-			if r.MovedCount++; len(r.Moved) < 32 {
-				r.Moved = append(r.Moved, Move{place, u.Owner, m})
-			}
-		}
-		u.Owner = m
+		g.change(Change{d.How, m, d.Reason})
 	}
 }
 
@@ -298,12 +241,14 @@ func (c *Cluster) assign(g *Group, m *Member, places []Place, s Seen, r *Rebalan
 func (c *Cluster) hears(x *exchange, g *Group) *Member {
 	id := x.request().Get("MemberId").Text()
 	g.fences(x)
-	if slices.Contains(x.Error, "UNKNOWN_MEMBER_ID") || slices.Contains(x.Error, "FENCED_MEMBER_EPOCH") {
+	if x.hasError("UNKNOWN_MEMBER_ID", "FENCED_MEMBER_EPOCH") {
 		g.rejects(x, id)
 		return nil
 	}
-	hasLeft := g.members[id] == nil && slices.ContainsFunc(g.Former, func(m *Member) bool { return m.ID == id })
-	if id == "" || hasLeft || x.Failed() && g.members[id] == nil {
+	if id == "" { // a tool, or a consumer that assigns its partitions itself
+		return nil
+	}
+	if g.members[id] == nil && (x.Failed() || g.former(id) != nil) { // nothing shows that it is a member now
 		return nil
 	}
 	m, _ := g.member(id)
@@ -313,28 +258,41 @@ func (c *Cluster) hears(x *exchange, g *Group) *Member {
 
 // fences notes the instance id of a request that was refused because of it.
 func (g *Group) fences(x *exchange) {
-	if slices.Contains(x.Error, "FENCED_INSTANCE_ID") || slices.Contains(x.Error, "UNRELEASED_INSTANCE_ID") {
+	if x.hasError("FENCED_INSTANCE_ID", "UNRELEASED_INSTANCE_ID") {
 		g.Fenced = cmp.Or(firstOf(x.request(), "GroupInstanceId", "InstanceId").Text(), g.Fenced)
 	}
 }
 
 // rejects adds a request of a client that the coordinator does not have as a member.
 func (g *Group) rejects(x *exchange, id string) {
-	at := Seen{x.Event.At, x.Number}
-	if former := g.formerOn(x); former != nil && g.members[id] == nil && (id == "" || id == former.ID) {
-		if d := &former.Left; d.How == Replaced {
-			d.Ousted = d.Ousted || id == former.ID && at.At.After(d.At) && !d.Returned
-		} else if d.How == Vanished {
-			d.How, d.Silence = Expired, at.At.Sub(former.Heard.At)
-		} else if strings.HasSuffix(x.API, "OffsetCommit") && at.At.Sub(d.At) > 200*time.Millisecond { // not the race of a shutdown
-			d.Refused = true
+	if g.members[id] == nil {
+		if former := g.formerOn(x); former != nil && (id == "" || id == former.ID) {
+			former.lingers(x, id)
+			return
 		}
-		return
-	}
-	if id == "" || x.API == "JoinGroup" && g.members[id] == nil {
-		return
+		if id == "" || x.API == "JoinGroup" { // nothing shows that it was a member in the traffic
+			return
+		}
 	}
 	m, _ := g.member(id)
 	m.Client, m.conn = x.client, x.Conn
-	g.depart(m, Departure{Seen: at, How: Expired})
+	g.depart(m, Departure{Seen: x.began(), How: Expired})
+}
+
+// lingers adds a refused request of a former member, which shows that its process still runs.
+func (m *Member) lingers(x *exchange, id string) {
+	d, since := &m.Left, x.Event.At.Sub(m.Left.At)
+	switch {
+	case d.How == Replaced:
+		if id == m.ID && since > 0 && !d.Returned {
+			d.Ousted = true
+		}
+	case d.How == Vanished:
+		d.How = Expired
+		if m.Heard.Known() {
+			d.Silence = x.Event.At.Sub(m.Heard.At)
+		}
+	case strings.HasSuffix(x.API, "OffsetCommit") && since > shutdownRace:
+		d.Refused = true
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -17,7 +18,8 @@ func (c *Cluster) groupHeartbeat(x *exchange) {
 	}
 	g.Protocol = strings.ToLower(strings.TrimSuffix(x.API, "GroupHeartbeat"))
 	request, response := x.request(), x.response()
-	id, epoch := cmp.Or(request.Get("MemberId").Text(), response.Get("MemberId").Text()), request.Get("MemberEpoch").Int()
+	id := cmp.Or(request.Get("MemberId").Text(), response.Get("MemberId").Text())
+	epoch := request.Get("MemberEpoch").Int()
 	switch {
 	case x.Failed():
 		c.hears(x, g)
@@ -25,18 +27,19 @@ func (c *Cluster) groupHeartbeat(x *exchange) {
 	case epoch < 0:
 		m, _ := g.member(id)
 		m.Client, m.conn = x.client, x.Conn
-		g.depart(m, Departure{Seen: Seen{x.Event.At, x.Number}, How: Left})
+		g.depart(m, Departure{Seen: x.began(), How: Left})
 		return
 	case !x.answered():
 		return
 	}
 	m, added := g.member(id)
-	g.subscribe(m, request)
-	if g.heard(m, x); epoch == 0 && added {
+	c.subscribe(g, m, request)
+	if epoch == 0 && added {
 		m.Rejoined, m.empty = x.Event.At, x.Seen.At
 		g.welcome(m, x)
-		g.pending = keepLast(g.pending, Change{Kind: Joined, Member: m}, 16)
+		g.change(Change{Kind: Joined, Member: m})
 	}
+	g.heard(m, x)
 	now := response.Get("MemberEpoch").Int()
 	if x.Rebalance {
 		g.expire(x, milliseconds(response.Get("HeartbeatIntervalMs")))
@@ -44,41 +47,39 @@ func (c *Cluster) groupHeartbeat(x *exchange) {
 	if x.Rebalance || epoch == 0 {
 		g.rebalance(x, now)
 	}
-	if places, ok := g.tasks(x, response); ok {
+	if places, ok := c.tasks(x, g, response); ok {
 		c.assign(g, m, places, x.Seen, g.latest(now))
 	}
 }
 
 // subscribe sets what a heartbeat says about its member. It leaves out what has not changed.
-func (g *Group) subscribe(m *Member, request tape.Value) {
+func (c *Cluster) subscribe(g *Group, m *Member, request tape.Value) {
 	m.Instance = cmp.Or(request.Get("InstanceId").Text(), m.Instance)
 	if d := milliseconds(request.Get("RebalanceTimeoutMs")); d > 0 {
 		m.Poll = d
 	}
 	if topics := request.Get("SubscribedTopicNames"); topics.Len() > 0 {
-		m.Topics = nil
-		for t := range topics.Elements() {
-			m.Topics = remember(m.Topics, t.Text())
-		}
+		m.Topics = bounded.SetOf(c.texts(topics, ""))
 	}
 	if parts := request.Get("Topology").Get("Subtopologies"); parts.Len() > 0 {
-		g.sources = map[string][]string{}
+		g.sources = map[string]bounded.Set[string]{}
+		var all []string
 		for part := range parts.Elements() {
-			id := part.Get("SubtopologyId").Text()
-			for t := range part.Get("SourceTopics").Elements() {
-				g.sources[id], m.Topics = remember(g.sources[id], t.Text()), remember(m.Topics, t.Text())
-			}
+			topics := c.texts(part.Get("SourceTopics"), "")
+			all = append(all, topics...)
+			g.sources[part.Get("SubtopologyId").Text()] = bounded.SetOf(topics)
 		}
+		m.Topics = bounded.SetOf(all)
 	}
 }
 
 // tasks returns the partitions in a response; ok is false if they have not changed.
-func (g *Group) tasks(x *exchange, response tape.Value) (all []Place, ok bool) {
+func (c *Cluster) tasks(x *exchange, g *Group, response tape.Value) (all []Place, ok bool) {
 	if assignment := response.Get("Assignment"); assignment.Exists() && !assignment.IsNull() {
 		for t := range assignment.Get("TopicPartitions").Elements() {
-			all = appendPlaces(all, x.topicName(t), t.Get("Partitions"))
+			all = c.appendPlaces(all, t, x.topicName(t))
 		}
-		return all, x.Missing == 0
+		return all, true
 	}
 	tasks := response.Get("ActiveTasks")
 	for t := range tasks.Elements() {
@@ -87,19 +88,17 @@ func (g *Group) tasks(x *exchange, response tape.Value) (all []Place, ok bool) {
 		if topics == nil {
 			topics = []string{"subtopology " + id}
 		}
-		for _, topic := range topics {
-			all = appendPlaces(all, topic, t.Get("Partitions"))
-		}
+		all = c.appendPlaces(all, t, topics...)
 	}
-	return all, tasks.Exists() && !tasks.IsNull() && x.Missing == 0
+	return all, tasks.Exists() && !tasks.IsNull()
 }
 
 // expire removes the members that have missed several heartbeats. These protocols have no list of
 // members that would show it.
 func (g *Group) expire(x *exchange, interval time.Duration) {
-	for _, m := range g.Members() {
-		if x.Seen.At.Sub(m.Heard.At) > max(4*interval, 5*time.Second) {
-			g.depart(m, Departure{Seen: x.Seen, How: Vanished})
-		}
+	const missed, least = 4, 5 * time.Second
+	isSilent := func(m *Member) bool { return x.Seen.At.Sub(m.Heard.At) > max(missed*interval, least) }
+	for _, m := range g.membersWhere(isSilent) {
+		g.depart(m, Departure{Seen: x.Seen, How: Vanished})
 	}
 }

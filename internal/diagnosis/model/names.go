@@ -1,10 +1,25 @@
 package model
 
 import (
+	"cmp"
+
 	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
 )
+
+// sole notes names as far as is needed to tell whether there is exactly one.
+type sole struct {
+	first   string
+	several bool
+}
+
+func (s *sole) add(name string) {
+	s.first = cmp.Or(s.first, name)
+	if name != s.first {
+		s.several = true
+	}
+}
 
 // idText returns what stands for the name of a topic as long as the traffic has only its id.
 func idText(id []byte) string {
@@ -22,31 +37,48 @@ func (c *Cluster) reveal(id []byte, name string, partitions int) {
 	}
 	old.revealed, c.topic(name).Inferred = true, false
 	for i := range int32(partitions) {
-		if p := c.partitions.Peek(Place{old.Name, i}); p != nil && p.Topic != name {
-			c.partitions.Delete(p.Place)
+		p := c.partitions.Peek(Place{old.Name, i})
+		switch {
+		case p == nil, p.Topic == name:
+		case p.Topic != old.Name: // the inferred name was wrong
+			c.replace(p)
+		case c.hasEnd(Place{name, i}): // the partition whose end is known remains
+			c.replace(p)
+		default:
 			c.rename(p, name)
 		}
 	}
 }
 
-// rename makes a partition that of a topic with a name. If there is one already, the partition
-// whose end is known remains.
+// hasEnd reports whether the end of a partition is known.
+func (c *Cluster) hasEnd(place Place) bool {
+	p := c.partitions.Peek(place)
+	return p != nil && p.End.Known()
+}
+
+// replace removes a partition because another one stands for it.
+func (c *Cluster) replace(p *Partition) {
+	for _, u := range p.cursors {
+		c.cursors.Remove(u)
+	}
+	p.obsolete = true
+	c.partitions.Remove(p)
+}
+
+// rename makes a partition that of a topic with a name. It stays known by its id, too.
 func (c *Cluster) rename(p *Partition, name string) {
 	place := Place{name, p.Index}
-	if named := c.partitions.Peek(place); named != nil && named.End.Known() {
-		p.obsolete = true
-		return
-	} else if named != nil {
-		named.obsolete = true
+	if named := c.partitions.Peek(place); named != nil {
+		c.replace(named)
 	}
 	p.Place, p.topic, p.Written = place, c.topic(name), 0
-	c.partitions.Put(place, p)
+	c.partitions.Alias(place, p)
 }
 
 // reads notes a topic that a client fetches, if the traffic has only its id.
 func (c *Client) reads(topic string, v tape.Value) {
 	if topic == idText(v.Get("TopicId").Bytes()) {
-		c.unnamed = remember(c.unnamed, topic)
+		c.unnamed.add(topic)
 	}
 }
 
@@ -56,18 +88,23 @@ func (c *Client) reads(topic string, v tape.Value) {
 func (c *Cluster) inferName(x *exchange, commit *subject.Message) {
 	client := x.client
 	for i := range commit.Topics {
-		client.committed = remember(client.committed, x.TopicName(&commit.Topics[i]))
+		if len(commit.Topics[i].Name) == 0 { // the newest versions commit by id
+			return
+		}
+		client.committed.add(x.TopicName(&commit.Topics[i]))
 	}
-	if len(client.unnamed) != 1 || len(client.committed) != 1 || len(commit.Topics) != 1 || len(commit.Topics[0].Name) == 0 {
+	if client.unnamed.several || client.committed.several {
 		return
 	}
-	id, name := client.unnamed[0], client.committed[0]
+	id, name := client.unnamed.first, client.committed.first
 	var found []*Partition
 	for i := range commit.Partitions {
 		sent := &commit.Partitions[i]
-		p, named := c.partitions.Peek(Place{id, sent.Index}), c.partitions.Peek(Place{name, sent.Index})
+		p := c.partitions.Peek(Place{id, sent.Index})
 		switch {
-		case p == nil || p.Topic != id || p.topic.revealed || !p.End.Known() || named != nil && named.End.Known():
+		case p == nil || !p.End.Known(): // there is nothing to compare with
+		case p.Topic != id || p.topic.revealed: // it has a name
+		case c.hasEnd(Place{name, sent.Index}): // the name belongs to another one
 		case sent.Offset > p.End.V || sent.Offset < p.Start.V:
 			return
 		default:
@@ -75,7 +112,9 @@ func (c *Cluster) inferName(x *exchange, commit *subject.Message) {
 		}
 	}
 	for _, p := range found {
-		c.rename(p, name)
-		p.topic.Inferred = true
+		if p.Topic == id { // a commit can repeat a partition
+			c.rename(p, name)
+			p.topic.Inferred = true
+		}
 	}
 }

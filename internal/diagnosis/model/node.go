@@ -5,36 +5,37 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
 
 // Node is a broker or controller.
 type Node struct {
+	entry
 	ID           int32
-	Addrs        []string // host and port of each listener that responses have named
+	Addrs        bounded.History[string] // host and port of each listener that responses have named
 	IsController bool
 	// Listed is the last Metadata response that named it as a broker.
 	Listed Seen
 	// Absences are the times in which Metadata did not name it, after it had done so.
-	Absences []*Absence
+	Absences bounded.History[*Absence]
 	// SharesWith is another broker with the same address in a response; nil if there is none.
 	SharesWith Value[*Node]
 	// Stopping are the times at which it announced a shutdown to the controller, resigned, or
 	// handed over its partitions.
-	Stopping []time.Time
+	Stopping bounded.History[time.Time]
 	// Deposed are the times at which it responded that it no longer leads a partition.
-	Deposed []time.Time
+	Deposed bounded.History[time.Time]
 	// Released are the times at which a leader no longer waited for it, just after its last request
 	// as a follower. The controller removes a node from the replicas in sync that quickly only if it
 	// has asked for that.
-	Released []time.Time
+	Released bounded.History[time.Time]
 	// Fetched is the end of its last request as a follower, and Silences are the longer pauses before that.
 	Fetched  Seen
-	Silences []Period
+	Silences bounded.History[Period]
 	// Visit is the last use of its address by kscope itself.
 	Visit        traffic.Visit
 	FailedVisits Evidence
@@ -49,11 +50,11 @@ type Absence struct {
 
 // Present reports whether the last Metadata response named the node.
 func (n *Node) Present() bool {
-	return n.Listed.Known() && (len(n.Absences) == 0 || !n.Absences[len(n.Absences)-1].To.IsZero())
+	return n.Listed.Known() && (len(n.Absences) == 0 || !n.Absences.Last().lasts())
 }
 
 func (c *Cluster) node(id int64) *Node {
-	n, added := c.nodes.At(int32(id))
+	n, added := c.nodes.At(int32(id), 0)
 	if added {
 		n.ID = int32(id)
 	}
@@ -62,41 +63,60 @@ func (c *Cluster) node(id int64) *Node {
 
 // address returns the host and port in a struct, or "" if it lacks one of them.
 func address(v tape.Value) string {
-	host := strings.ToValidUTF8(v.Get("Host").Text(), "\ufffd")
+	host := validText(v.Get("Host"))
 	if host == "" || !v.Get("Port").Exists() {
 		return ""
 	}
 	return net.JoinHostPort(host, strconv.FormatInt(v.Get("Port").Int(), 10))
 }
 
-// maxBrokers bounds the brokers of a response that are read.
-const maxBrokers = 2000
+// maxBrokers bounds the nodes that are compared with each Metadata response.
+const maxBrokers = bounded.MaxLen
 
-// brokers reads the complete list of brokers in a Metadata response.
+// advertise adds an address of a node, unless it is empty.
+func (c *Cluster) advertise(n *Node, addr string) {
+	if addr != "" && !slices.Contains(n.Addrs, addr) {
+		n.Addrs.Add(c.budget, kindAddresses, addr)
+	}
+}
+
+// brokers reads the list of brokers in a Metadata response.
 func (c *Cluster) brokers(x *exchange, list tape.Value) {
 	byAddr := map[string]*Node{}
+	var addrs []string
 	for b := range list.Elements() {
 		addr := address(b)
-		if len(byAddr) == maxBrokers || addr == "" {
-			return
+		if addr == "" { // the rest was not captured
+			break
 		}
 		n := c.node(b.Get("NodeId").Int())
 		if n.Listed.Known() && !n.Present() {
-			n.Absences[len(n.Absences)-1].To = x.Seen.At
+			n.Absences.Last().To = x.Seen.At
 		}
-		n.Listed, n.Addrs, x.client.Learned = x.Seen, remember(n.Addrs, addr), remember(x.client.Learned, addr)
+		n.Listed = x.Seen
+		c.advertise(n, addr)
 		if other := byAddr[addr]; other != nil && other != n {
 			n.SharesWith = Value[*Node]{other, x.Seen}
 		}
-		byAddr[addr] = n
+		byAddr[addr], addrs = n, append(addrs, addr)
 	}
-	if len(byAddr) == 0 || x.Missing > 0 || c.nodes.Len() > maxBrokers {
+	c.learn(x.client, addrs...)
+	isWhole := len(addrs) == list.Len() && x.Missing == 0
+	if isWhole && len(addrs) > 0 {
+		c.findAbsent(x)
+	}
+}
+
+// findAbsent notes the brokers that a Metadata response no longer names.
+func (c *Cluster) findAbsent(x *exchange) {
+	if c.nodes.Len() > maxBrokers {
+		c.budget.Drop(kindBrokerLists, 1)
 		return
 	}
 	for _, n := range c.nodes.Values() {
 		if n.Present() && n.Listed != x.Seen {
-			n.Absences = keepLast(n.Absences, &Absence{Period{From: x.Seen.At}, x.Number, n.Listed.At}, maxHistory)
-			n.unlisted(x.Seen.At)
+			n.Absences.Add(c.budget, kindOutages, &Absence{Period{From: x.Seen.At}, x.Number, n.Listed.At})
+			c.unlisted(n, x.Seen.At)
 		}
 	}
 }
@@ -110,19 +130,21 @@ func (c *Cluster) findCoordinator(x *exchange) {
 	if list := body.Get("Coordinators"); list.Exists() {
 		body = list.Index(0)
 	}
-	x.client.Learned = remember(x.client.Learned, address(body))
+	if addr := address(body); addr != "" {
+		c.learn(x.client, addr)
+	}
 }
 
 func (c *Cluster) brokerHeartbeat(x *exchange) {
 	if body := x.request(); body.Get("WantShutDown").Bool() {
-		mark(&c.node(body.Get("BrokerId").Int()).Stopping, x.Seen.At)
+		c.mark(&c.node(body.Get("BrokerId").Int()).Stopping, x.Seen.At)
 	}
 }
 
 // mark adds a time to a history, unless that has one from the same second.
-func mark(history *[]time.Time, at time.Time) {
-	if n := len(*history); n == 0 || at.Sub((*history)[n-1]) > time.Second {
-		*history = keepLast(*history, at, maxHistory)
+func (c *Cluster) mark(history *bounded.History[time.Time], at time.Time) {
+	if at.Sub(history.Last()) > time.Second {
+		history.Add(c.budget, kindShutdowns, at)
 	}
 }
 
@@ -130,20 +152,23 @@ func mark(history *[]time.Time, at time.Time) {
 const pause = 2 * time.Second
 
 // follows adds a Fetch of a follower.
-func (n *Node) follows(x *exchange) {
+func (c *Cluster) follows(x *exchange, n *Node) {
 	if n.Fetched.Known() && x.Event.At.Sub(n.Fetched.At) >= pause {
-		n.Silences = keepLast(n.Silences, Period{n.Fetched.At, x.Event.At}, maxHistory)
+		n.Silences.Add(c.budget, kindOutages, Period{n.Fetched.At, x.Event.At})
 	}
 	if x.Seen.At.After(n.Fetched.At) { // it is not silent while it waits for a leader
 		n.Fetched = x.Seen
 	}
 }
 
-// release notes that the replicas in sync of a partition do not include the node at a time.
-func (n *Node) release(at time.Time) {
-	const soon = 5 * time.Second // controllers wait for 9 s by default, of which 2 can have passed
-	if k := len(n.Released); at.Sub(n.Fetched.At) < soon && (k == 0 || n.Released[k-1].Before(n.Fetched.At)) {
-		n.Released = keepLast(n.Released, at, maxHistory)
+// beforeFencing is a time in which no controller removes a silent broker. They wait for 9 s by default,
+// of which 2 can have passed.
+const beforeFencing = 5 * time.Second
+
+// outOfSync notes that the replicas in sync of a partition do not include a node at a time.
+func (c *Cluster) outOfSync(n *Node, at time.Time) {
+	if at.Sub(n.Fetched.At) < beforeFencing && n.Released.Last().Before(n.Fetched.At) {
+		n.Released.Add(c.budget, kindShutdowns, at)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -37,14 +38,17 @@ func extents() map[string]extent {
 
 // covers reports whether the messages of an exchange are intact, and were captured up to an extent.
 func (x *exchange) covers(e extent) bool {
+	if x.Undecoded != "" {
+		return false
+	}
 	if x.Missing == 0 {
-		return x.Undecoded == ""
+		return true
 	}
 	reaches := func(missing int, body tape.Value, field string) bool {
-		return missing == 0 || field == anyPart || field != "" && body.Get(field).Exists()
+		return missing == 0 || field == anyPart || body.Get(field).Exists()
 	}
 	frames := x.Event.Exchange
-	return x.Undecoded == "" && reaches(frames.Request.Missing, x.request(), e.request) && reaches(frames.Response.Missing, x.response(), e.response)
+	return reaches(frames.Request.Missing, x.request(), e.request) && reaches(frames.Response.Missing, x.response(), e.response)
 }
 
 // skim adds an exchange that its reader cannot use. It still shows that its member is alive.
@@ -53,17 +57,43 @@ func (c *Cluster) skim(x *exchange) {
 		return
 	}
 	g := c.groupIn(x)
-	for _, joined := range x.client.groups { // the request can end before the name of its group
-		joined.Obscured = joined.Obscured || g == nil || g == joined
+	if g == nil { // the request ends before the name of its group
+		for joined := range x.client.groups {
+			joined.Obscured = true
+		}
+		return
 	}
-	if g != nil && x.API != "LeaveGroup" {
+	g.Obscured = true
+	if x.API != "LeaveGroup" {
 		c.hears(x, g)
 		g.rebalance(x, firstOf(x.response(), "GenerationId", "MemberEpoch").Int())
 	}
 }
 
-// isBlank reports whether kscope redact seems to have overwritten a key or value. It writes asterisks,
-// and some letters if the batch is compressed.
-func isBlank(b []byte) bool {
-	return len(b) > 0 && (b[0] == '*' || b[len(b)-1] == '*') && 2*bytes.Count(b, []byte{'*'}) >= len(b)
+// padding has the letters with which kscope redact begins the contents of a compressed batch, so that it
+// keeps its size. It uses any number of the last ones.
+const padding = "tixmbqfujyncrgvkzodshwla"
+
+// isBlank reports whether kscope redact has overwritten a record: its key and value together are only
+// asterisks, after some padding. The record tells this better than the comment that marks the file,
+// which copies and the files of the first releases lack.
+func isBlank(r *record.Record) bool {
+	last, before := r.Value, r.Key
+	if len(last) == 0 {
+		last, before = r.Key, nil
+	}
+	if !bytes.HasSuffix(last, []byte{'*'}) {
+		return false
+	}
+	last = bytes.TrimRight(last, "*")
+	if len(last) == 0 {
+		before = bytes.TrimRight(before, "*")
+	}
+	return strings.HasSuffix(padding, string(before)+string(last))
+}
+
+// isPadding reports whether a record of a compressed batch can consist of padding alone.
+func isPadding(r *record.Record) bool {
+	size := len(r.Key) + len(r.Value)
+	return size > 0 && size <= len(padding) && strings.Contains(padding, string(r.Key)+string(r.Value))
 }

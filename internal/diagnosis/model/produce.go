@@ -12,23 +12,34 @@ import (
 
 // Writer is a client with a partition that it writes to.
 type Writer struct {
-	Client    *Client
-	Partition *Partition
+	entry
+	Client     *Client
+	Partition  *Partition
+	ProducerID int64 // the last one; negative if it has used none
+	*Irregular
+
+	epoch   int16
+	sampled bool        // the sample of the topic has had a batch of the client
+	next    int32       // sequence number
+	conn    int         // of the last batch
+	recent  []sentBatch // a ring of at most maxRecent
+	sent    int         // batches in recent, in all
+}
+
+// Irregular is the part of a Writer that most do not need.
+type Irregular struct {
+	rare
 	// Resent are batches without a producer id that it sent a second time, with ResentRecords
 	// records. Of Stored of them, the broker acknowledged both.
 	Resent                Evidence
 	ResentRecords, Stored int64
 	// Gaps are batches of ProducerID that skipped sequence numbers.
-	Gaps       Evidence
-	ProducerID int64
-
-	epoch   int16
-	next    int32 // sequence number
-	conn    int   // of the last batch
-	recent  [8]sentBatch
-	sent    int  // batches in recent, in all
-	doubted bool // one of them has been in doubt
+	Gaps Evidence
 }
+
+// maxRecent is the number of batches among which a retry is found. Clients have five in flight at most,
+// by default.
+const maxRecent = 8
 
 // sentBatch is a batch without a producer id.
 type sentBatch struct {
@@ -37,8 +48,7 @@ type sentBatch struct {
 	timestamp int64
 	sent      int64  // in milliseconds
 	first     uint64 // hash of the first record; 0 unless the batch is in doubt
-	stored    bool   // the broker has acknowledged it
-	doubt     bool   // the broker may have stored it without that
+	doubt     bool   // the broker has not acknowledged it, but may have stored it
 }
 
 type writerKey struct {
@@ -46,16 +56,19 @@ type writerKey struct {
 	partition *Partition
 }
 
-// Errors after which the broker can have the records all the same.
+// Error codes of partitions, and values in their place.
 const (
-	requestTimedOut  = 7
-	afterAppend      = 20
-	leastAckDelay    = time.Second
-	leastTimeout     = 1000 // of a request, in milliseconds
-	allReplicas      = -1
 	noError          = 0
-	withoutAResponse = -2 // in place of a code
-	notCaptured      = -3 // the same, if the response has one
+	requestTimedOut  = 7
+	afterAppend      = 20 // NOT_ENOUGH_REPLICAS_AFTER_APPEND
+	withoutAResponse = -2
+	notCaptured      = -3 // the response has one
+)
+
+const (
+	allReplicas   = -1 // acks=all
+	leastAckDelay = time.Second
+	leastTimeout  = time.Second // of a request
 )
 
 func (c *Cluster) produce(x *exchange) {
@@ -69,51 +82,63 @@ func (c *Cluster) produce(x *exchange) {
 		t = c.transaction(x.Transaction[0])
 	}
 	for i := range request.Partitions {
-		sent := &request.Partitions[i]
-		b := x.BatchesOf(false, i)
+		sent, b := &request.Partitions[i], x.BatchesOf(false, i)
 		if b.Count == 0 {
 			continue
 		}
 		p := c.partitionIn(x, request, sent)
-		code, base := int16(withoutAResponse), int64(-1)
-		if p.replyTo == x.serial {
-			reply := &response.Partitions[p.reply]
-			code, base = reply.Error, reply.Offset
-			if code == noError && base >= 0 && reply.Start >= 0 {
-				p.Start = Value[int64]{reply.Start, x.Seen}
-			}
-			c.served(x, p, code)
-		} else if x.Event.Exchange.Response.Missing > 0 {
-			code = notCaptured
-		}
-		if x.Outcome == string(kafka.Unanswered) {
-			code = noError
-		}
-		c.write(x, p, sent, b, code)
+		code, base := c.replied(x, p)
+		w := c.write(x, p, sent, b, code)
 		if code == noError {
-			c.store(x, p, sent, b.Records, max(base, -1))
+			c.store(x, w, sent, b.Records, base)
 		}
 		c.delays(x, p, code)
-		if t != nil {
-			t.writes(x, p, b.First.ProducerEpoch, code == noError, base)
+		switch {
+		case t == nil:
+		case code == noError:
+			t.writes(x, p, base)
+		default:
+			c.refuses(x, t, b.First.ProducerEpoch)
 		}
 	}
 }
 
+// replied reads the reply for a partition. It returns its code, and the offset of the records, or -1.
+func (c *Cluster) replied(x *exchange, p *Partition) (code int16, base int64) {
+	switch {
+	case x.Outcome == string(kafka.Unanswered): // acks=0
+		return noError, -1
+	case p.replyTo == x.serial:
+	case x.Event.Exchange.Response.Missing > 0:
+		return notCaptured, -1
+	default:
+		return withoutAResponse, -1
+	}
+	reply := &x.Message(true).Partitions[p.reply]
+	c.served(x, p, reply.Error)
+	if reply.Error == noError && reply.Start >= 0 {
+		p.Start = Value[int64]{reply.Start, x.Seen}
+	}
+	return reply.Error, max(reply.Offset, -1)
+}
+
 // store adds records that the broker has accepted at an offset, which is negative if it is unknown.
-func (c *Cluster) store(x *exchange, p *Partition, sent *subject.Partition, records int, base int64) {
+func (c *Cluster) store(x *exchange, w *Writer, sent *subject.Partition, records int, base int64) {
+	p := w.Partition
 	p.Written += int64(records) * x.Weight
 	p.topic.Written.Add(x.Seen, int64(records)*x.Weight)
-	if p.topic.wants(records, x.client) {
+	wanted, isFirst := p.topic.wants(records), !w.sampled && p.topic.meets(x.client)
+	if wanted || isFirst {
 		c.sample(x, p, sent.Records, base, x.client)
 	}
+	w.sampled = true
 	if base < 0 {
 		return
 	}
-	for _, n := range p.followers {
+	for _, id := range p.followers {
 		// A follower in sync has fetched the records before the leader acknowledges them.
-		if n.Fetched.At.Before(x.Event.At) && x.request().Get("Acks").Int() == allReplicas {
-			n.release(x.Seen.At)
+		if n := c.nodes.Peek(id); n != nil && n.Fetched.At.Before(x.Event.At) && x.waitsForAll() {
+			c.outOfSync(n, x.Seen.At)
 		}
 	}
 	end := base + int64(records)
@@ -122,49 +147,57 @@ func (c *Cluster) store(x *exchange, p *Partition, sent *subject.Partition, reco
 	p.sampled = max(p.sampled, end)
 }
 
+func (x *exchange) waitsForAll() bool { return x.request().Get("Acks").Int() == allReplicas }
+
 // delays notes a request that waited long for the followers.
 func (c *Cluster) delays(x *exchange, p *Partition, code int16) {
 	took := x.Service
 	if code == withoutAResponse && x.Event.Exchange.Conn.ClosedBy != "" && x.conn.served {
 		took = c.waited(x)
 	}
-	if took >= leastAckDelay && x.request().Get("Acks").Int() == allReplicas {
-		p.Delayed.Add(Seen{x.Event.At, x.Number}, x.Weight)
-		p.Delayed.Add(Seen{At: x.Event.At.Add(took)}, 0)
-		if took > p.Delay {
-			p.Delay, p.DelayedAt = took, x.conn.Endpoint
-		}
-		if code != withoutAResponse {
-			p.AckDelay = max(p.AckDelay, took)
-		}
+	if took < leastAckDelay || !x.waitsForAll() {
+		return
+	}
+	t := own(c, &p.Trouble)
+	t.Delayed.Add(x.began(), x.Weight)
+	t.Delayed.Add(Seen{At: x.Event.At.Add(took)}, 0)
+	if took > t.Delay {
+		t.Delay, t.DelayedAt = took, x.conn.Endpoint
+	}
+	if code != withoutAResponse {
+		t.AckDelay = max(t.AckDelay, took)
 	}
 }
 
 // write follows the batches of a client.
-func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *subject.Batches, code int16) {
-	x.client.Batches, x.client.Records = x.client.Batches+int64(b.Count)*x.Weight, x.client.Records+int64(b.Records)*x.Weight
-	w, added := c.writers.Near(x.Conn*13+int(p.Index), writerKey{x.client, p})
+func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *subject.Batches, code int16) *Writer {
+	x.client.Batches += int64(b.Count) * x.Weight
+	x.client.Records += int64(b.Records) * x.Weight
+	w, added := c.writers.Near(x.Conn*13+int(p.Index), writerKey{x.client, p}, 0)
 	if added {
-		w.Client, w.Partition, w.ProducerID = x.client, p, -1
+		w.Client, w.Partition, w.ProducerID, w.Irregular = x.client, p, -1, &c.none.irregular
 	}
+	doubt := code == withoutAResponse || InDoubt(code)
 	if b.First.ProducerID >= 0 {
-		w.sequence(x, b)
-	} else if doubt := code == withoutAResponse || code == requestTimedOut || code == afterAppend; doubt || code == noError {
+		c.sequence(x, w, b)
+	} else if doubt || code == noError {
 		c.compare(x, w, sent, b, doubt)
 	}
+	return w
 }
 
 // sequence compares sequence numbers on one connection. Retries repeat earlier ones. If frames
 // are missing from the capture, so can be batches.
-func (w *Writer) sequence(x *exchange, b *subject.Batches) {
+func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches) {
 	first := &b.First
 	if first.BaseSequence < 0 {
 		return
 	}
 	after := (first.BaseSequence + int32(b.Records)) & (1<<31 - 1) // wraps around to 0 in brokers, too
 	same := w.ProducerID == first.ProducerID && w.epoch == first.ProducerEpoch && w.conn == x.Conn
-	if same && first.BaseSequence > w.next && x.Event.Exchange.Conn.Skipped == 0 && !x.conn.obscured {
-		w.Gaps.Add(x.Seen, 1)
+	sawAll := x.Event.Exchange.Conn.Skipped == 0 && !x.conn.obscured
+	if same && sawAll && first.BaseSequence > w.next {
+		own(c, &w.Irregular).Gaps.Add(x.Seen, 1)
 	}
 	if !same || after > w.next || first.BaseSequence == 0 {
 		w.ProducerID, w.epoch, w.conn, w.next = first.ProducerID, first.ProducerEpoch, x.Conn, after
@@ -174,36 +207,55 @@ func (w *Writer) sequence(x *exchange, b *subject.Batches) {
 // compare looks for an earlier copy of a batch. Some libraries send the same bytes again, and
 // others build a new batch that begins with the same record.
 func (c *Cluster) compare(x *exchange, w *Writer, sent *subject.Partition, b *subject.Batches, doubt bool) {
-	now := sentBatch{crc: b.First.CRC, conn: int32(x.Conn), timestamp: b.First.BaseTimestamp, sent: x.Event.At.UnixMilli(), stored: !doubt, doubt: doubt}
-	recent := w.recent[:min(w.sent, len(w.recent))]
-	if w.doubted = w.doubted || doubt; doubt || w.doubted && slices.ContainsFunc(recent, func(s sentBatch) bool { return s.doubt }) {
-		c.walk(sent.Records, func(r *record.Record) bool {
-			if isBlank(r.Key) || isBlank(r.Value) {
-				return false
-			}
+	now := sentBatch{crc: b.First.CRC, conn: int32(x.Conn), timestamp: b.First.BaseTimestamp, sent: x.Event.At.UnixMilli(), doubt: doubt}
+	if doubt || slices.ContainsFunc(w.recent, func(s sentBatch) bool { return s.doubt }) {
+		now.first = c.firstRecord(sent.Records)
+	}
+	for i := range w.recent {
+		before := &w.recent[i]
+		if !now.repeats(before, x.answered()) {
+			continue
+		}
+		twice := own(c, &w.Irregular)
+		twice.Resent.Add(x.Seen, x.Weight)
+		twice.ResentRecords += int64(b.Records) * x.Weight
+		if !before.doubt && !doubt {
+			twice.Stored += x.Weight
+		}
+		*before = now
+		return
+	}
+	if len(w.recent) < maxRecent {
+		w.recent = append(w.recent, now)
+	} else {
+		w.recent[w.sent%maxRecent] = now
+	}
+	w.sent++
+}
+
+// repeats reports whether a batch is a retry of an earlier one.
+func (s *sentBatch) repeats(before *sentBatch, answered bool) bool {
+	identical := s.crc == before.crc && s.timestamp == before.timestamp && s.timestamp > 0
+	reconnected := s.conn != before.conn
+	if !before.doubt {
+		return identical && reconnected // the acknowledgement was lost with the connection
+	}
+	// KafkaJS keeps its connection after a timeout.
+	canBeRetry := reconnected || answered || s.sent-before.sent >= leastTimeout.Milliseconds()
+	beginsAlike := s.first == before.first && s.first != 0
+	return identical || beginsAlike && canBeRetry
+}
+
+// firstRecord returns a hash of the first record in some batches, or 0 if it is unknown.
+func (c *Cluster) firstRecord(data []byte) (hash uint64) {
+	c.walk(data, func(r *record.Record) bool {
+		if !isBlank(r) {
 			h := fnv.New64a()
 			h.Write(r.Key)
 			h.Write(r.Value)
-			now.first = h.Sum64()
-			return false
-		})
-	}
-	for i := range recent {
-		s := &recent[i]
-		if !s.doubt && (s.crc != now.crc || s.conn == now.conn) {
-			continue
+			hash = h.Sum64()
 		}
-		identical := s.crc == now.crc && s.timestamp == now.timestamp && now.timestamp > 0
-		isRetry := s.conn != now.conn || x.answered() || now.sent-s.sent >= leastTimeout // KafkaJS keeps its connection after a timeout
-		if identical || s.doubt && s.first == now.first && now.first != 0 && isRetry {
-			w.Resent.Add(x.Seen, x.Weight)
-			if w.ResentRecords += int64(b.Records) * x.Weight; s.stored && now.stored {
-				w.Stored += x.Weight
-			}
-			*s = now
-			return
-		}
-	}
-	w.recent[w.sent%len(w.recent)] = now
-	w.sent++
+		return false
+	})
+	return hash
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -11,7 +12,9 @@ import (
 type Quorum struct {
 	Leader    Value[int32] // Seen is its last sign of life
 	Epoch     int32
-	Elections []*Election // the last ones
+	Elections bounded.History[*Election]
+
+	budget *bounded.Budget
 }
 
 // Election is the time from the first request for votes, or the resignation of a leader, to the
@@ -27,8 +30,13 @@ type Election struct {
 	Winner Value[int32]
 	Epoch  int32
 	Stayed bool
-	Steps  []Step // the first ones
+	Steps  []Step // Cluster.Evicted counts those after the first maxSteps
 }
+
+const (
+	maxSteps = 200             // of an election
+	lateStep = 2 * time.Second // after the end of an election, within which a request still belongs to it
+)
 
 // Step is a request of an election.
 type Step struct {
@@ -46,13 +54,14 @@ type Step struct {
 // isRefused reports whether the election has only PreVotes, which the voters have refused because
 // they have a leader. A controller sends them when it returns from a pause.
 func (e *Election) isRefused() bool {
-	return len(e.Steps) > 0 && !slices.ContainsFunc(e.Steps, func(s Step) bool { return !s.PreVote || s.Granted || s.Answered.IsZero() })
+	mayCount := func(s Step) bool { return !s.PreVote || s.Granted || s.Answered.IsZero() }
+	return len(e.Steps) > 0 && !slices.ContainsFunc(e.Steps, mayCount)
 }
 
 // current returns the election that has not ended, or nil.
 func (q *Quorum) current() *Election {
-	if n := len(q.Elections); n > 0 && q.Elections[n-1].To.IsZero() {
-		return q.Elections[n-1]
+	if e := q.Elections.Last(); e != nil && e.To.IsZero() {
+		return e
 	}
 	return nil
 }
@@ -60,7 +69,7 @@ func (q *Quorum) current() *Election {
 // begin returns the current election, which it begins if there is none.
 func (q *Quorum) begin(at time.Time) *Election {
 	if q.current() == nil {
-		q.Elections = keepLast(q.Elections, &Election{Period: Period{From: at}, Before: q.Leader, EpochBefore: q.Epoch}, maxHistory)
+		q.Elections.Add(q.budget, kindElections, &Election{Period: Period{From: at}, Before: q.Leader, EpochBefore: q.Epoch})
 	}
 	return q.current()
 }
@@ -69,14 +78,14 @@ func (q *Quorum) begin(at time.Time) *Election {
 func (q *Quorum) leads(leader, epoch int32, s Seen) {
 	e := q.current()
 	switch {
-	case leader < 0 || epoch < q.Epoch:
+	case leader < 0, epoch < q.Epoch: // it is out of date
 		return
-	case epoch > q.Epoch && (e != nil || q.Leader.Known()):
+	case e == nil && (epoch == q.Epoch || !q.Leader.Known()): // it has stayed, or is the first one
+		q.Leader, q.Epoch = Value[int32]{leader, s}, epoch
+		return
+	case epoch > q.Epoch:
 		e = q.begin(s.At) // the capture can lack the votes
-	case e == nil || e.Resigned || s.At.Sub(e.From) < pause && !e.isRefused():
-		if q.Epoch = epoch; e == nil {
-			q.Leader = Value[int32]{leader, s}
-		}
+	case e.Resigned, s.At.Sub(e.From) < pause && !e.isRefused(): // the old leader may not know yet
 		return
 	default:
 		e.Stayed = true
@@ -92,11 +101,11 @@ func only(body tape.Value) tape.Value {
 
 // step returns the step of an exchange, and notes which controllers take part.
 func (c *Cluster) step(x *exchange, from, epoch int64) Step {
-	s := Step{Seen: Seen{x.Event.At, x.Number}, API: x.API, Version: x.Version, From: int32(from), To: -1, Epoch: int32(epoch)}
+	s := Step{Seen: x.began(), API: x.API, Version: x.Version, From: int32(from), To: -1, Epoch: int32(epoch)}
 	sender := c.node(from)
 	sender.IsController = true
 	for v := range x.request().Get("LeaderEndpoints").Elements() {
-		sender.Addrs = remember(sender.Addrs, address(v))
+		c.advertise(sender, address(v))
 	}
 	e := x.conn.Endpoint
 	if id := x.request().Get("VoterId"); id.Exists() && id.Int() >= 0 {
@@ -118,12 +127,12 @@ func (c *Cluster) step(x *exchange, from, epoch int64) Step {
 // add adds a step to the current election, or to the last one if it belongs to that. Requests end
 // in another order than they began.
 func (q *Quorum) add(s Step) {
-	n := len(q.Elections)
-	if n == 0 {
-		return
-	}
-	const most, late = 200, 2 * time.Second
-	if e := q.Elections[n-1]; len(e.Steps) < most && (e.To.IsZero() || s.At.Sub(e.To) < late) {
+	e := q.Elections.Last()
+	switch {
+	case e == nil, !e.To.IsZero() && s.At.Sub(e.To) >= lateStep:
+	case len(e.Steps) == maxSteps:
+		q.budget.Drop(kindSteps, 1)
+	default:
 		e.Steps = append(e.Steps, s)
 	}
 }
@@ -132,8 +141,8 @@ func (c *Cluster) vote(x *exchange) {
 	p, q := only(x.request()), &c.Quorum
 	s := c.step(x, firstOf(p, "ReplicaId", "CandidateId").Int(), firstOf(p, "ReplicaEpoch", "CandidateEpoch").Int())
 	s.PreVote, s.Granted = p.Get("PreVote").Bool(), only(x.response()).Get("VoteGranted").Bool()
-	// A PreVote has the current epoch, and a vote the next one.
-	if s.Epoch > q.Epoch || s.PreVote && s.Epoch == q.Epoch || !q.Leader.Known() {
+	isCurrent := s.Epoch > q.Epoch || s.PreVote && s.Epoch == q.Epoch // a vote has the next epoch
+	if isCurrent || !q.Leader.Known() {
 		q.begin(s.At)
 	}
 	q.add(s)
@@ -149,7 +158,8 @@ func (c *Cluster) beginEpoch(x *exchange) {
 func (c *Cluster) endEpoch(x *exchange) {
 	p, q := only(x.request()), &c.Quorum
 	s := c.step(x, p.Get("LeaderId").Int(), p.Get("LeaderEpoch").Int())
-	if mark(&c.node(int64(s.From)).Stopping, s.At); s.Epoch >= q.Epoch {
+	c.mark(&c.node(int64(s.From)).Stopping, s.At)
+	if s.Epoch >= q.Epoch {
 		q.Leader, q.Epoch = Value[int32]{s.From, s.Seen}, s.Epoch
 		q.begin(s.At).Resigned = true
 	}

@@ -15,7 +15,7 @@ func (c *Cluster) Reader(p Place) Reader {
 	if x.conn == nil {
 		return Reader{}
 	}
-	if x.conn.isReplica || x.client.IsNode || IsReplica(x.request()) {
+	if x.client.IsNode || IsReplica(x.request()) {
 		return Reader{Replica: true}
 	}
 	partition := c.partition(p.Topic, p.Index)
@@ -24,12 +24,15 @@ func (c *Cluster) Reader(p Place) Reader {
 
 // Committed returns the offset that a group has committed for a partition, if that is known.
 func (c *Cluster) Committed(group string, p Place) (offset int64, ok bool) {
-	if g, partition := c.Group(group), c.Partition(p); g != nil && partition != nil {
-		if u := c.cursors.Peek(cursorKey{group: g, partition: partition}); u != nil {
-			return u.Committed.V, u.Committed.Known() && u.Committed.V >= 0
-		}
+	g := c.Group(group)
+	if g == nil {
+		return 0, false
 	}
-	return 0, false
+	u := c.cursors.Peek(cursorKey{group: g, partition: c.Partition(p)})
+	if u == nil {
+		return 0, false
+	}
+	return u.Offset()
 }
 
 // InDoubt reports whether a broker can have stored records although its response has an error code.

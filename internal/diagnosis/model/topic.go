@@ -1,15 +1,18 @@
 package model
 
 import (
+	"bytes"
 	"hash/fnv"
 	"slices"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/record"
 )
 
 // Topic is a topic, with a sample of its records.
 type Topic struct {
+	entry
 	Name       string
 	Partitions Value[int]
 	MinInSync  Value[int] // min.insync.replicas
@@ -23,15 +26,15 @@ type Topic struct {
 	// ones; their counts are lower limits.
 	Keyed int64
 	Keys  []Key
-	// Split are keys that two clients have written to different partitions, of SplitCount such
-	// records. Spreading are clients that do so by themselves.
+	// SplitCount are the records whose key another client has written to another partition. Spreading
+	// are the clients that do so by themselves, and Split has examples of the others.
 	Split      []SplitKey
 	SplitCount Evidence
-	Spreading  []*Client
+	Spreading  bounded.History[*Client]
 
-	revealed        bool      // Name is an id, whose name Metadata has reported since
-	passed, sampled int64     // records
-	writers         []*Client // whose first records were sampled
+	revealed        bool             // Name is an id, whose name Metadata has reported since
+	passed, sampled int64            // records
+	writers         map[*Client]bool // whose first records were sampled
 }
 
 // Format counts the values of one kind in the sample of a topic.
@@ -65,6 +68,8 @@ type keyID struct {
 
 // keyPlace is where a key was written to first, when its topic had a number of partitions.
 type keyPlace struct {
+	entry
+	topic     *Topic
 	client    *Client
 	partition int32
 	of        int
@@ -75,41 +80,53 @@ type keyPlace struct {
 const (
 	sampleFirst = 2000
 	sampleEvery = 64
-	maxKeyText  = 256
 )
 
+// maxKeyText is the length of Key.Text in bytes.
+const maxKeyText = 64
+
 func (c *Cluster) topic(name string) *Topic {
-	t, _ := c.topics.At(name)
-	t.Name = name
+	t, added := c.topics.At(name, len(name))
+	if added {
+		t.Name = name
+	}
 	return t
 }
 
-// wants reports whether a number of records belongs to the sample. The client is nil for
-// fetched ones.
-func (t *Topic) wants(records int, client *Client) bool {
+// wants reports whether the next records belong to the sample.
+func (t *Topic) wants(records int) bool {
 	t.passed += int64(records)
-	if t.sampled < sampleFirst+t.passed/sampleEvery {
-		t.writers = remember(t.writers, client)
-		return true
-	}
-	before := len(t.writers)
-	t.writers = remember(t.writers, client)
-	return len(t.writers) > before
+	return t.sampled < sampleFirst+t.passed/sampleEvery
 }
 
-// walk calls do for the records in the complete batches of some bytes, except control records,
-// until it returns false.
+// meets notes a producer, and reports whether it is new to the topic.
+func (t *Topic) meets(client *Client) bool {
+	if t.writers == nil {
+		t.writers = map[*Client]bool{}
+	}
+	known := t.writers[client]
+	t.writers[client] = true
+	return !known
+}
+
+// walk calls do for the records in the complete batches of some bytes, until it returns false. It leaves
+// out control records, and the padding of kscope redact.
 func (c *Cluster) walk(data []byte, do func(*record.Record) bool) {
 	for {
 		b, ok := record.ReadBatch(data)
 		if !ok {
 			return
 		}
-		if data = data[b.Size:]; b.Control {
+		data = data[b.Size:]
+		if b.Control {
 			continue
 		}
 		for c.walker.Start(&b); c.walker.Next(); {
-			if !do(&c.walker.Record) {
+			if b.Codec != record.None && isPadding(&c.walker.Record) {
+				continue
+			}
+			goOn := do(&c.walker.Record)
+			if !goOn {
 				return
 			}
 		}
@@ -127,7 +144,8 @@ func (c *Cluster) sample(x *exchange, p *Partition, data []byte, base int64, cli
 		} else if client == nil && offset < p.sampled {
 			return true
 		}
-		if t.sampled++; isBlank(r.Key) || isBlank(r.Value) {
+		t.sampled++
+		if isBlank(r) {
 			t.Blank = true
 			return false
 		}
@@ -167,20 +185,41 @@ func (c *Cluster) key(x *exchange, p *Partition, key []byte) {
 	t, hash := p.topic, h.Sum64()
 	t.Keyed++
 	t.countKey(key, hash, p.Index)
-	first, added := c.keys.At(keyID{t, hash})
+	first, added := c.keys.At(keyID{t, hash}, maxKeyText)
 	switch {
 	case added || first.of != t.Partitions.V:
-		*first = keyPlace{x.client, p.Index, t.Partitions.V}
+		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
 	case first.partition == p.Index:
 	case first.client == x.client:
-		t.Spreading = remember(t.Spreading, x.client)
+		c.spreads(t, x.client)
 	default:
 		t.SplitCount.Add(x.Seen, 1)
-		known := slices.ContainsFunc(t.Split, func(s SplitKey) bool { return string(s.Key) == string(key) })
-		if !known && len(t.Split) < 16 && len(key) <= maxKeyText {
-			t.Split = append(t.Split, SplitKey{slices.Clone(key), [2]*Client{first.client, x.client}, [2]int32{first.partition, p.Index}})
-		}
+		c.split(t, SplitKey{key, [2]*Client{first.client, x.client}, [2]int32{first.partition, p.Index}})
 	}
+}
+
+// spreads notes a client that writes a key to several partitions.
+func (c *Cluster) spreads(t *Topic, client *Client) {
+	if slices.Contains(t.Spreading, client) {
+		return
+	}
+	t.Spreading.Add(c.budget, kindSpreading, client)
+	t.Split = slices.DeleteFunc(t.Split, func(s SplitKey) bool { return slices.Contains(s.Clients[:], client) })
+}
+
+// split adds an example of a key in two partitions. The key is not kept.
+func (c *Cluster) split(t *Topic, s SplitKey) {
+	const examples = 16
+	isSame := func(known SplitKey) bool { return bytes.Equal(known.Key, s.Key) }
+	if len(t.Split) == examples || slices.ContainsFunc(t.Split, isSame) {
+		return
+	}
+	if slices.Contains(t.Spreading, s.Clients[0]) || slices.Contains(t.Spreading, s.Clients[1]) {
+		return
+	}
+	s.Key = slices.Clone(s.Key)
+	c.budget.Charge(len(s.Key))
+	t.Split = append(t.Split, s)
 }
 
 // countKey finds frequent keys with the algorithm of Misra and Gries.
@@ -193,7 +232,7 @@ func (t *Topic) countKey(key []byte, hash uint64, partition int32) {
 		}
 	}
 	if len(t.Keys) < most {
-		t.Keys = append(t.Keys, Key{string(key[:min(len(key), 64)]), 1, partition, hash})
+		t.Keys = append(t.Keys, Key{string(key[:min(len(key), maxKeyText)]), 1, partition, hash})
 		return
 	}
 	for i := range t.Keys {

@@ -3,10 +3,13 @@ package model
 import (
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/bounded"
 )
 
 // Transaction is a transactional id.
 type Transaction struct {
+	entry
 	ID      string
 	Client  *Client // that used it last
 	Timeout Value[time.Duration]
@@ -18,7 +21,7 @@ type Transaction struct {
 	// Claim is the last start of a producer with this id.
 	Claim Claim
 	// Refusals are the requests with an epoch that is no longer current.
-	Refusals []*Refusal
+	Refusals bounded.History[*Refusal]
 }
 
 // Claim is an InitProducerId of a new producer.
@@ -41,8 +44,10 @@ type Refusal struct {
 func StaleEpochErrors() []string { return []string{"PRODUCER_FENCED", "INVALID_PRODUCER_EPOCH"} }
 
 func (c *Cluster) transaction(id string) *Transaction {
-	t, _ := c.transactions.At(id)
-	t.ID = id
+	t, added := c.transactions.At(id, len(id))
+	if added {
+		t.ID = id
+	}
 	return t
 }
 
@@ -57,7 +62,7 @@ func (c *Cluster) initProducer(x *exchange) {
 	}
 	t := c.transaction(x.Transaction[0])
 	if !isNew {
-		t.refuses(x, int16(x.request().Get("ProducerEpoch").Int()))
+		c.refuses(x, t, int16(x.request().Get("ProducerEpoch").Int()))
 	} else if !x.Failed() && x.answered() {
 		t.Claim = Claim{x.Seen, x.client, -1}
 		if x.succeeded() {
@@ -79,7 +84,8 @@ func (c *Cluster) transact(x *exchange) {
 		return
 	}
 	t := c.transaction(x.Transaction[0])
-	switch t.refuses(x, int16(x.request().Get("ProducerEpoch").Int())); {
+	c.refuses(x, t, int16(x.request().Get("ProducerEpoch").Int()))
+	switch {
 	case !x.succeeded():
 	case x.API == "EndTxn":
 		t.Client, t.Began, t.First = x.client, Seen{}, nil
@@ -89,28 +95,26 @@ func (c *Cluster) transact(x *exchange) {
 }
 
 func (t *Transaction) begins(x *exchange) {
-	if t.Client = x.client; !t.Began.Known() {
-		t.Began = Seen{x.Event.At, x.Number}
+	t.Client = x.client
+	if !t.Began.Known() {
+		t.Began = x.began()
 	}
 }
 
-// writes adds a batch of the transaction.
-func (t *Transaction) writes(x *exchange, p *Partition, epoch int16, stored bool, base int64) {
-	if !stored {
-		t.refuses(x, epoch)
+// writes adds a batch that the broker has stored at an offset, which is negative if it is unknown.
+func (t *Transaction) writes(x *exchange, p *Partition, base int64) {
+	t.begins(x)
+	if _, ok := t.First[p.Place]; ok || base < 0 {
 		return
 	}
-	t.begins(x)
-	if _, ok := t.First[p.Place]; !ok && base >= 0 && len(t.First) < 256 {
-		if t.First == nil {
-			t.First = map[Place]int64{}
-		}
-		t.First[p.Place] = base
+	if t.First == nil {
+		t.First = map[Place]int64{}
 	}
+	t.First[p.Place] = base
 }
 
 // refuses adds an exchange if it failed because of its epoch.
-func (t *Transaction) refuses(x *exchange, epoch int16) {
+func (c *Cluster) refuses(x *exchange, t *Transaction, epoch int16) {
 	i := slices.IndexFunc(x.Failure, func(name string) bool { return slices.Contains(StaleEpochErrors(), name) })
 	if i < 0 {
 		return
@@ -123,7 +127,7 @@ func (t *Transaction) refuses(x *exchange, epoch int16) {
 		} else if t.Began.Known() {
 			r.Open = x.Event.At.Sub(t.Began.At)
 		}
-		t.Refusals = keepLast(t.Refusals, r, 8)
+		t.Refusals.Add(c.budget, kindRefusals, r)
 		at = len(t.Refusals) - 1
 	}
 	t.Refusals[at].Add(x.Seen, 1)

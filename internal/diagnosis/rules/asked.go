@@ -93,7 +93,9 @@ func waiting(u *model.Cursor) int64 {
 func (f *entry) deleted(all []*model.Cursor) {
 	sum := int64(0)
 	for _, u := range all {
-		sum += max(u.Partition.Start.V-u.Committed.V, 0)
+		if offset, ok := u.Offset(); ok {
+			sum += max(u.Partition.Start.V-offset, 0)
+		}
 	}
 	if sum > 0 {
 		f.say("The log starts after the committed offset, so %s deleted before the group read them", prose.CountOf(int(sum), "record was", "records were"))

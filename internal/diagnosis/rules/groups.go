@@ -39,10 +39,3 @@ func identity(m *model.Member) string {
 	}
 	return m.Name()
 }
-
-func paused(all []*model.Rebalance) (sum time.Duration) {
-	for _, r := range all {
-		sum += r.Pause.To.Sub(r.Pause.From)
-	}
-	return sum
-}

@@ -26,7 +26,7 @@ func findClassicProtocol(q *inquiry) {
 	offers := func(e *model.Endpoint) bool { return e.Versions.V[consumerGroupHeartbeat] >= 1 }
 	for _, g := range q.Groups() {
 		isEager := g.Type == "consumer" && g.Assignor.Known() && !strings.HasPrefix(g.Assignor.V, "cooperative") && g.Assignor.V != "stream"
-		if pause := paused(g.Rebalances); isEager && g.RebalanceCount >= 3 && pause >= 5*time.Second && slices.ContainsFunc(responding.of(q), offers) {
+		if pause := g.Paused; isEager && g.RebalanceCount >= 3 && pause >= 5*time.Second && slices.ContainsFunc(responding.of(q), offers) {
 			v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
 			q.add(v, members(g)[0].Client, "all members of group %s stop reading for each rebalance, %s so far", g.Name, duration(pause)).in(g)
 		}

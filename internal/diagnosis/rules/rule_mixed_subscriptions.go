@@ -39,8 +39,8 @@ func findMixedSubscriptions(q *inquiry) {
 
 // unwanted returns the partitions of a member whose topics it does not subscribe to.
 func unwanted(m *model.Member) []model.Place {
-	if len(m.Topics) == 0 || len(m.Topics) == model.MaxListed || m.Assigned.At.Before(m.Rejoined) {
+	if len(m.Topics) == 0 || m.Assigned.At.Before(m.Rejoined) {
 		return nil
 	}
-	return where(m.Assigned.V, func(p model.Place) bool { return !slices.Contains(m.Topics, p.Topic) })
+	return where(m.Assigned.V, func(p model.Place) bool { return !m.Topics.Has(p.Topic) })
 }

@@ -37,7 +37,7 @@ func findRebalanceLoop(q *inquiry) {
 			f.Severity = notice
 			continue
 		}
-		f.say("The rebalances took %s in all, and affected %s", duration(paused(g.Rebalances)), memberNames(others))
+		f.say("The rebalances took %s in all, and affected %s", duration(g.Paused), memberNames(others))
 		if topics := others[0].Topics; len(m.Topics) > 0 && len(topics) > 0 && !slices.Equal(m.Topics, topics) {
 			f.say("It reads %s, but the others read %s", some(m.Topics), some(topics))
 		}

@@ -26,7 +26,7 @@ func findRebalances(q *inquiry) {
 			continue
 		}
 		v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
-		v.Count = int64(g.RebalanceCount)
+		v.Count, v.First = int64(g.RebalanceCount), g.FirstRebalance.At
 		var changes []model.Change
 		odd := unexplained(g)
 		if g.Obscured { // the reasons can be in the requests that were not read
@@ -42,7 +42,7 @@ func findRebalances(q *inquiry) {
 		}
 		f := q.add(v, client, "group %s rebalanced %s: %s", g.Name, count(v.Count, "time"), cmp.Or(some(each(changes, changeText)), "the capture does not show why"))
 		f.Subject = finding.Subject{Group: g.Name}
-		f.say("They took %s in all, within %s", duration(paused(g.Rebalances)), duration(v.Span()))
+		f.say("They took %s in all, within %s", duration(g.Paused), duration(v.Span()))
 		// Without the list of the leader, members on other hosts cause rebalances unseen.
 		if n := len(where(odd, func(r *model.Rebalance) bool { return len(r.Changes) > 0 })); n >= 3 && v.Rate() > 1.0/300 {
 			f.say("In %d of them, no member came or went", n)

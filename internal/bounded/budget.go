@@ -1,0 +1,110 @@
+package bounded
+
+import (
+	"maps"
+	"slices"
+)
+
+// Budget limits the memory of tables and other parts of some state. It is not safe for concurrent use.
+type Budget struct {
+	// Limit is the number of bytes that Settle keeps the state below. Between two calls, tables
+	// can grow by half of it.
+	Limit int
+	// Tidy is called before each measurement, to remove what depends on evicted entries. It may be nil.
+	Tidy func()
+
+	parts   []Part
+	dropped map[string]int
+	drops   int   // the sum of dropped
+	size    int   // the last measurement and the charges since
+	fresh   int   // bytes of the entries since the last Settle
+	clock   int64 // counts the calls of Settle
+	round   uint32
+}
+
+// Part is state that belongs to a Budget.
+type Part struct {
+	Measure func(*Meter)
+	// Shrink frees a considerable share of the part, and reports whether there was anything to free.
+	Shrink func() bool
+}
+
+// Include adds state that is not in a Table.
+func (b *Budget) Include(p Part) { b.parts = append(b.parts, p) }
+
+// Charge notes that the state may have grown by a number of bytes.
+func (b *Budget) Charge(bytes int) { b.size += bytes }
+
+// Use notes that an entry is in use, as the methods of its Table do.
+func (b *Budget) Use(e *Entry) { e.used = b.clock }
+
+// Drop counts things of a kind that were left out because of a limit. The kind is a noun in the plural.
+func (b *Budget) Drop(kind string, n int) {
+	if n == 0 {
+		return
+	}
+	if b.dropped == nil {
+		b.dropped = map[string]int{}
+	}
+	b.dropped[kind] += n
+	b.drops += n
+}
+
+// Dropped returns a new map with the counts of Drop by their kind.
+func (b *Budget) Dropped() map[string]int {
+	all := map[string]int{}
+	maps.Copy(all, b.dropped)
+	return all
+}
+
+// Settle ends a step of the work. It evicts entries if the state is too large.
+func (b *Budget) Settle() {
+	b.clock++
+	b.fresh = 0
+	if b.size > b.Limit {
+		b.collect()
+	}
+}
+
+// Size measures the state in bytes.
+func (b *Budget) Size() int {
+	b.measure()
+	return b.size
+}
+
+// measure sets the size, and returns that of each part.
+func (b *Budget) measure() (sizes []int) {
+	if b.Tidy != nil {
+		b.Tidy()
+	}
+	b.round++
+	b.size = 0
+	for _, p := range b.parts {
+		m := Meter{round: b.round}
+		p.Measure(&m)
+		sizes = append(sizes, m.bytes)
+		b.size += m.bytes
+	}
+	return sizes
+}
+
+// collect shrinks the largest parts until a quarter of the limit is free. Small parts stay whole, so
+// that many short-lived things of one kind do not displace the few of another.
+func (b *Budget) collect() {
+	for {
+		sizes := b.measure()
+		if b.size <= b.Limit/4*3 {
+			return
+		}
+		large, shrunk := slices.Max(sizes)/2, false
+		for i, p := range b.parts {
+			if sizes[i] >= large && p.Shrink() {
+				shrunk = true
+			}
+		}
+		if !shrunk {
+			b.size = b.Limit / 4 * 3 // the limit is too small; measuring at each step would not help
+			return
+		}
+	}
+}

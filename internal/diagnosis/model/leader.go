@@ -1,0 +1,165 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/tape"
+)
+
+// epochTime is for how long a lower epoch of a leader is taken for an old one. After that, the topic
+// may have been created again.
+const epochTime = time.Minute
+
+// leads sets the leader in a struct, unless a later one is known. Old versions have no epoch.
+func (c *Cluster) leads(p *Partition, v tape.Value, s Seen) (isCurrent bool) {
+	leader, epoch := int32(v.Get("LeaderId").Int()), epochIn(v)
+	if epoch >= 0 && epoch < p.Epoch && s.At.Sub(p.Leader.At) < epochTime {
+		return false
+	}
+	if p.Leader.Known() && leader != p.Leader.V {
+		c.LeaderChanges.Add(c.budget, kindLeaders, LeaderChange{s, p.Place, p.Leader.V, leader})
+	}
+	if lacks := leader == NoLeader; lacks != p.Leaderless.lasts() {
+		own(c, &p.Trouble).Leaderless.set(lacks, s.At)
+	}
+	p.Leader, p.Epoch = Value[int32]{leader, s}, max(epoch, 0)
+	return true
+}
+
+// syncs sets the replicas in sync.
+func (c *Cluster) syncs(p *Partition, list tape.Value, s Seen) {
+	p.InSync = Value[[]int32]{c.ids(p.InSync.V[:0], list), s}
+	if len(p.InSync.V) >= len(p.Replicas.V) {
+		p.Shrunk.set(false, s.At)
+		return
+	}
+	t := own(c, &p.Trouble)
+	if !slices.ContainsFunc(t.Dropped, p.isMissing) { // others were missing before
+		t.Shrunk = Period{}
+	}
+	t.Shrunk.set(true, s.At)
+	t.Dropped = slices.DeleteFunc(slices.Clone(p.Replicas.V), func(id int32) bool { return !p.isMissing(id) })
+}
+
+func (p *Partition) isMissing(replica int32) bool {
+	return !slices.Contains(p.InSync.V, replica)
+}
+
+// maxReplicas bounds the replicas of a partition, which are compared with each other.
+const maxReplicas = 1000
+
+// ids appends the ids of the replicas in a list to an empty slice.
+func (c *Cluster) ids(dst []int32, list tape.Value) []int32 {
+	for id := range list.Elements() {
+		if len(dst) == maxReplicas {
+			c.budget.Drop(kindReplicas, list.Len()-maxReplicas)
+			break
+		}
+		dst = append(dst, int32(id.Int()))
+	}
+	return dst
+}
+
+// epochIn returns the epoch of the leader in a struct, or -1.
+func epochIn(v tape.Value) int32 {
+	if epoch := v.Get("LeaderEpoch"); epoch.Exists() {
+		return int32(epoch.Int())
+	}
+	return -1
+}
+
+func (c *Cluster) metadata(x *exchange) {
+	asked := x.request().Get("Topics")
+	wantsAll := asked.IsNull() || x.Version == 0 && asked.Len() == 0
+	if wantsAll || asked.Len() > 0 {
+		x.client.Metadata.Add(x.Seen, x.Weight)
+		x.client.MetadataBytes += int64(x.Received) * x.Weight
+	}
+	if wantsAll {
+		x.client.AllTopics.Add(x.Seen, x.Weight)
+	}
+	body := x.response()
+	if id := body.Get("ClusterId").Text(); id != "" {
+		const most = 64 // characters; those of Kafka have 22
+		c.IDs.Add(c.budget, kindClusters, prose.Cut(id, most))
+	}
+	c.brokers(x, body.Get("Brokers"))
+	for t := range body.Get("Topics").Elements() {
+		if list := t.Get("Partitions"); list.Len() > 0 {
+			name := x.topicName(t)
+			c.reveal(t.Get("TopicId").Bytes(), name, list.Len())
+			c.listTopic(x, name, list)
+		}
+	}
+}
+
+// listTopic reads the partitions of a topic in a Metadata response.
+func (c *Cluster) listTopic(x *exchange, name string, list tape.Value) {
+	c.topic(name).Partitions = Value[int]{list.Len(), x.Seen}
+	for v := range list.Elements() {
+		inSync := v.Get("IsrNodes")
+		if !inSync.Complete() { // the rest was not captured
+			return
+		}
+		p := c.partition(name, int32(v.Get("PartitionIndex").Int()))
+		before := p.Leader
+		isCurrent := c.leads(p, v, x.Seen)
+		if isCurrent {
+			p.Replicas = Value[[]int32]{c.ids(p.Replicas.V[:0], v.Get("ReplicaNodes")), x.Seen}
+			c.syncs(p, inSync, x.Seen)
+			c.demote(p, before, x.Seen)
+		}
+	}
+}
+
+// demote notes the brokers that a Metadata response still names, but no longer has in sync for a partition.
+// One that has led the partition a moment before is shutting down: a leader cannot fall behind, and
+// after a crash, the controller removes the broker itself too.
+func (c *Cluster) demote(p *Partition, leader Value[int32], s Seen) {
+	if !p.Shrunk.From.Equal(s.At) {
+		return
+	}
+	for _, id := range p.Dropped {
+		n := c.nodes.Peek(id)
+		if n == nil || n.Listed != s {
+			continue
+		}
+		c.outOfSync(n, s.At)
+		if leader.V == id && s.At.Sub(leader.At) < beforeFencing {
+			c.mark(&n.Stopping, s.At)
+		}
+	}
+}
+
+func (c *Cluster) alterPartition(x *exchange) {
+	for t := range x.response().Get("Topics").Elements() {
+		for v := range t.Get("Partitions").Elements() {
+			if !isFine(v) {
+				continue
+			}
+			p := c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int()))
+			isCurrent := c.leads(p, v, x.Seen)
+			if isCurrent {
+				c.syncs(p, v.Get("Isr"), x.Seen)
+			}
+		}
+	}
+}
+
+// notLeader is the code of NOT_LEADER_OR_FOLLOWER, and fencedEpoch that of FENCED_LEADER_EPOCH.
+const (
+	notLeader   = 6
+	fencedEpoch = 74
+)
+
+// served notes what the response of a broker for a partition shows about both.
+func (c *Cluster) served(x *exchange, p *Partition, code int16) {
+	if code != notLeader && code != fencedEpoch {
+		return
+	}
+	if n := c.NodeAt(x.conn.Endpoint); n != nil && (!p.Leader.Known() || slices.Contains(p.Replicas.V, n.ID)) {
+		c.mark(&n.Deposed, x.Seen.At)
+	}
+}

@@ -1,0 +1,190 @@
+package model
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+
+	"github.com/kscope/kscope/internal/bounded"
+)
+
+// DefaultMemory is the first value of Cluster.Memory.
+const DefaultMemory = 128 << 20
+
+// askedMemory is the factor for an Asked cluster, whose state does not grow with time, and is all needed.
+const askedMemory = 4
+
+// Guesses of the bytes by which the state grows. They only decide when it is measured.
+const (
+	exchangeCost = 64
+	mentionCost  = 128 // of a partition, for its histories
+	textCost     = 48  // of an element of a list, without its characters
+)
+
+// The kinds of Cluster.Evicted, in addition to the names of the tables.
+const (
+	kindAddresses   = "advertised addresses"
+	kindBrokerLists = "lists of brokers"
+	kindChanges     = "reasons for rebalances"
+	kindClusters    = "ids of clusters"
+	kindElections   = "elections"
+	kindFailedAt    = "partitions and brokers with an error"
+	kindFormer      = "former members"
+	kindHosts       = "hosts that could not connect"
+	kindLeaders     = "changes of leaders"
+	kindMembers     = "members"
+	kindMoves       = "moved partitions"
+	kindOutages     = "outages"
+	kindPlaces      = "assigned partitions"
+	kindRebalances  = "rebalances"
+	kindRefusals    = "fenced producers"
+	kindReplicas    = "replicas"
+	kindShutdowns   = "signs of a shutdown"
+	kindSpreading   = "producers that ignore keys"
+	kindSteps       = "requests of elections"
+	kindUnanswered  = "unanswered requests"
+)
+
+// entry is embedded in all that others can point to after its eviction.
+type entry = bounded.Entry
+
+// rare is embedded in the parts of entries that are mostly zero. These entries share one value in
+// Cluster.none, until own gives them theirs.
+type rare struct{ isOwn bool }
+
+func (r *rare) owned() *bool { return &r.isOwn }
+
+// nothing has the shared values, which never change.
+type nothing struct {
+	trouble   Trouble
+	jumps     Jumps
+	irregular Irregular
+}
+
+// own returns the rare part of an entry for changing it.
+func own[T any, P interface {
+	*T
+	owned() *bool
+}](c *Cluster, part *P) P {
+	if !*(*part).owned() {
+		*part = new(T)
+		*(*part).owned() = true
+		c.budget.Charge(bounded.SizeOf[T]())
+	}
+	return *part
+}
+
+func (c *Cluster) makeTables() {
+	b := &bounded.Budget{Limit: c.Memory, Tidy: c.tidy}
+	c.budget, c.Quorum.budget = b, b
+	s := &sizes{}
+	b.Include(bounded.Part{Measure: func(m *bounded.Meter) { s.begin(m).cluster(c) }, Shrink: c.shorten})
+	c.clients = table[clientKey](b, s, (*sizes).client, bounded.Kind[*Client]{Name: "clients", Release: (*Client).release})
+	c.conns = table[int](b, s, (*sizes).conn, bounded.Kind[*Conn]{Name: "connections", Release: (*Conn).release})
+	c.topics = table[string](b, s, (*sizes).topic, bounded.Kind[*Topic]{Name: "topics", Release: (*Topic).release})
+	c.partitions = table[Place](b, s, (*sizes).partition, bounded.Kind[*Partition]{Name: "partitions", Release: (*Partition).release})
+	c.groups = table[string](b, s, (*sizes).group, bounded.Kind[*Group]{Name: "groups", Shorten: (*Group).shorten})
+	c.cursors = table[cursorKey](b, s, (*sizes).cursor, bounded.Kind[*Cursor]{Name: "positions of consumers"})
+	c.writers = table[writerKey](b, s, (*sizes).writer, bounded.Kind[*Writer]{Name: "positions of producers"})
+	c.transactions = table[string](b, s, (*sizes).transaction, bounded.Kind[*Transaction]{Name: "transactional ids"})
+	c.failures = table[failureKey](b, s, (*sizes).failure, bounded.Kind[*Failure]{Name: "kinds of errors", Release: (*Failure).unwatch})
+	c.endpoints = table[netip.AddrPort](b, s, (*sizes).endpoint, bounded.Kind[*Endpoint]{Name: "addresses", Shorten: c.shortenEndpoint})
+	c.nodes = table[int32](b, s, (*sizes).node, bounded.Kind[*Node]{Name: "nodes", Shorten: c.shortenNode, Release: (*Node).release})
+	c.keys = table[keyID](b, s, (*sizes).key, bounded.Kind[*keyPlace]{})
+}
+
+// table returns a table whose values a method of sizes measures.
+func table[K comparable, V any, P bounded.Stored[V]](
+	b *bounded.Budget, s *sizes, measure func(*sizes, P), kind bounded.Kind[P],
+) *bounded.Table[K, V, P] {
+	kind.Measure = func(m *bounded.Meter, v P) {
+		s.Meter = m
+		measure(s, v)
+	}
+	return bounded.NewTable[K](b, kind)
+}
+
+// settle ends the addition of an event.
+func (c *Cluster) settle() {
+	c.budget.Limit = c.Memory
+	if c.Asked {
+		c.budget.Limit *= askedMemory
+	}
+	c.budget.Charge(exchangeCost)
+	c.budget.Settle()
+}
+
+// Size measures the bytes of the state. Its time is linear in them.
+func (c *Cluster) Size() int { return c.budget.Size() }
+
+// tidy removes what later traffic can no longer update, because something in its key was evicted. It
+// would seem to be stuck for ever.
+func (c *Cluster) tidy() {
+	for _, u := range c.cursors.Values() {
+		if u.Partition.obsolete { // nothing is lost
+			c.cursors.Remove(u)
+		}
+	}
+	c.cursors.Evict(func(u *Cursor) bool { return !u.Partition.Kept() || u.Group != nil && !u.Group.Kept() })
+	c.failures.Evict(func(f *Failure) bool { return !f.Client.Kept() })
+	c.keys.Evict(func(k *keyPlace) bool { return !k.topic.Kept() || !k.client.Kept() })
+	for _, p := range c.partitions.Values() {
+		p.cursors = slices.DeleteFunc(p.cursors, func(u *Cursor) bool { return !u.Kept() })
+	}
+	for _, client := range c.clients.Values() {
+		client.groups = keptOnly(client.groups)
+	}
+	for _, t := range c.topics.Values() {
+		t.writers = keptOnly(t.writers)
+	}
+	for _, conn := range c.conns.Values() {
+		conn.offsets = keptOnly(conn.offsets)
+	}
+}
+
+// keptOnly returns a map without its evicted keys. That is a new one, since maps never return memory.
+func keptOnly[K interface {
+	comparable
+	Kept() bool
+}, V any](all map[K]V) map[K]V {
+	before := len(all)
+	maps.DeleteFunc(all, func(key K, _ V) bool { return !key.Kept() })
+	if len(all) == before {
+		return all
+	}
+	return maps.Collect(maps.All(all))
+}
+
+// The methods release keep an evicted entry from holding on to others, and these to further ones.
+
+func (c *Client) release()    { c.groups, c.failing, c.Learned = nil, nil, nil }
+func (c *Conn) release()      { c.offsets = nil }
+func (t *Topic) release()     { t.writers, t.Spreading, t.Split, t.Formats = nil, nil, nil, nil }
+func (p *Partition) release() { p.cursors, p.runs = nil, nil }
+func (n *Node) release()      { n.SharesWith.V = nil }
+
+// shorten drops the older part of the histories of the cluster itself, and reports whether there was one.
+func (c *Cluster) shorten() bool {
+	before := len(c.LeaderChanges) + len(c.Quorum.Elections)
+	c.LeaderChanges.Shorten(c.budget, kindLeaders)
+	c.Quorum.Elections.Shorten(c.budget, kindElections)
+	return len(c.LeaderChanges)+len(c.Quorum.Elections) < before
+}
+
+func (g *Group) shorten() {
+	g.Former.Shorten(g.budget, kindFormer)
+	g.Rebalances.Shorten(g.budget, kindRebalances)
+	g.pending.Shorten(g.budget, kindChanges)
+}
+
+func (c *Cluster) shortenEndpoint(e *Endpoint) {
+	e.Unanswered.Shorten(c.budget, kindUnanswered)
+	e.Outages.Shorten(c.budget, kindOutages)
+	e.Pauses.Shorten(c.budget, kindOutages)
+}
+
+func (c *Cluster) shortenNode(n *Node) {
+	n.Addrs.Shorten(c.budget, kindAddresses)
+	n.Absences.Shorten(c.budget, kindOutages)
+	n.Silences.Shorten(c.budget, kindOutages)
+}

@@ -1,0 +1,115 @@
+package model
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/row"
+)
+
+// watched has the failures that a client has not recovered from, by their API and by what they are about.
+type watched map[string]map[target][]*Failure
+
+type target struct{ group, topic string }
+
+func (f *Failure) watch() {
+	if !f.Kept() {
+		return
+	}
+	c, about := f.Client, target{f.Group, f.Topic}
+	if c.failing == nil {
+		c.failing = watched{}
+	}
+	if c.failing[f.api] == nil {
+		c.failing[f.api] = map[target][]*Failure{}
+	}
+	c.failing[f.api][about] = append(c.failing[f.api][about], f)
+}
+
+func (f *Failure) unwatch() {
+	f.Client.failing.remove(f.api, target{f.Group, f.Topic}, func(other *Failure) bool { return other == f })
+}
+
+// remove removes the failures about a target for which a condition holds.
+func (w watched) remove(api string, about target, holds func(*Failure) bool) {
+	all := w[api]
+	if rest := slices.DeleteFunc(all[about], holds); len(rest) > 0 {
+		all[about] = rest
+		return
+	}
+	delete(all, about)
+	if len(all) == 0 {
+		delete(w, api)
+	}
+}
+
+// results finds what an exchange has about a partition, in a time that does not grow with their number.
+type results struct {
+	x      *exchange
+	parts  map[Place]result   // nil before the first use
+	errors map[[2]string]bool // topic and error
+}
+
+// result is what both messages have about a partition.
+type result struct {
+	tried, failed    bool
+	largest, records int // of its batches
+}
+
+func (r *results) of(topic string, partition int) result {
+	if r.parts == nil {
+		r.parts, r.errors = map[Place]result{}, map[[2]string]bool{}
+		all := r.x.AllParts()
+		for i := range all {
+			r.add(&all[i])
+		}
+	}
+	return r.parts[Place{topic, int32(partition)}]
+}
+
+func (r *results) add(p *row.Part) {
+	place := Place{p.Topic, int32(p.Partition)}
+	sum := r.parts[place]
+	sum.tried = true
+	if r.x.IsFailure(p.Error) {
+		sum.failed, r.errors[[2]string{p.Topic, p.Error}] = true, true
+	}
+	if p.Count > 0 {
+		sum.largest, sum.records = max(sum.largest, p.Bytes/p.Count), sum.records+p.Records
+	}
+	r.parts[place] = sum
+}
+
+// endFailures marks the failures as recovered that the exchange shows to be over.
+func (r *results) endFailures() {
+	x := r.x
+	end := func(about target, isOver func(*Failure) bool) {
+		x.client.failing.remove(x.API, about, func(f *Failure) bool {
+			f.Recovered = isOver(f)
+			return f.Recovered
+		})
+	}
+	always := func(*Failure) bool { return true }
+	if x.Missing > 0 && !x.Failed() { // their success can be in the missing part
+		for about := range x.client.failing[x.API] {
+			end(about, always)
+		}
+		return
+	}
+	group := groupOf(x)
+	if !x.Failed() {
+		end(target{group, ""}, always)
+	}
+	for _, topic := range x.Topic {
+		end(target{group, topic}, r.isOver)
+	}
+}
+
+// isOver reports whether the exchange does successfully what has failed for one of its topics.
+func (r *results) isOver(f *Failure) bool {
+	now := r.of(f.Topic, f.part)
+	if now.failed || r.errors[[2]string{f.Topic, f.Error}] {
+		return false
+	}
+	isAboutTopic := f.part == row.NoPartition || f.api == "Metadata" // its requests name no partitions
+	return now.tried || isAboutTopic
+}

@@ -1,0 +1,54 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/tape"
+)
+
+// Locks is what the consumers of a share group did with the records that they acquired.
+type Locks struct {
+	Duration Value[time.Duration]
+	Late     time.Duration // the longest time before an acknowledgement that failed
+	// Again are the responses with records that were delivered for the third time or more often,
+	// and Deliveries is the highest such number, of the record at Offset in Place.
+	Again      Evidence
+	Deliveries int
+	Place
+	Offset int64
+}
+
+// share adds a request of a share consumer for records.
+func (c *Cluster) share(x *exchange) {
+	g := c.groupIn(x)
+	if g == nil {
+		return
+	}
+	g.Protocol = ShareProtocol
+	l, body := &g.Locks, x.response()
+	if d := milliseconds(body.Get("AcquisitionLockTimeoutMs")); d > 0 {
+		l.Duration = Value[time.Duration]{d, x.Seen}
+	}
+	if slices.Contains(x.Failure, "INVALID_RECORD_STATE") && !x.conn.acquired.IsZero() {
+		l.Late = max(l.Late, x.Event.At.Sub(x.conn.acquired))
+	}
+	for t := range body.Get("Responses").Elements() {
+		for v := range t.Get("Partitions").Elements() {
+			for r := range v.Get("AcquiredRecords").Elements() {
+				x.conn.acquired = x.Seen.At
+				l.acquire(x, Place{x.topicName(t), int32(v.Get("PartitionIndex").Int())}, r)
+			}
+		}
+	}
+}
+
+func (l *Locks) acquire(x *exchange, p Place, r tape.Value) {
+	n := int(r.Get("DeliveryCount").Int())
+	if n >= 3 {
+		l.Again.Add(x.Seen, 1)
+	}
+	if n > l.Deliveries {
+		l.Deliveries, l.Place, l.Offset = n, p, r.Get("FirstOffset").Int()
+	}
+}
