@@ -47,9 +47,9 @@ func observe(t *testing.T, args ...string) *observed {
 	t.Helper()
 	self, err := os.Executable()
 	orFatal(t, err)
-	o := &observed{t: t, tmp: t.TempDir()}
+	o := &observed{t: t, tmp: cacheDir(t)}
 	o.cmd = exec.CommandContext(t.Context(), "kscope", slices.Concat([]string{"run", "--disable", "agent"}, args, []string{self, "-test.run=^TestRunChild$"})...)
-	o.cmd.Env, o.cmd.SysProcAttr = append(os.Environ(), "KSCOPE_TEST_CHILD=1", "TMPDIR="+o.tmp), &syscall.SysProcAttr{Setpgid: true}
+	o.cmd.Env, o.cmd.SysProcAttr = append(os.Environ(), "KSCOPE_TEST_CHILD=1", "TMPDIR="+o.tmp, "XDG_CACHE_HOME="+o.tmp), &syscall.SysProcAttr{Setpgid: true}
 	var ends [3][2]*os.File
 	for i := range ends {
 		ends[i][0], ends[i][1], err = os.Pipe()
@@ -89,6 +89,9 @@ func (o *observed) end(patterns ...string) string {
 	}
 	if note := regexp.MustCompile(`.*not available \(.*|.*breakpoints are not.*`).Find(text); note != nil && !strings.Contains(string(note), "busy") {
 		o.t.Skipf("LEFT OUT: %s", note)
+	}
+	if strings.Contains(string(text), "were not forwarded within") {
+		o.t.Errorf("the run has ended only after a timeout:\n%s", text)
 	}
 	for _, pattern := range patterns {
 		if !regexp.MustCompile("(?m)" + pattern).Match(text) {
@@ -284,7 +287,7 @@ func TestRunIsOutlived(t *testing.T) {
 		o.expect("<nil>", "call 1")
 		o.ask("dial %s", addr)
 		o.expect("<nil>", "call 1")
-		if secrets, _ := filepath.Glob(filepath.Join(o.tmp, "*", "private")); len(secrets) > 0 && !killed {
+		if secrets := o.privateFiles(); len(secrets) > 0 && !killed {
 			t.Errorf("%s remains", secrets)
 		}
 		o.in.Close()

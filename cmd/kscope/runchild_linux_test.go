@@ -32,7 +32,8 @@ func TestRunChild(t *testing.T) {
 	c := &child{signals: make(chan os.Signal, 10)}
 	signal.Notify(c.signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1)
 	verbs := map[string]func(string) any{"dial": c.dial, "tls": c.dialTLS, "blocking": c.blocking, "begin": c.begin, "result": c.result,
-		"call": c.call, "send": c.send, "read": c.read,
+		"call": c.call, "send": c.send, "read": c.read, "get": c.get, "redial": c.redial, "relayed": c.relayed,
+		"parent": func(string) any { return os.Getppid() },
 		"signal": func(string) any { return <-c.signals },
 		"pid":    func(string) any { return os.Getpid() },
 	}
@@ -60,6 +61,32 @@ func (c *child) dial(addr string) any {
 		return err
 	}
 	return fmt.Sprint(conn.LocalAddr(), " ", conn.RemoteAddr())
+}
+
+func (c *child) redial(addr string) any {
+	c.conn.Close()
+	return c.dial(addr)
+}
+
+// relayed reports whether the system knows another port of the server than the relay reports.
+func (c *child) relayed(string) any {
+	raw, err := c.conn.(*net.TCPConn).SyscallConn()
+	if err != nil {
+		return err
+	}
+	var peer [4]byte // the beginning of struct sockaddr_in
+	raw.Control(func(fd uintptr) { peer, err = unix.GetsockoptInet4Addr(int(fd), unix.SOL_SOCKET, unix.SO_PEERNAME) })
+	if err != nil {
+		return err
+	}
+	return int(peer[2])<<8|int(peer[3]) != c.conn.RemoteAddr().(*net.TCPAddr).Port
+}
+
+// get sends a request of HTTP, and waits for the response.
+func (c *child) get(string) any {
+	io.WriteString(c.conn, "GET / HTTP/1.1\r\nHost: web.example\r\n\r\n")
+	_, err := c.conn.Read(make([]byte, 100))
+	return err
 }
 
 func (c *child) dialTLS(version string) any {

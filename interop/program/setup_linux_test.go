@@ -43,7 +43,8 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func newWorld(t testing.TB) *world {
+// newFolder returns a world without a broker.
+func newFolder(t testing.TB) *world {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "kscope-program-") // the parent of t.TempDir is private
 	must(t, err)
@@ -52,6 +53,14 @@ func newWorld(t testing.TB) *world {
 	must(t, os.CopyFS(dir, os.DirFS("testdata")))
 	w := &world{dir: dir}
 	w.writeCertificates(t)
+	w.kscope, err = tool.Build(t.Context(), dir)
+	must(t, err)
+	return w
+}
+
+func newWorld(t testing.TB) *world {
+	t.Helper()
+	w := newFolder(t)
 	w.node = lab.ForTest(t, lab.Options{Release: mockclients.Release, Combined: true,
 		Listeners: map[string]string{"TLS": "SSL", "OLD": "SSL", "MUTUAL": "SSL", "SASL": "SASL_SSL"},
 		Properties: map[string]string{
@@ -65,8 +74,6 @@ func newWorld(t testing.TB) *world {
 			"log.segment.bytes": "67108864", "log.retention.bytes": "1", "log.retention.check.interval.ms": "1000",
 			"log.segment.delete.delay.ms": "0", "log.initial.task.delay.ms": "0",
 		}}).Nodes[0]
-	w.kscope, err = tool.Build(t.Context(), dir)
-	must(t, err)
 	w.output(t, w.command(t, w.kscope, "call", w.node.Addr, "CreateTopics", `{"topics":[{"name":"t","numPartitions":1,"replicationFactor":1}],"timeoutMs":60000}`, "--write"))
 	return w
 }

@@ -104,11 +104,16 @@ func (f *outputFlags) apply(p *pipeline) error {
 // list adds the list on stdout.
 func (p *pipeline) list(o list.Options) {
 	p.lists = true
+	p.add(list.New(p.app.Out, p.options.Codec, p.completeList(o)))
+}
+
+// completeList adds the filter and the decoder of values to the options of a list.
+func (p *pipeline) completeList(o list.Options) list.Options {
 	o.Values, o.Filter = p.values, p.options.Filter
 	if o.Values != nil && p.source.Info().Present {
 		o.Values = o.Values.Briefly()
 	}
-	p.add(list.New(p.app.Out, p.options.Codec, o))
+	return o
 }
 
 // writeTables adds Parquet tables in a folder.

@@ -28,6 +28,7 @@ type runFlags struct {
 	list     string
 	disabled []string
 	ports    []uint
+	wait     bool
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -53,7 +54,7 @@ Run has four methods, which --disable turns off:
 
 With the relay, programs such as sudo gain no privileges. Breakpoints keep a
 debugger from attaching while a connection opens. If a method is not available,
-the program runs without it, and a note says what is missing.`,
+or could harm the program, it is not used, and a note says what is missing.`,
 		Example: `  kscope run -- kcat -b broker-1:9092 -L
   kscope run --ui -- java -jar billing.jar
   kscope run -w trace.pcapng -- python app.py
@@ -72,6 +73,8 @@ the program runs without it, and a note says what is missing.`,
 	flags.StringSliceVar(&f.disabled, "disable", nil, "do not use these `methods`: "+strings.Join(program.Methods(), ", "))
 	flags.UintSliceVar(&f.ports, "port", nil, "relay only connections to these `ports`")
 	flags.Lookup("port").DefValue = ""
+	flags.BoolVar(&f.wait, "wait", false, "go on until the processes that the program leaves in the background have ended (Linux)")
+	f.values = a.AddValues(cmd)
 	env.Complete(cmd, "disable", program.Methods())
 	return cmd
 }
@@ -100,7 +103,10 @@ func (f *runFlags) source(command []string) (*program.Source, error) {
 			return nil, err
 		}
 	}
-	s := &program.Source{Command: command, Disabled: f.disabled}
+	if f.wait && !supervisor.Available {
+		return nil, errors.New("--wait needs Linux")
+	}
+	s := &program.Source{Command: command, Disabled: f.disabled, Wait: f.wait}
 	for _, port := range f.ports {
 		if port == 0 || port > 0xffff {
 			return nil, fmt.Errorf("--port: expected a number from 1 to 65535, found %d", port)
@@ -158,10 +164,18 @@ func (a *app) run(ctx context.Context, command []string, f *runFlags) error {
 		a.Note("the program has ended; the page stays until Ctrl-C")
 		<-ended.Done()
 	}
-	if s.Exit.Code == 0 && err != nil {
+	return exitLike(s.Exit, err)
+}
+
+// exitLike ends the command as the program has ended. The error is that of the outputs.
+func exitLike(exit supervisor.Exit, err error) error {
+	if exit.Interrupt {
+		supervisor.Interrupt()
+	}
+	if exit.Code == 0 && err != nil {
 		return env.ErrReported
 	}
-	return env.ExitCode(s.Exit.Code)
+	return env.ExitCode(exit.Code)
 }
 
 // runPipeline returns the pipeline of run with its outputs.
@@ -171,6 +185,9 @@ func (a *app) runPipeline(s *program.Source, f *runFlags) (*pipeline, error) {
 	}
 	p, err := a.newPipeline(f.filter, "")
 	if err != nil {
+		return nil, err
+	}
+	if p.values, err = f.values.Decoder(); err != nil {
 		return nil, err
 	}
 	p.source, p.files = s, s.Command // -w must not replace the program or its inputs
@@ -213,7 +230,7 @@ func (p *pipeline) listToFile(name string, o list.Options, others ...string) err
 	if p.reads(name, others) || slices.Contains(others, name) {
 		return fmt.Errorf("--list %s: the file has another use here; choose another name", name)
 	}
-	o.Filter = p.options.Filter
+	o = p.completeList(o)
 	p.plan(list.New(io.Discard, p.options.Codec, o).Needs(), func() (traffic.Sink, error) {
 		file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 		if err != nil {

@@ -4,7 +4,6 @@ import (
 	"archive/zip"
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"embed"
 	"errors"
 	"fmt"
@@ -14,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/kscope/kscope/internal/observe/cache"
 )
 
 // files has the source, and in a release also the jar.
@@ -30,24 +31,23 @@ const manifest = "Manifest-Version: 1.0\r\nPremain-Class: kscope.Agent\r\nBoot-C
 // ErrNoCompiler reports that the agent has to be compiled, and that no JDK was found.
 var ErrNoCompiler = errors.New("this kscope has only the source of its agent, and javac was not found")
 
-// Jar returns the agent, from this program, from the cache, or by compiling it. Java is the path of
-// the user's java command, or empty. Cached is the path of the jar in the cache, if it is there.
-func Jar(ctx context.Context, java string) (jar []byte, cached string, err error) {
-	if dir, err := os.UserCacheDir(); err == nil {
-		cached = filepath.Join(dir, "kscope", "agent", version(), Name)
-		if jar, err := os.ReadFile(cached); err == nil && complete(jar) {
-			return jar, cached, nil
-		}
+// Install returns the path of the agent in the cache. If neither that nor this program has it, Install calls
+// compiling, and then Compile. Java is the path of the user's java command, or empty.
+func Install(ctx context.Context, in cache.Folder, java string, compiling func()) (string, error) {
+	jar, err := in.Load(version(), Name)
+	if err != nil || !complete(jar) {
+		jar, err = files.ReadFile("java/" + Name)
 	}
-	if jar, err = files.ReadFile("java/" + Name); err != nil {
+	if err != nil {
+		if _, err := compiler(java); err != nil {
+			return "", err
+		}
+		compiling()
 		if jar, err = Compile(ctx, java); err != nil {
-			return nil, "", err
+			return "", err
 		}
 	}
-	if cached == "" || store(cached, jar) != nil {
-		return jar, "", nil
-	}
-	return jar, cached, nil
+	return in.Store(version(), Name, jar)
 }
 
 // complete reports whether a jar can be read. A JVM does not start with one that cannot.
@@ -59,19 +59,6 @@ func complete(jar []byte) bool {
 	})
 }
 
-// store writes a file so that other processes see all of it or nothing.
-func store(name string, data []byte) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		return err
-	}
-	temporary := fmt.Sprintf("%s.%d", name, os.Getpid())
-	defer os.Remove(temporary)
-	if err := os.WriteFile(temporary, data, 0o644); err != nil {
-		return err
-	}
-	return os.Rename(temporary, name)
-}
-
 func sources() []string {
 	names, _ := fs.Glob(files, "java/*.java") // the pattern is valid
 	return names
@@ -79,13 +66,12 @@ func sources() []string {
 
 // version returns a name that changes with the source.
 func version() string {
-	h := sha256.New()
-	h.Write([]byte(manifest))
+	all := []byte(manifest)
 	for _, name := range sources() {
 		text, _ := files.ReadFile(name) // it was listed
-		h.Write(text)
+		all = append(all, text...)
 	}
-	return fmt.Sprintf("%.8x", h.Sum(nil))
+	return cache.Version(all)
 }
 
 // Compile compiles the agent with the javac next to a java command, in JAVA_HOME or in PATH.
@@ -124,6 +110,10 @@ func compiler(java string) (string, error) {
 	if home := os.Getenv("JAVA_HOME"); home != "" {
 		places = append(places, filepath.Join(home, "bin", "javac"))
 	}
+	if path, err := exec.LookPath("java"); err == nil {
+		path, _ = filepath.EvalSymlinks(path) // LookPath rejects the result of an error
+		places = append(places, filepath.Join(filepath.Dir(path), "javac"))
+	}
 	for _, place := range append(places, "javac") {
 		if path, err := exec.LookPath(place); err == nil {
 			return filepath.Abs(path)
@@ -154,16 +144,6 @@ func pack(dir string) ([]byte, error) {
 	}
 	err = errors.Join(err, w.Close())
 	return jar.Bytes(), err
-}
-
-// Check returns an error if a java command belongs to a runtime that does not start with an agent,
-// such as one that jlink has reduced.
-func Check(java string) error {
-	release, err := os.ReadFile(filepath.Join(filepath.Dir(java), "..", "release"))
-	if err == nil && bytes.Contains(release, []byte("MODULES=")) && !bytes.Contains(release, []byte("java.instrument")) {
-		return fmt.Errorf("%s lacks the module java.instrument", java)
-	}
-	return nil
 }
 
 // Option returns the option for JAVA_TOOL_OPTIONS that starts the agent.

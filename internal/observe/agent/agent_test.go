@@ -1,18 +1,17 @@
 package agent
 
 import (
-	"bytes"
 	"errors"
 	"os"
-	"path/filepath"
 	"testing"
+
+	"github.com/kscope/kscope/internal/observe/cache"
 )
 
-func TestJar(t *testing.T) {
-	for _, name := range []string{"HOME", "XDG_CACHE_HOME", "LocalAppData"} {
-		t.Setenv(name, t.TempDir())
-	}
-	compiled, cached, err := Jar(t.Context(), "")
+func TestInstall(t *testing.T) {
+	folder, compiled := cache.Folder(t.TempDir()), 0
+	install := func() (string, error) { return Install(t.Context(), folder, "", func() { compiled++ }) }
+	jar, err := install()
 	if errors.Is(err, ErrNoCompiler) {
 		t.Skip("LEFT OUT: javac is missing")
 	} else if err != nil {
@@ -20,26 +19,17 @@ func TestJar(t *testing.T) {
 	}
 	t.Setenv("PATH", "")
 	t.Setenv("JAVA_HOME", "")
-	if jar, _, err := Jar(t.Context(), ""); err != nil || !bytes.Equal(jar, compiled) {
+	if again, err := install(); err != nil || again != jar {
 		t.Errorf("the cache was not used: %v", err)
 	}
-	if err := os.Truncate(cached, int64(len(compiled)/2)); err != nil {
+	if err := os.Truncate(jar, 1000); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := Jar(t.Context(), ""); !errors.Is(err, ErrNoCompiler) {
+	if _, err := install(); !errors.Is(err, ErrNoCompiler) {
 		t.Errorf("with a truncated jar in the cache: %v", err)
 	}
-}
-
-func TestCheck(t *testing.T) {
-	dir := t.TempDir()
-	for release, ok := range map[string]bool{`JAVA_VERSION="1.8.0"`: true, `MODULES="java.base java.instrument"`: true, `MODULES="java.base"`: false} {
-		if err := os.WriteFile(filepath.Join(dir, "release"), []byte(release), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := Check(filepath.Join(dir, "bin", "java")); (err == nil) != ok {
-			t.Errorf("%s: %v", release, err)
-		}
+	if compiled != 1 {
+		t.Errorf("%d compilations were announced, want 1", compiled)
 	}
 }
 

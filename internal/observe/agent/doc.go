@@ -12,6 +12,6 @@
 //
 // # Design
 //
-// The repository contains only the source. [Jar] compiles it once, and the program of a release
+// The repository contains only the source. [Install] compiles it once, and the program of a release
 // contains the result.
 package agent

@@ -1,27 +1,35 @@
 package hooks
 
 import (
-	"embed"
+	_ "embed"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/kscope/kscope/internal/observe/cache"
 )
 
-//go:embed python/sitecustomize.py node/keylog.cjs
-var files embed.FS
+var (
+	//go:embed python/sitecustomize.py
+	python []byte
+	//go:embed node/keylog.cjs
+	node []byte
+)
 
-// Install writes the hooks to a folder, and returns the variables with which programs load them and
-// append to keyLog.
-func Install(dir, keyLog string) (env []string, err error) {
-	if err := os.CopyFS(dir, files); err != nil {
-		return nil, err
-	}
-	quoted := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(filepath.Join(dir, "node", "keylog.cjs"))
-	return []string{
-		"KSCOPE_KEYLOG=" + keyLog,
-		Prepend("PYTHONPATH", filepath.Join(dir, "python"), string(filepath.ListSeparator)),
-		Prepend("NODE_OPTIONS", `--require "`+quoted+`"`, " "),
-	}, nil
+// KeyLogVariable names the file to which the hooks append.
+const KeyLogVariable = "KSCOPE_KEYLOG"
+
+// Python stores the hook for Python, and returns the variable that loads it.
+func Python(in cache.Folder) (string, error) {
+	path, err := in.Store(cache.Version(python), "sitecustomize.py", python)
+	return Prepend("PYTHONPATH", filepath.Dir(path), string(filepath.ListSeparator)), err
+}
+
+// Node stores the hook for Node, and returns the variable that loads it.
+func Node(in cache.Folder) (string, error) {
+	path, err := in.Store(cache.Version(node), "keylog.cjs", node)
+	quoted := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(path)
+	return Prepend("NODE_OPTIONS", `--require "`+quoted+`"`, " "), err
 }
 
 // Prepend returns a variable of the environment with a further value before those that it has.

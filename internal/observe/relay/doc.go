@@ -14,5 +14,8 @@
 // accepts, the relay connects from that port to the waiting socket, which TCP treats as a
 // simultaneous open. When the server refuses, the relay closes the listener, and the system refuses too.
 //
+// The real connection gets the socket options of the program: before it opens, and again while it is open,
+// because many programs set them later. The relay adds none of its own.
+//
 // The filter is no security boundary. If anything fails, the call continues as without it.
 package relay

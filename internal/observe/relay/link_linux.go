@@ -4,6 +4,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,31 +23,40 @@ const (
 	handshakeTurns = 5
 	// handshakeRecord is the first byte of a connection with TLS.
 	handshakeRecord = 0x16
+	// Idle connections keep small buffers.
+	minBuffer, maxBuffer = 2 << 10, 256 << 10
 )
 
 // link is a relayed connection.
 type link struct {
 	relay    *Relay
-	pid      int
+	origin   origin
 	borrowed int     // the socket of the program
 	port     *socket // to which the program connects
 	upstream *socket
 	real     names
+	settings settings // of the program, when it connected
 	tap      *uplink.Conn
 
-	conns [2]*net.TCPConn // by side
-	over  func()          // see Relay.Handshake
-	turns atomic.Int32    // changes of the direction; odd after bytes of the client
-	reset atomic.Bool     // a side has aborted the connection
+	conns   [2]*net.TCPConn // by side
+	over    func(tls bool)  // see Relay.Handshake
+	turns   atomic.Int32    // changes of the direction; odd after bytes of the client
+	reset   atomic.Bool     // a side has aborted the connection
+	ignored atomic.Bool     // see Relay.Ignore
 }
 
-func (r *Relay) newLink(pid, borrowed int, from, to netip.AddrPort) (l *link, err error) {
-	l = &link{relay: r, pid: pid, borrowed: borrowed, real: names{peer: to}, over: func() {}}
+func (r *Relay) newLink(o origin, borrowed int, from, to netip.AddrPort) (l *link, err error) {
+	l = &link{relay: r, origin: o, borrowed: borrowed, real: names{peer: to}, over: func(bool) {}}
 	if l.port, err = newSocket(netip.AddrPortFrom(loopback(to.Addr()), 0)); err != nil {
 		return nil, err
 	}
 	if l.upstream, err = newSocket(netip.AddrPortFrom(from.Addr(), 0)); err != nil {
 		l.port.close()
+		return nil, err
+	}
+	if err := l.copyInitial(); err != nil {
+		l.port.close()
+		l.upstream.close()
 		return nil, err
 	}
 	return l, nil
@@ -58,8 +68,6 @@ func (l *link) run(finish func(error)) {
 	err := l.upstream.connect(l.real.peer)
 	l.real.local = localAddress(l.upstream.fd)
 	l.tap = l.relay.Tap.Connect(l.real.local, l.real.peer)
-	var stat unix.Stat_t
-	_ = unix.Fstat(l.borrowed, &stat) // the descriptor is valid
 	begun := false
 	if err == nil {
 		begun, err = l.begin()
@@ -67,8 +75,8 @@ func (l *link) run(finish func(error)) {
 	program := localAddress(l.borrowed)
 	sent := func() {}
 	if begun {
-		l.relay.names.Store(stat.Ino, &l.real)
-		defer l.relay.names.CompareAndDelete(stat.Ino, &l.real)
+		l.relay.names.Store(l.origin.inode, &l.real)
+		defer l.relay.names.CompareAndDelete(l.origin.inode, &l.real)
 	}
 	if begun && l.conns[uplink.Server] != nil { // the program can send and end at once
 		sent = l.relay.addSender()
@@ -107,13 +115,13 @@ func (l *link) begin() (begun bool, result error) {
 		l.relay.Tap.Note("connections to %s are not observed (%v)", l.real.peer, err)
 		return false, errContinue
 	}
-	l.over = l.relay.Handshake(l.pid)
+	l.over = l.relay.Handshake(l.origin.pid)
 	result = redirect(l.borrowed, port)
 	return result == errContinue || result == unix.EINPROGRESS, result
 }
 
 func (l *link) close() {
-	l.over()
+	l.over(false)
 	l.port.close()
 	l.upstream.close()
 	for _, c := range l.conns {
@@ -127,6 +135,7 @@ func (l *link) close() {
 func (l *link) awaitServer() (err error) {
 	switch l.conns[uplink.Server], err = l.upstream.await(); err {
 	case nil:
+		l.applyOptions(l.settings) // package net has set its defaults
 		l.tap.Send(uplink.Accept, uplink.Server)
 	case unix.ECONNREFUSED:
 		l.tap.Send(uplink.Reset, uplink.Server)
@@ -145,19 +154,27 @@ func (l *link) forward(failed error, sent func()) {
 		sent()
 		return
 	}
+	_ = l.conns[uplink.Client].SetKeepAlive(false) // a default of package net
+	l.relay.links.Store(l.tap.ID(), l)
+	defer l.relay.links.Delete(l.tap.ID())
+	ended := make(chan struct{})
+	defer close(ended)
+	go l.followOptions(ended)
 	var wg sync.WaitGroup
 	wg.Go(func() { l.copy(uplink.Server) })
 	l.copy(uplink.Client)
+	l.over(l.turns.Load() > 0)
 	sent()
-	l.over()
 	wg.Wait()
 }
 
 // copy forwards the bytes of a side. They are observed first, so that no response precedes its request.
 func (l *link) copy(side int) {
 	from, to := l.conns[side], l.conns[1-side]
-	for b := make([]byte, 2<<10); ; {
-		n, err := from.Read(b)
+	var b []byte
+	for first := true; ; first = false {
+		var err error
+		b, err = read(from, b)
 		if err == io.EOF && !l.reset.Load() {
 			l.tap.Send(uplink.Close, side)
 			_ = to.CloseWrite() // the other direction reports errors
@@ -168,16 +185,38 @@ func (l *link) copy(side int) {
 			to.Close()
 			return
 		}
-		l.follow(side, b[0])
-		l.tap.Data(side, b[:n])
-		if _, err := to.Write(b[:n]); err != nil {
+		if first && side == uplink.Client {
+			l.copyOptions()
+		}
+		if !l.ignored.Load() {
+			l.follow(side, b[0])
+			l.tap.Data(side, b)
+		}
+		if _, err := to.Write(b); err != nil {
 			l.aborted(1 - side) // the other direction ends after its remaining bytes
 			return
 		}
-		if n == len(b) && n < 256<<10 { // idle connections keep small buffers
-			b = make([]byte, 4*n)
-		}
 	}
+}
+
+// read returns the next bytes of a connection in b, or in a larger buffer. It takes all that have arrived,
+// because without TCP_NODELAY, the second part of a divided message would wait for an acknowledgement.
+func read(from *net.TCPConn, b []byte) ([]byte, error) {
+	b = slices.Grow(b[:0], minBuffer)
+	n, err := from.Read(b[:cap(b)])
+	if b = b[:n]; n < cap(b) || n >= maxBuffer {
+		return b, err
+	}
+	arrived := 0
+	if raw, err := from.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { arrived, _ = unix.IoctlGetInt(int(fd), unix.SIOCINQ) }) // the next call reports errors
+	}
+	if arrived == 0 {
+		return b, nil
+	}
+	b = slices.Grow(b, min(arrived, maxBuffer-n))
+	more, _ := from.Read(b[n:cap(b)]) // errors follow the bytes that have arrived
+	return b[:n+more], nil
 }
 
 func (l *link) aborted(side int) {
@@ -193,9 +232,9 @@ func (l *link) follow(side int, first byte) {
 	case turns >= 2*handshakeTurns-1:
 	case turns == 0 && (side == uplink.Server || first != handshakeRecord && !beginsProxy(first)):
 		l.turns.Store(2 * handshakeTurns)
-		l.over()
+		l.over(false)
 	case int(turns)%2 == side && l.turns.Add(1) == 2*handshakeTurns-1:
-		l.over()
+		l.over(true)
 	}
 }
 

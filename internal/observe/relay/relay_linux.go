@@ -3,11 +3,10 @@ package relay
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"net/netip"
 	"os"
-	"slices"
 	"sync"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -23,14 +22,16 @@ type Relay struct {
 	Skip func(pid int) bool
 	// Handshake is called before a connection of a process opens. It returns a function that is
 	// called, at least once, when a handshake of TLS is over or has not taken place.
-	Handshake func(pid int) (over func())
+	Handshake func(pid int) (over func(tls bool))
 
 	filter *Filter
 	names  sync.Map // *names by the inodes of relayed sockets
+	links  sync.Map // open ones, by their ids in Tap
 
-	mu      sync.Mutex
-	sending int           // connections whose clients can send more
-	drained chan struct{} // is closed when sending becomes 0
+	mu       sync.Mutex
+	sending  int                          // connections whose clients can send more
+	drained  chan struct{}                // is closed when sending becomes 0
+	bypassed map[netip.AddrPort]time.Time // since when
 }
 
 // names are the addresses of a real connection.
@@ -83,12 +84,8 @@ func (r *Relay) countSender(n int) {
 
 // name handles getpeername and getsockname.
 func (r *Relay) name(c *call) error {
-	var stat unix.Stat_t
 	thread := int(c.thread)
-	if unix.Stat(fmt.Sprintf("/proc/%d/fd/%d", thread, int32(c.args[0])), &stat) != nil || stat.Mode&unix.S_IFMT != unix.S_IFSOCK {
-		return errContinue
-	}
-	known, ok := r.names.Load(stat.Ino)
+	known, ok := r.names.Load(socketInode(thread, int(int32(c.args[0]))))
 	var size [4]byte
 	if !ok || procfs.Read(thread, c.args[2], size[:]) != len(size) || !r.filter.waits(c) {
 		return errContinue
@@ -126,34 +123,27 @@ func (r *Relay) begin(c *call) (*link, error) {
 		return nil, errors.New("the system protects the process")
 	}
 	to := parseAddress(address[:n])
-	if !to.IsValid() || len(r.Ports) > 0 && !slices.Contains(r.Ports, to.Port()) || r.Tap.Closed() {
+	if !to.IsValid() || !r.selects(to) || r.Tap.Closed() {
 		return nil, nil
 	}
-	pid := procfs.Process(thread)
-	if r.Skip(pid) {
+	o := origin{pid: procfs.Process(thread), fd: int(int32(c.args[0]))}
+	if r.Skip(o.pid) {
 		return nil, nil
 	}
-	process, err := unix.PidfdOpen(pid, 0)
-	if err != nil {
-		return nil, os.NewSyscallError("pidfd_open", err)
-	}
-	defer unix.Close(process)
-	if !r.filter.waits(c) {
-		return nil, nil
-	}
-	fd, err := unix.PidfdGetfd(process, int(int32(c.args[0])), 0)
-	if err == unix.EBADF {
+	fd, err := o.borrow(func() bool { return r.filter.waits(c) })
+	if errors.Is(err, unix.EBADF) {
 		return nil, nil
 	} else if err != nil {
-		return nil, os.NewSyscallError("pidfd_getfd", err)
+		return nil, err
 	}
+	o.inode = inode(fd)
 	var l *link
 	switch from := localAddress(fd); {
 	case !isNew(fd) || from.Addr().Is4() != to.Addr().Is4():
 	case !procfs.SharesNetwork(thread):
 		err = errors.New("the process has a network of its own")
 	default:
-		l, err = r.newLink(pid, fd, from, to)
+		l, err = r.newLink(o, fd, from, to)
 	}
 	if l == nil {
 		unix.Close(fd)

@@ -65,6 +65,8 @@ func Install() (*Filter, error) {
 	if err != nil {
 		return nil, os.NewSyscallError("seccomp", err)
 	}
+	// A signal interrupts a call until the relay has received it. Since Linux 6.6, this shortens that time.
+	_ = unix.IoctlSetInt(fd, unix.SECCOMP_IOCTL_NOTIF_SET_FLAGS, unix.SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
 	return &Filter{fd}, nil
 }
 

@@ -8,8 +8,8 @@
 //
 // Processes with a seccomp filter cannot connect once its listener is gone. So the listener is not
 // in the process with the outputs, which can block, crash or be killed, and which has to end with the
-// program although children of that can remain. The supervisor adopts those children, lives as long as any
-// of them, and then removes the folder of the run.
+// program although children of that can remain. The supervisor adopts those children, and lives as long as any
+// of them.
 //
 // The supervisor also stays in the process group of the program. A signal that it receives too was
 // sent to the whole group, as Ctrl-C is, and must not reach the program a second time.

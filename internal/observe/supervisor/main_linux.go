@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/gob"
 	"fmt"
@@ -10,12 +9,12 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 
-	"github.com/kscope/kscope/internal/observe/hooks"
 	"github.com/kscope/kscope/internal/observe/procfs"
 	"github.com/kscope/kscope/internal/observe/relay"
 	"github.com/kscope/kscope/internal/observe/trace"
@@ -40,10 +39,13 @@ type supervisor struct {
 	tracer *trace.Tracer
 	tasks  chan func()
 
-	pid      int                     // of the program; 0 after its end
-	relayed  bool                    // the filter is installed
-	seen     map[os.Signal]time.Time // signals that the supervisor has received
-	reported chan struct{}           // is closed when kscope has the Exit
+	pid       int                     // of the program; 0 after its end
+	exit      *Exit                   // of the program, until it is reported
+	suspended bool                    // kscope was stopped together with the program
+	skipped   atomic.Bool             // see Exit
+	relayed   bool                    // the filter is installed
+	seen      map[os.Signal]time.Time // signals that the supervisor has received
+	reported  chan struct{}           // is closed when kscope has the Exit
 }
 
 // Main is the supervisor. Its argument is the descriptor of the socket to kscope.
@@ -54,22 +56,21 @@ func Main(argument string) error {
 	}
 	unix.CloseOnExec(fd)
 	conn := os.NewFile(uintptr(fd), "kscope")
-	in := bufio.NewReader(conn)
+	in := gob.NewDecoder(conn)
 	s := &supervisor{tasks: make(chan func()), seen: map[os.Signal]time.Time{}, reported: make(chan struct{})}
 	signals, children := make(chan os.Signal, 16), make(chan os.Signal, 1)
 	Notify(signals)
-	if err := gob.NewDecoder(in).Decode(&s.plan); err != nil {
+	if err := in.Decode(&s.plan); err != nil {
 		return fmt.Errorf("read the plan: %w", err)
 	}
 	signal.Notify(children, unix.SIGCHLD)
 	signal.Notify(make(chan os.Signal, 1), unix.SIGTSTP, unix.SIGTTIN, unix.SIGTTOU) // others can still need the relay
 	s.tap = uplink.NewSender(conn, maxQueue)
 	s.tracer = trace.New(s.tap, s.tasks)
-	s.relay = &relay.Relay{Tap: s.tap, Ports: s.plan.Ports, Skip: s.hasAgent, Handshake: s.watch}
+	s.relay = &relay.Relay{Tap: s.tap, Ports: s.plan.Ports, Skip: s.skip, Handshake: s.watch}
 	runtime.LockOSThread()
-	defer os.RemoveAll(s.plan.Dir)
-	if err := s.start(); err != nil {
-		s.report(NotStarted(err), 0)
+	if err := s.startIgnoring(signals, s.start); err != nil {
+		s.report(NotStarted(err), briefDrain)
 		return nil
 	}
 	go s.listen(in)
@@ -122,13 +123,16 @@ func (s *supervisor) startRelay() {
 	}
 	s.relayed = true
 	go func() { s.tap.Note("the relay has failed: %v", s.relay.Serve(filter)) }()
-	if s.plan.KeyLog == "" {
-		return
+	s.plan.Env = append(s.plan.Env, s.plan.HookEnv...)
+}
+
+// skip implements relay.Relay.Skip.
+func (s *supervisor) skip(pid int) bool {
+	if !s.hasAgent(pid) {
+		return false
 	}
-	env, err := hooks.Install(s.plan.Dir, s.plan.KeyLog)
-	if s.plan.Env = append(s.plan.Env, env...); err != nil {
-		s.tap.Note("TLS of Python and Node can stay encrypted: %v", err)
-	}
+	s.skipped.Store(true)
+	return true
 }
 
 // hasAgent reports whether a process is a JVM in which the agent runs.
@@ -141,72 +145,90 @@ func (s *supervisor) hasAgent(pid int) bool {
 	})
 }
 
-func (s *supervisor) watch(pid int) (over func()) {
+func (s *supervisor) watch(pid int) (over func(tls bool)) {
 	if !s.plan.Breakpoints {
-		return func() {}
+		return func(bool) {}
 	}
 	return s.tracer.Watch(pid)
 }
 
-// listen receives the signals of kscope until that ends.
-func (s *supervisor) listen(in *bufio.Reader) {
+// listen receives the orders of kscope until that ends.
+func (s *supervisor) listen(in *gob.Decoder) {
 	for {
-		number, err := in.ReadByte()
-		if err != nil {
+		var o Order
+		if in.Decode(&o) != nil {
 			os.RemoveAll(s.plan.Private) // in case kscope was killed
 			return
 		}
-		time.AfterFunc(echo, func() { s.tasks <- func() { s.forward(syscall.Signal(number)) } })
+		if o.Signal != 0 {
+			time.AfterFunc(echo, func() { s.tasks <- func() { s.forward(o.Signal) } })
+		}
+		if o.Bypass.IsValid() {
+			s.relay.Bypass(o.Bypass)
+		}
+		if o.Ignore != 0 {
+			s.relay.Ignore(o.Ignore)
+		}
 	}
 }
 
-// forward sends a signal to the program, unless it was sent to the process group of both.
-func (s *supervisor) forward(sig syscall.Signal) {
-	group, _ := unix.Getpgid(s.pid)
-	if s.pid != 0 && (time.Since(s.seen[sig]) > 10*echo || group != unix.Getpgrp()) {
-		_ = unix.Kill(s.pid, sig) // the process exists until it is reaped
-	}
-}
-
-// reap handles all processes that have stopped or ended, and reports whether any remain.
+// reap handles all processes that have stopped, continued or ended, and reports whether any remain.
 func (s *supervisor) reap() (alive bool) {
-	var exit *Exit
 	for {
 		var status unix.WaitStatus
-		id, err := unix.Wait4(-1, &status, unix.WNOHANG|unix.WALL, nil)
+		id, err := unix.Wait4(-1, &status, unix.WNOHANG|unix.WALL|unix.WUNTRACED|unix.WCONTINUED, nil)
 		if err == unix.EINTR {
 			continue
 		}
-		if alive = err == nil; id <= 0 {
-			break
+		if id <= 0 {
+			s.conclude(err == nil)
+			return err == nil
 		}
-		if s.tracer.Changed(id, status); id == s.pid && !status.Stopped() {
-			s.pid, exit = 0, new(exited(syscall.WaitStatus(status)))
+		held := !status.Continued() && s.tracer.Changed(id, status)
+		switch {
+		case held || id != s.pid:
+		case status.Stopped():
+			s.suspend(status.StopSignal())
+		case status.Continued():
+			s.resume()
+		default:
+			s.resume()
+			s.pid, s.exit = 0, new(exited(syscall.WaitStatus(status)))
 		}
 	}
-	if exit != nil {
-		limit := fullDrain
-		if exit.Survivors = alive; alive {
-			limit = briefDrain
-		}
-		go s.report(*exit, limit)
+}
+
+// conclude ends the run if the program has ended, unless it waits for the other processes that are alive.
+func (s *supervisor) conclude(alive bool) {
+	if s.exit == nil || alive && s.plan.Wait {
+		return
 	}
-	return alive
+	exit, limit := *s.exit, fullDrain
+	if exit.Survivors = alive; alive {
+		limit = briefDrain
+	}
+	s.exit = nil
+	go s.report(exit, limit)
 }
 
 // report sends the Exit to kscope, after the last bytes of the program.
 func (s *supervisor) report(exit Exit, limit time.Duration) {
 	defer close(s.reported)
-	s.drain(limit)
-	exit.Relayed = s.relayed
+	if !s.drain(limit) && !exit.Survivors {
+		s.tap.Note("the last bytes of the program were not forwarded within %v, and can be lost", limit)
+	}
+	exit.Relayed, exit.Skipped = s.relayed, s.skipped.Load()
 	var b bytes.Buffer
 	_ = gob.NewEncoder(&b).Encode(exit) // its type is valid
 	s.tap.Close(b.Bytes())
 }
 
-func (s *supervisor) drain(limit time.Duration) {
+// drain waits until the bytes of all clients are forwarded, and reports whether they were within a limit.
+func (s *supervisor) drain(limit time.Duration) bool {
 	select {
 	case <-s.relay.Drained():
+		return true
 	case <-time.After(limit):
+		return false
 	}
 }

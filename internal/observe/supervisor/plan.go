@@ -3,6 +3,7 @@ package supervisor
 import (
 	"errors"
 	"io/fs"
+	"net/netip"
 	"os"
 	"os/exec"
 	"syscall"
@@ -16,13 +17,24 @@ type Plan struct {
 	Path    string   // of the program
 	Args    []string // with its name
 	Env     []string // variables in addition to those of kscope
-	Dir     string   // the folder of the run
-	Private string   // the folder in it that has the secrets
-	KeyLog  string   // the file for the hooks; "" for no hooks
+	HookEnv []string // further ones, if the relay is available
+	Private string   // a folder that is removed if kscope is killed; may be empty
 	Contact string   // the file that JVMs with the agent keep open
 
 	Relay, Breakpoints bool
 	Ports              []uint16 // see relay.Relay
+	Wait               bool     // the run lasts until the processes that the program has started have ended too
+
+	// Set by Run:
+	Parent  int // the process of kscope
+	Ignored []syscall.Signal
+}
+
+// Order is a message from kscope to the supervisor. Fields with zero values have no effect.
+type Order struct {
+	Signal syscall.Signal // for the program
+	Ignore uint32         // see relay.Relay.Ignore
+	Bypass netip.AddrPort // see relay.Relay.Bypass
 }
 
 // Exit describes how a program has ended.
@@ -31,6 +43,8 @@ type Exit struct {
 	Error     string // why it did not start
 	Survivors bool   // processes that it has started are still running
 	Relayed   bool   // the relay was available
+	Skipped   bool   // a JVM with the agent has bypassed the relay
+	Interrupt bool   // SIGINT has ended the program
 }
 
 // NotStarted returns the Exit of a program that could not be started.
@@ -43,7 +57,7 @@ func NotStarted(err error) Exit {
 
 func exited(status syscall.WaitStatus) Exit {
 	if status.Signaled() {
-		return Exit{Code: 128 + int(status.Signal())}
+		return Exit{Code: 128 + int(status.Signal()), Interrupt: status.Signal() == syscall.SIGINT}
 	}
 	return Exit{Code: status.ExitStatus()}
 }

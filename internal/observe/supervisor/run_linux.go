@@ -17,9 +17,19 @@ import (
 // Available reports whether this system has a supervisor, and so a relay.
 const Available = true
 
-// Run runs a program and sends it signals. Receive reads the events of the supervisor up to uplink.Done,
+// lostSupervisor returns the error for a supervisor that has ended without an Exit.
+func lostSupervisor(p *Plan) error {
+	text := "the second kscope process has ended unexpectedly, and the program can still run"
+	if p.Relay {
+		text += "; it has lost its connections and cannot connect again, so restart it"
+	}
+	return errors.New(text)
+}
+
+// Run runs a program and sends it signals, and the supervisor orders. Receive reads the events of the supervisor up to uplink.Done,
 // and returns the payload of that.
-func Run(p *Plan, signals <-chan os.Signal, receive func(io.Reader) []byte) (exit Exit, err error) {
+func Run(p *Plan, signals <-chan os.Signal, orders <-chan Order, receive func(io.Reader) []byte) (exit Exit, err error) {
+	p.Parent, p.Ignored = os.Getpid(), ignoredSignals()
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {
 		return exit, os.NewSyscallError("socketpair", err)
@@ -36,7 +46,8 @@ func Run(p *Plan, signals <-chan os.Signal, receive func(io.Reader) []byte) (exi
 	}
 	go cmd.Wait()
 	// Unlike JSON, gob keeps arguments that are not UTF-8.
-	if err := gob.NewEncoder(conn).Encode(p); err != nil {
+	out := gob.NewEncoder(conn)
+	if err := out.Encode(p); err != nil {
 		return exit, fmt.Errorf("start the supervisor: %w", err)
 	}
 	ended := make(chan []byte)
@@ -44,10 +55,12 @@ func Run(p *Plan, signals <-chan os.Signal, receive func(io.Reader) []byte) (exi
 	for {
 		select {
 		case s := <-signals:
-			_, _ = conn.Write([]byte{byte(s.(syscall.Signal))}) // receive reports the end of the supervisor
+			_ = out.Encode(Order{Signal: s.(syscall.Signal)}) // receive reports the end of the supervisor
+		case order := <-orders:
+			_ = out.Encode(order)
 		case result := <-ended:
 			if gob.NewDecoder(bytes.NewReader(result)).Decode(&exit) != nil {
-				return exit, errors.New("the supervisor of the program has ended unexpectedly")
+				return exit, lostSupervisor(p)
 			}
 			return exit, nil
 		}

@@ -15,7 +15,7 @@ import (
 const Available = false
 
 // Run runs a program and sends it signals.
-func Run(p *Plan, signals <-chan os.Signal, _ func(io.Reader) []byte) (Exit, error) {
+func Run(p *Plan, signals <-chan os.Signal, _ <-chan Order, _ func(io.Reader) []byte) (Exit, error) {
 	cmd, err := p.start()
 	if err != nil {
 		return NotStarted(err), nil

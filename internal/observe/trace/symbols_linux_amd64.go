@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -16,7 +17,10 @@ import (
 	"github.com/kscope/kscope/internal/observe/procfs"
 )
 
-const goFunction = "crypto/tls.(*Config).writeKeyLog"
+const (
+	goFunction   = "crypto/tls.(*Config).writeKeyLog"
+	leakFunction = "__lsan_do_leak_check"
+)
 
 // library is a TLS library. Its addresses are those in its file, or in a process.
 type library struct {
@@ -32,6 +36,9 @@ type library struct {
 type image struct {
 	libraries []library
 	base      uint64 // address of its first byte
+	zeros     uint64 // address of the section .bss
+	zerosSize uint64
+	sanitizer bool // it has LeakSanitizer
 }
 
 // finder finds TLS libraries. It reads each file once.
@@ -40,17 +47,20 @@ type finder struct {
 	images map[string]image // by device, inode and path
 }
 
-// candidates matches the shared libraries that can contain OpenSSL. To read all would take seconds for some programs.
-var candidates = lazy.Compile(`(?i)ssl|kafka|libpython|libnode`)
+// candidates matches the shared libraries that can contain OpenSSL or a sanitizer. To read all would take
+// seconds for some programs.
+var candidates = lazy.Compile(`(?i)ssl|kafka|libpython|libnode|[al]san\b`)
 
-// find returns the TLS libraries that a process has loaded.
-func (f *finder) find(pid int) (all []library) {
+// find returns the TLS libraries that a process has loaded, beginning with those that a client of Kafka
+// most likely uses. It also reports whether the process is going to check for leaks.
+func (f *finder) find(pid int) (all []library, checksLeaks bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	dir := fmt.Sprintf("/proc/%d/", pid)
 	maps, _ := os.ReadFile(dir + "maps") // the process can end at any time
 	program, _ := os.Readlink(dir + "exe")
 	seen := map[string]bool{}
+	var ranked [ranks][]library
 	for line := range strings.Lines(string(maps)) {
 		fields := strings.SplitN(strings.TrimSpace(line), " ", 6) // range, rights, offset, device, inode, path
 		if len(fields) < 6 || strings.Trim(fields[2], "0") != "" {
@@ -75,15 +85,52 @@ func (f *finder) find(pid int) (all []library) {
 				f.images[id] = m
 			}
 		}
+		checksLeaks = checksLeaks || m.sanitizer && !skipsLeaks(pid)
 		for _, l := range m.libraries {
 			if l.entry += start - m.base; l.harmless != 0 {
 				l.harmless += start - m.base
 			}
-			all = append(all, l)
+			rank := m.rank(pid, start, path, path == program)
+			ranked[rank] = slices.Insert(ranked[rank], 0, l) // later libraries have lower addresses
 		}
 	}
-	return all
+	return slices.Concat(ranked[:]...), checksLeaks
 }
+
+// The ranks of libraries.
+const (
+	ofKafka = iota
+	ofProgram
+	used
+	unused
+	ranks
+)
+
+// rank rates a file that a process has loaded at start.
+func (m *image) rank(pid int, start uint64, path string, isProgram bool) int {
+	// Python's wheels have their libraries in a folder with their name.
+	name := filepath.Base(filepath.Dir(path)) + "/" + filepath.Base(path)
+	if strings.Contains(strings.ToLower(name), "kafka") {
+		return ofKafka
+	}
+	if isProgram {
+		return ofProgram
+	}
+	// OpenSSL sets some variables before it creates its first context.
+	b := make([]byte, min(m.zerosSize, 64<<10))
+	if procfs.Read(pid, m.zeros+start-m.base, b); len(bytes.Trim(b, "\x00")) > 0 {
+		return used
+	}
+	return unused
+}
+
+// skipsLeaks reports whether the environment of a process turns LeakSanitizer off.
+func skipsLeaks(pid int) bool {
+	env, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid)) // the process can end at any time
+	return noLeaks().Match(env)
+}
+
+var noLeaks = lazy.Compile(`(^|\x00)[AL]SAN_OPTIONS=[^\x00]*detect_leaks=(0|false)`)
 
 // readImage reads a file that a process has loaded at start. The result is not ok if the process has ended.
 func readImage(name string, pid int, start uint64) (m image, ok bool) {
@@ -102,7 +149,11 @@ func readImage(name string, pid int, start uint64) (m image, ok bool) {
 		b := make([]byte, n)
 		return b[:procfs.Read(pid, address+start-m.base, b)]
 	}
+	if s := file.Section(".bss"); s != nil {
+		m.zeros, m.zerosSize = s.Addr, s.Size
+	}
 	symbols := functions(file)
+	m.sanitizer = symbols[leakFunction] != 0
 	if l, ok := findOpenSSL(symbols, read); ok {
 		m.libraries = append(m.libraries, l)
 	}
@@ -123,7 +174,8 @@ func functions(file *elf.File) map[string]uint64 {
 	dynamic, _ := file.DynamicSymbols()
 	for _, table := range [][]elf.Symbol{static, dynamic} {
 		for _, s := range table {
-			if s.Section != elf.SHN_UNDEF && (s.Name == goFunction || strings.HasPrefix(s.Name, "SSL_")) {
+			wanted := s.Name == goFunction || s.Name == leakFunction || strings.HasPrefix(s.Name, "SSL_")
+			if wanted && s.Section != elf.SHN_UNDEF {
 				found[s.Name] = s.Value
 			}
 		}

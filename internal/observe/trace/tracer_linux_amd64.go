@@ -49,18 +49,42 @@ func New(to *uplink.Sender, tasks chan<- func()) *Tracer {
 	return &Tracer{tap: to, tasks: tasks, finder: finder{images: map[string]image{}}, processes: map[int]*process{}, threads: map[int]*thread{}}
 }
 
-// Watch reads the secrets of a child process until over is called.
-func (t *Tracer) Watch(pid int) (over func()) {
-	libraries := t.finder.find(pid)
+// Watch reads the secrets of a child process until over is called. Its first call must report whether
+// the connection has used TLS.
+func (t *Tracer) Watch(pid int) (over func(tls bool)) {
+	libraries, checksLeaks := t.finder.find(pid)
 	if len(libraries) == 0 {
-		return func() {}
+		return func(bool) {}
+	}
+	name := procfs.Name(pid)
+	if checksLeaks {
+		return once(func(tls bool) {
+			if tls {
+				t.tap.Note("%s has LeakSanitizer, which fails under ptrace, so that its TLS can stay encrypted; set ASAN_OPTIONS=detect_leaks=0", name)
+			}
+		})
 	}
 	attached := make(chan *process)
 	t.tasks <- func() { attached <- t.attach(pid, libraries[:min(len(libraries), callbackSlot)]) }
 	p := <-attached
 	release := sync.OnceFunc(func() { t.tasks <- func() { t.release(p) } })
 	timer := time.AfterFunc(handshakeLimit, release)
-	return sync.OnceFunc(func() { timer.Reset(linger) })
+	return once(func(tls bool) {
+		if !tls {
+			timer.Reset(0)
+			return
+		}
+		timer.Reset(linger)
+		if len(libraries) > callbackSlot {
+			t.tap.Note("%s has %d TLS libraries, and only %d get a breakpoint; if connections stay encrypted, use kscope proxy", name, len(libraries), callbackSlot)
+		}
+	})
+}
+
+// once returns a function that calls f only the first time.
+func once(f func(bool)) func(bool) {
+	var o sync.Once
+	return func(b bool) { o.Do(func() { f(b) }) }
 }
 
 // attach interrupts all threads that need breakpoints. They run no further instruction before they stop.
@@ -128,13 +152,17 @@ func (t *Tracer) interrupt(p *process) {
 	}
 }
 
-// Changed handles a result of wait4.
-func (t *Tracer) Changed(id int, status unix.WaitStatus) {
+// Changed handles a result of wait4, other than that a process has continued. It reports whether the
+// thread has stopped only for the Tracer, and not because its process is suspended.
+func (t *Tracer) Changed(id int, status unix.WaitStatus) (held bool) {
 	if !status.Stopped() {
 		t.remove(id)
-		return
+		return false
 	}
-	th := t.threads[id]
+	th, signal, event := t.threads[id], status.StopSignal(), int(status>>16)
+	if th == nil && event == 0 { // it is not attached
+		return false
+	}
 	if th == nil { // an attached thread has started it
 		p := t.processes[procfs.Process(id)]
 		if p == nil {
@@ -142,13 +170,12 @@ func (t *Tracer) Changed(id int, status unix.WaitStatus) {
 		}
 		th = t.add(id, p)
 	}
-	signal, event := status.StopSignal(), int(status>>16)
 	suspended := event == unix.PTRACE_EVENT_STOP && signal != unix.SIGTRAP
 	switch {
 	case event == unix.PTRACE_EVENT_EXEC: // the other threads and the breakpoints are gone
 		t.forget(th.process)
 		_ = unix.PtraceDetach(id)
-		return
+		return true
 	case event != 0:
 		signal = 0
 	case signal == unix.SIGTRAP && atBreakpoint(id):
@@ -156,6 +183,7 @@ func (t *Tracer) Changed(id int, status unix.WaitStatus) {
 		t.hit(id, th)
 	}
 	t.resume(id, th, signal, suspended)
+	return !suspended
 }
 
 func (t *Tracer) forget(p *process) {

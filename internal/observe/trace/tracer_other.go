@@ -15,7 +15,7 @@ type Tracer struct{}
 func New(*uplink.Sender, chan<- func()) *Tracer { return &Tracer{} }
 
 // Watch does nothing.
-func (*Tracer) Watch(int) (over func()) { return func() {} }
+func (*Tracer) Watch(int) (over func(tls bool)) { return func(bool) {} }
 
-// Changed does nothing.
-func (*Tracer) Changed(int, unix.WaitStatus) {}
+// Changed returns false.
+func (*Tracer) Changed(int, unix.WaitStatus) (held bool) { return false }

@@ -131,6 +131,9 @@ func (s *Sender) Connect(client, server netip.AddrPort) *Conn {
 	return c
 }
 
+// ID returns the number of the connection in its events, or 0 if it has none.
+func (c *Conn) ID() uint32 { return c.id }
+
 // Send sends an event without a payload.
 func (c *Conn) Send(kind Kind, side int) { c.send(kind, side, nil) }
 

@@ -12,7 +12,8 @@
 // # Guarantees
 //
 // The program never waits for the outputs: if they are too slow, bytes are left out and counted.
-// A method that is not available causes a note, and the program runs without it. Other processes are
-// never touched. Secrets are in memory, or in a folder that only the user can read and that is removed at
-// the end.
+// A method that is not available, or that package preflight finds to be harmful, causes a note, and the program runs
+// without it. The environment names only code that outlasts the run (package cache). Other processes are never touched.
+// Secrets are in memory, and briefly in a folder that only the user can read. Connections that turn out to have
+// another protocol are no longer observed, and reach no sink.
 package program

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/kscope/kscope/internal/observe/supervisor"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -20,6 +21,8 @@ const (
 	maxNotes = 20
 	// maxFailed bounds the servers in a note.
 	maxFailed = 5
+	// maxOrders bounds the orders that wait for the supervisor.
+	maxOrders = 256
 	// tokenLimit is how long an agent has to send its token.
 	tokenLimit = time.Minute
 	// After the end of the program, agents are read until they are silent for this time, or for lastLimit.
@@ -32,8 +35,9 @@ const (
 type receiver struct {
 	feed     *traffic.Feed
 	tell     func(string)
-	keyLog   *os.File         // of the hooks; may be nil
+	keyLog   *keyLog          // of the hooks; may be nil
 	listener *net.TCPListener // for agents; may be nil
+	orders   chan supervisor.Order
 	streams  sync.WaitGroup
 	ending   chan struct{}
 	unnamed  atomic.Uint32 // connections whose clients have no address
@@ -46,7 +50,7 @@ type receiver struct {
 }
 
 func newReceiver(feed *traffic.Feed, note func(string)) *receiver {
-	return &receiver{feed: feed, tell: note, ending: make(chan struct{}), noted: map[string]bool{}}
+	return &receiver{feed: feed, tell: note, orders: make(chan supervisor.Order, maxOrders), ending: make(chan struct{}), noted: map[string]bool{}}
 }
 
 func (r *receiver) note(text string) {
@@ -79,6 +83,7 @@ func (r *receiver) addSecrets(text io.Reader) {
 // supervisor reads the events of the supervisor, and returns the payload of the last one.
 func (r *receiver) supervisor(from io.Reader) []byte {
 	s := r.newStream(from)
+	s.relayed = true
 	defer s.close()
 	for s.next() && s.result == nil {
 	}
@@ -87,7 +92,7 @@ func (r *receiver) supervisor(from io.Reader) []byte {
 
 // listen accepts agents, and writes the file that leads them here. Java 8 has no Unix sockets, so a token
 // keeps other users out.
-func (r *receiver) listen(contact string) (err error) {
+func (r *receiver) listen(contact io.Writer) (err error) {
 	if r.listener, err = net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}); err != nil {
 		return err
 	}
@@ -102,7 +107,8 @@ func (r *receiver) listen(contact string) (err error) {
 			r.streams.Go(func() { r.agent(conn, token) })
 		}
 	})
-	return os.WriteFile(contact, fmt.Appendf(nil, "%d\n%s\n", r.listener.Addr().(*net.TCPAddr).Port, token), 0o600)
+	_, err = fmt.Fprintf(contact, "%d\n%s\n", r.listener.Addr().(*net.TCPAddr).Port, token)
+	return err
 }
 
 // agent reads the events of a JVM.
@@ -132,7 +138,7 @@ func (r *receiver) close() {
 		_ = r.listener.SetDeadline(time.Now().Add(silence)) // fails if it is closed
 	}
 	if r.streams.Wait(); r.keyLog != nil {
-		r.keyLog.Close()
+		r.keyLog.file.Close()
 	}
 }
 

@@ -18,6 +18,7 @@ const chunkSize, maxChunks = 256 << 10, 128
 // stream turns the events of a process into segments.
 type stream struct {
 	*receiver
+	relayed       bool // the process is the supervisor
 	chunks, spare chan []byte
 	stop          chan struct{}
 	chunk, rest   []byte
@@ -29,6 +30,7 @@ type stream struct {
 // conn is an observed connection.
 type conn struct {
 	pcap.Conn
+	screening
 	accepted, reset bool
 	closed          [2]bool
 }
@@ -142,6 +144,7 @@ func (s *stream) continueConn(c *conn, e *uplink.Event) {
 		s.send(c, uplink.Server, pcap.SYN|pcap.ACK, nil, 0, e.Time)
 	case uplink.Data:
 		s.send(c, e.Side, pcap.PSH|pcap.ACK, e.Payload, len(e.Payload), e.Time)
+		s.screen(c, e)
 	case uplink.Gap:
 		const most = 1 << 28 // so that sequence numbers stay comparable
 		for n := number(e.Payload); n > 0; n -= most {
