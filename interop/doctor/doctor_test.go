@@ -121,8 +121,8 @@ func TestDoctor(t *testing.T) {
 	f.consume()
 
 	out, _ := f.doctor(f.node.Addr, "--for", "3s")
-	f.expect(out, `^warning: An open transaction holds the last stable offset of ledger/0 at 0 .*\(transactional id pay-1\)$`,
-		`^\w+: Group billing .* at offset 7 of orders/0 .* lag of 71 records$`, `^billing +\w+ +Stable +1 +2 +71\b`)
+	f.expect(out, `^warning: Open transaction "pay-1" has blocked ledger/0 at offset 0 `,
+		`^\w+: Group "billing" .* orders/0.*\(lag 71\)`, `^billing +\w+ +Stable +1 +2 +71\b`)
 	f.sameLag(jars)
 
 	out, notes := f.doctor(f.node.Listeners["SASL"], "--for", "1s", "--sasl", "PLAIN", "--user", "alice")

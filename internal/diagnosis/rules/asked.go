@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -78,43 +77,4 @@ func (r *Report) askedCoverage() Coverage {
 		all.Unseen = append(all.Unseen, "slow trends (less than 15 s)")
 	}
 	return all
-}
-
-// waiting returns the records that the group of a cursor can still read.
-func waiting(u *model.Cursor) int64 {
-	lag, ok := u.Lag()
-	if !ok {
-		return 0
-	}
-	return min(lag, u.Partition.End.V-u.Partition.Start.V)
-}
-
-// deleted adds a sentence if records were deleted before a group has read them.
-func (f *entry) deleted(all []*model.Cursor) {
-	sum := int64(0)
-	for _, u := range all {
-		if offset, ok := u.Offset(); ok {
-			sum += max(u.Partition.Start.V-offset, 0)
-		}
-	}
-	if sum > 0 {
-		f.say("The log starts after the committed offset, so %s deleted before the group read them", prose.CountOf(int(sum), "record was", "records were"))
-	}
-}
-
-// commitInterval returns how often the programs of a group commit by default, with their name.
-func commitInterval(g *model.Group) (time.Duration, string) {
-	switch {
-	case g.Protocol == model.StreamsProtocol || g.Assignor.V == "stream":
-		return 30 * time.Second, "Applications of Kafka Streams"
-	case strings.HasPrefix(g.Name, "connect-"):
-		return time.Minute, "Sink connectors"
-	}
-	return 5 * time.Second, "Consumers"
-}
-
-// mayStillCommit reports whether a group that has not moved for some time can be between two commits.
-func mayStillCommit(u *model.Cursor, length time.Duration) bool {
-	usual, _ := commitInterval(u.Group)
-	return u.Group.OnlyDescribed() && length < usual*3/2
 }

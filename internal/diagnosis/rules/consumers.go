@@ -1,21 +1,21 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/value/format"
 )
 
-var allCursors = &fact[[]*model.Cursor]{func(q *inquiry) []*model.Cursor { return q.Cursors() }}
+// allCursors are in the order of their partitions.
+var allCursors = &fact[[]*model.Cursor]{func(q *inquiry) []*model.Cursor {
+	all := q.Cursors()
+	slices.SortStableFunc(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
+	return all
+}}
 
 // cursors returns the cursors for which a condition holds, in the order of their partitions.
 func (q *inquiry) cursors(holds func(*model.Cursor) bool) []*model.Cursor {
-	all := where(allCursors.of(q), holds)
-	slices.SortStableFunc(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
-	return all
+	return where(allCursors.of(q), holds)
 }
 
 // byReader returns the cursors for which a condition holds, together for each reader and topic.
@@ -33,27 +33,28 @@ func (q *inquiry) byReader(holds func(*model.Cursor) bool) [][]*model.Cursor {
 	})
 }
 
+// byGroup returns the cursors of each group together.
+func (q *inquiry) byGroup() [][]*model.Cursor {
+	all := q.cursors(func(u *model.Cursor) bool { return u.Group != nil })
+	return groupBy(all, func(u *model.Cursor) *model.Group { return u.Group })
+}
+
 func cursorPlace(u *model.Cursor) model.Place { return u.Partition.Place }
+
+func cursorClient(u *model.Cursor) *model.Client { return u.Client }
+
+// reader returns the group of a cursor, or else its client.
+func reader(u *model.Cursor) string {
+	if u.Group != nil {
+		return groupName(u.Group)
+	}
+	return clientName(u.Client)
+}
+
+// readPlaces names the partitions of cursors in a first line.
+func readPlaces(all []*model.Cursor) string { return fewPlaces(each(all, cursorPlace)) }
 
 // reads adds a finding about the cursors of one reader.
 func (q *inquiry) reads(v *model.Evidence, all []*model.Cursor, format string, args ...any) *entry {
-	return q.add(v, all[0].Client, format, args...).in(all[0].Group).about(each(all, cursorPlace))
-}
-
-// isStuck reports whether a consumer keeps going back to the same offset. One without a known group
-// could commit elsewhere, so it must still do so at the end.
-func (q *inquiry) isStuck(u *model.Cursor) bool {
-	r := &u.Repeat
-	return r.Count >= 3 && r.Span() >= 3*time.Second && (u.Committed.Known() || u.Position.At.Sub(r.Last) <= max(r.Span(), 5*time.Second))
-}
-
-func (q *inquiry) topicOf(p *model.Partition) *model.Topic {
-	return cmp.Or(q.Topic(p.Topic), &model.Topic{})
-}
-
-func oddText(f format.Format) string {
-	if f.Kind == format.Empty {
-		return "empty or null"
-	}
-	return formatText(f)
+	return q.add(v, all[0].Client, format, args...).in(all[0].Group).among(each(all, cursorPlace))
 }

@@ -119,3 +119,12 @@ func seenAt(places ...model.Seen) *model.Evidence {
 	}
 	return v
 }
+
+// merged returns the evidence of some items together.
+func merged[T any](items []T, of func(T) *model.Evidence) *model.Evidence {
+	v := &model.Evidence{}
+	for _, item := range items {
+		v.Merge(of(item))
+	}
+	return v
+}

@@ -207,7 +207,7 @@ var samples = []sample{
 		func(s *scene) { s.heartbeats(11, 16, 100*time.Millisecond) },
 	},
 	{
-		"rebalances", "Group billing rebalanced 3 times: app asked for it (poll timeout has expired) and app asked for it",
+		"rebalances", `Group "billing" rebalanced 3 times`,
 		func(s *scene) {
 			s.join(1, "")
 			s.join(2, "poll timeout has expired")
@@ -243,7 +243,7 @@ var samples = []sample{
 		},
 	},
 	{
-		"sequence-gap", "Producer 7 of client app at 10.0.0.5 skipped sequence numbers 1 time, in orders/0",
+		"sequence-gap", `Client "app" skipped sequence numbers in orders/0`,
 		func(s *scene) {
 			s.produce(0, 5, fmt.Sprintf(idempotent, 0))
 			s.produce(0, 5, fmt.Sprintf(idempotent, 10))
@@ -256,12 +256,12 @@ var samples = []sample{
 		},
 	},
 	{
-		"not-idempotent", "Client app at 10.0.0.5 writes without idempotence to orders",
+		"not-idempotent", `Client app at 10.0.0.5 writes without idempotence to "orders"`,
 		func(s *scene) { s.produce(0, 1, "") },
 		func(s *scene) { s.produce(0, 1, fmt.Sprintf(idempotent, 0)) },
 	},
 	{
-		"tiny-batches", "Client app at 10.0.0.5 sends 101 batches a second with less than 1 kB each, to orders",
+		"tiny-batches", `Client app at 10.0.0.5 sends 101 batches a second of less than 1 kB to "orders"`,
 		func(s *scene) {
 			for range 101 {
 				s.produced(0, 1, "", 10*time.Millisecond)
@@ -274,7 +274,7 @@ var samples = []sample{
 		},
 	},
 	{
-		"no-compression", "Client app at 10.0.0.5 sends batches of 12 kB and more without compression, to orders",
+		"no-compression", `Client app at 10.0.0.5 sends batches of 12 kB and more without compression to "orders"`,
 		func(s *scene) {
 			for range 100 {
 				s.produce(0, 2000, "")
@@ -287,7 +287,7 @@ var samples = []sample{
 		},
 	},
 	{
-		"short-connections", "Client app at 10.0.0.5 opened 50 connections for 150 requests",
+		"short-connections", `Client "app" opened 50 connections for 150 requests`,
 		func(s *scene) {
 			for i := range 50 {
 				s.reconnect(40000 + i)

@@ -40,16 +40,14 @@ func (r *Report) Groups() (all []Group) {
 	lags := map[*model.Group][]Lag{}
 	for _, u := range q.cursors(func(u *model.Cursor) bool {
 		_, ok := u.Lag()
-		return ok && u.Group != nil && r.covers(u.Partition.Topic)
+		return ok && r.covers(u.Partition.Topic)
 	}) {
 		lags[u.Group] = append(lags[u.Group], q.lag(u))
 	}
 	unknown := q.unknownLags()
 	for _, g := range r.coveredGroups() {
 		view := Group{Name: g.Name, Protocol: g.Protocol, Partitions: lags[g], Unknown: unknown[g], State: g.Status.State, Members: len(g.Members())}
-		for i := range view.Partitions {
-			view.Lag += view.Partitions[i].Records
-		}
+		view.Lag = total(view.Partitions, func(l Lag) int64 { return l.Records })
 		for _, x := range g.Rebalances {
 			view.Rebalances = append(view.Rebalances, Moment{x.At, "rebalance", RebalanceText(g, x), x.Exchange})
 		}
@@ -63,10 +61,12 @@ func (q *inquiry) unknownLags() map[*model.Group][]Lag {
 	all := map[*model.Group][]Lag{}
 	for _, u := range q.cursors(func(u *model.Cursor) bool {
 		_, ok := u.Lag()
-		return !ok && u.Group != nil && q.report.covers(u.Partition.Topic) && (u.Owner != nil || u.Committed.Known() && u.Committed.V >= 0)
+		isRead := u.Owner != nil || hasOffset(u)
+		return !ok && isRead && q.report.covers(u.Partition.Topic)
 	}) {
 		l := q.lag(u)
-		if l.Records = -1; !u.Committed.Known() {
+		l.Records = -1
+		if !u.Committed.Known() {
 			l.Committed = -1
 		}
 		if !u.Partition.End.Known() {
@@ -78,14 +78,15 @@ func (q *inquiry) unknownLags() map[*model.Group][]Lag {
 }
 
 func (q *inquiry) lag(u *model.Cursor) Lag {
-	l := Lag{Place: u.Partition.Place, Committed: u.Committed.V, End: u.Partition.End.V, AgeText: LagTimeText(u, q.Now), History: slices.Clone(u.History())}
+	l := Lag{Place: u.Partition.Place, Committed: u.Committed.V, End: u.Partition.End.V}
+	l.AgeText, l.History = LagTimeText(u, q.Now), slices.Clone(u.History())
 	l.Records, _ = u.Lag()
 	l.Age, _ = u.LagTime(q.Now)
 	if u.Owner != nil && !u.Owner.Left.Known() {
 		l.Owner = u.Owner.Name()
 	}
 	switch n := len(l.History); {
-	case q.isStuck(u) || q.stalledFor(u) > 0 && !mayStillCommit(u, q.stalledFor(u)):
+	case isStuck(u) || q.stalledFor(u) > 0 && !mayStillCommit(u, q.stalledFor(u)):
 		l.Trend = "stalled"
 	case growths.of(q)[u] != nil:
 		l.Trend = "growing"

@@ -79,7 +79,7 @@ func TestTimeline(t *testing.T) {
 		"The cluster removed broker 2",
 		"The leader of orders/0 moved from broker 2 to broker 1",
 		"Consumer app joined group billing",
-		"Group billing rebalanced to generation 2, because late joined; it took 60 µs; orders/1 moved from app to late",
+		`Group "billing" rebalanced to generation 2, because "late" joined; it took 60 µs; orders/1 moved from "app" to "late"`,
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q\nwant %q", got, want)

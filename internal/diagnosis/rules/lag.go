@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -11,8 +12,9 @@ const markers = 2
 
 // LagTimeText returns for how long the oldest record of a cursor has waited, or "" if none does.
 func LagTimeText(u *model.Cursor, now time.Time) string {
+	const least = 100 * time.Millisecond
 	switch age, exact := u.LagTime(now); {
-	case age < 100*time.Millisecond:
+	case age < least:
 		return ""
 	case exact:
 		return duration(age)
@@ -21,60 +23,65 @@ func LagTimeText(u *model.Cursor, now time.Time) string {
 	}
 }
 
-// active returns the last sign that somebody reads with a cursor.
-func active(u *model.Cursor) time.Time {
-	if m := u.Owner; m != nil && m.Heard.Known() && m.Left.Known() {
-		return m.Left.At
-	}
-	return u.Group.Heard.At
+// hasOffset reports whether the group of a cursor is known to have committed an offset.
+func hasOffset(u *model.Cursor) bool {
+	_, ok := u.Offset()
+	return ok
 }
 
 // progress returns the committed offset of a group, or its position if it has never committed, and
-// since when it is there. The offset is negative if it is unknown.
+// since when it is there.
 func progress(u *model.Cursor) (offset int64, since time.Time) {
-	switch {
-	case !u.Committed.Known():
-		return -1, since
-	case u.Committed.V < 0 && u.Position.Known():
+	if u.Committed.V < 0 && u.Position.Known() {
 		return u.Position.V, u.Position.At
 	}
 	return u.Committed.V, u.Moved
 }
 
-// backlog returns the records that wait for a group, also if it has never committed.
-func backlog(u *model.Cursor) int64 {
-	if from, _ := progress(u); from >= 0 && u.Committed.V < 0 {
-		return u.Partition.End.V - from
+// lagOf returns the lag of a cursor, which counts from its position if the group has never committed.
+// It is 0 if it is unknown.
+func lagOf(u *model.Cursor) int64 {
+	if u.Committed.V < 0 && u.Position.Known() {
+		return max(u.Partition.End.V-u.Position.V, 0)
 	}
-	return waiting(u)
+	lag, _ := u.Lag()
+	return lag
 }
 
-// stalledFor returns for how long a group has had a member without moving its offset, while records
-// waited. It is 0 if that is normal for the group.
-func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
-	from, moved := progress(u)
-	if backlog(u) <= markers || u.Group == nil || len(q.IDs) > 1 {
-		return 0
+// waiting returns the part of the lag that has not been deleted.
+func waiting(u *model.Cursor) int64 { return min(lagOf(u), u.Partition.End.V-u.Partition.Start.V) }
+
+// deleted adds a sentence if the log starts after offsets that a group has committed.
+func (f *entry) deleted(all []*model.Cursor) {
+	gone := total(where(all, hasOffset), func(u *model.Cursor) int64 { return max(u.Partition.Start.V-u.Committed.V, 0) })
+	if gone > 0 {
+		f.say("The log starts after the committed offset, so %s deleted before the group got that far", recordsWere(gone))
 	}
-	if u.Owner == nil && u.Commits.Count == 0 && !u.Position.Known() && u.Client == nil {
-		return 0 // the group may no longer read the topic
-	}
-	until := active(u)
-	age, _ := u.Partition.Age(from, until)
-	length, least := min(until.Sub(moved), age), 15*time.Second
+}
+
+// commitGap returns the mean time between the commits of a cursor, or 0 if it has too few.
+func commitGap(u *model.Cursor) time.Duration {
+	return u.Commits.Span() / time.Duration(max(u.Commits.Count-1, 1))
+}
+
+// commitInterval returns how often the programs of a group commit by default, with their name.
+func commitInterval(g *model.Group) (time.Duration, string) {
 	switch {
-	case u.Group.OnlyDescribed():
-		length, least = min(length, u.Committed.At.Sub(u.Moved)), q.atMost(least)
-		if u.Commits.Count > 1 {
-			least = max(least, 3*u.Commits.Span()/time.Duration(u.Commits.Count-1))
-		}
-	case u.Commits.Count > 1:
-		least = max(least, 4*u.Commits.Span()/time.Duration(u.Commits.Count-1))
-	case until.Sub(u.Delivered.At) < least: // it still reads, and may commit once a minute
-		least = 150 * time.Second
+	case isStreams(g):
+		return 30 * time.Second, "Applications of Kafka Streams"
+	case strings.HasPrefix(g.Name, "connect-"):
+		return time.Minute, "Sink connectors"
 	}
-	if length < least {
-		return 0
-	}
-	return length
+	return 5 * time.Second, "Consumers"
+}
+
+// isStreams reports whether a group is an application of Kafka Streams.
+func isStreams(g *model.Group) bool {
+	return g.Protocol == model.StreamsProtocol || g.Assignor.V == "stream"
+}
+
+// mayStillCommit reports whether a group that has not moved for some time can be between two commits.
+func mayStillCommit(u *model.Cursor, length time.Duration) bool {
+	usual, _ := commitInterval(u.Group)
+	return u.Group.OnlyDescribed() && length < usual*3/2
 }

@@ -51,13 +51,13 @@ func TestConsumerLibraries(t *testing.T) {
 	tell(t, []story{
 		{"sarama checks its offset", "error offset-reset", "skipped 90 records", resumeAt(10, 100)},
 		{"sarama has a valid offset", "", "", resumeAt(40, 40)},
-		{"sarama learns late of a rebalance", "warning slow-poll", "was removed from the group once", func(s *scene) {
+		{"sarama learns late of a rebalance", "warning slow-poll", "so the coordinator removed it", func(s *scene) {
 			s.enter(1, true, "0")
 			s.beat(27)
 			s.wait(second)
 			s.beat(25)
 		}},
-		{"aiokafka is not fenced", "error duplicate-instance-id", "The clients are app and twin", func(s *scene) {
+		{"aiokafka is not fenced", "error duplicate-instance-id", `The clients are "app" and "twin"`, func(s *scene) {
 			static(s, 1)
 			static(s.other("twin", brokerAddr), 1)
 			s.wait(second)
@@ -75,7 +75,7 @@ func TestConsumerLibraries(t *testing.T) {
 			s.read(100, 0, 1000)
 			s.commit(50, 0)
 		}},
-		{"kafkajs has not ended its first batch", "warning stalled", "with a lag of 100 records", func(s *scene) {
+		{"kafkajs has not ended its first batch", "warning stalled", "(lag 100)", func(s *scene) {
 			s.enter(1, true, "0")
 			s.resume(-1)
 			s.read(0, 100, 100)

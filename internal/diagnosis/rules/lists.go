@@ -31,3 +31,11 @@ func each[T, V any](items []T, of func(T) V) (values []V) {
 	}
 	return values
 }
+
+// total returns the sum of a value of some items.
+func total[T any, N ~int | ~int64](items []T, of func(T) N) (sum N) {
+	for _, item := range items {
+		sum += of(item)
+	}
+	return sum
+}

@@ -1,26 +1,54 @@
 package rules
 
 import (
-	"time"
+	"fmt"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/row"
 )
 
-// timedOut reports whether the coordinator has aborted a transaction because it took too long.
-func timedOut(t *model.Transaction, r *model.Refusal) bool {
-	if t.Timeout.Known() {
-		return !r.By.Known() && r.Open >= t.Timeout.V
-	}
-	return !r.By.Known() && r.Open >= 2*time.Second
-}
-
-// byTopic returns the writers with evidence together for each client and topic.
-func (q *inquiry) byTopic(has func(*model.Writer) bool) [][]*model.Writer {
+// byTopic returns the writers for which a condition holds, together for each client and topic.
+func (q *inquiry) byTopic(holds func(*model.Writer) bool) [][]*model.Writer {
 	type key struct {
 		client *model.Client
 		topic  string
 	}
-	return groupBy(where(q.Writers(), has), func(w *model.Writer) key { return key{w.Client, w.Partition.Topic} })
+	return groupBy(where(q.Writers(), holds), func(w *model.Writer) key { return key{w.Client, w.Partition.Topic} })
 }
 
 func writerPlace(w *model.Writer) model.Place { return w.Partition.Place }
+
+// size is a threshold in bytes.
+type size int
+
+func (s size) String() string { return fmt.Sprintf("%d kB", s/1000) }
+
+// perBatch returns the start of a counter about the partitions of Produce requests with records.
+func perBatch(bad func(*event, *row.Part) bool) func(*Report, *tally) watcher {
+	return func(_ *Report, t *tally) watcher {
+		return watcher{api: "Produce", exchange: func(e *event) {
+			parts := e.AllParts()
+			for i := range parts {
+				if p := &parts[i]; p.Count > 0 && bad(e, p) {
+					e.hit(t, p.Topic)
+				}
+			}
+		}}
+	}
+}
+
+func batchesOf(c *model.Client) int64 { return c.Batches }
+
+// toTopics ends the first line of such a counter with its most frequent topic.
+func toTopics(f *entry, c *evidence) {
+	var names []string
+	for _, topic := range c.what.Sorted() {
+		names = append(names, quoted(topic.Name))
+	}
+	if len(names) > mostNamed {
+		f.Text += " to " + names[0] + " and other topics"
+		f.say("The topics are %s", some(names))
+	} else if len(names) > 0 {
+		f.Text += " to " + some(names)
+	}
+}

@@ -93,7 +93,7 @@ func TestStoppedConsumers(t *testing.T) {
 		}
 	}
 	tell(t, []story{
-		{"it stops fetching", "warning stalled", "app has not fetched for 20 s", hang(func(*scene) {})},
+		{"it stops fetching", "warning stalled", "no Fetch for 20 s", hang(func(*scene) {})},
 		{"the topic is idle", "", "", hang(func(s *scene) { s.read(8, 0, 8) })},
 		{"its leader has moved out of sight", "", "", func(s *scene) {
 			once := true
@@ -104,10 +104,10 @@ func TestStoppedConsumers(t *testing.T) {
 				once = false
 			})(s)
 		}},
-		{"it ends at a tombstone", "error mixed-formats > no-members", "offset 5 of orders/0 is empty or null", crash(5)},
-		{"it ends after a tombstone", "notice no-members", "Its last member, app, left", crash(7)},
+		{"it ends at a tombstone", "error mixed-formats > no-members", "orders/0, offset 5 is empty or null", crash(5)},
+		{"it ends after a tombstone", "notice no-members", `The last member, "app", left`, crash(7)},
 		{"it never commits", "error stuck", "because it does not commit", restart(5 * second)},
-		{"it fails on the first record", "error stuck", "is stuck at offset 0", restart(0)},
+		{"it fails on the first record", "error stuck", "is stuck at orders/0, offset 0", restart(0)},
 		{"kafkajs is known by its assignor", "warning session-expired", "call heartbeat()", func(s *scene) {
 			s.subscribe("orders")
 			s.wait(9 * second)
@@ -144,7 +144,7 @@ func TestTopicIDs(t *testing.T) {
 }
 
 func TestValuesCountOnce(t *testing.T) {
-	tell(t, []story{{"the consumer is faster than the acknowledgement", "warning mixed-formats", "6 of 7 values in a sample of the topic are in Confluent's wire format (schema id 41) Evidence:[Client app", func(s *scene) {
+	tell(t, []story{{"the consumer is faster than the acknowledgement", "warning mixed-formats", "6 of 7 sampled values are in Confluent's wire format (schema id 41). Client", func(s *scene) {
 		reader := s.other("reader", brokerAddr)
 		s.repeat(7, second, func(i int) {
 			value := either(i < 6, "k=\x00\x00\x00\x00\x29\x02a", "k={}")

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -11,7 +10,10 @@ import (
 // changeText returns what a member did, as a clause.
 func changeText(c model.Change) string {
 	m := c.Member
-	text := cmp.Or(m.Name(), "a member")
+	text := "a member"
+	if m.Name() != "" {
+		text = memberName(m)
+	}
 	switch c.Kind {
 	case model.Joined:
 		text += " joined"
@@ -42,22 +44,23 @@ func reasons(r *model.Rebalance) []model.Change {
 // RebalanceText returns a sentence about a rebalance of a group: who caused it, how long it took,
 // and which partitions moved.
 func RebalanceText(g *model.Group, r *model.Rebalance) string {
+	const mostMoves = 3
 	unit := "epoch"
 	if g.Protocol == model.ClassicProtocol {
 		unit = "generation"
 	}
-	text := fmt.Sprintf("Group %s rebalanced to %s %d", g.Name, unit, r.Generation)
+	text := fmt.Sprintf("Group %s rebalanced to %s %d", quoted(g.Name), unit, r.Generation)
 	if all := reasons(r); len(all) > 0 {
 		text += ", because " + some(each(all, changeText))
 	}
 	parts := []string{"it took " + duration(r.Pause.To.Sub(r.Pause.From))}
 	for _, same := range groupBy(r.Moved, func(m model.Move) [2]*model.Member { return [2]*model.Member{m.From, m.To} }) {
-		if len(parts) > 3 {
+		if len(parts) > mostMoves {
 			parts = append(parts, count(r.MovedCount, "partition")+" moved in all")
 			break
 		}
 		moved := places(each(same, func(m model.Move) model.Place { return m.Place }))
-		parts = append(parts, fmt.Sprintf("%s moved from %s to %s", moved, same[0].From.Name(), same[0].To.Name()))
+		parts = append(parts, fmt.Sprintf("%s moved from %s to %s", moved, memberName(same[0].From), memberName(same[0].To)))
 	}
 	return text + "; " + strings.Join(parts, "; ")
 }

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
@@ -20,17 +19,27 @@ var assignorMismatch = &rule{
 }
 
 func findAssignorMismatch(q *inquiry) {
-	for _, x := range q.failures() {
-		f := q.failed(x, "%s cannot join group %s, because they have no assignor in common (%s)", describe(x.Client), x.Group, x.Error)
-		g := q.Group(x.Group)
-		if g == nil {
-			continue
+	for _, all := range groupBy(q.failures(), failedGroup) {
+		g := q.groupNamed(all[0].Group)
+		names, offers := memberNames(members(g)), map[*model.Client][]string{}
+		for _, m := range g.Rejected {
+			offers[m.Client] = m.Assignors
 		}
-		if i := slices.IndexFunc(g.Rejected, func(m *model.Member) bool { return m.Client == x.Client }); i >= 0 {
-			f.say("It offers %s", cmp.Or(prose.List(g.Rejected[i].Assignors), "none"))
-		}
-		if g.Assignor.V != "" {
-			f.say("The group of %s uses %s", memberNames(members(g)), g.Assignor.V)
+		for _, x := range all {
+			f := q.failed(x, "%s cannot join %s: they have no assignor in common", clientName(x.Client), groupName(g))
+			if list := offers[x.Client]; len(list) > 0 {
+				f.say("The client offers %s", prose.List(list))
+			}
+			if g.Assignor.V != "" && names != "" {
+				f.say("The group of %s uses %s", names, g.Assignor.V)
+			}
 		}
 	}
+}
+
+func failedGroup(x *model.Failure) string { return x.Group }
+
+// groupNamed returns a group, or one with only its name if the source has no messages.
+func (q *inquiry) groupNamed(name string) *model.Group {
+	return cmp.Or(q.Group(name), &model.Group{Name: name})
 }

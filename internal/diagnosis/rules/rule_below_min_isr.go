@@ -17,7 +17,7 @@ var belowMinISR = &rule{
 }
 
 func findBelowMinISR(q *inquiry) {
-	least := func(p *model.Partition) int { return q.topicOf(p).MinInSync.V }
+	least := func(p *model.Partition) int { return q.topicNamed(p.Topic).MinInSync.V }
 	all := q.partitions(func(p *model.Partition) bool {
 		return p.InSync.Known() && p.Leader.V != model.NoLeader && len(p.InSync.V) < least(p)
 	})

@@ -6,18 +6,24 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	busyFetches = 200
+	busyRate    = 40 // in a second
+	busyWait    = 15 * time.Millisecond
+)
+
 var busyPolling = &rule{
 	name:     "busy-polling",
 	severity: notice,
 	cause:    "busy-polling",
 	needs:    traffic.Messages,
-	doc:      doc("A consumer sends 200 fetches, 40 a second, that return at once without records."),
-	count:    &counter{text: "{who} sends {rate} fetches a second that return nothing", least: 200, rate: 40, start: watchBusyPolling},
+	doc:      doc("A consumer sends %v fetches, %v a second, that return within %v without records.", busyFetches, busyRate, busyWait),
+	count:    &counter{text: "{who} sends {rate} fetches a second that return nothing", least: busyFetches, rate: busyRate, start: watchBusyPolling},
 }
 
 func watchBusyPolling(_ *Report, t *tally) watcher {
 	return watcher{api: "Fetch", exchange: func(e *event) {
-		if e.Wait != "" && e.Batches == 0 && e.Service < 15*time.Millisecond {
+		if e.Wait != "" && e.Batches == 0 && e.Service < busyWait {
 			e.hit(t, "")
 		}
 	}}

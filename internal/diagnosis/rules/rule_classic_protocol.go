@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const eagerPause = 5 * time.Second
+
 var classicProtocol = &rule{
 	name:     "classic-protocol",
 	severity: notice,
@@ -17,18 +20,26 @@ var classicProtocol = &rule{
 	cause:    "classic-protocol",
 	needs:    traffic.Messages,
 	follows:  []*rule{rebalances},
-	doc:      doc("A group with an eager assignor spends 5 s in rebalances, on brokers that support KIP-848."),
-	find:     findClassicProtocol,
+	doc: doc("A group with an eager assignor spends %v in %v or more rebalances, on brokers that support KIP-848.",
+		eagerPause, manyRebalances),
+	find: findClassicProtocol,
 }
 
 func findClassicProtocol(q *inquiry) {
 	const consumerGroupHeartbeat = 68
-	offers := func(e *model.Endpoint) bool { return e.Versions.V[consumerGroupHeartbeat] >= 1 }
+	if !slices.ContainsFunc(q.Endpoints(), func(e *model.Endpoint) bool { return e.Versions.V[consumerGroupHeartbeat] >= 1 }) {
+		return // no broker is known to support the newer protocol
+	}
 	for _, g := range q.Groups() {
-		isEager := g.Type == "consumer" && g.Assignor.Known() && !strings.HasPrefix(g.Assignor.V, "cooperative") && g.Assignor.V != "stream"
-		if pause := g.Paused; isEager && g.RebalanceCount >= 3 && pause >= 5*time.Second && slices.ContainsFunc(responding.of(q), offers) {
-			v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
-			q.add(v, members(g)[0].Client, "all members of group %s stop reading for each rebalance, %s so far", g.Name, duration(pause)).in(g)
+		if g.Type != "consumer" || strings.HasPrefix(g.Assignor.V, "cooperative") || isStreams(g) {
+			continue // its members keep their partitions during a rebalance
+		}
+		if g.RebalanceCount >= manyRebalances && g.Paused >= eagerPause {
+			var client *model.Client
+			for _, m := range members(g) {
+				client = cmp.Or(client, m.Client)
+			}
+			q.add(rebalancesOf(g), client, "all members of %s stop reading for each rebalance, %s so far", groupName(g), duration(g.Paused)).in(g)
 		}
 	}
 }

@@ -1,9 +1,18 @@
 package rules
 
 import (
+	"time"
+
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	growthTime            = 8 * time.Second
+	growthRecords         = 10
+	growthPace    percent = 90 // that the group reads at most, of what is written
+	growthPeak    percent = 90 // of the highest lag, that remains at the last commit
 )
 
 var lagGrowing = &rule{
@@ -14,8 +23,10 @@ var lagGrowing = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, nodeDown, slowFollower},
-	doc:      doc("The lag at the commits of a group, in one partition or in all of a consumer, rises for 8 s up to the last one, the oldest record has waited 4 s, and the group reads at most 90 %% of what is written."),
-	find:     findLagGrowing,
+	doc: doc("The lag at the commits of a group, in one partition or in all of a consumer, rises by %v records and for %v up to the "+
+		"last one, the oldest record has waited %v, and the group reads at most %v of what is written.",
+		growthRecords, growthTime, growthTime/2, growthPace),
+	find: findLagGrowing,
 }
 
 func findLagGrowing(q *inquiry) {
@@ -25,23 +36,25 @@ func findLagGrowing(q *inquiry) {
 		var before, now int64
 		var read, written float64
 		for _, same := range groupBy(all, func(u *model.Cursor) *growth { return grown[u] }) {
-			part, lag := grown[same[0]].part, int64(0)
+			part := grown[same[0]].part
 			first, last := part[0], part[len(part)-1]
 			for _, u := range same {
-				n, _ := u.Lag()
-				lag += n
 				v.Merge(seenAt(model.Seen{At: first.At}, u.Committed.Seen))
 			}
 			seconds := last.At.Sub(first.At).Seconds()
-			before, now = before+first.Lag(), now+max(lag, last.Lag())
-			read, written = read+float64(last.Committed-first.Committed)/seconds, written+float64(last.End-first.End)/seconds
+			before += first.Lag()
+			now += max(total(same, lagOf), last.Lag())
+			read += float64(last.Committed-first.Committed) / seconds
+			written += float64(last.End-first.End) / seconds
 		}
 		v.Count = int64(len(v.Exchanges))
 		u := all[0]
-		f := q.reads(v, all, "%s falls behind on %s: its lag grew from %s to %s in %s", reader(u), places(each(all, cursorPlace)), number(before), count(now, "record"), duration(v.Span()))
-		f.say("It commits %s records a second, but %s are written", perSecond(read), perSecond(written))
+		f := q.reads(v, all, "%s falls behind on %s (lag %s)", reader(u), readPlaces(all), number(now))
+		f.say("The lag grew from %s to %s in %s", number(before), count(now, "record"), duration(v.Span()))
+		f.say("The group consumes %s records/s; producers write %s/s", perSecond(read), perSecond(written))
 		if age := LagTimeText(u, u.Committed.At); age != "" {
-			f.say("The oldest record had waited %s at the last commit", age)
+			f.say("At the last commit, the oldest record of %s had waited %s", u.Partition.Place, age)
 		}
+		q.seeLag(f, u.Group)
 	}
 }

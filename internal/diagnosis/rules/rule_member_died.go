@@ -1,9 +1,7 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -15,21 +13,21 @@ var memberDied = &rule{
 	cause:    "member-died",
 	needs:    traffic.Messages,
 	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown},
-	doc:      doc("A member stops without leaving its group, and is removed after its session timeout. It is a warning if the same program does so again."),
-	find:     findMemberDied,
+	doc: doc("A member stops without leaving its group, and is removed after its session timeout, or after %v if that is unknown. "+
+		"It is a warning if the same program does so again.", shortestSession),
+	find: findMemberDied,
 }
 
 func findMemberDied(q *inquiry) {
 	for _, g := range q.Groups() {
-		all := where(g.Former, func(m *model.Member) bool { return died(g, m) })
-		if len(all) == 0 {
-			continue
+		all := where(g.Former, died)
+		if len(all) == 0 || isStreams(g) {
+			continue // Kafka Streams stops in this way on purpose
 		}
-		v, m := seenAt(each(all, leftSeen)...), all[len(all)-1]
-		f := q.add(v, m.Client, "consumer %s of group %s stopped without leaving the group, %s", memberNames(all), g.Name, howOften(v)).in(g)
-		f.say("It crashed, was killed, or lost its network")
+		f, m := q.departed(g, all, "%s stopped without leaving %s", consumerNames(all), groupName(g))
+		f.say("The requests of %s ended, as after a crash, a kill or a loss of the network", memberName(m))
 		if len(m.Assigned.V) > 0 {
-			f.say("No member read %s for %s, until its session timed out", places(slices.Clone(m.Assigned.V)), duration(m.Left.Silence))
+			f.say("No member read %s for %s, until the session timed out", places(slices.Clone(m.Assigned.V)), duration(m.Left.Silence))
 		}
 		if len(groupBy(all, identity)) < len(all) && !m.Twin {
 			f.Severity = warning
@@ -37,9 +35,8 @@ func findMemberDied(q *inquiry) {
 	}
 }
 
-// died reports whether a member whose requests the traffic has was gone without leaving. Static
-// members and Kafka Streams stop in this way on purpose.
-func died(g *model.Group, m *model.Member) bool {
-	return m.Left.How == model.Vanished && m.Client != nil && m.Heard.Known() && m.Instance == "" && g.Assignor.V != "stream" &&
-		g.Protocol != model.StreamsProtocol && m.Left.Silence >= cmp.Or(m.Session*9/10, 5*time.Second)
+// died reports whether a member was gone without leaving. Static members stop in this way on purpose.
+// The silence of a member whose requests the traffic lacks is 0.
+func died(m *model.Member) bool {
+	return m.Left.How == model.Vanished && m.Instance == "" && missedSession(m)
 }

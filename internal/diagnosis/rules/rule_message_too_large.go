@@ -1,6 +1,9 @@
 package rules
 
 import (
+	"cmp"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -8,6 +11,7 @@ import (
 var messageTooLarge = &rule{
 	name:     "message-too-large",
 	severity: failure,
+	kind:     finding.Harm,
 	cause:    "message-too-large",
 	needs:    traffic.Bodies,
 	errors:   []string{"MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"},
@@ -17,9 +21,12 @@ var messageTooLarge = &rule{
 
 func findMessageTooLarge(q *inquiry) {
 	for _, x := range q.failures() {
-		f := q.failed(x, "%s sends batches that are too large for %s (%s)", describe(x.Client), target(x), x.Error)
-		if x.Largest > 0 {
-			f.say("The largest has %s. The refused batches have %s", row.SizeText(int64(x.Largest)), count(x.Records, "record"))
+		f := q.failed(x, "%s sends batches that are too large for %s", clientName(x.Client), cmp.Or(target(x), "the broker"))
+		switch size := row.SizeText(int64(x.Largest)); {
+		case x.Records == 1:
+			f.say("The broker refused 1 record of %s", size)
+		case x.Records > 1:
+			f.say("The broker refused %s, in batches of up to %s", count(x.Records, "record"), size)
 		}
 	}
 }

@@ -9,27 +9,37 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	stormRequests = 50
+	stormRate     = 2 // in a second
+	stormTime     = 5 * time.Second
+	stormWork     = 20 // requests to leaders and coordinators for each
+)
+
 var metadataStorm = &rule{
 	name:     "metadata-storm",
 	severity: warning,
 	cause:    "metadata-storm",
 	needs:    traffic.Messages,
-	follows:  append([]*rule{producerPerRecord, shortConnections, unknownTopic, notAuthorized, unusedAddress, staleLeader, failingRequests}, upstream()...),
-	doc:      doc("A client asks for metadata 50 times, twice a second or more, over 5 s."),
-	find:     findMetadataStorm,
+	follows: append([]*rule{producerPerRecord, shortConnections, unknownTopic, notAuthorized, unusedAddress, staleLeader, failingRequests},
+		upstream()...),
+	doc: doc("A client asks for metadata %v times, %v times a second or more, over %v. It is a notice if the client sends more "+
+		"than %v times as many requests for its work.", stormRequests, stormRate, stormTime, stormWork),
+	find: findMetadataStorm,
 }
 
 func findMetadataStorm(q *inquiry) {
-	for _, c := range q.clients(func(c *model.Client) bool {
-		return c.Metadata.Count >= 50 && c.Metadata.Rate() >= 2 && c.Metadata.Span() >= 5*time.Second
-	}) {
-		what := "metadata"
-		if c.AllTopics.Count*2 > c.Metadata.Count {
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Metadata.Count >= stormRequests }) {
+		v, what := &c.Metadata, "metadata"
+		if v.Rate() < stormRate || v.Span() < stormTime {
+			continue // clients refresh their metadata now and then, and often at their start
+		}
+		if c.AllTopics.Count*2 > v.Count {
 			what = "the metadata of all topics"
 		}
-		f := q.add(&c.Metadata, c, "%s asks for %s %s times a second", describe(c), what, perSecond(c.Metadata.Rate()))
-		f.say("These are %s of its requests, and their responses have %s", prose.Percent(c.Metadata.Count, c.Requests), row.SizeText(c.MetadataBytes))
-		if c.Work.Count > 20*c.Metadata.Count {
+		f := q.add(v, c, "%s asks for %s %s times a second", clientName(c), what, perSecond(v.Rate()))
+		f.say("These are %s of its requests, and their responses have %s", prose.Percent(v.Count, c.Requests), row.SizeText(c.MetadataBytes))
+		if c.Work.Count > stormWork*v.Count {
 			f.Severity = notice // many processes may share the client id
 		}
 	}

@@ -1,90 +1,94 @@
 package rules
 
 import (
-	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
+// desertedTime is for how long a group must have had no members after it fetched a rare value.
+const desertedTime = 8 * time.Second
+
 var mixedFormats = &rule{
 	name:     "mixed-formats",
 	severity: warning,
 	cause:    "mixed-formats",
 	needs:    traffic.Messages,
-	doc: doc("Most values in the sample of a topic have the prefix of a schema registry, but some are JSON or text, or the other way round. " +
-		"A value of any rare format, or null, is an error if a group has stopped before it."),
+	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
+		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v.",
+		leastValues, usualShare, desertedTime),
 	find: findMixedFormats,
 }
 
 func findMixedFormats(q *inquiry) {
 	for _, t := range q.Topics() {
-		usual, all := usualFormat(t)
-		if usual == nil || len(t.Formats) == 1 || strings.HasPrefix(t.Name, "__") {
-			continue
+		usual, _ := usualFormat(t)
+		if usual == nil || strings.HasPrefix(t.Name, "__") {
+			continue // the topic has no usual format, or Kafka writes it
 		}
-		for _, odd := range t.Formats {
-			stopped, certain := q.stoppedAt(odd), conflicts(usual.Format, odd.Format)
-			if odd == usual || !certain && !q.failsOn(stopped, odd) {
-				continue
-			}
-			where := odd.Place.String()
-			if odd.Offset >= 0 {
-				where = "offset " + strconv.FormatInt(odd.Offset, 10) + " of " + where
-			}
-			f := q.add(&odd.Evidence, odd.Writer, "the value at %s is %s, but %s of %s in a sample of the topic are in %s",
-				where, oddText(odd.Format), number(usual.Count), count(all, "value"), formatText(usual.Format)).at(odd.Place)
-			if odd.Offset >= 0 {
-				f.Offset = new(odd.Offset)
-			}
-			if odd.Writer != nil {
-				f.say("%s wrote it at %s", capital(describe(odd.Writer)), clock(odd.First))
-			}
-			if odd.Count > 1 {
-				f.say("The sample of the topic has %s like it", count(odd.Count-1, "more value"))
-			}
-			if stopped != nil {
-				f.Severity = failure
-				f.say("%s has fetched it, and not committed past it", capital(reader(stopped)))
-			}
-			if !certain {
-				f.in(stopped.Group).Cause, f.client = "poison-record", stopped.Client
+		for _, odd := range where(t.Formats, func(f *model.Format) bool { return f != usual }) {
+			stopped := byCommit.of(q)[record{odd.Place, odd.Offset}]
+			if conflicts(usual.Format, odd.Format) {
+				oddValue(q, t, odd, stopped)
+			} else if stopped != nil && q.failsAtCommit(stopped) {
+				f := oddValue(q, t, odd, stopped).in(stopped.Group)
+				f.Cause, f.client = "poison-record", stopped.Client
 			}
 		}
 	}
 }
 
-// conflicts reports whether a deserializer for one format certainly fails for the other. Other
-// binary formats resemble each other too much.
-func conflicts(a, b format.Format) bool {
-	isText := func(f format.Format) bool { return f.Kind == format.JSON || f.Kind == format.Text }
-	return a.HasSchemaID() && isText(b) || a.Kind == format.JSON && b.HasSchemaID()
+// oddValue adds a finding about the first value of a rare format. The cursor before it may be nil.
+func oddValue(q *inquiry, t *model.Topic, odd *model.Format, stopped *model.Cursor) *entry {
+	at := record{odd.Place, odd.Offset}
+	f := q.add(&odd.Evidence, odd.Writer, "the record at %s has another format than most of its topic", at).at(odd.Place)
+	f.contrast(t, at, odd.Format)
+	if odd.Writer != nil {
+		f.wrote(odd.Writer, odd.First)
+	}
+	if odd.Count > 1 {
+		f.say("The sample of the topic has %s in that format", count(odd.Count-1, "more value"))
+	}
+	if odd.Offset >= 0 {
+		f.Offset = new(odd.Offset)
+		q.seeRecord(f, at)
+	}
+	if stopped != nil {
+		f.Severity = failure
+	}
+	if stopped != nil && !isStuck(stopped) { // which has a finding of its own
+		f.say("%s has fetched that record, and not committed past it", capital(reader(stopped)))
+	}
+	return f
 }
 
-// stoppedAt returns a cursor that has fetched the first value of a format, and is committed up to
-// that value. It is nil if there is none.
-func (q *inquiry) stoppedAt(odd *model.Format) *model.Cursor {
-	return byCommit.of(q)[record{odd.Place, odd.Offset}]
+// conflicts reports whether a deserializer for one format certainly fails for the other. Other
+// binary formats resemble each other too much.
+func conflicts(usual, odd format.Format) bool {
+	if usual.HasSchemaID() {
+		return odd.Kind == format.JSON || odd.Kind == format.Text
+	}
+	return usual.Kind == format.JSON && odd.HasSchemaID()
 }
 
 // byCommit has the cursors that have fetched a record without committing it, by the first such record.
 var byCommit = &fact[map[record]*model.Cursor]{func(q *inquiry) map[record]*model.Cursor {
 	all := map[record]*model.Cursor{}
-	for _, u := range q.cursors(func(u *model.Cursor) bool {
-		return u.Committed.Known() && u.Committed.V >= 0 && u.Delivered.V > u.Committed.V
-	}) {
+	for _, u := range q.cursors(func(u *model.Cursor) bool { return hasOffset(u) && u.Delivered.V > u.Committed.V }) {
 		all[record{u.Partition.Place, u.Committed.V}] = u
 	}
 	return all
 }}
 
-// failsOn reports whether a group has stayed before a rare value for too long for that to be chance.
+// failsAtCommit reports whether a group has stayed before a record for too long for that to be chance.
 // Many topics have some null or malformed values that their consumers handle.
-func (q *inquiry) failsOn(u *model.Cursor, odd *model.Format) bool {
-	if u == nil || u.Partition.End.V <= odd.Offset+1 {
-		return false
+func (q *inquiry) failsAtCommit(u *model.Cursor) bool {
+	if lagOf(u) <= 1 {
+		return false // some consumers commit the last offset that they have read, and not the next one
 	}
-	return q.stalledFor(u) > 0 || u.Group.Deserted() != nil && q.Now.Sub(u.Group.Deserted().Left.At) >= lasting
+	last := u.Group.Deserted()
+	return q.stalledFor(u) > 0 || last != nil && q.Now.Sub(last.Left.At) >= desertedTime
 }

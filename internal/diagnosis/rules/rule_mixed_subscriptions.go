@@ -4,43 +4,64 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// deploymentTime is for how long old and new members of one application can have different topics.
+const deploymentTime = 30 * time.Second
+
 var mixedSubscriptions = &rule{
 	name:     "mixed-subscriptions",
 	severity: warning,
+	kind:     finding.Harm,
 	cause:    "mixed-subscriptions",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	doc:      doc("A member gets partitions of a topic that it does not subscribe to. It is a notice if the member leaves within 30 s."),
-	find:     findMixedSubscriptions,
+	doc: doc("A member gets partitions of a topic that it does not subscribe to. It is a notice if the member leaves within %v.",
+		deploymentTime),
+	find: findMixedSubscriptions,
 }
 
 func findMixedSubscriptions(q *inquiry) {
 	for _, g := range q.Groups() {
-		all := where(members(g), func(m *model.Member) bool { return unwanted(m) != nil })
-		if len(all) == 0 || g.Protocol != model.ClassicProtocol || g.Assignor.V == "stream" {
-			continue
+		if g.Protocol != model.ClassicProtocol || isStreams(g) {
+			continue // coordinators respect subscriptions, and Kafka Streams adds topics of its own
+		}
+		everyone := members(g)
+		all := where(everyone, func(m *model.Member) bool { return unwanted(m) != nil })
+		if len(all) == 0 {
+			continue // different topics alone do no harm
 		}
 		m := all[len(all)-1]
-		f := q.add(seenAt(m.Assigned.Seen, m.Heard), m.Client, "the members of group %s subscribe to different topics, and %s got %s, which it does not read",
-			g.Name, m.Name(), places(unwanted(m))).in(g)
-		f.say("It subscribes to %s", some(m.Topics))
-		if others := where(members(g), func(o *model.Member) bool { return len(o.Topics) > 0 && !slices.Equal(o.Topics, m.Topics) }); len(others) > 0 {
-			f.say("%s subscribes to %s", others[0].Name(), some(others[0].Topics))
+		f := q.add(seenAt(m.Assigned.Seen, m.Heard), m.Client, "%s does not read %s: its members subscribe to different topics",
+			groupName(g), fewPlaces(unwanted(m))).in(g)
+		f.say("Consumer %s got %s, but subscribes to %s", memberName(m), places(unwanted(m)), topicsOf(m))
+		if i := slices.IndexFunc(everyone, func(o *model.Member) bool { return readOtherTopics(m, o) }); i >= 0 {
+			f.say("Consumer %s subscribes to %s", memberName(everyone[i]), topicsOf(everyone[i]))
 		}
-		if !slices.ContainsFunc(all, func(m *model.Member) bool { return m.Heard.At.Sub(m.Assigned.At) >= 30*time.Second || !m.Left.Known() }) {
-			f.Severity = notice // a deployment has changed the topics
+		stays := func(m *model.Member) bool { return !m.Left.Known() || m.Heard.At.Sub(m.Assigned.At) >= deploymentTime }
+		if !slices.ContainsFunc(all, stays) {
+			f.Severity = notice
 		}
 	}
 }
 
 // unwanted returns the partitions of a member whose topics it does not subscribe to.
 func unwanted(m *model.Member) []model.Place {
-	if len(m.Topics) == 0 || m.Assigned.At.Before(m.Rejoined) {
-		return nil
+	if len(m.Topics) == 0 {
+		return nil // its topics are unknown
+	}
+	if m.Assigned.At.Before(m.Rejoined) {
+		return nil // the assignment is that for an earlier subscription
 	}
 	return where(m.Assigned.V, func(p model.Place) bool { return !m.Topics.Has(p.Topic) })
+}
+
+func topicsOf(m *model.Member) string { return some(each(m.Topics, quoted)) }
+
+// readOtherTopics reports whether two members are known to have different subscriptions.
+func readOtherTopics(a, b *model.Member) bool {
+	return min(len(a.Topics), len(b.Topics)) > 0 && !slices.Equal(a.Topics, b.Topics)
 }

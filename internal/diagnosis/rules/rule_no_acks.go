@@ -14,7 +14,7 @@ var noAcks = &rule{
 	cause:    "no-acks",
 	needs:    traffic.Messages,
 	doc:      doc("A producer writes with acks=0."),
-	count:    &counter{text: "{who} writes to {what} with acks=0, and would not notice lost records", start: perBatch(hasNoAcks)},
+	count:    &counter{text: "{who} would not notice lost records: it writes with acks=0", start: perBatch(hasNoAcks), finish: toTopics},
 }
 
 func hasNoAcks(e *event, _ *row.Part) bool { return e.Outcome == string(exchange.Unanswered) }

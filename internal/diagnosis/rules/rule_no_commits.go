@@ -1,9 +1,14 @@
 package rules
 
 import (
+	"slices"
+	"time"
+
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
+
+const noCommitsTime = 8 * time.Second
 
 var noCommits = &rule{
 	name:     "no-commits",
@@ -11,19 +16,24 @@ var noCommits = &rule{
 	cause:    "consumer-stalled",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	doc:      doc("For 8 s, the coordinator reports members that have partitions with records, but no committed offset in their group."),
-	find:     findNoCommits,
+	doc: doc("For %v, the coordinator reports members that have partitions with records, but no committed offset in their group.",
+		noCommitsTime),
+	find: findNoCommits,
 }
 
 func findNoCommits(q *inquiry) {
-	committed := map[*model.Group]bool{}
-	all := q.cursors(func(u *model.Cursor) bool {
-		committed[u.Group] = committed[u.Group] || u.Committed.Known() && u.Committed.V >= 0
-		return u.Owner != nil && u.Group.OnlyDescribed() && u.Group.Polled.Known() && u.Partition.End.V > u.Partition.Start.V && u.Group.Polled.At.Sub(u.Moved) >= lasting
-	})
-	for _, same := range groupBy(where(all, func(u *model.Cursor) bool { return !committed[u.Group] }), func(u *model.Cursor) *model.Group { return u.Group }) {
-		g := same[0].Group
-		f := q.reads(seenAt(model.Seen{At: same[0].Moved}, g.Polled), same, "group %s has not committed an offset for %s, so its lag is unknown", g.Name, places(each(same, cursorPlace)))
-		f.say("It started at the end of the log, stores its offsets elsewhere, or is stuck at its first records")
+	for _, all := range q.byGroup() {
+		g := all[0].Group
+		if !g.OnlyDescribed() || slices.ContainsFunc(all, hasOffset) {
+			continue // the requests of its members show more, or it does commit
+		}
+		all = where(all, func(u *model.Cursor) bool {
+			return u.Owner != nil && u.Partition.End.V > u.Partition.Start.V && g.Polled.At.Sub(u.Moved) >= noCommitsTime
+		})
+		if len(all) > 0 {
+			v := seenAt(model.Seen{At: all[0].Moved}, g.Polled)
+			f := q.reads(v, all, "%s has not committed an offset for %s, so its lag is unknown", groupName(g), readPlaces(all))
+			f.say("The group started at the end of the log, stores its offsets elsewhere, or is stuck at its first records")
+		}
 	}
 }

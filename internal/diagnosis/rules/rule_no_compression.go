@@ -6,17 +6,25 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	largeSize  size    = 12_000 // which full batches of the default batch.size, 16,384 bytes, exceed
+	largeCount         = 100
+	largeShare percent = 50
+)
+
 var noCompression = &rule{
 	name:     "no-compression",
 	severity: notice,
 	kind:     finding.Advice,
 	cause:    "no-compression",
 	needs:    traffic.Messages,
-	doc:      doc("Half of the batches of a producer, and at least 100, have 12 kB or more and no compression."),
-	count:    &counter{text: "{who} sends batches of 12 kB and more without compression, to {what}", least: 100, share: 50, all: batchesOf, start: perBatch(isLargeAndPlain)},
+	doc:      doc("%v of the batches of a producer, and at least %v, have %v or more and no compression.", largeShare, largeCount, largeSize),
+	count: &counter{
+		text:  "{who} sends batches of " + largeSize.String() + " and more without compression",
+		least: largeCount, share: largeShare, all: batchesOf, start: perBatch(isLargeAndPlain), finish: toTopics,
+	},
 }
 
-// isLargeAndPlain also holds for full batches of the default batch.size, 16,384 bytes.
 func isLargeAndPlain(_ *event, p *row.Part) bool {
-	return p.Bytes >= 12_000*p.Count && p.First.Codec == 0
+	return p.Bytes >= int(largeSize)*p.Count && p.First.Codec == 0
 }

@@ -1,56 +1,85 @@
 package rules
 
 import (
+	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	emptyTime         = 8 * time.Second
+	checkpointTime    = 2 * time.Minute  // between the commits of a program that only stores offsets in a group
+	abandonedTime     = 15 * time.Second // from the departure of the last member to the newest record
+	lastCommitTime    = time.Second      // that can follow this departure
+	describedLateness = time.Second / 10 // by which the offsets of a round can follow its description
 )
 
 var noMembers = &rule{
 	name:     "no-members",
 	severity: warning,
+	kind:     finding.Harm,
 	cause:    "no-members",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	follows:  []*rule{mixedFormats, stuck},
-	doc: doc("The coordinator reports a group without members, whose offsets do not move although records wait. It is a notice unless the lag grows, " +
-		"and if traffic only shows that records arrive 15 s after the last member has left."),
+	doc: doc("For %v, or all the time in which doctor has watched, the coordinator reports a group without members, whose offsets "+
+		"do not move although records wait. It is a notice unless the lag grows, and if traffic only shows that records arrive "+
+		"%v after the last member has left.", emptyTime, abandonedTime),
 	find: findNoMembers,
 }
 
 func findNoMembers(q *inquiry) {
-	deserted(q)
-	moving := map[*model.Group]bool{}
-	all := q.cursors(func(u *model.Cursor) bool {
-		g := u.Group
-		if g == nil || g.Status.Empty.From.IsZero() || !g.Status.Empty.To.IsZero() || !g.OnlyDescribed() {
-			return false
+	if len(q.IDs) > 1 {
+		return // the offsets of several clusters cannot be told apart
+	}
+	for _, all := range q.byGroup() {
+		if g := all[0].Group; g.OnlyDescribed() {
+			describedEmpty(q, g, all)
+		} else if last := g.Deserted(); last != nil {
+			abandoned(q, last, all)
 		}
-		// Programs that assign partitions themselves commit without being members.
-		moving[g] = moving[g] || u.Commits.Last.After(g.Status.Empty.From.Add(time.Second/10))
-		throughout := q.Asked && g.Status.Empty.From.Equal(g.Status.First)
-		return waiting(u) > markers && len(q.IDs) < 2 && (throughout || g.Status.Empty.Length(g.Status.At) >= lasting)
-	})
-	for _, same := range groupBy(where(all, func(u *model.Cursor) bool { return !moving[u.Group] }), func(u *model.Cursor) *model.Group { return u.Group }) {
-		g, sum, grown := same[0].Group, int64(0), int64(0)
-		for _, u := range same {
-			lag, _ := u.Lag()
-			sum, grown = sum+lag, grown+lagChange(u)
-		}
-		list, length := each(same, cursorPlace), g.Status.Empty.Length(g.Status.At)
-		f := q.add(seenAt(model.Seen{At: g.Status.Empty.From}, g.Status.Seen), nil, "group %s has no members, but a lag of %s on %s",
-			g.Name, count(sum, "record"), places(list)).in(g).about(list)
-		if grown > 0 {
-			f.say("The lag grew by %s, and the group committed nothing for %s", number(grown), duration(length))
-		} else {
-			f.Severity = notice
-			f.say("The lag did not grow, and the group committed nothing for %s", duration(length))
-		}
-		if f.deleted(same); g.Protocol == model.ClassicProtocol && g.Type == "" && length < 2*time.Minute {
-			f.Severity = notice
-			f.say("It is only used to store offsets, as by Flink, which can commit minutes apart")
-		}
+	}
+}
+
+func hasBacklog(u *model.Cursor) bool { return waiting(u) > markers }
+
+// unread adds a finding about the cursors of a group without members.
+func unread(q *inquiry, v *model.Evidence, c *model.Client, all []*model.Cursor) *entry {
+	g := all[0].Group
+	f := q.add(v, c, "%s has no members, but a lag of %s on %s", groupName(g), count(total(all, lagOf), "record"), readPlaces(all))
+	f.in(g).among(each(all, cursorPlace))
+	q.seeLag(f, g)
+	return f
+}
+
+// describedEmpty adds a group if its coordinator reports it without members.
+func describedEmpty(q *inquiry, g *model.Group, all []*model.Cursor) {
+	s := &g.Status
+	length, throughout := s.Empty.Length(s.At), q.Asked && s.Empty.From.Equal(s.First)
+	if !isOngoing(s.Empty) || length < emptyTime && !throughout {
+		return // it has members, or they are just restarting
+	}
+	if slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Last.Sub(s.Empty.From) > describedLateness }) {
+		return // programs that assign partitions themselves commit without being members
+	}
+	all = where(all, hasBacklog)
+	if len(all) == 0 {
+		return // it has read everything
+	}
+	f := unread(q, seenAt(model.Seen{At: s.Empty.From}, s.Seen), nil, all)
+	if grown := total(all, lagChange); grown > 0 {
+		f.say("The lag grew by %s, and the group committed nothing for %s", number(grown), duration(length))
+	} else {
+		f.Severity = notice
+		f.say("The lag did not grow, and the group committed nothing for %s", duration(length))
+	}
+	f.deleted(all)
+	if g.Protocol == model.ClassicProtocol && g.Type == "" && length < checkpointTime {
+		f.Severity = notice
+		f.say("The group is only used to store offsets, as by Flink, which can commit minutes apart")
 	}
 }
 
@@ -62,25 +91,17 @@ func lagChange(u *model.Cursor) int64 {
 	return model.Sample{Committed: u.Committed.V, End: u.Partition.End.V}.Lag() - u.History()[0].Lag()
 }
 
-// deserted adds the groups whose last member has left while records keep arriving.
-func deserted(q *inquiry) {
-	const long = 15 * time.Second
-	all := q.cursors(func(u *model.Cursor) bool {
-		if u.Group == nil || u.Group.Deserted() == nil || u.Group.Status.Known() || waiting(u) <= markers || len(q.IDs) > 1 {
-			return false
-		}
-		left := u.Group.Deserted().Left.At
+// abandoned adds a group if records keep arriving after its last member has left.
+func abandoned(q *inquiry, last *model.Member, all []*model.Cursor) {
+	left := last.Left.At
+	all = where(all, func(u *model.Cursor) bool {
 		age, _ := u.Partition.Age(u.Partition.End.V-1, q.Now)
-		return u.Committed.At.Sub(left) < time.Second && q.Now.Add(-age).Sub(left) >= long
+		return hasBacklog(u) && u.Moved.Sub(left) < lastCommitTime && q.Now.Sub(left)-age >= abandonedTime
 	})
-	for _, same := range groupBy(all, func(u *model.Cursor) *model.Group { return u.Group }) {
-		g, sum := same[0].Group, int64(0)
-		for _, u := range same {
-			sum += waiting(u)
-		}
-		m := g.Deserted()
-		f := q.reads(seenAt(m.Left.Seen, same[0].Partition.End.Seen), same, "group %s has no members, but a lag of %s on %s", g.Name, count(sum, "record"), places(each(same, cursorPlace)))
-		f.Severity = notice
-		f.say("Its last member, %s, left %s. The traffic has no other one in the %s since", m.Name(), moment(m.Left.Seen), duration(q.Now.Sub(m.Left.At)))
+	if len(all) == 0 {
+		return // nothing new waits, or a consumer that the traffic lacks reads it
 	}
+	f := unread(q, seenAt(last.Left.Seen, all[0].Partition.End.Seen), all[0].Client, all)
+	f.Severity = notice
+	f.say("The last member, %s, left %s. The traffic has no other one in the %s since", memberName(last), moment(last.Left.Seen), duration(q.Now.Sub(left)))
 }

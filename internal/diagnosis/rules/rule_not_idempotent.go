@@ -14,7 +14,7 @@ var notIdempotent = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{resentBatches, noAcks},
 	doc:      doc("A batch has no producer id."),
-	count:    &counter{text: "{who} writes without idempotence to {what}", start: perBatch(lacksProducerID)},
+	count:    &counter{text: "{who} writes without idempotence", start: perBatch(lacksProducerID), finish: toTopics},
 }
 
 func lacksProducerID(_ *event, p *row.Part) bool { return p.First.ProducerID < 0 }

@@ -2,118 +2,133 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	holdTime          = 10 * time.Second
+	holdTimeFromStart = 3 * time.Second  // of a transaction that was open when its partition was first seen
+	endedHoldTime     = 30 * time.Second // of one that has ended
 )
 
 var openTransaction = &rule{
 	name:     "open-transaction",
 	severity: warning,
+	kind:     finding.Harm,
 	cause:    "open-transaction",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	follows:  []*rule{transactionTimeout, nodeDown},
-	doc: doc("The last stable offset stays below the high watermark for 10 s, or for all the time in which the partition is seen. " +
-		"It is a notice if no consumer reads only committed records."),
+	doc: doc("The last stable offset has stayed below the high watermark for %v, or for %v since the partition was first seen, or "+
+		"it did so for %v earlier. It is an error if a consumer reads only committed records. It is a notice if the traffic "+
+		"has no such consumer and the transaction is still open.", holdTime, holdTimeFromStart, endedHoldTime),
 	find: findOpenTransaction,
 }
 
 func findOpenTransaction(q *inquiry) {
-	all := q.partitions(func(p *model.Partition) bool {
-		return blocks(&p.Held) || q.heldThroughout(p) || p.Longest.Span() >= 30*time.Second
-	})
-	described := q.holders()
-	for i, p := range all {
-		h, verb := p.Held, "holds"
-		if !blocks(&h) && !q.heldThroughout(p) {
-			h, verb = p.Longest, "held"
+	for _, p := range q.partitions(func(p *model.Partition) bool { return q.isHeld(p) || p.Longest.Span() >= endedHoldTime }) {
+		h, verb, lasts := p.Held, "has blocked", q.isHeld(p)
+		if !lasts {
+			h, verb = p.Longest, "blocked"
 		}
 		h.Last = h.Until()
-		f := q.add(&h.Evidence, nil, "an open transaction %s the last stable offset of %s at %s for %s", verb, p.Place, number(h.Offset), duration(h.Span())).at(p.Place)
-		if h.Reader != nil && h.Reader.Client != nil {
-			f.say("%s reads only committed records, so it gets none of the %s up to the high watermark", capital(describe(h.Reader.Client)), count(h.End-h.Offset, "record"))
+		f := q.add(&h.Evidence, nil, "").at(p.Place)
+		f.say("The last stable offset stayed there, %s before the high watermark", count(h.End-h.Offset, "record"))
+		if h.Reader != nil {
 			f.Severity = failure
-		} else if f.say("Consumers that read only committed records cannot get the %s after it", count(h.End-h.Offset, "record")); verb == "holds" && !q.Asked {
+			f.say("%s reads only committed records, so it gets none of them", capital(clientName(h.Reader.Client)))
+		} else {
+			f.say("Consumers that read only committed records get none of them while the transaction is open")
+		}
+		name := "An open transaction"
+		if t := identifyHolder(q, f, p, &h); t != nil {
+			f.Subject.Transaction, name = t.ID, "Open transaction "+quoted(t.ID)
+		}
+		f.Text = fmt.Sprintf("%s %s %s at offset %d for %s", name, verb, p.Place, h.Offset, duration(h.Span()))
+		mayBeHarmless := lasts && h.Reader == nil && !q.Asked
+		if mayBeHarmless || f.Last.Sub(f.First) < holdTimeFromStart {
 			f.Severity = notice
 		}
-		const most = 100 // each search looks at all transactions
-		var t *model.Transaction
-		if i < most {
-			t = q.holder(p, h.Offset)
-		}
-		if t != nil {
-			f.Subject.Transaction, f.client = t.ID, t.Client
-			f.say("%s began it %s, with the transactional id %s", capital(describe(t.Client)), moment(t.Began), t.ID)
-		} else if !f.describeHolder(p, &h, described[p.Place]) && h.FromStart {
-			f.say("It began before the partition was first seen")
-		}
-		if f.Last.Sub(f.First) < 3*time.Second {
-			f.Severity = notice
+		if addr := brokerAddress.of(q); addr != "" && lasts {
+			f.run("kafka-transactions.sh", "--bootstrap-server="+addr, "find-hanging", "--topic="+p.Topic, fmt.Sprint("--partition=", p.Index))
 		}
 	}
 }
 
-// heldThroughout reports whether a transaction has held a partition in all rounds.
-func (q *inquiry) heldThroughout(p *model.Partition) bool {
-	return q.Asked && p.Held.FromStart && p.Held.Count > 1
+// isHeld reports whether the current hold of a partition is longer than a normal transaction.
+func (q *inquiry) isHeld(p *model.Partition) bool {
+	h := &p.Held
+	length := h.Until().Sub(h.First)
+	if !h.FromStart {
+		return length >= holdTime
+	}
+	inAllRounds := q.Asked && h.Count > 1
+	return inAllRounds || length >= holdTimeFromStart
 }
 
-// holders returns the transactions that coordinators report for each partition.
-func (q *inquiry) holders() map[model.Place][]*model.Transaction {
-	all := map[model.Place][]*model.Transaction{}
+// transactionIndex finds open transactions.
+type transactionIndex struct {
+	byFirst map[record]*model.Transaction        // by the first record that they wrote to a partition
+	byPlace map[model.Place][]*model.Transaction // by the partitions that coordinators report for them
+}
+
+var openTransactions = &fact[transactionIndex]{func(q *inquiry) transactionIndex {
+	index := transactionIndex{map[record]*model.Transaction{}, map[model.Place][]*model.Transaction{}}
 	for _, t := range q.Transactions() {
+		for p, offset := range t.First {
+			index.byFirst[record{p, offset}] = t
+		}
 		for _, p := range t.Status.Places {
-			all[p] = append(all[p], t)
+			index.byPlace[p] = append(index.byPlace[p], t)
 		}
 	}
-	return all
-}
+	return index
+}}
 
-// describeHolder adds what brokers report about the transaction that holds a partition. It
-// returns false if they report nothing.
-func (f *entry) describeHolder(p *model.Partition, h *model.Hold, open []*model.Transaction) bool {
-	open = where(open, func(t *model.Transaction) bool { return !t.Status.At.Before(h.First) })
-	exact := len(p.Open) > 0 && p.Open[0].First == h.Offset
-	if exact {
+// identifyHolder adds what is known about the transaction that holds a partition, and returns it or nil.
+func identifyHolder(q *inquiry, f *entry, p *model.Partition, h *model.Hold) *model.Transaction {
+	index := openTransactions.of(q)
+	if t := index.byFirst[record{p.Place, h.Offset}]; t != nil {
+		f.client = t.Client
+		f.say("%s began the transaction %s", capital(clientName(t.Client)), moment(t.Began))
+		return t // its producer is in the traffic
+	}
+	open := where(index.byPlace[p.Place], func(t *model.Transaction) bool { return !t.Status.At.Before(h.First) })
+	hasProducer := len(p.Open) > 0 && p.Open[0].First == h.Offset
+	if hasProducer {
 		open = where(open, func(t *model.Transaction) bool { return t.Status.ProducerID == p.Open[0].ProducerID })
 	}
-	if len(open) == 0 {
-		if exact {
-			f.say("It belongs to producer %d, for which no coordinator has reported an open transaction. If kafka-transactions.sh find-hanging lists it, it never ends by itself", p.Open[0].ProducerID)
-		}
-		return exact
+	switch {
+	case len(open) > 0:
+		return f.describeOldest(open)
+	case hasProducer:
+		f.say("The transaction belongs to producer %d, for which no coordinator has reported one. If find-hanging lists it, "+
+			"it never ends by itself", p.Open[0].ProducerID)
+	case h.FromStart:
+		f.say("The transaction began before the partition was first seen")
 	}
+	return nil
+}
+
+// describeOldest adds what the coordinator reports about the oldest of some transactions, and returns it.
+func (f *entry) describeOldest(open []*model.Transaction) *model.Transaction {
 	t := slices.MinFunc(open, func(a, b *model.Transaction) int {
 		return cmp.Or(a.Status.Started.Compare(b.Status.Started), cmp.Compare(a.ID, b.ID))
 	})
 	s := &t.Status
-	f.Subject.Transaction, f.Text = t.ID, f.Text+" (transactional id "+t.ID+")"
+	f.say("The transaction has the producer id %d, the state %s and a timeout of %s", s.ProducerID, s.State, duration(t.Timeout.V))
 	if len(open) > 1 {
-		f.say("That is the oldest of %s in the partition", count(len(open), "open transaction"))
+		f.say("The partition has %s, of which this is the oldest", count(len(open), "open transaction"))
 	}
-	f.say("It has the producer id %d, the state %s and a timeout of %s", s.ProducerID, s.State, duration(t.Timeout.V))
 	if !s.Started.IsZero() && s.Started.Before(f.First) {
-		f.say("It began at %s, %s ago", clock(s.Started), duration(h.Last.Sub(s.Started)))
+		f.say("The transaction began at %s, %s ago", clock(s.Started), duration(f.Last.Sub(s.Started)))
 		f.First = s.Started
 	}
-	return true
-}
-
-// blocks reports whether the current hold of a partition is longer than a normal transaction.
-func blocks(h *model.Hold) bool {
-	length := h.Until().Sub(h.First)
-	return h.Count > 0 && (length >= 10*time.Second || h.FromStart && length >= 3*time.Second)
-}
-
-// holder returns the transaction that holds a partition, or nil.
-func (q *inquiry) holder(p *model.Partition, offset int64) *model.Transaction {
-	for _, t := range q.Transactions() {
-		if first, ok := t.First[p.Place]; ok && first == offset {
-			return t
-		}
-	}
-	return nil
+	return t
 }

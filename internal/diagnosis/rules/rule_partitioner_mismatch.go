@@ -1,14 +1,18 @@
 package rules
 
 import (
-	"encoding/binary"
 	"fmt"
-	"hash/crc32"
-	"hash/fnv"
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	splitKeys = 2
+	// With this many keys, a hash that fits for some number of partitions does not do so by chance.
+	keysForCount   = 12
+	mostPartitions = 256 // that are tried then
 )
 
 var partitionerMismatch = &rule{
@@ -16,76 +20,76 @@ var partitionerMismatch = &rule{
 	severity: warning,
 	cause:    "partitioner-mismatch",
 	needs:    traffic.Messages,
-	doc:      doc("Two clients write two or more of the same keys to different partitions. Their hash functions are named if the partitions fit one."),
-	find:     findPartitionerMismatch,
+	doc: doc("Two clients write %v or more of the same keys to different partitions. Their hash functions are named if the "+
+		"partitions fit one.", splitKeys),
+	find: findPartitionerMismatch,
 }
 
 func findPartitionerMismatch(q *inquiry) {
 	for _, t := range q.Topics() {
-		split := where(t.Split, func(s model.SplitKey) bool {
-			return !slices.Contains(t.Spreading, s.Clients[0]) && !slices.Contains(t.Spreading, s.Clients[1])
-		})
-		if len(split) < 2 {
-			continue
+		if len(t.Split) < splitKeys {
+			continue // a client may have placed a single key by hand
 		}
-		s := split[0]
-		f := q.add(&t.SplitCount, s.Clients[1], "%s and %s write the same keys to different partitions of %s", describe(s.Clients[0]), describe(s.Clients[1]), t.Name)
+		s := t.Split[0]
+		f := q.add(&t.SplitCount, s.Clients[1], "clients %s and %s write the same keys to different partitions of %s",
+			quoted(s.Clients[0].Name()), quoted(s.Clients[1].Name()), quoted(t.Name))
 		f.Subject.Topic = t.Name
-		f.say("Records with one key can therefore be read in another order, and are not compacted together")
-		for _, c := range s.Clients {
-			if name := hashOf(t, c); name != "" {
-				f.say("The partitions of %s fit the hash %s", c.Name(), name)
-			}
+		if a, b := s.Clients[0], s.Clients[1]; a.Host != b.Host {
+			f.say("The first is at %s, and the second at %s", a.Host, b.Host)
 		}
+		f.say("Records with one key can therefore be read out of order, and are not compacted together")
 		f.Excerpt = fmt.Sprintf("The key %s is in partitions %d and %d.", quote(string(s.Key)), s.Partitions[0], s.Partitions[1])
+		f.see("records", fmt.Sprintf("topic == %q", t.Name))
+		advisePartitioners(q, f, t, s.Clients)
 	}
 }
 
-// partitioners are the hash functions of the client libraries, by their names.
-func partitioners() map[string]func(key []byte, partitions int32) int32 {
-	fnv1a := func(key []byte) uint32 {
-		h := fnv.New32a()
-		h.Write(key)
-		return h.Sum32()
-	}
-	return map[string]func([]byte, int32) int32{
-		"murmur2": func(key []byte, n int32) int32 { return int32(murmur2(key)&0x7fffffff) % n },
-		"CRC32":   func(key []byte, n int32) int32 { return int32(crc32.ChecksumIEEE(key) % uint32(n)) },
-		"FNV-1a":  func(key []byte, n int32) int32 { return max(int32(fnv1a(key))%n, -(int32(fnv1a(key)) % n)) },
-	}
-}
-
-// murmur2 is MurmurHash2 with the seed of Kafka's partitioner.
-func murmur2(data []byte) uint32 {
-	const seed, m = 0x9747b28c, 0x5bd1e995
-	h := seed ^ uint32(len(data))
-	for ; len(data) >= 4; data = data[4:] {
-		k := binary.LittleEndian.Uint32(data) * m
-		h = h*m ^ (k^k>>24)*m
-	}
-	if len(data) > 0 {
-		for i, b := range data {
-			h ^= uint32(b) << (8 * i)
+// advisePartitioners names the hash functions of two clients, and sets the remedy for those that differ from Java's.
+func advisePartitioners(q *inquiry, f *entry, t *model.Topic, clients [2]*model.Client) {
+	general, _ := q.report.causes.ByID(f.Cause)
+	var names, remedies []string
+	for _, c := range clients {
+		name := hashOf(t, c)
+		if name != "" {
+			f.say("The partitions of %s fit the hash %s", clientName(c), name)
 		}
-		h *= m
+		if name != "murmur2" {
+			f.client, names, remedies = c, append(names, clientName(c)), append(remedies, general.Remedy(q.libraryOf(c)))
+		}
 	}
-	h = (h ^ h>>13) * m
-	return h ^ h>>15
+	f.Subject.Client, f.Subject.Host, f.Subject.User = f.client.Name(), f.client.Host, f.client.User
+	if len(remedies) == 2 && remedies[0] == remedies[1] {
+		f.Remedy = remedies[0] + " "
+	} else {
+		for i := range names {
+			f.Remedy += "For " + names[i] + ": " + remedies[i] + " "
+		}
+	}
+	f.Remedy += "The change moves keys, so let consumers catch up first."
 }
 
 // hashOf returns the name of the only hash function that fits the partitions of a client, or "".
 func hashOf(t *model.Topic, c *model.Client) string {
+	keys := where(t.Split, func(s model.SplitKey) bool { return slices.Contains(s.Clients[:], c) })
+	from, to := int32(t.Partitions.V), int32(t.Partitions.V)
+	if !t.Partitions.Known() {
+		if len(keys) < keysForCount {
+			return "" // some number of partitions would fit by chance
+		}
+		from, to = 2, mostPartitions
+	}
 	var fitting []string
 	for name, hash := range partitioners() {
-		if t.Partitions.V > 0 && !slices.ContainsFunc(t.Split, func(s model.SplitKey) bool {
-			i := slices.Index(s.Clients[:], c)
-			return i >= 0 && hash(s.Key, int32(t.Partitions.V)) != s.Partitions[i]
-		}) {
-			fitting = append(fitting, name)
+		for n := from; n <= to; n++ {
+			differs := func(s model.SplitKey) bool { return hash(s.Key, n) != s.Partitions[slices.Index(s.Clients[:], c)] }
+			if !slices.ContainsFunc(keys, differs) {
+				fitting = append(fitting, name)
+				break // one number is enough
+			}
 		}
 	}
 	if len(fitting) != 1 {
-		return ""
+		return "" // few keys can fit several by chance
 	}
 	return fitting[0]
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -8,6 +9,7 @@ import (
 var producerFenced = &rule{
 	name:     "producer-fenced",
 	severity: failure,
+	kind:     finding.Harm,
 	cause:    "producer-fenced",
 	needs:    traffic.Messages,
 	errors:   model.StaleEpochErrors(),
@@ -19,15 +21,23 @@ var producerFenced = &rule{
 func findProducerFenced(q *inquiry) {
 	for _, t := range q.Transactions() {
 		for _, r := range where(t.Refusals, func(r *model.Refusal) bool { return !timedOut(t, r) }) {
-			f := q.add(&r.Evidence, r.Client, "%s was fenced, and cannot write with the transactional id %s any more (%s)", describe(r.Client), t.ID, r.Error)
-			switch f.Subject.Transaction = t.ID; {
+			f := q.refusedEpoch(t, r, "%s was fenced, and cannot write with the transactional id %s", clientName(r.Client), quoted(t.ID))
+			switch {
 			case !r.By.Known():
-				f.say("Another producer has started with the same transactional id, or its transaction timed out. The capture does not show which")
+				f.say("Another producer has started with the same transactional id, or a transaction timed out. The traffic does not show which")
 			case r.By.Client == r.Client:
 				f.say("Another producer with the same client id and the same transactional id started %s", moment(r.By.Seen))
 			default:
-				f.say("%s started with the same transactional id %s", capital(describe(r.By.Client)), moment(r.By.Seen))
+				f.say("%s, at %s, started with the same transactional id %s", capital(clientName(r.By.Client)), r.By.Client.Host, moment(r.By.Seen))
 			}
 		}
 	}
+}
+
+// refusedEpoch adds a finding about a producer whose epoch is no longer current.
+func (q *inquiry) refusedEpoch(t *model.Transaction, r *model.Refusal, format string, args ...any) *entry {
+	f := q.add(&r.Evidence, r.Client, format, args...)
+	f.Subject.Transaction = t.ID
+	f.say("Requests of the producer failed with %s, %s", r.Error, howOften(&r.Evidence))
+	return f
 }

@@ -8,50 +8,87 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	manyProducers      = 10
+	producerInterval   = 10 * time.Second
+	batchesPerProducer = 10
+	// An application can keep a pool of producers, which is small or created at its start.
+	largestPool = 30
+	poolTime    = 3 * time.Second
+	// Producers without idempotence only show by their connections.
+	producerConns        = 20
+	producerConnInterval = 2 * time.Second
+	connsPerBatch        = 4
+	batchesPerConn       = 2
+)
+
 var producerPerRecord = &rule{
 	name:     "producer-per-record",
 	severity: warning,
 	cause:    "client-per-request",
 	needs:    traffic.Messages,
 	follows:  upstream(),
-	doc: doc("A client gets 10 producer ids, one in 10 s or more, and writes at most 10 batches with each. " +
-		"Without idempotence, it opens and closes 20 connections for as many batches."),
+	doc: doc("A client gets %v producer ids, at least one in %v, and writes at most %v batches with each. Without idempotence, "+
+		"it opens and closes %v connections, at least one in %v, for about as many batches.",
+		manyProducers, producerInterval, batchesPerProducer, producerConns, producerConnInterval),
 	find: findProducerPerRecord,
 }
 
 func findProducerPerRecord(q *inquiry) {
 	for _, all := range groupBy(q.clients(func(c *model.Client) bool { return c.ProducerIDs.Count+c.Batches > 0 }), family) {
-		sum := model.Client{ID: family(all[0])[0], Host: all[0].Host, Software: all[0].Software}
-		if len(all) == 1 {
-			sum.ID = all[0].ID
-		}
-		for _, c := range all {
-			sum.ProducerIDs.Merge(&c.ProducerIDs)
-			sum.Connections.Merge(&c.Connections)
-			sum.Open += c.Open
-			sum.Batches, sum.Records = sum.Batches+c.Batches, sum.Records+c.Records
-		}
-		v := &sum.ProducerIDs
-		if conns := &sum.Connections; v.Count == 0 && conns.Count >= 20 && conns.Rate() >= 0.5 && sum.Batches*4 >= conns.Count && sum.Batches <= 2*conns.Count && int64(sum.Open) < conns.Count/2 {
-			f := q.add(conns, &sum, "%s opened %s for %s, as if it created a producer for each", describe(&sum), count(conns.Count, "connection"), count(sum.Records, "record"))
-			f.say("That took %s", duration(conns.Span()))
-		}
-		isPool := int64(sum.Open) >= v.Count && (v.Count < 30 || v.Span() < 3*time.Second) // that an application creates at its start
-		if v.Count < 10 || v.Rate() < 0.1 || sum.Batches > 10*v.Count || isPool {
-			continue
-		}
-		f := q.add(v, &sum, "%s created %s and %s for %s", describe(&sum), count(v.Count, "producer"), count(sum.Connections.Count, "connection"), count(sum.Records, "record"))
-		f.say("Each of them got a producer id of its own, within %s. Brokers keep these for a day", duration(v.Span()))
-		if int64(sum.Open) >= v.Count {
-			f.say("%s are still open, so the producers are not closed either", count(sum.Open, "connection"))
+		c := sumOf(all)
+		ids, conns, records := &c.ProducerIDs, &c.Connections, count(c.Records, "record")
+		switch {
+		case renewsProducerIDs(c):
+			f := q.add(ids, c, "%s created %s for %s", clientName(c), count(ids.Count, "producer"), records)
+			f.say("Within %s, they opened %s, and each got a producer id, which brokers keep for a day",
+				duration(ids.Span()), count(conns.Count, "connection"))
+			if int64(c.Open) >= ids.Count {
+				f.say("%s are still open, so the producers are not closed either", count(c.Open, "connection"))
+			}
+		case ids.Count == 0 && renewsConnections(c):
+			f := q.add(conns, c, "%s opened %s for %s", clientName(c), count(conns.Count, "connection"), records)
+			f.say("That took %s, as if the application created a producer for each record", duration(conns.Span()))
 		}
 	}
+}
+
+// renewsProducerIDs reports whether a client keeps creating idempotent producers for a few batches.
+func renewsProducerIDs(c *model.Client) bool {
+	ids := &c.ProducerIDs
+	if int64(c.Open) >= ids.Count && (ids.Count < largestPool || ids.Span() < poolTime) {
+		return false // they are a pool
+	}
+	return ids.Count >= manyProducers && ids.Rate()*producerInterval.Seconds() >= 1 && c.Batches <= batchesPerProducer*ids.Count
+}
+
+// renewsConnections reports whether a client keeps opening connections for a batch or two.
+func renewsConnections(c *model.Client) bool {
+	n := c.Connections.Count
+	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*n {
+		return false // the connections are for something else, or are reused
+	}
+	return n >= producerConns && c.Connections.Rate()*producerConnInterval.Seconds() >= 1 && int64(c.Open) < n/2
+}
+
+// sumOf returns a client that stands for the producers of a process.
+func sumOf(all []*model.Client) *model.Client {
+	if len(all) == 1 {
+		return all[0]
+	}
+	sum := &model.Client{ID: family(all[0])[0], Host: all[0].Host, Software: all[0].Software}
+	for _, c := range all {
+		sum.ProducerIDs.Merge(&c.ProducerIDs)
+		sum.Connections.Merge(&c.Connections)
+		sum.Open, sum.Batches, sum.Records = sum.Open+c.Open, sum.Batches+c.Batches, sum.Records+c.Records
+	}
+	return sum
 }
 
 // numbered matches the client ids that libraries count up for each producer of a process.
 var numbered = lazy.Compile(`^(.*(?:producer|Producer)-)\d+$`)
 
-// family returns the client id that the producers of a process have in common.
+// family returns the client id that the producers of a process have in common, and their host.
 func family(c *model.Client) [2]string {
-	return [2]string{numbered.ReplaceAllString(c.ID, "${1}N"), c.Host}
+	return [2]string{numbered().ReplaceAllString(c.ID, "${1}N"), c.Host}
 }

@@ -1,11 +1,17 @@
 package rules
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	loopJoins    = 3
+	loopInterval = 5 * time.Minute // between them, on average
+	briefMembers = 4
+	briefStay    = 5 * time.Second
 )
 
 var rebalanceLoop = &rule{
@@ -14,49 +20,60 @@ var rebalanceLoop = &rule{
 	cause:    "rebalance-loop",
 	needs:    traffic.Messages,
 	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, stuck, nodeDown},
-	doc:      doc("The same program joins a group three times, one after the other, or four members stay for less than 5 s. It is a notice if the group has no other member."),
-	find:     findRebalanceLoop,
+	doc: doc("The same program joins a group %v times, one after the other and more often than once in %v, or %v members stay for "+
+		"less than %v. It is a notice if the group has no other member.", loopJoins, loopInterval, briefMembers, briefStay),
+	find: findRebalanceLoop,
 }
 
 func findRebalanceLoop(q *inquiry) {
 	for _, g := range q.Groups() {
 		all := returning(g)
 		if all == nil || g.Protocol == model.ShareProtocol {
-			continue
+			continue // the members of a share group do not disturb each other
 		}
 		v, m := seenAt(each(all, func(m *model.Member) model.Seen { return m.Joined })...), all[0]
-		f := q.add(v, m.Client, "%s keeps joining and leaving group %s, which rebalanced %s", "consumer "+memberNames(all), g.Name, times(g.RebalanceCount)).in(g)
+		f := q.add(v, m.Client, "%s kept joining and leaving %s", consumerNames(all), groupName(g)).in(g)
+		f.listConsumers(all)
+		f.seeMembers(g)
 		ended := where(all, func(m *model.Member) bool { return m.Left.Known() })
-		stay := time.Duration(0)
-		for _, m := range ended {
-			stay += m.Left.At.Sub(m.Joined.At) / time.Duration(len(ended))
+		if n := time.Duration(len(ended)); n > 0 {
+			f.say("There were %s in %s, and a membership lasted %s on average",
+				count(v.Count, "join"), duration(v.Span()), duration(total(ended, stayOf)/n))
 		}
-		f.say("It joined %s, and stayed for %s on average", howOften(v), duration(stay))
-		others := where(members(g), func(o *model.Member) bool { return !slices.Contains(all, o) })
+		looping := map[*model.Member]bool{}
+		for _, m := range all {
+			looping[m] = true
+		}
+		others := where(members(g), func(o *model.Member) bool { return !looping[o] })
 		if len(others) == 0 {
 			f.Severity = notice
-			continue
+			continue // no other member suffers
 		}
 		f.say("The rebalances took %s in all, and affected %s", duration(g.Paused), memberNames(others))
-		if topics := others[0].Topics; len(m.Topics) > 0 && len(topics) > 0 && !slices.Equal(m.Topics, topics) {
-			f.say("It reads %s, but the others read %s", some(m.Topics), some(topics))
+		if readOtherTopics(m, others[0]) {
+			f.say("Consumer %s reads %s, but %s reads %s", memberName(m), topicsOf(m), memberName(others[0]), topicsOf(others[0]))
 		}
 	}
 }
+
+func stayOf(m *model.Member) time.Duration { return m.Left.At.Sub(m.Joined.At) }
 
 // returning returns the memberships of the program that has joined a group most often, one after
 // the other. In a rolling restart, each program does so once, or next to others with its name.
 func returning(g *model.Group) (most []*model.Member) {
 	all := where(members(g), func(m *model.Member) bool { return m.Joined.Known() && m.Instance == "" })
 	for _, same := range groupBy(where(all, func(m *model.Member) bool { return !m.Twin }), identity) {
-		if len(same) >= 3 && len(same) > len(most) && same[len(same)-1].Joined.At.Sub(same[0].Joined.At) < time.Duration(len(same))*5*time.Minute {
+		n := len(same)
+		isFrequent := same[n-1].Joined.At.Sub(same[0].Joined.At) < time.Duration(n)*loopInterval
+		if isFrequent && n >= loopJoins && n > len(most) {
 			most = same
 		}
 	}
+	const shutdown = time.Second // in which all members of a short job leave
 	brief := where(all, func(m *model.Member) bool {
-		return m.Left.Known() && m.Left.At.Sub(m.Joined.At) < 5*time.Second && g.Heard.At.Sub(m.Left.At) > time.Second
+		return m.Left.Known() && stayOf(m) < briefStay && g.Heard.At.Sub(m.Left.At) > shutdown
 	})
-	if most == nil && len(brief) >= 4 {
+	if most == nil && len(brief) >= briefMembers {
 		return brief
 	}
 	return most

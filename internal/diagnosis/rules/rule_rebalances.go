@@ -1,13 +1,20 @@
 package rules
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	manyRebalances = 3
+	askedInterval  = 5 * time.Minute // between rebalances that members ask for
+	// Without the list of the leader, members on other hosts cause rebalances unseen, so these limits are higher.
+	unseenRebalances = 10
+	unseenInterval   = time.Minute
+	secondRoundTime  = 15 * time.Second
 )
 
 var rebalances = &rule{
@@ -16,54 +23,62 @@ var rebalances = &rule{
 	cause:    "rebalance",
 	needs:    traffic.Messages,
 	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown, memberDied},
-	doc:      doc("A group of any protocol rebalances three times. It is a warning if no member came or went in three of them."),
-	find:     findRebalances,
+	doc: doc("A group of any protocol rebalances %v times. It is a warning if members ask for as many without coming or going, "+
+		"more often than once in %v, or if %v have no visible reason, more often than once in %v.",
+		manyRebalances, askedInterval, unseenRebalances, unseenInterval),
+	find: findRebalances,
 }
 
 func findRebalances(q *inquiry) {
 	for _, g := range q.Groups() {
-		if g.RebalanceCount < 3 || g.Protocol == model.ShareProtocol { // its members go on reading
-			continue
+		if g.RebalanceCount < manyRebalances || g.Protocol == model.ShareProtocol {
+			continue // a deployment causes a few, and the members of a share group go on reading
 		}
-		v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
-		v.Count, v.First = int64(g.RebalanceCount), g.FirstRebalance.At
-		var changes []model.Change
-		odd := unexplained(g)
-		if g.Obscured { // the reasons can be in the requests that were not read
-			odd = nil
-		}
-		for _, r := range g.Rebalances {
-			// The second round of a cooperative rebalance has no reason of its own.
-			changes = append(changes, where(reasons(r), func(c model.Change) bool { return c.Kind != model.Rejoined || slices.Contains(odd, r) })...)
-		}
+		v := rebalancesOf(g)
+		changes, odd := rebalanceReasons(g)
 		var client *model.Client
 		if len(changes) > 0 {
 			client = changes[0].Member.Client
 		}
-		f := q.add(v, client, "group %s rebalanced %s: %s", g.Name, count(v.Count, "time"), cmp.Or(some(each(changes, changeText)), "the capture does not show why"))
+		f := q.add(v, client, "%s rebalanced %s", groupName(g), howOften(v))
 		f.Subject = finding.Subject{Group: g.Name}
-		f.say("They took %s in all, within %s", duration(g.Paused), duration(v.Span()))
-		// Without the list of the leader, members on other hosts cause rebalances unseen.
-		if n := len(where(odd, func(r *model.Rebalance) bool { return len(r.Changes) > 0 })); n >= 3 && v.Rate() > 1.0/300 {
-			f.say("In %d of them, no member came or went", n)
+		f.seeMembers(g)
+		if len(changes) > 0 {
+			f.say("The reason was that %s", some(each(changes, changeText)))
+		} else {
+			f.say("The traffic does not show why")
+		}
+		f.say("The rebalances took %s in all", duration(g.Paused))
+		asked := len(where(odd, func(r *model.Rebalance) bool { return len(r.Changes) > 0 }))
+		if asked >= manyRebalances && v.Rate()*askedInterval.Seconds() > 1 {
+			f.say("In %d of them, no member came or went", asked)
 			f.Severity = warning
-		} else if len(odd) >= 10 && v.Rate() > 1.0/60 {
+		} else if len(odd) >= unseenRebalances && v.Rate()*unseenInterval.Seconds() > 1 {
 			f.Severity = warning
 		}
 	}
 }
 
-// unexplained returns the rebalances in which no member came or went. The second round of a
-// cooperative rebalance does not count.
-func unexplained(g *model.Group) (all []*model.Rebalance) {
-	var last *model.Rebalance // with such a member
+// rebalancesOf returns the evidence of the rebalances of a group.
+func rebalancesOf(g *model.Group) *model.Evidence {
+	v := seenAt(each(g.Rebalances, func(r *model.Rebalance) model.Seen { return r.Seen })...)
+	v.Count, v.First = int64(g.RebalanceCount), g.FirstRebalance.At
+	return v
+}
+
+// rebalanceReasons returns the changes that caused the rebalances of a group, and the rebalances in
+// which no member came or went.
+func rebalanceReasons(g *model.Group) (changes []model.Change, odd []*model.Rebalance) {
+	last := &model.Rebalance{} // in which a member came or went
 	for _, r := range g.Rebalances {
-		switch changes := reasons(r); {
-		case len(changes) > 0 && changes[0].Kind != model.Rejoined:
-			last = r
-		case last == nil || r.Generation > last.Generation+2 || r.At.Sub(last.At) > 15*time.Second:
-			all = append(all, r)
+		all := reasons(r)
+		switch {
+		case len(all) > 0 && all[0].Kind != model.Rejoined:
+			last, changes = r, append(changes, all...)
+		case r.Generation <= last.Generation+2 && r.At.Sub(last.At) <= secondRoundTime: // of a cooperative rebalance
+		case !g.Obscured: // otherwise, the reason can be in a request that was not read
+			odd, changes = append(odd, r), append(changes, all...)
 		}
 	}
-	return all
+	return changes, odd
 }

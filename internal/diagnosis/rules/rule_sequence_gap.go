@@ -17,11 +17,9 @@ var sequenceGap = &rule{
 
 func findSequenceGap(q *inquiry) {
 	for _, all := range q.byTopic(func(w *model.Writer) bool { return w.Gaps.Count > 0 }) {
-		v := &model.Evidence{}
-		for _, w := range all {
-			v.Merge(&w.Gaps)
-		}
-		where := each(all, writerPlace)
-		q.add(v, all[0].Client, "producer %d of %s skipped sequence numbers %s, in %s", all[0].ProducerID, describe(all[0].Client), count(v.Count, "time"), places(where)).about(where)
+		v := merged(all, func(w *model.Writer) *model.Evidence { return &w.Gaps })
+		c, list := all[0].Client, each(all, writerPlace)
+		f := q.add(v, c, "%s skipped sequence numbers in %s%s", clientName(c), fewPlaces(list), repeatedly(v.Count))
+		f.among(list).say("Producer id %d sent a batch that does not continue the one before it", all[0].ProducerID)
 	}
 }

@@ -1,11 +1,11 @@
 package rules
 
 import (
-	"time"
-
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
+
+const expiriesForError = 3
 
 var sessionExpired = &rule{
 	name:     "session-expired",
@@ -13,7 +13,7 @@ var sessionExpired = &rule{
 	cause:    "session-timeout",
 	needs:    traffic.Messages,
 	follows:  []*rule{slowPoll, nodeDown, noCoordinator},
-	doc:      doc("The coordinator has removed a member whose process still runs. It is an error from the third time on."),
+	doc:      doc("The coordinator has removed a member whose process still runs. It is an error if that happens %v times.", expiriesForError),
 	find:     findSessionExpired,
 }
 
@@ -21,20 +21,23 @@ func findSessionExpired(q *inquiry) {
 	for _, g := range q.Groups() {
 		all := where(g.Former, func(m *model.Member) bool { return m.Left.How == model.Expired && !pollsSlowly(m) })
 		if len(all) == 0 {
-			continue
+			continue // no member was removed
 		}
-		v, m := seenAt(each(all, leftSeen)...), all[len(all)-1]
-		f := q.add(v, m.Client, "the coordinator removed %s from group %s %s, although its process ran", memberNames(all), g.Name, howOften(v)).in(g)
-		switch silence := m.Left.Silence; {
-		case m.Session > 0 && silence >= m.Session*9/10:
-			f.say("It sent no heartbeat for %s, and its session timeout is %s", duration(silence), duration(m.Session))
-		case m.Session == 0 && silence >= 5*time.Second:
-			f.say("It sent no heartbeat for %s", duration(silence))
-		default:
+		f, m := q.departed(g, all, "the coordinator removed running %s from %s", consumerNames(all), groupName(g))
+		silence := duration(m.Left.Silence)
+		switch {
+		case !m.Heard.Known():
 			f.Cause = "member-removed"
-			f.say("The capture shows no pause in its heartbeats that explains it")
+			f.say("The traffic has no earlier heartbeat of %s, so it does not show why", memberName(m))
+		case m.Session > 0:
+			f.say("The coordinator confirmed no heartbeat of %s for %s, and the session timeout is %s", memberName(m), silence, duration(m.Session))
+		default:
+			f.say("The coordinator confirmed no heartbeat of %s for %s. The traffic does not show the session timeout", memberName(m), silence)
 		}
-		if len(all) > 2 {
+		if !missedSession(m) {
+			f.Cause = "member-removed"
+		}
+		if len(all) >= expiriesForError {
 			f.Severity = failure
 		}
 	}

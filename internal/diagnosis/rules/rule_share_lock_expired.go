@@ -14,13 +14,13 @@ var shareLockExpired = &rule{
 
 func findShareLockExpired(q *inquiry) {
 	for _, x := range q.failures() {
-		f := q.failed(x, "%s acknowledges records of %s after their acquisition lock has expired (%s)", describe(x.Client), target(x), x.Error)
-		g := q.Group(x.Group)
-		if g == nil {
-			continue
-		}
+		g := q.groupNamed(x.Group)
+		f := q.failed(x, "%s of %s acknowledges after its acquisition lock has expired", clientName(x.Client), groupName(g))
 		if l := &g.Locks; l.Duration.Known() && l.Late > 0 {
-			f.say("It took up to %s, and the lock lasts %s", duration(l.Late), duration(l.Duration.V))
+			f.say("The consumer held records for up to %s, but the lock lasts %s", duration(l.Late), duration(l.Duration.V))
+		}
+		if x.Topic != "" {
+			f.say("The group can therefore get these records of %s again", quoted(x.Topic))
 		}
 	}
 }

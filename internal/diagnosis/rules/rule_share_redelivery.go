@@ -2,20 +2,24 @@ package rules
 
 import "github.com/kscope/kscope/internal/traffic"
 
+const manyDeliveries = 4
+
 var shareRedelivery = &rule{
 	name:     "share-redelivery",
 	severity: warning,
 	cause:    "share-redelivery",
 	needs:    traffic.Messages,
 	follows:  []*rule{shareLockExpired, nodeDown},
-	doc:      doc("A share group gets a record for the fourth time."),
+	doc:      doc("A share group gets a record %v times.", manyDeliveries),
 	find:     findShareRedelivery,
 }
 
 func findShareRedelivery(q *inquiry) {
 	for _, g := range q.Groups() {
-		if l := &g.Locks; l.Deliveries >= 4 {
-			q.add(&l.Again, nil, "group %s got the record at offset %d of %s %s", g.Name, l.Offset, l.Place, times(l.Deliveries)).in(g).at(l.Place)
+		if l := &g.Locks; l.Deliveries >= manyDeliveries {
+			at := record{l.Place, l.Offset}
+			f := q.add(&l.Again, nil, "share %s got the record at %s, %s", groupName(g), at, times(l.Deliveries))
+			q.seeRecord(f.in(g).at(l.Place), at)
 		}
 	}
 }

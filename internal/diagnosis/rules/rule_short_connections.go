@@ -5,18 +5,25 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	shortConns        = 50
+	shortConnRequests = 5
+)
+
 var shortConnections = &rule{
 	name:     "short-connections",
 	severity: notice,
 	cause:    "client-per-request",
 	needs:    traffic.Messages,
 	follows:  append([]*rule{producerPerRecord, rebalanceLoop, stuck, notAuthorized, failingRequests, unanswered}, upstream()...),
-	doc:      doc("A client opens 50 connections, and sends at most five requests on each."),
+	doc:      doc("A client opens %v connections, and sends at most %v requests on each.", shortConns, shortConnRequests),
 	find:     findShortConnections,
 }
 
 func findShortConnections(q *inquiry) {
-	for _, c := range q.clients(func(c *model.Client) bool { return c.Connections.Count >= 50 && c.Requests <= 5*c.Connections.Count }) {
-		q.add(&c.Connections, c, "%s opened %s for %s", describe(c), count(c.Connections.Count, "connection"), count(c.Requests, "request"))
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Connections.Count >= shortConns }) {
+		if v := &c.Connections; c.Requests <= shortConnRequests*v.Count {
+			q.add(v, c, "%s opened %s for %s", clientName(c), count(v.Count, "connection"), count(c.Requests, "request"))
+		}
 	}
 }

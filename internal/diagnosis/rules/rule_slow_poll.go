@@ -5,13 +5,15 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const slowPollsForError = 2
+
 var slowPoll = &rule{
 	name:     "slow-poll",
 	severity: warning,
 	cause:    "max-poll-exceeded",
 	needs:    traffic.Messages,
-	doc: doc("A member leaves and names the poll timeout, or leaves after that time and goes on in the same process, or misses a rebalance " +
-		"although it sends heartbeats. It is an error from the second time on."),
+	doc: doc("A member leaves and names the poll timeout, or leaves after that time and goes on in the same process, or misses a "+
+		"rebalance although it sends heartbeats. It is an error if that happens %v times.", slowPollsForError),
 	find: findSlowPoll,
 }
 
@@ -19,29 +21,24 @@ func findSlowPoll(q *inquiry) {
 	for _, g := range q.Groups() {
 		all := where(g.Former, pollsSlowly)
 		if len(all) == 0 {
-			continue
+			continue // its members poll in time
 		}
-		v, m := seenAt(each(all, leftSeen)...), all[len(all)-1]
-		how := "left"
-		if m.Left.How == model.Expired {
-			how = "was removed from"
-		}
-		f := q.add(v, m.Client, "consumer %s of group %s takes too long between two polls, and %s the group %s", memberNames(all), g.Name, how, howOften(v)).in(g)
-		if m.Left.How == model.Expired {
-			f.say("It sent heartbeats, but did not join a rebalance in time")
-		}
+		f, m := q.departed(g, all, "%s polled too late, and dropped out of %s", consumerNames(all), groupName(g))
 		if m.Poll > 0 {
-			f.say("It allows itself %s (max.poll.interval.ms)", duration(m.Poll))
+			f.say("The limit for the time between two polls (max.poll.interval.ms) is %s", duration(m.Poll))
 		}
-		if m.Left.Reason != "" {
-			f.say("Its own reason was: %s", m.Left.Reason)
-		} else if m.Left.Returned {
-			f.say("The same process joined again afterwards")
+		switch {
+		case m.Left.How == model.Expired:
+			f.say("The consumer sent heartbeats, but did not join a rebalance in time, so the coordinator removed it")
+		case m.Left.Reason != "":
+			f.say("The consumer left with the reason %s", quoted(m.Left.Reason))
+		case m.Left.Returned:
+			f.say("The consumer left, and the same process joined again")
 		}
 		if refused := where(all, func(m *model.Member) bool { return m.Left.Refused }); len(refused) > 0 {
-			f.say("Its commit was then refused %s, so those records are processed again", times(len(refused)))
+			f.say("The coordinator then refused its commit %s, so those records are processed again", times(len(refused)))
 		}
-		if len(all) > 1 {
+		if len(all) >= slowPollsForError {
 			f.Severity = failure
 		}
 	}

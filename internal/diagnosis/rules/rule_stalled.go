@@ -10,6 +10,14 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	stallTime      = 15 * time.Second
+	stallGaps      = 4 // times between two commits
+	stallGapsAsked = 3 // the same if only the coordinator reports the commits
+	// firstCommitTime applies to a consumer that still gets records, and may commit once a minute.
+	firstCommitTime = 150 * time.Second
+)
+
 var stalled = &rule{
 	name:     "stalled",
 	severity: warning,
@@ -17,86 +25,131 @@ var stalled = &rule{
 	cause:    "consumer-stalled",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop, notAuthorized, noLeader, noCoordinator, nodeDown},
-	doc: doc("A group with members does not move its offset for 15 s, and for four of its usual intervals, although records wait, " +
-		"or although it got records up to its last Fetch."),
+	follows: []*rule{
+		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
+		notAuthorized, noLeader, noCoordinator, nodeDown,
+	},
+	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+
+		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit.",
+		stallTime, stallGaps, firstCommitTime),
 	find: findStalled,
 }
 
 func findStalled(q *inquiry) {
 	stoppedFetching(q)
-	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.stalledFor(u) > 0 && !q.isStuck(u) }) {
-		u, sum := all[0], int64(0)
-		for _, o := range all {
-			lag, _ := o.Lag()
-			if o.Committed.V < 0 {
-				lag = backlog(o)
-			}
-			sum += lag
-		}
-		from, _ := progress(u)
-		length := q.stalledFor(u)
+	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.stalledFor(u) > 0 && !isStuck(u) }) {
+		u, lag := all[0], number(total(all, lagOf))
+		offset, _ := progress(u)
+		at, length := record{u.Partition.Place, offset}, q.stalledFor(u)
 		v := seenAt(u.Committed.Seen, u.Partition.End.Seen)
 		v.First, v.Last = active(u).Add(-length), active(u)
-		f := q.reads(v, all, "%s makes no progress: it is stuck at offset %d of %s for %s, with a lag of %s",
-			reader(u), from, u.Partition.Place, duration(length), count(sum, "record"))
+		scope, there := "at "+at.String(), "there"
 		if len(all) > 1 {
-			f.say("That is the lag of %s together", places(each(all, cursorPlace)))
+			scope, there = "on "+readPlaces(all), "at "+at.String()
+		}
+		f := q.reads(v, all, "%s makes no progress %s (lag %s)", reader(u), scope, lag)
+		if usual, who := commitInterval(u.Group); mayStillCommit(u, length) {
+			f.Severity, f.Remedy = notice, "Watch the group for longer."
+			f.Text = fmt.Sprintf("%s has stayed at %s for %s (lag %s)", capital(reader(u)), at, duration(length), lag)
+			f.say("The group may be stuck, or only between two commits. %s commit every %.0f s by default", who, usual.Seconds())
+		} else {
+			f.say("The group has been stuck %s for %s", there, duration(length))
 		}
 		if u.Owner != nil {
-			f.say("The partition is assigned to %s, which stayed in the group", u.Owner.Name())
+			f.say("That partition is assigned to %s", memberName(u.Owner))
 		}
 		f.deleted(all)
-		if usual, who := commitInterval(u.Group); mayStillCommit(u, length) {
-			f.Severity, f.Remedy = notice, "Watch it for longer."
-			f.Text = fmt.Sprintf("Group %s has stayed at offset %d of %s for %s, with a lag of %s", u.Group.Name, u.Committed.V, u.Partition.Place, duration(length), count(sum, "record"))
-			f.say("It may be stuck, or only between two commits. %s commit every %.0f s by default", who, usual.Seconds())
+		if u.Delivered.V > offset { // so the traffic can have the record
+			q.seeRecord(f, at)
 		}
+		q.seeLag(f, u.Group)
 	}
 }
 
-// notFetching returns the member that has a cursor, and for how long it has stayed in its group
-// without a Fetch. Consumers keep fetching while they wait for records, so that needs no lag,
-// which traffic without the producers cannot show. The time is 0 if that is normal for the group.
-func (q *inquiry) notFetching(u *model.Cursor) (*model.Member, time.Duration) {
-	if u.Group == nil || u.Client == nil || u.Commits.Count < 2 || !u.Client.LastFetch.Known() {
-		return nil, 0
+// active returns the last sign that a member reads with a cursor.
+func active(u *model.Cursor) time.Time {
+	if m := u.Owner; m != nil && m.Left.Known() {
+		return m.Left.At
 	}
-	last, usual := u.Client.LastFetch.At, u.Commits.Span()/time.Duration(u.Commits.Count-1)
-	since, least := last, max(15*time.Second, 4*usual)
-	if u.Moved.After(since) {
-		since = u.Moved
-	}
-	// It may have lost its partitions, or read them from a broker that the traffic lacks.
-	changed := u.Partition.Leader.At.After(last) && slices.ContainsFunc(q.LeaderChanges, func(c model.LeaderChange) bool { return c.Place == u.Partition.Place })
-	if u.Group.Heard.At.Sub(since) < least || last.Sub(u.Delivered.At) > least || changed {
-		return nil, 0
-	}
-	for _, m := range u.Group.Members() {
-		if m.Client == u.Client && m.Heard.At.Sub(since) >= least && m.Rejoined.Before(u.Delivered.At) && m.Assigned.At.Before(u.Delivered.At) {
-			return m, m.Heard.At.Sub(last)
-		}
-	}
-	return nil, 0
+	return u.Group.Heard.At
 }
 
-// stoppedFetching adds the stalled groups of which the traffic shows no lag.
+// stalledFor returns for how long a group has had a member without moving its offset, while records
+// waited. It is 0 if that is normal for the group.
+func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
+	if waiting(u) <= markers || len(q.IDs) > 1 {
+		return 0 // no record is known to wait
+	}
+	if u.Owner == nil && u.Client == nil && u.Commits.Count == 0 {
+		return 0 // the group may no longer read the topic
+	}
+	offset, moved := progress(u)
+	until := active(u)
+	age, _ := u.Partition.Age(offset, until)
+	length, least := min(until.Sub(moved), age), max(stallTime, stallGaps*commitGap(u))
+	switch {
+	case u.Group.OnlyDescribed():
+		length, least = min(length, u.Committed.At.Sub(u.Moved)), max(q.atMost(stallTime), stallGapsAsked*commitGap(u))
+	case u.Commits.Count < 2 && until.Sub(u.Delivered.At) < stallTime:
+		least = firstCommitTime
+	}
+	if length < least {
+		return 0 // the next commit may still come
+	}
+	return length
+}
+
+// stoppedFetching adds the stalled groups of which the traffic shows no lag. Consumers keep fetching
+// while they wait for records, so this needs no producers in the traffic.
 func stoppedFetching(q *inquiry) {
-	lagging := map[*model.Group]bool{}
-	all := q.cursors(func(u *model.Cursor) bool {
-		lagging[u.Group] = lagging[u.Group] || q.stalledFor(u) > 0
-		m, _ := q.notFetching(u)
-		return m != nil
-	})
-	type key struct {
-		group  *model.Group
-		client *model.Client
-	}
-	for _, same := range groupBy(where(all, func(u *model.Cursor) bool { return !lagging[u.Group] }), func(u *model.Cursor) key { return key{u.Group, u.Client} }) {
-		u := same[0]
-		m, length := q.notFetching(u)
-		f := q.reads(seenAt(u.Client.LastFetch, m.Heard), same, "%s makes no progress on %s: %s has not fetched for %s",
-			reader(u), places(each(same, cursorPlace)), m.Name(), duration(length))
-		f.say("It got records until then, and still sends heartbeats, so it is blocked or paused. It is stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
+	for _, all := range q.byGroup() {
+		if slices.ContainsFunc(all, func(u *model.Cursor) bool { return q.stalledFor(u) > 0 }) {
+			continue // the finding with the lag says more
+		}
+		latest := map[*model.Client]*model.Member{}
+		for _, m := range all[0].Group.Members() {
+			if other := latest[m.Client]; other == nil || m.Heard.At.After(other.Heard.At) {
+				latest[m.Client] = m
+			}
+		}
+		hasStopped := func(u *model.Cursor) bool { return q.hasStopped(latest[u.Client], u) }
+		for _, same := range groupBy(where(all, hasStopped), cursorClient) {
+			u, m := same[0], latest[same[0].Client]
+			f := q.reads(seenAt(u.Client.LastFetch, m.Heard), same, "%s makes no progress on %s: no Fetch for %s",
+				reader(u), readPlaces(same), duration(m.Heard.At.Sub(u.Client.LastFetch.At)))
+			f.say("Consumer %s got records until then, and still sends heartbeats, so it is blocked or paused", memberName(m))
+			f.say("The group is stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
+			q.seeLag(f, u.Group)
+		}
 	}
 }
+
+// hasStopped reports whether the member that read with a cursor has stayed in its group without a Fetch.
+func (q *inquiry) hasStopped(m *model.Member, u *model.Cursor) bool {
+	if m == nil || u.Commits.Count < 2 {
+		return false // it has left, or its usual pace is unknown
+	}
+	if u.Client == nil || !u.Client.LastFetch.Known() {
+		return false // it may fetch from a broker that the traffic lacks
+	}
+	last, least := u.Client.LastFetch.At, max(stallTime, stallGaps*commitGap(u))
+	if u.Partition.Leader.At.After(last) && newLeaders.of(q)[u.Partition.Place] {
+		return false // the traffic may lack the new leader
+	}
+	if last.Sub(u.Delivered.At) > least {
+		return false // the partition had no records anyway
+	}
+	if m.Rejoined.After(u.Delivered.At) || m.Assigned.At.After(u.Delivered.At) {
+		return false // it may have lost the partition
+	}
+	return m.Heard.At.Sub(last) >= least && m.Heard.At.Sub(u.Moved) >= least
+}
+
+// newLeaders has the partitions whose leader has changed.
+var newLeaders = &fact[map[model.Place]bool]{func(q *inquiry) map[model.Place]bool {
+	all := map[model.Place]bool{}
+	for _, c := range q.LeaderChanges {
+		all[c.Place] = true
+	}
+	return all
+}}

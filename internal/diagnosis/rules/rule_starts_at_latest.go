@@ -1,6 +1,9 @@
 package rules
 
 import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -8,6 +11,7 @@ import (
 var startsAtLatest = &rule{
 	name:     "starts-at-latest",
 	severity: notice,
+	kind:     finding.Harm,
 	cause:    "starts-at-latest",
 	needs:    traffic.Messages,
 	doc:      doc("A group has no offset for a partition with records, and begins at its end."),
@@ -15,15 +19,16 @@ var startsAtLatest = &rule{
 }
 
 func findStartsAtLatest(q *inquiry) {
-	skipped := func(u *model.Cursor) int64 { return u.StartedAtEnd.V - u.Partition.Start.V }
-	for _, all := range q.byReader(func(u *model.Cursor) bool { return u.StartedAtEnd.Known() && skipped(u) > 0 }) {
-		v, sum := &model.Evidence{}, int64(0)
-		for _, u := range all {
-			v.Merge(seenAt(u.Committed.Seen, u.StartedAtEnd.Seen))
-			sum += skipped(u)
-		}
+	older := func(u *model.Cursor) int64 { return u.StartedAtEnd.V - u.Partition.Start.V }
+	for _, all := range q.byReader(func(u *model.Cursor) bool { return older(u) > 0 }) {
+		v := merged(all, func(u *model.Cursor) *model.Evidence { return seenAt(u.Committed.Seen, u.StartedAtEnd.Seen) })
 		v.Count = int64(len(v.Exchanges))
-		f := q.reads(v, all, "%s had no committed offset, and started at the end of %s", reader(all[0]), places(each(all, cursorPlace)))
-		f.say("It will not get the %s that were there already", count(sum, "record"))
+		missed := count(total(all, older), "older record")
+		if slices.ContainsFunc(all, func(u *model.Cursor) bool { return !u.Partition.Start.Known() }) {
+			missed = "up to " + missed
+		}
+		f := q.reads(v, all, "%s started at the end of %s, and misses %s", reader(all[0]), readPlaces(all), missed)
+		f.say("The group had no committed offset, so the consumer asked for the latest one")
+		q.moveOffsets(f, all, "--to-earliest", "reads the older records, and all later ones again")
 	}
 }

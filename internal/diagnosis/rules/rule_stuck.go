@@ -2,13 +2,20 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	stuckFetches = 3
+	stuckTime    = 3 * time.Second
+	stuckRecent  = 5 * time.Second // since the last repeat of a consumer without a known group
+	readsOnTime  = 3 * time.Second
 )
 
 var stuck = &rule{
@@ -18,51 +25,91 @@ var stuck = &rule{
 	cause:    "poison-record",
 	needs:    traffic.Messages,
 	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, mixedFormats},
-	doc:      doc("A consumer fetches the same offset three times over 3 s, and does not commit past it. If it reads on for 3 s each time and commits nothing, the cause is the missing commit."),
-	find:     findStuck,
+	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
+		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network.",
+		stuckFetches, stuckTime, readsOnTime),
+	find: findStuck,
 }
 
 func findStuck(q *inquiry) {
-	for _, all := range q.byReader(q.isStuck) {
+	for _, all := range q.byReader(isStuck) {
 		u := slices.MaxFunc(all, func(a, b *model.Cursor) int { return cmp.Compare(a.Repeat.Count, b.Repeat.Count) })
-		r, p := &u.Repeat, u.Partition
+		r := &u.Repeat
 		if neverCommits(all) {
-			f := q.reads(&r.Evidence, all, "%s reads %s again after each restart, because it does not commit", reader(u), places(each(all, cursorPlace)))
+			f := q.reads(&r.Evidence, all, "%s reads %s again and again, because it does not commit", reader(u), readPlaces(all))
 			f.Cause = "missing-commits"
-			f.say("%s began at offset %d of %s %s, and read on for up to %s without a commit", u.Client.Name(), r.Offset, p.Place, howOften(&r.Evidence), duration(r.Longest))
-			continue
+			f.say("%s began at %s %s, as after a restart, and read on for up to %s without a commit",
+				capital(clientName(u.Client)), record{u.Partition.Place, r.Offset}, howOften(&r.Evidence), duration(r.Longest))
+			continue // no record is at fault
 		}
-		f := q.reads(&r.Evidence, []*model.Cursor{u}, "%s is stuck at offset %d of %s", reader(u), r.Offset, p.Place)
-		f.Offset = new(r.Offset)
-		text := u.Client.Name() + " fetched this record " + howOften(&r.Evidence)
-		if r.Conns > 1 {
-			text += ", after a restart each time"
-		}
-		if u.Committed.Known() {
-			text += ", and never committed past it"
-		}
-		if f.say("%s", text); p.End.V > r.Offset+1 {
-			f.say("%s behind it", prose.CountOf(int(p.End.V-r.Offset-1), "record waits", "records wait"))
-		}
-		if usual, n := usualFormat(q.topicOf(p)); r.HasValue && usual != nil && usual.Kind != r.Format.Kind {
-			f.say("Its value is %s, but %s of %s in a sample of the topic are %s", oddText(r.Format), number(usual.Count), count(n, "value"), formatText(usual.Format))
-		}
-		if run, ok := p.WriterOf(r.Offset); ok && r.Offset < run.FirstEnd {
-			f.say("%s wrote it %s", run.Client.Name(), moment(run.Seen))
-		} else if ok {
-			f.say("%s wrote it", run.Client.Name())
-		}
+		f := stuckAt(q, u)
 		if others := where(all, func(o *model.Cursor) bool { return o != u }); len(others) > 0 {
-			f.say("It also repeats %s", places(each(others, cursorPlace)))
+			f.say("The consumer also repeats records of %s", places(each(others, cursorPlace)))
 		}
 	}
+}
+
+// stuckAt adds the finding about the record that a cursor repeats.
+func stuckAt(q *inquiry, u *model.Cursor) *entry {
+	r, p := &u.Repeat, u.Partition
+	at := record{p.Place, r.Offset}
+	f := q.reads(&r.Evidence, []*model.Cursor{u}, "%s is stuck at %s (lag %s)", reader(u), at, number(max(p.End.V, u.Delivered.V)-r.Offset))
+	f.Offset = new(r.Offset)
+	isOdd := r.HasValue && f.contrast(q.topicNamed(p.Topic), at, r.Format)
+	if run, ok := p.WriterOf(r.Offset); ok && r.Offset < run.FirstEnd {
+		f.wrote(run.Client, run.At)
+	} else if ok {
+		f.say("%s wrote that record", capital(clientName(run.Client)))
+	}
+	text, reconnects := "fetched that record "+howOften(&r.Evidence), int64(r.Conns) >= r.Count-1
+	if reconnects {
+		text += ", on a new connection each time"
+	}
+	if u.Committed.Known() {
+		text += ", and never committed past it"
+	}
+	f.say("%s %s", capital(clientName(u.Client)), text)
+	q.seeRecord(f, at)
+	// A consumer that starts again asks for its offset. One that has lost a response only reconnects.
+	restarts := u.Group != nil && u.Group.Polled.At.After(r.First)
+	if mayBeNetwork := reconnects && !restarts; mayBeNetwork && !isOdd {
+		f.Cause = "repeated-fetch"
+		return f // the record may be fine, so skipping it would lose good data
+	}
+	if isOdd || !evicting.of(q)[u.Group] {
+		q.moveOffsets(f, []*model.Cursor{u}, fmt.Sprint("--to-offset=", r.Offset+1), "skips the record, which the group then loses")
+	}
+	return f
+}
+
+// evicting has the groups whose members have lost their partitions, which makes them repeat good records.
+var evicting = &fact[map[*model.Group]bool]{func(q *inquiry) map[*model.Group]bool {
+	all := map[*model.Group]bool{}
+	for _, g := range q.Groups() {
+		all[g] = g.Fenced != "" || slices.ContainsFunc(g.Former, func(m *model.Member) bool { return m.Left.How == model.Expired || pollsSlowly(m) })
+	}
+	return all
+}}
+
+// isStuck reports whether a consumer keeps going back to the same offset.
+func isStuck(u *model.Cursor) bool {
+	r := &u.Repeat
+	if r.Count < stuckFetches || r.Span() < stuckTime {
+		return false // consumers go back after each rebalance, and retry for a moment
+	}
+	// One without a known group could commit elsewhere, so it must still go back at the end.
+	return u.Committed.Known() || u.Position.At.Sub(r.Last) <= max(r.Span(), stuckRecent)
 }
 
 // neverCommits reports whether a group repeats records only because it does not commit. A consumer
 // that fails on a record stops there at once, and has committed what came before.
 func neverCommits(all []*model.Cursor) bool {
 	u := all[0]
-	return u.Committed.Known() && (u.Committed.V < 0 || len(all) > 1) &&
-		!slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Count > 0 || u.Repeat.Conns < 2 }) &&
-		slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Repeat.Longest >= 3*time.Second })
+	if !u.Committed.Known() || hasOffset(u) && len(all) == 1 {
+		return false // its commits are not in the traffic, or a single record can explain it
+	}
+	if slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Count > 0 || u.Repeat.Conns < 2 }) {
+		return false // it does commit, or seeks back without a restart
+	}
+	return slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Repeat.Longest >= readsOnTime })
 }

@@ -2,9 +2,15 @@ package rules
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	tinySize  size    = 1000
+	tinyCount         = 100
+	tinyRate          = 20 // in a second
+	tinyShare percent = 50
 )
 
 var tinyBatches = &rule{
@@ -13,10 +19,11 @@ var tinyBatches = &rule{
 	kind:     finding.Advice,
 	cause:    "tiny-batches",
 	needs:    traffic.Messages,
-	doc:      doc("Half of the batches of a producer, at least 100 and 20 a second, have less than 1 kB."),
-	count:    &counter{text: "{who} sends {rate} batches a second with less than 1 kB each, to {what}", least: 100, share: 50, rate: 20, all: batchesOf, start: perBatch(isTiny)},
+	doc:      doc("%v of the batches of a producer, at least %v and %v a second, have less than %v.", tinyShare, tinyCount, tinyRate, tinySize),
+	count: &counter{
+		text:  "{who} sends {rate} batches a second of less than " + tinySize.String(),
+		least: tinyCount, share: tinyShare, rate: tinyRate, all: batchesOf, start: perBatch(isTiny), finish: toTopics,
+	},
 }
 
-func isTiny(_ *event, p *row.Part) bool { return p.Bytes < 1000*p.Count }
-
-func batchesOf(c *model.Client) int64 { return c.Batches }
+func isTiny(_ *event, p *row.Part) bool { return p.Bytes < int(tinySize)*p.Count }

@@ -141,7 +141,7 @@ func requestSamples() []sample {
 			s.wait(5 * second)
 			s.Close()
 		}),
-		pair("metadata-storm", "Client app at 10.0.0.5 asks for metadata 10 times a second", func(s *scene, bad bool) {
+		pair("metadata-storm", `Client "app" asks for metadata 10 times a second`, func(s *scene, bad bool) {
 			s.repeat(60, either(bad, second/10, second), func(int) { topic(s, "orders", 0) })
 		}),
 		pair("busy-polling", "Client app at 10.0.0.5 sends 100 fetches a second that return nothing", func(s *scene, bad bool) {
@@ -160,9 +160,9 @@ func producerSamples() []sample {
 	}
 	const avro = "k=\x00\x00\x00\x00\x29\x02a"
 	return []sample{
-		pair("message-too-large", "Client app at 10.0.0.5 sends batches that are too large for orders/0 (MESSAGE_TOO_LARGE)",
+		pair("message-too-large", `Client "app" sends batches that are too large for orders/0`,
 			func(s *scene, bad bool) { s.write(0, 0, either(bad, 10, 0), batchOf("", "k=v")) }),
-		pair("producer-fenced", "Client app at 10.0.0.5 was fenced, and cannot write with the transactional id tx any more (INVALID_PRODUCER_EPOCH)", func(s *scene, bad bool) {
+		pair("producer-fenced", `Client "app" was fenced, and cannot write with the transactional id "tx"`, func(s *scene, bad bool) {
 			start(s, 0)
 			inTransaction(s, 0)
 			if s.wait(5 * second); bad {
@@ -170,29 +170,29 @@ func producerSamples() []sample {
 			}
 			inTransaction(s, 47)
 		}),
-		pair("transaction-timeout", "A transaction of client app at 10.0.0.5 timed out, and the coordinator aborted it (INVALID_PRODUCER_EPOCH)", func(s *scene, bad bool) {
+		pair("transaction-timeout", `Transaction "tx" of client "app" timed out, and was aborted`, func(s *scene, bad bool) {
 			start(s, 0)
 			inTransaction(s, 0)
 			s.wait(either(bad, 5*second, second))
 			inTransaction(s, 47)
 		}),
-		pair("open-transaction", "An open transaction holds the last stable offset of orders/0 at 0 for 11 s", func(s *scene, bad bool) {
+		pair("open-transaction", `An open transaction has blocked orders/0 at offset 0 for 11 s`, func(s *scene, bad bool) {
 			s.repeat(12, second, func(i int) {
 				s.fetch(`"isolationLevel":1,`, 0, fmt.Sprintf(`"highWatermark":%d,"lastStableOffset":%d`, i+5, either(bad, 0, i)))
 			})
 		}),
-		pair("mixed-formats", "The value at offset 6 of orders/0 is JSON, but 6 of 7 values in a sample of the topic are in Confluent's wire format (schema id 41)", func(s *scene, bad bool) {
+		pair("mixed-formats", `The record at orders/0, offset 6 has another format than most of its topic`, func(s *scene, bad bool) {
 			s.write(0, 0, 0, batchOf("", avro, avro, avro, avro, avro, avro))
 			s.other("backfill", brokerAddr).write(0, 6, 0, batchOf("", either(bad, `k={"a":1}`, "k=")))
 		}),
-		pair("partitioner-mismatch", "Client app at 10.0.0.5 and client java at 10.0.0.5 write the same keys to different partitions of orders", func(s *scene, bad bool) {
+		pair("partitioner-mismatch", `Clients "app" and "java" write the same keys to different partitions of "orders"`, func(s *scene, bad bool) {
 			s.single(6)
 			if s.write(0, 0, 0, batchOf("", "a=1", "b=1")); !bad {
 				s.single(12) // which moves keys too
 			}
 			s.other("java", brokerAddr).write(1, 0, 0, batchOf("", "a=2", "b=2"))
 		}),
-		pair("hot-key", "Partition orders/0 gets 90 % of the records of a topic with 4 partitions, because most have the same key", func(s *scene, bad bool) {
+		pair("hot-key", `Partition orders/0 gets 90 % of the records, because most have the same key`, func(s *scene, bad bool) {
 			s.single(4)
 			s.repeat(200, 0, func(i int) {
 				if bad && i%10 > 0 {
@@ -202,13 +202,13 @@ func producerSamples() []sample {
 				}
 			})
 		}),
-		pair("resent-batches", "Client app at 10.0.0.5 sent 1 batch again without idempotence, so orders/0 can have duplicates", func(s *scene, bad bool) {
+		pair("resent-batches", `Client "app" sent 1 batch again, so orders/0 can have duplicates`, func(s *scene, bad bool) {
 			s.send(`"acks":1,`, 0, batchOf(`"baseTimestamp":1000,`, "k=first"))
 			s.wait(second)
 			s.Close()
 			s.other("app", brokerAddr).write(0, 1, 0, batchOf(`"baseTimestamp":2000,`, either(bad, "k=first", "k=second")))
 		}),
-		pair("producer-per-record", "Client producer-N at 10.0.0.5 created 12 producers and 12 connections for 12 records", func(s *scene, bad bool) {
+		pair("producer-per-record", `Client "producer-N" created 12 producers for 12 records`, func(s *scene, bad bool) {
 			s.repeat(12, second/10, func(i int) {
 				p := s.other(fmt.Sprint("producer-", i), brokerAddr)
 				p.Call("InitProducerId", 4, `{"transactionalId":null}`, `{}`)
@@ -217,7 +217,7 @@ func producerSamples() []sample {
 				}
 			})
 		}),
-		pair("no-acks", "Client app at 10.0.0.5 writes to orders with acks=0, and would not notice lost records", func(s *scene, bad bool) {
+		pair("no-acks", `Client app at 10.0.0.5 would not notice lost records: it writes with acks=0 to "orders"`, func(s *scene, bad bool) {
 			s.send(either(bad, `"acks":0,`, `"acks":1,`), 0, batchOf("", "k=v"))
 		}),
 	}
@@ -225,19 +225,19 @@ func producerSamples() []sample {
 
 func groupSamples() []sample {
 	return []sample{
-		pair("assignor-mismatch", "Client app at 10.0.0.5 cannot join group billing, because they have no assignor in common (INCONSISTENT_GROUP_PROTOCOL)", func(s *scene, bad bool) {
+		pair("assignor-mismatch", `Client "app" cannot join group "billing": they have no assignor in common`, func(s *scene, bad bool) {
 			s.Call("JoinGroup", 9, s.joining("", "sticky"), fmt.Sprintf(`{"errorCode":%d}`, either(bad, 23, 79)))
 		}),
-		pair("duplicate-instance-id", "Two consumers of group billing have the same group.instance.id pod", func(s *scene, bad bool) {
+		pair("duplicate-instance-id", `Two consumers of group "billing" have the same group.instance.id "pod"`, func(s *scene, bad bool) {
 			s.Call("Heartbeat", 4, `{"groupId":"billing","memberId":"m","groupInstanceId":"pod"}`, fmt.Sprintf(`{"errorCode":%d}`, either(bad, 82, 0)))
 		}),
-		pair("slow-poll", "Consumer app of group billing takes too long between two polls, and left the group once", func(s *scene, bad bool) {
+		pair("slow-poll", `Consumer "app" polled too late, and dropped out of group "billing"`, func(s *scene, bad bool) {
 			s.epoch(0, 1)
 			s.wait(either(bad, 4*second, second))
 			s.epoch(-1, -1)
 			s.epoch(0, 3)
 		}),
-		pair("session-expired", "The coordinator removed app from group billing once, although its process ran", func(s *scene, bad bool) {
+		pair("session-expired", `The coordinator removed running consumer "app" from group "billing"`, func(s *scene, bad bool) {
 			s.enter(1, true, "0")
 			if s.wait(2 * second); !bad {
 				s.leave()
@@ -245,7 +245,7 @@ func groupSamples() []sample {
 			s.wait(6 * second)
 			s.beat(25)
 		}),
-		pair("rebalance-loop", "Consumer check keeps joining and leaving group billing, which rebalanced 6 times", func(s *scene, bad bool) {
+		pair("rebalance-loop", `Consumer "check" kept joining and leaving group "billing"`, func(s *scene, bad bool) {
 			s.enter(1, true, "0")
 			s.repeat(3, second, func(i int) {
 				visitor := s.other(either(bad, "check", fmt.Sprint("pod-", i)), brokerAddr)
@@ -256,10 +256,10 @@ func groupSamples() []sample {
 				s.enter(3+2*i, false, "0,1")
 			})
 		}),
-		pair("mixed-subscriptions", "The members of group billing subscribe to different topics, and app got orders/0, which it does not read", func(s *scene, bad bool) {
+		pair("mixed-subscriptions", `Group "billing" does not read orders/0: its members subscribe to different topics`, func(s *scene, bad bool) {
 			s.subscribe(either(bad, "refunds", "orders"))
 		}),
-		pair("member-died", "Consumer worker of group billing stopped without leaving the group, once", func(s *scene, bad bool) {
+		pair("member-died", `Consumer "worker" stopped without leaving group "billing"`, func(s *scene, bad bool) {
 			worker := s.other("worker", brokerAddr)
 			if worker.enter(1, true, "0"); !bad {
 				worker.leave()
@@ -267,14 +267,14 @@ func groupSamples() []sample {
 			s.wait(7 * second)
 			s.lead(2)
 		}),
-		pair("idle-members", "Group billing has members with no partition: spare", func(s *scene, bad bool) {
+		pair("idle-members", `Consumer "spare" of group "billing" got no partition`, func(s *scene, bad bool) {
 			s.single(either(bad, 1, 2))
 			spare := s.other("spare", brokerAddr)
 			s.enter(1, true, "0")
 			spare.enter(1, true, either(bad, "", "1"))
 			spare.stay(12)
 		}),
-		pair("classic-protocol", "All members of group billing stop reading for each rebalance, 6.0 s so far", func(s *scene, bad bool) {
+		pair("classic-protocol", `All members of group "billing" stop reading for each rebalance, 6.0 s so far`, func(s *scene, bad bool) {
 			s.Call("ApiVersions", 0, `{}`, either(bad, `{"apiKeys":[{"apiKey":68,"maxVersion":1}]}`, `{}`))
 			s.repeat(4, second, func(i int) {
 				s.Request("JoinGroup", 9, s.joining("m", "range"))
@@ -291,23 +291,23 @@ func consumerSamples() []sample {
 			`{"acquiredRecords":[{"firstOffset":3,"lastOffset":3,"deliveryCount":%d}]}]}]}`, deliveries))
 	}
 	return []sample{
-		pair("stuck", "Group billing is stuck at offset 7 of orders/0", func(s *scene, bad bool) {
+		pair("stuck", `Group "billing" is stuck at orders/0, offset 7 (lag 5)`, func(s *scene, bad bool) {
 			s.resume(7)
 			if s.repeat(4, 2*second, func(int) { s.read(7, 5, 12) }); !bad {
 				s.commit(12, 0)
 			}
 		}),
-		pair("offset-reset", "Group billing skipped 90 records of orders/0, because its offset was out of range", func(s *scene, bad bool) {
+		pair("offset-reset", `Group "billing" skipped 90 records of orders/0: its offset was out of range`, func(s *scene, bad bool) {
 			s.resume(10)
 			s.fetch("", 10, fmt.Sprintf(`"errorCode":%d,"logStartOffset":40`, either(bad, 1, 0)))
 			s.read(100, 0, 100)
 		}),
-		pair("starts-at-latest", "Group billing had no committed offset, and started at the end of orders/0", func(s *scene, bad bool) {
+		pair("starts-at-latest", `Group "billing" started at the end of orders/0, and misses up to 10 older records`, func(s *scene, bad bool) {
 			s.resume(either(bad, -1, 10))
 			s.Call("ListOffsets", 7, `{"replicaId":-1,"topics":[{"name":"orders","partitions":[{"timestamp":-1}]}]}`, `{"topics":[{"name":"orders","partitions":[{"offset":10}]}]}`)
 			s.read(10, 0, 10)
 		}),
-		pair("stalled", "Group billing makes no progress: it is stuck at offset 2 of orders/0 for 20 s, with a lag of 48 records", func(s *scene, bad bool) {
+		pair("stalled", `Group "billing" makes no progress at orders/0, offset 2 (lag 48)`, func(s *scene, bad bool) {
 			s.enter(1, true, "0")
 			s.read(0, 50, 50)
 			s.commit(1, 0)
@@ -316,21 +316,21 @@ func consumerSamples() []sample {
 				s.read(50, 0, 50)
 			}
 		}),
-		pair("lag-growing", "Group billing falls behind on orders/0: its lag grew from 18 to 198 records in 10 s", func(s *scene, bad bool) {
+		pair("lag-growing", `Group "billing" falls behind on orders/0 (lag 198)`, func(s *scene, bad bool) {
 			s.repeat(11, second, func(i int) {
 				s.read(i*20, 20, either(bad, (i+1)*20, 500)) // or it catches up
 				s.commit((i+1)*2, 0)
 			})
 		}),
-		pair("commit-per-record", "Group billing commits after each record of orders, 10 times a second", func(s *scene, bad bool) {
+		pair("commit-per-record", `Group "billing" commits after each record of "orders", 10 times a second`, func(s *scene, bad bool) {
 			s.repeat(60, second/10, func(i int) { s.commit((i+1)*either(bad, 1, 20), 0) })
 		}),
-		pair("share-lock-expired", "Client app at 10.0.0.5 acknowledges records of group jobs after their acquisition lock has expired (INVALID_RECORD_STATE)", func(s *scene, bad bool) {
+		pair("share-lock-expired", `Client "app" of group "jobs" acknowledges after its acquisition lock has expired`, func(s *scene, bad bool) {
 			share(s, 1)
 			s.wait(3 * second)
 			s.Call("ShareAcknowledge", 1, `{"groupId":"jobs"}`, fmt.Sprintf(`{"errorCode":%d}`, either(bad, 121, 0)))
 		}),
-		pair("share-redelivery", "Group jobs got the record at offset 3 of AAAAAAAAAAAAAAAAAAAABQ/0 4 times", func(s *scene, bad bool) {
+		pair("share-redelivery", `Share group "jobs" got the record at AAAAAAAAAAAAAAAAAAAABQ/0, offset 3, 4 times`, func(s *scene, bad bool) {
 			s.repeat(either(bad, 4, 2), second, func(i int) { share(s, i+1) })
 		}),
 	}

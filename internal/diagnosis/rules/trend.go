@@ -7,27 +7,68 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
-// rise returns the last part of the history of a cursor in which its lag has grown, or nil.
-func (q *inquiry) rise(u *model.Cursor) []model.Sample {
-	if u.Group == nil || len(q.IDs) > 1 {
-		return nil
-	}
-	return q.riseIn(u.History(), u)
+// growth is a rise of the lag of some cursors.
+type growth struct {
+	part []model.Sample
 }
 
-// riseIn is rise for the history of some cursors. As in Burrow, a consumer is fine as long as it
-// reaches its usual lag again.
-func (q *inquiry) riseIn(all []model.Sample, of ...*model.Cursor) []model.Sample {
-	if len(all) < 2 {
-		return nil
+// growths has the rise that each cursor is part of.
+var growths = &fact[map[*model.Cursor]*growth]{findGrowths}
+
+func findGrowths(q *inquiry) map[*model.Cursor]*growth {
+	grown := map[*model.Cursor]*growth{}
+	if len(q.IDs) > 1 {
+		return grown // the offsets of several clusters cannot be told apart
 	}
+	for _, read := range q.byReader(func(u *model.Cursor) bool { return len(u.History()) > 0 && hasOffset(u) }) {
+		for _, all := range groupBy(read, cursorClient) {
+			for _, u := range all {
+				if part := q.rise(u.History(), u); part != nil {
+					grown[u] = &growth{part}
+				}
+			}
+			if joint := q.jointGrowth(all, grown); joint != nil {
+				for _, u := range all {
+					grown[u] = joint
+				}
+			}
+		}
+	}
+	return grown
+}
+
+// jointGrowth returns the rise in the sum of the partitions of a consumer, or nil. A consumer that reads
+// one partition after the other catches up with each in turn, so that only the sum shows it.
+func (q *inquiry) jointGrowth(all []*model.Cursor, grown map[*model.Cursor]*growth) *growth {
+	const most percent = 66
+	rising := where(all, func(u *model.Cursor) bool { return grown[u] != nil })
+	if most.reached(total(rising, waiting), total(all, waiting)) {
+		return nil // single partitions explain the lag
+	}
+	if len(all) < 2 || all[0].Client == nil {
+		return nil // they are not known to share a consumer
+	}
+	if slices.ContainsFunc(all, func(u *model.Cursor) bool { return q.stalledFor(u) > 0 || isStuck(u) }) {
+		return nil // the sum grows because one partition has stopped
+	}
+	part := q.rise(jointHistory(all), all...)
+	if len(part) <= 2 {
+		return nil // two sums are no trend
+	}
+	return &growth{part}
+}
+
+// rise returns the last part of the history of some cursors in which their lag has grown, or nil. As in
+// Burrow, a consumer is fine as long as it reaches its usual lag again.
+func (q *inquiry) rise(all []model.Sample, of ...*model.Cursor) []model.Sample {
 	lowest := 0
 	for i, s := range all {
 		if s.Lag() <= all[lowest].Lag() {
 			lowest = i
 		}
 	}
-	if all = all[lowest:]; q.grows(of, all) {
+	all = all[lowest:]
+	if q.grows(of, all) {
 		return all
 	}
 	// A recent rise is small among all that the group has read in a long time.
@@ -53,21 +94,26 @@ func peakLag(all []model.Sample) int64 { return slices.Max(each(all, model.Sampl
 
 // grows reports whether the lag rises throughout a part of a history.
 func (q *inquiry) grows(of []*model.Cursor, all []model.Sample) bool {
-	first, last := all[0], all[len(all)-1]
-	least := q.atMost(8 * time.Second)
-	if len(all) < 2 || last.At.Sub(first.At) < least || last.Committed <= first.Committed {
-		return false
-	}
-	age := slices.Max(each(of, func(u *model.Cursor) time.Duration {
-		age, _ := u.Partition.Age(sampleAt(u, last.At).Committed, last.At)
-		return age
-	}))
-	middle := all[min(len(all)/2, len(all)-2)]
+	first, last, least := all[0], all[len(all)-1], q.atMost(growthTime)
 	read, written := last.Committed-first.Committed, last.End-first.End
-	if len(all) == 2 && (2*read > written || of[0].Group.OnlyDescribed()) { // KafkaJS commits after a whole batch, so the slower it is, the fewer commits there are
-		return false
+	if last.At.Sub(first.At) < least || read <= 0 {
+		return false // it is a burst, or a stall
 	}
-	return age >= least/2 && last.Lag() >= first.Lag()+10 && last.Lag()*10 >= peakLag(all)*9 && last.Lag() > middle.Lag() && read*10 <= written*9
+	if last.Lag() < first.Lag()+growthRecords || read*100 > written*int64(growthPace) {
+		return false // the group nearly keeps up
+	}
+	// KafkaJS commits after a whole batch, so the slower it is, the fewer commits there are.
+	if len(all) == 2 && (2*read > written || of[0].Group.OnlyDescribed()) {
+		return false // two samples only show a large difference, and only at the real times of commits
+	}
+	middle := all[min(len(all)/2, len(all)-2)]
+	if last.Lag() <= middle.Lag() || !growthPeak.reached(last.Lag(), peakLag(all)) {
+		return false // the lag has stopped growing, or shrinks again
+	}
+	return slices.ContainsFunc(of, func(u *model.Cursor) bool {
+		age, _ := u.Partition.Age(sampleAt(u, last.At).Committed, last.At)
+		return age >= least/2
+	})
 }
 
 // sampleAt returns the progress of a cursor at a time, which must not be before its history.
@@ -83,13 +129,14 @@ func sampleAt(u *model.Cursor, t time.Time) model.Sample {
 	if gap := next.At.Sub(s.At); gap > 0 {
 		s.End += int64(float64(next.End-s.End) * min(t.Sub(s.At).Seconds()/gap.Seconds(), 1))
 	}
-	if s.At = t; !t.Before(u.Moved) {
+	s.At = t
+	if !t.Before(u.Moved) {
 		s.Committed = u.Committed.V
 	}
 	return s
 }
 
-// jointHistory returns the sums of the histories of cursors, at their last commits.
+// jointHistory returns the sums of the histories of cursors, at their last commits. It is not empty.
 func jointHistory(all []*model.Cursor) (sums []model.Sample) {
 	const most, sameCommit = 32, time.Second / 2
 	var times []time.Time
@@ -102,8 +149,12 @@ func jointHistory(all []*model.Cursor) (sums []model.Sample) {
 	}
 	slices.SortFunc(times, time.Time.Compare)
 	for _, t := range slices.Backward(times) {
-		if n := len(sums); t.Before(from) || n == most || n > 0 && sums[n-1].At.Sub(t) < sameCommit {
-			continue
+		n := len(sums)
+		if t.Before(from) || n == most {
+			break // a cursor has no earlier history, or there is enough for a trend
+		}
+		if n > 0 && sums[n-1].At.Sub(t) < sameCommit {
+			continue // one commit can take several requests
 		}
 		sum := model.Sample{At: t}
 		for _, u := range all {
@@ -114,37 +165,4 @@ func jointHistory(all []*model.Cursor) (sums []model.Sample) {
 	}
 	slices.Reverse(sums)
 	return sums
-}
-
-// growth is a rise of the lag of some cursors.
-type growth struct {
-	part []model.Sample
-}
-
-// growths has the rise that each cursor is part of. A consumer that reads one partition after the
-// other catches up with each in turn, so that only the sum of its partitions shows it.
-var growths = &fact[map[*model.Cursor]*growth]{findGrowths}
-
-func findGrowths(q *inquiry) map[*model.Cursor]*growth {
-	grown := map[*model.Cursor]*growth{}
-	for _, read := range q.byReader(func(u *model.Cursor) bool { return u.Group != nil && len(u.History()) > 0 && u.Committed.V >= 0 }) {
-		for _, all := range groupBy(read, func(u *model.Cursor) *model.Client { return u.Client }) {
-			var lag, explained int64
-			for _, u := range all {
-				if lag += waiting(u); q.rise(u) != nil {
-					grown[u], explained = &growth{q.rise(u)}, explained+waiting(u)
-				}
-			}
-			isStalled := func(u *model.Cursor) bool { return q.stalledFor(u) > 0 || q.isStuck(u) }
-			if 3*explained >= 2*lag || len(all) < 2 || all[0].Client == nil || len(q.IDs) > 1 || slices.ContainsFunc(all, isStalled) {
-				continue
-			}
-			if joint := (&growth{q.riseIn(jointHistory(all), all...)}); len(joint.part) > 2 {
-				for _, u := range all {
-					grown[u] = joint
-				}
-			}
-		}
-	}
-	return grown
 }

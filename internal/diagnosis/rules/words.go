@@ -30,14 +30,6 @@ func describe(c *model.Client) string {
 	return text + " at " + c.Host
 }
 
-// reader returns who reads with a cursor.
-func reader(u *model.Cursor) string {
-	if u.Group != nil {
-		return "group " + u.Group.Name
-	}
-	return describe(u.Client)
-}
-
 // nodeName returns "broker 2" or "controller 2".
 func nodeName(n *model.Node) string {
 	if n.IsController && !n.Listed.Known() {

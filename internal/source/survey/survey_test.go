@@ -87,7 +87,7 @@ var states = map[string]struct {
 			c.topics["orders"] = []*partition{{leader: 1, replicas: []any{1}, inSync: []any{1}, end: 100}}
 			c.groups["billing"] = &group{"classic", "Empty", "orders", []int64{60}, nil}
 		},
-		want: []string{"error unreachable-address: Broker 1 advertises…", "notice no-members: Group billing has no members, but a lag of 40 records…"},
+		want: []string{"error unreachable-address: Broker 1 advertises…", `notice no-members: Group "billing" has no members, but a lag of 40 records…`},
 	},
 	"forbidden address": {
 		before: func(c *cluster, s *survey.Source) {
@@ -106,18 +106,18 @@ var states = map[string]struct {
 			c.topics["orders"][1].start = 30
 		},
 		then: func(c *cluster) { c.change(func() { c.topics["orders"][1].end = 150 }) },
-		want: []string{"warning no-members: Group billing has no members, but a lag of 140 records on orders/1. The lag grew by 50…20 records were deleted…"},
+		want: []string{`warning no-members: Group "billing" has no members, but a lag of 140 records on orders/1. The lag grew by 50…20 records were deleted…`},
 	},
 	"no members, no lag": {before: func(c *cluster, _ *survey.Source) {
 		c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
 	}},
 	"open transaction": {
 		before: func(c *cluster, _ *survey.Source) { c.txn, c.topics["orders"][0].holds = "pay-1", 10 },
-		want:   []string{"warning open-transaction: An open transaction holds the last stable offset of orders/0 at 90 for … (transactional id pay-1). …producer id 7…"},
+		want:   []string{`warning open-transaction: Open transaction "pay-1" has blocked orders/0 at offset 90 for …producer id 7…`},
 	},
 	"hanging transaction": {
 		before: func(c *cluster, _ *survey.Source) { c.topics["orders"][0].holds = 10 },
-		want:   []string{"… open-transaction: …It belongs to producer 7, for which no coordinator…"},
+		want:   []string{"… open-transaction: …belongs to producer 7, for which no coordinator…"},
 	},
 	"transactions that end": {
 		before: func(c *cluster, _ *survey.Source) { c.txn, c.topics["orders"][0].holds = "pay-1", 10 },

@@ -44,10 +44,10 @@ func TestTrends(t *testing.T) {
 		"catches up":              {seconds: 20, before: func(g *group) { g.offsets[0] = 0 }, step: func(g *group, _ int, end int64) { g.offsets[0] = min(g.offsets[0]+104, end) }},
 		"streams":                 {seconds: 20, before: func(g *group) { g.kind = "streams" }, want: []string{"notice stalled: …Kafka Streams commit every 30 s…"}},
 		"stuck": {seconds: 20, want: []string{
-			"warning stalled: Group billing makes no progress: it is stuck at offset 100 of orders/0 for …, with a lag of 2,000 records. …assigned to billing-0…",
+			`warning stalled: Group "billing" makes no progress at orders/0, offset 100 (lag 2,000). …assigned to "billing-0"…`,
 		}},
 		"slow": {seconds: 20, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{
-			"warning lag-growing: Group billing falls behind on orders/0: its lag grew from 0 to 1,600 records in …. It commits 20 records a second, but 100 are written…",
+			`warning lag-growing: Group "billing" falls behind on orders/0 (lag 1,600). …from 0 to 1,600 records in …20 records/s; producers write 100/s…`,
 		}},
 		"slow, briefly": {seconds: 4, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{"warning lag-growing: …"}},
 		"starts late": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: func(g *group, round int, _ int64) {
@@ -57,10 +57,10 @@ func TestTrends(t *testing.T) {
 		}},
 		"commits without members": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: every(5)},
 		"idle member": {seconds: 3, before: func(g *group) { g.members = append(g.members, []any{}) }, step: every(1), want: []string{
-			"warning idle-members: Group billing has members with no partition: billing-2. It has 3 members for the 2 partitions of orders…",
+			`warning idle-members: Consumer "billing-2" of group "billing" got no partition. The group has 3 members for the 2 partitions of "orders"…`,
 		}},
 		"rebalance": {seconds: 20, before: func(g *group) { g.state = "PreparingRebalance" }, want: []string{
-			"warning long-rebalance: Group billing has not been stable for …PreparingRebalance…",
+			`warning long-rebalance: Group "billing" has been rebalancing for …PreparingRebalance…`,
 		}},
 		"no commits": {seconds: 20, before: func(g *group) { g.offsets = nil }, want: []string{"notice no-commits: …orders/0 and orders/1…"}},
 	} {
