@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause"
-	"github.com/kscope/kscope/internal/lazy"
 )
 
 // maxHead is how much of a line is kept to find its time, topic, group and address.
@@ -137,7 +136,7 @@ func (l *Log) explainLine(text []byte) {
 	}
 	var d detail
 	if best.symptom.Examine != "" {
-		l.numbers = appendNumbers(l.numbers[:0], l.lower)
+		l.numbers = appendNumbers(l.numbers[:0], masked(l.lower))
 		d = examineSizes(l.numbers, l.lower, true)
 	}
 	l.entry.keep(best, text, d)
@@ -165,6 +164,10 @@ func (l *Log) explainNumbers(text []byte) {
 	if l.numbers = appendNumbers(l.numbers[:0], l.lower); len(l.numbers) == 0 {
 		return
 	}
+	shown := masked(text)
+	if !bytes.Equal(shown, text) { // a secret can be a number
+		l.numbers = appendNumbers(l.numbers[:0], appendLower(nil, shown))
+	}
 	s := &cause.Symptom{Rank: cause.Vague}
 	d := examineSizes(l.numbers, l.lower, false)
 	if d.text != "" {
@@ -181,8 +184,8 @@ func (l *Log) explainNumbers(text []byte) {
 		return
 	}
 	if s.Cause != "" || s.Error != "" {
-		at := max(0, bytes.Index(text, []byte(d.found)))
-		l.entry.keep(&hit{pattern: &pattern{symptom: s}, start: at, end: at + len(d.found)}, text, d)
+		at := max(0, bytes.Index(shown, []byte(d.found)))
+		l.entry.keep(&hit{pattern: &pattern{symptom: s}, start: at, end: at + len(d.found)}, shown, d)
 	}
 }
 
@@ -212,12 +215,23 @@ func (e *entry) keep(h *hit, text []byte, d detail) {
 	}) {
 		return
 	}
+	text = h.shown(text)
 	c := clue{symptom: s, detail: d, inEntry: e.lines, found: string(text[h.start:min(h.end, len(text))]), line: excerpt(text, h.start, h.end)}
 	c.context = string(text[max(0, h.start-maxHead/2):min(len(text), h.start+maxHead/2)])
 	for i, w := range h.wild {
-		c.wild[i] = string(text[w[0]:w[1]])
+		c.wild[i] = withoutLengths(string(text[w[0]:w[1]]))
 	}
 	e.clues = append(e.clues, c)
+}
+
+// shown returns a line without its secrets. The words of the phrase stay, because they are public.
+func (h *hit) shown(text []byte) []byte {
+	out, end := masked(text), min(h.end, len(text))
+	if h.wild[0][0] > 0 {
+		end = h.wild[0][0]
+	}
+	copy(out[h.start:end], text[h.start:end])
+	return out
 }
 
 // excerpt returns whole words of a line, from shortly before a place to some way after it.
@@ -232,12 +246,6 @@ func excerpt(text []byte, start, end int) string {
 	}
 	return left + strings.ToValidUTF8(string(text[from:to]), "\ufffd") + right
 }
-
-// secret matches a password or token with its name, as errors about settings can contain them.
-var secret = lazy.Compile(`(?i)((?:password|secret|token)["']?\s*(?:=|":)\s*)(?:"[^"]*"?|'[^']*'?|[^\s;,]+)`)
-
-// withoutSecrets hides the values that a part of a line calls a password, secret or token.
-func withoutSecrets(text string) string { return secret().ReplaceAllString(text, "${1}**") }
 
 // endEntry counts the problems of the entry, and begins the next one.
 func (l *Log) endEntry() {

@@ -73,8 +73,15 @@ func (l *Log) Read(name string, r io.Reader) error {
 }
 
 func (l *Log) readLines(in *bufio.Reader) error {
+	var previous []byte // the end of the last piece of a long line
 	for whole := true; ; {
 		line, err := in.ReadSlice('\n')
+		if whole {
+			previous = nil
+		}
+		if !whole || errors.Is(err, bufio.ErrBufferFull) {
+			previous = maskPiece(previous, line)
+		}
 		if whole && len(line) > 0 {
 			l.at.Line++
 			l.report.Lines++
@@ -133,6 +140,7 @@ func (l *Log) addLine(line []byte, continues bool) {
 		line = bytes.ReplaceAll(line, noBreak, []byte(" "))
 	}
 	line = withoutPrefixes(withoutColors(line))
+	maskEscapes(line)
 	if text, ok := bytes.CutPrefix(line, []byte(`{"log":"`)); ok { // the files of Docker
 		line, _, _ = bytes.Cut(text, []byte(`","stream":"`))
 		line = bytes.TrimRight(unescape(line), " \n")

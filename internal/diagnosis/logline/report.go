@@ -209,8 +209,8 @@ func (l *Log) libraryOf(t *tally) cause.Library {
 
 func (l *Log) problem(t *tally, addr string) Problem {
 	c, hasCause := l.causes.ByID(t.cause)
-	p := Problem{ID: c.ID, Title: c.Title, Found: withoutSecrets(cmp.Or(t.clue.detail.found, t.clue.found)),
-		Line: withoutSecrets(t.clue.line), Doubt: t.doubt, Harmless: !t.isGuess && (c.Harmless || t.clue.symptom.Harmless), IsGuess: t.isGuess, Exception: t.exception,
+	p := Problem{ID: c.ID, Title: c.Title, Found: withoutLengths(cmp.Or(t.clue.detail.found, t.clue.found)),
+		Line: withoutLengths(t.clue.line), Doubt: t.doubt, Harmless: !t.isGuess && (c.Harmless || t.clue.symptom.Harmless), IsGuess: t.isGuess, Exception: t.exception,
 		Count: t.count, First: t.first, Time: t.time, Library: l.libraryOf(t), Topics: t.topics, Groups: t.groups}
 	for _, name := range t.codes {
 		// Clients reuse the classes of errors for failures of their own, which have other causes.

@@ -128,7 +128,7 @@ func messageOf(line string) string {
 
 // summary returns the message of a line for the output.
 func summary(line string) string {
-	text := []byte(withoutSecrets(messageOf(line)))
+	text := []byte(withoutLengths(messageOf(string(masked([]byte(line))))))
 	return excerpt(text, 0, min(len(text), 130))
 }
 

@@ -1,0 +1,77 @@
+package logline
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const canary = "Zq8vN2kLx4Tb7Wm9"
+
+// secretSpellings have an X for a secret.
+var secretSpellings = []string{
+	`password=X`, `sasl.password = X,`, `password=X,X;X)X`, `KAFKA_SASL_PASSWORD=X`, `password: X`, `Password:X`, `pwd=X;`,
+	`password="X X"`, `password="X\" X"`, `password='X''X'`, `password="X\\"`, `user_admin="X"`,
+	`{"password":"X","n":1}`, `"clientSecret" : "X"`, `{\"password\":\"X\\\" X\"}`, `password\u003dX \"`,
+	`'sasl.password': 'X'`, `password=b'X X'`, `:password=>"X"`, `[password] => X`, `<password>X X</password>`,
+	`--password X`, `with password 'X'`, `password%3DX`, `https://sr/x?token=X&a=1`, `https://user:X/X@X@host:8081/a`,
+	`basic.auth.user.info=user:X`, `Authorization: Basic X`, `"Authorization":"Bearer X"`, `auth=Bearer X`, `token: X`,
+	`SharedAccessKey=X`, `aws_secret_access_key = X`, `x-api-key: X`, `eyJX.X.X`, `-----BEGIN PRIVATE KEY----- X X -----END`,
+	`"ssl.key.pem":"X\nX"`,
+}
+
+func leaks(r *Report) bool {
+	text := fmt.Sprintf("%+v", *r)
+	for i := range len(canary) - 3 {
+		if strings.Contains(text, canary[i:i+4]) {
+			return true
+		}
+	}
+	return false
+}
+
+// TestSecretsAtEachCut moves each spelling across both ends of the excerpts.
+func TestSecretsAtEachCut(t *testing.T) {
+	const known = "Local: Broker transport failure"
+	explain := explainer()
+	for _, spelling := range secretSpellings {
+		secret := strings.ReplaceAll(spelling, "X", canary)
+		for n := 0; n < 130; n += 9 {
+			gap := " " + strings.Repeat("z", n) + " "
+			for _, line := range []string{secret + gap + known, known + gap + secret, "kafka is odd" + gap + secret} {
+				r := explain("ERROR so " + line)
+				if leaks(r) || strings.Contains(line, known) && len(r.Problems) != 1 {
+					t.Fatalf("%s:\n%+v", line, *r)
+				}
+			}
+		}
+	}
+}
+
+func TestSecretAcrossPieces(t *testing.T) {
+	for _, before := range []int{4, 12} {
+		line := strings.Repeat(".", MaxLine-before-1) + " password=" + canary + " Local: Broker transport failure"
+		if r := explainer()(line); leaks(r) || len(r.Problems) != 1 {
+			t.Errorf("%d bytes in the first piece: %+v", before, r.Problems)
+		}
+	}
+}
+
+func TestPhraseAfterNameOfSecret(t *testing.T) {
+	r := explainer()("ERROR kafka: password=" + canary + ",err=Local: Broker transport failure")
+	if len(r.Problems) != 1 || !strings.Contains(r.Problems[0].Line, "password=**") || strings.Contains(r.Problems[0].Found, "*") {
+		t.Errorf("%+v", r.Problems)
+	}
+}
+
+func TestOtherValuesStay(t *testing.T) {
+	for _, line := range []string{
+		"RequestHeader(apiKey=CONSUMER_GROUP_HEARTBEAT, apiVersion=1)", "unknown api_key: 99", "no token: connection refused",
+		"wrong password: java.io.IOException: failed", "sasl.oauthbearer.token.endpoint.url=https://idp:8443/token",
+		"the password was incorrect", "Invalid OAuth bearer token", "basic authentication failed", "ssl://broker:9093/bootstrap",
+	} {
+		if got := string(masked([]byte(line))); got != line {
+			t.Errorf("%s became %s", line, got)
+		}
+	}
+}
