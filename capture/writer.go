@@ -46,8 +46,11 @@ func NewCommentedWriter(out io.Writer, comment string) (*Writer, error) {
 
 // Continue writes all further exchanges to another file, and writes its header. Connections
 // continue there, so that the files can be read alone or together.
-func (w *Writer) Continue(out io.Writer) (err error) {
-	w.out, err = pcap.NewWriter(out)
+func (w *Writer) Continue(out io.Writer) (err error) { return w.ContinueCommented(out, "") }
+
+// ContinueCommented is like Continue for a file with a comment, which may be empty.
+func (w *Writer) ContinueCommented(out io.Writer, comment string) (err error) {
+	w.out, err = pcap.NewCommentedWriter(out, comment)
 	w.next = true
 	return err
 }

@@ -87,6 +87,7 @@ func (p *pipeline) record(name string, o savefile.Options, others ...string) err
 	}
 	o.Live, p.writesFiles = p.source.Info().Live, true
 	o.Kept = func(backup string) { p.app.Note("%s had a capture, which is now %s", name, backup) }
+	o.Note = func(text string) { p.app.Note("%s", text) }
 	p.plan(savefile.Needs, func() (traffic.Sink, error) {
 		r, err := savefile.Create(name, p.options.Codec, o)
 		if err != nil {

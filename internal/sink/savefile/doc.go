@@ -8,7 +8,8 @@
 //
 // A recording that rotates continues in files with increasing numbers after the name, as
 // trace.pcapng, trace.pcapng1 and so on. It replaces no file: after a restart, it continues with
-// the next number. Each file can be read alone, or with the others.
+// the next number. Each file can be read alone, or with the others. Its header has the name of the
+// recording and its number. Only files in which both match are ever removed, and only for newer traffic.
 //
 // A file that another recording is writing is never replaced.
 package savefile

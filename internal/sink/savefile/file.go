@@ -90,6 +90,9 @@ func (g *growing) replace() error {
 
 // hasPackets reports whether a file is a capture with at least one packet.
 func hasPackets(name string) bool {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // opening a pipe would block
+		return false
+	}
 	file, err := os.Open(name)
 	if err != nil {
 		return false
@@ -166,6 +169,9 @@ func (s *staged) close(keep bool) error {
 	return err
 }
 
+// headLen is more than the header of a recording and its first packet, which has no payload.
+const headLen = 4 << 10
+
 // beginning returns the first bytes of a file, which include the header of a recording.
 func beginning(name string) []byte {
 	file, err := os.Open(name)
@@ -173,7 +179,7 @@ func beginning(name string) []byte {
 		return nil
 	}
 	defer file.Close()
-	b, _ := io.ReadAll(io.LimitReader(file, 4<<10))
+	b, _ := io.ReadAll(io.LimitReader(file, headLen))
 	return b
 }
 

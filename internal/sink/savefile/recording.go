@@ -2,6 +2,7 @@ package savefile
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,6 +37,8 @@ type Options struct {
 	Keep int
 	// Kept is called with the new name of a capture that had the name of a live recording. It may be nil.
 	Kept func(name string)
+	// Note is called with each sentence about the files of a recording that rotates. It may be nil.
+	Note func(text string)
 }
 
 // delay is the longest time that live traffic stays in memory.
@@ -97,11 +100,7 @@ func Create(name string, c *message.Codec, o Options) (r *Recording, err error) 
 		return nil, failure(name, err)
 	}
 	r.buffer = bufio.NewWriterSize(r.file, 1<<20)
-	comment := ""
-	if o.Blank {
-		comment = blanked
-	}
-	r.writer, _ = capture.NewCommentedWriter(counter{r}, comment) // the buffer is empty
+	r.writer, _ = capture.NewCommentedWriter(counter{r}, r.comment()) // the buffer is empty
 	// An older file stays until the first Tick, in case the source cannot be opened.
 	if !replaces {
 		if err := r.do(r.flush); err != nil {
@@ -109,7 +108,28 @@ func Create(name string, c *message.Codec, o Options) (r *Recording, err error) 
 			return nil, err
 		}
 	}
+	if files, ok := r.file.(*series); ok && o.Keep > 0 && len(files.foreign) > 0 {
+		r.note("-W neither counts nor removes %s that this recording has not marked as its own, such as %s", prose.Count(len(files.foreign), "capture"), files.foreign[0])
+	}
 	return r, nil
+}
+
+// comment returns the comment for the header of the current file.
+func (r *Recording) comment() string {
+	var parts []string
+	if r.options.Blank {
+		parts = append(parts, blanked)
+	}
+	if files, ok := r.file.(*series); ok {
+		parts = append(parts, files.label(files.last))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func (r *Recording) note(format string, args ...any) {
+	if r.options.Note != nil {
+		r.options.Note(fmt.Sprintf(format, args...))
+	}
 }
 
 // counter writes to the buffer of a Recording, and counts the bytes.
@@ -154,10 +174,11 @@ func (r *Recording) Add(e *traffic.Event) error {
 		x.Exchange = *r.redactor.Redact(&x.Exchange)
 	}
 	return r.do(func() error {
-		if files, ok := r.file.(*series); ok && r.size >= r.options.Size && r.written > 0 {
+		if files, ok := r.file.(*series); ok {
 			if err := r.rotate(files); err != nil {
 				return err
 			}
+			files.use()
 		}
 		if r.written++; r.options.Live && r.timer == nil {
 			r.timer = time.AfterFunc(delay, func() { _ = r.do(r.flush) }) // the next Tick returns the error
@@ -166,15 +187,19 @@ func (r *Recording) Add(e *traffic.Event) error {
 	})
 }
 
+// rotate begins the next file if the current one is full or was removed.
 func (r *Recording) rotate(files *series) error {
-	if err := r.buffer.Flush(); err != nil {
+	if isFull := r.size >= r.options.Size && r.written > 0; !isFull && !files.isLost {
+		return nil
+	}
+	if err := r.flush(); err != nil {
 		return err
 	}
 	if err := files.next(); err != nil {
 		return err
 	}
 	r.size = 0
-	return errors.Join(r.writer.Continue(counter{r}), r.buffer.Flush())
+	return errors.Join(r.writer.ContinueCommented(counter{r}, r.comment()), r.buffer.Flush())
 }
 
 // Ended implements traffic.ConnSink.
@@ -198,7 +223,23 @@ func (r *Recording) flush() error {
 		r.timer.Stop()
 		r.timer = nil
 	}
-	return r.buffer.Flush()
+	return cmp.Or(r.checkFile(), r.buffer.Flush())
+}
+
+// checkFile reports the removal of the current file, which writes do not notice.
+func (r *Recording) checkFile() error {
+	switch f := r.file.(type) {
+	case *growing:
+		if !f.old && isRemoved(f.file) {
+			return errors.New("the file was removed during the recording")
+		}
+	case *series:
+		if !f.isLost && isRemoved(f.file) {
+			f.lose()
+			r.note("%s was removed during the recording, which continues in the next file", f.name())
+		}
+	}
+	return nil
 }
 
 // Tick implements traffic.Ticker.
