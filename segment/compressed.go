@@ -55,7 +55,7 @@ func expand(f *File, c compression) (*File, error) {
 	var damage error
 	out, err := temporary(f.Path, func(to *os.File) error {
 		var in io.Reader
-		if in, damage = unpack.Decompress(bufio.NewReader(io.NewSectionReader(f, 0, f.Size))); damage != nil {
+		if in, damage = unpack.DecompressAllowing(bufio.NewReader(io.NewSectionReader(f, 0, f.Size)), MaxExpanded); damage != nil {
 			return nil
 		}
 		var err error

@@ -1,10 +1,14 @@
 package pcap
 
 import (
+	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+
+	"github.com/kscope/kscope/internal/unpack"
 )
 
 // Files reads several capture files as one, in the order of the times of their packets. They can
@@ -27,7 +31,9 @@ type Files struct {
 	Text int64
 
 	open  func(name string) (io.ReadCloser, error)
-	files []*file // by the time of the next packet, except for the first one
+	skip  func(name string, err error) bool // may be nil
+	many  bool                              // buffers are small
+	files []*file                           // by the time of the next packet, except for the first one
 }
 
 // file is one of Files.
@@ -55,7 +61,13 @@ func (f *file) compare(g *file) int {
 // OpenFiles returns the files with the given names. If there are several, it calls open twice for
 // each of them. The caller must call Close.
 func OpenFiles(names []string, open func(name string) (io.ReadCloser, error)) (*Files, error) {
-	all := &Files{open: open}
+	return OpenFilesFunc(names, open, nil)
+}
+
+// OpenFilesFunc is like OpenFiles, but passes the error of a file to skip, now or when Next reaches it.
+// If skip returns true, that file ends there, and the others are read on.
+func OpenFilesFunc(names []string, open func(name string) (io.ReadCloser, error), skip func(name string, err error) bool) (*Files, error) {
+	all := &Files{open: open, skip: skip, many: len(names) > fewFiles}
 	for i, name := range names {
 		f := &file{name: name}
 		if len(names) > 1 {
@@ -65,6 +77,9 @@ func OpenFiles(names []string, open func(name string) (io.ReadCloser, error)) (*
 				continue
 			}
 			if err != nil && !isEnd(err) {
+				if all.skips(f, err) {
+					continue
+				}
 				return nil, err
 			}
 			f = &file{name: name, number: i, own: f.own, packet: Packet{Time: f.packet.Time}}
@@ -74,6 +89,8 @@ func OpenFiles(names []string, open func(name string) (io.ReadCloser, error)) (*
 	slices.SortStableFunc(all.files, (*file).compare)
 	return all, nil
 }
+
+func (all *Files) skips(f *file, err error) bool { return all.skip != nil && all.skip(f.name, err) }
 
 func isEnd(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
 
@@ -119,7 +136,7 @@ func (all *Files) Next(p *Packet) error {
 			return nil
 		}
 		if err := all.read(f); err != nil {
-			if !isEnd(err) {
+			if !isEnd(err) && !all.skips(f, err) {
 				return err
 			}
 			if errors.Is(err, io.ErrUnexpectedEOF) {
@@ -146,7 +163,7 @@ func (all *Files) read(f *file) (err error) {
 			return err
 		}
 		f.in = in
-		if f.reader, err = NewReader(in); err != nil {
+		if f.reader, err = all.newReader(f, in); err != nil {
 			return fmt.Errorf("%s: %w", f.name, err)
 		}
 		if f.reader.keys = all.Secrets; all.Secrets == nil {
@@ -160,6 +177,35 @@ func (all *Files) read(f *file) (err error) {
 	}
 	return nil
 }
+
+// Each of more than fewFiles files has a small buffer, because all can be open together.
+const (
+	fewFiles    = 16
+	smallBuffer = 2 * maxText
+)
+
+// newReader returns the Reader for a file. If it is one of many and fits into the buffer, only its content
+// is kept, without the descriptor and the window of a decompressor.
+func (all *Files) newReader(f *file, in io.Reader) (*Reader, error) {
+	if !all.many {
+		return NewReader(in)
+	}
+	content, err := unpack.Decompress(bufio.NewReaderSize(in, smallBuffer))
+	if err != nil {
+		return nil, err
+	}
+	if whole, err := content.Peek(smallBuffer); err != nil {
+		const room = 64 // to look beyond the end
+		content = bufio.NewReaderSize(io.MultiReader(bytes.NewReader(slices.Clone(whole)), failing{err}), len(whole)+room)
+		f.close()
+	}
+	return newReader(content)
+}
+
+// failing is a reader that only returns an error.
+type failing struct{ err error }
+
+func (f failing) Read([]byte) (int, error) { return 0, f.err }
 
 func (f *file) close() {
 	if f.in != nil {

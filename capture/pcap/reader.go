@@ -83,6 +83,11 @@ func NewReader(in io.Reader) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+	return newReader(content)
+}
+
+// newReader returns a Reader for uncompressed content. The buffer grows if a record needs it.
+func newReader(content *bufio.Reader) (*Reader, error) {
 	r := &Reader{in: content}
 	if err := r.find(); err != nil {
 		return nil, err
@@ -150,6 +155,9 @@ func (r *Reader) Dropped() uint64 { return r.dropped }
 
 // take returns the next n bytes, which are valid until the next call.
 func (r *Reader) take(n int) ([]byte, error) {
+	if size := r.in.Size(); n > size {
+		r.in = bufio.NewReaderSize(r.in, max(n, min(2*size, maxBlock)))
+	}
 	b, err := r.in.Peek(n)
 	if err != nil {
 		if errors.Is(err, io.EOF) && len(b) > 0 {

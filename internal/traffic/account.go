@@ -91,6 +91,11 @@ func (s *Summary) accountFiles(a *account.Account) {
 	a.Leave(entry(account.Files, int64(len(damaged)), "unknown format", "[is|are] in no known format of captures: "+some(damaged)))
 	a.Leave(harmless(entry(account.Files, int64(len(others)), "no capture", "[is not a capture|are not captures]: "+some(others))))
 	a.Remark(harmless(entry(account.Bytes, s.Text, "text", "of text around the packets, such as messages of tcpdump, [was|were] skipped")))
+	var reasons []string
+	for _, err := range s.DamagedFiles {
+		reasons = append(reasons, strconv.Quote(err.Error()))
+	}
+	a.Remark(entry(account.Files, int64(len(reasons)), "damaged", "[is|are] damaged, and [was|were] read only up to the damage: "+some(reasons)))
 	if s.Truncated {
 		a.Remark(account.Entry{Unit: account.Files, Count: 1, Reason: "truncated", Text: "the file ends inside a packet, as while it is being written"})
 	}

@@ -61,6 +61,7 @@ type Summary struct {
 	// The figures for Account that Stats does not have.
 	Files, EmptyFiles     int
 	SkippedFiles          []string // of folders and archives
+	DamagedFiles          []error  // of folders and archives; each was read up to its error
 	Text                  int64    // see pcap.Files
 	Packets               pcap.Counts
 	OtherPorts, Unsampled int64 // packets

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"compress/bzip2"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -12,13 +11,17 @@ import (
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
-	"github.com/ulikunitz/xz"
 )
 
 // Limits on compressed files.
 const (
 	maxLayers = 4         // compressions of a compressed file
 	maxWindow = 128 << 20 // bytes that a decompressor keeps; xz -9 needs 64 MiB, and zstd --long 128
+
+	// Allowance is the size up to which any expansion is accepted.
+	Allowance = 32 << 20
+	// MaxExpansion is about three times that of a capture with large packets and a constant payload.
+	MaxExpansion = 10_000
 )
 
 // compression is a format with the first four bytes of its files, or fewer.
@@ -42,40 +45,38 @@ func compressions() []compression {
 
 func openLZ4(in *bufio.Reader) (io.Reader, error) { return lz4.NewReader(in), nil }
 
-// openXZ checks the size of the dictionary in the first block, which the library allocates unchecked.
-func openXZ(in *bufio.Reader) (io.Reader, error) {
-	const flags, lzma2, maxCode = 13, 0x21, 30 // the code of maxWindow
-	if head, _ := in.Peek(40); len(head) == 40 && head[flags-1] != 0 {
-		b := head[flags+1:]
-		for _, hasSize := range []byte{0x40, 0x80} {
-			if _, n := binary.Uvarint(b); head[flags]&hasSize != 0 && n > 0 {
-				b = b[n:]
-			}
-		}
-		if b[0] == lzma2 && b[2] > maxCode {
-			return nil, fmt.Errorf("the dictionary exceeds the limit of %d MiB", maxWindow>>20)
-		}
-	}
-	return xz.NewReader(in)
-}
-
 // Decompress returns the content of a stream with a buffer of the same size, or in itself if it is not
-// compressed. It waits for no more than four bytes of such a stream.
-func Decompress(in *bufio.Reader) (*bufio.Reader, error) {
+// compressed. It waits for no more than four bytes of such a stream. Reading fails when a layer exceeds
+// Allowance and MaxExpansion times the bytes of the stream so far.
+func Decompress(in *bufio.Reader) (*bufio.Reader, error) { return DecompressAllowing(in, Allowance) }
+
+// DecompressAllowing is like Decompress with another allowance for the content.
+func DecompressAllowing(in *bufio.Reader, allowance int64) (*bufio.Reader, error) {
+	var last *layer
+	packed := new(int64)
 	for layers := 0; ; layers++ {
 		c, ok := compressionOf(in)
 		if !ok {
-			return in, nil
+			break
 		}
 		if layers == maxLayers {
-			return nil, fmt.Errorf("the file is compressed more than %d times", maxLayers)
+			return nil, exceeds("the file is compressed more than %d times", maxLayers)
+		}
+		size := in.Size()
+		if layers == 0 {
+			in = bufio.NewReader(&counter{in, packed})
 		}
 		r, err := c.open(in)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", c.name, err)
 		}
-		in = bufio.NewReaderSize(&named{in: r, name: c.name}, in.Size())
+		last = &layer{in: r, name: c.name, packed: packed, allowance: Allowance}
+		in = bufio.NewReaderSize(last, size)
 	}
+	if last != nil {
+		last.allowance, last.isContent = allowance, true
+	}
+	return in, nil
 }
 
 func compressionOf(in *bufio.Reader) (compression, bool) {
@@ -88,19 +89,43 @@ func compressionOf(in *bufio.Reader) (compression, bool) {
 	return compression{}, false
 }
 
-// named adds the name of a format to the errors of its reader, and repeats the first one.
-type named struct {
-	in   io.Reader
-	name string
-	err  error
+// layer limits the output of a decompressor, adds the name of the format to its errors, and repeats
+// the first one.
+type layer struct {
+	in        io.Reader
+	name      string
+	packed    *int64 // bytes of the outermost stream so far
+	allowance int64
+	isContent bool // and not the input of another layer
+	size      int64
+	zeros     int64 // bytes of the last reads that had nothing else
+	err       error
 }
 
-func (r *named) Read(b []byte) (n int, _ error) {
+func (r *layer) Read(b []byte) (n int, _ error) {
 	if r.err != nil {
 		return 0, r.err
 	}
-	if n, r.err = r.in.Read(b); r.err != nil && !errors.Is(r.err, io.EOF) {
+	n, r.err = r.in.Read(b)
+	if r.count(b[:n]); r.size > r.allowance+MaxExpansion*(*r.packed) {
+		r.err = exceeds("the file expands to more than %d times its size; decompress it first", MaxExpansion)
+	}
+	if r.err != nil && !errors.Is(r.err, io.EOF) {
 		r.err = fmt.Errorf("%s: %w", r.name, r.err)
 	}
 	return n, r.err
+}
+
+// count adds some output to the size. Long runs of zeros count less, because they are the reserved
+// space of real files, such as the indexes of a broker in an archive.
+func (r *layer) count(b []byte) {
+	const long, discount = 2 << 20, 32 // no packet is that long
+	n := int64(len(b))
+	if r.zeros += n; n > 0 && (b[0] != 0 || !bytes.Equal(b[1:], b[:n-1])) {
+		r.zeros = 0
+	}
+	if r.isContent && r.zeros > long {
+		n = n/discount + 1
+	}
+	r.size += n
 }

@@ -6,5 +6,6 @@
 //
 // Archives that cannot be read at any position, because they are compressed or come from a pipe, are
 // copied to a temporary file that only the user can read. The names in an archive are never used as
-// paths. Sizes are checked against the limits before anything is expanded.
+// paths. The sizes in archives are checked against the limits before anything is expanded, and those of
+// streams while they are read.
 package unpack

@@ -5,6 +5,7 @@ import (
 	"archive/zip"
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -30,6 +31,8 @@ const HeadLen = 64 << 10
 type File struct {
 	Name string // for members of an archive, its name and theirs with a slash between
 	Size int64  // of what Open returns; 0 for a pipe
+	// IsMember is true if the file was found in a folder or an archive.
+	IsMember bool
 	// Open returns the content, which may be compressed. A pipe can be opened only once.
 	Open func() (io.ReadCloser, error)
 }
@@ -42,6 +45,9 @@ type Set struct {
 
 	Files   []File
 	Skipped []string // names of the members that are not wanted
+	// Damaged has an error for each archive that could not be read to its end. Files has its members
+	// before the damage.
+	Damaged []error
 
 	members  int
 	packed   int64 // bytes of the outermost archives, as far as they were read
@@ -77,7 +83,7 @@ func (s *Set) Add(name string) error {
 }
 
 func (s *Set) onDisk(name string, size int64) source {
-	return source{File{name, size, func() (io.ReadCloser, error) { return os.Open(name) }}, func() (io.ReaderAt, error) {
+	return source{File{Name: name, Size: size, Open: func() (io.ReadCloser, error) { return os.Open(name) }}, func() (io.ReaderAt, error) {
 		f, err := os.Open(name)
 		if err == nil {
 			s.closers = append(s.closers, f)
@@ -111,7 +117,7 @@ func (s *Set) AddStream(name string, in io.Reader) error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if kind := s.kindOf(content); kind == isTar || kind == isZip {
-		return s.addArchive(source{File: File{Name: name}}, content, kind, 0)
+		return s.addReadable(source{File: File{Name: name}}, content, kind, 0)
 	}
 	s.Files = append(s.Files, File{Name: name, Open: func() (io.ReadCloser, error) { return io.NopCloser(content), nil }})
 	return nil
@@ -153,7 +159,12 @@ func (s *Set) kindOf(content *bufio.Reader) kind {
 
 // add adds a file that is inside of depth archives.
 func (s *Set) add(f source, depth int, named bool) error {
+	f.IsMember = !named
 	in, err := f.Open()
+	if f.IsMember && IsDamage(err) {
+		s.Damaged = append(s.Damaged, fmt.Errorf("%s: %w", f.Name, err))
+		return nil
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Name, pathless(err))
 	}
@@ -172,7 +183,7 @@ func (s *Set) add(f source, depth int, named bool) error {
 		if content != raw {
 			f.at = nil
 		}
-		return s.addArchive(f, content, kind, depth)
+		return s.addReadable(f, content, kind, depth)
 	case kind == isWanted || named:
 		s.Files = append(s.Files, f.File)
 	default:
@@ -188,9 +199,21 @@ func pathless(err error) error {
 	return err
 }
 
+// addReadable adds what is intact of an archive. Damage is an error only if the user has named the
+// archive, and nothing precedes the damage.
+func (s *Set) addReadable(f source, content io.Reader, kind kind, depth int) error {
+	before := len(s.Files)
+	err := s.addArchive(f, content, kind, depth)
+	if IsDamage(err) && (f.IsMember || len(s.Files) > before) {
+		s.Damaged = append(s.Damaged, err)
+		return nil
+	}
+	return err
+}
+
 func (s *Set) addArchive(f source, content io.Reader, kind kind, depth int) (err error) {
 	if depth == MaxNesting {
-		return fmt.Errorf("%s: archives are nested more than %d deep; unpack the outer ones", f.Name, MaxNesting)
+		return exceeds("%s: archives are nested more than %d deep; unpack the outer ones", f.Name, MaxNesting)
 	}
 	if kind == isZip && f.at == nil {
 		if f, err = s.copy(f.Name, content); err != nil {
@@ -215,14 +238,14 @@ func (s *Set) addArchive(f source, content io.Reader, kind kind, depth int) (err
 // admit checks the limits for a member that is inside of depth archives.
 func (s *Set) admit(name string, size uint64, depth int) error {
 	if s.members++; s.members > MaxMembers {
-		return fmt.Errorf("%s: more than %d files; name those that you need", name, MaxMembers)
+		return exceeds("%s: more than %d files; name those that you need", name, MaxMembers)
 	}
 	s.expanded += int64(min(size, MaxBytes+1))
 	if s.expanded > MaxBytes {
-		return fmt.Errorf("%s: the archives expand to more than %d GiB; unpack them first", name, MaxBytes>>30)
+		return exceeds("%s: the archives expand to more than %d GiB; unpack them first", name, MaxBytes>>30)
 	}
 	if depth > 1 && s.expanded > MaxRatio*s.packed {
-		return fmt.Errorf("%s: the archives expand to more than %d times their size; unpack them first", name, MaxRatio)
+		return exceeds("%s: the archives expand to more than %d times their size; unpack them first", name, MaxRatio)
 	}
 	return nil
 }
@@ -238,7 +261,7 @@ func (s *Set) addZip(name string, at io.ReaderAt, size int64, depth int) error {
 		}
 	}
 	for _, m := range r.File {
-		f := File{name + "/" + m.Name, int64(m.UncompressedSize64), m.Open}
+		f := File{Name: name + "/" + m.Name, Size: int64(m.UncompressedSize64), Open: m.Open}
 		const encrypted = 1
 		if m.Flags&encrypted != 0 {
 			return fmt.Errorf("%s: the file has a password; unpack it with unzip", f.Name)
@@ -292,20 +315,20 @@ func (s *Set) addMember(name string, h *tar.Header, r *tar.Reader, archive io.Re
 		return nil
 	}
 	f, err := s.copy(name, content)
-	if err != nil {
+	if err != nil && (!IsDamage(err) || f.Size == 0) {
 		return err
 	}
-	return s.add(f, depth, false)
+	return cmp.Or(s.add(f, depth, false), err)
 }
 
 func section(name string, at io.ReaderAt, offset, size int64) source {
 	return source{
-		File{name, size, func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(at, offset, size)), nil }},
+		File{Name: name, Size: size, Open: func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(at, offset, size)), nil }},
 		func() (io.ReaderAt, error) { return io.NewSectionReader(at, offset, size), nil },
 	}
 }
 
-// copy appends a file to the temporary one.
+// copy appends a file to the temporary one. After an error of reading, it returns the part before it.
 func (s *Set) copy(name string, content io.Reader) (f source, err error) {
 	if s.spool == nil {
 		if s.spool, err = os.CreateTemp("", "kscope-*"); err != nil {
@@ -315,12 +338,12 @@ func (s *Set) copy(name string, content io.Reader) (f source, err error) {
 	}
 	n, err := io.Copy(s.spool, io.LimitReader(content, MaxBytes+1-s.spooled))
 	if err != nil {
-		return f, fmt.Errorf("%s: %w", name, err)
+		err = fmt.Errorf("%s: %w", name, err)
 	}
 	if s.spooled += n; s.spooled > MaxBytes {
-		return f, fmt.Errorf("%s: the archives expand to more than %d GiB; unpack them first", name, MaxBytes>>30)
+		return f, exceeds("%s: the archives expand to more than %d GiB; unpack them first", name, MaxBytes>>30)
 	}
-	return section(name, s.spool, s.spooled-n, n), nil
+	return section(name, s.spool, s.spooled-n, n), err
 }
 
 // Close releases the archives. The files cannot be read after it.

@@ -5,7 +5,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/traffic"
@@ -26,7 +28,8 @@ type Files struct {
 	// Progress receives the number of bytes that were read. It may be nil.
 	Progress func(done int64)
 
-	set unpack.Set
+	set     unpack.Set
+	damaged map[string]error // by the names of captures
 }
 
 // Info implements traffic.Source.
@@ -54,7 +57,7 @@ func (s *Files) Read(ctx context.Context, f *traffic.Feed) error {
 		}
 		return n, err
 	}
-	s.set = unpack.Set{Wanted: isCapture}
+	s.set, s.damaged = unpack.Set{Wanted: isCapture}, map[string]error{}
 	defer s.set.Close()
 	if err := s.collect(read); err != nil {
 		return err
@@ -71,6 +74,10 @@ func (s *Files) Read(ctx context.Context, f *traffic.Feed) error {
 	update := func(all *traffic.Summary) {
 		all.Files, all.EmptyFiles, all.SkippedFiles, all.Text = len(s.set.Files), files.Empty, s.set.Skipped, files.Text
 		all.Dropped, all.Truncated, all.Format = files.Dropped, files.Truncated > 0, files.Format
+		all.DamagedFiles = slices.Clone(s.set.Damaged)
+		for _, name := range slices.Sorted(maps.Keys(s.damaged)) {
+			all.DamagedFiles = append(all.DamagedFiles, s.damaged[name])
+		}
 	}
 	defer f.Update(update)
 	return f.Packets(files, nil)
@@ -100,6 +107,9 @@ func (s *Files) collect(read func(io.Reader, []byte) (int, error)) error {
 	}
 	if len(s.set.Files) > 0 {
 		return nil
+	}
+	if len(s.set.Damaged) > 0 {
+		return s.set.Damaged[0]
 	}
 	if info, err := os.Stat(s.Names[0]); err == nil && info.IsDir() {
 		return fmt.Errorf("%s has no capture files; otherwise expected a folder with tables, found no folder exchanges", s.Names[0])
@@ -136,10 +146,18 @@ func (s *Files) open(f *traffic.Feed, read func(io.Reader, []byte) (int, error))
 		}
 		names, byName[file.Name] = append(names, file.Name), file
 	}
-	files, err := pcap.OpenFiles(names, func(name string) (io.ReadCloser, error) {
+	// A damaged member of a folder or an archive is only an error if no other file is left.
+	skip := func(name string, err error) bool {
+		if !byName[name].IsMember || !unpack.IsDamage(err) {
+			return false
+		}
+		s.damaged[name] = err
+		return len(s.damaged) < len(names)
+	}
+	files, err := pcap.OpenFilesFunc(names, func(name string) (io.ReadCloser, error) {
 		in, err := byName[name].Open()
 		return watched{in, read}, err
-	})
+	}, skip)
 	if err == nil {
 		files.Secrets = f.Keys()
 	}
