@@ -85,12 +85,24 @@ func keys(dir string) []key {
 }
 
 func into(v json.RawMessage, want string, to any) error {
-	d := json.NewDecoder(bytes.NewReader(v))
+	d := json.NewDecoder(bytes.NewReader(withoutZeroFraction(v)))
 	d.UseNumber()
 	if err := d.Decode(to); err != nil || string(v) == "null" {
+		if want == "a number" && json.Unmarshal(v, new(float64)) == nil && string(v) != "null" {
+			want = "a whole number"
+		}
 		return fmt.Errorf("expected %s, found %s", want, v)
 	}
 	return nil
+}
+
+// withoutZeroFraction returns 2 for 2.0, which programs write if they have only one type of numbers.
+func withoutZeroFraction(v []byte) []byte {
+	whole, fraction, _ := bytes.Cut(v, []byte("."))
+	if len(bytes.TrimLeft(fraction, "0")) > 0 {
+		return v
+	}
+	return whole
 }
 
 // ordinal parses a number that counts from 1, because 0 is a missing one in a Rule.

@@ -22,6 +22,8 @@ func TestInvalidRules(t *testing.T) {
 		`{"error":"NOT_LEADER"}`:                       `r:1: error: expected the name or number of an error code, found "NOT_LEADER"; did you mean NOT_LEADER_OR_FOLLOWER?`,
 		`{"answer":"smalest"}`:                         `r:1: answer: expected one of node, mirror, defaults, smallest, typical, full, edge:min, edge:max, edge:null, random, random:SEED, found "smalest"; did you mean smallest?`,
 		`{"answer":"full","body":{}}`:                  `r:1: body: cannot be combined with answer`,
+		`{"times":2.5}`:                                `r:1: times: expected a whole number, found 2.5`,
+		`{"times":0.0}`:                                `r:1: times: expected 1 or more, found 0`,
 		`{"nth":"1"}`:                                  `r:1: nth: expected a number, found "1"`,
 		`{"times":0}`:                                  `r:1: times: expected 1 or more, found 0`,
 		`{"nth":-1}`:                                   `r:1: nth: expected 0 or more, found -1`,

@@ -7,6 +7,9 @@ const (
 	maxGroups     = 256 << 20 // bytes of groups and transactions, estimated
 )
 
+// MaxPartitions is the number of partitions that one topic of Options, or all created ones, can have.
+const MaxPartitions = maxPartitions
+
 // limitLogs deletes batches of the largest logs while all logs together are too large.
 func (b *Broker) limitLogs() {
 	for {

@@ -248,9 +248,12 @@ func (f *mockFlags) options(c *message.Codec) (o mock.Options, err error) {
 	b := broker.Options{Topics: map[string]int{}, Partitions: f.partitions, NoCreation: f.noCreation}
 	for _, topic := range f.topics {
 		name, count, _ := strings.Cut(topic, ":")
-		n, err := strconv.ParseUint(cmp.Or(count, strconv.Itoa(f.partitions)), 10, 13)
+		n, err := strconv.ParseUint(cmp.Or(count, strconv.Itoa(f.partitions)), 10, 64)
 		if err != nil || n == 0 || name == "" {
 			return o, fmt.Errorf("--topic %q is not NAME or NAME:PARTITIONS", topic)
+		}
+		if n > broker.MaxPartitions {
+			return o, fmt.Errorf("--topic %q: a topic can have at most %d partitions", topic, broker.MaxPartitions)
 		}
 		b.Topics[name] = int(n)
 	}
