@@ -8,7 +8,7 @@ import (
 type dialect struct {
 	format   Format
 	head     lazy.Regexp // matches what may precede the value
-	prefixes string       // letters that may precede a quote
+	prefixes string      // letters that may precede a quote
 	quotes   string
 	adjacent bool // adjacent strings are concatenated
 	escapes  escapes

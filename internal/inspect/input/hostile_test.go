@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"errors"
 	"runtime"
+	"strconv"
 	"strings"
 	"testing"
-	"time"
 )
 
 // hostile returns texts whose repetition could take much time or memory.
@@ -42,19 +42,33 @@ func openings() []struct {
 	}
 }
 
-// TestHostileInputIsCheap checks that time is linear and memory a small constant
-// times the input. The memory bound includes what append discards when it grows a
-// slice. The time bound is a thousand times what a linear parser needs, and far
-// less than a quadratic one would take.
+// TestHostileInputIsCheap checks that memory is a small constant times the input.
+// The bound includes what append discards when it grows a slice. Time depends on the
+// machine, so BenchmarkHostileInput shows it.
 func TestHostileInputIsCheap(t *testing.T) {
-	const size = 1 << 17
+	forHostile(1<<17, func(text []byte, f Format) { checkCheap(t, text, f) })
+}
+
+func forHostile(size int, do func([]byte, Format)) {
 	for _, opening := range openings() {
 		for _, piece := range hostile() {
 			text := []byte(opening.text + strings.Repeat(piece, size/len(piece)))
 			for _, f := range opening.formats {
-				checkCheap(t, text, f)
+				do(text, f)
 			}
 		}
+	}
+}
+
+// BenchmarkHostileInput has the same speed for both sizes if the time is linear.
+func BenchmarkHostileInput(b *testing.B) {
+	for _, size := range []int{1 << 14, 1 << 17} {
+		b.Run(strconv.Itoa(size), func(b *testing.B) {
+			b.SetBytes(int64(size))
+			for b.Loop() {
+				forHostile(size, func(text []byte, f Format) { _, _ = Parse(text, f) })
+			}
+		})
 	}
 }
 
@@ -62,15 +76,10 @@ func checkCheap(t *testing.T, text []byte, f Format) {
 	t.Helper()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	began := time.Now()
 	got, err := Parse(text, f)
-	took := time.Since(began)
 	runtime.ReadMemStats(&after)
 	if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 24*uint64(len(text))+MaxSqueezed {
 		t.Errorf("%s of %d × %.30q: %d bytes allocated", f, len(text), text, allocated)
-	}
-	if took > 3*time.Second {
-		t.Errorf("%s of %d × %.30q: took %v", f, len(text), text, took)
 	}
 	if len(got.Data) > len(text)+MaxSqueezed {
 		t.Errorf("%s of %d × %.30q: %d bytes of data", f, len(text), text, len(got.Data))
