@@ -83,6 +83,13 @@ func (c *current) part(i int, decode func(*content.Record) content.Field) any {
 // several are the values of a field, of which one has to match. Without a record there are none.
 type several []any
 
+// alternatives are several or each.
+type alternatives interface {
+	has(condition func(any) bool) bool
+}
+
+func (s several) has(condition func(any) bool) bool { return slices.ContainsFunc(s, condition) }
+
 // valueOf returns a field of the current record. It is nil if the record lacks it.
 func (f *Filter) valueOf(field *recordField) any {
 	c := &f.record
@@ -122,6 +129,8 @@ func descend(v any, steps []string) any {
 		return v
 	}
 	switch v := v.(type) {
+	case content.Large:
+		return descendLarge(v, steps)
 	case map[string]any:
 		return descend(v[steps[0]], steps[1:])
 	case []any:
@@ -197,6 +206,10 @@ func fieldLength(p ...any) (any, error) {
 		return len(v), nil
 	case map[string]any:
 		return len(v), nil
+	case content.Large:
+		return v.Len(), nil
+	case each:
+		return v.array.Len(), nil
 	}
 	return 0, nil
 }
@@ -221,20 +234,23 @@ func (f *Filter) compareField(p ...any) (any, error) {
 }
 
 func holds(op string, a, b any) bool {
-	if all, ok := a.(several); ok {
-		return slices.ContainsFunc(all, func(a any) bool { return holds(op, a, b) })
+	if all, ok := a.(alternatives); ok {
+		return all.has(func(a any) bool { return holds(op, a, b) })
 	}
-	if all, ok := b.(several); ok {
+	if all, ok := b.(alternatives); ok {
 		if op == "in" {
 			op = "=="
 		}
-		return slices.ContainsFunc(all, func(b any) bool { return holds(op, a, b) })
+		return all.has(func(b any) bool { return holds(op, a, b) })
 	}
 	if a == nil || b == nil {
 		return op == "==" && a == nil && b == nil
 	}
 	switch op {
 	case "in":
+		if large, ok := b.(content.Large); ok {
+			return hasElement(large.Elements(), func(b any) bool { return holds("==", a, b) })
+		}
 		return slices.ContainsFunc(elements(b), func(b any) bool { return holds("==", a, b) })
 	case "contains":
 		return strings.Contains(textOf(a), textOf(b))

@@ -69,9 +69,13 @@ type Header struct {
 	Value []byte
 }
 
-// AppendHeaders appends the headers of a record. Their values are not copied.
+// MaxHeaders is the number of headers of a record that are read. An empty one has 2 bytes in a batch,
+// and 40 in memory.
+const MaxHeaders = 100_000
+
+// AppendHeaders appends the headers of a record, up to MaxHeaders. Their values are not copied.
 func AppendHeaders(dst []Header, headers record.Headers) []Header {
-	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
+	for name, value, ok := headers.Next(); ok && len(dst) < MaxHeaders; name, value, ok = headers.Next() {
 		dst = append(dst, Header{string(name), value})
 	}
 	return dst
@@ -79,7 +83,7 @@ func AppendHeaders(dst []Header, headers record.Headers) []Header {
 
 // AppendSchemaHeaders is like AppendHeaders for those that can name a schema, which is faster.
 func AppendSchemaHeaders(dst []Header, headers record.Headers) []Header {
-	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
+	for name, value, ok := headers.Next(); ok && len(dst) < MaxHeaders; name, value, ok = headers.Next() {
 		if bytes.HasSuffix(name, []byte("_schema_id")) || bytes.HasPrefix(name, []byte("apicurio.")) {
 			dst = append(dst, Header{string(name), value})
 		}

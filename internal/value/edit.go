@@ -52,6 +52,9 @@ func (e *Editor) Encode(text []byte) (data []byte, err error) {
 	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); ok {
 		return nil, at(max(int(syntax.Offset)-1, 0), syntax)
 	}
+	if walk.Count(text) > walk.MaxTree {
+		return nil, fmt.Errorf("the JSON has more than %s", prose.Count(walk.MaxTree, "value"))
+	}
 	root := walk.Scan(text, 0)
 	if data = slices.Clone(e.prefix); e.Format == Avro {
 		data, err = e.plan.schema.avro.Append(data, &root)

@@ -2,6 +2,7 @@ package value
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/value/avro"
 	"github.com/kscope/kscope/internal/value/jsonschema"
 	"github.com/kscope/kscope/internal/value/proto"
+	"github.com/kscope/kscope/internal/value/walk"
 )
 
 // Format is the encoding of a key or value.
@@ -62,7 +64,7 @@ func FormatOf(text []byte) Format {
 		return Protobuf
 	}
 	var top map[string]any
-	if json.Unmarshal(text, &top) != nil || !isJSONSchema(top) {
+	if walk.Count(text) > walk.MaxParts || json.Unmarshal(text, &top) != nil || !isJSONSchema(top) {
 		return Avro
 	}
 	return JSONSchema
@@ -125,16 +127,44 @@ func parse(name string, d Definition, imported func(path string) ([]byte, error)
 		line, column := prose.Position(d.Text, max(int(syntax.Offset)-1, 0))
 		return nil, fmt.Errorf("%s:%d:%d: %w", name, line, column, syntax)
 	}
+	var parts counter
+	if err := parts.add(d.Text); err != nil {
+		return nil, named(name, err)
+	}
 	if d.Format == JSONSchema {
-		s.json, err = jsonschema.Parse(d.Text, imported)
+		s.json, err = jsonschema.Parse(d.Text, parts.of(imported))
 		return s, named(name, err)
 	}
 	var texts []string
 	for _, r := range d.References {
+		if err := parts.add(r.Text); err != nil {
+			return nil, named(name, err)
+		}
 		texts = append(texts, string(r.Text))
 	}
 	s.avro, err = avro.Parse(string(d.Text), texts...)
 	return s, named(name, err)
+}
+
+// counter is the number of values in the JSON of a schema and its references so far.
+type counter int
+
+func (c *counter) add(text []byte) error {
+	if *c += counter(walk.Count(text)); *c > walk.MaxParts {
+		return fmt.Errorf("the schema has more than %s", prose.Count(walk.MaxParts, "value"))
+	}
+	return nil
+}
+
+// of returns a function that also counts the imported texts.
+func (c *counter) of(imported func(path string) ([]byte, error)) func(path string) ([]byte, error) {
+	return func(path string) ([]byte, error) {
+		text, err := imported(path)
+		if err = cmp.Or(err, c.add(text)); err != nil {
+			return nil, err
+		}
+		return text, nil
+	}
 }
 
 func named(name string, err error) error {

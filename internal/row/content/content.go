@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
@@ -173,23 +174,8 @@ func (f Field) appendSearched(dst []byte) []byte {
 		return append(append(append(dst, f.Bytes...), '\n'), f.Fields...)
 	}
 	if dst = append(dst, f.JSON...); bytes.IndexByte(f.JSON, '\\') >= 0 {
-		dst = appendStrings(dst, f.Any())
-	}
-	return dst
-}
-
-// appendStrings appends the texts in a value without their escapes.
-func appendStrings(dst []byte, v any) []byte {
-	switch v := v.(type) {
-	case string:
-		dst = append(append(dst, '\n'), v...)
-	case []any:
-		for _, e := range v {
-			dst = appendStrings(dst, e)
-		}
-	case map[string]any:
-		for name, e := range v {
-			dst = appendStrings(appendStrings(dst, name), e)
+		for text := range walk.Strings(f.JSON) { // without their escapes
+			dst = append(append(dst, '\n'), text...)
 		}
 	}
 	return dst

@@ -1,10 +1,8 @@
 package content
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -13,17 +11,17 @@ import (
 )
 
 // Any returns the field as package json decodes it, with numbers as json.Number. Protobuf without
-// a schema has the numbers of its fields as names, and other bytes are 0x and hex.
-func (f Field) Any() (v any) {
+// a schema has the numbers of its fields as names, and other bytes are 0x and hex. An object or
+// array with very many values is Large.
+func (f Field) Any() any {
 	text := f.JSON
 	if text == nil {
 		text = f.Fields
 	}
-	d := json.NewDecoder(bytes.NewReader(text))
-	if d.UseNumber(); d.Decode(&v) != nil {
-		return "0x" + hex.EncodeToString(f.Bytes)
+	if v, ok := treeOf(text, 0); ok {
+		return v
 	}
-	return v
+	return "0x" + hex.EncodeToString(f.Bytes)
 }
 
 // Text returns the field for a list: text without quotes, JSON, or 0x and hex.

@@ -39,7 +39,7 @@ type Ledger struct {
 	// Count is the number of records so far, Selected of those that the filter selects, and
 	// Released of those that the Ledger does not have any more.
 	Count, Selected, Released int
-	// Unread is the number of batches that are corrupt, or truncated in a request.
+	// Unread is the number of batches that are corrupt, too large, or truncated in a request.
 	Unread int
 
 	options    Options
@@ -191,7 +191,7 @@ func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (r
 		if len(l.repeats) > 0 {
 			l.repeats = make(map[uint64]uint64, min(max(b.Count, 0), 1024))
 		}
-		s := sighting{Record: &l.walker.Record, batch: &b}
+		s, isCut := sighting{Record: &l.walker.Record, batch: &b}, false
 		for l.walker.Start(&b); l.walker.Next(); {
 			if b.Control {
 				control(&s)
@@ -201,12 +201,12 @@ func (l *Ledger) read(p *partition, data []byte, do, control func(*sighting)) (r
 				s.timestamp = b.MaxTimestamp
 			}
 			l.headers = value.AppendHeaders(l.headers[:0], s.Headers)
-			s.headers = l.headers
+			s.headers, isCut = l.headers, isCut || len(l.headers) == value.MaxHeaders
 			l.digest(&s, p)
 			do(&s)
 			l.trim()
 		}
-		if l.walker.Err() != nil {
+		if l.walker.Err() != nil || isCut {
 			l.Unread++
 		}
 	}

@@ -3,7 +3,6 @@ package avro
 import (
 	"cmp"
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -17,7 +16,7 @@ import (
 // Schema reads the values of one schema. It is safe for concurrent use.
 type Schema struct {
 	Name        string // full name of the outermost type
-	Fingerprint int64  // as in the single-object encoding
+	Fingerprint int64  // as in the single-object encoding; only valid without references
 
 	layout *layout.Layout
 	root   slot
@@ -58,17 +57,15 @@ type slot struct {
 // Parse parses a schema. It can use the named types of the references, each of which can use
 // those before it.
 func Parse(text string, references ...string) (*Schema, error) {
-	var cache library.SchemaCache
-	c := compiler{named: map[string]*library.SchemaNode{}, records: map[*library.SchemaNode]*[]slot{}}
-	var parsed *library.Schema
-	var root *library.SchemaNode
-	for _, one := range append(references[:len(references):len(references)], text) {
-		var err error
-		if parsed, err = parse(&cache, one); err != nil {
-			return nil, err
-		}
-		root = parsed.Root()
-		c.define(root)
+	parsed, err := parse(text, references)
+	if err != nil {
+		return nil, err
+	}
+	c := compiler{named: map[string]*library.SchemaNode{}, records: map[*library.SchemaNode]*[]slot{},
+		names: map[*library.SchemaNode]string{}}
+	root := parsed.Root()
+	if c.define(root); len(references) > 0 {
+		root = &root.Fields[len(root.Fields)-1].Type
 	}
 	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}}
 	s.Fingerprint = int64(fingerprint(parsed))
@@ -95,38 +92,14 @@ func fingerprint(s *library.Schema) uint64 {
 // maxOps is below the number of ops that a tape can distinguish.
 const maxOps = 1 << 18
 
-// parse accepts the names and defaults that registries accept although the specification does
-// not. Neither changes the encoding.
-func parse(cache *library.SchemaCache, text string) (*library.Schema, error) {
-	lax := library.WithLaxNames(nil)
-	s, err := cache.Parse(text, lax)
-	var tree any
-	if err == nil || json.Unmarshal([]byte(text), &tree) != nil {
-		return s, err
-	}
-	removeDefaults(tree)
-	plain, _ := json.Marshal(tree)
-	return cache.Parse(string(plain), lax)
-}
-
-func removeDefaults(tree any) {
-	switch v := tree.(type) {
-	case map[string]any:
-		delete(v, "default")
-		for _, inner := range v {
-			removeDefaults(inner)
-		}
-	case []any:
-		for _, inner := range v {
-			removeDefaults(inner)
-		}
-	}
-}
+// maxTypeName is the length to which the name of an array or a map is cut.
+const maxTypeName = 200
 
 type compiler struct {
 	*Schema
 	named   map[string]*library.SchemaNode
 	records map[*library.SchemaNode]*[]slot
+	names   map[*library.SchemaNode]string // of types without one, which each outer type repeats
 	err     error
 }
 
@@ -190,7 +163,10 @@ func (c *compiler) shortName(n *library.SchemaNode, namespace string) string {
 	if isNamed(n) {
 		return n.Name[strings.LastIndexByte(n.Name, '.')+1:]
 	}
-	return c.typeName(n, namespace)
+	if c.names[n] == "" {
+		c.names[n] = prose.Cut(c.typeName(n, namespace), maxTypeName)
+	}
+	return c.names[n]
 }
 
 // slot compiles a type at a place. If it is in a union, branch describes that.
@@ -239,7 +215,7 @@ func (c *compiler) fields(n *library.SchemaNode) *[]slot {
 	namespace := name[:max(strings.LastIndexByte(name, '.'), 0)]
 	for i := range n.Fields {
 		f := &n.Fields[i]
-		*all = append(*all, c.slot(&f.Type, namespace, walk.Place{Name: f.Name, About: f.Doc}, ""))
+		*all = append(*all, c.slot(&f.Type, namespace, walk.Place{Name: f.Name, About: walk.About(f.Doc)}, ""))
 	}
 	return all
 }

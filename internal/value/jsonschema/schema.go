@@ -1,11 +1,12 @@
 package jsonschema
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,9 +22,12 @@ type rule struct {
 	never      bool
 	keywords   map[string]any // as written
 	types      []string
-	values     []any // of enum or const
-	pattern    *regexp.Regexp
+	values     []any        // of enum or const
+	scalars    map[any]bool // those among the values
+	containers []any        // the others
+	pattern    *pattern
 	required   []string
+	requiredAt map[string]int // indexes of required
 	properties map[string]*rule
 	patterns   []patterned
 	additional *rule
@@ -31,17 +35,25 @@ type rule struct {
 	items      *rule
 
 	all, any, one []*rule
+
+	hasBounds, hasItems, hasMembers bool // there are keywords for numbers, arrays and objects
 }
 
 type patterned struct {
-	pattern *regexp.Regexp
+	pattern *pattern
 	rule    *rule
 }
+
+// maxDocuments limits the names in references, also those of missing documents.
+const maxDocuments = 4096
 
 type compiler struct {
 	imported  func(name string) ([]byte, error)
 	documents map[string]any
-	rules     map[string]*rule // by reference
+	rules     map[[2]string]*rule // by document and pointer
+	compiled  map[uintptr]*rule   // by the address of their keywords, which references can share
+	patterns  map[string]*pattern
+	size      int // of all patterns
 	err       error
 }
 
@@ -56,7 +68,8 @@ func Parse(text []byte, imported func(name string) ([]byte, error)) (*Schema, er
 	default:
 		return nil, errors.New("expected a JSON Schema, which is an object")
 	}
-	c := compiler{imported: imported, documents: map[string]any{"": tree}, rules: map[string]*rule{}}
+	c := compiler{imported: imported, documents: map[string]any{"": tree}, rules: map[[2]string]*rule{},
+		compiled: map[uintptr]*rule{}, patterns: map[string]*pattern{}}
 	root := c.reference("", "#")
 	return &Schema{root}, c.err
 }
@@ -66,19 +79,22 @@ func (c *compiler) reference(from, target string) *rule {
 	if name == "" {
 		name = from
 	}
-	if r, ok := c.rules[name+"#"+pointer]; ok {
+	if r, ok := c.rules[[2]string{name, pointer}]; ok {
 		return r
 	}
 	tree, ok := c.documents[name]
-	if !ok {
+	if !ok && len(c.documents) > maxDocuments {
+		c.err = cmp.Or(c.err, fmt.Errorf("the schema refers to more than %d files", maxDocuments))
+	}
+	if !ok && c.err == nil {
 		text, err := c.imported(name)
 		if text != nil {
 			err = json.Unmarshal(text, &tree)
 		}
-		c.documents[name], c.err = tree, errors.Join(c.err, err)
+		c.documents[name], c.err = tree, err
 	}
 	r := &rule{} // stored first, because it can refer to itself
-	c.rules[name+"#"+pointer] = r
+	c.rules[[2]string{name, pointer}] = r
 	r.all = []*rule{c.rule(name, follow(tree, pointer))}
 	return r
 }
@@ -90,13 +106,16 @@ func follow(tree any, pointer string) any {
 		return nil
 	}
 	for _, step := range strings.Split(pointer, "/")[1:] {
+		if tree == nil {
+			break
+		}
 		list, _ := tree.([]any)
 		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(list) {
 			tree = list[i]
 			continue
 		}
 		object, _ := tree.(map[string]any)
-		tree = object[strings.NewReplacer("~1", "/", "~0", "~").Replace(step)]
+		tree = object[strings.ReplaceAll(strings.ReplaceAll(step, "~1", "/"), "~0", "~")]
 	}
 	return tree
 }
@@ -106,6 +125,15 @@ func (c *compiler) rule(document string, tree any) *rule {
 	if !ok {
 		return &rule{never: tree == false}
 	}
+	id := reflect.ValueOf(s).Pointer()
+	if c.compiled[id] == nil {
+		c.compiled[id] = &rule{}
+		c.compile(document, s, c.compiled[id])
+	}
+	return c.compiled[id]
+}
+
+func (c *compiler) compile(document string, s map[string]any, r *rule) {
 	one := func(key string) *rule {
 		if s[key] == nil {
 			return nil
@@ -119,7 +147,7 @@ func (c *compiler) rule(document string, tree any) *rule {
 		}
 		return all
 	}
-	r := &rule{keywords: s, types: texts(s["type"]), required: texts(s["required"]), pattern: pattern(s["pattern"]),
+	*r = rule{keywords: s, types: texts(s["type"]), pattern: c.pattern(s["pattern"]),
 		additional: one("additionalProperties"), prefix: list("prefixItems"), items: one("items"),
 		all: list("allOf"), any: list("anyOf"), one: list("oneOf")}
 	for _, name := range r.types {
@@ -130,15 +158,48 @@ func (c *compiler) rule(document string, tree any) *rule {
 	if tuple := list("items"); tuple != nil {
 		r.prefix, r.items = tuple, one("additionalItems")
 	}
-	r.values, _ = s["enum"].([]any)
-	if v, ok := s["const"]; ok {
-		r.values = []any{v}
-	}
+	r.setValues()
+	r.setRequired()
+	r.hasBounds = r.has("minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum")
+	r.hasItems = r.has("items", "prefixItems", "minItems", "maxItems")
+	r.hasMembers = r.has("properties", "patternProperties", "additionalProperties", "required", "minProperties", "maxProperties")
 	if target, ok := s["$ref"].(string); ok {
 		r.all = append(r.all, c.reference(document, target))
 	}
 	c.members(document, r)
-	return r
+}
+
+func (r *rule) has(keywords ...string) bool {
+	return slices.ContainsFunc(keywords, func(k string) bool { return r.keywords[k] != nil })
+}
+
+func (r *rule) setRequired() {
+	for _, name := range texts(r.keywords["required"]) {
+		if r.requiredAt == nil {
+			r.requiredAt = map[string]int{}
+		}
+		if _, ok := r.requiredAt[name]; !ok {
+			r.requiredAt[name], r.required = len(r.required), append(r.required, name)
+		}
+	}
+}
+
+func (r *rule) setValues() {
+	r.values, _ = r.keywords["enum"].([]any)
+	if v, ok := r.keywords["const"]; ok {
+		r.values = []any{v}
+	}
+	if r.values != nil {
+		r.scalars = map[any]bool{}
+	}
+	for _, v := range r.values {
+		switch v.(type) {
+		case []any, map[string]any:
+			r.containers = append(r.containers, v)
+		default:
+			r.scalars[v] = true
+		}
+	}
 }
 
 func (c *compiler) members(document string, r *rule) {
@@ -149,19 +210,12 @@ func (c *compiler) members(document string, r *rule) {
 	}
 	matched, _ := r.keywords["patternProperties"].(map[string]any)
 	for text, t := range matched {
-		if p := pattern(text); p != nil {
+		if p := c.pattern(text); p != nil {
 			r.patterns = append(r.patterns, patterned{p, c.rule(document, t)})
 		} else {
 			r.additional = nil // it is unknown which are additional
 		}
 	}
-}
-
-func pattern(v any) (p *regexp.Regexp) {
-	if text, ok := v.(string); ok {
-		p, _ = regexp.Compile(text)
-	}
-	return p
 }
 
 func texts(v any) (all []string) {

@@ -2,6 +2,7 @@ package proto
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/base64"
 	"errors"
@@ -20,17 +21,15 @@ var knownText string
 
 type file = descriptorpb.FileDescriptorProto
 
-// Limits of a schema.
-const (
-	MaxFiles    = 256 // with all imports
-	maxBrackets = 100 // open at a time; the parser's recursion has no limit
-)
+// MaxFiles limits the files of a schema with all imports.
+const MaxFiles = 256
 
 // Parse parses a schema: the text of a .proto file, its descriptor, or a set of descriptors,
 // of which the last is the schema. Descriptors can be in base64. The function imported, which
 // may be nil, returns an imported file in one of these forms, or nil if it is missing.
 func Parse(name string, data []byte, imported func(path string) ([]byte, error)) (*Schema, error) {
-	files, err := parseFiles(name, data)
+	var b budget
+	files, err := b.parseFiles(name, data)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +46,7 @@ func Parse(name string, data []byte, imported func(path string) ([]byte, error))
 			if seen[path] = true; len(seen) > MaxFiles {
 				return nil, fmt.Errorf("the schema imports more than %d files", MaxFiles)
 			}
-			more, err := importFiles(path, imported)
+			more, err := b.importFiles(path, imported)
 			if err != nil {
 				return nil, err
 			}
@@ -60,7 +59,7 @@ func Parse(name string, data []byte, imported func(path string) ([]byte, error))
 	return compile(root, files, missing)
 }
 
-func importFiles(path string, imported func(string) ([]byte, error)) ([]*file, error) {
+func (b *budget) importFiles(path string, imported func(string) ([]byte, error)) ([]*file, error) {
 	if imported == nil {
 		return nil, nil
 	}
@@ -68,44 +67,53 @@ func importFiles(path string, imported func(string) ([]byte, error)) ([]*file, e
 	if data == nil || err != nil {
 		return nil, err
 	}
-	return parseFiles(path, data)
+	return b.parseFiles(path, data)
 }
 
 // IsDescriptor reports whether data is a descriptor or a set of them, and not text.
-func IsDescriptor(data []byte) bool { return descriptors(data) != nil }
+func IsDescriptor(data []byte) bool {
+	files, err := new(budget).descriptors(data)
+	return files != nil || err != nil
+}
 
-func parseFiles(name string, data []byte) ([]*file, error) {
-	if files := descriptors(data); files != nil {
-		return files, nil
+func (b *budget) parseFiles(name string, data []byte) ([]*file, error) {
+	if files, err := b.descriptors(data); files != nil || err != nil {
+		return files, err
+	}
+	if err := b.addText(data); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	f, err := parseText(name, data)
 	return []*file{f}, err
 }
 
 // descriptors returns nil if data is neither a descriptor nor a set.
-func descriptors(data []byte) []*file {
+func (b *budget) descriptors(data []byte) ([]*file, error) {
 	if raw, err := base64.StdEncoding.AppendDecode(nil, bytes.TrimSpace(data)); err == nil {
 		data = raw
 	}
 	if !bytes.ContainsFunc(data, func(r rune) bool { return r < '\t' || r > '\r' && r < ' ' }) {
-		return nil
+		return nil, nil
 	}
 	var set descriptorpb.FileDescriptorSet
+	one := new(file)
+	if err := cmp.Or(b.addMessage(data, set.ProtoReflect().Descriptor(), 0), b.addMessage(data, one.ProtoReflect().Descriptor(), 0)); err != nil {
+		return nil, err
+	}
 	if protobuf.Unmarshal(data, &set) == nil && len(set.File) > 0 && len(set.ProtoReflect().GetUnknown()) == 0 {
-		return set.File
+		return set.File, nil
 	}
-	if one := new(file); protobuf.Unmarshal(data, one) == nil && len(one.MessageType)+len(one.EnumType)+len(one.Dependency)+len(one.Extension) > 0 {
-		return []*file{one}
+	if protobuf.Unmarshal(data, one) == nil && len(one.MessageType)+len(one.EnumType)+len(one.Dependency)+len(one.Extension) > 0 {
+		return []*file{one}, nil
 	}
-	return nil
+	return nil, nil
 }
 
 func parseText(name string, text []byte) (*file, error) {
-	if tooDeep(text) {
-		return nil, fmt.Errorf("%s: brackets are nested more than %d deep", name, maxBrackets)
-	}
 	// The parser only supports edition 2023, whose encoding later editions keep.
-	text = regexp.MustCompile(`(?m)^(\s*edition\s*=\s*["'])2024`).ReplaceAll(text, []byte("${1}2023"))
+	if bytes.Contains(text, []byte("edition")) {
+		text = regexp.MustCompile(`(?m)^(\s*edition\s*=\s*["'])2024`).ReplaceAll(text, []byte("${1}2023"))
+	}
 	handler := reporter.NewHandler(nil)
 	tree, err := parser.Parse(name, bytes.NewReader(text), handler)
 	if err != nil {
@@ -116,21 +124,6 @@ func parseText(name string, text []byte) (*file, error) {
 		return nil, err
 	}
 	return result.FileDescriptorProto(), nil
-}
-
-func tooDeep(text []byte) bool {
-	depth := 0
-	for _, c := range text {
-		switch c {
-		case '{':
-			if depth++; depth > maxBrackets {
-				return true
-			}
-		case '}':
-			depth = max(depth-1, 0)
-		}
-	}
-	return false
 }
 
 // knownFiles returns the files of known.proto.

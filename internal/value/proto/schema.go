@@ -107,20 +107,33 @@ type definition struct {
 	message  *descriptorpb.DescriptorProto
 	enum     *descriptorpb.EnumDescriptorProto
 	compiled *Message
+	scalar   *walk.Scalar // of an enum, once it is used
+}
+
+// values returns the type of an enum. All its fields share the table of names.
+func (d *definition) values() walk.Scalar {
+	if d.scalar == nil {
+		d.scalar = new(enumOf(d.name, d.enum))
+	}
+	return *d.scalar
 }
 
 type compiler struct {
-	types   map[string]*definition
-	order   []*definition
-	known   bool     // types has those of known.proto
-	missing []string // imports
-	err     error
+	types    map[string]*definition
+	order    []*definition
+	known    bool     // types has those of known.proto
+	missing  []string // imports
+	searches int
+	err      error
 }
 
 func compile(root *file, files []*file, missing []string) (*Schema, error) {
 	c := compiler{types: map[string]*definition{}, missing: missing}
 	for _, f := range append([]*file{root}, files...) {
 		c.define(f, f.GetPackage(), f.MessageType, f.EnumType)
+	}
+	if c.err != nil {
+		return nil, c.err
 	}
 	s := &Schema{top: c.messages(root.GetPackage(), root.MessageType)}
 	if len(s.top) == 0 {
@@ -144,6 +157,9 @@ func compile(root *file, files []*file, missing []string) (*Schema, error) {
 func join(scope, name string) string { return strings.TrimPrefix(scope+"."+name, ".") }
 
 func (c *compiler) define(f *file, scope string, messages []*descriptorpb.DescriptorProto, enums []*descriptorpb.EnumDescriptorProto) {
+	if c.isLong(scope) {
+		return
+	}
 	add := func(d *definition) {
 		if c.types[d.name] == nil {
 			c.types[d.name], c.order = d, append(c.order, d)
@@ -158,9 +174,28 @@ func (c *compiler) define(f *file, scope string, messages []*descriptorpb.Descri
 	}
 }
 
+// isLong reports whether a name exceeds the limits, and notes the error.
+func (c *compiler) isLong(name string) bool {
+	isLong := len(name) > walk.MaxName
+	if isLong {
+		c.fail("the name %s has more than %d bytes", prose.Cut(name, 40), walk.MaxName)
+	}
+	return isLong
+}
+
+// maxSearches limits the scopes in which the types of all fields are searched.
+const maxSearches = 20 * walk.MaxParts
+
 // find resolves the name of a type from the innermost scope to the outermost.
 func (c *compiler) find(scope, name string) *definition {
+	if c.isLong(name) {
+		return nil
+	}
 	for s := scope; ; s = s[:max(strings.LastIndexByte(s, '.'), 0)] {
+		if c.searches++; c.searches > maxSearches {
+			c.fail("the schema has too many fields in deeply nested scopes")
+			return nil
+		}
 		if full, ok := strings.CutPrefix(name, "."); ok && c.types[full] != nil {
 			return c.types[full]
 		}
@@ -256,7 +291,7 @@ func (c *compiler) field(m *Message, in *definition, d *descriptorpb.FieldDescri
 		c.fail("%s.%s: unknown type %s%s", in.name, f.name, d.GetTypeName(), c.missingImports())
 		s, f.wire = walk.Bytes("bytes"), protowire.BytesType
 	} else if t.enum != nil {
-		s, f.enum = enumOf(t.name, t.enum), t.enum
+		s, f.enum = t.values(), t.enum
 	} else {
 		f.message, f.wire, f.typ, f.presence = c.message(t), protowire.BytesType, t.message.GetName(), !f.repeated
 		f.isMap = f.repeated && t.message.GetOptions().GetMapEntry() && len(t.message.Field) == 2 && t.message.Field[0].GetTypeName() == "" && t.message.Field[0].GetLabel() != d.GetLabel()
@@ -277,7 +312,7 @@ func (c *compiler) field(m *Message, in *definition, d *descriptorpb.FieldDescri
 }
 
 func (c *compiler) missingImports() string {
-	if len(c.missing) == 0 {
+	if len(c.missing) == 0 || c.err != nil {
 		return ""
 	}
 	return "; missing imports: " + prose.List(c.missing)

@@ -63,7 +63,8 @@ func NewClient(settings javaconf.Registry, password string) (*Client, error) {
 	if c.api, err = sr.NewClient(sr.URLs(urls...), sr.HTTPClient(c.http), sr.UserAgent("kscope")); err != nil {
 		return nil, err
 	}
-	c.name = urls[0]
+	c.name, _, _ = strings.Cut(urls[0], "?") // a query can contain a token
+	c.name, _, _ = strings.Cut(c.name, "#")
 	return c, nil
 }
 

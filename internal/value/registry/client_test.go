@@ -59,3 +59,18 @@ func TestClient(t *testing.T) {
 		}
 	}
 }
+
+func TestNotesLackTheQuery(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	client, err := NewClient(javaconf.Registry{URLs: []string{server.URL + "/?token=s3cret"}}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 2 { // the second time, the server is down
+		if _, err := client.Schema(value.ID{Number: 1}); err == nil || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("got %v", err)
+		}
+		server.Close()
+	}
+}

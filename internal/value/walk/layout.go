@@ -75,10 +75,16 @@ func AddContainer(l *layout.Layout, p Place, typ string) int {
 // maxAbout is the length to which the documentation of a field is cut.
 const maxAbout = 200
 
+// About returns the beginning of some documentation as one line.
+func About(text string) string {
+	const reach = 16 * maxAbout // indentation is removed
+	return prose.Cut(printable(text[:min(len(text), reach)]), maxAbout)
+}
+
 func add(l *layout.Layout, k layout.Kind, p Place, typ string) int {
 	l.Ops = append(l.Ops, layout.Op{Kind: k, End: uint32(len(l.Ops) + 1)})
 	l.Info = append(l.Info, layout.Info{
-		Name: printable(p.Name), Type: printable(typ), About: prose.Cut(printable(p.About), maxAbout),
+		Name: printable(p.Name), Type: printable(typ), About: About(p.About),
 		Member: Member(p.Name), Layer: layout.Body, Element: p.Element,
 	})
 	return len(l.Ops) - 1

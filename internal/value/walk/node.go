@@ -22,12 +22,7 @@ func Scan(text []byte, at int) Node {
 	n, end := Node{Offset: at}, at+1
 	switch first := text[at]; first {
 	case '"':
-		for ; text[end] != '"'; end++ {
-			if text[end] == '\\' {
-				end++
-			}
-		}
-		end++
+		end = closingQuote(text, at) + 1
 	case '{', '[':
 		for end = skip(text, end); text[end] != '}' && text[end] != ']'; {
 			inner := Scan(text, end)

@@ -19,6 +19,17 @@ const (
 	maxNodes     = 1 << 22
 )
 
+// MaxTree is the number of values up to which JSON is read into a tree, for filters and editors.
+// Each takes up to 200 bytes.
+const MaxTree = 1 << 19
+
+// MaxParts limits the values of JSON, or the definitions of Protobuf, in a schema with its references.
+// Parsers take up to 2 kB for each.
+const MaxParts = 100_000
+
+// MaxName limits the bytes of the full name of a type, because each type in a scope repeats its name.
+const MaxName = 512
+
 // Walker adds the nodes of one value to a tape. Its methods report whether reading continues.
 type Walker struct {
 	tape.Builder

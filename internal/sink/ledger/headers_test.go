@@ -1,0 +1,18 @@
+package ledger_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/value"
+)
+
+func TestTooManyHeaders(t *testing.T) {
+	s := &shop{t: t}
+	headers := strings.Repeat(`{"key":"","value":null},`, value.MaxHeaders) + `{"key":"last","value":null}`
+	produce(s.client("app"), 0, 7, strings.Replace(batch(0, "", "a"), `"value":`, `"headers":[`+headers+`],"value":`, 1))
+	if l, text := s.list("", ledger.ListOptions{}); l.Unread != 1 || l.Count != 1 {
+		t.Errorf("%d batches were not read completely, %d records: %.200s", l.Unread, l.Count, text)
+	}
+}
