@@ -6,12 +6,12 @@ import (
 
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
-	"github.com/kscope/kscope/internal/value/walk"
 )
 
 // TestLargeValue checks that paths have their usual meaning in a value that is too large for a tree.
 func TestLargeValue(t *testing.T) {
-	text := `{"id":"x","all":[{"n":7},` + strings.Repeat("0,", walk.MaxTree) + `"last"]}`
+	const many = 1 << 19
+	text := `{"id":"x","all":[{"n":7},` + strings.Repeat("0,", many) + `"last"]}`
 	v := content.Field{Result: value.Result{JSON: []byte(text)}}.Any()
 	if _, ok := v.(content.Large); !ok {
 		t.Fatalf("got %T", v)
@@ -28,7 +28,7 @@ func TestLargeValue(t *testing.T) {
 			t.Errorf("value%s %s %v is %t", c.path, c.op, c.operand, got)
 		}
 	}
-	if n, _ := fieldLength(descend(v, []string{"all"})); n != walk.MaxTree+2 || !holds("in", "id", v) {
+	if n, _ := fieldLength(descend(v, []string{"all"})); n != many+2 || !holds("in", "id", v) {
 		t.Errorf("length %v, or no member id", n)
 	}
 }

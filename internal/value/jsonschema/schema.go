@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -49,9 +47,8 @@ const maxDocuments = 4096
 
 type compiler struct {
 	imported  func(name string) ([]byte, error)
-	documents map[string]any
+	documents map[string]*place
 	rules     map[[2]string]*rule // by document and pointer
-	compiled  map[uintptr]*rule   // by the address of their keywords, which references can share
 	patterns  map[string]*pattern
 	size      int // of all patterns
 	err       error
@@ -68,8 +65,8 @@ func Parse(text []byte, imported func(name string) ([]byte, error)) (*Schema, er
 	default:
 		return nil, errors.New("expected a JSON Schema, which is an object")
 	}
-	c := compiler{imported: imported, documents: map[string]any{"": tree}, rules: map[[2]string]*rule{},
-		compiled: map[uintptr]*rule{}, patterns: map[string]*pattern{}}
+	c := compiler{imported: imported, documents: map[string]*place{"": {tree: tree}}, rules: map[[2]string]*rule{},
+		patterns: map[string]*pattern{}}
 	root := c.reference("", "#")
 	return &Schema{root}, c.err
 }
@@ -82,71 +79,53 @@ func (c *compiler) reference(from, target string) *rule {
 	if r, ok := c.rules[[2]string{name, pointer}]; ok {
 		return r
 	}
-	tree, ok := c.documents[name]
+	root, ok := c.documents[name]
+	if !ok {
+		root = &place{}
+	}
 	if !ok && len(c.documents) > maxDocuments {
 		c.err = cmp.Or(c.err, fmt.Errorf("the schema refers to more than %d files", maxDocuments))
 	}
 	if !ok && c.err == nil {
 		text, err := c.imported(name)
 		if text != nil {
-			err = json.Unmarshal(text, &tree)
+			err = json.Unmarshal(text, &root.tree)
 		}
-		c.documents[name], c.err = tree, err
+		c.documents[name], c.err = root, err
 	}
 	r := &rule{} // stored first, because it can refer to itself
 	c.rules[[2]string{name, pointer}] = r
-	r.all = []*rule{c.rule(name, follow(tree, pointer))}
+	r.all = []*rule{c.rule(name, root.follow(pointer))}
 	return r
 }
 
-// follow returns the value at a JSON pointer, or nil.
-func follow(tree any, pointer string) any {
-	pointer, err := url.PathUnescape(pointer)
-	if err != nil || pointer != "" && pointer[0] != '/' {
-		return nil
+func (c *compiler) rule(document string, p *place) *rule {
+	if p.rule == nil {
+		p.rule = &rule{never: p.tree == false} // stored first, because it can refer to itself
+		c.compile(document, p)
 	}
-	for _, step := range strings.Split(pointer, "/")[1:] {
-		if tree == nil {
-			break
-		}
-		list, _ := tree.([]any)
-		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(list) {
-			tree = list[i]
-			continue
-		}
-		object, _ := tree.(map[string]any)
-		tree = object[strings.ReplaceAll(strings.ReplaceAll(step, "~1", "/"), "~0", "~")]
-	}
-	return tree
+	return p.rule
 }
 
-func (c *compiler) rule(document string, tree any) *rule {
-	s, ok := tree.(map[string]any)
+func (c *compiler) compile(document string, p *place) {
+	s, ok := p.tree.(map[string]any)
 	if !ok {
-		return &rule{never: tree == false}
+		return
 	}
-	id := reflect.ValueOf(s).Pointer()
-	if c.compiled[id] == nil {
-		c.compiled[id] = &rule{}
-		c.compile(document, s, c.compiled[id])
-	}
-	return c.compiled[id]
-}
-
-func (c *compiler) compile(document string, s map[string]any, r *rule) {
 	one := func(key string) *rule {
 		if s[key] == nil {
 			return nil
 		}
-		return c.rule(document, s[key])
+		return c.rule(document, p.at(key))
 	}
 	list := func(key string) (all []*rule) {
 		trees, _ := s[key].([]any)
-		for _, t := range trees {
-			all = append(all, c.rule(document, t))
+		for i := range trees {
+			all = append(all, c.rule(document, p.at(key).at(strconv.Itoa(i))))
 		}
 		return all
 	}
+	r := p.rule
 	*r = rule{keywords: s, types: texts(s["type"]), pattern: c.pattern(s["pattern"]),
 		additional: one("additionalProperties"), prefix: list("prefixItems"), items: one("items"),
 		all: list("allOf"), any: list("anyOf"), one: list("oneOf")}
@@ -166,7 +145,7 @@ func (c *compiler) compile(document string, s map[string]any, r *rule) {
 	if target, ok := s["$ref"].(string); ok {
 		r.all = append(r.all, c.reference(document, target))
 	}
-	c.members(document, r)
+	c.members(document, p)
 }
 
 func (r *rule) has(keywords ...string) bool {
@@ -202,16 +181,17 @@ func (r *rule) setValues() {
 	}
 }
 
-func (c *compiler) members(document string, r *rule) {
+func (c *compiler) members(document string, in *place) {
+	r := in.rule
 	r.properties = map[string]*rule{}
 	named, _ := r.keywords["properties"].(map[string]any)
-	for name, t := range named {
-		r.properties[name] = c.rule(document, t)
+	for name := range named {
+		r.properties[name] = c.rule(document, in.at("properties").at(name))
 	}
 	matched, _ := r.keywords["patternProperties"].(map[string]any)
-	for text, t := range matched {
+	for text := range matched {
 		if p := c.pattern(text); p != nil {
-			r.patterns = append(r.patterns, patterned{p, c.rule(document, t)})
+			r.patterns = append(r.patterns, patterned{p, c.rule(document, in.at("patternProperties").at(text))})
 		} else {
 			r.additional = nil // it is unknown which are additional
 		}

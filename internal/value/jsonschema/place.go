@@ -1,0 +1,54 @@
+package jsonschema
+
+import (
+	"net/url"
+	"strconv"
+	"strings"
+)
+
+// place is a value in a document. It is compiled once, however many references lead to or through it.
+type place struct {
+	tree  any
+	rule  *rule
+	inner map[string]*place
+}
+
+// at returns the place of a member or an element. Its tree is nil if there is none.
+func (p *place) at(step string) *place {
+	var tree any
+	switch v := p.tree.(type) {
+	case map[string]any:
+		tree = v[step]
+	case []any:
+		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(v) {
+			tree, step = v[i], strconv.Itoa(i) // also for 01
+		}
+	}
+	if tree == nil {
+		return &place{}
+	}
+	if p.inner == nil {
+		p.inner = map[string]*place{}
+	}
+	if p.inner[step] == nil {
+		p.inner[step] = &place{tree: tree}
+	}
+	return p.inner[step]
+}
+
+// follow is like at for a JSON pointer.
+func (p *place) follow(pointer string) *place {
+	pointer, err := url.PathUnescape(pointer)
+	if err != nil || pointer != "" && pointer[0] != '/' {
+		return &place{}
+	}
+	if pointer == "" {
+		return p
+	}
+	for step := range strings.SplitSeq(pointer[1:], "/") {
+		if p = p.at(strings.ReplaceAll(strings.ReplaceAll(step, "~1", "/"), "~0", "~")); p.tree == nil {
+			break
+		}
+	}
+	return p
+}
