@@ -20,6 +20,7 @@ func (e *Entry) state() *Entry { return e }
 // Stored is a pointer to a struct that embeds Entry.
 type Stored[V any] interface {
 	*V
+	// state comes with Entry.
 	state() *Entry
 }
 
