@@ -320,7 +320,7 @@ func (a *appender) run(n *tape.Node, op *layout.Op, off int) {
 
 func (a *appender) list(i uint32) {
 	a.out = append(a.out, '[')
-	for c, end := a.flatElements(i), a.t.Nodes[i].Next; c < end; c = a.t.Nodes[c].Next {
+	for c, end := i+1, a.t.Nodes[i].Next; c < end; c = a.t.Nodes[c].Next {
 		if c > i+1 {
 			a.out = append(a.out, ',')
 		}

@@ -16,9 +16,6 @@ import (
 // members still match it, Encode appends its bytes. records writes arrays of
 // batches; if it is nil, they are an error. Errors are of type *Error.
 func Encode(dst []byte, l *layout.Layout, text []byte, records RecordFormat) ([]byte, error) {
-	if out, ok := encodeQuickly(dst, l, text); ok {
-		return out, nil
-	}
 	src := &source{scanner: scanner{b: text}}
 	out, err := l.Append(dst, src, records)
 	if err == nil {

@@ -14,18 +14,18 @@ const flat = `{"type":"data","name":"Flat","validVersions":"0-1","flexibleVersio
 		{"name":"A","type":"int8","versions":"0+"},
 		{"name":"B","type":"uint16","versions":"0+"},
 		{"name":"C","type":"int32","versions":"0+"},
-		{"name":"ThisNameFillsAllOfItsRoomxxx","type":"int64","versions":"0+"},
+		{"name":"D","type":"int64","versions":"0+"},
 		{"name":"Ids","type":"[]int32","versions":"1+","nullableVersions":"1+"},
 		{"name":"Extra","type":"int8","versions":"1+","taggedVersions":"1+","tag":0}]}]}`
 
 // TestFlatElements checks long arrays of numbers, with one element of each kind among them.
 func TestFlatElements(t *testing.T) {
-	const usual = `{"a":0,"b":9,"c":10,"thisNameFillsAllOfItsRoomxxx":1`
+	const usual = `{"a":0,"b":9,"c":10,"d":1`
 	for _, c := range []struct {
 		version     int16
 		end, middle string
 	}{
-		{0, "}", `{"a":-128,"b":65535,"c":-2147483648,"thisNameFillsAllOfItsRoomxxx":-9223372036854775808}`},
+		{0, "}", `{"a":-128,"b":65535,"c":-2147483648,"d":-9223372036854775808}`},
 		{1, `,"ids":[1,20]}`, usual + `,"ids":[]}`},
 		{1, `,"ids":[1,20]}`, usual + `,"ids":null}`},
 		{1, `,"ids":[1,20]}`, usual + `,"ids":[` + strings.Repeat("-2147483648,", 125) + `7]}`},

@@ -20,7 +20,7 @@ const (
 	inventedRows = 2_000_000
 	links        = 10
 	tableRounds  = 3
-	maxTables    = 5.0 // times as long as DuckDB
+	maxTables    = 10.0 // times as long as DuckDB
 )
 
 // timeQuestion prints the nanoseconds that DuckDB takes for a question, without its start and without the

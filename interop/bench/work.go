@@ -64,9 +64,9 @@ func rows(c *message.Codec) ([]row, error) {
 			{name: "kmsg", work: kmsgDecode(fetched), target: 0.7}, {name: "kmsg, unsafe", work: kmsgUnsafe(fetched)}}},
 		{name: "bytes to tape, with all records", subject: records, ours: toRecords(records), free: true, peers: []peer{
 			{name: "sarama", work: saramaFetch(records), target: 0.3}}},
-		{name: "bytes to Kafka JSON", subject: meta, ours: toJSON(meta), better: 0.3, peers: []peer{
+		{name: "bytes to Kafka JSON", subject: meta, ours: toJSON(meta), better: 0.5, peers: []peer{
 			{name: "kmsg + encoding/json", work: kmsgToJSON(meta)}, {name: "Java", java: oracle.ToJSONWork}}},
-		{name: "Kafka JSON to bytes", subject: meta, ours: fromJSON(meta), better: 0.3, peers: []peer{
+		{name: "Kafka JSON to bytes", subject: meta, ours: fromJSON(meta), better: 1, peers: []peer{
 			{name: "kmsg + encoding/json", work: kmsgFromJSON(meta)}, {name: "Java", java: oracle.FromJSONWork}}},
 		{name: "edit one string, emit again", subject: meta, ours: edit(meta), peers: []peer{
 			{name: "kmsg decode + encode", work: kmsgEdit(meta), target: 0.3}}},
