@@ -1,10 +1,9 @@
-package probe_test
+package probe
 
 import (
 	"fmt"
 
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/schema"
 )
 
@@ -16,7 +15,7 @@ func ExampleMatch() {
 	}
 	delete(offer, 80)
 
-	nearest := probe.MatchReleases(c, offer)[0]
+	nearest := match(c, expectations(c), offer)[0]
 	fmt.Println(nearest.String())
 	for _, d := range nearest.Differences {
 		fmt.Println(d)

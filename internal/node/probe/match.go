@@ -48,12 +48,6 @@ func (d Difference) String() string {
 	return fmt.Sprintf("%s %s, not %s", name, d.Offered, d.Expected)
 }
 
-// MatchReleases returns the releases and kinds of listener whose supported versions differ
-// the least from those of a node, the newest first.
-func MatchReleases(c *catalog.Catalog, offer map[int16]schema.Versions) []Match {
-	return match(c, expectations(c), offer)
-}
-
 // expectation contains the versions that successive releases support on one kind of
 // listener.
 type expectation struct {
@@ -79,8 +73,9 @@ func expectations(c *catalog.Catalog) []expectation {
 	return all
 }
 
-// match collects differences only for the best matches, because a node can report 65,536
-// APIs that no release has.
+// match returns the releases and kinds of listener whose supported versions differ the least from
+// those of a node, the newest first. It collects differences only for these, because a node can
+// report 65,536 APIs that no release has.
 func match(c *catalog.Catalog, all []expectation, offer map[int16]schema.Versions) []Match {
 	var best []*expectation
 	least := math.MaxInt
