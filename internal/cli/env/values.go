@@ -38,9 +38,6 @@ func (a *Env) AddValues(cmd *cobra.Command) *ValueFlags {
 	return f
 }
 
-// HasFiles reports whether a schema was given as a file.
-func (f *ValueFlags) HasFiles() bool { return len(f.values)+len(f.keys) > 0 }
-
 // Decoder returns a decoder for the flags, which prints problems with schemas as notes. Without
 // a registry, it uses the topic _schemas of the log directories around the given paths. It reads
 // the files of schemas at once, and contacts the registry only when a value needs it.
