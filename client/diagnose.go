@@ -5,10 +5,12 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/internal/diagnosis/cause/hint"
 	"github.com/kscope/kscope/message"
 )
 
@@ -97,7 +99,7 @@ func Diagnose(ctx context.Context, c *message.Codec, cfg Config, err error) erro
 	case failed != nil, !closed && l.TLS == (cfg.TLS != nil): // a listener that requires SASL would have closed the connection
 		return err
 	case l.Protocol() == cfg.protocol():
-		e.Hint = "the port is a " + l.Protocol() + " listener, as configured: brokers close the connection on requests that are malformed or too large, and on unsupported APIs and versions"
+		e.Hint = fmt.Sprintf(hint.ClosedDespiteProtocol, l.Protocol())
 		return err
 	}
 	e.Hint = "the port is a " + l.Protocol() + " listener"

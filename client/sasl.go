@@ -13,6 +13,7 @@ import (
 
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/internal/diagnosis/cause/hint"
 	"github.com/kscope/kscope/message"
 )
 
@@ -89,12 +90,12 @@ func (e *AuthError) hint() string {
 	case len(e.Offered) > 0:
 		return mechanismHint(e.Offered)
 	case e.Name == illegalSaslState:
-		return "the listener does not use SASL: set security.protocol to PLAINTEXT or SSL"
+		return hint.NoSASL
 	}
 	if e.Mechanism == "AWS_MSK_IAM" {
-		return "check that the policy of the AWS identity allows kafka-cluster:Connect on this cluster, and the clock of this machine"
+		return hint.IAMDenied
 	}
-	return "check the user name and password, or the token, in sasl.jaas.config"
+	return hint.BadCredentials
 }
 
 // mechanismHint suggests supported mechanisms that do not send the password itself. A
@@ -102,9 +103,9 @@ func (e *AuthError) hint() string {
 func mechanismHint(offered []string) string {
 	safe := slices.DeleteFunc([]string{"SCRAM-SHA-512", "SCRAM-SHA-256", "GSSAPI"}, func(name string) bool { return !slices.Contains(offered, name) })
 	if len(safe) == 0 {
-		return "if the address is right and you trust this listener, set sasl.mechanism to one that it supports; it then receives the password or token itself"
+		return hint.OnlyRevealingMechanisms
 	}
-	return "set sasl.mechanism to " + strings.Join(safe, " or ")
+	return fmt.Sprintf(hint.OtherMechanism, strings.Join(safe, " or "))
 }
 
 // Names of error codes.
@@ -203,7 +204,7 @@ func (c *Conn) sendTokens(ctx context.Context) (lifetime time.Duration, err erro
 	defer cancel()
 	next, err := c.cfg.SASL.Start(start, c.host)
 	if err != nil && start.Err() != nil && ctx.Err() == nil {
-		return 0, &Error{Step: Authenticate, Addr: c.addr, Err: err, Hint: "the server that issues the token or ticket has not succeeded within the timeout"}
+		return 0, &Error{Step: Authenticate, Addr: c.addr, Err: err, Hint: hint.SlowIssuer}
 	}
 	if err != nil {
 		return 0, c.fail(Authenticate, err)

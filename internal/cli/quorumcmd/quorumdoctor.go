@@ -59,5 +59,9 @@ func (a *app) showDiagnosis(exam *doctor.Exam, output string) error {
 		s := exam.After
 		a.Note("no problems found: %s, %s", leaderText(s.Quorum.Leader), prose.Count(len(s.Quorum.Voters), "voter"))
 	}
+	if n := len(exam.Unidentified()); n > 0 {
+		a.Note("not checked for %s: whether the address leads to the expected node and disk; that needs Kafka 4.0 and ClusterAction on the cluster",
+			prose.Count(n, "voter"))
+	}
 	return a.Findings(all, output)
 }

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -16,12 +17,18 @@ type Cause struct {
 	Follows   []string // ids of the causes of which this one can be an effect
 	Harmless  bool     // part of normal operation, unless it persists
 	Transient bool     // passes by itself while a topic or group is created
+	Unlogged  bool     // only a running cluster shows it, so it is no guess for a log
 
 	meaning, remedy string
 	remedies        map[Library]string
+	advice          []Advice
+	hints           []hint
 	next, shows     string
 	settings        settings
 }
+
+// hint is a remedy for the errors of kscope's own connections; see package hint.
+type hint struct{ name, text string }
 
 // All returns all causes, in the order of the data files.
 func (c *Catalog) All() []Cause { return slices.Clone(c.data().causes) }
@@ -36,13 +43,41 @@ func (c *Catalog) ForError(name string) (Cause, bool) { return c.data().find(c.d
 // Meaning returns what happens and why, with the settings of a library.
 func (c Cause) Meaning(l Library) string { return c.settings.replace(c.meaning, l, false) }
 
-// Remedy returns what to change, with the settings of a library. Where their names differ,
-// the name in Java follows in parentheses, because most documentation uses it.
-func (c Cause) Remedy(l Library) string {
-	if own, ok := c.remedies[l]; ok {
-		return c.settings.translate(own, l)
+// javaNames ends a remedy with settings for a client whose library is unknown.
+const javaNames = " These are the settings of the Java client; other libraries can have other names, or lack them."
+
+// Remedy returns what to change, with the settings of a library and the advice for some platforms. Where
+// the names of settings differ, the name in Java follows in parentheses, because most documentation uses it.
+func (c Cause) Remedy(l Library, on ...Platform) string {
+	text := cmp.Or(c.remedies[l], c.remedy)
+	for _, a := range c.advice {
+		if slices.Contains(on, a.Platform) || string(a.Platform) == string(l) {
+			text += " " + a.Text
+		}
 	}
-	return c.settings.translate(c.remedy, l)
+	if l == Unknown && marks().MatchString(text) {
+		text += javaNames
+	}
+	return c.settings.translate(text, l)
+}
+
+// GeneralRemedy returns the remedy for readers of whom nothing is known. It has the settings of Java,
+// and the advice for all platforms.
+func (c Cause) GeneralRemedy() string {
+	text := c.remedy
+	for _, a := range c.advice {
+		text += " " + a.Text
+	}
+	return c.settings.translate(text, Unknown)
+}
+
+// Advice returns the additions to the remedy for all platforms, with the settings of Java.
+func (c Cause) Advice() []Advice {
+	all := slices.Clone(c.advice)
+	for i := range all {
+		all[i].Text = c.settings.translate(all[i].Text, Java)
+	}
+	return all
 }
 
 // Settings returns the names that a library has for the settings in the texts.

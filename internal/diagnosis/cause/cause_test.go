@@ -19,7 +19,7 @@ func get(t *testing.T, id string) Cause {
 func TestEveryLibraryHasTexts(t *testing.T) {
 	for _, c := range New().All() {
 		for _, l := range append(Libraries(), Unknown) {
-			for _, text := range []string{c.Meaning(l), c.Remedy(l)} {
+			for _, text := range []string{c.Meaning(l), c.Remedy(l), c.GeneralRemedy()} {
 				if !strings.HasSuffix(text, ".") || marks().MatchString(text) {
 					t.Errorf("%s for %q: %q", c.ID, l, text)
 				}
@@ -103,11 +103,12 @@ func TestNextQuotesValues(t *testing.T) {
 func TestInvalidData(t *testing.T) {
 	const valid = "a\n  title: A\n  meaning: B.\n  remedy: C.\n"
 	for text, want := range map[string]string{
-		"a\n  title: A\n":             "causes.txt:1: a needs",
-		valid + valid:                 "causes.txt:5: a is defined twice",
-		valid + "  remedy cobol: D\n": `causes.txt:5: unknown library "cobol"`,
-		valid + "  nxet: D\n":         `causes.txt:5: unknown key "nxet"`,
-		valid + "  follows: b\n":      "unknown cause b",
+		"a\n  title: A\n":               "causes.txt:1: a needs",
+		valid + valid:                   "causes.txt:5: a is defined twice",
+		valid + "  remedy cobol: D\n":   `causes.txt:5: unknown library "cobol"`,
+		valid + "  remedy on mars: D\n": `causes.txt:5: unknown platform "mars"`,
+		valid + "  nxet: D\n":           `causes.txt:5: unknown key "nxet"`,
+		valid + "  follows: b\n":        "unknown cause b",
 	} {
 		_, err := parse(fstest.MapFS{"data/causes/causes.txt": {Data: []byte(text)}})
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -131,5 +132,42 @@ func TestSymptomsStandWithTheirCause(t *testing.T) {
 	fsys["data/causes/x.txt"].Data = []byte(text + "    rank: high\n")
 	if _, err := tables.parseSymptoms(fsys); err == nil || !strings.Contains(err.Error(), "x.txt:11: unknown rank") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestAdviceNeedsItsPlatform(t *testing.T) {
+	c := get(t, "group-acl")
+	on := New().Platforms("billing", "b-1.shop.kafka.eu-west-1.AmazonAWS.com:9098")
+	for text, want := range map[string]bool{c.Remedy(Java): false, c.Remedy(Java, on...): true, c.GeneralRemedy(): true} {
+		if strings.Contains(text, "MSK") != want {
+			t.Errorf("advice for MSK is expected: %v, in %q", want, text)
+		}
+	}
+}
+
+// TestRemediesNameNoService allows the name of a service only in the remedies of its own causes.
+func TestRemediesNameNoService(t *testing.T) {
+	for _, c := range New().All() {
+		for _, name := range []string{"MSK", "Strimzi", "Confluent Cloud", "Event Hubs", "in Connect", "In Connect", "In Docker"} {
+			for _, l := range Libraries() {
+				if strings.Contains(c.Remedy(l), name) && !strings.Contains(c.Title+c.meaning, name) {
+					t.Errorf("%s: the advice for %s needs its own field", c.ID, name)
+				}
+			}
+		}
+	}
+}
+
+func TestUnknownLibrary(t *testing.T) {
+	c := get(t, "not-idempotent")
+	if !strings.HasSuffix(c.Remedy(Unknown), javaNames) || strings.Contains(c.Remedy(Java), javaNames) {
+		t.Errorf("unknown: %s\nJava: %s", c.Remedy(Unknown), c.Remedy(Java))
+	}
+	if got := get(t, "broker-down").Remedy(Unknown); strings.Contains(got, javaNames) {
+		t.Errorf("without settings: %s", got)
+	}
+	// sarama refuses to start an idempotent producer with more requests in flight.
+	if got := c.Remedy(Sarama); !strings.Contains(got, "Net.MaxOpenRequests = 1") {
+		t.Errorf("sarama: %s", got)
 	}
 }

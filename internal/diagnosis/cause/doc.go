@@ -14,12 +14,15 @@
 //	  meaning: what happens, and the situations in which it does, the most frequent first
 //	  remedy: what to change
 //	  remedy LIBRARY...: replaces the remedy for these libraries
+//	  remedy on PLATFORM: follows the remedy if a log or traffic suggests this entry of data/platforms.txt
 //	  next: a command that shows more; ADDR, GROUP and TOPIC stand for their values
 //	  shows: what the command prints, continuing "It shows"
 //	  errors: the names of the Kafka errors of which this is the usual cause
 //	  follows: the ids of the causes of which this one can be an effect
 //	  harmless: yes, if this is part of normal operation unless it persists
 //	  transient: yes, if clients report this a few times while a topic or group is created
+//	  unlogged: yes, if only a running cluster shows this, so that it is no guess for a log
+//	  hint NAME: the remedy in an error of package client; see package hint
 //	  log N
 //	    lines: phrases by which the cause shows in logs, as described below
 //

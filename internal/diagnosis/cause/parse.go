@@ -24,6 +24,7 @@ type tables struct {
 	ids, errors map[string]int // indexes of causes
 	settings    settings
 	signs       []sign
+	platforms   []platform
 }
 
 // sign has the names by which a library identifies itself.
@@ -113,6 +114,7 @@ func parse(fsys fs.FS) (*tables, error) {
 	err := errors.Join(
 		entries(fsys, "data/settings.txt", texts, t.addSetting),
 		entries(fsys, "data/libraries.txt", texts, t.addSign),
+		entries(fsys, "data/platforms.txt", texts, t.addPlatform),
 		entries(fsys, "data/causes/*.txt", texts, t.addCause))
 	if err != nil {
 		return nil, err
@@ -130,7 +132,7 @@ func parse(fsys fs.FS) (*tables, error) {
 func (t *tables) addCause(e facts.Entry) error {
 	c := Cause{ID: e.Text, Subject: strings.TrimSuffix(e.File, ".txt"), remedies: map[Library]string{}, settings: t.settings}
 	for _, f := range e.Fields {
-		if err := c.set(f); err != nil {
+		if err := t.set(&c, f); err != nil {
 			return err
 		}
 	}
@@ -151,7 +153,14 @@ func (t *tables) addCause(e facts.Entry) error {
 	return nil
 }
 
-func (c *Cause) set(f facts.Field) error {
+func (t *tables) set(c *Cause, f facts.Field) error {
+	if id, ok := strings.CutPrefix(f.Key, "remedy on "); ok {
+		return t.addAdvice(c, id, f)
+	}
+	if name, ok := strings.CutPrefix(f.Key, "hint "); ok {
+		c.hints = append(c.hints, hint{name, f.Text})
+		return nil
+	}
 	switch f.Key {
 	case "title":
 		c.Title = f.Text
@@ -171,6 +180,8 @@ func (c *Cause) set(f facts.Field) error {
 		c.Harmless = f.Text == "yes"
 	case "transient":
 		c.Transient = f.Text == "yes"
+	case "unlogged":
+		c.Unlogged = f.Text == "yes"
 	default:
 		names, ok := strings.CutPrefix(f.Key, "remedy ")
 		if !ok {

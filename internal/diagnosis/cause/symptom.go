@@ -25,14 +25,15 @@ const (
 )
 
 // Symptom is a set of phrases in logs that mean the same. Exactly one of Cause, Error,
-// From, About, During and Normal is set.
+// From, On, About, During and Normal is set.
 type Symptom struct {
-	Cause    string  // id of a cause
-	Error    string  // name of an error
-	From     Library // that prints such lines
-	About    string  // kafka, broker, retry, or the cause that replaces those of Network symptoms
-	During   string  // id of the usual cause of exceptions in the code that the phrases name
-	Normal   bool    // the phrases contain others, but report no problem
+	Cause    string   // id of a cause
+	Error    string   // name of an error
+	From     Library  // that prints such lines
+	On       Platform // on which such lines are printed
+	About    string   // kafka, broker, retry, or the cause that replaces those of Network symptoms
+	During   string   // id of the usual cause of exceptions in the code that the phrases name
+	Normal   bool     // the phrases contain others, but report no problem
 	Phrases  []Phrase
 	Words    []string // that show the subject of an error, for During
 	Rank     Rank
@@ -131,6 +132,9 @@ func (t *tables) parseSymptoms(fsys fs.FS) ([]Symptom, error) {
 		entries(fsys, "data/marks.txt", texts, p.addMark),
 		entries(fsys, "data/causes/*.txt", symptoms, p.addNested),
 		entries(fsys, "data/errors.txt", symptoms, p.addNested))
+	for _, on := range t.platforms {
+		p.all = append(p.all, on.symptom())
+	}
 	// Symptoms are large, so it is quicker to sort pointers.
 	slices.SortStableFunc(p.all, func(a, b *Symptom) int { return a.order - b.order })
 	all := make([]Symptom, len(p.all))

@@ -294,7 +294,7 @@ func (h hit) within(hits []hit) bool {
 
 // isMark reports whether the phrases of a symptom only show the origin of a line, and no problem.
 func isMark(s *cause.Symptom) bool {
-	return s.From != "" || s.About != "" || s.During != "" || s.Normal
+	return s.Cause == "" && s.Error == ""
 }
 
 func hasPrefix(b []byte, prefix string) bool {

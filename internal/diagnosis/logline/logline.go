@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 
@@ -32,6 +33,7 @@ type Log struct {
 	unknown  map[uint64]*unknown // by the shape of their lines
 	// libraries counts the entries of each library, for those that do not show theirs.
 	libraries map[cause.Library]int
+	platforms []cause.Platform // that any line suggests
 	report    Report
 
 	lower   []byte
@@ -181,6 +183,9 @@ func (l *Log) addPart(line []byte, lvl level, continues bool) {
 		l.search(part)
 		for _, h := range l.hits {
 			e.mark(h)
+			if on := h.symptom.On; on != "" && !slices.Contains(l.platforms, on) {
+				l.platforms = append(l.platforms, on)
+			}
 		}
 	}
 	if len(text) > 0 {

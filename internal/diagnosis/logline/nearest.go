@@ -28,10 +28,11 @@ const (
 )
 
 func newVocabulary(causes *cause.Catalog, symptoms []cause.Symptom) *vocabulary {
-	v := &vocabulary{causes: causes.All(), uses: map[string]map[int]float64{}}
+	logged := slices.DeleteFunc(causes.All(), func(c cause.Cause) bool { return c.Unlogged })
+	v := &vocabulary{causes: logged, uses: map[string]map[int]float64{}}
 	for i, c := range v.causes {
 		title := strings.Join(append([]string{c.Title, c.ID}, c.Errors...), " ")
-		text := title + " " + c.Meaning(cause.Unknown) + " " + c.Remedy(cause.Unknown)
+		text := title + " " + c.Meaning(cause.Unknown) + " " + c.GeneralRemedy()
 		for _, s := range symptoms {
 			if s.Cause != c.ID && !slices.Contains(c.Errors, s.Error) {
 				continue

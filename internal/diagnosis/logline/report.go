@@ -226,7 +226,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	if !hasCause {
 		return p
 	}
-	p.Meaning, p.Remedy = c.Meaning(p.Library), c.Remedy(p.Library)
+	p.Meaning, p.Remedy = c.Meaning(p.Library), c.Remedy(p.Library, l.platforms...)
 	if own := t.clue.symptom.Meaning(p.Library); t.detail != "" {
 		p.Meaning = t.detail
 	} else if own != "" && !t.isElsewhere() {

@@ -85,7 +85,7 @@ func (f *entry) run(words ...string) {
 // complete adds what all findings have, unless the rule has done so: the client, the remedy and a command.
 func (q *inquiry) complete(f *entry) {
 	if c, ok := q.report.causes.ByID(f.Cause); ok && f.Remedy == "" {
-		f.Remedy = c.Remedy(q.libraryOf(f.client))
+		f.Remedy = c.Remedy(q.libraryOf(f.client), q.platformsOf(f)...)
 	}
 	if t := q.Topic(f.Subject.Topic); t != nil && t.Inferred {
 		f.say("Fetch has only the id of the topic; the name is that in the commits of its consumer")
@@ -107,6 +107,15 @@ func (q *inquiry) libraryOf(c *model.Client) cause.Library {
 		return cause.Unknown
 	}
 	return cmp.Or(q.report.causes.Detect(c.Software, c.ID), q.report.causes.DetectAssignor(c.Assignor))
+}
+
+// platformsOf returns the platforms that the names and addresses around a finding suggest.
+func (q *inquiry) platformsOf(f *entry) []cause.Platform {
+	names := []string{f.Subject.Client, f.Subject.Host, f.Subject.Node}
+	if c := f.client; c != nil {
+		names = append(names, c.Learned[:min(len(c.Learned), 1)]...) // all brokers have the same platform
+	}
+	return q.report.causes.Platforms(names...)
 }
 
 // seenAt returns the evidence of some places.

@@ -10,7 +10,7 @@ import (
 var sharedAddress = &rule{
 	name:     "shared-address",
 	severity: failure,
-	cause:    "advertised-listener",
+	cause:    "shared-address",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
 	doc:      doc("Two brokers have the same address in a Metadata response."),

@@ -148,7 +148,7 @@ func TestRules(t *testing.T) {
 		var got []string
 		for _, f := range e.Findings() {
 			got = append(got, f.Rule)
-			if text := f.Text + f.Evidence[0] + f.Remedy; strings.ContainsAny(text, "{}%") || f.Evidence[0] == "" {
+			if text := f.Text + f.Evidence[0] + f.Remedy; strings.ContainsAny(text, "{}%") || f.Evidence[0] == "" || f.Remedy == "" {
 				t.Errorf("%s: %+v", f.Rule, f)
 			}
 		}
@@ -164,5 +164,15 @@ func TestRules(t *testing.T) {
 		if !slices.Contains(covered, r.name) {
 			t.Errorf("no case for %s", r.name)
 		}
+	}
+}
+
+func TestUnidentified(t *testing.T) {
+	e := &Exam{Identities: map[string]Identity{"a:1": {}}, After: &quorum.State{
+		Quorum: &quorum.Quorum{Voters: []quorum.Replica{{ID: 1}, {ID: 2}}},
+		Views:  []quorum.View{{Addr: "a:1", ID: 1}, {Addr: "b:1", ID: 2}, {Addr: "broker:1", ID: -1}},
+	}}
+	if got := e.Unidentified(); len(got) != 1 || got[0] != 2 {
+		t.Errorf("got %v, want [2]", got)
 	}
 }

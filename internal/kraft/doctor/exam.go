@@ -70,6 +70,18 @@ func Examine(ctx context.Context, c *quorum.Cluster, period time.Duration) (*Exa
 	return e, ctx.Err()
 }
 
+// Unidentified returns the voters that respond, but could not be asked who they are. The rules for
+// replaced disks and for addresses of other nodes do not apply to them.
+func (e *Exam) Unidentified() (ids []int32) {
+	for _, v := range e.After.Views {
+		_, isKnown := e.Identities[v.Addr]
+		if v.Err == nil && !isKnown && e.After.Quorum.Voter(v.ID) != nil {
+			ids = append(ids, v.ID)
+		}
+	}
+	return ids
+}
+
 // merge removes the views of addresses that are other names of listed ones, and sets unknown
 // ids.
 func (e *Exam) merge() {

@@ -140,7 +140,7 @@ func (s *Site) causeIndex() file {
 	return file{"causes.js", func(w io.Writer) error {
 		all := map[string]entry{}
 		for _, c := range s.causes.All() {
-			names := dottedName().FindAllString(c.Meaning(cause.Unknown)+" "+c.Remedy(cause.Unknown), -1)
+			names := dottedName().FindAllString(c.Meaning(cause.Unknown)+" "+c.GeneralRemedy(), -1)
 			for _, l := range cause.Libraries() {
 				names = append(names, c.Settings(l)...)
 			}
