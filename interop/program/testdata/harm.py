@@ -11,8 +11,8 @@ case, port = sys.argv[1], int(sys.argv[2])
 if case == "gevent":
     __import__("gevent.monkey").monkey.patch_all()
 
-import socket  # noqa: E402
-import ssl  # noqa: E402
+import socket
+import ssl
 
 
 def ask(connection: Any) -> None:

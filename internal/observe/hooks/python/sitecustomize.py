@@ -120,7 +120,7 @@ def _connect(original: "Callable[..., Any]", sock: object, address: object) -> "
 
 def _patch_socket(module: "Any") -> None:
     for name, wrapper in (("connect", _connect), ("connect_ex", _connect), ("getsockname", _repeat), ("getpeername", _repeat)):
-        _replace(module.socket, name, wrapper)  # type: ignore[arg-type]
+        _replace(module.socket, name, wrapper)
 
 
 class _Finder:
