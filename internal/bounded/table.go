@@ -50,7 +50,7 @@ type Table[K comparable, V any, P Stored[V]] struct {
 // NewTable adds an empty Table to a Budget.
 func NewTable[K comparable, V any, P Stored[V]](b *Budget, kind Kind[P]) *Table[K, V, P] {
 	t := &Table[K, V, P]{budget: b, kind: kind, byKey: map[K]P{}}
-	b.Include(Part{t.measure, t.shrink})
+	b.Include(Part{t.measure, t.Shrink})
 	return t
 }
 
@@ -177,14 +177,17 @@ func (t *Table[K, V, P]) measure(m *Meter) {
 	}
 	Slots(m, t.byKey)
 	Slice(m, t.order)
+	if t.near != nil {
+		Struct(m, t.near)
+	}
 	for _, v := range t.order {
 		t.kind.Measure(m, v)
 	}
 }
 
-// shrink shortens long histories. Unless that drops much, it also evicts the quarter of the values
-// that was unused for longest.
-func (t *Table[K, V, P]) shrink() bool {
+// Shrink shortens long histories. Unless that drops much, it also evicts the quarter of the values
+// that was unused for longest. It reports whether the table had any.
+func (t *Table[K, V, P]) Shrink() bool {
 	all, before := t.Values(), t.budget.drops
 	quarter := (len(all) + 3) / 4
 	if t.kind.Shorten != nil {

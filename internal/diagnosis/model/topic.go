@@ -80,6 +80,7 @@ type keyPlace struct {
 const (
 	sampleFirst = 2000
 	sampleEvery = 64
+	maxKeys     = 50_000 // of all topics, whose partitions are compared
 )
 
 // maxKeyText is the length of Key.Text in bytes.
@@ -185,6 +186,9 @@ func (c *Cluster) key(x *exchange, p *Partition, key []byte) {
 	t, hash := p.topic, h.Sum64()
 	t.Keyed++
 	t.countKey(key, hash, p.Index)
+	if c.keys.Len() >= maxKeys {
+		c.keys.Shrink()
+	}
 	first, added := c.keys.At(keyID{t, hash}, maxKeyText)
 	switch {
 	case added || first.of != t.Partitions.V:
