@@ -248,6 +248,9 @@ func (c *Cluster) hears(x *exchange, g *Group) *Member {
 	if id == "" { // a tool, or a consumer that assigns its partitions itself
 		return nil
 	}
+	if !x.answered() { // the coordinator may not have received it
+		return nil
+	}
 	if g.members[id] == nil && (x.Failed() || g.former(id) != nil) { // nothing shows that it is a member now
 		return nil
 	}
@@ -266,7 +269,11 @@ func (g *Group) fences(x *exchange) {
 // rejects adds a request of a client that the coordinator does not have as a member.
 func (g *Group) rejects(x *exchange, id string) {
 	if g.members[id] == nil {
-		if former := g.formerOn(x); former != nil && (id == "" || id == former.ID) {
+		former := g.former(id) // it can have reconnected
+		if id == "" {
+			former = g.formerOn(x)
+		}
+		if former != nil {
 			former.lingers(x, id)
 			return
 		}
