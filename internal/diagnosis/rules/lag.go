@@ -66,13 +66,14 @@ func commitGap(u *model.Cursor) time.Duration {
 
 // commitInterval returns how often the programs of a group commit by default, with their name.
 func commitInterval(g *model.Group) (time.Duration, string) {
+	const streams, connect, consumer = 30 * time.Second, time.Minute, 5 * time.Second
 	switch {
 	case isStreams(g):
-		return 30 * time.Second, "Applications of Kafka Streams"
+		return streams, "Applications of Kafka Streams"
 	case strings.HasPrefix(g.Name, "connect-"):
-		return time.Minute, "Sink connectors"
+		return connect, "Sink connectors"
 	}
-	return 5 * time.Second, "Consumers"
+	return consumer, "Consumers"
 }
 
 // isStreams reports whether a group is an application of Kafka Streams.

@@ -103,5 +103,6 @@ func abandoned(q *inquiry, last *model.Member, all []*model.Cursor) {
 	}
 	f := unread(q, seenAt(last.Left.Seen, all[0].Partition.End.Seen), all[0].Client, all)
 	f.Severity = notice
-	f.say("The last member, %s, left %s. The traffic has no other one in the %s since", memberName(last), moment(last.Left.Seen), duration(q.Now.Sub(left)))
+	f.say("The last member, %s, left %s. The traffic has no other one in the %s since",
+		memberName(last), moment(last.Left.Seen), duration(q.Now.Sub(left)))
 }

@@ -32,6 +32,8 @@ func findSlowPoll(q *inquiry) {
 			f.say("The consumer sent heartbeats, but did not join a rebalance in time, so the coordinator removed it")
 		case m.Left.Reason != "":
 			f.say("The consumer left with the reason %s", quoted(m.Left.Reason))
+		case m.Rejoined.IsZero():
+			f.say("The consumer left without a reason, and its process went on. The traffic lacks its join, so the late poll is only inferred")
 		case m.Left.Returned:
 			f.say("The consumer left, and the same process joined again")
 		}
