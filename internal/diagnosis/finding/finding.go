@@ -51,6 +51,13 @@ type Subject struct {
 	Node        string      `json:"node,omitempty"` // its address, or else its id
 }
 
+// Range is a range of offsets in a partition, including both ends.
+type Range struct {
+	Partition int32 `json:"partition"`
+	First     int64 `json:"first"`
+	Last      int64 `json:"last"`
+}
+
 // MaxExchanges is the number of exchanges that a finding cites.
 const MaxExchanges = 5
 
@@ -71,6 +78,7 @@ type Finding struct {
 	Commands []string
 	// Records is the number of records that are damaged, or 0 if that is unknown.
 	Records int64
+	Offsets []Range // of the first ones, in the topic of the subject
 	// Unchecked are the checks that the problem has prevented.
 	Unchecked []Unchecked
 
@@ -122,11 +130,12 @@ func (f *Finding) JSON() any {
 		Last      time.Time   `json:"last,omitzero"`
 		Kind      string      `json:"kind"`
 		Records   int64       `json:"records,omitzero"`
+		Offsets   []Range     `json:"offsets,omitzero"`
 		Commands  []string    `json:"commands,omitzero"`
 		Unchecked []Unchecked `json:"unchecked,omitzero"`
 	}{
 		f.Count, exchanges, strings.TrimSpace(strings.Join(f.Evidence, " ") + " " + f.Excerpt), f.Remedy, f.Rule, f.Severity.String(), f.Text,
-		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Commands,
+		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.Commands,
 		f.Unchecked,
 	}
 }

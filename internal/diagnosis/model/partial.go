@@ -74,10 +74,10 @@ func (c *Cluster) skim(x *exchange) {
 // keeps its size. It uses any number of the last ones.
 const padding = "tixmbqfujyncrgvkzodshwla"
 
-// isBlank reports whether kscope redact has overwritten a record: its key and value together are only
+// IsBlank reports whether kscope redact has overwritten a record: its key and value together are only
 // asterisks, after some padding. The record tells this better than the comment that marks the file,
 // which copies and the files of the first releases lack.
-func isBlank(r *record.Record) bool {
+func IsBlank(r *record.Record) bool {
 	last, before := r.Value, r.Key
 	if len(last) == 0 {
 		last, before = r.Key, nil

@@ -249,7 +249,7 @@ func (s *sentBatch) repeats(before *sentBatch, answered bool) bool {
 // firstRecord returns a hash of the first record in some batches, or 0 if it is unknown.
 func (c *Cluster) firstRecord(data []byte) (hash uint64) {
 	c.walk(data, func(r *record.Record) bool {
-		if !isBlank(r) {
+		if !IsBlank(r) {
 			h := fnv.New64a()
 			h.Write(r.Key)
 			h.Write(r.Value)

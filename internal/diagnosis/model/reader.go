@@ -1,6 +1,9 @@
 package model
 
-import "github.com/kscope/kscope/tape"
+import (
+	"github.com/kscope/kscope/subject"
+	"github.com/kscope/kscope/tape"
+)
 
 // Reader is what has received records of a partition.
 type Reader struct {
@@ -40,3 +43,16 @@ func InDoubt(code int16) bool { return code == requestTimedOut || code == afterA
 
 // IsReplica reports whether a node has sent a Fetch request, and not a client.
 func IsReplica(request tape.Value) bool { return replicaID(request) >= 0 }
+
+// PartitionIn returns a partition in a message of the exchange that was added last.
+func (c *Cluster) PartitionIn(m *subject.Message, p *subject.Partition) *Partition {
+	return c.partitionIn(&c.current, m, p)
+}
+
+// GroupOf returns the group for which the client of the last exchange reads a partition, or nil if that is unknown.
+func (c *Cluster) GroupOf(p *Partition) *Group {
+	if u := c.groupCursor(c.current.client, p); u != nil {
+		return u.Group
+	}
+	return nil
+}

@@ -146,7 +146,7 @@ func (c *Cluster) sample(x *exchange, p *Partition, data []byte, base int64, cli
 			return true
 		}
 		t.sampled++
-		if isBlank(r) {
+		if IsBlank(r) {
 			t.Blank = true
 			return false
 		}

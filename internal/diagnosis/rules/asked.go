@@ -73,8 +73,8 @@ func (r *Report) askedCoverage() Coverage {
 		Unseen: append([]string{"the errors and settings of clients (they need a capture)"}, r.summary.Unseen...),
 		Gaps:   slices.Clone(r.current().gaps),
 	}
-	if c.Watched() < 15*time.Second {
-		all.Unseen = append(all.Unseen, "slow trends (less than 15 s)")
+	if c.Watched() < trendTime {
+		all.Unseen = append(all.Unseen, shortForTrends())
 	}
 	return all
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
@@ -16,6 +17,8 @@ import (
 type Coverage struct {
 	// Checked is a phrase such as "2 clients, 1 group and 3 partitions in 30 s".
 	Checked string
+	// Proof are sentences with the sums of the accounts.
+	Proof []string
 	// Unseen are the things that this traffic cannot show, with the reason for each.
 	Unseen []string
 	// Gaps are sentences about evidence that was there, but was not used.
@@ -42,21 +45,64 @@ func (r *Report) Coverage() Coverage {
 	all := Coverage{Checked: prose.List(parts) + " in " + duration(c.Now.Sub(c.Start)), Gaps: slices.Clone(r.current().gaps)}
 	if r.provided&traffic.Messages == 0 {
 		n := len(where(r.rules, r.applies))
-		all.Gaps = append(all.Gaps, fmt.Sprintf("tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
+		all.Gaps = append(all.Gaps, fmt.Sprintf(
+			"tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
 	} else {
-		all.Unseen = unseen(c)
+		all.Proof, all.Unseen = r.recordsProof(), slices.Concat(r.unaudited(), unseen(c))
 	}
 	if len(c.IDs) > 1 {
-		all.Gaps = append(all.Gaps, fmt.Sprintf("the traffic has %d clusters, so leaders, replicas and lag were not checked; select one with a filter such as 'broker startsWith \"10.1.\"'", len(c.IDs)))
+		all.Gaps = append(all.Gaps, fmt.Sprintf("the traffic has %d clusters, so leaders, replicas, records and lag were not checked; "+
+			`select one with a filter such as 'broker startsWith "10.1."'`, len(c.IDs)))
 	}
 	evicted := c.Evicted()
+	maps.Copy(evicted, r.book.Evicted())
 	for rule, t := range r.tallies {
 		if t.cases.Evicted > 0 {
 			evicted["parties of the rule "+rule.name] = t.cases.Evicted
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(evicted)) {
-		all.Gaps = append(all.Gaps, fmt.Sprintf("the state of %s %s was dropped, because there are too many; select fewer with a filter", number(evicted[kind]), kind))
+		all.Gaps = append(all.Gaps, fmt.Sprintf(
+			"the state of %s %s was dropped, because there are too many; select fewer with a filter", number(evicted[kind]), kind))
+	}
+	return all
+}
+
+// trendTime is the length of the traffic that shows slow trends.
+const trendTime = 15 * time.Second
+
+func shortForTrends() string { return doc("slow trends (less than %v)", trendTime).String() }
+
+// recordsProof returns a sentence with the records in each stage, or nothing if there are none.
+func (r *Report) recordsProof() []string {
+	t := &r.book.Totals
+	if *t == (audit.Totals{}) {
+		return nil
+	}
+	text := "Records: " + number(t.Acknowledged) + " acknowledged"
+	if t.Aborted > 0 {
+		text += " (" + number(t.Aborted) + " aborted)"
+	}
+	if t.Unconfirmed > 0 {
+		text += ", " + number(t.Unconfirmed) + " sent with acks=0"
+	}
+	text += ", " + number(t.Delivered) + " delivered"
+	if t.Again > 0 {
+		text += " (" + number(t.Again) + " again)"
+	}
+	return []string{text + ", " + count(t.Committed, "offset") + " committed"}
+}
+
+// unaudited returns what the account of records could not judge.
+func (r *Report) unaudited() (all []string) {
+	const absences = "skipped and unstored records"
+	if n := r.book.Incomplete(); r.book.Partial {
+		all = append(all, absences+" (a filter or sampling leaves out exchanges)")
+	} else if n > 0 {
+		all = append(all, absences+" of "+count(n, "client")+" near holes in the capture")
+	}
+	if n := r.book.Uncompared(); n > 0 {
+		all = append(all, "duplicates among "+count(n, "record")+" (their contents were not compared)")
 	}
 	return all
 }
@@ -68,7 +114,8 @@ func countClients(c *model.Cluster) int {
 	for _, x := range c.Clients() {
 		known[x.Host] = known[x.Host] || x.HasHeaders
 	}
-	return len(where(c.Clients(), func(x *model.Client) bool { return !x.IsNode && (x.HasHeaders || x.ID != "" || !known[x.Host]) }))
+	isDistinct := func(x *model.Client) bool { return x.HasHeaders || x.ID != "" || !known[x.Host] }
+	return len(where(c.Clients(), func(x *model.Client) bool { return !x.IsNode && isDistinct(x) }))
 }
 
 // unseen returns what the traffic of a cluster cannot show.
@@ -85,8 +132,8 @@ func unseen(c *model.Cluster) (all []string) {
 		all = append(all, "consumers (no Fetch)")
 	case !hasLag:
 		all = append(all, "lag (no commit together with the end of its partition)")
-	case c.Now.Sub(c.Start) < 15*time.Second:
-		all = append(all, "slow trends (less than 15 s)")
+	case c.Now.Sub(c.Start) < trendTime:
+		all = append(all, shortForTrends())
 	}
 	if !slices.ContainsFunc(c.Partitions(), func(p *model.Partition) bool { return p.Leader.Known() }) {
 		all = append(all, "leaders and replicas (no Metadata of topics)")
@@ -107,11 +154,9 @@ func (r *Report) Verdict() (verdict string, notes []string) {
 	r.mu.Lock()
 	s := r.summary
 	r.mu.Unlock()
-	notes = []string{"Checked " + c.Checked}
-	if s.Provides&traffic.Visits != 0 {
-		notes = append(notes, "The responses of the cluster do not show "+prose.List(c.Unseen))
-	} else if len(c.Unseen) > 0 {
-		notes = append(notes, "The traffic does not show "+prose.List(c.Unseen))
+	notes = append([]string{"Checked " + c.Checked}, c.Proof...)
+	if len(c.Unseen) > 0 {
+		notes = append(notes, "Not judged: "+prose.List(c.Unseen))
 	}
 	notes = append(notes, each(c.Gaps, capital)...)
 	all := r.Findings()

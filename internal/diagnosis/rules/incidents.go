@@ -145,7 +145,7 @@ func (f *entry) adopt(effect *entry) {
 	for head.parent != nil {
 		head = head.parent
 	}
-	if head.outage != nil && head.outage.planned && effect.Severity == warning {
+	if head.outage != nil && head.outage.planned && effect.Severity == warning && effect.Kind != finding.Damage {
 		effect.Severity = notice
 	}
 	head.Severity, head.effects = max(head.Severity, effect.Severity), append(head.effects, effect)

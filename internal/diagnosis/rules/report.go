@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -31,6 +32,7 @@ type Report struct {
 	mu         sync.Mutex // for everything below
 	provided   traffic.Need
 	cluster    *model.Cluster
+	book       *audit.Book
 	tallies    map[*rule]*tally
 	watchers   []watcher
 	selections [256]selection // by the key of the API
@@ -53,6 +55,7 @@ func New(c *message.Codec, release catalog.Release) *Report {
 		codec: c, release: release, causes: cause.New(), rules: table(),
 		provided: traffic.Everything, cluster: model.New(c), tallies: map[*rule]*tally{},
 	}
+	r.book = audit.New(c, r.cluster)
 	for _, rule := range r.rules {
 		if rule.count != nil {
 			r.tallies[rule] = newTally()
@@ -88,6 +91,7 @@ func (r *Report) Add(x *traffic.Event) error {
 	r.result = nil
 	e := &r.event
 	e.Event, e.client = x, r.cluster.Add(x)
+	r.book.Add(x, e.client)
 	for _, watch := range r.watching(x) {
 		watch(e)
 	}
@@ -129,6 +133,7 @@ func (r *Report) Ended(c *capture.Conn) {
 	defer r.mu.Unlock()
 	r.result = nil
 	r.cluster.Ended(c)
+	r.book.Ended(c)
 	for _, w := range r.watchers {
 		if w.ended != nil {
 			w.ended(c)
@@ -144,6 +149,7 @@ func (r *Report) Tick(s *traffic.Summary) error {
 	defer r.mu.Unlock()
 	r.summary, r.result = *s, nil
 	r.cluster.Advance(s.Now)
+	r.book.Partial = r.book.Partial || s.Filtered
 	if r.Window > 0 && s.Now.Sub(r.forgot) > time.Minute {
 		r.forgot = s.Now
 		r.cluster.Forget(s.Now.Add(-r.Window))

@@ -22,7 +22,10 @@ var lagGrowing = &rule{
 	cause:    "lag-growing",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, nodeDown, slowFollower},
+	follows: []*rule{
+		slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, recordsLoop, recordsInvisible,
+		recordsReread, throttled, nodeDown, slowFollower,
+	},
 	doc: doc("The lag at the commits of a group, in one partition or in all of a consumer, rises by %v records and for %v up to the "+
 		"last one, the oldest record has waited %v, and the group reads at most %v of what is written.",
 		growthRecords, growthTime, growthTime/2, growthPace),

@@ -12,11 +12,11 @@ import (
 var offsetReset = &rule{
 	name:     "offset-reset",
 	severity: failure,
-	kind:     finding.Damage,
+	follows:  []*rule{recordsLost, topicRecreated, wrongTimestamps},
 	cause:    "offset-out-of-range",
 	needs:    traffic.Messages,
 	errors:   []string{"OFFSET_OUT_OF_RANGE"},
-	doc:      doc("A consumer's offset is outside of the log. The next Fetch shows how many records it skips, or how far it goes back."),
+	doc:      doc("A consumer's offset is outside of the log. The account of records has what it skips or reads again."),
 	explains: func(q *inquiry, x *model.Failure) bool { return resetClients.of(q)[x.Client] },
 	find:     findOffsetReset,
 }
@@ -24,25 +24,16 @@ var offsetReset = &rule{
 func findOffsetReset(q *inquiry) {
 	for _, all := range q.byReader(wasReset) {
 		v := merged(all, func(u *model.Cursor) *model.Evidence { return &u.Reset.Evidence })
-		u := slices.MaxFunc(all, func(a, b *model.Cursor) int { return cmp.Compare(skippedByReset(a), skippedByReset(b)) })
-		skipped, back := total(all, skippedByReset), total(all, func(u *model.Cursor) int64 { return max(-resetDistance(u), 0) })
-		result, kind := "cannot read", finding.Harm
-		if skipped > 0 {
-			result, kind = "skipped "+count(skipped, "record")+" of", finding.Damage
-		} else if back > 0 {
-			result, kind = "went back by "+count(back, "offset")+" in", finding.Damage
+		u := slices.MaxFunc(all, func(a, b *model.Cursor) int { return cmp.Compare(resetDistance(a), resetDistance(b)) })
+		if !u.Reset.To.Known() {
+			f := q.reads(v, all, "%s cannot read %s: its offset is out of range", reader(u), readPlaces(all))
+			f.Kind = finding.Harm
+			f.describeReset(u)
+			continue // it has not moved, so nothing was skipped
 		}
-		f := q.reads(v, all, "%s %s %s: its offset was out of range", reader(u), result, readPlaces(all))
-		f.Kind, f.Records = kind, skipped
+		f := q.reads(v, all, "%s was reset in %s: its offset was out of range", reader(u), readPlaces(all))
 		f.describeReset(u)
-		if skipped == 0 {
-			continue // no record was left out
-		}
-		gone := total(all, func(u *model.Cursor) int64 { return min(max(u.Partition.Start.V-u.Reset.From, 0), skippedByReset(u)) })
-		if gone == skipped {
-			f.say("All skipped records have been deleted")
-		} else if gone > 0 {
-			f.say("Of the skipped records, %s had been deleted, and %s can still be read", number(gone), number(skipped-gone))
+		if u.Partition.Start.Known() && resetDistance(u) > 0 && u.Reset.To.V > u.Partition.Start.V {
 			q.moveOffsets(f, all, "--to-earliest", "reads what remains, and all later records again")
 		}
 	}
@@ -78,8 +69,6 @@ func resetDistance(u *model.Cursor) int64 {
 	}
 	return u.Reset.To.V - u.Reset.From
 }
-
-func skippedByReset(u *model.Cursor) int64 { return max(resetDistance(u), 0) }
 
 // resetClients are the clients with a known position that was out of range.
 var resetClients = &fact[map[*model.Client]bool]{func(q *inquiry) map[*model.Client]bool {

@@ -17,12 +17,17 @@ func table() []*rule {
 		// Groups.
 		assignorMismatch, duplicateInstanceID, mixedSubscriptions, slowPoll, sessionExpired,
 		// Consumers.
-		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, offsetReset, startsAtLatest, stalled, lagGrowing,
-		shareLockExpired, shareRedelivery,
+		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, startsAtLatest, shareLockExpired, shareRedelivery,
 		// What brokers report to tools.
 		belowMinISR, longRebalance, noMembers, noCommits, checkFailed, checkTimedOut, notChecked,
 		// Requests.
 		idleDrop, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled,
+		// The account of records, as they are written.
+		wrongTimestamps, topicRecreated, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
+		recordsLoop, recordsDeleted, recordsInvisible,
+		// The same, as they are read.
+		offsetReset, commitAhead, commitShort, commitBack, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
+		stalled, lagGrowing,
 		// Tuning.
 		producerPerRecord, shortConnections, metadataStorm, busyPolling, commitPerRecord, classicProtocol, noAcks,
 		notIdempotent, tinyBatches, noCompression,

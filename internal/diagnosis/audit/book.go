@@ -1,0 +1,220 @@
+package audit
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	kafka "github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/subject"
+)
+
+// maxEntries is the number of logs, of readings, and of the entries of each other kind.
+const maxEntries = 50_000
+
+// Book is the account of all partitions. It is not safe for concurrent use.
+type Book struct {
+	Totals
+	// Partial reports that exchanges are left out on purpose, so that nothing follows from absence.
+	Partial bool
+
+	codec        *message.Codec
+	cluster      *model.Cluster
+	logs         *bounded.Map[*model.Partition, Log]
+	topics       *bounded.Map[string, Topic]
+	readings     *bounded.Map[readingKey, Reading]
+	conns        *bounded.Map[int, conn]
+	holes        *bounded.Map[*model.Client, holes]
+	transactions *bounded.Map[int64, transaction]
+	contents     contents
+	current      exchange
+}
+
+// New returns an empty Book for the exchanges of a model.
+func New(c *message.Codec, cluster *model.Cluster) *Book {
+	return &Book{
+		codec: c, cluster: cluster, contents: newContents(c),
+		logs:         bounded.New[*model.Partition, Log](maxEntries),
+		topics:       bounded.New[string, Topic](maxEntries),
+		readings:     bounded.New[readingKey, Reading](maxEntries),
+		conns:        bounded.New[int, conn](maxEntries),
+		holes:        bounded.New[*model.Client, holes](maxEntries),
+		transactions: bounded.New[int64, transaction](maxEntries),
+	}
+}
+
+// exchange is an event with its client.
+type exchange struct {
+	*traffic.Event
+	end    model.Seen
+	client *model.Client
+	conn   *conn
+	serial int64
+}
+
+// start returns the place of the request.
+func (x *exchange) start() model.Seen { return model.Seen{At: x.At, Exchange: x.Number} }
+
+// conn is a connection of a client.
+type conn struct {
+	client  *model.Client
+	skipped int64 // see capture.Conn
+	closed  bool
+
+	acks     int16 // of its Produce requests
+	hasAcks  bool
+	unacked  []unacked // the batches of its last Produce request with acks=0
+	lastSent model.Seen
+
+	streams   map[*Log]*stream
+	session   int       // counts the requests after which its fetch session can lack partitions
+	lastFetch time.Time // when it sent the last Fetch that succeeded
+}
+
+// Add adds the exchange that was last added to the model, with the client that this has returned.
+func (b *Book) Add(e *traffic.Event, client *model.Client) {
+	if e.Exchange == nil || b.cluster.Asked {
+		return // only the messages of clients show records
+	}
+	x := &b.current
+	x.Event, x.end, x.client = e, model.Seen{At: e.End(), Exchange: e.Number}, client
+	x.serial++
+	x.conn, _ = b.conns.Near(e.Conn, e.Conn)
+	x.conn.client = client
+	b.Partial = b.Partial || e.Weight != 1
+	if x.hasHole() {
+		b.hole(client, x.end.At)
+	}
+	if e.Sent == 0 || e.Undecoded != "" {
+		return
+	}
+	switch e.API {
+	case "Produce":
+		b.produce(x)
+	case "Fetch":
+		b.fetch(x)
+	case "OffsetCommit", "TxnOffsetCommit":
+		b.commit(x)
+	case "OffsetFetch":
+		b.offsetFetch(x)
+	case "ListOffsets":
+		b.listOffsets(x)
+	case "OffsetForLeaderEpoch":
+		b.epochEnds(x)
+	case "EndTxn":
+		b.endTransaction(x)
+	case "Metadata", "DeleteTopics":
+		b.identifyTopics(x)
+	}
+}
+
+// hasHole reports whether the capture lacks a part of the exchange, or of its connection before it.
+func (x *exchange) hasHole() bool {
+	info, before := x.Exchange.Conn, x.conn.skipped
+	x.conn.skipped = info.Skipped
+	lacksMessage := x.Sent == 0 || x.Outcome == string(kafka.Lost) && info.ClosedBy == ""
+	unreadable := x.Missing > 0 || x.Undecoded != "" || info.OneWay
+	return lacksMessage || unreadable || info.Skipped > before
+}
+
+// Ended adds the end of a connection.
+func (b *Book) Ended(info *capture.Conn) {
+	c := b.conns.Peek(info.Number)
+	if c == nil {
+		return
+	}
+	if info.Skipped > c.skipped {
+		b.hole(c.client, info.Last)
+	}
+	c.closed, c.streams = info.ClosedBy != "", nil
+	c.drop(info)
+	b.conns.Delete(info.Number)
+}
+
+// holes are the times at which the capture lacks traffic of a client.
+type holes []model.Period
+
+const (
+	// nearHole is how long before or after a hole the missing traffic can have been.
+	nearHole = 5 * time.Second
+	maxHoles = 16
+)
+
+func (b *Book) hole(c *model.Client, at time.Time) {
+	h, _ := b.holes.At(c)
+	n := len(*h)
+	if n == maxHoles || n > 0 && at.Sub((*h)[n-1].To) < nearHole {
+		last := &(*h)[n-1]
+		last.To = later(last.To, at)
+		return
+	}
+	*h = append(*h, model.Period{From: at, To: at})
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// sawAll reports whether the capture has all traffic of a client in a period.
+func (b *Book) sawAll(c *model.Client, during model.Period) bool {
+	if b.Partial || b.holes.Evicted > 0 {
+		return false
+	}
+	overlaps := func(p model.Period) bool {
+		return during.From.Before(p.To.Add(nearHole)) && p.From.Before(during.To.Add(nearHole))
+	}
+	h := b.holes.Peek(c)
+	return h == nil || !slices.ContainsFunc(*h, overlaps)
+}
+
+// Incomplete returns the number of clients with holes in their traffic.
+func (b *Book) Incomplete() int { return b.holes.Len() + b.holes.Evicted }
+
+// Logs returns all logs.
+func (b *Book) Logs() []*Log { return b.logs.Values() }
+
+// Log returns the log of a partition, or nil.
+func (b *Book) Log(p *model.Partition) *Log { return b.logs.Peek(p) }
+
+// Topics returns all topics with a log.
+func (b *Book) Topics() []*Topic { return b.topics.Values() }
+
+// Readings returns the readings of all groups and single consumers.
+func (b *Book) Readings() []*Reading { return b.readings.Values() }
+
+// Evicted returns the number of entries that were evicted, by their kind in the plural.
+func (b *Book) Evicted() map[string]int {
+	all := map[string]int{}
+	for kind, n := range map[string]int{
+		"accounts of partitions":   b.logs.Evicted + b.topics.Evicted,
+		"accounts of consumers":    b.readings.Evicted,
+		"accounts of transactions": b.transactions.Evicted,
+	} {
+		if n > 0 {
+			all[kind] = n
+		}
+	}
+	return all
+}
+
+// log returns the log of a partition in a message of the current exchange.
+func (b *Book) log(m *subject.Message, in *subject.Partition) *Log {
+	p := b.cluster.PartitionIn(m, in)
+	l, added := b.logs.Near(p.Hint(), p)
+	if added {
+		t, _ := b.topics.At(p.Topic)
+		t.Name = p.Topic
+		*l = Log{Partition: p, Topic: t, book: b, generation: t.generation}
+	}
+	if l.generation != l.Topic.generation {
+		l.renew()
+	}
+	return l
+}

@@ -1,0 +1,190 @@
+package audit
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Commits compares the commits of a group with the records that it has got.
+type Commits struct {
+	Offset model.Value[int64] // negative if the group has none
+	// Level are the commits of all records that were delivered, and Short those of all but the last one. All
+	// includes the others. Only commits that change the offset count.
+	All, Level int64
+	Short      model.Evidence
+	// Rested is the longest time for which a commit stayed one short, although no other record came.
+	Rested time.Duration
+	// Ahead are the commits of offsets that the member had not got, by at most Excess offsets.
+	Ahead  model.Evidence
+	Excess int64
+	// Back are the commits of members below an earlier one, although they read on.
+	Back model.Evidence
+	// Set is the last commit of a client that does not read the partition, and Before the offset before it.
+	Set    model.Value[int64]
+	Before model.Value[int64]
+	Setter *model.Client
+
+	setBy Reason    // of Offset; 0 if the traffic does not show it
+	asked time.Time // for Offset, by a consumer
+	cut   bool      // the log was truncated since the last commit
+	moved bool      // so has the consumer, by a jump
+	short time.Time // since when Offset is one short; zero if it is not
+}
+
+// committer is who has committed an offset.
+type committer int
+
+const (
+	byMember committer = iota
+	byOther            // a tool, or a consumer that assigns its partitions itself
+)
+
+func (b *Book) commit(x *exchange) {
+	g := b.groupIn(x)
+	if g == nil {
+		return
+	}
+	body, who := x.Body(false), byMember
+	if body.Get("MemberId").Text() == "" {
+		who = byOther
+	}
+	request := x.Message(false)
+	b.replies(x)
+	for i := range request.Partitions {
+		sent := &request.Partitions[i]
+		l := b.log(request, sent)
+		if reply := l.replyTo(x); reply == nil || reply.Error != 0 || !isOffset(sent.Offset) {
+			continue
+		}
+		r := b.reading(l, g, nil)
+		if x.API == "TxnOffsetCommit" {
+			b.transaction(body.Get("ProducerId").Int()).commits[r] = sent.Offset
+		} else {
+			r.commit(sent.Offset, who, x)
+		}
+	}
+}
+
+// groupIn returns the only group of an exchange, or nil.
+func (b *Book) groupIn(x *exchange) *model.Group {
+	if len(x.Group) != 1 {
+		return nil
+	}
+	return b.cluster.Group(x.Group[0])
+}
+
+// commit adds an offset that the coordinator has stored.
+func (r *Reading) commit(offset int64, who committer, x *exchange) {
+	c := &r.Commits
+	before := c.Offset
+	c.Offset = model.Value[int64]{V: offset, Seen: x.end}
+	switch {
+	case before.Known() && before.V == offset:
+	case who == byOther && r.isTool(x.client):
+		c.Set, c.Before, c.Setter, c.setBy = c.Offset, before, x.client, SetByTool
+		r.jump(offset, SetByTool, x)
+	default:
+		c.setBy = OwnCommit
+		r.progress(before, offset, x)
+		c.cut, c.moved = false, false
+	}
+}
+
+// isTool reports whether a client that commits without being a member does not read the partition itself.
+func (r *Reading) isTool(c *model.Client) bool { return c != r.Client && !c.LastFetch.Known() }
+
+// jump adds an offset at which the group will begin.
+func (r *Reading) jump(offset int64, reason Reason, x *exchange) {
+	if r.anchored && offset > r.frontier {
+		r.pass(offset, reason, x.client, x.end)
+	}
+	r.frontier, r.anchored = max(r.frontier, offset), true
+}
+
+// progress adds the commit of a consumer.
+func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange) {
+	c, s := &r.Commits, r.stream
+	isReading := s != nil && r.Client == x.client && !s.left && !s.conn.closed
+	reached := max(r.delivered.End(), r.Position.V)
+	if before.Known() && before.V >= 0 && offset > before.V {
+		r.Log.book.Committed += min(offset-before.V, offset-min(r.done, offset)) * x.Weight
+	} else if before.V <= 0 {
+		r.Log.book.Committed += r.delivered.Within(Range{0, offset}).Len() * x.Weight
+	}
+	if !isReading { // it reads in traffic that the capture lacks
+		r.frontier, r.anchored, r.done = max(r.frontier, offset), true, max(r.done, offset)
+		return
+	}
+	r.done = max(r.done, min(offset, reached))
+	c.All++
+	r.rest(x.At)
+	switch {
+	case offset > reached && !c.cut:
+		c.Ahead.Add(x.end, 1)
+		c.Excess = max(c.Excess, offset-reached)
+		r.jump(offset, OwnCommit, x)
+	case offset < before.V && !c.moved && !c.cut:
+		c.Back.Add(x.end, 1)
+	case offset == r.lastRecord-1:
+		c.Short.Add(x.end, 1)
+		c.short = x.At
+	case offset >= r.lastRecord:
+		c.Level++
+	}
+}
+
+// rest ends the time in which the commit was one short.
+func (r *Reading) rest(now time.Time) {
+	r.Commits.Rested, r.Commits.short = r.RestedUntil(now), time.Time{}
+}
+
+// RestedUntil returns Commits.Rested, including the present commit up to a time.
+func (r *Reading) RestedUntil(now time.Time) time.Duration {
+	c := &r.Commits
+	if c.short.IsZero() {
+		return c.Rested
+	}
+	if r.received.At.After(c.short) {
+		now = r.received.At
+	}
+	return max(c.Rested, now.Sub(c.short))
+}
+
+// IsComplete reports whether the capture has all traffic of the consumer in a period.
+func (r *Reading) IsComplete(during model.Period) bool { return r.Log.book.sawAll(r.Client, during) }
+
+// offsetFetch adds the offsets that a client has asked for.
+func (b *Book) offsetFetch(x *exchange) {
+	g, response := b.groupIn(x), x.Message(true)
+	if g == nil || len(x.Error) > 0 {
+		return
+	}
+	for i := range response.Partitions {
+		if p := &response.Partitions[i]; -1 <= p.Offset && p.Offset < beyond {
+			b.reading(b.log(response, p), g, nil).resume(p.Offset, x)
+		}
+	}
+}
+
+func (r *Reading) resume(offset int64, x *exchange) {
+	c := &r.Commits
+	if x.At.Before(c.Offset.At) {
+		return // a commit has overtaken it
+	}
+	c.asked = x.end.At
+	if c.Offset.Known() && c.Offset.V == offset {
+		return
+	}
+	c.Offset, c.setBy = model.Value[int64]{V: offset, Seen: x.end}, 0
+	if offset < 0 {
+		return
+	}
+	if offset < r.done && !c.cut { // members rarely go back
+		c.setBy = SetByTool
+	}
+	r.frontier, r.anchored = max(r.frontier, offset), true
+	if !c.cut {
+		r.done = max(r.done, offset)
+	}
+}

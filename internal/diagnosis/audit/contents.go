@@ -1,0 +1,274 @@
+package audit
+
+import (
+	"hash/maphash"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
+)
+
+// The budget for reading records. A batch costs its records, or one for each bytesPerRecord bytes.
+const (
+	firstRecords     = 50_000
+	recordsPerSecond = 500
+	bytesPerRecord   = 512
+	// troubleLasts is how long all records of a topic are read after a write has failed. Producers retry for
+	// at most that long by default.
+	troubleLasts = 5 * time.Minute
+	// maxContents is the number of contents in each of two generations.
+	maxContents = 60_000
+)
+
+// entry is a record in a batch.
+type entry struct {
+	hash      uint64 // of its topic, key and value
+	headers   uint32 // a hash
+	delta     int32  // to the offset of the batch
+	timestamp int64
+}
+
+// content is a record that was seen.
+type content struct {
+	entry
+	log     *Log // in which it was stored last; nil if it was not
+	offset  int64
+	epoch   int      // see writes
+	sent    int64    // when it was first sent, in nanoseconds since 1970; 0 if unknown
+	attempt *attempt // the last one, unless it has been stored since
+	author  *model.Client
+	doubted bool // an attempt got no clear response
+	common  bool // other records have the same content
+	copies  int16
+	hops    int16 // see Loop
+}
+
+// contents has the last records that were read.
+type contents struct {
+	walker        *record.Walker
+	seed          maphash.Seed
+	current, last map[uint64]*content
+	entries       []entry
+	credit        float64
+	credited      time.Time
+	skipped       int64 // records that were not read
+}
+
+func newContents(c *message.Codec) contents {
+	return contents{walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(), current: map[uint64]*content{}, credit: firstRecords}
+}
+
+// Uncompared returns the number of records whose contents were not read, and so not compared with others.
+func (b *Book) Uncompared() int64 { return b.contents.skipped }
+
+// affords reports whether a batch is within the budget, and takes it from that.
+func (c *contents) affords(h *record.Batch, now time.Time) bool {
+	cost := float64(max(int64(h.Count), h.Size/bytesPerRecord, 1))
+	if cost > c.credit && now.Sub(c.credited) >= time.Second {
+		if !c.credited.IsZero() {
+			c.credit = min(c.credit+now.Sub(c.credited).Seconds()*recordsPerSecond, firstRecords)
+		}
+		c.credited = now
+	}
+	if cost > c.credit {
+		return false
+	}
+	c.credit -= cost
+	return true
+}
+
+// read returns the records of the batch that some bytes begin with, or nil if they are not read. The result
+// is valid until the next call.
+func (c *contents) read(l *Log, data []byte, x *exchange) []entry {
+	var h record.Batch
+	if !h.ReadHeader(data) || h.Legacy() || h.Size > int64(len(data)) {
+		return nil
+	}
+	isTroubled := !l.Topic.troubled.IsZero() && x.end.At.Sub(l.Topic.troubled) < troubleLasts
+	if !isTroubled && !c.affords(&h, x.end.At) || h.Size < record.HeaderLen {
+		c.skipped += int64(max(h.Count, 0))
+		return nil
+	}
+	h.Bytes, c.entries = data[:h.Size], c.entries[:0]
+	topic := maphash.String(c.seed, l.Topic.Name)
+	for c.walker.Start(&h); c.walker.Next() && len(c.entries) < maxContents; {
+		if model.IsBlank(&c.walker.Record) {
+			return nil
+		}
+		c.entries = append(c.entries, c.entry(topic, &c.walker.Record, &h))
+	}
+	if len(c.entries) != int(h.Count) {
+		return nil // it is damaged or too large
+	}
+	return c.entries
+}
+
+func (c *contents) entry(topic uint64, r *record.Record, h *record.Batch) entry {
+	const prime = 1099511628211
+	e := entry{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp}
+	e.hash = (topic*prime+maphash.Bytes(c.seed, r.Key))*prime + maphash.Bytes(c.seed, r.Value)
+	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
+		e.headers += uint32(maphash.Bytes(c.seed, key)*prime + maphash.Bytes(c.seed, value))
+	}
+	return e
+}
+
+// at returns the content of an entry, which it adds if necessary.
+func (c *contents) at(e entry) (known *content, added bool) {
+	if known = c.current[e.hash]; known != nil {
+		return known, false
+	}
+	known = c.last[e.hash]
+	delete(c.last, e.hash)
+	if len(c.current) >= maxContents {
+		for _, old := range c.last {
+			old.release() // a retry would not be recognized any more
+		}
+		c.last, c.current = c.current, map[uint64]*content{}
+	}
+	if known == nil {
+		known, added = &content{entry: e}, true
+	}
+	c.current[e.hash] = known
+	return known, added
+}
+
+// release ends the waiting of the last attempt for the record.
+func (c *content) release() {
+	if c.attempt != nil {
+		c.attempt.open--
+		c.attempt = nil
+	}
+}
+
+// attempt adds a record that was not acknowledged.
+func (c *contents) attempt(e entry, a *attempt) {
+	known, added := c.at(e)
+	if added {
+		known.sent = a.At.UnixNano()
+	}
+	isOther := known.attempt == a || a.Fate == Unconfirmed && !added && known.timestamp != e.timestamp
+	known.common = known.common || isOther
+	known.doubted = known.doubted || a.Fate == Unanswered
+	known.release()
+	if known.log == nil && !known.common { // otherwise a consumer has got it, or an earlier attempt was stored
+		known.attempt = a
+		a.open++
+	}
+}
+
+// resolve ends the waiting for records that were stored at an unknown offset.
+func (l *Log) resolve(entries []entry) {
+	for _, e := range entries {
+		known, _ := l.book.contents.at(e)
+		known.release()
+	}
+}
+
+// store adds the records of a batch, which a producer or a consumer has shown.
+func (l *Log) store(entries []entry, b *Batch, x *exchange) {
+	if entries == nil {
+		return
+	}
+	l.read.extend(b.Range)
+	w, isRetry := &l.writes, false
+	for _, e := range entries {
+		known, added := l.book.contents.at(e)
+		offset := b.From + int64(e.delta)
+		here := Ranges{{offset, offset + 1}}
+		if known.attempt != nil && b.Writer != nil && !b.Transactional {
+			isRetry = true
+			if l.isOvertaken(known, x) {
+				l.Reordered.add(here, b.Writer, x.end)
+			}
+		}
+		known.release()
+		if !added && known.isElsewhere(l, offset) {
+			l.repeat(known, e, b, here, x)
+		}
+		if known.author == nil {
+			known.author = b.Writer
+		}
+		known.entry, known.log, known.offset, known.epoch = e, l, offset, w.epoch
+	}
+	if b.Writer != nil && !isRetry {
+		w.newest.conn, w.newest.sent = x.conn, x.At
+	}
+}
+
+// retryPause is the longest usual pause before a retry.
+const retryPause = time.Second
+
+// isOvertaken reports whether the connection has stored a record that it first sent after another one.
+func (l *Log) isOvertaken(c *content, x *exchange) bool {
+	newest := &l.writes.newest
+	if !x.Exchange.Conn.Complete && newest.sent.Sub(l.book.cluster.Start) < retryPause {
+		return false // that can be the retry of a record from before the capture
+	}
+	return newest.conn == x.conn && newest.sent.UnixNano() > c.sent
+}
+
+// isElsewhere reports whether a log has the content at another offset.
+func (c *content) isElsewhere(l *Log, offset int64) bool {
+	if c.log == nil || c.log == l && c.offset == offset {
+		return false
+	}
+	return c.epoch == c.log.writes.epoch || c.log.stored.Has(c.offset) && c.offset < c.log.Lost.lowest()
+}
+
+// lowest returns the first offset that was lost.
+func (l *Loss) lowest() int64 {
+	if len(l.Offsets) == 0 {
+		return 0 // the topic was replaced
+	}
+	return l.Offsets[0].From
+}
+
+// repeat adds a record with the content of an earlier one. It is a copy if it has the same timestamp, or
+// follows an attempt without a response: some libraries set the timestamp for each attempt.
+func (l *Log) repeat(known *content, e entry, b *Batch, here Ranges, x *exchange) {
+	l.Topic.Loop.add(known, b, x)
+	inBatch := known.log == l && b.From <= known.offset && known.offset < b.To
+	isSame := known.timestamp == e.timestamp && e.timestamp > 0 && known.log == l
+	isCopy := (isSame || known.doubted) && known.headers == e.headers
+	switch {
+	case inBatch || !isCopy:
+		// Records with recurring contents can have the same timestamp by chance.
+		known.common = true
+		known.log.Duplicated.Records -= int64(known.copies)
+		known.copies = 0
+	case !known.common && !b.Transactional: // an aborted transaction is repeated
+		l.Duplicated.add(here, b.Writer, x.end)
+		if known.log == l {
+			known.copies++
+		}
+	}
+}
+
+// Loop is records that a client has written to their topic again after they were delivered.
+type Loop struct {
+	Damage
+	Contents int64 // that have come back at least LeastHops times
+	Hops     int   // the highest number of times
+	// Periodic reports that their first producer repeats contents too, so that these can recur by themselves.
+	Periodic bool
+}
+
+// LeastHops is how often a record must come back to be in a loop, and not only retried.
+const LeastHops = 5
+
+func (o *Loop) add(known *content, b *Batch, x *exchange) {
+	switch {
+	case b.Writer == nil || known.author == nil:
+	case b.Writer == known.author:
+		o.Periodic = o.Periodic || !known.doubted
+	case known.log.delivered.Has(known.offset):
+		known.hops++
+		o.count(1, b.Writer, x.end)
+		o.Hops = max(o.Hops, int(known.hops))
+		if known.hops == LeastHops {
+			o.Contents++
+		}
+	}
+}

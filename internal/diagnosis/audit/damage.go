@@ -1,0 +1,65 @@
+package audit
+
+import (
+	"cmp"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Damage is a number of records with the same fate. It is zero if there are none.
+type Damage struct {
+	model.Evidence // the exchanges that show it
+	Records        int64
+	Offsets        Ranges        // the first ones; none for records without an offset
+	Client         *model.Client // the last one that wrote or read them; nil if unknown
+}
+
+// maxExamples is the number of ranges in a Damage.
+const maxExamples = 64
+
+// add adds the records at some offsets. The client may be nil.
+func (d *Damage) add(offsets Ranges, client *model.Client, s model.Seen) {
+	for _, r := range offsets {
+		if len(d.Offsets) < maxExamples {
+			d.Offsets.add(r)
+		}
+	}
+	d.count(offsets.Len(), client, s)
+}
+
+// count adds records without offsets.
+func (d *Damage) count(records int64, client *model.Client, s model.Seen) {
+	if records == 0 {
+		return
+	}
+	d.Records += records
+	d.Add(s, 1)
+	if client != nil {
+		d.Client = client
+	}
+}
+
+// Join adds other damage.
+func (d *Damage) Join(o *Damage) {
+	for _, r := range o.Offsets {
+		d.Offsets.add(r)
+	}
+	d.Merge(&o.Evidence)
+	d.Records, d.Client = d.Records+o.Records, cmp.Or(o.Client, d.Client)
+}
+
+// clone returns a Damage that can be added to without changing the original.
+func (d Damage) clone() Damage {
+	d.Offsets = append(Ranges(nil), d.Offsets...)
+	return d
+}
+
+// Totals are the records that have reached each stage.
+type Totals struct {
+	Acknowledged int64
+	Unconfirmed  int64 // sent with acks=0
+	Aborted      int64 // acknowledged, in transactions that were aborted
+	Delivered    int64 // once for each group or single consumer
+	Again        int64 // delivered to the same one before
+	Committed    int64 // offsets by which members have moved their groups forward
+}

@@ -1,0 +1,256 @@
+package audit
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/subject"
+)
+
+// stream is a partition in the Fetch requests of a connection.
+type stream struct {
+	conn     *conn
+	reading  *Reading
+	position int64 // of its last request; a session leaves it out while it stays the same
+	next     int64 // after the last records that it got
+	at       time.Time
+	// left reports that the broker has sent the consumer to another one.
+	left bool
+}
+
+// Values in the messages of consumers.
+const (
+	offsetOutOfRange = 1
+	readCommitted    = 1
+)
+
+func (b *Book) fetch(x *exchange) {
+	c, request, response := x.conn, x.Message(false), x.Message(true)
+	if x.client.IsNode {
+		return
+	}
+	body := x.Body(false)
+	if body.Get("SessionEpoch").Int() <= 0 || body.Get("ForgottenTopicsData").Len() > 0 {
+		c.session++
+	}
+	for i := range request.Partitions {
+		if asked := &request.Partitions[i]; isOffset(asked.Offset) {
+			b.ask(b.log(request, asked), asked.Offset, x)
+		}
+	}
+	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
+		c.lastFetch = x.At
+	}
+	for i := range response.Partitions {
+		r := &response.Partitions[i]
+		l := b.log(response, r)
+		s := c.streams[l]
+		switch {
+		case r.Error == 0:
+			l.visible.observe(r.End, x)
+			l.deliver(s, r, x)
+			l.starts(r.Start, x.end)
+		case s != nil && r.Error == offsetOutOfRange:
+			s.reading.outOfRange = true
+		case s != nil:
+			s.left = true
+			c.session++
+		}
+	}
+}
+
+// ask adds the position of a consumer in a request.
+func (b *Book) ask(l *Log, offset int64, x *exchange) {
+	c := x.conn
+	s := c.streams[l]
+	if s != nil && s.reading.Group != nil && s.isAt(offset) { // as nearly always
+		s.reading.advance(s, offset, x)
+		return
+	}
+	r := b.reading(l, b.cluster.GroupOf(l.Partition), x.client)
+	if s != nil && s.reading == r && s.isAt(offset) {
+		r.advance(s, offset, x)
+		return
+	}
+	r.move(s, offset, x)
+	if c.streams == nil {
+		c.streams = map[*Log]*stream{}
+	}
+	s = &stream{conn: c, reading: r, next: offset}
+	c.streams[l] = s
+	r.uncommitted = x.Body(false).Get("IsolationLevel").Int() != readCommitted
+	r.advance(s, offset, x)
+}
+
+// isAt reports whether a consumer goes on at an offset. It can have discarded the last records that it got.
+func (s *stream) isAt(offset int64) bool {
+	return s.position <= offset && offset <= s.next && s.reading.stream == s
+}
+
+// deliver adds the records for a partition in a response. The stream is nil if the position is unknown.
+func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
+	var h record.Batch
+	next := int64(0)
+	for data := r.Records; h.ReadHeader(data) && h.Size > 0 && h.Size <= int64(len(data)); data = data[h.Size:] {
+		if !isOffset(h.LastOffset) {
+			break
+		}
+		next = h.LastOffset + 1
+		if h.Legacy() && s != nil { // the header of a compressed message has only its last offset
+			h.BaseOffset = max(s.position, s.next)
+		}
+		if !isOffset(h.BaseOffset) {
+			continue
+		}
+		b := batchOf(&h, Range{h.BaseOffset, next}, x.end)
+		l.Transactional = l.Transactional || h.Transactional
+		if !h.Control && b.Len() > 0 && l.compare(&b, x) {
+			l.date(&b, x.end)
+			l.store(l.book.contents.read(l, data, x), &b, x)
+		}
+		if s != nil && next > s.position {
+			s.reading.receive(s, &h, data, x)
+		}
+	}
+	if s != nil {
+		s.reading.answer(s, next, r, x)
+	}
+}
+
+// receive adds a batch that the consumer has got.
+func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) {
+	l, got := r.Log, Range{max(h.BaseOffset, s.position), h.LastOffset + 1}
+	if h.Control {
+		l.read.extend(got)
+		r.mark(h, data, x)
+		return
+	}
+	records := min(got.Len(), max(int64(h.Count), 1))
+	again := int64(0)
+	if got.From < r.delivered.End() {
+		again = min(r.delivered.Within(got).Len(), records)
+	}
+	r.Delivered += records - again
+	l.book.Delivered += (records - again) * x.Weight
+	l.book.Again += again * x.Weight
+	r.lastRecord = got.To
+	if r.rewound != 0 && got.From < r.done {
+		r.reread(Range{got.From, min(got.To, r.done)}, x)
+	}
+	if h.Transactional && r.uncommitted {
+		r.pend(h.ProducerID, got)
+		r.checkAborted(x)
+	}
+}
+
+// answer ends the response for a partition, whose complete batches end before an offset.
+func (r *Reading) answer(s *stream, next int64, p *subject.Partition, x *exchange) {
+	if next > s.position {
+		got := Range{s.position, next}
+		r.delivered.add(got)
+		r.Log.delivered.extend(got)
+		r.frontier, r.received, s.next = max(r.frontier, next), x.end, next
+		r.Starved = model.Evidence{}
+		r.trim()
+		return
+	}
+	if len(p.Records) > 0 && x.Missing == 0 && next == 0 {
+		r.Starved.Add(x.end, 1)
+	}
+	// The broker also returns nothing if it names another replica.
+	s.left = s.left || len(p.Records) == 0 && s.position < p.End
+}
+
+// maxProducers is the number of producers whose open transactions a reading follows.
+const maxProducers = 64
+
+// pend adds records whose transaction is open.
+func (r *Reading) pend(producer int64, got Range) {
+	r.transactional.extend(got)
+	if r.open == nil {
+		r.open = map[int64]Ranges{}
+	}
+	if all, ok := r.open[producer]; ok || len(r.open) < maxProducers {
+		all.extend(got)
+		r.open[producer] = all
+	}
+}
+
+// mark adds a marker that ends a transaction.
+func (r *Reading) mark(h *record.Batch, data []byte, x *exchange) {
+	offsets := r.open[h.ProducerID].Within(Range{r.unbroken, h.BaseOffset})
+	delete(r.open, h.ProducerID)
+	if len(offsets) == 0 || h.Size < record.HeaderLen {
+		return
+	}
+	w := r.Log.book.contents.walker
+	h.Bytes = data[:h.Size]
+	w.Start(h)
+	if !w.Next() {
+		return
+	}
+	if kind, ok := record.ControlType(w.Record.Key); ok && kind == record.AbortMarker {
+		r.Log.abort(offsets, x)
+		r.checkAborted(x)
+	}
+}
+
+// checkAborted adds the records that the consumer has got, and that are known to be aborted.
+func (r *Reading) checkAborted(x *exchange) {
+	if len(r.Log.aborted) == 0 {
+		return
+	}
+	if got := r.Log.aborted.both(r.transactional).without(r.counted); len(got) > 0 {
+		r.Aborted.add(got, r.Client, x.end)
+		for _, offsets := range got {
+			r.counted.extend(offsets)
+		}
+	}
+}
+
+// listing is the result of ListOffsets.
+type listing struct {
+	offset int64
+	reason Reason
+}
+
+// The timestamps for the ends of a log.
+const (
+	latest   = -1
+	earliest = -2
+)
+
+// listOffsets notes the offsets that a client has looked up, because it may go there.
+func (b *Book) listOffsets(x *exchange) {
+	request, i := x.Message(false), 0
+	b.replies(x)
+	for t := range x.Body(false).Get("Topics").Elements() {
+		for v := range t.Get("Partitions").Elements() {
+			if i == len(request.Partitions) {
+				return
+			}
+			l := b.log(request, &request.Partitions[i])
+			i++
+			if r := l.replyTo(x); r != nil && r.Error == 0 && isOffset(r.Offset) {
+				l.list(v.Get("Timestamp").Int(), r.Offset, x)
+			}
+		}
+	}
+}
+
+func (l *Log) list(timestamp, offset int64, x *exchange) {
+	reason := Sought
+	switch timestamp {
+	case latest:
+		reason = ToEnd
+		l.visible.highest = max(l.visible.highest, offset)
+	case earliest:
+		reason = ToStart
+		l.starts(offset, x.end)
+	}
+	group := l.book.cluster.GroupOf(l.Partition)
+	if r := l.book.readings.Peek(keyOf(l, group, x.client)); r != nil {
+		r.listed = [...]listing{{offset, reason}, r.listed[0]} // some libraries ask for both ends
+	}
+}

@@ -1,0 +1,294 @@
+package audit
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/record"
+)
+
+// Log is the account of a partition.
+type Log struct {
+	Partition *model.Partition
+	Topic     *Topic
+
+	Lost       Loss   // stored, and then truncated
+	Duplicated Damage // the second copies
+	Reordered  Damage // stored after records that their producer had sent later
+	Failed     Damage // acknowledged, in transactions that their producer could not commit
+	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
+	Unread     Damage // see UnreadAtDeletion
+	// Future and Ancient are records whose timestamps are far from the time of the capture.
+	Future, Ancient Misdated
+	// Transactional reports that some offsets are markers, and no records.
+	Transactional bool
+
+	book       *Book
+	generation int
+	restart    restart
+	readings   []*Reading
+
+	acked, stored, delivered, aborted Ranges // stored has the offsets of all records that were seen
+	read                              Ranges // offsets whose contents were read
+	batches                           []Batch
+	start                             int64
+	visible                           watermark
+	writes                            writes
+	reply                             reply
+}
+
+// Loss is records that were in a log, and are not any more.
+type Loss struct {
+	Damage
+	// Acknowledged and Delivered are those among them that the traffic shows in these stages.
+	Acknowledged, Delivered int64
+	Acks                    int16      // with which the last ones were written, if they were acknowledged
+	Written                 model.Seen // the last of those writes
+}
+
+// Batch is a batch in a log.
+type Batch struct {
+	Range
+	Writer  *model.Client // nil if it was only delivered
+	Size    int32
+	Records int32
+	Codec   record.Codec
+	Magic   int8
+
+	Transactional bool
+
+	acks        int16
+	crc         uint32
+	sequence    int32
+	exchange    int32
+	producer    int64
+	first, last int64 // timestamps; negative if the broker has replaced them
+	known       int64 // when a response first showed it, in nanoseconds since 1970
+}
+
+func batchOf(h *record.Batch, offsets Range, s model.Seen) Batch {
+	b := Batch{
+		Range: offsets, Size: int32(h.Size), Records: h.Count, Codec: h.Codec, Magic: h.Magic, Transactional: h.Transactional,
+		crc: h.CRC, sequence: h.BaseSequence, exchange: int32(s.Exchange), producer: h.ProducerID,
+		first: h.BaseTimestamp, last: h.MaxTimestamp, known: s.At.UnixNano(),
+	}
+	compacted := h.DeleteHorizon >= 0 || int64(h.Count) != offsets.Len()
+	if h.LogAppendTime || compacted || h.Legacy() {
+		b.first, b.last = -1, -1
+	}
+	return b
+}
+
+// differs reports whether two batches certainly have other records.
+func (b *Batch) differs(o *Batch) bool {
+	if b.crc == o.crc || min(b.first, b.last, o.first, o.last) <= 0 {
+		return false
+	}
+	return b.first > o.last || o.first > b.last
+}
+
+// IsIdempotent reports whether the batch has a producer id.
+func (b *Batch) IsIdempotent() bool { return b.producer >= 0 }
+
+// isRetryOf reports whether a broker would take a batch for a copy of another one, and not store it.
+func (b *Batch) isRetryOf(o *Batch) bool {
+	return b.producer >= 0 && b.producer == o.producer && b.sequence == o.sequence
+}
+
+// The batches that logs keep: all logs together, and at least and at most in one.
+const (
+	allBatches   = 200_000
+	leastBatches = 8
+	mostBatches  = 4096
+)
+
+// find returns the index of the first batch that ends after an offset.
+func (l *Log) find(offset int64) int {
+	if n := len(l.batches); n == 0 || l.batches[n-1].To <= offset {
+		return n
+	}
+	return sort.Search(len(l.batches), func(i int) bool { return l.batches[i].To > offset })
+}
+
+// insert adds a batch at an index.
+func (l *Log) insert(i int, b *Batch) {
+	l.batches = slices.Insert(l.batches, i, *b)
+	if n := len(l.batches); n > leastBatches && n > min(allBatches/l.book.logs.Len(), mostBatches) {
+		l.batches = slices.Delete(l.batches, 0, n/2)
+	}
+}
+
+// Around returns the batch with an offset, which is nil if it is unknown, and the known ones before it.
+func (l *Log) Around(offset int64) (before []Batch, at *Batch) {
+	i := l.find(offset)
+	if i < len(l.batches) && l.batches[i].From <= offset {
+		at = &l.batches[i]
+	}
+	return l.batches[:i], at
+}
+
+// Readings returns the readings of the log, which the caller must not change.
+func (l *Log) Readings() []*Reading { return l.readings }
+
+// IsGapless reports whether the acknowledged offsets leave no room for a batch that got no response.
+func (l *Log) IsGapless() bool {
+	return len(l.acked) == 1 && (!l.writes.blind || l.acked[0].From == 0) && l.writes.last.sent.After(l.writes.doubted)
+}
+
+// end returns the offset after the last record that is known to exist.
+func (l *Log) end() int64 { return max(l.stored.End(), l.visible.highest) }
+
+// acknowledge adds a batch that a response has placed. It reports whether it is new, and not a retry.
+func (l *Log) acknowledge(b *Batch, x *exchange) bool {
+	i := l.find(b.From)
+	if i < len(l.batches) && l.contradicts(i, b, x) {
+		l.truncate(b.From, x.end)
+		i = len(l.batches)
+	}
+	switch {
+	case i == len(l.batches) || l.batches[i].From >= b.To:
+		l.insert(i, b)
+	case l.batches[i].Writer == nil: // a consumer got it first
+		known := &l.batches[i]
+		known.Writer, known.acks, known.exchange = b.Writer, b.acks, b.exchange
+	}
+	l.stored.extend(b.Range)
+	return l.acked.extend(b.Range) > 0
+}
+
+// contradicts reports whether a batch has got offsets that another one had before it was sent.
+func (l *Log) contradicts(i int, b *Batch, x *exchange) bool {
+	known := &l.batches[i]
+	if known.known >= x.At.UnixNano() || b.isRetryOf(known) {
+		return false
+	}
+	if l.writes.last.base == b.From && l.writes.last.conn == x.conn {
+		return false // some services return the same offset for everything
+	}
+	// The broker returns the offset of the first copy for a retry, which can be older than all batches here.
+	mayBeRetry := b.producer >= 0 && known.From >= b.To && b.first*int64(msec) < known.known
+	return !mayBeRetry
+}
+
+const msec = time.Millisecond
+
+// compare adds a batch that a consumer has got in a response to a request. It reports whether it is new.
+func (l *Log) compare(b *Batch, x *exchange) bool {
+	i := l.find(b.From)
+	j := i
+	for j < len(l.batches) && l.batches[j].From < b.To {
+		if known := &l.batches[j]; known.known >= x.At.UnixNano() || !b.differs(known) {
+			return false
+		}
+		j++
+	}
+	if j > i {
+		l.lose(Range{l.batches[i].From, l.batches[j-1].To}, x.end)
+	}
+	l.insert(l.find(b.From), b)
+	l.stored.extend(b.Range)
+	return true
+}
+
+// lose removes a range of records that the log no longer has.
+func (l *Log) lose(r Range, s model.Seen) {
+	l.Lost = l.withLoss(r, s)
+	l.forget(r)
+}
+
+// withLoss returns Lost with the records in a range.
+func (l *Log) withLoss(r Range, s model.Seen) Loss {
+	loss := l.Lost
+	loss.Damage = loss.clone()
+	var writer *model.Client
+	for _, b := range l.batches[l.find(r.From):] {
+		if b.From < r.To && b.Writer != nil {
+			writer, loss.Acks = b.Writer, b.acks
+			loss.Written = model.Seen{At: time.Unix(0, b.known).In(s.At.Location()), Exchange: int(b.exchange)}
+		}
+	}
+	gone := l.stored.Within(r).without(l.aborted)
+	loss.add(gone, writer, s)
+	loss.Acknowledged += gone.both(l.acked).Len()
+	loss.Delivered += gone.both(l.delivered).Len()
+	return loss
+}
+
+// forget removes what is known about a range of offsets, because other records get them.
+func (l *Log) forget(r Range) {
+	for _, set := range []*Ranges{&l.acked, &l.stored, &l.delivered, &l.aborted, &l.read} {
+		*set = set.without(Ranges{r})
+	}
+	l.batches = slices.DeleteFunc(l.batches, func(b Batch) bool { return b.within(r).Len() > 0 })
+	l.writes.epoch++
+}
+
+// truncate removes the end of the log as lost.
+func (l *Log) truncate(offset int64, s model.Seen) {
+	if offset == 0 {
+		l.restart = restart{s.At, l.Lost, l.unread(s)}
+	}
+	l.Lost = l.withLoss(Range{offset, beyond}, s)
+	l.cut(offset, s, Truncated)
+}
+
+// cut removes the end of the log.
+func (l *Log) cut(offset int64, s model.Seen, reason Reason) {
+	l.forget(Range{offset, beyond})
+	l.start, l.visible = min(l.start, offset), watermark{highest: min(l.visible.highest, offset)}
+	for _, r := range l.readings {
+		r.cut(offset, s, reason)
+	}
+}
+
+// epochEnds reads where the epochs of former leaders end. A consumer asks for that of its last record.
+func (b *Book) epochEnds(x *exchange) {
+	if x.client.IsNode {
+		return // followers have records that were never acknowledged
+	}
+	response, i := x.Message(true), 0
+	for t := range x.Body(true).Get("Topics").Elements() {
+		for v := range t.Get("Partitions").Elements() {
+			end := v.Get("EndOffset")
+			if i < len(response.Partitions) && end.Exists() && response.Partitions[i].Error == 0 {
+				b.log(response, &response.Partitions[i]).diverges(end.Int(), x)
+			}
+			i++
+		}
+	}
+}
+
+// diverges adds the end of the last epoch that a consumer has read.
+func (l *Log) diverges(end int64, x *exchange) {
+	isAhead := func(r *Reading) bool { return r.Client == x.client && r.delivered.End() > end }
+	if !isOffset(end) || !slices.ContainsFunc(l.readings, isAhead) {
+		return
+	}
+	// Offsets only rise, so a later acknowledgement of these offsets has removed the old ones already.
+	if _, b := l.Around(end); b != nil && l.delivered.Has(end) && b.known < x.At.UnixNano() {
+		l.lose(Range{end, l.delivered.End()}, x.end)
+		for _, r := range l.readings {
+			r.cut(end, x.end, Truncated)
+		}
+	}
+}
+
+// Fresh is the age up to which no usual retention deletes a record.
+const Fresh = 5 * time.Minute
+
+// starts sets the first offset of the log.
+func (l *Log) starts(start int64, s model.Seen) {
+	if start <= l.start || !isOffset(start) {
+		return
+	}
+	gone := l.acked.Within(Range{l.start, start}).without(l.delivered).without(l.aborted)
+	l.start = start
+	if len(gone) == 0 {
+		return
+	}
+	if age, _ := l.Partition.Age(gone.End()-1, s.At); age < Fresh {
+		l.Deleted.add(gone, nil, s)
+	}
+}

@@ -1,0 +1,310 @@
+package audit
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/catalog"
+	kafka "github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/subject"
+)
+
+// reply is the part of the current response for a log.
+type reply struct {
+	serial int64
+	*subject.Partition
+}
+
+// replies notes the partitions of the response in their logs.
+func (b *Book) replies(x *exchange) {
+	response := x.Message(true)
+	for i := range response.Partitions {
+		b.log(response, &response.Partitions[i]).reply = reply{x.serial, &response.Partitions[i]}
+	}
+}
+
+// replyTo returns the part of the response for the log, or nil.
+func (l *Log) replyTo(x *exchange) *subject.Partition {
+	if l.reply.serial != x.serial {
+		return nil
+	}
+	return l.reply.Partition
+}
+
+// writes are the attempts to write to a log that were not acknowledged.
+type writes struct {
+	open    []*attempt
+	settled [fates]Unstored // of the attempts that have left open
+	epoch   int             // counts the changes after which offsets are used again
+	shared  bool            // producers that the traffic lacks write to the log
+	blind   bool            // an attempt got no response before any offset was acknowledged
+	doubted time.Time       // when the last such attempt was sent
+	last    struct {        // acknowledgement
+		base, end int64
+		sent      time.Time
+		client    *model.Client
+		conn      *conn
+	}
+	// newest is the last acknowledged write that was no retry.
+	newest struct {
+		conn *conn
+		sent time.Time
+	}
+}
+
+// Fate is what a producer knows about an attempt to write.
+type Fate int
+
+// The fates.
+const (
+	Refused     Fate = iota // the broker has returned an error
+	Unanswered              // the broker may have stored the records
+	Unconfirmed             // the request had acks=0
+	fates
+)
+
+// attempt is a batch that was not acknowledged.
+type attempt struct {
+	Fate
+	model.Seen
+	client  *model.Client
+	error   string
+	fatal   bool
+	entries []entry // nil if they were not read
+	open    int     // how many of them were neither stored nor sent again
+	floor   int64   // the end of the log when it was sent
+	epoch   int     // see writes
+	placed  bool    // the offsets have shown whether it was stored
+	dropped bool    // the broker has closed the connection after it
+	batch   Batch
+}
+
+// unacked is a batch that was sent with acks=0.
+type unacked struct {
+	log *Log
+	*attempt
+}
+
+// allReplicas is the value of acks for all.
+const allReplicas = -1
+
+// duplicateSequence is the error code for a batch that the broker has already.
+const duplicateSequence = 46
+
+func (b *Book) produce(x *exchange) {
+	c, request := x.conn, x.Message(false)
+	if !c.hasAcks { // it is a setting of the producer
+		c.acks, c.hasAcks = int16(x.Body(false).Get("Acks").Int()), true
+	}
+	c.unacked, c.lastSent = c.unacked[:0], x.end
+	b.replies(x)
+	for i := range request.Partitions {
+		sent, all := &request.Partitions[i], x.BatchesOf(false, i)
+		if all.Count == 0 {
+			continue
+		}
+		l := b.log(request, sent)
+		switch r := l.replyTo(x); {
+		case r == nil && x.Received > 0: // the capture lacks that part of the response
+		case r == nil || r.Error != 0 && r.Error != duplicateSequence:
+			l.fail(x, sent, all, r)
+		case isOffset(r.Offset) && all.Records > 0:
+			l.accept(x, sent, all, r)
+		default: // it has no offset
+			b.Acknowledged += int64(all.Records) * x.Weight
+			l.resolve(b.contents.read(l, sent.Records, x))
+		}
+	}
+}
+
+// accept adds records that the broker has acknowledged.
+func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches, r *subject.Partition) {
+	b, w := batchOf(&all.First, Range{r.Offset, r.Offset + int64(all.Records)}, x.end), &l.writes
+	b.Writer, b.acks = x.client, x.conn.acks
+	l.Transactional = l.Transactional || b.Transactional
+	l.fill(b.From, x)
+	if l.acknowledge(&b, x) || w.last.base == b.From && b.producer < 0 {
+		l.book.Acknowledged += b.Len() * x.Weight
+		l.date(&b, x.end)
+		if b.Transactional {
+			l.book.transaction(b.producer).wrote(l, b.Range)
+		}
+	}
+	w.last.base, w.last.end, w.last.sent, w.last.client = b.From, b.To, x.At, x.client
+	w.last.conn = x.conn
+	l.starts(r.Start, x.end)
+	l.store(l.book.contents.read(l, sent.Records, x), &b, x)
+}
+
+// fill explains the offsets between the last acknowledgement and the next one. If they fit the attempts
+// without a response, the broker has stored these.
+func (l *Log) fill(next int64, x *exchange) {
+	w := &l.writes
+	from := max(w.last.end, l.stored.End())
+	if w.last.client == nil || next < from || next == from && w.doubted.Before(w.last.sent) {
+		return
+	}
+	var doubtful []*attempt
+	for _, a := range w.open {
+		if a.Fate == Unanswered && !a.placed {
+			doubtful = append(doubtful, a)
+		}
+	}
+	n, sum := 0, int64(0)
+	for n < len(doubtful) && sum < next-from {
+		sum += int64(len(doubtful[n].entries))
+		n++
+	}
+	w.shared = w.shared || sum != next-from
+	for i, a := range doubtful {
+		a.placed = true
+		if i < n && !w.shared && l.book.sawAll(x.client, model.Period{From: w.last.sent, To: x.At}) {
+			b := a.batch
+			b.Range, from = Range{from, from + int64(len(a.entries))}, from+int64(len(a.entries))
+			l.stored.extend(b.Range)
+			l.store(a.entries, &b, x)
+		}
+	}
+}
+
+// fail adds records that were not acknowledged. The reply is nil if there is no response.
+func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r *subject.Partition) {
+	b := l.book
+	a := &attempt{Fate: Unanswered, Seen: x.start(), client: x.client, floor: l.end(), epoch: l.writes.epoch}
+	a.batch = batchOf(&all.First, Range{0, int64(all.Records)}, x.end)
+	if r != nil {
+		a.error = b.codec.Catalog.ErrorName(r.Error)
+		a.fatal = b.codec.Catalog.ErrorKind(a.error, x.API) == catalog.FatalError
+	}
+	switch {
+	case x.Outcome == string(kafka.Unanswered):
+		a.Fate = Unconfirmed
+		b.Unconfirmed += int64(all.Records) * x.Weight
+		x.conn.unacked = append(x.conn.unacked, unacked{l, a})
+		a.batch.Writer = x.client
+	case r != nil && !model.InDoubt(r.Error):
+		a.Fate = Refused
+	}
+	if w := &l.writes; a.Fate == Unanswered {
+		w.blind, w.doubted = w.blind || w.last.client == nil, x.At
+	}
+	if a.Fate != Unconfirmed {
+		l.Topic.troubled = x.end.At
+	}
+	if slices.Contains(model.StaleEpochErrors(), a.error) {
+		b.transaction(all.First.ProducerID).end(b, failed, x)
+	}
+	a.entries = slices.Clone(b.contents.read(l, sent.Records, x))
+	l.await(a)
+}
+
+// maxAttempts is the number of attempts that a log waits for.
+const maxAttempts = 2048
+
+// await adds an attempt, and settles the oldest ones if there are too many.
+func (l *Log) await(a *attempt) {
+	w := &l.writes
+	for _, e := range a.entries {
+		l.book.contents.attempt(e, a)
+	}
+	if len(w.open) == maxAttempts {
+		w.open = slices.DeleteFunc(w.open, func(a *attempt) bool { return a.open == 0 && !a.dropped })
+		n := max(len(w.open)-maxAttempts/2, 0)
+		for _, old := range w.open[:n] {
+			l.judge(old, &w.settled)
+		}
+		w.open = slices.Delete(w.open, 0, n)
+	}
+	w.open = append(w.open, a)
+}
+
+// closesWithin is how soon a broker closes a connection after a request with acks=0 has failed.
+const closesWithin = time.Second
+
+// drop marks the last request of a connection if the broker has closed it at once. That is its only way to
+// refuse a request with acks=0, and it ignores the later ones.
+func (c *conn) drop(info *capture.Conn) {
+	if info.ClosedBy != capture.Broker || info.Closed.Sub(c.lastSent.At) > closesWithin {
+		return
+	}
+	for _, u := range c.unacked {
+		u.dropped = true
+	}
+}
+
+// Unstored is records that were sent, and are not in the log.
+type Unstored struct {
+	Damage
+	Error string // of the last ones; "" if there was no response
+	// Closed is the number of connections that the broker closed after them.
+	Closed int64
+	// AtLeast reports that more records can be missing.
+	AtLeast bool
+}
+
+// Patience is the time after which a producer has sent a batch again, if it ever does.
+const Patience = 3 * time.Second
+
+// Unstored returns the records that were never stored, by what their producers know.
+func (l *Log) Unstored() [fates]Unstored {
+	all := l.writes.settled
+	for _, a := range l.writes.open {
+		l.judge(a, &all)
+	}
+	return all
+}
+
+// judge adds the records of an attempt if they are certainly missing.
+func (l *Log) judge(a *attempt, to *[fates]Unstored) {
+	u, records := &to[a.Fate], int64(a.open)
+	if a.dropped && a.entries == nil {
+		records = a.batch.Len()
+	}
+	if records == 0 {
+		return
+	}
+	absent := l.isAbsent(a)
+	switch {
+	case a.dropped:
+		u.Closed++
+		u.AtLeast = u.AtLeast || !absent
+	case a.Fate != Refused && !absent:
+		return
+	case a.Fate != Unconfirmed && !l.gaveUp(a):
+		return
+	}
+	u.count(records, a.client, a.Seen)
+	u.Error = a.error
+}
+
+// gaveUp reports whether the producer of an attempt will not send it again.
+func (l *Log) gaveUp(a *attempt) bool {
+	now, last := l.book.cluster.Now, &l.writes.last
+	if !l.book.sawAll(a.client, model.Period{From: a.At, To: now}) {
+		return false
+	}
+	if a.fatal {
+		return a.batch.Len() == 1 || now.Sub(a.At) >= Patience // some libraries split a batch that is too large
+	}
+	// A later write shows that the capture has the broker to which it would have gone.
+	return last.client == a.client && last.sent.Sub(a.At) >= Patience
+}
+
+// isAbsent reports whether all records that were stored in the time after an attempt are known.
+func (l *Log) isAbsent(a *attempt) bool {
+	w, v := &l.writes, &l.visible
+	end := int64(-1)
+	if w.last.sent.Sub(a.At) >= Patience {
+		end = w.last.end
+	}
+	if v.until().Sub(a.At) >= Patience {
+		end = max(end, v.last)
+	}
+	from := a.floor
+	if from == 0 && len(l.read) > 0 && l.read[0].From <= l.start { // the end was unknown, but the whole log was read
+		from = l.read[0].From
+	}
+	return end >= 0 && a.epoch == w.epoch && len(Ranges{{from, end}}.without(l.read)) == 0
+}

@@ -1,0 +1,258 @@
+package audit
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Reading is the account of a group, or of a consumer without a known group, for a log.
+type Reading struct {
+	Log    *Log
+	Group  *model.Group  // nil for a single consumer
+	Client *model.Client // that fetched last; nil if none has
+
+	Position  model.Value[int64] // of the last Fetch
+	Delivered int64              // records, once each
+	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
+	Reread  Damage
+	Rewound Reason
+	Aborted Damage // delivered, although their transaction was aborted
+	// Starved are the last responses in a row with only the beginning of a batch.
+	Starved model.Evidence
+	Commits Commits
+
+	stream     *stream // the last one
+	delivered  Ranges
+	frontier   int64 // the offsets below it were delivered, are in skips, or cannot be judged
+	anchored   bool  // frontier is known
+	unbroken   int64 // the offset since which the consumer has not jumped
+	lastRecord int64 // the offset after the last record that it got, which is no marker
+	received   model.Seen
+	done       int64 // the highest offset that the group has committed for records that it had got
+	rewound    Reason
+	rereads    Ranges
+	skips      []skip
+	skipped    [reasons]Damage // of the skips that were settled
+	listed     [2]listing
+	outOfRange bool
+
+	uncommitted            bool // it does not wait for transactions
+	open                   map[int64]Ranges
+	transactional, counted Ranges // delivered, and those of them in Aborted
+}
+
+// Reason is how a consumer got to a position that does not follow its last one.
+type Reason int
+
+// The reasons.
+const (
+	Sought     Reason = iota + 1 // it went to an offset of its own choice
+	ToStart                      // it looked up the beginning of the log
+	ToEnd                        // it looked up the end
+	OutOfRange                   // the broker did not have its offset
+	OwnCommit                    // a member committed the offset
+	SetByTool                    // a client that does not read the partition committed it
+	CommitLost                   // the group had no committed offset, although it had read the partition
+	Truncated                    // the log lost its end, and other records got these offsets
+	Replaced                     // the topic was created again
+	Deleted                      // the records had been deleted
+	reasons
+)
+
+// skip is a range of offsets that a consumer has passed. It can still get them later.
+type skip struct {
+	Range
+	reason Reason
+	client *model.Client
+	seen   model.Seen
+	since  time.Time // the last sign of the consumer before it
+}
+
+type readingKey struct {
+	log    *Log
+	group  *model.Group
+	client *model.Client
+}
+
+func keyOf(l *Log, g *model.Group, c *model.Client) readingKey {
+	if g != nil {
+		c = nil
+	}
+	return readingKey{l, g, c}
+}
+
+// maxReadings is the number of readings of a log that learn of its truncation.
+const maxReadings = 256
+
+func (b *Book) reading(l *Log, g *model.Group, c *model.Client) *Reading {
+	r, added := b.readings.At(keyOf(l, g, c))
+	if added {
+		r.Log, r.Group = l, g
+		if len(l.readings) == maxReadings {
+			l.readings[0].anchored = false
+			l.readings = slices.Delete(l.readings, 0, 1)
+		}
+		l.readings = append(l.readings, r)
+	}
+	return r
+}
+
+// advance sets the position of a stream.
+func (r *Reading) advance(s *stream, offset int64, x *exchange) {
+	s.position, s.at, s.left = offset, x.At, s.left && offset == s.position
+	r.stream, r.Client, r.Position = s, x.client, model.Value[int64]{V: offset, Seen: x.start()}
+}
+
+// move adds a position that does not follow the last one of its stream, which is nil if there was none.
+func (r *Reading) move(s *stream, offset int64, x *exchange) {
+	reason := r.reasonFor(s, offset)
+	r.listed, r.outOfRange, r.unbroken = [2]listing{}, false, offset
+	r.Commits.moved = true
+	switch {
+	case !r.anchored:
+		r.frontier, r.anchored = offset, true
+	case offset > r.frontier:
+		if reason != 0 {
+			r.pass(offset, reason, x.client, x.start())
+		}
+		r.frontier = offset
+	case offset < r.done && r.Group != nil:
+		r.rewound = reason
+	}
+}
+
+// reasonFor returns how a consumer has got to an offset. It is 0 if it can have got there by reading, in
+// traffic that the capture lacks.
+func (r *Reading) reasonFor(s *stream, offset int64) Reason {
+	c := &r.Commits
+	i := slices.IndexFunc(r.listed[:], func(l listing) bool { return l.reason != 0 && l.offset == offset })
+	switch {
+	case r.outOfRange:
+		return OutOfRange
+	case c.Offset.Known() && offset == c.Offset.V:
+		return c.setBy
+	case i >= 0 && c.Offset.Known() && c.Offset.V < 0:
+		return CommitLost
+	case i >= 0:
+		return r.listed[i].reason
+	case r.Group == nil: // several processes can have its client id
+		return 0
+	case s != nil && s == r.stream && !s.left:
+		return Sought
+	case c.asked.After(r.Position.At) && offset < c.Offset.V: // no other member has moved it back
+		return Sought
+	}
+	return 0
+}
+
+// maxSkips is the number of skips that a reading keeps before it settles the oldest one.
+const maxSkips = 32
+
+// pass adds the offsets from the frontier to an offset as skipped.
+func (r *Reading) pass(to int64, reason Reason, client *model.Client, s model.Seen) {
+	since := s.At
+	if r.Position.Known() {
+		since = r.Position.At
+	}
+	gone := min(max(r.Log.start, r.frontier), to)
+	if reason == SetByTool || reason == OwnCommit {
+		gone = r.frontier
+	}
+	r.addSkip(skip{Range{r.frontier, gone}, Deleted, client, s, since})
+	r.addSkip(skip{Range{gone, to}, reason, client, s, since})
+}
+
+func (r *Reading) addSkip(s skip) {
+	if s.Len() == 0 {
+		return
+	}
+	r.skips = slices.DeleteFunc(r.skips, func(s skip) bool { return len(Ranges{s.Range}.without(r.delivered)) == 0 })
+	if len(r.skips) == maxSkips {
+		r.settle(&r.skips[0], &r.skipped)
+		r.skips = slices.Delete(r.skips, 0, 1)
+	}
+	r.skips = append(r.skips, s)
+}
+
+// trim settles the oldest skips if the consumer has jumped so often that its ranges must be forgotten.
+func (r *Reading) trim() {
+	if len(r.delivered) <= maxRanges {
+		return
+	}
+	kept := r.delivered[maxRanges/2].From
+	for len(r.skips) > 0 && r.skips[0].From < kept {
+		r.settle(&r.skips[0], &r.skipped)
+		r.skips = r.skips[1:]
+	}
+	r.delivered = slices.Delete(r.delivered, 0, maxRanges/2)
+}
+
+// Skipped returns the records that the consumer has passed without getting them, by the reason. In a
+// log with transactions, those that were not acknowledged in the traffic can include markers.
+func (r *Reading) Skipped() (all [reasons]Damage) {
+	for reason := range all {
+		all[reason] = r.skipped[reason].clone()
+	}
+	for i := range r.skips {
+		r.settle(&r.skips[i], &all)
+	}
+	return all
+}
+
+// settle adds the records of a skip that are certainly missing.
+func (r *Reading) settle(s *skip, to *[reasons]Damage) {
+	l, passed := r.Log, s.Range
+	if s.reason != SetByTool { // the group will begin there
+		passed.To = min(passed.To, r.Position.V)
+	}
+	isBeyond := r.Position.V > l.end() && (s.reason == Truncated || s.reason == Replaced)
+	if isBeyond || !l.book.sawAll(r.Client, model.Period{From: s.since, To: later(s.seen.At, r.Position.At)}) {
+		return
+	}
+	if l.end() > 0 && s.reason != Deleted {
+		passed.To = min(passed.To, max(l.end(), r.Position.V))
+	}
+	missing := Ranges{passed}.without(r.delivered).without(l.aborted)
+	if l.Transactional && len(l.acked) > 0 && l.acked[0].From <= passed.From {
+		missing = missing.both(l.stored)
+	}
+	// A single offset can be a marker, or a gap that compaction has left.
+	if missing.Len() > 1 || len(missing.both(l.stored)) > 0 {
+		to[s.reason].add(missing, s.client, s.seen)
+	}
+}
+
+// cut adds that the log ends at an offset, after which other records follow.
+func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
+	for i := range r.skips {
+		r.settle(&r.skips[i], &r.skipped)
+	}
+	old := r.frontier
+	gone := Ranges{{offset, beyond}}
+	r.skips, r.delivered, r.rereads = nil, r.delivered.without(gone), r.rereads.without(gone)
+	r.transactional, r.counted, r.open = r.transactional.without(gone), r.counted.without(gone), nil
+	r.done, r.lastRecord, r.Commits.cut = min(r.done, offset), 0, true
+	if r.Position.V > offset {
+		r.addSkip(skip{Range{offset, old}, reason, r.Client, s, s.At})
+	} else {
+		r.frontier = min(old, offset)
+	}
+}
+
+// reread adds committed records that were delivered again.
+func (r *Reading) reread(got Range, x *exchange) {
+	again := Ranges{got}.without(r.rereads)
+	r.rereads.extend(got)
+	r.Reread.add(again, x.client, x.end)
+	r.Rewound = r.rewound
+}
+
+// Fetched returns the last time at which the consumer is known to have asked for the partition.
+func (r *Reading) Fetched() time.Time {
+	if s := r.stream; s != nil && !s.left {
+		return later(s.at, s.conn.lastFetch)
+	}
+	return r.Position.At
+}

@@ -1,0 +1,97 @@
+package audit
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Topic is what the logs of a topic have in common.
+type Topic struct {
+	Name string
+	// Replaced is the last exchange that showed that the topic was deleted or has another id.
+	Replaced model.Seen
+	Loop     Loop
+
+	generation   int
+	id, formerID [16]byte
+	confirmed    time.Time // when id was last seen
+	sameUntil    time.Time // when the topic of the last generation was last seen
+	troubled     time.Time // of the last write that failed
+}
+
+// identifyTopics reads the ids of topics in a response. It begins a generation for those that are new or deleted.
+func (b *Book) identifyTopics(x *exchange) {
+	response := x.Message(true)
+	for i := range response.Topics {
+		named := &response.Topics[i]
+		if named.Error != 0 || len(named.Name) == 0 {
+			continue
+		}
+		t, _ := b.topics.At(x.TopicName(named))
+		t.Name = x.TopicName(named)
+		if x.API == "DeleteTopics" {
+			t.replace([16]byte{}, x.end)
+			t.sameUntil = x.end.At
+		} else {
+			t.identify(named.ID, x.end)
+		}
+	}
+}
+
+func (t *Topic) identify(id [16]byte, s model.Seen) {
+	switch {
+	case id == [16]byte{}, id == t.formerID: // another broker can still have the old one
+		return
+	case t.id != [16]byte{} && id != t.id:
+		t.replace(id, s)
+	}
+	t.id, t.confirmed = id, s.At
+}
+
+// IsBack reports whether the topic has a known id, after it was replaced.
+func (t *Topic) IsBack() bool { return t.id != [16]byte{} }
+
+func (t *Topic) replace(id [16]byte, s model.Seen) {
+	t.generation++
+	t.formerID, t.id, t.Replaced, t.sameUntil = t.id, id, s, t.confirmed
+}
+
+// renew begins the log of a topic with the same name.
+func (l *Log) renew() {
+	l.generation = l.Topic.generation
+	if l.restart.at.After(l.Topic.sameUntil) {
+		// Producers name topics, and so wrote to the new one before Metadata showed its id. Nothing was truncated.
+		l.Lost, l.Unread = l.restart.lost, l.restart.unread
+		return
+	}
+	l.Unread = l.unread(l.Topic.Replaced)
+	l.cut(0, l.Topic.Replaced, Replaced)
+}
+
+// restart is the state of a log before its offsets began at 0 again.
+type restart struct {
+	at     time.Time
+	lost   Loss
+	unread Damage
+}
+
+// unread returns the records that a group has not received, although it reads the log.
+func (l *Log) unread(s model.Seen) Damage {
+	d, all := l.Unread.clone(), Ranges{}
+	for _, r := range l.readings {
+		if r.Group != nil && r.Position.Known() {
+			all.add(Range{r.frontier, l.end()})
+		}
+	}
+	d.add(all, nil, s)
+	return d
+}
+
+// UnreadAtDeletion returns the records that a group had not received when the topic was deleted.
+func (l *Log) UnreadAtDeletion() Damage {
+	if l.generation != l.Topic.generation && !l.restart.at.After(l.Topic.sameUntil) { // it was not used since
+		return l.unread(l.Topic.Replaced)
+	}
+	return l.Unread
+}

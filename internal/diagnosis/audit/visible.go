@@ -1,0 +1,101 @@
+package audit
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// watermark is the high watermark in the responses to consumers.
+type watermark struct {
+	highest int64
+	last    int64
+	since   model.Seen // the first response with last
+	asked   time.Time  // when the request of the last response was sent
+	fell    model.Seen // the first response below highest; unknown if last is not
+	conn    *conn      // of the last response
+	session int        // of conn
+}
+
+func (w *watermark) observe(end int64, x *exchange) {
+	if !isOffset(end) || x.At.Before(w.since.At) && end < w.last {
+		return // responses to different consumers overtake each other
+	}
+	if end != w.last || !w.since.Known() {
+		w.last, w.since = end, x.end
+	}
+	w.asked, w.conn, w.session = x.At, x.conn, x.conn.session
+	if end >= w.highest {
+		w.highest, w.fell = end, model.Seen{}
+	} else if !w.fell.Known() {
+		w.fell = x.end
+	}
+}
+
+// until returns the last time at which the watermark is known. A fetch session leaves out what has not changed.
+func (w *watermark) until() time.Time {
+	if w.conn != nil && w.conn.session == w.session {
+		return later(w.asked, w.conn.lastFetch)
+	}
+	return w.asked
+}
+
+// settling is the time in which a new leader or a follower reaches the high watermark of the last leader.
+const settling = 5 * time.Second
+
+// AllLost returns Lost together with the records that were visible, and have not been for some time.
+func (l *Log) AllLost() Loss {
+	w := &l.visible
+	if l.generation != l.Topic.generation && l.restart.at.After(l.Topic.sameUntil) {
+		return l.restart.lost // see renew
+	}
+	if l.generation != l.Topic.generation || !w.fell.Known() || w.until().Sub(w.fell.At) < settling {
+		return l.Lost
+	}
+	return l.withLoss(Range{w.last, w.highest}, w.fell)
+}
+
+// Invisible returns the acknowledged records above a high watermark that has not moved for at least some time
+// after the first of them was acknowledged. First and Last are the limits of that time.
+func (l *Log) Invisible(least time.Duration) (d Damage) {
+	w := &l.visible
+	_, b := l.Around(w.highest)
+	if b == nil || b.Writer == nil || w.last != w.highest {
+		return d
+	}
+	from := later(time.Unix(0, b.known).In(w.asked.Location()), w.since.At)
+	if w.until().Sub(from) >= least {
+		d.add(l.acked.Within(Range{w.highest, beyond}), b.Writer, model.Seen{At: from, Exchange: int(b.exchange)})
+		d.Add(model.Seen{At: w.until()}, 0)
+	}
+	return d
+}
+
+// Misdated is records with timestamps that are far from the time at which they were written.
+type Misdated struct {
+	Damage
+	Timestamp time.Time // of the last one
+	Seen      time.Time // when the capture had that
+}
+
+// The limits on the difference of a timestamp to the time of the capture.
+const (
+	Ahead  = 5 * time.Second
+	Behind = 7 * 24 * time.Hour
+)
+
+// date checks the timestamps of a new batch. Consumers can read old records, but none from the future.
+func (l *Log) date(b *Batch, s model.Seen) {
+	now, m := s.At.UnixMilli(), &l.Future
+	switch {
+	case b.last <= 0:
+		return
+	case b.last > now+Ahead.Milliseconds():
+	case b.last < now-Behind.Milliseconds() && b.Writer != nil:
+		m = &l.Ancient
+	default:
+		return
+	}
+	m.add(Ranges{b.Range}, b.Writer, s)
+	m.Timestamp, m.Seen = time.UnixMilli(b.last).In(s.At.Location()), s.At
+}

@@ -1,0 +1,44 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const aheadCommits = 3
+
+var commitAhead = &rule{
+	name:     "commit-ahead",
+	severity: warning,
+	cause:    "wrong-commit",
+	needs:    traffic.Messages,
+	doc: doc("A member commits an offset beyond the records that it has received, %v times or so that the group skips records. "+
+		"Otherwise it is a notice.", aheadCommits),
+	find: findCommitAhead,
+}
+
+func findCommitAhead(q *inquiry) {
+	isAhead := func(r *audit.Reading) bool {
+		v := &r.Commits.Ahead
+		return v.Count > 0 && r.IsComplete(model.Period{From: v.First, To: v.Last})
+	}
+	for _, same := range readings.of(q) {
+		all := where(same, isAhead)
+		if len(all) == 0 {
+			continue
+		}
+		v, list := merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Ahead }), each(all, readingPlace)
+		excess := slices.Max(each(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
+		f := q.add(v, all[0].Client, "%s commits offsets of %s that it has not received", readerOf(all[0]), fewPlaces(list)).in(all[0].Group).among(list)
+		f.say("Its commit was ahead %s, by up to %s. After a restart or a rebalance, the group skips these records", howOften(v), count(excess, "offset"))
+		isBeyond := func(r *audit.Reading) bool { return r.Commits.Offset.V > r.Log.Partition.End.V }
+		if slices.ContainsFunc(all, isBeyond) {
+			f.say("The committed offset is beyond the end of the log")
+		} else if v.Count < aheadCommits && !slices.ContainsFunc(all, func(r *audit.Reading) bool { return r.Skipped()[audit.OwnCommit].Records > 0 }) {
+			f.Severity = notice
+		}
+	}
+}

@@ -1,0 +1,33 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const loopContents = 2
+
+var recordsLoop = &rule{
+	name:     "records-loop",
+	severity: warning,
+	kind:     finding.Harm,
+	cause:    "feedback-loop",
+	needs:    traffic.Messages,
+	doc: doc("A client writes the records of another one to their topic again after they were delivered: %v records, "+
+		"%v times each.", loopContents, audit.LeastHops),
+	find: findRecordsLoop,
+}
+
+func findRecordsLoop(q *inquiry) {
+	for _, t := range q.report.book.Topics() {
+		o := &t.Loop
+		if o.Contents < loopContents || o.Periodic {
+			continue
+		}
+		f := q.add(&o.Evidence, o.Client, "topic %s feeds itself: %s writes its records back in a loop", quoted(t.Name), clientName(o.Client))
+		f.Subject.Topic = t.Name
+		f.say("After consumers had received them, the same keys and values were written again, up to %s each", times(o.Hops))
+		f.say("That has added %s", count(o.Records, "record"))
+	}
+}

@@ -1,0 +1,61 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var recordsLost = &rule{
+	name:     "records-lost",
+	severity: failure,
+	kind:     finding.Damage,
+	cause:    "log-truncated",
+	needs:    traffic.Messages,
+	follows:  []*rule{nodeDown, noLeader, leadersMoved, underReplicated},
+	doc: doc("Records that were acknowledged or delivered are no longer in the log: other records get their offsets, " +
+		"a leader reports that their epoch ends before them, or the high watermark stays below them."),
+	find: findRecordsLost,
+}
+
+func findRecordsLost(q *inquiry) {
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.AllLost().Damage }) {
+		n := total(all, damaged.records)
+		acknowledged := total(all, func(d damaged) int64 { return d.log.AllLost().Acknowledged })
+		delivered := total(all, func(d damaged) int64 { return d.log.AllLost().Delivered })
+		amount := recordsWere(n)
+		if acknowledged == n {
+			amount = acknowledgedWere(n)
+		}
+		f := q.damage(all, "%s lost in %s", amount, damagedPlaces(all))
+		f.say("The log was truncated, so these offsets are missing or have other records now")
+		if 0 < acknowledged && acknowledged < n {
+			f.say("The traffic has the acknowledgements of %s of them", number(acknowledged))
+		}
+		if delivered > 0 {
+			f.say("Consumers had received %s of them already", number(delivered))
+		}
+		explainLoss(q, f, all[0].log)
+	}
+}
+
+// explainLoss adds what has allowed the loss in a log.
+func explainLoss(q *inquiry, f *entry, l *audit.Log) {
+	const leaderOnly = 1
+	loss := l.AllLost()
+	if loss.Written.Known() {
+		f.First = loss.Written.At // the fault lies between the write and its discovery
+	}
+	switch {
+	case loss.Acknowledged > 0 && loss.Acks == leaderOnly && loss.Delivered == 0:
+		f.Cause = "acks-leader-only"
+		f.say("They were written with acks=1, so the leader acknowledged them before its followers had them")
+	case len(loss.Offsets) > 0 && loss.Offsets[0].From == 0:
+		f.say("The log begins at offset 0 again: the topic was created again, or its leader has lost its disk")
+	case len(l.Partition.Replicas.V) == 1:
+		f.Cause = "single-replica-loss"
+		f.say("The partition has a single replica, so the broker has lost what it had not flushed to disk")
+	default:
+		f.say("All replicas in sync had them. So a replica that was not in sync became the leader (an unclean election), or the last one lost data")
+	}
+}

@@ -1,0 +1,40 @@
+package rules
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	starvedFetches = 5
+	starvedTime    = 5 * time.Second
+)
+
+var recordsUndelivered = &rule{
+	name:     "records-undelivered",
+	severity: warning,
+	kind:     finding.Harm,
+	cause:    "fetch-too-small",
+	needs:    traffic.Messages,
+	follows:  []*rule{throttled},
+	doc:      doc("%v responses in %v have only the beginning of the batch at the position of a consumer.", starvedFetches, starvedTime),
+	find:     findRecordsUndelivered,
+}
+
+func findRecordsUndelivered(q *inquiry) {
+	isStarved := func(r *audit.Reading) bool {
+		return r.Starved.Count >= starvedFetches && r.Starved.Span() >= starvedTime
+	}
+	for _, same := range readings.of(q) {
+		all := where(same, isStarved)
+		if len(all) == 0 {
+			continue
+		}
+		r, list := all[0], each(all, readingPlace)
+		f := q.add(&r.Starved, r.Client, "%s gets no records from %s, although some are waiting", readerOf(r), fewPlaces(list)).in(r.Group).among(list)
+		f.say("The broker responded %s to a Fetch for offset %d of %s with only the beginning of a batch", howOften(&r.Starved), r.Position.V, list[0])
+	}
+}

@@ -1,0 +1,36 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var topicRecreated = &rule{
+	name:     "topic-recreated",
+	severity: warning,
+	kind:     finding.Damage,
+	cause:    "topic-deleted",
+	needs:    traffic.Messages,
+	doc:      doc("A topic is deleted or gets another id while a group has records left to read. It is a notice if none has."),
+	find:     findTopicRecreated,
+}
+
+func findTopicRecreated(q *inquiry) {
+	reported := map[*audit.Topic]bool{}
+	for _, all := range q.damagedLogs((*audit.Log).UnreadAtDeletion) {
+		t := all[0].log.Topic
+		reported[t] = true
+		f := q.damage(all, "%s lost unread, because topic %s was deleted", recordsWere(total(all, damaged.records)), quoted(t.Name))
+		f.Subject.Partition, f.Commands = "", nil
+		f.say("A group had not received them yet. A topic with the same name has a new log, which begins at offset 0")
+	}
+	for _, l := range logs.of(q) {
+		if t := l.Topic; t.Replaced.Known() && t.IsBack() && !reported[t] {
+			reported[t] = true
+			f := q.add(seenAt(t.Replaced), nil, "topic %s was deleted and created again", quoted(t.Name))
+			f.Severity, f.Kind, f.Subject.Topic = notice, finding.Problem, t.Name
+			f.say("It has another id. Its records are gone, and its offsets begin at 0 again")
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package rules
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	// A time in seconds that is taken for milliseconds lies in the first weeks of 1970.
+	secondsEndAt = 1 << 32
+	farAhead     = time.Minute
+)
+
+var wrongTimestamps = &rule{
+	name:     "wrong-timestamps",
+	severity: warning,
+	cause:    "wrong-timestamps",
+	needs:    traffic.Messages,
+	doc: doc("Records have timestamps in 1970, or more than %v ahead of the capture. It is a notice from %v ahead, and for other "+
+		"timestamps that are more than %v old, which copies of records have.", farAhead, audit.Ahead, audit.Behind),
+	find: findWrongTimestamps,
+}
+
+func findWrongTimestamps(q *inquiry) {
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Future.Damage }) {
+		m := all[0].log.Future
+		ahead := m.Timestamp.Sub(m.Seen)
+		f := misdated(q, all, m, "in the future")
+		f.say("That is %s ahead. Retention keeps these records too long, and windows and lookups by time go wrong", duration(ahead))
+		if ahead < farAhead {
+			f.Severity = notice
+		}
+	}
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Ancient.Damage }) {
+		m := all[0].log.Ancient
+		if m.Timestamp.UnixMilli() < secondsEndAt {
+			misdated(q, all, m, "in 1970").say("They look like seconds, but Kafka expects milliseconds. Retention by time deletes such records at once")
+			continue // no copy of a record is that old
+		}
+		f := misdated(q, all, m, "far in the past")
+		f.Severity = notice
+		f.say("Retention by time deletes records as soon as their timestamps are older than retention.ms")
+	}
+}
+
+func misdated(q *inquiry, all []damaged, m audit.Misdated, when string) *entry {
+	const layout = "2006-01-02 15:04:05"
+	f := q.damage(all, "%s of %s have timestamps %s", count(total(all, damaged.records), "record"), damagedPlaces(all), when)
+	f.Records, f.Offsets = 0, nil // they are intact
+	f.say("A batch that was captured at %s has the timestamp %s", m.Seen.Format(layout), m.Timestamp.Format(layout))
+	return f
+}
