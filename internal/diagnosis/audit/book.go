@@ -65,10 +65,9 @@ type conn struct {
 	skipped int64 // see capture.Conn
 	closed  bool
 
-	acks     int16 // of its Produce requests
-	hasAcks  bool
-	unacked  []unacked // the batches of its last Produce request with acks=0
-	lastSent model.Seen
+	acks    int16 // of its Produce requests
+	hasAcks bool
+	unacked []*attempt // its last batches with acks=0
 
 	streams   map[*Log]*stream
 	session   int       // counts the requests after which its fetch session can lack partitions

@@ -39,6 +39,7 @@ type content struct {
 	attempt *attempt // the last one, unless it has been stored since
 	author  *model.Client
 	doubted bool // an attempt got no clear response
+	acked   bool
 	common  bool // other records have the same content
 	copies  int16
 	hops    int16 // see Loop
@@ -148,8 +149,9 @@ func (c *contents) attempt(e entry, a *attempt) {
 	if added {
 		known.sent = a.At.UnixNano()
 	}
-	isOther := known.attempt == a || a.Fate == Unconfirmed && !added && known.timestamp != e.timestamp
-	known.common = known.common || isOther
+	isSettled := known.acked || known.log != nil && !known.doubted
+	isOther := known.timestamp != e.timestamp && (isSettled || a.Fate == Unconfirmed)
+	known.common = known.common || isOther || known.attempt == a
 	known.doubted = known.doubted || a.Fate == Unanswered
 	known.release()
 	if known.log == nil && !known.common { // otherwise a consumer has got it, or an earlier attempt was stored
@@ -190,6 +192,10 @@ func (l *Log) store(entries []entry, b *Batch, x *exchange) {
 		if known.author == nil {
 			known.author = b.Writer
 		}
+		if known.log == nil {
+			l.contents++
+		}
+		known.acked = known.acked || b.Writer != nil
 		known.entry, known.log, known.offset, known.epoch = e, l, offset, w.epoch
 	}
 	if b.Writer != nil && !isRetry {
@@ -231,9 +237,11 @@ func (l *Log) repeat(known *content, e entry, b *Batch, here Ranges, x *exchange
 	l.Topic.Loop.add(known, b, x)
 	inBatch := known.log == l && b.From <= known.offset && known.offset < b.To
 	isSame := known.timestamp == e.timestamp && e.timestamp > 0 && known.log == l
-	isCopy := (isSame || known.doubted) && known.headers == e.headers
+	isAttempt := known.doubted && (!known.acked || here[0].From < known.offset)
+	isCopy := (isSame || isAttempt) && known.headers == e.headers
+	isOnly := l.contents == 1 && known.copies > 0 // as with a generator of load
 	switch {
-	case inBatch || !isCopy:
+	case inBatch || !isCopy || isOnly:
 		// Records with recurring contents can have the same timestamp by chance.
 		known.common = true
 		known.log.Duplicated.Records -= int64(known.copies)

@@ -33,6 +33,7 @@ type Log struct {
 	acked, stored, delivered, aborted Ranges // stored has the offsets of all records that were seen
 	read                              Ranges // offsets whose contents were read
 	batches                           []Batch
+	contents                          int64 // different ones that were read
 	start                             int64
 	visible                           watermark
 	writes                            writes

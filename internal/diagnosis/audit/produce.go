@@ -77,15 +77,13 @@ type attempt struct {
 	floor   int64   // the end of the log when it was sent
 	epoch   int     // see writes
 	placed  bool    // the offsets have shown whether it was stored
-	dropped bool    // the broker has closed the connection after it
+	dropped bool    // the broker has closed the connection instead of handling it
+	closes  bool    // it is the last one before that
 	batch   Batch
 }
 
-// unacked is a batch that was sent with acks=0.
-type unacked struct {
-	log *Log
-	*attempt
-}
+// maxUnacked is the number of batches with acks=0 that a connection keeps.
+const maxUnacked = 64
 
 // allReplicas is the value of acks for all.
 const allReplicas = -1
@@ -98,7 +96,7 @@ func (b *Book) produce(x *exchange) {
 	if !c.hasAcks { // it is a setting of the producer
 		c.acks, c.hasAcks = int16(x.Body(false).Get("Acks").Int()), true
 	}
-	c.unacked, c.lastSent = c.unacked[:0], x.end
+	c.unacked = c.unacked[max(len(c.unacked)-maxUnacked, 0):]
 	b.replies(x)
 	for i := range request.Partitions {
 		sent, all := &request.Partitions[i], x.BatchesOf(false, i)
@@ -182,7 +180,7 @@ func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r
 	case x.Outcome == string(kafka.Unanswered):
 		a.Fate = Unconfirmed
 		b.Unconfirmed += int64(all.Records) * x.Weight
-		x.conn.unacked = append(x.conn.unacked, unacked{l, a})
+		x.conn.unacked = append(x.conn.unacked, a)
 		a.batch.Writer = x.client
 	case r != nil && !model.InDoubt(r.Error):
 		a.Fate = Refused
@@ -223,14 +221,18 @@ func (l *Log) await(a *attempt) {
 // closesWithin is how soon a broker closes a connection after a request with acks=0 has failed.
 const closesWithin = time.Second
 
-// drop marks the last request of a connection if the broker has closed it at once. That is its only way to
-// refuse a request with acks=0, and it ignores the later ones.
+// drop marks the last batches with acks=0 if the broker has closed the connection right after a request. That is
+// its only way to refuse one, and it ignores the later ones.
 func (c *conn) drop(info *capture.Conn) {
-	if info.ClosedBy != capture.Broker || info.Closed.Sub(c.lastSent.At) > closesWithin {
+	if info.ClosedBy != capture.Broker {
 		return
 	}
-	for _, u := range c.unacked {
-		u.dropped = true
+	var last model.Seen // the last request before that
+	for _, a := range slices.Backward(c.unacked) {
+		if !last.Known() && a.At.Before(info.Closed) && info.Closed.Sub(a.At) <= closesWithin {
+			last, a.closes = a.Seen, true
+		}
+		a.dropped = a.Seen == last || !a.At.Before(info.Closed)
 	}
 }
 
@@ -268,12 +270,14 @@ func (l *Log) judge(a *attempt, to *[fates]Unstored) {
 	absent := l.isAbsent(a)
 	switch {
 	case a.dropped:
-		u.Closed++
 		u.AtLeast = u.AtLeast || !absent
 	case a.Fate != Refused && !absent:
 		return
 	case a.Fate != Unconfirmed && !l.gaveUp(a):
 		return
+	}
+	if a.closes {
+		u.Closed++
 	}
 	u.count(records, a.client, a.Seen)
 	u.Error = a.error

@@ -28,6 +28,9 @@ func findRecordsNotStored(q *inquiry) {
 			amount := recordsWere(n)
 			if slices.ContainsFunc(all, func(d damaged) bool { return of(d).AtLeast }) {
 				amount = "at least " + amount
+				if slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(all[0].Last, q.Now) }) {
+					continue // a broker that stops closes its connections too, and may have stored the records
+				}
 			}
 			f := q.damage(all, "%s lost on the way from %s to %s", amount, clientName(c), damagedPlaces(all))
 			f.explainUnstored(fate, of(all[0]).Error, total(all, func(d damaged) int64 { return of(d).Closed }))
