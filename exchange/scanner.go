@@ -11,8 +11,11 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// maxTopics bounds the topic ids whose names a Scanner remembers.
-const maxTopics = 1 << 20
+// maxTopicBytes bounds the names of topic ids that a Scanner remembers, with topicBytes for each.
+const (
+	maxTopicBytes = 64 << 20
+	topicBytes    = 48
+)
 
 // Scanner reads what exchanges are about, without looking into records or other nested
 // fields. It learns from all exchanges that it scans: the names of topic ids, and the
@@ -39,6 +42,8 @@ type Scanner struct {
 	sessions map[string]*session      // by connection
 	messages [2]scanned               // the last request and response
 	plain    *message.Spec            // the last request without a session
+
+	topicBytes, sessionBytes int
 }
 
 // scanned is a message of the last exchange. Most callers need only its subjects, so a valid one
@@ -137,7 +142,11 @@ func (s *Scanner) learn(m *subject.Message) {
 		if len(t.Name) == 0 || t.ID == ([16]byte{}) || t.Error != 0 || s.topics[t.ID] == string(t.Name) {
 			continue
 		}
-		if len(s.topics) < maxTopics && utf8.Valid(t.Name) {
+		if s.topicBytes < maxTopicBytes && utf8.Valid(t.Name) {
+			if s.topics[t.ID] == "" {
+				s.topicBytes += topicBytes
+			}
+			s.topicBytes += len(t.Name) - len(s.topics[t.ID])
 			s.topics[t.ID] = string(t.Name)
 		}
 	}

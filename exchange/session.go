@@ -20,13 +20,16 @@ const (
 // Limits on what a Scanner remembers.
 const (
 	maxSessions          = 10_000
-	maxSessionPartitions = 100_000 // of each session
+	maxSessionPartitions = 100_000  // of each session
+	maxSessionBytes      = 64 << 20 // of all
+	partitionBytes       = 192      // in a session, without its name
 )
 
 // session contains the partitions that a client fetches over a connection.
 type session struct {
 	all     map[sessionPartition]int64 // with their offsets
-	changed bool                       // since the last call of list
+	bytes   int
+	changed bool // since the last call of list
 	message subject.Message
 }
 
@@ -58,12 +61,12 @@ func (s *Scanner) follow(x *Exchange) {
 	}
 	epoch := body.Get(field).Int()
 	if epoch <= 0 {
-		delete(s.sessions, x.Conn)
+		s.Forget(x.Conn)
 		if id := s.Body(true).Get(sessionField); epoch < 0 || s.ResponseSpec == nil || id.Exists() && id.Int() == 0 {
 			return
 		}
 		if len(s.sessions) >= maxSessions {
-			clear(s.sessions)
+			s.forgetAll()
 		}
 		s.sessions[x.Conn] = &session{all: map[sessionPartition]int64{}}
 	}
@@ -72,18 +75,39 @@ func (s *Scanner) follow(x *Exchange) {
 		s.Request.Details = append(s.Request.Details, []byte("incremental"))
 		return
 	}
+	s.sessionBytes -= known.bytes
 	known.add(&s.Request)
 	for topic := range body.Get(forgottenField).Elements() {
 		p := sessionPartition{name: topic.Get("Topic").Text()}
 		copy(p.id[:], topic.Get("TopicId").Bytes())
 		for index := range topic.Get("Partitions").Elements() {
 			p.index = int32(index.Int())
+			if _, ok := known.all[p]; ok {
+				known.bytes -= partitionBytes + len(p.name)
+			}
 			delete(known.all, p)
 			known.changed = true
 		}
 	}
 	known.list(&s.Request)
 	s.FromSession = epoch > 0
+	s.sessionBytes += known.bytes
+	if s.sessionBytes > maxSessionBytes {
+		s.forgetAll()
+	}
+}
+
+// Forget releases the session of a connection that has ended. The name is that in Exchange.Conn.
+func (s *Scanner) Forget(conn string) {
+	if known := s.sessions[conn]; known != nil {
+		s.sessionBytes -= known.bytes
+		delete(s.sessions, conn)
+	}
+}
+
+func (s *Scanner) forgetAll() {
+	clear(s.sessions)
+	s.sessionBytes = 0
 }
 
 // add adds the partitions of a request.
@@ -94,7 +118,9 @@ func (k *session) add(m *subject.Message) {
 		_, known := k.all[sessionPartition{string(t.Name), t.ID, p.Index}]
 		if known || len(k.all) < maxSessionPartitions {
 			k.all[sessionPartition{string(t.Name), t.ID, p.Index}] = p.Offset
-			k.changed = k.changed || !known
+			if !known {
+				k.changed, k.bytes = true, k.bytes+partitionBytes+len(t.Name)
+			}
 		}
 	}
 }

@@ -14,6 +14,9 @@ import (
 // MaxGroups is the number of groups that a Table keeps.
 const MaxGroups = 4096
 
+// maxKeyBytes bounds the keys of the groups that a Table keeps, because clients choose their length.
+const maxKeyBytes = 2 << 20
+
 // maxKeys bounds the groups of a single exchange, in addition to one for each partition. The
 // exchange can have many values in several fields, and so even more combinations.
 const maxKeys = 1 << 10
@@ -34,6 +37,7 @@ type Table struct {
 	values     []func(*row.Row, []string) []string // of the fields, or else partValues
 	partValues []func(*row.Part) string
 	groups     map[string]*Group
+	keyBytes   int        // of groups
 	current    [][]string // values of the current exchange
 	key        []string
 	buf        []byte
@@ -184,11 +188,12 @@ func (t *Table) group() *Group {
 	}
 	g := t.groups[string(t.buf)]
 	if g == nil {
-		if len(t.groups) >= 2*MaxGroups {
+		if len(t.groups) >= 2*MaxGroups || t.keyBytes >= 2*maxKeyBytes {
 			t.shrink()
 		}
 		g = &Group{Key: slices.Clone(t.key)}
 		t.groups[string(t.buf)] = g
+		t.keyBytes += len(t.buf)
 	}
 	return g
 }
@@ -211,7 +216,12 @@ func (t *Table) shrink() {
 		}
 		return strings.Compare(a.key, b.key)
 	})
-	for _, r := range all[MaxGroups:] {
+	t.keyBytes = 0
+	for i, r := range all {
+		if i < MaxGroups && t.keyBytes+len(r.key) <= maxKeyBytes {
+			t.keyBytes += len(r.key)
+			continue
+		}
 		t.Rest.Merge(r.group)
 		t.Merged++
 		delete(t.groups, r.key)

@@ -50,3 +50,20 @@ func TestNear(t *testing.T) {
 		t.Error("the map was never full")
 	}
 }
+
+func TestWeigh(t *testing.T) {
+	m := bounded.NewWeighed[int, int](100, 30)
+	for key := range 5 {
+		m.At(key)
+		m.Weigh(key, 10)
+	}
+	m.Delete(3)
+	m.Weigh(2, 20)
+	if m.Len() != 2 || m.Evicted != 2 {
+		t.Errorf("keys %v after %d evictions", m.Keys(), m.Evicted)
+	}
+	m.Weigh(2, 1000)
+	if m.Len() != 1 || m.Get(2) == nil {
+		t.Errorf("keys %v, want only the one in use", m.Keys())
+	}
+}

@@ -14,6 +14,9 @@ import (
 // maxLeaders bounds the partitions whose leaders are known.
 const maxLeaders = 1 << 16
 
+// maxValidName is more than DNS allows for a host, and Kafka for a topic.
+const maxValidName = 255
+
 // nodes infers the names of brokers. Packets only have their IP addresses, but responses to
 // Metadata contain the names that clients connect to, and the leader of each partition. The broker
 // that accepts its records has the leader's name.
@@ -39,6 +42,9 @@ func (n *nodes) learn(x *capture.Exchange) {
 	named, same := false, ""
 	for b := range body.Get("Brokers").Elements() {
 		host := b.Get("Host").Text()
+		if len(host) > maxValidName || len(n.names) >= maxNames {
+			continue
+		}
 		if _, err := netip.ParseAddr(host); err != nil && host != "" && b.Get("Port").Exists() {
 			port := b.Get("Port").Int()
 			name := net.JoinHostPort(host, strconv.FormatInt(port, 10))
@@ -56,6 +62,9 @@ func (n *nodes) learn(x *capture.Exchange) {
 	}
 	for topic := range body.Get("Topics").Elements() {
 		p := partition{topic: topic.Get("Name").Text()}
+		if len(p.topic) > maxValidName {
+			continue
+		}
 		id := partition{}
 		copy(id.id[:], topic.Get("TopicId").Bytes())
 		for e := range topic.Get("Partitions").Elements() {

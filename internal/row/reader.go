@@ -22,6 +22,7 @@ type Reader struct {
 	codec       *message.Codec
 	scanner     *exchange.Scanner
 	names       map[string]string // texts that rows have in common
+	nameBytes   int
 	apis        map[int]*api
 	conns       *bounded.Map[*capture.Conn, connText]
 	generations *bounded.Map[string, int64] // of groups
@@ -38,8 +39,11 @@ type Reader struct {
 	lastAPI     *api
 }
 
-// maxNames bounds the texts that a Reader keeps.
-const maxNames = 1 << 16
+// Limits on the texts of each kind that a Reader keeps.
+const (
+	maxNames     = 1 << 16
+	maxNameBytes = 8 << 20
+)
 
 // maxErrors bounds the different errors of a response. Kafka has fewer.
 const maxErrors = 256
@@ -47,7 +51,8 @@ const maxErrors = 256
 // NewReader returns a Reader that reads messages with a codec.
 func NewReader(c *message.Codec) *Reader {
 	return &Reader{codec: c, scanner: exchange.NewScanner(c), names: map[string]string{}, apis: map[int]*api{},
-		conns: bounded.New[*capture.Conn, connText](maxNames), generations: bounded.New[string, int64](maxNames), orphans: orphans{codec: c},
+		conns:       bounded.NewWeighed[*capture.Conn, connText](maxNames, maxNameBytes),
+		generations: bounded.NewWeighed[string, int64](maxNames, maxNameBytes), orphans: orphans{codec: c},
 		nodes: nodes{codec: c, names: map[int64]string{}, leaders: map[partition]int64{}, found: map[netip.AddrPort]string{}}}
 }
 
@@ -79,6 +84,9 @@ func (r *Reader) conn(c *capture.Conn) *connText {
 // Forget releases the state of a connection that has ended.
 func (r *Reader) Forget(c *capture.Conn) {
 	r.recentConns[uint8(c.Number)] = nil
+	if t := r.conns.Peek(c); t != nil {
+		r.scanner.Forget(t.client)
+	}
 	r.conns.Delete(c)
 }
 
@@ -109,6 +117,7 @@ func (r *Reader) Resume(row *Row, x *capture.Exchange, k *exchange.Skimmer) {
 	r.node(row, x, conn)
 	if row.API == "ApiVersions" && len(row.Detail) == 2 { // only this request has the client's software
 		conn.software = r.text([]byte(row.Detail[0] + " " + row.Detail[1]))
+		r.conns.Weigh(conn.of, len(conn.id)+len(conn.software))
 	}
 	row.Software, row.Rebalance = conn.software, r.isRebalance(row)
 	r.timing(row, x, conn, api)
@@ -231,6 +240,7 @@ func (r *Reader) head(row *Row, x *capture.Exchange) *api {
 func (r *Reader) clientID(row *Row, conn *connText) {
 	if id := r.scanner.ClientID(); string(id) != conn.id {
 		conn.id = r.text(id)
+		r.conns.Weigh(conn.of, len(conn.id)+len(conn.software))
 	}
 	if row.ClientID = conn.id; row.ClientID != "" {
 		row.Client, row.Clients = row.ClientID, append(row.Clients, row.ClientID)
@@ -342,9 +352,11 @@ func (r *Reader) text(b []byte) string {
 	s, ok := r.names[string(b)]
 	if !ok {
 		s = strings.ToValidUTF8(string(b), "\ufffd")
-		if len(r.names) >= maxNames {
+		if len(r.names) >= maxNames || r.nameBytes >= maxNameBytes {
 			clear(r.names)
+			r.nameBytes = 0
 		}
+		r.nameBytes += 2 * len(b) // key and value
 		r.names[string(b)] = s
 	}
 	*recent = s

@@ -24,7 +24,10 @@ func (r *Reader) isRebalance(row *Row) bool {
 	if field == "" {
 		return false
 	}
-	known, _ := r.generations.At(row.Group[0])
+	known, added := r.generations.At(row.Group[0])
+	if added {
+		r.generations.Weigh(row.Group[0], len(row.Group[0]))
+	}
 	before := r.Body(false).Get(field).Int() // 0 if the member joins
 	if *known == 0 {
 		*known = max(before, 0)

@@ -98,6 +98,9 @@ func (f *outputFlags) apply(p *pipeline) error {
 	if (tables || f.metrics != "") && p.source.Info().Present {
 		p.diagnosis().Window = window
 	}
+	if p.source.Info().Present {
+		limitMemory(p.options.Memory)
+	}
 	return f.ui.apply(p, f.reveal)
 }
 

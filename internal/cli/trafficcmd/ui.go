@@ -71,6 +71,10 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 	}
 	f.decoder = p.values
 	store.MaxExchanges = cmp.Or(f.keep, store.MaxExchanges)
+	if p.source.Info().Present {
+		store.MaxBytes, store.MaxRowBytes = presentPageBytes, presentPageBytes
+		f.keepRecords = cmp.Or(f.keepRecords, presentRecordBytes)
+	}
 	store.KeepRecords(f.keepRecords)
 	store.Live, store.Decoder, f.store = p.source.Info().Live, content.NewDecoder(p.options.Codec, p.values, false), store
 	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {

@@ -91,7 +91,8 @@ func (l *Ledger) commit(e *traffic.Event) {
 			l.applyCommit(c, true)
 		} else if t, _ := l.producers.At(id.Int()); len(t.commits) < maxCommits {
 			c.epoch = int16(e.Body(false).Get("ProducerEpoch").Int())
-			t.commits = append(t.commits, c)
+			t.commits, t.commitBytes = append(t.commits, c), t.commitBytes+s.size()+len(place.Topic)
+			l.producers.Weigh(id.Int(), t.size())
 		}
 	})
 }
@@ -99,7 +100,7 @@ func (l *Ledger) commit(e *traffic.Event) {
 // applyCommit adds a commit to the records from the previous offset of the group up to its own.
 func (l *Ledger) applyCommit(c commit, effective bool) {
 	p, s := l.partition(c.place), *c.step
-	s.began = p.began[s.Group]
+	s.began, p.longest = p.began[s.Group], max(p.longest, len(s.Group))
 	// The model does not wait for the end of a transaction.
 	from, known := p.committed[s.Group]
 	if !known {
@@ -115,9 +116,10 @@ func (l *Ledger) applyCommit(c commit, effective bool) {
 	isNew := func(o *Step) bool {
 		return o.produces() || o.Kind == Fetched && (o.Group == s.Group || o.sameClient(&s))
 	}
+	v := &visit{Step: &s, size: s.size()}
 	for r := range p.within(span{from, c.offset}) {
 		if known || r.find(isNew) != nil {
-			r.add(&s)
+			l.attach(r, v)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
@@ -25,6 +26,8 @@ const DefaultMemory = 256 << 20
 const (
 	maxPartitions = 100_000
 	maxProducers  = 20_000 // with open transactions
+
+	maxPartitionBytes = 48 << 20 // without their records
 )
 
 // Options configure a Ledger.
@@ -70,8 +73,9 @@ func NewLedger(c *message.Codec, o Options) *Ledger {
 	o.Memory = cmp.Or(o.Memory, DefaultMemory)
 	return &Ledger{
 		options: o, codec: c, cluster: model.New(c), walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(),
-		partitions: bounded.New[model.Place, partition](maxPartitions), producers: bounded.New[int64, transaction](maxProducers),
-		unplaced: map[uint64][]*Record{}, placed: map[uint64]*Record{}, repeats: map[uint64]uint64{},
+		partitions: bounded.NewWeighed[model.Place, partition](maxPartitions, maxPartitionBytes),
+		producers:  bounded.NewWeighed[int64, transaction](maxProducers, max(o.Memory, maxPartitionBytes)),
+		unplaced:   map[uint64][]*Record{}, placed: map[uint64]*Record{}, repeats: map[uint64]uint64{},
 	}
 }
 
@@ -83,7 +87,9 @@ func (l *Ledger) Add(e *traffic.Event) error {
 	if e.API == "OffsetCommit" || e.API == "TxnOffsetCommit" {
 		l.commit(e) // needs the previous offset
 	}
-	l.cluster.Add(e)
+	if e.API != "Produce" { // the model is only needed for consumers
+		l.cluster.Add(e)
+	}
 	switch e.API {
 	case "Produce":
 		l.produce(e)
@@ -104,6 +110,12 @@ func (l *Ledger) Add(e *traffic.Event) error {
 	}
 	return nil
 }
+
+// Ended implements traffic.ConnSink. It releases the state of the connection.
+func (l *Ledger) Ended(c *capture.Conn) { l.cluster.Ended(c) }
+
+// Refused implements traffic.ConnSink.
+func (l *Ledger) Refused(capture.Attempt) {}
 
 // Close implements traffic.Sink.
 func (l *Ledger) Close(*traffic.Summary) error { return nil }
@@ -140,6 +152,10 @@ func (l *Ledger) partition(place model.Place) *partition {
 	if added {
 		*p = partition{Place: place, number: l.partitions.Len() + l.partitions.Evicted, pages: map[int64]*[pageSize]*Record{}}
 	}
+	if size := p.size(); size != p.weight {
+		p.weight = size
+		l.partitions.Weigh(place, size)
+	}
 	return p
 }
 
@@ -158,7 +174,7 @@ func step(e *traffic.Event, kind Kind) *Step {
 
 // visit returns the visit of a step whose messages contain records of a partition.
 func (l *Ledger) visit(e *traffic.Event, s *Step, p *partition, code int16) *visit {
-	v := &visit{Step: s, size: stepSize}
+	v := &visit{Step: s, size: s.size()}
 	if l.options.Filter == nil && !l.options.KeepRows {
 		return v
 	}
@@ -224,6 +240,7 @@ func (l *Ledger) create(s *sighting, p *partition) *Record {
 	if r.transactional {
 		t, _ := l.producers.At(s.batch.ProducerID)
 		t.add(r)
+		l.producers.Weigh(s.batch.ProducerID, t.size())
 	}
 	return r
 }
@@ -248,11 +265,17 @@ func (l *Ledger) forgetUnplaced(r *Record) {
 	}
 }
 
-// touch adds a step to a record, and applies the filter.
-func (l *Ledger) touch(r *Record, v *visit) {
-	if r.add(v.Step); r.More == 0 && len(l.queue) > 0 && r.ID >= l.queue[0].ID {
+// attach adds a step to a record. The first record that keeps it accounts for its size.
+func (l *Ledger) attach(r *Record, v *visit) {
+	r.add(v.Step)
+	if r.More == 0 && len(l.queue) > 0 && r.ID >= l.queue[0].ID {
 		r.size, l.size, v.size = r.size+v.size, l.size+v.size, 0
 	}
+}
+
+// touch adds a step to a record, and applies the filter.
+func (l *Ledger) touch(r *Record, v *visit) {
+	l.attach(r, v)
 	if r.selected {
 		return
 	}

@@ -18,6 +18,18 @@ type partition struct {
 	released  []span           // ascending
 	committed map[string]int64 // by group
 	began     map[string]int64 // the lowest offset that each group has asked for
+	longest   int              // length of a name in both
+	weight    int              // the last size that the Ledger has counted
+}
+
+// size estimates the bytes of the partition without its records.
+func (p *partition) size() int {
+	const fixed, table, group, spanSize = 480, 256, 64, 16
+	size := fixed + len(p.Topic) + cap(p.released)*spanSize
+	for _, n := range [...]int{len(p.committed), len(p.began)} {
+		size += min(n, 1)*table + n*(group+p.longest)
+	}
+	return size
 }
 
 // span is a range of offsets without its end.
@@ -35,7 +47,7 @@ func (p *partition) asked(group string, offset int64) {
 		p.began = map[string]int64{}
 	}
 	if before, ok := p.began[group]; ok && offset < before || !ok && len(p.began) < maxGroups {
-		p.began[group] = offset
+		p.began[group], p.longest = offset, max(p.longest, len(group))
 	}
 }
 

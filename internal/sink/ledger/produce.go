@@ -138,9 +138,13 @@ func (l *Ledger) identify(seen *sighting, p *partition) *Record {
 
 // transaction is what a producer has written since its last transaction ended.
 type transaction struct {
-	records []*Record
-	commits []commit
+	records     []*Record
+	commits     []commit
+	commitBytes int
 }
+
+// size estimates the bytes that the transaction keeps after its records were released.
+func (t *transaction) size() int { return len(t.records)*recordSize + t.commitBytes }
 
 func (t *transaction) add(r *Record) {
 	for len(t.records) > 0 && t.records[0].gone {
@@ -179,7 +183,8 @@ func (l *Ledger) endTransaction(e *traffic.Event) {
 			l.applyCommit(c, s.Kind == Completed)
 		}
 	}
-	t.commits = nil
+	t.commits, t.commitBytes = nil, 0
+	l.producers.Weigh(request.Get("ProducerId").Int(), t.size())
 }
 
 // mark reads a control record. The step has the time and the exchange.

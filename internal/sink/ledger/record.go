@@ -76,6 +76,9 @@ type Step struct {
 	began      int64 // for a commit, the first offset that its group was seen to ask for; 0 if there is none
 }
 
+// size estimates the bytes of the step without its row.
+func (s *Step) size() int { return stepSize + len(s.Client) + len(s.Group) + len(s.Detail) }
+
 // produces reports whether the step is an attempt to write the record.
 func (s *Step) produces() bool { return s.Kind == Produced || s.Kind == Sent || s.failed() }
 
@@ -226,7 +229,7 @@ func newRecord(s *sighting, p model.Place) *Record {
 	}
 	r := &Record{
 		Record:    content.Record{Topic: p.Topic, Partition: p.Index, Offset: content.NoOffset, Key: keep(s.Key), Value: keep(s.Value)},
-		Timestamp: s.timestamp, Twin: content.NoOffset, contents: s.contents, identity: s.identity, size: size + recordSize,
+		Timestamp: s.timestamp, Twin: content.NoOffset, contents: s.contents, identity: s.identity, size: size + recordSize + len(p.Topic),
 		transactional: s.batch.Transactional, idempotent: s.batch.ProducerID >= 0, epoch: s.batch.ProducerEpoch,
 	}
 	for _, h := range s.headers {

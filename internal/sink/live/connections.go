@@ -45,6 +45,9 @@ type connections struct {
 // request would otherwise use all memory.
 const maxConnections = 5000
 
+// maxVersions bounds those of a connection, because invalid requests can have any.
+const maxVersions = 256
+
 func (s *connections) of(c *capture.Conn) *connection {
 	x := s.all[c.Number]
 	if x != nil {
@@ -69,14 +72,14 @@ func (s *connections) add(r *row.Row, c *capture.Conn) {
 		x.Last = r.At
 	}
 	if r.Client != r.ClientAddr {
-		x.Client = r.Client
+		x.Client = shortened(r.Client)
 	}
-	x.Software, x.User = cmp.Or(r.Software, x.Software), cmp.Or(r.User, x.User)
+	x.Software, x.User = cmp.Or(shortened(r.Software), x.Software), cmp.Or(shortened(r.User), x.User)
 	if c.SASL != nil {
-		x.Mechanism = c.SASL.Mechanism
+		x.Mechanism = shortened(c.SASL.Mechanism)
 	}
 	x.describeTLS(c)
-	if r.Key != row.NoKey && r.API != "" {
+	if r.Key != row.NoKey && r.API != "" && len(x.versions) < maxVersions {
 		x.versions[usage{r.API, r.Version}]++
 	}
 }

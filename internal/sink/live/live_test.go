@@ -166,7 +166,7 @@ func TestLimit(t *testing.T) {
 
 // TestBytes checks that a store removes the messages of old exchanges, but not their rows.
 func TestBytes(t *testing.T) {
-	p := open(t, func(s *live.Store) { s.MaxBytes = 350 }, func(r *synth.Recorder) { shop(t, r) })
+	p := open(t, func(s *live.Store) { s.MaxBytes = 600 }, func(r *synth.Recorder) { shop(t, r) })
 	if _, rows := p.rows("", 0); len(rows) != 3 {
 		t.Errorf("%q", rows)
 	}

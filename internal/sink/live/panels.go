@@ -14,6 +14,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/dashboard"
@@ -28,7 +29,7 @@ var panels = map[string]func(*Server, *selected) any{
 	"connections": func(v *Server, _ *selected) any { return v.store.connections() },
 	"topics":      func(v *Server, _ *selected) any { return v.store.topics() },
 	"groups":      func(v *Server, s *selected) any { return newTimelines(s).with(v.store.report.Groups()) },
-	"problems":    func(v *Server, _ *selected) any { return v.store.problems() },
+	"problems":    func(v *Server, _ *selected) any { return v.store.problems.Get() },
 }
 
 // panel writes a tab of the page.
@@ -65,9 +66,9 @@ type problems struct {
 	Notes     []string
 }
 
-func (s *Store) problems() problems {
-	verdict, notes := s.report.Verdict()
-	return problems{finding.Incidents(s.found.Get()), verdict, notes}
+func problemsOf(report *rules.Report) problems {
+	verdict, notes := report.Verdict()
+	return problems{finding.Incidents(report.Findings()), verdict, notes}
 }
 
 // countEvery is the interval at which problems are counted, because that takes longer than to

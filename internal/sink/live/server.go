@@ -197,7 +197,7 @@ func number(r *http.Request, name string) int {
 func (v *Server) wanted(w http.ResponseWriter, r *http.Request) *entry {
 	e := v.store.entry(number(r, "number"))
 	if e == nil {
-		http.Error(w, fmt.Sprintf("this exchange was removed: kscope keeps the last %d", v.store.MaxExchanges), http.StatusNotFound)
+		http.Error(w, fmt.Sprintf("this exchange was removed: kscope keeps the last %d", len(v.store.kept().entries)), http.StatusNotFound)
 	}
 	return e
 }

@@ -33,41 +33,50 @@ const (
 	maxAbout         = 400     // bytes of the description in the list
 )
 
+// Estimates of the bytes of an entry without its texts and frames, and of what the entries of a
+// connection share.
+const (
+	entrySize    = 720
+	messagesSize = 256
+	sharedSize   = 128
+)
+
 // Store keeps the last exchanges. It is a traffic.Sink, and safe for concurrent use.
 type Store struct {
 	// MaxExchanges is the number of exchanges to keep. It must not change after the first
 	// call of Add.
 	MaxExchanges int
-	// MaxBytes bounds the size of the messages and of the lists in rows.
-	MaxBytes int64
+	// MaxBytes bounds the size of the messages, and MaxRowBytes that of the rows.
+	MaxBytes, MaxRowBytes int64
 	// Live reports that exchanges are added while they happen. The page then follows them.
 	Live bool
 	// Decoder decodes records. It must not change after the first call of Add.
 	Decoder *content.Decoder
 
-	codec  *message.Codec
-	source string
-	report *rules.Report
-	found  paced
-	guard  contain.Guard // for the handlers of the page
+	codec    *message.Codec
+	source   string
+	report   *rules.Report
+	found    paced
+	problems *pace.Value[problems]
+	guard    contain.Guard // for the handlers of the page
 
-	mu         sync.RWMutex // for everything below
-	entries    []*entry     // never changed in place, so that readers can keep a slice of it
-	gone       int          // entries that were removed; also the number of entries[0]
-	bare       int          // entries whose messages were removed, including those that are gone
-	bytes      int64
-	changes    int64              // number of calls that changed something
-	recent     map[subject]*entry // the last entry of each connection and API
-	usual      map[string]*stats.Histogram
-	conns      connections
-	ledger     *ledger.Ledger
-	topicNames map[[16]byte]string // by their ids
-	listens    []string            // see Listens
-	page       *dashboard.Page
-	seen       traffic.Summary
-	count      count
-	ended      bool
-	err        error
+	mu              sync.RWMutex // for everything below
+	entries         []*entry     // never changed in place, so that readers can keep a slice of it
+	gone            int          // entries that were removed; also the number of entries[0]
+	bare            int          // entries whose messages were removed, including those that are gone
+	bytes, rowBytes int64
+	changes         int64              // number of calls that changed something
+	recent          map[subject]*entry // the last entry of each connection and API
+	usual           map[string]*stats.Histogram
+	conns           connections
+	ledger          *ledger.Ledger
+	topicNames      map[[16]byte]string // by their ids
+	listens         []string            // see Listens
+	page            *dashboard.Page
+	seen            traffic.Summary
+	count           count
+	ended           bool
+	err             error
 }
 
 // entry is an exchange, or a connection without known exchanges. The row and the texts do
@@ -77,7 +86,7 @@ type entry struct {
 	about string
 	end   time.Time
 	conn  *capture.Conn // only its addresses and number are constant
-	size  int64         // see Store.bytes
+	size  int64         // see Store.rowBytes
 
 	messages *exchange.Exchange // nil if they were removed
 	marked   bool
@@ -105,8 +114,10 @@ func NewStore(c *message.Codec, source string, release catalog.Release, report *
 	found := paced{pace.New(report.Findings)}
 	page, err := dashboard.New(c, source, release, found)
 	return &Store{
-		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, codec: c, source: source, page: page, report: report, found: found,
-		Decoder: content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true}), topicNames: map[[16]byte]string{},
+		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, MaxRowBytes: defaultBytes,
+		codec: c, source: source, page: page, report: report, found: found,
+		problems: pace.New(func() problems { return problemsOf(report) }),
+		Decoder:  content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true}), topicNames: map[[16]byte]string{},
 		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
 	}, err
 }
@@ -119,7 +130,7 @@ func (s *Store) Needs() traffic.Need { return traffic.Everything }
 
 // Add adds an exchange. It copies what it keeps.
 func (s *Store) Add(x *traffic.Event) error {
-	e := &entry{Row: x.Row, end: x.End(), about: shorten(x.AppendSummary(nil)), conn: x.Exchange.Conn, messages: keep(&x.Exchange.Exchange)}
+	e := &entry{Row: x.Row, end: x.End(), about: shortened(string(x.AppendSummary(nil))), conn: x.Exchange.Conn, messages: keep(&x.Exchange.Exchange)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.conns.add(&x.Row, x.Exchange.Conn)
@@ -195,9 +206,10 @@ func (s *Store) Ended(c *capture.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.conns.end(c)
+	s.ledger.Ended(c)
 	s.changes++
 	if r, about := row.Encrypted(c); r != nil {
-		s.append(&entry{Row: *r, about: shorten([]byte(about))})
+		s.append(&entry{Row: *r, about: shortened(about), size: entrySize + sharedSize})
 	}
 }
 
@@ -217,6 +229,7 @@ func (s *Store) Close(all *traffic.Summary) error {
 	defer s.mu.Unlock()
 	s.seen, s.ended, s.err = *all, true, all.Err
 	s.found.Expire()
+	s.problems.Expire()
 	s.changes++
 	return nil
 }
@@ -232,11 +245,11 @@ func keep(x *exchange.Exchange) *exchange.Exchange {
 	return short.Clone()
 }
 
-func shorten(text []byte) string {
+func shortened(text string) string {
 	if len(text) > maxAbout {
-		return strings.ToValidUTF8(string(text[:maxAbout]), "") + "…"
+		return strings.ToValidUTF8(text[:maxAbout], "") + "…"
 	}
-	return string(text)
+	return text
 }
 
 // share copies the lists of a row, which its reader uses again. A client mostly repeats the
@@ -244,15 +257,20 @@ func shorten(text []byte) string {
 func (s *Store) share(e *entry) {
 	key := subject{e.Conn, e.API}
 	last := s.recent[key]
+	size := int64(entrySize + len(e.about) + len(e.Comment) + len(e.Undecoded))
 	if last == nil {
-		last = &entry{}
+		last, size = &entry{}, size+sharedSize
 	}
-	size := int64(0)
+	if e.Software != last.Software || e.User != last.User {
+		size += int64(len(e.Software) + len(e.User))
+	}
 	names := func(list, before row.Names) row.Names {
 		if slices.Equal(list, before) {
 			return before
 		}
-		size += int64(16 * len(list))
+		for _, name := range list {
+			size += int64(16 + len(name))
+		}
 		return slices.Clone(list)
 	}
 	e.Topic, e.Group, e.Transaction = names(e.Topic, last.Topic), names(e.Group, last.Group), names(e.Transaction, last.Transaction)
@@ -275,7 +293,7 @@ func (s *Store) share(e *entry) {
 func (s *Store) append(e *entry) {
 	s.changes++
 	s.entries = append(s.entries, e)
-	s.bytes += e.size + e.frames()
+	s.bytes, s.rowBytes = s.bytes+e.frames(), s.rowBytes+e.size
 	for s.bytes > s.MaxBytes && s.bare < s.gone+len(s.entries)-1 {
 		s.strip(s.entries[s.bare-s.gone])
 		s.bare++
@@ -283,8 +301,9 @@ func (s *Store) append(e *entry) {
 	// Entries are removed in groups, because each time copies the list.
 	if n := len(s.entries) - s.MaxExchanges; n > s.MaxExchanges/16 {
 		s.remove(n)
-	} else if s.bytes > s.MaxBytes && len(s.entries) > 1 {
-		s.remove((len(s.entries) + 1) / 2) // all messages were removed, and the lists are still too long
+	}
+	for s.rowBytes > s.MaxRowBytes && len(s.entries) > 1 {
+		s.remove(len(s.entries)/16 + 1)
 	}
 }
 
@@ -297,8 +316,9 @@ func (s *Store) strip(e *entry) {
 func (s *Store) remove(n int) {
 	for _, e := range s.entries[:n] {
 		s.strip(e)
-		s.bytes -= e.size
+		s.rowBytes -= e.size
 	}
+	clear(s.recent) // it would keep removed entries
 	s.entries = slices.Clone(s.entries[n:])
 	s.gone += n
 	s.bare = max(s.bare, s.gone)
@@ -308,7 +328,7 @@ func (e *entry) frames() int64 {
 	if e.messages == nil {
 		return 0
 	}
-	return int64(len(e.messages.Request.Frame) + len(e.messages.Response.Frame))
+	return int64(messagesSize + len(e.messages.Request.Frame) + len(e.messages.Response.Frame))
 }
 
 // kept is the state of a store at one time. The entries must not be changed.
