@@ -5,7 +5,7 @@
 # make build        build ./kscope with the playground
 # make dist         build the archives of a release in dist; VERSION=v1.0.0 names it
 # make bench        run the benchmarks and compare the speed with other programs
-# make race         compare the results of one and several processors under the race detector; needs a C compiler
+# make race         run the tests of the packages with goroutines under the race detector; needs a C compiler
 # make fuzz         run each fuzz test for FUZZTIME
 # make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
 # make vuln         check the dependencies for known vulnerabilities

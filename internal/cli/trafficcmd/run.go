@@ -158,6 +158,10 @@ func (a *app) run(ctx context.Context, command []string, f *runFlags) error {
 		}
 		a.conclude(report.Findings(), all)
 	}
+	if err == nil && report.Err() != nil {
+		err = report.Err()
+		a.Tell("kscope: " + err.Error())
+	}
 	if f.ui.given() && all.Exchanges > 0 && !s.Interrupted {
 		ended, stop := env.UntilEnd(ctx)
 		defer stop()

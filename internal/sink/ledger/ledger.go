@@ -28,6 +28,7 @@ const (
 	maxProducers  = 20_000 // with open transactions
 
 	maxPartitionBytes = 48 << 20 // without their records
+	leastModel        = 32 << 20 // bytes for the consumers and their groups
 )
 
 // Options configure a Ledger.
@@ -71,8 +72,10 @@ type Ledger struct {
 // NewLedger returns an empty Ledger.
 func NewLedger(c *message.Codec, o Options) *Ledger {
 	o.Memory = cmp.Or(o.Memory, DefaultMemory)
+	cluster := model.New(c)
+	cluster.Memory = min(max(o.Memory/3, leastModel), model.DefaultMemory)
 	return &Ledger{
-		options: o, codec: c, cluster: model.New(c), walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(),
+		options: o, codec: c, cluster: cluster, walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(),
 		partitions: bounded.NewWeighed[model.Place, partition](maxPartitions, maxPartitionBytes),
 		producers:  bounded.NewWeighed[int64, transaction](maxProducers, max(o.Memory, maxPartitionBytes)),
 		unplaced:   map[uint64][]*Record{}, placed: map[uint64]*Record{}, repeats: map[uint64]uint64{},
@@ -131,6 +134,8 @@ func (l *Ledger) Notes() (all []string) {
 	note(l.Unread, "batch is corrupt, truncated or too large, and was not read completely", "batches are corrupt, truncated or too large, and were not read completely")
 	note(l.late, "later copy of a record that had left the memory is not in its trail", "later copies of records that had left the memory are not in their trails")
 	note(l.partitions.Evicted, "partition was forgotten, so its records can appear twice", "partitions were forgotten, so their records can appear twice")
+	note(l.cluster.Evicted()["positions of consumers"], "position of a consumer was forgotten, so a fetch can lack its group",
+		"positions of consumers were forgotten, so fetches can lack their group")
 	return all
 }
 
