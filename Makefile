@@ -21,7 +21,7 @@ BENCHTIME ?= 0.5s
 SCREENSHOTS ?= screenshots
 
 # Programs that the interop tests need, as command:package of Debian.
-TOOLS := javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat chromium-headless-shell:chromium-headless-shell npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user
+TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat chromium-headless-shell:chromium-headless-shell npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user
 
 # Tests use the flags of a release, because some of them build one, and would otherwise compile
 # all packages again. They leave out vet, because the target form has run it.
@@ -37,6 +37,7 @@ test: form tools
 	@$(MAKE) --no-print-directory checks
 	go test ./...
 	go test ./cmd/kscope -run '^TestFileSteps$$' -steps
+	@if command -v $$(go env CC) >/dev/null || [ "$${CI:-}" = true ]; then $(MAKE) --no-print-directory race; else echo "LEFT OUT: race: no C compiler"; fi
 	@$(MAKE) --no-print-directory interop
 
 # The output of go test -v is reduced to logs, failures and skipped tests, followed by
@@ -111,10 +112,13 @@ bench:
 	cd interop && go test -run '^$$' -bench . ./browser
 	cd interop && go test -run '^$$' -bench . -benchtime 5x ./program
 
-# The race detector compiles all packages again, which would take too much of the time of test.
+# The race detector compiles all packages again, so that is done without debugging information. It
+# makes tests ten times as slow, so those with much work on one goroutine are left out.
+RACING := ./internal/traffic ./internal/sink/table ./internal/sink/live ./internal/source/stored ./internal/source/survey ./internal/source/program ./proxy
+SEQUENTIAL := ^Test(OddTraffic|StateIsLimited|Accounting|Agreement|Damage|Generated|Views|ColumnsOfEachField)|^Fuzz
 .PHONY: race
 race:
-	CGO_ENABLED=1 go test -race ./internal/traffic ./internal/source/stored -run 'SeveralProcessors|^TestLargeFiles'
+	CGO_ENABLED=1 GOGC=400 go test -race -vet=off -gcflags=all=-dwarf=false -skip '$(SEQUENTIAL)' $(RACING)
 
 # The time for minimizing new inputs is limited, because otherwise a small machine does
 # nothing else.

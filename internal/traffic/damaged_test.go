@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -31,14 +32,14 @@ func TestDamagedFilesInFolder(t *testing.T) {
 	}
 	n := 0
 	count := traffic.Func{Need: traffic.Bodies, Do: func(*traffic.Event) { n++ }}
-	s, err := traffic.Run(t.Context(), &traffic.Files{Names: []string{dir}}, traffic.Options{Codec: c}, count)
+	s, err := traffic.Run(t.Context(), &packet.Files{Names: []string{dir}}, traffic.Options{Codec: c}, count)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if gaps := strings.Join(s.Account().Gaps(), "\n"); n != 1 || !strings.Contains(gaps, "3 files are damaged") {
 		t.Errorf("%d exchanges, notes: %s", n, gaps)
 	}
-	named := &traffic.Files{Names: []string{filepath.Join(dir, "a.pcap"), filepath.Join(dir, "b.gz")}}
+	named := &packet.Files{Names: []string{filepath.Join(dir, "a.pcap"), filepath.Join(dir, "b.gz")}}
 	if _, err := traffic.Run(t.Context(), named, traffic.Options{Codec: c}, count); err == nil {
 		t.Error("a damaged file that the user has named is no error")
 	}

@@ -29,6 +29,8 @@ import (
 	"github.com/kscope/kscope/internal/sink/spans"
 	"github.com/kscope/kscope/internal/sink/table"
 	"github.com/kscope/kscope/internal/sink/totals"
+	"github.com/kscope/kscope/internal/source/packet"
+	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/view"
@@ -62,7 +64,7 @@ func TestOddTrafficIsValid(t *testing.T) {
 	for seed := range 32 {
 		choices := oddChoices(seed, 10000)
 		choices[2] = 0 // no damage of packets
-		from := traffic.Packets{Source: synth.Source(oddTraffic(t, choices))}
+		from := packet.Stream{Source: synth.Source(oddTraffic(t, choices))}
 		must(traffic.Run(t.Context(), from, traffic.Options{Codec: codec}, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) {
 			apis[e.API], all = true, all+1
 			if e.Undecoded != "" {
@@ -104,7 +106,7 @@ func checkOdd(t *testing.T, choices []byte) {
 	saved := must(savefile.Create(filepath.Join(dir, "saved.pcapng"), codec, savefile.Options{Blank: len(choices)%2 == 1}))(t)
 	sinks, show := messageSinks(t, report)
 	o := traffic.Options{Codec: codec, Processors: 1 + len(choices)/2%2, Filter: must(row.NewFilter(codec, oddFilter))(t)}
-	s := readOdd(t, traffic.Packets{Source: synth.Source(packets)}, o, report, append(sinks, tables, saved)...)
+	s := readOdd(t, packet.Stream{Source: synth.Source(packets)}, o, report, append(sinks, tables, saved)...)
 	show()
 	if tables.Rows() != s.Selected {
 		t.Errorf("%d of %d exchanges are in the tables", tables.Rows(), s.Selected)
@@ -113,12 +115,12 @@ func checkOdd(t *testing.T, choices []byte) {
 		return
 	}
 	o.Filter = nil
-	again := readOdd(t, &table.Folder{Dir: filepath.Join(dir, "tables"), Catalog: codec.Catalog}, o, rules.New(codec, "4.4"))
+	again := readOdd(t, &stored.Folder{Dir: filepath.Join(dir, "tables"), Catalog: codec.Catalog}, o, rules.New(codec, "4.4"))
 	if again.Exchanges != s.Selected {
 		t.Errorf("%d of %d exchanges were read from the tables", again.Exchanges, s.Selected)
 	}
 	open := func(name string) (io.ReadCloser, error) { return os.Open(name) }
-	readOdd(t, &traffic.Files{Names: []string{filepath.Join(dir, "saved.pcapng")}, Open: open}, o, rules.New(codec, "4.4"))
+	readOdd(t, &packet.Files{Names: []string{filepath.Join(dir, "saved.pcapng")}, Open: open}, o, rules.New(codec, "4.4"))
 	readOdd(t, asked{packets}, o, rules.New(codec, "4.4"))
 }
 
@@ -128,7 +130,7 @@ type asked struct{ packets []pcap.Packet }
 func (asked) Info() traffic.Info { return traffic.Info{Provides: traffic.Everything | traffic.Visits} }
 
 func (a asked) Read(ctx context.Context, f *traffic.Feed) error {
-	return traffic.Packets{Source: synth.Source(a.packets)}.Read(ctx, f)
+	return packet.Stream{Source: synth.Source(a.packets)}.Read(ctx, f)
 }
 
 // readOdd passes traffic to some sinks and to those that work with every source, and writes the results of the latter.
@@ -173,13 +175,16 @@ func messageSinks(t *testing.T, report *rules.Report) (all []traffic.Sink, show 
 		succeed(t, keys.Write(io.Discard, 100), compare.WriteOrder(io.Discard, compared, compared))
 		compare.Table(compared, &compare.Recording{})
 		page := must(live.NewServer(store, http.NotFoundHandler()))(t)
-		for _, path := range []string{
-			"rows?count=500&sort=duration", "charts", "statistics", "records", "save", "exchange?number=0", "exchange?number=5",
-			"panel?name=connections", "panel?name=topics", "panel?name=groups", "panel?name=problems",
-		} {
+		for _, path := range pagePaths {
 			get(t, page, page.Path()+path)
 		}
 	}
+}
+
+// pagePaths are the requests of a page with all of its tabs.
+var pagePaths = []string{
+	"rows?count=500&sort=duration", "charts", "statistics", "records", "save", "exchange?number=0", "exchange?number=5",
+	"panel?name=connections", "panel?name=topics", "panel?name=groups", "panel?name=problems",
 }
 
 func get(t *testing.T, h http.Handler, path string) {
