@@ -9,6 +9,3 @@ type Regexp func() *regexp.Regexp
 func Compile(pattern string) Regexp {
 	return Value(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
 }
-
-// ReplaceAllString calls [regexp.Regexp.ReplaceAllString].
-func (r Regexp) ReplaceAllString(s, with string) string { return r().ReplaceAllString(s, with) }

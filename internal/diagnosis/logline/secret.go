@@ -260,7 +260,7 @@ func fill(text []byte) {
 var asterisks = lazy.Compile(`"\*{3,}"|'\*{3,}'|\*{3,}`)
 
 // withoutLengths shortens the asterisks in a part of a masked line.
-func withoutLengths(text string) string { return asterisks.ReplaceAllString(text, "**") }
+func withoutLengths(text string) string { return asterisks().ReplaceAllString(text, "**") }
 
 // maskEscapes overwrites the quoted secrets that have escapes, in place. After unescape, their ends
 // could not be found.

@@ -99,7 +99,7 @@ func (m *Member) Name() string {
 	if m.Client != nil && m.Client.ID != "" {
 		return m.Client.ID
 	}
-	return uuidSuffix.ReplaceAllString(m.ID, "")
+	return uuidSuffix().ReplaceAllString(m.ID, "")
 }
 
 // Members returns the current members in the order of their ids.
