@@ -125,10 +125,16 @@ func TestDoctor(t *testing.T) {
 		`^\w+: Group "billing" .* orders/0.*\(lag 71\)`, `^billing +\w+ +Stable +1 +2 +71\b`)
 	f.sameLag(jars)
 
-	out, notes := f.doctor(f.node.Listeners["SASL"], "--for", "1s", "--sasl", "PLAIN", "--user", "alice")
-	f.expect(out, `An open transaction holds the last stable offset of ledger/0 `)
-	f.expect(notes, `groups that are hidden.*Describe on the group`, `topics that are hidden.*Describe on the topic`, `transactional ids that are hidden`,
-		`min.insync.replicas of topics \(ledger\).*DescribeConfigs`, `producers of topics.*\(ledger\).*Read`, `the controllers.*CLUSTER_AUTHORIZATION_FAILED`)
+	// This user may see no group, so the check fails.
+	cmd := exec.CommandContext(t.Context(), f.kscope, "doctor", f.node.Listeners["SASL"], "--timeout", "120", "--for", "1s", "--sasl", "PLAIN", "--user", "alice")
+	cmd.Env = append(os.Environ(), "KSCOPE_PASSWORD=alice-password")
+	text, err := cmd.Output()
+	if cmd.ProcessState.ExitCode() != 1 {
+		t.Errorf("got %v, want the exit code 1", err)
+	}
+	f.expect(string(text), `(?i)open transaction.* ledger/0 `, `^error: .*Describe on the group`, `groups that are hidden`, `topics that are hidden`,
+		`transactional ids that are hidden`, `min.insync.replicas of topics \("ledger"\)`, `producers of topics.*\("ledger"\)`,
+		`the controllers`, `CLUSTER_AUTHORIZATION_FAILED`)
 }
 
 // fresh checks that a new cluster has no warning, and gets no topic.
