@@ -26,17 +26,17 @@ func (r *Row) Failed() bool { return len(r.Failure) > 0 }
 func (r *Row) IsFailure(name string) bool { return name != "" && slices.Contains(r.Failure, name) }
 
 // A request is slow if it takes SlowFactor times as long as the median of its API, and at least
-// leastSlow. The median needs leastUsual requests.
+// LeastSlow. The median needs leastUsual requests.
 const (
 	SlowFactor = 10
-	leastSlow  = 20 * time.Millisecond
+	LeastSlow  = 20 * time.Millisecond
 	leastUsual = 20
 )
 
 // SlowAbove returns the latency above which a request is slow, given the median of a number of
 // requests of its API. If these are too few, ok is false.
 func SlowAbove(median time.Duration, requests int64) (d time.Duration, ok bool) {
-	return max(SlowFactor*median, leastSlow), requests >= leastUsual
+	return max(SlowFactor*median, LeastSlow), requests >= leastUsual
 }
 
 // Failures appends the errors of a row that are not normal steps of the protocol.

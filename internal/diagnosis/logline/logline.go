@@ -49,16 +49,26 @@ type Position struct {
 
 // New returns an empty Log.
 func New(c *catalog.Catalog, causes *cause.Catalog) *Log {
-	return &Log{catalog: c, causes: causes, index: newIndex(c, causes),
-		vocabulary: sync.OnceValue(func() *vocabulary { return newVocabulary(causes, causes.Symptoms()) }),
-		tallies:    map[key]*tally{}, unknown: map[uint64]*unknown{}, versions: map[string]detail{}, libraries: map[cause.Library]int{}}
+	words := sync.OnceValue(func() *vocabulary { return newVocabulary(causes, causes.Symptoms()) })
+	return (&Log{catalog: c, causes: causes, index: newIndex(c, causes), vocabulary: words}).empty()
+}
+
+// empty returns an empty Log with the same phrases.
+func (l *Log) empty() *Log {
+	return &Log{catalog: l.catalog, causes: l.causes, index: l.index, vocabulary: l.vocabulary,
+		tallies: map[key]*tally{}, unknown: map[uint64]*unknown{}, versions: map[string]detail{}, libraries: map[cause.Library]int{}}
 }
 
 // Explain returns the problems in a text.
 func Explain(c *catalog.Catalog, causes *cause.Catalog, text string) *Report {
-	l := New(c, causes)
-	_ = l.Read("", strings.NewReader(text)) // a string cannot fail
-	return l.Report()
+	return New(c, causes).Explain(text)
+}
+
+// Explain is like the function Explain, but faster for many texts. It does not add the text to the Log.
+func (l *Log) Explain(text string) *Report {
+	other := l.empty()
+	_ = other.Read("", strings.NewReader(text)) // a string cannot fail
+	return other.Report()
 }
 
 // Read adds the lines of a file, which is UTF-8 with \n at the ends of lines. If it returns

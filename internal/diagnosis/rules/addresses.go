@@ -2,56 +2,107 @@ package rules
 
 import (
 	"cmp"
+	"net"
+	"net/netip"
 	"slices"
-	"time"
+	"strconv"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
+
+// leastRefusals is the number of attempts to connect that show an address not to work.
+const leastRefusals = 2
 
 // responding are the endpoints that have sent a response.
 var responding = &fact[[]*model.Endpoint]{func(q *inquiry) []*model.Endpoint {
 	return where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Responses.Count > 0 })
 }}
 
-// dead returns the endpoints that only ever refused connections. A port scan has many.
+// dead returns the endpoints that only ever refused connections.
 func (q *inquiry) dead() []*model.Endpoint {
-	const most = 200
-	all := where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Responses.Count == 0 && e.Refusals.Count >= 2 })
-	slices.SortStableFunc(all, func(a, b *model.Endpoint) int { return cmp.Compare(b.Refusals.Count, a.Refusals.Count) })
-	return all[:min(len(all), most)]
+	return where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Responses.Count == 0 && e.Refusals.Count >= leastRefusals })
 }
 
-// learned returns the clients that have tried an endpoint whose address a broker gave them, and
-// that address.
-func (q *inquiry) learned(e *model.Endpoint) (clients []*model.Client, addr string) {
-	for _, c := range q.Clients() {
-		if i := slices.IndexFunc(c.Learned, e.Matches); i >= 0 && slices.Contains(e.RefusedHosts, c.Host) {
-			clients, addr = append(clients, c), c.Learned[i]
-		}
+// addressKeys returns the keys by which an address in a response finds its endpoints; see model.Endpoint.Matches.
+func addressKeys(addr string) []string {
+	if ip, err := netip.ParseAddrPort(addr); err == nil {
+		return []string{ip.String()}
 	}
-	slices.SortStableFunc(clients, func(a, b *model.Client) int { return cmp.Compare(a.Work.Count, b.Work.Count) })
-	return clients, addr
+	_, port, _ := net.SplitHostPort(addr)
+	return []string{addr, port}
 }
 
-// suspects returns those of the clients that can have made the attempts to reach an endpoint. They
-// use topics or groups, and ask for addresses again when a connection fails.
-func suspects(clients []*model.Client, e *model.Endpoint) []*model.Client {
-	isAsking := func(c *model.Client) bool {
-		asked := lookups(c)
-		return asked.First.Before(e.Refusals.First.Add(time.Second)) && asked.Last.After(e.Refusals.First.Add(-2*time.Second))
-	}
-	for _, fits := range []func(*model.Client) bool{needsLeaders, isAsking} {
-		if fewer := where(clients, fits); fewer != nil {
-			clients = fewer
+// endpointKeys returns the keys of the addresses that can be those of an endpoint.
+func endpointKeys(e *model.Endpoint) []string {
+	return []string{e.Addr.String(), cmp.Or(e.Name, strconv.Itoa(int(e.Addr.Port())))}
+}
+
+// addressSet has the keys of endpoints.
+type addressSet map[string]bool
+
+func addressesOf(all []*model.Endpoint) addressSet {
+	set := addressSet{}
+	for _, e := range all {
+		for _, key := range endpointKeys(e) {
+			set[key] = true
 		}
 	}
-	return clients
+	return set
+}
+
+// has reports whether an address in a response can be that of one of the endpoints.
+func (s addressSet) has(addr string) bool {
+	return slices.ContainsFunc(addressKeys(addr), func(key string) bool { return s[key] })
+}
+
+// learner is a client with an address that a broker has returned to it.
+type learner struct {
+	client *model.Client
+	addr   string
+}
+
+// learners has the clients that can have tried each dead endpoint because a broker has advertised it.
+var learners = &fact[map[*model.Endpoint][]learner]{func(q *inquiry) map[*model.Endpoint][]learner {
+	tried := map[string]map[string][]*model.Endpoint{} // by the host of the client and the key
+	for _, e := range q.dead() {
+		for _, host := range e.RefusedHosts {
+			if tried[host] == nil {
+				tried[host] = map[string][]*model.Endpoint{}
+			}
+			for _, key := range endpointKeys(e) {
+				tried[host][key] = append(tried[host][key], e)
+			}
+		}
+	}
+	all := map[*model.Endpoint][]learner{}
+	for _, c := range where(q.Clients(), func(c *model.Client) bool { return tried[c.Host] != nil }) {
+		for e, addr := range advertisedTo(c, tried[c.Host]) {
+			all[e] = append(all[e], learner{c, addr})
+		}
+	}
+	return all
+}}
+
+// advertisedTo returns those of the endpoints whose address a client has learned, each with the first such address.
+func advertisedTo(c *model.Client, byKey map[string][]*model.Endpoint) map[*model.Endpoint]string {
+	found := map[*model.Endpoint]string{}
+	for _, addr := range c.Learned {
+		for _, key := range addressKeys(addr) {
+			for _, e := range byKey[key] {
+				found[e] = cmp.Or(found[e], addr)
+			}
+		}
+	}
+	return found
 }
 
 // needsLeaders reports whether a client is a producer or consumer, and not a tool that lists topics.
 func needsLeaders(c *model.Client) bool {
-	return c.ProducerIDs.Count > 0 || c.Coordinators.Count > 0 || c.Work.Count > 0 || c.AllTopics.Count < c.Metadata.Count
+	return isCommitted(c) || c.Work.Count > 0 || c.AllTopics.Count < c.Metadata.Count
 }
+
+// isCommitted reports whether a client has prepared to write or to read, and so does not only watch the cluster.
+func isCommitted(c *model.Client) bool { return c.ProducerIDs.Count > 0 || c.Coordinators.Count > 0 }
 
 // lookups returns the requests of a client for leaders and coordinators.
 func lookups(c *model.Client) model.Evidence {
@@ -60,10 +111,32 @@ func lookups(c *model.Client) model.Evidence {
 	return asked
 }
 
-func attempts(f *entry, e *model.Endpoint) {
-	if e.Silent {
-		f.say("%s to connect got no response", count(e.Refusals.Count, "attempt"))
+// attempts adds how attempts to connect have failed.
+func (f *entry) attempts(v *model.Evidence, silent bool) {
+	if silent {
+		f.say("%s to connect got no response", count(v.Count, "attempt"))
 	} else {
-		f.say("Nothing listens there: connections were refused %s", howOften(&e.Refusals))
+		f.say("Nothing listens there: connections were refused %s", howOften(v))
+	}
+}
+
+// lastBroker is the address of the broker that has responded last, or "".
+var lastBroker = &fact[string]{func(q *inquiry) string {
+	brokers := where(responding.of(q), func(e *model.Endpoint) bool { return e.Node == nil }) // only controllers have one
+	if len(brokers) == 0 {
+		return ""
+	}
+	e := slices.MaxFunc(brokers, func(a, b *model.Endpoint) int { return a.Responses.Last.Compare(b.Responses.Last) })
+	return cmp.Or(e.Name, e.Addr.String())
+}}
+
+// suggestDoctor adds the command that shows the present state of the cluster, or of the topic of a finding.
+func (q *inquiry) suggestDoctor(f *entry) {
+	switch addr := lastBroker.of(q); {
+	case q.Asked, addr == "": // this is its output, or there is nobody to ask
+	case f.Subject.Topic == "":
+		f.run("kscope", "doctor", addr)
+	default:
+		f.run("kscope", "doctor", addr, "--topic="+f.Subject.Topic)
 	}
 }

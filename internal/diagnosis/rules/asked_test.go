@@ -20,11 +20,6 @@ func (s *scene) monitor(state string, hasMember bool, committed int) {
 
 func describedSamples() []sample {
 	return []sample{
-		pair("below-min-isr", "Too few replicas of orders/0 are in sync: 1 of 2, but min.insync.replicas is 2", func(s *scene, bad bool) {
-			s.cluster([]int{1, 2}, led(1, 0, "1,2", "1"))
-			s.Call("DescribeConfigs", 4, `{}`, fmt.Sprintf(
-				`{"results":[{"resourceType":2,"resourceName":"orders","configs":[{"name":"min.insync.replicas","value":"%d"}]}]}`, either(bad, 2, 1)))
-		}),
 		pair("long-rebalance", `Group "billing" has been rebalancing for 20 s`, func(s *scene, bad bool) { s.monitor(either(bad, "Reconciling", "Stable"), true, 50) }),
 		pair("no-members", `Group "billing" has no members, but a lag of 43 records on orders/0`, func(s *scene, bad bool) { s.monitor("Empty", false, either(bad, 7, 50)) }),
 		pair("no-commits", `Group "billing" has not committed an offset for orders/0, so its lag is unknown`, func(s *scene, bad bool) {

@@ -111,7 +111,7 @@ func TestProducerLibraries(t *testing.T) {
 			})
 			s.single(1)
 		}},
-		{"another program fails with TLS", "error tls-failed; warning failing-requests", "to 10.0.0.9:9092 and 10.0.0.10:9092 failed 2 times", func(s *scene) {
+		{"another program fails with TLS", "error tls-failed; warning failing-requests", "at 10.0.0.9:9092 and 10.0.0.10:9092 expects TLS", func(s *scene) {
 			for id := 1; id <= 2; id++ {
 				c := s.other("plain", brokerAt(id))
 				c.Request("ApiVersions", 0, `{}`)

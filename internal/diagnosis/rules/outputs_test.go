@@ -14,6 +14,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -40,20 +41,47 @@ func body(h http.Handler, path string) string {
 	return w.Body.String()
 }
 
+// trafficOf returns the first case of a rule that has a finding of it, with its first line, or the first case without one.
+func trafficOf(t *testing.T, rule string, withFinding bool) (packets []pcap.Packet, text string) {
+	var all [][]pcap.Packet
+	for _, sample := range allSamples() {
+		if sample.rule == rule {
+			s := newScene(t)
+			either(withFinding, sample.bad, sample.clean)(s)
+			all = append(all, s.r.Packets)
+		}
+	}
+	names, _ := filepath.Glob("testdata/scenes/" + rule + ".txt") // the pattern is valid
+	for _, name := range names {
+		for _, c := range casesIn(t, name) {
+			if c.Expects(rule) == withFinding && all == nil {
+				capture, err := c.Play(codec, false)
+				if err != nil {
+					t.Fatal(err)
+				}
+				all = append(all, capture.Packets)
+			}
+		}
+	}
+	if all == nil {
+		t.Fatalf("%s needs a case with a finding and one without", rule)
+	}
+	for _, f := range findingsIn(t, all[0]) {
+		if f.Rule == rule {
+			return all[0], f.Text
+		}
+	}
+	return all[0], ""
+}
+
 // TestOutputs expects the finding of each rule in all outputs.
 func TestOutputs(t *testing.T) {
 	for _, rule := range rules.Descriptions() {
 		if rule.Needs&traffic.Visits != 0 {
 			continue // only doctor has such rules; package survey tests them
 		}
-		all := allSamples()
-		i := slices.IndexFunc(all, func(s sample) bool { return s.rule == rule.Name })
-		if i < 0 {
-			t.Errorf("%s has no sample", rule.Name)
-			continue
-		}
-		s, dir, report := newScene(t), t.TempDir(), rules.New(codec, "4.4")
-		all[i].bad(s)
+		packets, first := trafficOf(t, rule.Name, true)
+		dir, report := t.TempDir(), newReport()
 		tables, err := table.Open(dir, catalog.Builtin(), table.Options{Every: time.Hour, Findings: report})
 		if err != nil {
 			t.Fatal(err)
@@ -66,7 +94,7 @@ func TestOutputs(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.r.Run(t, codec, report, tables, store)
+		(&synth.Recorder{Packets: packets}).Run(t, codec, report, tables, store)
 		var text, ticket strings.Builder
 		p := finding.NewPrinter(&text, view.Options{})
 		p.Findings(report.Findings())
@@ -77,7 +105,7 @@ func TestOutputs(t *testing.T) {
 			t.Fatal(err)
 		}
 		for name, found := range map[string]bool{
-			"text":    strings.Contains(text.String(), all[i].text),
+			"text":    strings.Contains(text.String(), first),
 			"ticket":  strings.Contains(ticket.String(), `data-rule="`+rule.Name+`"`),
 			"page":    strings.Contains(body(server, server.Path()+"panel?name=problems"), `data-rule="`+rule.Name+`"`),
 			"metrics": strings.Contains(body(metrics.New(report).Handler(), "/"), `kscope_findings{rule="`+rule.Name+`"`),

@@ -81,17 +81,15 @@ func joinLast(r *synth.Recorder) {
 // TestPartialCapturesAddNoProblems truncates the packets of traffic without problems, and redacts it.
 func TestPartialCapturesAddNoProblems(t *testing.T) {
 	const headers = 54
-	check := func(name string, play func(*scene), lengths []int) {
-		s := newScene(t)
-		play(s)
-		known := report(t, s.r)
+	check := func(name string, whole []pcap.Packet, lengths []int) {
+		known := findingsIn(t, whole)
 		for i, n := range append(lengths, 1<<16) {
-			variants := map[string][]pcap.Packet{"cut": synth.Snap(s.r.Packets, headers+n)}
+			variants := map[string][]pcap.Packet{"cut": synth.Snap(whole, headers+n)}
 			if i%3 == 0 || n == 1<<16 {
 				variants["cut and redacted"] = redacted(t, variants["cut"])
 			}
 			for how, packets := range variants {
-				for _, f := range report(t, &synth.Recorder{Packets: packets}) {
+				for _, f := range findingsIn(t, packets) {
 					isKnown := func(k finding.Finding) bool { return k.Rule == f.Rule && k.Severity >= f.Severity }
 					if f.Severity > finding.Notice && !slices.ContainsFunc(known, isKnown) {
 						t.Errorf("%s, %s after %d bytes: %s: %s", name, how, n, f.Rule, f.Text)
@@ -104,10 +102,15 @@ func TestPartialCapturesAddNoProblems(t *testing.T) {
 	for n := range 200 {
 		every = append(every, n)
 	}
-	check("busy", busy, every)
+	s := newScene(t)
+	busy(s)
+	check("busy", s.r.Packets, every)
 	random := rand.New(rand.NewPCG(1, 2))
-	for _, sample := range allSamples() {
-		check(sample.rule, sample.clean, []int{14 + random.IntN(40), 54 + random.IntN(100)})
+	for _, rule := range rules.Descriptions() {
+		if rule.Needs&traffic.Visits == 0 {
+			packets, _ := trafficOf(t, rule.Name, false)
+			check(rule.Name, packets, []int{14 + random.IntN(40), 54 + random.IntN(100)})
+		}
 	}
 }
 

@@ -9,44 +9,67 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	// sessionSlack is how much later than the end of its session a request may begin. The clocks of a
+	// capture and a broker are not the same.
+	sessionSlack = time.Second
+	// sessionDrop is the time in which a broker closes a connection whose session has ended.
+	sessionDrop = 100 * time.Millisecond
+)
+
 var authenticationExpired = &rule{
 	name:     "authentication-expired",
 	severity: warning,
 	cause:    "reauthentication",
 	needs:    traffic.Messages,
-	doc:      doc("A request follows the end of its SASL session, or a broker closes the connection of a client that cannot authenticate again."),
-	count:    &counter{text: "{who} sent {requests} after its authentication had expired", start: watchAuthenticationExpired},
+	doc: doc("A request follows the end of its SASL session by %v, or a broker closes the connection within %v "+
+		"of a request of a client that cannot authenticate again.", sessionSlack, sessionDrop),
+	count: &counter{text: "{who} sent {requests} after its authentication had expired", why: "{what}", start: watchAuthenticationExpired},
 }
 
-// watchAuthenticationExpired compares requests with the lifetime of their session. Version 0 of
-// SaslAuthenticate does not have it, but a broker closes a connection at once for no other reason
-// than a request that it cannot parse.
+// saslSession is the last authentication of a connection.
+type saslSession struct {
+	began   time.Time
+	version int // of SaslAuthenticate
+}
+
 func watchAuthenticationExpired(_ *Report, t *tally) watcher {
-	type session struct {
-		began   time.Time
-		version int
-	}
-	sessions := bounded.New[int, session](maxCases)
+	sessions := bounded.New[int, saslSession](maxCases)
 	return watcher{exchange: func(e *event) {
-		c := e.Exchange.Conn
-		if c.SASL == nil || c.SASL.State != exchange.Accepted || e.API == "SaslHandshake" {
-			return
-		}
-		if e.API == "SaslAuthenticate" || e.Exchange.Token {
+		a := e.Exchange.Conn.SASL
+		switch {
+		case a == nil, a.State != exchange.Accepted: // there is no session
+		case e.API == "SaslHandshake": // it begins the next one
+		case e.API == "SaslAuthenticate", e.Exchange.Token:
 			s, _ := sessions.At(e.Conn)
-			*s = session{e.End(), e.Version}
-		}
-		s := sessions.Get(e.Conn)
-		if s == nil {
-			return
-		}
-		dropped := e.Outcome == string(exchange.Lost) && c.ClosedBy == capture.Broker && c.Closed.Sub(e.End()).Abs() < 100*time.Millisecond
-		if age := e.At.Sub(s.began); c.SASL.Lifetime > 0 && age > c.SASL.Lifetime && (dropped || age > c.SASL.Lifetime+slack) || s.version == 0 && dropped && age > slack {
-			e.hit(t, "")
+			*s = saslSession{e.End(), e.Version}
+		default:
+			if why := sessions.Get(e.Conn).endedBefore(e); why != "" {
+				e.hit(t, why)
+			}
 		}
 	}}
 }
 
-// slack is how much later than the end of its session a request may begin. Clocks of a
-// capture and a broker are not the same.
-const slack = time.Second
+// endedBefore returns the evidence that a session, which may be nil, had ended before a request, or "".
+func (s *saslSession) endedBefore(e *event) string {
+	if s == nil {
+		return "" // the capture lacks its beginning
+	}
+	c := e.Exchange.Conn
+	age, lifetime := e.At.Sub(s.began), c.SASL.Lifetime
+	isDropped := e.Outcome == string(exchange.Lost) && c.ClosedBy == capture.Broker && c.Closed.Sub(e.End()).Abs() < sessionDrop
+	isLate := age > lifetime+sessionSlack
+	// Version 0 does not have the lifetime, but a broker closes a connection at once for no other reason than
+	// a request that it cannot parse.
+	if s.version == 0 && isDropped && isLate {
+		return "The broker closed the connection at once, as at the end of a session; this version of SASL does not report its lifetime"
+	}
+	if lifetime == 0 || age <= lifetime {
+		return "" // the session lasts
+	}
+	if isDropped || isLate {
+		return "Sessions last " + duration(lifetime) + ", and the client did not authenticate again in that time"
+	}
+	return "" // the clocks can differ by that much
+}

@@ -1,46 +1,65 @@
 package rules
 
 import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
+
+// dropsAtOnce is the time in which a broker closes the connection of a client without SASL.
+const dropsAtOnce = 2 * time.Second
 
 var authenticationMissing = &rule{
 	name:     "authentication-missing",
 	severity: failure,
 	cause:    "sasl-required",
 	needs:    traffic.Messages,
-	doc:      doc("A broker closes connections without SASL at their first request after ApiVersions, and serves no such connection."),
-	find:     findAuthenticationMissing,
+	doc: doc("A broker closes connections without SASL within %v of their first request after ApiVersions, "+
+		"and serves no such connection.", dropsAtOnce),
+	find: findAuthenticationMissing,
 }
 
 func findAuthenticationMissing(q *inquiry) {
-	for _, all := range unauthenticated.of(q) {
-		u, e := all[0], all[0].Endpoint
-		v := seenAt(each(all, unansweredSeen)...)
-		f := q.add(v, u.Client, "%s does not authenticate, but %s requires SASL", describe(u.Client), q.endpointName(e)).on(e.Addr.String())
-		f.say("The broker closed the connection at the first %s request, %s", u.API, howOften(v))
-		if others := where(all, func(o model.Unanswered) bool { return o.Endpoint != e }); len(others) > 0 {
-			f.say("That includes %s", some(each(others, func(o model.Unanswered) string { return q.endpointName(o.Endpoint) })))
+	for client, all := range unauthenticated.of(q) {
+		v, e := unansweredEvidence(all), all[0].Endpoint
+		f := q.add(v, client, "%s does not authenticate, but %s requires SASL", clientName(client), q.endpointName(e)).on(e.Addr.String())
+		f.say("The broker closed the connection at the first %s request, %s", all[0].API, howOften(v))
+		if others := where(all, func(u model.Unanswered) bool { return u.Endpoint != e }); len(others) > 0 {
+			f.say("That includes %s", q.endpointsOf(others))
 		}
-		if m := e.Mechanisms.V; len(m) > 0 {
-			f.say("The listener offers %s", prose.List(m))
+		if offered := e.Mechanisms.V; len(offered) > 0 {
+			f.say("The listener offers %s", prose.List(offered))
 		}
 	}
 }
 
 // unauthenticated has the requests that brokers dropped for lack of SASL, by their client.
 var unauthenticated = &fact[map[*model.Client][]model.Unanswered]{func(q *inquiry) map[*model.Client][]model.Unanswered {
-	var dropped []model.Unanswered
-	for _, e := range q.Endpoints() {
-		dropped = append(dropped, where(e.Unanswered, q.lacksSASL(e))...)
-	}
 	clients := map[*model.Client][]model.Unanswered{}
-	for _, all := range groupBy(dropped, unansweredClient) { // clients try one broker after the other
+	for _, all := range groupBy(q.unanswered(lacksSASL), unansweredClient) { // clients try one broker after the other
+		// A single connection without any response can also be one to a proxy without a broker.
 		if u := all[0]; len(all) > 1 || u.Endpoint.Authenticated || u.Greeted {
 			clients[u.Client] = all
 		}
 	}
 	return clients
 }}
+
+// lacksSASL reports whether a broker has dropped a request because its client did not authenticate.
+func lacksSASL(u model.Unanswered) bool {
+	stopped := func(o *model.Outage) bool { return o.From.Sub(u.At).Abs() < dropsAtOnce }
+	switch {
+	case !u.Unserved, u.Endpoint.Anonymous:
+		return false // the client has authenticated, or the listener does not require it
+	case u.API == "ApiVersions", strings.HasPrefix(strings.ToLower(u.API), "sasl"):
+		return false // brokers respond to these before an authentication
+	case u.Client.IsNode, slices.ContainsFunc(u.Endpoint.Outages, stopped):
+		return false // nodes close connections when they start and stop
+	}
+	return u.ClosedBy == capture.Broker && u.Waited < dropsAtOnce
+}

@@ -1,13 +1,20 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/traffic"
 )
+
+// unknownRejection is the cause that says no more than that an authentication has failed.
+const unknownRejection = "authentication-failed"
 
 var authenticationRejected = &rule{
 	name:     "authentication-rejected",
@@ -15,35 +22,81 @@ var authenticationRejected = &rule{
 	cause:    "bad-credentials",
 	needs:    traffic.Messages,
 	errors:   []string{"SASL_AUTHENTICATION_FAILED", "UNSUPPORTED_SASL_MECHANISM", "ILLEGAL_SASL_STATE"},
-	doc:      doc("A SASL exchange fails. The error and the offered mechanisms tell wrong credentials from a wrong mechanism or listener."),
-	count:    &counter{text: "brokers rejected {who}: {what}", start: watchAuthenticationRejected, finish: explainRejection, nodes: true},
+	doc: doc("A SASL exchange fails. The error, its message and the offered mechanisms tell wrong credentials " +
+		"from a wrong mechanism, a wrong listener and other causes."),
+	count: &counter{start: watchAuthenticationRejected, finish: explainRejection, nodes: true},
 }
 
-// watchAuthenticationRejected reports each connection once.
-func watchAuthenticationRejected(_ *Report, t *tally) watcher {
+// watchAuthenticationRejected counts each connection once, at the exchange that has failed.
+func watchAuthenticationRejected(r *Report, t *tally) watcher {
 	known := bounded.New[int, struct{}](maxCases)
+	messages := sync.OnceValue(func() *logline.Log { return logline.New(r.codec.Catalog, r.causes) }) // it is rarely needed
 	return watcher{exchange: func(e *event) {
 		a := e.Exchange.Conn.SASL
 		if a == nil || a.State != exchange.Rejected {
-			return
+			return // the client does not use SASL, or has not failed
 		}
 		if _, added := known.At(e.Conn); !added {
-			return
+			return // the connection is counted
 		}
-		p, what := party{client: e.client}, a.Error
-		if a.User != "" {
-			p.name = "user " + a.User + " of " + describe(e.client)
-		}
-		switch offered := e.Body(true).Get("Mechanisms"); {
-		case slices.Contains(e.Error, "ILLEGAL_SASL_STATE") && offered.Exists() && offered.Len() == 0:
-			p.cause, what = "sasl-not-offered", "the listener does not use SASL, but the client asks for "+a.Mechanism
+		id := unknownRejection
+		switch {
+		case offersNoMechanism(e):
+			id = "sasl-not-offered"
 		case slices.Contains(e.Error, "UNSUPPORTED_SASL_MECHANISM"):
-			p.cause = "sasl-mechanism"
+			id = "sasl-mechanism"
+		case !slices.Contains(e.Error, "ILLEGAL_SASL_STATE"):
+			id = rejectionCause(messages(), a.Error)
 		}
-		t.hit(p, what, e.seen(), e.Weight).at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host, User: a.User})
+		user := ""
+		if a.User != "" {
+			user = quoted(a.User)
+		}
+		c := t.hit(party{client: e.client, cause: id, text: r.rejectionText(id)}, user, e.seen(), e.Weight)
+		c.at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host, User: cmp.Or(c.subject.User, a.User)})
+		c.example = a.Error
+		if !strings.Contains(a.Error, a.Mechanism) {
+			c.example += "; the client's mechanism is " + a.Mechanism
+		}
 	}}
 }
 
+// offersNoMechanism reports whether an exchange is a SaslHandshake with a listener without SASL.
+func offersNoMechanism(e *event) bool {
+	offered := e.Body(true).Get("Mechanisms")
+	return slices.Contains(e.Error, "ILLEGAL_SASL_STATE") && offered.Exists() && offered.Len() == 0
+}
+
+// rejectionCause returns the cause that the message of a broker would show in the log of a client.
+func rejectionCause(messages *logline.Log, text string) string {
+	for _, p := range messages.Explain(text).Problems {
+		if p.ID != "" && !p.IsGuess && p.ID != unknownRejection {
+			return p.ID
+		}
+	}
+	return "bad-credentials"
+}
+
+// rejectionText returns the first line for a cause, with its title if that can continue the sentence.
+func (r *Report) rejectionText(id string) string {
+	const text = "{who} failed to log in"
+	if id == "sasl-not-offered" {
+		return text + ": the listener does not use SASL"
+	}
+	c, _ := r.causes.ByID(id)
+	if rest, ok := strings.CutPrefix(c.Title, "The "); ok {
+		return text + ": the " + rest
+	}
+	return text
+}
+
 func explainRejection(f *entry, c *evidence) {
-	f.say("The listener at %s did so %s", some(c.nodes), howOften(&c.Evidence))
+	who := "the authentication"
+	if len(c.what) == 1 {
+		who = "user " + c.details()
+	} else if len(c.what) > 1 {
+		who = "the users " + c.details()
+	}
+	f.say("The listener at %s rejected %s %s", someOfMany(c.nodes), who, howOften(&c.Evidence))
+	f.say("The error is %s", strings.TrimSuffix(c.example, "."))
 }

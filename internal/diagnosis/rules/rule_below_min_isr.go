@@ -12,24 +12,27 @@ var belowMinISR = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
 	follows:  []*rule{nodeDown},
-	doc:      doc("A partition has fewer replicas in sync than DescribeConfigs reports for min.insync.replicas. It is a warning if it has no other replicas."),
-	find:     findBelowMinISR,
+	doc: doc("A partition has fewer replicas in sync than DescribeConfigs reports for min.insync.replicas. " +
+		"It is a warning if it has no other replicas."),
+	find: findBelowMinISR,
 }
 
 func findBelowMinISR(q *inquiry) {
 	least := func(p *model.Partition) int { return q.topicNamed(p.Topic).MinInSync.V }
 	all := q.partitions(func(p *model.Partition) bool {
+		// A partition without a leader has a finding of its own.
 		return p.InSync.Known() && p.Leader.V != model.NoLeader && len(p.InSync.V) < least(p)
 	})
 	for _, same := range groupBy(all, func(p *model.Partition) [3]int { return [3]int{len(p.InSync.V), len(p.Replicas.V), least(p)} }) {
 		p, list := same[0], each(same, placeOf)
 		f := q.add(seenAt(p.InSync.Seen), nil, "too few replicas of %s are in sync: %d of %d, but min.insync.replicas is %d",
-			places(list), len(p.InSync.V), len(p.Replicas.V), least(p)).about(list)
+			fewPlaces(list), len(p.InSync.V), len(p.Replicas.V), least(p)).among(list)
 		if len(p.InSync.V) < len(p.Replicas.V) {
 			f.say("Leaders refuse writes with acks=all")
-			continue
+		} else {
+			f.Severity, f.apart = warning, true
+			f.say("The replication factor is below that minimum")
+			f.say("Depending on their release, brokers refuse writes with acks=all, or accept them with fewer copies")
 		}
-		f.Severity, f.apart = warning, true
-		f.say("The replication factor is below that minimum. Depending on their release, brokers refuse writes with acks=all, or accept them with fewer copies")
 	}
 }

@@ -1,10 +1,18 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+// Kafka's usual ports are these, also with another digit before them.
+const (
+	firstUsualPort = 9092
+	lastUsualPort  = 9098
 )
 
 var bootstrapFailed = &rule{
@@ -12,28 +20,46 @@ var bootstrapFailed = &rule{
 	severity: failure,
 	cause:    "connection-refused",
 	needs:    traffic.Messages,
-	doc:      doc("Connections fail to one of Kafka's usual ports at which nothing ever responds."),
-	find:     findBootstrapFailed,
+	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do.",
+		leastRefusals, strconv.Itoa(firstUsualPort), strconv.Itoa(lastUsualPort)),
+	find: findBootstrapFailed,
+}
+
+// familyPort is a port in IPv4 or IPv6.
+type familyPort struct {
+	port uint16
+	is4  bool
 }
 
 func findBootstrapFailed(q *inquiry) {
-	for _, e := range q.dead() {
-		port := e.Addr.Port()
-		if clients, _ := q.learned(e); clients != nil || port%10000 < 9092 || port%10000 > 9098 || q.NodeAt(e) != nil {
-			continue
+	working := map[familyPort]bool{}
+	for _, e := range responding.of(q) {
+		working[familyPort{e.Addr.Port(), e.Addr.Addr().Is4()}] = true
+	}
+	failed := where(q.dead(), func(e *model.Endpoint) bool {
+		switch port := e.Addr.Port(); {
+		case port%10000 < firstUsualPort, port%10000 > lastUsualPort:
+			return false // it is probably another service
+		case working[familyPort{port, !e.Addr.Addr().Is4()}]:
+			return false // its name has addresses of both families
 		}
-		if slices.ContainsFunc(responding.of(q), func(o *model.Endpoint) bool {
-			return o.Addr.Port() == port && o.Addr.Addr().Is4() != e.Addr.Addr().Is4()
-		}) {
-			continue // its name has addresses of both families
+		return learners.of(q)[e] == nil && q.NodeAt(e) == nil // otherwise, the address is from a broker
+	})
+	slices.SortFunc(failed, func(a, b *model.Endpoint) int { return a.Addr.Compare(b.Addr) })
+	for _, list := range groupBy(failed, func(e *model.Endpoint) string { return fmt.Sprint(e.RefusedHosts, e.Silent) }) {
+		v, first := &model.Evidence{}, list[0]
+		for _, e := range list {
+			v.Merge(&e.Refusals)
 		}
-		f := q.add(&e.Refusals, nil, "connections from %s to %s fail", some(e.RefusedHosts), e.Addr).on(e.Addr.String())
-		if attempts(f, e); e.Silent {
+		addrs := some(each(list, func(e *model.Endpoint) string { return e.Addr.String() }))
+		f := q.add(v, nil, "clients at %s cannot connect to %s", some(first.RefusedHosts), addrs).on(first.Addr.String())
+		f.attempts(v, first.Silent)
+		if first.Silent {
 			f.Cause = "connect-timeout"
 		}
-		if len(responding.of(q)) > 0 {
+		if len(working) > 0 {
 			f.Severity = notice
-			f.say("Other brokers respond, so it may be one entry of a bootstrap list")
+			f.say("Other brokers respond, so this may be a part of a bootstrap list")
 		}
 	}
 }

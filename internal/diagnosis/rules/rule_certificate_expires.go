@@ -10,29 +10,36 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// renewalDays is how long before its end a certificate should be replaced.
+const renewalDays = 30
+
 var certificateExpires = &rule{
 	name:     "certificate-expires",
 	severity: warning,
 	cause:    "certificate-expired",
 	needs:    traffic.Messages,
-	doc:      doc("A certificate ends within 30 days. With TLS 1.3, certificates are only visible with `--keylog`."),
-	count:    &counter{text: "the certificate of {who} expires within 30 days: {what}", start: watchCertificateExpires},
+	doc:      doc("A certificate ends within %v days. With TLS 1.3, certificates are only visible with `--keylog`.", renewalDays),
+	count:    &counter{text: "the certificate of {who}", why: "Its subject is {what}", start: watchCertificateExpires},
 }
 
 func watchCertificateExpires(_ *Report, t *tally) watcher {
 	return watcher{ended: func(c *capture.Conn) {
 		if !c.MayHideKafka() {
-			return
+			return // it has no TLS, or is for another protocol
 		}
 		host, node := c.Client.Addr().String(), c.Broker.String()
 		subjects := [...]finding.Subject{tls.Client: {Host: host}, tls.Server: {Node: node}}
-		for side, who := range []string{tls.Client: "the client at " + host, tls.Server: "broker " + node} {
-			if cert := c.TLS.Certificates[side]; cert != nil && cert.Expires.Before(c.Last.Add(soon)) {
-				t.hit(party{name: who}, cert.Subject+" on "+cert.Expires.Format(time.DateOnly), model.Seen{At: c.First}, 1).subject = subjects[side]
+		for side, owner := range []string{tls.Client: "the client at " + host, tls.Server: "the broker at " + node} {
+			cert := c.TLS.Certificates[side]
+			if cert == nil || cert.Expires.After(c.Last.AddDate(0, 0, renewalDays)) {
+				continue // it is encrypted, or has time
 			}
+			verb := " expires on "
+			if cert.Expires.Before(c.Last) {
+				verb = " expired on "
+			}
+			p := party{name: owner + verb + cert.Expires.Format(time.DateOnly)}
+			t.hit(p, cert.Subject, model.Seen{At: c.First}, 1).subject = subjects[side]
 		}
 	}}
 }
-
-// soon is how long before its end a certificate should be replaced.
-const soon = 30 * 24 * time.Hour

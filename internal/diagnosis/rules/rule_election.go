@@ -9,41 +9,48 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// An election without a winner is a finding after electionBegun, and an error after electionOverdue.
+const (
+	electionBegun   = time.Second
+	electionOverdue = 5 * time.Second
+)
+
 var election = &rule{
 	name:     "election",
 	severity: warning,
 	cause:    "controller-election",
 	needs:    traffic.Messages,
 	follows:  []*rule{nodeDown},
-	doc:      doc("Controllers send Vote and BeginQuorumEpoch. It is a notice if the leader resigned, and an error if there is no leader after 5 s."),
-	find:     findElection,
+	doc: doc("Controllers elect a leader, or have tried for %v. It is a notice if the leader resigned or is unknown, "+
+		"and an error if there is none after %v.", electionBegun, electionOverdue),
+	find: findElection,
 }
 
 func findElection(q *inquiry) {
 	for _, e := range q.Quorum.Elections {
-		if e.Stayed || e.To.IsZero() && e.Length(q.Now) < time.Second {
-			continue
+		if e.Stayed {
+			continue // a controller has returned from a pause, and found that there is a leader
+		}
+		if e.To.IsZero() && e.Length(q.Now) < electionBegun {
+			continue // the traffic ends too early
 		}
 		v := seenAt(each(e.Steps, func(s model.Step) model.Seen { return s.Seen })...)
 		v.Add(model.Seen{At: e.From}, 0)
 		v.Add(model.Seen{At: e.Until(q.Now)}, 0)
 		f := q.add(v, nil, "%s", electionText(e, q.Now))
 		if e.Before.Known() {
-			f.on(fmt.Sprint(e.Before.V))
+			f.on(fmt.Sprint(e.Before.V)).say("The last sign of controller %d as the leader was %s", e.Before.V, moment(e.Before.Seen))
 		}
-		votes := where(e.Steps, func(s model.Step) bool { return s.API == "Vote" })
-		if candidates := each(votes, func(s model.Step) int32 { return s.From }); len(candidates) > 0 {
-			slices.Sort(candidates)
+		if votes := where(e.Steps, func(s model.Step) bool { return s.API == "Vote" }); len(votes) > 0 {
+			candidates := slices.Compact(slices.Sorted(slices.Values(each(votes, func(s model.Step) int32 { return s.From }))))
 			granted := where(votes, func(s model.Step) bool { return s.Granted })
-			f.say("The candidates were %s. %d of %s were granted, PreVotes included", ids(slices.Compact(candidates)), len(granted), count(len(votes), "vote"))
+			f.say("Controller %s asked for %s, PreVotes included, and got %d", ids(candidates), count(len(votes), "vote"), len(granted))
 		}
-		if e.To.IsZero() && e.Length(q.Now) >= leaderless {
+		if e.To.IsZero() && e.Length(q.Now) >= electionOverdue {
 			f.Severity = failure
 		} else if e.Resigned || !e.Before.Known() {
 			f.Severity = notice
 		}
+		f.see("report", "--timeline")
 	}
 }
-
-// leaderless is how long an election may take.
-const leaderless = 5 * time.Second

@@ -10,13 +10,27 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	// A retriable error that keeps coming back is a warning with this count, span and share of the requests of its client.
+	manyFailures = 10
+	failingSpan  = 10 * time.Second
+	failingShare = percent(1)
+	// givenUp is the time after which a producer would have sent refused records again.
+	givenUp = time.Second
+	// A fatal error of a node is over if it came for less than nodeErrorSpan, and not again for nodeErrorOver.
+	nodeErrorSpan = time.Second
+	nodeErrorOver = 2 * time.Second
+)
+
 var failingRequests = &rule{
 	name:     "failing-requests",
 	severity: warning,
 	needs:    traffic.Bodies,
-	follows:  append([]*rule{producerFenced, transactionTimeout, slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, unknownTopic}, upstream()...),
-	doc: doc("Any other error. One is enough if it is fatal. A retriable one must come three times and last 8 s or have no success after it, " +
-		"or affect 1 %% of the requests of its client over 10 s."),
+	follows: append([]*rule{producerFenced, transactionTimeout, slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, unknownTopic},
+		upstream()...),
+	doc: doc("Any other error. One is enough if it is fatal, or if a producer does not succeed in the next %v. A retriable one must come "+
+		"%v times for %v, or for %v without a success afterwards, or %v times and in %v of the requests of its client over %v.",
+		givenUp, leastFailures, lasting, unresolved, manyFailures, failingShare, failingSpan),
 	find: findFailingRequests,
 }
 
@@ -33,13 +47,10 @@ func findFailingRequests(q *inquiry) {
 			continue // it is normal
 		}
 		if r := explaining[x.Error]; r != nil && (r.explains == nil || r.explains(q, x)) {
-			continue
+			continue // that rule has the finding
 		}
-		about := prose.List(x.APIs)
-		if t := target(x); t != "" {
-			about += " for " + t
-		}
-		f := q.failed(x, "%s of %s requests of %s failed with %s: %s", number(x.Count), number(x.Client.Requests), describe(x.Client), x.Error, about)
+		f := q.failed(x, "%s gets %s for %s", clientName(x.Client), x.Error, cmp.Or(target(x), prose.List(x.APIs)))
+		f.say("That is %s of the client's %s", number(x.Count), count(x.Client.Requests, "request"))
 		f.Severity = severity
 		if c, ok := q.report.causes.ForError(x.Error); ok {
 			f.Cause = c.ID
@@ -52,21 +63,28 @@ func findFailingRequests(q *inquiry) {
 
 // judge returns the severity of a failure that no other rule explains; ok is false if it is normal.
 func (q *inquiry) judge(x *model.Failure) (s finding.Severity, ok bool) {
-	switch fatal := q.isFatal(x); {
-	case fatal && x.Client.IsNode && x.Span() < time.Second && q.Now.Sub(x.Last) > 2*time.Second:
-		return notice, true // nodes repeat a request until it succeeds or is obsolete, as in an election
-	case fatal && q.isEssential(x):
-		return failure, true
-	case fatal && x.Count < 3:
-		return notice, true
-	case fatal:
-		return warning, true
+	if q.isFatal(x) {
+		return q.judgeFatal(x), true
+	}
+	isFrequent := x.Count >= manyFailures && x.Span() >= failingSpan && failingShare.reached(x.Count, x.Client.Requests)
+	hasGivenUp := !x.Recovered && x.Records > 0 && q.Now.Sub(x.Last) > givenUp
+	switch {
 	case x.Client.IsNode:
-		return notice, false
-	case q.persists(x), x.Count >= 10 && x.Span() >= 10*time.Second && x.Count*100 >= x.Client.Requests:
-		return warning, true
-	case !x.Recovered && x.Records > 0 && q.Now.Sub(x.Last) > time.Second: // the producer has given up
+		return notice, false // nodes retry until the cluster is in order
+	case persists(x), isFrequent, hasGivenUp:
 		return warning, true
 	}
-	return notice, x.Count >= 10
+	return notice, x.Count >= manyFailures
+}
+
+func (q *inquiry) judgeFatal(x *model.Failure) finding.Severity {
+	switch {
+	case x.Client.IsNode && x.Span() < nodeErrorSpan && q.Now.Sub(x.Last) > nodeErrorOver:
+		return notice // nodes repeat a request until it succeeds or is obsolete, as in an election
+	case q.isEssential(x):
+		return failure
+	case x.Count < leastFailures:
+		return notice // a tool has tried something
+	}
+	return warning
 }

@@ -9,32 +9,65 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	// leastIdle is the time without traffic after which a device can have forgotten a connection.
+	leastIdle = 5 * time.Second
+	// A reset comes within resetWithin. A request was discarded if the client has closed the connection
+	// after that time, or has waited for discardedAfter.
+	resetWithin    = time.Second
+	discardedAfter = 3 * time.Second
+)
+
 var idleDrop = &rule{
 	name:     "idle-drop",
 	severity: warning,
 	cause:    "idle-connection-dropped",
 	needs:    traffic.Messages,
 	follows:  []*rule{authenticationExpired, nodeDown},
-	doc:      doc("The first request after 5 s without traffic gets no response, but the broker uses other connections."),
-	find:     findIdleDrop,
+	doc: doc("The first request after %v without traffic gets no response for %v, or its connection is closed, but the broker uses "+
+		"other connections. It is a notice if each broker closed one connection in order.", leastIdle, discardedAfter),
+	find: findIdleDrop,
 }
 
 func findIdleDrop(q *inquiry) {
-	var dropped []model.Unanswered
-	for _, e := range q.Endpoints() {
-		dropped = append(dropped, where(e.Unanswered, q.wasDropped(e))...)
-	}
-	slices.SortStableFunc(dropped, func(a, b model.Unanswered) int { return a.At.Compare(b.At) })
-	for _, all := range groupBy(dropped, unansweredClient) { // one device is in front of all brokers
-		quiet := each(all, func(u model.Unanswered) time.Duration { return u.Quiet })
-		waited := each(all, func(u model.Unanswered) time.Duration { return u.Waited })
-		v, u := seenAt(each(all, unansweredSeen)...), all[0]
-		f := q.add(v, u.Client, "%s got no response on a connection that had been idle, %s", describe(u.Client), times(v.Count)).on(u.Endpoint.Addr.String())
-		f.say("It sent %s after %s or more without traffic, and lost up to %s. %s used other connections afterwards",
-			u.API, duration(slices.Min(quiet)), duration(slices.Max(waited)), capital(some(each(all, func(u model.Unanswered) string { return q.endpointName(u.Endpoint) }))))
-		if len(all) == len(groupBy(all, func(u model.Unanswered) *model.Endpoint { return u.Endpoint })) &&
-			!slices.ContainsFunc(all, func(u model.Unanswered) bool { return u.ClosedBy != capture.Broker || u.Reset }) {
-			f.Severity = notice // brokers close idle connections too, and can cross with a request
+	for _, all := range groupBy(q.unanswered(q.wasDropped), unansweredClient) { // one device is in front of all brokers
+		v, u := unansweredEvidence(all), all[0]
+		f := q.add(v, u.Client, "%s got no response on a connection that had been idle, %s", clientName(u.Client), times(v.Count))
+		quiet := slices.Min(each(all, func(u model.Unanswered) time.Duration { return u.Quiet }))
+		f.on(u.Endpoint.Addr.String())
+		f.say("The client sent %s after %s or more without traffic, and lost up to %s", apisOf(all), duration(quiet), duration(longestWait(all)))
+		f.say("%s used other connections afterwards", capital(q.endpointsOf(all)))
+		endpoints := groupBy(all, func(u model.Unanswered) *model.Endpoint { return u.Endpoint })
+		isAbrupt := func(u model.Unanswered) bool { return u.ClosedBy != capture.Broker || u.Reset }
+		if v.Count == int64(len(endpoints)) && !slices.ContainsFunc(all, isAbrupt) {
+			f.Severity = notice // brokers close idle connections too, and that can cross with a request
 		}
 	}
+}
+
+// wasDropped reports whether a request went into a connection that something between client and broker had
+// forgotten. That either discards the request or sends a reset.
+func (q *inquiry) wasDropped(u model.Unanswered) bool {
+	var fits bool
+	switch u.ClosedBy {
+	case capture.Broker:
+		fits = u.Waited < resetWithin
+	case capture.Client:
+		fits = u.Waited >= resetWithin
+	default:
+		fits = u.Waited >= discardedAfter
+	}
+	if u.Quiet < leastIdle || !fits {
+		return false // the connection was in use, or the client was impatient, or the broker has got the request
+	}
+	e := u.Endpoint
+	if slices.ContainsFunc(e.Pauses, func(p *model.Pause) bool { return p.From.Before(u.At.Add(resetWithin)) && p.To.After(u.At) }) {
+		return false // the broker responded to nobody
+	}
+	later := u.At.Add(min(u.Waited, discardedAfter))
+	if e.Responses.Last.After(later) {
+		return true // the broker works
+	}
+	n := q.NodeAt(e) // some clients never open another connection, but it can show its life as a follower
+	return u.ClosedBy != capture.Broker && n != nil && n.Fetched.At.After(later)
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -14,20 +15,21 @@ var leadersMoved = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
 	follows:  []*rule{nodeDown},
-	doc:      doc("Partitions get another leader."),
+	doc:      doc("Partitions get another leader. Those that leave a broker within %v are one finding.", waveLength),
 	find:     findLeadersMoved,
 }
 
 func findLeadersMoved(q *inquiry) {
-	if len(q.IDs) > 1 {
-		return
+	if q.hasSeveralClusters() {
+		return // their topics can have the same names
 	}
-	for _, same := range moves(q.Cluster) {
-		if same = where(same, func(x model.LeaderChange) bool { return q.report.covers(x.Topic) }); same == nil {
-			continue
+	for _, wave := range moves(q.Cluster) {
+		same := where(wave, func(x model.LeaderChange) bool { return q.report.covers(x.Topic) })
+		if same == nil {
+			continue // the topics were not selected
 		}
-		v := seenAt(each(same, func(x model.LeaderChange) model.Seen { return x.Seen })...)
-		v.Count = int64(len(v.Exchanges))
-		q.add(v, nil, "%s", moveText(same)).about(each(same, func(x model.LeaderChange) model.Place { return x.Place })).on(strconv.Itoa(int(same[0].From)))
+		v := seenAt(slices.Compact(each(same, func(x model.LeaderChange) model.Seen { return x.Seen }))...)
+		f := q.add(v, nil, "%s", moveText(same)).on(strconv.Itoa(int(same[0].From)))
+		f.among(movedPlaces(same)).say("The traffic showed the change %s", moment(same[0].Seen))
 	}
 }

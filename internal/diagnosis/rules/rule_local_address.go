@@ -13,17 +13,21 @@ var localAddress = &rule{
 	severity: failure,
 	cause:    "advertised-listener",
 	needs:    traffic.Messages,
-	doc:      doc("A client on another machine learns a loopback address."),
-	count:    &counter{text: "{who} learned the address {what}, which is its own machine", start: watchLocalAddress, finish: worksAnyway},
+	doc:      doc("A client on another machine learns a loopback address. It is a notice if the client reaches leaders all the same."),
+	count: &counter{
+		text:  "brokers advertise {what} to {who} on another machine",
+		why:   "For the client, that is its own machine. It got the address {times}",
+		start: watchLocalAddress, finish: worksAnyway,
+	},
 }
 
 func watchLocalAddress(_ *Report, t *tally) watcher {
 	return watcher{exchange: func(e *event) {
-		m, c := e.Message(true), e.Exchange.Conn
-		if len(m.Addresses) == 0 || c.Client.Addr().IsLoopback() || c.Broker.Addr().IsLoopback() {
-			return
-		}
-		for _, a := range m.Addresses {
+		for _, a := range e.Message(true).Addresses {
+			c := e.Exchange.Conn
+			if c.Client.Addr().IsLoopback() || c.Broker.Addr().IsLoopback() {
+				return // both are on the same machine
+			}
 			if host := string(a.Host); isLocal(host) {
 				e.hit(t, net.JoinHostPort(host, strconv.Itoa(int(a.Port))))
 			}
@@ -33,8 +37,8 @@ func watchLocalAddress(_ *Report, t *tally) watcher {
 
 // isLocal reports whether a host is the machine itself.
 func isLocal(host string) bool {
-	a, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && a.IsLoopback()
+	a, _ := netip.ParseAddr(host) // a name has the zero value
+	return host == "localhost" || a.IsLoopback()
 }
 
 // worksAnyway lowers the severity if the client has reached leaders or coordinators, as one outside
@@ -42,6 +46,6 @@ func isLocal(host string) bool {
 func worksAnyway(f *entry, c *evidence) {
 	if c.client.Work.Count > 0 {
 		f.Severity = notice
-		f.say("It reaches brokers all the same, as through the published ports of a container")
+		f.say("The client reaches brokers all the same, as through the published ports of a container")
 	}
 }

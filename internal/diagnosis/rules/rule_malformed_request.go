@@ -1,6 +1,9 @@
 package rules
 
 import (
+	"fmt"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -11,5 +14,25 @@ var malformedRequest = &rule{
 	cause:    "malformed-message",
 	needs:    traffic.Bodies,
 	doc:      doc("A request contradicts the schema of its version. A message whose end was not captured does not."),
-	count:    &counter{text: "{who} sent a malformed request {times}: {what}", start: malformed(row.MalformedRequest), nodes: true},
+	count: &counter{
+		text:  "{who} sends malformed requests: {what}",
+		why:   "The bytes for {nodes} contradicted the schema {times}",
+		start: watchMalformed(row.MalformedRequest), nodes: true,
+	},
+}
+
+// watchMalformed looks for exchanges with a value of row.Row.Undecoded.
+func watchMalformed(kind string) func(*Report, *tally) watcher {
+	return func(_ *Report, t *tally) watcher {
+		return watcher{exchange: func(e *event) {
+			if e.Undecoded != kind {
+				return // it has no such fault
+			}
+			what := "a frame without a header"
+			if e.IsRequest() {
+				what = fmt.Sprintf("%s v%d", e.API, e.Version)
+			}
+			e.hit(t, what).at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host})
+		}}
+	}
 }

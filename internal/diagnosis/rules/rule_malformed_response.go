@@ -11,5 +11,9 @@ var malformedResponse = &rule{
 	cause:    "malformed-message",
 	needs:    traffic.Bodies,
 	doc:      doc("A response contradicts the schema of its version."),
-	count:    &counter{text: "{who} got a malformed response from {nodes} {times}: {what}", start: malformed(row.MalformedResponse), nodes: true},
+	count: &counter{
+		text:  "{who} gets malformed responses from {nodes}: {what}",
+		why:   "The bytes contradicted the schema {times}",
+		start: watchMalformed(row.MalformedResponse), nodes: true,
+	},
 }

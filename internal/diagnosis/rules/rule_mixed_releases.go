@@ -14,19 +14,21 @@ var mixedReleases = &rule{
 	cause:    "mixed-releases",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
-	doc:      doc("Brokers support different versions of an API."),
+	doc:      doc("Brokers support different versions of Fetch."),
 	find:     findMixedReleases,
 }
 
 func findMixedReleases(q *inquiry) {
-	const fetch = 1 // brokers and controllers all have it, unlike many others
-	brokers := where(responding.of(q), func(e *model.Endpoint) bool { return e.Versions.Known() && e.Versions.V[0] > 0 })
-	if len(brokers) < 2 || len(q.IDs) > 1 {
-		return
+	const produce, fetch = 0, 1 // the keys of two APIs that all brokers have; controllers lack the first
+	newest := func(e *model.Endpoint) int { return e.Versions.V[fetch] }
+	brokers := where(responding.of(q), func(e *model.Endpoint) bool { return e.Versions.V[produce] > 0 })
+	if len(brokers) == 0 || q.hasSeveralClusters() {
+		return // there is nothing to compare
 	}
-	slices.SortStableFunc(brokers, func(a, b *model.Endpoint) int { return cmp.Compare(a.Versions.V[fetch], b.Versions.V[fetch]) })
-	if old, newer := brokers[0], brokers[len(brokers)-1]; old.Versions.V[fetch] < newer.Versions.V[fetch] {
-		f := q.add(seenAt(old.Versions.Seen, newer.Versions.Seen), nil, "%s runs an older release than %s", q.endpointName(old), q.endpointName(newer))
-		f.on(old.Addr.String()).say("They support Fetch up to v%d and v%d", old.Versions.V[fetch], newer.Versions.V[fetch])
+	slices.SortStableFunc(brokers, func(a, b *model.Endpoint) int { return cmp.Compare(newest(a), newest(b)) })
+	if old, newer := brokers[0], brokers[len(brokers)-1]; newest(old) < newest(newer) {
+		v := seenAt(old.Versions.Seen, newer.Versions.Seen)
+		f := q.add(v, nil, "%s runs an older release than %s", q.endpointName(old), q.endpointName(newer))
+		f.on(old.Addr.String()).say("The first supports Fetch up to v%d, and the second up to v%d", newest(old), newest(newer))
 	}
 }

@@ -8,6 +8,13 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	// leastLookups is the number of failed FindCoordinator requests that are a finding, however short their time.
+	leastLookups = 5
+	// internalReplicas is the default replication factor of the topics of coordinators.
+	internalReplicas = 3
+)
+
 var noCoordinator = &rule{
 	name:     "no-coordinator",
 	severity: failure,
@@ -15,23 +22,32 @@ var noCoordinator = &rule{
 	needs:    traffic.Bodies,
 	follows:  []*rule{nodeDown, noLeader},
 	errors:   []string{"COORDINATOR_NOT_AVAILABLE"},
-	doc:      doc("A client gets COORDINATOR_NOT_AVAILABLE three times, and for 8 s or without a success afterwards."),
-	find:     findNoCoordinator,
+	doc: doc("A client gets COORDINATOR_NOT_AVAILABLE %v times for %v, or for %v without a success afterwards, or %v times from "+
+		"FindCoordinator without one. If it succeeds, it is a notice, and a warning after %v.",
+		leastFailures, lasting, unresolved, leastLookups, starting),
+	find: findNoCoordinator,
 }
 
 func findNoCoordinator(q *inquiry) {
+	brokers := len(where(q.Nodes(), (*model.Node).Present))
 	for _, x := range q.failures() {
-		if !q.persists(x) && (x.Recovered || x.Count < 5 || !slices.Contains(x.APIs, "FindCoordinator")) {
-			continue
+		keepsLooking := !x.Recovered && x.Count >= leastLookups && slices.Contains(x.APIs, "FindCoordinator")
+		if !persists(x) && !keepsLooking {
+			continue // coordinators are loaded, and move
 		}
-		f := q.failed(x, "%s finds no coordinator for %s (%s)", describe(x.Client), cmp.Or(target(x), "its group"), x.Error)
-		if n := len(where(q.Nodes(), (*model.Node).Present)); n > 0 && n < 3 && !x.Recovered {
-			f.say("The cluster has %s, but the internal topics of coordinators have a replication factor of 3 by default", count(n, "broker"))
+		verb := "finds"
+		if x.Recovered {
+			verb = "found"
 		}
-		if x.Recovered && x.Longest < starting {
+		f := q.failed(x, "%s %s no coordinator for %s", clientName(x.Client), verb, cmp.Or(target(x), "its group or transaction"))
+		switch {
+		case x.Recovered && x.Longest < starting:
 			f.Severity = notice
-		} else if x.Recovered {
+		case x.Recovered:
 			f.Severity = warning
+		case brokers > 0 && brokers < internalReplicas:
+			f.say("The cluster has %s, but the internal topics of coordinators have a replication factor of %d by default",
+				count(brokers, "broker"), internalReplicas)
 		}
 	}
 }

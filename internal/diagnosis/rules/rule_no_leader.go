@@ -4,32 +4,52 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// leaderlessFor is how long a partition may lack a leader when it is created, or while its leader changes.
+const leaderlessFor = 3 * time.Second
+
 var noLeader = &rule{
 	name:     "no-leader",
 	severity: failure,
+	kind:     finding.Harm,
 	cause:    "no-leader",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
 	follows:  []*rule{nodeDown},
-	doc:      doc("A partition has no leader in Metadata for 3 s, or in the last response."),
+	doc:      doc("A partition has no leader in Metadata for %v, or in the last response while a replica is missing.", leaderlessFor),
 	find:     findNoLeader,
 }
 
 func findNoLeader(q *inquiry) {
-	all := q.partitions(func(p *model.Partition) bool {
-		isNew := len(p.Dropped) == 0 && p.Leaderless.Length(p.Leader.At) < 3*time.Second && q.hasAll(p.Replicas.V)
-		return !p.Leaderless.From.IsZero() && !isNew && (p.Leaderless.To.IsZero() || p.Leaderless.Length(q.Now) >= 3*time.Second)
-	})
+	all := q.partitions(q.lacksLeader)
 	for _, same := range groupBy(all, func(p *model.Partition) string { return fmt.Sprint(p.Replicas.V, p.Leaderless.To.IsZero()) }) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Leaderless, p.Leader.Seen })
-		text := "there is no leader for %s, whose replicas are on broker %s"
-		if !same[0].Leaderless.To.IsZero() {
-			text = "for " + duration(v.Span()) + " there was no leader for %s, whose replicas are on broker %s"
+		p, list := same[0], each(same, placeOf)
+		text := "there is no leader for " + fewPlaces(list)
+		if !p.Leaderless.To.IsZero() {
+			text = "for " + duration(v.Span()) + " there was no leader for " + fewPlaces(list)
 		}
-		q.add(v, nil, text, places(each(same, placeOf)), ids(same[0].Replicas.V)).about(each(same, placeOf))
+		f := q.add(v, nil, "%s", text).among(list)
+		f.say("Without a leader, clients can neither write nor read")
+		if len(p.Replicas.V) > 0 {
+			f.say("The replicas are on %s", brokersNamed(p.Replicas.V))
+		}
+		q.suggestDoctor(f)
 	}
+}
+
+func (q *inquiry) lacksLeader(p *model.Partition) bool {
+	switch period := p.Leaderless; {
+	case period.From.IsZero():
+		return false // it has always had one
+	case period.Length(p.Leader.At) >= leaderlessFor:
+		return true
+	case !period.To.IsZero():
+		return false // the next one was elected in time
+	}
+	return len(p.Dropped) > 0 || !q.hasAll(p.Replicas.V) // otherwise it is new
 }

@@ -1,7 +1,7 @@
 package rules
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -16,70 +16,109 @@ var nodeDown = &rule{
 	cause:    "broker-down",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
-	doc: doc("A broker or controller that had responded refuses connections, or Metadata no longer names it. " +
-		"It is a warning if the node only responds to nothing for 4 s, and a notice if the node handed over its partitions first."),
+	doc: doc("A broker or controller that had responded refuses connections, or Metadata no longer names it, for %v if it returns. "+
+		"It is a warning if the node only pauses, and a notice if it handed over its partitions first or nothing waited for it.", leastAbsence),
 	find: findNodeDown,
 }
 
 func findNodeDown(q *inquiry) {
 	missingBrokers(q)
 	for _, o := range downtimes.of(q) {
-		v := o.refusals
-		v.Add(model.Seen{At: o.From}, 0)
-		v.Add(model.Seen{At: o.Until(q.Now)}, 0)
-		if o.absence != nil {
-			v.Exchanges, v.Count = []int{o.absence.Exchange}, 1
-		}
-		if o.pause != nil {
-			v.Exchanges, v.Count = o.pause.Overdue.Exchanges, o.pause.Overdue.Count
-		}
 		_, subject := o.name()
-		f := q.add(&v, nil, "%s", o.text(q.Now)).on(subject)
-		switch f.outage = o; {
+		f := q.add(o.evidence(q.Now), nil, "%s", o.text(q.Now)).on(subject)
+		f.outage = o
+		switch {
 		case o.pause != nil:
 			f.Severity, f.Cause = warning, "broker-paused"
-			f.say("It kept its connections, but responded to nothing, and then to all requests that had waited")
-		case o.planned && o.endpoint == nil:
-			f.say("It handed over its partitions first")
-		case o.endpoint != nil:
-			f.say("It stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
-		}
-		switch a := o.absence; {
-		case a != nil && o.endpoint == nil && !o.planned && a.From.After(o.From):
-			f.say("That was its last request as a follower. Metadata no longer named it from %s on", clock(a.From))
-		case a != nil && !o.planned && a.From.After(o.From):
-			f.say("The cluster noticed that after %s, and removed it from its brokers", duration(a.From.Sub(o.From)))
-		case a != nil:
-			f.say("Metadata no longer named it from %s on", clock(a.From))
-		}
-		if o.planned {
+			f.say("The broker kept its connections, but responded to nothing, and then to all requests that had waited")
+		case o.planned:
 			f.Severity, f.Cause = notice, "broker-restart"
-		} else if o.endpoint == nil && !o.To.IsZero() && !q.wasMissed(o) {
+			f.say("This was a controlled shutdown: the cluster did not have to wait for the node")
+		case o.endpoint != nil:
+			f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
+		case !o.To.IsZero() && !q.wasMissed(o):
 			f.Severity = notice // nothing shows how it stopped
 		}
+		if o.absence != nil {
+			f.say("%s", o.absenceText())
+		}
+		f.see("report", "--timeline")
+	}
+}
+
+func (o *outage) evidence(now time.Time) *model.Evidence {
+	v := o.refusals
+	v.Add(model.Seen{At: o.From}, 0)
+	v.Add(model.Seen{At: o.Until(now)}, 0)
+	if o.pause != nil {
+		v.Exchanges, v.Count = o.pause.Overdue.Exchanges, o.pause.Overdue.Count
+	} else if o.absence != nil {
+		v.Exchanges, v.Count = []int{o.absence.Exchange}, 1
+	}
+	return &v
+}
+
+// text returns the outage as a sentence.
+func (o *outage) text(now time.Time) string {
+	name, _ := o.name()
+	switch length := duration(o.Length(now)); {
+	case o.planned && o.To.IsZero():
+		return name + " was shut down in order at " + clock(o.From)
+	case o.planned:
+		return name + " was restarted in order at " + clock(o.From) + ", which took " + length
+	case o.pause != nil:
+		return name + " stalled for " + length + " from " + clock(o.From)
+	case o.To.IsZero():
+		return name + " is down since " + clock(o.From)
+	default:
+		return name + " was down for " + length + " from " + clock(o.From)
+	}
+}
+
+// absenceText returns how Metadata shows an outage.
+func (o *outage) absenceText() string {
+	switch removed := o.absence.From; {
+	case o.planned, !removed.After(o.From):
+		return "Metadata no longer named the broker from " + clock(removed) + " on"
+	case o.endpoint == nil:
+		return "The broker sent its last request as a follower then, and Metadata no longer named it from " + clock(removed) + " on"
+	default:
+		return "Metadata no longer named the broker " + duration(removed.Sub(o.From)) + " later"
 	}
 }
 
 // missingBrokers adds the brokers that have replicas, but were never part of the cluster.
 func missingBrokers(q *inquiry) {
+	if !q.Asked {
+		return // in a capture, under-replicated and no-leader say so
+	}
 	replicas := map[int32]int{}
-	for _, p := range q.partitions(func(*model.Partition) bool { return q.Asked }) {
+	for _, p := range q.partitions(func(*model.Partition) bool { return true }) {
 		for _, id := range p.Replicas.V {
-			if n := q.Node(id); id >= 0 && (n == nil || !n.Listed.Known()) {
-				replicas[id]++
-			}
+			replicas[id]++
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(replicas)) {
+	for id, n := range replicas {
+		if id < 0 || cmp.Or(q.Node(id), &model.Node{}).Listed.Known() {
+			continue // it is a placeholder, or has been a broker
+		}
 		f := q.add(&model.Evidence{First: q.Start, Last: q.Now}, nil, "broker %d is down", id).on(strconv.Itoa(int(id)))
-		f.say("It has replicas of %s, but Metadata does not name it", count(replicas[id], "partition"))
+		f.say("The broker has replicas of %s, but Metadata does not name it", count(n, "partition"))
 		f.outage = &outage{Period: model.Period{From: q.Start}}
 	}
 }
 
-// wasMissed reports whether the cluster went on waiting for a node that had stopped.
+// longDelays are the times in which partitions kept their producers waiting.
+var longDelays = &fact[[]*model.Partition]{func(q *inquiry) []*model.Partition {
+	return where(q.Partitions(), func(p *model.Partition) bool { return p.Delay >= slowWrite })
+}}
+
+// wasMissed reports whether the cluster went on waiting for a node that only Metadata shows to have stopped.
 func (q *inquiry) wasMissed(o *outage) bool {
-	return o.absence.Listed.Sub(o.From) > fencing/2 || slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool {
-		return p.Delay >= 3*time.Second && p.Delayed.First.Before(o.absence.From) && p.Delayed.Last.After(o.From)
+	if o.absence.Listed.Sub(o.From) > fencing/2 {
+		return true // it stayed a broker long after its last request
+	}
+	return slices.ContainsFunc(longDelays.of(q), func(p *model.Partition) bool {
+		return p.Delayed.First.Before(o.absence.From) && p.Delayed.Last.After(o.From)
 	})
 }

@@ -3,6 +3,7 @@ package rules
 import (
 	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -12,33 +13,46 @@ var notAuthorized = &rule{
 	severity: failure,
 	cause:    "topic-acl",
 	needs:    traffic.Bodies,
-	errors:   []string{"TOPIC_AUTHORIZATION_FAILED", "GROUP_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED", "TRANSACTIONAL_ID_AUTHORIZATION_FAILED"},
-	doc:      doc("A request is refused because an ACL is missing."),
-	find:     findNotAuthorized,
+	errors: []string{
+		"TOPIC_AUTHORIZATION_FAILED", "GROUP_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED", "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
+	},
+	doc:  doc("A request is refused because an ACL is missing. It is a warning if producers and consumers work without that request."),
+	find: findNotAuthorized,
 }
 
 func findNotAuthorized(q *inquiry) {
 	for _, x := range q.failures() {
-		who, what := describe(x.Client), target(x)
+		who := clientName(x.Client)
 		if x.Client.User != "" {
-			who = "user " + x.Client.User + " of " + who
+			who = "user " + quoted(x.Client.User)
 		}
-		switch kind, _, _ := strings.Cut(x.Error, "_"); {
-		case kind == "GROUP" && x.Group != "":
-			what = "group " + x.Group
-		case kind == "TOPIC" && x.Topic != "":
-			what = "topic " + x.Topic
-		case kind == "TRANSACTIONAL" && x.Transaction != "":
-			what = "transactional id " + x.Transaction
-		case kind == "CLUSTER" || what == "":
-			what = prose.List(x.APIs)
-		}
-		f := q.failed(x, "%s is not authorized for %s (%s)", who, what, x.Error)
+		what, option := resourceOf(x)
+		f := q.failed(x, "%s is not authorized for %s", who, what)
 		if c, ok := q.report.causes.ForError(x.Error); ok {
 			f.Cause = c.ID
 		}
 		if !q.isEssential(x) {
 			f.Severity = warning
 		}
+		if option != "" {
+			f.run("kafka-acls.sh", "--bootstrap-server="+x.Brokers[0], "--list", option, "--resource-pattern-type=match")
+		}
 	}
+}
+
+// resourceOf returns what a client lacks an ACL for, and the option of kafka-acls.sh that selects it, if any.
+func resourceOf(x *model.Failure) (text, option string) {
+	kind, name := "", ""
+	switch x.Error {
+	case "GROUP_AUTHORIZATION_FAILED":
+		kind, name = "group", x.Group
+	case "TOPIC_AUTHORIZATION_FAILED":
+		kind, name = "topic", x.Topic
+	case "TRANSACTIONAL_ID_AUTHORIZATION_FAILED":
+		kind, name = "transactional id", x.Transaction
+	}
+	if name == "" { // it is the cluster, or the traffic lacks the name
+		return prose.List(x.APIs), ""
+	}
+	return kind + " " + quoted(name), "--" + strings.ReplaceAll(kind, " ", "-") + "=" + name
 }

@@ -1,31 +1,36 @@
 package rules
 
 import (
-	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 var notEnoughReplicas = &rule{
 	name:     "not-enough-replicas",
 	severity: failure,
+	kind:     finding.Harm,
 	cause:    "not-enough-replicas",
 	needs:    traffic.Bodies,
 	follows:  []*rule{nodeDown, underReplicated},
 	errors:   []string{"NOT_ENOUGH_REPLICAS", "NOT_ENOUGH_REPLICAS_AFTER_APPEND"},
-	doc:      doc("A leader refuses records because of min.insync.replicas."),
+	doc:      doc("A leader refuses records because of min.insync.replicas. It is a warning if the producer succeeds within %v.", lasting),
 	find:     findNotEnoughReplicas,
 }
 
 func findNotEnoughReplicas(q *inquiry) {
 	for _, x := range q.failures() {
-		f := q.failed(x, "%s cannot write to %s: fewer replicas are in sync than min.insync.replicas requires (%s)", describe(x.Client), target(x), x.Error)
-		if len(x.Partitions) > 0 {
-			if p := q.Partition(model.Place{Topic: x.Topic, Index: x.Partitions[0]}); p != nil && p.Replicas.Known() {
-				f.say("%s has %s on broker %s, of which %d are in sync", p.Place, count(len(p.Replicas.V), "replica"), ids(p.Replicas.V), len(p.InSync.V))
-			}
+		verb := "cannot"
+		if x.Recovered {
+			verb = "could not"
+		}
+		f := q.failed(x, "%s %s write to %s: fewer replicas in sync than min.insync.replicas", clientName(x.Client), verb, target(x))
+		if p := q.failedPartition(x); p.Replicas.Known() {
+			f.say("At %s, %s had %d of %s in sync; they are on %s",
+				clock(p.InSync.At), p.Place, len(p.InSync.V), count(len(p.Replicas.V), "replica"), brokersNamed(p.Replicas.V))
 		}
 		if x.Recovered && x.Longest < lasting {
 			f.Severity = warning
 		}
+		q.suggestDoctor(f)
 	}
 }

@@ -18,12 +18,21 @@ var sharedAddress = &rule{
 }
 
 func findSharedAddress(q *inquiry) {
-	for _, n := range q.Nodes() {
-		if other := n.SharesWith; other.V != nil && len(q.IDs) < 2 {
-			shared := where(n.Addrs, func(addr string) bool { return slices.Contains(other.V.Addrs, addr) })
-			f := q.add(seenAt(other.Seen), nil, "brokers %d and %d advertise the same address, %s", other.V.ID, n.ID, some(shared)).on(some(shared))
-			f.say("The requests for one of them reach the other")
-			f.outage = &outage{Period: model.Period{From: q.Start}, node: n}
+	if q.hasSeveralClusters() {
+		return // their brokers have the same ids
+	}
+	sharing := where(q.Nodes(), func(n *model.Node) bool { return n.SharesWith.Known() })
+	addressOf := func(n *model.Node) string {
+		return some(where(n.Addrs, func(addr string) bool { return slices.Contains(n.SharesWith.V.Addrs, addr) }))
+	}
+	for _, same := range groupBy(sharing, addressOf) {
+		var all []int32
+		for _, n := range same {
+			all = append(all, n.ID, n.SharesWith.V.ID)
 		}
+		n := same[0]
+		f := q.add(seenAt(n.SharesWith.Seen), nil, "%s advertise the same address, %s", brokersNamed(all), addressOf(n))
+		f.on(addressOf(n)).say("Clients cannot choose among these brokers, so requests reach one that is not the leader")
+		f.outage = &outage{Period: model.Period{From: q.Start}, node: n}
 	}
 }

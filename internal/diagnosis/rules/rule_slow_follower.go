@@ -1,56 +1,108 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	// slowWrite is the time of a write that is a finding although no follower is known to be slow.
+	slowWrite = 3 * time.Second
+	// followerSilence is how much of a delay a follower must have missed to be its cause.
+	followerSilence = time.Second
 )
 
 var slowFollower = &rule{
 	name:     "slow-follower",
 	severity: warning,
+	kind:     finding.Harm,
 	cause:    "slow-follower",
 	needs:    traffic.Messages,
 	follows:  []*rule{nodeDown},
-	doc:      doc("Produce with acks=all takes 3 s, or 1 s while a follower does not fetch or drops out of the replicas in sync."),
-	find:     findSlowFollower,
+	doc: doc("Produce with acks=all takes %v, or is delayed while a follower does not fetch for %v or drops out of the replicas in sync.",
+		slowWrite, followerSilence),
+	find: findSlowFollower,
 }
 
 func findSlowFollower(q *inquiry) {
 	delayed := q.partitions(func(p *model.Partition) bool { return p.Delayed.Count > 0 && len(p.Replicas.V) != 1 })
-	named := where(delayed, func(p *model.Partition) bool { return len(q.suspects(p)) > 0 })
-	var stalled []int32
-	for _, same := range groupBy(named, func(p *model.Partition) string { return ids(q.suspects(p)) }) {
-		suspects := q.suspects(same[0])
-		f := q.delays(same, "the stalled follower on broker "+ids(suspects), func(p *model.Partition) time.Duration { return p.Delay }).on(ids(suspects))
-		if n := q.Node(suspects[0]); n != nil && len(suspects) == 1 {
-			f.outage = &outage{Period: model.Period{From: f.First, To: f.Last}, node: n}
-		}
-		if led := where(delayed, func(p *model.Partition) bool { return slices.Contains(suspects, q.delayer(p)) }); len(led) > 0 {
-			f.say("That broker was also slow as the leader of %s", places(each(led, placeOf)))
-		}
-		stalled = append(stalled, suspects...)
+	suspects, led := map[*model.Partition][]int32{}, map[int32][]model.Place{}
+	for _, p := range delayed {
+		leader := q.delayer(p)
+		suspects[p], led[leader] = q.stalledFollowers(p, leader), append(led[leader], p.Place)
 	}
-	// A request without a response may not even have reached the leader.
+	named := where(delayed, func(p *model.Partition) bool { return suspects[p] != nil })
+	stalled := map[int32]bool{}
+	for _, same := range groupBy(named, func(p *model.Partition) string { return ids(suspects[p]) }) {
+		followers := suspects[same[0]]
+		f := q.delays(same, "waited up to %s for the stalled follower on "+brokersNamed(followers), func(p *model.Partition) time.Duration { return p.Delay })
+		f.on(ids(followers))
+		if len(followers) == 1 {
+			f.outage = &outage{Period: model.Period{From: f.First, To: f.Last}, node: q.Node(followers[0])}
+		}
+		for _, id := range followers {
+			stalled[id] = true
+			if len(led[id]) > 0 {
+				f.say("Broker %d was also slow as the leader of %s", id, places(led[id]))
+			}
+		}
+	}
 	others := where(delayed, func(p *model.Partition) bool {
-		return p.AckDelay >= 3*time.Second && p.Replicas.Known() && !slices.Contains(stalled, q.delayer(p)) && len(q.suspects(p)) == 0
+		isExplained := suspects[p] != nil || stalled[q.delayer(p)]
+		// A request without a response may not even have reached the leader.
+		return p.AckDelay >= slowWrite && p.Replicas.Known() && !isExplained
 	})
 	if len(others) > 0 {
-		f := q.delays(others, "its followers", func(p *model.Partition) time.Duration { return p.AckDelay })
-		f.say("The capture does not show which replica was slow; %s has broker %s", others[0].Place, ids(others[0].Replicas.V))
+		f := q.delays(others, "took up to %s", func(p *model.Partition) time.Duration { return p.AckDelay })
+		f.say("The capture does not show whether the leader or a follower was slow; %s is on %s", others[0].Place, brokersNamed(others[0].Replicas.V))
 	}
 }
 
-// delays adds a finding about partitions whose producers have waited for somebody.
-func (q *inquiry) delays(all []*model.Partition, who string, delay func(*model.Partition) time.Duration) *entry {
-	v, longest := &model.Evidence{}, time.Duration(0)
+// delays adds a finding about partitions whose producers have waited. The format has the longest delay.
+func (q *inquiry) delays(all []*model.Partition, format string, delay func(*model.Partition) time.Duration) *entry {
+	v, list := &model.Evidence{}, each(all, placeOf)
 	for _, p := range all {
 		v.Merge(&p.Delayed)
-		longest = max(longest, delay(p))
 	}
-	f := q.add(v, nil, "writes with acks=all to %s waited up to %s for %s", places(each(all, placeOf)), duration(longest), who)
-	f.about(each(all, placeOf)).say("%s took a second or more. The leader responds when all replicas in sync have the records", count(v.Count, "request"))
+	f := q.add(v, nil, "writes with acks=all to %s "+format, fewPlaces(list), duration(slices.Max(each(all, delay)))).among(list)
+	f.say("%s took a second or more. The leader responds when all replicas in sync have the records", count(v.Count, "write"))
 	return f
+}
+
+// delayer returns the broker that a partition had as its leader while it delayed its producers.
+func (q *inquiry) delayer(p *model.Partition) int32 {
+	if n := q.NodeAt(p.DelayedAt); n != nil {
+		return n.ID
+	}
+	return p.Leader.V
+}
+
+// stalledFollowers returns the followers of a partition that were silent, or dropped out, while it delayed
+// its producers.
+func (q *inquiry) stalledFollowers(p *model.Partition, leader int32) []int32 {
+	from, to := p.Delayed.First, p.Delayed.Last
+	follows := func(t time.Time, within time.Duration) bool { return t.After(from) && t.Sub(to) < within }
+	overlaps := func(s model.Period) bool {
+		if s.From.Before(from.Add(followerSilence)) {
+			return s.To.Sub(from) > followerSilence/2
+		}
+		return s.From.Before(to.Add(-followerSilence))
+	}
+	return where(slices.Sorted(slices.Values(p.Replicas.V)), func(id int32) bool {
+		n := cmp.Or(q.Node(id), &model.Node{})
+		switch {
+		case id == leader:
+			return false
+		case slices.Contains(p.Dropped, id) && follows(p.Shrunk.From, nearby):
+			return true // the leader has stopped waiting for it
+		case slices.ContainsFunc(n.Absences, func(a *model.Absence) bool { return follows(a.From, fencing) }):
+			return true // the controller has removed it
+		}
+		return slices.ContainsFunc(n.Silences, overlaps) || n.Fetched.Known() && to.Sub(n.Fetched.At) > followerSilence
+	})
 }

@@ -12,45 +12,68 @@ import (
 	"github.com/kscope/kscope/stats"
 )
 
+// A partition is slow if this many of its requests are, and this share of them.
+const (
+	leastSlowRequests = 10
+	slowShare         = percent(50)
+)
+
 var slowPartition = &rule{
 	name:     "slow-partition",
 	severity: warning,
 	cause:    "slow-partition",
 	needs:    traffic.Messages,
 	follows:  []*rule{slowFollower, nodeDown},
-	doc:      doc("Half of the requests for a single partition, and at least 10, take 10 times as long as the median, and more than 20 ms."),
-	count:    &counter{text: "{n} of {all} {who} took more than 10 times as long as usual, on broker {what}", least: 10, share: 50, start: watchSlowPartition},
+	doc: doc("At least %v requests for a single partition, and %v of them since the first, take %v times as long as the median, and more than %v.",
+		leastSlowRequests, slowShare, row.SlowFactor, row.LeastSlow),
+	count: &counter{
+		text:  "{who} take over " + number(row.SlowFactor) + " times as long as usual",
+		why:   "That is true of {n} of the {all} requests since the first slow one, on the broker at {what}",
+		least: leastSlowRequests, share: slowShare, start: watchSlowPartition, finish: slowestRequest,
+	},
 }
 
 // watchSlowPartition compares requests for a single partition with the median of all so far.
 func watchSlowPartition(_ *Report, t *tally) watcher {
+	type request struct {
+		api   string
+		place model.Place
+	}
 	var produce, fetch usual
-	var last model.Place
-	var lastAPI, name string
+	var last request
+	var who party // of the last request, since its name takes time to make
 	return watcher{exchange: func(e *event) {
 		u := &produce
 		if e.API == "Fetch" {
 			u = &fetch
+		} else if e.API != "Produce" {
+			return // the time does not depend on a partition
 		}
 		latency, ok := e.Latency()
-		if !ok || e.API != "Produce" && e.API != "Fetch" || len(e.Partition) != 1 || len(e.Topic) != 1 || e.client.IsNode {
+		switch {
+		case !ok, e.client.IsNode:
+			return // the broker has waited by design
+		case len(e.Partition) != 1, len(e.Topic) != 1:
 			return // another partition could be the slow one
 		}
-		limit, ok := u.add(latency)
-		if !ok || latency <= limit && t.cases.Len() == 0 {
-			return
+		isSlow := u.add(latency)
+		if !isSlow && t.cases.Len() == 0 {
+			return // nothing has been slow yet
 		}
-		if p := (model.Place{Topic: e.Topic[0], Index: int32(e.Partition[0])}); p != last || e.API != lastAPI {
-			last, lastAPI, name = p, e.API, e.API+" requests for "+p.String()
+		if this := (request{e.API, model.Place{Topic: e.Topic[0], Index: int32(e.Partition[0])}}); this != last {
+			last, who.name = this, e.API+" requests for "+this.place.String()
 		}
-		if who := (party{name: name}); latency > limit {
-			found := t.hit(who, e.Broker, e.seen(), e.Weight)
-			found.subject = finding.Subject{Topic: last.Topic, Partition: json.Number(strconv.Itoa(int(last.Index))), Node: e.BrokerAddr}
+		if isSlow {
+			c := t.hit(who, e.Broker, e.seen(), e.Weight)
+			c.max = max(c.max, latency)
+			c.subject = finding.Subject{Topic: e.Topic[0], Partition: json.Number(strconv.Itoa(e.Partition[0])), Node: e.BrokerAddr}
 		} else if t.cases.Peek(who) != nil {
 			t.clear(who, e.Weight)
 		}
 	}}
 }
+
+func slowestRequest(f *entry, c *evidence) { f.say("The slowest took %s", duration(c.max)) }
 
 // usual are the latencies of an API.
 type usual struct {
@@ -59,11 +82,13 @@ type usual struct {
 	known bool
 }
 
-// add adds a latency, and returns the one above which a request is slow.
-func (u *usual) add(latency time.Duration) (limit time.Duration, ok bool) {
-	if u.all.Add(int64(latency), 1); u.all.Count < 256 || u.all.Count%256 == 0 { // the median takes long to find
+// add adds a latency, and reports whether it is slow.
+func (u *usual) add(latency time.Duration) bool {
+	const every = 256 // the median takes long to find
+	u.all.Add(int64(latency), 1)
+	if u.all.Count < every || u.all.Count%every == 0 {
 		median, _ := u.all.Percentile(50)
 		u.limit, u.known = row.SlowAbove(time.Duration(median), u.all.Count)
 	}
-	return u.limit, u.known
+	return u.known && latency > u.limit
 }

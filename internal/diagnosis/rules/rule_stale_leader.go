@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"cmp"
+
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -8,26 +10,21 @@ import (
 var staleLeader = &rule{
 	name:     "stale-leader",
 	severity: warning,
-	cause:    "leader-moved",
+	cause:    "stale-metadata",
 	needs:    traffic.Bodies,
 	follows:  []*rule{sharedAddress, nodeDown},
 	errors:   []string{"NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH"},
-	doc:      doc("A client gets NOT_LEADER_OR_FOLLOWER three times, and for 8 s or without a success afterwards."),
-	find:     findStaleLeader,
+	doc: doc("A client gets NOT_LEADER_OR_FOLLOWER %v times for %v, or for %v without a success afterwards.",
+		leastFailures, lasting, unresolved),
+	find: findStaleLeader,
 }
 
 func findStaleLeader(q *inquiry) {
-	for _, x := range q.failures() {
-		if !q.persists(x) {
-			continue
-		}
-		f := q.failed(x, "%s keeps sending requests for %s to %s, which is not the leader (%s)", describe(x.Client), target(x), some(x.Brokers), x.Error)
-		f.Remedy = "Make the client refresh its metadata after this error, or restart it. If it does, check that each broker has an address of its own in advertised.listeners, " +
-			"and that no load balancer is in front of them."
-		if len(x.Partitions) > 0 {
-			if p := q.Partition(model.Place{Topic: x.Topic, Index: x.Partitions[0]}); p != nil && p.Leader.Known() && p.Leader.V != model.NoLeader {
-				f.say("Metadata named broker %d as the leader of %s %s", p.Leader.V, p.Place, moment(p.Leader.Seen))
-			}
+	for _, x := range where(q.failures(), persists) {
+		f := q.failed(x, "%s keeps asking a broker that is not the leader of %s", clientName(x.Client), cmp.Or(target(x), "its partitions"))
+		f.say("The requests went to %s", some(x.Brokers))
+		if p := q.failedPartition(x); p.Leader.Known() && p.Leader.V != model.NoLeader {
+			f.say("Metadata named broker %d as the leader of %s %s", p.Leader.V, p.Place, moment(p.Leader.Seen))
 		}
 	}
 }

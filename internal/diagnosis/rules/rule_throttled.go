@@ -1,29 +1,36 @@
 package rules
 
 import (
-	"github.com/kscope/kscope/internal/row"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 var throttled = &rule{
 	name:     "throttled",
 	severity: warning,
+	kind:     finding.Harm,
 	cause:    "throttled",
 	needs:    traffic.Bodies,
 	errors:   []string{"THROTTLING_QUOTA_EXCEEDED"},
 	doc:      doc("A response has a throttle time."),
-	count:    &counter{text: "a quota delayed {who} {times}, in {what}", start: watchThrottled, finish: throttleTime},
+	count: &counter{
+		text:  "{who} is throttled by a quota",
+		why:   "Brokers delayed the client {times}, after {what}",
+		start: watchThrottled, finish: throttleTime,
+	},
 }
 
 func watchThrottled(_ *Report, t *tally) watcher {
 	return watcher{exchange: func(e *event) {
 		if e.Throttle > 0 {
 			c := e.hit(t, e.API)
-			c.sum, c.max = c.sum+e.Throttle, max(c.max, e.Throttle)
+			c.sum, c.max = c.sum+e.Throttle*time.Duration(e.Weight), max(c.max, e.Throttle)
 		}
 	}}
 }
 
 func throttleTime(f *entry, c *evidence) {
-	f.say("The throttles add up to %s; the longest was %s", duration(c.sum), row.DurationText(int64(c.max)))
+	f.say("The delays add up to %s, and the longest was %s", duration(c.sum), duration(c.max))
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/tls"
@@ -16,37 +17,50 @@ var tlsFailed = &rule{
 	cause:    "untrusted-certificate",
 	needs:    traffic.Messages,
 	doc:      doc("A TLS handshake ends with an alert or a closed connection, or a broker responds to a plain request with TLS."),
-	count:    &counter{text: "connections from {who} to {nodes} failed {times}: {what}", start: watchTlsFailed},
+	count:    &counter{text: "TLS handshakes of {who} with {nodes} fail", start: watchTLSFailed, finish: explainHandshakes},
 }
 
-// watchTlsFailed looks for connections on which client and broker do not agree on TLS.
-func watchTlsFailed(_ *Report, t *tally) watcher {
+// watchTLSFailed looks for connections on which client and broker do not agree on TLS.
+func watchTLSFailed(_ *Report, t *tally) watcher {
 	return watcher{ended: func(c *capture.Conn) {
-		what, cause := "the broker uses TLS, but not the client", "tls-required"
-		if !c.NeedsTLS {
-			if !c.MayHideKafka() || c.TLS.Failure() == nil || c.TLS.Closed && c.ClosedBy == capture.Client { // it did not wait
-				return
-			}
-			what, cause = c.TLS.Failure().Error(), tlsCause(c.TLS)
+		host := c.Client.Addr().String()
+		p, what := party{name: "the client at " + host}, ""
+		switch {
+		case c.NeedsTLS:
+			p.cause, p.text = "tls-required", "the broker at {nodes} expects TLS, but a client sends plaintext"
+			what = "the broker responded to a plaintext request with a TLS alert, so this is a TLS listener"
+		case !c.MayHideKafka(), c.TLS.Failure() == nil:
+			return // it has no TLS, is for another protocol, or works
+		case c.TLS.Closed && c.ClosedBy == capture.Client:
+			return // the client did not wait for the response
+		default:
+			p.cause, what = tlsCause(c.TLS), "the "+strings.TrimPrefix(c.TLS.Failure().Error(), "the ")
 		}
-		found := t.hit(party{name: c.Client.Addr().String(), cause: cause}, what, model.Seen{At: c.First}, 1)
-		found.at(c.Broker.String(), finding.Subject{Host: found.name})
+		t.hit(p, what, model.Seen{At: c.First}, 1).at(c.Broker.String(), finding.Subject{Host: host})
 	}}
 }
 
 // tlsCause returns the usual cause of a failed handshake.
 func tlsCause(f *tls.Facts) string {
-	const expired, unknownName = 45, 112
-	switch a, isAlert := errors.AsType[tls.Alert](f.Failure()); {
-	case f.Closed:
+	const expired, version, weakCipher, unknownName = 45, 70, 71, 112
+	if f.Closed {
 		return "tls-not-offered"
-	case !isAlert:
+	}
+	a, _ := errors.AsType[tls.Alert](f.Failure()) // without an alert, the client has closed the connection
+	switch {
 	case a.Code == expired:
 		return "certificate-expired"
+	case a.Code == version, a.Code == weakCipher:
+		return "tls-parameters"
 	case a.Code == unknownName:
 		return "hostname-mismatch"
 	case a.From == tls.Server:
 		return "client-certificate"
 	}
 	return "untrusted-certificate"
+}
+
+func explainHandshakes(f *entry, c *evidence) {
+	f.say("%s", capital(c.details()))
+	f.say("Connections from %s failed %s", c.subject.Host, howOften(&c.Evidence))
 }

@@ -9,68 +9,83 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	// A request was ignored after this time if its connection has ended, and after ignoredWhileOpen otherwise.
+	ignoredAfter     = 2 * time.Second
+	ignoredWhileOpen = 10 * time.Second
+	// leastClosed is the number of connections that a broker must close for a warning.
+	leastClosed = 3
+	// stopsWithin is the time in which a broker that stops closes all connections.
+	stopsWithin = 3 * time.Second
+)
+
 var unanswered = &rule{
 	name:     "unanswered",
 	severity: warning,
 	cause:    "request-timeout",
 	needs:    traffic.Messages,
 	follows:  append(upstream(), resentBatches),
-	doc:      doc("A request gets no response for 2 s beyond the time that it allows, or a broker closes the connection instead."),
-	find:     findUnanswered,
+	doc: doc("A request gets no response for %v beyond the time that it allows, or for %v if its connection stays open. "+
+		"If a broker closes the connection instead, it is a notice below %v times. The first such request of each connection counts.",
+		ignoredAfter, ignoredWhileOpen, leastClosed),
+	find: findUnanswered,
 }
 
 func findUnanswered(q *inquiry) {
-	type key struct {
-		client  *model.Client
-		ignored bool
-	}
 	for _, e := range q.Endpoints() {
-		dropped, lacksSASL := q.wasDropped(e), q.lacksSASL(e)
-		others := where(e.Unanswered, func(u model.Unanswered) bool {
-			return !u.Client.IsNode && !dropped(u) && !(lacksSASL(u) && (u.Greeted || unauthenticated.of(q)[u.Client] != nil)) && (wasIgnored(u) || u.ClosedBy == capture.Broker)
-		})
-		others = q.cutOff(e, others)
-		for _, all := range groupBy(others, func(u model.Unanswered) key { return key{u.Client, wasIgnored(u)} }) {
-			v, client := seenAt(each(all, unansweredSeen)...), all[0].Client
-			apis := some(each(all, func(u model.Unanswered) string { return u.API }))
-			if wasIgnored(all[0]) {
-				waited := slices.Max(each(all, func(u model.Unanswered) time.Duration { return u.Waited }))
-				f := q.add(v, client, "%s waited in vain for a response of %s, %s: %s", describe(client), q.endpointName(e), times(v.Count), apis)
-				f.on(e.Addr.String()).say("The longest wait was %s", duration(waited))
-				if f.Subject.Topic = all[0].Topic; all[0].Quiet >= 5*time.Second {
-					f.say("The connection had been idle for %s, so a load balancer may have dropped it", duration(all[0].Quiet))
-				}
-				continue
-			}
-			f := q.add(v, client, "%s closed the connection of %s instead of responding, %s: %s", q.endpointName(e), describe(client), times(v.Count), apis)
-			if f.on(e.Addr.String()).Cause = "connection-closed"; v.Count < 3 {
+		all := where(e.Unanswered, q.isUnexplained)
+		for _, same := range groupBy(where(all, wasIgnored), unansweredClient) {
+			q.addIgnored(same)
+		}
+		closed := where(all, func(u model.Unanswered) bool { return u.ClosedBy == capture.Broker && !wasIgnored(u) })
+		for _, same := range groupBy(q.cutOff(e, closed), unansweredClient) {
+			v, client := unansweredEvidence(same), same[0].Client
+			f := q.add(v, client, "%s closed a connection of %s without a response, %s", q.endpointName(e), clientName(client), times(v.Count))
+			f.on(e.Addr.String()).say("The client was waiting for %s", apisOf(same))
+			f.Cause = "connection-closed"
+			if v.Count < leastClosed {
 				f.Severity = notice
 			}
 		}
 	}
 }
 
+// isUnexplained reports whether a request without a response is that of a client, and no other rule is about it.
+func (q *inquiry) isUnexplained(u model.Unanswered) bool {
+	isUnauthenticated := lacksSASL(u) && unauthenticated.of(q)[u.Client] != nil
+	return !u.Client.IsNode && !isUnauthenticated && !q.wasDropped(u)
+}
+
 // wasIgnored reports whether a client has waited in vain for a response.
 func wasIgnored(u model.Unanswered) bool {
 	if u.ClosedBy == "" {
-		return u.Waited >= 10*time.Second
+		return u.Waited >= ignoredWhileOpen
 	}
-	return u.Waited >= 2*time.Second
+	return u.Waited >= ignoredAfter
+}
+
+// addIgnored adds a finding about the requests of a client to an endpoint.
+func (q *inquiry) addIgnored(all []model.Unanswered) {
+	u := all[0]
+	f := q.add(unansweredEvidence(all), u.Client, "%s of %s got no response from %s", requestsOf(all), clientName(u.Client), q.endpointName(u.Endpoint))
+	f.on(u.Endpoint.Addr.String()).say("The client waited up to %s for %s", duration(longestWait(all)), apisOf(all))
+	f.Subject.Topic = u.Topic
+	if u.Quiet >= leastIdle {
+		f.say("The connection had been idle for %s, so a load balancer may have dropped it", duration(u.Quiet))
+	}
 }
 
 // cutOff adds one finding for all requests that an endpoint dropped when it stopped, and returns the others.
-func (q *inquiry) cutOff(e *model.Endpoint, all []model.Unanswered) []model.Unanswered {
+func (q *inquiry) cutOff(e *model.Endpoint, closed []model.Unanswered) []model.Unanswered {
 	for _, o := range e.Outages {
-		isCut := func(u model.Unanswered) bool {
-			return u.ClosedBy == capture.Broker && !wasIgnored(u) && o.From.Sub(u.Closed).Abs() < 3*time.Second
-		}
-		cut := where(all, isCut)
+		isCut := func(u model.Unanswered) bool { return o.From.Sub(u.Closed).Abs() < stopsWithin }
+		cut := where(closed, isCut)
 		if clients := groupBy(cut, unansweredClient); len(clients) > 1 {
-			f := q.add(seenAt(each(cut, unansweredSeen)...), nil, "%s stopped with %s of %s open: %s", q.endpointName(e), count(len(cut), "request"),
-				count(len(clients), "client"), some(each(cut, func(u model.Unanswered) string { return u.API })))
-			f.Subject.Node, f.Severity, f.Cause = e.Addr.String(), notice, "connection-closed"
-			all = slices.DeleteFunc(all, isCut)
+			f := q.add(unansweredEvidence(cut), nil, "%s stopped with %s of %s open", q.endpointName(e), requestsOf(cut), count(len(clients), "client"))
+			f.on(e.Addr.String()).say("The clients were waiting for %s", apisOf(cut))
+			f.Severity, f.Cause = notice, "connection-closed"
+			closed = slices.DeleteFunc(closed, isCut)
 		}
 	}
-	return all
+	return closed
 }

@@ -8,6 +8,15 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const (
+	// shrunkFor is how long replicas that are back must have been missing.
+	shrunkFor = 10 * time.Second
+	// catchUpTime is how long a broker that has returned can need to be in sync again.
+	catchUpTime = 5 * time.Second
+	// fetchesEvery is the longest time between two requests of a follower that works.
+	fetchesEvery = 2 * time.Second
+)
+
 var underReplicated = &rule{
 	name:     "under-replicated",
 	severity: warning,
@@ -15,25 +24,49 @@ var underReplicated = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
 	follows:  []*rule{nodeDown, slowFollower},
-	doc:      doc("Replicas are not in sync for 10 s, or in the last response."),
-	find:     findUnderReplicated,
+	doc: doc("Replicas are not in sync for %v, or in the last response, unless their broker returned within %v before that or later.",
+		shrunkFor, catchUpTime),
+	find: findUnderReplicated,
 }
 
 func findUnderReplicated(q *inquiry) {
 	all := q.partitions(func(p *model.Partition) bool {
-		return !p.Shrunk.From.IsZero() && (q.isShrunk(p) || p.Shrunk.Length(p.InSync.At) >= 10*time.Second) && len(p.Dropped) > 0
+		return len(p.Dropped) > 0 && (q.isShrunk(p) || p.Shrunk.Length(p.InSync.At) >= shrunkFor)
 	})
-	for _, same := range groupBy(all, func(p *model.Partition) string { return ids(slices.Sorted(slices.Values(p.Dropped))) }) {
+	missingIn := func(p *model.Partition) string { return ids(slices.Sorted(slices.Values(p.Dropped))) }
+	for _, same := range groupBy(all, missingIn) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Shrunk, p.InSync.Seen })
-		p, verb := same[0], "is"
-		if !slices.ContainsFunc(same, q.isShrunk) {
-			verb = "was"
+		p, list, lasts := same[0], each(same, placeOf), slices.ContainsFunc(same, q.isShrunk)
+		verb := "lacked"
+		if lasts {
+			verb = "lack"
 		}
-		missing := slices.Sorted(slices.Values(p.Dropped))
-		f := q.add(v, nil, "broker %s %s missing from the replicas in sync (ISR) of %s", ids(missing), verb, places(each(same, placeOf)))
-		f.about(each(same, placeOf)).on(ids(missing)).say("%s has %d of %s in sync", p.Place, len(p.Replicas.V)-len(missing), count(len(p.Replicas.V), "replica"))
-		if verb == "is" && !q.hasAll(missing) {
-			f.say("Metadata does not name that broker either, so it is down")
+		f := q.add(v, nil, "the in-sync replicas (ISR) of %s %s %s", fewPlaces(list), verb, brokersNamed(p.Dropped)).among(list).on(missingIn(p))
+		f.say("From %s on, %s was under-replicated, with %d of %s in sync",
+			clock(p.Shrunk.From), p.Place, len(p.Replicas.V)-len(p.Dropped), count(len(p.Replicas.V), "replica"))
+		absent := where(p.Dropped, func(id int32) bool { return !q.hasAll([]int32{id}) })
+		if len(absent) > 0 {
+			f.say("Metadata does not name %s either, which is the sign of a broker that is down", brokersNamed(absent))
 		}
+		q.suggestDoctor(f)
 	}
+}
+
+// isShrunk reports whether replicas of a partition are still missing. Clients may not ask for
+// metadata again after a broker has returned.
+func (q *inquiry) isShrunk(p *model.Partition) bool {
+	isAway := func(id int32) bool { return !q.hasReturned(q.Node(id), p.InSync.At.Add(-catchUpTime)) }
+	return p.Shrunk.To.IsZero() && slices.ContainsFunc(p.Dropped, isAway)
+}
+
+// hasReturned reports whether a broker, which may be nil, came back after a time and has stayed.
+func (q *inquiry) hasReturned(n *model.Node, since time.Time) bool {
+	if n == nil {
+		return false
+	}
+	resumed := slices.ContainsFunc(n.Silences, func(s model.Period) bool { return s.To.After(since) })
+	if resumed && q.Now.Sub(n.Fetched.At) < fetchesEvery {
+		return true // it follows its leaders again
+	}
+	return n.Present() && slices.ContainsFunc(n.Absences, func(a *model.Absence) bool { return a.To.After(since) })
 }

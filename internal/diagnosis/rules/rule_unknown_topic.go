@@ -1,12 +1,21 @@
 package rules
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	// topicOnItsWay is how long a client can have waited for the automatic creation of a topic when the traffic ends.
+	topicOnItsWay = time.Second
+	// mostSuggested is the number of unknown topics that are compared with all others, which takes a while.
+	mostSuggested = 5
 )
 
 var unknownTopic = &rule{
@@ -16,41 +25,57 @@ var unknownTopic = &rule{
 	needs:    traffic.Bodies,
 	follows:  []*rule{nodeDown},
 	errors:   []string{"UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID"},
-	doc:      doc("A topic or partition is unknown, and does not appear later. Topics with a similar name are suggested."),
-	find:     findUnknownTopic,
+	doc: doc("A topic or partition is unknown. If it appears later, it is a notice after %v and a warning after %v. "+
+		"Similar names are suggested for the %v topics with the most errors.", lasting, starting, mostSuggested),
+	find: findUnknownTopic,
 }
 
 func findUnknownTopic(q *inquiry) {
-	var names []string
-	for _, x := range q.failures() {
-		t := q.Topic(x.Topic)
-		exists := t != nil && t.Partitions.Known() && t.Partitions.At.After(x.Last)
-		if p := q.Partition(model.Place{Topic: x.Topic}); p != nil && len(x.Partitions) == 0 && p.End.At.After(x.Last) {
-			exists = true // the client may have asked another broker, which the traffic lacks
+	all := where(q.failures(), func(x *model.Failure) bool { return x.Topic != "" })
+	slices.SortStableFunc(all, func(a, b *model.Failure) int { return cmp.Compare(b.Count, a.Count) })
+	similar := map[string][]string{}
+	for _, x := range all {
+		appeared := x.Recovered || q.existsAfter(x)
+		if appeared && x.Longest < lasting {
+			continue // clients get this error whenever a topic is created
 		}
-		if x.Topic == "" || (x.Recovered || exists) && x.Longest < lasting {
-			continue
+		text := "%s asks for %s, which does not exist"
+		if appeared {
+			text = "%s asked for %s, which did not exist until later"
 		}
-		text := "%s asks for %s, which does not exist (%s)"
-		if x.Recovered || exists {
-			text = "%s asked for %s, which did not exist until later (%s)"
-		}
-		f := q.failed(x, text, describe(x.Client), target(x), x.Error)
-		if names == nil {
-			names = each(where(q.Topics(), func(t *model.Topic) bool { return t.Partitions.Known() }), func(t *model.Topic) string { return t.Name })
-		}
-		if t != nil && t.Partitions.Known() && len(x.Partitions) > 0 {
+		f := q.failed(x, text, clientName(x.Client), target(x))
+		if t := q.Topic(x.Topic); t != nil && t.Partitions.Known() {
 			f.say("The topic had %s at %s", count(t.Partitions.V, "partition"), clock(t.Partitions.At))
-		} else if len(q.found) < 1000 { // each comparison takes a while
-			if similar := where(near.Some(x.Topic, names, 3), func(name string) bool { return name != x.Topic }); len(similar) > 0 {
-				f.say("The cluster has a topic with a similar name: %s", prose.List(similar))
-			}
+		} else if names := q.similarTopics(x.Topic, similar); len(names) > 0 {
+			f.say("The cluster has a topic with a similar name: %s", prose.List(each(names, quoted)))
 		}
+		isTooEarly := x.Count == 1 && q.Now.Sub(x.Last) < topicOnItsWay
 		switch {
-		case !q.isEssential(x) || x.Count == 1 && q.Now.Sub(x.Last) < time.Second || (x.Recovered || exists) && x.Longest < starting:
+		case !q.isEssential(x), isTooEarly, appeared && x.Longest < starting:
 			f.Severity = notice
-		case x.Recovered || exists:
+		case appeared:
 			f.Severity = warning
 		}
+		f.run("kafka-topics.sh", "--bootstrap-server="+x.Brokers[0], "--list")
 	}
+}
+
+// existsAfter reports whether the traffic shows a topic after a failure. The client may have asked another
+// broker, whose traffic is missing.
+func (q *inquiry) existsAfter(x *model.Failure) bool {
+	if t := q.Topic(x.Topic); t != nil && t.Partitions.At.After(x.Last) {
+		return !slices.ContainsFunc(x.Partitions, func(i int32) bool { return int(i) >= t.Partitions.V })
+	}
+	first := q.Partition(model.Place{Topic: x.Topic})
+	return len(x.Partitions) == 0 && first != nil && first.End.At.After(x.Last)
+}
+
+// similarTopics returns topics that could be meant by a name. The map has the earlier results.
+func (q *inquiry) similarTopics(name string, known map[string][]string) []string {
+	const most = 3
+	if _, ok := known[name]; !ok && len(known) < mostSuggested {
+		existing := where(q.Topics(), func(t *model.Topic) bool { return t.Partitions.Known() })
+		known[name] = near.Some(name, each(existing, func(t *model.Topic) string { return t.Name }), most)
+	}
+	return known[name]
 }

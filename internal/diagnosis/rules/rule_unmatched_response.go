@@ -8,15 +8,21 @@ var unmatchedResponse = &rule{
 	cause:    "wrong-correlation",
 	needs:    traffic.Messages,
 	doc:      doc("A response has no request, on a connection of which nothing is missing."),
-	count:    &counter{text: "{who} responded {times} without a matching request, to {what}", start: watchUnmatchedResponse},
+	count: &counter{
+		text:  "{who} sends responses that match no request",
+		why:   "The correlation id was not that of an open request {times}, on connections from {what}",
+		start: watchUnmatchedResponse,
+	},
 }
 
-// watchUnmatchedResponse looks for responses without a request on connections of which nothing is
-// missing.
 func watchUnmatchedResponse(_ *Report, t *tally) watcher {
 	return watcher{exchange: func(e *event) {
-		if c := e.Exchange.Conn; e.Sent == 0 && c.Complete && c.Skipped == 0 && c.Requests > 0 {
-			t.hit(party{name: "broker " + e.Broker}, e.ClientAddr, e.seen(), e.Weight).subject.Node = e.BrokerAddr
+		if e.Sent > 0 {
+			return // it has its request
+		}
+		// Otherwise, the capture can lack the request, or all packets of the client.
+		if c := e.Exchange.Conn; c.Complete && c.Skipped == 0 && c.Requests > 0 {
+			t.hit(party{name: "the broker at " + e.Broker}, e.ClientAddr, e.seen(), e.Weight).subject.Node = e.BrokerAddr
 		}
 	}}
 }

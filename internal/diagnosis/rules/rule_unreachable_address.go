@@ -1,10 +1,16 @@
 package rules
 
 import (
-	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+// A client that fails to connect has asked for addresses within this time of its first attempt.
+const (
+	askedBefore = 2 * time.Second
+	askedAfter  = time.Second
 )
 
 var unreachableAddress = &rule{
@@ -14,46 +20,67 @@ var unreachableAddress = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
 	follows:  []*rule{localAddress},
-	doc:      doc("Connections fail to an address that a broker has advertised, and that never responds."),
+	doc:      doc("At least %v connections fail to an address that a broker has advertised, and that never responds.", leastRefusals),
 	find:     findUnreachableAddress,
 }
 
 func findUnreachableAddress(q *inquiry) {
 	failedVisits(q)
-	for _, e := range q.dead() {
-		clients, addr := q.learned(e)
-		n := q.NodeAt(e)
-		if clients == nil || q.responds(addr) || n != nil && len(n.Absences) > 0 { // then it is down
-			continue
+	working := addressesOf(responding.of(q))
+	for e, all := range learners.of(q) {
+		addr, n := all[len(all)-1].addr, q.NodeAt(e)
+		if working.has(addr) {
+			continue // the name has another address, which works
 		}
-		likely := suspects(clients, e)
-		who := describe(likely[0])
-		if len(likely) > 1 {
-			who = "a client at " + some(each(likely, func(c *model.Client) string { return c.Host }))
+		if n != nil && len(n.Absences) > 0 {
+			continue // the broker is down
 		}
-		f := q.add(&e.Refusals, likely[0], "%s cannot connect to %s, an address that it learned from a broker", who, addr).on(addr)
-		if attempts(f, e); n != nil {
-			f.say("It is the advertised address of %s, which the cluster still had at %s", nodeName(n), clock(n.Listed.At))
-		}
-		if len(likely) > 1 {
-			f.Subject.Client, f.Subject.User = "", ""
-			f.say("The attempts do not show which one: %s learned the address", some(each(likely, (*model.Client).Name)))
+		clients := each(all, func(l learner) *model.Client { return l.client })
+		f := q.addUnreachable(e, addr, likelyCallers(clients, e))
+		if n != nil && n.Listed.Known() {
+			f.say("The address is that of %s, which the cluster still had at %s", nodeName(n), clock(n.Listed.At))
 		}
 		f.outage = &outage{Period: model.Period{From: e.Refusals.First, To: e.Refusals.Last}, endpoint: e, only: clients}
+		q.suggestDoctor(f)
 	}
 }
 
-// responds reports whether an endpoint that has responded can be at an address.
-func (q *inquiry) responds(addr string) bool {
-	return slices.ContainsFunc(responding.of(q), func(e *model.Endpoint) bool { return e.Matches(addr) })
+// addUnreachable adds the finding about an endpoint, which one of some clients has tried.
+func (q *inquiry) addUnreachable(e *model.Endpoint, addr string, likely []*model.Client) *entry {
+	const text = "%s cannot connect to %s, which a broker has advertised"
+	if len(likely) == 1 {
+		f := q.add(&e.Refusals, likely[0], text, clientName(likely[0]), addr).on(addr)
+		f.attempts(&e.Refusals, e.Silent)
+		return f
+	}
+	f := q.add(&e.Refusals, nil, text, "a client at "+some(each(likely, func(c *model.Client) string { return c.Host })), addr).on(addr)
+	f.Subject.Host = likely[0].Host
+	f.attempts(&e.Refusals, e.Silent)
+	f.say("The attempts do not show which client: %s learned the address", some(each(likely, func(c *model.Client) string { return quoted(c.Name()) })))
+	return f
+}
+
+// likelyCallers returns those of the clients that can have made the attempts to reach an endpoint. They
+// use topics or groups, and ask for addresses again when a connection fails.
+func likelyCallers(clients []*model.Client, e *model.Endpoint) []*model.Client {
+	isAsking := func(c *model.Client) bool {
+		asked := lookups(c)
+		return asked.First.Before(e.Refusals.First.Add(askedAfter)) && asked.Last.After(e.Refusals.First.Add(-askedBefore))
+	}
+	for _, fits := range []func(*model.Client) bool{needsLeaders, isAsking} {
+		if fewer := where(clients, fits); fewer != nil {
+			clients = fewer
+		}
+	}
+	return clients
 }
 
 // failedVisits adds the brokers whose addresses have never worked.
 func failedVisits(q *inquiry) {
 	for _, n := range q.Nodes() {
 		v := &n.Visit
-		if v.Err == nil || v.Remote.IsValid() || !n.Present() { // otherwise it is down
-			continue
+		if v.Err == nil || v.Remote.IsValid() || !n.Present() {
+			continue // it works, or has worked and is down
 		}
 		f := q.add(&n.FailedVisits, nil, "%s advertises the address %s, which does not work from here", nodeName(n), v.Addr).on(v.Addr)
 		f.say("%s", capital(v.Err.Error()))

@@ -8,43 +8,78 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// A client keeps looking for brokers if it asks this often, for this long, and at this interval or less.
+const (
+	leastSearches  = 4
+	searchSpan     = 5 * time.Second
+	searchInterval = 5 * time.Second
+)
+
 var unusedAddress = &rule{
 	name:     "unused-address",
 	severity: warning,
 	cause:    "advertised-listener",
 	needs:    traffic.Messages,
 	follows:  []*rule{localAddress, unreachableAddress},
-	doc:      doc("A producer or consumer keeps asking for metadata for 5 s, but no request reaches a leader or coordinator. Names that do not resolve show only in this way."),
-	find:     findUnusedAddress,
+	doc: doc("A producer or consumer asks for metadata %v times, for %v and at least every %v, but no request reaches a leader or "+
+		"coordinator. Names that do not resolve show only in this way.", leastSearches, searchSpan, searchInterval),
+	find: findUnusedAddress,
 }
 
 func findUnusedAddress(q *inquiry) {
-	const least, long = 4, 5 * time.Second
 	leaderless := slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool { return p.Leader.V == model.NoLeader })
+	// The address at which a client bootstraps is not enough, because several names can have the same port.
+	used := addressesOf(where(responding.of(q), func(e *model.Endpoint) bool { return e.HasWorked }))
+	for _, e := range responding.of(q) {
+		used[e.Addr.String()] = true
+	}
+	idle := q.idleAddresses()
+	for _, c := range q.searching() {
+		asked, hasCoordinator := lookups(c), c.Coordinators.Count > 0
+		isDown := slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(asked.Last, q.Now) })
+		if isDown || leaderless && !hasCoordinator {
+			continue // it waits for a leader, and has no use for the other brokers
+		}
+		unused := where(c.Learned, func(addr string) bool { return !used.has(addr) })
+		needed := where(unused, func(addr string) bool { return hasCoordinator || !idle[addr] })
+		if len(needed) == 0 {
+			continue // the addresses work, or lead nothing
+		}
+		f := q.add(&asked, c, "%s sends nothing to %s, which brokers advertise", clientName(c), some(needed)).on(needed[0])
+		f.say("The client asked for metadata and coordinators %s", howOften(&asked))
+		f.say("Either the address does not work from there, or the capture lacks that traffic")
+		if !isCommitted(c) || len(unused) < len(c.Learned) {
+			f.Severity = notice // it may only watch the cluster
+		}
+	}
+}
+
+// searching returns the producers and consumers that keep asking for addresses, and get no further.
+func (q *inquiry) searching() []*model.Client {
 	failing := map[*model.Client]bool{}
 	for _, f := range q.Failures() {
 		failing[f.Client] = true
 	}
-	for _, c := range q.Clients() {
+	return q.clients(func(c *model.Client) bool {
+		if c.Work.Count > 0 || c.Batches > 0 || failing[c] {
+			return false // it reaches leaders, if only with acks=0, or has an error as its reason to ask
+		}
 		asked := lookups(c)
-		if c.IsNode || c.Work.Count > 0 || failing[c] || !needsLeaders(c) || asked.Count < least || asked.Span() < long || asked.Rate() < 0.2 {
-			continue
-		}
-		// The leader that it waits for may be down, and then it has no use for the other brokers.
-		if slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(asked.Last, q.Now) }) || leaderless && c.Coordinators.Count == 0 {
-			continue
-		}
-		// Its own address can be among them, because several names can have the same port.
-		unused := where(c.Learned, func(addr string) bool {
-			return !slices.ContainsFunc(responding.of(q), func(e *model.Endpoint) bool { return e.Addr.String() == addr || e.HasWorked && e.Matches(addr) })
-		})
-		if len(unused) == 0 {
-			continue
-		}
-		f := q.add(&asked, c, "%s sends nothing to %s, which brokers advertise", describe(c), some(unused)).on(unused[0])
-		f.say("It asked for metadata and coordinators %s. Either the address does not work from there, or the capture lacks it", howOften(&asked))
-		if c.ProducerIDs.Count == 0 && c.Coordinators.Count == 0 || len(unused) < len(c.Learned) {
-			f.Severity = notice // it may only watch the cluster
+		isFrequent := asked.Count >= leastSearches && asked.Span() >= searchSpan && asked.Rate()*searchInterval.Seconds() >= 1
+		return isFrequent && needsLeaders(c)
+	})
+}
+
+// idleAddresses returns the addresses of the brokers that lead none of the partitions, if any leader is known.
+func (q *inquiry) idleAddresses() map[string]bool {
+	leaders, idle := map[int32]bool{}, map[string]bool{}
+	for _, p := range q.partitions(func(p *model.Partition) bool { return p.Leader.Known() }) {
+		leaders[p.Leader.V] = true
+	}
+	for _, n := range q.Nodes() {
+		for _, addr := range n.Addrs {
+			idle[addr] = len(leaders) > 0 && !leaders[n.ID]
 		}
 	}
+	return idle
 }

@@ -22,129 +22,18 @@ func either[T any](bad bool, with, without T) T {
 }
 
 func allSamples() []sample {
-	return slices.Concat(samples, nodeSamples(), requestSamples(), producerSamples(), groupSamples(), consumerSamples(), describedSamples())
-}
-
-func nodeSamples() []sample {
-	const all = "1,2,3"
-	return []sample{
-		pair("node-down", "Broker 2 at 10.0.0.10:9092 is down since 12:00:00", func(s *scene, bad bool) {
-			s.cluster([]int{1, 2}, led(2, 0, "2,1", "2,1"))
-			lost := s.other("app", brokerAt(2))
-			lost.write(0, 0, 0, batchOf("", "k=v"))
-			if lost.hangUp(); bad {
-				s.r.Refuse("10.0.0.5:50009", brokerAt(2))
-			}
-		}),
-		pair("election", "The leading controller 1 stopped responding, and controller 2 won the election in epoch 5 after 3.0 s without a leader", func(s *scene, bad bool) {
-			s.quorum("BeginQuorumEpoch", 1, 3, `"leaderId":1,"leaderEpoch":4`, "")
-			if s.wait(3 * second); bad {
-				s.quorum("Vote", 2, 3, `"replicaId":2,"replicaEpoch":4,"preVote":true`, `"voteGranted":true`)
-				s.quorum("Vote", 2, 3, `"replicaId":2,"replicaEpoch":5`, `"voteGranted":true`)
-			}
-			s.quorum("BeginQuorumEpoch", 1, 3, either(bad, `"leaderId":2,"leaderEpoch":5`, `"leaderId":1,"leaderEpoch":4`), "")
-		}),
-		pair("shared-address", "Brokers 1 and 2 advertise the same address, kafka:9092", func(s *scene, bad bool) {
-			s.Call("Metadata", 9, `{}`, fmt.Sprintf(`{"brokers":[{"nodeId":1,"host":"kafka","port":9092},{"nodeId":2,"host":"kafka","port":%d}]}`, either(bad, 9092, 9093)))
-		}),
-		pair("unused-address", "Client app at 10.0.0.5 sends nothing to kafka:9092, which brokers advertise", func(s *scene, bad bool) {
-			s.Call("InitProducerId", 4, `{"transactionalId":null}`, `{}`)
-			if s.repeat(6, 2*second, func(int) { s.metadata("kafka", 9092) }); !bad {
-				s.produce(0, 1, "")
-			}
-		}),
-		pair("bootstrap-failed", "Connections from 10.0.0.5 to 10.0.0.20:9092 fail", func(s *scene, bad bool) {
-			s.repeat(3, second, func(i int) {
-				s.r.Refuse(fmt.Sprint("10.0.0.5:", 50010+i), either(bad, "10.0.0.20:9092", "10.0.0.20:5432"))
-			})
-		}),
-		pair("slow-follower", "Writes with acks=all to orders/0 waited up to 2.5 s for the stalled follower on broker 3", func(s *scene, bad bool) {
-			s.cluster([]int{1, 2, 3}, led(1, 0, all, all))
-			two, three := s.other("fetcher-2", brokerAddr), s.other("fetcher-3", brokerAddr)
-			three.fetch(`"replicaId":3,`, 0, "")
-			s.send(`"acks":-1,`, 0, batchOf("", "k=v"))
-			s.repeat(5, second/2, func(int) {
-				if two.fetch(`"replicaId":2,`, 0, ""); !bad {
-					three.fetch(`"replicaId":3,`, 0, "")
-				}
-			})
-			s.stored(0, 0, 0)
-		}),
-		pair("no-leader", "There is no leader for orders/0, whose replicas are on broker 2", func(s *scene, bad bool) {
-			if s.cluster(either(bad, []int{1}, []int{1, 2}), led(-1, 0, "2", "2")); !bad {
-				s.cluster([]int{1, 2}, led(2, 1, "2", "2"))
-			}
-		}),
-		pair("under-replicated", "Broker 3 is missing from the replicas in sync (ISR) of orders/0", func(s *scene, bad bool) {
-			s.cluster([]int{1, 2, 3}, led(1, 0, all, "1,2"))
-			s.wait(2 * second)
-			s.cluster([]int{1, 2, 3}, led(1, 0, all, either(bad, "1,2", all)))
-		}),
-		pair("not-enough-replicas", "Client app at 10.0.0.5 cannot write to orders/0: fewer replicas are in sync than min.insync.replicas requires (NOT_ENOUGH_REPLICAS)",
-			func(s *scene, bad bool) { s.write(0, 0, either(bad, 19, 0), batchOf("", "k=v")) }),
-		pair("leaders-moved", "The leader of orders/0 moved from broker 1 to broker 2", func(s *scene, bad bool) {
-			s.cluster([]int{1, 2}, led(1, 5, "1,2", "1,2"))
-			s.cluster([]int{1, 2}, led(2, either(bad, 6, 4), "1,2", "1,2")) // or old news
-		}),
-		pair("stale-leader", "Client app at 10.0.0.5 keeps sending requests for orders/0 to 10.0.0.9:9092, which is not the leader (NOT_LEADER_OR_FOLLOWER)", func(s *scene, bad bool) {
-			if s.repeat(4, second, func(int) { s.write(0, -1, 6, batchOf("", "k=v")) }); !bad {
-				s.other("app", brokerAt(2)).write(0, 0, 0, batchOf("", "k=v"))
-			}
-		}),
-		pair("mixed-releases", "The broker at 10.0.0.9:9092 runs an older release than the broker at 10.0.0.10:9092", func(s *scene, bad bool) {
-			const versions = `{"apiKeys":[{"apiKey":0,"maxVersion":9},{"apiKey":1,"maxVersion":%d}]}`
-			s.Call("ApiVersions", 0, `{}`, fmt.Sprintf(versions, either(bad, 16, 17)))
-			s.other("app", brokerAt(2)).Call("ApiVersions", 0, `{}`, fmt.Sprintf(versions, 17))
-		}),
-	}
+	return slices.Concat(samples, requestSamples(), producerSamples(), groupSamples(), consumerSamples(), describedSamples())
 }
 
 func requestSamples() []sample {
 	topic := func(s *scene, name string, code int) {
 		s.Call("Metadata", 9, fmt.Sprintf(`{"topics":[{"name":%q}]}`, name), fmt.Sprintf(`{"topics":[{"name":%q,"errorCode":%d}]}`, name, code))
 	}
-	coordinator := func(s *scene, code int) {
-		s.Call("FindCoordinator", 3, `{"key":"billing"}`, fmt.Sprintf(`{"errorCode":%d}`, code))
-	}
 	return []sample{
-		pair("authentication-missing", "Client app at 10.0.0.5 does not authenticate, but the broker at 10.0.0.9:9092 requires SASL", func(s *scene, bad bool) {
-			if !bad {
-				s.other("mail", brokerAddr).single(1)
-			}
-			s.Call("ApiVersions", 0, `{}`, `{}`)
-			s.Request("Metadata", 9, `{}`)
-			s.hangUp()
-		}),
-		pair("not-authorized", "User alice of client app at 10.0.0.5 is not authorized for group billing (GROUP_AUTHORIZATION_FAILED)", func(s *scene, bad bool) {
-			s.login(0, 0)
-			coordinator(s, either(bad, 30, 0))
-		}),
-		pair("unknown-topic", "Client app at 10.0.0.5 asks for topic order, which does not exist (UNKNOWN_TOPIC_OR_PARTITION)", func(s *scene, bad bool) {
-			s.repeat(3, second, func(int) { topic(s, "order", 3) })
-			topic(s, "order", either(bad, 3, 0))
-		}),
-		pair("no-coordinator", "Client app at 10.0.0.5 finds no coordinator for group billing (COORDINATOR_NOT_AVAILABLE)", func(s *scene, bad bool) {
-			s.repeat(6, second, func(int) { coordinator(s, 15) })
-			coordinator(s, either(bad, 15, 0))
-		}),
-		pair("idle-drop", "Client app at 10.0.0.5 got no response on a connection that had been idle, once", func(s *scene, bad bool) {
-			s.single(1)
-			s.wait(either(bad, time.Minute, second))
-			s.Request("Metadata", 9, `{}`)
-			s.wait(3 * second)
-			s.Close()
-			s.other("app", brokerAddr).single(1)
-		}),
-		pair("unanswered", "Client app at 10.0.0.5 waited in vain for a response of the broker at 10.0.0.9:9092, once: Fetch", func(s *scene, bad bool) {
-			s.Call("ApiVersions", 0, `{}`, `{}`)
-			s.Request("Fetch", 12, fmt.Sprintf(`{"maxWaitMs":%d}`, either(bad, 500, 10_000)))
-			s.wait(5 * second)
-			s.Close()
-		}),
 		pair("metadata-storm", `Client "app" asks for metadata 10 times a second`, func(s *scene, bad bool) {
 			s.repeat(60, either(bad, second/10, second), func(int) { topic(s, "orders", 0) })
 		}),
-		pair("busy-polling", "Client app at 10.0.0.5 sends 100 fetches a second that return nothing", func(s *scene, bad bool) {
+		pair("busy-polling", "Client \"app\" sends 100 fetches a second that return nothing", func(s *scene, bad bool) {
 			s.repeat(250, second/100, func(i int) { s.read(either(bad, 0, i), either(bad, 0, 1), either(bad, 0, i+1)) })
 		}),
 	}
@@ -217,7 +106,7 @@ func producerSamples() []sample {
 				}
 			})
 		}),
-		pair("no-acks", `Client app at 10.0.0.5 would not notice lost records: it writes with acks=0 to "orders"`, func(s *scene, bad bool) {
+		pair("no-acks", `Client "app" would not notice lost records: it writes with acks=0 to "orders"`, func(s *scene, bad bool) {
 			s.send(either(bad, `"acks":0,`, `"acks":1,`), 0, batchOf("", "k=v"))
 		}),
 	}

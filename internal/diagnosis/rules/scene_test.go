@@ -177,14 +177,3 @@ func (s *scene) repeat(n int, pause time.Duration, do func(i int)) {
 		s.wait(pause)
 	}
 }
-
-// quorum sends a request of an election to a controller.
-func (s *scene) quorum(api string, version int16, to int, partition, response string) {
-	s.t.Helper()
-	const topics = `"topics":[{"topicName":"__cluster_metadata","partitions":[{%s}]}]`
-	voter := fmt.Sprintf(`"voterId":%d,`, to)
-	if api == "EndQuorumEpoch" {
-		voter = ""
-	}
-	s.Call(api, version, "{"+voter+fmt.Sprintf(topics, partition)+"}", "{"+fmt.Sprintf(topics, response)+"}")
-}

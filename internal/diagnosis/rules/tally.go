@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/stats"
 )
@@ -25,6 +26,7 @@ import (
 //	{release}  the release of Kafka to compare with
 type counter struct {
 	text string
+	why  string // the first sentence of the evidence, in the same form; may be ""
 	// A finding needs this much evidence: exchanges, percent of all that could show the
 	// problem, and exchanges in each second.
 	least, rate int64
@@ -49,8 +51,12 @@ type event struct {
 	client *model.Client
 }
 
-// maxCases bounds the parties of a rule. Those with evidence never make room for those without.
-const maxCases = 20_000
+const (
+	// maxCases bounds the parties of a rule. Those with evidence never make room for those without.
+	maxCases = 20_000
+	// maxNodes bounds the addresses in the evidence against a party.
+	maxNodes = 64
+)
 
 // tally collects the evidence of a rule against each party.
 type tally struct {
@@ -61,8 +67,9 @@ type tally struct {
 // party is a client, or something else with a name.
 type party struct {
 	client *model.Client
-	name   string // replaces the description of the client
+	name   string // replaces the name of the client
 	cause  string // replaces that of the rule
+	text   string // likewise
 }
 
 // evidence are the exchanges against a party.
@@ -72,17 +79,35 @@ type evidence struct {
 	subject  finding.Subject // replaces the client
 	nodes    []string        // the first addresses at which it happened
 	what     stats.Counts    // details, such as the topics
+	example  string          // the last one of other details
 	sum, max time.Duration   // for rules about times
 }
 
 // at adds the address of a node, and sets the subject. Its node is the first one.
 func (c *evidence) at(node string, s finding.Subject) {
-	const most = 64
-	if len(c.nodes) < most && !slices.Contains(c.nodes, node) {
+	if len(c.nodes) < maxNodes && !slices.Contains(c.nodes, node) {
 		c.nodes = append(c.nodes, node)
 	}
 	s.Node = c.nodes[0]
 	c.subject = s
+}
+
+// details lists the most frequent details.
+func (c *evidence) details() string {
+	names := each(c.what.Sorted(), func(x stats.Count) string { return x.Name })
+	if len(names) > maxNodes { // then one of them stands for all that were not kept
+		names = slices.DeleteFunc(names, func(name string) bool { return name == stats.Other })
+	}
+	return someOfMany(names)
+}
+
+// someOfMany is like some for a list that does not grow beyond maxNodes, so that the rest is unknown.
+func someOfMany(names []string) string {
+	const shown = 3
+	if len(names) < maxNodes {
+		return some(names)
+	}
+	return prose.List(append(names[:shown:shown], "many more"))
 }
 
 func newTally() *tally {
@@ -104,17 +129,16 @@ func (t *tally) hit(p party, what string, s model.Seen, weight int64) *evidence 
 }
 
 func (c *evidence) add(what string, s model.Seen, weight int64) {
-	if c.Add(s, weight); what != "" {
+	c.Add(s, weight)
+	if what != "" {
 		c.what.Add(what, weight)
 	}
 }
 
 // hit records an exchange against its client.
 func (e *event) hit(t *tally, what string) *evidence {
-	c, added := t.cases.Near(e.Conn, party{client: e.client})
-	if added {
-		c.client = e.client
-	}
+	c, _ := t.cases.Near(e.Conn, party{client: e.client})
+	c.client = e.client
 	c.add(what, e.seen(), e.Weight)
 	return c
 }
@@ -141,23 +165,28 @@ func (t *tally) report(q *inquiry) {
 		} else if n := t.cleared.Peek(c.party); n != nil {
 			all += *n
 		}
-		if c.Count < k.least || !k.share.reached(c.Count, all) || c.Rate() < float64(k.rate) || c.client != nil && c.client.IsNode && !k.nodes {
-			continue
+		isEnough := c.Count >= k.least && k.share.reached(c.Count, all) && c.Rate() >= float64(k.rate)
+		isExempt := c.client != nil && c.client.IsNode && !k.nodes
+		if isEnough && !isExempt {
+			c.report(q, all)
 		}
-		who := c.name
-		if who == "" {
-			who = describe(c.client)
-		}
-		f := q.add(&c.Evidence, c.client, "%s", strings.NewReplacer(
-			"{who}", who, "{nodes}", some(c.nodes), "{what}", some(each(c.what.Sorted(), func(x stats.Count) string { return x.Name })),
-			"{n}", number(c.Count), "{all}", number(all), "{times}", count(c.Count, "time"), "{requests}", count(c.Count, "request"),
-			"{rate}", number(int(c.Rate()+0.5)), "{release}", string(q.report.release),
-		).Replace(k.text))
-		if c.subject != (finding.Subject{}) {
-			f.Subject = c.subject
-		}
-		if f.Cause = cmp.Or(c.cause, f.Cause); k.finish != nil {
-			k.finish(f, c)
-		}
+	}
+}
+
+// report adds the finding about a party, of whose exchanges a number could have shown the problem.
+func (c *evidence) report(q *inquiry, all int64) {
+	k := q.rule.count
+	fill := strings.NewReplacer(
+		"{who}", cmp.Or(c.name, clientName(c.client)), "{nodes}", someOfMany(c.nodes), "{what}", c.details(),
+		"{n}", number(c.Count), "{all}", number(all), "{times}", times(c.Count), "{requests}", count(c.Count, "request"),
+		"{rate}", number(int(c.Rate()+0.5)), "{release}", string(q.report.release),
+	).Replace
+	f := q.add(&c.Evidence, c.client, "%s", fill(cmp.Or(c.text, k.text)))
+	f.Subject, f.Cause = cmp.Or(c.subject, f.Subject), cmp.Or(c.cause, f.Cause)
+	if k.why != "" {
+		f.say("%s", fill(k.why))
+	}
+	if k.finish != nil {
+		k.finish(f, c)
 	}
 }

@@ -63,7 +63,7 @@ var states = map[string]struct {
 			*c.topics["orders"][1] = partition{leader: -1, replicas: []any{2}, inSync: []any{2}}
 		},
 		want: []string{
-			"error node-down: Broker 2 is down. It has replicas of 2 partitions…", "effect no-leader: There is no leader for orders/1…",
+			"error node-down: Broker 2 is down. The broker has replicas of 2 partitions…", "effect no-leader: There is no leader for orders/1…",
 			"effect under-replicated: …orders/0…", "effect below-min-isr: Too few replicas of orders/0 are in sync: 1 of 2, but min.insync.replicas is 2…",
 		},
 	},
@@ -149,7 +149,7 @@ var states = map[string]struct {
 			c.topics["audit"], c.groups["old"] = []*partition{replicated(-1)}, &group{"classic", "Empty", "orders", []int64{0, 0}, nil}
 			c.topics["audit"][0].inSync, c.topics["orders"][0].inSync, s.Groups = []any{1}, []any{1}, []string{"billing"}
 		},
-		want: []string{"warning under-replicated: Broker 2 is missing from the replicas in sync (ISR) of orders/0. …"},
+		want: []string{"warning under-replicated: The in-sync replicas (ISR) of orders/0 lack broker 2. …"},
 	},
 }
 

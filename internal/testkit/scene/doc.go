@@ -88,6 +88,8 @@
 //	exit [silently]                      closes all connections; the next statement begins a new process
 //	keepalive                            a packet without data
 //	bytes TEXT [by=broker]
+//	tls [expires=8760h] [own=DURATION] [alpn=NAME] [unanswered]   a handshake; own adds a certificate of the client
+//	alert [code=40] [by=broker]          of TLS
 //	call API@VERSION [JSON] [-> JSON]    send is the same with the option later
 //	respond [JSON] [took=] [error=] [throttle=] [skip=N] [correlation=N]   to the oldest open request
 //	versions [API=MAX ...] [library=NAME/VERSION]
@@ -122,6 +124,7 @@
 //	lost                                 there is no response
 //	later                                the verb respond sends the response
 //	hidden[=request|response]            the capture lacks it
+//	corrupt=request|response             its last byte is invalid
 //	request=JSON, response=JSON          replace fields
 //
 // # Adding a verb

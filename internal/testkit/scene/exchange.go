@@ -32,6 +32,7 @@ type exchange struct {
 	throttle    time.Duration
 	lost, later bool
 	hidden      string    // request, response, both or ""
+	corrupt     string    // request, response or ""
 	replaced    [2]object // by the sender
 	response    func(code int) object
 }
@@ -59,6 +60,7 @@ func (x *exchange) readResponseOptions(s *statement) {
 		}
 		return choose(text == "" || text == "true", "both", text), nil
 	})
+	x.corrupt = s.text("corrupt", x.corrupt)
 	if s.has("response") {
 		x.replaced[synth.Broker] = s.object("response")
 	}
@@ -113,6 +115,9 @@ func (x *exchange) send(c *conn, from int, fields object) {
 	if err != nil {
 		x.fail("%s%s v%d: %v", x.api, kind, x.version, err)
 		return
+	}
+	if strings.EqualFold(x.corrupt, kind) {
+		frame[len(frame)-1] = 0xff // in flexible versions, the count of tagged fields then has no end
 	}
 	defer x.hide(x.hidden == "both" || strings.EqualFold(x.hidden, kind))()
 	c.Send(from, frame)
@@ -221,9 +226,12 @@ func versions(s *statement) {
 	name, release, _ := strings.Cut(cmp.Or(s.text("library", s.process.library), "scene/1"), "/")
 	x := s.exchange("ApiVersions", choose(s.has("library") || s.process.library != "", 3, 0))
 	newest := map[int]int{produce: 11, fetch: 17}
-	for _, api := range s.codec.Catalog.APIs() {
-		if s.has(api.Name) {
-			newest[api.Key] = s.number(api.Name, 0)
+	for _, w := range s.all {
+		if w.read {
+			continue
+		}
+		if api, err := s.codec.Catalog.APIByName(w.name, ""); err == nil {
+			newest[api.Key] = s.number(w.name, 0)
 		}
 	}
 	x.run(object{"clientSoftwareName": name, "clientSoftwareVersion": release}, func(code int) object {

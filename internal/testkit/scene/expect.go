@@ -56,6 +56,11 @@ func (c *Case) expect(place, text string) error {
 	return nil
 }
 
+// Expects reports whether the case lists a finding of a rule.
+func (c *Case) Expects(rule string) bool {
+	return slices.ContainsFunc(c.expected, func(e expectation) bool { return strings.HasSuffix(e.head, " "+rule) })
+}
+
 // Head returns the severity and the rule of a finding, as a case has them.
 func Head(f *finding.Finding) string { return f.Severity.String() + " " + f.Rule }
 

@@ -27,6 +27,8 @@ func verbs() map[string]verb {
 		"exit":        exit,
 		"keepalive":   keepalive,
 		"bytes":       sendBytes,
+		"tls":         tlsHandshake,
+		"alert":       tlsAlert,
 		"call":        call,
 		"send":        send,
 		"respond":     respond,

@@ -10,19 +10,19 @@ import (
 // electionText returns an election as a sentence.
 func electionText(e *model.Election, now time.Time) string {
 	length := e.Length(now)
-	if e.Before.Known() && !e.Resigned && e.From.Sub(e.Before.At) < 2*fencing {
+	if !e.Resigned && e.From.Sub(e.Before.At) < 2*fencing { // the others noticed only later that the leader was gone
 		length = e.Until(now).Sub(e.Before.At)
 	}
+	won := fmt.Sprintf("controller %d won the election in epoch %d after %s", e.Winner.V, e.Epoch, duration(length))
 	switch {
 	case !e.Winner.Known():
 		return "the controllers have no leader: their election has lasted " + duration(e.Length(now))
 	case e.Stayed:
 		return fmt.Sprintf("the controllers refused an election, and controller %d stayed their leader in epoch %d", e.Winner.V, e.Epoch)
 	case !e.Before.Known():
-		return fmt.Sprintf("controller %d won the election for leader in epoch %d, after %s", e.Winner.V, e.Epoch, duration(length))
+		return won
 	case e.Resigned:
-		return fmt.Sprintf("controller %d resigned as leader, and controller %d won the election in epoch %d after %s", e.Before.V, e.Winner.V, e.Epoch, duration(length))
+		return fmt.Sprintf("controller %d resigned as leader, and %s", e.Before.V, won)
 	}
-	return fmt.Sprintf("the leading controller %d stopped responding, and controller %d won the election in epoch %d after %s without a leader",
-		e.Before.V, e.Winner.V, e.Epoch, duration(length))
+	return fmt.Sprintf("controller %d lost the lead, and %s", e.Before.V, won)
 }

@@ -1,0 +1,72 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+const (
+	// fencing is the time after which controllers remove a silent broker, with a margin.
+	fencing = 12 * time.Second
+	// recovery is the time that clients and followers need after a node has returned.
+	recovery = 20 * time.Second
+	// crashMargin is how long before its last sign of life a node that crashes can have effects.
+	crashMargin = 2 * time.Second
+)
+
+// outage is a time in which a node was down. It can show at several addresses, and in Metadata.
+type outage struct {
+	model.Period
+	node     *model.Node     // nil if unknown
+	endpoint *model.Endpoint // nil if no connection was refused
+	refusals model.Evidence
+	absence  *model.Absence // nil if Metadata does not show it
+	pause    *model.Pause   // nil unless it went on with its connections
+	planned  bool
+	only     []*model.Client // that it affects; nil for all
+}
+
+// explains reports whether something at a time can be an effect of the outage.
+func (o *outage) explains(t, now time.Time) bool {
+	before := crashMargin
+	if o.endpoint == nil || o.planned {
+		before = fencing
+	}
+	end := o.Until(now)
+	if a := o.absence; a != nil && a.To.After(end) { // a node listens some time before it is a broker again
+		end = end.Add(min(a.To.Sub(end), nearby))
+	}
+	return !t.Before(o.From.Add(-before)) && !t.After(end.Add(recovery))
+}
+
+// affects reports whether the outage can have effects on a client, which may be nil.
+func (o *outage) affects(c *model.Client) bool { return o.only == nil || slices.Contains(o.only, c) }
+
+// isAt reports whether the node of a subject, which is an id or an address, is that of the outage.
+func (o *outage) isAt(node string) bool {
+	var names []string
+	if o.endpoint != nil {
+		names = append(names, o.endpoint.Addr.String())
+	}
+	if o.node != nil {
+		names = append(append(names, strconv.Itoa(int(o.node.ID))), o.node.Addrs...)
+	}
+	return slices.Contains(names, node)
+}
+
+// name returns the node for the subject of a sentence, and for finding.Subject.
+func (o *outage) name() (text, subject string) {
+	switch {
+	case o.node == nil:
+		return "the broker at " + cmp.Or(o.endpoint.Name, o.endpoint.Addr.String()), o.endpoint.Addr.String()
+	case o.endpoint != nil:
+		return nodeName(o.node) + " at " + cmp.Or(o.endpoint.Name, o.endpoint.Addr.String()), o.endpoint.Addr.String()
+	case len(o.node.Addrs) > 0:
+		return nodeName(o.node) + " at " + o.node.Addrs[0], o.node.Addrs[0]
+	}
+	return nodeName(o.node), strconv.Itoa(int(o.node.ID))
+}
