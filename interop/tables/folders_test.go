@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/sink/table"
+	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/source/stored"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	flow "github.com/kscope/kscope/internal/traffic"
@@ -75,7 +76,7 @@ func (s sampled) Read(ctx context.Context, f *flow.Feed) error {
 }
 
 func (w watch) source(t *testing.T) flow.Source {
-	return sampled{flow.Packets{Source: synth.Source(w.record(t).Packets)}, w.weight}
+	return sampled{packet.Stream{Source: synth.Source(w.record(t).Packets)}, w.weight}
 }
 
 // interrupted is a table.Writer of a machine that was down for a while.
