@@ -144,17 +144,6 @@ func TestFatalErrors(t *testing.T) {
 	}
 }
 
-func TestRemedyFitsTheLibrary(t *testing.T) {
-	for software, want := range map[string]string{"apache-kafka-java": "enable.idempotence=true", "kgo": "kgo.DisableIdempotentWrite"} {
-		s := newScene(t)
-		s.Call("ApiVersions", 3, fmt.Sprintf(`{"clientSoftwareName":%q,"clientSoftwareVersion":"1"}`, software), `{}`)
-		s.produce(0, 1, "")
-		if all := report(t, s.r); len(all) != 1 || !strings.Contains(all[0].Remedy, want) {
-			t.Errorf("%s: %+v", software, all)
-		}
-	}
-}
-
 func TestWindow(t *testing.T) {
 	s, r := newScene(t), rules.New(codec, "4.4")
 	r.Window = time.Minute

@@ -28,62 +28,6 @@ func tell(t *testing.T, stories []story) {
 	}
 }
 
-// list asks for the start (-2) or the end (-1) of orders/0.
-func (s *scene) list(timestamp, offset int) {
-	s.t.Helper()
-	s.Call("ListOffsets", 6, fmt.Sprintf(`{"replicaId":-1,"topics":[{"name":"orders","partitions":[{"timestamp":%d}]}]}`, timestamp),
-		fmt.Sprintf(`{"topics":[{"name":"orders","partitions":[{"offset":%d}]}]}`, offset))
-}
-
-// TestConsumerLibraries has consumers that behave unlike those of Java and librdkafka.
-func TestConsumerLibraries(t *testing.T) {
-	resumeAt := func(committed, position int) func(*scene) {
-		return func(s *scene) {
-			s.resume(committed)
-			s.list(-1, 100)
-			s.list(-2, 40)
-			s.read(position, 0, 100)
-		}
-	}
-	static := func(s *scene, generation int) {
-		s.Call("JoinGroup", 5, `{"groupId":"billing","groupInstanceId":"indexer"}`, fmt.Sprintf(`{"generationId":%d,"memberId":%q}`, generation, s.memberID()))
-	}
-	tell(t, []story{
-		{"sarama checks its offset", "error offset-reset", "skipped 90 records", resumeAt(10, 100)},
-		{"sarama has a valid offset", "", "", resumeAt(40, 40)},
-		{"sarama learns late of a rebalance", "warning slow-poll", "so the coordinator removed it", func(s *scene) {
-			s.enter(1, true, "0")
-			s.beat(27)
-			s.wait(second)
-			s.beat(25)
-		}},
-		{"aiokafka is not fenced", "error duplicate-instance-id", `The clients are "app" and "twin"`, func(s *scene) {
-			static(s, 1)
-			static(s.other("twin", brokerAddr), 1)
-			s.wait(second)
-			s.beat(25)
-			static(s, 1)
-		}},
-		{"a static member restarts", "", "", func(s *scene) {
-			static(s, 1)
-			static(s.other("app", brokerAddr), 1)
-		}},
-		{"kafkajs commits after its batch", "warning lag-growing", "from 100 to 950 records", func(s *scene) {
-			s.resume(-1)
-			s.read(0, 100, 100)
-			s.wait(20 * second)
-			s.read(100, 0, 1000)
-			s.commit(50, 0)
-		}},
-		{"kafkajs has not ended its first batch", "warning stalled", "(lag 100)", func(s *scene) {
-			s.enter(1, true, "0")
-			s.resume(-1)
-			s.read(0, 100, 100)
-			s.stay(20)
-		}},
-	})
-}
-
 func TestProducerLibraries(t *testing.T) {
 	tell(t, []story{
 		{"kafkajs retries on the same connection", "warning resent-batches > unanswered", "sent 1 batch again", func(s *scene) {

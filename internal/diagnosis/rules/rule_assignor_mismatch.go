@@ -30,8 +30,8 @@ func findAssignorMismatch(q *inquiry) {
 			if list := offers[x.Client]; len(list) > 0 {
 				f.say("The client offers %s", prose.List(list))
 			}
-			if g.Assignor.V != "" && names != "" {
-				f.say("The group of %s uses %s", names, g.Assignor.V)
+			if g.Assignor.V != "" {
+				f.say("The group of %s uses %s", cmp.Or(names, "the other members"), g.Assignor.V)
 			}
 		}
 	}

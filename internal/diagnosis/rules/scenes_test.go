@@ -40,7 +40,11 @@ func findingsIn(t *testing.T, packets []pcap.Packet, also ...traffic.Sink) []fin
 	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec, Processors: 1}, append(also, r)...); err != nil {
 		t.Fatal(err)
 	}
-	return r.Findings()
+	found := r.Findings()
+	if err := r.Err(); err != nil {
+		t.Fatal(err)
+	}
+	return found
 }
 
 // played is a case with the findings about its whole capture.
