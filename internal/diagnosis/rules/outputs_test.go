@@ -43,35 +43,23 @@ func body(h http.Handler, path string) string {
 
 // trafficOf returns the first case of a rule that has a finding of it, with its first line, or the first case without one.
 func trafficOf(t *testing.T, rule string, withFinding bool) (packets []pcap.Packet, text string) {
-	var all [][]pcap.Packet
-	for _, sample := range allSamples() {
-		if sample.rule == rule {
-			s := newScene(t)
-			either(withFinding, sample.bad, sample.clean)(s)
-			all = append(all, s.r.Packets)
+	for _, c := range casesIn(t, "testdata/scenes/"+rule+".txt") {
+		if c.Expects(rule) != withFinding {
+			continue
 		}
-	}
-	names, _ := filepath.Glob("testdata/scenes/" + rule + ".txt") // the pattern is valid
-	for _, name := range names {
-		for _, c := range casesIn(t, name) {
-			if c.Expects(rule) == withFinding && all == nil {
-				capture, err := c.Play(codec, false)
-				if err != nil {
-					t.Fatal(err)
-				}
-				all = append(all, capture.Packets)
+		capture, err := c.Play(codec, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range findingsIn(t, capture.Packets) {
+			if f.Rule == rule {
+				return capture.Packets, f.Text
 			}
 		}
+		return capture.Packets, ""
 	}
-	if all == nil {
-		t.Fatalf("%s needs a case with a finding and one without", rule)
-	}
-	for _, f := range findingsIn(t, all[0]) {
-		if f.Rule == rule {
-			return all[0], f.Text
-		}
-	}
-	return all[0], ""
+	t.Fatalf("%s needs a case with a finding and one without", rule)
+	return nil, ""
 }
 
 // TestOutputs expects the finding of each rule in all outputs.

@@ -5,21 +5,6 @@ import (
 	"testing"
 )
 
-// subscribe joins the group billing with a topic, and gets orders/0.
-func (s *scene) subscribe(topic string) {
-	s.t.Helper()
-	s.Call("JoinGroup", 5, fmt.Sprintf(`{"groupId":"billing","protocolType":"consumer","protocols":[{"name":"RoundRobinAssigner","metadata":%q}]}`,
-		s.inside("ConsumerProtocolSubscription", `{"topics":["`+topic+`"]}`)), fmt.Sprintf(`{"generationId":1,"memberId":%q,"protocolName":"RoundRobinAssigner"}`, s.memberID()))
-	s.Call("SyncGroup", 3, fmt.Sprintf(`{"groupId":"billing","generationId":1,"memberId":%q}`, s.memberID()),
-		fmt.Sprintf(`{"assignment":%q}`, s.inside("ConsumerProtocolAssignment", `{"assignedPartitions":[{"topic":"orders","partitions":[0]}]}`)))
-}
-
-// lead joins the group billing as its only member.
-func (s *scene) lead(generation int) {
-	s.t.Helper()
-	s.Call("JoinGroup", 9, s.joining("", "range"), fmt.Sprintf(`{"generationId":%d,"memberId":%q,"protocolName":"range","members":[{"memberId":%[2]q}]}`, generation, s.memberID()))
-}
-
 const ordersID = "AAAAAAAAAAAAAAAAAAAABQ"
 
 // readByID is read without records, in a version with topic ids.

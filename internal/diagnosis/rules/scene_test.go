@@ -100,12 +100,6 @@ func (s *scene) commit(offset, code int) {
 		fmt.Sprintf(`{"topics":[{"name":"orders","partitions":[{"errorCode":%d}]}]}`, code))
 }
 
-func (s *scene) resume(offset int) {
-	s.t.Helper()
-	s.Call("OffsetFetch", 7, `{"groupId":"billing","topics":[{"name":"orders","partitionIndexes":[0]}]}`,
-		fmt.Sprintf(`{"topics":[{"name":"orders","partitions":[{"committedOffset":%d}]}]}`, offset))
-}
-
 // memberID is that of the connection in the group billing.
 func (s *scene) memberID() string { return fmt.Sprintf("%s-%p", s.ID, s.App) }
 
@@ -160,13 +154,6 @@ func (s *scene) leave() {
 	s.Call("LeaveGroup", 1, fmt.Sprintf(`{"groupId":"billing","memberId":%q}`, s.memberID()), `{}`)
 }
 
-// epoch sends a heartbeat of KIP-848 with one epoch, and gets another.
-func (s *scene) epoch(from, to int) {
-	s.t.Helper()
-	s.Call("ConsumerGroupHeartbeat", 1, fmt.Sprintf(`{"groupId":"billing","memberId":%q,"memberEpoch":%d,"rebalanceTimeoutMs":3000}`, s.memberID(), from),
-		fmt.Sprintf(`{"memberEpoch":%d,"heartbeatIntervalMs":5000}`, to))
-}
-
 // hangUp closes the connection from the broker's end.
 func (s *scene) hangUp() { s.CloseFrom(synth.Broker) }
 
@@ -177,3 +164,5 @@ func (s *scene) repeat(n int, pause time.Duration, do func(i int)) {
 		s.wait(pause)
 	}
 }
+
+const second = time.Second
