@@ -30,6 +30,7 @@ type Book struct {
 	conns        *bounded.Map[int, conn]
 	holes        *bounded.Map[*model.Client, holes]
 	transactions *bounded.Map[int64, transaction]
+	flows        *bounded.Map[flowKey, Flow]
 	contents     contents
 	current      exchange
 }
@@ -43,6 +44,7 @@ func New(c *message.Codec, cluster *model.Cluster) *Book {
 		readings:     bounded.New[readingKey, Reading](maxEntries),
 		conns:        bounded.New[int, conn](maxEntries),
 		holes:        bounded.New[*model.Client, holes](maxEntries),
+		flows:        bounded.New[flowKey, Flow](maxEntries),
 		transactions: bounded.New[int64, transaction](maxEntries),
 	}
 }
@@ -66,6 +68,7 @@ type conn struct {
 	closed  bool
 
 	acks    int16 // of its Produce requests
+	flow    *Flow // the last one
 	hasAcks bool
 	unacked []*attempt // its last batches with acks=0
 
@@ -195,6 +198,7 @@ func (b *Book) Evicted() map[string]int {
 		"accounts of partitions":   b.logs.Evicted + b.topics.Evicted,
 		"accounts of consumers":    b.readings.Evicted,
 		"accounts of transactions": b.transactions.Evicted,
+		"accounts of producers":    b.flows.Evicted,
 	} {
 		if n > 0 {
 			all[kind] = n

@@ -145,11 +145,14 @@ func (r *Reading) RestedUntil(now time.Time) time.Duration {
 	if c.short.IsZero() {
 		return c.Rested
 	}
-	if r.received.At.After(c.short) {
-		now = r.received.At
+	if r.Received.At.After(c.short) {
+		now = r.Received.At
 	}
 	return max(c.Rested, now.Sub(c.short))
 }
+
+// Committed returns the number of offsets that were delivered, and are committed.
+func (r *Reading) Committed() int64 { return r.delivered.Within(Range{0, r.Commits.Offset.V}).Len() }
 
 // IsComplete reports whether the capture has all traffic of the consumer in a period.
 func (r *Reading) IsComplete(during model.Period) bool { return r.Log.book.sawAll(r.Client, during) }

@@ -28,6 +28,7 @@ const (
 func (b *Book) fetch(x *exchange) {
 	c, request, response := x.conn, x.Message(false), x.Message(true)
 	if x.client.IsNode {
+		b.follow(x)
 		return
 	}
 	body := x.Body(false)
@@ -150,7 +151,7 @@ func (r *Reading) answer(s *stream, next int64, p *subject.Partition, x *exchang
 		got := Range{s.position, next}
 		r.delivered.add(got)
 		r.Log.delivered.extend(got)
-		r.frontier, r.received, s.next = max(r.frontier, next), x.end, next
+		r.frontier, r.Received, s.next = max(r.frontier, next), x.end, next
 		r.Starved = model.Evidence{}
 		r.trim()
 		return

@@ -13,6 +13,8 @@ import (
 type Log struct {
 	Partition *model.Partition
 	Topic     *Topic
+	Writes    model.Evidence // the batches that were sent
+	Followers []Follower
 
 	Lost       Loss   // stored, and then truncated
 	Duplicated Damage // the second copies

@@ -104,6 +104,8 @@ func (b *Book) produce(x *exchange) {
 			continue
 		}
 		l := b.log(request, sent)
+		b.flow(l, &all.First, x)
+		l.Writes.Add(x.start(), 1)
 		switch r := l.replyTo(x); {
 		case r == nil && x.Received > 0: // the capture lacks that part of the response
 		case r == nil || r.Error != 0 && r.Error != duplicateSequence:

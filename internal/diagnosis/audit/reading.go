@@ -14,6 +14,7 @@ type Reading struct {
 	Client *model.Client // that fetched last; nil if none has
 
 	Position  model.Value[int64] // of the last Fetch
+	Received  model.Seen         // the last response with records
 	Delivered int64              // records, once each
 	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
 	Reread  Damage
@@ -29,7 +30,6 @@ type Reading struct {
 	anchored   bool  // frontier is known
 	unbroken   int64 // the offset since which the consumer has not jumped
 	lastRecord int64 // the offset after the last record that it got, which is no marker
-	received   model.Seen
 	done       int64 // the highest offset that the group has committed for records that it had got
 	rewound    Reason
 	rereads    Ranges

@@ -70,6 +70,10 @@ func newAPIs() map[string]*api {
 	} {
 		all[name] = &api{betweenNodes: true}
 	}
+	for _, name := range administrativeAPIs() {
+		all[name] = &api{read: (*Cluster).administer, tool: true}
+	}
+	all["ListPartitionReassignments"] = &api{read: (*Cluster).listReassignments, tool: true}
 	maps.Copy(all, describingAPIs())
 	for name, e := range extents() {
 		all[name].needs = e

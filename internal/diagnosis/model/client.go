@@ -36,6 +36,8 @@ type Client struct {
 	committed sole               // topics that it has committed since
 	groups    map[*Group]*Member // that it uses, with the last member that it was heard as, or nil
 	failing   watched
+
+	formerSoftware string
 }
 
 // Name returns the id of the client, or else its host.
@@ -52,7 +54,7 @@ func (c *Cluster) identify(x *exchange) {
 	x.client = client
 	client.Requests += x.Weight
 	client.HasHeaders = client.HasHeaders || x.IsRequest()
-	c.name(&client.Software, x.Software)
+	c.upgrades(client, x)
 	c.name(&client.User, x.User)
 	if x.conn == nil {
 		return

@@ -27,6 +27,9 @@ type Cluster struct {
 	// APIs are the numbers of requests of clients, by the name of the API.
 	APIs          map[string]*Evidence
 	LeaderChanges bounded.History[LeaderChange]
+	Shifts        bounded.History[Shift]
+	// ReassignmentsListed is the last response of ListPartitionReassignments.
+	ReassignmentsListed Seen
 
 	budget       *bounded.Budget
 	clients      *bounded.Table[clientKey, Client, *Client]
@@ -44,13 +47,14 @@ type Cluster struct {
 	none         nothing
 	learned      bounded.Set[string] // the last Client.Learned, which other clients can share
 
-	codec   *message.Codec
-	apis    map[string]*api
-	lastAPI string
-	api     *api // with that name
-	walker  *record.Walker
-	tape    tape.Tape // for the bytes inside of group requests
-	current exchange
+	codec     *message.Codec
+	apis      map[string]*api
+	lastAPI   string
+	api       *api    // with that name
+	brokerIDs []int32 // see relist
+	walker    *record.Walker
+	tape      tape.Tape // for the bytes inside of group requests
+	current   exchange
 }
 
 // New returns a Cluster about which nothing is known.

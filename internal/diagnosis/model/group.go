@@ -303,3 +303,6 @@ func (m *Member) lingers(x *exchange, id string) {
 		d.Refused = true
 	}
 }
+
+// HasAllMembers reports whether the group has members, and the traffic has shown the list of all.
+func (g *Group) HasAllMembers() bool { return g.complete && len(g.members) > 0 }

@@ -30,7 +30,7 @@ func (c *Cluster) leads(p *Partition, v tape.Value, s Seen) (isCurrent bool) {
 
 // syncs sets the replicas in sync.
 func (c *Cluster) syncs(p *Partition, list tape.Value, s Seen) {
-	p.InSync = Value[[]int32]{c.ids(p.InSync.V[:0], list), s}
+	c.relist(p, OtherInSync, &p.InSync, list, s)
 	if len(p.InSync.V) >= len(p.Replicas.V) {
 		p.Shrunk.set(false, s.At)
 		return
@@ -97,7 +97,7 @@ func (c *Cluster) metadata(x *exchange) {
 
 // listTopic reads the partitions of a topic in a Metadata response.
 func (c *Cluster) listTopic(x *exchange, name string, list tape.Value) {
-	c.topic(name).Partitions = Value[int]{list.Len(), x.Seen}
+	c.grows(c.topic(name), list.Len(), x.Seen)
 	for v := range list.Elements() {
 		inSync := v.Get("IsrNodes")
 		if !inSync.Complete() { // the rest was not captured
@@ -107,7 +107,7 @@ func (c *Cluster) listTopic(x *exchange, name string, list tape.Value) {
 		before := p.Leader
 		isCurrent := c.leads(p, v, x.Seen)
 		if isCurrent {
-			p.Replicas = Value[[]int32]{c.ids(p.Replicas.V[:0], v.Get("ReplicaNodes")), x.Seen}
+			c.relist(p, OtherReplicas, &p.Replicas, v.Get("ReplicaNodes"), x.Seen)
 			c.syncs(p, inSync, x.Seen)
 			c.demote(p, before, x.Seen)
 		}

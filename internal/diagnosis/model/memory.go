@@ -39,6 +39,7 @@ const (
 	kindRebalances  = "rebalances"
 	kindRefusals    = "fenced producers"
 	kindReplicas    = "replicas"
+	kindShifts      = "changes of topics and clients"
 	kindShutdowns   = "signs of a shutdown"
 	kindSpreading   = "producers that ignore keys"
 	kindSteps       = "requests of elections"
@@ -166,10 +167,11 @@ func (n *Node) release()      { n.SharesWith.V = nil }
 
 // shorten drops the older part of the histories of the cluster itself, and reports whether there was one.
 func (c *Cluster) shorten() bool {
-	before := len(c.LeaderChanges) + len(c.Quorum.Elections)
+	before := len(c.LeaderChanges) + len(c.Shifts) + len(c.Quorum.Elections)
 	c.LeaderChanges.Shorten(c.budget, kindLeaders)
+	c.Shifts.Shorten(c.budget, kindShifts)
 	c.Quorum.Elections.Shorten(c.budget, kindElections)
-	return len(c.LeaderChanges)+len(c.Quorum.Elections) < before
+	return len(c.LeaderChanges)+len(c.Shifts)+len(c.Quorum.Elections) < before
 }
 
 func (g *Group) shorten() {

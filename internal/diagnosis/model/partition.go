@@ -69,7 +69,8 @@ type Trouble struct {
 	// AckDelay is the longest of those that got a response.
 	Delayed         Evidence
 	Delay, AckDelay time.Duration
-	DelayedAt       *Endpoint // the leader of the longest one
+	DelayedAt       *Endpoint    // the leader of the longest one
+	Reassignment    Reassignment // the last one
 }
 
 // Hold is a time in which an open transaction keeps the last stable offset in place.

@@ -56,3 +56,6 @@ func (c *Cluster) GroupOf(p *Partition) *Group {
 	}
 	return nil
 }
+
+// Replica returns the id of the node that sent the Fetch that was added last. It is negative for a client.
+func (c *Cluster) Replica() int64 { return c.current.replica() }

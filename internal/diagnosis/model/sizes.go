@@ -56,6 +56,11 @@ func (s *sizes) cluster(c *Cluster) {
 	for i := range c.LeaderChanges {
 		s.Text(c.LeaderChanges[i].Topic)
 	}
+	bounded.Slice(s.Meter, c.Shifts)
+	for i := range c.Shifts {
+		shift := &c.Shifts[i]
+		s.Text(shift.Topic, shift.Group, shift.From, shift.To)
+	}
 	for _, e := range c.Quorum.Elections {
 		bounded.Struct(s.Meter, e)
 		bounded.Slice(s.Meter, e.Steps)
@@ -64,7 +69,7 @@ func (s *sizes) cluster(c *Cluster) {
 
 func (s *sizes) client(c *Client) {
 	bounded.Struct(s.Meter, c)
-	s.Text(c.ID, c.Host, c.Software, c.Assignor, c.User, c.unnamed.first, c.committed.first)
+	s.Text(c.ID, c.Host, c.Software, c.formerSoftware, c.Assignor, c.User, c.unnamed.first, c.committed.first)
 	s.evidence(&c.Connections, &c.ProducerIDs, &c.Metadata, &c.AllTopics, &c.Coordinators, &c.Work)
 	s.set(c.Learned)
 	bounded.Slots(s.Meter, c.groups)

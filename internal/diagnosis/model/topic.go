@@ -15,6 +15,7 @@ type Topic struct {
 	entry
 	Name       string
 	Partitions Value[int]
+	Grown      Seen       // the last response with more partitions than any before
 	MinInSync  Value[int] // min.insync.replicas
 	// Inferred reports that the traffic does not show that a topic id belongs to this name.
 	Inferred bool
@@ -31,7 +32,11 @@ type Topic struct {
 	Split      []SplitKey
 	SplitCount Evidence
 	Spreading  bounded.History[*Client]
+	// Scattered are the records of those clients in another partition than the first one of their key. Moved are
+	// the keys that have gone to another partition after the topic got more.
+	Scattered, Moved Evidence
 
+	mostPartitions  int
 	revealed        bool             // Name is an id, whose name Metadata has reported since
 	passed, sampled int64            // records
 	writers         map[*Client]bool // whose first records were sampled
@@ -191,10 +196,16 @@ func (c *Cluster) key(x *exchange, p *Partition, key []byte) {
 	}
 	first, added := c.keys.At(keyID{t, hash}, maxKeyText)
 	switch {
-	case added || first.of != t.Partitions.V:
+	case added:
 		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
 	case first.partition == p.Index:
+	case first.of != t.Partitions.V:
+		if first.of > 0 {
+			t.Moved.Add(x.Seen, 1)
+		}
+		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
 	case first.client == x.client:
+		t.Scattered.Add(x.Seen, 1)
 		c.spreads(t, x.client)
 	default:
 		t.SplitCount.Add(x.Seen, 1)

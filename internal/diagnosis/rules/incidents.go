@@ -109,6 +109,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		if w := q.report.Window; w > 0 && q.Now.Sub(f.Last) > w {
 			continue
 		}
+		q.contrastBatch(f)
 		q.complete(f)
 		if cause := c.of(f, q.Now); cause != nil && !f.apart {
 			cause.adopt(f)
@@ -121,6 +122,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(b.worstKind(), a.worstKind()))
 	})
 	for _, head := range heads {
+		q.relate(head)
 		all = append(all, head.Finding)
 		for _, f := range head.effects {
 			all = append(all, f.Finding)

@@ -27,7 +27,7 @@ var stalled = &rule{
 	asked:    aboutClients,
 	follows: []*rule{
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
-		recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
+		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
 	},
 	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+
 		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit.",

@@ -25,8 +25,11 @@ func table() []*rule {
 		// The account of records, as they are written.
 		wrongTimestamps, topicRecreated, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
 		recordsLoop, recordsDeleted, recordsInvisible,
+		// Flows.
+		keysMoved, keysScattered, unevenPartitions, unevenMembers, unreadPartitions, unreadTopic, flowEnded, reassignmentSlow,
+		followerBehind,
 		// The same, as they are read.
-		offsetReset, commitAhead, commitShort, commitBack, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
+		offsetReset, commitAhead, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
 		stalled, lagGrowing,
 		// Tuning.
 		producerPerRecord, shortConnections, metadataStorm, busyPolling, commitPerRecord, classicProtocol, noAcks,

@@ -12,7 +12,7 @@ import (
 // Moment is something that happened.
 type Moment struct {
 	Time     time.Time `json:"time"`
-	Kind     string    `json:"kind"` // node, election, leader, rebalance, member, transaction or finding
+	Kind     string    `json:"kind"` // node, election, leader, rebalance, member, transaction, change or finding
 	Text     string    `json:"text"` // a sentence without a full stop
 	Exchange int       `json:"exchange,omitzero"`
 }
@@ -36,6 +36,11 @@ func (r *Report) Timeline() []Moment {
 	var t timeline
 	q := r.inquire()
 	t.nodes(q)
+	for _, c := range changes.of(q) {
+		if !c.shown {
+			t.add(c.Seen, "change", "%s", c.text)
+		}
+	}
 	for _, g := range q.Groups() {
 		t.group(g)
 	}

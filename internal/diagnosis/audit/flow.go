@@ -1,0 +1,179 @@
+package audit
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/record"
+)
+
+// Flow is the records that a client writes to a topic, whether they are stored or not.
+type Flow struct {
+	Client *model.Client
+	Topic  *Topic
+	// Evidence counts its batches.
+	model.Evidence
+	Records int64
+	// LongestPause is the longest time between two batches.
+	LongestPause time.Duration
+	// Codec is the compression of its last batch that was large enough for one, and Before the one before that.
+	Codec, Before model.Value[record.Codec]
+
+	conn    *conn // of the last batch
+	width   time.Duration
+	buckets []bucket
+}
+
+// bucket is a part of the time of a Flow.
+type bucket struct{ records, bytes int64 }
+
+const (
+	maxBuckets  = 32
+	leastBucket = time.Second
+	// Libraries do not compress a batch that would not get smaller.
+	compressible = 1000 // bytes
+)
+
+type flowKey struct {
+	client *model.Client
+	topic  *Topic
+}
+
+// Flows returns all flows.
+func (b *Book) Flows() []*Flow { return b.flows.Values() }
+
+// IsConnected reports whether the connection of the last batch is still open.
+func (f *Flow) IsConnected() bool { return !f.conn.closed }
+
+// IsComplete reports whether the capture has all traffic of the client since the last batch.
+func (b *Book) IsComplete(f *Flow) bool {
+	return b.sawAll(f.Client, model.Period{From: f.Last, To: b.cluster.Now})
+}
+
+// flow adds a batch that a client has sent.
+func (b *Book) flow(l *Log, h *record.Batch, x *exchange) {
+	f := x.conn.flow
+	if f == nil || f.Topic != l.Topic || f.Client != x.client {
+		f, _ = b.flows.At(flowKey{x.client, l.Topic})
+		x.conn.flow = f
+	}
+	if f.Count == 0 {
+		f.Client, f.Topic, f.width = x.client, l.Topic, leastBucket
+	} else {
+		f.LongestPause = max(f.LongestPause, x.At.Sub(f.Last))
+	}
+	f.Add(x.start(), 1)
+	f.Records, f.conn = f.Records+int64(max(h.Count, 0)), x.conn
+	if h.Codec != record.None || h.Size >= compressible {
+		if f.Codec.Known() && f.Codec.V != h.Codec {
+			f.Before = f.Codec
+		}
+		if !f.Codec.Known() || f.Codec.V != h.Codec {
+			f.Codec = model.Value[record.Codec]{V: h.Codec, Seen: x.start()}
+		}
+	}
+	at := f.bucketAt(x.At.Sub(f.First))
+	at.records, at.bytes = at.records+int64(max(h.Count, 0)), at.bytes+h.Size
+}
+
+// bucketAt returns the bucket for a time after the first batch. Buckets are joined to cover it.
+func (f *Flow) bucketAt(since time.Duration) *bucket {
+	for since/f.width >= maxBuckets {
+		joined := make([]bucket, (len(f.buckets)+1)/2, maxBuckets)
+		for i, b := range f.buckets {
+			joined[i/2].records += b.records
+			joined[i/2].bytes += b.bytes
+		}
+		f.buckets, f.width = joined, 2*f.width
+	}
+	i := int(since / f.width)
+	for len(f.buckets) <= i {
+		f.buckets = append(f.buckets, bucket{})
+	}
+	return &f.buckets[i]
+}
+
+// Step is a lasting change of a measure.
+type Step struct {
+	At       time.Time
+	From, To float64
+}
+
+// Factor returns by how many times the measure has risen or fallen. It is 0 if there is no step.
+func (s Step) Factor() float64 {
+	if min(s.From, s.To) == 0 {
+		return 0
+	}
+	return max(s.From, s.To) / min(s.From, s.To)
+}
+
+// leastBuckets is the length of the parts before and after a Step.
+const leastBuckets = 3
+
+// Steps returns the largest changes in the records per second, and in the bytes per record.
+func (f *Flow) Steps() (rate, size Step) {
+	all := f.buckets[:max(len(f.buckets)-1, 0)] // the last one is not full
+	var whole, before bucket
+	for _, b := range all {
+		whole.records, whole.bytes = whole.records+b.records, whole.bytes+b.bytes
+	}
+	for i, b := range all {
+		after := bucket{whole.records - before.records, whole.bytes - before.bytes}
+		if min(i, len(all)-i) >= leastBuckets && min(before.records, after.records) > 0 {
+			at, seconds := f.First.Add(time.Duration(i)*f.width), f.width.Seconds()
+			rate = larger(rate, Step{at, float64(before.records) / float64(i) / seconds, float64(after.records) / float64(len(all)-i) / seconds})
+			size = larger(size, Step{at, float64(before.bytes) / float64(before.records), float64(after.bytes) / float64(after.records)})
+		}
+		before.records, before.bytes = before.records+b.records, before.bytes+b.bytes
+	}
+	return rate, size
+}
+
+func larger(a, b Step) Step {
+	if b.Factor() > a.Factor() {
+		return b
+	}
+	return a
+}
+
+// Follower is a broker that copies a log.
+type Follower struct {
+	ID int32
+	// Best is the last time at which its lag was lowest, and Last the last time at which it got records.
+	Best, Last Lag
+}
+
+// Lag is the distance of a follower to the high watermark. It is only positive for one that is not in sync.
+type Lag struct {
+	model.Seen
+	Position, Records int64
+}
+
+// maxFollowers is the number of followers of a log.
+const maxFollowers = 16
+
+// follow adds the response to a follower.
+func (b *Book) follow(x *exchange) {
+	response, id := x.Message(true), b.cluster.Replica()
+	for i := range response.Partitions {
+		r := &response.Partitions[i]
+		if next := x.BatchesOf(true, i).Next; id >= 0 && isOffset(r.End) && next > 0 {
+			b.log(response, r).follows(int32(id), Lag{x.end, next, max(r.End-next, 0)})
+		}
+	}
+}
+
+func (l *Log) follows(id int32, now Lag) {
+	for i := range l.Followers {
+		if f := &l.Followers[i]; f.ID == id {
+			f.Last = now
+			if now.Records <= f.Best.Records {
+				f.Best = now
+			}
+			return
+		}
+	}
+	if len(l.Followers) < maxFollowers {
+		l.Followers = append(l.Followers, Follower{id, now, now})
+	}
+}

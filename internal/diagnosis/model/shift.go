@@ -1,0 +1,148 @@
+package model
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/tape"
+)
+
+// Shift is something that is different from before. Leaders and members have histories of their own.
+type Shift struct {
+	Seen
+	Kind     ShiftKind
+	Place            // the index is negative for a whole topic, and the topic empty for none
+	Group    string  // "" for none
+	Client   *Client // that has changed, or has made the change; nil if unknown
+	From, To string
+}
+
+// ShiftKind is what has changed.
+type ShiftKind int
+
+// The kinds of shifts.
+const (
+	MorePartitions ShiftKind = iota // From and To are their numbers
+	OtherReplicas                   // they are the ids of brokers
+	OtherInSync                     // the same
+	OtherSoftware                   // they are the library and its version
+	Administered                    // From is the API, and To has the names and settings in the request
+)
+
+// wholeTopic is the index in a Place that stands for all partitions.
+const wholeTopic = -1
+
+func (c *Cluster) shift(s Shift) {
+	c.budget.Charge(len(s.Topic) + len(s.Group) + len(s.From) + len(s.To) + mentionCost)
+	c.Shifts.Add(c.budget, kindShifts, s)
+}
+
+// grows sets the number of partitions of a topic. Brokers learn of new ones at different times.
+func (c *Cluster) grows(t *Topic, partitions int, s Seen) {
+	if t.mostPartitions > 0 && partitions > t.mostPartitions {
+		from, to := strconv.Itoa(t.mostPartitions), strconv.Itoa(partitions)
+		c.shift(Shift{Seen: s, Kind: MorePartitions, Place: Place{t.Name, wholeTopic}, From: from, To: to})
+		t.Grown = s
+	}
+	t.Partitions, t.mostPartitions = Value[int]{partitions, s}, max(t.mostPartitions, partitions)
+}
+
+// relist sets a list of the brokers of a partition.
+func (c *Cluster) relist(p *Partition, kind ShiftKind, brokers *Value[[]int32], list tape.Value, s Seen) {
+	c.brokerIDs = c.ids(c.brokerIDs[:0], list)
+	isNew := func(id int32) bool { return !slices.Contains(brokers.V, id) }
+	if brokers.Known() && (len(c.brokerIDs) != len(brokers.V) || slices.ContainsFunc(c.brokerIDs, isNew)) {
+		c.shift(Shift{Seen: s, Kind: kind, Place: p.Place, From: idsText(brokers.V), To: idsText(c.brokerIDs)})
+	}
+	*brokers = Value[[]int32]{append(brokers.V[:0], c.brokerIDs...), s}
+}
+
+func idsText(ids []int32) string {
+	var all []string
+	for _, id := range slices.Sorted(slices.Values(ids)) {
+		all = append(all, strconv.Itoa(int(id)))
+	}
+	return "[" + strings.Join(all, ", ") + "]"
+}
+
+// upgrades notes that a client id on a host has another library or version. Processes that share both can
+// alternate, so each pair counts once.
+func (c *Cluster) upgrades(client *Client, x *exchange) {
+	now := x.Software
+	if now == "" || now == client.Software {
+		return
+	}
+	if client.Software != "" && now != client.formerSoftware {
+		c.shift(Shift{Seen: x.Seen, Kind: OtherSoftware, Place: Place{Index: wholeTopic}, Client: client, From: client.Software, To: now})
+	}
+	client.formerSoftware = client.Software
+	c.name(&client.Software, now)
+}
+
+// administrativeAPIs returns the APIs with which tools change a cluster.
+func administrativeAPIs() []string {
+	return []string{
+		"CreateTopics", "DeleteTopics", "CreatePartitions", "DeleteRecords", "AlterConfigs", "IncrementalAlterConfigs",
+		"CreateAcls", "DeleteAcls", "AlterClientQuotas", "AlterUserScramCredentials", "DeleteGroups", "OffsetDelete",
+		"ElectLeaders", "AlterPartitionReassignments", "AlterReplicaLogDirs", "UpdateFeatures", "UnregisterBroker",
+		"AddRaftVoter", "RemoveRaftVoter", "AlterShareGroupOffsets", "DeleteShareGroupOffsets",
+	}
+}
+
+// administer adds a request that has changed the cluster.
+func (c *Cluster) administer(x *exchange) {
+	request := x.request()
+	if !x.succeeded() || x.client.IsNode || request.Get("ValidateOnly").Int() != 0 {
+		return
+	}
+	names := slices.Concat(x.Topic, x.Group, x.Detail)
+	s := Shift{Seen: x.Seen, Kind: Administered, Place: Place{Index: wholeTopic}, Client: x.client, From: x.API}
+	if len(x.Topic) == 1 {
+		s.Topic = x.Topic[0]
+	}
+	if len(x.Group) == 1 {
+		s.Group = x.Group[0]
+	}
+	const longest = 200
+	s.To = prose.Cut(strings.ToValidUTF8(strings.Join(append(names, c.settingsIn(request)...), ", "), "\ufffd"), longest)
+	c.shift(s)
+}
+
+// settingsIn returns the settings and quotas that a request sets, without secret values.
+func (c *Cluster) settingsIn(request tape.Value) (all []string) {
+	for resource := range request.Get("Resources").Elements() {
+		for setting := range resource.Get("Configs").Elements() {
+			name := setting.Get("Name").Text()
+			if !c.codec.Catalog.IsSecretSetting(name) {
+				name += "=" + setting.Get("Value").Text()
+			}
+			all = append(all, name)
+		}
+	}
+	return all
+}
+
+// Reassignment is a move of the replicas of a partition, as ListPartitionReassignments reports it.
+type Reassignment struct {
+	Evidence
+	Adding []int32
+}
+
+func (c *Cluster) listReassignments(x *exchange) {
+	if !x.succeeded() {
+		return
+	}
+	c.ReassignmentsListed = x.Seen
+	for t := range x.response().Get("Topics").Elements() {
+		for v := range t.Get("Partitions").Elements() {
+			p := c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int()))
+			r, adding := &own(c, &p.Trouble).Reassignment, c.ids(nil, v.Get("AddingReplicas"))
+			if !slices.Equal(r.Adding, adding) {
+				*r = Reassignment{Adding: adding}
+			}
+			r.Add(x.Seen, 1)
+		}
+	}
+}

@@ -1,0 +1,203 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/row"
+)
+
+// change is something that is different from before. Alone, it is no finding.
+type change struct {
+	model.Seen
+	text   string
+	topic  string // what it is about; a change without any of these is about the cluster
+	group  string
+	client *model.Client
+	effect bool // it is mostly an effect, and explains nothing
+	shown  bool // the timeline has it in another form
+}
+
+// leastStep is the factor by which a rate or a size must rise or fall to be a change.
+const leastStep = 3
+
+// changes are all changes in the order of their times.
+var changes = &fact[[]change]{func(q *inquiry) []change {
+	all := slices.Concat(shiftChanges(q), flowChanges(q), recordChanges(q))
+	for _, same := range moves(q.Cluster) {
+		for _, inTopic := range groupBy(same, func(x model.LeaderChange) string { return x.Topic }) {
+			all = append(all, change{Seen: inTopic[0].Seen, text: moveText(inTopic), topic: inTopic[0].Topic, shown: true})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b change) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.text, b.text)) })
+	return all
+}}
+
+// shiftChanges returns the shifts of the model, with equal ones of a topic in one response together.
+func shiftChanges(q *inquiry) (all []change) {
+	alike := func(s model.Shift) model.Shift {
+		s.Index = 0
+		return s
+	}
+	for _, same := range groupBy(q.Shifts, alike) {
+		s, list := same[0], places(each(same, func(s model.Shift) model.Place { return s.Place }))
+		c := change{Seen: s.Seen, topic: s.Topic, group: s.Group}
+		switch s.Kind {
+		case model.MorePartitions:
+			c.text = fmt.Sprintf("topic %s grew from %s to %s partitions", quoted(s.Topic), s.From, s.To)
+		case model.OtherReplicas:
+			c.text = fmt.Sprintf("the replicas of %s changed from %s to %s (reassignment)", list, s.From, s.To)
+		case model.OtherInSync:
+			c.text = fmt.Sprintf("the replicas in sync of %s changed from %s to %s", list, s.From, s.To)
+		case model.OtherSoftware:
+			c.text, c.client = fmt.Sprintf("%s changed from %s to %s", clientName(s.Client), s.From, s.To), s.Client
+		case model.Administered:
+			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// settled is the time after which what a capture shows for the first time is new, and not only seen late.
+const settled = 10 * time.Second
+
+func flowChanges(q *inquiry) (all []change) {
+	for _, f := range flows.of(q) {
+		add := func(s model.Seen, format string, args ...any) {
+			text := clientName(f.Client) + " " + fmt.Sprintf(format, args...)
+			all = append(all, change{Seen: s, text: text, topic: f.Topic.Name, client: f.Client})
+		}
+		topic := quoted(f.Topic.Name)
+		if f.First.Sub(q.Start) >= settled {
+			add(model.Seen{At: f.First, Exchange: f.Exchanges[0]}, "began to write to %s", topic)
+		}
+		if q.hasEnded(f) {
+			add(model.Seen{At: f.Last}, "stopped writing to %s", topic)
+			all[len(all)-1].effect = true
+		}
+		if f.Before.Known() {
+			add(f.Codec.Seen, "changed its compression for %s from %s to %s", topic, f.Before.V, f.Codec.V)
+		}
+		rate, size := f.Steps()
+		if rate.Factor() >= leastStep {
+			add(model.Seen{At: rate.At}, "went from %s to %s records/s for %s", perSecond(rate.From), perSecond(rate.To), topic)
+			all[len(all)-1].effect = rate.To < rate.From
+		}
+		if size.Factor() >= leastStep {
+			add(model.Seen{At: size.At}, "went from records of %s to %s for %s", row.SizeText(int64(size.From)), row.SizeText(int64(size.To)), topic)
+		}
+	}
+	return all
+}
+
+func recordChanges(q *inquiry) (all []change) {
+	for _, same := range readings.of(q) {
+		set := where(same, func(r *audit.Reading) bool { return r.Commits.Set.Known() })
+		if len(set) > 0 {
+			c, g := &set[0].Commits, set[0].Group
+			text := fmt.Sprintf("%s set the offsets of %s in %s", clientName(c.Setter), groupName(g), places(each(set, readingPlace)))
+			all = append(all, change{Seen: c.Set.Seen, text: text, group: g.Name})
+		}
+	}
+	for _, t := range q.report.book.Topics() {
+		if t.Replaced.Known() && t.IsBack() {
+			all = append(all, change{Seen: t.Replaced, text: "topic " + quoted(t.Name) + " was created again", topic: t.Name})
+		}
+	}
+	for _, t := range q.Topics() {
+		for _, f := range t.Formats[min(len(t.Formats), 1):] {
+			text := fmt.Sprintf("topic %s got its first value that is %s", quoted(t.Name), formatText(f.Format))
+			all = append(all, change{Seen: model.Seen{At: f.First}, text: text, topic: t.Name})
+		}
+	}
+	return all
+}
+
+// The changes that can explain a symptom. Metadata shows them late.
+const (
+	changeBefore = 15 * time.Second
+	changeAfter  = 3 * time.Second
+	mostChanges  = 3
+	nearChanges  = 1000 // that are looked at, so that the time stays linear
+)
+
+// relate adds the changes at the onset of an incident to the evidence of its first cause.
+func (q *inquiry) relate(head *entry) {
+	if head.Severity == notice || head.outage != nil {
+		return // nothing is to be explained, or a node was down
+	}
+	all, incident := changes.of(q), append([]*entry{head}, head.effects...)
+	from := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(-changeBefore)) })
+	to := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(changeAfter)) })
+	related := where(all[max(from, to-nearChanges):to], func(c change) bool {
+		return !c.effect && slices.ContainsFunc(incident[:min(len(incident), mostChanges)], c.concerns)
+	})
+	for _, c := range related[max(len(related)-mostChanges, 0):] {
+		head.say("Changed at %s: %s", clock(c.At), c.text)
+	}
+	if len(related) > mostChanges {
+		head.see("report", "--timeline")
+	}
+}
+
+// concerns reports whether a change is about the subject of a finding.
+func (c change) concerns(f *entry) bool {
+	if c.topic == "" && c.group == "" && c.client == nil {
+		return true
+	}
+	if c.client != nil && c.client == f.client {
+		return !c.At.Equal(f.First) // otherwise it is the finding itself
+	}
+	return c.topic != "" && c.topic == f.Subject.Topic || c.group != "" && c.group == f.Subject.Group
+}
+
+// leastPassed is the number of batches that show what is usual in a partition.
+const leastPassed = 3
+
+// contrastBatch adds what is different in the first batch that the group of a finding has not passed.
+func (q *inquiry) contrastBatch(f *entry) {
+	g := q.Group(f.Subject.Group)
+	if g == nil || f.Kind != finding.Harm || f.rule == lagGrowing {
+		return
+	}
+	for _, r := range groupReadings.of(q)[g] {
+		isSubject := f.Subject.Topic == readingPlace(r).Topic && r.Commits.Offset.Known()
+		before, b := r.Log.Around(max(r.Commits.Offset.V, 0))
+		if !isSubject || b == nil || len(before) < leastPassed {
+			continue
+		}
+		if list := differences(before, b); len(list) > 0 {
+			f.say("The first batch that the group does not pass, at %s, is the first one %s", record{readingPlace(r), b.From}, some(list))
+			return
+		}
+	}
+}
+
+// differences returns what a batch has that none of the earlier ones has.
+func differences(before []audit.Batch, b *audit.Batch) (all []string) {
+	none := func(like func(audit.Batch) bool) bool { return !slices.ContainsFunc(before, like) }
+	if none(func(o audit.Batch) bool { return o.Codec == b.Codec }) {
+		all = append(all, "with the compression "+b.Codec.String())
+	}
+	if none(func(o audit.Batch) bool { return int64(o.Size)*leastStep > int64(b.Size) }) {
+		all = append(all, "as large as "+row.SizeText(int64(b.Size)))
+	}
+	if none(func(o audit.Batch) bool { return o.Magic == b.Magic }) {
+		all = append(all, fmt.Sprint("with the message format v", b.Magic))
+	}
+	if b.Transactional && none(func(o audit.Batch) bool { return o.Transactional }) {
+		all = append(all, "in a transaction")
+	}
+	if b.Writer != nil && none(func(o audit.Batch) bool { return o.Writer == b.Writer || o.Writer == nil }) {
+		all = append(all, "from "+clientName(b.Writer))
+	}
+	return all
+}

@@ -1,0 +1,70 @@
+package rules
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// consumedSince is how long after its last write a client must have got records.
+const consumedSince = 5 * time.Second
+
+var flowEnded = &rule{
+	name:     "flow-ended",
+	severity: notice,
+	kind:     finding.Harm,
+	cause:    "producer-silent",
+	needs:    traffic.Messages,
+	follows:  slices.Concat([]*rule{unreadTopic, stuck, slowPoll}, writeFaults()),
+	doc: doc("The last producer of a topic, which had written %v batches over %v, is silent for %v and for %v times its longest pause. "+
+		"Consumers still wait, or its client has gone on receiving records for %v.",
+		steadyBatches, steadyTime, silentTime, silentPauses, consumedSince),
+	find: findFlowEnded,
+}
+
+func findFlowEnded(q *inquiry) {
+	input := map[*model.Client]*audit.Reading{} // the one that got records last
+	for _, same := range readings.of(q) {
+		for _, r := range same {
+			if last := input[r.Client]; last == nil || r.Received.At.After(last.Received.At) {
+				input[r.Client] = r
+			}
+		}
+	}
+	for _, flow := range flows.of(q) {
+		u, r := uses.of(q)[flow.Topic.Name], input[flow.Client]
+		if !q.hasEnded(flow) || u.lastWrite().After(flow.Last) {
+			continue // the topic still gets records
+		}
+		waits := slices.ContainsFunc(u.readings, func(r *audit.Reading) bool { return r.Fetched().Sub(flow.Last) >= silentTime })
+		consumes := r != nil && r.Log.Topic != flow.Topic && r.Received.At.Sub(flow.Last) >= consumedSince
+		if !consumes && (!waits || q.getsRecords(u, flow.Last)) {
+			continue // nobody misses them, or they come from elsewhere
+		}
+		v := seenAt(model.Seen{At: flow.Last}, model.Seen{At: q.Now})
+		f := q.add(v, flow.Client, "%s stopped writing to %s at %s", clientName(flow.Client), quoted(flow.Topic.Name), clock(flow.Last))
+		f.Subject.Topic = flow.Topic.Name
+		f.say("It had sent %s records/s, and then nothing for %s", perSecond(float64(flow.Records)/flow.Span().Seconds()), duration(v.Span()))
+		switch {
+		case consumes:
+			f.say("It still receives records of %s, so it drops them, or its output is blocked", quoted(r.Log.Topic.Name))
+		case flow.IsConnected():
+			f.say("Its connection is still open. The consumers wait, and are not at fault")
+		default:
+			f.say("Its connection was closed. The consumers wait, and are not at fault")
+		}
+	}
+}
+
+// getsRecords reports whether the log of a topic that consumers read has grown long after a time.
+func (q *inquiry) getsRecords(u topicUse, after time.Time) bool {
+	return slices.ContainsFunc(u.readings, func(r *audit.Reading) bool {
+		p := r.Log.Partition
+		age, _ := p.Age(p.End.V-1, q.Now)
+		return q.Now.Add(-age).Sub(after) >= consumedSince
+	})
+}

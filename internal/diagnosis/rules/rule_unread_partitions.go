@@ -1,0 +1,108 @@
+package rules
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	unassignedTime = 8 * time.Second
+	unfetchedTime  = 10 * time.Second
+)
+
+var unreadPartitions = &rule{
+	name:     "unread-partitions",
+	severity: warning,
+	kind:     finding.Harm,
+	cause:    "partitions-unread",
+	needs:    traffic.Messages,
+	follows:  []*rule{mixedSubscriptions},
+	doc: doc("A partition of a topic that a group reads has records for %v, but is assigned to none of its members. It is a notice "+
+		"if the traffic does not show all members, and the partition is only not fetched for %v.", unassignedTime, unfetchedTime),
+	find: findUnreadPartitions,
+}
+
+func findUnreadPartitions(q *inquiry) {
+	proven := map[string]bool{}
+	for _, g := range q.Groups() {
+		assigned, ok := q.assignedIn(g)
+		if !ok {
+			continue
+		}
+		for _, topic := range subscribedBy(g) {
+			all := where(topicLogs.of(q)[topic], func(l *audit.Log) bool {
+				return !assigned[l.Partition.Place] && waitsFor(l, g, g.Heard.At) >= unassignedTime
+			})
+			if len(all) > 0 {
+				proven[topic] = true
+				f := addUnread(q, all, g.Members()[0].Client, "no member of %s reads %s", groupName(g)).in(g)
+				f.say("The group subscribes to the topic, but its last assignment lacks these partitions")
+				q.seeLag(f, g)
+			}
+		}
+	}
+	for topic, u := range uses.of(q) {
+		if len(u.readings) == 0 || proven[topic] {
+			continue
+		}
+		until := slices.MaxFunc(each(u.readings, (*audit.Reading).Fetched), time.Time.Compare)
+		isFetched := func(r *audit.Reading) bool { return r.Position.Known() }
+		all := where(topicLogs.of(q)[topic], func(l *audit.Log) bool {
+			return !slices.ContainsFunc(l.Readings(), isFetched) && waitsFor(l, nil, until) >= unfetchedTime
+		})
+		if len(all) > 0 {
+			f := addUnread(q, all, u.readings[0].Client, "%s does not read %s", readerOf(u.readings[0])).in(u.readings[0].Group)
+			f.Severity = notice
+			f.say("It fetches other partitions of the topic. Nobody in the traffic fetches these, but a consumer elsewhere may")
+		}
+	}
+}
+
+// addUnread adds a finding about logs. The format has the reader and the partitions.
+func addUnread(q *inquiry, all []*audit.Log, c *model.Client, format, who string) *entry {
+	list := each(all, func(l *audit.Log) model.Place { return l.Partition.Place })
+	v := merged(all, func(l *audit.Log) *model.Evidence { return &l.Writes })
+	f := q.add(v, c, format, who, fewPlaces(list)).among(list)
+	f.say("%s written to them in %s", recordsWere(total(all, func(l *audit.Log) int64 { return l.Partition.Written })), duration(v.Span()))
+	return f
+}
+
+// assignedIn returns the partitions of all members of a group. If the traffic does not show them, or shows
+// a rebalance, ok is false.
+func (q *inquiry) assignedIn(g *model.Group) (assigned map[model.Place]bool, ok bool) {
+	if !g.HasAllMembers() || g.Obscured || isStreams(g) {
+		return nil, false
+	}
+	assigned = map[model.Place]bool{}
+	for _, m := range g.Members() {
+		if !m.Assigned.Known() || m.Assigned.At.Before(m.Rejoined) || g.Heard.At.Sub(m.Assigned.At) < unassignedTime {
+			return nil, false
+		}
+		for _, p := range m.Assigned.V {
+			assigned[p] = true
+		}
+	}
+	return assigned, true
+}
+
+func subscribedBy(g *model.Group) (topics []string) {
+	for _, m := range g.Members() {
+		topics = append(topics, m.Topics...)
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
+// waitsFor returns how long before a time the traffic shows the first write to a log, unless a group has fetched it since.
+func waitsFor(l *audit.Log, g *model.Group, until time.Time) time.Duration {
+	isRecent := func(r *audit.Reading) bool { return r.Group == g && until.Sub(r.Fetched()) < unassignedTime }
+	if l.Writes.Count == 0 || slices.ContainsFunc(l.Readings(), isRecent) {
+		return 0
+	}
+	return until.Sub(l.Writes.First)
+}

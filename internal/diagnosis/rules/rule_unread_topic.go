@@ -1,0 +1,98 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	unreadBatches = 5
+	unreadTime    = 5 * time.Second
+	// mostWaiting is the number of topics with waiting consumers that are compared with the unread ones.
+	mostWaiting = 20
+)
+
+var unreadTopic = &rule{
+	name:     "unread-topic",
+	severity: warning,
+	kind:     finding.Harm,
+	cause:    "wrong-topic",
+	needs:    traffic.Messages,
+	doc: doc("A client writes %v batches over %v to a topic that nobody reads, while a consumer gets nothing from another one. It is a "+
+		"notice unless the names are similar, or the client has moved from that topic.", unreadBatches, unreadTime),
+	find: findUnreadTopic,
+}
+
+func findUnreadTopic(q *inquiry) {
+	waiting := waitingReaders(q)
+	for _, f := range flows.of(q) {
+		isUnread := len(uses.of(q)[f.Topic.Name].readings) == 0 && !strings.HasPrefix(f.Topic.Name, "__")
+		if !isUnread || f.Count < unreadBatches || f.Span() < unreadTime {
+			continue
+		}
+		idle := where(waiting, func(r *audit.Reading) bool { return isIdleDuring(q, r, f) })
+		if len(idle) > 0 {
+			misdirected(q, f, idle)
+		}
+	}
+}
+
+// waitingReaders returns a reading of each topic with consumers, those that have waited longest first.
+func waitingReaders(q *inquiry) (all []*audit.Reading) {
+	for name, u := range uses.of(q) {
+		// A consumer of an unnamed topic can be reading any.
+		if t := q.Topic(name); len(u.readings) > 0 && t != nil && t.Partitions.Known() {
+			all = append(all, slices.MaxFunc(u.readings, func(a, b *audit.Reading) int { return a.Received.At.Compare(b.Received.At) }))
+		} else if len(u.readings) > 0 && len(u.flows) == 0 {
+			return nil
+		}
+	}
+	slices.SortFunc(all, func(a, b *audit.Reading) int {
+		return cmp.Or(a.Received.At.Compare(b.Received.At), comparePlaces(readingPlace(a), readingPlace(b)))
+	})
+	return all[:min(len(all), mostWaiting)]
+}
+
+// isIdleDuring reports whether a consumer has fetched without getting a record while a flow went on.
+func isIdleDuring(q *inquiry, r *audit.Reading, f *audit.Flow) bool {
+	since := slices.MaxFunc([]time.Time{r.Received.At, f.First, uses.of(q)[readingPlace(r).Topic].lastWrite()}, time.Time.Compare)
+	return r.Fetched().Sub(since) >= unreadTime && f.Last.Sub(since) >= unreadTime
+}
+
+func misdirected(q *inquiry, flow *audit.Flow, idle []*audit.Reading) {
+	name, r, severity, why := flow.Topic.Name, idle[0], notice, "A consumer elsewhere may read the records"
+	for _, other := range idle {
+		topic := readingPlace(other).Topic
+		hasLeft := func(f *audit.Flow) bool { return f.Client == flow.Client && q.hasEnded(f) && !f.Last.After(flow.First) }
+		if slices.ContainsFunc(uses.of(q)[topic].flows, hasLeft) {
+			r, severity, why = other, warning, "The client wrote to "+quoted(topic)+" before, and switched at "+clock(flow.First)
+		} else if isMisspelling(name, topic) {
+			r, severity, why = other, warning, "The names are similar, so one of them may have a typo"
+		}
+	}
+	if severity == notice && r.Delivered > 0 {
+		return // both topics are in use
+	}
+	f := q.add(&flow.Evidence, flow.Client, "%s writes to %s, which nobody reads, and %s waits on %s",
+		clientName(flow.Client), quoted(name), readerOf(r), quoted(readingPlace(r).Topic))
+	f.Severity, f.Subject.Topic = severity, name
+	f.say("It sent %s in %s, and the consumer got none", count(flow.Records, "record"), duration(flow.Span()))
+	f.say("%s", why)
+}
+
+// isMisspelling reports whether two names differ by a typo. Numbered topics are different ones.
+func isMisspelling(a, b string) bool {
+	letters := func(s string) string { return strings.Trim(s, "0123456789") }
+	common := min(len(a), len(b))
+	return letters(a) != letters(b) && near.Best(a, []string{b}) != "" && max(len(a), len(b))-common <= typoLength
+}
+
+// typoLength is the most by which a typo changes the length of a name.
+const typoLength = 2
