@@ -20,11 +20,11 @@ type Commits struct {
 	Excess int64
 	// Back are the commits of members below an earlier one, although they read on.
 	Back model.Evidence
-	// Set is the last commit of a client that does not read the partition, and Before the offset before it.
+	// Set is the last commit of a client that does not read the partition.
 	Set    model.Value[int64]
-	Before model.Value[int64]
 	Setter *model.Client
 
+	sets  int       // commits like Set
 	setBy Reason    // of Offset; 0 if the traffic does not show it
 	asked time.Time // for Offset, by a consumer
 	cut   bool      // the log was truncated since the last commit
@@ -82,7 +82,8 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 	switch {
 	case before.Known() && before.V == offset:
 	case who == byOther && r.isTool(x.client):
-		c.Set, c.Before, c.Setter, c.setBy = c.Offset, before, x.client, SetByTool
+		c.sets++
+		c.Set, c.Setter, c.setBy = c.Offset, x.client, SetByTool
 		r.jump(offset, SetByTool, x)
 	default:
 		c.setBy = OwnCommit
@@ -93,6 +94,19 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 
 // isTool reports whether a client that commits without being a member does not read the partition itself.
 func (r *Reading) isTool(c *model.Client) bool { return c != r.Client && !c.LastFetch.Known() }
+
+// mostSets is the number of commits up to which a client can be a tool.
+const mostSets = 2
+
+// WasSet reports whether a tool has committed an offset. A consumer that assigns its partitions itself also
+// commits without being a member, and the traffic can lack its fetches. But it commits again and again.
+func (r *Reading) WasSet() bool {
+	c := &r.Commits
+	if !c.Set.Known() || c.sets > mostSets {
+		return false
+	}
+	return r.Position.Known() && r.isTool(c.Setter)
+}
 
 // jump adds an offset at which the group will begin.
 func (r *Reading) jump(offset int64, reason Reason, x *exchange) {

@@ -204,8 +204,10 @@ func (r *Reading) Skipped() (all [reasons]Damage) {
 // settle adds the records of a skip that are certainly missing.
 func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 	l, passed := r.Log, s.Range
-	if s.reason != SetByTool { // the group will begin there
+	if s.reason != SetByTool {
 		passed.To = min(passed.To, r.Position.V)
+	} else if !r.WasSet() { // otherwise the group will begin there
+		return
 	}
 	isBeyond := r.Position.V > l.end() && (s.reason == Truncated || s.reason == Replaced)
 	if isBeyond || !l.book.sawAll(r.Client, model.Period{From: s.since, To: later(s.seen.At, r.Position.At)}) {

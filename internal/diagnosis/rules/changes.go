@@ -100,7 +100,7 @@ func flowChanges(q *inquiry) (all []change) {
 
 func recordChanges(q *inquiry) (all []change) {
 	for _, same := range readings.of(q) {
-		set := where(same, func(r *audit.Reading) bool { return r.Commits.Set.Known() })
+		set := where(same, (*audit.Reading).WasSet)
 		if len(set) > 0 {
 			c, g := &set[0].Commits, set[0].Group
 			text := fmt.Sprintf("%s set the offsets of %s in %s", clientName(c.Setter), groupName(g), places(each(set, readingPlace)))
@@ -125,6 +125,7 @@ func recordChanges(q *inquiry) (all []change) {
 const (
 	changeBefore = 15 * time.Second
 	changeAfter  = 3 * time.Second
+	sameMoment   = time.Second
 	mostChanges  = 3
 	nearChanges  = 1000 // that are looked at, so that the time stays linear
 )
@@ -154,7 +155,7 @@ func (c change) concerns(f *entry) bool {
 		return true
 	}
 	if c.client != nil && c.client == f.client {
-		return !c.At.Equal(f.First) // otherwise it is the finding itself
+		return c.At.Sub(f.First).Abs() > sameMoment // otherwise it is the finding itself
 	}
 	return c.topic != "" && c.topic == f.Subject.Topic || c.group != "" && c.group == f.Subject.Group
 }

@@ -10,13 +10,13 @@ import (
 
 var recordsNotStored = &rule{
 	name:     "records-not-stored",
-	severity: failure,
+	severity: warning,
 	kind:     finding.Damage,
 	cause:    "records-not-stored",
 	needs:    traffic.Messages,
 	follows:  writeFaults(),
 	doc: doc("Records are refused or get no response, and their producer has not stored them %v later. With acks=0, the log "+
-		"lacks them, or the broker closes the connection after them.", audit.Patience),
+		"lacks them, or the broker closes the connection after them. That is an error, because the application cannot know it.", audit.Patience),
 	find: findRecordsNotStored,
 }
 
@@ -25,14 +25,18 @@ func findRecordsNotStored(q *inquiry) {
 		of := func(d damaged) audit.Unstored { return d.log.Unstored()[fate] }
 		for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Unstored()[fate].Damage }) {
 			n, c := total(all, damaged.records), all[0].Client
-			amount := recordsWere(n)
-			if slices.ContainsFunc(all, func(d damaged) bool { return of(d).AtLeast }) {
-				amount = "at least " + amount
-				if slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(all[0].Last, q.Now) }) {
-					continue // a broker that stops closes its connections too, and may have stored the records
-				}
+			atLeast := slices.ContainsFunc(all, func(d damaged) bool { return of(d).AtLeast })
+			if atLeast && slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(all[0].Last, q.Now) }) {
+				continue // a broker that stops closes its connections too, and may have stored the records
 			}
-			f := q.damage(all, "%s lost on the way from %s to %s", amount, clientName(c), damagedPlaces(all))
+			amount, format := recordsWere(n), "%s sent by %s, but never stored in %s"
+			if atLeast {
+				amount = "at least " + amount
+			}
+			if fate == audit.Unconfirmed {
+				format = "%s lost on the way from %s to %s"
+			}
+			f := q.damage(all, format, amount, clientName(c), damagedPlaces(all))
 			f.explainUnstored(fate, of(all[0]).Error, total(all, func(d damaged) int64 { return of(d).Closed }))
 		}
 	}
@@ -41,14 +45,14 @@ func findRecordsNotStored(q *inquiry) {
 func (f *entry) explainUnstored(fate audit.Fate, errorName string, closed int64) {
 	switch {
 	case fate == audit.Refused:
-		f.say("The broker refused them with %s, and the producer did not store them later", errorName)
+		f.say("The broker refused them with %s. They are lost, unless the application has kept them", errorName)
 	case fate == audit.Unanswered:
-		f.say("They got no acknowledgement, the log does not have them, and the producer did not store them later")
+		f.say("They got no acknowledgement, and the log does not have them. They are lost, unless the application has kept them")
 	case closed > 0:
-		f.Cause = "dropped-without-acks"
-		f.say("They were sent with acks=0. The broker rejected a request and closed the connection, %s, which is its only way to refuse one", times(closed))
+		f.Severity, f.Cause = failure, "dropped-without-acks"
+		f.say("They were sent with acks=0. The broker closed the connection %s, which is its only way to reject such a request", times(closed))
 	default:
-		f.Cause = "dropped-without-acks"
+		f.Severity, f.Cause = failure, "dropped-without-acks"
 		f.say("They were sent with acks=0, and are not among the records that consumers received from the log")
 	}
 }

@@ -147,6 +147,7 @@ func checkLateStarts(t *testing.T, p *played, c *scenes.Capture) {
 	for _, first := range lateStarts(c) {
 		for _, f := range findingsIn(t, c.Packets[first:]) {
 			isKnown := slices.ContainsFunc(p.found, func(k finding.Finding) bool { return k.Rule == f.Rule && k.Severity >= f.Severity })
+			isKnown = isKnown || f.Kind == finding.Damage && f.EffectOf != "" && f.Rule != p.rule // holes can hide it in the whole one
 			if f.Severity == finding.Notice || isKnown || slices.Contains(reported, f.Rule) {
 				continue
 			}

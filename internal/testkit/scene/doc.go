@@ -21,7 +21,8 @@
 // # Cases
 //
 // A case sets parameters, and lists all findings of the rule that the file is about, and all warnings and
-// errors. It can list other notices. A finding is "SEVERITY RULE: a part of its first line", followed by any of:
+// errors. It can list other notices, and damage that is an effect.
+// A finding is "SEVERITY RULE: a part of its first line", followed by any of:
 //
 //	why: TEXT         a part of the evidence
 //	fix: TEXT         a part of the remedy

@@ -102,7 +102,8 @@ func (c *Case) Check(rule string, found []finding.Finding, inCrowd bool) (proble
 		}
 	}
 	for _, f := range left {
-		if f.Rule == rule || f.Severity > finding.Notice {
+		isDamageDone := f.Kind == finding.Damage && f.EffectOf != "" // it has scenes of its own
+		if f.Rule == rule || f.Severity > finding.Notice && !isDamageDone {
 			problems = append(problems, fmt.Sprintf("%s: %s is not expected", c.Place, Head(&f)))
 		}
 	}

@@ -46,7 +46,7 @@ type batch struct {
 // records reads the options that describe a batch. The argument has the defaults for its producer.
 func (s *statement) records(p *partition, b batch) batch {
 	b.count, b.first = s.number("n", 1), p.made
-	b.keys = s.list("keys", []string{s.text("key", "k%d")})
+	b.keys = s.list("keys", []string{s.text("key", defaultKey(p))})
 	b.value, b.header, b.size = s.text("value", `{"n":%d}`), s.text("header", ""), s.number("size", 0)
 	b.timestamp = s.number("timestamp", int(s.recorder.Now.Add(-s.duration("age", 0)).UnixMilli()))
 	b.codec = parsed(&s.words, "codec", record.None, parseCodec)
@@ -235,4 +235,12 @@ func marker(s *statement) {
 	for _, p := range s.places() {
 		p.mark(by, s.flag("abort", false), int(s.recorder.Now.UnixMilli()))
 	}
+}
+
+// defaultKey returns keys that no other partition has.
+func defaultKey(p *partition) string {
+	if p.index == 0 {
+		return "k%d"
+	}
+	return "k%d-" + strconv.Itoa(p.index)
 }
