@@ -209,7 +209,10 @@ func (b *Book) Evicted() map[string]int {
 
 // log returns the log of a partition in a message of the current exchange.
 func (b *Book) log(m *subject.Message, in *subject.Partition) *Log {
-	p := b.cluster.PartitionIn(m, in)
+	return b.logOf(b.cluster.PartitionIn(m, in))
+}
+
+func (b *Book) logOf(p *model.Partition) *Log {
 	l, added := b.logs.Near(p.Hint(), p)
 	if added {
 		t, _ := b.topics.At(p.Topic)

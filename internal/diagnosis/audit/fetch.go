@@ -26,7 +26,7 @@ const (
 )
 
 func (b *Book) fetch(x *exchange) {
-	c, request, response := x.conn, x.Message(false), x.Message(true)
+	c, response := x.conn, x.Message(true)
 	if x.client.IsNode {
 		b.follow(x)
 		return
@@ -35,9 +35,9 @@ func (b *Book) fetch(x *exchange) {
 	if body.Get("SessionEpoch").Int() <= 0 || body.Get("ForgottenTopicsData").Len() > 0 {
 		c.session++
 	}
-	for i := range request.Partitions {
-		if asked := &request.Partitions[i]; isOffset(asked.Offset) {
-			b.ask(b.log(request, asked), asked.Offset, x)
+	for _, asked := range b.cluster.Positions() {
+		if isOffset(asked.Offset) {
+			b.ask(b.logOf(asked.Partition), asked.Offset, x)
 		}
 	}
 	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
@@ -51,13 +51,13 @@ func (b *Book) fetch(x *exchange) {
 		case r.Error == 0:
 			l.visible.observe(r.End, x)
 			l.deliver(s, r, x)
-			l.starts(r.Start, x.end)
 		case s != nil && r.Error == offsetOutOfRange:
 			s.reading.outOfRange = true
 		case s != nil:
 			s.left = true
 			c.session++
 		}
+		l.starts(r.Start, x.end)
 	}
 }
 

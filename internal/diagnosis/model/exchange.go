@@ -17,6 +17,8 @@ type exchange struct {
 	serial int64 // counts from 1; the numbers of events can repeat, and early tables have none
 	client *Client
 	conn   *Conn // nil without messages
+
+	positions []Position // see Cluster.Positions
 }
 
 func (x *exchange) request() tape.Value  { return x.Body(false) }

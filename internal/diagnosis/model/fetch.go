@@ -112,6 +112,7 @@ func (c *Cluster) positions(x *exchange) {
 			if x.conn.offsets == nil {
 				x.conn.offsets = map[*Partition]int64{}
 			}
+			x.positions = append(x.positions, Position{p, offset.Int()})
 			before, known := x.conn.offsets[p]
 			if known && before == offset.Int() {
 				continue

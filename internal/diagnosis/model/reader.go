@@ -59,3 +59,13 @@ func (c *Cluster) GroupOf(p *Partition) *Group {
 
 // Replica returns the id of the node that sent the Fetch that was added last. It is negative for a client.
 func (c *Cluster) Replica() int64 { return c.current.replica() }
+
+// Position is an offset in a Fetch request.
+type Position struct {
+	*Partition
+	Offset int64
+}
+
+// Positions returns those of the exchange that was added last, if a consumer has sent it. The subjects
+// of the request have the partitions of its whole session instead.
+func (c *Cluster) Positions() []Position { return c.current.positions }
