@@ -155,7 +155,7 @@ func (c change) concerns(f *entry) bool {
 		return true
 	}
 	if c.client != nil && c.client == f.client {
-		return c.At.Sub(f.First).Abs() > sameMoment // otherwise it is the finding itself
+		return c.topic == "" || c.At.Sub(f.First).Abs() > sameMoment // otherwise it is the finding itself
 	}
 	return c.topic != "" && c.topic == f.Subject.Topic || c.group != "" && c.group == f.Subject.Group
 }
