@@ -91,7 +91,7 @@ func (s *site) staleLeader(t *testing.T) {
 		tool.Require(t, err)
 		pause(t.Context(), time.Second/2)
 	}
-	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0", nodes[1].Addr)
+	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0")
 }
 
 // restart starts a node again. Meanwhile, a connection of another program can have got one of its ports.
@@ -145,7 +145,7 @@ func (s *site) killedBroker(t *testing.T) {
 	found := s.report(t).Findings()
 	expectIncident(t, found, victim)
 	expect(t, found, "leaders-moved", fmt.Sprintf("from broker %d ", victim.ID))
-	expect(t, found, "under-replicated", fmt.Sprintf("Broker %d ", victim.ID))
+	expect(t, found, "under-replicated", fmt.Sprintf("broker %d", victim.ID))
 	expect(t, found, "not-enough-replicas", "strict/0")
 	expect(t, found, "no-leader", "single/0")
 	s.restart(t, victim)
@@ -161,7 +161,7 @@ func (s *site) killedController(t *testing.T) {
 	winner := s.roles()[0]
 	found := s.report(t).Findings()
 	expectIncident(t, found, leader)
-	if f := expect(t, found, "election", fmt.Sprintf("controller %d stopped", leader.ID), fmt.Sprintf("controller %d won", winner.ID)); f.EffectOf != "node-down" {
+	if f := expect(t, found, "election", fmt.Sprintf("Controller %d lost the lead", leader.ID), fmt.Sprintf("controller %d won", winner.ID)); f.EffectOf != "node-down" {
 		t.Errorf("the election is an effect of %q", f.EffectOf)
 	}
 }

@@ -91,12 +91,10 @@ func (r *Report) rejectionText(id string) string {
 }
 
 func explainRejection(f *entry, c *evidence) {
-	who := "the authentication"
-	if len(c.what) == 1 {
-		who = "user " + c.details()
-	} else if len(c.what) > 1 {
-		who = "the users " + c.details()
+	who := ""
+	if len(c.what) > 0 {
+		who = ", as user " + c.details()
 	}
-	f.say("The listener at %s rejected %s %s", someOfMany(c.nodes), who, howOften(&c.Evidence))
+	f.say("The listener at %s rejected the authentication %s%s", someOfMany(c.nodes), howOften(&c.Evidence), who)
 	f.say("The error is %s", strings.TrimSuffix(c.example, "."))
 }

@@ -34,8 +34,9 @@ func findNotAuthorized(q *inquiry) {
 		if !q.isEssential(x) {
 			f.Severity = warning
 		}
-		if option != "" {
-			f.run("kafka-acls.sh", "--bootstrap-server="+x.Brokers[0], "--list", option, "--resource-pattern-type=match")
+		if option != "" { // an administrator has to run it
+			f.run("kafka-acls.sh", "--bootstrap-server="+x.Brokers[0], "--list", option, "--resource-pattern-type=match",
+				"--command-config=admin.properties")
 		}
 	}
 }

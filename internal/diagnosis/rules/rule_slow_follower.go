@@ -40,8 +40,8 @@ func findSlowFollower(q *inquiry) {
 	stalled := map[int32]bool{}
 	for _, same := range groupBy(named, func(p *model.Partition) string { return ids(suspects[p]) }) {
 		followers := suspects[same[0]]
-		f := q.delays(same, "waited up to %s for the stalled follower on "+brokersNamed(followers), func(p *model.Partition) time.Duration { return p.Delay })
-		f.on(ids(followers))
+		text := "waited up to %s for the stalled follower on " + brokersNamed(followers)
+		f := q.delays(same, text, func(p *model.Partition) time.Duration { return p.Delay }).on(ids(followers))
 		if len(followers) == 1 {
 			f.outage = &outage{Period: model.Period{From: f.First, To: f.Last}, node: q.Node(followers[0])}
 		}

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/tls"
@@ -33,8 +32,11 @@ func watchTLSFailed(_ *Report, t *tally) watcher {
 			return // it has no TLS, is for another protocol, or works
 		case c.TLS.Closed && c.ClosedBy == capture.Client:
 			return // the client did not wait for the response
+		case c.TLS.Closed:
+			p.cause, p.text = "tls-not-offered", "a client uses TLS, but the listener at {nodes} seems not to"
+			what = "the " + c.TLS.Failure().Error()
 		default:
-			p.cause, what = tlsCause(c.TLS), "the "+strings.TrimPrefix(c.TLS.Failure().Error(), "the ")
+			p.cause, what = tlsCause(c.TLS), "the "+c.TLS.Failure().Error()
 		}
 		t.hit(p, what, model.Seen{At: c.First}, 1).at(c.Broker.String(), finding.Subject{Host: host})
 	}}
@@ -43,9 +45,6 @@ func watchTLSFailed(_ *Report, t *tally) watcher {
 // tlsCause returns the usual cause of a failed handshake.
 func tlsCause(f *tls.Facts) string {
 	const expired, version, weakCipher, unknownName = 45, 70, 71, 112
-	if f.Closed {
-		return "tls-not-offered"
-	}
 	a, _ := errors.AsType[tls.Alert](f.Failure()) // without an alert, the client has closed the connection
 	switch {
 	case a.Code == expired:
