@@ -91,7 +91,7 @@ func (s *site) staleLeader(t *testing.T) {
 		tool.Require(t, err)
 		pause(t.Context(), time.Second/2)
 	}
-	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0")
+	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0", nodes[1].Addr)
 }
 
 // restart starts a node again. Meanwhile, a connection of another program can have got one of its ports.
