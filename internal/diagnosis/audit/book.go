@@ -13,40 +13,34 @@ import (
 	"github.com/kscope/kscope/subject"
 )
 
-// maxEntries is the number of logs, of readings, and of the entries of each other kind.
-const maxEntries = 50_000
-
 // Book is the account of all partitions. It is not safe for concurrent use.
 type Book struct {
 	Totals
 	// Partial reports that exchanges are left out on purpose, so that nothing follows from absence.
 	Partial bool
+	// Memory is the limit on the bytes of the state, apart from about 15 MB for the contents of records.
+	Memory int
 
 	codec        *message.Codec
 	cluster      *model.Cluster
-	logs         *bounded.Map[*model.Partition, Log]
-	topics       *bounded.Map[string, Topic]
-	readings     *bounded.Map[readingKey, Reading]
-	conns        *bounded.Map[int, conn]
-	holes        *bounded.Map[*model.Client, holes]
-	transactions *bounded.Map[int64, transaction]
-	flows        *bounded.Map[flowKey, Flow]
+	budget       *bounded.Budget
+	logs         *bounded.Table[*model.Partition, Log, *Log]
+	topics       *bounded.Table[string, Topic, *Topic]
+	readings     *bounded.Table[readingKey, Reading, *Reading]
+	flows        *bounded.Table[flowKey, Flow, *Flow]
+	conns        *bounded.Table[int, conn, *conn]
+	holes        *bounded.Table[*model.Client, holes, *holes]
+	transactions *bounded.Table[int64, transaction, *transaction]
+	forgotten    time.Time // the last hole that was evicted
 	contents     contents
 	current      exchange
 }
 
 // New returns an empty Book for the exchanges of a model.
 func New(c *message.Codec, cluster *model.Cluster) *Book {
-	return &Book{
-		codec: c, cluster: cluster, contents: newContents(c),
-		logs:         bounded.New[*model.Partition, Log](maxEntries),
-		topics:       bounded.New[string, Topic](maxEntries),
-		readings:     bounded.New[readingKey, Reading](maxEntries),
-		conns:        bounded.New[int, conn](maxEntries),
-		holes:        bounded.New[*model.Client, holes](maxEntries),
-		flows:        bounded.New[flowKey, Flow](maxEntries),
-		transactions: bounded.New[int64, transaction](maxEntries),
-	}
+	b := &Book{Memory: DefaultMemory, codec: c, cluster: cluster, contents: newContents(c)}
+	b.makeTables()
+	return b
 }
 
 // exchange is an event with its client.
@@ -63,6 +57,7 @@ func (x *exchange) start() model.Seen { return model.Seen{At: x.At, Exchange: x.
 
 // conn is a connection of a client.
 type conn struct {
+	entry
 	client  *model.Client
 	skipped int64 // see capture.Conn
 	closed  bool
@@ -85,16 +80,20 @@ func (b *Book) Add(e *traffic.Event, client *model.Client) {
 	x := &b.current
 	x.Event, x.end, x.client = e, model.Seen{At: e.End(), Exchange: e.Number}, client
 	x.serial++
-	x.conn, _ = b.conns.Near(e.Conn, e.Conn)
+	x.conn, _ = b.conns.Near(e.Conn, e.Conn, 0)
 	x.conn.client = client
 	b.Partial = b.Partial || e.Weight != 1
 	if x.hasHole() {
 		b.hole(client, x.end.At)
 	}
-	if e.Sent == 0 || e.Undecoded != "" {
-		return
+	if e.Sent > 0 && e.Undecoded == "" {
+		b.read(x)
 	}
-	switch e.API {
+	b.settle()
+}
+
+func (b *Book) read(x *exchange) {
+	switch x.API {
 	case "Produce":
 		b.produce(x)
 	case "Fetch":
@@ -134,11 +133,16 @@ func (b *Book) Ended(info *capture.Conn) {
 	}
 	c.closed, c.streams = info.ClosedBy != "", nil
 	c.drop(info)
-	b.conns.Delete(info.Number)
+	c.unacked, c.flow = nil, nil
+	b.conns.Remove(c)
 }
 
 // holes are the times at which the capture lacks traffic of a client.
-type holes []model.Period
+type holes struct {
+	entry
+	client  *model.Client
+	periods []model.Period
+}
 
 const (
 	// nearHole is how long before or after a hole the missing traffic can have been.
@@ -147,14 +151,14 @@ const (
 )
 
 func (b *Book) hole(c *model.Client, at time.Time) {
-	h, _ := b.holes.At(c)
-	n := len(*h)
-	if n == maxHoles || n > 0 && at.Sub((*h)[n-1].To) < nearHole {
-		last := &(*h)[n-1]
+	h, _ := b.holes.At(c, 0)
+	n := len(h.periods)
+	if n == maxHoles || n > 0 && at.Sub(h.periods[n-1].To) < nearHole {
+		last := &h.periods[n-1]
 		last.To = later(last.To, at)
 		return
 	}
-	*h = append(*h, model.Period{From: at, To: at})
+	h.client, h.periods = c, append(h.periods, model.Period{From: at, To: at})
 }
 
 func later(a, b time.Time) time.Time {
@@ -166,18 +170,18 @@ func later(a, b time.Time) time.Time {
 
 // sawAll reports whether the capture has all traffic of a client in a period.
 func (b *Book) sawAll(c *model.Client, during model.Period) bool {
-	if b.Partial || b.holes.Evicted > 0 {
+	if b.Partial || during.From.Before(b.forgotten.Add(nearHole)) {
 		return false
 	}
 	overlaps := func(p model.Period) bool {
 		return during.From.Before(p.To.Add(nearHole)) && p.From.Before(during.To.Add(nearHole))
 	}
 	h := b.holes.Peek(c)
-	return h == nil || !slices.ContainsFunc(*h, overlaps)
+	return h == nil || !slices.ContainsFunc(h.periods, overlaps)
 }
 
 // Incomplete returns the number of clients with holes in their traffic.
-func (b *Book) Incomplete() int { return b.holes.Len() + b.holes.Evicted }
+func (b *Book) Incomplete() int { return b.holes.Len() + b.Evicted()[kindHoles] }
 
 // Logs returns all logs.
 func (b *Book) Logs() []*Log { return b.logs.Values() }
@@ -191,34 +195,18 @@ func (b *Book) Topics() []*Topic { return b.topics.Values() }
 // Readings returns the readings of all groups and single consumers.
 func (b *Book) Readings() []*Reading { return b.readings.Values() }
 
-// Evicted returns the number of entries that were evicted, by their kind in the plural.
-func (b *Book) Evicted() map[string]int {
-	all := map[string]int{}
-	for kind, n := range map[string]int{
-		"accounts of partitions":   b.logs.Evicted + b.topics.Evicted,
-		"accounts of consumers":    b.readings.Evicted,
-		"accounts of transactions": b.transactions.Evicted,
-		"accounts of producers":    b.flows.Evicted,
-	} {
-		if n > 0 {
-			all[kind] = n
-		}
-	}
-	return all
-}
-
 // log returns the log of a partition in a message of the current exchange.
 func (b *Book) log(m *subject.Message, in *subject.Partition) *Log {
 	return b.logOf(b.cluster.PartitionIn(m, in))
 }
 
 func (b *Book) logOf(p *model.Partition) *Log {
-	l, added := b.logs.Near(p.Hint(), p)
+	l, added := b.logs.Near(p.Hint(), p, 0)
 	if added {
-		t, _ := b.topics.At(p.Topic)
-		t.Name = p.Topic
-		*l = Log{Partition: p, Topic: t, book: b, generation: t.generation}
+		l.Partition, l.Topic, l.book = p, b.topic(p.Topic), b
+		l.generation = l.Topic.generation
 	}
+	b.budget.Use(&l.Topic.entry)
 	if l.generation != l.Topic.generation {
 		l.renew()
 	}

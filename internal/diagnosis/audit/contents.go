@@ -21,8 +21,8 @@ const (
 	maxContents = 60_000
 )
 
-// entry is a record in a batch.
-type entry struct {
+// summary is a record in a batch.
+type summary struct {
 	hash      uint64 // of its topic, key and value
 	headers   uint32 // a hash
 	delta     int32  // to the offset of the batch
@@ -31,7 +31,7 @@ type entry struct {
 
 // content is a record that was seen.
 type content struct {
-	entry
+	summary
 	log     *Log // in which it was stored last; nil if it was not
 	offset  int64
 	epoch   int      // see writes
@@ -50,7 +50,7 @@ type contents struct {
 	walker        *record.Walker
 	seed          maphash.Seed
 	current, last map[uint64]*content
-	entries       []entry
+	records       []summary
 	credit        float64
 	credited      time.Time
 	skipped       int64 // records that were not read
@@ -81,7 +81,7 @@ func (c *contents) affords(h *record.Batch, now time.Time) bool {
 
 // read returns the records of the batch that some bytes begin with, or nil if they are not read. The result
 // is valid until the next call.
-func (c *contents) read(l *Log, data []byte, x *exchange) []entry {
+func (c *contents) read(l *Log, data []byte, x *exchange) []summary {
 	var h record.Batch
 	if !h.ReadHeader(data) || h.Legacy() || h.Size > int64(len(data)) {
 		return nil
@@ -91,23 +91,23 @@ func (c *contents) read(l *Log, data []byte, x *exchange) []entry {
 		c.skipped += int64(max(h.Count, 0))
 		return nil
 	}
-	h.Bytes, c.entries = data[:h.Size], c.entries[:0]
+	h.Bytes, c.records = data[:h.Size], c.records[:0]
 	topic := maphash.String(c.seed, l.Topic.Name)
-	for c.walker.Start(&h); c.walker.Next() && len(c.entries) < maxContents; {
+	for c.walker.Start(&h); c.walker.Next() && len(c.records) < maxContents; {
 		if model.IsBlank(&c.walker.Record) {
 			return nil
 		}
-		c.entries = append(c.entries, c.entry(topic, &c.walker.Record, &h))
+		c.records = append(c.records, c.summarize(topic, &c.walker.Record, &h))
 	}
-	if len(c.entries) != int(h.Count) {
+	if len(c.records) != int(h.Count) {
 		return nil // it is damaged or too large
 	}
-	return c.entries
+	return c.records
 }
 
-func (c *contents) entry(topic uint64, r *record.Record, h *record.Batch) entry {
+func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) summary {
 	const prime = 1099511628211
-	e := entry{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp}
+	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp}
 	e.hash = (topic*prime+maphash.Bytes(c.seed, r.Key))*prime + maphash.Bytes(c.seed, r.Value)
 	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
 		e.headers += uint32(maphash.Bytes(c.seed, key)*prime + maphash.Bytes(c.seed, value))
@@ -115,8 +115,8 @@ func (c *contents) entry(topic uint64, r *record.Record, h *record.Batch) entry 
 	return e
 }
 
-// at returns the content of an entry, which it adds if necessary.
-func (c *contents) at(e entry) (known *content, added bool) {
+// at returns the content of an summary, which it adds if necessary.
+func (c *contents) at(e summary) (known *content, added bool) {
 	if known = c.current[e.hash]; known != nil {
 		return known, false
 	}
@@ -129,7 +129,7 @@ func (c *contents) at(e entry) (known *content, added bool) {
 		c.last, c.current = c.current, map[uint64]*content{}
 	}
 	if known == nil {
-		known, added = &content{entry: e}, true
+		known, added = &content{summary: e}, true
 	}
 	c.current[e.hash] = known
 	return known, added
@@ -144,7 +144,7 @@ func (c *content) release() {
 }
 
 // attempt adds a record that was not acknowledged.
-func (c *contents) attempt(e entry, a *attempt) {
+func (c *contents) attempt(e summary, a *attempt) {
 	known, added := c.at(e)
 	if added {
 		known.sent = a.At.UnixNano()
@@ -161,21 +161,21 @@ func (c *contents) attempt(e entry, a *attempt) {
 }
 
 // resolve ends the waiting for records that were stored at an unknown offset.
-func (l *Log) resolve(entries []entry) {
-	for _, e := range entries {
+func (l *Log) resolve(records []summary) {
+	for _, e := range records {
 		known, _ := l.book.contents.at(e)
 		known.release()
 	}
 }
 
 // store adds the records of a batch, which a producer or a consumer has shown.
-func (l *Log) store(entries []entry, b *Batch, x *exchange) {
-	if entries == nil {
+func (l *Log) store(records []summary, b *Batch, x *exchange) {
+	if records == nil {
 		return
 	}
 	l.read.extend(b.Range)
 	w, isRetry := &l.writes, false
-	for _, e := range entries {
+	for _, e := range records {
 		known, added := l.book.contents.at(e)
 		offset := b.From + int64(e.delta)
 		here := Ranges{{offset, offset + 1}}
@@ -196,7 +196,7 @@ func (l *Log) store(entries []entry, b *Batch, x *exchange) {
 			l.contents++
 		}
 		known.acked = known.acked || b.Writer != nil
-		known.entry, known.log, known.offset, known.epoch = e, l, offset, w.epoch
+		known.summary, known.log, known.offset, known.epoch = e, l, offset, w.epoch
 	}
 	if b.Writer != nil && !isRetry {
 		w.newest.conn, w.newest.sent = x.conn, x.At
@@ -233,7 +233,7 @@ func (l *Loss) lowest() int64 {
 
 // repeat adds a record with the content of an earlier one. It is a copy if it has the same timestamp, or
 // follows an attempt without a response: some libraries set the timestamp for each attempt.
-func (l *Log) repeat(known *content, e entry, b *Batch, here Ranges, x *exchange) {
+func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchange) {
 	l.Topic.Loop.add(known, b, x)
 	inBatch := known.log == l && b.From <= known.offset && known.offset < b.To
 	isSame := known.timestamp == e.timestamp && e.timestamp > 0 && known.log == l

@@ -20,6 +20,6 @@
 //
 // # Memory
 //
-// Counts are exact. A log keeps its last batches and ranges, and judges only those. Logs and readings
-// that were unused for longest are evicted, which [Book.Evicted] reports.
+// Counts are exact. A log keeps its last batches and ranges, and judges only those. Above [Book.Memory], the
+// entries that were unused for longest are evicted, which [Book.Evicted] reports.
 package audit

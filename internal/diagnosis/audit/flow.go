@@ -9,6 +9,7 @@ import (
 
 // Flow is the records that a client writes to a topic, whether they are stored or not.
 type Flow struct {
+	entry
 	Client *model.Client
 	Topic  *Topic
 	// Evidence counts its batches.
@@ -53,10 +54,12 @@ func (b *Book) IsComplete(f *Flow) bool {
 // flow adds a batch that a client has sent.
 func (b *Book) flow(l *Log, h *record.Batch, x *exchange) {
 	f := x.conn.flow
-	if f == nil || f.Topic != l.Topic || f.Client != x.client {
-		f, _ = b.flows.At(flowKey{x.client, l.Topic})
+	isSame := f != nil && f.Topic == l.Topic && f.Client == x.client
+	if !isSame || !f.Kept() {
+		f, _ = b.flows.At(flowKey{x.client, l.Topic}, 0)
 		x.conn.flow = f
 	}
+	b.budget.Use(&f.entry)
 	if f.Count == 0 {
 		f.Client, f.Topic, f.width = x.client, l.Topic, leastBucket
 	} else {

@@ -5,12 +5,14 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/record"
 )
 
 // Log is the account of a partition.
 type Log struct {
+	entry
 	Partition *model.Partition
 	Topic     *Topic
 	Writes    model.Evidence // the batches that were sent
@@ -102,7 +104,7 @@ func (b *Batch) isRetryOf(o *Batch) bool {
 
 // The batches that logs keep: all logs together, and at least and at most in one.
 const (
-	allBatches   = 200_000
+	allBatches   = 100_000
 	leastBatches = 8
 	mostBatches  = 4096
 )
@@ -117,9 +119,10 @@ func (l *Log) find(offset int64) int {
 
 // insert adds a batch at an index.
 func (l *Log) insert(i int, b *Batch) {
+	l.book.budget.Charge(bounded.SizeOf[Batch]())
 	l.batches = slices.Insert(l.batches, i, *b)
-	if n := len(l.batches); n > leastBatches && n > min(allBatches/l.book.logs.Len(), mostBatches) {
-		l.batches = slices.Delete(l.batches, 0, n/2)
+	if n := len(l.batches); n > leastBatches && n > min(allBatches/(l.book.logs.Len()+1), mostBatches) {
+		l.batches = append(l.batches[:0], l.batches[n/2:]...)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
 	kafka "github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/subject"
 )
@@ -72,13 +73,13 @@ type attempt struct {
 	client  *model.Client
 	error   string
 	fatal   bool
-	entries []entry // nil if they were not read
-	open    int     // how many of them were neither stored nor sent again
-	floor   int64   // the end of the log when it was sent
-	epoch   int     // see writes
-	placed  bool    // the offsets have shown whether it was stored
-	dropped bool    // the broker has closed the connection instead of handling it
-	closes  bool    // it is the last one before that
+	records []summary // nil if they were not read
+	open    int       // how many of them were neither stored nor sent again
+	floor   int64     // the end of the log when it was sent
+	epoch   int       // see writes
+	placed  bool      // the offsets have shown whether it was stored
+	dropped bool      // the broker has closed the connection instead of handling it
+	closes  bool      // it is the last one before that
 	batch   Batch
 }
 
@@ -154,7 +155,7 @@ func (l *Log) fill(next int64, x *exchange) {
 	}
 	n, sum := 0, int64(0)
 	for n < len(doubtful) && sum < next-from {
-		sum += int64(len(doubtful[n].entries))
+		sum += int64(len(doubtful[n].records))
 		n++
 	}
 	w.shared = w.shared || sum != next-from
@@ -162,9 +163,9 @@ func (l *Log) fill(next int64, x *exchange) {
 		a.placed = true
 		if i < n && !w.shared && l.book.sawAll(x.client, model.Period{From: w.last.sent, To: x.At}) {
 			b := a.batch
-			b.Range, from = Range{from, from + int64(len(a.entries))}, from+int64(len(a.entries))
+			b.Range, from = Range{from, from + int64(len(a.records))}, from+int64(len(a.records))
 			l.stored.extend(b.Range)
-			l.store(a.entries, &b, x)
+			l.store(a.records, &b, x)
 		}
 	}
 }
@@ -196,7 +197,8 @@ func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r
 	if slices.Contains(model.StaleEpochErrors(), a.error) {
 		b.transaction(all.First.ProducerID).end(b, failed, x)
 	}
-	a.entries = slices.Clone(b.contents.read(l, sent.Records, x))
+	a.records = slices.Clone(b.contents.read(l, sent.Records, x))
+	b.budget.Charge(bounded.SizeOf[attempt]() + len(a.records)*bounded.SizeOf[summary]())
 	l.await(a)
 }
 
@@ -206,7 +208,7 @@ const maxAttempts = 2048
 // await adds an attempt, and settles the oldest ones if there are too many.
 func (l *Log) await(a *attempt) {
 	w := &l.writes
-	for _, e := range a.entries {
+	for _, e := range a.records {
 		l.book.contents.attempt(e, a)
 	}
 	if len(w.open) == maxAttempts {
@@ -263,7 +265,7 @@ func (l *Log) Unstored() [fates]Unstored {
 // judge adds the records of an attempt if they are certainly missing.
 func (l *Log) judge(a *attempt, to *[fates]Unstored) {
 	u, records := &to[a.Fate], int64(a.open)
-	if a.dropped && a.entries == nil {
+	if a.dropped && a.records == nil {
 		records = a.batch.Len()
 	}
 	if records == 0 {

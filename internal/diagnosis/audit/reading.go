@@ -9,6 +9,7 @@ import (
 
 // Reading is the account of a group, or of a consumer without a known group, for a log.
 type Reading struct {
+	entry
 	Log    *Log
 	Group  *model.Group  // nil for a single consumer
 	Client *model.Client // that fetched last; nil if none has
@@ -34,7 +35,7 @@ type Reading struct {
 	rewound    Reason
 	rereads    Ranges
 	skips      []skip
-	skipped    [reasons]Damage // of the skips that were settled
+	skipped    *[reasons]Damage // of the skips that were settled; nil if there are none
 	listed     [2]listing
 	outOfRange bool
 
@@ -87,7 +88,7 @@ func keyOf(l *Log, g *model.Group, c *model.Client) readingKey {
 const maxReadings = 256
 
 func (b *Book) reading(l *Log, g *model.Group, c *model.Client) *Reading {
-	r, added := b.readings.At(keyOf(l, g, c))
+	r, added := b.readings.At(keyOf(l, g, c), 0)
 	if added {
 		r.Log, r.Group = l, g
 		if len(l.readings) == maxReadings {
@@ -101,6 +102,7 @@ func (b *Book) reading(l *Log, g *model.Group, c *model.Client) *Reading {
 
 // advance sets the position of a stream.
 func (r *Reading) advance(s *stream, offset int64, x *exchange) {
+	r.Log.book.budget.Use(&r.entry)
 	s.position, s.at, s.left = offset, x.At, s.left && offset == s.position
 	r.stream, r.Client, r.Position = s, x.client, model.Value[int64]{V: offset, Seen: x.start()}
 }
@@ -170,7 +172,7 @@ func (r *Reading) addSkip(s skip) {
 	}
 	r.skips = slices.DeleteFunc(r.skips, func(s skip) bool { return len(Ranges{s.Range}.without(r.delivered)) == 0 })
 	if len(r.skips) == maxSkips {
-		r.settle(&r.skips[0], &r.skipped)
+		r.settle(&r.skips[0], r.settled())
 		r.skips = slices.Delete(r.skips, 0, 1)
 	}
 	r.skips = append(r.skips, s)
@@ -183,7 +185,7 @@ func (r *Reading) trim() {
 	}
 	kept := r.delivered[maxRanges/2].From
 	for len(r.skips) > 0 && r.skips[0].From < kept {
-		r.settle(&r.skips[0], &r.skipped)
+		r.settle(&r.skips[0], r.settled())
 		r.skips = r.skips[1:]
 	}
 	r.delivered = slices.Delete(r.delivered, 0, maxRanges/2)
@@ -192,13 +194,22 @@ func (r *Reading) trim() {
 // Skipped returns the records that the consumer has passed without getting them, by the reason. In a
 // log with transactions, those that were not acknowledged in the traffic can include markers.
 func (r *Reading) Skipped() (all [reasons]Damage) {
-	for reason := range all {
-		all[reason] = r.skipped[reason].clone()
+	if r.skipped != nil {
+		for reason, d := range r.skipped {
+			all[reason] = d.clone()
+		}
 	}
 	for i := range r.skips {
 		r.settle(&r.skips[i], &all)
 	}
 	return all
+}
+
+func (r *Reading) settled() *[reasons]Damage {
+	if r.skipped == nil {
+		r.skipped = new([reasons]Damage)
+	}
+	return r.skipped
 }
 
 // settle adds the records of a skip that are certainly missing.
@@ -229,7 +240,7 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 // cut adds that the log ends at an offset, after which other records follow.
 func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
 	for i := range r.skips {
-		r.settle(&r.skips[i], &r.skipped)
+		r.settle(&r.skips[i], r.settled())
 	}
 	old := r.frontier
 	gone := Ranges{{offset, beyond}}

@@ -8,6 +8,7 @@ import (
 
 // Topic is what the logs of a topic have in common.
 type Topic struct {
+	entry
 	Name string
 	// Replaced is the last exchange that showed that the topic was deleted or has another id.
 	Replaced model.Seen
@@ -20,6 +21,12 @@ type Topic struct {
 	troubled     time.Time // of the last write that failed
 }
 
+func (b *Book) topic(name string) *Topic {
+	t, _ := b.topics.At(name, len(name))
+	t.Name = name
+	return t
+}
+
 // identifyTopics reads the ids of topics in a response. It begins a generation for those that are new or deleted.
 func (b *Book) identifyTopics(x *exchange) {
 	response := x.Message(true)
@@ -28,8 +35,7 @@ func (b *Book) identifyTopics(x *exchange) {
 		if named.Error != 0 || len(named.Name) == 0 {
 			continue
 		}
-		t, _ := b.topics.At(x.TopicName(named))
-		t.Name = x.TopicName(named)
+		t := b.topic(x.TopicName(named))
 		if x.API == "DeleteTopics" {
 			t.replace([16]byte{}, x.end)
 			t.sameUntil = x.end.At

@@ -2,12 +2,15 @@ package audit
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // transaction is what a producer has written since its last transaction ended.
 type transaction struct {
+	entry
+	began   time.Time
 	written map[*Log]Ranges
 	commits map[*Reading]int64
 }
@@ -22,8 +25,9 @@ const (
 )
 
 func (b *Book) transaction(producer int64) *transaction {
-	t, added := b.transactions.At(producer)
+	t, added := b.transactions.At(producer, 0)
 	if added {
+		t.began = b.current.At
 		t.written, t.commits = map[*Log]Ranges{}, map[*Reading]int64{}
 	}
 	return t
@@ -47,7 +51,7 @@ func (b *Book) endTransaction(x *exchange) {
 	isAborted := slices.ContainsFunc(x.Error, func(name string) bool { return slices.Contains(transactionErrors(), name) })
 	switch {
 	case x.Received == 0:
-		b.transactions.Delete(producer) // its end is unknown
+		b.transactions.Remove(b.transaction(producer)) // its end is unknown
 		return
 	case len(x.Error) > 0 && !isAborted:
 		return // the producer tries again
@@ -56,12 +60,13 @@ func (b *Book) endTransaction(x *exchange) {
 	case wanted:
 		how = committed
 	}
-	b.transaction(producer).end(b, how, x)
-	b.transactions.Delete(producer)
+	t := b.transaction(producer)
+	t.end(b, how, x)
+	b.transactions.Remove(t)
 }
 
 func (t *transaction) end(b *Book, how ending, x *exchange) {
-	written, commits := t.written, t.commits
+	began, written, commits := t.began, t.written, t.commits
 	t.written, t.commits = map[*Log]Ranges{}, map[*Reading]int64{}
 	if how == committed {
 		for r, offset := range commits {
@@ -69,20 +74,16 @@ func (t *transaction) end(b *Book, how ending, x *exchange) {
 		}
 		return
 	}
+	if !b.sawAll(x.client, model.Period{From: began, To: x.end.At}) {
+		return // the capture can lack the end of an earlier transaction
+	}
 	for l, offsets := range written {
-		if how == failed && !b.lacksEnds(x) {
+		if how == failed {
 			l.Failed.add(offsets, x.client, x.end)
 		}
-		if !b.lacksEnds(x) {
-			b.Aborted += offsets.Len()
-			l.abort(offsets, x)
-		}
+		b.Aborted += offsets.Len()
+		l.abort(offsets, x)
 	}
-}
-
-// lacksEnds reports whether the capture can lack the end of an earlier transaction of the client.
-func (b *Book) lacksEnds(x *exchange) bool {
-	return !b.sawAll(x.client, model.Period{From: b.cluster.Start, To: x.end.At})
 }
 
 // abort marks records as aborted. Consumers that do not wait for transactions can have got them already.

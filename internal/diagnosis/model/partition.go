@@ -216,3 +216,6 @@ func (p *Partition) wrote(x *exchange, from, to int64) {
 	}
 	p.runs = append(p.runs, Run{from, to, x.client, x.Seen, to})
 }
+
+// IsReplaced reports whether another Partition has taken its place, because the name of its topic became known.
+func (p *Partition) IsReplaced() bool { return p.obsolete }

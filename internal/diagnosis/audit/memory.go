@@ -1,0 +1,126 @@
+package audit
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// DefaultMemory is the first value of Book.Memory.
+const DefaultMemory = 48 << 20
+
+// exchangeCost is a guess of the bytes by which an exchange lets the state grow. It only decides when that is measured.
+const exchangeCost = 128
+
+// entry is embedded in the values of the tables.
+type entry = bounded.Entry
+
+func (b *Book) makeTables() {
+	budget := &bounded.Budget{Limit: b.Memory, Tidy: b.tidy}
+	b.budget = budget
+	b.logs = bounded.NewTable[*model.Partition](budget, bounded.Kind[*Log]{Name: "accounts of partitions", Measure: measureLog})
+	b.topics = bounded.NewTable[string](budget, bounded.Kind[*Topic]{Measure: measureTopic})
+	b.readings = bounded.NewTable[readingKey](budget, bounded.Kind[*Reading]{Name: "accounts of consumers", Measure: measureReading})
+	b.flows = bounded.NewTable[flowKey](budget, bounded.Kind[*Flow]{Name: "accounts of producers", Measure: measureFlow})
+	b.conns = bounded.NewTable[int](budget, bounded.Kind[*conn]{Measure: measureConn})
+	b.holes = bounded.NewTable[*model.Client](budget, bounded.Kind[*holes]{Name: kindHoles, Measure: measureHoles, Release: b.forgetHoles})
+	b.transactions = bounded.NewTable[int64](budget, bounded.Kind[*transaction]{Name: "accounts of transactions", Measure: measureTransaction})
+}
+
+const kindHoles = "holes in the capture"
+
+// Evicted returns the number of entries that were evicted, by their kind in the plural.
+func (b *Book) Evicted() map[string]int { return b.budget.Dropped() }
+
+// settle ends the addition of an exchange.
+func (b *Book) settle() {
+	b.budget.Limit = b.Memory
+	b.budget.Charge(exchangeCost)
+	b.budget.Settle()
+}
+
+// forgetHoles notes that the holes of a client are no longer known.
+func (b *Book) forgetHoles(h *holes) {
+	b.forgotten = later(b.forgotten, h.periods[len(h.periods)-1].To)
+}
+
+// tidy removes what points to evicted entries, here or in the model, so that their memory is freed.
+func (b *Book) tidy() {
+	b.logs.Evict(func(l *Log) bool { return !l.Topic.Kept() || !l.Partition.Kept() && !l.Partition.IsReplaced() })
+	b.flows.Evict(func(f *Flow) bool { return !f.Topic.Kept() || !f.Client.Kept() })
+	b.holes.Evict(func(h *holes) bool { return !h.client.Kept() })
+	b.readings.Evict(func(r *Reading) bool { return !r.Log.Kept() || r.Group != nil && !r.Group.Kept() })
+	for _, l := range b.logs.Values() {
+		l.readings = slices.DeleteFunc(l.readings, func(r *Reading) bool { return !r.Kept() })
+	}
+	for _, c := range b.conns.Values() {
+		maps.DeleteFunc(c.streams, func(_ *Log, s *stream) bool { return !s.reading.Kept() })
+	}
+	for _, generation := range []map[uint64]*content{b.contents.current, b.contents.last} {
+		maps.DeleteFunc(generation, func(_ uint64, c *content) bool { return c.log != nil && !c.log.Kept() })
+	}
+}
+
+func measureRanges(m *bounded.Meter, all ...Ranges) {
+	for _, r := range all {
+		bounded.Slice(m, r)
+	}
+}
+
+func measureLog(m *bounded.Meter, l *Log) {
+	bounded.Struct(m, l)
+	measureRanges(m, l.acked, l.stored, l.delivered, l.aborted, l.read, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets)
+	measureRanges(m, l.Failed.Offsets, l.Deleted.Offsets, l.Future.Offsets, l.Ancient.Offsets)
+	bounded.Slice(m, l.batches)
+	bounded.Slice(m, l.Followers)
+	for _, a := range l.writes.open {
+		bounded.Struct(m, a)
+		bounded.Slice(m, a.records)
+	}
+}
+
+func measureTopic(m *bounded.Meter, t *Topic) {
+	bounded.Struct(m, t)
+	m.Text(t.Name)
+}
+
+func measureReading(m *bounded.Meter, r *Reading) {
+	bounded.Struct(m, r)
+	bounded.Struct(m, r.stream)
+	measureRanges(m, r.delivered, r.rereads, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
+	measureRanges(m, slices.Collect(maps.Values(r.open))...)
+	bounded.Slice(m, r.skips)
+	if r.skipped != nil {
+		bounded.Struct(m, r.skipped)
+	}
+}
+
+func measureFlow(m *bounded.Meter, f *Flow) {
+	bounded.Struct(m, f)
+	bounded.Slice(m, f.buckets)
+	if !f.conn.Kept() {
+		bounded.Struct(m, f.conn)
+	}
+}
+
+func measureConn(m *bounded.Meter, c *conn) {
+	bounded.Struct(m, c)
+	bounded.Slots(m, c.streams)
+	for _, a := range c.unacked {
+		bounded.Struct(m, a)
+	}
+}
+
+func measureHoles(m *bounded.Meter, h *holes) {
+	bounded.Struct(m, h)
+	bounded.Slice(m, h.periods)
+}
+
+func measureTransaction(m *bounded.Meter, t *transaction) {
+	bounded.Struct(m, t)
+	bounded.Slots(m, t.written)
+	bounded.Slots(m, t.commits)
+	measureRanges(m, slices.Collect(maps.Values(t.written))...)
+}
