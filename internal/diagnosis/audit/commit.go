@@ -119,7 +119,7 @@ func (r *Reading) jump(offset int64, reason Reason, x *exchange) {
 // progress adds the commit of a consumer.
 func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange) {
 	c, s := &r.Commits, r.stream
-	isReading := s != nil && r.Client == x.client && !s.left && !s.conn.closed
+	isReading := r.Client == x.client && s.isOpen()
 	reached := max(r.delivered.End(), r.Position.V)
 	if before.Known() && before.V >= 0 && offset > before.V {
 		r.Log.book.Committed += min(offset-before.V, offset-min(r.done, offset)) * x.Weight

@@ -13,6 +13,7 @@ import (
 const (
 	firstRecords     = 50_000
 	recordsPerSecond = 500
+	creditEvery      = time.Second
 	bytesPerRecord   = 512
 	// troubleLasts is how long all records of a topic are read after a write has failed. Producers retry for
 	// at most that long by default.
@@ -66,7 +67,7 @@ func (b *Book) Uncompared() int64 { return b.contents.skipped }
 // affords reports whether a batch is within the budget, and takes it from that.
 func (c *contents) affords(h *record.Batch, now time.Time) bool {
 	cost := float64(max(int64(h.Count), h.Size/bytesPerRecord, 1))
-	if cost > c.credit && now.Sub(c.credited) >= time.Second {
+	if cost > c.credit && now.Sub(c.credited) >= creditEvery {
 		if !c.credited.IsZero() {
 			c.credit = min(c.credit+now.Sub(c.credited).Seconds()*recordsPerSecond, firstRecords)
 		}
@@ -117,7 +118,8 @@ func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) su
 
 // at returns the content of an summary, which it adds if necessary.
 func (c *contents) at(e summary) (known *content, added bool) {
-	if known = c.current[e.hash]; known != nil {
+	known = c.current[e.hash]
+	if known != nil {
 		return known, false
 	}
 	known = c.last[e.hash]

@@ -84,6 +84,9 @@ func (b *Book) ask(l *Log, offset int64, x *exchange) {
 	r.advance(s, offset, x)
 }
 
+// isOpen reports whether a stream, which may be nil, still gets the records of its partition.
+func (s *stream) isOpen() bool { return s != nil && !s.left && !s.conn.closed }
+
 // isAt reports whether a consumer goes on at an offset. It can have discarded the last records that it got.
 func (s *stream) isAt(offset int64) bool {
 	return s.position <= offset && offset <= s.next && s.reading.stream == s

@@ -140,7 +140,10 @@ func (l *Log) Readings() []*Reading { return l.readings }
 
 // IsGapless reports whether the acknowledged offsets leave no room for a batch that got no response.
 func (l *Log) IsGapless() bool {
-	return len(l.acked) == 1 && (!l.writes.blind || l.acked[0].From == 0) && l.writes.last.sent.After(l.writes.doubted)
+	if len(l.acked) != 1 {
+		return false
+	}
+	return (!l.writes.blind || l.acked[0].From == 0) && l.writes.last.sent.After(l.writes.doubted)
 }
 
 // end returns the offset after the last record that is known to exist.

@@ -144,7 +144,8 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 func (l *Log) fill(next int64, x *exchange) {
 	w := &l.writes
 	from := max(w.last.end, l.stored.End())
-	if w.last.client == nil || next < from || next == from && w.doubted.Before(w.last.sent) {
+	isUsual := next == from && w.doubted.Before(w.last.sent)
+	if isUsual || w.last.client == nil || next < from {
 		return
 	}
 	var doubtful []*attempt

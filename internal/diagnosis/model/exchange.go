@@ -48,14 +48,18 @@ func (x *exchange) topicName(v tape.Value) string {
 // firstOf returns the first of several fields that a struct has in its version.
 func firstOf(v tape.Value, names ...string) (field tape.Value) {
 	for _, name := range names {
-		if field = v.Get(name); field.Exists() {
+		field = v.Get(name)
+		if field.Exists() {
 			break
 		}
 	}
 	return field
 }
 
-func milliseconds(v tape.Value) time.Duration { return time.Duration(v.Int()) * time.Millisecond }
+func milliseconds(v tape.Value) time.Duration {
+	const unit = time.Millisecond
+	return time.Duration(v.Int()) * unit
+}
 
 // validText returns a string as valid UTF-8.
 func validText(v tape.Value) string { return strings.ToValidUTF8(v.Text(), "\ufffd") }

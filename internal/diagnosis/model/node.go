@@ -143,7 +143,8 @@ func (c *Cluster) brokerHeartbeat(x *exchange) {
 
 // mark adds a time to a history, unless that has one from the same second.
 func (c *Cluster) mark(history *bounded.History[time.Time], at time.Time) {
-	if at.Sub(history.Last()) > time.Second {
+	const sameSign = time.Second
+	if at.Sub(history.Last()) > sameSign {
 		history.Add(c.budget, kindShutdowns, at)
 	}
 }

@@ -30,7 +30,8 @@ func (s *series[T]) add(v T) {
 		s.points[n-1] = v.replacing(s.points[n-1])
 		return
 	}
-	if s.points = append(s.points, v); n+1 == maxPoints {
+	s.points = append(s.points, v)
+	if n+1 == maxPoints {
 		s.thin()
 	}
 }

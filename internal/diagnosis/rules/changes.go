@@ -157,7 +157,8 @@ func (c change) concerns(f *entry) bool {
 	if c.client != nil && c.client == f.client {
 		return c.topic == "" || c.At.Sub(f.First).Abs() > sameMoment // otherwise it is the finding itself
 	}
-	return c.topic != "" && c.topic == f.Subject.Topic || c.group != "" && c.group == f.Subject.Group
+	same := func(a, b string) bool { return a != "" && a == b }
+	return same(c.topic, f.Subject.Topic) || same(c.group, f.Subject.Group)
 }
 
 // leastPassed is the number of batches that show what is usual in a partition.

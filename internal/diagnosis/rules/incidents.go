@@ -30,11 +30,19 @@ func links(rule string, s *finding.Subject) []link {
 func fits(effect, cause *entry) bool {
 	a, b := &effect.Subject, &cause.Subject
 	differ := func(x, y string) bool { return x != "" && y != "" && x != y }
-	if b.Client == "" && b.Host != "" && (differ(a.Node, b.Node) || effect.client != nil && effect.client.Work.Count+effect.client.Batches > 0) {
-		return false // the cause is about connections of another program on its host
+	if b.Client == "" && b.Host != "" { // the cause is about the connections of some program on the host
+		works := effect.client != nil && effect.client.Work.Count+effect.client.Batches > 0
+		if works || differ(a.Node, b.Node) {
+			return false
+		}
 	}
-	return !differ(a.Group, b.Group) && !differ(a.Topic, b.Topic) && !differ(string(a.Partition), string(b.Partition)) &&
-		!differ(a.Transaction, b.Transaction) && !effect.First.After(cause.Last.Add(nearby)) && !effect.Last.Before(cause.First.Add(-nearby))
+	if differ(a.Topic, b.Topic) || differ(string(a.Partition), string(b.Partition)) {
+		return false
+	}
+	if differ(a.Group, b.Group) || differ(a.Transaction, b.Transaction) {
+		return false
+	}
+	return !effect.First.After(cause.Last.Add(nearby)) && !effect.Last.Before(cause.First.Add(-nearby))
 }
 
 // causes finds the causes of findings among the earlier ones.
@@ -45,7 +53,7 @@ type causes struct {
 }
 
 func (c *causes) add(f *entry) {
-	const most = 32 // for each link, so that the time stays linear
+	const most = 32 // for each link, so that the time stays linear; the effects of others remain incidents of their own
 	if f.outage != nil {
 		c.outages[f.Rule] = append(c.outages[f.Rule], f)
 	}
@@ -87,7 +95,11 @@ func (c *causes) of(f *entry, now time.Time) *entry {
 func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *entry) {
 	const margin = 2 * time.Second
 	for _, f := range c.outages[rule] {
-		if o := f.outage; o.affects(effect.client) && o.explains(t, now) && (found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin))) {
+		o := f.outage
+		if !o.affects(effect.client) || !o.explains(t, now) {
+			continue
+		}
+		if found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin)) {
 			found = f
 		}
 	}
@@ -147,7 +159,8 @@ func (f *entry) adopt(effect *entry) {
 	for head.parent != nil {
 		head = head.parent
 	}
-	if head.outage != nil && head.outage.planned && effect.Severity == warning && effect.Kind != finding.Damage {
+	isPlanned := head.outage != nil && head.outage.planned
+	if isPlanned && effect.Severity == warning && effect.Kind != finding.Damage {
 		effect.Severity = notice
 	}
 	head.Severity, head.effects = max(head.Severity, effect.Severity), append(head.effects, effect)

@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	scenes "github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/testkit/synth"
+
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/traffic"
@@ -78,6 +81,7 @@ func TestTimeline(t *testing.T) {
 		"Broker 2 at 10.0.0.10:9092 stopped responding",
 		"The cluster removed broker 2",
 		"The leader of orders/0 moved from broker 2 to broker 1",
+		"The replicas in sync of orders/0 changed from [1, 2] to [1]",
 		"Consumer app joined group billing",
 		`Group "billing" rebalanced to generation 2, because "late" joined; it took 60 µs; orders/1 moved from "app" to "late"`,
 	}
@@ -138,8 +142,8 @@ func TestFatalErrors(t *testing.T) {
 	for code, want := range map[int]string{35: "error failing-requests", 10: "error message-too-large"} {
 		s := newScene(t)
 		s.repeat(30, time.Millisecond, func(i int) { s.write(0, -1, code, batchOf(fmt.Sprintf(idempotent, i), "k=v")) })
-		if got := outline(report(t, s.r)); got != want {
-			t.Errorf("error %d: %s", code, got)
+		if got := report(t, s.r)[0]; got.Severity.String()+" "+got.Rule != want {
+			t.Errorf("error %d: %s", code, got.Text)
 		}
 	}
 }
@@ -153,5 +157,33 @@ func TestWindow(t *testing.T) {
 	}
 	if err := r.Tick(&traffic.Summary{Now: s.r.Now.Add(2 * time.Minute)}); err != nil || len(r.Findings()) > 0 {
 		t.Errorf("%v, %+v", err, r.Findings())
+	}
+}
+
+func TestOrderOfRulesDoesNotMatter(t *testing.T) {
+	for _, rule := range rules.Descriptions() {
+		if rule.Needs&traffic.Visits != 0 {
+			continue
+		}
+		packets, _ := trafficOf(t, rule.Name, true)
+		r := newReport()
+		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
+		if got, want := scenes.Format(r.FindingsBackwards()), scenes.Format(r.Findings()); got != want {
+			t.Errorf("%s:\n%swant:\n%s", rule.Name, got, want)
+		}
+	}
+}
+
+func TestPanicOfARule(t *testing.T) {
+	s, r := newScene(t), newReport()
+	var missing map[int]int
+	r.AddRule("broken", func() { missing[0]++ })
+	s.write(0, -1, 10, batchOf("", "k=v"))
+	s.r.Run(t, codec, r)
+	if all := r.Findings(); all[0].Rule != "message-too-large" || strings.Contains(scenes.Format(all), "half a finding") {
+		t.Errorf("findings:\n%s", scenes.Format(all))
+	}
+	if err := r.Err(); err == nil || !strings.Contains(err.Error(), "rule broken") || !slices.Contains(r.Coverage().Gaps, "the rule broken has failed") {
+		t.Errorf("error %v, gaps %q", err, r.Coverage().Gaps)
 	}
 }

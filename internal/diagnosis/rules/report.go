@@ -111,7 +111,8 @@ func (r *Report) watching(x *traffic.Event) []func(*event) {
 	if messages := x.Exchange != nil; s.watch == nil || s.api != x.API || s.messages != messages {
 		s.api, s.messages, s.watch = x.API, messages, s.watch[:0]
 		for _, w := range r.watchers {
-			if w.exchange != nil && (w.api == "" || w.api == x.API) && (w.rows || messages) {
+			wanted := w.exchange != nil && (w.api == "" || w.api == x.API)
+			if wanted && (w.rows || messages) {
 				s.watch = append(s.watch, w.exchange)
 			}
 		}
@@ -150,7 +151,8 @@ func (r *Report) Tick(s *traffic.Summary) error {
 	r.summary, r.result = *s, nil
 	r.cluster.Advance(s.Now)
 	r.book.Partial = r.book.Partial || s.Filtered
-	if r.Window > 0 && s.Now.Sub(r.forgot) > time.Minute {
+	const forgetEvery = time.Minute
+	if r.Window > 0 && s.Now.Sub(r.forgot) > forgetEvery {
 		r.forgot = s.Now
 		r.cluster.Forget(s.Now.Add(-r.Window))
 		for _, t := range r.tallies {

@@ -26,7 +26,8 @@ func findAbortedDelivered(q *inquiry) {
 		if len(all) == 0 || strings.HasPrefix(all[0].place().Topic, "__") {
 			continue // readers of internal topics apply the markers themselves
 		}
-		f := q.damage(all, "%s received %s of aborted transactions from %s", readerOf(same[0]), count(total(all, damaged.records), "record"), damagedPlaces(all))
+		f := q.damage(all, "%s received %s of aborted transactions from %s",
+			readerOf(same[0]), count(total(all, damaged.records), "record"), damagedPlaces(all))
 		f.say("It fetches with the isolation level read_uncommitted")
 		if same[0].Group == nil {
 			f.Severity = notice

@@ -29,7 +29,8 @@ func findCommitBeforeWork(q *inquiry) {
 		if len(output) == 0 || committed <= written {
 			continue
 		}
-		f := q.add(seenAt(m.Left.Seen), m.Client, "%s may have committed %s before they were processed", groupName(g), count(committed-written, "record")).in(g)
+		f := q.add(seenAt(m.Left.Seen), m.Client, "%s may have committed %s before they were processed",
+			groupName(g), count(committed-written, "record")).in(g)
 		f.Subject.Topic = readingPlace(all[0]).Topic
 		f.say("The group committed %s, but %s wrote only %s to %s. If each should have an output, those that it held at its crash are lost",
 			count(committed, "record"), memberName(m), number(written), quoted(output[0].Topic.Name))

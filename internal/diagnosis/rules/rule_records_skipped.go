@@ -35,7 +35,7 @@ func jumps() []jump {
 		{audit.Truncated, "log-truncated", false, "The log was truncated, and other records got offsets that the consumer had passed"},
 		{audit.Replaced, "topic-deleted", false, "The topic was created again, and the consumer kept its position in the old one"},
 		{audit.OutOfRange, "offset-out-of-range", false, "The consumer reset its position after OFFSET_OUT_OF_RANGE (auto.offset.reset)"},
-		{audit.CommitLost, "no-committed-offset", false, "The group had no committed offset any more, so the consumer reset its position (auto.offset.reset)"},
+		{audit.CommitLost, "no-committed-offset", false, "The group had no committed offset, so the consumer reset its position (auto.offset.reset)"},
 		{audit.OwnCommit, "wrong-commit", false, "A member had committed that offset, and the consumer resumed there"},
 		{audit.SetByTool, "offsets-set", true, "The offsets of the group were reset from outside"},
 		{audit.ToEnd, "consumer-seeks", true, "The consumer looked up the latest offset, and sought to the end"},

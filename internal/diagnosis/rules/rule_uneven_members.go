@@ -17,8 +17,9 @@ var unevenMembers = &rule{
 	cause:    "uneven-members",
 	needs:    traffic.Messages,
 	follows:  []*rule{hotKey, unevenPartitions, idleMembers, mixedSubscriptions},
-	doc:      doc("The partitions of one of several members have %v of the %v or more records that their group has received.", busiestShare, unevenRecords),
-	find:     findUnevenMembers,
+	doc: doc("The partitions of one of several members have %v of the %v or more records that their group has received.",
+		busiestShare, unevenRecords),
+	find: findUnevenMembers,
 }
 
 func findUnevenMembers(q *inquiry) {
@@ -39,7 +40,8 @@ func findUnevenMembers(q *inquiry) {
 		if !busiestShare.reached(load(m), sum) {
 			continue
 		}
-		f := q.add(seenAt(m.Assigned.Seen, m.Heard), m.Client, "consumer %s has %s of the work of %s", memberName(m), prose.Percent(load(m), sum), groupName(g))
+		f := q.add(seenAt(m.Assigned.Seen, m.Heard), m.Client, "consumer %s has %s of the work of %s",
+			memberName(m), prose.Percent(load(m), sum), groupName(g))
 		f.in(g).say("It has %s of the group's %s, and the load of the %s is uneven",
 			number(len(m.Assigned.V)), count(total(seen, func(m *model.Member) int { return len(m.Assigned.V) }), "partition"), count(len(seen), "member"))
 		if g.Assignor.Known() {

@@ -98,17 +98,19 @@ func times[N int | int64](n N) string {
 
 // howOften returns "once" or "3 times in 12 s".
 func howOften(v *model.Evidence) string {
-	if v.Count == 1 || v.Span() < time.Millisecond {
+	const instant = time.Millisecond
+	if v.Count == 1 || v.Span() < instant {
 		return times(v.Count)
 	}
 	return times(v.Count) + " in " + duration(v.Span())
 }
 
 func duration(d time.Duration) string {
+	const inHours, inMinutes = 2 * time.Hour, 5 * time.Minute
 	switch {
-	case d >= 2*time.Hour:
+	case d >= inHours:
 		return fmt.Sprintf("%.1f h", d.Hours())
-	case d >= 5*time.Minute:
+	case d >= inMinutes:
 		return fmt.Sprintf("%.0f min", d.Minutes())
 	}
 	return cmp.Or(row.DurationText(int64(d)), "0 ms")
