@@ -133,7 +133,7 @@ func TestFindings(t *testing.T) {
 				rebalances = append(rebalances, m.Text)
 			}
 		}
-		if len(rebalances) != 1 || !strings.Contains(rebalances[0], "because shipping-2 joined") {
+		if len(rebalances) != 1 || !strings.Contains(rebalances[0], `because "shipping-2" joined`) {
 			t.Errorf("after %s: rebalances are %q, want one for shipping-2", test.at, rebalances)
 		}
 	}
