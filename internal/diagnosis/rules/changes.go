@@ -133,7 +133,7 @@ const (
 // relate adds the changes at the onset of an incident to the evidence of its first cause.
 func (q *inquiry) relate(head *entry) {
 	if head.Severity == notice || head.outage != nil {
-		return // nothing is to be explained, or a node was down
+		return // there is nothing to explain, or a node was down
 	}
 	all, incident := changes.of(q), append([]*entry{head}, head.effects...)
 	from := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(-changeBefore)) })
