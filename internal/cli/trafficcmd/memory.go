@@ -22,3 +22,12 @@ func limitMemory(messages int) {
 		debug.SetMemoryLimit(presentHeap + int64(max(messages-traffic.DefaultMemory, 0)))
 	}
 }
+
+// collectEarly keeps the process near the size of its state. The rules make little garbage, so
+// that costs little time.
+func collectEarly() {
+	const percent = 40
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(percent)
+	}
+}

@@ -61,6 +61,7 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 	if err != nil {
 		return err
 	}
+	collectEarly()
 	p.diagnosis().Source = p.arguments()
 	if err := p.open(); err != nil {
 		return err

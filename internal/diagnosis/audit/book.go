@@ -31,7 +31,10 @@ type Book struct {
 	conns        *bounded.Table[int, conn, *conn]
 	holes        *bounded.Table[*model.Client, holes, *holes]
 	transactions *bounded.Table[int64, transaction, *transaction]
+	tidied       int       // logs that were evicted
 	forgotten    time.Time // the last hole that was evicted
+	noLosses     Losses
+	noTroubles   Troubles
 	contents     contents
 	current      exchange
 }
@@ -204,6 +207,7 @@ func (b *Book) logOf(p *model.Partition) *Log {
 	l, added := b.logs.Near(p.Hint(), p, 0)
 	if added {
 		l.Partition, l.Topic, l.book = p, b.topic(p.Topic), b
+		l.Losses = &b.noLosses
 		l.generation = l.Topic.generation
 	}
 	b.budget.Use(&l.Topic.entry)

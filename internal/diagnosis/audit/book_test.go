@@ -84,7 +84,7 @@ func TestMemory(t *testing.T) {
 			app produce t{{i}}/0
 			app fetch t{{i}}/0
 		end`)
-	if n := len(book.Logs()); n == 0 || n > limit/1000 || book.Evicted()["accounts of partitions"] != 1000-n {
+	if n := len(book.Logs()); n == 0 || n > limit/500 || book.Evicted()["accounts of partitions"] != 1000-n {
 		t.Errorf("%d logs; evicted: %v", n, book.Evicted())
 	}
 	if book.Acknowledged != 1000 || book.Delivered != 1000 {

@@ -184,7 +184,7 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		if known.attempt != nil && b.Writer != nil && !b.Transactional {
 			isRetry = true
 			if l.isOvertaken(known, x) {
-				l.Reordered.add(here, b.Writer, x.end)
+				l.own().Reordered.add(here, b.Writer, x.end)
 			}
 		}
 		known.release()
@@ -246,10 +246,12 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 	case inBatch || !isCopy || isOnly:
 		// Records with recurring contents can have the same timestamp by chance.
 		known.common = true
-		known.log.Duplicated.Records -= int64(known.copies)
+		if known.copies > 0 {
+			known.log.own().Duplicated.Records -= int64(known.copies)
+		}
 		known.copies = 0
 	case !known.common && !b.Transactional: // an aborted transaction is repeated
-		l.Duplicated.add(here, b.Writer, x.end)
+		l.own().Duplicated.add(here, b.Writer, x.end)
 		if known.log == l {
 			known.copies++
 		}

@@ -155,12 +155,14 @@ func (r *Reading) answer(s *stream, next int64, p *subject.Partition, x *exchang
 		r.delivered.add(got)
 		r.Log.delivered.extend(got)
 		r.frontier, r.Received, s.next = max(r.frontier, next), x.end, next
-		r.Starved = model.Evidence{}
+		if r.Starved.Count > 0 {
+			r.Starved = model.Evidence{}
+		}
 		r.trim()
 		return
 	}
 	if len(p.Records) > 0 && x.Missing == 0 && next == 0 {
-		r.Starved.Add(x.end, 1)
+		r.own().Starved.Add(x.end, 1)
 	}
 	// The broker also returns nothing if it names another replica.
 	s.left = s.left || len(p.Records) == 0 && s.position < p.End
@@ -171,7 +173,7 @@ const maxProducers = 64
 
 // pend adds records whose transaction is open.
 func (r *Reading) pend(producer int64, got Range) {
-	r.transactional.extend(got)
+	r.own().transactional.extend(got)
 	if r.open == nil {
 		r.open = map[int64]Ranges{}
 	}
@@ -206,7 +208,7 @@ func (r *Reading) checkAborted(x *exchange) {
 		return
 	}
 	if got := r.Log.aborted.both(r.transactional).without(r.counted); len(got) > 0 {
-		r.Aborted.add(got, r.Client, x.end)
+		r.own().Aborted.add(got, r.Client, x.end)
 		for _, offsets := range got {
 			r.counted.extend(offsets)
 		}

@@ -18,20 +18,12 @@ type Log struct {
 	Writes    model.Evidence // the batches that were sent
 	Followers []Follower
 
-	Lost       Loss   // stored, and then truncated
-	Duplicated Damage // the second copies
-	Reordered  Damage // stored after records that their producer had sent later
-	Failed     Damage // acknowledged, in transactions that their producer could not commit
-	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
-	Unread     Damage // see UnreadAtDeletion
-	// Future and Ancient are records whose timestamps are far from the time of the capture.
-	Future, Ancient Misdated
+	*Losses
 	// Transactional reports that some offsets are markers, and no records.
 	Transactional bool
 
 	book       *Book
 	generation int
-	restart    restart
 	readings   []*Reading
 
 	acked, stored, delivered, aborted Ranges // stored has the offsets of all records that were seen
@@ -42,6 +34,29 @@ type Log struct {
 	visible                           watermark
 	writes                            writes
 	reply                             reply
+}
+
+// Losses is the part of a Log that most do not need. These share one value, until own gives them theirs.
+type Losses struct {
+	Lost       Loss   // stored, and then truncated
+	Duplicated Damage // the second copies
+	Reordered  Damage // stored after records that their producer had sent later
+	Failed     Damage // acknowledged, in transactions that their producer could not commit
+	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
+	Unread     Damage // see UnreadAtDeletion
+	// Future and Ancient are records whose timestamps are far from the time of the capture.
+	Future, Ancient Misdated
+
+	restart restart
+	settled [fates]Unstored // of the attempts that have left writes.open
+}
+
+func (l *Log) own() *Losses {
+	if l.Losses == &l.book.noLosses {
+		l.Losses = &Losses{}
+		l.book.budget.Charge(bounded.SizeOf[Losses]())
+	}
+	return l.Losses
 }
 
 // Loss is records that were in a log, and are not any more.
@@ -104,8 +119,8 @@ func (b *Batch) isRetryOf(o *Batch) bool {
 
 // The batches that logs keep: all logs together, and at least and at most in one.
 const (
-	allBatches   = 100_000
-	leastBatches = 8
+	allBatches   = 60_000
+	leastBatches = 4
 	mostBatches  = 4096
 )
 
@@ -119,9 +134,11 @@ func (l *Log) find(offset int64) int {
 
 // insert adds a batch at an index.
 func (l *Log) insert(i int, b *Batch) {
-	l.book.budget.Charge(bounded.SizeOf[Batch]())
+	if len(l.batches) == cap(l.batches) {
+		l.book.budget.Charge((len(l.batches) + 1) * bounded.SizeOf[Batch]())
+	}
 	l.batches = slices.Insert(l.batches, i, *b)
-	if n := len(l.batches); n > leastBatches && n > min(allBatches/(l.book.logs.Len()+1), mostBatches) {
+	if n := len(l.batches); n >= leastBatches && n > min(allBatches/(l.book.logs.Len()+1), mostBatches) {
 		l.batches = append(l.batches[:0], l.batches[n/2:]...)
 	}
 }
@@ -203,7 +220,7 @@ func (l *Log) compare(b *Batch, x *exchange) bool {
 
 // lose removes a range of records that the log no longer has.
 func (l *Log) lose(r Range, s model.Seen) {
-	l.Lost = l.withLoss(r, s)
+	l.own().Lost = l.withLoss(r, s)
 	l.forget(r)
 }
 
@@ -237,9 +254,9 @@ func (l *Log) forget(r Range) {
 // truncate removes the end of the log as lost.
 func (l *Log) truncate(offset int64, s model.Seen) {
 	if offset == 0 {
-		l.restart = restart{s.At, l.Lost, l.unread(s)}
+		l.own().restart = restart{s.At, l.Lost, l.unread(s)}
 	}
-	l.Lost = l.withLoss(Range{offset, beyond}, s)
+	l.own().Lost = l.withLoss(Range{offset, beyond}, s)
 	l.cut(offset, s, Truncated)
 }
 
@@ -298,6 +315,6 @@ func (l *Log) starts(start int64, s model.Seen) {
 		return
 	}
 	if age, _ := l.Partition.Age(gone.End()-1, s.At); age < Fresh {
-		l.Deleted.add(gone, nil, s)
+		l.own().Deleted.add(gone, nil, s)
 	}
 }

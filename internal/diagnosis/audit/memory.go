@@ -9,10 +9,10 @@ import (
 )
 
 // DefaultMemory is the first value of Book.Memory.
-const DefaultMemory = 48 << 20
+const DefaultMemory = 64 << 20
 
 // exchangeCost is a guess of the bytes by which an exchange lets the state grow. It only decides when that is measured.
-const exchangeCost = 128
+const exchangeCost = 16
 
 // entry is embedded in the values of the tables.
 type entry = bounded.Entry
@@ -20,7 +20,7 @@ type entry = bounded.Entry
 func (b *Book) makeTables() {
 	budget := &bounded.Budget{Limit: b.Memory, Tidy: b.tidy}
 	b.budget = budget
-	b.logs = bounded.NewTable[*model.Partition](budget, bounded.Kind[*Log]{Name: "accounts of partitions", Measure: measureLog})
+	b.logs = bounded.NewTable[*model.Partition](budget, bounded.Kind[*Log]{Name: kindLogs, Measure: measureLog})
 	b.topics = bounded.NewTable[string](budget, bounded.Kind[*Topic]{Measure: measureTopic})
 	b.readings = bounded.NewTable[readingKey](budget, bounded.Kind[*Reading]{Name: "accounts of consumers", Measure: measureReading})
 	b.flows = bounded.NewTable[flowKey](budget, bounded.Kind[*Flow]{Name: "accounts of producers", Measure: measureFlow})
@@ -29,7 +29,11 @@ func (b *Book) makeTables() {
 	b.transactions = bounded.NewTable[int64](budget, bounded.Kind[*transaction]{Name: "accounts of transactions", Measure: measureTransaction})
 }
 
-const kindHoles = "holes in the capture"
+// Some kinds of Evicted.
+const (
+	kindLogs  = "accounts of partitions"
+	kindHoles = "holes in the capture"
+)
 
 // Evicted returns the number of entries that were evicted, by their kind in the plural.
 func (b *Book) Evicted() map[string]int { return b.budget.Dropped() }
@@ -58,7 +62,14 @@ func (b *Book) tidy() {
 	for _, c := range b.conns.Values() {
 		maps.DeleteFunc(c.streams, func(_ *Log, s *stream) bool { return !s.reading.Kept() })
 	}
-	for _, generation := range []map[uint64]*content{b.contents.current, b.contents.last} {
+	if dropped := b.Evicted()[kindLogs]; dropped != b.tidied {
+		b.tidied = dropped
+		b.contents.forgetEvicted()
+	}
+}
+
+func (c *contents) forgetEvicted() {
+	for _, generation := range []map[uint64]*content{c.current, c.last} {
 		maps.DeleteFunc(generation, func(_ uint64, c *content) bool { return c.log != nil && !c.log.Kept() })
 	}
 }
@@ -71,8 +82,12 @@ func measureRanges(m *bounded.Meter, all ...Ranges) {
 
 func measureLog(m *bounded.Meter, l *Log) {
 	bounded.Struct(m, l)
-	measureRanges(m, l.acked, l.stored, l.delivered, l.aborted, l.read, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets)
-	measureRanges(m, l.Failed.Offsets, l.Deleted.Offsets, l.Future.Offsets, l.Ancient.Offsets)
+	measureRanges(m, l.acked, l.stored, l.delivered, l.aborted, l.read)
+	if l.Losses != &l.book.noLosses {
+		bounded.Struct(m, l.Losses)
+		measureRanges(m, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets, l.Failed.Offsets, l.Deleted.Offsets)
+		measureRanges(m, l.Future.Offsets, l.Ancient.Offsets)
+	}
 	bounded.Slice(m, l.batches)
 	bounded.Slice(m, l.Followers)
 	for _, a := range l.writes.open {
@@ -89,8 +104,12 @@ func measureTopic(m *bounded.Meter, t *Topic) {
 func measureReading(m *bounded.Meter, r *Reading) {
 	bounded.Struct(m, r)
 	bounded.Struct(m, r.stream)
-	measureRanges(m, r.delivered, r.rereads, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
-	measureRanges(m, slices.Collect(maps.Values(r.open))...)
+	measureRanges(m, r.delivered)
+	if r.Troubles != &r.Log.book.noTroubles {
+		bounded.Struct(m, r.Troubles)
+		measureRanges(m, r.rereads, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
+		measureRanges(m, slices.Collect(maps.Values(r.open))...)
+	}
 	bounded.Slice(m, r.skips)
 	if r.skipped != nil {
 		bounded.Struct(m, r.skipped)

@@ -37,12 +37,11 @@ func (l *Log) replyTo(x *exchange) *subject.Partition {
 // writes are the attempts to write to a log that were not acknowledged.
 type writes struct {
 	open    []*attempt
-	settled [fates]Unstored // of the attempts that have left open
-	epoch   int             // counts the changes after which offsets are used again
-	shared  bool            // producers that the traffic lacks write to the log
-	blind   bool            // an attempt got no response before any offset was acknowledged
-	doubted time.Time       // when the last such attempt was sent
-	last    struct {        // acknowledgement
+	epoch   int       // counts the changes after which offsets are used again
+	shared  bool      // producers that the traffic lacks write to the log
+	blind   bool      // an attempt got no response before any offset was acknowledged
+	doubted time.Time // when the last such attempt was sent
+	last    struct {  // acknowledgement
 		base, end int64
 		sent      time.Time
 		client    *model.Client
@@ -216,7 +215,7 @@ func (l *Log) await(a *attempt) {
 		w.open = slices.DeleteFunc(w.open, func(a *attempt) bool { return a.open == 0 && !a.dropped })
 		n := max(len(w.open)-maxAttempts/2, 0)
 		for _, old := range w.open[:n] {
-			l.judge(old, &w.settled)
+			l.judge(old, &l.own().settled)
 		}
 		w.open = slices.Delete(w.open, 0, n)
 	}
@@ -256,7 +255,7 @@ const Patience = 3 * time.Second
 
 // Unstored returns the records that were never stored, by what their producers know.
 func (l *Log) Unstored() [fates]Unstored {
-	all := l.writes.settled
+	all := l.settled
 	for _, a := range l.writes.open {
 		l.judge(a, &all)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -17,12 +18,7 @@ type Reading struct {
 	Position  model.Value[int64] // of the last Fetch
 	Received  model.Seen         // the last response with records
 	Delivered int64              // records, once each
-	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
-	Reread  Damage
-	Rewound Reason
-	Aborted Damage // delivered, although their transaction was aborted
-	// Starved are the last responses in a row with only the beginning of a batch.
-	Starved model.Evidence
+	*Troubles
 	Commits Commits
 
 	stream     *stream // the last one
@@ -33,15 +29,33 @@ type Reading struct {
 	lastRecord int64 // the offset after the last record that it got, which is no marker
 	done       int64 // the highest offset that the group has committed for records that it had got
 	rewound    Reason
-	rereads    Ranges
 	skips      []skip
 	skipped    *[reasons]Damage // of the skips that were settled; nil if there are none
 	listed     [2]listing
 	outOfRange bool
 
-	uncommitted            bool // it does not wait for transactions
+	uncommitted bool // it does not wait for transactions
+}
+
+// Troubles is the part of a Reading that most do not need. These share one value, until own gives them theirs.
+type Troubles struct {
+	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
+	Reread  Damage
+	Rewound Reason
+	Aborted Damage // delivered, although their transaction was aborted
+	// Starved are the last responses in a row with only the beginning of a batch.
+	Starved                model.Evidence
+	rereads                Ranges
 	open                   map[int64]Ranges
 	transactional, counted Ranges // delivered, and those of them in Aborted
+}
+
+func (r *Reading) own() *Troubles {
+	if b := r.Log.book; r.Troubles == &b.noTroubles {
+		r.Troubles = &Troubles{}
+		b.budget.Charge(bounded.SizeOf[Troubles]())
+	}
+	return r.Troubles
 }
 
 // Reason is how a consumer got to a position that does not follow its last one.
@@ -90,7 +104,7 @@ const maxReadings = 256
 func (b *Book) reading(l *Log, g *model.Group, c *model.Client) *Reading {
 	r, added := b.readings.At(keyOf(l, g, c), 0)
 	if added {
-		r.Log, r.Group = l, g
+		r.Log, r.Group, r.Troubles = l, g, &b.noTroubles
 		if len(l.readings) == maxReadings {
 			l.readings[0].anchored = false
 			l.readings = slices.Delete(l.readings, 0, 1)
@@ -242,6 +256,7 @@ func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
 	for i := range r.skips {
 		r.settle(&r.skips[i], r.settled())
 	}
+	r.own()
 	old := r.frontier
 	gone := Ranges{{offset, beyond}}
 	r.skips, r.delivered, r.rereads = nil, r.delivered.without(gone), r.rereads.without(gone)
@@ -256,7 +271,7 @@ func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
 
 // reread adds committed records that were delivered again.
 func (r *Reading) reread(got Range, x *exchange) {
-	again := Ranges{got}.without(r.rereads)
+	again := Ranges{got}.without(r.own().rereads)
 	r.rereads.extend(got)
 	r.Reread.add(again, x.client, x.end)
 	r.Rewound = r.rewound

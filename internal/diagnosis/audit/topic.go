@@ -68,10 +68,11 @@ func (l *Log) renew() {
 	l.generation = l.Topic.generation
 	if l.restart.at.After(l.Topic.sameUntil) {
 		// Producers name topics, and so wrote to the new one before Metadata showed its id. Nothing was truncated.
-		l.Lost, l.Unread = l.restart.lost, l.restart.unread
+		own := l.own()
+		own.Lost, own.Unread = own.restart.lost, own.restart.unread
 		return
 	}
-	l.Unread = l.unread(l.Topic.Replaced)
+	l.own().Unread = l.unread(l.Topic.Replaced)
 	l.cut(0, l.Topic.Replaced, Replaced)
 }
 

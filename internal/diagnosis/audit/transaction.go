@@ -79,7 +79,7 @@ func (t *transaction) end(b *Book, how ending, x *exchange) {
 	}
 	for l, offsets := range written {
 		if how == failed {
-			l.Failed.add(offsets, x.client, x.end)
+			l.own().Failed.add(offsets, x.client, x.end)
 		}
 		b.Aborted += offsets.Len()
 		l.abort(offsets, x)

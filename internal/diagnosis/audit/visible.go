@@ -86,13 +86,14 @@ const (
 
 // date checks the timestamps of a new batch. Consumers can read old records, but none from the future.
 func (l *Log) date(b *Batch, s model.Seen) {
-	now, m := s.At.UnixMilli(), &l.Future
-	switch {
+	var m *Misdated
+	switch now := s.At.UnixMilli(); {
 	case b.last <= 0:
 		return
 	case b.last > now+Ahead.Milliseconds():
+		m = &l.own().Future
 	case b.last < now-Behind.Milliseconds() && b.Writer != nil:
-		m = &l.Ancient
+		m = &l.own().Ancient
 	default:
 		return
 	}
