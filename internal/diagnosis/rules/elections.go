@@ -10,7 +10,7 @@ import (
 // electionText returns an election as a sentence.
 func electionText(e *model.Election, now time.Time) string {
 	length := e.Length(now)
-	if !e.Resigned && e.From.Sub(e.Before.At) < 2*fencing { // the others noticed only later that the leader was gone
+	if e.From.Sub(e.Before.At) < 2*fencing { // the others noticed only later that the leader was gone
 		length = e.Until(now).Sub(e.Before.At)
 	}
 	won := fmt.Sprintf("controller %d won the election in epoch %d after %s", e.Winner.V, e.Epoch, duration(length))

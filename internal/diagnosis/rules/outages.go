@@ -91,10 +91,10 @@ func (o *outage) isSame(sign *outage, now time.Time) bool {
 	switch {
 	case o.node != nil && sign.node != nil:
 		return o.node == sign.node && overlap(o.Period, sign.Period, now, sameOutage)
-	case o.endpoint != nil && sign.endpoint != nil: // they can be listeners of one process
+	case sign.endpoint != nil: // such signs come first, and can be at listeners of one process
 		return o.endpoint.Addr.Addr() == sign.endpoint.Addr.Addr() && o.beganBy(sign) && sign.beganBy(o)
 	}
-	return o.absence == nil && o.From.Sub(sign.From).Abs() < fencing
+	return o.From.Sub(sign.From).Abs() < fencing
 }
 
 // overlap reports whether two periods overlap, or are less than a margin apart.
