@@ -36,7 +36,7 @@ func (r *Report) coveredGroups() []*model.Group {
 
 // askedIncidents is incidents without the groups that were not selected and the exchanges of kscope,
 // and with the findings of the source.
-func (q *inquiry) askedIncidents() (all []finding.Finding) {
+func (q *inquiry) askedIncidents() []finding.Finding {
 	covered := map[string]bool{"": true}
 	for _, g := range q.report.coveredGroups() {
 		covered[g.Name] = true
@@ -45,12 +45,15 @@ func (q *inquiry) askedIncidents() (all []finding.Finding) {
 	for _, f := range q.found {
 		f.Exchanges, f.Count = nil, 0
 	}
-	list := finding.Incidents(slices.Concat(q.report.summary.Findings, q.incidents()))
-	slices.SortStableFunc(list, func(a, b finding.Incident) int { return cmp.Compare(b.Severity, a.Severity) })
-	for _, in := range list {
-		all = append(append(all, in.Finding), in.Effects...)
+	var list [][]finding.Finding // each cause with its effects
+	for _, f := range slices.Concat(q.report.summary.Findings, q.incidents()) {
+		if f.EffectOf == "" || list == nil {
+			list = append(list, nil)
+		}
+		list[len(list)-1] = append(list[len(list)-1], f)
 	}
-	return all
+	slices.SortStableFunc(list, func(a, b []finding.Finding) int { return cmp.Compare(b[0].Severity, a[0].Severity) })
+	return slices.Concat(list...)
 }
 
 // atMost returns how long a problem must last: the usual time, or most of a shorter one for which
