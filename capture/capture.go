@@ -47,6 +47,9 @@ type Conn struct {
 	InResponse bool // the connection ended inside a response
 
 	ClientSkipped int64 // the part of Skipped that the client has sent
+	// Holes are the bytes so far that the capture lacks, although their receiver has acknowledged them.
+	// They can be whole messages, so a request without a response may have got one.
+	Holes int64
 
 	Requests int64 // complete ones so far
 	// Unrecognized reports that the client sent nothing, or nothing that is Kafka's protocol. Such a

@@ -189,6 +189,7 @@ func (c *conn) end() {
 // conclude adds to the description how the connection has ended.
 func (c *conn) conclude() {
 	f, broker := c.flow, &c.flow.ends[c.client.other()]
+	c.info.Holes = f.ends[0].holes + f.ends[1].holes
 	c.info.ClientBytes, c.info.BrokerBytes = f.ends[c.client].sent, broker.sent
 	c.info.OneWay, c.info.InResponse = broker.missed && !broker.seen, !c.streams[c.client.other()].Between()
 	if f.closed.IsZero() {
@@ -245,6 +246,7 @@ func (c *conn) done(x *exchange.Exchange) {
 	a := c.assembler
 	a.Stats.Exchanges++
 	c.info.SASL = c.pairer.Authentication()
+	c.info.Holes = c.flow.ends[0].holes + c.flow.ends[1].holes
 	c.info.Skipped, c.info.ClientSkipped = c.streams[0].Skipped()+c.streams[1].Skipped(), c.streams[c.client].Skipped()
 	e := &a.exchange
 	e.Exchange = *x

@@ -74,6 +74,7 @@ type end struct {
 	seen    bool   // a packet of the side was captured
 	missed  bool   // the other side has acknowledged bytes before that
 	sent    int64  // bytes before next
+	holes   int64  // see Conn.Holes
 	comment string // of the segments since the last message
 }
 
@@ -329,6 +330,9 @@ func (f *flow) skip() {
 	f.begin(missing)
 	e.sent += int64(to - e.next)
 	f.out.gap(missing, int(to-e.next), f.ends[s].held[0].Time)
+	if !before(e.acked, to) {
+		e.holes += int64(to - e.next)
+	}
 	e.next = to
 }
 
@@ -337,6 +341,12 @@ func (f *flow) close() {
 	for f.holds() {
 		f.skip()
 		f.drain()
+	}
+	for i := range f.ends {
+		// A FIN has a sequence number too.
+		if e := &f.ends[i]; e.seen && e.known && before(e.next+1, e.acked) {
+			e.holes += int64(e.acked - e.next)
+		}
 	}
 	f.out.end()
 }

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -49,10 +50,11 @@ func New(c *message.Codec, cluster *model.Cluster) *Book {
 // exchange is an event with its client.
 type exchange struct {
 	*traffic.Event
-	end    model.Seen
-	client *model.Client
-	conn   *conn
-	serial int64
+	end        model.Seen
+	client     *model.Client
+	conn       *conn
+	serial     int64
+	incomplete bool // see hasHole
 }
 
 // start returns the place of the request.
@@ -62,7 +64,8 @@ func (x *exchange) start() model.Seen { return model.Seen{At: x.At, Exchange: x.
 type conn struct {
 	entry
 	client  *model.Client
-	skipped int64 // see capture.Conn
+	skipped int64     // and holes; see capture.Conn
+	last    time.Time // the end of its last exchange
 	closed  bool
 
 	acks    int16 // of its Produce requests
@@ -86,9 +89,11 @@ func (b *Book) Add(e *traffic.Event, client *model.Client) {
 	x.conn, _ = b.conns.Near(e.Conn, e.Conn, 0)
 	x.conn.client = client
 	b.Partial = b.Partial || e.Weight != 1
-	if x.hasHole() {
-		b.hole(client, x.end.At)
+	x.incomplete = x.hasHole()
+	if x.incomplete {
+		b.hole(client, cmp.Or(x.conn.last, x.At), x.end.At)
 	}
+	x.conn.last = x.end.At
 	if e.Sent > 0 && e.Undecoded == "" {
 		b.read(x)
 	}
@@ -119,10 +124,12 @@ func (b *Book) read(x *exchange) {
 // hasHole reports whether the capture lacks a part of the exchange, or of its connection before it.
 func (x *exchange) hasHole() bool {
 	info, before := x.Exchange.Conn, x.conn.skipped
-	x.conn.skipped = info.Skipped
+	if x.Received > 0 { // a hole can hide the responses to several requests
+		x.conn.skipped = info.Skipped + info.Holes
+	}
 	lacksMessage := x.Sent == 0 || x.Outcome == string(kafka.Lost) && info.ClosedBy == ""
 	unreadable := x.Missing > 0 || x.Undecoded != "" || info.OneWay
-	return lacksMessage || unreadable || info.Skipped > before
+	return lacksMessage || unreadable || info.Skipped+info.Holes > before
 }
 
 // Ended adds the end of a connection.
@@ -131,8 +138,8 @@ func (b *Book) Ended(info *capture.Conn) {
 	if c == nil {
 		return
 	}
-	if info.Skipped > c.skipped {
-		b.hole(c.client, info.Last)
+	if info.Skipped+info.Holes > c.skipped {
+		b.hole(c.client, c.last, info.Last)
 	}
 	c.closed, c.streams = info.ClosedBy != "", nil
 	c.drop(info)
@@ -153,15 +160,18 @@ const (
 	maxHoles = 16
 )
 
-func (b *Book) hole(c *model.Client, at time.Time) {
+func (b *Book) hole(c *model.Client, from, to time.Time) {
 	h, _ := b.holes.At(c, 0)
 	n := len(h.periods)
-	if n == maxHoles || n > 0 && at.Sub(h.periods[n-1].To) < nearHole {
+	if n == maxHoles || n > 0 && from.Sub(h.periods[n-1].To) < nearHole {
 		last := &h.periods[n-1]
-		last.To = later(last.To, at)
+		last.To = later(last.To, to)
+		if from.Before(last.From) {
+			last.From = from
+		}
 		return
 	}
-	h.client, h.periods = c, append(h.periods, model.Period{From: at, To: at})
+	h.client, h.periods = c, append(h.periods, model.Period{From: from, To: to})
 }
 
 func later(a, b time.Time) time.Time {

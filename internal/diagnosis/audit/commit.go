@@ -58,6 +58,11 @@ func (b *Book) commit(x *exchange) {
 			continue
 		}
 		r := b.reading(l, g, nil)
+		if !r.Position.Known() && b.cluster.GroupOf(l.Partition) == g {
+			if old := b.readings.Peek(keyOf(l, nil, x.client)); old != nil {
+				r.inherit(old)
+			}
+		}
 		if x.API == "TxnOffsetCommit" {
 			b.transaction(body.Get("ProducerId").Int()).commits[r] = sent.Offset
 		} else {

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"hash/maphash"
 	"time"
 
@@ -33,17 +34,18 @@ type summary struct {
 // content is a record that was seen.
 type content struct {
 	summary
-	log     *Log // in which it was stored last; nil if it was not
-	offset  int64
-	epoch   int      // see writes
-	sent    int64    // when it was first sent, in nanoseconds since 1970; 0 if unknown
-	attempt *attempt // the last one, unless it has been stored since
-	author  *model.Client
-	doubted bool // an attempt got no clear response
-	acked   bool
-	common  bool // other records have the same content
-	copies  int16
-	hops    int16 // see Loop
+	log      *Log // in which it was stored last; nil if it was not
+	offset   int64
+	epoch    int      // see writes
+	sent     int64    // when it was first sent, in nanoseconds since 1970; 0 if unknown
+	attempt  *attempt // the last one, unless it has been stored since
+	author   *model.Client
+	repeater *model.Client // see Loop
+	doubted  bool          // an attempt got no clear response
+	acked    bool
+	common   bool // other records have the same content
+	copies   int16
+	hops     int16 // see Loop
 }
 
 // contents has the last records that were read.
@@ -275,7 +277,10 @@ func (o *Loop) add(known *content, b *Batch, x *exchange) {
 	case b.Writer == nil || known.author == nil:
 	case b.Writer == known.author:
 		o.Periodic = o.Periodic || !known.doubted
+	case b.Writer != cmp.Or(known.repeater, b.Writer):
+		known.hops = 0 // many producers send the same
 	case known.log.delivered.Has(known.offset):
+		known.repeater = b.Writer
 		known.hops++
 		o.count(1, b.Writer, x.end)
 		o.Hops = max(o.Hops, int(known.hops))

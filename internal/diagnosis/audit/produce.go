@@ -107,7 +107,8 @@ func (b *Book) produce(x *exchange) {
 		b.flow(l, &all.First, x)
 		l.Writes.Add(x.start(), 1)
 		switch r := l.replyTo(x); {
-		case r == nil && x.Received > 0: // the capture lacks that part of the response
+		case r == nil && (x.Received > 0 || x.incomplete) && x.Outcome != string(kafka.Unanswered):
+			l.resolve(b.contents.read(l, sent.Records, x)) // the capture lacks the response, or that part of it
 		case r == nil || r.Error != 0 && r.Error != duplicateSequence:
 			l.fail(x, sent, all, r)
 		case isOffset(r.Offset) && all.Records > 0:

@@ -82,7 +82,8 @@ type skip struct {
 	reason Reason
 	client *model.Client
 	seen   model.Seen
-	since  time.Time // the last sign of the consumer before it
+	since  time.Time     // the last sign of a consumer before it
+	before *model.Client // that consumer
 }
 
 type readingKey struct {
@@ -112,6 +113,20 @@ func (b *Book) reading(l *Log, g *model.Group, c *model.Client) *Reading {
 		l.readings = append(l.readings, r)
 	}
 	return r
+}
+
+// inherit takes over what a consumer has read before the traffic showed its group.
+func (r *Reading) inherit(old *Reading) {
+	r.Client, r.Position, r.Delivered, r.Received, r.stream = old.Client, old.Position, old.Delivered, old.Received, old.stream
+	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
+	r.frontier, r.anchored = max(r.frontier, old.frontier), r.anchored || old.anchored
+	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
+	r.Commits.cut, r.Commits.moved = old.Commits.cut, old.Commits.moved
+	if r.stream != nil {
+		r.stream.reading = r
+	}
+	r.Log.readings = slices.DeleteFunc(r.Log.readings, func(o *Reading) bool { return o == old })
+	r.Log.book.readings.Remove(old)
 }
 
 // advance sets the position of a stream.
@@ -176,8 +191,8 @@ func (r *Reading) pass(to int64, reason Reason, client *model.Client, s model.Se
 	if reason == SetByTool || reason == OwnCommit {
 		gone = r.frontier
 	}
-	r.addSkip(skip{Range{r.frontier, gone}, Deleted, client, s, since})
-	r.addSkip(skip{Range{gone, to}, reason, client, s, since})
+	r.addSkip(skip{Range{r.frontier, gone}, Deleted, client, s, since, r.Client})
+	r.addSkip(skip{Range{gone, to}, reason, client, s, since, r.Client})
 }
 
 func (r *Reading) addSkip(s skip) {
@@ -235,7 +250,8 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 		return
 	}
 	isBeyond := r.Position.V > l.end() && (s.reason == Truncated || s.reason == Replaced)
-	if isBeyond || !l.book.sawAll(r.Client, model.Period{From: s.since, To: later(s.seen.At, r.Position.At)}) {
+	during := model.Period{From: s.since, To: later(s.seen.At, r.Position.At)}
+	if isBeyond || !l.book.sawAll(s.before, during) || !r.IsComplete(during) {
 		return
 	}
 	if l.end() > 0 && s.reason != Deleted {
@@ -263,7 +279,7 @@ func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
 	r.transactional, r.counted, r.open = r.transactional.without(gone), r.counted.without(gone), nil
 	r.done, r.lastRecord, r.Commits.cut = min(r.done, offset), 0, true
 	if r.Position.V > offset {
-		r.addSkip(skip{Range{offset, old}, reason, r.Client, s, s.At})
+		r.addSkip(skip{Range{offset, old}, reason, r.Client, s, s.At, r.Client})
 	} else {
 		r.frontier = min(old, offset)
 	}
@@ -271,6 +287,9 @@ func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
 
 // reread adds committed records that were delivered again.
 func (r *Reading) reread(got Range, x *exchange) {
+	if !r.IsComplete(model.Period{From: r.Log.book.cluster.Start, To: x.end.At}) && r.rewound != OutOfRange {
+		return // it can be the first Fetch of another group with the same client id
+	}
 	again := Ranges{got}.without(r.own().rereads)
 	r.rereads.extend(got)
 	r.Reread.add(again, x.client, x.end)

@@ -60,11 +60,14 @@ func (l *Log) AllLost() Loss {
 func (l *Log) Invisible(least time.Duration) (d Damage) {
 	w := &l.visible
 	_, b := l.Around(w.highest)
-	if b == nil || b.Writer == nil || w.last != w.highest {
+	if w.conn == nil || w.last != w.highest {
+		return d
+	}
+	if b == nil || b.Writer == nil {
 		return d
 	}
 	from := later(time.Unix(0, b.known).In(w.asked.Location()), w.since.At)
-	if w.until().Sub(from) >= least {
+	if w.until().Sub(from) >= least && l.book.sawAll(w.conn.client, model.Period{From: from, To: w.until()}) {
 		d.add(l.acked.Within(Range{w.highest, beyond}), b.Writer, model.Seen{At: from, Exchange: int(b.exchange)})
 		d.Add(model.Seen{At: w.until()}, 0)
 	}

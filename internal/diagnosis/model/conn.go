@@ -22,6 +22,7 @@ type Conn struct {
 	last     time.Time // end of the last response
 	greeted  bool      // ApiVersions got a response
 	served   bool      // so did a request that needs an authentication
+	holes    int64     // at the last response; see capture.Conn
 	gaveUp   bool      // a request without a response was counted
 	offsets  map[*Partition]int64
 	acquired time.Time // when a share consumer last got records
@@ -118,7 +119,7 @@ func (c *Cluster) converse(x *exchange, a *api) {
 		c.unanswered(x)
 		return
 	}
-	conn.last = x.Seen.At
+	conn.last, conn.holes = x.Seen.At, x.Event.Exchange.Conn.Holes
 	c.responds(x, e)
 	if a.work {
 		x.client.Work.Add(x.Seen, x.Weight)
@@ -188,6 +189,13 @@ func (c *Cluster) resumes(x *exchange, e *Endpoint) {
 	}
 }
 
+// lacksResponse reports whether a request without a response can have got one that was not captured.
+func (x *exchange) lacksResponse() bool {
+	info := x.Event.Exchange.Conn
+	isOvertaken := info.ClosedBy == "" && x.Outcome == string(kafka.Lost)
+	return info.OneWay || isOvertaken || info.Holes > x.conn.holes
+}
+
 // unanswered adds a request without a response, unless the capture may only lack that.
 func (c *Cluster) unanswered(x *exchange) {
 	conn, info := x.conn, x.Event.Exchange.Conn
@@ -196,7 +204,7 @@ func (c *Cluster) unanswered(x *exchange) {
 		return
 	case x.Event.Exchange.InvalidSize, info.NeedsTLS: // the broker did not take it for a request
 		return
-	case info.OneWay, info.ClosedBy == "" && x.Outcome == string(kafka.Lost): // the capture lacks the response
+	case x.lacksResponse():
 		return
 	}
 	conn.gaveUp = true

@@ -109,7 +109,7 @@ func (c *Cluster) replied(x *exchange, p *Partition) (code int16, base int64) {
 	case x.Outcome == string(kafka.Unanswered): // acks=0
 		return noError, -1
 	case p.replyTo == x.serial:
-	case x.Event.Exchange.Response.Missing > 0:
+	case x.Event.Exchange.Response.Missing > 0, !x.answered() && x.lacksResponse():
 		return notCaptured, -1
 	default:
 		return withoutAResponse, -1
