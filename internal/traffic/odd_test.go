@@ -141,8 +141,7 @@ func readOdd(t *testing.T, from traffic.Source, o traffic.Options, report *rules
 	}
 	s := must(traffic.Run(t.Context(), from, o, append([]traffic.Sink{report, stats, m}, to...)...))(t)
 	found := report.Findings()
-	verdict, notes := report.Verdict()
-	ticket := dashboard.Ticket{Findings: found, Verdict: verdict, Notes: notes}
+	var ticket dashboard.Ticket
 	var text strings.Builder
 	printer := finding.NewPrinter(&text, view.Options{Width: 80})
 	printer.Findings(found)

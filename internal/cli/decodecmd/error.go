@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kscope/kscope/internal/diagnosis/cause"
-
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose/near"
@@ -148,23 +148,25 @@ func (a *app) writeCodes(all errorCodes, causes *cause.Catalog, output string) e
 	if output == "json" {
 		return a.writeCodesJSON(all)
 	}
-	var rows [][]string
-	add := func(name string, lib cause.Library, more [][]string) {
-		if len(rows) > 0 {
-			rows = append(rows, nil)
-		}
-		rows = append(rows, more...)
+	out := env.NewPrinter(a.Out)
+	write := func(b finding.Block, name string, lib cause.Library) {
 		if c, ok := causes.ForError(name); ok {
-			rows = appendRows(rows, "Cause", c.Meaning(lib), "Remedy", c.Remedy(lib), "Next", c.Next(cause.Place{}).String())
+			b.Rule = c.ID
+			b.Add(finding.Cause, c.Meaning(lib))
+			b.Add(finding.Fix, c.Remedy(lib))
+			b.Add(finding.See, c.Next(cause.Place{}).String())
 		}
+		out.Block(b)
 	}
 	for _, l := range all.local {
-		add(l.Name, cause.Librdkafka, appendRows(nil, "Code", strconv.Itoa(l.Code), "Name", l.Name, "Meaning", l.Meaning, "Reported by", "librdkafka in the client, not a broker"))
+		b := finding.Block{Severity: finding.Error.String(), Title: fmt.Sprintf("%s (code %d)", l.Name, l.Code)}
+		b.Add(finding.Why, l.Meaning, "Reported by librdkafka in the client, not a broker.")
+		write(b, l.Name, cause.Librdkafka)
 	}
 	for _, code := range all.kafka {
-		add(code.Name, cause.Unknown, errorRows(code))
+		write(codeBlock(code), code.Name, cause.Unknown)
 	}
-	return a.Table(rows)
+	return out.Flush()
 }
 
 func (a *app) writeCodesJSON(all errorCodes) error {
@@ -208,24 +210,21 @@ func findError(c *catalog.Catalog, arg string) (catalog.ErrorCode, error) {
 	return catalog.ErrorCode{}, fmt.Errorf("unknown error %q%s", arg, near.Hint(near.Some(arg, names, 3)...))
 }
 
-func errorRows(e catalog.ErrorCode) [][]string {
-	rows := [][]string{
-		{"Code", strconv.Itoa(int(e.Code))},
-		{"Name", e.Name},
-		{"Meaning", e.Meaning},
-		{"Retriable", env.Cell(e.Retriable)},
-		{"Since", string(e.Since)},
+// codeBlock returns what the catalog has about an error code.
+func codeBlock(e catalog.ErrorCode) finding.Block {
+	severity, retries := finding.Error, "Not retriable."
+	if e.Retriable {
+		severity, retries = finding.Warning, "Retriable."
+	} else if e.Code == 0 {
+		severity = finding.Notice
 	}
-	if e.Exception != "" {
-		rows = append(rows, []string{"Exception", e.Exception})
-	}
+	b := finding.Block{Severity: severity.String(), Title: fmt.Sprintf("%s (code %d)", e.Name, e.Code)}
+	b.Add(finding.Why, e.Meaning, retries+" Since Kafka "+string(e.Since)+".", labelled("Exception", e.Exception))
 	for _, f := range e.Former {
-		rows = append(rows, []string{"Former name", f.Name + ", up to " + string(f.Until)})
+		b.Add(finding.Why, labelled("Former name", f.Name+", up to "+string(f.Until)))
 	}
-	if len(e.ReturnedBy) > 0 {
-		rows = append(rows, []string{"Returned by", strings.Join(e.ReturnedBy, ", ")})
-	}
-	return rows
+	b.Add(finding.Why, labelled("Returned by", strings.Join(e.ReturnedBy, ", ")))
+	return b
 }
 
 func errorJSON(e catalog.ErrorCode) any {

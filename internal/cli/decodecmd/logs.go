@@ -16,6 +16,7 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
@@ -91,14 +92,12 @@ func logText(r io.Reader) (io.Reader, error) {
 	return textfile.NewReader(in), nil
 }
 
-// appendRows appends a row for each pair of a name and a value that is not empty.
-func appendRows(rows [][]string, pairs ...string) [][]string {
-	for pair := range slices.Chunk(pairs, 2) {
-		if pair[1] != "" {
-			rows = append(rows, pair)
-		}
+// labelled returns a value after its name, or "" if it is empty.
+func labelled(name, value string) string {
+	if value == "" {
+		return ""
 	}
-	return rows
+	return name + ": " + value
 }
 
 func (a *app) writeReport(r *logline.Report, output string) error {
@@ -110,36 +109,64 @@ func (a *app) writeReport(r *logline.Report, output string) error {
 		_, err := fmt.Fprintf(a.Out, "no errors and no known problems in %s\n", prose.Count(r.Lines, "line"))
 		return err
 	}
-	var rows [][]string
+	out := env.NewPrinter(a.Out)
+	for _, p := range r.Problems {
+		out.Block(problemBlock(r, p))
+	}
+	if err := out.Flush(); err != nil || r.Entries <= 1 && len(r.Problems)+len(r.Unknown) == 1 {
+		return err
+	}
+	return a.Table(logIndex(r))
+}
+
+func titleOf(p logline.Problem) string {
+	if p.Harmless {
+		return p.Title + " (harmless, unless it persists)"
+	}
+	return p.Title
+}
+
+// problemBlock returns the layout of a problem in a log.
+func problemBlock(r *logline.Report, p logline.Problem) finding.Block {
+	severity, found := finding.Error, p.Found
+	if p.Harmless {
+		severity = finding.Notice
+	} else if p.Doubt != "" {
+		severity = finding.Warning
+	}
+	if r.Entries > 1 {
+		found = p.Line
+	}
+	b := finding.Block{Severity: severity.String(), Title: titleOf(p), Rule: p.ID}
+	b.Add(finding.Why, labelled("Found", found), labelled("Exception", p.Exception),
+		labelled("Topics", names(p, p.Topics)), labelled("Groups", names(p, p.Groups)), labelled("Error", codesText(p)))
+	b.Add("Doubt", p.Doubt)
+	b.Add(finding.Cause, p.Meaning)
+	if p.EffectOf > 0 {
+		b.Add(finding.Fix, fmt.Sprintf("Solve problem %d [%s] first: this is probably an effect of it.", p.EffectOf, r.Problems[p.EffectOf-1].ID))
+		return b
+	}
+	b.Add(finding.Fix, p.Remedy)
+	b.Add(finding.See, p.Next.String())
+	return b
+}
+
+// logIndex returns the rows that end a report: how often and where the log has each problem and each unknown error.
+func logIndex(r *logline.Report) (rows [][]string) {
+	if len(r.Problems) > 0 {
+		rows = append(rows, nil)
+	}
 	for i, p := range r.Problems {
-		label, found, seen := "Problem", p.Found, ""
-		if i > 0 {
-			rows = append(rows, nil)
-		}
+		label := "Problem"
 		if len(r.Problems) > 1 {
 			label += " " + strconv.Itoa(i+1)
 		}
-		if r.Entries > 1 {
-			found, seen = p.Line, seenText(p.Count, p.Time, p.First)
-		}
-		if p.Harmless {
-			p.Title += " (harmless, unless it persists)"
-		}
-		rows = appendRows(rows, label, p.Title, "Found", found, "Exception", p.Exception, "Seen", seen, "Topics", names(p, p.Topics), "Groups", names(p, p.Groups),
-			"Error", codesText(p), "Doubt", p.Doubt, "Cause", p.Meaning)
-		if p.EffectOf > 0 {
-			rows = appendRows(rows, "Remedy", fmt.Sprintf("Solve problem %d first: this is probably an effect of it.", p.EffectOf))
-		} else {
-			rows = appendRows(rows, "Remedy", p.Remedy, "Next", p.Next.String())
-		}
+		rows = append(rows, []string{label, titleOf(p)}, []string{"", seenText(p.Count, p.Time, p.First)})
 	}
 	for _, u := range r.Unknown[:min(len(r.Unknown), maxListed)] {
-		if len(rows) > 0 {
-			rows = append(rows, nil)
-		}
-		rows = appendRows(rows, "Unknown", u.Text, "Seen", seenText(u.Count, u.Time, u.First))
+		rows = append(rows, []string{"Unknown", u.Text}, []string{"", seenText(u.Count, u.Time, u.First)})
 	}
-	return a.Table(rows)
+	return rows
 }
 
 // maxListed is the number of different errors without an explanation that are shown.

@@ -27,7 +27,7 @@ type Env struct {
 
 // CheckGlobals applies the global flags, and returns an error for invalid values.
 func (a *Env) CheckGlobals(*cobra.Command, []string) error {
-	a.Out.Colors = a.colored()
+	a.Out.Colors, a.Err.Colors = a.colored(a.Out), a.colored(a.Err)
 	return OneOf("--color", a.Color, ColorNames())
 }
 
@@ -53,16 +53,16 @@ func (a *Env) Codec() (*message.Codec, error) {
 	return message.New(c, release), nil
 }
 
-// colored reports whether to use colors. --color takes precedence over NO_COLOR
+// colored reports whether to use colors on a screen. --color takes precedence over NO_COLOR
 // (https://no-color.org), and NO_COLOR over the terminal.
-func (a *Env) colored() bool {
+func (a *Env) colored(s *term.Screen) bool {
 	switch a.Color {
 	case "always":
 		return true
 	case "never":
 		return false
 	}
-	return os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && xterm.IsTerminal(int(a.Out.Fd()))
+	return os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && xterm.IsTerminal(int(s.Fd()))
 }
 
 // Note prints a remark to stderr, so that stdout contains only the result.

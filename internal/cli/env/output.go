@@ -43,7 +43,7 @@ func (v *ViewFlags) Add(cmd *cobra.Command, formats []string) {
 
 // Options returns the options of views for the flags and the terminal.
 func (v *ViewFlags) Options(a *Env) view.Options {
-	o := view.Options{Full: v.Full, Path: v.Path, Color: a.colored(), Width: a.Out.Width()}
+	o := view.Options{Full: v.Full, Path: v.Path, Color: a.colored(a.Out), Width: a.Out.Width()}
 	if o.Width > 0 && !v.Full {
 		o.Limit = OnTerminal
 	}
@@ -163,20 +163,4 @@ func AppendValues(dst []byte, doc *view.Doc, path string, o jsonform.Options) []
 // NewPrinter returns a printer of findings with the width and the colours of a screen.
 func NewPrinter(s *term.Screen) *finding.Printer {
 	return finding.NewPrinter(s, view.Options{Width: s.Width(), Color: s.Colors})
-}
-
-// Findings prints findings as text, or in the format json. The error is ErrDamage if one of
-// them is an error.
-func (a *Env) Findings(all []finding.Finding, format string) (err error) {
-	if format == "json" {
-		err = finding.WriteJSON(a.Out, all)
-	} else {
-		p := NewPrinter(a.Out)
-		p.Findings(all)
-		err = p.Flush()
-	}
-	if err == nil && finding.HasErrors(all) {
-		return ErrDamage
-	}
-	return err
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/kraft/doctor"
 	"github.com/kscope/kscope/internal/prose"
 )
@@ -52,16 +53,27 @@ or another error.`,
 	return cmd
 }
 
-// showDiagnosis prints the findings.
-func (a *app) showDiagnosis(exam *doctor.Exam, output string) error {
-	all := exam.Findings()
-	if len(all) == 0 {
-		s := exam.After
-		a.Note("no problems found: %s, %s", leaderText(s.Quorum.Leader), prose.Count(len(s.Quorum.Voters), "voter"))
-	}
+// showDiagnosis prints the findings. The error is ErrDamage if one of them is an error.
+func (a *app) showDiagnosis(exam *doctor.Exam, output string) (err error) {
+	all, q := exam.Findings(), exam.After.Quorum
 	if n := len(exam.Unidentified()); n > 0 {
 		a.Note("not checked for %s: whether the address leads to the expected node and disk; that needs Kafka 4.0 and ClusterAction on the cluster",
 			prose.Count(n, "voter"))
 	}
-	return a.Findings(all, output)
+	if len(all) == 0 {
+		a.Note("no problems found: %s, %s", leaderText(q.Leader), prose.Count(len(q.Voters), "voter"))
+		return nil
+	}
+	if output == "json" {
+		err = finding.WriteJSON(a.Out, all)
+	} else {
+		out := env.NewPrinter(a.Out)
+		out.Findings(all)
+		out.Paragraph(finding.Tally(all) + ".")
+		err = out.Flush()
+	}
+	if err == nil && finding.HasErrors(all) {
+		return env.ErrDamage
+	}
+	return err
 }

@@ -81,13 +81,12 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	if err != nil {
 		return err
 	}
-	p.appendix = func(hasFindings bool) error {
-		if flags.output == "json" {
-			return a.lagLines(report.Groups())
-		}
-		return a.lagTable(report.Groups(), len(flags.groups) > 0, hasFindings)
+	p.appendix = func() error { return a.lagTable(report.Groups(), len(flags.groups) > 0) }
+	err = p.conclude(s, flags.output, false)
+	if flags.output == "json" {
+		err = cmp.Or(a.lagLines(report.Groups()), err)
 	}
-	return p.conclude(s, flags.output, false)
+	return err
 }
 
 func (f *doctorFlags) source(ctx context.Context, c *message.Codec, args []string) (*survey.Source, error) {
@@ -172,7 +171,7 @@ func partitionsOf(g rules.Group) []rules.Lag {
 const mostGroups = 20
 
 // lagTable prints the lag of the groups with the most of it, or that of each partition.
-func (a *app) lagTable(groups []rules.Group, detailed, separate bool) error {
+func (a *app) lagTable(groups []rules.Group, detailed bool) error {
 	if !detailed {
 		groups = slices.DeleteFunc(groups, func(g rules.Group) bool { return len(g.Partitions)+len(g.Unknown) == 0 })
 	}
@@ -188,10 +187,8 @@ func (a *app) lagTable(groups []rules.Group, detailed, separate bool) error {
 	if partitions := partitionGrid(shown); detailed && len(partitions.Rows) > 0 {
 		tables = append(tables, partitions)
 	}
-	for i, t := range tables {
-		if separate || i > 0 {
-			fmt.Fprintln(a.Out)
-		}
+	for _, t := range tables {
+		fmt.Fprintln(a.Out)
 		t.Compact()
 		if err := t.Write(a.Out, a.Out.Width()); err != nil {
 			return err

@@ -29,6 +29,7 @@ type pipeline struct {
 	app     *app
 	source  traffic.Source
 	files   []string // of the source, if it has any
+	saved   []string // the file in which -w saves all of the traffic, if there is one
 	options traffic.Options
 	keyLog  string
 	values  *value.Decoder  // nil for commands without the flags for schemas
@@ -44,8 +45,8 @@ type pipeline struct {
 	sinks   []traffic.Sink // of the outputs, after open
 	report  *rules.Report  // see diagnosis
 	after   []func()       // called when the run has ended
-	// appendix prints more after the list of findings, if it is not nil.
-	appendix func(hasFindings bool) error
+	// appendix prints more between the findings and the last line, if it is not nil.
+	appendix func() error
 	results  []func() // print notes about outputs, after a run without errors
 }
 
@@ -122,6 +123,9 @@ func (p *pipeline) open() error {
 			values = values.Briefly()
 		}
 		f.Decoder = content.NewDecoder(p.options.Codec, values, false)
+	}
+	if p.report != nil {
+		p.report.Source = p.arguments()
 	}
 	if p.keyLog != "" {
 		file, err := p.app.openKeyLog(p.keyLog, p.options.Keys)

@@ -85,6 +85,9 @@ func (p *pipeline) record(name string, o savefile.Options, others ...string) err
 			return fmt.Errorf("%s is an input, and cannot also be the output: choose another name", output)
 		}
 	}
+	if o.Size == 0 && p.options.Filter == nil { // otherwise the exchanges in the file have other numbers
+		p.saved = outputs
+	}
 	o.Live, p.writesFiles = p.source.Info().Live, true
 	o.Kept = func(backup string) { p.app.Note("%s had a capture, which is now %s", name, backup) }
 	o.Note = func(text string) { p.app.Note("%s", text) }

@@ -62,7 +62,7 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 		return err
 	}
 	collectEarly()
-	p.diagnosis().Source = p.arguments()
+	p.diagnosis()
 	if err := p.open(); err != nil {
 		return err
 	}
@@ -77,7 +77,10 @@ func (a *app) report(ctx context.Context, args []string, flags *sourceFlags, out
 
 // arguments returns those with which another command reads the same traffic, or nil if none can.
 func (p *pipeline) arguments() []string {
-	if p.source.Info().Live || slices.Contains(p.files, packet.Stdin) {
+	if p.source.Info().Live {
+		return p.saved
+	}
+	if slices.Contains(p.files, packet.Stdin) {
 		return nil
 	}
 	if p.keyLog != "" {
@@ -90,10 +93,9 @@ func (p *pipeline) arguments() []string {
 // if a finding is an error.
 func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (err error) {
 	a, all := p.app, p.report.Findings()
-	verdict, notes := p.report.Verdict()
 	switch {
 	case format == "html":
-		ticket := dashboard.Ticket{Source: p.title(), Findings: all, Verdict: verdict, Notes: slices.Concat(notes, s.Account().Gaps())}
+		ticket := dashboard.Ticket{Source: p.title(), Gaps: s.Account().Gaps()}
 		err = ticket.Write(a.Out, p.report)
 	case timeline:
 		err = a.timeline(p.report.Timeline(), format)
@@ -105,9 +107,6 @@ func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (e
 	if format != "list" || timeline {
 		p.noteVerdict()
 	}
-	if p.appendix != nil && format != "html" {
-		err = cmp.Or(p.appendix(true), err)
-	}
 	if err = cmp.Or(err, p.report.Err()); err == nil && finding.HasErrors(all) {
 		return env.ErrDamage
 	}
@@ -117,7 +116,7 @@ func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (e
 // print writes the result of the rules for people. Without errors and warnings, it begins with what was checked.
 func (p *pipeline) print(to *term.Screen) error {
 	out, all := env.NewPrinter(to), p.report.Findings()
-	if len(all) == 0 || all[0].Severity == finding.Notice {
+	if !finding.HasWarnings(all) {
 		verdict, notes := p.report.Verdict()
 		out.Paragraph(verdict+".", sentences(notes)...)
 		out.Findings(all)
@@ -125,6 +124,11 @@ func (p *pipeline) print(to *term.Screen) error {
 		out.Findings(all)
 		if gaps := p.report.Coverage().Gaps; len(gaps) > 0 {
 			out.Paragraph("Not everything was checked.", sentences(gaps)...)
+		}
+	}
+	if p.appendix != nil {
+		if err := cmp.Or(out.Flush(), p.appendix()); err != nil {
+			return err
 		}
 	}
 	if last := p.report.Totals(); last != "" {

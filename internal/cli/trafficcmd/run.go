@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/observe/supervisor"
 	"github.com/kscope/kscope/internal/sink/list"
 	"github.com/kscope/kscope/internal/source/program"
@@ -156,7 +155,12 @@ func (a *app) run(ctx context.Context, command []string, f *runFlags) error {
 		for _, result := range p.results {
 			result()
 		}
-		a.conclude(report.Findings(), all)
+		if len(report.Findings()) > 0 {
+			fmt.Fprintln(a.Err)
+			_ = p.print(a.Err) // there is no other place for an error
+		} else if verdict, _ := report.Verdict(); all.Exchanges > 0 {
+			a.Note("%s", lowered(verdict))
+		}
 	}
 	if err == nil && report.Err() != nil {
 		err = report.Err()
@@ -244,14 +248,4 @@ func (p *pipeline) listToFile(name string, o list.Options, others ...string) err
 		return list.New(term.NewScreen(file), p.options.Codec, o), nil
 	})
 	return nil
-}
-
-// conclude prints the findings of a run.
-func (a *app) conclude(found []finding.Finding, all *traffic.Summary) {
-	if len(found) == 0 && all.Exchanges > 0 {
-		a.Note("no problems found")
-	}
-	p := env.NewPrinter(a.Err)
-	p.Findings(found)
-	_ = p.Flush() // there is no other place for an error
 }

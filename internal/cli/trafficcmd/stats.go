@@ -112,7 +112,8 @@ func (a *app) stats(ctx context.Context, p *pipeline, view *totals.View, output 
 
 // statsPage prints a page with charts.
 func (a *app) statsPage(ctx context.Context, p *pipeline) error {
-	page, err := dashboard.New(p.options.Codec, p.title(), p.release, p.diagnosis())
+	report := p.diagnosis()
+	page, err := dashboard.New(p.options.Codec, p.title(), p.release, func() dashboard.Problems { return dashboard.ProblemsOf(report) })
 	if err != nil {
 		return err
 	}

@@ -157,6 +157,11 @@ func HasErrors(all []Finding) bool {
 	return slices.ContainsFunc(all, func(f Finding) bool { return f.Severity == Error })
 }
 
+// HasWarnings reports whether one of the findings is a warning or an error.
+func HasWarnings(all []Finding) bool {
+	return slices.ContainsFunc(all, func(f Finding) bool { return f.Severity > Notice })
+}
+
 // SortBySeverity moves the most severe findings to the front, and keeps the order otherwise.
 func SortBySeverity(all []Finding) {
 	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(b.Severity, a.Severity) })

@@ -80,6 +80,15 @@ type Block struct {
 	Title    string
 	Rule     string // may be ""
 	Lines    []Line
+	Of       *Finding // whose title it has, or nil
+}
+
+// Heading returns the label of a line, or "" if it continues the line before it.
+func (b Block) Heading(line int) string {
+	if line > 0 && b.Lines[line].Label == b.Lines[line-1].Label {
+		return ""
+	}
+	return b.Lines[line].Label
 }
 
 // Line is a sentence or a command in a Block. Neighbours with the same label belong together.
@@ -87,6 +96,9 @@ type Line struct {
 	Label, Text string
 	Of          *Finding // whose first line it is, or nil
 }
+
+// IsCommand reports whether the text is for a shell.
+func (l Line) IsCommand() bool { return l.Label == See }
 
 // Add adds a line for each text that is not empty.
 func (b *Block) Add(label string, texts ...string) {
@@ -103,7 +115,7 @@ const mostEffects = 3
 
 // Block returns the layout of an incident. Quotes of records are left out unless excerpts is true.
 func (in *Incident) Block(excerpts bool) Block {
-	b := Block{Severity: in.Severity.String(), Title: in.Text, Rule: in.Rule}
+	b := Block{Severity: in.Severity.String(), Title: in.Text, Rule: in.Rule, Of: &in.Finding}
 	explain := func(label string, f *Finding) {
 		b.Add(label, f.Evidence...)
 		if excerpts {

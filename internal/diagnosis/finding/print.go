@@ -83,13 +83,10 @@ func (p *Printer) Block(b Block) {
 	tones := map[string]view.Tone{Error.String(): view.Bad, Warning.String(): view.Notice}
 	p.write(b.Severity+": ", cmp.Or(tones[b.Severity], view.Heading), 2, text{b.Title, view.Heading, b.Rule})
 	for i, l := range b.Lines {
-		label := ""
-		if i == 0 || l.Label != b.Lines[i-1].Label {
-			label = l.Label
-		}
+		label := b.Heading(i)
 		prefix := "  " + label + strings.Repeat(" ", max(labelWidth-2-len(label), 1))
 		switch {
-		case l.Label == See:
+		case l.IsCommand():
 			p.out.WriteString(p.options.Paint(view.Aside, prefix) + inert(l.Text) + "\n")
 		case l.Of != nil:
 			p.write(prefix, view.Aside, labelWidth, text{words: l.Text, rule: l.Of.Rule})

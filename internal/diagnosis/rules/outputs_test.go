@@ -89,7 +89,7 @@ func TestOutputs(t *testing.T) {
 		if err := p.Flush(); err != nil {
 			t.Fatal(err)
 		}
-		if err := (&dashboard.Ticket{Findings: report.Findings()}).Write(&ticket, report); err != nil {
+		if err := new(dashboard.Ticket).Write(&ticket, report); err != nil {
 			t.Fatal(err)
 		}
 		for name, found := range map[string]bool{

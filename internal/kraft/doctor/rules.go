@@ -12,7 +12,8 @@ import (
 type rule struct {
 	name     string
 	severity finding.Severity
-	text     string
+	text     string // the first line
+	effect   string // a sentence about what follows from it, or ""
 	find     func(*Exam) []evidence
 }
 
@@ -25,9 +26,13 @@ func (e *Exam) Findings() (all []finding.Finding) {
 	for _, r := range rules {
 		for _, found := range r.find(e) {
 			c, _ := causes.ByID("quorum-" + r.name)
+			why := []string{found.what}
+			if r.effect != "" {
+				why = append(why, r.effect)
+			}
 			all = append(all, finding.Finding{
 				Rule: r.name, Severity: r.severity, Subject: finding.Subject{Node: found.who},
-				Text: strings.ReplaceAll(r.text, "{who}", found.who), Evidence: []string{found.what},
+				Text: strings.ReplaceAll(r.text, "{who}", found.who), Evidence: why,
 				Cause: c.ID, Remedy: c.Remedy(cause.Unknown),
 			})
 		}
@@ -39,7 +44,8 @@ func (e *Exam) Findings() (all []finding.Finding) {
 var rules = []rule{
 	{
 		name: "no-leader", severity: finding.Error, find: noLeader,
-		text: "The quorum has no leader. Existing partitions still work, but nothing in the cluster can change, and brokers cannot restart",
+		text:   "The quorum has no leader",
+		effect: "Existing partitions still work, but nothing in the cluster can change, and brokers cannot restart.",
 	},
 	{
 		name: "hidden-leader", severity: finding.Error, find: hiddenLeader,
@@ -107,11 +113,13 @@ var rules = []rule{
 	},
 	{
 		name: "unregistered", severity: finding.Warning, find: unregistered,
-		text: "{who} is a voter, but has not registered, which blocks upgrades of features",
+		text:   "{who} is a voter, but has not registered",
+		effect: "This blocks upgrades of features.",
 	},
 	{
 		name: "mixed-releases", severity: finding.Warning, find: mixedReleases,
-		text: "{who} runs an older release than other controllers, which blocks upgrades of features",
+		text:   "{who} runs an older release than other controllers",
+		effect: "This blocks upgrades of features.",
 	},
 	{
 		name: "old-features", severity: finding.Warning, find: oldFeatures,
@@ -119,14 +127,17 @@ var rules = []rule{
 	},
 	{
 		name: "old-snapshot", severity: finding.Warning, find: oldSnapshot,
-		text: "The metadata have no recent snapshot, so the log grows and restarts become slow",
+		text:   "The metadata have no recent snapshot",
+		effect: "The log grows, and restarts become slow.",
 	},
 	{
 		name: "single-voter", severity: finding.Notice, find: singleVoter,
-		text: "{who} is the only voter: without it, nothing in the cluster can change, and without its disk the cluster is lost",
+		text:   "{who} is the only voter",
+		effect: "Without it, nothing in the cluster can change, and without its disk the cluster is lost.",
 	},
 	{
 		name: "static-voters", severity: finding.Notice, find: staticVoters,
-		text: "The voters are fixed in controller.quorum.voters, so a controller cannot be replaced while the cluster runs",
+		text:   "The voters are fixed in controller.quorum.voters",
+		effect: "A controller cannot be replaced while the cluster runs.",
 	},
 }

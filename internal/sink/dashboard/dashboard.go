@@ -3,7 +3,6 @@ package dashboard
 import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/stats"
@@ -18,12 +17,12 @@ type Page struct {
 	codec                                        *message.Codec
 	release                                      catalog.Release
 	apis, versions, writes, reads, errors, hosts *stats.Table
-	findings                                     finding.Source
+	problems                                     func() Problems
 }
 
 // New returns an empty Page. Clients are compared with a release of Kafka.
-func New(c *message.Codec, source string, release catalog.Release, found finding.Source) (*Page, error) {
-	p := &Page{Source: source, codec: c, release: release, findings: found}
+func New(c *message.Codec, source string, release catalog.Release, problems func() Problems) (*Page, error) {
+	p := &Page{Source: source, codec: c, release: release, problems: problems}
 	for table, by := range map[**stats.Table][]string{
 		&p.apis: {"api"}, &p.versions: {"software", "api", "version"}, &p.errors: {"error", "api", "client"},
 		&p.writes: {"client", "topic"}, &p.reads: {"client", "topic"}, &p.hosts: {"client"},

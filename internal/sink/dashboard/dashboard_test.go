@@ -20,7 +20,7 @@ var codec = message.New(catalog.Builtin(), "")
 func render(t *testing.T, r *synth.Recorder) string {
 	t.Helper()
 	report := rules.New(codec, "4.4")
-	page, err := dashboard.New(codec, "<trace>.pcap", "4.4", report)
+	page, err := dashboard.New(codec, "<trace>.pcap", "4.4", func() dashboard.Problems { return dashboard.ProblemsOf(report) })
 	if err != nil {
 		t.Fatal(err)
 	}

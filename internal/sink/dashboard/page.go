@@ -4,6 +4,7 @@ import (
 	_ "embed" // for the files of the page
 	"html/template"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -40,8 +41,7 @@ type data struct {
 	Topics        []*Topic
 	Software      []*software
 	Failures      []*failure
-	Findings      []finding.Incident
-	Problems      int
+	Problems      Problems
 	Worst         string // how many problems have the highest severity
 	Release       string
 	Width, Height float64
@@ -49,7 +49,7 @@ type data struct {
 
 // Write writes the page as HTML.
 func (p *Page) Write(w io.Writer) error {
-	t, err := template.New("page").Funcs(template.FuncMap{
+	t, err := NewTemplate(template.FuncMap{
 		"count":    func(n int64) string { return prose.Number(int(n)) },
 		"counted":  func(n int64, unit string) string { return prose.Count(int(n), unit) },
 		"size":     row.SizeText,
@@ -67,7 +67,7 @@ func (p *Page) Write(w io.Writer) error {
 		return err
 	}
 	d := data{
-		Page: p, Style: template.CSS(view.Style() + pageCSS), Script: template.JS(pageJS), Total: &p.apis.Total, Clients: len(p.hosts.Groups()),
+		Page: p, Style: template.CSS(view.Style() + pageCSS + problemsCSS), Script: template.JS(pageJS), Total: &p.apis.Total, Clients: len(p.hosts.Groups()),
 		Release: string(p.release), Width: chartWidth, Height: chartHeight,
 	}
 	if d.Total.Exchanges > 0 {
@@ -80,24 +80,20 @@ func (p *Page) Write(w io.Writer) error {
 		d.OtherAPIs = len(groups) - len(d.APIs)
 		d.Summary = p.summary()
 		d.Flows, d.Topics, d.Software, d.Failures = p.flows(), p.Topics(), p.software(), p.failures()
-		d.problems(p.findings.Findings())
+		d.Problems = p.problems()
+		d.Worst = worst(d.Problems.All())
 	}
 	return t.Execute(w, d)
 }
 
-// problems sets the findings.
-func (d *data) problems(all []finding.Finding) {
-	d.Findings = finding.Incidents(all)
-	d.Problems = len(d.Findings)
-	worst := 0
-	for i := range d.Findings {
-		if d.Findings[i].Severity == all[0].Severity {
-			worst++
-		}
+// worst returns the number of incidents with the highest severity: "2 errors". It is "" if there are none.
+func worst(all []finding.Incident) string {
+	if len(all) == 0 {
+		return ""
 	}
-	if len(all) > 0 {
-		d.Worst = prose.Count(worst, all[0].Severity.String())
-	}
+	severity := all[0].Severity
+	all = slices.DeleteFunc(all, func(in finding.Incident) bool { return in.Severity != severity })
+	return prose.Count(len(all), severity.String())
 }
 
 // names lists the most frequent names.

@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
@@ -23,10 +22,8 @@ var ticketCSS string
 
 // Ticket is a page with the findings of a report, in one file. It has no contents of records.
 type Ticket struct {
-	Source   string // name of the traffic
-	Findings []finding.Finding
-	Verdict  string   // for a page without findings
-	Notes    []string // what was checked, and what was left out
+	Source string   // name of the traffic
+	Gaps   []string // what the source has left out
 }
 
 // Limits of a Ticket.
@@ -40,7 +37,8 @@ const (
 type ticketData struct {
 	*Ticket
 	Style                   template.CSS
-	Incidents               []finding.Incident
+	Totals                  string
+	Problems                Problems
 	Groups                  []ticketGroup
 	Elections               []ticketElection
 	Timeline                []rules.Moment
@@ -60,14 +58,15 @@ type ticketElection struct {
 
 // Write writes the page, with the groups, the elections and the timeline of a report.
 func (t *Ticket) Write(w io.Writer, r *rules.Report) error {
-	page, err := template.New("ticket").Funcs(template.FuncMap{
+	page, err := NewTemplate(template.FuncMap{
 		"count": func(n int64) string { return prose.Number(int(n)) },
 		"line":  LagLine,
 	}).Parse(ticketHTML)
 	if err != nil {
 		return err
 	}
-	d := ticketData{Ticket: t, Style: template.CSS(view.Style() + pageCSS + ticketCSS + site.ElectionStyle()), Incidents: finding.Incidents(t.Findings)}
+	d := ticketData{Ticket: t, Style: template.CSS(view.Style() + pageCSS + problemsCSS + ticketCSS + site.ElectionStyle()), Problems: ProblemsOf(r)}
+	d.Totals, d.Problems.Notes = r.Totals(), append(d.Problems.Notes, t.Gaps...)
 	d.Timeline, d.MoreMoments = first(r.Timeline(), mostMoments)
 	groups := slices.DeleteFunc(r.Groups(), func(g rules.Group) bool { return len(g.Partitions)+len(g.Rebalances) == 0 })
 	slices.SortStableFunc(groups, func(a, b rules.Group) int { return cmp.Compare(b.Lag, a.Lag) })

@@ -14,7 +14,6 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/dashboard"
@@ -29,7 +28,7 @@ var panels = map[string]func(*Server, *selected) any{
 	"connections": func(v *Server, _ *selected) any { return v.store.connections() },
 	"topics":      func(v *Server, _ *selected) any { return v.store.topics() },
 	"groups":      func(v *Server, s *selected) any { return newTimelines(s).with(v.store.report.Groups()) },
-	"problems":    func(v *Server, _ *selected) any { return v.store.problems.Get() },
+	"problems":    func(v *Server, _ *selected) any { return v.store.quotedProblems() },
 }
 
 // panel writes a tab of the page.
@@ -59,16 +58,11 @@ func (s *Store) topics() []*dashboard.Topic {
 	return s.page.Topics()
 }
 
-// problems are the findings with what they are based on.
-type problems struct {
-	Incidents []finding.Incident
-	Verdict   string
-	Notes     []string
-}
-
-func problemsOf(report *rules.Report) problems {
-	verdict, notes := report.Verdict()
-	return problems{finding.Incidents(report.Findings()), verdict, notes}
+// quotedProblems returns the problems with quotes of records, which the page shows anyway.
+func (s *Store) quotedProblems() dashboard.Problems {
+	p := s.problems.Get()
+	p.Excerpts = true
+	return p
 }
 
 // countEvery is the interval at which problems are counted, because that takes longer than to
@@ -80,7 +74,7 @@ func (s *Store) counted() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now(); now.Sub(s.count.at) > countEvery || s.ended && s.count.changes != s.changes {
-		s.count = count{now, s.changes, len(finding.Incidents(s.found.Get()))}
+		s.count = count{now, s.changes, len(s.problems.Get().All())}
 	}
 	return s.count.problems
 }
@@ -159,7 +153,7 @@ func functions() template.FuncMap {
 }
 
 // evidence returns a filter for the exchanges of a finding, or "".
-func evidence(f finding.Finding) string {
+func evidence(f *finding.Finding) string {
 	var numbers []string
 	for _, n := range f.Exchanges {
 		numbers = append(numbers, strconv.Itoa(n))
@@ -171,7 +165,7 @@ func evidence(f finding.Finding) string {
 }
 
 // recordFilter returns a filter for the record that a finding is about, or "".
-func recordFilter(f finding.Finding) string {
+func recordFilter(f *finding.Finding) string {
 	if f.Offset == nil {
 		return ""
 	}

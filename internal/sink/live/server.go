@@ -18,6 +18,7 @@ import (
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/view"
 )
@@ -53,7 +54,7 @@ func scripts() []string {
 // NewServer returns a server with a new token. Reference is the web reference (package
 // site).
 func NewServer(s *Store, reference http.Handler) (*Server, error) {
-	t, err := template.New("").Funcs(functions()).ParseFS(embedded, "static/*.html")
+	t, err := dashboard.NewTemplate(functions()).ParseFS(embedded, "static/*.html")
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +144,7 @@ func (v *Server) style(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	write(w, "text/css", append([]byte(view.Style()), text...))
+	write(w, "text/css", append([]byte(view.Style()+dashboard.ProblemsStyle()), text...))
 }
 
 func (v *Server) execute(w http.ResponseWriter, name string, data any) {

@@ -12,7 +12,6 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/contain"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/internal/row"
@@ -56,8 +55,7 @@ type Store struct {
 	codec    *message.Codec
 	source   string
 	report   *rules.Report
-	found    paced
-	problems *pace.Value[problems]
+	problems *pace.Value[dashboard.Problems]
 	guard    contain.Guard // for the handlers of the page
 
 	mu              sync.RWMutex // for everything below
@@ -102,22 +100,15 @@ type subject struct {
 // maxRecent bounds Store.recent.
 const maxRecent = 1 << 14
 
-// paced has the findings of a report, whose rules stop the reading while they run.
-type paced struct{ *pace.Value[[]finding.Finding] }
-
-// Findings implements finding.Source.
-func (p paced) Findings() []finding.Finding { return p.Get() }
-
 // NewStore returns an empty Store. Source is the name of the capture. Its statistics compare
 // clients with a release of Kafka. The report must receive the same traffic.
 func NewStore(c *message.Codec, source string, release catalog.Release, report *rules.Report) (*Store, error) {
-	found := paced{pace.New(report.Findings)}
-	page, err := dashboard.New(c, source, release, found)
+	problems := pace.New(func() dashboard.Problems { return dashboard.ProblemsOf(report) })
+	page, err := dashboard.New(c, source, release, problems.Get)
 	return &Store{
 		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, MaxRowBytes: defaultBytes,
-		codec: c, source: source, page: page, report: report, found: found,
-		problems: pace.New(func() problems { return problemsOf(report) }),
-		Decoder:  content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true}), topicNames: map[[16]byte]string{},
+		codec: c, source: source, page: page, report: report, problems: problems,
+		Decoder: content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true}), topicNames: map[[16]byte]string{},
 		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
 	}, err
 }
@@ -228,7 +219,6 @@ func (s *Store) Close(all *traffic.Summary) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen, s.ended, s.err = *all, true, all.Err
-	s.found.Expire()
 	s.problems.Expire()
 	s.changes++
 	return nil
