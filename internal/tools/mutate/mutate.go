@@ -27,7 +27,7 @@ type Options struct {
 	Seed     uint64
 }
 
-// test is a test function in a compiled package.
+// test is a test function or a subtest in a compiled package.
 type test struct {
 	program, dir, name string
 	took               time.Duration
@@ -142,30 +142,53 @@ func prepare(ctx context.Context, program, dir, overlay, pattern string) ([]test
 		return nil, fmt.Errorf("list the tests of %s: %w", dir, err)
 	}
 	var all []test
-	log := program + ".log"
 	for name := range strings.FieldsSeq(string(names)) {
 		if strings.HasPrefix(name, "Benchmark") {
 			continue
 		}
-		if err := os.WriteFile(log, nil, 0o600); err != nil {
-			return nil, err
-		}
-		t, start := test{program: program, dir: dir, name: name}, time.Now()
-		if output, err := t.command(ctx, logVariable+"="+log).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("%s of %s fails with all clauses: %w\n%s", name, dir, err, output)
-		}
-		decided, err := os.ReadFile(log)
+		found, err := measure(ctx, test{program: program, dir: dir, name: name})
 		if err != nil {
 			return nil, err
 		}
-		t.took, t.decided = time.Since(start), strings.Fields(string(decided))
-		all = append(all, t)
+		all = append(all, found...)
+	}
+	return all, nil
+}
+
+// slow is the time from which the subtests of a test run separately.
+const slow = 2 * time.Second
+
+// measure runs a test with all clauses, and returns it with those that it depends on. For a slow one, it
+// returns its subtests.
+func measure(ctx context.Context, t test) (all []test, err error) {
+	log := t.program + ".log"
+	if err := os.WriteFile(log, nil, 0o600); err != nil {
+		return nil, err
+	}
+	start := time.Now()
+	output, err := t.command(ctx, logVariable+"="+log).CombinedOutput()
+	if err != nil {
+		return nil, fmt.Errorf("%s of %s fails with all clauses: %w\n%s", t.name, t.dir, err, output)
+	}
+	decided, err := os.ReadFile(log)
+	t.took, t.decided = time.Since(start), strings.Fields(string(decided))
+	subtests := regexp.MustCompile(`(?m)^=== RUN +(`+regexp.QuoteMeta(t.name)+`/[^/\n]+)$`).FindAllSubmatch(output, -1)
+	if err != nil || t.took < slow || subtests == nil {
+		return []test{t}, err
+	}
+	for _, match := range subtests {
+		found, err := measure(ctx, test{program: t.program, dir: t.dir, name: string(match[1])})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
 	}
 	return all, nil
 }
 
 func (t *test) command(ctx context.Context, setting string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, t.program, "-test.failfast", "-test.run", "^"+t.name+"$")
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.name), "/", "$/^") + "$"
+	cmd := exec.CommandContext(ctx, t.program, "-test.failfast", "-test.v", "-test.run", pattern)
 	cmd.Dir, cmd.Env = t.dir, append(os.Environ(), setting)
 	return cmd
 }
