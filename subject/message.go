@@ -51,6 +51,7 @@ type Batches struct {
 	Bytes   int          // size of all batches
 	First   record.Batch // zero if there is none
 	Next    int64        // the offset after the last batch that is complete; 0 if there is none
+	Cut     int          // those of Records that are in a last batch without its end
 }
 
 // Batches reads the headers of the partition's batches.
@@ -74,6 +75,8 @@ func (all *Batches) read(b []byte) {
 		all.Bytes += int(max(h.Size, 0))
 		if h.Size <= int64(len(b)) {
 			all.Next = h.LastOffset + 1
+		} else {
+			all.Cut = int(max(h.Count, 0))
 		}
 		if h.Size <= 0 || h.Size >= int64(len(b)) {
 			break

@@ -96,6 +96,9 @@ func (r *Reader) readBatches(row *Row) {
 				continue
 			}
 			b := &r.batches[len(r.batches)-1]
+			if m == &r.scanner.Response && row.Missing == 0 {
+				b.Records -= b.Cut // the broker has cut the batch at a limit, and the client ignores it
+			}
 			if m == &r.scanner.Response && i < len(r.acquired) {
 				b.Records = min(b.Records, r.acquired[i])
 			}

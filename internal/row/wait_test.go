@@ -1,6 +1,7 @@
 package row_test
 
 import (
+	"encoding/base64"
 	"fmt"
 	"slices"
 	"testing"
@@ -83,6 +84,20 @@ func TestAcquiredRecords(t *testing.T) {
 	}, func(e *traffic.Event) [2]int { return [2]int{e.Records, e.AllParts()[0].Records} })
 	if got[0] != [2]int{1, 1} {
 		t.Errorf("records of the row and the part: %v", got)
+	}
+}
+
+func TestCutBatchHasNoRecords(t *testing.T) {
+	batch := make([]byte, 100)
+	batch[11], batch[16], batch[60] = 88, 2, 7 // the length, the magic byte and the number of records
+	got := values(t, func(_ *synth.Recorder, a *synth.App) {
+		for _, size := range []int{200, 170, 70} {
+			records := base64.StdEncoding.EncodeToString(slices.Concat(batch, batch)[:size])
+			a.Call("Fetch", 11, `{}`, `{"responses":[{"topic":"t","partitions":[{"records":"`+records+`"}]}]}`)
+		}
+	}, func(e *traffic.Event) int { return e.Records })
+	if want := []int{14, 7, 0}; !slices.Equal(got, want) {
+		t.Errorf("records = %v, want %v", got, want)
 	}
 }
 
