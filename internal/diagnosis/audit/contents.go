@@ -248,15 +248,9 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 	case inBatch || !isCopy || isOnly:
 		// Records with recurring contents can have the same timestamp by chance.
 		known.common = true
-		if known.copies > 0 {
-			known.log.own().Duplicated.Records -= int64(known.copies)
-		}
-		known.copies = 0
+		known.retract()
 	case !known.common && !b.Transactional: // an aborted transaction is repeated
-		l.own().Duplicated.add(here, b.Writer, x.end)
-		if known.log == l {
-			known.copies++
-		}
+		l.duplicate(known, here, b, x)
 	}
 }
 

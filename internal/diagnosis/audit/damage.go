@@ -11,17 +11,20 @@ type Damage struct {
 	model.Evidence // the exchanges that show it
 	Records        int64
 	Offsets        Ranges        // the first ones; none for records without an offset
+	Unlisted       int64         // records with an offset that Offsets has no room for
 	Client         *model.Client // the last one that wrote or read them; nil if unknown
 }
 
-// maxExamples is the number of ranges in a Damage.
-const maxExamples = 64
+// maxExamples is the number of ranges in a Damage. It is high, because the trails of records look up their offsets.
+const maxExamples = 4096
 
 // add adds the records at some offsets. The client may be nil.
 func (d *Damage) add(offsets Ranges, client *model.Client, s model.Seen) {
 	for _, r := range offsets {
 		if len(d.Offsets) < maxExamples {
 			d.Offsets.add(r)
+		} else {
+			d.Unlisted += r.Len()
 		}
 	}
 	d.count(offsets.Len(), client, s)
@@ -45,6 +48,7 @@ func (d *Damage) Join(o *Damage) {
 		d.Offsets.add(r)
 	}
 	d.Merge(&o.Evidence)
+	d.Unlisted += o.Unlisted
 	d.Records, d.Client = d.Records+o.Records, cmp.Or(o.Client, d.Client)
 }
 

@@ -40,6 +40,7 @@ type Log struct {
 type Losses struct {
 	Lost       Loss   // stored, and then truncated
 	Duplicated Damage // the second copies
+	Copies     []Copy // the first ones of those whose originals are in the log
 	Reordered  Damage // stored after records that their producer had sent later
 	Failed     Damage // acknowledged, in transactions that their producer could not commit
 	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
@@ -47,8 +48,9 @@ type Losses struct {
 	// Future and Ancient are records whose timestamps are far from the time of the capture.
 	Future, Ancient Misdated
 
-	restart restart
-	settled [fates]Unstored // of the attempts that have left writes.open
+	restart  restart
+	removals []removal       // the last ones
+	settled  [fates]Unstored // of the attempts that have left writes.open
 }
 
 func (l *Log) own() *Losses {
@@ -221,7 +223,7 @@ func (l *Log) compare(b *Batch, x *exchange) bool {
 // lose removes a range of records that the log no longer has.
 func (l *Log) lose(r Range, s model.Seen) {
 	l.own().Lost = l.withLoss(r, s)
-	l.forget(r)
+	l.forget(r, s)
 }
 
 // withLoss returns Lost with the records in a range.
@@ -243,7 +245,9 @@ func (l *Log) withLoss(r Range, s model.Seen) Loss {
 }
 
 // forget removes what is known about a range of offsets, because other records get them.
-func (l *Log) forget(r Range) {
+func (l *Log) forget(r Range, s model.Seen) {
+	o := l.own()
+	o.removals = append(o.removals[max(len(o.removals)-maxRanges, 0):], removal{r, s.At})
 	for _, set := range []*Ranges{&l.acked, &l.stored, &l.delivered, &l.aborted, &l.read} {
 		*set = set.without(Ranges{r})
 	}
@@ -262,7 +266,7 @@ func (l *Log) truncate(offset int64, s model.Seen) {
 
 // cut removes the end of the log.
 func (l *Log) cut(offset int64, s model.Seen, reason Reason) {
-	l.forget(Range{offset, beyond})
+	l.forget(Range{offset, beyond}, s)
 	l.start, l.visible = min(l.start, offset), watermark{highest: min(l.visible.highest, offset)}
 	for _, r := range l.readings {
 		r.cut(offset, s, reason)

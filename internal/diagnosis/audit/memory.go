@@ -87,6 +87,8 @@ func measureLog(m *bounded.Meter, l *Log) {
 		bounded.Struct(m, l.Losses)
 		measureRanges(m, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets, l.Failed.Offsets, l.Deleted.Offsets)
 		measureRanges(m, l.Future.Offsets, l.Ancient.Offsets)
+		bounded.Slice(m, l.Copies)
+		bounded.Slice(m, l.removals)
 	}
 	bounded.Slice(m, l.batches)
 	bounded.Slice(m, l.Followers)
@@ -113,6 +115,9 @@ func measureReading(m *bounded.Meter, r *Reading) {
 	bounded.Slice(m, r.skips)
 	if r.skipped != nil {
 		bounded.Struct(m, r.skipped)
+		for i := range r.skipped {
+			measureRanges(m, r.skipped[i].Offsets)
+		}
 	}
 }
 

@@ -84,6 +84,9 @@ func damagedPlaces(all []damaged) string { return fewPlaces(each(all, damaged.pl
 // mostRanges is the number of partitions, and of ranges in each, that the evidence lists. JSON has more.
 const mostRanges = 4
 
+// mostRangesInJSON is the number of ranges of a partition in a finding.
+const mostRangesInJSON = 64
+
 // damage adds a finding about damage in one topic, with its count and offsets.
 func (q *inquiry) damage(all []damaged, format string, args ...any) *entry {
 	v := merged(all, func(d damaged) *model.Evidence { return &d.Evidence })
@@ -93,7 +96,7 @@ func (q *inquiry) damage(all []damaged, format string, args ...any) *entry {
 		f.in(r.Group)
 	}
 	for i, d := range all {
-		for _, r := range d.Offsets {
+		for _, r := range d.Offsets[:min(len(d.Offsets), mostRangesInJSON)] {
 			f.Offsets = append(f.Offsets, finding.Range{Partition: d.log.Partition.Index, First: r.From, Last: r.To - 1})
 		}
 		if i < mostRanges && (len(all) > 1 || len(d.Offsets) > 0) {
@@ -103,8 +106,12 @@ func (q *inquiry) damage(all []damaged, format string, args ...any) *entry {
 	if rest := all[min(len(all), mostRanges):]; len(rest) > 0 {
 		f.say("%s in %s", count(total(rest, damaged.records), "more record"), count(len(rest), "other partition"))
 	}
-	if first := all[0]; len(first.Offsets) > 0 {
-		r := first.Offsets[0]
+	first := all[0]
+	if len(first.Offsets) == 0 {
+		return f
+	}
+	// A consumer can skip records that no message in the traffic contains.
+	if r := first.Offsets[0]; first.reading == nil || first.log.HasSeen(r) {
 		f.see("records", fmt.Sprintf("%s && offset >= %d && offset < %d", q.placeFilter(first.place()), r.From, r.To), "--trail")
 	}
 	return f

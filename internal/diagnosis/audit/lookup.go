@@ -1,0 +1,64 @@
+package audit
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Copy is a record that a log has twice.
+type Copy struct{ Offset, Original int64 }
+
+// duplicate adds the second copy of a content.
+func (l *Log) duplicate(known *content, here Ranges, b *Batch, x *exchange) {
+	o := l.own()
+	o.Duplicated.add(here, b.Writer, x.end)
+	if known.log != l {
+		return
+	}
+	known.copies++
+	if len(o.Copies) < maxExamples {
+		o.Copies = append(o.Copies, Copy{here[0].From, known.offset})
+	}
+}
+
+// retract removes the copies of a content from the duplicates.
+func (c *content) retract() {
+	if c.copies == 0 {
+		return
+	}
+	o, offset := c.log.own(), c.offset
+	o.Duplicated.Records -= int64(c.copies)
+	c.copies = 0
+	for i, copied := range slices.Backward(o.Copies) {
+		if copied.Offset == offset {
+			o.Duplicated.Offsets = o.Duplicated.Offsets.without(Ranges{{offset, offset + 1}})
+			o.Copies, offset = slices.Delete(o.Copies, i, i+1), copied.Original
+		}
+	}
+}
+
+// HasSeen reports whether the traffic has had a record that the log has in a range.
+func (l *Log) HasSeen(r Range) bool { return len(l.stored.Within(r)) > 0 }
+
+// removal is a range of offsets whose records have left a log, so that others can get these offsets.
+type removal struct {
+	Range
+	at time.Time
+}
+
+// Tenure returns the period in which an offset belongs to the record that had it at some time. From is zero if no
+// record had it before, and To if the log still has that one.
+func (l *Log) Tenure(offset int64, at time.Time) (p model.Period) {
+	for _, r := range l.removals {
+		switch {
+		case offset < r.From || offset >= r.To:
+		case r.at.After(at):
+			return model.Period{From: p.From, To: r.at}
+		default:
+			p.From = r.at
+		}
+	}
+	return p
+}
