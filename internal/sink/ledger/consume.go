@@ -17,7 +17,7 @@ func (l *Ledger) fetch(e *traffic.Event) {
 		if len(got.Records) == 0 {
 			continue
 		}
-		p, s := l.partition(placeOf(e, m, got)), step(e, Fetched)
+		p, s := l.partitionIn(e, m, got), step(e, Fetched)
 		reader := l.cluster.Reader(p.Place)
 		if reader.Replica {
 			s.Kind = Replicated

@@ -10,10 +10,15 @@
 //
 // A record is its partition and offset. Until a response shows the offset, as after a refusal or
 // with acks=0, it is its partition, timestamp, key, value and headers. A retry and a later fetch
-// are found by these. If the same record has two offsets, each is a record and names the other.
+// are found by these. If the same record has two offsets, each is a record.
 //
 // The responses of different connections can overtake each other, so a record can be fetched
 // before it is acknowledged. A trail is in the order of time.
+//
+// # Damage
+//
+// A Ledger has the same account as the rules (package audit), which alone decides whether a record
+// is lost, skipped, duplicated, out of order, deleted unread, read again, or aborted but delivered.
 //
 // # Memory
 //

@@ -57,7 +57,7 @@ func NewKeys(c *message.Codec, d *content.Decoder, f *row.Filter, by []string) (
 		}
 	}
 	k.Ledger = NewLedger(c, Options{Memory: keysMemory, Filter: f, KeepRows: len(by) > 1})
-	k.onRelease = k.count
+	k.onRelease, k.book = k.count, nil
 	return k, nil
 }
 

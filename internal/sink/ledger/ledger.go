@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
@@ -52,6 +53,9 @@ type Ledger struct {
 	onRelease  func(*Record) // may be nil
 	codec      *message.Codec
 	cluster    *model.Cluster
+	book       *audit.Book // nil if no damage is shown
+	added      int         // counts the changes of the book
+	now        time.Time   // the end of the last exchange
 	walker     *record.Walker
 	seed       maphash.Seed
 	partitions *bounded.Map[model.Place, partition]
@@ -74,8 +78,10 @@ func NewLedger(c *message.Codec, o Options) *Ledger {
 	o.Memory = cmp.Or(o.Memory, DefaultMemory)
 	cluster := model.New(c)
 	cluster.Memory = min(max(o.Memory/3, leastModel), model.DefaultMemory)
+	book := audit.New(c, cluster)
+	book.Memory = min(cluster.Memory, audit.DefaultMemory)
 	return &Ledger{
-		options: o, codec: c, cluster: cluster, walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(),
+		options: o, codec: c, cluster: cluster, book: book, walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(),
 		partitions: bounded.NewWeighed[model.Place, partition](maxPartitions, maxPartitionBytes),
 		producers:  bounded.NewWeighed[int64, transaction](maxProducers, max(o.Memory, maxPartitionBytes)),
 		unplaced:   map[uint64][]*Record{}, placed: map[uint64]*Record{}, repeats: map[uint64]uint64{},
@@ -90,7 +96,10 @@ func (l *Ledger) Add(e *traffic.Event) error {
 	if e.API == "OffsetCommit" || e.API == "TxnOffsetCommit" {
 		l.commit(e) // needs the previous offset
 	}
-	if e.API != "Produce" { // the model is only needed for consumers
+	l.added, l.now = l.added+1, e.End()
+	if l.book != nil {
+		l.book.Add(e, l.cluster.Add(e))
+	} else if e.API != "Produce" { // the model is then only needed for consumers
 		l.cluster.Add(e)
 	}
 	switch e.API {
@@ -115,7 +124,18 @@ func (l *Ledger) Add(e *traffic.Event) error {
 }
 
 // Ended implements traffic.ConnSink. It releases the state of the connection.
-func (l *Ledger) Ended(c *capture.Conn) { l.cluster.Ended(c) }
+func (l *Ledger) Ended(c *capture.Conn) {
+	l.cluster.Ended(c)
+	if l.book != nil {
+		l.book.Ended(c)
+	}
+}
+
+// Advance passes the state of the source to the account, which concludes nothing from absence after a filter.
+func (l *Ledger) Advance(s *traffic.Summary) {
+	l.added++
+	l.book.Partial = l.book.Partial || s.Filtered
+}
 
 // Refused implements traffic.ConnSink.
 func (l *Ledger) Refused(capture.Attempt) {}
@@ -136,6 +156,10 @@ func (l *Ledger) Notes() (all []string) {
 	note(l.partitions.Evicted, "partition was forgotten, so its records can appear twice", "partitions were forgotten, so their records can appear twice")
 	note(l.cluster.Evicted()["positions of consumers"], "position of a consumer was forgotten, so a fetch can lack its group",
 		"positions of consumers were forgotten, so fetches can lack their group")
+	if l.book != nil {
+		note(int(l.book.Uncompared()), "record was not checked for duplicates", "records were not checked for duplicates")
+		note(l.unmarked(), "damaged record is not marked; kscope report counts it", "damaged records are not marked; kscope report counts them")
+	}
 	return all
 }
 
@@ -150,6 +174,14 @@ func (l *Ledger) Copy(dst []Record, after, n int) []Record {
 		}
 	}
 	return dst
+}
+
+// Record returns a copy of the record with an ID, or nil. Unlike Copy, it changes the Ledger.
+func (l *Ledger) Record(id int) *Record {
+	if found := l.Copy(nil, id-1, 1); len(found) == 1 && found[0].ID == id {
+		return l.judged(found[0])
+	}
+	return nil
 }
 
 func (l *Ledger) partition(place model.Place) *partition {
@@ -253,7 +285,7 @@ func (l *Ledger) create(s *sighting, p *partition) *Record {
 // place sets the offset of a record.
 func (l *Ledger) place(r *Record, p *partition, offset int64) {
 	l.forgetUnplaced(r)
-	r.Offset, l.placed[r.identity] = offset, r
+	r.Offset, r.placedAt, l.placed[r.identity] = offset, l.now, r
 	p.set(offset, r)
 }
 

@@ -75,6 +75,7 @@ func (l *List) Add(e *traffic.Event) error { return cmp.Or(l.Ledger.Add(e), l.er
 
 // Tick writes the records of live traffic that have waited long enough.
 func (l *List) Tick(s *traffic.Summary) error {
+	l.Advance(s)
 	if l.quiet += traffic.TickEvery; s.Exchanges != l.seen {
 		l.seen, l.quiet = s.Exchanges, 0
 	}
@@ -86,7 +87,10 @@ func (l *List) Tick(s *traffic.Summary) error {
 }
 
 // Close implements traffic.Sink.
-func (l *List) Close(*traffic.Summary) error {
+func (l *List) Close(s *traffic.Summary) error {
+	if s != nil {
+		l.Advance(s)
+	}
 	l.writeWhile(func(*Record) bool { return true })
 	return l.flush()
 }
@@ -94,7 +98,7 @@ func (l *List) Close(*traffic.Summary) error {
 func (l *List) writeWhile(due func(*Record) bool) {
 	for len(l.waiting) > 0 && (l.waiting[0].gone || due(l.waiting[0])) {
 		if r := l.waiting[0]; !r.gone && l.err == nil {
-			l.write(r)
+			l.write(l.judged(*r))
 		}
 		pop(&l.waiting).waiting = false
 	}
@@ -169,7 +173,7 @@ func (l *List) line(r *Record) {
 		l.widths = make([]int, len(titles))
 		for _, next := range l.waiting[:min(len(l.waiting), measured)] {
 			if !next.gone {
-				l.measure(l.cells(next))
+				l.measure(l.cells(l.judged(*next)))
 			}
 		}
 		l.row(titles, "VALUE")
@@ -270,6 +274,12 @@ func (l *List) appendJSON(dst []byte, r *Record) []byte {
 	}
 	if r.Twin != content.NoOffset {
 		dst = appendNumber(dst, `,"duplicateAt":`, r.Twin)
+	}
+	if r.Damage != nil {
+		dst = appendList(dst, `,"damage":`, r.Damage, func(dst []byte, d Damage) []byte {
+			dst = appendText(appendText(dst, `{"rule":`, d.Rule), `,"group":`, d.Group)
+			return append(appendText(dst, `,"client":`, d.Client), '}')
+		})
 	}
 	if l.o.Trail {
 		t := r.Trail()

@@ -14,6 +14,8 @@ const pageSize = 16
 type partition struct {
 	model.Place
 	number    int
+	modelled  *model.Partition // can have the name of a topic of which Place has only the id; may be nil
+	account   *account         // of the last record that was judged; may be nil
 	pages     map[int64]*[pageSize]*Record
 	released  []span           // ascending
 	committed map[string]int64 // by group

@@ -15,11 +15,20 @@ func placeOf(e *traffic.Event, m *subject.Message, p *subject.Partition) model.P
 	return model.Place{Topic: e.TopicName(&m.Topics[p.Topic]), Index: p.Index}
 }
 
+// partitionIn returns a partition with records in the last exchange.
+func (l *Ledger) partitionIn(e *traffic.Event, m *subject.Message, in *subject.Partition) *partition {
+	p := l.partition(placeOf(e, m, in))
+	if l.book != nil {
+		p.modelled = l.cluster.PartitionIn(m, in)
+	}
+	return p
+}
+
 func (l *Ledger) produce(e *traffic.Event) {
 	m := e.Messages()
 	for i := range m.Request.Partitions {
 		sent := &m.Request.Partitions[i]
-		p, s := l.partition(placeOf(e, m.Request, sent)), step(e, Unanswered)
+		p, s := l.partitionIn(e, m.Request, sent), step(e, Unanswered)
 		s.At, s.took, s.Detail = e.At, e.Time, e.Closed
 		offset, code := int64(content.NoOffset), int16(0)
 		switch reply := m.Reply(i); {
@@ -74,37 +83,13 @@ func (l *Ledger) written(seen *sighting, p *partition, s *Step, offset int64) *R
 		if attempt != nil {
 			l.merge(r, attempt)
 		}
-		pair(r, twinOf(r, same), s)
 		return r
 	}
 	if attempt == nil {
 		attempt = l.create(seen, p)
 	}
 	l.place(attempt, p, offset)
-	pair(attempt, same, s)
 	return attempt
-}
-
-// twinOf returns another record with the identity of one that was fetched before it was acknowledged.
-func twinOf(r, same *Record) *Record {
-	if same != r {
-		return same
-	}
-	return r.before
-}
-
-// pair notes that two records are copies of one, if the step that produces the first is a retry. The
-// second may be nil. Without a failure or a new connection, a client has produced equal records on purpose.
-func pair(r, same *Record, s *Step) {
-	if same == nil || same.gone || same.Offset == r.Offset {
-		return
-	}
-	isRetried := func(o *Step) bool {
-		return o.produces() && o.sameClient(s) && (o.failed() || o.conn != s.conn && r.Timestamp > 0)
-	}
-	if same.find(isRetried) != nil || r.find(isRetried) != nil {
-		r.Twin, same.Twin = same.Offset, r.Offset
-	}
 }
 
 // identify returns the record that a broker has at an offset. It is nil if the record was released.
@@ -127,10 +112,10 @@ func (l *Ledger) identify(seen *sighting, p *partition) *Record {
 		r = l.create(seen, p)
 	}
 	l.place(r, p, seen.Offset)
-	if r.before = same; same != nil {
+	if same != nil {
 		// The attempt that failed has left a copy, too.
 		if s := same.find(func(s *Step) bool { return s.Kind == Unanswered || s.Kind == Doubtful }); s != nil {
-			r.Twin, same.Twin, r.Producer = same.Offset, r.Offset, s.Client
+			r.Producer = s.Client
 		}
 	}
 	return r

@@ -20,18 +20,21 @@ type Record struct {
 	Timestamp int64   // in milliseconds since 1970; negative if it has none
 	Steps     []*Step // in the order in which they were seen; only appended
 	More      int     // steps beyond the limit
-	Twin      int64   // another offset with the same record, or content.NoOffset
+	// Damage and Twin are only set in the records that a List writes, and that Ledger.Record returns.
+	Damage []Damage
+	Twin   int64 // another offset with the same record, or content.NoOffset
 
 	transactional bool
 	idempotent    bool
 	epoch         int16 // of the producer
 	selected      bool
+	replaces      bool   // a lost record had its offset; set with Damage
 	waiting       bool   // a List has not written it yet
 	gone          bool   // released, or merged with another record
 	contents      uint64 // hash of key, value and headers
 	identity      uint64 // hash of contents, partition and the producer's timestamp
 	size          int
-	before        *Record // the last one with the same identity when this one was fetched; may be nil
+	placedAt      time.Time // the end of the exchange that first showed its offset
 }
 
 // Kind is what an exchange did with a record.
@@ -153,7 +156,11 @@ func (r *Record) Remark() string {
 		return "aborted"
 	case r.Offset == content.NoOffset && r.find((*Step).uncertain) == nil && r.find(func(s *Step) bool { return s.Kind == Produced }) == nil:
 		return "refused"
-	case r.Twin != content.NoOffset:
+	case r.has(ruleLost):
+		return "lost"
+	case r.has(ruleDeleted):
+		return "deleted"
+	case r.Twin != content.NoOffset, r.has(ruleDuplicated):
 		return "duplicate"
 	}
 	return ""
@@ -207,7 +214,7 @@ func (l *Ledger) digest(s *sighting, p *partition) {
 
 // Estimates of the bytes that the parts of a Ledger take.
 const (
-	recordSize = 400
+	recordSize = 448
 	headerSize = 48
 	stepSize   = 176
 	rowSize    = 720

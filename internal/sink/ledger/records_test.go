@@ -136,6 +136,24 @@ orders/0 at 5, key a
   fetched by audit (exchange 3)
   duplicate: the producer sent it again, and the broker also stored it at offset 6
   the capture does not show a commit`},
+		"truncated": {func(s *shop) {
+			checkout := s.client("checkout")
+			produce(checkout, 0, 5, batch(0, "", "x", "a"))
+			produce(checkout, 0, 7, batch(0, "", "y"))
+			produce(s.client("refunds"), 0, 5, batch(0, "", "a"))
+		}, `orders/0 at 6, key a
+  produced by checkout, acknowledged (exchange 1)
+  lost: the log was truncated, and no longer has the record
+
+orders/0 at 5, key a
+  produced by refunds, acknowledged (exchange 3)
+  it has got the offset of a record that was lost
+  the capture does not show a consumer that fetched it`},
+	})
+}
+
+func TestTrailOfProducers(t *testing.T) {
+	checkTrails(t, trails{
 		"acks=0": {func(s *shop) {
 			send(s.client("checkout"), 0, batch(0, "", "a"))
 			fetch(s.client("audit"), 5, batch(5, "", "a"))

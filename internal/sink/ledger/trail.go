@@ -20,7 +20,7 @@ type Line struct {
 // Trail is the story of a record.
 type Trail struct {
 	Lines []Line // in the order of time
-	// Notes are about copies of the record, and what the capture does not show.
+	// Notes are about the damage of the record, and what the capture does not show.
 	Notes []string
 }
 
@@ -45,9 +45,7 @@ func (r *Record) Trail() (t Trail) {
 		}
 		t.Lines = append(t.Lines, Line{steps[i], describe(steps[i], steps[:i])})
 	}
-	if r.Twin != content.NoOffset {
-		t.Notes = append(t.Notes, fmt.Sprintf("duplicate: the producer sent it again, and the broker also stored it at offset %d", r.Twin))
-	}
+	t.Notes = r.damageNotes()
 	if r.More > 0 {
 		t.Notes = append(t.Notes, prose.CountOf(r.More, "more step is", "more steps are")+" not shown")
 	}
@@ -214,7 +212,8 @@ func (r *Record) missing(steps []*Step) (all []string) {
 		return append(all, "who produced or fetched it")
 	}
 	add(r.Producer == "", "who produced it")
-	add(!has(Fetched, Acquired, Committed), "a consumer that fetched it")
+	isExplained := r.has(ruleLost) || r.has(ruleDeleted) || r.isSkippedBy("")
+	add(!has(Fetched, Acquired, Committed) && !isExplained, "a consumer that fetched it")
 	add(has(Acquired) && !has(Acknowledged), "an acknowledgement")
 	for _, s := range steps {
 		lacks := func(kind Kind) bool {
@@ -222,7 +221,8 @@ func (r *Record) missing(steps []*Step) (all []string) {
 		}
 		add(s.Kind == Fetched && s.Group == "" && lacks(Committed), "a commit")
 		add(s.Kind == Fetched && s.Group != "" && lacks(Committed), "a commit by group "+s.Group)
-		add(s.Kind == Committed && lacks(Fetched) && r.More == 0, "a fetch by group "+s.Group+r.skippedBy(s))
+		isKnown := r.More > 0 || r.isSkippedBy(s.Group)
+		add(s.Kind == Committed && lacks(Fetched) && !isKnown, "a fetch by group "+s.Group+r.skippedBy(s))
 	}
 	return all
 }

@@ -61,10 +61,9 @@ func (s *Store) copyRecords(dst []ledger.Record, after, n int) []ledger.Record {
 
 // record returns the record with an ID, or nil.
 func (s *Store) record(id int) *ledger.Record {
-	if found := s.copyRecords(nil, id-1, 1); len(found) == 1 && found[0].ID == id {
-		return &found[0]
-	}
-	return nil
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.ledger.Record(id)
 }
 
 // search returns the IDs of the records that a filter selects, which may be nil, and the number of all.
@@ -124,8 +123,8 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Store) recordNotes() []string {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if n := s.ledger.Released; n > 0 {
 		return append(s.ledger.Notes(), "the first "+prose.CountOf(n, "record was", "records were")+" removed")
 	}

@@ -211,6 +211,7 @@ func (s *Store) Tick(all *traffic.Summary) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = *all
+	s.ledger.Advance(all)
 	return nil
 }
 
@@ -220,6 +221,7 @@ func (s *Store) Close(all *traffic.Summary) error {
 	defer s.mu.Unlock()
 	s.seen, s.ended, s.err = *all, true, all.Err
 	s.problems.Expire()
+	s.ledger.Advance(all)
 	s.changes++
 	return nil
 }

@@ -1,0 +1,170 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/row/content"
+)
+
+// Damage is what the account of records says about one of them.
+type Damage struct {
+	Rule   string // that counts the record in a report
+	Group  string // whose damage it is, or ""
+	Client string // the same for a consumer without a known group
+	text   string
+}
+
+// The rules with a remark.
+const (
+	ruleLost       = "records-lost"
+	ruleDeleted    = "records-deleted"
+	ruleDuplicated = "records-duplicated"
+	ruleSkipped    = "records-skipped"
+)
+
+// posting is one kind of damage in a partition.
+type posting struct {
+	Damage
+	of audit.Damage
+	// applies reports whether the damage is that of the record which had one of its offsets in a period.
+	applies func(offset int64, tenure model.Period) bool
+}
+
+// account is the damage of a partition after some exchanges.
+type account struct {
+	added    int // see Ledger
+	postings []posting
+	twins    map[int64]int64
+}
+
+// accountOf returns the present damage of a log.
+func accountOf(log *audit.Log) *account {
+	a := &account{twins: map[int64]int64{}}
+	lost := log.AllLost().Damage
+	a.add(Damage{Rule: ruleLost, text: "lost: the log was truncated, and no longer has the record"}, lost,
+		func(offset int64, tenure model.Period) bool {
+			if tenure.To.IsZero() { // only the high watermark shows it
+				return !log.Lost.Offsets.Has(offset)
+			}
+			return !tenure.To.After(lost.Last)
+		})
+	a.add(Damage{Rule: "topic-recreated", text: "lost: its topic was deleted before a group had read it"}, log.UnreadAtDeletion(),
+		func(_ int64, tenure model.Period) bool { return tenure.From.IsZero() || !tenure.To.IsZero() })
+	a.add(Damage{Rule: ruleDeleted, text: "deleted: the start of the log passed it before a consumer had received it"}, log.Deleted, nil)
+	a.add(Damage{Rule: ruleDuplicated, text: "duplicate: it is the second copy of a record"}, log.Duplicated, nil)
+	a.add(Damage{Rule: "records-reordered", text: "out of order: it was stored after records that its producer had sent later"}, log.Reordered, nil)
+	a.add(Damage{Rule: "records-aborted", text: "aborted: its producer could not commit the transaction"}, log.Failed, nil)
+	for _, r := range log.Readings() {
+		a.addReading(r)
+	}
+	for _, c := range log.Copies {
+		a.twins[c.Original], a.twins[c.Offset] = c.Offset, c.Original
+	}
+	return a
+}
+
+func (a *account) addReading(r *audit.Reading) {
+	var reader Damage
+	name := "a consumer"
+	if r.Group != nil {
+		reader.Group, name = r.Group.Name, "group "+r.Group.Name
+	} else if r.Client != nil {
+		reader.Client, name = r.Client.Name(), r.Client.Name()
+	}
+	add := func(rule, format string, d audit.Damage) {
+		if d.Records > 0 {
+			reader.Rule, reader.text = rule, fmt.Sprintf(format, name)
+			a.add(reader, d, nil)
+		}
+	}
+	for _, d := range r.Skipped() {
+		add(ruleSkipped, "skipped: %s has passed its offset without receiving it", d)
+	}
+	add("records-reread", "read again: %s received it after it had committed it", r.Reread)
+	add("aborted-delivered", "aborted, but delivered: %s received it with read_uncommitted", r.Aborted)
+}
+
+// add adds damage. If applies is nil, it is that of the records which had its offsets when it was seen.
+func (a *account) add(d Damage, of audit.Damage, applies func(int64, model.Period) bool) {
+	if of.Records == 0 {
+		return
+	}
+	if applies == nil {
+		applies = func(_ int64, tenure model.Period) bool {
+			return !of.Last.Before(tenure.From) && (tenure.To.IsZero() || of.First.Before(tenure.To))
+		}
+	}
+	a.postings = append(a.postings, posting{d, of, applies})
+}
+
+// logOf returns the log of a partition in the account, or nil. The offsets of several clusters do not add up.
+func (l *Ledger) logOf(p *partition) *audit.Log {
+	if l.book == nil || p == nil || len(l.cluster.IDs) > 1 {
+		return nil
+	}
+	return l.book.Log(p.modelled)
+}
+
+// judged returns a copy of a record with its Damage and its Twin.
+func (l *Ledger) judged(r Record) *Record {
+	p := l.partitions.Peek(r.Place())
+	log := l.logOf(p)
+	if log == nil || r.Offset == content.NoOffset {
+		return &r
+	}
+	if p.account == nil || p.account.added != l.added {
+		p.account = accountOf(log)
+		p.account.added = l.added
+	}
+	tenure := log.Tenure(r.Offset, r.placedAt)
+	for _, x := range p.account.postings {
+		if x.of.Offsets.Has(r.Offset) && x.applies(r.Offset, tenure) && !slices.Contains(r.Damage, x.Damage) {
+			r.Damage = append(r.Damage, x.Damage)
+		}
+	}
+	r.replaces = !tenure.From.IsZero() && log.Lost.Offsets.Has(r.Offset)
+	if twin, ok := p.account.twins[r.Offset]; ok && tenure.To.IsZero() {
+		r.Twin = twin
+	}
+	return &r
+}
+
+// unmarked returns the number of damaged records whose offsets the account has not kept.
+func (l *Ledger) unmarked() (n int) {
+	for _, log := range l.book.Logs() {
+		for _, x := range accountOf(log).postings {
+			n += int(x.of.Unlisted)
+		}
+	}
+	return n
+}
+
+// has reports whether a rule counts the record.
+func (r *Record) has(rule string) bool {
+	return slices.ContainsFunc(r.Damage, func(d Damage) bool { return d.Rule == rule })
+}
+
+// isSkippedBy reports whether a group has skipped the record.
+func (r *Record) isSkippedBy(group string) bool {
+	return slices.ContainsFunc(r.Damage, func(d Damage) bool { return d.Rule == ruleSkipped && d.Group == cmp.Or(group, d.Group) })
+}
+
+// damageNotes returns sentences about the damage of the record.
+func (r *Record) damageNotes() (all []string) {
+	if r.replaces {
+		all = append(all, "it has got the offset of a record that was lost")
+	}
+	if r.Twin != content.NoOffset {
+		all = append(all, fmt.Sprintf("duplicate: the producer sent it again, and the broker also stored it at offset %d", r.Twin))
+	}
+	for _, d := range r.Damage {
+		if d.Rule != ruleDuplicated || r.Twin == content.NoOffset {
+			all = append(all, d.text)
+		}
+	}
+	return all
+}

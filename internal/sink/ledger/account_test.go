@@ -1,0 +1,110 @@
+package ledger_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/testkit/synth"
+)
+
+// listed is a line of records -o json.
+type listed struct {
+	Topic     string
+	Partition int32
+	Offset    *int64
+	Damage    []struct{ Rule, Group string }
+}
+
+// TestAgreesWithFindings compares the damage of the listed records with the findings, in the scenes of their rules.
+func TestAgreesWithFindings(t *testing.T) {
+	for _, rule := range []string{
+		"records-lost", "records-skipped", "records-duplicated", "records-reordered", "records-deleted", "records-reread",
+		"records-aborted", "aborted-delivered", "topic-recreated",
+	} {
+		name := filepath.Join("../../diagnosis/rules/testdata/scenes", rule+".txt")
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cases, err := scene.Parse(name, string(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		equal := 0
+		for _, c := range cases {
+			equal += compareCase(t, c, rule)
+		}
+		if equal == 0 {
+			t.Errorf("%s: no scene has all records of a finding", rule)
+		}
+	}
+}
+
+// compareCase returns the number of findings whose records are all in the traffic.
+func compareCase(t *testing.T, c *scene.Case, rule string) (complete int) {
+	found, records := play(t, c)
+	found = slices.DeleteFunc(found, func(f finding.Finding) bool { return f.Rule != rule || f.Records == 0 })
+	// A report leaves out deletions and aborts that are by design, or that another rule counts.
+	if len(found) == 0 && rule != "records-deleted" && rule != "aborted-delivered" {
+		found = []finding.Finding{{Rule: rule}}
+	}
+	for _, f := range found {
+		marked, present := count(records, &f)
+		if marked != present {
+			t.Errorf("%s: %s: %d records have the damage, want %d of %d", c.Place, c.Title, marked, present, f.Records)
+		}
+		if marked > 0 && marked == f.Records {
+			complete++
+		}
+	}
+	return complete
+}
+
+// count returns the number of records with the damage of a finding, and of its offsets that the list has.
+func count(records []listed, f *finding.Finding) (marked, present int64) {
+	offsets := map[[2]int64]bool{}
+	for _, r := range records {
+		if r.Offset == nil || f.Records > 0 && r.Topic != f.Subject.Topic {
+			continue
+		}
+		for _, d := range r.Damage {
+			if d.Rule == f.Rule && (f.Records == 0 || d.Group == f.Subject.Group) {
+				marked++
+			}
+		}
+		for _, x := range f.Offsets {
+			if x.Partition == r.Partition && x.First <= *r.Offset && *r.Offset <= x.Last {
+				offsets[[2]int64{int64(r.Partition), *r.Offset}] = true
+			}
+		}
+	}
+	return marked, int64(len(offsets))
+}
+
+func play(t *testing.T, c *scene.Case) (found []finding.Finding, records []listed) {
+	capture, err := c.Play(codec, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	report := rules.New(codec, "4.4")
+	list := ledger.NewList(&out, codec, ledger.ListOptions{Decoder: content.NewDecoder(codec, nil, false), JSON: true})
+	(&synth.Recorder{Packets: capture.Packets}).Run(t, codec, report, list)
+	for line := range bytes.Lines(out.Bytes()) {
+		var r listed
+		if err := json.Unmarshal(line, &r); err != nil {
+			t.Fatal(err)
+		}
+		records = append(records, r)
+	}
+	return report.Findings(), records
+}
