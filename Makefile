@@ -115,7 +115,7 @@ bench:
 # The race detector compiles all packages again, so that is done without debugging information. It
 # makes tests ten times as slow, so those with much work on one goroutine are left out.
 RACING := ./internal/traffic ./internal/sink/table ./internal/sink/live ./internal/source/stored ./internal/source/survey ./internal/source/program ./proxy
-SEQUENTIAL := ^Test(OddTraffic|StateIsLimited|Accounting|Agreement|Damage|Generated|Views|ColumnsOfEachField)|^Fuzz
+SEQUENTIAL := ^Test(OddTraffic|StateIsLimited|Accounting|Agreement|Damage|Generated|Views|ColumnsOfEachField|EveryColumn|LargeFiles|RecordingKeeps)|^Fuzz
 .PHONY: race
 race:
 	CGO_ENABLED=1 GOGC=400 go test -race -vet=off -gcflags=all=-dwarf=false -skip '$(SEQUENTIAL)' $(RACING)

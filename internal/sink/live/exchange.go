@@ -112,7 +112,7 @@ func (v *Server) exchange(w http.ResponseWriter, r *http.Request) {
 	}
 	switch x := e.messages; {
 	case x == nil:
-		d.Removed = e.conn != nil
+		d.Removed = e.conn != origin{}
 	case x.Token:
 		d.Token = true
 	default:

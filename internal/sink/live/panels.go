@@ -116,13 +116,14 @@ func (v *Server) save(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Disposition", `attachment; filename="exchanges.pcapng"`)
 	buffer := bufio.NewWriterSize(w, 1<<20)
 	out, err := capture.NewWriter(buffer)
+	conns := map[origin]*capture.Conn{}
 	for _, number := range s.numbers {
 		e := v.store.entry(number)
 		if err != nil {
 			return // the browser has gone
 		}
 		if e != nil && e.messages != nil {
-			x := capture.Exchange{Exchange: *e.messages.Redact(v.store.codec), Conn: e.conn}
+			x := capture.Exchange{Exchange: *e.messages.Redact(v.store.codec), Conn: e.conn.in(conns)}
 			x.Request.Comment = cmp.Or(e.comment, x.Request.Comment)
 			err = out.Write(&x)
 		}

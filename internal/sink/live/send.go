@@ -100,7 +100,7 @@ func (s *Store) addSent(x *capture.Exchange) int {
 	}
 	event := traffic.Decoded(s.codec, x)
 	event.ClientAddr, event.Host = "this page", "this page"
-	e := &entry{Row: event.Row, end: event.End(), about: shortened(string(event.AppendSummary(nil))), conn: x.Conn, messages: x.Clone()}
+	e := &entry{Row: event.Row, end: event.End(), about: shortened(string(event.AppendSummary(nil))), conn: originOf(x.Conn), messages: x.Clone()}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.append(e)

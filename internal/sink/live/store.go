@@ -3,6 +3,7 @@ package live
 import (
 	"cmp"
 	"errors"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -35,7 +36,7 @@ const (
 // Estimates of the bytes of an entry without its texts and frames, and of what the entries of a
 // connection share.
 const (
-	entrySize    = 720
+	entrySize    = 800
 	messagesSize = 256
 	sharedSize   = 128
 )
@@ -83,12 +84,36 @@ type entry struct {
 	row.Row
 	about string
 	end   time.Time
-	conn  *capture.Conn // only its addresses and number are constant
-	size  int64         // see Store.rowBytes
+	conn  origin
+	size  int64 // see Store.rowBytes
 
 	messages *exchange.Exchange // nil if they were removed
 	marked   bool
 	comment  string
+}
+
+// origin is what a capture file needs of a connection. It is a copy, because the assembler keeps
+// changing the connection. The zero value stands for one without known exchanges.
+type origin struct {
+	number         int
+	client, broker netip.AddrPort
+	complete       bool
+	skipped        int64 // see capture.Conn.ClientSkipped
+}
+
+func originOf(c *capture.Conn) origin {
+	return origin{c.Number, c.Client, c.Broker, c.Complete, c.ClientSkipped}
+}
+
+// in returns the connection of an origin in a file, and adds it if necessary.
+func (o origin) in(file map[origin]*capture.Conn) *capture.Conn {
+	key := o
+	key.skipped = 0
+	if file[key] == nil {
+		file[key] = &capture.Conn{Number: o.number, Client: o.client, Broker: o.broker, Complete: o.complete}
+	}
+	file[key].ClientSkipped = o.skipped
+	return file[key]
 }
 
 // subject is what the exchanges have in common whose rows often contain the same lists.
@@ -121,7 +146,7 @@ func (s *Store) Needs() traffic.Need { return traffic.Everything }
 
 // Add adds an exchange. It copies what it keeps.
 func (s *Store) Add(x *traffic.Event) error {
-	e := &entry{Row: x.Row, end: x.End(), about: shortened(string(x.AppendSummary(nil))), conn: x.Exchange.Conn, messages: keep(&x.Exchange.Exchange)}
+	e := &entry{Row: x.Row, end: x.End(), about: shortened(string(x.AppendSummary(nil))), conn: originOf(x.Exchange.Conn), messages: keep(&x.Exchange.Exchange)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.conns.add(&x.Row, x.Exchange.Conn)
