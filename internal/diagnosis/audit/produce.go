@@ -85,9 +85,6 @@ type attempt struct {
 // maxUnacked is the number of batches with acks=0 that a connection keeps.
 const maxUnacked = 64
 
-// allReplicas is the value of acks for all.
-const allReplicas = -1
-
 // duplicateSequence is the error code for a batch that the broker has already.
 const duplicateSequence = 46
 
