@@ -147,7 +147,7 @@ func TestLiveAccessible(t *testing.T) {
 		},
 		"problems": func(p *browser.Page) {
 			p.Press("5")
-			p.WaitText("#l-panel", "problems")
+			p.WaitText("#l-panel .checked", "Checked")
 		},
 		"dialog": func(p *browser.Page) {
 			p.Click("#l-rows .failed")
