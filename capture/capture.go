@@ -20,12 +20,13 @@ type Exchange struct {
 	Number int // in the order in which exchanges ended, from 1
 	Conn   *Conn
 	// Service is the time that the broker took, in which it did not respond to earlier
-	// requests of the connection: brokers process them one after another. Zero without
-	// a response.
+	// requests of the connection: brokers process them one after another. It is at least the
+	// time of the fastest response, since the network takes its time for each. Zero without a response.
 	Service time.Duration
 	// InvalidSize reports that the request is lost because the broker sent bytes that begin with no
 	// valid size, although the capture lacks none.
 	InvalidSize bool
+	Transit     Transit
 }
 
 // Conn is a Kafka connection, or one that uses TLS and could be one.
@@ -115,6 +116,10 @@ type Stats struct {
 	Repeated   int64 // segments whose bytes were all captured before
 	Cut        int64 // frames that were truncated because of Assembler.Memory
 	Unused     int64 // captured bytes of Kafka connections that have ended, which are in no exchange
+
+	Retransmitted int64 // segments that TCP sent again; they are only counted with Assembler.Observed
+	Undelivered   int64 // bytes that the capture lacks, and that their receiver has not got either
+	Preceding     int64 // bytes after the first captured segment of a stream that were acknowledged at once
 }
 
 // maxFlows bounds the connections that are open at the same time. The limit is for
@@ -136,6 +141,9 @@ type Assembler struct {
 	Refused func(client, server netip.AddrPort)
 	// Failed is like Refused, with the time and the way in which the attempt failed. It may be nil.
 	Failed func(Attempt)
+	// Observed is called with what TCP shows about a connection, in each second with packets and before
+	// Ended. The interval is valid until it returns. If it is nil, TCP is not analyzed, which is faster.
+	Observed func(*Interval)
 	// Memory is the number of bytes for frames that are incomplete or wait for their responses; 0
 	// means 80 MiB. Beyond it, frames are truncated and counted in Stats.Cut.
 	Memory int
@@ -157,6 +165,9 @@ type Assembler struct {
 	broker     netip.AddrPort // the last one of brokers
 	others     map[Others]int64
 	relayed    [256]relayed
+
+	watched, bare int64    // segments of real systems, and those among them that only acknowledge
+	interval      Interval // the last one
 
 	closing  bool      // the capture has ended
 	now      time.Time // at which it has ended
@@ -204,6 +215,9 @@ func (a *Assembler) Add(p *pcap.Segment) {
 	if f.original != nil {
 		a.addCopy(f, s, p)
 		return
+	}
+	if a.Observed != nil {
+		a.observe(f, s, p)
 	}
 	f.add(s, p)
 	a.settle(f)
@@ -284,7 +298,8 @@ func (a *Assembler) open(key flowKey, p *pcap.Segment) *flow {
 	}
 	a.Stats.Connections++
 	f := &flow{ends: [2]end{{addr: key.a}, {addr: key.b}}, stats: &a.Stats, opened: p.Time, origin: p.Origin, openedAt: a.Stats.Segments}
-	f.out = &conn{assembler: a, flow: f}
+	f.conn = &conn{assembler: a, flow: f}
+	f.out = f.conn
 	a.flows[key] = f
 	if n := len(a.connecting); n > 0 && a.connecting[n-1].acceptedAt != 0 { // as nearly all are
 		a.connecting = a.connecting[:n-1]
@@ -303,6 +318,7 @@ func (a *Assembler) remove(f *flow) {
 		a.copies.ended.set(key.hash(), f)
 	}
 	f.out, f.ends[0].held, f.ends[1].held = nil, nil, nil
+	f.conn, f.watch = nil, nil
 	delete(a.flows, key)
 	*a.slot(&key.a, &key.b) = nil
 }

@@ -19,7 +19,8 @@ type conn struct {
 	pairer    *exchange.Pairer
 	info      *Conn
 	answered  time.Time // last byte of the last response
-	found     int32     // correlation id of the last response that a search has found
+	quickest  quickest
+	found     int32 // correlation id of the last response that a search has found
 	open      openRequests
 	lost      int64  // bytes in gaps, while the protocol is unknown
 	unused    int64  // captured bytes that are in no frame yet
@@ -178,6 +179,7 @@ func (c *conn) end() {
 		}
 		c.countKafka()
 	}
+	c.report(instantOf(f.last), true)
 	c.streams[0].Lose() // releases the memory of incomplete frames
 	c.streams[1].Lose()
 	if c.info != nil && a.Ended != nil {
@@ -252,7 +254,12 @@ func (c *conn) done(x *exchange.Exchange) {
 	e.Exchange = *x
 	e.Number, e.Conn, e.Service = int(a.Stats.Exchanges), c.info, 0
 	if x.Request.Frame != nil && x.Response.Frame != nil {
-		e.Service = max(x.Response.First.Sub(later(x.Request.Last, c.answered)), 0)
+		e.Service = c.service(x)
+	}
+	if c.flow.watch != nil {
+		e.Transit = c.transit(x)
+	} else if a.Observed != nil {
+		e.Transit = Transit{}
 	}
 	if broker := &c.flow.ends[c.client.other()]; !broker.seen {
 		c.info.OneWay = broker.missed
@@ -266,6 +273,38 @@ func (c *conn) done(x *exchange.Exchange) {
 	a.Done(e)
 	c.open.remove(x.Request.Frame)
 	a.buffers.Put(x.Request.Frame)
+}
+
+// quickest is the shortest time for a response on a connection, which is at least its round trip.
+type quickest struct {
+	time      time.Duration
+	responses int
+}
+
+// leastResponses is the number of responses of which the quickest has hardly waited for the broker. So has
+// that to ApiVersions.
+const (
+	leastResponses = 16
+	apiVersionsKey = 18
+)
+
+// service returns Exchange.Service of an exchange with both messages.
+func (c *conn) service(x *exchange.Exchange) time.Duration {
+	q, whole := &c.quickest, max(x.Response.First.Sub(x.Request.Last), 0)
+	if q.responses == 0 {
+		q.time = whole
+		head, _ := x.Head()
+		q.responses = leastResponses * count(head.APIKey == apiVersionsKey)
+	}
+	q.time, q.responses = min(q.time, whole), min(q.responses+1, leastResponses)
+	if !c.answered.After(x.Request.Last) {
+		return whole
+	}
+	own := max(x.Response.First.Sub(c.answered), 0)
+	if q.responses < leastResponses {
+		return own
+	}
+	return max(own, q.time)
 }
 
 func later(a, b time.Time) time.Time {

@@ -30,6 +30,14 @@
 // Connections with TLS are decrypted by package capture/tls if their secrets are known.
 // Otherwise, a Conn has what their handshakes reveal.
 //
+// # TCP as evidence
+//
+// With Assembler.Observed, each exchange has a [Transit], and each connection a series of [Interval]s:
+// round trips, retransmissions, stalls and closed windows. The round trip is the sum of the fastest
+// acknowledgements in both directions, so the place of the capture does not matter. Bytes that the
+// capture lacks were lost on the path only if their receiver does not acknowledge them. A repeated packet
+// is a retransmission only if its IP id or its time shows that it was sent again.
+//
 // # Guarantees
 //
 // Every request ends exactly once, with one of the outcomes of package exchange. Every connection is

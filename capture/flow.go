@@ -28,6 +28,8 @@ const (
 	maxHeld      = 1 << 10
 	maxHeldBytes = 1 << 20
 	maxHeldTime  = time.Second
+	// maxLossTime replaces maxHeldTime while the receiver lacks the segment too, so that TCP will repeat it.
+	maxLossTime = time.Minute
 	// maxProven is the limit on segments after the receiver has acknowledged the missing
 	// one: then it was not captured, or it follows immediately.
 	maxProven = 32
@@ -35,7 +37,9 @@ const (
 
 // flow reassembles a TCP connection.
 type flow struct {
-	out    sink // nil when the connection has ended
+	out    sink   // nil when the connection has ended
+	conn   *conn  // at the end of out
+	watch  *watch // nil unless TCP is analyzed
 	stats  *Stats
 	ends   [2]end
 	bytes  int // held
@@ -73,6 +77,7 @@ type end struct {
 	initial uint32
 	seen    bool   // a packet of the side was captured
 	missed  bool   // the other side has acknowledged bytes before that
+	first   int64  // length of the first captured segment, without SYN
 	sent    int64  // bytes before next
 	holes   int64  // see Conn.Holes
 	comment string // of the segments since the last message
@@ -145,7 +150,7 @@ func (f *flow) add(s side, p *pcap.Segment) {
 		if p.Len == 0 {
 			return
 		}
-		e.known, e.next, e.acked = true, p.Seq, p.Seq
+		e.known, e.next, e.acked, e.first = true, p.Seq, p.Seq, int64(p.Len)
 	}
 	if p.Flags&pcap.ACK != 0 && o.known && before(o.acked, p.Ack) {
 		o.acked = p.Ack
@@ -285,7 +290,18 @@ func (f *flow) overdue(now time.Time) bool {
 	n := len(f.ends[0].held) + len(f.ends[1].held)
 	missing, to := f.hole(s)
 	proven := !before(f.ends[missing].acked, to)
-	return n > maxHeld || f.bytes > maxHeldBytes || proven && n > maxProven || now.Sub(f.ends[s].held[0].Time) > maxHeldTime
+	patience := maxHeldTime
+	if f.isOnPath(s) {
+		patience = maxLossTime
+	}
+	return n > maxHeld || f.bytes > maxHeldBytes || proven && n > maxProven || now.Sub(f.ends[s].held[0].Time) > patience
+}
+
+// isOnPath reports whether the next held segment of a side waits for bytes that the network can have lost,
+// because their receiver has not acknowledged them.
+func (f *flow) isOnPath(s side) bool {
+	missing, to := f.hole(s)
+	return f.ends[s].held[0].HasWindow && f.ends[missing.other()].seen && before(f.ends[missing].acked, to)
 }
 
 // first returns the side whose next held segment arrived first.
@@ -327,6 +343,7 @@ func (f *flow) skip() {
 		e.fin, e.next = true, to // only a FIN is missing
 		return
 	}
+	f.explain(s)
 	f.begin(missing)
 	e.sent += int64(to - e.next)
 	f.out.gap(missing, int(to-e.next), f.ends[s].held[0].Time)
@@ -334,6 +351,20 @@ func (f *flow) skip() {
 		e.holes += int64(to - e.next)
 	}
 	e.next = to
+}
+
+// explain counts the bytes that the next held segment of a side waits for, if the capture has not dropped them.
+func (f *flow) explain(s side) {
+	missing, to := f.hole(s)
+	e, held := &f.ends[missing], &f.ends[s].held[0]
+	isAtStart := e.first > 0 && e.sent == e.first && held.Time.Sub(f.opened) < maxHeldTime
+	switch {
+	case !held.HasWindow || f.conn.state != kafka:
+	case f.isOnPath(s) && f.last.Sub(held.Time) > maxHeldTime:
+		f.stats.Undelivered += int64(to - e.next)
+	case isAtStart: // the capture can begin with a retransmission, and what follows it was sent before
+		f.stats.Preceding += int64(to - e.next)
+	}
 }
 
 // close delivers everything that is held and ends the connection.

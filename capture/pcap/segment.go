@@ -17,7 +17,15 @@ type Segment struct {
 	Len      int    // length of the payload on the wire, at least len(Payload)
 	Comment  string // of the packet
 	Origin   int    // of the packet
+
+	// Window is the receive window, without its scale. Segments that a program makes up have none. Their
+	// packets have noWindow in its place, so a Decoder takes that for none.
+	Window    uint16
+	HasWindow bool
+	ID        uint16 // of the IPv4 packet; 0 if there is none
 }
+
+const noWindow = 0xffff
 
 // Flags are the control bits of a TCP header.
 type Flags uint8
@@ -137,7 +145,7 @@ func (d *Decoder) ipv4(l layer) Skip {
 		return SkipInvalid
 	}
 	src, dst := netip.AddrFrom4([4]byte(b[12:16])), netip.AddrFrom4([4]byte(b[16:20]))
-	l = l.after(header)
+	l, d.segment.ID = l.after(header), binary.BigEndian.Uint16(b[4:])
 	const more, offset = 0x2000, 0x1fff
 	if f := binary.BigEndian.Uint16(b[6:]); f&(more|offset) != 0 {
 		key := fragmentKey{src, dst, uint32(b[9])<<16 | uint32(binary.BigEndian.Uint16(b[4:]))}
@@ -158,6 +166,7 @@ func (d *Decoder) ipv6(l layer) Skip {
 	if len(b) < header {
 		return SkipTruncated
 	}
+	d.segment.ID = 0
 	src, dst := netip.AddrFrom16([16]byte(b[8:24])), netip.AddrFrom16([16]byte(b[24:40]))
 	return d.transport(b[6], d.sized(l, header, int(l.uint16(4))).after(header), src, dst)
 }
@@ -204,6 +213,10 @@ func (d *Decoder) tcp(l layer, src, dst netip.Addr) Skip {
 	s.Dst = netip.AddrPortFrom(dst, binary.BigEndian.Uint16(b[2:]))
 	s.Seq, s.Ack = binary.BigEndian.Uint32(b[4:]), binary.BigEndian.Uint32(b[8:])
 	s.Flags = Flags(b[13])
+	s.Window, s.HasWindow = binary.BigEndian.Uint16(b[14:]), true
+	if s.Window == noWindow {
+		s.Window, s.HasWindow = 0, false
+	}
 	s.Payload = b[min(header, len(b)):]
 	s.Len = l.full - header
 	return ""

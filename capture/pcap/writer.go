@@ -122,7 +122,8 @@ func AppendSegment(dst []byte, s *Segment) []byte {
 	if src.Is4() {
 		dst = append(dst, 0x45, 0)
 		dst = binary.BigEndian.AppendUint16(dst, uint16(20+size))
-		dst = append(dst, 0, 0, 0x40, 0, 64, protocolTCP, 0, 0)
+		dst = binary.BigEndian.AppendUint16(dst, s.ID)
+		dst = append(dst, 0x40, 0, 64, protocolTCP, 0, 0)
 	} else {
 		dst = append(dst, 0x60, 0, 0, 0)
 		dst = binary.BigEndian.AppendUint16(dst, uint16(size))
@@ -133,7 +134,11 @@ func AppendSegment(dst []byte, s *Segment) []byte {
 	dst = binary.BigEndian.AppendUint16(dst, s.Dst.Port())
 	dst = binary.BigEndian.AppendUint32(dst, s.Seq)
 	dst = binary.BigEndian.AppendUint32(dst, s.Ack)
-	dst = append(dst, 5<<4, byte(s.Flags), 0xff, 0xff, 0, 0, 0, 0)
+	window := uint16(noWindow)
+	if s.HasWindow {
+		window = s.Window
+	}
+	dst = append(dst, 5<<4, byte(s.Flags), byte(window>>8), byte(window), 0, 0, 0, 0)
 	return append(dst, s.Payload...)
 }
 

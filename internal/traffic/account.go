@@ -122,7 +122,9 @@ func (s *Summary) accountPackets(a *account.Account) {
 	a.Leave(harmless(entry(account.Packets, s.OtherPorts, "other ports", "[has|have] other ports than --port")))
 	a.Leave(entry(account.Packets, s.Unsampled, "sampling", "[was|were] left out to stay within --cpu-limit"))
 	a.Remark(entry(account.Packets, int64(s.Dropped), "dropped", "[was|were] not captured, because the system was too busy"))
-	a.Remark(harmless(entry(account.Packets, s.Repeated, "repeated", "[was|were] captured twice or retransmitted; the bytes count once")))
+	resent := min(s.Retransmitted, s.Repeated)
+	a.Remark(harmless(entry(account.Packets, resent, "retransmitted", "[was|were] sent again by TCP")))
+	a.Remark(harmless(entry(account.Packets, s.Repeated-resent, "repeated", "[was|were] captured twice or retransmitted; the bytes count once")))
 	a.Remark(account.Entry{
 		Unit: account.Packets, Count: int64(s.Outages), Reason: "interface down", Harmless: true,
 		Text: "the interface had " + prose.Count(s.Outages, "outage") + "; the capture continued",
@@ -189,7 +191,9 @@ func (s *Summary) accountOthers(a *account.Account) {
 func (s *Summary) accountBytes(a *account.Account) {
 	all := s.Bytes + s.Lost + s.Unused
 	a.Count(account.Bytes, all, s.Bytes)
-	why := "packets were not captured"
+	why, undelivered := "packets were not captured", min(s.Undelivered, s.Lost)
+	preceding := min(s.Preceding, s.Lost-undelivered)
+	dropped := s.Lost - undelivered - preceding
 	switch snap := s.Packets.Snap; {
 	case snap > 0 && s.Format > 0: // kscope writes other packets than it has read
 		why = "they were not captured in the traffic that this file was made from"
@@ -203,10 +207,18 @@ func (s *Summary) accountBytes(a *account.Account) {
 		}
 	}
 	a.Leave(account.Entry{
-		Unit: account.Bytes, Count: s.Lost, Reason: "missing",
-		Text: prose.Percent(s.Lost, all) + " of the bytes are missing: " + why,
+		Unit: account.Bytes, Count: dropped, Reason: "missing",
+		Text: prose.Percent(dropped, all) + " of the bytes are missing: " + why,
 	})
-	if s.Lost > 0 {
+	a.Leave(account.Entry{
+		Unit: account.Bytes, Count: undelivered, Reason: "lost on the path",
+		Text: row.SizeText(undelivered) + " were lost in the network: their receiver did not get them either",
+	})
+	a.Leave(account.Entry{
+		Unit: account.Bytes, Count: preceding, Reason: "before the capture", Harmless: true,
+		Text: row.SizeText(preceding) + " at the beginning are missing, and were probably sent before the capture",
+	})
+	if dropped > 0 {
 		a.Remark(account.Entry{
 			Unit: account.Bytes, Count: s.Skipped, Reason: "uncounted messages",
 			Text: "counts and sizes lack messages with " + row.SizeText(s.Skipped) + " in all, because their beginnings were not captured",

@@ -23,9 +23,12 @@ type batch struct {
 	skimmer *exchange.Skimmer // of its briefs; nil if the sinks need no bodies
 	skimErr error             // a panic
 	panics  int64             // of the feed before this batch
+
+	transits []capture.Transit // of the items with briefs, if the sinks need them
+	passed   int               // of them
 }
 
-// item is an exchange, the end of a connection, or a failed attempt to open one. It is small, so that a
+// item is an exchange, an interval or the end of a connection, or a failed attempt to open one. It is small, so that a
 // batch stays in the cache.
 type item struct {
 	mirror            *mirror
@@ -47,6 +50,7 @@ type rare struct {
 	state    *state            // if the connection has changed
 	exchange *capture.Exchange // if it is not an answered one with two briefs
 	attempt  *capture.Attempt
+	interval *capture.Interval
 }
 
 func newBatch(f *Feed) *batch {
@@ -100,6 +104,9 @@ func (b *batch) pass(it *item, f *Feed) {
 		}
 	}
 	switch m.Requests = it.requests; {
+	case rare != nil && rare.interval != nil:
+		rare.interval.Conn = &m.Conn
+		f.observed(rare.interval)
 	case it.number == 0:
 		f.ended(&m.Conn)
 	case rare != nil:
@@ -108,6 +115,10 @@ func (b *batch) pass(it *item, f *Feed) {
 	default:
 		x := &b.spread
 		x.Number, x.Conn, x.Service, x.Exchange.Conn, x.Outcome = it.number, &m.Conn, it.service, m.name, exchange.Answered
+		if b.passed < len(b.transits) {
+			x.Transit = b.transits[b.passed]
+			b.passed++
+		}
 		it.request.spread(&x.Request, b.frames)
 		it.response.spread(&x.Response, b.frames)
 		skimmer := b.skimmer

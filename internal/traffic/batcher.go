@@ -103,6 +103,9 @@ func (r *batcher) exchange(x *capture.Exchange, weight int64) {
 	// The first exchange of a connection tells its mirror the name.
 	if !isLarge && it.rare == nil && x.Outcome == exchange.Answered && !x.Token && x.Inferred == nil && isBrief(&x.Request) && isBrief(&x.Response) {
 		it.service = x.Service
+		if r.feed.needs&Transport != 0 {
+			r.current.transits = append(r.current.transits, x.Transit)
+		}
 		r.current.shorten(&it.request, &x.Request)
 		r.current.shorten(&it.response, &x.Response)
 		return
@@ -122,6 +125,16 @@ func (r *batcher) ended(c *capture.Conn) {
 	r.add(c)
 	r.recent[uint8(c.Number)] = nil
 	delete(r.links, c)
+}
+
+func (r *batcher) observed(v *capture.Interval) {
+	it := r.add(v.Conn)
+	r.link(v.Conn).sent.Number = 0 // so that the next exchange still tells the mirror its name
+	if it.rare == nil {
+		it.rare = &rare{}
+	}
+	whole := *v
+	it.rare.interval = &whole
 }
 
 func (r *batcher) refused(a capture.Attempt) { r.add(nil).rare = &rare{attempt: &a} }
@@ -193,6 +206,7 @@ func (r *batcher) handle(b *batch, other bool) {
 		b.pass(&b.items[i], f)
 	}
 	b.items, b.frames = b.items[:0], b.frames[:0]
+	b.transits, b.passed = b.transits[:0], 0
 }
 
 // alone calls a function while the source is not being read.

@@ -84,10 +84,22 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 			f.batcher = newBatcher(f)
 			f.assembler.Ended, f.assembler.Failed = f.batcher.ended, f.batcher.refused
 		}
+		f.watchTransport()
 		f.summary.Memory = cmp.Or(o.Memory, DefaultMemory)
 		f.assembler.Memory = f.summary.Memory
 	}
 	return f
+}
+
+// watchTransport lets the assembler analyze TCP, if that is needed.
+func (f *Feed) watchTransport() {
+	switch {
+	case f.needs&Transport == 0:
+	case f.batcher != nil:
+		f.assembler.Observed = f.batcher.observed
+	default:
+		f.assembler.Observed = f.observed
+	}
 }
 
 // Needs returns what the sinks and the filter need.
@@ -245,6 +257,13 @@ func (f *Feed) ended(c *capture.Conn) {
 	}
 	each(f, func() string { return fmt.Sprint("end of connection ", c.Number) }, func(to ConnSink) error {
 		to.Ended(c)
+		return nil
+	})
+}
+
+func (f *Feed) observed(v *capture.Interval) {
+	each(f, func() string { return fmt.Sprint("packets of connection ", v.Conn.Number) }, func(to PathSink) error {
+		to.Observed(v)
 		return nil
 	})
 }

@@ -23,9 +23,12 @@ const (
 	Connections
 	// Visits are the calls of a VisitSink. A source that has them sends all requests itself.
 	Visits
+	// Transport is the analysis of TCP: capture.Transit, and the calls of a PathSink. It has no results
+	// if the source makes up its packets.
+	Transport
 
 	// Everything is what captured packets provide.
-	Everything = Heads | Bodies | Messages | Records | Connections
+	Everything = Heads | Bodies | Messages | Records | Connections | Transport
 )
 
 // Sink is an output.
@@ -50,6 +53,12 @@ type ConnSink interface {
 	Ended(*capture.Conn)
 	// Refused adds an attempt to open a connection that was refused or not answered.
 	Refused(capture.Attempt)
+}
+
+// PathSink is a Sink that needs Transport. The filter does not apply to it.
+type PathSink interface {
+	// Observed adds an interval of a connection, which is valid until it returns.
+	Observed(*capture.Interval)
 }
 
 // Ticker is a Sink with work that is due at intervals, also while there are no events.

@@ -99,8 +99,8 @@ func (s *Summary) Notes() []string {
 
 // Coverage returns sentences about what figures of this traffic do not include.
 func (s *Summary) Coverage() (lines []string) {
-	if s.Lost > 0 {
-		lines = append(lines, prose.Percent(s.Lost, s.Lost+s.Bytes)+" of the data was not captured ("+row.SizeText(s.Lost)+")")
+	if lost := s.Lost - s.Undelivered; lost > 0 {
+		lines = append(lines, prose.Percent(lost, s.Lost+s.Bytes)+" of the data was not captured ("+row.SizeText(lost)+")")
 	}
 	if s.Partial > 0 {
 		lines = append(lines, prose.Count(int(s.Partial), "connection")+" began before the capture")

@@ -2,7 +2,6 @@ package scene
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -109,14 +108,7 @@ func (s *statement) current() *conn {
 }
 
 // side reads the option by.
-func (s *statement) side() int {
-	return parsed(&s.words, "by", synth.Client, func(text string) (int, error) {
-		if text != "client" && text != "broker" {
-			return 0, fmt.Errorf("expected client or broker, found %s", text)
-		}
-		return choose(text == "client", synth.Client, synth.Broker), nil
-	})
-}
+func (s *statement) side() int { return s.end("by") }
 
 func connect(s *statement) {
 	refused, unanswered := s.flag("refused", false), s.flag("unanswered", false)

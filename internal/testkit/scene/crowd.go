@@ -66,6 +66,9 @@ func (c *crowd) before(name, verb string) error {
 	if c == nil || c.busy || format == "" {
 		return nil
 	}
+	if c.stage.recorder.Path != nil {
+		return nil // the crowd would take time, and share the faults
+	}
 	key := [2]string{name, verb}
 	if c.uses[key] == mostUses || c.uses[key] == 0 && c.users[verb] == mostUsers {
 		return nil

@@ -68,6 +68,8 @@
 //	broker N [address=IP:PORT] [advertised=HOST:PORT] [rack=TEXT]
 //	brokers 1,2,3                        those in Metadata; by default 1 and all replicas
 //	partition PLACES [leader=N] [replicas=1,2] [isr=1] [offline=2] [epoch=N]   a new leader begins an epoch
+//	network [trip=0s] [at=client] [acks=false] [syns=N] [from=client] [rate=BYTES] [resend=N] [drop=SIZE]
+//	                                     later packets are like those of real systems; see synth.Path
 //	recreate TOPIC                       with a new id and empty logs
 //	write PLACES [RECORDS]               unseen records, which a fetch divides as it needs
 //	truncate PLACES=OFFSET               removes the end of the log
@@ -88,6 +90,7 @@
 //	close [by=broker], reset [by=broker]
 //	exit [silently]                      closes all connections; the next statement begins a new process
 //	keepalive                            a packet without data
+//	block for=1s [by=broker]             closes the TCP window; needs a network
 //	bytes TEXT [by=broker]
 //	tls [expires=8760h] [own=DURATION] [alpn=NAME] [unanswered]   a handshake; own adds a certificate of the client
 //	alert [code=40] [by=broker]          of TLS

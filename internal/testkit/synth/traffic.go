@@ -21,6 +21,7 @@ type Recorder struct {
 	Packets []pcap.Packet
 	Now     time.Time
 	Step    time.Duration // between two packets; default 10 microseconds
+	Path    *Path         // nil for packets without windows, which arrive at once
 
 	mu sync.Mutex // for the writers of pipes
 }
@@ -29,6 +30,8 @@ type Recorder struct {
 type Conn struct {
 	recorder *Recorder
 	tcp      pcap.Conn
+	blocked  [2]bool    // the window of an end is closed
+	stuck    [2]*uint32 // the first byte of an end that has never arrived
 }
 
 // The ends of a connection.
@@ -41,13 +44,16 @@ const (
 func (r *Recorder) Dial(client, broker string) *Conn {
 	c := r.conn(client, broker, 1<<32-1000, 5000)
 	c.packet(Client, pcap.SYN, nil)
+	c.repeatSYN()
+	c.travel(Client)
 	c.packet(Broker, pcap.SYN|pcap.ACK, nil)
+	c.travel(Broker)
 	c.packet(Client, pcap.ACK, nil)
 	return c
 }
 
 func (r *Recorder) conn(client, broker string, seq ...uint32) *Conn {
-	return &Conn{r, pcap.Conn{
+	return &Conn{recorder: r, tcp: pcap.Conn{
 		Addr: [2]netip.AddrPort{netip.MustParseAddrPort(client), netip.MustParseAddrPort(broker)},
 		Seq:  [2]uint32(seq),
 	}}
@@ -68,6 +74,10 @@ func (r *Recorder) Ignore(client, server string) {
 // Send sends data from one end in as many packets as necessary. The other end
 // acknowledges it.
 func (c *Conn) Send(from int, data []byte) {
+	if p := c.recorder.Path; p != nil {
+		c.sendOn(*p, from, data)
+		return
+	}
 	for chunk := range slices.Chunk(data, segmentSize) {
 		c.packet(from, pcap.ACK|pcap.PSH, chunk)
 	}
@@ -96,7 +106,9 @@ func (c *Conn) packet(from int, flags pcap.Flags, data []byte) {
 		r.Step = 10 * time.Microsecond
 	}
 	s := c.tcp.Next(from, flags, data, len(data), r.Now)
-	r.Packets = append(r.Packets, pcap.PacketOf(&s))
+	if c.shape(from, &s) {
+		r.Packets = append(r.Packets, pcap.PacketOf(&s))
+	}
 	r.Now = r.Now.Add(r.Step)
 }
 

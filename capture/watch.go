@@ -1,0 +1,170 @@
+package capture
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/exchange"
+)
+
+const (
+	intervalTime = time.Second
+	// leastBare is the share of packets without data, in percent, below which a filter has left them out.
+	leastBare = 3
+)
+
+// watch follows TCP on a connection, in the order of the capture.
+type watch struct {
+	senders   [2]sender
+	from      instant // of the interval
+	genuine   bool    // a system has sent the packets
+	handshake bool    // it has shown the round trip
+	opening   time.Duration
+	repeats   int32 // since the last exchange
+}
+
+// timed reports whether the capture has the packets that are only acknowledgements.
+func (a *Assembler) timed() bool { return a.bare > 0 && a.bare*100 >= a.watched*leastBare }
+
+// observe adds a segment to the watch of its connection.
+func (a *Assembler) observe(f *flow, s side, p *pcap.Segment) {
+	now := instantOf(p.Time)
+	if f.watch == nil {
+		f.watch = &watch{from: now}
+		for i := range f.watch.senders {
+			f.watch.senders[i].fastest, f.watch.senders[i].patience = -1, otherAckTime
+		}
+	}
+	w := f.watch
+	if w.genuine = w.genuine || p.HasWindow; w.genuine {
+		a.watched++
+		a.bare += int64(count(p.Len == 0 && p.Flags&(pcap.SYN|pcap.FIN|pcap.RST) == 0))
+	}
+	if f.conn != nil && now.since(w.from) >= intervalTime {
+		f.conn.report(now, false)
+	}
+	if p.Flags&pcap.RST != 0 {
+		return
+	}
+	from, to := &w.senders[s], &w.senders[s.other()]
+	if from.send(p, now) {
+		w.repeats++
+		a.Stats.Retransmitted += int64(count(p.Len > 0 && w.genuine))
+	}
+	if p.Flags&pcap.ACK != 0 && to.known {
+		if p.Flags&pcap.SYN != 0 && !w.handshake {
+			w.accept(to, now)
+		}
+		to.acknowledge(p.Ack, now, a.timed())
+	}
+	if p.Flags&pcap.SYN == 0 {
+		to.window(p.HasWindow && p.Window == 0, w.from, now)
+	}
+	from.spoke = now
+}
+
+// accept adds the response to a SYN.
+func (w *watch) accept(client *sender, now instant) {
+	if w.handshake = client.repeats == 0; !w.handshake {
+		w.opening, client.repeats = now.since(client.waits), 0
+	}
+}
+
+// half returns the time from the place of the capture to the receiver of a side and back, or -1.
+func (w *watch) half(s side, timed bool) time.Duration {
+	const margin = 10 * time.Millisecond
+	d := w.senders[s].fastest
+	switch {
+	case w.handshake:
+		return d
+	case !timed:
+		return -1
+	case d > ackTime-margin && d < ackTime+margin: // all acknowledgements were delayed on purpose
+		return 0
+	}
+	return d
+}
+
+// report ends the interval of a connection that is Kafka's, or can be.
+func (c *conn) report(now instant, isLast bool) {
+	a, w := c.assembler, c.flow.watch
+	if w == nil || !w.genuine || c.info == nil {
+		return
+	}
+	if c.state != kafka && (c.info.TLS == nil || !a.isBroker(c.info.Broker)) {
+		return
+	}
+	v := &a.interval
+	*v = Interval{Conn: c.info, From: w.from.time(), To: now.time(), Timed: a.timed(), Opening: w.opening}
+	for i, side := range [...]side{c.client, c.client.other()} {
+		s, receiver := &w.senders[side], &w.senders[side.other()]
+		if s.full != 0 {
+			s.blocked(w.from, now)
+		}
+		// Without packets of the receiver, the capture has only one direction.
+		if receiver.spoke != 0 && (isLast || !s.Stall.Recovered) {
+			c.addStall(s, receiver, now)
+		}
+		s.Fastest = w.half(side, v.Timed)
+		v.Sent[i], s.Sending = s.Sending, Sending{}
+	}
+	w.from, w.opening = now, 0
+	a.Observed(v)
+}
+
+// addStall adds the stall that lasts at the end of an interval, if there is one.
+func (c *conn) addStall(s, receiver *sender, now instant) {
+	if a := c.assembler; a.closing && s.lacks { // nothing arrives that could show it
+		now = max(now, instantOf(a.now))
+	}
+	if s.isStalled(now) {
+		s.Stall = s.stall(now)
+		s.Stall.Heard = receiver.spoke.time()
+	}
+}
+
+// transit divides the time of an exchange.
+func (c *conn) transit(x *exchange.Exchange) Transit {
+	w := c.flow.watch
+	if !w.genuine {
+		return Transit{}
+	}
+	client, broker := &w.senders[c.client], &w.senders[c.client.other()]
+	client.patience = ackTime * 4 / 3
+	t := Transit{Retransmissions: w.repeats}
+	w.repeats = 0
+	if x.Request.Frame == nil {
+		return t
+	}
+	sent := instantOf(x.Request.Last)
+	if x.Response.Frame == nil {
+		t.Unacknowledged = client.repeats > 0 && len(client.flights) > 0 && client.flights[0].at <= sent
+		return t
+	}
+	timed := c.assembler.timed()
+	toBroker := w.half(c.client, timed)
+	if toBroker < 0 {
+		return t
+	}
+	t.Known, t.ToClient = true, max(w.half(c.client.other(), timed), 0)
+	t.RoundTrip = toBroker + t.ToClient
+
+	began, responded := instantOf(x.Request.First), instantOf(x.Response.First)
+	arrived := min(client.arrived(sent, toBroker), responded)
+	t.Network = max(arrived.since(sent), 0) + t.ToClient
+	if !c.answered.IsZero() {
+		arrived = max(arrived, instantOf(c.answered))
+	}
+	t.Broker = max(responded.since(arrived), 0)
+	if transfer := max(sent.since(began), 0); client.wasBlocked(began) {
+		t.Broker += transfer
+	} else {
+		t.Network += transfer
+	}
+	if transfer := x.Response.Transfer(); broker.wasBlocked(responded) {
+		t.Client = transfer
+	} else {
+		t.Network += transfer
+	}
+	return t
+}

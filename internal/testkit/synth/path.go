@@ -1,0 +1,133 @@
+package synth
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/capture/pcap"
+)
+
+// Path is a network between clients and brokers. With one, packets look like those of real systems.
+type Path struct {
+	RoundTrip time.Duration
+	At        int  // the end at which the packets are captured
+	NoAcks    bool // the capture lacks packets without data and flags
+	Syns      int  // that are lost before a connection opens
+
+	// The rest applies to the data of one end.
+	From   int
+	Rate   int // bytes in a second; 0 for any number
+	Resend int // how often each message is lost before it arrives
+	Drop   int // size from which segments never arrive; 0 for none
+}
+
+const (
+	firstTimeout = 200 * time.Millisecond // after which TCP repeats a segment; it doubles each time
+	attempts     = 5                      // for a segment that never arrives
+	openWindow   = 500
+)
+
+// travel waits for the response to a packet from one end, unless the capture is at the other one.
+func (c *Conn) travel(from int) {
+	if r := c.recorder; r.Path != nil && r.Path.At == from {
+		r.Now = r.Now.Add(r.Path.RoundTrip)
+	}
+}
+
+// repeatSYN repeats the first packet of a connection, as often as the path loses it.
+func (c *Conn) repeatSYN() {
+	r := c.recorder
+	for i := 0; r.Path != nil && i < r.Path.Syns; i++ {
+		r.Now = r.Now.Add(time.Second << i)
+		c.tcp.Seq[Client]--
+		c.packet(Client, pcap.SYN, nil)
+	}
+}
+
+// sendOn is Send on a path.
+func (c *Conn) sendOn(p Path, from int, data []byte) {
+	if from != p.From {
+		p.Rate, p.Resend, p.Drop = 0, 0, 0
+	}
+	r, first := c.recorder, c.tcp.Seq[from]
+	isDropped := p.Drop > 0 && min(len(data), segmentSize) >= p.Drop
+	if isDropped && p.At != from {
+		c.tcp.Seq[from] += uint32(len(data))
+		c.packet(from, pcap.ACK, nil)
+		c.stuck[from] = &first
+		c.packet(1-from, pcap.ACK, nil)
+		return
+	}
+	chunks := slices.Collect(slices.Chunk(data, segmentSize))
+	for _, chunk := range chunks {
+		if p.At != from {
+			r.Now = r.Now.Add(p.transfer(chunk))
+		}
+		c.packet(from, pcap.ACK|pcap.PSH, chunk)
+	}
+	if isDropped {
+		c.stuck[from], p.Resend = &first, attempts
+	}
+	for i := range p.Resend * min(len(chunks), 1) {
+		r.Now = r.Now.Add(firstTimeout << i)
+		c.packetAt(from, first, chunks[0])
+	}
+	if !isDropped {
+		c.acknowledge(p, from, first, chunks)
+	}
+}
+
+func (p Path) transfer(chunk []byte) time.Duration {
+	if p.Rate == 0 {
+		return 0
+	}
+	return time.Second * time.Duration(len(chunk)) / time.Duration(p.Rate)
+}
+
+// acknowledge acknowledges the segments that begin at a sequence number, as they arrive.
+func (c *Conn) acknowledge(p Path, from int, seq uint32, chunks [][]byte) {
+	c.travel(from)
+	if p.At != from || p.Rate == 0 {
+		c.packet(1-from, pcap.ACK, nil)
+		return
+	}
+	for _, chunk := range chunks {
+		c.recorder.Now = c.recorder.Now.Add(p.transfer(chunk))
+		seq += uint32(len(chunk))
+		c.tcp.Seq[from] = seq
+		c.packet(1-from, pcap.ACK, nil)
+	}
+}
+
+// packetAt repeats the data at a sequence number.
+func (c *Conn) packetAt(from int, seq uint32, data []byte) {
+	next := c.tcp.Seq[from]
+	c.tcp.Seq[from] = seq
+	c.packet(from, pcap.ACK|pcap.PSH, data)
+	c.tcp.Seq[from] = next
+}
+
+// Block closes the window of one end for some time. It needs a Path.
+func (c *Conn) Block(end int, d time.Duration) {
+	c.blocked[end] = true
+	c.packet(end, pcap.ACK, nil)
+	c.recorder.Now = c.recorder.Now.Add(d)
+	c.blocked[end] = false
+	c.packet(end, pcap.ACK, nil)
+}
+
+// shape gives a segment from one end what the path adds to it, and reports whether it is captured.
+func (c *Conn) shape(from int, s *pcap.Segment) bool {
+	p := c.recorder.Path
+	if p == nil {
+		return true
+	}
+	s.HasWindow, s.Window = true, openWindow
+	if c.blocked[from] {
+		s.Window = 0
+	}
+	if seq := c.stuck[1-from]; seq != nil {
+		s.Ack = *seq
+	}
+	return !p.NoAcks || s.Len > 0 || s.Flags != pcap.ACK
+}
