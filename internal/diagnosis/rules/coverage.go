@@ -47,8 +47,9 @@ func (r *Report) Coverage() Coverage {
 		n := len(where(r.rules, r.applies))
 		all.Gaps = append(all.Gaps, fmt.Sprintf(
 			"tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
+		all.Unseen = r.untimed()
 	} else {
-		all.Proof, all.Unseen = r.recordsProof(), slices.Concat(r.unaudited(), unseen(c))
+		all.Proof, all.Unseen = append(r.recordsProof(), r.timeProof()...), slices.Concat(r.unaudited(), r.untimed(), unseen(c))
 	}
 	if len(c.IDs) > 1 {
 		all.Gaps = append(all.Gaps, fmt.Sprintf("the traffic has %d clusters, so leaders, replicas, records and lag were not checked; "+
@@ -56,6 +57,7 @@ func (r *Report) Coverage() Coverage {
 	}
 	evicted := c.Evicted()
 	maps.Copy(evicted, r.book.Evicted())
+	maps.Copy(evicted, r.times.Evicted())
 	for rule, t := range r.tallies {
 		if t.cases.Evicted > 0 {
 			evicted["parties of the rule "+rule.name] = t.cases.Evicted

@@ -24,6 +24,7 @@ type entry struct {
 	client  *model.Client // whose library the remedy is for; may be nil
 	outage  *outage       // if the finding is about one
 	apart   bool          // it is no effect, whatever its rule can follow
+	aside   bool          // it is no cause either
 	source  []string      // see Report.Source
 	parent  *entry        // its cause
 	effects []*entry

@@ -54,6 +54,9 @@ type causes struct {
 
 func (c *causes) add(f *entry) {
 	const most = 32 // for each link, so that the time stays linear; the effects of others remain incidents of their own
+	if f.aside {
+		return
+	}
 	if f.outage != nil {
 		c.outages[f.Rule] = append(c.outages[f.Rule], f)
 	}

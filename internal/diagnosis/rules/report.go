@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -33,6 +34,7 @@ type Report struct {
 	provided   traffic.Need
 	cluster    *model.Cluster
 	book       *audit.Book
+	times      *timing.Account
 	tallies    map[*rule]*tally
 	watchers   []watcher
 	selections [256]selection // by the key of the API
@@ -55,7 +57,7 @@ func New(c *message.Codec, release catalog.Release) *Report {
 		codec: c, release: release, causes: cause.New(), rules: table(),
 		provided: traffic.Everything, cluster: model.New(c), tallies: map[*rule]*tally{},
 	}
-	r.book = audit.New(c, r.cluster)
+	r.book, r.times = audit.New(c, r.cluster), timing.New(r.cluster)
 	for _, rule := range r.rules {
 		if rule.count != nil {
 			r.tallies[rule] = newTally()
@@ -81,7 +83,7 @@ func (r *Report) Adapt(provided traffic.Need) {
 func (r *Report) Needs() traffic.Need {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return traffic.Bodies | r.provided&(traffic.Messages|traffic.Connections|traffic.Visits)
+	return traffic.Bodies | r.provided&(traffic.Messages|traffic.Connections|traffic.Visits|traffic.Transport)
 }
 
 // Add implements traffic.Sink.
@@ -92,6 +94,7 @@ func (r *Report) Add(x *traffic.Event) error {
 	e := &r.event
 	e.Event, e.client = x, r.cluster.Add(x)
 	r.book.Add(x, e.client)
+	r.times.Add(x, e.client)
 	for _, watch := range r.watching(x) {
 		watch(e)
 	}
@@ -135,6 +138,7 @@ func (r *Report) Ended(c *capture.Conn) {
 	r.result = nil
 	r.cluster.Ended(c)
 	r.book.Ended(c)
+	r.times.Ended(c)
 	for _, w := range r.watchers {
 		if w.ended != nil {
 			w.ended(c)
@@ -142,7 +146,18 @@ func (r *Report) Ended(c *capture.Conn) {
 	}
 }
 
-var _ traffic.ConnSink = (*Report)(nil)
+// Observed implements traffic.PathSink.
+func (r *Report) Observed(v *capture.Interval) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.result = nil
+	r.times.Observed(v)
+}
+
+var (
+	_ traffic.ConnSink = (*Report)(nil)
+	_ traffic.PathSink = (*Report)(nil)
+)
 
 // Tick implements traffic.Ticker.
 func (r *Report) Tick(s *traffic.Summary) error {

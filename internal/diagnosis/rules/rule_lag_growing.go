@@ -22,10 +22,10 @@ var lagGrowing = &rule{
 	cause:    "lag-growing",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows: []*rule{
+	follows: timeFaults(
 		slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, recordsLoop, recordsInvisible,
 		recordsReread, unevenPartitions, unevenMembers, throttled, nodeDown, slowFollower,
-	},
+	),
 	doc: doc("The lag at the commits of a group, in one partition or in all of a consumer, rises by %v records and for %v up to the "+
 		"last one, the oldest record has waited %v, and the group reads at most %v of what is written.",
 		growthRecords, growthTime, growthTime/2, growthPace),
@@ -58,6 +58,7 @@ func findLagGrowing(q *inquiry) {
 		if age := LagTimeText(u, u.Committed.At); age != "" {
 			f.say("At the last commit, the oldest record of %s had waited %s", u.Partition.Place, age)
 		}
+		q.sayBound(f, u.Client)
 		q.seeLag(f, u.Group)
 	}
 }

@@ -12,7 +12,7 @@ var memberDied = &rule{
 	severity: notice,
 	cause:    "member-died",
 	needs:    traffic.Messages,
-	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown},
+	follows:  timeFaults(slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown),
 	doc: doc("A member stops without leaving its group, and is removed after its session timeout, or after %v if that is unknown. "+
 		"It is a warning if the same program does so again.", shortestSession),
 	find: findMemberDied,

@@ -16,6 +16,7 @@ var nodeDown = &rule{
 	cause:    "broker-down",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
+	follows:  []*rule{deadPath},
 	doc: doc("A broker or controller that had responded refuses connections, or Metadata no longer names it, for %v if it returns. "+
 		"It is a warning if the node only pauses, and a notice if it handed over its partitions first or nothing waited for it.", leastAbsence),
 	find: findNodeDown,

@@ -19,7 +19,7 @@ var rebalanceLoop = &rule{
 	severity: warning,
 	cause:    "rebalance-loop",
 	needs:    traffic.Messages,
-	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, stuck, nodeDown},
+	follows:  timeFaults(slowPoll, sessionExpired, duplicateInstanceID, stuck, nodeDown),
 	doc: doc("The same program joins a group %v times, one after the other and more often than once in %v, or %v members stay for "+
 		"less than %v. It is a notice if the group has no other member.", loopJoins, loopInterval, briefMembers, briefStay),
 	find: findRebalanceLoop,

@@ -22,7 +22,7 @@ var rebalances = &rule{
 	severity: notice,
 	cause:    "rebalance",
 	needs:    traffic.Messages,
-	follows:  []*rule{slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown, memberDied},
+	follows:  timeFaults(slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown, memberDied),
 	doc: doc("A group of any protocol rebalances %v times. It is a warning if members ask for as many without coming or going, "+
 		"more often than once in %v, or if %v have no visible reason, more often than once in %v.",
 		manyRebalances, askedInterval, unseenRebalances, unseenInterval),

@@ -16,7 +16,7 @@ var recordsInvisible = &rule{
 	kind:     finding.Harm,
 	cause:    "watermark-stands",
 	needs:    traffic.Messages,
-	follows:  []*rule{slowFollower, belowMinISR, underReplicated, nodeDown},
+	follows:  timeFaults(slowFollower, belowMinISR, underReplicated, nodeDown),
 	doc:      doc("The high watermark that consumers get stays below acknowledged records for %v.", invisibleTime),
 	find:     findRecordsInvisible,
 }

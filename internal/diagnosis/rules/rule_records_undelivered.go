@@ -19,7 +19,7 @@ var recordsUndelivered = &rule{
 	kind:     finding.Harm,
 	cause:    "fetch-too-small",
 	needs:    traffic.Messages,
-	follows:  []*rule{throttled},
+	follows:  []*rule{mtuBlackHole, throttled},
 	doc:      doc("%v responses in %v have only the beginning of the batch at the position of a consumer.", starvedFetches, starvedTime),
 	find:     findRecordsUndelivered,
 }

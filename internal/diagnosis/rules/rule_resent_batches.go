@@ -12,7 +12,7 @@ var resentBatches = &rule{
 	severity: warning,
 	cause:    "duplicates",
 	needs:    traffic.Messages,
-	follows:  []*rule{nodeDown, idleDrop, slowFollower},
+	follows:  timeFaults(nodeDown, idleDrop, slowFollower),
 	doc:      doc("A producer without idempotence sends a batch again that the broker has stored, or may have."),
 	find:     findResentBatches,
 }
@@ -34,13 +34,15 @@ func findResentBatches(q *inquiry) {
 	}
 }
 
-// mayHaveCopies reports whether a writer has sent batches again, unless the offsets show that each was stored once.
+// mayHaveCopies reports whether a writer has sent batches again, unless TCP or the offsets show that each was stored once.
 func (q *inquiry) mayHaveCopies(w *model.Writer) bool {
 	if w.Resent.Count == 0 {
 		return false
 	}
-	l := q.report.book.Log(w.Partition)
-	isStoredOnce := l != nil && l.IsGapless() && w.Stored == 0
+	l, flow := q.report.book.Log(w.Partition), q.report.times.Flow(w.Client)
+	neverArrived := flow != nil && flow.Unacknowledged >= w.Resent.Count
+	isGapless := l != nil && l.IsGapless()
+	isStoredOnce := (neverArrived || isGapless) && w.Stored == 0
 	return !isStoredOnce || q.duplicates(w) > 0
 }
 

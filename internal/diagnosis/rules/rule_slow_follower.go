@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -23,7 +24,7 @@ var slowFollower = &rule{
 	kind:     finding.Harm,
 	cause:    "slow-follower",
 	needs:    traffic.Messages,
-	follows:  []*rule{nodeDown},
+	follows:  append(networkFaults(), nodeDown, brokerPauses),
 	doc: doc("Produce with acks=all takes %v, or is delayed while a follower does not fetch for %v or drops out of the replicas in sync.",
 		slowWrite, followerSilence),
 	find: findSlowFollower,
@@ -60,6 +61,21 @@ func findSlowFollower(q *inquiry) {
 	if len(others) > 0 {
 		f := q.delays(others, "took up to %s", func(p *model.Partition) time.Duration { return p.AckDelay })
 		f.say("The capture does not show whether the leader or a follower was slow; %s is on %s", others[0].Place, brokersNamed(others[0].Replicas.V))
+		q.sayLeader(f, others[0])
+	}
+}
+
+// sayLeader adds what else the leader of a partition did while writes waited.
+func (q *inquiry) sayLeader(f *entry, p *model.Partition) {
+	b := q.report.times.Broker(p.DelayedAt.Addr)
+	if b == nil {
+		return // it was evicted
+	}
+	delays := where(b.Delays, func(d *timing.Delay) bool { return timing.Overlap(d.Period, periodOf(&p.Delayed)) })
+	if slices.ContainsFunc(delays, func(d *timing.Delay) bool { return d.Silent }) {
+		f.say("The leader, %s, sent no other response meanwhile, so it may have paused itself", q.brokerAt(b.Addr))
+	} else if delays != nil {
+		f.say("The leader, %s, responded to other requests meanwhile, so its disk or a follower has stalled", q.brokerAt(b.Addr))
 	}
 }
 

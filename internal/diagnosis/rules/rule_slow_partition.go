@@ -23,7 +23,7 @@ var slowPartition = &rule{
 	severity: warning,
 	cause:    "slow-partition",
 	needs:    traffic.Messages,
-	follows:  []*rule{slowFollower, nodeDown},
+	follows:  timeFaults(slowFollower, nodeDown),
 	doc: doc("At least %v requests for a single partition, and %v of them since the first, take %v times as long as the median, and more than %v.",
 		leastSlowRequests, slowShare, row.SlowFactor, row.LeastSlow),
 	count: &counter{
@@ -50,6 +50,9 @@ func watchSlowPartition(_ *Report, t *tally) watcher {
 			return // the time does not depend on a partition
 		}
 		latency, ok := e.Latency()
+		if t := &e.Exchange.Transit; t.Known {
+			latency = min(latency, t.Broker)
+		}
 		switch {
 		case !ok, e.client.IsNode:
 			return // the broker has waited by design

@@ -25,10 +25,10 @@ var stalled = &rule{
 	cause:    "consumer-stalled",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows: []*rule{
+	follows: timeFaults(
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
-	},
+	),
 	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+
 		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit.",
 		stallTime, stallGaps, firstCommitTime),

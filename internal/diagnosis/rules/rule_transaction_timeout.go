@@ -18,7 +18,7 @@ var transactionTimeout = &rule{
 	kind:     finding.Harm,
 	cause:    "transaction-timeout",
 	needs:    traffic.Messages,
-	follows:  []*rule{nodeDown},
+	follows:  timeFaults(nodeDown),
 	doc: doc("A transactional producer is refused for its epoch, no other one started, and its transaction was open for longer "+
 		"than its timeout, or for %v if that is unknown.", shortestTransactionTimeout),
 	find: findTransactionTimeout,

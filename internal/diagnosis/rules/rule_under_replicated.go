@@ -23,7 +23,7 @@ var underReplicated = &rule{
 	cause:    "replicas-out-of-sync",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
-	follows:  []*rule{nodeDown, slowFollower},
+	follows:  timeFaults(nodeDown, slowFollower),
 	doc: doc("Replicas are not in sync for %v, or in the last response, unless their broker returned within %v before that or later.",
 		shrunkFor, catchUpTime),
 	find: findUnderReplicated,

@@ -148,6 +148,7 @@ func checkLateStarts(t *testing.T, p *played, c *scenes.Capture) {
 		for _, f := range findingsIn(t, c.Packets[first:]) {
 			isKnown := slices.ContainsFunc(p.found, func(k finding.Finding) bool { return k.Rule == f.Rule && k.Severity >= f.Severity })
 			isKnown = isKnown || f.Kind == finding.Damage && f.EffectOf != "" && f.Rule != p.rule // holes can hide it in the whole one
+			isKnown = isKnown || f.Rule == "slow-broker" && slices.ContainsFunc(p.found, explainsDelays)
 			if f.Severity == finding.Notice || isKnown || slices.Contains(reported, f.Rule) {
 				continue
 			}
@@ -155,6 +156,11 @@ func checkLateStarts(t *testing.T, p *played, c *scenes.Capture) {
 			p.differs(t, scenes.LateAllows+f.Rule, "from packet %d on:\n%s", first+1, scenes.Format([]finding.Finding{f}))
 		}
 	}
+}
+
+// explainsDelays reports whether a finding is the cause of delays, which a capture can show without it.
+func explainsDelays(f finding.Finding) bool {
+	return slices.Contains([]string{"node-down", "slow-follower", "broker-pauses"}, f.Rule)
 }
 
 // lateStarts returns indexes of packets: of the second and third statement, of two later ones, and of the

@@ -6,8 +6,11 @@ func table() []*rule {
 		// Connections.
 		refusedVersion, tlsFailed, certificateExpires, authenticationRejected, authenticationMissing, authenticationExpired,
 		unmatchedResponse, malformedRequest, malformedResponse,
+		// The account of time: the network.
+		mtuBlackHole, deadPath, slowLink, packetLoss, longPath,
 		// Nodes and addresses.
-		nodeDown, election, localAddress, sharedAddress, unreachableAddress, unusedAddress, bootstrapFailed, slowFollower,
+		nodeDown, slowConnect, brokerPauses, election, localAddress, sharedAddress, unreachableAddress, unusedAddress, bootstrapFailed,
+		slowFollower, slowBroker,
 		noLeader, underReplicated, notEnoughReplicas, leadersMoved, staleLeader, slowPartition, mixedReleases,
 		// Access.
 		notAuthorized, unknownTopic, noCoordinator,
@@ -31,6 +34,8 @@ func table() []*rule {
 		// The same, as they are read.
 		offsetReset, commitAhead, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
 		stalled, lagGrowing,
+		// The account of time: the clients.
+		producerBehind, zeroWindow, clientPauses, rarePolls, fetchHeld, producerLingers,
 		// Tuning.
 		producerPerRecord, shortConnections, metadataStorm, busyPolling, commitPerRecord, classicProtocol, noAcks,
 		notIdempotent, tinyBatches, noCompression,
@@ -39,8 +44,8 @@ func table() []*rule {
 
 // upstream returns the rules that let any request fail.
 func upstream() []*rule {
-	return []*rule{
+	return timeFaults(
 		refusedVersion, tlsFailed, authenticationRejected, authenticationMissing, authenticationExpired, sharedAddress,
 		unreachableAddress, nodeDown, noLeader, slowFollower, notEnoughReplicas, noCoordinator,
-	}
+	)
 }

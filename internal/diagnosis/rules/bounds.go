@@ -1,0 +1,101 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+)
+
+// This file says what bounds a flow that cannot keep up.
+
+const (
+	// A delay bounds a client that spends boundShare of its time on it, in at least boundRequests.
+	boundShare    percent = 75
+	boundRequests         = 10
+	// A producer has a backlog if the age of its records has grown by backlogAge from below that.
+	backlogAge = 2 * time.Second
+)
+
+// allFlows are the flows of the clients that are no nodes, in the order of their names.
+var allFlows = &fact[[]*timing.Flow]{func(q *inquiry) []*timing.Flow {
+	all := where(q.report.times.Flows(), func(w *timing.Flow) bool { return !w.Client.IsNode })
+	slices.SortFunc(all, func(a, b *timing.Flow) int {
+		return cmp.Or(cmp.Compare(a.Client.ID, b.Client.ID), cmp.Compare(a.Client.Host, b.Client.Host))
+	})
+	return all
+}}
+
+// isGated reports whether a client does nothing but wait for one response after the other.
+func isGated(w *timing.Flow) bool {
+	return w.Work.Gated >= boundRequests && boundShare.reached(w.Work.Gated, w.Work.Count)
+}
+
+// sendsLate reports whether the records of a producer get older and older, while it waits for responses.
+func sendsLate(w *timing.Flow) bool {
+	b := &w.Backlog
+	isOlder := w.Youngest < backlogAge && w.Age >= w.Youngest+backlogAge
+	if !isOlder || b.Count < boundRequests {
+		return false // its timestamps are copied, or it keeps up
+	}
+	return boundShare.reached(int64(w.Age), int64(w.Ages.Max)) && boundShare.reached(int64(b.Busy), int64(b.Span()))
+}
+
+// fallsBehind reports whether the responses to a consumer leave more and more records in the log.
+func fallsBehind(w *timing.Flow) bool {
+	return w.Behind.Count >= boundRequests && w.LastLag > w.FirstLag
+}
+
+// meanOf returns a time of a load for each of its requests.
+func meanOf(l *timing.Load, d time.Duration) time.Duration { return d / time.Duration(max(l.Count, 1)) }
+
+func recordRate(l *timing.Load) string {
+	return perSecond(l.Rate() * float64(l.Records) / float64(l.Count))
+}
+
+// sayWriteBound explains the rate of writes and commits.
+func (f *entry) sayWriteBound(l *timing.Load) {
+	inFlight := float64(l.Latency) / float64(max(l.Busy, 1))
+	f.say("Requests in flight (%s) × records in each (%s) ÷ latency (%s) allow %s records/s",
+		perSecond(inFlight), perSecond(float64(l.Records)/float64(l.Count)), duration(meanOf(l, l.Latency)), recordRate(l))
+	f.sayParts("request", l)
+}
+
+// sayReadBound explains the rate of a consumer while records wait for it.
+func (f *entry) sayReadBound(l *timing.Load) {
+	f.say("While records wait, each Fetch brings %s (%s) and the next one follows after %s",
+		count(l.Records/l.Count, "record"), row.SizeText(l.Bytes/l.Count), duration(meanOf(l, l.Latency+l.InClient)))
+	f.sayParts("Fetch", l)
+}
+
+// sayParts divides the time of a request.
+func (f *entry) sayParts(request string, l *timing.Load) {
+	var parts []string
+	for _, p := range []struct {
+		time  time.Duration
+		where string
+	}{{l.InClient, "in the application"}, {l.InNetwork, "in the network"}, {l.InBroker, "in the broker"}, {l.Throttled, "for a quota"}} {
+		if p.time > 0 {
+			parts = append(parts, duration(meanOf(l, p.time))+" "+p.where)
+		}
+	}
+	if len(parts) > 1 {
+		f.say("Each %s takes %s", request, prose.List(parts))
+	}
+}
+
+// sayBound adds what bounds the rate of a consumer, which may be nil, if the traffic shows it.
+func (q *inquiry) sayBound(f *entry, c *model.Client) {
+	w := q.report.times.Flow(c)
+	if w == nil || w.Behind.Count < boundRequests {
+		return // it gets all records at once, and keeps them waiting itself
+	}
+	f.sayReadBound(&w.Behind)
+	if b := &w.Behind; boundShare.reached(int64(b.Latency), int64(b.Latency+b.InClient)) {
+		f.Cause = "fetch-limited"
+	}
+}

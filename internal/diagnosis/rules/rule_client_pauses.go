@@ -1,0 +1,31 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var clientPauses = &rule{
+	name:     "client-pauses",
+	severity: notice,
+	cause:    "client-paused",
+	needs:    traffic.Messages,
+	follows:  []*rule{slowPoll, sessionExpired, memberDied, rebalanceLoop, stalled, lagGrowing},
+	doc: doc("A member sends nothing for %v and twice the interval of its heartbeats, and then goes on with the same connection.",
+		timing.LeastPause),
+	find: findClientPauses,
+}
+
+func findClientPauses(q *inquiry) {
+	if q.report.book.Partial {
+		return // a filter can have left out its requests
+	}
+	for _, w := range allFlows.of(q) {
+		s := &w.Pauses
+		if s.N == 0 {
+			continue // it sends its heartbeats
+		}
+		f := q.add(&s.Evidence, w.Client, "%s paused for %s%s, and sent not even heartbeats", clientName(w.Client), duration(s.Max), repeatedly(s.N))
+		f.say("From %s on, the client was not waiting for its coordinator, so its process stood still, as in a garbage collection", clock(s.First))
+	}
+}

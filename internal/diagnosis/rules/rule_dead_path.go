@@ -1,0 +1,71 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var deadPath = &rule{
+	name:     "dead-path",
+	severity: warning,
+	cause:    "network-outage",
+	needs:    traffic.Messages,
+	follows:  []*rule{mtuBlackHole},
+	doc: doc("TCP repeats data, keepalives or FIN for %v without an acknowledgement, or for %v and in vain if the host has loss or a queue. "+
+		"The connections are half-open if new ones work. It is a notice if no data and no request waited.", capture.Outage, longStall),
+	find: findDeadPath,
+}
+
+func findDeadPath(q *inquiry) {
+	q.stalledRoutes(q.isDead, func(r route, all []*timing.Stall) {
+		v, conns := stallEvidence(all), count(stalledConns(all), "connection")
+		f := q.onRoute(r, v, "no packets got through %s for %s", q.between(r), duration(longestStall(all)))
+		f.say("TCP got no acknowledgement for %s on %s, from %s on, and no FIN or RST announced that",
+			repeatedPackets(all), conns, clock(v.First))
+		switch isRecovered := func(s *timing.Stall) bool { return s.Recovered }; {
+		case slices.ContainsFunc(all, isRecovered):
+			f.say("Then the same connections went on, so the network was interrupted, or a whole machine stood still")
+		case slices.ContainsFunc(all, func(s *timing.Stall) bool { return passedSince(s) > 0 }):
+			f.Text, f.Cause = fmt.Sprintf("%s %s silently went dead (half-open)", conns, q.between(r)), "half-open"
+			f.say("Other connections on the same path worked afterwards, so something in between has dropped the state of these")
+		default:
+			f.say("Nothing got through afterwards: the network is partitioned, a firewall drops the packets, or the machine of the %s is down",
+				[...]string{"broker", "client"}[all[0].Way])
+		}
+		q.listParties(f, r)
+		if !slices.ContainsFunc(all, func(s *timing.Stall) bool { return s.Bytes > 0 }) && q.timeouts(r, v) == nil {
+			f.harmless()
+		}
+		f.see("capture", fmt.Sprintf("connection == %d", all[0].Conn))
+	})
+}
+
+func repeatedPackets(all []*timing.Stall) string {
+	if n := repeatsOf(all); n > 0 {
+		return count(n, "retransmitted packet")
+	}
+	return "missing packets"
+}
+
+// isDead reports whether a stall has no more specific cause.
+func (q *inquiry) isDead(s *timing.Stall) bool {
+	if isTooLarge(s) {
+		return false // it is a black hole
+	}
+	e := q.endpointAt(s.Path.Broker)
+	wasIdle := func(u model.Unanswered) bool { return u.At.Sub(s.From).Abs() < atOnce && q.wasDropped(u) }
+	if !s.Recovered && slices.ContainsFunc(ignoredOn.of(q)[hostAndBroker{s.Path.Host.String(), e.Addr}], wasIdle) {
+		return false // idle-drop has it
+	}
+	node := q.NodeAt(e)
+	return !slices.ContainsFunc(downtimes.of(q), func(o *outage) bool {
+		isRemoved := o.absence != nil && o.node == node
+		refuses := o.endpoint == e && o.pause == nil && !e.Silent
+		return (isRemoved || refuses) && o.explains(s.From, q.Now) // the broker itself is down
+	})
+}

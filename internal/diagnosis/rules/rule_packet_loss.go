@@ -1,0 +1,75 @@
+package rules
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	lostSegments         = 5
+	lostShare    percent = 2
+	// harmfulLoss is the time for which retransmissions must hold up connections.
+	harmfulLoss = time.Second
+	// lossMargin is the time around the losses that a capture shows in which it can miss others.
+	lossMargin = 5 * time.Second
+)
+
+var packetLoss = &rule{
+	name:     "packet-loss",
+	severity: warning,
+	cause:    "packet-loss",
+	needs:    traffic.Messages,
+	follows:  []*rule{mtuBlackHole, deadPath},
+	doc: doc("TCP retransmits %v of the segments of a host or a broker, and at least %v. Copies and holes in the capture do not count. "+
+		"It is a notice unless that holds up connections for %v in all, or requests time out.", lostShare, lostSegments, harmfulLoss),
+	find: findPacketLoss,
+}
+
+// isLossy reports whether a path has lost packets repeatedly.
+func isLossy(p *timing.Path) bool {
+	l := p.Loss()
+	return l.Count > 1 && l.Span() >= atOnce && lostShare.reached(l.Count, l.Segments)
+}
+
+func findPacketLoss(q *inquiry) {
+	isOwn := func(p *timing.Path) bool {
+		queue, _ := slowestWay(p)
+		return isLossy(p) && queue == nil // a full queue drops packets, and slow-link says so
+	}
+	for _, r := range routes(where(allPaths.of(q), isOwn)) {
+		losses := each(r, (*timing.Path).Loss)
+		v := merged(losses, func(l *timing.Loss) *model.Evidence { return &l.Evidence })
+		if v.Count < lostSegments {
+			continue // any network loses some
+		}
+		segments := max(total(losses, func(l *timing.Loss) int64 { return l.Segments }), v.Count)
+		recovery := total(losses, func(l *timing.Loss) time.Duration { return l.Recovery })
+		f := q.onRoute(r, v, "the network loses packets %s", q.between(r))
+		f.say("TCP retransmitted %s of %s (%s) in %s", number(v.Count), count(segments, "segment"), prose.Percent(v.Count, segments), duration(v.Span()))
+		if recovery > 0 {
+			f.say("This packet loss held up the connections for %s in all; that time is not the broker's", duration(recovery))
+		}
+		trickling := sayTrickle(f, r)
+		q.listParties(f, r)
+		if recovery < harmfulLoss && !trickling && q.timeouts(r, v) == nil {
+			f.harmless()
+		}
+	}
+}
+
+// sayTrickle adds the rate at which long messages arrived on a route, and reports whether they were slow.
+func sayTrickle(f *entry, r route) bool {
+	for _, p := range r {
+		if i := slices.IndexFunc(p.Ways[:], func(w timing.Way) bool { return isTrickling(&w) }); i >= 0 {
+			s := p.Ways[i].Transfers.Worst()
+			f.say("Long messages took %s each, at %s, so the bandwidth of the link may be exhausted", duration(s.Mean()), bitRate(s.Throughput()))
+			return true
+		}
+	}
+	return false
+}

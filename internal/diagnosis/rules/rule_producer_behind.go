@@ -1,0 +1,26 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var producerBehind = &rule{
+	name:     "producer-behind",
+	severity: warning,
+	kind:     finding.Harm,
+	cause:    "producer-behind",
+	needs:    traffic.Messages,
+	follows:  timeFaults(throttled, nodeDown, slowFollower),
+	doc: doc("The records of a producer get older by %v before it sends them, and stay so for %v requests up to the last one, "+
+		"while it waits for responses %v of the time.", backlogAge, boundRequests, boundShare),
+	find: findProducerBehind,
+}
+
+func findProducerBehind(q *inquiry) {
+	for _, w := range where(allFlows.of(q), sendsLate) {
+		f := q.add(&w.Backlog.Evidence, w.Client, "%s cannot keep up: its records wait %s to be sent", clientName(w.Client), duration(w.Age))
+		f.say("At first they waited %s, so they queue in the producer, and can time out there", duration(w.Youngest))
+		f.sayWriteBound(&w.Backlog)
+	}
+}

@@ -1,0 +1,34 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const rarePollCount = 3
+
+var rarePolls = &rule{
+	name:     "rare-polls",
+	severity: notice,
+	cause:    "rare-polls",
+	needs:    traffic.Messages,
+	follows:  []*rule{slowPoll, sessionExpired, stuck, rebalanceLoop, hotKey, throttled, stalled, lagGrowing},
+	doc:      doc("Most of the time, and at least %v times, a consumer has no Fetch open for %v while records wait.", rarePollCount, timing.LeastHeld),
+	find:     findRarePolls,
+}
+
+func findRarePolls(q *inquiry) {
+	if q.report.book.Partial {
+		return // a filter can have left out its requests
+	}
+	for _, w := range allFlows.of(q) {
+		s := w.Idle.Worst()
+		if s.Count < rarePollCount {
+			continue // a rebalance or a start takes that long
+		}
+		f := q.add(&s.Evidence, w.Client, "records wait for %s, which polls only every %s", clientName(w.Client), duration(s.Mean()))
+		f.say("The consumer let up to %s pass between a response and its next Fetch, %s, and the broker had records at once",
+			duration(s.Max), times(s.Count))
+		f.say("That time is in the application, not in the broker or the network")
+	}
+}

@@ -1,0 +1,193 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	slowResponses = 10
+	slowSpell     = 3 * time.Second
+	// A mean of slowMean is a finding, as is one of slowerFactor times that of other brokers or other times.
+	// Both together are a warning from twice slowMean, and so is any mean of longDelay.
+	slowMean     = 100 * time.Millisecond
+	slowerFactor = 5
+	// mostSlow is the number of further brokers in the evidence.
+	mostSlow = 3
+)
+
+var slowBroker = &rule{
+	name:     "slow-broker",
+	severity: warning,
+	cause:    "broker-busy",
+	needs:    traffic.Messages,
+	follows:  []*rule{nodeDown, brokerPauses, slowFollower},
+	doc: doc("Without the network and waits by design, %v responses of one kind in %v take %v on average, or %v and %v times as long as "+
+		"those of other brokers or at other times; or single ones take as long as pauses. It is a notice unless they limit a client, "+
+		"take %v, or take %v and are slower than others.", slowResponses, slowSpell, slowMean, timing.Slow, slowerFactor, longDelay, 2*slowMean),
+	find: findSlowBroker,
+}
+
+// slowness is a spell of a broker, or else its single delays.
+type slowness struct {
+	broker  *timing.Broker
+	class   timing.Class
+	spell   *timing.Spell
+	delays  []*timing.Delay
+	lost    time.Duration
+	harmful bool
+}
+
+// findSlowBroker adds one finding, because a slow broker delays the writes of all that it follows.
+func findSlowBroker(q *inquiry) {
+	var all []slowness
+	for _, b := range allBrokers.of(q) {
+		if found := append(q.slowSpells(b), q.singleDelays(b)...); found != nil {
+			all = append(all, slices.MinFunc(found, compareSlowness))
+		}
+	}
+	if all == nil {
+		return // all brokers are fast
+	}
+	slices.SortStableFunc(all, compareSlowness)
+	s := all[0]
+	var f *entry
+	if s.spell != nil {
+		f = q.addSpell(s)
+	} else {
+		f = q.addDelays(s)
+	}
+	for _, other := range all[1:min(len(all), mostSlow+1)] {
+		f.say("%s too", capital(q.slownessText(other)))
+	}
+	q.sayNetwork(f, s.broker.Addr)
+	f.see("stats", "--by=broker,api")
+	if !s.harmful {
+		f.harmless()
+	}
+}
+
+// compareSlowness puts first what is harmful, then what needs no other node, then what has taken longest.
+func compareSlowness(a, b slowness) int {
+	rank := func(s slowness) int {
+		switch isLocal := s.spell != nil && s.class.IsLocal(); {
+		case s.harmful && isLocal:
+			return 0
+		case s.harmful:
+			return 1
+		}
+		return 2
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.lost, a.lost))
+}
+
+func (q *inquiry) slowSpells(b *timing.Broker) (all []slowness) {
+	for class := range timing.Classes {
+		s := b.Times[class].Worst()
+		if s.Count < slowResponses || s.Span() < slowSpell || s.Max > s.Total/2 {
+			continue // it was brief, or one pause
+		}
+		if q.wasInNetwork(b.Addr, periodOf(&s.Evidence)) {
+			continue // the time can be that of retransmissions
+		}
+		isFaster := func(o timing.Sum) bool { return o.N >= slowResponses && o.Mean()*slowerFactor <= s.Mean() }
+		isSlower := isFaster(b.Times[class].Otherwise()) || isFaster(q.othersTake(b, class))
+		if s.Mean() < slowMean && !isSlower {
+			continue // that is its normal speed
+		}
+		harmful := s.Mean() >= longDelay || s.Mean() >= 2*slowMean && isSlower
+		harmful = harmful || s.Mean() >= slowMean && q.isLimited(pathsTo.of(q)[b.Addr])
+		all = append(all, slowness{broker: b, class: class, spell: s, lost: s.Total, harmful: harmful})
+	}
+	return all
+}
+
+func (q *inquiry) singleDelays(b *timing.Broker) []slowness {
+	all := where(q.ownDelays(b), func(d *timing.Delay) bool {
+		overlaps := func(p model.Period) bool { return timing.Overlap(p, d.Period) }
+		return !isInSpell(b, d) && !slices.ContainsFunc(explainedDelays.of(q), overlaps)
+	})
+	if !areNotable(all) {
+		return nil // healthy brokers take a second now and then
+	}
+	return []slowness{{broker: b, delays: all, lost: lostIn(all), harmful: areHarmful(all)}}
+}
+
+// explainedDelays are the times in which a broker paused, and those that slow-follower reports.
+var explainedDelays = &fact[[]model.Period]{func(q *inquiry) (all []model.Period) {
+	for _, pauses := range pausesOf.of(q) {
+		all = append(all, each(pauses, func(d *timing.Delay) model.Period { return d.Period })...)
+	}
+	for _, p := range q.partitions(func(p *model.Partition) bool { return p.Delayed.Count > 0 }) {
+		if isLongWrite := p.AckDelay >= slowWrite && len(p.Replicas.V) > 1; isLongWrite || q.stalledFollowers(p, q.delayer(p)) != nil {
+			all = append(all, periodOf(&p.Delayed))
+		}
+	}
+	return all
+}}
+
+func className(c timing.Class) string {
+	return [...]string{"Produce", "Produce with acks=all", "Fetch", "commits", "heartbeats", "metadata and offsets", "SASL authentication"}[c]
+}
+
+func (q *inquiry) slownessText(s slowness) string {
+	if s.spell == nil {
+		return fmt.Sprintf("%s stalled %s for up to %s", q.brokerAt(s.broker.Addr), delayedAPIs(s.delays), duration(longestDelay(s.delays)))
+	}
+	return fmt.Sprintf("%s is slow: it takes %s for %s", q.brokerAt(s.broker.Addr), duration(s.spell.Mean()), className(s.class))
+}
+
+func (q *inquiry) addSpell(s slowness) *entry {
+	b, spell := s.broker, s.spell
+	f := q.onBroker(b, &spell.Evidence, "%s", q.slownessText(s))
+	f.say("That is the mean latency of %s in %s from %s on; the longest took %s",
+		count(spell.N, "response"), duration(spell.Span()), clock(spell.First), duration(spell.Max))
+	if own := b.Times[s.class].Otherwise(); own.N >= slowResponses {
+		f.say("At other times, the broker takes %s", duration(own.Mean()))
+	}
+	if others := q.othersTake(b, s.class); others.N >= slowResponses {
+		f.say("The other brokers take %s", duration(others.Mean()))
+	}
+	switch s.class {
+	case timing.ReplicatedWrite:
+		q.sayReplication(f, b, spell)
+	case timing.Commit, timing.Heartbeat:
+		f.Cause = "slow-coordinator"
+		f.say("As their coordinator, the broker responds when the replicas of its internal topic have the change")
+	}
+	return f
+}
+
+// sayReplication follows the delay of writes with acks=all to the followers.
+func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spell) {
+	for _, follower := range b.Followers {
+		s := follower.Turns.Worst()
+		isSlow := s.Count >= slowResponses && s.Mean() >= writes.Mean()/3
+		if isSlow && timing.Overlap(periodOf(&s.Evidence), periodOf(&writes.Evidence)) {
+			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the slow follower on broker %d", duration(writes.Mean()), follower.ID)
+			f.say("That follower takes %s from a response of the leader, %s, to its next Fetch", duration(s.Mean()), q.brokerAt(b.Addr))
+			f.Cause = "slow-follower"
+			return
+		}
+	}
+	f.say("With acks=all, the time includes the replication, so the disk of the leader or a follower in sync can be slow")
+}
+
+func (q *inquiry) addDelays(s slowness) *entry {
+	f := q.onBroker(s.broker, delayEvidence(s.delays), "%s", q.slownessText(s))
+	began := each(s.delays, func(d *timing.Delay) string { return clock(d.From) })
+	f.say("Requests waited for the broker %s, at %s", times(len(s.delays)), some(began))
+	switch {
+	case !slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Silent }):
+		f.say("The broker responded to other requests meanwhile, so these waited for a disk, a lock or a follower")
+	case !slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Local }):
+		f.say("These requests also wait for replication, so the broker itself or one of its followers has paused")
+	}
+	return f
+}

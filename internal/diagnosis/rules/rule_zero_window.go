@@ -1,0 +1,52 @@
+package rules
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	closedWindow = time.Second
+	// harmfulWindow is the time for which the window of a broker must be closed at once. Clients use theirs as a brake.
+	harmfulWindow = 2 * time.Second
+)
+
+var zeroWindow = &rule{
+	name:     "zero-window",
+	severity: warning,
+	cause:    "broker-busy",
+	needs:    traffic.Messages,
+	follows:  []*rule{nodeDown, brokerPauses, slowFollower, slowBroker, throttled, slowPoll, sessionExpired, stalled, lagGrowing},
+	doc: doc("A broker or client has a TCP window of zero for %v in all, without a throttle. It is a notice unless that of a broker "+
+		"stays closed for %v, or requests time out.", closedWindow, harmfulWindow),
+	find: findZeroWindow,
+}
+
+func findZeroWindow(q *inquiry) {
+	for _, p := range allPaths.of(q) {
+		for way := range p.Ways {
+			if s := p.Ways[way].Blocked.Worst(); s.Total >= closedWindow {
+				q.addZeroWindow(p, way, s)
+			}
+		}
+	}
+}
+
+func (q *inquiry) addZeroWindow(p *timing.Path, way int, s *timing.Spell) {
+	client := p.Ways[way].BlockedClient
+	reader, writer := q.brokerAt(p.Broker), clientName(client)
+	if way == timing.FromBroker {
+		reader, writer = writer, reader
+	}
+	f := q.add(&s.Evidence, client, "%s stopped reading for %s (TCP zero window)", reader, duration(s.Total)).on(p.Broker.String())
+	f.say("Its receive buffer was full for up to %s at a time, so %s could not send. The network is not at fault", duration(s.Max), writer)
+	if way == timing.FromBroker {
+		f.Cause = "client-not-reading"
+	}
+	isStall := way == timing.FromClient && s.Max >= harmfulWindow
+	if !isStall && q.timeouts(route{p}, &s.Evidence) == nil {
+		f.harmless()
+	}
+}

@@ -1,0 +1,213 @@
+package timing
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// The numbers of entries.
+const (
+	maxConns   = 100_000
+	maxParties = 10_000
+)
+
+// Account is the account of time. It is not safe for concurrent use.
+type Account struct {
+	Totals
+
+	cluster *model.Cluster
+	conns   *bounded.Map[int, conn]
+	paths   *bounded.Map[pathKey, Path]
+	brokers *bounded.Map[netip.AddrPort, Broker]
+	flows   *bounded.Map[*model.Client, Flow]
+	current exchange
+	evicted int // parties, as of the last lookups of connections
+}
+
+// Totals are the sums of all clients.
+type Totals struct {
+	// Exchanges have both messages. The network has its own part in the Divided ones.
+	Exchanges, Divided int64
+	// Waited is the time by design: long polls, joins and throttles. InClients is the time in which
+	// a consumer had no Fetch open although records were waiting, or did not read a response.
+	InNetwork, InBrokers, InClients, Waited time.Duration
+	Segments, Retransmitted                 int64
+	// Sent and Delivered are the ages of the oldest record in a request and a response. Committed are the
+	// times from a delivery to the next commit.
+	Sent, Delivered, Committed Sum
+}
+
+// New returns an empty Account for the exchanges of a model.
+func New(cluster *model.Cluster) *Account {
+	return &Account{
+		cluster: cluster,
+		conns:   bounded.New[int, conn](maxConns),
+		paths:   bounded.New[pathKey, Path](maxParties),
+		brokers: bounded.New[netip.AddrPort, Broker](maxParties),
+		flows:   bounded.New[*model.Client, Flow](maxParties),
+	}
+}
+
+// conn is a connection.
+type conn struct {
+	client  *model.Client // nil before its first exchange
+	path    *Path
+	broker  *Broker
+	flow    *Flow
+	evicted int // see Account
+
+	last      time.Time // end of its last exchange
+	skipped   int64     // see capture.Conn
+	throttled time.Time // when it last got a throttle
+	writes    Class     // of its Produce requests
+	hasWrites bool
+	beat      time.Time     // its last heartbeat
+	beatGap   time.Duration // before that
+
+	fetched  time.Time // end of the last Fetch; zero if it failed
+	behind   bool      // that has left records in the log
+	received int64     // bytes since the last exchange
+	cut      Sum       // a response that the client has given up
+	stalls   [2]*Stall
+
+	follower    *Follower // nil for other clients
+	hasFollower bool      // it was looked up
+}
+
+// exchange is an event with its parts.
+type exchange struct {
+	*traffic.Event
+	end     model.Seen
+	conn    *conn
+	transit *capture.Transit
+	broker  time.Duration // including waits by design
+}
+
+// conn returns a connection with its parties.
+func (a *Account) conn(info *capture.Conn) *conn {
+	c, added := a.conns.Near(info.Number, info.Number)
+	a.evicted = a.paths.Evicted + a.brokers.Evicted + a.flows.Evicted
+	if added || c.evicted != a.evicted {
+		c.path, _ = a.paths.At(pathKey{info.Client.Addr(), info.Broker})
+		c.path.Host, c.path.Broker = info.Client.Addr(), info.Broker
+		c.broker, _ = a.brokers.At(info.Broker)
+		c.broker.Addr, c.flow, c.evicted = info.Broker, nil, a.evicted
+		c.hasFollower = false
+	}
+	return c
+}
+
+// Add adds the exchange that was last added to the model, with the client that this has returned.
+func (a *Account) Add(e *traffic.Event, client *model.Client) {
+	if e.Exchange == nil || a.cluster.Asked {
+		return // only the messages of clients show their times
+	}
+	x, c := &a.current, a.conn(e.Exchange.Conn)
+	x.Event, x.end, x.conn, x.transit = e, model.Seen{At: e.End(), Exchange: e.Number}, c, &e.Exchange.Transit
+	if c.flow == nil || c.client != client {
+		c.flow, _ = a.flows.At(client)
+		c.client, c.flow.Client = client, client
+		c.path.use(client)
+	}
+	switch {
+	case e.Sent == 0:
+	case e.Received == 0:
+		x.unanswered()
+	case client.IsNode:
+		c.path.transfers(x)
+		c.broker.follows(x)
+	default:
+		a.answered(x)
+	}
+	c.flow.hears(x)
+	c.last, c.skipped, c.received = x.end.At, e.Exchange.Conn.Skipped, 0
+}
+
+// throttleTime is how long after a throttle the delays of a connection can be its effect.
+const throttleTime = 30 * time.Second
+
+func (c *conn) isThrottled(now time.Time) bool {
+	return !c.throttled.IsZero() && now.Sub(c.throttled) < throttleTime
+}
+
+func (a *Account) answered(x *exchange) {
+	c := x.conn
+	x.broker = x.Service
+	if x.transit.Known {
+		x.broker = x.transit.Broker
+		a.Divided++
+		a.InNetwork += x.transit.Network
+		a.InClients += x.transit.Client
+		c.path.transfers(x)
+	}
+	if x.Throttle > 0 {
+		c.throttled = x.end.At
+	}
+	class := x.class()
+	own := x.own(class)
+	a.Exchanges++
+	a.InBrokers += own
+	a.Waited += x.broker - own
+	c.broker.add(x, class, own, a.cluster)
+	switch class {
+	case Write, ReplicatedWrite, Commit:
+		c.flow.works(x, class, &a.Totals)
+	case Read:
+		c.flow.reads(x, own, &a.Totals)
+	}
+}
+
+// unanswered adds a request without a response.
+func (x *exchange) unanswered() {
+	c, info := x.conn, x.Exchange.Conn
+	if x.transit.Unacknowledged && x.API == "Produce" {
+		c.flow.Unacknowledged++
+	}
+	if info.InResponse && info.ClosedBy == capture.Client && c.received > 0 {
+		c.cut = one(info.Closed.Sub(x.end.At))
+		c.cut.Bytes, c.cut.Busy = c.received, c.cut.Total
+	}
+	c.fetched = time.Time{}
+}
+
+// Ended adds the end of a connection.
+func (a *Account) Ended(info *capture.Conn) {
+	c := a.conns.Peek(info.Number)
+	if c == nil {
+		return
+	}
+	isTrickle := c.cut.Total >= capture.Outage && c.cut.Bytes >= leastTransfer
+	if isTrickle && c.stalls[FromBroker] == nil {
+		c.path.Ways[FromBroker].Transfers.sample(c.cut, true, model.Seen{At: info.Closed})
+		c.path.Cut++
+	}
+	a.conns.Delete(info.Number)
+}
+
+// Paths returns all paths.
+func (a *Account) Paths() []*Path { return a.paths.Values() }
+
+// Brokers returns all addresses of brokers.
+func (a *Account) Brokers() []*Broker { return a.brokers.Values() }
+
+// Broker returns the broker at an address, or nil.
+func (a *Account) Broker(addr netip.AddrPort) *Broker { return a.brokers.Peek(addr) }
+
+// Flows returns the flows of all clients.
+func (a *Account) Flows() []*Flow { return a.flows.Values() }
+
+// Flow returns the flow of a client, or nil.
+func (a *Account) Flow(c *model.Client) *Flow { return a.flows.Peek(c) }
+
+// Evicted returns the number of entries that were evicted, by their kind in the plural.
+func (a *Account) Evicted() map[string]int {
+	if n := a.paths.Evicted + a.brokers.Evicted + a.flows.Evicted; n > 0 {
+		return map[string]int{"accounts of time": n}
+	}
+	return nil
+}

@@ -1,0 +1,213 @@
+package timing
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Class is a kind of requests whose times can be compared.
+type Class int
+
+// The classes.
+const (
+	Write           Class = iota // Produce with acks=1
+	ReplicatedWrite              // Produce with acks=all
+	Read                         // Fetch
+	Commit                       // of offsets and transactions
+	Heartbeat
+	Lookup // of metadata and offsets
+	Login
+	// Classes is their number. Requests without one take their time by design, or once: they create
+	// topics, or wait for members or for a coordinator to load.
+	Classes
+)
+
+// IsLocal reports whether a broker needs no other node for requests of the class.
+func (c Class) IsLocal() bool { return c == Write || c == Read || c == Lookup }
+
+const (
+	// Slow is the time from which a response is a slow sample.
+	Slow = 50 * time.Millisecond
+	// LeastDelay is the time from which it is a Delay.
+	LeastDelay = 400 * time.Millisecond
+
+	maxDelays    = 64
+	maxFollowers = 16
+)
+
+// Broker is the address of a broker, with the time that it took itself.
+type Broker struct {
+	Addr   netip.AddrPort
+	Times  [Classes]Trend
+	Delays []*Delay // the longest maxDelays, in the order of their times
+	// Followers are the first maxFollowers that have fetched records.
+	Followers []*Follower
+
+	responded time.Time
+	silence   model.Period // the last long time without a response
+}
+
+// Follower is a node that replicates the partitions of a broker.
+type Follower struct {
+	ID int
+	// Turns are the times from a response with records to its next Fetch, which writes with acks=all wait for.
+	Turns Trend
+}
+
+// Delay is a time in which requests waited for a broker.
+type Delay struct {
+	model.Period
+	Requests model.Evidence
+	Longest  time.Duration
+	APIs     []string
+	// Local reports that one of the requests needed no other node, and Silent that the broker responded to no other.
+	Local, Silent bool
+}
+
+func (x *exchange) class() Class {
+	switch x.API {
+	case "Produce":
+		return x.writeClass()
+	case "Fetch":
+		return Read
+	case "OffsetCommit", "TxnOffsetCommit", "AddPartitionsToTxn", "AddOffsetsToTxn", "EndTxn":
+		return Commit
+	case "Heartbeat", "ConsumerGroupHeartbeat", "ShareGroupHeartbeat", "StreamsGroupHeartbeat":
+		return Heartbeat
+	case "Metadata", "ApiVersions", "ListOffsets":
+		return Lookup
+	case "SaslAuthenticate":
+		return Login
+	}
+	return Classes
+}
+
+// writeClass returns the class of a Produce request. Reading its fields takes long, and producers keep their acks.
+func (x *exchange) writeClass() Class {
+	c := x.conn
+	if !c.hasWrites || x.broker >= LeastDelay {
+		c.writes, c.hasWrites = ReplicatedWrite, true
+		if x.Body(false).Get("Acks").Int() == 1 {
+			c.writes = Write
+		}
+	}
+	return c.writes
+}
+
+// own returns the time that the broker took beyond the waits by design.
+func (x *exchange) own(class Class) time.Duration {
+	switch {
+	case x.conn.isThrottled(x.end.At):
+		return 0
+	case class != Read && x.Wait != "":
+		return 0
+	case class != Read || x.Wait == "" && x.broker < Slow:
+		return x.broker
+	case x.broker < Slow:
+		return 0
+	}
+	request := x.Body(false)
+	wait := request.Get("MaxWaitMs")
+	if !wait.Exists() {
+		return 0 // the capture lacks it
+	}
+	if x.conn.behind && x.Wait == "" && request.Get("MinBytes").Int() <= 1 {
+		return x.broker // the records were there
+	}
+	return max(x.broker-milliseconds(wait.Int()), 0)
+}
+
+// add adds a response, for which the broker itself took some time.
+func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model.Cluster) {
+	now := x.Exchange.Response.First
+	if now.Sub(b.responded) >= LeastDelay/2 {
+		b.silence = model.Period{From: b.responded, To: now}
+	}
+	b.responded = now
+	if class == Classes || own == 0 || len(x.Error) > 0 {
+		return // errors have their own rules, and some are delayed on purpose
+	}
+	b.Times[class].sample(one(own), own >= Slow, x.end)
+	if own < LeastDelay || class == Login {
+		return
+	}
+	d := b.delay(model.Period{From: now.Add(-own), To: now})
+	d.Requests.Add(x.end, x.Weight)
+	d.Longest = max(d.Longest, own)
+	isAlone := class == ReplicatedWrite && x.isUnreplicated(cluster)
+	d.Local = d.Local || class.IsLocal() || isAlone
+	d.Silent = d.Silent || now.Sub(b.silence.To) < own/4 && b.silence.Length(now) > own*3/4
+	if !slices.Contains(d.APIs, x.API) {
+		d.APIs = append(d.APIs, x.API)
+	}
+}
+
+// follows adds a request of another node.
+func (b *Broker) follows(x *exchange) {
+	c := x.conn
+	if x.API != "Fetch" {
+		return
+	}
+	if !c.hasFollower {
+		c.follower, c.hasFollower = b.follower(x.ClientID), true
+	}
+	if c.follower != nil && c.behind && x.Exchange.Conn.Skipped == c.skipped {
+		turn := max(x.At.Sub(c.last), 0)
+		c.follower.Turns.sample(one(turn), turn >= Slow, x.end)
+	}
+	c.behind = x.Batches > 0
+}
+
+// follower returns the follower whose fetcher has a client id, or nil.
+func (b *Broker) follower(clientID string) *Follower {
+	f := &Follower{}
+	if _, err := fmt.Sscanf(clientID, "broker-%d-fetcher", &f.ID); err != nil {
+		return nil
+	}
+	if i := slices.IndexFunc(b.Followers, func(o *Follower) bool { return o.ID == f.ID }); i >= 0 {
+		return b.Followers[i]
+	}
+	if len(b.Followers) == maxFollowers {
+		return nil
+	}
+	b.Followers = append(b.Followers, f)
+	return f
+}
+
+// delay returns the delay that a period belongs to.
+func (b *Broker) delay(p model.Period) *Delay {
+	if n := len(b.Delays); n > 0 && p.From.Before(b.Delays[n-1].To.Add(-LeastDelay/2)) {
+		d := b.Delays[n-1]
+		d.To = p.To
+		if p.From.Before(d.From) {
+			d.From = p.From
+		}
+		return d
+	}
+	if len(b.Delays) == maxDelays {
+		least := 0
+		for i, d := range b.Delays {
+			if d.Longest < b.Delays[least].Longest && p.To.Sub(b.Delays[least].To) < spellLife {
+				least = i
+			}
+		}
+		b.Delays = slices.Delete(b.Delays, least, least+1)
+	}
+	b.Delays = append(b.Delays, &Delay{Period: p})
+	return b.Delays[len(b.Delays)-1]
+}
+
+// isUnreplicated reports whether all partitions of a request are known to have no follower.
+func (x *exchange) isUnreplicated(cluster *model.Cluster) bool {
+	m := x.Message(false)
+	for i := range m.Partitions {
+		if len(cluster.PartitionIn(m, &m.Partitions[i]).Replicas.V) != 1 {
+			return false
+		}
+	}
+	return len(m.Partitions) > 0
+}

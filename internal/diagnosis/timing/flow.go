@@ -1,0 +1,278 @@
+package timing
+
+import (
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Flow is what a client waits for.
+type Flow struct {
+	Client *model.Client
+
+	// Work are its writes and commits, and Backlog those since its records were last as young as they can be.
+	Work, Backlog Load
+	// Ages are those of the oldest record in each write. Youngest and Age are the least and the last one.
+	Ages          Sum
+	Youngest, Age time.Duration
+	// Lingered are the writes whose records had waited for a timer, while the client had nothing in flight.
+	Lingered Trend
+	// Paced are the writes of one record that came a second after the last response.
+	Paced Trend
+	// Unacknowledged is the number of its Produce requests that the broker's TCP has not confirmed.
+	Unacknowledged int64
+
+	// Behind are its Fetch requests for records that were already waiting. The first and the last of them
+	// left FirstLag and LastLag records in the log.
+	Behind            Load
+	FirstLag, LastLag int64
+	// Held are the times for which the broker held records back, because of MinBytes and MaxWait.
+	Held     Trend
+	MinBytes int64
+	MaxWait  time.Duration
+	// Idle are the times without a Fetch after which records were waiting.
+	Idle Trend
+	// Pauses are the times in which it sent nothing, although heartbeats were due.
+	Pauses Spell
+
+	worked      time.Time // the end of its last work
+	uncommitted time.Time // the first delivery since its last commit
+	spoke       time.Time // its latest request
+	silence     model.Period
+}
+
+// Load adds up the exchanges of a client.
+type Load struct {
+	model.Evidence
+	Path           *Path // of the last one
+	Records, Bytes int64
+	Commits        int64
+	// Gated is the number of those that the client sent as soon as it had the last response, with
+	// nothing else in flight and no records that had gathered meanwhile.
+	Gated int64
+	// Latency is the sum of their times, and Busy the time in which any was in flight.
+	Latency, Busy time.Duration
+	// The parts of the time. RoundTrips is that of Network which the path always takes.
+	InClient, InNetwork, RoundTrips, InBroker, Throttled time.Duration
+}
+
+func (l *Load) add(x *exchange, broker, busy time.Duration) {
+	if l.Count == 0 {
+		l.Evidence.Add(model.Seen{At: x.At}, 0)
+	}
+	l.Evidence.Add(x.end, 1)
+	l.Path = x.conn.path
+	l.Records += int64(x.Records)
+	l.Bytes += int64(x.BatchBytes)
+	l.Latency += x.latency()
+	l.Busy += busy
+	l.InNetwork += x.transit.Network
+	l.RoundTrips += x.transit.RoundTrip
+	l.InBroker += broker
+	l.Throttled += x.Throttle
+}
+
+// latency returns the time of an exchange as its client sees it.
+func (x *exchange) latency() time.Duration { return x.Time + x.Transfer + x.transit.ToClient }
+
+const (
+	// reaction is the time in which a program sends its next request after a response.
+	reaction = 5 * time.Millisecond
+	// Ages up to maxAge can be those of new records. Timestamps can also be copied from other records.
+	maxAge = 10 * time.Minute
+	// freshWithin is the age, beyond the least one, up to which a producer has no backlog.
+	freshWithin = 500 * time.Millisecond
+
+	// LeastHeld is the time from which records count as held back.
+	LeastHeld = 800 * time.Millisecond
+	// Timer is the default of BatchTimeout in kafka-go.
+	Timer = time.Second
+)
+
+// works adds a write or a commit.
+func (f *Flow) works(x *exchange, class Class, t *Totals) {
+	latency := x.latency()
+	gap := x.At.Sub(f.worked) - x.transit.ToClient
+	busy := latency + min(max(gap, -latency), 0)
+	isGated := gap > -reaction && gap < reaction+latency/50
+	if class == Commit {
+		f.Work.Commits++
+		f.commits(x, t)
+	} else {
+		isFresh := f.writes(x, gap, t)
+		isGated = isGated && (isFresh || x.Records == 1)
+	}
+	f.Work.add(x, x.broker, busy)
+	if isGated {
+		f.Work.Gated++
+	}
+	if f.Age > f.Youngest+freshWithin {
+		f.Backlog.add(x, x.broker, busy)
+	} else if f.Backlog.Count > 0 {
+		f.Backlog = Load{}
+	}
+	if gap > -latency {
+		f.worked = x.end.At
+	}
+}
+
+func (f *Flow) commits(x *exchange, t *Totals) {
+	if !f.uncommitted.IsZero() && x.At.After(f.uncommitted) {
+		t.Committed.Add(one(x.end.At.Sub(f.uncommitted)))
+		f.uncommitted = time.Time{}
+	}
+}
+
+// writes adds the age of the records in a request that came some time after the last response. It reports
+// whether they were made after that response.
+func (f *Flow) writes(x *exchange, gap time.Duration, t *Totals) (isFresh bool) {
+	isPaced := x.Records == 1 && gap >= Timer && gap < Timer+Timer/25
+	f.Paced.sample(one(min(gap, maxAge)), isPaced, x.end)
+	age, ok := x.age(false, x.At)
+	if !ok {
+		return false
+	}
+	if f.Ages.N == 0 || age < f.Youngest {
+		f.Youngest = age
+	}
+	f.Age = age
+	f.Ages.Add(one(age))
+	t.Sent.Add(one(age))
+	isHeld := age >= LeastHeld && age < gap+freshWithin // copied timestamps are older than the last request
+	f.Lingered.sample(one(age), isHeld && !x.conn.isThrottled(x.At), x.end)
+	return age < x.transit.ToClient+reaction
+}
+
+// age returns how old the oldest record of the request or the response was at a time, if that is plausible.
+func (x *exchange) age(response bool, at time.Time) (age time.Duration, ok bool) {
+	oldest := int64(0)
+	for i := range x.Message(response).Partitions {
+		b := x.BatchesOf(response, i)
+		if stamp := b.First.BaseTimestamp; b.Count > 0 && (oldest == 0 || stamp < oldest) {
+			oldest = stamp
+		}
+	}
+	millis := at.UnixMilli() - oldest
+	if oldest <= 0 || millis < -freshWithin.Milliseconds() || millis > maxAge.Milliseconds() {
+		return 0, false
+	}
+	return milliseconds(max(millis, 0)), true
+}
+
+// reads adds a Fetch, for which the broker itself took some time.
+func (f *Flow) reads(x *exchange, own time.Duration, t *Totals) {
+	c, lag := x.conn, x.lag()
+	wasBehind, before := c.behind, c.fetched
+	c.behind, c.fetched = lag > 0, x.end.At
+	if x.Batches == 0 {
+		return
+	}
+	if f.uncommitted.IsZero() {
+		f.uncommitted = x.end.At
+	}
+	age, hasAge := x.age(true, x.end.At)
+	if hasAge {
+		t.Delivered.Add(one(age))
+		f.holds(x, age, own)
+	}
+	if before.IsZero() || x.Exchange.Conn.Skipped != c.skipped {
+		return // the capture lacks the Fetch before it
+	}
+	idle := max(x.At.Sub(before)-x.transit.ToClient, 0)
+	wasReady := hasAge && age >= LeastHeld && x.broker < idle/4
+	hasWaited := wasBehind || wasReady
+	f.Idle.sample(one(idle), idle >= LeastHeld && hasWaited && !c.isThrottled(x.At), x.end)
+	if hasWaited {
+		t.InClients += idle
+	}
+	if !wasBehind {
+		return
+	}
+	if f.Behind.Count == 0 {
+		f.FirstLag = lag
+	}
+	f.LastLag = lag
+	f.Behind.add(x, x.broker, x.latency())
+	f.Behind.InClient += idle + x.transit.Client
+}
+
+// lag returns the number of offsets that a response leaves in the partitions of which it has records.
+func (x *exchange) lag() (n int64) {
+	if x.Batches == 0 || x.Missing > 0 {
+		return 0
+	}
+	m := x.Message(true)
+	for i := range m.Partitions {
+		end := m.Partitions[i].End
+		if stable := m.Partitions[i].Stable; stable >= 0 {
+			end = min(end, stable)
+		}
+		if next := x.BatchesOf(true, i).Next; next > 0 && next < end {
+			n += end - next
+		}
+	}
+	return n
+}
+
+// holds adds how long records of an age were in the log while the broker waited for more.
+func (f *Flow) holds(x *exchange, age, own time.Duration) {
+	held := min(age, x.broker-own)
+	if held < LeastHeld || x.conn.isThrottled(x.end.At) {
+		f.Held.sample(one(held), false, x.end)
+		return
+	}
+	request := x.Body(false)
+	least := request.Get("MinBytes").Int()
+	if least > 1 { // otherwise the records came late, or were in an open transaction
+		f.MinBytes, f.MaxWait = least, milliseconds(request.Get("MaxWaitMs").Int())
+		f.Held.sample(Sum{N: 1, Total: held, Max: held, Bytes: int64(x.BatchBytes)}, true, x.end)
+	}
+}
+
+// A pause lasts for LeastPause, and for missedBeats times the interval of the heartbeats.
+const (
+	LeastPause  = 3 * time.Second
+	missedBeats = 2
+)
+
+// hears adds any request of the client. They come in the order of their ends.
+func (f *Flow) hears(x *exchange) {
+	switch since := x.At.Sub(f.spoke); {
+	case since >= LeastPause:
+		f.silence, f.spoke = model.Period{From: f.spoke, To: x.At}, x.At
+	case since > 0:
+		f.spoke = x.At
+	case x.At.After(f.silence.From) && x.At.Before(f.silence.To):
+		f.silence.From = x.At
+	}
+	if !strings.HasSuffix(x.API, "Heartbeat") {
+		return
+	}
+	c := x.conn
+	from := f.silence.From
+	if c.last.After(from) { // it was waiting for a response
+		from = c.last
+	}
+	isWhole := x.Exchange.Conn.Skipped == c.skipped && x.transit.Retransmissions == 0
+	if length := f.silence.To.Sub(from); isWhole && x.missesBeats(length) {
+		f.Pauses.Sum.Add(one(length))
+		f.Pauses.Evidence.Add(model.Seen{At: from}, 0)
+		f.Pauses.Evidence.Add(x.end, 1)
+	} else if !c.beat.IsZero() {
+		c.beatGap = max(x.At.Sub(c.beat), c.beatGap*3/4) // members hurry in a rebalance
+	}
+	c.beat = x.At
+}
+
+// missesBeats reports whether a member would have sent heartbeats in a silence of some length.
+func (x *exchange) missesBeats(length time.Duration) bool {
+	if x.conn.beatGap == 0 || length < max(LeastPause, missedBeats*x.conn.beatGap) {
+		return false
+	}
+	if x.API == "Heartbeat" {
+		return true
+	}
+	interval := x.Body(true).Get("HeartbeatIntervalMs").Int() // in the newer protocols, the coordinator sets it
+	return interval > 0 && length.Milliseconds() >= missedBeats*interval
+}

@@ -1,0 +1,232 @@
+package timing
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Path is the network between a host and a broker.
+type Path struct {
+	Host    netip.Addr
+	Broker  netip.AddrPort
+	Clients []*model.Client // the first maxClients that have used it
+	Ways    [2]Way
+	// Timed reports that the capture has the acknowledgements that show delays.
+	Timed bool
+	// Stalls are the last maxStalls.
+	Stalls []*Stall
+	// Openings are the handshakes that needed a second SYN.
+	Openings Spell
+	// Cut is the number of responses that were still arriving when their client gave up.
+	Cut int64
+
+	loss, worstLoss Loss
+	unharmed        int64 // segments since the last loss
+}
+
+type pathKey struct {
+	host   netip.Addr
+	broker netip.AddrPort
+}
+
+// The indexes of Path.Ways.
+const (
+	FromClient = 0
+	FromBroker = 1
+)
+
+const (
+	maxClients = 16
+	maxStalls  = 16
+	maxSizes   = 8
+)
+
+// Way is one direction of a path.
+type Way struct {
+	// Acks are the times from the place of the capture to the receiver and back, and Flight is the most bytes
+	// that waited while they were late.
+	Acks   Trend
+	Flight int
+	// Peak is the most bytes in a second that were acknowledged during peakTime of late acknowledgements.
+	Peak float64
+	// Transfers are the times from the first to the last byte of long messages.
+	Transfers Trend
+	// Blocked are the times in which the receiver did not read, on a connection of BlockedClient, which may be nil.
+	Blocked       Trend
+	BlockedClient *model.Client
+
+	fastest time.Duration
+	known   bool     // fastest is
+	queued  Sum      // since Peak was last compared
+	passed  []passed // with falling sizes and rising times
+}
+
+// passed is the last interval in which a segment of a size was acknowledged.
+type passed struct {
+	size int
+	at   time.Time
+}
+
+// Loss is a time in which a path lost packets.
+type Loss struct {
+	model.Evidence // counts the lost segments
+	Segments       int64
+	Recovery       time.Duration // for which they have held up their connections
+}
+
+// Stall is a time in which nothing got through on a connection.
+type Stall struct {
+	capture.Stall
+	Path *Path
+	Way  int
+	Conn int // its number
+	conn *conn
+}
+
+// Client returns the client of the connection, or nil.
+func (s *Stall) Client() *model.Client { return s.conn.client }
+
+func (p *Path) use(c *model.Client) {
+	if len(p.Clients) < maxClients && !slices.Contains(p.Clients, c) {
+		p.Clients = append(p.Clients, c)
+	}
+}
+
+// RoundTrip returns the shortest one; ok is false if it is unknown.
+func (p *Path) RoundTrip() (d time.Duration, ok bool) {
+	return p.Ways[FromClient].fastest + p.Ways[FromBroker].fastest, p.Ways[FromClient].known
+}
+
+// Loss returns the time with the most lost packets.
+func (p *Path) Loss() *Loss {
+	if p.loss.Count > p.worstLoss.Count || p.loss.Last.Sub(p.worstLoss.Last) > spellLife {
+		return &p.loss
+	}
+	return &p.worstLoss
+}
+
+// LargestSince returns the size of the largest segment that was acknowledged after a time, or 0.
+func (w *Way) LargestSince(t time.Time) int {
+	for _, p := range w.passed {
+		if p.at.After(t) {
+			return p.size
+		}
+	}
+	return 0
+}
+
+// leastBlocked is the time in an interval from which a closed window is more than the brake on a burst.
+const leastBlocked = 200 * time.Millisecond
+
+// Observed adds what TCP shows about a connection.
+func (a *Account) Observed(v *capture.Interval) {
+	c := a.conn(v.Conn)
+	p, at := c.path, model.Seen{At: v.To}
+	p.Timed = v.Timed
+	c.received += v.Sent[FromBroker].Delivered
+	for i := range v.Sent {
+		s, w := &v.Sent[i], &p.Ways[i]
+		a.Segments += int64(s.Segments)
+		a.Retransmitted += int64(s.Retransmitted)
+		w.add(s, v)
+		p.loses(s, v)
+		if s.Blocked >= leastBlocked && !c.isThrottled(v.To) { // a broker does not read from a throttled client
+			w.Blocked.sample(Sum{N: 1, Total: s.Blocked, Max: s.Full.Length()}, true, model.Seen{At: s.Full.To})
+			w.BlockedClient = c.client
+		}
+		if !s.Stall.From.IsZero() {
+			c.stall(i, v)
+		}
+	}
+	if v.Opening > 0 {
+		p.Openings.Sum.Add(one(v.Opening))
+		p.Openings.Evidence.Add(at, 1)
+	}
+}
+
+func (w *Way) add(s *capture.Sending, v *capture.Interval) {
+	if s.Fastest >= 0 && (!w.known || s.Fastest < w.fastest) {
+		w.fastest, w.known = s.Fastest, true
+	}
+	if s.Acks > 0 {
+		w.Acks.add(Sum{int64(s.Acks), s.Delay, s.Longest, s.Delivered, s.Busy}, int64(s.Late), model.Seen{At: v.To})
+	}
+	if 2*s.Late > s.Acks {
+		w.queues(s)
+	}
+	if s.Largest == 0 {
+		return
+	}
+	n := len(w.passed)
+	for n > 0 && w.passed[n-1].size <= s.Largest {
+		n--
+	}
+	w.passed = append(w.passed[:min(n, maxSizes-1)], passed{s.Largest, v.From})
+}
+
+// peakTime evens out the acknowledgements that TCP holds back for a lost segment.
+const peakTime = 4 * time.Second
+
+// queues adds an interval in which most acknowledgements were late.
+func (w *Way) queues(s *capture.Sending) {
+	w.Flight = max(w.Flight, s.Flight)
+	w.queued.Add(Sum{Bytes: s.Delivered, Busy: s.Busy})
+	if w.queued.Busy >= peakTime {
+		w.Peak, w.queued = max(w.Peak, w.queued.Throughput()), Sum{}
+	}
+}
+
+func (p *Path) loses(s *capture.Sending, v *capture.Interval) {
+	p.unharmed += int64(s.Segments)
+	if s.Lost == 0 {
+		return
+	}
+	if v.To.Sub(p.loss.Last) > spellGap {
+		p.worstLoss, p.loss, p.unharmed = *p.Loss(), Loss{}, int64(s.Segments)
+	}
+	p.loss.Add(model.Seen{At: v.To}, int64(s.Lost))
+	p.loss.Segments += p.unharmed
+	p.loss.Recovery += s.Recovery
+	p.unharmed = 0
+}
+
+// stall adds the stall of a way in an interval, or its continuation.
+func (c *conn) stall(way int, v *capture.Interval) {
+	now, p := &v.Sent[way].Stall, c.path
+	if s := c.stalls[way]; s == nil || !s.From.Equal(now.From) {
+		c.stalls[way] = &Stall{Path: p, Way: way, Conn: v.Conn.Number, conn: c}
+		p.Stalls = append(p.Stalls[max(len(p.Stalls)-maxStalls+1, 0):], c.stalls[way])
+	}
+	c.stalls[way].Stall = *now
+}
+
+const (
+	// leastTransfer is the size of a message from which its transfer shows the rate of a path.
+	leastTransfer = 4 << 10
+	// A transfer is slow if it takes slowTransfer beyond the round trips in which TCP gathers speed.
+	slowTransfer = 200 * time.Millisecond
+	startTrips   = 3
+)
+
+// transfers adds the long messages of an exchange.
+func (p *Path) transfers(x *exchange) {
+	if !x.transit.Known {
+		return
+	}
+	if x.Sent < leastTransfer && x.Received < leastTransfer || x.transit.Network < x.Transfer {
+		return // they are short, or their receiver did not read
+	}
+	for i, size := range [...]int{x.Sent, x.Received} {
+		d := x.Exchange.Request.Transfer()
+		if i == FromBroker {
+			d = x.Transfer - d
+		}
+		if size >= leastTransfer {
+			p.Ways[i].Transfers.sample(Sum{1, d, d, int64(size), d}, d >= slowTransfer+startTrips*x.transit.RoundTrip, x.end)
+		}
+	}
+}
