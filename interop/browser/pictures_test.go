@@ -38,14 +38,14 @@ func TestPictures(t *testing.T) {
 	})
 	t.Run("demo", func(t *testing.T) {
 		p := open(t).Page(t, demo(t))
-		p.Size(1280, 620)
+		p.Size(1280, 640)
 		p.Scheme("light")
 		p.Open("")
 		p.Click("[data-tab=problems]")
 		p.WaitText("#l-panel", "analytics")
 		p.WaitText("#l-panel", "is stuck")
 		p.WaitText("#l-problems", "2")
-		store(t, "demo.png", p.Screenshot(620))
+		store(t, "demo.png", p.Screenshot(640))
 	})
 }
 
