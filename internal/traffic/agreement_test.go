@@ -153,7 +153,7 @@ func (o *outputs) check(t *testing.T, weight int64) sums {
 		t.Errorf("the metrics have %d of %d findings", n, len(all))
 	}
 	if !slices.ContainsFunc(all, func(f finding.Finding) bool {
-		return strings.Contains(f.Text, "MESSAGE_TOO_LARGE") && f.Count == got.failed
+		return f.Rule == "message-too-large" && f.Count == got.failed
 	}) {
 		t.Errorf("no finding with %d failures: %+v", got.failed, all)
 	}

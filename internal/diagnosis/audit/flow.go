@@ -15,6 +15,7 @@ type Flow struct {
 	// Evidence counts its batches.
 	model.Evidence
 	Records int64
+	Latest  model.Seen // its last batch
 	// LongestPause is the longest time between two batches.
 	LongestPause time.Duration
 	// Codec is the compression of its last batch that was large enough for one, and Before the one before that.
@@ -66,6 +67,7 @@ func (b *Book) flow(l *Log, h *record.Batch, x *exchange) {
 		f.LongestPause = max(f.LongestPause, x.At.Sub(f.Last))
 	}
 	f.Add(x.start(), 1)
+	f.Latest = x.start()
 	f.Records, f.conn = f.Records+int64(max(h.Count, 0)), x.conn
 	if h.Codec != record.None || h.Size >= compressible {
 		if f.Codec.Known() && f.Codec.V != h.Codec {

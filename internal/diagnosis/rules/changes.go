@@ -80,7 +80,7 @@ func flowChanges(q *inquiry) (all []change) {
 			add(model.Seen{At: f.First, Exchange: f.Exchanges[0]}, "began to write to %s", topic)
 		}
 		if q.hasEnded(f) {
-			add(model.Seen{At: f.Last}, "stopped writing to %s", topic)
+			add(f.Latest, "stopped writing to %s", topic)
 			all[len(all)-1].effect = true
 		}
 		if f.Before.Known() {
