@@ -95,6 +95,7 @@ func (b *Book) produce(x *exchange) {
 	}
 	c.unacked = c.unacked[max(len(c.unacked)-maxUnacked, 0):]
 	b.replies(x)
+	lacksResponse := (x.Received > 0 || x.incomplete) && x.Outcome != string(kafka.Unanswered)
 	for i := range request.Partitions {
 		sent, all := &request.Partitions[i], x.BatchesOf(false, i)
 		if all.Count == 0 {
@@ -104,7 +105,7 @@ func (b *Book) produce(x *exchange) {
 		b.flow(l, &all.First, x)
 		l.Writes.Add(x.start(), 1)
 		switch r := l.replyTo(x); {
-		case r == nil && (x.Received > 0 || x.incomplete) && x.Outcome != string(kafka.Unanswered):
+		case r == nil && lacksResponse:
 			l.resolve(b.contents.read(l, sent.Records, x)) // the capture lacks the response, or that part of it
 		case r == nil || r.Error != 0 && r.Error != duplicateSequence:
 			l.fail(x, sent, all, r)
