@@ -123,7 +123,11 @@ func (b *Book) read(x *exchange) {
 
 // hasHole reports whether the capture lacks a part of the exchange, or of its connection before it.
 func (x *exchange) hasHole() bool {
-	info, before := x.Exchange.Conn, x.conn.skipped
+	info := x.Exchange.Conn
+	if x.conn.last.IsZero() && !info.Complete && info.Holes == 0 {
+		x.conn.skipped = info.Skipped // the rest of the exchanges that were open when the capture began
+	}
+	before := x.conn.skipped
 	if x.Received > 0 { // a hole can hide the responses to several requests
 		x.conn.skipped = info.Skipped + info.Holes
 	}

@@ -22,7 +22,9 @@ type Commits struct {
 	Back model.Evidence
 	// Set is the last commit of a client that does not read the partition.
 	Set    model.Value[int64]
-	Setter *model.Client
+	Setter *model.Client // nil if the traffic shows only the result
+
+	generation int64 // of the last commit of a member
 
 	sets  int       // commits like Set
 	setBy Reason    // of Offset; 0 if the traffic does not show it
@@ -67,6 +69,7 @@ func (b *Book) commit(x *exchange) {
 			b.transaction(body.Get("ProducerId").Int()).commits[r] = sent.Offset
 		} else {
 			r.commit(sent.Offset, who, x)
+			r.Commits.generation = body.Get("GenerationIdOrMemberEpoch").Int()
 		}
 	}
 }
@@ -110,7 +113,19 @@ func (r *Reading) WasSet() bool {
 	if !c.Set.Known() || c.sets > mostSets {
 		return false
 	}
-	return r.Position.Known() && r.isTool(c.Setter)
+	return r.Position.Known() && (c.Setter == nil || r.isTool(c.Setter))
+}
+
+// wasUnread reports whether no other member can have had the partition since the last commit: the
+// group has one member, and has had at most the one generation between in which it was empty.
+func (r *Reading) wasUnread() bool {
+	const leaveAndJoin = 2
+	g, last := r.Group, r.Commits.generation
+	if last <= 0 || len(g.Rebalances) == 0 || !g.HasAllMembers() || len(g.Members()) > 1 {
+		return false
+	}
+	since := g.Rebalances[len(g.Rebalances)-1].Generation - last
+	return 0 < since && since <= leaveAndJoin
 }
 
 // jump adds an offset at which the group will begin.
@@ -201,6 +216,10 @@ func (r *Reading) resume(offset int64, x *exchange) {
 	c.Offset, c.setBy = model.Value[int64]{V: offset, Seen: x.end}, 0
 	if offset < 0 {
 		return
+	}
+	if offset > max(r.frontier, r.delivered.End()) && r.wasUnread() {
+		c.Set, c.Setter, c.setBy = c.Offset, nil, SetByTool
+		r.jump(offset, SetByTool, x)
 	}
 	if offset < r.done && !c.cut { // members rarely go back
 		c.setBy = SetByTool

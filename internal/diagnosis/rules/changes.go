@@ -103,7 +103,11 @@ func recordChanges(q *inquiry) (all []change) {
 		set := where(same, (*audit.Reading).WasSet)
 		if len(set) > 0 {
 			c, g := &set[0].Commits, set[0].Group
-			text := fmt.Sprintf("%s set the offsets of %s in %s", clientName(c.Setter), groupName(g), places(each(set, readingPlace)))
+			who := "a client elsewhere"
+			if c.Setter != nil {
+				who = clientName(c.Setter)
+			}
+			text := fmt.Sprintf("%s set the offsets of %s in %s", who, groupName(g), places(each(set, readingPlace)))
 			all = append(all, change{Seen: c.Set.Seen, text: text, group: g.Name})
 		}
 	}

@@ -52,6 +52,7 @@ func explainLoss(q *inquiry, f *entry, l *audit.Log) {
 		f.say("They were written with acks=1, so the leader acknowledged them before its followers had them")
 	case len(loss.Offsets) > 0 && loss.Offsets[0].From == 0:
 		f.say("The log begins at offset 0 again: the topic was created again, or its leader has lost its disk")
+		f.Remedy = "Look in the log of the controller for a deletion of the topic. Otherwise, check that the brokers keep log.dirs on a lasting disk."
 	case len(l.Partition.Replicas.V) == 1:
 		f.Cause = "single-replica-loss"
 		f.say("The partition has a single replica, so the broker has lost what it had not flushed to disk")

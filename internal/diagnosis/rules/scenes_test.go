@@ -86,10 +86,12 @@ func TestScenes(t *testing.T) {
 			}
 		})
 	}
-	tables.check(t)
+	if tables.check(t); t.Failed() {
+		return
+	}
 	for _, p := range tables.cases {
 		for _, excuse := range p.OwnExcuses() {
-			if !t.Failed() && !slices.Contains(p.needed, excuse) {
+			if !slices.Contains(p.needed, excuse) {
 				t.Errorf("%s: %q is not needed", p.Place, excuse)
 			}
 		}
