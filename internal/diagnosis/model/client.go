@@ -3,7 +3,9 @@ package model
 import (
 	"cmp"
 	"slices"
+	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/bounded"
 )
 
@@ -21,6 +23,10 @@ type Client struct {
 	Requests    int64    // with weights
 	Connections Evidence // that began in the traffic
 	Open        int      // how many of them have not ended
+	// Resets are the times, ResetsApart or more from each other, at which a connection ended with RST.
+	// ByBroker is the number of those that came from the side of the broker.
+	Resets      Evidence
+	ByBroker    int64
 	ProducerIDs Evidence // that it asked for, without a transactional id
 	Batches     int64    // that it produced
 	Records     int64
@@ -42,6 +48,30 @@ type Client struct {
 
 // Name returns the id of the client, or else its host.
 func (c *Client) Name() string { return cmp.Or(c.ID, c.Host) }
+
+// ResetsApart tells resets apart from those of one event, such as the end of a process.
+const ResetsApart = time.Second
+
+// closes adds the end of one of its connections.
+func (c *Client) closes(info *capture.Conn) {
+	if !info.Reset || info.Closed.Sub(c.Resets.Last) < ResetsApart {
+		return
+	}
+	c.Resets.Add(Seen{At: info.Closed}, 1)
+	if info.ClosedBy == capture.Broker {
+		c.ByBroker++
+	}
+}
+
+// Outlives reports whether the client was the same member of a group before and after a period.
+func (c *Client) Outlives(p Period) bool {
+	for _, m := range c.groups {
+		if m != nil && m.Joined.At.Before(p.From) && m.Heard.At.After(p.To) {
+			return true
+		}
+	}
+	return false
+}
 
 type clientKey struct{ id, host string }
 

@@ -247,6 +247,9 @@ func (c *Cluster) Ended(info *capture.Conn) {
 		if conn.opener != nil && info.ClosedBy != "" {
 			conn.opener.Open--
 		}
+		if conn.Client != nil && conn.served {
+			conn.Client.closes(info)
+		}
 		c.conns.Remove(conn)
 	}
 	if e := c.endpoints.Peek(info.Broker); e != nil && info.ClosedBy == capture.Broker && info.Closed.After(e.closed) {

@@ -70,7 +70,7 @@ func (s *sizes) cluster(c *Cluster) {
 func (s *sizes) client(c *Client) {
 	bounded.Struct(s.Meter, c)
 	s.Text(c.ID, c.Host, c.Software, c.formerSoftware, c.Assignor, c.User, c.unnamed.first, c.committed.first)
-	s.evidence(&c.Connections, &c.ProducerIDs, &c.Metadata, &c.AllTopics, &c.Coordinators, &c.Work)
+	s.evidence(&c.Connections, &c.Resets, &c.ProducerIDs, &c.Metadata, &c.AllTopics, &c.Coordinators, &c.Work)
 	s.set(c.Learned)
 	bounded.Slots(s.Meter, c.groups)
 	for _, m := range c.groups {

@@ -158,6 +158,9 @@ func (f *entry) worstKind() finding.Kind {
 // adopt adds an effect to the incident of a finding.
 func (f *entry) adopt(effect *entry) {
 	effect.parent, effect.EffectOf = f, f.Rule
+	if effect.rule == lagGrowing && f.Remedy != "" {
+		effect.Remedy = f.Remedy // more consumers would not help
+	}
 	head := f
 	for head.parent != nil {
 		head = head.parent

@@ -12,7 +12,7 @@ var resentBatches = &rule{
 	severity: warning,
 	cause:    "duplicates",
 	needs:    traffic.Messages,
-	follows:  timeFaults(nodeDown, idleDrop, slowFollower),
+	follows:  timeFaults(nodeDown, idleDrop, connectionResets, slowFollower),
 	doc:      doc("A producer without idempotence sends a batch again that the broker has stored, or may have."),
 	find:     findResentBatches,
 }

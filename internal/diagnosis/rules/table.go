@@ -24,7 +24,7 @@ func table() []*rule {
 		// What brokers report to tools.
 		belowMinISR, longRebalance, noMembers, noCommits, checkFailed, checkTimedOut, notChecked,
 		// Requests.
-		idleDrop, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled,
+		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled,
 		// The account of records, as they are written.
 		wrongTimestamps, topicRecreated, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
 		recordsLoop, recordsDeleted, recordsInvisible,

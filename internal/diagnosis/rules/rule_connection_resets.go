@@ -1,0 +1,35 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const leastResets = 5
+
+var connectionResets = &rule{
+	name:     "connection-resets",
+	severity: warning,
+	cause:    "connection-resets",
+	needs:    traffic.Messages,
+	follows:  append(upstream(), idleDrop, messageTooLarge, malformedRequest),
+	doc: doc("Working connections of a client end with RST %v times, at least %v apart. If these come from the side of the client, "+
+		"it stays the same member of a group.", leastResets, model.ResetsApart),
+	find: findConnectionResets,
+}
+
+func findConnectionResets(q *inquiry) {
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Resets.Count >= leastResets }) {
+		side := "broker"
+		if c.ByBroker < leastResets {
+			side = "client"
+		}
+		if side == "client" && !c.Outlives(periodOf(&c.Resets)) {
+			continue // a process that ends with unread data resets its connections
+		}
+		f := q.add(&c.Resets, c, "connections of %s are reset again and again", clientName(c))
+		f.say("Working connections ended with a TCP reset (RST) at least %s in %s, and open requests had to be repeated",
+			times(c.Resets.Count), duration(c.Resets.Span()))
+		f.say("The resets came from the side of the %s, which can also be a device on the path to it", side)
+	}
+}
