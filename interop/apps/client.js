@@ -1,7 +1,8 @@
-// Clients of KafkaJS, which run the calls on stdin. See remote_test.go.
-const { Kafka, PartitionAssigners, logLevel } = require("kafkajs");
+// Clients of KafkaJS, which run the calls on stdin. See remote.go.
+const { CompressionTypes, Kafka, PartitionAssigners, logLevel } = require("kafkajs");
 
-/** @typedef {{offset: number, done: (value?: unknown) => void, fail: (error: Error) => void}} Delivery */
+/** @typedef {{Key?: string, Value: string, Partition: number, Offset: number, TimeMs?: number}} Item */
+/** @typedef {{record: Item, done: (value?: unknown) => void, fail: (error: Error) => void}} Delivery */
 
 /** @param {unknown} options */
 const otherAssigner = (options) => {
@@ -39,26 +40,33 @@ class Client {
       groupId: s.Group, readUncommitted: !s.Committed, sessionTimeout: s.SessionMs || undefined, heartbeatInterval: s.SessionMs / 4 || undefined,
       rebalanceTimeout: s.PollMs || undefined, partitionAssigners: s.OtherAssignor ? [otherAssigner] : undefined,
       retry: { restartOnFailure: async () => !this.closing },
-      maxWaitTimeInMs: 500, // it sends heartbeats only between fetches
+      minBytes: s.MinBytes || undefined,
+      maxWaitTimeInMs: s.WaitMs || 500, // it sends heartbeats only between fetches
     });
     await this.client.connect();
     await this.client.subscribe({ topics: [s.Topic], fromBeginning: !s.Latest });
-    this.client.run({ eachMessage: this.deliver.bind(this) }).catch(() => {});
+    this.client.run({ autoCommit: !s.Manual, eachMessage: this.deliver.bind(this) }).catch(() => {});
   }
 
-  /** @param {{message: {offset: string}}} payload */
-  deliver({ message }) {
+  /** @param {{partition: number, message: {offset: string, value: Buffer}}} payload */
+  deliver({ partition, message }) {
     return new Promise((done, fail) => {
       if (this.closing) return this.failure ? fail(this.failure) : done(null);
-      this.waiting.push({ offset: Number(message.offset), done, fail });
+      const record = { Value: message.value.toString("base64"), Partition: partition, Offset: Number(message.offset) };
+      this.waiting.push({ record, done, fail });
       this.wake();
     });
   }
 
-  /** @param {{Key: string, Value: string}[]} records */
+  /** @param {Item[]} records */
   async send(records) {
-    const messages = records.map((r) => ({ key: r.Key || null, value: Buffer.from(r.Value, "base64") }));
-    await (this.transaction ?? this.client).send({ topic: this.s.Topic, messages });
+    const s = this.s;
+    const messages = records.map((r) => ({
+      key: r.Key || null, value: Buffer.from(r.Value, "base64"), partition: s.Placed ? r.Partition : undefined, timestamp: r.TimeMs || undefined,
+    }));
+    const acks = s.Acks === "0" || s.Acks === "1" ? Number(s.Acks) : -1;
+    await (this.transaction ?? this.client).send({ topic: s.Topic, messages, acks, compression: s.Gzip ? CompressionTypes.GZIP : undefined });
+    return records;
   }
 
   async begin() {
@@ -69,13 +77,27 @@ class Client {
     await this.transaction.commit();
   }
 
+  async abort() {
+    await this.transaction.abort();
+  }
+
+  /** @param {Item[]} positions */
+  async store(positions) {
+    await this.client.commitOffsets(positions.map((p) => ({ topic: this.s.Topic, partition: p.Partition, offset: String(p.Offset) })));
+  }
+
   async next() {
     this.current?.done();
     if (this.waiting.length === 0) {
       await new Promise((done) => setTimeout((this.wake = () => done(null)), 500));
     }
-    this.current = this.waiting.shift();
-    return this.current?.offset ?? -1;
+    const got = [];
+    while ((this.current = this.waiting.shift())) {
+      if (got.push(this.current.record) >= this.s.Batch) break;
+      this.current.done();
+      await new Promise((done) => setTimeout(done)); // for the next record of the same response
+    }
+    return got;
   }
 
   async fail() {
@@ -106,8 +128,8 @@ require("readline").createInterface({ input: process.stdin }).on("line", async (
   try {
     if (call.Method === "open") clients.set(call.Client, new Client(call.Settings));
     const result = await clients.get(call.Client)[call.Method](call.Records);
-    console.log(JSON.stringify({ Client: call.Client, Result: typeof result === "number" ? result : 0 }));
+    console.log(JSON.stringify({ Call: call.Call, Records: Array.isArray(result) ? result : [] }));
   } catch (error) {
-    console.log(JSON.stringify({ Client: call.Client, Error: String(error) }));
+    console.log(JSON.stringify({ Call: call.Call, Error: String(error) }));
   }
 });

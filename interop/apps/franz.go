@@ -1,4 +1,4 @@
-package incidents_test
+package apps
 
 import (
 	"context"
@@ -13,9 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
-func ms(n int) time.Duration { return time.Duration(n) * time.Millisecond }
-
-func franzOptions(s settings) []kgo.Opt {
+func franzOptions(s Settings) []kgo.Opt {
 	all := []kgo.Opt{kgo.SeedBrokers(strings.Split(s.Addr, ",")...), kgo.DefaultProduceTopic(s.Topic), kgo.AllowAutoTopicCreation()}
 	add := func(wanted bool, options ...kgo.Opt) {
 		if wanted {
@@ -34,51 +32,75 @@ func franzOptions(s settings) []kgo.Opt {
 	add(s.OtherAssignor, kgo.Balancers(kgo.RangeBalancer()))
 	add(s.SessionMs > 0, kgo.SessionTimeout(ms(s.SessionMs)), kgo.HeartbeatInterval(ms(s.SessionMs/4)))
 	add(s.PollMs > 0, kgo.RebalanceTimeout(ms(s.PollMs)), kgo.BlockRebalanceOnPoll())
+	add(s.Dial != nil, kgo.Dialer(s.Dial))
+	add(s.Manual, kgo.DisableAutoCommit())
+	add(s.MinBytes > 0, kgo.FetchMinBytes(int32(s.MinBytes)))
+	add(s.WaitMs > 0, kgo.FetchMaxWait(ms(s.WaitMs)))
+	add(s.Acks == "0", kgo.RequiredAcks(kgo.NoAck()))
+	add(s.Acks == "1", kgo.RequiredAcks(kgo.LeaderAck()))
+	add(s.Gzip, kgo.ProducerBatchCompression(kgo.GzipCompression()))
+	add(s.Placed, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	add(s.Plain, kgo.DisableIdempotentWrite())
 	add(s.Transaction != "", kgo.TransactionalID(s.Transaction))
 	add(s.TransactionMs > 0, kgo.TransactionTimeout(ms(s.TransactionMs)))
 	return all
 }
 
-func newFranz(s settings) client {
+func franzSend(ctx context.Context, c *kgo.Client, records []Record) (done []Record, err error) {
+	var all []*kgo.Record
+	for _, r := range records {
+		all = append(all, &kgo.Record{Key: r.key(), Value: r.Value, Partition: r.Partition, Timestamp: r.time()})
+	}
+	results := c.ProduceSync(ctx, all...)
+	for _, r := range results {
+		if r.Err == nil {
+			done = append(done, Record{Value: r.Record.Value, Partition: r.Record.Partition})
+		}
+	}
+	return done, results.FirstErr()
+}
+
+func newFranz(s Settings) Client {
 	var c *kgo.Client
 	var last *kgo.Record
-	return func(ctx context.Context, m method, records []record) (_ int64, err error) {
+	return func(ctx context.Context, m Method, records []Record) (done []Record, err error) {
 		switch m {
-		case open:
+		case Open:
 			c, err = kgo.NewClient(franzOptions(s)...)
-		case send:
-			var all []*kgo.Record
-			for _, r := range records {
-				if all = append(all, kgo.SliceRecord(r.Value)); r.Key != "" {
-					all[len(all)-1].Key = []byte(r.Key)
-				}
-			}
-			err = c.ProduceSync(ctx, all...).FirstErr()
-		case begin:
+		case Send:
+			return franzSend(ctx, c, records)
+		case Begin:
 			err = c.BeginTransaction()
-		case commit:
+		case Commit:
 			err = c.EndTransaction(ctx, kgo.TryCommit)
-		case next:
+		case Abort:
+			err = c.EndTransaction(ctx, kgo.TryAbort)
+		case Store:
+			var before []*kgo.Record
+			for _, r := range records {
+				before = append(before, &kgo.Record{Topic: s.Topic, Partition: r.Partition, Offset: r.Offset - 1, LeaderEpoch: -1})
+			}
+			err = c.CommitRecords(ctx, before...)
+		case Next:
 			c.AllowRebalance()
 			ctx, cancel := context.WithTimeout(ctx, time.Second/2)
 			defer cancel()
 			fetches := c.PollRecords(ctx, 1)
 			if got := fetches.Records(); len(got) > 0 {
 				last = got[0]
-				return last.Offset, nil
+				return []Record{{Value: last.Value, Partition: last.Partition, Offset: last.Offset}}, nil
 			}
 			if err := fetches.Err(); !errors.Is(err, context.DeadlineExceeded) {
-				return -1, err
+				return nil, err
 			}
-			return -1, nil
-		case fail:
+			return nil, nil
+		case Fail:
 			c.SetOffsets(map[string]map[int32]kgo.EpochOffset{last.Topic: {last.Partition: {Epoch: last.LeaderEpoch, Offset: last.Offset}}})
-		case topics:
+		case Topics:
 			_, err = kmsg.NewPtrMetadataRequest().RequestWith(ctx, c)
-		case stop:
+		case Close:
 			c.CloseAllowingRebalance()
 		}
-		return 0, err
+		return done, err
 	}
 }

@@ -1,16 +1,21 @@
-package incidents_test
+package apps
 
 import (
 	"cmp"
 	"context"
 	"errors"
+	"net"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"github.com/kscope/kscope/interop/lab"
 )
 
-func saramaConfig(s settings) *sarama.Config {
+func saramaConfig(s Settings) *sarama.Config {
 	c := sarama.NewConfig()
 	c.ClientID, c.Producer.Return.Successes, c.Net.TLS.Enable = cmp.Or(s.ID, c.ClientID), true, s.TLS
 	c.Net.ReadTimeout = cmp.Or(ms(s.TimeoutMs), c.Net.ReadTimeout)
@@ -33,6 +38,18 @@ func saramaConfig(s settings) *sarama.Config {
 	if s.Committed {
 		c.Consumer.IsolationLevel = sarama.ReadCommitted
 	}
+	c.Net.Proxy.Enable, c.Net.Proxy.Dialer = s.Dial != nil, dialer(s.Dial)
+	c.Consumer.Offsets.AutoCommit.Enable = !s.Manual
+	c.Consumer.Fetch.Min, c.Consumer.MaxWaitTime = cmp.Or(int32(s.MinBytes), c.Consumer.Fetch.Min), cmp.Or(ms(s.WaitMs), c.Consumer.MaxWaitTime)
+	if s.Acks != "" {
+		c.Producer.RequiredAcks = map[string]sarama.RequiredAcks{"all": sarama.WaitForAll, "1": sarama.WaitForLocal, "0": sarama.NoResponse}[s.Acks]
+	}
+	if s.Gzip {
+		c.Producer.Compression = sarama.CompressionGZIP
+	}
+	if s.Placed {
+		c.Producer.Partitioner = sarama.NewManualPartitioner
+	}
 	if p := &c.Producer; s.Transaction != "" {
 		p.Idempotent, p.RequiredAcks, c.Net.MaxOpenRequests = true, sarama.WaitForAll, 1
 		p.Transaction.ID, p.Transaction.Timeout = s.Transaction, cmp.Or(ms(s.TransactionMs), p.Transaction.Timeout)
@@ -40,12 +57,21 @@ func saramaConfig(s settings) *sarama.Config {
 	return c
 }
 
+type dialer func(ctx context.Context, network, addr string) (net.Conn, error)
+
+func (d dialer) Dial(network, addr string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second) // sarama's default
+	defer cancel()
+	return d(ctx, network, addr)
+}
+
 // saramaClient is a producer, or a member of a group with its handler.
 type saramaClient struct {
-	settings
+	Settings
 	client    sarama.Client
 	producer  sarama.SyncProducer
 	group     sarama.ConsumerGroup
+	session   atomic.Pointer[sarama.ConsumerGroupSession]
 	delivered chan delivery
 	current   delivery
 	leave     func()
@@ -53,49 +79,47 @@ type saramaClient struct {
 
 // delivery is a record whose handler waits for the result.
 type delivery struct {
-	offset    int64
+	Record
 	processed chan bool
 }
 
-func newSarama(s settings) client {
-	c := &saramaClient{settings: s, delivered: make(chan delivery)}
-	return func(_ context.Context, m method, records []record) (_ int64, err error) {
+func newSarama(s Settings) Client {
+	c := &saramaClient{Settings: s, delivered: make(chan delivery)}
+	return func(_ context.Context, m Method, records []Record) (done []Record, err error) {
 		switch m {
-		case open:
+		case Open:
 			err = c.open()
-		case send:
-			var all []*sarama.ProducerMessage
-			for _, r := range records {
-				if all = append(all, &sarama.ProducerMessage{Topic: s.Topic, Value: sarama.ByteEncoder(r.Value)}); r.Key != "" {
-					all[len(all)-1].Key = sarama.StringEncoder(r.Key)
-				}
-			}
-			err = c.producer.SendMessages(all)
-		case begin:
+		case Send:
+			return c.send(records)
+		case Begin:
 			err = c.producer.BeginTxn()
-		case commit:
+		case Commit:
 			err = c.producer.CommitTxn()
-		case next:
+		case Abort:
+			err = c.producer.AbortTxn()
+		case Store:
+			err = c.store(records)
+		case Next:
 			c.finish(true)
 			select {
 			case c.current = <-c.delivered:
-				return c.current.offset, nil
+				return []Record{c.current.Record}, nil
 			case <-time.After(time.Second / 2):
-				return -1, nil
+				return nil, nil
 			}
-		case fail:
+		case Fail:
 			c.finish(false)
-		case topics:
+		case Topics:
 			err = c.client.RefreshMetadata()
-		case stop:
+		case Close:
 			err = c.close()
 		}
-		return 0, err
+		return done, err
 	}
 }
 
 func (c *saramaClient) open() (err error) {
-	if c.client, err = sarama.NewClient(strings.Split(c.Addr, ","), saramaConfig(c.settings)); err != nil {
+	if c.client, err = sarama.NewClient(strings.Split(c.Addr, ","), saramaConfig(c.Settings)); err != nil {
 		return err
 	}
 	if c.Group == "" {
@@ -110,10 +134,42 @@ func (c *saramaClient) open() (err error) {
 	go func() {
 		for ctx.Err() == nil { // each rebalance ends the call
 			if c.group.Consume(ctx, []string{c.Topic}, c) != nil {
-				pause(ctx, time.Second)
+				lab.Pause(ctx, time.Second)
 			}
 		}
 	}()
+	return nil
+}
+
+func (c *saramaClient) send(records []Record) (done []Record, err error) {
+	var all []*sarama.ProducerMessage
+	for _, r := range records {
+		m := &sarama.ProducerMessage{Topic: c.Topic, Value: sarama.ByteEncoder(r.Value), Partition: r.Partition, Timestamp: r.time()}
+		if r.Key != "" {
+			m.Key = sarama.StringEncoder(r.Key)
+		}
+		all = append(all, m)
+	}
+	err = c.producer.SendMessages(all)
+	failed, _ := errors.AsType[sarama.ProducerErrors](err)
+	for i, m := range all {
+		if !slices.ContainsFunc(failed, func(e *sarama.ProducerError) bool { return e.Msg == m }) {
+			done = append(done, records[i])
+		}
+	}
+	return done, err
+}
+
+// store commits positions. Sarama does not return the errors of a commit.
+func (c *saramaClient) store(positions []Record) error {
+	s := c.session.Load()
+	if s == nil {
+		return errors.New("the consumer has not joined its group")
+	}
+	for _, p := range positions {
+		(*s).MarkOffset(c.Topic, p.Partition, p.Offset, "")
+	}
+	(*s).Commit()
 	return nil
 }
 
@@ -133,12 +189,16 @@ func (c *saramaClient) finish(processed bool) {
 	c.current = delivery{}
 }
 
-func (*saramaClient) Setup(sarama.ConsumerGroupSession) error   { return nil }
+func (c *saramaClient) Setup(s sarama.ConsumerGroupSession) error {
+	c.session.Store(&s)
+	return nil
+}
+
 func (*saramaClient) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 
 func (c *saramaClient) ConsumeClaim(s sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	for m := range claim.Messages() {
-		d := delivery{m.Offset, make(chan bool, 1)}
+		d := delivery{Record{Value: m.Value, Partition: m.Partition, Offset: m.Offset}, make(chan bool, 1)}
 		select {
 		case c.delivered <- d:
 		case <-s.Context().Done():
@@ -147,7 +207,9 @@ func (c *saramaClient) ConsumeClaim(s sarama.ConsumerGroupSession, claim sarama.
 		if !<-d.processed {
 			return errors.New("cannot process the record")
 		}
-		s.MarkMessage(m, "")
+		if !c.Manual {
+			s.MarkMessage(m, "")
+		}
 	}
 	return nil
 }

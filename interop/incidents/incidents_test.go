@@ -21,6 +21,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -65,11 +66,11 @@ func (s *site) cast(t *testing.T, scenes []scene, libraries ...string) (plays []
 				continue
 			}
 			if plays = append(plays, p); c.partitions > 0 {
-				topics = append(topics, newTopic(p.name, c.partitions, c.config))
+				topics = append(topics, lab.NewTopic(p.name, c.partitions, c.config))
 			}
 		}
 	}
-	s.create(topics...)
+	s.Create(topics...)
 	return plays
 }
 
@@ -120,7 +121,7 @@ func (s *site) clients(t *testing.T, scenes []scene, libraries ...string) {
 		}
 	}
 	for len(missing) > 0 && ctx.Err() == nil {
-		pause(ctx, 2*time.Second)
+		lab.Pause(ctx, 2*time.Second)
 		found := s.look(t).Findings()
 		for p, end := range missing {
 			if slices.ContainsFunc(found, p.isNamedBy) {

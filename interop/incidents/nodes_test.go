@@ -65,7 +65,7 @@ func (s *site) await(t *testing.T, rule string) {
 	ctx, cancel := context.WithTimeout(t.Context(), *patience)
 	defer cancel()
 	for ctx.Err() == nil && !slices.ContainsFunc(s.look(t).Findings(), func(f finding.Finding) bool { return f.Rule == rule }) {
-		pause(ctx, time.Second)
+		lab.Pause(ctx, time.Second)
 	}
 }
 
@@ -77,10 +77,15 @@ func (s *site) writer(t *testing.T, topic string) *app {
 	return a
 }
 
+// placed returns a topic with one partition, whose leader is the first of its replicas.
+func placed(name string, config map[string]string, replicas ...*lab.Node) kmsg.CreateTopicsRequestTopic {
+	return lab.PlacedTopic(name, config, replicas)
+}
+
 // staleLeader has a client that does not read the metadata again after an error.
 func (s *site) staleLeader(t *testing.T) {
 	nodes := s.cluster.Nodes
-	s.create(placed("moved", nil, nodes...))
+	s.Create(placed("moved", nil, nodes...))
 	request := kmsg.NewPtrListOffsetsRequest()
 	request.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: "moved", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{CurrentLeaderEpoch: -1, Timestamp: -1}}}}
 	c, err := kgo.NewClient(kgo.SeedBrokers(nodes[1].Addr), kgo.ClientID("stubborn"))
@@ -89,7 +94,7 @@ func (s *site) staleLeader(t *testing.T) {
 	for range 8 {
 		_, err := c.SeedBrokers()[0].Request(t.Context(), request)
 		tool.Require(t, err)
-		pause(t.Context(), time.Second/2)
+		lab.Pause(t.Context(), time.Second/2)
 	}
 	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0", nodes[1].Addr)
 }
@@ -99,11 +104,11 @@ func (s *site) restart(t *testing.T, n *lab.Node) {
 	err := s.cluster.Restart(t.Context(), n)
 	for left := 5; err != nil && left > 0; left-- {
 		t.Log(err)
-		pause(t.Context(), 15*time.Second)
+		lab.Pause(t.Context(), 15*time.Second)
 		err = s.cluster.Restart(t.Context(), n)
 	}
 	tool.Require(t, err)
-	s.awaitBrokers(3)
+	s.AwaitBrokers(3)
 }
 
 // rollingRestart restarts a follower and the leader of the controllers.
@@ -122,12 +127,12 @@ func (s *site) rollingRestart(t *testing.T) {
 
 func (s *site) stalledFollower(t *testing.T) {
 	nodes := s.roles()
-	s.create(placed("delayed", nil, nodes...))
+	s.Create(placed("delayed", nil, nodes...))
 	a, follower := s.writer(t, "delayed"), nodes[2]
 	tool.Require(t, syscall.Kill(follower.Pid(), syscall.SIGSTOP))
 	a.do(send, events(1)...) // until the controller has removed the follower
 	tool.Require(t, syscall.Kill(follower.Pid(), syscall.SIGCONT))
-	s.awaitBrokers(3)
+	s.AwaitBrokers(3)
 	if f := expect(t, s.report(t).Findings(), "slow-follower", "delayed/0"); f.Subject.Node != fmt.Sprint(follower.ID) {
 		t.Errorf("the subject is node %q, want %d", f.Subject.Node, follower.ID)
 	}
@@ -136,10 +141,10 @@ func (s *site) stalledFollower(t *testing.T) {
 func (s *site) killedBroker(t *testing.T) {
 	nodes := s.roles()
 	victim := nodes[1]
-	s.create(placed("strict", map[string]string{"min.insync.replicas": "3"}, victim, nodes[0], nodes[2]), placed("single", nil, victim))
+	s.Create(placed("strict", map[string]string{"min.insync.replicas": "3"}, victim, nodes[0], nodes[2]), placed("single", nil, victim))
 	a := s.writer(t, "strict")
 	s.cluster.Kill(victim)
-	s.awaitBrokers(2)
+	s.AwaitBrokers(2)
 	go func() { _, _ = a.client(t.Context(), send, events(1)) }() // until the broker is back
 	s.await(t, "not-enough-replicas")
 	found := s.report(t).Findings()
@@ -154,10 +159,10 @@ func (s *site) killedBroker(t *testing.T) {
 func (s *site) killedController(t *testing.T) {
 	leader := s.roles()[0]
 	s.forget(t) // the return of the last node
-	s.awaitBrokers(3)
-	pause(t.Context(), time.Second) // for some traffic of the leader
+	s.AwaitBrokers(3)
+	lab.Pause(t.Context(), time.Second) // for some traffic of the leader
 	s.cluster.Kill(leader)
-	s.awaitBrokers(2)
+	s.AwaitBrokers(2)
 	winner := s.roles()[0]
 	found := s.report(t).Findings()
 	expectIncident(t, found, leader)

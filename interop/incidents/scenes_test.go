@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kscope/kscope/interop/lab"
 )
 
 // forever is an offset that no topic reaches. A scene with a mistake is canceled when it has been found.
@@ -49,8 +51,8 @@ func consumerScenes() []scene {
 		{name: "crash", library: aioKafka, rule: "stuck", subject: "group", partitions: 1, run: func(p *play) { poison(p, true) }},
 		{name: "deleted", library: aioKafka, rule: "offset-reset", subject: "group", partitions: 1, run: func(p *play) {
 			p.fill(events(100)...)
-			p.commitOffset(p.name, 10)
-			p.deleteRecords(p.name, 40)
+			p.SetOffsets(p.name, p.name, 10)
+			p.DeleteRecords(p.name, 40)
 			p.consumer("back", settings{Latest: true}).readUntil(forever)
 		}},
 		{name: "latest", library: saramaGo, rule: "starts-at-latest", subject: "group", partitions: 1, run: func(p *play) {
@@ -61,7 +63,7 @@ func consumerScenes() []scene {
 			a := p.consumer("api", settings{})
 			for p.ctx.Err() == nil {
 				a.do(topics)
-				pause(p.ctx, time.Second/20)
+				lab.Pause(p.ctx, time.Second/20)
 			}
 		}},
 	}
@@ -95,7 +97,7 @@ func rebalanceLoop(p *play) {
 		check := p.consumer("healthcheck", s)
 		check.readUntil(0)
 		check.stop()
-		pause(p.ctx, time.Second)
+		lab.Pause(p.ctx, time.Second)
 	}
 }
 
@@ -105,7 +107,7 @@ func poison(p *play, restarts bool) {
 	a := p.consumer("worker", settings{})
 	for p.ctx.Err() == nil {
 		a.readUntil(7)
-		pause(p.ctx, time.Second)
+		lab.Pause(p.ctx, time.Second)
 		if a.do(fail); restarts {
 			a.stop()
 			a = p.consumer("worker", settings{})
@@ -131,7 +133,7 @@ func producerScenes() []scene {
 		{name: "timeout", library: kafkaPython, rule: "transaction-timeout", subject: "transaction", partitions: 1, run: func(p *play) {
 			a := p.producer(settings{Transaction: p.name, TransactionMs: 3000})
 			_ = a.do(begin) && a.do(send, events(1)...)
-			pause(p.ctx, 8*time.Second)
+			lab.Pause(p.ctx, 8*time.Second)
 			_ = a.do(send, events(1)...) && a.do(commit)
 		}},
 		{name: "large", library: franzGo, rule: "message-too-large", subject: "topic", partitions: 1, config: map[string]string{"max.message.bytes": "20000"}, run: func(p *play) {
@@ -141,7 +143,7 @@ func producerScenes() []scene {
 			_ = a.do(send, events(3)...) && a.do(send, record{Value: value})
 		}},
 		{name: "missing_topic", library: kafkaJS, rule: "unknown-topic", subject: "topic", run: func(p *play) {
-			p.create(newTopic(strings.ReplaceAll(p.name, "_", "."), 1, nil)) // brokers do not create a topic that differs only in this
+			p.Create(lab.NewTopic(strings.ReplaceAll(p.name, "_", "."), 1, nil)) // brokers do not create a topic that differs only in this
 			p.producer(settings{}).do(send, events(1)...)
 		}},
 		{name: "formats", library: aioKafka, rule: "mixed-formats", subject: "topic", partitions: 1, run: func(p *play) {
@@ -154,7 +156,7 @@ func producerScenes() []scene {
 			p.startWith(saramaGo, "other", settings{}).do(send, same...)
 		}},
 		{name: "hot", library: kafkaPython, rule: "hot-key", subject: "topic", partitions: 6, run: func(p *play) {
-			p.fill(append(events(10), slices.Repeat([]record{{"default", []byte("{}")}}, 300)...)...)
+			p.fill(append(events(10), slices.Repeat([]record{{Key: "default", Value: []byte("{}")}}, 300)...)...)
 		}},
 		{name: "churn", library: franzGo, rule: "producer-per-record", subject: "client", partitions: 1, run: func(p *play) {
 			for p.ctx.Err() == nil {
@@ -172,7 +174,7 @@ func producerScenes() []scene {
 			a := p.producer(settings{Addr: p.addrs(relayed), TimeoutMs: 3000})
 			for p.ctx.Err() == nil {
 				if a.do(send, events(1)...) {
-					pause(p.ctx, forgetAfter+time.Second)
+					lab.Pause(p.ctx, forgetAfter+time.Second)
 				}
 			}
 		}},
@@ -192,7 +194,7 @@ func accessScenes() []scene {
 				a := p.producer(of(p))
 				a.do(send, events(1)...)
 				a.stop()
-				pause(p.ctx, time.Second)
+				lab.Pause(p.ctx, time.Second)
 			}
 		}
 	}
@@ -230,14 +232,14 @@ func healthyScenes() []scene {
 			p.fill(events(500)...)
 			defer p.feed(2)()
 			for a := p.consumer("reader", settings{}); p.ctx.Err() == nil && a.call(next) < 550; {
-				pause(p.ctx, time.Second/70)
+				lab.Pause(p.ctx, time.Second/70)
 			}
 		}},
 		{name: "transactions", library: kafkaJS, partitions: 2, run: func(p *play) {
 			defer p.consumer("reader", settings{Committed: true}).reads()()
 			a := p.producer(settings{Transaction: p.name})
 			defer p.meanwhile(0, func() { _ = a.do(begin) && a.do(send, events(2)...) && a.do(commit) })()
-			pause(p.ctx, lasting)
+			lab.Pause(p.ctx, lasting)
 		}},
 		{name: "created", library: aioKafka, run: func(p *play) {
 			defer p.feed(2)()
@@ -255,7 +257,7 @@ func deploy(p *play) {
 			running[i-3]()
 		}
 		running = append(running, p.consumer(fmt.Sprint("pod-", i), settings{}).reads())
-		pause(p.ctx, time.Duration(min(i, 3)+1)*time.Second)
+		lab.Pause(p.ctx, time.Duration(min(i, 3)+1)*time.Second)
 	}
 }
 

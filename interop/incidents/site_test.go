@@ -1,7 +1,6 @@
 package incidents_test
 
 import (
-	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -12,11 +11,11 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/testkit/certs"
+	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/mockclients"
 	"github.com/kscope/kscope/interop/tool"
@@ -35,12 +34,11 @@ const password = "made-up"
 
 // site is a cluster whose traffic is recorded. Its methods fail the test, from any goroutine.
 type site struct {
-	test      *testing.T
+	*lab.Admin
 	cluster   *lab.Cluster
 	recorder  *lab.Recorder
 	packets   []pcap.Packet // of the current capture
-	admin     *kgo.Client
-	libraries map[string]library
+	libraries map[string]apps.Library
 	relays    [3]*relay
 }
 
@@ -54,7 +52,7 @@ func listen(t *testing.T) net.Listener {
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{test: t, libraries: startLibraries(t)}
+	s := &site{libraries: startLibraries(t)}
 	for i := range s.relays {
 		s.relays[i] = &relay{Listener: listen(t)}
 	}
@@ -89,9 +87,9 @@ func newSite(t *testing.T) *site {
 	s.recorder, err = lab.Record(ports)
 	tool.Require(t, err)
 	t.Cleanup(s.recorder.Stop)
-	s.admin, err = kgo.NewClient(kgo.SeedBrokers(strings.Split(s.cluster.Bootstrap(), ",")...), kgo.ClientID("admin"), kgo.RetryTimeout(time.Minute), kgo.RequestRetries(1000))
+	s.Admin, err = lab.NewAdmin(t.Context(), s.cluster.Bootstrap(), "admin", func(err error) { t.Error(err) })
 	tool.Require(t, err)
-	t.Cleanup(s.admin.Close)
+	t.Cleanup(s.Close)
 	s.restrictUsers()
 	return s
 }
@@ -137,26 +135,6 @@ func (s *site) as(user string) settings {
 	return settings{Addr: s.addrs(sasl), Mechanism: "PLAIN", User: user, Password: password}
 }
 
-// ask sends a request, and repeats it until check accepts the response.
-func ask[R kmsg.Response](s *site, request kmsg.Request, check func(R) error) {
-	ctx, cancel := context.WithTimeout(s.test.Context(), 2*time.Minute)
-	defer cancel()
-	for {
-		attempt, cancel := context.WithTimeout(ctx, 10*time.Second) // the broker may be stopped
-		response, err := s.admin.Request(attempt, request)
-		if cancel(); err == nil {
-			err = check(response.(R))
-		}
-		if err == nil {
-			return
-		}
-		if pause(ctx, time.Second*6/10); ctx.Err() != nil {
-			s.test.Errorf("%T: %v", request, err)
-			return
-		}
-	}
-}
-
 // restrictUsers lets the user reports read and write all topics, but use no group. The user bulk gets a quota.
 func (s *site) restrictUsers() {
 	acls := kmsg.NewPtrCreateACLsRequest()
@@ -166,97 +144,14 @@ func (s *site) restrictUsers() {
 			Principal: "User:reports", Host: "*", Operation: operation, PermissionType: kmsg.ACLPermissionTypeAllow,
 		})
 	}
-	ask(s, acls, func(r *kmsg.CreateACLsResponse) error { return kerr.ErrorForCode(r.Results[0].ErrorCode) })
-	ask(s, &kmsg.AlterClientQuotasRequest{Entries: []kmsg.AlterClientQuotasRequestEntry{{
-		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "user", Name: new("bulk")}},
-		Ops:    []kmsg.AlterClientQuotasRequestEntryOp{{Key: "producer_byte_rate", Value: 10_000}},
-	}}}, func(r *kmsg.AlterClientQuotasResponse) error { return kerr.ErrorForCode(r.Entries[0].ErrorCode) })
-}
-
-// newTopic returns a topic with three replicas of each partition.
-func newTopic(name string, partitions int32, config map[string]string) kmsg.CreateTopicsRequestTopic {
-	t := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: partitions, ReplicationFactor: 3}
-	for key, value := range config {
-		t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: &value})
-	}
-	return t
-}
-
-// placed returns a topic with one partition, whose leader is the first of its replicas.
-func placed(name string, config map[string]string, replicas ...*lab.Node) kmsg.CreateTopicsRequestTopic {
-	t := newTopic(name, -1, config)
-	t.ReplicationFactor, t.ReplicaAssignment = -1, make([]kmsg.CreateTopicsRequestTopicReplicaAssignment, 1)
-	for _, n := range replicas {
-		t.ReplicaAssignment[0].Replicas = append(t.ReplicaAssignment[0].Replicas, int32(n.ID))
-	}
-	return t
-}
-
-// create creates topics, and waits until their leaders serve them.
-func (s *site) create(all ...kmsg.CreateTopicsRequestTopic) {
-	ask(s, &kmsg.CreateTopicsRequest{Topics: all, TimeoutMillis: 10_000}, func(r *kmsg.CreateTopicsResponse) (err error) {
-		for _, t := range r.Topics {
-			if t.ErrorCode != kerr.TopicAlreadyExists.Code {
-				err = errors.Join(err, kerr.ErrorForCode(t.ErrorCode))
-			}
-		}
-		return err
-	})
-	ends := kmsg.NewPtrListOffsetsRequest()
-	for _, t := range all {
-		topic := kmsg.ListOffsetsRequestTopic{Topic: t.Topic}
-		for i := range max(t.NumPartitions, 1) {
-			topic.Partitions = append(topic.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: i, CurrentLeaderEpoch: -1, Timestamp: -1})
-		}
-		ends.Topics = append(ends.Topics, topic)
-	}
-	ask(s, ends, func(r *kmsg.ListOffsetsResponse) (err error) {
-		for _, t := range r.Topics {
-			for _, p := range t.Partitions {
-				err = errors.Join(err, kerr.ErrorForCode(p.ErrorCode))
-			}
-		}
-		return err
-	})
-}
-
-// commitOffset sets the offset of the first partition of a topic, in the group with its name.
-func (s *site) commitOffset(topic string, offset int64) {
-	request := kmsg.NewPtrOffsetCommitRequest()
-	request.Group, request.Generation = topic, -1
-	request.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1}}}}
-	ask(s, request, func(r *kmsg.OffsetCommitResponse) error {
-		return kerr.ErrorForCode(r.Topics[0].Partitions[0].ErrorCode)
-	})
-}
-
-func (s *site) deleteRecords(topic string, before int64) {
-	ask(s, &kmsg.DeleteRecordsRequest{TimeoutMillis: 5000, Topics: []kmsg.DeleteRecordsRequestTopic{
-		{Topic: topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: before}}},
-	}}, func(r *kmsg.DeleteRecordsResponse) error {
-		return kerr.ErrorForCode(r.Topics[0].Partitions[0].ErrorCode)
-	})
-}
-
-// awaitBrokers waits until the cluster has a number of brokers, which are in sync for all their partitions.
-func (s *site) awaitBrokers(n int) {
-	ask(s, kmsg.NewPtrMetadataRequest(), func(r *kmsg.MetadataResponse) error {
-		if len(r.Brokers) != n {
-			return fmt.Errorf("%d brokers, want %d", len(r.Brokers), n)
-		}
-		for _, t := range r.Topics {
-			if slices.ContainsFunc(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return len(p.Replicas) >= n && len(p.ISR) != n }) {
-				return fmt.Errorf("the replicas of %s are not in sync", *t.Topic)
-			}
-		}
-		return nil
-	})
+	lab.Ask(s.Admin, acls, func(r *kmsg.CreateACLsResponse) error { return kerr.ErrorForCode(r.Results[0].ErrorCode) })
+	s.SetQuota("user", "bulk", "producer_byte_rate", 10_000)
 }
 
 // roles returns the nodes, the leading controller first.
 func (s *site) roles() []*lab.Node {
 	all := slices.Clone(s.cluster.Nodes)
-	ask(s, &kmsg.DescribeQuorumRequest{Topics: []kmsg.DescribeQuorumRequestTopic{{Topic: "__cluster_metadata", Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}},
+	lab.Ask(s.Admin, &kmsg.DescribeQuorumRequest{Topics: []kmsg.DescribeQuorumRequestTopic{{Topic: "__cluster_metadata", Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}},
 		func(r *kmsg.DescribeQuorumResponse) error {
 			if len(r.Topics) == 0 || r.Topics[0].Partitions[0].ErrorCode != 0 {
 				return errors.New("no leader")

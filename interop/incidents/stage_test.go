@@ -7,7 +7,38 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/kscope/kscope/interop/apps"
+	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/interop/tool"
 )
+
+type (
+	settings = apps.Settings
+	record   = apps.Record
+)
+
+// Short names for the scenes.
+const (
+	open, send, begin, commit = apps.Open, apps.Send, apps.Begin, apps.Commit
+	next, fail, topics, stop  = apps.Next, apps.Fail, apps.Topics, apps.Close
+
+	franzGo, saramaGo, kafkaJS = apps.FranzGo, apps.Sarama, apps.KafkaJS
+	kafkaPython, aioKafka      = apps.KafkaPython, apps.AioKafka
+)
+
+var libraryNames = []string{franzGo, saramaGo, kafkaJS, kafkaPython, aioKafka}
+
+// startLibraries returns all libraries by their names. Their processes end with the test.
+func startLibraries(t *testing.T) map[string]apps.Library {
+	all := map[string]apps.Library{}
+	for _, name := range libraryNames {
+		library, err := apps.Start(t.Context(), name)
+		tool.Require(t, err)
+		all[name] = library
+	}
+	return all
+}
 
 // scene is an application with a mistake, or a healthy one.
 type scene struct {
@@ -39,16 +70,9 @@ type play struct {
 type app struct {
 	*play
 	id     string
-	client client
+	client apps.Client
 	isOpen bool
 	errors int
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // start returns a client for the topic of the play. It stops with the play at the latest.
@@ -77,24 +101,30 @@ func (p *play) consumer(role string, s settings) *app {
 	return p.start(role, s)
 }
 
-// call returns the result of a method, or -1 if it fails.
-func (a *app) call(m method, records ...record) int64 {
+// call returns the offset of the next record, or 0 for other methods. It returns -1 if there is none, or the method fails.
+func (a *app) call(m apps.Method, records ...record) int64 {
 	if !a.isOpen && m != open || a.ctx.Err() != nil {
-		pause(a.ctx, time.Second/2)
+		lab.Pause(a.ctx, time.Second/2)
 		return -1
 	}
-	n, err := a.client(a.ctx, m, records)
-	if err == nil {
-		return n
+	got, err := a.client(a.ctx, m, records)
+	switch {
+	case err != nil:
+	case m != next:
+		return 0
+	case len(got) == 0:
+		return -1
+	default:
+		return got[0].Offset
 	}
 	if a.errors++; a.errors <= 2 && a.ctx.Err() == nil {
 		a.t.Logf("%s: %s: %.200v", a.id, m, err)
 	}
-	pause(a.ctx, time.Second/5)
+	lab.Pause(a.ctx, time.Second/5)
 	return -1
 }
 
-func (a *app) do(m method, records ...record) bool { return a.call(m, records...) >= 0 }
+func (a *app) do(m apps.Method, records ...record) bool { return a.call(m, records...) >= 0 }
 
 // stop closes the client. Some libraries wait for ever if they cannot deliver their records.
 func (a *app) stop() {
@@ -121,7 +151,7 @@ func (a *app) readUntil(offset int64) {
 func (a *app) readFor(d, each time.Duration) {
 	for end := time.Now().Add(d); a.ctx.Err() == nil && time.Now().Before(end); {
 		if a.call(next) >= 0 {
-			pause(a.ctx, each)
+			lab.Pause(a.ctx, each)
 		}
 	}
 }
@@ -134,7 +164,7 @@ func (p *play) meanwhile(every time.Duration, step func()) (end func()) {
 		defer close(done)
 		for ctx.Err() == nil {
 			step()
-			pause(ctx, every)
+			lab.Pause(ctx, every)
 		}
 	})
 	return func() { cancel(); <-done }
@@ -164,7 +194,7 @@ func (p *play) fill(records ...record) {
 func events(n int) (all []record) {
 	for range n {
 		id := rand.Text()
-		all = append(all, record{id, fmt.Appendf(nil, `{"id":%q}`, id)})
+		all = append(all, record{Key: id, Value: fmt.Appendf(nil, `{"id":%q}`, id)})
 	}
 	return all
 }
