@@ -8,6 +8,7 @@
 # make race         run the tests of the packages with goroutines under the race detector; needs a C compiler
 # make fuzz         run each fuzz test for FUZZTIME
 # make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
+# make exam         grade kscope report on new faults of a real cluster; EXAM="-seed 7 -keep /a/folder" has the flags
 # make vuln         check the dependencies for known vulnerabilities
 # make screenshots  make the pictures in docs/pictures, and save pages of the web reference in SCREENSHOTS
 # make import       add the release KAFKA=4.4.0 to the catalog; JARS=folder keeps its jars
@@ -138,6 +139,11 @@ SEED ?= 1
 .PHONY: mutate
 mutate:
 	go run ./cmd/mutate -n $(N) -seed $(SEED) -files '$(FILES)'
+
+# The folders in EXAM are relative to interop. EXAM=-h lists the flags.
+.PHONY: exam
+exam: tools
+	go -C interop run ./exam/run $(EXAM)
 
 # govulncheck downloads its database. VULNDB can be the address of a copy.
 VULNDB ?= https://vuln.go.dev

@@ -6,6 +6,8 @@
 // scene. Scenes run at the same time, with their own topics, groups and client ids. Then the nodes
 // are restarted, stopped and killed while healthy applications of all libraries run.
 //
+// A few cases of package exam also run on this cluster.
+//
 // A scene with a mistake goes on until the report of the capture so far names it. The pauses in
 // the scenes are the pace of their applications, and a busy machine only makes them longer.
 //

@@ -53,6 +53,7 @@ func TestIncidents(t *testing.T) {
 	} else {
 		t.Run("clients", func(t *testing.T) { s.clients(t, all, "") })
 	}
+	t.Run("exam", s.exam)
 	t.Run("nodes", s.nodes)
 }
 

@@ -1,0 +1,118 @@
+package exam
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestPlan(t *testing.T) {
+	everything := regexp.MustCompile("")
+	cases, err := Plan(1, 0, everything)
+	if err != nil {
+		t.Fatal(err)
+	}
+	well := 0
+	for _, f := range faults() {
+		runs := slices.DeleteFunc(slices.Clone(cases), func(c Case) bool { return c.Fault != f.name })
+		if f.area == healthy {
+			well += len(runs)
+			continue
+		}
+		if len(runs) != 1 || f.libraries != nil && !slices.Contains(f.libraries, runs[0].Library) {
+			t.Errorf("%s has the runs %v, want one with a library of %q", f.name, runs, f.libraries)
+		}
+		for _, pattern := range []string{f.names, f.symptom, f.never, f.useless} {
+			if sheet(f.name).matches(pattern, "no problems found") || f.names == "" {
+				t.Errorf("%s: an empty report meets the expectation %q", f.name, pattern)
+			}
+		}
+	}
+	if well != len(cases)/4 {
+		t.Errorf("%d of %d runs are healthy, want a quarter", well, len(cases))
+	}
+	same, _ := Plan(1, 0, everything)
+	other, _ := Plan(2, 0, everything)
+	if !slices.Equal(cases, same) || slices.EqualFunc(cases, other, func(a, b Case) bool { return a.Fault == b.Fault }) {
+		t.Error("the cases do not depend on the seed alone")
+	}
+	if _, err := Plan(1, 0, regexp.MustCompile("earthquake")); err == nil {
+		t.Error("no error for an unknown fault")
+	}
+}
+
+// sheet returns a sheet with a record in each second, which is a letter of the story: r is received,
+// s is only stored, l is lost, d is stored and received twice, and x is deleted.
+func sheet(fault string, story ...byte) *Sheet {
+	s := &Sheet{Case: Case{Fault: fault, Place: AtBrokers}, Brokers: []Broker{{1, "a:1"}, {2, "b:1"}}, Start: time.Unix(0, 0), End: time.Unix(100, 0)}
+	for i, letter := range story {
+		at, offset := []time.Time{time.Unix(int64(i), 0)}, []int64{int64(2 * i)}
+		e := Entry{Sent: at, Acknowledged: at, Offsets: offset, Deleted: letter == 'x'}
+		switch letter {
+		case 'r':
+			e.Received = at
+		case 'l':
+			e.Offsets = nil
+		case 'd':
+			e.Received, e.Offsets = append(at, at...), append(offset, offset[0]+1)
+		}
+		s.Journal.Records = append(s.Journal.Records, e)
+	}
+	return s
+}
+
+func TestTruth(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*Sheet)
+		want   string // lost, skipped, deleted, duplicated
+	}{
+		"whole":        {func(*Sheet) {}, "1, 3, 1, 2"},
+		"late":         {func(s *Sheet) { s.Start = time.Unix(3, 0) }, "1, 1 to 3, 1, 1 to 2"},
+		"early end":    {func(s *Sheet) { s.End = time.Unix(7, 0) }, "1, 2 to 3, 0 to 1, 1 to 2"},
+		"other broker": {func(s *Sheet) { s.Place, s.Watched = AtOneBroker, 1 }, "0 to 1, 0 to 3, 0 to 1, 0 to 2"},
+		"consumer":     {func(s *Sheet) { s.Place = AtClient }, "0 to 1, 3, 1, 2"},
+	} {
+		s := sheet("offsets-to-latest", []byte("dssrlsxdrss")...)
+		c.change(s)
+		n := s.Truth()
+		if got := fmt.Sprintf("%s, %s, %s, %s", n[lost], n[skipped], n[deleted], n[duplicated]); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestGrade(t *testing.T) {
+	line := func(severity, rule, text string, records int) string {
+		return fmt.Sprintf(`{"severity":%q,"rule":%q,"text":%q,"records":%d}`, severity, rule, text, records)
+	}
+	skips := func(n int) string { return line("error", "records-skipped", "The group skipped records", n) }
+	for _, c := range []struct {
+		fault, story, report string
+		want                 Verdict
+	}{
+		{"offsets-to-latest", "rssr", skips(2), Right},
+		{"offsets-to-latest", "rssr", skips(1) + skips(1), Right},
+		{"offsets-to-latest", "rssr", skips(1), Partly},
+		{"offsets-to-latest", "ssr", skips(1), Right},
+		{"offsets-to-latest", "ssr", skips(3), Wrong},
+		{"offsets-to-latest", "rssr", "", Missed},
+		{"offsets-to-latest", "rssr", skips(2) + line("warning", "x", "The network loses packets", 0), Wrong},
+		{"records-purged", "rxxr", line("error", "records-lost", "Records were lost", 2), Right},
+		{"crash", "r", line("error", "node-down", "Broker 1 died", 0), Right},
+		{"crash", "r", line("error", "node-down", "Broker 12 died", 0), Missed},
+		{"crash", "r", line("notice", "node-down", "Broker 1 died", 0), Partly},
+		{"bursts", "r", line("notice", "x", "Advice", 0), Quiet},
+		{"bursts", "r", line("warning", "x", "Trouble", 0), FalseAlarm},
+	} {
+		g, err := sheet(c.fault, []byte(c.story)...).Grade([]byte(c.report))
+		if err != nil || g.Verdict != c.want {
+			t.Errorf("%s: got %v and error %v, want %s", c.report, g, err, c.want)
+		}
+		mustFail := c.want == Wrong || c.want == FalseAlarm || g.Miscounted
+		if text, passed := Summary([]Grade{g}); passed == mustFail {
+			t.Errorf("%s: passed is %t:\n%s", c.report, passed, text)
+		}
+	}
+}

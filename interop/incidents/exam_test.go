@@ -1,0 +1,41 @@
+package incidents_test
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/interop/apps"
+	"github.com/kscope/kscope/interop/exam"
+	"github.com/kscope/kscope/interop/tool"
+)
+
+// exam runs a few cases of make exam. It only compares the counts of damaged records, because a busy
+// machine really has the slow brokers that a report may warn of.
+func (s *site) exam(t *testing.T) {
+	e, err := exam.NewSite(t.Context(), s.cluster)
+	tool.Require(t, err)
+	defer e.Close()
+	cases := []exam.Case{
+		{Number: 1, Fault: "offsets-to-latest", Library: apps.Sarama, Place: exam.AtBrokers},
+		{Number: 2, Fault: "commits-wrong-offset", Library: apps.KafkaGo, Place: exam.AtClient},
+		{Number: 3, Fault: "outbox-replayed", Library: apps.FranzGo, Place: exam.AtOneBroker, Late: true},
+		{Number: 4, Fault: "deployment", Library: apps.FranzGo, Place: exam.AtClient, Late: true},
+	}
+	e.RunAll(cases, len(cases), func(c exam.Case, sheet *exam.Sheet, packets []pcap.Packet, err error) {
+		if err != nil {
+			t.Errorf("%s: %v", c.Name(), err)
+			return
+		}
+		r := rules.New(codec, codec.Catalog.Latest())
+		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
+		var report bytes.Buffer
+		_ = finding.WriteJSON(&report, r.Findings()) // a buffer does not fail
+		if g, err := sheet.Grade(report.Bytes()); err != nil || g.Miscounted {
+			t.Errorf("%v, error %v", g, err)
+		}
+	})
+}
