@@ -98,7 +98,9 @@ func (r *run) perform() []pcap.Packet {
 	if r.name != "topic-deleted" {
 		r.journal.store(r.readLog())
 	}
-	deleteTopic(r.admin, r.Topic)
+	if r.area == broker {
+		deleteTopic(r.admin, r.Topic) // the next fault would also hit its partitions
+	}
 	r.Journal = r.journal.copy()
 	if r.causes != "" && r.Truth()[r.causes].Most == 0 {
 		r.check(fmt.Errorf("the fault had no effect: no record is %s; the last error of a client is %q", r.causes, r.Journal.LastError))

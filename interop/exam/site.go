@@ -31,16 +31,19 @@ func Start(ctx context.Context) (*lab.Cluster, error) {
 		Release: mockclients.Release, Combined: true, Controllers: 3, Ready: 10 * time.Minute, Heap: "384m",
 		Listeners: map[string]string{localListener: "PLAINTEXT", loginListener: "SASL_PLAINTEXT", remoteListener: "PLAINTEXT"},
 		Properties: map[string]string{
-			"controller.quorum.fetch.timeout.ms":  "5000", // a busy machine must not cause elections
-			"replica.fetch.backoff.ms":            "100",  // followers wait for this time if a leader lacks a new topic
-			"replica.lag.time.max.ms":             "10000",
-			"unclean.leader.election.interval.ms": "1000",
-			"auto.leader.rebalance.enable":        "false",
-			"auto.create.topics.enable":           "false",
-			"authorizer.class.name":               "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-			"allow.everyone.if.no.acl.found":      "true",
-			"super.users":                         "User:ANONYMOUS",
-			"sasl.enabled.mechanisms":             "PLAIN",
+			"controller.quorum.fetch.timeout.ms":    "5000", // a busy machine must not cause elections
+			"controller.quorum.election.timeout.ms": "4000",
+			"controller.quorum.request.timeout.ms":  "5000",
+			"metadata.max.idle.interval.ms":         "0",
+			"replica.fetch.backoff.ms":              "100", // followers wait for this time if a leader lacks a new topic
+			"replica.lag.time.max.ms":               "10000",
+			"unclean.leader.election.interval.ms":   "1000",
+			"auto.leader.rebalance.enable":          "false",
+			"auto.create.topics.enable":             "false",
+			"authorizer.class.name":                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+			"allow.everyone.if.no.acl.found":        "true",
+			"super.users":                           "User:ANONYMOUS",
+			"sasl.enabled.mechanisms":               "PLAIN",
 
 			"listener.name.login.plain.sasl.jaas.config": fmt.Sprintf("org.apache.kafka.common.security.plain.PlainLoginModule required user_%s=%q;", user, password),
 		},
