@@ -63,7 +63,8 @@ func brokenPaths() []fault {
 			}
 		}, names: saysPath + `|retransmi`, symptom: saysLate, never: never + "|" + blamesBroker, useless: tunesMachines},
 
-		{name: "lost-responses", causes: duplicated, producer: apps.Settings{Plain: true, TimeoutMs: 4000}, inject: loseResponses,
+		{name: "lost-responses", libraries: without(apps.KafkaPython, apps.AioKafka), // these give up instead of sending again
+			causes: duplicated, producer: apps.Settings{Plain: true, TimeoutMs: 4000}, inject: loseResponses,
 			names: saysDuplicated, symptom: saysLate + "|" + saysPath, never: never + `|records? .*(was|were) lost`},
 
 		{name: "resetting-middlebox", inject: func(r *run) {
