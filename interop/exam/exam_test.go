@@ -99,6 +99,7 @@ func TestGrade(t *testing.T) {
 		{"offsets-to-latest", "ssr", skips(3), Wrong},
 		{"offsets-to-latest", "rssr", "", Missed},
 		{"offsets-to-latest", "rssr", skips(2) + line("warning", "x", "The network loses packets", 0), Wrong},
+		{"offsets-to-latest", "rssr", skips(2) + line("warning", "x", "Broker 1 at a:1 is slow", 0), Wrong},
 		{"records-purged", "rxxr", line("error", "records-lost", "Records were lost", 2), Right},
 		{"crash", "r", line("error", "node-down", "Broker 1 died", 0), Right},
 		{"crash", "r", line("error", "node-down", "Broker 12 died", 0), Missed},

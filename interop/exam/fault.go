@@ -27,6 +27,7 @@ type fault struct {
 	libraries  []string // with which it can happen; nil for all
 	role       string   // of the clients that a capture at the client has; "" for all
 	spread     bool     // a capture at one broker cannot show it
+	delays     bool     // it makes the sends slow, as all faults of the network do
 	unsent     bool     // only a capture at the client can
 	login      bool     // the clients are a user to whom ACLs apply
 	remote     bool     // the clients are behind a link
@@ -56,10 +57,11 @@ const (
 	saysLate       = `\blag|behind|backlog|\blate\b|timed? ?out|stall|slow|waits?\b|waited|stuck|stopped`
 	saysPath       = `network|\bpath\b|\blink\b|firewall`
 
-	blamesNetwork  = `network|packets|\bpath\b|\blink\b`
-	blamesBroker   = `broker \S+ (is slow|was slow|paused|died|is down|stopped|failed)`
-	blamesConsumer = `(consumer|group|member) .*(too slow|is slow)|bad record|cannot process`
-	tunesMachines  = `process faster|add consumers|compare the disks`
+	blamesNetwork    = `network|packets|\bpath\b|\blink\b`
+	blamesSlowBroker = `broker \S+( at \S+| \S+)? (is slow|was slow|paused|stalled)`
+	blamesBroker     = blamesSlowBroker + `|broker \S+( at \S+| \S+)? (died|is down|stopped|failed)`
+	blamesConsumer   = `(consumer|group|member) .*(too slow|is slow)|bad record|cannot process`
+	tunesMachines    = `process faster|add consumers|compare the disks`
 )
 
 func allLibraries() []string {
@@ -73,7 +75,7 @@ func without(names ...string) []string {
 func faults() (all []fault) {
 	add := func(area string, more ...[]fault) {
 		for _, f := range slices.Concat(more...) {
-			f.area, f.remote = area, f.remote || area == network
+			f.area, f.remote, f.delays = area, f.remote || area == network, f.delays || area == network
 			all = append(all, f)
 		}
 	}

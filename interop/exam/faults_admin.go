@@ -76,7 +76,7 @@ func topicChanges() []fault {
 
 		// These libraries read the metadata only after minutes.
 		{name: "partitions-added", lasts: true, spread: true, libraries: []string{apps.KafkaGo, apps.KafkaJS, apps.Sarama, apps.Librdkafka}, inject: addPartitions,
-			names: `no (member|consumer)|unassigned|not assigned|` + saysSkipped, symptom: `partitions`, never: never},
+			names: `no (member|consumer)|unassigned|not assigned|` + saysSkipped, symptom: `(new|more|added) partitions|partitions were added`, never: never},
 
 		{name: "compaction-without-keys", lasts: true, role: writer, causes: notStored, load: load{keyless: true}, inject: func(r *run) {
 			r.configure("cleanup.policy", "compact")
@@ -97,7 +97,7 @@ func limitChanges() []fault {
 			r.configure("message.timestamp.before.max.ms", "3600000")
 		}, names: `timestamp|not stored|reject`, never: never},
 
-		{name: "producer-quota", lasts: true, role: writer, load: load{size: 1000}, inject: func(r *run) {
+		{name: "producer-quota", delays: true, lasts: true, role: writer, load: load{size: 1000}, inject: func(r *run) {
 			r.operator.SetQuota("client-id", r.clientID(writer), "producer_byte_rate", float64(r.between(1500, 2500)))
 			r.wait(22)
 		}, names: `quota|throttl`, symptom: saysLate, never: never, useless: tunesMachines},

@@ -54,7 +54,7 @@ func brokenPaths() []fault {
 			r.impair(shape{loss: 1, only: r.concernsVictim}, r.between(14, 18))
 			r.link.set(shape{})
 		}, names: saysPath + `|unreachable|not reach|(never|not) acknowledged? .*(TCP|bytes)|TCP.* (never|not) acknowledge`, symptom: saysLate + `|{broker}`,
-			never: never + `|broker \S+ (is slow|was slow|paused)`, useless: tunesMachines},
+			never: never + "|" + blamesSlowBroker, useless: tunesMachines},
 
 		{name: "flapping-link", inject: func(r *run) {
 			for range 3 {

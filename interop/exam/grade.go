@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Verdict is the grade of a report.
@@ -41,7 +42,7 @@ type finding struct {
 func classOf(rule string) class {
 	return map[string]class{
 		"records-lost": lost, "records-not-stored": notStored, "records-skipped": skipped, "offset-reset": skipped,
-		"records-duplicated": duplicated, "aborted-delivered": aborted,
+		"records-duplicated": duplicated, "aborted-delivered": aborted, "topic-recreated": lost,
 	}[rule]
 }
 
@@ -60,10 +61,12 @@ func (s *Sheet) Grade(report []byte) (Grade, error) {
 		}
 	}
 	warnings := slices.DeleteFunc(slices.Clone(all), func(x finding) bool { return x.Severity == "notice" })
-	forbidden := false
+	// If the sends were slow without a reason in the fault, a busy machine has really slowed the brokers down.
+	forbidden, busy := false, !f.delays && s.slowestSend() > time.Second/2
 	for _, w := range warnings {
 		reason := w.Rule + ": " + w.Text
-		if s.matches(f.never, w.Text) || s.matches(f.useless, w.Remedy) {
+		isTrue := busy && s.matches(blamesSlowBroker, w.Text)
+		if !isTrue && (s.matches(f.never, w.Text) || s.matches(f.useless, w.Remedy)) {
 			reason, forbidden = reason+" (must not be said or advised)", true
 		}
 		g.Reasons = append(g.Reasons, reason)
