@@ -42,7 +42,7 @@ func slowBrokers() []fault {
 				r.freeze(r.nodes[1], 6*time.Second)
 				r.wait(4)
 			}
-		}, names: `follower|replica|{follower}`, symptom: saysLate, never: never},
+		}, names: `{follower}`, symptom: saysLate + `|follower|replica`, never: never},
 	}
 }
 
