@@ -79,3 +79,29 @@ func TestLossOnThePathOnly(t *testing.T) {
 		}
 	}
 }
+
+func TestPipelinedLatencyIncludesThePath(t *testing.T) {
+	const trip = 200 * time.Millisecond
+	r := &synth.Recorder{}
+	app := r.App(t, codec, "app", "10.0.0.5:40000", "10.0.0.9:9092")
+	app.Request("ApiVersions", 0, `{}`)
+	r.Now = r.Now.Add(trip)
+	app.Respond(`{}`)
+	for range 3 {
+		app.Request("Heartbeat", 4, `{"groupId":"billing"}`)
+	}
+	r.Now = r.Now.Add(trip)
+	for range 3 {
+		app.Respond(`{}`)
+	}
+	stats := r.Exchanges(codec, func(a *capture.Assembler) {
+		a.Done = func(x *capture.Exchange) {
+			if x.Service < trip {
+				t.Errorf("exchange %d has a latency of %v", x.Number, x.Service)
+			}
+		}
+	})
+	if stats.Exchanges != 4 {
+		t.Errorf("%d exchanges", stats.Exchanges)
+	}
+}

@@ -29,6 +29,10 @@ type Group struct {
 	Codecs   Counts    // compression of batches
 	Errors   Counts    // names of errors, once for each exchange
 	Timeline Timeline
+
+	// The parts of the time, in nanoseconds, of the exchanges for which TCP shows them.
+	InNetwork, InBroker, RoundTrip Histogram
+	Retransmissions                int64
 }
 
 // counted is a row that a Table adds.
@@ -55,6 +59,14 @@ func (g *Group) exchange(r *counted) {
 	case measured:
 		g.Latency.Add(int64(latency), r.weight)
 	}
+	if r.InNetwork > 0 {
+		g.InNetwork.Add(int64(r.InNetwork), r.weight)
+		g.RoundTrip.Add(int64(r.RoundTrip), r.weight)
+	}
+	if r.InBroker > 0 {
+		g.InBroker.Add(int64(r.InBroker), r.weight)
+	}
+	g.Retransmissions += int64(r.Retransmissions) * r.weight
 	if r.Throttle > 0 {
 		g.Throttled += r.weight
 	}
@@ -90,6 +102,10 @@ func (g *Group) Merge(o *Group) {
 	g.Exchanges, g.Failed, g.Lost, g.Delayed = g.Exchanges+o.Exchanges, g.Failed+o.Failed, g.Lost+o.Lost, g.Delayed+o.Delayed
 	g.Throttled, g.Sent, g.Received, g.Missing = g.Throttled+o.Throttled, g.Sent+o.Sent, g.Received+o.Received, g.Missing+o.Missing
 	g.Latency.Merge(&o.Latency)
+	g.InNetwork.Merge(&o.InNetwork)
+	g.InBroker.Merge(&o.InBroker)
+	g.RoundTrip.Merge(&o.RoundTrip)
+	g.Retransmissions += o.Retransmissions
 	g.Records.Merge(&o.Records)
 	g.Batches.Merge(&o.Batches)
 	g.Timeline.Merge(&o.Timeline)

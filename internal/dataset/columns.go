@@ -40,7 +40,13 @@ func ExchangeColumns(x *Exchange) []Column {
 		column("exchange_number", Int64, &x.Number, "number", "number of the exchange in its capture, as findings cite it"),
 		column("partition_count", Int64Dict, &x.Partitions, "", "number of rows that the exchange has in topic_partitions"),
 		column("undecoded", Text, &x.Undecoded, "undecoded", "why the contents are unknown: malformed request, malformed response, or unknown API or version"),
-	))
+	), []Column{
+		column("network_us", Int64, &x.InNetwork, "networkMs", "microseconds that both messages took in the network; 0 without original packets"),
+		column("broker_us", Int64, &x.InBroker, "brokerMs", "microseconds in the broker, without the network and waits on purpose; 0 without original packets"),
+		column("client_us", Int64Dict, &x.InClient, "clientMs", "microseconds of the transfer of a response while the client did not read"),
+		column("round_trip_us", Int64Dict, &x.RoundTrip, "roundTripMs", "microseconds of the shortest round trip of TCP on the connection so far"),
+		column("retransmissions", Int64Dict, &x.Retransmissions, "retransmissions", "packets that TCP repeated since the last exchange of the connection"),
+	})
 }
 
 // PartitionColumns returns the columns of the table topic_partitions, bound to a partition and its exchange.

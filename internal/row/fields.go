@@ -46,6 +46,11 @@ var definitions = []*definition{
 	duration("waitedMs", "the part of it in which the broker waited on purpose", func(r *Row) time.Duration { return r.Waited }).or("0"),
 	text("wait", "what it waited for", func(r *Row) string { return r.Wait }),
 	duration("transferMs", "from the first to the last byte, of both messages together", func(r *Row) time.Duration { return r.Transfer }),
+	duration("networkMs", "time of both messages in the network; only original packets show it", func(r *Row) time.Duration { return r.InNetwork }),
+	duration("brokerMs", "time in the broker, without the network and waits on purpose", func(r *Row) time.Duration { return r.InBroker }),
+	duration("clientMs", "transfer of a response while the client did not read", func(r *Row) time.Duration { return r.InClient }),
+	duration("roundTripMs", "shortest round trip of TCP on the connection so far", func(r *Row) time.Duration { return r.RoundTrip }),
+	number("retransmissions", "packets that TCP repeated since the last exchange of the connection", func(r *Row) int { return r.Retransmissions }),
 	duration("throttleMs", "how long the broker delays the client because of a quota", func(r *Row) time.Duration { return r.Throttle }),
 	names("errors", "names of the errors in the response", func(r *Row) Names { return r.Error }).or("[]"),
 	names("failures", "the same without normal steps of the protocol, such as MEMBER_ID_REQUIRED", func(r *Row) Names { return r.Failure }),
@@ -68,6 +73,11 @@ var definitions = []*definition{
 	text("undecoded", "why the contents are unknown: malformed request, malformed response, or unknown API or version", func(r *Row) string { return r.Undecoded }),
 	text("comment", "remarks in the capture file, and faults that kscope proxy has injected", func(r *Row) string { return r.Comment }),
 	names("inferred", "names of the fields whose values other exchanges show, not this one", func(r *Row) Names { return r.Inferred }).or("[]"),
+}
+
+// TransportFields returns the names of the fields that need the analysis of TCP.
+func TransportFields() []string {
+	return []string{"networkMs", "brokerMs", "clientMs", "roundTripMs", "retransmissions"}
 }
 
 // Fields returns the fields of a Row.

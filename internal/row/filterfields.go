@@ -26,6 +26,12 @@ func (f *Filter) Fields() []string {
 	return all
 }
 
+// NeedsTransport reports whether the result of the filter can depend on one of TransportFields.
+func (f *Filter) NeedsTransport() bool {
+	all := f.Fields()
+	return all == nil || slices.ContainsFunc(TransportFields(), func(name string) bool { return slices.Contains(all, name) })
+}
+
 // variables is an ast.Visitor that collects the identifiers that are not the names of functions.
 type variables []*ast.IdentifierNode
 

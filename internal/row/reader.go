@@ -135,6 +135,9 @@ func (r *Reader) heads(row *Row, x *capture.Exchange, conn *connText) *api {
 	row.Brokers = append(row.Brokers, conn.broker)
 	row.Sent, row.Received, row.Missing = x.Request.Len(), x.Response.Len(), x.Request.Missing+x.Response.Missing
 	row.Transfer, row.Outcome, row.Comment = x.Request.Transfer()+x.Response.Transfer(), string(x.Outcome), comment(&x.Exchange)
+	t := &x.Transit
+	row.InNetwork, row.InBroker, row.InClient, row.RoundTrip = t.Network, t.Broker, t.Client, t.RoundTrip
+	row.Retransmissions = int(t.Retransmissions)
 	if row.At.IsZero() {
 		row.At = x.Response.First
 	}

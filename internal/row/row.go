@@ -52,6 +52,13 @@ type Row struct {
 	Undecoded string        `expr:"undecoded"`
 	Comment   string        `expr:"comment"`
 	Inferred  Names         `expr:"inferred"`
+
+	// These are zero unless TCP was analyzed; see TransportFields.
+	InNetwork       time.Duration `expr:"networkMs"`
+	InBroker        time.Duration `expr:"brokerMs"`
+	InClient        time.Duration `expr:"clientMs"`
+	RoundTrip       time.Duration `expr:"roundTripMs"`
+	Retransmissions int           `expr:"retransmissions"`
 }
 
 // reset empties the fields that Reader.heads does not set, and keeps the memory of lists. Assigning a

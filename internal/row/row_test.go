@@ -17,6 +17,7 @@ func TestJSON(t *testing.T) {
 		Topic: names, Partition: row.Ints{1, 2}, Group: names, Transaction: names, Detail: names,
 		Records: 6, Batches: 1, BatchBytes: 2, Codec: "g", Sent: 7, Received: 8, Missing: 3, Software: "j", User: "k", Host: "l",
 		Time: time.Microsecond, Transfer: 1, Service: time.Second, Waited: time.Second, Throttle: time.Second, Wait: "h", Error: names, Failure: names, Rebalance: true, Closed: "n", Undecoded: "o", Outcome: "i", Comment: "m", Inferred: names,
+		InNetwork: 1, InBroker: 1, InClient: 1, RoundTrip: 1, Retransmissions: 1,
 	}
 	got := members(t, &full)
 	for _, f := range row.Fields() {

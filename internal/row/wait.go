@@ -29,6 +29,7 @@ func (r *Reader) timing(row *Row, x *capture.Exchange, conn *connText, api *api)
 	// A broker does not read from a throttled connection until the time is over (KIP-219).
 	if first := x.Response.First; first.After(conn.muted) && !conn.muted.IsZero() {
 		row.Service, conn.muted = min(row.Service, first.Sub(conn.muted)), time.Time{}
+		row.InBroker = min(row.InBroker, row.Service)
 	}
 	if row.Throttle > 0 {
 		conn.muted = x.Response.Last.Add(row.Throttle)
@@ -42,7 +43,7 @@ func (r *Reader) timing(row *Row, x *capture.Exchange, conn *connText, api *api)
 	if !api.wait.Empty && len(row.Error) > 0 && row.Service < noticeable {
 		return
 	}
-	row.Wait, row.Waited = api.wait.Reason, row.Service
+	row.Wait, row.Waited, row.InBroker = api.wait.Reason, row.Service, 0
 }
 
 // waitedForRecords reports whether a fetch was a long poll. The response does not say so, and

@@ -63,6 +63,9 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 		if o.Filter.NeedsRecords() || o.Filter.ReadsRecords() && f.summary.Provides&Records != 0 {
 			f.needs |= Messages | Records
 		}
+		if o.Filter.NeedsTransport() {
+			f.needs |= Transport
+		}
 	}
 	if o.Exchange != 0 || o.Conn != 0 {
 		f.needs |= Messages

@@ -23,8 +23,8 @@ const (
 	Connections
 	// Visits are the calls of a VisitSink. A source that has them sends all requests itself.
 	Visits
-	// Transport is the analysis of TCP: capture.Transit, and the calls of a PathSink. It has no results
-	// if the source makes up its packets.
+	// Transport is the analysis of TCP: row.TransportFields, and with Messages the calls of a PathSink. It
+	// has no results if the source makes up its packets.
 	Transport
 
 	// Everything is what captured packets provide.

@@ -35,6 +35,11 @@ CREATE TABLE IF NOT EXISTS exchanges (
   exchange_number Nullable(Int32) COMMENT 'number of the exchange in its capture, as findings cite it',
   partition_count Nullable(Int32) COMMENT 'number of rows that the exchange has in topic_partitions',
   undecoded LowCardinality(String) COMMENT 'why the contents are unknown: malformed request, malformed response, or unknown API or version',
+  network_us Nullable(Int64) COMMENT 'microseconds that both messages took in the network; 0 without original packets',
+  broker_us Nullable(Int64) COMMENT 'microseconds in the broker, without the network and waits on purpose; 0 without original packets',
+  client_us Nullable(Int64) COMMENT 'microseconds of the transfer of a response while the client did not read',
+  round_trip_us Nullable(Int64) COMMENT 'microseconds of the shortest round trip of TCP on the connection so far',
+  retransmissions Nullable(Int64) COMMENT 'packets that TCP repeated since the last exchange of the connection',
   ts_minute DateTime('UTC') ALIAS toStartOfMinute(ts)
 ) ENGINE = ReplacingMergeTree PARTITION BY toDate(ts) ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id, machine);
 CREATE TABLE IF NOT EXISTS topic_partitions (

@@ -16,6 +16,11 @@ ALTER TABLE exchanges
   ADD COLUMN IF NOT EXISTS exchange_number Nullable(Int32) COMMENT 'number of the exchange in its capture, as findings cite it',
   ADD COLUMN IF NOT EXISTS partition_count Nullable(Int32) COMMENT 'number of rows that the exchange has in topic_partitions',
   ADD COLUMN IF NOT EXISTS undecoded LowCardinality(String) COMMENT 'why the contents are unknown: malformed request, malformed response, or unknown API or version',
+  ADD COLUMN IF NOT EXISTS network_us Nullable(Int64) COMMENT 'microseconds that both messages took in the network; 0 without original packets',
+  ADD COLUMN IF NOT EXISTS broker_us Nullable(Int64) COMMENT 'microseconds in the broker, without the network and waits on purpose; 0 without original packets',
+  ADD COLUMN IF NOT EXISTS client_us Nullable(Int64) COMMENT 'microseconds of the transfer of a response while the client did not read',
+  ADD COLUMN IF NOT EXISTS round_trip_us Nullable(Int64) COMMENT 'microseconds of the shortest round trip of TCP on the connection so far',
+  ADD COLUMN IF NOT EXISTS retransmissions Nullable(Int64) COMMENT 'packets that TCP repeated since the last exchange of the connection',
   MODIFY ORDER BY (api, client_id, ts, client_ip, client_port, correlation_id, machine);
 ALTER TABLE topic_partitions
   ADD COLUMN IF NOT EXISTS machine LowCardinality(String) COMMENT 'name of the machine that captured the exchange',

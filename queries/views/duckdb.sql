@@ -12,9 +12,9 @@ CREATE VIEW all_exchanges AS SELECT ts, cluster, broker_ip, broker_port, client_
     OR error = 'ELECTION_NOT_NEEDED'
     OR error = 'GROUP_ID_NOT_FOUND' AND api IN ('ConsumerGroupDescribe')
     OR error = 'REPLICA_NOT_AVAILABLE' AND api IN ('Metadata')
-    OR error = 'DUPLICATE_SEQUENCE_NUMBER' THEN '' ELSE error END) AS failure, rebalance, exchange_number, partition_count, undecoded, dt, hh, time_bucket(INTERVAL 1 MINUTE, ts) AS ts_minute
+    OR error = 'DUPLICATE_SEQUENCE_NUMBER' THEN '' ELSE error END) AS failure, rebalance, exchange_number, partition_count, undecoded, network_us, broker_us, client_us, round_trip_us, retransmissions, dt, hh, time_bucket(INTERVAL 1 MINUTE, ts) AS ts_minute
 FROM (FROM read_parquet('exchanges/*/*/*.parquet', hive_partitioning = true, union_by_name = true)
-  UNION ALL BY NAME SELECT NULL::VARCHAR AS machine, NULL::BIGINT AS duration_us, NULL::VARCHAR AS failure, NULL::INTEGER AS rebalance, NULL::BIGINT AS exchange_number, NULL::BIGINT AS partition_count, NULL::VARCHAR AS undecoded WHERE false);
+  UNION ALL BY NAME SELECT NULL::VARCHAR AS machine, NULL::BIGINT AS duration_us, NULL::VARCHAR AS failure, NULL::INTEGER AS rebalance, NULL::BIGINT AS exchange_number, NULL::BIGINT AS partition_count, NULL::VARCHAR AS undecoded, NULL::BIGINT AS network_us, NULL::BIGINT AS broker_us, NULL::BIGINT AS client_us, NULL::BIGINT AS round_trip_us, NULL::BIGINT AS retransmissions WHERE false);
 CREATE VIEW all_topic_partitions AS SELECT ts, cluster, broker_ip, broker_port, client_ip, client_port, correlation_id, client_id, software, principal, api, api_key, api_version, group_id, weight, topic, topic_partition, request_bytes, response_bytes, record_count, batch_count, record_bytes, error,
   COALESCE(machine, '') AS machine, dt, hh, time_bucket(INTERVAL 1 MINUTE, ts) AS ts_minute
 FROM (FROM read_parquet('topic_partitions/*/*/*.parquet', hive_partitioning = true, union_by_name = true)

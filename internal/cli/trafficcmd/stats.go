@@ -22,6 +22,7 @@ func (a *app) statsCommand() *cobra.Command {
 	var flags sourceFlags
 	var output string
 	var by []string
+	var network bool
 	var values *env.ValueFlags
 	cmd := &cobra.Command{
 		Use:   "stats [FILE...] [FILTER]",
@@ -67,6 +68,7 @@ everything.`,
 			if err != nil {
 				return fmt.Errorf("--by: %w", err)
 			}
+			view.Network = network
 			if output == "html" {
 				return a.statsPage(cmd.Context(), p)
 			}
@@ -79,6 +81,7 @@ everything.`,
 		fields = append(fields, f.Name)
 	}
 	cmd.Flags().StringSliceVar(&by, "by", []string{"api"}, "group by these `fields`, separated by commas; kscope capture --fields describes them")
+	cmd.Flags().BoolVar(&network, "network", false, "add the mean times in the broker and the network, round trips and retransmissions")
 	env.Complete(cmd, "by", append(fields, "key"))
 	flags.add(a, cmd)
 	values = a.AddValues(cmd)

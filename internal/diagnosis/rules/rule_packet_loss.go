@@ -56,6 +56,7 @@ func findPacketLoss(q *inquiry) {
 		}
 		trickling := sayTrickle(f, r)
 		q.listParties(f, r)
+		f.see("stats", "--by=host,broker", "--network")
 		if recovery < harmfulLoss && !trickling && q.timeouts(r, v) == nil {
 			f.harmless()
 		}

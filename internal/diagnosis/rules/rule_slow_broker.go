@@ -67,7 +67,7 @@ func findSlowBroker(q *inquiry) {
 		f.say("%s too", capital(q.slownessText(other)))
 	}
 	q.sayNetwork(f, s.broker.Addr)
-	f.see("stats", "--by=broker,api")
+	f.see("stats", "--by=broker,api", "--network")
 	if !s.harmful {
 		f.harmless()
 	}

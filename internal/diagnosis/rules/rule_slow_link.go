@@ -64,6 +64,7 @@ func findSlowLink(q *inquiry) {
 			f.say("TCP also had to retransmit %s of %s, as a full queue drops packets", number(l.Count), count(l.Segments, "segment"))
 		}
 		q.listParties(f, r)
+		f.see("stats", "--by=host,broker", "--network")
 		if s.Mean() < harmfulDelay && q.timeouts(r, &s.Evidence) == nil && !q.isLimited(r) {
 			f.harmless()
 		}

@@ -31,10 +31,14 @@ type Options struct {
 
 // Needs returns what a List with these options needs.
 func (o Options) Needs() traffic.Need {
+	need := traffic.Bodies
 	if o.Full || o.Format == "nodes" {
-		return traffic.Bodies | traffic.Messages | traffic.Records
+		need |= traffic.Messages | traffic.Records
 	}
-	return traffic.Bodies
+	if o.Format == "json" {
+		need |= traffic.Transport
+	}
+	return need
 }
 
 // List is a traffic.Sink.

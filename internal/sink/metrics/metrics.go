@@ -3,6 +3,7 @@ package metrics
 import (
 	"net/http"
 	"sync/atomic"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -18,6 +19,8 @@ type Metrics struct {
 	requests, sent, received *prometheus.CounterVec
 	errors                   *prometheus.CounterVec
 	latency                  *latencies
+	times                    *prometheus.CounterVec
+	resent                   prometheus.Counter
 	missing, rebalances      prometheus.Counter
 	dropped, weight, panics  atomic.Int64 // of the source
 	guard                    contain.Guard
@@ -29,6 +32,7 @@ type api struct {
 	requests, sent, received prometheus.Counter
 	errors                   map[string]prometheus.Counter
 	latency                  *histogram
+	parts                    []prometheus.Counter // nil until TCP has shown them
 }
 
 // New returns Metrics without exchanges, which also show the findings and the lag of a diagnosis.
@@ -43,11 +47,13 @@ func New(found Diagnosis) *Metrics {
 		received:   counter("kscope_response_bytes_total", "Size of responses.", "api"),
 		errors:     counter("kscope_errors_total", "Responses that contain an error, other than normal steps of the protocol.", "api", "error"),
 		latency:    newLatencies(),
+		times:      counter("kscope_request_seconds_total", "Time of requests in each part, as far as TCP shows it.", "api", "part"),
+		resent:     prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_retransmissions_total", Help: "Packets that TCP has repeated."}),
 		rebalances: prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_rebalances_total", Help: "New generations and epochs of groups."}),
 		missing:    prometheus.NewCounter(prometheus.CounterOpts{Name: "kscope_missing_bytes_total", Help: "Bytes of messages that were not captured."}),
 	}
 	m.weight.Store(1)
-	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing, m.rebalances,
+	m.registry.MustRegister(m.requests, m.sent, m.received, m.errors, m.latency, m.missing, m.rebalances, m.times, m.resent,
 		guarded{newFindings(found), &m.guard}, guarded{newLags(found), &m.guard},
 		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "kscope_internal_errors_total", Help: "Defects of kscope, after which outputs are incomplete."},
 			func() float64 { return float64(m.panics.Load()) }),
@@ -93,7 +99,7 @@ func bounded[V any](known map[string]V, label string, most int) string {
 }
 
 // Needs implements traffic.Sink.
-func (m *Metrics) Needs() traffic.Need { return traffic.Bodies }
+func (m *Metrics) Needs() traffic.Need { return traffic.Bodies | traffic.Transport }
 
 // Tick implements traffic.Ticker.
 func (m *Metrics) Tick(s *traffic.Summary) error {
@@ -139,5 +145,25 @@ func (m *Metrics) Add(r *traffic.Event) error {
 	if latency, ok := r.Latency(); ok {
 		m.latency.add(a.latency, latency.Seconds(), r.Weight)
 	}
+	m.addParts(a, label, r)
 	return nil
+}
+
+// addParts adds what TCP shows about an exchange.
+func (m *Metrics) addParts(a *api, label string, r *traffic.Event) {
+	n := float64(r.Weight)
+	if r.Retransmissions > 0 {
+		m.resent.Add(n * float64(r.Retransmissions))
+	}
+	if r.InNetwork <= 0 {
+		return
+	}
+	if a.parts == nil {
+		for _, part := range []string{"network", "broker", "client"} {
+			a.parts = append(a.parts, m.times.WithLabelValues(label, part))
+		}
+	}
+	for i, d := range [...]time.Duration{r.InNetwork, r.InBroker, r.InClient} {
+		a.parts[i].Add(n * max(d, 0).Seconds())
+	}
 }

@@ -113,7 +113,7 @@ func plain(c rune) rune {
 }
 
 // Needs is what a Writer needs.
-const Needs = traffic.Bodies | traffic.Messages
+const Needs = traffic.Bodies | traffic.Messages | traffic.Transport
 
 // Needs implements traffic.Sink.
 func (w *Writer) Needs() traffic.Need { return Needs }

@@ -35,7 +35,13 @@ func (v *View) grid() *term.Grid {
 		term.GridColumn{Title: "P50", Right: true, Rank: 1}, term.GridColumn{Title: "P99", Right: true, Rank: 1}, term.GridColumn{Title: "MAX", Right: true, Rank: 1}, term.GridColumn{Title: latency, Rank: 8},
 		term.GridColumn{Title: "WAITED", Right: true, Rank: 5}, term.GridColumn{Title: "LOST", Right: true, Rank: 3},
 		term.GridColumn{Title: "RECORDS", Right: true, Rank: 3}, term.GridColumn{Title: "BATCH", Right: true, Rank: 6}, term.GridColumn{Title: "CODEC", Rank: 7},
-		term.GridColumn{Title: "ERRORS"})
+	)
+	if v.Network {
+		for _, title := range []string{"IN BROKER", "IN NETWORK", "ROUND TRIP", "RESENT"} {
+			g.Columns = append(g.Columns, term.GridColumn{Title: title, Right: true})
+		}
+	}
+	g.Columns = append(g.Columns, term.GridColumn{Title: "ERRORS"})
 	for _, x := range groups {
 		g.Rows = append(g.Rows, v.cells(x, low, high))
 	}
@@ -77,6 +83,9 @@ func (v *View) cells(g *stats.Group, low, high int64) []string {
 	} else {
 		cells = append(cells, "", "")
 	}
+	if v.Network {
+		cells = append(cells, mean(&g.InBroker), mean(&g.InNetwork), mean(&g.RoundTrip), count(g.Retransmissions))
+	}
 	if slices.Contains(v.table.By, "error") || slices.Contains(v.table.By, "errors") {
 		return append(cells, "")
 	}
@@ -98,6 +107,13 @@ func percentile(h *stats.Histogram, p int) string {
 		return ""
 	}
 	return row.DurationText(v)
+}
+
+func mean(h *stats.Histogram) string {
+	if h.Count == 0 {
+		return ""
+	}
+	return row.DurationText(h.Mean())
 }
 
 // count returns a number, or nothing for 0.

@@ -14,7 +14,7 @@ func (v *View) JSON() map[string]any {
 		for i, name := range v.table.By {
 			key[name] = g.Key[i]
 		}
-		o := groupJSON(g)
+		o := v.groupJSON(g)
 		o["key"] = key
 		groups = append(groups, o)
 	}
@@ -25,7 +25,7 @@ func (v *View) JSON() map[string]any {
 		over = append(over, map[string]any{"exchanges": b.Exchanges, "failed": b.Failed, "bytes": b.Bytes})
 	}
 	o := map[string]any{
-		"total": groupJSON(&v.table.Total), "groups": groups, "by": v.table.By,
+		"total": v.groupJSON(&v.table.Total), "groups": groups, "by": v.table.By,
 		"account": s.Account(),
 		"coverage": map[string]any{
 			"connections": s.Kafka, "connectionsFromTheMiddle": s.Partial, "connectionsEncrypted": s.Encrypted,
@@ -39,18 +39,24 @@ func (v *View) JSON() map[string]any {
 		o["fromProduce"] = delays
 	}
 	if v.table.Merged > 0 {
-		o["rest"] = groupJSON(&v.table.Rest)
+		o["rest"] = v.groupJSON(&v.table.Rest)
 	}
 	return o
 }
 
-func groupJSON(g *stats.Group) map[string]any {
+func (v *View) groupJSON(g *stats.Group) map[string]any {
 	o := map[string]any{
 		"exchanges": g.Exchanges, "failed": g.Failed, "lost": g.Lost, "waited": g.Delayed, "throttled": g.Throttled,
 		"sent": g.Sent, "received": g.Received, "missing": g.Missing, "errors": countsJSON(g.Errors),
 	}
 	if g.Latency.Count > 0 {
 		o["latencyMs"] = histogramJSON(&g.Latency, float64(time.Millisecond))
+	}
+	if v.Network && g.InNetwork.Count > 0 {
+		for name, h := range map[string]*stats.Histogram{"networkMs": &g.InNetwork, "brokerMs": &g.InBroker, "roundTripMs": &g.RoundTrip} {
+			o[name] = histogramJSON(h, float64(time.Millisecond))
+		}
+		o["retransmissions"] = g.Retransmissions
 	}
 	if g.Batches.Count > 0 {
 		o["records"] = histogramJSON(&g.Records, 1)

@@ -19,6 +19,8 @@ import (
 type View struct {
 	// Screen, if it is not nil, shows the table while it changes, until the View is closed.
 	Screen *term.Screen
+	// Network adds the parts of the time that TCP shows. It must be set before the first event.
+	Network bool
 
 	table  *stats.Table
 	delays ledger.Delays
@@ -37,13 +39,21 @@ func New(c *message.Codec, by ...string) (*View, error) {
 func (v *View) Table() *stats.Table { return v.table }
 
 // Needs implements traffic.Sink.
-func (v *View) Needs() traffic.Need { return traffic.Bodies }
+func (v *View) Needs() traffic.Need {
+	if v.Network {
+		return traffic.Bodies | traffic.Transport
+	}
+	return traffic.Bodies
+}
 
 // Fields implements traffic.Selective.
 func (v *View) Fields() []string {
 	fields := []string{
 		"time", "requestBytes", "responseBytes", "missingBytes", "serviceMs", "wait", "throttleMs", "outcome", "failures",
 		"records", "batches", "batchBytes", "compression",
+	}
+	if v.Network {
+		fields = append(fields, row.TransportFields()...)
 	}
 	for _, name := range v.table.By {
 		switch {
@@ -104,6 +114,9 @@ func (v *View) Write(w io.Writer, width, height int) error {
 	}
 	if n := v.delays.Forgotten; n > 0 && len(v.delays.All()) > 0 {
 		after = append(after, "the times from produce lack "+prose.Count(int(n), "record")+" that waited too long")
+	}
+	if v.Network && v.table.Total.InNetwork.Count == 0 {
+		after = append(after, "the source does not show the network; that needs original packets, with handshakes or acknowledgements")
 	}
 	if len(after) > 0 {
 		after = append([]string{""}, after...)

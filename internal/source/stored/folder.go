@@ -32,7 +32,7 @@ func IsFolder(dir string) bool {
 
 // Info implements traffic.Source.
 func (s *Folder) Info() traffic.Info {
-	return traffic.Info{Name: s.Dir, Provides: traffic.Heads | traffic.Bodies}
+	return traffic.Info{Name: s.Dir, Provides: traffic.Heads | traffic.Bodies | traffic.Transport}
 }
 
 // Read implements traffic.Source.
