@@ -114,7 +114,12 @@ func (c *conn) report(now instant, isLast bool) {
 
 // addStall adds the stall that lasts at the end of an interval, if there is one.
 func (c *conn) addStall(s, receiver *sender, now instant) {
-	if a := c.assembler; a.closing && s.lacks { // nothing arrives that could show it
+	a := c.assembler
+	if a.closing && receiver.fin && !c.flow.over {
+		// Only the response to FIN may show what was sent. A closed socket would reset the connection if it arrived.
+		s.lacks = s.hole.size > 1
+	}
+	if a.closing && s.lacks { // nothing arrives that could show it
 		now = max(now, instantOf(a.now))
 	}
 	if s.isStalled(now) {

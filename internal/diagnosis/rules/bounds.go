@@ -45,6 +45,11 @@ func sendsLate(w *timing.Flow) bool {
 	return boundShare.reached(int64(w.Age), int64(w.Ages.Max)) && boundShare.reached(int64(b.Busy), int64(b.Span()))
 }
 
+// sendsOld reports whether a producer has a backlog throughout, unless its timestamps are copied.
+func sendsOld(w *timing.Flow) bool {
+	return w.Ages.Mean() >= backlogAge && boundShare.reached(int64(w.Work.Busy), int64(w.Work.Span()))
+}
+
 // fallsBehind reports whether the responses to a consumer leave more and more records in the log.
 func fallsBehind(w *timing.Flow) bool {
 	return w.Behind.Count >= boundRequests && w.LastLag > w.FirstLag

@@ -228,6 +228,15 @@ func (r *Report) timeProof() []string {
 		parts = append(parts, mean(t.Waited, t.Exchanges)+" waiting by design")
 	}
 	text := "Time: an average request spent " + prose.List(parts)
+	longest := time.Duration(0)
+	for _, p := range r.times.Paths() {
+		if d, ok := p.RoundTrip(); ok {
+			longest = max(longest, d)
+		}
+	}
+	if longest >= farAway {
+		text += "; the round trip takes up to " + duration(longest)
+	}
 	if t.Segments > 0 {
 		text += fmt.Sprintf("; TCP repeated %s of %s", number(t.Retransmitted), count(t.Segments, "segment"))
 	}

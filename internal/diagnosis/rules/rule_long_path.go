@@ -1,8 +1,10 @@
 package rules
 
 import (
+	"net/netip"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -19,18 +21,24 @@ var longPath = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{slowLink, packetLoss},
 	doc: doc("A round trip of %v or more is %v of the time of requests that bound a client: it sends %v of its writes and commits "+
-		"one after the other, or its records get older, or it fetches a backlog. It is a notice if the backlog shrinks.",
-		longRoundTrip, roundTripShare, boundShare),
+		"one after the other, or its records get older, or it fetches a backlog. It is a notice if the backlog shrinks or "+
+		"stays, and if the round trip is only %v times that to another broker.",
+		longRoundTrip, roundTripShare, boundShare, slowerFactor),
 	find: findLongPath,
 }
 
 func findLongPath(q *inquiry) {
+	q.addFarBrokers()
 	for _, w := range allFlows.of(q) {
 		switch {
 		case isGated(w) && isFar(&w.Work):
 			q.addFarWork(w, &w.Work).say("The client waits for each response before it sends the next request")
 		case sendsLate(w) && isFar(&w.Backlog):
 			q.addFarWork(w, &w.Backlog)
+		case sendsOld(w) && isFar(&w.Work):
+			f := q.addFarWork(w, &w.Work)
+			f.say("Its records are %s old when it sends them, so they seem to queue in the producer", duration(w.Ages.Mean()))
+			f.harmless()
 		}
 		if l := &w.Behind; isFar(l) {
 			f := q.addFar(w, l, recordRate(l)+" records/s")
@@ -40,6 +48,29 @@ func findLongPath(q *inquiry) {
 				f.harmless()
 			}
 		}
+	}
+}
+
+// addFarBrokers adds the brokers that are much further from their clients than others.
+func (q *inquiry) addFarBrokers() {
+	nearest := map[netip.Addr]time.Duration{}
+	for _, p := range allPaths.of(q) {
+		d, ok := p.RoundTrip()
+		if least, known := nearest[p.Host]; ok && (!known || d < least) {
+			nearest[p.Host] = d
+		}
+	}
+	isFurther := func(p *timing.Path) bool {
+		d, ok := p.RoundTrip()
+		return ok && d >= max(longRoundTrip, slowerFactor*nearest[p.Host]) && p.Ways[timing.FromClient].Acks.All.N >= boundRequests
+	}
+	for _, r := range routes(where(allPaths.of(q), isFurther)) {
+		d, _ := r[0].RoundTrip()
+		f := q.onRoute(r, &model.Evidence{First: q.Start, Last: q.Now}, "the round trip %s takes %s", q.between(r), duration(d))
+		f.say("The network latency to the nearest broker is %s. The time is in the network, not in the broker", duration(nearest[r[0].Host]))
+		q.listParties(f, r)
+		f.Cause = "network-delay"
+		f.harmless()
 	}
 }
 
@@ -64,6 +95,7 @@ func (q *inquiry) addFarWork(w *timing.Flow, l *timing.Load) *entry {
 func (q *inquiry) addFar(w *timing.Flow, l *timing.Load, rate string) *entry {
 	roundTrip := duration(meanOf(l, l.RoundTrips))
 	f := q.add(&l.Evidence, w.Client, "a round trip of %s limits %s to %s", roundTrip, clientName(w.Client), rate)
-	f.say("That is the network latency to %s, as TCP shows it", q.brokerAt(l.Path.Broker))
+	longest, _ := l.Path.RoundTrip()
+	f.say("TCP shows a network latency of %s to %s", duration(longest), q.brokerAt(l.Path.Broker))
 	return f
 }

@@ -20,7 +20,7 @@ var producerBehind = &rule{
 func findProducerBehind(q *inquiry) {
 	for _, w := range where(allFlows.of(q), sendsLate) {
 		f := q.add(&w.Backlog.Evidence, w.Client, "%s cannot keep up: its records wait %s to be sent", clientName(w.Client), duration(w.Age))
-		f.say("At first they waited %s, so they queue in the producer, and can time out there", duration(w.Youngest))
+		f.say("The records queue in the producer, and can time out there. At first they waited only %s", duration(w.Youngest))
 		f.sayWriteBound(&w.Backlog)
 	}
 }

@@ -69,7 +69,7 @@ func findSlowBroker(q *inquiry) {
 	q.sayNetwork(f, s.broker.Addr)
 	f.see("stats", "--by=broker,api", "--network")
 	if !s.harmful {
-		f.harmless()
+		f.Severity, f.outage.only = notice, []*model.Client{nil} // it explains slow partitions, but no problems of clients
 	}
 }
 
@@ -173,10 +173,14 @@ func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spel
 			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the slow follower on broker %d", duration(writes.Mean()), follower.ID)
 			f.say("That follower takes %s from a response of the leader, %s, to its next Fetch", duration(s.Mean()), q.brokerAt(b.Addr))
 			f.Cause = "slow-follower"
+			if roundTripShare.reached(int64(follower.RoundTrip), int64(s.Mean())) {
+				f.Cause = "network-delay"
+				f.say("Of that, %s is the round trip of the network between both brokers", duration(follower.RoundTrip))
+			}
 			return
 		}
 	}
-	f.say("With acks=all, the time includes the replication, so the disk of the leader or a follower in sync can be slow")
+	f.say("With acks=all, the time includes the replication, so a follower in sync, the network to it, or the disk of the leader is slow")
 }
 
 func (q *inquiry) addDelays(s slowness) *entry {

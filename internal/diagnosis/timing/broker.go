@@ -56,6 +56,8 @@ type Follower struct {
 	ID int
 	// Turns are the times from a response with records to its next Fetch, which writes with acks=all wait for.
 	Turns Trend
+	// RoundTrip is a part of each; 0 if it is unknown.
+	RoundTrip time.Duration
 }
 
 // Delay is a time in which requests waited for a broker.
@@ -156,7 +158,8 @@ func (b *Broker) follows(x *exchange) {
 		c.follower, c.hasFollower = b.follower(x.ClientID), true
 	}
 	if c.follower != nil && c.behind && x.Exchange.Conn.Skipped == c.skipped {
-		turn := max(x.At.Sub(c.last), 0)
+		turn := max(x.At.Sub(c.last), 0) + x.transit.RoundTrip - x.transit.ToClient
+		c.follower.RoundTrip = x.transit.RoundTrip
 		c.follower.Turns.sample(one(turn), turn >= Slow, x.end)
 	}
 	c.behind = x.Batches > 0

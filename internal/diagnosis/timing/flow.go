@@ -45,7 +45,7 @@ type Flow struct {
 // Load adds up the exchanges of a client.
 type Load struct {
 	model.Evidence
-	Path           *Path // of the last one
+	Path           *Path // with the longest round trip
 	Records, Bytes int64
 	Commits        int64
 	// Gated is the number of those that the client sent as soon as it had the last response, with
@@ -55,6 +55,8 @@ type Load struct {
 	Latency, Busy time.Duration
 	// The parts of the time. RoundTrips is that of Network which the path always takes.
 	InClient, InNetwork, RoundTrips, InBroker, Throttled time.Duration
+
+	longest time.Duration
 }
 
 func (l *Load) add(x *exchange, broker, busy time.Duration) {
@@ -62,7 +64,9 @@ func (l *Load) add(x *exchange, broker, busy time.Duration) {
 		l.Evidence.Add(model.Seen{At: x.At}, 0)
 	}
 	l.Evidence.Add(x.end, 1)
-	l.Path = x.conn.path
+	if x.transit.RoundTrip >= l.longest {
+		l.Path, l.longest = x.conn.path, x.transit.RoundTrip
+	}
 	l.Records += int64(x.Records)
 	l.Bytes += int64(x.BatchBytes)
 	l.Latency += x.latency()
