@@ -99,6 +99,7 @@ func (y *story) diagnose(t *testing.T, c *message.Codec, until time.Duration) *r
 func TestFindings(t *testing.T) {
 	const (
 		behind = "lag-growing analytics clicks"
+		rare   = "rare-polls  clicks"
 		mixed  = "mixed-formats  payments"
 		stuck  = "stuck billing payments"
 	)
@@ -112,11 +113,11 @@ func TestFindings(t *testing.T) {
 		want []string
 	}{
 		{slowsDown, nil},
-		{refunds, []string{behind}},
-		{30 * time.Second, []string{mixed, stuck, behind}},
-		{lasts, []string{mixed, stuck, behind}},
-		{cycle, []string{mixed}},
-		{cycle + time.Minute, []string{mixed, stuck, behind}},
+		{refunds, []string{behind, rare}},
+		{30 * time.Second, []string{mixed, stuck, behind, rare}},
+		{lasts, []string{mixed, stuck, behind, rare}},
+		{cycle, []string{mixed, rare}},
+		{cycle + time.Minute, []string{mixed, stuck, behind, rare}},
 	} {
 		r := y.diagnose(t, c, test.at)
 		var got, texts []string

@@ -121,7 +121,8 @@ func (r *Reading) WasSet() bool {
 func (r *Reading) wasUnread() bool {
 	const leaveAndJoin = 2
 	g, last := r.Group, r.Commits.generation
-	if last <= 0 || len(g.Rebalances) == 0 || !g.HasAllMembers() || len(g.Members()) > 1 {
+	isAlone := g.HasAllMembers() && len(g.Members()) == 1
+	if last <= 0 || len(g.Rebalances) == 0 || !isAlone {
 		return false
 	}
 	since := g.Rebalances[len(g.Rebalances)-1].Generation - last
