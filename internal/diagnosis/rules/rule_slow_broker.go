@@ -64,7 +64,7 @@ func findSlowBroker(q *inquiry) {
 		f = q.addDelays(s)
 	}
 	for _, other := range all[1:min(len(all), mostSlow+1)] {
-		f.say("%s too", capital(q.slownessText(other)))
+		f.say("Likewise, %s", q.slownessText(other))
 	}
 	q.sayNetwork(f, s.broker.Addr)
 	f.see("stats", "--by=broker,api", "--network")
@@ -153,6 +153,9 @@ func (q *inquiry) addSpell(s slowness) *entry {
 	}
 	if others := q.othersTake(b, s.class); others.N >= slowResponses {
 		f.say("The other brokers take %s", duration(others.Mean()))
+		if 2*others.Mean() > spell.Mean() {
+			f.say("So they share the cause, or wait for each other")
+		}
 	}
 	switch s.class {
 	case timing.ReplicatedWrite:
