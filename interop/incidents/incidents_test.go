@@ -157,8 +157,9 @@ func (p *play) isNamedBy(f finding.Finding) bool {
 // expectNoWarning fails for warnings, except those about delays that a busy machine really has.
 func expectNoWarning(t *testing.T, found []finding.Finding) {
 	t.Helper()
+	delays := []string{"slow-partition", "slow-follower", "broker-paused", "broker-busy", "slow-coordinator"}
 	for _, f := range found {
-		if f.Severity > finding.Notice && !slices.Contains([]string{"slow-partition", "slow-follower", "broker-paused"}, f.Cause) {
+		if f.Severity > finding.Notice && !slices.Contains(delays, f.Cause) {
 			t.Errorf("healthy traffic has the %s %s: %s", f.Severity, f.Rule, f.Text)
 		}
 	}

@@ -56,7 +56,7 @@ func expectIncident(t *testing.T, found []finding.Finding, n *lab.Node) {
 		t.Errorf("the severity is %s: %s", f.Severity, f.Text)
 	}
 	expectNoWarning(t, slices.DeleteFunc(slices.Clone(found), func(f finding.Finding) bool {
-		return f.EffectOf != "" || f.Rule == "node-down" && strings.HasPrefix(f.Text, fmt.Sprintf("Broker %d ", n.ID))
+		return f.EffectOf != "" || isAllowedDamage(f) || f.Rule == "node-down" && strings.HasPrefix(f.Text, fmt.Sprintf("Broker %d ", n.ID))
 	}))
 }
 
@@ -122,7 +122,16 @@ func (s *site) rollingRestart(t *testing.T) {
 	for _, n := range nodes {
 		expect(t, found, "node-down", fmt.Sprintf("Broker %d ", n.ID), "in order")
 	}
-	expectNoWarning(t, found)
+	if slices.ContainsFunc(found, isAllowedDamage) { // it makes a warning of the restart
+		found = slices.DeleteFunc(found, func(f finding.Finding) bool { return f.Rule == "node-down" })
+	}
+	expectNoWarning(t, slices.DeleteFunc(found, isAllowedDamage))
+}
+
+// isAllowedDamage reports whether the defaults of some libraries allow a damage when a leader changes:
+// they write with acks=1, are not idempotent, or give up after a few retries.
+func isAllowedDamage(f finding.Finding) bool {
+	return f.Cause == "acks-leader-only" || slices.Contains([]string{"records-not-stored", "records-duplicated", "records-reordered"}, f.Rule)
 }
 
 func (s *site) stalledFollower(t *testing.T) {

@@ -230,7 +230,7 @@ func checkFindings(t *testing.T, dir string, rows []string) {
 		}
 		return
 	}
-	if n := len(slices.DeleteFunc(slices.Clone(rows), func(r string) bool { return !strings.Contains(r, "MESSAGE_TOO_LARGE") })); n != 1 {
+	if n := len(slices.DeleteFunc(slices.Clone(rows), func(r string) bool { return !strings.Contains(r, "message-too-large") })); n != 1 {
 		t.Errorf("%d findings about the failures:\n%s", n, strings.Join(rows, "\n"))
 	}
 }
