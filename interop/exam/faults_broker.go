@@ -2,20 +2,24 @@ package exam
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
-	"syscall"
+	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 )
 
-func (r *run) signal(n *lab.Node, s syscall.Signal) { r.check(syscall.Kill(n.Pid(), s)) }
+// signal sends a signal with a name such as STOP to a node.
+func (r *run) signal(n *lab.Node, name string) {
+	r.check(exec.Command("sh", "-c", `kill -s "$0" "$1"`, name, strconv.Itoa(n.Pid())).Run())
+}
 
 func (r *run) freeze(n *lab.Node, d time.Duration) {
-	r.signal(n, syscall.SIGSTOP)
+	r.signal(n, "STOP")
 	lab.Pause(r.ctx, d)
-	r.signal(n, syscall.SIGCONT)
+	r.signal(n, "CONT")
 }
 
 func slowBrokers() []fault {
@@ -75,10 +79,10 @@ func deadBrokers() []fault {
 
 // outrun lets the first leader go on without its follower for some seconds, and then kills it.
 func outrun(r *run, seconds int) {
-	r.signal(r.nodes[1], syscall.SIGSTOP)
+	r.signal(r.nodes[1], "STOP")
 	r.wait(seconds)
 	r.site.cluster.Kill(r.nodes[0])
-	r.signal(r.nodes[1], syscall.SIGCONT)
+	r.signal(r.nodes[1], "CONT")
 	r.wait(15)
 }
 

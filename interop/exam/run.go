@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -176,7 +175,7 @@ func (r *run) catchUp() {
 func (r *run) heal() {
 	for _, n := range r.nodes {
 		if n.Alive() {
-			r.signal(n, syscall.SIGCONT)
+			r.signal(n, "CONT")
 		} else {
 			r.check(r.site.cluster.Restart(r.site.ctx, n))
 		}

@@ -15,8 +15,8 @@ import (
 
 const (
 	// A delay bounds a client that spends boundShare of its time on it, in at least boundRequests.
-	boundShare    percent = 75
 	boundRequests         = 10
+	boundShare    percent = 75
 	// A producer has a backlog if the age of its records has grown by backlogAge from below that.
 	backlogAge = 2 * time.Second
 )
