@@ -177,11 +177,14 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 	if records == nil {
 		return
 	}
-	l.read.extend(b.Range)
+	defer l.read.extend(b.Range)
 	w, isRetry := &l.writes, false
 	for _, e := range records {
-		known, added := l.book.contents.at(e)
 		offset := b.From + int64(e.delta)
+		if b.Writer == nil && l.read.Has(offset) {
+			continue // it was compared when its producer or another consumer showed it
+		}
+		known, added := l.book.contents.at(e)
 		here := Ranges{{offset, offset + 1}}
 		if known.attempt != nil && b.Writer != nil && !b.Transactional {
 			isRetry = true

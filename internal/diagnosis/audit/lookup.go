@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -12,14 +13,17 @@ type Copy struct{ Offset, Original int64 }
 
 // duplicate adds the second copy of a content.
 func (l *Log) duplicate(known *content, here Ranges, b *Batch, x *exchange) {
-	o := l.own()
-	o.Duplicated.add(here, b.Writer, x.end)
+	o, c, writer := l.own(), Copy{here[0].From, known.offset}, b.Writer
+	if known.log == l && known.copies == 0 && c.Offset < c.Original { // a consumer shows the original after the retry
+		c, writer = Copy{c.Original, c.Offset}, cmp.Or(writer, known.author)
+	}
+	o.Duplicated.add(Ranges{{c.Offset, c.Offset + 1}}, writer, x.end)
 	if known.log != l {
 		return
 	}
 	known.copies++
 	if len(o.Copies) < maxExamples {
-		o.Copies = append(o.Copies, Copy{here[0].From, known.offset})
+		o.Copies = append(o.Copies, c)
 	}
 }
 
@@ -32,8 +36,8 @@ func (c *content) retract() {
 	o.Duplicated.Records -= int64(c.copies)
 	c.copies = 0
 	for i, copied := range slices.Backward(o.Copies) {
-		if copied.Offset == offset {
-			o.Duplicated.Offsets = o.Duplicated.Offsets.without(Ranges{{offset, offset + 1}})
+		if copied.Offset == offset || copied.Original == offset {
+			o.Duplicated.Offsets = o.Duplicated.Offsets.without(Ranges{{copied.Offset, copied.Offset + 1}})
 			o.Copies, offset = slices.Delete(o.Copies, i, i+1), copied.Original
 		}
 	}
