@@ -26,7 +26,7 @@ func findAssignorMismatch(q *inquiry) {
 			offers[m.Client] = m.Assignors
 		}
 		for _, x := range all {
-			f := q.failed(x, "%s cannot join %s: they have no assignor in common", clientName(x.Client), groupName(g))
+			f := q.failed(x, "%s cannot join %s: no common assignor", clientName(x.Client), groupName(g))
 			if list := offers[x.Client]; len(list) > 0 {
 				f.say("The client offers %s", prose.List(list))
 			}

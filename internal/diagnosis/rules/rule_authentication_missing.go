@@ -27,8 +27,8 @@ var authenticationMissing = &rule{
 func findAuthenticationMissing(q *inquiry) {
 	for client, all := range unauthenticated.of(q) {
 		v, e := unansweredEvidence(all), all[0].Endpoint
-		f := q.add(v, client, "%s does not authenticate, but %s requires SASL", clientName(client), q.endpointName(e)).on(e.Addr.String())
-		f.say("The broker closed the connection at the first %s request, %s", all[0].API, howOften(v))
+		f := q.add(v, client, "%s does not log in, but the broker requires SASL", clientName(client)).on(e.Addr.String())
+		f.say("%s closed the connection at the first %s request, %s", capital(q.endpointName(e)), all[0].API, howOften(v))
 		if others := where(all, func(u model.Unanswered) bool { return u.Endpoint != e }); len(others) > 0 {
 			f.say("That includes %s", q.endpointsOf(others))
 		}

@@ -55,7 +55,7 @@ func sharedInstance(q *inquiry, v *model.Evidence, g *model.Group, instance stri
 	f := q.add(v, refused[0], "two consumers of %s have the same group.instance.id", groupName(g)).in(g)
 	names := each(refused, func(c *model.Client) string { return quoted(c.Name()) })
 	if instance != "" {
-		f.Text += " " + quoted(instance)
+		f.say("That id is %s", quoted(instance))
 		names = append(names, each(where(members(g), func(m *model.Member) bool { return m.Instance == instance }), memberName)...)
 	}
 	if slices.ContainsFunc(names, func(name string) bool { return name != names[0] }) {

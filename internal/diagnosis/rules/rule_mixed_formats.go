@@ -44,7 +44,7 @@ func findMixedFormats(q *inquiry) {
 // oddValue adds a finding about the first value of a rare format. The cursor before it may be nil.
 func oddValue(q *inquiry, t *model.Topic, odd *model.Format, stopped *model.Cursor) *entry {
 	at := record{odd.Place, odd.Offset}
-	f := q.add(&odd.Evidence, odd.Writer, "the record at %s has another format than most of its topic", at).at(odd.Place)
+	f := q.add(&odd.Evidence, odd.Writer, "the record at %s has another format than the others", at).at(odd.Place)
 	f.contrast(t, at, odd.Format)
 	if odd.Writer != nil {
 		f.wrote(odd.Writer, odd.First)

@@ -21,7 +21,7 @@ var producerFenced = &rule{
 func findProducerFenced(q *inquiry) {
 	for _, t := range q.Transactions() {
 		for _, r := range where(t.Refusals, func(r *model.Refusal) bool { return !timedOut(t, r) }) {
-			f := q.refusedEpoch(t, r, "%s was fenced, and cannot write with the transactional id %s", clientName(r.Client), quoted(t.ID))
+			f := q.refusedEpoch(t, r, "%s was fenced out of the transactional id %s", clientName(r.Client), quoted(t.ID))
 			switch {
 			case !r.By.Known():
 				f.say("Another producer has started with the same transactional id, or a transaction timed out. The traffic does not show which")

@@ -19,8 +19,8 @@ var recordsAborted = &rule{
 
 func findRecordsAborted(q *inquiry) {
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Failed }) {
-		f := q.damage(all, "%s aborted in %s, against the will of %s",
-			acknowledgedWere(total(all, damaged.records)), damagedPlaces(all), clientName(all[0].Client))
-		f.say("Their transaction could not be committed. They are lost for consumers of committed records, unless they are written again")
+		f := q.damage(all, "%s aborted in %s", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))
+		f.say("%s could not commit their transaction", capital(clientName(all[0].Client)))
+		f.say("They are lost for consumers of committed records, unless they are written again")
 	}
 }

@@ -15,7 +15,8 @@ var shareLockExpired = &rule{
 func findShareLockExpired(q *inquiry) {
 	for _, x := range q.failures() {
 		g := q.groupNamed(x.Group)
-		f := q.failed(x, "%s of %s acknowledges after its acquisition lock has expired", clientName(x.Client), groupName(g))
+		f := q.failed(x, "%s acknowledges after its acquisition lock has expired", clientName(x.Client))
+		f.say("It is a member of %s", groupName(g))
 		if l := &g.Locks; l.Duration.Known() && l.Late > 0 {
 			f.say("The consumer held records for up to %s, but the lock lasts %s", duration(l.Late), duration(l.Duration.V))
 		}

@@ -27,8 +27,8 @@ func findStartsAtLatest(q *inquiry) {
 		if slices.ContainsFunc(all, func(u *model.Cursor) bool { return !u.Partition.Start.Known() }) {
 			missed = "up to " + missed
 		}
-		f := q.reads(v, all, "%s started at the end of %s, and misses %s", reader(all[0]), readPlaces(all), missed)
-		f.say("The group had no committed offset, so the consumer asked for the latest one")
+		f := q.reads(v, all, "%s started at the end, and misses %s", reader(all[0]), missed)
+		f.say("The group had no committed offset for %s, so the consumer asked for the latest one", readPlaces(all))
 		q.moveOffsets(f, all, "--to-earliest", "reads the older records, and all later ones again")
 	}
 }

@@ -47,7 +47,7 @@ func findUnreachableAddress(q *inquiry) {
 
 // addUnreachable adds the finding about an endpoint, which one of some clients has tried.
 func (q *inquiry) addUnreachable(e *model.Endpoint, addr string, likely []*model.Client) *entry {
-	const text = "%s cannot connect to %s, which a broker has advertised"
+	const text = "%s cannot connect to %s, as advertised"
 	if len(likely) == 1 {
 		f := q.add(&e.Refusals, likely[0], text, clientName(likely[0]), addr).on(addr)
 		f.attempts(&e.Refusals, e.Silent)
