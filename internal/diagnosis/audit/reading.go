@@ -139,7 +139,8 @@ func (r *Reading) advance(s *stream, offset int64, x *exchange) {
 // move adds a position that does not follow the last one of its stream, which is nil if there was none.
 func (r *Reading) move(s *stream, offset int64, x *exchange) {
 	reason := r.reasonFor(s, offset)
-	r.listed, r.outOfRange, r.unbroken = [2]listing{}, false, offset
+	r.listed, r.unbroken = [2]listing{}, offset
+	r.outOfRange = r.outOfRange && x.At.Before(r.Position.At) // the last Fetch of a process can end after those of its successor
 	r.Commits.moved = true
 	switch {
 	case !r.anchored:

@@ -33,7 +33,7 @@ func findCommitAhead(q *inquiry) {
 		v, list := merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Ahead }), each(all, readingPlace)
 		excess := slices.Max(each(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
 		f := q.add(v, all[0].Client, "%s commits offsets of %s that it has not received", readerOf(all[0]), fewPlaces(list)).in(all[0].Group).among(list)
-		f.say("Its commit was ahead %s, by up to %s. After a restart or a rebalance, the group skips these records", howOften(v), count(excess, "offset"))
+		f.say("Its commit was ahead %s, by up to %s. After a restart or a rebalance, the group resumes there", howOften(v), count(excess, "offset"))
 		isBeyond := func(r *audit.Reading) bool { return r.Commits.Offset.V > r.Log.Partition.End.V }
 		if slices.ContainsFunc(all, isBeyond) {
 			f.say("The committed offset is beyond the end of the log")

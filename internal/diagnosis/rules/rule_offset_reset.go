@@ -12,7 +12,7 @@ import (
 var offsetReset = &rule{
 	name:     "offset-reset",
 	severity: failure,
-	follows:  []*rule{recordsLost, topicRecreated, wrongTimestamps},
+	follows:  []*rule{recordsLost, topicRecreated, wrongTimestamps, commitAhead},
 	cause:    "offset-out-of-range",
 	needs:    traffic.Messages,
 	errors:   []string{"OFFSET_OUT_OF_RANGE"},

@@ -32,6 +32,9 @@ func findRecordsReread(q *inquiry) {
 		f := q.damage(all, "%s went back and read %s of %s again (duplicates)", readerOf(r), count(n, "record"), damagedPlaces(all))
 		f.say("The group had committed these offsets already, so it processes the records twice")
 		f.explainJumps(where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
+		if r.Rewound == audit.OutOfRange {
+			f.Cause = "offset-beyond-end" // retention only moves a group forward
+		}
 		if n < manyReread {
 			f.Severity = notice
 		}

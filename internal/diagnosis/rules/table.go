@@ -32,7 +32,7 @@ func table() []*rule {
 		keysMoved, keysScattered, unevenPartitions, unevenMembers, unreadPartitions, unreadTopic, flowEnded, reassignmentSlow,
 		followerBehind,
 		// The same, as they are read.
-		offsetReset, commitAhead, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
+		commitAhead, offsetReset, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
 		stalled, lagGrowing,
 		// The account of time: the clients.
 		producerBehind, zeroWindow, clientPauses, rarePolls, fetchHeld, producerLingers,
