@@ -97,7 +97,7 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 		f := q.onRoute(r, &s.Evidence, "the network delay %s rose to %s", q.between(r), duration(s.Mean()))
 		f.say("From %s on, for %s, the round trip of TCP took %s on average and up to %s, instead of %s",
 			clock(s.First), duration(s.Span()), duration(s.Mean()), duration(s.Max), duration(usual))
-		f.say("These connections send little, so other traffic congests the link, or the route has changed. The time is not the broker's")
+		f.say("Packets wait in a congested link, or the route has changed. The time is not the broker's")
 		f.Cause = "network-delay"
 		return f
 	}
