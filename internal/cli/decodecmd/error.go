@@ -22,7 +22,7 @@ func (a *app) errorCommand() *cobra.Command {
 	var output string
 	var negative digits
 	cmd := &cobra.Command{
-		Use:   "error [CODE|NAME|LOG LINE|FILE]...",
+		Use:   "error [CODE|NAME|RULE|LOG LINE|FILE]...",
 		Short: "explain error codes, and find the causes in logs",
 		Long: `error reads a log of Kafka's clients or brokers, and lists each problem in it once,
 with its count, its first time, its cause and a remedy. Causes come before their
@@ -38,10 +38,14 @@ For error codes, error prints the meaning, the APIs that return them, whether
 clients may retry, and the first release that has them. It accepts codes, present
 and former names, Java exceptions, and the local errors of librdkafka.
 
+RULE is the name in brackets after a finding, such as stuck. error prints when it
+is reported, with all thresholds, and its usual cause. kscope list rules has all.
+
 -o json writes an object for each problem, and then one for each error code.`,
 		Example: `  kscope error app.log
   kubectl logs deploy/billing | kscope error
   kscope error "Invalid receive (size = 369295617 larger than 104857600)"
+  kscope error lag-growing
   kscope error 74 NotLeaderOrFollowerException _TRANSPORT -o json`,
 		Args: cobra.ArbitraryArgs,
 		ValidArgsFunction: func(_ *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
@@ -88,6 +92,9 @@ func (a *app) explainErrors(c *catalog.Catalog, args []string, output string) er
 	codes, unknown := findErrors(c, args)
 	if unknown == nil && len(args) > 0 && !isClientTimeout(args) {
 		return a.writeCodes(codes, causes, output)
+	}
+	if rule, ok := findRule(causes, args); ok {
+		return a.writeRule(rule, causes, output)
 	}
 	r, err := a.readLogs(logline.New(c, causes), args)
 	switch {
@@ -203,7 +210,7 @@ func findError(c *catalog.Catalog, arg string) (catalog.ErrorCode, error) {
 	if strings.ContainsAny(arg, " \n") {
 		return catalog.ErrorCode{}, fmt.Errorf("unknown error %q", arg)
 	}
-	var names []string
+	names := ruleNames()
 	for _, e := range c.Errors() {
 		names = append(names, e.Name)
 	}

@@ -9,19 +9,20 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 )
 
 func (a *app) listCommand() *cobra.Command {
 	var output string
-	lists := []string{"apis", "messages", "records", "releases", "errors"}
+	lists := []string{"apis", "messages", "records", "releases", "errors", "rules"}
 	cmd := &cobra.Command{
-		Use:   "list [apis|messages|records|releases|errors]",
-		Short: "list APIs, messages, releases or error codes",
+		Use:   "list [apis|messages|records|releases|errors|rules]",
+		Short: "list APIs, messages, releases, error codes or rules",
 		Long: `list prints the APIs (the default), all messages, the records of internal
-topics, the releases of Kafka, or the error codes. --release limits the list to
-one release. JSON output has one object per line.
+topics, the releases of Kafka, the error codes, or the rules of report and doctor.
+--release limits the list to one release. JSON output has one object per line.
 
 The EFFECT of an API is "writes" if any of its requests can change the cluster.
 For example, Fetch writes when a follower sends it, but not when a consumer
@@ -57,6 +58,8 @@ func listRows(c *message.Codec, what string) *env.RowSet {
 		return listReleases(c.Catalog)
 	case "errors":
 		return listErrors(c)
+	case "rules":
+		return listRules()
 	case "messages":
 		return listMessages(c, func(catalog.Entry) bool { return true })
 	case "records":
@@ -171,6 +174,14 @@ func listReleases(c *catalog.Catalog) *env.RowSet {
 			}
 		}
 		r.Add(string(info.Release), info.Patch, apis, messages)
+	}
+	return r
+}
+
+func listRules() *env.RowSet {
+	r := &env.RowSet{Columns: env.Columns("RULE", "rule", "SEVERITY", "severity", "KIND", "kind", "MEANING", "meaning")}
+	for _, d := range rules.Descriptions() {
+		r.Add(d.Name, d.Severity.String(), d.Kind.String(), d.Title)
 	}
 	return r
 }

@@ -9,8 +9,8 @@
 //
 // Each rule has a file rule_NAME.go, a place in table.go, and scenes in testdata/scenes/NAME.txt.
 // The file has its thresholds as constants, its declaration, and its code. The description names
-// the constants, and docs/diagnoses.md is generated from it. Each early return has a reason. A line
-// has at most three clauses, and the head of an if has no effects.
+// the constants. kscope error prints it, and docs/diagnoses.md has its first sentence. Each early return
+// has a reason. A line has at most three clauses, and the head of an if has no effects.
 //
 // A rule declares what it needs from the source. Rules share results only as facts, which are
 // computed on demand, so no finding depends on the order in which they run. A rule that panics

@@ -144,32 +144,17 @@ func TestDocumentation(t *testing.T) {
 	}
 	want, _, _ := strings.Cut(string(text), mark)
 	want += mark
-	causes := cause.New()
-	for _, rule := range rules.Descriptions() {
-		remedy := "That of the error."
-		if c, ok := causes.ByID(rule.Cause); ok {
-			remedy = c.Remedy(cause.Java)
-		} else if rule.Cause != "" {
+	all, causes := rules.Descriptions(), cause.New()
+	slices.SortFunc(all, func(a, b rules.Description) int { return strings.Compare(a.Name, b.Name) })
+	for _, rule := range all {
+		if _, ok := causes.ByID(rule.Cause); !ok && rule.Cause != "" {
 			t.Errorf("%s has the unknown cause %s", rule.Name, rule.Cause)
 		}
-		facts := []string{rule.Severity.String()}
-		if rule.Kind != finding.Problem {
-			facts = append(facts, rule.Kind.String())
+		if rule.Title == "" {
+			t.Errorf("%s has no title", rule.Name)
 		}
-		if rule.Needs == traffic.Bodies {
-			facts = append(facts, "also in tables")
-		}
-		if rule.Asked {
-			facts = append(facts, "also in `doctor`")
-		}
-		evidence := "*" + strings.Join(facts, ", ") + ".* " + rule.Evidence
-		if len(rule.Follows) > 5 {
-			rule.Follows = append(rule.Follows[:3], "others")
-		}
-		if len(rule.Follows) > 0 {
-			evidence += " It can follow from " + prose.List(rule.Follows) + "."
-		}
-		want += fmt.Sprintf("\n### %s\n\n%s\n\n%s\n", rule.Name, prose.Wrap(evidence, 120), prose.Wrap("**Fix:** "+remedy, 120))
+		when, _, _ := strings.Cut(rule.Evidence+" ", ". ")
+		want += fmt.Sprintf("\n### %s\n%s\n", rule.Name, prose.Wrap("**"+rule.Title+".** "+when+".", 120))
 	}
 	if *updatePage {
 		if err := os.WriteFile(name, []byte(want), 0o666); err != nil {

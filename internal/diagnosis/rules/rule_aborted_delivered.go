@@ -10,6 +10,7 @@ import (
 
 var abortedDelivered = &rule{
 	name:     "aborted-delivered",
+	title:    "A consumer reads aborted records",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "reads-uncommitted",

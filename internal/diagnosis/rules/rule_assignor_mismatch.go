@@ -10,6 +10,7 @@ import (
 
 var assignorMismatch = &rule{
 	name:     "assignor-mismatch",
+	title:    "A consumer cannot join its group",
 	severity: failure,
 	cause:    "assignor-mismatch",
 	needs:    traffic.Bodies,

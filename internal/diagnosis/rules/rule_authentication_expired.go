@@ -19,6 +19,7 @@ const (
 
 var authenticationExpired = &rule{
 	name:     "authentication-expired",
+	title:    "A login has expired",
 	severity: warning,
 	cause:    "reauthentication",
 	needs:    traffic.Messages,

@@ -16,6 +16,7 @@ const dropsAtOnce = 2 * time.Second
 
 var authenticationMissing = &rule{
 	name:     "authentication-missing",
+	title:    "A client does not log in",
 	severity: failure,
 	cause:    "sasl-required",
 	needs:    traffic.Messages,

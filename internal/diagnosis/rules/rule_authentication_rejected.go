@@ -18,6 +18,7 @@ const unknownRejection = "authentication-failed"
 
 var authenticationRejected = &rule{
 	name:     "authentication-rejected",
+	title:    "A login fails",
 	severity: failure,
 	cause:    "bad-credentials",
 	needs:    traffic.Messages,

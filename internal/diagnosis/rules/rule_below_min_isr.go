@@ -7,6 +7,7 @@ import (
 
 var belowMinISR = &rule{
 	name:     "below-min-isr",
+	title:    "A partition refuses writes with acks=all",
 	severity: failure,
 	cause:    "not-enough-replicas",
 	needs:    traffic.Messages,

@@ -17,6 +17,7 @@ const (
 
 var bootstrapFailed = &rule{
 	name:     "bootstrap-failed",
+	title:    "A bootstrap address does not work",
 	severity: failure,
 	cause:    "connection-refused",
 	needs:    traffic.Messages,

@@ -9,6 +9,7 @@ import (
 
 var brokerPauses = &rule{
 	name:     "broker-pauses",
+	title:    "A broker pauses",
 	severity: warning,
 	cause:    "broker-paused",
 	needs:    traffic.Messages,

@@ -14,6 +14,7 @@ const (
 
 var busyPolling = &rule{
 	name:     "busy-polling",
+	title:    "A consumer polls without waiting",
 	severity: notice,
 	cause:    "busy-polling",
 	needs:    traffic.Messages,

@@ -15,6 +15,7 @@ const renewalDays = 30
 
 var certificateExpires = &rule{
 	name:     "certificate-expires",
+	title:    "A certificate expires soon",
 	severity: warning,
 	cause:    "certificate-expired",
 	needs:    traffic.Messages,

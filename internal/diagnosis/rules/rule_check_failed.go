@@ -4,6 +4,7 @@ import "github.com/kscope/kscope/internal/traffic"
 
 var checkFailed = &rule{
 	name:     "check-failed",
+	title:    "A check has failed",
 	severity: failure,
 	cause:    "broker-error",
 	needs:    traffic.Visits,

@@ -4,6 +4,7 @@ import "github.com/kscope/kscope/internal/traffic"
 
 var checkTimedOut = &rule{
 	name:     "check-timed-out",
+	title:    "A check has timed out",
 	severity: failure,
 	cause:    "broker-slow",
 	needs:    traffic.Visits,

@@ -19,6 +19,7 @@ const (
 
 var checkpointLate = &rule{
 	name:     "checkpoint-late",
+	title:    "A checkpoint of Flink is late",
 	severity: warning,
 	cause:    "flink-checkpoints",
 	needs:    traffic.Messages,

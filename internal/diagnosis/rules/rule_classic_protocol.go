@@ -15,6 +15,7 @@ const eagerPause = 5 * time.Second
 
 var classicProtocol = &rule{
 	name:     "classic-protocol",
+	title:    "The newer group protocol would help",
 	severity: notice,
 	kind:     finding.Advice,
 	cause:    "classic-protocol",

@@ -7,6 +7,7 @@ import (
 
 var clientPauses = &rule{
 	name:     "client-pauses",
+	title:    "A client pauses",
 	severity: notice,
 	cause:    "client-paused",
 	needs:    traffic.Messages,

@@ -12,6 +12,7 @@ const aheadCommits = 3
 
 var commitAhead = &rule{
 	name:     "commit-ahead",
+	title:    "A consumer commits too far",
 	severity: warning,
 	cause:    "wrong-commit",
 	needs:    traffic.Messages,

@@ -10,6 +10,7 @@ const backCommits = 2
 
 var commitBack = &rule{
 	name:     "commit-back",
+	title:    "A commit goes back",
 	severity: warning,
 	cause:    "commit-goes-back",
 	needs:    traffic.Messages,

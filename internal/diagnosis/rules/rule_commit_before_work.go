@@ -7,6 +7,7 @@ import (
 
 var commitBeforeWork = &rule{
 	name:     "commit-before-work",
+	title:    "A consumer may commit before its work",
 	severity: notice,
 	cause:    "commit-before-work",
 	needs:    traffic.Messages,

@@ -13,6 +13,7 @@ const (
 
 var commitPerRecord = &rule{
 	name:     "commit-per-record",
+	title:    "A consumer commits each record",
 	severity: notice,
 	cause:    "commit-per-record",
 	needs:    traffic.Messages,

@@ -17,6 +17,7 @@ const (
 
 var commitShort = &rule{
 	name:     "commit-short",
+	title:    "Commits are one too low",
 	severity: warning,
 	cause:    "commit-off-by-one",
 	needs:    traffic.Messages,

@@ -9,6 +9,7 @@ const leastResets = 5
 
 var connectionResets = &rule{
 	name:     "connection-resets",
+	title:    "Connections are reset",
 	severity: warning,
 	cause:    "connection-resets",
 	needs:    traffic.Messages,

@@ -13,6 +13,7 @@ import (
 
 var deadLetters = &rule{
 	name:     "dead-letters",
+	title:    "An application rejects records",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "dead-letters",

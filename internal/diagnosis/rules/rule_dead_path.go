@@ -12,6 +12,7 @@ import (
 
 var deadPath = &rule{
 	name:     "dead-path",
+	title:    "The network drops all packets",
 	severity: warning,
 	cause:    "network-outage",
 	needs:    traffic.Messages,

@@ -14,6 +14,7 @@ const releaseTime = 8 * time.Second
 
 var duplicateInstanceID = &rule{
 	name:     "duplicate-instance-id",
+	title:    "Consumers share an instance id",
 	severity: failure,
 	cause:    "duplicate-instance-id",
 	needs:    traffic.Bodies,

@@ -17,6 +17,7 @@ const (
 
 var election = &rule{
 	name:     "election",
+	title:    "The controllers change their leader",
 	severity: warning,
 	cause:    "controller-election",
 	needs:    traffic.Messages,

@@ -24,6 +24,7 @@ const (
 
 var failingRequests = &rule{
 	name:     "failing-requests",
+	title:    "Requests fail",
 	severity: warning,
 	needs:    traffic.Bodies,
 	follows: append([]*rule{producerFenced, transactionTimeout, slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, unknownTopic},

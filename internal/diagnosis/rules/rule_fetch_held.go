@@ -10,6 +10,7 @@ const heldFetches = 2
 
 var fetchHeld = &rule{
 	name:     "fetch-held",
+	title:    "fetch.min.bytes delays records",
 	severity: notice,
 	cause:    "fetch-min-bytes",
 	needs:    traffic.Messages,

@@ -15,6 +15,7 @@ const consumedSince = 5 * time.Second
 
 var flowEnded = &rule{
 	name:     "flow-ended",
+	title:    "A topic gets no more records",
 	severity: notice,
 	kind:     finding.Harm,
 	cause:    "producer-silent",

@@ -17,6 +17,7 @@ const (
 
 var followerBehind = &rule{
 	name:     "follower-behind",
+	title:    "A follower falls behind",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "follower-behind",

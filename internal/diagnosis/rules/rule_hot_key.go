@@ -19,6 +19,7 @@ const (
 
 var hotKey = &rule{
 	name:     "hot-key",
+	title:    "One key overloads a partition",
 	severity: warning,
 	cause:    "hot-key",
 	needs:    traffic.Messages,

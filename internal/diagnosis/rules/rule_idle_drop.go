@@ -20,6 +20,7 @@ const (
 
 var idleDrop = &rule{
 	name:     "idle-drop",
+	title:    "Idle connections are dropped",
 	severity: warning,
 	cause:    "idle-connection-dropped",
 	needs:    traffic.Messages,

@@ -17,6 +17,7 @@ const (
 
 var idleMembers = &rule{
 	name:     "idle-members",
+	title:    "Consumers have no work",
 	severity: warning,
 	cause:    "idle-members",
 	needs:    traffic.Messages,

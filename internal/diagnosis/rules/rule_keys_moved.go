@@ -9,6 +9,7 @@ const movedKeys = 2
 
 var keysMoved = &rule{
 	name:     "keys-moved",
+	title:    "Keys have changed their partitions",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "partitions-added",

@@ -14,6 +14,7 @@ const (
 
 var keysScattered = &rule{
 	name:     "keys-scattered",
+	title:    "The records of a key have no order",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "keys-ignored",

@@ -17,6 +17,7 @@ const (
 
 var lagGrowing = &rule{
 	name:     "lag-growing",
+	title:    "A group falls behind",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "lag-growing",

@@ -10,6 +10,7 @@ import (
 
 var leadersMoved = &rule{
 	name:     "leaders-moved",
+	title:    "Leaders have moved",
 	severity: notice,
 	cause:    "leader-moved",
 	needs:    traffic.Messages,

@@ -10,6 +10,7 @@ import (
 
 var localAddress = &rule{
 	name:     "local-address",
+	title:    "A broker advertises localhost",
 	severity: failure,
 	cause:    "advertised-listener",
 	needs:    traffic.Messages,

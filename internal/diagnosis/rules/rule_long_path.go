@@ -16,6 +16,7 @@ const (
 
 var longPath = &rule{
 	name:     "long-path",
+	title:    "A broker is far away",
 	severity: warning,
 	cause:    "long-path",
 	needs:    traffic.Messages,

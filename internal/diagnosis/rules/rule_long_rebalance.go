@@ -14,6 +14,7 @@ const (
 
 var longRebalance = &rule{
 	name:     "long-rebalance",
+	title:    "A rebalance does not end",
 	severity: warning,
 	cause:    "rebalance",
 	needs:    traffic.Messages,

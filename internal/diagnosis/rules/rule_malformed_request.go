@@ -10,6 +10,7 @@ import (
 
 var malformedRequest = &rule{
 	name:     "malformed-request",
+	title:    "A client sends invalid bytes",
 	severity: failure,
 	cause:    "malformed-message",
 	needs:    traffic.Bodies,

@@ -7,6 +7,7 @@ import (
 
 var malformedResponse = &rule{
 	name:     "malformed-response",
+	title:    "A broker sends invalid bytes",
 	severity: failure,
 	cause:    "malformed-message",
 	needs:    traffic.Bodies,

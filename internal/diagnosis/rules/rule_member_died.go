@@ -9,6 +9,7 @@ import (
 
 var memberDied = &rule{
 	name:     "member-died",
+	title:    "A consumer has crashed",
 	severity: notice,
 	cause:    "member-died",
 	needs:    traffic.Messages,

@@ -10,6 +10,7 @@ import (
 
 var messageTooLarge = &rule{
 	name:     "message-too-large",
+	title:    "Records are too large",
 	severity: failure,
 	kind:     finding.Harm,
 	cause:    "message-too-large",

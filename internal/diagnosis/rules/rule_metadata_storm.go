@@ -18,6 +18,7 @@ const (
 
 var metadataStorm = &rule{
 	name:     "metadata-storm",
+	title:    "A client asks for metadata too often",
 	severity: warning,
 	cause:    "metadata-storm",
 	needs:    traffic.Messages,

@@ -14,6 +14,7 @@ const desertedTime = 8 * time.Second
 
 var mixedFormats = &rule{
 	name:     "mixed-formats",
+	title:    "A topic has values in several formats",
 	severity: warning,
 	cause:    "mixed-formats",
 	needs:    traffic.Messages,

@@ -10,6 +10,7 @@ import (
 
 var mixedReleases = &rule{
 	name:     "mixed-releases",
+	title:    "Brokers run different releases",
 	severity: notice,
 	cause:    "mixed-releases",
 	needs:    traffic.Messages,

@@ -14,6 +14,7 @@ const deploymentTime = 30 * time.Second
 
 var mixedSubscriptions = &rule{
 	name:     "mixed-subscriptions",
+	title:    "Members subscribe to different topics",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "mixed-subscriptions",

@@ -19,6 +19,7 @@ const (
 
 var mtuBlackHole = &rule{
 	name:     "mtu-black-hole",
+	title:    "The network drops large packets",
 	severity: failure,
 	cause:    "mtu-black-hole",
 	needs:    traffic.Messages,

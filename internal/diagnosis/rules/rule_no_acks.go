@@ -9,6 +9,7 @@ import (
 
 var noAcks = &rule{
 	name:     "no-acks",
+	title:    "Failed writes go unnoticed",
 	severity: notice,
 	kind:     finding.Advice,
 	cause:    "no-acks",

@@ -12,6 +12,7 @@ const noCommitsTime = 8 * time.Second
 
 var noCommits = &rule{
 	name:     "no-commits",
+	title:    "A group never commits",
 	severity: notice,
 	cause:    "consumer-stalled",
 	needs:    traffic.Messages,

@@ -14,6 +14,7 @@ const (
 
 var noCompression = &rule{
 	name:     "no-compression",
+	title:    "Batches are not compressed",
 	severity: notice,
 	kind:     finding.Advice,
 	cause:    "no-compression",

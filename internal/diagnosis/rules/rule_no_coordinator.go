@@ -17,6 +17,7 @@ const (
 
 var noCoordinator = &rule{
 	name:     "no-coordinator",
+	title:    "No coordinator is available",
 	severity: failure,
 	cause:    "no-coordinator",
 	needs:    traffic.Bodies,

@@ -14,6 +14,7 @@ const leaderlessFor = 3 * time.Second
 
 var noLeader = &rule{
 	name:     "no-leader",
+	title:    "A partition is offline",
 	severity: failure,
 	kind:     finding.Harm,
 	cause:    "no-leader",

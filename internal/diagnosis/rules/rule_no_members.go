@@ -19,6 +19,7 @@ const (
 
 var noMembers = &rule{
 	name:     "no-members",
+	title:    "A group has stopped",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "no-members",

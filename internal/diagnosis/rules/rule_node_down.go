@@ -12,6 +12,7 @@ import (
 
 var nodeDown = &rule{
 	name:     "node-down",
+	title:    "A node is down",
 	severity: failure,
 	cause:    "broker-down",
 	needs:    traffic.Messages,

@@ -10,6 +10,7 @@ import (
 
 var notAuthorized = &rule{
 	name:     "not-authorized",
+	title:    "A permission is missing",
 	severity: failure,
 	cause:    "topic-acl",
 	needs:    traffic.Bodies,

@@ -11,6 +11,7 @@ import (
 
 var notChecked = &rule{
 	name:     "not-checked",
+	title:    "A check was not possible",
 	severity: failure,
 	cause:    "not-checked",
 	needs:    traffic.Visits,

@@ -7,6 +7,7 @@ import (
 
 var notEnoughReplicas = &rule{
 	name:     "not-enough-replicas",
+	title:    "Writes fail for lack of replicas",
 	severity: failure,
 	kind:     finding.Harm,
 	cause:    "not-enough-replicas",

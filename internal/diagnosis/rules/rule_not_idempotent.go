@@ -8,6 +8,7 @@ import (
 
 var notIdempotent = &rule{
 	name:     "not-idempotent",
+	title:    "A producer is not idempotent",
 	severity: notice,
 	kind:     finding.Advice,
 	cause:    "not-idempotent",

@@ -11,6 +11,7 @@ import (
 
 var offsetReset = &rule{
 	name:     "offset-reset",
+	title:    "A consumer has lost its position",
 	severity: failure,
 	follows:  []*rule{recordsLost, topicRecreated, wrongTimestamps, commitAhead},
 	cause:    "offset-out-of-range",

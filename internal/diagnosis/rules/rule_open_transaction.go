@@ -20,6 +20,7 @@ const (
 
 var openTransaction = &rule{
 	name:     "open-transaction",
+	title:    "A transaction blocks consumers",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "open-transaction",

@@ -21,6 +21,7 @@ const (
 
 var packetLoss = &rule{
 	name:     "packet-loss",
+	title:    "The network loses packets",
 	severity: warning,
 	cause:    "packet-loss",
 	needs:    traffic.Messages,

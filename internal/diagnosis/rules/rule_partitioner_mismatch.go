@@ -17,6 +17,7 @@ const (
 
 var partitionerMismatch = &rule{
 	name:     "partitioner-mismatch",
+	title:    "Producers use different partitioners",
 	severity: warning,
 	cause:    "partitioner-mismatch",
 	needs:    traffic.Messages,

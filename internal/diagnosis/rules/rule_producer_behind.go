@@ -7,6 +7,7 @@ import (
 
 var producerBehind = &rule{
 	name:     "producer-behind",
+	title:    "A producer falls behind",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "producer-behind",

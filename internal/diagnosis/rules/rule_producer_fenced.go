@@ -8,6 +8,7 @@ import (
 
 var producerFenced = &rule{
 	name:     "producer-fenced",
+	title:    "Producers share a transactional id",
 	severity: failure,
 	kind:     finding.Harm,
 	cause:    "producer-fenced",

@@ -13,6 +13,7 @@ const (
 
 var producerLingers = &rule{
 	name:     "producer-lingers",
+	title:    "A producer holds records back",
 	severity: notice,
 	cause:    "long-linger",
 	needs:    traffic.Messages,

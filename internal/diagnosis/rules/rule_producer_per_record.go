@@ -24,6 +24,7 @@ const (
 
 var producerPerRecord = &rule{
 	name:     "producer-per-record",
+	title:    "A client creates a producer for each record",
 	severity: warning,
 	cause:    "client-per-request",
 	needs:    traffic.Messages,

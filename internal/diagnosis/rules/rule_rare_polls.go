@@ -10,6 +10,7 @@ const rarePollCount = 3
 
 var rarePolls = &rule{
 	name:     "rare-polls",
+	title:    "A consumer rarely polls",
 	severity: notice,
 	cause:    "rare-polls",
 	needs:    traffic.Messages,

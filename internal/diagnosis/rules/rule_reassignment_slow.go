@@ -12,6 +12,7 @@ const reassignmentTime = 15 * time.Second
 
 var reassignmentSlow = &rule{
 	name:     "reassignment-slow",
+	title:    "A reassignment is slow",
 	severity: warning,
 	cause:    "reassignment-slow",
 	needs:    traffic.Messages,

@@ -16,6 +16,7 @@ const (
 
 var rebalanceLoop = &rule{
 	name:     "rebalance-loop",
+	title:    "A consumer joins again and again",
 	severity: warning,
 	cause:    "rebalance-loop",
 	needs:    traffic.Messages,

@@ -21,6 +21,7 @@ const (
 
 var rebalances = &rule{
 	name:     "rebalances",
+	title:    "A group rebalances often",
 	severity: notice,
 	cause:    "rebalance",
 	needs:    traffic.Messages,

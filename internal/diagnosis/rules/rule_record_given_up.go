@@ -16,6 +16,7 @@ const (
 
 var recordGivenUp = &rule{
 	name:     "record-given-up",
+	title:    "A consumer skips a record after retries",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "record-given-up",

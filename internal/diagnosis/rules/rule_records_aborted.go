@@ -13,6 +13,7 @@ import (
 
 var recordsAborted = &rule{
 	name:     "records-aborted",
+	title:    "Records are aborted",
 	severity: failure,
 	kind:     finding.Damage,
 	cause:    "transaction-not-committed",

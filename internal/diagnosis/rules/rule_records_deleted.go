@@ -12,6 +12,7 @@ import (
 
 var recordsDeleted = &rule{
 	name:     "records-deleted",
+	title:    "Records are deleted unread",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "deleted-early",

@@ -10,6 +10,7 @@ import (
 
 var recordsDuplicated = &rule{
 	name:     "records-duplicated",
+	title:    "Records are stored twice",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "records-duplicated",

@@ -12,6 +12,7 @@ const invisibleTime = 5 * time.Second
 
 var recordsInvisible = &rule{
 	name:     "records-invisible",
+	title:    "Consumers cannot see stored records",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "watermark-stands",

@@ -10,6 +10,7 @@ const loopContents = 2
 
 var recordsLoop = &rule{
 	name:     "records-loop",
+	title:    "Records go round in a loop",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "feedback-loop",

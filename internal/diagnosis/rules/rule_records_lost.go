@@ -8,6 +8,7 @@ import (
 
 var recordsLost = &rule{
 	name:     "records-lost",
+	title:    "The cluster has lost records",
 	severity: failure,
 	kind:     finding.Damage,
 	cause:    "log-truncated",

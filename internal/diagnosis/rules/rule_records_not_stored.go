@@ -10,6 +10,7 @@ import (
 
 var recordsNotStored = &rule{
 	name:     "records-not-stored",
+	title:    "Records do not reach the log",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "records-not-stored",

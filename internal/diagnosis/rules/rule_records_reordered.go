@@ -8,6 +8,7 @@ import (
 
 var recordsReordered = &rule{
 	name:     "records-reordered",
+	title:    "Records are out of order",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "retries-reorder",

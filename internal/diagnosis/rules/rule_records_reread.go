@@ -12,6 +12,7 @@ const manyReread = 10
 
 var recordsReread = &rule{
 	name:     "records-reread",
+	title:    "A group reads records twice",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "consumer-seeks",

@@ -11,6 +11,7 @@ import (
 
 var recordsSkipped = &rule{
 	name:     "records-skipped",
+	title:    "A group skips records",
 	severity: failure,
 	kind:     finding.Damage,
 	cause:    "consumer-seeks",

@@ -15,6 +15,7 @@ const (
 
 var recordsUndelivered = &rule{
 	name:     "records-undelivered",
+	title:    "A batch is too large for a consumer",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "fetch-too-small",

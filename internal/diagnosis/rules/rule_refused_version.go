@@ -10,6 +10,7 @@ import (
 
 var refusedVersion = &rule{
 	name:     "refused-version",
+	title:    "A client is too old for the release",
 	severity: failure,
 	cause:    "unsupported-version",
 	needs:    traffic.Bodies,

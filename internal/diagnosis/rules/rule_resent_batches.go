@@ -9,6 +9,7 @@ import (
 
 var resentBatches = &rule{
 	name:     "resent-batches",
+	title:    "Retries can duplicate records",
 	severity: warning,
 	cause:    "duplicates",
 	needs:    traffic.Messages,

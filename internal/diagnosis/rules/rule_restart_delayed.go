@@ -13,6 +13,7 @@ const restartWaitTime = 15 * time.Second
 
 var restartDelayed = &rule{
 	name:     "restart-delayed",
+	title:    "A restart of Kafka Streams is slow",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "streams-restart",

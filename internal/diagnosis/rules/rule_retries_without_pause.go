@@ -21,6 +21,7 @@ const (
 
 var retriesWithoutPause = &rule{
 	name:     "retries-without-pause",
+	title:    "A client retries without a pause",
 	severity: warning,
 	cause:    "retry-storm",
 	needs:    traffic.Messages,

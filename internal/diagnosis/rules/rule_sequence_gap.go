@@ -7,6 +7,7 @@ import (
 
 var sequenceGap = &rule{
 	name:     "sequence-gap",
+	title:    "A producer has lost batches",
 	severity: warning,
 	cause:    "sequence-gap",
 	needs:    traffic.Messages,

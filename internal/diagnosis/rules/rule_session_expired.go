@@ -9,6 +9,7 @@ const expiriesForError = 3
 
 var sessionExpired = &rule{
 	name:     "session-expired",
+	title:    "A consumer misses its heartbeats",
 	severity: warning,
 	cause:    "session-timeout",
 	needs:    traffic.Messages,

@@ -4,6 +4,7 @@ import "github.com/kscope/kscope/internal/traffic"
 
 var shareLockExpired = &rule{
 	name:     "share-lock-expired",
+	title:    "A share consumer is too slow",
 	severity: failure,
 	cause:    "share-lock-expired",
 	needs:    traffic.Bodies,

@@ -6,6 +6,7 @@ const manyDeliveries = 4
 
 var shareRedelivery = &rule{
 	name:     "share-redelivery",
+	title:    "A share group does not finish a record",
 	severity: warning,
 	cause:    "share-redelivery",
 	needs:    traffic.Messages,

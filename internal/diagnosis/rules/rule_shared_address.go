@@ -9,6 +9,7 @@ import (
 
 var sharedAddress = &rule{
 	name:     "shared-address",
+	title:    "Brokers share an address",
 	severity: failure,
 	cause:    "shared-address",
 	needs:    traffic.Messages,

@@ -12,6 +12,7 @@ const (
 
 var shortConnections = &rule{
 	name:     "short-connections",
+	title:    "A client does not reuse connections",
 	severity: notice,
 	cause:    "client-per-request",
 	needs:    traffic.Messages,

@@ -24,6 +24,7 @@ const (
 
 var slowBroker = &rule{
 	name:     "slow-broker",
+	title:    "A broker is slow",
 	severity: warning,
 	cause:    "broker-busy",
 	needs:    traffic.Messages,

@@ -16,6 +16,7 @@ const (
 
 var slowConnect = &rule{
 	name:     "slow-connect",
+	title:    "Connections open slowly",
 	severity: warning,
 	cause:    "syn-dropped",
 	needs:    traffic.Messages,

@@ -20,6 +20,7 @@ const (
 
 var slowFollower = &rule{
 	name:     "slow-follower",
+	title:    "A follower delays writes",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "slow-follower",

@@ -26,6 +26,7 @@ const (
 
 var slowLink = &rule{
 	name:     "slow-link",
+	title:    "The network is congested",
 	severity: warning,
 	cause:    "slow-link",
 	needs:    traffic.Messages,

@@ -20,6 +20,7 @@ const (
 
 var slowPartition = &rule{
 	name:     "slow-partition",
+	title:    "One partition is slow",
 	severity: warning,
 	cause:    "slow-partition",
 	needs:    traffic.Messages,

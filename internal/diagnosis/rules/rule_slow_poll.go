@@ -9,6 +9,7 @@ const slowPollsForError = 2
 
 var slowPoll = &rule{
 	name:     "slow-poll",
+	title:    "A consumer polls too late",
 	severity: warning,
 	cause:    "max-poll-exceeded",
 	needs:    traffic.Messages,

@@ -9,6 +9,7 @@ import (
 
 var staleLeader = &rule{
 	name:     "stale-leader",
+	title:    "A client uses a former leader",
 	severity: warning,
 	cause:    "stale-metadata",
 	needs:    traffic.Bodies,

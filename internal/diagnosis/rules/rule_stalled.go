@@ -20,6 +20,7 @@ const (
 
 var stalled = &rule{
 	name:     "stalled",
+	title:    "A group makes no progress",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "consumer-stalled",

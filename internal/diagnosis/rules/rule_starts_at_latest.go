@@ -10,6 +10,7 @@ import (
 
 var startsAtLatest = &rule{
 	name:     "starts-at-latest",
+	title:    "A new group ignores earlier records",
 	severity: notice,
 	kind:     finding.Harm,
 	cause:    "starts-at-latest",

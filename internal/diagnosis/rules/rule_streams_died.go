@@ -14,6 +14,7 @@ const fatalTime = 2 * time.Second
 
 var streamsDied = &rule{
 	name:     "streams-died",
+	title:    "Kafka Streams has crashed",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "streams-record-failed",

@@ -9,6 +9,7 @@ import (
 
 var streamsPartitions = &rule{
 	name:     "streams-partitions",
+	title:    "The topics of Kafka Streams do not match",
 	severity: failure,
 	cause:    "streams-partitions",
 	needs:    traffic.Messages,

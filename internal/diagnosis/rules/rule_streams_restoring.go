@@ -16,6 +16,7 @@ const (
 
 var streamsRestoring = &rule{
 	name:     "streams-restoring",
+	title:    "Kafka Streams restores its state",
 	severity: notice,
 	cause:    "streams-restoring",
 	needs:    traffic.Messages,

@@ -18,6 +18,7 @@ const (
 
 var streamsStatus = &rule{
 	name:     "streams-status",
+	title:    "Kafka Streams cannot start",
 	severity: failure,
 	cause:    "streams-missing-topic",
 	needs:    traffic.Messages,

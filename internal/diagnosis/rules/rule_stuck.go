@@ -20,6 +20,7 @@ const (
 
 var stuck = &rule{
 	name:     "stuck",
+	title:    "A consumer does not get past a record",
 	severity: failure,
 	kind:     finding.Harm,
 	cause:    "poison-record",

@@ -16,6 +16,7 @@ const repeatedFailures = 2
 
 var taskFailed = &rule{
 	name:     "task-failed",
+	title:    "A task of Connect has failed",
 	severity: failure,
 	cause:    "connect-task-failed",
 	needs:    traffic.Messages,

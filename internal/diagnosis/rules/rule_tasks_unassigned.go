@@ -16,6 +16,7 @@ const (
 
 var tasksUnassigned = &rule{
 	name:     "tasks-unassigned",
+	title:    "Tasks of Connect do not run",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "connect-rebalance-delay",

@@ -9,6 +9,7 @@ import (
 
 var throttled = &rule{
 	name:     "throttled",
+	title:    "A quota delays a client",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "throttled",

@@ -15,6 +15,7 @@ const (
 
 var tinyBatches = &rule{
 	name:     "tiny-batches",
+	title:    "Batches are tiny",
 	severity: notice,
 	kind:     finding.Advice,
 	cause:    "tiny-batches",

@@ -12,6 +12,7 @@ import (
 
 var tlsFailed = &rule{
 	name:     "tls-failed",
+	title:    "TLS fails",
 	severity: failure,
 	cause:    "untrusted-certificate",
 	needs:    traffic.Messages,

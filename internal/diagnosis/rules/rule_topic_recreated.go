@@ -8,6 +8,7 @@ import (
 
 var topicRecreated = &rule{
 	name:     "topic-recreated",
+	title:    "Unread records are gone with their topic",
 	severity: warning,
 	kind:     finding.Damage,
 	cause:    "topic-deleted",

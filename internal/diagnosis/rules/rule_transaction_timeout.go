@@ -14,6 +14,7 @@ const shortestTransactionTimeout = 2 * time.Second
 
 var transactionTimeout = &rule{
 	name:     "transaction-timeout",
+	title:    "A transaction has timed out",
 	severity: failure,
 	kind:     finding.Harm,
 	cause:    "transaction-timeout",

@@ -21,6 +21,7 @@ const (
 
 var unanswered = &rule{
 	name:     "unanswered",
+	title:    "Requests time out",
 	severity: warning,
 	cause:    "request-timeout",
 	needs:    traffic.Messages,

@@ -19,6 +19,7 @@ const (
 
 var underReplicated = &rule{
 	name:     "under-replicated",
+	title:    "Replicas are missing",
 	severity: warning,
 	cause:    "replicas-out-of-sync",
 	needs:    traffic.Messages,

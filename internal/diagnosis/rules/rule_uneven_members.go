@@ -13,6 +13,7 @@ const busiestShare percent = 75
 
 var unevenMembers = &rule{
 	name:     "uneven-members",
+	title:    "One consumer has most of the work",
 	severity: notice,
 	cause:    "uneven-members",
 	needs:    traffic.Messages,

@@ -18,6 +18,7 @@ const (
 
 var unevenPartitions = &rule{
 	name:     "uneven-partitions",
+	title:    "One partition gets most records",
 	severity: notice,
 	cause:    "uneven-partitions",
 	needs:    traffic.Messages,

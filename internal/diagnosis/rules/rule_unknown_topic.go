@@ -20,6 +20,7 @@ const (
 
 var unknownTopic = &rule{
 	name:     "unknown-topic",
+	title:    "A topic does not exist",
 	severity: failure,
 	cause:    "unknown-topic",
 	needs:    traffic.Bodies,

@@ -4,6 +4,7 @@ import "github.com/kscope/kscope/internal/traffic"
 
 var unmatchedResponse = &rule{
 	name:     "unmatched-response",
+	title:    "Responses do not match their requests",
 	severity: failure,
 	cause:    "wrong-correlation",
 	needs:    traffic.Messages,

@@ -15,6 +15,7 @@ const (
 
 var unreachableAddress = &rule{
 	name:     "unreachable-address",
+	title:    "An advertised address does not work",
 	severity: failure,
 	cause:    "advertised-listener",
 	needs:    traffic.Messages,

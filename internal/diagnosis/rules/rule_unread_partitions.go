@@ -17,6 +17,7 @@ const (
 
 var unreadPartitions = &rule{
 	name:     "unread-partitions",
+	title:    "A group leaves out partitions",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "partitions-unread",

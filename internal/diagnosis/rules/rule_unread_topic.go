@@ -21,6 +21,7 @@ const (
 
 var unreadTopic = &rule{
 	name:     "unread-topic",
+	title:    "A producer may use the wrong topic",
 	severity: warning,
 	kind:     finding.Harm,
 	cause:    "wrong-topic",

@@ -17,6 +17,7 @@ const (
 
 var unusedAddress = &rule{
 	name:     "unused-address",
+	title:    "A client never reaches its brokers",
 	severity: warning,
 	cause:    "advertised-listener",
 	needs:    traffic.Messages,

@@ -15,6 +15,7 @@ const (
 
 var workersDisagree = &rule{
 	name:     "workers-disagree",
+	title:    "Workers of Connect disagree",
 	severity: failure,
 	cause:    "connect-shared-group",
 	needs:    traffic.Messages,

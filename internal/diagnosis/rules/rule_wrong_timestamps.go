@@ -15,6 +15,7 @@ const (
 
 var wrongTimestamps = &rule{
 	name:     "wrong-timestamps",
+	title:    "Timestamps are wrong",
 	severity: warning,
 	cause:    "wrong-timestamps",
 	needs:    traffic.Messages,

@@ -15,6 +15,7 @@ const (
 
 var zeroWindow = &rule{
 	name:     "zero-window",
+	title:    "One side does not read its socket",
 	severity: warning,
 	cause:    "broker-busy",
 	needs:    traffic.Messages,

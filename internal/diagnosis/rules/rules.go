@@ -13,6 +13,7 @@ import (
 // rule describes a problem. See the documentation of the package for its file.
 type rule struct {
 	name     string
+	title    string           // what it means, in a few words
 	severity finding.Severity // of its findings, unless they have reasons for another one
 	kind     finding.Kind
 	cause    string       // id in package cause, unless the finding has a better one
@@ -81,6 +82,7 @@ func (p percent) reached(part, whole int64) bool {
 // Description describes a rule.
 type Description struct {
 	Name     string
+	Title    string
 	Severity finding.Severity
 	Kind     finding.Kind
 	Cause    string // id in package cause; "" if it depends on the error
@@ -94,6 +96,6 @@ type Description struct {
 func Descriptions() []Description {
 	return each(table(), func(r *rule) Description {
 		follows := each(r.follows, func(cause *rule) string { return cause.name })
-		return Description{r.name, r.severity, r.kind, r.cause, r.doc.String(), r.needs | traffic.Bodies, r.asked != 0, follows}
+		return Description{r.name, r.title, r.severity, r.kind, r.cause, r.doc.String(), r.needs | traffic.Bodies, r.asked != 0, follows}
 	})
 }

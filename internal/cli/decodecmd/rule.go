@@ -1,0 +1,83 @@
+package decodecmd
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// findRule returns the rule with the name that a finding has in brackets. The problems of logs have the
+// id of their cause there, for which the result has no evidence.
+func findRule(causes *cause.Catalog, args []string) (rules.Description, bool) {
+	if len(args) != 1 || isLogFile(args[0]) {
+		return rules.Description{}, false
+	}
+	name := strings.Trim(args[0], "[]")
+	all := rules.Descriptions()
+	if i := slices.IndexFunc(all, func(d rules.Description) bool { return d.Name == name }); i >= 0 {
+		return all[i], true
+	}
+	c, ok := causes.ByID(name)
+	d := rules.Description{Name: c.ID, Title: c.Title, Severity: finding.Error, Cause: c.ID}
+	if c.Harmless {
+		d.Severity = finding.Notice
+	}
+	return d, ok
+}
+
+// ruleNames returns the names for suggestions.
+func ruleNames() (names []string) {
+	for _, d := range rules.Descriptions() {
+		names = append(names, d.Name)
+	}
+	return names
+}
+
+// writeRule prints when a rule reports a finding, and its usual cause with the remedy for Java.
+func (a *app) writeRule(d rules.Description, causes *cause.Catalog, output string) error {
+	c, hasCause := causes.ByID(d.Cause)
+	if output == "json" {
+		object := map[string]any{"id": d.Name, "title": d.Title, "severity": d.Severity.String()}
+		if d.Evidence != "" {
+			object["evidence"], object["follows"] = d.Evidence, append([]string{}, d.Follows...)
+		}
+		if hasCause {
+			object["cause"], object["remedy"] = c.Meaning(cause.Java), c.Remedy(cause.Java)
+		}
+		return env.WriteJSON(a.Out, object)
+	}
+	b := finding.Block{Severity: d.Severity.String(), Title: d.Title, Rule: d.Name}
+	if d.Evidence != "" {
+		b.Add("When", d.Evidence, "It is found in "+prose.List(sourcesOf(d))+".")
+	}
+	if hasCause {
+		b.Add(finding.Cause, c.Meaning(cause.Java))
+	}
+	if len(d.Follows) > 0 {
+		b.Add(finding.Cause, "It can follow from "+prose.List(d.Follows)+".")
+	}
+	if hasCause {
+		b.AddRemedy(c.Steps(cause.Java))
+		b.Add(finding.See, c.Next(cause.Place{}).String())
+	}
+	out := env.NewPrinter(a.Out)
+	out.Block(b)
+	return out.Flush()
+}
+
+func sourcesOf(d rules.Description) []string {
+	all := []string{"traffic"}
+	if d.Needs == traffic.Bodies {
+		all = append(all, "the tables of -o parquet")
+	}
+	if d.Asked {
+		all = append(all, "a running cluster")
+	}
+	return all
+}
