@@ -2,6 +2,7 @@ package audit
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -66,6 +67,7 @@ func (x *exchange) start() model.Seen { return model.Seen{At: x.At, Exchange: x.
 type conn struct {
 	entry
 	client  *model.Client
+	broker  netip.AddrPort
 	skipped int64     // and holes; see capture.Conn
 	last    time.Time // the end of its last exchange
 	closed  bool
@@ -89,7 +91,7 @@ func (b *Book) Add(e *traffic.Event, client *model.Client) {
 	x.Event, x.end, x.client = e, model.Seen{At: e.End(), Exchange: e.Number}, client
 	x.serial++
 	x.conn, _ = b.conns.Near(e.Conn, e.Conn, 0)
-	x.conn.client = client
+	x.conn.client, x.conn.broker = client, e.Exchange.Conn.Broker
 	b.Partial = b.Partial || e.Weight != 1
 	x.incomplete = x.hasHole()
 	if x.incomplete {

@@ -49,6 +49,7 @@ func (b *Book) fetch(x *exchange) {
 		s := c.streams[l]
 		switch {
 		case r.Error == 0:
+			l.serve(r.End, x)
 			l.visible.observe(r.End, x)
 			l.deliver(s, r, x)
 		case s != nil && r.Error == offsetOutOfRange:

@@ -34,6 +34,8 @@ type Log struct {
 	visible                           watermark
 	writes                            writes
 	reply                             reply
+	server                            *conn  // of the last response
+	sites                             *sites // nil while it has one address
 }
 
 // Losses is the part of a Log that most do not need. These share one value, until own gives them theirs.

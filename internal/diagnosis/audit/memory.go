@@ -90,6 +90,10 @@ func measureLog(m *bounded.Meter, l *Log) {
 		bounded.Slice(m, l.Copies)
 		bounded.Slice(m, l.removals)
 	}
+	if l.sites != nil {
+		bounded.Struct(m, l.sites)
+		bounded.Slice(m, l.sites.all)
+	}
 	bounded.Slice(m, l.batches)
 	bounded.Slice(m, l.Followers)
 	for _, a := range l.writes.open {

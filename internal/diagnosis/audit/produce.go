@@ -123,6 +123,7 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 	b, w := batchOf(&all.First, Range{r.Offset, r.Offset + int64(all.Records)}, x.end), &l.writes
 	b.Writer, b.acks = x.client, x.conn.acks
 	l.Transactional = l.Transactional || b.Transactional
+	l.serve(b.To, x)
 	l.fill(b.From, x)
 	if l.acknowledge(&b, x) || w.last.base == b.From && b.producer < 0 {
 		l.book.Acknowledged += b.Len() * x.Weight

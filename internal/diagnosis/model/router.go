@@ -62,6 +62,12 @@ func (r *Router) At(addr netip.AddrPort) int {
 	return 0
 }
 
+// IsSure reports whether Metadata has shown the cluster of an address.
+func (r *Router) IsSure(addr netip.AddrPort) bool {
+	known := r.addresses.Peek(addr)
+	return known != nil && !known.isGuess
+}
+
 // Route returns the cluster of an exchange.
 func (r *Router) Route(e *traffic.Event) int {
 	if e.Exchange == nil {

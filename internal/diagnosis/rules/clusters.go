@@ -53,6 +53,27 @@ func (r *Report) split() {
 // at returns the Report for the cluster of an address.
 func (r *Report) at(addr netip.AddrPort) *Report { return r.parts[r.router.At(addr)] }
 
+// mixture is why the model can have several clusters, whose nodes and partitions it cannot tell apart, or "".
+var mixture = &fact[string]{func(q *inquiry) string {
+	if len(q.IDs) > 1 {
+		return fmt.Sprintf("the traffic has %d clusters that cannot be told apart", len(q.IDs))
+	}
+	// The model has at most one id, so each client that has had Metadata uses that cluster.
+	router := q.report.router
+	isStrange := func(s audit.Site) bool {
+		return router != nil && !router.IsSure(s.Addr) && s.Client.Metadata.Count == 0
+	}
+	for _, l := range q.report.book.Logs() {
+		if all := l.Conflict(); slices.ContainsFunc(all, isStrange) {
+			return fmt.Sprintf("%s have different logs for %s, and can be two clusters, since no Metadata shows that they are one",
+				some(each(all, func(s audit.Site) string { return s.Addr.String() })), l.Partition.Place)
+		}
+	}
+	return ""
+}}
+
+func (q *inquiry) hasSeveralClusters() bool { return mixture.of(q) != "" }
+
 // clusterName returns the id of a cluster, with an address of it.
 func (r *Report) clusterName(i int) string {
 	name := "the cluster " + quoted(r.router.IDs[i])

@@ -59,9 +59,9 @@ func (r *Report) coverage(gaps []string) Coverage {
 	} else {
 		all.Proof, all.Unseen = append(r.recordsProof(), r.timeProof()...), slices.Concat(r.unaudited(), r.untimed(), unseen(c))
 	}
-	if len(c.IDs) > 1 {
-		all.Gaps = append(all.Gaps, fmt.Sprintf("the traffic has %d clusters that cannot be told apart, so leaders, replicas, records and lag "+
-			`were not checked; select one with a filter such as 'broker startsWith "10.1."'`, len(c.IDs)))
+	if reason := mixture.of(r.inquire()); reason != "" {
+		all.Gaps = append(all.Gaps, reason+", so leaders, replicas, records and lag were not checked; "+
+			`select one with a filter such as 'broker startsWith "10.1."'`)
 	}
 	evicted := c.Evicted()
 	maps.Copy(evicted, r.book.Evicted())

@@ -13,7 +13,7 @@ import (
 
 // logs are the accounts of the partitions, in their order. There are none if the traffic has several clusters.
 var logs = &fact[[]*audit.Log]{func(q *inquiry) []*audit.Log {
-	if len(q.IDs) > 1 {
+	if q.hasSeveralClusters() {
 		return nil
 	}
 	all := q.report.book.Logs()
@@ -23,7 +23,7 @@ var logs = &fact[[]*audit.Log]{func(q *inquiry) []*audit.Log {
 
 // readings are the accounts of the consumers, together for each of them and each topic.
 var readings = &fact[[][]*audit.Reading]{func(q *inquiry) [][]*audit.Reading {
-	if len(q.IDs) > 1 {
+	if q.hasSeveralClusters() {
 		return nil
 	}
 	all := q.report.book.Readings()

@@ -9,7 +9,7 @@ import (
 
 // flows are the clients with each topic that they write to.
 var flows = &fact[[]*audit.Flow]{func(q *inquiry) []*audit.Flow {
-	if len(q.IDs) > 1 {
+	if q.hasSeveralClusters() {
 		return nil
 	}
 	return q.report.book.Flows()

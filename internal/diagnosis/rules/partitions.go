@@ -14,9 +14,6 @@ const waveLength = 10 * time.Second
 
 func placeOf(p *model.Partition) model.Place { return p.Place }
 
-// hasSeveralClusters reports whether the traffic has clusters whose nodes and partitions cannot be told apart.
-func (q *inquiry) hasSeveralClusters() bool { return len(q.IDs) > 1 }
-
 // partitions returns the partitions for which a condition holds, in their order. There are none if
 // the traffic has several clusters.
 func (q *inquiry) partitions(holds func(*model.Partition) bool) []*model.Partition {

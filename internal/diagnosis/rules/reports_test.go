@@ -100,6 +100,8 @@ func TestVerdicts(t *testing.T) {
 		{"app metadata", traffic.Summary{Selected: 1, Panics: 1}, partly},
 		{"app metadata", traffic.Summary{Selected: 1, Err: errors.New("broken")}, partly},
 		{"app metadata cluster=a\napp metadata cluster=b", traffic.Summary{Selected: 2}, partly},
+		{"a produce t/0 offset=9\nb@10.1.0.9:9092 produce t/0 offset=5", traffic.Summary{Selected: 2}, partly},
+		{"a produce t/0 offset=9\nb@10.1.0.9:9092 produce t/0 offset=10", traffic.Summary{Selected: 2}, "No "},
 	} {
 		if got, _ := reportOn(t, test.play, false, test.summary).Verdict(); !strings.HasPrefix(got, test.want) {
 			t.Errorf("%s: %q, want %q", test.play, got, test.want)

@@ -33,7 +33,7 @@ var noMembers = &rule{
 }
 
 func findNoMembers(q *inquiry) {
-	if len(q.IDs) > 1 {
+	if q.hasSeveralClusters() {
 		return // the offsets of several clusters cannot be told apart
 	}
 	for _, all := range q.byGroup() {

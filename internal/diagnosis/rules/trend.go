@@ -17,7 +17,7 @@ var growths = &fact[map[*model.Cursor]*growth]{findGrowths}
 
 func findGrowths(q *inquiry) map[*model.Cursor]*growth {
 	grown := map[*model.Cursor]*growth{}
-	if len(q.IDs) > 1 {
+	if q.hasSeveralClusters() {
 		return grown // the offsets of several clusters cannot be told apart
 	}
 	for _, read := range q.byReader(func(u *model.Cursor) bool { return len(u.History()) > 0 && hasOffset(u) }) {

@@ -45,7 +45,7 @@ func (q *inquiry) endpointName(e *model.Endpoint) string {
 	if e.Shared {
 		return "one of the brokers at " + addr
 	}
-	if n := q.NodeAt(e); n != nil && len(q.IDs) < 2 {
+	if n := q.NodeAt(e); n != nil && !q.hasSeveralClusters() {
 		return nodeName(n) + " at " + addr
 	}
 	return "the broker at " + addr

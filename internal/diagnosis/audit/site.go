@@ -1,0 +1,74 @@
+package audit
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Site is an address that has served a log, with the last client that has used it there.
+type Site struct {
+	Addr   netip.AddrPort
+	Client *model.Client
+}
+
+// maxSites is the number of addresses that a log keeps.
+const maxSites = 8
+
+// sites is the part of a Log that several addresses have served.
+type sites struct {
+	all         []Site
+	isHandover  bool  // there was one change of the address, by a client that had used the first one
+	old, recent int64 // ends of the log; old has been known for settling or longer
+	at          time.Time
+	isBehind    bool // a response had an end below old
+}
+
+// serve adds a response with the end of the log.
+func (l *Log) serve(end int64, x *exchange) {
+	last := l.server
+	l.server = x.conn
+	if last != nil && last != x.conn && last.broker != x.conn.broker {
+		isHandover := l.sites == nil && (x.client == last.client || x.client == l.writes.last.client)
+		l.visit(last)
+		l.visit(x.conn)
+		l.sites.isHandover = isHandover
+	}
+	s := l.sites
+	if s == nil {
+		return
+	}
+	if x.At.Sub(s.at) >= settling {
+		s.old, s.recent, s.at = s.recent, l.end(), x.end.At
+	}
+	s.isBehind = s.isBehind || isOffset(end) && end < s.old
+}
+
+func (l *Log) visit(c *conn) {
+	if l.sites == nil {
+		l.sites = &sites{all: make([]Site, 0, 2)}
+		l.book.budget.Charge(bounded.SizeOf[sites]() + 2*bounded.SizeOf[Site]())
+	}
+	s := l.sites
+	if i := slices.IndexFunc(s.all, func(o Site) bool { return o.Addr == c.broker }); i >= 0 {
+		s.all[i].Client = c.client
+	} else if len(s.all) < maxSites {
+		s.all = append(s.all, Site{c.broker, c.client})
+	}
+}
+
+// Conflict returns the addresses of a log if there are several, and their responses do not fit one intact log. That is
+// damage if they belong to one cluster. Otherwise they can have topics with the same name, as a mirror has.
+func (l *Log) Conflict() []Site {
+	s := l.sites
+	if s == nil || s.isHandover {
+		return nil // a client that leaves an address for good follows the leader
+	}
+	if s.isBehind || l.AllLost().Records+l.Duplicated.Records > 0 {
+		return s.all
+	}
+	return nil
+}
