@@ -42,9 +42,12 @@ func connectScenarios() []scenario {
 	return []scenario{
 		{
 			name: "connect-healthy", program: connect, play: twoWorkers,
-			report: healthy(`!idempotence`), doctor: healthy(`connect-healthy +connect +Stable +2 `, `!not checked`),
+			report: healthy(`!idempotence`), doctor: healthy(`connect-healthy +connect +Stable +2 `, `!not checked|thread dump`),
 		},
-		{name: "connect-failed", program: connect, play: badRecord(nil), report: failed, doctor: failed},
+		{
+			name: "connect-failed", program: connect, play: badRecord(nil), doctor: failed,
+			report: append(expectation{`did not commit, are in connect-failed-in/0 at offset`}, failed...),
+		},
 		{
 			name: "connect-letters", program: connect, play: badRecord(deadLetterQueue("connect-letters-dlq")), doctor: healthy(),
 			report: expectation{`warning: 1 record could not be processed, .* "connect-letters-dlq"`, `offset 12 of connect-letters-in/0`, `serialization error`,

@@ -86,6 +86,13 @@ func (q *inquiry) mayStillCommit(u *model.Cursor, length time.Duration) bool {
 	return u.Group.OnlyDescribed() && length < usual*3/2
 }
 
+// awaitCommit adds that the group of a finding may still commit.
+func (q *inquiry) awaitCommit(f *entry, g *model.Group) {
+	usual, who := q.commitInterval(g)
+	f.Remedy = "Watch the group for longer."
+	f.say("The group may be stuck, or only between two commits. %s every %.0f s by default", who, usual.Seconds())
+}
+
 // uncommitted has the cursors of each group for the selected partitions in which it lacks an offset.
 var uncommitted = &fact[map[*model.Group][]*model.Cursor]{func(q *inquiry) map[*model.Group][]*model.Cursor {
 	all := map[*model.Group][]*model.Cursor{}

@@ -35,7 +35,11 @@ func findNoCommits(q *inquiry) {
 		if len(all) > 0 {
 			v := seenAt(model.Seen{At: all[0].Moved}, g.Polled)
 			f := q.reads(v, all, "%s has not committed an offset for %s, so its lag is unknown", groupName(g), readPlaces(all))
-			f.say("The group started at the end of the log, stores its offsets elsewhere, or is stuck at its first records")
+			if q.mayStillCommit(all[0], v.Span()) {
+				q.awaitCommit(f, g)
+			} else {
+				f.say("The group started at the end of the log, stores its offsets elsewhere, or is stuck at its first records")
+			}
 		}
 	}
 }

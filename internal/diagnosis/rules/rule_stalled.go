@@ -51,10 +51,9 @@ func findStalled(q *inquiry) {
 			scope, there = "on "+readPlaces(all), "at "+at.String()
 		}
 		f := q.reads(v, all, "%s makes no progress %s (lag %s)", reader(u), scope, lag)
-		switch usual, who := q.commitInterval(u.Group); {
+		switch {
 		case q.mayStillCommit(u, length):
-			f.Remedy = "Watch the group for longer."
-			f.say("The group may be stuck, or only between two commits. %s every %.0f s by default", who, usual.Seconds())
+			q.awaitCommit(f, u.Group)
 		case !slices.ContainsFunc(all, hasRecords):
 			f.Remedy = "Watch the group while records arrive, or capture its traffic."
 			f.say("The partition has transactions, and got no new record. The lag may be only markers and aborted records, which consumers need not commit")
@@ -103,7 +102,7 @@ func active(u *model.Cursor) time.Time {
 // stalledFor returns for how long a group has had a member without moving its offset, while records
 // waited. It is 0 if that is normal for the group.
 func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
-	if waiting(u) <= markers || len(q.IDs) > 1 {
+	if waiting(u) <= markers || q.hasSeveralClusters() {
 		return 0 // no record is known to wait
 	}
 	if u.Owner == nil && u.Client == nil && u.Commits.Count == 0 {

@@ -43,7 +43,7 @@ func findStreamsDied(q *inquiry) {
 		if slices.ContainsFunc(own, func(o *model.Cursor) bool { return o.Commits.Last.After(u.Delivered.At) }) {
 			continue // it has stopped in order, with records in its buffer
 		}
-		first := max(u.Committed.V, u.Began().Committed)
+		first := firstUncommitted(u)
 		age, _ := u.Partition.Age(first, ended)
 		newest, _ := u.Partition.Age(u.Partition.End.V-1, q.Now)
 		isAbandoned := q.Now.Sub(ended)-newest >= abandonedTime
@@ -66,9 +66,12 @@ func addDeath(q *inquiry, m *model.Member, u *model.Cursor, first int64, ended t
 	q.seeLag(f, u.Group)
 }
 
+// firstUncommitted returns the committed offset, or that of the first Fetch if the group had none.
+func firstUncommitted(u *model.Cursor) int64 { return max(u.Committed.V, u.Began().Committed) }
+
 // isTaken reports whether an application has taken records after its committed offset. Only then does the Java client ask for more.
 func isTaken(u *model.Cursor) bool {
-	return u.Position.V >= u.Delivered.V && u.Unread(max(u.Committed.V, u.Began().Committed)) < u.Delivered.V
+	return u.Position.V >= u.Delivered.V && u.Unread(firstUncommitted(u)) < u.Delivered.V
 }
 
 // lastToEnd returns the member of a group that has ended last, or nil if one still runs.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -62,11 +63,41 @@ func addFailedJobs(q *inquiry, w workers, same []*model.JobStatus) {
 		}
 	}
 	f.in(cmp.Or(q.sinkGroup(s.Job), w.group))
+	if s.Failure.Known() && s.Failures.Count > 0 {
+		q.sayLastRecords(f, client)
+	}
 	q.explainTrace(f, s.Trace)
 	if api := w.api(s.Connector); api != "" {
 		f.run("curl", api+"/status")
 		f.run("curl", "-X", "POST", api+"/restart?includeTasks=true&onlyFailed=true")
 	}
+}
+
+// sayLastRecords names the records that the consumer of a failed task, which may be nil, has not committed. Connect
+// commits all before the poll on which the task fails.
+func (q *inquiry) sayLastRecords(f *entry, c *model.Client) {
+	all := q.cursors(func(u *model.Cursor) bool {
+		return c != nil && u.Client == c && firstUncommitted(u) < u.Delivered.V
+	})
+	if len(all) == 0 {
+		return // it is a source, or has failed without records
+	}
+	held := func(u *model.Cursor) audit.Ranges {
+		return audit.Ranges{{From: firstUncommitted(u), To: u.Delivered.V}}
+	}
+	f.say("The last records of the task, which it did not commit, are in %s",
+		some(each(all, func(u *model.Cursor) string { return u.Partition.Place.String() + offsetsText(held(u)) })))
+	for _, u := range all {
+		t, p := q.topicNamed(u.Partition.Topic), u.Partition.Place
+		for _, odd := range where(t.Formats, func(o *model.Format) bool { return o.Place == p && held(u).Has(o.Offset) }) {
+			f.contrast(t, record{p, odd.Offset}, odd.Format)
+		}
+	}
+	u := all[0]
+	if len(all) == 1 && held(u).Len() == 1 {
+		f.at(u.Partition.Place).Offset = new(firstUncommitted(u))
+	}
+	f.see("records", fmt.Sprintf("%s && offset >= %d && offset < %d", q.placeFilter(u.Partition.Place), firstUncommitted(u), u.Delivered.V))
 }
 
 // logReader finds the causes in the lines of logs.
