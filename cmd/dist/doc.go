@@ -16,4 +16,23 @@
 // differ between systems, and compressed data between versions of gzip. The manual pages
 // come from the generator of cobra, which needs large libraries, so only the kscope that
 // this command runs contains it (build tag man).
+//
+// # Records of a release
+//
+// Programs that were written for a release keep working, and the files that it wrote stay readable. make test
+// compares kscope with records of each release. Add to them after tagging, and never change earlier ones.
+//
+// The folder cmd/kscope/testdata/released/NAME has these:
+//
+//	flags.txt                 the commands, flags and output formats that the release adds
+//	json.txtar, members.txt   a script for new outputs; then go test ./cmd/kscope -run Released -record NAME
+//	stored.txtar              small tables, captures, vectors, rules and logs of mock that it wrote, with their totals
+//	rules.txt, metrics.txt    all names of rules; names, types and labels of metrics
+//
+// The others are:
+//
+//	interop/checks/testdata            the Go API: go -C interop run ./checks -release NAME
+//	internal/web/site/testdata         new pages and anchors of the web reference
+//	interop/browser/released_test.go   a link to the playground with each new key
+//	internal/node/authority/testdata   the files of the proxy's certificate authority, if their format has changed
 package main

@@ -67,7 +67,7 @@ func TestDocumentedLibrary(t *testing.T) {
 	}
 }
 
-// TestPagesAreListed checks that the table in README.md has every page in docs.
+// TestPagesAreListed checks that README.md links to every page in docs.
 func TestPagesAreListed(t *testing.T) {
 	text, err := os.ReadFile("../../README.md")
 	if err != nil {
@@ -78,8 +78,8 @@ func TestPagesAreListed(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, file := range files {
-		if name := "docs/" + filepath.Base(file); !strings.Contains(string(text), "\n| ["+name+"]("+name+")") {
-			t.Errorf("the table in README.md lacks %s", name)
+		if name := "docs/" + filepath.Base(file); !strings.Contains(string(text), "]("+name+")") {
+			t.Errorf("README.md has no link to %s", name)
 		}
 	}
 }

@@ -11,7 +11,7 @@
 //
 // [ExchangeColumns] and [PartitionColumns] declare each column of the first two tables once, and bind it
 // to a variable, as package flag does. Writers take a value from that variable, and readers set it. The tests of
-// package table generate the documentation, the views of all engines and the tables of ClickHouse from the
+// package table generate the views of all engines and the tables of ClickHouse, which describe the columns, from the
 // same declarations.
 //
 // A new column needs no new [Version]. Earlier releases ignore it, and in earlier files it is unknown.
@@ -36,4 +36,21 @@
 // partitions has no row there, because nothing happened to them.
 //
 // Numbers are not delta encoded, because some readers do not support it.
+//
+// # Copies
+//
+// Rows of different machines are the same exchange if they have the same cluster, addresses, ports, API and
+// correlation id, within an hour. The row with the least weight counts, or else that of the first machine by name.
+// All machines sample the same connections, so that estimates stay right. The tables findings and addresses keep the
+// rows of each machine. The metadata kscope.notes of a file say what its capture left out.
+//
+// # Adding a column
+//
+// A column of the first two tables is one declaration in columns.go, which binds it to a field of a row:
+//
+//	column("transfer_us", Int64, &x.Transfer, "transferMs", "microseconds that the messages took to arrive"),
+//
+// The arguments are the name, the type, the variable, the fields of filters that depend on it, and the description.
+// Put it last, outside of since, and run go test ./internal/sink/table -update. In earlier files, it is null for SQL,
+// and its fields are zero and listed in Event.Unknown. A sink must not take them for values.
 package dataset

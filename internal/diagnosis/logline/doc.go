@@ -29,4 +29,22 @@
 // A short file is taken for pasted text: markup is removed, and wrapped lines are joined.
 //
 // Time is linear in the size of the log, and memory does not depend on it.
+//
+// # Conclusions from the history
+//
+//   - A connection to a broker has worked, and is then refused or closed at its first request: the broker is down.
+//   - Connections close at a fixed interval after logins: SASL sessions expire.
+//   - A producer is fenced before its transaction can have timed out: another one has its id. If a producer
+//     of Flink is fenced later, the transaction has timed out.
+//   - A problem began more than 1 s before its possible cause, or more than 30 min after that ended: it is no effect.
+//
+// These problems are harmless:
+//
+//   - Warnings about connections, if the client then joins its group for the first time. For bootstrap servers,
+//     it is enough that it logs the id of the cluster.
+//   - Timeouts and general warnings in the 35 s after an orderly stop has begun.
+//   - Retries while a topic or group is created, for at most 8 s or 8 times, if the log goes on without errors.
+//   - Lines that healthy programs print too, up to 8 times in a log of more than 30 entries.
+//
+// Without times in the lines, distances are counted in entries. The times of different files are not compared.
 package logline

@@ -6,4 +6,12 @@
 //
 // It reads words and executes nothing, so it misses what a program computes. In case of doubt it reports a
 // reason, because a method that is left out does no harm.
+//
+// # Reasons
+//
+//	agent   a runtime without java.instrument, which would not start
+//	agent   a CDS archive or an AOT cache, for which the JVM prints errors or does not start
+//	agent   a script that reads the first line of java -version, which would be another one
+//	hooks   Node's --permission, with which it would not start
+//	relay   a command with the setuid or setgid bit, which would lose its privileges
 package preflight

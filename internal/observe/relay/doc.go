@@ -15,7 +15,14 @@
 // simultaneous open. When the server refuses, the relay closes the listener, and the system refuses too.
 //
 // The real connection gets the socket options of the program: before it opens, and again while it is open,
-// because many programs set them later. The relay adds none of its own.
+// because many programs set them later. These are keepalive, TCP_USER_TIMEOUT, TCP_NODELAY, congestion control,
+// type of service and marks. Buffers, the size of segments and the TTL count only if they are set before connect.
+// The relay adds none of its own.
+//
+// If a connection has neither Kafka's protocol, TLS nor a proxy, new ones to that server bypass the relay for a minute.
+//
+// A signal whose handler lacks SA_RESTART can interrupt a call before the relay has received it. The call then
+// fails with EINTR.
 //
 // The filter is no security boundary. If anything fails, the call continues as without it.
 package relay

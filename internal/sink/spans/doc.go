@@ -18,4 +18,14 @@
 // Spans are written without the SDK of OpenTelemetry. Its formats over HTTP need a
 // few structs. The SDK with its exporter adds 8 MB to a program, mostly for gRPC, which is
 // not used.
+//
+// # Variables
+//
+//	OTEL_EXPORTER_OTLP_ENDPOINT   the collector, with --otlp env
+//	OTEL_EXPORTER_OTLP_PROTOCOL   http/json, the default, or http/protobuf
+//	OTEL_EXPORTER_OTLP_*          HEADERS, TIMEOUT, COMPRESSION, CERTIFICATE, CLIENT_CERTIFICATE and CLIENT_KEY,
+//	                              also after TRACES_
+//	OTEL_BSP_*                    MAX_QUEUE_SIZE (4,096), MAX_EXPORT_BATCH_SIZE (512) and SCHEDULE_DELAY (1,000 ms)
+//
+// OTEL_SERVICE_NAME, OTEL_RESOURCE_ATTRIBUTES and OTEL_SDK_DISABLED apply as in the SDKs.
 package spans

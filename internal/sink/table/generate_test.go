@@ -29,7 +29,7 @@ func TestGenerated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const begin, end = "<!-- columns -->\n", "<!-- /columns -->\n"
+	const begin, end = "<!-- tables -->\n", "<!-- /tables -->\n"
 	before, rest, _ := bytes.Cut(text, []byte(begin))
 	_, after, ok := bytes.Cut(rest, []byte(end))
 	if !ok {
@@ -73,7 +73,7 @@ func definitions() []definition {
 	}
 }
 
-// column is a column of a table, with its type in the documentation and in ClickHouse.
+// column is a column of a table, with its type in the views and in ClickHouse.
 type column struct {
 	name, typ, clickHouse, about string
 	added                        bool // files can lack it
@@ -125,13 +125,11 @@ func declared(columns []dataset.Column) (all []column) {
 	return all
 }
 
-// documentation returns the columns of all tables in Markdown.
-func documentation() (b []byte) {
+// documentation returns the list of tables in Markdown. The statements for ClickHouse describe their columns.
+func documentation() []byte {
+	b := []byte("\n| table | contents |\n|---|---|\n")
 	for _, d := range definitions() {
-		b = fmt.Appendf(b, "\n### %s\n\n%s.\n\n| column | type | meaning |\n|---|---|---|\n", d.name, d.about)
-		for _, c := range d.columns {
-			b = fmt.Appendf(b, "| `%s` | %s | %s |\n", c.name, c.typ, c.about)
-		}
+		b = fmt.Appendf(b, "| `%s` | %s. |\n", d.name, d.about)
 	}
 	return append(b, '\n')
 }

@@ -20,7 +20,7 @@ func rules() []rule {
 	return []rule{
 		{"imports", lint.Imports}, {"docs", lint.Docs}, {"sizes", lint.Sizes}, {"state", lint.State},
 		{"calls", lint.Calls}, {"errors", lint.Errors}, {"words", lint.Words}, {"laws", lint.Laws}, {"deps", lint.Dependencies},
-		{"form", lint.Form},
+		{"form", lint.Form}, {"manual", lint.Manual},
 	}
 }
 
@@ -63,6 +63,19 @@ func TestSharesCanFail(t *testing.T) {
 	found := lint.Sizes(load(t, dir))
 	if len(found) != 2 || found[0].Text != "3 of 25 files have over 450 lines" ||
 		found[1].Text != "1550 of 1550 lines of code are in functions of over 60 lines" {
+		t.Error(found)
+	}
+}
+
+// TestLongManual checks that the limit applies to the sum of the documents.
+func TestLongManual(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"README.md", "OTHER.md", "data.txt"} {
+		if err := os.WriteFile(filepath.Join(dir, name), make([]byte, 80_501), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if found := lint.Manual(load(t, dir)); len(found) != 1 || !strings.Contains(found[0].Text, "161002 bytes") {
 		t.Error(found)
 	}
 }

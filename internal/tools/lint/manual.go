@@ -1,0 +1,62 @@
+package lint
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// maxManual is the size of all documents together, in bytes.
+const maxManual = 161_000
+
+var (
+	link     = regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]+))?\)`)
+	notInID  = regexp.MustCompile(`[^\w -]`)
+	headings = regexp.MustCompile(`(?m)^#+ (.+)$`)
+)
+
+// Manual reports if the documents in the root and in docs are too long together, and their links
+// that lead nowhere.
+func Manual(t *Tree) (found []Finding) {
+	size := 0
+	for _, name := range t.Tracked {
+		if dir := path.Dir(name); path.Ext(name) != ".md" || dir != "." && dir != "docs" {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(t.Root, name))
+		if err != nil {
+			return append(found, Finding{File: name, Text: err.Error()})
+		}
+		size += len(text)
+		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
+			target := name
+			if m[1] != "" {
+				target = path.Join(path.Dir(name), m[1])
+			}
+			if !hasAnchor(filepath.Join(t.Root, target), m[2]) {
+				found = append(found, Finding{File: name, Text: "has a link that leads nowhere: " + m[0][1:]})
+			}
+		}
+	}
+	if size > maxManual {
+		text := fmt.Sprintf("the documents have %d bytes, more than %d: move details to --help or a package comment", size, maxManual)
+		found = append(found, Finding{File: ".", Text: text})
+	}
+	return found
+}
+
+// hasAnchor reports whether a file exists, and has a heading with an id unless that is empty.
+func hasAnchor(file, id string) bool {
+	if id == "" {
+		_, err := os.Stat(file)
+		return err == nil
+	}
+	text, _ := os.ReadFile(file) // a missing file has no headings
+	return slices.ContainsFunc(headings.FindAllStringSubmatch(string(text), -1), func(m []string) bool {
+		return strings.ReplaceAll(notInID.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-") == id
+	})
+}
