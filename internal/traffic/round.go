@@ -10,8 +10,10 @@ import (
 // Round is one pass of a source with Visits over a cluster. Values that were seen before Began are from an earlier one.
 type Round struct {
 	Began, Ended time.Time
-	// Blind reports that no broker has listed the brokers and topics, and AllGroups that each one has listed its groups.
-	Blind, AllGroups bool
+	// Blind reports that no broker has listed the brokers and topics.
+	Blind bool
+	// HasGroup reports whether a group of this or an earlier round can still exist.
+	HasGroup func(name string) bool
 	// Incomplete reports that a check has failed which is not optional, and not for lack of a permission.
 	Incomplete bool
 	Unchecked  map[string]int // the number of gaps in this round, by the id of their check

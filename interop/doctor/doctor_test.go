@@ -93,7 +93,7 @@ func (f *fixture) produce(c *kgo.Client, topic string, partition int32, n int) {
 }
 
 // consume joins the group billing, commits the first records of both partitions, and stays a member.
-func (f *fixture) consume() {
+func (f *fixture) consume() *kgo.Client {
 	f.Helper()
 	c := f.client(kgo.ClientID("billing-1"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
 	var last []*kgo.Record
@@ -107,6 +107,7 @@ func (f *fixture) consume() {
 	if err := c.CommitRecords(f.Context(), last...); err != nil {
 		f.Fatal(err)
 	}
+	return c
 }
 
 func TestDoctor(t *testing.T) {

@@ -22,7 +22,8 @@ var (
 	size = flag.Int("size", 0, "measure rounds for this `multiple` of 2,000 partitions and 200 groups")
 )
 
-// TestSoak checks that churn and restarts leave no finding, no series and no memory behind.
+// TestSoak checks that churn and restarts leave no finding, no series and no memory behind, and that they
+// neither end nor begin a stall.
 func TestSoak(t *testing.T) {
 	if *soak == 0 {
 		return // make soak runs it
@@ -31,7 +32,11 @@ func TestSoak(t *testing.T) {
 	a := f.admin()
 	a.Create(lab.NewTopic("steady", 6, nil))
 	stopFlow := f.repeat(time.Second/2, f.flow())
-	s := f.watch(f.cluster.Bootstrap(), "--interval", "3s")
+	a.Create(lab.NewTopic("orders", 2, nil))
+	f.produce(f.client(), "orders", 0, 30)
+	f.produce(f.client(), "orders", 1, 30)
+	stuck := f.consume()
+	s := f.watch(f.cluster.Bootstrap(), "--interval", "3s", "-o", "json")
 	var running sync.Mutex // the cluster
 	began, stopChurn := time.Now(), f.repeat(3*time.Second, func(i int) {
 		running.Lock()
@@ -58,16 +63,27 @@ func TestSoak(t *testing.T) {
 	for i := range churnLife {
 		forget(a, last-i)
 	}
+	stuck.Close()
+	a.SetOffsets("billing", "orders", 30, 30)
 	var after series
 	f.await(func() string {
 		after = s.round()
-		if groups := after.named("kafka_consumergroup_members"); len(groups) != 1 {
+		if groups := after.named("kafka_consumergroup_members"); len(groups) != 2 {
 			return fmt.Sprint("the end of ", groups)
 		}
 		return strings.Join(after.named("kscope_finding"), "\n")
 	})
 	stopFlow()
-	t.Logf("%v, %d topics and %d groups\n%s", time.Since(began).Round(time.Second), last+1, (last+1)*churnGroups, s.output())
+	events := ""
+	for _, m := range regexp.MustCompile(`"event":"(\w+)","time":"(.*?)".*"rule":"(.*?)".*"text":"(.*?)",`).FindAllStringSubmatch(s.output(), -1) {
+		if !strings.Contains(m[4], "churn-") {
+			events += strings.Join(m[1:], " ") + "\n"
+		}
+	}
+	t.Logf("%v, %d topics and %d groups\n%s", time.Since(began).Round(time.Second), last+1, (last+1)*churnGroups, events)
+	if strings.Count(events, " stalled ") != 2 || strings.Contains(events, `Group \"steady`) {
+		t.Error("want one stall, of the group billing")
+	}
 	for _, name := range []string{"go_memstats_next_gc_bytes", "process_resident_memory_bytes", "go_goroutines", "process_open_fds"} {
 		t.Logf("%s: %.0f before, %.0f after", name, before[name], after[name])
 		if after[name] > before[name]*1.2+5 {

@@ -143,7 +143,6 @@ type findingLog struct {
 	report  *rules.Report
 	asJSON  bool
 	printer *finding.Printer
-	tracker finding.Tracker
 	started bool
 }
 
@@ -153,11 +152,7 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 		l.started = true
 		l.app.Note("watching; the first round has checked %s", l.report.Extent())
 	}
-	// The lack of a finding only shows its end if the round has checked its subject.
-	isUnchecked := func(f *finding.Finding) bool {
-		return f.Unchecked == nil && (r.Blind || r.Incomplete && l.report.IsStale(f.Subject))
-	}
-	changes := l.tracker.Update(l.report.Findings(), r.Ended, isUnchecked)
+	changes, _ := l.report.Changes()
 	if l.asJSON {
 		return l.writeJSON(changes, r.Ended)
 	}
@@ -177,14 +172,14 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 	return l.printer.Flush()
 }
 
-// writeJSON writes the object of each finding with two more members.
+// writeJSON writes the object of each finding with three more members.
 func (l *findingLog) writeJSON(changes []finding.Change, at time.Time) error {
 	for _, c := range changes {
 		var object bytes.Buffer
 		if err := env.WriteJSON(&object, c.JSON()); err != nil {
 			return err
 		}
-		_, err := fmt.Fprintf(l.app.Out, `{"event":%q,"time":%q,%s`, c.Event, at.UTC().Format(time.RFC3339Nano), object.Bytes()[1:])
+		_, err := fmt.Fprintf(l.app.Out, `{"event":%q,"time":%q,"id":%d,%s`, c.Event, at.UTC().Format(time.RFC3339Nano), c.ID, object.Bytes()[1:])
 		if err != nil {
 			return err
 		}

@@ -55,6 +55,8 @@ type Subject struct {
 	Partition   json.Number `json:"partition,omitempty"`
 	Node        string      `json:"node,omitempty"`    // its address, or else its id
 	Cluster     string      `json:"cluster,omitempty"` // its id, if the traffic has several
+	Connector   string      `json:"connector,omitempty"`
+	Tasks       string      `json:"tasks,omitempty"` // of the connector: "0, 2"
 }
 
 // Range is a range of offsets in a partition, including both ends.
@@ -96,6 +98,9 @@ type Finding struct {
 	First, Last time.Time // of the evidence
 
 	EffectOf string // the rule of the finding that caused this one, or ""
+	// Keys name the parts of what it is about. A finding of the same rule that shares one at a later time continues it.
+	// Without any, that one needs the same subject.
+	Keys []string
 }
 
 // Cited lists the exchanges of a finding: "exchanges 1, 5 and 7 more". It is "" if there are none.

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -11,7 +12,7 @@ type Event string
 // The events.
 const (
 	Begins  Event = "begin"
-	Changes Event = "change" // its severity, or the partitions that it is about
+	Changes Event = "change" // its severity, or what it is about
 	Ends    Event = "end"
 )
 
@@ -19,83 +20,147 @@ const (
 type Change struct {
 	Finding
 	Event Event
+	ID    int       // the same in all events of a finding, from 1 on
 	Since time.Time // when the finding began
 }
 
+// Sight is how well the subject of a finding was checked.
+type Sight int
+
+// The degrees of sight.
+const (
+	Checked Sight = iota
+	Partly        // a finding can begin, but its absence shows nothing
+	Unseen        // neither shows anything
+)
+
 // Tracker follows findings through time. The zero value has none.
-type Tracker struct{ open []Change }
-
-// problem is what stays the same while a finding lasts.
-type problem struct {
-	rule, reason string
-	Subject
+type Tracker struct {
+	open []Change
+	ids  int
+	held int
 }
 
-func problemOf(f *Finding) problem {
-	p := problem{rule: f.Rule, Subject: f.Subject}
-	if len(f.Unchecked) > 0 {
-		p.reason = f.Unchecked[0].Reason
-	}
-	return p
-}
-
-// broad returns a problem without the parts of its subject that depend on how far it has spread.
-func (p problem) broad() problem {
-	p.Partition, p.Transaction = "", ""
-	if p.Group == "" {
-		p.Topic = ""
-	}
-	return p
-}
-
-// Update returns how the current findings differ from the last ones. A finding that is missing does not
-// end while it is unchecked. An effect has EffectOf only if its cause is in the result.
-func (t *Tracker) Update(all []Finding, now time.Time, isUnchecked func(*Finding) bool) (changes []Change) {
-	before, current := map[problem]*Change{}, map[problem]bool{}
-	for i := range all {
-		current[problemOf(&all[i])] = true
-	}
-	gone := map[problem][]*Change{}
+// Open returns the findings that have begun and not ended.
+func (t *Tracker) Open() (all []Finding) {
 	for i := range t.open {
-		c := &t.open[i]
-		p := problemOf(&c.Finding)
-		if before[p] = c; !current[p] {
-			gone[p.broad()] = append(gone[p.broad()], c)
+		all = append(all, t.open[i].Finding)
+	}
+	return SortIncidents(all)
+}
+
+// Held returns how many of them the last update has only kept because it could not check them.
+func (t *Tracker) Held() int { return t.held }
+
+// part is a key of a finding, or else its subject.
+type part struct {
+	rule, key string
+	subject   Subject
+}
+
+func partsOf(f *Finding) (all []part) {
+	for _, key := range f.Keys {
+		all = append(all, part{rule: f.Rule, key: key})
+	}
+	if all == nil {
+		return []part{{rule: f.Rule, subject: f.Subject}}
+	}
+	return all
+}
+
+// match returns the open finding that each current one continues, or nil. No two get the same one.
+func (t *Tracker) match(all []Finding) (earlier []*Change, taken map[*Change]bool) {
+	byPart := map[part][]*Change{}
+	for i := range t.open {
+		for _, p := range partsOf(&t.open[i].Finding) {
+			byPart[p] = append(byPart[p], &t.open[i])
 		}
 	}
+	earlier, taken = make([]*Change, len(all)), map[*Change]bool{}
+	for _, mustBeAsOld := range []bool{true, false} { // a broker can have several outages
+		for i := range all {
+			fits := func(c *Change) bool { return !taken[c] && (!mustBeAsOld || c.First.Equal(all[i].First)) }
+			for _, p := range partsOf(&all[i]) {
+				if j := slices.IndexFunc(byPart[p], fits); j >= 0 && earlier[i] == nil {
+					earlier[i], taken[byPart[p][j]] = byPart[p][j], true
+				}
+			}
+		}
+	}
+	return earlier, taken
+}
+
+// differs reports whether a finding has changed in more than its numbers, and the member that it names.
+func differs(old, f *Finding) bool {
+	s := f.Subject
+	s.Client, s.Host, s.User = old.Subject.Client, old.Subject.Host, old.Subject.User
+	return old.Severity != f.Severity || old.Subject != s
+}
+
+// Update returns how the current findings differ from the last ones, as far as their subjects were checked. An effect
+// has EffectOf only if its cause is in the result.
+func (t *Tracker) Update(all []Finding, now time.Time, sightOf func(*Finding) Sight) (changes []Change) {
+	earlier, continued := t.match(all)
 	var open []Change
 	hasCause := false
-	for _, f := range all {
-		p := problemOf(&f)
-		c, isNew := Change{f, Begins, now}, current[p]
-		if current[p] = false; !isNew { // the most severe one stands for those with the same subject
-			hasCause = hasCause && f.EffectOf != ""
+	for i, f := range all {
+		c, old := Change{f, Begins, t.ids + 1, now}, earlier[i]
+		hasCause = hasCause && f.EffectOf != ""
+		switch {
+		case sightOf(&f) == Unseen:
+			delete(continued, old)
+			continue
+		case old == nil:
+			t.ids++
+		default:
+			c.Event, c.ID, c.Since = Changes, old.ID, old.Since
+		}
+		if open = withCause(open, c); old != nil && !differs(&old.Finding, &f) {
 			continue
 		}
-		if old := before[p]; old != nil {
-			c.Event, c.Since, isNew = Changes, old.Since, old.Severity != f.Severity
-		} else if replaced := gone[p.broad()]; replaced != nil {
-			c.Event, c.Since = Changes, replaced[0].Since
-			delete(gone, p.broad())
-		}
-		if f.EffectOf == "" {
-			hasCause = isNew
-		} else if !hasCause {
+		if hasCause = hasCause || f.EffectOf == ""; !hasCause {
 			c.EffectOf = ""
 		}
-		if open = append(open, c); isNew {
-			changes = append(changes, c)
-		}
+		changes = append(changes, c)
 	}
+	t.held = 0
 	for i := range t.open {
 		switch c := &t.open[i]; {
-		case !slices.Contains(gone[problemOf(&c.Finding).broad()], c):
-		case isUnchecked(&c.Finding):
-			open = append(open, *c)
+		case continued[c]:
+		case sightOf(&c.Finding) != Checked:
+			open, t.held = withCause(open, *c), t.held+1
 		default:
-			changes = append(changes, Change{c.Finding, Ends, c.Since})
+			changes = append(changes, Change{c.Finding, Ends, c.ID, c.Since})
 		}
 	}
 	t.open = open
 	return changes
+}
+
+// withCause adds a finding to the last incident that has the rule of its cause, or else as a new one.
+func withCause(open []Change, c Change) []Change {
+	end := len(open)
+	for i := end - 1; i >= 0 && c.EffectOf != ""; i-- {
+		if open[i].Rule == c.EffectOf {
+			return slices.Insert(open, end, c)
+		}
+		if open[i].EffectOf == "" {
+			end = i
+		}
+	}
+	c.EffectOf = ""
+	return append(open, c)
+}
+
+// SortIncidents returns findings with the most severe incidents first, and keeps the order otherwise.
+func SortIncidents(all []Finding) []Finding {
+	var list [][]Finding // each cause with its effects
+	for _, f := range all {
+		if f.EffectOf == "" || list == nil {
+			list = append(list, nil)
+		}
+		list[len(list)-1] = append(list[len(list)-1], f)
+	}
+	slices.SortStableFunc(list, func(a, b []Finding) int { return cmp.Compare(b[0].Severity, a[0].Severity) })
+	return slices.Concat(list...)
 }

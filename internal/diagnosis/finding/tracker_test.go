@@ -10,34 +10,48 @@ import (
 )
 
 func TestTracker(t *testing.T) {
-	stalled := finding.Finding{Rule: "stalled", Subject: finding.Subject{Group: "g", Topic: "t", Partition: "0"}}
-	worse, wider := stalled, stalled
-	worse.Severity, wider.Subject.Partition = finding.Warning, ""
+	stalled := finding.Finding{Rule: "stalled", Subject: finding.Subject{Group: "g", Topic: "t", Partition: "0"}, Keys: []string{"t"}}
+	worse, wider, other := stalled, stalled, stalled
+	worse.Severity, wider.Subject.Partition, other.Keys = finding.Warning, "", []string{"u"}
+	renamed := wider
+	renamed.Subject.Client = "new"
 	down := finding.Finding{Rule: "node-down", Subject: finding.Subject{Node: "1"}}
+	again := down
+	again.First = time.Unix(1, 0)
 	moved := finding.Finding{Rule: "leaders-moved", EffectOf: "node-down"}
+	type list = []finding.Finding
 	var tracker finding.Tracker
 	for i, step := range []struct {
-		all       []finding.Finding
-		unchecked bool
-		want      string
+		all        list
+		sight      finding.Sight
+		want, open string
 	}{
-		{all: []finding.Finding{stalled, stalled}, want: "begin stalled 0"},
-		{all: []finding.Finding{stalled}},
-		{all: []finding.Finding{worse}, want: "change stalled 0"},
-		{all: []finding.Finding{wider}, want: "change stalled 0"},
-		{unchecked: true},
-		{all: []finding.Finding{wider}},
-		{all: []finding.Finding{down, moved}, want: "begin node-down 6, begin leaders-moved 6 of node-down, end stalled 0"},
-		{all: []finding.Finding{down}, want: "end leaders-moved 6 of node-down"},
-		{all: []finding.Finding{down, moved}, want: "begin leaders-moved 8"},
-		{want: "end node-down 6, end leaders-moved 8"},
+		{all: list{stalled}, sight: finding.Unseen},
+		{all: list{stalled, other}, sight: finding.Partly, want: "begin stalled 1, begin stalled 2"},
+		{all: list{stalled}, want: "end stalled 2"},
+		{all: list{worse}, sight: finding.Unseen},
+		{all: list{worse}, want: "change stalled 1"},
+		{all: list{wider}, want: "change stalled 1"},
+		{sight: finding.Partly, open: "stalled"},
+		{all: list{renamed}},
+		{all: list{down, moved}, want: "begin node-down 3, begin leaders-moved 4 of node-down, end stalled 1"},
+		{all: list{down, stalled}, sight: finding.Partly, want: "begin stalled 5", open: "node-down leaders-moved stalled"},
+		{all: list{again, down}, want: "begin node-down 6, end leaders-moved 4 of node-down, end stalled 5"},
+		{all: list{again, moved}, want: "begin leaders-moved 7, end node-down 3"},
+		{all: list{down, down}, want: "begin node-down 8, end leaders-moved 7 of node-down"},
 	} {
-		var got []string
-		for _, c := range tracker.Update(step.all, time.Unix(int64(i), 0), func(*finding.Finding) bool { return step.unchecked }) {
-			got = append(got, strings.TrimSuffix(fmt.Sprintf("%s %s %d of %s", c.Event, c.Rule, c.Since.Unix(), c.EffectOf), " of "))
+		var got, open []string
+		for _, c := range tracker.Update(step.all, time.Unix(int64(i), 0), func(*finding.Finding) finding.Sight { return step.sight }) {
+			got = append(got, strings.TrimSuffix(fmt.Sprintf("%s %s %d of %s", c.Event, c.Rule, c.ID, c.EffectOf), " of "))
 		}
 		if text := strings.Join(got, ", "); text != step.want {
 			t.Errorf("step %d: got %q, want %q", i, text, step.want)
+		}
+		for _, f := range tracker.Open() {
+			open = append(open, f.Rule)
+		}
+		if text := strings.Join(open, " "); step.open != "" && text != step.open {
+			t.Errorf("step %d: %q are open, want %q", i, text, step.open)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func ParseAllowance(text string, rules []string) (Allowance, error) {
 
 // names returns those of a subject, the most telling first.
 func names(s finding.Subject) []string {
-	all := []string{s.Topic, s.Group, s.Transaction, s.Client, s.User, s.Node, s.Host}
+	all := []string{s.Topic, s.Group, s.Transaction, s.Client, s.User, s.Node, s.Host, s.Connector}
 	if s.Partition != "" {
 		all = append(all, s.Topic+"/"+string(s.Partition))
 	}

@@ -46,6 +46,7 @@ type Cluster struct {
 	none         nothing
 	learned      bounded.Set[string] // the last Client.Learned, which other clients can share
 	wholeLogs    map[Place]*traffic.Backlog
+	sight        sight
 
 	codec     *message.Codec
 	apis      map[string]*api

@@ -233,9 +233,13 @@ func (c *Cluster) polled(u *Cursor, offset int64, s Seen) {
 
 func (c *Cluster) shareOffsets(x *exchange) {
 	for v := range x.response().Get("Groups").Elements() {
+		if !isFine(v) {
+			continue
+		}
+		g := c.group(v.Get("GroupId").Text())
+		g.Polled = x.Seen
 		for t := range v.Get("Topics").Elements() {
-			g, topic := c.group(v.Get("GroupId").Text()), x.topicName(t)
-			g.Polled = x.Seen
+			topic := x.topicName(t)
 			for part := range t.Get("Partitions").Elements() {
 				if isFine(part) {
 					p := c.partition(topic, int32(part.Get("PartitionIndex").Int()))

@@ -8,8 +8,9 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// EndRound adds the backlogs of a round of an Asked cluster.
+// EndRound adds the backlogs of a round of an Asked cluster, and what it has not seen.
 func (c *Cluster) EndRound(r *traffic.Round) {
+	c.followSight(r)
 	for _, u := range c.cursors.Values() {
 		u.backlog = r.Backlog(u.Partition.Topic, u.Partition.Index, u.Committed.V)
 	}
@@ -91,11 +92,11 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	if r.Blind {
 		return
 	}
-	isGone := func(last time.Time, isCertain bool) bool {
-		return last.Before(since) || isCertain && last.Before(r.Began)
-	}
-	remove(c.groups, func(g *Group) bool { return isGone(later(g.Status.At, g.Polled.At), r.AllGroups && !r.Incomplete) })
-	remove(c.partitions, func(p *Partition) bool { return isGone(later(p.Leader.At, p.End.At), !r.Incomplete) })
+	remove(c.groups, func(g *Group) bool { return !r.HasGroup(g.key) })
+	remove(c.partitions, func(p *Partition) bool {
+		last := later(p.Leader.At, p.End.At)
+		return last.Before(since) || !r.Incomplete && last.Before(r.Began)
+	})
 	remove(c.cursors, func(u *Cursor) bool {
 		if !u.Partition.Kept() || u.Group == nil || !u.Group.Kept() {
 			return true

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -31,6 +30,7 @@ func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {
 	r.cluster.EndRound(x)
 	if r.Window > 0 {
 		r.cluster.Retain(x, x.Began.Add(-max(memory, r.Window)))
+		r.follow(x)
 	}
 	return nil
 }
@@ -60,19 +60,14 @@ func (q *inquiry) askedIncidents() []finding.Finding {
 	for _, g := range q.report.coveredGroups() {
 		covered[g.Name] = true
 	}
+	for _, w := range connectClusters.of(q) { // they read no topic that a filter could select
+		covered[w.name] = covered[w.name] || len(q.report.summary.Groups) == 0
+	}
 	q.found = where(q.found, func(f *entry) bool { return covered[f.Subject.Group] || f.Unchecked != nil })
 	for _, f := range q.found {
-		f.Exchanges, f.Count = nil, 0
+		f.Exchanges, f.Count, f.Keys = nil, 0, f.keys()
 	}
-	var list [][]finding.Finding // each cause with its effects
-	for _, f := range slices.Concat(q.report.summary.Findings, q.incidents()) {
-		if f.EffectOf == "" || list == nil {
-			list = append(list, nil)
-		}
-		list[len(list)-1] = append(list[len(list)-1], f)
-	}
-	slices.SortStableFunc(list, func(a, b []finding.Finding) int { return cmp.Compare(b[0].Severity, a[0].Severity) })
-	return slices.Concat(list...)
+	return finding.SortIncidents(slices.Concat(q.report.summary.Findings, q.incidents()))
 }
 
 // atMost returns how long a problem must last: the usual time, or most of a shorter one for which
@@ -82,23 +77,6 @@ func (q *inquiry) atMost(usual time.Duration) time.Duration {
 		return min(usual, q.Watched()*6/10)
 	}
 	return usual
-}
-
-// IsStale reports whether the last round of an Asked cluster lacks the group or the topic of a subject, although they are
-// not known to be gone.
-func (r *Report) IsStale(s finding.Subject) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if g := r.cluster.Group(s.Group); g != nil && (g.Status.At.Before(r.round) || g.Polled.At.Before(r.round)) {
-		return true
-	}
-	t := r.cluster.Topic(s.Topic)
-	for i := 0; t != nil && i < t.Partitions.V; i++ {
-		if p := r.cluster.Partition(model.Place{Topic: s.Topic, Index: int32(i)}); p != nil && p.End.At.Before(r.round) {
-			return true
-		}
-	}
-	return false
 }
 
 // Extent returns the numbers of brokers, partitions and groups of an Asked cluster in words.

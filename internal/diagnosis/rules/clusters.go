@@ -89,22 +89,17 @@ func (r *Report) ofAllClusters() *result {
 		return r.examine()
 	}
 	all := &result{}
-	var incidents [][]finding.Finding
 	for i, p := range r.parts {
 		p.cluster.Advance(slices.MaxFunc(r.parts, func(a, b *Report) int { return a.cluster.Now.Compare(b.cluster.Now) }).cluster.Now)
 		one, name := p.examine(), r.clusterName(i)
 		for _, f := range one.findings {
 			f.Subject.Cluster = r.router.IDs[i]
 			f.Evidence = append(f.Evidence, "This is in "+name+".")
-			if f.EffectOf == "" {
-				incidents = append(incidents, nil)
-			}
-			incidents[len(incidents)-1] = append(incidents[len(incidents)-1], f)
+			all.findings = append(all.findings, f)
 		}
 		all.gaps, r.err = append(all.gaps, one.gaps...), cmp.Or(r.err, p.err)
 	}
-	slices.SortStableFunc(incidents, func(a, b []finding.Finding) int { return cmp.Compare(b[0].Severity, a[0].Severity) })
-	all.findings, all.gaps = slices.Concat(incidents...), slices.Compact(slices.Sorted(slices.Values(all.gaps)))
+	all.findings, all.gaps = finding.SortIncidents(all.findings), slices.Compact(slices.Sorted(slices.Values(all.gaps)))
 	return all
 }
 

@@ -30,6 +30,7 @@ type entry struct {
 	expected bool            // it happens by design, and so do the warnings that it causes
 	input    *model.Group    // whose records its client processes, if it is about the output
 	others   []*model.Client // that it is about too
+	places   []model.Place   // the same
 	source   []string        // see Report.Source
 	parent   *entry          // its cause
 	effects  []*entry
@@ -63,6 +64,7 @@ func (f *entry) in(g *model.Group) *entry {
 
 // at sets the partition of the subject.
 func (f *entry) at(p model.Place) *entry {
+	f.places = []model.Place{p}
 	f.Subject.Topic, f.Subject.Partition = p.Topic, json.Number(strconv.Itoa(int(p.Index)))
 	return f
 }

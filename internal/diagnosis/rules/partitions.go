@@ -30,6 +30,7 @@ func (f *entry) about(all []model.Place) *entry {
 	if len(all) == 1 {
 		return f.at(all[0])
 	}
+	f.places = all
 	if len(all) > 0 && !slices.ContainsFunc(all, func(p model.Place) bool { return p.Topic != all[0].Topic }) {
 		f.Subject.Topic = all[0].Topic
 	}

@@ -44,6 +44,7 @@ type Report struct {
 	summary    traffic.Summary
 	forgot     time.Time
 	round      time.Time // when the last one of an Asked cluster began
+	watch      *watch    // nil unless such a cluster is asked without end
 	result     *result   // nil after each change
 	err        error     // of the first result that had one
 }
@@ -203,10 +204,14 @@ func (r *Report) Err() error {
 	return r.err
 }
 
-// Findings returns the findings: the most severe incidents first, each with its effects.
+// Findings returns the findings: the most severe incidents first, each with its effects. For a cluster that is asked
+// without end, they are those that have begun and not ended by the last round.
 func (r *Report) Findings() []finding.Finding {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.watch != nil {
+		return r.watch.Open()
+	}
 	return slices.Clone(r.current().findings)
 }
 

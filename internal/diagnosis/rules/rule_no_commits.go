@@ -32,14 +32,20 @@ func findNoCommits(q *inquiry) {
 		all = where(all, func(u *model.Cursor) bool {
 			return u.Owner != nil && u.Partition.End.V > u.Partition.Start.V && g.Polled.At.Sub(u.Moved) >= noCommitsTime
 		})
-		if len(all) > 0 {
-			v := seenAt(model.Seen{At: all[0].Moved}, g.Polled)
-			f := q.reads(v, all, "%s has not committed an offset for %s, so its lag is unknown", groupName(g), readPlaces(all))
-			if q.mayStillCommit(all[0], v.Span()) {
-				q.awaitCommit(f, g)
-			} else {
-				f.say("The group started at the end of the log, stores its offsets elsewhere, or is stuck at its first records")
-			}
+		if len(all) == 0 {
+			continue // no record has waited for that long
+		}
+		v := seenAt(model.Seen{At: all[0].Moved}, g.Polled)
+		f := q.reads(v, all, "%s has not committed an offset for %s", groupName(g), readPlaces(all))
+		if q.mayStillCommit(all[0], v.Span()) {
+			q.awaitCommit(f, g)
+		} else {
+			f.say("The group started at the end of the log, stores its offsets elsewhere, or is stuck at its first records")
+		}
+		if q.Asked {
+			f.say("Its lag counts from the start of the log")
+		} else {
+			f.Text += ", so its lag is unknown"
 		}
 	}
 }

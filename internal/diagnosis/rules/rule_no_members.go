@@ -56,30 +56,46 @@ func unread(q *inquiry, v *model.Evidence, c *model.Client, all []*model.Cursor)
 	return f
 }
 
+// isDeserted reports whether the coordinator reports a group without members, and nothing moves its cursors.
+func (q *inquiry) isDeserted(g *model.Group, all []*model.Cursor) bool {
+	s := &g.Status
+	throughout := q.Asked && s.Empty.From.Equal(s.First)
+	if !isOngoing(s.Empty) || s.Empty.Length(s.At) < emptyTime && !throughout {
+		return false // it has members, or they are just restarting
+	}
+	// Programs that assign partitions themselves commit without being members.
+	return !slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Last.Sub(s.Empty.From) > describedLateness })
+}
+
+// onlyStoresOffsets reports whether a group never had members, and may be between two checkpoints.
+func onlyStoresOffsets(g *model.Group) bool {
+	return g.Protocol == model.ClassicProtocol && g.Type == "" && g.Status.Empty.Length(g.Status.At) < checkpointTime
+}
+
 // describedEmpty adds a group if its coordinator reports it without members.
 func describedEmpty(q *inquiry, g *model.Group, all []*model.Cursor) {
+	if !q.isDeserted(g, all) {
+		return // something reads for it
+	}
 	s := &g.Status
-	length, throughout := s.Empty.Length(s.At), q.Asked && s.Empty.From.Equal(s.First)
-	if !isOngoing(s.Empty) || length < emptyTime && !throughout {
-		return // it has members, or they are just restarting
-	}
-	if slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Last.Sub(s.Empty.From) > describedLateness }) {
-		return // programs that assign partitions themselves commit without being members
-	}
+	length := s.Empty.Length(s.At)
 	all = where(q.withUncommitted(g, all), hasBacklog)
 	if len(all) == 0 {
 		return // it has read everything
 	}
 	f := unread(q, seenAt(model.Seen{At: s.Empty.From}, s.Seen), nil, all)
-	if grown := total(all, lagChange); grown > 0 {
+	if grown := total(all, lagChange); grown > 0 && length > 0 {
 		f.say("The lag grew by %s, and the group committed nothing for %s", number(grown), duration(length))
+	} else if length == 0 {
+		f.Severity = notice
+		f.say("The group was only seen once, which does not show whether its lag grows")
 	} else {
 		f.Severity = notice
 		f.say("The lag did not grow, and the group committed nothing for %s", duration(length))
 	}
 	f.deleted(all)
 	f.fromStart(all)
-	if g.Protocol == model.ClassicProtocol && g.Type == "" && length < checkpointTime {
+	if onlyStoresOffsets(g) {
 		f.Severity, f.Remedy = notice, "Watch the group for longer than the interval of its checkpoints."
 		f.say("The group is only used to store offsets, as by Flink, which can commit minutes apart")
 	}

@@ -66,11 +66,21 @@ func findOpenTransaction(q *inquiry) {
 			continue // it does not hang
 		}
 		isByDesign := isInTime && q.roleOf(f).Habit(f.Rule) != nil
-		if addr := brokerAddress.of(q); addr != "" && lasts && !isByDesign {
+		mayHang := lasts && !isByDesign
+		if addr := brokerAddress.of(q); addr != "" && mayHang && canFindHanging.of(q) {
 			f.run("kafka-transactions.sh", "--bootstrap-server="+addr, "find-hanging", "--topic="+p.Topic, fmt.Sprint("--partition=", p.Index))
 		}
 	}
 }
+
+// canFindHanging is false if a broker is known to lack the API that find-hanging needs, as before Kafka 3.0.
+var canFindHanging = &fact[bool]{func(q *inquiry) bool {
+	const produce, describeTransactions = 0, 65 // controllers lack both
+	return !slices.ContainsFunc(q.Endpoints(), func(e *model.Endpoint) bool {
+		_, ok := e.Versions.V[describeTransactions]
+		return e.Versions.V[produce] > 0 && !ok
+	})
+}}
 
 // openPeriod returns the time for which a transaction is known to have been open. It is empty if the transaction has ended.
 func (q *inquiry) openPeriod(t *model.Transaction) model.Period {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -33,7 +34,7 @@ func findTaskFailed(q *inquiry) {
 		failed := where(w.jobs, func(s *model.JobStatus) bool { return s.Failure.Known() || s.Failures.Count > 0 && s.State != "" })
 		sameFailure := func(s *model.JobStatus) string { return fmt.Sprint(s.Connector, s.Task < 0, s.Failure.Known()) }
 		for _, same := range groupBy(failed, sameFailure) {
-			if q.Asked && w.group == nil && q.sinkGroup(same[0].Job) == nil {
+			if q.Asked && w.name == "" && q.sinkGroup(same[0].Job) == nil {
 				continue // its workers are gone
 			}
 			addFailedJobs(q, w, same)
@@ -62,7 +63,16 @@ func addFailedJobs(q *inquiry, w workers, same []*model.JobStatus) {
 			f.Severity = warning
 		}
 	}
-	f.in(cmp.Or(q.sinkGroup(s.Job), w.group))
+	f.Subject.Group, f.Subject.Connector = w.name, s.Connector
+	f.in(q.sinkGroup(s.Job))
+	if s.Task >= 0 {
+		f.Subject.Tasks = strings.Join(each(same, func(s *model.JobStatus) string { return strconv.Itoa(s.Task) }), ", ")
+	}
+	f.Keys = each(same, func(s *model.JobStatus) string { return w.topic + "/" + jobName(s.Job) })
+	hasWorkers := w.group != nil && len(w.group.Members()) > 0
+	if q.Asked && w.name != "" && !hasWorkers {
+		f.say("All workers have stopped since")
+	}
 	if s.Failure.Known() && s.Failures.Count > 0 {
 		q.sayLastRecords(f, client)
 	}

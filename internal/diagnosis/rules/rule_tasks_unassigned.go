@@ -114,6 +114,7 @@ func addUnassigned(q *inquiry, w workers, last *model.Member, lost []model.Job) 
 
 func addLost(q *inquiry, w workers, v *model.Evidence, what string, lost []model.Job) *entry {
 	f := q.add(v, nil, "no worker of %s runs %s", groupName(w.group), what).in(w.group)
+	f.Keys = []string{w.group.Name}
 	for _, j := range lost {
 		f.in(q.sinkGroup(j)) // so that it explains the lag there
 	}

@@ -36,7 +36,7 @@ func table() []*rule {
 		followerBehind,
 		// The same, as they are read.
 		commitAhead, offsetReset, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
-		stalled, lagGrowing,
+		stalled, lagGrowing, recordsExpiring,
 		// The account of time: the clients.
 		producerBehind, zeroWindow, clientPauses, rarePolls, fetchHeld, producerLingers,
 		// Tuning.

@@ -14,6 +14,8 @@ import (
 type workers struct {
 	group *model.Group       // nil if the traffic lacks it
 	jobs  []*model.JobStatus // in their order; none if the traffic lacks the status topic
+	// topic is that one, and name that of the group, also after its workers have stopped during a watch.
+	topic, name string
 }
 
 // connectClusters are the status topics and the groups of workers. Both belong together if a status names a member.
@@ -29,6 +31,13 @@ var connectClusters = &fact[[]workers]{func(q *inquiry) (all []workers) {
 		w := workers{jobs: slices.SortedFunc(maps.Values(t.Jobs), func(a, b *model.JobStatus) int { return a.Compare(b.Job) })}
 		for _, s := range w.jobs {
 			w.group = cmp.Or(w.group, byWorker[s.Worker])
+		}
+		w.topic = t.Name
+		if w.group != nil {
+			w.name = w.group.Name
+		} else if earlier := q.report.watch; earlier != nil && earlier.workers[t.Name] != "" {
+			w.name = earlier.workers[t.Name]
+			w.group = q.Group(w.name)
 		}
 		all, linked[w.group] = append(all, w), true
 	}

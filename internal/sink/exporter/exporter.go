@@ -55,6 +55,8 @@ func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
 	s.add(rounds, "", float64(e.rounds))
 	s.addRound(r)
 	s.addFindings(e.report.Findings())
+	_, held := e.report.Changes()
+	s.add(heldFindings, "", float64(held))
 	e.report.Inspect(func(c *model.Cluster) { s.addCluster(c, sum.Topics) })
 	e.last.Store(s)
 	return nil

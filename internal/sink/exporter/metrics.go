@@ -13,6 +13,7 @@ const (
 	unchecked
 	findings
 	subjects
+	heldFindings
 	brokers
 	brokerInfo
 	partitions
@@ -48,6 +49,8 @@ func (m metric) describe() (name, help string) {
 		unchecked: {"kscope_round_unchecked", "Topics, groups or brokers for which a check was not possible in the last round."},
 		findings:  {"kscope_findings", "Problems that the rules of kscope doctor currently find."},
 		subjects:  {"kscope_finding", "The same by their subject."},
+
+		heldFindings: {"kscope_findings_unchecked", "Those that are from earlier rounds, because their subjects could not be checked since."},
 
 		brokers:         {"kafka_brokers", "Brokers in the cluster."},
 		brokerInfo:      {"kafka_broker_info", "Id and advertised address of a broker."},

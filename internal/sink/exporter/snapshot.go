@@ -54,7 +54,11 @@ func (s *snapshot) addFindings(all []finding.Finding) {
 	for _, f := range all {
 		kind, x := labels("rule", f.Rule, "severity", f.Severity.String()), &f.Subject
 		counts[findings][kind]++
-		counts[subjects][kind+","+labels("consumergroup", x.Group, "topic", x.Topic, "node", x.Node, "effect_of", f.EffectOf)]++
+		subject := labels("consumergroup", x.Group, "topic", x.Topic, "node", x.Node, "effect_of", f.EffectOf)
+		if x.Connector != "" {
+			subject += "," + labels("connector", x.Connector)
+		}
+		counts[subjects][kind+","+subject]++
 	}
 	for m, series := range counts {
 		for _, l := range slices.Sorted(maps.Keys(series)) {

@@ -19,6 +19,12 @@ type position struct {
 	offset int64
 }
 
+// holder describes the groups at a position.
+type holder struct {
+	group      string // one of them
+	hasMembers bool   // any of them
+}
+
 // reading is a group with a topic that it should read.
 type reading struct{ group, topic string }
 
@@ -28,10 +34,11 @@ type extent struct {
 	start, stable, end int64
 }
 
-// backlog is what is known about the records from a position on. It is kept while a group is there.
+// backlog is what is known about the records from a position on. It is kept while a group can be there.
 type backlog struct {
 	traffic.Backlog
 	log     extent
+	group   string
 	topicID string
 	first   int64 // the offset of the first record; negative until it is found
 	open    bool  // that record is beyond the last stable offset, so it can still be aborted
@@ -103,7 +110,7 @@ func (s *survey) noteCommit(group, topic string, v tape.Value) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.TimeLag && offset >= 0 {
-		s.positions[at] = s.positions[at] || s.active[group]
+		s.positions[at] = holder{group, s.positions[at].hasMembers || s.active[group]}
 		r := reading{group, topic}
 		s.commits[r] = append(s.commits[r], at.index)
 	}
@@ -112,13 +119,13 @@ func (s *survey) noteCommit(group, topic string, v tape.Value) {
 // noteUncommitted adds a position before the start of each partition in which a group lacks an offset.
 func (s *survey) noteUncommitted() {
 	for r, committed := range s.commits {
-		if !s.TimeLag || len(committed) >= len(s.topics[r.topic]) {
+		if !s.TimeLag || !s.polled[r.group] || len(committed) >= len(s.topics[r.topic]) {
 			continue
 		}
 		slices.Sort(committed)
 		for _, p := range s.topics[r.topic] {
 			if _, ok := slices.BinarySearch(committed, p.index); !ok {
-				s.positions[position{partition{r.topic, p.index}, traffic.NoOffset}] = false
+				s.positions[position{partition{r.topic, p.index}, traffic.NoOffset}] = holder{group: r.group}
 			}
 		}
 	}
@@ -180,12 +187,13 @@ func (s *survey) examineBacklogs(ctx context.Context) {
 
 // renewBacklogs keeps a backlog for each position of this round, and returns them by their leaders.
 func (s *survey) renewBacklogs() map[*node][]queue {
-	maps.DeleteFunc(s.backlogs, func(at position, _ *backlog) bool {
+	maps.DeleteFunc(s.backlogs, func(at position, b *backlog) bool {
 		_, isCommitted := s.positions[at]
-		return !isCommitted
+		isUnseen := s.hasGroup(b.group) && !s.polled[b.group]
+		return !isCommitted && !isUnseen
 	})
 	lists := map[partition][]*backlog{}
-	for at, hasMembers := range s.positions {
+	for at, h := range s.positions {
 		log, ok := s.extents[at.partition]
 		if !ok {
 			continue
@@ -199,9 +207,9 @@ func (s *survey) renewBacklogs() map[*node][]queue {
 			b = &backlog{Backlog: traffic.Backlog{Offset: at.offset, Read: at.offset}, topicID: id, first: -1}
 			s.backlogs[at] = b
 		}
-		b.log, b.unread = log, next
+		b.log, b.group, b.unread = log, h.group, next
 		b.advance(log.start)
-		b.blocks = hasMembers && b.first >= 0 && !b.sampled
+		b.blocks = h.hasMembers && b.first >= 0 && !b.sampled
 		lists[at.partition] = append(lists[at.partition], b)
 	}
 	queues := map[*node][]queue{}

@@ -57,6 +57,8 @@ type cluster struct {
 	sent     map[string]int    // requests by API
 	// hidesEmpty makes brokers omit the groups without members, as Event Hubs does.
 	hidesEmpty bool
+	// loading makes the coordinator list no group, and refuse requests about them.
+	loading bool
 }
 
 // newCluster starts two brokers of a release with the topic orders and the group billing, which has no lag.
@@ -138,6 +140,8 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 	code := any(0)
 	if name := c.denied[r.API]; name != "" {
 		code = name
+	} else if c.loading && (r.API == "OffsetFetch" || strings.Contains(r.API, "Group") && r.API != "ListGroups") {
+		code = "NOT_COORDINATOR"
 	}
 	switch {
 	case r.API == "SaslHandshake":
@@ -161,8 +165,8 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 	case "ListGroups":
 		var all []any
 		for name, g := range c.groups {
-			if r.Node.ID == 1 && code == 0 && !c.hides(g) {
-				all = append(all, object{"groupId": name, "groupType": g.kind})
+			if r.Node.ID == 1 && code == 0 && !c.hides(g) && !c.loading {
+				all = append(all, object{"groupId": name, "groupType": g.kind, "protocolType": typeOf(name)})
 			}
 		}
 		return object{"errorCode": code, "groups": all}, nil
@@ -184,6 +188,13 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 		})}, nil
 	}
 	return c.transactions(r, code), nil
+}
+
+func typeOf(group string) string {
+	if group == "workers" {
+		return "connect"
+	}
+	return "consumer"
 }
 
 func (c *cluster) hides(g *group) bool { return c.hidesEmpty && len(g.members) == 0 }
@@ -248,7 +259,10 @@ func (c *cluster) listOffsets(r *mock.Request) object {
 
 func (c *cluster) describe(r *mock.Request, name string, code any) object {
 	g := c.groups[name]
-	if g == nil || code != 0 || r.Node.ID != 1 || c.hides(g) {
+	if r.Node.ID != 1 && code == 0 {
+		code = "NOT_COORDINATOR"
+	}
+	if g == nil || code != 0 || c.hides(g) {
 		return object{"groupId": name, "groupState": "Dead", "errorCode": code}
 	}
 	if want := strings.Replace(g.kind+"groupdescribe", "classicgroupdescribe", "describegroups", 1); !strings.EqualFold(r.API, want) {
@@ -267,7 +281,7 @@ func (c *cluster) describe(r *mock.Request, name string, code any) object {
 		})
 	}
 	return object{
-		"groupId": name, "groupState": g.state, "protocolType": "consumer", "members": members,
+		"groupId": name, "groupState": g.state, "protocolType": typeOf(name), "members": members,
 		"topology": object{"subtopologies": []any{object{"subtopologyId": "0", "sourceTopics": []any{g.topic}}}},
 	}
 }

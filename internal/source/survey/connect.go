@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -47,6 +48,8 @@ func (s *survey) tasks(ctx context.Context) {
 	if s.statuses.next == nil {
 		s.statuses = statuses{map[partition]int64{}, map[string]bool{}}
 	}
+	maps.DeleteFunc(s.statuses.next, func(p partition, _ int64) bool { return s.topics[p.topic] == nil })
+	maps.DeleteFunc(s.statuses.isStatus, func(name string, _ bool) bool { return s.topics[name] == nil })
 	var names []string
 	for name := range s.topics {
 		if is, known := s.statuses.isStatus[name]; (is || !known) && strings.Contains(strings.ToLower(name), "status") {
@@ -97,7 +100,7 @@ func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obsta
 			return why
 		}
 		v := r.Get("Responses").Index(0).Get("Partitions").Index(0)
-		if code := s.errorIn(v); code == "OFFSET_OUT_OF_RANGE" && from == 0 {
+		if code := s.errorIn(v); code == "OFFSET_OUT_OF_RANGE" {
 			const earliest = -2
 			s.statuses.next[p] = s.listOffsets(ctx, n, byTopic{p.topic: {p.index}}, earliest, 0)[p]
 		} else if code != "" {

@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -15,7 +17,8 @@ const batch = 500
 // group is a group with the API that describes it.
 type group struct {
 	name, api string
-	isConnect bool // its members are workers
+	isConnect bool      // its members are workers
+	missed    time.Time // since when all brokers respond, but none as its coordinator
 }
 
 // listGroups asks each broker for the groups that it coordinates.
@@ -29,12 +32,15 @@ func (s *survey) listGroups(ctx context.Context) {
 			if kind := strings.ToLower(g.Get("GroupType").Text()); slices.Contains([]string{"consumer", "share", "streams"}, kind) {
 				api = strings.ToUpper(kind[:1]) + kind[1:] + "GroupDescribe"
 			}
-			list = append(list, group{g.Get("GroupId").Text(), api, g.Get("ProtocolType").Text() == "connect"})
+			list = append(list, group{name: g.Get("GroupId").Text(), api: api, isConnect: g.Get("ProtocolType").Text() == "connect"})
 		}
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.listed[n] = list
 	})
+	if s.hasOffline("__consumer_offsets") {
+		s.skip(ctx, allGroups, obstacle{kind: traffic.Unreachable, node: -1, reason: "some groups have no coordinator"})
+	}
 	s.findUnlisted(ctx)
 }
 
@@ -54,7 +60,7 @@ func (s *survey) isSelectedGroup(name string) bool {
 
 // groups asks for the members and offsets of the selected groups.
 func (s *survey) groups(ctx context.Context) {
-	s.active, s.positions = map[string]bool{}, map[position]bool{}
+	s.active, s.polled, s.positions = map[string]bool{}, map[string]bool{}, map[position]holder{}
 	s.commits = map[reading][]int32{}
 	withWorkers := s.wantsTasks()
 	s.each(func(n *node) {
@@ -176,6 +182,9 @@ func (s *survey) offsetsIn(ctx context.Context, n *node, name string, g tape.Val
 	if !g.Exists() || s.failed(ctx, n, lag, g, name) {
 		return
 	}
+	s.mu.Lock()
+	s.polled[name] = true
+	s.mu.Unlock()
 	for t := range g.Get("Topics").Elements() {
 		topic := t.Get("Name").Text() + t.Get("TopicName").Text()
 		s.noteTopic(name, topic)

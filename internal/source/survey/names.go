@@ -74,7 +74,7 @@ func (s *survey) groupNames() (names []string, complete bool) {
 			names = append(names, g.name)
 		}
 	}
-	return names, !s.gaps.has(allGroups, "") && !s.hasOffline("__consumer_offsets")
+	return names, !s.gaps.has(allGroups, "")
 }
 
 // selectGroups checks the groups that the user has named, and selects their topics.

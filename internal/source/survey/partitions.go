@@ -60,8 +60,9 @@ func (s *survey) offsets(ctx context.Context) (held map[*node]byTopic) {
 		defer s.mu.Unlock()
 		held[n] = byTopic{}
 		for p, offset := range stable {
-			if last, ok := end[p]; ok {
-				s.extents[p] = extent{n, start[p], offset, max(last, offset)}
+			first, hasStart := start[p]
+			if last, ok := end[p]; ok && hasStart {
+				s.extents[p] = extent{n, first, offset, max(last, offset)}
 			}
 			if offset >= end[p] {
 				continue
@@ -155,9 +156,11 @@ type retention struct {
 	compacts bool
 
 	onlyCompacts bool
+	isCurrent    bool // otherwise it only stands in until a broker responds again
 }
 
-func retentionIn(configs tape.Value) (r retention) {
+func retentionIn(configs tape.Value) retention {
+	r := retention{isCurrent: true}
 	values := map[string]string{}
 	for c := range configs.Elements() {
 		values[c.Get("Name").Text()] = c.Get("Value").Text()
@@ -184,7 +187,7 @@ func (s *survey) settings(ctx context.Context) {
 	keys := []any{"min.insync.replicas", "cleanup.policy", "retention.ms", "retention.bytes"}
 	maps.DeleteFunc(s.retention, func(name string, _ retention) bool { return s.topics[name] == nil })
 	for name := range s.topics {
-		if _, asked := s.retention[name]; !asked && s.isSelected(name) {
+		if !s.retention[name].isCurrent && s.isSelected(name) {
 			list = append(list, object{"resourceType": topicResource, "resourceName": name, "configurationKeys": keys})
 		}
 	}

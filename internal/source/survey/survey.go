@@ -95,7 +95,7 @@ type survey struct {
 	topicIDs  map[string]string
 	retention map[string]retention // of the topics whose settings were asked for
 	backlogs  map[position]*backlog
-	known     map[string]string // the APIs that describe the selected groups of the last round
+	known     map[string]group // the selected groups that are not known to be gone
 	moves     moves
 
 	began     time.Time // of this round
@@ -111,8 +111,9 @@ type survey struct {
 	gaps     gaps
 
 	extents    map[partition]extent
-	active     map[string]bool     // the groups with members
-	positions  map[position]bool   // whether such a group is there
+	active     map[string]bool // the groups with members
+	polled     map[string]bool // those whose offsets were returned
+	positions  map[position]holder
 	commits    map[reading][]int32 // the partitions with an offset
 	unreadable map[string]bool     // topics
 	fetched    int64               // bytes
@@ -174,9 +175,8 @@ func (s *survey) endRound(ctx context.Context) {
 	s.summarize()
 	r := &traffic.Round{
 		Began: s.began, Ended: time.Now(), Requests: s.requests.Load(), Fetched: s.fetched, Backlog: s.backlogAt,
-		Blind: s.gaps.has(allBrokers, ""), Unchecked: map[string]int{},
+		Blind: s.gaps.has(allBrokers, ""), Unchecked: map[string]int{}, HasGroup: s.hasGroup,
 	}
-	_, r.AllGroups = s.groupNames()
 	for x, span := range s.gaps.all {
 		if isCurrent := span.once || s.gaps.current[x]; isCurrent && s.matters(x) {
 			r.Unchecked[x.id]++
@@ -307,6 +307,9 @@ func (s *survey) metadata(ctx context.Context) *obstacle {
 	}
 	if code := s.errorIn(r); code != "" {
 		return new(refusal(allBrokers, n, code))
+	}
+	if r.Get("Brokers").Len() == 0 && len(s.nodes) > 0 { // it has just started, and would seem to deny all topics
+		return &obstacle{kind: traffic.Unreachable, node: -1, reason: "the cluster names no broker"}
 	}
 	s.feed.Exchange(x)
 	s.brokers(ctx, r.Get("Brokers"))

@@ -109,6 +109,10 @@ var states = map[string]struct {
 		then: func(c *cluster) { c.change(func() { c.topics["orders"][1].end = 150 }) },
 		want: []string{`warning no-members: Group "billing" has no members, but a lag of 140 records on orders/1. The lag grew by 50…20 records were deleted…`},
 	},
+	"no coordinator": {
+		before: func(c *cluster, _ *survey.Source) { c.topics["__consumer_offsets"] = []*partition{replicated(-1)} },
+		want:   []string{"notice not-checked: …some groups have no coordinator. Not checked: the list of groups."},
+	},
 	"no members, no lag": {before: func(c *cluster, _ *survey.Source) {
 		c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
 	}},
@@ -249,6 +253,7 @@ func TestTransactionOnOldBroker(t *testing.T) {
 	}
 	expect(t, summary(report), "… open-transaction: …producer 7. Whether a coordinator has it is unknown, so it may be a normal one.",
 		"notice not-checked: …ListTransactions was not sent…")
+	expect(t, strings.Join(report.Findings()[0].Commands, "\n"))
 }
 
 func TestGroupLeavesList(t *testing.T) {

@@ -16,11 +16,21 @@ type clock struct {
 	now   time.Time
 }
 
-func (c *clock) Add(e *traffic.Event) error {
+func (c *clock) next() time.Time {
 	c.now = c.now.Add(time.Microsecond)
-	at := c.now.Add(time.Duration(c.round()) * time.Second)
+	return c.now.Add(time.Duration(c.round()) * time.Second)
+}
+
+func (c *clock) Add(e *traffic.Event) error {
+	at := c.next()
 	e.At, e.Exchange.Request.Last, e.Exchange.Response.Last = at, at, at
 	return c.Report.Add(e)
+}
+
+func (c *clock) Round(r *traffic.Round, s *traffic.Summary) error {
+	r.Ended = c.next()
+	r.Began = r.Ended.Add(-time.Second / 2)
+	return c.Report.Round(r, s)
 }
 
 // TestTrends covers the problems that show over time. Producers write 100 records a second to orders/0.
@@ -62,7 +72,7 @@ func TestTrends(t *testing.T) {
 		"rebalance": {seconds: 20, before: func(g *group) { g.state = "PreparingRebalance" }, want: []string{
 			`warning long-rebalance: Group "billing" has been rebalancing for …PreparingRebalance…`,
 		}},
-		"no commits": {seconds: 20, before: func(g *group) { g.offsets = nil }, want: []string{"notice no-commits: …orders/0 and orders/1…"}},
+		"no commits": {seconds: 20, before: func(g *group) { g.offsets = nil }, want: []string{"notice no-commits: …orders/0 and orders/1. …counts from the start of the log…"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, round := newCluster(t, ""), 0

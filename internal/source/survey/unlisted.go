@@ -5,45 +5,75 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
 
+// longestLoad is the time after which a group without a coordinator counts as gone. Other programs than Kafka may never deny one.
+const longestLoad = 15 * time.Minute
+
 // findUnlisted adds the groups that exist although no broker has listed them: old brokers list groups only for
-// administrators, and Event Hubs omits those without members. It looks for the groups that the user has named,
-// and for those of the last round. It asks each broker, because FindCoordinator can create a topic.
+// administrators, Event Hubs omits those without members, and a new coordinator those that it has yet to load. It looks
+// for the groups that the user has named, and for those of the last round, which stay known until their coordinator
+// denies them. It asks each broker, because FindCoordinator can create a topic.
 func (s *survey) findUnlisted(ctx context.Context) {
-	missing := map[string]string{} // the API that describes each, if that is known
+	missing := map[string]group{} // without an API if that is unknown
 	for _, name := range s.Groups {
-		missing[name] = s.known[name]
+		missing[name] = group{name: name}
 	}
-	if _, complete := s.groupNames(); complete || s.known == nil {
-		maps.Copy(missing, s.known)
-		s.known = map[string]string{}
-	}
+	maps.Copy(missing, s.known)
+	s.known = map[string]group{}
 	for _, list := range s.listed {
 		for _, g := range list {
 			s.found(g, missing)
 		}
 	}
+	gone := map[string]bool{}
 	for _, id := range slices.Sorted(maps.Keys(s.nodes)) {
 		n := s.nodes[id]
-		for _, lookUp := range []func(context.Context, *node, map[string]string) []group{s.withMembers, s.withOffsets} {
-			for _, g := range lookUp(ctx, n, missing) {
-				if _, ok := missing[g.name]; ok {
-					s.listed[n] = append(s.listed[n], g)
-					s.found(g, missing)
-				}
-			}
+		absent := s.findDescribed(ctx, n, missing)
+		s.findCommitted(ctx, n, missing)
+		for _, name := range absent {
+			gone[name] = gone[name] || n.isReady()
+		}
+	}
+	maps.DeleteFunc(missing, func(name string, g group) bool { return gone[name] || g.api == "" })
+	s.keepMissing(ctx, missing)
+}
+
+// keepMissing keeps the groups for which no coordinator has responded, and notes that they were not checked.
+func (s *survey) keepMissing(ctx context.Context, missing map[string]group) {
+	why := obstacle{kind: traffic.Unreachable, node: -1, reason: "no broker responds as the coordinator"}
+	isExplained := s.gaps.has(allGroups, "")
+	for name, g := range missing {
+		if !isExplained {
+			g.missed = cmp.Or(g.missed, time.Now())
+			s.skip(ctx, members, why, name)
+			s.skip(ctx, lag, why, name)
+		}
+		if g.missed.IsZero() || time.Since(g.missed) < longestLoad {
+			s.known[name] = g
 		}
 	}
 }
 
-func (s *survey) found(g group, missing map[string]string) {
+// hasGroup implements traffic.Round.HasGroup.
+func (s *survey) hasGroup(name string) bool { return s.known[name].api != "" }
+
+func (s *survey) found(g group, missing map[string]group) {
 	delete(missing, g.name)
-	if s.isSelectedGroup(g.name) {
-		s.known[g.name] = g.api
+	if s.isSelectedGroup(g.name) || g.isConnect {
+		s.known[g.name] = g
+	}
+}
+
+// foundAt adds a group to the list of a node, if it was missing.
+func (s *survey) foundAt(n *node, g group, missing map[string]group) {
+	if _, ok := missing[g.name]; ok {
+		s.listed[n] = append(s.listed[n], g)
+		s.found(g, missing)
 	}
 }
 
@@ -56,41 +86,37 @@ func (s *survey) search(ctx context.Context, n *node, api string, fields object)
 	return r
 }
 
-// withMembers returns those of the missing groups that the user has named, and that a node describes.
-func (s *survey) withMembers(ctx context.Context, n *node, missing map[string]string) (all []group) {
-	names := slices.DeleteFunc(slices.Clone(s.Groups), func(name string) bool {
-		_, ok := missing[name]
-		return !ok
-	})
+// findDescribed adds the missing groups that a node describes. It returns those that the node has denied to have or to show.
+func (s *survey) findDescribed(ctx context.Context, n *node, missing map[string]group) (absent []string) {
+	denied := map[string]bool{}
 	for _, api := range []string{"DescribeGroups", "ConsumerGroupDescribe", "ShareGroupDescribe", "StreamsGroupDescribe"} {
-		if len(names) == 0 {
-			break
-		}
-		for g := range s.search(ctx, n, api, object{"groups": elements(names), "groupIds": elements(names)}).Get("Groups").Elements() {
-			name, code := g.Get("GroupId").Text(), s.errorIn(g)
-			exists := code == "" && g.Get("GroupState").Text() != "Dead"
-			if exists {
-				all = append(all, group{name, api, g.Get("ProtocolType").Text() == "connect"})
-			}
-			if exists || isDenied(code) {
-				names = slices.DeleteFunc(names, func(other string) bool { return other == name })
+		names := slices.DeleteFunc(slices.Sorted(maps.Keys(missing)), func(name string) bool {
+			return denied[name] || cmp.Or(missing[name].api, api) != api
+		})
+		for some := range slices.Chunk(elements(names), batch) {
+			for g := range s.search(ctx, n, api, object{"groups": some, "groupIds": some}).Get("Groups").Elements() {
+				name, code := g.Get("GroupId").Text(), s.errorIn(g)
+				if code == "" && g.Get("GroupState").Text() != "Dead" {
+					s.foundAt(n, group{name: name, api: api, isConnect: g.Get("ProtocolType").Text() == "connect"}, missing)
+				} else if code == "" || code == "GROUP_ID_NOT_FOUND" || isDenied(code) {
+					absent, denied[name] = append(absent, name), isDenied(code)
+				}
 			}
 		}
 	}
-	return all
+	return absent
 }
 
-// withOffsets returns those of the missing groups for which a node has offsets.
-func (s *survey) withOffsets(ctx context.Context, n *node, missing map[string]string) (all []group) {
+// findCommitted adds the missing groups for which a node has offsets.
+func (s *survey) findCommitted(ctx context.Context, n *node, missing map[string]group) {
 	ask := func(request object, _ ...string) tape.Value { return s.search(ctx, n, "OffsetFetch", request) }
 	for names := range slices.Chunk(slices.Sorted(maps.Keys(missing)), batch) {
 		s.eachOffsets(n, "OffsetFetch", names, ask, func(name string, g tape.Value) {
 			if s.errorIn(g) == "" && hasOffset(g) {
-				all = append(all, group{name: name, api: cmp.Or(missing[name], "DescribeGroups")})
+				s.foundAt(n, group{name: name, api: cmp.Or(missing[name].api, "DescribeGroups")}, missing)
 			}
 		})
 	}
-	return all
 }
 
 func hasOffset(g tape.Value) bool {

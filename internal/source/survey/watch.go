@@ -69,7 +69,10 @@ func (s *survey) renew(ctx context.Context) {
 		maps.DeleteFunc(s.gaps.all, func(_ gap, x span) bool { return x.once })
 		// Compaction removes records without any sign.
 		maps.DeleteFunc(s.backlogs, func(at position, _ *backlog) bool { return s.retention[at.topic].compacts })
-		clear(s.retention)
+		for name, r := range s.retention {
+			r.isCurrent = false
+			s.retention[name] = r
+		}
 		clear(s.unreadable)
 		s.once(func() {
 			_ = s.selectTopics(ctx) // a topic that was deleted can return

@@ -71,7 +71,7 @@ func TestMetricsOfKafkaExporter(t *testing.T) {
 		`kafka_consumergroup_current_offset_sum{consumergroup="a\"\\\n",topic="orders"} 59`,
 		`kafka_consumergroup_lag{…,partition="0",topic="orders"} 40`, `kafka_consumergroup_lag{…,partition="1",topic="orders"} -1`,
 		`kafka_consumergroup_lag_sum{…,topic="orders"} 40`)
-	expect(t, v.series("kscope_(round_success|finding)"), "kscope_round_success 1", `kscope_findings{rule="under-replicated",severity="warning"} 1`,
+	expect(t, v.series("kscope_(round_success|findings?{)"), "kscope_round_success 1", `kscope_findings{rule="under-replicated",severity="warning"} 1`,
 		`kscope_finding{rule="under-replicated",severity="warning",consumergroup="",topic="orders",node="1",effect_of=""} 1`)
 }
 
@@ -175,7 +175,7 @@ func TestDeletedOffset(t *testing.T) {
 	c := newCluster(t, "")
 	c.change(func() { c.groups["billing"] = &group{"classic", "Empty", "orders", []int64{100, 0}, nil} })
 	v := c.watch(c.source(), 2, func(v service, _ int) {
-		expect(t, summary(v.Report), "notice no-members: …")
+		expect(t, summary(v.Report), "notice no-members: …only seen once…")
 		c.change(func() { c.groups["billing"].offsets, c.topics["orders"][1].start = []int64{100}, 100 })
 	})
 	expect(t, summary(v.Report))

@@ -1,0 +1,84 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// watch follows the findings of a cluster that is asked without end, so that all outputs have the same ones.
+type watch struct {
+	finding.Tracker
+	changes []finding.Change
+	// workers has the group that has last run the jobs in each status topic.
+	workers map[string]string
+}
+
+// Changes returns the events of the last round of a cluster that is asked without end, and the number of findings
+// that only stay because it could not check them.
+func (r *Report) Changes() (all []finding.Change, held int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.watch == nil {
+		return nil, 0
+	}
+	return r.watch.changes, r.watch.Held()
+}
+
+// follow compares the findings of a round with the earlier ones.
+func (r *Report) follow(x *traffic.Round) {
+	r.watch = cmp.Or(r.watch, &watch{})
+	groups := map[string]string{}
+	for _, w := range connectClusters.of(r.inquire()) {
+		groups[w.topic] = w.name
+	}
+	r.watch.workers = groups
+	r.watch.changes = r.watch.Update(r.current().findings, x.Ended, func(f *finding.Finding) finding.Sight { return r.sightOf(f, x) })
+}
+
+// sightOf returns how well a round has checked the subject of a finding.
+func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) finding.Sight {
+	i := slices.IndexFunc(r.rules, func(other *rule) bool { return other.name == f.Rule })
+	lacksControllers := func(g traffic.Gap) bool { return g.Check == "controllers" }
+	switch {
+	case f.Unchecked != nil:
+		return finding.Checked // it is about the lack of sight
+	case i >= 0 && r.rules[i].asked == aboutClients && r.hasMissed(&f.Subject):
+		return finding.Unseen
+	case x.Blind, strings.HasPrefix(f.Rule, "quorum-") && slices.ContainsFunc(r.summary.Gaps, lacksControllers):
+		return finding.Partly
+	}
+	return finding.Checked
+}
+
+// hasMissed reports whether the last round lacks the offsets of a partition, or one in the window lacks a group. Its
+// members need that time to return to their coordinator.
+func (r *Report) hasMissed(s *finding.Subject) bool {
+	if g := r.cluster.Group(s.Group); g != nil && s.Group != "" {
+		return r.round.Sub(g.Missed) <= r.Window
+	}
+	index, err := s.Partition.Int64()
+	p := r.cluster.Partition(model.Place{Topic: s.Topic, Index: int32(index)})
+	return err == nil && p != nil && p.End.IsOld(r.round)
+}
+
+// keys returns the parts of what a finding is about; see finding.Finding.
+func (f *entry) keys() []string {
+	group := f.Subject.Group
+	switch {
+	case f.Keys != nil:
+		return f.Keys
+	case f.Unchecked != nil:
+		return []string{f.Unchecked[0].Reason}
+	case group == "":
+		return each(f.places, model.Place.String)
+	case f.places == nil:
+		return []string{group} // whichever member it names
+	}
+	topics := slices.Compact(each(f.places, func(p model.Place) string { return p.Topic }))
+	return each(topics, func(topic string) string { return topic + "/" + group })
+}

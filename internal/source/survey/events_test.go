@@ -1,0 +1,185 @@
+package survey_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/exporter"
+	"github.com/kscope/kscope/internal/source/survey"
+)
+
+// events watches for some rounds of a second each, and returns the events with their rounds and ids.
+func (c *cluster) events(s *survey.Source, rounds int, step func(v service, round int)) string {
+	v, now := service{Report: rules.New(codec, "4.4")}, 0
+	s.Watch, v.Window, v.page = true, 3500*time.Millisecond, exporter.New(v.Report, time.Hour)
+	var lines []string
+	err := c.runWith(s, rounds+1, func(round int) {
+		changes, _ := v.Changes()
+		for _, x := range changes {
+			if x.Unchecked == nil {
+				lines = append(lines, fmt.Sprintf("%d: %s %d %s %s: %s", now, x.Event, x.ID, x.Severity, x.Rule, x.Text))
+			}
+		}
+		now = round
+		c.change(func() { step(v, round) })
+	}, &clock{Report: v.Report, round: func() int { return now }, now: time.Now().Add(time.Hour)}, v.page)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// outages take the sight of the group billing, or give it back.
+var outages = map[string]func(c *cluster, isAway bool){
+	"the coordinator is loading": func(c *cluster, isAway bool) { c.loading = isAway },
+	"offsets fail": func(c *cluster, isAway bool) {
+		c.denied["OffsetFetch"] = map[bool]string{true: "COORDINATOR_LOAD_IN_PROGRESS"}[isAway]
+	},
+	"the list fails": func(c *cluster, isAway bool) {
+		c.loading, c.denied["ListGroups"] = isAway, map[bool]string{true: "COORDINATOR_NOT_AVAILABLE"}[isAway]
+	},
+}
+
+// TestOutageOfCoordinator has no sight from the rounds 30 to 59. A record arrives in a given round, and the group may commit it.
+func TestOutageOfCoordinator(t *testing.T) {
+	for name, test := range map[string]struct {
+		written, commits int
+		want             []string
+	}{
+		"stalled before":     {written: 1, want: []string{"1…: begin 1 warning stalled: …"}},
+		"stalled until then": {written: 1, commits: 60, want: []string{"1…: begin 1 warning stalled: …", "63: end 1 …"}},
+		"commits later":      {written: 28, commits: 70},
+		"written meanwhile":  {written: 31, commits: 70},
+		"stalled since":      {written: 24, want: []string{"70: begin 1 warning stalled: …"}},
+	} {
+		for how, outage := range outages {
+			t.Run(name+", "+how, func(t *testing.T) {
+				c, p, s := withLog(t, 0)
+				fetches := 0
+				expect(t, c.events(s, 72, func(v service, round int) {
+					outage(c, round >= 30 && round < 60)
+					switch round {
+					case test.written:
+						p.write(plain, values(10, "x")...)
+					case test.commits:
+						c.groups["billing"].offsets[0] = p.end
+					case 30:
+						fetches = c.sent["Fetch"]
+					case 50:
+						held := fmt.Sprint("kscope_findings_unchecked ", map[bool]int{true: 1}[test.written == 1])
+						expect(t, v.series("kscope_round_success|kscope_findings_un|kafka_consumergroup_lag"), "kscope_round_success 0", held)
+						if has := v.series(`kscope_finding.*"stalled"`) != ""; has != (test.written == 1) {
+							t.Errorf("the metrics have the finding: %v", has)
+						}
+					}
+				}), test.want...)
+				if test.written == 1 && c.sent["Fetch"] != fetches {
+					t.Error("the same records were read again")
+				}
+			})
+		}
+	}
+}
+
+func TestNothingBeginsWithoutSight(t *testing.T) {
+	c, p, s := withLog(t, 0)
+	c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
+	expect(t, c.events(s, 20, func(_ service, round int) {
+		if c.loading = round >= 2 && round < 12; round == 3 { // the group may have read these
+			p.write(plain, values(10, "x")...)
+			p.start = 5
+		}
+	}), "15: begin 1 warning records-deleted: …", "15: begin 2 … no-members: …")
+}
+
+func TestLeaderlessTimeIsNoStall(t *testing.T) {
+	c, p, s := withLog(t, 0)
+	p.write(plain, values(10, "x")...)
+	expect(t, c.events(s, 50, func(_ service, round int) {
+		if p.leader = 1; round >= 5 && round < 35 {
+			p.leader = -1
+		}
+	}), "8: begin 1 error no-leader: …", "39: end 1 …", "4…: begin 2 warning stalled: …")
+}
+
+func TestRebalanceAroundOutage(t *testing.T) {
+	c := newCluster(t, "")
+	c.groups["billing"].state = "PreparingRebalance"
+	expect(t, c.events(c.source(), 45, func(_ service, round int) { c.loading = round >= 3 && round < 30 }),
+		"43: begin 1 warning long-rebalance: …")
+}
+
+func TestFailedTasks(t *testing.T) {
+	c, status, s := withLog(t, 0)
+	c.topics, c.groups = map[string][]*partition{"connect-status": {status}}, map[string]*group{"workers": {"classic", "Stable", "", nil, [][]any{{}}}}
+	report := func(task, state string) {
+		status.store(0, []byte("status-task-"+task), []string{`{"state":"` + state + `","worker_id":"workers-0"}`})
+	}
+	report("a-0", "FAILED")
+	s.WantsTopic = func(name string) bool { return name == "orders" }
+	expect(t, c.events(s, 40, func(_ service, round int) {
+		switch round {
+		case 2:
+			report("b-0", "FAILED")
+		case 4:
+			report("a-1", "FAILED")
+		case 6:
+			report("b-0", "RUNNING")
+			report("c-0", "FAILED")
+		case 8:
+			c.groups["workers"].state, c.groups["workers"].members = "Empty", nil
+		case 18:
+			clear(c.groups)
+		case 30:
+			c.groups["workers"] = &group{"classic", "Stable", "", nil, [][]any{{}}}
+			report("c-0", "RUNNING")
+		}
+	}), `0: begin 1 error task-failed: Task "a-0" …`, `2: begin 2 …"b-0" …`, `4: change 1 …2 tasks of connector "a" …`,
+		`6: begin 3 …"c-0" …`, `6: end 2 …`, `30: end 3 …`)
+}
+
+// TestExpiringRecords has records that are two hours old, by the clock of the test.
+func TestExpiringRecords(t *testing.T) {
+	const stalled, expiring = "1…: begin 1 warning stalled: …", "records-expiring: Retention can delete records of orders/0 "
+	for name, test := range map[string]struct {
+		hours              float64
+		policy             string
+		isEmpty, grows     bool
+		reads, cannotFetch bool
+		want               []string
+	}{
+		"stalled":       {hours: 2.5, want: []string{stalled, "1…: begin 2 warning " + expiring + `in … that group "billing" has not read`}},
+		"overdue":       {hours: 1, want: []string{stalled, "…" + expiring + "at any time…"}},
+		"has time":      {hours: 3, want: []string{stalled}},
+		"compacted":     {hours: 1, policy: "compact", want: []string{stalled}},
+		"not read":      {hours: 1, cannotFetch: true, grows: true, want: []string{stalled}},
+		"catches up":    {hours: 1, reads: true},
+		"abandoned":     {hours: 1, isEmpty: true, want: []string{"0: begin 1 notice no-members: …", "0: begin 2 notice " + expiring + "…"}},
+		"stopped":       {hours: 1, isEmpty: true, grows: true, want: []string{"0: …", "0: …", "1: change 1 warning no-members: …", "1: change 2 warning …"}},
+		"self-assigned": {hours: 1, isEmpty: true, reads: true, want: []string{"0: …", "0: …", "1: end 1 …", "1: end 2 …"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, p, s := withLog(t, 0)
+			c.settings = map[string]string{"cleanup.policy": cmp.Or(test.policy, "delete"), "retention.ms": fmt.Sprint(int(test.hours * 3600e3))}
+			if test.isEmpty {
+				c.groups["billing"].state, c.groups["billing"].members = "Empty", nil
+			}
+			if test.cannotFetch {
+				s.FetchLimit = 0
+			}
+			p.write(plain, values(50, "x")...)
+			expect(t, c.events(s, 20, func(service, int) {
+				if test.grows {
+					p.write(plain, "x")
+				}
+				if test.reads {
+					c.groups["billing"].offsets[0]++
+				}
+			}), test.want...)
+		})
+	}
+}
