@@ -44,30 +44,65 @@ func (p *Printer) Findings(all []Finding) {
 const mostAlike = 50
 
 func (p *Printer) incidents(all iter.Seq[Incident]) {
-	var shown []Incident
+	var shown []replicated
 	more := 0
 	for in := range all {
 		if len(shown) > 0 && (in.Rule != shown[0].Rule || in.Severity != shown[0].Severity) {
 			p.alike(shown, more)
 			shown, more = shown[:0], 0
 		}
-		if len(shown) < mostAlike {
-			shown = append(shown, in)
-		} else {
+		switch i := slices.IndexFunc(shown, in.isReplicaOf); {
+		case i >= 0:
+			shown[i].hosts = append(shown[i].hosts, in.Subject.Host)
+		case len(shown) < mostAlike:
+			shown = append(shown, replicated{Incident: in})
+		default:
 			more++
 		}
 	}
 	p.alike(shown, more)
 }
 
+// replicated is an incident of a program that runs on several hosts.
+type replicated struct {
+	Incident
+	hosts []string // the other ones
+}
+
+// isReplicaOf reports whether an incident is another one on a further host, and has nothing else to tell.
+func (in *Incident) isReplicaOf(o replicated) bool {
+	isAlone := len(in.Causes)+len(in.Effects) == 0
+	isSame := in.Text == o.Text && in.Remedy == o.Remedy
+	return isAlone && isSame && in.Subject.Host != o.Subject.Host
+}
+
+// block returns the layout, with a line about the other hosts after the evidence.
+func (r *replicated) block() Block {
+	const shown = 3
+	b := r.Block(true)
+	if len(r.hosts) == 0 {
+		return b
+	}
+	hosts := r.hosts
+	if len(hosts) > shown {
+		hosts = append(hosts[:shown:shown], prose.Count(len(hosts)-shown, "more host"))
+	}
+	at := slices.IndexFunc(b.Lines, func(l Line) bool { return l.Label != Why })
+	if at < 0 {
+		at = len(b.Lines)
+	}
+	b.Lines = slices.Insert(b.Lines, at, Line{Label: Why, Text: "The same is true at " + prose.List(hosts) + "."})
+	return b
+}
+
 // alike writes incidents of one rule, and the number of further ones. A remedy that neighbours share stands
 // once, in the first of them.
-func (p *Printer) alike(all []Incident, more int) {
+func (p *Printer) alike(all []replicated, more int) {
 	isFix := func(l Line) bool { return l.Label == Fix || l.Label == Risky }
 	isOther := func(l Line) bool { return !isFix(l) }
 	var before []Line
 	for i := range all {
-		b := all[i].Block(true)
+		b := all[i].block()
 		fix := slices.DeleteFunc(slices.Clone(b.Lines), isOther)
 		if len(fix) > 0 && slices.Equal(fix, before) {
 			at := slices.IndexFunc(b.Lines, isFix)
