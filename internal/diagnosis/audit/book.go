@@ -1,13 +1,10 @@
 package audit
 
 import (
-	"cmp"
 	"net/netip"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/capture"
-	kafka "github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -37,6 +34,7 @@ type Book struct {
 	transactions *bounded.Table[int64, transaction, *transaction]
 	tidied       int       // logs that were evicted
 	forgotten    time.Time // the last hole that was evicted
+	lossy        periods   // in which the capture has lost packets
 	noLosses     Losses
 	noTroubles   Troubles
 	contents     contents
@@ -57,7 +55,7 @@ type exchange struct {
 	client     *model.Client
 	conn       *conn
 	serial     int64
-	incomplete bool // see hasHole
+	incomplete bool // see findHoles
 }
 
 // start returns the place of the request.
@@ -69,6 +67,7 @@ type conn struct {
 	client  *model.Client
 	broker  netip.AddrPort
 	skipped int64     // and holes; see capture.Conn
+	holes   int64     // those alone
 	last    time.Time // the end of its last exchange
 	closed  bool
 
@@ -93,10 +92,7 @@ func (b *Book) Add(e *traffic.Event, client *model.Client) {
 	x.conn, _ = b.conns.Near(e.Conn, e.Conn, 0)
 	x.conn.client, x.conn.broker = client, e.Exchange.Conn.Broker
 	b.Partial = b.Partial || e.Weight != 1
-	x.incomplete = x.hasHole()
-	if x.incomplete {
-		b.hole(client, cmp.Or(x.conn.last, x.At), x.end.At)
-	}
+	b.findHoles(x)
 	x.conn.last = x.end.At
 	if e.Sent > 0 && e.Undecoded == "" {
 		b.read(x)
@@ -125,21 +121,6 @@ func (b *Book) read(x *exchange) {
 	}
 }
 
-// hasHole reports whether the capture lacks a part of the exchange, or of its connection before it.
-func (x *exchange) hasHole() bool {
-	info := x.Exchange.Conn
-	if x.conn.last.IsZero() && !info.Complete && info.Holes == 0 {
-		x.conn.skipped = info.Skipped // the rest of the exchanges that were open when the capture began
-	}
-	before := x.conn.skipped
-	if x.Received > 0 { // a hole can hide the responses to several requests
-		x.conn.skipped = info.Skipped + info.Holes
-	}
-	lacksMessage := x.Sent == 0 || x.Outcome == string(kafka.Lost) && info.ClosedBy == ""
-	unreadable := x.Missing > 0 || x.Undecoded != "" || info.OneWay
-	return lacksMessage || unreadable || info.Skipped+info.Holes > before
-}
-
 // Ended adds the end of a connection.
 func (b *Book) Ended(info *capture.Conn) {
 	c := b.conns.Peek(info.Number)
@@ -147,62 +128,13 @@ func (b *Book) Ended(info *capture.Conn) {
 		return
 	}
 	if info.Skipped+info.Holes > c.skipped {
-		b.hole(c.client, c.last, info.Last)
+		b.hole(c.client, model.Period{From: c.last, To: info.Last})
 	}
 	c.closed, c.streams = info.ClosedBy != "", nil
 	c.drop(info)
 	c.unacked, c.flow = nil, nil
 	b.conns.Remove(c)
 }
-
-// holes are the times at which the capture lacks traffic of a client.
-type holes struct {
-	entry
-	client  *model.Client
-	periods []model.Period
-}
-
-const (
-	// nearHole is how long before or after a hole the missing traffic can have been.
-	nearHole = 5 * time.Second
-	maxHoles = 16
-)
-
-func (b *Book) hole(c *model.Client, from, to time.Time) {
-	h, _ := b.holes.At(c, 0)
-	n := len(h.periods)
-	if n == maxHoles || n > 0 && from.Sub(h.periods[n-1].To) < nearHole {
-		last := &h.periods[n-1]
-		last.To = later(last.To, to)
-		if from.Before(last.From) {
-			last.From = from
-		}
-		return
-	}
-	h.client, h.periods = c, append(h.periods, model.Period{From: from, To: to})
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
-// sawAll reports whether the capture has all traffic of a client in a period.
-func (b *Book) sawAll(c *model.Client, during model.Period) bool {
-	if b.Partial || during.From.Before(b.forgotten.Add(nearHole)) {
-		return false
-	}
-	overlaps := func(p model.Period) bool {
-		return during.From.Before(p.To.Add(nearHole)) && p.From.Before(during.To.Add(nearHole))
-	}
-	h := b.holes.Peek(c)
-	return h == nil || !slices.ContainsFunc(h.periods, overlaps)
-}
-
-// Incomplete returns the number of clients with holes in their traffic.
-func (b *Book) Incomplete() int { return b.holes.Len() + b.Evicted()[kindHoles] }
 
 // Logs returns all logs.
 func (b *Book) Logs() []*Log { return b.logs.Values() }

@@ -163,10 +163,20 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 		c.Back.Add(x.end, 1)
 	case offset == r.lastRecord-1:
 		c.Short.Add(x.end, 1)
-		c.short = x.At
+		if !r.wasQueued(x) {
+			c.short = x.At
+		}
 	case offset >= r.lastRecord:
 		c.Level++
 	}
+}
+
+// atOnce is the time in which a client sends a request that has only waited for its connection.
+const atOnce = 50 * time.Millisecond
+
+// wasQueued reports whether a commit can have waited for the last Fetch, and so be older than its records.
+func (r *Reading) wasQueued(x *exchange) bool {
+	return r.stream.conn == x.conn && x.At.Sub(r.Received.At) < atOnce && r.stream.position == r.lastRecord-1
 }
 
 // rest ends the time in which the commit was one short.

@@ -148,6 +148,9 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	l.book.Delivered += (records - again) * x.Weight
 	l.book.Again += again * x.Weight
 	r.lastRecord = got.To
+	if !r.FirstReceived.Known() {
+		r.FirstReceived = x.end
+	}
 	if r.rewound != 0 && got.From < r.done {
 		r.reread(Range{got.From, min(got.To, r.done)}, x)
 	}

@@ -173,7 +173,8 @@ func (l *Log) fill(next int64, x *exchange) {
 // fail adds records that were not acknowledged. The reply is nil if there is no response.
 func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r *subject.Partition) {
 	b := l.book
-	a := &attempt{Fate: Unanswered, Seen: x.start(), client: x.client, floor: l.end(), epoch: l.writes.epoch}
+	a := &attempt{Fate: Unanswered, Seen: x.start(), client: x.client, epoch: l.writes.epoch}
+	a.floor = l.Partition.EndAt(x.At) // a request without a response is known only much later
 	a.batch = batchOf(&all.First, Range{0, int64(all.Records)}, x.end)
 	if r != nil {
 		a.error = b.codec.Catalog.ErrorName(r.Error)

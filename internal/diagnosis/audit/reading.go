@@ -15,9 +15,10 @@ type Reading struct {
 	Group  *model.Group  // nil for a single consumer
 	Client *model.Client // that fetched last; nil if none has
 
-	Position  model.Value[int64] // of the last Fetch
-	Received  model.Seen         // the last response with records
-	Delivered int64              // records, once each
+	Position      model.Value[int64] // of the last Fetch
+	Received      model.Seen         // the last response with records
+	FirstReceived model.Seen
+	Delivered     int64 // records, once each
 	*Troubles
 	Commits Commits
 
@@ -121,7 +122,7 @@ func (r *Reading) inherit(old *Reading) {
 	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
 	r.frontier, r.anchored = max(r.frontier, old.frontier), r.anchored || old.anchored
 	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
-	r.Commits.cut, r.Commits.moved = old.Commits.cut, old.Commits.moved
+	r.FirstReceived, r.Commits.cut, r.Commits.moved = old.FirstReceived, old.Commits.cut, old.Commits.moved
 	if r.stream != nil {
 		r.stream.reading = r
 	}

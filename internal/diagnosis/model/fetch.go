@@ -138,7 +138,8 @@ func (c *Cluster) moves(x *exchange, u *Cursor, offset int64) {
 			own(c, &u.Jumps).StartedAtEnd = Value[int64]{offset, x.Seen}
 		}
 	}
-	if u.resumes && u.Reset.Count == 0 && u.abandons(offset) {
+	isFirst := u.resumes && !u.Committed.At.After(x.Event.At) // after a hole in the capture, later commits overtake a Fetch
+	if isFirst && u.Reset.Count == 0 && u.abandons(offset) {
 		r := &own(c, &u.Jumps).Reset
 		*r = Reset{From: u.Committed.V, Checked: true}
 		r.Add(u.Committed.Seen, 1)

@@ -212,6 +212,16 @@ func (p *Partition) Age(offset int64, now time.Time) (age time.Duration, exact b
 	return max(now.Sub(at), 0), i > 0
 }
 
+// EndAt returns an offset that the log had reached at a time, or 0 if none is known.
+func (p *Partition) EndAt(t time.Time) int64 {
+	for _, a := range slices.Backward(p.arrivals.points) {
+		if a.at <= t.UnixNano() {
+			return a.end
+		}
+	}
+	return 0
+}
+
 // maxRuns is the number of ranges of a partition whose writers are known. They only add to an explanation.
 const maxRuns = 8
 

@@ -114,6 +114,9 @@ func (r *Report) unaudited() (all []string) {
 	if n := r.book.Uncompared(); n > 0 {
 		all = append(all, "duplicates among "+count(n, "record")+" (their contents were not compared)")
 	}
+	if n := r.book.Indistinct; n > 0 {
+		all = append(all, "the fate of "+count(n, "unacknowledged record")+" (others have the same contents)")
+	}
 	return all
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 )
 
 const (
@@ -28,6 +29,7 @@ type outage struct {
 	pause    *model.Pause   // nil unless it went on with its connections
 	planned  bool
 	only     []*model.Client // that it affects; nil for all
+	route    route           // of a fault of the network
 }
 
 // explains reports whether something at a time can be an effect of the outage.
@@ -56,6 +58,11 @@ func (o *outage) isAt(node string) bool {
 		names = append(append(names, strconv.Itoa(int(o.node.ID))), o.node.Addrs...)
 	}
 	return slices.Contains(names, node)
+}
+
+// cutsOff reports whether the route of an outage leads to the node of another one, which may be nil.
+func (o *outage) cutsOff(other *outage) bool {
+	return other != nil && slices.ContainsFunc(o.route, func(p *timing.Path) bool { return other.isAt(p.Broker.String()) })
 }
 
 // name returns the node for the subject of a sentence, and for finding.Subject.

@@ -114,7 +114,7 @@ func (q *inquiry) onRoute(r route, v *model.Evidence, format string, args ...any
 		client = clients[0]
 	}
 	f := q.add(v, client, format, args...)
-	f.outage = &outage{Period: model.Period{From: v.First, To: v.Last}, only: append(clients, nil)}
+	f.outage = &outage{Period: model.Period{From: v.First, To: v.Last}, only: append(clients, nil), route: r}
 	if len(groupBy(r, pathHost)) == 1 {
 		f.Subject.Host = r[0].Host.String()
 	}

@@ -1,10 +1,12 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -33,13 +35,15 @@ var stalled = &rule{
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
 	),
 	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+
-		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit.",
+		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit. "+
+		"So is a partition that a consumer gets records of, but leaves out of its commits for that long.",
 		stallTime, stallGaps, firstCommitTime),
 	find: findStalled,
 }
 
 func findStalled(q *inquiry) {
 	stoppedFetching(q)
+	leftOutOfCommits(q)
 	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.stalledFor(u) > 0 && !isStuck(u) }) {
 		u, lag := all[0], number(total(all, lagOf))
 		offset, _ := progress(u)
@@ -171,6 +175,39 @@ func (q *inquiry) hasStopped(m *model.Member, u *model.Cursor) bool {
 		return false // it may have lost the partition
 	}
 	return m.Heard.At.Sub(last) >= least && m.Heard.At.Sub(u.Moved) >= least
+}
+
+// leftOutOfCommits adds the partitions that a consumer reads, but never commits, unlike others of their topic. Some
+// libraries commit only what has changed, so a capture that begins late does not show the group of a stuck partition.
+func leftOutOfCommits(q *inquiry) {
+	for topic, use := range uses.of(q) {
+		for _, same := range groupBy(use.readings, func(r *audit.Reading) *model.Client { return r.Client }) {
+			best := slices.MaxFunc(same, func(a, b *audit.Reading) int { return cmp.Compare(a.Commits.All, b.Commits.All) })
+			all := where(same, func(r *audit.Reading) bool { return isLeftOut(r, best) })
+			if len(all) == 0 {
+				continue
+			}
+			list, first := each(all, readingPlace), all[0].FirstReceived
+			f := q.add(seenAt(first, best.Commits.Offset.Seen), best.Client, "%s makes no progress on %s: it commits only other partitions of %s",
+				readerOf(best), fewPlaces(list), quoted(topic))
+			f.in(best.Group).among(list).say("It has received %s of them in %s, but committed none, so it seems to be stuck there",
+				count(total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"), duration(best.Commits.Offset.At.Sub(first.At)))
+			q.seeLag(f, best.Group)
+		}
+	}
+}
+
+// isLeftOut reports whether a consumer has long had records of a partition without a commit, unlike those of another one.
+func isLeftOut(r, other *audit.Reading) bool {
+	if r.Group != nil || r.Delivered <= markers || other.Commits.All < stallGaps {
+		return false // its offset is known, or nothing shows that a commit is due
+	}
+	waited := model.Period{From: r.FirstReceived.At, To: other.Commits.Offset.At}
+	gap := waited.To.Sub(other.FirstReceived.At) / time.Duration(other.Commits.All-1)
+	if waited.To.Sub(waited.From) < max(stallTime, stallGaps*gap) {
+		return false // the next commit may still have it
+	}
+	return r.IsComplete(waited) && r.Fetched().Sub(waited.From) >= stallTime // otherwise it can have lost the partition
 }
 
 // newLeaders has the partitions whose leader has changed.

@@ -54,6 +54,9 @@ func findUnanswered(q *inquiry) {
 // isUnexplained reports whether a request without a response is that of a client, and no other rule is about it.
 func (q *inquiry) isUnexplained(u model.Unanswered) bool {
 	isUnauthenticated := lacksSASL(u) && unauthenticated.of(q)[u.Client] != nil
+	if u.ClosedBy == "" && q.report.book.WasLossy(u.At) {
+		return false // the capture can lack the response and the end of the connection
+	}
 	return !u.Client.IsNode && !isUnauthenticated && !q.wasDropped(u)
 }
 

@@ -27,7 +27,9 @@ func findUnevenMembers(q *inquiry) {
 	for g, all := range groupReadings.of(q) {
 		delivered := map[model.Place]int64{}
 		for _, r := range all {
-			delivered[readingPlace(r)] = r.Delivered
+			if r.Position.Known() {
+				delivered[readingPlace(r)] = r.Delivered
+			}
 		}
 		load := func(m *model.Member) int64 {
 			return total(m.Assigned.V, func(p model.Place) int64 { return delivered[p] })
@@ -36,6 +38,10 @@ func findUnevenMembers(q *inquiry) {
 		sum := total(seen, load)
 		if len(seen) < 2 || sum < unevenRecords {
 			continue
+		}
+		isUnseen := func(p model.Place) bool { _, ok := delivered[p]; return !ok }
+		if slices.ContainsFunc(seen, func(m *model.Member) bool { return slices.ContainsFunc(m.Assigned.V, isUnseen) }) {
+			continue // a member fetches from a broker that the traffic lacks
 		}
 		m := slices.MaxFunc(seen, func(a, b *model.Member) int { return cmp.Compare(load(a), load(b)) })
 		if !busiestShare.reached(load(m), sum) {
