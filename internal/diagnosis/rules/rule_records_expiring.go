@@ -21,8 +21,8 @@ var recordsExpiring = &rule{
 	needs:    traffic.Visits,
 	asked:    aboutClients,
 	follows:  []*rule{stalled, lagGrowing, noMembers},
-	doc: doc("`doctor` has read the first unread record of a group that is stalled, falls behind or has no members, and its age is %v of "+
-		"retention.ms. It is a notice for a group without members whose lag does not grow.", expiringShare),
+	doc: doc("`doctor` finds an unread record with %v of the age in retention.ms, in a group that is stalled or whose lag grows.",
+		expiringShare),
 	find: findRecordsExpiring,
 }
 
@@ -37,9 +37,6 @@ func findRecordsExpiring(q *inquiry) {
 		f.say("The first one in %s is %s old, and retention.ms is %s", u.Partition.Place, duration(retention-q.timeLeft(u)), duration(retention))
 		f.say("Brokers delete a segment when its last record is that old")
 		f.Remedy = "If the group needs these records, raise retention.ms of the topic until it has caught up."
-		if len(u.Group.Members()) == 0 && (total(all, lagChange) <= 0 || onlyStoresOffsets(u.Group)) {
-			f.Severity = notice
-		}
 	}
 }
 
@@ -61,6 +58,7 @@ func (q *inquiry) timeLeft(u *model.Cursor) time.Duration {
 // isLeftBehind reports whether a group does not catch up. One that begins with the oldest records, or gets old
 // timestamps, has old ones too.
 func (q *inquiry) isLeftBehind(u *model.Cursor) bool {
-	isIdle := hasBacklog(u) && q.isDeserted(u.Group, groupCursors.of(q)[u.Group])
-	return isIdle || q.isStalled(u) || growths.of(q)[u] != nil
+	isWanted := hasBacklog(u) && lagChange(u) > 0 && !onlyStoresOffsets(u.Group) // or else it may be abandoned
+	hasStopped := isWanted && q.isDeserted(u.Group, groupCursors.of(q)[u.Group])
+	return hasStopped || q.isStalled(u) || growths.of(q)[u] != nil
 }

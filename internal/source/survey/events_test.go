@@ -158,9 +158,9 @@ func TestExpiringRecords(t *testing.T) {
 		"compacted":     {hours: 1, policy: "compact", want: []string{stalled}},
 		"not read":      {hours: 1, cannotFetch: true, grows: true, want: []string{stalled}},
 		"catches up":    {hours: 1, reads: true},
-		"abandoned":     {hours: 1, isEmpty: true, want: []string{"0: begin 1 notice no-members: …", "0: begin 2 notice " + expiring + "…"}},
-		"stopped":       {hours: 1, isEmpty: true, grows: true, want: []string{"0: …", "0: …", "1: change 1 warning no-members: …", "1: change 2 warning …"}},
-		"self-assigned": {hours: 1, isEmpty: true, reads: true, want: []string{"0: …", "0: …", "1: end 1 …", "1: end 2 …"}},
+		"abandoned":     {hours: 1, isEmpty: true, want: []string{"0: begin 1 notice no-members: …"}},
+		"stopped":       {hours: 1, isEmpty: true, grows: true, want: []string{"0: …", "1: change 1 warning no-members: …", "1: begin 2 warning " + expiring + "…"}},
+		"self-assigned": {hours: 1, isEmpty: true, reads: true, grows: true, want: []string{"0: begin 1 notice no-members: …", "1: end 1 …"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, p, s := withLog(t, 0)
