@@ -1,6 +1,7 @@
 package row
 
 import (
+	"net/netip"
 	"strconv"
 	"strings"
 
@@ -8,10 +9,11 @@ import (
 )
 
 var (
-	// bareText matches a text in quotes or, outside of those, a part of a record that is compared with a word.
-	bareText = lazy.Compile(quoted + `|\b(?:key|value|headers)\b(?:` + stepPattern + `)*\s*[=!]=\s*([\pL\pN_][\pL\pN_.@:/-]*)([(\[]?)`)
+	// bareText matches a text in quotes or, outside of those, a field that is compared with a word.
+	bareText = lazy.Compile(quoted + `|\b(\w+)(?:` + stepPattern + `)*(?:\s*[=!]=\s*|\s+(?:startsWith|endsWith|contains)\s+)` +
+		`([\pL\pN_][\pL\pN_.@:/-]*)([(\[]?)`)
 	// labelled matches a filter such as key:order-7.
-	labelled = lazy.Compile(`^(key|value):([^\s"'()&|]+)$`)
+	labelled = lazy.Compile(`^(key|value|topic|group|client|api):([^\s"'()&|]+)$`)
 	// operand matches the beginning of a word that is a part of a record, a number with a unit, or arithmetic.
 	operand = lazy.Compile(`^((key|value|headers|request|response)\.|offset\b|[\d.]+(us|µs|ms|s|m|h|[kMG]?i?B|KiB)$|[\d./-]+$|(nil|true|false)$)`)
 )
@@ -24,18 +26,30 @@ func quoteBare(text string) string {
 	var b strings.Builder
 	last := 0
 	for _, m := range bareText().FindAllStringSubmatchIndex(text, -1) {
-		isCall := m[4] < m[5]
-		if m[2] < 0 || isCall || isOperand(text[m[2]:m[3]], text) {
+		if isCall := m[6] < m[7]; m[2] < 0 || isCall {
 			continue
 		}
-		b.WriteString(text[last:m[2]] + strconv.Quote(text[m[2]:m[3]]))
-		last = m[3]
+		if field, word := text[m[2]:m[3]], text[m[4]:m[5]]; isText(field) && !isOperand(word, text) {
+			b.WriteString(text[last:m[4]] + strconv.Quote(word))
+			last = m[5]
+		}
 	}
 	return b.String() + text[last:]
 }
 
+// isText reports whether a field has texts.
+func isText(field string) bool {
+	if d := find(field); d != nil {
+		return strings.HasPrefix(d.Type, "text")
+	}
+	return isRecordField(field) && field != "offset"
+}
+
 // isOperand reports whether a word has a meaning in a filter.
 func isOperand(word, filter string) bool {
+	if _, err := netip.ParseAddr(word); err == nil {
+		return false
+	}
 	_, err := strconv.ParseFloat(word, 64)
 	_, notInteger := strconv.ParseInt(word, 0, 64)
 	isName := find(word) != nil || isRecordField(word) || strings.Contains(filter, "let "+word)

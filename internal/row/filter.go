@@ -158,7 +158,7 @@ func (f *Filter) MatchesRecord(r *Row, bodies Bodies) (bool, error) {
 func (f *Filter) run() (bool, error) {
 	v, err := f.machine.Run(f.program, f.row)
 	if err != nil {
-		return false, err
+		return false, describeFailure(err)
 	}
 	matches, _ := v.(bool)
 	return matches, nil
@@ -237,7 +237,7 @@ func (f *Filter) expansion(text string, m []int) (string, error) {
 func describe(err error, text string, places []place) error {
 	var e *file.Error
 	if !errors.As(err, &e) {
-		return err
+		return errors.New("filter: " + withoutGo(err.Error()))
 	}
 	at := e.From
 	for _, p := range slices.Backward(places) {
@@ -246,19 +246,22 @@ func describe(err error, text string, places []place) error {
 			break
 		}
 	}
-	message := e.Message
+	message := withoutGo(e.Message)
 	if strings.HasSuffix(message, `Operator("=")`) {
-		message = "expected ==, found =" + asFilter(text)
+		message = "expected ==, found =" + asFilter(strings.ReplaceAll(text, " = ", "="))
 	}
-	if name, ok := strings.CutPrefix(message, "unknown name "); ok {
-		message = "unknown field " + name
-		hint := Suggest(name, Fields())
-		if hint == "" && name == strings.ToLower(name) { // others are mostly the names of APIs
-			hint = Suggest(name, RecordFields())
-		}
-		message += cmp.Or(hint, "; see kscope capture --fields, or enclose a text in quotes inside of the filter's quotes")
+	if name, ok := strings.CutPrefix(e.Message, "unknown name "); ok {
+		message = unknownField(name)
 	}
 	return fmt.Errorf("filter: character %d: %s", min(max(at, 0), len(text))+1, message)
+}
+
+func unknownField(name string) string {
+	hint := Suggest(name, Fields())
+	if hint == "" && name == strings.ToLower(name) { // others are mostly the names of APIs
+		hint = Suggest(name, RecordFields())
+	}
+	return "unknown field " + name + cmp.Or(hint, fmt.Sprintf("; write %q for a text, or see kscope capture --fields", name))
 }
 
 // condition matches a comparison as kscope decode --where has it.

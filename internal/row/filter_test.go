@@ -1,6 +1,7 @@
 package row_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -61,9 +62,13 @@ func TestFields(t *testing.T) {
 func TestFilterErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		`time > 100ms && topik == "x"`: "filter: character 17: unknown field topik; did you mean topic?",
-		`number > "x"`:                 "mismatched types int and string",
-		`api == Produce`:               "unknown field Produce; see kscope capture --fields, or enclose a text in quotes",
-		`len(api)`:                     "expected bool",
+		`number > "x"`:                 "mismatched types number and text",
+		`api in [Produce]`:             `unknown field Produce; write "Produce" for a text`,
+		`topic > 3`:                    "mismatched types texts and number",
+		`partition == "a"`:             "mismatched types numbers and text",
+		`durationMs > "x"`:             "mismatched types duration and text",
+		`api = Fetch`:                  `write 'api == "Fetch"'`,
+		`len(api)`:                     "expected true or false",
 		`topik contains "x"`:           "unknown field topik; did you mean topic?",
 		`vaule == "x"`:                 "unknown field vaule; did you mean value?",
 		`key=a`:                        `write 'key == "a"'`,
@@ -74,6 +79,33 @@ func TestFilterErrors(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v\nwant %s", text, err, want)
 		}
+	}
+}
+
+// TestFilterErrorsHaveNoGoTypes applies each operator to operands of all types.
+func TestFilterErrorsHaveNoGoTypes(t *testing.T) {
+	codec, goSyntax := message.New(catalog.Builtin(), ""), regexp.MustCompile(`\w\.[A-Za-z]|interface|\[\]|\bu?int\d*\b|float|\bstring\b|recordField`)
+	operands := []string{"api", "topics", "partitions", "version", "time", "durationMs", "rebalance", "key", "1.5", "[1]", "{a: 1}", "nil", "(other)"}
+	failed := 0
+	for _, operator := range []string{"==", ">", "+", "in", "&&", "startsWith"} {
+		for _, left := range operands {
+			for _, right := range operands {
+				text := "(" + left + " " + operator + " " + right + ") == true"
+				f, err := row.NewFilter(codec, text)
+				if err == nil {
+					_, err = f.Matches(&row.Row{}, nil)
+				}
+				if err == nil {
+					continue
+				}
+				if failed++; goSyntax.MatchString(err.Error()) {
+					t.Errorf("%s: %v", text, err)
+				}
+			}
+		}
+	}
+	if failed < 100 {
+		t.Errorf("only %d errors", failed)
 	}
 }
 
