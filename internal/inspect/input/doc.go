@@ -45,7 +45,8 @@
 //     that the text abbreviates at the end ("…", "12 more bytes") are a truncated
 //     message. Result.Note names the part and its line. Result.More has further dumps,
 //     such as the next packets.
-//  5. Other text is an error. It is only read as raw bytes with FormatRaw.
+//  5. Other text is an error. It is only read as raw bytes with FormatRaw. If the text has
+//     lost its bytes, as a stream that Wireshark shows as ASCII has, the error says how to get them.
 //
 // If another format is as plausible and results in other bytes, Result.Note names it.
 // After an error, [NumberRows] and [PrintedValue] can try readings that are too loose for Parse.

@@ -103,9 +103,13 @@ func (d document) sniff() (Result, error) {
 	}
 	res, err := d.wholly()
 	if err != nil && d.isEmbedded(err) {
-		if found, ok := d.find(); ok {
+		// Ids and numbers between the dots resemble hex.
+		if found, ok := d.find(); ok && (isDump(found.Format) || 8*len(found.Data) > len(d.plain) || !isDotted(d.plain)) {
 			return found, nil
 		}
+	}
+	if err != nil && IsDottedStream(d.plain) {
+		return Result{}, &Error{Msg: DotsAdvice, Text: string(d.plain)}
 	}
 	if err != nil && strings.Contains(err.Error(), "is abbreviated here") {
 		rest, _ := withoutEllipsis(bytes.TrimSpace(d.plain))
@@ -140,10 +144,7 @@ func (d document) wholly() (Result, error) {
 	if _, err := parseBase64(d.plain); err == nil && bytes.IndexByte(body, ' ') < 0 {
 		return Result{}, &Error{Msg: "this is a word, or short base64: specify the format if it is base64"}
 	}
-	msg := "text in no known format (tried " + listFormats() + "); specify raw to use the text itself"
-	if bytes.Contains(d.plain, []byte("\ufffd")) {
-		msg = "the text contains U+FFFD, so bytes were lost when it was copied: copy them as hex or base64"
-	}
+	msg := cmp.Or(lostBytes(d.plain), "text in no known format (tried "+listFormats()+"); specify raw to use the text itself")
 	return Result{}, &Error{Msg: msg, Text: string(d.plain)}
 }
 

@@ -56,6 +56,9 @@ func simplify(tree any, depth int) error {
 		inner = v
 	case map[string]any:
 		dropInvalid(v)
+		if size, ok := v["size"]; ok && !isInteger(size) {
+			return fmt.Errorf(`invalid schema: "size" must be an integer, not %v`, size)
+		}
 		for key, value := range v {
 			switch key {
 			case "type", "fields", "items", "values", "name", "namespace":
@@ -76,6 +79,11 @@ func simplify(tree any, depth int) error {
 		}
 	}
 	return nil
+}
+
+func isInteger(v any) bool {
+	_, err := strconv.Atoi(fmt.Sprint(v))
+	return err == nil
 }
 
 // dropInvalid removes the annotations of a type or field that are invalid. The specification
