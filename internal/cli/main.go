@@ -22,13 +22,18 @@ func Main() int {
 	if len(os.Args) > 1 {
 		name = os.Args[1]
 	}
-	done := make(chan error, 1)
-	go func() { done <- (&app{e}).root(name).Execute() }()
-	var err error
+	a, done := &app{e}, make(chan error, 1)
+	var cmd *cobra.Command
+	go func() {
+		var err error
+		cmd, err = a.root(name).ExecuteC()
+		done <- err
+	}()
 	select {
-	case err = <-done:
+	case err := <-done:
+		defer a.redirect(cmd, err)
+		return e.Finish(err)
 	case <-e.Overdue:
-		err = context.Canceled
+		return e.Finish(context.Canceled)
 	}
-	return e.Finish(err)
 }

@@ -57,13 +57,15 @@ Exit codes: 0 success, 1 damaged input or a failed check, 2 any other error.`,
 		if before := cmd.Flags().Args(); cmd == root && len(before) > 0 {
 			return a.noCommand(root, before) // the flag belongs to an unknown command
 		}
-		return fmt.Errorf("%w; see %s --help", err, cmd.CommandPath())
+		return fmt.Errorf("%w%s; see %s --help", err, asFilter(cmd, err), cmd.CommandPath())
 	})
 	f := root.PersistentFlags()
 	f.StringVar(&a.Release, "release", "", "use the messages of this `release` of Kafka, such as 3.9")
 	f.StringArrayVar(&a.Schemas, "schemas", nil, "prefer the message schemas at this `path`: a kafka-clients jar, folder or .json file (repeatable)")
 	f.StringVar(&a.Color, "color", "auto", "`when` to use colors: auto, always or never")
+	f.BoolVarP(&a.Quiet, "quiet", "q", false, "print no notes")
 	root.AddCommand(a.commands(name)...)
+	addAliases(root)
 	root.AddCommand(a.versionCommand())
 	root.AddCommand(a.manCommands()...)
 	a.completeGlobals(root)

@@ -12,7 +12,7 @@ import (
 // helpWidth is the width to which the help wraps the texts of flags.
 const helpWidth = 80
 
-// setUsage lets the help show the flags of a command before those for connections.
+// setUsage lets the help show the flags of a command before those for services and connections.
 func setUsage(root *cobra.Command) {
 	cobra.AddTemplateFunc("flagUsages", flagUsages)
 	root.SetUsageTemplate(strings.NewReplacer(
@@ -20,21 +20,33 @@ func setUsage(root *cobra.Command) {
 	).Replace(root.UsageTemplate()))
 }
 
-func flagUsages(all *pflag.FlagSet) string {
-	own, connection := &pflag.FlagSet{SortFlags: true}, &pflag.FlagSet{SortFlags: true}
-	all.VisitAll(func(f *pflag.Flag) {
-		shown := *f
-		if f.Value.Type() == "bool" {
-			shown.Value = struct{ pflag.Value }{f.Value} // without the method for which it gets [=true|false]
+func flagUsages(all *pflag.FlagSet) (text string) {
+	for _, heading := range []string{"", env.ServiceFlags, env.ConnectionFlags} {
+		group := &pflag.FlagSet{SortFlags: true}
+		all.VisitAll(func(f *pflag.Flag) {
+			if env.HeadingOf(f) == heading {
+				group.AddFlag(forHelp(*f))
+			}
+		})
+		if heading != "" && group.HasAvailableFlags() {
+			text += "\n" + heading + ":\n"
 		}
-		if env.IsForConnections(f) {
-			connection.AddFlag(&shown)
-		} else {
-			own.AddFlag(&shown)
-		}
-	})
-	if !connection.HasAvailableFlags() {
-		return own.FlagUsagesWrapped(helpWidth)
+		text += group.FlagUsagesWrapped(helpWidth)
 	}
-	return own.FlagUsagesWrapped(helpWidth) + "\nConnection Flags:\n" + connection.FlagUsagesWrapped(helpWidth)
+	return text
 }
+
+func forHelp(f pflag.Flag) *pflag.Flag {
+	switch kind := f.Value.Type(); {
+	case kind == "bool":
+		f.Value = struct{ pflag.Value }{f.Value} // without the method for which it gets [=true|false]
+	case strings.Contains(kind, "int"), kind == "float64":
+		f.Value = number{f.Value}
+	}
+	return &f
+}
+
+// number is the value of a flag whose help would otherwise have a type of Go.
+type number struct{ pflag.Value }
+
+func (number) Type() string { return "number" }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"strings"
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/lazy"
@@ -30,14 +32,23 @@ func Addresses(args []string, cfg client.Config) (all []string, err error) {
 }
 
 // fileName matches a path, and the names of captures, logs and settings. No host has such an ending.
-var fileName = lazy.Compile(`^[^:]*(/[^:]*|\.(p?cap(ng)?\d*|log|txt|json|properties|avsc|proto|gz|zst|zip))$`)
+var fileName = lazy.Compile(`^[^:]*(/[^:]*|\.(p?cap(ng)?\d*|log|txt|jsonl?|hex|bin|ya?ml|properties|avsc|proto|t?gz|zst|xz|tar|zip))$`)
+
+// isFile reports whether an address without a port is the name of a file, or of the folder of a partition. Other
+// folders are often named after their hosts.
+func isFile(text string) bool {
+	info, err := os.Stat(text)
+	return err == nil && !strings.Contains(text, ":") && (info.Mode().IsRegular() || hasSegments(text))
+}
 
 // secureAddresses parses a list of addresses. It returns an error if their schemes name
 // security that cfg lacks.
 func secureAddresses(text string, cfg client.Config) ([]string, error) {
 	switch l := client.ListenerOf(text); {
 	case fileName().MatchString(text):
-		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q; kscope report reads a capture, and kscope error a log", text)
+		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q", text)
+	case isFile(text):
+		return nil, fmt.Errorf("expected an address, found the file %q; write %s:9092 for a host with this name", text, text)
 	case l.TLS && cfg.TLS == nil:
 		return nil, fmt.Errorf("address %q: the scheme requires TLS; add --tls, or set security.protocol in --command-config", text)
 	case l.SASL && cfg.SASL == nil:

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/prose/near"
@@ -33,3 +34,18 @@ func OneOf(what, value string, allowed []string) error {
 	}
 	return fmt.Errorf("%s %q is not one of %s%s", what, value, strings.Join(allowed, ", "), near.Hint(near.Some(value, allowed, 1)...))
 }
+
+// The headings of the groups of flags, which follow the other flags in the help.
+const (
+	ServiceFlags    = "Flags for Services"
+	ConnectionFlags = "Connection Flags"
+)
+
+// groupKey is the annotation with the heading of a flag.
+const groupKey = "heading"
+
+// Group puts a flag under a heading.
+func Group(f *pflag.Flag, heading string) { f.Annotations = map[string][]string{groupKey: {heading}} }
+
+// HeadingOf returns the heading of a flag, or "".
+func HeadingOf(f *pflag.Flag) string { return strings.Join(f.Annotations[groupKey], "") }

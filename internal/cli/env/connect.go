@@ -93,7 +93,7 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	f := &ConnectFlags{app: a, cmd: cmd}
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.StringVar(&f.File, "command-config", "", "properties `file` with connection settings, as for Kafka's own tools, librdkafka or Spring")
-	flags.StringVar(&f.clientID, "client-id", "", "client id of requests (default kscope)")
+	flags.StringVar(&f.clientID, "client-id", "", "client `id` of requests (default kscope)")
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, as for Kafka's own tools, instead of ADDR")
 	flags.BoolVar(&f.tls, "tls", false, "use TLS; implied by --ca, --cert, --insecure, --sni and --tls-key-log")
@@ -120,16 +120,10 @@ func (f *ConnectFlags) AddTrust(cmd *cobra.Command) {
 	addForConnections(cmd, flags)
 }
 
-// forConnections is the annotation of the flags for connections.
-const forConnections = "connection"
-
 func addForConnections(cmd *cobra.Command, flags *pflag.FlagSet) {
-	flags.VisitAll(func(f *pflag.Flag) { f.Annotations = map[string][]string{forConnections: {}} })
+	flags.VisitAll(func(f *pflag.Flag) { Group(f, ConnectionFlags) })
 	cmd.Flags().AddFlagSet(flags)
 }
-
-// IsForConnections reports whether AddConnect or AddTrust has added a flag.
-func IsForConnections(f *pflag.Flag) bool { return f.Annotations[forConnections] != nil }
 
 // MayConnect returns an error if connecting to addr would reveal a password or token to
 // an address that the user has not given.
@@ -249,6 +243,9 @@ func (f *ConnectFlags) override(p *javaconf.Properties) error {
 	}
 	if f.cert == "" && f.key == "" {
 		return nil
+	}
+	if f.cert == "" && f.cmd.Flag("filter") != nil {
+		return errors.New("--key is the private key for --cert, which is missing; for the key of a record, write --filter key:KEY")
 	}
 	chain, err := pemFile("--cert", f.cert)
 	if err != nil {

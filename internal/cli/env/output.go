@@ -56,6 +56,9 @@ func AddOutput(cmd *cobra.Command, output *string, formats []string) {
 	Complete(cmd, "output", formats)
 	before := cmd.PreRunE
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		if isText(*output) && !slices.Contains(formats, *output) && (isText(formats[0]) || *output == "text") {
+			*output = formats[0]
+		}
 		format := *output
 		if kind, dir, ok := strings.Cut(format, ":"); ok && dir != "" && slices.Contains(formats, kind+":DIR") {
 			format = kind + ":DIR"
@@ -69,6 +72,9 @@ func AddOutput(cmd *cobra.Command, output *string, formats []string) {
 		return nil
 	}
 }
+
+// isText reports whether a format is one of the names that commands have for their usual text.
+func isText(format string) bool { return format == "text" || format == "table" || format == "list" }
 
 // WriteJSON writes a value on one line.
 func WriteJSON(w io.Writer, v any) error {

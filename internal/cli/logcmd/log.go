@@ -82,7 +82,7 @@ a few megabytes of memory.`,
 	flags.StringVar(&f.times, "time", "", "only timestamps in this `range`, such as 2026-11-30T09:00..2026-11-30T10:00")
 	flags.StringVar(&f.at, "at", "", "only the batch or entry that contains the byte at this `position` of the file")
 	flags.StringVar(&f.key, "key", "", "only records with this `key`: text, 0x and hex, or a name in the keys of an internal topic, such as a group; implies --deep")
-	flags.Int64Var(&f.most, "max", 0, "maximum number of batches, records or entries; 0 for all")
+	flags.Int64VarP(&f.most, "max", "n", 0, "maximum number of batches, records or entries; 0 for all")
 	flags.StringVar(&f.value, "value", string(logdump.AutoValue), "`format` of keys and values: "+strings.Join(valueFormats(), ", "))
 	flags.StringVar(&f.topic, "topic", "", "`topic` of the records (default: from the directory name)")
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)

@@ -49,7 +49,7 @@ to the cluster and the registry that are given here. Secrets stay hidden.`,
 	}
 	flags := cmd.Flags()
 	flags.StringArrayVar(&folders, "root", []string{"."}, "`folder` whose files the tools may read (repeatable)")
-	flags.StringVar(&s.cluster, "cluster", "", "`address` of the cluster that the tools may ask")
+	flags.StringVarP(&s.cluster, "cluster", "b", "", "`address` of the cluster that the tools may ask")
 	flags.StringVar(&s.registry, "registry", "", "`URL` of the schema registry for keys and values")
 	flags.StringVar(&s.config, "command-config", "", "properties `file` with the settings of the cluster and the registry")
 	flags.BoolVar(&s.noValues, "no-values", false, "leave out the keys, values and headers of records")

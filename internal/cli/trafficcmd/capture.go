@@ -89,7 +89,7 @@ func (a *app) captureCommand() *cobra.Command {
 
 func (f *captureFlags) add(a *app, cmd *cobra.Command) {
 	f.outputFlags.add(cmd, decodecmd.ReadingFormats()...)
-	f.sourceFlags.add(a, cmd)
+	f.sourceFlags.add(cmd)
 	f.values = a.AddValues(cmd)
 	flags := cmd.Flags()
 	flags.IntVar(&f.exchange, "exchange", 0, "show both messages of the exchange with this `number`, which -o json prints")

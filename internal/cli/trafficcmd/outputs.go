@@ -55,6 +55,9 @@ func (f *outputFlags) add(cmd *cobra.Command, more ...string) {
 	flags.DurationVar(&f.interval, "interval", 5*time.Minute, "with -o parquet, how often files are completed")
 	flags.StringVar(&f.metrics, "metrics", "", "serve metrics for Prometheus at this `address`, such as :9464")
 	flags.StringVar(&f.otlp, "otlp", "", "send spans for traced records to the OpenTelemetry collector at this `URL`, such as http://localhost:4318, or env for $OTEL_EXPORTER_OTLP_ENDPOINT")
+	for _, name := range []string{"file-size", "file-count", "cluster", "machine", "interval", "metrics", "otlp"} {
+		env.Group(flags.Lookup(name), env.ServiceFlags)
+	}
 	f.ui.add(cmd)
 	f.changed = flags.Changed
 }

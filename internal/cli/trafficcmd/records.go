@@ -72,7 +72,7 @@ func (a *app) recordsCommand() *cobra.Command {
 	flags.BoolVar(&f.reveal, "reveal", false, env.RevealUsage)
 	flags.IntVar(&f.keep, "keep", ledger.DefaultMemory>>20, "`MiB` for records that wait for their fetches and commits")
 	flags.DurationVar(&f.wait, "wait", time.Second, "with live traffic, how long a record waits for them; 1m with --trail")
-	f.sourceFlags.add(a, cmd)
+	f.sourceFlags.add(cmd)
 	f.topicFlags.add(a, cmd)
 	f.values = a.AddValues(cmd)
 	return cmd

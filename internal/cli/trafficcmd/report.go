@@ -55,7 +55,7 @@ changes that for a build.`,
 	}
 	env.AddOutput(cmd, &f.output, []string{"list", "json", "html"})
 	cmd.Flags().BoolVar(&f.timeline, "timeline", false, "list the events in their order, one sentence each")
-	f.sourceFlags.add(a, cmd)
+	f.sourceFlags.add(cmd)
 	f.gate.add(cmd)
 	return cmd
 }

@@ -33,10 +33,9 @@ type sourceFlags struct {
 // keyLogUsage is the help of --keylog.
 const keyLogUsage = "decrypt TLS with the secrets in `file`, a key log in the format of SSLKEYLOGFILE"
 
-func (f *sourceFlags) add(a *app, cmd *cobra.Command) {
-	cmd.Flags().StringVarP(&f.iface, "interface", "i", "", "capture from a network interface such as `eth0`, or from any, instead of a file")
+func (f *sourceFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVarP(&f.iface, "interface", "i", "", "capture from a network `interface` such as eth0, or from any, instead of a file")
 	cmd.Flags().StringVar(&f.keyLog, "keylog", "", keyLogUsage)
-	cmd.Flags().BoolVarP(&a.Quiet, "quiet", "q", false, "print no notes")
 	f.addReading(cmd)
 }
 
@@ -76,8 +75,7 @@ func (a *app) pipeline(args []string, f *sourceFlags) (*pipeline, error) {
 		return nil, errors.New("expected a capture file, - for stdin, or -i and an interface")
 	}
 	if _, err := os.Stat(args[0]); err != nil && f.iface == "" && addressSyntax().MatchString(args[0]) {
-		return nil, fmt.Errorf("expected a capture file, found the address %q; kscope doctor checks a cluster, "+
-			"kscope records reads its topics, and kscope proxy shows the traffic of its clients", args[0])
+		return nil, fmt.Errorf("expected a capture file, found the address %q", args[0])
 	}
 	files, filter, err := splitFiles(args)
 	switch {

@@ -83,7 +83,7 @@ everything.`,
 	cmd.Flags().StringSliceVar(&by, "by", []string{"api"}, "group by these `fields`, separated by commas; kscope capture --fields describes them")
 	cmd.Flags().BoolVar(&network, "network", false, "add the mean times in the broker and the network, round trips and retransmissions")
 	env.Complete(cmd, "by", append(fields, "key"))
-	flags.add(a, cmd)
+	flags.add(cmd)
 	values = a.AddValues(cmd)
 	return cmd
 }

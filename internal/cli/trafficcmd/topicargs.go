@@ -34,8 +34,8 @@ const defaultCount = 10
 func (f *topicFlags) add(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.IntVarP(&f.count, "count", "n", defaultCount, "print the newest `N` records of a topic, or the first N after --from; a search or range prints all")
-	flags.StringVar(&f.from, "from", "", "`start` in a topic: start, end, an offset, or a time such as -2h, 12:30 or 2026-12-26T12:30")
-	flags.StringVar(&f.to, "to", "", "last offset or time in a topic, like --from")
+	flags.StringVar(&f.from, "from", "", "first `place` in a topic: start, end, an offset, or a time such as -2h, 12:30 or 2026-12-26T12:30")
+	flags.StringVar(&f.to, "to", "", "last `place` in a topic, like --from")
 	flags.BoolVarP(&f.follow, "follow", "f", false, "wait for new records of a topic")
 	flags.BoolVar(&f.committed, "read-committed", false, "leave out the records of a topic that are aborted, or behind an open transaction")
 	f.ConnectFlags = a.AddConnect(cmd, message.MaxFrame)
