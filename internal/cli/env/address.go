@@ -31,8 +31,11 @@ func Addresses(args []string, cfg client.Config) (all []string, err error) {
 	return all, nil
 }
 
-// fileName matches a path, and the names of captures, logs and settings. No host has such an ending.
-var fileName = lazy.Compile(`^[^:]*(/[^:]*|\.(p?cap(ng)?\d*|log|txt|jsonl?|hex|bin|ya?ml|properties|avsc|proto|t?gz|zst|xz|tar|zip))$`)
+var (
+	// hasFileEnding matches the names of captures, logs, schemas and settings. No host has such an ending.
+	hasFileEnding = lazy.Compile(`^[^:]*\.(p?cap(ng)?\d*|log|txt|jsonl?|hex|bin|ya?ml|properties|avsc|proto|t?gz|zst|xz|tar|zip)$`)
+	pathSyntax    = lazy.Compile(`^[^:]*/[^:]*$`)
+)
 
 // isFile reports whether an address without a port is the name of a file, or of the folder of a partition. Other
 // folders are often named after their hosts.
@@ -45,7 +48,7 @@ func isFile(text string) bool {
 // security that cfg lacks.
 func secureAddresses(text string, cfg client.Config) ([]string, error) {
 	switch l := client.ListenerOf(text); {
-	case fileName().MatchString(text):
+	case hasFileEnding().MatchString(text), pathSyntax().MatchString(text):
 		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q", text)
 	case isFile(text):
 		return nil, fmt.Errorf("expected an address, found the file %q; write %s:9092 for a host with this name", text, text)
