@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/history"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
@@ -37,6 +38,7 @@ type Report struct {
 	cluster    *model.Cluster
 	book       *audit.Book
 	times      *timing.Account
+	history    *history.Recorder // nil without KeepHistory, and in the other parts
 	tallies    map[*rule]*tally
 	watchers   []watcher
 	selections [256]selection // by the key of the API
@@ -96,7 +98,11 @@ func (r *Report) Add(x *traffic.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.result = nil
-	r.route(x).add(x)
+	if part := r.route(x); r.history == nil {
+		part.add(x)
+	} else {
+		r.record(part, x)
+	}
 	return nil
 }
 

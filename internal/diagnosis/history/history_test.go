@@ -1,0 +1,84 @@
+package history_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/history"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/message"
+)
+
+var codec = message.New(catalog.Builtin(), "")
+
+func record(t *testing.T, span time.Duration, statements string) *history.History {
+	t.Helper()
+	report := rules.New(codec, "4.4")
+	report.KeepHistory(span)
+	scene.Record(t, codec, statements).Run(t, codec, report)
+	return report.History()
+}
+
+// TestSamples checks each sample against the times of the writes, also after the step has doubled and old samples were dropped.
+func TestSamples(t *testing.T) {
+	for _, span := range []time.Duration{0, time.Minute} {
+		h := record(t, span, "repeat 400 every 1s\n shop produce orders/0\n end")
+		written := h.Partitions[0].Lines[history.Written].Offsets
+		if length := h.End.Sub(h.Start); len(written) > 257 || length < time.Minute || h.IsCut != (length < 399*time.Second) || h.IsCut != (span > 0) {
+			t.Errorf("span %v: %d samples in %v", span, len(written), length)
+		}
+		for i, got := range written[1 : len(written)-1] {
+			left := h.End.Sub(h.Start.Add(time.Duration(i+1) * h.Step)) // each write takes some microseconds more
+			if want := 400 - int64(left/time.Second) - 1; got != want && got != want+1 {
+				t.Fatalf("span %v: sample %d is %d, want %d", span, i+1, got, want)
+			}
+		}
+	}
+}
+
+func TestLinesEndWithTheirEvidence(t *testing.T) {
+	h := record(t, 0, `
+		shop produce orders/0 n=10
+		app join billing assigned=orders/0
+		wait 1s
+		app fetch orders/0 n=10
+		wait 1s
+		app commit orders/0=4
+		app leave
+		app exit
+		wait 8s
+		shop produce orders/0,1 n=10`)
+	var got []string
+	for _, p := range h.Partitions {
+		text := fmt.Sprint(p.Place, " ", p.Group)
+		for _, l := range p.Lines {
+			text += fmt.Sprint(" ", slices.Compact(l.Offsets), max(l.Until.Sub(h.Start), 0).Round(time.Second))
+		}
+		got = append(got, text)
+	}
+	want := []string{"orders/0 billing [-1 10 20] 10s [-1 10] 2s [-1 4] 2s", "orders/1  [-1 10] 10s [-1] 0s [-1] 0s"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestTimeOfClients(t *testing.T) {
+	h := record(t, 0, "shop produce orders/0 took=300ms\n shop produce orders/0 took=100ms\n app fetch orders/1 took=500ms")
+	app, shop := history.Sum(h.Clients[0].Steps), history.Sum(h.Clients[1].Steps)
+	got := []time.Duration{app.Delay(), app.Mean(history.Waited), shop.Mean(history.InBroker), shop.Longest}
+	for i, want := range []time.Duration{0, 500, 200, 300} {
+		if got[i].Round(time.Millisecond) != want*time.Millisecond {
+			t.Errorf("time %d is %v, want %d ms", i, got[i], want)
+		}
+	}
+}
+
+func TestLimit(t *testing.T) {
+	if h := record(t, 0, "shop produce orders/0-1099"); len(h.Partitions) != 1000 || !h.IsFull {
+		t.Errorf("%d partitions; full: %t", len(h.Partitions), h.IsFull)
+	}
+}
