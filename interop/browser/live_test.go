@@ -38,16 +38,28 @@ func livePage(t testing.TB, n int, prepare ...func(*live.Server)) *browser.Page 
 	return p
 }
 
-// pageOf opens the live page with recorded traffic.
+// pageOf opens the list of the live page with recorded traffic.
 func pageOf(t testing.TB, r *synth.Recorder, prepare ...func(*live.Server)) *browser.Page {
+	t.Helper()
+	p, _ := servePage(t, r, false, prepare...)
+	p.Click("[role=tab][data-tab=exchanges]")
+	p.WaitText("#l-rows .l-row", "orders")
+	return p
+}
+
+// servePage opens the overview of recorded traffic. The function adds more.
+func servePage(t testing.TB, r *synth.Recorder, isLive bool, prepare ...func(*live.Server)) (*browser.Page, func(*synth.Recorder)) {
 	t.Helper()
 	l := open(t)
 	report := rules.New(l.codec, l.codec.Catalog.Latest())
+	report.KeepHistory(0)
 	store, err := live.NewStore(l.codec, "trace.pcap", l.codec.Catalog.Latest(), report)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Run(t, l.codec, report, store)
+	add := func(more *synth.Recorder) { more.Run(t, l.codec, report, store) }
+	store.Live = isLive
+	add(r)
 	v, err := live.NewServer(store, l.site)
 	if err != nil {
 		t.Fatal(err)
@@ -60,9 +72,7 @@ func pageOf(t testing.TB, r *synth.Recorder, prepare ...func(*live.Server)) *bro
 	p := l.Page(t, s.URL+strings.TrimSuffix(v.Path(), "/"))
 	p.Open("")
 	p.WaitText(".l-overview", "Topics")
-	p.Click("[role=tab][data-tab=exchanges]")
-	p.WaitText("#l-rows .l-row", "orders")
-	return p
+	return p, add
 }
 
 // TestLive selects and filters exchanges with the mouse and with keys.
@@ -95,8 +105,8 @@ func TestLive(t *testing.T) {
 	p.Wait("!document.getElementById('l-count').textContent")
 
 	p.Press("3")
-	p.WaitText("#l-panel [data-filter]", "mailers")
-	p.Click("#l-panel [data-filter]")
+	p.WaitText("#l-panel h2", "mailers")
+	p.Click("#l-panel h2 [href^='#tab=exchanges']")
 	p.WaitText("#l-count", "5,000 match")
 	p.Click("[data-sort=duration]")
 	p.Wait("document.querySelector('[aria-sort=descending]')")
@@ -142,7 +152,7 @@ func TestLiveAccessible(t *testing.T) {
 			p.Click("#response .k-tree [id='response:ErrorCode']")
 		},
 		"connections": func(p *browser.Page) {
-			p.Press("6")
+			p.Press("7")
 			p.WaitText("#l-panel td", "mail")
 		},
 		"groups": func(p *browser.Page) {
@@ -259,7 +269,7 @@ func TestLiveRecords(t *testing.T) {
 	p.Click(".l-send [type=submit]")
 	p.WaitText(".l-send .l-fault", "not sent")
 	p.Press(browser.Escape)
-	p.Click("[data-exchange='2']")
+	p.Click(".l-trail [href$='exchange=2']")
 	p.WaitText("#l-detail h2", "Fetch v12 #2")
 	p.WaitText("#l-count", "2 match")
 	if got := p.Problems(); len(got) != 1 || !strings.Contains(got[0], "409") {
@@ -281,11 +291,11 @@ func TestLiveProblem(t *testing.T) {
 	}
 	p := pageOf(t, r)
 	p.Press("1")
-	p.WaitText("[data-records]", "Record")
-	p.Click("[data-records]")
+	p.WaitText(".l-action", "Record")
+	p.Click(".l-action a")
 	p.WaitText(".l-records h2", "orders/0 at 11")
 	p.WaitText(".l-trail", "produced by shop")
-	p.Click("[data-bytes]")
+	p.Click("[href*='bytes=']")
 	p.WaitText("#l-detail.bytes .k-tree .pin", "refund")
 	p.Wait("location.hash.includes('exchange=12')")
 
@@ -309,7 +319,7 @@ func TestLiveBytesOfAnyRecord(t *testing.T) {
 	p.Press("j", "j", "j", "k")
 	p.WaitText(".l-records h2", "orders/0 at 701")
 	p.WaitText(".l-records tbody", "JSON")
-	p.Click("[data-bytes]")
+	p.Click("[href*='bytes=']")
 	p.WaitText("#l-detail.bytes .k-tree .pin", "701")
 	p.Wait("[...document.querySelectorAll('#request .k-grid .pin')].map(e => e.textContent).join(' ').includes('3a 37 30 31 2c')")
 }

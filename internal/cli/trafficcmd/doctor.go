@@ -95,6 +95,8 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	report, table := p.diagnosis(), &lagTable{app: a, detailed: len(flags.groups) > 0}
 	if table.report = report; flags.output == "list" {
 		p.add(table)
+	} else if flags.output == "html" {
+		report.KeepHistory(0)
 	}
 	if err := flags.gate.apply(p); err != nil {
 		return err

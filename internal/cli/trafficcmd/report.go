@@ -70,6 +70,9 @@ func (a *app) report(ctx context.Context, args []string, f *reportFlags) error {
 	}
 	collectEarly()
 	p.diagnosis()
+	if f.output == "html" {
+		p.report.KeepHistory(0)
+	}
 	if err := f.gate.apply(p); err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -78,6 +79,9 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 	} else {
 		collectEarly()
 	}
+	if !f.terminal {
+		p.report.KeepHistory(historyOf(p.source.Info()))
+	}
 	store.KeepRecords(f.keepRecords)
 	store.Live, store.Decoder, f.store = p.source.Info().Live, content.NewDecoder(p.options.Codec, p.values, false), store
 	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {
@@ -89,6 +93,14 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 		return store, err
 	})
 	return nil
+}
+
+// historyOf returns the time that the timeline of a source covers at least, or 0 for all of it.
+func historyOf(source traffic.Info) time.Duration {
+	if source.Present {
+		return window
+	}
+	return 0
 }
 
 // run reads the traffic, and shows it until the user ends that. It returns at once if the source

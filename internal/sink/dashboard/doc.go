@@ -2,6 +2,9 @@
 // errors over time, the latency of each API, which clients write and read which topics, the
 // versions that they use, and problems.
 //
+// A Ticket is the page of a report. It shares Problems and the Timeline, which has pictures of partitions and
+// clients, with the live page.
+//
 // The page is a single file that works without a server and without scripts. It uses the
 // colors of package view, with a light and a dark theme.
 //

@@ -15,13 +15,21 @@ var problemsHTML string
 //go:embed problems.css
 var problemsCSS string
 
-// ProblemsStyle returns the style sheet of Problems.
-func ProblemsStyle() string { return problemsCSS }
+//go:embed timeline.html
+var timelineHTML string
+
+//go:embed timeline.css
+var timelineCSS string
+
+// ProblemsStyle returns the style sheet of Problems and of a Timeline.
+func ProblemsStyle() string { return problemsCSS + timelineCSS }
 
 // NewTemplate returns a set of templates in which "problems" shows Problems. After the title of each finding,
-// it calls "links" with the finding, which a page can redefine.
+// it calls "links" with the finding, which a page can redefine. So it can the function "text", which gets each
+// sentence with names in it.
 func NewTemplate(functions template.FuncMap) *template.Template {
-	return template.Must(template.New("").Funcs(functions).Parse(problemsHTML))
+	t := template.New("").Funcs(template.FuncMap{"text": func(s string) string { return s }})
+	return template.Must(t.Funcs(functions).Parse(problemsHTML + timelineHTML))
 }
 
 // Problems is the result of the rules, as all pages show it.
@@ -30,6 +38,8 @@ type Problems struct {
 	Verdict           string   // "" if there is an error or a warning
 	Notes             []string // what was checked, and what was left out
 	Excerpts          bool     // whether the page may quote records
+
+	pictures []*Picture // see Illustrate
 }
 
 // ProblemsOf returns the current result of a report, without quotes of records.

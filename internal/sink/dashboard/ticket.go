@@ -29,20 +29,20 @@ type Ticket struct {
 // Limits of a Ticket.
 const (
 	mostGroups    = 100
-	mostMoments   = 500
 	mostElections = 10
 )
 
 // ticketData is what the template shows.
 type ticketData struct {
 	*Ticket
-	Style                   template.CSS
-	Totals                  string
-	Problems                Problems
-	Groups                  []ticketGroup
-	Elections               []ticketElection
-	Timeline                []rules.Moment
-	MoreGroups, MoreMoments int
+	Style      template.CSS
+	Totals     string
+	Problems   Problems
+	Groups     []ticketGroup
+	Elections  []ticketElection
+	Timeline   *Timeline
+	MoreGroups int
+	Evidence   string // the command that shows an exchange, or ""
 }
 
 type ticketGroup struct {
@@ -56,7 +56,7 @@ type ticketElection struct {
 	Diagram template.HTML
 }
 
-// Write writes the page, with the groups, the elections and the timeline of a report.
+// Write writes the page, with the groups, the elections and the timeline of a report that keeps its history.
 func (t *Ticket) Write(w io.Writer, r *rules.Report) error {
 	page, err := NewTemplate(template.FuncMap{
 		"count": func(n int64) string { return prose.Number(int(n)) },
@@ -65,9 +65,13 @@ func (t *Ticket) Write(w io.Writer, r *rules.Report) error {
 	if err != nil {
 		return err
 	}
-	d := ticketData{Ticket: t, Style: template.CSS(view.Style() + pageCSS + problemsCSS + ticketCSS + site.ElectionStyle()), Problems: ProblemsOf(r)}
+	d := ticketData{Ticket: t, Style: template.CSS(view.Style() + pageCSS + ProblemsStyle() + ticketCSS + site.ElectionStyle()), Problems: ProblemsOf(r)}
 	d.Totals, d.Problems.Notes = r.Totals(), append(d.Problems.Notes, t.Gaps...)
-	d.Timeline, d.MoreMoments = first(r.Timeline(), mostMoments)
+	d.Problems.Illustrate(r)
+	d.Timeline = TimelineOf(r, Focus{})
+	if r.Source != nil {
+		d.Evidence = prose.Command(slices.Concat([]string{"kscope", "capture"}, r.Source, []string{"--exchange", "N"})...)
+	}
 	groups := slices.DeleteFunc(r.Groups(), func(g rules.Group) bool { return len(g.Partitions)+len(g.Rebalances) == 0 })
 	slices.SortStableFunc(groups, func(a, b rules.Group) int { return cmp.Compare(b.Lag, a.Lag) })
 	groups, d.MoreGroups = first(groups, mostGroups)

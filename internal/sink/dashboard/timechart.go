@@ -58,7 +58,7 @@ type hover struct {
 func (p *Page) timeline(groups []*stats.Group) timeline {
 	total := &p.apis.Total.Timeline
 	requests := requestChart(total, groups)
-	t := timeline{Ticks: timeTicks(total), Legend: requests.Series}
+	t := timeline{Ticks: timeTicks(total.Start(), time.Duration(len(total.Bins()))*total.Step(), 8), Legend: requests.Series}
 	t.Charts = append(t.Charts, requests, singleChart(total, "Data", "response", func(b stats.Bin) int64 { return b.Bytes }, sizePerSecond))
 	if p.apis.Total.Failed > 0 {
 		t.Charts = append(t.Charts, singleChart(total, "Errors", "error", func(b stats.Bin) int64 { return b.Failed }, perSecond))
@@ -137,13 +137,12 @@ func perSecond(n float64) string {
 	return prose.Number(int(n)) + "/s"
 }
 
-// timeTicks returns round times on the axis, at most ten.
-func timeTicks(t *stats.Timeline) (ticks []tick) {
-	start, length := t.Start(), time.Duration(len(t.Bins()))*t.Step()
+// timeTicks returns round times on an axis, with at most a number of steps between them.
+func timeTicks(start time.Time, length, steps time.Duration) (ticks []tick) {
 	step := time.Millisecond
 	for _, s := range []time.Duration{1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 15_000, 30_000, 60_000, 120_000, 300_000, 600_000, 900_000, 1800_000,
 		3600_000, 7200_000, 10800_000, 21600_000, 43200_000, 86400_000, 7 * 86400_000, 30 * 86400_000, 365 * 86400_000, 3650 * 86400_000} {
-		if step = s * time.Millisecond; length/step <= 8 {
+		if step = s * time.Millisecond; length/step <= steps {
 			break
 		}
 	}

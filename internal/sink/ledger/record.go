@@ -27,6 +27,8 @@ type Record struct {
 	// Cluster is set in the same records. It is its id if the traffic has several, or else "".
 	Cluster string
 
+	Delta int32 // its offset in its batch
+
 	fate          batch.Fate // for a record of a Scan, which has no steps
 	books         *books     // of its cluster
 	transactional bool
@@ -244,7 +246,7 @@ func newRecord(s *sighting, p model.Place) *Record {
 	r := &Record{
 		Record:    content.Record{Topic: p.Topic, Partition: p.Index, Offset: content.NoOffset, Key: keep(s.Key), Value: keep(s.Value)},
 		Timestamp: s.timestamp, Twin: content.NoOffset, contents: s.contents, identity: s.identity, size: size + recordSize + len(p.Topic),
-		transactional: s.batch.Transactional, idempotent: s.batch.ProducerID >= 0, epoch: s.batch.ProducerEpoch,
+		Delta: int32(s.Offset - s.batch.BaseOffset), transactional: s.batch.Transactional, idempotent: s.batch.ProducerID >= 0, epoch: s.batch.ProducerEpoch,
 	}
 	for _, h := range s.headers {
 		r.Headers, r.size = append(r.Headers, value.Header{Name: h.Name, Value: keep(h.Value)}), r.size+headerSize+len(h.Name)

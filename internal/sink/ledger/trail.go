@@ -22,6 +22,8 @@ type Trail struct {
 	Lines []Line // in the order of time
 	// Notes are about the damage of the record, and what the capture does not show.
 	Notes []string
+
+	isCut bool // the record had more steps
 }
 
 // Title returns the place of the record, such as "orders/2 at 41".
@@ -45,7 +47,7 @@ func (r *Record) Trail() (t Trail) {
 		}
 		t.Lines = append(t.Lines, Line{steps[i], describe(steps[i], steps[:i])})
 	}
-	t.Notes = r.damageNotes()
+	t.Notes, t.isCut = r.damageNotes(), r.More > 0
 	if r.More > 0 {
 		t.Notes = append(t.Notes, prose.CountOf(r.More, "more step is", "more steps are")+" not shown")
 	}
@@ -69,14 +71,17 @@ func (t Trail) Condensed() Trail {
 		for n < len(rest) && rest[n].Text == line.Text {
 			n++
 		}
-		if n < 3 {
+		switch {
+		case n < 3:
 			n = 1
-		} else {
+		case t.isCut && n == len(rest):
+			line.Text += fmt.Sprintf(", at least %d times", n)
+		default:
 			line.Text += fmt.Sprintf(", %d times in %s", n, durationText(rest[n-1].At.Sub(line.At)))
 		}
 		lines, rest = append(lines, line), rest[n:]
 	}
-	return Trail{lines, t.Notes}
+	return Trail{lines, t.Notes, t.isCut}
 }
 
 // withGroup returns a fetch with the group for which its client has committed the record later.

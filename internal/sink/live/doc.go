@@ -27,9 +27,10 @@
 //	GET  check     the error in a filter
 //	GET  values    frequent values of a field, for completion
 //	GET  copy      an exchange as a command, as test vectors, or the JSON of its request: form
-//	GET  panel     connections, topics, groups or problems, as HTML: name
+//	GET  panel     a tab as HTML: name, and topic, partition, group or client to reduce it
 //	GET  records   records that the filter selects, as HTML: from, record
 //	GET  find      the number of the entry of an exchange: id
+//	GET  position  that of an entry in a selection
 //	GET  draft     a record for editing: record
 //	GET  save      the messages of a selection as a pcapng file, with comments
 //	GET  statistics   all exchanges as a page with charts (package dashboard)

@@ -84,6 +84,14 @@ type detail struct {
 	record *ledger.Record // whose bytes are wanted, or nil
 }
 
+// Topics returns the topics of the exchange, unless they are too many for a line.
+func (d detail) Topics() []string {
+	if len(d.Topic) > 5 {
+		return nil
+	}
+	return d.Topic
+}
+
 // shortView is a message with only its names and values.
 type shortView struct {
 	Title string
@@ -148,7 +156,7 @@ func (v *Server) article(d *detail, x *exchange.Exchange) error {
 		names.Learn(r.Tape)
 		s := view.Section{Title: part.title, Summary: prose.Count(part.message.Len(), "byte"), Doc: v.doc(d, r, m.response, names)}
 		if d.record != nil && d.Pin == "" {
-			s.Doc.Focus, d.Pin = placeOf(s.Doc.Tape, d.record, part.title)
+			s.Doc.Focus, d.Pin = placeOf(s.Doc.Tape, d.record, v.store.equalsBefore(d.record, d.listed.Number, part.message == &x.Request), part.title)
 		}
 		if r.Spec != nil {
 			s.Message, s.Version = r.Spec.Name, r.Spec.Version
@@ -223,7 +231,6 @@ func facts(e *entry) (all []view.Fact) {
 			all = append(all, view.Fact{Label: label, Value: value})
 		}
 	}
-	add("Client", e.ClientID)
 	add("Address", e.ClientAddr)
 	add("Software", e.Software)
 	add("User", e.User)

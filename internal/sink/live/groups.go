@@ -35,6 +35,15 @@ type group struct {
 	Story   []rules.Moment // the last rebalances
 }
 
+// Filter returns one for the exchanges of the group and of its members, whose fetches do not name it.
+func (g *group) Filter() string {
+	filter := fmt.Sprintf("group == %q", g.Name)
+	for _, m := range g.Members {
+		filter += fmt.Sprintf(" || client == %q", m.Client)
+	}
+	return filter
+}
+
 // member is a client of a group.
 type member struct {
 	Client string
@@ -62,13 +71,15 @@ var layers = map[string]int{"beat": 0, "commit": 1, "sync": 2, "join": 3, "leave
 // timelines are groups over the time from Start to End.
 type timelines struct {
 	Start, End time.Time
+	Only       string // see newTimelines
+	IsAll      bool   // there is no filter
 	Groups     []*group
 	More       int // groups that are not shown
 }
 
-// newTimelines collects the groups in a selection.
-func newTimelines(s *selected) *timelines {
-	t := &timelines{}
+// newTimelines collects the groups in a selection, or only one of them unless its name is "".
+func newTimelines(s *selected, only string) *timelines {
+	t := &timelines{Only: only, IsAll: s.isAll}
 	for i := s.gone; i < s.count(); i++ {
 		if e := s.at(i); len(e.Group) > 0 && !e.At.IsZero() {
 			if t.Start.IsZero() || e.At.Before(t.Start) {
@@ -87,6 +98,9 @@ func newTimelines(s *selected) *timelines {
 			continue
 		}
 		for _, name := range e.Group {
+			if !t.shows(name) {
+				continue
+			}
 			g := known[name]
 			if g == nil {
 				g = &group{Name: name}
@@ -109,12 +123,23 @@ func newTimelines(s *selected) *timelines {
 	return t
 }
 
-// with adds the state of the groups, and keeps the first ones in that order.
-func (t *timelines) with(all []standing) *timelines {
+func (t *timelines) shows(group string) bool { return t.Only == "" || t.Only == group }
+
+// with adds the state of the groups, and keeps the first ones in that order. Without a filter, it also adds the
+// groups that have no exchanges.
+func (t *timelines) with(all []Standing) *timelines {
 	const mostRebalances = 20
 	before := map[string]int{} // how many groups follow each, and itself
+	known := map[string]bool{}
+	for _, g := range t.Groups {
+		known[g.Name] = true
+	}
 	for i := range all {
-		before[all[i].Name] = len(all) - i
+		name := all[i].Name
+		before[name] = len(all) - i
+		if t.IsAll && t.shows(name) && !known[name] {
+			t.Groups = append(t.Groups, &group{Name: name})
+		}
 	}
 	slices.SortStableFunc(t.Groups, func(a, b *group) int { return cmp.Compare(before[b.Name], before[a.Name]) })
 	if more := len(t.Groups) - mostGroups; more > 0 {

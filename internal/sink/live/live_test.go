@@ -35,6 +35,7 @@ type page struct {
 func open(t *testing.T, set func(*live.Store), record func(*synth.Recorder)) *page {
 	t.Helper()
 	report := rules.New(codec, "4.4")
+	report.KeepHistory(0)
 	store, err := live.NewStore(codec, "trace.pcap", "4.4", report)
 	if err != nil {
 		t.Fatal(err)
@@ -253,11 +254,11 @@ func TestPanels(t *testing.T) {
 		a.Call("Produce", 2, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"records":[{"records":[{"value":"QUJD"}]}]}]}]}`, `{}`)
 	})
 	for name, want := range map[string][]string{
-		"connections": {`data-filter="connection == 2"`, "Fetch <b>v12</b>", "10.0.0.6:50001"},
-		"topics":      {`data-filter="topic == &#34;orders&#34;"`, "mail"},
-		"groups":      {`data-filter="group == &#34;mail&#34;"`, `class="join"`, `class="failed"`, "1 rebalance"},
-		"overview":    {"which Kafka 4.4 does not support", `data-filter="group == &#34;mail&#34;"`, `data-filter="topic == &#34;orders&#34;"`},
-		"problems":    {"which Kafka 4.4 does not support", `data-filter="number in [6]"`},
+		"connections": {`filter=connection%20%3D%3D%202"`, "Fetch <b>v12</b>", "10.0.0.6:50001"},
+		"topics":      {`filter=topic%20%3D%3D%20%22orders%22"`, `<a href="#tab=timeline&amp;client=mail">`},
+		"groups":      {`#tab=timeline&amp;group=mail"`, `class="join"`, `class="failed"`, "1 rebalance"},
+		"overview":    {"which Kafka 4.4 does not support", `#tab=groups&amp;group=mail"`, `%22orders%22"`},
+		"problems":    {"which Kafka 4.4 does not support", `filter=number%20in%20%5B6%5D"`},
 	} {
 		status, body := p.get("panel", "name", name)
 		for _, text := range want {

@@ -13,22 +13,27 @@ import (
 type overview struct {
 	Preface  string
 	Problems dashboard.Problems
-	Groups   []standing
+	Checked  []string // follows the topics if there are problems
+	Groups   []Standing
 	More     int // groups that are not shown
 	Topics   []*dashboard.Topic
 }
 
-// standing is a group with its worst problem, which is nil if it has none.
-type standing struct {
+// Standing is a group with its worst problem, which is nil if it has none.
+type Standing struct {
 	rules.Group
 	Problem *finding.Finding
 }
 
 func (v *Server) overview() overview {
-	o := overview{Problems: v.store.quotedProblems(), Topics: v.store.topics()}
+	o := overview{Problems: v.store.Problems(), Topics: v.store.topics()}
 	if v.Preface != nil {
 		o.Preface = v.Preface()
 	}
+	if o.Problems.Verdict == "" {
+		o.Checked, o.Problems.Notes = o.Problems.Notes, nil
+	}
+	o.Problems.Illustrate(v.store.report)
 	o.Groups = standings(v.store.report.Groups(), o.Problems.Incidents)
 	if more := len(o.Groups) - mostGroups; more > 0 {
 		o.Groups, o.More = o.Groups[:mostGroups], more
@@ -36,8 +41,13 @@ func (v *Server) overview() overview {
 	return o
 }
 
+// Standings returns the groups with the worst first.
+func (s *Store) Standings() []Standing {
+	return standings(s.report.Groups(), s.problems.Get().Incidents)
+}
+
 // standings returns the groups with the worst first: by the severity of their problem, and then by their lag.
-func standings(groups []rules.Group, incidents []finding.Incident) []standing {
+func standings(groups []rules.Group, incidents []finding.Incident) []Standing {
 	worst := map[string]*finding.Finding{}
 	for _, in := range incidents {
 		for _, f := range slices.Concat([]finding.Finding{in.Finding}, in.Causes, in.Effects) {
@@ -47,16 +57,16 @@ func standings(groups []rules.Group, incidents []finding.Incident) []standing {
 		}
 	}
 	delete(worst, "")
-	all := make([]standing, len(groups))
+	all := make([]Standing, len(groups))
 	for i, g := range groups {
-		all[i] = standing{g, worst[g.Name]}
+		all[i] = Standing{g, worst[g.Name]}
 	}
-	slices.SortStableFunc(all, func(a, b standing) int { return cmp.Or(cmp.Compare(b.rank(), a.rank()), cmp.Compare(b.Lag, a.Lag)) })
+	slices.SortStableFunc(all, func(a, b Standing) int { return cmp.Or(cmp.Compare(b.rank(), a.rank()), cmp.Compare(b.Lag, a.Lag)) })
 	return all
 }
 
 // rank is 0 without a problem, and grows with its severity.
-func (s *standing) rank() int {
+func (s *Standing) rank() int {
 	if s.Problem == nil {
 		return 0
 	}

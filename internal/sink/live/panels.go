@@ -8,13 +8,10 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture"
-	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/dashboard"
@@ -25,14 +22,17 @@ import (
 const mostConnections = 500
 
 // panels are the tabs of the page with their data, which their templates show.
-var panels = map[string]func(*Server, *selected) any{
-	"connections": func(v *Server, _ *selected) any { return v.store.connections() },
-	"topics":      func(v *Server, _ *selected) any { return v.store.topics() },
-	"overview":    func(v *Server, _ *selected) any { return v.overview() },
-	"groups": func(v *Server, s *selected) any {
-		return newTimelines(s).with(standings(v.store.report.Groups(), v.store.problems.Get().Incidents))
+var panels = map[string]func(*Server, *selected, dashboard.Focus) any{
+	"connections": func(v *Server, _ *selected, _ dashboard.Focus) any { return v.store.connections() },
+	"topics":      func(v *Server, _ *selected, _ dashboard.Focus) any { return v.store.topics() },
+	"overview":    func(v *Server, _ *selected, _ dashboard.Focus) any { return v.overview() },
+	"problems":    func(v *Server, _ *selected, _ dashboard.Focus) any { return v.store.Problems() },
+	"groups": func(v *Server, s *selected, f dashboard.Focus) any {
+		return newTimelines(s, f.Group).with(v.store.Standings())
 	},
-	"problems": func(v *Server, _ *selected) any { return v.store.quotedProblems() },
+	"timeline": func(v *Server, _ *selected, f dashboard.Focus) any {
+		return map[string]any{"Focus": f, "Timeline": dashboard.TimelineOf(v.store.report, f)}
+	},
 }
 
 // panel writes a tab of the page.
@@ -43,8 +43,9 @@ func (v *Server) panel(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
+	focus := dashboard.Focus{Topic: r.FormValue("topic"), Partition: r.FormValue("partition"), Group: r.FormValue("group"), Client: r.FormValue("client")}
 	if s, ok := v.selected(w, r); ok {
-		v.execute(w, name+".html", data(v, &s))
+		v.execute(w, name+".html", data(v, &s, focus))
 	}
 }
 
@@ -62,8 +63,8 @@ func (s *Store) topics() []*dashboard.Topic {
 	return s.page.Topics()
 }
 
-// quotedProblems returns the problems with quotes of records, which the page shows anyway.
-func (s *Store) quotedProblems() dashboard.Problems {
+// Problems returns the problems with quotes of records, which the page shows anyway.
+func (s *Store) Problems() dashboard.Problems {
 	p := s.problems.Get()
 	p.Excerpts = true
 	return p
@@ -136,48 +137,36 @@ func (v *Server) save(w http.ResponseWriter, r *http.Request) {
 }
 
 // functions returns the functions of the templates.
-func functions() template.FuncMap {
+func (s *Store) functions() template.FuncMap {
+	named := func(kind string) func(string) template.HTML {
+		return func(name string) template.HTML { return s.named(kind, name, name) }
+	}
 	return template.FuncMap{
-		"count":    func(n int64) string { return prose.Number(int(n)) },
-		"size":     row.SizeText,
-		"evidence": evidence,
-		"record":   recordFilter,
-		"line":     dashboard.LagLine,
-		"waiting":  func(l rules.Lag) string { return offsetFilter(l.Topic, fmt.Sprint(l.Index), l.Committed) },
+		"count": func(n int64) string { return prose.Number(int(n)) },
+		"size":  row.SizeText,
+		"title": func(word string) string { return strings.ToUpper(word[:1]) + word[1:] },
+		"line":  dashboard.LagLine,
+
+		"has": s.has, "link": s.link, "action": s.action, "text": s.linked, "step": s.linkedStep,
+		"group": named("group"), "topic": named("topic"), "client": named("client"), "partition": s.partitionLink,
+		"evidence": ExchangesOf, "records": RecordsOf, "offset": offsetFilter,
+
 		"names": func(all stats.Counts) string {
-			var names []string
-			for i, c := range all.Sorted() {
-				if i == 4 {
-					names = append(names, fmt.Sprintf("%d more", len(all)-i))
-					break
-				}
-				names = append(names, c.Name)
-			}
-			return strings.Join(names, ", ")
+			return strings.Join(frequent(all, func(name string) string { return name }), ", ")
+		},
+		"clients": func(all stats.Counts) template.HTML {
+			return template.HTML(strings.Join(frequent(all, func(name string) string { return string(s.named("client", name, name)) }), ", "))
 		},
 	}
 }
 
-// evidence returns a filter for the exchanges of a finding, or "".
-func evidence(f *finding.Finding) string {
-	var numbers []string
-	for _, n := range f.Exchanges {
-		numbers = append(numbers, strconv.Itoa(n))
+// frequent returns the texts of the most frequent names, and the number of the others.
+func frequent(all stats.Counts, text func(name string) string) (texts []string) {
+	for i, c := range all.Sorted() {
+		if i == 4 {
+			return append(texts, fmt.Sprintf("%d more", len(all)-i))
+		}
+		texts = append(texts, text(c.Name))
 	}
-	if numbers == nil {
-		return ""
-	}
-	return "number in [" + strings.Join(numbers, ", ") + "]"
-}
-
-// recordFilter returns a filter for the record that a finding is about, or "".
-func recordFilter(f *finding.Finding) string {
-	if f.Offset == nil {
-		return ""
-	}
-	return offsetFilter(f.Subject.Topic, f.Subject.Partition.String(), *f.Offset)
-}
-
-func offsetFilter(topic, partition string, offset int64) string {
-	return fmt.Sprintf("topic == %q && partition == %s && offset == %d", topic, partition, offset)
+	return texts
 }

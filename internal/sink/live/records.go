@@ -3,18 +3,19 @@ package live
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
+	"unicode/utf8"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/value"
-	"github.com/kscope/kscope/tape"
 )
 
 // Limits of the tab Records.
@@ -27,6 +28,7 @@ const (
 
 // recordPage is the data for records.html.
 type recordPage struct {
+	Filter     string
 	Lines      []recordLine
 	Count      string
 	From, Next int // positions of this page, and of the next one if there is one
@@ -41,11 +43,13 @@ type recordPage struct {
 type recordLine struct {
 	*ledger.Record
 	At, Position, KeyText, Format, ValueText string
+	Mark                                     string // a word for what is wrong with it, or ""
 }
 
 // recordDetail is the record that is open.
 type recordDetail struct {
 	*ledger.Record
+	Problems []*finding.Finding
 	Parts    []recordPart
 	Story    ledger.Trail
 	Exchange int // the first one that contains it, or 0
@@ -99,7 +103,7 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, reason(err), http.StatusBadRequest)
 		return
 	}
-	p := recordPage{Count: prose.Count(all, "record"), Notes: s.recordNotes(), Newest: number(r, "until")}
+	p := recordPage{Filter: r.FormValue("filter"), Count: prose.Count(all, "record"), Notes: s.recordNotes(), Newest: number(r, "until")}
 	if f != nil {
 		if p.Count = prose.Number(len(ids)) + " of " + p.Count; len(ids) == 0 {
 			p.Count += hint(f)
@@ -117,15 +121,16 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	if p.Previous = max(p.From-pageRecords, 0); p.From+pageRecords < len(ids) {
 		p.Next = p.From + pageRecords
 	}
+	about := s.recordFindings()
 	for _, id := range ids[p.From:min(p.From+pageRecords, len(ids))] {
 		if found := s.record(id); found != nil {
-			p.Lines = append(p.Lines, s.recordLine(found))
+			p.Lines = append(p.Lines, s.recordLine(found, about))
 		}
 	}
 	if open := s.record(number(r, "record")); open != nil {
-		p.Open = s.recordDetail(open)
+		p.Open = s.recordDetail(open, about)
 	} else if len(p.Lines) == 1 && f != nil {
-		p.Open = s.recordDetail(p.Lines[0].Record)
+		p.Open = s.recordDetail(p.Lines[0].Record, about)
 	}
 	v.execute(w, "records.html", p)
 }
@@ -139,18 +144,48 @@ func (s *Store) recordNotes() []string {
 	return s.ledger.Notes()
 }
 
-func (s *Store) recordLine(r *ledger.Record) recordLine {
+// recordFindings are the findings that name offsets.
+type recordFindings []*finding.Finding
+
+func (s *Store) recordFindings() (all recordFindings) {
+	for _, in := range s.problems.Get().Incidents {
+		for _, f := range slices.Concat([]finding.Finding{in.Finding}, in.Causes, in.Effects) {
+			if f.Offset != nil || f.Offsets != nil {
+				all = append(all, &f)
+			}
+		}
+	}
+	return all
+}
+
+// of returns those about a record. For damage, its trail knows better, since an offset can have had several records.
+func (all recordFindings) of(r *ledger.Record) (found []*finding.Finding) {
+	has := func(in finding.Range) bool { return in.First <= r.Offset && r.Offset <= in.Last }
+	for _, f := range all {
+		isSpared := f.Kind == finding.Damage && r.Damage == nil
+		isInTopic := f.Subject.Topic == r.Topic && f.Subject.Cluster == r.Cluster
+		if isInTopic && !isSpared && slices.ContainsFunc(dashboard.RangesOf(f, r.Partition), has) {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+func (s *Store) recordLine(r *ledger.Record, about recordFindings) recordLine {
 	l := recordLine{Record: r, At: r.Time().Format("15:04:05.000"), KeyText: prose.Cut(s.Decoder.Key(&r.Record).Cell(), cellText)}
 	v := s.Decoder.Value(&r.Record)
 	l.Format, l.ValueText = string(v.Format), prose.Cut(v.Cell(), cellText)
 	if r.Offset != content.NoOffset {
 		l.Position = strconv.FormatInt(r.Offset, 10)
 	}
+	if l.Mark = r.Remark(); l.Mark == "" && about.of(r) != nil {
+		l.Mark = dashboard.Fate(about.of(r)[0])
+	}
 	return l
 }
 
-func (s *Store) recordDetail(r *ledger.Record) *recordDetail {
-	d := &recordDetail{Record: r, Story: r.Trail().Condensed()}
+func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDetail {
+	d := &recordDetail{Record: r, Problems: about.of(r), Story: r.Trail().Condensed()}
 	if i := slices.IndexFunc(d.Story.Lines, func(l ledger.Line) bool { return l.Row != nil }); i >= 0 {
 		d.Exchange = d.Story.Lines[i].Exchange
 	}
@@ -158,7 +193,7 @@ func (s *Store) recordDetail(r *ledger.Record) *recordDetail {
 		text := f.Text()
 		var indented bytes.Buffer
 		if f.Format != value.Text && len(text) < detailText && json.Indent(&indented, []byte(text), "", "  ") == nil {
-			text = indented.String()
+			text = unescaped(indented.String())
 		}
 		d.Parts = append(d.Parts, recordPart{name, f.Kind(), prose.Cut(text, detailText), f.Problem()})
 	}
@@ -170,20 +205,19 @@ func (s *Store) recordDetail(r *ledger.Record) *recordDetail {
 	return d
 }
 
-// placeOf returns the node of a record in a message with a title. The text says where its value is, for
-// the script: the id of the section, the byte space and the offset. It is "" if the message lacks the record.
-func placeOf(t *tape.Tape, r *ledger.Record, title string) (node int, text string) {
-	for i := range t.Nodes {
-		if info := t.Info(t.At(i)); info.Field != nil || info.Name != "Record" && info.Name != "Message" {
-			continue
+// escapes finds the escapes in JSON, and two of them that can be one character.
+var escapes = lazy.Compile(`\\u[dD][89abAB]\w\w\\u\w{4}|\\u\w{4}|\\.`)
+
+// unescaped returns JSON with letters and other visible characters in the place of their escapes.
+func unescaped(text string) string {
+	return escapes().ReplaceAllStringFunc(text, func(escape string) string {
+		var plain string
+		_ = json.Unmarshal([]byte(`"`+escape+`"`), &plain) // it stays empty
+		if r, size := utf8.DecodeRuneInString(plain); size > 1 && r != utf8.RuneError && strconv.IsPrint(r) {
+			return plain
 		}
-		v := t.Value(t.At(i))
-		if at, ok := v.Get("value").Ref(); ok && bytes.Equal(v.Get("value").Bytes(), r.Value) && bytes.Equal(v.Get("key").Bytes(), r.Key) {
-			off, end := t.Span(at)
-			return i, fmt.Sprint(strings.ToLower(title), " ", t.SpaceOf(i), " ", off, " ", end)
-		}
-	}
-	return 0, ""
+		return escape
+	})
 }
 
 // hint returns a suffix for a count of 0 if a filter, which may be nil, has a misspelled name.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -47,6 +48,19 @@ func (v *Server) rows(w http.ResponseWriter, r *http.Request) {
 	to := min(from+min(max(number(r, "count"), 0), maxRows), s.count())
 	slow := v.store.slow()
 	writeJSON(w, map[string]any{"from": from, "rows": v.store.listed(&s, from, to, slow)})
+}
+
+// position writes the position of an entry in a selection, or -1.
+func (v *Server) position(w http.ResponseWriter, r *http.Request) {
+	s, ok := v.selected(w, r)
+	if !ok {
+		return
+	}
+	i := slices.Index(s.numbers, number(r, "number"))
+	if i >= 0 {
+		i += s.gone
+	}
+	writeJSON(w, i)
 }
 
 // listed returns the rows at some positions of a selection.

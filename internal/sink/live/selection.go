@@ -46,6 +46,7 @@ type selected struct {
 	gone    int
 	numbers []int
 	hint    string
+	isAll   bool // there is no filter
 }
 
 // count returns the number of entries, with those that are gone.
@@ -74,7 +75,7 @@ func (l *selection) update(s *Store, how arrangement) (selected, error) {
 		lost++
 	}
 	l.numbers, l.gone = l.numbers[lost:], l.gone+lost
-	all := selected{k, l.id, l.gone, l.numbers, l.hint}
+	all := selected{k, l.id, l.gone, l.numbers, l.hint, l.filter == nil}
 	if how == (arrangement{}) {
 		return all, l.err
 	}

@@ -56,7 +56,7 @@ func scripts() []string {
 // NewServer returns a server with a new token. Reference is the web reference (package
 // site).
 func NewServer(s *Store, reference http.Handler) (*Server, error) {
-	t, err := dashboard.NewTemplate(functions()).ParseFS(embedded, "static/*.html")
+	t, err := dashboard.NewTemplate(s.functions()).ParseFS(embedded, "static/*.html")
 	if err != nil {
 		return nil, err
 	}
@@ -83,6 +83,7 @@ func NewServer(s *Store, reference http.Handler) (*Server, error) {
 	v.mux.HandleFunc("GET /panel", v.panel)
 	v.mux.HandleFunc("GET /records", v.records)
 	v.mux.HandleFunc("GET /find", v.find)
+	v.mux.HandleFunc("GET /position", v.position)
 	v.mux.HandleFunc("GET /draft", v.draft)
 	v.mux.HandleFunc("POST /produce", v.produce)
 	v.mux.HandleFunc("GET /copy", v.copy)
@@ -137,7 +138,7 @@ func isLocal(host string) bool {
 }
 
 func (v *Server) page(w http.ResponseWriter, _ *http.Request) {
-	v.execute(w, "page.html", map[string]any{"Source": v.store.source, "Fields": append(row.Fields(), row.RecordFields()...), "Live": v.store.Live})
+	v.execute(w, "page.html", map[string]any{"Source": v.store.source, "Fields": append(row.Fields(), row.RecordFields()...), "Live": v.store.Live, "Tabs": v.store.Tabs})
 }
 
 func (v *Server) style(w http.ResponseWriter, _ *http.Request) {

@@ -52,6 +52,8 @@ type Store struct {
 	Live bool
 	// Decoder decodes records. It must not change after the first call of Add.
 	Decoder *content.Decoder
+	// Tabs are those that the source has something for. Without that of exchanges, Add keeps none.
+	Tabs []string
 
 	codec    *message.Codec
 	source   string
@@ -70,6 +72,7 @@ type Store struct {
 	conns           connections
 	ledger          *ledger.Ledger
 	topicNames      map[[16]byte]string // by their ids
+	clients         map[string]bool     // the first maxClients
 	listens         []string            // see Listens
 	page            *dashboard.Page
 	seen            traffic.Summary
@@ -122,8 +125,8 @@ type subject struct {
 	api  string
 }
 
-// maxRecent bounds Store.recent.
-const maxRecent = 1 << 14
+// The bounds of Store.recent and Store.clients.
+const maxRecent, maxClients = 1 << 14, 1 << 12
 
 // NewStore returns an empty Store. Source is the name of the capture. Its statistics compare
 // clients with a release of Kafka. The report must receive each exchange before the Store.
@@ -134,10 +137,13 @@ func NewStore(c *message.Codec, source string, release catalog.Release, report *
 		MaxExchanges: defaultExchanges, MaxBytes: defaultBytes, MaxRowBytes: defaultBytes,
 		codec: c, source: source, page: page, report: report, problems: problems,
 		Decoder: content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true, Diagnosis: report}),
-		topicNames: map[[16]byte]string{},
-		recent:     map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
+		topicNames: map[[16]byte]string{}, clients: map[string]bool{},
+		Tabs:   []string{"overview", "records", "groups", "topics", "timeline", "exchanges", "connections", "statistics"},
+		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
 	}, err
 }
+
+func (s *Store) has(tab string) bool { return slices.Contains(s.Tabs, tab) }
 
 // Err implements traffic.Guarded. The page can have further panics after Close.
 func (s *Store) Err() error { return s.guard.Err() }
@@ -147,6 +153,10 @@ func (s *Store) Needs() traffic.Need { return traffic.Everything }
 
 // Add adds an exchange. It copies what it keeps.
 func (s *Store) Add(x *traffic.Event) error {
+	if !s.has("exchanges") {
+		s.change()
+		return nil
+	}
 	e := &entry{Row: x.Row, end: x.End(), about: shortened(string(x.AppendSummary(nil))), conn: originOf(x.Exchange.Conn), messages: keep(&x.Exchange.Exchange)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -212,7 +222,10 @@ func (s *Store) Listens(address string) {
 }
 
 // Refused implements traffic.ConnSink.
-func (s *Store) Refused(capture.Attempt) {
+func (s *Store) Refused(capture.Attempt) { s.change() }
+
+// change lets pages know that the report has changed.
+func (s *Store) change() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.changes++
@@ -278,6 +291,9 @@ func (s *Store) share(e *entry) {
 	size := int64(entrySize + len(e.about) + len(e.Comment) + len(e.Undecoded))
 	if last == nil {
 		last, size = &entry{}, size+sharedSize
+	}
+	if e.Client != last.Client && len(s.clients) < maxClients {
+		s.clients[cmp.Or(e.ClientID, e.Host)] = true
 	}
 	if e.Software != last.Software || e.User != last.User {
 		size += int64(len(e.Software) + len(e.User))

@@ -38,7 +38,11 @@ func (v *Server) values(w http.ResponseWriter, r *http.Request) {
 // check returns the error in a filter, or "".
 func (v *Server) check(w http.ResponseWriter, r *http.Request) {
 	problem := ""
-	if _, err := v.selections.of(v.store, r.FormValue("filter")); err != nil {
+	l, err := v.selections.of(v.store, r.FormValue("filter"))
+	if err == nil {
+		_, err = l.update(v.store, arrangement{}) // some errors need an exchange
+	}
+	if err != nil {
 		problem = reason(err)
 	}
 	writeJSON(w, problem)

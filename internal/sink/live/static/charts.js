@@ -4,12 +4,12 @@
   const {el} = kscope;
   const {$} = live;
   const charts = $('charts'), times = $('times'), durations = $('durations'), brush = $('brush');
-  const hues = ['response', 'batch', 'body', 'record', 'header', 'tags', 'request', 'faint'];
-  // An API keeps its color, whatever its rank becomes.
-  const taken = new Map();
+  // An API keeps its color, whatever its rank becomes. The usual ones have the same on each page.
+  const taken = new Map(Object.entries({Fetch: 'response', Produce: 'batch', OffsetCommit: 'request', Metadata: 'tags'}));
+  const free = ['header', 'record', 'body'];
   const hueOf = api => {
-    if (api && !taken.has(api.name) && taken.size < hues.length - 1) taken.set(api.name, hues[taken.size]);
-    return taken.get(api?.name) ?? hues.at(-1);
+    if (api && !taken.has(api.name) && free.length) taken.set(api.name, free.shift());
+    return taken.get(api?.name) ?? 'faint';
   };
   const levels = 90, pointsPerBin = 2; // see charts.go
   const axis = 16, margin = 52; // pixels for the labels below and to the left

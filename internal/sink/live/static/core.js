@@ -80,8 +80,11 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
       describe();
       live.tell('changed', live.state);
     };
-    events.onerror = () => {
-      $('state').textContent = 'kscope has ended';
+    // A filter can also fail later, at an exchange that has just arrived.
+    events.onerror = async () => {
+      const problem = await live.json('check', {filter: live.query()}).catch(() => null);
+      if (problem === '') return; // the browser connects again
+      $('state').textContent = problem ?? 'kscope has ended';
       $('state').className = 'off';
     };
   };
@@ -95,9 +98,10 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
       rate = before ? (all - before.all) * 1000 / (now - before.now) : 0;
       before = {all, now};
     }
-    const parts = [`${live.number(all)} exchange${all === 1 ? '' : 's'}`];
+    const listed = !!$('tab-exchanges'); // otherwise kscope asks a cluster itself
+    const parts = listed ? [`${live.number(all)} exchange${all === 1 ? '' : 's'}`] : [ended ? 'finished' : 'watching'];
     if (gone) parts.push(`the first ${live.number(gone)} removed`);
-    if (!ended) parts.push(rate >= 1 ? `${live.number(Math.round(rate))}/s` : 'waiting');
+    if (listed && !ended) parts.push(rate >= 1 ? `${live.number(Math.round(rate))}/s` : 'live');
     if (error) parts.push(error);
     $('state').textContent = parts.join(' · ');
     $('state').className = error ? 'failed' : ended ? '' : 'on';
@@ -105,10 +109,10 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     $('problems').textContent = live.state.problems ? live.number(live.state.problems) : '';
     const {listens} = live.state;
     const waiting = `Waiting for Kafka requests${listens ? `: connect a client with bootstrap.servers=${listens[0]}` : '…'}`;
-    const text = error || notes || (all ? '' : ended ? 'There are no Kafka requests in this capture.' : waiting);
+    const text = error || notes || (all || !listed ? '' : ended ? 'There are no Kafka requests in this capture.' : waiting);
     $('empty').replaceChildren(text);
     $('empty').hidden = !text;
-    $('empty').classList.toggle('alone', !all);
+    $('empty').classList.toggle('alone', listed && !all);
   };
 
   $('theme').onclick = () => kscope.pressed.t();

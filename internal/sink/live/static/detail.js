@@ -45,7 +45,10 @@
   };
   live.on('selected', show);
   // open shows the exchange with an id, also if the list does not contain it, and the bytes of a record in it.
-  live.open = (id, record) => live.json('find', {id}).then(number => show({number, record}), e => kscope.notify(e.message));
+  live.open = (id, record) => live.json('find', {id}).then(number => {
+    show({number, record});
+    live.find(number);
+  }, e => kscope.notify(e.message));
 
   const close = () => {
     open = null;
@@ -90,7 +93,6 @@
       mark();
     },
     bytes: () => bytes(!hasBytes),
-    records: button => live.jump('records', `number == ${button.dataset.number}`),
     wide: () => wide(!isWide),
     copy: button => kscope.copy.menu(button, [
       ['kscope call', () => text('command')],
@@ -141,7 +143,7 @@
     size(+handle.getAttribute('aria-valuenow') + by);
   });
 
-  // An address with an exchange opens it. Its place in the list is unknown.
+  // An address with an exchange opens it.
   live.on('address', keys => {
     if (keys.has('exchange')) live.open(keys.get('exchange'), keys.get('bytes'));
     else if (open) close();

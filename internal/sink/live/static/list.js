@@ -154,8 +154,23 @@
     fresh = false;
     list.classList.remove('stale');
     draw();
+    if (selected?.position < 0) locate();
+  };
+  // locate finds the row of the open exchange, if the list has it.
+  const locate = async () => {
+    const of = selected, position = await live.json('position', {...live.selection(), number: of.number}).catch(() => -1);
+    if (of !== selected || position < 0 || position >= count) return;
+    selected.position = position;
+    if (following) follow(false);
+    reveal(position);
+    draw();
+  };
+  live.find = number => {
+    selected = {number, position: -1};
+    if (!fresh) locate();
   };
   live.on('changed', sync);
+  live.on('changed', state => state.ended && !paused && ($('follow').hidden = $('pause').hidden = true));
   // stale requests all rows again, because a mark or the order has changed.
   const stale = () => {
     generation++;

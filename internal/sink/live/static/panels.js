@@ -1,24 +1,47 @@
-// The tabs. The server writes all but the list as HTML. Their buttons lead to another tab with a filter.
+// The tabs. The server writes all but the list as HTML. Its links are addresses of this page; see links.go.
 {
   const {$} = live;
   const tabs = [...$('tabs').querySelectorAll('[role=tab]')], panel = $('panel'), split = document.querySelector('.l-split');
   const every = 2000; // milliseconds between two updates
+  const subjects = ['topic', 'partition', 'group', 'client'];
+  const examples = {records: 'key == "order-1010" || offset > 500', groups: 'client == "billing-1"', exchanges: 'api == "Fetch" && time > 100ms'};
 
   let name = 'exchanges', timer = 0, drawn = '', asked = 0;
   let records = {}; // from, record, until
-  let linked = null; // the filter, if a button has set it
+  let focus = {}; // subjects that reduce a tab
+  let linked = null; // the filter, if a link has set it
+
+  /**
+   * patch gives an element the children of another one. It keeps those that are alike, and so the focus,
+   * selected text, and the target of a click that has begun.
+   * @param {Node} old
+   * @param {Node} next
+   */
+  const patch = (old, next) => {
+    const children = [...next.childNodes];
+    while (old.childNodes.length > children.length) old.lastChild.remove();
+    children.forEach((child, i) => {
+      const known = old.childNodes[i];
+      if (!known) return old.appendChild(child);
+      if (known.isEqualNode(child)) return;
+      if (known.nodeName !== child.nodeName || !child.attributes) return known.replaceWith(child);
+      for (const {name: key} of [...known.attributes]) if (!child.hasAttribute(key)) known.removeAttribute(key);
+      for (const {name: key, value} of child.attributes) if (known.getAttribute(key) !== value) known.setAttribute(key, value);
+      patch(known, child);
+    });
+  };
   const update = async () => {
     timer = 0;
     if (name === 'exchanges' || name === 'statistics') return;
     const of = name, call = ++asked;
-    const request = name === 'records' ? ['records', {filter: live.filter, ...records}] : ['panel', {name, filter: live.query()}];
+    const request = name === 'records' ? ['records', {filter: live.filter, ...records}] : ['panel', {name, filter: live.query(), ...focus}];
     const response = await live.get(...request).catch(e => kscope.notify(e.message));
     const html = await response?.text();
     if (of !== name || call !== asked || !html || html === drawn) return;
-    const focused = document.activeElement.id, scrolled = panel.querySelector('.l-records section')?.scrollTop;
-    panel.innerHTML = drawn = html; // the server has escaped it
-    if (focused) document.getElementById(focused)?.focus({preventScroll: true});
-    if (scrolled) panel.querySelector('.l-records section')?.scrollTo(0, scrolled);
+    const next = document.createElement('div'), focused = document.activeElement.id;
+    next.innerHTML = drawn = html; // the server has escaped it
+    patch(panel, next);
+    if (focused) document.getElementById(focused)?.focus({preventScroll: true}); // a record can have moved to another row
   };
   const show = wanted => {
     const tab = tabs.find(t => t.dataset.tab === wanted) ?? tabs[0];
@@ -29,16 +52,19 @@
     }
     split.hidden = name !== 'exchanges';
     panel.hidden = name === 'exchanges';
-    $('bar').hidden = name !== 'exchanges' && name !== 'groups' && name !== 'records'; // the others show everything
+    $('bar').hidden = !examples[name] || name === 'groups' && !$('tab-exchanges'); // the others show everything
     $('bar').classList.toggle('plain', name !== 'exchanges');
+    $('filter').placeholder = `Search for words, or filter: ${examples[name]}`;
     panel.setAttribute('aria-labelledby', tab.id);
     panel.replaceChildren();
     drawn = '';
     if (name === 'statistics') panel.append(kscope.el('iframe', {src: 'statistics', title: 'Statistics'}));
     live.remember('tab', name);
+    for (const key of subjects) live.remember(key, focus[key]);
     update();
   };
-  live.on('changed', () => timer ||= setTimeout(update, every));
+  // The end of a file is shown at once.
+  live.on('changed', state => state.ended ? update() : timer ||= setTimeout(update, every));
   const arrange = changes => {
     records = changes ? {...records, ...changes} : {};
     live.remember('record', +records.record);
@@ -48,37 +74,32 @@
   live.on('address', async keys => {
     await live.setFilter(keys.get('filter') ?? '');
     records = keys.has('record') ? {record: keys.get('record')} : {};
+    focus = Object.fromEntries([...keys].filter(([key]) => subjects.includes(key)));
     live.remember('record', records.record);
     show(keys.get('tab') ?? (keys.has('filter') || keys.has('exchange') ? 'exchanges' : ''));
   });
+  document.addEventListener('click', e => {
+    const filter = kscope.fragment.read(e.target.closest('a[href^="#tab="]')?.hash ?? '').get('filter');
+    if (filter && filter !== live.filter) linked = filter;
+  });
 
-  live.jump = async (tab, filter) => {
-    live.leave();
-    await live.setFilter(linked = filter);
-    show(tab);
-  };
   // choose shows a tab. A filter that the user has not typed belongs to the last one.
   const choose = tab => {
-    if (tab.dataset.tab === name) return;
+    if (tab.dataset.tab === name && !Object.keys(focus).length) return;
     live.leave();
     if (live.filter === linked) live.setFilter('');
     linked = null;
+    focus = {};
     show(tab.dataset.tab);
   };
   // An open record holds the list still.
   const select = record => arrange({record, ...+record && !+records.until && {until: $('hold')?.dataset.until ?? 0}});
   panel.addEventListener('click', e => {
-    const data = e.target.closest('button[data-filter], [data-record], [data-records], [data-from], [data-until], [data-edit], [data-exchange]')?.dataset ?? {};
-    if (data.records) live.jump('records', data.records);
-    if (data.filter !== undefined) live.jump(data.tab ?? (data.filter ? 'exchanges' : name), data.filter);
+    const data = e.target.closest('a, [data-record], [data-from], [data-until], [data-edit]')?.dataset ?? {};
     if (data.edit) live.editRecord(data.edit);
     if (data.record) select(data.record);
     if (data.from) arrange({from: data.from});
     if (data.until) arrange({until: data.until});
-    if (!data.exchange) return;
-    live.leave();
-    show('exchanges');
-    live.open(data.exchange, data.bytes);
   });
 
   // The keys of the list do the same for records.
@@ -92,6 +113,12 @@
     const inList = kscope.pressed[key];
     kscope.pressed[key] = () => name === 'records' ? action() : inList();
   }
+  panel.addEventListener('keydown', e => {
+    const by = {ArrowDown: 1, ArrowUp: -1}[e.key];
+    if (!by || !e.target.closest('tr[data-record]')) return;
+    e.preventDefault();
+    step(by);
+  });
 
   $('tabs').addEventListener('click', e => e.target.closest('[role=tab]') && choose(e.target.closest('[role=tab]')));
   $('tabs').addEventListener('keydown', e => {

@@ -1,0 +1,228 @@
+package dashboard
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/history"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/prose"
+)
+
+// Limits of a Timeline.
+const (
+	mostPictures = 24 // of partitions, and of clients
+	mostMoments  = 500
+	markGap      = 5.5 // percent of the axis, which the number of a mark needs on a phone
+)
+
+// Timeline is the partitions, the clients and the events of a report on one axis of time. The template
+// "timeline" shows it.
+type Timeline struct {
+	Period              string   // with date and time zone
+	Axis                *Picture // with the events alone; nil if there are none
+	Partitions, Clients []*Picture
+	Events              []Event
+	Notes               []string
+}
+
+// Event is a moment with the number of its mark, or 0 if the one before it has the same.
+type Event struct {
+	rules.Moment
+	Mark int
+}
+
+// Focus reduces a Timeline to what has these names. Those that are "" do not apply.
+type Focus struct{ Topic, Partition, Group, Client string }
+
+func (f Focus) has(p *history.Partition) bool {
+	isPlace := allows(f.Topic, p.Topic) && allows(f.Partition, strconv.Itoa(int(p.Index)))
+	return isPlace && allows(f.Group, p.Group) && allows(f.Client, p.Reader, p.Writer)
+}
+
+func allows(wanted string, names ...string) bool {
+	return wanted == "" || slices.Contains(names, wanted)
+}
+
+// TimelineOf returns the timeline of a report that keeps its history.
+func TimelineOf(r *rules.Report, focus Focus) *Timeline {
+	a := artist{r.History(), r.Findings()}
+	t := &Timeline{Period: period(a.Start, a.End)}
+	if a.Start.IsZero() {
+		return t
+	}
+	marks := t.addEvents(a, r.Timeline())
+	partitions := a.partitions(focus)
+	clients := a.clients(focus, partitions)
+	for _, p := range limit(t, partitions, "partition") {
+		t.Partitions = append(t.Partitions, a.partition(p, marks))
+	}
+	for _, c := range limit(t, clients, "client") {
+		t.Clients = append(t.Clients, a.client(c, marks))
+	}
+	if a.IsFull {
+		t.Notes = append(t.Notes, "Only the first partitions and clients in the traffic have a history.")
+	}
+	return t
+}
+
+// limit returns what has room for a picture, and adds a note on the rest.
+func limit[T any](t *Timeline, all []T, unit string) []T {
+	shown, more := first(all, mostPictures)
+	if more > 0 {
+		t.Notes = append(t.Notes, "No picture is shown for "+prose.Count(more, "more "+unit)+".")
+	}
+	return shown
+}
+
+// addEvents adds the moments, and returns their marks. Those that are close share one.
+func (t *Timeline) addEvents(a artist, all []rules.Moment) (marks []mark) {
+	all = slices.DeleteFunc(all, func(m rules.Moment) bool { return m.Time.IsZero() || a.IsCut && m.Time.Before(a.Start) })
+	all, more := first(all, mostMoments)
+	if more > 0 {
+		t.Notes = append(t.Notes, "kscope report --timeline prints "+prose.Count(more, "later event")+".")
+	}
+	notices := map[string]bool{}
+	for i := range a.findings {
+		notices[a.findings[i].Text] = a.findings[i].Severity == finding.Notice
+	}
+	var each []float64
+	for _, m := range all {
+		e := Event{Moment: m}
+		if m.Kind == "finding" && notices[m.Text] {
+			e.Kind = "notice"
+		}
+		at := a.at(m.Time)
+		if len(marks) == 0 || at-marks[len(marks)-1].At >= markGap {
+			e.Mark = len(marks) + 1
+			marks = append(marks, mark{At: at, Label: strconv.Itoa(e.Mark), Text: m.Time.Format(time.TimeOnly) + " " + m.Text})
+		}
+		if e.Kind == "finding" {
+			marks[len(marks)-1].Class = "finding"
+		}
+		t.Events, each = append(t.Events, e), append(each, at)
+	}
+	if marks != nil {
+		t.Axis = a.picture("Changes and problems", marks)
+		t.Axis.Class, t.Axis.About = "events", prose.Count(len(each), "event")+", which the list describes"
+		path := ""
+		for _, at := range slices.Compact(each) {
+			path += fmt.Sprintf("M%g 40V100", at)
+		}
+		t.Axis.Paths = []series{{Hue: "event", Path: path}}
+	}
+	return marks
+}
+
+// period returns "2026-12-26, 09:11:02 to 09:14:10 UTC", or "" without times.
+func period(from, to time.Time) string {
+	const date, clock = "2006-01-02, 15:04:05", "15:04:05"
+	switch {
+	case from.IsZero():
+		return ""
+	case from.Format(time.DateOnly) == to.Format(time.DateOnly):
+		return from.Format(date) + " to " + to.Format(clock+" MST")
+	}
+	return from.Format(date) + " to " + to.Format(date+" MST")
+}
+
+// partitions returns those in a focus: first those that findings are about, and then those with the most lag.
+func (a artist) partitions(focus Focus) []*history.Partition {
+	all := slices.DeleteFunc(slices.Clone(a.Partitions), func(p *history.Partition) bool { return !focus.has(p) })
+	ranks := map[*history.Partition]int{}
+	for _, p := range all {
+		harms := func(f finding.Finding) bool { return f.Kind >= finding.Harm && concerns(&f, p) }
+		if i := slices.IndexFunc(a.findings, harms); i >= 0 {
+			ranks[p] = len(a.findings) - i
+		}
+	}
+	slices.SortStableFunc(all, func(p, q *history.Partition) int {
+		return cmp.Or(cmp.Compare(ranks[q], ranks[p]), cmp.Compare(q.Lag(), p.Lag()))
+	})
+	return all
+}
+
+// concerns reports whether a finding is about a partition and its group.
+func concerns(f *finding.Finding, p *history.Partition) bool {
+	s := &f.Subject
+	if s.Topic+s.Group == "" || s.Cluster != p.Cluster {
+		return false
+	}
+	inPartition := func(r finding.Range) bool { return r.Partition == p.Index }
+	if len(f.Offsets) > 0 && !slices.ContainsFunc(f.Offsets, inPartition) {
+		return false
+	}
+	return Focus{Topic: s.Topic, Partition: s.Partition.String(), Group: s.Group}.has(p)
+}
+
+// clients returns those in a focus, or else those of its partitions. The slowest one is first.
+func (a artist) clients(focus Focus, of []*history.Partition) []*history.Client {
+	all := slices.DeleteFunc(slices.Clone(a.Clients), func(c *history.Client) bool {
+		if focus.Client != "" || focus == (Focus{}) {
+			return !allows(focus.Client, c.Name)
+		}
+		return !slices.ContainsFunc(of, Focus{Client: c.Name}.has)
+	})
+	delays := map[*history.Client]time.Duration{}
+	for _, c := range all {
+		delays[c] = history.Sum(c.Steps).Delay()
+	}
+	slices.SortStableFunc(all, func(c, d *history.Client) int { return cmp.Compare(delays[d], delays[c]) })
+	return all
+}
+
+// mostIllustrated is the number of incidents that get a picture.
+const mostIllustrated = 10
+
+// Illustrate adds the pictures of the incidents, from a report that keeps its history.
+func (p *Problems) Illustrate(r *rules.Report) {
+	a := artist{r.History(), r.Findings()}
+	shown, _ := first(p.Incidents, mostIllustrated)
+	p.pictures = nil
+	for i := range shown {
+		picture := a.incident(&shown[i])
+		isSame := func(o *Picture) bool { return o != nil && picture != nil && o.Title == picture.Title }
+		if slices.ContainsFunc(p.pictures, isSame) {
+			picture = nil
+		}
+		p.pictures = append(p.pictures, picture)
+	}
+}
+
+// Picture returns that of the incident with an index, or nil.
+func (p Problems) Picture(i int) *Picture {
+	if i >= len(p.pictures) {
+		return nil
+	}
+	return p.pictures[i]
+}
+
+// noticeable is the delay from which the time of a client can show something about an incident.
+const noticeable = 50 * time.Millisecond
+
+// incident returns the partition that an incident harms most, or else its client if that is slow, or nil.
+func (a artist) incident(in *finding.Incident) *Picture {
+	var marks []mark
+	if at := a.at(in.First); at > 0 {
+		marks = []mark{{At: at, Class: "finding", Label: "first sign", Text: in.First.Format(time.TimeOnly)}}
+	}
+	var worst *history.Partition
+	for _, p := range a.Partitions {
+		if in.Kind >= finding.Harm && concerns(&in.Finding, p) && (worst == nil || p.Lag() > worst.Lag()) {
+			worst = p
+		}
+	}
+	if worst != nil {
+		return a.partition(worst, marks)
+	}
+	for _, c := range a.Clients {
+		if c.Name == in.Subject.Client && allows(in.Subject.Host, c.Host) && history.Sum(c.Steps).Delay() >= noticeable {
+			return a.client(c, marks)
+		}
+	}
+	return nil
+}

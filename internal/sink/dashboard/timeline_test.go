@@ -1,0 +1,75 @@
+package dashboard_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/internal/testkit/scene"
+)
+
+// skipping is a group that skips records, next to a partition without a consumer.
+func skipping(t *testing.T) *rules.Report {
+	t.Helper()
+	report := rules.New(codec, "4.4")
+	report.KeepHistory(0)
+	scene.Record(t, codec, `
+		client app id=<b>app
+		shop produce audit/0 took=200ms
+		shop produce orders/0 n=10
+		shop produce orders/0 n=20
+		shop produce orders/0 n=70
+		app join billing assigned=orders/0
+		wait 5s
+		app fetch orders/0 n=10
+		wait 5s
+		app fetch orders/0=30 n=10
+		app commit orders/0=40`).Run(t, codec, report)
+	return report
+}
+
+func TestTimeline(t *testing.T) {
+	report := skipping(t)
+	for focus, want := range map[dashboard.Focus]string{
+		{}:                                `orders/0, read by group "billing"|audit/0|Client "<b>app" at 10.0.0.5|Client "shop" at 10.0.0.5|`,
+		{Topic: "audit"}:                  `audit/0|Client "shop" at 10.0.0.5|`,
+		{Client: "<b>app"}:                `orders/0, read by group "billing"|Client "<b>app" at 10.0.0.5|`,
+		{Topic: "orders", Partition: "1"}: "",
+	} {
+		got, line := "", dashboard.TimelineOf(report, focus)
+		for _, p := range append(line.Partitions, line.Clients...) {
+			got += p.Title + "|"
+		}
+		if got != want {
+			t.Errorf("%+v: got %s, want %s", focus, got, want)
+		}
+	}
+	// The axis goes from 100 at the top to 0. The group gets offset 10 at half of the time.
+	orders := dashboard.TimelineOf(report, dashboard.Focus{Group: "billing"}).Partitions[0]
+	if got := fmt.Sprint(orders.Paths); !strings.Contains(got, " 90H100V70H") || !strings.Contains(got, "delivered M50.") {
+		t.Errorf("the paths lack the gap or the delivery: %s", got)
+	}
+}
+
+func TestTicketHasPictures(t *testing.T) {
+	var b strings.Builder
+	if err := (&dashboard.Ticket{Source: "trace.pcap"}).Write(&b, skipping(t)); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]int{
+		`class="gap">skipped: orders/0, offsets 10 to 29`: 2, // next to the finding, and in the timeline
+		">committed up to 40<":                            2,
+		">committed: not seen<":                           1,
+		", 12:00:00 to 12:00:10 ":                         1,
+		">Time lag<":                                      1,
+		"<b>app":                                          0,
+		"NaN":                                             0,
+		"ZgotmplZ":                                        0,
+	} {
+		if got := strings.Count(b.String(), text); got != want {
+			t.Errorf("%s occurs %d times, want %d", text, got, want)
+		}
+	}
+}
