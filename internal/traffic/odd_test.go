@@ -102,6 +102,7 @@ const oddFilter = `key == "c" || request.groupId == "c" || len(topics) >= 0`
 func checkOdd(t *testing.T, choices []byte) {
 	packets, dir := oddTraffic(t, choices), t.TempDir()
 	report := rules.New(codec, "4.4")
+	report.KeepHistory(0)
 	tables := must(table.Open(filepath.Join(dir, "tables"), codec.Catalog, table.Options{Every: time.Hour, Findings: report, Live: true}))(t)
 	saved := must(savefile.Create(filepath.Join(dir, "saved.pcapng"), codec, savefile.Options{Blank: len(choices)%2 == 1}))(t)
 	sinks, show := messageSinks(t, report)
@@ -183,7 +184,7 @@ func messageSinks(t *testing.T, report *rules.Report) (all []traffic.Sink, show 
 // pagePaths are the requests of a page with all of its tabs.
 var pagePaths = []string{
 	"rows?count=500&sort=duration", "charts", "statistics", "records", "save", "exchange?number=0", "exchange?number=5",
-	"panel?name=connections", "panel?name=topics", "panel?name=groups", "panel?name=problems",
+	"panel?name=connections", "panel?name=topics", "panel?name=groups", "panel?name=overview", "panel?name=timeline",
 }
 
 func get(t *testing.T, h http.Handler, path string) {
