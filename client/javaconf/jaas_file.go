@@ -1,10 +1,12 @@
 package javaconf
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/lazy"
@@ -38,6 +40,22 @@ func (s *settings) systemProperty(name string) (value, where string) {
 		}
 	}
 	return "", ""
+}
+
+// prefersLoginFile reports whether a JAAS file has the credentials, and no setting is only one of librdkafka. The name of the
+// Kerberos service and the token endpoint would be enough for librdkafka, but Java has them too.
+func (s *settings) prefersLoginFile(mechanism string) bool {
+	own := librdkafkaSettings()
+	for key, e := range s.entries {
+		if slices.Contains(own, cmp.Or(e.written, key)) {
+			return false
+		}
+	}
+	l, err := s.loginFile()
+	if mechanism == "GSSAPI" {
+		return l != nil || err != nil
+	}
+	return l != nil && l.options["clientId"] != ""
 }
 
 // loginFile returns the first login module for clients in the JAAS file, or nil if none is named.

@@ -58,6 +58,8 @@ func TestLogins(t *testing.T) {
 		{bearer + "sasl.jaas.config=M required;\nsasl.login.callback.handler.class=a.TokenUserLoginCallbackHandler", endpoint + "file:PATH"},
 		{bearer + "sasl.jaas.config=M required;\nsasl.login.callback.handler.class=a.GcpLoginCallbackHandler", "gcloud auth print-access-token"},
 		{plain, "\x00a\x00b"},
+		{plain + "sasl.username=c\nsasl.password=d", "\x00c\x00d"},
+		{"security.protocol=SASL_PLAINTEXT\nsasl.kerberos.service.name=kafka\njava.security.auth.login.config=server.conf", "the section KafkaClient"},
 		{plain + "java.security.auth.login.config=server.conf", "expected the section KafkaClient"},
 		{"KafkaClient {\n M required;\n};", "this is a JAAS file"},
 		{"%prod.kafka.security.protocol=SASL_PLAINTEXT\nkafka.security.protocol=SSL\nkafka.sasl.mechanism=${UNSET_MECHANISM:PLAIN}", "\x00a\x00b"},

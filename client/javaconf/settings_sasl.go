@@ -32,7 +32,7 @@ func (s *settings) sasl() *client.Mechanism {
 	case hasJAAS:
 		l, err = parseLogin(text)
 	case name != msk.Name:
-		if l = s.librdkafkaLogin(name); l == nil {
+		if l = s.librdkafkaLogin(name); l == nil || s.prefersLoginFile(name) {
 			l, err = s.loginFile()
 		}
 	}

@@ -67,7 +67,7 @@ func (p *profile) read(name string) error {
 	for i, line := range strings.Split(string(text), "\n") {
 		line = strings.TrimSpace(comment().ReplaceAllString(line, ""))
 		key, value, isRelation := strings.Cut(line, "=")
-		key, value = strings.TrimRight(key, " \t*"), strings.Trim(value, " \t\"")
+		key, value = strings.TrimRight(strings.TrimSpace(key), " \t*"), strings.Trim(strings.TrimSpace(value), " \t\"")
 		switch include := includeLine().FindStringSubmatch(line); {
 		case include != nil:
 			err = p.include(include[2], include[1] != "")

@@ -54,7 +54,7 @@ includedir missing/
 [domain_realm]
  .Example.com = A`,
 		"d/policies":  "[libdefaults]\n default_realm = A\n default_tkt_enctypes = camellia256-cts-cmac,aes128-cts\n default_tgs_enctypes = DEFAULT -des",
-		"d/a.conf":    "[realms]\n A = {\n kdc = zero:1\n }",
+		"d/a.conf":    "[realms]\n A = {\n kdc\u00a0=\u00a0zero:1\n }",
 		"d/a.rpmsave": "[realms]\n A = {\n kdc = old\n }",
 		"more":        "[libdefaults]\n default_realm = LAST\n dns_lookup_kdc = false",
 	}, "missing", "krb5.conf", "more")
