@@ -47,7 +47,7 @@ func collectEarly() {
 
 // collectOften keeps doctor small. Responses with records are garbage at once, and its state is small.
 func collectOften() {
-	const growth = 40
+	const growth = 25
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(growth)
 	}

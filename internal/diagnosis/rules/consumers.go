@@ -34,10 +34,12 @@ func (q *inquiry) byReader(holds func(*model.Cursor) bool) [][]*model.Cursor {
 }
 
 // byGroup returns the cursors of each group together.
-func (q *inquiry) byGroup() [][]*model.Cursor {
+func (q *inquiry) byGroup() [][]*model.Cursor { return cursorsByGroup.of(q) }
+
+var cursorsByGroup = &fact[[][]*model.Cursor]{func(q *inquiry) [][]*model.Cursor {
 	all := q.cursors(func(u *model.Cursor) bool { return u.Group != nil })
 	return groupBy(all, func(u *model.Cursor) *model.Group { return u.Group })
-}
+}}
 
 func cursorPlace(u *model.Cursor) model.Place { return u.Partition.Place }
 

@@ -103,10 +103,11 @@ func describedEmpty(q *inquiry, g *model.Group, all []*model.Cursor) {
 
 // lagChange returns by how much the lag of a cursor has grown since it was first seen.
 func lagChange(u *model.Cursor) int64 {
-	if len(u.History()) == 0 {
+	first, samples := u.FirstLag()
+	if samples == 0 {
 		return 0
 	}
-	return model.Sample{Committed: u.Committed.V, End: u.Partition.End.V}.Lag() - u.History()[0].Lag()
+	return model.Sample{Committed: u.Committed.V, End: u.Partition.End.V}.Lag() - first
 }
 
 // abandoned adds a group if records keep arriving after its last member has left.

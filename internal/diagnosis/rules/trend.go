@@ -20,7 +20,12 @@ func findGrowths(q *inquiry) map[*model.Cursor]*growth {
 	if q.hasSeveralClusters() {
 		return grown // the offsets of several clusters cannot be told apart
 	}
-	for _, read := range q.byReader(func(u *model.Cursor) bool { return len(u.History()) > 0 && hasOffset(u) }) {
+	canGrow := func(u *model.Cursor) bool {
+		_, samples := u.FirstLag()
+		isAlone := samples == 1 && u.Client == nil // it has no trend, and is part of no sum
+		return samples > 0 && !isAlone && hasOffset(u)
+	}
+	for _, read := range q.byReader(canGrow) {
 		for _, all := range groupBy(read, cursorClient) {
 			for _, u := range all {
 				if part := q.rise(u.History(), u); part != nil {

@@ -23,7 +23,7 @@ type Conn struct {
 	*client.Conn
 	// Harmless reports whether an API that can write does not in this cluster. It may be nil.
 	Harmless func(api string) bool
-	// Tape is overwritten by each response, which saves memory. If it is nil, each has its own.
+	// Tape is overwritten by each request, which saves memory. If it is nil, each has its own.
 	Tape *tape.Tape
 
 	codec    *message.Codec
@@ -94,7 +94,7 @@ func (c *Conn) Ask(ctx context.Context, api string, version int16, fields map[st
 
 // check returns an error unless a frame is a request that changes nothing.
 func (c *Conn) check(frame []byte) error {
-	t := &tape.Tape{}
+	t := cmp.Or(c.Tape, &tape.Tape{})
 	spec := c.codec.ReadRequest(t, frame, message.Frame, body.Opaque{})
 	if spec == nil || t.Err != nil {
 		return fmt.Errorf("an invalid request %w", ErrNotSent)

@@ -2,10 +2,7 @@ package exporter
 
 import (
 	"bufio"
-	"fmt"
 	"net/http"
-	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -68,56 +65,12 @@ func (e *Exporter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	clear(r.Header) // so that the library chooses the same format, without compression
 	e.process.ServeHTTP(w, r)
 	s, out := e.last.Load(), bufio.NewWriterSize(w, 64<<10)
-	all := s.series[:]
-	if time.Since(s.ended) > e.overdue {
-		all = append(all[:success:success], []sample{{value: 0}})
-	}
-	for m, series := range all {
-		if len(series) > 0 {
-			write(out, metric(m), series)
+	for m := range metricCount {
+		if m == success && time.Since(s.ended) > e.overdue {
+			s = &snapshot{}
+			s.add(success, "", 0)
 		}
+		s.write(out, m)
 	}
 	_ = out.Flush() // the client has left
-}
-
-func write(out *bufio.Writer, m metric, all []sample) {
-	name, help := m.describe()
-	kind := "gauge"
-	if strings.HasSuffix(name, "_total") {
-		kind = "counter"
-	}
-	fmt.Fprintf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)
-	var line []byte
-	for _, s := range all {
-		line = append(line[:0], name...)
-		if s.labels != "" {
-			line = append(append(append(line, '{'), s.labels...), '}')
-		}
-		line = strconv.AppendFloat(append(line, ' '), s.value, 'f', -1, 64)
-		line = append(line, '\n')
-		_, _ = out.Write(line) // Flush has the error
-	}
-}
-
-// labels returns the text for names and values, which alternate.
-func labels(pairs ...string) string {
-	text := make([]byte, 0, 128)
-	for i := 0; i < len(pairs); i += 2 {
-		if i > 0 {
-			text = append(text, ',')
-		}
-		text = append(append(text, pairs[i]...), `="`...)
-		for _, c := range []byte(strings.ToValidUTF8(pairs[i+1], "\ufffd")) {
-			switch c {
-			case '\n':
-				text = append(text, `\n`...)
-			case '"', '\\':
-				text = append(text, '\\', c)
-			default:
-				text = append(text, c)
-			}
-		}
-		text = append(text, '"')
-	}
-	return string(text)
 }

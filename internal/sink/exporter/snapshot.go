@@ -16,16 +16,8 @@ import (
 type snapshot struct {
 	began, ended time.Time
 	series       [metricCount][]sample
-}
-
-// sample is the value of a series. The metrics of a partition share its labels.
-type sample struct {
-	labels string
-	value  float64
-}
-
-func (s *snapshot) add(m metric, labels string, value float64) {
-	s.series[m] = append(s.series[m], sample{labels, value})
+	labels       []around
+	shared       map[measured]int32 // while it is made
 }
 
 // has reports whether the round has returned something.
@@ -79,23 +71,23 @@ func (s *snapshot) addBrokers(c *model.Cluster) {
 }
 
 func (s *snapshot) addPartition(p *model.Partition) {
-	l := labels("partition", strconv.Itoa(int(p.Index)), "topic", p.Topic)
+	l := s.placeOf(nil, p, "")
 	if s.has(p.End.Seen) {
-		s.add(endOffset, l, float64(p.End.V))
+		s.addAt(endOffset, l, float64(p.End.V))
 	}
 	if s.has(p.Start.Seen) {
-		s.add(startOffset, l, float64(p.Start.V))
+		s.addAt(startOffset, l, float64(p.Start.V))
 	}
 	if !s.has(p.Leader.Seen) {
 		return
 	}
 	if p.Leader.V != model.NoLeader {
-		s.add(leader, l, float64(p.Leader.V))
+		s.addAt(leader, l, float64(p.Leader.V))
 	}
-	s.add(replicas, l, float64(len(p.Replicas.V)))
-	s.add(inSync, l, float64(len(p.InSync.V)))
-	s.add(preferred, l, truth(len(p.Replicas.V) > 0 && p.Replicas.V[0] == p.Leader.V))
-	s.add(underReplicated, l, truth(len(p.InSync.V) < len(p.Replicas.V)))
+	s.addAt(replicas, l, float64(len(p.Replicas.V)))
+	s.addAt(inSync, l, float64(len(p.InSync.V)))
+	s.addAt(preferred, l, truth(len(p.Replicas.V) > 0 && p.Replicas.V[0] == p.Leader.V))
+	s.addAt(underReplicated, l, truth(len(p.InSync.V) < len(p.Replicas.V)))
 }
 
 // reading is a group with a topic in which it has committed offsets.
@@ -107,6 +99,8 @@ type reading struct {
 // addCluster adds what the round has returned about the selected topics, which are nil for all.
 func (s *snapshot) addCluster(c *model.Cluster, selected map[string]bool) {
 	s.addBrokers(c)
+	s.shared = map[measured]int32{}
+	defer func() { s.shared = nil }()
 	topics := map[string][]*model.Partition{}
 	for _, p := range c.Partitions() {
 		if selected != nil && !selected[p.Topic] {
@@ -152,7 +146,7 @@ func (s *snapshot) addCluster(c *model.Cluster, selected map[string]bool) {
 func (s *snapshot) addUncommitted(u *model.Cursor) {
 	p := u.Partition
 	if offsets, ok := u.Lag(); ok && s.has(u.Group.Polled) && s.has(p.End.Seen) {
-		s.add(lagUncommitted, labels("consumergroup", u.Group.Name, "partition", strconv.Itoa(int(p.Index)), "topic", p.Topic), float64(offsets))
+		s.addAt(lagUncommitted, s.placeOf(u.Group, p, ""), float64(offsets))
 	}
 }
 
@@ -165,16 +159,16 @@ func (s *snapshot) addReading(r reading, all []*model.Partition, cursors []*mode
 	var offsets, lags, unexamined float64
 	both, isWhole := labels("consumergroup", r.group.Name, "topic", r.topic), true
 	for _, p := range all {
-		l := labels("consumergroup", r.group.Name, "partition", strconv.Itoa(int(p.Index)), "topic", r.topic)
+		l := s.placeOf(r.group, p, "")
 		u, offset := byPartition[p], -1.0
 		if u != nil {
 			offset = float64(u.Committed.V)
 		}
-		s.add(committed, l, offset)
+		s.addAt(committed, l, offset)
 		offsets += offset
 		switch {
 		case u == nil:
-			s.add(lag, l, -1)
+			s.addAt(lag, l, -1)
 		case s.has(p.End.Seen):
 			total, unknown := s.addLag(l, u)
 			lags, unexamined = lags+total, unexamined+unknown
@@ -190,16 +184,16 @@ func (s *snapshot) addReading(r reading, all []*model.Partition, cursors []*mode
 }
 
 // addLag adds the lag in a partition, and returns it with its unexamined part.
-func (s *snapshot) addLag(l string, u *model.Cursor) (total, unexamined float64) {
+func (s *snapshot) addLag(l place, u *model.Cursor) (total, unexamined float64) {
 	offsets, _ := u.Lag()
 	records, unknown := u.Records()
-	s.add(lag, l, float64(offsets))
-	s.add(lagRecords, l, float64(records))
+	s.addAt(lag, l, float64(offsets))
+	s.addAt(lagRecords, l, float64(records))
 	if age, method := u.RecordAge(s.ended); method != "" {
-		s.add(lagSeconds, l+","+labels("method", string(method)), age.Round(time.Millisecond).Seconds())
+		s.addAt(lagSeconds, s.placeOf(u.Group, u.Partition, method), age.Round(time.Millisecond).Seconds())
 	}
 	if left, ok := u.Expiry(s.ended); ok {
-		s.add(retention, l, left.Round(time.Second).Seconds())
+		s.addAt(retention, l, left.Round(time.Second).Seconds())
 	}
 	return float64(offsets), float64(unknown)
 }

@@ -19,12 +19,6 @@ type position struct {
 	offset int64
 }
 
-// holder describes the groups at a position.
-type holder struct {
-	group      string // one of them
-	hasMembers bool   // any of them
-}
-
 // reading is a group with a topic that it should read.
 type reading struct{ group, topic string }
 
@@ -38,7 +32,9 @@ type extent struct {
 type backlog struct {
 	traffic.Backlog
 	log     extent
-	group   string
+	group   string // one of those at the position
+	pass    int    // of the survey, when one was last seen there
+	active  bool   // one with members was
 	topicID string
 	first   int64 // the offset of the first record; negative until it is found
 	open    bool  // that record is beyond the last stable offset, so it can still be aborted
@@ -110,11 +106,36 @@ func (s *survey) noteCommit(group, topic string, v tape.Value) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.TimeLag && offset >= 0 {
-		s.positions[at] = holder{group, s.positions[at].hasMembers || s.active[group]}
+		s.notePosition(at, group, s.active[group])
 		r := reading{group, topic}
 		s.commits[r] = append(s.commits[r], at.index)
 	}
 }
+
+// notePosition notes that a group is at a position.
+func (s *survey) notePosition(at position, group string, hasMembers bool) {
+	b := s.backlogs[at]
+	if b == nil {
+		if _, hasLog := s.extents[at.partition]; !hasLog {
+			return
+		}
+		b = &backlog{}
+		s.backlogs[at] = b
+	}
+	b.active = hasMembers || b.active && b.pass == s.pass
+	b.group, b.pass = group, s.pass
+}
+
+// forgetBacklogs removes the backlogs that groups were seen to have left.
+func (s *survey) forgetBacklogs() {
+	maps.DeleteFunc(s.backlogs, func(_ position, b *backlog) bool {
+		isUnseen := s.hasGroup(b.group) && !s.polled[b.group]
+		return b.pass != s.pass && !isUnseen
+	})
+}
+
+// isNew reports whether the backlog has never been compared with its log.
+func (b *backlog) isNew() bool { return b.log.leader == nil }
 
 // noteUncommitted adds a position before the start of each partition in which a group lacks an offset.
 func (s *survey) noteUncommitted() {
@@ -125,7 +146,7 @@ func (s *survey) noteUncommitted() {
 		slices.Sort(committed)
 		for _, p := range s.topics[r.topic] {
 			if _, ok := slices.BinarySearch(committed, p.index); !ok {
-				s.positions[position{partition{r.topic, p.index}, traffic.NoOffset}] = holder{group: r.group}
+				s.notePosition(position{partition{r.topic, p.index}, traffic.NoOffset}, r.group, false)
 			}
 		}
 	}
@@ -134,7 +155,7 @@ func (s *survey) noteUncommitted() {
 // backlogAt implements traffic.Round.Backlog.
 func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Backlog {
 	b := s.backlogs[position{partition{topic, index}, offset}]
-	if b == nil {
+	if b == nil || b.isNew() {
 		return nil
 	}
 	v, limits := b.Backlog, s.retention[topic]
@@ -168,7 +189,6 @@ type queue struct {
 
 // examineBacklogs finds the first record after each committed offset, unless that is known.
 func (s *survey) examineBacklogs(ctx context.Context) {
-	s.noteUncommitted()
 	queues := s.renewBacklogs()
 	l := &look{survey: s, until: time.Now().Add(cmp.Or(s.config().Timeout, client.DefaultTimeout))}
 	l.left.Store(s.FetchLimit)
@@ -185,32 +205,32 @@ func (s *survey) examineBacklogs(ctx context.Context) {
 	})
 }
 
-// renewBacklogs keeps a backlog for each position of this round, and returns them by their leaders.
+// renew adapts a backlog to the present state of its log.
+func (b *backlog) renew(offset int64, log extent, topicID string) {
+	next, isSameLog := unread{offset: offset}, !b.isNew() && b.topicID == topicID
+	if isSameLog && log.end >= b.log.end {
+		next = b.firstUnread()
+	}
+	if !isSameLog || b.isOutdated(log) {
+		*b = backlog{Backlog: traffic.Backlog{Offset: offset, Read: offset}, group: b.group, pass: b.pass, active: b.active, first: -1}
+	}
+	b.log, b.topicID, b.unread = log, topicID, next
+	b.advance(log.start)
+}
+
+// renewBacklogs renews the backlogs of this round, and returns those that need requests by their leaders.
 func (s *survey) renewBacklogs() map[*node][]queue {
-	maps.DeleteFunc(s.backlogs, func(at position, b *backlog) bool {
-		_, isCommitted := s.positions[at]
-		isUnseen := s.hasGroup(b.group) && !s.polled[b.group]
-		return !isCommitted && !isUnseen
-	})
 	lists := map[partition][]*backlog{}
-	for at, h := range s.positions {
+	for at, b := range s.backlogs {
 		log, ok := s.extents[at.partition]
-		if !ok {
+		if !ok || b.pass != s.pass {
 			continue
 		}
-		b, id := s.backlogs[at], s.topicIDs[at.topic]
-		next := unread{offset: at.offset}
-		if b != nil && b.topicID == id && log.end >= b.log.end {
-			next = b.firstUnread()
+		b.renew(at.offset, log, s.topicIDs[at.topic])
+		b.blocks = b.active && b.first >= 0 && !b.sampled
+		if b.blocks || b.lacksRecord() {
+			lists[at.partition] = append(lists[at.partition], b)
 		}
-		if b == nil || b.topicID != id || b.isOutdated(log) {
-			b = &backlog{Backlog: traffic.Backlog{Offset: at.offset, Read: at.offset}, topicID: id, first: -1}
-			s.backlogs[at] = b
-		}
-		b.log, b.group, b.unread = log, h.group, next
-		b.advance(log.start)
-		b.blocks = h.hasMembers && b.first >= 0 && !b.sampled
-		lists[at.partition] = append(lists[at.partition], b)
 	}
 	queues := map[*node][]queue{}
 	for p, all := range lists {

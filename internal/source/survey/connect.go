@@ -100,13 +100,13 @@ func (s *survey) readPartition(ctx context.Context, n *node, p partition) *obsta
 			return why
 		}
 		v := r.Get("Responses").Index(0).Get("Partitions").Index(0)
+		data := v.Get("Records").Bytes()
 		if code := s.errorIn(v); code == "OFFSET_OUT_OF_RANGE" {
 			const earliest = -2
 			s.statuses.next[p] = s.listOffsets(ctx, n, byTopic{p.topic: {p.index}}, earliest, 0)[p]
 		} else if code != "" {
 			return new(refusal(connectTasks, n, code))
 		}
-		data := v.Get("Records").Bytes()
 		s.advance(p, data)
 		if s.statuses.isStatus[p.topic] && len(data) > 0 {
 			s.feed.Exchange(x)

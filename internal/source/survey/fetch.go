@@ -18,7 +18,7 @@ const readUncommitted, readCommitted = 0, 1
 
 const (
 	firstBytes    = 20 << 10  // of a partition at first: a batch of the default size
-	responseBytes = 4 << 20   // of a response; a larger batch is sent alone
+	responseBytes = 2 << 20   // of a response; a larger batch is sent alone
 	countBytes    = 1 << 20   // of a backlog, to count its records
 	sampleBytes   = 128 << 10 // of a partition, for a Sample
 	sampleLeast   = 20        // values, for which a Sample also takes those that the group has read

@@ -11,8 +11,8 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// batch is the number of groups, topics or transactional ids in a request.
-const batch = 500
+// batch is the number of groups, topics or transactional ids in a request. The largest response decides the size of the process.
+const batch = 100
 
 // group is a group with the API that describes it.
 type group struct {
@@ -60,8 +60,8 @@ func (s *survey) isSelectedGroup(name string) bool {
 
 // groups asks for the members and offsets of the selected groups.
 func (s *survey) groups(ctx context.Context) {
-	s.active, s.polled, s.positions = map[string]bool{}, map[string]bool{}, map[position]holder{}
-	s.commits = map[reading][]int32{}
+	s.active, s.polled, s.commits = map[string]bool{}, map[string]bool{}, map[reading][]int32{}
+	s.pass++
 	withWorkers := s.wantsTasks()
 	s.each(func(n *node) {
 		byAPI := map[string][]string{}
@@ -77,6 +77,8 @@ func (s *survey) groups(ctx context.Context) {
 			}
 		}
 	})
+	s.noteUncommitted()
+	s.forgetBacklogs()
 }
 
 func (s *survey) describe(ctx context.Context, n *node, api string, names []string) {

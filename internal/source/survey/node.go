@@ -73,6 +73,7 @@ func (s *survey) dial(ctx context.Context, addr string) (*link, error) {
 		}
 		return nil, err
 	}
+	conn.Tape = &tape.Tape{}
 	l := &link{Conn: conn, info: &capture.Conn{Number: int(s.conns.Add(1))}, feed: s.feed}
 	l.info.Broker, _ = netip.ParseAddrPort(conn.RemoteAddr().String())
 	if s.config().TLS != nil { // a router can select the broker by this name
@@ -195,7 +196,7 @@ func (s *survey) version(l *link, name string) int16 {
 	return l.Version(name, usable(name))
 }
 
-// send is the only place that sends a request. It returns the body of the response.
+// send is the only place that sends a request. It returns the body of the response, which is valid until the next one.
 func (s *survey) send(ctx context.Context, l *link, api string, fields object) (tape.Value, *capture.Exchange, error) {
 	s.requests.Add(1)
 	r, x, err := l.Ask(ctx, api, s.version(l, api), fields)

@@ -43,7 +43,7 @@ func (s *survey) offsets(ctx context.Context) (held map[*node]byTopic) {
 		}
 	}
 	before := s.stable
-	held, s.stable, s.extents = map[*node]byTopic{}, map[partition]int64{}, map[partition]extent{}
+	held, s.stable, s.extents = map[*node]byTopic{}, map[partition]int64{}, make(map[partition]extent, len(s.extents))
 	s.each(func(n *node) {
 		list := led[n.id]
 		if len(list) == 0 {
@@ -79,15 +79,21 @@ func (s *survey) offsets(ctx context.Context) (held map[*node]byTopic) {
 
 func (s *survey) listOffsets(ctx context.Context, n *node, list byTopic, timestamp int64, isolation int) map[partition]int64 {
 	var topics []any
+	count := 0
+	entries := map[int32]object{} // which topics share
 	for name, indexes := range list {
+		count += len(indexes)
 		partitions := make([]any, len(indexes))
 		for i, index := range indexes {
-			partitions[i] = object{"partitionIndex": index, "timestamp": timestamp}
+			if entries[index] == nil {
+				entries[index] = object{"partitionIndex": index, "timestamp": timestamp}
+			}
+			partitions[i] = entries[index]
 		}
 		topics = append(topics, object{"name": name, "partitions": partitions})
 	}
 	request := object{"replicaId": -1, "isolationLevel": isolation, "topics": topics, "timeoutMs": 5000}
-	found := map[partition]int64{}
+	found := make(map[partition]int64, count)
 	for t := range s.ask(ctx, n, ends, "ListOffsets", request, list.names()...).Get("Topics").Elements() {
 		name := t.Get("Name").Text()
 		for p := range t.Get("Partitions").Elements() {

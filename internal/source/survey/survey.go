@@ -111,9 +111,9 @@ type survey struct {
 	gaps     gaps
 
 	extents    map[partition]extent
-	active     map[string]bool // the groups with members
-	polled     map[string]bool // those whose offsets were returned
-	positions  map[position]holder
+	active     map[string]bool     // the groups with members
+	polled     map[string]bool     // those whose offsets were returned
+	pass       int                 // counts the times that groups were asked
 	commits    map[reading][]int32 // the partitions with an offset
 	unreadable map[string]bool     // topics
 	fetched    int64               // bytes
