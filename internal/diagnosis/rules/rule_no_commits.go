@@ -30,7 +30,10 @@ func findNoCommits(q *inquiry) {
 			continue // the requests of its members show more, or it does commit
 		}
 		all = where(all, func(u *model.Cursor) bool {
-			return u.Owner != nil && u.Partition.End.V > u.Partition.Start.V && g.Polled.At.Sub(u.Moved) >= noCommitsTime
+			p := u.Partition
+			age, exact := p.Age(p.Start.V, g.Polled.At)
+			hasOldRecord := p.End.V > p.Start.V && (!exact || age >= noCommitsTime)
+			return u.Owner != nil && hasOldRecord && g.Polled.At.Sub(u.Moved) >= noCommitsTime
 		})
 		if len(all) == 0 {
 			continue // no record has waited for that long

@@ -113,6 +113,15 @@ func TestRebalanceAroundOutage(t *testing.T) {
 		"43: begin 1 warning long-rebalance: …")
 }
 
+func TestFirstRecordOfIdleGroup(t *testing.T) {
+	c, p, s := withLog(t, -1)
+	expect(t, c.events(s, 30, func(_ service, round int) {
+		if round == 20 {
+			p.write(plain, "x")
+		}
+	}), "28: begin 1 notice no-commits: …")
+}
+
 func TestFailedTasks(t *testing.T) {
 	c, status, s := withLog(t, 0)
 	c.topics, c.groups = map[string][]*partition{"connect-status": {status}}, map[string]*group{"workers": {"classic", "Stable", "", nil, [][]any{{}}}}
