@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -157,16 +159,19 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 		return l.writeJSON(changes, r.Ended)
 	}
 	var begun []finding.Finding
+	var verbs []string
 	at := r.Ended.Format(time.DateTime)
 	for _, c := range changes {
 		if c.Event != finding.Ends {
 			begun = append(begun, c.Finding)
+			verbs = append(verbs, map[finding.Event]string{finding.Begins: "began", finding.Changes: "changed"}[c.Event])
 			continue
 		}
 		l.printer.Paragraph(fmt.Sprintf("%s  ended after %s: %s  [%s]", at, rules.DurationText(r.Ended.Sub(c.Since)), c.Text, c.Rule))
 	}
 	if begun != nil {
-		l.printer.Paragraph(at + "  began:")
+		slices.Sort(verbs)
+		l.printer.Paragraph(at + "  " + strings.Join(slices.Compact(verbs), " or ") + ":")
 		l.printer.Findings(begun)
 	}
 	return l.printer.Flush()

@@ -28,8 +28,8 @@ type Group struct {
 	Heard    Seen          // the last request of a member
 	Status   Status
 	Polled   Seen // the last response with its offsets
-	// Missed is when the last round of an Asked cluster began that lacked its members or offsets.
-	Missed time.Time
+	// Missed is the last time in which the rounds of an Asked cluster lacked its members or offsets, up to the beginning of the last one.
+	Missed Period
 	// Obscured reports that requests of members could not be read, so that some changes are unknown.
 	Obscured bool
 

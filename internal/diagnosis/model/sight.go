@@ -9,7 +9,7 @@ import (
 // sight stops the clocks of what the rounds of an Asked cluster cannot see. While a coordinator or a leader is away,
 // groups cannot make progress either, so that time says nothing about them.
 type sight struct {
-	ended time.Time // the last round
+	began, ended time.Time // of the last round
 	// stood has the cursors that it has missed, with the time for which each had been seen to stand still.
 	stood map[*Cursor]time.Duration
 	// rebalanced has the same for groups that were not stable.
@@ -22,7 +22,7 @@ func (s Seen) IsOld(began time.Time) bool { return s.Known() && s.At.Before(bega
 // followSight notes what a round has missed, and keeps its clocks stopped up to the round that has it again.
 func (c *Cluster) followSight(r *traffic.Round) {
 	last := c.sight
-	c.sight = sight{r.Ended, map[*Cursor]time.Duration{}, map[*Group]time.Duration{}}
+	c.sight = sight{r.Began, r.Ended, map[*Cursor]time.Duration{}, map[*Group]time.Duration{}}
 	for _, g := range c.groups.Values() {
 		s := &g.Status
 		if length, ok := last.rebalanced[g]; ok && s.Rebalancing.lasts() {
@@ -32,7 +32,10 @@ func (c *Cluster) followSight(r *traffic.Round) {
 			c.sight.rebalanced[g] = s.Rebalancing.Length(s.At)
 		}
 		if s.IsOld(r.Began) || g.Polled.IsOld(r.Began) {
-			g.Missed = r.Began
+			if !g.Missed.To.Equal(last.began) {
+				g.Missed.From = last.ended
+			}
+			g.Missed.To = r.Began
 		}
 	}
 	for _, u := range c.cursors.Values() {
@@ -40,7 +43,7 @@ func (c *Cluster) followSight(r *traffic.Round) {
 			continue
 		}
 		length, wasMissed := last.stood[u]
-		isMissed := u.Group.Missed.Equal(r.Began) || u.Partition.End.IsOld(r.Began)
+		isMissed := u.Group.isReturning(r.Began) || u.Partition.End.IsOld(r.Began)
 		if !isMissed && !wasMissed {
 			continue
 		}
@@ -52,6 +55,13 @@ func (c *Cluster) followSight(r *traffic.Round) {
 			c.sight.stood[u] = length
 		}
 	}
+}
+
+// isReturning reports whether a group is missed at a time, or can still suffer from that. Members that have given up
+// their sessions join again, and the coordinator waits for their old ones, which are no longer than the outage was.
+func (g *Group) isReturning(t time.Time) bool {
+	const longestSession = time.Minute // the default is 45 s
+	return !g.Missed.To.IsZero() && t.Sub(g.Missed.To) <= min(g.Missed.Length(t), longestSession)
 }
 
 // stoodAt returns for how long a cursor had not moved at a time although records waited.

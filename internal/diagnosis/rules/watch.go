@@ -49,17 +49,24 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) finding.Sight {
 		return finding.Checked // it is about the lack of sight
 	case i >= 0 && r.rules[i].asked == aboutClients && r.hasMissed(&f.Subject):
 		return finding.Unseen
+	case f.Rule == tasksUnassigned.name && r.isEmpty(f.Keys[0]):
+		return finding.Partly // only workers show their assignments
 	case x.Blind, strings.HasPrefix(f.Rule, "quorum-") && slices.ContainsFunc(r.summary.Gaps, lacksControllers):
 		return finding.Partly
 	}
 	return finding.Checked
 }
 
+func (r *Report) isEmpty(group string) bool {
+	g := r.cluster.Group(group)
+	return g != nil && len(g.Members()) == 0
+}
+
 // hasMissed reports whether the last round lacks the offsets of a partition, or one in the window lacks a group. Its
 // members need that time to return to their coordinator.
 func (r *Report) hasMissed(s *finding.Subject) bool {
 	if g := r.cluster.Group(s.Group); g != nil && s.Group != "" {
-		return r.round.Sub(g.Missed) <= r.Window
+		return r.round.Sub(g.Missed.To) <= r.Window
 	}
 	index, err := s.Partition.Int64()
 	p := r.cluster.Partition(model.Place{Topic: s.Topic, Index: int32(index)})

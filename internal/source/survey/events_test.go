@@ -52,15 +52,15 @@ func TestOutageOfCoordinator(t *testing.T) {
 	}{
 		"stalled before":     {written: 1, want: []string{"1…: begin 1 warning stalled: …"}},
 		"stalled until then": {written: 1, commits: 60, want: []string{"1…: begin 1 warning stalled: …", "63: end 1 …"}},
-		"commits later":      {written: 28, commits: 70},
-		"written meanwhile":  {written: 31, commits: 70},
-		"stalled since":      {written: 24, want: []string{"70: begin 1 warning stalled: …"}},
+		"commits later":      {written: 28, commits: 95},
+		"written meanwhile":  {written: 31, commits: 95},
+		"stalled since":      {written: 24, want: []string{"99: begin 1 warning stalled: …"}},
 	} {
 		for how, outage := range outages {
 			t.Run(name+", "+how, func(t *testing.T) {
 				c, p, s := withLog(t, 0)
 				fetches := 0
-				expect(t, c.events(s, 72, func(v service, round int) {
+				expect(t, c.events(s, 102, func(v service, round int) {
 					outage(c, round >= 30 && round < 60)
 					switch round {
 					case test.written:

@@ -213,9 +213,10 @@ func (s *survey) beginRound(ctx context.Context) {
 	if why != nil && s.Watch && s.any().link == nil { // all brokers can have other addresses now
 		if err := s.dialBootstrap(ctx); err != nil {
 			why.reason = "no broker can be used: " + err.Error()
-		} else {
-			why = s.metadata(ctx)
 		}
+	}
+	if why != nil && s.Watch && s.any().isReady() { // one has just returned
+		why = s.metadata(ctx)
 	}
 	if why != nil {
 		s.skip(ctx, allBrokers, *why)
