@@ -66,6 +66,15 @@ func TestTasks(t *testing.T) {
 			v.click("#bytes .k-tree [id$=':ApiVersionsRequest'], #bytes .k-tree span[data-off]")
 			v.sees(".k-card", "ApiVersionsRequest", 1)
 		},
+		"the cause in a log": func(v *visitor) {
+			v.Eval(`(field => {
+				field.value = "INFO started\nWARN consumer poll timeout has expired.\n\tat org.apache.kafka.Poll.run(Poll.java:1)";
+				field.dispatchEvent(new ClipboardEvent("paste", {bubbles: true}));
+			})(document.querySelector("#paste"))`, nil)
+			v.sees("#explained samp", "poll timeout", 0)
+			v.click("#explained a")
+			v.sees("main", "max.poll.interval.ms", 1)
+		},
 		"changes between two releases": func(v *visitor) {
 			v.click("nav a[href^='releases']")
 			v.WaitText("h1", "releases")

@@ -1,11 +1,40 @@
-// The field on the front page passes pasted text to the playground, which decodes it.
+// The field on the front page shows the causes in a log. It passes other text to the playground, which decodes it.
 {
   const form = document.querySelector('[data-paste]');
   if (form) {
     const field = form.querySelector('textarea');
+    const {el} = kscope, result = document.getElementById('explained');
+    const mostLines = 2000, mostCauses = 6;
+
+    /**
+     * causesIn returns the most specific cause of each line, with the first line that has it.
+     * @param {string[]} lines
+     */
+    const causesIn = async lines => {
+      const {index, causesOf} = kscope.search, found = new Map();
+      const candidates = causesOf(await index(), lines.join('\n'));
+      for (const line of lines) {
+        const [best] = causesOf(candidates, line);
+        if (best && !found.has(best)) found.set(best, line);
+      }
+      return candidates.filter(row => found.has(row)).map(row => ({row, line: found.get(row)}));
+    };
     const decode = async () => {
       const text = field.value.trim();
-      if (text) location.href = `${kscope.root}play/index.html${await kscope.share.write({text})}`;
+      if (!text) return;
+      const playground = async () => location.href = `${kscope.root}play/index.html${await kscope.share.write({text})}`;
+      const lines = text.split('\n').map(line => line.trim().slice(0, 1000));
+      const hasWords = /[g-z]{2}\w*\W* \W*\w{2}/i.test(lines.slice(0, mostLines).join('\n'));
+      const causes = hasWords ? await causesIn(lines.slice(-mostLines)).catch(() => []) : [];
+      const isLog = /\b(ERROR|WARN|FATAL)\b|Exception\b/.test(text) && !/([0-9a-f]{2}[ :]?){8}/i.test(text);
+      if (!causes.length && !isLog) return playground();
+      const left = lines.length > mostLines || causes.length > mostCauses;
+      result.replaceChildren(
+        el('p', {}, el('b', {}, causes.length ? `This log shows${left ? ', among others' : ''}:` : 'This looks like a log, but no known phrase was found.')),
+        ...causes.slice(0, mostCauses).map(({row, line}) =>
+          el('p', {}, el('a', {href: kscope.root + row.where}, row.name), ' ', row.about, el('samp', {}, line))),
+        el('p', {}, el('code', {}, 'kscope error app.log'), ' reads a whole log, also its stack traces, and tells causes from their effects. ',
+          el('button', {type: 'button', onclick: playground}, 'Decode as bytes')));
     };
     form.addEventListener('submit', e => {
       e.preventDefault();

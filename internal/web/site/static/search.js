@@ -224,7 +224,7 @@
     input.select();
   };
   kscope.keys.unshift(['/', 'search; arrows select a result, Enter opens it']);
-  kscope.search = {find, index};
+  kscope.search = {find, index, causesOf};
 
   document.addEventListener('DOMContentLoaded', () => {
     const field = el('div', {class: 'x k-search', role: 'search'}, input, hits, count);
