@@ -103,7 +103,7 @@ func (q *inquiry) complete(f *entry) {
 	}
 	if c := f.client; c != nil && c.Software != "" {
 		f.say("%s uses %s, at %s", capital(clientName(c)), c.Software, c.Host)
-	} else if c != nil && c.ID != "" {
+	} else if c != nil && c.ID != "" && c.Host != "" {
 		f.say("%s is at %s", capital(clientName(c)), c.Host)
 	}
 	hasMessages := q.report.provided&traffic.Messages != 0

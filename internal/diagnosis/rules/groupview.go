@@ -90,6 +90,11 @@ func (q *inquiry) lag(u *model.Cursor) Lag {
 	l.Age, _ = u.LagTime(q.Now)
 	b := &l.Backlog
 	b.Age, b.Method = u.RecordAge(q.Now)
+	if b.Age > 0 && b.Method == traffic.Searched {
+		l.AgeText = "about " + duration(b.Age)
+	} else if b.Age > 0 {
+		l.AgeText = duration(b.Age)
+	}
 	b.Expiry, b.Expires = u.Expiry(q.Now)
 	b.Records, b.Unexamined = u.Records()
 	if u.Owner != nil && !u.Owner.Left.Known() {
