@@ -61,14 +61,15 @@ func TestInterruptPipe(t *testing.T) {
 	}
 }
 
-// TestUI reads the list of exchanges from the page that capture serves, and interrupts it.
-func TestUI(t *testing.T) {
+// serve starts kscope with some arguments, and returns it with the first line of its output.
+func serve(t *testing.T, args string) (*exec.Cmd, string) {
+	t.Helper()
 	program, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(program)
-	cmd.Args = []string{"kscope", "capture", "../../capture/testdata/produce.pcap", "--ui"}
+	cmd := exec.CommandContext(t.Context(), program)
+	cmd.Args = strings.Fields("kscope " + args)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -76,11 +77,39 @@ func TestUI(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	address, err := bufio.NewReader(out).ReadString('\n')
+	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
 		t.Fatal(err)
 	}
-	address = strings.TrimSpace(address)
+	return cmd, strings.TrimSpace(line)
+}
+
+// TestUI reads a part of the page that each command serves, and interrupts it.
+func TestUI(t *testing.T) {
+	const trace = " ../../capture/testdata/produce.pcap"
+	broker, node := serve(t, "mock --listen 127.0.0.1:0 --topic orders")
+	t.Cleanup(func() { _ = broker.Wait() }) // the end of the context has killed it
+	for _, c := range []struct{ args, fragment, path, want string }{
+		{"capture" + trace, "", "rows?count=100", `"api":"Produce"`},
+		{"report --timeline" + trace, "tab=timeline", "panel?name=timeline", "written up to "},
+		{"records" + trace + " offset>1", "tab=records&filter=offset%3E1", "records", ">3 records<"},
+		{"records ../../segment/testdata/real/2.8.2/v0-snappy-0 offset<2", "", "records", ">2 records ·"},
+		{"records " + node + " orders", "", "records", ">0 records ·"},
+		{"doctor --for 1s " + node, "", "panel?name=overview", "Checked 1 broker, 1 partition"},
+	} {
+		t.Run(c.args, func(t *testing.T) {
+			cmd, address := serve(t, c.args+" --ui")
+			address, fragment, _ := strings.Cut(address, "#")
+			if fragment != c.fragment {
+				t.Errorf("the fragment is %q", fragment)
+			}
+			readAtEnd(t, cmd, address, c.path, c.want)
+		})
+	}
+}
+
+// readAtEnd checks a part of a page when its source has ended.
+func readAtEnd(t *testing.T, cmd *exec.Cmd, address, path, want string) {
 	events, err := http.Get(address + "events") // ends with the program
 	if err != nil {
 		t.Fatal(err)
@@ -89,12 +118,12 @@ func TestUI(t *testing.T) {
 		if !strings.Contains(lines.Text(), `"ended":true`) {
 			continue
 		}
-		response, err := http.Get(address + "rows?count=100")
+		response, err := http.Get(address + path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		rows, err := io.ReadAll(response.Body)
-		if err != nil || !bytes.Contains(rows, []byte(`"api":"Produce"`)) {
+		if err != nil || !bytes.Contains(rows, []byte(want)) {
 			t.Errorf("%s %v", rows, err)
 		}
 		if err := cmd.Process.Signal(os.Interrupt); err != nil {

@@ -13,29 +13,28 @@ import (
 
 // column is a column of a list.
 type column struct {
-	title  string
-	width  int
-	narrow int // width if not all columns fit on the terminal; 0 to leave it out
-	right  bool
+	title string
+	width int
+	right bool
 }
 
 var columns = []column{
-	{title: "AT", width: 14, narrow: 13}, {title: "CLIENT", width: 32, narrow: 10}, {title: "BROKER", width: 18},
-	{title: "REQUEST", width: 22, narrow: 17}, {title: aboutTitle, width: 34, narrow: 16},
+	{title: "AT", width: 14}, {title: "CLIENT", width: 32}, {title: "BROKER", width: 18},
+	{title: "REQUEST", width: 22}, {title: "ABOUT", width: 34},
 	{title: "SENT", width: 9, right: true}, {title: "RECEIVED", width: 10, right: true},
-	{title: "TIME", width: 11, narrow: 7, right: true}, {title: "  RESULT"},
+	{title: "TIME", width: 11, right: true}, {title: "  RESULT"},
 }
 
-const (
-	aboutTitle = "ABOUT" // this column grows with the terminal
-	fullWidth  = 170     // has room for all columns
-	leastWidth = 80
-)
+// fullWidth has room for all columns.
+const fullWidth = 170
 
 // Title appends the titles of a list's columns as a line for a terminal with this width, or 0
 // for a file.
 func Title(dst []byte, width int) []byte {
-	l := newLine(dst, width)
+	if isNarrow(width) {
+		return narrowTitle.append(dst, width)
+	}
+	l := newLine(appendFirst(dst, narrowTitle.number, width))
 	for _, c := range columns {
 		l.add(append(l.dst, c.title...))
 	}
@@ -45,14 +44,18 @@ func Title(dst []byte, width int) []byte {
 // AppendLine appends r as a line of a list; see Title for width. The argument about is what the
 // exchange is about, see Reader.Summary.
 func (r *Row) AppendLine(dst, about []byte, width int) []byte {
-	l := newLine(dst, width)
-	if l.room == 0 {
-		if text, ok := r.appendPlainLine(dst, about); ok {
-			return text
-		}
+	if isNarrow(width) {
+		return r.narrow(string(about)).append(dst, width)
 	}
+	if width > 0 {
+		dst = appendFirst(dst, r.numberText(), width)
+	}
+	if text, ok := r.appendPlainLine(dst, about); ok {
+		return text
+	}
+	l := newLine(dst)
 	l.add(appendClock(l.dst, r.At))
-	l.add(r.appendClient(l.dst, l.room == 0))
+	l.add(r.appendClient(l.dst))
 	l.add(append(l.dst, r.Broker...))
 	l.add(r.appendRequest(l.dst))
 	l.add(append(l.dst, about...))
@@ -85,7 +88,7 @@ func (r *Row) appendPlainLine(dst, about []byte) (line []byte, ok bool) {
 		return append(append(b, blanks[:max(end-len(b)-len(cell), 1)]...), cell...)
 	}
 	dst = next(appendClock(dst, r.At), 0)
-	dst = next(r.appendClient(dst, true), 1)
+	dst = next(r.appendClient(dst), 1)
 	dst = next(append(dst, r.Broker...), 2)
 	dst = next(r.appendRequest(dst), 3)
 	dst = next(append(dst, about...), 4)
@@ -106,8 +109,8 @@ func (r *Row) appendPlainLine(dst, about []byte) (line []byte, ok bool) {
 	return append(dst, '\n'), wire.IsPrintable(dst[result:]) && dst[len(dst)-1] != ' '
 }
 
-func (r *Row) appendClient(dst []byte, withAddress bool) []byte {
-	if dst = append(dst, r.Client...); withAddress && r.Client != r.ClientAddr {
+func (r *Row) appendClient(dst []byte) []byte {
+	if dst = append(dst, r.Client...); r.Client != r.ClientAddr {
 		dst = append(append(dst, ' '), r.ClientAddr...)
 	}
 	return dst
@@ -157,23 +160,16 @@ func (r *Row) appendResult(b []byte) []byte {
 }
 
 // line is a line that is being written. Cells that exceed their column move the next ones
-// only as far as necessary. On a narrow terminal they are cut.
+// only as far as necessary.
 type line struct {
 	dst    []byte
 	start  int
 	column int
 	end    int // where the current column should end
 	width  int // of the text so far
-	room   int // width of a narrow terminal, or 0
 }
 
-func newLine(dst []byte, width int) line {
-	l := line{dst: dst, start: len(dst)}
-	if width > 0 && width < fullWidth {
-		l.room = max(width, leastWidth)
-	}
-	return l
-}
+func newLine(dst []byte) line { return line{dst: dst, start: len(dst)} }
 
 // blanks fill the widest column.
 var blanks = strings.Repeat(" ", fullWidth)
@@ -183,18 +179,6 @@ func (l *line) add(b []byte) {
 	c := columns[l.column]
 	l.column++
 	from, width := len(l.dst), c.width
-	switch {
-	case l.room == 0:
-	case width == 0:
-		b = cut(b, from, l.room-l.width)
-	case c.narrow == 0:
-		return
-	default:
-		if width = c.narrow; c.title == aboutTitle {
-			width += (l.room - leastWidth) / 2
-		}
-		b = cut(b, from, width-1)
-	}
 	if l.dst = b; width == 0 {
 		return
 	}
@@ -214,19 +198,6 @@ func appendClock(dst []byte, t time.Time) []byte {
 	ms := t.Nanosecond() / 1e6
 	digit := func(n int) byte { return '0' + byte(uint(n)%10) }
 	return append(dst, digit(h/10), digit(h), ':', digit(m/10), digit(m), ':', digit(s/10), digit(s), '.', digit(ms/100), digit(ms/10), digit(ms))
-}
-
-// cut shortens the text from an offset on to a number of characters.
-func cut(b []byte, from, most int) []byte {
-	if utf8.RuneCount(b[from:]) <= most {
-		return b
-	}
-	end := from
-	for range most - 1 {
-		_, n := utf8.DecodeRune(b[end:])
-		end += n
-	}
-	return append(b[:end], "…"...)
 }
 
 // AppendSize appends a size in bytes, or nothing for 0.

@@ -14,15 +14,26 @@ import (
 // Interactive reports whether input and output are a terminal.
 func (a *Env) Interactive() bool { return a.OnTerminal() && term.IsTerminal(int(a.In.Fd())) }
 
-// FullScreen returns a function that shows a list. Until that returns, notes appear above the list,
-// because they would otherwise be printed over it.
-func (a *Env) FullScreen(list *tui.List) (show func(context.Context) error) {
-	notes, title := &lastLines{}, list.Title
-	list.Title = func(width int) string { return notes.String() + title(width) }
+// FullScreen returns a function that shows lists. Until that returns, notes appear above the first list,
+// because they would otherwise be printed over it. The others show only failures.
+func (a *Env) FullScreen(tabs *tui.Tabs) (show func(context.Context) error) {
+	notes := &lastLines{}
+	for i, list := range tabs.Lists {
+		title, prefix := list.Title, "kscope: "
+		if i == 0 {
+			prefix = ""
+		}
+		list.Title = func(width int) string {
+			if title == nil {
+				return notes.with(prefix)
+			}
+			return notes.with(prefix) + title(width)
+		}
+	}
 	a.Err.Redirect(notes)
 	return func(ctx context.Context) error {
 		defer a.Err.Redirect(a.Err.File)
-		return list.Run(ctx, a.Out.File)
+		return tabs.Run(ctx, a.Out.File)
 	}
 }
 
@@ -41,8 +52,14 @@ func (l *lastLines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func (l *lastLines) String() string {
+// with returns the lines that have a prefix.
+func (l *lastLines) with(prefix string) (text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return strings.Join(l.lines, "")
+	for _, line := range l.lines {
+		if strings.HasPrefix(line, prefix) {
+			text += line
+		}
+	}
+	return text
 }

@@ -173,7 +173,7 @@ func (l *quorumLab) browse(ctx context.Context) error {
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	show := l.app.FullScreen(list)
+	show := l.app.FullScreen(&tui.Tabs{Lists: []*tui.List{list}})
 	done := make(chan error, 1)
 	go func() {
 		defer stop()

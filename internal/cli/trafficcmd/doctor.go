@@ -30,6 +30,7 @@ type doctorFlags struct {
 	maxFetch       uint32 // MiB
 	watch          watchFlags
 	gate           gateFlags
+	ui             uiFlags
 }
 
 func (a *app) doctorCommand() *cobra.Command {
@@ -48,7 +49,8 @@ partition.
 The table comes at once, with the age of the first unread record, and again at
 the end if it has changed. --watch goes on until it is stopped, and prints
 findings when they begin and end. --metrics adds the metrics of kafka_exporter,
-the lag in seconds and the findings for Prometheus.
+the lag in seconds and the findings for Prometheus. --ui and --tui watch too,
+and show findings and lag on a web page or on the whole terminal.
 
 It only reads, and creates nothing, not even internal topics. A check that
 was not possible, as for lack of a permission, is a finding too.
@@ -58,11 +60,18 @@ Exit codes: 0 no errors, 1 errors, which include a group or topic that could not
 be checked, 2 the cluster does not respond, the group or topic does not exist,
 or another error. --fail-on changes that for a build.`,
 		Example: `  kscope doctor localhost:9092
+  kscope doctor localhost:9092 --ui
   kscope doctor localhost:9092 --group billing --for 5s    # the lag of each partition
   kscope doctor --command-config client.properties -o html > incident.html
   kscope doctor localhost:9092 --watch --metrics :9308`,
 		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE:              func(cmd *cobra.Command, args []string) error { return a.doctor(cmd.Context(), args, &flags) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := flags.ui.excludes(cmd, "output", "fail-on", "allow", "junit"); err != nil {
+				return err
+			}
+			flags.watch.on = flags.watch.on || flags.ui.given()
+			return a.doctor(cmd.Context(), args, &flags)
+		},
 	}
 	flags.ConnectFlags = a.AddConnect(cmd, message.MaxFrame)
 	flags.AddTrust(cmd)
@@ -74,6 +83,7 @@ or another error. --fail-on changes that for a build.`,
 	f.Uint32Var(&flags.maxFetch, "max-fetch", 256, "`MiB` of records that a round may read for the lag in seconds; 0 reads none")
 	flags.watch.add(cmd)
 	flags.gate.add(cmd)
+	flags.ui.add(cmd)
 	env.AddOutput(cmd, &flags.output, []string{"list", "json", "html"})
 	return cmd
 }

@@ -35,7 +35,7 @@ func (w *watchFlags) add(cmd *cobra.Command) {
 	w.interval, w.changed = 15*time.Second, f.Changed
 	f.BoolVar(&w.on, "watch", false, "run until stopped, and print findings when they begin and end")
 	f.StringVar(&w.metrics, "metrics", "", "serve metrics for Prometheus at this `address`, such as :9308; implies --watch")
-	f.Var((*env.Seconds)(&w.interval), "interval", "`time` between the rounds of --watch")
+	f.Var((*env.Seconds)(&w.interval), "interval", "`time` between the rounds of --watch; 5s with --ui and --tui")
 	for kind, names := range map[string]*nameFilter{"group": &w.groups, "topic": &w.topics} {
 		f.Var(&names.include, kind+".filter", "check only the "+kind+"s whose names contain a match of this `regexp`")
 		f.Var(&names.exclude, kind+".exclude", "leave out the "+kind+"s whose names contain a match of this `regexp`")
@@ -94,9 +94,15 @@ func (f nameFilter) matcher() func(string) bool {
 	}
 }
 
+// pageInterval is the time between the rounds while someone looks at them.
+const pageInterval = 5 * time.Second
+
 // watch runs doctor as a service.
 func (a *app) watch(ctx context.Context, p *pipeline, source *survey.Source, flags *doctorFlags) error {
 	w, report := &flags.watch, p.diagnosis()
+	if flags.ui.given() && !w.changed("interval") {
+		w.interval = pageInterval
+	}
 	var period time.Duration
 	if w.changed("for") {
 		period = flags.period
@@ -117,6 +123,10 @@ func (a *app) watch(ctx context.Context, p *pipeline, source *survey.Source, fla
 			}
 			return e, err
 		})
+	}
+	if flags.ui.given() {
+		p.silent, flags.ui.tabs = true, []string{"overview", "groups", "timeline"}
+		return flags.ui.browse(ctx, p, false)
 	}
 	p.add(&findingLog{app: a, report: report, asJSON: flags.output == "json", printer: env.NewPrinter(a.Out)})
 	if err := p.open(); err != nil {

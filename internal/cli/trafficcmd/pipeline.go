@@ -37,6 +37,7 @@ type pipeline struct {
 	release catalog.Release // that clients are compared with
 
 	brief       bool // print no notes about the source if events were selected
+	silent      bool // print none at all, because its exchanges are not what the user asks for
 	oneNote     bool // print the notes about the source on one line
 	accountJSON bool // print the account as JSON instead of notes
 	lists       bool // exchanges are listed on stdout
@@ -191,6 +192,9 @@ func (p *pipeline) run(ctx context.Context) (*traffic.Summary, error) {
 
 // notes prints what was read and written, unless the source could not be read at all.
 func (p *pipeline) notes(s *traffic.Summary, err error) {
+	if p.silent {
+		return
+	}
 	if p.accountJSON {
 		_ = json.NewEncoder(p.app.Err).Encode(map[string]any{"account": s.Account()}) // like a note
 	} else if (err == nil || !s.Empty()) && (!p.brief || s.Selected == 0) {

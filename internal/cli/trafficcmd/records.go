@@ -22,6 +22,7 @@ import (
 type recordsFlags struct {
 	sourceFlags
 	topicFlags
+	ui                  uiFlags
 	values              *env.ValueFlags
 	output              string
 	trail, full, reveal bool
@@ -55,6 +56,7 @@ func (a *app) recordsCommand() *cobra.Command {
 		Short:   "read and search a topic; follow records in traffic to their commit",
 		Long:    recordsHelp,
 		Example: `  kscope records localhost:9092 orders -n 100 -f
+  kscope records localhost:9092 orders -f --ui
   kscope records localhost:9092 orders/2@41
   kscope records localhost:9092 orders order-1010 --registry http://localhost:8081
   kscope records localhost:9092 orders 'value.total > 100' --from -2h -o json
@@ -75,6 +77,7 @@ func (a *app) recordsCommand() *cobra.Command {
 	f.sourceFlags.add(cmd)
 	f.topicFlags.add(a, cmd)
 	f.values = a.AddValues(cmd)
+	f.ui.add(cmd)
 	return cmd
 }
 
@@ -84,6 +87,9 @@ func (f *recordsFlags) format(a *app, d *content.Decoder) ledger.Format {
 
 // writer returns the output. Values keep their bytes unless they go to a terminal.
 func (f *recordsFlags) writer(a *app) io.Writer {
+	if f.ui.store != nil {
+		return f.ui.store
+	}
 	if f.output == string(ledger.Values) && !a.OnTerminal() {
 		return a.Out.Text
 	}
@@ -91,6 +97,9 @@ func (f *recordsFlags) writer(a *app) io.Writer {
 }
 
 func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error {
+	if err := f.ui.excludes(cmd, "output"); err != nil {
+		return err
+	}
 	if isCluster, hasAddress := f.namesCluster(args); hasAddress {
 		return a.clusterRecords(cmd, args[:1], args[1:], f)
 	} else if isCluster && f.iface == "" {
@@ -119,7 +128,12 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 	if err != nil {
 		return err
 	}
-	if logs != nil && !f.trail && !logdir.HasCopies(logs) {
+	switch {
+	case f.ui.given() && logs == nil:
+		return a.browseTraffic(cmd.Context(), p, f)
+	case f.ui.given():
+		return a.browseStored(cmd.Context(), p.title(), logs, f, func(ctx context.Context) error { return a.scanLogs(ctx, p, logs, f) })
+	case logs != nil && !f.trail && !logdir.HasCopies(logs):
 		return a.scanLogs(cmd.Context(), p, logs, f)
 	}
 	return a.listRecords(cmd.Context(), p, logs, f)

@@ -22,6 +22,8 @@ import (
 type reportFlags struct {
 	sourceFlags
 	gate     gateFlags
+	ui       uiFlags
+	values   *env.ValueFlags
 	output   string
 	timeline bool
 }
@@ -38,18 +40,23 @@ others. Each finding has its evidence, and a remedy for the client's library.
 Effects follow their cause. FILE and FILTER are those of kscope capture.
 
 --timeline tells the events in their order instead. -o html writes one file for
-a ticket, with lag charts, rebalances and elections, but without records.
+a ticket, with pictures of partitions, clients and elections, but without
+records. --ui and --tui lead from each finding to its records and bytes.
 
 Clients are compared with the newest release that kscope knows, or with that of
 --release. The exit code is 1 if there are errors, not only warnings; --fail-on
 changes that for a build.`,
 		Example: `  kscope report trace.pcap
+  kscope report trace.pcap --ui
   kscope report trace.pcap --timeline
   kscope report trace.pcap -o html > incident.html
   kscope report trace.pcap --release 4.0 -o json
   kscope capture trace.pcap --exchange 17    # show the evidence`,
 		Args: cobra.ArbitraryArgs, // see pipeline
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.ui.excludes(cmd, "output", "fail-on", "allow", "junit"); err != nil {
+				return err
+			}
 			return a.report(cmd.Context(), args, &f)
 		},
 	}
@@ -57,6 +64,8 @@ changes that for a build.`,
 	cmd.Flags().BoolVar(&f.timeline, "timeline", false, "list the events in their order, one sentence each")
 	f.sourceFlags.add(cmd)
 	f.gate.add(cmd)
+	f.ui.add(cmd)
+	f.values = a.AddValues(cmd)
 	return cmd
 }
 
@@ -67,6 +76,15 @@ func (a *app) report(ctx context.Context, args []string, f *reportFlags) error {
 	p, err := a.pipeline(args, &f.sourceFlags)
 	if err != nil {
 		return err
+	}
+	if p.values, err = f.values.Decoder(); err != nil {
+		return err
+	}
+	if f.timeline {
+		f.ui.tab = "timeline"
+	}
+	if f.ui.given() {
+		return f.ui.browse(ctx, p, false)
 	}
 	collectEarly()
 	p.diagnosis()

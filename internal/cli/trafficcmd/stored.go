@@ -40,7 +40,10 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	if err != nil {
 		return nil, err
 	}
-	s := &storedScan{app: a, bar: a.Progress(), out: f.writer(a), isWatched: a.OnTerminal()}
+	s := &storedScan{app: a, bar: a.Progress(), out: f.writer(a), isWatched: a.OnTerminal() || f.ui.given()}
+	if f.ui.terminal {
+		s.bar = a.Bar(0, false)
+	}
 	decoder, isAnonymous := content.NewDecoder(c, values, f.reveal), o.Anonymous
 	o.Format = f.format(a, decoder)
 	o.Dates, o.Anonymous, o.NewFilter = true, isAnonymous, func() *row.Filter { return nil }

@@ -36,7 +36,7 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	}
 	defer cluster.Close()
 	if len(args) == 0 {
-		if name := firstChanged(cmd, forTopics...); name != "" {
+		if name := firstChanged(cmd, append([]string{"ui", "tui"}, forTopics...)...); name != "" {
 			return fmt.Errorf("--%s needs a topic after the address", name)
 		}
 		if f.output == "value" {
@@ -48,9 +48,15 @@ func (a *app) clusterRecords(cmd *cobra.Command, addrs, args []string, f *record
 	if err != nil {
 		return err
 	}
+	if f.ui.given() && !cmd.Flags().Changed("count") {
+		f.count = pageCount
+	}
 	r := topicReading{app: a, filter: filter}
 	if r.Query, err = f.query(args[0], filter != "", cmd.Flags().Changed("count"), time.Now()); err != nil {
 		return err
+	}
+	if f.ui.given() {
+		return a.browseStored(ctx, args[0], nil, f, func(ctx context.Context) error { return r.read(ctx, cluster, f) })
 	}
 	return r.read(ctx, cluster, f)
 }

@@ -3,7 +3,9 @@ package trafficcmd
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/kscope/kscope/internal/cli/decodecmd"
 	"github.com/kscope/kscope/internal/cli/env"
@@ -12,48 +14,107 @@ import (
 	"github.com/kscope/kscope/internal/term/tui"
 )
 
-// storeItems are the exchanges of a store as items of a list.
-type storeItems struct {
+// The names of the lists on the terminal.
+const (
+	problemsList  = "Problems"
+	recordsList   = "Records"
+	groupsList    = "Groups"
+	exchangesList = "Exchanges"
+)
+
+// browse returns a function that shows a store on the whole terminal.
+func (p *pipeline) browse(f *uiFlags, reveal bool) func(context.Context) error {
+	store, state := f.store, &diagnosisView{app: p.app, store: f.store}
+	tabs := &tui.Tabs{Status: state.status}
+	lists := map[string]*tui.List{
+		"overview": {Name: problemsList, Items: problemItems{state}, Preview: true},
+		"records":  {Name: recordsList, Items: recordItems{store.RecordView(), p.app}, Follow: store.Live, Title: live.RecordTitle},
+		"groups":   {Name: groupsList, Items: groupItems{state}, Preview: true, Title: groupTitle},
+		"exchanges": {
+			Name: exchangesList, Items: exchangeItems{store.View(), p, reveal}, Views: []string{"short", "tree", "page"}, Follow: store.Live,
+			Title: func(width int) string { return string(row.Title(nil, width)) },
+		},
+	}
+	if f.preface != nil {
+		lists["overview"].Title = func(int) string { return f.preface() }
+	}
+	for _, tab := range store.Tabs {
+		if lists[tab] != nil {
+			tabs.Lists = append(tabs.Lists, lists[tab])
+		}
+	}
+	if first := lists[f.tab]; first != nil {
+		tabs.Show(first.Name, f.filter)
+	}
+	return p.app.FullScreen(tabs)
+}
+
+// plain returns a text in which nothing can control the terminal.
+func (a *app) plain(text string) string {
+	return a.Render(func(e *env.Env) error {
+		e.Out.Colors = false
+		_, err := fmt.Fprint(e.Out, text)
+		return err
+	})
+}
+
+// links returns the links with a filter.
+func links(records, exchanges string) []tui.Link {
+	all := []tui.Link{{Key: "r", To: recordsList, Filter: records}, {Key: "e", To: exchangesList, Filter: exchanges}}
+	return slices.DeleteFunc(all, func(l tui.Link) bool { return l.Filter == "" })
+}
+
+// exchangeItems are the exchanges of a store as items of a list.
+type exchangeItems struct {
 	*live.View
 	pipeline *pipeline
 	reveal   bool
 }
 
 // Line implements tui.Items.
-func (s storeItems) Line(number, width int) string {
-	return s.pipeline.app.Render(func(e *env.Env) error {
-		e.Out.Colors = false
-		line, exchange := s.View.Line(number, width-numberWidth(width))
-		_, err := fmt.Fprint(e.Out, numbered(strconv.Itoa(exchange), line, width))
-		return err
-	})
+func (s exchangeItems) Line(number, width int) string {
+	return s.pipeline.app.plain(s.View.Line(number, width))
 }
 
 // Detail implements tui.Items.
-func (s storeItems) Detail(number int, view string) string {
-	_, exchange := s.View.Line(number, 0)
-	return decodecmd.ExchangeText(s.pipeline.app.Env, s.pipeline.options.Codec, s.pipeline.values, s.Messages(number), s.Topics(number), exchange, view, s.reveal)
+func (s exchangeItems) Detail(number int, view string) string {
+	p := s.pipeline
+	return decodecmd.ExchangeText(p.app.Env, p.options.Codec, p.values, s.Messages(number), s.Topics(number), s.Row(number).Number, view, s.reveal)
 }
 
-// browse returns a function that shows the exchanges of a store on the whole terminal.
-func (p *pipeline) browse(store *live.Store, reveal bool) func(context.Context) error {
-	return p.app.FullScreen(&tui.List{
-		Items: storeItems{store.View(), p, reveal}, Views: []string{"short", "tree", "page"}, Follow: store.Live,
-		Title: func(width int) string { return numbered("#", string(row.Title(nil, width-numberWidth(width))), width) },
-	})
-}
-
-// numberWidth returns the width of the column with the numbers of exchanges. A narrow terminal has no room for it.
-func numberWidth(width int) int {
-	if width < 100 {
-		return 0
+// Links implements tui.Linker.
+func (s exchangeItems) Links(number int) []tui.Link {
+	if r := s.Row(number); r.Records > 0 {
+		return links(fmt.Sprint("number == ", r.Number), "")
 	}
-	return 7
+	return nil
 }
 
-func numbered(number, line string, width int) string {
-	if n := numberWidth(width); n > 0 {
-		return fmt.Sprintf("%*s %s", n-1, number, line)
+// recordItems are the records of a store as items of a list.
+type recordItems struct {
+	*live.RecordView
+	app *app
+}
+
+// Line implements tui.Items.
+func (s recordItems) Line(number, width int) string {
+	return s.app.plain(s.RecordView.Line(number, width))
+}
+
+// Detail implements tui.Items.
+func (s recordItems) Detail(number int, _ string) string {
+	return s.app.plain(s.RecordView.Detail(number))
+}
+
+// Links implements tui.Linker.
+func (s recordItems) Links(number int) []tui.Link {
+	r := s.Record(number)
+	if r == nil || r.Exchanges() == nil {
+		return nil
 	}
-	return line
+	var numbers []string
+	for _, n := range r.Exchanges() {
+		numbers = append(numbers, strconv.Itoa(n))
+	}
+	return links("", "number in ["+strings.Join(numbers, ", ")+"]")
 }

@@ -37,6 +37,8 @@ type uiFlags struct {
 	preface     func() string                  // see live.Server
 	keep        int                            // exchanges; 0 for the default of the store
 	keepRecords int                            // bytes; likewise
+	tabs        []string                       // see live.Store; nil for all
+	tab, filter string                         // of the first view; "" for the overview
 
 	// These are set by apply.
 	show    func(context.Context) error
@@ -44,9 +46,9 @@ type uiFlags struct {
 }
 
 func (f *uiFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.addr, "ui", "", "show the exchanges on a web page; its `address` can be given as --ui=127.0.0.1:8081")
+	cmd.Flags().StringVar(&f.addr, "ui", "", "show problems, records and groups on a web page; its `address` can be given as --ui=127.0.0.1:8081")
 	cmd.Flags().Lookup("ui").NoOptDefVal = anyPort
-	cmd.Flags().BoolVar(&f.terminal, "tui", false, "show the exchanges on the whole terminal, where Enter opens one")
+	cmd.Flags().BoolVar(&f.terminal, "tui", false, "show problems, records and groups on the whole terminal")
 	cmd.MarkFlagsMutuallyExclusive("ui", "tui")
 }
 
@@ -71,7 +73,9 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 	if err != nil {
 		return err
 	}
-	f.decoder = p.values
+	if f.decoder = p.values; f.tabs != nil {
+		store.Tabs = f.tabs
+	}
 	store.MaxExchanges = cmp.Or(f.keep, store.MaxExchanges)
 	if p.source.Info().Present {
 		store.MaxBytes, store.MaxRowBytes = presentPageBytes, presentPageBytes
@@ -86,13 +90,34 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 	store.Live, store.Decoder, f.store = p.source.Info().Live, content.NewDecoder(p.options.Codec, p.values, false), store
 	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {
 		if f.terminal {
-			f.show = p.browse(store, reveal)
+			f.show = p.browse(f, reveal)
 		} else {
 			f.show, err = p.app.listen(f, p.options.Codec, store)
 		}
 		return store, err
 	})
 	return nil
+}
+
+// excludes returns an error if the flags ask for a page, and one of some others is given too.
+func (f *uiFlags) excludes(cmd *cobra.Command, others ...string) error {
+	if name := firstChanged(cmd, others...); name != "" && f.given() {
+		return fmt.Errorf("expected either --%s or --%s", firstChanged(cmd, "ui", "tui"), name)
+	}
+	return nil
+}
+
+// browse is apply and run, for a command whose only output is the page.
+func (f *uiFlags) browse(ctx context.Context, p *pipeline, reveal bool) error {
+	if p.source.Info().Present && f.tabs == nil {
+		p.diagnosis().Window = window
+		limitMemory(p.options.Memory)
+	}
+	if err := f.apply(p, reveal); err != nil {
+		return err
+	}
+	_, err := f.run(ctx, p)
+	return err
 }
 
 // historyOf returns the time that the timeline of a source covers at least, or 0 for all of it.
@@ -117,7 +142,8 @@ func (f *uiFlags) run(ctx context.Context, p *pipeline) (s *traffic.Summary, err
 		if s, err = p.read(ctx); errors.Is(err, context.Canceled) {
 			err = nil // the user has left before the end of a file
 		}
-		if p.notes(s, err); err != nil && s.Empty() {
+		isBlank := (s.Empty() || p.silent) && !f.store.HasRecords()
+		if p.notes(s, err); err != nil && isBlank {
 			stop()
 		} else if err != nil && !errors.Is(err, env.ErrReported) {
 			p.app.Tell("kscope: " + err.Error())
@@ -163,10 +189,14 @@ func (a *app) listen(f *uiFlags, codec *message.Codec, store *live.Store) (serve
 	if err != nil {
 		return nil, err
 	}
+	fragment := ""
+	if f.tab != "" {
+		fragment = live.Address(f.tab, "filter", f.filter)
+	}
 	return func(ctx context.Context) error {
 		server := env.NewServer(page)
 		if ctx.Err() == nil {
-			fmt.Fprintf(a.Out, "http://%s%s\n", l.Addr(), page.Path())
+			fmt.Fprintf(a.Out, "http://%s%s%s\n", l.Addr(), page.Path(), fragment)
 		}
 		ended := context.AfterFunc(ctx, func() { server.Close() })
 		defer ended()

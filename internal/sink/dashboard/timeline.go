@@ -207,7 +207,7 @@ const noticeable = 50 * time.Millisecond
 // incident returns the partition that an incident harms most, or else its client if that is slow, or nil.
 func (a artist) incident(in *finding.Incident) *Picture {
 	var marks []mark
-	if at := a.at(in.First); at > 0 {
+	if at := a.at(in.First); at >= markGap { // otherwise it can have begun before the traffic
 		marks = []mark{{At: at, Class: "finding", Label: "first sign", Text: in.First.Format(time.TimeOnly)}}
 	}
 	var worst *history.Partition

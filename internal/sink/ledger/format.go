@@ -21,6 +21,7 @@ const (
 	Table  Output = "table"
 	JSON   Output = "json"
 	Values Output = "value" // see content.Decoder.Raw
+	Kept   Output = "kept"  // for Ledger.Keep
 )
 
 // Format says how records are written.
@@ -39,6 +40,8 @@ func (f *Format) appendRecord(dst []byte, r *Record) []byte {
 	switch f.Output {
 	case JSON:
 		return append(f.appendJSON(dst, r), '\n')
+	case Kept:
+		return appendKept(dst, r)
 	case Values:
 		return append(append(dst, f.Decoder.Raw(&r.Record)...), '\n')
 	}

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -138,10 +140,14 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 func (s *Store) recordNotes() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	notes := s.ledger.Notes()
 	if n := s.ledger.Released; n > 0 {
-		return append(s.ledger.Notes(), "the first "+prose.CountOf(n, "record was", "records were")+" removed")
+		notes = append(notes, "the first "+prose.CountOf(n, "record was", "records were")+" removed")
 	}
-	return s.ledger.Notes()
+	if !s.has("exchanges") {
+		notes = append(notes, "a search here covers only these; one on the command line covers all")
+	}
+	return notes
 }
 
 // recordFindings are the findings that name offsets.
@@ -186,6 +192,9 @@ func (s *Store) recordLine(r *ledger.Record, about recordFindings) recordLine {
 
 func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDetail {
 	d := &recordDetail{Record: r, Problems: about.of(r), Story: r.Trail().Condensed()}
+	if !s.has("exchanges") { // it is from a log, which has no trail
+		d.Story = ledger.Trail{Notes: []string{strings.TrimSpace("timestamp " + r.Time().Format(time.DateTime+".000 MST ") + r.Remark())}}
+	}
 	if i := slices.IndexFunc(d.Story.Lines, func(l ledger.Line) bool { return l.Row != nil }); i >= 0 {
 		d.Exchange = d.Story.Lines[i].Exchange
 	}

@@ -233,6 +233,9 @@ func (s *Store) change() {
 
 // Ended adds the end of a connection. One whose exchanges are unknown because of TLS gets a row.
 func (s *Store) Ended(c *capture.Conn) {
+	if !s.has("exchanges") {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.conns.end(c)
@@ -251,6 +254,12 @@ func (s *Store) Tick(all *traffic.Summary) error {
 	defer s.mu.Unlock()
 	s.seen = *all
 	s.ledger.Advance(all)
+	return nil
+}
+
+// Round implements traffic.RoundSink.
+func (s *Store) Round(*traffic.Round, *traffic.Summary) error {
+	s.change()
 	return nil
 }
 

@@ -1,9 +1,11 @@
 package live
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // View is the exchanges of a Store that a filter selects, for a list on a terminal. Its items are
@@ -47,13 +49,12 @@ func (v *View) number(position int) int {
 	return -1
 }
 
-// Line returns an item as Store.Line does, with the number of its exchange.
-func (v *View) Line(position, width int) (line string, exchange int) {
-	e := v.store.entry(v.number(position))
-	if e == nil {
-		return "", 0
-	}
-	return v.store.Line(v.number(position), width), e.Number
+// Line returns an item as Store.Line does.
+func (v *View) Line(position, width int) string { return v.store.Line(v.number(position), width) }
+
+// Row returns the row of an item, which is empty if it was removed.
+func (v *View) Row(position int) *row.Row {
+	return &cmp.Or(v.store.entry(v.number(position)), &entry{}).Row
 }
 
 // Messages returns the messages of an item as Store.Messages does.

@@ -1,10 +1,7 @@
 package tui
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -31,29 +28,23 @@ type Key struct {
 
 // List is a list on a terminal.
 type List struct {
-	Items  Items
-	Title  func(width int) string // lines above the list
-	Views  []string               // of an open item; Tab selects the next one
-	Keys   []Key
-	Follow bool // the last item is selected until the user selects another one
+	Name  string // in Tabs
+	Items Items
+	Title func(width int) string // lines above the list; may be nil
+	Views []string               // of an open item; Tab selects the next one
+	// Preview shows the beginning of the selected item below a short list.
+	Preview bool
+	Keys    []Key
+	Follow  bool // the last item is selected until the user selects another one
 
 	width, height int
+	tabs          int // the number of lists
 	selected, top int
 	view          int
 	detail        []string // lines of the open item, or nil
 	prompt        prompt
 	helping       bool // detail has the help
 	scrolled      int  // lines of detail above the screen
-}
-
-// Run shows the list until the user quits or the context ends. Keys come from the terminal also if
-// stdin is a pipe.
-func (l *List) Run(ctx context.Context, out io.Writer) error {
-	_, err := tea.NewProgram(l, tea.WithContext(ctx), tea.WithOutput(out), tea.WithoutSignalHandler()).Run()
-	if ctx.Err() != nil && errors.Is(err, tea.ErrProgramKilled) {
-		return nil
-	}
-	return err
 }
 
 // refresh is the time between two looks at the items. The source never waits for the terminal.
@@ -86,7 +77,7 @@ func (l *List) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 			l.selected = end - 1
 		}
 		l.selected = max(min(l.selected, end-1), first)
-		l.top = max(min(l.top, l.selected), l.selected-l.rows()+1, first)
+		l.top = max(min(l.top, l.selected), l.selected-l.listed(end-first)+1, first)
 	}
 	return l, next
 }
@@ -98,6 +89,9 @@ func (l *List) title() []string {
 	if l.detail != nil {
 		return []string{l.Items.Line(l.selected, l.width)}
 	}
+	if l.Title == nil || l.Title(l.width) == "" {
+		return nil
+	}
 	return lines(l.Title(l.width))
 }
 
@@ -106,10 +100,29 @@ func lines(text string) []string { return strings.Split(strings.TrimSuffix(text,
 // rows returns the number of lines between the title and the keys.
 func (l *List) rows() int { return max(l.height-len(l.title())-1, 1) }
 
+// listed returns how many of some items are visible at once.
+func (l *List) listed(items int) int {
+	if l.Preview {
+		return max(min(items, l.rows()/3), 1)
+	}
+	return l.rows()
+}
+
+// links returns those of the selected item.
+func (l *List) links() []Link {
+	linker, ok := l.Items.(Linker)
+	if first, end := l.Items.Range(); !ok || first == end || l.helping {
+		return nil
+	}
+	return linker.Links(l.selected)
+}
+
 func (l *List) press(key string) tea.Cmd {
 	first, end := l.Items.Range()
 	all := end - first + len(l.detail)
-	moves := map[string]int{"up": -1, "down": 1, "pgup": -l.rows(), "pgdown": l.rows(), "space": l.rows(), "home": -all, "end": all}
+	moves := map[string]int{
+		"up": -1, "down": 1, "k": -1, "j": 1, "pgup": -l.rows(), "pgdown": l.rows(), "space": l.rows(), "home": -all, "end": all,
+	}
 	switch by, open := moves[key], l.detail != nil; {
 	case key == "q" || key == "ctrl+c":
 		return tea.Quit
@@ -117,7 +130,7 @@ func (l *List) press(key string) tea.Cmd {
 		l.scrolled = max(min(l.scrolled+by, len(l.detail)-l.rows()), 0)
 	case by != 0:
 		l.selected += by
-		l.Follow = l.selected >= end-1
+		l.Follow = l.selected >= end-1 && !l.Preview
 	case open && (key == "esc" || key == "left" || key == "enter"):
 		l.detail, l.helping = nil, false
 	case key == "?":
@@ -127,7 +140,7 @@ func (l *List) press(key string) tea.Cmd {
 		l.detail, l.helping, l.prompt = nil, false, prompt{active: true, text: l.prompt.applied, applied: l.prompt.applied}
 	case key == "esc" && l.prompt.applied != "":
 		l.apply("")
-	case open && key == "tab":
+	case open && key == "tab" && len(l.Views) > 1:
 		l.view = (l.view + 1) % len(l.Views)
 		l.open()
 	case first < end && (key == "enter" || key == "right"):
@@ -142,12 +155,35 @@ func (l *List) press(key string) tea.Cmd {
 	return nil
 }
 
-func (l *List) open() {
-	text := l.keysText()
-	if !l.helping {
-		text = l.Items.Detail(l.selected, l.Views[l.view])
+func (l *List) open() { l.detail, l.scrolled = l.text(), 0 }
+
+// text returns the lines of the help, or of the selected item.
+func (l *List) text() []string {
+	text, view := l.keysText(), ""
+	if l.Views != nil {
+		view = l.Views[l.view]
 	}
-	l.detail, l.scrolled = lines(ansi.Hardwrap(text, l.width, true)), 0
+	if !l.helping {
+		text = l.Items.Detail(l.selected, view)
+	}
+	return lines(ansi.Hardwrap(text, l.width, true))
+}
+
+// below returns the lines after the last visible item.
+func (l *List) below(items int) []string {
+	switch {
+	case items == 0 && l.prompt.applied != "":
+		return []string{"Nothing matches."}
+	case items == 0 && l.Name != "":
+		return []string{"No " + strings.ToLower(l.Name) + " so far."}
+	case items == 0 || !l.Preview:
+		return nil
+	}
+	all := append([]string{ansi.Style{}.Faint().Styled(strings.Repeat("─", l.width))}, l.text()...)
+	if room := l.rows() - l.listed(items); len(all) > room && room > 0 {
+		all[room-1] = ansi.Style{}.Faint().Styled("… Enter shows the rest")
+	}
+	return all
 }
 
 // View implements tea.Model.
@@ -162,13 +198,17 @@ func (l *List) View() tea.View {
 	for _, text := range l.title() {
 		add(text, ansi.Style{}.Bold())
 	}
-	_, end := l.Items.Range()
+	first, end := l.Items.Range()
+	shown, rest := min(l.listed(end-first), max(end-l.top, 0)), l.below(end-first)
+	if l.detail != nil {
+		shown, rest = 0, l.detail[l.scrolled:]
+	}
 	for i := range l.rows() {
 		switch n := l.top + i; {
-		case l.scrolled+i < len(l.detail):
-			add(l.detail[l.scrolled+i], nil)
-		case l.detail != nil || n >= end:
+		case i-shown >= len(rest):
 			add("", nil)
+		case i >= shown:
+			add(rest[i-shown], nil)
 		case n == l.selected:
 			add(l.Items.Line(n, l.width), ansi.Style{}.Reverse(true))
 		default:
@@ -183,20 +223,26 @@ func (l *List) View() tea.View {
 
 // help returns the last line.
 func (l *List) help(end int) string {
+	links := ""
+	for _, link := range l.links() {
+		links += "  " + link.Key + " " + strings.ToLower(link.To)
+	}
 	switch {
 	case l.prompt.active:
 		return l.prompt.line(l.width)
 	case l.helping:
 		return "Esc back  q quit"
+	case l.detail != nil && len(l.Views) > 1:
+		return "↑↓ scroll  Tab " + l.Views[(l.view+1)%len(l.Views)] + links + "  Esc back  q quit"
 	case l.detail != nil:
-		return "↑↓ scroll  Tab " + l.Views[(l.view+1)%len(l.Views)] + "  Esc back  q quit"
+		return "↑↓ scroll" + links + "  Esc back  q quit"
 	}
-	text := fmt.Sprintf("%d/%d  ↑↓ select  Enter open", min(l.selected+1, end), end)
+	text := fmt.Sprintf("%d/%d  ↑↓ select  Enter open%s", min(l.selected+1, end), end, links)
 	for _, k := range l.Keys {
 		text += "  " + k.Name + " " + k.About
 	}
 	if l.prompt.applied != "" {
-		text += "  Esc remove /" + l.prompt.applied
+		text += "  Esc remove /" + ansi.Truncate(l.prompt.applied, max(l.width-ansi.StringWidth(text)-len("  Esc remove /  ? help  q quit"), 8), "…")
 	} else if l.canFilter() {
 		text += "  / search"
 	}

@@ -77,3 +77,36 @@ func TestFilterAndHelp(t *testing.T) {
 		}
 	}
 }
+
+// Links leads to as many numbers as the item is above 0.
+func (n *numbers) Links(number int) []Link {
+	return []Link{{Key: "r", To: "Second", Filter: strings.Repeat("x", number+1)}}
+}
+
+func TestTabs(t *testing.T) {
+	tabs := &Tabs{Lists: []*List{{Name: "First", Items: &numbers{0, 2}, Preview: true}, {Name: "Second", Items: &numbers{0, 9}}}}
+	tabs.Update(tea.WindowSizeMsg{Width: 40, Height: 8})
+	const first, second = "> 1 First 2 Second ", "1 First > 2 Second "
+	const preview = " ──────────────────────────────────────── b … Enter shows the rest"
+	for _, c := range []struct {
+		key  rune
+		want string
+	}{
+		{'1', first + ">0 1" + preview},
+		{'r', second + "0 b c d"}, // a single item is open
+		{tea.KeyEscape, first + ">0 1" + preview},
+		{'j', first + "0 >1" + preview},
+		{'r', second + ">0 1"},
+		{tea.KeyEnter, second + "0 b c d"},
+		{tea.KeyEscape, second + ">0 1"},
+		{tea.KeyEscape, first + "0 >1" + preview},
+		{tea.KeyTab, second + ">0 1 2 3 4 5"},
+	} {
+		key := tea.KeyPressMsg{Code: c.key}
+		tabs.Update(key)
+		screen := lines(ansi.Strip(strings.ReplaceAll(tabs.View().Content, "7m", "7m>")))
+		if got := strings.Join(strings.Fields(strings.Join(screen[:7], " ")), " "); got != c.want || len(screen) != 8 {
+			t.Fatalf("after %s: got %q, want %q", key, got, c.want)
+		}
+	}
+}

@@ -76,11 +76,18 @@ func (l *List) apply(text string) {
 // keysText returns the help.
 func (l *List) keysText() string {
 	keys := []Key{
-		{Name: "↑ ↓ PgUp PgDn", About: "select a line, or scroll"}, {Name: "Home End", About: "first line; last line, and follow new ones"},
-		{Name: "Enter", About: "open the line"}, {Name: "Tab", About: "next view: " + strings.Join(l.Views, ", ")}, {Name: "Esc", About: "back, or remove the filter"},
+		{Name: "↑ ↓ j k", About: "select a line, or scroll; also PgUp and PgDn"}, {Name: "Home End", About: "first line; last line, and follow new ones"},
+		{Name: "Enter", About: "open the line"}, {Name: "Esc", About: "back, or remove the filter"},
+	}
+	if l.tabs > 1 {
+		keys = append(keys, Key{Name: fmt.Sprintf("1 … %d, Tab", l.tabs), About: "another list"},
+			Key{Name: "r e", About: "the records or the exchanges of the line, if it has any"})
+	}
+	if len(l.Views) > 1 {
+		keys = append(keys, Key{Name: "Tab", About: "next view of an open line: " + strings.Join(l.Views, ", ")})
 	}
 	if l.canFilter() {
-		keys = append(keys, Key{Name: "/", About: `search for words, or filter: api == "Fetch" && time > 1s`})
+		keys = append(keys, Key{Name: "/", About: `search for words, or filter: topic == "orders" && partition == 2`})
 	}
 	var b strings.Builder
 	for _, k := range append(append(keys, l.Keys...), Key{Name: "q", About: "quit"}) {

@@ -1,0 +1,184 @@
+package trafficcmd
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/internal/sink/live"
+	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/term/tui"
+)
+
+// diagnosisView is the problems and the groups of a store, as the terminal shows them at the moment.
+type diagnosisView struct {
+	app       *app
+	store     *live.Store
+	watch     live.Watch
+	problems  dashboard.Problems
+	incidents []finding.Incident // with the advice
+	groups    []live.Standing
+}
+
+func (d *diagnosisView) update() {
+	d.watch.Update(d.store, func() {
+		d.problems, d.groups = d.store.Problems(), d.store.Standings()
+		d.incidents = d.problems.All()
+	})
+}
+
+// status returns the number of problems, for all lists.
+func (d *diagnosisView) status() string {
+	if !slices.Contains(d.store.Tabs, "overview") {
+		return ""
+	}
+	d.update()
+	var heads []finding.Finding
+	for _, in := range d.incidents {
+		heads = append(heads, finding.Finding{Severity: in.Severity})
+	}
+	return cmp.Or(finding.Tally(heads), "no findings")
+}
+
+// linksOf returns the links of a finding.
+func (d *diagnosisView) linksOf(f *finding.Finding) []tui.Link {
+	if !slices.Contains(d.store.Tabs, "exchanges") {
+		return nil
+	}
+	return links(live.RecordsOf(f), live.ExchangesOf(f))
+}
+
+// problemItems are the incidents as items of a list. The last item is what was checked.
+type problemItems struct{ *diagnosisView }
+
+// Range implements tui.Items.
+func (s problemItems) Range() (first, end int) {
+	s.update()
+	return 0, len(s.incidents) + 1
+}
+
+// Line implements tui.Items.
+func (s problemItems) Line(number, _ int) string {
+	if number >= len(s.incidents) {
+		return cmp.Or(s.problems.Verdict, "What was checked")
+	}
+	in := &s.incidents[number]
+	return s.app.plain(fmt.Sprintf("%-8s %s", in.Severity, term.OneLine(in.Text)))
+}
+
+// Detail implements tui.Items.
+func (s problemItems) Detail(number int, _ string) string {
+	return s.app.Render(func(e *env.Env) error {
+		out := env.NewPrinter(e.Out)
+		if number < len(s.incidents) {
+			out.Block(s.incidents[number].Block(true))
+		} else {
+			out.Paragraph(s.Line(number, 0)+".", sentences(s.problems.Notes)...)
+		}
+		return out.Flush()
+	})
+}
+
+// Links implements tui.Linker.
+func (s problemItems) Links(number int) []tui.Link {
+	if number >= len(s.incidents) {
+		return nil
+	}
+	return s.linksOf(&s.incidents[number].Finding)
+}
+
+// groupItems are the groups as items of a list, with the worst first.
+type groupItems struct{ *diagnosisView }
+
+// Range implements tui.Items.
+func (s groupItems) Range() (first, end int) {
+	s.update()
+	return 0, len(s.groups)
+}
+
+func groupTitle(width int) string { return groupColumns(width, "GROUP", "MEMBERS", "LAG", "PROBLEM") }
+
+func groupColumns(width int, name, members, lag, problem string) string {
+	return fmt.Sprintf("%-*s %7s %14s  %s", width/3, prose.Cut(name, width/3), members, lag, problem)
+}
+
+// group returns an item. One that has gone since the last Range is empty.
+func (s groupItems) group(number int) *live.Standing {
+	if number >= len(s.groups) {
+		return &live.Standing{}
+	}
+	return &s.groups[number]
+}
+
+// Line implements tui.Items.
+func (s groupItems) Line(number, width int) string {
+	g, problem := s.group(number), ""
+	if g.Problem != nil {
+		problem = g.Problem.Severity.String() + ": " + g.Problem.Rule
+	}
+	lag := prose.Number(int(g.Lag))
+	if len(g.Partitions) == 0 {
+		lag = "unknown"
+	} else if hasUnknownLag(g.Group) {
+		lag = "at least " + lag
+	}
+	return s.app.plain(groupColumns(width, term.OneLine(g.Name), strconv.Itoa(g.Members), lag, problem))
+}
+
+// Detail implements tui.Items.
+func (s groupItems) Detail(number int, _ string) string {
+	g := s.group(number)
+	return s.app.Render(func(e *env.Env) error {
+		out := env.NewPrinter(e.Out)
+		if f := g.Problem; f != nil {
+			out.Block(finding.Block{Severity: f.Severity.String(), Title: f.Text})
+		}
+		err := out.Flush()
+		if len(g.Partitions) > 0 {
+			err = cmp.Or(err, lagGrid(g).Write(e.Out, e.Out.Width()))
+		}
+		for _, m := range slices.Backward(g.Rebalances) {
+			out.Paragraph(m.Time.Format("15:04:05 ") + m.Text + ".")
+		}
+		return cmp.Or(err, out.Flush())
+	})
+}
+
+// lagGrid returns the partitions of a group with the most lag.
+func lagGrid(g *live.Standing) *term.Grid {
+	t := &term.Grid{Columns: []term.GridColumn{
+		{Title: "PARTITION"}, {Title: "COMMITTED", Right: true, Rank: 2}, {Title: "END", Right: true, Rank: 3},
+		{Title: "LAG", Right: true}, {Title: "TIME LAG", Right: true}, {Title: "TREND"}, {Title: "MEMBER", Rank: 1},
+	}}
+	shown, more := dashboard.WorstLags(&g.Group)
+	for _, l := range shown {
+		committed := prose.Number(int(l.Committed))
+		if l.FromStart {
+			committed = "none"
+		}
+		t.Rows = append(t.Rows, []string{
+			term.OneLine(l.Place.String()), committed, prose.Number(int(l.End)), prose.Number(int(l.Records)), l.AgeText, l.Trend, term.OneLine(l.Owner),
+		})
+	}
+	if more > 0 {
+		t.Rows = append(t.Rows, []string{prose.Number(more) + " more", "", "", "", "", "", ""})
+	}
+	return t
+}
+
+// Links implements tui.Linker.
+func (s groupItems) Links(number int) []tui.Link {
+	g := s.group(number)
+	if g.Problem != nil {
+		return s.linksOf(g.Problem)
+	}
+	if !slices.Contains(s.store.Tabs, "exchanges") {
+		return nil
+	}
+	return links("", fmt.Sprintf("group == %q", g.Name))
+}

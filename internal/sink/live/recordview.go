@@ -1,0 +1,134 @@
+package live
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/term"
+)
+
+// Watch tells a view on a terminal when to look at a Store again. The zero value has not looked yet.
+type Watch struct {
+	changes int64
+	next    time.Time
+}
+
+// Update calls a function if the store has changed, but at most twice a second and for a tenth of the time.
+func (w *Watch) Update(s *Store, look func()) {
+	start, changes := time.Now(), s.kept().changes+1
+	if changes != w.changes && start.After(w.next) {
+		look()
+		w.changes, w.next = changes, time.Now().Add(max(9*time.Since(start), time.Second/2))
+	}
+}
+
+// RecordView is the records of a Store that a filter selects, like View.
+type RecordView struct {
+	store  *Store
+	filter *row.Filter
+	watch  Watch
+	ids    []int
+	gone   int // the position of ids[0]
+	about  recordFindings
+}
+
+// RecordView returns a view of all records.
+func (s *Store) RecordView() *RecordView { return &RecordView{store: s} }
+
+// Filter replaces the filter, unless it is invalid. An empty one selects everything.
+func (v *RecordView) Filter(text string) error {
+	f, err := v.store.newFilter(text)
+	if err == nil {
+		_, _, err = v.store.search(f)
+	}
+	if err == nil {
+		*v = RecordView{store: v.store, filter: f}
+	}
+	return err
+}
+
+// Range returns the position of the first item, and the one after the last.
+func (v *RecordView) Range() (first, end int) {
+	v.watch.Update(v.store, func() {
+		ids, _, _ := v.store.search(v.filter) // after an error, there are none
+		if len(ids) > 0 {
+			removed, _ := slices.BinarySearch(v.ids, ids[0])
+			v.gone += removed
+		}
+		v.ids, v.about = ids, v.store.recordFindings()
+	})
+	return v.gone, v.gone + len(v.ids)
+}
+
+// Record returns the record at a position, or nil if it was removed.
+func (v *RecordView) Record(position int) *ledger.Record {
+	if i := position - v.gone; i >= 0 && i < len(v.ids) {
+		return v.store.record(v.ids[i])
+	}
+	return nil
+}
+
+// RecordTitle returns the titles of the columns of Line.
+func RecordTitle(width int) string {
+	return recordColumns(width, "TIME", "PARTITION", "OFFSET", "KEY", "VALUE")
+}
+
+func recordColumns(width int, at, place, offset, key, value string) string {
+	room := max(width/6, 12)
+	return fmt.Sprintf("%-8.8s %-*s %7s  %-*s %s", at, room, prose.Cut(place, room), offset, room, prose.Cut(key, room), value)
+}
+
+// Line returns an item in one line. The text is not escaped.
+func (v *RecordView) Line(position, width int) string {
+	r := v.Record(position)
+	if r == nil {
+		return ""
+	}
+	l := v.store.recordLine(r, v.about)
+	if l.Mark != "" {
+		l.ValueText = "[" + l.Mark + "] " + l.ValueText
+	}
+	return term.OneLine(recordColumns(width, l.At, r.Place().String(), l.Position, l.KeyText, l.ValueText))
+}
+
+// Detail returns the problems, the trail and the contents of an item. The text is not escaped.
+func (v *RecordView) Detail(position int) string {
+	r := v.Record(position)
+	if r == nil {
+		return "This record was removed."
+	}
+	var b strings.Builder
+	d := v.store.recordDetail(r, v.about)
+	for _, f := range d.Problems {
+		fmt.Fprintf(&b, "%s: %s\n", f.Severity, term.OneLine(f.Text))
+	}
+	for _, l := range d.Story.Lines {
+		if fmt.Fprintf(&b, "%s  %s", l.At.Format("15:04:05.000"), term.OneLine(l.Text)); l.Exchange > 0 {
+			fmt.Fprintf(&b, " (#%d)", l.Exchange)
+		}
+		b.WriteByte('\n')
+	}
+	for _, note := range d.Story.Notes {
+		fmt.Fprintln(&b, term.OneLine(note))
+	}
+	for _, p := range d.Parts {
+		fmt.Fprintf(&b, "\n%s (%s) %s\n%s\n", term.OneLine(p.Name), p.Kind, term.OneLine(p.Problem), p.Text)
+	}
+	return b.String()
+}
+
+// HasRecords reports whether the store has a record.
+func (s *Store) HasRecords() bool { return len(s.copyRecords(nil, 0, 1)) > 0 }
+
+// Write adds the records that a ledger.Scan writes with the output Kept.
+func (s *Store) Write(lines []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.changes++
+	return len(lines), s.ledger.Keep(lines)
+}

@@ -1,0 +1,164 @@
+package tui
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
+)
+
+// Link leads from an item to those of another list that a filter selects. A single one is opened.
+type Link struct {
+	Key, To, Filter string // To is the name of the list
+}
+
+// Linker is Items with links.
+type Linker interface {
+	// Links returns those of an item.
+	Links(number int) []Link
+}
+
+// Tabs shows one of several lists, below a line with their names. A single list without a name has no such line.
+type Tabs struct {
+	Lists []*List
+	// Status returns the end of that line. It may be nil.
+	Status func() string
+
+	current int
+	width   int
+	jumps   []jump
+}
+
+// jump is what Esc restores after a link.
+type jump struct {
+	from   int
+	filter string // that the other list had
+	opened bool
+}
+
+// Run shows the lists until the user quits or the context ends. Keys come from the terminal also if
+// stdin is a pipe.
+func (t *Tabs) Run(ctx context.Context, out io.Writer) error {
+	_, err := tea.NewProgram(t, tea.WithContext(ctx), tea.WithOutput(out), tea.WithoutSignalHandler()).Run()
+	if ctx.Err() != nil && errors.Is(err, tea.ErrProgramKilled) {
+		return nil
+	}
+	return err
+}
+
+// Show selects the list with a name, with a filter unless that is "".
+func (t *Tabs) Show(name, filter string) {
+	for i, l := range t.Lists {
+		if l.Name == name {
+			t.current = i
+		}
+	}
+	if l := t.Lists[t.current]; filter != "" && l.canFilter() {
+		l.apply(filter)
+	}
+}
+
+// Init implements tea.Model.
+func (t *Tabs) Init() tea.Cmd { return t.Lists[0].Init() }
+
+// Update implements tea.Model.
+func (t *Tabs) Update(m tea.Msg) (tea.Model, tea.Cmd) {
+	switch m := m.(type) {
+	case tea.WindowSizeMsg:
+		if t.width = m.Width; t.Lists[0].Name != "" {
+			m.Height--
+		}
+		for _, l := range t.Lists {
+			l.tabs = len(t.Lists)
+			l.Update(m)
+		}
+		return t, nil
+	case tea.KeyPressMsg:
+		if !t.Lists[t.current].prompt.active && t.press(m.String()) {
+			t.Lists[t.current].Update(nil)
+			return t, nil
+		}
+	}
+	_, next := t.Lists[t.current].Update(m)
+	return t, next
+}
+
+// press reports whether a key was for the tabs.
+func (t *Tabs) press(key string) bool {
+	l, n := t.Lists[t.current], len(t.Lists)
+	for _, link := range l.links() {
+		if link.Key == key {
+			t.follow(link)
+			return true
+		}
+	}
+	number, _ := strconv.Atoi(key)
+	switch last := len(t.jumps) - 1; {
+	case 1 <= number && number <= n:
+		t.choose(number - 1)
+	case key == "tab" && (l.detail == nil || len(l.Views) < 2):
+		t.choose((t.current + 1) % n)
+	case key == "shift+tab":
+		t.choose((t.current + n - 1) % n)
+	case key == "esc" && last >= 0 && !l.helping && (l.detail == nil || t.jumps[last].opened):
+		t.back()
+	default:
+		return false
+	}
+	return true
+}
+
+func (t *Tabs) follow(link Link) {
+	j := jump{from: t.current}
+	t.Show(link.To, "")
+	l := t.Lists[t.current]
+	j.filter, l.detail, l.Follow = l.prompt.applied, nil, false
+	l.apply(link.Filter)
+	if first, end := l.Items.Range(); end-first == 1 {
+		l.selected, j.opened = first, true
+		l.open()
+	}
+	t.jumps = append(t.jumps, j)
+}
+
+func (t *Tabs) back() {
+	l, j := t.Lists[t.current], t.jumps[len(t.jumps)-1]
+	l.detail = nil
+	l.apply(j.filter)
+	t.current, t.jumps = j.from, t.jumps[:len(t.jumps)-1]
+}
+
+// choose shows a list without the filters of links.
+func (t *Tabs) choose(i int) {
+	for len(t.jumps) > 0 {
+		t.back()
+	}
+	t.current = i
+}
+
+// View implements tea.Model.
+func (t *Tabs) View() tea.View {
+	v := t.Lists[t.current].View()
+	if t.Lists[0].Name == "" {
+		return v
+	}
+	line := ""
+	for i, l := range t.Lists {
+		name := fmt.Sprintf(" %d %s ", i+1, l.Name)
+		if i == t.current {
+			name = ansi.Style{}.Bold().Reverse(true).Styled(name)
+		}
+		line += name
+	}
+	if t.Status != nil {
+		status := t.Status()
+		line += strings.Repeat(" ", max(t.width-ansi.StringWidth(line+status), 1)) + status
+	}
+	v.Content = ansi.Truncate(line, t.width, "…") + "\n" + v.Content
+	return v
+}
