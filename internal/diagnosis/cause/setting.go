@@ -192,7 +192,7 @@ func (s *settings) addRow(e facts.Entry) error {
 			row[l] = strings.Replace(cell, "*", java, 1)
 		}
 	}
-	if row[Spring] != lacking && row[Spring] != java {
+	if row[Spring] != lacking {
 		row[Spring] = springPrefix + row[Spring]
 	}
 	s.rows[cells[0]] = row

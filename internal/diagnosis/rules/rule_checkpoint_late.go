@@ -24,6 +24,7 @@ var checkpointLate = &rule{
 	cause:    "flink-checkpoints",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
+	follows:  []*rule{transactionTimeout},
 	doc: doc("A transaction of Flink has been open for %v of its timeout, or for %v if it is the first one of its job, which is a notice from %v on. "+
 		"Or its producer has closed its connections %v ago, or doctor sees no new record in a transaction that is %v old.",
 		checkpointShare, firstCheckpointTime, firstNoticeTime, endedHoldTime, silentSinkTime),
