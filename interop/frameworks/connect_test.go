@@ -41,7 +41,7 @@ func connectScenarios() []scenario {
 	shared := expectation{`error: The workers of group "connect-shared" seem to read different config topics`, `own group\.id`, `!(?m)^warning`}
 	return []scenario{
 		{
-			name: "connect-healthy", program: connect, play: twoWorkers,
+			name: "connect-healthy", program: connect, play: twoWorkers, logged: healthy(),
 			report: healthy(`!idempotence`), doctor: healthy(`connect-healthy +connect +Stable +2 `, `!not checked|thread dump`),
 		},
 		{
@@ -50,6 +50,7 @@ func connectScenarios() []scenario {
 		},
 		{
 			name: "connect-letters", program: connect, play: badRecord(deadLetterQueue("connect-letters-dlq")), doctor: healthy(),
+			logged: expectation{`^error: .*\[prefix-unexpected\]`, `!error: .*unknown-topic`},
 			report: expectation{`warning: 1 record could not be processed, .* "connect-letters-dlq"`, `offset 12 of connect-letters-in/0`, `serialization error`,
 				`!duplicates`},
 		},

@@ -14,11 +14,14 @@ const checkpoint = "Completed checkpoint"
 func flinkScenarios() []scenario {
 	uncommitted := expectation{`(?m)^(notice|warning): No checkpoint of Flink`, `checkpointing may be off`, `!Lower its|thread dump`}
 	return []scenario{
-		{name: "flink-healthy", program: flink, play: rareCheckpoints, report: healthy("!Lower its"), doctor: healthy("!Lower its|find-hanging")},
+		{
+			name: "flink-healthy", program: flink, play: rareCheckpoints,
+			report: healthy("!Lower its"), doctor: healthy("!Lower its|find-hanging"), logged: healthy(),
+		},
 		{
 			name: "flink-expired", program: flink, play: expiredCheckpoint,
 			report: expectation{`longer than its timeout of 5\.0 s`, `!automatic commits|--reset-offsets`},
-			doctor: expectation{`its timeout is 5\.0 s`, `!Lower its`},
+			doctor: expectation{`its timeout is 5\.0 s`, `!Lower its|(?m)^warning`},
 			logged: expectation{`transaction\.timeout\.ms`},
 		},
 		{name: "flink-no-checkpoints", program: flink, play: noCheckpoints, report: uncommitted, doctor: uncommitted},

@@ -13,13 +13,13 @@ var mirrorMaker = &program{jars: connect.jars, main: "org.apache.kafka.connect.m
 func mirrorScenarios() []scenario {
 	return []scenario{
 		{
-			name: "mirror-healthy", program: mirrorMaker, play: sameNames, doctor: healthy(),
+			name: "mirror-healthy", program: mirrorMaker, play: sameNames, doctor: healthy(), logged: healthy(),
 			report: healthy(`Checked 2 clusters`, `!cannot be told apart`, `!authorizer\.class\.name`),
 		},
 		{
 			name: "mirror-too-large", program: mirrorMaker, play: largeRecord,
 			report: expectation{`too large for mirror-too-large-in/0`, `"MirrorSourceConnector-0" has FAILED`, `max\.message\.bytes`},
-			doctor: expectation{`error: Task "MirrorSourceConnector-0" has FAILED`, `RecordTooLargeException`},
+			doctor: expectation{`error: Task "MirrorSourceConnector-0" has FAILED`, `RecordTooLargeException`, `TARGET\.producer\.`},
 		},
 	}
 }

@@ -7,7 +7,7 @@ var spring = &program{
 
 func springScenarios() []scenario {
 	return []scenario{
-		{name: "spring-healthy", program: spring, play: twoListeners, report: healthy(), doctor: healthy()},
+		{name: "spring-healthy", program: spring, play: twoListeners, report: healthy(), doctor: healthy(), logged: healthy()},
 		{name: "spring-skip", program: spring, play: skippedRecord, report: expectation{`^warning: .* skipped spring-skip-in/0, offset 12: .* 10 times`}},
 	}
 }

@@ -18,10 +18,12 @@ const (
 
 func streamsScenarios() []scenario {
 	noSourceFound := expectation{`^error: .*a source topic is missing`, `-source-in`, `!repartition", which does not exist`}
+	noTasks := expectation{`^(GROUP (.+\n)+\n)*error: .*gets no tasks`} // doctor first shows the state at its start
+	noSpare := healthy("!idle-members")
 	return []scenario{
-		{name: "streams-standby", program: streams, play: standby(exactlyOnce), report: healthy(), doctor: healthy("!idle-members")},
-		{name: "streams-new-standby", program: streams, play: standby(exactlyOnce + newProtocol), report: healthy(), doctor: healthy("!idle-members")},
-		{name: "streams-warm-up", program: streams, play: warmUp, report: healthy(), doctor: healthy()},
+		{name: "streams-standby", program: streams, play: standby(exactlyOnce), report: healthy(), doctor: noSpare, logged: healthy()},
+		{name: "streams-new-standby", program: streams, play: standby(exactlyOnce + newProtocol), report: healthy(), doctor: noSpare, logged: healthy()},
+		{name: "streams-warm-up", program: streams, play: warmUp, report: healthy(), doctor: healthy(), logged: healthy()},
 		{
 			name: "streams-restore", program: streams, play: restore,
 			report: expectation{`restores state from \S+-changelog/0`, `active tasks 0_0 and 1_0`, `!thread dump`},
@@ -33,11 +35,11 @@ func streamsScenarios() []scenario {
 			doctor: expectation{`waits for the session`},
 		},
 		{name: "streams-no-source", program: streams, play: noSource, report: noSourceFound, logged: expectation{`streams-missing-topic`}},
-		{name: "streams-new-no-source", program: streams, play: noNewSource, report: noSourceFound, doctor: expectation{`^error: .*gets no tasks`}},
+		{name: "streams-new-no-source", program: streams, play: noNewSource, report: noSourceFound, doctor: noTasks},
 		{
 			name: "streams-new-join", program: streams, play: unequalJoin,
 			report: expectation{`^error: .*wrong number of partitions`, `-in=2, \S+-users=3`},
-			doctor: expectation{`^error: .*gets no tasks`},
+			doctor: noTasks,
 			logged: expectation{`^error: .*\[streams-partitions\]`},
 		},
 		{

@@ -211,6 +211,9 @@ func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 // cause has to be a detail, after which the remaining processes of the log stopped at once.
 func (t *tally) fitsStop() bool {
 	const soon = 10 * time.Second
+	if t.cause == "client-closed" { // a stop closes clients that other threads still use
+		return true
+	}
 	switch t.clue.symptom.Rank {
 	case cause.Exact:
 		return t.level == info && t.history.stop.order > t.ended.order && t.history.stop.isWithin(t.ended, soon, maxExcerpt)

@@ -91,6 +91,8 @@ func TestHistory(t *testing.T) {
 		{"varying interval", "connection-closed", []string{"0 " + login, "12 " + closed, "24 " + closed, "50 " + closed}},
 		{"fixed interval without SASL", "connection-closed", []string{"12 " + closed, "24 " + closed, "36 " + closed}},
 		{"at a stop", "(client-timeout)", []string{"0 ...", "1 " + stopping, "3 " + slowClose}},
+		{"closed by a stop", "(client-closed)", []string{"0 ...", "1 " + stopping, "2 ERROR This consumer has already been closed."}},
+		{"closed without a stop", "client-closed", []string{"0 ...", "2 ERROR This consumer has already been closed."}},
 		{"long after a stop", "client-timeout", []string{"0 ...", "1 " + stopping, "300 " + slowClose}},
 		{"all workers stop", "(connect-rebalance-delay)", []string{"0 ...", "1 " + stopping, "3 " + delay, "4 " + stopping}},
 		{"one worker stops", "connect-rebalance-delay", []string{"0 ...", "1 " + stopping, "3 " + delay, "60 " + stopping}},

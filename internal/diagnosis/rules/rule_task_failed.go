@@ -76,7 +76,7 @@ func addFailedJobs(q *inquiry, w workers, same []*model.JobStatus) {
 	if s.Failure.Known() && s.Failures.Count > 0 {
 		q.sayLastRecords(f, client)
 	}
-	q.explainTrace(f, s.Trace)
+	q.explainTrace(f, s)
 	if api := w.api(s.Connector); api != "" {
 		f.run("curl", api+"/status")
 		f.run("curl", "-X", "POST", api+"/restart?includeTasks=true&onlyFailed=true")
@@ -114,11 +114,11 @@ func (q *inquiry) sayLastRecords(f *entry, c *model.Client) {
 var logReader = &fact[*logline.Log]{func(q *inquiry) *logline.Log { return logline.New(q.report.codec.Catalog, q.report.causes) }}
 
 // explainTrace adds the deepest exception of a failed job, and the remedy for its cause if the catalog has one.
-func (q *inquiry) explainTrace(f *entry, trace string) {
-	if trace == "" {
+func (q *inquiry) explainTrace(f *entry, s *model.JobStatus) {
+	if s.Trace == "" {
 		return // the status has none
 	}
-	lines := strings.Split(trace, "\n")
+	lines := strings.Split(s.Trace, "\n")
 	deepest := 0
 	for i, line := range lines {
 		if strings.HasPrefix(line, "Caused by: ") {
@@ -126,10 +126,13 @@ func (q *inquiry) explainTrace(f *entry, trace string) {
 		}
 	}
 	f.Excerpt = "The exception is " + excerpt(strings.TrimPrefix(strings.Join(lines[deepest:], " "), "Caused by: "))
-	problems := logReader.of(q).Explain(trace).Problems
+	problems := logReader.of(q).Explain(s.Trace + "\n" + s.Connector).Problems // the name can show MirrorMaker
 	i := slices.IndexFunc(problems, func(p logline.Problem) bool { return p.ID != "" && p.ID != f.Cause && !p.IsGuess })
 	if i >= 0 && problems[i].Remedy != "" {
-		f.Cause, f.Remedy = problems[i].ID, problems[i].Remedy+" Then restart the task."
+		f.Cause, f.Remedy = problems[i].ID, problems[i].Remedy
+		if !strings.Contains(f.Remedy, "restart the task") {
+			f.Remedy += " Then restart the task."
+		}
 	}
 }
 
