@@ -3,7 +3,8 @@
 //
 // TestRecordings checks report with the captures in testdata, and needs only Go. TestLive runs the applications,
 // which takes about a minute for each, and so only with the flag -live (make frameworks). With -record it replaces the
-// captures, and with -keep it leaves captures, logs and outputs in a folder.
+// captures, and with -keep it leaves captures, logs and outputs in a folder. TestSettings also needs -live,
+// because it reads the jars of the frameworks.
 //
 // A framework has a program, which is its jars and perhaps a source in the folder java, and a file with its
 // scenarios. The name of a scenario is also that of its group, and the prefix of its topics.

@@ -32,6 +32,7 @@ func scenarios() []scenario {
 	return slices.Concat(
 		streamsScenarios(),
 		flinkScenarios(),
+		sparkScenarios(),
 		springScenarios(),
 		connectScenarios(),
 		mirrorScenarios(),
