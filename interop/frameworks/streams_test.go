@@ -23,7 +23,7 @@ func streamsScenarios() []scenario {
 	return []scenario{
 		{name: "streams-standby", program: streams, play: standby(exactlyOnce), report: healthy(), doctor: noSpare, logged: healthy()},
 		{name: "streams-new-standby", program: streams, play: standby(exactlyOnce + newProtocol), report: healthy(), doctor: noSpare, logged: healthy()},
-		{name: "streams-warm-up", program: streams, play: warmUp, report: healthy(), doctor: healthy(), logged: healthy()},
+		{name: "streams-warm-up", program: streams, play: warmUp, report: healthy("!producer-lingers"), doctor: healthy(), logged: healthy()},
 		{
 			name: "streams-restore", program: streams, play: restore,
 			report: expectation{`restores state from \S+-changelog/0`, `active tasks 0_0 and 1_0`, `!thread dump`},

@@ -61,7 +61,7 @@ func addDeath(q *inquiry, m *model.Member, u *model.Cursor, first int64, ended t
 	f.say("Its thread %s got the records up to offset %d, and ended %s later without committing them",
 		memberName(m), last.offset, duration(ended.Sub(u.Delivered.At)))
 	f.say("A stop in order commits first, so the instance has probably failed on one of them, or was killed")
-	f.say("No instance has run in the %s since", duration(q.Now.Sub(ended)))
+	f.say("The traffic has no other instance in the %s since", duration(q.Now.Sub(ended)))
 	q.seeRecord(f, last)
 	q.seeLag(f, u.Group)
 }

@@ -23,10 +23,9 @@ var streamsPartitions = &rule{
 
 func findStreamsPartitions(q *inquiry) {
 	for _, g := range applications.of(q) {
-		inputs, internal := q.topicsOfApplication(g)
-		inputs = where(inputs, func(name string) bool { return q.partitionsOf(name) > 0 })
+		inputs := where(q.inputsOf(g), q.exists)
 		sizes := each(inputs, q.partitionsOf)
-		unfit := where(internal, func(name string) bool { return !slices.Contains(sizes, q.partitionsOf(name)) })
+		unfit := where(internalTopics.of(q)[g.Name], func(name string) bool { return !slices.Contains(sizes, q.partitionsOf(name)) })
 		if len(inputs) == 0 || len(unfit) == 0 && slices.Min(sizes) == slices.Max(sizes) {
 			continue // all topics fit, as far as they are known
 		}

@@ -93,8 +93,7 @@ func addCondition(q *inquiry, g *model.Group, m *model.Member, c *model.Conditio
 
 // sayMissing names the inputs of an application that brokers have reported as unknown.
 func (q *inquiry) sayMissing(f *entry, g *model.Group) {
-	inputs, _ := q.topicsOfApplication(g)
-	missing := where(inputs, func(name string) bool { return unknownTopics.of(q)[name] && q.partitionsOf(name) == 0 })
+	missing := where(q.inputsOf(g), func(name string) bool { return unknownTopics.of(q)[name] && !q.exists(name) })
 	if len(missing) > 0 {
 		f.say("Brokers do not have the source topic %s", some(each(missing, quoted)))
 	}
@@ -118,12 +117,11 @@ func notReady(q *inquiry, g *model.Group) {
 	f := q.add(seenAt(model.Seen{At: s.Rebalancing.From}, s.Seen), nil, "%s gets no tasks, because its topics are not ready", applicationName(g)).in(g)
 	f.Cause = "streams-not-ready"
 	f.say("The state of the group has been %s for %s", s.State, duration(length))
-	inputs, _ := q.topicsOfApplication(g)
-	exists := func(name string) bool { return q.partitionsOf(name) > 0 }
-	if found := where(inputs, exists); len(found) > 0 {
+	inputs := q.inputsOf(g)
+	if found := where(inputs, q.exists); len(found) > 0 {
 		f.say("The application reads %s", q.withPartitions(found))
 	}
-	if missing := where(inputs, func(name string) bool { return !exists(name) }); len(missing) > 0 {
+	if missing := where(inputs, func(name string) bool { return !q.exists(name) }); len(missing) > 0 {
 		f.Cause = "streams-missing-topic"
 		f.say("Brokers did not list the source topic %s", some(each(missing, quoted)))
 	}

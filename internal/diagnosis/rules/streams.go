@@ -32,19 +32,14 @@ func taskNames(all []model.Place) string {
 	return "tasks " + names
 }
 
-// topicsOfApplication returns the names of the topics that an application reads, apart from those that it has made.
-func (q *inquiry) topicsOfApplication(g *model.Group) (inputs, internal []string) {
+// inputsOf returns the names of the topics that an application reads, apart from those that it has made.
+func (q *inquiry) inputsOf(g *model.Group) []string {
 	all := slices.Concat(g.SourceTopics(), each(groupCursors.of(q)[g], func(u *model.Cursor) string { return u.Partition.Topic }))
 	for _, m := range members(g) {
 		all = append(all, m.Topics...)
 	}
 	slices.Sort(all)
-	for _, name := range slices.Compact(all) {
-		if !roles.of(q).Topic(name).Is("streams") {
-			inputs = append(inputs, name)
-		}
-	}
-	return inputs, internalTopics.of(q)[g.Name]
+	return where(slices.Compact(all), func(name string) bool { return !roles.of(q).Topic(name).Is("streams") })
 }
 
 // internalTopics has the topics that exist and that Kafka Streams has made, by their application.
@@ -59,6 +54,8 @@ var internalTopics = &fact[map[string][]string]{func(q *inquiry) map[string][]st
 }}
 
 func (q *inquiry) partitionsOf(topic string) int { return q.topicNamed(topic).Partitions.V }
+
+func (q *inquiry) exists(topic string) bool { return q.partitionsOf(topic) > 0 }
 
 // withPartitions lists topics with their sizes: `"orders" (4 partitions)`.
 func (q *inquiry) withPartitions(topics []string) string {
