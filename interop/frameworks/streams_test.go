@@ -44,7 +44,7 @@ func streamsScenarios() []scenario {
 		},
 		{
 			name: "streams-grown", program: streams, play: grownInput,
-			report: expectation{`^error: .*\[streams-partitions\]`, `-in" \(3 partitions\)`, `-repartition" \(1 partition\)`},
+			report: expectation{`^error: .*\[streams-partitions\]`, `-in" \(3 partitions\)`, `-repartition" \(1 partition\)`, `application-reset`},
 			doctor: expectation{`\[streams-partitions\]`},
 			logged: expectation{`\[streams-partitions\]`},
 		},
@@ -57,8 +57,8 @@ func streamsScenarios() []scenario {
 		{
 			name: "streams-slow", program: streams, play: slowTransaction,
 			report: expectation{`longer than its timeout of 10 s`, `producer\.transaction\.timeout\.ms`, `!deserializer|--reset-offsets`},
-			doctor: expectation{`its timeout is 10 s`, `!Lower its`},
-			logged: expectation{`transaction\.timeout\.ms`},
+			doctor: expectation{`its timeout is 10 s`, `producer\.transaction\.timeout\.ms`, `!Lower its`},
+			logged: expectation{`^error: .*\[transaction-timeout\]`, `transaction\.timeout\.ms`, `!producer-fenced|streams-thread-died`},
 		},
 	}
 }

@@ -12,7 +12,7 @@
 //	  client ROLE: patterns of client ids
 //	  topic ROLE: patterns of topics; a member that subscribes only to such topics has this role
 //	  transaction ROLE: patterns of transactional ids; they need another sign, or a timeout above the default
-//	  maybe client ROLE: patterns that other programs match too; also "maybe group" and "maybe topic"
+//	  maybe client ROLE: patterns that other programs match too; also for groups, topics and transactions
 //	  commits: the default time between its commits of offsets, such as 30s
 //	  planned: parts of the reasons with which its members ask for a rebalance by design
 //	  normal RULE ROLE...: why a finding of the rule is none; without roles, it applies to all

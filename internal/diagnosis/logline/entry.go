@@ -21,6 +21,7 @@ type entry struct {
 	lines     int
 	level     level
 	exception bool // it has one
+	announces bool // its last line ends with a colon, as in "due to:"
 	traceback bool // Python's last line, which names the exception, has not come yet
 
 	from, about *pattern // the marks that come first in the data files
@@ -85,7 +86,7 @@ func (e *entry) continuesWith(text []byte, indented bool) bool {
 		return true
 	case hasPrefix(text, "Traceback ("):
 		return e.lines == 1 || e.traceback
-	case isLink(text), e.traceback && (indented || levelOf(text) == noLevel):
+	case e.announces && isException(text), isLink(text), e.traceback && (indented || levelOf(text) == noLevel):
 		return true
 	case e.lines > 1:
 		return false
@@ -101,6 +102,7 @@ func (e *entry) add(text []byte, lvl level, at Position) {
 		e.at, e.level = at, lvl
 	}
 	e.lines++
+	e.announces = bytes.HasSuffix(text, []byte(":"))
 	if len(e.record) == 0 && (e.level >= warning || e.exception) && !isFrame(text) && containsAny(text, "offset", "@") {
 		e.record = append(e.record, text[:min(len(text), maxHead)]...)
 	}

@@ -3,6 +3,7 @@ package logline
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -129,7 +130,8 @@ func (l *Log) revise(c *clue, now moment) {
 	case !ok || h.timeout == 0:
 	case age < h.timeout:
 		replace(cause.BeforeTimeout, "", started, age, start.line, h.timeout)
-	case slices.Contains(l.platforms, "flink"): // it starts a producer for each transaction
+	case slices.Contains(l.platforms, "flink"), slices.Contains(l.platforms, "streams"):
+		// Flink starts a producer for each transaction, and the ids of Streams are unique.
 		replace(cause.AfterTimeout, "", started, age, start.line, h.timeout)
 	}
 }
@@ -180,6 +182,18 @@ func (t *tally) isConnectedLater() bool {
 	return strings.HasPrefix(t.client, "adminclient-") && lookup.order > t.ended.order && lookup.isWithin(t.ended, brief, fewEntries)
 }
 
+// isStartWarning reports whether a problem has only a few warnings, which name no client and precede all work.
+func (t *tally) isStartWarning() bool {
+	if t.level != warning || t.count > few || t.client != "" {
+		return false
+	}
+	first := math.MaxInt
+	for _, e := range t.history.working {
+		first = min(first, e.order)
+	}
+	return len(t.history.working) > 0 && first > t.ended.order
+}
+
 // passing returns why a problem is probably part of normal operation, or "".
 func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 	c, _ := l.causes.ByID(t.cause)
@@ -200,6 +214,8 @@ func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 	case isOfStop(t):
 		return onlyAtStop
 	case t.isConnectedLater() && t.level < failure && l.leadsTo(t.cause, "no-broker") && !t.isElsewhere():
+		return onlyAtStart
+	case isWhole && t.isStartWarning() && !slices.ContainsFunc(all, hasEffect):
 		return onlyAtStart
 	case !c.Transient, t.isFinal, !t.isRare(), r.Entries-t.ended.order < fewEntries, r.Unexplained > 0, slices.ContainsFunc(all, hasEffect):
 		return ""
@@ -231,6 +247,13 @@ func (l *Log) explains(a, b *tally) bool {
 	const lasting, manyEntries = 30 * time.Minute, 1000
 	if a.first.File != b.first.File {
 		return l.canExplain(a, b) // their clocks can differ
+	}
+	// An entry that only reports a failure is the effect of a certain problem directly before it, whatever the causes are.
+	lacksReason := b.clue.symptom.Rank == cause.Vague && !b.isGuess && b.exception == ""
+	isCertain := a.doubt == "" && a.level == failure && !l.isMinor(a)
+	isNext := a.began.order < b.began.order && b.began.isWithin(a.began, sameTime, adjacent)
+	if lacksReason && isCertain && isNext {
+		return true
 	}
 	return a.began.isWithin(b.began, sameTime, adjacent) && b.began.isWithin(a.ended, lasting, manyEntries) && l.canExplain(a, b)
 }

@@ -49,6 +49,8 @@ func TestHistory(t *testing.T) {
 		clusterID = "INFO [Consumer clientId=a, groupId=g] Cluster ID: q1Sh"
 		login     = "INFO aiokafka.conn Authenticated as app via PLAIN"
 		closed    = "ERROR aiokafka KafkaConnectionError: Connection at b:9092 closed"
+		large     = "a.RecordTooLargeException: The message is 9 bytes when serialized which is larger than 8"
+		noChmod   = "WARN kafka Failed to change permissions for the directory /state"
 		stopping  = "INFO Kafka Connect stopping"
 		slowClose = "WARN [Worker clientId=w] Close timed out with 1 pending requests to coordinator"
 		delay     = "INFO [Worker clientId=w] Joined group at generation 6 with rebalance delay: 300000"
@@ -93,6 +95,12 @@ func TestHistory(t *testing.T) {
 		{"at a stop", "(client-timeout)", []string{"0 ...", "1 " + stopping, "3 " + slowClose}},
 		{"closed by a stop", "(client-closed)", []string{"0 ...", "1 " + stopping, "2 ERROR This consumer has already been closed."}},
 		{"closed without a stop", "client-closed", []string{"0 ...", "2 ERROR This consumer has already been closed."}},
+		{"a failure after its reason", "request-too-large <streams-thread-died", []string{"0 ERROR " + large, "0 ERROR All stream threads have died"}},
+		{"a failure much later", "request-too-large streams-thread-died", []string{"0 ERROR " + large, "9 ERROR All stream threads have died"}},
+		{"a reason on the next line", "request-too-large", []string{"0 ERROR failed\na.kafka.streams.errors.StreamsException: due to:\n" + large}},
+		{"a warning before all work", "(streams-state-directory)", []string{"0 " + noChmod, "1 ...", "2 " + joined}},
+		{"a warning during the work", "streams-state-directory", []string{"0 " + joined, "1 ...", "2 " + noChmod}},
+		{"a warning without work", "streams-state-directory", []string{"0 " + noChmod, "1 ..."}},
 		{"long after a stop", "client-timeout", []string{"0 ...", "1 " + stopping, "300 " + slowClose}},
 		{"all workers stop", "(connect-rebalance-delay)", []string{"0 ...", "1 " + stopping, "3 " + delay, "4 " + stopping}},
 		{"one worker stops", "connect-rebalance-delay", []string{"0 ...", "1 " + stopping, "3 " + delay, "60 " + stopping}},
@@ -105,6 +113,7 @@ func TestHistory(t *testing.T) {
 		{"cause afterwards", "metadata-timeout unknown-topic", []string{"0 ...", "1 " + metadata, "60 " + missing}},
 		{"cause long before", "unknown-topic metadata-timeout", []string{"0 ...", "1 ERROR UnknownTopicOrPartitionException", "9000 " + metadata}},
 		{"young transaction", "producer-fenced", []string{"0 " + dump, "0 " + start, "3 " + oldEpoch}},
+		{"old transaction of Streams", "transaction-timeout", []string{"0 INFO stream-thread [a] Starting", "0 " + dump, "0 " + start, "30 " + fenced}},
 		{"old transaction of Flink", "transaction-timeout", []string{"0 " + flink, "0 " + dump, "0 " + start, "30 " + fenced}},
 		{"old producer", "producer-fenced", []string{"0 " + dump, "0 " + start, "30 " + fenced}},
 	} {

@@ -149,9 +149,9 @@ func (r *Roles) identifyWriter(t *Transaction) {
 	const usualTimeout = time.Minute
 	role := r.Client(t.Client)
 	if !role.Known() && mayBeJava(t.Client) {
-		guess := framework.Match(framework.Transaction, t.ID)
-		if r.present[framework.Role{Framework: guess.Framework}] || t.Timeout.V > usualTimeout {
-			role = guess
+		role = r.present.Match(framework.Transaction, t.ID)
+		if t.Timeout.V > usualTimeout {
+			role = cmp.Or(role, framework.Match(framework.Transaction, t.ID))
 		}
 	}
 	if role.Known() {

@@ -60,6 +60,10 @@ func (q *inquiry) failed(x *model.Failure, format string, args ...any) *entry {
 	if len(x.Brokers) == 1 {
 		f.on(x.Brokers[0])
 	}
+	role := roles.of(q).Client(x.Client)
+	if !x.Recovered && (role.Is("streams", "producer") || role.Is("flink", "sink")) {
+		f.input = roles.of(q).Input(x.Client) // a framework does not commit input whose output it cannot write
+	}
 	end := ""
 	if x.Recovered && !q.isFatal(x) {
 		end = ", and succeeded afterwards"

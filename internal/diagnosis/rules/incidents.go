@@ -36,7 +36,9 @@ func fits(effect, cause *entry) bool {
 			return false
 		}
 	}
-	if differ(a.Topic, b.Topic) || differ(string(a.Partition), string(b.Partition)) {
+	isElsewhere := differ(a.Topic, b.Topic) || differ(string(a.Partition), string(b.Partition))
+	isItsOutput := cause.input != nil && cause.input.Name == a.Group
+	if isElsewhere && !isItsOutput {
 		return false
 	}
 	if differ(a.Group, b.Group) || differ(a.Transaction, b.Transaction) {

@@ -43,6 +43,7 @@ func findStreamsPartitions(q *inquiry) {
 		f.in(g).say("The application reads %s", q.withPartitions(inputs))
 		if len(unfit) > 0 {
 			f.say("Its internal topics include %s", q.withPartitions(unfit))
+			f.certain = true // no join explains that
 		}
 	}
 }
