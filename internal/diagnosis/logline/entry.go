@@ -14,15 +14,16 @@ const maxHead = 2048
 
 // entry is a line of a log with the stack trace that follows it.
 type entry struct {
-	raw       []byte // the line of the file that is being read
-	head      []byte // the first line, with its prefixes
-	first     []byte // the first line, without them
-	at        Position
-	lines     int
-	level     level
-	exception bool // it has one
-	announces bool // its last line ends with a colon, as in "due to:"
-	traceback bool // Python's last line, which names the exception, has not come yet
+	raw        []byte // the line of the file that is being read
+	head       []byte // the first line, with its prefixes
+	first      []byte // the first line, without them
+	at         Position
+	lines      int
+	level      level
+	exception  bool // it has one
+	suppressed bool // its last line belongs to a suppressed exception
+	announces  bool // its last line ends with a colon, as in "due to:"
+	traceback  bool // Python's last line, which names the exception, has not come yet
 
 	from, about *pattern // the marks that come first in the data files
 	kafka       bool     // it mentions Kafka
@@ -94,6 +95,13 @@ func (e *entry) continuesWith(text []byte, indented bool) bool {
 		return bytes.IndexByte(e.first, ' ') < 0 // the message is on the line after the class
 	}
 	return isException(text) && e.level != noLevel && !hasPrefix(text, "Exception in thread")
+}
+
+// ignores reports whether a trimmed line belongs to a suppressed exception, and the entry has a cause without it.
+// Such an exception arises in the cleanup after the main one.
+func (e *entry) ignores(text []byte, indented bool) bool {
+	e.suppressed = hasPrefix(text, "Suppressed:") || e.suppressed && indented
+	return e.suppressed && len(e.clues) > 0 && e.clues[0].symptom.Rank > cause.Vague
 }
 
 func (e *entry) add(text []byte, lvl level, at Position) {

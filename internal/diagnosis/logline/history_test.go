@@ -38,6 +38,36 @@ func verdicts(r *Report) string {
 	return strings.Join(all, " ")
 }
 
+func TestNeighbors(t *testing.T) {
+	const (
+		large    = "a.RecordTooLargeException: The message is 9 bytes when serialized which is larger than 8"
+		noChmod  = "WARN kafka Failed to change permissions for the directory /state"
+		joined   = "INFO [Consumer clientId=a, groupId=g] Successfully joined group with generation 1"
+		stopping = "INFO Kafka Connect stopping"
+		cleanUp  = "\n\tSuppressed: a.IOException: closing\n\tCaused by: a.kafka.TransactionAbortedException: Failing batch since transaction was aborted"
+	)
+	explain := explainer()
+	for _, c := range []struct {
+		name, want string
+		lines      []string
+	}{
+		{"closed by a stop", "(client-closed)", []string{"0 ...", "1 " + stopping, "2 ERROR This consumer has already been closed."}},
+		{"closed without a stop", "client-closed", []string{"0 ...", "2 ERROR This consumer has already been closed."}},
+		{"a failure after its reason", "request-too-large <streams-thread-died", []string{"0 ERROR " + large, "0 ERROR All stream threads have died"}},
+		{"a failure much later", "request-too-large streams-thread-died", []string{"0 ERROR " + large, "9 ERROR All stream threads have died"}},
+		{"a reason on the next line", "request-too-large", []string{"0 ERROR failed\na.kafka.streams.errors.StreamsException: due to:\n" + large}},
+		{"a warning before all work", "(streams-state-directory)", []string{"0 " + noChmod, "1 ...", "2 " + joined}},
+		{"a warning during the work", "streams-state-directory", []string{"0 " + joined, "1 ...", "2 " + noChmod}},
+		{"a warning without work", "streams-state-directory", []string{"0 " + noChmod, "1 ..."}},
+		{"a suppressed exception", "poison-record", []string{"0 ERROR kafka\na.IOException: Failed to deserialize consumer record due to" + cleanUp}},
+		{"only a suppressed exception", "transaction-state", []string{"0 ERROR kafka\na.IOException: unknown" + cleanUp}},
+	} {
+		if got := verdicts(explain(logOf(c.lines...))); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
 func TestHistory(t *testing.T) {
 	const (
 		up        = "INFO [thrd:b:9092/3]: b:9092/3: Disconnected (after 9000ms in state UP)"
@@ -49,8 +79,6 @@ func TestHistory(t *testing.T) {
 		clusterID = "INFO [Consumer clientId=a, groupId=g] Cluster ID: q1Sh"
 		login     = "INFO aiokafka.conn Authenticated as app via PLAIN"
 		closed    = "ERROR aiokafka KafkaConnectionError: Connection at b:9092 closed"
-		large     = "a.RecordTooLargeException: The message is 9 bytes when serialized which is larger than 8"
-		noChmod   = "WARN kafka Failed to change permissions for the directory /state"
 		stopping  = "INFO Kafka Connect stopping"
 		slowClose = "WARN [Worker clientId=w] Close timed out with 1 pending requests to coordinator"
 		delay     = "INFO [Worker clientId=w] Joined group at generation 6 with rebalance delay: 300000"
@@ -93,14 +121,6 @@ func TestHistory(t *testing.T) {
 		{"varying interval", "connection-closed", []string{"0 " + login, "12 " + closed, "24 " + closed, "50 " + closed}},
 		{"fixed interval without SASL", "connection-closed", []string{"12 " + closed, "24 " + closed, "36 " + closed}},
 		{"at a stop", "(client-timeout)", []string{"0 ...", "1 " + stopping, "3 " + slowClose}},
-		{"closed by a stop", "(client-closed)", []string{"0 ...", "1 " + stopping, "2 ERROR This consumer has already been closed."}},
-		{"closed without a stop", "client-closed", []string{"0 ...", "2 ERROR This consumer has already been closed."}},
-		{"a failure after its reason", "request-too-large <streams-thread-died", []string{"0 ERROR " + large, "0 ERROR All stream threads have died"}},
-		{"a failure much later", "request-too-large streams-thread-died", []string{"0 ERROR " + large, "9 ERROR All stream threads have died"}},
-		{"a reason on the next line", "request-too-large", []string{"0 ERROR failed\na.kafka.streams.errors.StreamsException: due to:\n" + large}},
-		{"a warning before all work", "(streams-state-directory)", []string{"0 " + noChmod, "1 ...", "2 " + joined}},
-		{"a warning during the work", "streams-state-directory", []string{"0 " + joined, "1 ...", "2 " + noChmod}},
-		{"a warning without work", "streams-state-directory", []string{"0 " + noChmod, "1 ..."}},
 		{"long after a stop", "client-timeout", []string{"0 ...", "1 " + stopping, "300 " + slowClose}},
 		{"all workers stop", "(connect-rebalance-delay)", []string{"0 ...", "1 " + stopping, "3 " + delay, "4 " + stopping}},
 		{"one worker stops", "connect-rebalance-delay", []string{"0 ...", "1 " + stopping, "3 " + delay, "60 " + stopping}},

@@ -180,9 +180,13 @@ func (l *Log) addPart(line []byte, lvl level, continues bool) {
 		l.history.noteSetting(text)
 		return
 	}
-	e := &l.entry
-	if !continues && !e.continuesWith(text, line[0] == ' ' || line[0] == '\t') {
+	e, indented := &l.entry, line[0] == ' ' || line[0] == '\t'
+	if !continues && !e.continuesWith(text, indented) {
 		l.endEntry()
+	}
+	isIgnored := e.ignores(text, indented)
+	if isIgnored {
+		return
 	}
 	e.add(text, lvl, l.at)
 	// With an unknown prefix, a frame is only recognized by its tab.
