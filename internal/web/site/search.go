@@ -298,6 +298,7 @@ func (s *Site) kipRows() (rows []row) {
 // the page of all messages.
 func (s *Site) pageRows() (rows []row) {
 	rows = append(rows, row{"page", "Command line", "install, download", "#install", "How to build and use the program kscope."})
+	rows = append(rows, row{"page", "Traffic and diagnosis", "kscope demo, run, doctor, records, proxy, report", "#traffic", "The commands that show traffic and find its problems."})
 	for _, p := range slices.Concat(s.references(), []*page{s.play()}, s.course()) {
 		rows = append(rows, row{"page", p.title, "", p.dir, p.about})
 	}

@@ -2,7 +2,7 @@
 {
   const list = document.querySelector('.election ol');
   if (list && !matchMedia('(prefers-reduced-motion: reduce)').matches) {
-    const duration = 450; // milliseconds for each step
+    const duration = 150; // milliseconds for each step
     const play = () => {
       for (const animation of list.getAnimations({subtree: true})) animation.cancel();
       list.querySelectorAll('g').forEach((arrow, i) => {

@@ -21,6 +21,7 @@
       kind, name, detail, where, about: text, at,
       lower: name.toLowerCase(), flat: flat(kind === 'field' ? name.slice(name.lastIndexOf('.') + 1) : name), path: flat(name), words: wordsOf(name),
       more: wordsOf(`${kind} ${detail}`), flatMore: flat(detail), rest: `${text} ${kscope.causes[where]?.settings ?? ''}`.toLowerCase(),
+      others: (/(?:^|, )also (.*)/.exec(detail)?.[1].split(', ') ?? []).map(flat),
       number: /^(?:API key|code) (-?\d+)/.exec(detail)?.[1],
     };
   });
@@ -29,7 +30,7 @@
   // not match. A word is its text and the same without punctuation.
   const rank = (row, [word, squeezed]) => {
     const {words, more} = row;
-    if (row.lower === word && row.kind !== 'field') return 0;
+    if (row.lower === word && row.kind !== 'field' || row.others.includes(squeezed)) return 0;
     if (squeezed && row.flat === squeezed) return 1;
     if (squeezed && row.flat.startsWith(squeezed)) return 2;
     if (words.includes(` ${word} `)) return 3;
@@ -44,6 +45,7 @@
   const bonus = (row, all, squeezed) => {
     if (row.number === all) return row.kind === 'error' ? -9 : -8;
     if (!squeezed) return 0;
+    if (row.others.includes(squeezed)) return -3;
     if (row.flat === squeezed) return row.kind === 'field' ? -2 : -3;
     return squeezed.length > 3 && row.flatMore.includes(squeezed) ? -1 : 0;
   };
