@@ -1,6 +1,7 @@
 package value
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -53,6 +54,9 @@ func Load(name string) (*Schema, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(bytes.TrimSpace(text)) == 0 {
+		return nil, fmt.Errorf("%s: the file is empty", name)
+	}
 	d := Definition{Text: text, Format: map[string]Format{".avsc": Avro, ".proto": Protobuf}[strings.ToLower(filepath.Ext(name))]}
 	if d.Format == "" {
 		d.Format = FormatOf(text)
@@ -86,7 +90,11 @@ func readFile(name string) ([]byte, error) {
 	case proto.IsDescriptor(data):
 		return data, nil
 	}
-	return textfile.Decode(name, data)
+	text, err := textfile.Decode(name, data)
+	if start := bytes.TrimSpace(text); err == nil && bytes.HasPrefix(start, []byte("```")) {
+		return nil, fmt.Errorf("%s: it begins with the ``` of Markdown; remove the lines around the schema", name)
+	}
+	return text, err
 }
 
 // readImport returns nil if there is no such file.

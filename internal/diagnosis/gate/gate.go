@@ -31,6 +31,10 @@ func (a Allowance) String() string { return strings.TrimSuffix(a.Rule+":"+a.Subj
 // ParseAllowance parses RULE or RULE:SUBJECT, for one of some rules.
 func ParseAllowance(text string, rules []string) (Allowance, error) {
 	rule, subject, hasSubject := strings.Cut(text, ":")
+	rule, subject = strings.Trim(rule, "[] "), strings.TrimSpace(subject) // findings have their rule in brackets
+	if strings.Contains(rule, ",") {
+		return Allowance{}, fmt.Errorf("expected one rule, found %q; repeat the flag for each", rule)
+	}
 	if !slices.Contains(rules, rule) {
 		hint := cmp.Or(near.Hint(near.Some(rule, rules, 3)...), "; a finding has its rule in brackets")
 		return Allowance{}, fmt.Errorf("there is no rule %q%s", rule, hint)

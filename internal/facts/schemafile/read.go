@@ -54,7 +54,7 @@ func Read(name string) ([]*schema.Message, error) {
 	return readTree(jar, name, inJar)
 }
 
-func isJSON(name string) bool { return strings.HasSuffix(name, ".json") }
+func isJSON(name string) bool { return strings.HasSuffix(strings.ToLower(name), ".json") }
 
 func inJar(name string) bool {
 	switch path.Dir(name) {
