@@ -35,10 +35,12 @@ an API, such as Fetch@17 or 1@17, for its request and response. Without
 Exit codes: 0 success, 1 damaged input or a failed check, 2 any other error.`,
 		Example: `  kscope show BeginQuorumEpoch
   kscope decode 00000010001200000000000100066b73636f7065
-  kscope demo
-  kscope run --ui -- java -jar billing.jar
-  kscope doctor localhost:9092
-  kscope report trace.pcap`,
+  kscope demo                                # try it without a cluster
+  kscope records localhost:9092 orders       # what is in a topic
+  kscope doctor localhost:9092               # what is wrong in a cluster
+  kscope run --ui -- java -jar billing.jar   # ... in a program
+  kscope report trace.pcap                   # ... in a capture
+  kscope error app.log                       # ... in a log`,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		Args:              cobra.ArbitraryArgs,

@@ -16,10 +16,10 @@ type task struct {
 // tasks returns the groups in the order of the help. Every command must be in one.
 func tasks() []task {
 	return []task{
-		{"Look up the protocol:", "show list diff error serve site export mcp"},
+		{"Look up the protocol:", "show list diff serve site export mcp"},
 		{"Decode bytes and files:", "decode encode log"},
 		{"Watch traffic:", "demo run proxy capture records stats redact"},
-		{"Diagnose problems:", "doctor report probe quorum"},
+		{"Diagnose problems:", "doctor report error probe quorum"},
 		{"Test clients and brokers:", "drill call mock conform vectors verify"},
 		{"About kscope:", "help version completion"},
 	}

@@ -34,7 +34,7 @@ func (r resource) subject(name string) finding.Subject {
 	return finding.Subject{}
 }
 
-// docs/doctor.md lists the ids.
+// The package comment lists the ids.
 var (
 	allBrokers  = &check{id: "brokers", words: "the list of brokers and topics"}
 	addresses   = &check{id: "addresses", words: "the advertised addresses", optional: true}

@@ -29,4 +29,20 @@
 //
 // After a timeout, a broker gets no more requests in that round. It only counts as down if a new
 // connection fails too. Later attempts to reach it run beside the rounds.
+//
+// # Rounds
+//
+// A survey with an end has rounds that are a twentieth of its time apart, between 250 ms and 2 s. Only the first and
+// the last one read records: 20 KiB after each commit, and up to 1 MiB if these have transactions or gaps. To find
+// the tasks of Connect, it reads the first batch of up to 50 topics with "status" in their names.
+//
+// If no list has a group that was named or that the last round had, each broker is asked for it, because Event Hubs
+// omits groups without members. Brokers before 3.0 need a request for each group. Brokers that share an address
+// behind a router are distinguished by their names in TLS.
+//
+// # Checks
+//
+// A gap names one of the checks brokers, leaders, offsets, groups, members, lag, hidden-topics, hidden-groups and
+// limits. Those in addresses, min-isr, reassignments, time-lag, producers, tasks, transactions, hidden-transactions
+// and controllers are never errors.
 package survey
