@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/row"
@@ -55,7 +57,11 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 		if err != nil {
 			return nil, err
 		}
-		if name := first.Unavailable(); name != "" && logs == nil {
+		switch name := first.Unavailable(); {
+		case name == "" || logs != nil:
+		case plainWords().MatchString(filter) && !strings.Contains(filter, " "): // such as the key client:7
+			filter = strconv.Quote(filter)
+		default:
 			return nil, fmt.Errorf("filter: only captured traffic has %s; a topic has key, value, headers, offset, partition, time and compression", name)
 		}
 		o.NewFilter = func() *row.Filter {

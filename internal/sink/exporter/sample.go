@@ -10,7 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// sample is the value of a series. There are so many that it has no pointer, and the partitions of a topic share their labels.
+// sample is the value of a series. There can be millions, so it has no pointer, and the partitions of a topic share their labels.
 type sample struct {
 	place
 	value float64
