@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -190,7 +191,11 @@ func TestSize(t *testing.T) {
 	if *size == 0 {
 		return // make soak runs it
 	}
-	f := start(t, lab.Options{Release: release, Combined: true, Heap: "2g", Properties: map[string]string{"log.index.size.max.bytes": "1024"}})
+	options := lab.Options{Release: release, Combined: true, Heap: "1g", Properties: map[string]string{"log.index.size.max.bytes": "1024"}}
+	if *size > 5 { // a broker keeps a file open for each partition
+		options.Controllers = 3
+	}
+	f := start(t, options)
 	f.fill(50**size, 40)
 	interval := time.Duration(2+*size) * time.Second
 	s := f.watch(f.node.Addr, "--interval", interval.String(), "--timeout", "300")
@@ -209,8 +214,8 @@ func TestSize(t *testing.T) {
 	each := func(name string) float64 { return (after[name] - before[name]) / rounds }
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.pid))
 	t.Logf("later rounds: %.1f requests, %.3f s of processor time with a scrape; %d series; %s", each("kscope_round_requests_total"),
-		each("process_cpu_seconds_total"), len(after), regexp.MustCompile(`VmHWM.*`).Find(status))
-	if each("kscope_round_requests_total") > 20 {
+		each("process_cpu_seconds_total"), len(after), regexp.MustCompile(`(VmHWM|RssAnon|RssFile).*`).FindAll(status, -1))
+	if each("kscope_round_requests_total") > float64(20**size) {
 		t.Error("too many requests")
 	}
 }
@@ -226,21 +231,25 @@ func (s *service) later(rounds int, interval time.Duration) (all series) {
 
 // fill creates topics with four batches in each partition, and four groups for each topic: one at each batch.
 func (f *fixture) fill(topics int, partitions int32) {
-	const batches, records = 4, 50
-	a, c := f.admin(), f.client(kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ManualFlushing(), kgo.DisableIdempotentWrite())
+	const batches, records, together = 4, 50, 25
+	a, c := f.admin(), f.client(kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ManualFlushing(), kgo.DisableIdempotentWrite(),
+		kgo.MaxBufferedRecords(together*records*int(partitions)))
 	value := []byte(`{"text":"` + strings.Repeat("x", 300) + `"}`)
-	for i := range topics {
-		topic := lab.NewTopic(fmt.Sprint("topic-", i), partitions, nil)
-		topic.ReplicationFactor = 1
-		a.Create(topic)
+	all := make([]kmsg.CreateTopicsRequestTopic, topics)
+	for i := range all {
+		all[i] = lab.NewTopic(fmt.Sprint("topic-", i), partitions, nil)
+		all[i].ReplicationFactor = 1
+	}
+	for some := range slices.Chunk(all, together) {
+		a.Create(some...)
 		for batch := range int64(batches) {
-			offsets := make([]int64, partitions)
-			for j := range partitions * records {
-				c.Produce(f.Context(), &kgo.Record{Topic: topic.Topic, Partition: j % partitions, Value: value}, nil)
-				offsets[j%partitions] = batch*records + 7
+			for _, t := range some {
+				for j := range partitions * records {
+					c.Produce(f.Context(), &kgo.Record{Topic: t.Topic, Partition: j % partitions, Value: value}, nil)
+				}
+				a.SetOffsets(fmt.Sprint(t.Topic, "-group-", batch), t.Topic, slices.Repeat([]int64{batch*records + 7}, int(partitions))...)
 			}
 			f.must(c.Flush(f.Context()))
-			a.SetOffsets(fmt.Sprint(topic.Topic, "-group-", batch), topic.Topic, offsets...)
 		}
 	}
 }

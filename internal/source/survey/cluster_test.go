@@ -59,6 +59,7 @@ type cluster struct {
 	hidesEmpty bool
 	// loading makes the coordinator list no group, and refuse requests about them.
 	loading bool
+	loadsAt int32 // a broker that says so in ListGroups
 }
 
 // newCluster starts two brokers of a release with the topic orders and the group billing, which has no lag.
@@ -163,6 +164,9 @@ func (c *cluster) Respond(_ context.Context, r *mock.Request) (object, error) {
 	case "ListPartitionReassignments":
 		return c.reassignments(r, code), nil
 	case "ListGroups":
+		if r.Node.ID == c.loadsAt {
+			code = "COORDINATOR_LOAD_IN_PROGRESS"
+		}
 		var all []any
 		for name, g := range c.groups {
 			if r.Node.ID == 1 && code == 0 && !c.hides(g) && !c.loading {

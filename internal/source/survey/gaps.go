@@ -34,9 +34,9 @@ type span struct {
 // gaps follows the checks through the rounds.
 type gaps struct {
 	all map[gap]span
-	// now and before are the targets with a gap in this round and in the one before, which is nil
+	// now and before have the obstacle of each target in this round and in the one before, which is nil
 	// during the first.
-	now, before map[target]bool
+	now, before map[target]traffic.Obstacle
 	current     map[gap]bool    // those of this round
 	succeeded   map[*check]bool // for any name, in this round
 	once        bool            // the present requests are not repeated
@@ -45,7 +45,7 @@ type gaps struct {
 // beginRound forgets what was only true for the last round.
 func (g *gaps) beginRound() {
 	maps.DeleteFunc(g.all, func(x gap, s span) bool { return x.isRoutine() && !s.once })
-	g.before, g.now = g.now, map[target]bool{}
+	g.before, g.now = g.now, map[target]traffic.Obstacle{}
 	g.current, g.succeeded = map[gap]bool{}, map[*check]bool{}
 }
 
@@ -95,7 +95,7 @@ func (s *survey) skip(ctx context.Context, c *check, why obstacle, names ...stri
 	for _, t := range targets {
 		x := gap{t, why}
 		g.all[x] = span{cmp.Or(g.all[x].first, now), now, g.once}
-		g.now[t], g.current[x] = true, true
+		g.now[t], g.current[x] = why.kind, true
 	}
 }
 
@@ -124,7 +124,9 @@ func (s *survey) unchecked() (list []traffic.Gap) {
 	})
 	for _, x := range keys {
 		span := g.all[x]
-		repeated := g.before == nil || g.before[x.target]
+		kind, hadGap := g.before[x.target]
+		hasReturned := kind == traffic.Unreachable && x.kind == traffic.Failed // so it can still be loading
+		repeated := g.before == nil || hadGap && !hasReturned
 		lasting := span.once || g.current[x] && repeated
 		if !lasting && x.isRoutine() || !s.matters(x) {
 			continue

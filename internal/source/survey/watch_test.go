@@ -127,6 +127,23 @@ func TestSlowReturn(t *testing.T) {
 	}
 }
 
+// TestLoadingAfterReturn has a broker that is still loading in the first round in which it responds again.
+func TestLoadingAfterReturn(t *testing.T) {
+	c := newCluster(t, "")
+	v := c.watch(c.source(), 3, func(_ service, round int) {
+		if round == 1 {
+			c.servers[2].Close()
+			return
+		}
+		addr := c.listen(2, "")
+		c.change(func() { c.addrs[2], c.loadsAt = addr, 2 })
+	})
+	if text := summary(v.Report); strings.Contains(text, "check-failed") {
+		t.Error(text)
+	}
+	expect(t, v.series("kscope_round_success"), "… 0")
+}
+
 // TestReplacedPassword lets the connections of a survey end after the brokers have stopped accepting its password.
 func TestReplacedPassword(t *testing.T) {
 	c := newCluster(t, "")
