@@ -107,7 +107,7 @@ func (a *app) watch(ctx context.Context, p *pipeline, source *survey.Source, fla
 	if w.changed("for") {
 		period = flags.period
 	}
-	source.Watch, source.Pause = true, survey.Every(w.interval, period)
+	source.Watch, source.Pause = true, resting(survey.Every(w.interval, period))
 	source.Reload = func(ctx context.Context) (client.Config, error) {
 		cfg, err := flags.Reload(ctx, source.Config)
 		return flags.impatient(cfg), err

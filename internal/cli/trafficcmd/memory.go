@@ -1,6 +1,7 @@
 package trafficcmd
 
 import (
+	"context"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -47,9 +48,17 @@ func collectEarly() {
 
 // collectOften keeps doctor small. Responses with records are garbage at once, and its state is small.
 func collectOften() {
-	const growth = 25
+	const growth = 30
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(growth)
+	}
+}
+
+// resting returns a pause that first returns the garbage of a round to the system, since a service mostly waits.
+func resting(pause func(context.Context) bool) func(context.Context) bool {
+	return func(ctx context.Context) bool {
+		debug.FreeOSMemory()
+		return pause(ctx)
 	}
 }
 

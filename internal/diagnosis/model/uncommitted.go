@@ -10,9 +10,13 @@ func (c *Cluster) Uncommitted() (all []*Cursor) {
 	if !c.Asked {
 		return nil // consumers only ask for the offsets of their own partitions
 	}
-	for _, r := range c.readings() {
+	readings, offsets := c.readings()
+	for _, r := range readings {
 		t := c.topics.Peek(r.topic)
-		for i := 0; t != nil && i < t.Partitions.V; i++ {
+		if t == nil || offsets[r] == t.Partitions.V {
+			continue
+		}
+		for i := range t.Partitions.V {
 			p := c.partitions.Peek(Place{r.topic, int32(i)})
 			if p == nil {
 				continue
@@ -33,29 +37,33 @@ type reading struct {
 	topic string
 }
 
-// readings returns the topics of the groups whose offsets are all known.
-func (c *Cluster) readings() (all []reading) {
-	seen := map[reading]bool{}
-	add := func(r reading) {
+// readings returns the topics of the groups whose offsets are all known, and the number of offsets in each.
+func (c *Cluster) readings() (all []reading, offsets map[reading]int) {
+	offsets = map[reading]int{}
+	add := func(r reading, n int) {
 		g := r.group
 		isKnown := g.Polled.Known() && !g.lacksOffsets && g.Protocol != ShareProtocol
-		if isKnown && !seen[r] {
-			seen[r], all = true, append(all, r)
+		before, seen := offsets[r]
+		if isKnown && !seen {
+			all = append(all, r)
 		}
+		offsets[r] = before + n
 	}
 	for _, u := range c.Cursors() {
-		if _, ok := u.Offset(); u.Group != nil && (ok || u.Owner != nil) {
-			add(reading{u.Group, u.Partition.Topic})
+		if _, ok := u.Offset(); u.Group != nil && ok {
+			add(reading{u.Group, u.Partition.Topic}, 1)
+		} else if u.Group != nil && u.Owner != nil {
+			add(reading{u.Group, u.Partition.Topic}, 0)
 		}
 	}
 	for _, g := range c.groups.Values() {
 		for _, m := range g.members {
 			for _, topic := range m.Topics {
-				add(reading{g, topic})
+				add(reading{g, topic}, 0)
 			}
 		}
 	}
-	return all
+	return all, offsets
 }
 
 // atStart returns a cursor at the start of a log.
