@@ -38,13 +38,14 @@ func TestPictures(t *testing.T) {
 	})
 	t.Run("demo", func(t *testing.T) {
 		p := open(t).Page(t, demo(t))
-		p.Size(1280, 640)
+		p.Size(1360, 810)
 		p.Scheme("light")
 		p.Open("")
 		p.WaitText("#l-panel .problems", "analytics")
 		p.WaitText("#l-panel", "is stuck")
 		p.WaitText("#l-problems", "2")
-		store(t, "demo.png", p.Screenshot(640))
+		p.Wait("/lag [5-9]\\d/.test(document.querySelector('.picture').textContent)") // so that the picture shows it
+		store(t, "demo.png", p.Screenshot(810))
 	})
 }
 

@@ -66,6 +66,14 @@ func TestLinesEndWithTheirEvidence(t *testing.T) {
 	}
 }
 
+// A commit stays known while its consumer fetches, also if its last Fetch is still open.
+func TestCommitLastsWithItsConsumer(t *testing.T) {
+	h := record(t, 0, "write orders/0 n=9\n app commit orders/0=2\n wait 5s\n app fetch orders/0=2\n app fetch orders/0 lost")
+	if until := h.Partitions[0].Lines[history.Committed].Until; until.Sub(h.Start) < 5*time.Second {
+		t.Errorf("the line ends after %v", until.Sub(h.Start))
+	}
+}
+
 func TestTimeOfClients(t *testing.T) {
 	h := record(t, 0, "shop produce orders/0 took=300ms\n shop produce orders/0 took=100ms\n app fetch orders/1 took=500ms")
 	app, shop := history.Sum(h.Clients[0].Steps), history.Sum(h.Clients[1].Steps)

@@ -150,7 +150,7 @@ func (r *Recorder) discover() {
 
 // follow adds the track of a cursor. A client without a known group has a cursor for each connection.
 func (r *Recorder) follow(u *model.Cursor, cluster int) {
-	if _, ok := u.Offset(); !ok && !u.Delivered.Known() {
+	if _, ok := u.Offset(); !ok && !u.Position.Known() {
 		return
 	}
 	k := key{partition: u.Partition, group: u.Group}
@@ -158,7 +158,7 @@ func (r *Recorder) follow(u *model.Cursor, cluster int) {
 		k.client = u.Client
 	}
 	t := r.track(r.reads, k, cluster)
-	if t != nil && (t.cursor == nil || u.Delivered.At.After(t.cursor.Delivered.At)) {
+	if t != nil && (t.cursor == nil || u.Position.At.After(t.cursor.Position.At)) {
 		t.cursor = u
 	}
 }
@@ -212,7 +212,8 @@ func (t *track) until(k key) [stages]time.Time {
 	if u.Client != nil && (u.Owner == nil || u.Owner.Client == u.Client) {
 		heard = later(heard, u.Client.LastFetch.At)
 	}
-	return [stages]time.Time{k.partition.End.At, later(heard, later(u.Delivered.At, u.Position.At)), later(heard, u.Committed.At)}
+	heard = later(heard, later(u.Delivered.At, u.Position.At))
+	return [stages]time.Time{k.partition.End.At, heard, later(heard, u.Committed.At)}
 }
 
 func later(a, b time.Time) time.Time {
@@ -279,7 +280,7 @@ func (r *Recorder) covered() map[key]bool {
 	all := map[key]bool{}
 	for k, t := range r.reads {
 		all[key{partition: k.partition}] = true
-		if k.group != nil && t.cursor.Delivered.Known() {
+		if k.group != nil && t.cursor.Position.Known() {
 			all[key{partition: k.partition, client: t.cursor.Client}] = true
 		}
 	}

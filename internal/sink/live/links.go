@@ -89,10 +89,11 @@ func RecordsOf(f *finding.Finding) string {
 	return fmt.Sprintf("topic == %q && (%s)", f.Subject.Topic, strings.Join(ranges, " || "))
 }
 
-// mentions finds a quoted name with the word before it, a partition with its offsets, or an exchange.
+// mentions finds a quoted name with the word before it, a partition with its offsets, an exchange, or a name
+// without quotes after its kind.
 var mentions = lazy.Compile(`(?:(?P<word>\w+) )?(?P<name>"(?:[^"\\]|\\.)*")` +
 	`|(?P<place>(?P<topic>[\w.-]+)/(?P<index>\d{1,9}))\b(?:(?:, |: [\d,]+ records? at )(?P<offsets>offsets? (?P<first>\d+)(?: to (?P<last>\d+))?))?` +
-	`|(?P<exchange>\bexchange (?P<number>\d+))`)
+	`|(?P<exchange>\bexchange (?P<number>\d+))|\b(?P<kind>[cC]onsumer|[gG]roup) (?P<bare>[\w.-]*\w)`)
 
 // linked returns a sentence of the rules, in which the names that the traffic has are links.
 func (s *Store) linked(sentence string) template.HTML {
@@ -109,6 +110,9 @@ func (s *Store) linked(sentence string) template.HTML {
 		place := model.Place{Topic: part("topic"), Index: int32(index)}
 		if kind := s.kindOf(name, part("word")); kind != "" {
 			replace("name", s.named(kind, name, part("name")))
+		}
+		if kind := s.kindOf(part("bare"), part("kind")); kind != "" {
+			replace("bare", s.named(kind, part("bare"), part("bare")))
 		}
 		if part("exchange") != "" {
 			replace("exchange", s.link(part("exchange"), "exchanges", "exchange", part("number")))
