@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -126,13 +127,17 @@ func (q *inquiry) explainTrace(f *entry, s *model.JobStatus) {
 		}
 	}
 	f.Excerpt = "The exception is " + excerpt(strings.TrimPrefix(strings.Join(lines[deepest:], " "), "Caused by: "))
-	problems := logReader.of(q).Explain(s.Trace + "\n" + s.Connector).Problems // the name can show MirrorMaker
+	problems := logReader.of(q).Explain(s.Trace).Problems
 	i := slices.IndexFunc(problems, func(p logline.Problem) bool { return p.ID != "" && p.ID != f.Cause && !p.IsGuess })
-	if i >= 0 && problems[i].Remedy != "" {
-		f.Cause, f.Remedy = problems[i].ID, problems[i].Remedy
-		if !strings.Contains(f.Remedy, "restart the task") {
-			f.Remedy += " Then restart the task."
-		}
+	if i < 0 {
+		return // the general remedy applies
+	}
+	c, _ := q.report.causes.ByID(problems[i].ID)
+	platforms := append(q.report.causes.Platforms(s.Connector, s.Trace), "connect") // the name can show MirrorMaker
+	f.Cause = c.ID
+	f.Remedy, _ = c.Steps(cause.Java, platforms...)
+	if !strings.Contains(f.Remedy, "restart the task") {
+		f.Remedy += " Then restart the task."
 	}
 }
 
