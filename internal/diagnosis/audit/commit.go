@@ -24,7 +24,8 @@ type Commits struct {
 	Set    model.Value[int64]
 	Setter *model.Client // nil if the traffic shows only the result
 
-	generation int64 // of the last commit of a member
+	generation int64            // of the last commit of a member
+	by         [2]*model.Client // the last two consumers that have committed
 
 	sets  int       // commits like Set
 	setBy Reason    // of Offset; 0 if the traffic does not show it
@@ -87,9 +88,13 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 	c := &r.Commits
 	before := c.Offset
 	c.Offset = model.Value[int64]{V: offset, Seen: x.end}
+	isTool := who == byOther && r.isTool(x.client)
+	if !isTool && c.by[0] != x.client {
+		c.by = [...]*model.Client{x.client, c.by[0]}
+	}
 	switch {
 	case before.Known() && before.V == offset:
-	case who == byOther && r.isTool(x.client):
+	case isTool:
 		c.sets++
 		c.Set, c.Setter, c.setBy = c.Offset, x.client, SetByTool
 		r.jump(offset, SetByTool, x)

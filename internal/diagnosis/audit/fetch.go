@@ -17,6 +17,10 @@ type stream struct {
 	at       time.Time
 	// left reports that the broker has sent the consumer to another one.
 	left bool
+
+	turns int // see takesTurn
+	rival *model.Client
+	again Range // see takesOver
 }
 
 // Values in the messages of consumers.
@@ -75,14 +79,16 @@ func (b *Book) ask(l *Log, offset int64, x *exchange) {
 		r.advance(s, offset, x)
 		return
 	}
+	next := &stream{conn: c, reading: r, next: offset}
+	r.takesTurn(s, next)
+	r.takesOver(next)
 	r.move(s, offset, x)
 	if c.streams == nil {
 		c.streams = map[*Log]*stream{}
 	}
-	s = &stream{conn: c, reading: r, next: offset}
-	c.streams[l] = s
+	c.streams[l] = next
 	r.uncommitted = x.Body(false).Get("IsolationLevel").Int() != readCommitted
-	r.advance(s, offset, x)
+	r.advance(next, offset, x)
 }
 
 // isOpen reports whether a stream, which may be nil, still gets the records of its partition.
@@ -142,7 +148,9 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	records := min(got.Len(), max(int64(h.Count), 1))
 	again := int64(0)
 	if got.From < r.delivered.End() {
-		again = min(r.delivered.Within(got).Len(), records)
+		known := r.delivered.Within(got)
+		again = min(known.Len(), records)
+		r.repeat(s, known, x)
 	}
 	r.Delivered += records - again
 	l.book.Delivered += (records - again) * x.Weight

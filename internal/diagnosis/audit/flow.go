@@ -20,6 +20,8 @@ type Flow struct {
 	LongestPause time.Duration
 	// Codec is the compression of its last batch that was large enough for one, and Before the one before that.
 	Codec, Before model.Value[record.Codec]
+	// Abandoned are the records of the transactions that it has aborted since its last commit, or nil.
+	Abandoned *Damage
 
 	conn    *conn // of the last batch
 	width   time.Duration

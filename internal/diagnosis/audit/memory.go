@@ -116,7 +116,7 @@ func measureReading(m *bounded.Meter, r *Reading) {
 	measureRanges(m, r.delivered)
 	if r.Troubles != &r.Log.book.noTroubles {
 		bounded.Struct(m, r.Troubles)
-		measureRanges(m, r.rereads, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
+		measureRanges(m, r.rereads, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets, r.Shared.Offsets, r.Uncommitted.Offsets)
 		measureRanges(m, slices.Collect(maps.Values(r.open))...)
 	}
 	bounded.Slice(m, r.skips)
@@ -130,6 +130,7 @@ func measureReading(m *bounded.Meter, r *Reading) {
 
 func measureFlow(m *bounded.Meter, f *Flow) {
 	bounded.Struct(m, f)
+	bounded.Struct(m, f.Abandoned)
 	bounded.Slice(m, f.buckets)
 	if !f.conn.Kept() {
 		bounded.Struct(m, f.conn)

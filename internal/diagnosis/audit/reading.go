@@ -21,6 +21,8 @@ type Reading struct {
 	Delivered     int64 // records, once each
 	*Troubles
 	Commits Commits
+	// IsNew reports that its group had no committed offset when it began.
+	IsNew bool
 
 	stream     *stream // the last one
 	delivered  Ranges
@@ -40,6 +42,7 @@ type Reading struct {
 
 // Troubles is the part of a Reading that most do not need. These share one value, until own gives them theirs.
 type Troubles struct {
+	Repeats
 	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
 	Reread  Damage
 	Rewound Reason
@@ -143,6 +146,7 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 	r.listed, r.unbroken = [2]listing{}, offset
 	r.outOfRange = r.outOfRange && x.At.Before(r.Position.At) // the last Fetch of a process can end after those of its successor
 	r.Commits.moved = true
+	r.IsNew = r.IsNew || !r.Position.Known() && r.Commits.Offset.V < 0
 	switch {
 	case !r.anchored:
 		r.frontier, r.anchored = offset, true

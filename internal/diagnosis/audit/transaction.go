@@ -68,6 +68,7 @@ func (b *Book) endTransaction(x *exchange) {
 func (t *transaction) end(b *Book, how ending, x *exchange) {
 	began, written, commits := t.began, t.written, t.commits
 	t.written, t.commits = map[*Log]Ranges{}, map[*Reading]int64{}
+	b.conclude(written, how, x)
 	if how == committed {
 		for r, offset := range commits {
 			r.commit(offset, byMember, x)
@@ -83,6 +84,25 @@ func (t *transaction) end(b *Book, how ending, x *exchange) {
 		}
 		b.Aborted += offsets.Len()
 		l.abort(offsets, x)
+	}
+}
+
+// conclude adds the end of a transaction to the flows of its producer.
+func (b *Book) conclude(written map[*Log]Ranges, how ending, x *exchange) {
+	records := map[*Flow]int64{}
+	for l, offsets := range written {
+		records[b.flows.Peek(flowKey{x.client, l.Topic})] += offsets.Len()
+	}
+	delete(records, nil)
+	for f, n := range records {
+		if how != aborted || !b.IsComplete(f) {
+			f.Abandoned = nil
+			continue
+		}
+		if f.Abandoned == nil {
+			f.Abandoned = &Damage{}
+		}
+		f.Abandoned.count(n, x.client, x.end)
 	}
 }
 

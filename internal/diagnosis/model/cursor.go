@@ -1,6 +1,7 @@
 package model
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -168,26 +169,46 @@ func (c *Cluster) cursorFor(x *exchange, p *Partition) *Cursor {
 }
 
 // groupCursor returns the cursor of a partition in the groups of a client, or nil if there is none or several.
-// Both can have very many groups, so it searches the shorter list.
-func (c *Cluster) groupCursor(client *Client, p *Partition) (found *Cursor) {
-	n := 0
-	if len(p.cursors) <= len(client.groups) {
-		for _, u := range p.cursors {
-			if _, ok := client.groups[u.Group]; ok {
-				found, n = u, n+1
-			}
-		}
-	} else {
-		for g := range client.groups {
-			if u := c.cursors.Peek(cursorKey{group: g, partition: p}); u != nil {
-				found, n = u, n+1
-			}
-		}
+// Groups that it has left count only if it is in no other one.
+func (c *Cluster) groupCursor(client *Client, p *Partition) *Cursor {
+	var present, former struct {
+		last *Cursor
+		n    int
 	}
-	if n > 1 {
+	for u := range c.groupCursors(client, p) {
+		found := &present
+		if m := client.groups[u.Group]; m != nil && (m.Left.Known() || !m.Closed.IsZero()) {
+			found = &former
+		}
+		found.last, found.n = u, found.n+1
+	}
+	if present.n == 0 {
+		present = former
+	}
+	if present.n > 1 {
 		return nil
 	}
-	return found
+	return present.last
+}
+
+// groupCursors yields the cursors of a partition in the groups of a client. Both can have very many groups, so it
+// searches the shorter list.
+func (c *Cluster) groupCursors(client *Client, p *Partition) iter.Seq[*Cursor] {
+	return func(yield func(*Cursor) bool) {
+		if len(p.cursors) <= len(client.groups) {
+			for _, u := range p.cursors {
+				if _, ok := client.groups[u.Group]; ok && !yield(u) {
+					return
+				}
+			}
+			return
+		}
+		for g := range client.groups {
+			if u := c.cursors.Peek(cursorKey{group: g, partition: p}); u != nil && !yield(u) {
+				return
+			}
+		}
+	}
 }
 
 // lateCommit is the time after the first Fetch from which that stands in for an earlier commit.

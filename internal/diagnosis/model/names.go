@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"encoding/base64"
 
 	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/subject"
@@ -27,6 +28,12 @@ func idText(id []byte) string {
 		return ""
 	}
 	return string(wire.AppendUUIDText(nil, id))
+}
+
+// MayBeID reports whether the name of a topic has the form of idText.
+func MayBeID(name string) bool {
+	id, err := base64.RawURLEncoding.Strict().DecodeString(name)
+	return err == nil && len(id) == len(subject.Topic{}.ID)
 }
 
 // reveal moves what is known about a topic id to its name, which Metadata has reported.

@@ -153,6 +153,20 @@ func (q *inquiry) relate(head *entry) {
 	}
 }
 
+// lastChanges returns a sentence with the last changes, or nothing if there are none. They are the next thing to look
+// at for a problem that no account shows.
+func (q *inquiry) lastChanges() []string {
+	all := where(changes.of(q), func(c change) bool { return !c.effect })
+	last := each(all[max(len(all)-mostChanges, 0):], func(c change) string { return "at " + clock(c.At) + ", " + c.text })
+	if len(all) > mostChanges {
+		last = append(last, "--timeline has "+number(len(all)-mostChanges)+" more")
+	}
+	if len(last) == 0 {
+		return nil
+	}
+	return []string{"Changed: " + strings.Join(last, "; ")}
+}
+
 // concerns reports whether a change is about the subject of a finding.
 func (c change) concerns(f *entry) bool {
 	if c.topic == "" && c.group == "" && c.client == nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -17,13 +18,14 @@ var noCommits = &rule{
 	cause:    "consumer-stalled",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows:  []*rule{openTransaction, transactionTimeout},
-	doc: doc("For %v, the coordinator reports members that have partitions with records, but no committed offset in their group.",
-		noCommitsTime),
+	follows:  []*rule{openTransaction, transactionTimeout, stuck, slowPoll, sessionExpired, notAuthorized, failingRequests},
+	doc: doc("For %v, the coordinator reports members that have partitions with records, but no committed offset in their group. "+
+		"Or the members have received records for %v of their usual intervals without a commit.", noCommitsTime, stallGaps),
 	find: findNoCommits,
 }
 
 func findNoCommits(q *inquiry) {
+	readsWithoutCommits(q)
 	for _, all := range q.byGroup() {
 		g := all[0].Group
 		if !g.OnlyDescribed() || slices.ContainsFunc(all, hasOffset) {
@@ -50,5 +52,28 @@ func findNoCommits(q *inquiry) {
 		} else {
 			f.Text += ", so its lag is unknown"
 		}
+	}
+}
+
+// readsWithoutCommits adds the groups whose members are in the traffic, and get records, but commit none.
+func readsWithoutCommits(q *inquiry) {
+	for g, all := range groupReadings.of(q) {
+		hasCommit := func(r *audit.Reading) bool { return r.Commits.Offset.Known() && r.Commits.Offset.V >= 0 }
+		if slices.ContainsFunc(all, hasCommit) {
+			continue // if it stands still, the group is stalled
+		}
+		usual, _ := q.commitInterval(g)
+		all = where(all, func(r *audit.Reading) bool {
+			waited := model.Period{From: r.FirstReceived.At, To: g.Heard.At}
+			return r.Delivered > 0 && waited.To.Sub(waited.From) >= stallGaps*usual && r.IsComplete(waited)
+		})
+		if len(all) == 0 {
+			continue // its first commit may still come
+		}
+		v, list := seenAt(all[0].FirstReceived, g.Heard), each(all, readingPlace)
+		f := q.add(v, all[0].Client, "%s has not committed an offset for %s", groupName(g), fewPlaces(list)).in(g).among(list)
+		f.Cause = "no-committed-offset"
+		f.say("It has received %s in %s. Unless it stores its offsets elsewhere, a restart reads them again, or skips to the end",
+			count(total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"), duration(v.Span()))
 	}
 }

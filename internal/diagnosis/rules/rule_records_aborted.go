@@ -11,6 +11,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+const abortsInARow = 5
+
 var recordsAborted = &rule{
 	name:     "records-aborted",
 	title:    "Records are aborted",
@@ -19,12 +21,14 @@ var recordsAborted = &rule{
 	cause:    "transaction-not-committed",
 	needs:    traffic.Messages,
 	follows:  []*rule{transactionTimeout, producerFenced, failingRequests},
-	doc: doc("Records were acknowledged, but their producer is refused when it continues or commits their transaction. " +
-		"They are lost if the same program then commits its input outside a transaction, without reading it again."),
+	doc: doc("Records were acknowledged, but their producer is refused when it continues or commits their transaction. "+
+		"They are lost if the same program then commits its input outside a transaction, without reading it again. "+
+		"It is a warning if a producer has itself aborted its last %v transactions for a topic.", abortsInARow),
 	find: findRecordsAborted,
 }
 
 func findRecordsAborted(q *inquiry) {
+	alwaysAborts(q)
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Failed }) {
 		f := q.damage(all, "%s aborted in %s", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))
 		f.say("%s could not commit their transaction", capital(clientName(all[0].Client)))
@@ -37,6 +41,20 @@ func findRecordsAborted(q *inquiry) {
 		f.Cause = "output-lost"
 		f.say("%s committed %s outside the transaction at %s, and did not go back to read these records again",
 			capital(groupName(u.Group)), record{u.Partition.Place, u.Committed.V}, clock(u.Moved))
+	}
+}
+
+// alwaysAborts adds the producers that no longer commit. A single abort is a normal use of transactions.
+func alwaysAborts(q *inquiry) {
+	for _, flow := range flows.of(q) {
+		d := flow.Abandoned
+		if d == nil || d.Count < abortsInARow {
+			continue
+		}
+		f := q.add(&d.Evidence, flow.Client, "%s aborted in %s: %s no longer commits",
+			acknowledgedWere(d.Records), quoted(flow.Topic.Name), clientName(flow.Client))
+		f.Severity, f.Cause, f.Records, f.Subject.Topic = warning, "transactions-abandoned", d.Records, flow.Topic.Name
+		f.say("It has aborted all %s since %s itself, so consumers of committed records get none of them", count(d.Count, "transaction"), clock(d.First))
 	}
 }
 

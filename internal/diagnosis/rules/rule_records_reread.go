@@ -2,13 +2,18 @@ package rules
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-const manyReread = 10
+const (
+	manyReread   = 10
+	manyRestarts = 3
+	sharedTime   = 5 * time.Second
+)
 
 var recordsReread = &rule{
 	name:     "records-reread",
@@ -19,25 +24,66 @@ var recordsReread = &rule{
 	needs:    traffic.Messages,
 	follows:  slices.Concat([]*rule{offsetReset, commitBack, recordsLost}, readFaults()),
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
-		"commit crosses a rebalance.", manyReread),
+		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends without a commit, "+
+		"so that the next one gets its records again; that is a notice below %v times.", manyReread, sharedTime, manyRestarts),
 	find: findRecordsReread,
 }
 
 func findRecordsReread(q *inquiry) {
 	for _, same := range readings.of(q) {
-		all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Reread })
-		if len(all) == 0 {
-			continue
+		if !readSideBySide(q, same) { // otherwise each consumer seems to go back behind the commits of the other one
+			wentBack(q, same)
+			endedUncommitted(q, same)
 		}
-		n, r := total(all, damaged.records), all[0].reading
-		f := q.damage(all, "%s went back and read %s of %s again (duplicates)", readerOf(r), count(n, "record"), damagedPlaces(all))
-		f.say("The group had committed these offsets already, so it processes the records twice")
-		f.explainJumps(where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
-		if r.Rewound == audit.OutOfRange {
-			f.Cause = "offset-beyond-end" // retention only moves a group forward
-		}
-		if n < manyReread {
-			f.Severity = notice
-		}
+	}
+}
+
+// wentBack adds the records that a group has got again after committing them.
+func wentBack(q *inquiry, same []*audit.Reading) {
+	all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Reread })
+	if len(all) == 0 {
+		return
+	}
+	n, r := total(all, damaged.records), all[0].reading
+	f := q.damage(all, "%s went back and read %s of %s again (duplicates)", readerOf(r), count(n, "record"), damagedPlaces(all))
+	f.say("The group had committed these offsets already, so it processes the records twice")
+	f.explainJumps(where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
+	if r.Rewound == audit.OutOfRange {
+		f.Cause = "offset-beyond-end" // retention only moves a group forward
+	}
+	if n < manyReread {
+		f.Severity = notice
+	}
+}
+
+// readSideBySide adds the records that two consumers of a group have both got, and reports whether there are any.
+func readSideBySide(q *inquiry, same []*audit.Reading) bool {
+	all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Shared })
+	all = where(all, func(d damaged) bool { return d.Span() >= sharedTime })
+	if len(all) == 0 {
+		return false
+	}
+	r := all[0].reading
+	f := q.damage(all, "two consumers of %s both read %s: %s twice (duplicates)", readerOf(r), damagedPlaces(all),
+		count(total(all, damaged.records), "record"))
+	f.Cause = "shared-partition"
+	f.say("%s at %s fetches the same offsets as %s, and both have committed for the group",
+		capital(clientName(r.Rival)), r.Rival.Host, clientName(all[0].Client))
+	return true
+}
+
+// endedUncommitted adds the records that a group has got again, because a consumer ended before it committed them.
+func endedUncommitted(q *inquiry, same []*audit.Reading) {
+	all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Uncommitted })
+	if len(all) == 0 {
+		return
+	}
+	n, restarts := total(all, damaged.records), slices.Max(each(all, func(d damaged) int { return d.reading.Restarts }))
+	f := q.damage(all, "%s read %s of %s again after %s (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all),
+		count(restarts, "restart"))
+	f.Cause = "ends-uncommitted"
+	f.say("A consumer had received them, but ended without a commit. Those that it had processed are processed twice")
+	if n < manyReread || restarts < manyRestarts {
+		f.Severity = notice
 	}
 }

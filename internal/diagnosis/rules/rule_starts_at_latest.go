@@ -15,6 +15,7 @@ var startsAtLatest = &rule{
 	kind:     finding.Harm,
 	cause:    "starts-at-latest",
 	needs:    traffic.Messages,
+	follows:  []*rule{changingGroup},
 	doc:      doc("A group has no offset for a partition with records, and begins at its end."),
 	find:     findStartsAtLatest,
 }

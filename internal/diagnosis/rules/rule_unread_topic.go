@@ -2,12 +2,14 @@ package rules
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -47,9 +49,11 @@ func findUnreadTopic(q *inquiry) {
 
 // waitingReaders returns a reading of each topic with consumers, those that have waited longest first.
 func waitingReaders(q *inquiry) (all []*audit.Reading) {
+	hasIDs := slices.ContainsFunc(slices.Collect(maps.Keys(uses.of(q))), model.MayBeID)
 	for name, u := range uses.of(q) {
-		// A consumer of an unnamed topic can be reading any.
-		if t := q.Topic(name); len(u.readings) > 0 && t != nil && t.Partitions.Known() {
+		// Without Metadata, an id can stand for any name.
+		isKnown := q.topicNamed(name).Partitions.Known() || !hasIDs
+		if len(u.readings) > 0 && isKnown {
 			all = append(all, slices.MaxFunc(u.readings, func(a, b *audit.Reading) int { return a.Received.At.Compare(b.Received.At) }))
 		} else if len(u.readings) > 0 && len(u.flows) == 0 {
 			return nil
