@@ -35,6 +35,7 @@ type Book struct {
 	tidied       int       // logs that were evicted
 	forgotten    time.Time // the last hole that was evicted
 	lossy        periods   // in which the capture has lost packets
+	rewritten    time.Time // when a transaction last had the content of an aborted record
 	noLosses     Losses
 	noTroubles   Troubles
 	contents     contents

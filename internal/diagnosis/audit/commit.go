@@ -24,8 +24,9 @@ type Commits struct {
 	Set    model.Value[int64]
 	Setter *model.Client // nil if the traffic shows only the result
 
-	generation int64            // of the last commit of a member
-	by         [2]*model.Client // the last two consumers that have committed
+	generation int64              // of the last commit of a member
+	since      model.Value[int64] // the commit before the first one of by[0]
+	by         [2]*model.Client   // the last two consumers that have committed
 
 	sets  int       // commits like Set
 	setBy Reason    // of Offset; 0 if the traffic does not show it
@@ -90,7 +91,7 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 	c.Offset = model.Value[int64]{V: offset, Seen: x.end}
 	isTool := who == byOther && r.isTool(x.client)
 	if !isTool && c.by[0] != x.client {
-		c.by = [...]*model.Client{x.client, c.by[0]}
+		r.changeHands(before, x)
 	}
 	switch {
 	case before.Known() && before.V == offset:
@@ -104,6 +105,29 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 		c.cut, c.moved = false, false
 	}
 }
+
+// Visit is the offsets that a Guest has committed in place of a Host.
+type Visit struct {
+	Range
+	model.Period
+	Host, Guest *model.Client // nil if there was no visit
+}
+
+// changeHands adds the first commit of a consumer after that of another one.
+func (r *Reading) changeHands(before model.Value[int64], x *exchange) {
+	c := &r.Commits
+	if c.by[1] == x.client {
+		r.own().Visit = c.visit(before)
+	}
+	c.by, c.since = [...]*model.Client{x.client, c.by[0]}, before
+}
+
+func (c *Commits) visit(until model.Value[int64]) Visit {
+	return Visit{Range{c.since.V, until.V}, model.Period{From: c.since.At, To: until.At}, c.by[1], c.by[0]}
+}
+
+// Visits returns the last visit that has ended, and the commits of the present consumer as another one.
+func (r *Reading) Visits() []Visit { return []Visit{r.Visit, r.Commits.visit(r.Commits.Offset)} }
 
 // isTool reports whether a client that commits without being a member does not read the partition itself.
 func (r *Reading) isTool(c *model.Client) bool { return c != r.Client && !c.LastFetch.Known() }

@@ -255,6 +255,9 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		l.Topic.Loop = &Loop{}
 	}
 	l.Topic.Loop.add(known, b, x)
+	if b.Transactional && known.log.aborted.Has(known.offset) {
+		l.book.rewritten = x.At
+	}
 	inBatch := known.log == l && b.From <= known.offset && known.offset < b.To
 	isSame := known.timestamp == e.timestamp && e.timestamp > 0 && known.log == l
 	isAttempt := known.doubted && (!known.acked || here[0].From < known.offset)

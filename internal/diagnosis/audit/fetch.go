@@ -3,6 +3,7 @@ package audit
 import (
 	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/subject"
@@ -18,7 +19,8 @@ type stream struct {
 	// left reports that the broker has sent the consumer to another one.
 	left bool
 
-	turns int // see takesTurn
+	got   int64 // the end of the last batch
+	turns int   // see takesTurn
 	rival *model.Client
 	again Range // see takesOver
 }
@@ -42,6 +44,11 @@ func (b *Book) fetch(x *exchange) {
 	for _, asked := range b.cluster.Positions() {
 		if isOffset(asked.Offset) {
 			b.ask(b.logOf(asked.Partition), asked.Offset, x)
+		}
+	}
+	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse && info.ClosedBy == capture.Client {
+		for _, s := range c.streams {
+			s.reading.own().Interrupted.Add(x.end, 1)
 		}
 	}
 	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
@@ -116,7 +123,9 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 		}
 		b := batchOf(&h, Range{h.BaseOffset, next}, x.end)
 		l.Transactional = l.Transactional || h.Transactional
-		if !h.Control && b.Len() > 0 {
+		if !h.Legacy() && h.Size >= record.HeaderLen && record.Checksum(data[:h.Size]) != h.CRC {
+			l.corrupt(b.Range, x)
+		} else if !h.Control && b.Len() > 0 {
 			l.show(&b, &h, data, x)
 		}
 		if s != nil && next > s.position {
@@ -137,9 +146,17 @@ func (l *Log) show(b *Batch, h *record.Batch, data []byte, x *exchange) {
 	}
 }
 
+// corrupt adds a batch whose bytes have changed since its producer made it.
+func (l *Log) corrupt(offsets Range, x *exchange) {
+	d := &l.own().Corrupt
+	d.add(Ranges{offsets}.without(d.Offsets), x.client, x.end)
+}
+
 // receive adds a batch that the consumer has got.
 func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) {
 	l, got := r.Log, Range{max(h.BaseOffset, s.position), h.LastOffset + 1}
+	r.lacks(Range{max(s.position, s.got), got.From}, h, x)
+	s.got = got.To
 	if h.Control {
 		l.read.extend(got)
 		r.mark(h, data, x)
@@ -156,6 +173,9 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	l.book.Delivered += (records - again) * x.Weight
 	l.book.Again += again * x.Weight
 	r.lastRecord = got.To
+	if r.undone != nil && got.From < r.undoneTo {
+		r.undone.written = nil
+	}
 	if !r.FirstReceived.Known() {
 		r.FirstReceived = x.end
 	}
@@ -168,6 +188,23 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	}
 }
 
+// lacks adds the acknowledged records that are missing before a batch, or in it. Only compaction removes such records.
+func (r *Reading) lacks(before Range, h *record.Batch, x *exchange) {
+	l, whole := r.Log, Range{h.BaseOffset, h.LastOffset + 1}
+	removed := whole.Len() - int64(h.Count)
+	if before.Len() == 0 && removed <= 0 || h.Legacy() {
+		return
+	}
+	unread := l.acked.without(r.delivered).without(l.aborted)
+	n := unread.Within(before).Len()
+	if unread.Within(whole).Len() == whole.Len() {
+		n += max(removed, 0)
+	}
+	if n > 0 {
+		r.own().Compacted.count(n, x.client, x.end)
+	}
+}
+
 // answer ends the response for a partition, whose complete batches end before an offset.
 func (r *Reading) answer(s *stream, next int64, p *subject.Partition, x *exchange) {
 	if next > s.position {
@@ -175,8 +212,8 @@ func (r *Reading) answer(s *stream, next int64, p *subject.Partition, x *exchang
 		r.delivered.add(got)
 		r.Log.delivered.extend(got)
 		r.frontier, r.Received, s.next = max(r.frontier, next), x.end, next
-		if r.Starved.Count > 0 {
-			r.Starved = model.Evidence{}
+		if r.Starved.Count+r.Interrupted.Count > 0 {
+			r.Starved, r.Interrupted = model.Evidence{}, model.Evidence{}
 		}
 		r.trim()
 		return

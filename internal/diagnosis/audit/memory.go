@@ -86,7 +86,7 @@ func measureLog(m *bounded.Meter, l *Log) {
 	if l.Losses != &l.book.noLosses {
 		bounded.Struct(m, l.Losses)
 		measureRanges(m, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets, l.Failed.Offsets, l.Deleted.Offsets)
-		measureRanges(m, l.Future.Offsets, l.Ancient.Offsets)
+		measureRanges(m, l.Future.Offsets, l.Ancient.Offsets, l.Corrupt.Offsets, l.Dropped.Offsets)
 		bounded.Slice(m, l.Copies)
 		bounded.Slice(m, l.removals)
 	}
@@ -117,6 +117,7 @@ func measureReading(m *bounded.Meter, r *Reading) {
 	if r.Troubles != &r.Log.book.noTroubles {
 		bounded.Struct(m, r.Troubles)
 		measureRanges(m, r.rereads, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets, r.Shared.Offsets, r.Uncommitted.Offsets)
+		bounded.Struct(m, r.undone)
 		measureRanges(m, slices.Collect(maps.Values(r.open))...)
 	}
 	bounded.Slice(m, r.skips)

@@ -47,8 +47,15 @@ type Troubles struct {
 	Reread  Damage
 	Rewound Reason
 	Aborted Damage // delivered, although their transaction was aborted
-	// Starved are the last responses in a row with only the beginning of a batch.
-	Starved                model.Evidence
+	// Compacted are acknowledged records that the log no longer had when the consumer got there.
+	Compacted Damage
+	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
+	// during which the consumer closed the connection.
+	Starved, Interrupted model.Evidence
+	// Visit is the last time in which another consumer committed, before the former one went on.
+	Visit                  Visit
+	undoneTo               int64   // the offset in undone
+	undone                 *undone // nil unless the last transaction with its offsets was aborted
 	rereads                Ranges
 	open                   map[int64]Ranges
 	transactional, counted Ranges // delivered, and those of them in Aborted

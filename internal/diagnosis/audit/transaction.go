@@ -71,12 +71,17 @@ func (t *transaction) end(b *Book, how ending, x *exchange) {
 	b.conclude(written, how, x)
 	if how == committed {
 		for r, offset := range commits {
+			r.passUndone(offset, x)
 			r.commit(offset, byMember, x)
 		}
 		return
 	}
 	if !b.sawAll(x.client, model.Period{From: began, To: x.end.At}) {
 		return // the capture can lack the end of an earlier transaction
+	}
+	work := &undone{Seen: x.end, written: written}
+	for r := range commits {
+		r.own().undone, r.undoneTo = work, commits[r]
 	}
 	for l, offsets := range written {
 		if how == failed {
@@ -85,6 +90,28 @@ func (t *transaction) end(b *Book, how ending, x *exchange) {
 		b.Aborted += offsets.Len()
 		l.abort(offsets, x)
 	}
+}
+
+// undone is a transaction with offsets of its input that was aborted.
+type undone struct {
+	model.Seen
+	written map[*Log]Ranges // nil once the input was read again, or the records have counted as dropped
+}
+
+// passUndone adds a commit in a transaction. If it passes input that the last one has aborted, that has no output.
+func (r *Reading) passUndone(offset int64, x *exchange) {
+	work, b := r.undone, r.Log.book
+	if work == nil {
+		return
+	}
+	// A program can also keep the input, and write the same records or commit the same offset again.
+	isRepeated := offset <= r.undoneTo || b.rewritten.After(work.At)
+	if !isRepeated && r.stream.isOpen() && r.IsComplete(model.Period{From: work.At, To: x.end.At}) {
+		for l, offsets := range work.written {
+			l.own().Dropped.add(offsets, x.client, x.end)
+		}
+	}
+	work.written, r.undone = nil, nil
 }
 
 // conclude adds the end of a transaction to the flows of its producer.

@@ -47,6 +47,7 @@ type Unanswered struct {
 	// Unserved reports that the connection began in the traffic, without an authentication, and that
 	// the broker responded only to ApiVersions. Greeted reports that it did respond to that.
 	Unserved, Greeted bool
+	Served            time.Time // the last response of the endpoint on any connection
 }
 
 // Endpoint is an address that clients have connected to, or tried to.
@@ -219,7 +220,7 @@ func (c *Cluster) unanswered(x *exchange) {
 	u := Unanswered{
 		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Waited: c.waited(x),
 		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset,
-		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted,
+		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted, Served: conn.Endpoint.Responses.Last,
 	}
 	if len(x.Topic) > 0 {
 		c.name(&u.Topic, x.Topic[0])

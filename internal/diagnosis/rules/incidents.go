@@ -112,8 +112,8 @@ func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *en
 		if !o.affects(effect.client) || !o.explains(t, now) {
 			continue
 		}
-		if effect.rule == nodeDown && !o.cutsOff(effect.outage) {
-			continue // a fault on the way to one node does not take another one down
+		if o.route != nil && !o.reaches(effect) {
+			continue
 		}
 		if found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin)) {
 			found = f

@@ -60,9 +60,15 @@ func (o *outage) isAt(node string) bool {
 	return slices.Contains(names, node)
 }
 
-// cutsOff reports whether the route of an outage leads to the node of another one, which may be nil.
-func (o *outage) cutsOff(other *outage) bool {
-	return other != nil && slices.ContainsFunc(o.route, func(p *timing.Path) bool { return other.isAt(p.Broker.String()) })
+// reaches reports whether a fault on the route of an outage can explain a finding. One about a node needs more than the same time.
+func (o *outage) reaches(f *entry) bool {
+	switch f.rule {
+	case nodeDown:
+		return f.outage != nil && slices.ContainsFunc(o.route, func(p *timing.Path) bool { return f.outage.isAt(p.Broker.String()) })
+	case slowBroker:
+		return slices.ContainsFunc(o.route, func(p *timing.Path) bool { return p.Host.String() == f.Subject.Host })
+	}
+	return true
 }
 
 // name returns the node for the subject of a sentence, and for finding.Subject.

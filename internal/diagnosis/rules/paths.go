@@ -169,7 +169,7 @@ func periodOf(v *model.Evidence) model.Period { return model.Period{From: v.Firs
 
 // isLimited reports whether delays on a route limit the rate of one of its clients.
 func (q *inquiry) isLimited(r route) bool {
-	return slices.ContainsFunc(r.clients(), func(c *model.Client) bool {
+	return slices.ContainsFunc(r, q.delaysWrites) || slices.ContainsFunc(r.clients(), func(c *model.Client) bool {
 		w := q.report.times.Flow(c)
 		if w == nil {
 			return false // it was evicted
@@ -177,30 +177,6 @@ func (q *inquiry) isLimited(r route) bool {
 		return isGated(w) || sendsLate(w) || fallsBehind(w)
 	})
 }
-
-// wasInNetwork reports whether the network to a broker had a fault in a period. A capture at the client
-// does not show that a response had to be sent again, so that the broker seems to be slow.
-func (q *inquiry) wasInNetwork(addr netip.AddrPort, during model.Period) bool {
-	return slices.ContainsFunc(faultyPeriods.of(q)[addr], func(p model.Period) bool { return timing.Overlap(p, during) })
-}
-
-var faultyPeriods = &fact[map[netip.AddrPort][]model.Period]{func(q *inquiry) map[netip.AddrPort][]model.Period {
-	all := map[netip.AddrPort][]model.Period{}
-	for _, p := range allPaths.of(q) {
-		for _, s := range p.Stalls {
-			all[p.Broker] = append(all[p.Broker], model.Period{From: s.From, To: s.To})
-		}
-		if l := p.Loss(); isLossy(p) {
-			all[p.Broker] = append(all[p.Broker], model.Period{From: l.First.Add(-lossMargin), To: l.Last.Add(lossMargin)})
-		}
-		for way := range p.Ways {
-			if isQueued(&p.Ways[way]) {
-				all[p.Broker] = append(all[p.Broker], periodOf(&p.Ways[way].Acks.Worst().Evidence))
-			}
-		}
-	}
-	return all
-}}
 
 // bitRate returns the rate of a link: "48 kbit/s".
 func bitRate(bytesPerSecond float64) string {

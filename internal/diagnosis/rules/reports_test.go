@@ -68,6 +68,7 @@ func reportNames(r *rules.Report) map[string]any {
 		"happened": func(text string) bool {
 			return slices.ContainsFunc(r.Timeline(), func(m rules.Moment) bool { return strings.Contains(m.Text, text) })
 		},
+		"proves": func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Proof, "\n"), text) },
 		"unseen": func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Unseen, "\n"), text) },
 	}
 }

@@ -16,8 +16,9 @@ var changingGroup = &rule{
 	severity: notice,
 	cause:    "generated-group-id",
 	needs:    traffic.Messages,
-	doc:      doc("On one host, %v new groups read and commit a partition, each after the last one has stopped.", leastNewGroups),
-	find:     findChangingGroup,
+	doc: doc("On one host, %v new groups read and commit a partition, each after the last one has stopped. "+
+		"It is a warning if they have the same client id, and the last one reads %v records again.", leastNewGroups, manyReread),
+	find: findChangingGroup,
 }
 
 func findChangingGroup(q *inquiry) {
@@ -35,6 +36,10 @@ func findChangingGroup(q *inquiry) {
 			f.Subject.Topic = topic
 			f.say("The groups are %s", some(each(all, func(r *audit.Reading) string { return quoted(r.Group.Name) })))
 			f.say("None finds the offsets of the last one, so each reads the records again (duplicates), or skips those since the restart")
+			before := all[len(all)-2]
+			if last.Client == before.Client && before.Position.V-(last.Position.V-last.Delivered) >= manyReread {
+				f.Severity = warning
+			}
 		}
 	}
 }

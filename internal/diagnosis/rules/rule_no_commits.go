@@ -18,7 +18,7 @@ var noCommits = &rule{
 	cause:    "consumer-stalled",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows:  []*rule{openTransaction, transactionTimeout, stuck, slowPoll, sessionExpired, notAuthorized, failingRequests},
+	follows:  []*rule{openTransaction, transactionTimeout, stuck, slowPoll, sessionExpired, notAuthorized},
 	doc: doc("For %v, the coordinator reports members that have partitions with records, but no committed offset in their group. "+
 		"Or the members have received records for %v of their usual intervals without a commit.", noCommitsTime, stallGaps),
 	find: findNoCommits,

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -39,9 +40,18 @@ func findNoLeader(q *inquiry) {
 		if len(p.Replicas.V) > 0 {
 			f.say("The replicas are on %s", brokersNamed(p.Replicas.V))
 		}
+		isOfDisk := func(x *model.Failure) bool { return x.Topic == p.Topic }
+		if slices.ContainsFunc(storageErrors.of(q), isOfDisk) {
+			f.Cause = "log-directory-failed"
+			f.say("The last leader returned KAFKA_STORAGE_ERROR, so its disk is full or has failed")
+		}
 		q.suggestDoctor(f)
 	}
 }
+
+var storageErrors = &fact[[]*model.Failure]{func(q *inquiry) []*model.Failure {
+	return where(q.Failures(), func(x *model.Failure) bool { return x.Error == "KAFKA_STORAGE_ERROR" })
+}}
 
 func (q *inquiry) lacksLeader(p *model.Partition) bool {
 	switch period := p.Leaderless; {

@@ -58,7 +58,8 @@ func findPacketLoss(q *inquiry) {
 		trickling := sayTrickle(f, r)
 		q.listParties(f, r)
 		f.see("stats", "--by=host,broker", "--network")
-		if recovery < harmfulLoss && !trickling && q.timeouts(r, v) == nil {
+		isHarmful := recovery >= harmfulLoss || trickling || slices.ContainsFunc(r, q.delaysWrites)
+		if !isHarmful && q.timeouts(r, v) == nil {
 			f.harmless()
 		}
 	}

@@ -23,12 +23,13 @@ var recordsAborted = &rule{
 	follows:  []*rule{transactionTimeout, producerFenced, failingRequests},
 	doc: doc("Records were acknowledged, but their producer is refused when it continues or commits their transaction. "+
 		"They are lost if the same program then commits its input outside a transaction, without reading it again. "+
-		"It is a warning if a producer has itself aborted its last %v transactions for a topic.", abortsInARow),
+		"So are those of an aborted transaction whose input the next one commits. It is a warning if a producer has itself aborted its last %v transactions for a topic.", abortsInARow),
 	find: findRecordsAborted,
 }
 
 func findRecordsAborted(q *inquiry) {
 	alwaysAborts(q)
+	skipsInput(q)
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Failed }) {
 		f := q.damage(all, "%s aborted in %s", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))
 		f.say("%s could not commit their transaction", capital(clientName(all[0].Client)))
@@ -41,6 +42,15 @@ func findRecordsAborted(q *inquiry) {
 		f.Cause = "output-lost"
 		f.say("%s committed %s outside the transaction at %s, and did not go back to read these records again",
 			capital(groupName(u.Group)), record{u.Partition.Place, u.Committed.V}, clock(u.Moved))
+	}
+}
+
+// skipsInput adds the aborted records of the processors that go on with their next input.
+func skipsInput(q *inquiry) {
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Dropped }) {
+		f := q.damage(all, "%s lost in %s: aborted, and their input was not read again", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+		f.say("%s aborted their transaction, and then committed later offsets of its input", capital(clientName(all[0].Client)))
+		f.Cause = "abort-without-rewind"
 	}
 }
 

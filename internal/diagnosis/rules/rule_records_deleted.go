@@ -20,7 +20,8 @@ var recordsDeleted = &rule{
 	asked:    aboutClients,
 	follows:  []*rule{wrongTimestamps},
 	doc: doc("The start of the log passes records within %v of their acknowledgement, and no consumer has received them. It is a notice "+
-		"if their timestamps are right and the traffic has no consumer of the partition. For doctor, the log of a topic that is not only "+
+		"if their timestamps are right and the traffic has no consumer of the partition. Or compaction removes acknowledged records "+
+		"before a group reads them; that is a notice unless cleanup.policy has changed. For doctor, the log of a topic that is not only "+
 		"compacted starts after the offset of a group: by more than %v offsets, or past a record that doctor has seen.", audit.Fresh, markers),
 	find: findRecordsDeleted,
 }
@@ -30,6 +31,7 @@ func findRecordsDeleted(q *inquiry) {
 		commitsBeforeStart(q)
 		return
 	}
+	compactedUnread(q)
 	deleted := func(l *audit.Log) audit.Damage {
 		// Kafka Streams deletes what it has processed, and records-skipped counts what a group has passed.
 		hasSkipped := func(r *audit.Reading) bool { return r.Skipped()[audit.Deleted].Records > 0 }
@@ -47,6 +49,28 @@ func findRecordsDeleted(q *inquiry) {
 		if !slices.ContainsFunc(all, isWanted) {
 			f.Severity = notice
 		}
+	}
+}
+
+// compactedUnread adds the records that compaction has removed before a group got to them.
+func compactedUnread(q *inquiry) {
+	for _, same := range readings.of(q) {
+		all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Compacted })
+		if len(all) == 0 || same[0].Group == nil {
+			continue // a consumer without a group loads a table
+		}
+		f := q.damage(all, "compaction removed %s of %s before %s read them", count(total(all, damaged.records), "record"),
+			damagedPlaces(all), readerOf(same[0]))
+		f.Cause = "compacted-unread"
+		f.say("They were acknowledged, but the responses to the consumer skip their offsets")
+		i := slices.IndexFunc(q.Shifts, func(s model.Shift) bool {
+			return strings.HasPrefix(s.To, f.Subject.Topic+", ") && strings.Contains(s.To, "cleanup.policy=")
+		})
+		if i < 0 {
+			f.Severity = notice // it is the purpose of such a topic
+			continue
+		}
+		f.say("%s changed the cleanup.policy of the topic %s", capital(clientName(q.Shifts[i].Client)), moment(q.Shifts[i].Seen))
 	}
 }
 

@@ -9,8 +9,9 @@ import (
 )
 
 const (
-	starvedFetches = 5
-	starvedTime    = 5 * time.Second
+	starvedFetches     = 5
+	starvedTime        = 5 * time.Second
+	interruptedFetches = 3
 )
 
 var recordsUndelivered = &rule{
@@ -20,12 +21,14 @@ var recordsUndelivered = &rule{
 	kind:     finding.Harm,
 	cause:    "fetch-too-small",
 	needs:    traffic.Messages,
-	follows:  []*rule{mtuBlackHole, throttled},
-	doc:      doc("%v responses in %v have only the beginning of the batch at the position of a consumer.", starvedFetches, starvedTime),
-	find:     findRecordsUndelivered,
+	follows:  []*rule{mtuBlackHole, slowLink, packetLoss, throttled},
+	doc: doc("%v responses in %v have only the beginning of the batch at the position of a consumer, or it gives up %v times in a row "+
+		"while a response arrives.", starvedFetches, starvedTime, interruptedFetches),
+	find: findRecordsUndelivered,
 }
 
 func findRecordsUndelivered(q *inquiry) {
+	givesUpFetches(q)
 	isStarved := func(r *audit.Reading) bool {
 		return r.Starved.Count >= starvedFetches && r.Starved.Span() >= starvedTime
 	}
@@ -37,5 +40,19 @@ func findRecordsUndelivered(q *inquiry) {
 		r, list := all[0], each(all, readingPlace)
 		f := q.add(&r.Starved, r.Client, "%s gets no records from %s, although some are waiting", readerOf(r), fewPlaces(list)).in(r.Group).among(list)
 		f.say("The broker responded %s to a Fetch for offset %d of %s with only the beginning of a batch", howOften(&r.Starved), r.Position.V, list[0])
+	}
+}
+
+// givesUpFetches adds the consumers whose responses take longer than they wait.
+func givesUpFetches(q *inquiry) {
+	for _, same := range readings.of(q) {
+		all := where(same, func(r *audit.Reading) bool { return r.Interrupted.Count >= interruptedFetches })
+		if len(all) == 0 {
+			continue
+		}
+		r, list := all[0], each(all, readingPlace)
+		f := q.add(&r.Interrupted, r.Client, "%s gets no records from %s: each Fetch times out", readerOf(r), fewPlaces(list)).in(r.Group).among(list)
+		f.Cause = "slow-link"
+		f.say("It asked for offset %d of %s %s, and closed the connection while the response was arriving", r.Position.V, list[0], howOften(&r.Interrupted))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
@@ -28,7 +29,7 @@ var slowBroker = &rule{
 	severity: warning,
 	cause:    "broker-busy",
 	needs:    traffic.Messages,
-	follows:  []*rule{nodeDown, brokerPauses, slowFollower},
+	follows:  append([]*rule{nodeDown, brokerPauses, slowFollower}, networkFaults()...),
 	doc: doc("Without the network and waits by design, %v responses of one kind in %v take %v on average, or %v and %v times as long as "+
 		"those of other brokers or at other times; or single ones take as long as pauses. It is a notice unless they limit a client, "+
 		"take %v, or take %v and are slower than others.", slowResponses, slowSpell, slowMean, timing.Slow, slowerFactor, longDelay, 2*slowMean),
@@ -170,6 +171,14 @@ func (q *inquiry) addSpell(s slowness) *entry {
 
 // sayReplication follows the delay of writes with acks=all to the followers.
 func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spell) {
+	for _, p := range allPaths.of(q) {
+		if c := fetcherOn(p); c != nil && holdsUp(p, b) {
+			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the network to the follower at %s", duration(writes.Mean()), p.Host)
+			f.say("The leader, %s, responds when %s has copied the records", q.brokerAt(b.Addr), clientName(c))
+			f.Kind, f.Cause, f.Subject.Host = finding.Harm, "slow-follower", p.Host.String()
+			return
+		}
+	}
 	for _, follower := range b.Followers {
 		s := follower.Turns.Worst()
 		isSlow := s.Count >= slowResponses && s.Mean() >= writes.Mean()/3

@@ -29,7 +29,7 @@ var stalled = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	follows: timeFaults(
-		taskFailed, tasksUnassigned,
+		taskFailed, tasksUnassigned, recordsCorrupt,
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
 		streamsStatus, streamsPartitions, streamsRestoring, restartDelayed, transactionTimeout,
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
@@ -67,15 +67,30 @@ func findStalled(q *inquiry) {
 		if f.Remedy != "" {
 			f.Severity, f.Text = notice, fmt.Sprintf("%s has stayed at %s for %s (lag %s)", capital(reader(u)), at, duration(length), lag)
 		}
-		if u.Owner != nil {
-			f.say("That partition is assigned to %s", memberName(u.Owner))
-		}
+		f.sayOwner(u.Owner)
 		f.deleted(all)
 		q.blocker(f, all)
 		if u.Delivered.V > offset { // so the traffic can have the record
 			q.seeRecord(f, at)
 		}
 		q.seeLag(f, u.Group)
+	}
+}
+
+// sayOwner adds the member that has a stalled partition, which may be nil.
+func (f *entry) sayOwner(m *model.Member) {
+	if m == nil {
+		return
+	}
+	f.say("That partition is assigned to %s", memberName(m))
+	if m.Closed.IsZero() || m.Left.Known() {
+		return // it is still running, as far as the traffic shows
+	}
+	f.Cause = "member-died"
+	f.say("That consumer closed its connection at %s without leaving the group, so it keeps its partitions until its session ends", clock(m.Closed))
+	if m.Instance != "" {
+		f.Cause = "static-member-gone"
+		f.say("It is a static member, with the instance id %s", quoted(m.Instance))
 	}
 }
 

@@ -27,7 +27,7 @@ var stuck = &rule{
 	needs:    traffic.Messages,
 	follows: []*rule{
 		mtuBlackHole, deadPath, slowLink, slowPoll, sessionExpired, duplicateInstanceID, transactionTimeout, producerFenced, mixedFormats,
-		unknownTopic, messageTooLarge,
+		unknownTopic, messageTooLarge, recordsCorrupt,
 	},
 	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
 		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network.",

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -27,14 +28,18 @@ var unanswered = &rule{
 	needs:    traffic.Messages,
 	follows:  append(upstream(), connectionResets, resentBatches),
 	doc: doc("A request gets no response for %v beyond the time that it allows, or for %v if its connection stays open. "+
-		"If a broker closes the connection instead, it is a notice below %v times. The first such request of each connection counts.",
+		"If a broker closes the connection instead, it is a notice below %v times. The first such request of each connection counts. "+
+		"New connections that a running broker closes at once suggest a limit.",
 		ignoredAfter, ignoredWhileOpen, leastClosed),
 	find: findUnanswered,
 }
 
 func findUnanswered(q *inquiry) {
+	limited := turnedAway(q)
 	for _, e := range q.Endpoints() {
-		all := where(e.Unanswered, q.isUnexplained)
+		all := where(e.Unanswered, func(u model.Unanswered) bool {
+			return q.isUnexplained(u) && (!isTurnedAway(u) || !limited[u.Client.Host])
+		})
 		for _, same := range groupBy(where(all, wasIgnored), unansweredClient) {
 			q.addIgnored(same)
 		}
@@ -49,6 +54,34 @@ func findUnanswered(q *inquiry) {
 			}
 		}
 	}
+}
+
+// turnedAway adds the hosts whose new connections running brokers keep closing, and returns them.
+func turnedAway(q *inquiry) map[string]bool {
+	hosts := map[string]bool{}
+	closed := q.unanswered(func(u model.Unanswered) bool { return isTurnedAway(u) && q.isUnexplained(u) })
+	for _, all := range groupBy(closed, func(u model.Unanswered) string { return u.Client.Host }) {
+		if !slices.ContainsFunc(groupBy(all, unansweredEndpoint), areAmidResponses) {
+			continue // the broker can have stopped behind a proxy
+		}
+		v, host := unansweredEvidence(all), all[0].Client.Host
+		hosts[host] = true
+		f := q.add(v, nil, "new connections from host %s are closed at once, %s", host, times(v.Count))
+		f.Subject.Host, f.Cause = host, "connection-limit"
+		f.say("%s closed them before any response, but went on serving other connections, as at a limit such as max.connections.per.ip", capital(q.endpointsOf(all)))
+		f.say("This affects %s", some(each(groupBy(all, unansweredClient), func(same []model.Unanswered) string { return clientName(same[0].Client) })))
+		f.see("stats", fmt.Sprintf("host == %q", host), "--by=client")
+	}
+	return hosts
+}
+
+func isTurnedAway(u model.Unanswered) bool {
+	return u.API == "ApiVersions" && u.Unserved && u.ClosedBy == capture.Broker
+}
+
+// areAmidResponses reports whether an endpoint has responded again and again between requests.
+func areAmidResponses(all []model.Unanswered) bool {
+	return len(groupBy(all, func(u model.Unanswered) time.Time { return u.Served })) >= leastClosed
 }
 
 // isUnexplained reports whether a request without a response is that of a client, and no other rule is about it.

@@ -20,6 +20,8 @@ func (q *inquiry) unanswered(holds func(model.Unanswered) bool) (all []model.Una
 
 func unansweredClient(u model.Unanswered) *model.Client { return u.Client }
 
+func unansweredEndpoint(u model.Unanswered) *model.Endpoint { return u.Endpoint }
+
 func unansweredEvidence(all []model.Unanswered) *model.Evidence {
 	return seenAt(each(all, func(u model.Unanswered) model.Seen { return u.Seen })...)
 }
@@ -35,8 +37,7 @@ func apisOf(all []model.Unanswered) string {
 
 // endpointsOf lists the brokers that got requests.
 func (q *inquiry) endpointsOf(all []model.Unanswered) string {
-	endpoints := groupBy(all, func(u model.Unanswered) *model.Endpoint { return u.Endpoint })
-	return some(each(endpoints, func(same []model.Unanswered) string { return q.endpointName(same[0].Endpoint) }))
+	return some(each(groupBy(all, unansweredEndpoint), func(same []model.Unanswered) string { return q.endpointName(same[0].Endpoint) }))
 }
 
 // requestsOf returns "2 Produce requests", or "2 requests" if they have several APIs.

@@ -1,0 +1,69 @@
+package rules
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+)
+
+// wasInNetwork reports whether the network to a broker had a fault in a period. A capture at the client
+// does not show that a response had to be sent again, so that the broker seems to be slow.
+func (q *inquiry) wasInNetwork(addr netip.AddrPort, during model.Period) bool {
+	return slices.ContainsFunc(faultyPeriods.of(q)[addr], func(p model.Period) bool { return timing.Overlap(p, during) })
+}
+
+var faultyPeriods = &fact[map[netip.AddrPort][]model.Period]{func(q *inquiry) map[netip.AddrPort][]model.Period {
+	all := map[netip.AddrPort][]model.Period{}
+	for _, p := range allPaths.of(q) {
+		if slices.ContainsFunc(p.Clients, func(c *model.Client) bool { return !c.IsNode }) || fetcherOn(p) == nil {
+			all[p.Broker] = append(all[p.Broker], faultsOf(p)...)
+		}
+	}
+	return all
+}}
+
+// faultsOf returns the times in which a path had stalls, loss or a queue.
+func faultsOf(p *timing.Path) (all []model.Period) {
+	for _, s := range p.Stalls {
+		all = append(all, model.Period{From: s.From, To: s.To})
+	}
+	if l := p.Loss(); isLossy(p) {
+		all = append(all, model.Period{From: l.First.Add(-lossMargin), To: l.Last.Add(lossMargin)})
+	}
+	for way := range p.Ways {
+		if isQueued(&p.Ways[way]) {
+			all = append(all, periodOf(&p.Ways[way].Acks.Worst().Evidence))
+		}
+	}
+	return all
+}
+
+// fetcherOn returns a client with which a follower copies records on a path, or nil.
+func fetcherOn(p *timing.Path) *model.Client {
+	i := slices.IndexFunc(p.Clients, func(c *model.Client) bool { return c.IsNode && strings.Contains(c.ID, "-fetcher-") })
+	if i < 0 {
+		return nil
+	}
+	return p.Clients[i]
+}
+
+// delaysWrites reports whether a follower had a fault on a path while writes with acks=all were slow at its other end.
+func (q *inquiry) delaysWrites(p *timing.Path) bool {
+	return fetcherOn(p) != nil && slices.ContainsFunc(allBrokers.of(q), func(b *timing.Broker) bool { return holdsUp(p, b) })
+}
+
+// holdsUp reports whether a fault on a path to any listener of a broker overlaps its slow writes with acks=all.
+func holdsUp(p *timing.Path, b *timing.Broker) bool {
+	s := b.Times[timing.ReplicatedWrite].Worst()
+	if b.Addr.Addr() != p.Broker.Addr() || s.Count < slowResponses {
+		return false
+	}
+	faults := faultsOf(p)
+	if w := &p.Ways[timing.FromBroker]; isTrickling(w) {
+		faults = append(faults, periodOf(&w.Transfers.Worst().Evidence))
+	}
+	return slices.ContainsFunc(faults, func(fault model.Period) bool { return timing.Overlap(fault, periodOf(&s.Evidence)) })
+}

@@ -1,0 +1,29 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var recordsCorrupt = &rule{
+	name:     "records-corrupt",
+	title:    "A broker delivers corrupt records",
+	severity: failure,
+	kind:     finding.Damage,
+	cause:    "corrupt-records",
+	needs:    traffic.Messages,
+	doc:      doc("The checksum of a batch that a consumer receives does not match its bytes."),
+	find:     findRecordsCorrupt,
+}
+
+func findRecordsCorrupt(q *inquiry) {
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Corrupt }) {
+		f := q.damage(all, "%s corrupt in %s", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+		f.say("Their batch has a wrong checksum (CRC). Brokers check that when they store a batch, so it has changed on the disk, or on its way")
+		if p := all[0].log.Partition; p.Leader.Known() {
+			f.say("The leader of %s is broker %d", p.Place, p.Leader.V)
+		}
+		f.Commands = nil // kscope records leaves out such a batch
+	}
+}
