@@ -46,6 +46,8 @@ type Conn struct {
 	Closed     time.Time
 	Reset      bool // ClosedBy sent RST instead of FIN
 	InResponse bool // the connection ended inside a response
+	// InRequest is the size of the request inside of which the connection ended, or 0.
+	InRequest int
 
 	ClientSkipped int64 // the part of Skipped that the client has sent
 	// Holes are the bytes so far that the capture lacks, although their receiver has acknowledged them.

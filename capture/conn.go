@@ -194,6 +194,9 @@ func (c *conn) conclude() {
 	c.info.Holes = f.ends[0].holes + f.ends[1].holes
 	c.info.ClientBytes, c.info.BrokerBytes = f.ends[c.client].sent, broker.sent
 	c.info.OneWay, c.info.InResponse = broker.missed && !broker.seen, !c.streams[c.client.other()].Between()
+	if t := &c.streams[c.client]; t.solid && !t.Between() {
+		c.info.InRequest = t.Size()
+	}
 	if f.closed.IsZero() {
 		return
 	}

@@ -64,6 +64,9 @@ const window = 1 << 10
 // Offset returns the position in the stream after everything that was added.
 func (s *Splitter) Offset() int64 { return s.offset }
 
+// Size returns the size of the current frame with its size field, or 0 if there is none or it is not known yet.
+func (s *Splitter) Size() int { return s.size }
+
 // Between reports whether the next frame has not begun yet, as far as is known. While its
 // position is unknown, it can begin in any chunk.
 func (s *Splitter) Between() bool { return s.seen == 0 }

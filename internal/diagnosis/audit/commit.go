@@ -28,12 +28,12 @@ type Commits struct {
 	since      model.Value[int64] // the commit before the first one of by[0]
 	by         [2]*model.Client   // the last two consumers that have committed
 
-	sets  int       // commits like Set
-	setBy Reason    // of Offset; 0 if the traffic does not show it
-	asked time.Time // for Offset, by a consumer
-	cut   bool      // the log was truncated since the last commit
-	moved bool      // so has the consumer, by a jump
-	short time.Time // since when Offset is one short; zero if it is not
+	sets  int                        // commits like Set
+	setBy Reason                     // of Offset; 0 if the traffic does not show it
+	asked model.Value[*model.Client] // for Offset
+	cut   bool                       // the log was truncated since the last commit
+	moved bool                       // so has the consumer, by a jump
+	short time.Time                  // since when Offset is one short; zero if it is not
 }
 
 // committer is who has committed an offset.
@@ -249,7 +249,7 @@ func (r *Reading) resume(offset int64, x *exchange) {
 	if x.At.Before(c.Offset.At) {
 		return // a commit has overtaken it
 	}
-	c.asked = x.end.At
+	c.asked = model.Value[*model.Client]{V: x.client, Seen: x.end}
 	if c.Offset.Known() && c.Offset.V == offset {
 		return
 	}

@@ -332,7 +332,9 @@ func (l *Log) starts(start int64, s model.Seen) {
 	if len(gone) == 0 {
 		return
 	}
-	if age, _ := l.Partition.Age(gone.End()-1, s.At); age < Fresh {
+	age, _ := l.Partition.Age(gone.End()-1, s.At)
+	isObscure := func(r *Reading) bool { return !r.IsComplete(model.Period{From: s.At.Add(-age), To: s.At}) }
+	if age < Fresh && !slices.ContainsFunc(l.readings, isObscure) {
 		l.own().Deleted.add(gone, nil, s)
 	}
 }

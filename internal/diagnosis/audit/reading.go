@@ -21,6 +21,7 @@ type Reading struct {
 	Delivered     int64 // records, once each
 	*Troubles
 	Commits Commits
+	Began   model.Value[int64] // the first Position
 	// IsNew reports that its group had no committed offset when it began.
 	IsNew bool
 
@@ -132,6 +133,7 @@ func (r *Reading) inherit(old *Reading) {
 	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
 	r.frontier, r.anchored = max(r.frontier, old.frontier), r.anchored || old.anchored
 	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
+	r.Began = old.Began
 	r.FirstReceived, r.Commits.cut, r.Commits.moved = old.FirstReceived, old.Commits.cut, old.Commits.moved
 	if r.stream != nil {
 		r.stream.reading = r
@@ -149,11 +151,13 @@ func (r *Reading) advance(s *stream, offset int64, x *exchange) {
 
 // move adds a position that does not follow the last one of its stream, which is nil if there was none.
 func (r *Reading) move(s *stream, offset int64, x *exchange) {
-	reason := r.reasonFor(s, offset)
+	reason := r.reasonFor(s, x.client, offset)
 	r.listed, r.unbroken = [2]listing{}, offset
 	r.outOfRange = r.outOfRange && x.At.Before(r.Position.At) // the last Fetch of a process can end after those of its successor
 	r.Commits.moved = true
-	r.IsNew = r.IsNew || !r.Position.Known() && r.Commits.Offset.V < 0
+	if !r.Position.Known() {
+		r.Began, r.IsNew = model.Value[int64]{V: offset, Seen: x.start()}, r.Commits.Offset.V < 0
+	}
 	switch {
 	case !r.anchored:
 		r.frontier, r.anchored = offset, true
@@ -169,12 +173,15 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 
 // reasonFor returns how a consumer has got to an offset. It is 0 if it can have got there by reading, in
 // traffic that the capture lacks.
-func (r *Reading) reasonFor(s *stream, offset int64) Reason {
+func (r *Reading) reasonFor(s *stream, client *model.Client, offset int64) Reason {
 	c := &r.Commits
 	i := slices.IndexFunc(r.listed[:], func(l listing) bool { return l.reason != 0 && l.offset == offset })
+	goesOn := s != nil && s != r.stream && s.next == offset
 	switch {
 	case r.outOfRange:
 		return OutOfRange
+	case goesOn && offset < c.Offset.V:
+		return 0 // it goes on where it was, and has not noticed that another member has the partition
 	case c.Offset.Known() && offset == c.Offset.V:
 		return c.setBy
 	case i >= 0 && c.Offset.V < 0:
@@ -185,7 +192,9 @@ func (r *Reading) reasonFor(s *stream, offset int64) Reason {
 		return 0
 	case s != nil && s == r.stream && !s.left:
 		return Sought
-	case c.asked.After(r.Position.At) && offset < c.Offset.V: // no other member has moved it back
+	case c.asked.V != client || c.asked.At.Before(c.Offset.At):
+		return 0 // it does not know the committed offset
+	case c.asked.At.After(r.Position.At) && offset < c.Offset.V: // no other member has moved it back
 		return Sought
 	}
 	return 0

@@ -61,7 +61,9 @@ func (c *Cluster) admit(x *exchange, g *Group) {
 		m.Assigning = x.Seen
 	}
 	c.roster(x, g, response)
-	g.prolong(g.rebalance(x, response.Get("GenerationId").Int()), x.Event.At)
+	r := g.rebalance(x, response.Get("GenerationId").Int())
+	g.prolong(r, x.Event.At)
+	r.joins(m, x.began())
 }
 
 func reasonIn(v tape.Value) string {

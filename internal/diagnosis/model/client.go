@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -43,8 +44,11 @@ type Errands struct {
 	rare
 	// Resets are the times, ResetsApart or more from each other, at which a connection ended with RST.
 	// ByBroker is the number of those that came from the side of the broker.
-	Resets      Evidence
-	ByBroker    int64
+	Resets   Evidence
+	ByBroker int64
+	// Cut are the connections that the broker closed inside of a request, and Smallest is the least size of these requests.
+	Cut         Evidence
+	Smallest    int
 	ProducerIDs Evidence // that it asked for, without a transactional id
 	// Metadata are its requests for the metadata of topics, and AllTopics those among them for all.
 	Metadata, AllTopics Evidence
@@ -58,6 +62,16 @@ func (c *Client) Name() string { return cmp.Or(c.ID, c.Host) }
 // ResetsApart tells resets apart from those of one event, such as the end of a process.
 const ResetsApart = time.Second
 
+// cuts adds a connection that the broker has closed while a client was sending a request.
+func (c *Cluster) cuts(client *Client, info *capture.Conn) {
+	if info.InRequest == 0 || info.ClosedBy != capture.Broker || info.Holes > 0 {
+		return
+	}
+	e := own(c, &client.Errands)
+	e.Cut.Add(Seen{At: info.Closed}, 1)
+	e.Smallest = min(cmp.Or(e.Smallest, info.InRequest), info.InRequest)
+}
+
 // closes adds the end of a connection of a client.
 func (c *Cluster) closes(client *Client, info *capture.Conn) {
 	if !info.Reset || info.Closed.Sub(client.Resets.Last) < ResetsApart {
@@ -67,6 +81,11 @@ func (c *Cluster) closes(client *Client, info *capture.Conn) {
 	if info.ClosedBy == capture.Broker {
 		client.ByBroker++
 	}
+}
+
+// IsMember reports whether the client has been a member of a group.
+func (c *Client) IsMember() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(c.groups)), func(m *Member) bool { return m != nil })
 }
 
 // Outlives reports whether the client was the same member of a group before and after a period.

@@ -255,6 +255,9 @@ func (c *Cluster) Ended(info *capture.Conn) {
 		if conn.opener != nil && info.ClosedBy != "" {
 			conn.opener.Open--
 		}
+		if conn.Client != nil {
+			c.cuts(conn.Client, info)
+		}
 		if conn.Client != nil && conn.served {
 			c.closes(conn.Client, info)
 		}

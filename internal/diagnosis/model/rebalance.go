@@ -36,6 +36,8 @@ type Rebalance struct {
 	Pause      Period
 	Moved      bounded.History[Move]
 	MovedCount int
+	// First and Last are the members that joined first and last, at these times.
+	First, Last Value[*Member]
 }
 
 // Move is a partition that another member has got.
@@ -75,6 +77,19 @@ func (g *Group) prolong(r *Rebalance, at time.Time) {
 	before := r.Pause.Length(at)
 	widen(&r.Pause.From, &r.Pause.To, at)
 	g.Paused += r.Pause.Length(at) - before
+}
+
+// joins adds the request of a member to a rebalance, which may be nil.
+func (r *Rebalance) joins(m *Member, s Seen) {
+	if r == nil {
+		return
+	}
+	if !r.First.Known() || s.At.Before(r.First.At) {
+		r.First = Value[*Member]{m, s}
+	}
+	if !s.At.Before(r.Last.At) {
+		r.Last = Value[*Member]{m, s}
+	}
 }
 
 // latest returns the last rebalance if it has a generation, or else nil.

@@ -100,6 +100,7 @@ func flowChanges(q *inquiry) (all []change) {
 
 func recordChanges(q *inquiry) (all []change) {
 	for _, same := range readings.of(q) {
+		all = append(all, backfill(q, same)...)
 		set := where(same, (*audit.Reading).WasSet)
 		if len(set) > 0 {
 			c, g := &set[0].Commits, set[0].Group
@@ -125,6 +126,20 @@ func recordChanges(q *inquiry) (all []change) {
 	return all
 }
 
+// A consumer reads a backlog if it begins leastBacklog records before the end, on a connection that was opened in the traffic.
+const leastBacklog = 500
+
+func backfill(q *inquiry, same []*audit.Reading) []change {
+	for _, r := range same {
+		backlog := r.Log.Partition.End.V - r.Began.V - r.Log.Partition.Written
+		if r.Began.Known() && backlog >= leastBacklog && r.Client.Connections.First.After(q.Start) {
+			text := fmt.Sprintf("%s began to read a backlog of %s", readerOf(r), quoted(r.Log.Topic.Name))
+			return []change{{Seen: r.Began.Seen, text: text, topic: r.Log.Topic.Name}}
+		}
+	}
+	return nil
+}
+
 // The changes that can explain a symptom. Metadata shows them late.
 const (
 	changeBefore = 15 * time.Second
@@ -136,14 +151,15 @@ const (
 
 // relate adds the changes at the onset of an incident to the evidence of its first cause.
 func (q *inquiry) relate(head *entry) {
-	if head.Severity == notice || head.outage != nil {
+	isLoad := head.rule == slowLink || head.rule == slowBroker // which a change of any topic can add to
+	if head.Severity == notice || head.outage != nil && !isLoad {
 		return // there is nothing to explain, or a node was down
 	}
 	all, incident := changes.of(q), append([]*entry{head}, head.effects...)
 	from := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(-changeBefore)) })
 	to := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(changeAfter)) })
 	related := where(all[max(from, to-nearChanges):to], func(c change) bool {
-		return !c.effect && slices.ContainsFunc(incident[:min(len(incident), mostChanges)], c.concerns)
+		return !c.effect && (isLoad || slices.ContainsFunc(incident[:min(len(incident), mostChanges)], c.concerns))
 	})
 	for _, c := range related[max(len(related)-mostChanges, 0):] {
 		head.say("Changed at %s: %s", clock(c.At), c.text)

@@ -32,12 +32,13 @@ func findChangingGroup(q *inquiry) {
 			}
 			last := all[len(all)-1]
 			v := seenAt(each(all, func(r *audit.Reading) model.Seen { return r.Position.Seen })...)
-			f := q.add(v, last.Client, "a consumer of %s has a new group id at each start: %s in %s", quoted(topic), count(len(all), "group"), duration(v.Span()))
+			f := q.add(v, last.Client, "a consumer of %s has a new group id at each start: %s in %s",
+				quoted(topic), count(len(all), "group"), duration(v.Span()))
 			f.Subject.Topic = topic
 			f.say("The groups are %s", some(each(all, func(r *audit.Reading) string { return quoted(r.Group.Name) })))
 			f.say("None finds the offsets of the last one, so each reads the records again (duplicates), or skips those since the restart")
 			before := all[len(all)-2]
-			if last.Client == before.Client && before.Position.V-(last.Position.V-last.Delivered) >= manyReread {
+			if last.Client == before.Client && before.Position.V-last.Began.V >= manyReread {
 				f.Severity = warning
 			}
 		}

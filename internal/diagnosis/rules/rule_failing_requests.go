@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -53,13 +54,29 @@ func findFailingRequests(q *inquiry) {
 		f := q.failed(x, "%s gets %s for %s", clientName(x.Client), x.Error, cmp.Or(target(x), prose.List(x.APIs)))
 		f.say("That is %s of the client's %s", number(x.Count), count(x.Client.Requests, "request"))
 		f.Severity = severity
-		if c, ok := q.report.causes.ForError(x.Error); ok {
-			f.Cause = c.ID
-		} else {
+		f.Cause = q.causeOf(x)
+		if f.Cause == "" {
 			known, _ := q.report.codec.Catalog.ErrorByName(x.Error)
 			f.Remedy = cmp.Or(known.Meaning, "This error code is unknown. Look it up in the documentation of the broker.")
 		}
 	}
+}
+
+// causeOf returns the usual cause of a failure, or "".
+func (q *inquiry) causeOf(x *model.Failure) string {
+	if isOutsider(x) {
+		return "commits-without-joining"
+	}
+	if c, ok := q.report.causes.ForError(x.Error); ok {
+		return c.ID
+	}
+	return ""
+}
+
+// isOutsider reports whether a failure is of the commits of a client that began in the traffic, and never joined a group.
+func isOutsider(x *model.Failure) bool {
+	isCommit := x.Error == "UNKNOWN_MEMBER_ID" && slices.Equal(x.APIs, []string{"OffsetCommit"})
+	return isCommit && x.Client.Coordinators.Count > 0 && !x.Client.IsMember()
 }
 
 // judge returns the severity of a failure that no other rule explains; ok is false if it is normal.

@@ -38,7 +38,7 @@ func findIdleDrop(q *inquiry) {
 		f.on(u.Endpoint.Addr.String())
 		f.say("The client sent %s after %s or more without traffic, and lost up to %s", apisOf(all), duration(quiet), duration(longestWait(all)))
 		f.say("%s used other connections afterwards", capital(q.endpointsOf(all)))
-		endpoints := groupBy(all, func(u model.Unanswered) *model.Endpoint { return u.Endpoint })
+		endpoints := groupBy(all, unansweredEndpoint)
 		isAbrupt := func(u model.Unanswered) bool { return u.ClosedBy != capture.Broker || u.Reset }
 		if v.Count == int64(len(endpoints)) && !slices.ContainsFunc(all, isAbrupt) {
 			f.Severity = notice // brokers close idle connections too, and that can cross with a request
@@ -52,7 +52,7 @@ func (q *inquiry) wasDropped(u model.Unanswered) bool {
 	var fits bool
 	switch u.ClosedBy {
 	case capture.Broker:
-		fits = u.Waited < resetWithin
+		fits = u.Waited < resetWithin && u.Quiet-u.At.Sub(u.Closed) >= leastIdle // a broker that stops closes busy connections too
 	case capture.Client:
 		fits = u.Waited >= resetWithin
 	default:

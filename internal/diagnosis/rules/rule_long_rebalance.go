@@ -1,14 +1,19 @@
 package rules
 
 import (
+	"cmp"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 const (
 	longRebalanceTime  = 15 * time.Second
+	lateJoinTime       = 10 * time.Second
 	leastRebalanceTime = time.Second / 2 // however briefly doctor has watched
 )
 
@@ -19,14 +24,17 @@ var longRebalance = &rule{
 	cause:    "rebalance",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
+	follows:  timeFaults(slowPoll, sessionExpired, stuck, nodeDown),
 	doc: doc("The coordinator reports a group with members as not stable for %v. It is a notice if that is so for most of a "+
-		"shorter time in which doctor has watched.", longRebalanceTime),
+		"shorter time in which doctor has watched. In traffic, members wait for %v until the last one joins; that is a notice if they "+
+		"keep their partitions meanwhile.", longRebalanceTime, lateJoinTime),
 	find: findLongRebalance,
 }
 
 func findLongRebalance(q *inquiry) {
 	least := max(q.atMost(longRebalanceTime), leastRebalanceTime)
 	for _, g := range q.Groups() {
+		waitsForMember(q, g)
 		s := &g.Status
 		length := s.Rebalancing.Length(s.At)
 		if !isOngoing(s.Rebalancing) || length < least {
@@ -41,6 +49,28 @@ func findLongRebalance(q *inquiry) {
 		if length < longRebalanceTime {
 			f.Severity = notice
 		}
+	}
+}
+
+// waitsForMember adds the rebalances of a group that one of its members has held up.
+func waitsForMember(q *inquiry, g *model.Group) {
+	delay := func(r *model.Rebalance) time.Duration { return r.Last.At.Sub(r.First.At) }
+	all := where(g.Rebalances, func(r *model.Rebalance) bool {
+		return delay(r) >= lateJoinTime && r.Last.V.Joined.At.Before(r.First.At) // new members prolong the first rebalance on purpose
+	})
+	if len(all) == 0 {
+		return
+	}
+	r := slices.MaxFunc(all, func(a, b *model.Rebalance) int { return cmp.Compare(delay(a), delay(b)) })
+	f := q.add(seenAt(r.First.Seen, r.Last.Seen), r.Last.V.Client, "a rebalance of %s waited %s for consumer %s",
+		groupName(g), duration(delay(r)), memberName(r.Last.V)).in(g)
+	f.Kind, f.Cause = finding.Harm, "late-join"
+	f.say("Consumer %s asked to join at %s, but the coordinator waits for all members", memberName(r.First.V), clock(r.First.At))
+	f.seeMembers(g)
+	if g.Type != "consumer" || strings.Contains(g.Assignor.V, "cooperative") || g.Assignor.V == "stream" {
+		f.Severity = notice
+	} else {
+		f.say("With the assignor %s, the others read nothing in that time", g.Assignor.V)
 	}
 }
 

@@ -4,8 +4,15 @@ import (
 	"cmp"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+// A broker that closes leastCut connections inside of requests of at least largeRequest does so because of their size.
+const (
+	leastCut          = 2
+	largeRequest size = 100_000
 )
 
 var messageTooLarge = &rule{
@@ -15,12 +22,20 @@ var messageTooLarge = &rule{
 	kind:     finding.Harm,
 	cause:    "message-too-large",
 	needs:    traffic.Bodies,
+	follows:  append(networkFaults(), nodeDown),
 	errors:   []string{"MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"},
-	doc:      doc("A broker refuses a batch because of its size."),
-	find:     findMessageTooLarge,
+	doc: doc("A broker refuses a batch because of its size. Or it closes the connection %v times while a request of %v or more arrives.",
+		leastCut, largeRequest),
+	find: findMessageTooLarge,
 }
 
 func findMessageTooLarge(q *inquiry) {
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Cut.Count >= leastCut && c.Smallest >= int(largeRequest) }) {
+		f := q.add(&c.Cut, c, "requests of %s are cut off: the broker closes the connection at %s", clientName(c), row.SizeText(int64(c.Smallest)))
+		f.Cause = "frame-too-large"
+		f.say("That happened %s, each time before a request of that size or more had arrived. Brokers do so above socket.request.max.bytes",
+			howOften(&c.Cut))
+	}
 	for _, x := range q.failures() {
 		f := q.failed(x, "%s sends batches that are too large for %s", clientName(x.Client), cmp.Or(target(x), "the broker"))
 		switch size := row.SizeText(int64(x.Largest)); {

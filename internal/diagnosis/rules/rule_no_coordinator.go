@@ -21,7 +21,7 @@ var noCoordinator = &rule{
 	severity: failure,
 	cause:    "no-coordinator",
 	needs:    traffic.Bodies,
-	follows:  []*rule{nodeDown, noLeader},
+	follows:  timeFaults(nodeDown, noLeader, slowFollower),
 	errors:   []string{"COORDINATOR_NOT_AVAILABLE"},
 	doc: doc("A client gets COORDINATOR_NOT_AVAILABLE %v times for %v, or for %v without a success afterwards, or %v times from "+
 		"FindCoordinator without one. If it succeeds, it is a notice, and a warning after %v.",
@@ -46,6 +46,9 @@ func findNoCoordinator(q *inquiry) {
 			f.Severity = notice
 		case x.Recovered:
 			f.Severity = warning
+		case slices.Equal(x.APIs, []string{"OffsetCommit"}) && brokers >= internalReplicas:
+			f.Text, f.Cause = capital("the coordinator cannot store the commits of "+clientName(x.Client)), "slow-coordinator"
+			f.say("The client does reach its coordinator, which returns this error if the replicas of __consumer_offsets do not confirm a write")
 		case brokers > 0 && brokers < internalReplicas:
 			f.say("The cluster has %s, but the internal topics of coordinators have a replication factor of %d by default",
 				count(brokers, "broker"), internalReplicas)

@@ -23,7 +23,8 @@ var recordsAborted = &rule{
 	follows:  []*rule{transactionTimeout, producerFenced, failingRequests},
 	doc: doc("Records were acknowledged, but their producer is refused when it continues or commits their transaction. "+
 		"They are lost if the same program then commits its input outside a transaction, without reading it again. "+
-		"So are those of an aborted transaction whose input the next one commits. It is a warning if a producer has itself aborted its last %v transactions for a topic.", abortsInARow),
+		"So are those of an aborted transaction whose input the next one commits. "+
+		"It is a warning if a producer has itself aborted its last %v transactions for a topic.", abortsInARow),
 	find: findRecordsAborted,
 }
 

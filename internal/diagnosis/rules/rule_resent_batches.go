@@ -40,12 +40,24 @@ func (q *inquiry) mayHaveCopies(w *model.Writer) bool {
 	if w.Resent.Count == 0 {
 		return false
 	}
+	if w.Client.Work.Count == 0 && refusedClients.of(q)[w.Client] {
+		return false // the broker closes the connection without reading the batch
+	}
 	l, flow := q.report.book.Log(w.Partition), q.report.times.Flow(w.Client)
 	neverArrived := flow != nil && flow.Unacknowledged >= w.Resent.Count
 	isGapless := l != nil && l.IsGapless()
 	isStoredOnce := (neverArrived || isGapless) && w.Stored == 0
 	return !isStoredOnce || q.duplicates(w) > 0
 }
+
+// refusedClients have sent a version that the broker does not support.
+var refusedClients = &fact[map[*model.Client]bool]{func(q *inquiry) map[*model.Client]bool {
+	all := map[*model.Client]bool{}
+	for _, c := range q.report.tallies[refusedVersion].cases.Values() {
+		all[c.client] = true
+	}
+	return all
+}}
 
 func (q *inquiry) duplicates(w *model.Writer) int64 {
 	if l := q.report.book.Log(w.Partition); l != nil {

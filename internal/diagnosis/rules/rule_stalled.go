@@ -31,7 +31,7 @@ var stalled = &rule{
 	follows: timeFaults(
 		taskFailed, tasksUnassigned, recordsCorrupt,
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
-		streamsStatus, streamsPartitions, streamsRestoring, restartDelayed, transactionTimeout,
+		streamsStatus, streamsPartitions, streamsRestoring, restartDelayed, transactionTimeout, longRebalance,
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
 	),
 	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -44,6 +45,10 @@ func findStuck(q *inquiry) {
 			f.Cause = "missing-commits"
 			f.say("%s began at %s %s, as after a restart, and read on for up to %s without a commit",
 				capital(clientName(u.Client)), record{u.Partition.Place, r.Offset}, howOften(&r.Evidence), duration(r.Longest))
+			if x := failedCommits.of(q)[u.Client]; x != nil {
+				f.Text, f.Cause = strings.Replace(f.Text, "it does not commit", "its commits fail", 1), cmp.Or(q.causeOf(x), f.Cause)
+				f.say("OffsetCommit failed %s with %s", howOften(&x.Evidence), x.Error)
+			}
 			continue // no record is at fault
 		}
 		f := stuckAt(q, u)
@@ -52,6 +57,17 @@ func findStuck(q *inquiry) {
 		}
 	}
 }
+
+// failedCommits has a failure of each client whose commits have not succeeded since.
+var failedCommits = &fact[map[*model.Client]*model.Failure]{func(q *inquiry) map[*model.Client]*model.Failure {
+	all := map[*model.Client]*model.Failure{}
+	for _, x := range q.Failures() {
+		if slices.Contains(x.APIs, "OffsetCommit") && !x.Recovered {
+			all[x.Client] = x
+		}
+	}
+	return all
+}}
 
 // stuckAt adds the finding about the record that a cursor repeats.
 func stuckAt(q *inquiry, u *model.Cursor) *entry {

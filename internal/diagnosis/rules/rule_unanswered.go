@@ -68,7 +68,8 @@ func turnedAway(q *inquiry) map[string]bool {
 		hosts[host] = true
 		f := q.add(v, nil, "new connections from host %s are closed at once, %s", host, times(v.Count))
 		f.Subject.Host, f.Cause = host, "connection-limit"
-		f.say("%s closed them before any response, but went on serving other connections, as at a limit such as max.connections.per.ip", capital(q.endpointsOf(all)))
+		f.say("%s closed them before any response, but went on serving other connections, as at a limit such as max.connections.per.ip",
+			capital(q.endpointsOf(all)))
 		f.say("This affects %s", some(each(groupBy(all, unansweredClient), func(same []model.Unanswered) string { return clientName(same[0].Client) })))
 		f.see("stats", fmt.Sprintf("host == %q", host), "--by=client")
 	}

@@ -60,6 +60,9 @@ func findUnreadPartitions(q *inquiry) {
 			f := addUnread(q, all, u.readings[0].Client, "%s does not read %s", readerOf(u.readings[0])).in(u.readings[0].Group)
 			f.Severity = notice
 			f.say("It fetches other partitions of the topic. Nobody in the traffic fetches these, but a consumer elsewhere may")
+			if r := u.readings[0]; r.Group == nil && !r.Client.IsMember() {
+				f.Cause = "single-partition"
+			}
 		}
 	}
 }

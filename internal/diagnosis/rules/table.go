@@ -22,7 +22,8 @@ func table() []*rule {
 		// Groups.
 		assignorMismatch, duplicateInstanceID, mixedSubscriptions, slowPoll, sessionExpired,
 		// Consumers.
-		recordsCorrupt, foreignMember, stuck, rebalanceLoop, memberDied, rebalances, idleMembers, changingGroup, startsAtLatest, shareLockExpired, shareRedelivery,
+		recordsCorrupt, foreignMember,
+		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, changingGroup, startsAtLatest, shareLockExpired, shareRedelivery,
 		recordGivenUp, streamsDied, streamsRestoring, restartDelayed,
 		// What brokers report to tools.
 		belowMinISR, longRebalance, noMembers, noCommits, checkFailed, checkTimedOut, notChecked,
