@@ -30,7 +30,7 @@ func perBatch(bad func(*event, *row.Part) bool) func(*Report, *tally) watcher {
 			parts := e.AllParts()
 			for i := range parts {
 				if p := &parts[i]; p.Count > 0 && bad(e, p) {
-					e.hit(t, p.Topic)
+					e.count(t, p.Topic)
 				}
 			}
 		}}

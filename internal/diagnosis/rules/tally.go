@@ -76,9 +76,14 @@ type party struct {
 type evidence struct {
 	model.Evidence
 	party
+	what         stats.Counts // details, such as the topics
+	*particulars              // nil for the counters that only count; these can have a case for each client
+}
+
+// particulars is the part of evidence that some rules add.
+type particulars struct {
 	subject  finding.Subject // replaces the client
 	nodes    []string        // the first addresses at which it happened
-	what     stats.Counts    // details, such as the topics
 	example  string          // the last one of other details
 	sum, max time.Duration   // for rules about times
 }
@@ -123,7 +128,9 @@ func (t *tally) clear(p party, weight int64) {
 // hit records a place that shows the problem.
 func (t *tally) hit(p party, what string, s model.Seen, weight int64) *evidence {
 	c, _ := t.cases.At(p)
-	c.party = p
+	if c.particulars == nil {
+		c.party, c.particulars = p, &particulars{}
+	}
 	c.add(what, s, weight)
 	return c
 }
@@ -137,10 +144,14 @@ func (c *evidence) add(what string, s model.Seen, weight int64) {
 
 // hit records an exchange against its client.
 func (e *event) hit(t *tally, what string) *evidence {
+	return t.hit(party{client: e.client}, what, e.seen(), e.Weight)
+}
+
+// count is hit without particulars.
+func (e *event) count(t *tally, what string) {
 	c, _ := t.cases.Near(e.Conn, party{client: e.client})
 	c.client = e.client
 	c.add(what, e.seen(), e.Weight)
-	return c
 }
 
 func (e *event) seen() model.Seen { return model.Seen{At: e.At, Exchange: e.Number} }
@@ -175,14 +186,14 @@ func (t *tally) report(q *inquiry) {
 
 // report adds the finding about a party, of whose exchanges a number could have shown the problem.
 func (c *evidence) report(q *inquiry, all int64) {
-	k := q.rule.count
+	k, more := q.rule.count, cmp.Or(c.particulars, &particulars{})
 	values := []string{
-		"{who}", cmp.Or(c.name, clientName(c.client)), "{nodes}", someOfMany(c.nodes), "{what}", c.details(),
+		"{who}", cmp.Or(c.name, clientName(c.client)), "{nodes}", someOfMany(more.nodes), "{what}", c.details(),
 		"{n}", number(c.Count), "{all}", number(all), "{times}", times(c.Count), "{requests}", count(c.Count, "request"),
 		"{rate}", number(int(c.Rate() + 0.5)), "{release}", string(q.report.release),
 	}
 	f := q.add(&c.Evidence, c.client, "%s", fill(cmp.Or(c.text, k.text), values))
-	f.Subject, f.Cause = cmp.Or(c.subject, f.Subject), cmp.Or(c.cause, f.Cause)
+	f.Subject, f.Cause = cmp.Or(more.subject, f.Subject), cmp.Or(c.cause, f.Cause)
 	if k.why != "" {
 		f.say("%s", fill(k.why, values))
 	}
