@@ -137,8 +137,9 @@ func unequalJoin(s *stage) {
 // grownInput adds partitions to the input, which the internal topics then lack.
 func grownInput(s *stage) {
 	input := s.topic("in", 1)
-	s.feed(input, nil)
 	s.start(s.with("metadata.max.age.ms=3000 commit.interval.ms=2000 " + shortSession)...)
+	s.await(1, running) // after a slow start, it would read all records before its first commit
+	s.feed(input, nil)
 	s.await(10, processed)
 	grow := &kmsg.CreatePartitionsRequest{Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: input, Count: 3}}, TimeoutMillis: 10_000}
 	lab.Ask(s.admin, grow, func(r *kmsg.CreatePartitionsResponse) error { return kerr.ErrorForCode(r.Topics[0].ErrorCode) })
@@ -148,8 +149,10 @@ func grownInput(s *stage) {
 
 func poisonedStream(s *stage) {
 	s.topic("out", 1)
-	s.feed(s.topic("in", 1), map[int]string{15: "fifteen"})
+	input := s.topic("in", 1)
 	s.start(s.with("topology=copy commit.interval.ms=500")...)
+	s.await(1, running) // after a slow start, it would get the bad record together with earlier ones
+	s.feed(input, map[int]string{15: "fifteen"})
 	s.await(1, "to ERROR")
 	s.watch(20)
 }

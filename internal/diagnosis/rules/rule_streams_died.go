@@ -24,7 +24,7 @@ var streamsDied = &rule{
 		unknownTopic,
 	),
 	doc: doc("The last instance of a Streams application ends within %v after it has taken records, and does not commit them. Records "+
-		"arrive for %v more, or it has left older ones uncommitted too.", fatalTime, abandonedTime),
+		"arrive for %v more, or it has left older ones uncommitted too. It is a notice if it has committed a part of them.", fatalTime, abandonedTime),
 	find: findStreamsDied,
 }
 
@@ -40,30 +40,35 @@ func findStreamsDied(q *inquiry) {
 			continue // it has committed its last records
 		}
 		u := slices.MaxFunc(all, func(a, b *model.Cursor) int { return a.Delivered.At.Compare(b.Delivered.At) })
-		if slices.ContainsFunc(own, func(o *model.Cursor) bool { return o.Commits.Last.After(u.Delivered.At) }) {
-			continue // it has stopped in order, with records in its buffer
-		}
+		hasCommitted := slices.ContainsFunc(own, func(o *model.Cursor) bool { return o.Commits.Last.After(u.Delivered.At) })
 		first := firstUncommitted(u)
 		age, _ := u.Partition.Age(first, ended)
 		newest, _ := u.Partition.Age(u.Partition.End.V-1, q.Now)
 		isAbandoned := q.Now.Sub(ended)-newest >= abandonedTime
 		isDirty := min(age, ended.Sub(u.Moved)) >= fatalTime && failedLeader(g) == nil
-		if isAbandoned || isDirty { // otherwise a stop in order can have crossed the record
-			addDeath(q, m, u, first, ended)
+		if !isAbandoned && (!isDirty || hasCommitted) {
+			continue // a stop in order can have crossed the record, or left it in its buffer
 		}
+		f := addDeath(q, m, u, first, ended)
+		if hasCommitted {
+			f.Severity = notice
+			f.say("It committed earlier ones shortly before, so it has failed on one of these, or was stopped in order")
+		} else {
+			f.say("A stop in order commits first, so the instance has probably failed on one of them, or was killed")
+		}
+		f.say("The traffic has no other instance in the %s since", duration(q.Now.Sub(ended)))
 	}
 }
 
-func addDeath(q *inquiry, m *model.Member, u *model.Cursor, first int64, ended time.Time) {
+func addDeath(q *inquiry, m *model.Member, u *model.Cursor, first int64, ended time.Time) *entry {
 	last := record{u.Partition.Place, u.Delivered.V - 1}
 	f := q.reads(seenAt(u.Delivered.Seen, model.Seen{At: ended}), []*model.Cursor{u}, "%s stopped at %s (lag %s)",
 		applicationName(u.Group), record{last.Place, first}, number(u.Partition.End.V-first))
 	f.say("Its thread %s got the records up to offset %d, and ended %s later without committing them",
 		memberName(m), last.offset, duration(ended.Sub(u.Delivered.At)))
-	f.say("A stop in order commits first, so the instance has probably failed on one of them, or was killed")
-	f.say("The traffic has no other instance in the %s since", duration(q.Now.Sub(ended)))
 	q.seeRecord(f, last)
 	q.seeLag(f, u.Group)
+	return f
 }
 
 // firstUncommitted returns the committed offset, or that of the first Fetch if the group had none.
