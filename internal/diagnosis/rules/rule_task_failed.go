@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/logline"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -21,6 +22,7 @@ var taskFailed = &rule{
 	name:     "task-failed",
 	title:    "A task of Connect has failed",
 	severity: failure,
+	kind:     finding.Harm,
 	cause:    "connect-task-failed",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
