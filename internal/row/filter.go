@@ -80,9 +80,10 @@ func (f *Filter) compile(text string) error {
 		source += " == true"
 	}
 	spelling := &speller{catalog: f.codec.Catalog}
+	offsets := &offsetChecker{fields: f.fields}
 	// With a pointer as the environment, the program would look up fields by name in each row.
 	options := []expr.Option{
-		expr.Env(Row{}), expr.AsBool(), expr.Patch(spelling), expr.Patch(corrector{}), expr.Patch(lenient{}),
+		expr.Env(Row{}), expr.AsBool(), expr.Patch(spelling), expr.Patch(corrector{}), expr.Patch(offsets), expr.Patch(lenient{}),
 		expr.Function("bodyTerm", f.holds, new(func(int) bool)),
 		expr.Function("wordTerm", indexed(f.searches, f.finds), new(func(int) bool)),
 		expr.Function("recordField", indexed(f.fields, f.valueOf), new(func(int) any)),
@@ -94,6 +95,9 @@ func (f *Filter) compile(text string) error {
 	}
 	if f.program, err = expr.Compile(source, options...); err != nil {
 		return describe(err, text, places)
+	}
+	if offsets.err != nil {
+		return describe(offsets.err, text, places)
 	}
 	f.Misspelling = spelling.problem
 	return nil

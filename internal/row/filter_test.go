@@ -64,6 +64,8 @@ func TestFilterErrors(t *testing.T) {
 		`time > 100ms && topik == "x"`: "filter: character 17: unknown field topik; did you mean topic?",
 		`number > "x"`:                 "mismatched types number and text",
 		`api in [Produce]`:             `unknown field Produce; write "Produce" for a text`,
+		`offset > "x"`:                 `character 10: expected a number for offset, found "x"`,
+		`offset in [1, "x"]`:           "expected a number for offset",
 		`topic > 3`:                    "mismatched types texts and number",
 		`partition == "a"`:             "mismatched types numbers and text",
 		`durationMs > "x"`:             "mismatched types duration and text",

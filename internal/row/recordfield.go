@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/file"
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/row/content"
@@ -187,6 +188,42 @@ func (lenient) Visit(node *ast.Node) {
 			}
 		}
 	}
+}
+
+// offsetChecker is an ast.Visitor that finds the comparison of an offset with a text that is no number. Unlike
+// keys and values, an offset has the same type in all records, so that could never hold.
+type offsetChecker struct {
+	fields []recordField
+	err    error
+}
+
+// Visit implements ast.Visitor.
+func (c *offsetChecker) Visit(node *ast.Node) {
+	n, ok := (*node).(*ast.BinaryNode)
+	if !ok || !slices.Contains([]string{"==", "!=", "<", "<=", ">", ">=", "in"}, n.Operator) {
+		return
+	}
+	operands := []ast.Node{n.Left, n.Right}
+	if list, ok := n.Right.(*ast.ArrayNode); ok {
+		operands = append(operands, list.Nodes...)
+	}
+	if !slices.ContainsFunc(operands, c.isOffset) {
+		return
+	}
+	for _, operand := range operands {
+		if text, ok := operand.(*ast.StringNode); ok && !decimal().MatchString(text.Value) {
+			c.err = &file.Error{Location: text.Location(), Message: fmt.Sprintf("expected a number for offset, found %q", text.Value)}
+		}
+	}
+}
+
+func (c *offsetChecker) isOffset(n ast.Node) bool {
+	arguments := argumentsOf(n, "recordField")
+	if len(arguments) != 1 {
+		return false
+	}
+	i, ok := arguments[0].(*ast.IntegerNode) // the user can have written the call
+	return ok && i.Value < len(c.fields) && c.fields[i.Value].name == "offset"
 }
 
 func isRecordCall(n ast.Node) bool { return argumentsOf(n, "recordField") != nil }
