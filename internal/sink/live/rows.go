@@ -118,8 +118,9 @@ type update struct {
 	Notes string `json:"notes,omitempty"` // what the source lacks
 	Hint  string `json:"hint,omitempty"`  // why the selection may be empty
 
-	Listens  []string `json:"listens,omitempty"` // addresses for clients
-	Problems int      `json:"problems,omitempty"`
+	Encrypted int      `json:"encrypted,omitempty"` // how many of All are connections with TLS, and no exchanges
+	Listens   []string `json:"listens,omitempty"`   // addresses for clients
+	Problems  int      `json:"problems,omitempty"`
 
 	changes int64
 }
@@ -172,6 +173,7 @@ func (s *Store) update(l *selected) update {
 	u := update{
 		ID: l.id, All: s.gone + len(s.entries), Gone: s.gone, Bare: s.bare, Count: l.count(), First: l.gone, Ended: s.ended, Notes: s.notes(), Listens: s.listens, changes: l.changes,
 	}
+	u.Encrypted = s.encrypted
 	if u.Count == 0 {
 		u.Hint = l.hint
 	}

@@ -65,6 +65,7 @@ type Store struct {
 	entries         []*entry     // never changed in place, so that readers can keep a slice of it
 	gone            int          // entries that were removed; also the number of entries[0]
 	bare            int          // entries whose messages were removed, including those that are gone
+	encrypted       int          // entries that stand for a connection, also those that are gone
 	bytes, rowBytes int64
 	changes         int64              // number of calls that changed something
 	recent          map[subject]*entry // the last entry of each connection and API
@@ -242,6 +243,7 @@ func (s *Store) Ended(c *capture.Conn) {
 	s.ledger.Ended(c)
 	s.changes++
 	if r, about := row.Encrypted(c); r != nil {
+		s.encrypted++
 		s.append(&entry{Row: *r, about: shortened(about), size: entrySize + sharedSize})
 	}
 }

@@ -99,7 +99,9 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
       before = {all, now};
     }
     const listed = !!$('tab-exchanges'); // otherwise kscope asks a cluster itself
-    const parts = listed ? [`${live.number(all)} exchange${all === 1 ? '' : 's'}`] : [ended ? 'finished' : 'watching'];
+    const encrypted = live.state.encrypted ?? 0, exchanges = all - encrypted;
+    const parts = listed ? [`${live.number(exchanges)} exchange${exchanges === 1 ? '' : 's'}`] : [ended ? 'finished' : 'watching'];
+    if (encrypted) parts.push(`${live.number(encrypted)} encrypted connection${encrypted === 1 ? '' : 's'}`);
     if (gone) parts.push(`the first ${live.number(gone)} removed`);
     if (listed && !ended) parts.push(rate >= 1 ? `${live.number(Math.round(rate))}/s` : 'live');
     if (error) parts.push(error);
