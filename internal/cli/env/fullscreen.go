@@ -23,6 +23,7 @@ func (a *Env) FullScreen(tabs *tui.Tabs) (show func(context.Context) error) {
 		if i == 0 {
 			prefix = ""
 		}
+		list.Notes = func() string { return notes.with("") }
 		list.Title = func(width int) string {
 			if title == nil {
 				return notes.with(prefix)
@@ -47,7 +48,11 @@ func (l *lastLines) Write(b []byte) (int, error) {
 	const most = 5
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.lines = slices.AppendSeq(l.lines, strings.Lines(string(b)))
+	text := string(b)
+	if strings.HasPrefix(text, "note: ") { // it gets one row; the help has all of it
+		text = strings.Join(strings.Fields(text), " ") + "\n"
+	}
+	l.lines = slices.AppendSeq(l.lines, strings.Lines(text))
 	l.lines = l.lines[max(len(l.lines)-most, 0):]
 	return len(b), nil
 }

@@ -45,12 +45,33 @@ func (d *diagnosisView) status() string {
 	return cmp.Or(finding.Tally(heads), "no findings")
 }
 
-// linksOf returns the links of a finding.
-func (d *diagnosisView) linksOf(f *finding.Finding) []tui.Link {
+// linksOf returns the links of a finding. If it names no records, they are those of its causes, or those at
+// which its group has stalled.
+func (d *diagnosisView) linksOf(f *finding.Finding, causes ...finding.Finding) []tui.Link {
 	if !slices.Contains(d.store.Tabs, "exchanges") {
 		return nil
 	}
-	return links(live.RecordsOf(f), live.ExchangesOf(f))
+	records := live.RecordsOf(f)
+	for i := range causes {
+		records = cmp.Or(records, live.RecordsOf(&causes[i]))
+	}
+	return links(cmp.Or(records, d.stalledAt(f.Subject)), live.ExchangesOf(f))
+}
+
+// stalledAt returns a filter for the first unread records of the stalled partitions of a subject's group, or "".
+func (d *diagnosisView) stalledAt(s finding.Subject) string {
+	i := slices.IndexFunc(d.groups, func(g live.Standing) bool { return g.Name == s.Group })
+	if i < 0 {
+		return ""
+	}
+	at := finding.Finding{Subject: s}
+	for _, l := range d.groups[i].Partitions {
+		if l.Trend == "stalled" && l.Topic == cmp.Or(at.Subject.Topic, l.Topic) {
+			at.Subject.Topic = l.Topic
+			at.Offsets = append(at.Offsets, finding.Range{Partition: l.Index, First: l.Committed, Last: l.Committed})
+		}
+	}
+	return live.RecordsOf(&at)
 }
 
 // problemItems are the incidents as items of a list. The last item is what was checked.
@@ -75,6 +96,7 @@ func (s problemItems) Line(number, _ int) string {
 func (s problemItems) Detail(number int, _ string) string {
 	return s.app.Render(func(e *env.Env) error {
 		out := env.NewPrinter(e.Out)
+		out.FoldsCommands = true
 		if number < len(s.incidents) {
 			out.Block(s.incidents[number].Block(true))
 		} else {
@@ -89,7 +111,7 @@ func (s problemItems) Links(number int) []tui.Link {
 	if number >= len(s.incidents) {
 		return nil
 	}
-	return s.linksOf(&s.incidents[number].Finding)
+	return s.linksOf(&s.incidents[number].Finding, s.incidents[number].Causes...)
 }
 
 // groupItems are the groups as items of a list, with the worst first.

@@ -8,12 +8,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/view"
 )
 
 // Printer writes paragraphs for people, with an empty line between them.
 type Printer struct {
+	// FoldsCommands continues long commands on further lines, for a screen that would break them anywhere.
+	FoldsCommands bool
+
 	out     *bufio.Writer
 	options view.Options
 	started bool
@@ -129,13 +133,34 @@ func (p *Printer) Block(b Block) {
 		prefix := "  " + label + strings.Repeat(" ", max(labelWidth-2-len(label), 1))
 		switch {
 		case l.IsCommand():
-			p.out.WriteString(p.options.Paint(view.Aside, prefix) + inert(l.Text) + "\n")
+			p.out.WriteString(p.options.Paint(view.Aside, prefix) + p.command(inert(l.Text)) + "\n")
 		case l.Of != nil:
 			p.write(prefix, view.Aside, labelWidth, text{words: l.Text, rule: l.Of.Rule})
 		default:
 			p.write(prefix, view.Aside, labelWidth, text{words: l.Text})
 		}
 	}
+}
+
+// shellWord matches a comment, or an argument with its quotes.
+var shellWord = lazy.Compile(`#.*|(?:'[^']*'|\\.|\S)+`)
+
+// command returns the lines of a command, which a shell still reads as one.
+func (p *Printer) command(line string) string {
+	const more, indent = ` \`, labelWidth + 2
+	if !p.FoldsCommands || labelWidth+len(line) <= p.options.Width {
+		return line
+	}
+	folded, column := "", labelWidth
+	for i, word := range shellWord().FindAllString(line, -1) {
+		if i > 0 && column+1+len(word)+len(more) > p.options.Width {
+			folded, column = folded+more+"\n"+strings.Repeat(" ", indent), indent
+		} else if i > 0 {
+			word = " " + word
+		}
+		folded, column = folded+word, column+len(word)
+	}
+	return folded
 }
 
 // Paragraph writes a sentence, and indented ones below it.

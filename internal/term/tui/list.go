@@ -31,6 +31,7 @@ type List struct {
 	Name  string // in Tabs
 	Items Items
 	Title func(width int) string // lines above the list; may be nil
+	Notes func() string          // follow the keys in the help, since the title has room only for their beginning; may be nil
 	Views []string               // of an open item; Tab selects the next one
 	// Preview shows the beginning of the selected item below a short list.
 	Preview bool
@@ -43,8 +44,9 @@ type List struct {
 	view          int
 	detail        []string // lines of the open item, or nil
 	prompt        prompt
-	helping       bool // detail has the help
-	scrolled      int  // lines of detail above the screen
+	refusal       string // why the last key had no effect
+	helping       bool   // detail has the help
+	scrolled      int    // lines of detail above the screen
 }
 
 // refresh is the time between two looks at the items. The source never waits for the terminal.
@@ -165,6 +167,8 @@ func (l *List) text() []string {
 	}
 	if !l.helping {
 		text = l.Items.Detail(l.selected, view)
+	} else if l.Notes != nil {
+		text += "\n" + ansi.Wrap(l.Notes(), l.width, "")
 	}
 	return lines(ansi.Hardwrap(text, l.width, true))
 }
@@ -230,6 +234,8 @@ func (l *List) help(end int) string {
 	switch {
 	case l.prompt.active:
 		return l.prompt.line(l.width)
+	case l.refusal != "":
+		return l.refusal
 	case l.helping:
 		return "Esc back  q quit"
 	case l.detail != nil && len(l.Views) > 1:

@@ -110,3 +110,15 @@ func TestTabs(t *testing.T) {
 		}
 	}
 }
+
+func TestKeyWithoutLinkAndNotes(t *testing.T) {
+	first := &List{Name: "First", Items: &numbers{0, 2}, Notes: func() string { return "note: a long one" }}
+	tabs := &Tabs{Lists: []*List{first, {Name: "Second", Items: &numbers{0, 9}}}}
+	tabs.Update(tea.WindowSizeMsg{Width: 80, Height: 24})
+	for i, want := range []string{"names no exchanges", "2/2", "note: a long one"} {
+		tabs.Update(tea.KeyPressMsg{Code: rune("ej?"[i])})
+		if got := tabs.View().Content; !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -88,9 +89,13 @@ func (t *Tabs) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	return t, next
 }
 
+// targets are what the keys of links lead to.
+var targets = map[string]string{"r": "records", "e": "exchanges"}
+
 // press reports whether a key was for the tabs.
 func (t *Tabs) press(key string) bool {
 	l, n := t.Lists[t.current], len(t.Lists)
+	l.refusal = ""
 	for _, link := range l.links() {
 		if link.Key == key {
 			t.follow(link)
@@ -107,6 +112,8 @@ func (t *Tabs) press(key string) bool {
 		t.choose((t.current + n - 1) % n)
 	case key == "esc" && last >= 0 && !l.helping && (l.detail == nil || t.jumps[last].opened):
 		t.back()
+	case n > 1 && targets[key] != "" && !slices.ContainsFunc(l.Keys, func(k Key) bool { return k.Name == key }):
+		l.refusal = "This line names no " + targets[key] + " that kscope can show here."
 	default:
 		return false
 	}
