@@ -216,6 +216,13 @@ func (a *app) loadAll(x *explain.Explainer, as explain.As, arg, format string) (
 	if res.Note != "" {
 		a.Note("%s", res.Note)
 	}
+	if res.Line > 1 && len(x.Pick([][]byte{res.Data[res.Skip:]}, as)) == 0 {
+		name := "FILE"
+		if env.KindOf(arg) == env.Text {
+			name = arg
+		}
+		a.Note("if this text is a log, %s explains its errors", prose.Command("kscope", "error", name))
+	}
 	if res.Format != input.FormatRequestLog {
 		return explain.Join(res.Dumps()), nil
 	}

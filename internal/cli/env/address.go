@@ -37,21 +37,25 @@ var (
 	pathSyntax    = lazy.Compile(`^[^:]*/[^:]*$`)
 )
 
-// isFile reports whether an address without a port is the name of a file, or of the folder of a partition. Other
-// folders are often named after their hosts.
-func isFile(text string) bool {
-	info, err := os.Stat(text)
-	return err == nil && !strings.Contains(text, ":") && (info.Mode().IsRegular() || hasSegments(text))
+// fileIn returns the first address of a list that has no port and is the name of a file or a folder, or "".
+func fileIn(list string) string {
+	for _, name := range append(strings.Split(list, ","), list) {
+		name = strings.TrimSpace(name)
+		if _, err := os.Lstat(name); err == nil && !strings.Contains(name, ":") {
+			return name
+		}
+	}
+	return ""
 }
 
 // secureAddresses parses a list of addresses. It returns an error if their schemes name
 // security that cfg lacks.
 func secureAddresses(text string, cfg client.Config) ([]string, error) {
-	switch l := client.ListenerOf(text); {
+	switch l, file := client.ListenerOf(text), fileIn(text); {
 	case hasFileEnding().MatchString(text), pathSyntax().MatchString(text):
 		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q", text)
-	case isFile(text):
-		return nil, fmt.Errorf("expected an address, found the file %q; write %s:9092 for a host with this name", text, text)
+	case file != "":
+		return nil, fmt.Errorf("expected an address, found the file %q; write %s:9092 for a host with this name", file, file)
 	case l.TLS && cfg.TLS == nil:
 		return nil, fmt.Errorf("address %q: the scheme requires TLS; add --tls, or set security.protocol in --command-config", text)
 	case l.SASL && cfg.SASL == nil:

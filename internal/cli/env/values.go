@@ -69,7 +69,7 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 		}
 		return nil, fmt.Errorf("--registry: %s has no directory %s", path, registry.Partition)
 	}
-	if isFile(path) || hasFileEnding().MatchString(path) {
+	if fileIn(path) != "" || hasFileEnding().MatchString(path) {
 		return nil, fmt.Errorf("--registry: expected a URL or a log directory, found the file %q", path)
 	}
 	var settings javaconf.Registry

@@ -124,10 +124,17 @@ func (p *pipeline) arguments() []string {
 // conclude prints the result of the rules in a format: list, json or html. The error is ErrDamage
 // if a finding is an error.
 func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (err error) {
-	a, all := p.app, p.report.Findings()
+	const unmatched = "No exchange matches the filter, so only connections were checked"
+	a, all, gaps := p.app, p.report.Findings(), s.Account().Gaps()
+	if s.Filtered && s.Selected == 0 && finding.HasWarnings(all) { // otherwise the verdict says so
+		gaps = append(gaps, unmatched)
+		if format == "list" {
+			fmt.Fprint(a.Out, unmatched+".\n\n")
+		}
+	}
 	switch {
 	case format == "html":
-		ticket := dashboard.Ticket{Source: p.title(), Gaps: s.Account().Gaps()}
+		ticket := dashboard.Ticket{Source: p.title(), Gaps: gaps}
 		err = ticket.Write(a.Out, p.report)
 	case timeline:
 		err = a.timeline(p.report.Timeline(), format)

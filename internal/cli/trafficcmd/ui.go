@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -16,6 +19,7 @@ import (
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/sitecmd"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/traffic"
@@ -46,10 +50,49 @@ type uiFlags struct {
 }
 
 func (f *uiFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.addr, "ui", "", "show problems, records and groups on a web page; its `address` can be given as --ui=127.0.0.1:8081")
+	shown := "problems, records and groups"
+	if cmd.Name() == "doctor" {
+		shown = "problems and groups"
+	}
+	cmd.Flags().StringVar(&f.addr, "ui", "", "show "+shown+" on a web page; its `address` can be given as --ui=127.0.0.1:8081")
 	cmd.Flags().Lookup("ui").NoOptDefVal = anyPort
-	cmd.Flags().BoolVar(&f.terminal, "tui", false, "show problems, records and groups on the whole terminal")
+	cmd.Flags().BoolVar(&f.terminal, "tui", false, "show "+shown+" on the whole terminal")
 	cmd.MarkFlagsMutuallyExclusive("ui", "tui")
+	check := cmd.Args
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if addr := strayAddress(cmd, os.Args, args); addr != "" {
+			return fmt.Errorf("write --ui=%s for the address of the page; if it is an argument, put it before --ui", addr)
+		}
+		if check == nil {
+			return nil
+		}
+		return check(cmd, args)
+	}
+}
+
+var (
+	listenSyntax = lazy.Compile(`^(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])?:\d+$`)
+	brokerPort   = lazy.Compile(`909[2-9]$`)
+)
+
+// strayAddress returns the argument after a bare --ui in a command line, if it seems to be meant for the page.
+func strayAddress(cmd *cobra.Command, line, args []string) string {
+	i := slices.IndexFunc(line, func(word string) bool { return word == "--ui" || strings.HasPrefix(word, "--ui=") })
+	if !cmd.Flags().Changed("ui") || i < 0 || line[i] != "--ui" || i+1 == len(line) || !listenSyntax().MatchString(line[i+1]) {
+		return ""
+	}
+	addr := line[i+1]
+	if cmd.Flag("bootstrap-server") == nil {
+		return addr
+	}
+	hasSource := slices.Index(args, addr) > 0 || firstChanged(cmd, "bootstrap-server", "interface") != ""
+	if len(args) > 1 && env.KindOf(args[1])&(env.Address|env.Capture) != 0 {
+		hasSource = true
+	}
+	if !hasSource || brokerPort().MatchString(addr) {
+		return "" // it is a broker
+	}
+	return addr
 }
 
 // listens tells the page, if there is one, where clients can connect.
@@ -90,7 +133,7 @@ func (f *uiFlags) apply(p *pipeline, reveal bool) error {
 	store.Live, store.Decoder, f.store = p.source.Info().Live, content.NewDecoder(p.options.Codec, p.values, false), store
 	p.plan(store.Needs(), func() (_ traffic.Sink, err error) {
 		if f.terminal {
-			f.show = p.browse(f, reveal)
+			f.show, p.oneNote = p.browse(f, reveal), true
 		} else {
 			f.show, err = p.app.listen(f, p.options.Codec, store)
 		}

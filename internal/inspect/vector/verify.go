@@ -45,7 +45,15 @@ func (c *Coder) VerifyAll(r io.Reader, report func(Mismatch)) (lines, bad int, e
 }
 
 func (c *Coder) verifyLines(r io.Reader, most int, report func(Mismatch)) (lines, bad int, err error) {
+	const mostForeign = 10 // lines at the beginning that are not even JSON objects
+	foreign := 0
 	err = eachVector(bufio.NewReaderSize(textfile.NewReader(r), readSize), most, func(n int, line []byte) error {
+		if foreign == lines && !bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")) {
+			foreign++
+		}
+		if foreign == mostForeign {
+			return fmt.Errorf("expected test vectors, found no JSON object in the first %d lines", n)
+		}
 		found := c.Verify(line)
 		for _, m := range found {
 			m.Line = n

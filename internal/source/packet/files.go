@@ -70,6 +70,9 @@ func (s *Files) Read(ctx context.Context, f *traffic.Feed) error {
 		return err
 	}
 	defer files.Close()
+	if len(s.set.Skipped) > 0 && files.Empty+len(s.damaged) == len(s.set.Files) { // empty files of another kind
+		return fmt.Errorf("%s has no capture files with packets", s.Info().Name)
+	}
 	done = 0 // opening has read the beginning of each file
 	update := func(all *traffic.Summary) {
 		all.Files, all.EmptyFiles, all.SkippedFiles, all.Text = len(s.set.Files), files.Empty, s.set.Skipped, files.Text
