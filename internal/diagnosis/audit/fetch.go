@@ -169,6 +169,9 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 		again = min(known.Len(), records)
 		r.repeat(s, known, x)
 	}
+	if again == 0 {
+		r.age(h, got, x)
+	}
 	r.Delivered += records - again
 	l.book.Delivered += (records - again) * x.Weight
 	l.book.Again += again * x.Weight

@@ -37,6 +37,7 @@ type Reading struct {
 	skipped    *[reasons]Damage // of the skips that were settled; nil if there are none
 	listed     [2]listing
 	outOfRange bool
+	wasPrompt  bool // see Late
 
 	uncommitted bool // it does not wait for transactions
 }
@@ -48,6 +49,7 @@ type Troubles struct {
 	Reread  Damage
 	Rewound Reason
 	Aborted Damage // delivered, although their transaction was aborted
+	Late    Late
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
@@ -133,7 +135,7 @@ func (r *Reading) inherit(old *Reading) {
 	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
 	r.frontier, r.anchored = max(r.frontier, old.frontier), r.anchored || old.anchored
 	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
-	r.Began = old.Began
+	r.Began, r.wasPrompt = old.Began, old.wasPrompt
 	r.FirstReceived, r.Commits.cut, r.Commits.moved = old.FirstReceived, old.Commits.cut, old.Commits.moved
 	if r.stream != nil {
 		r.stream.reading = r

@@ -152,7 +152,8 @@ const (
 // relate adds the changes at the onset of an incident to the evidence of its first cause.
 func (q *inquiry) relate(head *entry) {
 	isLoad := head.rule == slowLink || head.rule == slowBroker // which a change of any topic can add to
-	if head.Severity == notice || head.outage != nil && !isLoad {
+	isMinor := head.Severity == notice && !head.residual
+	if isMinor || head.outage != nil && !isLoad {
 		return // there is nothing to explain, or a node was down
 	}
 	all, incident := changes.of(q), append([]*entry{head}, head.effects...)
@@ -201,7 +202,8 @@ const leastPassed = 3
 // contrastBatch adds what is different in the first batch that the group of a finding has not passed.
 func (q *inquiry) contrastBatch(f *entry) {
 	g := q.Group(f.Subject.Group)
-	if g == nil || f.Kind != finding.Harm || f.rule == lagGrowing {
+	isMoving := f.rule == lagGrowing || f.residual
+	if g == nil || f.Kind != finding.Harm || isMoving {
 		return
 	}
 	for _, r := range groupReadings.of(q)[g] {

@@ -204,6 +204,9 @@ func (r *Report) Totals() string {
 		end = to.Format("15:04 MST")
 	}
 	text := from.Format(minute) + " to " + end + "."
+	if from.Format(minute) == to.Format(minute) {
+		text = to.Format(minute+" MST") + "."
+	}
 	if !r.cluster.Asked { // otherwise the exchanges are those of kscope
 		text = count(r.summary.Selected, "exchange") + ", " + text
 	}

@@ -20,6 +20,7 @@ import (
 // entry is a finding that is being written.
 type entry struct {
 	finding.Finding
+	residual bool // it is left out if there is a warning or an error near its time
 	rule     *rule
 	client   *model.Client   // whose library the remedy is for; may be nil
 	outage   *outage         // if the finding is about one

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // nearby is the time by which the evidence of a cause and its effect can be apart.
@@ -134,6 +135,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 	slices.SortStableFunc(q.found, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
 	})
+	q.dropResiduals()
 	var heads []*entry
 	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}, followed: followed, asked: q.Asked}
 	for _, f := range q.found {
@@ -162,6 +164,18 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		}
 	}
 	return all
+}
+
+// dropResiduals removes the symptoms that are only worth reporting if nothing else is wrong at their time.
+func (q *inquiry) dropResiduals() {
+	troubled := &model.Evidence{}
+	for _, f := range where(q.found, func(f *entry) bool { return f.Severity > notice }) {
+		troubled.Merge(&model.Evidence{Count: 1, First: f.First, Last: f.Last})
+	}
+	q.found = slices.DeleteFunc(q.found, func(f *entry) bool {
+		isNear := !f.First.After(troubled.Last.Add(nearby)) && !f.Last.Before(troubled.First.Add(-nearby))
+		return f.residual && troubled.Count > 0 && isNear
+	})
 }
 
 // worstKind returns the last kind among a finding and its effects.

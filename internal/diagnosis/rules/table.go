@@ -37,7 +37,7 @@ func table() []*rule {
 		followerBehind,
 		// The same, as they are read.
 		commitAhead, offsetReset, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
-		stalled, lagGrowing, recordsExpiring,
+		stalled, lagGrowing, recordsExpiring, recordsLate,
 		// The account of time: the clients.
 		producerBehind, zeroWindow, clientPauses, rarePolls, fetchHeld, producerLingers,
 		// Tuning.
