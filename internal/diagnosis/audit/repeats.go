@@ -19,12 +19,15 @@ type Repeats struct {
 	resumed int64 // the end of the last range in Uncommitted
 }
 
+// SharedFor is the time from which two consumers share a partition, and do not only hand it over.
+const SharedFor = 5 * time.Second
+
 // leastTurns is how often two consumers must fetch after each other. Fewer turns occur when a partition changes hands.
 const leastTurns = 3
 
 // takesTurn counts a Fetch that goes on with its own stream after that of another client.
 func (r *Reading) takesTurn(s, next *stream) {
-	if s == nil || s.reading != r || s == r.stream {
+	if s == nil || s.reading != r {
 		return
 	}
 	goesOn := s.position <= next.next && next.next <= s.next

@@ -16,6 +16,7 @@ const (
 	firstStep  = 10 * time.Millisecond
 	maxTracks  = 1000 // with a reader, and as many without one
 	maxClients = 500
+	maxNames   = 1024 // bytes that one of them keeps from being released
 )
 
 // Recorder keeps the history of clusters. It is not safe for concurrent use.
@@ -39,6 +40,17 @@ type key struct {
 	partition *model.Partition
 	group     *model.Group
 	client    *model.Client
+}
+
+func (k key) nameBytes() int {
+	n := len(k.partition.Topic)
+	if k.group != nil {
+		n += len(k.group.Name)
+	}
+	if k.client != nil {
+		n += len(k.client.ID)
+	}
+	return n
 }
 
 // track has the samples of a key.
@@ -169,7 +181,7 @@ func (r *Recorder) track(in map[key]*track, k key, cluster int) *track {
 	if in[k] != nil || !end.Known() || r.isCut && end.At.Before(r.start) {
 		return in[k]
 	}
-	if len(in) == maxTracks {
+	if len(in) == maxTracks || k.nameBytes() > maxNames {
 		r.isFull = true
 		return nil
 	}
@@ -229,7 +241,7 @@ func (r *Recorder) Spend(client *model.Client, end time.Time, before, after *tim
 		return
 	}
 	c := r.clients[client]
-	if c == nil && len(r.clients) == maxClients {
+	if c == nil && (len(r.clients) == maxClients || len(client.ID) > maxNames) {
 		r.isFull = true
 		return
 	}

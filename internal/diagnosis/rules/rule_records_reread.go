@@ -12,7 +12,6 @@ import (
 const (
 	manyReread   = 10
 	manyRestarts = 3
-	sharedTime   = 5 * time.Second
 )
 
 var recordsReread = &rule{
@@ -25,7 +24,7 @@ var recordsReread = &rule{
 	follows:  slices.Concat([]*rule{offsetReset, commitBack, recordsLost}, readFaults()),
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
 		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends without a commit, "+
-		"so that the next one gets its records again; that is a notice below %v times.", manyReread, sharedTime, manyRestarts),
+		"so that the next one gets its records again; that is a notice below %v times.", manyReread, audit.SharedFor, manyRestarts),
 	find: findRecordsReread,
 }
 
@@ -59,7 +58,7 @@ func wentBack(q *inquiry, same []*audit.Reading) {
 // readSideBySide adds the records that two consumers of a group have both got, and reports whether there are any.
 func readSideBySide(q *inquiry, same []*audit.Reading) bool {
 	all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Shared })
-	all = where(all, func(d damaged) bool { return d.Span() >= sharedTime })
+	all = where(all, func(d damaged) bool { return d.Span() >= audit.SharedFor })
 	if len(all) == 0 {
 		return false
 	}

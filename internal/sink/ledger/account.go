@@ -59,6 +59,7 @@ func accountOf(log *audit.Log) *account {
 	a.add(Damage{Rule: ruleDuplicated, text: "duplicate: it is the second copy of a record"}, log.Duplicated, nil)
 	a.add(Damage{Rule: "records-reordered", text: "out of order: it was stored after records that its producer had sent later"}, log.Reordered, nil)
 	a.add(Damage{Rule: "records-aborted", text: "aborted: its producer could not commit the transaction"}, log.Failed, nil)
+	a.add(Damage{Rule: "records-aborted", text: "aborted: its producer went on without processing the input again"}, log.Dropped, nil)
 	for _, r := range log.Readings() {
 		a.addReading(r)
 	}
@@ -86,6 +87,10 @@ func (a *account) addReading(r *audit.Reading) {
 		add(ruleSkipped, "skipped: %s has passed its offset without receiving it", d)
 	}
 	add("records-reread", "read again: %s received it after it had committed it", r.Reread)
+	add("records-reread", "read again: %s received it after a consumer had ended without a commit", r.Uncommitted)
+	if r.Shared.Span() >= audit.SharedFor {
+		add("records-reread", "read twice: two consumers of %s received it", r.Shared)
+	}
 	add("aborted-delivered", "aborted, but delivered: %s received it with read_uncommitted", r.Aborted)
 }
 
