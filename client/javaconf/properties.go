@@ -72,6 +72,8 @@ func Parse(name string, data []byte) (*Properties, error) {
 	}
 	p := &Properties{name: name}
 	switch {
+	case isStore(text):
+		err = &Error{name, "", errStore}
 	case jaasFile().Match(text):
 		err = &Error{name, "", errJAASFile}
 	case slices.Contains([]string{".yml", ".yaml", ".json"}, strings.ToLower(filepath.Ext(name))) && isYAML(text):
@@ -85,6 +87,15 @@ func Parse(name string, data []byte) (*Properties, error) {
 		return nil, err
 	}
 	return p, nil
+}
+
+var errStore = errors.New("this is a binary or PEM file, not a file of settings; " +
+	"name a key store in one with ssl.keystore.location=FILE, or a trust store with ssl.truststore.location=FILE")
+
+// isStore reports whether a file begins like PEM, or with control characters as PKCS #12, JKS and DER do.
+func isStore(text []byte) bool {
+	isControl := func(b byte) bool { return b < ' ' && !unicode.IsSpace(rune(b)) }
+	return bytes.HasPrefix(text, []byte("-----BEGIN ")) || slices.ContainsFunc(text[:min(len(text), 8)], isControl)
 }
 
 // parseJava adds the properties of a text in ISO 8859-1 or UTF-8.
