@@ -32,6 +32,7 @@ type Cursor struct {
 
 	replaced int64 // the offset before Committed; negative if there was none
 	history  series[sample]
+	missed   int64 // the time of a sample up to which an outage has distorted the history
 	filler   filler
 	backlog  *traffic.Backlog
 	began    Sample // its first Fetch, which stands in for a commit if the first one comes late
@@ -326,7 +327,9 @@ func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
 	}
 	g := c.group(name)
 	g.Polled, g.lacksOffsets = x.Seen, false
-	x.client.joins(g)
+	if !asksForAllTopics(x.request()) { // only tools do, and they do not read for the group
+		x.client.joins(g)
+	}
 	for t := range v.Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for part := range t.Get("Partitions").Elements() {
@@ -340,4 +343,12 @@ func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
 			}
 		}
 	}
+}
+
+func asksForAllTopics(offsetFetch tape.Value) bool {
+	if groups := offsetFetch.Get("Groups"); groups.Exists() {
+		offsetFetch = groups.Index(0)
+	}
+	topics := offsetFetch.Get("Topics")
+	return topics.Exists() && topics.IsNull()
 }

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"sort"
 	"time"
 
 	"github.com/kscope/kscope/internal/traffic"
@@ -43,7 +44,7 @@ func (c *Cluster) followSight(r *traffic.Round) {
 			continue
 		}
 		length, wasMissed := last.stood[u]
-		isMissed := u.Group.isReturning(r.Began) || u.Partition.End.IsOld(r.Began)
+		isMissed := u.Group.IsReturning(r.Began) || u.Partition.End.IsOld(r.Began)
 		if !isMissed && !wasMissed {
 			continue
 		}
@@ -52,14 +53,14 @@ func (c *Cluster) followSight(r *traffic.Round) {
 		}
 		u.Moved = later(u.Moved, u.Group.Polled.At.Add(-length))
 		if isMissed {
-			c.sight.stood[u] = length
+			c.sight.stood[u], u.missed = length, r.Ended.UnixNano()
 		}
 	}
 }
 
-// isReturning reports whether a group is missed at a time, or can still suffer from that. Members that have given up
+// IsReturning reports whether a group is missed at a time, or can still suffer from that. Members that have given up
 // their sessions join again, and the coordinator waits for their old ones, which are no longer than the outage was.
-func (g *Group) isReturning(t time.Time) bool {
+func (g *Group) IsReturning(t time.Time) bool {
 	const longestSession = time.Minute // the default is 45 s
 	return !g.Missed.To.IsZero() && t.Sub(g.Missed.To) <= min(g.Missed.Length(t), longestSession)
 }
@@ -68,4 +69,26 @@ func (g *Group) isReturning(t time.Time) bool {
 func (u *Cursor) stoodAt(t time.Time) time.Duration {
 	age, _ := u.Partition.Age(u.Committed.V, t)
 	return max(min(age, t.Sub(u.Moved)), 0)
+}
+
+// Trend returns the part of History after the last outage, and after the time in which members return from it.
+func (u *Cursor) Trend() []Sample { return u.History()[len(u.history.points)-u.TrendSamples():] }
+
+// TrendSamples returns the length of Trend.
+func (u *Cursor) TrendSamples() int {
+	all := u.history.points
+	if u.missed == 0 {
+		return len(all)
+	}
+	return len(all) - sort.Search(len(all), func(i int) bool { return all[i].at > u.missed })
+}
+
+// OldSince returns the time of the lag if it is from before a round, and otherwise the zero time.
+func (u *Cursor) OldSince(round time.Time) (at time.Time) {
+	for _, s := range []Seen{u.Group.Polled, u.Partition.End.Seen} {
+		if s.IsOld(round) {
+			at, round = s.At, s.At
+		}
+	}
+	return at
 }

@@ -43,6 +43,12 @@ func (r *Report) coveredGroups() []*model.Group {
 	if r.summary.Topics == nil {
 		return r.cluster.Groups()
 	}
+	reading := r.readers()
+	return where(r.cluster.Groups(), func(g *model.Group) bool { return reading[g] || slices.Contains(r.summary.Groups, g.Name) })
+}
+
+// readers returns whether each group has offsets or subscriptions for a selected topic.
+func (r *Report) readers() map[*model.Group]bool {
 	reading := map[*model.Group]bool{}
 	for _, u := range r.cluster.Cursors() {
 		reading[u.Group] = reading[u.Group] || r.covers(u.Partition.Topic)
@@ -50,7 +56,20 @@ func (r *Report) coveredGroups() []*model.Group {
 	for _, g := range r.cluster.Groups() {
 		reading[g] = reading[g] || slices.ContainsFunc(subscribedBy(g), r.covers)
 	}
-	return where(r.cluster.Groups(), func(g *model.Group) bool { return reading[g] || slices.Contains(r.summary.Groups, g.Name) })
+	return reading
+}
+
+// unmatched returns the groups that the user has named, but that read none of the selected topics.
+func (r *Report) unmatched() []string {
+	if len(r.summary.Groups) == 0 || len(r.summary.Topics) == 0 {
+		return nil
+	}
+	reading := r.readers()
+	return where(r.summary.Groups, func(name string) bool {
+		g := r.cluster.Group(name)
+		isChecked := g != nil && g.Polled.Known()
+		return isChecked && g.Type != model.ConnectType && !reading[g]
+	})
 }
 
 // askedIncidents is incidents without the groups that were not selected and the exchanges of kscope,
@@ -100,6 +119,9 @@ func (r *Report) askedCoverage() Coverage {
 		Checked: r.extent() + " in " + duration(c.Watched()),
 		Unseen:  append([]string{"the errors and settings of clients (they need a capture)"}, r.summary.Unseen...),
 		Gaps:    slices.Clone(r.current().gaps),
+	}
+	for _, name := range r.unmatched() {
+		all.Unseen = append(all.Unseen, "the lag of group "+quoted(name)+" (it reads none of the selected topics)")
 	}
 	if c.Watched() < trendTime {
 		all.Unseen = append(all.Unseen, shortForTrends())

@@ -166,7 +166,7 @@ func unseen(c *model.Cluster) (all []string) {
 func (r *Report) Verdict() (verdict string, notes []string) {
 	c := r.Coverage()
 	r.mu.Lock()
-	s := r.summary
+	s, unmatched := r.summary, r.unmatched()
 	r.mu.Unlock()
 	notes = append([]string{"Checked " + c.Checked}, c.Proof...)
 	if len(c.Unseen) > 0 {
@@ -179,6 +179,8 @@ func (r *Report) Verdict() (verdict string, notes []string) {
 		return "No exchange matches the filter, so nothing was checked", nil
 	case s.Selected == 0:
 		return "There are no Kafka requests, so nothing was checked", nil
+	case len(unmatched) > 0 && len(unmatched) == len(s.Groups):
+		return "Nothing matches: no selected group reads a selected topic, so no lag was checked", notes
 	case s.Err != nil || len(c.Gaps) > 0 || !s.Account().Complete():
 		return "The part that could be read has no errors or warnings; the rest was not checked", notes
 	case slices.ContainsFunc(all, func(f finding.Finding) bool { return f.Kind != finding.Advice }):

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -21,6 +22,8 @@ type Group struct {
 	Members int
 	// IsWorkers reports that its members are workers of Connect, which have no partitions.
 	IsWorkers bool
+	// OldSince is the time of the oldest lag that the last round of doctor has not renewed; it is zero if there is none.
+	OldSince time.Time
 }
 
 // Lag is how far a group is behind in a partition.
@@ -57,6 +60,7 @@ func (r *Report) groups() (all []Group) {
 		for _, u := range q.withUncommitted(g, cursors[g]) {
 			if _, ok := u.Lag(); ok {
 				view.Partitions = append(view.Partitions, q.lag(u))
+				view.OldSince = cmp.Or(u.OldSince(cmp.Or(view.OldSince, r.round)), view.OldSince)
 			} else if u.Owner != nil || hasOffset(u) || u.FromStart {
 				view.Unknown = append(view.Unknown, q.unknownLag(u))
 			}

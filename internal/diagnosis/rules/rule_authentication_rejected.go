@@ -37,6 +37,9 @@ func watchAuthenticationRejected(r *Report, t *tally) watcher {
 		if a == nil || a.State != exchange.Rejected {
 			return // the client does not use SASL, or has not failed
 		}
+		if a.Mechanism == "NONE" && strings.HasPrefix(e.client.Software, "kscope ") {
+			return // it asks for the list of mechanisms
+		}
 		if _, added := known.At(e.Conn); !added {
 			return // the connection is counted
 		}

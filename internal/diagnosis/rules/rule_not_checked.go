@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
@@ -24,11 +25,17 @@ var notChecked = &rule{
 
 func findNotChecked(q *inquiry) {
 	all := q.gapsWith(traffic.Denied, traffic.NotSent, traffic.Unreachable)
+	if q.report.Window > 0 {
+		all = joinOutage(all)
+	}
 	for _, gaps := range append(all, q.modelGaps()...) {
 		g := gaps[0]
 		f := q.addGaps(gaps, "not everything was checked: %s", g.Reason)
 		if f.Severity != failure {
 			f.Severity = notice
+		}
+		if last := gaps[len(gaps)-1]; last.Reason != g.Reason {
+			f.say("%s", capital(last.Reason))
 		}
 		if g.Obstacle == traffic.Denied {
 			f.Cause = "check-denied"
@@ -37,6 +44,17 @@ func findNotChecked(q *inquiry) {
 		// Only the lack of a connection is the effect of an outage.
 		f.apart = g.Obstacle != traffic.Unreachable
 	}
+}
+
+// joinOutage adds the gaps for the lack of any broker to those of the first broker that is away, as they are one problem.
+func joinOutage(all [][]traffic.Gap) [][]traffic.Gap {
+	one := slices.IndexFunc(all, func(g []traffic.Gap) bool { return g[0].Obstacle == traffic.Unreachable && g[0].Node != nil })
+	every := slices.IndexFunc(all, func(g []traffic.Gap) bool { return strings.HasPrefix(g[0].Reason, "no broker ") })
+	if one < 0 || every < 0 || one == every {
+		return all
+	}
+	all[one] = slices.Concat(all[one], all[every])
+	return slices.Delete(all, every, every+1)
 }
 
 // modelGaps returns the checks for which there were responses that the model could not use.

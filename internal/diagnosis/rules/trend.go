@@ -21,14 +21,14 @@ func findGrowths(q *inquiry) map[*model.Cursor]*growth {
 		return grown // the offsets of several clusters cannot be told apart
 	}
 	canGrow := func(u *model.Cursor) bool {
-		_, samples := u.FirstLag()
+		samples := u.TrendSamples()
 		isAlone := samples == 1 && u.Client == nil // it has no trend, and is part of no sum
 		return samples > 0 && !isAlone && hasOffset(u)
 	}
 	for _, read := range q.byReader(canGrow) {
 		for _, all := range groupBy(read, cursorClient) {
 			for _, u := range all {
-				if part := q.rise(u.History(), u); part != nil {
+				if part := q.rise(u.Trend(), u); part != nil {
 					grown[u] = &growth{part}
 				}
 			}
@@ -146,7 +146,7 @@ func jointHistory(all []*model.Cursor) (sums []model.Sample) {
 	const most, sameCommit = 32, time.Second / 2
 	var times []time.Time
 	var from time.Time
-	histories := each(all, (*model.Cursor).History)
+	histories := each(all, (*model.Cursor).Trend)
 	for i, u := range all {
 		if first := histories[i][0].At; first.After(from) {
 			from = first

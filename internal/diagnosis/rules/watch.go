@@ -51,6 +51,8 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) finding.Sight {
 		return finding.Unseen
 	case f.Rule == tasksUnassigned.name && r.isEmpty(f.Keys[0]):
 		return finding.Partly // only workers show their assignments
+	case f.Rule == lagGrowing.name && r.lacksTrend(f.Subject.Group):
+		return finding.Partly
 	case x.Blind, strings.HasPrefix(f.Rule, "quorum-") && slices.ContainsFunc(r.summary.Gaps, lacksControllers):
 		return finding.Partly
 	}
@@ -60,6 +62,12 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) finding.Sight {
 func (r *Report) isEmpty(group string) bool {
 	g := r.cluster.Group(group)
 	return g != nil && len(g.Members()) == 0
+}
+
+// lacksTrend reports whether a group has had too little time since an outage to show one.
+func (r *Report) lacksTrend(group string) bool {
+	g := r.cluster.Group(group)
+	return g != nil && g.IsReturning(r.round.Add(-r.Window-growthTime))
 }
 
 // hasMissed reports whether the last round lacks the offsets of a partition, or one in the window lacks a group. Its
@@ -80,7 +88,10 @@ func (f *entry) keys() []string {
 	case f.Keys != nil:
 		return f.Keys
 	case f.Unchecked != nil:
-		return []string{f.Unchecked[0].Reason}
+		return slices.Compact(each(f.Unchecked, func(u finding.Unchecked) string {
+			reason, _, _ := strings.Cut(u.Reason, ": ") // the error behind it changes during an outage
+			return reason
+		}))
 	case group == "":
 		return each(f.places, model.Place.String)
 	case f.places == nil:

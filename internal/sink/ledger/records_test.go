@@ -152,6 +152,25 @@ orders/0 at 5, key a
 	})
 }
 
+func TestTrailOfTools(t *testing.T) {
+	const offsets = `"topics":[{"name":"orders","partitions":[{"committedOffset":5}]}]`
+	const want = `orders/0 at 5, key a
+  fetched by tool (exchange 2)
+  the capture does not show who produced it
+  the capture does not show a commit`
+	asks := func(version int16, request, response string) func(*shop) {
+		return func(s *shop) {
+			tool := s.client("tool")
+			tool.Call("OffsetFetch", version, request, response)
+			fetch(tool, 5, batch(5, "", "a"))
+		}
+	}
+	checkTrails(t, trails{
+		"one group":      {asks(7, `{"groupId":"billing","topics":null}`, `{`+offsets+`}`), want},
+		"several groups": {asks(8, `{"groups":[{"groupId":"billing","topics":null}]}`, `{"groups":[{"groupId":"billing",`+offsets+`}]}`), want},
+	})
+}
+
 func TestTrailOfProducers(t *testing.T) {
 	checkTrails(t, trails{
 		"acks=0": {func(s *shop) {

@@ -29,10 +29,11 @@ type group struct {
 	More       int // members that are not shown
 
 	// The state of the group, for all exchanges.
-	Problem *finding.Finding // or nil
-	Lag     []rules.Lag
-	MoreLag int            // partitions that are not shown
-	Story   []rules.Moment // the last rebalances
+	Problem  *finding.Finding // or nil
+	Lag      []rules.Lag
+	MoreLag  int            // partitions that are not shown
+	Story    []rules.Moment // the last rebalances
+	OldSince time.Time      // see rules.Group
 }
 
 // Filter returns one for the exchanges of the group and of its members, whose fetches do not name it.
@@ -149,6 +150,7 @@ func (t *timelines) with(all []Standing) *timelines {
 		if n := before[g.Name]; n > 0 {
 			s := &all[len(all)-n]
 			g.Lag, g.MoreLag = dashboard.WorstLags(&s.Group)
+			g.OldSince = s.OldSince
 			g.Problem, g.Story = s.Problem, s.Rebalances[max(len(s.Rebalances)-mostRebalances, 0):]
 		}
 	}

@@ -47,6 +47,7 @@ func (s *Store) Standings() []Standing {
 }
 
 // standings returns the groups with the worst first: by the severity of their problem, and then by their lag.
+// A problem of a group with members comes before one of a group that may be abandoned.
 func standings(groups []rules.Group, incidents []finding.Incident) []Standing {
 	worst := map[string]*finding.Finding{}
 	for _, in := range incidents {
@@ -70,5 +71,5 @@ func (s *Standing) rank() int {
 	if s.Problem == nil {
 		return 0
 	}
-	return int(s.Problem.Severity) + 1
+	return 2*int(s.Problem.Severity) + min(s.Members, 1) + 1
 }

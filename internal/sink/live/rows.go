@@ -122,6 +122,9 @@ type update struct {
 	Listens   []string `json:"listens,omitempty"`   // addresses for clients
 	Problems  int      `json:"problems,omitempty"`
 
+	Round  string `json:"round,omitempty"`  // when the last one of doctor ended
+	Missed bool   `json:"missed,omitempty"` // that round lacks something
+
 	changes int64
 }
 
@@ -172,6 +175,7 @@ func (s *Store) update(l *selected) update {
 	defer s.mu.RUnlock()
 	u := update{
 		ID: l.id, All: s.gone + len(s.entries), Gone: s.gone, Bare: s.bare, Count: l.count(), First: l.gone, Ended: s.ended, Notes: s.notes(), Listens: s.listens, changes: l.changes,
+		Round: s.round, Missed: s.missed,
 	}
 	u.Encrypted = s.encrypted
 	if u.Count == 0 {

@@ -78,6 +78,8 @@ type Store struct {
 	page            *dashboard.Page
 	seen            traffic.Summary
 	count           count
+	round           string // the time of day at which the last one ended
+	missed          bool   // that round lacks something
 	ended           bool
 	err             error
 }
@@ -260,7 +262,10 @@ func (s *Store) Tick(all *traffic.Summary) error {
 }
 
 // Round implements traffic.RoundSink.
-func (s *Store) Round(*traffic.Round, *traffic.Summary) error {
+func (s *Store) Round(r *traffic.Round, _ *traffic.Summary) error {
+	s.mu.Lock()
+	s.round, s.missed = r.Ended.Format(time.TimeOnly), r.Blind || r.Incomplete
+	s.mu.Unlock()
 	s.change()
 	return nil
 }

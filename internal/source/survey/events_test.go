@@ -192,3 +192,82 @@ func TestExpiringRecords(t *testing.T) {
 		})
 	}
 }
+
+// TestTrendAfterOutage has no sight from the rounds 20 to 39. Producers write 10 records a second.
+func TestTrendAfterOutage(t *testing.T) {
+	const begins = ": begin 1 warning lag-growing: …"
+	for name, test := range map[string]struct {
+		before, after int64 // records that the group reads in a second
+		want          []string
+	}{
+		"rejoins":     {before: 10, after: 10},
+		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "7…: end 1 …"}},
+		"slow always": {before: 3, after: 3, want: []string{"…" + begins}},
+		"slow since":  {before: 10, after: 3, want: []string{"6…" + begins}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, "")
+			g, p := c.groups["billing"], c.topics["orders"][0]
+			expect(t, c.events(c.source(), 80, func(_ service, round int) {
+				p.end += 10
+				c.loading = round >= 20 && round < 40
+				switch {
+				case round < 20:
+					g.offsets[0] += test.before
+				case round == 40:
+					g.offsets[0]++
+				case round == 58 && test.after == 10:
+					g.offsets[0] = p.end
+				case round > 50:
+					g.offsets[0] += test.after
+				}
+			}), test.want...)
+		})
+	}
+}
+
+func TestOldLag(t *testing.T) {
+	c := newCluster(t, "")
+	var old []bool
+	c.events(c.source(), 4, func(v service, round int) {
+		old = append(old, !v.Groups()[0].OldSince.IsZero())
+		c.loading = round == 1 || round == 2
+	})
+	expect(t, fmt.Sprint(old), "[false true true false]")
+}
+
+func TestOutageIsOneGap(t *testing.T) {
+	c := newCluster(t, "")
+	c.change(func() {
+		delete(c.addrs, 2)
+		c.topics, c.groups = map[string][]*partition{"orders": {{leader: 1, replicas: []any{1}, inSync: []any{1}}}}, nil
+	})
+	ids := map[int]bool{}
+	v := c.watch(c.source(), 6, func(v service, _ int) {
+		c.servers[1].Close()
+		changes, _ := v.Changes()
+		for _, x := range changes {
+			if x.Rule == "not-checked" {
+				ids[x.ID] = true
+			}
+		}
+	})
+	if text := summary(v.Report); len(ids) != 1 || !strings.Contains(text, "No broker can be used") {
+		t.Errorf("got %d findings about gaps:\n%s", len(ids), text)
+	}
+}
+
+func TestGroupWithAnotherTopic(t *testing.T) {
+	for topic, want := range map[string]string{"orders": "No problems found", "audit": "Nothing matches: …"} {
+		c := newCluster(t, "")
+		c.change(func() { c.topics["audit"] = []*partition{replicated(1)} })
+		s := c.source()
+		s.Groups, s.Topics = []string{"billing"}, []string{topic}
+		r, err := c.run(s, 1, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		verdict, _ := r.Verdict()
+		expect(t, verdict, want)
+	}
+}

@@ -3,7 +3,7 @@
 // for elements, keys, themes, and to connect bytes and fields.
 //
 //   live.filter    the text of the filter; live.ranges() limits it to a part of the charts
-//   live.state     the last event: all, gone, bare, count, first, ended, error, notes
+//   live.state     the last event: all, gone, bare, count, first, ended, error, notes, round, missed
 //   live.on(name, listener), live.tell(name, ...)    changed: new state; query: another filter;
 //                  address: the keys of another address
 const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}};
@@ -93,7 +93,7 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
 
   // describe shows how much there is.
   const describe = () => {
-    const {all, gone, ended, error, notes, count} = live.state, now = performance.now();
+    const {all, gone, ended, error, notes, count, round, missed} = live.state, now = performance.now();
     if (!before || now - before.now > 900) {
       rate = before ? (all - before.all) * 1000 / (now - before.now) : 0;
       before = {all, now};
@@ -102,11 +102,12 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     const encrypted = live.state.encrypted ?? 0, exchanges = all - encrypted;
     const parts = listed ? [`${live.number(exchanges)} exchange${exchanges === 1 ? '' : 's'}`] : [ended ? 'finished' : 'watching'];
     if (encrypted) parts.push(`${live.number(encrypted)} encrypted connection${encrypted === 1 ? '' : 's'}`);
+    if (round) parts.push(`${missed ? 'incomplete' : 'last'} round at ${round}`);
     if (gone) parts.push(`the first ${live.number(gone)} removed`);
     if (listed && !ended) parts.push(rate >= 1 ? `${live.number(Math.round(rate))}/s` : 'live');
     if (error) parts.push(error);
     $('state').textContent = parts.join(' · ');
-    $('state').className = error ? 'failed' : ended ? '' : 'on';
+    $('state').className = error || missed ? 'failed' : ended ? '' : 'on';
     $('count').textContent = live.query() || live.arrangement.marked ? `${live.number(count)} match${live.state.hint ?? ''}` : '';
     $('problems').textContent = live.state.problems ? live.number(live.state.problems) : '';
     const {listens} = live.state;
