@@ -129,7 +129,10 @@ type subject struct {
 }
 
 // The bounds of Store.recent and Store.clients.
-const maxRecent, maxClients = 1 << 14, 1 << 12
+const (
+	maxRecent, maxClients = 1 << 14, 1 << 12
+	longestClient         = 256 // bytes
+)
 
 // NewStore returns an empty Store. Source is the name of the capture. Its statistics compare
 // clients with a release of Kafka. The report must receive each exchange before the Store.
@@ -308,7 +311,7 @@ func (s *Store) share(e *entry) {
 	if last == nil {
 		last, size = &entry{}, size+sharedSize
 	}
-	if e.Client != last.Client && len(s.clients) < maxClients {
+	if e.Client != last.Client && len(s.clients) < maxClients && len(e.ClientID) <= longestClient {
 		s.clients[cmp.Or(e.ClientID, e.Host)] = true
 	}
 	if e.Software != last.Software || e.User != last.User {
