@@ -57,7 +57,7 @@ func (r *Report) coverage(gaps []string) Coverage {
 			"tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
 		all.Unseen = r.untimed()
 	} else {
-		all.Proof = slices.Concat(r.recordsProof(), r.timeProof(), r.inquire().lastChanges())
+		all.Proof = slices.Concat(r.recordsProof(), r.timeProof(), r.changed)
 		all.Unseen = slices.Concat(r.unaudited(), r.untimed(), unseen(c))
 	}
 	if reason := mixture.of(r.inquire()); reason != "" {

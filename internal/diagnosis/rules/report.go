@@ -48,6 +48,7 @@ type Report struct {
 	round      time.Time // when the last one of an Asked cluster began
 	watch      *watch    // nil unless such a cluster is asked without end
 	result     *result   // nil after each change
+	changed    []string  // see lastChanges; as of the last result
 	err        error     // of the first result that had one
 }
 
@@ -240,7 +241,7 @@ func (r *Report) examine() *result {
 		incidents = q.askedIncidents
 	}
 	all := incidents()
-	r.err = cmp.Or(r.err, q.err)
+	r.changed, r.err = q.lastChanges(), cmp.Or(r.err, q.err)
 	return &result{all, slices.Sorted(slices.Values(q.gaps))}
 }
 

@@ -40,6 +40,9 @@ func findLongRebalance(q *inquiry) {
 		if !isOngoing(s.Rebalancing) || length < least {
 			continue // the group is stable, or may soon be
 		}
+		if g.IsReturning(s.At) {
+			continue // after an outage, the coordinator waits for the old sessions of the members
+		}
 		if s.State == notReadyState {
 			continue // it waits for its topics, not for its members
 		}

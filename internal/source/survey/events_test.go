@@ -109,8 +109,8 @@ func TestLeaderlessTimeIsNoStall(t *testing.T) {
 func TestRebalanceAroundOutage(t *testing.T) {
 	c := newCluster(t, "")
 	c.groups["billing"].state = "PreparingRebalance"
-	expect(t, c.events(c.source(), 45, func(_ service, round int) { c.loading = round >= 3 && round < 30 }),
-		"43: begin 1 warning long-rebalance: …")
+	expect(t, c.events(c.source(), 60, func(_ service, round int) { c.loading = round >= 3 && round < 30 }),
+		"5…: begin 1 warning long-rebalance: …")
 }
 
 func TestFirstRecordOfIdleGroup(t *testing.T) {
