@@ -97,8 +97,13 @@ func (b *Book) sawAll(c *model.Client, during model.Period) bool {
 	if b.Partial || during.From.Before(b.forgotten.Add(nearHole)) {
 		return false
 	}
+	return !b.HasHoles(c, during)
+}
+
+// HasHoles reports whether the capture lacks bytes of a client near a period.
+func (b *Book) HasHoles(c *model.Client, during model.Period) bool {
 	h := b.holes.Peek(c)
-	return h == nil || !h.periods.near(during)
+	return h != nil && h.periods.near(during)
 }
 
 // Incomplete returns the number of clients with holes in their traffic.

@@ -278,6 +278,9 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 	if isBeyond || !l.book.sawAll(s.before, during) || !r.IsComplete(during) {
 		return
 	}
+	if s.reason == OwnCommit && l.book.lossy.near(during) {
+		return // the capture can lack the whole connection that has read them
+	}
 	if l.end() > 0 && s.reason != Deleted {
 		passed.To = min(passed.To, max(l.end(), r.Position.V))
 	}

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -52,7 +53,18 @@ func (l *Log) AllLost() Loss {
 	if l.generation != l.Topic.generation || !w.fell.Known() || w.until().Sub(w.fell.At) < settling {
 		return l.Lost
 	}
+	if l.isHeldBack() {
+		return l.Lost
+	}
 	return l.withLoss(Range{w.last, w.highest}, w.fell)
+}
+
+// isHeldBack reports whether a new leader may only keep the high watermark that it had as a follower, which is one Fetch
+// behind. It does not raise that while too few replicas are in sync.
+func (l *Log) isHeldBack() bool {
+	_, last := l.Around(l.visible.highest - 1)
+	lacksReplicas := func(a *attempt) bool { return a.error == "NOT_ENOUGH_REPLICAS" }
+	return last != nil && last.From <= l.visible.last && slices.ContainsFunc(l.writes.open, lacksReplicas)
 }
 
 // Invisible returns the acknowledged records above a high watermark that has not moved for at least some time

@@ -21,6 +21,7 @@ type Writer struct {
 	epoch   int16
 	sampled bool        // the sample of the topic has had a batch of the client
 	next    int32       // sequence number
+	end     int64       // the offset after its last batch with one
 	conn    int         // of the last batch
 	recent  []sentBatch // a ring of at most maxRecent
 	sent    int         // batches in recent, in all
@@ -94,7 +95,7 @@ func (c *Cluster) produce(x *exchange) {
 		if b.Count == 0 {
 			continue
 		}
-		w := c.write(x, p, sent, b, code)
+		w := c.write(x, p, sent, b, code, base)
 		if code == noError {
 			c.store(x, w, sent, b.Records, base)
 		}
@@ -175,7 +176,7 @@ func (c *Cluster) delays(x *exchange, p *Partition, code int16) {
 }
 
 // write follows the batches of a client.
-func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *subject.Batches, code int16) *Writer {
+func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *subject.Batches, code int16, base int64) *Writer {
 	x.client.Batches += int64(b.Count) * x.Weight
 	x.client.Records += int64(b.Records) * x.Weight
 	w, added := c.writers.Near(x.Conn*13+int(p.Index), writerKey{x.client, p}, 0)
@@ -184,7 +185,7 @@ func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *s
 	}
 	doubt := code == withoutAResponse || InDoubt(code)
 	if b.First.ProducerID >= 0 {
-		c.sequence(x, w, b)
+		c.sequence(x, w, b, base)
 	} else if doubt || code == noError {
 		c.compare(x, w, sent, b, doubt)
 	}
@@ -193,7 +194,7 @@ func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *s
 
 // sequence compares sequence numbers on one connection. Retries repeat earlier ones. If frames
 // are missing from the capture, so can be batches.
-func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches) {
+func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches, base int64) {
 	first := &b.First
 	if first.BaseSequence < 0 {
 		return
@@ -201,7 +202,13 @@ func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches) {
 	after := (first.BaseSequence + int32(b.Records)) & (1<<31 - 1) // wraps around to 0 in brokers, too
 	same := w.ProducerID == first.ProducerID && w.epoch == first.ProducerEpoch && w.conn == x.Conn
 	sawAll := x.Event.Exchange.Conn.Skipped == 0 && !x.conn.obscured
-	if same && sawAll && first.BaseSequence > w.next {
+	// The batches between can have gone to another leader, which the capture lacks.
+	hasRoom := w.end > 0 && base-w.end >= int64(first.BaseSequence-w.next)
+	isGap := first.BaseSequence > w.next && !hasRoom
+	if base >= 0 {
+		w.end = base + int64(b.Records)
+	}
+	if same && sawAll && isGap {
 		own(c, &w.Irregular).Gaps.Add(x.Seen, 1)
 	}
 	if !same || after > w.next || first.BaseSequence == 0 {

@@ -217,6 +217,9 @@ func isLeftOut(r, other *audit.Reading) bool {
 	if r.Group != nil || r.Delivered <= markers || other.Commits.All < stallGaps {
 		return false // its offset is known, or nothing shows that a commit is due
 	}
+	if slices.ContainsFunc(r.Log.Readings(), func(o *audit.Reading) bool { return o.Group == other.Group }) {
+		return false // the group has the partition through another consumer
+	}
 	waited := model.Period{From: r.FirstReceived.At, To: other.Commits.Offset.At}
 	gap := waited.To.Sub(other.FirstReceived.At) / time.Duration(other.Commits.All-1)
 	if waited.To.Sub(waited.From) < max(stallTime, stallGaps*gap) {

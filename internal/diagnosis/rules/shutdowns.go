@@ -100,7 +100,8 @@ func (q *outageSearch) addHandover(n *model.Node, at time.Time, dropped []model.
 		return // it has not left, or the outage has other signs
 	}
 	first := slices.MinFunc(dropped, func(a, b model.Period) int { return a.Until(q.Now).Compare(b.Until(q.Now)) })
-	if first.To.IsZero() && n.Listed.At.Sub(at) > fencing {
+	hasFailed := slices.ContainsFunc(storageErrors.of(q.inquiry), func(x *model.Failure) bool { return x.First.Sub(at).Abs() < fencing })
+	if hasFailed || first.To.IsZero() && n.Listed.At.Sub(at) > fencing {
 		return // it is still a broker, and has only lost replicas, as when a disk fails
 	}
 	q.outages = append(q.outages, &outage{Period: model.Period{From: at, To: first.To}, node: n, planned: true})
