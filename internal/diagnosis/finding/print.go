@@ -95,7 +95,7 @@ func (r *replicated) block() Block {
 	if at < 0 {
 		at = len(b.Lines)
 	}
-	b.Lines = slices.Insert(b.Lines, at, Line{Label: Why, Text: "The same is true at " + prose.List(hosts) + "."})
+	b.Lines = slices.Insert(b.Lines, at, Line{Label: Why, Text: "This also occurs at " + prose.List(hosts) + "."})
 	return b
 }
 

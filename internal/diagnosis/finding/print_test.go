@@ -149,7 +149,7 @@ func TestReplicasAreOneBlock(t *testing.T) {
 	for _, host := range []string{"a", "b", "c", "d", "e", "f"} {
 		all = append(all, finding.Finding{Rule: "tiny", Text: "Batches are small", Remedy: "Wait.", Subject: finding.Subject{Host: host}})
 	}
-	want := "notice: Batches are small  [tiny]\n  Why   The same is true at b, c, d and 2 more hosts.\n  Fix   Wait.\n"
+	want := "notice: Batches are small  [tiny]\n  Why   This also occurs at b, c, d and 2 more hosts.\n  Fix   Wait.\n"
 	if got := printed(t, view.Options{}, all...); got != want {
 		t.Errorf("text:\n%s", got)
 	}
