@@ -13,6 +13,9 @@ import (
 // consoleConsumer is the client id of kafka-console-consumer.sh.
 const consoleConsumer = "console-consumer"
 
+// stemLength is the number of bytes with which the client ids of the replicas of a program begin alike.
+const stemLength = 3
+
 var foreignMember = &rule{
 	name:     "foreign-member",
 	title:    "Another program takes records from a group",
@@ -53,7 +56,7 @@ func isForeign(v audit.Visit) bool {
 	if v.Host == nil || v.Range.From < 0 || !v.Host.Outlives(v.Period) {
 		return false
 	}
-	stem := func(c *model.Client) string { return strings.ToLower(c.ID[:min(len(c.ID), len("app"))]) }
+	stem := func(c *model.Client) string { return strings.ToLower(c.ID[:min(len(c.ID), stemLength)]) }
 	library := func(c *model.Client) string { return strings.Fields(c.Software + " ?")[0] }
 	if v.Guest.ID == consoleConsumer {
 		return v.Host.ID != consoleConsumer
