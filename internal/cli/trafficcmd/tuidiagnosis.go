@@ -143,13 +143,21 @@ func (s groupItems) Line(number, width int) string {
 	if g.Problem != nil {
 		problem = g.Problem.Severity.String() + ": " + g.Problem.Rule
 	}
+	return s.app.plain(groupColumns(width, term.OneLine(g.Name), strconv.Itoa(g.Members), lagCell(g), problem))
+}
+
+// lagCell returns the lag of a group, as far as it is known.
+func lagCell(g *live.Standing) string {
 	lag := prose.Number(int(g.Lag))
-	if len(g.Partitions) == 0 {
-		lag = "unknown"
-	} else if hasUnknownLag(g.Group) {
-		lag = "at least " + lag
+	switch {
+	case len(g.Partitions) == 0:
+		return "unknown"
+	case !g.OldSince.IsZero():
+		return lag + " (old)"
+	case hasUnknownLag(g.Group):
+		return "at least " + lag
 	}
-	return s.app.plain(groupColumns(width, term.OneLine(g.Name), strconv.Itoa(g.Members), lag, problem))
+	return lag
 }
 
 // Detail implements tui.Items.
