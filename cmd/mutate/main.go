@@ -23,6 +23,7 @@ func main() {
 		o.Files, err = regexp.Compile(text)
 		return err
 	})
+	flag.BoolVar(&o.Quick, "quick", false, "only list the clauses that decide nothing in any test")
 	goal := flag.Int("goal", 85, "fail if the tests notice less than this `percent`")
 	flag.Parse()
 	o.Packages = flag.Args()

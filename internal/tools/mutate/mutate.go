@@ -25,6 +25,7 @@ type Options struct {
 	Tests    string         // an expression for the names of tests, without subtests; "" for all
 	Count    int            // of clauses; 0 for all
 	Seed     uint64
+	Quick    bool // only find the clauses that decide nothing, which needs one run of the tests
 }
 
 // test is a test function or a subtest in a compiled package.
@@ -60,6 +61,9 @@ func Run(ctx context.Context, o Options, out io.Writer) (share int, err error) {
 		tests = append(tests, found...)
 	}
 	slices.SortFunc(tests, func(a, b test) int { return cmp.Compare(a.cost, b.cost) })
+	if o.Quick {
+		return undecided(tests, clauses, out)
+	}
 	noticed := 0
 	for i, c := range clauses {
 		why := survives(ctx, tests, strconv.Itoa(i))
@@ -74,6 +78,25 @@ func Run(ctx context.Context, o Options, out io.Writer) (share int, err error) {
 	}
 	share = 100 * noticed / len(clauses)
 	_, err = fmt.Fprintf(out, "The tests notice %d of %d disabled clauses: %d %% (seed %d).\n", noticed, len(clauses), share, o.Seed)
+	return share, err
+}
+
+// undecided writes the clauses that decide nothing in any test. It returns the share of the others, which is
+// the most that the tests can notice.
+func undecided(tests []test, clauses []Clause, out io.Writer) (share int, err error) {
+	decided := map[string]bool{}
+	for _, t := range tests {
+		for _, number := range t.decided {
+			decided[number] = true
+		}
+	}
+	for i, c := range clauses {
+		if !decided[strconv.Itoa(i)] {
+			fmt.Fprintln(out, c)
+		}
+	}
+	share = 100 * len(decided) / len(clauses)
+	_, err = fmt.Fprintf(out, "%d of %d clauses decide something in a test: %d %%.\n", len(decided), len(clauses), share)
 	return share, err
 }
 

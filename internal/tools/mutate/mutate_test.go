@@ -38,7 +38,7 @@ func TestOdd(t *testing.T) {
 `
 
 // run runs all clauses of a module with one file and its tests.
-func run(t *testing.T, code, tests string) (share int, output string, err error) {
+func run(t *testing.T, code, tests string, quick bool) (share int, output string, err error) {
 	t.Chdir(t.TempDir())
 	if err := os.Mkdir("p", 0o700); err != nil {
 		t.Fatal(err)
@@ -49,7 +49,7 @@ func run(t *testing.T, code, tests string) (share int, output string, err error)
 		}
 	}
 	var out strings.Builder
-	share, err = mutate.Run(t.Context(), mutate.Options{Packages: []string{"p"}}, &out)
+	share, err = mutate.Run(t.Context(), mutate.Options{Packages: []string{"p"}, Quick: quick}, &out)
 	return share, filepath.ToSlash(out.String()), err
 }
 
@@ -72,13 +72,13 @@ func TestCounts(t *testing.T) {
 	}
 }
 `
-	if share, got, err := run(t, code, tests); share != 50 || err != nil {
+	if share, got, err := run(t, code, tests, false); share != 50 || err != nil {
 		t.Errorf("share %d, error %v, output:\n%s", share, err, got)
 	}
 }
 
 func TestSurvivorsAreThoseWithoutAssertions(t *testing.T) {
-	share, got, err := run(t, code, tests)
+	share, got, err := run(t, code, tests, false)
 	const want = `p/p.go:5:52: n == 99  (it decides nothing in any test)
 p/p.go:7:45: n < 0  (it decides nothing in any test)
 p/p.go:7:55: n != 7  (no test checks its effect)
@@ -91,5 +91,18 @@ The tests notice 5 of 10 disabled clauses: 50 % (seed 0).
 	}
 	if after, _ := os.ReadFile("p/p.go"); string(after) != code {
 		t.Errorf("the source has changed:\n%s", after)
+	}
+}
+
+func TestQuickRunListsWhatDecidesNothing(t *testing.T) {
+	share, got, err := run(t, code, tests, true)
+	const want = `p/p.go:5:52: n == 99
+p/p.go:7:45: n < 0
+p/p.go:9:34: s != nil
+p/p.go:9:60: s[1] > 0
+6 of 10 clauses decide something in a test: 60 %.
+`
+	if err != nil || share != 60 || got != want {
+		t.Errorf("share %d, error %v, output:\n%s", share, err, got)
 	}
 }
