@@ -65,7 +65,8 @@ func (p *played) differs(t *testing.T, excuse, format string, args ...any) {
 }
 
 // TestScenes runs the cases in testdata/scenes; package scene describes the format. A file is called RULE.txt
-// or RULE.TOPIC.txt, or all.TOPIC.txt if it is about no rule in particular. To work on one:
+// or RULE.TOPIC.txt, or all.TOPIC.txt if it is about no rule in particular. A case has the number of its line.
+// To work on one file:
 //
 //	go test ./internal/diagnosis/rules -run 'TestScenes/^stalled$' -v -show
 func TestScenes(t *testing.T) {
@@ -82,7 +83,8 @@ func TestScenes(t *testing.T) {
 				t.Fatalf("%s: there is no rule %s", name, rule)
 			}
 			for _, c := range casesIn(t, name) {
-				runCase(t, &played{Case: c, rule: rule}, tables)
+				line := strings.TrimPrefix(c.Place, name+":")
+				t.Run(line, func(t *testing.T) { runCase(t, &played{Case: c, rule: rule}, tables) })
 			}
 		})
 	}

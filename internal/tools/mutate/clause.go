@@ -107,16 +107,22 @@ func guarded(name string, text []byte, clauses []Clause) []byte {
 // The variables of the environment that control the switches.
 const (
 	offVariable = "KSCOPE_MUTATE_OFF" // the clause to disable
-	logVariable = "KSCOPE_MUTATE_LOG" // the file that gets the clauses that decide something
+	logVariable = "KSCOPE_MUTATE_LOG" // the file with the output of the test, for the clauses that decide something
 )
+
+// decides marks a clause in the log, which has the form of -test.v=test2json.
+const decides = "DECIDES"
 
 // switches is the file that is added to each package, without its first line. For the log, a condition is
 // evaluated again without each clause that was not neutral. That clause decides if the result is another, or a panic.
+// It is logged again after other output, which can be the start of a subtest.
 const switches = `
-import ("os"; "sync")
+import ("io"; "os"; "sync"; "sync/atomic")
 
 var mutatedOff, mutatedLog = os.Getenv("` + offVariable + `"), os.Getenv("` + logVariable + `")
+var mutatedFile, _ = os.OpenFile(mutatedLog, os.O_APPEND|os.O_WRONLY, 0)
 var mutatedSeen sync.Map
+var mutatedSize atomic.Int64
 
 type mutatedTrial struct { off string; active []string }
 
@@ -133,12 +139,16 @@ func (t *mutatedTrial) clause(id string, neutral, value bool) bool {
 func mutated(condition func(*mutatedTrial) bool) bool {
 	t := mutatedTrial{off: mutatedOff}
 	result := condition(&t)
+	if t.active != nil {
+		if size, _ := mutatedFile.Seek(0, io.SeekEnd); mutatedSize.Swap(size) != size {
+			mutatedSeen.Clear()
+		}
+	}
 	for _, id := range t.active {
 		if _, seen := mutatedSeen.Load(id); !seen && !mutatedSame(condition, id, result) {
 			mutatedSeen.Store(id, true)
-			f, _ := os.OpenFile(mutatedLog, os.O_APPEND|os.O_WRONLY, 0)
-			f.WriteString(id + "\n")
-			f.Close()
+			n, _ := mutatedFile.WriteString("\x16=== ` + decides + ` " + id + "\n")
+			mutatedSize.Add(int64(n))
 		}
 	}
 	return result

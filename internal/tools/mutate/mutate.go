@@ -15,7 +15,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // Options select clauses and tests.
@@ -26,14 +25,6 @@ type Options struct {
 	Count    int            // of clauses; 0 for all
 	Seed     uint64
 	Quick    bool // only find the clauses that decide nothing, which needs one run of the tests
-}
-
-// test is a test function or a subtest in a compiled package.
-type test struct {
-	program, dir, name string
-	took, cost         time.Duration // on the clock and of the processor
-	decided            []string      // the numbers of the clauses
-	unlogged           bool          // any clause can decide
 }
 
 // Run disables random clauses, one at a time. It writes a line for each that survives, and then
@@ -86,7 +77,7 @@ func Run(ctx context.Context, o Options, out io.Writer) (share int, err error) {
 func undecided(tests []test, clauses []Clause, out io.Writer) (share int, err error) {
 	decided := map[string]bool{}
 	for _, t := range tests {
-		for _, number := range t.decided {
+		for number := range t.decided {
 			decided[number] = true
 		}
 	}
@@ -170,76 +161,11 @@ func prepare(ctx context.Context, program, dir, overlay, pattern string) ([]test
 		if strings.HasPrefix(name, "Benchmark") {
 			continue
 		}
-		found, err := measure(ctx, test{program: program, dir: dir, name: name})
-		if err != nil {
+		t := test{program: program, dir: dir, name: name}
+		if err := t.measure(ctx); err != nil {
 			return nil, err
 		}
-		all = append(all, found...)
+		all = append(all, t)
 	}
 	return all, nil
-}
-
-// slow is the cost from which the subtests of a test run separately.
-const slow = time.Second
-
-// measure runs a test with all clauses, and returns it with those that it depends on. For a slow one, it
-// returns its subtests.
-func measure(ctx context.Context, t test) (all []test, err error) {
-	log := t.program + ".log"
-	if err := os.WriteFile(log, nil, 0o600); err != nil {
-		return nil, err
-	}
-	start := time.Now()
-	cmd := t.command(ctx, logVariable+"="+log)
-	output, err := cmd.CombinedOutput()
-	if err != nil { // the effects of a condition can have disturbed it
-		t.unlogged, cmd = true, t.command(ctx, logVariable+"=")
-		output, err = cmd.CombinedOutput()
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s of %s fails with all clauses: %w\n%s", t.name, t.dir, err, output)
-	}
-	decided, err := os.ReadFile(log)
-	t.took, t.decided = time.Since(start), strings.Fields(string(decided))
-	t.cost = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-	subtests := regexp.MustCompile(`(?m)^=== RUN +(`+regexp.QuoteMeta(t.name)+`/[^/\n]+)$`).FindAllSubmatch(output, -1)
-	if err != nil || t.cost < slow || subtests == nil {
-		return []test{t}, err
-	}
-	for _, match := range subtests {
-		found, err := measure(ctx, test{program: t.program, dir: t.dir, name: string(match[1])})
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, found...)
-	}
-	return all, nil
-}
-
-func (t *test) command(ctx context.Context, setting string) *exec.Cmd {
-	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.name), "/", "$/^") + "$"
-	cmd := exec.CommandContext(ctx, t.program, "-test.failfast", "-test.v", "-test.run", pattern)
-	cmd.Dir, cmd.Env = t.dir, append(os.Environ(), setting)
-	return cmd
-}
-
-// survives returns why no test notices that the clause with a number is disabled, or "" if one does.
-// That test moves to the front, since it is likely to notice the next clause too.
-func survives(ctx context.Context, tests []test, clause string) (why string) {
-	why = "it decides nothing in any test"
-	for i, t := range tests {
-		if !t.unlogged && !slices.Contains(t.decided, clause) {
-			continue
-		}
-		limited, cancel := context.WithTimeout(ctx, 10*t.took+time.Minute) // a loop can lose its end
-		err := t.command(limited, offVariable+"="+clause).Run()
-		cancel()
-		if err != nil {
-			copy(tests[1:], tests[:i])
-			tests[0] = t
-			return ""
-		}
-		why = "no test checks its effect"
-	}
-	return why
 }

@@ -81,7 +81,7 @@ func TestSurvivorsAreThoseWithoutAssertions(t *testing.T) {
 	share, got, err := run(t, code, tests, false)
 	const want = `p/p.go:5:52: n == 99  (it decides nothing in any test)
 p/p.go:7:45: n < 0  (it decides nothing in any test)
-p/p.go:7:55: n != 7  (no test checks its effect)
+p/p.go:7:55: n != 7  (no test checks its effect, as in TestOdd)
 p/p.go:9:34: s != nil  (it decides nothing in any test)
 p/p.go:9:60: s[1] > 0  (it decides nothing in any test)
 The tests notice 5 of 10 disabled clauses: 50 % (seed 0).
