@@ -61,7 +61,7 @@ func (r *Report) readers() map[*model.Group]bool {
 
 // unmatched returns the groups that the user has named, but that read none of the selected topics.
 func (r *Report) unmatched() []string {
-	if len(r.summary.Groups) == 0 || len(r.summary.Topics) == 0 {
+	if len(r.summary.Topics) == 0 {
 		return nil
 	}
 	reading := r.readers()

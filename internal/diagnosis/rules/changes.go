@@ -201,13 +201,12 @@ const leastPassed = 3
 
 // contrastBatch adds what is different in the first batch that the group of a finding has not passed.
 func (q *inquiry) contrastBatch(f *entry) {
-	g := q.Group(f.Subject.Group)
 	isMoving := f.rule == lagGrowing || f.residual
-	if g == nil || f.Kind != finding.Harm || isMoving {
+	if f.Kind != finding.Harm || isMoving {
 		return
 	}
-	for _, r := range groupReadings.of(q)[g] {
-		isSubject := f.Subject.Topic == readingPlace(r).Topic && r.Commits.Offset.Known()
+	for _, r := range groupReadings.of(q)[q.Group(f.Subject.Group)] {
+		isSubject := f.Subject.Topic == readingPlace(r).Topic
 		before, b := r.Log.Around(max(r.Commits.Offset.V, 0))
 		if !isSubject || b == nil || len(before) < leastPassed {
 			continue

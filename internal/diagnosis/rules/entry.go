@@ -145,7 +145,7 @@ func (q *inquiry) platformsOf(f *entry) []cause.Platform {
 	if role.Name == "worker" {
 		all = append(all, "connect-worker") // MirrorMaker has such workers too
 	}
-	if g := q.Group(f.Subject.Group); g != nil && g.Protocol != "" {
+	if g := q.Group(f.Subject.Group); g != nil {
 		all = append(all, cause.Platform(g.Protocol+"-protocol"))
 	}
 	return all

@@ -12,19 +12,6 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// asking passes traffic to a report as that of doctor, which has selected the topic orders.
-type asking struct{ *rules.Report }
-
-func (a asking) Adapt(provided traffic.Need) { a.Report.Adapt(provided | traffic.Visits) }
-
-func (a asking) Needs() traffic.Need { return a.Report.Needs() &^ traffic.Visits }
-
-func (a asking) Close(s *traffic.Summary) error {
-	selected := *s
-	selected.Topics, selected.Groups = map[string]bool{"orders": true}, []string{"billing"}
-	return a.Report.Close(&selected)
-}
-
 func playTo(t *testing.T, c *scenes.Case, sink traffic.Sink) {
 	t.Helper()
 	capture, err := c.Play(codec, false)
@@ -41,7 +28,7 @@ func playTo(t *testing.T, c *scenes.Case, sink traffic.Sink) {
 func TestAskedGroups(t *testing.T) {
 	for _, c := range casesIn(t, "testdata/asked.txt") {
 		r := newReport()
-		playTo(t, c, asking{r})
+		playTo(t, c, asking(r))
 		found := r.Findings()
 		if problems := c.Check("no-members", found, false); problems != nil || r.Err() != nil {
 			t.Errorf("%s: %v\n%s\n%s", c.Title, r.Err(), strings.Join(problems, "\n"), scenes.Format(found))
@@ -94,7 +81,7 @@ func TestGroups(t *testing.T) {
 		}
 		r := newReport()
 		if c.asked {
-			playTo(t, cases[0], asking{r})
+			playTo(t, cases[0], asking(r))
 		} else {
 			playTo(t, cases[0], r)
 		}

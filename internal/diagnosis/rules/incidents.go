@@ -174,7 +174,7 @@ func (q *inquiry) dropResiduals() {
 	}
 	q.found = slices.DeleteFunc(q.found, func(f *entry) bool {
 		isNear := !f.First.After(troubled.Last.Add(nearby)) && !f.Last.Before(troubled.First.Add(-nearby))
-		return f.residual && troubled.Count > 0 && isNear
+		return f.residual && isNear
 	})
 }
 

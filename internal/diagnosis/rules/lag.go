@@ -29,10 +29,13 @@ func hasOffset(u *model.Cursor) bool {
 	return ok
 }
 
+// hasOnlyPosition reports whether the group of a cursor reads, but has never committed.
+func hasOnlyPosition(u *model.Cursor) bool { return u.Committed.V < 0 && u.Position.Known() }
+
 // progress returns the committed offset of a group, or its position if it has never committed, and
 // since when it is there.
 func progress(u *model.Cursor) (offset int64, since time.Time) {
-	if u.Committed.V < 0 && u.Position.Known() {
+	if hasOnlyPosition(u) {
 		return u.Position.V, u.Position.At
 	}
 	return u.Committed.V, u.Moved
@@ -41,7 +44,7 @@ func progress(u *model.Cursor) (offset int64, since time.Time) {
 // lagOf returns the lag of a cursor, which counts from its position if the group has never committed.
 // It is 0 if it is unknown.
 func lagOf(u *model.Cursor) int64 {
-	if u.Committed.V < 0 && u.Position.Known() {
+	if hasOnlyPosition(u) {
 		return max(u.Partition.End.V-u.Position.V, 0)
 	}
 	lag, _ := u.Lag()

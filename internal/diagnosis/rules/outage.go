@@ -64,7 +64,7 @@ func (o *outage) isAt(node string) bool {
 func (o *outage) reaches(f *entry) bool {
 	switch f.rule {
 	case nodeDown:
-		return f.outage != nil && slices.ContainsFunc(o.route, func(p *timing.Path) bool { return f.outage.isAt(p.Broker.String()) })
+		return slices.ContainsFunc(o.route, func(p *timing.Path) bool { return f.outage.isAt(p.Broker.String()) })
 	case slowBroker:
 		return slices.ContainsFunc(o.route, func(p *timing.Path) bool { return p.Host.String() == f.Subject.Host })
 	}

@@ -18,14 +18,15 @@ import (
 )
 
 // TestReports runs the files in testdata/reports; package state describes the format. They are for single
-// conditions, texts and links between findings, and do not run in the variants of TestScenes.
+// conditions, texts and links between findings, and do not run in the variants of TestScenes. See doctor for
+// what can be given.
 func TestReports(t *testing.T) {
 	state.Run(t, codec, "testdata/reports", func(t *testing.T, s state.State) map[string]any {
 		r := newReport()
 		r.Source = []string{"trace.pcap"}
 		var sink traffic.Sink = r
 		if s.Cluster.Asked {
-			sink = asking{r}
+			sink = asking(r, s.Given...)
 		}
 		(&synth.Recorder{Packets: s.Packets}).Run(t, codec, sink)
 		return reportNames(r)
@@ -68,6 +69,8 @@ func reportNames(r *rules.Report) map[string]any {
 		"happened": func(text string) bool {
 			return slices.ContainsFunc(r.Timeline(), func(m rules.Moment) bool { return strings.Contains(m.Text, text) })
 		},
+		"held": func() int { _, n := r.Changes(); return n },
+		"verdict": func() string { text, _ := r.Verdict(); return text },
 		"proves": func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Proof, "\n"), text) },
 		"unseen": func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Unseen, "\n"), text) },
 	}
@@ -78,7 +81,7 @@ func reportOn(t *testing.T, statements string, asked bool, s traffic.Summary) *r
 	r := newReport()
 	var sink traffic.Sink = r
 	if asked {
-		sink = asking{r}
+		sink = asking(r)
 	}
 	(&synth.Recorder{Packets: state.Play(t, codec, statements)}).Run(t, codec, sink)
 	if err := r.Tick(&s); err != nil {
@@ -174,4 +177,31 @@ func TestWindowForgetsCounts(t *testing.T) {
 		(&synth.Recorder{Packets: state.Play(t, codec, "wait 5m\napp produce orders/0 throttle=1s")}).Run(t, codec, r)
 		state.Check(t, reportNames(r), `of("throttled")[0].Count => `+want, window.String())
 	}
+}
+
+func TestCommandsNeedASourceThatTheyCanRead(t *testing.T) {
+	packets := state.Play(t, codec, "app produce orders/0 error=MESSAGE_TOO_LARGE")
+	for _, test := range []struct {
+		source   string
+		provided traffic.Need
+		want     string
+	}{{"a.pcap", traffic.Everything, "1"}, {"\xff.pcap", traffic.Everything, "0"}, {"tables", traffic.Bodies, "0"}} {
+		r := newReport()
+		r.Source = []string{test.source}
+		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
+		r.Adapt(test.provided)
+		state.Check(t, reportNames(r), `len(of("message-too-large")[0].Commands) => `+test.want, test.source)
+	}
+}
+
+func TestRowsCanFollowMessages(t *testing.T) {
+	r, packets := newReport(), state.Play(t, codec, "app produce orders/0 throttle=1s\napp produce orders/0 throttle=1s")
+	(&synth.Recorder{Packets: packets}).Run(t, codec, traffic.Func{Need: r.Needs(), Do: func(e *traffic.Event) {
+		if messages := e.Exchange; e.Number == 2 {
+			e.Exchange = nil
+			defer func() { e.Exchange = messages }()
+		}
+		_ = r.Add(e) // it has no errors
+	}})
+	state.Check(t, reportNames(r), `of("throttled")[0].Count => 2`, t.Name())
 }

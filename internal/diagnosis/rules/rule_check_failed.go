@@ -21,7 +21,7 @@ func findCheckFailed(q *inquiry) {
 		if c, ok := q.report.causes.ForError(gaps[0].Error); ok && !c.Harmless {
 			f.Cause = c.ID
 		}
-		if e, ok := q.report.codec.Catalog.ErrorByName(gaps[0].Error); ok && e.Meaning != "" {
+		if e, _ := q.report.codec.Catalog.ErrorByName(gaps[0].Error); e.Meaning != "" {
 			f.Evidence = append([]string{e.Meaning}, f.Evidence...)
 		}
 	}

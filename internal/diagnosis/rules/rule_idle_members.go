@@ -31,7 +31,7 @@ func findIdleMembers(q *inquiry) {
 	least, long, uneven := q.atMost(idleNoticeTime), q.atMost(idleWarningTime), q.atMost(unevenIdleTime)
 	for _, g := range q.Groups() {
 		all := where(members(g), func(m *model.Member) bool {
-			if m.Client != nil && q.report.book.HasHoles(m.Client, m.Idle) {
+			if q.report.book.HasHoles(m.Client, m.Idle) {
 				return false // the capture can lack its next assignment
 			}
 			return idle(m) >= least && m.Among > 1 && !q.isNormal(roles.of(q).Member(g, m))
@@ -66,7 +66,7 @@ func findIdleMembers(q *inquiry) {
 
 // idle returns the time in which a member had no work. One that has long been silent can have left in a hole of the capture.
 func idle(m *model.Member) time.Duration {
-	if m.Client != nil && m.Idle.To.Sub(m.Heard.At) > idleWarningTime {
+	if m.Idle.To.Sub(m.Heard.At) > idleWarningTime {
 		return m.Heard.At.Sub(m.Idle.From)
 	}
 	return m.Idle.To.Sub(m.Idle.From)

@@ -2,8 +2,10 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -35,7 +37,7 @@ func findKeysScattered(q *inquiry) {
 		f.say("%s of %s went to another partition than the first one with their key", number(t.Scattered.Count), count(t.Keyed, "sampled record"))
 		f.say("Records with one key can therefore be read out of order, and are not compacted together")
 		f.see("records", fmt.Sprintf("topic == %q", t.Name))
-		if len(t.Keys) == 1 && t.Keys[0].Count == t.Keyed {
+		if slices.ContainsFunc(t.Keys, func(k model.Key) bool { return k.Count == t.Keyed }) {
 			f.Severity = notice // that key identifies nothing
 		}
 	}

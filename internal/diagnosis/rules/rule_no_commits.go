@@ -34,7 +34,7 @@ func findNoCommits(q *inquiry) {
 		all = where(all, func(u *model.Cursor) bool {
 			p := u.Partition
 			age, exact := p.Age(p.Start.V, g.Polled.At)
-			hasOldRecord := p.End.V > p.Start.V && (!exact || age >= noCommitsTime)
+			hasOldRecord := !exact || age >= noCommitsTime // the age in an empty log is exactly 0
 			return u.Owner != nil && hasOldRecord && g.Polled.At.Sub(u.Moved) >= noCommitsTime
 		})
 		if len(all) == 0 {

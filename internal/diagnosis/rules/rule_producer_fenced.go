@@ -2,6 +2,7 @@ package rules
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/framework"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -20,17 +21,17 @@ var producerFenced = &rule{
 }
 
 func findProducerFenced(q *inquiry) {
-	sinks := map[string]*entry{} // by their prefix; Flink has a new id for each checkpoint
+	sinks := map[framework.Role]*entry{} // Flink has a new id for each checkpoint
 	for _, t := range q.Transactions() {
 		role := roles.of(q).Transaction(t)
 		for _, r := range where(t.Refusals, func(r *model.Refusal) bool { return !timedOut(t, r) }) {
-			if f := sinks[role.App]; f != nil && role.Is("flink") {
+			if f := sinks[role]; f != nil {
 				f.again(t, r)
 				continue
 			}
 			f := q.refusedEpoch(t, r, "%s was fenced out of the transactional id %s", clientName(r.Client), quoted(short(t.ID)))
 			if role.Is("flink") {
-				sinks[role.App] = f
+				sinks[role] = f
 			}
 			switch {
 			case !r.By.Known():

@@ -23,7 +23,7 @@ var recordsDuplicated = &rule{
 
 func findRecordsDuplicated(q *inquiry) {
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Duplicated }) {
-		if t := q.Topic(all[0].place().Topic); t != nil && len(t.Jobs) > 0 {
+		if len(q.topicNamed(all[0].place().Topic).Jobs) > 0 {
 			continue // workers of Connect can write the same status twice, and only the last one counts
 		}
 		f := q.damage(all, "%s stored twice in %s (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))

@@ -103,7 +103,7 @@ func times[N int | int64](n N) string {
 // howOften returns "once" or "3 times in 12 s".
 func howOften(v *model.Evidence) string {
 	const instant = time.Millisecond
-	if v.Count == 1 || v.Span() < instant {
+	if v.Span() < instant {
 		return times(v.Count)
 	}
 	return times(v.Count) + " in " + duration(v.Span())

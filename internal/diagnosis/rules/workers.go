@@ -42,7 +42,7 @@ var connectClusters = &fact[[]workers]{func(q *inquiry) (all []workers) {
 		all, linked[w.group] = append(all, w), true
 	}
 	for _, g := range where(groups, func(g *model.Group) bool { return !linked[g] }) {
-		all = append(all, workers{group: g})
+		all = append(all, workers{group: g, name: g.Name})
 	}
 	return all
 }}
@@ -111,8 +111,8 @@ var isOfFailedTask = &fact[map[*model.Client]bool]{func(q *inquiry) map[*model.C
 	all := map[*model.Client]bool{}
 	for _, w := range connectClusters.of(q) {
 		for _, s := range w.jobs {
-			if c := taskClients.of(q)[s.Name()]; c != nil && s.Failures.Count > 0 {
-				all[c] = true
+			if s.Failures.Count > 0 {
+				all[taskClients.of(q)[s.Name()]] = true
 			}
 		}
 	}

@@ -17,7 +17,7 @@ type worker struct {
 }
 
 func (s *statement) readWorker(w *worker) {
-	w.url, w.held, w.jobs = "http://"+s.process.id+":8083/", w.jobs, s.list("jobs", w.jobs)
+	w.url, w.held, w.jobs = s.text("url", "http://"+s.process.id+":8083/"), w.jobs, s.list("jobs", w.jobs)
 	w.delay, w.read = s.duration("delay", 0), s.number("read", 1)
 	w.agreed = s.number("agreed", w.read)
 }

@@ -16,6 +16,7 @@
 //	either, or                  each or returns to the traffic before the last either
 //	cut request|response N      the capture lacks the last N bytes of the last such message
 //	asked                       the traffic is that of doctor
+//	given JSON                  settings for the test of the package
 //	partial                     a filter leaves out exchanges
 //	oneway                      the capture lacks the packets of brokers
 //	set model|book BYTES        the limit of their memory

@@ -30,6 +30,7 @@ type State struct {
 	Book    *audit.Book
 	Times   *timing.Account
 	Packets []pcap.Packet
+	Given   []string
 }
 
 // sink passes traffic to a State.
@@ -104,6 +105,7 @@ func Run(t *testing.T, codec *message.Codec, dir string, names Names) {
 // script is the statements of a test up to a line.
 type script struct {
 	statements string
+	given      []string
 	cuts       map[int]int // bytes by the index of the packet
 	options    map[string]int
 }
@@ -136,6 +138,8 @@ func run(t *testing.T, codec *message.Codec, names Names, body, file string, num
 			s = fork.clone()
 		case "asked", "partial", "oneway":
 			s.options[keyword] = 1
+		case "given":
+			s.given = append(slices.Clip(s.given), rest)
 		case "set":
 			s.options[what] = n
 		case "cut":
@@ -156,7 +160,7 @@ func (s script) state(t *testing.T, codec *message.Codec) State {
 		packets = slices.DeleteFunc(packets, func(p pcap.Packet) bool { return segment(&p).Src.Port() == brokerPort })
 	}
 	c := model.New(codec)
-	all := State{c, audit.New(codec, c), timing.New(c), packets}
+	all := State{c, audit.New(codec, c), timing.New(c), packets, s.given}
 	c.Asked, c.Memory = s.options["asked"] != 0, s.options["model"]
 	all.Book.Partial, all.Book.Memory = s.options["partial"] != 0, s.options["book"]
 	(&synth.Recorder{Packets: packets}).Run(t, codec, sink{all, int64(s.options["weight"])})

@@ -1,0 +1,90 @@
+package rules_test
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/testkit/state"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// doctor passes traffic to a report as that of kscope doctor. Each ListGroups begins a round.
+type doctor struct {
+	*rules.Report
+	given
+	began, now time.Time
+	rounds     int
+	err        error
+}
+
+// given is what doctor knows apart from the traffic. Times are in seconds.
+type given struct {
+	traffic.Survey
+	Watch int      // the window
+	Gone  []string // groups that no longer exist after the first round
+	// Backlog follows each committed offset. Its first record was written at the start.
+	Backlog *struct {
+		traffic.Backlog
+		Retention int
+	}
+}
+
+// asking returns a doctor that has selected the topic orders and the group billing, unless some JSON says otherwise.
+func asking(r *rules.Report, settings ...string) *doctor {
+	d := &doctor{Report: r}
+	for _, text := range append([]string{`{"Topics":{"orders":true},"Groups":["billing"]}`}, settings...) {
+		d.err = errors.Join(d.err, json.Unmarshal([]byte(text), &d.given))
+	}
+	r.Window = time.Duration(d.Watch) * time.Second
+	return d
+}
+
+func (d *doctor) Adapt(provided traffic.Need) { d.Report.Adapt(provided | traffic.Visits) }
+
+func (d *doctor) Needs() traffic.Need { return d.Report.Needs() &^ traffic.Visits }
+
+func (d *doctor) Add(e *traffic.Event) error {
+	if e.API == "ListGroups" {
+		d.endRound()
+		d.began = e.At
+	}
+	d.now = e.End()
+	return d.Report.Add(e)
+}
+
+func (d *doctor) Close(s *traffic.Summary) error {
+	d.endRound()
+	selected := *s
+	selected.Survey = d.Survey
+	return errors.Join(d.err, d.Report.Close(&selected))
+}
+
+func (d *doctor) endRound() {
+	if d.began.IsZero() {
+		return
+	}
+	round := &traffic.Round{Began: d.began, Ended: d.now, Incomplete: true, Backlog: d.backlog}
+	round.HasGroup = func(name string) bool { return d.rounds == 0 || !slices.Contains(d.Gone, name) }
+	s := traffic.Summary{Survey: d.Survey}
+	if d.rounds > 0 {
+		s.Findings = nil // only the first round has them
+	}
+	s.Gaps = slices.Clone(s.Gaps)
+	for i := range s.Gaps {
+		s.Gaps[i].First, s.Gaps[i].Last = d.began, d.now
+	}
+	d.err = errors.Join(d.err, d.Round(round, &s))
+	d.rounds++
+}
+
+func (d *doctor) backlog(_ string, _ int32, offset int64) *traffic.Backlog {
+	if d.Backlog == nil {
+		return nil
+	}
+	b := d.Backlog.Backlog
+	b.Offset, b.Written, b.Retention = offset, state.At(0), time.Duration(d.Backlog.Retention)*time.Second
+	return &b
+}
