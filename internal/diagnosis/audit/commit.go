@@ -160,7 +160,7 @@ func (r *Reading) wasUnread() bool {
 
 // jump adds an offset at which the group will begin.
 func (r *Reading) jump(offset int64, reason Reason, x *exchange) {
-	if r.anchored && offset > r.frontier {
+	if r.anchored {
 		r.pass(offset, reason, x.client, x.end)
 	}
 	r.frontier, r.anchored = max(r.frontier, offset), true

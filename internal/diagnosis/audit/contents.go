@@ -96,7 +96,7 @@ func (c *contents) read(l *Log, h *record.Batch, data []byte, x *exchange) []sum
 	if h.Legacy() || h.Size > int64(len(data)) {
 		return nil
 	}
-	isTroubled := !l.Topic.troubled.IsZero() && x.end.At.Sub(l.Topic.troubled) < troubleLasts
+	isTroubled := x.end.At.Before(l.Topic.calm)
 	if !isTroubled && !c.affords(h, x.end.At) || h.Size < record.HeaderLen {
 		c.skipped += int64(max(h.Count, 0))
 		return nil

@@ -123,7 +123,7 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 		}
 		b := batchOf(&h, Range{h.BaseOffset, next}, x.end)
 		l.Transactional = l.Transactional || h.Transactional
-		if !h.Legacy() && h.Size >= record.HeaderLen && record.Checksum(data[:h.Size]) != h.CRC {
+		if h.Size >= int64(record.LeastSize(h.Magic)) && record.Checksum(data[:h.Size]) != h.CRC {
 			l.corrupt(b.Range, x)
 		} else if !h.Control && b.Len() > 0 {
 			l.show(&b, &h, data, x)

@@ -83,7 +83,7 @@ func (b *Book) flow(l *Log, h *record.Batch, x *exchange) {
 // bucketAt returns the bucket for a time after the first batch. Buckets are joined to cover it.
 func (f *Flow) bucketAt(since time.Duration) *bucket {
 	last := len(f.buckets) - 1
-	if inLast := since - time.Duration(last)*f.width; last >= 0 && 0 <= inLast && inLast < f.width {
+	if inLast := since - time.Duration(last)*f.width; 0 <= inLast && inLast < f.width {
 		return &f.buckets[last] // without a division
 	}
 	for since/f.width >= maxBuckets {

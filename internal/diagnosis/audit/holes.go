@@ -70,7 +70,7 @@ func (b *Book) findHoles(x *exchange) {
 // hasHole reports whether the capture lacks a part of the exchange, or of its connection before it.
 func (x *exchange) hasHole() bool {
 	info := x.Exchange.Conn
-	if x.conn.last.IsZero() && !info.Complete && info.Holes == 0 {
+	if x.conn.last.IsZero() && !info.Complete {
 		x.conn.skipped = info.Skipped // the rest of the exchanges that were open when the capture began
 	}
 	before := x.conn.skipped

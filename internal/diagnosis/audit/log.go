@@ -307,11 +307,12 @@ func (b *Book) epochEnds(x *exchange) {
 // diverges adds the end of the last epoch that a consumer has read.
 func (l *Log) diverges(end int64, x *exchange) {
 	isAhead := func(r *Reading) bool { return r.Client == x.client && r.delivered.End() > end }
-	if !isOffset(end) || !slices.ContainsFunc(l.readings, isAhead) {
+	if !slices.ContainsFunc(l.readings, isAhead) {
 		return
 	}
 	// Offsets only rise, so a later acknowledgement of these offsets has removed the old ones already.
-	if _, b := l.Around(end); b != nil && l.delivered.Has(end) && b.known < x.At.UnixNano() {
+	next := l.batches[l.find(end):] // a marker has no batch
+	if len(next) > 0 && l.delivered.Has(end) && next[0].known < x.At.UnixNano() {
 		l.lose(Range{end, l.delivered.End()}, x.end)
 		for _, r := range l.readings {
 			r.cut(end, x.end, Truncated)

@@ -194,7 +194,7 @@ func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r
 		a.placed = w.last.client == nil // no gap between two acknowledgements can be for it
 	}
 	if a.Fate != Unconfirmed {
-		l.Topic.troubled = x.end.At
+		l.Topic.calm = x.end.At.Add(troubleLasts)
 	}
 	if slices.Contains(model.StaleEpochErrors(), a.error) {
 		b.transaction(all.First.ProducerID).end(b, failed, x)

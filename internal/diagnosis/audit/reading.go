@@ -133,7 +133,7 @@ func (b *Book) reading(l *Log, g *model.Group, c *model.Client) *Reading {
 func (r *Reading) inherit(old *Reading) {
 	r.Client, r.Position, r.Delivered, r.Received, r.stream = old.Client, old.Position, old.Delivered, old.Received, old.stream
 	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
-	r.frontier, r.anchored = max(r.frontier, old.frontier), r.anchored || old.anchored
+	r.frontier, r.anchored = max(r.frontier, old.frontier), old.anchored
 	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
 	r.Began, r.wasPrompt = old.Began, old.wasPrompt
 	r.FirstReceived, r.Commits.cut, r.Commits.moved = old.FirstReceived, old.Commits.cut, old.Commits.moved
@@ -178,13 +178,13 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 func (r *Reading) reasonFor(s *stream, client *model.Client, offset int64) Reason {
 	c := &r.Commits
 	i := slices.IndexFunc(r.listed[:], func(l listing) bool { return l.reason != 0 && l.offset == offset })
-	goesOn := s != nil && s != r.stream && s.next == offset
+	goesOn := s != nil && s.next == offset
 	switch {
 	case r.outOfRange:
 		return OutOfRange
 	case goesOn && offset < c.Offset.V:
 		return 0 // it goes on where it was, and has not noticed that another member has the partition
-	case c.Offset.Known() && offset == c.Offset.V:
+	case offset == c.Offset.V:
 		return c.setBy
 	case i >= 0 && c.Offset.V < 0:
 		return CommitLost
@@ -281,7 +281,7 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 	if s.reason == OwnCommit && l.book.lossy.near(during) {
 		return // the capture can lack the whole connection that has read them
 	}
-	if l.end() > 0 && s.reason != Deleted {
+	if l.end() > 0 {
 		passed.To = min(passed.To, max(l.end(), r.Position.V))
 	}
 	missing := Ranges{passed}.without(r.delivered).without(l.aborted)

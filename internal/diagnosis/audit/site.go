@@ -31,7 +31,7 @@ type sites struct {
 func (l *Log) serve(end int64, x *exchange) {
 	last := l.server
 	l.server = x.conn
-	if last != nil && last != x.conn && last.broker != x.conn.broker {
+	if last != nil && last.broker != x.conn.broker {
 		isHandover := l.sites == nil && (x.client == last.client || x.client == l.writes.last.client)
 		l.visit(last)
 		l.visit(x.conn)

@@ -40,6 +40,7 @@ func names(_ *testing.T, s state.State) map[string]any {
 			rate, _ := f.Steps()
 			return fmt.Sprintf("%.0f to %.0f", rate.From, rate.To)
 		},
+		"rested":    func(until int) time.Duration { return r.RestedUntil(state.At(until)) },
 		"tenure":    func(offset, at int) model.Period { return l.Tenure(int64(offset), state.At(at)) },
 		"offsets":   func(from, to int) audit.Range { return audit.Range{From: int64(from), To: int64(to)} },
 		"invisible": func() audit.Ranges { return l.Invisible(10 * time.Second).Offsets },

@@ -18,7 +18,7 @@ type Topic struct {
 	id, formerID [16]byte
 	confirmed    time.Time // when id was last seen
 	sameUntil    time.Time // when the topic of the last generation was last seen
-	troubled     time.Time // of the last write that failed
+	calm         time.Time // troubleLasts after the last write that failed
 }
 
 func (b *Book) topic(name string) *Topic {

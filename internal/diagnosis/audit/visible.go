@@ -72,10 +72,7 @@ func (l *Log) isHeldBack() bool {
 func (l *Log) Invisible(least time.Duration) (d Damage) {
 	w := &l.visible
 	_, b := l.Around(w.highest)
-	if w.conn == nil || w.last != w.highest {
-		return d
-	}
-	if b == nil || b.Writer == nil {
+	if w.last != w.highest || b == nil || b.Writer == nil {
 		return d
 	}
 	from := later(time.Unix(0, b.known).In(w.asked.Location()), w.since.At)
