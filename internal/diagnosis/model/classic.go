@@ -101,7 +101,7 @@ func (c *Cluster) inside(name string, field tape.Value) tape.Value {
 func (c *Cluster) insideWith(n tape.Nester, name string, field tape.Value) tape.Value {
 	const versionSize = 2
 	spec, err := c.codec.Spec(name, 0)
-	if data := field.Bytes(); err == nil && len(data) > versionSize && field.Complete() {
+	if data := field.Bytes(); err == nil && len(data) > versionSize {
 		spec.Read(&c.tape, data[versionSize:], message.Body, n)
 		return c.tape.Body()
 	}
@@ -145,7 +145,7 @@ func (c *Cluster) syncGroup(x *exchange) {
 	if x.hasError("REBALANCE_IN_PROGRESS") {
 		m.noticed = x.Seen.At
 	}
-	if x.succeeded() && g.Type == ConnectType {
+	if x.succeeded() {
 		c.workersSync(x, g, m)
 	}
 	if !x.succeeded() || x.Missing > 0 || g.Type != consumerType { // there is no assignment that can be read

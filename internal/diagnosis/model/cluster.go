@@ -19,7 +19,8 @@ type Cluster struct {
 	// tell their nodes and partitions apart.
 	IDs    bounded.Set[string]
 	Quorum Quorum
-	// Asked reports that the traffic is that of kscope itself, which asks the cluster at intervals.
+	// Asked reports that the traffic is that of kscope itself, which asks the cluster at intervals. It must be set
+	// before the first exchange. All cursors then have a group.
 	Asked bool
 	// Memory is the limit of the state in bytes. An Asked cluster can have four times as much.
 	Memory int

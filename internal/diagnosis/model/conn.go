@@ -238,9 +238,9 @@ func (c *Cluster) waited(x *exchange) time.Duration {
 		end = info.Closed
 	}
 	d := end.Sub(x.Seen.At)
-	wait, waits := c.codec.Catalog.Wait(x.API)
+	_, waits := c.codec.Catalog.Wait(x.API)
 	switch {
-	case wait.Empty && x.request().Get("MaxWaitMs").Exists():
+	case x.request().Get("MaxWaitMs").Exists():
 		d -= milliseconds(x.request().Get("MaxWaitMs"))
 	case waits, x.API == "": // for other members, as long as their settings allow; or for an unknown time
 		d = 0
@@ -255,10 +255,8 @@ func (c *Cluster) Ended(info *capture.Conn) {
 		if conn.opener != nil && info.ClosedBy != "" {
 			conn.opener.Open--
 		}
-		if conn.Client != nil {
-			c.cuts(conn.Client, info)
-		}
-		if conn.Client != nil && conn.served {
+		c.cuts(conn.Client, info)
+		if conn.served {
 			c.closes(conn.Client, info)
 		}
 		if m := conn.member; m != nil && m.conn == info.Number && info.ClosedBy == capture.Client {
@@ -300,7 +298,7 @@ func (c *Cluster) refusedAt(e *Endpoint, a capture.Attempt) {
 func (c *Cluster) apiVersions(x *exchange) {
 	e := x.conn.Endpoint
 	isFresh := x.Seen.At.Sub(e.Versions.At) < versionsTime && len(e.Outages) == 0
-	if !x.succeeded() || x.Missing > 0 || isFresh {
+	if !x.succeeded() || isFresh {
 		return
 	}
 	newest := map[int]int{}

@@ -1,7 +1,6 @@
 package model
 
 import (
-	"iter"
 	"slices"
 	"time"
 
@@ -176,13 +175,13 @@ func (c *Cluster) groupCursor(client *Client, p *Partition) *Cursor {
 		last *Cursor
 		n    int
 	}
-	for u := range c.groupCursors(client, p) {
+	c.groupCursors(client, p, func(u *Cursor) {
 		found := &present
 		if m := client.groups[u.Group]; m != nil && (m.Left.Known() || !m.Closed.IsZero()) {
 			found = &former
 		}
 		found.last, found.n = u, found.n+1
-	}
+	})
 	if present.n == 0 {
 		present = former
 	}
@@ -192,22 +191,20 @@ func (c *Cluster) groupCursor(client *Client, p *Partition) *Cursor {
 	return present.last
 }
 
-// groupCursors yields the cursors of a partition in the groups of a client. Both can have very many groups, so it
+// groupCursors calls do for the cursors of a partition in the groups of a client. Both can have very many groups, so it
 // searches the shorter list.
-func (c *Cluster) groupCursors(client *Client, p *Partition) iter.Seq[*Cursor] {
-	return func(yield func(*Cursor) bool) {
-		if len(p.cursors) <= len(client.groups) {
-			for _, u := range p.cursors {
-				if _, ok := client.groups[u.Group]; ok && !yield(u) {
-					return
-				}
+func (c *Cluster) groupCursors(client *Client, p *Partition, do func(*Cursor)) {
+	if len(p.cursors) <= len(client.groups) {
+		for _, u := range p.cursors {
+			if _, ok := client.groups[u.Group]; ok {
+				do(u)
 			}
-			return
 		}
-		for g := range client.groups {
-			if u := c.cursors.Peek(cursorKey{group: g, partition: p}); u != nil && !yield(u) {
-				return
-			}
+		return
+	}
+	for g := range client.groups {
+		if u := c.cursors.Peek(cursorKey{group: g, partition: p}); u != nil {
+			do(u)
 		}
 	}
 }
@@ -349,6 +346,5 @@ func asksForAllTopics(offsetFetch tape.Value) bool {
 	if groups := offsetFetch.Get("Groups"); groups.Exists() {
 		offsetFetch = groups.Index(0)
 	}
-	topics := offsetFetch.Get("Topics")
-	return topics.Exists() && topics.IsNull()
+	return offsetFetch.Get("Topics").IsNull()
 }

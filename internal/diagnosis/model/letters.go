@@ -46,8 +46,8 @@ func (l *Letter) set(name, value []byte) {
 		l.due = numberIn(value)
 	}
 	for _, prefix := range letterPrefixes() {
-		if len(name) > len(prefix) && string(name[:len(prefix)]) == prefix {
-			l.setPart(name[len(prefix):], value, prefix[0] == '_')
+		if rest, ok := bytes.CutPrefix(name, []byte(prefix)); ok {
+			l.setPart(rest, value, prefix[0] == '_')
 			return
 		}
 	}
@@ -106,9 +106,7 @@ func letterOf(r *record.Record) (l Letter, ok bool) {
 
 // writesLetters reports whether a client is the one for the dead letters of a task of Connect, which
 // have no headers by default.
-func writesLetters(c *Client) bool {
-	return c != nil && strings.HasPrefix(c.ID, "connector-dlq-producer-")
-}
+func writesLetters(c *Client) bool { return strings.HasPrefix(c.ID, "connector-dlq-producer-") }
 
 // isOfFramework reports whether a record in the sample of a topic shows that all of them are worth reading.
 // The client is nil for a fetched record.
@@ -116,8 +114,8 @@ func isOfFramework(r *record.Record, client *Client) bool {
 	if bytes.HasPrefix(r.Key, []byte("status-")) && bytes.Contains(r.Value, []byte(`"worker_id"`)) {
 		return true
 	}
-	if r.Headers.Count == 0 || client == nil {
-		return writesLetters(client)
+	if client == nil {
+		return false
 	}
 	_, ok := letterOf(r)
 	return ok || writesLetters(client)

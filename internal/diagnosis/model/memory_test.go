@@ -123,10 +123,10 @@ func TestForgetKeepsWatchingOtherFailures(t *testing.T) {
 func TestEssentialAPIs(t *testing.T) {
 	c := model.New(codec)
 	var got []bool
-	for _, name := range []string{"Produce", "Metadata", "LeaveGroup", "Vote", "DescribeGroups", "CreateTopics", ""} {
+	for _, name := range []string{"Produce", "Metadata", "LeaveGroup", "Vote", "DescribeGroups", "CreateTopics", "", "DescribeAcls"} {
 		got = append(got, c.IsEssential(name))
 	}
-	if want := "[true true false false false false false]"; fmt.Sprint(got) != want {
+	if want := "[true true false false false false false false]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
 }

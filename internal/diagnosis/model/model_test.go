@@ -79,6 +79,7 @@ func names(t *testing.T, s state.State) map[string]any {
 		"until":  func(p *model.Partition) time.Time { return p.Held.Until() },
 		"lag":    func(u *model.Cursor) string { return fmt.Sprint(u.Lag()) },
 		"offset": func(u *model.Cursor) string { return fmt.Sprint(u.Offset()) },
+		"unread": func(u *model.Cursor, offset int) int64 { return u.Unread(int64(offset)) },
 		"writer": func(offset int) string {
 			r, ok := c.Partition(place).WriterOf(int64(offset))
 			return fmt.Sprint(r.From, r.To, ok)

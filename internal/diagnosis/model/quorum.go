@@ -55,7 +55,7 @@ type Step struct {
 // they have a leader. A controller sends them when it returns from a pause.
 func (e *Election) isRefused() bool {
 	mayCount := func(s Step) bool { return !s.PreVote || s.Granted || s.Answered.IsZero() }
-	return len(e.Steps) > 0 && !slices.ContainsFunc(e.Steps, mayCount)
+	return !slices.ContainsFunc(e.Steps, mayCount)
 }
 
 // current returns the election that has not ended, or nil.

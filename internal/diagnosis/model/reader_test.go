@@ -53,4 +53,10 @@ func TestAddressesOfAnEndpoint(t *testing.T) {
 			t.Errorf("%q as %q: %v", test.name, test.addr, got)
 		}
 	}
+	addr := netip.MustParseAddrPort("10.0.0.9:9092")
+	for _, e := range []model.Endpoint{{Addr: addr, Shared: true}, {Addr: addr, Name: "a:9092", Routed: true}} {
+		if e.Matches(addr.String()) {
+			t.Errorf("the address of a router is that of a broker: %+v", e)
+		}
+	}
 }

@@ -106,7 +106,7 @@ func mayBeJava(c *Client) bool {
 
 // setClient sets the role of a client, unless it has one.
 func (r *Roles) setClient(c *Client, role framework.Role) {
-	if !role.Known() || c == nil {
+	if c == nil {
 		return
 	}
 	if mayBeJava(c) && !r.clients[c].Known() {
@@ -117,7 +117,7 @@ func (r *Roles) setClient(c *Client, role framework.Role) {
 
 // setGroup sets the framework of a group, unless it has one.
 func (r *Roles) setGroup(g *Group, role framework.Role) {
-	if role.Known() && !r.groups[g].Known() {
+	if !r.groups[g].Known() {
 		r.groups[g] = role
 	}
 }
@@ -179,7 +179,7 @@ func (r *Roles) reads(role framework.Role, g *Group) {
 func (r *Roles) share(g *Group) {
 	for _, m := range g.everyMember() {
 		role := r.groups[g]
-		if own := subscribed(m, r.Topic); role.Known() && own.Framework == role.Framework {
+		if own := subscribed(m, r.Topic); own.Framework == role.Framework {
 			role.Name = own.Name
 		}
 		r.setClient(m.Client, role)
@@ -192,7 +192,7 @@ func (r *Roles) share(g *Group) {
 func subscribed(m *Member, roleOf func(topic string) framework.Role) (role framework.Role) {
 	for i, name := range m.Topics {
 		next := roleOf(name)
-		if !next.Known() || i > 0 && next != role {
+		if i > 0 && next != role {
 			return framework.Role{}
 		}
 		role = next

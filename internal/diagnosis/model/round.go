@@ -98,7 +98,7 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 		return last.Before(since) || !r.Incomplete && last.Before(r.Began)
 	})
 	remove(c.cursors, func(u *Cursor) bool {
-		if !u.Partition.Kept() || u.Group == nil || !u.Group.Kept() {
+		if !u.Partition.Kept() || !u.Group.Kept() {
 			return true
 		}
 		isDeleted := u.Committed.At.Before(r.Began) && !u.Group.Polled.At.Before(r.Began) && !r.Incomplete

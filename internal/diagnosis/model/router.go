@@ -184,7 +184,7 @@ func (c *Cluster) Cede(e *traffic.Event) {
 	if conn.opener != nil {
 		conn.opener.Open--
 	}
-	if client := conn.Client; client != nil && len(client.Learned) == 0 && client.Work.Count+client.Batches == 0 {
+	if client := conn.Client; len(client.Learned) == 0 && client.Work.Count+client.Batches == 0 {
 		c.clients.Remove(client)
 	}
 }

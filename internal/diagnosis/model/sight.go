@@ -40,9 +40,6 @@ func (c *Cluster) followSight(r *traffic.Round) {
 		}
 	}
 	for _, u := range c.cursors.Values() {
-		if u.Group == nil {
-			continue
-		}
 		length, wasMissed := last.stood[u]
 		isMissed := u.Group.IsReturning(r.Began) || u.Partition.End.IsOld(r.Began)
 		if !isMissed && !wasMissed {
@@ -62,7 +59,7 @@ func (c *Cluster) followSight(r *traffic.Round) {
 // their sessions join again, and the coordinator waits for their old ones, which are no longer than the outage was.
 func (g *Group) IsReturning(t time.Time) bool {
 	const longestSession = time.Minute // the default is 45 s
-	return !g.Missed.To.IsZero() && t.Sub(g.Missed.To) <= min(g.Missed.Length(t), longestSession)
+	return t.Sub(g.Missed.To) <= min(g.Missed.Length(t), longestSession)
 }
 
 // stoodAt returns for how long a cursor had not moved at a time although records waited.

@@ -60,13 +60,10 @@ func (m *Member) reports(now []Condition, s Seen) {
 func (c *Cluster) streamsStatus(x *exchange, m *Member) {
 	const longest = 300 // characters
 	response := x.response()
-	if list := response.Get("ActiveTasks"); list.Exists() && !list.IsNull() {
+	if !response.Get("ActiveTasks").IsNull() {
 		m.Tasks = c.listedTasks(response)
 	}
 	list := response.Get("Status")
-	if !list.Exists() || !list.Complete() {
-		return
-	}
 	var now []Condition
 	if list.IsNull() {
 		now = m.Conditions

@@ -174,7 +174,7 @@ func (c *Cluster) sample(x *exchange, p *Partition, data []byte, base int64, cli
 		}
 		t.isReadFully = t.isReadFully || isOfFramework(r, client)
 		// A consumer can get records before their producer gets its response.
-		again := client != nil && offset >= 0 && offset < p.fetched
+		again := offset >= 0 && offset < p.fetched
 		t.count(Format{Format: format.Of(r.Value), Place: p.Place, Offset: offset, Writer: client}, x.Seen, again)
 		if client == nil {
 			p.fetched = offset + 1

@@ -50,9 +50,9 @@ func (c *Cluster) readings() (all []reading, offsets map[reading]int) {
 		offsets[r] = before + n
 	}
 	for _, u := range c.Cursors() {
-		if _, ok := u.Offset(); u.Group != nil && ok {
+		if _, ok := u.Offset(); ok {
 			add(reading{u.Group, u.Partition.Topic}, 1)
-		} else if u.Group != nil && u.Owner != nil {
+		} else if u.Owner != nil {
 			add(reading{u.Group, u.Partition.Topic}, 0)
 		}
 	}
