@@ -10,6 +10,7 @@ func TestNames(t *testing.T) {
 	present := Present{}
 	present.Add(Role{Framework: Match(Protocol, "stream").Framework, App: "word-count"})
 	present.Add(Match(Client, "eu-rides-enumerator-admin-client"))
+	present.Add(Match(Topic, "pay-dlt"))
 	for _, c := range []struct {
 		kind        Kind
 		name        string
@@ -29,8 +30,8 @@ func TestNames(t *testing.T) {
 		{Transaction, "eu-out-0-17", "flink sink eu-out", "flink sink eu-out"},
 		{Client, "producer-1", "", ""},
 		{Client, "consumer-spark-kafka-source-0f8fad5b--1234-executor-2", "spark executor", ""},
-		{Topic, "pay-retry-4000", "spring retry", ""},
-		{Topic, "pay-retry", "", ""},
+		{Topic, "pay-retry-4000", "spring retry", "spring retry"},
+		{Topic, "pay-retry", "", "spring retry"},
 	} {
 		text := func(r Role) string { return strings.TrimSpace(r.ID() + " " + r.Name + " " + r.App) }
 		alone, with := text(Match(c.kind, c.name)), text(present.Match(c.kind, c.name))
@@ -41,7 +42,7 @@ func TestNames(t *testing.T) {
 }
 
 func TestInvalidData(t *testing.T) {
-	for _, field := range []string{"client: x", "normal: x", "colour: x", "commits: often", "maybe client a: x-{app}"} {
+	for _, field := range []string{"client: x", "normal: x", "colour: x", "colour red: x", "doubt: x", "commits: often", "maybe client a: x-{app}"} {
 		if _, err := parse("id\n  " + field); err == nil || !strings.Contains(err.Error(), "frameworks.txt:2") {
 			t.Errorf("%s: got %v, want an error with its line", field, err)
 		}

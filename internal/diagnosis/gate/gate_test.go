@@ -28,3 +28,20 @@ func TestAllowedCauseTakesItsEffectsButNoDamage(t *testing.T) {
 		t.Errorf("failed: %q; %+v", failed, v)
 	}
 }
+
+func TestWhatAnAllowanceAccepts(t *testing.T) {
+	found := []finding.Finding{{Rule: "lag", Severity: finding.Error, Subject: finding.Subject{Topic: "orders", Client: "app[1]"}}}
+	rules := []string{"lag", "loss"}
+	for text, want := range map[string]bool{
+		"lag": true, "lag:ord*": true, "lag:app[1]": true, "lag:refunds": false, "loss": false, "loss:orders": false,
+	} {
+		a, err := gate.ParseAllowance(text, rules)
+		g := gate.Gate{Allowed: []gate.Allowance{a}}
+		if got := len(g.Judge(found, nil).Allowed) == 1; got != want || err != nil {
+			t.Errorf("%s: accepted: %t; %v", text, got, err)
+		}
+	}
+	if a, err := gate.ParseAllowance("lag: ", rules); err == nil {
+		t.Errorf("an empty subject gives %v, which accepts all", a)
+	}
+}

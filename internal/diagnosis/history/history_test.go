@@ -3,6 +3,7 @@ package history_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,8 +86,75 @@ func TestTimeOfClients(t *testing.T) {
 	}
 }
 
-func TestLimit(t *testing.T) {
-	if h := record(t, 0, "shop produce orders/0-1099"); len(h.Partitions) != 1000 || !h.IsFull {
-		t.Errorf("%d partitions; full: %t", len(h.Partitions), h.IsFull)
+func TestLimits(t *testing.T) {
+	long := strings.Repeat("n", 1025)
+	for _, test := range []struct {
+		statements          string
+		partitions, clients int
+	}{
+		{"shop produce orders/0-1099", 1000, 1},
+		{"shop produce orders/0-999\nshop produce late/0 took=1s", 1000, 1},
+		{"shop produce orders/0 " + long + "/0", 1, 1},
+		{long + " metadata", 0, 0},
+		{"repeat 501\nc{{i}} metadata\nend\nc0 metadata", 0, 500},
+	} {
+		h := record(t, 0, test.statements)
+		if len(h.Partitions) != test.partitions || len(h.Clients) != test.clients || !h.IsFull {
+			t.Errorf("%.40s: %d partitions, %d clients; full: %t", test.statements, len(h.Partitions), len(h.Clients), h.IsFull)
+		}
+		if test.clients == 500 && history.Sum(h.Clients[0].Steps).Exchanges != 2 {
+			t.Error("a known client is left out once the history is full")
+		}
+	}
+}
+
+// TestWhichLinesThereAre compares the group and the reader of each, its last offsets, and the end of the deliveries.
+func TestWhichLinesThereAre(t *testing.T) {
+	const described = `tool call ConsumerGroupDescribe@0 {} -> {"groups":[{"groupId":"billing","groupState":"Stable","members":` +
+		`[{"memberId":"a","clientId":"far","assignment":{"topicPartitions":[{"topicName":"orders","partitions":[0]}]}}]}]}`
+	for _, test := range []struct{ statements, want string }{
+		{"app join assigned=orders/0", "/ 9 -1 -1 0s"},
+		{"app fetch orders/0 n=2", "/app 9 2 -1 0s"},
+		{"app fetch orders/0 n=2\nwait 1s\napp+b fetch orders/0 n=2", "/app 9 4 -1 1s"},
+		{"app commit orders/0=3 unwritten/0=3", "billing/app 9 -1 3 0s"},
+		{"tool committed orders/0=3", "billing/ 9 -1 3 0s"},
+		{"app fetch orders/0 n=2\napp commit orders/0", "/app 9 2 -1 0s, billing/app 9 -1 2 0s"},
+		{"app fetch orders/0 n=2\napp commit orders/0\napp fetch orders/0 n=2", "billing/app 9 4 2 0s"},
+		{"app join assigned=orders/0\napp fetch orders/0\napp fetch orders/0\nwait 5s\napp fetch orders/0", "billing/app 9 9 -1 5s"},
+		{described + "\napp commit orders/0=3\nwait 5s\napp fetch other/0 hw=-1", "billing/app 9 -1 3 0s"},
+		{"app fetch orders/0 version=13\nwait 1s\napp metadata orders version=12", "/ 9 -1 -1 0s"},
+	} {
+		h := record(t, 0, "shop produce orders/0 n=2\nshop produce orders/0 n=2\nshop produce orders/0 n=5\n"+test.statements)
+		var got []string
+		for _, p := range h.Partitions {
+			l := &p.Lines
+			until := max(l[history.Delivered].Until.Sub(h.Start), 0).Round(time.Second)
+			got = append(got, fmt.Sprint(p.Group, "/", p.Reader, " ", l[history.Written].Last(), l[history.Delivered].Last(), l[history.Committed].Last(), until))
+		}
+		if strings.Join(got, ", ") != test.want {
+			t.Errorf("%s: got %q, want %s", test.statements, got, test.want)
+		}
+	}
+}
+
+func TestPartitionsLeaveWithTheirSamples(t *testing.T) {
+	h := record(t, time.Minute, "shop produce old/0\nrepeat 20 every 10s\nshop produce orders/0\nend")
+	if len(h.Partitions) != 1 || h.Partitions[0].Topic != "orders" {
+		t.Errorf("%d partitions", len(h.Partitions))
+	}
+	h = record(t, time.Minute, "repeat 20 every 10s\nshop metadata\nend\nshop produce orders/0")
+	if len(h.Partitions) != 1 || !h.IsCut {
+		t.Errorf("%d partitions after the first samples were dropped: %t", len(h.Partitions), h.IsCut)
+	}
+}
+
+func TestNetworkHasItsOwnPartOnceItWasMeasured(t *testing.T) {
+	for statements, want := range map[string]bool{
+		"hidden\napp connect\nend\napp metadata":                                      false,
+		"network trip=10ms\napp metadata\nhidden\napp+b connect\nend\napp+b metadata": true,
+	} {
+		if got := record(t, 0, statements).Clients[0].Divided; got != want {
+			t.Errorf("%s: %t", statements, got)
+		}
 	}
 }

@@ -67,7 +67,7 @@ func New(span time.Duration) *Recorder {
 
 // Advance takes the samples up to a time. It must be called before the model gets an exchange that ends then.
 func (r *Recorder) Advance(now time.Time) {
-	if now.Before(r.next) || now.IsZero() {
+	if now.Before(r.next) {
 		return
 	}
 	if r.start.IsZero() {

@@ -67,7 +67,7 @@ type conn struct {
 
 	last      time.Time // end of its last exchange
 	skipped   int64     // see exchange.lacking
-	throttled time.Time // when it last got a throttle
+	calm      time.Time // throttleTime after its last throttle
 	writes    Class     // of its Produce requests
 	hasWrites bool
 	beat      time.Time     // its last heartbeat
@@ -141,9 +141,7 @@ func (a *Account) Add(e *traffic.Event, client *model.Client) {
 // throttleTime is how long after a throttle the delays of a connection can be its effect.
 const throttleTime = 30 * time.Second
 
-func (c *conn) isThrottled(now time.Time) bool {
-	return !c.throttled.IsZero() && now.Sub(c.throttled) < throttleTime
-}
+func (c *conn) isThrottled(now time.Time) bool { return now.Before(c.calm) }
 
 func (a *Account) answered(x *exchange) {
 	c := x.conn
@@ -156,7 +154,7 @@ func (a *Account) answered(x *exchange) {
 		c.path.transfers(x)
 	}
 	if x.Throttle > 0 {
-		c.throttled = x.end.At
+		c.calm = x.end.At.Add(throttleTime)
 	}
 	class := x.class()
 	own := x.own(class)

@@ -9,7 +9,9 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/state"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
 
@@ -128,5 +130,19 @@ func TestOverlap(t *testing.T) {
 		if got := timing.Overlap(period(3, 5), other); got != want {
 			t.Errorf("%v: got %v", other, got)
 		}
+	}
+}
+
+func TestConnectionOutlivesItsEvictedParties(t *testing.T) {
+	c := model.New(codec)
+	a := timing.New(c)
+	scene.Record(t, codec, "app metadata\napp metadata").Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) {
+		a.Add(e, c.Add(e))
+		for i := 0; e.Number == 1 && i < 20_000; i++ {
+			a.Observed(&capture.Interval{Conn: &capture.Conn{Number: 100 + i, Broker: netip.AddrPortFrom(netip.IPv6Loopback(), uint16(i))}})
+		}
+	}})
+	if b := a.Broker(broker); b == nil || b.Times[timing.Lookup].All.N != 1 || a.Evicted() == nil {
+		t.Errorf("the broker has %+v after the eviction of %v", b, a.Evicted())
 	}
 }
