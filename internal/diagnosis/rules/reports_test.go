@@ -69,10 +69,10 @@ func reportNames(r *rules.Report) map[string]any {
 		"happened": func(text string) bool {
 			return slices.ContainsFunc(r.Timeline(), func(m rules.Moment) bool { return strings.Contains(m.Text, text) })
 		},
-		"held": func() int { _, n := r.Changes(); return n },
+		"held":    func() int { _, n := r.Changes(); return n },
 		"verdict": func() string { text, _ := r.Verdict(); return text },
-		"proves": func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Proof, "\n"), text) },
-		"unseen": func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Unseen, "\n"), text) },
+		"proves":  func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Proof, "\n"), text) },
+		"unseen":  func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Unseen, "\n"), text) },
 	}
 }
 
