@@ -51,7 +51,6 @@ func Run(ctx context.Context, o Options, out io.Writer) (share int, err error) {
 		}
 		tests = append(tests, found...)
 	}
-	slices.SortFunc(tests, func(a, b test) int { return cmp.Compare(a.cost, b.cost) })
 	if o.Quick {
 		return undecided(tests, clauses, out)
 	}

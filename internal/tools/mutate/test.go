@@ -1,6 +1,7 @@
 package mutate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -18,6 +19,8 @@ type test struct {
 	program, dir, name string
 	took, cost         time.Duration       // on the clock and of the processor
 	decided            map[string][]string // by the number of a clause, the test or subtests in which it decided
+	subtests           int                 // with itself
+	failed             string              // the last one that has noticed a clause
 	unlogged           bool                // any clause can decide
 }
 
@@ -43,6 +46,7 @@ func (t *test) measure(ctx context.Context) error {
 	}
 	t.took, t.cost = time.Since(start), cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime()
 	output, err := os.ReadFile(name)
+	t.subtests = strings.Count(string(output), "\x16=== RUN")
 	t.decided = decisions(string(output), t.name, t.cost >= slow)
 	return err
 }
@@ -87,27 +91,55 @@ func (t *test) command(ctx context.Context, names []string, setting string) *exe
 	return cmd
 }
 
+// trial is a part of a test.
+type trial struct {
+	*test
+	names []string
+	cost  time.Duration // a guess
+}
+
+// trials returns the parts of a test in which a clause decided. The siblings of the subtest that has failed last
+// are a part of their own, since they are likely to notice the next clause too.
+func (t *test) trials(clause string) (all []trial) {
+	if t.unlogged {
+		return []trial{{t, []string{t.name}, t.cost}}
+	}
+	parts := map[bool][]string{}
+	for _, name := range t.decided[clause] {
+		isLikely := path.Dir(name) == path.Dir(t.failed)
+		parts[isLikely] = append(parts[isLikely], name)
+	}
+	for _, names := range parts {
+		cost := t.cost
+		if names[0] != t.name {
+			cost = t.cost * time.Duration(len(names)) / time.Duration(t.subtests)
+		}
+		all = append(all, trial{t, names, cost})
+	}
+	return all
+}
+
+var failedLine = regexp.MustCompile(`\x16--- FAIL: (\S+)`)
+
 // survives returns why no test notices that the clause with a number is disabled, or "" if one does.
-// That test moves to the front, since it is likely to notice the next clause too.
 func survives(ctx context.Context, tests []test, clause string) (why string) {
+	var all []trial
+	for i := range tests {
+		all = append(all, tests[i].trials(clause)...)
+	}
+	slices.SortFunc(all, func(a, b trial) int { return cmp.Compare(a.cost, b.cost) })
 	var tried []string
-	for i, t := range tests {
-		names := t.decided[clause]
-		if t.unlogged {
-			names = []string{t.name}
-		}
-		if names == nil {
-			continue
-		}
+	for _, t := range all {
 		limited, cancel := context.WithTimeout(ctx, 10*t.took+time.Minute) // a loop can lose its end
-		err := t.command(limited, names, offVariable+"="+clause).Run()
+		output, err := t.command(limited, t.names, offVariable+"="+clause).Output()
 		cancel()
+		if match := failedLine.FindSubmatch(output); match != nil {
+			t.failed = string(match[1])
+		}
 		if err != nil {
-			copy(tests[1:], tests[:i])
-			tests[0] = t
 			return ""
 		}
-		tried = append(tried, names...)
+		tried = append(tried, t.names...)
 	}
 	if tried == nil {
 		return "it decides nothing in any test"
