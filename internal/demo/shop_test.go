@@ -117,7 +117,7 @@ func TestFindings(t *testing.T) {
 		{refunds, []string{behind, rare}},
 		{30 * time.Second, []string{mixed, stuck, behind, rare}},
 		{lasts, []string{mixed, stuck, behind, rare}},
-		{cycle, []string{mixed, passed, rare}},
+		{cycle, []string{mixed, passed, rare, "records-late analytics clicks"}},
 		{cycle + time.Minute, []string{mixed, passed, stuck, behind, rare}},
 	} {
 		r := y.diagnose(t, c, test.at)

@@ -88,7 +88,7 @@ func (b *Book) ask(l *Log, offset int64, x *exchange) {
 	}
 	next := &stream{conn: c, reading: r, next: offset}
 	r.takesTurn(s, next)
-	r.takesOver(next)
+	r.takesOver(s, next)
 	r.move(s, offset, x)
 	if c.streams == nil {
 		c.streams = map[*Log]*stream{}

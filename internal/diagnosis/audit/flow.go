@@ -26,6 +26,8 @@ type Flow struct {
 	conn    *conn // of the last batch
 	width   time.Duration
 	buckets []bucket
+
+	wasPrompt bool // see Late
 }
 
 // bucket is a part of the time of a Flow.
@@ -75,6 +77,9 @@ func (b *Book) flow(l *Log, h *record.Batch, x *exchange) {
 		if !f.Codec.Known() || f.Codec.V != h.Codec {
 			f.Before, f.Codec = f.Codec, model.Value[record.Codec]{V: h.Codec, Seen: x.start()}
 		}
+	}
+	if r := l.replyTo(x); r != nil && r.Error != 0 {
+		return // retries are no rate of the application
 	}
 	at := f.bucketAt(model.Elapsed(f.First, x.At))
 	at.records, at.bytes = at.records+int64(max(h.Count, 0)), at.bytes+h.Size

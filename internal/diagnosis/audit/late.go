@@ -7,17 +7,37 @@ import (
 	"github.com/kscope/kscope/record"
 )
 
-// A record is prompt if a consumer gets it within Prompt of its timestamp, and late after LateAfter.
+// A record is prompt if it passes a stage within Prompt of its timestamp, and late if the stage takes LateAfter.
 const (
 	Prompt    = time.Second
-	LateAfter = 5 * time.Second
+	LateAfter = 3 * time.Second
 )
 
-// Late is records that a consumer has got late, although it got an earlier one promptly. That shows that
-// it is no batch job, and that the timestamps are not copied from older records.
+// Late is records that have passed a stage late, although an earlier one was prompt. That shows that
+// the client is no batch job, and that the timestamps are not copied from older records.
 type Late struct {
 	Damage
-	Longest time.Duration
+	Longest time.Duration // from a timestamp
+	// InRequest is the part of Longest that the last request of a producer took.
+	InRequest time.Duration
+}
+
+func (l *Late) add(offsets Range, made time.Time, x *exchange) {
+	l.Damage.add(Ranges{offsets}, x.client, x.end)
+	l.First = slices.MinFunc([]time.Time{l.First, made.In(x.At.Location())}, time.Time.Compare)
+	if age := x.end.At.Sub(made); age > l.Longest {
+		l.Longest, l.InRequest = age, min(x.end.At.Sub(x.At), age)
+	}
+}
+
+// age adds a batch that the broker has acknowledged for a flow.
+func (l *Log) age(f *Flow, b *Batch, x *exchange) {
+	switch millis := x.end.At.UnixMilli() - b.first; {
+	case max(millis, -millis) < Prompt.Milliseconds():
+		f.wasPrompt = true
+	case millis >= LateAfter.Milliseconds() && f.wasPrompt && b.first > f.First.UnixMilli():
+		l.own().Late.add(b.Range, time.UnixMilli(b.first), x)
+	}
 }
 
 // age adds a batch that the consumer gets for the first time.
@@ -25,11 +45,31 @@ func (r *Reading) age(h *record.Batch, got Range, x *exchange) {
 	made := time.UnixMilli(h.MaxTimestamp)
 	switch age := x.end.At.Sub(made); {
 	case age.Abs() < Prompt:
-		r.wasPrompt = true
-	case age >= LateAfter && r.wasPrompt && made.After(r.FirstReceived.At):
-		late := &r.own().Late
-		late.add(Ranges{got}, x.client, x.end)
-		late.Longest = max(late.Longest, age)
-		late.First = slices.MinFunc([]time.Time{late.First, made.In(x.At.Location())}, time.Time.Compare)
+		r.WasPrompt = true
+	case age < LateAfter, !r.WasPrompt, !made.After(r.FirstReceived.At):
+	case r.Log.isNew(got.From, x): // an earlier stage has taken the time
+	default:
+		r.own().Late.add(got, made, x)
 	}
 }
+
+// isNew reports whether the record at an offset was acknowledged less than LateAfter before an exchange, and late.
+func (l *Log) isNew(offset int64, x *exchange) bool {
+	age, _ := l.Partition.Age(offset, x.end.At)
+	return age < LateAfter && l.Late.Offsets.Has(offset)
+}
+
+// Waiting returns the records in the log that the consumer has neither got nor passed.
+func (r *Reading) Waiting() Ranges {
+	from := max(r.frontier, r.Position.V, r.Commits.Offset.V)
+	return r.Log.stored.Within(Range{from, beyond}).without(r.Log.aborted)
+}
+
+// IsConnected reports whether the connection of the last Fetch is still open.
+func (r *Reading) IsConnected() bool { return r.stream != nil && !r.stream.conn.closed }
+
+// IsAttached reports whether the consumer has an open connection to the broker that has served it.
+func (r *Reading) IsAttached() bool { return r.stream.isOpen() }
+
+// IsRedirected reports whether the last response has sent the consumer to another broker.
+func (r *Reading) IsRedirected() bool { return r.stream != nil && r.stream.left }

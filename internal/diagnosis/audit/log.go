@@ -48,6 +48,7 @@ type Losses struct {
 	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
 	Unread     Damage // see UnreadAtDeletion
 	Corrupt    Damage // delivered in batches with a wrong checksum
+	Late       Late   // acknowledged
 	// Dropped were aborted with a commit of their input, which a later transaction has passed instead of repeating it.
 	Dropped Damage
 	// Future and Ancient are records whose timestamps are far from the time of the capture.

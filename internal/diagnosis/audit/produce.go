@@ -128,6 +128,7 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 	if l.acknowledge(&b, x) || w.last.base == b.From && b.producer < 0 {
 		l.book.Acknowledged += b.Len() * x.Weight
 		l.date(&b, x.end)
+		l.age(x.conn.flow, &b, x)
 		if b.Transactional {
 			l.book.transaction(b.producer).wrote(l, b.Range)
 		}

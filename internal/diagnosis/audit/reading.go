@@ -24,6 +24,8 @@ type Reading struct {
 	Began   model.Value[int64] // the first Position
 	// IsNew reports that its group had no committed offset when it began.
 	IsNew bool
+	// WasPrompt reports that it has got a record promptly; see Late.
+	WasPrompt bool
 
 	stream     *stream // the last one
 	delivered  Ranges
@@ -37,7 +39,6 @@ type Reading struct {
 	skipped    *[reasons]Damage // of the skips that were settled; nil if there are none
 	listed     [2]listing
 	outOfRange bool
-	wasPrompt  bool // see Late
 
 	uncommitted bool // it does not wait for transactions
 }
@@ -135,7 +136,7 @@ func (r *Reading) inherit(old *Reading) {
 	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
 	r.frontier, r.anchored = max(r.frontier, old.frontier), old.anchored
 	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
-	r.Began, r.wasPrompt = old.Began, old.wasPrompt
+	r.Began, r.WasPrompt = old.Began, old.WasPrompt
 	r.FirstReceived, r.Commits.cut, r.Commits.moved = old.FirstReceived, old.Commits.cut, old.Commits.moved
 	if r.stream != nil {
 		r.stream.reading = r

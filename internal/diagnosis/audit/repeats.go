@@ -12,7 +12,7 @@ type Repeats struct {
 	// Shared are those that a consumer got while its Rival was reading the partition too.
 	Shared Damage
 	Rival  *model.Client
-	// Uncommitted are those that a consumer got after Restarts, because the last one had ended without committing them.
+	// Uncommitted are those that a consumer got after Restarts, or changes of the member, because the last one had not committed them.
 	Uncommitted Damage
 	Restarts    int
 
@@ -40,11 +40,16 @@ func (r *Reading) takesTurn(s, next *stream) {
 // Fetch that was still open when it stopped in order.
 const commitDue = time.Second
 
-// takesOver notes the records that a new stream gets again, because the last one ended without a commit.
-func (r *Reading) takesOver(next *stream) {
+// takesOver notes the records that a new stream gets again, because the last one ended or lost the partition without a commit.
+func (r *Reading) takesOver(s, next *stream) {
 	c := &r.Commits
-	if r.stream == nil || !r.stream.conn.closed || c.Offset.V != next.next {
+	if r.stream == nil || c.Offset.V != next.next {
 		return
+	}
+	hasAsked := c.asked.V == next.conn.client && (s == nil || c.asked.At.After(s.at))
+	isHandover := hasAsked && r.Client != next.conn.client
+	if r.IsConnected() && !isHandover {
+		return // it has gone back by itself, or two consumers take turns
 	}
 	isDue := c.Offset.Known() && r.Received.At.Sub(c.Offset.At) >= commitDue
 	if isDue && next.next >= r.resumed && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {

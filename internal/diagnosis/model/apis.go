@@ -14,6 +14,7 @@ type api struct {
 	work         bool                      // it goes to a leader or coordinator, not to any broker
 	tool         bool                      // it reports state, and clients work without it
 	bulky        bool                      // its messages are mostly records
+	step         bool                      // clients must get through it before they can read or write
 	other        bool                      // it stands for all APIs that the model does not know
 	needs        extent                    // of messages that were captured in part
 	used         Evidence
@@ -69,6 +70,9 @@ func newAPIs() map[string]*api {
 		"DeleteShareGroupState", "ReadShareGroupStateSummary",
 	} {
 		all[name] = &api{betweenNodes: true}
+	}
+	for _, name := range []string{"InitProducerId", "AddPartitionsToTxn", "AddOffsetsToTxn", "JoinGroup", "SyncGroup", "ConsumerGroupHeartbeat"} {
+		all[name].step = true
 	}
 	for _, name := range administrativeAPIs() {
 		all[name] = &api{read: (*Cluster).administer, tool: true}

@@ -20,6 +20,8 @@ type Client struct {
 	User       string
 	IsNode     bool // a broker or controller
 	HasHeaders bool // of requests; without them, its id is unknown
+	// HasTransferred reports that it has sent a request to read or write records.
+	HasTransferred bool
 
 	Requests    int64    // with weights
 	Connections Evidence // that began in the traffic
@@ -54,6 +56,8 @@ type Errands struct {
 	Metadata, AllTopics Evidence
 	MetadataBytes       int64    // of the responses
 	Coordinators        Evidence // responses with the address of a coordinator
+	Approach            Approach
+	LongestWait         Wait
 }
 
 // Name returns the id of the client, or else its host.

@@ -48,6 +48,7 @@ type Cluster struct {
 	learned      bounded.Set[string] // the last Client.Learned, which other clients can share
 	wholeLogs    map[Place]*traffic.Backlog
 	sight        sight
+	twins        twins
 
 	codec     *message.Codec
 	apis      map[string]*api
@@ -78,6 +79,7 @@ func (c *Cluster) Add(e *traffic.Event) *Client {
 	x.positions, x.partition = x.positions[:0], nil
 	c.Advance(e.At)
 	c.Advance(x.Seen.At)
+	c.joinTwins()
 	c.identify(x)
 	a := c.apiNamed(e.API)
 	if a.betweenNodes {
@@ -92,6 +94,11 @@ func (c *Cluster) Add(e *traffic.Event) *Client {
 			c.APIs[e.API] = &a.used
 		}
 		a.used.Add(x.Seen, e.Weight)
+	}
+	if a.step {
+		c.approaches(x)
+	} else if a.bulky && a.work {
+		x.client.transfers()
 	}
 	if e.Failed() || len(x.client.failing) > 0 {
 		c.judge(x)

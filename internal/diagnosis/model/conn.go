@@ -39,6 +39,8 @@ type Unanswered struct {
 	Endpoint *Endpoint
 	API      string
 	Topic    string        // the first one, or ""
+	Size     int           // in bytes
+	Age      time.Duration // of its connection at the end; 0 if unknown
 	Quiet    time.Duration // time without traffic before it; 0 if unknown
 	Waited   time.Duration // until the connection or the traffic ended, beyond the wait that it allowed
 	ClosedBy capture.Party // "" if the connection is open
@@ -60,9 +62,11 @@ type Endpoint struct {
 	Shared, Routed bool
 
 	Responses Evidence
+	Largest   int // the size of the largest request that got one
 	// Anonymous and Authenticated report that it has served a connection without and with SASL.
 	Anonymous, Authenticated bool
 	HasWorked                bool            // it has responded as a leader or coordinator
+	ServesClients            bool            // also to a client that is no node
 	Mechanisms               Value[[]string] // of SASL that it offers
 	Versions                 Value[map[int]int]
 
@@ -122,9 +126,10 @@ func (c *Cluster) converse(x *exchange, a *api) {
 	}
 	conn.last, conn.holes = x.Seen.At, x.Event.Exchange.Conn.Holes
 	c.responds(x, e)
+	e.Largest = max(e.Largest, x.Sent)
 	if a.work {
 		x.client.Work.Add(x.Seen, x.Weight)
-		e.HasWorked = true
+		e.HasWorked, e.ServesClients = true, e.ServesClients || !x.client.IsNode
 	}
 	if conn.served || a.setUp {
 		conn.greeted = true
@@ -218,9 +223,12 @@ func (c *Cluster) unanswered(x *exchange) {
 	conn.gaveUp = true
 	isAnonymous := info.Complete && info.SASL == nil
 	u := Unanswered{
-		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Waited: c.waited(x),
+		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Size: x.Sent, Waited: c.waited(x),
 		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset,
 		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted, Served: conn.Endpoint.Responses.Last,
+	}
+	if info.Complete && info.ClosedBy != "" {
+		u.Age = info.Closed.Sub(info.First)
 	}
 	if len(x.Topic) > 0 {
 		c.name(&u.Topic, x.Topic[0])

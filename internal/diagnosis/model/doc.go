@@ -26,8 +26,8 @@
 //
 // # Topic ids
 //
-// A topic whose name is unknown has its id in place of it. When Metadata or the commits of a
-// consumer show the name, its partitions keep their state.
+// A topic whose name is unknown has its id in place of it. When Metadata, the commits of a consumer
+// or a batch that appears under both show the name, its partitions keep their state.
 //
 // # Memory
 //

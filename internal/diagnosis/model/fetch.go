@@ -87,6 +87,7 @@ func (c *Cluster) fetch(x *exchange) {
 			c.refuseOffset(x, p)
 		case len(r.Records) > 0:
 			c.deliver(x, p, r)
+			c.twins.read(x, p, r.Records)
 		}
 	}
 }

@@ -53,6 +53,7 @@ type Partition struct {
 	fetched   int64 // offset up to which fetched records were added to it
 	replyTo   int64 // the serial of the last exchange with a reply for it
 	reply     int32 // its index in the partitions of that response
+	isJoined  bool  // its writers and readers are known to mean the same partition; see twins
 	obsolete  bool  // another Partition has taken its place
 }
 
@@ -125,6 +126,7 @@ func (c *Cluster) partition(topic string, index int32) *Partition {
 	if added {
 		p.Place, p.Trouble, p.listed = place, &c.none.trouble, -1
 		p.topic = c.topic(p.Topic)
+		c.twins.meets(p)
 	}
 	return c.mention(p)
 }

@@ -98,6 +98,7 @@ func (c *Cluster) produce(x *exchange) {
 		w := c.write(x, p, sent, b, code, base)
 		if code == noError {
 			c.store(x, w, sent, b.Records, base)
+			c.twins.written(x, p, &b.First, base)
 		}
 		c.delays(x, p, code)
 		if t != nil && code != noError {

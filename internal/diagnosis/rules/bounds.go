@@ -55,6 +55,11 @@ func fallsBehind(w *timing.Flow) bool {
 	return w.Behind.Count >= boundRequests && w.LastLag > w.FirstLag
 }
 
+// waitsForCommits reports whether a client that writes nothing has a commit in flight for most of its time.
+func waitsForCommits(l *timing.Load) bool {
+	return l.Commits == l.Count && l.Count >= boundRequests && boundShare.reached(int64(l.Busy), int64(l.Span()))
+}
+
 // meanOf returns a time of a load for each of its requests.
 func meanOf(l *timing.Load, d time.Duration) time.Duration { return d / time.Duration(max(l.Count, 1)) }
 
@@ -83,7 +88,7 @@ func (f *entry) sayParts(request string, l *timing.Load) {
 	for _, p := range []struct {
 		time  time.Duration
 		where string
-	}{{l.InClient, "in the application"}, {l.InNetwork, "in the network"}, {l.InBroker, "in the broker"}, {l.Throttled, "for a quota"}} {
+	}{{l.InClient, "in the client"}, {l.InNetwork, "in the network"}, {l.InBroker, "in the broker"}, {l.Throttled, "for a quota"}} {
 		if p.time > 0 {
 			parts = append(parts, duration(meanOf(l, p.time))+" "+p.where)
 		}
@@ -96,6 +101,10 @@ func (f *entry) sayParts(request string, l *timing.Load) {
 // sayBound adds what bounds the rate of a consumer, which may be nil, if the traffic shows it.
 func (q *inquiry) sayBound(f *entry, c *model.Client) {
 	w := q.report.times.Flow(c)
+	if w != nil && waitsForCommits(&w.Work) {
+		f.Cause = "commit-per-record"
+		f.say("The consumer spends %s of %s waiting for its %s", duration(w.Work.Busy), duration(w.Work.Span()), count(w.Work.Commits, "commit"))
+	}
 	if w == nil || w.Behind.Count < boundRequests {
 		return // it gets all records at once, and keeps them waiting itself
 	}

@@ -152,7 +152,7 @@ const (
 // relate adds the changes at the onset of an incident to the evidence of its first cause.
 func (q *inquiry) relate(head *entry) {
 	isLoad := head.rule == slowLink || head.rule == slowBroker // which a change of any topic can add to
-	isMinor := head.Severity == notice && !head.residual
+	isMinor := head.Severity == notice && !head.rule.remainder
 	if isMinor || head.outage != nil && !isLoad {
 		return // there is nothing to explain, or a node was down
 	}
@@ -173,7 +173,7 @@ func (q *inquiry) relate(head *entry) {
 // lastChanges returns a sentence with the last changes, or nothing if there are none. They are the next thing to look
 // at for a problem that no account shows.
 func (q *inquiry) lastChanges() []string {
-	all := where(changes.of(q), func(c change) bool { return !c.effect })
+	all := changes.of(q)
 	last := each(all[max(len(all)-mostChanges, 0):], func(c change) string { return "at " + clock(c.At) + ", " + c.text })
 	if len(all) > mostChanges {
 		last = append(last, "--timeline has "+number(len(all)-mostChanges)+" more")
@@ -201,7 +201,7 @@ const leastPassed = 3
 
 // contrastBatch adds what is different in the first batch that the group of a finding has not passed.
 func (q *inquiry) contrastBatch(f *entry) {
-	isMoving := f.rule == lagGrowing || f.residual
+	isMoving := f.rule == lagGrowing || f.rule == lagRemains || f.rule == recordsLate
 	if f.Kind != finding.Harm || isMoving {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 // the traffic has several clusters.
 var brokerAddress = &fact[string]{func(q *inquiry) string {
 	for _, e := range q.Endpoints() {
-		if e.HasWorked && !e.Shared && !q.hasSeveralClusters() {
+		if e.ServesClients && !e.Shared && !q.hasSeveralClusters() {
 			return cmp.Or(e.Name, e.Addr.String())
 		}
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -57,7 +58,7 @@ func (r *Report) coverage(gaps []string) Coverage {
 			"tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
 		all.Unseen = r.untimed()
 	} else {
-		all.Proof = slices.Concat(r.recordsProof(), r.timeProof(), r.changed)
+		all.Proof = slices.Concat(r.recordsProof(), r.timeProof(), r.errorsProof(), r.changed)
 		all.Unseen = slices.Concat(r.unaudited(), r.untimed(), unseen(c))
 	}
 	if reason := mixture.of(r.inquire()); reason != "" {
@@ -102,6 +103,18 @@ func (r *Report) recordsProof() []string {
 		text += " (" + number(t.Again) + " again)"
 	}
 	return []string{text + ", " + count(t.Committed, "offset") + " committed"}
+}
+
+// errorsProof returns a sentence with the most frequent errors of clients, or nothing if there are none.
+func (r *Report) errorsProof() []string {
+	own := where(r.cluster.Failures(), func(x *model.Failure) bool { return !x.Client.IsNode })
+	all := groupBy(own, func(x *model.Failure) string { return x.Error })
+	if len(all) == 0 {
+		return nil
+	}
+	sum := func(same []*model.Failure) int64 { return total(same, func(x *model.Failure) int64 { return x.Count }) }
+	slices.SortStableFunc(all, func(a, b []*model.Failure) int { return cmp.Compare(sum(b), sum(a)) })
+	return []string{"Errors in responses: " + some(each(all, func(same []*model.Failure) string { return same[0].Error + " " + times(sum(same)) }))}
 }
 
 // unaudited returns what the account of records could not judge.

@@ -26,6 +26,10 @@
 // has the severity of its worst finding. The exception is a node that was stopped in order: the
 // warnings that it causes are expected.
 //
+// Some rules have the remainders of the accounts: records that wait or are late, and clients that do not
+// get to their work. Such a finding is left out if another one has the same harm, and is otherwise an
+// effect of any fault of its client or group. So harm is reported even if no rule knows its cause.
+//
 // Healthy clients get errors whenever a topic is created, a leader moves or a member joins. A
 // retriable error is therefore only a finding if it lasts, or if the client does not recover.
 package rules

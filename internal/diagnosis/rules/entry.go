@@ -20,7 +20,6 @@ import (
 // entry is a finding that is being written.
 type entry struct {
 	finding.Finding
-	residual bool // it is left out if there is a warning or an error near its time
 	rule     *rule
 	client   *model.Client   // whose library the remedy is for; may be nil
 	outage   *outage         // if the finding is about one
@@ -100,7 +99,7 @@ func (q *inquiry) complete(f *entry) {
 		f.doubt()
 	}
 	if t := q.Topic(f.Subject.Topic); t != nil && t.Inferred {
-		f.say("Fetch has only the id of the topic; the name is that in the commits of its consumer")
+		f.say("Some messages have only the id of the topic; its name follows from the commits or the records in others")
 	}
 	if c := f.client; c != nil && c.Software != "" {
 		f.say("%s uses %s, at %s", capital(clientName(c)), c.Software, c.Host)

@@ -57,7 +57,7 @@ var uses = &fact[map[string]topicUse]{func(q *inquiry) map[string]topicUse {
 	for _, same := range readings.of(q) {
 		name := readingPlace(same[0]).Topic
 		u := all[name]
-		u.readings = append(u.readings, where(same, func(r *audit.Reading) bool { return r.Position.Known() })...)
+		u.readings = append(u.readings, where(same, func(r *audit.Reading) bool { return r.Position.Known() && !r.Log.Partition.IsReplaced() })...)
 		all[name] = u
 	}
 	return all
@@ -86,7 +86,7 @@ var clientFlows = &fact[map[*model.Client][]*audit.Flow]{func(q *inquiry) map[*m
 // topicLogs has the logs of each topic.
 var topicLogs = &fact[map[string][]*audit.Log]{func(q *inquiry) map[string][]*audit.Log {
 	all := map[string][]*audit.Log{}
-	for _, l := range logs.of(q) {
+	for _, l := range where(logs.of(q), func(l *audit.Log) bool { return !l.Partition.IsReplaced() }) {
 		all[l.Partition.Topic] = append(all[l.Partition.Topic], l)
 	}
 	return all

@@ -52,24 +52,44 @@ func fits(effect, cause *entry) bool {
 type causes struct {
 	linked   map[link][]*entry
 	outages  map[string][]*entry // by rule
-	followed map[*rule]bool      // the rules that others can follow
-	asked    bool                // see model.Cluster
+	kin      map[kinship]*entry
+	followed map[*rule]bool // the rules that others can follow
+	asked    bool           // see model.Cluster
 }
 
+// These stand for the findings of all rules: the causes that are warnings or errors, and the harm that is or is not.
+var anyFault, anyHarm, anyHint = &rule{name: "any fault"}, &rule{name: "any harm"}, &rule{name: "any hint"}
+
 func (c *causes) add(f *entry) {
-	const most = 32 // for each link, so that the time stays linear; the effects of others remain incidents of their own
-	if f.aside || !c.followed[f.rule] {
+	if f.aside {
 		return
 	}
-	if f.outage != nil {
-		c.outages[f.Rule] = append(c.outages[f.Rule], f)
+	if c.followed[f.rule] {
+		c.addAs(f.rule, f)
 	}
-	all := links(f.Rule, &f.Subject)
+	switch isHarm := f.Kind == finding.Harm; {
+	case f.Kind == finding.Damage: // it explains no delay
+	case f.rule == recordsLate: // producers and consumers have their own delays
+	case isHarm && f.Severity > notice:
+		c.addAs(anyHarm, f)
+	case isHarm:
+		c.addAs(anyHint, f)
+	case f.Severity > notice, f.outage != nil:
+		c.addAs(anyFault, f)
+	}
+}
+
+func (c *causes) addAs(r *rule, f *entry) {
+	const most = 32 // for each link, so that the time stays linear; the effects of others remain incidents of their own
+	if f.outage != nil {
+		c.outages[r.name] = append(c.outages[r.name], f)
+	}
+	all := links(r.name, &f.Subject)
 	if f.input != nil {
-		all = append(all, link{f.Rule, "group", f.input.Name})
+		all = append(all, link{r.name, "group", f.input.Name})
 	}
 	for _, other := range f.others {
-		all = append(all, link{f.Rule, "client", other.Name() + " " + other.Host})
+		all = append(all, link{r.name, "client", other.Name() + " " + other.Host})
 	}
 	for _, l := range all {
 		if len(c.linked[l]) < most {
@@ -78,9 +98,49 @@ func (c *causes) add(f *entry) {
 	}
 }
 
-// of returns the cause of a finding, or nil.
-func (c *causes) of(f *entry, now time.Time) *entry {
-	for _, earlier := range f.rule.follows {
+// has reports whether a rule with more knowledge has found the harm that an account has left over.
+func (c *causes) has(f *entry, now time.Time) bool {
+	if c.of(f, []*rule{anyHarm}, now) != nil {
+		return true
+	}
+	if f.rule == notStarted && c.ofParty(f, now, anyFault) != nil {
+		return true // it adds nothing to its cause
+	}
+	return f.Severity == notice && c.ofParty(f, now, anyHint) != nil
+}
+
+// sibling returns the first finding of a rule about the same client or group at the same time, or nil if this is
+// it. The same symptom in several topics or at several brokers is one fault.
+func (c *causes) sibling(f *entry) *entry {
+	if f.Severity == notice || f.client == nil || f.Kind == finding.Damage {
+		return nil // each damage has its own count and remedy
+	}
+	key := kinship{f.rule, f.Cause, f.client, f.Subject.Group}
+	first := c.kin[key]
+	if first != nil && !f.First.After(first.Last.Add(changeAfter)) && !first.First.After(f.Last.Add(changeAfter)) {
+		return first
+	}
+	c.kin[key] = f
+	return nil
+}
+
+type kinship struct {
+	rule   *rule
+	cause  string
+	client *model.Client
+	group  string
+}
+
+// ofParty returns a finding about the client or the group of another one, or nil. The same topic is not enough.
+func (c *causes) ofParty(f *entry, now time.Time, rules ...*rule) *entry {
+	party := *f
+	party.Subject.Topic, party.Subject.Partition = "", ""
+	return c.of(&party, rules, now)
+}
+
+// of returns the cause of a finding among those of some rules, or nil.
+func (c *causes) of(f *entry, rules []*rule, now time.Time) *entry {
+	for _, earlier := range rules {
 		// Without the errors of clients, nothing shows that a broker is the reason for their problems.
 		if c.asked && earlier == nodeDown && f.rule.asked == aboutClients {
 			continue
@@ -135,17 +195,25 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 	slices.SortStableFunc(q.found, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
 	})
-	q.dropResiduals()
 	var heads []*entry
-	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}, followed: followed, asked: q.Asked}
+	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}, kin: map[kinship]*entry{}, followed: followed, asked: q.Asked}
 	for _, f := range q.found {
 		if w := q.report.Window; w > 0 && cmp.Or(q.report.round, q.Now).Sub(f.Last) > w {
 			continue
 		}
+		cause := c.of(f, f.rule.follows, q.Now)
+		if f.rule.remainder {
+			if c.has(f, q.Now) {
+				continue
+			}
+			cause = c.ofParty(f, q.Now, anyFault, anyHint)
+		}
 		q.contrastBatch(f)
 		q.complete(f)
-		if cause := c.of(f, q.Now); cause != nil && !f.apart {
+		if cause != nil && !f.apart {
 			cause.adopt(f)
+		} else if sibling := c.sibling(f); sibling != nil {
+			sibling.adopt(f)
 		} else {
 			q.addDoubt(f)
 			heads = append(heads, f)
@@ -166,18 +234,6 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 	return all
 }
 
-// dropResiduals removes the symptoms that are only worth reporting if nothing else is wrong at their time.
-func (q *inquiry) dropResiduals() {
-	troubled := &model.Evidence{}
-	for _, f := range where(q.found, func(f *entry) bool { return f.Severity > notice }) {
-		troubled.Merge(&model.Evidence{Count: 1, First: f.First, Last: f.Last})
-	}
-	q.found = slices.DeleteFunc(q.found, func(f *entry) bool {
-		isNear := !f.First.After(troubled.Last.Add(nearby)) && !f.Last.Before(troubled.First.Add(-nearby))
-		return f.residual && isNear
-	})
-}
-
 // worstKind returns the last kind among a finding and its effects.
 func (f *entry) worstKind() finding.Kind {
 	kind := f.Kind
@@ -194,7 +250,8 @@ func (f *entry) adopt(effect *entry) {
 		effect.doubt() // the record is not at fault
 	}
 	holdsBack := f.input != nil || f.rule == streamsRestoring || f.expected
-	onlyWaits := effect.rule == lagGrowing || holdsBack && effect.Kind == finding.Harm
+	onlyWaits := effect.rule == lagGrowing || effect.rule.remainder
+	onlyWaits = onlyWaits || holdsBack && effect.Kind == finding.Harm
 	if onlyWaits && f.Remedy != "" {
 		effect.Remedy, effect.Risky = f.Remedy, f.Risky // changing the consumers would not help
 	}
@@ -205,6 +262,9 @@ func (f *entry) adopt(effect *entry) {
 	isPlanned := head.expected || head.outage != nil && head.outage.planned
 	if isPlanned && effect.Severity == warning && effect.Kind != finding.Damage {
 		effect.Severity = notice
+	}
+	if isPlanned && effect.Severity == failure && head.Severity < failure {
+		head.Remedy = effect.Remedy // what was planned should not have had this effect
 	}
 	head.Severity, head.effects = max(head.Severity, effect.Severity), append(head.effects, effect)
 }

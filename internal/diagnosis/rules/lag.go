@@ -125,3 +125,27 @@ func (f *entry) fromStart(all []*model.Cursor) {
 		f.say("The group has no offset for %s, where the lag counts from the start of the log", readPlaces(all))
 	}
 }
+
+// saySpares adds the members of a group with a lag that neither fetch nor commit. More consumers would not help then.
+func (q *inquiry) saySpares(f *entry, g *model.Group) {
+	all := where(g.Members(), func(m *model.Member) bool {
+		c := m.Client
+		if c == nil || c.HasTransferred || committers.of(q)[c] {
+			return false
+		}
+		return len(m.Assigned.V) == 0 && c.Work.Span() >= idleWarningTime
+	})
+	if len(all) > 0 {
+		f.Cause = "idle-beside-lag"
+		f.say("Meanwhile, %s sent only heartbeats", consumerNames(all))
+	}
+}
+
+// committers are the clients that have last used a cursor.
+var committers = &fact[map[*model.Client]bool]{func(q *inquiry) map[*model.Client]bool {
+	all := map[*model.Client]bool{}
+	for _, u := range allCursors.of(q) {
+		all[u.Client] = true
+	}
+	return all
+}}

@@ -67,3 +67,18 @@ func holdsUp(p *timing.Path, b *timing.Broker) bool {
 	}
 	return slices.ContainsFunc(faults, func(fault model.Period) bool { return timing.Overlap(fault, periodOf(&s.Evidence)) })
 }
+
+// wasCutOff reports whether nothing got through on a connection of a client during a period.
+func (q *inquiry) wasCutOff(c *model.Client, during model.Period) bool {
+	return slices.ContainsFunc(clientStalls.of(q)[c], func(p model.Period) bool { return timing.Overlap(p, during) })
+}
+
+var clientStalls = &fact[map[*model.Client][]model.Period]{func(q *inquiry) map[*model.Client][]model.Period {
+	all := map[*model.Client][]model.Period{}
+	for _, p := range allPaths.of(q) {
+		for _, s := range p.Stalls {
+			all[s.Client()] = append(all[s.Client()], model.Period{From: s.From, To: s.To})
+		}
+	}
+	return all
+}}

@@ -115,6 +115,9 @@ func (q *inquiry) onRoute(r route, v *model.Evidence, format string, args ...any
 	}
 	f := q.add(v, client, format, args...)
 	f.outage = &outage{Period: model.Period{From: v.First, To: v.Last}, only: append(clients, nil), route: r}
+	if len(clients) > 0 && !slices.ContainsFunc(clients, func(c *model.Client) bool { return !c.IsNode }) {
+		f.outage.only = nil // any client can depend on what nodes send to each other
+	}
 	if len(groupBy(r, pathHost)) == 1 {
 		f.Subject.Host = r[0].Host.String()
 	}

@@ -26,6 +26,9 @@ func findClientPauses(q *inquiry) {
 		if s.N == 0 {
 			continue // it sends its heartbeats
 		}
+		if q.wasCutOff(w.Client, periodOf(&s.Evidence)) {
+			continue // the network can have dropped its heartbeats before the place of the capture
+		}
 		f := q.add(&s.Evidence, w.Client, "%s paused for %s%s, and sent not even heartbeats", clientName(w.Client), duration(s.Max), repeatedly(s.N))
 		f.say("From %s on, the client was not waiting for its coordinator, so its process stood still, as in a garbage collection", clock(s.First))
 	}

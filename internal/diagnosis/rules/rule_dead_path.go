@@ -30,7 +30,9 @@ func findDeadPath(q *inquiry) {
 			repeatedPackets(all), conns, clock(v.First))
 		switch isRecovered := func(s *timing.Stall) bool { return s.Recovered }; {
 		case slices.ContainsFunc(all, isRecovered):
+			f.Text = fmt.Sprintf("No packets got through %s for up to %s", q.between(r), duration(longestStall(all)))
 			f.say("Then the same connections went on, so the network was interrupted, or a whole machine stood still")
+			f.say("TCP waits twice as long before each retry, so the interruption can have been half as long")
 		case slices.ContainsFunc(all, func(s *timing.Stall) bool { return passedSince(s) > 0 }):
 			f.Text, f.Cause = fmt.Sprintf("%s %s silently went dead (half-open)", conns, q.between(r)), "half-open"
 			f.say("Other connections on the same path worked afterwards, so something in between has dropped the state of these")

@@ -61,6 +61,7 @@ func findLagGrowing(q *inquiry) {
 			f.say("At the last commit, the oldest record of %s had waited %s", u.Partition.Place, age)
 		}
 		q.sayBound(f, u.Client)
+		q.saySpares(f, u.Group)
 		q.seeLag(f, u.Group)
 	}
 }

@@ -12,7 +12,7 @@ var notEnoughReplicas = &rule{
 	kind:     finding.Harm,
 	cause:    "not-enough-replicas",
 	needs:    traffic.Bodies,
-	follows:  []*rule{nodeDown, underReplicated},
+	follows:  []*rule{nodeDown, underReplicated, deadPath},
 	errors:   []string{"NOT_ENOUGH_REPLICAS", "NOT_ENOUGH_REPLICAS_AFTER_APPEND"},
 	doc:      doc("A leader refuses records because of min.insync.replicas. It is a warning if the producer succeeds within %v.", lasting),
 	find:     findNotEnoughReplicas,

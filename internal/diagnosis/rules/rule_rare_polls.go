@@ -28,10 +28,10 @@ func findRarePolls(q *inquiry) {
 		if s.Count < rarePollCount {
 			continue // a rebalance or a start takes that long
 		}
-		f := q.add(&s.Evidence, w.Client, "records wait for %s, which polls only every %s", clientName(w.Client), duration(s.Mean()))
+		f := q.add(&s.Evidence, w.Client, "records wait for %s, which fetches only every %s", clientName(w.Client), duration(s.Mean()))
 		f.about(each(q.cursors(func(u *model.Cursor) bool { return u.Client == w.Client }), cursorPlace))
 		f.say("The consumer let up to %s pass between a response and its next Fetch, %s, and the broker had records at once",
 			duration(s.Max), times(s.Count))
-		f.say("That time is in the application, not in the broker or the network")
+		f.say("That time is in the application or its library, not in the broker or the network")
 	}
 }

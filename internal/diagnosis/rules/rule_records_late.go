@@ -1,8 +1,8 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -11,31 +11,60 @@ import (
 )
 
 var recordsLate = &rule{
-	name:     "records-late",
-	title:    "Records arrive late",
-	severity: notice,
-	kind:     finding.Harm,
-	cause:    "records-late",
-	needs:    traffic.Messages,
-	doc: doc("A consumer that got records within %v of their timestamps gets later ones after %v or more, and no warning explains that.",
+	name:      "records-late",
+	title:     "Records arrive late",
+	severity:  notice,
+	kind:      finding.Harm,
+	cause:     "records-late",
+	needs:     traffic.Messages,
+	remainder: true,
+	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that.",
 		audit.Prompt, audit.LateAfter),
 	find: findRecordsLate,
 }
 
 func findRecordsLate(q *inquiry) {
+	for _, inTopic := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Late.Damage }) {
+		for _, all := range groupBy(inTopic, func(d damaged) *model.Client { return d.Client }) {
+			worst := latest(all)
+			f := q.late(all, "%s acknowledged in %s up to %s late", recordsWere(total(all, damaged.records)), damagedPlaces(all), duration(worst.Longest))
+			f.Cause = "writes-late"
+			f.say("The oldest one spent %s in the producer or in failed requests, and %s in the request that stored it",
+				duration(worst.Longest-worst.InRequest), duration(worst.InRequest))
+		}
+	}
 	for _, same := range readings.of(q) {
 		all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Late.Damage })
 		if len(all) == 0 {
 			continue
 		}
-		r, longest := all[0].reading, slices.Max(each(all, func(d damaged) time.Duration { return d.reading.Late.Longest }))
-		f := q.damage(all, "%s of %s reached %s up to %s late", count(total(all, damaged.records), "record"), damagedPlaces(all),
-			readerOf(r), duration(longest))
-		f.Records, f.residual = 0, true // they have arrived
-		f.say("The delay began at %s; earlier records took less than %s from their timestamps", clock(f.First), duration(audit.Prompt))
+		g := all[0].reading.Group
+		f := q.late(all, "%s of %s reached %s up to %s late", count(total(all, damaged.records), "record"), damagedPlaces(all),
+			readerOf(all[0].reading), duration(latest(all).Longest))
 		isDuring := func(x *model.Rebalance) bool { return !x.At.Before(f.First) && !x.At.After(f.Last) }
-		if r.Group != nil && slices.ContainsFunc(r.Group.Rebalances, isDuring) {
+		if g != nil && slices.ContainsFunc(g.Rebalances, isDuring) {
 			f.say("The group rebalanced in that time")
 		}
 	}
+}
+
+// late adds a finding about late records.
+func (q *inquiry) late(all []damaged, format string, args ...any) *entry {
+	f := q.damage(all, format, args...)
+	f.Records = 0 // they have arrived
+	f.say("These are the batches that took %s or more from their timestamps. The delay began at %s; earlier ones took less than %s",
+		duration(audit.LateAfter), clock(f.First), duration(audit.Prompt))
+	return f
+}
+
+// latest returns the late records of the partition with the longest delay.
+func latest(all []damaged) *audit.Late {
+	return slices.MaxFunc(each(all, damaged.late), func(a, b *audit.Late) int { return cmp.Compare(a.Longest, b.Longest) })
+}
+
+func (d damaged) late() *audit.Late {
+	if d.reading != nil {
+		return &d.reading.Late
+	}
+	return &d.log.Late
 }

@@ -56,7 +56,7 @@ func explainLoss(q *inquiry, f *entry, l *audit.Log) {
 		f.Remedy = "Look in the log of the controller for a deletion of the topic. Otherwise, check that the brokers keep log.dirs on a lasting disk."
 	case len(l.Partition.Replicas.V) == 1:
 		f.Cause = "single-replica-loss"
-		f.say("The partition has a single replica, so the broker has lost what it had not flushed to disk")
+		f.say("The partition has a single replica, so the broker has lost what it had not flushed, or its disk")
 	default:
 		f.say("All replicas in sync had them. So a replica that was not in sync became the leader (an unclean election), or the last one lost data")
 	}

@@ -22,8 +22,9 @@ var recordsReread = &rule{
 	needs:    traffic.Messages,
 	follows:  slices.Concat([]*rule{offsetReset, commitBack, recordsLost}, readFaults()),
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
-		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends without a commit, "+
-		"so that the next one gets its records again; that is a notice below %v times.", manyReread, audit.SharedFor, manyRestarts),
+		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends or loses a "+
+		"partition without a commit, so that the next one gets its records again; that is a notice below %v times.",
+		manyReread, audit.SharedFor, manyRestarts),
 	find: findRecordsReread,
 }
 
@@ -77,10 +78,10 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 		return
 	}
 	n, restarts := total(all, damaged.records), slices.Max(each(all, func(d damaged) int { return d.reading.Restarts }))
-	f := q.damage(all, "%s read %s of %s again after %s (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all),
-		count(restarts, "restart"))
+	f := q.damage(all, "%s read %s of %s again (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
 	f.Cause = "ends-uncommitted"
-	f.say("A consumer had received them, but ended without a commit. Those that it had processed are processed twice")
+	f.say("A consumer had received them, but ended or lost the partition without a commit, %s. Those that it had processed are processed twice",
+		times(restarts))
 	if n < manyReread || restarts < manyRestarts {
 		f.Severity = notice
 	}

@@ -26,6 +26,10 @@ func findStaleLeader(q *inquiry) {
 		f.say("The requests went to %s", some(x.Brokers))
 		if p := q.failedPartition(x); p.Leader.Known() && p.Leader.V != model.NoLeader {
 			f.say("Metadata named broker %d as the leader of %s %s", p.Leader.V, p.Place, moment(p.Leader.Seen))
+			if asked := &x.Client.Metadata; asked.Count >= leastFailures && asked.Last.After(x.First.Add(unresolved)) {
+				f.Cause = "misdirected"
+				f.say("The client does refresh its metadata, so the address of the leader takes it to another broker")
+			}
 		}
 	}
 }

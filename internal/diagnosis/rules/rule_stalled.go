@@ -162,13 +162,26 @@ func stoppedFetching(q *inquiry) {
 		hasStopped := func(u *model.Cursor) bool { return q.hasStopped(latest[u.Client], u) }
 		for _, same := range groupBy(where(all, hasStopped), cursorClient) {
 			u, m := same[0], latest[same[0].Client]
-			f := q.reads(seenAt(u.Client.LastFetch, m.Heard), same, "%s makes no progress on %s: no Fetch for %s",
-				reader(u), readPlaces(same), duration(m.Heard.At.Sub(u.Client.LastFetch.At)))
-			f.say("Consumer %s got records until then, and still sends heartbeats, so it is blocked or paused", memberName(m))
+			last := q.lastFetch(u)
+			f := q.reads(seenAt(model.Seen{At: last, Exchange: u.Position.Exchange}, m.Heard), same, "%s makes no progress on %s: no Fetch for %s",
+				reader(u), readPlaces(same), duration(m.Heard.At.Sub(last)))
+			f.say("Consumer %s got their records until then, and still sends heartbeats, so it is blocked or paused", memberName(m))
 			f.say("The group is stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
 			q.seeLag(f, u.Group)
 		}
 	}
+}
+
+// lastFetch returns when the client of a cursor last asked for its partition. It can go on with others.
+// The result is zero if its last Fetch has failed.
+func (q *inquiry) lastFetch(u *model.Cursor) time.Time {
+	if l := q.report.book.Log(u.Partition); l != nil {
+		i := slices.IndexFunc(l.Readings(), func(r *audit.Reading) bool { return r.Group == u.Group && r.Client == u.Client })
+		if i >= 0 && l.Readings()[i].IsAttached() {
+			return l.Readings()[i].Fetched()
+		}
+	}
+	return u.Client.LastFetch.At
 }
 
 // hasStopped reports whether the member that read with a cursor has stayed in its group without a Fetch.
@@ -176,10 +189,10 @@ func (q *inquiry) hasStopped(m *model.Member, u *model.Cursor) bool {
 	if m == nil || u.Commits.Count < 2 {
 		return false // it has left, or its usual pace is unknown
 	}
-	if u.Client == nil || !u.Client.LastFetch.Known() {
+	if u.Client == nil || q.lastFetch(u).IsZero() {
 		return false // it may fetch from a broker that the traffic lacks
 	}
-	last, least := u.Client.LastFetch.At, max(stallTime, stallGaps*commitGap(u))
+	last, least := q.lastFetch(u), max(stallTime, stallGaps*commitGap(u))
 	if u.Partition.Leader.At.After(last) && newLeaders.of(q)[u.Partition.Place] {
 		return false // the traffic may lack the new leader
 	}

@@ -49,6 +49,10 @@ func findUnanswered(q *inquiry) {
 			f := q.add(v, client, "%s closed a connection of %s without a response, %s", q.endpointName(e), clientName(client), times(v.Count))
 			f.on(e.Subject()).say("The client was waiting for %s", apisOf(same))
 			f.Cause = "connection-closed"
+			if v.Count >= leastClosed && client.Work.Last.After(v.First) {
+				f.Cause = "connection-resets" // it is no matter of its settings
+			}
+			f.sayTrait(same)
 			if v.Count < leastClosed {
 				f.Severity = notice
 			}
@@ -108,6 +112,7 @@ func (q *inquiry) addIgnored(all []model.Unanswered) {
 	f := q.add(unansweredEvidence(all), u.Client, "%s of %s got no response from %s", requestsOf(all), clientName(u.Client), q.endpointName(u.Endpoint))
 	f.on(u.Endpoint.Subject()).say("The client waited up to %s for %s", duration(longestWait(all)), apisOf(all))
 	f.Subject.Topic = u.Topic
+	f.sayTrait(all)
 	if u.Quiet >= leastIdle {
 		f.say("The connection had been idle for %s, so a load balancer may have dropped it", duration(u.Quiet))
 	}

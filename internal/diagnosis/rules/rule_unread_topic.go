@@ -82,8 +82,8 @@ func misdirected(q *inquiry, flow *audit.Flow, idle []*audit.Reading) {
 			r, severity, why = other, warning, "The names are similar, so one of them may have a typo"
 		}
 	}
-	if severity == notice && r.Delivered > 0 {
-		return // both topics are in use
+	if severity == notice && (r.Delivered > 0 || r.Client == flow.Client) {
+		return // both topics are in use, or are the input and the output of one program
 	}
 	f := q.add(&flow.Evidence, flow.Client, "%s writes to %s, which nobody reads, and %s waits on %s",
 		clientName(flow.Client), quoted(name), readerOf(r), quoted(readingPlace(r).Topic))

@@ -21,6 +21,8 @@ type rule struct {
 	asked    scope        // whether it applies to a cluster that kscope asks
 	follows  []*rule      // earlier rules of which it can be an effect
 	doc      description
+	// remainder is set for what an account has left over, whatever the cause. It can follow any rule.
+	remainder bool
 
 	// errors are those that it explains, and that failing-requests therefore leaves out. If explains
 	// is not nil, that is only the case for the failures that it selects.

@@ -37,9 +37,11 @@ func table() []*rule {
 		followerBehind,
 		// The same, as they are read.
 		commitAhead, offsetReset, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
-		stalled, lagGrowing, recordsExpiring, recordsLate,
+		stalled, lagGrowing, recordsExpiring,
 		// The account of time: the clients.
 		producerBehind, zeroWindow, clientPauses, rarePolls, fetchHeld, producerLingers,
+		// What the accounts have left over.
+		notStarted, recordsWaiting, lagRemains, recordsLate,
 		// Tuning.
 		producerPerRecord, shortConnections, metadataStorm, busyPolling, commitPerRecord, classicProtocol, noAcks,
 		notIdempotent, tinyBatches, noCompression,

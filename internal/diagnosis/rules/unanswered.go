@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/row"
 )
 
 // unanswered returns the requests without a response for which a condition holds, in the order of their times.
@@ -47,4 +48,28 @@ func requestsOf(all []model.Unanswered) string {
 		api = ""
 	}
 	return count(n, strings.TrimSpace(api+" request"))
+}
+
+// Requests without a response have a trait in common if there are leastClosed, and it differs by less than traitMargin.
+const (
+	traitMargin percent = 10
+	leastLarge          = 16 << 10 // bytes
+)
+
+// sayTrait adds what sets some requests to an endpoint apart from those that got a response.
+func (f *entry) sayTrait(all []model.Unanswered) {
+	if len(all) < leastClosed {
+		return // anything can be chance
+	}
+	ages := each(all, func(u model.Unanswered) time.Duration { return u.Age })
+	smallest, answered := slices.Min(each(all, func(u model.Unanswered) int { return u.Size })), all[0].Endpoint.Largest
+	youngest, oldest := slices.Min(ages), slices.Max(ages)
+	switch {
+	case smallest >= leastLarge && smallest > answered:
+		f.Cause = "large-requests-dropped"
+		f.say("Each of them had %s or more, and the largest request with a response had %s", row.SizeText(int64(smallest)), row.SizeText(int64(answered)))
+	case youngest >= ignoredAfter && !traitMargin.reached(int64(oldest-youngest), int64(oldest)) && !slices.ContainsFunc(all, wasIgnored):
+		f.Cause = "connection-lifetime"
+		f.say("Each connection ended at nearly the same age, after %s to %s", duration(youngest), duration(oldest))
+	}
 }

@@ -1,0 +1,112 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var notStarted = &rule{
+	name:      "not-started",
+	title:     "A client does not get to its work",
+	severity:  warning,
+	kind:      finding.Harm,
+	needs:     traffic.Messages,
+	remainder: true,
+	doc: doc("A client prepares to read or write, but does not get that far. It is told to try again %v times for %v, or ends before it "+
+		"has partitions, or its group has had none at all for %v. Or a coordinator holds one such request for %v; that is a notice from %v on.",
+		leastFailures, lasting, idleWarningTime, longRebalanceTime, lateJoinTime),
+	find: findNotStarted,
+}
+
+func findNotStarted(q *inquiry) {
+	q.heldUp()
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Approach.Count > 0 }) {
+		a := &c.Approach
+		if q.report.book.Partial || q.report.book.HasHoles(c, periodOf(&a.Evidence)) {
+			continue // the capture can lack its work
+		}
+		g := q.Group(a.Group)
+		switch {
+		case a.Refused.Count >= leastFailures && a.Refused.Span() >= lasting:
+			q.keptWaiting(c, g)
+		case g == nil, c.HasTransferred: // it may have nothing to write, or have lost its partitions to others
+		case g.Type != "consumer" && g.Type != "": // such members get other work than partitions
+		case c.Open == 0 && c.Connections.Count > 0:
+			q.endedEarly(c, g)
+		default:
+			q.hasNothing(c, g)
+		}
+	}
+}
+
+// heldUp adds the clients that have waited long for one response, together for each group.
+func (q *inquiry) heldUp() {
+	held := q.clients(func(c *model.Client) bool { return c.LongestWait.Span() >= lateJoinTime })
+	for _, same := range groupBy(held, func(c *model.Client) [2]string { return [2]string{c.LongestWait.API, c.LongestWait.Group} }) {
+		c := slices.MaxFunc(same, func(a, b *model.Client) int { return cmp.Compare(a.LongestWait.Span(), b.LongestWait.Span()) })
+		s, g := &c.LongestWait, q.Group(c.LongestWait.Group)
+		f := q.add(&s.Evidence, c, "%s waited %s for %s before it could work", clientName(c), duration(s.Span()), s.API).in(g)
+		f.Cause = "step-refused"
+		if g != nil {
+			f.Cause = "join-waits"
+			f.say("The coordinator of %s responds when all members have joined, or their time for that has ended", groupName(g))
+		}
+		if !s.Answered {
+			f.say("The traffic has no response")
+		}
+		if len(same) > 1 {
+			f.say("This affects %s", some(each(same, clientName)))
+		}
+		if s.Span() < longRebalanceTime {
+			f.Severity = notice
+		}
+	}
+}
+
+// keptWaiting adds a client that gets errors which are normal steps, as long as they pass.
+func (q *inquiry) keptWaiting(c *model.Client, g *model.Group) {
+	a := &c.Approach
+	if q.report.codec.Catalog.ErrorKind(a.RefusedError, a.RefusedAPI) != catalog.NormalError {
+		return // the rules about failures have it
+	}
+	f := q.add(&a.Refused, c, "%s cannot go on: %s gets %s for %s", clientName(c), a.RefusedAPI, a.RefusedError, duration(a.Refused.Span())).in(g)
+	f.say("That error usually passes in a moment. It came %s, and the client has neither read nor written since", times(a.Refused.Count))
+	f.Cause = "step-refused"
+}
+
+// endedEarly adds a consumer that has ended without ever having a partition.
+func (q *inquiry) endedEarly(c *model.Client, g *model.Group) {
+	own := where(members(g), func(m *model.Member) bool { return m.Client == c })
+	if slices.ContainsFunc(own, func(m *model.Member) bool { return len(m.Assigned.V) > 0 || idle(m) >= idleNoticeTime }) {
+		return // it has read from another broker, or was a spare member
+	}
+	a := &c.Approach
+	f := q.add(&a.Evidence, c, "%s ended before %s gave it partitions, and read nothing", clientName(c), groupName(g)).in(g)
+	f.Cause = "ends-early"
+	f.say("It sent %s to join in %s, and its last step was %s", count(a.Count, "request"), duration(a.Span()), a.API)
+}
+
+// hasNothing adds a consumer that runs, although no member of its group has a partition.
+func (q *inquiry) hasNothing(c *model.Client, g *model.Group) {
+	all := g.Members()
+	if !g.HasAllMembers() || all[0].Client != c {
+		return // others may have the partitions, or the first member stands for all
+	}
+	if slices.ContainsFunc(all, func(m *model.Member) bool { return idle(m) < idleWarningTime || len(m.Assigned.V) > 0 }) {
+		return
+	}
+	m := all[0]
+	f := q.add(seenAt(m.Assigned.Seen, m.Heard), c, "%s has no partitions at all, and reads nothing", groupName(g)).in(g)
+	f.Cause = "subscribes-to-nothing"
+	if len(m.Topics) == 0 {
+		f.say("The subscription of %s names no topic, as if its pattern matches none", memberName(m))
+	} else {
+		f.say("Consumer %s subscribes to %s", memberName(m), topicsOf(m))
+	}
+	f.say("It has sent heartbeats for %s since it got its empty assignment", duration(idle(m)))
+}

@@ -1,0 +1,139 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	waitingNoticeTime  = 10 * time.Second
+	waitingWarningTime = 20 * time.Second
+)
+
+var recordsWaiting = &rule{
+	name:      "records-waiting",
+	title:     "A consumer has stopped reading",
+	severity:  warning,
+	kind:      finding.Harm,
+	cause:     "consumer-gone",
+	needs:     traffic.Messages,
+	remainder: true,
+	doc: doc("Records have waited for %v at the end of the traffic, and the member that has their partition, or a consumer that "+
+		"got earlier ones promptly for %v, does not ask for them. It is a notice below %v, or if the capture can lack another consumer.",
+		waitingNoticeTime, steadyTime, waitingWarningTime),
+	find: findRecordsWaiting,
+}
+
+// backlog is the records that wait for a consumer in a partition.
+type backlog struct {
+	damaged
+	age   time.Duration
+	owner *model.Member // nil unless it is still in its group
+}
+
+func findRecordsWaiting(q *inquiry) {
+	for _, same := range readings.of(q) {
+		all := where(each(same, q.backlogOf), func(b backlog) bool { return b.age >= waitingNoticeTime })
+		if len(all) == 0 {
+			continue
+		}
+		oldest := slices.MaxFunc(all, func(a, b backlog) int { return cmp.Compare(a.age, b.age) })
+		list := each(all, func(b backlog) damaged { return b.damaged })
+		f := q.damage(list, "%s does not read %s: %s waited for up to %s", readerOf(oldest.reading), damagedPlaces(list),
+			count(total(list, damaged.records), "record"), duration(oldest.age))
+		f.Records = 0 // they can still be read
+		isCertain := q.sayAbsence(f, oldest)
+		if oldest.age < waitingWarningTime || !isCertain {
+			f.Severity = notice
+		}
+		if g := oldest.reading.Group; g != nil {
+			q.seeLag(f, g)
+		}
+	}
+}
+
+// backlogOf returns the records that wait because their consumer does not ask for them. Its age is 0 if there are none.
+func (q *inquiry) backlogOf(r *audit.Reading) backlog {
+	offsets, owner := r.Waiting(), owners.of(q)[groupPlace{r.Group, readingPlace(r)}]
+	isSteady := r.WasPrompt && r.Fetched().Sub(r.FirstReceived.At) >= steadyTime
+	if len(offsets) == 0 || owner == nil && !isSteady {
+		return backlog{} // jobs and tools read what is there, and end
+	}
+	since, client := r.Fetched(), r.Client
+	if owner != nil {
+		since, client = slices.MaxFunc([]time.Time{since, owner.Assigned.At}, time.Time.Compare), owner.Client
+	}
+	if r.IsRedirected() || r.Log.Partition.IsReplaced() || !r.IsComplete(model.Period{From: since, To: q.Now}) {
+		return backlog{} // the capture can lack its requests
+	}
+	if slices.ContainsFunc(r.Log.Readings(), func(o *audit.Reading) bool { return o.Began.At.After(since) && mayReplace(o, r) }) {
+		return backlog{}
+	}
+	age, _ := r.Log.Partition.Age(offsets[0].From, q.Now)
+	age = min(age, q.Now.Sub(since))
+	v := seenAt(model.Seen{At: q.Now.Add(-age), Exchange: r.Position.Exchange}, r.Log.Partition.End.Seen)
+	return backlog{damaged{audit.Damage{Evidence: *v, Records: offsets.Len(), Offsets: offsets, Client: client}, r.Log, r}, age, owner}
+}
+
+// mayReplace reports whether two readings can be of the same group, because that of one is unknown.
+func mayReplace(a, b *audit.Reading) bool { return a.Group == nil || b.Group == nil }
+
+// sayAbsence adds what has become of the consumer of a backlog. It reports whether the capture would show another one.
+func (q *inquiry) sayAbsence(f *entry, b backlog) (isCertain bool) {
+	r := b.reading
+	if r.Position.Known() {
+		f.say("The last Fetch for %s was at %s", b.place(), clock(r.Fetched()))
+	} else {
+		f.say("The traffic has no Fetch for %s", b.place())
+	}
+	switch {
+	case b.owner != nil:
+		f.Cause = "consumer-stalled"
+		f.sayOwner(b.owner)
+		return true
+	case r.IsConnected():
+		f.Cause = "consumer-stalled"
+		f.say("The connection of %s is still open", clientName(r.Client))
+	default:
+		f.say("The connection of %s has ended, and no other consumer has taken its place", clientName(r.Client))
+	}
+	if !seesAllHosts.of(q) {
+		f.say("The capture would not show a consumer on another host")
+	}
+	return seesAllHosts.of(q)
+}
+
+type groupPlace struct {
+	group *model.Group
+	place model.Place
+}
+
+// owners has the member that has each partition, if the traffic has its requests up to the end.
+var owners = &fact[map[groupPlace]*model.Member]{func(q *inquiry) map[groupPlace]*model.Member {
+	all := map[groupPlace]*model.Member{}
+	for _, g := range q.Groups() {
+		for _, m := range where(g.Members(), func(m *model.Member) bool { return q.Now.Sub(m.Heard.At) < waitingNoticeTime }) {
+			for _, p := range m.Assigned.V {
+				all[groupPlace{g, p}] = m
+			}
+		}
+	}
+	return all
+}}
+
+// seesAllHosts reports whether the capture was made on the way to brokers, and not on the host of some clients.
+var seesAllHosts = &fact[bool]{func(q *inquiry) bool {
+	for _, paths := range pathsTo.of(q) {
+		if len(where(paths, func(p *timing.Path) bool { return p.Host != p.Broker.Addr() })) > 1 {
+			return true
+		}
+	}
+	return false
+}}
