@@ -48,20 +48,26 @@ func fileIn(list string) string {
 	return ""
 }
 
-// secureAddresses parses a list of addresses. It returns an error if their schemes name
-// security that cfg lacks.
-func secureAddresses(text string, cfg client.Config) ([]string, error) {
-	switch l, file := client.ListenerOf(text), fileIn(text); {
-	case hasFileEnding().MatchString(text), pathSyntax().MatchString(text):
+// ParseAddresses parses a list of addresses. It returns an error for the names of files, which would be looked up as hosts.
+func ParseAddresses(text string) ([]string, error) {
+	if hasFileEnding().MatchString(text) || pathSyntax().MatchString(text) {
 		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q", text)
-	case file != "":
+	}
+	if file := fileIn(text); file != "" {
 		return nil, fmt.Errorf("expected an address, found the file %q; write %s:9092 for a host with this name", file, file)
+	}
+	return client.Addresses(text)
+}
+
+// secureAddresses is like ParseAddresses, and also returns an error if the schemes name security that cfg lacks.
+func secureAddresses(text string, cfg client.Config) ([]string, error) {
+	switch l := client.ListenerOf(text); {
 	case l.TLS && cfg.TLS == nil:
 		return nil, fmt.Errorf("address %q: the scheme requires TLS; add --tls, or set security.protocol in --command-config", text)
 	case l.SASL && cfg.SASL == nil:
 		return nil, fmt.Errorf("address %q: the scheme requires SASL; add --sasl, or set security.protocol in --command-config", text)
 	}
-	return client.Addresses(text)
+	return ParseAddresses(text)
 }
 
 // Reachable returns the first address that accepts a connection, like Kafka's tools. It

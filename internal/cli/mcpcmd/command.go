@@ -10,7 +10,6 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
-	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
 )
 
@@ -61,7 +60,7 @@ func (s *server) serve(cmd *cobra.Command, e *env.Env) (err error) {
 		return err
 	}
 	if s.cluster != "" { // with their ports, so that records cannot take them for a file
-		addrs, err := client.Addresses(s.cluster)
+		addrs, err := env.ParseAddresses(s.cluster)
 		if err != nil {
 			return fmt.Errorf("--cluster: %w", err)
 		}

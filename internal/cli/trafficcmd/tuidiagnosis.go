@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -167,6 +168,9 @@ func (s groupItems) Detail(number int, _ string) string {
 		out := env.NewPrinter(e.Out)
 		if f := g.Problem; f != nil {
 			out.Block(finding.Block{Severity: f.Severity.String(), Title: f.Text})
+		}
+		if !g.OldSince.IsZero() {
+			out.Paragraph("Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last round could not check this group.")
 		}
 		err := out.Flush()
 		if len(g.Partitions) > 0 {

@@ -1,9 +1,12 @@
 package trafficcmd
 
 import (
+	"os"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/sink/live"
 )
@@ -13,5 +16,16 @@ func TestLagCellMarksOldValues(t *testing.T) {
 	g.Lag, g.Partitions, g.OldSince = 7, make([]rules.Lag, 1), time.Unix(1, 0)
 	if got := lagCell(g); got != "7 (old)" {
 		t.Errorf("got %q, want %q", got, "7 (old)")
+	}
+}
+
+func TestDetailMarksOldValues(t *testing.T) {
+	groups := make([]live.Standing, 2)
+	groups[1].OldSince = time.Date(2026, 1, 2, 9, 12, 13, 0, time.UTC)
+	items := groupItems{&diagnosisView{app: &app{Env: env.New(os.Stdin, os.Stdout, os.Stderr)}, groups: groups}}
+	for i, want := range []bool{false, true} {
+		if got := items.Detail(i, ""); strings.Contains(got, "Old values from 09:12:13") != want {
+			t.Errorf("group %d: got %q", i, got)
+		}
 	}
 }

@@ -72,16 +72,23 @@ func (f *uiFlags) add(cmd *cobra.Command) {
 
 var (
 	listenSyntax = lazy.Compile(`^(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])?:\d+$`)
+	portSyntax   = lazy.Compile(`^\d{2,5}$`)
 	brokerPort   = lazy.Compile(`909[2-9]$`)
 )
 
-// strayAddress returns the argument after a bare --ui in a command line, if it seems to be meant for the page.
+// strayAddress returns the argument after a bare --ui in a command line as an address, if it seems to be meant for the page.
 func strayAddress(cmd *cobra.Command, line, args []string) string {
 	i := slices.IndexFunc(line, func(word string) bool { return word == "--ui" || strings.HasPrefix(word, "--ui=") })
-	if !cmd.Flags().Changed("ui") || i < 0 || line[i] != "--ui" || i+1 == len(line) || !listenSyntax().MatchString(line[i+1]) {
+	if !cmd.Flags().Changed("ui") || i < 0 || line[i] != "--ui" || i+1 == len(line) {
 		return ""
 	}
 	addr := line[i+1]
+	if portSyntax().MatchString(addr) && !acceptsNumber(cmd, args, addr) {
+		return "127.0.0.1:" + addr
+	}
+	if !listenSyntax().MatchString(addr) {
+		return ""
+	}
 	if cmd.Flag("bootstrap-server") == nil {
 		return addr
 	}
@@ -93,6 +100,15 @@ func strayAddress(cmd *cobra.Command, line, args []string) string {
 		return "" // it is a broker
 	}
 	return addr
+}
+
+// acceptsNumber reports whether a number among the arguments can be a file, or a filter or topic after the source.
+func acceptsNumber(cmd *cobra.Command, args []string, number string) bool {
+	if cmd.Name() == "doctor" || cmd.Name() == "proxy" { // all their arguments are addresses
+		return false
+	}
+	_, err := os.Stat(number)
+	return err == nil || slices.Index(args, number) > 0 || firstChanged(cmd, "bootstrap-server", "interface") != ""
 }
 
 // listens tells the page, if there is one, where clients can connect.
