@@ -81,6 +81,11 @@ in --only, 130 interrupted.`,
 			return a.conform(ctx, args, &f)
 		},
 	}
+	f.add(a, cmd)
+	return cmd
+}
+
+func (f *conformFlags) add(a *app, cmd *cobra.Command) {
 	f.connect = a.AddConnect(cmd, env.SmallResponse)
 	f.connect.AddTrust(cmd)
 	flags := cmd.Flags()
@@ -100,7 +105,6 @@ in --only, 130 interrupted.`,
 	env.Complete(cmd, "level", levelNames())
 	env.Complete(cmd, "only", checkNames())
 	env.Complete(cmd, "skip", checkNames())
-	return cmd
 }
 
 func levelNames() (names []string) {

@@ -130,6 +130,11 @@ first rule that matches a request applies.
 			return a.mock(cmd.Context(), addr, &f)
 		},
 	}
+	f.add(cmd)
+	return cmd
+}
+
+func (f *mockFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.rules, "rules", nil, "`file` with rules, or folder with .json and .jsonl files (repeatable)")
 	flags.StringArrayVar(&f.apis, "api", nil, "support less: `API`@VERSIONS keeps only these versions, -API removes an API (repeatable)")
@@ -149,7 +154,6 @@ first rule that matches a request applies.
 	flags.StringVar(&f.log, "log", "", "append requests and responses to a `file`, as vector lines")
 	flags.BoolVar(&f.reveal, "reveal", false, "write secrets to the --log file, too, where they are ** otherwise")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not report exchanges")
-	return cmd
 }
 
 func (a *app) mock(ctx context.Context, addr string, f *mockFlags) error {

@@ -18,12 +18,17 @@ import (
 	"github.com/kscope/kscope/stats"
 )
 
+// statsFlags are the flags of stats.
+type statsFlags struct {
+	sourceFlags
+	output  string
+	by      []string
+	network bool
+	values  *env.ValueFlags
+}
+
 func (a *app) statsCommand() *cobra.Command {
-	var flags sourceFlags
-	var output string
-	var by []string
-	var network bool
-	var values *env.ValueFlags
+	var f statsFlags
 	cmd := &cobra.Command{
 		Use:   "stats [FILE...] [FILTER]",
 		Short: "count and measure the requests in captured traffic",
@@ -51,45 +56,49 @@ everything.`,
   tcpdump -i any -s 256 -U -w - port 9092 | kscope stats -`,
 		Args: cobra.ArbitraryArgs, // see pipeline
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := a.compareWithRelease(); err != nil {
-				return err
-			}
-			p, err := a.pipeline(args, &flags)
-			if err != nil {
-				return err
-			}
-			if p.values, err = values.Decoder(); err != nil {
-				return err
-			}
-			if slices.Contains(by, "key") && output != "html" {
-				return a.statsByKey(cmd.Context(), p, by, output)
-			}
-			view, err := totals.New(p.options.Codec, by...)
-			if err != nil {
-				return fmt.Errorf("--by: %w", err)
-			}
-			view.Network = network
-			if output == "html" {
-				return a.statsPage(cmd.Context(), p)
-			}
-			return a.stats(cmd.Context(), p, view, output)
+			return a.stats(cmd.Context(), args, &f)
 		},
 	}
-	env.AddOutput(cmd, &output, []string{"table", "json", "html"})
+	env.AddOutput(cmd, &f.output, []string{"table", "json", "html"})
 	var fields []string
-	for _, f := range stats.Fields() {
-		fields = append(fields, f.Name)
+	for _, field := range stats.Fields() {
+		fields = append(fields, field.Name)
 	}
-	cmd.Flags().StringSliceVar(&by, "by", []string{"api"}, "group by these `fields`, separated by commas; kscope capture --fields describes them")
-	cmd.Flags().BoolVar(&network, "network", false, "add the mean times in the broker and the network, round trips and retransmissions")
+	cmd.Flags().StringSliceVar(&f.by, "by", []string{"api"}, "group by these `fields`, separated by commas; kscope capture --fields describes them")
+	cmd.Flags().BoolVar(&f.network, "network", false, "add the mean times in the broker and the network, round trips and retransmissions")
 	env.Complete(cmd, "by", append(fields, "key"))
-	flags.add(cmd)
-	values = a.AddValues(cmd)
+	f.add(cmd)
+	f.values = a.AddValues(cmd)
 	return cmd
 }
 
-// stats prints a table or JSON.
-func (a *app) stats(ctx context.Context, p *pipeline, view *totals.View, output string) error {
+func (a *app) stats(ctx context.Context, args []string, f *statsFlags) error {
+	if err := a.compareWithRelease(); err != nil {
+		return err
+	}
+	p, err := a.pipeline(args, &f.sourceFlags)
+	if err != nil {
+		return err
+	}
+	if p.values, err = f.values.Decoder(); err != nil {
+		return err
+	}
+	if slices.Contains(f.by, "key") && f.output != "html" {
+		return a.statsByKey(ctx, p, f.by, f.output)
+	}
+	view, err := totals.New(p.options.Codec, f.by...)
+	if err != nil {
+		return fmt.Errorf("--by: %w", err)
+	}
+	view.Network = f.network
+	if f.output == "html" {
+		return a.statsPage(ctx, p)
+	}
+	return a.statsTable(ctx, p, view, f.output)
+}
+
+// statsTable prints a table or JSON.
+func (a *app) statsTable(ctx context.Context, p *pipeline, view *totals.View, output string) error {
 	if p.source.Info().Live && a.OnTerminal() && output == "table" {
 		view.Screen = a.Out
 	}

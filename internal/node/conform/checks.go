@@ -4,6 +4,7 @@ import "slices"
 
 // Checks lists all checks, group by group.
 func Checks() []Check {
-	return slices.Concat(frameChecks(), versionChecks(), answerChecks(), saslChecks(), produceChecks(), fetchChecks(), metadataChecks(),
+	return slices.Concat(frameChecks(), versionChecks(), answerChecks(), saslChecks(), produceChecks(), idempotenceChecks(),
+		fetchChecks(), offsetChecks(), metadataChecks(),
 		groupChecks(), rebalanceChecks(), consumerChecks(), transactionChecks(), clusterChecks(), adminChecks())
 }

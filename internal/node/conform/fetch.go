@@ -73,6 +73,11 @@ func fetchChecks() []Check {
 		{ID: "fetch.unknown-epoch", Title: "a leader epoch newer than the node's gets UNKNOWN_LEADER_EPOCH", Level: Should,
 			Reason: "the node may no longer be the leader, and return records that were truncated", Source: "KIP-320",
 			Needs: Topic, APIs: []string{"Fetch@9"}, run: unknownEpoch},
+	}
+}
+
+func offsetChecks() []Check {
+	return []Check{
 		{ID: "offsets.ends", Title: "the earliest and latest offsets are the ends of the log", Level: Must,
 			Reason: "consumers without a committed offset start at one of them", Source: "KIP-79",
 			Needs: Write, APIs: []string{produces, "ListOffsets@1"}, run: logEnds},

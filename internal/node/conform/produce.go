@@ -84,6 +84,11 @@ func produceChecks() []Check {
 		{ID: "produce.acks-0-error", Title: "an error with acks=0 closes the connection", Level: May,
 			Reason: "the producer has no other way to notice it", Source: "kafka.server.KafkaApis",
 			Needs: Write, APIs: []string{produces}, run: silentError},
+	}
+}
+
+func idempotenceChecks() []Check {
+	return []Check{
 		{ID: "produce.sequence-gap", Title: "a gap in sequence numbers gets OUT_OF_ORDER_SEQUENCE_NUMBER", Level: Must,
 			Reason: "the missing batch was lost, and would be stored out of order later", Source: "KIP-98, " + producers,
 			Needs: Write, APIs: []string{produces, "InitProducerId"}, run: sequenceGap},
