@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/message"
 )
 
@@ -104,10 +105,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 			// There are too many open files, for example. Like net/http, wait for
 			// connections to end.
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
-			select {
-			case <-time.After(pause):
-			case <-ctx.Done():
-			}
+			pace.Wait(ctx, pause)
 		default:
 			return fmt.Errorf("mock: %w", err)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/message"
 )
 
@@ -205,10 +206,7 @@ func (p *Proxy) accept(r *route) {
 			// There are too many open files, for example. Wait for connections to end.
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
 			p.fail(err)
-			select {
-			case <-time.After(pause):
-			case <-p.ctx.Done():
-			}
+			pace.Wait(p.ctx, pause)
 		default:
 			return
 		}

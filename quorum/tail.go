@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/record"
 )
 
@@ -102,7 +103,7 @@ func (t *tail) timeout() time.Duration {
 func (t *tail) begin(ctx context.Context) error {
 	err := t.find(ctx)
 	for end := time.Now().Add(t.timeout()); errors.Is(err, ErrNoLeader) && time.Now().Before(end); { // during an election
-		if err = pause(ctx, leaderPause); err == nil {
+		if err = pace.Wait(ctx, leaderPause); err == nil {
 			err = t.find(ctx)
 		}
 	}
@@ -150,7 +151,7 @@ func (t *tail) await(ctx context.Context, cause error) error {
 		t.options.Lost(cause)
 	}
 	for found := false; !found; found = t.find(ctx) == nil {
-		if err := pause(ctx, leaderPause); err != nil {
+		if err := pace.Wait(ctx, leaderPause); err != nil {
 			return err
 		}
 	}
@@ -158,15 +159,6 @@ func (t *tail) await(ctx context.Context, cause error) error {
 		t.options.Found(t.leader)
 	}
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // failure returns the error for an error code of the leader, or nil for none.
@@ -235,7 +227,7 @@ func (t *tail) log(ctx context.Context, data []byte) error {
 		t.next = b.LastOffset + 1
 	}
 	if n == 0 {
-		return pause(ctx, commitPause)
+		return pace.Wait(ctx, commitPause)
 	}
 	return t.each(&Part{Batches: t.batches[:n], Current: t.next >= t.committed})
 }

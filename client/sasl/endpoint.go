@@ -13,6 +13,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // TokenEndpoint is an OAuth 2.0 token endpoint with the client credentials to
@@ -68,10 +70,8 @@ func (e TokenEndpoint) request(ctx context.Context, form Form) (Secret, error) {
 		if !again || pause <= 0 {
 			return token, err
 		}
-		select {
-		case <-ctx.Done():
+		if pace.Wait(ctx, pause) != nil {
 			return Secret{}, err
-		case <-time.After(pause):
 		}
 	}
 }

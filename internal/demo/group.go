@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/body"
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -76,10 +77,8 @@ func (c *consumer) settle(ctx context.Context, joining *atomic.Int32) error {
 		if joining.Load() == 0 {
 			return nil
 		}
-		select {
-		case <-time.After(noticeEvery):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := pace.Wait(ctx, noticeEvery); err != nil {
+			return err
 		}
 		if err := c.heartbeat(ctx); err != nil {
 			return err

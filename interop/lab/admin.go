@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // Admin changes a cluster, also while its nodes are disturbed. It is safe for concurrent use.
@@ -28,10 +30,7 @@ func NewAdmin(ctx context.Context, bootstrap, clientID string, fail func(error))
 
 // Pause waits for a time, or until ctx ends.
 func Pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
+	_ = pace.Wait(ctx, d)
 }
 
 // Ask sends a request, and repeats it until check accepts the response.

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
@@ -133,10 +134,8 @@ func (r Recipe) makeIn(ctx context.Context, dir string) error {
 
 func await(ctx context.Context, done func() bool) error {
 	for !done() {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(50 * time.Millisecond):
+		if err := pace.Wait(ctx, 50*time.Millisecond); err != nil {
+			return err
 		}
 	}
 	return nil

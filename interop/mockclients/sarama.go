@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // saramaBackoff is the time between two attempts to produce or to join a group.
@@ -62,10 +64,8 @@ func NewSarama() *Client {
 				if len(r.values) == n {
 					return r.values, nil
 				}
-				select {
-				case <-ctx.Done():
-					return r.values, errors.Join(ctx.Err(), err)
-				case <-time.After(saramaBackoff):
+				if ended := pace.Wait(ctx, saramaBackoff); ended != nil {
+					return r.values, errors.Join(ended, err)
 				}
 			}
 		},

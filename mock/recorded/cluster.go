@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/frame"
 	"github.com/kscope/kscope/internal/body"
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/schema"
@@ -205,12 +206,8 @@ func (c *Cluster) Respond(ctx context.Context, r *mock.Request) (map[string]any,
 		return nil, nil
 	}
 	if _, waits := c.codec.Catalog.Wait(r.API); waits {
-		timer := time.NewTimer(found.took)
-		defer timer.Stop()
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := pace.Wait(ctx, found.took); err != nil {
+			return nil, err
 		}
 	}
 	t := &tape.Tape{}

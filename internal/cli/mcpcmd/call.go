@@ -15,6 +15,8 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // call is a command line that is being built. Its first error ends the call.
@@ -105,10 +107,7 @@ func reportProgress(ctx context.Context, request *mcp.CallToolRequest) (stop fun
 	go func() {
 		for seconds := 0.0; token != nil && ctx.Err() == nil; seconds++ {
 			_ = request.Session.NotifyProgress(ctx, &mcp.ProgressNotificationParams{ProgressToken: token, Progress: seconds}) // it is optional
-			select {
-			case <-ctx.Done():
-			case <-time.After(time.Second):
-			}
+			pace.Wait(ctx, time.Second)
 		}
 	}()
 	return stop

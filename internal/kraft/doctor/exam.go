@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/quorum"
 	"github.com/kscope/kscope/record"
 )
@@ -35,9 +36,7 @@ type Identity struct {
 // seconds.
 func Examine(ctx context.Context, c *quorum.Cluster, period time.Duration) (*Exam, error) {
 	e := &Exam{Before: c.Read(ctx), Identities: map[string]Identity{}}
-	select {
-	case <-time.After(period):
-	case <-ctx.Done():
+	if pace.Wait(ctx, period) != nil {
 		return nil, context.Cause(ctx)
 	}
 	e.After = c.Read(ctx)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/schema"
 )
@@ -15,10 +16,8 @@ const poll = 20 * time.Millisecond
 
 // pause waits for that delay and reports whether the deadline has not passed.
 func (t *try) pause() bool {
-	select {
-	case <-t.ctx.Done():
+	if pace.Wait(t.ctx, t.poll) != nil {
 		t.fail("timeout after %v", t.timeout)
-	case <-time.After(t.poll):
 	}
 	return t.running()
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/kscope/kscope/frame"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/node/process"
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // ErrStopped reports that the cluster was stopped before a node had started.
@@ -119,10 +120,8 @@ func (c *Cluster) await(ctx context.Context, n *Node) error {
 		if !n.Alive() {
 			return fmt.Errorf("%s %d ended during its start; from its log:\n%s", n.Role, n.ID, n.Log())
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%s %d is not ready: %w (%w); from its log:\n%s", n.Role, n.ID, last, ctx.Err(), n.Log())
-		case <-time.After(50 * time.Millisecond):
+		if err := pace.Wait(ctx, 50*time.Millisecond); err != nil {
+			return fmt.Errorf("%s %d is not ready: %w (%w); from its log:\n%s", n.Role, n.ID, last, err, n.Log())
 		}
 	}
 }

@@ -17,6 +17,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kscope/kscope/internal/pace"
 )
 
 // Limits of the delivery of one batch. The pause doubles after each attempt, so the attempts take
@@ -97,10 +99,8 @@ func (c *collector) repeat(ctx context.Context, body []byte, spans int64) result
 		if attempts--; !r.again || attempts == 0 || r.after > maxRetryAfter {
 			return r
 		}
-		select {
-		case <-ctx.Done():
+		if pace.Wait(ctx, cmp.Or(r.after, pause*3/4+rand.N(pause/2))) != nil {
 			return r
-		case <-time.After(cmp.Or(r.after, pause*3/4+rand.N(pause/2))):
 		}
 	}
 }

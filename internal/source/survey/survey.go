@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
@@ -54,12 +55,7 @@ func For(d time.Duration) func(context.Context) bool {
 		if left <= 0 {
 			return false
 		}
-		select {
-		case <-time.After(min(max(d/20, 250*time.Millisecond), 2*time.Second, left)):
-			return true
-		case <-ctx.Done():
-			return false
-		}
+		return pace.Wait(ctx, min(max(d/20, 250*time.Millisecond), 2*time.Second, left)) == nil
 	}
 }
 
