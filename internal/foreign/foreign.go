@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/wire"
 )
 
 const (
@@ -102,7 +102,7 @@ func Match(data []byte) (words string, n int) {
 	if m := redis().Find(data[:min(len(data), 64)]); m != nil {
 		return "this is a Redis command or response: one side speaks the Redis protocol" + asSize(data), len(m)
 	}
-	if text := data[:min(len(data), 64)]; len(text) >= 4 && isText(text) {
+	if text := data[:min(len(data), 64)]; len(text) >= 4 && wire.IsText(text) {
 		return fmt.Sprintf("this is text (%q), not Kafka's binary protocol", string(data[:min(len(data), 16)])) + asSize(data), len(text) / 3
 	}
 	return "", 0
@@ -121,13 +121,6 @@ func asSize(data []byte) string {
 		return ""
 	}
 	return fmt.Sprintf("; read as a frame size, its first four bytes are %d", binary.BigEndian.Uint32(data))
-}
-
-func isText(b []byte) bool {
-	if !utf8.Valid(b) {
-		return false
-	}
-	return bytes.IndexFunc(b, func(r rune) bool { return r < 0x20 && r != '\r' && r != '\n' && r != '\t' || r == 0x7f }) < 0
 }
 
 // tlsRecords are the TLS content types (RFC 8446, 5.1), with advice for users who
@@ -203,7 +196,7 @@ func isPlain(data []byte) bool {
 		return false
 	}
 	for i, p := range parts {
-		if len(p) > 0 && (!isText(p) || i == 0 && len(parts) < 3) {
+		if len(p) > 0 && (!wire.IsText(p) || i == 0 && len(parts) < 3) {
 			return false
 		}
 	}

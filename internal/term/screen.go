@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"unicode/utf16"
 	"unicode/utf8"
 
 	"golang.org/x/term"
@@ -106,7 +105,7 @@ func (s *Screen) Write(text []byte) (int, error) {
 		if color > 0 {
 			size = color
 		} else if r == utf8.RuneError && size == 1 || !strconv.IsPrint(r) {
-			s.buf = appendEscaped(append(s.buf, b[start:i]...), r)
+			s.buf = wire.AppendEscaped(append(s.buf, b[start:i]...), r)
 			start = i + size
 		}
 		i += size
@@ -122,14 +121,6 @@ func (s *Screen) Write(text []byte) (int, error) {
 		return 0, err
 	}
 	return len(text), nil
-}
-
-// appendEscaped appends a character as JSON escapes it.
-func appendEscaped(dst []byte, r rune) []byte {
-	if high, low := utf16.EncodeRune(r); high != utf8.RuneError {
-		return fmt.Appendf(dst, `\u%04x\u%04x`, high, low)
-	}
-	return fmt.Appendf(dst, `\u%04x`, r)
 }
 
 // OneLine escapes line feeds and tabs, with which a name could add lines and columns.

@@ -2,7 +2,10 @@ package wire
 
 import (
 	"encoding/binary"
+	"fmt"
 	"math/bits"
+	"unicode/utf16"
+	"unicode/utf8"
 )
 
 // IsPrintable reports whether all bytes are printable ASCII.
@@ -32,4 +35,22 @@ func PrintableLen(b []byte) int {
 		i++
 	}
 	return i
+}
+
+// IsText reports whether b is UTF-8 without control characters of ASCII, except for tabs and line ends.
+func IsText(b []byte) bool {
+	for _, c := range b {
+		if c < ' ' && c != '\t' && c != '\n' && c != '\r' || c == 0x7f {
+			return false
+		}
+	}
+	return utf8.Valid(b)
+}
+
+// AppendEscaped appends a character as JSON escapes it, which is a pair of surrogates above U+FFFF.
+func AppendEscaped(dst []byte, r rune) []byte {
+	if high, low := utf16.EncodeRune(r); high != utf8.RuneError {
+		return fmt.Appendf(dst, `\u%04x\u%04x`, high, low)
+	}
+	return fmt.Appendf(dst, `\u%04x`, r)
 }

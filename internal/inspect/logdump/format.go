@@ -4,11 +4,11 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
 	"unicode/utf8"
 
+	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/segment"
 )
@@ -84,7 +84,7 @@ func appendWhole(dst, b []byte, f ValueFormat, uncut bool) []byte {
 		}
 	}
 	switch {
-	case f == HexValue, f != TextValue && !printable(b):
+	case f == HexValue, f != TextValue && !wire.IsText(b):
 		return hex.AppendEncode(append(dst, "0x"...), b)
 	case f == JSONValue && uncut && json.Valid(b):
 		return appendOneLine(dst, b)
@@ -157,22 +157,11 @@ func appendOneLine(dst, b []byte) []byte {
 		case r == utf8.RuneError || r < utf8.RuneSelf || strconv.IsPrint(r):
 			dst = append(dst, b[:n]...)
 		default:
-			dst = fmt.Appendf(dst, `\u%04x`, r)
+			dst = wire.AppendEscaped(dst, r)
 		}
 		b = b[n:]
 	}
 	return dst
-}
-
-// printable reports whether b is text without control characters except white
-// space.
-func printable(b []byte) bool {
-	for _, c := range b {
-		if c < ' ' && c != '\n' && c != '\r' && c != '\t' || c == 0x7f {
-			return false
-		}
-	}
-	return utf8.Valid(b)
 }
 
 func appendBase64(dst, b []byte) []byte {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
@@ -214,7 +215,7 @@ func pad(dst []byte, start, width int) []byte {
 
 // appendPlain appends text, in quotes if it is empty or has control characters.
 func appendPlain(dst, b []byte) []byte {
-	if len(b) > 0 && printable(b) && !bytes.ContainsAny(b, "\t\n\r") {
+	if len(b) > 0 && wire.IsText(b) && !bytes.ContainsAny(b, "\t\n\r") {
 		return append(dst, b...)
 	}
 	return appendQuoted(dst, b)

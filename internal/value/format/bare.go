@@ -1,6 +1,10 @@
 package format
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/kscope/kscope/internal/wire"
+)
 
 // maxField is above the numbers that messages usually give to their fields.
 const maxField = 2048
@@ -66,7 +70,7 @@ func avroString(data []byte, limit int) int {
 		return 0
 	}
 	end := n + int(length)
-	if !isText(data[n:max(n, min(end, limit))]) {
+	if !wire.IsText(data[n:max(n, min(end, limit))]) {
 		return 0
 	}
 	return end
@@ -79,7 +83,7 @@ func Bare(data []byte) Kind {
 	case len(data) == 0:
 		return Empty
 	// A message whose first field is a string begins with a line feed and its length.
-	case isText(data) && (data[0] != '\n' || len(data) < 2 || data[1] == '\n' || !IsProtobuf(data)):
+	case wire.IsText(data) && (data[0] != '\n' || len(data) < 2 || data[1] == '\n' || !IsProtobuf(data)):
 		return Text
 	case IsProtobuf(data):
 		return Protobuf

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"unicode/utf8"
+
+	"github.com/kscope/kscope/internal/wire"
 )
 
 // Kind is a format of keys and values.
@@ -118,20 +120,11 @@ func isTimestamp(value []byte) bool {
 	return ms >= 1262304e6 && ms < 2524608e6
 }
 
-func isText(b []byte) bool {
-	for _, c := range b {
-		if c < 0x20 && c != '\t' && c != '\n' && c != '\r' || c == 0x7f {
-			return false
-		}
-	}
-	return utf8.Valid(b)
-}
-
 // Replaced returns how often binary data contains U+FFFD, the replacement character. A
 // program writes it for each invalid sequence when it converts bytes to a UTF-8 string, and
 // the original bytes are lost. The result is 0 for text, in which the character is valid.
 func Replaced(value []byte) int {
-	if !utf8.Valid(value) || isText(value) {
+	if !utf8.Valid(value) || wire.IsText(value) {
 		return 0
 	}
 	return bytes.Count(value, []byte("\ufffd"))

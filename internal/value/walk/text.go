@@ -2,16 +2,15 @@ package walk
 
 import (
 	"encoding/base64"
-	"fmt"
 	"math"
 	"math/big"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
 
+	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/jsonform"
 )
 
@@ -96,10 +95,8 @@ func Printable(json string) string {
 	for _, r := range json {
 		if unicode.IsPrint(r) {
 			out = utf8.AppendRune(out, r)
-			continue
-		}
-		for _, unit := range utf16.AppendRune(nil, r) {
-			out = fmt.Appendf(out, `\u%04x`, unit)
+		} else {
+			out = wire.AppendEscaped(out, r)
 		}
 	}
 	return string(out)
