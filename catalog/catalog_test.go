@@ -3,10 +3,12 @@ package catalog
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -98,7 +100,7 @@ func TestEveryFieldIsDescribed(t *testing.T) {
 			missing[message+"."+path] = true
 		}
 	})
-	for _, name := range sortedKeys(missing) {
+	for _, name := range slices.Sorted(maps.Keys(missing)) {
 		t.Errorf("no description of %s", name)
 	}
 	for _, e := range c.Messages() {

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -89,7 +90,7 @@ func (e Entry) Versions() schema.Versions {
 
 // load adds the schemas from run time to the entries, as their newest span.
 func (x *index) load(loaded map[string]*schema.Message) {
-	for _, name := range sortedKeys(loaded) {
+	for _, name := range slices.Sorted(maps.Keys(loaded)) {
 		m := loaded[name]
 		span := Span{First: Loaded, Last: Loaded, Versions: m.Valid, Unstable: m.LatestUnstable}
 		i := slices.IndexFunc(x.entries, func(e Entry) bool {
@@ -101,15 +102,6 @@ func (x *index) load(loaded map[string]*schema.Message) {
 			x.entries = append(x.entries, Entry{m.Name, m.Type, m.APIKey, []Span{span}})
 		}
 	}
-}
-
-func sortedKeys[V any](m map[string]V) []string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
 }
 
 // sort orders the entries with the same name from the newest to the oldest, and

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"errors"
-	"path"
 	"strconv"
 	"strings"
 	"time"
@@ -157,16 +156,8 @@ func ruleOf(pattern string, m Meaning) meaningRule {
 }
 
 func (r meaningRule) fits(message, fieldPath, field string) bool {
-	return matches(r.field, field) && (r.message == "" || matches(r.message, message)) &&
+	return facts.Matches(r.field, field) && (r.message == "" || facts.Matches(r.message, message)) &&
 		(r.path == "" || r.path == fieldPath)
-}
-
-func matches(pattern, name string) bool {
-	if strings.IndexByte(pattern, '*') < 0 {
-		return pattern == name
-	}
-	ok, _ := path.Match(pattern, name) // patterns are checked by tests
-	return ok
 }
 
 // Meaning returns the meaning of a field's values, given the message's name, the

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -141,7 +142,7 @@ func (c *Catalog) Nested(message string) []Nested { return c.nested().fields[mes
 // messages' names. Those of the same field must be tried in order.
 func (c *Catalog) AllNested() []Nested {
 	var all []Nested
-	for _, message := range sortedKeys(c.nested().fields) {
+	for _, message := range slices.Sorted(maps.Keys(c.nested().fields)) {
 		all = append(all, c.nested().fields[message]...)
 	}
 	return all

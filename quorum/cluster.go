@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/message"
 )
 
@@ -80,7 +81,7 @@ func (m *member) close() {
 
 // add adds an address unless it is known. It returns nil if it is.
 func (c *Cluster) add(addr string) *member {
-	if len(c.members) >= maxNodes || slices.ContainsFunc(c.members, func(m *member) bool { return sameAddr(m.addr, addr) }) {
+	if len(c.members) >= maxNodes || slices.ContainsFunc(c.members, func(m *member) bool { return address.Same(m.addr, addr) }) {
 		return nil
 	}
 	m := &member{addr: addr, endpoint: addr}
@@ -159,7 +160,7 @@ func (m *member) resolve(ctx context.Context, earlier []*member) {
 	if ips, err := net.DefaultResolver.LookupHost(ctx, host); err == nil {
 		m.endpoint = net.JoinHostPort(slices.Min(ips), port)
 	}
-	m.alias = slices.ContainsFunc(earlier, func(e *member) bool { return sameAddr(e.endpoint, m.endpoint) })
+	m.alias = slices.ContainsFunc(earlier, func(e *member) bool { return address.Same(e.endpoint, m.endpoint) })
 }
 
 // ask reads the view of a member, and the state of the quorum if it is the leader. If an
@@ -245,9 +246,9 @@ func isBroker(c *message.Codec, o *client.Offer) bool {
 func (c *Cluster) identify(s *State) {
 	endpoints := map[string]string{}
 	for _, m := range c.members {
-		endpoints[local(m.addr)] = local(m.endpoint)
+		endpoints[address.Canonical(m.addr)] = address.Canonical(m.endpoint)
 	}
-	of := func(addr string) string { return endpoints[local(addr)] }
+	of := func(addr string) string { return endpoints[address.Canonical(addr)] }
 	ids := map[string]int32{}
 	for i := range s.Views {
 		v := &s.Views[i]
@@ -275,15 +276,4 @@ func (c *Cluster) identify(s *State) {
 			v.ID = v.Leader.ID
 		}
 	}
-}
-
-// sameAddr reports whether two addresses are equal. All names of the local host are.
-func sameAddr(a, b string) bool { return local(a) == local(b) }
-
-func local(addr string) string {
-	host, port, err := net.SplitHostPort(addr)
-	if ip := net.ParseIP(host); err == nil && (host == "localhost" || ip != nil && ip.IsLoopback()) {
-		return net.JoinHostPort("localhost", port)
-	}
-	return addr
 }

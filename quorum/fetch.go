@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -101,7 +102,7 @@ func (n *Node) Fetch(ctx context.Context, from FetchFrom) (*Fetched, error) {
 func endpoint(response, leader tape.Value) string {
 	for e := range response.Get("NodeEndpoints").Elements() {
 		if e.Get("NodeId").Int() == leader.Get("LeaderId").Int() {
-			return hostPort(e)
+			return address.In(e)
 		}
 	}
 	return ""

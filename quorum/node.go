@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/kraft/guard"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -173,7 +172,7 @@ func (n *Node) Describe(ctx context.Context) (*Quorum, error) {
 	for node := range r.Get("Nodes").Elements() {
 		id := int32(node.Get("NodeId").Int())
 		for l := range node.Get("Listeners").Elements() {
-			listeners[id] = append(listeners[id], Listener{Name: l.Get("Name").Text(), Addr: hostPort(l)})
+			listeners[id] = append(listeners[id], Listener{Name: l.Get("Name").Text(), Addr: address.In(l)})
 		}
 	}
 	replicas := func(field string) (all []Replica) {
@@ -198,7 +197,7 @@ func (n *Node) Controllers(ctx context.Context) (clusterID string, all []Control
 		err = n.check(api, r)
 	}
 	for c := range r.Get("Brokers").Elements() {
-		all = append(all, Controller{ID: int32(c.Get("BrokerId").Int()), Addr: hostPort(c)})
+		all = append(all, Controller{ID: int32(c.Get("BrokerId").Int()), Addr: address.In(c)})
 	}
 	return r.Get("ClusterId").Text(), all, err
 }
@@ -219,13 +218,4 @@ func instant(v tape.Value) time.Time {
 		return time.UnixMilli(ms)
 	}
 	return time.Time{}
-}
-
-// hostPort returns the address in the fields Host and Port, or "".
-func hostPort(v tape.Value) string {
-	host, port := v.Get("Host").Text(), v.Get("Port").Int()
-	if host == "" || port < 0 {
-		return ""
-	}
-	return net.JoinHostPort(host, strconv.FormatInt(port, 10))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/kraft/guard"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/message"
 )
 
@@ -88,7 +89,7 @@ func follow(ctx context.Context, c *message.Codec, leader Leader, o Options) (*N
 func attached(ctx context.Context, n *Node, q *Quorum) error {
 	for _, r := range q.Voters {
 		for _, l := range r.Listeners {
-			if !sameAddr(l.Addr, n.addr) {
+			if !address.Same(l.Addr, n.addr) {
 				continue
 			}
 			if pause := q.Pause(&r); pause > maxPause {

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kscope/kscope/internal/facts"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/record"
 )
@@ -90,7 +91,7 @@ func (k Kind) HeaderOf(message string) (clientID string, correlationID int32) {
 		return clientID, correlationID
 	}
 	for _, r := range typicalRules()["string"] {
-		if r.name == "clientid" && matches(r.message, strings.ToLower(message)) {
+		if r.name == "clientid" && facts.Matches(r.message, strings.ToLower(message)) {
 			return string(r.values[0].Bytes), correlationID
 		}
 	}

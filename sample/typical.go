@@ -3,7 +3,6 @@ package sample
 import (
 	_ "embed"
 	"fmt"
-	"path"
 	"strconv"
 	"strings"
 
@@ -160,20 +159,12 @@ func find(rules []rule, l *layout.Layout, i int) *rule {
 	name, entity := strings.ToLower(field.Name), "@"+strings.ToLower(field.EntityType)
 	for n := range rules {
 		r := &rules[n]
-		if (r.name == entity || matches(r.name, name)) && (r.beside == "" || hasBeside(l, i, r.beside)) &&
-			(r.message == "" || matches(r.message, strings.ToLower(l.Name))) {
+		if (r.name == entity || facts.Matches(r.name, name)) && (r.beside == "" || hasBeside(l, i, r.beside)) &&
+			(r.message == "" || facts.Matches(r.message, strings.ToLower(l.Name))) {
 			return r
 		}
 	}
 	return nil
-}
-
-func matches(pattern, name string) bool {
-	if strings.IndexByte(pattern, '*') < 0 {
-		return pattern == name
-	}
-	ok, _ := path.Match(pattern, name) // the only special character is *
-	return ok
 }
 
 // hasBeside reports whether the struct around an op also has a field that matches a
@@ -185,7 +176,7 @@ func hasBeside(l *layout.Layout, i int, pattern string) bool {
 		parent--
 	}
 	for op := range l.Fields(parent) {
-		if op != i && matches(pattern, strings.ToLower(l.Info[op].Name)) && (!canBeNull || l.Ops[op].Nullable) {
+		if op != i && facts.Matches(pattern, strings.ToLower(l.Info[op].Name)) && (!canBeNull || l.Ops[op].Nullable) {
 			return true
 		}
 	}

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"fmt"
+	"path"
 	"strconv"
 	"strings"
 )
@@ -85,4 +86,13 @@ func word(s string) string {
 		return strconv.Quote(s)
 	}
 	return s
+}
+
+// Matches reports whether a name fits a pattern of a data file, in which * stands for any text.
+func Matches(pattern, name string) bool {
+	if strings.IndexByte(pattern, '*') < 0 {
+		return pattern == name
+	}
+	ok, _ := path.Match(pattern, name) // patterns are checked by tests
+	return ok
 }

@@ -1,6 +1,9 @@
 package wire
 
-import "math/bits"
+import (
+	"encoding/binary"
+	"math/bits"
+)
 
 // Values that are returned instead of a length if there is no value.
 const (
@@ -67,11 +70,7 @@ func AppendUvarint(b []byte, v uint32) []byte { return AppendUvarlong(b, uint64(
 
 // AppendUvarlong appends v in its shortest form.
 func AppendUvarlong(b []byte, v uint64) []byte {
-	for v >= 0x80 {
-		b = append(b, byte(v)|0x80)
-		v >>= 7
-	}
-	return append(b, byte(v))
+	return binary.AppendUvarint(b, v)
 }
 
 // AppendVarint appends the zigzag form of v.

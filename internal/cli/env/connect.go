@@ -19,8 +19,8 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/internal/node/msk"
-	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/textfile"
 	"github.com/kscope/kscope/message"
@@ -128,7 +128,7 @@ func addForConnections(cmd *cobra.Command, flags *pflag.FlagSet) {
 // MayConnect returns an error if connecting to addr would reveal a password or token to
 // an address that the user has not given.
 func (f *ConnectFlags) MayConnect(cfg client.Config, given []string, addr string) error {
-	if !cfg.RevealsSecret() || f.trustAdvertised || slices.ContainsFunc(given, func(g string) bool { return probe.SameAddr(g, addr) }) {
+	if !cfg.RevealsSecret() || f.trustAdvertised || slices.ContainsFunc(given, func(g string) bool { return address.Same(g, addr) }) {
 		return nil
 	}
 	return fmt.Errorf("not connected to %s: %s without TLS would reveal the password or token to an address that only the cluster reported; --trust-advertised allows it",

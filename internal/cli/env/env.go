@@ -82,12 +82,12 @@ func (a *Env) Tell(text string) {
 }
 
 // Paragraph writes a text, which is wrapped and indented on a terminal.
-func (a *Env) Paragraph(indent, text string) {
+func (a *Env) Paragraph(text string) {
 	text = term.OneLine(text)
 	if width := a.Out.Width(); width > 0 {
 		text = strings.ReplaceAll(prose.Wrap(text, max(width-2, 1)), "\n", "\n  ")
 	}
-	fmt.Fprintln(a.Out, indent+text)
+	fmt.Fprintln(a.Out, text)
 }
 
 // Render returns what a function prints, as it would appear on the terminal.

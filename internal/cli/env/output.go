@@ -91,8 +91,8 @@ func VersionsJSON(v schema.Versions) any {
 	return map[string]any{"min": v.Lo, "max": v.Hi}
 }
 
-// IDJSON returns the JSON of a node's id; an unknown id is null.
-func IDJSON(id int32) any {
+// IDJSON returns the JSON of an id, an epoch or an offset; an unknown one is null.
+func IDJSON[T int32 | int64](id T) any {
 	if id < 0 {
 		return nil
 	}

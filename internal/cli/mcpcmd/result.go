@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/body"
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/prose"
 )
 
@@ -27,9 +29,7 @@ const (
 
 func encode(v any) []byte {
 	var text bytes.Buffer
-	e := json.NewEncoder(&text)
-	e.SetEscapeHTML(false)
-	_ = e.Encode(v) // the values come from JSON
+	_ = env.WriteJSON(&text, v) // the values come from JSON
 	return bytes.TrimSpace(text.Bytes())
 }
 
@@ -70,9 +70,8 @@ func (p *page) add(line []byte) {
 
 // parse returns a line as an object with exact numbers, or else as text.
 func parse(line []byte) any {
-	var object map[string]any
-	d := json.NewDecoder(bytes.NewReader(line))
-	if d.UseNumber(); d.Decode(&object) != nil || object == nil {
+	object, err := body.Parse(line)
+	if err != nil || object == nil {
 		return string(line)
 	}
 	return object

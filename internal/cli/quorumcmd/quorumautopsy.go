@@ -62,7 +62,7 @@ controller responds, or another error.`,
 
 func (a *app) showAutopsy(found *quorum.Autopsy) error {
 	all, need, alive := len(found.Controllers), found.Majority(), len(found.Survivors)
-	a.Paragraph("", fmt.Sprintf("NO LEADER: %s of %d controllers respond, and an election needs %d", strconv.Itoa(alive), all, need))
+	a.Paragraph(fmt.Sprintf("NO LEADER: %s of %d controllers respond, and an election needs %d", strconv.Itoa(alive), all, need))
 	fmt.Fprintln(a.Out)
 	rows := [][]string{{"NODE", "ADDRESS", "END OF LOG", "CAN BECOME LEADER"}}
 	for i := range found.Survivors {
@@ -83,7 +83,7 @@ func (a *app) showAutopsy(found *quorum.Autopsy) error {
 	}
 	fmt.Fprintln(a.Out)
 	for _, text := range advice(found) {
-		a.Paragraph("", text)
+		a.Paragraph(text)
 	}
 	return nil
 }

@@ -41,17 +41,10 @@ func replicasJSON(q *quorum.Quorum, all []quorum.Replica) any {
 		for _, l := range r.Listeners {
 			listeners[l.Name] = l.Addr
 		}
-		out = append(out, map[string]any{"id": r.ID, "directoryId": r.Directory, "logEndOffset": offsetJSON(r.LogEnd), "lag": offsetJSON(q.Lag(r)),
+		out = append(out, map[string]any{"id": r.ID, "directoryId": r.Directory, "logEndOffset": env.IDJSON(r.LogEnd), "lag": env.IDJSON(q.Lag(r)),
 			"lastFetch": timeJSON(r.LastFetch), "lastCaughtUp": timeJSON(r.LastCaughtUp), "listeners": listeners})
 	}
 	return out
-}
-
-func offsetJSON(n int64) any {
-	if n < 0 {
-		return nil
-	}
-	return n
 }
 
 func timeJSON(t time.Time) any {

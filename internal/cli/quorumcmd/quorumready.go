@@ -46,9 +46,9 @@ Exit codes: 0 ready, 1 not ready or unreachable, 2 another error.`,
 				}
 				err = env.WriteJSON(a.Out, out)
 			} else if failed != nil {
-				a.Paragraph("", "not ready: "+failed.Error())
+				a.Paragraph("not ready: " + failed.Error())
 			} else {
-				a.Paragraph("", "ready: "+leaderText(leader))
+				a.Paragraph("ready: " + leaderText(leader))
 			}
 			if failed != nil {
 				err = errors.Join(err, env.ErrDamage)

@@ -2,7 +2,6 @@ package sitecmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -136,12 +135,6 @@ func checkHost(name string, h http.Handler) http.Handler {
 func (a *app) serve(ctx context.Context, l net.Listener, h http.Handler) error {
 	ctx, stop := env.UntilInterrupt(ctx)
 	defer stop()
-	server := env.NewServer(h)
 	fmt.Fprintf(a.Out, "http://%s/\n", l.Addr())
-	ended := context.AfterFunc(ctx, func() { server.Close() })
-	defer ended()
-	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-		return err
-	}
-	return nil
+	return env.Serve(ctx, l, h)
 }

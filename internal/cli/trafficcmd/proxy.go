@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"time"
@@ -16,6 +14,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/contain"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/internal/node/authority"
 	"github.com/kscope/kscope/internal/node/probe"
 	"github.com/kscope/kscope/internal/prose"
@@ -231,18 +230,11 @@ func (a *app) checkCertificate(cfg client.Config, f *proxyFlags) error {
 	for _, other := range cfg.TLS.Certificates[1:] {
 		user += " or " + other.Leaf.Subject.String()
 	}
-	if local := f.keep && !f.byName || isLoopback(f.listen); !local && !f.share {
+	if local := f.keep && !f.byName || address.IsLoopback(f.listen); !local && !f.share {
 		return fmt.Errorf("--listen %s: everyone who reaches it would act as %s, the user of the client certificate; listen on 127.0.0.1, or add --share-certificate", f.listen, user)
 	}
 	a.Tell(fmt.Sprintf("warning: the proxy presents the client certificate for every client, so everyone who reaches it acts as %s", user))
 	return nil
-}
-
-// isLoopback reports whether only this machine can reach an address.
-func isLoopback(addr string) bool {
-	host, _, _ := net.SplitHostPort(addr)
-	ip, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && ip.IsLoopback()
 }
 
 // acceptTLS lets clients connect with TLS.

@@ -253,15 +253,9 @@ func (a *app) listen(f *uiFlags, codec *message.Codec, store *live.Store) (serve
 		fragment = live.Address(f.tab, "filter", f.filter)
 	}
 	return func(ctx context.Context) error {
-		server := env.NewServer(page)
 		if ctx.Err() == nil {
 			fmt.Fprintf(a.Out, "http://%s%s%s\n", l.Addr(), page.Path(), fragment)
 		}
-		ended := context.AfterFunc(ctx, func() { server.Close() })
-		defer ended()
-		if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-			return err
-		}
-		return nil
+		return env.Serve(ctx, l, page)
 	}, nil
 }

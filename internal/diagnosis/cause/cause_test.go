@@ -56,7 +56,7 @@ func TestTranslate(t *testing.T) {
 		Aiokafka: "Lower max_poll_records (Java: max.poll.records). " +
 			"Set auto_offset_reset=earliest (Java: auto.offset.reset) or linger_ms=5 (Java: linger.ms).",
 	} {
-		if got := New().Translate(text, l); got != want {
+		if got := New().data().settings.names(l, nil).translate(text); got != want {
 			t.Errorf("%q: got %q, want %q", l, got, want)
 		}
 	}

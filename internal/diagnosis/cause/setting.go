@@ -28,13 +28,6 @@ func (c *Catalog) IsFramework(p Platform) bool {
 	return c.data().settings.names(Unknown, []Platform{p}).isFramework()
 }
 
-// Translate replaces the marked settings in a remedy, such as {linger.ms}, with those of
-// a library. It leaves out sentences with a setting that the library lacks. The text must
-// not contain input, in which braces would be taken for marks.
-func (c *Catalog) Translate(text string, l Library) string {
-	return c.data().settings.names(l, nil).translate(text)
-}
-
 // settings has the names of the settings of clients in libraries and on platforms.
 type settings struct {
 	rows      map[string]map[Library]string // by the form in Java

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/jsonform"
 )
 
@@ -28,33 +29,16 @@ func parseLine(text []byte) (*line, *Error) {
 		return &line{}, &Error{Expected: "a JSON object", Found: "another JSON value", Hint: lineHint}
 	}
 	l := &line{}
-	for i := skipBlanks(text, 1); text[i] != '}'; i = skipBlanks(text, i) {
-		if text[i] == ',' {
-			i = skipBlanks(text, i+1)
+	object := walk.Node{Text: text}
+	end := 1 // of the last member
+	for _, m := range object.Items() {
+		if isKnown(m.Name) && l.get(m.Name) != nil {
+			key := end + bytes.IndexByte(text[end:], '"')
+			return l, &Error{Offset: key, Expected: "each key once", Found: strconv.Quote(m.Name) + " again", Hint: lineHint}
 		}
-		m, end, fault := readMember(text, i)
-		if fault == nil && isKnown(m.key) && l.get(m.key) != nil {
-			fault = &Error{Offset: i, Expected: "each key once", Found: strconv.Quote(m.key) + " again", Hint: lineHint}
-		}
-		if fault != nil {
-			return l, fault
-		}
-		l.members = append(l.members, m)
-		i = end
+		l.members, end = append(l.members, member{m.Name, m.Text}), m.Offset+len(m.Text)
 	}
 	return l, nil
-}
-
-// readMember returns the key and value at offset i, and the offset after them.
-func readMember(text []byte, i int) (m member, end int, fault *Error) {
-	end = skipValue(text, i)
-	if err := json.Unmarshal(text[i:end], &m.key); err != nil {
-		return m, 0, &Error{Offset: i, Expected: "a key", Found: err.Error(), Hint: lineHint}
-	}
-	i = skipBlanks(text, skipBlanks(text, end)+1)
-	end = skipValue(text, i)
-	m.value = text[i:end]
-	return m, end, nil
 }
 
 // isKnown reports whether a key has a meaning here. Others may be repeated.
@@ -75,53 +59,6 @@ func syntaxError(text []byte) *Error {
 		e.Offset, e.Found = max(0, int(syntax.Offset)-1), syntax.Error()
 	}
 	return e
-}
-
-// skipBlanks returns the offset of the first byte from i on that is not white space.
-func skipBlanks(b []byte, i int) int {
-	for b[i] == ' ' || b[i] == '\t' || b[i] == '\r' || b[i] == '\n' {
-		i++
-	}
-	return i
-}
-
-// skipValue returns the offset after the value at i. The text has to be valid JSON.
-func skipValue(b []byte, i int) int {
-	for depth := 0; ; {
-		switch b[i] {
-		case '"':
-			i = skipString(b, i)
-		case '{', '[':
-			depth++
-			i++
-		case '}', ']':
-			depth--
-			i++
-		case ',', ':', ' ', '\t', '\r', '\n':
-			i++
-		default:
-			for bytes.IndexByte([]byte(",:]} \t\r\n"), b[i]) < 0 {
-				i++
-			}
-		}
-		if depth == 0 {
-			return i
-		}
-	}
-}
-
-func skipString(b []byte, i int) int {
-	for i++; ; i++ {
-		n := bytes.IndexByte(b[i:], '"')
-		i += n
-		slashes := 0
-		for b[i-1-slashes] == '\\' {
-			slashes++
-		}
-		if slashes%2 == 0 {
-			return i + 1
-		}
-	}
 }
 
 func (l *line) get(key string) []byte {

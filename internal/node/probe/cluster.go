@@ -3,11 +3,10 @@ package probe
 import (
 	"context"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -74,39 +73,19 @@ func (s *Session) clusterByMetadata(ctx context.Context) (Cluster, error) {
 func nodes(r tape.Value, id string) []Node {
 	var all []Node
 	for n := range r.Get("Brokers").Elements() {
-		all = append(all, Node{int32(n.Get(id).Int()), hostPort(n), n.Get("Rack").Text(), n.Get("IsFenced").Bool()})
+		all = append(all, Node{int32(n.Get(id).Int()), address.In(n), n.Get("Rack").Text(), n.Get("IsFenced").Bool()})
 	}
 	return all
-}
-
-// hostPort returns the address in the fields Host and Port, or "".
-func hostPort(v tape.Value) string {
-	host, port := v.Get("Host").Text(), v.Get("Port").Int()
-	if host == "" || port < 0 {
-		return ""
-	}
-	return net.JoinHostPort(host, strconv.FormatInt(port, 10))
 }
 
 // self returns the id of the node with the given address, or -1.
 func self(nodes []Node, addr string) int32 {
 	for _, p := range nodes {
-		if SameAddr(p.Addr, addr) {
+		if address.Same(p.Addr, addr) {
 			return p.ID
 		}
 	}
 	return -1
-}
-
-// SameAddr reports whether two addresses are equal. All names of the local host are.
-func SameAddr(a, b string) bool { return local(a) == local(b) }
-
-func local(addr string) string {
-	host, port, err := net.SplitHostPort(addr)
-	if ip := net.ParseIP(host); err == nil && (host == "localhost" || ip != nil && ip.IsLoopback()) {
-		return net.JoinHostPort("localhost", port)
-	}
-	return addr
 }
 
 // Quorum returns the leader and the voters of the metadata log.
@@ -136,7 +115,7 @@ func (s *Session) Quorum(ctx context.Context) (*Quorum, error) {
 	}
 	q.Voters, q.Observers = ids("CurrentVoters"), ids("Observers")
 	for n := range r.Get("Nodes").Elements() {
-		if addr := hostPort(n.Get("Listeners").Index(0)); addr != "" {
+		if addr := address.In(n.Get("Listeners").Index(0)); addr != "" {
 			q.Addrs[int32(n.Get("NodeId").Int())] = addr
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+
+	"github.com/kscope/kscope/internal/node/address"
 )
 
 // Coordinator is a kind of coordinator, as in the KeyType of FindCoordinator.
@@ -52,7 +54,7 @@ func (s *Session) Coordinator(ctx context.Context, kind Coordinator, key string)
 	if err := s.check(findCoordinator, key, r); err != nil {
 		return Node{}, err
 	}
-	return Node{ID: int32(r.Get("NodeId").Int()), Addr: hostPort(r)}, nil
+	return Node{ID: int32(r.Get("NodeId").Int()), Addr: address.In(r)}, nil
 }
 
 // Controller returns the active controller.

@@ -25,10 +25,7 @@ type Session struct {
 // Open connects to addr and requests the supported versions. Errors are those of package
 // client or of type *ResponseError.
 func Open(ctx context.Context, c *message.Codec, addr string, cfg client.Config) (*Session, error) {
-	newest := c
-	if c.Release != "" {
-		newest = message.New(c.Catalog, "")
-	}
+	newest := c.Newest()
 	conn, err := client.Dial(ctx, newest, addr, cfg)
 	if err != nil {
 		return nil, err

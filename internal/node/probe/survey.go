@@ -13,6 +13,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/message"
 )
 
@@ -45,7 +46,7 @@ func (r *Report) OtherAddrs() []string {
 			all = append(all, r.Quorum.Addrs[id])
 		}
 	}
-	return slices.DeleteFunc(all, func(addr string) bool { return addr == "" || SameAddr(addr, r.Addr) })
+	return slices.DeleteFunc(all, func(addr string) bool { return addr == "" || address.Same(addr, r.Addr) })
 }
 
 // Node is a broker or controller of a cluster.

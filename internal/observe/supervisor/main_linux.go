@@ -43,7 +43,6 @@ type supervisor struct {
 	exit      *Exit                   // of the program, until it is reported
 	suspended bool                    // kscope was stopped together with the program
 	skipped   atomic.Bool             // see Exit
-	relayed   bool                    // the filter is installed
 	seen      map[os.Signal]time.Time // signals that the supervisor has received
 	reported  chan struct{}           // is closed when kscope has the Exit
 }
@@ -121,7 +120,6 @@ func (s *supervisor) startRelay() {
 			"use kscope proxy for others, or give a container the capability SYS_PTRACE", err)
 		return
 	}
-	s.relayed = true
 	go func() { s.tap.Note("the relay has failed: %v", s.relay.Serve(filter)) }()
 	s.plan.Env = append(s.plan.Env, s.plan.HookEnv...)
 }
@@ -217,7 +215,7 @@ func (s *supervisor) report(exit Exit, limit time.Duration) {
 	if !s.drain(limit) && !exit.Survivors {
 		s.tap.Note("the last bytes of the program were not forwarded within %v, and can be lost", limit)
 	}
-	exit.Relayed, exit.Skipped = s.relayed, s.skipped.Load()
+	exit.Skipped = s.skipped.Load()
 	var b bytes.Buffer
 	_ = gob.NewEncoder(&b).Encode(exit) // its type is valid
 	s.tap.Close(b.Bytes())

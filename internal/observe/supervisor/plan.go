@@ -42,7 +42,6 @@ type Exit struct {
 	Code      int    // as shells report it: 128 and the number of a signal, 126 or 127 if it did not start
 	Error     string // why it did not start
 	Survivors bool   // processes that it has started are still running
-	Relayed   bool   // the relay was available
 	Skipped   bool   // a JVM with the agent has bypassed the relay
 	Interrupt bool   // SIGINT has ended the program
 }

@@ -2,11 +2,12 @@ package scene
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kscope/kscope/internal/body"
 )
 
 // word is a part of a statement: name or name=value.
@@ -171,11 +172,8 @@ func (w *words) list(name string, otherwise []string) []string {
 
 func (w *words) object(name string) object { return parsed(w, name, nil, parseObject) }
 
-func parseObject(text string) (o object, err error) {
-	d := json.NewDecoder(strings.NewReader(text))
-	d.UseNumber()
-	err = d.Decode(&o)
-	return o, err
+func parseObject(text string) (object, error) {
+	return body.Parse([]byte(text))
 }
 
 // parseNumbers reads a list such as 1,3-5.

@@ -1,0 +1,2 @@
+// Package address reads and compares the addresses of nodes.
+package address
