@@ -1,13 +1,13 @@
 package apis
 
 import (
-	"bytes"
 	_ "embed"
 	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
 
+	"github.com/kscope/kscope/internal/body"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
@@ -77,16 +77,14 @@ func (m *Builder) Body(s *message.Spec) ([]byte, error) {
 	}
 	var t tape.Tape
 	s.Read(&t, data, message.Body, nil)
-	body := map[string]any{}
-	d := json.NewDecoder(bytes.NewReader(s.AppendJSON(nil, &t, message.Body, jsonform.Options{})))
-	d.UseNumber()
-	if err := d.Decode(&body); err != nil {
+	fields, err := body.Parse(s.AppendJSON(nil, &t, message.Body, jsonform.Options{}))
+	if err != nil {
 		return nil, err
 	}
-	if err := m.fill(s, "", s.Schema.Fields, body); err != nil {
+	if err := m.fill(s, "", s.Schema.Fields, fields); err != nil {
 		return nil, err
 	}
-	return json.Marshal(body)
+	return json.Marshal(fields)
 }
 
 // fill sets the fields of a struct.

@@ -1,13 +1,10 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -28,12 +25,12 @@ const (
 func calls(ctx context.Context, out io.Writer, c *message.Codec, m *meter, binary string) error {
 	addrs := make([]string, probed)
 	for i := range addrs {
-		stop, addr, err := startMock(ctx, binary)
+		mock, err := startServer(exec.CommandContext(ctx, binary, "mock", "127.0.0.1:0", "--quiet"))
 		if err != nil {
 			return err
 		}
-		defer stop()
-		addrs[i] = addr
+		defer mock.stop()
+		addrs[i] = mock.addr
 	}
 	if err := m.requests(ctx, out, c, addrs[0]); err != nil {
 		return err
@@ -46,35 +43,13 @@ func calls(ctx context.Context, out io.Writer, c *message.Codec, m *meter, binar
 		{"kscope call ApiVersions", []string{"call", addrs[0], "ApiVersions"}, 30 * time.Millisecond},
 		{fmt.Sprintf("kscope probe, %d nodes", probed), append([]string{"probe"}, addrs...), maxProbe},
 	} {
-		ns, err := command(ctx, binary, p.args...)
+		u, err := alternate(ctx, 15, program{args: append([]string{binary}, p.args...)})
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%s, start to end: %s, < %v  %s\n", p.name, nanos(ns), p.most, reached(ns < float64(p.most)))
+		fmt.Fprintf(out, "%s, start to end: %s, < %v  %s\n", p.name, nanos(u[0].ns), p.most, reached(u[0].ns < float64(p.most)))
 	}
 	return nil
-}
-
-// startMock starts a fake broker and returns its address.
-func startMock(ctx context.Context, binary string) (stop func(), addr string, err error) {
-	cmd := exec.CommandContext(ctx, binary, "mock", "127.0.0.1:0", "--quiet")
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, "", err
-	}
-	if err := cmd.Start(); err != nil {
-		return nil, "", err
-	}
-	stop = func() {
-		_ = cmd.Process.Signal(os.Interrupt)
-		_ = cmd.Wait()
-	}
-	addr, err = bufio.NewReader(stdout).ReadString('\n')
-	if err != nil {
-		stop()
-		return nil, "", fmt.Errorf("kscope mock: %w", err)
-	}
-	return stop, strings.TrimSpace(addr), nil
 }
 
 // requests lets kscope and franz-go send the same request in turns, each on an open
@@ -104,33 +79,11 @@ func (m *meter) requests(ctx context.Context, out io.Writer, c *message.Codec, a
 		_, err := franz.SeedBrokers()[0].RetriableRequest(ctx, q)
 		return err
 	}
-	var us, them, ratios []float64
-	for range m.rounds {
-		a, err := m.turn(ours)
-		if err != nil {
-			return err
-		}
-		b, err := m.turn(theirs)
-		if err != nil {
-			return err
-		}
-		us, them, ratios = append(us, a), append(them, b), append(ratios, a/b)
+	us, them, ratio, err := inTurns(m.rounds, m.turn, ours, theirs)
+	if err != nil {
+		return err
 	}
-	ratio := median(ratios)
 	_, err = fmt.Fprintf(out, "\nMetadata v12 on an open connection: %s, franz-go %s, ratio %.2f, %s\n",
-		nanos(median(us)), nanos(median(them)), ratio, verdict(ratio, maxCall))
+		nanos(us), nanos(them), ratio, verdict(ratio, maxCall))
 	return err
-}
-
-// command measures a command from start to end.
-func command(ctx context.Context, binary string, args ...string) (float64, error) {
-	var times []float64
-	for range 15 {
-		begin := time.Now()
-		if text, err := exec.CommandContext(ctx, binary, args...).CombinedOutput(); err != nil {
-			return 0, fmt.Errorf("kscope %s: %w\n%s", strings.Join(args, " "), err, text)
-		}
-		times = append(times, float64(time.Since(begin).Nanoseconds()))
-	}
-	return median(times), nil
 }

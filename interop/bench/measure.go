@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"slices"
@@ -37,6 +38,20 @@ func (m *meter) turn(w work) (float64, error) {
 		n += batch
 	}
 	return float64(time.Since(begin).Nanoseconds()) / float64(n), nil
+}
+
+// inTurns measures two tasks in turns. It returns the medians of their times and of their ratios.
+func inTurns(rounds int, measure func(work) (float64, error), ours, theirs work) (us, them, ratio float64, err error) {
+	var as, bs, ratios []float64
+	for range rounds {
+		a, errA := measure(ours)
+		b, errB := measure(theirs)
+		if err := cmp.Or(errA, errB); err != nil {
+			return 0, 0, 0, err
+		}
+		as, bs, ratios = append(as, a), append(bs, b), append(ratios, a/b)
+	}
+	return median(as), median(bs), median(ratios), nil
 }
 
 func repeat(w work, n int) error {

@@ -68,12 +68,12 @@ func proxies(ctx context.Context, out io.Writer, c *message.Codec, m *meter, bin
 	if err != nil {
 		return err
 	}
-	plain, err := startForwarder(exec.CommandContext(ctx, self, hopArgument, l.Addr().String()))
+	plain, err := startServer(exec.CommandContext(ctx, self, hopArgument, l.Addr().String()))
 	if err != nil {
 		return err
 	}
 	defer plain.stop()
-	ours, err := startForwarder(exec.CommandContext(ctx, binary, "proxy", l.Addr().String(), "--listen", "127.0.0.1:0"))
+	ours, err := startServer(exec.CommandContext(ctx, binary, "proxy", l.Addr().String(), "--listen", "127.0.0.1:0"))
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func proxies(ctx context.Context, out io.Writer, c *message.Codec, m *meter, bin
 	if _, err := cmd.StdoutPipe(); err != nil { // is never read
 		return err
 	}
-	stalled, err := startForwarder(cmd)
+	stalled, err := startServer(cmd)
 	if err != nil {
 		return err
 	}
@@ -106,24 +106,17 @@ type proxyTask struct {
 func proxyTasks(c *message.Codec) ([]*proxyTask, error) {
 	all := []*proxyTask{{name: "Produce, 200 B", most: maxHop}, {name: "Fetch, 1 MiB", most: maxBulk}}
 	value := strings.Repeat("YWJj", 1<<20/3) // "abc" in base64
-	for i, m := range []struct{ api, request, response string }{
-		{"Produce", `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"index":0,"records":[{"records":[{"value":"` + value[:160] + `"}]}]}]}]}`,
+	for i, m := range []captured{
+		{"Produce", 12, `{"acks":-1,"topicData":[{"name":"orders","partitionData":[{"index":0,"records":[{"records":[{"value":"` + value[:160] + `"}]}]}]}]}`,
 			`{"responses":[{"name":"orders","partitionResponses":[{"index":0}]}]}`},
-		{"Fetch", `{"topics":[{"topic":"orders","partitions":[{"partition":0}]}]}`,
+		{"Fetch", 12, `{"topics":[{"topic":"orders","partitions":[{"partition":0}]}]}`,
 			`{"responses":[{"topic":"orders","partitions":[{"partitionIndex":0,"records":[{"records":[{"value":"` + value + `"}]}]}]}]}`},
 	} {
-		for _, side := range []struct {
-			name, json string
-			to         *[]byte
-		}{{m.api + "Request", m.request, &all[i].request}, {m.api + "Response", m.response, &all[i].response}} {
-			spec, err := c.Spec(side.name, 12)
-			if err != nil {
-				return nil, err
-			}
-			if *side.to, err = spec.Encode(nil, []byte(side.json), message.Frame, message.Header{}); err != nil {
-				return nil, err
-			}
+		frames, err := m.frames(c)
+		if err != nil {
+			return nil, err
 		}
+		all[i].request, all[i].response = frames[0], frames[1]
 	}
 	return all, nil
 }
@@ -153,29 +146,29 @@ func respond(l net.Listener, tasks []*proxyTask) {
 	}
 }
 
-// forwarder is a process that forwards connections.
-type forwarder struct {
+// server is a process that accepts connections.
+type server struct {
 	name string
 	cmd  *exec.Cmd
 	addr string
 }
 
-// startForwarder starts a process and finds its address in the first line with one.
-func startForwarder(cmd *exec.Cmd) (*forwarder, error) {
+// startServer starts a process and finds its address in the first line with one.
+func startServer(cmd *exec.Cmd) (*server, error) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
 	defer w.Close()
 	cmd.Stderr = w
-	if cmd.Args[1] == hopArgument {
+	if cmd.Args[1] != "proxy" { // whose output lists the exchanges
 		cmd.Stdout = w
 	}
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
 	in := bufio.NewReader(r)
-	f := &forwarder{cmd: cmd}
+	f := &server{cmd: cmd}
 	line, err := in.ReadString('\n')
 	if err != nil {
 		f.stop()
@@ -186,7 +179,7 @@ func startForwarder(cmd *exec.Cmd) (*forwarder, error) {
 	return f, nil
 }
 
-func (f *forwarder) stop() {
+func (f *server) stop() {
 	_ = f.cmd.Process.Kill()
 	_ = f.cmd.Wait()
 }
@@ -208,8 +201,7 @@ func (t *proxyTask) call(addr string) (work, func() error, error) {
 }
 
 // forward lets two forwarders take turns with a task. The target is the ratio of their times.
-func (m *meter) forward(out io.Writer, t *proxyTask, ours, other *forwarder, target float64) error {
-	var us, them, ratios []float64
+func (m *meter) forward(out io.Writer, t *proxyTask, ours, other *server, target float64) error {
 	works := make([]work, 2)
 	for i, addr := range []string{ours.addr, other.addr} {
 		w, closeConn, err := t.call(addr)
@@ -219,20 +211,12 @@ func (m *meter) forward(out io.Writer, t *proxyTask, ours, other *forwarder, tar
 		defer closeConn()
 		works[i] = w
 	}
-	for range 3 * m.rounds {
-		a, err := m.middle(works[0])
-		if err != nil {
-			return err
-		}
-		b, err := m.middle(works[1])
-		if err != nil {
-			return err
-		}
-		us, them, ratios = append(us, a), append(them, b), append(ratios, a/b)
+	us, them, ratio, err := inTurns(3*m.rounds, m.middle, works[0], works[1])
+	if err != nil {
+		return err
 	}
-	ratio := median(ratios)
-	_, err := fmt.Fprintf(out, "%s through %s: %s, through %s: %s, ratio %.2f, <= %.2f  %s\n",
-		t.name, ours.name, nanos(median(us)), other.name, nanos(median(them)), ratio, target, reached(ratio <= target))
+	_, err = fmt.Fprintf(out, "%s through %s: %s, through %s: %s, ratio %.2f, <= %.2f  %s\n",
+		t.name, ours.name, nanos(us), other.name, nanos(them), ratio, target, reached(ratio <= target))
 	return err
 }
 
@@ -250,7 +234,7 @@ func (m *meter) middle(w work) (float64, error) {
 }
 
 // idle measures the memory of the proxy for connections that have been used and wait.
-func idle(out io.Writer, f *forwarder, t *proxyTask) error {
+func idle(out io.Writer, f *server, t *proxyTask) error {
 	before, err := memory(f.cmd.Process.Pid)
 	if err != nil {
 		return err

@@ -37,21 +37,16 @@ func quorums(ctx context.Context, out io.Writer, binary string) error {
 		for exec.CommandContext(ctx, binary, "quorum", "ready", addr).Run() != nil && ctx.Err() == nil {
 		}
 	}
-	ours, err := command(ctx, binary, append([]string{"quorum", "describe"}, addrs...)...)
+	ours, err := alternate(ctx, 15, program{args: append([]string{binary, "quorum", "describe"}, addrs...)})
 	if err != nil {
 		return err
 	}
-	var theirs []float64
-	for range 5 {
-		cmd := exec.CommandContext(ctx, "java", "-Xmx256M", "-cp", set.Classpath, "org.apache.kafka.tools.MetadataQuorumCommand",
-			"--bootstrap-controller", strings.Join(addrs, ","), "describe", "--replication")
-		begin := time.Now()
-		if text, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("MetadataQuorumCommand: %w\n%s", err, text)
-		}
-		theirs = append(theirs, float64(time.Since(begin).Nanoseconds()))
+	theirs, err := alternate(ctx, 5, program{args: []string{"java", "-Xmx256M", "-cp", set.Classpath, "org.apache.kafka.tools.MetadataQuorumCommand",
+		"--bootstrap-controller", strings.Join(addrs, ","), "describe", "--replication"}})
+	if err != nil {
+		return err
 	}
 	_, err = fmt.Fprintf(out, "\nkscope quorum describe, %d controllers, start to end: %s, < %v  %s; MetadataQuorumCommand %s\n",
-		controllers, nanos(ours), maxDescribe, reached(ours < float64(maxDescribe)), nanos(median(theirs)))
+		controllers, nanos(ours[0].ns), maxDescribe, reached(ours[0].ns < float64(maxDescribe)), nanos(theirs[0].ns))
 	return err
 }

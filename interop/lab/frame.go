@@ -2,20 +2,18 @@ package lab
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"time"
-)
 
-// maxFrame is the size that brokers allow for requests by default.
-const maxFrame = 100 << 20
+	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/message"
+)
 
 // Roundtrip sends a frame to addr ("host:port") over a new connection and
 // returns the frame that comes back. Both include their int32 size.
-func Roundtrip(ctx context.Context, addr string, frame []byte) ([]byte, error) {
+func Roundtrip(ctx context.Context, addr string, request []byte) ([]byte, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", addr)
 	if err != nil {
@@ -24,28 +22,12 @@ func Roundtrip(ctx context.Context, addr string, frame []byte) ([]byte, error) {
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) }) // ends reads and writes
 	defer stop()
-	if _, err := conn.Write(frame); err != nil {
+	if _, err := conn.Write(request); err != nil {
 		return nil, errors.Join(ctx.Err(), err)
 	}
-	response, err := readFrame(conn)
+	response, err := frame.NewReader(conn, message.MaxFrame).Next()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", addr, errors.Join(ctx.Err(), err))
 	}
 	return response, nil
-}
-
-func readFrame(r io.Reader) ([]byte, error) {
-	var head [4]byte
-	if n, err := io.ReadFull(r, head[:]); err != nil {
-		return nil, fmt.Errorf("frame size: %d of 4 bytes: %w", n, err)
-	}
-	size := int32(binary.BigEndian.Uint32(head[:]))
-	if size < 0 || size > maxFrame {
-		return nil, fmt.Errorf("frame size %d (0x%08x) is not within 0-%d", size, uint32(size), maxFrame)
-	}
-	frame := append(head[:], make([]byte, size)...)
-	if n, err := io.ReadFull(r, frame[4:]); err != nil {
-		return nil, fmt.Errorf("frame: %d of %d bytes: %w", n, size, err)
-	}
-	return frame, nil
 }
