@@ -8,6 +8,6 @@
 // that leaves the source files as they are. A first run of each test records the clauses that
 // decided something: without them, their whole condition had another result. Only these tests run again
 // for a clause, and it is noticed if one of them fails. The first run evaluates conditions more than
-// once. A test that only passes without that runs for all clauses. Of a slow test, only the innermost
+// once. A subtest that only passes without that runs for all clauses. Of a slow test, only the innermost
 // subtests in which the clause decided run again, so they must not depend on each other.
 package mutate

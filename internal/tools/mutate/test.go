@@ -21,7 +21,7 @@ type test struct {
 	decided            map[string][]string // by the number of a clause, the test or subtests in which it decided
 	subtests           int                 // with itself
 	failed             string              // the last one that has noticed a clause
-	unlogged           bool                // any clause can decide
+	unlogged           []string            // the test or subtests in which any clause can decide
 }
 
 // slow is the cost from which only some subtests of a test run again.
@@ -37,17 +37,28 @@ func (t *test) measure(ctx context.Context) error {
 	defer log.Close()
 	start, whole := time.Now(), []string{t.name}
 	cmd := t.command(ctx, whole, logVariable+"="+name)
-	cmd.Stdout = log
-	if cmd.Run() != nil { // the effects of a condition can have disturbed it
-		t.unlogged, cmd = true, t.command(ctx, whole, logVariable+"=")
+	cmd.Args, cmd.Stdout = append(cmd.Args, "-test.failfast=false"), log
+	isDisturbed := cmd.Run() != nil // by the effects of a condition
+	if isDisturbed {
+		cmd = t.command(ctx, whole, logVariable+"=")
 		if output, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("%s of %s fails with all clauses: %w\n%s", t.name, t.dir, err, output)
 		}
 	}
 	t.took, t.cost = time.Since(start), cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime()
-	output, err := os.ReadFile(name)
-	t.subtests = strings.Count(string(output), "\x16=== RUN")
-	t.decided = decisions(string(output), t.name, t.cost >= slow)
+	data, err := os.ReadFile(name)
+	output := string(data)
+	t.subtests = strings.Count(output, "\x16=== RUN")
+	t.decided = decisions(output, t.name, t.cost >= slow)
+	if isDisturbed {
+		t.unlogged = whole
+	}
+	if isDisturbed && strings.Contains(output, "\x16FAIL\n") { // it has run to its end
+		t.unlogged = nil
+		for _, match := range failedLine.FindAllStringSubmatch(output, -1) {
+			t.unlogged = withInnermost(t.unlogged, match[1])
+		}
+	}
 	return err
 }
 
@@ -65,12 +76,17 @@ func decisions(output, name string, divide bool) map[string][]string {
 			}
 			continue
 		}
-		names := all[match[2]]
-		if !slices.ContainsFunc(names, func(inner string) bool { return within(inner, name) }) {
-			all[match[2]] = append(slices.DeleteFunc(names, func(outer string) bool { return within(name, outer) }), name)
-		}
+		all[match[2]] = withInnermost(all[match[2]], name)
 	}
 	return all
+}
+
+// withInnermost adds the name of a test to a list in which none is a part of another one.
+func withInnermost(names []string, name string) []string {
+	if slices.ContainsFunc(names, func(inner string) bool { return within(inner, name) }) {
+		return names
+	}
+	return append(slices.DeleteFunc(names, func(outer string) bool { return within(name, outer) }), name)
 }
 
 func within(inner, outer string) bool { return inner == outer || strings.HasPrefix(inner, outer+"/") }
@@ -101,11 +117,8 @@ type trial struct {
 // trials returns the parts of a test in which a clause decided. The siblings of the subtest that has failed last
 // are a part of their own, since they are likely to notice the next clause too.
 func (t *test) trials(clause string) (all []trial) {
-	if t.unlogged {
-		return []trial{{t, []string{t.name}, t.cost}}
-	}
 	parts := map[bool][]string{}
-	for _, name := range t.decided[clause] {
+	for _, name := range slices.Concat(t.decided[clause], t.unlogged) {
 		isLikely := path.Dir(name) == path.Dir(t.failed)
 		parts[isLikely] = append(parts[isLikely], name)
 	}
@@ -139,9 +152,9 @@ func survives(ctx context.Context, tests []test, clause string) (why string) {
 		if err != nil {
 			return ""
 		}
-		tried = append(tried, t.names...)
+		tried = append(tried, slices.DeleteFunc(t.names, func(name string) bool { return !slices.Contains(t.decided[clause], name) })...)
 	}
-	if tried == nil {
+	if len(tried) == 0 {
 		return "it decides nothing in any test"
 	}
 	const shown = 3
