@@ -65,43 +65,46 @@ func trafficOf(t *testing.T, rule string, withFinding bool) (packets []pcap.Pack
 // TestOutputs expects the finding of each rule in all outputs.
 func TestOutputs(t *testing.T) {
 	for _, rule := range rules.Descriptions() {
-		if rule.Needs&traffic.Visits != 0 {
-			continue // only doctor has such rules; package survey tests them
+		if rule.Needs&traffic.Visits == 0 { // only doctor has the others; package survey tests them
+			t.Run(rule.Name, func(t *testing.T) { checkOutputs(t, rule) })
 		}
-		packets, first := trafficOf(t, rule.Name, true)
-		dir, report := t.TempDir(), newReport()
-		tables, err := table.Open(dir, catalog.Builtin(), table.Options{Every: time.Hour, Findings: report})
-		if err != nil {
-			t.Fatal(err)
-		}
-		store, err := live.NewStore(codec, "trace.pcap", "4.4", report)
-		if err != nil {
-			t.Fatal(err)
-		}
-		server, err := live.NewServer(store, http.NotFoundHandler())
-		if err != nil {
-			t.Fatal(err)
-		}
-		(&synth.Recorder{Packets: packets}).Run(t, codec, report, tables, store)
-		var text, ticket strings.Builder
-		p := finding.NewPrinter(&text, view.Options{})
-		p.Findings(report.Findings())
-		if err := p.Flush(); err != nil {
-			t.Fatal(err)
-		}
-		if err := new(dashboard.Ticket).Write(&ticket, report); err != nil {
-			t.Fatal(err)
-		}
-		for name, found := range map[string]bool{
-			"text":    strings.Contains(text.String(), first),
-			"ticket":  strings.Contains(ticket.String(), `data-rule="`+rule.Name+`"`),
-			"page":    strings.Contains(body(server, server.Path()+"panel?name=problems"), `data-rule="`+rule.Name+`"`),
-			"metrics": strings.Contains(body(metrics.New(report).Handler(), "/"), `kscope_findings{rule="`+rule.Name+`"`),
-			"table":   slices.Contains(rulesIn(t, dir), rule.Name),
-		} {
-			if !found {
-				t.Errorf("%s is not in the %s", rule.Name, name)
-			}
+	}
+}
+
+func checkOutputs(t *testing.T, rule rules.Description) {
+	packets, first := trafficOf(t, rule.Name, true)
+	dir, report := t.TempDir(), newReport()
+	tables, err := table.Open(dir, catalog.Builtin(), table.Options{Every: time.Hour, Findings: report})
+	if err != nil {
+		t.Fatal(err)
+	}
+	store, err := live.NewStore(codec, "trace.pcap", "4.4", report)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server, err := live.NewServer(store, http.NotFoundHandler())
+	if err != nil {
+		t.Fatal(err)
+	}
+	(&synth.Recorder{Packets: packets}).Run(t, codec, report, tables, store)
+	var text, ticket strings.Builder
+	p := finding.NewPrinter(&text, view.Options{})
+	p.Findings(report.Findings())
+	if err := p.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	if err := new(dashboard.Ticket).Write(&ticket, report); err != nil {
+		t.Fatal(err)
+	}
+	for name, found := range map[string]bool{
+		"text":    strings.Contains(text.String(), first),
+		"ticket":  strings.Contains(ticket.String(), `data-rule="`+rule.Name+`"`),
+		"page":    strings.Contains(body(server, server.Path()+"panel?name=problems"), `data-rule="`+rule.Name+`"`),
+		"metrics": strings.Contains(body(metrics.New(report).Handler(), "/"), `kscope_findings{rule="`+rule.Name+`"`),
+		"table":   slices.Contains(rulesIn(t, dir), rule.Name),
+	} {
+		if !found {
+			t.Errorf("%s is not in the %s", rule.Name, name)
 		}
 	}
 }

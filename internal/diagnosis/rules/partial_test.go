@@ -81,7 +81,7 @@ func joinLast(r *synth.Recorder) {
 // TestPartialCapturesAddNoProblems truncates the packets of traffic without problems, and redacts it.
 func TestPartialCapturesAddNoProblems(t *testing.T) {
 	const headers = 54
-	check := func(name string, whole []pcap.Packet, lengths []int) {
+	check := func(t *testing.T, whole []pcap.Packet, lengths []int) {
 		known := findingsIn(t, whole)
 		for i, n := range append(lengths, 1<<16) {
 			variants := map[string][]pcap.Packet{"cut": synth.Snap(whole, headers+n)}
@@ -92,7 +92,7 @@ func TestPartialCapturesAddNoProblems(t *testing.T) {
 				for _, f := range findingsIn(t, packets) {
 					isKnown := func(k finding.Finding) bool { return k.Rule == f.Rule && k.Severity >= f.Severity }
 					if f.Severity > finding.Notice && !slices.ContainsFunc(known, isKnown) {
-						t.Errorf("%s, %s after %d bytes: %s: %s", name, how, n, f.Rule, f.Text)
+						t.Errorf("%s after %d bytes: %s: %s", how, n, f.Rule, f.Text)
 					}
 				}
 			}
@@ -102,14 +102,19 @@ func TestPartialCapturesAddNoProblems(t *testing.T) {
 	for n := range 200 {
 		every = append(every, n)
 	}
-	s := newScene(t)
-	busy(s)
-	check("busy", s.r.Packets, every)
+	t.Run("busy", func(t *testing.T) {
+		s := newScene(t)
+		busy(s)
+		check(t, s.r.Packets, every)
+	})
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, rule := range rules.Descriptions() {
 		if rule.Needs&traffic.Visits == 0 {
-			packets, _ := trafficOf(t, rule.Name, false)
-			check(rule.Name, packets, []int{14 + random.IntN(40), 54 + random.IntN(100)})
+			lengths := []int{14 + random.IntN(40), 54 + random.IntN(100)}
+			t.Run(rule.Name, func(t *testing.T) {
+				packets, _ := trafficOf(t, rule.Name, false)
+				check(t, packets, lengths)
+			})
 		}
 	}
 }

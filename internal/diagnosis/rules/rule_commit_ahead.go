@@ -39,8 +39,8 @@ func findCommitAhead(q *inquiry) {
 		isBeyond := func(r *audit.Reading) bool { return r.Commits.Offset.V > r.Log.Partition.End.V }
 		if slices.ContainsFunc(all, isBeyond) {
 			f.say("The committed offset is beyond the end of the log")
-		} else if v.Count < aheadCommits && !slices.ContainsFunc(all, func(r *audit.Reading) bool { return r.Skipped()[audit.OwnCommit].Records > 0 }) {
-			f.Severity = notice
+		} else if v.Count < aheadCommits {
+			f.Severity = notice // records-skipped raises that, as its effect
 		}
 	}
 }

@@ -62,8 +62,8 @@ func (q *inquiry) addFarBrokers() {
 		}
 	}
 	isFurther := func(p *timing.Path) bool {
-		d, ok := p.RoundTrip()
-		return ok && d >= max(longRoundTrip, slowerFactor*nearest[p.Host]) && p.Ways[timing.FromClient].Acks.All.N >= boundRequests
+		d, _ := p.RoundTrip() // the acknowledgements show it
+		return d >= max(longRoundTrip, slowerFactor*nearest[p.Host]) && p.Ways[timing.FromClient].Acks.All.N >= boundRequests
 	}
 	for _, r := range routes(where(allPaths.of(q), isFurther)) {
 		d, _ := r[0].RoundTrip()

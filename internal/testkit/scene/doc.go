@@ -68,7 +68,7 @@
 //	broker N [address=IP:PORT] [advertised=HOST:PORT] [rack=TEXT]
 //	brokers 1,2,3                        those in Metadata; by default 1 and all replicas
 //	partition PLACES [leader=N] [replicas=1,2] [isr=1] [offline=2] [epoch=N]   a new leader begins an epoch
-//	network [trip=0s] [at=client] [acks=false] [syns=N] [from=client] [rate=BYTES] [resend=N] [drop=SIZE]
+//	network [trip=0s] [at=client] [acks=false] [syns=N] [from=client] [rate=BYTES] [resend=N] [rto=200ms] [drop=SIZE]
 //	                                     later packets are like those of real systems; see synth.Path
 //	recreate TOPIC                       with a new id and empty logs
 //	write PLACES [RECORDS]               unseen records, which a fetch divides as it needs

@@ -1,6 +1,7 @@
 package synth
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,10 +16,11 @@ type Path struct {
 	Syns      int  // that are lost before a connection opens
 
 	// The rest applies to the data of one end.
-	From   int
-	Rate   int // bytes in a second; 0 for any number
-	Resend int // how often each message is lost before it arrives
-	Drop   int // size from which segments never arrive; 0 for none
+	From    int
+	Rate    int           // bytes in a second; 0 for any number
+	Resend  int           // how often each message is lost before it arrives
+	Timeout time.Duration // until the first repeat; 0 for the usual one
+	Drop    int           // size from which segments never arrive; 0 for none
 }
 
 const (
@@ -69,7 +71,7 @@ func (c *Conn) sendOn(p Path, from int, data []byte) {
 		c.stuck[from], p.Resend = &first, attempts
 	}
 	for i := range p.Resend * min(len(chunks), 1) {
-		r.Now = r.Now.Add(firstTimeout << i)
+		r.Now = r.Now.Add(cmp.Or(p.Timeout, firstTimeout) << i)
 		c.packetAt(from, first, chunks[0])
 	}
 	if !isDropped {
