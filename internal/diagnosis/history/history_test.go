@@ -150,8 +150,8 @@ func TestPartitionsLeaveWithTheirSamples(t *testing.T) {
 
 func TestNetworkHasItsOwnPartOnceItWasMeasured(t *testing.T) {
 	for statements, want := range map[string]bool{
-		"hidden\napp connect\nend\napp metadata":                                      false,
-		"network trip=10ms\napp metadata\nhidden\napp+b connect\nend\napp+b metadata": true,
+		"hidden\napp connect\nend\napp metadata":                                                            false,
+		"hidden\napp+b connect\nend\nnetwork trip=10ms\napp@1 metadata\nnetwork acks=false\napp+b metadata": true,
 	} {
 		if got := record(t, 0, statements).Clients[0].Divided; got != want {
 			t.Errorf("%s: %t", statements, got)

@@ -112,9 +112,9 @@ func (r *Router) infer(e *traffic.Event, addr netip.AddrPort) (cluster int, isSu
 func (r *Router) assign(addr netip.AddrPort, to route) *route {
 	known, added := r.addresses.At(addr)
 	switch {
-	case added && to.isGuess:
+	case to.isGuess: // only for an unknown address
 		*known, r.guesses = to, r.guesses+1
-		r.Guessed = r.Guessed || len(r.IDs) > 1
+		r.Guessed = len(r.IDs) > 1
 	case added:
 		*known = to
 	case known.isGuess:
