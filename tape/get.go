@@ -101,14 +101,17 @@ func (v Value) Get(name string) Value {
 
 // field returns a field of a struct that has bytes on the wire.
 func (t *Tape) field(r Ref, name string) (field Ref, ok bool) {
-	for c := range t.Children(r) {
+	if r.IsPart() {
+		return Ref{}, false
+	}
+	for c := range t.siblings(r.node+1, t.Nodes[r.node].Next) {
+		op, info := t.Lookup(t.Nodes[c.node].Op)
 		switch {
-		case c.IsPart():
-		case t.Op(c).Kind == layout.Tags:
+		case op.Kind == layout.Tags:
 			if field, ok := t.taggedField(c, name); ok {
 				return field, true
 			}
-		case strings.EqualFold(t.Info(c).Name, name):
+		case strings.EqualFold(info.Name, name):
 			return c, true
 		}
 	}
