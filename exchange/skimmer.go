@@ -60,6 +60,8 @@ func (k *Skimmer) Add(request, response []byte) {
 
 func (k *Skimmer) skim(to *skimmed, spec *message.Spec, frame []byte) {
 	m, all, n := &k.last, &k.all, &to.lengths
+	// If there is room, these are read into their place, and put has nothing to copy.
+	m.Topics, m.Partitions = all.Topics[len(all.Topics):], all.Partitions[len(all.Partitions):]
 	if body, ok := plainBody(frame, spec); !ok || !k.subjects.Skim(m, spec.Body, body) {
 		return
 	}
@@ -93,11 +95,7 @@ func (k *Skimmer) take(m *subject.Message) *message.Spec {
 
 // put appends a list to others, and returns its length.
 func put[T any](all *[]T, list []T) int32 {
-	if len(list) == 1 { // as most are; this needs no call
-		*all = append(*all, list[0])
-	} else {
-		*all = append(*all, list...)
-	}
+	*all = append(*all, list...)
 	return int32(len(list))
 }
 
