@@ -148,8 +148,8 @@ func (r *batcher) send() {
 		b.skim()
 		<-before
 		r.handle(b, true)
-		close(ended)
 		r.done <- b
+		close(ended) // last, so that the next batch gets this processor, whose cache has the state of the sinks
 	}()
 	// The new goroutine takes over this processor, whose cache has the batch, and the source goes on with
 	// the next idle one. So all of them do the same work, however it is divided among the stages.
