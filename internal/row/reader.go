@@ -1,6 +1,7 @@
 package row
 
 import (
+	"cmp"
 	"maps"
 	"net/netip"
 	"slices"
@@ -36,7 +37,7 @@ type Reader struct {
 	// These are in front of the maps, whose hashes would take a fifth of the time.
 	recentNames [256]string
 	recentConns [256]*connText
-	lastAPI     *api
+	recentAPIs  [256]*api
 }
 
 // Limits on the texts of each kind that a Reader keeps.
@@ -178,7 +179,7 @@ func comment(x *exchange.Exchange) string {
 	if x.Request.Comment != "" && x.Response.Comment != "" {
 		return x.Request.Comment + "; " + x.Response.Comment
 	}
-	return x.Request.Comment + x.Response.Comment
+	return cmp.Or(x.Request.Comment, x.Response.Comment)
 }
 
 // node sets the name of the broker.
@@ -259,7 +260,7 @@ type api struct {
 }
 
 func (r *Reader) api(key int) *api {
-	if a := r.lastAPI; a != nil && a.key == key {
+	if a := r.recentAPIs[uint8(key)]; a != nil && a.key == key {
 		return a
 	}
 	a := r.apis[key]
@@ -271,7 +272,7 @@ func (r *Reader) api(key int) *api {
 		a.wait, a.waits = r.codec.Catalog.Wait(a.name)
 		r.apis[key] = a
 	}
-	r.lastAPI = a
+	r.recentAPIs[uint8(key)] = a
 	return a
 }
 

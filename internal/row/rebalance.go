@@ -28,6 +28,9 @@ func (r *Reader) isRebalance(row *Row) bool {
 	if added {
 		r.generations.Weigh(row.Group[0], len(row.Group[0]))
 	}
+	if !begins && *known != 0 {
+		return false // without the time to read the request
+	}
 	before := r.Body(false).Get(field).Int() // 0 if the member joins
 	if *known == 0 {
 		*known = max(before, 0)
