@@ -191,7 +191,7 @@ func (a *Account) Ended(info *capture.Conn) {
 	}
 	isTrickle := c.cut.Total >= capture.Outage && c.cut.Bytes >= leastTransfer
 	if isTrickle && c.stalls[FromBroker] == nil {
-		c.path.Ways[FromBroker].Transfers.sample(c.cut, true, model.Seen{At: info.Closed})
+		c.path.Ways[FromBroker].Transfers.add(c.cut, 1, model.Seen{At: info.Closed})
 		c.path.own().Cut++
 	}
 	a.conns.Delete(info.Number)

@@ -133,7 +133,7 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 	if class == Classes || own == 0 || len(x.Error) > 0 {
 		return // errors have their own rules, and some are delayed on purpose
 	}
-	b.Times[class].sample(one(own), own >= Slow, x.end)
+	b.Times[class].sample(own, own >= Slow, x.end)
 	if own < LeastDelay || class == Login {
 		return
 	}
@@ -160,7 +160,7 @@ func (b *Broker) follows(x *exchange) {
 	if c.follower != nil && c.behind && x.lacking() == c.skipped {
 		turn := max(x.At.Sub(c.last), 0) + x.transit.RoundTrip - x.transit.ToClient
 		c.follower.RoundTrip = x.transit.RoundTrip
-		c.follower.Turns.sample(one(turn), turn >= Slow, x.end)
+		c.follower.Turns.sample(turn, turn >= Slow, x.end)
 	}
 	c.behind = x.Batches > 0
 }

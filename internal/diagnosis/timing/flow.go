@@ -139,7 +139,7 @@ func (f *Flow) works(x *exchange, class Class, t *Totals) {
 
 func (f *Flow) commits(x *exchange, t *Totals) {
 	if !f.uncommitted.IsZero() && x.At.After(f.uncommitted) {
-		t.Committed.Add(one(x.end.At.Sub(f.uncommitted)))
+		t.Committed.sample(x.end.At.Sub(f.uncommitted))
 		f.uncommitted = time.Time{}
 	}
 }
@@ -148,7 +148,7 @@ func (f *Flow) commits(x *exchange, t *Totals) {
 // whether they were made after that response.
 func (f *Flow) writes(x *exchange, gap time.Duration, t *Totals) (isFresh bool) {
 	isPaced := x.Records == 1 && gap >= Timer && gap < Timer+Timer/25
-	f.Paced.sample(one(min(gap, maxAge)), isPaced, x.end)
+	f.Paced.sample(min(gap, maxAge), isPaced, x.end)
 	age, ok := x.age(false, x.At)
 	if !ok {
 		return false
@@ -157,10 +157,10 @@ func (f *Flow) writes(x *exchange, gap time.Duration, t *Totals) (isFresh bool) 
 		f.Youngest = age
 	}
 	f.Age = age
-	f.Ages.Add(one(age))
-	t.Sent.Add(one(age))
+	f.Ages.sample(age)
+	t.Sent.sample(age)
 	isHeld := age >= LeastHeld && age < gap+freshWithin // copied timestamps are older than the last request
-	f.Lingered.sample(one(age), isHeld && !x.conn.isThrottled(x.At), x.end)
+	f.Lingered.sample(age, isHeld && !x.conn.isThrottled(x.At), x.end)
 	return age < x.transit.ToClient+reaction
 }
 
@@ -193,7 +193,7 @@ func (f *Flow) reads(x *exchange, own time.Duration, t *Totals) {
 	}
 	age, hasAge := x.age(true, x.end.At)
 	if hasAge {
-		t.Delivered.Add(one(age))
+		t.Delivered.sample(age)
 		f.holds(x, age, own)
 	}
 	if before.IsZero() || x.lacking() != c.skipped {
@@ -202,7 +202,7 @@ func (f *Flow) reads(x *exchange, own time.Duration, t *Totals) {
 	idle := max(model.Elapsed(before, x.At)-x.transit.ToClient, 0)
 	wasReady := age >= LeastHeld && x.broker < idle/4
 	hasWaited := wasBehind || wasReady
-	f.Idle.sample(one(idle), idle >= LeastHeld && hasWaited && !c.isThrottled(x.At), x.end)
+	f.Idle.sample(idle, idle >= LeastHeld && hasWaited && !c.isThrottled(x.At), x.end)
 	if hasWaited {
 		t.InClients += idle
 	}
@@ -239,14 +239,14 @@ func (x *exchange) lag() (n int64) {
 func (f *Flow) holds(x *exchange, age, own time.Duration) {
 	held := min(age, x.broker-own)
 	if held < LeastHeld || x.conn.isThrottled(x.end.At) {
-		f.Held.sample(one(held), false, x.end)
+		f.Held.sample(held, false, x.end)
 		return
 	}
 	request := x.Body(false)
 	least := request.Get("MinBytes").Int()
 	if least > 1 { // otherwise the records came late, or were in an open transaction
 		f.MinBytes, f.MaxWait = least, milliseconds(request.Get("MaxWaitMs").Int())
-		f.Held.sample(Sum{N: 1, Total: held, Max: held, Bytes: int64(x.BatchBytes)}, true, x.end)
+		f.Held.add(Sum{N: 1, Total: held, Max: held, Bytes: int64(x.BatchBytes)}, 1, x.end)
 	}
 }
 
@@ -279,7 +279,7 @@ func (f *Flow) hears(x *exchange) {
 	}
 	isWhole := x.lacking() == c.skipped && x.transit.Retransmissions == 0
 	if length := f.silence.To.Sub(from); isWhole && x.missesBeats(length) {
-		f.own().Pauses.Sum.Add(one(length))
+		f.own().Pauses.Sum.sample(length)
 		f.Pauses.Evidence.Add(model.Seen{At: from}, 0)
 		f.Pauses.Evidence.Add(x.end, 1)
 	} else if !c.beat.IsZero() {

@@ -149,7 +149,7 @@ func (a *Account) Observed(v *capture.Interval) {
 		w.add(s, v)
 		p.loses(s, v)
 		if s.Blocked >= leastBlocked && !c.isThrottled(v.To) { // a broker does not read from a throttled client
-			w.Blocked.sample(Sum{N: 1, Total: s.Blocked, Max: s.Full.Length()}, true, model.Seen{At: s.Full.To})
+			w.Blocked.add(Sum{N: 1, Total: s.Blocked, Max: s.Full.Length()}, 1, model.Seen{At: s.Full.To})
 			w.BlockedClient = c.client
 		}
 		if !s.Stall.From.IsZero() {
@@ -157,7 +157,7 @@ func (a *Account) Observed(v *capture.Interval) {
 		}
 	}
 	if v.Opening > 0 {
-		p.own().Openings.Sum.Add(one(v.Opening))
+		p.own().Openings.Sum.sample(v.Opening)
 		p.Openings.Evidence.Add(at, 1)
 	}
 }
@@ -241,7 +241,11 @@ func (p *Path) transfers(x *exchange) {
 			d = x.Transfer - d
 		}
 		if size >= leastTransfer {
-			p.Ways[i].Transfers.sample(Sum{1, d, d, int64(size), d}, d >= slowTransfer+startTrips*x.transit.RoundTrip, x.end)
+			slow := int64(0)
+			if d >= slowTransfer+startTrips*x.transit.RoundTrip {
+				slow = 1
+			}
+			p.Ways[i].Transfers.add(Sum{1, d, d, int64(size), d}, slow, x.end)
 		}
 	}
 }

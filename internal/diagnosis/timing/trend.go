@@ -30,6 +30,9 @@ func (s *Sum) Add(o Sum) {
 	s.Busy += o.Busy
 }
 
+// sample adds one time.
+func (s *Sum) sample(d time.Duration) { s.N, s.Total, s.Max = s.N+1, s.Total+d, max(s.Max, d) }
+
 // Mean returns the mean time, or 0 if there is none.
 func (s Sum) Mean() time.Duration { return s.Total / time.Duration(max(s.N, 1)) }
 
@@ -87,11 +90,14 @@ func (t *Trend) add(s Sum, slow int64, at model.Seen) {
 }
 
 // sample adds one time.
-func (t *Trend) sample(s Sum, isSlow bool, at model.Seen) {
-	if isSlow {
-		t.add(s, 1, at)
-	} else {
-		t.add(s, 0, at)
+func (t *Trend) sample(d time.Duration, isSlow bool, at model.Seen) {
+	switch {
+	case isSlow:
+		t.add(one(d), 1, at)
+	case t.spells != nil:
+		t.add(one(d), 0, at)
+	default:
+		t.All.sample(d)
 	}
 }
 
