@@ -215,6 +215,4 @@ func (p *Printer) write(prefix string, tone view.Tone, indent int, t text) {
 }
 
 // inert escapes the characters with which names from the traffic could add lines or colours.
-func inert(s string) string {
-	return strings.NewReplacer("\n", `\n`, "\t", `\t`, "\x1b", `\u001b`).Replace(s)
-}
+var inert = strings.NewReplacer("\n", `\n`, "\t", `\t`, "\x1b", `\u001b`).Replace

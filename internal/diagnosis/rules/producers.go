@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/subject"
 )
 
 // byTopic returns the writers for which a condition holds, together for each client and topic.
@@ -24,13 +24,13 @@ type size int
 func (s size) String() string { return fmt.Sprintf("%d kB", s/1000) }
 
 // perBatch returns the start of a counter about the partitions of Produce requests with records.
-func perBatch(bad func(*event, *row.Part) bool) func(*Report, *tally) watcher {
+func perBatch(bad func(*event, *subject.Batches) bool) func(*Report, *tally) watcher {
 	return func(_ *Report, t *tally) watcher {
 		return watcher{api: "Produce", exchange: func(e *event) {
-			parts := e.AllParts()
-			for i := range parts {
-				if p := &parts[i]; p.Count > 0 && bad(e, p) {
-					e.count(t, p.Topic)
+			m := e.Message(false)
+			for i := range m.Partitions {
+				if b := e.BatchesOf(false, i); b.Count > 0 && bad(e, b) {
+					e.count(t, e.TopicName(&m.Topics[m.Partitions[i].Topic]))
 				}
 			}
 		}}

@@ -3,8 +3,8 @@ package rules
 import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/subject"
 )
 
 var noAcks = &rule{
@@ -18,4 +18,4 @@ var noAcks = &rule{
 	count:    &counter{text: "{who} would not notice lost records: it writes with acks=0", start: perBatch(hasNoAcks), finish: toTopics},
 }
 
-func hasNoAcks(e *event, _ *row.Part) bool { return e.Outcome == string(exchange.Unanswered) }
+func hasNoAcks(e *event, _ *subject.Batches) bool { return e.Outcome == string(exchange.Unanswered) }

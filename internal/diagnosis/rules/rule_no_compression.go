@@ -2,8 +2,8 @@ package rules
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/subject"
 )
 
 const (
@@ -26,6 +26,6 @@ var noCompression = &rule{
 	},
 }
 
-func isLargeAndPlain(_ *event, p *row.Part) bool {
-	return p.Bytes >= int(largeSize)*p.Count && p.First.Codec == 0
+func isLargeAndPlain(_ *event, b *subject.Batches) bool {
+	return b.Bytes >= int(largeSize)*b.Count && b.First.Codec == 0
 }

@@ -2,8 +2,8 @@ package rules
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/subject"
 )
 
 var notIdempotent = &rule{
@@ -18,4 +18,4 @@ var notIdempotent = &rule{
 	count:    &counter{text: "{who} writes without idempotence", start: perBatch(lacksProducerID), finish: toTopics},
 }
 
-func lacksProducerID(_ *event, p *row.Part) bool { return p.First.ProducerID < 0 }
+func lacksProducerID(_ *event, b *subject.Batches) bool { return b.First.ProducerID < 0 }

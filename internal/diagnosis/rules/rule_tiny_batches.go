@@ -2,8 +2,8 @@ package rules
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/subject"
 )
 
 const (
@@ -27,4 +27,4 @@ var tinyBatches = &rule{
 	},
 }
 
-func isTiny(_ *event, p *row.Part) bool { return p.Bytes < int(tinySize)*p.Count }
+func isTiny(_ *event, b *subject.Batches) bool { return b.Bytes < int(tinySize)*b.Count }
