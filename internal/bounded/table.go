@@ -44,7 +44,14 @@ type Table[K comparable, V any, P Stored[V]] struct {
 	byKey  map[K]P // can have values that are no longer kept
 	order  []P     // the same
 	kept   int
-	near   *[1 << 10]hinted[K, V] // nil before the first call of Near
+	near   *[1 << 10]found[K, P] // nil before the first call of Near
+}
+
+// found is the last result of Table.Near for a hint.
+type found[K comparable, P any] struct {
+	key   K
+	value P
+	entry *Entry // of the value; generic code would need an indirect call for it
 }
 
 // NewTable adds an empty Table to a Budget.
@@ -87,17 +94,15 @@ func (t *Table[K, V, P]) At(key K, names int) (v P, added bool) {
 // Near is like At, but several times as fast if the last call with the same hint had the same key.
 func (t *Table[K, V, P]) Near(hint int, key K, names int) (v P, added bool) {
 	if t.near == nil {
-		t.near = new([len(t.near)]hinted[K, V])
+		t.near = new([len(t.near)]found[K, P])
 	}
 	h := &t.near[uint(hint)%uint(len(t.near))]
-	if h.key == key && h.value != nil {
-		if e := P(h.value).state(); e.kept {
-			t.budget.Use(e)
-			return h.value, false
-		}
+	if h.key == key && h.entry != nil && h.entry.kept {
+		t.budget.Use(h.entry)
+		return h.value, false
 	}
 	v, added = t.At(key, names)
-	h.key, h.value = key, v
+	*h = found[K, P]{key, v, v.state()}
 	return v, added
 }
 

@@ -140,10 +140,13 @@ const (
 
 // find returns the index of the first batch that ends after an offset.
 func (l *Log) find(offset int64) int {
-	if n := len(l.batches); n == 0 || l.batches[n-1].To <= offset {
-		return n
+	// Most traffic is near the end, so the search begins there, with steps that double.
+	n, back := len(l.batches), 1
+	for back <= n && l.batches[n-back].To > offset {
+		back *= 2
 	}
-	return sort.Search(len(l.batches), func(i int) bool { return l.batches[i].To > offset })
+	rest := l.batches[max(n-back+1, 0):]
+	return n - len(rest) + sort.Search(len(rest), func(i int) bool { return rest[i].To > offset })
 }
 
 // insert adds a batch at an index.

@@ -56,7 +56,7 @@ func (v *Evidence) Add(s Seen, weight int64) {
 
 // widen extends the range between two times, which are zero at first, to a third one.
 func widen(first, last *time.Time, at time.Time) {
-	if at.After(*last) {
+	if seconds := at.Unix() - last.Unix(); seconds > 0 || seconds == 0 && at.Nanosecond() > last.Nanosecond() {
 		*last = at
 	} else if at.Before(*first) {
 		*first = at

@@ -47,7 +47,8 @@ type Partition struct {
 	cursors   []*Cursor          // of groups
 	followers bounded.Set[int32] // the nodes that have fetched it
 	arrivals  series[arrival]
-	runs      []Run // the last maxRuns
+	runs      []Run // a ring of the last maxRuns
+	lastRun   int   // its newest index
 	listed    int64 // the last end that ListOffsets returned
 	sampled   int64 // offset up to which records were considered for the sample of the topic
 	fetched   int64 // offset up to which fetched records were added to it
@@ -229,11 +230,12 @@ const maxRuns = 8
 
 // WriterOf returns the range with an offset, if it is one of the last ones that the traffic has shown.
 func (p *Partition) WriterOf(offset int64) (Run, bool) {
-	i := slices.IndexFunc(p.runs, func(r Run) bool { return r.From <= offset && offset < r.To })
-	if i < 0 {
-		return Run{}, false
+	for i := range p.runs {
+		if r := &p.runs[(p.lastRun+1+i)%len(p.runs)]; r.From <= offset && offset < r.To {
+			return *r, true
+		}
 	}
-	return p.runs[i], true
+	return Run{}, false
 }
 
 // LastWriter returns the client that has written last, or nil.
@@ -241,19 +243,21 @@ func (p *Partition) LastWriter() *Client {
 	if len(p.runs) == 0 {
 		return nil
 	}
-	return p.runs[len(p.runs)-1].Client
+	return p.runs[p.lastRun].Client
 }
 
 // wrote adds a range of offsets that the client of an exchange has written.
 func (p *Partition) wrote(x *exchange, from, to int64) {
-	if n := len(p.runs); n > 0 && p.runs[n-1].Client == x.client && p.runs[n-1].To == from {
-		p.runs[n-1].To = to
+	if p.LastWriter() == x.client && p.runs[p.lastRun].To == from {
+		p.runs[p.lastRun].To = to
 		return
 	}
-	if len(p.runs) == maxRuns {
-		p.runs = slices.Delete(p.runs, 0, 1)
+	if len(p.runs) < maxRuns {
+		p.runs, p.lastRun = append(p.runs, Run{}), len(p.runs)
+	} else {
+		p.lastRun = (p.lastRun + 1) % maxRuns
 	}
-	p.runs = append(p.runs, Run{from, to, x.client, x.Seen, to})
+	p.runs[p.lastRun] = Run{from, to, x.client, x.Seen, to}
 }
 
 // IsReplaced reports whether another Partition has taken its place, because the name of its topic became known.

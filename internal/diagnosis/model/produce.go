@@ -25,6 +25,9 @@ type Writer struct {
 	conn    int         // of the last batch
 	recent  []sentBatch // a ring of at most maxRecent
 	sent    int         // batches in recent, in all
+	// When sent reaches calmFrom, all recent batches were acknowledged on recentConn, where none is sent again.
+	calmFrom   int
+	recentConn int32
 }
 
 // Irregular is the part of a Writer that most do not need.
@@ -221,11 +224,18 @@ func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches, base int6
 // others build a new batch that begins with the same record.
 func (c *Cluster) compare(x *exchange, w *Writer, sent *subject.Partition, b *subject.Batches, doubt bool) {
 	now := sentBatch{crc: b.First.CRC, conn: int32(x.Conn), timestamp: b.First.BaseTimestamp, sent: x.Event.At.UnixMilli(), doubt: doubt}
-	if doubt || slices.ContainsFunc(w.recent, func(s sentBatch) bool { return s.doubt }) {
+	if doubt || now.conn != w.recentConn {
+		w.calmFrom, w.recentConn = w.sent+maxRecent+1, now.conn
+	}
+	var originals []sentBatch
+	if w.sent < w.calmFrom {
+		originals = w.recent
+	}
+	if doubt || slices.ContainsFunc(originals, func(s sentBatch) bool { return s.doubt }) {
 		now.first = c.firstRecord(sent.Records)
 	}
-	for i := range w.recent {
-		before := &w.recent[i]
+	for i := range originals {
+		before := &originals[i]
 		if !now.repeats(before, x.answered()) {
 			continue
 		}
