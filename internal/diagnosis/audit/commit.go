@@ -208,7 +208,7 @@ func (r *Reading) wasQueued(x *exchange) bool {
 	return r.stream.conn == x.conn && x.At.Sub(r.Received.At) < atOnce && r.stream.position == r.lastRecord-1
 }
 
-// rest ends the time in which the commit was one short.
+// rest ends the time in which the commit was one short, at the next commit or record.
 func (r *Reading) rest(now time.Time) {
 	r.Commits.Rested, r.Commits.short = r.RestedUntil(now), time.Time{}
 }
@@ -218,9 +218,6 @@ func (r *Reading) RestedUntil(now time.Time) time.Duration {
 	c := &r.Commits
 	if c.short.IsZero() {
 		return c.Rested
-	}
-	if r.Received.At.After(c.short) {
-		now = r.Received.At
 	}
 	return max(c.Rested, now.Sub(c.short))
 }

@@ -176,6 +176,7 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	l.book.Delivered += (records - again) * x.Weight
 	l.book.Again += again * x.Weight
 	r.lastRecord = got.To
+	r.rest(x.end.At)
 	if r.undone != nil && got.From < r.undoneTo {
 		r.undone.written = nil
 	}

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 
@@ -81,6 +82,12 @@ func (l *Log) Invisible(least time.Duration) (d Damage) {
 		d.Add(model.Seen{At: w.until()}, 0)
 	}
 	return d
+}
+
+// StaleReplica returns the address from which consumers get the high watermark, if producers write to another one.
+func (l *Log) StaleReplica() (addr netip.AddrPort, ok bool) {
+	read, written := l.visible.conn, l.writes.last.conn
+	return read.broker, read.broker.Addr() != written.broker.Addr()
 }
 
 // Misdated is records with timestamps that are far from the time at which they were written.

@@ -46,6 +46,7 @@ type Unanswered struct {
 	ClosedBy capture.Party // "" if the connection is open
 	Closed   time.Time
 	Reset    bool
+	IsCut    bool // the connection ended inside of the response
 	// Unserved reports that the connection began in the traffic, without an authentication, and that
 	// the broker responded only to ApiVersions. Greeted reports that it did respond to that.
 	Unserved, Greeted bool
@@ -224,7 +225,7 @@ func (c *Cluster) unanswered(x *exchange) {
 	isAnonymous := info.Complete && info.SASL == nil
 	u := Unanswered{
 		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Size: x.Sent, Waited: c.waited(x),
-		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset,
+		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset, IsCut: info.InResponse,
 		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted, Served: conn.Endpoint.Responses.Last,
 	}
 	if info.Complete && info.ClosedBy != "" {

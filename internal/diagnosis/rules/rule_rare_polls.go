@@ -28,6 +28,9 @@ func findRarePolls(q *inquiry) {
 		if s.Count < rarePollCount {
 			continue // a rebalance or a start takes that long
 		}
+		if waitsForCommits(&w.Work) {
+			continue // that time is the broker's
+		}
 		f := q.add(&s.Evidence, w.Client, "records wait for %s, which fetches only every %s", clientName(w.Client), duration(s.Mean()))
 		f.about(each(q.cursors(func(u *model.Cursor) bool { return u.Client == w.Client }), cursorPlace))
 		f.say("The consumer let up to %s pass between a response and its next Fetch, %s, and the broker had records at once",

@@ -27,6 +27,11 @@ func findRecordsInvisible(q *inquiry) {
 		n := total(all, damaged.records)
 		f := q.damage(all, "consumers cannot see %s of %s", count(n, "acknowledged record"), damagedPlaces(all))
 		f.Records = 0 // they can still arrive
+		if addr, ok := all[0].log.StaleReplica(); ok {
+			f.Cause = "stale-follower"
+			f.on(addr.String()).say("They fetch from %s, which is not the leader, and has had no new records for %s", q.brokerAt(addr), duration(all[0].Span()))
+			continue
+		}
 		f.say("The high watermark has not moved for %s, so the followers have not replicated them. The consumers are not at fault", duration(all[0].Span()))
 	}
 }

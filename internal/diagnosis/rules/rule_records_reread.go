@@ -50,6 +50,9 @@ func wentBack(q *inquiry, same []*audit.Reading) {
 	if r.Rewound == audit.OutOfRange {
 		f.Cause = "offset-beyond-end" // retention only moves a group forward
 	}
+	if r.Rewound == audit.CommitLost {
+		f.Cause = "offsets-deleted" // the traffic has its commits
+	}
 	if n < manyReread {
 		f.Severity = notice
 	}
@@ -80,7 +83,7 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	n, restarts := total(all, damaged.records), slices.Max(each(all, func(d damaged) int { return d.reading.Restarts }))
 	f := q.damage(all, "%s read %s of %s again (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
 	f.Cause = "ends-uncommitted"
-	f.say("A consumer had received them, but ended or lost the partition without a commit, %s. Those that it had processed are processed twice",
+	f.say("A consumer had received but not committed them when it ended or lost the partition, %s. Those that it had processed are processed twice",
 		times(restarts))
 	if n < manyReread || restarts < manyRestarts {
 		f.Severity = notice

@@ -66,6 +66,10 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 	if len(offsets) == 0 || owner == nil && !isSteady {
 		return backlog{} // jobs and tools read what is there, and end
 	}
+	isStillMember := r.Group != nil && r.Group.Heard.At.Sub(r.Fetched()) >= waitingNoticeTime
+	if owner == nil && isStillMember && !seesAllHosts.of(q) {
+		return backlog{} // a member on another host can have the partition now
+	}
 	since, client := r.Fetched(), r.Client
 	if owner != nil {
 		since, client = slices.MaxFunc([]time.Time{since, owner.Assigned.At}, time.Time.Compare), owner.Client

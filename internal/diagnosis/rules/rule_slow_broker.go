@@ -75,16 +75,18 @@ func findSlowBroker(q *inquiry) {
 	}
 }
 
-// compareSlowness puts first what is harmful, then what needs no other node, then what has taken longest.
+// compareSlowness puts first what is harmful, then what needs the fewest other nodes, then what has taken longest.
 func compareSlowness(a, b slowness) int {
 	rank := func(s slowness) int {
 		switch isLocal := s.spell != nil && s.class.IsLocal(); {
 		case s.harmful && isLocal:
 			return 0
-		case s.harmful:
+		case s.harmful && s.class != timing.Commit:
 			return 1
+		case s.harmful: // the internal topics have followers on all brokers
+			return 2
 		}
-		return 2
+		return 3
 	}
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.lost, a.lost))
 }

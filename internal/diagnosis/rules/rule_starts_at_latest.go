@@ -1,8 +1,11 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -16,8 +19,9 @@ var startsAtLatest = &rule{
 	cause:    "starts-at-latest",
 	needs:    traffic.Messages,
 	follows:  []*rule{changingGroup},
-	doc:      doc("A group has no offset for a partition with records, and begins at its end."),
-	find:     findStartsAtLatest,
+	doc: doc("A group has no offset for a partition with records, and begins at its end. It is a warning " +
+		"if the partition was added while the group read the topic."),
+	find: findStartsAtLatest,
 }
 
 func findStartsAtLatest(q *inquiry) {
@@ -31,6 +35,17 @@ func findStartsAtLatest(q *inquiry) {
 		}
 		f := q.reads(v, all, "%s started at the end, and misses %s", reader(all[0]), missed)
 		f.say("The group had no committed offset for %s, so the consumer asked for the latest one", readPlaces(all))
+		if t := q.topicNamed(all[0].Partition.Topic); t.Grown.Known() && hasRead(groupReadings.of(q)[all[0].Group], t) {
+			f.Severity, f.Cause = warning, "new-partitions-skipped"
+			f.Text = fmt.Sprintf("%s skipped %s in the new partitions of %s", capital(reader(all[0])), strings.Replace(missed, "older ", "", 1), quoted(t.Name))
+		}
 		q.moveOffsets(f, all, "--to-earliest", "reads the older records, and all later ones again")
 	}
+}
+
+// hasRead reports whether a group had received records of a topic before that got more partitions.
+func hasRead(all []*audit.Reading, t *model.Topic) bool {
+	return slices.ContainsFunc(all, func(r *audit.Reading) bool {
+		return readingPlace(r).Topic == t.Name && r.FirstReceived.Known() && r.FirstReceived.At.Before(t.Grown.At)
+	})
 }

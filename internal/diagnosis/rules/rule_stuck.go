@@ -43,8 +43,8 @@ func findStuck(q *inquiry) {
 		if neverCommits(all) {
 			f := q.reads(&r.Evidence, all, "%s reads %s again and again, because it does not commit", reader(u), readPlaces(all))
 			f.Cause = "missing-commits"
-			f.say("%s began at %s %s, as after a restart, and read on for up to %s without a commit",
-				capital(clientName(u.Client)), record{u.Partition.Place, r.Offset}, howOften(&r.Evidence), duration(r.Longest))
+			f.say("%s began at %s, %s, as after a restart, and read on for up to %s without a commit",
+				capital(clientName(u.Client)), record{u.Partition.Place, r.Offset}, times(r.Count), duration(r.Longest))
 			if x := failedCommits.of(q)[u.Client]; x != nil {
 				f.Text, f.Cause = strings.Replace(f.Text, "it does not commit", "its commits fail", 1), cmp.Or(q.causeOf(x), f.Cause)
 				f.say("OffsetCommit failed %s with %s", howOften(&x.Evidence), x.Error)

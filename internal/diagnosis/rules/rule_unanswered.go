@@ -46,7 +46,11 @@ func findUnanswered(q *inquiry) {
 		closed := where(all, func(u model.Unanswered) bool { return u.ClosedBy == capture.Broker && !wasIgnored(u) })
 		for _, same := range groupBy(q.cutOff(e, closed), unansweredClient) {
 			v, client := unansweredEvidence(same), same[0].Client
-			f := q.add(v, client, "%s closed a connection of %s without a response, %s", q.endpointName(e), clientName(client), times(v.Count))
+			when := "without a response"
+			if !slices.ContainsFunc(same, func(u model.Unanswered) bool { return !u.IsCut }) {
+				when = "inside of a response"
+			}
+			f := q.add(v, client, "%s closed a connection of %s %s, %s", q.endpointName(e), clientName(client), when, times(v.Count))
 			f.on(e.Subject()).say("The client was waiting for %s", apisOf(same))
 			f.Cause = "connection-closed"
 			if v.Count >= leastClosed && client.Work.Last.After(v.First) {
