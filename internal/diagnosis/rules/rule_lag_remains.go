@@ -9,10 +9,9 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// A consumer does not catch up if this share of its first lag remains, and falls behind if it has multiplied.
 const (
-	remainingLag percent = 90
-	lagMultiple          = 2
+	lagMultiple          = 2  // of its first lag, with which a consumer falls behind
+	remainingLag percent = 90 // of that lag, with which it does not catch up
 )
 
 var lagRemains = &rule{

@@ -29,7 +29,8 @@ func findRecordsInvisible(q *inquiry) {
 		f.Records = 0 // they can still arrive
 		if addr, ok := all[0].log.StaleReplica(); ok {
 			f.Cause = "stale-follower"
-			f.on(addr.String()).say("They fetch from %s, which is not the leader, and has had no new records for %s", q.brokerAt(addr), duration(all[0].Span()))
+			f.on(addr.String()).say("They fetch from %s, which has had no new records for %s", q.brokerAt(addr), duration(all[0].Span()))
+			f.say("Producers write to another host, so that seems to be a follower")
 			continue
 		}
 		f.say("The high watermark has not moved for %s, so the followers have not replicated them. The consumers are not at fault", duration(all[0].Span()))

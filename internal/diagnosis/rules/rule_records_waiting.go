@@ -77,8 +77,8 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 	if r.IsRedirected() || r.Log.Partition.IsReplaced() || !r.IsComplete(model.Period{From: since, To: q.Now}) {
 		return backlog{} // the capture can lack its requests
 	}
-	if slices.ContainsFunc(r.Log.Readings(), func(o *audit.Reading) bool { return o.Began.At.After(since) && mayReplace(o, r) }) {
-		return backlog{}
+	if slices.ContainsFunc(r.Log.Readings(), func(o *audit.Reading) bool { return mayReplace(o, r) }) {
+		return backlog{} // it has handed the partition over
 	}
 	age, _ := r.Log.Partition.Age(offsets[0].From, q.Now)
 	age = min(age, q.Now.Sub(since))
@@ -86,8 +86,10 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 	return backlog{damaged{audit.Damage{Evidence: *v, Records: offsets.Len(), Offsets: offsets, Client: client}, r.Log, r}, age, owner}
 }
 
-// mayReplace reports whether two readings can be of the same group, because that of one is unknown.
-func mayReplace(a, b *audit.Reading) bool { return a.Group == nil || b.Group == nil }
+// mayReplace reports whether a reading began after another one, and can be of the same group because one is unknown.
+func mayReplace(later, r *audit.Reading) bool {
+	return later.Began.At.After(r.Began.At) && (later.Group == nil || r.Group == nil)
+}
 
 // sayAbsence adds what has become of the consumer of a backlog. It reports whether the capture would show another one.
 func (q *inquiry) sayAbsence(f *entry, b backlog) (isCertain bool) {

@@ -28,7 +28,7 @@ func findStaleLeader(q *inquiry) {
 			f.say("Metadata named broker %d as the leader of %s %s", p.Leader.V, p.Place, moment(p.Leader.Seen))
 			if asked := &x.Client.Metadata; asked.Count >= leastFailures && asked.Last.After(x.First.Add(unresolved)) {
 				f.Cause = "misdirected"
-				f.say("The client does refresh its metadata, so the address of the leader takes it to another broker")
+				f.say("The client does refresh its metadata, so the address of the leader takes it to another broker, or that metadata is wrong")
 			}
 		}
 	}

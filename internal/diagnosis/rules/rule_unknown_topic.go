@@ -40,9 +40,6 @@ func findUnknownTopic(q *inquiry) {
 		if appeared && x.Longest < lasting {
 			continue // clients get this error whenever a topic is created
 		}
-		if x.Count < leastFailures && deleters.of(q)[x.Topic] == x.Client {
-			continue // a request was on its way when the client deleted its own topic
-		}
 		if roles.of(q).Topic(x.Topic).Is("streams") && (appeared || x.Longest < internalTopicsTime) {
 			continue // Kafka Streams creates it when it assigns tasks, and one that is made by hand may not fit
 		}
@@ -57,8 +54,9 @@ func findUnknownTopic(q *inquiry) {
 			f.say("The cluster has a topic with a similar name: %s", prose.List(each(names, quoted)))
 		}
 		isTooEarly := x.Count == 1 && q.Now.Sub(x.Last) < topicOnItsWay
+		isLastFetch := x.Count < leastFailures && slices.Equal(x.APIs, []string{"Fetch"}) // a consumer that needs the topic asks again
 		switch {
-		case !q.isEssential(x), isTooEarly, appeared && x.Longest < starting:
+		case !q.isEssential(x), isTooEarly, isLastFetch, appeared && x.Longest < starting:
 			f.Severity = notice
 		case appeared:
 			f.Severity = warning
@@ -66,15 +64,6 @@ func findUnknownTopic(q *inquiry) {
 		f.run("kafka-topics.sh", "--bootstrap-server="+x.Brokers[0], "--list")
 	}
 }
-
-// deleters has the client that has deleted each topic.
-var deleters = &fact[map[string]*model.Client]{func(q *inquiry) map[string]*model.Client {
-	all := map[string]*model.Client{}
-	for _, s := range where(q.Shifts, func(s model.Shift) bool { return s.From == "DeleteTopics" }) {
-		all[s.Topic] = s.Client
-	}
-	return all
-}}
 
 // existsAfter reports whether the traffic shows a topic after a failure. The client may have asked another
 // broker, whose traffic is missing.
