@@ -16,7 +16,7 @@ func Build(ctx context.Context, dir string) (path string, err error) {
 		return "", fmt.Errorf("go list: %w", err)
 	}
 	path = filepath.Join(dir, "kscope")
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", path, "./cmd/kscope")
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w -funcalign=16", "-o", path, "./cmd/kscope")
 	cmd.Dir = strings.TrimSpace(string(root))
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, text)
