@@ -37,7 +37,8 @@ func findStartsAtLatest(q *inquiry) {
 		f.say("The group had no committed offset for %s, so the consumer asked for the latest one", readPlaces(all))
 		if t := q.topicNamed(all[0].Partition.Topic); t.Grown.Known() && hasRead(groupReadings.of(q)[all[0].Group], t) {
 			f.Severity, f.Cause = warning, "new-partitions-skipped"
-			f.Text = fmt.Sprintf("%s skipped %s in the new partitions of %s", capital(reader(all[0])), strings.Replace(missed, "older ", "", 1), quoted(t.Name))
+			f.Text = fmt.Sprintf("%s skipped %s in the new partitions of %s", capital(reader(all[0])), strings.Replace(missed, "older ", "", 1),
+				quoted(t.Name))
 		}
 		q.moveOffsets(f, all, "--to-earliest", "reads the older records, and all later ones again")
 	}
