@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"hash/maphash"
 	"time"
 
@@ -47,6 +46,8 @@ type content struct {
 	common   bool // other records have the same content
 	copies   int16
 	hops     int16 // see Loop
+	returned bool  // its last copy was stored after the one before it was delivered, and its writer is still unknown
+	serial   int32 // counts the different contents of its first log
 }
 
 // contents has the last records that were read.
@@ -204,11 +205,15 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		if known.isElsewhere(l, offset) {
 			l.repeat(known, e, b, here, x)
 		}
+		if known.returned && b.Writer != nil {
+			l.Topic.Loop.add(known, b, x)
+		}
 		if known.author == nil {
 			known.author = b.Writer
 		}
 		if known.log == nil {
 			l.contents++
+			known.serial = int32(l.contents)
 		}
 		if b.Writer != nil {
 			known.acked, known.written = true, [2]int64{x.At.UnixNano(), x.end.At.UnixNano()}
@@ -254,7 +259,7 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 	if l.Topic.Loop == nil {
 		l.Topic.Loop = &Loop{}
 	}
-	l.Topic.Loop.add(known, b, x)
+	l.Topic.Loop.meets(known, b)
 	if b.Transactional && known.log.aborted.Has(known.offset) {
 		l.book.rewritten = x.At
 	}
@@ -269,6 +274,9 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		// Records with recurring contents can have the same timestamp by chance.
 		known.common = true
 		known.retract()
+		if !inBatch && !b.Transactional && known.log == l {
+			l.own().Rewritten.add(known, l.contents, here, b, x)
+		}
 	case !known.common && !b.Transactional: // an aborted transaction is repeated
 		l.duplicate(known, here, b, x)
 	}
@@ -280,34 +288,4 @@ func (c *content) wasAbandoned(b *Batch, x *exchange) bool {
 	sent, answered := x.At.UnixNano(), x.end.At.UnixNano()
 	overlaps := sent < c.written[1] && c.written[0] < answered
 	return b.Writer == c.author && overlaps && time.Duration(sent-c.written[0]).Abs() >= retryPause
-}
-
-// Loop is records that a client has written to their topic again after they were delivered.
-type Loop struct {
-	Damage
-	Contents int64 // that have come back at least LeastHops times
-	Hops     int   // the highest number of times
-	// Periodic reports that their first producer repeats contents too, so that these can recur by themselves.
-	Periodic bool
-}
-
-// LeastHops is how often a record must come back to be in a loop, and not only retried.
-const LeastHops = 5
-
-func (o *Loop) add(known *content, b *Batch, x *exchange) {
-	switch {
-	case b.Writer == nil || known.author == nil:
-	case b.Writer == known.author:
-		o.Periodic = o.Periodic || !known.doubted
-	case b.Writer != cmp.Or(known.repeater, b.Writer):
-		known.hops = 0 // many producers send the same
-	case known.log.delivered.Has(known.offset):
-		known.repeater = b.Writer
-		known.hops++
-		o.count(1, b.Writer, x.end)
-		o.Hops = max(o.Hops, int(known.hops))
-		if known.hops == LeastHops {
-			o.Contents++
-		}
-	}
 }

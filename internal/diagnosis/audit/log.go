@@ -43,6 +43,7 @@ type Losses struct {
 	Lost       Loss   // stored, and then truncated
 	Duplicated Damage // the second copies
 	Copies     []Copy // the first ones of those whose originals are in the log
+	Rewritten  Rewritten
 	Reordered  Damage // stored after records that their producer had sent later
 	Failed     Damage // acknowledged, in transactions that their producer could not commit
 	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody

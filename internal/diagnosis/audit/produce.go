@@ -39,6 +39,7 @@ type writes struct {
 	open    []*attempt
 	epoch   int       // counts the changes after which offsets are used again
 	shared  bool      // producers that the traffic lacks write to the log
+	rivals  bool      // several connections have had writes acknowledged
 	blind   bool      // an attempt got no response before any offset was acknowledged
 	doubted time.Time // when the last such attempt was sent
 	last    struct {  // acknowledgement
@@ -134,7 +135,7 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 		}
 	}
 	w.last.base, w.last.end, w.last.sent, w.last.client = b.From, b.To, x.At, x.client
-	w.last.conn = x.conn
+	w.rivals, w.last.conn = w.rivals || w.last.conn != nil && w.last.conn != x.conn, x.conn
 	l.starts(r.Start, x.end)
 	l.store(l.book.contents.read(l, &all.First, sent.Records, x), &b, x)
 }

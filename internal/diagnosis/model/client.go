@@ -3,6 +3,7 @@ package model
 import (
 	"cmp"
 	"maps"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -58,6 +59,8 @@ type Errands struct {
 	Coordinators        Evidence // responses with the address of a coordinator
 	Approach            Approach
 	LongestWait         Wait
+	// Greeted is the last controller with which it has got no further than ApiVersions.
+	Greeted Value[netip.AddrPort]
 }
 
 // Name returns the id of the client, or else its host.

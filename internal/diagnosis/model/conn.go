@@ -137,6 +137,9 @@ func (c *Cluster) converse(x *exchange, a *api) {
 		return
 	}
 	conn.served = true
+	if x.client.Greeted.V == e.Addr {
+		x.client.Greeted = Value[netip.AddrPort]{}
+	}
 	if info := x.Event.Exchange.Conn; info.SASL != nil {
 		e.Authenticated = true
 	} else if info.Complete {
@@ -305,7 +308,16 @@ func (c *Cluster) refusedAt(e *Endpoint, a capture.Attempt) {
 }
 
 func (c *Cluster) apiVersions(x *exchange) {
+	const metadata, vote = 3, 52 // the keys of APIs
 	e := x.conn.Endpoint
+	c.readVersions(x, e)
+	_, hasMetadata := e.Versions.V[metadata]
+	if _, votes := e.Versions.V[vote]; votes && !hasMetadata && !x.conn.served {
+		own(c, &x.client.Errands).Greeted = Value[netip.AddrPort]{e.Addr, x.Seen}
+	}
+}
+
+func (c *Cluster) readVersions(x *exchange, e *Endpoint) {
 	isFresh := x.Seen.At.Sub(e.Versions.At) < versionsTime && len(e.Outages) == 0
 	if !x.succeeded() || isFresh {
 		return

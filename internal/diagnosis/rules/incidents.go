@@ -68,7 +68,7 @@ func (c *causes) add(f *entry) {
 		c.addAs(f.rule, f)
 	}
 	switch isHarm := f.Kind == finding.Harm; {
-	case f.Kind == finding.Damage: // it explains no delay
+	case f.Kind == finding.Damage && !f.delays:
 	case f.rule == recordsLate: // producers and consumers have their own delays
 	case isHarm && f.Severity > notice:
 		c.addAs(anyHarm, f)

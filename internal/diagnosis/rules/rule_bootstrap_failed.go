@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -15,14 +16,17 @@ const (
 	lastUsualPort  = 9098
 )
 
+const greetedTime = 3 * time.Second
+
 var bootstrapFailed = &rule{
 	name:     "bootstrap-failed",
 	title:    "A bootstrap address does not work",
 	severity: failure,
 	cause:    "connection-refused",
 	needs:    traffic.Messages,
-	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do.",
-		leastRefusals, strconv.Itoa(firstUsualPort), strconv.Itoa(lastUsualPort)),
+	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do. "+
+		"Or a client gets the versions of a controller, which has no Metadata, and sends it nothing else for %v.",
+		leastRefusals, strconv.Itoa(firstUsualPort), strconv.Itoa(lastUsualPort), greetedTime),
 	find: findBootstrapFailed,
 }
 
@@ -33,6 +37,7 @@ type familyPort struct {
 }
 
 func findBootstrapFailed(q *inquiry) {
+	q.atControllers()
 	working := map[familyPort]bool{}
 	for _, e := range responding.of(q) {
 		working[familyPort{e.Addr.Port(), e.Addr.Addr().Is4()}] = true
@@ -61,6 +66,23 @@ func findBootstrapFailed(q *inquiry) {
 		if len(working) > 0 {
 			f.Severity = notice
 			f.say("Other brokers respond, so this may be a part of a bootstrap list")
+		}
+	}
+}
+
+// atControllers adds the clients that take a controller for a broker.
+func (q *inquiry) atControllers() {
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Greeted.Known() && !c.IsNode }) {
+		g := c.Greeted
+		if q.Now.Sub(g.At) < greetedTime || q.report.book.HasHoles(c, model.Period{From: g.At, To: q.Now}) {
+			continue // its next request can still come, or is not in the capture
+		}
+		f := q.add(seenAt(g.Seen), c, "%s connects to %s, which is a controller and no broker", clientName(c), g.V).on(g.V.String())
+		f.Cause = "controller-port"
+		f.say("That listener offers no Metadata, and the client sent nothing after ApiVersions")
+		if c.Work.Last.After(g.At) {
+			f.Severity = notice
+			f.say("It works with brokers, so this may be a part of a bootstrap list")
 		}
 	}
 }

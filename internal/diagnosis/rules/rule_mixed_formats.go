@@ -12,6 +12,8 @@ import (
 // desertedTime is for how long a group must have had no members after it fetched a rare value.
 const desertedTime = 8 * time.Second
 
+const leastNulls = 50
+
 var mixedFormats = &rule{
 	name:     "mixed-formats",
 	title:    "A topic has values in several formats",
@@ -19,8 +21,8 @@ var mixedFormats = &rule{
 	cause:    "mixed-formats",
 	needs:    traffic.Messages,
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
-		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v.",
-		leastValues, usualShare, desertedTime),
+		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
+		"It is a notice if the last %v values are null, and none before them.", leastValues, usualShare, desertedTime, leastNulls),
 	find: findMixedFormats,
 }
 
@@ -30,6 +32,7 @@ func findMixedFormats(q *inquiry) {
 		if usual == nil || strings.HasPrefix(t.Name, "__") {
 			continue // the topic has no usual format, or Kafka writes it
 		}
+		onlyNulls(q, t, usual)
 		for _, odd := range where(t.Formats, func(f *model.Format) bool { return f != usual }) {
 			stopped := byCommit.of(q)[record{odd.Place, odd.Offset}]
 			if conflicts(usual.Format, odd.Format) {
@@ -41,6 +44,17 @@ func findMixedFormats(q *inquiry) {
 			}
 		}
 	}
+}
+
+// onlyNulls adds a topic whose values have all become null.
+func onlyNulls(q *inquiry, t *model.Topic, usual *model.Format) {
+	last := t.Formats[len(t.Formats)-1]
+	if last.Kind != format.Empty || last.Count < leastNulls || usual.Last.Sub(last.First) > sameMoment {
+		return
+	}
+	f := q.add(&last.Evidence, last.Writer, "topic %s has got only empty or null values since %s", quoted(t.Name), clock(last.First))
+	f.Severity, f.Cause, f.Subject.Topic = notice, "only-tombstones", t.Name
+	f.say("The sample has %s of them, after %s that were %s", number(last.Count), number(usual.Count), formatText(usual.Format))
 }
 
 // oddValue adds a finding about the first value of a rare format. The cursor before it may be nil.

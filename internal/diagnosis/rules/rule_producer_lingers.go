@@ -35,7 +35,7 @@ func findProducerLingers(q *inquiry) {
 			f.say("%s had one record each, and came %s after the last response", count(paced.Count, "request"), duration(paced.Mean()))
 			f.say("Synchronous writes with the default BatchTimeout of kafka-go look like this, but so does a program that sleeps for a second")
 			f.Cause = "batch-timeout"
-		case lingered.Count >= lingeredWrites:
+		case lingered.Count >= lingeredWrites && lingered.Span() >= 2*lingered.Mean(): // one pause delays a request to each broker
 			f := q.add(&lingered.Evidence, w.Client, "%s seems to hold records for %s before it sends them", clientName(w.Client), duration(lingered.Mean()))
 			f.say("In %s, the oldest record had that age, although the producer was waiting for no response", count(lingered.Count, "request"))
 			f.say("That suggests a long linger.ms, unless the application sets the timestamps or its clock is behind")

@@ -46,6 +46,7 @@ func wentBack(q *inquiry, same []*audit.Reading) {
 	n, r := total(all, damaged.records), all[0].reading
 	f := q.damage(all, "%s went back and read %s of %s again (duplicates)", readerOf(r), count(n, "record"), damagedPlaces(all))
 	f.say("The group had committed these offsets already, so it processes the records twice")
+	f.delays = true
 	f.explainJumps(where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
 	if r.Rewound == audit.OutOfRange {
 		f.Cause = "offset-beyond-end" // retention only moves a group forward

@@ -37,7 +37,7 @@ func table() []*rule {
 		followerBehind,
 		// The same, as they are read.
 		commitAhead, offsetReset, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
-		stalled, lagGrowing, recordsExpiring,
+		recordsRewritten, stalled, lagGrowing, recordsExpiring,
 		// The account of time: the clients.
 		producerBehind, zeroWindow, clientPauses, rarePolls, fetchHeld, producerLingers,
 		// What the accounts have left over.
@@ -52,6 +52,6 @@ func table() []*rule {
 func upstream() []*rule {
 	return timeFaults(
 		refusedVersion, tlsFailed, authenticationRejected, authenticationMissing, authenticationExpired, sharedAddress,
-		unreachableAddress, nodeDown, noLeader, slowFollower, notEnoughReplicas, noCoordinator,
+		unreachableAddress, bootstrapFailed, nodeDown, noLeader, slowFollower, notEnoughReplicas, noCoordinator,
 	)
 }

@@ -70,6 +70,7 @@ type conn struct {
 	calm      time.Time // throttleTime after its last throttle
 	writes    Class     // of its Produce requests
 	hasWrites bool
+	busy      time.Duration // of its flow, after its last write or commit
 	beat      time.Time     // its last heartbeat
 	beatGap   time.Duration // before that
 

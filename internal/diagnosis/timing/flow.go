@@ -124,6 +124,7 @@ func (f *Flow) works(x *exchange, class Class, t *Totals) {
 		isGated = isGated && (isFresh || x.Records == 1)
 	}
 	f.Work.add(x, x.broker, busy)
+	x.conn.busy = f.Work.Busy
 	if isGated {
 		f.Work.Gated++
 	}
@@ -159,7 +160,12 @@ func (f *Flow) writes(x *exchange, gap time.Duration, t *Totals) (isFresh bool) 
 	f.Age = age
 	f.Ages.sample(age)
 	t.Sent.sample(age)
-	isHeld := age >= LeastHeld && age < gap+freshWithin // copied timestamps are older than the last request
+	// Copied timestamps are older than the last request. Each broker has its own batches, so a client that was mostly idle
+	// can have written to others meanwhile.
+	if f.Work.Busy-x.conn.busy < age/4 {
+		gap = max(gap, model.Elapsed(x.conn.last, x.At))
+	}
+	isHeld := age >= LeastHeld && age < gap+freshWithin
 	f.Lingered.sample(age, isHeld && !x.conn.isThrottled(x.At), x.end)
 	return age < x.transit.ToClient+reaction
 }

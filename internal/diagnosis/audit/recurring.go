@@ -1,0 +1,80 @@
+package audit
+
+import "cmp"
+
+// This file has the records whose keys and values come again with new timestamps.
+
+// Loop is records that a client has written to their topic again after they were delivered.
+type Loop struct {
+	Damage
+	Contents int64 // that have come back at least LeastHops times
+	Hops     int   // the highest number of times
+	// Periodic reports that their first producer repeats contents too, so that these can recur by themselves.
+	Periodic bool
+}
+
+// LeastHops is how often a record must come back to be in a loop, and not only retried.
+const LeastHops = 5
+
+// meets notes that a content is stored again. A consumer can show that before its producer gets the response.
+func (o *Loop) meets(known *content, b *Batch) {
+	known.returned = known.log.delivered.Has(known.offset)
+	if b.Writer != nil && b.Writer == known.author {
+		o.Periodic = o.Periodic || !known.doubted
+	}
+}
+
+// add adds the writer of a content that has returned.
+func (o *Loop) add(known *content, b *Batch, x *exchange) {
+	known.returned = false
+	switch {
+	case known.author == nil:
+	case b.Writer == known.author:
+		o.Periodic = o.Periodic || !known.doubted
+	case b.Writer != cmp.Or(known.repeater, b.Writer):
+		known.hops = 0 // many producers send the same
+	default:
+		known.repeater = b.Writer
+		known.hops++
+		o.count(1, b.Writer, x.end)
+		o.Hops = max(o.Hops, int(known.hops))
+		if known.hops == LeastHops {
+			o.Contents++
+		}
+	}
+}
+
+// Rewritten is records with the key and value of an earlier one in their log, but not its timestamp. Heartbeats and
+// measurements recur too. They do so in no order, or without new contents between them.
+type Rewritten struct {
+	Damage
+	// InOrder is the number of those whose original is the one after that of the last one.
+	InOrder int64
+	// Rounds is the number of times that they began again after new contents.
+	Rounds int
+
+	first, last int64 // the number of different contents in the log, at the first and the last one
+	serial      int32 // of the last original
+}
+
+func (w *Rewritten) add(known *content, contents int64, here Ranges, b *Batch, x *exchange) {
+	if w.Records == 0 {
+		w.first = contents
+	}
+	if known.serial == w.serial+1 {
+		w.InOrder++
+	}
+	if contents > w.last {
+		w.Rounds++
+	}
+	w.last, w.serial = contents, known.serial
+	w.Damage.add(here, cmp.Or(b.Writer, known.author), x.end)
+}
+
+// Novel returns the number of different contents that the log has got since the first one came again, and of all.
+func (l *Log) Novel() (since, all int64) { return l.contents - l.Rewritten.first, l.contents }
+
+// HasOneWriter reports whether one connection has written all records of the log that the traffic has.
+func (l *Log) HasOneWriter() bool {
+	return l.writes.last.conn != nil && !l.writes.rivals && !l.writes.shared
+}
