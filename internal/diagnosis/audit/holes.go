@@ -33,7 +33,7 @@ func (all *periods) add(p model.Period) {
 		return
 	}
 	last := &(*all)[n-1]
-	last.To = later(last.To, p.To)
+	last.To = model.Later(last.To, p.To)
 	if p.From.Before(last.From) {
 		last.From = p.From
 	}
@@ -44,13 +44,6 @@ func (all periods) near(during model.Period) bool {
 	return slices.ContainsFunc(all, func(p model.Period) bool {
 		return during.From.Before(p.To.Add(nearHole)) && p.From.Before(during.To.Add(nearHole))
 	})
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // findHoles notes what the capture lacks of an exchange, and of its connection before it.

@@ -61,9 +61,11 @@ func (l *Log) isNew(offset int64, x *exchange) bool {
 
 // Waiting returns the records in the log that the consumer has neither got nor passed.
 func (r *Reading) Waiting() Ranges {
-	from := max(r.frontier, r.Position.V, r.Commits.Offset.V)
-	return r.Log.stored.Within(Range{from, beyond}).without(r.Log.aborted)
+	return r.Log.stored.Within(Range{r.Frontier(), beyond}).without(r.Log.aborted)
 }
+
+// Frontier returns the first offset that the consumer has neither got nor passed.
+func (r *Reading) Frontier() int64 { return max(r.frontier, r.Position.V, r.Commits.Offset.V) }
 
 // IsConnected reports whether the connection of the last Fetch is still open.
 func (r *Reading) IsConnected() bool { return r.stream != nil && !r.stream.conn.closed }

@@ -47,7 +47,7 @@ func (b *Book) settle() {
 
 // forgetHoles notes that the holes of a client are no longer known.
 func (b *Book) forgetHoles(h *holes) {
-	b.forgotten = later(b.forgotten, h.periods[len(h.periods)-1].To)
+	b.forgotten = model.Later(b.forgotten, h.periods[len(h.periods)-1].To)
 }
 
 // tidy removes what points to evicted entries, here or in the model, so that their memory is freed.

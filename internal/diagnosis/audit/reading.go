@@ -49,8 +49,10 @@ type Troubles struct {
 	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
 	Reread  Damage
 	Rewound Reason
-	Aborted Damage // delivered, although their transaction was aborted
-	Late    Late
+	// StartsOver is how often it has looked up the beginning of the log after it had read from there.
+	StartsOver int64
+	Aborted    Damage // delivered, although their transaction was aborted
+	Late       Late
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
@@ -275,7 +277,7 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 		return
 	}
 	isBeyond := r.Position.V > l.end() && (s.reason == Truncated || s.reason == Replaced)
-	during := model.Period{From: s.since, To: later(s.seen.At, r.Position.At)}
+	during := model.Period{From: s.since, To: model.Later(s.seen.At, r.Position.At)}
 	if isBeyond || !l.book.sawAll(s.before, during) || !r.IsComplete(during) {
 		return
 	}
@@ -327,7 +329,7 @@ func (r *Reading) reread(got Range, x *exchange) {
 // Fetched returns the last time at which the consumer is known to have asked for the partition.
 func (r *Reading) Fetched() time.Time {
 	if s := r.stream; s != nil && !s.left {
-		return later(s.at, s.conn.lastFetch)
+		return model.Later(s.at, s.conn.lastFetch)
 	}
 	return r.Position.At
 }

@@ -37,7 +37,7 @@ func (w *watermark) observe(end int64, x *exchange) {
 // until returns the last time at which the watermark is known. A fetch session leaves out what has not changed.
 func (w *watermark) until() time.Time {
 	if w.conn != nil && w.conn.session == w.session {
-		return later(w.asked, w.conn.lastFetch)
+		return model.Later(w.asked, w.conn.lastFetch)
 	}
 	return w.asked
 }
@@ -76,7 +76,7 @@ func (l *Log) Invisible(least time.Duration) (d Damage) {
 	if w.last != w.highest || b == nil || b.Writer == nil {
 		return d
 	}
-	from := later(time.Unix(0, b.known).In(w.asked.Location()), w.since.At)
+	from := model.Later(time.Unix(0, b.known).In(w.asked.Location()), w.since.At)
 	if w.until().Sub(from) >= least && l.book.sawAll(w.conn.client, model.Period{From: from, To: w.until()}) {
 		d.add(l.acked.Within(Range{w.highest, beyond}), b.Writer, model.Seen{At: from, Exchange: int(b.exchange)})
 		d.Add(model.Seen{At: w.until()}, 0)

@@ -222,17 +222,10 @@ func (t *track) until(k key) [stages]time.Time {
 		heard = u.Owner.Heard.At
 	}
 	if u.Client != nil && (u.Owner == nil || u.Owner.Client == u.Client) {
-		heard = later(heard, u.Client.LastFetch.At)
+		heard = model.Later(heard, u.Client.LastFetch.At)
 	}
-	heard = later(heard, later(u.Delivered.At, u.Position.At))
-	return [stages]time.Time{k.partition.End.At, heard, later(heard, u.Committed.At)}
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
+	heard = model.Later(heard, model.Later(u.Delivered.At, u.Position.At))
+	return [stages]time.Time{k.partition.End.At, heard, model.Later(heard, u.Committed.At)}
 }
 
 // Spend adds the time of an exchange, which is the difference between two totals of its account.
@@ -263,7 +256,7 @@ func (r *Recorder) Spend(client *model.Client, end time.Time, before, after *tim
 func (r *Recorder) History(ids []string) *History {
 	h := &History{}
 	for _, c := range r.Clusters {
-		h.End, h.Asked = later(h.End, c.Now), c.Asked
+		h.End, h.Asked = model.Later(h.End, c.Now), c.Asked
 	}
 	r.Advance(h.End)
 	r.discover()

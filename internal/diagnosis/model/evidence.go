@@ -112,3 +112,11 @@ func (p Period) Until(now time.Time) time.Time {
 
 // Length returns how long the period has lasted.
 func (p Period) Length(now time.Time) time.Duration { return p.Until(now).Sub(p.From) }
+
+// Later returns the later one of two times.
+func Later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

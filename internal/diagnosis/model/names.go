@@ -78,6 +78,7 @@ func (c *Cluster) rename(p *Partition, name string) {
 	if named := c.partitions.Peek(place); named != nil {
 		c.replace(named)
 	}
+	p.topic.Named = name
 	p.Place, p.topic, p.Written = place, c.topic(name), 0
 	c.partitions.Alias(place, p)
 }

@@ -94,7 +94,7 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 	}
 	remove(c.groups, func(g *Group) bool { return !r.HasGroup(g.key) })
 	remove(c.partitions, func(p *Partition) bool {
-		last := later(p.Leader.At, p.End.At)
+		last := Later(p.Leader.At, p.End.At)
 		return last.Before(since) || !r.Incomplete && last.Before(r.Began)
 	})
 	remove(c.cursors, func(u *Cursor) bool {
@@ -147,11 +147,4 @@ func remove[K comparable, V any, P bounded.Stored[V]](t *bounded.Table[K, V, P],
 			t.Remove(v)
 		}
 	}
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }

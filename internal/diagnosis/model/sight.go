@@ -48,7 +48,7 @@ func (c *Cluster) followSight(r *traffic.Round) {
 		if !wasMissed || u.Commits.Last.After(last.ended) {
 			length = u.stoodAt(last.ended)
 		}
-		u.Moved = later(u.Moved, u.Group.Polled.At.Add(-length))
+		u.Moved = Later(u.Moved, u.Group.Polled.At.Add(-length))
 		if isMissed {
 			c.sight.stood[u], u.missed = length, r.Ended.UnixNano()
 		}

@@ -96,7 +96,7 @@ func (s *sizes) conn(c *Conn) {
 
 func (s *sizes) topic(t *Topic) {
 	bounded.Struct(s.Meter, t)
-	s.Text(t.Name)
+	s.Text(t.Name, t.Named)
 	s.evidence(&t.Written, &t.SplitCount)
 	if t.isOwn {
 		bounded.Struct(s.Meter, t.Scatter)

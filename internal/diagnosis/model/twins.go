@@ -81,6 +81,7 @@ func (c *Cluster) joinTwins() {
 			c.rename(w, r.Topic)
 			w.isJoined, w.topic.Inferred = true, true
 		default:
+			r.topic.Named = w.Topic
 			c.replace(r)
 			c.partitions.Alias(r.Place, w)
 			w.isJoined, w.topic.Inferred = true, true

@@ -99,7 +99,7 @@ func (q *inquiry) complete(f *entry) {
 	if !f.certain {
 		f.doubt()
 	}
-	if t := q.Topic(f.Subject.Topic); t != nil && t.Inferred {
+	if t := q.Topic(f.Subject.Topic); t != nil && t.Inferred && f.Severity > notice {
 		f.say("Some messages have only the id of the topic; its name follows from the commits or the records in others")
 	}
 	if c := f.client; c != nil && c.Software != "" {

@@ -26,7 +26,7 @@ var lagGrowing = &rule{
 	follows: timeFaults(
 		taskFailed, tasksUnassigned,
 		slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, recordsLoop, recordsInvisible,
-		streamsRestoring, restartDelayed, recordsReread, unevenPartitions, unevenMembers, throttled, nodeDown, slowFollower,
+		streamsRestoring, restartDelayed, recordsReread, unevenPartitions, unevenMembers, throttled, nodeDown, slowFollower, stalled,
 	),
 	doc: doc("The lag at the commits of a group, in one partition or in all of a consumer, rises by %v records and for %v up to the "+
 		"last one, the oldest record has waited %v, and the group reads at most %v of what is written.",

@@ -72,7 +72,7 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 	}
 	since, client := r.Fetched(), r.Client
 	if owner != nil {
-		since, client = slices.MaxFunc([]time.Time{since, owner.Assigned.At}, time.Time.Compare), owner.Client
+		since, client = model.Later(since, owner.Assigned.At), owner.Client
 	}
 	if r.IsRedirected() || r.Log.Partition.IsReplaced() || !r.IsComplete(model.Period{From: since, To: q.Now}) {
 		return backlog{} // the capture can lack its requests
@@ -86,9 +86,10 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 	return backlog{damaged{audit.Damage{Evidence: *v, Records: offsets.Len(), Offsets: offsets, Client: client}, r.Log, r}, age, owner}
 }
 
-// mayReplace reports whether a reading began after another one, and can be of the same group because one is unknown.
+// mayReplace reports whether a reading began after another one, and is of the same client, or can be of the same group
+// because one is unknown.
 func mayReplace(later, r *audit.Reading) bool {
-	return later.Began.At.After(r.Began.At) && (later.Group == nil || r.Group == nil)
+	return later.Began.At.After(r.Began.At) && (later.Group == nil || r.Group == nil || later.Client == r.Client)
 }
 
 // sayAbsence adds what has become of the consumer of a backlog. It reports whether the capture would show another one.

@@ -18,7 +18,7 @@ var startsAtLatest = &rule{
 	kind:     finding.Harm,
 	cause:    "starts-at-latest",
 	needs:    traffic.Messages,
-	follows:  []*rule{changingGroup},
+	follows:  []*rule{changingGroup, groupRenamed},
 	doc: doc("A group has no offset for a partition with records, and begins at its end. It is a warning " +
 		"if the partition was added while the group read the topic."),
 	find: findStartsAtLatest,

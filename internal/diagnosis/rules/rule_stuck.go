@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -17,6 +18,7 @@ const (
 	stuckTime    = 3 * time.Second
 	stuckRecent  = 5 * time.Second // since the last repeat of a consumer without a known group
 	readsOnTime  = 3 * time.Second
+	manyStarts   = 10
 )
 
 var stuck = &rule{
@@ -31,8 +33,9 @@ var stuck = &rule{
 		unknownTopic, messageTooLarge, recordsCorrupt,
 	},
 	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
-		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network.",
-		stuckFetches, stuckTime, readsOnTime),
+		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network. "+
+		"One without a group that asks for the earliest offset each time is a warning, and a notice below %v times.",
+		stuckFetches, stuckTime, readsOnTime, manyStarts),
 	find: findStuck,
 }
 
@@ -51,11 +54,28 @@ func findStuck(q *inquiry) {
 			}
 			continue // no record is at fault
 		}
+		if u.Group == nil && q.startsOver(u) {
+			f := q.reads(&r.Evidence, all, "%s reads %s from the beginning again and again", reader(u), readPlaces(all))
+			f.Severity, f.Cause = warning, "starts-over"
+			f.say("It looked up the earliest offset and began there %s. The traffic has no group that keeps its position", howOften(&r.Evidence))
+			if r.Count < manyStarts {
+				f.Severity = notice // as when a user looks at a topic
+			}
+			continue
+		}
 		f := stuckAt(q, u)
 		if others := where(all, func(o *model.Cursor) bool { return o != u }); len(others) > 0 {
 			f.say("The consumer also repeats records of %s", places(each(others, cursorPlace)))
 		}
 	}
+}
+
+// startsOver reports whether a consumer without a group asks for the earliest offset before most of its repeats.
+func (q *inquiry) startsOver(u *model.Cursor) bool {
+	l := q.report.book.Log(u.Partition)
+	return l != nil && u.Repeat.Offset == u.Partition.Start.V && slices.ContainsFunc(l.Readings(), func(r *audit.Reading) bool {
+		return r.Client == u.Client && 2*r.StartsOver >= u.Repeat.Count
+	})
 }
 
 // failedCommits has a failure of each client whose commits have not succeeded since.

@@ -23,7 +23,7 @@ func table() []*rule {
 		assignorMismatch, duplicateInstanceID, mixedSubscriptions, slowPoll, sessionExpired,
 		// Consumers.
 		recordsCorrupt, foreignMember,
-		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, changingGroup, startsAtLatest, shareLockExpired, shareRedelivery,
+		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, changingGroup, groupRenamed, startsAtLatest, shareLockExpired, shareRedelivery,
 		recordGivenUp, streamsDied, streamsRestoring, restartDelayed,
 		// What brokers report to tools.
 		belowMinISR, longRebalance, noMembers, noCommits, checkFailed, checkTimedOut, notChecked,

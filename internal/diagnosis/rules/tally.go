@@ -187,6 +187,7 @@ func (t *tally) report(q *inquiry) {
 // report adds the finding about a party, of whose exchanges a number could have shown the problem.
 func (c *evidence) report(q *inquiry, all int64) {
 	k, more := q.rule.count, cmp.Or(c.particulars, &particulars{})
+	c = c.withNames(q)
 	values := []string{
 		"{who}", cmp.Or(c.name, clientName(c.client)), "{nodes}", someOfMany(more.nodes), "{what}", c.details(),
 		"{n}", number(c.Count), "{all}", number(all), "{times}", times(c.Count), "{requests}", count(c.Count, "request"),
@@ -200,6 +201,16 @@ func (c *evidence) report(q *inquiry, all int64) {
 	if k.finish != nil {
 		k.finish(f, c)
 	}
+}
+
+// withNames returns the evidence with the names that the ids of topics have got since it was counted.
+func (c *evidence) withNames(q *inquiry) *evidence {
+	named := *c
+	named.what = stats.Counts{}
+	for _, x := range c.what.Sorted() {
+		named.what.Add(cmp.Or(q.topicNamed(x.Name).Named, x.Name), x.N)
+	}
+	return &named
 }
 
 // fill replaces the marks in a text. The values have each mark before its replacement. A strings.Replacer

@@ -1,0 +1,83 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var groupRenamed = &rule{
+	name:     "group-renamed",
+	title:    "A consumer has changed its group, and lost its position",
+	severity: warning,
+	kind:     finding.Damage,
+	cause:    "group-renamed",
+	needs:    traffic.Messages,
+	follows:  []*rule{changingGroup},
+	doc: doc("A client that has followed a partition for a group goes on for a new group, and so repeats or skips %v records. "+
+		"It is a notice if its id is the default of its library, which other programs on its host can have too.", manyReread),
+	find: findGroupRenamed,
+}
+
+func findGroupRenamed(q *inquiry) {
+	for _, same := range readings.of(q) {
+		var again, skipped []damaged
+		for _, r := range same {
+			if old := formerReading(r); old != nil {
+				again = appendRange(again, r, audit.Range{From: r.Began.V, To: min(old.Commits.Offset.V, r.Position.V)})
+				skipped = appendRange(skipped, r, audit.Range{From: old.Frontier(), To: r.Began.V})
+			}
+		}
+		q.renamed(again, "read %s of %s again (duplicates)")
+		q.renamed(skipped, "skipped %s of %s")
+	}
+}
+
+// formerReading returns that of the group for which the client of a new group has last followed the partition, or nil.
+func formerReading(r *audit.Reading) (last *audit.Reading) {
+	if !r.IsNew || r.Group == nil {
+		return nil
+	}
+	for _, o := range r.Log.Readings() {
+		hasEnded := o.Client == r.Client && o.Fetched().Before(r.Began.At)
+		if hasEnded && (last == nil || o.Fetched().After(last.Fetched())) {
+			last = o
+		}
+	}
+	if last == nil || last.Commits.All == 0 || !last.WasPrompt {
+		return nil // tools and jobs read what is there
+	}
+	return last
+}
+
+// appendRange adds the offsets between two readings, unless there are none.
+func appendRange(all []damaged, r *audit.Reading, offsets audit.Range) []damaged {
+	if offsets.From >= offsets.To {
+		return all
+	}
+	d := audit.Damage{Evidence: *seenAt(r.Began.Seen), Records: offsets.Len(), Offsets: audit.Ranges{offsets}, Client: r.Client}
+	return append(all, damaged{d, r.Log, r})
+}
+
+// renamed adds one kind of damage of a new group.
+func (q *inquiry) renamed(all []damaged, format string) {
+	n := total(all, damaged.records)
+	if n < manyReread {
+		return
+	}
+	r := all[0].reading
+	f := q.damage(all, "%s changed its group, and "+format, clientName(r.Client), count(n, "record"), damagedPlaces(all))
+	old := formerReading(r)
+	f.say("It read for %s until %s. Its new %s had no committed offsets", readerOf(old), clock(old.Fetched()), readerOf(r))
+	f.delays = true
+	if slices.ContainsFunc(all, func(d damaged) bool { return d.log.Transactional }) {
+		f.say("The topic has transactions, so some of these offsets are markers")
+	}
+	if r.Client.ID == "" || q.report.causes.Detect("", r.Client.ID) != cause.Unknown {
+		f.Severity = notice
+		f.say("Its client id is a default, so these can also be two programs")
+	}
+}
