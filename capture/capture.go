@@ -48,6 +48,9 @@ type Conn struct {
 	InResponse bool // the connection ended inside a response
 	// InRequest is the size of the request inside of which the connection ended, or 0.
 	InRequest int
+	// Forged is the end that goes on with this connection after a reset in its name, which something else must
+	// have sent. The packets before that reset are another Conn. It is set like ClosedBy.
+	Forged Party
 
 	ClientSkipped int64 // the part of Skipped that the client has sent
 	// Holes are the bytes so far that the capture lacks, although their receiver has acknowledged them.
@@ -242,6 +245,7 @@ func (a *Assembler) find(p *pcap.Segment) (*flow, side) {
 	}
 	if f == nil && (p.Flags&pcap.SYN != 0 || p.Len > 0 && !a.repeatsEnded(key, s, p)) && !a.wasRecorded(key, s, p) {
 		f = a.open(key, p)
+		a.revive(f, s, p)
 	}
 	return f, s
 }

@@ -197,6 +197,11 @@ func (c *conn) conclude() {
 	if t := &c.streams[c.client]; t.solid && !t.Between() {
 		c.info.InRequest = t.Size()
 	}
+	if f.ends[c.client].forged {
+		c.info.Forged = Client
+	} else if broker.forged {
+		c.info.Forged = Broker
+	}
 	if f.closed.IsZero() {
 		return
 	}

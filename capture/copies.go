@@ -144,6 +144,22 @@ func (a *Assembler) repeatsEnded(key flowKey, s side, p *pcap.Segment) bool {
 	return true
 }
 
+// revive notes whether the first segment of a connection continues one that its sender seems to have reset.
+func (a *Assembler) revive(f *flow, s side, p *pcap.Segment) {
+	if p.Flags&pcap.SYN != 0 {
+		return
+	}
+	key := f.key()
+	g, ok := a.copies.ended.get(key.hash())
+	if !ok || g.key() != key || g.origin != p.Origin {
+		return
+	}
+	e := &g.ends[s]
+	hasReset := g.reset && g.closer == s && p.Time.Sub(g.closed) > copyTime
+	continues := e.known && p.Seq-e.acked < maxHeldBytes
+	f.ends[s].forged = continues && hasReset || e.forged
+}
+
 // failedBefore reports whether a failed attempt to open a connection is the copy of another one.
 func (a *Assembler) failedBefore(f *flow, client side) bool {
 	seq := f.ends[client].initial

@@ -77,6 +77,7 @@ type end struct {
 	initial uint32
 	seen    bool   // a packet of the side was captured
 	missed  bool   // the other side has acknowledged bytes before that
+	forged  bool   // see Conn.Forged
 	first   int64  // length of the first captured segment, without SYN
 	sent    int64  // bytes before next
 	holes   int64  // see Conn.Holes

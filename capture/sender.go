@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/exchange"
 )
 
 // instant is a time in nanoseconds since 1970, or 0 for none. It is several times as fast as a time.Time.
@@ -25,6 +26,13 @@ const (
 	ackTime      = 45 * time.Millisecond
 	otherAckTime = 210 * time.Millisecond
 
+	// leastHalt is the silence inside of a message that neither the repeat of one packet nor a usable link explains.
+	leastHalt = 400 * time.Millisecond
+	// haltBytes is more than two packets with offloading. A slow link has a silence before each.
+	haltBytes = 128 << 10
+	// leastUnheard is the number of needless retransmissions that show that acknowledgements get lost.
+	leastUnheard = 3
+
 	leastStall = time.Second
 	maxFlights = 64
 	maxOldID   = 1 << 10 // by which the id of a copy is behind
@@ -43,7 +51,7 @@ type sender struct {
 	big         flight   // the largest of them
 
 	spoke, sent, repeated instant // its last packet, new data, and retransmission
-	fastest               time.Duration
+	fastest, latest       time.Duration
 	patience              time.Duration // with the acknowledgements of its receiver
 
 	doubt   uint32 // end of the data whose acknowledgement shows no round trip
@@ -52,6 +60,7 @@ type sender struct {
 
 	waits   instant // since when nothing gets through
 	repeats int     // since then
+	unheard int     // retransmissions of the receiver since then, of data that the sender has acknowledged
 	size    int     // see Stall
 	hole    flight  // bytes that the capture lacks so far
 	lacks   bool    // so does the receiver
@@ -59,6 +68,14 @@ type sender struct {
 	full, opened instant // when the window of its receiver closed, if it is closed, and when it last opened
 	slow         [4]arrival
 	slowCount    uint
+	halts        halts
+}
+
+// halts are the silences inside of a message, in which its sender could have gone on.
+type halts struct {
+	n     int
+	total time.Duration
+	last  instant
 }
 
 // flight is data that was sent at one time.
@@ -93,6 +110,29 @@ func (s *sender) send(p *pcap.Segment, now instant) bool {
 		return s.repeat(p, end, now)
 	}
 	return false
+}
+
+// resume precedes send for a packet that continues a message after a silence.
+func (s *sender) resume(p *pcap.Segment, receiver *sender, now instant) {
+	silence := now.since(max(s.sent, receiver.spoke)) // the receiver can have opened its window
+	isFree := p.Seq == s.high && len(s.flights) == 0 && !s.wasBlocked(s.sent)
+	if isFree && silence >= leastHalt+2*(s.latest+receiver.latest) {
+		s.halts = halts{s.halts.n + 1, s.halts.total + silence, now}
+	}
+}
+
+// halted returns the time for which the sender has stopped inside of a message, if the rest of that arrived at once.
+func (s *sender) halted(m *exchange.Message) time.Duration {
+	h := s.halts
+	if h.n == 0 || h.last > instantOf(m.Last) {
+		return 0
+	}
+	s.halts = halts{}
+	isRare := h.n == 1 || h.n*haltBytes <= m.Size
+	if !isRare || h.total > m.Transfer() || h.total < m.Transfer()*3/4 {
+		return 0
+	}
+	return h.total
 }
 
 // skip adds data that was sent before a packet, but not captured.
@@ -214,6 +254,7 @@ func (s *sender) progress(ack uint32, now instant, timed bool) {
 	}
 	s.Delivered += int64(ack - s.acked)
 	s.acked, s.waits, s.repeats, s.size, s.pending = ack, 0, 0, 0, 0
+	s.unheard = 0
 	s.high, s.doubt, s.resent = further(s.high, ack), further(s.doubt, ack), further(s.resent, ack-maxEarlier)
 	if len(s.flights) > 0 {
 		s.waits = now
@@ -247,6 +288,7 @@ func (s *sender) endWait(now instant) {
 // measure adds the acknowledgement of data that was sent between two times.
 func (s *sender) measure(first, last, now instant, timed bool) {
 	delay, isClear := max(now.since(last), 0), !before(s.acked, s.doubt)
+	s.latest = delay
 	if isClear && (s.fastest < 0 || delay < s.fastest) {
 		s.fastest = delay
 	}
@@ -268,7 +310,7 @@ func (s *sender) isStalled(now instant) bool {
 }
 
 func (s *sender) stall(now instant) Stall {
-	stall := Stall{Span: s.waits.until(now), Repeats: s.repeats, Size: s.size}
+	stall := Stall{Span: s.waits.until(now), Repeats: s.repeats, Size: s.size, OneWay: s.unheard >= leastUnheard}
 	stall.Bytes = max(int(s.high-s.acked)-count(s.fin), 0)
 	if s.size == 0 && s.lacks {
 		stall.Missing, stall.Size = true, int(s.hole.size)

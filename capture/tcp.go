@@ -16,8 +16,10 @@ type Transit struct {
 	// of the capture and the client, which looks like a pause of the client.
 	RoundTrip, ToClient time.Duration
 	// Network includes ToClient, queues, retransmissions and the transfer of both messages. Broker
-	// includes waits on purpose. Client is a transfer during which the client did not read.
+	// includes waits on purpose. Client is a transfer during which the client did not read, or did not write.
 	Network, Broker, Client time.Duration
+	// Halted is the part of Broker in the middle of the response, in which TCP had nothing to send.
+	Halted time.Duration
 }
 
 // Interval is what TCP shows about a connection in about a second, or since its last packet before that.
@@ -84,4 +86,6 @@ type Stall struct {
 	Missing   bool
 	Heard     time.Time // the last packet of the receiver
 	Recovered bool
+	// OneWay reports that the opposite direction worked: the receiver kept repeating data that had arrived.
+	OneWay bool
 }

@@ -47,8 +47,12 @@ func (a *Assembler) observe(f *flow, s side, p *pcap.Segment) {
 		return
 	}
 	from, to := &w.senders[s], &w.senders[s.other()]
+	if now.since(from.sent) >= leastHalt && p.Len > 0 && f.isInMessage(s) {
+		from.resume(p, to, now)
+	}
 	if from.send(p, now) {
 		w.repeats++
+		to.unheard += count(before(p.Seq, from.acked))
 		a.Stats.Retransmitted += int64(count(p.Len > 0 && w.genuine))
 	}
 	if p.Flags&pcap.ACK != 0 && to.known {
@@ -62,6 +66,8 @@ func (a *Assembler) observe(f *flow, s side, p *pcap.Segment) {
 	}
 	from.spoke = now
 }
+
+func (f *flow) isInMessage(s side) bool { return f.conn != nil && !f.conn.streams[s].Between() }
 
 // accept adds the response to a SYN.
 func (w *watch) accept(client *sender, now instant) {
@@ -164,12 +170,15 @@ func (c *conn) transit(x *exchange.Exchange) Transit {
 	if transfer := max(sent.since(began), 0); client.wasBlocked(began) {
 		t.Broker += transfer
 	} else {
-		t.Network += transfer
+		t.Client = client.halted(&x.Request)
+		t.Network += transfer - t.Client
 	}
 	if transfer := x.Response.Transfer(); broker.wasBlocked(responded) {
-		t.Client = transfer
+		t.Client += transfer
 	} else {
-		t.Network += transfer
+		t.Halted = broker.halted(&x.Response)
+		t.Broker += t.Halted
+		t.Network += transfer - t.Halted
 	}
 	return t
 }
