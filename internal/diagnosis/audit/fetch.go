@@ -46,9 +46,10 @@ func (b *Book) fetch(x *exchange) {
 			b.ask(b.logOf(asked.Partition), asked.Offset, x)
 		}
 	}
-	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse && info.ClosedBy == capture.Client {
+	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse && info.ClosedBy != "" {
 		for _, s := range c.streams {
 			s.reading.own().Interrupted.Add(x.end, 1)
+			s.reading.GaveUp = info.ClosedBy == capture.Client
 		}
 	}
 	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {

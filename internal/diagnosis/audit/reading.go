@@ -56,8 +56,9 @@ type Troubles struct {
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
-	// during which the consumer closed the connection.
+	// during which the connection ended. GaveUp reports that the consumer closed the last one.
 	Starved, Interrupted model.Evidence
+	GaveUp               bool
 	// Visit is the last time in which another consumer committed, before the former one went on.
 	Visit                  Visit
 	undoneTo               int64   // the offset in undone

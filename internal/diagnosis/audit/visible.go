@@ -84,11 +84,11 @@ func (l *Log) Invisible(least time.Duration) (d Damage) {
 	return d
 }
 
-// StaleReplica returns the address from which consumers get the high watermark, if producers write to another one.
-func (l *Log) StaleReplica() (addr netip.AddrPort, ok bool) {
-	read, written := l.visible.conn, l.writes.last.conn
-	return read.broker, read.broker.Addr() != written.broker.Addr()
-}
+// ReadAt returns the address from which consumers get the high watermark. The log must have Invisible records.
+func (l *Log) ReadAt() netip.AddrPort { return l.visible.conn.broker }
+
+// WrittenAt returns the address to which producers write. The log must have Invisible records.
+func (l *Log) WrittenAt() netip.AddrPort { return l.writes.last.conn.broker }
 
 // Misdated is records with timestamps that are far from the time at which they were written.
 type Misdated struct {

@@ -49,6 +49,9 @@ type Errands struct {
 	// ByBroker is the number of those that came from the side of the broker.
 	Resets   Evidence
 	ByBroker int64
+	// Forged are the connections that went on after a reset in the name of one end, which Impersonated was for the last one.
+	Forged       Evidence
+	Impersonated capture.Party
 	// Cut are the connections that the broker closed inside of a request, and Smallest is the least size of these requests.
 	Cut         Evidence
 	Smallest    int
@@ -80,8 +83,13 @@ func (c *Cluster) cuts(client *Client, info *capture.Conn) {
 }
 
 // closes adds the end of a connection of a client.
-func (c *Cluster) closes(client *Client, info *capture.Conn) {
-	if !info.Reset || info.Closed.Sub(client.Resets.Last) < ResetsApart {
+func (c *Cluster) closes(client *Client, info *capture.Conn, hasServed bool) {
+	if info.Forged != "" {
+		own(c, &client.Errands).Forged.Add(Seen{At: info.First}, 1)
+		client.Impersonated = info.Forged
+		return
+	}
+	if !hasServed || !info.Reset || info.Closed.Sub(client.Resets.Last) < ResetsApart {
 		return
 	}
 	own(c, &client.Errands).Resets.Add(Seen{At: info.Closed}, 1)

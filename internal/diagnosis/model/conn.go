@@ -41,6 +41,7 @@ type Unanswered struct {
 	Topic    string        // the first one, or ""
 	Size     int           // in bytes
 	Age      time.Duration // of its connection at the end; 0 if unknown
+	Received int64         // bytes on its connection, if that began and ended in the traffic
 	Quiet    time.Duration // time without traffic before it; 0 if unknown
 	Waited   time.Duration // until the connection or the traffic ended, beyond the wait that it allowed
 	ClosedBy capture.Party // "" if the connection is open
@@ -221,7 +222,7 @@ func (c *Cluster) unanswered(x *exchange) {
 		return
 	case x.Event.Exchange.InvalidSize, info.NeedsTLS: // the broker did not take it for a request
 		return
-	case x.lacksResponse():
+	case x.lacksResponse(), info.Forged != "": // the other end takes the connection for closed
 		return
 	}
 	conn.gaveUp = true
@@ -232,7 +233,7 @@ func (c *Cluster) unanswered(x *exchange) {
 		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted, Served: conn.Endpoint.Responses.Last,
 	}
 	if info.Complete && info.ClosedBy != "" {
-		u.Age = info.Closed.Sub(info.First)
+		u.Age, u.Received = info.Closed.Sub(info.First), info.BrokerBytes
 	}
 	if len(x.Topic) > 0 {
 		c.name(&u.Topic, x.Topic[0])
@@ -268,9 +269,7 @@ func (c *Cluster) Ended(info *capture.Conn) {
 			conn.opener.Open--
 		}
 		c.cuts(conn.Client, info)
-		if conn.served {
-			c.closes(conn.Client, info)
-		}
+		c.closes(conn.Client, info, conn.served)
 		if m := conn.member; m != nil && m.conn == info.Number && info.ClosedBy == capture.Client {
 			m.Closed = info.Closed
 		}

@@ -150,6 +150,7 @@ func acknowledgedWere(n int64) string {
 func writeFaults() []*rule {
 	return slices.Concat([]*rule{
 		messageTooLarge, notAuthorized, unknownTopic, producerFenced, transactionTimeout, resentBatches, failingRequests, idleDrop,
+		connectionResets,
 	}, upstream(), []*rule{staleLeader, leadersMoved, unanswered, throttled})
 }
 

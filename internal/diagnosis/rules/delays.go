@@ -124,3 +124,14 @@ var classTimes = &fact[[timing.Classes]timing.Sum]{func(q *inquiry) (all [timing
 	}
 	return all
 }}
+
+// hasPaused reports whether a node stood still during a period. Nil stands for any broker.
+func (q *inquiry) hasPaused(n *model.Node, during model.Period) bool {
+	for b, pauses := range pausesOf.of(q) {
+		overlaps := func(d *timing.Delay) bool { return timing.Overlap(d.Period, during) }
+		if slices.ContainsFunc(pauses, overlaps) && (n == nil || q.isNodeAt(n, q.endpointAt(b.Addr))) {
+			return true
+		}
+	}
+	return false
+}

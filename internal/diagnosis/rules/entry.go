@@ -23,6 +23,7 @@ type entry struct {
 	rule     *rule
 	client   *model.Client   // whose library the remedy is for; may be nil
 	outage   *outage         // if the finding is about one
+	node     *model.Node     // that has lost its partitions
 	apart    bool            // it is no effect, whatever its rule can follow
 	aside    bool            // it is no cause either
 	certain  bool            // the evidence excludes other explanations, so the remedy has its risky steps

@@ -202,7 +202,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 			continue
 		}
 		cause := c.of(f, f.rule.follows, q.Now)
-		if f.rule.remainder {
+		if f.rule.remainder && cause == nil {
 			if c.has(f, q.Now) {
 				continue
 			}

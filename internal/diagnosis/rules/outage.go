@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strconv"
 	"time"
@@ -28,8 +29,11 @@ type outage struct {
 	absence  *model.Absence // nil if Metadata does not show it
 	pause    *model.Pause   // nil unless it went on with its connections
 	planned  bool
-	only     []*model.Client // that it affects; nil for all
-	route    route           // of a fault of the network
+	lapse    *model.Unanswered // the request that shows its beginning; may be nil
+	only     []*model.Client   // that it affects; nil for all
+	// replicated reports that the slow requests of a broker wait for its followers.
+	replicated bool
+	route      route // of a fault of the network
 }
 
 // explains reports whether something at a time can be an effect of the outage.
@@ -60,13 +64,25 @@ func (o *outage) isAt(node string) bool {
 	return slices.Contains(names, node)
 }
 
+// isOn reports whether a node, which may be nil, has an address on a machine.
+func isOn(n *model.Node, host netip.Addr) bool {
+	return n != nil && slices.ContainsFunc(n.Addrs, func(addr string) bool {
+		ip, err := netip.ParseAddrPort(addr)
+		return err == nil && ip.Addr() == host
+	})
+}
+
 // reaches reports whether a fault on the route of an outage can explain a finding. One about a node needs more than the same time.
 func (o *outage) reaches(f *entry) bool {
 	switch f.rule {
 	case nodeDown:
 		return slices.ContainsFunc(o.route, func(p *timing.Path) bool { return f.outage.isAt(p.Broker.String()) })
 	case slowBroker:
-		return slices.ContainsFunc(o.route, func(p *timing.Path) bool { return p.Host.String() == f.Subject.Host })
+		return slices.ContainsFunc(o.route, func(p *timing.Path) bool {
+			return p.Host.String() == f.Subject.Host || f.outage.replicated && fetcherOn(p) != nil
+		})
+	case leadersMoved:
+		return o.only == nil && slices.ContainsFunc(o.route, func(p *timing.Path) bool { return isOn(f.node, p.Host) })
 	}
 	return true
 }

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 )
 
 const (
@@ -34,6 +36,9 @@ func (q *outageSearch) all() []*outage {
 	}
 	for _, o := range q.outages {
 		o.planned = o.pause == nil && o.wasPlanned()
+		if !o.planned && o.pause == nil && q.predate(o) {
+			continue
+		}
 		if o.endpoint != nil {
 			continue // its beginning is known
 		}
@@ -44,6 +49,32 @@ func (q *outageSearch) all() []*outage {
 	}
 	q.addShutdowns()
 	return q.outages
+}
+
+// predate moves the beginning of an outage to that of a request after which the node responded to nobody, or to the
+// time at which it closed the connection of one. It reports whether there is such a request.
+func (q *outageSearch) predate(o *outage) bool {
+	for _, e := range q.Endpoints() {
+		if len(e.Unanswered) == 0 || e != o.endpoint && !q.isNodeAt(o.node, e) {
+			continue
+		}
+		for i, u := range e.Unanswered {
+			from, to := u.Closed, cmp.Or(u.Closed, q.Now)
+			if wasIgnored(u) && u.Served.Sub(u.At) < atOnce {
+				from = u.At
+			} else if u.ClosedBy != capture.Broker || o.endpoint != nil {
+				continue // it shows nothing new
+			}
+			if o.From.Sub(from) > sameOutage && o.From.Sub(to) < fencing {
+				o.From, o.lapse = from, &e.Unanswered[i]
+			}
+		}
+	}
+	return o.lapse != nil
+}
+
+func (q *inquiry) isNodeAt(n *model.Node, e *model.Endpoint) bool {
+	return n != nil && q.NodeAt(e) == n
 }
 
 func (q *outageSearch) addEndpoints() {
@@ -63,10 +94,25 @@ func (q *outageSearch) addEndpoints() {
 	}
 }
 
+// hadPaused reports whether a node stood still until just before an absence, which broker-pauses then explains.
+func (q *outageSearch) hadPaused(n *model.Node, a *model.Absence) bool {
+	isKnown := func(o *outage) bool { return o.node == n && overlap(o.Period, a.Period, q.Now, sameOutage) }
+	if a.To.IsZero() || slices.ContainsFunc(q.outages, isKnown) {
+		return false
+	}
+	precedes := func(d *timing.Delay) bool {
+		isLong := isPause(d) && d.Longest >= fencing/2
+		return isLong && d.From.Before(a.From) && a.To.Sub(d.To) < fencing
+	}
+	return slices.ContainsFunc(allBrokers.of(q.inquiry), func(b *timing.Broker) bool {
+		return slices.ContainsFunc(b.Delays, precedes) && q.isNodeAt(n, q.endpointAt(b.Addr))
+	})
+}
+
 func (q *outageSearch) addAbsences() {
 	for _, n := range q.Nodes() {
 		for _, a := range n.Absences {
-			if a.To.IsZero() || a.Length(q.Now) >= leastAbsence {
+			if isLong := a.To.IsZero() || a.Length(q.Now) >= leastAbsence; isLong && !q.hadPaused(n, a) {
 				q.addOutage(&outage{Period: a.Period, node: n, absence: a})
 			}
 		}

@@ -73,6 +73,14 @@ func (q *inquiry) wasCutOff(c *model.Client, during model.Period) bool {
 	return slices.ContainsFunc(clientStalls.of(q)[c], func(p model.Period) bool { return timing.Overlap(p, during) })
 }
 
+// wasCutOffFrom reports whether nothing got through on a connection of an application to a broker during a period.
+func (q *inquiry) wasCutOffFrom(addr netip.AddrPort, during model.Period) bool {
+	overlaps := func(s *timing.Stall) bool { return timing.Overlap(model.Period{From: s.From, To: s.To}, during) }
+	return slices.ContainsFunc(pathsTo.of(q)[addr], func(p *timing.Path) bool {
+		return fetcherOn(p) == nil && slices.ContainsFunc(q.outagesOn(p), overlaps)
+	})
+}
+
 var clientStalls = &fact[map[*model.Client][]model.Period]{func(q *inquiry) map[*model.Client][]model.Period {
 	all := map[*model.Client][]model.Period{}
 	for _, p := range allPaths.of(q) {

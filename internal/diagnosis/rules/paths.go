@@ -23,9 +23,13 @@ func timeFaults(others ...*rule) []*rule {
 // allPaths are the paths between hosts and brokers, in the order of their addresses.
 var allPaths = &fact[[]*timing.Path]{func(q *inquiry) []*timing.Path {
 	all := q.report.times.Paths()
-	slices.SortFunc(all, func(a, b *timing.Path) int { return cmp.Or(a.Host.Compare(b.Host), a.Broker.Compare(b.Broker)) })
+	slices.SortFunc(all, comparePaths)
 	return all
 }}
+
+func comparePaths(a, b *timing.Path) int {
+	return cmp.Or(a.Host.Compare(b.Host), a.Broker.Compare(b.Broker))
+}
 
 // pathsTo are the paths to each broker.
 var pathsTo = &fact[map[netip.AddrPort][]*timing.Path]{func(q *inquiry) map[netip.AddrPort][]*timing.Path {
@@ -114,10 +118,7 @@ func (q *inquiry) onRoute(r route, v *model.Evidence, format string, args ...any
 		client = clients[0]
 	}
 	f := q.add(v, client, format, args...)
-	f.outage = &outage{Period: model.Period{From: v.First, To: v.Last}, only: append(clients, nil), route: r}
-	if len(clients) > 0 && !slices.ContainsFunc(clients, func(c *model.Client) bool { return !c.IsNode }) {
-		f.outage.only = nil // any client can depend on what nodes send to each other
-	}
+	f.outage = r.outage(v)
 	if len(groupBy(r, pathHost)) == 1 {
 		f.Subject.Host = r[0].Host.String()
 	}
@@ -125,6 +126,15 @@ func (q *inquiry) onRoute(r route, v *model.Evidence, format string, args ...any
 		f.on(r[0].Broker.String())
 	}
 	return f
+}
+
+// outage returns a fault of the route during some evidence.
+func (r route) outage(v *model.Evidence) *outage {
+	clients := r.clients()
+	if slices.ContainsFunc(clients, func(c *model.Client) bool { return c.IsNode }) {
+		return &outage{Period: periodOf(v), route: r} // any client can depend on what nodes send to each other
+	}
+	return &outage{Period: periodOf(v), only: append(clients, nil), route: r}
 }
 
 // listParties ends the evidence about a route with the names that its first line leaves out.

@@ -144,7 +144,9 @@ func (r *Report) Refused(a capture.Attempt) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.result = nil
-	r.at(a.Server).cluster.Refused(a)
+	part := r.at(a.Server)
+	part.cluster.Refused(a)
+	part.times.Refused(a)
 }
 
 // Ended implements traffic.ConnSink.

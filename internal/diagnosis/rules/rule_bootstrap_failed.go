@@ -64,7 +64,7 @@ func findBootstrapFailed(q *inquiry) {
 			f.Cause = "connect-timeout"
 		}
 		if len(working) > 0 {
-			f.Severity = notice
+			f.Severity, f.Cause = notice, "stale-bootstrap"
 			f.say("Other brokers respond, so this may be a part of a bootstrap list")
 		}
 	}

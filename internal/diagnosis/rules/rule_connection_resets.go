@@ -5,7 +5,10 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-const leastResets = 5
+const (
+	leastResets = 5
+	leastForged = 2
+)
 
 var connectionResets = &rule{
 	name:     "connection-resets",
@@ -15,12 +18,20 @@ var connectionResets = &rule{
 	needs:    traffic.Messages,
 	follows:  append(upstream(), idleDrop, messageTooLarge, malformedRequest),
 	doc: doc("Working connections of a client end with RST %v times, at least %v apart. If these come from the side of the client, "+
-		"it stays the same member of a group.", leastResets, model.ResetsApart),
+		"it stays the same member of a group. %v times are enough if the end that seems to reset them goes on using them.",
+		leastResets, model.ResetsApart, leastForged),
 	find: findConnectionResets,
 }
 
 func findConnectionResets(q *inquiry) {
-	for _, c := range q.clients(func(c *model.Client) bool { return c.Resets.Count >= leastResets }) {
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Resets.Count >= leastResets || c.Forged.Count >= leastForged }) {
+		if c.Forged.Count >= leastForged {
+			f := q.add(&c.Forged, c, "a third party resets the connections of %s", clientName(c))
+			f.say("From %s on, TCP resets (RST) had the address of the %s, which then went on using those connections", clock(f.First), c.Impersonated)
+			f.say("So they came from another machine with that address, or from a device on the path")
+			f.Cause = "forged-resets"
+			continue
+		}
 		side := "broker"
 		if c.ByBroker < leastResets {
 			side = "client"

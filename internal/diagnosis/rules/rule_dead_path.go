@@ -18,7 +18,8 @@ var deadPath = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mtuBlackHole},
 	doc: doc("TCP repeats data, keepalives or FIN for %v without an acknowledgement, or for %v and in vain if the host has loss or a queue. "+
-		"The connections are half-open if new ones work. It is a notice if no data and no request waited.", capture.Outage, longStall),
+		"The connections are half-open if new ones work. Only one direction has failed if the receiver keeps repeating data that has arrived. "+
+		"It is a notice if no data and no request waited.", capture.Outage, longStall),
 	find: findDeadPath,
 }
 
@@ -28,17 +29,22 @@ func findDeadPath(q *inquiry) {
 		f := q.onRoute(r, v, "no packets got through %s for %s", q.between(r), duration(longestStall(all)))
 		f.say("TCP got no acknowledgement for %s on %s, from %s on, and no FIN or RST announced that",
 			repeatedPackets(all), conns, clock(v.First))
+		oneWay := where(all, func(s *timing.Stall) bool { return s.OneWay })
 		switch isRecovered := func(s *timing.Stall) bool { return s.Recovered }; {
+		case len(groupBy(oneWay, func(s *timing.Stall) int { return s.Way })) == 1:
+			f.Text, f.Cause = fmt.Sprintf("No packets got through %s for up to %s", q.along(r, oneWay[0].Way), duration(longestStall(all))), "one-way-path"
+			f.say("The other direction worked: the %s kept repeating data that had arrived", receiverOf(oneWay[0]))
 		case slices.ContainsFunc(all, isRecovered):
 			f.Text = fmt.Sprintf("No packets got through %s for up to %s", q.between(r), duration(longestStall(all)))
-			f.say("Then the same connections went on, so the network was interrupted, or a whole machine stood still")
+			f.say("Then packets got through again, so the network was interrupted in one direction or both, or a whole machine stood still")
 			f.say("TCP waits twice as long before each retry, so the interruption can have been half as long")
 		case slices.ContainsFunc(all, func(s *timing.Stall) bool { return passedSince(s) > 0 }):
 			f.Text, f.Cause = fmt.Sprintf("%s %s silently went dead (half-open)", conns, q.between(r)), "half-open"
-			f.say("Other connections on the same path worked afterwards, so something in between has dropped the state of these")
+			f.say("Other connections on the same path worked afterwards, so something in between has dropped the state of these, " +
+				"or the path was interrupted until they were given up")
 		default:
 			f.say("Nothing got through afterwards: the network is partitioned, a firewall drops the packets, or the machine of the %s is down",
-				[...]string{"broker", "client"}[all[0].Way])
+				receiverOf(all[0]))
 		}
 		q.listParties(f, r)
 		if !slices.ContainsFunc(all, func(s *timing.Stall) bool { return s.Bytes > 0 }) && q.timeouts(r, v) == nil {
@@ -47,6 +53,8 @@ func findDeadPath(q *inquiry) {
 		f.see("capture", fmt.Sprintf("connection == %d", all[0].Conn))
 	})
 }
+
+func receiverOf(s *timing.Stall) string { return [...]string{"broker", "client"}[s.Way] }
 
 func repeatedPackets(all []*timing.Stall) string {
 	if n := repeatsOf(all); n > 0 {

@@ -15,7 +15,7 @@ var leadersMoved = &rule{
 	cause:    "leader-moved",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
-	follows:  []*rule{nodeDown},
+	follows:  []*rule{nodeDown, deadPath},
 	doc:      doc("Partitions get another leader. Those that leave a broker within %v are one finding.", waveLength),
 	find:     findLeadersMoved,
 }
@@ -31,6 +31,7 @@ func findLeadersMoved(q *inquiry) {
 		}
 		v := seenAt(slices.Compact(each(same, func(x model.LeaderChange) model.Seen { return x.Seen }))...)
 		f := q.add(v, nil, "%s", moveText(same)).on(strconv.Itoa(int(same[0].From)))
+		f.node = q.Node(same[0].From)
 		f.among(movedPlaces(same)).say("The traffic showed the change %s", moment(same[0].Seen))
 	}
 }

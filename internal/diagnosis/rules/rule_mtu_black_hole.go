@@ -67,4 +67,4 @@ func isTooLarge(s *timing.Stall) bool {
 	return passed > 0 && (isFirst || slices.ContainsFunc(s.Path.Stalls, isAlike))
 }
 
-func isLarge(s *timing.Stall) bool { return !s.Recovered && s.Size >= largeSegment }
+func isLarge(s *timing.Stall) bool { return !s.Recovered && !s.OneWay && s.Size >= largeSegment }

@@ -40,6 +40,9 @@ func findNoLeader(q *inquiry) {
 		if len(p.Replicas.V) > 0 {
 			f.say("The replicas are on %s", brokersNamed(p.Replicas.V))
 		}
+		if len(p.Replicas.V) == 1 && !q.hasAll(p.Replicas.V) {
+			f.Cause = "only-replica-down"
+		}
 		isOfDisk := func(x *model.Failure) bool { return x.Topic == p.Topic }
 		if slices.ContainsFunc(storageErrors.of(q), isOfDisk) {
 			f.Cause = "log-directory-failed"

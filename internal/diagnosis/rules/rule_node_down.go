@@ -41,6 +41,10 @@ func findNodeDown(q *inquiry) {
 		case !o.To.IsZero() && !q.wasMissed(o):
 			f.Severity = notice // nothing shows how it stopped
 		}
+		if u := o.lapse; u != nil && q.wasCutOff(u.Client, model.Period{From: u.At, To: u.At.Add(atOnce)}) {
+			f.Cause = "machine-down"
+			f.say("Not even its TCP acknowledged packets, so its machine was off or cut off from the network")
+		}
 		if o.absence != nil {
 			f.say("%s", o.absenceText())
 		}
@@ -82,7 +86,7 @@ func (o *outage) absenceText() string {
 	switch removed := o.absence.From; {
 	case o.planned, !removed.After(o.From):
 		return "Metadata no longer named the broker from " + clock(removed) + " on"
-	case o.endpoint == nil:
+	case o.endpoint == nil && o.lapse == nil:
 		return "The broker sent its last request as a follower then, and Metadata no longer named it from " + clock(removed) + " on"
 	default:
 		return "Metadata no longer named the broker " + duration(removed.Sub(o.From)) + " later"

@@ -38,10 +38,11 @@ func isLossy(p *timing.Path) bool {
 }
 
 func findPacketLoss(q *inquiry) {
-	isOwn := func(p *timing.Path) bool {
-		queue, _ := slowestWay(p)
-		return isLossy(p) && queue == nil // a full queue drops packets, and slow-link says so
+	congested := map[*timing.Path]bool{} // a full queue drops packets, and slow-link says so
+	for _, p := range slices.Concat(congestions.of(q)...) {
+		congested[p] = true
 	}
+	isOwn := func(p *timing.Path) bool { return isLossy(p) && !congested[p] }
 	for _, r := range routes(where(allPaths.of(q), isOwn)) {
 		losses := each(r, (*timing.Path).Loss)
 		v := merged(losses, func(l *timing.Loss) *model.Evidence { return &l.Evidence })

@@ -21,8 +21,8 @@ var recordsUndelivered = &rule{
 	kind:     finding.Harm,
 	cause:    "fetch-too-small",
 	needs:    traffic.Messages,
-	follows:  []*rule{mtuBlackHole, slowLink, packetLoss, throttled},
-	doc: doc("%v responses in %v have only the beginning of the batch at the position of a consumer, or it gives up %v times in a row "+
+	follows:  []*rule{mtuBlackHole, slowLink, packetLoss, throttled, connectionResets, unanswered},
+	doc: doc("%v responses in %v have only the beginning of the batch at the position of a consumer, or its connection ends %v times in a row "+
 		"while a response arrives.", starvedFetches, starvedTime, interruptedFetches),
 	find: findRecordsUndelivered,
 }
@@ -43,7 +43,7 @@ func findRecordsUndelivered(q *inquiry) {
 	}
 }
 
-// givesUpFetches adds the consumers whose responses take longer than they wait.
+// givesUpFetches adds the consumers whose responses take longer than they wait, or are cut off.
 func givesUpFetches(q *inquiry) {
 	for _, same := range readings.of(q) {
 		all := where(same, func(r *audit.Reading) bool { return r.Interrupted.Count >= interruptedFetches })
@@ -51,6 +51,13 @@ func givesUpFetches(q *inquiry) {
 			continue
 		}
 		r, list := all[0], each(all, readingPlace)
+		if !r.GaveUp {
+			f := q.add(&r.Interrupted, r.Client, "%s is stuck at %s: each response is cut off", readerOf(r), record{list[0], r.Position.V})
+			f.in(r.Group).among(list)
+			f.say("It asked for that offset %s, and the connection was closed while the response was arriving", howOften(&r.Interrupted))
+			f.Cause = "large-responses-cut"
+			continue
+		}
 		f := q.add(&r.Interrupted, r.Client, "%s gets no records from %s: each Fetch times out", readerOf(r), fewPlaces(list)).in(r.Group).among(list)
 		f.Cause = "slow-link"
 		f.say("It asked for offset %d of %s %s, and closed the connection while the response was arriving", r.Position.V, list[0], howOften(&r.Interrupted))

@@ -68,11 +68,23 @@ func findSlowBroker(q *inquiry) {
 	for _, other := range all[1:min(len(all), mostSlow+1)] {
 		f.say("Likewise, %s", q.slownessText(other))
 	}
-	q.sayNetwork(f, s.broker.Addr)
+	if f.Cause != "slow-follower" && f.Cause != "network-delay" {
+		q.sayLoad(f, s.broker)
+		q.sayNetwork(f, s.broker.Addr)
+	}
+	f.outage.replicated = s.isReplicated()
 	f.see("stats", "--by=broker,api", "--network")
 	if !s.harmful {
 		f.Severity, f.outage.only = notice, []*model.Client{nil} // it explains slow partitions, but no problems of clients
 	}
+}
+
+// isReplicated reports whether all slow requests have waited for other nodes too.
+func (s slowness) isReplicated() bool {
+	if s.spell != nil {
+		return !s.class.IsLocal() && s.class != timing.Login
+	}
+	return !slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Local })
 }
 
 // compareSlowness puts first what is harmful, then what needs the fewest other nodes, then what has taken longest.
@@ -94,8 +106,8 @@ func compareSlowness(a, b slowness) int {
 func (q *inquiry) slowSpells(b *timing.Broker) (all []slowness) {
 	for class := range timing.Classes {
 		s := b.Times[class].Worst()
-		if s.Count < slowResponses || s.Span() < slowSpell || s.Max > s.Total/2 {
-			continue // it was brief, or one pause
+		if s.Count < slowResponses || s.Span() < slowSpell || max(s.Max, q.pausedIn(b, s)) > s.Total/2 {
+			continue // it was brief, or pauses
 		}
 		if q.wasInNetwork(b.Addr, periodOf(&s.Evidence)) {
 			continue // the time can be that of retransmissions
@@ -112,9 +124,19 @@ func (q *inquiry) slowSpells(b *timing.Broker) (all []slowness) {
 	return all
 }
 
+// pausedIn returns the time of a spell in which its broker waited while it or another one paused.
+func (q *inquiry) pausedIn(b *timing.Broker, s *timing.Spell) time.Duration {
+	return lostIn(where(b.Delays, func(d *timing.Delay) bool {
+		return timing.Overlap(d.Period, periodOf(&s.Evidence)) && q.hasPaused(nil, d.Period)
+	}))
+}
+
 func (q *inquiry) singleDelays(b *timing.Broker) []slowness {
 	all := where(q.ownDelays(b), func(d *timing.Delay) bool {
 		overlaps := func(p model.Period) bool { return timing.Overlap(p, d.Period) }
+		if !d.Local && slices.ContainsFunc(staleFollowers.of(q), overlaps) {
+			return false // it has waited for that follower
+		}
 		return !isInSpell(b, d) && !slices.ContainsFunc(explainedDelays.of(q), overlaps)
 	})
 	if !areNotable(all) {
@@ -141,6 +163,9 @@ func className(c timing.Class) string {
 }
 
 func (q *inquiry) slownessText(s slowness) string {
+	if s.spell == nil && s.isReplicated() {
+		return fmt.Sprintf("%s or a follower stalled %s for up to %s", q.brokerAt(s.broker.Addr), delayedAPIs(s.delays), duration(longestDelay(s.delays)))
+	}
 	if s.spell == nil {
 		return fmt.Sprintf("%s stalled %s for up to %s", q.brokerAt(s.broker.Addr), delayedAPIs(s.delays), duration(longestDelay(s.delays)))
 	}
@@ -159,6 +184,11 @@ func (q *inquiry) addSpell(s slowness) *entry {
 		f.say("The other brokers take %s", duration(others.Mean()))
 		if 2*others.Mean() > spell.Mean() {
 			f.say("So they share the cause, or wait for each other")
+		}
+	}
+	for _, other := range q.slowSpells(b) {
+		if other.class != s.class && other.harmful {
+			f.say("It also takes %s for %s", duration(other.spell.Mean()), className(other.class))
 		}
 	}
 	switch s.class {
@@ -205,7 +235,7 @@ func (q *inquiry) addDelays(s slowness) *entry {
 	switch {
 	case !slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Silent }):
 		f.say("The broker responded to other requests meanwhile, so these waited for a disk, a lock or a follower")
-	case !slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Local }):
+	case s.isReplicated():
 		f.say("These requests also wait for replication, so the broker itself or one of its followers has paused")
 	}
 	return f

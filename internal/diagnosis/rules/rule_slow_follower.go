@@ -61,6 +61,11 @@ func findSlowFollower(q *inquiry) {
 	})
 	if len(others) > 0 {
 		f := q.delays(others, "took up to %s", func(p *model.Partition) time.Duration { return p.AckDelay })
+		if q.wasCutOffFrom(others[0].DelayedAt.Addr, periodOf(&others[0].Delayed)) {
+			f.Cause = "network-outage"
+			f.say("The path to the leader was interrupted at that time, so the brokers need not have been slow")
+			return
+		}
 		f.say("The capture does not show whether the leader or a follower was slow; %s is on %s", others[0].Place, brokersNamed(others[0].Replicas.V))
 		q.sayLeader(f, others[0])
 	}
@@ -115,6 +120,8 @@ func (q *inquiry) stalledFollowers(p *model.Partition, leader int32) []int32 {
 		switch {
 		case id == leader:
 			return false
+		case q.hasPaused(n, model.Period{From: from, To: to}):
+			return true
 		case slices.Contains(p.Dropped, id) && follows(p.Shrunk.From, nearby):
 			return true // the leader has stopped waiting for it
 		case slices.ContainsFunc(n.Absences, func(a *model.Absence) bool { return follows(a.From, fencing) }):

@@ -2,9 +2,11 @@ package rules
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
@@ -20,6 +22,8 @@ const (
 	harmfulDelay = time.Second
 	// fullFlight is the number of waiting bytes from which the traffic itself can fill a link.
 	fullFlight = 8 << 10
+	// longMessage is the size from which a transfer shows the rate of a link that drops packets.
+	longMessage = 64 << 10
 	// farAway is the round trip from which the buffers of sockets can limit a transfer.
 	farAway = 20 * time.Millisecond
 )
@@ -50,26 +54,85 @@ func isTrickling(w *timing.Way) bool {
 }
 
 func findSlowLink(q *inquiry) {
-	for _, r := range routes(where(allPaths.of(q), func(p *timing.Path) bool { s, _ := slowestWay(p); return s != nil })) {
-		p := slices.MaxFunc(r, func(a, b *timing.Path) int {
-			x, _ := slowestWay(a)
-			y, _ := slowestWay(b)
-			return cmp.Compare(x.Total, y.Total)
-		})
+	for _, all := range congestions.of(q) {
+		p := all[0]
+		r, others := route(slices.SortedFunc(slices.Values(all), comparePaths)).beside(p)
 		s, way := slowestWay(p)
 		f := q.addSlowLink(r, p, s, way)
 		if p.Cut > 0 {
 			f.say("The client gave up %s while a response was still arriving", times(p.Cut))
 		}
-		if l := p.Loss(); isLossy(p) {
+		if l := p.Loss(); isLossy(p) && f.Cause == "slow-link" { // a sudden delay lets TCP repeat what was not lost
 			f.say("TCP also had to retransmit %s of %s, as a full queue drops packets", number(l.Count), count(l.Segments, "segment"))
 		}
 		q.listParties(f, r)
+		if len(others) > 0 {
+			f.say("At the same time, packets were slow %s", some(each(routes(others), q.between)))
+		}
+		v := merged(all, func(p *timing.Path) *model.Evidence { s, _ := slowestWay(p); return &s.Evidence })
+		f.outage = all.outage(v)
 		f.see("stats", "--by=host,broker", "--network")
-		if s.Mean() < harmfulDelay && q.timeouts(r, &s.Evidence) == nil && !q.isLimited(r) {
+		isLong := slices.ContainsFunc(all, func(p *timing.Path) bool { s, _ := slowestWay(p); return s.Mean() >= harmfulDelay })
+		if !isLong && q.timeouts(all, v) == nil && !q.isLimited(all) {
 			f.harmless()
 		}
 	}
+}
+
+// congestions are the slow paths, together if they have a machine and a time in common. That with the most bytes comes first.
+var congestions = &fact[[]route]{func(q *inquiry) (found []route) {
+	spells, at := map[*timing.Path]*timing.Spell{}, map[netip.Addr]route{}
+	slow := where(allPaths.of(q), func(p *timing.Path) bool { s, _ := slowestWay(p); return s != nil })
+	for _, p := range slow {
+		spells[p], _ = slowestWay(p)
+		for _, machine := range slices.Compact([]netip.Addr{p.Host, p.Broker.Addr()}) {
+			at[machine] = append(at[machine], p)
+		}
+	}
+	weight := func(p *timing.Path) int64 {
+		if s := spells[p]; showsQueue(p) || s.Bytes >= s.N*longMessage {
+			return s.Bytes
+		}
+		return 0
+	}
+	slices.SortStableFunc(slow, func(a, b *timing.Path) int { return cmp.Compare(weight(b), weight(a)) })
+	for _, first := range slow {
+		s := spells[first]
+		if s == nil {
+			continue // it is part of an earlier one
+		}
+		delete(spells, first)
+		isDuring := func(p *timing.Path) bool {
+			return spells[p] != nil && timing.Overlap(periodOf(&spells[p].Evidence), periodOf(&s.Evidence))
+		}
+		rest := where(at[first.Host], isDuring)
+		if far := where(at[first.Broker.Addr()], isDuring); len(far) > len(rest) {
+			rest = far
+		}
+		all := append(route{first}, rest...)
+		if !slices.ContainsFunc(all, showsQueue) {
+			continue // packet-loss has it
+		}
+		for _, p := range rest {
+			delete(spells, p)
+		}
+		found = append(found, all)
+	}
+	return found
+}}
+
+// showsQueue reports whether more than the loss of packets makes a slow path slow.
+func showsQueue(p *timing.Path) bool {
+	return !isLossy(p) || isQueued(&p.Ways[timing.FromClient]) || isQueued(&p.Ways[timing.FromBroker])
+}
+
+// beside divides a route into the paths with the host of one, or with its broker if those are more, and the others.
+func (r route) beside(first *timing.Path) (same, others route) {
+	same = where(r, func(p *timing.Path) bool { return p.Host == first.Host })
+	if far := where(r, func(p *timing.Path) bool { return p.Broker == first.Broker }); len(far) > len(same) {
+		return far, where(r, func(p *timing.Path) bool { return p.Broker != first.Broker })
+	}
+	return same, where(r, func(p *timing.Path) bool { return p.Host != first.Host })
 }
 
 // slowestWay returns the spell that shows a slow link, or nil.
@@ -79,7 +142,7 @@ func slowestWay(p *timing.Path) (found *timing.Spell, way int) {
 		switch w := &p.Ways[i]; {
 		case isQueued(w):
 			s = w.Acks.Worst()
-		case isTrickling(w) && !isLossy(p): // otherwise packet-loss has it
+		case isTrickling(w):
 			s = w.Transfers.Worst()
 		default:
 			continue // this way is fast

@@ -47,7 +47,7 @@ func findUnanswered(q *inquiry) {
 		for _, same := range groupBy(q.cutOff(e, closed), unansweredClient) {
 			v, client := unansweredEvidence(same), same[0].Client
 			when := "without a response"
-			if !slices.ContainsFunc(same, func(u model.Unanswered) bool { return !u.IsCut }) {
+			if areCutOff(same) {
 				when = "inside of a response"
 			}
 			f := q.add(v, client, "%s closed a connection of %s %s, %s", q.endpointName(e), clientName(client), when, times(v.Count))
@@ -55,6 +55,7 @@ func findUnanswered(q *inquiry) {
 			f.Cause = "connection-closed"
 			if v.Count >= leastClosed && client.Work.Last.After(v.First) {
 				f.Cause = "connection-resets" // it is no matter of its settings
+				f.say("A proxy or firewall on the path can have done that in the name of the broker")
 			}
 			f.sayTrait(same)
 			if v.Count < leastClosed {
@@ -112,8 +113,11 @@ func wasIgnored(u model.Unanswered) bool {
 
 // addIgnored adds a finding about the requests of a client to an endpoint.
 func (q *inquiry) addIgnored(all []model.Unanswered) {
-	u := all[0]
-	f := q.add(unansweredEvidence(all), u.Client, "%s of %s got no response from %s", requestsOf(all), clientName(u.Client), q.endpointName(u.Endpoint))
+	u, what := all[0], "no response"
+	if slices.ContainsFunc(all, func(u model.Unanswered) bool { return u.IsCut }) {
+		what = "no complete response"
+	}
+	f := q.add(unansweredEvidence(all), u.Client, "%s of %s got %s from %s", requestsOf(all), clientName(u.Client), what, q.endpointName(u.Endpoint))
 	f.on(u.Endpoint.Subject()).say("The client waited up to %s for %s", duration(longestWait(all)), apisOf(all))
 	f.Subject.Topic = u.Topic
 	f.sayTrait(all)

@@ -24,7 +24,7 @@ var underReplicated = &rule{
 	cause:    "replicas-out-of-sync",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
-	follows:  timeFaults(nodeDown, slowFollower),
+	follows:  timeFaults(nodeDown, slowFollower, noLeader),
 	doc: doc("Replicas are not in sync for %v, or in the last response, unless their broker returned within %v before that or later. "+
 		"Replicas that a reassignment adds do not count.",
 		shrunkFor, catchUpTime),

@@ -42,7 +42,7 @@ func (q *inquiry) addZeroWindow(p *timing.Path, way int, s *timing.Spell) {
 		reader, writer = writer, reader
 	}
 	f := q.add(&s.Evidence, client, "%s stopped reading for %s (TCP zero window)", reader, duration(s.Total)).on(p.Broker.String())
-	f.say("Its receive buffer was full for up to %s at a time, so %s could not send. The network is not at fault", duration(s.Max), writer)
+	f.say("Its receive buffer was full for up to %s at a time, so %s could not send", duration(s.Max), writer)
 	if way == timing.FromBroker {
 		f.Cause = "client-not-reading"
 	}

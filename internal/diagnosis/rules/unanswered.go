@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/row"
 )
@@ -56,6 +57,11 @@ const (
 	leastLarge          = 16 << 10 // bytes
 )
 
+// areCutOff reports whether the side of the broker closed all connections inside of a response.
+func areCutOff(all []model.Unanswered) bool {
+	return !slices.ContainsFunc(all, func(u model.Unanswered) bool { return !u.IsCut || u.ClosedBy != capture.Broker })
+}
+
 // sayTrait adds what sets some requests to an endpoint apart from those that got a response.
 func (f *entry) sayTrait(all []model.Unanswered) {
 	if len(all) < leastClosed {
@@ -63,11 +69,16 @@ func (f *entry) sayTrait(all []model.Unanswered) {
 	}
 	ages := each(all, func(u model.Unanswered) time.Duration { return u.Age })
 	smallest, answered := slices.Min(each(all, func(u model.Unanswered) int { return u.Size })), all[0].Endpoint.Largest
+	sizes := each(all, func(u model.Unanswered) int64 { return u.Received })
+	least, most := slices.Min(sizes), slices.Max(sizes)
 	youngest, oldest := slices.Min(ages), slices.Max(ages)
 	switch {
 	case smallest >= leastLarge && smallest > answered:
 		f.Cause = "large-requests-dropped"
 		f.say("Each of them had %s or more, and the largest request with a response had %s", row.SizeText(int64(smallest)), row.SizeText(int64(answered)))
+	case least >= leastLarge && !traitMargin.reached(most-least, most) && areCutOff(all):
+		f.Cause = "large-responses-cut"
+		f.say("Each connection ended after nearly the same number of bytes, from %s to %s", row.SizeText(least), row.SizeText(most))
 	case youngest >= ignoredAfter && !traitMargin.reached(int64(oldest-youngest), int64(oldest)) && !slices.ContainsFunc(all, wasIgnored):
 		f.Cause = "connection-lifetime"
 		f.say("Each connection ended at nearly the same age, after %s to %s", duration(youngest), duration(oldest))

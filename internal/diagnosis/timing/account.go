@@ -101,9 +101,7 @@ func (a *Account) conn(info *capture.Conn) *conn {
 	c, added := a.conns.Near(info.Number, info.Number)
 	a.evicted = a.paths.Evicted + a.brokers.Evicted + a.flows.Evicted
 	if added || c.evicted != a.evicted {
-		c.path, _ = a.paths.At(pathKey{info.Client.Addr(), info.Broker})
-		c.path.Host, c.path.Broker = info.Client.Addr(), info.Broker
-		c.path.Mishaps = cmp.Or(c.path.Mishaps, &a.noMishaps)
+		c.path = a.path(info.Client.Addr(), info.Broker)
 		c.broker, _ = a.brokers.At(info.Broker)
 		c.broker.Addr, c.flow, c.evicted = info.Broker, nil, a.evicted
 		c.hasFollower = false

@@ -46,6 +46,10 @@ type Broker struct {
 	Delays []*Delay // the longest maxDelays, in the order of their times
 	// Followers are the first maxFollowers that have fetched records.
 	Followers []*Follower
+	// Halts are the times for which it stopped in the middle of a response.
+	Halts Sum
+	// Crowd is its traffic in the last time with slow responses.
+	Crowd Crowd
 
 	responded time.Time
 	silence   model.Period // the last long time without a response
@@ -126,6 +130,13 @@ func (x *exchange) own(class Class) time.Duration {
 // add adds a response, for which the broker itself took some time.
 func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model.Cluster) {
 	now := x.Exchange.Response.First
+	if x.transit.Halted > 0 {
+		b.Halts.sample(x.transit.Halted)
+		now = x.end.At
+	}
+	if b.Crowd.isOpen {
+		b.Crowd.add(x)
+	}
 	if model.Elapsed(b.responded, now) >= LeastDelay/2 {
 		b.silence = model.Period{From: b.responded, To: now}
 	}
@@ -134,6 +145,9 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 		return // errors have their own rules, and some are delayed on purpose
 	}
 	b.Times[class].sample(own, own >= Slow, x.end)
+	if own >= Slow {
+		b.Crowd.open(x.end.At)
+	}
 	if own < LeastDelay || class == Login {
 		return
 	}

@@ -1,6 +1,7 @@
 package timing
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -28,6 +29,8 @@ type Mishaps struct {
 	Stalls []*Stall
 	// Openings are the handshakes that needed a second SYN.
 	Openings Spell
+	// Ignored are the attempts to connect that got no response, while the broker responded on other connections.
+	Ignored model.Evidence
 	// Cut is the number of responses that were still arriving when their client gave up.
 	Cut int64
 
@@ -160,6 +163,23 @@ func (a *Account) Observed(v *capture.Interval) {
 		p.own().Openings.Sum.sample(v.Opening)
 		p.Openings.Evidence.Add(at, 1)
 	}
+}
+
+// firstRepeat is the time after which TCP repeats a SYN.
+const firstRepeat = time.Second
+
+// Refused adds an attempt to connect that has failed. One without a response is reported some seconds later.
+func (a *Account) Refused(attempt capture.Attempt) {
+	b := a.brokers.Peek(attempt.Server)
+	if !attempt.Reset && b != nil && b.responded.Sub(attempt.Time) > firstRepeat {
+		a.path(attempt.Client.Addr(), attempt.Server).own().Ignored.Add(model.Seen{At: attempt.Time}, 1)
+	}
+}
+
+func (a *Account) path(host netip.Addr, broker netip.AddrPort) *Path {
+	p, _ := a.paths.At(pathKey{host, broker})
+	p.Host, p.Broker, p.Mishaps = host, broker, cmp.Or(p.Mishaps, &a.noMishaps)
+	return p
 }
 
 func (w *Way) add(s *capture.Sending, v *capture.Interval) {

@@ -132,7 +132,13 @@ func (s *statement) drop() *conn {
 
 func closeConn(s *statement) { s.drop().CloseFrom(s.side()) }
 
-func reset(s *statement) { s.drop().Reset(s.side()) }
+func reset(s *statement) {
+	if s.flag("forged", false) {
+		s.current().Reset(s.side())
+		return
+	}
+	s.drop().Reset(s.side())
+}
 
 func exit(s *statement) {
 	p := s.process

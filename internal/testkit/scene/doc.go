@@ -69,7 +69,7 @@
 //	brokers 1,2,3                        those in Metadata; by default 1 and all replicas
 //	partition PLACES [leader=N] [replicas=1,2] [isr=1] [offline=2] [epoch=N]   a new leader begins an epoch
 //	network [trip=0s] [at=client] [acks=false] [syns=N] [from=client] [rate=BYTES] [resend=N] [rto=200ms] [drop=SIZE]
-//	                                     later packets are like those of real systems; see synth.Path
+//	      [oneway] [halt=0s]             later packets are like those of real systems; see synth.Path
 //	recreate TOPIC                       with a new id and empty logs
 //	write PLACES [RECORDS]               unseen records, which a fetch divides as it needs
 //	truncate PLACES=OFFSET               removes the end of the log
@@ -87,7 +87,7 @@
 // 1. With app+b or app@2+b it uses another connection. Connections are opened when needed.
 //
 //	connect [refused] [unanswered]
-//	close [by=broker], reset [by=broker]
+//	close [by=broker], reset [by=broker] [forged]   after a forged one, the client goes on with the connection
 //	exit [silently]                      closes all connections; the next statement begins a new process
 //	keepalive                            a packet without data
 //	block for=1s [by=broker]             closes the TCP window; needs a network

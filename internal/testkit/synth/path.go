@@ -21,6 +21,8 @@ type Path struct {
 	Resend  int           // how often each message is lost before it arrives
 	Timeout time.Duration // until the first repeat; 0 for the usual one
 	Drop    int           // size from which segments never arrive; 0 for none
+	OneWay  bool          // its acknowledgements are lost too, so that the other end repeats its data
+	Halt    time.Duration // for which it stops before the last segment of a message that has several
 }
 
 const (
@@ -49,7 +51,7 @@ func (c *Conn) repeatSYN() {
 // sendOn is Send on a path.
 func (c *Conn) sendOn(p Path, from int, data []byte) {
 	if from != p.From {
-		p.Rate, p.Resend, p.Drop = 0, 0, 0
+		p.Rate, p.Resend, p.Drop, p.Halt = 0, 0, 0, 0
 	}
 	r, first := c.recorder, c.tcp.Seq[from]
 	isDropped := p.Drop > 0 && min(len(data), segmentSize) >= p.Drop
@@ -61,7 +63,11 @@ func (c *Conn) sendOn(p Path, from int, data []byte) {
 		return
 	}
 	chunks := slices.Collect(slices.Chunk(data, segmentSize))
-	for _, chunk := range chunks {
+	for i, chunk := range chunks {
+		if p.Halt > 0 && i > 0 && i == len(chunks)-1 {
+			c.packet(1-from, pcap.ACK, nil)
+			r.Now = r.Now.Add(p.Halt)
+		}
 		if p.At != from {
 			r.Now = r.Now.Add(p.transfer(chunk))
 		}
@@ -73,8 +79,13 @@ func (c *Conn) sendOn(p Path, from int, data []byte) {
 	for i := range p.Resend * min(len(chunks), 1) {
 		r.Now = r.Now.Add(cmp.Or(p.Timeout, firstTimeout) << i)
 		c.packetAt(from, first, chunks[0])
+		if p.OneWay {
+			c.stuck[from] = &first
+			c.packetAt(1-from, c.tcp.Seq[1-from]-2, []byte{0, 0})
+		}
 	}
 	if !isDropped {
+		c.stuck[from] = nil
 		c.acknowledge(p, from, first, chunks)
 	}
 }
