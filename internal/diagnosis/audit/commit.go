@@ -23,6 +23,8 @@ type Commits struct {
 	// Set is the last commit of a client that does not read the partition.
 	Set    model.Value[int64]
 	Setter *model.Client // nil if the traffic shows only the result
+	// Asks is the number of OffsetFetch requests.
+	Asks int64
 
 	generation int64              // of the last commit of a member
 	since      model.Value[int64] // the commit before the first one of by[0]
@@ -246,6 +248,7 @@ func (r *Reading) resume(offset int64, x *exchange) {
 	if x.At.Before(c.Offset.At) {
 		return // a commit has overtaken it
 	}
+	c.Asks++
 	c.asked = model.Value[*model.Client]{V: x.client, Seen: x.end}
 	if c.Offset.Known() && c.Offset.V == offset {
 		return

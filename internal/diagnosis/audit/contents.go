@@ -47,6 +47,7 @@ type content struct {
 	copies   int16
 	hops     int16 // see Loop
 	returned bool  // its last copy was stored after the one before it was delivered, and its writer is still unknown
+	foreign  bool  // a producer that the traffic lacks wrote it first, between the records of one that it has
 	serial   int32 // counts the different contents of its first log
 }
 
@@ -208,12 +209,16 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		if known.returned && b.Writer != nil {
 			l.Topic.Loop.add(known, b, x)
 		}
-		if known.author == nil {
+		if known.author == nil && !known.common {
 			known.author = b.Writer
 		}
 		if known.log == nil {
 			l.contents++
 			known.serial = int32(l.contents)
+			known.foreign = w.last.client != nil && offset >= w.last.end
+		}
+		if b.Writer != nil && !known.common {
+			known.foreign = false
 		}
 		if b.Writer != nil {
 			known.acked, known.written = true, [2]int64{x.At.UnixNano(), x.end.At.UnixNano()}
@@ -274,8 +279,8 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		// Records with recurring contents can have the same timestamp by chance.
 		known.common = true
 		known.retract()
-		if !inBatch && !b.Transactional && known.log == l {
-			l.own().Rewritten.add(known, l.contents, here, b, x)
+		if !inBatch && !b.Transactional {
+			l.own().Rewritten.add(known, l, here, b, x)
 		}
 	case !known.common && !b.Transactional: // an aborted transaction is repeated
 		l.duplicate(known, here, b, x)

@@ -311,8 +311,8 @@ func (l *Log) list(timestamp, offset int64, x *exchange) {
 	group := l.book.cluster.GroupOf(l.Partition)
 	if r := l.book.readings.Peek(keyOf(l, group, x.client)); r != nil {
 		r.listed = [...]listing{{offset, reason}, r.listed[0]} // some libraries ask for both ends
-		if reason == ToStart && r.delivered.Has(offset) {
-			r.own().StartsOver++
+		if r.delivered.Has(offset) {
+			r.own().Lookups = Lookups{r.Lookups.Count + 1, offset, timestamp}
 		}
 	}
 }

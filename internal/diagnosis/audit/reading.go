@@ -49,10 +49,9 @@ type Troubles struct {
 	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
 	Reread  Damage
 	Rewound Reason
-	// StartsOver is how often it has looked up the beginning of the log after it had read from there.
-	StartsOver int64
-	Aborted    Damage // delivered, although their transaction was aborted
-	Late       Late
+	Lookups Lookups
+	Aborted Damage // delivered, although their transaction was aborted
+	Late    Late
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
@@ -66,6 +65,12 @@ type Troubles struct {
 	rereads                Ranges
 	open                   map[int64]Ranges
 	transactional, counted Ranges // delivered, and those of them in Aborted
+}
+
+// Lookups are the ListOffsets of a consumer that led to an offset which it had read.
+type Lookups struct {
+	Count        int64
+	Offset, Time int64 // of the last one; Time is negative for the earliest offset
 }
 
 func (r *Reading) own() *Troubles {

@@ -1,6 +1,10 @@
 package audit
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
 
 // This file has the records whose keys and values come again with new timestamps.
 
@@ -8,6 +12,7 @@ import "cmp"
 type Loop struct {
 	Damage
 	Contents int64 // that have come back at least LeastHops times
+	Foreign  int64 // the same for those whose first producer the traffic lacks
 	Hops     int   // the highest number of times
 	// Periodic reports that their first producer repeats contents too, so that these can recur by themselves.
 	Periodic bool
@@ -19,7 +24,7 @@ const LeastHops = 5
 // meets notes that a content is stored again. A consumer can show that before its producer gets the response.
 func (o *Loop) meets(known *content, b *Batch) {
 	known.returned = known.log.delivered.Has(known.offset)
-	if b.Writer != nil && b.Writer == known.author {
+	if b.Writer != nil && b.Writer == known.author && !known.foreign {
 		o.Periodic = o.Periodic || !known.doubted
 	}
 }
@@ -28,8 +33,8 @@ func (o *Loop) meets(known *content, b *Batch) {
 func (o *Loop) add(known *content, b *Batch, x *exchange) {
 	known.returned = false
 	switch {
-	case known.author == nil:
-	case b.Writer == known.author:
+	case known.author == nil && !known.foreign:
+	case b.Writer == known.author && !known.foreign:
 		o.Periodic = o.Periodic || !known.doubted
 	case b.Writer != cmp.Or(known.repeater, b.Writer):
 		known.hops = 0 // many producers send the same
@@ -38,7 +43,9 @@ func (o *Loop) add(known *content, b *Batch, x *exchange) {
 		known.hops++
 		o.count(1, b.Writer, x.end)
 		o.Hops = max(o.Hops, int(known.hops))
-		if known.hops == LeastHops {
+		if known.hops == LeastHops && known.foreign {
+			o.Foreign++
+		} else if known.hops == LeastHops {
 			o.Contents++
 		}
 	}
@@ -50,6 +57,11 @@ type Rewritten struct {
 	Damage
 	// InOrder is the number of those whose original is the one after that of the last one.
 	InOrder int64
+	// Copied is the number of those whose originals another client has written. Copier and Author are the last such pair.
+	Copied         int64
+	Copier, Author *model.Client
+	// Anonymous is the number of those that a consumer has shown first.
+	Anonymous int64
 	// Rounds is the number of times that they began again after new contents.
 	Rounds int
 
@@ -57,18 +69,25 @@ type Rewritten struct {
 	serial      int32 // of the last original
 }
 
-func (w *Rewritten) add(known *content, contents int64, here Ranges, b *Batch, x *exchange) {
+func (w *Rewritten) add(known *content, l *Log, here Ranges, b *Batch, x *exchange) {
+	contents := l.contents
 	if w.Records == 0 {
 		w.first = contents
 	}
-	if known.serial == w.serial+1 {
+	if b.Writer != nil && known.author != nil && b.Writer != known.author {
+		w.Copied, w.Copier, w.Author = w.Copied+1, b.Writer, known.author
+	}
+	if b.Writer == nil {
+		w.Anonymous++
+	}
+	if known.serial == w.serial+1 && known.log == l {
 		w.InOrder++
 	}
 	if contents > w.last {
 		w.Rounds++
 	}
 	w.last, w.serial = contents, known.serial
-	w.Damage.add(here, cmp.Or(b.Writer, known.author), x.end)
+	w.Damage.add(here, b.Writer, x.end)
 }
 
 // Novel returns the number of different contents that the log has got since the first one came again, and of all.

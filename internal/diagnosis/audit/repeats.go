@@ -43,11 +43,12 @@ const commitDue = time.Second
 // takesOver notes the records that a new stream gets again, because the last one ended or lost the partition without a commit.
 func (r *Reading) takesOver(s, next *stream) {
 	c := &r.Commits
-	if r.stream == nil || c.Offset.V != next.next {
+	hasAsked := c.asked.V == next.conn.client && (s == nil || c.asked.At.After(s.at))
+	isReset := c.Offset.V < 0 && hasAsked && !r.IsConnected()
+	if r.stream == nil || c.Offset.V != next.next && !isReset {
 		return
 	}
-	hasAsked := c.asked.V == next.conn.client && (s == nil || c.asked.At.After(s.at))
-	isHandover := hasAsked && r.Client != next.conn.client
+	isHandover := hasAsked && (r.Client != next.conn.client || r.hasLostMembership())
 	if r.IsConnected() && !isHandover {
 		return // it has gone back by itself, or two consumers take turns
 	}
@@ -55,6 +56,12 @@ func (r *Reading) takesOver(s, next *stream) {
 	if isDue && next.next >= r.resumed && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {
 		next.again = Range{next.next, r.delivered.End()} // a group that resumes where it did before is stuck instead
 	}
+}
+
+// hasLostMembership reports whether the coordinator has removed the consumer since the last commit.
+func (r *Reading) hasLostMembership() bool {
+	m := r.Group.Former.Last()
+	return m != nil && m.Client == r.Client && m.Left.How == model.Expired && m.Left.At.After(r.Commits.Offset.At)
 }
 
 // repeat adds offsets that were delivered before.

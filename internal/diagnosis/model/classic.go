@@ -127,7 +127,12 @@ func (c *Cluster) roster(x *exchange, g *Group, response tape.Value) {
 		}
 	}
 	for _, m := range g.membersWhere(func(m *Member) bool { return !listed[m.ID] }) {
-		g.depart(m, Departure{Seen: x.Seen, How: Vanished})
+		d := Departure{Seen: x.Seen, How: Vanished}
+		if m.conn == x.Conn && m.Client == x.client { // its process has joined again, and is the leader
+			d.How, d.Returned = Expired, true
+			m.Session = cmp.Or(m.Session, x.conn.member.Session)
+		}
+		g.depart(m, d)
 	}
 	g.complete = true
 }

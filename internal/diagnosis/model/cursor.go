@@ -177,7 +177,9 @@ func (c *Cluster) groupCursor(client *Client, p *Partition) *Cursor {
 	}
 	c.groupCursors(client, p, func(u *Cursor) {
 		found := &present
-		if m := client.groups[u.Group]; m != nil && (m.Left.Known() || !m.Closed.IsZero()) {
+		m := client.groups[u.Group]
+		hasEnded := m != nil && (m.Left.Known() || !m.Closed.IsZero())
+		if hasEnded || m == nil && u.InTransaction { // a producer can name any group
 			found = &former
 		}
 		found.last, found.n = u, found.n+1

@@ -192,6 +192,9 @@ func (g *Group) welcome(m *Member, x *exchange) {
 	m.Joined = x.began()
 	if before := g.formerOn(x); before != nil {
 		before.Left.Returned = true
+		if before.Left.How == Vanished {
+			before.Left.How = Expired
+		}
 		before.Session, before.Poll = cmp.Or(before.Session, m.Session), cmp.Or(before.Poll, m.Poll)
 	}
 	if m.Instance == "" {

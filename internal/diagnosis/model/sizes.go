@@ -118,7 +118,7 @@ func (s *sizes) topic(t *Topic) {
 	}
 	bounded.Slice(s.Meter, t.Spreading)
 	s.clients(t.Spreading...)
-	s.clients(t.writer)
+	s.clients(t.writer, t.KeyForms[0].Client, t.KeyForms[1].Client)
 	bounded.Slots(s.Meter, t.writers)
 	s.jobs(t.Jobs)
 	s.letters(t.Letters)

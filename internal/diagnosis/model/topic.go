@@ -28,6 +28,8 @@ type Topic struct {
 	// ones; their counts are lower limits.
 	Keyed int64
 	Keys  []Key
+	// KeyForms are the form of the last keys, and the one before, each with the number of keys in a row.
+	KeyForms [2]KeyForm
 	*Scatter
 
 	Jobs    map[Job]*JobStatus // if it is a status topic of Connect
@@ -69,6 +71,31 @@ type Key struct {
 	Count     int64
 	Partition int32
 	hash      uint64
+}
+
+// KeyForm is a run of produced keys that one serializer can have written.
+type KeyForm struct {
+	Seen
+	Text   string // a constant
+	Count  int64
+	Client *Client // that wrote the first one
+}
+
+// formOfKey adds a produced key to the runs.
+func (t *Topic) formOfKey(key []byte, client *Client, s Seen) {
+	text := "plain"
+	switch kind := format.Prefix(key).Kind; {
+	case kind == format.Empty:
+		text = "absent"
+	case key[0] == '"' || key[0] == '{':
+		text = "JSON"
+	case kind == format.Confluent && len(key) > 8: // shorter ones can be numbers
+		text = "Confluent's wire format"
+	}
+	if t.KeyForms[0].Text != text {
+		t.KeyForms = [...]KeyForm{{Seen: s, Text: text, Client: client}, t.KeyForms[0]}
+	}
+	t.KeyForms[0].Count++
 }
 
 // SplitKey is a key in two partitions.
@@ -179,6 +206,9 @@ func (c *Cluster) sample(x *exchange, p *Partition, data []byte, base int64, cli
 		t.count(Format{Format: format.Of(r.Value), Place: p.Place, Offset: offset, Writer: client}, x.Seen, again)
 		if client == nil {
 			p.fetched = offset + 1
+		}
+		if client != nil {
+			t.formOfKey(r.Key, client, x.Seen)
 		}
 		if client != nil && len(r.Key) > 0 {
 			c.key(x, p, r.Key)

@@ -29,6 +29,7 @@ type entry struct {
 	certain  bool            // the evidence excludes other explanations, so the remedy has its risky steps
 	move     string          // the command for such a step, or ""
 	delays   bool            // it is damage that also explains a delay
+	borrows  bool            // if it has a cause, only the remedy of that helps
 	expected bool            // it happens by design, and so do the warnings that it causes
 	input    *model.Group    // whose records its client processes, if it is about the output
 	others   []*model.Client // that it is about too

@@ -250,7 +250,7 @@ func (f *entry) adopt(effect *entry) {
 		effect.doubt() // the record is not at fault
 	}
 	holdsBack := f.input != nil || f.rule == streamsRestoring || f.expected
-	onlyWaits := effect.rule == lagGrowing || effect.rule.remainder
+	onlyWaits := effect.borrows || effect.rule.remainder
 	onlyWaits = onlyWaits || holdsBack && effect.Kind == finding.Harm
 	if onlyWaits && f.Remedy != "" {
 		effect.Remedy, effect.Risky = f.Remedy, f.Risky // changing the consumers would not help

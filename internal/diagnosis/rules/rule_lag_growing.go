@@ -60,6 +60,7 @@ func findLagGrowing(q *inquiry) {
 		if age := LagTimeText(u, u.Committed.At); age != "" {
 			f.say("At the last commit, the oldest record of %s had waited %s", u.Partition.Place, age)
 		}
+		f.borrows = true
 		q.sayBound(f, u.Client)
 		q.saySpares(f, u.Group)
 		q.seeLag(f, u.Group)

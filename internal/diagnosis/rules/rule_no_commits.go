@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -18,9 +19,10 @@ var noCommits = &rule{
 	cause:    "consumer-stalled",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows:  []*rule{openTransaction, transactionTimeout, stuck, slowPoll, sessionExpired, notAuthorized},
+	follows:  []*rule{openTransaction, transactionTimeout, stuck, slowPoll, sessionExpired, notAuthorized, failingRequests},
 	doc: doc("For %v, the coordinator reports members that have partitions with records, but no committed offset in their group. "+
-		"Or the members have received records for %v of their usual intervals without a commit.", noCommitsTime, stallGaps),
+		"Or the members have received records for %v of their usual intervals without a commit. That is a warning if their commits "+
+		"fail, or go to another group.", noCommitsTime, stallGaps),
 	find: findNoCommits,
 }
 
@@ -75,5 +77,37 @@ func readsWithoutCommits(q *inquiry) {
 		f.Cause = "no-committed-offset"
 		f.say("It has received %s in %s. Unless it stores its offsets elsewhere, a restart reads them again, or skips to the end",
 			count(total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"), duration(v.Span()))
+		if q.explainCommits(f, all[0]) {
+			f.Severity = warning
+		}
 	}
 }
+
+// explainCommits adds why the offsets of a consumer do not reach its group, and reports whether the traffic shows that.
+func (q *inquiry) explainCommits(f *entry, r *audit.Reading) bool {
+	if x := failedCommits.of(q)[r.Client]; x != nil {
+		f.Cause = cmp.Or(q.causeOf(x), f.Cause)
+		f.say("The consumer does commit, but OffsetCommit failed %s with %s", howOften(&x.Evidence), x.Error)
+		return true
+	}
+	for _, u := range transactionalCursors.of(q)[r.Log.Partition] {
+		hasRead := max(r.Commits.Offset.V, r.Began.V) < u.Committed.V && u.Committed.V <= r.Frontier()
+		if hasRead && u.Group != r.Group && u.Client.Host == r.Client.Host {
+			f.Cause = "commits-other-group"
+			f.say("%s commits these offsets in its transactions for %s, which no consumer in the traffic uses", capital(clientName(u.Client)), groupName(u.Group))
+			return true
+		}
+	}
+	return false
+}
+
+// transactionalCursors has the cursors of each partition that only transactions move: nobody asks for their offsets, or is a member.
+var transactionalCursors = &fact[map[*model.Partition][]*model.Cursor]{func(q *inquiry) map[*model.Partition][]*model.Cursor {
+	all := map[*model.Partition][]*model.Cursor{}
+	for _, u := range q.cursors(func(u *model.Cursor) bool {
+		return u.InTransaction && !u.Group.Polled.Known() && !u.Group.Heard.Known()
+	}) {
+		all[u.Partition] = append(all[u.Partition], u)
+	}
+	return all
+}}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -18,7 +19,8 @@ var notStarted = &rule{
 	needs:     traffic.Messages,
 	remainder: true,
 	doc: doc("A client prepares to read or write, but does not get that far. It is told to try again %v times for %v, or ends before it "+
-		"has partitions, or its group has had none at all for %v. Or a coordinator holds one such request for %v; that is a notice from %v on.",
+		"has partitions, or its group has had none at all for %v, or it has had some for that long without a Fetch. "+
+		"Or a coordinator holds one such request for %v; that is a notice from %v on.",
 		leastFailures, lasting, idleWarningTime, longRebalanceTime, lateJoinTime),
 	find: findNotStarted,
 }
@@ -40,6 +42,7 @@ func findNotStarted(q *inquiry) {
 			q.endedEarly(c, g)
 		default:
 			q.hasNothing(c, g)
+			q.neverFetches(c, g)
 		}
 	}
 }
@@ -109,4 +112,36 @@ func (q *inquiry) hasNothing(c *model.Client, g *model.Group) {
 		f.say("Consumer %s subscribes to %s", memberName(m), topicsOf(m))
 	}
 	f.say("It has sent heartbeats for %s since it got its empty assignment", duration(idle(m)))
+}
+
+// neverFetches adds a member that has partitions at a broker in the traffic, but has not asked for any record.
+func (q *inquiry) neverFetches(c *model.Client, g *model.Group) {
+	for _, m := range g.Members() {
+		waited := m.Heard.At.Sub(m.Assigned.At)
+		if m.Client != c || waited < idleWarningTime || !slices.ContainsFunc(m.Assigned.V, q.seesLeader) {
+			continue
+		}
+		list := slices.Clone(m.Assigned.V)
+		f := q.add(seenAt(m.Assigned.Seen, m.Heard), c, "%s has had %s for %s, but fetches nothing", clientName(c), fewPlaces(list), duration(waited))
+		f.in(g).among(list).Cause = "consumer-stalled"
+		asksOn := func(r *audit.Reading) bool { return r.Commits.Offset.V < 0 && r.Commits.Asks >= leastFailures }
+		if slices.ContainsFunc(groupReadings.of(q)[g], asksOn) {
+			f.Cause = "no-offset"
+			f.say("It asks again and again for the offsets of %s, which has none, and does not look up where to begin", groupName(g))
+		} else {
+			f.Severity = notice
+			f.say("It sends heartbeats, so it is paused, or blocked before its first poll")
+		}
+		return
+	}
+}
+
+// seesLeader reports whether the traffic has responses of the leader of a partition.
+func (q *inquiry) seesLeader(place model.Place) bool {
+	p := q.Partition(place)
+	if p == nil || !p.Leader.Known() {
+		return false
+	}
+	leader := q.Node(p.Leader.V)
+	return leader != nil && slices.ContainsFunc(responding.of(q), func(e *model.Endpoint) bool { return q.NodeAt(e) == leader })
 }

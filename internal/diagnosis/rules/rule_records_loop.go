@@ -6,7 +6,10 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-const loopContents = 2
+const (
+	loopContents    = 2
+	foreignContents = 10
+)
 
 var recordsLoop = &rule{
 	name:     "records-loop",
@@ -16,7 +19,7 @@ var recordsLoop = &rule{
 	cause:    "feedback-loop",
 	needs:    traffic.Messages,
 	doc: doc("A client writes the records of another one to their topic again after they were delivered: %v records, "+
-		"%v times each.", loopContents, audit.LeastHops),
+		"%v times each, or %v if the traffic lacks that other one.", loopContents, audit.LeastHops, foreignContents),
 	find: findRecordsLoop,
 }
 
@@ -26,8 +29,9 @@ func findRecordsLoop(q *inquiry) {
 		if o == nil {
 			continue
 		}
-		if o.Contents < loopContents || o.Periodic {
-			continue
+		isLoop := o.Contents >= loopContents && !o.Periodic
+		if !isLoop && o.Foreign < foreignContents {
+			continue // a few states can recur by themselves
 		}
 		f := q.add(&o.Evidence, o.Client, "topic %s feeds itself: %s writes its records back in a loop", quoted(t.Name), clientName(o.Client))
 		f.Subject.Topic = t.Name

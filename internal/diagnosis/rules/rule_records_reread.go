@@ -20,7 +20,7 @@ var recordsReread = &rule{
 	kind:     finding.Damage,
 	cause:    "consumer-seeks",
 	needs:    traffic.Messages,
-	follows:  slices.Concat([]*rule{offsetReset, commitBack, recordsLost}, readFaults()),
+	follows:  slices.Concat([]*rule{offsetReset, commitBack, recordsLost, failingRequests, noCommits}, readFaults()),
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
 		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends or loses a "+
 		"partition without a commit, so that the next one gets its records again; that is a notice below %v times.",
@@ -83,7 +83,7 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	}
 	n, restarts := total(all, damaged.records), slices.Max(each(all, func(d damaged) int { return d.reading.Restarts }))
 	f := q.damage(all, "%s read %s of %s again (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
-	f.Cause = "ends-uncommitted"
+	f.Cause, f.borrows = "ends-uncommitted", true
 	f.say("A consumer had received but not committed them when it ended or lost the partition, %s. Those that it had processed are processed twice",
 		times(restarts))
 	if n < manyReread || restarts < manyRestarts {

@@ -22,26 +22,68 @@ var recordsRewritten = &rule{
 	kind:     finding.Damage,
 	cause:    "records-rewritten",
 	needs:    traffic.Messages,
-	follows:  slices.Concat([]*rule{recordsReread}, writeFaults(), readFaults()),
+	follows:  slices.Concat([]*rule{recordsLoop, recordsReread}, writeFaults(), readFaults()),
 	doc: doc("At least %v records of a partition have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
 		"originals, and %v of all different records are newer than the first of them. It is a notice unless the only producer does that "+
-		"%v times, because a program that starts again can count from the beginning.", leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds),
+		"%v times, because a program that starts again can count from the beginning. It is a warning in any order "+
+		"if another client has written the originals. Neither applies to a host that reads several topics.", leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds),
 	find: findRecordsRewritten,
 }
 
 func findRecordsRewritten(q *inquiry) {
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Rewritten.Damage }) {
-		replays := where(all, isReplay)
-		if len(replays) == 0 {
+		var f *entry
+		switch copies, replays := where(all, isCopied), where(all, isReplay); {
+		case len(copies) > 0:
+			f = q.writtenByTwo(all, copies[0])
+		case len(replays) > 0:
+			f = q.replayed(all, replays[0].log)
+		default:
 			continue // they recur by themselves, as states do
 		}
-		f := q.damage(all, "%s written again to %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
-		f.say("They repeat the keys and values of earlier records in the same order, between new ones")
-		f.say("The application has sent them, and not a retry of its library; consumers get all copies")
-		if l := replays[0].log; l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
+		if f.client != nil && inputsAt.of(q)[f.client.Host] > 1 {
 			f.Severity = notice
+			f.say("Its host reads several topics, which can have the same records")
 		}
 	}
+}
+
+// inputsAt has the number of topics that each host fetches.
+var inputsAt = &fact[map[string]int]{func(q *inquiry) map[string]int {
+	all := map[string]int{}
+	for _, u := range uses.of(q) {
+		for _, same := range groupBy(u.readings, func(r *audit.Reading) string { return r.Client.Host }) {
+			all[same[0].Client.Host]++
+		}
+	}
+	return all
+}}
+
+// replayed adds the copies in a topic, of which those in one log are in the order of their originals.
+func (q *inquiry) replayed(all []damaged, l *audit.Log) *entry {
+	f := q.damage(all, "%s written again to %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+	f.say("They repeat the keys and values of earlier records in the same order, between new ones")
+	f.say("The application has sent them, and not a retry of its library; consumers get all copies")
+	if l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
+		f.Severity = notice
+	}
+	return f
+}
+
+// writtenByTwo adds the copies in a topic, of which those in one log are from another client than their originals.
+func (q *inquiry) writtenByTwo(all []damaged, d damaged) *entry {
+	w := &d.log.Rewritten
+	all[0].Client = w.Copier
+	f := q.damage(all, "two clients write the same records to %s: %s stored twice (duplicates)", quoted(d.place().Topic),
+		recordsWere(total(all, damaged.records)))
+	f.say("%s repeats the keys and values of %s at %s, with other timestamps", capital(clientName(w.Copier)), clientName(w.Author), w.Author.Host)
+	return f
+}
+
+func isCopied(d damaged) bool {
+	w := &d.log.Rewritten
+	since, all := d.log.Novel()
+	return w.Copied >= leastRewritten && rewrittenOrder.reached(w.Copied, d.Records-w.Anonymous) && rewrittenNovel.reached(since, all)
 }
 
 func isReplay(d damaged) bool {

@@ -67,7 +67,8 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 		return backlog{} // jobs and tools read what is there, and end
 	}
 	isStillMember := r.Group != nil && r.Group.Heard.At.Sub(r.Fetched()) >= waitingNoticeTime
-	if owner == nil && isStillMember && !seesAllHosts.of(q) {
+	mayHaveMoved := owner == nil && isStillMember && !seesAllHosts.of(q)
+	if mayHaveMoved && !isDropped(r) {
 		return backlog{} // a member on another host can have the partition now
 	}
 	since, client := r.Fetched(), r.Client
@@ -84,6 +85,17 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 	age = min(age, q.Now.Sub(since))
 	v := seenAt(model.Seen{At: q.Now.Add(-age), Exchange: r.Position.Exchange}, r.Log.Partition.End.Seen)
 	return backlog{damaged{audit.Damage{Evidence: *v, Records: offsets.Len(), Offsets: offsets, Client: client}, r.Log, r}, age, owner}
+}
+
+// isDropped reports whether the traffic shows all members of the group of a reading, and none subscribes to its topic.
+func isDropped(r *audit.Reading) bool {
+	if r.Group == nil || !r.Group.HasAllMembers() {
+		return false
+	}
+	mayRead := func(m *model.Member) bool {
+		return len(m.Topics) == 0 || slices.Contains(m.Topics, readingPlace(r).Topic)
+	}
+	return !slices.ContainsFunc(r.Group.Members(), mayRead) && !model.MayBeID(readingPlace(r).Topic)
 }
 
 // mayReplace reports whether a reading began after another one, and is of the same client, or can be of the same group
@@ -104,6 +116,10 @@ func (q *inquiry) sayAbsence(f *entry, b backlog) (isCertain bool) {
 	case b.owner != nil:
 		f.Cause = "consumer-stalled"
 		f.sayOwner(b.owner)
+		return true
+	case isDropped(r):
+		f.Cause = "subscription-changed"
+		f.say("No member subscribes to the topic any more; the group reads %s", some(each(subscribedBy(r.Group), quoted)))
 		return true
 	case r.IsConnected():
 		f.Cause = "consumer-stalled"

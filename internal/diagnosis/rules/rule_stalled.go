@@ -33,6 +33,7 @@ var stalled = &rule{
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
 		streamsStatus, streamsPartitions, streamsRestoring, restartDelayed, transactionTimeout, longRebalance,
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
+		failingRequests,
 	),
 	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+
 		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit. "+
@@ -68,6 +69,9 @@ func findStalled(q *inquiry) {
 			f.Severity, f.Text = notice, fmt.Sprintf("%s has stayed at %s for %s (lag %s)", capital(reader(u)), at, duration(length), lag)
 		}
 		f.sayOwner(u.Owner)
+		if r := q.readingOf(u); r != nil {
+			q.explainCommits(f, r)
+		}
 		f.deleted(all)
 		q.blocker(f, all)
 		if u.Delivered.V > offset { // so the traffic can have the record
@@ -175,13 +179,25 @@ func stoppedFetching(q *inquiry) {
 // lastFetch returns when the client of a cursor last asked for its partition. It can go on with others.
 // The result is zero if its last Fetch has failed.
 func (q *inquiry) lastFetch(u *model.Cursor) time.Time {
-	if l := q.report.book.Log(u.Partition); l != nil {
-		i := slices.IndexFunc(l.Readings(), func(r *audit.Reading) bool { return r.Group == u.Group && r.Client == u.Client })
-		if i >= 0 && l.Readings()[i].IsAttached() {
-			return l.Readings()[i].Fetched()
-		}
+	if r := q.readingOf(u); r != nil && r.Client == u.Client && r.IsAttached() {
+		return r.Fetched()
 	}
 	return u.Client.LastFetch.At
+}
+
+// readingOf returns the account of the records that were fetched with a cursor, or nil.
+func (q *inquiry) readingOf(u *model.Cursor) *audit.Reading {
+	l := q.report.book.Log(u.Partition)
+	if l == nil {
+		return nil
+	}
+	for _, r := range l.Readings() {
+		isSame := r.Group == u.Group && (u.Group != nil || r.Client == u.Client)
+		if isSame && r.Client != nil {
+			return r
+		}
+	}
+	return nil
 }
 
 // hasStopped reports whether the member that read with a cursor has stayed in its group without a Fetch.

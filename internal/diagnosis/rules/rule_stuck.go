@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -34,7 +33,7 @@ var stuck = &rule{
 	},
 	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
 		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network. "+
-		"One without a group that asks for the earliest offset each time is a warning, and a notice below %v times.",
+		"One without a group that looks up that offset each time is a warning, and a notice below %v times.",
 		stuckFetches, stuckTime, readsOnTime, manyStarts),
 	find: findStuck,
 }
@@ -54,13 +53,7 @@ func findStuck(q *inquiry) {
 			}
 			continue // no record is at fault
 		}
-		if u.Group == nil && q.startsOver(u) {
-			f := q.reads(&r.Evidence, all, "%s reads %s from the beginning again and again", reader(u), readPlaces(all))
-			f.Severity, f.Cause = warning, "starts-over"
-			f.say("It looked up the earliest offset and began there %s. The traffic has no group that keeps its position", howOften(&r.Evidence))
-			if r.Count < manyStarts {
-				f.Severity = notice // as when a user looks at a topic
-			}
+		if q.startsOver(u, all) {
 			continue
 		}
 		f := stuckAt(q, u)
@@ -70,12 +63,27 @@ func findStuck(q *inquiry) {
 	}
 }
 
-// startsOver reports whether a consumer without a group asks for the earliest offset before most of its repeats.
-func (q *inquiry) startsOver(u *model.Cursor) bool {
-	l := q.report.book.Log(u.Partition)
-	return l != nil && u.Repeat.Offset == u.Partition.Start.V && slices.ContainsFunc(l.Readings(), func(r *audit.Reading) bool {
-		return r.Client == u.Client && 2*r.StartsOver >= u.Repeat.Count
-	})
+// startsOver adds a consumer without a group if it looks up the offset before most of its repeats, and reports whether it does.
+func (q *inquiry) startsOver(u *model.Cursor, all []*model.Cursor) bool {
+	const leastSeconds, mostSeconds = 1e9, 1e10 // since 1970, for a time of this century
+	r, v := q.readingOf(u), &u.Repeat
+	if u.Group != nil || r == nil {
+		return false
+	}
+	if r.Lookups.Offset != v.Offset || 2*r.Lookups.Count < v.Count {
+		return false
+	}
+	f := q.reads(&v.Evidence, all, "%s reads %s again and again, from the same offset", reader(u), readPlaces(all))
+	f.Severity, f.Cause = warning, "starts-over"
+	f.say("It looked up where to begin, and began at %s, %s. The traffic has no group that keeps its position",
+		record{u.Partition.Place, v.Offset}, howOften(&v.Evidence))
+	if t := r.Lookups.Time; leastSeconds <= t && t < mostSeconds {
+		f.Cause = "lookup-in-seconds"
+		f.say("It asks for the time %d, which is in January 1970 in milliseconds, and %s in seconds", t, time.Unix(t, 0).UTC().Format(time.DateOnly))
+	} else if v.Count < manyStarts {
+		f.Severity = notice // as when a user looks at a topic
+	}
+	return true
 }
 
 // failedCommits has a failure of each client whose commits have not succeeded since.

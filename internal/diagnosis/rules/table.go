@@ -26,9 +26,9 @@ func table() []*rule {
 		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, changingGroup, groupRenamed, startsAtLatest, shareLockExpired, shareRedelivery,
 		recordGivenUp, streamsDied, streamsRestoring, restartDelayed,
 		// What brokers report to tools.
-		belowMinISR, longRebalance, noMembers, noCommits, checkFailed, checkTimedOut, notChecked,
+		belowMinISR, longRebalance, noMembers, checkFailed, checkTimedOut, notChecked,
 		// Requests.
-		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled,
+		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled, noCommits,
 		// The account of records, as they are written.
 		wrongTimestamps, topicRecreated, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
 		recordsLoop, recordsDeleted, recordsInvisible,
