@@ -25,6 +25,7 @@ func leftSeen(m *model.Member) model.Seen { return m.Left.Seen }
 func (q *inquiry) departed(g *model.Group, all []*model.Member, format string, args ...any) (*entry, *model.Member) {
 	v, last := seenAt(each(all, leftSeen)...), all[len(all)-1]
 	f := q.add(v, last.Client, "%s%s", fmt.Sprintf(format, args...), repeatedly(v.Count)).in(g)
+	f.silence = last.Left.Silence
 	f.listConsumers(all)
 	f.seeMembers(g)
 	return f, last

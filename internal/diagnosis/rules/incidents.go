@@ -167,7 +167,7 @@ func (c *causes) of(f *entry, rules []*rule, now time.Time) *entry {
 
 // during returns the outage of a rule that best explains a finding at a time, or nil.
 func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *entry) {
-	const margin = 2 * time.Second
+	const margin, leastDelays = 2 * time.Second, 4
 	for _, f := range c.outages[rule] {
 		o := f.outage
 		if !o.affects(effect.client) || !o.explains(t, now) {
@@ -175,6 +175,9 @@ func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *en
 		}
 		if o.route != nil && !o.reaches(effect) {
 			continue
+		}
+		if o.longest > 0 && o.longest*leastDelays < effect.silence {
+			continue // such delays do not end a session
 		}
 		if found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin)) {
 			found = f

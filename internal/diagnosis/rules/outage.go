@@ -33,7 +33,8 @@ type outage struct {
 	only     []*model.Client   // that it affects; nil for all
 	// replicated reports that the slow requests of a broker wait for its followers.
 	replicated bool
-	route      route // of a fault of the network
+	longest    time.Duration // of the delays of a slow broker; 0 if nothing got through
+	route      route         // of a fault of the network
 }
 
 // explains reports whether something at a time can be an effect of the outage.

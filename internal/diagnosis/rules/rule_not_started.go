@@ -18,6 +18,7 @@ var notStarted = &rule{
 	kind:      finding.Harm,
 	needs:     traffic.Messages,
 	remainder: true,
+	follows:   []*rule{memberDied},
 	doc: doc("A client prepares to read or write, but does not get that far. It is told to try again %v times for %v, or ends before it "+
 		"has partitions, or its group has had none at all for %v, or it has had some for that long without a Fetch. "+
 		"Or a coordinator holds one such request for %v; that is a notice from %v on.",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -64,6 +65,12 @@ func findSlowBroker(q *inquiry) {
 		f = q.addSpell(s)
 	} else {
 		f = q.addDelays(s)
+	}
+	isAlike := func(o slowness) bool {
+		return o.class == s.class && o.spell != nil && 2*o.spell.Mean() > s.spell.Mean()
+	}
+	if s.spell != nil && len(where(all, isAlike)) > 1 {
+		f.Text = strings.Replace(f.Text, " is slow: ", " is slow, like "+count(len(where(all, isAlike))-1, "other")+": ", 1)
 	}
 	for _, other := range all[1:min(len(all), mostSlow+1)] {
 		f.say("Likewise, %s", q.slownessText(other))
@@ -175,9 +182,10 @@ func (q *inquiry) slownessText(s slowness) string {
 func (q *inquiry) addSpell(s slowness) *entry {
 	b, spell := s.broker, s.spell
 	f := q.onBroker(b, &spell.Evidence, "%s", q.slownessText(s))
+	f.outage.longest = spell.Max
 	f.say("That is the mean latency of %s in %s from %s on; the longest took %s",
 		count(spell.N, "response"), duration(spell.Span()), clock(spell.First), duration(spell.Max))
-	if own := b.Times[s.class].Otherwise(); own.N >= slowResponses {
+	if own := b.Times[s.class].Otherwise(); own.N >= slowResponses && own.Mean() < spell.Mean() {
 		f.say("At other times, the broker takes %s", duration(own.Mean()))
 	}
 	if others := q.othersTake(b, s.class); others.N >= slowResponses {
