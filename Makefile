@@ -100,7 +100,7 @@ tools:
 
 .PHONY: build
 build: engine
-	CGO_ENABLED=0 go build -trimpath -tags engine -ldflags "-s -w -funcalign=16" -o kscope ./cmd/kscope
+	CGO_ENABLED=0 go build -trimpath -tags engine -ldflags "$$(cat cmd/dist/ldflags.txt)" -o kscope ./cmd/kscope
 
 # The playground consists of Go's support script for WebAssembly and the compiled engine.
 # Both are embedded in the program and ignored by git.

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,8 +22,11 @@ import (
 // program is the package of kscope. Its full name works in every folder of a clone.
 const program = "github.com/kscope/kscope/cmd/kscope"
 
-// linkFlags leave out the symbols, and half of the padding between functions on amd64. The Makefile has them too.
-const linkFlags = "-s -w -funcalign=16"
+// linkFlags leave out the symbols, and half of the padding between functions on amd64. The Makefile and
+// the interop tests read the same file.
+//
+//go:embed ldflags.txt
+var linkFlags string
 
 // builder builds programs and archives.
 type builder struct {
@@ -133,8 +137,9 @@ func (b *builder) addDocuments(ctx context.Context) error {
 
 // build builds kscope with the playground, with additional variables and build tags.
 func (b *builder) build(ctx context.Context, env []string, tags, name string) error {
+	flags := strings.TrimSpace(linkFlags) + " -X github.com/kscope/kscope/internal/cli.released=" + b.version
 	_, err := b.run(ctx, append(env, "CGO_ENABLED=0"), "go", "build", "-trimpath", "-buildvcs=false", "-tags=engine,"+tags,
-		"-overlay="+b.overlay, "-ldflags="+linkFlags+" -X github.com/kscope/kscope/internal/cli.released="+b.version, "-o", name, program)
+		"-overlay="+b.overlay, "-ldflags="+flags, "-o", name, program)
 	return err
 }
 

@@ -3,6 +3,7 @@ package tool
 import (
 	"context"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -15,9 +16,14 @@ func Build(ctx context.Context, dir string) (path string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("go list: %w", err)
 	}
+	module := strings.TrimSpace(string(root))
+	flags, err := os.ReadFile(filepath.Join(module, "cmd", "dist", "ldflags.txt"))
+	if err != nil {
+		return "", err
+	}
 	path = filepath.Join(dir, "kscope")
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w -funcalign=16", "-o", path, "./cmd/kscope")
-	cmd.Dir = strings.TrimSpace(string(root))
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags="+strings.TrimSpace(string(flags)), "-o", path, "./cmd/kscope")
+	cmd.Dir = module
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, text)
 	}
