@@ -27,11 +27,14 @@ func limitMemory(messages int) {
 }
 
 // After a collection, the heap can double until it has usualHeap, and grow by leastGrowth percent above that.
-// The part beyond tightHeap can double again, because each collection then takes long.
+// The part beyond tightHeap can double again, because each collection then takes long. A small heap can grow by
+// leastRoom, up to mostGrowth percent.
 const (
 	usualHeap   = 190 << 20
 	tightHeap   = 256 << 20
+	leastRoom   = 16 << 20
 	leastGrowth = 10
+	mostGrowth  = 400
 )
 
 // collectEarly keeps a process with a large state near the size of that, and lets a small one collect
@@ -65,6 +68,6 @@ func resting(pause func(context.Context) bool) func(context.Context) bool {
 // growthOf returns the percentage by which a heap of some live bytes may grow.
 func growthOf(live int64) int {
 	live = max(live, 1) // it is 0 before the first collection
-	room := min(max(usualHeap-live, live-tightHeap), live)
-	return max(int(100*room/live), leastGrowth)
+	room := min(max(usualHeap-live, live-tightHeap), max(live, leastRoom))
+	return int(min(max(100*room/live, leastGrowth), mostGrowth))
 }
