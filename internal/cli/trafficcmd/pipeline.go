@@ -90,6 +90,19 @@ func (a *app) compareWithRelease() (err error) {
 	return err
 }
 
+// judgingPipeline returns the pipeline of a command that can apply the rules and decode values.
+func (a *app) judgingPipeline(args []string, source *sourceFlags, values *env.ValueFlags) (*pipeline, error) {
+	if err := a.compareWithRelease(); err != nil {
+		return nil, err
+	}
+	p, err := a.pipeline(args, source)
+	if err != nil {
+		return nil, err
+	}
+	p.values, err = values.Decoder()
+	return p, err
+}
+
 // add adds a sink that has nothing to open.
 func (p *pipeline) add(s traffic.Sink) {
 	p.plan(s.Needs(), func() (traffic.Sink, error) { return s, nil })

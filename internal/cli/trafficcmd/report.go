@@ -70,14 +70,8 @@ changes that for a build.`,
 }
 
 func (a *app) report(ctx context.Context, args []string, f *reportFlags) error {
-	if err := a.compareWithRelease(); err != nil {
-		return err
-	}
-	p, err := a.pipeline(args, &f.sourceFlags)
+	p, err := a.judgingPipeline(args, &f.sourceFlags, f.values)
 	if err != nil {
-		return err
-	}
-	if p.values, err = f.values.Decoder(); err != nil {
 		return err
 	}
 	if f.timeline {

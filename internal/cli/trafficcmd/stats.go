@@ -73,14 +73,8 @@ everything.`,
 }
 
 func (a *app) stats(ctx context.Context, args []string, f *statsFlags) error {
-	if err := a.compareWithRelease(); err != nil {
-		return err
-	}
-	p, err := a.pipeline(args, &f.sourceFlags)
+	p, err := a.judgingPipeline(args, &f.sourceFlags, f.values)
 	if err != nil {
-		return err
-	}
-	if p.values, err = f.values.Decoder(); err != nil {
 		return err
 	}
 	if slices.Contains(f.by, "key") && f.output != "html" {
