@@ -92,11 +92,16 @@ func (v Value) Get(name string) Value {
 		return Value{}
 	}
 	for op := range l.Fields(parent) {
-		if strings.EqualFold(l.Info[op].Name, name) && (v.layout != nil || l.Ops[op-1].Kind == layout.Tagged) {
+		if isNamed(&l.Info[op], name) && (v.layout != nil || l.Ops[op-1].Kind == layout.Tagged) {
 			return Value{tape: v.tape, layout: l, op: op}
 		}
 	}
 	return Value{}
+}
+
+// isNamed reports whether a field has a name, in any case. The names in schemas are ASCII, so their length stays.
+func isNamed(field *layout.Info, name string) bool {
+	return len(field.Name) == len(name) && (field.Name == name || strings.EqualFold(field.Name, name))
 }
 
 // field returns a field of a struct that has bytes on the wire.
@@ -111,7 +116,7 @@ func (t *Tape) field(r Ref, name string) (field Ref, ok bool) {
 			if field, ok := t.taggedField(c, name); ok {
 				return field, true
 			}
-		case strings.EqualFold(info.Name, name):
+		case isNamed(info, name):
 			return c, true
 		}
 	}
@@ -128,7 +133,7 @@ func (t *Tape) taggedField(tags Ref, name string) (field Ref, ok bool) {
 		if t.Info(c).Field != nil && t.Nodes[c.node].Next > c.node+1 {
 			c = t.At(c.Node() + 1)
 		}
-		if strings.EqualFold(t.Info(c).Name, name) {
+		if isNamed(t.Info(c), name) {
 			return c, true
 		}
 	}
