@@ -51,15 +51,16 @@ type Scanner struct {
 type scanned struct {
 	frame   []byte
 	tape    tape.Tape
-	indexed bool // the tape is that of the frame
+	indexed bool // the tape is that of the frame, or of its body
 }
 
-func (m *scanned) index(spec *message.Spec) *tape.Tape {
+func (m *scanned) body(spec *message.Spec) tape.Value {
 	if !m.indexed {
-		spec.Read(&m.tape, m.frame, message.Frame, flat{})
+		body, _ := plainBody(m.frame, spec) // it was skimmed
+		spec.Read(&m.tape, body, message.Body, flat{})
 		m.indexed = true
 	}
-	return &m.tape
+	return m.tape.Body()
 }
 
 // NewScanner returns a Scanner that reads messages with a codec.
@@ -113,7 +114,9 @@ func (s *Scanner) read(m *subject.Message, from *scanned, spec *message.Spec) (m
 	if body, ok := plainBody(from.frame, spec); ok && s.subjects.Skim(m, spec.Body, body) {
 		return false
 	}
-	t := from.index(spec)
+	t := &from.tape
+	spec.Read(t, from.frame, message.Frame, flat{})
+	from.indexed = true
 	if t.Misread() {
 		m.Reset()
 		return true
@@ -127,9 +130,9 @@ func (s *Scanner) read(m *subject.Message, from *scanned, spec *message.Spec) (m
 func (s *Scanner) Body(response bool) tape.Value {
 	switch {
 	case response && s.ResponseSpec != nil && !s.ResponseMalformed:
-		return s.messages[1].index(s.ResponseSpec).Body()
+		return s.messages[1].body(s.ResponseSpec)
 	case !response && s.RequestSpec != nil && !s.RequestMalformed:
-		return s.messages[0].index(s.RequestSpec).Body()
+		return s.messages[0].body(s.RequestSpec)
 	}
 	return tape.Value{}
 }
