@@ -27,7 +27,7 @@ func (r *Reader) timing(row *Row, x *capture.Exchange, conn *connText, api *api)
 		return
 	}
 	// A broker does not read from a throttled connection until the time is over (KIP-219).
-	if first := x.Response.First; first.After(conn.muted) && !conn.muted.IsZero() {
+	if first := x.Response.First; !conn.muted.IsZero() && first.After(conn.muted) {
 		row.Service, conn.muted = min(row.Service, first.Sub(conn.muted)), time.Time{}
 		row.InBroker = min(row.InBroker, row.Service)
 	}

@@ -88,6 +88,14 @@ func (e *Event) Body(response bool) tape.Value {
 // TopicName returns the name of a topic in a Message, or its id if no exchange had the name.
 func (e *Event) TopicName(t *subject.Topic) string { return e.decoded.Topic(t) }
 
+// RequestTopic is TopicName for the topic with an index in the request.
+func (e *Event) RequestTopic(i int) string {
+	if all := e.Message(false).Topics; len(e.Topic) != len(all) {
+		return e.TopicName(&all[i]) // the row lacks empty names
+	}
+	return e.Topic[i]
+}
+
 // AppendSummary appends what the exchange is about, on one line.
 func (e *Event) AppendSummary(dst []byte) []byte {
 	if e.decoded == nil {

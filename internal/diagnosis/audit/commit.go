@@ -52,7 +52,7 @@ func (b *Book) commit(x *exchange) {
 		return
 	}
 	body, who := x.Body(false), byMember
-	if body.Get("MemberId").Text() == "" {
+	if body.Get("MemberId").Len() == 0 {
 		who = byOther
 	}
 	request := x.Message(false)

@@ -8,6 +8,7 @@ import (
 // api is what the model does with the exchanges of an API. It finds fields by their names, which
 // are the same in all versions that have them.
 type api struct {
+	name         string
 	read         func(*Cluster, *exchange) // nil if the row has everything
 	betweenNodes bool                      // only brokers and controllers send it
 	setUp        bool                      // brokers respond to it before the authentication
@@ -82,15 +83,19 @@ func newAPIs() map[string]*api {
 	for name, e := range extents() {
 		all[name].needs = e
 	}
+	for name, a := range all {
+		a.name = name
+	}
 	return all
 }
 
-// apiNamed returns the api with a name. Traffic often repeats the last one.
-func (c *Cluster) apiNamed(name string) *api {
-	if name != c.lastAPI {
-		c.lastAPI, c.api = name, cmp.Or(c.apis[name], c.apis[otherAPIs])
+// apiOf returns the api of an exchange.
+func (c *Cluster) apiOf(x *exchange) *api {
+	recent := &c.recentAPIs[uint8(x.Key)]
+	if *recent == nil || (*recent).name != x.API {
+		*recent = cmp.Or(c.apis[x.API], c.apis[otherAPIs])
 	}
-	return c.api
+	return *recent
 }
 
 // IsEssential reports whether producers or consumers cannot work if requests of an API fail.

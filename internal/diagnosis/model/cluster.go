@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -50,23 +51,22 @@ type Cluster struct {
 	sight        sight
 	twins        twins
 
-	codec     *message.Codec
-	apis      map[string]*api
-	lastAPI   string
-	api       *api    // with that name
-	brokerIDs []int32 // see relist
-	addrs     uint32  // increases with each new address of a node
-	walker    *record.Walker
-	batch     record.Batch // of the walker
-	tape      tape.Tape    // for the bytes inside of group requests
-	nester    tape.Nester  // for those of Streams and Connect; nil until it is needed
-	current   exchange
+	codec      *message.Codec
+	apis       map[string]*api
+	recentAPIs [256]*api // by the key
+	brokerIDs  []int32   // see relist
+	addrs      uint32    // increases with each new address of a node
+	walker     *record.Walker
+	batch      record.Batch // of the walker
+	tape       tape.Tape    // for the bytes inside of group requests
+	nester     tape.Nester  // for those of Streams and Connect; nil until it is needed
+	current    exchange
 }
 
 // New returns a Cluster about which nothing is known.
 func New(codec *message.Codec) *Cluster {
 	c := &Cluster{Memory: DefaultMemory, APIs: map[string]*Evidence{}, codec: codec, apis: newAPIs()}
-	c.api, c.walker = c.apis[otherAPIs], record.NewWalker(&codec.Records.Codecs)
+	c.walker = record.NewWalker(&codec.Records.Codecs)
 	c.makeTables()
 	return c
 }
@@ -76,12 +76,12 @@ func (c *Cluster) Add(e *traffic.Event) *Client {
 	x := &c.current
 	x.Event, x.Seen, x.client, x.conn = e, Seen{e.End(), e.Number}, nil, nil
 	x.serial++
-	x.positions, x.partition = x.positions[:0], nil
+	x.positions, x.partition, x.mentions = x.positions[:0], nil, [2]*subject.Partition{}
 	c.Advance(e.At)
 	c.Advance(x.Seen.At)
 	c.joinTwins()
 	c.identify(x)
-	a := c.apiNamed(e.API)
+	a := c.apiOf(x)
 	if a.betweenNodes {
 		x.client.IsNode = true
 	}

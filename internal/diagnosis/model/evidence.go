@@ -38,19 +38,34 @@ type Evidence struct {
 	Count       int64 // with weights
 	First, Last time.Time
 	Exchanges   []int // the first ones, in ascending order
+
+	cited int // the last of Exchanges if they are full, without a further cache miss; else 0
 }
 
 // Add adds a place that represents a number of them.
 func (v *Evidence) Add(s Seen, weight int64) {
 	v.Count += weight
+	if v.isPast(s.Exchange) && s.At.UnixNano() > v.Last.UnixNano() { // as nearly always
+		v.Last = s.At
+	} else {
+		v.place(s)
+	}
+}
+
+// isPast reports whether an exchange comes after all that are cited, and these leave no room.
+func (v *Evidence) isPast(exchange int) bool { return 0 < v.cited && v.cited <= exchange }
+
+func (v *Evidence) place(s Seen) {
 	widen(&v.First, &v.Last, s.At)
-	isFull := len(v.Exchanges) == maxCited && s.Exchange >= v.Exchanges[maxCited-1]
-	if s.Exchange <= 0 || isFull {
+	if s.Exchange <= 0 || v.isPast(s.Exchange) {
 		return
 	}
 	if i, found := slices.BinarySearch(v.Exchanges, s.Exchange); !found { // tables have another order than captures
 		v.Exchanges = slices.Insert(slices.Clip(v.Exchanges), i, s.Exchange) // a copy, as Evidence is a value
 		v.Exchanges = v.Exchanges[:min(len(v.Exchanges), maxCited)]
+	}
+	if len(v.Exchanges) == maxCited {
+		v.cited = v.Exchanges[maxCited-1]
 	}
 }
 

@@ -18,9 +18,10 @@ type exchange struct {
 	client *Client
 	conn   *Conn // nil without messages
 
-	positions []Position     // see Cluster.Positions
-	partition *Partition     // the last result of partitionIn; nil if there is none
-	topic     *subject.Topic // of that
+	positions []Position            // see Cluster.Positions
+	partition *Partition            // the last result of partitionIn; nil if there is none
+	topic     *subject.Topic        // of that
+	mentions  [2]*subject.Partition // of that, in the messages
 }
 
 func (x *exchange) request() tape.Value  { return x.Body(false) }

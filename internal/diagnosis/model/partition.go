@@ -146,11 +146,17 @@ func (c *Cluster) mention(p *Partition) *Partition {
 // partitionIn returns a partition of a message. Most exchanges have one, which the model and the
 // accounts ask for in both messages.
 func (c *Cluster) partitionIn(x *exchange, m *subject.Message, p *subject.Partition) *Partition {
-	t, last := &m.Topics[p.Topic], x.partition
+	last := x.partition
+	if (p == x.mentions[0] || p == x.mentions[1]) && last.Kept() {
+		return last
+	}
+	t := &m.Topics[p.Topic]
 	isSame := last != nil && last.Index == p.Index && last.Kept()
 	if isSame && t.ID == x.topic.ID && bytes.Equal(t.Name, x.topic.Name) {
+		x.mentions[1] = p
 		return c.mention(last)
 	}
+	x.mentions = [...]*subject.Partition{p, nil}
 	x.topic, x.partition = t, c.partition(x.TopicName(t), p.Index)
 	return x.partition
 }

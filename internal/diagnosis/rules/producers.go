@@ -30,7 +30,7 @@ func perBatch(bad func(*event, *subject.Batches) bool) func(*Report, *tally) wat
 			m := e.Message(false)
 			for i := range m.Partitions {
 				if b := e.BatchesOf(false, i); b.Count > 0 && bad(e, b) {
-					e.count(t, e.TopicName(&m.Topics[m.Partitions[i].Topic]))
+					e.count(t, e.RequestTopic(m.Partitions[i].Topic))
 				}
 			}
 		}}

@@ -41,7 +41,7 @@ type Report struct {
 	history    *history.Recorder // nil without KeepHistory, and in the other parts
 	tallies    map[*rule]*tally
 	watchers   []watcher
-	selections [256]selection // by the key of the API
+	selections [256][2]selection // by the key of the API, and whether the exchange is ordinary
 	event      event
 	summary    traffic.Summary
 	forgot     time.Time
@@ -126,12 +126,16 @@ type selection struct {
 
 // watching returns the functions of the watchers that get an exchange.
 func (r *Report) watching(x *traffic.Event) []func(*event) {
-	s := &r.selections[uint8(x.Key)]
+	s, ordinary := &r.selections[uint8(x.Key)][0], isOrdinary(x)
+	if ordinary {
+		s = &r.selections[uint8(x.Key)][1]
+	}
 	if messages := x.Exchange != nil; s.watch == nil || s.api != x.API || s.messages != messages {
 		s.api, s.messages, s.watch = x.API, messages, s.watch[:0]
 		for _, w := range r.watchers {
 			wanted := w.exchange != nil && (w.api == "" || w.api == x.API)
-			if wanted && (w.rows || messages) {
+			isSpared := w.rare && ordinary || !w.rows && !messages
+			if wanted && !isSpared {
 				s.watch = append(s.watch, w.exchange)
 			}
 		}

@@ -36,7 +36,7 @@ type saslSession struct {
 
 func watchAuthenticationExpired(_ *Report, t *tally) watcher {
 	sessions := bounded.New[int, saslSession](maxCases)
-	return watcher{exchange: func(e *event) {
+	return watcher{rare: true, exchange: func(e *event) {
 		a := e.Exchange.Conn.SASL
 		switch {
 		case a == nil, a.State != exchange.Accepted: // there is no session

@@ -32,7 +32,7 @@ var authenticationRejected = &rule{
 func watchAuthenticationRejected(r *Report, t *tally) watcher {
 	known := bounded.New[int, struct{}](maxCases)
 	messages := sync.OnceValue(func() *logline.Log { return logline.New(r.codec.Catalog, r.causes) }) // it is rarely needed
-	return watcher{exchange: func(e *event) {
+	return watcher{rare: true, exchange: func(e *event) {
 		a := e.Exchange.Conn.SASL
 		if a == nil || a.State != exchange.Rejected {
 			return // the client does not use SASL, or has not failed

@@ -23,7 +23,7 @@ var localAddress = &rule{
 }
 
 func watchLocalAddress(_ *Report, t *tally) watcher {
-	return watcher{exchange: func(e *event) {
+	return watcher{rare: true, exchange: func(e *event) {
 		for _, a := range e.Message(true).Addresses {
 			c := e.Exchange.Conn
 			if c.Client.Addr().IsLoopback() || c.Broker.Addr().IsLoopback() {

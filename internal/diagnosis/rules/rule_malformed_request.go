@@ -25,7 +25,7 @@ var malformedRequest = &rule{
 // watchMalformed looks for exchanges with a value of row.Row.Undecoded.
 func watchMalformed(kind string) func(*Report, *tally) watcher {
 	return func(_ *Report, t *tally) watcher {
-		return watcher{exchange: func(e *event) {
+		return watcher{rare: true, exchange: func(e *event) {
 			if e.Undecoded != kind {
 				return // it has no such fault
 			}

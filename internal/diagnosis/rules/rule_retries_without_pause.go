@@ -46,7 +46,7 @@ func watchRetriesWithoutPause(r *Report, t *tally) watcher {
 		at   time.Time
 	}
 	last := bounded.New[attempt, failed](maxCases)
-	return watcher{exchange: func(e *event) {
+	return watcher{rare: true, exchange: func(e *event) {
 		if !e.Failed() || r.codec.Catalog.ErrorKind(e.Failure[0], e.API) != catalog.RetriableError {
 			return // the next request is not a retry
 		}

@@ -24,7 +24,7 @@ var throttled = &rule{
 }
 
 func watchThrottled(_ *Report, t *tally) watcher {
-	return watcher{exchange: func(e *event) {
+	return watcher{rare: true, exchange: func(e *event) {
 		if e.Throttle > 0 {
 			c := e.hit(t, e.API)
 			c.sum, c.max = c.sum+e.Throttle*time.Duration(e.Weight), max(c.max, e.Throttle)

@@ -17,7 +17,7 @@ var unmatchedResponse = &rule{
 }
 
 func watchUnmatchedResponse(_ *Report, t *tally) watcher {
-	return watcher{exchange: func(e *event) {
+	return watcher{rare: true, exchange: func(e *event) {
 		if e.Sent > 0 {
 			return // it has its request
 		}

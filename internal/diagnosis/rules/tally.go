@@ -43,12 +43,22 @@ type watcher struct {
 	exchange func(*event)
 	ended    func(*capture.Conn)
 	rows     bool // see rule
+	rare     bool // exchange need not be called if isOrdinary
 }
 
 // event is an exchange as counters see it.
 type event struct {
 	*traffic.Event
 	client *model.Client
+}
+
+// isOrdinary reports whether an exchange has nothing that most counters look for.
+func isOrdinary(e *traffic.Event) bool {
+	isPlain := e.Sent > 0 && e.Undecoded == "" && e.Throttle == 0
+	if !isPlain || e.Failed() || e.Exchange == nil {
+		return false
+	}
+	return e.Exchange.Conn.SASL == nil && len(e.Message(true).Addresses) == 0
 }
 
 const (

@@ -140,7 +140,7 @@ func (a *Account) Add(e *traffic.Event, client *model.Client) {
 // throttleTime is how long after a throttle the delays of a connection can be its effect.
 const throttleTime = 30 * time.Second
 
-func (c *conn) isThrottled(now time.Time) bool { return now.Before(c.calm) }
+func (c *conn) isThrottled(now time.Time) bool { return !c.calm.IsZero() && now.Before(c.calm) }
 
 func (a *Account) answered(x *exchange) {
 	c := x.conn
