@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"net/netip"
 	"time"
 
@@ -70,6 +71,7 @@ type conn struct {
 	skipped int64     // and holes; see capture.Conn
 	holes   int64     // those alone
 	last    time.Time // the end of its last exchange
+	first   time.Time // the end of its first one
 	closed  bool
 
 	acks    int16 // of its Produce requests
@@ -94,7 +96,7 @@ func (b *Book) Add(e *traffic.Event, client *model.Client) {
 	x.conn.client, x.conn.broker = client, e.Exchange.Conn.Broker
 	b.Partial = b.Partial || e.Weight != 1
 	b.findHoles(x)
-	x.conn.last = x.end.At
+	x.conn.first, x.conn.last = cmp.Or(x.conn.first, x.end.At), x.end.At
 	if e.Sent > 0 && e.Undecoded == "" {
 		b.read(x)
 	}

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -18,6 +19,8 @@ type Commits struct {
 	// Ahead are the commits of offsets that the member had not got, by at most Excess offsets.
 	Ahead  model.Evidence
 	Excess int64
+	// Fetched is the last Fetch before the first of them.
+	Fetched time.Time
 	// Back are the commits of members below an earlier one, although they read on.
 	Back model.Evidence
 	// Set is the last commit of a client that does not read the partition.
@@ -188,6 +191,7 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 	switch {
 	case offset > reached && !c.cut:
 		c.Ahead.Add(x.end, 1)
+		c.Fetched = cmp.Or(c.Fetched, r.Position.At)
 		c.Excess = max(c.Excess, offset-reached)
 		r.jump(offset, OwnCommit, x)
 	case offset < before.V && !c.moved && !c.cut:

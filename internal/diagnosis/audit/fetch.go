@@ -87,6 +87,9 @@ func (b *Book) ask(l *Log, offset int64, x *exchange) {
 		r.advance(s, offset, x)
 		return
 	}
+	if s == nil && !x.Exchange.Conn.Complete && !r.Position.Known() {
+		l.readBefore = max(l.readBefore, offset)
+	}
 	next := &stream{conn: c, reading: r, next: offset}
 	r.takesTurn(s, next)
 	r.takesOver(s, next)

@@ -75,6 +75,9 @@ func (x *exchange) hasHole() bool {
 	return lacksMessage || unreadable || info.Skipped+info.Holes > before
 }
 
+// mayBeOld reports whether a request can be one from before the capture, which TCP has sent again.
+func (x *exchange) mayBeOld() bool { return !x.Exchange.Conn.Complete && x.At.Before(x.conn.first) }
+
 func (b *Book) hole(c *model.Client, p model.Period) {
 	h, _ := b.holes.At(c, 0)
 	h.client = c

@@ -31,6 +31,7 @@ type Log struct {
 	batches                           []Batch
 	contents                          int64 // different ones that were read
 	start                             int64
+	readBefore                        int64 // the highest first position of a consumer that was reading when the capture began
 	visible                           watermark
 	writes                            writes
 	reply                             reply
@@ -205,7 +206,7 @@ func (l *Log) acknowledge(b *Batch, x *exchange) bool {
 // contradicts reports whether a batch has got offsets that another one had before it was sent.
 func (l *Log) contradicts(i int, b *Batch, x *exchange) bool {
 	known := &l.batches[i]
-	if known.known >= x.At.UnixNano() || b.isRetryOf(known) {
+	if known.known >= x.At.UnixNano() || x.mayBeOld() || b.isRetryOf(known) {
 		return false
 	}
 	if known.Writer == nil && b.isSame(known) {
@@ -286,7 +287,8 @@ func (l *Log) truncate(offset int64, s model.Seen) {
 // cut removes the end of the log.
 func (l *Log) cut(offset int64, s model.Seen, reason Reason) {
 	l.forget(Range{offset, beyond}, s)
-	l.start, l.visible = min(l.start, offset), watermark{highest: min(l.visible.highest, offset)}
+	l.start, l.readBefore = min(l.start, offset), min(l.readBefore, offset)
+	l.visible = watermark{highest: min(l.visible.highest, offset)}
 	for _, r := range l.readings {
 		r.cut(offset, s, reason)
 	}
@@ -333,7 +335,7 @@ func (l *Log) starts(start int64, s model.Seen) {
 	if start <= l.start || !isOffset(start) {
 		return
 	}
-	gone := l.acked.Within(Range{l.start, start}).without(l.delivered).without(l.aborted)
+	gone := l.acked.Within(Range{max(l.start, min(l.readBefore, start)), start}).without(l.delivered).without(l.aborted)
 	l.start = start
 	if len(gone) == 0 {
 		return

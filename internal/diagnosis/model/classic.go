@@ -60,8 +60,9 @@ func (c *Cluster) admit(x *exchange, g *Group) {
 	if response.Get("Members").Len() > 0 {
 		m.Assigning = x.Seen
 	}
+	g.generation = response.Get("GenerationId").Int()
 	c.roster(x, g, response)
-	r := g.rebalance(x, response.Get("GenerationId").Int())
+	r := g.rebalance(x, g.generation)
 	g.prolong(r, x.Event.At)
 	r.joins(m, x.began())
 }
@@ -134,7 +135,7 @@ func (c *Cluster) roster(x *exchange, g *Group, response tape.Value) {
 		}
 		g.depart(m, d)
 	}
-	g.complete = true
+	g.complete, g.listed = true, g.generation
 }
 
 func (c *Cluster) syncGroup(x *exchange) {

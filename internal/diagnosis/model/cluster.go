@@ -112,6 +112,7 @@ func (c *Cluster) read(x *exchange, a *api) {
 	if x.Event.Exchange.Request.Missing > 0 || x.Undecoded != "" {
 		x.conn.obscured = true
 	}
+	x.findHoles()
 	if !a.bulky {
 		c.budget.Charge(2 * (x.Sent + x.Received)) // for the texts that the state takes from them
 	}

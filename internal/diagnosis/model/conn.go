@@ -30,6 +30,11 @@ type Conn struct {
 	invited  string    // the member id that the coordinator last offered
 	obscured bool      // a request could not be read as a whole
 	addrs    uint32    // that of the Cluster when Endpoint was set
+
+	lost        int64        // bytes that the capture lacks or has skipped
+	stale       time.Time    // when it last lacked a message, or a part of a response to Fetch
+	group       *Group       // that it was last used for
+	transaction *Transaction // likewise, at its coordinator
 }
 
 // Unanswered is the first request of a connection that got no response.
@@ -78,6 +83,7 @@ type Endpoint struct {
 	Silent       bool // the last attempt got no response, instead of a reset
 	Outages      bounded.History[*Outage]
 	Pauses       bounded.History[*Pause]
+	Deposed      time.Time // the last time of Node.Deposed at which its node was still unknown
 
 	closed     time.Time // when it last closed a connection
 	quiet      Period    // the last long time without responses
@@ -224,6 +230,8 @@ func (c *Cluster) unanswered(x *exchange) {
 		return
 	case x.lacksResponse(), info.Forged != "": // the other end takes the connection for closed
 		return
+	case x.API == "Produce" && x.Missing > 0 && !x.request().Get("Acks").Exists(): // it may need no response
+		return
 	}
 	conn.gaveUp = true
 	isAnonymous := info.Complete && info.SASL == nil
@@ -267,6 +275,9 @@ func (c *Cluster) Ended(info *capture.Conn) {
 	if conn := c.conns.Peek(info.Number); conn != nil {
 		if conn.opener != nil && info.ClosedBy != "" {
 			conn.opener.Open--
+		}
+		if info.Holes+info.Skipped > conn.lost {
+			conn.lacks(info.Last)
 		}
 		c.cuts(conn.Client, info)
 		c.closes(conn.Client, info, conn.served)

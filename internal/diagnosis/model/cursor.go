@@ -280,6 +280,9 @@ func (c *Cluster) offsetCommit(x *exchange) {
 	}
 	c.hears(x, g)
 	request, response := x.Message(false), x.Message(true)
+	if x.Missing > 0 { // the result for a partition can be in that part
+		g.lacked = x.Seen.At
+	}
 	if x.client.unnamed.first != "" {
 		c.inferName(x, request)
 	}

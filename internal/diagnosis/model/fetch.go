@@ -95,7 +95,11 @@ func (c *Cluster) fetch(x *exchange) {
 // fetched notes the time of a Fetch, if its result is known to be a success.
 func (x *exchange) fetched() {
 	x.client.LastFetch = Seen{}
-	if !x.answered() || x.Failed() || x.Event.Exchange.Response.Missing > 0 {
+	if x.Event.Exchange.Response.Missing > 0 {
+		x.conn.stale = x.Seen.At
+		return
+	}
+	if !x.answered() || x.Failed() {
 		return
 	}
 	x.client.LastFetch = x.Seen
@@ -193,7 +197,7 @@ func (c *Cluster) deliver(x *exchange, p *Partition, r *subject.Partition) {
 	}
 	if !u.Delivered.Known() {
 		u.began.End = max(u.began.End, r.End) // the end may have been unknown
-	} else if from < u.Delivered.V {
+	} else if max(from, b.First.BaseOffset) < u.Delivered.V { // the capture can lack the request with a later position
 		c.repeat(x, u, from, r.Records)
 	}
 	if from != u.Delivered.V {

@@ -51,6 +51,9 @@ type Group struct {
 	pending      bounded.History[Change]        // since the last rebalance
 	lacksOffsets bool                           // the response of Polled had errors for partitions
 	complete     bool                           // members has had the list of the leader
+	listed       int64                          // the generation of that list
+	generation   int64                          // the last one that a member has joined
+	lacked       time.Time                      // see Cursor.Doubted
 	sources      map[string]bounded.Set[string] // the topics of each subtopology of Kafka Streams
 }
 
@@ -129,7 +132,7 @@ func (g *Group) membersWhere(holds func(*Member) bool) (all []*Member) {
 
 // Deserted returns the member that left last, if the traffic has shown all members and none remains.
 func (g *Group) Deserted() *Member {
-	if !g.complete || len(g.members) > 0 {
+	if !g.isListed() || len(g.members) > 0 {
 		return nil
 	}
 	return g.Former.Last()
@@ -156,6 +159,7 @@ func (c *Cluster) groupIn(x *exchange) *Group {
 	}
 	g := c.group(x.Group[0])
 	x.client.joins(g)
+	x.conn.group = g
 	return g
 }
 
@@ -319,5 +323,8 @@ func (m *Member) lingers(x *exchange, id string) {
 	}
 }
 
-// HasAllMembers reports whether the group has members, and the traffic has shown the list of all.
-func (g *Group) HasAllMembers() bool { return g.complete && len(g.members) > 0 }
+// HasAllMembers reports whether the group has members, and the traffic has shown the list of all in this generation.
+func (g *Group) HasAllMembers() bool { return g.isListed() && len(g.members) > 0 }
+
+// isListed reports whether the list of members is current. The next leader can be a member that the traffic lacks.
+func (g *Group) isListed() bool { return g.complete && g.listed == g.generation }

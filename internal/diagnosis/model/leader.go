@@ -160,7 +160,10 @@ func (c *Cluster) served(x *exchange, p *Partition, code int16) {
 	if code != notLeader && code != fencedEpoch {
 		return
 	}
-	if n := c.NodeAt(x.conn.Endpoint); n != nil && (!p.Leader.Known() || slices.Contains(p.Replicas.V, n.ID)) {
+	n := c.NodeAt(x.conn.Endpoint)
+	if n == nil {
+		x.conn.Endpoint.Deposed = x.Seen.At
+	} else if !p.Leader.Known() || slices.Contains(p.Replicas.V, n.ID) {
 		c.mark(&n.Deposed, x.Seen.At)
 	}
 }

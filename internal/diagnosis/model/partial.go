@@ -3,6 +3,7 @@ package model
 import (
 	"bytes"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
@@ -53,6 +54,10 @@ func (x *exchange) covers(e extent) bool {
 
 // skim adds an exchange that its reader cannot use. It still shows that its member is alive.
 func (c *Cluster) skim(x *exchange) {
+	if strings.HasSuffix(x.API, "OffsetCommit") || x.API == "EndTxn" {
+		c.groupIn(x)
+		x.conn.lacks(x.Seen.At)
+	}
 	if x.API != "JoinGroup" && x.API != "LeaveGroup" && !strings.HasSuffix(x.API, "Heartbeat") {
 		return
 	}
@@ -68,6 +73,40 @@ func (c *Cluster) skim(x *exchange) {
 		c.hears(x, g)
 		g.rebalance(x, firstOf(x.response(), "GenerationId", "MemberEpoch").Int())
 	}
+}
+
+// findHoles notes if the capture lacks a message of an exchange, or bytes of its connection before it.
+func (x *exchange) findHoles() {
+	conn, info := x.conn, x.Event.Exchange.Conn
+	lost := info.Holes + info.Skipped
+	lacksMessage := x.Sent == 0 || !x.answered() && x.lacksResponse()
+	if lost > conn.lost || lacksMessage {
+		conn.lost = lost
+		conn.lacks(x.Seen.At)
+	}
+}
+
+// lacks adds that the capture lacks a message of the connection before a time. It can have been a commit, the end of a
+// transaction, or news in a fetch session.
+func (c *Conn) lacks(at time.Time) {
+	c.stale = at
+	if g := c.group; g != nil {
+		g.lacked = Later(g.lacked, at)
+	}
+	if t := c.transaction; t != nil {
+		t.Began, t.First = Seen{}, nil
+	}
+}
+
+// Doubted returns the last time at which a commit that the capture lacks can have moved the offset. It is zero if there is none.
+func (u *Cursor) Doubted() time.Time {
+	if u.Group == nil || !u.Group.lacked.After(u.Committed.At) {
+		return time.Time{}
+	}
+	if u.Position.Known() && max(u.Position.V, u.Delivered.V) <= u.Committed.V {
+		return time.Time{} // it had nothing to commit
+	}
+	return u.Group.lacked
 }
 
 // padding has the letters with which kscope redact begins the contents of a compressed batch, so that it

@@ -90,7 +90,7 @@ type Hold struct {
 
 // Until returns the last time at which the offset is known to have been held.
 func (h *Hold) Until() time.Time {
-	if h.Reader != nil && h.Reader.LastFetch.After(h.Last) {
+	if h.Reader != nil && h.Reader.LastFetch.After(h.Last) && !h.Reader.stale.After(h.Last) {
 		return h.Reader.LastFetch
 	}
 	return h.Last

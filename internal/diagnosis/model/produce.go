@@ -189,7 +189,7 @@ func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *s
 	}
 	doubt := code == withoutAResponse || InDoubt(code)
 	if b.First.ProducerID >= 0 {
-		c.sequence(x, w, b, base)
+		c.sequence(x, w, b, code, base)
 	} else if doubt || code == noError {
 		c.compare(x, w, sent, b, doubt)
 	}
@@ -198,7 +198,7 @@ func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *s
 
 // sequence compares sequence numbers on one connection. Retries repeat earlier ones. If frames
 // are missing from the capture, so can be batches.
-func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches, base int64) {
+func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches, code int16, base int64) {
 	first := &b.First
 	if first.BaseSequence < 0 {
 		return
@@ -208,7 +208,8 @@ func (c *Cluster) sequence(x *exchange, w *Writer, b *subject.Batches, base int6
 	sawAll := x.Event.Exchange.Conn.Skipped == 0 && !x.conn.obscured
 	// The batches between can have gone to another leader, which the capture lacks.
 	hasRoom := w.end > 0 && base-w.end >= int64(first.BaseSequence-w.next)
-	isGap := first.BaseSequence > w.next && !hasRoom
+	isJudged := code != withoutAResponse && code != notCaptured && code != notLeader
+	isGap := first.BaseSequence > w.next && isJudged && !hasRoom
 	if base >= 0 {
 		w.end = base + int64(b.Records)
 	}

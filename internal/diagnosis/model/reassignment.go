@@ -30,6 +30,22 @@ func (c *Cluster) listReassignments(x *exchange) {
 	}
 }
 
+// reassign adds the beginning of reassignments. The traffic can lack the replicas before them, so that any can be new.
+func (c *Cluster) reassign(x *exchange) {
+	c.administer(x)
+	if !x.succeeded() {
+		return
+	}
+	for t := range x.request().Get("Topics").Elements() {
+		for v := range t.Get("Partitions").Elements() {
+			p := c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int()))
+			if !p.Replicas.Known() {
+				own(c, &p.Trouble).added = Value[[]int32]{c.ids(nil, v.Get("Replicas")), x.Seen}
+			}
+		}
+	}
+}
+
 // adds sets the replicas that a reassignment adds. An earlier response can have made them seem to be missing.
 func (p *Partition) adds(replicas []int32, s Seen) {
 	p.added = Value[[]int32]{replicas, s}

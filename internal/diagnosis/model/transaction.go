@@ -64,6 +64,7 @@ func (c *Cluster) initProducer(x *exchange) {
 		return
 	}
 	t := c.transaction(x.Transaction[0])
+	x.conn.transaction = t
 	if !isNew {
 		c.refuses(x, t, int16(x.request().Get("ProducerEpoch").Int()))
 	} else if !x.Failed() && x.answered() {
@@ -87,6 +88,7 @@ func (c *Cluster) transact(x *exchange) {
 		return
 	}
 	t := c.transaction(x.Transaction[0])
+	x.conn.transaction = t
 	c.refuses(x, t, int16(x.request().Get("ProducerEpoch").Int()))
 	switch {
 	case !x.succeeded():

@@ -33,10 +33,13 @@ func hasOffset(u *model.Cursor) bool {
 func hasOnlyPosition(u *model.Cursor) bool { return u.Committed.V < 0 && u.Position.Known() }
 
 // progress returns the committed offset of a group, or its position if it has never committed, and
-// since when it is there.
+// since when it is known to be there.
 func progress(u *model.Cursor) (offset int64, since time.Time) {
 	if hasOnlyPosition(u) {
 		return u.Position.V, u.Position.At
+	}
+	if at := u.Doubted(); !at.IsZero() {
+		return u.Committed.V, at
 	}
 	return u.Committed.V, u.Moved
 }
@@ -57,8 +60,23 @@ func waiting(u *model.Cursor) int64 {
 		records, _ := u.Records()
 		return records
 	}
+	if mayBeDone(u) {
+		return 0
+	}
 	offset, _ := progress(u)
 	return min(lagOf(u)-(u.Unread(offset)-offset), u.Partition.End.V-u.Partition.Start.V)
+}
+
+// mayBeDone reports whether a commit that the capture lacks can have ended the lag of a cursor.
+func mayBeDone(u *model.Cursor) bool {
+	at, end := u.Doubted(), u.Partition.End.V
+	if at.IsZero() {
+		return false
+	}
+	if age, _ := u.Partition.Age(end-1, at); age == 0 {
+		return false // records have arrived since
+	}
+	return !u.Position.Known() || max(u.Position.V, u.Delivered.V)+markers >= end
 }
 
 // deleted adds a sentence if the log starts after offsets that a group has committed.

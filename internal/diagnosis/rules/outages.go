@@ -35,7 +35,7 @@ func (q *outageSearch) all() []*outage {
 		q.addAbsences()
 	}
 	for _, o := range q.outages {
-		o.planned = o.pause == nil && o.wasPlanned()
+		o.planned = o.pause == nil && q.wasPlanned(o)
 		if !o.planned && o.pause == nil && q.predate(o) {
 			continue
 		}

@@ -31,7 +31,8 @@ var authenticationExpired = &rule{
 // saslSession is the last authentication of a connection.
 type saslSession struct {
 	began   time.Time
-	version int // of SaslAuthenticate
+	version int   // of SaslAuthenticate
+	lost    int64 // bytes of the connection that the capture lacked by then
 }
 
 func watchAuthenticationExpired(_ *Report, t *tally) watcher {
@@ -43,7 +44,7 @@ func watchAuthenticationExpired(_ *Report, t *tally) watcher {
 		case e.API == "SaslHandshake": // it begins the next one
 		case e.API == "SaslAuthenticate", e.Exchange.Token:
 			s, _ := sessions.At(e.Conn)
-			*s = saslSession{e.End(), e.Version}
+			*s = saslSession{e.End(), e.Version, e.Exchange.Conn.Holes + e.Exchange.Conn.Skipped}
 		default:
 			if why := sessions.Get(e.Conn).endedBefore(e); why != "" {
 				e.hit(t, why)
@@ -58,6 +59,9 @@ func (s *saslSession) endedBefore(e *event) string {
 		return "" // the capture lacks its beginning
 	}
 	c := e.Exchange.Conn
+	if c.Holes+c.Skipped > s.lost {
+		return "" // it can lack the next authentication
+	}
 	age, lifetime := e.At.Sub(s.began), c.SASL.Lifetime
 	isDropped := e.Outcome == string(exchange.Lost) && c.ClosedBy == capture.Broker && c.Closed.Sub(e.End()).Abs() < sessionDrop
 	isLate := age > lifetime+sessionSlack

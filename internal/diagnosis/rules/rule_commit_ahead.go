@@ -24,8 +24,8 @@ var commitAhead = &rule{
 func findCommitAhead(q *inquiry) {
 	isAhead := func(r *audit.Reading) bool {
 		v := &r.Commits.Ahead
-		isSeen := r.IsComplete(model.Period{From: v.First, To: v.Last}) && !q.report.book.WasLossy(v.First) // or a whole connection can be missing
-		return v.Count > 0 && isSeen
+		isSeen := r.IsComplete(model.Period{From: r.Commits.Fetched, To: v.Last})
+		return v.Count > 0 && isSeen && !q.report.book.WasLossy(v.First) // or a whole connection can be missing
 	}
 	for _, same := range readings.of(q) {
 		all := where(same, isAhead)

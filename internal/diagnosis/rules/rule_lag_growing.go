@@ -12,6 +12,7 @@ const (
 	growthTime            = 8 * time.Second
 	growthRecords         = 10
 	growthPace    percent = 90 // that the group reads at most, of what is written
+	growthShare   percent = 10 // of the rise, with which it begins, and which its second half has at least
 	growthPeak    percent = 90 // of the highest lag, that remains at the last commit
 )
 

@@ -29,6 +29,9 @@ func watchMalformed(kind string) func(*Report, *tally) watcher {
 			if e.Undecoded != kind {
 				return // it has no such fault
 			}
+			if e.Exchange != nil && e.Exchange.Conn.Holes > 0 {
+				return // after a hole, bytes inside of a message can look like the beginning of one
+			}
 			what := "a frame without a header"
 			if e.IsRequest() {
 				what = fmt.Sprintf("%s v%d", e.API, e.Version)

@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -40,7 +41,7 @@ func findUnknownTopic(q *inquiry) {
 		if appeared && x.Longest < lasting {
 			continue // clients get this error whenever a topic is created
 		}
-		if roles.of(q).Topic(x.Topic).Is("streams") && (appeared || x.Longest < internalTopicsTime) {
+		if q.isOfStreams(x) && (appeared || x.Longest < internalTopicsTime) {
 			continue // Kafka Streams creates it when it assigns tasks, and one that is made by hand may not fit
 		}
 		text := "%s asks for %s, which does not exist"
@@ -63,6 +64,13 @@ func findUnknownTopic(q *inquiry) {
 		}
 		f.run("kafka-topics.sh", "--bootstrap-server="+x.Brokers[0], "--list")
 	}
+}
+
+// isOfStreams reports whether a failure is about an internal topic of Kafka Streams. Before the first rebalance,
+// only the client id shows the framework.
+func (q *inquiry) isOfStreams(x *model.Failure) bool {
+	all := roles.of(q)
+	return all.Topic(x.Topic).Is("streams") || all.Client(x.Client).Is("streams") && strings.HasSuffix(x.Topic, "-repartition")
 }
 
 // existsAfter reports whether the traffic shows a topic after a failure. The client may have asked another

@@ -26,13 +26,15 @@ const (
 )
 
 // wasPlanned reports whether the node of an outage shut down in order.
-func (o *outage) wasPlanned() bool {
+func (q *inquiry) wasPlanned(o *outage) bool {
 	n := o.node
 	if n == nil {
 		return false // nothing else is known about it
 	}
 	precedes := func(t time.Time) bool { return o.From.Sub(t) < shutdownTakes && t.Sub(o.From) < sameOutage }
-	silent, deposed := silentSince(n, o.From), slices.ContainsFunc(n.Deposed, precedes)
+	wasDeposed := func(e *model.Endpoint) bool { return precedes(e.Deposed) && q.NodeAt(e) == n }
+	deposed := slices.ContainsFunc(n.Deposed, precedes) || slices.ContainsFunc(q.Endpoints(), wasDeposed)
+	silent := silentSince(n, o.From)
 	quiet := o.From.Sub(silent)
 	switch {
 	case slices.ContainsFunc(n.Stopping, precedes):

@@ -23,7 +23,8 @@ func findGrowths(q *inquiry) map[*model.Cursor]*growth {
 	canGrow := func(u *model.Cursor) bool {
 		samples := u.TrendSamples()
 		isAlone := samples == 1 && u.Client == nil // it has no trend, and is part of no sum
-		return samples > 0 && !isAlone && hasOffset(u)
+		isCurrent := hasOffset(u) && u.Doubted().IsZero()
+		return samples > 0 && !isAlone && isCurrent
 	}
 	for _, read := range q.byReader(canGrow) {
 		for _, all := range groupBy(read, cursorClient) {
@@ -66,6 +67,9 @@ func (q *inquiry) jointGrowth(all []*model.Cursor, grown map[*model.Cursor]*grow
 // rise returns the last part of the history of some cursors in which their lag has grown, or nil. As in
 // Burrow, a consumer is fine as long as it reaches its usual lag again.
 func (q *inquiry) rise(all []model.Sample, of ...*model.Cursor) []model.Sample {
+	for len(all) > 1 && all[len(all)-1].Committed == all[len(all)-2].Committed {
+		all = all[:len(all)-1] // a group that stands still is not slow: it pauses, or has stalled
+	}
 	lowest := 0
 	for i, s := range all {
 		if s.Lag() <= all[lowest].Lag() {
@@ -101,10 +105,12 @@ func peakLag(all []model.Sample) int64 { return slices.Max(each(all, model.Sampl
 func (q *inquiry) grows(of []*model.Cursor, all []model.Sample) bool {
 	first, last, least := all[0], all[len(all)-1], q.atMost(growthTime)
 	read, written := last.Committed-first.Committed, last.End-first.End
-	if last.At.Sub(first.At) < least || read <= 0 {
+	risen := last.Lag() - first.Lag()
+	onset := slices.IndexFunc(all[1:], func(s model.Sample) bool { return growthShare.reached(s.Lag()-first.Lag(), risen) })
+	if last.At.Sub(all[max(onset, 0)].At) < least || read <= 0 {
 		return false // it is a burst, or a stall
 	}
-	if last.Lag() < first.Lag()+growthRecords || read*100 > written*int64(growthPace) {
+	if risen < growthRecords || read*100 > written*int64(growthPace) {
 		return false // the group nearly keeps up
 	}
 	// KafkaJS commits after a whole batch, so the slower it is, the fewer commits there are.
@@ -112,7 +118,7 @@ func (q *inquiry) grows(of []*model.Cursor, all []model.Sample) bool {
 		return false // two samples only show a large difference, and only at the real times of commits
 	}
 	middle := all[min(len(all)/2, len(all)-2)]
-	if last.Lag() <= middle.Lag() || !growthPeak.reached(last.Lag(), peakLag(all)) {
+	if !growthShare.reached(last.Lag()-middle.Lag(), risen) || !growthPeak.reached(last.Lag(), peakLag(all)) {
 		return false // the lag has stopped growing, or shrinks again
 	}
 	return slices.ContainsFunc(of, func(u *model.Cursor) bool {
