@@ -22,7 +22,8 @@
 // # Grades
 //
 // Each fault has regular expressions for the warnings of a report. They are model-labelled, and
-// were written without reading the rules. See [Verdict].
+// were written without reading the rules. See [Verdict]. [Sheet.GradeAll] also judges copies of a capture that
+// begin late, lack 2 % of the packets, or have truncated ones.
 //
 // # Captures
 //

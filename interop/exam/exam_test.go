@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/kscope/kscope/capture/pcap"
 )
 
 func TestPlan(t *testing.T) {
@@ -114,6 +116,31 @@ func TestGrade(t *testing.T) {
 		mustFail := c.want == Wrong || c.want == FalseAlarm || g.Miscounted
 		if text, passed := Summary([]Grade{g}); passed == mustFail {
 			t.Errorf("%s: passed is %t:\n%s", c.report, passed, text)
+		}
+	}
+}
+
+func TestGradeAll(t *testing.T) {
+	const warning, skips = `{"severity":"warning"}`, `{"severity":"error","rule":"records-skipped","text":"The group skipped records","records":%d}`
+	packets := slices.Repeat([]pcap.Packet{{Data: make([]byte, 100)}}, 8)
+	for _, c := range []struct {
+		fault, story, whole, truncated string
+		want                           Verdict
+		miscounted                     bool
+	}{
+		{"bursts", "r", "", "", Quiet, false},
+		{"bursts", "r", "", warning, FalseAlarm, false},
+		{"offsets-to-latest", "rssr", fmt.Sprintf(skips, 2), "", Right, false},
+		{"offsets-to-latest", "rssr", fmt.Sprintf(skips, 2), fmt.Sprintf(skips, 3), Right, true},
+	} {
+		g, err := sheet(c.fault, []byte(c.story)...).GradeAll(packets, func(p []pcap.Packet) ([]byte, error) {
+			if len(p[0].Data) < 100 {
+				return []byte(c.truncated), nil
+			}
+			return []byte(c.whole), nil
+		})
+		if err != nil || g.Verdict != c.want || g.Miscounted != c.miscounted {
+			t.Errorf("%v: got %v and error %v", c, g, err)
 		}
 	}
 }

@@ -30,6 +30,8 @@ type Grade struct {
 	Counts     []string // the truth and the report, for each class of which either has records
 	Miscounted bool
 	Reasons    []string // the warnings, and what is wrong with them
+
+	exaggerates bool // a count is too large
 }
 
 // finding is a line of kscope report -o json.
@@ -132,7 +134,7 @@ func (s *Sheet) compare(g *Grade, all []finding) (tooMany, tooFew bool) {
 		}
 		g.Counts = append(g.Counts, line)
 	}
-	g.Miscounted = tooMany || tooFew
+	g.Miscounted, g.exaggerates = tooMany || tooFew, tooMany
 	return tooMany, tooFew
 }
 

@@ -30,11 +30,14 @@ func (s *site) exam(t *testing.T) {
 			t.Errorf("%s: %v", c.Name(), err)
 			return
 		}
-		r := rules.New(codec, codec.Catalog.Latest())
-		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
-		var report bytes.Buffer
-		_ = finding.WriteJSON(&report, r.Findings()) // a buffer does not fail
-		if g, err := sheet.Grade(report.Bytes()); err != nil || g.Miscounted {
+		g, err := sheet.GradeAll(packets, func(packets []pcap.Packet) ([]byte, error) {
+			r := rules.New(codec, codec.Catalog.Latest())
+			(&synth.Recorder{Packets: packets}).Run(t, codec, r)
+			var report bytes.Buffer
+			err := finding.WriteJSON(&report, r.Findings())
+			return report.Bytes(), err
+		})
+		if err != nil || g.Miscounted {
 			t.Errorf("%v, error %v", g, err)
 		}
 	})

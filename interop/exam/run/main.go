@@ -159,13 +159,38 @@ func (o options) gradeAll(ctx context.Context, out io.Writer, names []string, pa
 }
 
 func (o options) gradeOne(ctx context.Context, s *exam.Sheet, capture string) (exam.Grade, error) {
-	var stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, o.kscope, "report", "-o", "json", "--", capture)
-	cmd.Stderr = &stderr
-	report, err := cmd.Output()
-	hasErrors := len(report) > 0 && cmd.ProcessState.ExitCode() == 1
-	if err != nil && !hasErrors {
-		return exam.Grade{}, fmt.Errorf("kscope report: %w: %s", err, &stderr)
+	packets, err := load(capture)
+	if err != nil {
+		return exam.Grade{}, err
 	}
-	return s.Grade(report)
+	return s.GradeAll(packets, func(packets []pcap.Packet) ([]byte, error) {
+		var stderr bytes.Buffer
+		cmd := exec.CommandContext(ctx, o.kscope, "report", "-o", "json", "-")
+		cmd.Stdin, cmd.Stderr = bytes.NewReader(synth.Pcap(packets)), &stderr
+		report, err := cmd.Output()
+		hasErrors := len(report) > 0 && cmd.ProcessState.ExitCode() == 1
+		if err != nil && !hasErrors {
+			return nil, fmt.Errorf("kscope report: %w: %s", err, &stderr)
+		}
+		return report, nil
+	})
+}
+
+func load(capture string) (packets []pcap.Packet, err error) {
+	data, err := os.ReadFile(capture)
+	if err != nil {
+		return nil, err
+	}
+	r, err := pcap.NewReader(bytes.NewReader(data))
+	for err == nil {
+		var p pcap.Packet
+		if err = r.Next(&p); err == nil {
+			p.Data = bytes.Clone(p.Data)
+			packets = append(packets, p)
+		}
+	}
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return packets, err
 }
