@@ -187,6 +187,9 @@ func (l *Log) end() int64 { return max(l.stored.End(), l.visible.highest) }
 
 // acknowledge adds a batch that a response has placed. It reports whether it is new, and not a retry.
 func (l *Log) acknowledge(b *Batch, x *exchange) bool {
+	if x.end.At.Before(l.Topic.Replaced.At) {
+		return true // it has waited behind a hole in the capture, and belongs to the former log
+	}
 	i := l.find(b.From)
 	if i < len(l.batches) && l.contradicts(i, b, x) {
 		l.truncate(b.From, x.end)

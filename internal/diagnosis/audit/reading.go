@@ -294,6 +294,11 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 		passed.To = min(passed.To, max(l.end(), r.Position.V))
 	}
 	missing := Ranges{passed}.without(r.delivered).without(l.aborted)
+	for _, other := range l.readings {
+		if r.Group == nil && other.Client == r.Client { // a capture that begins late shows its group only after a restart
+			missing = missing.without(other.delivered)
+		}
+	}
 	if l.Transactional && len(l.acked) > 0 && l.acked[0].From <= passed.From {
 		missing = missing.both(l.stored)
 	}
