@@ -75,3 +75,6 @@ func (r *Reading) IsAttached() bool { return r.stream.isOpen() }
 
 // IsRedirected reports whether the last response has sent the consumer to another broker.
 func (r *Reading) IsRedirected() bool { return r.stream != nil && r.stream.left }
+
+// AwaitsCommits reports whether the consumer reads only committed records.
+func (r *Reading) AwaitsCommits() bool { return !r.uncommitted }

@@ -73,6 +73,10 @@ func (f *entry) sayWriteBound(l *timing.Load) {
 	f.say("Requests in flight (%s) × records in each (%s) ÷ latency (%s) allow %s records/s",
 		perSecond(inFlight), perSecond(float64(l.Records)/float64(l.Count)), duration(meanOf(l, l.Latency)), recordRate(l))
 	f.sayParts("request", l)
+	if l.Records > 0 && 2*l.Commits >= l.Count {
+		f.Cause = "small-transactions"
+		f.say("%s of these %s are for transactions and commits, and have no records", number(l.Commits), count(l.Count, "request"))
+	}
 }
 
 // sayReadBound explains the rate of a consumer while records wait for it.

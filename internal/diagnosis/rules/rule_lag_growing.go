@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -62,6 +63,9 @@ func findLagGrowing(q *inquiry) {
 			f.say("At the last commit, the oldest record of %s had waited %s", u.Partition.Place, age)
 		}
 		f.borrows = true
+		if !slices.ContainsFunc(all, func(u *model.Cursor) bool { return 2*(u.Delivered.V-u.Committed.V) < lagOf(u) }) {
+			f.say("The consumer has already fetched most of them: they wait in its process, or it commits too low an offset")
+		}
 		q.sayBound(f, u.Client)
 		q.saySpares(f, u.Group)
 		q.seeLag(f, u.Group)

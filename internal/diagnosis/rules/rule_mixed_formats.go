@@ -12,7 +12,7 @@ import (
 // desertedTime is for how long a group must have had no members after it fetched a rare value.
 const desertedTime = 8 * time.Second
 
-const leastNulls = 50
+const leastSwitched = 50
 
 var mixedFormats = &rule{
 	name:     "mixed-formats",
@@ -22,39 +22,55 @@ var mixedFormats = &rule{
 	needs:    traffic.Messages,
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
-		"It is a notice if the last %v values are null, and none before them.", leastValues, usualShare, desertedTime, leastNulls),
+		"It is a notice if the last %v values have another format than all before them, or are null.", leastValues, usualShare, desertedTime, leastSwitched),
 	find: findMixedFormats,
 }
 
 func findMixedFormats(q *inquiry) {
 	for _, t := range q.Topics() {
-		usual, _ := usualFormat(t)
-		if usual == nil || strings.HasPrefix(t.Name, "__") {
-			continue // the topic has no usual format, or Kafka writes it
+		if strings.HasPrefix(t.Name, "__") {
+			continue // Kafka writes it
 		}
-		onlyNulls(q, t, usual)
-		for _, odd := range where(t.Formats, func(f *model.Format) bool { return f != usual }) {
-			stopped := byCommit.of(q)[record{odd.Place, odd.Offset}]
-			if conflicts(usual.Format, odd.Format) {
-				oddValue(q, t, odd, stopped)
-			} else if stopped != nil && q.failsAtCommit(stopped) {
-				f := oddValue(q, t, odd, stopped).in(stopped.Group)
-				f.Cause, f.client = "poison-record", stopped.Client
-				f.certain = stopped.Delivered.V > odd.Offset // otherwise it has not even seen the record
-			}
+		usual, _ := usualFormat(t)
+		found := len(q.found)
+		if usual != nil {
+			oddValues(q, t, usual)
+		}
+		if len(q.found) == found {
+			switched(q, t)
 		}
 	}
 }
 
-// onlyNulls adds a topic whose values have all become null.
-func onlyNulls(q *inquiry, t *model.Topic, usual *model.Format) {
-	last := t.Formats[len(t.Formats)-1]
-	if last.Kind != format.Empty || last.Count < leastNulls || usual.Last.Sub(last.First) > sameMoment {
+// oddValues adds the rare formats of a topic that consumers fail on.
+func oddValues(q *inquiry, t *model.Topic, usual *model.Format) {
+	for _, odd := range where(t.Formats, func(f *model.Format) bool { return f != usual }) {
+		stopped := byCommit.of(q)[record{odd.Place, odd.Offset}]
+		if conflicts(usual.Format, odd.Format) {
+			oddValue(q, t, odd, stopped)
+		} else if stopped != nil && q.failsAtCommit(stopped) {
+			f := oddValue(q, t, odd, stopped).in(stopped.Group)
+			f.Cause, f.client = "poison-record", stopped.Client
+			f.certain = stopped.Delivered.V > odd.Offset // otherwise it has not even seen the record
+		}
+	}
+}
+
+// switched adds a topic whose values have all got another format.
+func switched(q *inquiry, t *model.Topic) {
+	if len(t.Formats) != 2 {
 		return
 	}
-	f := q.add(&last.Evidence, last.Writer, "topic %s has got only empty or null values since %s", quoted(t.Name), clock(last.First))
-	f.Severity, f.Cause, f.Subject.Topic = notice, "only-tombstones", t.Name
-	f.say("The sample has %s of them, after %s that were %s", number(last.Count), number(usual.Count), formatText(usual.Format))
+	before, now := t.Formats[0], t.Formats[1]
+	if before.Count < leastValues || now.Count < leastSwitched || before.Last.Sub(now.First) > sameMoment {
+		return
+	}
+	f := q.add(&now.Evidence, now.Writer, "all values of topic %s are %s since %s", quoted(t.Name), formatText(now.Format), clock(now.First))
+	f.Severity, f.Cause, f.Subject.Topic = notice, "format-switched", t.Name
+	if now.Kind == format.Empty {
+		f.Cause = "only-tombstones"
+	}
+	f.say("The sample has %s of them, after %s that were %s", number(now.Count), number(before.Count), formatText(before.Format))
 }
 
 // oddValue adds a finding about the first value of a rare format. The cursor before it may be nil.

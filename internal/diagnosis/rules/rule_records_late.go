@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -46,6 +47,10 @@ func findRecordsLate(q *inquiry) {
 		if g != nil && slices.ContainsFunc(g.Rebalances, isDuring) {
 			f.say("The group rebalanced in that time")
 		}
+		if held := slices.Max(each(all, damaged.held)); 2*held >= latest(all).Longest {
+			f.Cause = "long-transactions"
+			f.say("It reads only committed records, and a transaction was open for %s", duration(held))
+		}
 	}
 }
 
@@ -68,4 +73,12 @@ func (d damaged) late() *audit.Late {
 		return &d.reading.Late
 	}
 	return &d.log.Late
+}
+
+// held returns the longest time for which a transaction has kept records from the consumer.
+func (d damaged) held() time.Duration {
+	if !d.reading.AwaitsCommits() {
+		return 0
+	}
+	return d.log.Partition.Longest.Span()
 }

@@ -83,6 +83,9 @@ func (l *Load) add(x *exchange, broker, busy time.Duration) {
 	if x.transit.RoundTrip >= l.longest {
 		l.Path, l.longest = x.conn.path, x.transit.RoundTrip
 	}
+	if x.API != "Produce" && x.API != "Fetch" {
+		l.Commits++
+	}
 	l.Records += int64(x.Records)
 	l.Bytes += int64(x.BatchBytes)
 	l.Latency += x.latency()
@@ -117,7 +120,6 @@ func (f *Flow) works(x *exchange, class Class, t *Totals) {
 	busy := latency + min(max(gap, -latency), 0)
 	isGated := gap > -reaction && gap < reaction+latency/50
 	if class == Commit {
-		f.Work.Commits++
 		f.commits(x, t)
 	} else {
 		isFresh := f.writes(x, gap, t)
