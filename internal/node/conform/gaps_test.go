@@ -96,3 +96,14 @@ func TestMissingValueNamesError(t *testing.T) {
 		t.Errorf("%s %s", r.Verdict, r.Words)
 	}
 }
+
+// TestForgottenMemberID has a coordinator that does not know the id that it has just offered.
+func TestForgottenMemberID(t *testing.T) {
+	const id = "groups.generation"
+	for times, want := range map[int]Verdict{mostJoins - 1: OK, mostJoins: Failed} {
+		rule := fault.Rule{API: "JoinGroup", Nth: 2, Every: 2, Times: times, Answer: "defaults", Error: "UNKNOWN_MEMBER_ID"}
+		if r := against(t, Options{Only: []string{id}, Write: true}, rule)[id]; r.Verdict != want {
+			t.Errorf("%d times: %s %s, want %s", times, r.Verdict, r.Words, want)
+		}
+	}
+}

@@ -211,14 +211,15 @@ func (m member) with(body object) object {
 // replace those of its JoinGroup.
 func (t *try) joinGroup(fields object) member {
 	t.findCoordinator(groupKey)
-	first := t.callGroup("JoinGroup", "ErrorCode", merge(joining(""), fields))
-	if fields != nil && first.errorName("ErrorCode") == "INVALID_SESSION_TIMEOUT" {
-		t.skip("the node does not allow the session timeout of the check")
+	r, invited := t.enter(fields)
+	// Whenever a topic is deleted, as by other checks, Kafka drops the groups without members and offsets,
+	// and the ids that it has offered for them. Clients then begin again.
+	for n := 1; n < mostJoins && invited && r.errorName("ErrorCode") == "UNKNOWN_MEMBER_ID"; n++ {
+		r, invited = t.enter(fields)
 	}
-	if t.running() && first.code("ErrorCode", "MEMBER_ID_REQUIRED", "NONE") == "NONE" {
-		return member{first.text("MemberId"), first.int("GenerationId")}
+	if !invited {
+		return member{r.text("MemberId"), r.int("GenerationId")}
 	}
-	r := t.callGroup("JoinGroup", "ErrorCode", merge(joining(first.text("MemberId")), fields))
 	r.noError("ErrorCode")
 	m := member{r.text("MemberId"), r.atLeast("GenerationId", 0)}
 	t.undo(func(t *try) { t.callGroup("LeaveGroup", "ErrorCode", m.with(nil)) })
@@ -232,6 +233,21 @@ func (t *try) joinGroup(fields object) member {
 		s.mismatch("Assignment", fmt.Sprintf("%q, as the leader sent it", assignment), fmt.Sprintf("%q", got))
 	}
 	return m
+}
+
+// mostJoins is the number of attempts to join a new group.
+const mostJoins = 4
+
+// enter returns the last response to a new member, and whether that had to ask for an id first.
+func (t *try) enter(fields object) (r *response, invited bool) {
+	first := t.callGroup("JoinGroup", "ErrorCode", merge(joining(""), fields))
+	if fields != nil && first.errorName("ErrorCode") == "INVALID_SESSION_TIMEOUT" {
+		t.skip("the node does not allow the session timeout of the check")
+	}
+	if t.running() && first.code("ErrorCode", "MEMBER_ID_REQUIRED", "NONE") == "NONE" {
+		return first, false
+	}
+	return t.callGroup("JoinGroup", "ErrorCode", merge(joining(first.text("MemberId")), fields)), true
 }
 
 // assignment is not in the format of consumers, because coordinators do not parse it.
