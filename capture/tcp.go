@@ -24,6 +24,8 @@ type Transit struct {
 
 // Interval is what TCP shows about a connection in about a second, or since its last packet before that.
 type Interval struct {
+	// Conn has a negative number if it uses TLS with a broker and the capture lacks the handshake. Nothing else
+	// reports such a connection.
 	Conn     *Conn
 	From, To time.Time
 	// Sent has the data of the client, and then that of the broker.

@@ -21,6 +21,7 @@ type watch struct {
 	handshake bool    // it has shown the round trip
 	opening   time.Duration
 	repeats   int32 // since the last exchange
+	stranger  *Conn // see Interval.Conn
 }
 
 // timed reports whether the capture has the packets that are only acknowledgements.
@@ -91,18 +92,39 @@ func (w *watch) half(s side, timed bool) time.Duration {
 	return d
 }
 
+// watched returns the description and the client of a connection that is Kafka's or can be, and otherwise nil.
+func (c *conn) watched() (*Conn, side) {
+	a, f := c.assembler, c.flow
+	if c.info != nil {
+		if c.state == kafka || c.info.TLS != nil && a.isBroker(c.info.Broker) {
+			return c.info, c.client
+		}
+		return nil, 0
+	}
+	client := c.guessClient()
+	broker := f.ends[client.other()].addr
+	if c.cause(client) != LateTLS || !a.isBroker(broker) {
+		return nil, 0
+	}
+	if f.watch.stranger == nil {
+		f.watch.stranger = &Conn{Number: -int(f.openedAt), Client: f.ends[client].addr, Broker: broker, First: f.opened, Unrecognized: true}
+	}
+	return f.watch.stranger, client
+}
+
 // report ends the interval of a connection that is Kafka's, or can be.
 func (c *conn) report(now instant, isLast bool) {
 	a, w := c.assembler, c.flow.watch
-	if w == nil || !w.genuine || c.info == nil {
+	if w == nil || !w.genuine {
 		return
 	}
-	if c.state != kafka && (c.info.TLS == nil || !a.isBroker(c.info.Broker)) {
+	info, client := c.watched()
+	if info == nil {
 		return
 	}
 	v := &a.interval
-	*v = Interval{Conn: c.info, From: w.from.time(), To: now.time(), Timed: a.timed(), Opening: w.opening}
-	for i, side := range [...]side{c.client, c.client.other()} {
+	*v = Interval{Conn: info, From: w.from.time(), To: now.time(), Timed: a.timed(), Opening: w.opening}
+	for i, side := range [...]side{client, client.other()} {
 		s, receiver := &w.senders[side], &w.senders[side.other()]
 		if s.full != 0 {
 			s.blocked(w.from, now)

@@ -123,6 +123,10 @@ func (r *batcher) exchange(x *capture.Exchange, weight int64) {
 
 func (r *batcher) ended(c *capture.Conn) {
 	r.add(c)
+	r.forget(c)
+}
+
+func (r *batcher) forget(c *capture.Conn) {
 	r.recent[uint8(c.Number)] = nil
 	delete(r.links, c)
 }
@@ -135,6 +139,9 @@ func (r *batcher) observed(v *capture.Interval) {
 	}
 	whole := *v
 	it.rare.interval = &whole
+	if v.Conn.Number < 0 { // its end is not reported
+		r.forget(v.Conn)
+	}
 }
 
 func (r *batcher) refused(a capture.Attempt) { r.add(nil).rare = &rare{attempt: &a} }

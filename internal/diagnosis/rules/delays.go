@@ -102,7 +102,12 @@ func (q *inquiry) onBroker(b *timing.Broker, v *model.Evidence, format string, a
 // sayNetwork adds what is known about the part of the network in the delays of a broker.
 func (q *inquiry) sayNetwork(f *entry, addr netip.AddrPort) {
 	for _, p := range pathsTo.of(q)[addr] {
-		if d, ok := p.RoundTrip(); ok {
+		d, ok := p.RoundTrip()
+		if ok && !p.Timed {
+			f.say("The round trip took %s at first, but the capture has no packets without data: a later delay in the network looks the same", duration(d))
+			return
+		}
+		if ok {
 			f.say("These times are without the network, whose round trip takes %s: they are those of the broker, or of a proxy before it", duration(d))
 			return
 		}

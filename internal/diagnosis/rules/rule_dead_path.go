@@ -46,12 +46,21 @@ func findDeadPath(q *inquiry) {
 			f.say("Nothing got through afterwards: the network is partitioned, a firewall drops the packets, or the machine of the %s is down",
 				receiverOf(all[0]))
 		}
+		if n := interruptions(all); n > 1 {
+			f.say("One connection was interrupted %s", times(n))
+		}
 		q.listParties(f, r)
 		if !slices.ContainsFunc(all, func(s *timing.Stall) bool { return s.Bytes > 0 }) && q.timeouts(r, v) == nil {
 			f.harmless()
 		}
-		f.see("capture", fmt.Sprintf("connection == %d", all[0].Conn))
+		f.seeStall(all[0])
 	})
+}
+
+// interruptions returns the most stalls of one direction of a connection.
+func interruptions(all []*timing.Stall) int {
+	same := groupBy(all, func(s *timing.Stall) [2]int { return [2]int{s.Conn, s.Way} })
+	return slices.Max(each(same, func(list []*timing.Stall) int { return len(list) }))
 }
 
 func receiverOf(s *timing.Stall) string { return [...]string{"broker", "client"}[s.Way] }

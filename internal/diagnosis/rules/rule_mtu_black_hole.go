@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -44,7 +43,7 @@ func findMTUBlackHole(q *inquiry) {
 		}
 		f.say("That is an MTU black hole: the path drops packets above its MTU, and does not tell the sender")
 		q.listParties(f, r)
-		f.see("capture", fmt.Sprintf("connection == %d", s.Conn))
+		f.seeStall(s)
 	})
 }
 

@@ -18,7 +18,7 @@ var recordsLate = &rule{
 	kind:      finding.Harm,
 	cause:     "records-late",
 	needs:     traffic.Messages,
-	follows:   []*rule{memberDied, slowFollower, slowBroker},
+	follows:   []*rule{memberDied, slowFollower},
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that.",
 		audit.Prompt, audit.LateAfter),

@@ -33,7 +33,8 @@ var slowBroker = &rule{
 	follows:  append([]*rule{nodeDown, brokerPauses, slowFollower}, networkFaults()...),
 	doc: doc("Without the network and waits by design, %v responses of one kind in %v take %v on average, or %v and %v times as long as "+
 		"those of other brokers or at other times; or single ones take as long as pauses. It is a notice unless they limit a client, "+
-		"take %v, or take %v and are slower than others.", slowResponses, slowSpell, slowMean, timing.Slow, slowerFactor, longDelay, 2*slowMean),
+		"take %v, or take %v and are slower than others. Requests to the controller count from %v.",
+		slowResponses, slowSpell, slowMean, timing.Slow, slowerFactor, longDelay, 2*slowMean, timing.LeastChange),
 	find: findSlowBroker,
 }
 
@@ -75,7 +76,7 @@ func findSlowBroker(q *inquiry) {
 	for _, other := range all[1:min(len(all), mostSlow+1)] {
 		f.say("Likewise, %s", q.slownessText(other))
 	}
-	if f.Cause != "slow-follower" && f.Cause != "network-delay" {
+	if f.Cause == "broker-busy" || f.Cause == "slow-coordinator" {
 		q.sayLoad(f, s.broker)
 		q.sayNetwork(f, s.broker.Addr)
 	}
@@ -89,7 +90,7 @@ func findSlowBroker(q *inquiry) {
 // isReplicated reports whether all slow requests have waited for other nodes too.
 func (s slowness) isReplicated() bool {
 	if s.spell != nil {
-		return !s.class.IsLocal() && s.class != timing.Login
+		return !s.class.IsLocal() && s.class < timing.Login
 	}
 	return !slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Local })
 }
@@ -166,7 +167,10 @@ var explainedDelays = &fact[[]model.Period]{func(q *inquiry) (all []model.Period
 }}
 
 func className(c timing.Class) string {
-	return [...]string{"Produce", "Produce with acks=all", "Fetch", "commits", "heartbeats", "metadata and offsets", "SASL authentication"}[c]
+	return [...]string{
+		"Produce", "Produce with acks=all", "Fetch", "commits", "heartbeats", "metadata and offsets",
+		"SASL authentication", "requests to the controller",
+	}[c]
 }
 
 func (q *inquiry) slownessText(s slowness) string {
@@ -175,6 +179,9 @@ func (q *inquiry) slownessText(s slowness) string {
 	}
 	if s.spell == nil {
 		return fmt.Sprintf("%s stalled %s for up to %s", q.brokerAt(s.broker.Addr), delayedAPIs(s.delays), duration(longestDelay(s.delays)))
+	}
+	if s.class == timing.Change {
+		return fmt.Sprintf("the controller is slow: changes of metadata at %s take %s", q.brokerAt(s.broker.Addr), duration(s.spell.Mean()))
 	}
 	return fmt.Sprintf("%s is slow: it takes %s for %s", q.brokerAt(s.broker.Addr), duration(s.spell.Mean()), className(s.class))
 }
@@ -202,6 +209,9 @@ func (q *inquiry) addSpell(s slowness) *entry {
 	switch s.class {
 	case timing.ReplicatedWrite:
 		q.sayReplication(f, b, spell)
+	case timing.Change:
+		f.Cause = "slow-controller"
+		f.say("They wait until a majority of the controllers has stored the change, and brokers only pass on those of clients")
 	case timing.Commit, timing.Heartbeat:
 		f.Cause = "slow-coordinator"
 		f.say("As their coordinator, the broker responds when the replicas of its internal topic have the change")

@@ -36,8 +36,8 @@ var slowLink = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mtuBlackHole, deadPath},
 	doc: doc("For %v, most acknowledgements of TCP (at least %v) take much longer than the fastest one, or most long messages "+
-		"(at least %v) arrive slowly. It is a notice unless that takes %v on average, requests time out, or it limits a client.",
-		queueTime, lateAcks, slowTransfers, harmfulDelay),
+		"(at least %v) arrive slowly; or single acknowledgements are %v late as often. It is a notice unless that takes %v on average, "+
+		"requests time out, or it limits a client.", queueTime, lateAcks, slowTransfers, timing.LeastDelay, harmfulDelay),
 	find: findSlowLink,
 }
 
@@ -54,6 +54,7 @@ func isTrickling(w *timing.Way) bool {
 }
 
 func findSlowLink(q *inquiry) {
+	q.addJitter()
 	for _, all := range congestions.of(q) {
 		p := all[0]
 		r, others := route(slices.SortedFunc(slices.Values(all), comparePaths)).beside(p)
@@ -79,6 +80,37 @@ func findSlowLink(q *inquiry) {
 	}
 }
 
+// addJitter adds the routes on which some packets are very late again and again, and that have no other fault.
+func (q *inquiry) addJitter() {
+	spikes := func(p *timing.Path) *timing.Spell {
+		return slices.MaxFunc([]*timing.Spell{p.Ways[0].Spikes.Worst(), p.Ways[1].Spikes.Worst()}, func(a, b *timing.Spell) int {
+			return cmp.Compare(a.N, b.N)
+		})
+	}
+	faulty := map[netip.Addr]bool{}
+	for _, p := range allPaths.of(q) {
+		if s, _ := slowestWay(p); s != nil || faultsOf(p) != nil {
+			faulty[p.Host], faulty[p.Broker.Addr()] = true, true
+		}
+	}
+	isUneven := func(p *timing.Path) bool {
+		return spikes(p).N >= lateAcks && !faulty[p.Host] && !faulty[p.Broker.Addr()]
+	}
+	for _, r := range routes(where(allPaths.of(q), isUneven)) {
+		s := spikes(r[0])
+		usual, _ := r[0].RoundTrip()
+		f := q.onRoute(r, &s.Evidence, "the network delay %s jumps to %s again and again", q.between(r), duration(s.Mean()))
+		f.say("In %s, TCP waited that long for an acknowledgement at least %s, and up to %s; the round trip can be %s",
+			duration(s.Span()), times(s.N), duration(s.Max), duration(usual))
+		f.say("A queue fills in bursts, or a whole machine stands still for moments")
+		q.listParties(f, r)
+		f.Cause = "network-delay"
+		if s.Mean() < harmfulDelay {
+			f.harmless()
+		}
+	}
+}
+
 // congestions are the slow paths, together if they have a machine and a time in common. That with the most bytes comes first.
 var congestions = &fact[[]route]{func(q *inquiry) (found []route) {
 	spells, at := map[*timing.Path]*timing.Spell{}, map[netip.Addr]route{}
@@ -90,10 +122,12 @@ var congestions = &fact[[]route]{func(q *inquiry) (found []route) {
 		}
 	}
 	weight := func(p *timing.Path) int64 {
-		if s := spells[p]; showsQueue(p) || s.Bytes >= s.N*longMessage {
-			return s.Bytes
+		s, way := slowestWay(p)
+		isVague := isLossy(p) && !isQueued(&p.Ways[way])
+		if isVague && s.Bytes < s.N*longMessage {
+			return 0
 		}
-		return 0
+		return s.Bytes
 	}
 	slices.SortStableFunc(slow, func(a, b *timing.Path) int { return cmp.Compare(weight(b), weight(a)) })
 	for _, first := range slow {
@@ -171,11 +205,13 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 			duration(s.Span()), row.SizeText(int64(w.Flight)), duration(usual), duration(s.Mean()))
 		return f
 	}
-	f.say("%s of %s on average took %s each from the first to the last byte, so the bandwidth limits them",
+	f.say("%s of %s on average took %s each from the first to the last byte",
 		count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
 	if usual >= farAway {
 		f.say("That is %s in each round trip of %s. If the link is faster, the TCP window (the socket buffer) is too small for this path",
 			row.SizeText(int64(s.Throughput()*usual.Seconds())), duration(usual))
+	} else {
+		f.say("The path is short, so the bandwidth limits them")
 	}
 	return f
 }

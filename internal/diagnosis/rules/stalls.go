@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -73,3 +74,10 @@ func longestStall(all []*timing.Stall) time.Duration {
 
 // passedSince returns the size of the largest segment that has gone the way of a stall since it began, or 0.
 func passedSince(s *timing.Stall) int { return s.Path.Ways[s.Way].LargestSince(s.From) }
+
+// seeStall adds the command for the connection of a stall, if that has exchanges.
+func (f *entry) seeStall(s *timing.Stall) {
+	if s.Client() != nil {
+		f.see("capture", fmt.Sprintf("connection == %d", s.Conn))
+	}
+}

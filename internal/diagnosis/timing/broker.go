@@ -21,8 +21,9 @@ const (
 	Heartbeat
 	Lookup // of metadata and offsets
 	Login
-	// Classes is their number. Requests without one take their time by design, or once: they create
-	// topics, or wait for members or for a coordinator to load.
+	Change // of the metadata, which needs the controller
+	// Classes is their number. Requests without one take their time by design, or once: they
+	// wait for members or for a coordinator to load.
 	Classes
 )
 
@@ -34,6 +35,9 @@ const (
 	Slow = 50 * time.Millisecond
 	// LeastDelay is the time from which it is a Delay.
 	LeastDelay = 400 * time.Millisecond
+
+	// LeastChange replaces Slow for the class Change.
+	LeastChange = 2 * time.Second
 
 	maxDelays    = 64
 	maxFollowers = 16
@@ -88,6 +92,8 @@ func (x *exchange) class() Class {
 		return Lookup
 	case "SaslAuthenticate":
 		return Login
+	case "CreateTopics", "DeleteTopics", "CreatePartitions", "AlterConfigs", "IncrementalAlterConfigs", "BrokerHeartbeat", "AlterPartition":
+		return Change
 	}
 	return Classes
 }
@@ -144,11 +150,12 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 	if class == Classes || own == 0 || len(x.Error) > 0 {
 		return // errors have their own rules, and some are delayed on purpose
 	}
-	b.Times[class].sample(own, own >= Slow, x.end)
-	if own >= Slow {
+	isSlow := own >= Slow && (class != Change || own >= LeastChange)
+	b.Times[class].sample(own, isSlow, x.end)
+	if isSlow {
 		b.Crowd.open(x.end.At)
 	}
-	if own < LeastDelay || class == Login {
+	if own < LeastDelay || class >= Login {
 		return
 	}
 	d := b.delay(model.Period{From: now.Add(-own), To: now})
@@ -166,6 +173,9 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 func (b *Broker) follows(x *exchange) {
 	c := x.conn
 	if x.API != "Fetch" {
+		if x.class() == Change {
+			b.Times[Change].sample(x.Service, x.Service >= LeastChange, x.end)
+		}
 		return
 	}
 	if !c.hasFollower {

@@ -70,6 +70,8 @@ type Way struct {
 	Flight int
 	// Peak is the most bytes in a second that were acknowledged during peakTime of late acknowledgements.
 	Peak float64
+	// Spikes are the intervals in which an acknowledgement was LeastDelay later than the fastest one.
+	Spikes Trend
 	// Transfers are the times from the first to the last byte of long messages.
 	Transfers Trend
 	// Blocked are the times in which the receiver did not read, on a connection of BlockedClient, which may be nil.
@@ -188,6 +190,9 @@ func (w *Way) add(s *capture.Sending, v *capture.Interval) {
 	}
 	if s.Acks > 0 {
 		w.Acks.add(Sum{int64(s.Acks), s.Delay, s.Longest, s.Delivered, s.Busy}, int64(s.Late), model.Seen{At: v.To})
+	}
+	if s.Late > 0 && s.Longest >= w.fastest+LeastDelay {
+		w.Spikes.add(one(s.Longest), 1, model.Seen{At: v.To})
 	}
 	if 2*s.Late > s.Acks {
 		w.queues(s)
