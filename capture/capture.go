@@ -48,6 +48,8 @@ type Conn struct {
 	InResponse bool // the connection ended inside a response
 	// InRequest is the size of the request inside of which the connection ended, or 0.
 	InRequest int
+	// ResponseSize is the size of the response inside of which the connection ended, or 0.
+	ResponseSize int
 	// Forged is the end that goes on with this connection after a reset in its name, which something else must
 	// have sent. The packets before that reset are another Conn. It is set like ClosedBy.
 	Forged Party
@@ -64,6 +66,9 @@ type Conn struct {
 	// Foreign reports that the connection, or its plaintext, has another protocol than Kafka's. It is
 	// set when the connection ends.
 	Foreign bool
+	// ClientProtocol and BrokerProtocol describe the first bytes of each end if they are those of another
+	// known protocol, such as HTTP.
+	ClientProtocol, BrokerProtocol string
 	// ClientBytes and BrokerBytes are the bytes that each end has sent. They are set when the
 	// connection ends.
 	ClientBytes, BrokerBytes int64

@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/frame"
+	protocols "github.com/kscope/kscope/internal/foreign"
 	"github.com/kscope/kscope/message"
 )
 
@@ -47,6 +48,8 @@ type stream struct {
 	chunk      int       // length of the current chunk
 	aligned    bool      // the search has found a frame at the beginning of a chunk
 	look       look      // of the first bytes
+	begun      bool      // it has had bytes
+	protocol   string    // describes the first ones if they are not Kafka's
 
 	// While the protocol is unknown:
 	candidates []candidate
@@ -81,10 +84,14 @@ func (c *conn) data(s side, b []byte, at time.Time) {
 
 // add continues a stream with bytes that were captured between two times.
 func (c *conn) add(s side, b []byte, first, last time.Time) {
+	t := &c.streams[s]
+	if !t.begun && t.solid && protocols.IsProtocol(b) {
+		t.protocol = protocols.Describe(b)
+	}
+	t.begun = true
 	if c.state == foreign {
 		return
 	}
-	t := &c.streams[s]
 	c.unused += int64(len(b))
 	if c.state == unknown && !c.recognize(s, b) {
 		return
@@ -192,6 +199,10 @@ func (c *conn) end() {
 func (c *conn) conclude() {
 	f, broker := c.flow, &c.flow.ends[c.client.other()]
 	c.info.Holes = f.ends[0].holes + f.ends[1].holes
+	c.info.ClientProtocol, c.info.BrokerProtocol = c.streams[c.client].protocol, c.streams[c.client.other()].protocol
+	if t := &c.streams[c.client.other()]; t.solid && !t.Between() {
+		c.info.ResponseSize = t.Size()
+	}
 	c.info.ClientBytes, c.info.BrokerBytes = f.ends[c.client].sent, broker.sent
 	c.info.OneWay, c.info.InResponse = broker.missed && !broker.seen, !c.streams[c.client.other()].Between()
 	if t := &c.streams[c.client]; t.solid && !t.Between() {
@@ -255,7 +266,7 @@ func (c *conn) request(m *exchange.Message) {
 func (c *conn) done(x *exchange.Exchange) {
 	a := c.assembler
 	a.Stats.Exchanges++
-	c.info.SASL = c.pairer.Authentication()
+	c.info.SASL, c.info.BrokerProtocol = c.pairer.Authentication(), c.streams[c.client.other()].protocol
 	c.info.Holes = c.flow.ends[0].holes + c.flow.ends[1].holes
 	c.info.Skipped, c.info.ClientSkipped = c.streams[0].Skipped()+c.streams[1].Skipped(), c.streams[c.client].Skipped()
 	e := &a.exchange

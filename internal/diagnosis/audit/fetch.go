@@ -31,6 +31,19 @@ const (
 	readCommitted    = 1
 )
 
+// AtOnce is a time that is too short for the timeout of a request.
+const AtOnce = 500 * time.Millisecond
+
+// interrupt adds a response during which the connection has ended.
+func (t *Troubles) interrupt(x *exchange, info *capture.Conn) {
+	t.Interrupted.Add(x.end, 1)
+	t.GaveUp = info.ClosedBy == capture.Client
+	if t.GaveUp && info.Closed.Sub(x.At) < AtOnce {
+		t.Rejected++
+		t.RejectedSize = info.ResponseSize
+	}
+}
+
 func (b *Book) fetch(x *exchange) {
 	c, response := x.conn, x.Message(true)
 	if x.client.IsNode {
@@ -48,8 +61,7 @@ func (b *Book) fetch(x *exchange) {
 	}
 	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse && info.ClosedBy != "" {
 		for _, s := range c.streams {
-			s.reading.own().Interrupted.Add(x.end, 1)
-			s.reading.GaveUp = info.ClosedBy == capture.Client
+			s.reading.own().interrupt(x, info)
 		}
 	}
 	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
@@ -222,6 +234,7 @@ func (r *Reading) answer(s *stream, next int64, p *subject.Partition, x *exchang
 		r.frontier, r.Received, s.next = max(r.frontier, next), x.end, next
 		if r.Starved.Count+r.Interrupted.Count > 0 {
 			r.Starved, r.Interrupted = model.Evidence{}, model.Evidence{}
+			r.Rejected = 0
 		}
 		r.trim()
 		return

@@ -58,6 +58,9 @@ type Troubles struct {
 	// during which the connection ended. GaveUp reports that the consumer closed the last one.
 	Starved, Interrupted model.Evidence
 	GaveUp               bool
+	// Rejected is the number of the interrupted ones that it gave up within AtOnce, and RejectedSize the size of the last of them.
+	Rejected     int64
+	RejectedSize int
 	// Visit is the last time in which another consumer committed, before the former one went on.
 	Visit                  Visit
 	undoneTo               int64   // the offset in undone

@@ -23,6 +23,7 @@ type Cause struct {
 	decider string
 
 	meaning     string
+	responses   []string // "ERROR in API"
 	remedies    []remedy // the first is the general one
 	hints       []hint
 	next, shows string
@@ -52,6 +53,16 @@ func (c *Catalog) ByID(id string) (Cause, bool) { return c.data().find(c.data().
 // ForError returns the usual cause of the Kafka error with the given name, such as
 // FENCED_INSTANCE_ID. Not every error has one.
 func (c *Catalog) ForError(name string) (Cause, bool) { return c.data().find(c.data().errors, name) }
+
+// ForResponse is like ForError for an error in a response of an API, in which it can mean something else.
+func (c *Catalog) ForResponse(name, api string) (Cause, bool) {
+	for _, key := range []string{name + " in " + api, name + " in responses"} {
+		if found, ok := c.ForError(key); ok {
+			return found, true
+		}
+	}
+	return c.ForError(name)
+}
 
 // Meaning returns what happens and why, with the settings of a library.
 func (c Cause) Meaning(l Library) string { return c.settings.names(l, nil).replace(c.meaning, false) }

@@ -20,6 +20,7 @@
 //	  next: a command that shows more; ADDR, GROUP and TOPIC stand for their values
 //	  shows: what the command prints, continuing "It shows"
 //	  errors: the names of the Kafka errors of which this is the usual cause
+//	  errors in API...: the same for responses of these APIs, or for all "responses", whatever they mean in logs
 //	  follows: the ids of the causes of which this one can be an effect
 //	  harmless: yes, if this is part of normal operation unless it persists
 //	  transient: yes, if clients report this a few times while a topic or group is created

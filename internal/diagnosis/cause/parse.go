@@ -144,7 +144,7 @@ func (t *tables) addCause(e facts.Entry) error {
 	if _, ok := t.ids[c.ID]; ok {
 		return e.Errorf("%s is defined twice", c.ID)
 	}
-	for _, name := range c.Errors {
+	for _, name := range slices.Concat(c.Errors, c.responses) {
 		if other, ok := t.errors[name]; ok {
 			return e.Errorf("%s already has the cause %s", name, t.causes[other].ID)
 		}
@@ -162,6 +162,8 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 		return t.addRemedy(c, strings.Fields(rest), f)
 	case "risk":
 		return addRisk(c, strings.Fields(rest), f)
+	case "errors":
+		return c.addErrors(strings.Fields(rest), f)
 	case "hint":
 		c.hints = append(c.hints, hint{rest, f.Text})
 		return nil
@@ -175,8 +177,6 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 		c.next = f.Text
 	case "shows":
 		c.shows = f.Text
-	case "errors":
-		c.Errors = strings.Fields(f.Text)
 	case "follows":
 		c.Follows = strings.Fields(f.Text)
 	case "harmless":
@@ -194,6 +194,23 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 		c.Unlogged = f.Text == "yes"
 	default:
 		return f.Errorf("unknown key %q", f.Key)
+	}
+	return nil
+}
+
+// addErrors adds a field whose key is "errors" and some words.
+func (c *Cause) addErrors(words []string, f facts.Field) error {
+	if len(words) == 0 {
+		c.Errors = strings.Fields(f.Text)
+		return nil
+	}
+	if words[0] != "in" || len(words) == 1 {
+		return f.Errorf(`expected "errors in API..."`)
+	}
+	for _, api := range words[1:] {
+		for name := range strings.FieldsSeq(f.Text) {
+			c.responses = append(c.responses, name+" in "+api)
+		}
 	}
 	return nil
 }

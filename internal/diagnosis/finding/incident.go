@@ -43,8 +43,10 @@ func incident(all []Finding) Incident {
 	in.Severity = all[0].Severity
 	shown := []int{i}
 	for i > 0 {
-		isCause := func(f Finding) bool { return f.Rule == all[i].EffectOf }
-		i = max(slices.IndexFunc(all[:i], isCause), 0)
+		if len(shown) > 1 && all[i].EffectOf == all[i].Rule {
+			break // that is the same problem of another client or topic
+		}
+		i = causeOf(all, i)
 		in.Causes, shown = append(in.Causes, all[i]), append(shown, i)
 	}
 	for i := range all {
@@ -53,6 +55,24 @@ func incident(all []Finding) Incident {
 		}
 	}
 	return in
+}
+
+// causeOf returns the index of the cause of a finding. Among those of one rule, it prefers the same client and topic.
+func causeOf(all []Finding, effect int) int {
+	e, best, most := &all[effect], 0, 0
+	for i := range all[:effect] {
+		f, score := &all[i], 1
+		if f.Subject.Client == e.Subject.Client {
+			score += 2
+		}
+		if f.Subject.Topic == e.Subject.Topic {
+			score++
+		}
+		if f.Rule == e.EffectOf && score > most {
+			best, most = i, score
+		}
+	}
+	return best
 }
 
 // lead returns the index of the finding by which an incident is shown: the worst damage, or else
@@ -148,16 +168,20 @@ func (in *Incident) Block(excerpts bool) Block {
 		explain(Cause, first)
 	}
 	in.addEffects(&b)
-	// Damage has a remedy of its own: the setting that allowed it.
-	var risky []risk.Step
-	if in.Kind == Damage {
-		b.Add(Fix, in.Remedy)
-		risky = in.Risky
+	b.Add(Fix, first.Remedy)
+	if in.Kind == Damage { // it has a remedy of its own: the setting that allowed it
+		b.AddRemedy(unsaid(in.Remedy, first.Remedy), in.Risky)
 	}
-	b.AddRemedy(first.Remedy, slices.Concat(risky, first.Risky))
+	b.AddRemedy("", first.Risky)
 	b.Add(See, in.Commands...)
 	b.Add(See, first.Commands...)
 	return b
+}
+
+// unsaid returns the sentences of a text that an earlier one lacks.
+func unsaid(text, earlier string) string {
+	isSaid := func(sentence string) bool { return strings.Contains(earlier, strings.TrimSpace(sentence)) }
+	return strings.TrimSpace(strings.Join(slices.DeleteFunc(strings.SplitAfter(text, ". "), isSaid), ""))
 }
 
 func (in *Incident) addEffects(b *Block) {

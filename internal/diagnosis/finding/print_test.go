@@ -49,8 +49,8 @@ func TestDamageComesFirstAndAdviceLast(t *testing.T) {
         Broker 2 is down  [down]
         It refused 3 connections.
   Also  Requests failed  [failing]
-  Fix   Set acks=all.
-        Start it.
+  Fix   Start it.
+        Set acks=all.
   See   kscope records a.pcap
 
 General advice, not a cause:
@@ -123,8 +123,8 @@ func TestRiskyStepsFollowAllHarmlessOnes(t *testing.T) {
 		Rule: "skipped", Kind: finding.Damage, Severity: finding.Error, EffectOf: "down", Remedy: "Commit.",
 		Risky: []risk.Step{{Risks: []risk.Kind{risk.Duplicates}, Text: "Go back."}},
 	}
-	const want = `  Fix   Commit.
-        Start it.
+	const want = `  Fix   Start it.
+        Commit.
   Risky Can create duplicates: Go back.
         Can lose data and stop a service: Format it.
 `

@@ -176,6 +176,12 @@ func (e *Endpoint) works(s Seen) {
 	}
 }
 
+// Responds reports whether an address has responded to a request.
+func (c *Cluster) Responds(addr netip.AddrPort) bool {
+	e := c.endpoints.Peek(endpointKey{addr: addr})
+	return e != nil && e.Responses.Count > 0
+}
+
 // outage returns the outage that has not ended, or nil.
 func (e *Endpoint) outage() *Outage {
 	if o := e.Outages.Last(); o != nil && o.To.IsZero() {
@@ -226,7 +232,7 @@ func (c *Cluster) unanswered(x *exchange) {
 	switch {
 	case conn.gaveUp: // brokers respond in order, so only the first one tells something
 		return
-	case x.Event.Exchange.InvalidSize, info.NeedsTLS: // the broker did not take it for a request
+	case x.Event.Exchange.InvalidSize, info.NeedsTLS, info.BrokerProtocol != "": // the broker did not take it for a request
 		return
 	case x.lacksResponse(), info.Forged != "": // the other end takes the connection for closed
 		return

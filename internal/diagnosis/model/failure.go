@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -26,6 +27,10 @@ type Failure struct {
 	Message    string              // of the broker; "" if it sent none
 	Largest    int                 // size of the largest batch that was refused
 	Records    int64               // in the refused batches
+	Version    int                 // of the last request
+	Timeout    time.Duration       // that the last Produce allowed for the replication
+	// Intact and Damaged count the batches that were refused as corrupt, by their checksum in the traffic.
+	Intact, Damaged int64
 
 	// Recovered reports that a request like the last failed one has succeeded since.
 	Recovered bool
@@ -99,6 +104,10 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 		refused := r.of(p.Topic, p.Partition)
 		f.Largest = max(f.Largest, refused.largest)
 		f.Records += int64(refused.records) * x.Weight
+		f.Timeout = milliseconds(x.request().Get("TimeoutMs"))
+		if name == "CORRUPT_MESSAGE" {
+			f.verify(r.records(p.Topic, p.Partition))
+		}
 	}
 	if f.last == x.serial { // an exchange counts once, however many partitions have the error
 		return
@@ -118,10 +127,23 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 		f.api, f.Recovered = x.API, false
 		f.watch()
 	}
-	f.last, f.part = x.serial, p.Partition
+	f.last, f.part, f.Version = x.serial, p.Partition, x.Version
 	f.Longest = max(f.Longest, x.Seen.At.Sub(f.since))
 	if f.Message == "" && x.API != "SaslAuthenticate" { // brokers repeat parts of invalid tokens
 		f.Message = errorMessage(x)
+	}
+}
+
+// verify compares the checksum of the first batch in some bytes, if they have all of it.
+func (f *Failure) verify(data []byte) {
+	var h record.Batch
+	ok := h.ReadHeader(data)
+	switch {
+	case !ok, h.Size > int64(len(data)), h.Size < int64(record.LeastSize(h.Magic)):
+	case record.Checksum(data[:h.Size]) == h.CRC:
+		f.Intact++
+	default:
+		f.Damaged++
 	}
 }
 

@@ -42,7 +42,7 @@ func (c *Cluster) reveal(id []byte, name string, partitions int) {
 	if old == nil || old.Name == name || old.revealed {
 		return
 	}
-	old.revealed, c.topic(name).Inferred = true, false
+	old.revealed, old.Named, c.topic(name).Inferred = true, name, false
 	for i := range int32(partitions) {
 		p := c.partitions.Peek(Place{old.Name, i})
 		switch {

@@ -47,6 +47,7 @@ type results struct {
 	x      *exchange
 	parts  map[Place]result   // nil before the first use
 	errors map[[2]string]bool // topic and error
+	sent   map[Place][]byte   // the records in the request; nil before the first use
 }
 
 // result is what both messages have about a partition.
@@ -64,6 +65,19 @@ func (r *results) of(topic string, partition int) result {
 		}
 	}
 	return r.parts[Place{topic, int32(partition)}]
+}
+
+// records returns the batches that the request has for a partition. Rows have none.
+func (r *results) records(topic string, partition int) []byte {
+	if r.sent == nil && r.x.Event.Exchange != nil {
+		r.sent = map[Place][]byte{}
+		m := r.x.Message(false)
+		for i := range m.Partitions {
+			p := &m.Partitions[i]
+			r.sent[Place{r.x.TopicName(&m.Topics[p.Topic]), p.Index}] = p.Records
+		}
+	}
+	return r.sent[Place{topic, int32(partition)}]
 }
 
 func (r *results) add(p *row.Part) {

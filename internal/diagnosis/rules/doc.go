@@ -22,9 +22,9 @@
 // # Incidents
 //
 // A rule names the rules that it can follow from. A finding becomes an effect of such a cause if
-// both have a subject in common, or if the cause is a node that was down at that time. An incident
-// has the severity of its worst finding. The exception is a node that was stopped in order: the
-// warnings that it causes are expected.
+// both have a subject in common, or if the cause is a node that was down at that time. The same
+// error of several clients for one group or topic is one incident. An incident has the severity of its
+// worst finding. The exception is a node that was stopped in order: the warnings that it causes are expected.
 //
 // Some rules have the remainders of the accounts: records that wait or are late, and clients that do not
 // get to their work. Such a finding is left out if another one has the same harm, and is otherwise an

@@ -37,8 +37,11 @@ type entry struct {
 	others   []*model.Client // that it is about too
 	places   []model.Place   // the same
 	source   []string        // see Report.Source
+	failure  *model.Failure  // that it is about, or nil
 	parent   *entry          // its cause
 	effects  []*entry
+	// admits selects its causes among those that its rule can follow; nil for all.
+	admits func(cause *entry) bool
 }
 
 // add adds a finding of the current rule. The client may be nil.

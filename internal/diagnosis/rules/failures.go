@@ -25,17 +25,24 @@ const (
 // failures returns the failures that the current rule explains. Nodes retry until the cluster is in order, so
 // only their fatal errors count.
 func (q *inquiry) failures() []*model.Failure {
-	return where(q.unexpectedFailures(), func(x *model.Failure) bool {
+	return where(unexpectedFailures.of(q), func(x *model.Failure) bool {
 		return slices.Contains(q.rule.errors, x.Error) && (!x.Client.IsNode || q.isFatal(x))
 	})
 }
 
-// unexpectedFailures returns all failures except those that doctor provokes.
-func (q *inquiry) unexpectedFailures() []*model.Failure {
-	return where(q.Failures(), func(x *model.Failure) bool {
+// unexpectedFailures are all failures except those that doctor provokes. They have the names that ids of topics have got since.
+var unexpectedFailures = &fact[[]*model.Failure]{func(q *inquiry) []*model.Failure {
+	all := where(q.Failures(), func(x *model.Failure) bool {
 		return !slices.Contains([]string{x.Topic, x.Group, x.Transaction}, finding.Absent)
 	})
-}
+	for i, x := range all {
+		if name := q.topicNamed(x.Topic).Named; name != "" {
+			named := *x
+			named.Topic, all[i] = name, &named
+		}
+	}
+	return all
+}}
 
 func (q *inquiry) isFatal(x *model.Failure) bool {
 	return q.report.codec.Catalog.ErrorKind(x.Error, x.APIs[0]) == catalog.FatalError
@@ -57,6 +64,7 @@ func persists(x *model.Failure) bool {
 func (q *inquiry) failed(x *model.Failure, format string, args ...any) *entry {
 	f := q.add(&x.Evidence, x.Client, format, args...)
 	f.Subject.Group, f.Subject.Transaction, f.Subject.Topic = x.Group, x.Transaction, x.Topic
+	f.failure = x
 	if len(x.Brokers) == 1 {
 		f.on(x.Brokers[0])
 	}

@@ -42,6 +42,9 @@ func fits(effect, cause *entry) bool {
 	if isElsewhere && !isItsOutput {
 		return false
 	}
+	if effect.admits != nil && !effect.admits(cause) {
+		return false
+	}
 	if differ(a.Group, b.Group) || differ(a.Transaction, b.Transaction) {
 		return false
 	}
@@ -110,25 +113,36 @@ func (c *causes) has(f *entry, now time.Time) bool {
 }
 
 // sibling returns the first finding of a rule about the same client or group at the same time, or nil if this is
-// it. The same symptom in several topics or at several brokers is one fault.
+// it. The same symptom in several topics or at several brokers is one fault. So is the same error of several
+// clients for one group or topic.
 func (c *causes) sibling(f *entry) *entry {
 	if f.Severity == notice || f.client == nil || f.Kind == finding.Damage {
 		return nil // each damage has its own count and remedy
 	}
-	key := kinship{f.rule, f.Cause, f.client, f.Subject.Group}
-	first := c.kin[key]
-	if first != nil && !f.First.After(first.Last.Add(changeAfter)) && !first.First.After(f.Last.Add(changeAfter)) {
-		return first
+	keys := []kinship{{rule: f.rule, cause: f.Cause, client: f.client, group: f.Subject.Group}}
+	if x := f.failure; x != nil && x.Group != "" {
+		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, error: x.Error, group: x.Group})
+	} else if x != nil && x.Topic != "" {
+		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, error: x.Error, topic: x.Topic})
 	}
-	c.kin[key] = f
+	for _, key := range keys {
+		first := c.kin[key]
+		if first != nil && !f.First.After(first.Last.Add(changeAfter)) && !first.First.After(f.Last.Add(changeAfter)) {
+			c.kin[keys[0]] = first
+			return first
+		}
+	}
+	for _, key := range keys {
+		c.kin[key] = f
+	}
 	return nil
 }
 
 type kinship struct {
-	rule   *rule
-	cause  string
-	client *model.Client
-	group  string
+	rule         *rule
+	cause, error string
+	client       *model.Client
+	group, topic string
 }
 
 // ofParty returns a finding about the client or the group of another one, or nil. The same topic is not enough.
@@ -157,8 +171,9 @@ func (c *causes) of(f *entry, rules []*rule, now time.Time) *entry {
 		}
 		candidates := append(links(name, &f.Subject), link{name, "client", " " + f.Subject.Host})
 		for _, l := range candidates {
-			if i := slices.IndexFunc(c.linked[l], func(cause *entry) bool { return fits(f, cause) }); i >= 0 {
-				return c.linked[l][i]
+			all := where(c.linked[l], func(cause *entry) bool { return fits(f, cause) })
+			if own := slices.IndexFunc(all, func(cause *entry) bool { return cause.client == f.client }); len(all) > 0 {
+				return all[max(own, 0)]
 			}
 		}
 	}

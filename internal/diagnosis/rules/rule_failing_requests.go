@@ -21,6 +21,8 @@ const (
 	// A fatal error of a node is over if it came for less than nodeErrorSpan, and not again for nodeErrorOver.
 	nodeErrorSpan = time.Second
 	nodeErrorOver = 2 * time.Second
+	// With less than shortAckTimeout for the replication, writes time out in healthy clusters too.
+	shortAckTimeout = time.Second
 )
 
 var failingRequests = &rule{
@@ -43,7 +45,7 @@ func findFailingRequests(q *inquiry) {
 			explaining[name] = r
 		}
 	}
-	for _, x := range q.unexpectedFailures() {
+	for _, x := range unexpectedFailures.of(q) {
 		severity, ok := q.judge(x)
 		if !ok {
 			continue // it is normal
@@ -55,6 +57,7 @@ func findFailingRequests(q *inquiry) {
 		f.say("That is %s of the client's %s", number(x.Count), count(x.Client.Requests, "request"))
 		f.Severity = severity
 		f.Cause = q.causeOf(x)
+		f.explainWrite(x)
 		if f.Cause == "" {
 			known, _ := q.report.codec.Catalog.ErrorByName(x.Error)
 			f.Remedy = cmp.Or(known.Meaning, "This error code is unknown. Look it up in the documentation of the broker.")
@@ -67,10 +70,28 @@ func (q *inquiry) causeOf(x *model.Failure) string {
 	if isOutsider(x) {
 		return "commits-without-joining"
 	}
-	if c, ok := q.report.causes.ForError(x.Error); ok {
+	if x.Error == "INVALID_PRODUCER_EPOCH" && x.Transaction == "" {
+		return "sequence-gap" // it has raised its epoch after another error
+	}
+	if c, ok := q.report.causes.ForResponse(x.Error, x.APIs[0]); ok {
 		return c.ID
 	}
 	return ""
+}
+
+// explainWrite adds what the requests of a producer show about the reason for their failure.
+func (f *entry) explainWrite(x *model.Failure) {
+	const keysInvalid = 8 // the version of Produce from which a missing key is INVALID_RECORD
+	switch {
+	case x.Error == "REQUEST_TIMED_OUT" && x.Timeout > 0 && x.Timeout < shortAckTimeout:
+		f.Cause = "ack-timeout-short"
+		f.say("The requests allow the leader only %s to wait for its followers (TimeoutMs). It has stored the records nevertheless", duration(x.Timeout))
+	case x.Damaged > 0:
+		f.say("The checksum of %s is already wrong in the capture", batches(x.Damaged))
+	case x.Intact > 0 && x.Version >= keysInvalid:
+		f.Cause = "damaged-in-transit"
+		f.say("The checksums of these batches are right in the capture, so they were damaged after that, on the way to %s", some(x.Brokers))
+	}
 }
 
 // isOutsider reports whether a failure is of the commits of a client that began in the traffic, and never joined a group.
@@ -81,6 +102,9 @@ func isOutsider(x *model.Failure) bool {
 
 // judge returns the severity of a failure that no other rule explains; ok is false if it is normal.
 func (q *inquiry) judge(x *model.Failure) (s finding.Severity, ok bool) {
+	if x.Error == "OPERATION_NOT_ATTEMPTED" {
+		return notice, false // another partition in the response has the real error
+	}
 	if q.isFatal(x) {
 		return q.judgeFatal(x), true
 	}

@@ -26,7 +26,7 @@ var lagGrowing = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	follows: timeFaults(
-		taskFailed, tasksUnassigned,
+		taskFailed, tasksUnassigned, failingRequests,
 		slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, recordsLoop, recordsInvisible,
 		streamsRestoring, restartDelayed, recordsReread, unevenPartitions, unevenMembers, throttled, nodeDown, slowFollower, stalled,
 	),
@@ -65,6 +65,9 @@ func findLagGrowing(q *inquiry) {
 		f.borrows = true
 		if !slices.ContainsFunc(all, func(u *model.Cursor) bool { return 2*(u.Delivered.V-u.Committed.V) < lagOf(u) }) {
 			f.say("The consumer has already fetched most of them: they wait in its process, or it commits too low an offset")
+		}
+		f.admits = func(cause *entry) bool { // only errors that keep members from joining or committing
+			return cause.rule != failingRequests || cause.Subject.Group == f.Subject.Group && q.isFatal(cause.failure)
 		}
 		q.sayBound(f, u.Client)
 		q.saySpares(f, u.Group)

@@ -26,17 +26,29 @@ var malformedRequest = &rule{
 func watchMalformed(kind string) func(*Report, *tally) watcher {
 	return func(_ *Report, t *tally) watcher {
 		return watcher{rare: true, exchange: func(e *event) {
-			if e.Undecoded != kind {
+			isOther := kind == row.MalformedResponse && e.otherProtocol() != ""
+			if e.Undecoded != kind && !isOther {
 				return // it has no such fault
 			}
 			if e.Exchange != nil && e.Exchange.Conn.Holes > 0 {
 				return // after a hole, bytes inside of a message can look like the beginning of one
 			}
-			what := "a frame without a header"
-			if e.IsRequest() {
+			p, what := party{client: e.client}, "a frame without a header"
+			if isOther {
+				p.cause, p.text = "not-kafka", "{who} gets {what} from {nodes} instead of Kafka's protocol"
+				what = protocolName(e.otherProtocol())
+			} else if e.IsRequest() {
 				what = fmt.Sprintf("%s v%d", e.API, e.Version)
 			}
-			e.hit(t, what).at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host})
+			t.hit(p, what, e.seen(), e.Weight).at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host})
 		}}
 	}
+}
+
+// otherProtocol describes what the server has sent instead of a response, or is "". TLS has a rule of its own.
+func (e *event) otherProtocol() string {
+	if e.Exchange == nil || e.Exchange.Conn.NeedsTLS {
+		return ""
+	}
+	return e.Exchange.Conn.BrokerProtocol
 }

@@ -11,10 +11,18 @@ var malformedResponse = &rule{
 	severity: failure,
 	cause:    "malformed-message",
 	needs:    traffic.Bodies,
-	doc:      doc("A response contradicts the schema of its version."),
+	doc:      doc("A response contradicts the schema of its version, or has another protocol, such as HTTP."),
 	count: &counter{
 		text:  "{who} gets malformed responses from {nodes}: {what}",
 		why:   "The bytes contradicted the schema {times}",
-		start: watchMalformed(row.MalformedResponse), nodes: true,
+		start: watchMalformed(row.MalformedResponse), nodes: true, finish: explainOtherProtocol,
 	},
+}
+
+func explainOtherProtocol(f *entry, c *evidence) {
+	if c.cause != "" {
+		f.Evidence = nil
+		f.say("That happened %s. The port belongs to another service, or to a proxy or ingress that does not pass TCP on as it is", howOften(&c.Evidence))
+		f.run("kscope", "probe", c.nodes[0])
+	}
 }

@@ -38,6 +38,7 @@ func findMessageTooLarge(q *inquiry) {
 	}
 	for _, x := range q.failures() {
 		f := q.failed(x, "%s sends batches that are too large for %s", clientName(x.Client), cmp.Or(target(x), "the broker"))
+		f.Cause = q.causeOf(x)
 		switch size := row.SizeText(int64(x.Largest)); {
 		case x.Records == 1:
 			f.say("The broker refused 1 record of %s", size)

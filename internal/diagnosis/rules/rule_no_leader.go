@@ -36,11 +36,17 @@ func findNoLeader(q *inquiry) {
 			text = "for " + duration(v.Span()) + " there was no leader for " + fewPlaces(list)
 		}
 		f := q.add(v, nil, "%s", text).among(list)
-		f.say("Without a leader, clients can neither write nor read")
+		isHidden := hiddenLeaders.of(q)[p.Place]
+		if isHidden {
+			f.Text, f.Cause = "Clients get no address for the leader of "+fewPlaces(list), "missing-listener"
+			f.say("Metadata returns LISTENER_NOT_FOUND: the leader runs, but lacks the listener through which they have connected")
+		} else {
+			f.say("Without a leader, clients can neither write nor read")
+		}
 		if len(p.Replicas.V) > 0 {
 			f.say("The replicas are on %s", brokersNamed(p.Replicas.V))
 		}
-		if len(p.Replicas.V) == 1 && !q.hasAll(p.Replicas.V) {
+		if len(p.Replicas.V) == 1 && !q.hasAll(p.Replicas.V) && !isHidden {
 			f.Cause = "only-replica-down"
 		}
 		isOfDisk := func(x *model.Failure) bool { return x.Topic == p.Topic }

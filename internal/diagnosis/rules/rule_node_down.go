@@ -48,6 +48,7 @@ func findNodeDown(q *inquiry) {
 		if o.absence != nil {
 			f.say("%s", o.absenceText())
 		}
+		q.explainUnlisted(f, o)
 		f.see("report", "--timeline")
 	}
 }

@@ -21,6 +21,9 @@ var notAuthorized = &rule{
 	find: findNotAuthorized,
 }
 
+// firstByID is the first version of Produce and Fetch that has the ids of topics instead of their names.
+const firstByID = 13
+
 func findNotAuthorized(q *inquiry) {
 	for _, x := range q.failures() {
 		who := clientName(x.Client)
@@ -29,9 +32,7 @@ func findNotAuthorized(q *inquiry) {
 		}
 		what, option := resourceOf(x)
 		f := q.failed(x, "%s is not authorized for %s", who, what)
-		if c, ok := q.report.causes.ForError(x.Error); ok {
-			f.Cause = c.ID
-		}
+		f.Cause = q.causeOf(x)
 		if !q.isEssential(x) {
 			f.Severity = warning
 		}
@@ -55,6 +56,9 @@ func resourceOf(x *model.Failure) (text, option string) {
 	}
 	if name == "" { // it is the cluster, or the traffic lacks the name
 		return prose.List(x.APIs), ""
+	}
+	if kind == "topic" && x.Version >= firstByID && model.MayBeID(name) {
+		return "the topic with the id " + name, "" // ACLs have names
 	}
 	return kind + " " + quoted(name), "--" + strings.ReplaceAll(kind, " ", "-") + "=" + name
 }

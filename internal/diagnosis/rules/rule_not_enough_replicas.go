@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"strings"
+
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -25,7 +27,10 @@ func findNotEnoughReplicas(q *inquiry) {
 			verb = "could not"
 		}
 		f := q.failed(x, "%s %s write to %s: fewer replicas in sync than min.insync.replicas", clientName(x.Client), verb, target(x))
-		if p := q.failedPartition(x); p.Replicas.Known() {
+		if strings.HasPrefix(x.Message, "Unable to verify the partition") {
+			f.Text = capital(clientName(x.Client) + " " + verb + " write to " + target(x) + ": the leader cannot verify the transaction")
+			f.Cause = "transaction-unverified"
+		} else if p := q.failedPartition(x); p.Replicas.Known() {
 			f.say("At %s, %s had %d of %s in sync; they are on %s",
 				clock(p.InSync.At), p.Place, len(p.InSync.V), count(len(p.Replicas.V), "replica"), brokersNamed(p.Replicas.V))
 		}

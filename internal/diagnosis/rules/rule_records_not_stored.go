@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 
+	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
@@ -41,15 +42,19 @@ func findRecordsNotStored(q *inquiry) {
 				format = "%s lost on the way from %s to %s"
 			}
 			f := q.damage(all, format, amount, clientName(c), damagedPlaces(all))
-			f.explainUnstored(fate, of(all[0]).Error, total(all, func(d damaged) int64 { return of(d).Closed }))
+			q.explainUnstored(f, fate, of(all[0]).Error, total(all, func(d damaged) int64 { return of(d).Closed }))
 		}
 	}
 }
 
-func (f *entry) explainUnstored(fate audit.Fate, errorName string, closed int64) {
+func (q *inquiry) explainUnstored(f *entry, fate audit.Fate, errorName string, closed int64) {
 	switch {
 	case fate == audit.Refused:
 		f.say("The broker refused them with %s. They are lost, unless the application has kept them", errorName)
+		f.admits = func(cause *entry) bool { return cause.failure == nil || cause.failure.Error == errorName }
+		if q.report.codec.Catalog.ErrorKind(errorName, "Produce") == catalog.FatalError {
+			f.Cause = "records-refused"
+		}
 	case fate == audit.Unanswered:
 		f.say("They got no acknowledgement, and the log does not have them. They are lost, unless the application has kept them")
 	case closed > 0:

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -23,7 +24,8 @@ var recordsUndelivered = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mtuBlackHole, slowLink, packetLoss, throttled, connectionResets, unanswered},
 	doc: doc("%v responses in %v have only the beginning of the batch at the position of a consumer, or its connection ends %v times in a row "+
-		"while a response arrives.", starvedFetches, starvedTime, interruptedFetches),
+		"while a response arrives. If the consumer mostly hangs up within %v on %v or more, it has a limit for the size.",
+		starvedFetches, starvedTime, interruptedFetches, audit.AtOnce, largeRequest),
 	find: findRecordsUndelivered,
 }
 
@@ -43,7 +45,7 @@ func findRecordsUndelivered(q *inquiry) {
 	}
 }
 
-// givesUpFetches adds the consumers whose responses take longer than they wait, or are cut off.
+// givesUpFetches adds the consumers whose responses take longer than they wait, are larger than they accept, or are cut off.
 func givesUpFetches(q *inquiry) {
 	for _, same := range readings.of(q) {
 		all := where(same, func(r *audit.Reading) bool { return r.Interrupted.Count >= interruptedFetches })
@@ -58,8 +60,16 @@ func givesUpFetches(q *inquiry) {
 			f.Cause = "large-responses-cut"
 			continue
 		}
-		f := q.add(&r.Interrupted, r.Client, "%s gets no records from %s: each Fetch times out", readerOf(r), fewPlaces(list)).in(r.Group).among(list)
+		reason, isLimit := "each Fetch times out", 2*r.Rejected > r.Interrupted.Count && r.RejectedSize >= int(largeRequest)
+		if isLimit {
+			reason = "it refuses a response of " + row.SizeText(int64(r.RejectedSize))
+		}
+		f := q.add(&r.Interrupted, r.Client, "%s gets no records from %s: %s", readerOf(r), fewPlaces(list), reason).in(r.Group).among(list)
 		f.Cause = "slow-link"
 		f.say("It asked for offset %d of %s %s, and closed the connection while the response was arriving", r.Position.V, list[0], howOften(&r.Interrupted))
+		if isLimit {
+			f.Cause, f.apart = "response-too-large", true
+			f.say("It did so %s within %s of the request, which is too soon for a timeout", times(r.Rejected), duration(audit.AtOnce))
+		}
 	}
 }

@@ -13,7 +13,7 @@ var resentBatches = &rule{
 	severity: warning,
 	cause:    "duplicates",
 	needs:    traffic.Messages,
-	follows:  timeFaults(nodeDown, idleDrop, connectionResets, slowFollower),
+	follows:  timeFaults(nodeDown, idleDrop, connectionResets, slowFollower, failingRequests),
 	doc:      doc("A producer without idempotence sends a batch again that the broker has stored, or may have."),
 	find:     findResentBatches,
 }
@@ -23,16 +23,22 @@ func findResentBatches(q *inquiry) {
 		v := merged(all, func(w *model.Writer) *model.Evidence { return &w.Resent })
 		c, list := all[0].Client, each(all, writerPlace)
 		if slices.ContainsFunc(all, func(w *model.Writer) bool { return q.duplicates(w) > 0 }) {
-			q.add(v, c, "%s sent %s again without idempotence", clientName(c), batches(v.Count)).among(list)
+			q.add(v, c, "%s sent %s again without idempotence", clientName(c), batches(v.Count)).among(list).admits = leavesDoubt
 			continue // records-duplicated has the records
 		}
 		f := q.add(v, c, "%s sent %s again, so %s can have duplicates", clientName(c), batches(v.Count), fewPlaces(list)).among(list)
+		f.admits = leavesDoubt
 		if stored := total(all, func(w *model.Writer) int64 { return w.Stored }); stored > 0 {
 			f.say("The broker acknowledged both copies of %s", batches(stored))
 		}
 		records := total(all, func(w *model.Writer) int64 { return w.ResentRecords })
 		f.say("The producer has no idempotence. If the broker received all attempts, it has stored %s twice", count(records, "record"))
 	}
+}
+
+// leavesDoubt reports whether a fault can keep a producer from knowing whether its records were stored.
+func leavesDoubt(cause *entry) bool {
+	return cause.rule != failingRequests || cause.failure.Error == "REQUEST_TIMED_OUT" && slices.Contains(cause.failure.APIs, "Produce")
 }
 
 // mayHaveCopies reports whether a writer has sent batches again, unless TCP or the offsets show that each was stored once.

@@ -16,15 +16,18 @@ var shortConnections = &rule{
 	severity: notice,
 	cause:    "client-per-request",
 	needs:    traffic.Messages,
-	follows:  append([]*rule{producerPerRecord, rebalanceLoop, stuck, notAuthorized, failingRequests, unanswered}, upstream()...),
-	doc:      doc("A client opens %v connections, and sends at most %v requests on each.", shortConns, shortConnRequests),
-	find:     findShortConnections,
+	follows: append([]*rule{
+		producerPerRecord, rebalanceLoop, stuck, notAuthorized, failingRequests, unanswered, unmatchedResponse, malformedRequest, malformedResponse,
+		messageTooLarge, unknownTopic, staleLeader, idleDrop, connectionResets, recordsUndelivered,
+	}, upstream()...),
+	doc:  doc("A client opens %v connections, and sends at most %v requests on each.", shortConns, shortConnRequests),
+	find: findShortConnections,
 }
 
 func findShortConnections(q *inquiry) {
 	for _, c := range q.clients(func(c *model.Client) bool { return c.Connections.Count >= shortConns }) {
 		if v := &c.Connections; c.Requests <= shortConnRequests*v.Count {
-			q.add(v, c, "%s opened %s for %s", clientName(c), count(v.Count, "connection"), count(c.Requests, "request"))
+			q.add(v, c, "%s opened %s for %s", clientName(c), count(v.Count, "connection"), count(c.Requests, "request")).borrows = true
 		}
 	}
 }

@@ -57,7 +57,12 @@ func findUnanswered(q *inquiry) {
 				f.Cause = "connection-resets" // it is no matter of its settings
 				f.say("A proxy or firewall on the path can have done that in the name of the broker")
 			}
-			f.sayTrait(same)
+			if silence := idleTimeouts.of(q)[client]; silence > 0 {
+				f.Cause = "idle-while-waiting"
+				f.say("Its connections were mostly closed after %s of silence, while their requests still allowed the broker to wait", duration(silence))
+			} else {
+				f.sayTrait(same)
+			}
 			if v.Count < leastClosed {
 				f.Severity = notice
 			}

@@ -51,6 +51,10 @@ func findUnknownTopic(q *inquiry) {
 		f := q.failed(x, text, clientName(x.Client), target(x))
 		if t := q.Topic(x.Topic); t != nil && t.Partitions.Known() {
 			f.say("The topic had %s at %s", count(t.Partitions.V, "partition"), clock(t.Partitions.At))
+			isBeyond := len(x.Partitions) > 0 && int(slices.Min(x.Partitions)) >= t.Partitions.V
+			if isBeyond && !appeared && t.Partitions.V > 0 {
+				f.Cause = "unknown-partition"
+			}
 		} else if names := q.similarTopics(x.Topic, similar); len(names) > 0 {
 			f.say("The cluster has a topic with a similar name: %s", prose.List(each(names, quoted)))
 		}

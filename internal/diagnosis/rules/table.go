@@ -5,7 +5,7 @@ func table() []*rule {
 	return []*rule{
 		// Connections.
 		refusedVersion, tlsFailed, certificateExpires, authenticationRejected, authenticationMissing, authenticationExpired,
-		unmatchedResponse, malformedRequest, malformedResponse,
+		unmatchedResponse, malformedRequest, malformedResponse, otherProtocol,
 		// The account of time: the network.
 		mtuBlackHole, deadPath, slowLink, packetLoss, longPath,
 		// Nodes and addresses.

@@ -58,7 +58,8 @@ func isOrdinary(e *traffic.Event) bool {
 	if !isPlain || e.Failed() || e.Exchange == nil {
 		return false
 	}
-	return e.Exchange.Conn.SASL == nil && len(e.Message(true).Addresses) == 0
+	c := e.Exchange.Conn
+	return c.SASL == nil && c.BrokerProtocol == "" && len(e.Message(true).Addresses) == 0
 }
 
 const (

@@ -62,16 +62,44 @@ func areCutOff(all []model.Unanswered) bool {
 	return !slices.ContainsFunc(all, func(u model.Unanswered) bool { return !u.IsCut || u.ClosedBy != capture.Broker })
 }
 
+// idleTimeouts are the times of silence after which most connections of a client are closed while a request waits by design.
+var idleTimeouts = &fact[map[*model.Client]time.Duration]{func(q *inquiry) map[*model.Client]time.Duration {
+	silence := func(u model.Unanswered) time.Duration { return u.Closed.Sub(u.At) }
+	found := map[*model.Client]time.Duration{}
+	closed := q.unanswered(func(u model.Unanswered) bool { return u.ClosedBy == capture.Broker && !u.IsCut })
+	for _, all := range groupBy(closed, unansweredClient) {
+		times := slices.Sorted(slices.Values(each(all, silence)))
+		usual := times[len(times)/4] // a proxy can be late, and other closings early
+		alike := where(all, func(u model.Unanswered) bool {
+			return u.Waited == 0 && !traitMargin.reached(int64((silence(u)-usual).Abs()), int64(usual))
+		})
+		events := groupBy(alike, func(u model.Unanswered) int64 { return int64(u.Closed.Sub(q.Start) / max(usual, 1)) })
+		if usual < ignoredAfter || len(events) < leastClosed || 2*len(alike) < len(all) {
+			continue // it can be chance, or one event that closed several connections
+		}
+		if age, _, ok := sameAge(all); !ok || age < 2*usual { // regular requests are equally old when a lifetime ends
+			found[all[0].Client] = usual
+		}
+	}
+	return found
+}}
+
+// sameAge returns the range of the ages at which connections have ended, and reports whether it is narrow.
+func sameAge(all []model.Unanswered) (youngest, oldest time.Duration, ok bool) {
+	ages := each(all, func(u model.Unanswered) time.Duration { return u.Age })
+	youngest, oldest = slices.Min(ages), slices.Max(ages)
+	return youngest, oldest, youngest >= ignoredAfter && !traitMargin.reached(int64(oldest-youngest), int64(oldest))
+}
+
 // sayTrait adds what sets some requests to an endpoint apart from those that got a response.
 func (f *entry) sayTrait(all []model.Unanswered) {
 	if len(all) < leastClosed {
 		return // anything can be chance
 	}
-	ages := each(all, func(u model.Unanswered) time.Duration { return u.Age })
 	smallest, answered := slices.Min(each(all, func(u model.Unanswered) int { return u.Size })), all[0].Endpoint.Largest
 	sizes := each(all, func(u model.Unanswered) int64 { return u.Received })
 	least, most := slices.Min(sizes), slices.Max(sizes)
-	youngest, oldest := slices.Min(ages), slices.Max(ages)
+	youngest, oldest, isSameAge := sameAge(all)
 	switch {
 	case smallest >= leastLarge && smallest > answered:
 		f.Cause = "large-requests-dropped"
@@ -79,7 +107,7 @@ func (f *entry) sayTrait(all []model.Unanswered) {
 	case least >= leastLarge && !traitMargin.reached(most-least, most) && areCutOff(all):
 		f.Cause = "large-responses-cut"
 		f.say("Each connection ended after nearly the same number of bytes, from %s to %s", row.SizeText(least), row.SizeText(most))
-	case youngest >= ignoredAfter && !traitMargin.reached(int64(oldest-youngest), int64(oldest)) && !slices.ContainsFunc(all, wasIgnored):
+	case isSameAge && !slices.ContainsFunc(all, wasIgnored):
 		f.Cause = "connection-lifetime"
 		f.say("Each connection ended at nearly the same age, after %s to %s", duration(youngest), duration(oldest))
 	}
