@@ -61,7 +61,10 @@ func (r *Reading) takesOver(s, next *stream) {
 // hasLostMembership reports whether the coordinator has removed the consumer since the last commit.
 func (r *Reading) hasLostMembership() bool {
 	m := r.Group.Former.Last()
-	return m != nil && m.Client == r.Client && m.Left.How == model.Expired && m.Left.At.After(r.Commits.Offset.At)
+	if m == nil || m.Client != r.Client {
+		return false
+	}
+	return m.Left.How == model.Expired && m.Left.At.After(r.Commits.Offset.At)
 }
 
 // repeat adds offsets that were delivered before.

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -15,6 +16,8 @@ type Locks struct {
 	// and Deliveries is the highest such number, of the record at Offset in Place.
 	Again      Evidence
 	Deliveries int
+	// AsOften is the number of records with that many deliveries, and Acquired that of all deliveries.
+	AsOften, Acquired int64
 	Place
 	Offset int64
 }
@@ -48,7 +51,13 @@ func (l *Locks) acquire(x *exchange, p Place, r tape.Value) {
 	if n >= 3 {
 		l.Again.Add(x.Seen, 1)
 	}
+	first := r.Get("FirstOffset").Int()
+	records := min(max(r.Get("LastOffset").Int()-first+1, 0), math.MaxInt32) * x.Weight
+	l.Acquired += records
 	if n > l.Deliveries {
-		l.Deliveries, l.Place, l.Offset = n, p, r.Get("FirstOffset").Int()
+		l.Deliveries, l.Place, l.Offset, l.AsOften = n, p, first, 0
+	}
+	if n == l.Deliveries {
+		l.AsOften += records
 	}
 }

@@ -17,8 +17,11 @@ const (
 	// A delay bounds a client that spends boundShare of its time on it, in at least boundRequests.
 	boundRequests         = 10
 	boundShare    percent = 75
-	// A producer has a backlog if the age of its records has grown by backlogAge from below that.
-	backlogAge = 2 * time.Second
+	// A producer has a backlog if the age of its records has grown by backlogAge from below that. If it has grown by
+	// longBacklogAge, the producer need only wait for busyShare of its time, because clients also pause before a retry.
+	backlogAge             = 2 * time.Second
+	longBacklogAge         = 10 * time.Second
+	busyShare      percent = 25
 )
 
 // allFlows are the flows of the clients that are no nodes, in the order of their names.
@@ -37,12 +40,15 @@ func isGated(w *timing.Flow) bool {
 
 // sendsLate reports whether the records of a producer get older and older, while it waits for responses.
 func sendsLate(w *timing.Flow) bool {
-	b := &w.Backlog
-	isOlder := w.Youngest < backlogAge && w.Age >= w.Youngest+backlogAge
-	if !isOlder || b.Count < boundRequests {
-		return false // its timestamps are copied, or it keeps up
+	b, growth := &w.Backlog, w.Age-w.Youngest
+	switch {
+	case b.Count < boundRequests, !boundShare.reached(int64(w.Age), int64(w.Ages.Max)):
+		return false // it keeps up, or catches up
+	case growth >= longBacklogAge:
+		return busyShare.reached(int64(b.Busy), int64(b.Span()))
 	}
-	return boundShare.reached(int64(w.Age), int64(w.Ages.Max)) && boundShare.reached(int64(b.Busy), int64(b.Span()))
+	// Old timestamps can be copies.
+	return w.Youngest < backlogAge && growth >= backlogAge && boundShare.reached(int64(b.Busy), int64(b.Span()))
 }
 
 // sendsOld reports whether a producer has a backlog throughout, unless its timestamps are copied.
@@ -108,6 +114,10 @@ func (q *inquiry) sayBound(f *entry, c *model.Client) {
 	if w != nil && waitsForCommits(&w.Work) {
 		f.Cause = "commit-per-record"
 		f.say("The consumer spends %s of %s waiting for its %s", duration(w.Work.Busy), duration(w.Work.Span()), count(w.Work.Commits, "commit"))
+	}
+	if w != nil && w.Lookups.N >= boundRequests && 2*w.Lookups.Total >= max(w.Work.Span(), growthTime) {
+		f.Cause = "lookups-per-record"
+		f.say("The consumer has sent %s for offsets and metadata, which took %s each", count(w.Lookups.N, "request"), duration(w.Lookups.Mean()))
 	}
 	if w == nil || w.Behind.Count < boundRequests {
 		return // it gets all records at once, and keeps them waiting itself

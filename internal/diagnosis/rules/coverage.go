@@ -87,8 +87,8 @@ func shortForTrends() string { return doc("slow trends (less than %v)", trendTim
 
 // recordsProof returns a sentence with the records in each stage, or nothing if there are none.
 func (r *Report) recordsProof() []string {
-	t := &r.book.Totals
-	if *t == (audit.Totals{}) {
+	t, shared := &r.book.Totals, total(r.cluster.Groups(), func(g *model.Group) int64 { return g.Locks.Acquired })
+	if *t == (audit.Totals{}) && shared == 0 {
 		return nil
 	}
 	text := "Records: " + number(t.Acknowledged) + " acknowledged"
@@ -97,6 +97,9 @@ func (r *Report) recordsProof() []string {
 	}
 	if t.Unconfirmed > 0 {
 		text += ", " + number(t.Unconfirmed) + " sent with acks=0"
+	}
+	if shared > 0 {
+		text += ", " + number(shared) + " acquired by share groups"
 	}
 	text += ", " + number(t.Delivered) + " delivered"
 	if t.Again > 0 {

@@ -134,8 +134,8 @@ func (r *Report) watching(x *traffic.Event) []func(*event) {
 		s.api, s.messages, s.watch = x.API, messages, s.watch[:0]
 		for _, w := range r.watchers {
 			wanted := w.exchange != nil && (w.api == "" || w.api == x.API)
-			isSpared := w.rare && ordinary || !w.rows && !messages
-			if wanted && !isSpared {
+			isSpared, isBlind := w.rare && ordinary, !w.rows && !messages
+			if wanted && !isSpared && !isBlind {
 				s.watch = append(s.watch, w.exchange)
 			}
 		}

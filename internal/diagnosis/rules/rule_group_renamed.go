@@ -6,8 +6,12 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/traffic"
 )
+
+// generatedName matches a name with a random part or a time.
+var generatedName = lazy.Compile(`[0-9a-f]{8}`)
 
 var groupRenamed = &rule{
 	name:     "group-renamed",
@@ -18,7 +22,7 @@ var groupRenamed = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{changingGroup},
 	doc: doc("A client that has followed a partition for a group goes on for a new group, and so repeats or skips %v records. "+
-		"It is a notice if its id is the default of its library, which other programs on its host can have too.", manyReread),
+		"It is a notice if its id is the default of its library, if the group id is generated, or if the topic is compacted.", manyReread),
 	find: findGroupRenamed,
 }
 
@@ -75,6 +79,14 @@ func (q *inquiry) renamed(all []damaged, format string) {
 	f.delays = true
 	if slices.ContainsFunc(all, func(d damaged) bool { return d.log.Transactional }) {
 		f.say("The topic has transactions, so some of these offsets are markers")
+	}
+	if slices.ContainsFunc(all, func(d damaged) bool { return d.reading.Compacted.Records > 0 }) {
+		f.Severity = notice
+		f.say("Compaction has removed some of these. A program that keeps such a topic in memory reads it at each start")
+	}
+	if generatedName().MatchString(r.Group.Name) {
+		f.Severity = notice
+		f.say("The group id seems to be generated, as by a program that is meant to start from scratch")
 	}
 	if r.Client.ID == "" || q.report.causes.Detect("", r.Client.ID) != cause.Unknown {
 		f.Severity = notice

@@ -18,6 +18,7 @@ var keysMoved = &rule{
 	kind:     finding.Damage,
 	cause:    "partitions-added",
 	needs:    traffic.Messages,
+	follows:  []*rule{mixedFormats},
 	doc: doc("After a topic has got more partitions, %v keys of its sample go to other partitions than before. "+
 		"It is a notice if %v keys in a row have another serialization than as many before them.", movedKeys, keysInForm),
 	find: findKeysMoved,

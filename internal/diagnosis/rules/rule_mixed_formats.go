@@ -22,7 +22,8 @@ var mixedFormats = &rule{
 	needs:    traffic.Messages,
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
-		"It is a notice if the last %v values have another format than all before them, or are null.", leastValues, usualShare, desertedTime, leastSwitched),
+		"It is a notice if the last %v values have another format than all before them, or are null.",
+		leastValues, usualShare, desertedTime, leastSwitched),
 	find: findMixedFormats,
 }
 

@@ -94,7 +94,8 @@ func (q *inquiry) explainCommits(f *entry, r *audit.Reading) bool {
 		hasRead := max(r.Commits.Offset.V, r.Began.V) < u.Committed.V && u.Committed.V <= r.Frontier()
 		if hasRead && u.Group != r.Group && u.Client.Host == r.Client.Host {
 			f.Cause = "commits-other-group"
-			f.say("%s commits these offsets in its transactions for %s, which no consumer in the traffic uses", capital(clientName(u.Client)), groupName(u.Group))
+			f.say("%s commits these offsets in its transactions for %s, which no consumer in the traffic uses",
+				capital(clientName(u.Client)), groupName(u.Group))
 			return true
 		}
 	}

@@ -56,8 +56,9 @@ func findRecordsDeleted(q *inquiry) {
 func compactedUnread(q *inquiry) {
 	for _, same := range readings.of(q) {
 		all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Compacted })
-		if len(all) == 0 || same[0].Group == nil {
-			continue // a consumer without a group loads a table
+		all = where(all, func(d damaged) bool { return d.reading.Group != nil && !loadsTable(d.reading) })
+		if len(all) == 0 {
+			continue // nothing was removed, or the consumer loads a table
 		}
 		f := q.damage(all, "compaction removed %s of %s before %s read them", count(total(all, damaged.records), "record"),
 			damagedPlaces(all), readerOf(same[0]))
@@ -73,6 +74,9 @@ func compactedUnread(q *inquiry) {
 		f.say("%s changed the cleanup.policy of the topic %s", capital(clientName(q.Shifts[i].Client)), moment(q.Shifts[i].Seen))
 	}
 }
+
+// loadsTable reports whether a new group reads what another group of its client has got before.
+func loadsTable(r *audit.Reading) bool { return formerReading(r) != nil }
 
 // commitsBeforeStart adds the groups whose committed offsets the start of the log has passed.
 func commitsBeforeStart(q *inquiry) {

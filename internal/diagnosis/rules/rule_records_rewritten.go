@@ -26,7 +26,8 @@ var recordsRewritten = &rule{
 	doc: doc("At least %v records of a partition have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
 		"originals, and %v of all different records are newer than the first of them. It is a notice unless the only producer does that "+
 		"%v times, because a program that starts again can count from the beginning. It is a warning in any order "+
-		"if another client has written the originals. Neither applies to a host that reads several topics.", leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds),
+		"if another client has written the originals. Neither applies to a host that reads several topics.",
+		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds),
 	find: findRecordsRewritten,
 }
 

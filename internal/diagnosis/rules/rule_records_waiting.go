@@ -101,7 +101,8 @@ func isDropped(r *audit.Reading) bool {
 // mayReplace reports whether a reading began after another one, and is of the same client, or can be of the same group
 // because one is unknown.
 func mayReplace(later, r *audit.Reading) bool {
-	return later.Began.At.After(r.Began.At) && (later.Group == nil || r.Group == nil || later.Client == r.Client)
+	isUnknown := later.Group == nil || r.Group == nil
+	return later.Began.At.After(r.Began.At) && (isUnknown || later.Client == r.Client)
 }
 
 // sayAbsence adds what has become of the consumer of a backlog. It reports whether the capture would show another one.

@@ -166,6 +166,8 @@ func (a *Account) answered(x *exchange) {
 		c.flow.works(x, class, &a.Totals)
 	case Read:
 		c.flow.reads(x, own, &a.Totals)
+	case Lookup:
+		c.flow.Lookups.sample(x.latency())
 	}
 }
 

@@ -21,6 +21,8 @@ type Flow struct {
 	Lingered Trend
 	// Paced are the writes of one record that came a second after the last response.
 	Paced Trend
+	// Lookups are the times of its requests for offsets and metadata, with their wait behind others.
+	Lookups Sum
 	// Unacknowledged is the number of its Produce requests that the broker's TCP has not confirmed.
 	Unacknowledged int64
 
