@@ -23,6 +23,8 @@ type Commits struct {
 	Fetched time.Time
 	// Back are the commits of members below an earlier one, although they read on.
 	Back model.Evidence
+	// Stray is the last client that made one of them while another one read the partition, or nil.
+	Stray *model.Client
 	// Set is the last commit of a client that does not read the partition.
 	Set    model.Value[int64]
 	Setter *model.Client // nil if the traffic shows only the result
@@ -180,6 +182,10 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 		r.Log.book.Committed += min(offset-before.V, offset-min(r.done, offset)) * x.Weight
 	} else if before.V <= 0 {
 		r.Log.book.Committed += r.delivered.Within(Range{0, offset}).Len() * x.Weight
+	}
+	if s.isOpen() && !isReading && offset < before.V {
+		c.Back.Add(x.end, 1)
+		c.Stray = x.client
 	}
 	if !isReading { // it reads in traffic that the capture lacks
 		r.frontier, r.anchored, r.done = max(r.frontier, offset), true, max(r.done, offset)

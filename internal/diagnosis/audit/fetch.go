@@ -71,6 +71,10 @@ func (b *Book) fetch(x *exchange) {
 		r := &response.Partitions[i]
 		l := b.log(response, r)
 		s := c.streams[l]
+		if s != nil && s.reading.stream != s && len(r.Records) > 0 { // its session has kept the position while another one read
+			b.ask(l, s.position, x)
+			s = c.streams[l]
+		}
 		switch {
 		case r.Error == 0:
 			l.serve(r.End, x)

@@ -27,6 +27,10 @@ func findCommitBack(q *inquiry) {
 		v, list := merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Back }), each(all, readingPlace)
 		f := q.add(v, all[0].Client, "the committed offset of %s goes back in %s", readerOf(all[0]), fewPlaces(list)).in(all[0].Group).among(list)
 		f.say("A commit overwrote a higher one %s. After a restart or a rebalance, the group reads the records between them again", howOften(v))
+		if stray := all[0].Commits.Stray; stray != nil {
+			f.Cause = "commits-unowned"
+			f.say("%s commits offsets of partitions that another consumer reads", capital(clientName(stray)))
+		}
 		if v.Count < backCommits {
 			f.Severity = notice
 		}

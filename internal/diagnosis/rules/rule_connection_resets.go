@@ -42,6 +42,7 @@ func findConnectionResets(q *inquiry) {
 		f := q.add(&c.Resets, c, "connections of %s are reset again and again", clientName(c))
 		f.say("Working connections ended with a TCP reset (RST) at least %s in %s, and open requests had to be repeated",
 			times(c.Resets.Count), duration(c.Resets.Span()))
+		f.admits = func(cause *entry) bool { return cause.rule != slowBroker }
 		f.say("The resets came from the side of the %s, which can also be a device on the path to it", side)
 	}
 }
