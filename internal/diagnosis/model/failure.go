@@ -26,6 +26,7 @@ type Failure struct {
 	Brokers    bounded.Set[string] // that returned it
 	Message    string              // of the broker; "" if it sent none
 	Largest    int                 // size of the largest batch that was refused
+	Smallest   int                 // and of the smallest one
 	Records    int64               // in the refused batches
 	Version    int                 // of the last request
 	Timeout    time.Duration       // that the last Produce allowed for the replication
@@ -102,7 +103,7 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 	}
 	if x.API == "Produce" {
 		refused := r.of(p.Topic, p.Partition)
-		f.Largest = max(f.Largest, refused.largest)
+		f.Largest, f.Smallest = max(f.Largest, refused.largest), min(cmp.Or(f.Smallest, refused.largest), refused.largest)
 		f.Records += int64(refused.records) * x.Weight
 		f.Timeout = milliseconds(x.request().Get("TimeoutMs"))
 		if name == "CORRUPT_MESSAGE" {

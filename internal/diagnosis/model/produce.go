@@ -101,6 +101,9 @@ func (c *Cluster) produce(x *exchange) {
 		w := c.write(x, p, sent, b, code, base)
 		if code == noError {
 			c.store(x, w, sent, b.Records, base)
+			if size := b.Bytes / b.Count; size >= p.Large.V-p.Large.V/16 {
+				p.Large = Value[int]{size, x.Seen}
+			}
 			c.twins.written(x, p, &b.First, base)
 		}
 		c.delays(x, p, code)

@@ -24,8 +24,8 @@ type Topic struct {
 
 	Blank   bool // records were left out of the sample, because kscope redact has overwritten them
 	Formats []*Format
-	// Keyed is the number of produced records with a key in the sample. Keys are the most frequent
-	// ones; their counts are lower limits.
+	// Keyed is the number of records with a key in the sample; fetched ones count until one is produced. Keys are the most
+	// frequent ones; their counts are lower limits.
 	Keyed int64
 	Keys  []Key
 	// KeyForms are the form of the last keys, and the one before, each with the number of keys in a row.
@@ -212,6 +212,8 @@ func (c *Cluster) sample(x *exchange, p *Partition, data []byte, base int64, cli
 		}
 		if client != nil && len(r.Key) > 0 {
 			c.key(x, p, r.Key)
+		} else if len(r.Key) > 0 && t.Written.Count == 0 {
+			t.countKey(r.Key, p.Index)
 		}
 		left--
 		return left > 0
@@ -235,11 +237,8 @@ func (t *Topic) count(v Format, s Seen, again bool) {
 
 // key adds the key of a produced record.
 func (c *Cluster) key(x *exchange, p *Partition, key []byte) {
-	h := fnv.New64a()
-	h.Write(key)
-	t, hash := p.topic, h.Sum64()
-	t.Keyed++
-	t.countKey(key, hash, p.Index)
+	t := p.topic
+	hash := t.countKey(key, p.Index)
 	if c.keys.Len() >= maxKeys {
 		c.keys.Shrink()
 	}
@@ -286,21 +285,26 @@ func (c *Cluster) split(t *Topic, s SplitKey) {
 	t.Split = append(t.Split, s)
 }
 
-// countKey finds frequent keys with the algorithm of Misra and Gries.
-func (t *Topic) countKey(key []byte, hash uint64, partition int32) {
+// countKey finds frequent keys with the algorithm of Misra and Gries. It returns the hash of the key.
+func (t *Topic) countKey(key []byte, partition int32) uint64 {
 	const most = 16
+	h := fnv.New64a()
+	h.Write(key)
+	hash := h.Sum64()
+	t.Keyed++
 	for i := range t.Keys {
 		if t.Keys[i].hash == hash {
 			t.Keys[i].Count++
-			return
+			return hash
 		}
 	}
 	if len(t.Keys) < most {
 		t.Keys = append(t.Keys, Key{string(key[:min(len(key), maxKeyText)]), 1, partition, hash})
-		return
+		return hash
 	}
 	for i := range t.Keys {
 		t.Keys[i].Count--
 	}
 	t.Keys = slices.DeleteFunc(t.Keys, func(k Key) bool { return k.Count == 0 })
+	return hash
 }

@@ -112,14 +112,23 @@ func (c *causes) has(f *entry, now time.Time) bool {
 	return f.Severity == notice && c.ofParty(f, now, anyHint) != nil
 }
 
-// sibling returns the first finding of a rule about the same client or group at the same time, or nil if this is
+// sibling returns the first finding of a rule about the same party at the same time, or nil if this is
 // it. The same symptom in several topics or at several brokers is one fault. So is the same error of several
 // clients for one group or topic.
 func (c *causes) sibling(f *entry) *entry {
-	if f.Severity == notice || f.client == nil || f.Kind == finding.Damage {
+	if f.Severity == notice || f.Kind == finding.Damage {
 		return nil // each damage has its own count and remedy
 	}
 	keys := []kinship{{rule: f.rule, cause: f.Cause, client: f.client, group: f.Subject.Group}}
+	if s := &f.Subject; f.client == nil {
+		if s.Topic == "" && s.Node == "" {
+			return nil
+		}
+		keys[0].topic, keys[0].node = s.Topic, s.Node
+	}
+	if id := f.Subject.Transaction; id != "" {
+		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, transaction: id})
+	}
 	if x := f.failure; x != nil && x.Group != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, error: x.Error, group: x.Group})
 	} else if x != nil && x.Topic != "" {
@@ -143,6 +152,8 @@ type kinship struct {
 	cause, error string
 	client       *model.Client
 	group, topic string
+	node         string
+	transaction  string
 }
 
 // ofParty returns a finding about the client or the group of another one, or nil. The same topic is not enough.

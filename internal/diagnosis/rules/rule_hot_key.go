@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
@@ -24,7 +25,8 @@ var hotKey = &rule{
 	cause:    "hot-key",
 	needs:    traffic.Messages,
 	doc: doc("One key has %v of %v or more keys in the sample of a topic, and its partition gets %v of all records, and %v of "+
-		"an even share. It is a notice if there is no other key.", hotKeyShare, hotKeySample, hotPartitionShare, hotPartitionSkew),
+		"an even share. It is a notice if there is no other key, or if the traffic has only consumers of the topic.",
+		hotKeyShare, hotKeySample, hotPartitionShare, hotPartitionSkew),
 	find: findHotKey,
 }
 
@@ -35,6 +37,10 @@ func findHotKey(q *inquiry) {
 		}
 		top := slices.MaxFunc(t.Keys, func(a, b model.Key) int { return cmp.Compare(a.Count, b.Count) })
 		p, all := q.Partition(model.Place{Topic: t.Name, Index: top.Partition}), t.Written.Count
+		if all == 0 {
+			q.addFetchedKey(t, top)
+			continue
+		}
 		if p == nil || !hotKeyShare.reached(top.Count, t.Keyed) {
 			continue // the partition was evicted, or the keys are diverse enough
 		}
@@ -52,4 +58,18 @@ func findHotKey(q *inquiry) {
 			f.Severity = notice // a single key can be meant to keep all records in order
 		}
 	}
+}
+
+// addFetchedKey adds the most frequent key of a topic whose producers the traffic lacks, if consumers get few other ones.
+func (q *inquiry) addFetchedKey(t *model.Topic, top model.Key) {
+	all := uses.of(q)[t.Name]
+	isElsewhere := func(r *audit.Reading) bool { return r.Log.Partition.Index != top.Partition && r.Delivered > 0 }
+	if !hotKeyShare.reached(top.Count, t.Keyed) || !slices.ContainsFunc(all.readings, isElsewhere) {
+		return // the keys are diverse, or there is nothing to compare
+	}
+	v := merged(all.readings, func(r *audit.Reading) *model.Evidence { return seenAt(r.FirstReceived, r.Received) })
+	place := model.Place{Topic: t.Name, Index: top.Partition}
+	f := q.add(v, nil, "one key in %s has %s of the records that consumers get from the topic", place, prose.Percent(top.Count, t.Keyed))
+	f.at(place).say("One consumer therefore has most of the work")
+	f.Severity, f.Excerpt = notice, "The key is "+quote(top.Text)+"."
 }

@@ -46,9 +46,11 @@ func findNoCoordinator(q *inquiry) {
 			f.Severity = notice
 		case x.Recovered:
 			f.Severity = warning
-		case slices.Equal(x.APIs, []string{"OffsetCommit"}) && brokers >= internalReplicas:
+		case slices.Equal(x.APIs, []string{"OffsetCommit"}):
 			f.Text, f.Cause = capital("the coordinator cannot store the commits of "+clientName(x.Client)), "slow-coordinator"
-			f.say("The client does reach its coordinator, which returns this error if the replicas of __consumer_offsets do not confirm a write")
+			f.say("The client does reach its coordinator, which returns this error if the replicas of __consumer_offsets do not confirm a write, " +
+				"or if fewer are in sync than its min.insync.replicas")
+		case !slices.Contains(x.APIs, "FindCoordinator"): // the topic of the coordinator exists
 		case brokers > 0 && brokers < internalReplicas:
 			f.say("The cluster has %s, but the internal topics of coordinators have a replication factor of %d by default",
 				count(brokers, "broker"), internalReplicas)

@@ -34,6 +34,7 @@ func findOffsetReset(q *inquiry) {
 		}
 		f := q.reads(v, all, "%s was reset in %s: its offset was out of range", reader(u), readPlaces(all))
 		f.describeReset(u)
+		q.blamePurge(f, u.Partition.Topic)
 		if u.Partition.Start.Known() && resetDistance(u) > 0 && u.Reset.To.V > u.Partition.Start.V {
 			q.moveOffsets(f, all, "--to-earliest", "reads what remains, and all later records again")
 		}
@@ -58,6 +59,14 @@ func (f *entry) describeReset(u *model.Cursor) {
 	}
 	if r.To.Known() {
 		f.say("The consumer reset its position to %d %s", r.To.V, moment(r.To.Seen))
+	}
+}
+
+// blamePurge changes the cause of a finding about deleted records if a client has asked for that.
+func (q *inquiry) blamePurge(f *entry, topic string) {
+	isPurge := func(s model.Shift) bool { return s.From == "DeleteRecords" && s.Topic == topic && s.At.Before(f.Last) }
+	if f.Cause == "offset-out-of-range" && slices.ContainsFunc(q.Shifts, isPurge) {
+		f.Cause = "records-purged"
 	}
 }
 

@@ -11,6 +11,9 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// lastingDelay is a delay that is harm if it goes on for as long, and up to the last records.
+const lastingDelay = 10 * time.Second
+
 var recordsLate = &rule{
 	name:      "records-late",
 	title:     "Records arrive late",
@@ -18,10 +21,10 @@ var recordsLate = &rule{
 	kind:      finding.Harm,
 	cause:     "records-late",
 	needs:     traffic.Messages,
-	follows:   []*rule{memberDied, slowFollower},
+	follows:   []*rule{memberDied, slowFollower, hotKey},
 	remainder: true,
-	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that.",
-		audit.Prompt, audit.LateAfter),
+	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
+		"It is a warning if records reach a consumer up to %v late, for as long, and to the end.", audit.Prompt, audit.LateAfter, lastingDelay),
 	find: findRecordsLate,
 }
 
@@ -43,6 +46,9 @@ func findRecordsLate(q *inquiry) {
 		g := all[0].reading.Group
 		f := q.late(all, "%s of %s reached %s up to %s late", count(total(all, damaged.records), "record"), damagedPlaces(all),
 			readerOf(all[0].reading), duration(latest(all).Longest))
+		if slices.ContainsFunc(all, q.isStillLate) {
+			f.Severity, f.Cause = warning, "lag-growing"
+		}
 		isDuring := func(x *model.Rebalance) bool { return !x.At.Before(f.First) && !x.At.After(f.Last) }
 		if g != nil && slices.ContainsFunc(g.Rebalances, isDuring) {
 			f.say("The group rebalanced in that time")
@@ -52,6 +58,16 @@ func findRecordsLate(q *inquiry) {
 			f.say("It reads only committed records, and a transaction was open for %s", duration(held))
 		}
 	}
+}
+
+// isStillLate reports whether a consumer has long got its records late, and still does when the traffic ends.
+func (q *inquiry) isStillLate(d damaged) bool {
+	late := d.late()
+	if 2*d.held() >= late.Longest {
+		return false // transactions can be long by design
+	}
+	isLast := late.Last.Equal(d.reading.Received.At) && q.Now.Sub(late.Last) < late.Longest
+	return isLast && late.Longest >= lastingDelay && late.Span() >= late.Longest+lastingDelay
 }
 
 // late adds a finding about late records.

@@ -47,7 +47,6 @@ func jumps() []jump {
 
 func findRecordsSkipped(q *inquiry) {
 	for _, same := range readings.of(q) {
-
 		sums := map[audit.Reason]int64{}
 		all := damagedReadings(same, func(r *audit.Reading) (sum audit.Damage) {
 			for reason, d := range r.Skipped() {
@@ -65,6 +64,7 @@ func findRecordsSkipped(q *inquiry) {
 		f := q.damage(all, "%s skipped %s of %s", readerOf(r), count(n, "record"), damagedPlaces(all))
 		f.say("These offsets were never delivered to it")
 		f.explainJumps(why, r, func(j jump) int64 { return sums[j.reason] })
+		q.blamePurge(f, r.Log.Partition.Topic)
 		if r.Log.Transactional {
 			f.say("The partition has transactions, so offsets that the traffic does not show can also be markers")
 		}

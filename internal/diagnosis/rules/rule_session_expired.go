@@ -13,7 +13,7 @@ var sessionExpired = &rule{
 	severity: warning,
 	cause:    "session-timeout",
 	needs:    traffic.Messages,
-	follows:  timeFaults(workersDisagree, slowPoll, nodeDown, noCoordinator),
+	follows:  timeFaults(workersDisagree, slowPoll, nodeDown, noCoordinator, throttled),
 	doc:      doc("The coordinator has removed a member whose process still runs. It is an error if that happens %v times.", expiriesForError),
 	find:     findSessionExpired,
 }

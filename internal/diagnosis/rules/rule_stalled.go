@@ -68,9 +68,10 @@ func findStalled(q *inquiry) {
 		if f.Remedy != "" {
 			f.Severity, f.Text = notice, fmt.Sprintf("%s has stayed at %s for %s (lag %s)", capital(reader(u)), at, duration(length), lag)
 		}
-		f.sayOwner(u.Owner)
-		if r := q.readingOf(u); r != nil {
-			q.explainCommits(f, r)
+		if r := q.readingOf(u); r == nil || !q.explainCommits(f, r) {
+			f.sayOwner(u.Owner)
+		} else if 2*(u.Delivered.V-offset) > lagOf(u) {
+			f.say("It has received %s beyond that offset, which the group reads again after a restart", count(u.Delivered.V-offset, "record"))
 		}
 		f.deleted(all)
 		q.blocker(f, all)

@@ -13,7 +13,7 @@ func table() []*rule {
 		slowFollower, slowBroker,
 		noLeader, underReplicated, notEnoughReplicas, leadersMoved, staleLeader, slowPartition, mixedReleases,
 		// Access.
-		notAuthorized, streamsStatus, streamsPartitions, unknownTopic, noCoordinator,
+		notAuthorized, streamsStatus, streamsPartitions, unknownTopic, noCoordinator, throttled,
 		// Producers.
 		messageTooLarge, producerFenced, transactionTimeout, checkpointLate, openTransaction, sequenceGap, mixedFormats, partitionerMismatch,
 		hotKey,
@@ -28,7 +28,7 @@ func table() []*rule {
 		// What brokers report to tools.
 		belowMinISR, longRebalance, noMembers, checkFailed, checkTimedOut, notChecked,
 		// Requests.
-		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, retriesWithoutPause, throttled, noCommits,
+		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, retriesWithoutPause, noCommits,
 		// The account of records, as they are written.
 		wrongTimestamps, topicRecreated, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
 		recordsLoop, recordsDeleted, recordsInvisible,
