@@ -200,11 +200,14 @@ func (c *conn) conclude() {
 	f, broker := c.flow, &c.flow.ends[c.client.other()]
 	c.info.Holes = f.ends[0].holes + f.ends[1].holes
 	c.info.ClientProtocol, c.info.BrokerProtocol = c.streams[c.client].protocol, c.streams[c.client.other()].protocol
-	if t := &c.streams[c.client.other()]; t.solid && !t.Between() {
-		c.info.ResponseSize = t.Size()
+	response := &c.streams[c.client.other()]
+	isLate := !f.closed.IsZero() && f.closer == c.client && response.first.After(f.closed) // the client had already left
+	c.info.InResponse = !response.Between() && !isLate
+	if response.solid && c.info.InResponse {
+		c.info.ResponseSize = response.Size()
 	}
 	c.info.ClientBytes, c.info.BrokerBytes = f.ends[c.client].sent, broker.sent
-	c.info.OneWay, c.info.InResponse = broker.missed && !broker.seen, !c.streams[c.client.other()].Between()
+	c.info.OneWay = broker.missed && !broker.seen
 	if t := &c.streams[c.client]; t.solid && !t.Between() {
 		c.info.InRequest = t.Size()
 	}

@@ -96,7 +96,7 @@ func (w *watch) half(s side, timed bool) time.Duration {
 func (c *conn) watched() (*Conn, side) {
 	a, f := c.assembler, c.flow
 	if c.info != nil {
-		if c.state == kafka || c.info.TLS != nil && a.isBroker(c.info.Broker) {
+		if c.state == kafka || c.info.TLS != nil && a.isBroker(c.info.Broker) || isHosted(c.info) {
 			return c.info, c.client
 		}
 		return nil, 0
@@ -110,6 +110,11 @@ func (c *conn) watched() (*Conn, side) {
 		f.watch.stranger = &Conn{Number: -int(f.openedAt), Client: f.ends[client].addr, Broker: broker, First: f.opened, Unrecognized: true}
 	}
 	return f.watch.stranger, client
+}
+
+// isHosted reports whether a connection has TLS like Kafka's on one of the further ports that listeners often have, as those of MSK do.
+func isHosted(c *Conn) bool {
+	return c.MayHideKafka() && c.Broker.Port() >= 9095 && c.Broker.Port() <= 9098
 }
 
 // report ends the interval of a connection that is Kafka's, or can be.

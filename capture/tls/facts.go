@@ -5,6 +5,8 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -42,6 +44,16 @@ type Facts struct {
 type Certificate struct {
 	Subject string
 	Expires time.Time
+	Issuer  string
+	Names   string // the host names and IP addresses for which it is valid, separated by spaces
+}
+
+// IsFor reports whether a host name or an IP address is among the Names.
+func (c *Certificate) IsFor(host string) bool {
+	_, domain, _ := strings.Cut(host, ".")
+	return slices.ContainsFunc(strings.Fields(c.Names), func(name string) bool {
+		return strings.EqualFold(name, host) || strings.EqualFold(name, "*."+domain)
+	})
 }
 
 // Alert is a message with which a side ends the connection.
@@ -134,6 +146,10 @@ func (f *Facts) alert(from Side, code uint8) {
 
 func (f *Facts) certificate(from Side, der []byte) {
 	if c, err := x509.ParseCertificate(der); err == nil {
-		f.Certificates[from] = &Certificate{Subject: c.Subject.String(), Expires: c.NotAfter}
+		names := c.DNSNames
+		for _, ip := range c.IPAddresses {
+			names = append(names, ip.String())
+		}
+		f.Certificates[from] = &Certificate{Subject: c.Subject.String(), Expires: c.NotAfter, Issuer: c.Issuer.String(), Names: strings.Join(names, " ")}
 	}
 }
