@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -127,6 +128,7 @@ const leastBuckets = 3
 func (f *Flow) Steps() (rate, size Step) {
 	all := f.buckets[:max(len(f.buckets)-1, 0)] // the last one is not full
 	var whole, before bucket
+	var sizeAt int
 	for _, b := range all {
 		whole.records, whole.bytes = whole.records+b.records, whole.bytes+b.bytes
 	}
@@ -135,11 +137,30 @@ func (f *Flow) Steps() (rate, size Step) {
 		if min(i, len(all)-i) >= leastBuckets && min(before.records, after.records) > 0 {
 			at, seconds := f.First.Add(time.Duration(i)*f.width), f.width.Seconds()
 			rate = larger(rate, Step{at, float64(before.records) / float64(i) / seconds, float64(after.records) / float64(len(all)-i) / seconds})
-			size = larger(size, Step{at, float64(before.bytes) / float64(before.records), float64(after.bytes) / float64(after.records)})
+			mean := Step{at, float64(before.bytes) / float64(before.records), float64(after.bytes) / float64(after.records)}
+			if mean.Factor() > size.Factor() {
+				size, sizeAt = mean, i
+			}
 		}
 		before.records, before.bytes = before.records+b.records, before.bytes+b.bytes
 	}
+	size.From, size.To = usualSize(all[:sizeAt]), usualSize(all[sizeAt:]) // a few large records are no lasting change
 	return rate, size
+}
+
+// usualSize returns the median of the bytes per record in some buckets, or 0.
+func usualSize(all []bucket) float64 {
+	var sizes []float64
+	for _, b := range all {
+		if b.records > 0 {
+			sizes = append(sizes, float64(b.bytes)/float64(b.records))
+		}
+	}
+	if sizes == nil {
+		return 0
+	}
+	slices.Sort(sizes)
+	return sizes[(len(sizes)-1)/2]
 }
 
 func larger(a, b Step) Step {

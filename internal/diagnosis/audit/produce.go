@@ -254,6 +254,8 @@ type Unstored struct {
 	Closed int64
 	// AtLeast reports that more records can be missing.
 	AtLeast bool
+	// Open are further records, which their producer can have sent again unseen, or still can.
+	Open int64
 }
 
 // Patience is the time after which a producer has sent a batch again, if it ever does.
@@ -284,6 +286,7 @@ func (l *Log) judge(a *attempt, to *[fates]Unstored) {
 	case a.Fate != Refused && !absent:
 		return
 	case a.Fate != Unconfirmed && !l.gaveUp(a):
+		u.Open += records
 		return
 	}
 	if a.closes {

@@ -49,6 +49,7 @@ type Errands struct {
 	// ByBroker is the number of those that came from the side of the broker.
 	Resets   Evidence
 	ByBroker int64
+	Dropped  int64 // those of Connections that the side of the broker has closed
 	// Forged are the connections that went on after a reset in the name of one end, which Impersonated was for the last one.
 	Forged       Evidence
 	Impersonated capture.Party
@@ -62,6 +63,7 @@ type Errands struct {
 	Coordinators        Evidence // responses with the address of a coordinator
 	Approach            Approach
 	LongestWait         Wait
+	Positioned          time.Time // when it last asked for the offsets at which to read
 	// Greeted is the last controller with which it has got no further than ApiVersions.
 	Greeted Value[netip.AddrPort]
 }
@@ -89,6 +91,9 @@ func (c *Cluster) closes(client *Client, info *capture.Conn, hasServed bool) {
 		client.Impersonated = info.Forged
 		return
 	}
+	if info.Complete && info.ClosedBy == capture.Broker {
+		own(c, &client.Errands).Dropped++
+	}
 	if !hasServed || !info.Reset || info.Closed.Sub(client.Resets.Last) < ResetsApart {
 		return
 	}
@@ -111,6 +116,20 @@ func (c *Client) Outlives(p Period) bool {
 		}
 	}
 	return false
+}
+
+// Successor returns the client on another host that has gone on as the same member of a group, or nil.
+func (c *Client) Successor() (next *Client) {
+	for _, m := range c.groups {
+		if m == nil || m.Client == nil {
+			continue
+		}
+		isMoved := m.Client.ID == c.ID && m.Client.Host != c.Host
+		if isMoved && (next == nil || m.Client.Host < next.Host) {
+			next = m.Client
+		}
+	}
+	return next
 }
 
 type clientKey struct{ id, host string }

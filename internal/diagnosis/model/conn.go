@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"net/netip"
 	"time"
 
@@ -49,10 +50,13 @@ type Unanswered struct {
 	Received int64         // bytes on its connection, if that began and ended in the traffic
 	Quiet    time.Duration // time without traffic before it; 0 if unknown
 	Waited   time.Duration // until the connection or the traffic ended, beyond the wait that it allowed
+	MaxWait  time.Duration // that a Fetch allowed
+	Balancer netip.Addr    // that began the connection with a header of the PROXY protocol, if one did
 	ClosedBy capture.Party // "" if the connection is open
 	Closed   time.Time
 	Reset    bool
 	IsCut    bool // the connection ended inside of the response
+	IsFirst  bool // its client had asked for its offsets within startTime, as a new consumer does
 	// Unserved reports that the connection began in the traffic, without an authentication, and that
 	// the broker responded only to ApiVersions. Greeted reports that it did respond to that.
 	Unserved, Greeted bool
@@ -74,6 +78,7 @@ type Endpoint struct {
 	Anonymous, Authenticated bool
 	HasWorked                bool            // it has responded as a leader or coordinator
 	ServesClients            bool            // also to a client that is no node
+	TakesPROXY               bool            // it has responded after a header of that protocol
 	Mechanisms               Value[[]string] // of SASL that it offers
 	Versions                 Value[map[int]int]
 
@@ -105,8 +110,12 @@ type Pause struct {
 const (
 	leastPause   = 4 * time.Second // the length of the shortest Pause
 	resumeTime   = time.Second     // in which an endpoint sends its overdue responses after one
+	startTime    = time.Second     // from the offsets of a new consumer to its first Fetch
 	versionsTime = time.Minute     // for which the versions of an endpoint without outages are not read again
 )
+
+// viaPROXY is the Via of a capture.Conn that begins with a header of the PROXY protocol.
+const viaPROXY = "PROXY"
 
 func (c *Cluster) connOf(x *exchange) *Conn {
 	conn, added := c.conns.Near(x.Conn, x.Conn, 0)
@@ -135,9 +144,15 @@ func (c *Cluster) converse(x *exchange, a *api) {
 	conn.last, conn.holes = x.Seen.At, x.Event.Exchange.Conn.Holes
 	c.responds(x, e)
 	e.Largest = max(e.Largest, x.Sent)
+	if x.API == "ListOffsets" || x.API == "OffsetFetch" {
+		own(c, &x.client.Errands).Positioned = x.Seen.At
+	}
 	if a.work {
 		x.client.Work.Add(x.Seen, x.Weight)
 		e.HasWorked, e.ServesClients = true, e.ServesClients || !x.client.IsNode
+	}
+	if !conn.greeted && x.Event.Exchange.Conn.Via == viaPROXY {
+		e.TakesPROXY = true
 	}
 	if conn.served || a.setUp {
 		conn.greeted = true
@@ -245,6 +260,11 @@ func (c *Cluster) unanswered(x *exchange) {
 		Seen: x.Seen, Client: x.client, Endpoint: conn.Endpoint, API: x.API, Size: x.Sent, Waited: c.waited(x),
 		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset, IsCut: info.InResponse,
 		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted, Served: conn.Endpoint.Responses.Last,
+	}
+	u.MaxWait = milliseconds(x.request().Get("MaxWaitMs"))
+	u.IsFirst = x.client.Positioned.After(x.Seen.At.Add(-startTime))
+	if info.Via == viaPROXY {
+		u.Balancer = cmp.Or(info.Proxy, info.Client).Addr()
 	}
 	if info.Complete && info.ClosedBy != "" {
 		u.Age, u.Received = info.Closed.Sub(info.First), info.BrokerBytes

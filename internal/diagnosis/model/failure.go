@@ -26,7 +26,10 @@ type Failure struct {
 	Brokers    bounded.Set[string] // that returned it
 	Message    string              // of the broker; "" if it sent none
 	Largest    int                 // size of the largest batch that was refused
-	Smallest   int                 // and of the smallest one
+	Codec      record.Codec        // of that batch
+	Expanded   int                 // its size without compression; 0 if unknown
+	Batched    bool                // it had several records
+	Smallest   int                 // size of the smallest batch that was refused
 	Records    int64               // in the refused batches
 	Version    int                 // of the last request
 	Timeout    time.Duration       // that the last Produce allowed for the replication
@@ -43,6 +46,9 @@ type Failure struct {
 	since time.Time // the first one after the last success
 	last  int64     // serial of the exchange
 }
+
+// IsCompressed reports whether the largest batch that was refused is.
+func (f *Failure) IsCompressed() bool { return f.Codec != record.None }
 
 type failureKey struct {
 	client                           *Client
@@ -103,7 +109,11 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 	}
 	if x.API == "Produce" {
 		refused := r.of(p.Topic, p.Partition)
-		f.Largest, f.Smallest = max(f.Largest, refused.largest), min(cmp.Or(f.Smallest, refused.largest), refused.largest)
+		f.Smallest = min(cmp.Or(f.Smallest, refused.largest), refused.largest)
+		if refused.largest > f.Largest {
+			f.Largest, f.Codec, f.Batched = refused.largest, refused.codec, refused.records > 1
+			f.Expanded = c.expandedSize(name, r.records(p.Topic, p.Partition))
+		}
 		f.Records += int64(refused.records) * x.Weight
 		f.Timeout = milliseconds(x.request().Get("TimeoutMs"))
 		if name == "CORRUPT_MESSAGE" {
@@ -131,7 +141,7 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 	f.last, f.part, f.Version = x.serial, p.Partition, x.Version
 	f.Longest = max(f.Longest, x.Seen.At.Sub(f.since))
 	if f.Message == "" && x.API != "SaslAuthenticate" { // brokers repeat parts of invalid tokens
-		f.Message = errorMessage(x)
+		f.Message = c.errorMessage(x, p.Topic, f.Count <= x.Weight)
 	}
 }
 
@@ -148,6 +158,25 @@ func (f *Failure) verify(data []byte) {
 	}
 }
 
+// expandedSize returns the size that the first batch in some bytes has without its compression, if it was refused as too large. Otherwise it is 0.
+func (c *Cluster) expandedSize(errorName string, data []byte) int {
+	const current, limit = 2, 16 << 20
+	h, ok := record.ReadHeader(data)
+	header := record.LeastSize(current)
+	isWhole := ok && h.Size >= int64(header) && h.Size <= int64(len(data))
+	if errorName != "MESSAGE_TOO_LARGE" || !isWhole || h.Magic != current {
+		return 0
+	}
+	if h.Codec == record.None {
+		return 0
+	}
+	records, err := c.codec.Records.Codecs.Expand(nil, data[header:h.Size], h.Codec, limit)
+	if err != nil {
+		return 0
+	}
+	return header + len(records)
+}
+
 func (c *Cluster) failure(x *exchange, name, topic string) *Failure {
 	const watching = 1024 // bytes for the maps of Client.failing
 	key := failureKey{x.client, name, groupOf(x), coordinated(x, transactionKey), topic}
@@ -162,11 +191,32 @@ func (c *Cluster) failure(x *exchange, name, topic string) *Failure {
 	return f
 }
 
-// errorMessage returns the text of the error in the responses that clients usually get.
-func errorMessage(x *exchange) string {
-	text := func(v tape.Value) string { return v.Get("ErrorMessage").Text() }
+// errorMessage returns the text of an error in a response. Only for the first one does it search the results of all topics.
+func (c *Cluster) errorMessage(x *exchange, topic string, isFirst bool) string {
 	body := x.response()
-	message := cmp.Or(text(body), text(body.Get("Responses").Index(0).Get("PartitionResponses").Index(0)))
-	const most = 200
+	message := cmp.Or(body.Get("ErrorMessage").Text(), body.Get("Responses").Index(0).Get("PartitionResponses").Index(0).Get("ErrorMessage").Text())
+	isSecret := func(setting string) bool { return !strings.Contains(setting, "=") } // brokers repeat invalid values
+	if message == "" && isFirst && len(x.Error) == 1 {
+		if !slices.ContainsFunc(c.settingsIn(x.request()), isSecret) {
+			message = messageBelow(body, topic)
+		}
+	}
+	const most = 250
 	return prose.Cut(strings.ToValidUTF8(message, "\ufffd"), most)
+}
+
+// messageBelow returns the first text of an error in the lists of results in a value. It leaves out those of other topics.
+func messageBelow(v tape.Value, topic string) string {
+	for _, list := range []string{"Topics", "Partitions", "Responses", "Results", "Resources", "Entries", "Groups", "Coordinators"} {
+		for result := range v.Get(list).Elements() {
+			name := cmp.Or(result.Get("Name").Text(), result.Get("ResourceName").Text(), topic)
+			if topic != "" && name != topic {
+				continue
+			}
+			if text := cmp.Or(result.Get("ErrorMessage").Text(), messageBelow(result, topic)); text != "" {
+				return text
+			}
+		}
+	}
+	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/record"
 )
 
 // watched has the failures that a client has not recovered from, by their API and by what they are about.
@@ -53,7 +54,8 @@ type results struct {
 // result is what both messages have about a partition.
 type result struct {
 	tried, failed    bool
-	largest, records int // of its batches
+	largest, records int          // of its batches
+	codec            record.Codec // of the first one
 }
 
 func (r *results) of(topic string, partition int) result {
@@ -89,6 +91,7 @@ func (r *results) add(p *row.Part) {
 	}
 	if p.Count > 0 {
 		sum.largest, sum.records = max(sum.largest, p.Bytes/p.Count), sum.records+p.Records
+		sum.codec = p.First.Codec
 	}
 	r.parts[place] = sum
 }

@@ -102,6 +102,11 @@ func (c *Cluster) administer(x *exchange) {
 	if len(x.Topic) == 1 {
 		s.Topic = x.Topic[0]
 	}
+	const topicResource = 2
+	all := request.Get("Resources")
+	if all.Len() == 1 && all.Index(0).Get("ResourceType").Int() == topicResource {
+		s.Topic = all.Index(0).Get("ResourceName").Text()
+	}
 	if len(x.Group) == 1 {
 		s.Group = x.Group[0]
 	}

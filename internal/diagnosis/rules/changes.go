@@ -60,6 +60,9 @@ func shiftChanges(q *inquiry) (all []change) {
 			c.text, c.client = fmt.Sprintf("%s changed from %s to %s", clientName(s.Client), s.From, s.To), s.Client
 		case model.Administered:
 			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
+			if s.From == "AlterConfigs" {
+				c.text += " (that request resets all settings that it does not name)"
+			}
 		}
 		all = append(all, c)
 	}

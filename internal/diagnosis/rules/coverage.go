@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -182,7 +183,7 @@ func unseen(c *model.Cluster) (all []string) {
 func (r *Report) Verdict() (verdict string, notes []string) {
 	c := r.Coverage()
 	r.mu.Lock()
-	s, unmatched := r.summary, r.unmatched()
+	s, unmatched, outside := r.summary, r.unmatched(), r.outsideOfTLS()
 	r.mu.Unlock()
 	notes = append([]string{"Checked " + c.Checked}, c.Proof...)
 	if len(c.Unseen) > 0 {
@@ -191,6 +192,9 @@ func (r *Report) Verdict() (verdict string, notes []string) {
 	notes = append(notes, each(c.Gaps, capital)...)
 	all := r.Findings()
 	switch {
+	case outside != "":
+		return "No errors or warnings outside of TLS, which hides the Kafka requests", []string{"Checked " + outside,
+			"Not judged: requests, errors, records and groups (they need the secrets of TLS; see --keylog)"}
 	case s.Selected == 0 && s.Filtered:
 		return "No exchange matches the filter, so nothing was checked", nil
 	case s.Selected == 0:
@@ -205,6 +209,21 @@ func (r *Report) Verdict() (verdict string, notes []string) {
 		return "No cause found", notes
 	}
 	return "No problems found", notes
+}
+
+// outsideOfTLS returns what was checked in traffic whose requests are all encrypted, or "" for other traffic.
+func (r *Report) outsideOfTLS() string {
+	var all []string
+	if r.summary.Exchanges > 0 || r.summary.Selected > 0 {
+		return ""
+	}
+	if n := r.summary.Encrypted; n > 0 {
+		all = append(all, "the visible part of the handshakes of "+count(n, "connection"))
+	}
+	if r.times.Segments > 0 {
+		all = append(all, "TCP on "+count(len(r.times.Paths()), "path")+" to brokers (loss, stalls and delays)")
+	}
+	return strings.Join(all, ", and ")
 }
 
 // Totals returns the last line of a report: "1 error. 2,616 exchanges, 2026-12-26 09:11 to 09:14 UTC."

@@ -288,12 +288,25 @@ func (f *entry) adopt(effect *entry) {
 	for head.parent != nil {
 		head = head.parent
 	}
-	isPlanned := head.expected || head.outage != nil && head.outage.planned
-	if isPlanned && effect.Severity == warning && effect.Kind != finding.Damage {
+	isPlanned := head.expected || head.Cause == plannedStop
+	isLasting := effect.outlasts(head)
+	isPassing := effect.Severity == warning && effect.Kind != finding.Damage && !isLasting
+	if isPlanned && isPassing {
 		effect.Severity = notice
 	}
-	if isPlanned && effect.Severity == failure && head.Severity < failure {
+	isSerious := effect.Severity == failure || isLasting
+	if isPlanned && isSerious && head.Severity < effect.Severity {
 		head.Remedy = effect.Remedy // what was planned should not have had this effect
 	}
 	head.Severity, head.effects = max(head.Severity, effect.Severity), append(head.effects, effect)
+}
+
+// outlasts reports whether clients still suffer from a node that has not returned, after the time that they need to do without it.
+func (f *entry) outlasts(cause *entry) bool {
+	o := cause.outage
+	if o == nil || !o.To.IsZero() {
+		return false
+	}
+	isSuffered := f.Kind == finding.Harm || f.failure != nil && !f.failure.Recovered
+	return isSuffered && f.Last.Sub(o.From) > recovery
 }

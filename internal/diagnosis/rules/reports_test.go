@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
@@ -101,6 +102,10 @@ func TestVerdicts(t *testing.T) {
 		{"app metadata", traffic.Summary{Selected: 1, Filtered: true}, "No problems found"},
 		{"app metadata", traffic.Summary{Filtered: true}, "No exchange matches"},
 		{"app connect", traffic.Summary{}, "There are no Kafka requests"},
+		{"app tls", traffic.Summary{Stats: capture.Stats{Encrypted: 1}}, "No errors or warnings outside of TLS"},
+		{"network\napp@10.0.0.9:9096 tls", traffic.Summary{}, "No errors or warnings outside of TLS"},
+		{"network\napp@10.0.0.9:5432 tls", traffic.Summary{}, "There are no Kafka requests"},
+		{"network\napp metadata", traffic.Summary{Selected: 1}, "No problems found"},
 		{"app metadata", traffic.Summary{Selected: 1, Panics: 1}, partly},
 		{"app metadata", traffic.Summary{Selected: 1, Err: errors.New("broken")}, partly},
 		{"app metadata cluster=a\napp metadata cluster=b", traffic.Summary{Selected: 2}, partly},

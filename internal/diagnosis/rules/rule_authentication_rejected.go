@@ -45,7 +45,9 @@ func watchAuthenticationRejected(r *Report, t *tally) watcher {
 		}
 		id := unknownRejection
 		switch {
-		case offersNoMechanism(e):
+		case offersNoMechanism(e) && a.Renewals > 0:
+			id = "renewal-refused"
+		case offersNoMechanism(e) && e.Exchange.Conn.Complete: // otherwise it can have logged in before
 			id = "sasl-not-offered"
 		case slices.Contains(e.Error, "UNSUPPORTED_SASL_MECHANISM"):
 			id = "sasl-mechanism"
@@ -65,7 +67,7 @@ func watchAuthenticationRejected(r *Report, t *tally) watcher {
 	}}
 }
 
-// offersNoMechanism reports whether an exchange is a SaslHandshake with a listener without SASL.
+// offersNoMechanism reports whether an exchange is a SaslHandshake that the broker did not expect, as on a listener without SASL.
 func offersNoMechanism(e *event) bool {
 	offered := e.Body(true).Get("Mechanisms")
 	return slices.Contains(e.Error, "ILLEGAL_SASL_STATE") && offered.Exists() && offered.Len() == 0
@@ -86,6 +88,9 @@ func (r *Report) rejectionText(id string) string {
 	const text = "{who} failed to log in"
 	if id == "sasl-not-offered" {
 		return text + ": the listener does not use SASL"
+	}
+	if id == "renewal-refused" {
+		return "{who} failed to renew its login on a connection that had logged in"
 	}
 	c, _ := r.causes.ByID(id)
 	if rest, ok := strings.CutPrefix(c.Title, "The "); ok {

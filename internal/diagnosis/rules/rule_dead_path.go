@@ -19,6 +19,7 @@ var deadPath = &rule{
 	follows:  []*rule{mtuBlackHole},
 	doc: doc("TCP repeats data, keepalives or FIN for %v without an acknowledgement, or for %v and in vain if the host has loss or a queue. "+
 		"The connections are half-open if new ones work. Only one direction has failed if the receiver keeps repeating data that has arrived. "+
+		"If new ones stop at a segment of the same size, a filter may drop its contents. "+
 		"It is a notice if no data and no request waited.", capture.Outage, longStall),
 	find: findDeadPath,
 }
@@ -30,7 +31,17 @@ func findDeadPath(q *inquiry) {
 		f.say("TCP got no acknowledgement for %s on %s, from %s on, and no FIN or RST announced that",
 			repeatedPackets(all), conns, clock(v.First))
 		oneWay := where(all, func(s *timing.Stall) bool { return s.OneWay })
+		again, moved := sameLosses(all), successorOn(r, all)
 		switch isRecovered := func(s *timing.Stall) bool { return s.Recovered }; {
+		case again != nil:
+			f.Text, f.Cause = "A packet of the same size is lost again on a new connection "+q.along(r, again[0].Way), "content-dropped"
+			f.say("%s stopped in turn at a segment of %s bytes, while others as large got through, as if a filter dropped its contents",
+				count(len(again), "connection"), number(again[0].Size))
+		case moved != nil:
+			f.Text = fmt.Sprintf("The address of %s changed from %s to %s, and its connections went dead", clientName(moved), r[0].Host, moved.Host)
+			f.Cause = "address-changed"
+			f.say("The same member of its group went on from the new address")
+			f.outage.only = append(f.outage.only, moved)
 		case len(groupBy(oneWay, func(s *timing.Stall) int { return s.Way })) == 1:
 			f.Text, f.Cause = fmt.Sprintf("No packets got through %s for up to %s", q.along(r, oneWay[0].Way), duration(longestStall(all))), "one-way-path"
 			f.say("The other direction worked: the %s kept repeating data that had arrived", receiverOf(oneWay[0]))
@@ -55,6 +66,39 @@ func findDeadPath(q *inquiry) {
 		}
 		f.seeStall(all[0])
 	})
+}
+
+// sameLosses returns the stalls at segments of one size, if they have come back at the start of new connections. Otherwise it returns nil.
+func sameLosses(all []*timing.Stall) []*timing.Stall {
+	type loss struct {
+		path      *timing.Path
+		way, size int
+	}
+	singled := where(all, func(s *timing.Stall) bool { return !s.Recovered && s.Size > 0 && passedSince(s) >= s.Size })
+	for _, same := range groupBy(singled, func(s *timing.Stall) loss { return loss{s.Path, s.Way, s.Size} }) {
+		first := slices.MinFunc(same, func(a, b *timing.Stall) int { return a.From.Compare(b.From) })
+		again := where(same, func(s *timing.Stall) bool {
+			wasAlive := s.Heard.Sub(first.From) > atOnce // so the path as a whole worked
+			return wasAlive && s.Opened.After(first.From) && s.From.Sub(s.Opened) < atOnce
+		})
+		if len(again) > 0 {
+			return append(again, first)
+		}
+	}
+	return nil
+}
+
+// successorOn returns the client that the only one of a route has become at another address after its stalls, or nil.
+func successorOn(r route, all []*timing.Stall) *model.Client {
+	clients := r.clients()
+	if len(clients) != 1 || clients[0].IsNode {
+		return nil
+	}
+	next, isOver := clients[0].Successor(), func(s *timing.Stall) bool { return s.Recovered || passedSince(s) > 0 }
+	if next == nil || slices.ContainsFunc(all, isOver) {
+		return nil // the old address still works
+	}
+	return next
 }
 
 // interruptions returns the most stalls of one direction of a connection.

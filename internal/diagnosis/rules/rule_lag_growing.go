@@ -26,7 +26,7 @@ var lagGrowing = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	follows: timeFaults(
-		taskFailed, tasksUnassigned, failingRequests,
+		taskFailed, tasksUnassigned, failingRequests, fetchAbandoned,
 		slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, recordsLoop, recordsInvisible,
 		streamsRestoring, restartDelayed, recordsReread, unevenPartitions, unevenMembers, throttled, nodeDown, slowFollower, stalled,
 	),

@@ -2,6 +2,8 @@ package rules
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -44,6 +46,35 @@ func findMessageTooLarge(q *inquiry) {
 			f.say("The broker refused 1 record of %s", size)
 		case x.Records > 1:
 			f.say("The broker refused %s, in batches of up to %s", count(x.Records, "record"), size)
+		}
+		if x.Error == "MESSAGE_TOO_LARGE" {
+			q.explainSize(f, x)
+		}
+	}
+}
+
+// explainSize selects the remedy that fits the refused batches, and what has happened to the settings of their topic.
+func (q *inquiry) explainSize(f *entry, x *model.Failure) {
+	switch {
+	case x.IsCompressed():
+		f.Cause = "compressed-too-large"
+		if x.Expanded > 0 {
+			f.say("The largest batch is compressed with %s, and has %s without that", x.Codec, row.SizeText(int64(x.Expanded)))
+		}
+	case x.Batched:
+		f.Cause = "batched-too-large"
+	}
+	for _, s := range slices.Backward(q.Shifts) {
+		if s.Kind != model.Administered || s.Topic != x.Topic || s.At.After(x.First) {
+			continue
+		}
+		if strings.Contains(s.To, "max.message.bytes") {
+			return // the limit is meant
+		}
+		if s.From == "AlterConfigs" {
+			f.Cause = "settings-reset"
+			f.say("They were only refused after an AlterConfigs of %s that lacked max.message.bytes", clientName(s.Client))
+			return
 		}
 	}
 }

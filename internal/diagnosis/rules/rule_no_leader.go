@@ -46,7 +46,11 @@ func findNoLeader(q *inquiry) {
 		if len(p.Replicas.V) > 0 {
 			f.say("The replicas are on %s", brokersNamed(p.Replicas.V))
 		}
-		if len(p.Replicas.V) == 1 && !q.hasAll(p.Replicas.V) && !isHidden {
+		wasDown := func(o *outage) bool {
+			return o.node != nil && o.node.ID == p.Replicas.V[0] && o.explains(v.First, q.Now)
+		}
+		isOnlyReplica := len(p.Replicas.V) == 1 && !isHidden
+		if isOnlyReplica && (!q.hasAll(p.Replicas.V) || slices.ContainsFunc(downtimes.of(q), wasDown)) {
 			f.Cause = "only-replica-down"
 		}
 		isOfDisk := func(x *model.Failure) bool { return x.Topic == p.Topic }

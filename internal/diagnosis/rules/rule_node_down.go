@@ -10,6 +10,9 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
+// plannedStop is the cause of an outage that nothing is wrong with.
+const plannedStop = "broker-restart"
+
 var nodeDown = &rule{
 	name:     "node-down",
 	title:    "A node is down",
@@ -34,7 +37,7 @@ func findNodeDown(q *inquiry) {
 			f.Severity, f.Cause = warning, "broker-paused"
 			f.say("The broker kept its connections, but responded to nothing, and then to all requests that had waited")
 		case o.planned:
-			f.Severity, f.Cause = notice, "broker-restart"
+			f.Severity, f.Cause = notice, plannedStop
 			f.say("This was a controlled shutdown: the cluster did not have to wait for the node")
 		case o.endpoint != nil:
 			f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))

@@ -65,7 +65,7 @@ func renewsProducerIDs(c *model.Client) bool {
 
 // renewsConnections reports whether a client keeps opening connections for a batch or two.
 func renewsConnections(c *model.Client) bool {
-	n := c.Connections.Count
+	n := c.Connections.Count - c.Dropped // it has to replace those
 	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*n {
 		return false // the connections are for something else, or are reused
 	}
@@ -81,6 +81,7 @@ func sumOf(all []*model.Client) *model.Client {
 	for _, c := range all {
 		sum.ProducerIDs.Merge(&c.ProducerIDs)
 		sum.Connections.Merge(&c.Connections)
+		sum.Dropped += c.Dropped
 		sum.Open, sum.Batches, sum.Records = sum.Open+c.Open, sum.Batches+c.Batches, sum.Records+c.Records
 	}
 	return sum

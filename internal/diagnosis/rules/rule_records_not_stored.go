@@ -43,6 +43,9 @@ func findRecordsNotStored(q *inquiry) {
 			}
 			f := q.damage(all, format, amount, clientName(c), damagedPlaces(all))
 			q.explainUnstored(f, fate, of(all[0]).Error, total(all, func(d damaged) int64 { return of(d).Closed }))
+			if open := total(all, func(d damaged) int64 { return of(d).Open }); open > 0 {
+				f.say("%s more failed too, but the traffic does not show whether the client gave up on them", number(open))
+			}
 		}
 	}
 }

@@ -18,7 +18,7 @@ var shortConnections = &rule{
 	needs:    traffic.Messages,
 	follows: append([]*rule{
 		producerPerRecord, rebalanceLoop, stuck, notAuthorized, failingRequests, unanswered, unmatchedResponse, malformedRequest, malformedResponse,
-		messageTooLarge, unknownTopic, staleLeader, idleDrop, connectionResets, recordsUndelivered,
+		messageTooLarge, unknownTopic, staleLeader, idleDrop, connectionResets, recordsUndelivered, fetchAbandoned,
 	}, upstream()...),
 	doc:  doc("A client opens %v connections, and sends at most %v requests on each.", shortConns, shortConnRequests),
 	find: findShortConnections,

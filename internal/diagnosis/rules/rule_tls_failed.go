@@ -1,7 +1,9 @@
 package rules
 
 import (
+	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/tls"
@@ -29,6 +31,11 @@ func watchTLSFailed(_ *Report, t *tally) watcher {
 		if c.TLS != nil && c.TLS.Version != 0 {
 			t.clear(listener, 1)
 		}
+		if isAccepted(c) {
+			for _, trust := range trustIn(c) {
+				t.clear(trust, 1)
+			}
+		}
 		switch {
 		case c.NeedsTLS:
 			p.cause, p.text = "tls-required", "the broker at {nodes} expects TLS, but a client sends plaintext"
@@ -46,8 +53,52 @@ func watchTLSFailed(_ *Report, t *tally) watcher {
 		default:
 			p.cause, what = tlsCause(c.TLS), "the "+c.TLS.Failure().Error()
 		}
-		t.hit(p, what, model.Seen{At: c.First}, 1).at(c.Broker.String(), finding.Subject{Host: host})
+		v := t.hit(p, what, model.Seen{At: c.First}, 1)
+		v.at(c.Broker.String(), finding.Subject{Host: host})
+		if p.cause == "untrusted-certificate" && c.TLS.Certificates[tls.Server] != nil {
+			v.explain = explainRefusal(t, c)
+		}
 	}}
+}
+
+// isAccepted reports whether the client has gone on after it got the certificate of the broker.
+func isAccepted(c *capture.Conn) bool {
+	hasCertificate := c.TLS != nil && c.TLS.Certificates[tls.Server] != nil
+	hasLeft := c.ClosedBy == capture.Client && c.Closed.Sub(c.First) < atOnce // some send no alert
+	return hasCertificate && !hasLeft && c.TLS.Failure() == nil
+}
+
+// trustIn returns the names under which a host is counted that accepts a certificate: with its issuer, and with both that and the broker.
+func trustIn(c *capture.Conn) [2]party {
+	name := c.Client.Addr().String() + " " + c.TLS.Certificates[tls.Server].Issuer
+	return [2]party{{name: name}, {name: name, text: c.Broker.String()}}
+}
+
+// explainRefusal returns a function that adds what a refused certificate shows. Most alerts do not tell a wrong name
+// from an unknown authority, and the connections that show the trust in that can end later.
+func explainRefusal(t *tally, c *capture.Conn) func(*entry) {
+	const unknownAuthority = 48
+	cert, trust, name, broker := *c.TLS.Certificates[tls.Server], trustIn(c), c.TLS.ServerName, c.Broker
+	wanted := cmp.Or(name, c.Broker.Addr().String())
+	alert, _ := errors.AsType[tls.Alert](c.TLS.Failure())
+	accepted := func(p party) int64 { return *cmp.Or(t.cleared.Peek(p), new(int64)) }
+	return func(f *entry) {
+		if alert.Code == unknownAuthority {
+			return // the client has told the reason
+		}
+		isTrusted := accepted(trust[0]) > accepted(trust[1])
+		if isTrusted {
+			f.Cause = "odd-certificate"
+			f.say("That host accepts the certificates of other brokers from the same issuer, %s", quoted(cert.Issuer))
+		}
+		if cert.Names == "" || cert.IsFor(wanted) {
+			return // the client can go by its subject, or the name is right
+		}
+		f.say("The certificate of %s is for %s, but not for %s", broker, some(each(strings.Fields(cert.Names), quoted)), quoted(wanted))
+		if isTrusted || name != "" { // some clients do not send the name that they want
+			f.Cause = "hostname-mismatch"
+		}
+	}
 }
 
 // tlsCause returns the usual cause of a failed handshake.
@@ -70,4 +121,7 @@ func tlsCause(f *tls.Facts) string {
 func explainHandshakes(f *entry, c *evidence) {
 	f.say("%s", capital(c.details()))
 	f.say("Connections from %s failed %s", c.subject.Host, howOften(&c.Evidence))
+	if c.explain != nil {
+		c.explain(f)
+	}
 }

@@ -45,29 +45,49 @@ func findUnanswered(q *inquiry) {
 		}
 		closed := where(all, func(u model.Unanswered) bool { return u.ClosedBy == capture.Broker && !wasIgnored(u) })
 		for _, same := range groupBy(q.cutOff(e, closed), unansweredClient) {
-			v, client := unansweredEvidence(same), same[0].Client
-			when := "without a response"
-			if areCutOff(same) {
-				when = "inside of a response"
-			}
-			f := q.add(v, client, "%s closed a connection of %s %s, %s", q.endpointName(e), clientName(client), when, times(v.Count))
-			f.on(e.Subject()).say("The client was waiting for %s", apisOf(same))
-			f.Cause = "connection-closed"
-			if v.Count >= leastClosed && client.Work.Last.After(v.First) {
-				f.Cause = "connection-resets" // it is no matter of its settings
-				f.say("A proxy or firewall on the path can have done that in the name of the broker")
-			}
-			if silence := idleTimeouts.of(q)[client]; silence > 0 {
-				f.Cause = "idle-while-waiting"
-				f.say("Its connections were mostly closed after %s of silence, while their requests still allowed the broker to wait", duration(silence))
-			} else {
-				f.sayTrait(same)
-			}
-			if v.Count < leastClosed {
-				f.Severity = notice
-			}
+			q.addClosed(e, same)
 		}
 	}
+}
+
+// addClosed adds a finding about the requests of a client whose connections an endpoint has closed.
+func (q *inquiry) addClosed(e *model.Endpoint, all []model.Unanswered) {
+	v, client := unansweredEvidence(all), all[0].Client
+	when := "without a response"
+	if areCutOff(all) {
+		when = "inside of a response"
+	}
+	f := q.add(v, client, "%s closed a connection of %s %s, %s", q.endpointName(e), clientName(client), when, times(v.Count))
+	f.on(e.Subject()).say("The client was waiting for %s", apisOf(all))
+	f.Cause = "connection-closed"
+	if v.Count < leastClosed {
+		f.Severity = notice
+	}
+	if len(where(all, hasUnknownHeader)) == len(all) {
+		f.Cause = "proxy-protocol"
+		f.say("%s begins these connections with a header of the PROXY protocol, and none with such a header got a response", all[0].Balancer)
+		return
+	}
+	works := v.Count >= leastClosed && client.Work.Last.After(v.First) // then it is no matter of its settings
+	switch {
+	case works && e.Responses.Count == 0:
+		f.Cause = "accepts-and-closes"
+		f.say("That address accepts connections, but has not responded on any, while other brokers serve the client")
+	case works:
+		f.Cause = "connection-resets"
+		f.say("A proxy or firewall on the path can have done that in the name of the broker")
+	}
+	if silence := idleTimeouts.of(q)[client]; silence > 0 {
+		f.Cause = "idle-while-waiting"
+		f.say("Its connections were mostly closed after %s of silence, while their requests still allowed the broker to wait", duration(silence))
+	} else {
+		f.sayTrait(all)
+	}
+}
+
+// hasUnknownHeader reports whether a request follows a header of the PROXY protocol, which its endpoint has never accepted.
+func hasUnknownHeader(u model.Unanswered) bool {
+	return u.Balancer.IsValid() && !u.Endpoint.TakesPROXY && !u.IsCut
 }
 
 // turnedAway adds the hosts whose new connections running brokers keep closing, and returns them.
@@ -91,7 +111,8 @@ func turnedAway(q *inquiry) map[string]bool {
 }
 
 func isTurnedAway(u model.Unanswered) bool {
-	return u.API == "ApiVersions" && u.Unserved && u.ClosedBy == capture.Broker
+	isFirst := u.API == "ApiVersions" && u.Unserved
+	return isFirst && u.ClosedBy == capture.Broker && !hasUnknownHeader(u)
 }
 
 // areAmidResponses reports whether an endpoint has responded again and again between requests.

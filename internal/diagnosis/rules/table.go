@@ -28,7 +28,7 @@ func table() []*rule {
 		// What brokers report to tools.
 		belowMinISR, longRebalance, noMembers, checkFailed, checkTimedOut, notChecked,
 		// Requests.
-		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, retriesWithoutPause, noCommits,
+		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
 		// The account of records, as they are written.
 		wrongTimestamps, topicRecreated, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
 		recordsLoop, recordsDeleted, recordsInvisible,

@@ -96,6 +96,7 @@ type particulars struct {
 	subject  finding.Subject // replaces the client
 	nodes    []string        // the first addresses at which it happened
 	example  string          // the last one of other details
+	explain  func(*entry)    // adds what only the last one shows; may be nil
 	sum, max time.Duration   // for rules about times
 }
 

@@ -103,7 +103,9 @@ type Stall struct {
 	Path *Path
 	Way  int
 	Conn int // its number
-	conn *conn
+	// Opened is the beginning of the connection, or zero if the capture lacks it.
+	Opened time.Time
+	conn   *conn
 }
 
 // Client returns the client of the connection, or nil.
@@ -239,6 +241,9 @@ func (c *conn) stall(way int, v *capture.Interval) {
 	now, p := &v.Sent[way].Stall, c.path
 	if s := c.stalls[way]; s == nil || !s.From.Equal(now.From) {
 		c.stalls[way] = &Stall{Path: p, Way: way, Conn: v.Conn.Number, conn: c}
+		if v.Conn.Complete {
+			c.stalls[way].Opened = v.Conn.First
+		}
 		p.own().Stalls = append(p.Stalls[max(len(p.Stalls)-maxStalls+1, 0):], c.stalls[way])
 	}
 	c.stalls[way].Stall = *now

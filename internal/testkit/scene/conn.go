@@ -132,6 +132,8 @@ func (s *statement) drop() *conn {
 
 func closeConn(s *statement) { s.drop().CloseFrom(s.side()) }
 
+func shutdown(s *statement) { s.current().Shutdown(s.side()) }
+
 func reset(s *statement) {
 	if s.flag("forged", false) {
 		s.current().Reset(s.side())

@@ -88,11 +88,13 @@
 //
 //	connect [refused] [unanswered]
 //	close [by=broker], reset [by=broker] [forged]   after a forged one, the client goes on with the connection
+//	shutdown [by=broker]                 a FIN, after which the other end can still send
 //	exit [silently]                      closes all connections; the next statement begins a new process
 //	keepalive                            a packet without data
 //	block for=1s [by=broker]             closes the TCP window; needs a network
 //	bytes TEXT [by=broker]
-//	tls [expires=8760h] [own=DURATION] [alpn=NAME] [unanswered]   a handshake; own adds a certificate of the client
+//	tls [expires=8760h] [own=DURATION] [alpn=NAME] [sni=HOST] [name=HOST] [unanswered]
+//	                                     a handshake; own adds a certificate of the client, and name is in the certificates
 //	alert [code=40] [by=broker]          of TLS
 //	call API@VERSION [JSON] [-> JSON]    send is the same with the option later
 //	respond [JSON] [took=] [error=] [throttle=] [skip=N] [correlation=N]   to the oldest open request

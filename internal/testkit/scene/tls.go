@@ -7,6 +7,7 @@ import (
 	"crypto/x509/pkix"
 	"math/big"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/testkit/synth"
@@ -31,6 +32,9 @@ func tlsHandshake(s *statement) {
 	if protocol := s.text("alpn", ""); protocol != "" {
 		extensions = append([]byte{0, 16}, sized(2, sized(2, sized(1, []byte(protocol))))...)
 	}
+	if name := s.text("sni", ""); name != "" {
+		extensions = append(append(extensions, 0, 0), sized(2, sized(2, []byte{0}, sized(2, []byte(name))))...)
+	}
 	send(synth.Client, clientHello, start, sized(2, suite), []byte{1, 0}, sized(2, extensions))
 	if s.flag("unanswered", false) {
 		return
@@ -46,6 +50,7 @@ func tlsHandshake(s *statement) {
 func (s *statement) chain(name string, remaining time.Duration) []byte {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, NotAfter: s.recorder.Now.Add(remaining)}
+	template.DNSNames = strings.Fields(s.text("name", ""))
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		s.fail("%v", err)

@@ -24,6 +24,7 @@ func verbs() map[string]verb {
 	return map[string]verb{
 		"connect":     connect,
 		"close":       closeConn,
+		"shutdown":    shutdown,
 		"reset":       reset,
 		"exit":        exit,
 		"keepalive":   keepalive,

@@ -94,6 +94,9 @@ func (c *Conn) CloseFrom(first int) {
 	c.packet(first, pcap.ACK, nil)
 }
 
+// Shutdown sends FIN from one end, and nothing from the other.
+func (c *Conn) Shutdown(from int) { c.packet(from, pcap.ACK|pcap.FIN, nil) }
+
 // Reset ends the connection with RST from one end.
 func (c *Conn) Reset(from int) { c.packet(from, pcap.ACK|pcap.RST, nil) }
 
