@@ -41,8 +41,9 @@ type Partition struct {
 	// Start is the first offset of the log, End the high watermark, and Stable the last stable offset.
 	Start, End, Stable Value[int64]
 	Written            int64 // records that were produced in the traffic
-	// Large is the size of the last accepted batch that was among the largest.
-	Large Value[int]
+	// Large is the size of the last accepted batch that was among the largest, and LargeAt the address of its broker.
+	Large   Value[int]
+	LargeAt string
 	*Trouble
 
 	topic     *Topic

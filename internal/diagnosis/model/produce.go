@@ -102,7 +102,7 @@ func (c *Cluster) produce(x *exchange) {
 		if code == noError {
 			c.store(x, w, sent, b.Records, base)
 			if size := b.Bytes / b.Count; size >= p.Large.V-p.Large.V/16 {
-				p.Large = Value[int]{size, x.Seen}
+				p.Large, p.LargeAt = Value[int]{size, x.Seen}, x.BrokerAddr
 			}
 			c.twins.written(x, p, &b.First, base)
 		}
@@ -136,6 +136,9 @@ func (c *Cluster) replied(x *exchange, p *Partition) (code int16, base int64) {
 func (c *Cluster) store(x *exchange, w *Writer, sent *subject.Partition, records int, base int64) {
 	p := w.Partition
 	p.Written += int64(records) * x.Weight
+	if p.topic.Written.Count == 0 {
+		p.topic.Keyed, p.topic.Keys = 0, nil // those of fetched records, which can be the same
+	}
 	p.topic.Written.Add(x.Seen, int64(records)*x.Weight)
 	wanted, isFirst := p.topic.wants(records), !w.sampled && p.topic.meets(x.client)
 	if wanted || isFirst {

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -49,6 +50,7 @@ func findMessageTooLarge(q *inquiry) {
 		}
 		if x.Error == "MESSAGE_TOO_LARGE" {
 			q.explainSize(f, x)
+			q.contrastSize(f, x)
 		}
 	}
 }
@@ -78,3 +80,28 @@ func (q *inquiry) explainSize(f *entry, x *model.Failure) {
 		}
 	}
 }
+
+// contrastSize blames the only broker that refuses batches if another one has since accepted as large a batch for the topic.
+func (q *inquiry) contrastSize(f *entry, x *model.Failure) {
+	if len(x.Brokers) != 1 || x.Smallest == 0 || x.IsCompressed() {
+		return // the limit can apply to another size than that in the traffic
+	}
+	for _, p := range writtenPartitions.of(q)[x.Topic] {
+		isSince := p.Large.At.After(x.First) && p.Large.At.Before(x.Last)
+		if isSince && p.Large.V >= x.Smallest && p.LargeAt != x.Brokers[0] {
+			f.Text = fmt.Sprintf("The broker at %s finds batches of %s too large that others accept", x.Brokers[0], clientName(x.Client))
+			f.Cause = "broker-differs"
+			f.say("Meanwhile, the broker at %s accepted %s for %s, so their message.max.bytes differ", p.LargeAt, row.SizeText(int64(p.Large.V)), p.Place)
+			return
+		}
+	}
+}
+
+// writtenPartitions has the partitions of each topic that have accepted a batch.
+var writtenPartitions = &fact[map[string][]*model.Partition]{func(q *inquiry) map[string][]*model.Partition {
+	all := map[string][]*model.Partition{}
+	for _, p := range q.partitions(func(p *model.Partition) bool { return p.Large.Known() }) {
+		all[p.Topic] = append(all[p.Topic], p)
+	}
+	return all
+}}

@@ -28,7 +28,7 @@ var producerPerRecord = &rule{
 	severity: warning,
 	cause:    "client-per-request",
 	needs:    traffic.Messages,
-	follows:  append(upstream(), unanswered),
+	follows:  append(upstream(), unanswered, producerFenced),
 	doc: doc("A client gets %v producer ids, at least one in %v, and writes at most %v batches with each. Without idempotence, "+
 		"it opens and closes %v connections, at least one in %v, for about as many batches.",
 		manyProducers, producerInterval, batchesPerProducer, producerConns, producerConnInterval),
