@@ -203,7 +203,8 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 			}
 		}
 		known.release()
-		if known.isElsewhere(l, offset) {
+		isCounted := known.copies > 0 && l.read.Has(offset) // a consumer has got the copies before their acknowledgement
+		if known.isElsewhere(l, offset) && !isCounted {
 			l.repeat(known, e, b, here, x)
 		}
 		if known.returned && b.Writer != nil {

@@ -22,7 +22,8 @@ func (c *Cluster) approaches(x *exchange) {
 	case len(x.Error) > 0:
 		a.Refused.Add(x.Seen, x.Weight)
 		a.RefusedAPI, a.RefusedError = x.API, x.Error[0]
-	case x.answered() && x.API == a.RefusedAPI:
+	case x.API != a.RefusedAPI:
+	case x.answered(), a.RefusedError == "MEMBER_ID_REQUIRED": // that error only asks for a second request
 		a.Refused = Evidence{}
 	}
 }

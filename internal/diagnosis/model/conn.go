@@ -81,6 +81,8 @@ type Endpoint struct {
 	TakesPROXY               bool            // it has responded after a header of that protocol
 	Mechanisms               Value[[]string] // of SASL that it offers
 	Versions                 Value[map[int]int]
+	// Skew is by how much its clock was last ahead of those of both the capture and a producer; 0 if it was not.
+	Skew Value[time.Duration]
 
 	Unanswered   bounded.History[Unanswered]
 	Refusals     Evidence // attempts to connect that failed

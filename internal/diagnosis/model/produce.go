@@ -20,6 +20,7 @@ type Writer struct {
 
 	epoch   int16
 	sampled bool        // the sample of the topic has had a batch of the client
+	clocked bool        // the clock of its broker was read
 	next    int32       // sequence number
 	end     int64       // the offset after its last batch with one
 	conn    int         // of the last batch
@@ -104,12 +105,34 @@ func (c *Cluster) produce(x *exchange) {
 			if size := b.Bytes / b.Count; size >= p.Large.V-p.Large.V/16 {
 				p.Large, p.LargeAt = Value[int]{size, x.Seen}, x.BrokerAddr
 			}
+			if i == 0 && (!w.clocked || x.serial%clockEvery == 0) {
+				w.clocked = true
+				x.compareClocks(&b.First)
+			}
 			c.twins.written(x, p, &b.First, base)
 		}
 		c.delays(x, p, code)
 		if t != nil && code != noError {
 			c.refuses(x, t, b.First.ProducerEpoch)
 		}
+	}
+}
+
+// LeastSkew is the difference from which a clock is wrong.
+const LeastSkew = 5 * time.Second
+
+// clockEvery is the number of exchanges for each one that is compared, because that needs its whole response.
+const clockEvery = 251
+
+// compareClocks reads the time of the broker, which a response has for topics with LogAppendTime.
+func (x *exchange) compareClocks(sent *record.Batch) {
+	millis := x.response().Get("Responses").Index(0).Get("PartitionResponses").Index(0).Get("LogAppendTimeMs").Int()
+	if millis <= 0 || x.Event.At.Sub(time.UnixMilli(sent.MaxTimestamp)).Abs() >= LeastSkew {
+		return // nothing confirms the clock of the capture
+	}
+	stamp := time.UnixMilli(millis)
+	if skew := max(stamp.Sub(x.Seen.At), 0) + min(stamp.Sub(x.Event.At), 0); skew.Abs() >= LeastSkew {
+		x.conn.Endpoint.Skew = Value[time.Duration]{skew, x.Seen}
 	}
 }
 

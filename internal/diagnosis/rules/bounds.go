@@ -22,6 +22,8 @@ const (
 	backlogAge             = 2 * time.Second
 	longBacklogAge         = 10 * time.Second
 	busyShare      percent = 25
+	// smallFetch is far less than any library asks for by default.
+	smallFetch = 4 << 10
 )
 
 // allFlows are the flows of the clients that are no nodes, in the order of their names.
@@ -122,8 +124,12 @@ func (q *inquiry) sayBound(f *entry, c *model.Client) {
 	if w == nil || w.Behind.Count < boundRequests {
 		return // it gets all records at once, and keeps them waiting itself
 	}
-	f.sayReadBound(&w.Behind)
-	if b := &w.Behind; boundShare.reached(int64(b.Latency), int64(b.Latency+b.InClient)) {
+	b := &w.Behind
+	f.sayReadBound(b)
+	if b.Bytes < b.Count*smallFetch {
+		f.say("Responses that leave records waiting are only that small if the consumer or the broker limits them, as with fetch.max.bytes")
+	}
+	if boundShare.reached(int64(b.Latency), int64(b.Latency+b.InClient)) {
 		f.Cause = "fetch-limited"
 	}
 }

@@ -32,7 +32,7 @@ type entry struct {
 	delays   bool            // it is damage that also explains a delay
 	borrows  bool            // if it has a cause, only the remedy of that helps
 	expected bool            // it happens by design, and so do the warnings that it causes
-	silence  time.Duration   // of the member that it is about
+	silence  time.Duration   // of the member that it is about, or the delay of its records
 	input    *model.Group    // whose records its client processes, if it is about the output
 	others   []*model.Client // that it is about too
 	places   []model.Place   // the same

@@ -39,6 +39,7 @@ func findNotStarted(q *inquiry) {
 			q.keptWaiting(c, g)
 		case g == nil, c.HasTransferred: // it may have nothing to write, or have lost its partitions to others
 		case g.Type != "consumer" && g.Type != "": // such members get other work than partitions
+		case c.LongestWait.Span() >= longRebalanceTime: // that is the reason
 		case c.Open == 0 && c.Connections.Count > 0:
 			q.endedEarly(c, g)
 		default:

@@ -46,6 +46,7 @@ func findRecordsLate(q *inquiry) {
 		g := all[0].reading.Group
 		f := q.late(all, "%s of %s reached %s up to %s late", count(total(all, damaged.records), "record"), damagedPlaces(all),
 			readerOf(all[0].reading), duration(latest(all).Longest))
+		f.silence = latest(all).Longest
 		if slices.ContainsFunc(all, q.isStillLate) {
 			f.Severity, f.Cause = warning, "lag-growing"
 		}

@@ -26,7 +26,7 @@ var unanswered = &rule{
 	severity: warning,
 	cause:    "request-timeout",
 	needs:    traffic.Messages,
-	follows:  append(upstream(), connectionResets, resentBatches),
+	follows:  append(upstream(), connectionResets, resentBatches, throttled),
 	doc: doc("A request gets no response for %v beyond the time that it allows, or for %v if its connection stays open. "+
 		"If a broker closes the connection instead, it is a notice below %v times. The first such request of each connection counts. "+
 		"New connections that a running broker closes at once suggest a limit.",

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -20,11 +21,21 @@ var wrongTimestamps = &rule{
 	cause:    "wrong-timestamps",
 	needs:    traffic.Messages,
 	doc: doc("Records have timestamps in 1970, or more than %v ahead of the capture. It is a notice from %v ahead, and for other "+
-		"timestamps that are more than %v old, which copies of records have.", farAhead, audit.Ahead, audit.Behind),
+		"timestamps that are more than %v old, which copies of records have. Or a broker stamps records with a time that is off by %v.",
+		farAhead, audit.Ahead, audit.Behind, model.LeastSkew),
 	find: findWrongTimestamps,
 }
 
 func findWrongTimestamps(q *inquiry) {
+	for _, e := range where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Skew.Known() }) {
+		way := "ahead"
+		if e.Skew.V < 0 {
+			way = "behind"
+		}
+		f := q.add(seenAt(e.Skew.Seen), nil, "the clock of %s is %s %s", q.endpointName(e), duration(e.Skew.V.Abs()), way)
+		f.on(e.Subject()).Cause = "broker-clock"
+		f.say("It gives records that time (LogAppendTime), while the clocks of their producer and of the capture agree")
+	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Future.Damage }) {
 		m := all[0].log.Future
 		ahead := m.Timestamp.Sub(m.Seen)
