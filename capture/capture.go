@@ -98,6 +98,7 @@ type Attempt struct {
 	Client, Server netip.AddrPort
 	Time           time.Time // of the first packet
 	Reset          bool      // the server refused the connection; otherwise it did not respond
+	ICMP           pcap.ICMP // that its packets got instead, if any
 }
 
 // Stats counts what an Assembler has seen. After Close, Connections is the sum of Kafka, Encrypted,
@@ -191,6 +192,14 @@ type Assembler struct {
 // flowKey identifies a connection; the smaller address comes first.
 type flowKey struct{ a, b netip.AddrPort }
 
+// keyOf returns the connection of a segment, and the side that has sent it.
+func keyOf(p *pcap.Segment) (flowKey, side) {
+	if p.Src.Compare(p.Dst) > 0 {
+		return flowKey{p.Dst, p.Src}, 1
+	}
+	return flowKey{p.Src, p.Dst}, 0
+}
+
 // NewAssembler returns an Assembler that reads messages with a codec.
 func NewAssembler(c *message.Codec, done func(*Exchange)) *Assembler {
 	a := &Assembler{Done: done, codec: c, flows: map[flowKey]*flow{}, others: map[Others]int64{}}
@@ -236,10 +245,7 @@ func (a *Assembler) Add(p *pcap.Segment) {
 // find returns the connection of a segment, which may be new, and the side that has sent it. The
 // result is nil if the segment begins none, or is left out as part of a copy.
 func (a *Assembler) find(p *pcap.Segment) (*flow, side) {
-	key, s := flowKey{p.Src, p.Dst}, side(0)
-	if p.Src.Compare(p.Dst) > 0 {
-		key, s = flowKey{p.Dst, p.Src}, 1
-	}
+	key, s := keyOf(p)
 	f := a.flows[key]
 	if f != nil && f.origin != p.Origin && a.isRecorded(f, s, p) {
 		return nil, s
@@ -337,7 +343,8 @@ func (a *Assembler) remove(f *flow) {
 // fail reports a connection that the server has not accepted, once.
 func (a *Assembler) fail(f *flow) {
 	s, ok := f.refused()
-	if !ok || f.failed || f.out == nil || a.closing && !f.over && a.now.Sub(f.opened) < minConnectTime {
+	isPending := a.closing && !f.over && f.ends[s].rejection == nil
+	if !ok || f.failed || f.out == nil || isPending && a.now.Sub(f.opened) < minConnectTime {
 		return
 	}
 	if f.failed = true; a.failedBefore(f, s) {
@@ -348,7 +355,7 @@ func (a *Assembler) fail(f *flow) {
 		a.Refused(client, server)
 	}
 	if a.Failed != nil {
-		a.Failed(Attempt{Client: client, Server: server, Time: f.opened, Reset: f.reset && f.closer != s})
+		a.Failed(Attempt{Client: client, Server: server, Time: f.opened, Reset: f.reset && f.closer != s, ICMP: f.ends[s].rejected(f.opened)})
 	}
 }
 

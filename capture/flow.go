@@ -82,6 +82,8 @@ type end struct {
 	sent    int64  // bytes before next
 	holes   int64  // see Conn.Holes
 	comment string // of the segments since the last message
+
+	rejection *rejection // nil if there is none
 }
 
 // before reports whether sequence number a precedes b. They wrap around.

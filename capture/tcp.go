@@ -1,6 +1,10 @@
 package capture
 
-import "time"
+import (
+	"time"
+
+	"github.com/kscope/kscope/capture/pcap"
+)
 
 // Transit divides the time from the first byte of a request to the last one of its response. What the
 // parts leave is the time behind earlier requests. It is zero without Assembler.Observed, and if
@@ -90,4 +94,5 @@ type Stall struct {
 	Recovered bool
 	// OneWay reports that the opposite direction worked: the receiver kept repeating data that had arrived.
 	OneWay bool
+	ICMP   pcap.ICMP // the last error that the sender got meanwhile, if any
 }

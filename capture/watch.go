@@ -138,6 +138,9 @@ func (c *conn) report(now instant, isLast bool) {
 		if receiver.spoke != 0 && (isLast || !s.Stall.Recovered) {
 			c.addStall(s, receiver, now)
 		}
+		if !s.Stall.From.IsZero() {
+			s.Stall.ICMP = c.flow.ends[side].rejected(s.Stall.From)
+		}
 		s.Fastest = w.half(side, v.Timed)
 		v.Sent[i], s.Sending = s.Sending, Sending{}
 	}

@@ -3,6 +3,7 @@ package pcap
 import (
 	"bytes"
 	"encoding/binary"
+	"net/netip"
 )
 
 // Numbers of protocols in link headers and tunnels. Source: IEEE's registry of EtherTypes.
@@ -106,7 +107,7 @@ func (d *Decoder) payload(kind uint16, l layer) Skip {
 	case etherNSH:
 		return "NSH"
 	case etherARP:
-		return SkipARP
+		return d.keep(SkipARP, l, netip.AddrPort{}, netip.AddrPort{})
 	}
 	if kind <= maxLength && bytes.HasPrefix(l.b, []byte(snap)) {
 		return d.typed(l, 6, 8)

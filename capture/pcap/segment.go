@@ -46,6 +46,7 @@ type Decoder struct {
 
 	// Of the current packet:
 	segment *Segment
+	control Control
 	headers int // of tunnels, tags and labels
 }
 
@@ -94,7 +95,7 @@ func (d *Decoder) Counts() Counts {
 // addresses of a packet in a tunnel are the innermost ones.
 func (d *Decoder) Decode(p *Packet, s *Segment) bool {
 	d.counts.Packets++
-	d.segment, d.headers, d.fragments.joined = s, 0, 0
+	d.segment, d.headers, d.fragments.joined, d.control.Protocol = s, 0, 0, ""
 	skip := d.link(p.Link, layer{p.Data, p.Len})
 	if skip != "" && d.counts.Skipped == nil {
 		d.counts.Skipped = map[Skip]int64{}
@@ -105,6 +106,7 @@ func (d *Decoder) Decode(p *Packet, s *Segment) bool {
 	}
 	if skip != "" {
 		d.counts.Skipped[skip] += n
+		d.control.Time = p.Time
 		return false
 	}
 	d.counts.Used += n
@@ -178,7 +180,7 @@ func (d *Decoder) transport(next byte, l layer, src, dst netip.Addr) Skip {
 		b := l.b
 		switch {
 		case !options && next != protocolAH && next != protocolFragment:
-			return d.tunnel(next, l)
+			return d.tunnel(next, l, src, dst)
 		case len(b) < 8:
 			return SkipTruncated
 		case options:

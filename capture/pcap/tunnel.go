@@ -1,6 +1,9 @@
 package pcap
 
-import "bytes"
+import (
+	"bytes"
+	"net/netip"
+)
 
 // Numbers of protocols in IP headers. Source: IANA.
 const (
@@ -36,12 +39,12 @@ const (
 )
 
 // tunnel reads the payload of an IP packet that is not TCP.
-func (d *Decoder) tunnel(protocol byte, l layer) Skip {
+func (d *Decoder) tunnel(protocol byte, l layer, src, dst netip.Addr) Skip {
 	switch protocol {
 	case protocolIPv4, protocolIPv6:
 		return d.payload(etherIPv4, l)
 	case protocolUDP:
-		return d.udp(l)
+		return d.udp(l, src, dst)
 	case protocolGRE:
 		return d.gre(l)
 	case protocolEtherIP:
@@ -55,13 +58,13 @@ func (d *Decoder) tunnel(protocol byte, l layer) Skip {
 	case protocolL2TP:
 		return "L2TP"
 	case protocolICMP, protocolICMPv6:
-		return SkipICMP
+		return d.keep(SkipICMP, l, netip.AddrPortFrom(src, 0), netip.AddrPortFrom(dst, 0))
 	}
 	return SkipOther
 }
 
-func (d *Decoder) udp(l layer) Skip {
-	const header = 8
+func (d *Decoder) udp(l layer, from, to netip.Addr) Skip {
+	const header, portDNS = 8, 53
 	if len(l.b) < header {
 		return SkipTruncated
 	}
@@ -85,7 +88,11 @@ func (d *Decoder) udp(l layer) Skip {
 	case l.full >= 32 && bytes.HasPrefix(l.b, []byte{4, 0, 0, 0}):
 		return "WireGuard"
 	}
-	return max(unreadTunnel(src), unreadTunnel(dst)).or(SkipUDP)
+	skip := max(unreadTunnel(src), unreadTunnel(dst)).or(SkipUDP)
+	if src == portDNS || dst == portDNS {
+		d.keep(SkipUDP, l, netip.AddrPortFrom(from, src), netip.AddrPortFrom(to, dst))
+	}
+	return skip
 }
 
 // unreadTunnel returns the name of the tunnel at a UDP port, or "".

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/contain"
 )
@@ -28,8 +29,8 @@ type batch struct {
 	passed   int               // of them
 }
 
-// item is an exchange, an interval or the end of a connection, or a failed attempt to open one. It is small, so that a
-// batch stays in the cache.
+// item is an exchange, an interval or the end of a connection, a failed attempt to open one, or a packet without a
+// segment. It is small, so that a batch stays in the cache.
 type item struct {
 	mirror            *mirror
 	rare              *rare
@@ -50,6 +51,7 @@ type rare struct {
 	state    *state            // if the connection has changed
 	exchange *capture.Exchange // if it is not an answered one with two briefs
 	attempt  *capture.Attempt
+	control  *pcap.Control
 	interval *capture.Interval
 }
 
@@ -94,6 +96,10 @@ func (b *batch) skim() {
 
 func (b *batch) pass(it *item, f *Feed) {
 	m, rare := it.mirror, it.rare
+	if m == nil && rare.control != nil {
+		f.control(rare.control)
+		return
+	}
 	if m == nil {
 		f.refused(*rare.attempt)
 		return

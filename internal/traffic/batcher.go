@@ -2,8 +2,10 @@ package traffic
 
 import (
 	"runtime"
+	"slices"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/contain"
 )
@@ -145,6 +147,13 @@ func (r *batcher) observed(v *capture.Interval) {
 }
 
 func (r *batcher) refused(a capture.Attempt) { r.add(nil).rare = &rare{attempt: &a} }
+
+func (r *batcher) control(c *pcap.Control) {
+	const most = 1500 // bytes, so that a batch stays small
+	copied := *c
+	copied.Payload = slices.Clone(c.Payload[:min(len(c.Payload), most)])
+	r.add(nil).rare = &rare{control: &copied}
+}
 
 // send passes the current batch to a new goroutine.
 func (r *batcher) send() {

@@ -142,7 +142,9 @@ func (f *Feed) Packet(p *pcap.Packet, keep func(*pcap.Segment) bool) {
 
 func (f *Feed) packet(p *pcap.Packet, keep func(*pcap.Segment) bool) {
 	switch s := &f.segment; {
-	case f.closed || !f.decoder.Decode(p, s):
+	case f.closed:
+	case !f.decoder.Decode(p, s):
+		f.addControl(f.decoder.Control())
 	case !f.options.Ports.Match(s):
 		f.summary.OtherPorts++
 	case keep != nil && !keep(s):

@@ -33,3 +33,25 @@ func (f *Feed) buffered(p *pcap.Packet, files *pcap.Files, keep func(*pcap.Segme
 		f.packet(p, keep)
 	}
 }
+
+// addControl adds a packet without a segment, which may be nil.
+func (f *Feed) addControl(c *pcap.Control) {
+	if c == nil {
+		return
+	}
+	f.assembler.AddControl(c)
+	switch {
+	case f.needs&Transport == 0:
+	case f.batcher != nil:
+		f.batcher.control(c)
+	default:
+		f.control(c)
+	}
+}
+
+func (f *Feed) control(c *pcap.Control) {
+	each(f, func() string { return "a packet of " + string(c.Protocol) }, func(to ControlSink) error {
+		to.Control(c)
+		return nil
+	})
+}

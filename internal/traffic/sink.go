@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 )
 
 // Need is a set of the things that sinks read and sources provide.
@@ -59,6 +60,12 @@ type ConnSink interface {
 type PathSink interface {
 	// Observed adds an interval of a connection, which is valid until it returns.
 	Observed(*capture.Interval)
+}
+
+// ControlSink is a Sink that needs Transport, and gets the packets of ICMP, ARP and DNS. The filter does not apply to it.
+type ControlSink interface {
+	// Control adds a packet, which is valid until it returns.
+	Control(*pcap.Control)
 }
 
 // Ticker is a Sink with work that is due at intervals, also while there are no events.
