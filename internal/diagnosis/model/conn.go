@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 	kafka "github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/bounded"
 )
@@ -56,6 +57,7 @@ type Unanswered struct {
 	Closed   time.Time
 	Reset    bool
 	IsCut    bool // the connection ended inside of the response
+	IsQueued bool // TCP has acknowledged it on a new connection, and the broker has not served a newer one instead
 	IsFirst  bool // its client had asked for its offsets within startTime, as a new consumer does
 	// Unserved reports that the connection began in the traffic, without an authentication, and that
 	// the broker responded only to ApiVersions. Greeted reports that it did respond to that.
@@ -87,12 +89,14 @@ type Endpoint struct {
 	Unanswered   bounded.History[Unanswered]
 	Refusals     Evidence // attempts to connect that failed
 	RefusedHosts bounded.Set[string]
-	Silent       bool // the last attempt got no response, instead of a reset
+	Silent       bool      // the last attempt got no response of TCP, instead of a reset
+	ICMP         pcap.ICMP // that it got, if any
 	Outages      bounded.History[*Outage]
 	Pauses       bounded.History[*Pause]
 	Deposed      time.Time // the last time of Node.Deposed at which its node was still unknown
 
 	closed     time.Time // when it last closed a connection
+	admitted   time.Time // the beginning of the last new connection that got a response
 	quiet      Period    // the last long time without responses
 	advertised string    // the first name of a broker that has led to it
 }
@@ -101,6 +105,7 @@ type Endpoint struct {
 type Outage struct {
 	Period
 	Refusals Evidence
+	ICMP     pcap.ICMP // the last error that one of them got
 }
 
 // Pause is a time in which an endpoint sent no response at all, and then went on.
@@ -142,6 +147,9 @@ func (c *Cluster) converse(x *exchange, a *api) {
 	if !x.answered() {
 		c.unanswered(x)
 		return
+	}
+	if info := x.Event.Exchange.Conn; conn.last.IsZero() && info.Complete {
+		e.admitted = info.First
 	}
 	conn.last, conn.holes = x.Seen.At, x.Event.Exchange.Conn.Holes
 	c.responds(x, e)
@@ -263,6 +271,7 @@ func (c *Cluster) unanswered(x *exchange) {
 		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset, IsCut: info.InResponse,
 		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted, Served: conn.Endpoint.Responses.Last,
 	}
+	u.IsQueued = c.isQueued(x)
 	u.MaxWait = milliseconds(x.request().Get("MaxWaitMs"))
 	u.IsFirst = x.client.Positioned.After(x.Seen.At.Add(-startTime))
 	if info.Via == viaPROXY {
@@ -278,6 +287,14 @@ func (c *Cluster) unanswered(x *exchange) {
 		u.Quiet = max(x.Event.At.Sub(conn.last), 0)
 	}
 	conn.Endpoint.Unanswered.Add(c.budget, kindUnanswered, u)
+}
+
+// isQueued reports whether a request without a response can wait in the queue of a listener, which accepts connections in order.
+func (c *Cluster) isQueued(x *exchange) bool {
+	info, admitted := x.Event.Exchange.Conn, x.conn.Endpoint.admitted
+	isFirst := info.Complete && x.conn.last.IsZero() && !info.InResponse
+	isOvertaken := admitted.Sub(info.First) > resumeTime && admitted.Before(cmp.Or(info.Closed, c.Now))
+	return isFirst && !isOvertaken && !x.Event.Exchange.Transit.Unacknowledged
 }
 
 // waited returns how long a request was without a response, beyond the time that it allows.
@@ -331,7 +348,7 @@ func (c *Cluster) refusedAt(e *Endpoint, a capture.Attempt) {
 	at := Seen{At: a.Time}
 	e.Refusals.Add(at, 1)
 	e.RefusedHosts.Add(c.budget, kindHosts, a.Client.Addr().String())
-	e.Silent = !a.Reset
+	e.Silent, e.ICMP = !a.Reset, a.ICMP
 	if e.Responses.Count == 0 || a.Time.Before(e.Responses.Last) { // it has never worked, or works again
 		return
 	}
@@ -342,7 +359,9 @@ func (c *Cluster) refusedAt(e *Endpoint, a capture.Attempt) {
 		}
 		e.Outages.Add(c.budget, kindOutages, &Outage{Period: Period{From: from}})
 	}
-	e.outage().Refusals.Add(at, 1)
+	o := e.outage()
+	o.Refusals.Add(at, 1)
+	o.ICMP = cmp.Or(a.ICMP, o.ICMP)
 }
 
 func (c *Cluster) apiVersions(x *exchange) {

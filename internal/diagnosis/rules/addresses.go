@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -111,12 +112,27 @@ func lookups(c *model.Client) model.Evidence {
 	return asked
 }
 
-// attempts adds how attempts to connect have failed.
-func (f *entry) attempts(v *model.Evidence, silent bool) {
-	if silent {
+// attempts adds how attempts to connect have failed, of which an endpoint has the last one.
+func (f *entry) attempts(v *model.Evidence, e *model.Endpoint) {
+	switch {
+	case e.ICMP.Reason != "":
+		f.say("%s to connect failed, the last one with %s", count(v.Count, "attempt"), e.ICMP)
+		f.blame(e.ICMP)
+	case e.Silent:
 		f.say("%s to connect got no response", count(v.Count, "attempt"))
-	} else {
+	default:
 		f.say("Nothing listens there: connections were refused %s", howOften(v))
+	}
+}
+
+// blame adds what an ICMP error shows about the cause.
+func (f *entry) blame(e pcap.ICMP) {
+	switch {
+	case e.IsFilter():
+		f.Cause = "firewall-rejects"
+		f.say("A firewall sends that, on the machine with that address or in its name")
+	case e.Reason == pcap.TimeExceeded:
+		f.say("The packets ran out of hops there, as in a routing loop")
 	}
 }
 

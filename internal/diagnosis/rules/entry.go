@@ -33,6 +33,7 @@ type entry struct {
 	borrows  bool            // if it has a cause, only the remedy of that helps
 	expected bool            // it happens by design, and so do the warnings that it causes
 	silence  time.Duration   // of the member that it is about, or the delay of its records
+	lifetime time.Duration   // of the connections that it is about, if something limits it
 	input    *model.Group    // whose records its client processes, if it is about the output
 	others   []*model.Client // that it is about too
 	places   []model.Place   // the same

@@ -129,6 +129,9 @@ func (c *causes) sibling(f *entry) *entry {
 	if id := f.Subject.Transaction; id != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, transaction: id})
 	}
+	if f.lifetime > 0 {
+		keys = append(keys, kinship{rule: f.rule, lifetime: f.lifetime})
+	}
 	if x := f.failure; x != nil && x.Group != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, error: x.Error, group: x.Group})
 	} else if x != nil && x.Topic != "" {
@@ -154,6 +157,7 @@ type kinship struct {
 	group, topic string
 	node         string
 	transaction  string
+	lifetime     time.Duration
 }
 
 // ofParty returns a finding about the client or the group of another one, or nil. The same topic is not enough.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 )
@@ -26,6 +27,7 @@ type outage struct {
 	node     *model.Node     // nil if unknown
 	endpoint *model.Endpoint // nil if no connection was refused
 	refusals model.Evidence
+	icmp     pcap.ICMP      // that one of them got
 	absence  *model.Absence // nil if Metadata does not show it
 	pause    *model.Pause   // nil unless it went on with its connections
 	planned  bool

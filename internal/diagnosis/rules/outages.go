@@ -81,7 +81,7 @@ func (q *outageSearch) addEndpoints() {
 	for _, e := range q.Endpoints() {
 		for _, o := range e.Outages {
 			if !e.Silent || o.Refusals.Count > 1 { // the capture can end before the response to one attempt
-				q.addOutage(&outage{Period: o.Period, node: q.NodeAt(e), endpoint: e, refusals: o.Refusals})
+				q.addOutage(&outage{Period: o.Period, node: q.NodeAt(e), endpoint: e, refusals: o.Refusals, icmp: o.ICMP})
 			}
 		}
 	}

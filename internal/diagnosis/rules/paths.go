@@ -81,6 +81,15 @@ func (r route) clients() (all []*model.Client) {
 	return each(groupBy(all, func(c *model.Client) *model.Client { return c }), func(same []*model.Client) *model.Client { return same[0] })
 }
 
+// limitedTo returns the route without its other clients.
+func (r route) limitedTo(clients ...*model.Client) route {
+	return each(r, func(p *timing.Path) *timing.Path {
+		limited := *p
+		limited.Clients = where(p.Clients, func(c *model.Client) bool { return slices.Contains(clients, c) })
+		return &limited
+	})
+}
+
 // near names the clients of a route in a first line.
 func (r route) near() string {
 	if hosts := len(groupBy(r, pathHost)); hosts > 1 {

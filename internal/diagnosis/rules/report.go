@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/history"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/resolution"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -38,7 +40,8 @@ type Report struct {
 	cluster    *model.Cluster
 	book       *audit.Book
 	times      *timing.Account
-	history    *history.Recorder // nil without KeepHistory, and in the other parts
+	lookups    *resolution.Account // the same in all parts
+	history    *history.Recorder   // nil without KeepHistory, and in the other parts
 	tallies    map[*rule]*tally
 	watchers   []watcher
 	selections [256][2]selection // by the key of the API, and whether the exchange is ordinary
@@ -64,7 +67,7 @@ func New(c *message.Codec, release catalog.Release) *Report {
 		codec: c, release: release, causes: cause.New(), rules: table(),
 		provided: traffic.Everything, cluster: model.New(c), tallies: map[*rule]*tally{},
 	}
-	r.router, r.parts = model.NewRouter(), []*Report{r}
+	r.router, r.parts, r.lookups = model.NewRouter(), []*Report{r}, resolution.New()
 	r.book, r.times = audit.New(c, r.cluster), timing.New(r.cluster)
 	for _, rule := range r.rules {
 		if rule.count != nil {
@@ -178,9 +181,18 @@ func (r *Report) Observed(v *capture.Interval) {
 	r.at(v.Conn.Broker).times.Observed(v)
 }
 
+// Control implements traffic.ControlSink.
+func (r *Report) Control(c *pcap.Control) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.result = nil
+	r.lookups.Add(c)
+}
+
 var (
-	_ traffic.ConnSink = (*Report)(nil)
-	_ traffic.PathSink = (*Report)(nil)
+	_ traffic.ControlSink = (*Report)(nil)
+	_ traffic.ConnSink    = (*Report)(nil)
+	_ traffic.PathSink    = (*Report)(nil)
 )
 
 // Tick implements traffic.Ticker.

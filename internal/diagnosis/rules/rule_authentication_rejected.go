@@ -24,7 +24,7 @@ var authenticationRejected = &rule{
 	needs:    traffic.Messages,
 	errors:   []string{"SASL_AUTHENTICATION_FAILED", "UNSUPPORTED_SASL_MECHANISM", "ILLEGAL_SASL_STATE"},
 	doc: doc("A SASL exchange fails. The error, its message and the offered mechanisms tell wrong credentials " +
-		"from a wrong mechanism, a wrong listener and other causes."),
+		"from a wrong mechanism, a wrong listener and other causes. A broker differs if others accept new logins of the client at that time."),
 	count: &counter{start: watchAuthenticationRejected, finish: explainRejection, nodes: true},
 }
 
@@ -32,8 +32,17 @@ var authenticationRejected = &rule{
 func watchAuthenticationRejected(r *Report, t *tally) watcher {
 	known := bounded.New[int, struct{}](maxCases)
 	messages := sync.OnceValue(func() *logline.Log { return logline.New(r.codec.Catalog, r.causes) }) // it is rarely needed
+	all := bounded.New[party, logins](maxCases)
+	loginsOf := func(e *event) *logins {
+		l, _ := all.At(party{client: e.client, text: e.Exchange.Conn.SASL.Mechanism})
+		return l
+	}
 	return watcher{rare: true, exchange: func(e *event) {
 		a := e.Exchange.Conn.SASL
+		isAccepted := a != nil && a.State == exchange.Accepted
+		if isAccepted && a.Renewals == 0 && strings.HasPrefix(e.API, "Sasl") {
+			loginsOf(e).accept(e)
+		}
 		if a == nil || a.State != exchange.Rejected {
 			return // the client does not use SASL, or has not failed
 		}
@@ -60,7 +69,9 @@ func watchAuthenticationRejected(r *Report, t *tally) watcher {
 		}
 		c := t.hit(party{client: e.client, cause: id, text: r.rejectionText(id)}, user, e.seen(), e.Weight)
 		c.at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host, User: cmp.Or(c.subject.User, a.User)})
-		c.example = a.Error
+		l := loginsOf(e)
+		l.reject(e)
+		c.example, c.explain = a.Error, func(f *entry) { l.contrast(f, c.nodes) }
 		if !strings.Contains(a.Error, a.Mechanism) {
 			c.example += "; the client's mechanism is " + a.Mechanism
 		}
@@ -106,4 +117,5 @@ func explainRejection(f *entry, c *evidence) {
 	}
 	f.say("The listener at %s rejected the authentication %s%s", someOfMany(c.nodes), howOften(&c.Evidence), who)
 	f.say("The error is %s", strings.TrimSuffix(c.example, "."))
+	c.explain(f)
 }

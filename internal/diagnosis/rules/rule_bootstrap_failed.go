@@ -52,17 +52,19 @@ func findBootstrapFailed(q *inquiry) {
 		return learners.of(q)[e] == nil && q.NodeAt(e) == nil // otherwise, the address is from a broker
 	})
 	slices.SortFunc(failed, func(a, b *model.Endpoint) int { return a.Addr.Compare(b.Addr) })
-	for _, list := range groupBy(failed, func(e *model.Endpoint) string { return fmt.Sprint(e.RefusedHosts, e.Silent) }) {
+	for _, list := range groupBy(failed, func(e *model.Endpoint) string { return fmt.Sprint(e.RefusedHosts, e.Silent, e.ICMP.Reason) }) {
 		v, first := &model.Evidence{}, list[0]
 		for _, e := range list {
 			v.Merge(&e.Refusals)
 		}
 		addrs := some(each(list, func(e *model.Endpoint) string { return e.Addr.String() }))
 		f := q.add(v, nil, "clients at %s cannot connect to %s", some(first.RefusedHosts), addrs).on(first.Addr.String())
-		f.attempts(v, first.Silent)
-		if first.Silent {
+		if first.ICMP.Reason != "" {
+			f.Cause = "no-route"
+		} else if first.Silent {
 			f.Cause = "connect-timeout"
 		}
+		f.attempts(v, first)
 		if len(working) > 0 {
 			f.Severity, f.Cause = notice, "stale-bootstrap"
 			f.say("Other brokers respond, so this may be a part of a bootstrap list")

@@ -35,6 +35,9 @@ func watchCertificateExpires(_ *Report, t *tally) watcher {
 			if cert == nil || cert.Expires.After(c.Last.AddDate(0, 0, renewalDays)) {
 				continue // it is encrypted, or has time
 			}
+			if tls.Side(side) == tls.Server && hasUnknownAuthority(c.TLS) && cert.Expires.After(c.Last) {
+				continue // nothing shows that it is the broker's
+			}
 			verb := " expires on "
 			if cert.Expires.Before(c.Last) {
 				verb = " expired on "

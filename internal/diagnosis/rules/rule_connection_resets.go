@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -24,6 +25,10 @@ var connectionResets = &rule{
 }
 
 func findConnectionResets(q *inquiry) {
+	aged := map[*model.Client][]model.Unanswered{}
+	for _, u := range q.unanswered(func(u model.Unanswered) bool { return u.Reset && u.Age > 0 && u.ClosedBy == capture.Broker }) {
+		aged[u.Client] = append(aged[u.Client], u)
+	}
 	for _, c := range q.clients(func(c *model.Client) bool { return c.Resets.Count >= leastResets || c.Forged.Count >= leastForged }) {
 		if c.Forged.Count >= leastForged {
 			f := q.add(&c.Forged, c, "a third party resets the connections of %s", clientName(c))
@@ -44,5 +49,8 @@ func findConnectionResets(q *inquiry) {
 			times(c.Resets.Count), duration(c.Resets.Span()))
 		f.admits = func(cause *entry) bool { return cause.rule != slowBroker }
 		f.say("The resets came from the side of the %s, which can also be a device on the path to it", side)
+		if len(aged[c]) >= leastClosed && idleTimeouts.of(q)[c] == 0 {
+			f.sayAge(aged[c])
+		}
 	}
 }

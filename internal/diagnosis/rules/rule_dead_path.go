@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -18,7 +19,8 @@ var deadPath = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mtuBlackHole},
 	doc: doc("TCP repeats data, keepalives or FIN for %v without an acknowledgement, or for %v and in vain if the host has loss or a queue. "+
-		"The connections are half-open if new ones work. Only one direction has failed if the receiver keeps repeating data that has arrived. "+
+		"The connections are half-open if new ones work, and single flows are dropped if older ones do. An ICMP error shows who rejects them. "+
+		"Only one direction has failed if the receiver keeps repeating data that has arrived. "+
 		"If new ones stop at a segment of the same size, a filter may drop its contents. "+
 		"It is a notice if no data and no request waited.", capture.Outage, longStall),
 	find: findDeadPath,
@@ -27,11 +29,15 @@ var deadPath = &rule{
 func findDeadPath(q *inquiry) {
 	q.stalledRoutes(q.isDead, func(r route, all []*timing.Stall) {
 		v, conns := stallEvidence(all), count(stalledConns(all), "connection")
+		isAlone := len(where(all, (*timing.Stall).IsAlone)) == len(all)
+		if isAlone {
+			r = r.limitedTo(each(all, (*timing.Stall).Client)...)
+		}
 		f := q.onRoute(r, v, "no packets got through %s for %s", q.between(r), duration(longestStall(all)))
 		f.say("TCP got no acknowledgement for %s on %s, from %s on, and no FIN or RST announced that",
 			repeatedPackets(all), conns, clock(v.First))
 		oneWay := where(all, func(s *timing.Stall) bool { return s.OneWay })
-		again, moved := sameLosses(all), successorOn(r, all)
+		again, moved, icmp := sameLosses(all), successorOn(r, all), errorIn(all)
 		switch isRecovered := func(s *timing.Stall) bool { return s.Recovered }; {
 		case again != nil:
 			f.Text, f.Cause = "A packet of the same size is lost again on a new connection "+q.along(r, again[0].Way), "content-dropped"
@@ -42,6 +48,13 @@ func findDeadPath(q *inquiry) {
 			f.Cause = "address-changed"
 			f.say("The same member of its group went on from the new address")
 			f.outage.only = append(f.outage.only, moved)
+		case icmp.Reason != "":
+			f.Text = fmt.Sprintf("Packets of %s %s were rejected for up to %s", conns, q.between(r), duration(longestStall(all)))
+			f.say("Their sender got %s", icmp)
+			f.blame(icmp)
+		case isAlone:
+			f.Text, f.Cause = fmt.Sprintf("No packets got through on %s %s for up to %s", conns, q.between(r), duration(longestStall(all))), "dead-flow"
+			f.say("Other connections between the same hosts kept working, so the network drops single flows")
 		case len(groupBy(oneWay, func(s *timing.Stall) int { return s.Way })) == 1:
 			f.Text, f.Cause = fmt.Sprintf("No packets got through %s for up to %s", q.along(r, oneWay[0].Way), duration(longestStall(all))), "one-way-path"
 			f.say("The other direction worked: the %s kept repeating data that had arrived", receiverOf(oneWay[0]))
@@ -57,9 +70,7 @@ func findDeadPath(q *inquiry) {
 			f.say("Nothing got through afterwards: the network is partitioned, a firewall drops the packets, or the machine of the %s is down",
 				receiverOf(all[0]))
 		}
-		if n := interruptions(all); n > 1 {
-			f.say("One connection was interrupted %s", times(n))
-		}
+		f.sayInterruptions(all)
 		q.listParties(f, r)
 		if !slices.ContainsFunc(all, func(s *timing.Stall) bool { return s.Bytes > 0 }) && q.timeouts(r, v) == nil {
 			f.harmless()
@@ -101,10 +112,21 @@ func successorOn(r route, all []*timing.Stall) *model.Client {
 	return next
 }
 
-// interruptions returns the most stalls of one direction of a connection.
-func interruptions(all []*timing.Stall) int {
-	same := groupBy(all, func(s *timing.Stall) [2]int { return [2]int{s.Conn, s.Way} })
-	return slices.Max(each(same, func(list []*timing.Stall) int { return len(list) }))
+// sayInterruptions adds how often some stalls began after all earlier ones had ended.
+func (f *entry) sayInterruptions(all []*timing.Stall) {
+	var starts []string
+	var end time.Time
+	for _, s := range slices.SortedFunc(slices.Values(all), func(a, b *timing.Stall) int { return a.From.Compare(b.From) }) {
+		if s.From.After(end) {
+			starts = append(starts, clock(s.From))
+		}
+		if s.To.After(end) {
+			end = s.To
+		}
+	}
+	if len(starts) > 1 {
+		f.say("That happened %s: at %s", times(len(starts)), some(starts))
+	}
 }
 
 func receiverOf(s *timing.Stall) string { return [...]string{"broker", "client"}[s.Way] }

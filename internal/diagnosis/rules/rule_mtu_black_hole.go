@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -41,7 +42,11 @@ func findMTUBlackHole(q *inquiry) {
 		if passed := slices.Max(each(all, passedSince)); passed > 0 {
 			f.say("The largest segment that got through since then had %s bytes", number(passed))
 		}
-		f.say("That is an MTU black hole: the path drops packets above its MTU, and does not tell the sender")
+		if icmp := errorIn(all); icmp.Reason != "" {
+			f.say("The capture has %s, but the sender did not make its packets smaller", icmp)
+		} else {
+			f.say("That is an MTU black hole: the path drops packets above its MTU, and does not tell the sender")
+		}
 		q.listParties(f, r)
 		f.seeStall(s)
 	})
@@ -51,6 +56,9 @@ func findMTUBlackHole(q *inquiry) {
 func isTooLarge(s *timing.Stall) bool {
 	if !isLarge(s) {
 		return false // it has ended, or small segments have the same fate
+	}
+	if s.ICMP.Reason != "" {
+		return s.ICMP.Reason == pcap.TooBig // the path has told why
 	}
 	passed := passedSince(s)
 	if passed >= s.Size || s.Missing && passed >= fullSegment {

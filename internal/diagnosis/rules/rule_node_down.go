@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -29,7 +30,7 @@ var nodeDown = &rule{
 func findNodeDown(q *inquiry) {
 	missingBrokers(q)
 	for _, o := range downtimes.of(q) {
-		_, subject := o.name()
+		name, subject := o.name()
 		f := q.add(o.evidence(q.Now), nil, "%s", o.text(q.Now)).on(subject)
 		f.outage = o
 		switch {
@@ -39,12 +40,18 @@ func findNodeDown(q *inquiry) {
 		case o.planned:
 			f.Severity, f.Cause = notice, plannedStop
 			f.say("This was a controlled shutdown: the cluster did not have to wait for the node")
+		case o.icmp.IsFilter() && o.absence == nil:
+			f.Text = fmt.Sprintf("A firewall rejects connections to %s from %s on", name, clock(o.refusals.First))
+			f.say("%s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
+			f.blame(o.icmp)
+		case o.icmp.Reason != "":
+			f.say("The node stopped responding, and %s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
 		case o.endpoint != nil:
 			f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
 		case !o.To.IsZero() && !q.wasMissed(o):
 			f.Severity = notice // nothing shows how it stopped
 		}
-		if u := o.lapse; u != nil && q.wasCutOff(u.Client, model.Period{From: u.At, To: u.At.Add(atOnce)}) {
+		if u := o.lapse; u != nil && !o.icmp.IsFilter() && q.wasCutOff(u.Client, model.Period{From: u.At, To: u.At.Add(atOnce)}) {
 			f.Cause = "machine-down"
 			f.say("Not even its TCP acknowledged packets, so its machine was off or cut off from the network")
 		}
@@ -52,6 +59,9 @@ func findNodeDown(q *inquiry) {
 			f.say("%s", o.absenceText())
 		}
 		q.explainUnlisted(f, o)
+		if f.Cause == q.rule.cause && !o.To.IsZero() {
+			f.Remedy = "The broker is back. Find out from its log, and from that of its machine or container, why it stopped: it can happen again."
+		}
 		f.see("report", "--timeline")
 	}
 }

@@ -25,22 +25,17 @@ var slowConnect = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{deadPath, slowLink, packetLoss, nodeDown},
 	doc: doc("%v connections are only accepted after their SYN was sent again, or never, although the broker responds on others. "+
-		"It is a notice if none took %v.", slowOpenings, harmfulOpening),
+		"An ICMP error shows who rejects them. It is a notice if none took %v.", slowOpenings, harmfulOpening),
 	find: findSlowConnect,
 }
 
 func findSlowConnect(q *inquiry) {
-	for _, r := range routes(where(allPaths.of(q), func(p *timing.Path) bool { return p.Openings.N+p.Ignored.Count > 0 })) {
+	for _, r := range routes(where(allPaths.of(q), func(p *timing.Path) bool { return p.Openings.N+p.Ignored.Count+p.Rejected.Count > 0 })) {
 		var all timing.Sum
 		for _, p := range r {
 			all.Add(p.Openings.Sum)
 		}
-		ignored := merged(r, func(p *timing.Path) *model.Evidence { return &p.Ignored })
-		if ignored.Count >= slowOpenings {
-			f := q.onRoute(r, ignored, "new connections %s do not open", q.along(r, timing.FromClient))
-			f.say("%s to connect got no response for seconds, while open connections were served", count(ignored.Count, "attempt"))
-			q.listParties(f, r)
-			f.apart = !slices.ContainsFunc(r, q.dropsMuch)
+		if q.addUnopened(r) {
 			continue
 		}
 		if all.N < slowOpenings {
@@ -54,6 +49,30 @@ func findSlowConnect(q *inquiry) {
 			f.harmless()
 		}
 	}
+}
+
+// addUnopened adds the attempts on a route that have failed, and reports whether there are enough.
+func (q *inquiry) addUnopened(r route) bool {
+	ignored := merged(r, func(p *timing.Path) *model.Evidence { return &p.Ignored })
+	rejected := merged(r, func(p *timing.Path) *model.Evidence { return &p.Rejected })
+	v, hosts := &model.Evidence{}, r.limitedTo() // an attempt does not show its client
+	v.Merge(ignored)
+	v.Merge(rejected)
+	if v.Count < slowOpenings {
+		return false
+	}
+	f := q.onRoute(hosts, v, "new connections %s do not open", q.along(hosts, timing.FromClient))
+	f.outage, f.apart = r.outage(v), !slices.ContainsFunc(r, q.dropsMuch)
+	if ignored.Count > 0 {
+		f.say("%s to connect got no response for seconds, while open connections were served", count(ignored.Count, "attempt"))
+	}
+	if i := slices.IndexFunc(r, func(p *timing.Path) bool { return p.Rejected.Count > 0 }); i >= 0 {
+		f.Cause = "no-route"
+		f.say("%s to connect got an error such as %s, while the broker served other connections", count(rejected.Count, "attempt"), r[i].ICMP)
+		f.blame(r[i].ICMP)
+	}
+	q.listParties(f, hosts)
+	return true
 }
 
 // dropsMuch reports whether a path has a fault that also keeps connections from opening.

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	gotls "crypto/tls"
 	"errors"
 	"strings"
 
@@ -57,33 +58,42 @@ func watchTLSFailed(_ *Report, t *tally) watcher {
 		v.at(c.Broker.String(), finding.Subject{Host: host})
 		if p.cause == "untrusted-certificate" && c.TLS.Certificates[tls.Server] != nil {
 			v.explain = explainRefusal(t, c)
+		} else if p.cause == "tls-parameters" {
+			v.explain = explainVersions(c.TLS)
 		}
 	}}
 }
 
 // isAccepted reports whether the client has gone on after it got the certificate of the broker.
 func isAccepted(c *capture.Conn) bool {
-	hasCertificate := c.TLS != nil && c.TLS.Certificates[tls.Server] != nil
+	hasCertificate := c.MayHideKafka() && c.TLS.Version != 0                  // TLS 1.3 encrypts it
 	hasLeft := c.ClosedBy == capture.Client && c.Closed.Sub(c.First) < atOnce // some send no alert
 	return hasCertificate && !hasLeft && c.TLS.Failure() == nil
 }
 
 // trustIn returns the names under which a host is counted that accepts a certificate: with its issuer, and with both that and the broker.
-func trustIn(c *capture.Conn) [2]party {
-	name := c.Client.Addr().String() + " " + c.TLS.Certificates[tls.Server].Issuer
-	return [2]party{{name: name}, {name: name, text: c.Broker.String()}}
+// The same two follow for any issuer.
+func trustIn(c *capture.Conn) [4]party {
+	host, broker := c.Client.Addr().String(), c.Broker.String()
+	name := host + " " + cmp.Or(c.TLS.Certificates[tls.Server], &tls.Certificate{}).Issuer
+	return [4]party{{name: name}, {name: name, text: broker}, {name: host}, {name: host, text: broker}}
 }
 
 // explainRefusal returns a function that adds what a refused certificate shows. Most alerts do not tell a wrong name
 // from an unknown authority, and the connections that show the trust in that can end later.
 func explainRefusal(t *tally, c *capture.Conn) func(*entry) {
-	const unknownAuthority = 48
 	cert, trust, name, broker := *c.TLS.Certificates[tls.Server], trustIn(c), c.TLS.ServerName, c.Broker
 	wanted := cmp.Or(name, c.Broker.Addr().String())
-	alert, _ := errors.AsType[tls.Alert](c.TLS.Failure())
+	isUnknown := hasUnknownAuthority(c.TLS)
 	accepted := func(p party) int64 { return *cmp.Or(t.cleared.Peek(p), new(int64)) }
 	return func(f *entry) {
-		if alert.Code == unknownAuthority {
+		worksElsewhere := accepted(trust[2]) > 0 && accepted(trust[3]) == 0
+		if isUnknown && worksElsewhere && accepted(trust[0]) == 0 {
+			f.Cause = "foreign-certificate"
+			f.say("That host accepts the certificates of other brokers. This address presents one for %s, issued by %s",
+				quoted(cert.Subject), quoted(cert.Issuer))
+		}
+		if isUnknown {
 			return // the client has told the reason
 		}
 		isTrusted := accepted(trust[0]) > accepted(trust[1])
@@ -98,6 +108,25 @@ func explainRefusal(t *tally, c *capture.Conn) func(*entry) {
 		if isTrusted || name != "" { // some clients do not send the name that they want
 			f.Cause = "hostname-mismatch"
 		}
+	}
+}
+
+// hasUnknownAuthority reports whether the client has refused a certificate because of its issuer.
+func hasUnknownAuthority(f *tls.Facts) bool {
+	const unknownAuthority = 48
+	return f.Failure() == tls.Alert{From: tls.Client, Code: unknownAuthority}
+}
+
+// explainVersions returns a function that adds the versions of a client, if the broker has refused them.
+func explainVersions(f *tls.Facts) func(*entry) {
+	const version = 70
+	known := where(f.Offered, func(v uint16) bool { return v >= gotls.VersionTLS10 && v <= gotls.VersionTLS13 })
+	if known == nil || f.Failure() != (tls.Alert{From: tls.Server, Code: version}) {
+		return nil // the ciphers or the keys can be at fault
+	}
+	return func(f *entry) {
+		f.say("The client offers only %s", some(each(known, gotls.VersionName)))
+		f.Remedy = "Compare that with ssl.enabled.protocols of the listener, and add the newer version, TLS 1.2 or 1.3, on the side that lacks it."
 	}
 }
 

@@ -1,12 +1,14 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -29,7 +31,7 @@ var unanswered = &rule{
 	follows:  append(upstream(), connectionResets, resentBatches, throttled),
 	doc: doc("A request gets no response for %v beyond the time that it allows, or for %v if its connection stays open. "+
 		"If a broker closes the connection instead, it is a notice below %v times. The first such request of each connection counts. "+
-		"New connections that a running broker closes at once suggest a limit.",
+		"New connections that a running broker closes at once, or never responds on, suggest a limit.",
 		ignoredAfter, ignoredWhileOpen, leastClosed),
 	find: findUnanswered,
 }
@@ -40,7 +42,7 @@ func findUnanswered(q *inquiry) {
 		all := where(e.Unanswered, func(u model.Unanswered) bool {
 			return q.isUnexplained(u) && (!isTurnedAway(u) || !limited[u.Client.Host])
 		})
-		for _, same := range groupBy(where(all, wasIgnored), unansweredClient) {
+		for _, same := range groupBy(q.leftWaiting(e, where(all, wasIgnored)), unansweredClient) {
 			q.addIgnored(same)
 		}
 		closed := where(all, func(u model.Unanswered) bool { return u.ClosedBy == capture.Broker && !wasIgnored(u) })
@@ -108,6 +110,31 @@ func turnedAway(q *inquiry) map[string]bool {
 		f.see("stats", fmt.Sprintf("host == %q", host), "--by=client")
 	}
 	return hosts
+}
+
+// leftWaiting adds one finding if an endpoint ignores only new connections, and otherwise returns the requests.
+func (q *inquiry) leftWaiting(e *model.Endpoint, ignored []model.Unanswered) []model.Unanswered {
+	paths, v := pathsTo.of(q)[e.Addr], unansweredEvidence(ignored)
+	isOld := func(u model.Unanswered) bool { return !u.IsQueued }
+	if len(ignored) < leastClosed || slices.ContainsFunc(ignored, isOld) || len(paths) == 0 {
+		return ignored // the broker can stand still
+	}
+	waiting := where(e.Unanswered, func(u model.Unanswered) bool { return u.IsQueued && u.ClosedBy == "" })
+	wasPassed := func(u model.Unanswered) bool { return u.Served.After(u.At) && u.At.Before(v.Last) }
+	if !slices.ContainsFunc(slices.Concat(ignored, waiting), wasPassed) || q.wasInNetwork(e.Addr, periodOf(v)) {
+		return ignored // nothing shows that the broker works, or that its responses would arrive
+	}
+	clients := each(groupBy(ignored, unansweredClient), func(same []model.Unanswered) *model.Client { return same[0].Client })
+	f := q.add(v, nil, "%s leaves new connections without a response, at least %s", q.endpointName(e), times(v.Count)).on(e.Subject())
+	f.Cause, f.others = "listener-full", clients
+	f.say("TCP accepted them and their first request, and the clients waited up to %s", duration(longestWait(ignored)))
+	f.say("The broker responded on other connections, as at a limit such as max.connections")
+	if p := slices.MaxFunc(paths, func(a, b *timing.Path) int { return cmp.Compare(a.MostOpen, b.MostOpen) }); p.MostOpen > 1 {
+		f.say("Of the hosts in the traffic, %s held the most connections there: %s, of %s",
+			p.Host, number(int(p.MostOpen)), some(each(p.Clients, clientName)))
+	}
+	f.say("This affects %s", some(each(clients, clientName)))
+	return nil
 }
 
 func isTurnedAway(u model.Unanswered) bool {

@@ -51,12 +51,12 @@ func (q *inquiry) addUnreachable(e *model.Endpoint, addr string, likely []*model
 	const text = "%s cannot connect to %s, as advertised"
 	if len(likely) == 1 {
 		f := q.add(&e.Refusals, likely[0], text, clientName(likely[0]), addr).on(addr)
-		f.attempts(&e.Refusals, e.Silent)
+		f.attempts(&e.Refusals, e)
 		return f
 	}
 	f := q.add(&e.Refusals, nil, text, "a client at "+some(each(likely, func(c *model.Client) string { return c.Host })), addr).on(addr)
 	f.Subject.Host = likely[0].Host
-	f.attempts(&e.Refusals, e.Silent)
+	f.attempts(&e.Refusals, e)
 	f.say("The attempts do not show which client: %s learned the address", some(each(likely, func(c *model.Client) string { return quoted(c.Name()) })))
 	return f
 }

@@ -21,9 +21,9 @@ var unusedAddress = &rule{
 	severity: warning,
 	cause:    "advertised-listener",
 	needs:    traffic.Messages,
-	follows:  []*rule{localAddress, unreachableAddress},
+	follows:  []*rule{localAddress, unreachableAddress, lookupFailed},
 	doc: doc("A producer or consumer asks for metadata %v times, for %v and at least every %v, but no request reaches a leader or "+
-		"coordinator. Names that do not resolve show only in this way.", leastSearches, searchSpan, searchInterval),
+		"coordinator. Without DNS in the capture, names that do not resolve show only in this way.", leastSearches, searchSpan, searchInterval),
 	find: findUnusedAddress,
 }
 

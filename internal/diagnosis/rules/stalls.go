@@ -1,12 +1,14 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 )
@@ -74,6 +76,11 @@ func longestStall(all []*timing.Stall) time.Duration {
 
 // passedSince returns the size of the largest segment that has gone the way of a stall since it began, or 0.
 func passedSince(s *timing.Stall) int { return s.Path.Ways[s.Way].LargestSince(s.From) }
+
+// errorIn returns the first ICMP error of some stalls, or none.
+func errorIn(all []*timing.Stall) pcap.ICMP {
+	return cmp.Or(each(all, func(s *timing.Stall) pcap.ICMP { return s.ICMP })...)
+}
 
 // seeStall adds the command for the connection of a stall, if that has exchanges.
 func (f *entry) seeStall(s *timing.Stall) {

@@ -9,8 +9,8 @@ func table() []*rule {
 		// The account of time: the network.
 		mtuBlackHole, deadPath, slowLink, packetLoss, longPath,
 		// Nodes and addresses.
-		nodeDown, slowConnect, brokerPauses, election, localAddress, sharedAddress, unreachableAddress, unusedAddress, bootstrapFailed,
-		slowFollower, slowBroker,
+		nodeDown, slowConnect, lookupFailed, brokerPauses, election, localAddress, sharedAddress, unreachableAddress, unusedAddress,
+		bootstrapFailed, slowFollower, slowBroker,
 		noLeader, underReplicated, notEnoughReplicas, leadersMoved, staleLeader, slowPartition, mixedReleases,
 		// Access.
 		notAuthorized, streamsStatus, streamsPartitions, unknownTopic, noCoordinator, throttled,

@@ -99,7 +99,6 @@ func (f *entry) sayTrait(all []model.Unanswered) {
 	smallest, answered := slices.Min(each(all, func(u model.Unanswered) int { return u.Size })), all[0].Endpoint.Largest
 	sizes := each(all, func(u model.Unanswered) int64 { return u.Received })
 	least, most := slices.Min(sizes), slices.Max(sizes)
-	youngest, oldest, isSameAge := sameAge(all)
 	switch {
 	case smallest >= leastLarge && smallest > answered:
 		f.Cause = "large-requests-dropped"
@@ -107,8 +106,15 @@ func (f *entry) sayTrait(all []model.Unanswered) {
 	case least >= leastLarge && !traitMargin.reached(most-least, most) && areCutOff(all):
 		f.Cause = "large-responses-cut"
 		f.say("Each connection ended after nearly the same number of bytes, from %s to %s", row.SizeText(least), row.SizeText(most))
-	case isSameAge && !slices.ContainsFunc(all, wasIgnored):
-		f.Cause = "connection-lifetime"
+	case !slices.ContainsFunc(all, wasIgnored):
+		f.sayAge(all)
+	}
+}
+
+// sayAge adds the age at which the connections of some requests have ended, if it is the same.
+func (f *entry) sayAge(all []model.Unanswered) {
+	if youngest, oldest, ok := sameAge(all); ok {
+		f.Cause, f.lifetime = "connection-lifetime", youngest.Round(atOnce)
 		f.say("Each connection ended at nearly the same age, after %s to %s", duration(youngest), duration(oldest))
 	}
 }

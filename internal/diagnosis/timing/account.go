@@ -70,6 +70,7 @@ type conn struct {
 	calm      time.Time // throttleTime after its last throttle
 	writes    Class     // of its Produce requests
 	hasWrites bool
+	isOpen    bool          // its path counts it
 	busy      time.Duration // of its flow, after its last write or commit
 	beat      time.Time     // its last heartbeat
 	beatGap   time.Duration // before that
@@ -133,6 +134,11 @@ func (a *Account) Add(e *traffic.Event, client *model.Client) {
 	default:
 		a.answered(x)
 	}
+	if e.Received > 0 && !c.isOpen {
+		c.isOpen = true
+		c.path.open++
+		c.path.MostOpen = max(c.path.MostOpen, c.path.open)
+	}
 	c.flow.hears(x)
 	c.last, c.skipped, c.received = x.end.At, x.lacking(), 0
 }
@@ -189,6 +195,9 @@ func (a *Account) Ended(info *capture.Conn) {
 	c := a.conns.Peek(info.Number)
 	if c == nil {
 		return
+	}
+	if c.isOpen && info.ClosedBy != "" {
+		c.path.open--
 	}
 	isTrickle := c.cut.Total >= capture.Outage && c.cut.Bytes >= leastTransfer
 	if isTrickle && c.stalls[FromBroker] == nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -18,8 +19,11 @@ type Path struct {
 	Ways    [2]Way
 	// Timed reports that the capture has the acknowledgements that show delays.
 	Timed bool
+	// MostOpen is the most connections that were open at a time, and had got a response.
+	MostOpen int32
 	*Mishaps
 
+	open     int32
 	unharmed int64 // segments since the last loss
 }
 
@@ -31,6 +35,9 @@ type Mishaps struct {
 	Openings Spell
 	// Ignored are the attempts to connect that got no response, while the broker responded on other connections.
 	Ignored model.Evidence
+	// Rejected are like those, but got errors of ICMP, of which this is the last one.
+	Rejected model.Evidence
+	ICMP     pcap.ICMP
 	// Cut is the number of responses that were still arriving when their client gave up.
 	Cut int64
 
@@ -106,10 +113,26 @@ type Stall struct {
 	// Opened is the beginning of the connection, or zero if the capture lacks it.
 	Opened time.Time
 	conn   *conn
+	passed time.Time // by when an older connection on the path had first delivered data meanwhile
 }
 
 // Client returns the client of the connection, or nil.
 func (s *Stall) Client() *model.Client { return s.conn.client }
+
+// IsAlone reports whether an older connection on the path has worked meanwhile. Only the first half of the stall counts,
+// because TCP can have made its last retry then.
+func (s *Stall) IsAlone() bool { return !s.passed.IsZero() && s.passed.Sub(s.From) < s.Length()/2 }
+
+// passes adds an interval in which a connection has delivered data on a way.
+func (p *Path) passes(way int, v *capture.Interval) {
+	for _, s := range p.Stalls {
+		isOlder := v.Conn.Number != s.Conn && v.Conn.First.Before(s.From) && v.Conn.First.Before(s.Heard)
+		isMeanwhile := s.Way == way && v.From.Sub(s.From) > firstRepeat
+		if isOlder && isMeanwhile && s.passed.IsZero() {
+			s.passed = v.To
+		}
+	}
+}
 
 func (p *Path) use(c *model.Client) {
 	if len(p.Clients) < maxClients && !slices.Contains(p.Clients, c) {
@@ -155,6 +178,9 @@ func (a *Account) Observed(v *capture.Interval) {
 		a.Retransmitted += int64(s.Retransmitted)
 		w.add(s, v)
 		p.loses(s, v)
+		if s.Delivered > 0 {
+			p.passes(i, v)
+		}
 		if s.Blocked >= leastBlocked && !c.isThrottled(v.To) { // a broker does not read from a throttled client
 			w.Blocked.add(Sum{N: 1, Total: s.Blocked, Max: s.Full.Length()}, 1, model.Seen{At: s.Full.To})
 			w.BlockedClient = c.client
@@ -175,8 +201,16 @@ const firstRepeat = time.Second
 // Refused adds an attempt to connect that has failed. One without a response is reported some seconds later.
 func (a *Account) Refused(attempt capture.Attempt) {
 	b := a.brokers.Peek(attempt.Server)
-	if !attempt.Reset && b != nil && b.responded.Sub(attempt.Time) > firstRepeat {
-		a.path(attempt.Client.Addr(), attempt.Server).own().Ignored.Add(model.Seen{At: attempt.Time}, 1)
+	if attempt.Reset || b == nil {
+		return
+	}
+	switch at := (model.Seen{At: attempt.Time}); {
+	case attempt.ICMP.Reason != "" && b.responded.After(at.At):
+		p := a.path(attempt.Client.Addr(), attempt.Server).own()
+		p.Rejected.Add(at, 1)
+		p.ICMP = attempt.ICMP
+	case b.responded.Sub(at.At) > firstRepeat:
+		a.path(attempt.Client.Addr(), attempt.Server).own().Ignored.Add(at, 1)
 	}
 }
 

@@ -70,6 +70,7 @@
 //	partition PLACES [leader=N] [replicas=1,2] [isr=1] [offline=2] [epoch=N]   a new leader begins an epoch
 //	network [trip=0s] [at=client] [acks=false] [syns=N] [from=client] [rate=BYTES] [resend=N] [rto=200ms] [drop=SIZE]
 //	      [oneway] [halt=0s]             later packets are like those of real systems; see synth.Path
+//	icmp [from=10.0.0.1] [type=3] [code=13]   the exception: sends an error about the last packet
 //	recreate TOPIC                       with a new id and empty logs
 //	write PLACES [RECORDS]               unseen records, which a fetch divides as it needs
 //	truncate PLACES=OFFSET               removes the end of the log
@@ -87,13 +88,15 @@
 // 1. With app+b or app@2+b it uses another connection. Connections are opened when needed.
 //
 //	connect [refused] [unanswered]
+//	resolve NAME [address=10.0.0.9] [server=10.0.0.2] [ipv6] [code=0] [took=0s] [lost]   with DNS
+//	arp [address=10.0.0.9] [lost]
 //	close [by=broker], reset [by=broker] [forged]   after a forged one, the client goes on with the connection
 //	shutdown [by=broker]                 a FIN, after which the other end can still send
 //	exit [silently]                      closes all connections; the next statement begins a new process
 //	keepalive                            a packet without data
 //	block for=1s [by=broker]             closes the TCP window; needs a network
 //	bytes TEXT [by=broker]
-//	tls [expires=8760h] [own=DURATION] [alpn=NAME] [sni=HOST] [name=HOST] [unanswered]
+//	tls [expires=8760h] [own=DURATION] [alpn=NAME] [sni=HOST] [name=HOST] [subject=broker] [unanswered]
 //	                                     a handshake; own adds a certificate of the client, and name is in the certificates
 //	alert [code=40] [by=broker]          of TLS
 //	call API@VERSION [JSON] [-> JSON]    send is the same with the option later

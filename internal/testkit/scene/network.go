@@ -2,6 +2,7 @@ package scene
 
 import (
 	"fmt"
+	"net/netip"
 
 	"github.com/kscope/kscope/internal/testkit/synth"
 )
@@ -26,3 +27,38 @@ func (s *statement) end(option string) int {
 }
 
 func block(s *statement) { s.current().Block(s.side(), s.duration("for", 0)) }
+
+func (s *statement) ip(option, fallback string) netip.Addr {
+	return parsed(&s.words, option, netip.MustParseAddr(fallback), netip.ParseAddr)
+}
+
+func icmp(s *statement) {
+	from, kind, code := s.ip("from", "10.0.0.1"), s.number("type", 3), s.number("code", 13)
+	if len(s.recorder.Packets) == 0 {
+		s.fail("expected an earlier packet")
+		return
+	}
+	s.recorder.Reject(from, byte(kind), byte(code))
+}
+
+func resolve(s *statement) {
+	q := synth.Query{Host: netip.MustParseAddr(s.process.host), Server: s.ip("server", "10.0.0.2"), Name: s.next(""), IPv6: s.flag("ipv6", false)}
+	addr, code, isLost := s.ip("address", "10.0.0.9"), s.number("code", 0), s.flag("lost", false)
+	s.recorder.Ask(q)
+	s.wait(s.duration("took", 0))
+	switch {
+	case isLost:
+	case code != 0:
+		s.recorder.Answer(q, byte(code))
+	default:
+		s.recorder.Answer(q, 0, addr)
+	}
+}
+
+func arp(s *statement) {
+	host, neighbor := netip.MustParseAddr(s.process.host), s.ip("address", "10.0.0.9")
+	s.recorder.ARP(host, neighbor, false)
+	if !s.flag("lost", false) {
+		s.recorder.ARP(host, neighbor, true)
+	}
+}

@@ -40,7 +40,7 @@ func tlsHandshake(s *statement) {
 		return
 	}
 	send(synth.Broker, serverHello, start, suite, []byte{0})
-	send(synth.Broker, certificate, s.chain("broker", s.duration("expires", 365*24*time.Hour)))
+	send(synth.Broker, certificate, s.chain(s.text("subject", "broker"), s.duration("expires", 365*24*time.Hour)))
 	if s.has("own") {
 		send(synth.Client, certificate, s.chain(s.process.id, s.duration("own", 0)))
 	}

@@ -1,0 +1,54 @@
+package rules
+
+import (
+	"slices"
+	"time"
+)
+
+// sameLogin is the time in which a client that starts logs in at all of its brokers.
+const sameLogin = 2 * time.Second
+
+// logins are those of a client with one mechanism.
+type logins struct {
+	accepted, rejected login    // the last ones
+	meanwhile          []string // the brokers that have accepted one between or next to rejected ones
+}
+
+type login struct {
+	at           time.Time
+	broker, user string
+}
+
+func loginOf(e *event) login { return login{e.At, e.BrokerAddr, e.Exchange.Conn.SASL.User} }
+
+func (l *logins) accept(e *event) {
+	l.accepted = loginOf(e)
+	if e.At.Sub(l.rejected.at) < sameLogin {
+		l.compare()
+	}
+}
+
+func (l *logins) reject(e *event) {
+	isBetween := !l.rejected.at.IsZero() && l.accepted.at.After(l.rejected.at)
+	l.rejected = loginOf(e)
+	if isBetween || e.At.Sub(l.accepted.at) < sameLogin {
+		l.compare()
+	}
+}
+
+func (l *logins) compare() {
+	isSame := l.rejected.user == "" || l.rejected.user == l.accepted.user // a refused mechanism has no user
+	if isSame && len(l.meanwhile) < maxNodes {
+		l.meanwhile = appendNew(l.meanwhile, l.accepted.broker)
+	}
+}
+
+// contrast blames the brokers that reject the logins, if only others have accepted them.
+func (l *logins) contrast(f *entry, rejecting []string) {
+	rejects := func(broker string) bool { return slices.Contains(rejecting, broker) }
+	if l.meanwhile == nil || slices.ContainsFunc(l.meanwhile, rejects) {
+		return // the client can be at fault
+	}
+	f.Cause = "broker-differs"
+	f.say("At that time, the client logged in the same way at %s, so %s differs from the other brokers", some(l.meanwhile), someOfMany(rejecting))
+}
