@@ -1,12 +1,12 @@
 package resolution
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -64,12 +64,13 @@ type refusal struct {
 
 // Account has the lookups of all hosts. It is not safe for concurrent use.
 type Account struct {
-	all *bounded.Map[Key, Lookups]
+	// When recent is full, it replaces older. A bounded.Map of another type would add much to the size of the program.
+	recent, older map[Key]*Lookups
 	now time.Time
 }
 
 // New returns an empty Account.
-func New() *Account { return &Account{all: bounded.New[Key, Lookups](maxLookups)} }
+func New() *Account { return &Account{recent: map[Key]*Lookups{}} }
 
 // Add adds a packet, unless it is no lookup.
 func (a *Account) Add(c *pcap.Control) {
@@ -77,8 +78,8 @@ func (a *Account) Add(c *pcap.Control) {
 	if !ok {
 		return
 	}
-	l, _ := a.all.At(m.Key)
-	l.Key, a.now = m.Key, c.Time
+	l := a.at(m.Key)
+	a.now = c.Time
 	l.settle(c.Time)
 	w := &l.waits[0]
 	if m.isIPv6 {
@@ -93,6 +94,19 @@ func (a *Account) Add(c *pcap.Control) {
 		l.Silent = w.server
 		w.last, w.server, w.retries = c.Time, m.server, w.retries+1
 	}
+}
+
+func (a *Account) at(key Key) *Lookups {
+	if l := a.recent[key]; l != nil {
+		return l
+	}
+	l := cmp.Or(a.older[key], &Lookups{Key: key})
+	delete(a.older, key)
+	if len(a.recent) == maxLookups/2 {
+		a.recent, a.older = map[Key]*Lookups{}, a.recent
+	}
+	a.recent[key] = l
+	return l
 }
 
 func (l *Lookups) respond(w *wait, m *message, now time.Time) {
@@ -155,17 +169,19 @@ func errorName(code int) string {
 	return "an error"
 }
 
-// Lookups returns copies of all, as they are if nothing follows up to a time.
+// Lookups returns copies of all in any order, as they are if nothing follows up to a time.
 func (a *Account) Lookups(now time.Time) (all []*Lookups) {
 	if a.now.After(now) {
 		now = a.now
 	}
-	for _, l := range a.all.Values() {
-		copied := *l
-		copied.settle(now)
-		copied.giveUp(&copied.waits[0])
-		copied.giveUp(&copied.waits[1])
-		all = append(all, &copied)
+	for _, part := range [...]map[Key]*Lookups{a.recent, a.older} {
+		for _, l := range part {
+			copied := *l
+			copied.settle(now)
+			copied.giveUp(&copied.waits[0])
+			copied.giveUp(&copied.waits[1])
+			all = append(all, &copied)
+		}
 	}
 	return all
 }

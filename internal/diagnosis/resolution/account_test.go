@@ -78,7 +78,7 @@ func TestManyNames(t *testing.T) {
 	for i := range maxLookups + 10 {
 		r.Ask(synth.Query{Host: host, Server: server, Name: strconv.Itoa(i)})
 	}
-	if add(a, r.Packets...); len(a.Lookups(r.Now)) != maxLookups {
-		t.Errorf("got %d lookups, want %d", len(a.Lookups(r.Now)), maxLookups)
+	if add(a, r.Packets...); len(a.Lookups(r.Now)) != maxLookups/2+10 {
+		t.Errorf("got %d lookups, want %d", len(a.Lookups(r.Now)), maxLookups/2+10)
 	}
 }

@@ -14,6 +14,20 @@ type logins struct {
 	meanwhile          []string // the brokers that have accepted one between or next to rejected ones
 }
 
+// loginBook has the logins of up to maxCases clients, and then begins again.
+type loginBook map[party]*logins
+
+func (b loginBook) of(e *event) *logins {
+	key := party{client: e.client, text: e.Exchange.Conn.SASL.Mechanism}
+	if b[key] == nil && len(b) == maxCases {
+		clear(b)
+	}
+	if b[key] == nil {
+		b[key] = &logins{}
+	}
+	return b[key]
+}
+
 type login struct {
 	at           time.Time
 	broker, user string

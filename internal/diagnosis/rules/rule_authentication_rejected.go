@@ -32,16 +32,12 @@ var authenticationRejected = &rule{
 func watchAuthenticationRejected(r *Report, t *tally) watcher {
 	known := bounded.New[int, struct{}](maxCases)
 	messages := sync.OnceValue(func() *logline.Log { return logline.New(r.codec.Catalog, r.causes) }) // it is rarely needed
-	all := bounded.New[party, logins](maxCases)
-	loginsOf := func(e *event) *logins {
-		l, _ := all.At(party{client: e.client, text: e.Exchange.Conn.SASL.Mechanism})
-		return l
-	}
+	all := loginBook{}
 	return watcher{rare: true, exchange: func(e *event) {
 		a := e.Exchange.Conn.SASL
 		isAccepted := a != nil && a.State == exchange.Accepted
 		if isAccepted && a.Renewals == 0 && strings.HasPrefix(e.API, "Sasl") {
-			loginsOf(e).accept(e)
+			all.of(e).accept(e)
 		}
 		if a == nil || a.State != exchange.Rejected {
 			return // the client does not use SASL, or has not failed
@@ -69,7 +65,7 @@ func watchAuthenticationRejected(r *Report, t *tally) watcher {
 		}
 		c := t.hit(party{client: e.client, cause: id, text: r.rejectionText(id)}, user, e.seen(), e.Weight)
 		c.at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host, User: cmp.Or(c.subject.User, a.User)})
-		l := loginsOf(e)
+		l := all.of(e)
 		l.reject(e)
 		c.example, c.explain = a.Error, func(f *entry) { l.contrast(f, c.nodes) }
 		if !strings.Contains(a.Error, a.Mechanism) {

@@ -116,7 +116,9 @@ func successorOn(r route, all []*timing.Stall) *model.Client {
 func (f *entry) sayInterruptions(all []*timing.Stall) {
 	var starts []string
 	var end time.Time
-	for _, s := range slices.SortedFunc(slices.Values(all), func(a, b *timing.Stall) int { return a.From.Compare(b.From) }) {
+	all = slices.Clone(all)
+	slices.SortFunc(all, func(a, b *timing.Stall) int { return a.From.Compare(b.From) })
+	for _, s := range all {
 		if s.From.After(end) {
 			starts = append(starts, clock(s.From))
 		}

@@ -121,7 +121,7 @@ func (q *inquiry) leftWaiting(e *model.Endpoint, ignored []model.Unanswered) []m
 	}
 	waiting := where(e.Unanswered, func(u model.Unanswered) bool { return u.IsQueued && u.ClosedBy == "" })
 	wasPassed := func(u model.Unanswered) bool { return u.Served.After(u.At) && u.At.Before(v.Last) }
-	if !slices.ContainsFunc(slices.Concat(ignored, waiting), wasPassed) || q.wasInNetwork(e.Addr, periodOf(v)) {
+	if !slices.ContainsFunc(append(waiting, ignored...), wasPassed) || q.wasInNetwork(e.Addr, periodOf(v)) {
 		return ignored // nothing shows that the broker works, or that its responses would arrive
 	}
 	clients := each(groupBy(ignored, unansweredClient), func(same []model.Unanswered) *model.Client { return same[0].Client })

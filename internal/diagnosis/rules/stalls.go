@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -79,7 +78,12 @@ func passedSince(s *timing.Stall) int { return s.Path.Ways[s.Way].LargestSince(s
 
 // errorIn returns the first ICMP error of some stalls, or none.
 func errorIn(all []*timing.Stall) pcap.ICMP {
-	return cmp.Or(each(all, func(s *timing.Stall) pcap.ICMP { return s.ICMP })...)
+	for _, s := range all {
+		if s.ICMP.Reason != "" {
+			return s.ICMP
+		}
+	}
+	return pcap.ICMP{}
 }
 
 // seeStall adds the command for the connection of a stall, if that has exchanges.
