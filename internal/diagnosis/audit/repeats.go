@@ -53,8 +53,8 @@ func (r *Reading) takesOver(s, next *stream) {
 		return // it has gone back by itself, or two consumers take turns
 	}
 	isDue := c.Offset.Known() && r.Received.At.Sub(c.Offset.At) >= commitDue
-	if isDue && next.next >= r.resumed && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {
-		next.again = Range{next.next, r.delivered.End()} // a group that resumes where it did before is stuck instead
+	if isDue && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {
+		next.again = Range{max(next.next, r.resumed), r.delivered.End()} // each record counts once
 	}
 }
 

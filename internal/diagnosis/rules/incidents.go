@@ -72,6 +72,7 @@ func (c *causes) add(f *entry) {
 	}
 	switch isHarm := f.Kind == finding.Harm; {
 	case f.Kind == finding.Damage && !f.delays:
+	case f.rule.timeless:
 	case f.rule == recordsLate: // producers and consumers have their own delays
 	case isHarm && f.Severity > notice:
 		c.addAs(anyHarm, f)

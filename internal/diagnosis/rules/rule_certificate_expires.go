@@ -19,6 +19,7 @@ var certificateExpires = &rule{
 	severity: warning,
 	cause:    "certificate-expired",
 	needs:    traffic.Messages,
+	timeless: true,
 	doc:      doc("A certificate ends within %v days. With TLS 1.3, certificates are only visible with `--keylog`.", renewalDays),
 	count:    &counter{text: "the certificate of {who}", why: "Its subject is {what}", start: watchCertificateExpires},
 }

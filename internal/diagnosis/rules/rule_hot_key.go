@@ -44,14 +44,15 @@ func findHotKey(q *inquiry) {
 		if p == nil || !hotKeyShare.reached(top.Count, t.Keyed) {
 			continue // the partition was evicted, or the keys are diverse enough
 		}
-		if !hotPartitionShare.reached(p.Written, all) || !hotPartitionSkew.reached(p.Written*int64(t.Partitions.V), all) {
+		partitions := max(t.Partitions.V, len(topicLogs.of(q)[t.Name]))
+		if !hotPartitionShare.reached(p.Written, all) || !hotPartitionSkew.reached(p.Written*int64(partitions), all) {
 			continue // other records even it out, or no other partition is known
 		}
 		v := t.Written
 		v.Count = int64(len(v.Exchanges))
 		f := q.add(&v, nil, "partition %s gets %s of the records, because most have the same key", p.Place, prose.Percent(p.Written, all))
-		f.at(p.Place).say("The topic has %s, and this one got %s of %s, so one consumer has most of the work",
-			count(t.Partitions.V, "partition"), number(p.Written), count(all, "record"))
+		f.at(p.Place).say("The traffic shows %s of the topic, and this one got %s of %s, so one consumer has most of the work",
+			count(partitions, "partition"), number(p.Written), count(all, "record"))
 		f.Excerpt = "The key is " + quote(top.Text) + "."
 		f.see("stats", fmt.Sprintf("topic == %q", t.Name), "--by=key")
 		if top.Count == t.Keyed {

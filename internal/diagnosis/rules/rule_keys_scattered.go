@@ -21,6 +21,7 @@ var keysScattered = &rule{
 	kind:     finding.Damage,
 	cause:    "keys-ignored",
 	needs:    traffic.Messages,
+	timeless: true,
 	doc: doc("One client writes %v records, and %v of those with a key in the sample, to another partition than an earlier one "+
 		"with the same key. It is a notice if all records have one key.", scatteredRecords, scatteredShare),
 	find: findKeysScattered,

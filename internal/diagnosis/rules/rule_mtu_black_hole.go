@@ -64,6 +64,14 @@ func isTooLarge(s *timing.Stall) bool {
 	if passed >= s.Size || s.Missing && passed >= fullSegment {
 		return false // others of that size get through
 	}
+	isSmallToo := func(o *timing.Stall) bool {
+		isSmall := o.Size > 0 && o.Size < largeSegment
+		isMeanwhile := o.From.Sub(s.To) < capture.Outage && s.From.Sub(o.To) < capture.Outage
+		return isSmall && o.Way == s.Way && isMeanwhile
+	}
+	if slices.ContainsFunc(s.Path.Stalls, isSmallToo) {
+		return false // the path has failed for all sizes
+	}
 	if s.Missing || s.Heard.Sub(s.From) > atOnce {
 		return true // the connection itself is alive
 	}

@@ -21,6 +21,7 @@ var partitionerMismatch = &rule{
 	severity: warning,
 	cause:    "partitioner-mismatch",
 	needs:    traffic.Messages,
+	timeless: true,
 	doc: doc("Two clients write %v or more of the same keys to different partitions. Their hash functions are named if the "+
 		"partitions fit one.", splitKeys),
 	find: findPartitionerMismatch,

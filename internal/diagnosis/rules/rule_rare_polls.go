@@ -14,7 +14,7 @@ var rarePolls = &rule{
 	severity: notice,
 	cause:    "rare-polls",
 	needs:    traffic.Messages,
-	follows:  []*rule{slowPoll, sessionExpired, stuck, rebalanceLoop, hotKey, throttled, stalled, lagGrowing},
+	follows:  append(networkFaults(), slowPoll, sessionExpired, stuck, rebalanceLoop, hotKey, throttled, stalled, lagGrowing),
 	doc:      doc("Most of the time, and at least %v times, a consumer has no Fetch open for %v while records wait.", rarePollCount, timing.LeastHeld),
 	find:     findRarePolls,
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -99,3 +100,18 @@ func (d damaged) held() time.Duration {
 	}
 	return d.log.Partition.Longest.Span()
 }
+
+// wroteLate reports whether records of a client on a route were acknowledged late in the time of some evidence.
+func (q *inquiry) wroteLate(r route, v *model.Evidence) bool {
+	return slices.ContainsFunc(r.clients(), func(c *model.Client) bool {
+		return slices.ContainsFunc(lateWrites.of(q)[c], func(p model.Period) bool { return timing.Overlap(p, periodOf(v)) })
+	})
+}
+
+var lateWrites = &fact[map[*model.Client][]model.Period]{func(q *inquiry) map[*model.Client][]model.Period {
+	all := map[*model.Client][]model.Period{}
+	for _, d := range slices.Concat(q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Late.Damage })...) {
+		all[d.Client] = append(all[d.Client], periodOf(&d.Evidence))
+	}
+	return all
+}}

@@ -115,7 +115,11 @@ func (q *inquiry) stalledFollowers(p *model.Partition, leader int32) []int32 {
 		}
 		return s.From.Before(to.Add(-followerSilence))
 	}
-	return where(slices.Sorted(slices.Values(p.Replicas.V)), func(id int32) bool {
+	replicas := p.Replicas.V
+	if !p.Replicas.Known() { // a capture that begins late has no Metadata
+		replicas = each(where(q.Nodes(), func(n *model.Node) bool { return len(n.Silences) > 0 }), func(n *model.Node) int32 { return n.ID })
+	}
+	return where(slices.Sorted(slices.Values(replicas)), func(id int32) bool {
 		n := cmp.Or(q.Node(id), &model.Node{})
 		switch {
 		case id == leader:

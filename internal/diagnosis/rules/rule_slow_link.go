@@ -74,7 +74,8 @@ func findSlowLink(q *inquiry) {
 		f.outage = all.outage(v)
 		f.see("stats", "--by=host,broker", "--network")
 		isLong := slices.ContainsFunc(all, func(p *timing.Path) bool { s, _ := slowestWay(p); return s.Mean() >= harmfulDelay })
-		if !isLong && q.timeouts(all, v) == nil && !q.isLimited(all) {
+		isHarmful := isLong || q.timeouts(all, v) != nil || q.wroteLate(all, v)
+		if !isHarmful && !q.isLimited(all) {
 			f.harmless()
 		}
 	}

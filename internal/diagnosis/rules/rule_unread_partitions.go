@@ -54,7 +54,8 @@ func findUnreadPartitions(q *inquiry) {
 		until := slices.MaxFunc(each(u.readings, (*audit.Reading).Fetched), time.Time.Compare)
 		isFetched := func(r *audit.Reading) bool { return r.Position.Known() }
 		all := where(topicLogs.of(q)[topic], func(l *audit.Log) bool {
-			return !slices.ContainsFunc(l.Readings(), isFetched) && waitsFor(l, nil, until) >= unfetchedTime
+			isRead := slices.ContainsFunc(l.Readings(), isFetched) || unnamedIndexes.of(q)[l.Partition.Index]
+			return !isRead && waitsFor(l, nil, until) >= unfetchedTime
 		})
 		if len(all) > 0 {
 			f := addUnread(q, all, u.readings[0].Client, "%s does not read %s", readerOf(u.readings[0])).in(u.readings[0].Group)
@@ -66,6 +67,17 @@ func findUnreadPartitions(q *inquiry) {
 		}
 	}
 }
+
+// unnamedIndexes has the numbers of the partitions that are fetched with only the id of their topic, which can be any.
+var unnamedIndexes = &fact[map[int32]bool]{func(q *inquiry) map[int32]bool {
+	all := map[int32]bool{}
+	for name, u := range uses.of(q) {
+		for _, r := range where(u.readings, func(*audit.Reading) bool { return model.MayBeID(name) }) {
+			all[r.Log.Partition.Index] = true
+		}
+	}
+	return all
+}}
 
 // addUnread adds a finding about logs. The format has the reader and the partitions.
 func addUnread(q *inquiry, all []*audit.Log, c *model.Client, format, who string) *entry {

@@ -20,6 +20,7 @@ var wrongTimestamps = &rule{
 	severity: warning,
 	cause:    "wrong-timestamps",
 	needs:    traffic.Messages,
+	timeless: true,
 	doc: doc("Records have timestamps in 1970, or more than %v ahead of the capture. It is a notice from %v ahead, and for other "+
 		"timestamps that are more than %v old, which copies of records have. Or a broker stamps records with a time that is off by %v.",
 		farAhead, audit.Ahead, audit.Behind, model.LeastSkew),

@@ -23,6 +23,8 @@ type rule struct {
 	doc      description
 	// remainder is set for what an account has left over, whatever the cause. It can follow any rule.
 	remainder bool
+	// timeless reports that the fault delays nothing, so that it cannot explain a remainder.
+	timeless bool
 
 	// errors are those that it explains, and that failing-requests therefore leaves out. If explains
 	// is not nil, that is only the case for the failures that it selects.
