@@ -104,3 +104,23 @@ func TestLateStart(t *testing.T) {
 		t.Run(name, func(t *testing.T) { checkCuts(t, packets) })
 	}
 }
+
+// TestLateStartAtRecords begins before a batch of 150 kB, whose length looks like the client id "JJ".
+func TestLateStartAtRecords(t *testing.T) {
+	field := []byte("\x00\x02\x4a\x56" + "\x00\x00\x00\x00\x00\x00\x00\x1d\x00\x02JJ\x00\x00\x00\x00\x02\xcd\xb2\x3d\xc3\x00")
+	field = append(field, make([]byte, 4+0x24a56-len(field))...)
+	r := &synth.Recorder{}
+	app := r.App(t, codec, "app", "10.0.0.5:33000", "10.0.0.9:44000")
+	opened := len(r.Packets)
+	app.Send(synth.Broker, field)
+	app.Call("Heartbeat", 4, `{"groupId":"billing"}`, `{}`)
+	found := requests(t, r.Packets[opened:])
+	if len(found) != 1 {
+		t.Errorf("got %v, want one request", found)
+	}
+	for x := range found {
+		if x.client != "10.0.0.5:33000" || x.response == 0 {
+			t.Errorf("got %+v, want the heartbeat with its response", x)
+		}
+	}
+}

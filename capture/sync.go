@@ -6,6 +6,7 @@ import (
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/frame"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/tape"
 )
@@ -99,11 +100,19 @@ func (a *Assembler) readable(spec *message.Spec, b []byte, size int) bool {
 // decodes reports whether b, which may be truncated, is a request of the catalog.
 func (a *Assembler) decodes(b []byte, size int) bool {
 	head, ok := message.Head(b, message.Frame)
-	if !ok {
+	if !ok || isRecords(b, size) {
 		return false
 	}
 	spec, err := a.codec.APISpec(int(head.APIKey), head.Version, schema.Request)
 	return err == nil && a.readable(spec, b, size)
+}
+
+// isRecords reports whether b is the field with the batches of a message. Its length and its first offset look
+// like the head of Produce v0.
+func isRecords(b []byte, size int) bool {
+	const magic = 2
+	h, ok := record.ReadHeader(b[frame.SizeLen:])
+	return ok && h.Magic == magic && h.Size >= int64(record.LeastSize(magic)) && h.Size <= int64(size-frame.SizeLen)
 }
 
 // sync returns the index of the first byte in b that begins a frame, or -1.
