@@ -161,7 +161,11 @@ func (r *Reading) wasUnread() bool {
 	if last <= 0 || len(g.Rebalances) == 0 || !isAlone {
 		return false
 	}
-	since := g.Rebalances[len(g.Rebalances)-1].Generation - last
+	first := len(g.Rebalances) - 1
+	for end := g.Rebalances[first].At; first > 0 && end.Sub(g.Rebalances[first-1].At) < commitDue; {
+		first-- // some libraries join twice at their start
+	}
+	since := g.Rebalances[first].Generation - last
 	return 0 < since && since <= leaveAndJoin
 }
 

@@ -25,7 +25,8 @@ var recordsLate = &rule{
 	follows:   []*rule{memberDied, slowFollower, hotKey},
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
-		"It is a warning if records reach a consumer up to %v late, for as long, and to the end.", audit.Prompt, audit.LateAfter, lastingDelay),
+		"It is a warning if records reach a consumer up to %v late, for as long, and to the end, or %v late in a group with a crash.",
+		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime),
 	find: findRecordsLate,
 }
 
@@ -50,6 +51,9 @@ func findRecordsLate(q *inquiry) {
 		f.silence = latest(all).Longest
 		if slices.ContainsFunc(all, q.isStillLate) {
 			f.Severity, f.Cause = warning, "lag-growing"
+		}
+		if g != nil && f.silence >= longRebalanceTime && slices.ContainsFunc(g.Former, died) {
+			f.Severity = warning
 		}
 		isDuring := func(x *model.Rebalance) bool { return !x.At.Before(f.First) && !x.At.After(f.Last) }
 		if g != nil && slices.ContainsFunc(g.Rebalances, isDuring) {

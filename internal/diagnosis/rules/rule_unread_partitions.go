@@ -24,7 +24,8 @@ var unreadPartitions = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mixedSubscriptions},
 	doc: doc("A partition of a topic that a group reads has records for %v, but is assigned to none of its members. It is a notice "+
-		"if the traffic does not show all members, and the partition is only not fetched for %v.", unassignedTime, unfetchedTime),
+		"if the traffic does not show all members, and the partition is only not fetched for %v, unless it was added after the last rebalance.",
+		unassignedTime, unfetchedTime),
 	find: findUnreadPartitions,
 }
 
@@ -59,6 +60,10 @@ func findUnreadPartitions(q *inquiry) {
 		})
 		if len(all) > 0 {
 			f := addUnread(q, all, u.readings[0].Client, "%s does not read %s", readerOf(u.readings[0])).in(u.readings[0].Group)
+			if q.hasMissedGrowth(u.readings[0].Group, all) {
+				f.say("The topic has got more partitions, and the group has not rebalanced since, so no member has the new ones")
+				continue
+			}
 			f.Severity = notice
 			f.say("It fetches other partitions of the topic. Nobody in the traffic fetches these, but a consumer elsewhere may")
 			if r := u.readings[0]; r.Group == nil && !r.Client.IsMember() {
@@ -66,6 +71,21 @@ func findUnreadPartitions(q *inquiry) {
 			}
 		}
 	}
+}
+
+// hasMissedGrowth reports whether a group, which may be nil, has gone on in its generation since a client added some partitions.
+func (q *inquiry) hasMissedGrowth(g *model.Group, all []*audit.Log) bool {
+	if g == nil || g.Protocol != model.ClassicProtocol {
+		return false // only in that protocol does each member see each rebalance
+	}
+	return slices.ContainsFunc(q.Shifts, func(s model.Shift) bool {
+		isCalm := len(g.Rebalances) == 0 || g.Rebalances[len(g.Rebalances)-1].At.Before(s.At)
+		isGrowth := s.From == "CreatePartitions" && s.Topic == all[0].Partition.Topic
+		if slices.ContainsFunc(all, func(l *audit.Log) bool { return l.Writes.First.Before(s.At) }) {
+			return false // members elsewhere can have the old ones
+		}
+		return isGrowth && isCalm && g.Heard.At.Sub(s.At) >= unfetchedTime
+	})
 }
 
 // unnamedIndexes has the numbers of the partitions that are fetched with only the id of their topic, which can be any.
