@@ -285,7 +285,8 @@ func (l *Log) judge(a *attempt, to *[fates]Unstored) {
 		u.AtLeast = u.AtLeast || !absent
 	case a.Fate != Refused && !absent:
 		return
-	case a.Fate != Unconfirmed && !l.gaveUp(a):
+	case a.error == "NOT_LEADER_OR_FOLLOWER" && !absent, // the capture can lack the leader that has got them
+		a.Fate != Unconfirmed && !l.gaveUp(a):
 		u.Open += records
 		return
 	}

@@ -15,13 +15,16 @@ var staleLeader = &rule{
 	needs:    traffic.Bodies,
 	follows:  []*rule{sharedAddress, nodeDown},
 	errors:   []string{"NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH"},
-	doc: doc("A client gets NOT_LEADER_OR_FOLLOWER %v times for %v, or for %v without a success afterwards.",
+	doc: doc("A client gets NOT_LEADER_OR_FOLLOWER %v times for %v, or for %v without a success or other work afterwards.",
 		leastFailures, lasting, unresolved),
 	find: findStaleLeader,
 }
 
 func findStaleLeader(q *inquiry) {
 	for _, x := range where(q.failures(), persists) {
+		if x.Longest < lasting && x.Client.Work.Last.Sub(x.Last) > unresolved {
+			continue // it has gone to a leader that the traffic lacks
+		}
 		f := q.failed(x, "%s keeps asking a broker that is not the leader of %s", clientName(x.Client), cmp.Or(target(x), "its partitions"))
 		f.say("The requests went to %s", some(x.Brokers))
 		if p := q.failedPartition(x); p.Leader.Known() && p.Leader.V != model.NoLeader {
