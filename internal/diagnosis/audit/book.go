@@ -167,5 +167,8 @@ func (b *Book) logOf(p *model.Partition) *Log {
 	if l.generation != l.Topic.generation {
 		l.renew()
 	}
+	if former := p.TakeFormer(); former != nil && b.Log(former) != nil {
+		l.absorb(b.Log(former))
+	}
 	return l
 }

@@ -141,6 +141,27 @@ func (b *Book) reading(l *Log, g *model.Group, c *model.Client) *Reading {
 	return r
 }
 
+// absorb takes over what consumers have read before the traffic showed that another log is this one.
+func (l *Log) absorb(former *Log) {
+	for _, old := range slices.Clone(former.readings) {
+		if old.stream == nil {
+			continue
+		}
+		r := l.book.reading(l, old.Group, old.Client)
+		if r.Position.Known() {
+			continue
+		}
+		r.inherit(old)
+		if !r.Commits.Offset.Known() {
+			r.Commits, r.done = old.Commits, old.done
+		}
+		if streams := r.stream.conn.streams; streams[former] == r.stream {
+			streams[l] = r.stream
+			delete(streams, former)
+		}
+	}
+}
+
 // inherit takes over what a consumer has read before the traffic showed its group.
 func (r *Reading) inherit(old *Reading) {
 	r.Client, r.Position, r.Delivered, r.Received, r.stream = old.Client, old.Position, old.Delivered, old.Received, old.stream
@@ -152,7 +173,7 @@ func (r *Reading) inherit(old *Reading) {
 	if r.stream != nil {
 		r.stream.reading = r
 	}
-	r.Log.readings = slices.DeleteFunc(r.Log.readings, func(o *Reading) bool { return o == old })
+	old.Log.readings = slices.DeleteFunc(old.Log.readings, func(o *Reading) bool { return o == old })
 	r.Log.book.readings.Remove(old)
 }
 

@@ -77,6 +77,7 @@ func (c *Cluster) rename(p *Partition, name string) {
 	place := Place{name, p.Index}
 	if named := c.partitions.Peek(place); named != nil {
 		c.replace(named)
+		p.former, named.former = named, nil
 	}
 	p.topic.Named = name
 	p.Place, p.topic, p.Written = place, c.topic(name), 0

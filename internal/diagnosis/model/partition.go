@@ -47,6 +47,7 @@ type Partition struct {
 	*Trouble
 
 	topic     *Topic
+	former    *Partition         // see TakeFormer
 	cursors   []*Cursor          // of groups
 	followers bounded.Set[int32] // the nodes that have fetched it
 	arrivals  series[arrival]
@@ -59,6 +60,14 @@ type Partition struct {
 	reply     int32 // its index in the partitions of that response
 	isJoined  bool  // its writers and readers are known to mean the same partition; see twins
 	obsolete  bool  // another Partition has taken its place
+}
+
+// TakeFormer returns the partition that has turned out to be this one under its name or its id, once, and otherwise nil.
+func (p *Partition) TakeFormer() (former *Partition) {
+	if p.former != nil {
+		former, p.former = p.former, nil
+	}
+	return former
 }
 
 // Trouble is the part of a Partition that most do not need.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"hash/fnv"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/value/format"
@@ -54,6 +55,9 @@ type Scatter struct {
 	// Scattered are the records of those clients in another partition than the first one of their key. Moved are
 	// the keys that have gone to another partition after the topic got more.
 	Scattered, Moved Evidence
+	// Crossed are the new records that follow a newer one with their key, which Crosser has sent on another connection.
+	Crossed Evidence
+	Crosser *Client
 }
 
 // Format counts the values of one kind in the sample of a topic.
@@ -117,6 +121,25 @@ type keyPlace struct {
 	client    *Client
 	partition int32
 	of        int
+	last      keyWrite // in that partition
+}
+
+// keyWrite is a new record, or zero.
+type keyWrite struct {
+	offset, millis int64
+	conn           int
+}
+
+const (
+	// newRecord is the age up to which a timestamp is the time at which the application made a record.
+	newRecord = 3 * time.Second
+	// LeastCrossing is the time by which two records must be apart for the application to have meant their order.
+	LeastCrossing = 20 * time.Millisecond
+)
+
+// overtook reports whether a record is stored before an older one of another connection.
+func (a keyWrite) overtook(b keyWrite) bool {
+	return a.offset < b.offset && a.conn != b.conn && a.millis-b.millis >= LeastCrossing.Milliseconds()
 }
 
 // The sample of a topic has its first records, then one of sampleEvery, and the first batch of
@@ -211,7 +234,7 @@ func (c *Cluster) sample(x *exchange, p *Partition, data []byte, base int64, cli
 			t.formOfKey(r.Key, client, x.Seen)
 		}
 		if client != nil && len(r.Key) > 0 {
-			c.key(x, p, r.Key)
+			c.key(x, p, r, offset)
 		} else if len(r.Key) > 0 && t.Written.Count == 0 {
 			t.countKey(r.Key, p.Index)
 		}
@@ -236,8 +259,8 @@ func (t *Topic) count(v Format, s Seen, again bool) {
 }
 
 // key adds the key of a produced record.
-func (c *Cluster) key(x *exchange, p *Partition, key []byte) {
-	t := p.topic
+func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64) {
+	t, key := p.topic, r.Key
 	hash := t.countKey(key, p.Index)
 	if c.keys.Len() >= maxKeys {
 		c.keys.Shrink()
@@ -258,6 +281,22 @@ func (c *Cluster) key(x *exchange, p *Partition, key []byte) {
 	default:
 		own(c, &t.Scatter).SplitCount.Add(x.Seen, 1)
 		c.split(t, SplitKey{key, [2]*Client{first.client, x.client}, [2]int32{first.partition, p.Index}})
+	}
+	isNew := offset >= 0 && x.Event.At.Sub(time.UnixMilli(r.Timestamp)).Abs() < newRecord
+	if isNew && first.partition == p.Index && first.client == x.client {
+		c.order(x, first, keyWrite{offset, r.Timestamp, x.Conn})
+	}
+}
+
+// order compares a new record with the newest one of its key and its client.
+func (c *Cluster) order(x *exchange, key *keyPlace, w keyWrite) {
+	if key.last.overtook(w) {
+		s := own(c, &key.topic.Scatter)
+		s.Crossed.Add(x.Seen, 1)
+		s.Crosser = x.client
+	}
+	if w.millis >= key.last.millis {
+		key.last = w
 	}
 }
 

@@ -84,6 +84,7 @@ func (c *Cluster) joinTwins() {
 			r.topic.Named = w.Topic
 			c.replace(r)
 			c.partitions.Alias(r.Place, w)
+			w.former, r.former = r, nil
 			w.isJoined, w.topic.Inferred = true, true
 		}
 	}

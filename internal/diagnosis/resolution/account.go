@@ -66,7 +66,7 @@ type refusal struct {
 type Account struct {
 	// When recent is full, it replaces older. A bounded.Map of another type would add much to the size of the program.
 	recent, older map[Key]*Lookups
-	now time.Time
+	now           time.Time
 }
 
 // New returns an empty Account.

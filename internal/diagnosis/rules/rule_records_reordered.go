@@ -3,7 +3,13 @@ package rules
 import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
+)
+
+const (
+	leastCrossed         = 10
+	crossedShare percent = 2
 )
 
 var recordsReordered = &rule{
@@ -14,13 +20,27 @@ var recordsReordered = &rule{
 	cause:    "retries-reorder",
 	needs:    traffic.Messages,
 	follows:  writeFaults(),
-	doc:      doc("A record that failed is stored after one that the same connection had first sent later."),
-	find:     findRecordsReordered,
+	doc: doc("A record that failed is stored after one that the same connection had first sent later. Or %v new records in the sample of a "+
+		"topic, and %v of it, follow one with the same key that their client made at least %v later and sent on another connection.",
+		leastCrossed, crossedShare, model.LeastCrossing),
+	find: findRecordsReordered,
 }
 
 func findRecordsReordered(q *inquiry) {
+	retried := map[string]bool{}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Reordered }) {
 		f := q.damage(all, "%s stored out of order in %s", recordsWere(total(all, damaged.records)), damagedPlaces(all))
 		f.say("Their first attempts failed, and newer records were stored before their retries")
+		retried[all[0].log.Partition.Topic] = true
+	}
+	for _, t := range q.Topics() {
+		v := &t.Crossed
+		if v.Count < leastCrossed || !crossedShare.reached(v.Count, t.Keyed) || retried[t.Name] {
+			continue // the order is kept, or retries explain it
+		}
+		f := q.add(v, t.Crosser, "records with the same key are stored out of order in %s", quoted(t.Name))
+		f.Subject.Topic, f.Cause = t.Name, "several-producers"
+		f.say("%s of %s sampled records follow a newer one with their key, by their timestamps", number(v.Count), number(t.Keyed))
+		f.say("%s writes that key through several connections to one broker, so it has several producers", capital(clientName(t.Crosser)))
 	}
 }
