@@ -115,6 +115,7 @@ func (f *entry) sayTrait(all []model.Unanswered) {
 func (f *entry) sayAge(all []model.Unanswered) {
 	if youngest, oldest, ok := sameAge(all); ok {
 		f.Cause, f.lifetime = "connection-lifetime", youngest.Round(atOnce)
-		f.say("Each connection ended at nearly the same age, after %s to %s", duration(youngest), duration(oldest))
+		ages := slices.Compact([]string{duration(youngest), duration(oldest)})
+		f.say("Each connection ended at nearly the same age, after %s", strings.Join(ages, " to "))
 	}
 }

@@ -67,7 +67,7 @@ func TestTrends(t *testing.T) {
 		}},
 		"commits without members": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: every(5)},
 		"idle member": {seconds: 3, before: func(g *group) { g.members = append(g.members, []any{}) }, step: every(1), want: []string{
-			`warning idle-members: Consumer "billing-2" of group "billing" got no partition. The group has 3 members for the 2 partitions of "orders"…`,
+			`notice idle-members: Consumer "billing-2" of group "billing" got no partition. The group has 3 members for the 2 partitions of "orders"…`,
 		}},
 		"rebalance": {seconds: 20, before: func(g *group) { g.state = "PreparingRebalance" }, want: []string{
 			`warning long-rebalance: Group "billing" has been rebalancing for …PreparingRebalance…`,
