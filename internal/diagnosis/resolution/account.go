@@ -64,6 +64,9 @@ type refusal struct {
 
 // Account has the lookups of all hosts. It is not safe for concurrent use.
 type Account struct {
+	// Evicted is the number of Lookups that were dropped.
+	Evicted int
+
 	// When recent is full, it replaces older. A bounded.Map of another type would add much to the size of the program.
 	recent, older map[Key]*Lookups
 	now           time.Time
@@ -103,6 +106,7 @@ func (a *Account) at(key Key) *Lookups {
 	l := cmp.Or(a.older[key], &Lookups{Key: key})
 	delete(a.older, key)
 	if len(a.recent) == maxLookups/2 {
+		a.Evicted += len(a.older)
 		a.recent, a.older = map[Key]*Lookups{}, a.recent
 	}
 	a.recent[key] = l

@@ -81,4 +81,7 @@ func TestManyNames(t *testing.T) {
 	if add(a, r.Packets...); len(a.Lookups(r.Now)) != maxLookups/2+10 {
 		t.Errorf("got %d lookups, want %d", len(a.Lookups(r.Now)), maxLookups/2+10)
 	}
+	if a.Evicted != maxLookups/2 {
+		t.Errorf("%d were evicted, want %d", a.Evicted, maxLookups/2)
+	}
 }

@@ -69,6 +69,9 @@ func (r *Report) coverage(gaps []string) Coverage {
 	evicted := c.Evicted()
 	maps.Copy(evicted, r.book.Evicted())
 	maps.Copy(evicted, r.times.Evicted())
+	if n := r.lookups.Evicted; n > 0 {
+		evicted["names and addresses in DNS and ARP"] = n
+	}
 	for rule, t := range r.tallies {
 		if t.cases.Evicted > 0 {
 			evicted["parties of the rule "+rule.name] = t.cases.Evicted
