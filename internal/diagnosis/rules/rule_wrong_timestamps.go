@@ -29,13 +29,13 @@ var wrongTimestamps = &rule{
 
 func findWrongTimestamps(q *inquiry) {
 	for _, e := range where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Skew.Known() }) {
-		way := "ahead"
+		way := "ahead of"
 		if e.Skew.V < 0 {
 			way = "behind"
 		}
-		f := q.add(seenAt(e.Skew.Seen), nil, "the clock of %s is %s %s", q.endpointName(e), duration(e.Skew.V.Abs()), way)
+		f := q.add(seenAt(e.Skew.Seen), nil, "the clock of %s is %s %s that of a producer", q.endpointName(e), duration(e.Skew.V.Abs()), way)
 		f.on(e.Subject()).Cause = "broker-clock"
-		f.say("It gives records that time (LogAppendTime), while the clocks of their producer and of the capture agree")
+		f.say("It gives records its own time (LogAppendTime). The capture has the time of the producer, but can be from the same machine")
 	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Future.Damage }) {
 		m := all[0].log.Future
