@@ -25,7 +25,7 @@ var recordsLate = &rule{
 	follows:   []*rule{memberDied, slowFollower, hotKey},
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
-		"It is a warning if records reach a consumer up to %v late, for as long, and to the end, or %v late in a group with a crash.",
+		"It is a warning if records reach a consumer up to %v late, for as long, and to the end, or %v late while a member has crashed.",
 		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime),
 	find: findRecordsLate,
 }
@@ -52,7 +52,8 @@ func findRecordsLate(q *inquiry) {
 		if slices.ContainsFunc(all, q.isStillLate) {
 			f.Severity, f.Cause = warning, "lag-growing"
 		}
-		if g != nil && f.silence >= longRebalanceTime && slices.ContainsFunc(g.Former, died) {
+		diedThen := func(m *model.Member) bool { return died(m) && m.Left.At.After(f.First) && !m.Heard.At.After(f.Last) }
+		if g != nil && f.silence >= longRebalanceTime && slices.ContainsFunc(g.Former, diedThen) {
 			f.Severity = warning
 		}
 		isDuring := func(x *model.Rebalance) bool { return !x.At.Before(f.First) && !x.At.After(f.Last) }
