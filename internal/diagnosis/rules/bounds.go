@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -29,7 +28,7 @@ const (
 // allFlows are the flows of the clients that are no nodes, in the order of their names.
 var allFlows = &fact[[]*timing.Flow]{func(q *inquiry) []*timing.Flow {
 	all := where(q.report.times.Flows(), func(w *timing.Flow) bool { return !w.Client.IsNode })
-	slices.SortFunc(all, func(a, b *timing.Flow) int {
+	sorted(all, func(a, b *timing.Flow) int {
 		return cmp.Or(cmp.Compare(a.Client.ID, b.Client.ID), cmp.Compare(a.Client.Host, b.Client.Host))
 	})
 	return all

@@ -36,8 +36,7 @@ var changes = &fact[[]change]{func(q *inquiry) []change {
 			all = append(all, change{Seen: inTopic[0].Seen, text: moveText(inTopic), topic: inTopic[0].Topic, shown: true})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b change) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.text, b.text)) })
-	return all
+	return sorted(all, func(a, b change) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.text, b.text)) })
 }}
 
 // shiftChanges returns the shifts of the model, with equal ones of a topic in one response together.

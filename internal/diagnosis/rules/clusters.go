@@ -140,6 +140,5 @@ func (r *Report) Groups() (all []Group) {
 			all, seen[g.Name] = append(all, g), true
 		}
 	}
-	slices.SortFunc(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
-	return all
+	return sorted(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
 }

@@ -1,16 +1,13 @@
 package rules
 
 import (
-	"slices"
-
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
 // allCursors are in the order of their partitions.
 var allCursors = &fact[[]*model.Cursor]{func(q *inquiry) []*model.Cursor {
 	all := q.Cursors()
-	slices.SortStableFunc(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
-	return all
+	return sorted(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
 }}
 
 // cursors returns the cursors for which a condition holds, in the order of their partitions.

@@ -120,7 +120,7 @@ func (r *Report) errorsProof() []string {
 		return nil
 	}
 	sum := func(same []*model.Failure) int64 { return total(same, func(x *model.Failure) int64 { return x.Count }) }
-	slices.SortStableFunc(all, func(a, b []*model.Failure) int { return cmp.Compare(sum(b), sum(a)) })
+	sorted(all, func(a, b []*model.Failure) int { return cmp.Compare(sum(b), sum(a)) })
 	return []string{"Errors in responses: " + some(each(all, func(same []*model.Failure) string { return same[0].Error + " " + times(sum(same)) }))}
 }
 

@@ -17,8 +17,7 @@ var logs = &fact[[]*audit.Log]{func(q *inquiry) []*audit.Log {
 		return nil
 	}
 	all := q.report.book.Logs()
-	slices.SortFunc(all, func(a, b *audit.Log) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
-	return all
+	return sorted(all, func(a, b *audit.Log) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
 }}
 
 // readings are the accounts of the consumers, together for each of them and each topic.
@@ -27,7 +26,7 @@ var readings = &fact[[][]*audit.Reading]{func(q *inquiry) [][]*audit.Reading {
 		return nil
 	}
 	all := q.report.book.Readings()
-	slices.SortStableFunc(all, func(a, b *audit.Reading) int { return comparePlaces(readingPlace(a), readingPlace(b)) })
+	sorted(all, func(a, b *audit.Reading) int { return comparePlaces(readingPlace(a), readingPlace(b)) })
 	return groupBy(all, func(r *audit.Reading) [2]any {
 		if r.Group != nil {
 			return [2]any{r.Group, r.Log.Partition.Topic}

@@ -19,8 +19,7 @@ const (
 // allBrokers are the accounts of the brokers, in the order of their addresses.
 var allBrokers = &fact[[]*timing.Broker]{func(q *inquiry) []*timing.Broker {
 	all := q.report.times.Brokers()
-	slices.SortFunc(all, func(a, b *timing.Broker) int { return a.Addr.Compare(b.Addr) })
-	return all
+	return sorted(all, func(a, b *timing.Broker) int { return a.Addr.Compare(b.Addr) })
 }}
 
 // ownDelays returns the delays of a broker that neither the network nor the outage of a node explains.

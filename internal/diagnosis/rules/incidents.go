@@ -226,7 +226,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 			followed[earlier] = true
 		}
 	}
-	slices.SortStableFunc(q.found, func(a, b *entry) int {
+	sorted(q.found, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
 	})
 	var heads []*entry
@@ -254,7 +254,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		}
 		c.add(f)
 	}
-	slices.SortStableFunc(heads, func(a, b *entry) int {
+	sorted(heads, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(b.worstKind(), a.worstKind()))
 	})
 	all = slices.Grow(all, len(q.found))

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -132,8 +131,7 @@ func (q *inquiry) withUncommitted(g *model.Group, all []*model.Cursor) []*model.
 		return all
 	}
 	all = append(where(all, hasOffset), uncommitted.of(q)[g]...)
-	slices.SortFunc(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
-	return all
+	return sorted(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
 }
 
 // fromStart adds a sentence if a lag includes partitions without an offset.

@@ -21,8 +21,7 @@ func (q *inquiry) partitions(holds func(*model.Partition) bool) []*model.Partiti
 		return nil
 	}
 	all := where(q.Partitions(), func(p *model.Partition) bool { return q.report.covers(p.Topic) && holds(p) })
-	slices.SortFunc(all, func(a, b *model.Partition) int { return comparePlaces(a.Place, b.Place) })
-	return all
+	return sorted(all, func(a, b *model.Partition) int { return comparePlaces(a.Place, b.Place) })
 }
 
 // about sets the subject to a partition, or to the topic of several.
@@ -84,7 +83,7 @@ func moves(c *model.Cluster) [][]model.LeaderChange {
 // movedPlaces returns the different partitions of some changes.
 func movedPlaces(same []model.LeaderChange) []model.Place {
 	all := each(same, func(x model.LeaderChange) model.Place { return x.Place })
-	slices.SortFunc(all, comparePlaces)
+	sorted(all, comparePlaces)
 	return slices.Compact(all)
 }
 

@@ -23,8 +23,7 @@ func timeFaults(others ...*rule) []*rule {
 // allPaths are the paths between hosts and brokers, in the order of their addresses.
 var allPaths = &fact[[]*timing.Path]{func(q *inquiry) []*timing.Path {
 	all := q.report.times.Paths()
-	slices.SortFunc(all, comparePaths)
-	return all
+	return sorted(all, comparePaths)
 }}
 
 func comparePaths(a, b *timing.Path) int {

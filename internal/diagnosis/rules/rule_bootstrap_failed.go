@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -51,7 +50,7 @@ func findBootstrapFailed(q *inquiry) {
 		}
 		return learners.of(q)[e] == nil && q.NodeAt(e) == nil // otherwise, the address is from a broker
 	})
-	slices.SortFunc(failed, func(a, b *model.Endpoint) int { return a.Addr.Compare(b.Addr) })
+	sorted(failed, func(a, b *model.Endpoint) int { return a.Addr.Compare(b.Addr) })
 	for _, list := range groupBy(failed, func(e *model.Endpoint) string { return fmt.Sprint(e.RefusedHosts, e.Silent, e.ICMP.Reason) }) {
 		v, first := &model.Evidence{}, list[0]
 		for _, e := range list {

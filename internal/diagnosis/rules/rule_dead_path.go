@@ -117,7 +117,7 @@ func (f *entry) sayInterruptions(all []*timing.Stall) {
 	var starts []string
 	var end time.Time
 	all = slices.Clone(all)
-	slices.SortFunc(all, func(a, b *timing.Stall) int { return a.From.Compare(b.From) })
+	sorted(all, func(a, b *timing.Stall) int { return a.From.Compare(b.From) })
 	for _, s := range all {
 		if s.From.After(end) {
 			starts = append(starts, clock(s.From))

@@ -59,7 +59,7 @@ func findSlowBroker(q *inquiry) {
 	if all == nil {
 		return // all brokers are fast
 	}
-	slices.SortStableFunc(all, compareSlowness)
+	sorted(all, compareSlowness)
 	s := all[0]
 	var f *entry
 	if s.spell != nil {

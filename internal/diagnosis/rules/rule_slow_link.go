@@ -57,7 +57,7 @@ func findSlowLink(q *inquiry) {
 	q.addJitter()
 	for _, all := range congestions.of(q) {
 		p := all[0]
-		r, others := route(slices.SortedFunc(slices.Values(all), comparePaths)).beside(p)
+		r, others := route(sorted(slices.Clone(all), comparePaths)).beside(p)
 		s, way := slowestWay(p)
 		f := q.addSlowLink(r, p, s, way)
 		if p.Cut > 0 {
@@ -130,7 +130,7 @@ var congestions = &fact[[]route]{func(q *inquiry) (found []route) {
 		}
 		return s.Bytes
 	}
-	slices.SortStableFunc(slow, func(a, b *timing.Path) int { return cmp.Compare(weight(b), weight(a)) })
+	sorted(slow, func(a, b *timing.Path) int { return cmp.Compare(weight(b), weight(a)) })
 	for _, first := range slow {
 		s := spells[first]
 		if s == nil {

@@ -69,7 +69,7 @@ func lostJobs(w workers, last *model.Member) (lost []model.Job) {
 			lost = append(lost, s.Job)
 		}
 	}
-	slices.SortFunc(lost, model.Job.Compare)
+	sorted(lost, model.Job.Compare)
 	return where(slices.Compact(lost), func(j model.Job) bool { return !settled[j] })
 }
 

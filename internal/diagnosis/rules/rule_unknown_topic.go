@@ -34,7 +34,7 @@ var unknownTopic = &rule{
 
 func findUnknownTopic(q *inquiry) {
 	all := where(q.failures(), func(x *model.Failure) bool { return x.Topic != "" })
-	slices.SortStableFunc(all, func(a, b *model.Failure) int { return cmp.Compare(b.Count, a.Count) })
+	sorted(all, func(a, b *model.Failure) int { return cmp.Compare(b.Count, a.Count) })
 	similar := map[string][]string{}
 	for _, x := range all {
 		appeared := x.Recovered || q.existsAfter(x)

@@ -59,7 +59,7 @@ func waitingReaders(q *inquiry) (all []*audit.Reading) {
 			return nil
 		}
 	}
-	slices.SortFunc(all, func(a, b *audit.Reading) int {
+	sorted(all, func(a, b *audit.Reading) int {
 		return cmp.Or(a.Received.At.Compare(b.Received.At), comparePlaces(readingPlace(a), readingPlace(b)))
 	})
 	return all[:min(len(all), mostWaiting)]

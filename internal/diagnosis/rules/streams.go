@@ -25,7 +25,7 @@ func applicationName(g *model.Group) string { return "Streams application " + qu
 
 // taskNames returns "task 0_0" or "tasks 0_0 and 1_0".
 func taskNames(all []model.Place) string {
-	names := some(each(slices.SortedFunc(slices.Values(all), comparePlaces), model.TaskName))
+	names := some(each(sorted(slices.Clone(all), comparePlaces), model.TaskName))
 	if len(all) == 1 {
 		return "task " + names
 	}

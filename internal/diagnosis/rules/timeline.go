@@ -49,8 +49,7 @@ func (r *Report) Timeline() []Moment {
 			t.add(s, "finding", "%s", f.Text)
 		}
 	}
-	slices.SortStableFunc(t, func(a, b Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Text, b.Text)) })
-	return t
+	return sorted(t, func(a, b Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Text, b.Text)) })
 }
 
 func (t *timeline) cluster(q *inquiry) {

@@ -159,7 +159,7 @@ func jointHistory(all []*model.Cursor) (sums []model.Sample) {
 		}
 		times = append(append(times, u.Moved), each(histories[i], func(s model.Sample) time.Time { return s.At })...)
 	}
-	slices.SortFunc(times, time.Time.Compare)
+	sorted(times, time.Time.Compare)
 	for _, t := range slices.Backward(times) {
 		n := len(sums)
 		if t.Before(from) || n == most {

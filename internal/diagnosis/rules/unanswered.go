@@ -16,8 +16,7 @@ func (q *inquiry) unanswered(holds func(model.Unanswered) bool) (all []model.Una
 	for _, e := range q.Endpoints() {
 		all = append(all, where(e.Unanswered, holds)...)
 	}
-	slices.SortStableFunc(all, func(a, b model.Unanswered) int { return a.At.Compare(b.At) })
-	return all
+	return sorted(all, func(a, b model.Unanswered) int { return a.At.Compare(b.At) })
 }
 
 func unansweredClient(u model.Unanswered) *model.Client { return u.Client }

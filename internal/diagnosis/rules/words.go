@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -70,7 +69,7 @@ func some(names []string) string {
 
 // places lists partitions.
 func places(all []model.Place) string {
-	slices.SortFunc(all, comparePlaces)
+	sorted(all, comparePlaces)
 	return some(each(all, model.Place.String))
 }
 

@@ -28,7 +28,7 @@ var connectClusters = &fact[[]workers]{func(q *inquiry) (all []workers) {
 		}
 	}
 	for _, t := range where(q.Topics(), func(t *model.Topic) bool { return len(t.Jobs) > 0 }) {
-		w := workers{jobs: slices.SortedFunc(maps.Values(t.Jobs), func(a, b *model.JobStatus) int { return a.Compare(b.Job) })}
+		w := workers{jobs: sorted(slices.Collect(maps.Values(t.Jobs)), func(a, b *model.JobStatus) int { return a.Compare(b.Job) })}
 		for _, s := range w.jobs {
 			w.group = cmp.Or(w.group, byWorker[s.Worker])
 		}
