@@ -20,6 +20,9 @@ import (
 
 // Reader converts exchanges to rows. It is not safe for concurrent use.
 type Reader struct {
+	// Inferred has names for the ids of topics that no message names, by the texts of the ids.
+	Inferred map[string]string
+
 	codec       *message.Codec
 	scanner     *exchange.Scanner
 	names       map[string]string // texts that rows have in common
@@ -331,7 +334,8 @@ func (r *Reader) Topic(t *subject.Topic) string {
 	}
 	r.unnamed = true
 	var b [32]byte
-	return r.text(wire.AppendUUIDText(b[:0], t.ID[:]))
+	id := r.text(wire.AppendUUIDText(b[:0], t.ID[:]))
+	return cmp.Or(r.Inferred[id], id)
 }
 
 // texts appends the texts of the request, or else those of the response.

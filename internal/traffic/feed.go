@@ -288,15 +288,14 @@ func (f *Feed) learnAhead() bool {
 		return false
 	}
 	f.reread = true
-	rows := row.NewReader(f.options.Codec)
-	var last row.Row
-	a := capture.NewAssembler(f.options.Codec, func(x *capture.Exchange) { rows.Read(&last, x) })
-	a.Keys, a.Ended, a.Memory = f.options.Keys, rows.Forget, f.summary.Memory
 	reread := func() {
-		if ok = source.Reread(f, a.Add); ok {
-			a.Close()
-			f.rows.Learn(rows)
+		for _, s := range f.sinks {
+			if namer, isNamer := s.Sink.(Namer); isNamer {
+				f.rows.Inferred = namer.Names(func(add func(*Event)) { ok = f.readAhead(source, add) })
+				return
+			}
 		}
+		ok = f.readAhead(source, func(*Event) {})
 	}
 	if f.alone != nil { // both readings use the files and the secrets
 		f.alone(reread)
@@ -304,4 +303,20 @@ func (f *Feed) learnAhead() bool {
 		reread()
 	}
 	return ok
+}
+
+func (f *Feed) readAhead(source Rereader, add func(*Event)) bool {
+	e := &Event{Weight: 1, decoded: row.NewReader(f.options.Codec)}
+	a := capture.NewAssembler(f.options.Codec, func(x *capture.Exchange) {
+		e.Exchange, e.hasParts = x, false
+		e.decoded.Read(&e.Row, x)
+		add(e)
+	})
+	a.Keys, a.Ended, a.Memory = f.options.Keys, e.decoded.Forget, f.summary.Memory
+	if !source.Reread(f, a.Add) {
+		return false
+	}
+	a.Close()
+	f.rows.Learn(e.decoded)
+	return true
 }

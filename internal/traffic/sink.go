@@ -68,6 +68,12 @@ type ControlSink interface {
 	Control(*pcap.Control)
 }
 
+// Namer is a Sink that can infer the names of topics which a source has only ids for.
+type Namer interface {
+	// Names passes a function to read, which calls it for all exchanges. It returns the names by the texts of the ids.
+	Names(read func(add func(*Event))) map[string]string
+}
+
 // Ticker is a Sink with work that is due at intervals, also while there are no events.
 type Ticker interface {
 	// Tick is called about every TickEvery, with what was read so far.

@@ -59,6 +59,20 @@ func (l *Ledger) addBooks() {
 	l.books, l.clusters = b, append(l.clusters, b)
 }
 
+// Names implements traffic.Namer. A record would otherwise be listed twice, if some clients use the id of its topic.
+func (l *Ledger) Names(read func(add func(*traffic.Event))) map[string]string {
+	cluster, names := model.New(l.codec), map[string]string{}
+	cluster.Memory = leastModel
+	read(func(e *traffic.Event) { cluster.Add(e) })
+	for _, t := range cluster.Topics() {
+		if named := cluster.Topic(t.Named); named != nil && named.Inferred {
+			names[t.Name] = t.Named
+		}
+	}
+	l.inferred = len(names)
+	return names
+}
+
 // route selects the books for the cluster of an exchange.
 func (l *Ledger) route(e *traffic.Event) {
 	i := l.router.Route(e)

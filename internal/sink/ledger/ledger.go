@@ -71,6 +71,7 @@ type Ledger struct {
 	ids            int
 	late           int // sightings of records that were released
 	cut            int // exchanges whose records were not captured completely
+	inferred       int // see Names
 	filterErr      error
 }
 
@@ -159,6 +160,8 @@ func (l *Ledger) Notes() (all []string) {
 	note(l.cut, "exchange was not captured completely, so records can be missing", "exchanges were not captured completely, so records can be missing")
 	note(l.Unread, "batch is corrupt, truncated or too large, and was not read completely", "batches are corrupt, truncated or too large, and were not read completely")
 	note(l.late, "later copy of a record that had left the memory is not in its trail", "later copies of records that had left the memory are not in their trails")
+	note(l.inferred, "topic has only its id in some messages; its name follows from the commits or the records in others",
+		"topics have only their ids in some messages; their names follow from the commits or the records in others")
 	for _, b := range l.clusters {
 		note(b.partitions.Evicted, "partition was forgotten, so its records can appear twice", "partitions were forgotten, so their records can appear twice")
 		note(b.cluster.Evicted()["positions of consumers"], "position of a consumer was forgotten, so a fetch can lack its group",

@@ -1,0 +1,48 @@
+package ledger_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/source/packet"
+	"github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+func TestRecordIsListedOnceUnderNameAndID(t *testing.T) {
+	cases, err := scene.Parse("names", `scene Only the producer names the topic
+		repeat 3
+			writer produce orders/0 version=9
+			reader fetch orders/0 version=13
+		end
+	case`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	capture, err := cases[0].Play(codec, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	name := filepath.Join(t.TempDir(), "late.pcap")
+	if err := os.WriteFile(name, synth.Pcap(capture.Packets), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	format := ledger.Format{Decoder: content.NewDecoder(codec, nil, false), Output: ledger.JSON}
+	list := ledger.NewList(&out, codec, ledger.ListOptions{Format: format})
+	if _, err := traffic.Run(t.Context(), &packet.Files{Names: []string{name}}, traffic.Options{Codec: codec}, list); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); strings.Count(got, "\n") != 3 || strings.Count(got, `"topic":"orders"`) != 3 {
+		t.Errorf("want 3 records of orders, got\n%s", got)
+	}
+	if notes := strings.Join(list.Notes(), "\n"); !strings.Contains(notes, "1 topic has only its id") {
+		t.Errorf("notes: %s", notes)
+	}
+}
