@@ -196,7 +196,7 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		}
 		known, _ := l.book.contents.at(e)
 		here := Ranges{{offset, offset + 1}}
-		if known.attempt != nil && b.Writer != nil && !b.Transactional {
+		if known.isRetried(l, offset) && b.Writer != nil && !b.Transactional {
 			isRetry = true
 			if l.isOvertaken(known, x) {
 				l.own().Reordered.add(here, b.Writer, x.end)
@@ -230,6 +230,13 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 	if b.Writer != nil && !isRetry {
 		w.newest.conn, w.newest.sent = x.conn, x.At
 	}
+}
+
+// isRetried reports whether an offset has the first copy of a content whose earlier attempts have failed. A consumer
+// can get that copy before its producer gets the response.
+func (c *content) isRetried(l *Log, offset int64) bool {
+	isDelivered := c.log == l && c.offset == offset && c.copies == 0
+	return c.attempt != nil || isDelivered && c.sent != 0 && !c.acked
 }
 
 // retryPause is the longest usual pause before a retry.

@@ -219,6 +219,9 @@ func (r *Reading) lacks(before Range, h *record.Batch, x *exchange) {
 	if before.Len() == 0 && removed <= 0 || h.Legacy() {
 		return
 	}
+	if !r.IsComplete(model.Period{From: x.At, To: x.end.At}) {
+		before = Range{} // the capture can lack the request that has moved the position in its session
+	}
 	unread := l.acked.without(r.delivered).without(l.aborted)
 	n := unread.Within(before).Len()
 	if unread.Within(whole).Len() == whole.Len() {

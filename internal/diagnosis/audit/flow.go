@@ -148,14 +148,21 @@ func (f *Flow) Steps() (rate, size Step) {
 	return rate, size
 }
 
-// usualSize returns the median of the bytes per record in some buckets, or 0.
-func usualSize(all []bucket) float64 {
-	var sizes []float64
+// Sizes returns the bytes per record in equal parts of its time, without those that have no records.
+func (f *Flow) Sizes() []float64 { return sizesIn(f.buckets) }
+
+func sizesIn(all []bucket) (sizes []float64) {
 	for _, b := range all {
 		if b.records > 0 {
 			sizes = append(sizes, float64(b.bytes)/float64(b.records))
 		}
 	}
+	return sizes
+}
+
+// usualSize returns the median of the bytes per record in some buckets, or 0.
+func usualSize(all []bucket) float64 {
+	sizes := sizesIn(all)
 	if sizes == nil {
 		return 0
 	}
@@ -192,7 +199,9 @@ func (b *Book) follow(x *exchange) {
 	for i := range response.Partitions {
 		r := &response.Partitions[i]
 		if next := x.BatchesOf(true, i).Next; id >= 0 && isOffset(r.End) && next > 0 {
-			b.log(response, r).follows(int32(id), Lag{x.end, next, max(r.End-next, 0)})
+			l := b.log(response, r)
+			l.replicated = max(l.replicated, r.End)
+			l.follows(int32(id), Lag{x.end, next, max(r.End-next, 0)})
 		}
 	}
 }

@@ -32,6 +32,7 @@ type Log struct {
 	contents                          int64 // different ones that were read
 	start                             int64
 	readBefore                        int64 // the highest first position of a consumer that was reading when the capture began
+	replicated                        int64 // the highest high watermark that a follower has got
 	visible                           watermark
 	writes                            writes
 	reply                             reply
@@ -88,6 +89,8 @@ type Batch struct {
 	Magic   int8
 
 	Transactional bool
+	// Recoded reports that its producer has sent it with another Codec than consumers get.
+	Recoded bool
 
 	acks        int16
 	crc         uint32
@@ -201,6 +204,7 @@ func (l *Log) acknowledge(b *Batch, x *exchange) bool {
 	case l.batches[i].Writer == nil: // a consumer got it first
 		known := &l.batches[i]
 		known.Writer, known.acks, known.exchange = b.Writer, b.acks, b.exchange
+		known.Recoded = known.Codec != b.Codec
 	}
 	l.stored.extend(b.Range)
 	return l.acked.extend(b.Range) > 0
@@ -231,6 +235,7 @@ func (l *Log) compare(b *Batch, x *exchange) bool {
 	j := i
 	for j < len(l.batches) && l.batches[j].From < b.To {
 		if known := &l.batches[j]; known.known >= x.At.UnixNano() || !b.differs(known) {
+			known.Codec, known.Recoded = b.Codec, known.Recoded || known.Codec != b.Codec
 			return false
 		}
 		j++

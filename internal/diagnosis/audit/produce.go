@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -268,6 +269,20 @@ func (l *Log) Unstored() [fates]Unstored {
 		l.judge(a, &all)
 	}
 	return all
+}
+
+// UnstoredIn returns the sum of the records with some fates in some logs. Error is that of the first log with such records.
+func UnstoredIn(logs []*Log, fates ...Fate) (sum Unstored) {
+	for _, l := range logs {
+		all := l.Unstored()
+		for _, fate := range fates {
+			u := &all[fate]
+			sum.Join(&u.Damage)
+			sum.Error, sum.AtLeast = cmp.Or(sum.Error, u.Error), sum.AtLeast || u.AtLeast
+			sum.Closed, sum.Open = sum.Closed+u.Closed, sum.Open+u.Open
+		}
+	}
+	return sum
 }
 
 // judge adds the records of an attempt if they are certainly missing.

@@ -87,7 +87,25 @@ func (l *Log) Invisible(least time.Duration) (d Damage) {
 // ReadAt returns the address from which consumers get the high watermark. The log must have Invisible records.
 func (l *Log) ReadAt() netip.AddrPort { return l.visible.conn.broker }
 
-// WrittenAt returns the address to which producers write. The log must have Invisible records.
+// IsAcknowledged reports whether a producer has got an offset in the log.
+func (l *Log) IsAcknowledged() bool { return l.writes.last.conn != nil }
+
+// Unseen returns the records that were acknowledged with acks=1 from an offset on, if no message shows that consumers can get
+// the first of them. A fetch session that began before the capture hides a high watermark for as long as that stands.
+func (l *Log) Unseen(offset int64) (d Damage) {
+	if l.visible.since.Known() || l.visible.highest > offset || len(l.batches) == 0 {
+		return d
+	}
+	isReplicated := func(b Batch) bool { return b.acks != 1 }
+	if slices.ContainsFunc(l.batches, isReplicated) || l.replicated > offset {
+		return d
+	}
+	d.add(l.acked.Within(Range{offset, beyond}), l.writes.last.client, model.Seen{At: l.Writes.First, Exchange: l.Writes.Exchanges[0]})
+	d.Add(model.Seen{At: l.Writes.Last}, 0)
+	return d
+}
+
+// WrittenAt returns the address to which producers write. IsAcknowledged must be true.
 func (l *Log) WrittenAt() netip.AddrPort { return l.writes.last.conn.broker }
 
 // Misdated is records with timestamps that are far from the time at which they were written.

@@ -32,6 +32,7 @@ type Client struct {
 	Records   int64
 	Work      Evidence            // responses of leaders and coordinators
 	LastFetch Seen                // unknown if it failed
+	Polled    time.Time           // its last Fetch in a session on a connection from before the capture
 	Learned   bounded.Set[string] // addresses of nodes in its responses
 
 	unnamed   sole               // ids of topics without a known name that it fetches

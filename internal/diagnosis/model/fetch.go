@@ -103,6 +103,9 @@ func (x *exchange) fetched() {
 		return
 	}
 	x.client.LastFetch = x.Seen
+	if !x.Event.Exchange.Conn.Complete && x.request().Get("SessionEpoch").Int() > 0 {
+		x.client.Polled = x.Seen.At
+	}
 	if len(x.Topic) > 0 {
 		x.conn.LastFetch = x.Seen.At
 	}

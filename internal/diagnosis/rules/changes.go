@@ -121,6 +121,9 @@ func recordChanges(q *inquiry) (all []change) {
 	}
 	for _, t := range q.Topics() {
 		for _, f := range t.Formats[min(len(t.Formats), 1):] {
+			if f.First.Sub(t.Formats[0].First) < changeAfter {
+				continue // both can be older than the capture
+			}
 			text := fmt.Sprintf("topic %s got its first value that is %s", quoted(t.Name), formatText(f.Format))
 			all = append(all, change{Seen: model.Seen{At: f.First}, text: text, topic: t.Name})
 		}
@@ -215,8 +218,22 @@ func (q *inquiry) contrastBatch(f *entry) {
 		}
 		if list := differences(before, b); len(list) > 0 {
 			f.say("The first batch that the group does not pass, at %s, is the first one %s", record{readingPlace(r), b.From}, some(list))
+			f.blameCodec(before, b)
 			return
 		}
+	}
+}
+
+// blameCodec replaces the cause of a consumer that fails, if it does so at the first batch with a codec.
+func (f *entry) blameCodec(before []audit.Batch, b *audit.Batch) {
+	isKnown := slices.ContainsFunc(before, func(o audit.Batch) bool { return o.Codec == b.Codec })
+	if isKnown || b.Codec == 0 || f.Cause != stuck.cause {
+		return
+	}
+	f.Cause = "missing-codec"
+	f.doubt()
+	if b.Recoded {
+		f.say("Its producer did not use that codec, so the setting compression.type of the topic or the broker has chosen it")
 	}
 }
 

@@ -34,7 +34,7 @@ func (f *entry) seeMembers(g *model.Group) {
 
 // seeRecord adds a command that shows a record, with its producer and its consumers.
 func (q *inquiry) seeRecord(f *entry, r record) {
-	f.see("records", fmt.Sprintf("%s && offset == %d", q.placeFilter(r.Place), r.offset), "--trail")
+	f.see("records", fmt.Sprintf("%s && offset == %d", placeFilter(r.Place), r.offset), "--trail")
 }
 
 // moveOffsets adds the dry run of a command that moves the offsets of a group in partitions of one topic.

@@ -111,16 +111,13 @@ func (q *inquiry) damage(all []damaged, format string, args ...any) *entry {
 	}
 	// A consumer can skip records that no message in the traffic contains.
 	if r := first.Offsets[0]; first.reading == nil || first.log.HasSeen(r) {
-		f.see("records", fmt.Sprintf("%s && offset >= %d && offset < %d", q.placeFilter(first.place()), r.From, r.To), "--trail")
+		f.see("records", fmt.Sprintf("%s && offset >= %d && offset < %d", placeFilter(first.place()), r.From, r.To), "--trail")
 	}
 	return f
 }
 
 // placeFilter returns a filter for the records of a partition.
-func (q *inquiry) placeFilter(p model.Place) string {
-	if q.topicNamed(p.Topic).Inferred { // the records have only its id
-		return fmt.Sprintf("partition == %d", p.Index)
-	}
+func placeFilter(p model.Place) string {
 	return fmt.Sprintf("topic == %q && partition == %d", p.Topic, p.Index)
 }
 

@@ -168,6 +168,17 @@ func (c *causes) ofParty(f *entry, now time.Time, rules ...*rule) *entry {
 	return c.of(&party, rules, now)
 }
 
+// ofGroup returns a fault of the group of a symptom, whatever its rule, or nil.
+func (c *causes) ofGroup(f *entry) *entry {
+	for _, r := range []*rule{anyFault, anyHarm} {
+		all := c.linked[link{r.name, "group", f.Subject.Group}]
+		if i := slices.IndexFunc(all, func(cause *entry) bool { return fits(f, cause) }); i >= 0 {
+			return all[i]
+		}
+	}
+	return nil
+}
+
 // of returns the cause of a finding among those of some rules, or nil.
 func (c *causes) of(f *entry, rules []*rule, now time.Time) *entry {
 	for _, earlier := range rules {
@@ -241,6 +252,9 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 				continue
 			}
 			cause = c.ofParty(f, q.Now, anyFault, anyHint)
+		}
+		if f.borrows && cause == nil {
+			cause = c.ofGroup(f)
 		}
 		q.contrastBatch(f)
 		q.complete(f)

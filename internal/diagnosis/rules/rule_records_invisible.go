@@ -19,8 +19,9 @@ var recordsInvisible = &rule{
 	cause:    "watermark-stands",
 	needs:    traffic.Messages,
 	follows:  timeFaults(slowFollower, belowMinISR, underReplicated, nodeDown),
-	doc:      doc("The high watermark that consumers get stays below acknowledged records for %v.", invisibleTime),
-	find:     findRecordsInvisible,
+	doc: doc("The high watermark that consumers get stays below acknowledged records for %v. Or a group stalls before records with "+
+		"acks=1 although it keeps fetching, in a session from before the capture that does not show the watermark.", invisibleTime),
+	find: findRecordsInvisible,
 }
 
 var invisibleRecords = &fact[[][]damaged]{func(q *inquiry) [][]damaged {
@@ -33,7 +34,28 @@ var staleFollowers = &fact[[]model.Period]{func(q *inquiry) []model.Period {
 	return each(stale, func(all []damaged) model.Period { return periodOf(&all[0].Evidence) })
 }}
 
+// unseenBy returns the records of a stalled cursor that its consumer may be asking for in vain.
+func (q *inquiry) unseenBy(u *model.Cursor) damaged {
+	l := q.report.book.Log(u.Partition)
+	if l == nil || !l.IsAcknowledged() || q.stalledFor(u) == 0 {
+		return damaged{}
+	}
+	if u.Position.Known() || u.Client == nil || l.Writes.Last.Sub(u.Client.Polled) > invisibleTime {
+		return damaged{} // the traffic shows what it asks for
+	}
+	return damaged{l.Unseen(u.Committed.V), l, nil}
+}
+
 func findRecordsInvisible(q *inquiry) {
+	for _, same := range q.byReader(func(u *model.Cursor) bool { return q.unseenBy(u).Records > 0 }) {
+		all := each(same, q.unseenBy)
+		f := q.damage(all, "%s gets none of %s of %s, although it keeps fetching", reader(same[0]),
+			count(total(all, damaged.records), "acknowledged record"), damagedPlaces(all)).in(same[0].Group)
+		f.Records = 0
+		f.say("They were written with acks=1, and no message shows that they have become visible, so the high watermark may stand")
+		f.say("The consumer can also have paused the partition: the capture lacks the beginning of its fetch session")
+		f.run("kscope", "doctor", all[0].log.WrittenAt().String(), "--topic="+all[0].log.Topic.Name)
+	}
 	for _, all := range invisibleRecords.of(q) {
 		n := total(all, damaged.records)
 		f := q.damage(all, "consumers cannot see %s of %s", count(n, "acknowledged record"), damagedPlaces(all))

@@ -23,48 +23,61 @@ var recordsNotStored = &rule{
 }
 
 func findRecordsNotStored(q *inquiry) {
-	for _, fate := range []audit.Fate{audit.Refused, audit.Unanswered, audit.Unconfirmed} {
-		of := func(d damaged) audit.Unstored { return d.log.Unstored()[fate] }
-		for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Unstored()[fate].Damage }) {
-			n, c := total(all, damaged.records), all[0].Client
-			atLeast := slices.ContainsFunc(all, func(d damaged) bool { return of(d).AtLeast })
-			if atLeast && slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(all[0].Last, q.Now) }) {
-				continue // a broker that stops closes its connections too, and may have stored the records
-			}
-			if isOfFailedTask.of(q)[c] {
-				continue // after its restart, it reads them from its source again
-			}
-			amount, format := recordsWere(n), "%s sent by %s, but never stored in %s"
-			if atLeast {
-				amount = "at least " + amount
-			}
-			if fate == audit.Unconfirmed {
-				format = "%s lost on the way from %s to %s"
-			}
-			f := q.damage(all, format, amount, clientName(c), damagedPlaces(all))
-			q.explainUnstored(f, fate, of(all[0]).Error, total(all, func(d damaged) int64 { return of(d).Closed }))
-			if open := total(all, func(d damaged) int64 { return of(d).Open }); open > 0 {
-				f.say("%s more failed too, but the traffic does not show whether the client gave up on them", number(open))
-			}
+	unstored(q, audit.Refused, audit.Unanswered)
+	unstored(q, audit.Unconfirmed)
+}
+
+// unstored adds the records with some fates, with one count for each topic.
+func unstored(q *inquiry, fates ...audit.Fate) {
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return audit.UnstoredIn([]*audit.Log{l}, fates...).Damage }) {
+		logs := each(all, func(d damaged) *audit.Log { return d.log })
+		u, c := audit.UnstoredIn(logs, fates...), all[0].Client
+		if u.AtLeast && slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(all[0].Last, q.Now) }) {
+			continue // a broker that stops closes its connections too, and may have stored the records
+		}
+		if isOfFailedTask.of(q)[c] {
+			continue // after its restart, it reads them from its source again
+		}
+		amount, format := recordsWere(u.Records), "%s sent by %s, but never stored in %s"
+		if u.AtLeast {
+			amount = "at least " + amount
+		}
+		if fates[0] == audit.Unconfirmed {
+			format = "%s lost on the way from %s to %s"
+		}
+		f := q.damage(all, format, amount, clientName(c), damagedPlaces(all))
+		if fates[0] == audit.Unconfirmed {
+			f.explainUnconfirmed(u.Closed)
+		} else {
+			q.explainUnacknowledged(f, audit.UnstoredIn(logs, audit.Refused))
+		}
+		if u.Open > 0 {
+			f.say("%s more failed too, but the traffic does not show whether the client gave up on them", number(u.Open))
 		}
 	}
 }
 
-func (q *inquiry) explainUnstored(f *entry, fate audit.Fate, errorName string, closed int64) {
-	switch {
-	case fate == audit.Refused:
-		f.say("The broker refused them with %s. They are lost, unless the application has kept them", errorName)
-		f.admits = func(cause *entry) bool { return cause.failure == nil || cause.failure.Error == errorName }
-		if q.report.codec.Catalog.ErrorKind(errorName, "Produce") == catalog.FatalError {
+func (q *inquiry) explainUnacknowledged(f *entry, refused audit.Unstored) {
+	const lost = "They are lost, unless the application has kept them"
+	switch refused.Records {
+	case 0:
+		f.say("They got no acknowledgement, and the log does not have them. %s", lost)
+	case f.Records:
+		f.say("The broker refused them with %s. %s", refused.Error, lost)
+		f.admits = func(cause *entry) bool { return cause.failure == nil || cause.failure.Error == refused.Error }
+		if q.report.codec.Catalog.ErrorKind(refused.Error, "Produce") == catalog.FatalError {
 			f.Cause = "records-refused"
 		}
-	case fate == audit.Unanswered:
-		f.say("They got no acknowledgement, and the log does not have them. They are lost, unless the application has kept them")
-	case closed > 0:
-		f.Severity, f.Cause = failure, "dropped-without-acks"
-		f.say("They were sent with acks=0. The broker closed the connection %s, which is its only way to reject such a request", times(closed))
 	default:
-		f.Severity, f.Cause = failure, "dropped-without-acks"
-		f.say("They were sent with acks=0, and are not among the records that consumers received from the log")
+		f.say("The broker refused %s with %s, and the others got no acknowledgement. %s", number(refused.Records), refused.Error, lost)
 	}
+}
+
+func (f *entry) explainUnconfirmed(closed int64) {
+	f.Severity, f.Cause = failure, "dropped-without-acks"
+	if closed > 0 {
+		f.say("They were sent with acks=0. The broker closed the connection %s, which is its only way to reject such a request", times(closed))
+		return
+	}
+	f.say("They were sent with acks=0, and are not among the records that consumers received from the log")
 }

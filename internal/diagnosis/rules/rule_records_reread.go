@@ -86,6 +86,9 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	f.Cause, f.borrows = "ends-uncommitted", true
 	f.say("A consumer had received but not committed them when it ended or lost the partition, %s. Those that it had processed are processed twice",
 		times(restarts))
+	if stuckGroups.of(q)[all[0].reading.Group] {
+		f.Kind = finding.Harm // it may never get to process them
+	}
 	if n < manyReread || restarts < manyRestarts {
 		f.Severity = notice
 	}

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -154,10 +155,9 @@ var owners = &fact[map[groupPlace]*model.Member]{func(q *inquiry) map[groupPlace
 
 // seesAllHosts reports whether the capture was made on the way to brokers, and not on the host of some clients.
 var seesAllHosts = &fact[bool]{func(q *inquiry) bool {
-	for _, paths := range pathsTo.of(q) {
-		if len(where(paths, func(p *timing.Path) bool { return p.Host != p.Broker.Addr() })) > 1 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Collect(maps.Values(pathsTo.of(q))), hasSeveralHosts)
 }}
+
+func hasSeveralHosts(paths []*timing.Path) bool {
+	return len(where(paths, func(p *timing.Path) bool { return p.Host != p.Broker.Addr() })) > 1
+}

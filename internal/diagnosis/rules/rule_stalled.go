@@ -45,7 +45,8 @@ var stalled = &rule{
 func findStalled(q *inquiry) {
 	stoppedFetching(q)
 	leftOutOfCommits(q)
-	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.stalledFor(u) > 0 && !isStuck(u) }) {
+	isExplained := func(u *model.Cursor) bool { return isStuck(u) || q.unseenBy(u).Records > 0 }
+	for _, all := range q.byReader(func(u *model.Cursor) bool { return q.stalledFor(u) > 0 && !isExplained(u) }) {
 		u, lag := all[0], number(total(all, lagOf))
 		offset, _ := progress(u)
 		at, length := record{u.Partition.Place, offset}, q.stalledFor(u)

@@ -141,6 +141,14 @@ func isStuck(u *model.Cursor) bool {
 	return u.Committed.Known() || u.Position.At.Sub(r.Last) <= max(r.Span(), stuckRecent)
 }
 
+var stuckGroups = &fact[map[*model.Group]bool]{func(q *inquiry) map[*model.Group]bool {
+	all := map[*model.Group]bool{}
+	for _, same := range q.byReader(isStuck) {
+		all[same[0].Group] = !neverCommits(same)
+	}
+	return all
+}}
+
 // neverCommits reports whether a group repeats records only because it does not commit. A consumer
 // that fails on a record stops there at once, and has committed what came before.
 func neverCommits(all []*model.Cursor) bool {

@@ -110,7 +110,7 @@ func (q *inquiry) sayLastRecords(f *entry, c *model.Client) {
 	if len(all) == 1 && held(u).Len() == 1 {
 		f.at(u.Partition.Place).Offset = new(firstUncommitted(u))
 	}
-	f.see("records", fmt.Sprintf("%s && offset >= %d && offset < %d", q.placeFilter(u.Partition.Place), firstUncommitted(u), u.Delivered.V))
+	f.see("records", fmt.Sprintf("%s && offset >= %d && offset < %d", placeFilter(u.Partition.Place), firstUncommitted(u), u.Delivered.V))
 }
 
 // logReader finds the causes in the lines of logs.

@@ -24,7 +24,8 @@ var unreadPartitions = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mixedSubscriptions},
 	doc: doc("A partition of a topic that a group reads has records for %v, but is assigned to none of its members. It is a notice "+
-		"if the traffic does not show all members, and the partition is only not fetched for %v, unless it was added after the last rebalance.",
+		"if the traffic does not show all members, and the partition is only not fetched for %v, unless it was added after the last rebalance, "+
+		"or the capture has several hosts at its broker.",
 		unassignedTime, unfetchedTime),
 	find: findUnreadPartitions,
 }
@@ -64,6 +65,10 @@ func findUnreadPartitions(q *inquiry) {
 				f.say("The topic has got more partitions, and the group has not rebalanced since, so no member has the new ones")
 				continue
 			}
+			if g := u.readings[0].Group; g != nil && q.seesAllReaders(g, all) {
+				f.say("It fetches other partitions of the topic. The capture was made at their broker, where nobody fetches these")
+				continue
+			}
 			f.Severity = notice
 			f.say("It fetches other partitions of the topic. Nobody in the traffic fetches these, but a consumer elsewhere may")
 			if r := u.readings[0]; r.Group == nil && !r.Client.IsMember() {
@@ -71,6 +76,15 @@ func findUnreadPartitions(q *inquiry) {
 			}
 		}
 	}
+}
+
+// seesAllReaders reports whether the capture would show a member of a group that reads one of some logs.
+func (q *inquiry) seesAllReaders(g *model.Group, all []*audit.Log) bool {
+	isSeen := func(l *audit.Log) bool {
+		hasGroup := func(r *audit.Reading) bool { return r.Group == g && r.Commits.Offset.Known() }
+		return l.IsAcknowledged() && hasSeveralHosts(pathsTo.of(q)[l.WrittenAt()]) && !slices.ContainsFunc(l.Readings(), hasGroup)
+	}
+	return !q.report.book.Partial && !slices.ContainsFunc(all, func(l *audit.Log) bool { return !isSeen(l) })
 }
 
 // hasMissedGrowth reports whether a group, which may be nil, has gone on in its generation since a client added some partitions.

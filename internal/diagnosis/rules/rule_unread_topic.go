@@ -28,8 +28,8 @@ var unreadTopic = &rule{
 	kind:     finding.Harm,
 	cause:    "wrong-topic",
 	needs:    traffic.Messages,
-	doc: doc("A client writes %v batches over %v to a topic that nobody reads, while a consumer gets nothing from another one. It is a "+
-		"notice unless the names are similar, or the client has moved from that topic.", unreadBatches, unreadTime),
+	doc: doc("A client writes %v batches over %v to a topic that nobody reads, and has moved there from one that is read. Or a consumer gets "+
+		"nothing from another topic meanwhile; that is a notice unless the names are similar.", unreadBatches, unreadTime),
 	find: findUnreadTopic,
 }
 
@@ -40,7 +40,7 @@ func findUnreadTopic(q *inquiry) {
 		if !isUnread || f.Count < unreadBatches || f.Span() < unreadTime {
 			continue
 		}
-		idle := where(waiting, func(r *audit.Reading) bool { return isIdleDuring(q, r, f) })
+		idle := where(waiting, func(r *audit.Reading) bool { return isIdleDuring(q, r, f) || q.hasLeft(f, r) })
 		if len(idle) > 0 {
 			misdirected(q, f, idle)
 		}
@@ -71,12 +71,18 @@ func isIdleDuring(q *inquiry, r *audit.Reading, f *audit.Flow) bool {
 	return r.Fetched().Sub(since) >= unreadTime && f.Last.Sub(since) >= unreadTime
 }
 
+// hasLeft reports whether the client of a flow has moved to it from the topic of a consumer that goes on. Other
+// instances of the client can have stayed.
+func (q *inquiry) hasLeft(flow *audit.Flow, r *audit.Reading) bool {
+	isFormer := func(f *audit.Flow) bool { return f.Client == flow.Client && q.hasEnded(f) && !f.Last.After(flow.First) }
+	return r.Fetched().Sub(flow.First) >= unreadTime && slices.ContainsFunc(uses.of(q)[readingPlace(r).Topic].flows, isFormer)
+}
+
 func misdirected(q *inquiry, flow *audit.Flow, idle []*audit.Reading) {
 	name, r, severity, why := flow.Topic.Name, idle[0], notice, "A consumer elsewhere may read the records"
 	for _, other := range idle {
 		topic := readingPlace(other).Topic
-		hasLeft := func(f *audit.Flow) bool { return f.Client == flow.Client && q.hasEnded(f) && !f.Last.After(flow.First) }
-		if slices.ContainsFunc(uses.of(q)[topic].flows, hasLeft) {
+		if q.hasLeft(flow, other) {
 			r, severity, why = other, warning, "The client wrote to "+quoted(topic)+" before, and switched at "+clock(flow.First)
 		} else if isMisspelling(name, topic) {
 			r, severity, why = other, warning, "The names are similar, so one of them may have a typo"
@@ -88,7 +94,7 @@ func misdirected(q *inquiry, flow *audit.Flow, idle []*audit.Reading) {
 	f := q.add(&flow.Evidence, flow.Client, "%s writes to %s, which nobody reads, and %s waits on %s",
 		clientName(flow.Client), quoted(name), readerOf(r), quoted(readingPlace(r).Topic))
 	f.Severity, f.Subject.Topic = severity, name
-	f.say("It sent %s in %s, and the consumer got none", count(flow.Records, "record"), duration(flow.Span()))
+	f.say("It sent %s in %s, and the consumer got none of them", count(flow.Records, "record"), duration(flow.Span()))
 	f.say("%s", why)
 }
 
