@@ -236,7 +236,8 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 // can get that copy before its producer gets the response.
 func (c *content) isRetried(l *Log, offset int64) bool {
 	isDelivered := c.log == l && c.offset == offset && c.copies == 0
-	return c.attempt != nil || isDelivered && c.sent != 0 && !c.acked
+	hasFailed := c.sent != 0 && !c.acked
+	return c.attempt != nil || isDelivered && hasFailed
 }
 
 // retryPause is the longest usual pause before a retry.
