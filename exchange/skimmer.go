@@ -17,6 +17,7 @@ type Skimmer struct {
 	messages []skimmed       // two for each exchange
 	next     int             // in messages
 	taken    lengths         // of all
+	warmed   int             // keeps the compiler from removing the loads of warm
 }
 
 // skimmed is a message in a Skimmer.
@@ -73,8 +74,30 @@ func (k *Skimmer) skim(to *skimmed, spec *message.Spec, frame []byte) {
 	}
 }
 
+// warmMessages is the number of messages that warm reads at once.
+const warmMessages = 256
+
+// warm brings the next messages into the cache of this processor, with loads that overlap.
+func (k *Skimmer) warm() {
+	end, sum := k.taken, 0
+	for i := k.next; i < min(k.next+warmMessages, len(k.messages)); i++ {
+		end.topics += k.messages[i].lengths.topics
+		end.partitions += k.messages[i].lengths.partitions
+	}
+	for i := k.taken.topics; i < end.topics; i++ {
+		sum += len(k.all.Topics[i].Name)
+	}
+	for i := k.taken.partitions; i < end.partitions; i++ {
+		sum += k.all.Partitions[i].Topic + int(k.all.Partitions[i].Start)
+	}
+	k.warmed = sum
+}
+
 // take removes the next message, and returns its Spec. If that is nil, m is empty.
 func (k *Skimmer) take(m *subject.Message) *message.Spec {
+	if k.next%warmMessages == 0 {
+		k.warm()
+	}
 	from, all, at := &k.messages[k.next], &k.all, &k.taken
 	n := &from.lengths
 	k.next++

@@ -14,6 +14,7 @@ const (
 	batchItems = 2048
 	batchBytes = 512 << 10
 	batches    = 3
+	warmItems  = 128 // fit into the first level of the cache
 )
 
 // batch has results of the assembler, in their order.
@@ -27,6 +28,7 @@ type batch struct {
 
 	transits []capture.Transit // of the items with briefs, if the sinks need them
 	passed   int               // of them
+	warmed   int               // keeps the compiler from removing the loads of warm
 }
 
 // item is an exchange, an interval or the end of a connection, a failed attempt to open one, or a packet without a
@@ -92,6 +94,27 @@ func (b *batch) skim() {
 			b.skimmer.Add(it.request.in(b.frames), it.response.in(b.frames))
 		}
 	}
+}
+
+// warm reads each cache line that the next items need. Another processor has written them, and their
+// loads overlap in such a loop, whereas the sinks would wait for each one.
+func (b *batch) warm(items []item) {
+	const line = 64
+	sum, from, to := 0, int32(len(b.frames)), int32(0)
+	for i := range items {
+		it := &items[i]
+		sum += it.number + it.response.last.Nanosecond()
+		if it.request.to > 0 {
+			from, to = min(from, it.request.from), it.response.to
+		}
+	}
+	for i := b.passed; i < min(b.passed+len(items), len(b.transits)); i++ {
+		sum += int(b.transits[i].Network)
+	}
+	for i := from; i < to; i += line {
+		sum += int(b.frames[i])
+	}
+	b.warmed = sum
 }
 
 func (b *batch) pass(it *item, f *Feed) {

@@ -218,8 +218,11 @@ func (r *batcher) handle(b *batch, other bool) {
 		f.contain(at(f.position(), b.skimErr))
 		b.skimErr = nil
 	}
-	for i := range b.items {
-		b.pass(&b.items[i], f)
+	for items := range slices.Chunk(b.items, warmItems) {
+		b.warm(items)
+		for i := range items {
+			b.pass(&items[i], f)
+		}
 	}
 	b.items, b.frames = b.items[:0], b.frames[:0]
 	b.transits, b.passed = b.transits[:0], 0
