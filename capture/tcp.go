@@ -54,6 +54,7 @@ type Sending struct {
 	Busy      time.Duration // in which bytes waited for that
 	Largest   int           // segment among them; network cards can split it
 	Flight    int           // the most bytes that waited at a time
+	Window    int           // the largest that the receiver has announced, without its scale
 
 	// Acks are the acknowledgements that show the time from the place of the capture to the receiver and
 	// back. Delay is the sum of these times. Late ones took much longer than Fastest, which is that of

@@ -64,6 +64,7 @@ func (a *Assembler) observe(f *flow, s side, p *pcap.Segment) {
 	}
 	if p.Flags&pcap.SYN == 0 {
 		to.window(p.HasWindow && p.Window == 0, w.from, now)
+		to.Window = max(to.Window, int(p.Window))
 	}
 	from.spoke = now
 }

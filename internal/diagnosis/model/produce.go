@@ -191,6 +191,9 @@ func (x *exchange) waitsForAll() bool { return x.request().Get("Acks").Int() == 
 // delays notes a request that waited long for the followers.
 func (c *Cluster) delays(x *exchange, p *Partition, code int16) {
 	took := x.Service
+	if t := &x.Event.Exchange.Transit; t.Known {
+		took = min(took, t.Broker) // a request also waits for the lost packets before it
+	}
 	if code == withoutAResponse && x.Event.Exchange.Conn.ClosedBy != "" && x.conn.served {
 		took = c.waited(x)
 	}

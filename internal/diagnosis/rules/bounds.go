@@ -21,6 +21,8 @@ const (
 	backlogAge             = 2 * time.Second
 	longBacklogAge         = 10 * time.Second
 	busyShare      percent = 25
+	// leastFall is the factor by which a rate must be below its own past.
+	leastFall = 2
 	// smallFetch is far less than any library asks for by default.
 	smallFetch = 4 << 10
 )
@@ -37,6 +39,29 @@ var allFlows = &fact[[]*timing.Flow]{func(q *inquiry) []*timing.Flow {
 // isGated reports whether a client does nothing but wait for one response after the other.
 func isGated(w *timing.Flow) bool {
 	return w.Work.Gated >= boundRequests && boundShare.reached(w.Work.Gated, w.Work.Count)
+}
+
+// sayFall adds the producers on a route whose rate has fallen during some evidence, while they did nothing but wait
+// for one response after the other. It reports whether there are any.
+func (q *inquiry) sayFall(f *entry, r route, during *model.Evidence) (fell bool) {
+	for _, c := range r.clients() {
+		w := q.report.times.Flow(c)
+		if w == nil {
+			continue // it was evicted
+		}
+		s := w.Gated.Worst()
+		isBound := s.Count >= boundRequests && boundShare.reached(int64(s.Total), int64(s.Span()))
+		rest := w.Work.Span() - s.Span()
+		if !isBound || min(rest, s.Span()) < queueTime {
+			continue // it has time to spare, or no rate to compare with
+		}
+		usual, now := float64(w.Gated.Otherwise().N)/rest.Seconds(), float64(s.N)/s.Span().Seconds()
+		if usual >= leastFall*now && timing.Overlap(periodOf(&s.Evidence), periodOf(during)) {
+			f.say("%s waits for each response, so its rate fell from %s to %s records/s", capital(clientName(c)), perSecond(usual), perSecond(now))
+			fell = true
+		}
+	}
+	return fell
 }
 
 // sendsLate reports whether the records of a producer get older and older, while it waits for responses.

@@ -41,6 +41,8 @@ type entry struct {
 	failure  *model.Failure  // that it is about, or nil
 	parent   *entry          // its cause
 	effects  []*entry
+	// traits are what the traffic shows about its party, and select parts of the remedy.
+	traits []cause.Platform
 	// admits selects its causes among those that its rule can follow; nil for all.
 	admits func(cause *entry) bool
 }
@@ -83,6 +85,9 @@ func (f *entry) on(node string) *entry {
 	f.Subject.Node = node
 	return f
 }
+
+// has adds a trait.
+func (f *entry) has(trait cause.Platform) { f.traits = append(f.traits, trait) }
 
 // see adds a command of kscope for the source of the traffic, if that can be read again.
 func (f *entry) see(command string, args ...string) {
@@ -156,7 +161,7 @@ func (q *inquiry) platformsOf(f *entry) []cause.Platform {
 	if g := q.Group(f.Subject.Group); g != nil {
 		all = append(all, cause.Platform(g.Protocol+"-protocol"))
 	}
-	return all
+	return append(all, f.traits...)
 }
 
 // seenAt returns the evidence of some places.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -12,8 +13,8 @@ var clientPauses = &rule{
 	cause:    "client-paused",
 	needs:    traffic.Messages,
 	follows:  []*rule{slowPoll, sessionExpired, memberDied, rebalanceLoop, stalled, lagGrowing},
-	doc: doc("A member sends nothing for %v and twice the interval of its heartbeats, and then goes on with the same connection.",
-		timing.LeastPause),
+	doc: doc("A member sends nothing for %v and twice the interval of its heartbeats, and then goes on with the same connection. "+
+		"It is a warning if that makes records late again and again.", timing.LeastPause),
 	find: findClientPauses,
 }
 
@@ -31,5 +32,11 @@ func findClientPauses(q *inquiry) {
 		}
 		f := q.add(&s.Evidence, w.Client, "%s paused for %s%s, and sent not even heartbeats", clientName(w.Client), duration(s.Max), repeatedly(s.N))
 		f.say("From %s on, the client was not waiting for its coordinator, so its process stood still, as in a garbage collection", clock(s.First))
+		if q.isLateAgain(w.Client, s) {
+			f.Severity = warning
+			for _, u := range q.cursors(func(u *model.Cursor) bool { return u.Client == w.Client }) {
+				f.in(u.Group) // members can pause in turn, for one reason
+			}
+		}
 	}
 }

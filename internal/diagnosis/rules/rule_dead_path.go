@@ -61,6 +61,7 @@ func findDeadPath(q *inquiry) {
 		case slices.ContainsFunc(all, isRecovered):
 			f.Text = fmt.Sprintf("No packets got through %s for up to %s", q.between(r), duration(longestStall(all)))
 			f.say("Then packets got through again, so the network was interrupted in one direction or both, or a whole machine stood still")
+			f.suspectSize(all)
 			f.say("TCP waits twice as long before each retry, so the interruption can have been half as long")
 		case slices.ContainsFunc(all, func(s *timing.Stall) bool { return passedSince(s) > 0 }):
 			f.Text, f.Cause = fmt.Sprintf("%s %s silently went dead (half-open)", conns, q.between(r)), "half-open"
@@ -77,6 +78,14 @@ func findDeadPath(q *inquiry) {
 		}
 		f.seeStall(all[0])
 	})
+}
+
+// suspectSize adds that some stalls have not shown the fate of small packets.
+func (f *entry) suspectSize(all []*timing.Stall) {
+	if !slices.ContainsFunc(all, func(s *timing.Stall) bool { return s.Size < largeSegment }) {
+		f.has("large-packets")
+		f.say("TCP repeated only large segments, so a path that dropped just those for a while (an MTU black hole) looks the same")
+	}
 }
 
 // sameLosses returns the stalls at segments of one size, if they have come back at the start of new connections. Otherwise it returns nil.

@@ -59,6 +59,7 @@ func findLagGrowing(q *inquiry) {
 		f := q.reads(v, all, "%s falls behind on %s (lag %s)", reader(u), readPlaces(all), number(now))
 		f.say("The lag grew from %s to %s in %s", number(before), count(now, "record"), duration(v.Span()))
 		f.say("The group consumes %s records/s; producers write %s/s", perSecond(read), perSecond(written))
+		f.saySlowdown(all)
 		if age := LagTimeText(u, u.Committed.At); age != "" {
 			f.say("At the last commit, the oldest record of %s had waited %s", u.Partition.Place, age)
 		}
@@ -69,8 +70,37 @@ func findLagGrowing(q *inquiry) {
 		f.admits = func(cause *entry) bool { // only errors that keep members from joining or committing
 			return cause.rule != failingRequests || cause.Subject.Group == f.Subject.Group && q.isFatal(cause.failure)
 		}
+		if !slices.ContainsFunc(all, func(u *model.Cursor) bool { return sharers.of(q)[u.Client] }) {
+			f.has("one-partition")
+		}
 		q.sayBound(f, u.Client)
 		q.saySpares(f, u.Group)
 		q.seeLag(f, u.Group)
 	}
 }
+
+// saySlowdown adds when the rate at which some cursors advance has fallen, if it has.
+func (f *entry) saySlowdown(all []*model.Cursor) {
+	history := all[0].Trend()
+	if len(all) > 1 {
+		history = jointHistory(all)
+	}
+	first, turn, last := history[0], history[knee(history)], history[len(history)-1]
+	if min(turn.At.Sub(first.At), last.At.Sub(turn.At)) < growthTime/2 {
+		return // the traffic lacks the time before the rise
+	}
+	rate := func(a, b model.Sample) float64 { return float64(b.Committed-a.Committed) / b.At.Sub(a.At).Seconds() }
+	if before, after := rate(first, turn), rate(turn, last); before >= leastFall*after {
+		f.has("slowed-down")
+		f.say("Its rate fell from %s to %s records/s at about %s", perSecond(before), perSecond(after), clock(turn.At))
+	}
+}
+
+// sharers are the clients with several partitions, of which another consumer could take some. Nil stands for the unknown ones.
+var sharers = &fact[map[*model.Client]bool]{func(q *inquiry) map[*model.Client]bool {
+	all := map[*model.Client]bool{}
+	for _, same := range groupBy(allCursors.of(q), cursorClient) {
+		all[same[0].Client] = same[0].Partition != same[len(same)-1].Partition // they are in the order of their partitions
+	}
+	return all
+}}

@@ -50,11 +50,14 @@ func findPacketLoss(q *inquiry) {
 			continue // any network loses some
 		}
 		segments := max(total(losses, func(l *timing.Loss) int64 { return l.Segments }), v.Count)
-		recovery := total(losses, func(l *timing.Loss) time.Duration { return l.Recovery })
+		var recovery, longest time.Duration // paths wait side by side, so the sum is no time on a clock
+		for _, l := range losses {
+			recovery, longest = recovery+l.Recovery, max(longest, l.Held)
+		}
 		f := q.onRoute(r, v, "the network loses packets %s", q.between(r))
 		f.say("TCP retransmitted %s of %s (%s) in %s", number(v.Count), count(segments, "segment"), prose.Percent(v.Count, segments), duration(v.Span()))
 		if recovery > 0 {
-			f.say("This packet loss held up the connections for %s in all; that time is not the broker's", duration(recovery))
+			f.say("This packet loss held up connections for at least %s; that time is not the broker's", duration(longest))
 		}
 		trickling := sayTrickle(f, r)
 		q.listParties(f, r)
@@ -71,7 +74,7 @@ func sayTrickle(f *entry, r route) bool {
 	for _, p := range r {
 		if i := slices.IndexFunc(p.Ways[:], func(w timing.Way) bool { return isTrickling(&w) }); i >= 0 {
 			s := p.Ways[i].Transfers.Worst()
-			f.say("Long messages took %s each, at %s, so the bandwidth of the link may be exhausted", duration(s.Mean()), bitRate(s.Throughput()))
+			f.say("Long messages took %s each, at %s", duration(s.Mean()), bitRate(s.Throughput()))
 			return true
 		}
 	}

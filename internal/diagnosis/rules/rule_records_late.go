@@ -113,10 +113,35 @@ func (q *inquiry) wroteLate(r route, v *model.Evidence) bool {
 	})
 }
 
-var lateWrites = &fact[map[*model.Client][]model.Period]{func(q *inquiry) map[*model.Client][]model.Period {
-	all := map[*model.Client][]model.Period{}
-	for _, d := range slices.Concat(q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Late.Damage })...) {
-		all[d.Client] = append(all[d.Client], periodOf(&d.Evidence))
+// isLateAgain reports whether repeated delays of a client have made its records late, beyond the longest one. One pause
+// that catches up is no harm.
+func (q *inquiry) isLateAgain(c *model.Client, delays *timing.Spell) bool {
+	if min(delays.Max, delays.Total-delays.Max) < audit.LateAfter {
+		return false // they are too short for that
 	}
-	return all
+	return slices.ContainsFunc(slices.Concat(lateWrites.of(q)[c], lateReads.of(q)[c]), func(p model.Period) bool {
+		from := model.Later(p.From, delays.First)
+		return min(p.To.Sub(from), delays.Last.Sub(from)) >= delays.Max+audit.LateAfter
+	})
+}
+
+// lateWrites and lateReads are the times in which the records of each client were late.
+var lateWrites = &fact[map[*model.Client][]model.Period]{func(q *inquiry) map[*model.Client][]model.Period {
+	return periodsByClient(slices.Concat(q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Late.Damage })...))
 }}
+
+var lateReads = &fact[map[*model.Client][]model.Period]{func(q *inquiry) map[*model.Client][]model.Period {
+	var all []damaged
+	for _, same := range readings.of(q) {
+		all = append(all, damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Late.Damage })...)
+	}
+	return periodsByClient(all)
+}}
+
+func periodsByClient(all []damaged) map[*model.Client][]model.Period {
+	periods := map[*model.Client][]model.Period{}
+	for _, d := range all {
+		periods[d.Client] = append(periods[d.Client], periodOf(&d.Evidence))
+	}
+	return periods
+}

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -26,6 +27,8 @@ const (
 	longMessage = 64 << 10
 	// farAway is the round trip from which the buffers of sockets can limit a transfer.
 	farAway = 20 * time.Millisecond
+	// fixedWindow is the least window, without its scale, of a socket with a fixed buffer: TCP chooses the least scale that fits.
+	fixedWindow = 16 << 10
 )
 
 var slowLink = &rule{
@@ -37,7 +40,8 @@ var slowLink = &rule{
 	follows:  []*rule{mtuBlackHole, deadPath},
 	doc: doc("For %v, most acknowledgements of TCP (at least %v) take much longer than the fastest one, or most long messages "+
 		"(at least %v) arrive slowly; or single acknowledgements are %v late as often. It is a notice unless that takes %v on average, "+
-		"requests time out, or it limits a client.", queueTime, lateAcks, slowTransfers, timing.LeastDelay, harmfulDelay),
+		"requests time out, or it limits a client, as when the rate of a producer that waits for each response falls by a factor of %v.",
+		queueTime, lateAcks, slowTransfers, timing.LeastDelay, harmfulDelay, leastFall),
 	find: findSlowLink,
 }
 
@@ -75,7 +79,8 @@ func findSlowLink(q *inquiry) {
 		f.see("stats", "--by=host,broker", "--network")
 		isLong := slices.ContainsFunc(all, func(p *timing.Path) bool { s, _ := slowestWay(p); return s.Mean() >= harmfulDelay })
 		isHarmful := isLong || q.timeouts(all, v) != nil || q.wroteLate(all, v)
-		if !isHarmful && !q.isLimited(all) {
+		fell := q.sayFall(f, all, v)
+		if !isHarmful && !fell && !q.isLimited(all) {
 			f.harmless()
 		}
 	}
@@ -201,6 +206,7 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 		return f
 	}
 	f := q.onRoute(r, &s.Evidence, "the network %s carries only %s", q.along(r, way), bitRate(capacity(r, s, way)))
+	q.addLoad(f, p, way)
 	if isQueued(w) {
 		f.say("The link is saturated: for %s, up to %s queued in it, and the round trip rose from %s to %s on average",
 			duration(s.Span()), row.SizeText(int64(w.Flight)), duration(usual), duration(s.Mean()))
@@ -208,13 +214,52 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 	}
 	f.say("%s of %s on average took %s each from the first to the last byte",
 		count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
-	if usual >= farAway {
-		f.say("That is %s in each round trip of %s. If the link is faster, the TCP window (the socket buffer) is too small for this path",
-			row.SizeText(int64(s.Throughput()*usual.Seconds())), duration(usual))
-	} else {
+	switch inTrip := int64(s.Throughput() * usual.Seconds()); {
+	case usual < farAway:
 		f.say("The path is short, so the bandwidth limits them")
+	case fillsWindow(inTrip, w.Window) && !isLossy(p):
+		f.Text, f.Cause = fmt.Sprintf("The TCP window limits the traffic %s to %s", q.along(r, way), bitRate(s.Throughput())), "small-window"
+		f.say("That is %s in each round trip of %s, which fits the window that the receiver announces, and no queue or loss shows a full link",
+			row.SizeText(inTrip), duration(usual))
+	default:
+		f.has("far-away")
+		f.say("That is %s in each round trip of %s. If the link is faster, the TCP window (the socket buffer) is too small for this path",
+			row.SizeText(inTrip), duration(usual))
 	}
 	return f
+}
+
+// fillsWindow reports whether some bytes are about the window of a fixed buffer, at any scale. Only the handshake has that.
+func fillsWindow(bytes int64, window int) bool {
+	const least percent = 85
+	if window < fixedWindow {
+		return false // the system lets it grow as needed
+	}
+	size := int64(window)
+	for !least.reached(size, bytes) {
+		size *= 2
+	}
+	return least.reached(bytes, size)
+}
+
+// addLoad adds whose messages fill a way of a path, which decides what helps.
+func (q *inquiry) addLoad(f *entry, p *timing.Path, way int) {
+	isReassignment := func(s model.Shift) bool {
+		isAtOnset := s.At.After(f.First.Add(-changeBefore)) && s.At.Before(f.First.Add(changeAfter))
+		return isAtOnset && (s.Kind == model.OtherReplicas || s.From == "AlterPartitionReassignments")
+	}
+	switch {
+	case way == timing.FromClient:
+		f.has("sending")
+	case fetcherOn(p) == nil:
+		f.has("fetching")
+	default:
+		f.has("replicating")
+		if slices.ContainsFunc(q.Shifts, isReassignment) {
+			f.Text += ", and a reassignment fills it"
+			f.has("reassigning")
+		}
+	}
 }
 
 // capacity returns the bytes in a second that a way of a route has carried in a spell. Its connections share the link.

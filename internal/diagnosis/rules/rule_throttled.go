@@ -33,5 +33,5 @@ func watchThrottled(_ *Report, t *tally) watcher {
 }
 
 func throttleTime(f *entry, c *evidence) {
-	f.say("The delays add up to %s, and the longest was %s", duration(c.sum), duration(c.max))
+	f.say("The delays of all its requests add up to %s, and the longest was %s", duration(c.sum), duration(c.max))
 }

@@ -39,7 +39,7 @@ func table() []*rule {
 		commitAhead, offsetReset, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
 		recordsRewritten, stalled, lagGrowing, recordsExpiring,
 		// The account of time: the clients.
-		producerBehind, zeroWindow, clientPauses, rarePolls, fetchHeld, producerLingers,
+		producerBehind, clientPauses, zeroWindow, rarePolls, fetchHeld, producerLingers,
 		// What the accounts have left over.
 		notStarted, recordsWaiting, lagRemains, recordsLate,
 		// Tuning.

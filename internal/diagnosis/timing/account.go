@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	wire "github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -72,8 +73,7 @@ type conn struct {
 	hasWrites bool
 	isOpen    bool          // its path counts it
 	busy      time.Duration // of its flow, after its last write or commit
-	beat      time.Time     // its last heartbeat
-	beatGap   time.Duration // before that
+	beats     beats
 
 	fetched  time.Time // end of the last Fetch; zero if it failed
 	behind   bool      // that has left records in the log
@@ -160,6 +160,7 @@ func (a *Account) answered(x *exchange) {
 	}
 	if x.Throttle > 0 {
 		c.calm = x.end.At.Add(throttleTime)
+		c.flow.own().calm = c.calm
 	}
 	class := x.class()
 	own := x.own(class)
@@ -182,6 +183,9 @@ func (x *exchange) unanswered() {
 	c, info := x.conn, x.Exchange.Conn
 	if x.transit.Unacknowledged && x.API == "Produce" {
 		c.flow.Unacknowledged++
+	}
+	if x.Outcome == string(wire.Unanswered) {
+		c.flow.WithoutAcks = true
 	}
 	if info.InResponse && info.ClosedBy == capture.Client && c.received > 0 {
 		c.cut = one(info.Closed.Sub(x.end.At))

@@ -1,7 +1,6 @@
 package timing
 
 import (
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -21,10 +20,14 @@ type Flow struct {
 	Lingered Trend
 	// Paced are the writes of one record that came a second after the last response.
 	Paced Trend
+	// Gated counts the records that it has written. Slow ones were in slow requests that it sent as soon as it had the last response.
+	Gated Trend
 	// Lookups are the times of its requests for offsets and metadata, with their wait behind others.
 	Lookups Sum
 	// Unacknowledged is the number of its Produce requests that the broker's TCP has not confirmed.
 	Unacknowledged int64
+	// WithoutAcks reports that it has written with acks=0.
+	WithoutAcks bool
 
 	// Held are the times for which the broker held records back, because of MinBytes and MaxWait.
 	Held     Trend
@@ -50,6 +53,7 @@ type Strain struct {
 	// Pauses are the times in which it sent nothing, although heartbeats were due.
 	Pauses Spell
 
+	calm  time.Time // throttleTime after its last throttle
 	isOwn bool
 }
 
@@ -126,6 +130,7 @@ func (f *Flow) works(x *exchange, class Class, t *Totals) {
 	} else {
 		isFresh := f.writes(x, gap, t)
 		isGated = isGated && (isFresh || x.Records == 1)
+		f.gates(x, gap)
 	}
 	f.Work.add(x, x.broker, busy)
 	x.conn.busy = f.Work.Busy
@@ -140,6 +145,20 @@ func (f *Flow) works(x *exchange, class Class, t *Totals) {
 	if gap > -latency {
 		f.worked = x.end.At
 	}
+}
+
+// gates adds a write that came some time after the last response. In a capture at the broker, a round trip that has risen
+// is part of that time.
+func (f *Flow) gates(x *exchange, gap time.Duration) {
+	risen := x.conn.path.Ways[FromBroker].risen
+	records, slow := one(x.latency()+risen), int64(0)
+	records.N = int64(x.Records)
+	margin := reaction + records.Total/10
+	isFresh := x.Records == 1 || f.Age < x.transit.ToClient+risen+margin // otherwise its batches grow instead
+	if records.Total >= Slow && (gap-risen).Abs() < margin && isFresh {
+		slow = records.N
+	}
+	f.Gated.add(records, slow, x.end)
 }
 
 func (f *Flow) commits(x *exchange, t *Totals) {
@@ -258,54 +277,4 @@ func (f *Flow) holds(x *exchange, age, own time.Duration) {
 		f.MinBytes, f.MaxWait = least, milliseconds(request.Get("MaxWaitMs").Int())
 		f.Held.add(Sum{N: 1, Total: held, Max: held, Bytes: int64(x.BatchBytes)}, 1, x.end)
 	}
-}
-
-// A pause lasts for LeastPause, and for missedBeats times the interval of the heartbeats.
-const (
-	LeastPause  = 3 * time.Second
-	missedBeats = 2
-)
-
-// hears adds any request of the client. They come in the order of their ends.
-func (f *Flow) hears(x *exchange) {
-	switch since := model.Elapsed(f.spoke, x.At); {
-	case since >= LeastPause:
-		f.silence, f.spoke = model.Period{From: f.spoke, To: x.At}, x.At
-	case since > 0:
-		f.spoke = x.At
-	case !x.At.After(f.silence.From) || !x.At.Before(f.silence.To):
-	case x.At.Sub(f.silence.From) > f.silence.To.Sub(x.At): // the longer part remains
-		f.silence.To = x.At
-	default:
-		f.silence.From = x.At
-	}
-	if !strings.HasSuffix(x.API, "Heartbeat") {
-		return
-	}
-	c := x.conn
-	from := f.silence.From
-	if c.last.After(from) { // it was waiting for a response
-		from = c.last
-	}
-	isWhole := x.lacking() == c.skipped && x.transit.Retransmissions == 0
-	if length := f.silence.To.Sub(from); isWhole && x.missesBeats(length) {
-		f.own().Pauses.Sum.sample(length)
-		f.Pauses.Evidence.Add(model.Seen{At: from}, 0)
-		f.Pauses.Evidence.Add(x.end, 1)
-	} else if !c.beat.IsZero() {
-		c.beatGap = max(x.At.Sub(c.beat), c.beatGap*3/4) // members hurry in a rebalance
-	}
-	c.beat = x.At
-}
-
-// missesBeats reports whether a member would have sent heartbeats in a silence of some length.
-func (x *exchange) missesBeats(length time.Duration) bool {
-	if x.conn.beatGap == 0 || length < max(LeastPause, missedBeats*x.conn.beatGap) {
-		return false
-	}
-	if x.API == "Heartbeat" {
-		return true
-	}
-	interval := x.Body(true).Get("HeartbeatIntervalMs").Int() // in the newer protocols, the coordinator sets it
-	return interval > 0 && length.Milliseconds() >= missedBeats*interval
 }

@@ -42,6 +42,8 @@ type Mishaps struct {
 	Cut int64
 
 	loss, worstLoss Loss
+	recovery        cover
+	blocked         [2]cover
 	isOwn           bool
 }
 
@@ -77,6 +79,8 @@ type Way struct {
 	Flight int
 	// Peak is the most bytes in a second that were acknowledged during peakTime of late acknowledgements.
 	Peak float64
+	// Window is the largest that the receiver has announced on the connections with long messages, without its scale.
+	Window int
 	// Spikes are the intervals in which an acknowledgement was LeastDelay later than the fastest one.
 	Spikes Trend
 	// Transfers are the times from the first to the last byte of long messages.
@@ -86,9 +90,10 @@ type Way struct {
 	BlockedClient *model.Client
 
 	fastest time.Duration
-	known   bool     // fastest is
-	queued  Sum      // since Peak was last compared
-	passed  []passed // with falling sizes and rising times
+	known   bool          // fastest is
+	risen   time.Duration // by which the last acknowledgements took longer, if most were late
+	queued  Sum           // since Peak was last compared
+	passed  []passed      // with falling sizes and rising times
 }
 
 // passed is the last interval in which a segment of a size was acknowledged.
@@ -101,7 +106,8 @@ type passed struct {
 type Loss struct {
 	model.Evidence // counts the lost segments
 	Segments       int64
-	Recovery       time.Duration // for which they have held up their connections
+	// Recovery adds up the times for which they have held up their connections. Held counts those at the same time once.
+	Recovery, Held time.Duration
 }
 
 // Stall is a time in which nothing got through on a connection.
@@ -182,8 +188,9 @@ func (a *Account) Observed(v *capture.Interval) {
 			p.passes(i, v)
 		}
 		if s.Blocked >= leastBlocked && !c.isThrottled(v.To) { // a broker does not read from a throttled client
-			w.Blocked.add(Sum{N: 1, Total: s.Blocked, Max: s.Full.Length()}, 1, model.Seen{At: s.Full.To})
-			w.BlockedClient = c.client
+			blocked := p.own().blocked[i].add(s.Blocked, v.To)
+			w.Blocked.add(Sum{N: 1, Total: blocked, Max: s.Full.Length()}, 1, model.Seen{At: s.Full.To})
+			w.BlockedClient = cmp.Or(c.client, w.BlockedClient)
 		}
 		if !s.Stall.From.IsZero() {
 			c.stall(i, v)
@@ -225,10 +232,14 @@ func (w *Way) add(s *capture.Sending, v *capture.Interval) {
 		w.fastest, w.known = s.Fastest, true
 	}
 	if s.Acks > 0 {
+		w.risen = 0
 		w.Acks.add(Sum{int64(s.Acks), s.Delay, s.Longest, s.Delivered, s.Busy}, int64(s.Late), model.Seen{At: v.To})
 	}
 	if s.Late > 0 && s.Longest >= w.fastest+LeastDelay {
 		w.Spikes.add(one(s.Longest), 1, model.Seen{At: v.To})
+	}
+	if s.Delivered >= leastTransfer {
+		w.Window = max(w.Window, s.Window)
 	}
 	if 2*s.Late > s.Acks {
 		w.queues(s)
@@ -248,7 +259,7 @@ const peakTime = 4 * time.Second
 
 // queues adds an interval in which most acknowledgements were late.
 func (w *Way) queues(s *capture.Sending) {
-	w.Flight = max(w.Flight, s.Flight)
+	w.Flight, w.risen = max(w.Flight, s.Flight), s.Delay/time.Duration(s.Acks)-w.fastest
 	w.queued.Add(Sum{Bytes: s.Delivered, Busy: s.Busy})
 	if w.queued.Busy >= peakTime {
 		w.Peak, w.queued = max(w.Peak, w.queued.Throughput()), Sum{}
@@ -267,6 +278,7 @@ func (p *Path) loses(s *capture.Sending, v *capture.Interval) {
 	p.loss.Add(model.Seen{At: v.To}, int64(s.Lost))
 	p.loss.Segments += p.unharmed
 	p.loss.Recovery += s.Recovery
+	p.loss.Held += p.recovery.add(s.Recovery, v.To)
 	p.unharmed = 0
 }
 

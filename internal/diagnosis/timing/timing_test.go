@@ -146,3 +146,13 @@ func TestConnectionOutlivesItsEvictedParties(t *testing.T) {
 		t.Errorf("the broker has %+v after the eviction of %v", b, a.Evicted())
 	}
 }
+
+func TestConnectionsWaitSideBySide(t *testing.T) {
+	wait := func(end int) interval {
+		return interval{end, capture.Sending{Segments: 1, Lost: 1, Recovery: time.Second, Blocked: time.Second}}
+	}
+	p := observe(wait(1), wait(1), wait(1), wait(5))
+	if blocked := p.Ways[timing.FromClient].Blocked.All.Total; blocked != 2*time.Second || p.Loss().Held != blocked {
+		t.Errorf("blocked for %v and held up for %v, want 2s", blocked, p.Loss().Held)
+	}
+}

@@ -119,5 +119,15 @@ func (t *Trend) Otherwise() Sum {
 	return Sum{N: t.All.N - worst.N, Total: t.All.Total - worst.Total}
 }
 
+// cover is the end of the times that were counted so far. Connections wait side by side, but that time passes only once.
+type cover struct{ until time.Time }
+
+// add returns the part of a time up to an end that comes after the earlier ones.
+func (c *cover) add(d time.Duration, end time.Time) time.Duration {
+	d = min(d, max(end.Sub(c.until), 0))
+	c.until = model.Later(c.until, end)
+	return d
+}
+
 // Overlap reports whether two periods with ends have a time in common.
 func Overlap(a, b model.Period) bool { return !a.From.After(b.To) && !b.From.After(a.To) }

@@ -14,6 +14,7 @@ type Path struct {
 	At        int  // the end at which the packets are captured
 	NoAcks    bool // the capture lacks packets without data and flags
 	Syns      int  // that are lost before a connection opens
+	Window    int  // that both ends announce; 0 for the usual one
 
 	// The rest applies to the data of one end.
 	From    int
@@ -135,7 +136,7 @@ func (c *Conn) shape(from int, s *pcap.Segment) bool {
 	if p == nil {
 		return true
 	}
-	s.HasWindow, s.Window = true, openWindow
+	s.HasWindow, s.Window = true, uint16(cmp.Or(p.Window, openWindow))
 	if c.blocked[from] {
 		s.Window = 0
 	}
