@@ -96,8 +96,8 @@ func lead(all []Finding) int {
 
 // isSideEffect reports whether a finding is about a few duplicates among far more records that were late. Retries leave those.
 func isSideEffect(f *Finding, all []Finding) bool {
-	const factor = 100
-	if f.Rule != "records-duplicated" {
+	const few, factor = 10, 100
+	if f.Rule != "records-duplicated" || f.Records >= few {
 		return false
 	}
 	late := int64(0)
@@ -189,6 +189,11 @@ func (in *Incident) Block(excerpts bool) Block {
 	b.Add(Fix, first.Remedy)
 	if in.Kind == Damage { // it has a remedy of its own: the setting that allowed it
 		b.AddRemedy(unsaid(in.Remedy, first.Remedy), in.Risky)
+	}
+	for i := range in.Effects {
+		if f := &in.Effects[i]; in.Kind != Damage && f.Kind == Damage && f.Severity > Notice {
+			b.Add(Fix, unsaid(f.Remedy, first.Remedy))
+		}
 	}
 	b.AddRemedy("", first.Risky)
 	b.Add(See, in.Commands...)
