@@ -81,7 +81,7 @@ func lead(all []Finding) int {
 	damage, harms := -1, []int{}
 	for i := range all {
 		switch f := &all[i]; {
-		case f.Severity == Notice, isSideEffect(f, all):
+		case f.Severity == Notice:
 		case f.Kind == Harm:
 			harms = append(harms, i)
 		case f.Kind == Damage && (damage < 0 || f.Severity > all[damage].Severity):
@@ -92,24 +92,6 @@ func lead(all []Finding) int {
 		return harms[0]
 	}
 	return max(damage, 0)
-}
-
-// isSideEffect reports whether a finding is about a few duplicates among far more records that were late. Retries leave those.
-func isSideEffect(f *Finding, all []Finding) bool {
-	const few, factor = 10, 100
-	if f.Rule != "records-duplicated" || f.Records >= few {
-		return false
-	}
-	late := int64(0)
-	for i := range all {
-		if all[i].Rule != "records-late" {
-			continue
-		}
-		for _, r := range all[i].Offsets {
-			late += r.Last - r.First + 1
-		}
-	}
-	return late > factor*f.Records
 }
 
 // The labels of the lines of a Block.
@@ -189,11 +171,6 @@ func (in *Incident) Block(excerpts bool) Block {
 	b.Add(Fix, first.Remedy)
 	if in.Kind == Damage { // it has a remedy of its own: the setting that allowed it
 		b.AddRemedy(unsaid(in.Remedy, first.Remedy), in.Risky)
-	}
-	for i := range in.Effects {
-		if f := &in.Effects[i]; in.Kind != Damage && f.Kind == Damage && f.Severity > Notice {
-			b.Add(Fix, unsaid(f.Remedy, first.Remedy))
-		}
 	}
 	b.AddRemedy("", first.Risky)
 	b.Add(See, in.Commands...)

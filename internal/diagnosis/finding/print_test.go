@@ -154,21 +154,3 @@ func TestReplicasAreOneBlock(t *testing.T) {
 		t.Errorf("text:\n%s", got)
 	}
 }
-
-func TestFewDuplicatesAmongLateRecordsAreNoTitle(t *testing.T) {
-	late := finding.Finding{Rule: "records-late", Kind: finding.Harm, EffectOf: "down", Offsets: []finding.Range{{First: 1, Last: 150}}}
-	for _, c := range []struct {
-		rule    string
-		records int64
-		want    string
-	}{{"records-duplicated", 1, "down"}, {"records-duplicated", 2, "records-duplicated"}, {"records-lost", 1, "records-lost"}} {
-		damage := finding.Finding{Rule: c.rule, Kind: finding.Damage, Severity: finding.Warning, EffectOf: "down", Records: c.records}
-		damage.Remedy = "Prevent it."
-		if got := printed(t, view.Options{}, down(), damage, late); !strings.Contains(got, damage.Remedy) {
-			t.Errorf("the remedy of the damage is missing:\n%s", got)
-		}
-		if got := finding.Incidents([]finding.Finding{down(), damage, late})[0].Rule; got != c.want {
-			t.Errorf("%d of %s: the title is that of %s", c.records, c.rule, got)
-		}
-	}
-}
