@@ -2,6 +2,7 @@ package audit
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -69,10 +70,8 @@ func (b *Book) commit(x *exchange) {
 			continue
 		}
 		r := b.reading(l, g, nil)
-		if !r.Position.Known() && b.cluster.GroupOf(l.Partition) == g {
-			if old := b.readings.Peek(keyOf(l, nil, x.client)); old != nil {
-				r.inherit(old)
-			}
+		if b.cluster.GroupOf(l.Partition) == g {
+			r.claim(x.client)
 		}
 		if x.API == "TxnOffsetCommit" {
 			b.transaction(body.Get("ProducerId").Int()).commits[r] = sent.Offset
@@ -80,6 +79,16 @@ func (b *Book) commit(x *exchange) {
 			r.commit(sent.Offset, who, x)
 			r.Commits.generation = body.Get("GenerationIdOrMemberEpoch").Int()
 		}
+	}
+}
+
+// claim takes over what a client has read without a known group, unless the group has a position.
+func (r *Reading) claim(c *model.Client) {
+	if r.Position.Known() {
+		return
+	}
+	if old := r.Log.book.readings.Peek(keyOf(r.Log, nil, c)); old != nil {
+		r.inherit(old)
 	}
 }
 
@@ -250,9 +259,15 @@ func (b *Book) offsetFetch(x *exchange) {
 	if g == nil || len(x.Error) > 0 {
 		return
 	}
+	// Without commits, only this shows for which group a member from before the capture has read.
+	wasMember := slices.ContainsFunc(g.Former, func(m *model.Member) bool { return m.Client == x.client && !m.Joined.Known() })
 	for i := range response.Partitions {
 		if p := &response.Partitions[i]; -1 <= p.Offset && p.Offset < beyond {
-			b.reading(b.log(response, p), g, nil).resume(p.Offset, x)
+			r := b.reading(b.log(response, p), g, nil)
+			if wasMember && p.Offset < 0 {
+				r.claim(x.client)
+			}
+			r.resume(p.Offset, x)
 		}
 	}
 }

@@ -176,7 +176,7 @@ func (l *Log) corrupt(offsets Range, x *exchange) {
 func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) {
 	l, got := r.Log, Range{max(h.BaseOffset, s.position), h.LastOffset + 1}
 	r.lacks(Range{max(s.position, s.got), got.From}, h, x)
-	s.got = got.To
+	s.got, r.epoch = got.To, h.LeaderEpoch
 	if h.Control {
 		l.read.extend(got)
 		r.mark(h, data, x)

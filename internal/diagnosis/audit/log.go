@@ -77,6 +77,7 @@ type Loss struct {
 	Acknowledged, Delivered int64
 	Acks                    int16      // with which the last ones were written, if they were acknowledged
 	Written                 model.Seen // the last of those writes
+	AtLeast                 bool       // records that the traffic lacks are gone too
 }
 
 // Batch is a batch in a log.
@@ -267,6 +268,9 @@ func (l *Log) withLoss(r Range, s model.Seen) Loss {
 	}
 	gone := l.stored.Within(r).without(l.aborted)
 	loss.add(gone, writer, s)
+	if len(gone) > 0 && l.stored[0].From-r.From > 1 { // a single offset can be a marker
+		loss.AtLeast = true
+	}
 	loss.Acknowledged += gone.both(l.acked).Len()
 	loss.Delivered += gone.both(l.delivered).Len()
 	return loss
@@ -310,27 +314,42 @@ func (b *Book) epochEnds(x *exchange) {
 	if x.client.IsNode {
 		return // followers have records that were never acknowledged
 	}
+	request, asked, i := x.Message(false), map[*Log]int64{}, 0
+	for t := range x.Body(false).Get("Topics").Elements() {
+		for v := range t.Get("Partitions").Elements() {
+			if i < len(request.Partitions) {
+				asked[b.log(request, &request.Partitions[i])] = v.Get("LeaderEpoch").Int()
+			}
+			i++
+		}
+	}
 	response, i := x.Message(true), 0
 	for t := range x.Body(true).Get("Topics").Elements() {
 		for v := range t.Get("Partitions").Elements() {
 			end := v.Get("EndOffset")
 			if i < len(response.Partitions) && end.Exists() && response.Partitions[i].Error == 0 {
-				b.log(response, &response.Partitions[i]).diverges(end.Int(), x)
+				l := b.log(response, &response.Partitions[i])
+				l.diverges(asked[l], end.Int(), x)
 			}
 			i++
 		}
 	}
 }
 
-// diverges adds the end of the last epoch that a consumer has read.
-func (l *Log) diverges(end int64, x *exchange) {
-	isAhead := func(r *Reading) bool { return r.Client == x.client && r.delivered.End() > end }
+// diverges adds the end of an epoch that a consumer has read. After a rebalance, it asks for that of its commit, which
+// can be older than its last records.
+func (l *Log) diverges(epoch, end int64, x *exchange) {
+	isAhead := func(r *Reading) bool {
+		return r.Client == x.client && r.delivered.End() > end && int64(r.epoch) <= epoch
+	}
 	if !slices.ContainsFunc(l.readings, isAhead) {
 		return
 	}
 	// Offsets only rise, so a later acknowledgement of these offsets has removed the old ones already.
-	next := l.batches[l.find(end):] // a marker has no batch
-	if len(next) > 0 && l.delivered.Has(end) && next[0].known < x.At.UnixNano() {
+	next := l.batches[l.find(end):]                                               // a marker has no batch
+	isOlder := len(l.delivered) > 0 && isOffset(end) && end < l.delivered[0].From // than the capture
+	wasRead := l.delivered.Has(end) || isOlder
+	if len(next) > 0 && wasRead && next[0].known < x.At.UnixNano() {
 		l.lose(Range{end, l.delivered.End()}, x.end)
 		for _, r := range l.readings {
 			r.cut(end, x.end, Truncated)

@@ -39,6 +39,7 @@ type Reading struct {
 	skipped    *[reasons]Damage // of the skips that were settled; nil if there are none
 	listed     [2]listing
 	outOfRange bool
+	epoch      int32 // of the leader that wrote its last batch
 
 	uncommitted bool // it does not wait for transactions
 }
@@ -168,7 +169,7 @@ func (r *Reading) inherit(old *Reading) {
 	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
 	r.frontier, r.anchored = max(r.frontier, old.frontier), old.anchored
 	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
-	r.Began, r.WasPrompt = old.Began, old.WasPrompt
+	r.Began, r.WasPrompt, r.epoch = old.Began, old.WasPrompt, old.epoch
 	r.FirstReceived, r.Commits.cut, r.Commits.moved = old.FirstReceived, old.Commits.cut, old.Commits.moved
 	if r.stream != nil {
 		r.stream.reading = r

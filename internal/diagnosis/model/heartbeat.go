@@ -40,6 +40,7 @@ func (c *Cluster) groupHeartbeat(x *exchange) {
 		g.change(Change{Kind: Joined, Member: m})
 	}
 	g.heard(m, x)
+	m.noticed = time.Time{}
 	now := response.Get("MemberEpoch").Int()
 	if x.Rebalance {
 		g.expire(x, milliseconds(response.Get("HeartbeatIntervalMs")))
@@ -51,6 +52,9 @@ func (c *Cluster) groupHeartbeat(x *exchange) {
 		c.streamsStatus(x, m)
 	}
 	if places, ok := c.tasks(x, g, response); ok {
+		if epoch > 0 && now == epoch { // it keeps its epoch until it has given up some partitions
+			m.noticed = x.Seen.At
+		}
 		c.assign(g, m, places, x.Seen, g.latest(now))
 	}
 }

@@ -270,8 +270,8 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 	case added:
 		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
 	case first.partition == p.Index:
-	case first.of != t.Partitions.V:
-		if first.of > 0 {
+	case first.of != t.Partitions.V, c.isAdded(p, offset, first):
+		if first.of > 0 || c.isAdded(p, offset, first) {
 			own(c, &t.Scatter).Moved.Add(x.Seen, 1)
 		}
 		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
@@ -286,6 +286,17 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 	if isNew && first.partition == p.Index && first.client == x.client {
 		c.order(x, first, keyWrite{offset, r.Timestamp, x.Conn})
 	}
+}
+
+// isAdded reports whether the partition of a record is newer than that of its key, although the traffic lacks their former number: it has
+// all records of the one, but not of the other.
+func (c *Cluster) isAdded(p *Partition, offset int64, key *keyPlace) bool {
+	old := c.Partition(Place{p.Topic, key.partition})
+	if key.of > 0 || old == nil || old.Index > p.Index {
+		return false
+	}
+	isWhole := 0 <= offset && offset < p.Written
+	return isWhole && old.End.V > old.Written
 }
 
 // order compares a new record with the newest one of its key and its client.

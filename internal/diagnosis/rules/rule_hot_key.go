@@ -25,7 +25,7 @@ var hotKey = &rule{
 	cause:    "hot-key",
 	needs:    traffic.Messages,
 	doc: doc("One key has %v of %v or more keys in the sample of a topic, and its partition gets %v of all records, and %v of "+
-		"an even share. It is a notice if there is no other key, or if the traffic has only consumers of the topic.",
+		"an even share. It is a notice if there is no other key, if the consumers keep up, or if the traffic has only consumers of the topic.",
 		hotKeyShare, hotKeySample, hotPartitionShare, hotPartitionSkew),
 	find: findHotKey,
 }
@@ -55,10 +55,23 @@ func findHotKey(q *inquiry) {
 			count(partitions, "partition"), number(p.Written), count(all, "record"))
 		f.Excerpt = "The key is " + quote(top.Text) + "."
 		f.see("stats", fmt.Sprintf("topic == %q", t.Name), "--by=key")
-		if top.Count == t.Keyed {
-			f.Severity = notice // a single key can be meant to keep all records in order
+		if top.Count == t.Keyed || q.isReadPromptly(p) {
+			f.Severity = notice // a single key can be meant to keep all records in order, and a burst can do no harm
 		}
 	}
+}
+
+// isReadPromptly reports whether a partition has groups, and all of them have got its records in time, and committed nearly all.
+func (q *inquiry) isReadPromptly(p *model.Partition) bool {
+	const nearlyAll percent = 90
+	l := q.report.book.Log(p)
+	if l == nil {
+		return false
+	}
+	groups := where(l.Readings(), func(r *audit.Reading) bool { return r.Group != nil })
+	return len(groups) > 0 && !slices.ContainsFunc(groups, func(r *audit.Reading) bool {
+		return !r.WasPrompt || r.Late.Records > 0 || !nearlyAll.reached(r.Committed(), p.Written)
+	})
 }
 
 // addFetchedKey adds the most frequent key of a topic whose producers the traffic lacks, if consumers get few other ones.

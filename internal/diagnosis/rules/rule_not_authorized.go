@@ -21,8 +21,8 @@ var notAuthorized = &rule{
 	find: findNotAuthorized,
 }
 
-// firstByID is the first version of Produce and Fetch that has the ids of topics instead of their names.
-const firstByID = 13
+// firstByID is the lowest version in which a request has the ids of topics instead of their names: that of OffsetCommit.
+const firstByID = 10
 
 func findNotAuthorized(q *inquiry) {
 	for _, x := range q.failures() {

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
@@ -28,8 +30,15 @@ func findRecordsLost(q *inquiry) {
 		if acknowledged == n {
 			amount = acknowledgedWere(n)
 		}
+		mayBeMore := slices.ContainsFunc(all, func(d damaged) bool { return d.log.AllLost().AtLeast })
+		if mayBeMore {
+			amount = "at least " + amount
+		}
 		f := q.damage(all, "%s lost in %s", amount, damagedPlaces(all))
 		f.say("The log was truncated, so these offsets are missing or have other records now")
+		if mayBeMore {
+			f.say("The log went back to an offset from before the capture, so older records are gone too")
+		}
 		if 0 < acknowledged && acknowledged < n {
 			f.say("The traffic has the acknowledgements of %s of them", number(acknowledged))
 		}

@@ -99,6 +99,11 @@ func isDropped(r *audit.Reading) bool {
 	return !slices.ContainsFunc(r.Group.Members(), mayRead) && !model.MayBeID(readingPlace(r).Topic)
 }
 
+func (f *entry) sayDropped(g *model.Group) {
+	f.Cause = "subscription-changed"
+	f.say("No member subscribes to the topic any more; the group reads %s", some(each(subscribedBy(g), quoted)))
+}
+
 // mayReplace reports whether a reading began after another one, and is of the same client, or can be of the same group
 // because one is unknown.
 func mayReplace(later, r *audit.Reading) bool {
@@ -120,8 +125,7 @@ func (q *inquiry) sayAbsence(f *entry, b backlog) (isCertain bool) {
 		f.sayOwner(b.owner)
 		return true
 	case isDropped(r):
-		f.Cause = "subscription-changed"
-		f.say("No member subscribes to the topic any more; the group reads %s", some(each(subscribedBy(r.Group), quoted)))
+		f.sayDropped(r.Group)
 		return true
 	case r.IsConnected():
 		f.Cause = "consumer-stalled"

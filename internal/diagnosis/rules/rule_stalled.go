@@ -29,7 +29,7 @@ var stalled = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	follows: timeFaults(
-		taskFailed, tasksUnassigned, recordsCorrupt,
+		taskFailed, tasksUnassigned, recordsCorrupt, topicRecreated,
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
 		streamsStatus, streamsPartitions, streamsRestoring, restartDelayed, transactionTimeout, longRebalance,
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
@@ -69,7 +69,9 @@ func findStalled(q *inquiry) {
 		if f.Remedy != "" {
 			f.Severity, f.Text = notice, fmt.Sprintf("%s has stayed at %s for %s (lag %s)", capital(reader(u)), at, duration(length), lag)
 		}
-		if r := q.readingOf(u); r == nil || !q.explainCommits(f, r) {
+		if r := q.readingOf(u); r != nil && isDropped(r) {
+			f.sayDropped(r.Group)
+		} else if r == nil || !q.explainCommits(f, r) {
 			f.sayOwner(u.Owner)
 		} else if 2*(u.Delivered.V-offset) > lagOf(u) {
 			f.say("It has received %s beyond that offset, which the group reads again after a restart", count(u.Delivered.V-offset, "record"))

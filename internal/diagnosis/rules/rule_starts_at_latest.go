@@ -20,13 +20,13 @@ var startsAtLatest = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{changingGroup, groupRenamed},
 	doc: doc("A group has no offset for a partition with records, and begins at its end. It is a warning " +
-		"if the partition was added while the group read the topic."),
+		"if the partition was added while the group read the topic, or if the group has long read and committed only lower ones."),
 	find: findStartsAtLatest,
 }
 
 func findStartsAtLatest(q *inquiry) {
 	older := func(u *model.Cursor) int64 { return u.StartedAtEnd.V - u.Partition.Start.V }
-	for _, all := range q.byReader(func(u *model.Cursor) bool { return older(u) > 0 }) {
+	for _, all := range q.byReader(func(u *model.Cursor) bool { return older(u) > 0 && !q.hasReadBefore(u) }) {
 		v := merged(all, func(u *model.Cursor) *model.Evidence { return seenAt(u.Committed.Seen, u.StartedAtEnd.Seen) })
 		v.Count = int64(len(v.Exchanges))
 		missed := count(total(all, older), "older record")
@@ -35,7 +35,7 @@ func findStartsAtLatest(q *inquiry) {
 		}
 		f := q.reads(v, all, "%s started at the end, and misses %s", reader(all[0]), missed)
 		f.say("The group had no committed offset for %s, so the consumer asked for the latest one", readPlaces(all))
-		if t := q.topicNamed(all[0].Partition.Topic); t.Grown.Known() && hasRead(groupReadings.of(q)[all[0].Group], t) {
+		if t := q.topicNamed(all[0].Partition.Topic); q.wasAdded(all[0], t) {
 			f.Severity, f.Cause = warning, "new-partitions-skipped"
 			f.Text = fmt.Sprintf("%s skipped %s in the new partitions of %s", capital(reader(all[0])), strings.Replace(missed, "older ", "", 1),
 				quoted(t.Name))
@@ -44,9 +44,21 @@ func findStartsAtLatest(q *inquiry) {
 	}
 }
 
-// hasRead reports whether a group had received records of a topic before that got more partitions.
-func hasRead(all []*audit.Reading, t *model.Topic) bool {
-	return slices.ContainsFunc(all, func(r *audit.Reading) bool {
-		return readingPlace(r).Topic == t.Name && r.FirstReceived.Known() && r.FirstReceived.At.Before(t.Grown.At)
+// hasReadBefore reports whether a group had got records of the partition at whose end it began. Then records-skipped has the count.
+func (q *inquiry) hasReadBefore(u *model.Cursor) bool {
+	r := q.readingOf(u)
+	return r != nil && r.FirstReceived.Known() && r.FirstReceived.At.Before(u.StartedAtEnd.At)
+}
+
+// wasAdded reports whether a group had received records of a topic before that got the partition of a cursor.
+func (q *inquiry) wasAdded(u *model.Cursor, t *model.Topic) bool {
+	grown := t.Grown.At
+	if !t.Grown.Known() { // a capture that begins late lacks the former number
+		grown = u.StartedAtEnd.At.Add(-settled)
+	}
+	old := where(groupReadings.of(q)[u.Group], func(r *audit.Reading) bool {
+		return readingPlace(r).Topic == t.Name && r.FirstReceived.Known() && r.FirstReceived.At.Before(grown)
 	})
+	isUnlike := func(r *audit.Reading) bool { return r.Commits.All == 0 || readingPlace(r).Index > u.Partition.Index }
+	return len(old) > 0 && (t.Grown.Known() || !slices.ContainsFunc(old, isUnlike))
 }

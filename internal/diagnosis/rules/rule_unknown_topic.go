@@ -25,7 +25,7 @@ var unknownTopic = &rule{
 	severity: failure,
 	cause:    "unknown-topic",
 	needs:    traffic.Bodies,
-	follows:  []*rule{nodeDown, streamsStatus},
+	follows:  []*rule{nodeDown, streamsStatus, topicRecreated},
 	errors:   []string{"UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID"},
 	doc: doc("A topic or partition is unknown. If it appears later, it is a notice after %v and a warning after %v. "+
 		"Similar names are suggested for the %v topics with the most errors.", lasting, starting, mostSuggested),
@@ -48,7 +48,9 @@ func findUnknownTopic(q *inquiry) {
 		if appeared {
 			text = "%s asked for %s, which did not exist until later"
 		}
-		f := q.failed(x, text, clientName(x.Client), target(x))
+		missing := *x
+		missing.Group, missing.Transaction = "", "" // these exist
+		f := q.failed(x, text, clientName(x.Client), target(&missing))
 		if t := q.Topic(x.Topic); t != nil && t.Partitions.Known() {
 			f.say("The topic had %s at %s", count(t.Partitions.V, "partition"), clock(t.Partitions.At))
 			isBeyond := len(x.Partitions) > 0 && int(slices.Min(x.Partitions)) >= t.Partitions.V

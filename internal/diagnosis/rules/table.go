@@ -13,7 +13,7 @@ func table() []*rule {
 		bootstrapFailed, slowFollower, slowBroker,
 		noLeader, underReplicated, notEnoughReplicas, leadersMoved, staleLeader, slowPartition, mixedReleases,
 		// Access.
-		notAuthorized, streamsStatus, streamsPartitions, unknownTopic, noCoordinator, throttled,
+		notAuthorized, streamsStatus, streamsPartitions, topicRecreated, unknownTopic, noCoordinator, throttled,
 		// Producers.
 		messageTooLarge, producerFenced, transactionTimeout, checkpointLate, openTransaction, sequenceGap, mixedFormats, partitionerMismatch,
 		hotKey,
@@ -30,7 +30,7 @@ func table() []*rule {
 		// Requests.
 		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
 		// The account of records, as they are written.
-		wrongTimestamps, topicRecreated, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
+		wrongTimestamps, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
 		recordsLoop, recordsDeleted, recordsInvisible,
 		// Flows.
 		keysMoved, keysScattered, unevenPartitions, unevenMembers, unreadPartitions, unreadTopic, flowEnded, reassignmentSlow,
