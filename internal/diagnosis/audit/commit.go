@@ -29,6 +29,8 @@ type Commits struct {
 	// Set is the last commit of a client that does not read the partition.
 	Set    model.Value[int64]
 	Setter *model.Client // nil if the traffic shows only the result
+	// Unmanaged reports that the last commit was not that of a member.
+	Unmanaged bool
 	// Asks is the number of OffsetFetch requests.
 	Asks int64
 
@@ -105,6 +107,7 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 	c := &r.Commits
 	before := c.Offset
 	c.Offset = model.Value[int64]{V: offset, Seen: x.end}
+	c.Unmanaged = who == byOther
 	isTool := who == byOther && r.isTool(x.client)
 	if !isTool && c.by[0] != x.client {
 		r.changeHands(before, x)
@@ -190,7 +193,7 @@ func (r *Reading) jump(offset int64, reason Reason, x *exchange) {
 func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange) {
 	c, s := &r.Commits, r.stream
 	isReading := r.Client == x.client && s.isOpen()
-	reached := max(r.delivered.End(), r.Position.V)
+	reached := r.Reached()
 	if before.Known() && before.V >= 0 && offset > before.V {
 		r.Log.book.Committed += min(offset-before.V, offset-min(r.done, offset)) * x.Weight
 	} else if before.V <= 0 {

@@ -67,6 +67,9 @@ func (r *Reading) Waiting() Ranges {
 // Frontier returns the first offset that the consumer has neither got nor passed.
 func (r *Reading) Frontier() int64 { return max(r.frontier, r.Position.V, r.Commits.Offset.V) }
 
+// Reached returns the first offset that the consumer has neither got nor asked for.
+func (r *Reading) Reached() int64 { return max(r.delivered.End(), r.Position.V) }
+
 // IsConnected reports whether the connection of the last Fetch is still open.
 func (r *Reading) IsConnected() bool { return r.stream != nil && !r.stream.conn.closed }
 

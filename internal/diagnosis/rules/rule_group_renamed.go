@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
@@ -31,7 +32,7 @@ func findGroupRenamed(q *inquiry) {
 		var again, skipped []damaged
 		for _, r := range same {
 			if old := formerReading(r); old != nil {
-				again = appendRange(again, r, audit.Range{From: r.Began.V, To: min(old.Commits.Offset.V, r.Position.V)})
+				again = appendRange(again, r, audit.Range{From: r.Began.V, To: min(old.Commits.Offset.V, old.Reached(), r.Position.V)})
 				skipped = appendRange(skipped, r, audit.Range{From: old.Frontier(), To: r.Began.V})
 			}
 		}
@@ -75,7 +76,13 @@ func (q *inquiry) renamed(all []damaged, format string) {
 	r := all[0].reading
 	f := q.damage(all, "%s changed its group, and "+format, clientName(r.Client), count(n, "record"), damagedPlaces(all))
 	old := formerReading(r)
-	f.say("It read for %s until %s. Its new %s had no committed offsets", readerOf(old), clock(old.Fetched()), readerOf(r))
+	if old.Commits.Offset.At.After(r.FirstReceived.At) && r.Commits.Offset.V < 0 {
+		f.Text = strings.Replace(f.Text, "changed its group", "commits for another group", 1)
+		f.Cause = "commits-other-group"
+		f.say("It is a member of %s, which has no committed offsets, and its commits go to %s", readerOf(r), readerOf(old))
+	} else {
+		f.say("It read for %s until %s. Its new %s had no committed offsets", readerOf(old), clock(old.Fetched()), readerOf(r))
+	}
 	f.delays = true
 	if slices.ContainsFunc(all, func(d damaged) bool { return d.log.Transactional }) {
 		f.say("The topic has transactions, so some of these offsets are markers")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -39,13 +40,17 @@ func findNodeDown(q *inquiry) {
 			f.say("The broker kept its connections, but responded to nothing, and then to all requests that had waited")
 		case o.planned:
 			f.Severity, f.Cause = notice, plannedStop
-			f.say("This was a controlled shutdown: the cluster did not have to wait for the node")
+			f.say("The cluster did not have to wait for the node, as in a controlled shutdown")
 		case o.icmp.IsFilter() && o.absence == nil:
 			f.Text = fmt.Sprintf("A firewall rejects connections to %s from %s on", name, clock(o.refusals.First))
 			f.say("%s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
 			f.blame(o.icmp)
 		case o.icmp.Reason != "":
 			f.say("The node stopped responding, and %s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
+		case o.isOnlySilent():
+			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "machine-down"
+			f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
+				count(o.refusals.Count, "attempt"))
 		case o.endpoint != nil:
 			f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
 		case !o.To.IsZero() && !q.wasMissed(o):
@@ -58,12 +63,28 @@ func findNodeDown(q *inquiry) {
 		if o.absence != nil {
 			f.say("%s", o.absenceText())
 		}
+		if o.isOnlyUnlisted() && !q.Asked {
+			f.say("Only Metadata shows this. A broker that runs is also removed if the controller misses its heartbeats")
+		}
 		q.explainUnlisted(f, o)
 		if f.Cause == q.rule.cause && !o.To.IsZero() {
 			f.Remedy = "The broker is back. Find out from its log, and from that of its machine or container, why it stopped: it can happen again."
 		}
 		f.see("report", "--timeline")
 	}
+}
+
+// isOnlySilent reports whether nothing but unanswered attempts to connect shows an outage. A machine that runs refuses them.
+func (o *outage) isOnlySilent() bool {
+	return o.endpoint != nil && o.endpoint.Silent && o.absence == nil
+}
+
+// isOnlyUnlisted reports whether the traffic has no sign of an outage from the node itself.
+func (o *outage) isOnlyUnlisted() bool {
+	if o.absence == nil || o.endpoint != nil || o.lapse != nil {
+		return false
+	}
+	return len(o.node.Stopping) == 0 && o.node.Fetched.At.IsZero()
 }
 
 func (o *outage) evidence(now time.Time) *model.Evidence {

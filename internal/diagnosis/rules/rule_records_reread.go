@@ -23,7 +23,8 @@ var recordsReread = &rule{
 	follows:  slices.Concat([]*rule{offsetReset, commitBack, recordsLost, failingRequests, noCommits}, readFaults()),
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
 		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends or loses a "+
-		"partition without a commit, so that the next one gets its records again; that is a notice below %v times.",
+		"partition without a commit, so that the next one gets its records again; that is a notice below %v times, "+
+		"unless it has crashed before any commit.",
 		manyReread, audit.SharedFor, manyRestarts),
 	find: findRecordsReread,
 }
@@ -89,7 +90,9 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	if stuckGroups.of(q)[all[0].reading.Group] {
 		f.Kind = finding.Harm // it may never get to process them
 	}
-	if n < manyReread || restarts < manyRestarts {
+	hasCommitted := slices.ContainsFunc(same, func(r *audit.Reading) bool { return r.Commits.Offset.V >= 0 })
+	hasLostAll := !hasCommitted && slices.ContainsFunc(all[0].reading.Group.Former, died) // a cache is loaded at each start by design
+	if n < manyReread || restarts < manyRestarts && !hasLostAll {
 		f.Severity = notice
 	}
 }

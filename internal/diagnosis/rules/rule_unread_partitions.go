@@ -65,15 +65,15 @@ func findUnreadPartitions(q *inquiry) {
 				f.say("The topic has got more partitions, and the group has not rebalanced since, so no member has the new ones")
 				continue
 			}
+			if r := u.readings[0]; !r.Client.IsMember() && (r.Group == nil || r.Commits.Unmanaged) {
+				f.Cause = "single-partition"
+			}
 			if g := u.readings[0].Group; g != nil && q.seesAllReaders(g, all) {
 				f.say("It fetches other partitions of the topic. The capture was made at their broker, where nobody fetches these")
 				continue
 			}
 			f.Severity = notice
 			f.say("It fetches other partitions of the topic. Nobody in the traffic fetches these, but a consumer elsewhere may")
-			if r := u.readings[0]; r.Group == nil && !r.Client.IsMember() {
-				f.Cause = "single-partition"
-			}
 		}
 	}
 }
