@@ -249,7 +249,11 @@ func (l *Log) isOvertaken(c *content, x *exchange) bool {
 	if !x.Exchange.Conn.Complete && newest.sent.Sub(l.book.cluster.Start) < retryPause {
 		return false // that can be the retry of a record from before the capture
 	}
-	return newest.conn == x.conn && newest.sent.UnixNano() > c.sent
+	if newest.conn != x.conn || newest.sent.UnixNano() <= c.sent {
+		return false
+	}
+	// Otherwise that can be the retry of an earlier attempt that the capture lacks.
+	return l.book.sawAll(x.client, model.Period{From: time.Unix(0, c.sent), To: x.At})
 }
 
 // isElsewhere reports whether a log has the content at another offset.

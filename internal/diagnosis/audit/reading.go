@@ -220,6 +220,8 @@ func (r *Reading) reasonFor(s *stream, client *model.Client, offset int64) Reaso
 		return 0 // it goes on where it was, and has not noticed that another member has the partition
 	case offset == c.Offset.V:
 		return c.setBy
+	case s == nil && c.Offset.V < 0 && c.asked.At.Before(r.Position.At):
+		return 0 // a new process would have asked for the offset, so it can have another group at another coordinator
 	case i >= 0 && c.Offset.V < 0:
 		return CommitLost
 	case i >= 0:
