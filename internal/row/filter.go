@@ -30,6 +30,7 @@ type Filter struct {
 	// InRecords limits words to records, so that the name of their topic does not select all of them.
 	InRecords bool
 
+	text     string
 	program  *vm.Program
 	machine  vm.VM
 	codec    *message.Codec
@@ -56,7 +57,7 @@ type Bodies func(response bool) tape.Value
 func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	// A valid expression about the row has no words or fields of records, although its variables
 	// and operators can look like them.
-	f := &Filter{codec: c}
+	f := &Filter{text: text, codec: c}
 	if f.compile(text) == nil {
 		return f, nil
 	}
@@ -110,6 +111,9 @@ func indexed[E, R any](list []E, do func(*E) R) func(...any) (any, error) {
 
 // ReadsRecords reports whether the filter has words, or fields of records.
 func (f *Filter) ReadsRecords() bool { return len(f.searches)+len(f.fields) > 0 }
+
+// Mentions reports whether the text of the filter, which may be nil, has a name.
+func (f *Filter) Mentions(name string) bool { return f != nil && strings.Contains(f.text, name) }
 
 // NeedsRecords reports whether the filter has fields of records. Words are also found in names.
 func (f *Filter) NeedsRecords() bool { return len(f.fields) > 0 }

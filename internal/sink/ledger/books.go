@@ -65,6 +65,9 @@ func (l *Ledger) Names(read func(add func(*traffic.Event))) map[string]string {
 	cluster.Memory = leastModel
 	read(func(e *traffic.Event) { cluster.Add(e) })
 	for _, t := range cluster.Topics() {
+		if l.options.Filter.Mentions(t.Name) {
+			continue // the user asks for the id, as other commands show it
+		}
 		if named := cluster.Topic(t.Named); named != nil && named.Inferred {
 			names[t.Name] = t.Named
 		}

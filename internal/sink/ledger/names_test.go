@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/source/packet"
@@ -36,13 +37,33 @@ func TestRecordIsListedOnceUnderNameAndID(t *testing.T) {
 	var out bytes.Buffer
 	format := ledger.Format{Decoder: content.NewDecoder(codec, nil, false), Output: ledger.JSON}
 	list := ledger.NewList(&out, codec, ledger.ListOptions{Format: format})
-	if _, err := traffic.Run(t.Context(), &packet.Files{Names: []string{name}}, traffic.Options{Codec: codec}, list); err != nil {
-		t.Fatal(err)
+	run := func(to traffic.Sink) {
+		if _, err := traffic.Run(t.Context(), &packet.Files{Names: []string{name}}, traffic.Options{Codec: codec}, to); err != nil {
+			t.Fatal(err)
+		}
 	}
+	run(list)
 	if got := out.String(); strings.Count(got, "\n") != 3 || strings.Count(got, `"topic":"orders"`) != 3 {
 		t.Errorf("want 3 records of orders, got\n%s", got)
 	}
 	if notes := strings.Join(list.Notes(), "\n"); !strings.Contains(notes, "1 topic has only its id") {
 		t.Errorf("notes: %s", notes)
+	}
+
+	var id string
+	findID := traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) {
+		if e.API == "Fetch" {
+			id = e.Topic[0]
+		}
+	}}
+	run(findID)
+	filter, err := row.NewFilter(codec, `topic == "`+id+`"`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out.Reset()
+	run(ledger.NewList(&out, codec, ledger.ListOptions{Format: format, Options: ledger.Options{Filter: filter}}))
+	if got := out.String(); id == "orders" || strings.Count(got, id) != 3 {
+		t.Errorf("want 3 records for a filter with the id %s, got\n%s", id, got)
 	}
 }
