@@ -57,7 +57,7 @@ type Bodies func(response bool) tape.Value
 func NewFilter(c *message.Codec, text string) (*Filter, error) {
 	// A valid expression about the row has no words or fields of records, although its variables
 	// and operators can look like them.
-	f := &Filter{text: text, codec: c}
+	f := &Filter{codec: c}
 	if f.compile(text) == nil {
 		return f, nil
 	}
@@ -73,6 +73,7 @@ func NewFilter(c *message.Codec, text string) (*Filter, error) {
 }
 
 func (f *Filter) compile(text string) error {
+	f.text = text
 	source, places, err := f.expand(text)
 	if err != nil {
 		return err

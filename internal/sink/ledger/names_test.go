@@ -57,7 +57,7 @@ func TestRecordIsListedOnceUnderNameAndID(t *testing.T) {
 		}
 	}}
 	run(findID)
-	filter, err := row.NewFilter(codec, `topic == "`+id+`"`)
+	filter, err := row.NewFilter(codec, `topic == "`+id+`" && offset >= 0`)
 	if err != nil {
 		t.Fatal(err)
 	}
