@@ -67,6 +67,7 @@ func (b *Browser) Page(t testing.TB, base string) *Page {
 		p.report()
 	})
 	p.do(chromedp.EmulateViewport(1400, 1000))
+	p.keepFocus()
 	if err := chromedp.Listen(ctx, p.notice); err != nil {
 		t.Fatal(err)
 	}

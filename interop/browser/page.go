@@ -241,6 +241,15 @@ func (p *Page) media(params emulation.SetEmulatedMediaParams) {
 	})
 }
 
+// keepFocus makes the page act as the active tab. Others get no focus events until their first input.
+func (p *Page) keepFocus() {
+	p.t.Helper()
+	p.do(func(ctx context.Context, t *chromedp.Target) (none chromedp.Void, err error) {
+		_, err = chromedp.Call(ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
+		return none, err
+	})
+}
+
 // NoScript disables the scripts of pages. Eval still works.
 func (p *Page) NoScript() {
 	p.t.Helper()
