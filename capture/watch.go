@@ -199,6 +199,9 @@ func (c *conn) transit(x *exchange.Exchange) Transit {
 	}
 	t.Broker = max(responded.since(arrived), 0)
 	if transfer := max(sent.since(began), 0); client.wasBlocked(began) {
+		if !c.answered.IsZero() { // until then, it has waited behind the earlier requests
+			transfer = min(transfer, max(sent.since(instantOf(c.answered)), 0))
+		}
 		t.Broker += transfer
 	} else {
 		t.Client = client.halted(&x.Request)
