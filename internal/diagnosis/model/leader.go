@@ -90,9 +90,33 @@ func (c *Cluster) metadata(x *exchange) {
 		if list := t.Get("Partitions"); list.Len() > 0 {
 			name := x.topicName(t)
 			c.reveal(t.Get("TopicId").Bytes(), name, list.Len())
+			c.identifyTopic(c.topic(name), t.Get("TopicId").Bytes())
 			c.listTopic(x, name, list)
 		}
 	}
+}
+
+// identifyTopic sets the id of a topic.
+func (c *Cluster) identifyTopic(t *Topic, given []byte) {
+	var id, none [16]byte
+	copy(id[:], given)
+	if id == none || id == t.id {
+		return
+	}
+	if t.id != none {
+		c.renew(t)
+	}
+	t.id = id
+}
+
+// renew forgets the leaders and replicas of a deleted topic. Those of a new one with its name have not moved there.
+func (c *Cluster) renew(t *Topic) {
+	for i := range int32(t.mostPartitions) {
+		if p := c.Partition(Place{t.Name, i}); p != nil {
+			p.Leader, p.Epoch, p.Replicas, p.InSync = Value[int32]{}, 0, Value[[]int32]{}, Value[[]int32]{}
+		}
+	}
+	t.mostPartitions = 0
 }
 
 // listTopic reads the partitions of a topic in a Metadata response.

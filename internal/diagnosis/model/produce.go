@@ -181,7 +181,9 @@ func (c *Cluster) store(x *exchange, w *Writer, sent *subject.Partition, records
 		}
 	}
 	end := base + int64(records)
-	p.ends(max(end, p.End.V), x.Seen)
+	if end >= p.End.V { // a lower one is that of a retry, or of a truncated log, and confirms nothing
+		p.ends(end, x.Seen)
+	}
 	p.wrote(x, base, end)
 	p.sampled = max(p.sampled, end)
 }

@@ -97,6 +97,11 @@ func (c *Cluster) administer(x *exchange) {
 	if !x.succeeded() || x.client.IsNode || request.Get("ValidateOnly").Int() != 0 {
 		return
 	}
+	for _, name := range x.Topic {
+		if t := c.Topic(name); t != nil && x.API == "CreateTopics" {
+			c.renew(t) // old versions of Metadata have no ids
+		}
+	}
 	names := slices.Concat(x.Topic, x.Group, x.Detail)
 	s := Shift{Seen: x.Seen, Kind: Administered, Place: Place{Index: wholeTopic}, Client: x.client, From: x.API}
 	if len(x.Topic) == 1 {

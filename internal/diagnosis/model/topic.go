@@ -38,6 +38,7 @@ type Topic struct {
 
 	isReadFully     bool // its sample has shown statuses or letters
 	mostPartitions  int
+	id              [16]byte         // in the last Metadata with one
 	revealed        bool             // Name is an id, whose name Metadata has reported since
 	passed, sampled int64            // records
 	writer          *Client          // the first one whose first records were sampled
