@@ -81,7 +81,8 @@ func (a *app) report(ctx context.Context, args []string, f *reportFlags) error {
 		return f.ui.browse(ctx, p, false)
 	}
 	collectEarly()
-	p.diagnosis()
+	p.report = rules.New(p.options.Codec, p.release)
+	p.plan(traffic.Bodies, func() (traffic.Sink, error) { return rules.Naming{Report: p.report, Filter: p.options.Filter}, nil })
 	if f.output == "html" {
 		p.report.KeepHistory(0)
 	}

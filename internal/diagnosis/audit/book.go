@@ -20,7 +20,9 @@ type Book struct {
 	Partial bool
 	// ClientsEnded is a time at which all clients are known to have ended, or zero.
 	ClientsEnded time.Time
-	// Memory is the limit on the bytes of the state, apart from about 15 MB for the contents of records.
+	// RelaysSampled reports that Relays is about parts of the traffic.
+	RelaysSampled bool
+	// Memory is the limit on the bytes of the state, apart from about 20 MB for the contents of records.
 	Memory int
 
 	codec        *message.Codec
@@ -40,6 +42,8 @@ type Book struct {
 	noLosses     Losses
 	noTroubles   Troubles
 	contents     contents
+	journal      journal
+	relays       []*Relay // of earlier journals
 	current      exchange
 }
 

@@ -203,7 +203,7 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 			}
 		}
 		known.release()
-		isCounted := known.copies > 0 && l.read.Has(offset) // a consumer has got the copies before their acknowledgement
+		isCounted := (known.copies > 0 || known.common) && l.read.Has(offset) // a consumer has got the copies before their acknowledgement
 		if known.isElsewhere(l, offset) && !isCounted {
 			l.repeat(known, e, b, here, x)
 			isRetry = isRetry || known.copies > 0 // the log has its first attempt

@@ -12,6 +12,13 @@
 // 50,000, then 500 in each second, and all of a topic in which a write has failed. Contents that recur,
 // as those of heartbeats do, have no identity and are not judged. A topic with a new id has new logs.
 //
+// # Relays
+//
+// The account goes on through a program that reads one topic and writes another. Each record that a host sends is traced
+// to the earlier delivery with which it shares the most rare marks: its key, its value, or words with digits. A group with one
+// output for each delivery is a [Relay], whose records can be dropped, repeated or reordered. Nothing in the traffic says what
+// a program should write, so it is compared with its own past and its other partitions; see [Drop].
+//
 // # What a capture can prove
 //
 // A response only counts against a request that was sent after it. The first position of a group is its

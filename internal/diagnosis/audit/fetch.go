@@ -64,9 +64,6 @@ func (b *Book) fetch(x *exchange) {
 			s.reading.own().interrupt(x, info)
 		}
 	}
-	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
-		c.lastFetch = x.At
-	}
 	for i := range response.Partitions {
 		r := &response.Partitions[i]
 		l := b.log(response, r)
@@ -87,6 +84,9 @@ func (b *Book) fetch(x *exchange) {
 			c.session++
 		}
 		l.starts(r.Start, x.end)
+	}
+	if x.Received > 0 && x.Missing == 0 && len(x.Error) == 0 {
+		c.lastFetch = x.At
 	}
 }
 
@@ -182,6 +182,7 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 		r.mark(h, data, x)
 		return
 	}
+	l.book.noteInput(s, h, data, x)
 	records := min(got.Len(), max(int64(h.Count), 1))
 	again := int64(0)
 	if got.From < r.delivered.End() {

@@ -20,6 +20,8 @@ type Late struct {
 	Longest time.Duration // from a timestamp
 	// InRequest is the part of Longest that the last request of a producer took.
 	InRequest time.Duration
+	// Upstream is the number of those that a consumer got soon after they became visible.
+	Upstream int64
 }
 
 func (l *Late) add(offsets Range, made time.Time, x *exchange) {
@@ -50,6 +52,9 @@ func (r *Reading) age(h *record.Batch, got Range, x *exchange) {
 	case r.Log.isNew(got.From, x): // an earlier stage has taken the time
 	default:
 		r.own().Late.add(got, made, x)
+		if r.Log.visible.hid(got.From, x.end.At) {
+			r.Late.Upstream += got.Len()
+		}
 	}
 }
 

@@ -65,6 +65,7 @@ func (b *Book) tidy() {
 	if dropped := b.Evicted()[kindLogs]; dropped != b.tidied {
 		b.tidied = dropped
 		b.contents.forgetEvicted()
+		b.endJournal()
 	}
 }
 

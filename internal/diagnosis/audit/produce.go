@@ -106,28 +106,33 @@ func (b *Book) produce(x *exchange) {
 		l := b.log(request, sent)
 		b.flow(l, &all.First, x)
 		l.Writes.Add(x.start(), 1)
+		base := int64(-1)
 		switch r := l.replyTo(x); {
 		case r == nil && lacksResponse:
 			l.resolve(b.contents.read(l, &all.First, sent.Records, x)) // the capture lacks the response, or that part of it
 		case r == nil || r.Error != 0 && r.Error != duplicateSequence:
 			l.fail(x, sent, all, r)
 		case isOffset(r.Offset) && all.Records > 0:
-			l.accept(x, sent, all, r)
+			if l.accept(x, sent, all, r) {
+				base = r.Offset
+			}
 		default: // it has no offset
 			b.Acknowledged += int64(all.Records) * x.Weight
 			l.resolve(b.contents.read(l, &all.First, sent.Records, x))
 		}
+		b.noteOutput(l, &all.First, sent.Records, base, x)
 	}
 }
 
-// accept adds records that the broker has acknowledged.
-func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches, r *subject.Partition) {
+// accept adds records that the broker has acknowledged. It reports whether they are new, and not a retry.
+func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches, r *subject.Partition) bool {
 	b, w := batchOf(&all.First, Range{r.Offset, r.Offset + int64(all.Records)}, x.end), &l.writes
 	b.Writer, b.acks = x.client, x.conn.acks
 	l.Transactional = l.Transactional || b.Transactional
 	l.serve(b.To, x)
 	l.fill(b.From, x)
-	if l.acknowledge(&b, x) || w.last.base == b.From && b.producer < 0 {
+	isNew := l.acknowledge(&b, x)
+	if isNew || w.last.base == b.From && b.producer < 0 {
 		l.book.Acknowledged += b.Len() * x.Weight
 		l.date(&b, x.end)
 		l.age(x.conn.flow, &b, x)
@@ -139,6 +144,7 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 	w.rivals, w.last.conn = w.rivals || w.last.conn != nil && w.last.conn != x.conn, x.conn
 	l.starts(r.Start, x.end)
 	l.store(l.book.contents.read(l, &all.First, sent.Records, x), &b, x)
+	return isNew
 }
 
 // fill explains the offsets between the last acknowledgement and the next one. If they fit the attempts

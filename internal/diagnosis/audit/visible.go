@@ -10,13 +10,14 @@ import (
 
 // watermark is the high watermark in the responses to consumers.
 type watermark struct {
-	highest int64
-	last    int64
-	since   model.Seen // the first response with last
-	asked   time.Time  // when the request of the last response was sent
-	fell    model.Seen // the first response below highest; unknown if last is not
-	conn    *conn      // of the last response
-	session int        // of conn
+	highest       int64
+	last          int64
+	since         model.Seen // the first response with last
+	asked         time.Time  // when the request of the last response was sent
+	fell          model.Seen // the first response below highest; unknown if last is not
+	conn          *conn      // of the last response
+	session       int        // of conn
+	before, stood int64      // the one before last, and when it was last known, in milliseconds since 1970
 }
 
 func (w *watermark) observe(end int64, x *exchange) {
@@ -24,6 +25,7 @@ func (w *watermark) observe(end int64, x *exchange) {
 		return // responses to different consumers overtake each other
 	}
 	if end != w.last || !w.since.Known() {
+		w.before, w.stood = w.last, w.until().UnixMilli()
 		w.last, w.since = end, x.end
 	}
 	w.asked, w.conn, w.session = x.At, x.conn, x.conn.session
@@ -32,6 +34,11 @@ func (w *watermark) observe(end int64, x *exchange) {
 	} else if !w.fell.Known() {
 		w.fell = x.end
 	}
+}
+
+// hid reports whether consumers could not get an offset less than LateAfter before a time.
+func (w *watermark) hid(offset int64, now time.Time) bool {
+	return offset >= w.before && now.UnixMilli()-w.stood < LateAfter.Milliseconds()
 }
 
 // until returns the last time at which the watermark is known. A fetch session leaves out what has not changed.

@@ -84,7 +84,7 @@ func lead(all []Finding) int {
 		case f.Severity == Notice:
 		case f.Kind == Harm:
 			harms = append(harms, i)
-		case f.Kind == Damage && (damage < 0 || f.Severity > all[damage].Severity):
+		case f.Kind == Damage && (damage < 0 || isWorse(f, &all[damage])):
 			damage = i
 		}
 	}
@@ -92,6 +92,12 @@ func lead(all []Finding) int {
 		return harms[0]
 	}
 	return max(damage, 0)
+}
+
+// isWorse reports whether some damage is more severe than other damage, or far larger.
+func isWorse(f, other *Finding) bool {
+	const far = 100
+	return f.Severity > other.Severity || other.Records > 0 && f.Records/far >= other.Records
 }
 
 // The labels of the lines of a Block.

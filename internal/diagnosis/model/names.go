@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"encoding/base64"
 
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/wire"
+	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
 )
@@ -127,3 +130,20 @@ func (c *Cluster) inferName(x *exchange, commit *subject.Message) {
 		}
 	}
 }
+
+// InferNames returns the names that follow for the ids of topics from all exchanges, which read passes to a function.
+// It leaves out the ids that a filter mentions, because other commands show those. The filter may be nil.
+func InferNames(codec *message.Codec, filter *row.Filter, read func(add func(*traffic.Event))) map[string]string {
+	c, names := New(codec), map[string]string{}
+	c.Memory = namingMemory
+	read(func(e *traffic.Event) { c.Add(e) })
+	for _, t := range c.Topics() {
+		if named := c.Topic(t.Named); named != nil && named.Inferred && !filter.Mentions(t.Name) {
+			names[t.Name] = t.Named
+		}
+	}
+	return names
+}
+
+// namingMemory is the limit of the state in InferNames.
+const namingMemory = 32 << 20

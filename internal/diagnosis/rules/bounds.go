@@ -114,7 +114,7 @@ func (f *entry) sayWriteBound(l *timing.Load) {
 // sayReadBound explains the rate of a consumer while records wait for it.
 func (f *entry) sayReadBound(l *timing.Load) {
 	f.say("While records wait, each Fetch brings %s (%s) and the next one follows after %s",
-		count(l.Records/l.Count, "record"), row.SizeText(l.Bytes/l.Count), duration(meanOf(l, l.Latency+l.InClient)))
+		count(l.Records/l.Count, "record"), row.SizeText(l.Bytes/l.Count), duration(meanOf(l, l.Latency+l.InClient+l.InCommits)))
 	f.sayParts("Fetch", l)
 }
 
@@ -124,7 +124,10 @@ func (f *entry) sayParts(request string, l *timing.Load) {
 	for _, p := range []struct {
 		time  time.Duration
 		where string
-	}{{l.InClient, "in the client"}, {l.InNetwork, "in the network"}, {l.InBroker, "in the broker"}, {l.Throttled, "for a quota"}} {
+	}{
+		{l.InClient, "in the client"}, {l.InNetwork, "in the network"}, {l.InBroker, "in the broker"}, {l.Throttled, "for a quota"},
+		{l.InCommits, "for a commit"},
+	} {
 		if p.time > 0 {
 			parts = append(parts, duration(meanOf(l, p.time))+" "+p.where)
 		}
@@ -153,7 +156,7 @@ func (q *inquiry) sayBound(f *entry, c *model.Client) {
 	if b.Bytes < b.Count*smallFetch {
 		f.say("Responses that leave records waiting are only that small if the consumer or the broker limits them, as with fetch.max.bytes")
 	}
-	if boundShare.reached(int64(b.Latency), int64(b.Latency+b.InClient)) {
+	if b.InCommits < 2*b.Latency && boundShare.reached(int64(b.Latency), int64(b.Latency+b.InClient)) {
 		f.Cause = "fetch-limited"
 	}
 }

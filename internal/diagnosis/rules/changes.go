@@ -22,6 +22,7 @@ type change struct {
 	group  string
 	client *model.Client
 	effect bool // it is mostly an effect, and explains nothing
+	lasts  bool // it is a setting, which can take effect much later
 	shown  bool // the timeline has it in another form
 }
 
@@ -59,6 +60,7 @@ func shiftChanges(q *inquiry) (all []change) {
 			c.text, c.client = fmt.Sprintf("%s changed from %s to %s", clientName(s.Client), s.From, s.To), s.Client
 		case model.Administered:
 			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
+			c.lasts = s.Topic != "" && strings.HasSuffix(s.From, "AlterConfigs")
 			if s.From == "AlterConfigs" {
 				c.text += " (that request resets all settings that it does not name)"
 			}
@@ -147,11 +149,12 @@ func backfill(q *inquiry, same []*audit.Reading) []change {
 
 // The changes that can explain a symptom. Metadata shows them late.
 const (
-	changeBefore = 15 * time.Second
-	changeAfter  = 3 * time.Second
-	sameMoment   = time.Second
-	mostChanges  = 3
-	nearChanges  = 1000 // that are looked at, so that the time stays linear
+	changeBefore  = 15 * time.Second
+	settingBefore = 10 * time.Minute
+	changeAfter   = 3 * time.Second
+	sameMoment    = time.Second
+	mostChanges   = 3
+	nearChanges   = 1000 // that are looked at, so that the time stays linear
 )
 
 // relate adds the changes at the onset of an incident to the evidence of its first cause.
@@ -162,9 +165,12 @@ func (q *inquiry) relate(head *entry) {
 		return // there is nothing to explain, or a node was down
 	}
 	all, incident := changes.of(q), append([]*entry{head}, head.effects...)
-	from := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(-changeBefore)) })
+	from := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(-settingBefore)) })
 	to := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(changeAfter)) })
 	related := where(all[max(from, to-nearChanges):to], func(c change) bool {
+		if head.First.Sub(c.At) >= changeBefore {
+			return c.lasts && c.concerns(head)
+		}
 		return !c.effect && (isLoad || slices.ContainsFunc(incident[:min(len(incident), mostChanges)], c.concerns))
 	})
 	for _, c := range related[max(len(related)-mostChanges, 0):] {
@@ -198,7 +204,7 @@ func (c change) concerns(f *entry) bool {
 		return c.topic == "" || c.At.Sub(f.First).Abs() > sameMoment // otherwise it is the finding itself
 	}
 	same := func(a, b string) bool { return a != "" && a == b }
-	return same(c.topic, f.Subject.Topic) || same(c.group, f.Subject.Group)
+	return same(c.topic, f.Subject.Topic) || same(c.group, f.Subject.Group) || f.relays(c.topic)
 }
 
 // leastPassed is the number of batches that show what is usual in a partition.

@@ -42,7 +42,7 @@ func (r *Report) route(x *traffic.Event) *Report {
 func (r *Report) split() {
 	p := New(r.codec, r.release)
 	p.Window, p.Source, p.causes, p.provided, p.summary = r.Window, r.Source, r.causes, r.provided, r.summary
-	p.book.Partial, p.router, p.lookups = r.book.Partial, nil, r.lookups
+	p.book.Partial, p.router, p.lookups, p.inferred = r.book.Partial, nil, r.lookups, r.inferred
 	r.parts = append(r.parts, p)
 	for _, p := range r.parts {
 		p.cluster.Memory = min(p.cluster.Memory, model.DefaultMemory/len(r.parts))

@@ -59,7 +59,7 @@ func (r *Report) coverage(gaps []string) Coverage {
 			"tables show only errors, refused versions and throttling (%d of %d rules); other problems need a capture", n, len(r.rules)))
 		all.Unseen = r.untimed()
 	} else {
-		all.Proof = slices.Concat(r.recordsProof(), r.timeProof(), r.errorsProof(), r.changed)
+		all.Proof = slices.Concat(r.recordsProof(), r.timeProof(), r.errorsProof(), r.remarks)
 		all.Unseen = slices.Concat(r.unaudited(), r.untimed(), unseen(c))
 	}
 	if reason := mixture.of(r.inquire()); reason != "" {
@@ -134,6 +134,9 @@ func (r *Report) unaudited() (all []string) {
 	}
 	if n := r.book.Uncompared(); n > 0 {
 		all = append(all, "duplicates among "+count(n, "record")+" (their contents were not compared)")
+	}
+	if r.book.RelaysSampled {
+		all = append(all, "some of the records that programs pass on (there are too many)")
 	}
 	if n := r.book.Indistinct; n > 0 {
 		all = append(all, "the fate of "+count(n, "unacknowledged record")+" (others have the same contents)")

@@ -39,7 +39,7 @@ func fits(effect, cause *entry) bool {
 	}
 	isElsewhere := differ(a.Topic, b.Topic) || differ(string(a.Partition), string(b.Partition))
 	isItsOutput := cause.input != nil && cause.input.Name == a.Group
-	if isElsewhere && !isItsOutput {
+	if isElsewhere && !isItsOutput && !effect.relays(b.Topic) {
 		return false
 	}
 	if effect.admits != nil && !effect.admits(cause) {
@@ -197,6 +197,9 @@ func (c *causes) of(f *entry, rules []*rule, now time.Time) *entry {
 			return first
 		}
 		candidates := append(links(name, &f.Subject), link{name, "client", " " + f.Subject.Host})
+		if f.relay != nil {
+			candidates = append(candidates, link{name, "topic", f.relay.Output.Name})
+		}
 		for _, l := range candidates {
 			all := where(c.linked[l], func(cause *entry) bool { return fits(f, cause) })
 			if own := slices.IndexFunc(all, func(cause *entry) bool { return cause.client == f.client }); len(all) > 0 {
@@ -296,6 +299,9 @@ func (f *entry) adopt(effect *entry) {
 	effect.parent, effect.EffectOf = f, f.Rule
 	if effect.rule == stuck && f.rule != mixedFormats {
 		effect.doubt() // the record is not at fault
+	}
+	if effect.tentative && f.Severity > notice && effect.First.After(f.First) {
+		effect.Severity = warning
 	}
 	holdsBack := f.input != nil || f.rule == streamsRestoring || f.expected
 	onlyWaits := effect.borrows || effect.rule.remainder

@@ -31,6 +31,7 @@ type outage struct {
 	absence  *model.Absence // nil if Metadata does not show it
 	pause    *model.Pause   // nil unless it went on with its connections
 	planned  bool
+	fenced   bool              // it ran, but could not reach the controller
 	lapse    *model.Unanswered // the request that shows its beginning; may be nil
 	only     []*model.Client   // that it affects; nil for all
 	// replicated reports that the slow requests of a broker wait for its followers.
@@ -79,7 +80,9 @@ func isOn(n *model.Node, host netip.Addr) bool {
 func (o *outage) reaches(f *entry) bool {
 	switch f.rule {
 	case nodeDown:
-		return slices.ContainsFunc(o.route, func(p *timing.Path) bool { return f.outage.isAt(p.Broker.String()) })
+		return slices.ContainsFunc(o.route, func(p *timing.Path) bool {
+			return f.outage.isAt(p.Broker.String()) || f.outage.fenced && isOn(f.outage.node, p.Host)
+		})
 	case slowBroker:
 		return slices.ContainsFunc(o.route, func(p *timing.Path) bool {
 			return p.Host.String() == f.Subject.Host || f.outage.replicated && fetcherOn(p) != nil

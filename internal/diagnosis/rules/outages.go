@@ -35,6 +35,10 @@ func (q *outageSearch) all() []*outage {
 		q.addAbsences()
 	}
 	for _, o := range q.outages {
+		if s := q.isolation(o); s != nil {
+			o.fenced, o.From = true, s.From
+			continue
+		}
 		o.planned = o.pause == nil && q.wasPlanned(o)
 		if !o.planned && o.pause == nil && q.predate(o) {
 			continue
@@ -49,6 +53,27 @@ func (q *outageSearch) all() []*outage {
 	}
 	q.addShutdowns()
 	return q.outages
+}
+
+// isolation returns a time in which a broker tried in vain to reach a controller, and after which Metadata lacked it, or nil.
+func (q *inquiry) isolation(o *outage) *timing.Stall {
+	if o.absence == nil || o.endpoint != nil {
+		return nil
+	}
+	for _, p := range allPaths.of(q) {
+		if len(p.Stalls) == 0 || p.Host == p.Broker.Addr() || !isOn(o.node, p.Host) {
+			continue
+		}
+		if n := q.NodeAt(q.endpointAt(p.Broker)); n == nil || !n.IsController {
+			continue
+		}
+		for _, s := range p.Stalls {
+			if s.Way == timing.FromClient && s.From.Before(o.From) && o.From.Sub(s.To) < recovery {
+				return s
+			}
+		}
+	}
+	return nil
 }
 
 // predate moves the beginning of an outage to that of a request after which the node responded to nobody, or to the

@@ -41,6 +41,7 @@ type Report struct {
 	book       *audit.Book
 	times      *timing.Account
 	lookups    *resolution.Account // the same in all parts
+	inferred   map[string]bool     // names of topics; the same
 	history    *history.Recorder   // nil without KeepHistory, and in the other parts
 	tallies    map[*rule]*tally
 	watchers   []watcher
@@ -51,7 +52,7 @@ type Report struct {
 	round      time.Time // when the last one of an Asked cluster began
 	watch      *watch    // nil unless such a cluster is asked without end
 	result     *result   // nil after each change
-	changed    []string  // see lastChanges; as of the last result
+	remarks    []string  // the end of Coverage.Proof, as of the last result
 	err        error     // of the first result that had one
 }
 
@@ -65,7 +66,7 @@ type result struct {
 func New(c *message.Codec, release catalog.Release) *Report {
 	r := &Report{
 		codec: c, release: release, causes: cause.New(), rules: table(),
-		provided: traffic.Everything, cluster: model.New(c), tallies: map[*rule]*tally{},
+		provided: traffic.Everything, cluster: model.New(c), tallies: map[*rule]*tally{}, inferred: map[string]bool{},
 	}
 	r.router, r.parts, r.lookups = model.NewRouter(), []*Report{r}, resolution.New()
 	r.book, r.times = audit.New(c, r.cluster), timing.New(r.cluster)
@@ -259,7 +260,7 @@ func (r *Report) examine() *result {
 		incidents = q.askedIncidents
 	}
 	all := incidents()
-	r.changed, r.err = q.lastChanges(), cmp.Or(r.err, q.err)
+	r.remarks, r.err = append(q.relaysProof(), q.lastChanges()...), cmp.Or(r.err, q.err)
 	return &result{all, slices.Sorted(slices.Values(q.gaps))}
 }
 

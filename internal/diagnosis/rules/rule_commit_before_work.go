@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -20,8 +22,8 @@ var commitBeforeWork = &rule{
 func findCommitBeforeWork(q *inquiry) {
 	for g, all := range groupReadings.of(q) {
 		dead := where(g.Former, died)
-		if len(dead) == 0 {
-			continue
+		if len(dead) == 0 || slices.ContainsFunc(dropping.of(q), func(r *audit.Relay) bool { return r.Group == g }) {
+			continue // records-dropped needs no guess
 		}
 		m := dead[len(dead)-1]
 		output := clientFlows.of(q)[m.Client]

@@ -41,6 +41,9 @@ func findFlowEnded(q *inquiry) {
 		if !q.hasEnded(flow) || u.lastWrite().After(flow.Last) {
 			continue // the topic still gets records
 		}
+		if slices.ContainsFunc(dropping.of(q), func(r *audit.Relay) bool { return r.Output == flow.Topic && r.Drop == audit.Onward }) {
+			continue // records-dropped has the count
+		}
 		waits := slices.ContainsFunc(u.readings, func(r *audit.Reading) bool { return r.Fetched().Sub(flow.Last) >= silentTime })
 		consumes := r != nil && r.Log.Topic != flow.Topic && r.Received.At.Sub(flow.Last) >= consumedSince
 		if !consumes && (!waits || q.getsRecords(u, flow.Last)) {

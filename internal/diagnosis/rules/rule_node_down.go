@@ -38,6 +38,9 @@ func findNodeDown(q *inquiry) {
 		case o.pause != nil:
 			f.Severity, f.Cause = warning, "broker-paused"
 			f.say("The broker kept its connections, but responded to nothing, and then to all requests that had waited")
+		case o.fenced:
+			f.Cause = "network-outage"
+			f.say("It still ran, but its packets to the controller got no acknowledgement")
 		case o.planned:
 			f.Severity, f.Cause = notice, plannedStop
 			f.say("The cluster did not have to wait for the node, as in a controlled shutdown")
@@ -47,6 +50,10 @@ func findNodeDown(q *inquiry) {
 			f.blame(o.icmp)
 		case o.icmp.Reason != "":
 			f.say("The node stopped responding, and %s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
+		case o.isOnlySilent() && o.hangs():
+			f.Text, f.Cause = capital(name+" stopped responding at "+clock(o.From)), "broker-paused"
+			f.say("Its machine still accepted connections and acknowledged requests, so the process is frozen or hangs")
+			f.say("Later, %s to connect got no response, as when its queue of connections is full", count(o.refusals.Count, "attempt"))
 		case o.isOnlySilent():
 			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "machine-down"
 			f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
@@ -63,7 +70,7 @@ func findNodeDown(q *inquiry) {
 		if o.absence != nil {
 			f.say("%s", o.absenceText())
 		}
-		if o.isOnlyUnlisted() && !q.Asked {
+		if o.isOnlyUnlisted() && !o.fenced && !q.Asked {
 			f.say("Only Metadata shows this. A broker that runs is also removed if the controller misses its heartbeats")
 		}
 		q.explainUnlisted(f, o)
@@ -77,6 +84,13 @@ func findNodeDown(q *inquiry) {
 // isOnlySilent reports whether nothing but unanswered attempts to connect shows an outage. A machine that runs refuses them.
 func (o *outage) isOnlySilent() bool {
 	return o.endpoint != nil && o.endpoint.Silent && o.absence == nil
+}
+
+// hangs reports whether the machine of a node has taken requests on new connections during an outage at an endpoint.
+func (o *outage) hangs() bool {
+	return slices.ContainsFunc(o.endpoint.Unanswered, func(u model.Unanswered) bool {
+		return u.IsQueued && u.At.Sub(o.From) > atOnce && u.At.Before(o.refusals.Last)
+	})
 }
 
 // isOnlyUnlisted reports whether the traffic has no sign of an outage from the node itself.
@@ -103,6 +117,8 @@ func (o *outage) evidence(now time.Time) *model.Evidence {
 func (o *outage) text(now time.Time) string {
 	name, _ := o.name()
 	switch length := duration(o.Length(now)); {
+	case o.fenced:
+		return name + " lost the controller at " + clock(o.From) + ", and was fenced"
 	case o.planned && o.To.IsZero():
 		return name + " was shut down in order at " + clock(o.From)
 	case o.planned:
@@ -119,7 +135,7 @@ func (o *outage) text(now time.Time) string {
 // absenceText returns how Metadata shows an outage.
 func (o *outage) absenceText() string {
 	switch removed := o.absence.From; {
-	case o.planned, !removed.After(o.From):
+	case o.planned, o.fenced, !removed.After(o.From):
 		return "Metadata no longer named the broker from " + clock(removed) + " on"
 	case o.endpoint == nil && o.lapse == nil:
 		return "The broker sent its last request as a follower then, and Metadata no longer named it from " + clock(removed) + " on"

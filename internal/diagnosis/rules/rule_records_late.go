@@ -63,7 +63,18 @@ func findRecordsLate(q *inquiry) {
 		if held := slices.Max(each(all, damaged.held)); 2*held >= latest(all).Longest {
 			f.Cause = "long-transactions"
 			f.say("It reads only committed records, and a transaction was open for %s", duration(held))
+		} else if n := total(all, func(d damaged) int64 { return d.late().Upstream }); boundShare.reached(n, total(all, damaged.records)) {
+			f.blameWriter(all[0].log)
 		}
+	}
+}
+
+// blameWriter makes a finding about late records one about their way into the log.
+func (f *entry) blameWriter(l *audit.Log) {
+	f.Cause = "writes-late"
+	f.say("The consumer is not slow: the records were already late when they became visible, so the time was in the producer or the cluster")
+	if c := l.Partition.LastWriter(); c != nil {
+		f.client, f.Subject.Client, f.Subject.Host, f.Subject.User = c, c.Name(), c.Host, c.User
 	}
 }
 
@@ -81,7 +92,7 @@ func (q *inquiry) isStillLate(d damaged) bool {
 func (q *inquiry) late(all []damaged, format string, args ...any) *entry {
 	f := q.damage(all, format, args...)
 	f.Records = 0 // they have arrived
-	f.say("These are the batches that took %s or more from their timestamps. The delay began at %s; earlier ones took less than %s",
+	f.say("These are the batches that took %s or more from their timestamps. The first one is from %s; before it, some took less than %s",
 		duration(audit.LateAfter), clock(f.First), duration(audit.Prompt))
 	return f
 }

@@ -21,21 +21,33 @@ var recordsReordered = &rule{
 	needs:    traffic.Messages,
 	follows:  writeFaults(),
 	doc: doc("A record that failed is stored after one that the same connection had first sent later. Or %v new records in the sample of a "+
-		"topic, and %v of it, follow one with the same key that their client made at least %v later and sent on another connection.",
+		"topic, and %v of it, follow one with the same key that their client made at least %v later and sent on another connection. "+
+		"Or a group writes that many outputs after those for later records with the same key.",
 		leastCrossed, crossedShare, model.LeastCrossing),
 	find: findRecordsReordered,
 }
 
 func findRecordsReordered(q *inquiry) {
-	retried := map[string]bool{}
+	explained := map[string]bool{}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Reordered }) {
 		f := q.damage(all, "%s stored out of order in %s", recordsWere(total(all, damaged.records)), damagedPlaces(all))
 		f.say("Their first attempts failed, and newer records were stored before their retries")
-		retried[all[0].log.Partition.Topic] = true
+		explained[all[0].log.Partition.Topic] = true
+	}
+	for _, r := range relays.of(q) {
+		for _, all := range byTopic(r.Reordered) {
+			n, topic := total(all, damaged.records), all[0].place().Topic
+			if n < leastCrossed || explained[topic] {
+				continue
+			}
+			f := q.ofRelay(r, all, "%s wrote %s to %s out of order", groupName(r.Group), count(n, "record"), quoted(topic))
+			f.Cause, f.apart, explained[topic] = "parallel-processing", true, true
+			f.say("Each follows the output for a later record of %s with the same key, and none was a retry", quoted(r.Input.Name))
+		}
 	}
 	for _, t := range q.Topics() {
 		v := &t.Crossed
-		if v.Count < leastCrossed || !crossedShare.reached(v.Count, t.Keyed) || retried[t.Name] {
+		if v.Count < leastCrossed || !crossedShare.reached(v.Count, t.Keyed) || explained[t.Name] {
 			continue // the order is kept, or retries explain it
 		}
 		f := q.add(v, t.Crosser, "records with the same key are stored out of order in %s", quoted(t.Name))

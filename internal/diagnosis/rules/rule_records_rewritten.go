@@ -12,6 +12,7 @@ const (
 	leastRewritten          = 20
 	rewrittenOrder  percent = 80
 	rewrittenNovel  percent = 20
+	leastDistinct           = 50
 	rewrittenRounds         = 5
 )
 
@@ -22,31 +23,64 @@ var recordsRewritten = &rule{
 	kind:     finding.Damage,
 	cause:    "records-rewritten",
 	needs:    traffic.Messages,
-	follows:  slices.Concat([]*rule{recordsLoop, recordsReread}, writeFaults(), readFaults()),
+	follows:  slices.Concat([]*rule{recordsLoop, recordsReread, groupRenamed}, writeFaults(), readFaults()),
 	doc: doc("At least %v records of a partition have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
 		"originals, and %v of all different records are newer than the first of them. It is a notice unless the only producer does that "+
 		"%v times, because a program that starts again can count from the beginning. It is a warning in any order "+
-		"if another client has written the originals. Neither applies to a host that reads several topics.",
-		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds),
+		"if another client has written the originals. Neither applies to a host that reads several topics. "+
+		"It is also a warning if a group writes that many outputs for records that had one already; see records-dropped. "+
+		"After %v different records, any copies are a notice, and a warning during a fault of their producer.",
+		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds, leastDistinct),
 	find: findRecordsRewritten,
 }
 
 func findRecordsRewritten(q *inquiry) {
+	traced := map[string]bool{}
+	for _, r := range relays.of(q) {
+		for _, all := range byTopic(r.Repeated) {
+			f := q.processedTwice(r, all)
+			traced[f.Subject.Topic] = traced[f.Subject.Topic] || f.Severity > notice
+		}
+	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Rewritten.Damage }) {
 		var f *entry
 		switch copies, replays := where(all, isCopied), where(all, isReplay); {
+		case traced[all[0].place().Topic]:
+			continue
 		case len(copies) > 0:
 			f = q.writtenByTwo(all, copies[0])
 		case len(replays) > 0:
 			f = q.replayed(all, replays[0].log)
+		case areRare(all):
+			f = q.damage(all, "%s stored again in %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+			f.say("They have the keys and values of earlier records, although the others are all different")
+			f.Severity, f.tentative = notice, true
 		default:
 			continue // they recur by themselves, as states do
 		}
 		if f.client != nil && inputsAt.of(q)[f.client.Host] > 1 {
-			f.Severity = notice
+			f.Severity, f.tentative = notice, false
 			f.say("Its host reads several topics, which can have the same records")
 		}
 	}
+}
+
+// processedTwice adds the outputs of a relay for records that had one already.
+func (q *inquiry) processedTwice(r *audit.Relay, all []damaged) *entry {
+	f := q.ofRelay(r, all, "%s wrote %s to %s again (duplicates)", groupName(r.Group), count(total(all, damaged.records), "record"),
+		quoted(all[0].place().Topic))
+	f.Cause = "processed-twice"
+	if r.Former == r.Group {
+		f.say("It received their input from %s again, and wrote another output for it", quoted(r.Input.Name))
+	} else {
+		f.Cause = "two-groups"
+		f.say("%s has read the same records of %s, and has written outputs that differ at most in numbers and ids",
+			capital(groupName(r.Former)), quoted(r.Input.Name))
+	}
+	if f.Records < leastRewritten {
+		f.Severity = notice
+	}
+	return f
 }
 
 // inputsAt has the number of topics that each host fetches.
@@ -66,7 +100,7 @@ func (q *inquiry) replayed(all []damaged, l *audit.Log) *entry {
 	f.say("They repeat the keys and values of earlier records in the same order, between new ones")
 	f.say("The application has sent them, and not a retry of its library; consumers get all copies")
 	if l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
-		f.Severity = notice
+		f.Severity, f.tentative = notice, true
 	}
 	return f
 }
@@ -79,6 +113,16 @@ func (q *inquiry) writtenByTwo(all []damaged, d damaged) *entry {
 		recordsWere(total(all, damaged.records)))
 	f.say("%s repeats the keys and values of %s at %s, with other timestamps", capital(clientName(w.Copier)), clientName(w.Author), w.Author.Host)
 	return f
+}
+
+// areRare reports whether contents identify the records of a topic, so that those which come again are copies.
+func areRare(all []damaged) bool {
+	var before, since int64
+	for _, d := range all {
+		novel, contents := d.log.Novel()
+		before, since = before+contents-novel, since+novel
+	}
+	return before >= leastDistinct && since >= total(all, damaged.records)
 }
 
 func isCopied(d damaged) bool {

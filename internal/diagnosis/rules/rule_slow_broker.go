@@ -127,6 +127,8 @@ func (q *inquiry) slowSpells(b *timing.Broker) (all []slowness) {
 		}
 		harmful := s.Mean() >= longDelay || s.Mean() >= 2*slowMean && isSlower
 		harmful = harmful || s.Mean() >= slowMean && q.isLimited(pathsTo.of(q)[b.Addr])
+		isBusy := boundShare.reached(int64(s.Total), int64(s.Span())) // so that requests queue, however short each one is
+		harmful = harmful || isBusy && q.wroteLate(pathsTo.of(q)[b.Addr], &s.Evidence)
 		all = append(all, slowness{broker: b, class: class, spell: s, lost: s.Total, harmful: harmful})
 	}
 	return all
@@ -239,6 +241,10 @@ func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spel
 			if roundTripShare.reached(int64(follower.RoundTrip), int64(s.Mean())) {
 				f.Cause = "network-delay"
 				f.say("Of that, %s is the round trip of the network between both brokers", duration(follower.RoundTrip))
+			} else if d := follower.Transfers.Mean(); roundTripShare.reached(int64(d), int64(s.Mean())) {
+				f.Cause = "slow-link"
+				f.has("replicating")
+				f.say("Of that, %s pass while the response arrives, so the bandwidth of the network between both brokers limits it", duration(d))
 			}
 			return
 		}

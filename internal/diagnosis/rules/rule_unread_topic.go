@@ -29,7 +29,9 @@ var unreadTopic = &rule{
 	cause:    "wrong-topic",
 	needs:    traffic.Messages,
 	doc: doc("A client writes %v batches over %v to a topic that nobody reads, and has moved there from one that is read. Or a consumer gets "+
-		"nothing from another topic meanwhile; that is a notice unless the names are similar.", unreadBatches, unreadTime),
+		"nothing from another topic meanwhile; that is a notice unless the names are similar. Or a group reads "+
+		"the other topics with its prefix for %v; that is a notice unless the flow is newer than the group.",
+		unreadBatches, unreadTime, waitingWarningTime),
 	find: findUnreadTopic,
 }
 
@@ -43,7 +45,47 @@ func findUnreadTopic(q *inquiry) {
 		idle := where(waiting, func(r *audit.Reading) bool { return isIdleDuring(q, r, f) || q.hasLeft(f, r) })
 		if len(idle) > 0 {
 			misdirected(q, f, idle)
+		} else if f == uses.of(q)[f.Topic.Name].flows[0] {
+			leftOutOfFamily(q, f)
 		}
+	}
+}
+
+// families has a reading for each prefix that all topics of a group have, if these are several.
+var families = &fact[map[string]*audit.Reading]{func(q *inquiry) map[string]*audit.Reading {
+	all := map[string]*audit.Reading{}
+	for _, g := range q.Groups() {
+		own := where(groupReadings.of(q)[g], func(r *audit.Reading) bool { return r.Position.Known() })
+		topics := groupBy(own, func(r *audit.Reading) string { return r.Log.Topic.Name })
+		prefixes := groupBy(own, func(r *audit.Reading) string { return prefixOf(r.Log.Topic.Name) })
+		if len(topics) > 1 && len(prefixes) == 1 {
+			all[prefixOf(own[0].Log.Topic.Name)] = own[0]
+		}
+	}
+	delete(all, "")
+	return all
+}}
+
+// prefixOf returns a name without its last part.
+func prefixOf(name string) string { return name[:strings.LastIndexAny(name, "._-")+1] }
+
+// leftOutOfFamily adds a topic that nobody reads, although a group reads the others with its prefix.
+func leftOutOfFamily(q *inquiry, flow *audit.Flow) {
+	name := flow.Topic.Name
+	r := families.of(q)[prefixOf(name)]
+	if r == nil || r.Client.Host == flow.Client.Host && seesAllHosts.of(q) {
+		return // it can be the output of that group
+	}
+	if r.Client == flow.Client || r.Fetched().Sub(flow.First) < waitingWarningTime {
+		return
+	}
+	f := q.add(&flow.Evidence, r.Client, "nobody reads %s, although %s reads the other topics %s",
+		quoted(name), readerOf(r), quoted(prefixOf(name)+"*")).in(r.Group)
+	f.Cause, f.Subject.Topic = "pattern-stale", name
+	f.say("%s sent %s to it in %s", capital(clientName(flow.Client)), count(flow.Records, "record"), duration(flow.Span()))
+	f.say("The traffic does not show whether the group subscribes with a pattern")
+	if flow.First.Sub(r.Began.At) < unreadTime || !seesAllHosts.of(q) {
+		f.Severity = notice
 	}
 }
 

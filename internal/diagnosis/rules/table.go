@@ -37,7 +37,7 @@ func table() []*rule {
 		followerBehind,
 		// The same, as they are read.
 		commitAhead, offsetReset, commitShort, commitBack, commitBeforeWork, recordsSkipped, recordsReread, abortedDelivered, recordsUndelivered,
-		recordsRewritten, stalled, lagGrowing, recordsExpiring,
+		recordsDropped, recordsRewritten, stalled, lagGrowing, recordsExpiring,
 		// The account of time: the clients.
 		producerBehind, clientPauses, zeroWindow, rarePolls, fetchHeld, producerLingers,
 		// What the accounts have left over.

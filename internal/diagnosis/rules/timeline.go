@@ -72,9 +72,12 @@ func (t *timeline) cluster(q *inquiry) {
 func (t *timeline) nodes(q *inquiry) {
 	for _, o := range downtimes.of(q) {
 		name, _ := o.name()
-		if o.planned {
+		switch {
+		case o.planned:
 			t.add(model.Seen{At: o.From}, "node", "%s shut down in order", name)
-		} else {
+		case o.fenced:
+			t.add(model.Seen{At: o.From}, "node", "%s lost the controller", name)
+		default:
 			t.add(model.Seen{At: o.From}, "node", "%s stopped responding", name)
 		}
 		if a := o.absence; a != nil && o.endpoint != nil && !o.planned {

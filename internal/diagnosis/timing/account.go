@@ -81,8 +81,9 @@ type conn struct {
 	cut      Sum       // a response that the client has given up
 	stalls   [2]*Stall
 
-	follower    *Follower // nil for other clients
-	hasFollower bool      // it was looked up
+	follower    *Follower     // nil for other clients
+	transfer    time.Duration // of its last response
+	hasFollower bool          // it was looked up
 }
 
 // exchange is an event with its parts.

@@ -64,6 +64,8 @@ type Follower struct {
 	ID int
 	// Turns are the times from a response with records to its next Fetch, which writes with acks=all wait for.
 	Turns Trend
+	// Transfers are the parts of the slow ones in which the response was arriving.
+	Transfers Sum
 	// RoundTrip is a part of each; 0 if it is unknown.
 	RoundTrip time.Duration
 }
@@ -182,11 +184,14 @@ func (b *Broker) follows(x *exchange) {
 		c.follower, c.hasFollower = b.follower(x.ClientID), true
 	}
 	if c.follower != nil && c.behind && x.lacking() == c.skipped {
-		turn := max(x.At.Sub(c.last), 0) + x.transit.RoundTrip - x.transit.ToClient
+		turn := c.transfer + max(x.At.Sub(c.last), 0) + x.transit.RoundTrip - x.transit.ToClient
 		c.follower.RoundTrip = x.transit.RoundTrip
 		c.follower.Turns.sample(turn, turn >= Slow, x.end)
+		if turn >= Slow {
+			c.follower.Transfers.sample(c.transfer)
+		}
 	}
-	c.behind = x.Batches > 0
+	c.behind, c.transfer = x.Batches > 0, x.Exchange.Response.Transfer()
 }
 
 // follower returns the follower whose fetcher has a client id, or nil.

@@ -36,9 +36,10 @@ type Flow struct {
 	// Idle are the times without a Fetch after which records were waiting.
 	Idle Trend
 
-	worked      time.Time // the end of its last work
-	uncommitted time.Time // the first delivery since its last commit
-	spoke       time.Time // its latest request
+	worked      time.Time    // the end of its last work
+	uncommitted time.Time    // the first delivery since its last commit
+	commit      model.Period // its last one
+	spoke       time.Time    // its latest request
 	silence     model.Period
 }
 
@@ -77,6 +78,8 @@ type Load struct {
 	Latency, Busy time.Duration
 	// The parts of the time. RoundTrips is that of Network which the path always takes.
 	InClient, InNetwork, RoundTrips, InBroker, Throttled time.Duration
+	// InCommits is the time for which a consumer has waited for a commit before its next Fetch.
+	InCommits time.Duration
 
 	longest time.Duration
 }
@@ -162,6 +165,7 @@ func (f *Flow) gates(x *exchange, gap time.Duration) {
 }
 
 func (f *Flow) commits(x *exchange, t *Totals) {
+	f.commit = model.Period{From: x.At, To: x.At.Add(x.latency())}
 	if !f.uncommitted.IsZero() && x.At.After(f.uncommitted) {
 		t.Committed.sample(x.end.At.Sub(f.uncommitted))
 		f.uncommitted = time.Time{}
@@ -243,7 +247,18 @@ func (f *Flow) reads(x *exchange, own time.Duration, t *Totals) {
 	}
 	f.LastLag = lag
 	f.Behind.add(x, x.broker, x.latency())
-	f.Behind.InClient += idle + x.transit.Client
+	awaited := min(f.awaited(before, x.At), idle)
+	f.Behind.InCommits += awaited
+	f.Behind.InClient += idle - awaited + x.transit.Client
+}
+
+// awaited returns the time of the last commit if it came after a response, and the next Fetch followed it at once.
+func (f *Flow) awaited(response, fetch time.Time) time.Duration {
+	took := model.Elapsed(f.commit.From, f.commit.To)
+	if f.commit.From.Before(response) || model.Elapsed(f.commit.To, fetch).Abs() > reaction+took/10 {
+		return 0
+	}
+	return took
 }
 
 // lag returns the number of offsets that a response leaves in the partitions of which it has records.

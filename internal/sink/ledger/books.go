@@ -61,17 +61,7 @@ func (l *Ledger) addBooks() {
 
 // Names implements traffic.Namer. A record would otherwise be listed twice, if some clients use the id of its topic.
 func (l *Ledger) Names(read func(add func(*traffic.Event))) map[string]string {
-	cluster, names := model.New(l.codec), map[string]string{}
-	cluster.Memory = leastModel
-	read(func(e *traffic.Event) { cluster.Add(e) })
-	for _, t := range cluster.Topics() {
-		if l.options.Filter.Mentions(t.Name) {
-			continue // the user asks for the id, as other commands show it
-		}
-		if named := cluster.Topic(t.Named); named != nil && named.Inferred {
-			names[t.Name] = t.Named
-		}
-	}
+	names := model.InferNames(l.codec, l.options.Filter, read)
 	l.inferred = len(names)
 	return names
 }

@@ -1,0 +1,163 @@
+package audit
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Drop is the pattern of the records that a Relay has no output for. A filter leaves them out here and there from the
+// beginning, or by their keys, and has none of these.
+type Drop int
+
+// The patterns.
+const (
+	Onward    Drop = iota + 1 // all from some record on
+	ForAWhile                 // all between two records
+	Wholly                    // all of some partitions
+	AtAnEnd                   // the last ones that a consumer got before it ended or lost their partition
+	Lately                    // some here and there, but none at first
+	drops
+)
+
+const (
+	// LeastDropped is the length of a gap that is no chance.
+	LeastDropped = 5
+	// OutputDue is the time, beyond twice the longest one so far, after which an output is missing.
+	OutputDue = 5 * time.Second
+	// passedPerGap is the least number of records with an output for each gap. A filter that leaves out most has long gaps too.
+	passedPerGap = 15
+	// leastUnfiltered is the number of gaps that the first records would have had with the later share.
+	leastUnfiltered = 15
+	// fewKeys can have their own partitions by chance.
+	fewKeys = 4
+)
+
+// gap is consecutive records of a partition without an output.
+type gap struct {
+	records       []*traced
+	before, after *traced // with an output; nil if there is none
+}
+
+// pattern returns 0 for a gap that a filter would leave.
+func (g *gap) pattern() Drop {
+	last := g.records[len(g.records)-1].stream
+	switch {
+	case g.after != nil && g.after.stream != last:
+		return AtAnEnd
+	case len(g.records) < LeastDropped:
+		return 0
+	case g.after != nil:
+		return ForAWhile
+	case g.before == nil:
+		return Wholly
+	}
+	return Onward
+}
+
+// findDrops counts the records without an output. See lineage for the strays.
+func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
+	var missing, solid []*traced
+	var sizes [drops]int
+	gaps := b.gapsOf(t)
+	for _, g := range gaps {
+		missing = append(missing, g.records...)
+		if p := g.pattern(); p != 0 {
+			solid, sizes[p] = append(solid, g.records...), sizes[p]+len(g.records)
+		}
+	}
+	isSolid := len(solid) >= LeastDropped && 5*len(solid) >= 4*len(missing) && t.Passed >= passedPerGap*int64(len(gaps))
+	switch {
+	case missing == nil, t.disguised(strays, missing[0].At)*noise > len(missing):
+		return
+	case t.filtersKeys(missing):
+	case isSolid:
+		t.Drop = Drop(slices.Index(sizes[:], slices.Max(sizes[:])))
+	case t.beganToFilter(len(missing)):
+		t.Drop = Lately
+	}
+	if t.Drop == 0 {
+		t.Filtered = int64(len(missing))
+		return
+	}
+	for _, in := range missing {
+		t.Dropped.add(in.stream.reading.Log, &in.passage)
+	}
+}
+
+// disguised returns the number of strays from a time on that can be outputs in another form. Those in a topic that has had
+// strays before, such as metrics, are something else.
+func (t *tally) disguised(strays map[*model.Client][]*output, from time.Time) (n int) {
+	unrelated := map[*Topic]bool{}
+	for _, c := range t.Writers {
+		for _, o := range strays[c] {
+			if topic := o.log.Topic; o.At.Before(from) {
+				unrelated[topic] = topic != t.Output
+			} else if !unrelated[topic] {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// gapsOf returns the committed records whose outputs are overdue, and would be in the capture.
+func (b *Book) gapsOf(t *tally) (all []*gap) {
+	open, passed, seen := map[*Reading]*gap{}, map[*Reading]*traced{}, map[[maxMarks]uint32]bool{}
+	for _, in := range t.records {
+		r, isRepeat := in.stream.reading, seen[in.marks]
+		seen[in.marks] = true
+		switch g := open[r]; {
+		case in.outputs != nil:
+			if g != nil {
+				g.after = in
+			}
+			open[r], passed[r] = nil, in
+		case in.unclear, isRepeat, in.offset >= r.Commits.Offset.V:
+		case r.Log.Transactional && (r.Log.aborted.Has(in.offset) || !r.Log.acked.Has(in.offset)): // libraries drop aborted records
+		case g == nil:
+			open[r] = &gap{records: []*traced{in}, before: passed[r]}
+			all = append(all, open[r])
+		default:
+			g.records = append(g.records, in)
+		}
+	}
+	return slices.DeleteFunc(all, func(g *gap) bool { return !b.isCertain(t, g) })
+}
+
+// isCertain reports whether the outputs for a gap cannot be elsewhere, earlier or later.
+func (b *Book) isCertain(t *tally, g *gap) bool {
+	first, due := g.records[0], OutputDue+2*t.longest
+	if g.pattern() == AtAnEnd {
+		due = OutputDue
+	} else if g.before == nil && g.after != nil {
+		return false // a program can pass over what it has done before its start
+	}
+	during := model.Period{From: first.At, To: g.records[len(g.records)-1].At.Add(t.longest)}
+	isHidden := func(c *model.Client) bool { return b.journal.opaque[c] || !b.sawAll(c, during) }
+	return b.cluster.Now.Sub(first.At) >= due && !isHidden(first.client) && !slices.ContainsFunc(t.Writers, isHidden)
+}
+
+// filtersKeys reports whether the keys explain which records have no output: they have a few keys that never pass, or
+// only the first record of each key passes.
+func (t *tally) filtersKeys(missing []*traced) bool {
+	passing, blocked, repeats := map[uint32]bool{}, map[uint32]bool{}, 0
+	for _, in := range t.records {
+		passing[in.key] = passing[in.key] || in.outputs != nil
+	}
+	for _, in := range missing {
+		if passing[in.key] {
+			repeats++
+		} else {
+			blocked[in.key] = true
+		}
+	}
+	return repeats == 0 && len(blocked) <= fewKeys || repeats == len(missing) && int64(len(passing)) >= t.Passed
+}
+
+// beganToFilter reports whether too many of the first records have passed for a filter that leaves out some of the others.
+func (t *tally) beganToFilter(missing int) bool {
+	first := slices.IndexFunc(t.records, func(in *traced) bool { return in.outputs == nil && !in.unclear })
+	return first >= LeastPassed && missing >= LeastPassed && first*missing >= leastUnfiltered*(len(t.records)-first)
+}

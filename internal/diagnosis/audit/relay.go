@@ -1,0 +1,210 @@
+package audit
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Relay is the account of a group whose program writes a record for those that it receives from a topic.
+type Relay struct {
+	Group         *model.Group
+	Input, Output *Topic          // Output is that of its last record
+	Writers       []*model.Client // of the output
+	// Passed are the records with an output, and Filtered the committed ones without one, if they look like the work of a filter.
+	Passed, Filtered int64
+	// Dropped are the other committed records without an output.
+	Dropped Damages
+	Drop    Drop
+	// Repeated are the outputs for a record that had one already, from a delivery to Former.
+	Repeated Damages
+	Former   *model.Group
+	// Reordered are the outputs that follow that of a later record with the same key.
+	Reordered Damages
+}
+
+// Damages is one kind of damage in several logs.
+type Damages map[*Log]*Damage
+
+func (all Damages) in(l *Log) *Damage {
+	if all[l] == nil {
+		all[l] = &Damage{}
+	}
+	return all[l]
+}
+
+func (all Damages) add(l *Log, p *passage) {
+	all.in(l).add(Ranges{{p.offset, p.offset + 1}}, p.client, p.Seen)
+}
+
+func (all Damages) join(others Damages) {
+	for l, d := range others {
+		all.in(l).Join(d)
+	}
+}
+
+// LeastPassed is the number of records with an output from which a group is a relay.
+const LeastPassed = 30
+
+// noise is the number of records of which one can be traced wrongly, because numbers are equal by chance.
+const noise = 20
+
+type relayKey struct {
+	group *model.Group
+	input *Topic
+}
+
+// Relays returns the relays, which the caller must not change. It traces the whole journal.
+func (b *Book) Relays() []*Relay {
+	lineage := b.journal.trace()
+	var found []*tally
+	tallies, firsts := map[relayKey]*tally{}, map[origin]*tally{}
+	for _, t := range lineage.inputs {
+		r := t.stream.reading
+		if r.Group == nil || t.At.Before(r.Log.Topic.Replaced.At) {
+			continue // it has no commits, or other records have its offset
+		}
+		key := relayKey{r.Group, r.Log.Topic}
+		if tallies[key] == nil {
+			tallies[key] = newTally(key, len(found))
+			found = append(found, tallies[key])
+		}
+		tallies[key].add(t, firsts)
+	}
+	all := slices.Clone(b.relays)
+	for _, t := range found {
+		if t.Passed < LeastPassed || t.surplus*noise > t.Passed || !b.isOneProgram(t) {
+			continue
+		}
+		b.findDrops(t, lineage.strays)
+		t.findDisorder()
+		if i := slices.IndexFunc(all, func(r *Relay) bool { return r.Group == t.Group && r.Input == t.Input }); i >= 0 {
+			t.join(all[i])
+			all = slices.Delete(all, i, i+1)
+		}
+		all = append(all, t.Relay)
+	}
+	return all
+}
+
+// join adds the results of earlier journals.
+func (r *Relay) join(o *Relay) {
+	r.Passed, r.Filtered = r.Passed+o.Passed, r.Filtered+o.Filtered
+	r.Drop, r.Former = cmp.Or(o.Drop, r.Drop), cmp.Or(r.Former, o.Former)
+	r.Dropped.join(o.Dropped)
+	r.Repeated.join(o.Repeated)
+	r.Reordered.join(o.Reordered)
+}
+
+// tally is a Relay that is being counted.
+type tally struct {
+	*Relay
+	serial  int
+	records []*traced // in the order of their first deliveries; the first delivery with an output, or else the last one
+	index   map[position]int
+	surplus int64         // outputs beyond one in each topic for a delivery
+	longest time.Duration // from a delivery to its output
+	isSplit bool          // a consumer has another client id than its producer
+}
+
+// position is the place of a record.
+type position struct {
+	log    *Log
+	offset int64
+}
+
+// origin is the result for a record in a topic.
+type origin struct {
+	position
+	topic   *Topic
+	wording uint32
+}
+
+func newTally(key relayKey, serial int) *tally {
+	r := &Relay{Group: key.group, Input: key.input, Dropped: Damages{}, Repeated: Damages{}, Reordered: Damages{}}
+	return &tally{Relay: r, serial: serial, index: map[position]int{}}
+}
+
+// add adds a delivery. The map has the relay that has first written each result.
+func (t *tally) add(in *traced, firsts map[origin]*tally) {
+	at := position{in.stream.reading.Log, in.offset}
+	i, isKnown := t.index[at]
+	if !isKnown {
+		i, t.index[at], t.records = len(t.records), len(t.records), append(t.records, in)
+	}
+	if !isKnown || t.records[i].outputs == nil {
+		t.records[i] = in
+		t.Passed += int64(min(len(in.outputs), 1))
+	}
+	var topics []*Topic
+	for _, o := range in.outputs {
+		t.wrote(in, o)
+		result := origin{at, o.log.Topic, o.wording}
+		switch {
+		case o.offset < 0, o.log.Duplicated.Offsets.Has(o.offset), o.log.Lost.Offsets.Has(o.offset):
+			continue // the account of its log has it
+		case slices.Contains(topics, result.topic):
+			t.surplus++
+			continue
+		case firsts[result] == nil:
+			firsts[result] = t
+		case !in.unclear:
+			t.repeats(firsts[result], o)
+		}
+		topics = append(topics, result.topic)
+	}
+}
+
+// repeats adds the second output for a record. Two groups overtake each other, so the one that began later gets all of them.
+func (t *tally) repeats(other *tally, o *output) {
+	if other.serial > t.serial {
+		t, other = other, t
+	}
+	t.Repeated.add(o.log, &o.passage)
+	t.Repeated[o.log].Client, t.Former = t.Writers[0], other.Group
+}
+
+func (t *tally) wrote(in *traced, o *output) {
+	t.Output, t.longest = o.log.Topic, max(t.longest, o.At.Sub(in.At))
+	t.isSplit = t.isSplit || in.client != o.client
+	if !slices.Contains(t.Writers, o.client) {
+		t.Writers = append(t.Writers, o.client)
+	}
+}
+
+// isOneProgram reports whether the outputs of a relay can only come from its consumers. The source of its input can
+// also write such records to a second topic, and programs on one host can share a client id.
+func (b *Book) isOneProgram(t *tally) bool {
+	for _, f := range b.Flows() {
+		mayBeSource := func(c *model.Client) bool { return c == f.Client || t.isSplit && c.Host == f.Client.Host }
+		if f.Topic == t.Input && slices.ContainsFunc(t.Writers, mayBeSource) {
+			return false
+		}
+	}
+	return true
+}
+
+// findDisorder compares the order of the records of each key with that of their outputs.
+func (t *tally) findDisorder() {
+	type lane struct {
+		from, to *Log
+		key      uint32
+	}
+	lowest := map[lane]*traced{} // the later record whose output is first
+	for _, in := range slices.Backward(t.records) {
+		if in.unclear || len(in.outputs) != 1 || in.key == 0 {
+			continue // retries have their own account
+		}
+		o := in.outputs[0]
+		key := lane{in.stream.reading.Log, o.log, in.key}
+		switch later := lowest[key]; {
+		case o.offset < 0, o.key != in.key, o.log.writes.epoch > 0:
+		case later != nil && later.offset > in.offset && later.outputs[0].offset < o.offset:
+			t.Reordered.add(o.log, &o.passage)
+		default:
+			lowest[key] = in
+		}
+	}
+}

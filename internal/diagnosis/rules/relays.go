@@ -1,0 +1,81 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// relays are the groups whose programs write a record for each that they receive.
+var relays = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
+	if q.hasSeveralClusters() {
+		return nil
+	}
+	return q.report.book.Relays()
+}}
+
+// byTopic returns the damage of a relay, together for each topic.
+func byTopic(damages audit.Damages) [][]damaged {
+	var all []damaged
+	for l, d := range damages {
+		all = append(all, damaged{*d, l, nil})
+	}
+	sorted(all, func(a, b damaged) int { return comparePlaces(a.place(), b.place()) })
+	return groupBy(all, func(d damaged) string { return d.place().Topic })
+}
+
+// ofRelay adds a finding about damage in the input or the output of a relay.
+func (q *inquiry) ofRelay(r *audit.Relay, all []damaged, format string, args ...any) *entry {
+	f := q.damage(all, format, args...).in(r.Group)
+	f.relay = r
+	if q.report.book.RelaysSampled {
+		f.say("Only parts of the traffic were traced, so there can be more")
+	}
+	return f
+}
+
+// relays reports whether a finding is about a relay that reads or writes a topic.
+func (f *entry) relays(topic string) bool {
+	return f.relay != nil && (f.relay.Input.Name == topic || f.relay.Output.Name == topic)
+}
+
+// brokersOf has the number of addresses that each host uses.
+var brokersOf = &fact[map[string]int]{func(q *inquiry) map[string]int {
+	all := map[string]int{}
+	for _, p := range allPaths.of(q) {
+		all[p.Host.String()]++
+	}
+	return all
+}}
+
+// seesAllOutput reports whether the capture would show each record that a relay writes. One at a broker lacks those
+// that go to the others.
+func (q *inquiry) seesAllOutput(r *audit.Relay) bool {
+	isUnseen := func(p *model.Partition) bool {
+		return p.Topic == r.Output.Name && p.Leader.Known() && !q.hasServed(p.Leader.V)
+	}
+	hasOneBroker := func(c *model.Client) bool { return brokersOf.of(q)[c.Host] < 2 }
+	return len(q.Nodes()) == 1 || !slices.ContainsFunc(r.Writers, hasOneBroker) && !slices.ContainsFunc(q.Partitions(), isUnseen)
+}
+
+// hasServed reports whether the traffic has a connection to a broker.
+func (q *inquiry) hasServed(id int32) bool {
+	return slices.ContainsFunc(q.Endpoints(), func(e *model.Endpoint) bool { return q.NodeAt(e) == q.Node(id) })
+}
+
+// relaysProof returns a sentence with the records that have gone through programs, or nothing if there are none.
+func (q *inquiry) relaysProof() []string {
+	all := each(where(relays.of(q), q.seesAllOutput), func(r *audit.Relay) string {
+		text := fmt.Sprintf("%s of %s by %s", count(r.Passed, "record"), quoted(r.Input.Name), groupName(r.Group))
+		if r.Filtered > 0 {
+			text += " (at least " + number(r.Filtered) + " more have no output: filtered, or dropped)"
+		}
+		return text
+	})
+	if len(all) == 0 {
+		return nil
+	}
+	return []string{"Passed on: " + some(all)}
+}

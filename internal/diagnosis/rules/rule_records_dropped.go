@@ -1,0 +1,52 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+var recordsDropped = &rule{
+	name:     "records-dropped",
+	title:    "An application loses records",
+	severity: warning,
+	kind:     finding.Damage,
+	cause:    "records-dropped",
+	needs:    traffic.Messages,
+	follows:  slices.Concat([]*rule{mixedFormats, recordGivenUp}, writeFaults(), readFaults()),
+	doc: doc("A group has written an output for %v records, and commits %v in a row without one. Outputs are found by the keys, "+
+		"values and ids that they share with their inputs, and are missing after %v and twice their longest delay. "+
+		"It is a notice if records are missing here and there, and no finding if they always were, as with a filter.",
+		audit.LeastPassed, audit.LeastDropped, audit.OutputDue),
+	find: findRecordsDropped,
+}
+
+// dropping are the relays that certainly have no output for some records.
+var dropping = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
+	return where(relays.of(q), func(r *audit.Relay) bool { return r.Drop != 0 && q.seesAllOutput(r) })
+}}
+
+func findRecordsDropped(q *inquiry) {
+	for _, r := range dropping.of(q) {
+		all := slices.Concat(byTopic(r.Dropped)...)
+		f := q.ofRelay(r, all, "%s dropped %s of %s: they are committed, but missing in %s",
+			groupName(r.Group), count(total(all, damaged.records), "record"), quoted(r.Input.Name), quoted(r.Output.Name))
+		f.say("It wrote an output for %s, but sent none for these", count(r.Passed, "other record"))
+		switch r.Drop {
+		case audit.Onward:
+			f.say("Their output stopped at %s, while it went on reading", clock(f.First))
+		case audit.ForAWhile:
+			f.say("It received them from %s to %s, and later ones have an output again", clock(f.First), clock(f.Last))
+		case audit.Wholly:
+			f.say("Whole partitions have no output, so look at the member that has them, and at how it chooses the partition to write to")
+		case audit.AtAnEnd:
+			f.Cause = commitBeforeWork.cause
+			f.say("They are the last ones that a consumer got before it ended, jumped or lost the partition, so it commits before its work")
+		case audit.Lately:
+			f.Severity = notice
+			f.say("Up to %s, each record had an output. A filter can have met other records since", clock(f.First))
+		}
+	}
+}
