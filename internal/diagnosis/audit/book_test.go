@@ -91,3 +91,18 @@ func TestMemory(t *testing.T) {
 		t.Errorf("totals: %+v", book.Totals)
 	}
 }
+
+func TestRelaysOfLongTraffic(t *testing.T) {
+	book := play(t, audit.DefaultMemory, `
+		app join billing assigned=orders/0
+		repeat 100 every 1s
+			write orders/0 n=500 key=null value=id%d
+			app fetch orders/0
+			app commit orders/0
+			app produce bills/0 n=500 key=null value=id%d
+		end`)
+	// The first journal has 40 rounds, and the second one the last 20.
+	if all := book.Relays(); len(all) != 1 || all[0].Passed != 60*500 || all[0].Drop != 0 || !book.RelaysSampled {
+		t.Errorf("got %+v, sampled %v", all[0], book.RelaysSampled)
+	}
+}

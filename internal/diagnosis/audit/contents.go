@@ -293,7 +293,7 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		// Records with recurring contents can have the same timestamp by chance.
 		known.common = true
 		known.retract()
-		if !inBatch && !b.Transactional {
+		if (!inBatch || !isSame) && !b.Transactional {
 			l.own().Rewritten.add(known, l, here, b, x)
 		}
 	case !known.common && !b.Transactional: // an aborted transaction is repeated

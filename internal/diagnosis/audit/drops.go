@@ -17,6 +17,7 @@ const (
 	ForAWhile                 // all between two records
 	Wholly                    // all of some partitions
 	AtAnEnd                   // the last ones that a consumer got before it ended or lost their partition
+	Aborted                   // those whose outputs were in aborted transactions
 	Lately                    // some here and there, but none at first
 	drops
 )
@@ -44,6 +45,8 @@ type gap struct {
 func (g *gap) pattern() Drop {
 	last := g.records[len(g.records)-1].stream
 	switch {
+	case g.records[0].aborted:
+		return Aborted
 	case g.after != nil && g.after.stream != last:
 		return AtAnEnd
 	case len(g.records) < LeastDropped:
@@ -71,6 +74,8 @@ func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 	switch {
 	case missing == nil, t.disguised(strays, missing[0].At)*noise > len(missing):
 		return
+	case sizes[Aborted] == len(missing):
+		t.Drop = Aborted
 	case t.filtersKeys(missing):
 	case isSolid:
 		t.Drop = Drop(slices.Index(sizes[:], slices.Max(sizes[:])))
@@ -129,10 +134,14 @@ func (b *Book) gapsOf(t *tally) (all []*gap) {
 // isCertain reports whether the outputs for a gap cannot be elsewhere, earlier or later.
 func (b *Book) isCertain(t *tally, g *gap) bool {
 	first, due := g.records[0], OutputDue+2*t.longest
-	if g.pattern() == AtAnEnd {
+	switch {
+	case g.pattern() == AtAnEnd:
 		due = OutputDue
-	} else if g.before == nil && g.after != nil {
+	case g.after == nil:
+	case g.before == nil:
 		return false // a program can pass over what it has done before its start
+	default: // later records have overtaken them
+		due = Prompt + 2*t.longest
 	}
 	during := model.Period{From: first.At, To: g.records[len(g.records)-1].At.Add(t.longest)}
 	isHidden := func(c *model.Client) bool { return b.journal.opaque[c] || !b.sawAll(c, during) }

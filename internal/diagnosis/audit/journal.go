@@ -39,11 +39,14 @@ type input struct {
 	stream *stream
 }
 
-// output is one attempt to write a record. Its offset is negative unless the record was stored outside of a transaction.
+// output is one attempt to write a record. Its offset is negative unless the record was stored.
 type output struct {
 	passage
-	log *Log
+	log           *Log
+	transactional bool
 }
+
+func (o *output) isAborted() bool { return o.transactional && o.log.aborted.Has(o.offset) }
 
 // noteInput adds a batch that a consumer has got, and that some bytes begin with.
 func (b *Book) noteInput(s *stream, h *record.Batch, data []byte, x *exchange) {
@@ -70,10 +73,10 @@ func (b *Book) noteOutput(l *Log, h *record.Batch, data []byte, base int64, x *e
 	}
 	b.walk(h, data, x, func(r *record.Record) {
 		offset := base + r.Offset - h.BaseOffset
-		if base < 0 || h.Transactional || !isOffset(offset) {
+		if base < 0 || !isOffset(offset) {
 			offset = -1
 		}
-		j.outputs = append(j.outputs, output{passage{imprintOf(r.Key, r.Value), x.start(), x.client, offset}, l})
+		j.outputs = append(j.outputs, output{passage{imprintOf(r.Key, r.Value), x.start(), x.client, offset}, l, h.Transactional})
 	})
 }
 

@@ -53,6 +53,8 @@ type Troubles struct {
 	Lookups Lookups
 	Aborted Damage // delivered, although their transaction was aborted
 	Late    Late
+	// Discarded are those that a consumer had got but left out of its last commit, and that the next one has jumped over.
+	Discarded Damage
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
@@ -193,6 +195,9 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 	r.Commits.moved = true
 	if !r.Position.Known() {
 		r.Began, r.IsNew = model.Value[int64]{V: offset, Seen: x.start()}, r.Commits.Offset.V < 0
+	}
+	if c := r.Commits.Offset; reason == ToEnd && s == nil && x.At.Sub(c.At) < commitDue {
+		r.own().Discarded.add(r.delivered.Within(Range{c.V, offset}), x.client, x.start())
 	}
 	switch {
 	case !r.anchored:

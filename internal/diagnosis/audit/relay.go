@@ -11,8 +11,10 @@ import (
 // Relay is the account of a group whose program writes a record for those that it receives from a topic.
 type Relay struct {
 	Group         *model.Group
-	Input, Output *Topic          // Output is that of its last record
+	Input, Output *Topic          // Output is that of its first record
 	Writers       []*model.Client // of the output
+	// Only has the number of deliveries with their only output in each topic.
+	Only map[*Topic]int64
 	// Passed are the records with an output, and Filtered the committed ones without one, if they look like the work of a filter.
 	Passed, Filtered int64
 	// Dropped are the other committed records without an output.
@@ -93,6 +95,9 @@ func (b *Book) Relays() []*Relay {
 func (r *Relay) join(o *Relay) {
 	r.Passed, r.Filtered = r.Passed+o.Passed, r.Filtered+o.Filtered
 	r.Drop, r.Former = cmp.Or(o.Drop, r.Drop), cmp.Or(r.Former, o.Former)
+	for topic, n := range o.Only {
+		r.Only[topic] += n
+	}
 	r.Dropped.join(o.Dropped)
 	r.Repeated.join(o.Repeated)
 	r.Reordered.join(o.Reordered)
@@ -123,7 +128,7 @@ type origin struct {
 }
 
 func newTally(key relayKey, serial int) *tally {
-	r := &Relay{Group: key.group, Input: key.input, Dropped: Damages{}, Repeated: Damages{}, Reordered: Damages{}}
+	r := &Relay{Group: key.group, Input: key.input, Only: map[*Topic]int64{}, Dropped: Damages{}, Repeated: Damages{}, Reordered: Damages{}}
 	return &tally{Relay: r, serial: serial, index: map[position]int{}}
 }
 
@@ -143,7 +148,7 @@ func (t *tally) add(in *traced, firsts map[origin]*tally) {
 		t.wrote(in, o)
 		result := origin{at, o.log.Topic, o.wording}
 		switch {
-		case o.offset < 0, o.log.Duplicated.Offsets.Has(o.offset), o.log.Lost.Offsets.Has(o.offset):
+		case o.offset < 0, o.transactional, o.log.Duplicated.Offsets.Has(o.offset), o.log.Lost.Offsets.Has(o.offset):
 			continue // the account of its log has it
 		case slices.Contains(topics, result.topic):
 			t.surplus++
@@ -167,7 +172,10 @@ func (t *tally) repeats(other *tally, o *output) {
 }
 
 func (t *tally) wrote(in *traced, o *output) {
-	t.Output, t.longest = o.log.Topic, max(t.longest, o.At.Sub(in.At))
+	if len(in.outputs) == 1 {
+		t.Only[o.log.Topic]++
+	}
+	t.Output, t.longest = cmp.Or(t.Output, o.log.Topic), max(t.longest, o.At.Sub(in.At))
 	t.isSplit = t.isSplit || in.client != o.client
 	if !slices.Contains(t.Writers, o.client) {
 		t.Writers = append(t.Writers, o.client)
@@ -200,7 +208,7 @@ func (t *tally) findDisorder() {
 		o := in.outputs[0]
 		key := lane{in.stream.reading.Log, o.log, in.key}
 		switch later := lowest[key]; {
-		case o.offset < 0, o.key != in.key, o.log.writes.epoch > 0:
+		case o.offset < 0, o.transactional, o.key != in.key, o.log.writes.epoch > 0:
 		case later != nil && later.offset > in.offset && later.outputs[0].offset < o.offset:
 			t.Reordered.add(o.log, &o.passage)
 		default:

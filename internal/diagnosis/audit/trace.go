@@ -15,6 +15,7 @@ type traced struct {
 	outputs []*output
 	// unclear reports that an output fits another record as well, or that nothing tells it from the others.
 	unclear bool
+	aborted bool // an output was
 	votes   int
 }
 
@@ -51,10 +52,13 @@ func (j *journal) trace() lineage {
 	}
 	for i := range j.outputs {
 		o := &j.outputs[i]
-		if t := hosts[o.client.Host].source(o); t != nil {
-			t.outputs = append(t.outputs, o)
-		} else {
+		switch t := hosts[o.client.Host].source(o); {
+		case t == nil:
 			all.strays[o.client] = append(all.strays[o.client], o)
+		case o.isAborted():
+			t.aborted = true
+		default:
+			t.outputs = append(t.outputs, o)
 		}
 	}
 	return all
@@ -76,12 +80,13 @@ func (index bearers) isRare(mark uint32) bool { return mark != 0 && len(index[ma
 func (index bearers) source(o *output) (best *traced) {
 	all := index.candidates(o)
 	for _, t := range all {
-		if best == nil || t.fitsBetter(best) {
+		isChance := t.votes == 1 && o.At.Sub(t.At) > Prompt // as with the counters of two programs
+		if !isChance && (best == nil || t.fitsBetter(best)) {
 			best = t
 		}
 	}
 	for _, t := range all {
-		if t.votes == best.votes && !t.isSame(best) {
+		if best != nil && t.votes == best.votes && !t.isSame(best) {
 			t.unclear, best.unclear = true, true
 		}
 	}
@@ -112,7 +117,7 @@ func (index bearers) candidates(o *output) (all []*traced) {
 
 // affinity returns the votes for what an input has in common with an output, but also with many others.
 func (t *traced) affinity(o *output) (votes int) {
-	if t.key == o.key {
+	if t.key == o.key && t.key != 0 {
 		votes++
 	}
 	if t.client == o.client {

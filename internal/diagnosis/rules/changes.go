@@ -233,7 +233,8 @@ func (q *inquiry) contrastBatch(f *entry) {
 // blameCodec replaces the cause of a consumer that fails, if it does so at the first batch with a codec.
 func (f *entry) blameCodec(before []audit.Batch, b *audit.Batch) {
 	isKnown := slices.ContainsFunc(before, func(o audit.Batch) bool { return o.Codec == b.Codec })
-	if isKnown || b.Codec == 0 || f.Cause != stuck.cause {
+	mayHaveFailed := slices.Contains([]string{stuck.cause, stalled.cause, noMembers.cause}, f.Cause)
+	if isKnown || b.Codec == 0 || !mayHaveFailed {
 		return
 	}
 	f.Cause = "missing-codec"
@@ -258,7 +259,7 @@ func differences(before []audit.Batch, b *audit.Batch) (all []string) {
 	if b.Transactional && none(func(o audit.Batch) bool { return o.Transactional }) {
 		all = append(all, "in a transaction")
 	}
-	if b.Writer != nil && none(func(o audit.Batch) bool { return o.Writer == b.Writer || o.Writer == nil }) {
+	if b.Writer != nil && none(func(o audit.Batch) bool { return o.Writer == nil || o.Writer.ID == b.Writer.ID }) {
 		all = append(all, "from "+clientName(b.Writer))
 	}
 	return all

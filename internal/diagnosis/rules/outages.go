@@ -105,7 +105,7 @@ func (q *inquiry) isNodeAt(n *model.Node, e *model.Endpoint) bool {
 func (q *outageSearch) addEndpoints() {
 	for _, e := range q.Endpoints() {
 		for _, o := range e.Outages {
-			if !e.Silent || o.Refusals.Count > 1 { // the capture can end before the response to one attempt
+			if !e.Silent || q.isSilenceOfNode(e, o) {
 				q.addOutage(&outage{Period: o.Period, node: q.NodeAt(e), endpoint: e, refusals: o.Refusals, icmp: o.ICMP})
 			}
 		}
@@ -118,6 +118,27 @@ func (q *outageSearch) addEndpoints() {
 		}
 	}
 }
+
+// isSilenceOfNode reports whether attempts to connect without a response show that their node was gone.
+func (q *inquiry) isSilenceOfNode(e *model.Endpoint, o *model.Outage) bool {
+	if o.Refusals.Count < 2 {
+		return false // the capture can end before the response to one attempt
+	}
+	if o.To.IsZero() || o.ICMP.Reason != "" {
+		return true
+	}
+	isSound := func(host string) bool { return ignoredAttempts.of(q)[host] < slowOpenings }
+	return o.Length(q.Now) >= leastAbsence && slices.ContainsFunc(e.RefusedHosts, isSound)
+}
+
+// ignoredAttempts has the number of attempts of each host that got no response from a broker that was working.
+var ignoredAttempts = &fact[map[string]int64]{func(q *inquiry) map[string]int64 {
+	all := map[string]int64{}
+	for _, p := range allPaths.of(q) {
+		all[p.Host.String()] += p.Ignored.Count
+	}
+	return all
+}}
 
 // hadPaused reports whether a node stood still until just before an absence, which broker-pauses then explains.
 func (q *outageSearch) hadPaused(n *model.Node, a *model.Absence) bool {

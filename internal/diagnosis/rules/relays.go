@@ -53,17 +53,26 @@ var brokersOf = &fact[map[string]int]{func(q *inquiry) map[string]int {
 // seesAllOutput reports whether the capture would show each record that a relay writes. One at a broker lacks those
 // that go to the others.
 func (q *inquiry) seesAllOutput(r *audit.Relay) bool {
-	isUnseen := func(p *model.Partition) bool {
-		return p.Topic == r.Output.Name && p.Leader.Known() && !q.hasServed(p.Leader.V)
-	}
 	hasOneBroker := func(c *model.Client) bool { return brokersOf.of(q)[c.Host] < 2 }
-	return len(q.Nodes()) == 1 || !slices.ContainsFunc(r.Writers, hasOneBroker) && !slices.ContainsFunc(q.Partitions(), isUnseen)
+	return len(q.Nodes()) == 1 || !slices.ContainsFunc(r.Writers, hasOneBroker) && !partlySeen.of(q)[r.Output.Name]
 }
 
-// hasServed reports whether the traffic has a connection to a broker.
-func (q *inquiry) hasServed(id int32) bool {
-	return slices.ContainsFunc(q.Endpoints(), func(e *model.Endpoint) bool { return q.NodeAt(e) == q.Node(id) })
-}
+// partlySeen has the topics with a leader to which the traffic has no connection.
+var partlySeen = &fact[map[string]bool]{func(q *inquiry) map[string]bool {
+	seen, all := map[*model.Node]bool{}, map[string]bool{}
+	for _, e := range q.Endpoints() {
+		seen[q.NodeAt(e)] = true
+	}
+	if len(q.Endpoints()) >= len(q.Nodes()) && seen[nil] {
+		return all // the brokers have names, whose addresses the traffic does not show
+	}
+	for _, p := range q.Partitions() {
+		if n := q.Node(p.Leader.V); n != nil && p.Leader.Known() && !seen[n] {
+			all[p.Topic] = true
+		}
+	}
+	return all
+}}
 
 // relaysProof returns a sentence with the records that have gone through programs, or nothing if there are none.
 func (q *inquiry) relaysProof() []string {

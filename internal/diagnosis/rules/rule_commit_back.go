@@ -13,6 +13,7 @@ var commitBack = &rule{
 	title:    "A commit goes back",
 	severity: warning,
 	cause:    "commit-goes-back",
+	follows:  []*rule{commitAhead},
 	needs:    traffic.Messages,
 	doc:      doc("A consumer commits a lower offset than the last one, although it has not gone back. It is a notice below %v times.", backCommits),
 	find:     findCommitBack,

@@ -30,10 +30,14 @@ var dropping = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
 
 func findRecordsDropped(q *inquiry) {
 	for _, r := range dropping.of(q) {
+		isCounted := func(l *audit.Log) bool { return l.Dropped.Records+l.Failed.Records > 0 }
+		if r.Drop == audit.Aborted && slices.ContainsFunc(topicLogs.of(q)[r.Output.Name], isCounted) {
+			continue // by records-aborted
+		}
 		all := slices.Concat(byTopic(r.Dropped)...)
 		f := q.ofRelay(r, all, "%s dropped %s of %s: they are committed, but missing in %s",
 			groupName(r.Group), count(total(all, damaged.records), "record"), quoted(r.Input.Name), quoted(r.Output.Name))
-		f.say("It wrote an output for %s, but sent none for these", count(r.Passed, "other record"))
+		f.say("It passed on %s, but not these", count(r.Passed, "other record"))
 		switch r.Drop {
 		case audit.Onward:
 			f.say("Their output stopped at %s, while it went on reading", clock(f.First))
@@ -44,6 +48,9 @@ func findRecordsDropped(q *inquiry) {
 		case audit.AtAnEnd:
 			f.Cause = commitBeforeWork.cause
 			f.say("They are the last ones that a consumer got before it ended, jumped or lost the partition, so it commits before its work")
+		case audit.Aborted:
+			f.Cause = "abort-without-rewind"
+			f.say("Their outputs were in aborted transactions, and were not written again")
 		case audit.Lately:
 			f.Severity = notice
 			f.say("Up to %s, each record had an output. A filter can have met other records since", clock(f.First))

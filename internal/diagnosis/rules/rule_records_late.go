@@ -64,13 +64,22 @@ func findRecordsLate(q *inquiry) {
 			f.Cause = "long-transactions"
 			f.say("It reads only committed records, and a transaction was open for %s", duration(held))
 		} else if n := total(all, func(d damaged) int64 { return d.late().Upstream }); boundShare.reached(n, total(all, damaged.records)) {
-			f.blameWriter(all[0].log)
+			f.blameUpstream(all)
 		}
 	}
 }
 
-// blameWriter makes a finding about late records one about their way into the log.
-func (f *entry) blameWriter(l *audit.Log) {
+// blameUpstream makes a finding about late records one about their way into the log.
+func (f *entry) blameUpstream(all []damaged) {
+	l := all[0].log
+	if l.Late.Records == 0 && l.WasPrompt(all[0].Offsets[0].From) {
+		f.Text, f.Cause = f.Text+": the high watermark stood still", recordsInvisible.cause
+		f.say("They were acknowledged at once, and the consumer was waiting, but a follower in sync had not copied them")
+		if f.silence >= lastingDelay {
+			f.Severity = warning
+		}
+		return
+	}
 	f.Cause = "writes-late"
 	f.say("The consumer is not slow: the records were already late when they became visible, so the time was in the producer or the cluster")
 	if c := l.Partition.LastWriter(); c != nil {

@@ -24,7 +24,7 @@ var recordsRewritten = &rule{
 	cause:    "records-rewritten",
 	needs:    traffic.Messages,
 	follows:  slices.Concat([]*rule{recordsLoop, recordsReread, groupRenamed}, writeFaults(), readFaults()),
-	doc: doc("At least %v records of a partition have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
+	doc: doc("At least %v records of a topic have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
 		"originals, and %v of all different records are newer than the first of them. It is a notice unless the only producer does that "+
 		"%v times, because a program that starts again can count from the beginning. It is a warning in any order "+
 		"if another client has written the originals. Neither applies to a host that reads several topics. "+
@@ -49,7 +49,7 @@ func findRecordsRewritten(q *inquiry) {
 			continue
 		case len(copies) > 0:
 			f = q.writtenByTwo(all, copies[0])
-		case len(replays) > 0:
+		case total(replays, damaged.records) >= leastRewritten:
 			f = q.replayed(all, replays[0].log)
 		case areRare(all):
 			f = q.damage(all, "%s stored again in %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
@@ -98,7 +98,7 @@ var inputsAt = &fact[map[string]int]{func(q *inquiry) map[string]int {
 func (q *inquiry) replayed(all []damaged, l *audit.Log) *entry {
 	f := q.damage(all, "%s written again to %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
 	f.say("They repeat the keys and values of earlier records in the same order, between new ones")
-	f.say("The application has sent them, and not a retry of its library; consumers get all copies")
+	f.say("The application has sent them again, or a library that renews the timestamps of retries; consumers get all copies")
 	if l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
 		f.Severity, f.tentative = notice, true
 	}
@@ -133,5 +133,5 @@ func isCopied(d damaged) bool {
 
 func isReplay(d damaged) bool {
 	since, all := d.log.Novel()
-	return d.Records >= leastRewritten && rewrittenOrder.reached(d.log.Rewritten.InOrder, d.Records) && rewrittenNovel.reached(since, all)
+	return rewrittenOrder.reached(d.log.Rewritten.InOrder, d.Records) && rewrittenNovel.reached(since, all)
 }

@@ -17,8 +17,9 @@ var recordsSkipped = &rule{
 	cause:    "consumer-seeks",
 	needs:    traffic.Messages,
 	follows:  slices.Concat([]*rule{offsetReset, commitAhead, recordsLost, topicRecreated, wrongTimestamps}, readFaults()),
-	doc: doc("The position of a group passes offsets that were never delivered to it. It is a warning if the consumer or a tool " +
-		"has chosen that, and a notice for a consumer without a known group that goes to the end."),
+	doc: doc("The position of a group passes offsets that were never delivered to it. It is a warning if the consumer or a tool "+
+		"has chosen that, and a notice for a consumer without a known group that goes to the end. It is also a warning to jump over "+
+		"%v records that the last consumer had fetched but not committed.", manyReread),
 	find: findRecordsSkipped,
 }
 
@@ -47,6 +48,7 @@ func jumps() []jump {
 
 func findRecordsSkipped(q *inquiry) {
 	for _, same := range readings.of(q) {
+		skippedFetched(q, same)
 		sums := map[audit.Reason]int64{}
 		all := damagedReadings(same, func(r *audit.Reading) (sum audit.Damage) {
 			for reason, d := range r.Skipped() {
@@ -73,6 +75,17 @@ func findRecordsSkipped(q *inquiry) {
 		} else if why[0].chosen {
 			f.Severity = warning
 		}
+	}
+}
+
+// skippedFetched adds the records that a library has fetched ahead, and that the next consumer has left out.
+func skippedFetched(q *inquiry, same []*audit.Reading) {
+	all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Discarded })
+	if n := total(all, damaged.records); n >= manyReread {
+		f := q.damage(all, "%s skipped at least %s of %s", readerOf(all[0].reading), count(n, "uncommitted record"), damagedPlaces(all))
+		f.Severity = warning
+		f.say("A consumer had fetched them, but its last commit left them out, so they seem to be unprocessed")
+		f.say("The next one looked up the latest offset, and sought to the end instead of that commit")
 	}
 }
 

@@ -64,7 +64,7 @@ func (q *inquiry) addUnopened(r route) bool {
 	f := q.onRoute(hosts, v, "new connections %s do not open", q.along(hosts, timing.FromClient))
 	f.outage, f.apart = r.outage(v), !slices.ContainsFunc(r, q.dropsMuch)
 	if ignored.Count > 0 {
-		f.say("%s to connect got no response for seconds, while open connections were served", count(ignored.Count, "attempt"))
+		f.say("%s to connect got no response to the SYN for seconds, while open connections were served", count(ignored.Count, "attempt"))
 	}
 	if i := slices.IndexFunc(r, func(p *timing.Path) bool { return p.Rejected.Count > 0 }); i >= 0 {
 		f.Cause = "no-route"

@@ -71,6 +71,10 @@ func findStalled(q *inquiry) {
 		}
 		if r := q.readingOf(u); r != nil && isDropped(r) {
 			f.sayDropped(r.Group)
+		} else if u.Owner == nil && q.hasGone(r) {
+			f.Cause = "member-died"
+			f.say("%s read that partition until %s. Its connection has ended, and no member has taken over, as during a long session timeout",
+				capital(clientName(r.Client)), clock(r.Fetched()))
 		} else if r == nil || !q.explainCommits(f, r) {
 			f.sayOwner(u.Owner)
 		} else if 2*(u.Delivered.V-offset) > lagOf(u) {
@@ -83,6 +87,11 @@ func findStalled(q *inquiry) {
 		}
 		q.seeLag(f, u.Group)
 	}
+}
+
+// hasGone reports whether the consumer of a reading, which may be nil, has closed its connection and long been silent.
+func (q *inquiry) hasGone(r *audit.Reading) bool {
+	return r != nil && !r.IsConnected() && q.Now.Sub(r.Client.Work.Last) >= stallTime
 }
 
 // sayOwner adds the member that has a stalled partition, which may be nil.

@@ -61,6 +61,9 @@ func (q *inquiry) addClosed(e *model.Endpoint, all []model.Unanswered) {
 	}
 	f := q.add(v, client, "%s closed a connection of %s %s, %s", q.endpointName(e), clientName(client), when, times(v.Count))
 	f.on(e.Subject()).say("The client was waiting for %s", apisOf(all))
+	if n := len(where(all, func(u model.Unanswered) bool { return u.Reset })); n > 0 {
+		f.say("%s ended with a TCP reset (RST)", count(n, "connection"))
+	}
 	f.Cause = "connection-closed"
 	if v.Count < leastClosed {
 		f.Severity = notice
@@ -139,6 +142,9 @@ func (q *inquiry) leftWaiting(e *model.Endpoint, ignored []model.Unanswered) []m
 
 func isTurnedAway(u model.Unanswered) bool {
 	isFirst := u.API == "ApiVersions" && u.Unserved
+	if u.Client.ByBroker >= leastClosed {
+		return false // a limit does not reset the connections that work
+	}
 	return isFirst && u.ClosedBy == capture.Broker && !hasUnknownHeader(u)
 }
 

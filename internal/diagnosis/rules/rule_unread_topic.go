@@ -43,11 +43,39 @@ func findUnreadTopic(q *inquiry) {
 			continue
 		}
 		idle := where(waiting, func(r *audit.Reading) bool { return isIdleDuring(q, r, f) || q.hasLeft(f, r) })
-		if len(idle) > 0 {
+		if r := divertedFrom(q, f); r != nil {
+			diverted(q, f, r)
+		} else if len(idle) > 0 {
 			misdirected(q, f, idle)
 		} else if f == uses.of(q)[f.Topic.Name].flows[0] {
 			leftOutOfFamily(q, f)
 		}
+	}
+}
+
+// divertedFrom returns a relay whose writer has a flow in place of the first output, which consumers still wait for, or nil.
+func divertedFrom(q *inquiry, flow *audit.Flow) *audit.Relay {
+	for _, r := range relays.of(q) {
+		use := uses.of(q)[r.Output.Name]
+		goesOn := func(f *audit.Flow) bool { return f.Client == flow.Client && f.Last.Sub(flow.First) > atOnce }
+		waits := func(o *audit.Reading) bool { return o.Fetched().Sub(flow.First) >= waitingNoticeTime }
+		isInstead := r.Only[flow.Topic] >= audit.LeastPassed && !slices.ContainsFunc(use.flows, goesOn)
+		if isInstead && slices.Contains(r.Writers, flow.Client) && slices.ContainsFunc(use.readings, waits) {
+			return r
+		}
+	}
+	return nil
+}
+
+func diverted(q *inquiry, flow *audit.Flow, r *audit.Relay) {
+	f := q.add(&flow.Evidence, flow.Client, "%s of %s are missing in %s: %s writes them to %s, which nobody reads",
+		count(r.Only[flow.Topic], "record"), quoted(r.Input.Name), quoted(r.Output.Name), clientName(flow.Client), quoted(flow.Topic.Name))
+	f.Cause, f.Subject.Topic = "output-diverted", r.Output.Name
+	f.in(r.Group).say("%s passed the earlier ones on to %s. Since %s, this client has written nothing there",
+		capital(groupName(r.Group)), quoted(r.Output.Name), clock(flow.First))
+	if !seesAllHosts.of(q) {
+		f.Severity = notice
+		f.say("A consumer elsewhere may read the records")
 	}
 }
 

@@ -192,7 +192,8 @@ func (f *Flow) writes(x *exchange, gap time.Duration, t *Totals) (isFresh bool) 
 	if f.Work.Busy-x.conn.busy < age/4 {
 		gap = max(gap, model.Elapsed(x.conn.last, x.At))
 	}
-	isHeld := age >= LeastHeld && age < gap+freshWithin
+	isConnecting := x.conn.busy == 0 && model.Elapsed(x.Exchange.Conn.First, x.At) < age
+	isHeld := age >= LeastHeld && age < gap+freshWithin && !isConnecting
 	f.Lingered.sample(age, isHeld && !x.conn.isThrottled(x.At), x.end)
 	return age < x.transit.ToClient+reaction
 }
