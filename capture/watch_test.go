@@ -105,3 +105,20 @@ func TestPipelinedLatencyIncludesThePath(t *testing.T) {
 		t.Errorf("%d exchanges", stats.Exchanges)
 	}
 }
+
+func TestBlockedRequestBehindAnotherOne(t *testing.T) {
+	r := &synth.Recorder{Path: &synth.Path{}}
+	conn := r.Dial("10.0.0.5:40000", "10.0.0.9:9092")
+	request := func(id byte) []byte { return []byte{0, 0, 0, 11, 0, 18, 0, 0, 0, 0, 0, id, 0, 1, 'a'} } // ApiVersions v0
+	response := func(id byte) []byte { return []byte{0, 0, 0, 10, 0, 0, 0, id, 0, 0, 0, 0, 0, 0} }
+	conn.Send(synth.Client, request(1))
+	conn.Send(synth.Client, request(2)[:6])
+	conn.Block(synth.Broker, time.Second)
+	conn.Send(synth.Broker, response(1))
+	conn.Block(synth.Broker, 30*time.Millisecond)
+	conn.Send(synth.Client, request(2)[6:])
+	conn.Send(synth.Broker, response(2))
+	if got, _, _ := observed(r); got.Broker.Round(time.Millisecond) != 30*time.Millisecond {
+		t.Errorf("%+v", got)
+	}
+}

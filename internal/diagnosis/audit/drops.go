@@ -162,7 +162,9 @@ func (t *tally) filtersKeys(missing []*traced) bool {
 			blocked[in.key] = true
 		}
 	}
-	return repeats == 0 && len(blocked) <= fewKeys || repeats == len(missing) && int64(len(passing)) >= t.Passed
+	blocksFew := repeats == 0 && len(blocked) <= fewKeys
+	passesFirst := repeats == len(missing) && int64(len(passing)) >= t.Passed
+	return blocksFew || passesFirst
 }
 
 // beganToFilter reports whether too many of the first records have passed for a filter that leaves out some of the others.

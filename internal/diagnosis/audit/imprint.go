@@ -13,7 +13,7 @@ const (
 
 // imprint is what can remain of a record when a program makes another one from it. It has only hashes.
 type imprint struct {
-	key uint32 // 0 without a key
+	key, value uint32 // 0 for none
 	// wording is the key and the value without its words with digits, in which two results for one input can differ.
 	wording uint32
 	// marks are the key, the value, and their first words with digits, such as ids and times. The rest is 0.
@@ -21,9 +21,9 @@ type imprint struct {
 }
 
 func imprintOf(key, value []byte) (p imprint) {
-	p.key = crc32.ChecksumIEEE(key)
+	p.key, p.value = crc32.ChecksumIEEE(key), crc32.ChecksumIEEE(value)
 	p.mark(p.key)
-	p.mark(crc32.ChecksumIEEE(value))
+	p.mark(p.value)
 	p.scan(key)
 	p.wording = p.key
 	p.scan(value)

@@ -42,11 +42,20 @@ type input struct {
 // output is one attempt to write a record. Its offset is negative unless the record was stored.
 type output struct {
 	passage
-	log           *Log
-	transactional bool
+	log         *Log
+	transaction *transaction // nil for none
+	epoch       int16        // of its producer
 }
 
-func (o *output) isAborted() bool { return o.transactional && o.log.aborted.Has(o.offset) }
+func (o *output) isAborted() bool { return o.transaction != nil && o.log.aborted.Has(o.offset) }
+
+// isFinal reports whether all consumers get the record. A producer that starts again has a new epoch, and aborts what was open.
+func (o *output) isFinal() bool {
+	if t := o.transaction; t != nil && (!t.isCommitted || t.epoch != o.epoch) {
+		return false
+	}
+	return o.offset >= 0
+}
 
 // noteInput adds a batch that a consumer has got, and that some bytes begin with.
 func (b *Book) noteInput(s *stream, h *record.Batch, data []byte, x *exchange) {
@@ -71,12 +80,16 @@ func (b *Book) noteOutput(l *Log, h *record.Batch, data []byte, base int64, x *e
 	if len(j.inputs) == 0 || !j.hosts[x.client.Host] {
 		return
 	}
+	var t *transaction
+	if h.Transactional && base >= 0 {
+		t = b.transaction(h.ProducerID)
+	}
 	b.walk(h, data, x, func(r *record.Record) {
 		offset := base + r.Offset - h.BaseOffset
 		if base < 0 || !isOffset(offset) {
 			offset = -1
 		}
-		j.outputs = append(j.outputs, output{passage{imprintOf(r.Key, r.Value), x.start(), x.client, offset}, l, h.Transactional})
+		j.outputs = append(j.outputs, output{passage{imprintOf(r.Key, r.Value), x.start(), x.client, offset}, l, t, h.ProducerEpoch})
 	})
 }
 

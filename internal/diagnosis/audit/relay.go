@@ -25,6 +25,8 @@ type Relay struct {
 	Former   *model.Group
 	// Reordered are the outputs that follow that of a later record with the same key.
 	Reordered Damages
+	// Altered is the first output with another value than its input, after at least LeastPassed exact copies.
+	Altered model.Seen
 }
 
 // Damages is one kind of damage in several logs.
@@ -98,6 +100,7 @@ func (r *Relay) join(o *Relay) {
 	for topic, n := range o.Only {
 		r.Only[topic] += n
 	}
+	r.Altered = cmp.Or(o.Altered, r.Altered)
 	r.Dropped.join(o.Dropped)
 	r.Repeated.join(o.Repeated)
 	r.Reordered.join(o.Reordered)
@@ -109,6 +112,7 @@ type tally struct {
 	serial  int
 	records []*traced // in the order of their first deliveries; the first delivery with an output, or else the last one
 	index   map[position]int
+	copies  int           // outputs with the value of their input, before any other one; negative after that
 	surplus int64         // outputs beyond one in each topic for a delivery
 	longest time.Duration // from a delivery to its output
 	isSplit bool          // a consumer has another client id than its producer
@@ -148,7 +152,7 @@ func (t *tally) add(in *traced, firsts map[origin]*tally) {
 		t.wrote(in, o)
 		result := origin{at, o.log.Topic, o.wording}
 		switch {
-		case o.offset < 0, o.transactional, o.log.Duplicated.Offsets.Has(o.offset), o.log.Lost.Offsets.Has(o.offset):
+		case !o.isFinal(), o.log.Duplicated.Offsets.Has(o.offset), o.log.Lost.Offsets.Has(o.offset):
 			continue // the account of its log has it
 		case slices.Contains(topics, result.topic):
 			t.surplus++
@@ -176,6 +180,15 @@ func (t *tally) wrote(in *traced, o *output) {
 		t.Only[o.log.Topic]++
 	}
 	t.Output, t.longest = cmp.Or(t.Output, o.log.Topic), max(t.longest, o.At.Sub(in.At))
+	switch {
+	case t.copies < 0, o.log.Topic != t.Output:
+	case in.value == o.value:
+		t.copies++
+	case t.copies >= LeastPassed:
+		t.copies, t.Altered = -1, o.Seen
+	default:
+		t.copies = -1
+	}
 	t.isSplit = t.isSplit || in.client != o.client
 	if !slices.Contains(t.Writers, o.client) {
 		t.Writers = append(t.Writers, o.client)
@@ -208,7 +221,7 @@ func (t *tally) findDisorder() {
 		o := in.outputs[0]
 		key := lane{in.stream.reading.Log, o.log, in.key}
 		switch later := lowest[key]; {
-		case o.offset < 0, o.transactional, o.key != in.key, o.log.writes.epoch > 0:
+		case !o.isFinal(), o.key != in.key, o.log.writes.epoch > 0:
 		case later != nil && later.offset > in.offset && later.outputs[0].offset < o.offset:
 			t.Reordered.add(o.log, &o.passage)
 		default:

@@ -13,6 +13,9 @@ type transaction struct {
 	began   time.Time
 	written map[*Log]Ranges
 	commits map[*Reading]int64
+
+	isCommitted bool
+	epoch       int16 // of its producer at that time
 }
 
 // ending is how a transaction has ended.
@@ -61,6 +64,8 @@ func (b *Book) endTransaction(x *exchange) {
 		how = committed
 	}
 	t := b.transaction(producer)
+	t.isCommitted = how == committed && b.sawAll(x.client, model.Period{From: t.began, To: x.end.At})
+	t.epoch = int16(request.Get("ProducerEpoch").Int())
 	t.end(b, how, x)
 	b.transactions.Remove(t)
 }

@@ -59,6 +59,7 @@ type Partition struct {
 	replyTo   int64 // the serial of the last exchange with a reply for it
 	reply     int32 // its index in the partitions of that response
 	isJoined  bool  // its writers and readers are known to mean the same partition; see twins
+	matches   uint8 // see leastMatches
 	obsolete  bool  // another Partition has taken its place
 }
 

@@ -30,6 +30,9 @@ type twin struct{ written, read *Partition }
 // maxSightings is the number of batches that are compared.
 const maxSightings = 4096
 
+// leastMatches is the number of batches after which a partition that is written and read in the same form has no twin.
+const leastMatches = 200
+
 // meets notes a new partition.
 func (t *twins) meets(p *Partition) {
 	isID := MayBeID(p.Topic)
@@ -74,8 +77,9 @@ func (c *Cluster) joinTwins() {
 	for _, t := range c.twins.found {
 		w, r := t.written, t.read
 		switch {
-		case w == r:
-			w.isJoined = true
+		case w == r: // another consumer can still use the other form
+			w.matches++
+			w.isJoined = w.isJoined || w.matches >= leastMatches
 		case !w.Kept(), !r.Kept(), MayBeID(w.Topic) == MayBeID(r.Topic):
 		case MayBeID(w.Topic):
 			c.rename(w, r.Topic)

@@ -49,19 +49,33 @@ func (q *inquiry) sayFall(f *entry, r route, during *model.Evidence) (fell bool)
 		if w == nil {
 			continue // it was evicted
 		}
-		s := w.Gated.Worst()
-		isBound := s.Count >= boundRequests && boundShare.reached(int64(s.Total), int64(s.Span()))
-		rest := w.Work.Span() - s.Span()
-		if !isBound || min(rest, s.Span()) < queueTime {
-			continue // it has time to spare, or no rate to compare with
-		}
-		usual, now := float64(w.Gated.Otherwise().N)/rest.Seconds(), float64(s.N)/s.Span().Seconds()
-		if usual >= leastFall*now && timing.Overlap(periodOf(&s.Evidence), periodOf(during)) {
+		if usual, now := q.ratesAround(w, during); now > 0 && usual >= leastFall*now {
 			f.say("%s waits for each response, so its rate fell from %s to %s records/s", capital(clientName(c)), perSecond(usual), perSecond(now))
 			fell = true
 		}
 	}
 	return fell
+}
+
+// ratesAround returns the usual rate of a producer and that during some evidence, if it has only waited then, or else zeros.
+func (q *inquiry) ratesAround(w *timing.Flow, during *model.Evidence) (usual, now float64) {
+	s := w.Gated.Worst()
+	isBound := s.Count >= boundRequests && boundShare.reached(int64(s.Total), int64(s.Span()))
+	rest := w.Work.Span() - s.Span()
+	if isBound && min(rest, s.Span()) >= queueTime && timing.Overlap(periodOf(&s.Evidence), periodOf(during)) {
+		return float64(w.Gated.Otherwise().N) / rest.Seconds(), float64(s.N) / s.Span().Seconds()
+	}
+	// If only one of its brokers is slow, a few of its requests take most of its time.
+	isSerial := boundShare.reached(int64(w.Work.Busy), int64(w.Work.Latency))
+	if !isSerial || !boundShare.reached(int64(w.Work.Busy), int64(during.Span())) {
+		return 0, 0
+	}
+	for _, flow := range clientFlows.of(q)[w.Client] {
+		if rate, _ := flow.Steps(); rate.At.Sub(during.First).Abs() <= changeAfter {
+			return rate.From, rate.To
+		}
+	}
+	return 0, 0
 }
 
 // sendsLate reports whether the records of a producer get older and older, while it waits for responses.

@@ -116,6 +116,10 @@ func recordChanges(q *inquiry) (all []change) {
 			all = append(all, change{Seen: c.Set.Seen, text: text, group: g.Name})
 		}
 	}
+	for _, r := range where(relays.of(q), func(r *audit.Relay) bool { return r.Altered.Known() }) {
+		text := fmt.Sprintf("%s began to change the values that it copies to %s", groupName(r.Group), quoted(r.Output.Name))
+		all = append(all, change{Seen: r.Altered, text: text, topic: r.Output.Name})
+	}
 	for _, t := range q.report.book.Topics() {
 		if t.Replaced.Known() && t.IsBack() {
 			all = append(all, change{Seen: t.Replaced, text: "topic " + quoted(t.Name) + " was created again", topic: t.Name})

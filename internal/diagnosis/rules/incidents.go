@@ -138,6 +138,9 @@ func (c *causes) sibling(f *entry) *entry {
 	} else if x != nil && x.Topic != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, error: x.Error, topic: x.Topic})
 	}
+	if f.rule == unknownTopic && f.Subject.Topic != "" { // by its name or its id, in any request
+		keys = append(keys, kinship{rule: f.rule, topic: f.Subject.Topic})
+	}
 	for _, key := range keys {
 		first := c.kin[key]
 		if first != nil && !f.First.After(first.Last.Add(changeAfter)) && !first.First.After(f.Last.Add(changeAfter)) {

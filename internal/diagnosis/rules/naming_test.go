@@ -17,6 +17,8 @@ func TestNamingCoversAllPartitionsOfATopic(t *testing.T) {
 	cases, err := scenes.Parse(t.Name(), `scene One partition shows the name of an id
 		app fetch orders/1 version=13 error=TOPIC_AUTHORIZATION_FAILED
 		writer produce orders/0 version=9
+		other fetch orders/0 version=12
+		writer produce orders/0 version=9
 		app fetch orders/0 version=13
 		app fetch orders/0 version=13
 	case

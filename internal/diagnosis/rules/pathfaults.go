@@ -17,19 +17,37 @@ func (q *inquiry) wasInNetwork(addr netip.AddrPort, during model.Period) bool {
 
 var faultyPeriods = &fact[map[netip.AddrPort][]model.Period]{func(q *inquiry) map[netip.AddrPort][]model.Period {
 	all := map[netip.AddrPort][]model.Period{}
-	for _, p := range allPaths.of(q) {
-		if slices.ContainsFunc(p.Clients, func(c *model.Client) bool { return !c.IsNode }) || fetcherOn(p) == nil {
-			all[p.Broker] = append(all[p.Broker], faultsOf(p)...)
+	isOfClients := func(p *timing.Path) bool {
+		return slices.ContainsFunc(p.Clients, func(c *model.Client) bool { return !c.IsNode }) || fetcherOn(p) == nil
+	}
+	for _, ofHost := range groupBy(where(allPaths.of(q), isOfClients), pathHost) {
+		shared := stallsOfHost(ofHost)
+		for _, p := range ofHost {
+			all[p.Broker] = append(append(all[p.Broker], faultsOf(p)...), shared...)
 		}
 	}
 	return all
 }}
 
-// faultsOf returns the times in which a path had stalls, loss or a queue.
-func faultsOf(p *timing.Path) (all []model.Period) {
-	for _, s := range p.Stalls {
-		all = append(all, model.Period{From: s.From, To: s.To})
+// stallsOfHost returns the stalls on the paths of a host, if several have some. The fault is then near the host, and also
+// holds up the responses on paths where it has nothing to send again.
+func stallsOfHost(paths []*timing.Path) (all []model.Period) {
+	const most = 8 // so that the time stays linear
+	stalled := where(paths, func(p *timing.Path) bool { return len(p.Stalls) > 0 })
+	if len(stalled) < 2 {
+		return nil
 	}
+	for _, p := range stalled[:min(len(stalled), most)] {
+		all = append(all, each(p.Stalls, stallPeriod)...)
+	}
+	return all
+}
+
+func stallPeriod(s *timing.Stall) model.Period { return model.Period{From: s.From, To: s.To} }
+
+// faultsOf returns the times in which a path had stalls, loss or a queue.
+func faultsOf(p *timing.Path) []model.Period {
+	all := each(p.Stalls, stallPeriod)
 	if l := p.Loss(); isLossy(p) {
 		all = append(all, model.Period{From: l.First.Add(-lossMargin), To: l.Last.Add(lossMargin)})
 	}
@@ -75,7 +93,7 @@ func (q *inquiry) wasCutOff(c *model.Client, during model.Period) bool {
 
 // wasCutOffFrom reports whether nothing got through on a connection of an application to a broker during a period.
 func (q *inquiry) wasCutOffFrom(addr netip.AddrPort, during model.Period) bool {
-	overlaps := func(s *timing.Stall) bool { return timing.Overlap(model.Period{From: s.From, To: s.To}, during) }
+	overlaps := func(s *timing.Stall) bool { return timing.Overlap(stallPeriod(s), during) }
 	return slices.ContainsFunc(pathsTo.of(q)[addr], func(p *timing.Path) bool {
 		return fetcherOn(p) == nil && slices.ContainsFunc(q.outagesOn(p), overlaps)
 	})
@@ -85,7 +103,7 @@ var clientStalls = &fact[map[*model.Client][]model.Period]{func(q *inquiry) map[
 	all := map[*model.Client][]model.Period{}
 	for _, p := range allPaths.of(q) {
 		for _, s := range p.Stalls {
-			all[s.Client()] = append(all[s.Client()], model.Period{From: s.From, To: s.To})
+			all[s.Client()] = append(all[s.Client()], stallPeriod(s))
 		}
 	}
 	return all

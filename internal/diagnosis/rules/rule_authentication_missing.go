@@ -62,5 +62,5 @@ func lacksSASL(u model.Unanswered) bool {
 	case u.Client.IsNode, slices.ContainsFunc(u.Endpoint.Outages, stopped):
 		return false // nodes close connections when they start and stop
 	}
-	return u.ClosedBy == capture.Broker && u.Waited < dropsAtOnce
+	return u.ClosedBy == capture.Broker && u.Closed.Sub(u.At) < dropsAtOnce
 }

@@ -23,7 +23,7 @@ var idleMembers = &rule{
 	needs:    traffic.Messages,
 	asked:    aboutClients,
 	doc: doc("A member has no partition and no standby task for %v while its group has more members than partitions, or for %v otherwise. "+
-		"It is a notice from %v on, and if fewer than half of the members are spares.", idleWarningTime, unevenIdleTime, idleNoticeTime),
+		"It is a notice from %v on, and if one member is a spare, or fewer than half are.", idleWarningTime, unevenIdleTime, idleNoticeTime),
 	find: findIdleMembers,
 }
 
@@ -58,7 +58,7 @@ func findIdleMembers(q *inquiry) {
 		if partitions >= among {
 			f.Cause = "uneven-assignment"
 		}
-		if hasFewSpares := partitions < among && among < 2*partitions; hasFewSpares || idle(m) < long {
+		if hasFewSpares := partitions < among && among <= max(2*partitions-1, partitions+1); hasFewSpares || idle(m) < long {
 			f.Severity = notice
 		}
 	}

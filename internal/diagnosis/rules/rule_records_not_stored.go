@@ -62,6 +62,7 @@ func (q *inquiry) explainUnacknowledged(f *entry, refused audit.Unstored) {
 	switch refused.Records {
 	case 0:
 		f.say("They got no acknowledgement, and the log does not have them. %s", lost)
+		f.say("More can have expired in the producer without being sent, which only its log shows")
 	case f.Records:
 		f.say("The broker refused them with %s. %s", refused.Error, lost)
 		f.admits = func(cause *entry) bool { return cause.failure == nil || cause.failure.Error == refused.Error }
