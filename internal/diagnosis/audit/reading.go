@@ -53,8 +53,6 @@ type Troubles struct {
 	Lookups Lookups
 	Aborted Damage // delivered, although their transaction was aborted
 	Late    Late
-	// Discarded are those that a consumer had got but left out of its last commit, and that the next one has jumped over.
-	Discarded Damage
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
@@ -68,6 +66,7 @@ type Troubles struct {
 	Visit                  Visit
 	undoneTo               int64   // the offset in undone
 	undone                 *undone // nil unless the last transaction with its offsets was aborted
+	discarded              Damage
 	rereads                Ranges
 	open                   map[int64]Ranges
 	transactional, counted Ranges // delivered, and those of them in Aborted
@@ -197,7 +196,9 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 		r.Began, r.IsNew = model.Value[int64]{V: offset, Seen: x.start()}, r.Commits.Offset.V < 0
 	}
 	if c := r.Commits.Offset; reason == ToEnd && s == nil && x.At.Sub(c.At) < commitDue {
-		r.own().Discarded.add(r.delivered.Within(Range{c.V, offset}), x.client, x.start())
+		left := r.delivered.Within(Range{c.V, offset})
+		r.own().discarded.add(left, x.client, x.start())
+		r.Log.Topic.discarded += left.Len()
 	}
 	switch {
 	case !r.anchored:
@@ -297,6 +298,17 @@ func (r *Reading) Skipped() (all [reasons]Damage) {
 		r.settle(&r.skips[i], &all)
 	}
 	return all
+}
+
+// LeastDiscarded is more records of a topic than a consumer processes between its last commit and its end.
+const LeastDiscarded = 10
+
+// Discarded returns the records that a consumer has got but left out of its last commit, and that the next one has jumped over.
+func (r *Reading) Discarded() Damage {
+	if r.Log.Topic.discarded < LeastDiscarded {
+		return Damage{}
+	}
+	return r.discarded
 }
 
 func (r *Reading) settled() *[reasons]Damage {

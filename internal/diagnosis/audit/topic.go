@@ -19,6 +19,7 @@ type Topic struct {
 	confirmed    time.Time // when id was last seen
 	sameUntil    time.Time // when the topic of the last generation was last seen
 	calm         time.Time // troubleLasts after the last write that failed
+	discarded    int64     // see Reading.Discarded
 }
 
 func (b *Book) topic(name string) *Topic {

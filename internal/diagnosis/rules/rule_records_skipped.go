@@ -19,7 +19,7 @@ var recordsSkipped = &rule{
 	follows:  slices.Concat([]*rule{offsetReset, commitAhead, recordsLost, topicRecreated, wrongTimestamps}, readFaults()),
 	doc: doc("The position of a group passes offsets that were never delivered to it. It is a warning if the consumer or a tool "+
 		"has chosen that, and a notice for a consumer without a known group that goes to the end. It is also a warning to jump over "+
-		"%v records that the last consumer had fetched but not committed.", manyReread),
+		"%v records that the last consumer had fetched but not committed.", audit.LeastDiscarded),
 	find: findRecordsSkipped,
 }
 
@@ -80,8 +80,8 @@ func findRecordsSkipped(q *inquiry) {
 
 // skippedFetched adds the records that a library has fetched ahead, and that the next consumer has left out.
 func skippedFetched(q *inquiry, same []*audit.Reading) {
-	all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Discarded })
-	if n := total(all, damaged.records); n >= manyReread {
+	all := damagedReadings(same, (*audit.Reading).Discarded)
+	if n := total(all, damaged.records); n > 0 {
 		f := q.damage(all, "%s skipped at least %s of %s", readerOf(all[0].reading), count(n, "uncommitted record"), damagedPlaces(all))
 		f.Severity = warning
 		f.say("A consumer had fetched them, but its last commit left them out, so they seem to be unprocessed")

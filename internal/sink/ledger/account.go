@@ -86,6 +86,7 @@ func (a *account) addReading(r *audit.Reading) {
 	for _, d := range r.Skipped() {
 		add(ruleSkipped, "skipped: %s has passed its offset without receiving it", d)
 	}
+	add(ruleSkipped, "skipped: %s received it, but left it out of its commit and went to the end", r.Discarded())
 	add("records-reread", "read again: %s received it after it had committed it", r.Reread)
 	add("records-reread", "read again: %s received it after a consumer had ended without a commit", r.Uncommitted)
 	if r.Shared.Span() >= audit.SharedFor {
