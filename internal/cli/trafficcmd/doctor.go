@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/source/survey"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
@@ -279,7 +280,7 @@ func ageText(l rules.Lag) string {
 // partitionsOf returns all partitions of a group in their order.
 func partitionsOf(g rules.Group) []rules.Lag {
 	all := slices.Concat(g.Partitions, g.Unknown)
-	slices.SortFunc(all, func(x, y rules.Lag) int { return cmp.Or(cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.Index, y.Index)) })
+	sorting.Stable(all, func(x, y rules.Lag) int { return cmp.Or(cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.Index, y.Index)) })
 	return all
 }
 
@@ -333,7 +334,7 @@ func (a *app) printLag(groups []rules.Group, detailed bool, before, after string
 	if len(groups) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(groups, func(x, y rules.Group) int { return cmp.Compare(y.Lag, x.Lag) })
+	sorting.Stable(groups, func(x, y rules.Group) int { return cmp.Compare(y.Lag, x.Lag) })
 	shown := groups
 	if !detailed {
 		shown = groups[:min(len(groups), mostGroups)]

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // Event is what has happened to a finding.
@@ -161,6 +163,6 @@ func SortIncidents(all []Finding) []Finding {
 		}
 		list[len(list)-1] = append(list[len(list)-1], f)
 	}
-	slices.SortStableFunc(list, func(a, b []Finding) int { return cmp.Compare(b[0].Severity, a[0].Severity) })
+	sorting.Stable(list, func(a, b []Finding) int { return cmp.Compare(b[0].Severity, a[0].Severity) })
 	return slices.Concat(list...)
 }

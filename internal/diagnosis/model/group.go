@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // The protocols of groups.
@@ -126,7 +127,7 @@ func (g *Group) membersWhere(holds func(*Member) bool) (all []*Member) {
 			all = append(all, m)
 		}
 	}
-	slices.SortFunc(all, func(a, b *Member) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.Stable(all, func(a, b *Member) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // change is something that is different from before. Alone, it is no finding.
@@ -37,7 +38,7 @@ var changes = &fact[[]change]{func(q *inquiry) []change {
 			all = append(all, change{Seen: inTopic[0].Seen, text: moveText(inTopic), topic: inTopic[0].Topic, shown: true})
 		}
 	}
-	return sorted(all, func(a, b change) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.text, b.text)) })
+	return sorting.Stable(all, func(a, b change) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.text, b.text)) })
 }}
 
 // shiftChanges returns the shifts of the model, with equal ones of a topic in one response together.

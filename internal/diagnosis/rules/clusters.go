@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -140,5 +141,5 @@ func (r *Report) Groups() (all []Group) {
 			all, seen[g.Name] = append(all, g), true
 		}
 	}
-	return sorted(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
+	return sorting.Stable(all, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
 }

@@ -2,12 +2,13 @@ package rules
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // allCursors are in the order of their partitions.
 var allCursors = &fact[[]*model.Cursor]{func(q *inquiry) []*model.Cursor {
 	all := q.Cursors()
-	return sorted(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
+	return sorting.Stable(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
 }}
 
 // cursors returns the cursors for which a condition holds, in the order of their partitions.

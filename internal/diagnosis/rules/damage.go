@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // logs are the accounts of the partitions, in their order. There are none if the traffic has several clusters.
@@ -17,7 +18,7 @@ var logs = &fact[[]*audit.Log]{func(q *inquiry) []*audit.Log {
 		return nil
 	}
 	all := q.report.book.Logs()
-	return sorted(all, func(a, b *audit.Log) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
+	return sorting.Stable(all, func(a, b *audit.Log) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
 }}
 
 // readings are the accounts of the consumers, together for each of them and each topic.
@@ -26,7 +27,7 @@ var readings = &fact[[][]*audit.Reading]{func(q *inquiry) [][]*audit.Reading {
 		return nil
 	}
 	all := q.report.book.Readings()
-	sorted(all, func(a, b *audit.Reading) int { return comparePlaces(readingPlace(a), readingPlace(b)) })
+	sorting.Stable(all, func(a, b *audit.Reading) int { return comparePlaces(readingPlace(a), readingPlace(b)) })
 	return groupBy(all, func(r *audit.Reading) [2]any {
 		if r.Group != nil {
 			return [2]any{r.Group, r.Log.Partition.Topic}

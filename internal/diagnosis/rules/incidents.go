@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // nearby is the time by which the evidence of a cause and its effect can be apart.
@@ -243,7 +244,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 			followed[earlier] = true
 		}
 	}
-	sorted(q.found, func(a, b *entry) int {
+	sorting.Stable(q.found, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
 	})
 	var heads []*entry
@@ -274,7 +275,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		}
 		c.add(f)
 	}
-	sorted(heads, func(a, b *entry) int {
+	sorting.Stable(heads, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(b.worstKind(), a.worstKind()))
 	})
 	all = slices.Grow(all, len(q.found))

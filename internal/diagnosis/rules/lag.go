@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // markers is the lag that a consumer at the end can have: transactions end with a control record.
@@ -131,7 +132,7 @@ func (q *inquiry) withUncommitted(g *model.Group, all []*model.Cursor) []*model.
 		return all
 	}
 	all = append(where(all, hasOffset), uncommitted.of(q)[g]...)
-	return sorted(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
+	return sorting.Stable(all, func(a, b *model.Cursor) int { return comparePlaces(a.Partition.Place, b.Partition.Place) })
 }
 
 // fromStart adds a sentence if a lag includes partitions without an offset.

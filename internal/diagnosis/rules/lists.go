@@ -1,14 +1,5 @@
 package rules
 
-import "sort"
-
-// sorted sorts items in place, keeps equal ones in their order, and returns them. The functions of package
-// slices are compiled again for each type, which makes the program larger.
-func sorted[T any](items []T, compare func(a, b T) int) []T {
-	sort.SliceStable(items, func(i, j int) bool { return compare(items[i], items[j]) < 0 })
-	return items
-}
-
 // groupBy returns the items with the same key together, in the order of their first ones.
 func groupBy[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
 	index := map[K]int{}

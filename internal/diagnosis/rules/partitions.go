@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // waveLength is the time in which the partitions of a broker move for the same reason.
@@ -21,7 +22,7 @@ func (q *inquiry) partitions(holds func(*model.Partition) bool) []*model.Partiti
 		return nil
 	}
 	all := where(q.Partitions(), func(p *model.Partition) bool { return q.report.covers(p.Topic) && holds(p) })
-	return sorted(all, func(a, b *model.Partition) int { return comparePlaces(a.Place, b.Place) })
+	return sorting.Stable(all, func(a, b *model.Partition) int { return comparePlaces(a.Place, b.Place) })
 }
 
 // about sets the subject to a partition, or to the topic of several.
@@ -83,7 +84,7 @@ func moves(c *model.Cluster) [][]model.LeaderChange {
 // movedPlaces returns the different partitions of some changes.
 func movedPlaces(same []model.LeaderChange) []model.Place {
 	all := each(same, func(x model.LeaderChange) model.Place { return x.Place })
-	sorted(all, comparePlaces)
+	sorting.Stable(all, comparePlaces)
 	return slices.Compact(all)
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // relays are the groups whose programs write a record for each that they receive.
@@ -22,7 +23,7 @@ func byTopic(damages audit.Damages) [][]damaged {
 	for l, d := range damages {
 		all = append(all, damaged{*d, l, nil})
 	}
-	sorted(all, func(a, b damaged) int { return comparePlaces(a.place(), b.place()) })
+	sorting.Stable(all, func(a, b damaged) int { return comparePlaces(a.place(), b.place()) })
 	return groupBy(all, func(d damaged) string { return d.place().Topic })
 }
 

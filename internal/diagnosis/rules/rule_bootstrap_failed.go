@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -50,7 +51,7 @@ func findBootstrapFailed(q *inquiry) {
 		}
 		return learners.of(q)[e] == nil && q.NodeAt(e) == nil // otherwise, the address is from a broker
 	})
-	sorted(failed, func(a, b *model.Endpoint) int { return a.Addr.Compare(b.Addr) })
+	sorting.Stable(failed, func(a, b *model.Endpoint) int { return a.Addr.Compare(b.Addr) })
 	for _, list := range groupBy(failed, func(e *model.Endpoint) string { return fmt.Sprint(e.RefusedHosts, e.Silent, e.ICMP.Reason) }) {
 		v, first := &model.Evidence{}, list[0]
 		for _, e := range list {

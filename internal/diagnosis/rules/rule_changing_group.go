@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -24,7 +25,7 @@ var changingGroup = &rule{
 func findChangingGroup(q *inquiry) {
 	for topic, use := range uses.of(q) {
 		fresh := where(use.readings, func(r *audit.Reading) bool { return r.IsNew && r.Commits.All > 0 })
-		sorted(fresh, func(a, b *audit.Reading) int { return a.Position.At.Compare(b.Position.At) })
+		sorting.Stable(fresh, func(a, b *audit.Reading) int { return a.Position.At.Compare(b.Position.At) })
 		for _, onHost := range groupBy(fresh, func(r *audit.Reading) string { return r.Client.Host }) {
 			all := slices.MaxFunc(groupBy(onHost, readingPlace), func(a, b []*audit.Reading) int { return len(a) - len(b) })
 			if len(all) < leastNewGroups || !followEachOther(all) {

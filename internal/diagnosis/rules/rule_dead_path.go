@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -126,7 +127,7 @@ func (f *entry) sayInterruptions(all []*timing.Stall) {
 	var starts []string
 	var end time.Time
 	all = slices.Clone(all)
-	sorted(all, func(a, b *timing.Stall) int { return a.From.Compare(b.From) })
+	sorting.Stable(all, func(a, b *timing.Stall) int { return a.From.Compare(b.From) })
 	for _, s := range all {
 		if s.From.After(end) {
 			starts = append(starts, clock(s.From))

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -59,7 +60,7 @@ func findSlowBroker(q *inquiry) {
 	if all == nil {
 		return // all brokers are fast
 	}
-	sorted(all, compareSlowness)
+	sorting.Stable(all, compareSlowness)
 	s := all[0]
 	var f *entry
 	if s.spell != nil {

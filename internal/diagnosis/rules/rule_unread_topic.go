@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -129,7 +130,7 @@ func waitingReaders(q *inquiry) (all []*audit.Reading) {
 			return nil
 		}
 	}
-	sorted(all, func(a, b *audit.Reading) int {
+	sorting.Stable(all, func(a, b *audit.Reading) int {
 		return cmp.Or(a.Received.At.Compare(b.Received.At), comparePlaces(readingPlace(a), readingPlace(b)))
 	})
 	return all[:min(len(all), mostWaiting)]

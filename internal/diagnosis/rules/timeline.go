@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // Moment is something that happened.
@@ -49,7 +50,7 @@ func (r *Report) Timeline() []Moment {
 			t.add(s, "finding", "%s", f.Text)
 		}
 	}
-	return sorted(t, func(a, b Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Text, b.Text)) })
+	return sorting.Stable(t, func(a, b Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Text, b.Text)) })
 }
 
 func (t *timeline) cluster(q *inquiry) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // growth is a rise of the lag of some cursors.
@@ -159,7 +160,7 @@ func jointHistory(all []*model.Cursor) (sums []model.Sample) {
 		}
 		times = append(append(times, u.Moved), each(histories[i], func(s model.Sample) time.Time { return s.At })...)
 	}
-	sorted(times, time.Time.Compare)
+	sorting.Stable(times, time.Time.Compare)
 	for _, t := range slices.Backward(times) {
 		n := len(sums)
 		if t.Before(from) || n == most {

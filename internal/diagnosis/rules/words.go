@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // describe returns a client for the subject of a sentence.
@@ -69,7 +70,7 @@ func some(names []string) string {
 
 // places lists partitions.
 func places(all []model.Place) string {
-	sorted(all, comparePlaces)
+	sorting.Stable(all, comparePlaces)
 	return some(each(all, model.Place.String))
 }
 

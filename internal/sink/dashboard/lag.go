@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // The size of a LagLine.
@@ -39,6 +40,6 @@ func WorstLags(g *rules.Group) (shown []rules.Lag, more int) {
 		return g.Partitions, 0
 	}
 	shown = slices.Clone(g.Partitions)
-	slices.SortStableFunc(shown, func(a, b rules.Lag) int { return cmp.Compare(b.Records, a.Records) })
+	sorting.Stable(shown, func(a, b rules.Lag) int { return cmp.Compare(b.Records, a.Records) })
 	return shown[:mostLags], len(shown) - mostLags
 }

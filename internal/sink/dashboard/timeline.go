@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/history"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // Limits of a Timeline.
@@ -140,7 +141,7 @@ func (a artist) partitions(focus Focus) []*history.Partition {
 			ranks[p] = len(a.findings) - i
 		}
 	}
-	slices.SortStableFunc(all, func(p, q *history.Partition) int {
+	sorting.Stable(all, func(p, q *history.Partition) int {
 		return cmp.Or(cmp.Compare(ranks[q], ranks[p]), cmp.Compare(q.Lag(), p.Lag()))
 	})
 	return all
@@ -171,7 +172,7 @@ func (a artist) clients(focus Focus, of []*history.Partition) []*history.Client 
 	for _, c := range all {
 		delays[c] = history.Sum(c.Steps).Delay()
 	}
-	slices.SortStableFunc(all, func(c, d *history.Client) int { return cmp.Compare(delays[d], delays[c]) })
+	sorting.Stable(all, func(c, d *history.Client) int { return cmp.Compare(delays[d], delays[c]) })
 	return all
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -234,7 +235,7 @@ func (s *survey) renewBacklogs() map[*node][]queue {
 	}
 	queues := map[*node][]queue{}
 	for p, all := range lists {
-		slices.SortFunc(all, func(a, b *backlog) int { return cmp.Compare(a.Offset, b.Offset) })
+		sorting.Stable(all, func(a, b *backlog) int { return cmp.Compare(a.Offset, b.Offset) })
 		n := all[0].log.leader
 		queues[n] = append(queues[n], queue{partition: p, all: all})
 	}
