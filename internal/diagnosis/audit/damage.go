@@ -30,6 +30,11 @@ func (d *Damage) add(offsets Ranges, client *model.Client, s model.Seen) {
 	d.count(offsets.Len(), client, s)
 }
 
+// remove takes back the records at some offsets.
+func (d *Damage) remove(offsets Ranges) {
+	d.Records, d.Offsets = d.Records-d.Offsets.both(offsets).Len(), d.Offsets.without(offsets)
+}
+
 // count adds records without offsets.
 func (d *Damage) count(records int64, client *model.Client, s model.Seen) {
 	if records == 0 {

@@ -293,9 +293,7 @@ func (l *Log) truncate(offset int64, s model.Seen) {
 		l.own().restart = restart{s.At, l.Lost, l.unread(s)}
 	}
 	l.own().Lost = l.withLoss(Range{offset, beyond}, s)
-	if gone := l.Duplicated.Offsets.Within(Range{offset, beyond}).without(l.delivered); len(gone) > 0 { // nobody gets these copies
-		l.Duplicated.Records, l.Duplicated.Offsets = l.Duplicated.Records-gone.Len(), l.Duplicated.Offsets.without(gone)
-	}
+	l.Duplicated.remove(Ranges{{offset, beyond}}.without(l.delivered)) // nobody gets these copies
 	l.cut(offset, s, Truncated)
 }
 

@@ -46,6 +46,9 @@ func (c *content) retract() {
 // HasSeen reports whether the traffic has had a record that the log has in a range.
 func (l *Log) HasSeen(r Range) bool { return len(l.stored.Within(r)) > 0 }
 
+// WasAcknowledged reports whether the traffic has the response with which a producer got an offset.
+func (l *Log) WasAcknowledged(offset int64) bool { return l.acked.Has(offset) }
+
 // removal is a range of offsets whose records have left a log, so that others can get these offsets.
 type removal struct {
 	Range

@@ -17,6 +17,8 @@ type Repeats struct {
 	Restarts    int
 
 	resumed int64 // the end of the last range in Uncommitted
+	// doubled are those that were repeated since a consumer began beside another one, until it is clear that they share the partition.
+	doubled Ranges
 }
 
 // SharedFor is the time from which two consumers share a partition, and do not only hand it over.
@@ -27,6 +29,9 @@ const leastTurns = 3
 
 // takesTurn counts a Fetch that goes on with its own stream after that of another client.
 func (r *Reading) takesTurn(s, next *stream) {
+	if s == nil && r.IsAttached() && r.Client != next.conn.client {
+		next.rival, r.own().doubled = r.Client, nil
+	}
 	if s == nil || s.reading != r {
 		return
 	}
@@ -71,9 +76,15 @@ func (r *Reading) hasLostMembership() bool {
 func (r *Reading) repeat(s *stream, got Ranges, x *exchange) {
 	isRival := slices.Contains(r.Commits.by[:], s.rival) && slices.Contains(r.Commits.by[:], x.client)
 	if s.turns >= leastTurns && isRival {
-		r.own().Shared.add(got, x.client, x.end)
-		r.Rival = s.rival
+		r.own().Shared.add(slices.Concat(r.doubled, got), x.client, x.end)
+		r.Uncommitted.remove(r.doubled)
+		r.Rival, r.doubled = s.rival, nil
 		return
+	}
+	if s.rival != nil {
+		for _, offsets := range got {
+			r.own().doubled.extend(offsets)
+		}
 	}
 	if again := got.Within(s.again); len(again) > 0 {
 		if r.own().resumed != s.again.To {

@@ -32,7 +32,7 @@ const leastStep = 3
 
 // changes are all changes in the order of their times.
 var changes = &fact[[]change]{func(q *inquiry) []change {
-	all := slices.Concat(shiftChanges(q), flowChanges(q), recordChanges(q))
+	all := slices.Concat(shiftChanges(q), flowChanges(q), recordChanges(q), memberChanges(q))
 	for _, same := range moves(q.Cluster) {
 		for _, inTopic := range groupBy(same, func(x model.LeaderChange) string { return x.Topic }) {
 			all = append(all, change{Seen: inTopic[0].Seen, text: moveText(inTopic), topic: inTopic[0].Topic, shown: true})
@@ -98,6 +98,18 @@ func flowChanges(q *inquiry) (all []change) {
 		}
 		if size.Factor() >= leastStep {
 			add(model.Seen{At: size.At}, "went from records of %s to %s for %s", row.SizeText(int64(size.From)), row.SizeText(int64(size.To)), topic)
+		}
+	}
+	return all
+}
+
+func memberChanges(q *inquiry) (all []change) {
+	for _, g := range q.Groups() {
+		for _, r := range g.Rebalances {
+			if why := reasons(r); len(why) > 0 && r.At.Sub(q.Start) >= settled {
+				text := fmt.Sprintf("in %s, %s", groupName(g), some(each(why, changeText)))
+				all = append(all, change{Seen: r.Seen, text: text, group: g.Name, effect: true, shown: true})
+			}
 		}
 	}
 	return all

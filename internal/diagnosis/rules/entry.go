@@ -148,6 +148,11 @@ func (q *inquiry) libraryOf(c *model.Client) cause.Library {
 	return l
 }
 
+// hasDefaultID reports whether a client has the id that its library or tool has chosen.
+func (q *inquiry) hasDefaultID(c *model.Client) bool {
+	return c.ID == "" || c.ID == consoleConsumer || q.report.causes.Detect("", c.ID) != cause.Unknown
+}
+
 // platformsOf returns the platforms that the names and addresses around a finding suggest.
 func (q *inquiry) platformsOf(f *entry) []cause.Platform {
 	names := []string{f.Subject.Client, f.Subject.Host, f.Subject.Node}

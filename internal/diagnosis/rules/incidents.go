@@ -32,7 +32,8 @@ func links(rule string, s *finding.Subject) []link {
 func fits(effect, cause *entry) bool {
 	a, b := &effect.Subject, &cause.Subject
 	differ := func(x, y string) bool { return x != "" && y != "" && x != y }
-	if b.Client == "" && b.Host != "" { // the cause is about the connections of some program on the host
+	isOfHost := b.Client == "" && b.Host != ""
+	if isOfHost && !slices.Contains(cause.others, effect.client) { // the cause is about the connections of some other program there
 		works := effect.client != nil && effect.client.Work.Count+effect.client.Batches > 0
 		if works || differ(a.Node, b.Node) {
 			return false
@@ -172,6 +173,13 @@ func (c *causes) ofParty(f *entry, now time.Time, rules ...*rule) *entry {
 	return c.of(&party, rules, now)
 }
 
+// atOnset returns a cause that began for the party of a symptom at the same time, although in another topic, or nil.
+func (c *causes) atOnset(f *entry, now time.Time) *entry {
+	symptom := *f
+	symptom.admits = func(cause *entry) bool { return cause.First.Sub(f.First).Abs() < changeBefore }
+	return c.ofParty(&symptom, now, f.rule.follows...)
+}
+
 // ofGroup returns a fault of the group of a symptom, whatever its rule, or nil.
 func (c *causes) ofGroup(f *entry) *entry {
 	for _, r := range []*rule{anyFault, anyHarm} {
@@ -261,7 +269,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 			cause = c.ofParty(f, q.Now, anyFault, anyHint)
 		}
 		if f.borrows && cause == nil {
-			cause = c.ofGroup(f)
+			cause = cmp.Or(c.ofGroup(f), c.atOnset(f, q.Now))
 		}
 		q.contrastBatch(f)
 		q.complete(f)

@@ -64,3 +64,12 @@ func RebalanceText(g *model.Group, r *model.Rebalance) string {
 	}
 	return text + "; " + strings.Join(parts, "; ")
 }
+
+// sayRebalance adds the reasons for the rebalance that has ended with the evidence of a finding.
+func (f *entry) sayRebalance(g *model.Group) {
+	for _, r := range g.Rebalances {
+		if all := reasons(r); len(all) > 0 && r.At.Sub(f.Last).Abs() < sameMoment {
+			f.say("The group rebalanced because %s", some(each(all, changeText)))
+		}
+	}
+}

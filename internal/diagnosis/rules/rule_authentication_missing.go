@@ -43,6 +43,9 @@ func findAuthenticationMissing(q *inquiry) {
 var unauthenticated = &fact[map[*model.Client][]model.Unanswered]{func(q *inquiry) map[*model.Client][]model.Unanswered {
 	clients := map[*model.Client][]model.Unanswered{}
 	for _, all := range groupBy(q.unanswered(lacksSASL), unansweredClient) { // clients try one broker after the other
+		if _, isRefused := refusedClients.of(q)[all[0].Client]; isRefused && !all[0].Endpoint.Authenticated {
+			continue // its version explains that
+		}
 		// A single connection without any response can also be one to a proxy without a broker.
 		if u := all[0]; len(all) > 1 || u.Endpoint.Authenticated || u.Greeted {
 			clients[u.Client] = all

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -24,7 +25,8 @@ var bootstrapFailed = &rule{
 	severity: failure,
 	cause:    "connection-refused",
 	needs:    traffic.Messages,
-	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do. "+
+	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do, "+
+		"or a warning if their clients on that host have stopped working meanwhile. "+
 		"Or a client gets the versions of a controller, which has no Metadata, and sends it nothing else for %v.",
 		leastRefusals, strconv.Itoa(firstUsualPort), strconv.Itoa(lastUsualPort), greetedTime),
 	find: findBootstrapFailed,
@@ -65,11 +67,24 @@ func findBootstrapFailed(q *inquiry) {
 			f.Cause = "connect-timeout"
 		}
 		f.attempts(v, first)
-		if len(working) > 0 {
+		if cutOff := q.cutOffAt(first.RefusedHosts, v); len(cutOff) > 0 {
+			f.Severity, f.Cause, f.others = warning, "stale-bootstrap", cutOff
+			f.say("Other brokers respond, but no longer get requests from there. That affects %s", some(each(cutOff, clientName)))
+		} else if len(working) > 0 {
 			f.Severity, f.Cause = notice, "stale-bootstrap"
 			f.say("Other brokers respond, so this may be a part of a bootstrap list")
 		}
 	}
+}
+
+// cutOffAt returns the clients on some hosts if all have worked until their attempts to connect began to fail, and not since.
+func (q *inquiry) cutOffAt(hosts []string, failures *model.Evidence) []*model.Client {
+	all := q.clients(func(c *model.Client) bool { return c.Work.Count > 0 && slices.Contains(hosts, c.Host) })
+	goesOn := func(c *model.Client) bool { return c.Work.Last.After(failures.First) }
+	if failures.Span() < lasting || slices.ContainsFunc(all, goesOn) {
+		return nil
+	}
+	return where(all, func(c *model.Client) bool { return failures.First.Sub(c.Work.Last) < changeBefore })
 }
 
 // atControllers adds the clients that take a controller for a broker.

@@ -17,7 +17,7 @@ var changingGroup = &rule{
 	severity: notice,
 	cause:    "generated-group-id",
 	needs:    traffic.Messages,
-	doc: doc("On one host, %v new groups read and commit a partition, each after the last one has stopped. "+
+	doc: doc("On one host, %v groups read and commit a partition, each as a new one after the last has stopped. "+
 		"It is a warning if they have the same client id, and the last one reads %v records again.", leastNewGroups, manyReread),
 	find: findChangingGroup,
 }
@@ -25,6 +25,8 @@ var changingGroup = &rule{
 func findChangingGroup(q *inquiry) {
 	for topic, use := range uses.of(q) {
 		fresh := where(use.readings, func(r *audit.Reading) bool { return r.IsNew && r.Commits.All > 0 })
+		first := where(each(fresh, formerReading), func(r *audit.Reading) bool { return r != nil && !r.IsNew })
+		fresh = append(fresh, first...) // the capture can begin after its start
 		sorting.Stable(fresh, func(a, b *audit.Reading) int { return a.Position.At.Compare(b.Position.At) })
 		for _, onHost := range groupBy(fresh, func(r *audit.Reading) string { return r.Client.Host }) {
 			all := slices.MaxFunc(groupBy(onHost, readingPlace), func(a, b []*audit.Reading) int { return len(a) - len(b) })

@@ -51,7 +51,7 @@ func findFlowEnded(q *inquiry) {
 		}
 		v := seenAt(model.Seen{At: flow.Last}, model.Seen{At: q.Now})
 		f := q.add(v, flow.Client, "%s stopped writing to %s at %s", clientName(flow.Client), quoted(flow.Topic.Name), clock(flow.Last))
-		f.Subject.Topic = flow.Topic.Name
+		f.Subject.Topic, f.borrows = flow.Topic.Name, true
 		f.say("It had sent %s records/s, and then nothing for %s", perSecond(float64(flow.Records)/flow.Span().Seconds()), duration(v.Span()))
 		switch {
 		case consumes:

@@ -24,7 +24,7 @@ var foreignMember = &rule{
 	cause:    "borrowed-group",
 	needs:    traffic.Messages,
 	doc: doc("The console consumer takes over partitions of a member that stays in the group, and commits their records. " +
-		"It is a notice for any other program whose library and client id differ from those of the member."),
+		"It is a notice for any other program whose client id, and library if that is known, differ from those of the member."),
 	find: findForeignMember,
 }
 
@@ -61,5 +61,8 @@ func isForeign(v audit.Visit) bool {
 	if v.Guest.ID == consoleConsumer {
 		return v.Host.ID != consoleConsumer
 	}
-	return stem(v.Guest) != stem(v.Host) && library(v.Guest) != library(v.Host) && v.Host.Software != ""
+	if v.Host.Software == "" { // the capture began later than its connections
+		return stem(v.Guest) != stem(v.Host) && !generatedName().MatchString(v.Host.ID)
+	}
+	return stem(v.Guest) != stem(v.Host) && library(v.Guest) != library(v.Host)
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
-	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/traffic"
@@ -95,7 +94,7 @@ func (q *inquiry) renamed(all []damaged, format string) {
 		f.Severity = notice
 		f.say("The group id seems to be generated, as by a program that is meant to start from scratch")
 	}
-	if r.Client.ID == "" || q.report.causes.Detect("", r.Client.ID) != cause.Unknown {
+	if q.hasDefaultID(r.Client) {
 		f.Severity = notice
 		f.say("Its client id is a default, so these can also be two programs")
 	}

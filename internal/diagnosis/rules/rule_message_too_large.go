@@ -35,7 +35,7 @@ var messageTooLarge = &rule{
 func findMessageTooLarge(q *inquiry) {
 	for _, c := range q.clients(func(c *model.Client) bool { return c.Cut.Count >= leastCut && c.Smallest >= int(largeRequest) }) {
 		f := q.add(&c.Cut, c, "requests of %s are cut off: the broker closes the connection at %s", clientName(c), row.SizeText(int64(c.Smallest)))
-		f.Cause = "frame-too-large"
+		f.Cause = "request-above-socket-limit"
 		f.say("That happened %s, each time before a request of that size or more had arrived. Brokers do so above socket.request.max.bytes",
 			howOften(&c.Cut))
 	}

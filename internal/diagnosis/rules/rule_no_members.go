@@ -25,7 +25,10 @@ var noMembers = &rule{
 	cause:    "no-members",
 	needs:    traffic.Messages,
 	asked:    aboutClients,
-	follows:  []*rule{taskFailed, tasksUnassigned, mixedFormats, stuck, streamsStatus, streamsPartitions, streamsDied, changingGroup},
+	follows: []*rule{
+		taskFailed, tasksUnassigned, mixedFormats, stuck, streamsStatus, streamsPartitions, streamsDied, changingGroup,
+		tlsFailed, authenticationRejected, authenticationMissing, unreachableAddress, bootstrapFailed, assignorMismatch,
+	},
 	doc: doc("For %v, or all the time in which doctor has watched, the coordinator reports a group without members, whose offsets "+
 		"do not move although records wait. It is a notice unless the lag grows, and if traffic only shows that records arrive "+
 		"%v after the last member has left.", emptyTime, abandonedTime),

@@ -60,6 +60,7 @@ func (q *inquiry) heldUp() {
 		if g != nil {
 			f.Cause = "join-waits"
 			f.say("The coordinator of %s responds when all members have joined, or their time for that has ended", groupName(g))
+			f.sayRebalance(g)
 		}
 		if !s.Answered {
 			f.say("The traffic has no response")

@@ -56,7 +56,10 @@ func findRecordsDeleted(q *inquiry) {
 func compactedUnread(q *inquiry) {
 	for _, same := range readings.of(q) {
 		all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Compacted })
-		all = where(all, func(d damaged) bool { return d.reading.Group != nil && !loadsTable(d.reading) })
+		all = where(all, func(d damaged) bool {
+			isFollowing := d.reading.Group != nil || d.reading.WasPrompt // a capture at one broker can lack the group
+			return isFollowing && !loadsTable(d.reading)
+		})
 		if len(all) == 0 {
 			continue // nothing was removed, or the consumer loads a table
 		}

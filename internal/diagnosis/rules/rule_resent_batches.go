@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -46,7 +47,7 @@ func (q *inquiry) mayHaveCopies(w *model.Writer) bool {
 	if w.Resent.Count == 0 {
 		return false
 	}
-	if w.Client.Work.Count == 0 && refusedClients.of(q)[w.Client] {
+	if since := refusedClients.of(q)[w.Client]; w.Client.Work.Last.Before(since) {
 		return false // the broker closes the connection without reading the batch
 	}
 	l, flow := q.report.book.Log(w.Partition), q.report.times.Flow(w.Client)
@@ -56,11 +57,11 @@ func (q *inquiry) mayHaveCopies(w *model.Writer) bool {
 	return !isStoredOnce || q.duplicates(w) > 0
 }
 
-// refusedClients have sent a version that the broker does not support.
-var refusedClients = &fact[map[*model.Client]bool]{func(q *inquiry) map[*model.Client]bool {
-	all := map[*model.Client]bool{}
+// refusedClients has the first time at which each client has sent a version that the broker does not support.
+var refusedClients = &fact[map[*model.Client]time.Time]{func(q *inquiry) map[*model.Client]time.Time {
+	all := map[*model.Client]time.Time{}
 	for _, c := range q.report.tallies[refusedVersion].cases.Values() {
-		all[c.client] = true
+		all[c.client] = c.First
 	}
 	return all
 }}

@@ -34,7 +34,7 @@ var slowBroker = &rule{
 	follows:  append([]*rule{nodeDown, brokerPauses, slowFollower}, networkFaults()...),
 	doc: doc("Without the network and waits by design, %v responses of one kind in %v take %v on average, or %v and %v times as long as "+
 		"those of other brokers or at other times; or single ones take as long as pauses. It is a notice unless they limit a client, "+
-		"take %v, or take %v and are slower than others. Requests to the controller count from %v.",
+		"take %v, or take %v and are slower than others. Requests to the controller count from %v, also without a response.",
 		slowResponses, slowSpell, slowMean, timing.Slow, slowerFactor, longDelay, 2*slowMean, timing.LeastChange),
 	find: findSlowBroker,
 }
@@ -51,6 +51,7 @@ type slowness struct {
 
 // findSlowBroker adds one finding, because a slow broker delays the writes of all that it follows.
 func findSlowBroker(q *inquiry) {
+	q.stalledController()
 	var all []slowness
 	for _, b := range allBrokers.of(q) {
 		if found := append(q.slowSpells(b), q.singleDelays(b)...); found != nil {

@@ -20,7 +20,7 @@ var startsAtLatest = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{changingGroup, groupRenamed},
 	doc: doc("A group has no offset for a partition with records, and begins at its end. It is a warning " +
-		"if the partition was added while the group read the topic, or if the group has long read and committed only lower ones."),
+		"if the partition or its first record is newer than the first one that the group has received, or if the group has long read and committed only lower ones."),
 	find: findStartsAtLatest,
 }
 
@@ -35,7 +35,7 @@ func findStartsAtLatest(q *inquiry) {
 		}
 		f := q.reads(v, all, "%s started at the end, and misses %s", reader(all[0]), missed)
 		f.say("The group had no committed offset for %s, so the consumer asked for the latest one", readPlaces(all))
-		if t := q.topicNamed(all[0].Partition.Topic); q.wasAdded(all[0], t) {
+		if t := q.topicNamed(all[0].Partition.Topic); q.wasAdded(all[0], t) || slices.ContainsFunc(all, q.beganLater) {
 			f.Severity, f.Cause = warning, "new-partitions-skipped"
 			f.Text = fmt.Sprintf("%s skipped %s in the new partitions of %s", capital(reader(all[0])), strings.Replace(missed, "older ", "", 1),
 				quoted(t.Name))
@@ -61,4 +61,15 @@ func (q *inquiry) wasAdded(u *model.Cursor, t *model.Topic) bool {
 	})
 	isUnlike := func(r *audit.Reading) bool { return r.Commits.All == 0 || readingPlace(r).Index > u.Partition.Index }
 	return len(old) > 0 && (t.Grown.Known() || !slices.ContainsFunc(old, isUnlike))
+}
+
+// beganLater reports whether a partition got its very first record while its group was reading others, as that of a new topic does.
+func (q *inquiry) beganLater(u *model.Cursor) bool {
+	l := q.report.book.Log(u.Partition)
+	if l == nil || !l.WasAcknowledged(0) {
+		return false
+	}
+	age, _ := u.Partition.Age(0, q.Now)
+	isEarlier := func(r *audit.Reading) bool { return r.FirstReceived.Known() && q.Now.Sub(r.FirstReceived.At) > age }
+	return slices.ContainsFunc(groupReadings.of(q)[u.Group], isEarlier)
 }

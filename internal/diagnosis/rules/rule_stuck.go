@@ -137,6 +137,9 @@ func isStuck(u *model.Cursor) bool {
 	if r.Count < stuckFetches || r.Span() < stuckTime {
 		return false // consumers go back after each rebalance, and retry for a moment
 	}
+	if u.Committed.V > r.Offset {
+		return false // it has got past the record before, and goes back for another reason
+	}
 	// One without a known group could commit elsewhere, so it must still go back at the end.
 	return u.Committed.Known() || u.Position.At.Sub(r.Last) <= max(r.Span(), stuckRecent)
 }

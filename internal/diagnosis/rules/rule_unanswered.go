@@ -40,7 +40,8 @@ func findUnanswered(q *inquiry) {
 	limited := turnedAway(q)
 	for _, e := range q.Endpoints() {
 		all := where(e.Unanswered, func(u model.Unanswered) bool {
-			return q.isUnexplained(u) && (!isTurnedAway(u) || !limited[u.Client.Host])
+			isLimited := isTurnedAway(u) && limited[u.Client.Host]
+			return q.isUnexplained(u) && !isLimited && !q.waitsForController(u)
 		})
 		for _, same := range groupBy(q.leftWaiting(e, where(all, wasIgnored)), unansweredClient) {
 			q.addIgnored(same)
@@ -106,10 +107,10 @@ func turnedAway(q *inquiry) map[string]bool {
 		v, host := unansweredEvidence(all), all[0].Client.Host
 		hosts[host] = true
 		f := q.add(v, nil, "new connections from host %s are closed at once, %s", host, times(v.Count))
-		f.Subject.Host, f.Cause = host, "connection-limit"
+		f.Subject.Host, f.Cause, f.others = host, "connection-limit", clientsOf(all)
 		f.say("%s closed them before any response, but went on serving other connections, as at a limit such as max.connections.per.ip",
 			capital(q.endpointsOf(all)))
-		f.say("This affects %s", some(each(groupBy(all, unansweredClient), func(same []model.Unanswered) string { return clientName(same[0].Client) })))
+		f.say("This affects %s", some(each(f.others, clientName)))
 		f.see("stats", fmt.Sprintf("host == %q", host), "--by=client")
 	}
 	return hosts
@@ -127,7 +128,7 @@ func (q *inquiry) leftWaiting(e *model.Endpoint, ignored []model.Unanswered) []m
 	if !slices.ContainsFunc(append(waiting, ignored...), wasPassed) || q.wasInNetwork(e.Addr, periodOf(v)) {
 		return ignored // nothing shows that the broker works, or that its responses would arrive
 	}
-	clients := each(groupBy(ignored, unansweredClient), func(same []model.Unanswered) *model.Client { return same[0].Client })
+	clients := clientsOf(ignored)
 	f := q.add(v, nil, "%s leaves new connections without a response, at least %s", q.endpointName(e), times(v.Count)).on(e.Subject())
 	f.Cause, f.others = "listener-full", clients
 	f.say("TCP accepted them and their first request, and the clients waited up to %s", duration(longestWait(ignored)))

@@ -26,7 +26,7 @@ var unknownTopic = &rule{
 	severity: failure,
 	cause:    "unknown-topic",
 	needs:    traffic.Bodies,
-	follows:  []*rule{nodeDown, streamsStatus, topicRecreated},
+	follows:  []*rule{nodeDown, slowBroker, streamsStatus, topicRecreated},
 	errors:   []string{"UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID"},
 	doc: doc("A topic or partition is unknown. If it appears later, it is a notice after %v and a warning after %v. "+
 		"Similar names are suggested for the %v topics with the most errors.", lasting, starting, mostSuggested),
@@ -52,6 +52,9 @@ func findUnknownTopic(q *inquiry) {
 		missing := *x
 		missing.Group, missing.Transaction = "", "" // these exist
 		f := q.failed(x, text, clientName(x.Client), target(&missing))
+		f.admits = func(cause *entry) bool {
+			return cause.rule != slowBroker || strings.HasSuffix(cause.Cause, "-controller")
+		}
 		if t := q.Topic(x.Topic); t != nil && t.Partitions.Known() {
 			f.say("The topic had %s at %s", count(t.Partitions.V, "partition"), clock(t.Partitions.At))
 			isBeyond := len(x.Partitions) > 0 && int(slices.Min(x.Partitions)) >= t.Partitions.V
@@ -94,7 +97,7 @@ func (q *inquiry) existsAfter(x *model.Failure) bool {
 func (q *inquiry) similarTopics(name string, known map[string][]string) []string {
 	const most = 3
 	if _, ok := known[name]; !ok && len(known) < mostSuggested {
-		existing := where(q.Topics(), func(t *model.Topic) bool { return t.Partitions.Known() })
+		existing := where(q.Topics(), func(t *model.Topic) bool { return t.Partitions.Known() && !areNumbered(t.Name, name) })
 		known[name] = near.Some(name, each(existing, func(t *model.Topic) string { return t.Name }), most)
 	}
 	return known[name]

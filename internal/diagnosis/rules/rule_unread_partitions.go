@@ -25,7 +25,7 @@ var unreadPartitions = &rule{
 	follows:  []*rule{mixedSubscriptions},
 	doc: doc("A partition of a topic that a group reads has records for %v, but is assigned to none of its members. It is a notice "+
 		"if the traffic does not show all members, and the partition is only not fetched for %v, unless it was added after the last rebalance, "+
-		"or the capture has several hosts at its broker.",
+		"or the capture has several hosts at one broker.",
 		unassignedTime, unfetchedTime),
 	find: findUnreadPartitions,
 }
@@ -68,8 +68,8 @@ func findUnreadPartitions(q *inquiry) {
 			if r := u.readings[0]; !r.Client.IsMember() && (r.Group == nil || r.Commits.Unmanaged) {
 				f.Cause = "single-partition"
 			}
-			if g := u.readings[0].Group; g != nil && q.seesAllReaders(g, all) {
-				f.say("It fetches other partitions of the topic. The capture was made at their broker, where nobody fetches these")
+			if q.seesAllReaders(u.readings[0], all) {
+				f.say("It fetches other partitions of the topic. The capture has the traffic of several hosts, and nobody fetches these")
 				continue
 			}
 			f.Severity = notice
@@ -78,11 +78,15 @@ func findUnreadPartitions(q *inquiry) {
 	}
 }
 
-// seesAllReaders reports whether the capture would show a member of a group that reads one of some logs.
-func (q *inquiry) seesAllReaders(g *model.Group, all []*audit.Log) bool {
+// seesAllReaders reports whether the capture would show another instance of a consumer that reads one of some logs.
+func (q *inquiry) seesAllReaders(consumer *audit.Reading, all []*audit.Log) bool {
+	g := consumer.Group
+	if g == nil && (q.hasDefaultID(consumer.Client) || consumer.Fetched().Sub(consumer.Began.At) < waitingWarningTime) {
+		return false // tools look at single partitions
+	}
 	isSeen := func(l *audit.Log) bool {
 		hasGroup := func(r *audit.Reading) bool { return r.Group == g && r.Commits.Offset.Known() }
-		return l.IsAcknowledged() && hasSeveralHosts(pathsTo.of(q)[l.WrittenAt()]) && !slices.ContainsFunc(l.Readings(), hasGroup)
+		return l.IsAcknowledged() && seesAllHosts.of(q) && !slices.ContainsFunc(l.Readings(), hasGroup)
 	}
 	return !q.report.book.Partial && !slices.ContainsFunc(all, func(l *audit.Log) bool { return !isSeen(l) })
 }

@@ -169,11 +169,16 @@ func misdirected(q *inquiry, flow *audit.Flow, idle []*audit.Reading) {
 	f.say("%s", why)
 }
 
-// isMisspelling reports whether two names differ by a typo. Numbered topics are different ones.
+// isMisspelling reports whether two names differ by a typo.
 func isMisspelling(a, b string) bool {
-	letters := func(s string) string { return strings.Trim(s, "0123456789") }
 	common := min(len(a), len(b))
-	return letters(a) != letters(b) && near.Best(a, []string{b}) != "" && max(len(a), len(b))-common <= typoLength
+	return !areNumbered(a, b) && near.Best(a, []string{b}) != "" && max(len(a), len(b))-common <= typoLength
+}
+
+// areNumbered reports whether two names differ only by their numbers, and so are meant for different topics.
+func areNumbered(a, b string) bool {
+	const digits = "0123456789"
+	return strings.Trim(a, digits) == strings.Trim(b, digits)
 }
 
 // typoLength is the most by which a typo changes the length of a name.

@@ -22,6 +22,11 @@ func (q *inquiry) unanswered(holds func(model.Unanswered) bool) (all []model.Una
 
 func unansweredClient(u model.Unanswered) *model.Client { return u.Client }
 
+// clientsOf returns the senders of requests, once each.
+func clientsOf(all []model.Unanswered) []*model.Client {
+	return each(groupBy(all, unansweredClient), func(same []model.Unanswered) *model.Client { return same[0].Client })
+}
+
 func unansweredEndpoint(u model.Unanswered) *model.Endpoint { return u.Endpoint }
 
 func unansweredEvidence(all []model.Unanswered) *model.Evidence {

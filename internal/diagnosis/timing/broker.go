@@ -81,9 +81,15 @@ type Delay struct {
 }
 
 func (x *exchange) class() Class {
-	switch x.API {
-	case "Produce":
+	if x.API == "Produce" {
 		return x.writeClass()
+	}
+	return ClassOf(x.API)
+}
+
+// ClassOf returns the class of an API other than Produce, or Classes if it has none.
+func ClassOf(api string) Class {
+	switch api {
 	case "Fetch":
 		return Read
 	case "OffsetCommit", "TxnOffsetCommit", "AddPartitionsToTxn", "AddOffsetsToTxn", "EndTxn":

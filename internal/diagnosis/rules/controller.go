@@ -1,0 +1,30 @@
+package rules
+
+import (
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
+)
+
+// waitsForController reports whether a broker has left a change of the metadata without a response, although it served other requests.
+func (q *inquiry) waitsForController(u model.Unanswered) bool {
+	if timing.ClassOf(u.API) != timing.Change || !wasIgnored(u) {
+		return false
+	}
+	during := model.Period{From: u.At, To: u.At.Add(u.Waited)}
+	return u.Endpoint.Responses.Last.Sub(u.At) >= ignoredAfter && !q.wasInNetwork(u.Endpoint.Addr, during)
+}
+
+// stalledController adds one finding for all such requests.
+func (q *inquiry) stalledController() {
+	all := q.unanswered(func(u model.Unanswered) bool { return q.isUnexplained(u) && q.waitsForController(u) })
+	if len(all) == 0 {
+		return
+	}
+	v := unansweredEvidence(all)
+	v.Add(model.Seen{At: all[0].At.Add(longestWait(all))}, 0)
+	f := q.add(v, all[0].Client, "the controller does not respond: %s waited %s for %s", clientName(all[0].Client), duration(longestWait(all)), apisOf(all))
+	f.Cause = "no-controller"
+	f.say("Brokers only pass such requests on, and %s responded to others meanwhile", q.endpointsOf(all))
+	f.say("Without a controller, existing partitions go on working, but topics cannot change and leaders cannot be replaced")
+	f.run("kscope", "quorum", "doctor", all[0].Endpoint.Addr.String())
+}
