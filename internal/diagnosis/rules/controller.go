@@ -20,9 +20,9 @@ func (q *inquiry) stalledController() {
 	if len(all) == 0 {
 		return
 	}
-	v := unansweredEvidence(all)
-	v.Add(model.Seen{At: all[0].At.Add(longestWait(all))}, 0)
-	f := q.add(v, all[0].Client, "the controller does not respond: %s waited %s for %s", clientName(all[0].Client), duration(longestWait(all)), apisOf(all))
+	v, client, waited := unansweredEvidence(all), all[0].Client, all[0].Waited
+	v.Add(model.Seen{At: all[0].At.Add(waited)}, 0)
+	f := q.add(v, client, "the controller does not respond: %s waited %s for %s", clientName(client), duration(waited), apisOf(all))
 	f.Cause = "no-controller"
 	f.say("Brokers only pass such requests on, and %s responded to others meanwhile", q.endpointsOf(all))
 	f.say("Without a controller, existing partitions go on working, but topics cannot change and leaders cannot be replaced")

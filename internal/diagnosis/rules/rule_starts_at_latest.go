@@ -20,7 +20,8 @@ var startsAtLatest = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{changingGroup, groupRenamed},
 	doc: doc("A group has no offset for a partition with records, and begins at its end. It is a warning " +
-		"if the partition or its first record is newer than the first one that the group has received, or if the group has long read and committed only lower ones."),
+		"if the partition or its first record is newer than the first one that the group has received, " +
+		"or if the group has long read and committed only lower ones."),
 	find: findStartsAtLatest,
 }
 
