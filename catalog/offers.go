@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/facts"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/schema"
 )
 
@@ -81,7 +82,7 @@ func (x *index) apisOf(r Release) []API {
 			all = append(all, api)
 		}
 	}
-	slices.SortFunc(all, func(a, b API) int { return a.Key - b.Key })
+	sorting.Stable(all, func(a, b API) int { return a.Key - b.Key })
 	return all
 }
 

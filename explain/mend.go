@@ -3,6 +3,7 @@ package explain
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -51,7 +52,7 @@ func (x *Explainer) mend(data []byte, found []Candidate) {
 			c.Score = max(c.Score, c.mended+mistake+c.prior)
 		}
 	}
-	slices.SortStableFunc(found, byScore)
+	sorting.Stable(found, byScore)
 }
 
 // sameLayout reports whether two versions of a message read all bytes alike.
@@ -132,7 +133,7 @@ func (x *Explainer) suspects(data []byte, all []trial, t *tape.Tape) (found []tr
 			found = append(found, trial{p.plan, best})
 		}
 	}
-	slices.SortStableFunc(found, byTrial)
+	sorting.Stable(found, byTrial)
 	return append(always, found[:min(len(found), maxLayouts)]...)
 }
 

@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"sync"
+
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // ErrAttached reports that a node is in contact with a leader.
@@ -138,7 +140,7 @@ func (c *Cluster) Autopsy(ctx context.Context) (*Autopsy, error) {
 		seen[s.View.ID] = true
 		return again
 	})
-	slices.SortStableFunc(a.Survivors, func(a, b Survivor) int { return b.End.Compare(a.End) })
+	sorting.Stable(a.Survivors, func(a, b Survivor) int { return b.End.Compare(a.End) })
 	return a, nil
 }
 

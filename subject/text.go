@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/record"
 )
@@ -121,7 +122,7 @@ func AppendName(dst []byte, t *Topic, names Names) []byte {
 // appendRanges appends the indexes of partitions, with ranges for consecutive ones.
 func appendRanges(dst []byte, all []Partition) []byte {
 	if len(all) > 1 && !slices.IsSortedFunc(all, compareIndex) {
-		all = slices.SortedFunc(slices.Values(all), compareIndex)
+		all = sorting.Stable(slices.Clone(all), compareIndex)
 	}
 	for i, listed := 0, 0; i < len(all); listed++ {
 		if listed > 0 {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/tape"
 )
@@ -80,6 +81,6 @@ func findings(d *Doc) []tape.Finding {
 		return all
 	}
 	all = slices.Clone(all)
-	slices.SortStableFunc(all, byNode)
+	sorting.Stable(all, byNode)
 	return all
 }

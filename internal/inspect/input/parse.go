@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // Result is a parsed input.
@@ -61,7 +63,7 @@ func (r Result) Choose(pick func(parts [][]byte) []int) Result {
 // of packets.
 func (r *Result) Dumps() [][]byte {
 	all := append([]Result{*r}, r.More...)
-	slices.SortStableFunc(all, func(a, b Result) int { return cmp.Compare(a.Line, b.Line) })
+	sorting.Stable(all, func(a, b Result) int { return cmp.Compare(a.Line, b.Line) })
 	var dumps [][]byte
 	for _, d := range all {
 		dumps = append(dumps, d.Data[d.Skip:])

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/segment"
@@ -122,8 +123,8 @@ func (r *reader) sort(files []*segment.File) (snapshots, logs []*segment.File, e
 	order := func(a, b *segment.File) int {
 		return cmp.Or(cmp.Compare(a.Name.Base, b.Name.Base), cmp.Compare(a.Name.Stem, b.Name.Stem))
 	}
-	slices.SortStableFunc(snapshots, order)
-	slices.SortStableFunc(logs, order)
+	sorting.Stable(snapshots, order)
+	sorting.Stable(logs, order)
 	return snapshots, logs, nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // longest bounds the length in bytes of words that are compared, because the time
@@ -38,7 +40,7 @@ func Some(word string, names []string, most int) []string {
 			hits = append(hits, hit{name, d})
 		}
 	}
-	slices.SortStableFunc(hits, func(a, b hit) int {
+	sorting.Stable(hits, func(a, b hit) int {
 		return cmp.Or(cmp.Compare(a.dist, b.dist), cmp.Compare(len(a.name), len(b.name)))
 	})
 	var found []string

@@ -2,7 +2,8 @@ package table
 
 import (
 	"cmp"
-	"slices"
+
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // maxAddresses bounds the memory of an interval.
@@ -37,7 +38,7 @@ func (b *buffer) learnedRows() []Address {
 	for _, a := range b.addresses {
 		all = append(all, *a)
 	}
-	slices.SortFunc(all, func(a, b Address) int {
+	sorting.Stable(all, func(a, b Address) int {
 		return cmp.Or(cmp.Compare(a.Host, b.Host), cmp.Compare(a.Port, b.Port), cmp.Compare(a.BrokerIP, b.BrokerIP), cmp.Compare(a.BrokerPort, b.BrokerPort))
 	})
 	return all
