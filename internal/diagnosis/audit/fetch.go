@@ -18,6 +18,8 @@ type stream struct {
 	at       time.Time
 	// left reports that the broker has sent the consumer to another one.
 	left bool
+	// listing is that of conn when the consumer last asked for the partition, or -1 after its session has lost it.
+	listing int
 
 	got   int64 // the end of the last batch
 	turns int   // see takesTurn
@@ -50,9 +52,17 @@ func (b *Book) fetch(x *exchange) {
 		b.follow(x)
 		return
 	}
-	body := x.Body(false)
-	if body.Get("SessionEpoch").Int() <= 0 || body.Get("ForgottenTopicsData").Len() > 0 {
+	if body := x.Body(false); body.Get("SessionEpoch").Int() <= 0 {
 		c.session++
+		if body.Complete() {
+			c.listing++
+		}
+	}
+	for _, p := range b.cluster.Forgotten() {
+		c.session++
+		if s := c.streams[b.Log(p)]; s != nil {
+			s.listing = -1
+		}
 	}
 	for _, asked := range b.cluster.Positions() {
 		if isOffset(asked.Offset) {
@@ -335,7 +345,7 @@ func (l *Log) list(timestamp, offset int64, x *exchange) {
 	group := l.book.cluster.GroupOf(l.Partition)
 	if r := l.book.readings.Peek(keyOf(l, group, x.client)); r != nil {
 		r.listed = [...]listing{{offset, reason}, r.listed[0]} // some libraries ask for both ends
-		if r.delivered.Has(offset) {
+		if r.delivered.Has(offset) || offset < r.done {
 			r.own().Lookups = Lookups{r.Lookups.Count + 1, offset, timestamp}
 		}
 	}

@@ -84,6 +84,9 @@ func (r *Reading) Reached() int64 { return max(r.delivered.End(), r.Position.V) 
 // IsConnected reports whether the connection of the last Fetch is still open.
 func (r *Reading) IsConnected() bool { return r.stream != nil && !r.stream.conn.closed }
 
+// Polled returns the time of the last Fetch on that connection, for any partition.
+func (r *Reading) Polled() time.Time { return r.stream.conn.lastFetch }
+
 // IsAttached reports whether the consumer has an open connection to the broker that has served it.
 func (r *Reading) IsAttached() bool { return r.stream.isOpen() }
 

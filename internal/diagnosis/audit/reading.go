@@ -72,7 +72,7 @@ type Troubles struct {
 	transactional, counted Ranges // delivered, and those of them in Aborted
 }
 
-// Lookups are the ListOffsets of a consumer that led to an offset which it had read.
+// Lookups are the ListOffsets of a consumer that led to an offset which it had read or committed.
 type Lookups struct {
 	Count        int64
 	Offset, Time int64 // of the last one; Time is negative for the earliest offset
@@ -182,7 +182,7 @@ func (r *Reading) inherit(old *Reading) {
 // advance sets the position of a stream.
 func (r *Reading) advance(s *stream, offset int64, x *exchange) {
 	r.Log.book.budget.Use(&r.entry)
-	s.position, s.at, s.left = offset, x.At, s.left && offset == s.position
+	s.position, s.at, s.left, s.listing = offset, x.At, s.left && offset == s.position, s.conn.listing
 	r.stream, r.Client, r.Position = s, x.client, model.Value[int64]{V: offset, Seen: x.start()}
 }
 
@@ -383,7 +383,7 @@ func (r *Reading) reread(got Range, x *exchange) {
 
 // Fetched returns the last time at which the consumer is known to have asked for the partition.
 func (r *Reading) Fetched() time.Time {
-	if s := r.stream; s != nil && !s.left {
+	if s := r.stream; s != nil && !s.left && s.listing == s.conn.listing {
 		return model.Later(s.at, s.conn.lastFetch)
 	}
 	return r.Position.At

@@ -59,6 +59,9 @@ func (t *Topic) identify(id [16]byte, s model.Seen) {
 // IsBack reports whether the topic has a known id, after it was replaced.
 func (t *Topic) IsBack() bool { return t.id != [16]byte{} }
 
+// Replacement returns the time in which the topic was last replaced. It has no length if the traffic has the DeleteTopics.
+func (t *Topic) Replacement() model.Period { return model.Period{From: t.sameUntil, To: t.Replaced.At} }
+
 func (t *Topic) replace(id [16]byte, s model.Seen) {
 	t.generation++
 	t.formerID, t.id, t.Replaced, t.sameUntil = t.id, id, s, t.confirmed

@@ -76,7 +76,7 @@ func (c *Cluster) Add(e *traffic.Event) *Client {
 	x := &c.current
 	x.Event, x.Seen, x.client, x.conn = e, Seen{e.End(), e.Number}, nil, nil
 	x.serial++
-	x.positions, x.partition, x.mentions = x.positions[:0], nil, [2]*subject.Partition{}
+	x.positions, x.forgotten, x.partition, x.mentions = x.positions[:0], x.forgotten[:0], nil, [2]*subject.Partition{}
 	c.Advance(e.At)
 	c.Advance(x.Seen.At)
 	c.joinTwins()

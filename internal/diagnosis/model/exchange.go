@@ -19,6 +19,7 @@ type exchange struct {
 	conn   *Conn // nil without messages
 
 	positions []Position            // see Cluster.Positions
+	forgotten []*Partition          // see Cluster.Forgotten
 	partition *Partition            // the last result of partitionIn; nil if there is none
 	topic     *subject.Topic        // of that
 	mentions  [2]*subject.Partition // of that, in the messages

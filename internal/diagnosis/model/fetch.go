@@ -113,6 +113,12 @@ func (x *exchange) fetched() {
 
 // positions reads the offsets in a Fetch request. In a session, it has only those that changed.
 func (c *Cluster) positions(x *exchange) {
+	for t := range x.request().Get("ForgottenTopicsData").Elements() {
+		topic := x.topicName(t)
+		for index := range t.Get("Partitions").Elements() {
+			x.forgotten = append(x.forgotten, c.partition(topic, int32(index.Int())))
+		}
+	}
 	for t := range x.request().Get("Topics").Elements() {
 		topic := x.topicName(t)
 		for v := range t.Get("Partitions").Elements() {

@@ -24,6 +24,11 @@ func (c *Cluster) leads(p *Partition, v tape.Value, s Seen) (isCurrent bool) {
 	if lacks := leader == NoLeader; lacks != p.Leaderless.lasts() {
 		own(c, &p.Trouble).Leaderless.set(lacks, s.At)
 	}
+	if epoch < 0 {
+		p.EpochSince = time.Time{}
+	} else if epoch != p.Epoch || !p.Leader.Known() || p.EpochSince.IsZero() {
+		p.EpochSince = s.At
+	}
 	p.Leader, p.Epoch = Value[int32]{leader, s}, max(epoch, 0)
 	return true
 }

@@ -36,7 +36,8 @@ type Partition struct {
 	entry
 	Place
 	Leader           Value[int32]
-	Epoch            int32 // of the leader; 0 if unknown
+	Epoch            int32     // of the leader; 0 if unknown
+	EpochSince       time.Time // when that was first seen; zero if unknown
 	Replicas, InSync Value[[]int32]
 	// Start is the first offset of the log, End the high watermark, and Stable the last stable offset.
 	Start, End, Stable Value[int64]

@@ -82,3 +82,6 @@ type Position struct {
 // Positions returns those of the exchange that was added last, if a consumer has sent it. The subjects
 // of the request have the partitions of its whole session instead.
 func (c *Cluster) Positions() []Position { return c.current.positions }
+
+// Forgotten returns the partitions that the same request has removed from its session.
+func (c *Cluster) Forgotten() []*Partition { return c.current.forgotten }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -43,7 +44,7 @@ func (r *Report) route(x *traffic.Event) *Report {
 func (r *Report) split() {
 	p := New(r.codec, r.release)
 	p.Window, p.Source, p.causes, p.provided, p.summary = r.Window, r.Source, r.causes, r.provided, r.summary
-	p.book.Partial, p.router, p.lookups, p.inferred = r.book.Partial, nil, r.lookups, r.inferred
+	p.book.Partial, p.router, p.first, p.lookups, p.inferred = r.book.Partial, nil, r, r.lookups, r.inferred
 	r.parts = append(r.parts, p)
 	for _, p := range r.parts {
 		p.cluster.Memory = min(p.cluster.Memory, model.DefaultMemory/len(r.parts))
@@ -83,6 +84,33 @@ func (r *Report) clusterName(i int) string {
 	}
 	return name
 }
+
+// movedTo returns the name of another cluster in which a group, which may be nil, only began to read when it left this one, or "".
+func (q *inquiry) movedTo(g *model.Group) string {
+	for i, p := range q.report.first.parts {
+		if g == nil || p == q.report {
+			continue
+		}
+		began, ok := groupStarts.of(q)[p.cluster.Group(g.Name)]
+		if ok && g.Heard.At.Sub(began) < steadyTime {
+			return q.report.first.clusterName(i)
+		}
+	}
+	return ""
+}
+
+// groupStarts has the first Fetch of each group in all clusters.
+var groupStarts = &fact[map[*model.Group]time.Time]{func(q *inquiry) map[*model.Group]time.Time {
+	all := map[*model.Group]time.Time{}
+	for _, p := range q.report.first.parts {
+		for _, r := range where(p.book.Readings(), func(r *audit.Reading) bool { return r.Group != nil && r.Began.Known() }) {
+			if first, ok := all[r.Group]; !ok || r.Began.At.Before(first) {
+				all[r.Group] = r.Began.At
+			}
+		}
+	}
+	return all
+}}
 
 // ofAllClusters applies the rules to each cluster, and returns the incidents in the order of their severity.
 func (r *Report) ofAllClusters() *result {

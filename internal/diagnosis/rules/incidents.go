@@ -129,6 +129,10 @@ func (c *causes) sibling(f *entry) *entry {
 		}
 		keys[0].topic, keys[0].node = s.Topic, s.Node
 	}
+	apart := changeAfter
+	if f.Cause == brokerPauses.cause && f.outage != nil { // whichever rule has found the pause
+		keys[0], apart = kinship{cause: f.Cause, endpoint: f.outage.endpoint}, nearby
+	}
 	if id := f.Subject.Transaction; id != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, transaction: id})
 	}
@@ -145,7 +149,7 @@ func (c *causes) sibling(f *entry) *entry {
 	}
 	for _, key := range keys {
 		first := c.kin[key]
-		if first != nil && !f.First.After(first.Last.Add(changeAfter)) && !first.First.After(f.Last.Add(changeAfter)) {
+		if first != nil && !f.First.After(first.Last.Add(apart)) && !first.First.After(f.Last.Add(apart)) {
 			c.kin[keys[0]] = first
 			return first
 		}
@@ -162,6 +166,7 @@ type kinship struct {
 	client       *model.Client
 	group, topic string
 	node         string
+	endpoint     *model.Endpoint
 	transaction  string
 	lifetime     time.Duration
 }

@@ -37,6 +37,7 @@ type Report struct {
 	provided   traffic.Need
 	router     *model.Router // nil in the other parts
 	parts      []*Report     // itself, and those of further clusters
+	first      *Report       // that has all parts
 	cluster    *model.Cluster
 	book       *audit.Book
 	times      *timing.Account
@@ -68,7 +69,7 @@ func New(c *message.Codec, release catalog.Release) *Report {
 		codec: c, release: release, causes: cause.New(), rules: table(),
 		provided: traffic.Everything, cluster: model.New(c), tallies: map[*rule]*tally{}, inferred: map[string]bool{},
 	}
-	r.router, r.parts, r.lookups = model.NewRouter(), []*Report{r}, resolution.New()
+	r.router, r.parts, r.first, r.lookups = model.NewRouter(), []*Report{r}, r, resolution.New()
 	r.book, r.times = audit.New(c, r.cluster), timing.New(r.cluster)
 	for _, rule := range r.rules {
 		if rule.count != nil {

@@ -56,6 +56,9 @@ func findFlowEnded(q *inquiry) {
 		switch {
 		case consumes:
 			f.say("It still receives records of %s, so it drops them, or its output is blocked", quoted(r.Log.Topic.Name))
+		case flow.Client.Connections.Last.Sub(flow.Last) >= silentTime:
+			f.say("It still opens connections, last at %s, but sends no records: it has none, or ends without flushing them",
+				clock(flow.Client.Connections.Last))
 		case flow.IsConnected():
 			f.say("Its connection is still open. The consumers wait, and are not at fault")
 		default:

@@ -1,8 +1,10 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -26,6 +28,11 @@ func findMemberDied(q *inquiry) {
 			continue
 		}
 		f, m := q.departed(g, all, "%s stopped without leaving %s", consumerNames(all), groupName(g))
+		if q.readsOn(g, m) {
+			f.Text = capital(fmt.Sprintf("%s lost its place in %s, but goes on reading", consumerNames(all[len(all)-1:]), groupName(g)))
+			f.say("The coordinator got no heartbeats of %s for %s", memberName(m), duration(m.Left.Silence))
+			continue
+		}
 		f.say("The requests of %s ended, as after a crash, a kill or a loss of the network", memberName(m))
 		if len(m.Assigned.V) > 0 {
 			f.say("No member read %s for %s, until the session timed out", places(slices.Clone(m.Assigned.V)), duration(m.Left.Silence))
@@ -34,6 +41,14 @@ func findMemberDied(q *inquiry) {
 			f.Severity = warning
 		}
 	}
+}
+
+// readsOn reports whether a former member has gone on reading beside the one that got its partition.
+func (q *inquiry) readsOn(g *model.Group, m *model.Member) bool {
+	return slices.ContainsFunc(q.report.book.Readings(), func(r *audit.Reading) bool {
+		isParty := r.Group == g && (r.Rival == m.Client || r.Shared.Client == m.Client)
+		return isParty && r.Shared.Last.Sub(m.Left.At) >= audit.SharedFor
+	})
 }
 
 // died reports whether a member was gone without leaving. Static members stop in this way on purpose.

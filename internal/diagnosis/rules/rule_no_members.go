@@ -27,7 +27,7 @@ var noMembers = &rule{
 	asked:    aboutClients,
 	follows: []*rule{
 		taskFailed, tasksUnassigned, mixedFormats, stuck, streamsStatus, streamsPartitions, streamsDied, changingGroup,
-		tlsFailed, authenticationRejected, authenticationMissing, unreachableAddress, bootstrapFailed, assignorMismatch,
+		tlsFailed, authenticationRejected, authenticationMissing, unreachableAddress, bootstrapFailed, assignorMismatch, failingRequests,
 	},
 	doc: doc("For %v, or all the time in which doctor has watched, the coordinator reports a group without members, whose offsets "+
 		"do not move although records wait. It is a notice unless the lag grows, and if traffic only shows that records arrive "+
@@ -42,7 +42,7 @@ func findNoMembers(q *inquiry) {
 	for _, all := range q.byGroup() {
 		if g := all[0].Group; g.OnlyDescribed() {
 			describedEmpty(q, g, all)
-		} else if last := g.Deserted(); last != nil {
+		} else if last := g.Deserted(); last != nil && q.movedTo(g) == "" {
 			abandoned(q, last, all)
 		}
 	}

@@ -58,6 +58,11 @@ func findNodeDown(q *inquiry) {
 			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "machine-down"
 			f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
 				count(o.refusals.Count, "attempt"))
+		case q.ledThrough(o) != nil:
+			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "address-refuses"
+			f.say("%s to connect failed", count(o.refusals.Count, "attempt"))
+			f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one",
+				q.ledThrough(o).Place)
 		case o.endpoint != nil:
 			f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
 		case !o.To.IsZero() && !q.wasMissed(o):
@@ -79,6 +84,22 @@ func findNodeDown(q *inquiry) {
 		}
 		f.see("report", "--timeline")
 	}
+}
+
+// ledThrough returns a partition whose leader was the node of an outage, without an election, or nil.
+func (q *inquiry) ledThrough(o *outage) *model.Partition {
+	if o.node == nil || o.absence != nil || o.To.IsZero() {
+		return nil
+	}
+	all := where(q.Partitions(), func(p *model.Partition) bool {
+		// A broker that starts becomes leader a moment before it listens.
+		isBefore := !p.EpochSince.IsZero() && (!p.EpochSince.After(o.From) || o.refusals.Last.Sub(p.EpochSince) >= leastAbsence)
+		return p.Leader.V == o.node.ID && isBefore && p.Leader.At.After(o.To)
+	})
+	if len(all) == 0 {
+		return nil
+	}
+	return slices.MinFunc(all, func(a, b *model.Partition) int { return comparePlaces(a.Place, b.Place) })
 }
 
 // isOnlySilent reports whether nothing but unanswered attempts to connect shows an outage. A machine that runs refuses them.

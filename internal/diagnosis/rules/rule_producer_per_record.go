@@ -69,6 +69,9 @@ func renewsConnections(c *model.Client) bool {
 	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*n {
 		return false // the connections are for something else, or are reused
 	}
+	if c.Connections.Last.Sub(c.Work.Last) >= silentTime {
+		return false // it has stopped writing
+	}
 	return n >= producerConns && c.Connections.Rate()*producerConnInterval.Seconds() >= 1 && int64(c.Open) < n/2
 }
 
@@ -81,6 +84,7 @@ func sumOf(all []*model.Client) *model.Client {
 	for _, c := range all {
 		sum.ProducerIDs.Merge(&c.ProducerIDs)
 		sum.Connections.Merge(&c.Connections)
+		sum.Work.Merge(&c.Work)
 		sum.Dropped += c.Dropped
 		sum.Open, sum.Batches, sum.Records = sum.Open+c.Open, sum.Batches+c.Batches, sum.Records+c.Records
 	}

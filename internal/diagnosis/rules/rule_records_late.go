@@ -22,10 +22,10 @@ var recordsLate = &rule{
 	kind:      finding.Harm,
 	cause:     "records-late",
 	needs:     traffic.Messages,
-	follows:   []*rule{memberDied, slowFollower, hotKey},
+	follows:   []*rule{memberDied, slowFollower, hotKey, producerLingers},
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
-		"It is a warning if records reach a consumer up to %v late, for as long, and to the end, or %v late while a member has crashed.",
+		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed.",
 		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime),
 	find: findRecordsLate,
 }
@@ -36,6 +36,9 @@ func findRecordsLate(q *inquiry) {
 			worst := latest(all)
 			f := q.late(all, "%s acknowledged in %s up to %s late", recordsWere(total(all, damaged.records)), damagedPlaces(all), duration(worst.Longest))
 			f.Cause = "writes-late"
+			if slices.ContainsFunc(all, q.isStillLate) {
+				f.Severity = warning
+			}
 			f.say("The oldest one spent %s in the producer or in failed requests, and %s in the request that stored it",
 				duration(worst.Longest-worst.InRequest), duration(worst.InRequest))
 		}
@@ -87,14 +90,18 @@ func (f *entry) blameUpstream(all []damaged) {
 	}
 }
 
-// isStillLate reports whether a consumer has long got its records late, and still does when the traffic ends.
+// isStillLate reports whether the records of a client have long been late, and still are when the traffic ends.
 func (q *inquiry) isStillLate(d damaged) bool {
 	late := d.late()
-	if 2*d.held() >= late.Longest {
-		return false // transactions can be long by design
+	if late.Longest < lastingDelay || late.Span() < late.Longest+lastingDelay || q.Now.Sub(late.Last) >= late.Longest {
+		return false
 	}
-	isLast := late.Last.Equal(d.reading.Received.At) && q.Now.Sub(late.Last) < late.Longest
-	return isLast && late.Longest >= lastingDelay && late.Span() >= late.Longest+lastingDelay
+	if d.reading != nil {
+		return late.Last.Equal(d.reading.Received.At) && 2*d.held() < late.Longest // transactions can be long by design
+	}
+	return slices.ContainsFunc(uses.of(q)[d.log.Topic.Name].flows, func(f *audit.Flow) bool {
+		return f.Client == d.Client && late.First.Sub(f.First) >= steadyTime && f.Last.Sub(late.Last) < audit.LateAfter
+	})
 }
 
 // late adds a finding about late records.

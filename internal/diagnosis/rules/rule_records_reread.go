@@ -33,8 +33,8 @@ func findRecordsReread(q *inquiry) {
 	for _, same := range readings.of(q) {
 		if !readSideBySide(q, same) { // otherwise each consumer seems to go back behind the commits of the other one
 			wentBack(q, same)
-			endedUncommitted(q, same)
 		}
+		endedUncommitted(q, same)
 	}
 }
 
@@ -49,6 +49,9 @@ func wentBack(q *inquiry, same []*audit.Reading) {
 	f.say("The group had committed these offsets already, so it processes the records twice")
 	f.delays = true
 	f.explainJumps(where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
+	if r.Rewound == audit.Sought {
+		f.blameSeconds(r.Lookups.Time)
+	}
 	if r.Rewound == audit.OutOfRange {
 		f.Cause = "offset-beyond-end" // retention only moves a group forward
 	}

@@ -50,6 +50,11 @@ func findRecordsWaiting(q *inquiry) {
 		f := q.damage(list, "%s does not read %s: %s waited for up to %s", readerOf(oldest.reading), damagedPlaces(list),
 			count(total(list, damaged.records), "record"), duration(oldest.age))
 		f.Records = 0 // they can still be read
+		if cluster := q.movedTo(oldest.reading.Group); cluster != "" {
+			f.Severity, f.Cause = notice, "group-moved"
+			f.say("The group has gone on in %s. Whether it resumed at the same records there is not judged", cluster)
+			continue
+		}
 		isCertain := q.sayAbsence(f, oldest)
 		if oldest.age < waitingWarningTime || !isCertain {
 			f.Severity = notice
@@ -127,6 +132,9 @@ func (q *inquiry) sayAbsence(f *entry, b backlog) (isCertain bool) {
 	case isDropped(r):
 		f.sayDropped(r.Group)
 		return true
+	case r.IsConnected() && r.Polled().Sub(r.Fetched()) >= waitingNoticeTime:
+		f.Cause = "consumer-stalled"
+		f.say("%s goes on fetching other partitions, so it has paused this one, or has lost it", capital(clientName(r.Client)))
 	case r.IsConnected():
 		f.Cause = "consumer-stalled"
 		f.say("The connection of %s is still open", clientName(r.Client))

@@ -65,7 +65,6 @@ func findStuck(q *inquiry) {
 
 // startsOver adds a consumer without a group if it looks up the offset before most of its repeats, and reports whether it does.
 func (q *inquiry) startsOver(u *model.Cursor, all []*model.Cursor) bool {
-	const leastSeconds, mostSeconds = 1e9, 1e10 // since 1970, for a time of this century
 	r, v := q.readingOf(u), &u.Repeat
 	if u.Group != nil || r == nil {
 		return false
@@ -77,12 +76,20 @@ func (q *inquiry) startsOver(u *model.Cursor, all []*model.Cursor) bool {
 	f.Severity, f.Cause = warning, "starts-over"
 	f.say("It looked up where to begin, and began at %s, %s. The traffic has no group that keeps its position",
 		record{u.Partition.Place, v.Offset}, howOften(&v.Evidence))
-	if t := r.Lookups.Time; leastSeconds <= t && t < mostSeconds {
-		f.Cause = "lookup-in-seconds"
-		f.say("It asks for the time %d, which is in January 1970 in milliseconds, and %s in seconds", t, time.Unix(t, 0).UTC().Format(time.DateOnly))
-	} else if v.Count < manyStarts {
+	if !f.blameSeconds(r.Lookups.Time) && v.Count < manyStarts {
 		f.Severity = notice // as when a user looks at a topic
 	}
+	return true
+}
+
+// blameSeconds takes the time of a ListOffsets for the cause if it is in seconds, and reports whether it is.
+func (f *entry) blameSeconds(t int64) bool {
+	const leastSeconds, mostSeconds = 1e9, 1e10 // since 1970, for a time of this century
+	if t < leastSeconds || t >= mostSeconds {
+		return false
+	}
+	f.Cause = "lookup-in-seconds"
+	f.say("It asks for the time %d, which is in January 1970 in milliseconds, and %s in seconds", t, time.Unix(t, 0).UTC().Format(time.DateOnly))
 	return true
 }
 

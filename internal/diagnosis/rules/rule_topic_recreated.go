@@ -1,8 +1,12 @@
 package rules
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -13,6 +17,7 @@ var topicRecreated = &rule{
 	kind:     finding.Damage,
 	cause:    "topic-deleted",
 	needs:    traffic.Messages,
+	follows:  []*rule{nodeDown},
 	doc:      doc("A topic is deleted or gets another id while a group has records left to read. It is a notice if none has."),
 	find:     findTopicRecreated,
 }
@@ -25,6 +30,7 @@ func findTopicRecreated(q *inquiry) {
 		f := q.damage(all, "%s lost unread, because topic %s was deleted", recordsWere(total(all, damaged.records)), quoted(t.Name))
 		f.Subject.Partition, f.Commands = "", nil
 		f.say("A group had not received them yet. A topic with the same name has a new log, which begins at offset 0")
+		q.blameStorage(f, t)
 	}
 	for _, l := range logs.of(q) {
 		if t := l.Topic; t.Replaced.Known() && t.IsBack() && !reported[t] {
@@ -32,6 +38,22 @@ func findTopicRecreated(q *inquiry) {
 			f := q.add(seenAt(t.Replaced), nil, "topic %s was deleted and created again", quoted(t.Name))
 			f.Severity, f.Kind, f.Subject.Topic = notice, finding.Problem, t.Name
 			f.say("It has another id. Its records are gone, and its offsets begin at 0 again")
+			q.blameStorage(f, t)
 		}
+	}
+}
+
+// blameStorage explains the new id of a topic with an outage of all brokers. While one runs, the cluster keeps its topics.
+func (q *inquiry) blameStorage(f *entry, t *audit.Topic) {
+	isSpared := func(n *model.Node) bool {
+		return !slices.ContainsFunc(downtimes.of(q), func(o *outage) bool {
+			return o.node == n && o.pause == nil && overlap(o.Period, t.Replacement(), q.Now, 0)
+		})
+	}
+	f.apart = len(q.Nodes()) == 0 || slices.ContainsFunc(q.Nodes(), isSpared)
+	if !f.apart {
+		f.Text, f.Cause = strings.Replace(f.Text, "was deleted", "was gone after a restart", 1), "storage-lost"
+		f.Text = strings.Replace(f.Text, " and created", ", and was created", 1)
+		f.say("All brokers were down meanwhile, and the traffic has no DeleteTopics, so they seem to have started without their data")
 	}
 }

@@ -26,9 +26,9 @@ func table() []*rule {
 		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, changingGroup, groupRenamed, startsAtLatest, shareLockExpired, shareRedelivery,
 		recordGivenUp, streamsDied, streamsRestoring, restartDelayed,
 		// What brokers report to tools.
-		belowMinISR, longRebalance, noMembers, checkFailed, checkTimedOut, notChecked,
+		belowMinISR, longRebalance, checkFailed, checkTimedOut, notChecked,
 		// Requests.
-		idleDrop, connectionResets, failingRequests, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
+		idleDrop, connectionResets, failingRequests, noMembers, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
 		// The account of records, as they are written.
 		wrongTimestamps, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
 		recordsLoop, recordsDeleted, recordsInvisible,
