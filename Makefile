@@ -5,6 +5,7 @@
 # make build        build ./kscope with the playground
 # make dist         build the archives of a release in dist; VERSION=v1.0.0 names it
 # make bench        run the benchmarks and compare the speed with other programs
+# make profile      renew cmd/kscope/default.pgo, with which the compiler optimizes the program
 # make race         run the tests of the packages with goroutines under the race detector; needs a C compiler
 # make fuzz         run each fuzz test for FUZZTIME
 # make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
@@ -36,10 +37,12 @@ test interop lint checks: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -v
 test interop lint checks: export GOGC := 400
 
 # TestFileSteps compiles the program again, to count statements. It is separate because that
-# would take most of the time of go test ./cmd/kscope.
+# would take most of the time of go test ./cmd/kscope. The program is built first, because its profile
+# needs all packages again, and several tests would compile them at the same time.
 .PHONY: test
 test: form tools
 	@$(MAKE) --no-print-directory checks
+	go build -o /dev/null ./cmd/kscope
 	go test ./...
 	go test ./cmd/kscope -run '^TestFileSteps$$' -steps
 	@if command -v $$(go env CC) >/dev/null || [ "$${CI:-}" = true ]; then $(MAKE) --no-print-directory race; else echo "LEFT OUT: race: no C compiler"; fi
@@ -82,7 +85,7 @@ checks:
 .PHONY: form
 form:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then echo "not formatted with gofmt:"; echo "$$unformatted"; exit 1; fi
-	go vet ./...
+	go vet -pgo=off ./...
 	cd interop && go vet ./...
 
 # Missing packages are installed if that needs no password. Otherwise the tests that need
@@ -122,6 +125,13 @@ bench:
 	cd interop && go test -run '^$$' -bench . ./browser
 	cd interop && go test -run '^$$' -bench . -benchtime 5x ./program
 	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./topics
+
+# The profile finds calls by their lines in a function, so it gains less as these change. It leaves out the making of the capture.
+.PHONY: profile
+profile:
+	dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \
+	go test ./cmd/kscope -trimpath -pgo=off -run '^$$' -bench '^BenchmarkTraffic$$' -benchtime 20x -o $$dir/test -cpuprofile $$dir/profile; \
+	cd $$dir; go tool pprof -proto -ignore=testkit -output "$(CURDIR)/cmd/kscope/default.pgo" test profile
 
 # The race detector compiles all packages again, so that is done without debugging information. It
 # makes tests ten times as slow, so those with much work on one goroutine are left out.

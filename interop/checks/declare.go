@@ -18,7 +18,7 @@ import (
 
 // writeAPI writes a module with the declarations of the public packages in root to a new folder.
 func writeAPI(ctx context.Context, root, dir string) error {
-	list, err := output(command(ctx, root, "go", "list", "-export", "-f", "{{.ImportPath}} {{.Export}}", "./..."))
+	list, err := output(command(ctx, root, "go", "list", "-pgo=off", "-export", "-f", "{{.ImportPath}} {{.Export}}", "./..."))
 	if err != nil {
 		return err
 	}
