@@ -20,7 +20,7 @@ func (q *inquiry) stalledController() {
 	if len(all) == 0 {
 		return
 	}
-	v, client, waited := unansweredEvidence(all), all[0].Client, all[0].Waited
+	v, client, waited := unansweredEvidence(all), all[0].Client, longestWait(all)
 	v.Add(model.Seen{At: all[0].At.Add(waited)}, 0)
 	f := q.add(v, client, "the controller does not respond: %s waited %s for %s", clientName(client), duration(waited), apisOf(all))
 	f.Cause = "no-controller"
