@@ -69,8 +69,8 @@ func renewsConnections(c *model.Client) bool {
 	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*n {
 		return false // the connections are for something else, or are reused
 	}
-	if c.Connections.Last.Sub(c.Work.Last) >= silentTime {
-		return false // it has stopped writing
+	if c.Work.Count > 0 && c.Connections.Last.Sub(c.Work.Last) >= silentTime {
+		return false // it has stopped writing; with acks=0, no response shows that
 	}
 	return n >= producerConns && c.Connections.Rate()*producerConnInterval.Seconds() >= 1 && int64(c.Open) < n/2
 }
