@@ -24,7 +24,8 @@ func (c *Cluster) leads(p *Partition, v tape.Value, s Seen) (isCurrent bool) {
 	if lacks := leader == NoLeader; lacks != p.Leaderless.lasts() {
 		own(c, &p.Trouble).Leaderless.set(lacks, s.At)
 	}
-	if epoch < 0 {
+	mayBeNewTopic := epoch == 0 && p.topic.id == [16]byte{}
+	if epoch < 0 || mayBeNewTopic {
 		p.EpochSince = time.Time{}
 	} else if epoch != p.Epoch || !p.Leader.Known() || p.EpochSince.IsZero() {
 		p.EpochSince = s.At

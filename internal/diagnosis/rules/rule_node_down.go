@@ -34,7 +34,7 @@ func findNodeDown(q *inquiry) {
 		name, subject := o.name()
 		f := q.add(o.evidence(q.Now), nil, "%s", o.text(q.Now)).on(subject)
 		f.outage = o
-		switch {
+		switch led := q.ledThrough(o); {
 		case o.pause != nil:
 			f.Severity, f.Cause = warning, "broker-paused"
 			f.say("The broker kept its connections, but responded to nothing, and then to all requests that had waited")
@@ -58,11 +58,10 @@ func findNodeDown(q *inquiry) {
 			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "machine-down"
 			f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
 				count(o.refusals.Count, "attempt"))
-		case q.ledThrough(o) != nil:
+		case led != nil:
 			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "address-refuses"
 			f.say("%s to connect failed", count(o.refusals.Count, "attempt"))
-			f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one",
-				q.ledThrough(o).Place)
+			f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one", led.Place)
 		case o.endpoint != nil:
 			f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
 		case !o.To.IsZero() && !q.wasMissed(o):

@@ -47,7 +47,8 @@ func findTopicRecreated(q *inquiry) {
 func (q *inquiry) blameStorage(f *entry, t *audit.Topic) {
 	isSpared := func(n *model.Node) bool {
 		return !slices.ContainsFunc(downtimes.of(q), func(o *outage) bool {
-			return o.node == n && o.pause == nil && overlap(o.Period, t.Replacement(), q.Now, 0)
+			isThen := o.node == n && overlap(o.Period, t.Replacement(), q.Now, 0)
+			return isThen && o.pause == nil && q.ledThrough(o) == nil
 		})
 	}
 	f.apart = len(q.Nodes()) == 0 || slices.ContainsFunc(q.Nodes(), isSpared)
