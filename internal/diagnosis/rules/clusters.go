@@ -87,12 +87,12 @@ func (r *Report) clusterName(i int) string {
 
 // movedTo returns the name of another cluster in which a group, which may be nil, only began to read when it left this one, or "".
 func (q *inquiry) movedTo(g *model.Group) string {
+	if g == nil || !g.Heard.Known() {
+		return "" // without members, nothing shows when it left
+	}
 	for i, p := range q.report.first.parts {
-		if g == nil || p == q.report {
-			continue
-		}
 		began, ok := groupStarts.of(q)[p.cluster.Group(g.Name)]
-		if ok && g.Heard.At.Sub(began) < steadyTime {
+		if ok && p != q.report && g.Heard.At.Sub(began) < steadyTime {
 			return q.report.first.clusterName(i)
 		}
 	}
