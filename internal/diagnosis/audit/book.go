@@ -85,7 +85,7 @@ type conn struct {
 
 	streams   map[*Log]*stream
 	session   int       // counts the requests after which its fetch session can lack partitions
-	listing   int       // counts the requests that have all its partitions
+	full      int       // counts the requests that have all its partitions
 	lastFetch time.Time // when it sent the last Fetch that succeeded
 }
 

@@ -18,8 +18,8 @@ type stream struct {
 	at       time.Time
 	// left reports that the broker has sent the consumer to another one.
 	left bool
-	// listing is that of conn when the consumer last asked for the partition, or -1 after its session has lost it.
-	listing int
+	// full is conn.full as of the last request for the partition, or -1 after its session has lost it.
+	full int
 
 	got   int64 // the end of the last batch
 	turns int   // see takesTurn
@@ -55,13 +55,13 @@ func (b *Book) fetch(x *exchange) {
 	if body := x.Body(false); body.Get("SessionEpoch").Int() <= 0 {
 		c.session++
 		if body.Complete() {
-			c.listing++
+			c.full++
 		}
 	}
 	for _, p := range b.cluster.Forgotten() {
 		c.session++
 		if s := c.streams[b.Log(p)]; s != nil {
-			s.listing = -1
+			s.full = -1
 		}
 	}
 	for _, asked := range b.cluster.Positions() {

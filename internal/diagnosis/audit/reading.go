@@ -182,7 +182,7 @@ func (r *Reading) inherit(old *Reading) {
 // advance sets the position of a stream.
 func (r *Reading) advance(s *stream, offset int64, x *exchange) {
 	r.Log.book.budget.Use(&r.entry)
-	s.position, s.at, s.left, s.listing = offset, x.At, s.left && offset == s.position, s.conn.listing
+	s.position, s.at, s.left, s.full = offset, x.At, s.left && offset == s.position, s.conn.full
 	r.stream, r.Client, r.Position = s, x.client, model.Value[int64]{V: offset, Seen: x.start()}
 }
 
@@ -383,7 +383,7 @@ func (r *Reading) reread(got Range, x *exchange) {
 
 // Fetched returns the last time at which the consumer is known to have asked for the partition.
 func (r *Reading) Fetched() time.Time {
-	if s := r.stream; s != nil && !s.left && s.listing == s.conn.listing {
+	if s := r.stream; s != nil && !s.left && s.full == s.conn.full {
 		return model.Later(s.at, s.conn.lastFetch)
 	}
 	return r.Position.At
