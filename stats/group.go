@@ -150,7 +150,7 @@ func (c *Counts) Add(name string, n int64) {
 
 // Sorted returns the counts in descending order.
 func (c Counts) Sorted() Counts {
-	return sorting.Stable(slices.Clone(c), func(a, b Count) int {
+	return sorting.Stable(append(Counts(nil), c...), func(a, b Count) int {
 		return cmp.Or(cmp.Compare(b.N, a.N), cmp.Compare(a.Name, b.Name))
 	})
 }
