@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/expr-lang/expr"
+	"github.com/expr-lang/expr/builtin"
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/vm"
 
@@ -262,8 +263,18 @@ func describe(err error, text string, places []place) error {
 	if name, ok := strings.CutPrefix(e.Message, "unknown name "); ok {
 		message = unknownField(name)
 	}
+	if strings.Contains(e.Message, "func(") { // the language has functions such as duration and count
+		for _, m := range uncalled().FindAllStringSubmatchIndex(text, -1) {
+			if m[2] >= 0 && slices.Contains(builtin.Names, text[m[2]:m[3]]) && find(text[m[2]:m[3]]) == nil {
+				at, message = m[2], unknownField(text[m[2]:m[3]])
+			}
+		}
+	}
 	return fmt.Errorf("filter: character %d: %s", min(max(at, 0), len(text))+1, message)
 }
+
+// uncalled matches a text in quotes and, outside of those, a name without arguments.
+var uncalled = lazy.Compile(quoted + `|\b([a-zA-Z]+)\s*(?:[=!<>&|)]|$)`)
 
 func unknownField(name string) string {
 	hint := Suggest(name, Fields())

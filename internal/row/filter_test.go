@@ -73,6 +73,8 @@ func TestFilterErrors(t *testing.T) {
 		`len(api)`:                     "expected true or false",
 		`topik contains "x"`:           "unknown field topik; did you mean topic?",
 		`vaule == "x"`:                 "unknown field vaule; did you mean value?",
+		`duration > 2s`:                "character 1: unknown field duration; did you mean durationMs?",
+		`api != "max" && 2 < count`:    "character 21: unknown field count",
 		`key=a`:                        `write 'key == "a"'`,
 		`api = "Fetch"`:                "character 5: expected ==, found =",
 		`api == `:                      "unexpected token EOF",
