@@ -16,7 +16,8 @@ type Repeats struct {
 	Uncommitted Damage
 	Restarts    int
 
-	resumed int64 // the end of the last range in Uncommitted
+	resumed     int64 // the end of the last range in Uncommitted
+	isRestarted bool  // and no record has been repeated since
 	// doubled are those that were repeated since a consumer began beside another one, until it is clear that they share the partition.
 	doubled Ranges
 }
@@ -38,6 +39,9 @@ func (r *Reading) takesTurn(s, next *stream) {
 	goesOn := s.position <= next.next && next.next <= s.next
 	if goesOn && r.stream.isOpen() && r.Client != s.conn.client {
 		next.turns, next.rival = s.turns+1, r.Client
+		if s.again.Len()+r.stream.again.Len() > 0 { // the former consumer has not noticed yet that it was replaced
+			next.again = Range{r.resumed, r.delivered.End()}
+		}
 	}
 }
 
@@ -60,6 +64,7 @@ func (r *Reading) takesOver(s, next *stream) {
 	isDue := c.Offset.Known() && r.Received.At.Sub(c.Offset.At) >= commitDue
 	if isDue && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {
 		next.again = Range{max(next.next, r.resumed), r.delivered.End()} // each record counts once
+		r.own().isRestarted = true
 	}
 }
 
@@ -87,9 +92,10 @@ func (r *Reading) repeat(s *stream, got Ranges, x *exchange) {
 		}
 	}
 	if again := got.Within(s.again); len(again) > 0 {
-		if r.own().resumed != s.again.To {
-			r.resumed, r.Restarts = s.again.To, r.Restarts+1
+		if r.own().isRestarted {
+			r.Restarts++
 		}
+		r.resumed, r.isRestarted = max(r.resumed, again.End()), false
 		r.Uncommitted.add(again, x.client, x.end)
 	}
 }
