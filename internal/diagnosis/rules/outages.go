@@ -124,11 +124,11 @@ func (q *inquiry) isSilenceOfNode(e *model.Endpoint, o *model.Outage) bool {
 	if o.Refusals.Count < 2 {
 		return false // the capture can end before the response to one attempt
 	}
-	if o.To.IsZero() || o.ICMP.Reason != "" {
+	if o.ICMP.Reason != "" {
 		return true
 	}
 	isSound := func(host string) bool { return ignoredAttempts.of(q)[host] < slowOpenings }
-	return o.Length(q.Now) >= leastAbsence && slices.ContainsFunc(e.RefusedHosts, isSound)
+	return (o.To.IsZero() || o.Length(q.Now) >= leastAbsence) && slices.ContainsFunc(e.RefusedHosts, isSound)
 }
 
 // ignoredAttempts has the number of attempts of each host that got no response from a broker that was working.
