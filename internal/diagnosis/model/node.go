@@ -33,7 +33,7 @@ type Node struct {
 	// as a follower. The controller removes a node from the replicas in sync that quickly only if it
 	// has asked for that.
 	Released bounded.History[time.Time]
-	// Fetched is the end of its last request as a follower, and Silences are the longer pauses before that.
+	// Fetched is the end of its last request as a follower, and Silences are the longer times before that in which it copied nothing.
 	Fetched  Seen
 	Silences bounded.History[Period]
 	// Visit is the last use of its address by kscope itself.
@@ -157,6 +157,10 @@ const pause = 2 * time.Second
 func (c *Cluster) follows(x *exchange, n *Node) {
 	if n.Fetched.Known() && x.Event.At.Sub(n.Fetched.At) >= pause {
 		n.Silences.Add(c.budget, kindOutages, Period{n.Fetched.At, x.Event.At})
+	}
+	isHeld := x.Seen.At.Sub(x.Event.At) >= pause && x.Batches > 0
+	if isHeld && x.Body(false).Get("MinBytes").Int() > 1 { // it has told the leader to keep records from it
+		n.Silences.Add(c.budget, kindOutages, Period{x.Event.At, x.Seen.At})
 	}
 	if x.Seen.At.After(n.Fetched.At) { // it is not silent while it waits for a leader
 		n.Fetched = x.Seen
