@@ -77,7 +77,7 @@ func (f *entry) blameUpstream(all []damaged) {
 	l := all[0].log
 	if l.Late.Records == 0 && l.WasPrompt(all[0].Offsets[0].From) {
 		f.Text, f.Cause = f.Text+": the high watermark stood still", recordsInvisible.cause
-		f.say("They were acknowledged at once, and the consumer was waiting, but a follower in sync had not copied them")
+		f.say("They were acknowledged at once, and the consumer was waiting, but a follower in sync had not copied them, or too few replicas were in sync")
 		if f.silence >= lastingDelay {
 			f.Severity = warning
 		}
