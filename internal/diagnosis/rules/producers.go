@@ -40,7 +40,7 @@ func perBatch(bad func(*event, *subject.Batches) bool) func(*Report, *tally) wat
 func batchesOf(c *model.Client) int64 { return c.Batches }
 
 // toTopics ends the first line of such a counter with its most frequent topic.
-func toTopics(f *entry, c *evidence) {
+func toTopics(_ *inquiry, f *entry, c *evidence) {
 	var names []string
 	for _, topic := range c.what.Sorted() {
 		names = append(names, quoted(topic.Name))

@@ -106,7 +106,7 @@ func (r *Report) rejectionText(id string) string {
 	return text
 }
 
-func explainRejection(f *entry, c *evidence) {
+func explainRejection(_ *inquiry, f *entry, c *evidence) {
 	who := ""
 	if len(c.what) > 0 {
 		who = ", as user " + c.details()

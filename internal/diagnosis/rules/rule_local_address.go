@@ -44,7 +44,7 @@ func isLocal(host string) bool {
 
 // worksAnyway lowers the severity if the client has reached leaders or coordinators, as one outside
 // of a container does through its published ports.
-func worksAnyway(f *entry, c *evidence) {
+func worksAnyway(_ *inquiry, f *entry, c *evidence) {
 	if c.client.Work.Last.After(c.First) {
 		f.Severity = notice
 		f.say("The client reaches brokers all the same, as through the published ports of a container")

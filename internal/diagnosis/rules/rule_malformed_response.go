@@ -19,7 +19,7 @@ var malformedResponse = &rule{
 	},
 }
 
-func explainOtherProtocol(f *entry, c *evidence) {
+func explainOtherProtocol(_ *inquiry, f *entry, c *evidence) {
 	if c.cause != "" {
 		f.Evidence = nil
 		f.say("That happened %s. The port belongs to another service, or to a proxy or ingress that does not pass TCP on as it is", howOften(&c.Evidence))

@@ -60,7 +60,7 @@ func watchRetriesWithoutPause(r *Report, t *tally) watcher {
 	}}
 }
 
-func fewRetries(f *entry, c *evidence) {
+func fewRetries(_ *inquiry, f *entry, c *evidence) {
 	if c.Count < manyRetries {
 		f.Severity = notice
 	}

@@ -77,7 +77,7 @@ func watchSlowPartition(_ *Report, t *tally) watcher {
 	}}
 }
 
-func slowestRequest(f *entry, c *evidence) { f.say("The slowest took %s", duration(c.max)) }
+func slowestRequest(_ *inquiry, f *entry, c *evidence) { f.say("The slowest took %s", duration(c.max)) }
 
 // usual are the latencies of an API.
 type usual struct {

@@ -1,9 +1,12 @@
 package rules
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -15,7 +18,8 @@ var throttled = &rule{
 	cause:    "throttled",
 	needs:    traffic.Bodies,
 	errors:   []string{"THROTTLING_QUOTA_EXCEEDED"},
-	doc:      doc("A response has a throttle time."),
+	doc: doc("A response has a throttle time. It is a notice if the last one is %v before the end of the traffic, and no records were late.",
+		lastingDelay),
 	count: &counter{
 		text:  "{who} is throttled by a quota",
 		why:   "Brokers delayed the client {times}, after {what}",
@@ -32,6 +36,12 @@ func watchThrottled(_ *Report, t *tally) watcher {
 	}}
 }
 
-func throttleTime(f *entry, c *evidence) {
+func throttleTime(q *inquiry, f *entry, c *evidence) {
 	f.say("The delays of all its requests add up to %s, and the longest was %s", duration(c.sum), duration(c.max))
+	isThen := func(p model.Period) bool { return timing.Overlap(p, periodOf(&c.Evidence)) }
+	wasLate := slices.ContainsFunc(slices.Concat(lateWrites.of(q)[c.client], lateReads.of(q)[c.client]), isThen)
+	if !wasLate && q.Now.Sub(c.Last)-c.max >= lastingDelay {
+		f.Severity = notice // a job has done its work at the rate that it was given
+		f.say("That ended at %s", clock(c.Last))
+	}
 }

@@ -147,7 +147,7 @@ func tlsCause(f *tls.Facts) string {
 	return "untrusted-certificate"
 }
 
-func explainHandshakes(f *entry, c *evidence) {
+func explainHandshakes(_ *inquiry, f *entry, c *evidence) {
 	f.say("%s", capital(c.details()))
 	f.say("Connections from %s failed %s", c.subject.Host, howOften(&c.Evidence))
 	if c.explain != nil {

@@ -34,7 +34,7 @@ type counter struct {
 	all         func(*model.Client) int64 // that could show the problem; nil to use tally.clear
 	nodes       bool                      // it also applies to brokers and controllers
 	start       func(*Report, *tally) watcher
-	finish      func(*entry, *evidence) // adds to a finding; may be nil
+	finish      func(*inquiry, *entry, *evidence) // adds to a finding; may be nil
 }
 
 // watcher are the functions of a counter. Each may be nil.
@@ -211,7 +211,7 @@ func (c *evidence) report(q *inquiry, all int64) {
 		f.say("%s", fill(k.why, values))
 	}
 	if k.finish != nil {
-		k.finish(f, c)
+		k.finish(q, f, c)
 	}
 }
 
