@@ -1,8 +1,10 @@
 package audit_test
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -17,6 +19,11 @@ var codec = message.New(catalog.Builtin(), "")
 // play returns the account of a scene. The tests of package rules have the scenes for each kind of damage.
 func play(t *testing.T, memory int, statements string) *audit.Book {
 	t.Helper()
+	return account(t, memory, packets(t, statements))
+}
+
+func packets(t *testing.T, statements string) []pcap.Packet {
+	t.Helper()
 	cases, err := scene.Parse(t.Name(), "scene It\n"+statements+"\ncase\n")
 	if err != nil {
 		t.Fatal(err)
@@ -25,11 +32,16 @@ func play(t *testing.T, memory int, statements string) *audit.Book {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return capture.Packets
+}
+
+func account(t *testing.T, memory int, packets []pcap.Packet) *audit.Book {
+	t.Helper()
 	cluster := model.New(codec)
 	book := audit.New(codec, cluster)
 	book.Memory = memory
 	add := func(e *traffic.Event) { book.Add(e, cluster.Add(e)) }
-	(&synth.Recorder{Packets: capture.Packets}).Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
+	(&synth.Recorder{Packets: packets}).Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
 	return book
 }
 
@@ -50,6 +62,35 @@ func TestTotals(t *testing.T) {
 	want := audit.Totals{Acknowledged: 7, Unconfirmed: 3, Aborted: 2, Delivered: 10, Again: 1, Committed: 12}
 	if book.Totals != want {
 		t.Errorf("got %+v, want %+v", book.Totals, want)
+	}
+}
+
+func TestCommitOfAResponseThatIsArriving(t *testing.T) {
+	for _, c := range []struct {
+		name            string
+		hasBegun, isCut bool
+		want            int64
+	}{{"before it", false, false, 1}, {"during it", true, false, 0}, {"without its end", true, true, 0}} {
+		all := packets(t, `
+			app join billing assigned=orders/0
+			app+b fetch orders/0
+			write orders/0 n=100 size=2000
+			app+b fetch orders/0 n=100 later
+			app commit orders/0=5
+			app+b respond`)
+		const commit = 2 // packets
+		first := slices.IndexFunc(all, func(p pcap.Packet) bool { return len(p.Data) > 1000 })
+		if c.hasBegun {
+			early := all[first]
+			early.Time = all[first-commit-1].Time
+			all = slices.Insert(slices.Delete(all, first, first+1), first-commit, early)
+		}
+		if c.isCut {
+			all = all[:first+1]
+		}
+		if got := account(t, audit.DefaultMemory, all).Readings()[0].Commits.Ahead.Count; got != c.want {
+			t.Errorf("%s: %d commits are ahead", c.name, got)
+		}
 	}
 }
 

@@ -228,6 +228,14 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 	}
 }
 
+// streamed takes back the commits that seemed to be ahead while a response was arriving. Some libraries
+// give its first records to the application before they have read the rest.
+func (c *Commits) streamed(since time.Time) {
+	if c.Ahead.Count > 0 && c.Ahead.First.After(since) {
+		c.Ahead, c.Excess, c.Fetched = model.Evidence{}, 0, time.Time{}
+	}
+}
+
 // atOnce is the time in which a client sends a request that has only waited for its connection.
 const atOnce = 50 * time.Millisecond
 

@@ -69,9 +69,12 @@ func (b *Book) fetch(x *exchange) {
 			b.ask(b.logOf(asked.Partition), asked.Offset, x)
 		}
 	}
-	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse && info.ClosedBy != "" {
+	if info := x.Exchange.Conn; x.Received == 0 && info.InResponse {
 		for _, s := range c.streams {
-			s.reading.own().interrupt(x, info)
+			s.reading.Commits.streamed(x.At)
+			if info.ClosedBy != "" {
+				s.reading.own().interrupt(x, info)
+			}
 		}
 	}
 	for i := range response.Partitions {
@@ -253,6 +256,9 @@ func (r *Reading) answer(s *stream, next int64, p *subject.Partition, x *exchang
 		if r.Starved.Count+r.Interrupted.Count > 0 {
 			r.Starved, r.Interrupted = model.Evidence{}, model.Evidence{}
 			r.Rejected = 0
+		}
+		if r.Commits.Offset.V <= next {
+			r.Commits.streamed(x.Exchange.Response.First)
 		}
 		r.trim()
 		return

@@ -77,7 +77,7 @@ func (q *inquiry) backlogOf(r *audit.Reading) backlog {
 	if mayHaveMoved && !isDropped(r) {
 		return backlog{} // a member on another host can have the partition now
 	}
-	since, client := r.Fetched(), r.Client
+	since, client := model.Later(r.Fetched(), r.Received.At), r.Client
 	if owner != nil {
 		since, client = model.Later(since, owner.Assigned.At), owner.Client
 	}
