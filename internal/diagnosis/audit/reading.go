@@ -326,6 +326,10 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 	} else if !r.WasSet() { // otherwise the group will begin there
 		return
 	}
+	asksOn := r.IsAttached() && r.Fetched().After(s.seen.At)
+	if s.reason == Replaced && !asksOn && !r.Received.At.After(s.seen.At) {
+		return // it has not used its position in the new log
+	}
 	isBeyond := r.Position.V > l.end() && (s.reason == Truncated || s.reason == Replaced)
 	during := model.Period{From: s.since, To: model.Later(s.seen.At, r.Position.At)}
 	if isBeyond || !l.book.sawAll(s.before, during) || !r.IsComplete(during) {
