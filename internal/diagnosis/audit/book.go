@@ -124,6 +124,8 @@ func (b *Book) read(x *exchange) {
 		b.epochEnds(x)
 	case "EndTxn":
 		b.endTransaction(x)
+	case "WriteTxnMarkers":
+		b.writeMarkers(x)
 	case "Metadata", "DeleteTopics":
 		b.identifyTopics(x)
 	}

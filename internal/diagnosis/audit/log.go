@@ -48,6 +48,7 @@ type Losses struct {
 	Rewritten  Rewritten
 	Reordered  Damage // stored after records that their producer had sent later
 	Failed     Damage // acknowledged, in transactions that their producer could not commit
+	Forced     Damage // aborted by a tool, although their producer has committed them
 	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
 	Unread     Damage // see UnreadAtDeletion
 	Corrupt    Damage // delivered in batches with a wrong checksum
@@ -286,6 +287,9 @@ func (l *Log) forget(r Range, s model.Seen) {
 	l.batches = slices.DeleteFunc(l.batches, func(b Batch) bool { return b.within(r).Len() > 0 })
 	l.writes.epoch++
 }
+
+// HasRestarted reports whether the offsets of the log have begun at 0 again.
+func (l *Log) HasRestarted() bool { return !l.restart.at.IsZero() }
 
 // truncate removes the end of the log as lost.
 func (l *Log) truncate(offset int64, s model.Seen) {

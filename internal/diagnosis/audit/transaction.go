@@ -13,9 +13,38 @@ type transaction struct {
 	began   time.Time
 	written map[*Log]Ranges
 	commits map[*Reading]int64
+	forced  map[*Log]forced // nil unless a client has written a marker for it
 
 	isCommitted bool
 	epoch       int16 // of its producer at that time
+}
+
+// forced is the records of a transaction that a marker has aborted without its producer.
+type forced struct {
+	offsets Ranges
+	epoch   int64
+	by      *model.Client
+}
+
+// writeMarkers adds markers that abort an open transaction. If its producer still commits it, a tool has sent them.
+func (b *Book) writeMarkers(x *exchange) {
+	if x.Received == 0 || len(x.Error) > 0 {
+		return
+	}
+	request := x.Message(false)
+	for marker := range x.Body(false).Get("Markers").Elements() {
+		t := b.transactions.Peek(marker.Get("ProducerId").Int())
+		if t == nil || marker.Get("TransactionResult").Int() != 0 || t.began.After(x.At) {
+			continue
+		}
+		if t.forced == nil {
+			t.forced = map[*Log]forced{}
+		}
+		for i := range request.Partitions {
+			l := b.log(request, &request.Partitions[i])
+			t.forced[l] = forced{slices.Clone(t.written[l]), marker.Get("ProducerEpoch").Int(), x.client}
+		}
+	}
 }
 
 // ending is how a transaction has ended.
@@ -66,6 +95,12 @@ func (b *Book) endTransaction(x *exchange) {
 	t := b.transaction(producer)
 	t.isCommitted = how == committed && b.sawAll(x.client, model.Period{From: t.began, To: x.end.At})
 	t.epoch = int16(request.Get("ProducerEpoch").Int())
+	for l, f := range t.forced {
+		if t.isCommitted && f.epoch == int64(t.epoch) { // the markers of a coordinator have another one
+			l.own().Forced.add(f.offsets, f.by, x.end)
+			l.abort(f.offsets, x)
+		}
+	}
 	t.end(b, how, x)
 	b.transactions.Remove(t)
 }

@@ -23,7 +23,7 @@ var recordsAborted = &rule{
 	follows:  []*rule{transactionTimeout, producerFenced, failingRequests},
 	doc: doc("Records were acknowledged, but their producer is refused when it continues or commits their transaction. "+
 		"They are lost if the same program then commits its input outside a transaction, without reading it again. "+
-		"So are those of an aborted transaction whose input the next one commits. "+
+		"So are those of an aborted transaction whose input the next one commits, and those that a tool aborts before their producer commits. "+
 		"It is a warning if a producer has itself aborted its last %v transactions for a topic.", abortsInARow),
 	find: findRecordsAborted,
 }
@@ -31,6 +31,11 @@ var recordsAborted = &rule{
 func findRecordsAborted(q *inquiry) {
 	alwaysAborts(q)
 	skipsInput(q)
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Forced }) {
+		f := q.damage(all, "%s lost in %s: aborted by %s", recordsWere(total(all, damaged.records)), damagedPlaces(all), clientName(all[0].Client))
+		f.say("It sent WriteTxnMarkers while their transaction was in use. The producer then committed it without an error")
+		f.Cause = "forced-abort"
+	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Failed }) {
 		f := q.damage(all, "%s aborted in %s", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))
 		f.say("%s could not commit their transaction", capital(clientName(all[0].Client)))

@@ -60,7 +60,7 @@ func explainLoss(q *inquiry, f *entry, l *audit.Log) {
 	case loss.Acknowledged > 0 && loss.Acks == leaderOnly && loss.Delivered == 0:
 		f.Cause = "acks-leader-only"
 		f.say("They were written with acks=1, so the leader acknowledged them before its followers had them")
-	case loss.Offsets[0].From == 0:
+	case loss.Offsets[0].From == 0, l.HasRestarted():
 		f.say("The log begins at offset 0 again: the topic was created again, or its leader has lost its disk")
 		f.Remedy = "Look in the log of the controller for a deletion of the topic. Otherwise, check that the brokers keep log.dirs on a lasting disk."
 	case len(l.Partition.Replicas.V) == 1:
