@@ -28,6 +28,7 @@ type summary struct {
 	headers   uint32 // a hash
 	delta     int32  // to the offset of the batch
 	timestamp int64
+	isEmpty   bool // its value is, so that it is normal for it to come again
 }
 
 // content is a record that was seen.
@@ -119,7 +120,7 @@ func (c *contents) read(l *Log, h *record.Batch, data []byte, x *exchange) []sum
 
 func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) summary {
 	const prime = 1099511628211
-	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp}
+	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp, isEmpty: len(r.Value) == 0}
 	e.hash = (topic*prime+maphash.Bytes(c.seed, r.Key))*prime + maphash.Bytes(c.seed, r.Value)
 	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
 		e.headers += uint32(maphash.Bytes(c.seed, key)*prime + maphash.Bytes(c.seed, value))
@@ -293,7 +294,8 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		// Records with recurring contents can have the same timestamp by chance.
 		known.common = true
 		known.retract()
-		if (!inBatch || !isSame) && !b.Transactional {
+		isRenewed := !inBatch || !isSame
+		if isRenewed && !b.Transactional && !e.isEmpty {
 			l.own().Rewritten.add(known, l, here, b, x)
 		}
 	case !known.common && !b.Transactional: // an aborted transaction is repeated

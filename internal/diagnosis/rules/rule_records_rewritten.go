@@ -14,6 +14,8 @@ const (
 	rewrittenNovel  percent = 20
 	leastDistinct           = 50
 	rewrittenRounds         = 5
+	// mostAttempts is how often applications usually repeat a send.
+	mostAttempts = 3
 )
 
 var recordsRewritten = &rule{
@@ -122,7 +124,7 @@ func areRare(all []damaged) bool {
 		novel, contents := d.log.Novel()
 		before, since = before+contents-novel, since+novel
 	}
-	return before >= leastDistinct && since >= total(all, damaged.records)
+	return before >= leastDistinct && since*mostAttempts >= total(all, damaged.records)
 }
 
 func isCopied(d damaged) bool {
