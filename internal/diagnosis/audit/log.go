@@ -288,8 +288,8 @@ func (l *Log) forget(r Range, s model.Seen) {
 	l.writes.epoch++
 }
 
-// HasRestarted reports whether the offsets of the log have begun at 0 again.
-func (l *Log) HasRestarted() bool { return !l.restart.at.IsZero() }
+// HasRestarted reports whether the offsets of the log have begun at 0 again, without a sign of a new topic.
+func (l *Log) HasRestarted() bool { return !l.restart.at.IsZero() && !l.Topic.Replaced.Known() }
 
 // truncate removes the end of the log as lost.
 func (l *Log) truncate(offset int64, s model.Seen) {

@@ -86,7 +86,7 @@ func measureLog(m *bounded.Meter, l *Log) {
 	measureRanges(m, l.acked, l.stored, l.delivered, l.aborted, l.read)
 	if l.Losses != &l.book.noLosses {
 		bounded.Struct(m, l.Losses)
-		measureRanges(m, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets, l.Failed.Offsets, l.Deleted.Offsets)
+		measureRanges(m, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets, l.Failed.Offsets, l.Forced.Offsets, l.Deleted.Offsets)
 		measureRanges(m, l.Future.Offsets, l.Ancient.Offsets, l.Corrupt.Offsets, l.Dropped.Offsets, l.Rewritten.Offsets, l.Late.Offsets)
 		bounded.Slice(m, l.Copies)
 		bounded.Slice(m, l.removals)
