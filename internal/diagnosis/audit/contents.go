@@ -28,7 +28,7 @@ type summary struct {
 	headers   uint32 // a hash
 	delta     int32  // to the offset of the batch
 	timestamp int64
-	isEmpty   bool // its value is, so that it is normal for it to come again
+	deletes   bool // its value is null; deleting a key again does no harm
 }
 
 // content is a record that was seen.
@@ -120,7 +120,7 @@ func (c *contents) read(l *Log, h *record.Batch, data []byte, x *exchange) []sum
 
 func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) summary {
 	const prime = 1099511628211
-	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp, isEmpty: len(r.Value) == 0}
+	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp, deletes: r.Value == nil}
 	e.hash = (topic*prime+maphash.Bytes(c.seed, r.Key))*prime + maphash.Bytes(c.seed, r.Value)
 	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
 		e.headers += uint32(maphash.Bytes(c.seed, key)*prime + maphash.Bytes(c.seed, value))
@@ -295,7 +295,7 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		known.common = true
 		known.retract()
 		isRenewed := !inBatch || !isSame
-		if isRenewed && !b.Transactional && !e.isEmpty {
+		if isRenewed && !b.Transactional && !e.deletes {
 			l.own().Rewritten.add(known, l, here, b, x)
 		}
 	case !known.common && !b.Transactional: // an aborted transaction is repeated

@@ -31,7 +31,7 @@ var recordsRewritten = &rule{
 		"%v times, because a program that starts again can count from the beginning. It is a warning in any order "+
 		"if another client has written the originals. Neither applies to a host that reads several topics. "+
 		"It is also a warning if a group writes that many outputs for records that had one already; see records-dropped. "+
-		"After %v different records, any copies are a notice, and a warning during a fault of their producer.",
+		"After %v different records, any copies are a notice, and a warning during a fault of their producer. Tombstones do not count.",
 		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds, leastDistinct),
 	find: findRecordsRewritten,
 }
