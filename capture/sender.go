@@ -309,6 +309,9 @@ func (s *sender) isStalled(now instant) bool {
 	return hasTried && s.full == 0 && now.since(s.waits) >= leastStall
 }
 
+// isAtStart reports whether the sender has repeated its oldest data, and has sent nothing new since its last retransmission.
+func (s *sender) isAtStart() bool { return s.size > 0 && s.repeated > s.sent }
+
 func (s *sender) stall(now instant) Stall {
 	stall := Stall{Span: s.waits.until(now), Repeats: s.repeats, Size: s.size, OneWay: s.unheard >= leastUnheard}
 	stall.Bytes = max(int(s.high-s.acked)-count(s.fin), 0)

@@ -91,7 +91,7 @@ type Stall struct {
 	// Missing reports that the segments were lost before the place of the capture: later ones arrived,
 	// and the receiver asked for these. Size is then that of the gap.
 	Missing   bool
-	Heard     time.Time // the last packet of the receiver
+	Heard     time.Time // the last packet of the receiver; zero if the capture has none
 	Recovered bool
 	// OneWay reports that the opposite direction worked: the receiver kept repeating data that had arrived.
 	OneWay bool

@@ -135,8 +135,8 @@ func (c *conn) report(now instant, isLast bool) {
 		if s.full != 0 {
 			s.blocked(w.from, now)
 		}
-		// Without packets of the receiver, the capture has only one direction.
-		if receiver.spoke != 0 && (isLast || !s.Stall.Recovered) {
+		// Without packets of the receiver, the capture has only one direction, or the path was dead before it began.
+		if (receiver.spoke != 0 || s.isAtStart()) && (isLast || !s.Stall.Recovered) {
 			c.addStall(s, receiver, now)
 		}
 		if !s.Stall.From.IsZero() {
@@ -161,7 +161,9 @@ func (c *conn) addStall(s, receiver *sender, now instant) {
 	}
 	if s.isStalled(now) {
 		s.Stall = s.stall(now)
-		s.Stall.Heard = receiver.spoke.time()
+		if receiver.spoke != 0 {
+			s.Stall.Heard = receiver.spoke.time()
+		}
 	}
 }
 
