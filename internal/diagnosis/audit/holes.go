@@ -86,7 +86,10 @@ func (b *Book) hole(c *model.Client, p model.Period) {
 
 // WasLossy reports whether the capture has lost packets of any connection near a time. A connection that
 // is silent from then on can have ended in those packets.
-func (b *Book) WasLossy(at time.Time) bool { return b.lossy.near(model.Period{From: at, To: at}) }
+func (b *Book) WasLossy(at time.Time) bool { return b.WasLossyIn(model.Period{From: at, To: at}) }
+
+// WasLossyIn is WasLossy for a period.
+func (b *Book) WasLossyIn(during model.Period) bool { return b.lossy.near(during) }
 
 // sawAll reports whether the capture has all traffic of a client in a period.
 func (b *Book) sawAll(c *model.Client, during model.Period) bool {

@@ -22,6 +22,8 @@ const (
 	longTransfer = 10 * time.Second
 	// harmfulDelay is the mean delay that stalls a client, however it sends.
 	harmfulDelay = time.Second
+	// missedAcks is the share of late acknowledgements that a capture with holes does not explain.
+	missedAcks percent = 10
 	// fullFlight is the number of waiting bytes from which the traffic itself can fill a link.
 	fullFlight = 8 << 10
 	// longMessage is the size from which a transfer shows the rate of a link that drops packets.
@@ -101,7 +103,11 @@ func (q *inquiry) addJitter() {
 		}
 	}
 	isUneven := func(p *timing.Path) bool {
-		return spikes(p).N >= lateAcks && !faulty[p.Host] && !faulty[p.Broker.Addr()]
+		s, acks := spikes(p), max(p.Ways[0].Acks.All.N, p.Ways[1].Acks.All.N)
+		if q.report.book.WasLossyIn(periodOf(&s.Evidence)) && !missedAcks.reached(s.N, acks) {
+			return false // the capture can lack the acknowledgements that were in time
+		}
+		return s.N >= lateAcks && !faulty[p.Host] && !faulty[p.Broker.Addr()]
 	}
 	for _, r := range routes(where(allPaths.of(q), isUneven)) {
 		s := spikes(r[0])
