@@ -91,14 +91,18 @@ func (q *inquiry) seesAllReaders(consumer *audit.Reading, all []*audit.Log) bool
 	return !q.report.book.Partial && !slices.ContainsFunc(all, func(l *audit.Log) bool { return !isSeen(l) })
 }
 
-// hasMissedGrowth reports whether a group, which may be nil, has gone on in its generation since a client added some partitions.
+// hasMissedGrowth reports whether a group, which may be nil, has gone on in its generation since some partitions were added.
 func (q *inquiry) hasMissedGrowth(g *model.Group, all []*audit.Log) bool {
 	if g == nil || g.Protocol != model.ClassicProtocol {
 		return false // only in that protocol does each member see each rebalance
 	}
 	return slices.ContainsFunc(q.Shifts, func(s model.Shift) bool {
 		isCalm := len(g.Rebalances) == 0 || g.Rebalances[len(g.Rebalances)-1].At.Before(s.At)
-		isGrowth := s.From == "CreatePartitions" && s.Topic == all[0].Partition.Topic
+		// Metadata shows new partitions late, so any earlier rebalance can have assigned them.
+		isGrowth := s.From == "CreatePartitions" || s.Kind == model.MorePartitions && len(g.Rebalances) == 0
+		if s.Topic != all[0].Partition.Topic {
+			return false
+		}
 		if slices.ContainsFunc(all, func(l *audit.Log) bool { return l.Writes.First.Before(s.At) }) {
 			return false // members elsewhere can have the old ones
 		}
