@@ -293,6 +293,12 @@ func (l *Log) HasRestarted() bool { return !l.restart.at.IsZero() && !l.Topic.Re
 
 // truncate removes the end of the log as lost.
 func (l *Log) truncate(offset int64, s model.Seen) {
+	if t := l.Topic; offset == 0 && l.isOfNewTopic() {
+		t.generation++
+		t.Replaced, t.sameUntil = s, time.Unix(0, l.batches[len(l.batches)-1].known)
+		l.renew()
+		return
+	}
 	if offset == 0 {
 		l.own().restart = restart{s.At, l.Lost, l.unread(s)}
 	}

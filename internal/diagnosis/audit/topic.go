@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -16,6 +17,7 @@ type Topic struct {
 
 	generation   int
 	id, formerID [16]byte
+	identified   time.Time // when it first had an id
 	confirmed    time.Time // when id was last seen
 	sameUntil    time.Time // when the topic of the last generation was last seen
 	calm         time.Time // troubleLasts after the last write that failed
@@ -53,7 +55,7 @@ func (t *Topic) identify(id [16]byte, s model.Seen) {
 	case t.id != [16]byte{} && id != t.id:
 		t.replace(id, s)
 	}
-	t.id, t.confirmed = id, s.At
+	t.id, t.identified, t.confirmed = id, cmp.Or(t.identified, s.At), s.At
 }
 
 // IsBack reports whether the topic has a known id, after it was replaced.
@@ -78,6 +80,16 @@ func (l *Log) renew() {
 	}
 	l.own().Unread = l.unread(l.Topic.Replaced)
 	l.cut(0, l.Topic.Replaced, Replaced)
+}
+
+// isOfNewTopic reports whether a log that begins at offset 0 again belongs to a topic whose former id the traffic lacks.
+// A leader that has lost its records would have a later epoch than the first one.
+func (l *Log) isOfNewTopic() bool {
+	p, n := l.Partition, len(l.batches)
+	if p.Epoch > 0 || p.EpochSince.IsZero() {
+		return false
+	}
+	return n > 0 && l.Topic.identified.After(time.Unix(0, l.batches[n-1].known))
 }
 
 // restart is the state of a log before its offsets began at 0 again.
