@@ -118,6 +118,8 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 		c.sets++
 		c.Set, c.Setter, c.setBy = c.Offset, x.client, SetByTool
 		r.jump(offset, SetByTool, x)
+	case c.cut && offset > r.Log.end() && !r.delivered.Has(offset-1): // it is a position in the former log
+		c.setBy = OwnCommit
 	default:
 		c.setBy = OwnCommit
 		r.progress(before, offset, x)

@@ -280,6 +280,9 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		l.Topic.Loop = &Loop{}
 	}
 	l.Topic.Loop.meets(known, b)
+	if e.deletes {
+		l.Topic.DeletedAgain++
+	}
 	if b.Transactional && known.log.aborted.Has(known.offset) {
 		l.book.rewritten = x.At
 	}

@@ -80,6 +80,9 @@ func (b *Book) fetch(x *exchange) {
 	for i := range response.Partitions {
 		r := &response.Partitions[i]
 		l := b.log(response, r)
+		if l.isFormer(x) {
+			continue
+		}
 		s := c.streams[l]
 		if s != nil && s.reading.stream != s && len(r.Records) > 0 { // its session has kept the position while another one read
 			b.ask(l, s.position, x)
@@ -143,6 +146,9 @@ func (s *stream) isAt(offset int64) bool {
 func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 	var h record.Batch
 	next := int64(0)
+	if s != nil && s.reading.rewound == OutOfRange && isOffset(r.End) {
+		s.reading.done = min(s.reading.done, r.End) // its commit was beyond the log, so the later records are new to it
+	}
 	for data := r.Records; h.ReadHeader(data) && h.Size > 0 && h.Size <= int64(len(data)); data = data[h.Size:] {
 		if !isOffset(h.LastOffset) {
 			break

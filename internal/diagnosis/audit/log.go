@@ -192,8 +192,8 @@ func (l *Log) end() int64 { return max(l.stored.End(), l.visible.highest) }
 
 // acknowledge adds a batch that a response has placed. It reports whether it is new, and not a retry.
 func (l *Log) acknowledge(b *Batch, x *exchange) bool {
-	if x.end.At.Before(l.Topic.Replaced.At) {
-		return true // it has waited behind a hole in the capture, and belongs to the former log
+	if l.isFormer(x) {
+		return true
 	}
 	i := l.find(b.From)
 	if i < len(l.batches) && l.contradicts(i, b, x) {
@@ -233,6 +233,9 @@ const msec = time.Millisecond
 
 // compare adds a batch that a consumer has got in a response to a request. It reports whether it is new.
 func (l *Log) compare(b *Batch, x *exchange) bool {
+	if l.isSupersededBy(b) {
+		l.truncate(b.From, x.end)
+	}
 	i := l.find(b.From)
 	j := i
 	for j < len(l.batches) && l.batches[j].From < b.To {
@@ -248,6 +251,18 @@ func (l *Log) compare(b *Batch, x *exchange) bool {
 	l.insert(l.find(b.From), b)
 	l.stored.extend(b.Range)
 	return true
+}
+
+// isSupersededBy reports whether the high watermark has fallen, and a batch within the log is newer than its last one.
+func (l *Log) isSupersededBy(b *Batch) bool {
+	if !l.visible.fell.Known() || len(l.batches) == 0 {
+		return false
+	}
+	last := &l.batches[len(l.batches)-1]
+	isNewer := b.first > max(last.last, l.lastKnown().UnixMilli()) && b.first*int64(msec) <= b.known
+	_, known := l.Around(b.From)
+	isOther := known == nil || b.differs(known)
+	return isNewer && isOther && b.From < last.To
 }
 
 // lose removes a range of records that the log no longer has.
@@ -295,7 +310,7 @@ func (l *Log) HasRestarted() bool { return !l.restart.at.IsZero() && !l.Topic.Re
 func (l *Log) truncate(offset int64, s model.Seen) {
 	if t := l.Topic; offset == 0 && l.isOfNewTopic() {
 		t.generation++
-		t.Replaced, t.sameUntil = s, time.Unix(0, l.batches[len(l.batches)-1].known)
+		t.Replaced, t.sameUntil, t.hasRestarted = s, l.lastKnown(), true
 		l.renew()
 		return
 	}

@@ -67,7 +67,7 @@ func (l *Log) Conflict() []Site {
 	if s == nil || s.isHandover {
 		return nil // a client that leaves an address for good follows the leader
 	}
-	if s.isBehind || l.AllLost().Records+l.Duplicated.Records > 0 {
+	if s.isBehind || l.Topic.hasRestarted || l.AllLost().Records+l.Duplicated.Records > 0 {
 		return s.all
 	}
 	return nil

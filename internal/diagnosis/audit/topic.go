@@ -14,10 +14,14 @@ type Topic struct {
 	// Replaced is the last exchange that showed that the topic was deleted or has another id.
 	Replaced model.Seen
 	Loop     *Loop // nil before a content comes again
+	// DeletedAgain is the number of tombstones for a key that has had one.
+	DeletedAgain int64
 
 	generation   int
 	id, formerID [16]byte
+	hasRestarted bool      // only its logs have shown the last generation
 	identified   time.Time // when it first had an id
+	missed       time.Time // when Metadata last reported that it does not exist
 	confirmed    time.Time // when id was last seen
 	sameUntil    time.Time // when the topic of the last generation was last seen
 	calm         time.Time // troubleLasts after the last write that failed
@@ -30,11 +34,17 @@ func (b *Book) topic(name string) *Topic {
 	return t
 }
 
+// unknownTopic is the error code for a topic that does not exist.
+const unknownTopic = 3
+
 // identifyTopics reads the ids of topics in a response. It begins a generation for those that are new or deleted.
 func (b *Book) identifyTopics(x *exchange) {
 	response := x.Message(true)
 	for i := range response.Topics {
 		named := &response.Topics[i]
+		if t := b.topics.Peek(x.TopicName(named)); t != nil && named.Error == unknownTopic {
+			t.missed = x.end.At
+		}
 		if named.Error != 0 || len(named.Name) == 0 {
 			continue
 		}
@@ -58,8 +68,8 @@ func (t *Topic) identify(id [16]byte, s model.Seen) {
 	t.id, t.identified, t.confirmed = id, cmp.Or(t.identified, s.At), s.At
 }
 
-// IsBack reports whether the topic has a known id, after it was replaced.
-func (t *Topic) IsBack() bool { return t.id != [16]byte{} }
+// IsBack reports whether the topic has a known id or a new log, after it was replaced.
+func (t *Topic) IsBack() bool { return t.id != [16]byte{} || t.hasRestarted }
 
 // Replacement returns the time in which the topic was last replaced. It has no length if the traffic has the DeleteTopics.
 func (t *Topic) Replacement() model.Period { return model.Period{From: t.sameUntil, To: t.Replaced.At} }
@@ -67,6 +77,7 @@ func (t *Topic) Replacement() model.Period { return model.Period{From: t.sameUnt
 func (t *Topic) replace(id [16]byte, s model.Seen) {
 	t.generation++
 	t.formerID, t.id, t.Replaced, t.sameUntil = t.id, id, s, t.confirmed
+	t.hasRestarted = false
 }
 
 // renew begins the log of a topic with the same name.
@@ -85,11 +96,20 @@ func (l *Log) renew() {
 // isOfNewTopic reports whether a log that begins at offset 0 again belongs to a topic whose former id the traffic lacks.
 // A leader that has lost its records would have a later epoch than the first one.
 func (l *Log) isOfNewTopic() bool {
-	p, n := l.Partition, len(l.batches)
-	if p.Epoch > 0 || p.EpochSince.IsZero() {
-		return false
+	p, t, last := l.Partition, l.Topic, l.lastKnown()
+	isFirstEpoch := p.Epoch == 0 && !p.EpochSince.IsZero() && t.identified.After(last)
+	return !last.IsZero() && (isFirstEpoch || t.missed.After(last))
+}
+
+// isFormer reports whether an exchange belongs to the former log, because it has waited behind a hole in the capture.
+func (l *Log) isFormer(x *exchange) bool { return x.end.At.Before(l.Topic.Replaced.At) }
+
+// lastKnown returns when a response first showed the last batch, or zero if there is none.
+func (l *Log) lastKnown() time.Time {
+	if len(l.batches) == 0 {
+		return time.Time{}
 	}
-	return n > 0 && l.Topic.identified.After(time.Unix(0, l.batches[n-1].known))
+	return time.Unix(0, l.batches[len(l.batches)-1].known)
 }
 
 // restart is the state of a log before its offsets began at 0 again.

@@ -72,7 +72,11 @@ func (l *Log) AllLost() Loss {
 func (l *Log) isHeldBack() bool {
 	_, last := l.Around(l.visible.highest - 1)
 	lacksReplicas := func(a *attempt) bool { return a.error == "NOT_ENOUGH_REPLICAS" }
-	return last != nil && last.From <= l.visible.last && slices.ContainsFunc(l.writes.open, lacksReplicas)
+	isAccepted := func(r *Reading) bool { // a leader refuses a position beyond the end of its log
+		return r.Position.V >= l.visible.highest && !r.outOfRange && r.Fetched().After(l.visible.fell.At)
+	}
+	isIntact := slices.ContainsFunc(l.writes.open, lacksReplicas) || slices.ContainsFunc(l.readings, isAccepted)
+	return last != nil && last.From <= l.visible.last && isIntact
 }
 
 // Invisible returns the acknowledged records above a high watermark that has not moved for at least some time

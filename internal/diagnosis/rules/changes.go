@@ -38,7 +38,9 @@ var changes = &fact[[]change]{func(q *inquiry) []change {
 			all = append(all, change{Seen: inTopic[0].Seen, text: moveText(inTopic), topic: inTopic[0].Topic, shown: true})
 		}
 	}
-	return sorting.Stable(all, func(a, b change) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.text, b.text)) })
+	sorting.Stable(all, func(a, b change) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.text, b.text)) })
+	// Some requests go to each broker.
+	return slices.CompactFunc(all, func(a, b change) bool { return a.text == b.text && a.At.Sub(b.At).Abs() < atOnce })
 }}
 
 // shiftChanges returns the shifts of the model, with equal ones of a topic in one response together.
@@ -134,7 +136,7 @@ func recordChanges(q *inquiry) (all []change) {
 		all = append(all, change{Seen: r.Altered, text: text, topic: r.Output.Name})
 	}
 	for _, t := range q.report.book.Topics() {
-		if t.Replaced.Known() && t.IsBack() {
+		if t.Replaced.Known() && t.IsBack() && !q.hasSeveralClusters() {
 			all = append(all, change{Seen: t.Replaced, text: "topic " + quoted(t.Name) + " was created again", topic: t.Name})
 		}
 	}

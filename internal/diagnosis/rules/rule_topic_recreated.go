@@ -37,7 +37,7 @@ func findTopicRecreated(q *inquiry) {
 			reported[t] = true
 			f := q.add(seenAt(t.Replaced), nil, "topic %s was deleted and created again", quoted(t.Name))
 			f.Severity, f.Kind, f.Subject.Topic = notice, finding.Problem, t.Name
-			f.say("It has another id. Its records are gone, and its offsets begin at 0 again")
+			f.say("Its records are gone, and its offsets begin at 0 again")
 			q.blameStorage(f, t)
 		}
 	}
