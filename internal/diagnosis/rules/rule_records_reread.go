@@ -24,7 +24,7 @@ var recordsReread = &rule{
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
 		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends or loses a "+
 		"partition without a commit, so that the next one gets its records again; that is a notice below %v times, "+
-		"unless it has crashed before any commit.",
+		"unless it has crashed, or ended twice, before any commit.",
 		manyReread, audit.SharedFor, manyRestarts),
 	find: findRecordsReread,
 }
@@ -94,7 +94,8 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 		f.Kind = finding.Harm // it may never get to process them
 	}
 	hasCommitted := slices.ContainsFunc(same, func(r *audit.Reading) bool { return r.Commits.Offset.V >= 0 })
-	hasLostAll := !hasCommitted && slices.ContainsFunc(all[0].reading.Group.Former, died) // a cache is loaded at each start by design
+	// A cache is loaded at each start by design, but it neither crashes nor starts again and again.
+	hasLostAll := !hasCommitted && (restarts > 1 || slices.ContainsFunc(all[0].reading.Group.Former, died))
 	if n < manyReread || restarts < manyRestarts && !hasLostAll {
 		f.Severity = notice
 	}
