@@ -99,6 +99,14 @@ func (q *inquiry) movedTo(g *model.Group) string {
 	return ""
 }
 
+// allClusters has an inquiry for each cluster, or none if there is only one.
+var allClusters = &fact[[]*inquiry]{func(q *inquiry) []*inquiry {
+	if len(q.report.first.parts) == 1 {
+		return nil
+	}
+	return each(q.report.first.parts, (*Report).inquire)
+}}
+
 // groupStarts has the first Fetch of each group in all clusters.
 var groupStarts = &fact[map[*model.Group]time.Time]{func(q *inquiry) map[*model.Group]time.Time {
 	all := map[*model.Group]time.Time{}
@@ -118,8 +126,10 @@ func (r *Report) ofAllClusters() *result {
 		return r.examine()
 	}
 	all := &result{}
-	for i, p := range r.parts {
+	for _, p := range r.parts {
 		p.cluster.Advance(slices.MaxFunc(r.parts, func(a, b *Report) int { return a.cluster.Now.Compare(b.cluster.Now) }).cluster.Now)
+	}
+	for i, p := range r.parts {
 		one, name := p.examine(), r.clusterName(i)
 		for _, f := range one.findings {
 			f.Subject.Cluster = r.router.IDs[i]

@@ -30,7 +30,7 @@ var unreadTopic = &rule{
 	cause:    "wrong-topic",
 	needs:    traffic.Messages,
 	doc: doc("A client writes %v batches over %v to a topic that nobody reads, and has moved there from one that is read. Or a consumer gets "+
-		"nothing from another topic meanwhile; that is a notice unless the names are similar. Or a group reads "+
+		"nothing from another topic meanwhile; that is a notice unless the names are similar, or the same in two clusters. Or a group reads "+
 		"the other topics with its prefix for %v; that is a notice unless the flow is newer than the group.",
 		unreadBatches, unreadTime, waitingWarningTime),
 	find: findUnreadTopic,
@@ -46,6 +46,8 @@ func findUnreadTopic(q *inquiry) {
 		idle := where(waiting, func(r *audit.Reading) bool { return isIdleDuring(q, r, f) || q.hasLeft(f, r) })
 		if r := divertedFrom(q, f); r != nil {
 			diverted(q, f, r)
+		} else if r, cluster := q.readerElsewhere(f); r != nil {
+			inWrongCluster(q, f, r, cluster)
 		} else if len(idle) > 0 {
 			misdirected(q, f, idle)
 		} else if f == uses.of(q)[f.Topic.Name].flows[0] {
@@ -77,6 +79,33 @@ func diverted(q *inquiry, flow *audit.Flow, r *audit.Relay) {
 	if !seesAllHosts.of(q) {
 		f.Severity = notice
 		f.say("A consumer elsewhere may read the records")
+	}
+}
+
+// readerElsewhere returns a consumer that waits for the topic of a flow in another cluster, with the name of that, or nil.
+func (q *inquiry) readerElsewhere(flow *audit.Flow) (*audit.Reading, string) {
+	for i, other := range allClusters.of(q) {
+		all := uses.of(other)[flow.Topic.Name].readings
+		if len(all) == 0 {
+			continue
+		}
+		if r := slices.MaxFunc(all, compareReceived); isIdleDuring(other, r, flow) || other.hasLeft(flow, r) {
+			return r, q.report.first.clusterName(i)
+		}
+	}
+	return nil, ""
+}
+
+func compareReceived(a, b *audit.Reading) int { return a.Received.At.Compare(b.Received.At) }
+
+func inWrongCluster(q *inquiry, flow *audit.Flow, r *audit.Reading, cluster string) {
+	f := q.add(&flow.Evidence, flow.Client, "%s writes to %s in another cluster than %s reads",
+		clientName(flow.Client), quoted(flow.Topic.Name), readerOf(r))
+	f.Subject.Topic = flow.Topic.Name
+	f.Remedy = "Compare the bootstrap addresses of both. Unless the consumers are about to move too, send these records again to their cluster."
+	f.say("It sent %s in %s, which nobody in the traffic reads. The consumer waits in %s", count(flow.Records, "record"), duration(flow.Span()), cluster)
+	if flow.Span() < waitingNoticeTime {
+		f.Severity = notice // in a migration, the consumers follow soon
 	}
 }
 
@@ -125,7 +154,7 @@ func waitingReaders(q *inquiry) (all []*audit.Reading) {
 		// Without Metadata, an id can stand for any name.
 		isKnown := q.topicNamed(name).Partitions.Known() || !hasIDs
 		if len(u.readings) > 0 && isKnown {
-			all = append(all, slices.MaxFunc(u.readings, func(a, b *audit.Reading) int { return a.Received.At.Compare(b.Received.At) }))
+			all = append(all, slices.MaxFunc(u.readings, compareReceived))
 		} else if len(u.readings) > 0 && len(u.flows) == 0 {
 			return nil
 		}
@@ -145,7 +174,10 @@ func isIdleDuring(q *inquiry, r *audit.Reading, f *audit.Flow) bool {
 // hasLeft reports whether the client of a flow has moved to it from the topic of a consumer that goes on. Other
 // instances of the client can have stayed.
 func (q *inquiry) hasLeft(flow *audit.Flow, r *audit.Reading) bool {
-	isFormer := func(f *audit.Flow) bool { return f.Client == flow.Client && q.hasEnded(f) && !f.Last.After(flow.First) }
+	isFormer := func(f *audit.Flow) bool {
+		isSame := f.Client.ID == flow.Client.ID && f.Client.Host == flow.Client.Host // each cluster has its own clients
+		return isSame && q.hasEnded(f) && !f.Last.After(flow.First)
+	}
 	return r.Fetched().Sub(flow.First) >= unreadTime && slices.ContainsFunc(uses.of(q)[readingPlace(r).Topic].flows, isFormer)
 }
 
