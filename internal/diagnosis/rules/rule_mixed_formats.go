@@ -22,7 +22,7 @@ var mixedFormats = &rule{
 	needs:    traffic.Messages,
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
-		"It is a notice if the last %v values have another format than all before them, or are null.",
+		"It is a notice if the last %v values have another format than all before them, or are null, and a warning if as many delete a key again.",
 		leastValues, usualShare, desertedTime, leastSwitched),
 	find: findMixedFormats,
 }
@@ -68,10 +68,15 @@ func switched(q *inquiry, t *model.Topic) {
 	}
 	f := q.add(&now.Evidence, now.Writer, "all values of topic %s are %s since %s", quoted(t.Name), formatText(now.Format), clock(now.First))
 	f.Severity, f.Cause, f.Subject.Topic = notice, "format-switched", t.Name
-	if now.Kind == format.Empty {
-		f.Cause = "only-tombstones"
-	}
 	f.say("The sample has %s of them, after %s that were %s", number(now.Count), number(before.Count), formatText(before.Format))
+	if now.Kind != format.Empty {
+		return
+	}
+	f.Cause = "only-tombstones"
+	if all := topicLogs.of(q)[t.Name]; len(all) > 0 && all[0].Topic.DeletedAgain >= leastSwitched {
+		f.Severity = warning
+		f.say("%s tombstones are for keys that had one already, so they seem to be updates without their values", number(all[0].Topic.DeletedAgain))
+	}
 }
 
 // oddValue adds a finding about the first value of a rare format. The cursor before it may be nil.
