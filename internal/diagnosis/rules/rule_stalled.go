@@ -228,8 +228,8 @@ func (q *inquiry) hasStopped(m *model.Member, u *model.Cursor) bool {
 	if last.Sub(u.Delivered.At) > least {
 		return false // the partition had no records anyway
 	}
-	if m.Rejoined.After(u.Delivered.At) || m.Assigned.At.After(u.Delivered.At) {
-		return false // it may have lost the partition
+	if changed := model.Later(m.Rejoined, m.Assigned.At); changed.After(u.Delivered.At) || changed.After(last) {
+		return false // it may have lost the partition, even while its last Fetch was open
 	}
 	return m.Heard.At.Sub(last) >= least && m.Heard.At.Sub(u.Moved) >= least
 }
