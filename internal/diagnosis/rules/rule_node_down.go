@@ -56,6 +56,9 @@ func findNodeDown(q *inquiry) {
 			f.say("Later, %s to connect got no response, as when its queue of connections is full", count(o.refusals.Count, "attempt"))
 		case o.isOnlySilent():
 			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "machine-down"
+			if hosts := o.endpoint.RefusedHosts; len(hosts) == 1 && seesAllHosts.of(q) {
+				f.Text += ", for host " + hosts[0]
+			}
 			f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
 				count(o.refusals.Count, "attempt"))
 		case led != nil:
