@@ -180,7 +180,8 @@ func (r *Reading) wasUnread() bool {
 		first-- // some libraries join twice at their start
 	}
 	since := g.Rebalances[first].Generation - last
-	return 0 < since && since <= leaveAndJoin
+	hasJoined := g.Members()[0].Joined.At.After(r.Position.At) // otherwise the generation between was not empty
+	return since == 1 || since == leaveAndJoin && hasJoined
 }
 
 // jump adds an offset at which the group will begin.

@@ -338,7 +338,9 @@ func (r *Reading) settle(s *skip, to *[reasons]Damage) {
 	if s.reason == OwnCommit && l.book.lossy.near(during) {
 		return // the capture can lack the whole connection that has read them
 	}
-	if l.end() > 0 {
+	if r.outOfRange && r.Position.V > l.end() { // the broker does not have that many
+		passed.To = min(passed.To, l.end())
+	} else if l.end() > 0 {
 		passed.To = min(passed.To, max(l.end(), r.Position.V))
 	}
 	missing := Ranges{passed}.without(r.delivered).without(l.aborted)
