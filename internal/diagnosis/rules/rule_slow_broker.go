@@ -233,7 +233,7 @@ func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spel
 			return
 		}
 	}
-	for _, follower := range b.Followers {
+	for _, follower := range q.followersOf(b) {
 		s := follower.Turns.Worst()
 		isSlow := s.Count >= slowResponses && s.Mean() >= writes.Mean()/3
 		if isSlow && timing.Overlap(periodOf(&s.Evidence), periodOf(&writes.Evidence)) {
@@ -252,6 +252,17 @@ func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spel
 		}
 	}
 	f.say("With acks=all, the time includes the replication, so a follower in sync, the network to it, or the disk of the leader is slow")
+}
+
+// followersOf returns the followers of a broker, which can use another of its listeners. On loopback, a port can be any broker.
+func (q *inquiry) followersOf(b *timing.Broker) []*timing.Follower {
+	for _, other := range allBrokers.of(q) {
+		isListener := other.Addr.Addr() == b.Addr.Addr() && !b.Addr.Addr().IsLoopback()
+		if isListener && b.Followers == nil && other.Followers != nil {
+			return other.Followers
+		}
+	}
+	return b.Followers
 }
 
 func (q *inquiry) addDelays(s slowness) *entry {

@@ -62,9 +62,9 @@ type Broker struct {
 // Follower is a node that replicates the partitions of a broker.
 type Follower struct {
 	ID int
-	// Turns are the times from a response with records to its next Fetch, which writes with acks=all wait for.
+	// Turns are the slow times from a response with records to its next Fetch, which writes with acks=all wait for.
 	Turns Trend
-	// Transfers are the parts of the slow ones in which the response was arriving.
+	// Transfers are the parts of those in which the response was arriving.
 	Transfers Sum
 	// RoundTrip is a part of each; 0 if it is unknown.
 	RoundTrip time.Duration
@@ -125,6 +125,8 @@ func (x *exchange) own(class Class) time.Duration {
 		return 0
 	case class != Read && x.Wait != "":
 		return 0
+	case class > ReplicatedWrite && x.lacking() != x.conn.skipped:
+		return 0 // it can have waited behind a long poll that the capture lacks
 	case class != Read || x.Wait == "" && x.broker < Slow:
 		return x.broker
 	case x.broker < Slow:
@@ -192,8 +194,8 @@ func (b *Broker) follows(x *exchange) {
 	if c.follower != nil && c.behind && x.lacking() == c.skipped {
 		turn := c.transfer + max(x.At.Sub(c.last), 0) + x.transit.RoundTrip - x.transit.ToClient
 		c.follower.RoundTrip = x.transit.RoundTrip
-		c.follower.Turns.sample(turn, turn >= Slow, x.end)
-		if turn >= Slow {
+		if turn >= Slow { // a follower that pauses catches up with many fast ones
+			c.follower.Turns.sample(turn, true, x.end)
 			c.follower.Transfers.sample(c.transfer)
 		}
 	}
