@@ -25,7 +25,7 @@ var packetLoss = &rule{
 	severity: warning,
 	cause:    "packet-loss",
 	needs:    traffic.Messages,
-	follows:  []*rule{mtuBlackHole, deadPath},
+	follows:  []*rule{mtuBlackHole, deadPath, slowLink},
 	doc: doc("TCP retransmits %v of the segments of a host or a broker, and at least %v. Copies and holes in the capture do not count. "+
 		"It is a notice unless that holds up connections for %v in all, or requests time out.", lostShare, lostSegments, harmfulLoss),
 	find: findPacketLoss,
