@@ -235,24 +235,46 @@ func (q *inquiry) contrastBatch(f *entry) {
 	if f.Kind != finding.Harm || isMoving {
 		return
 	}
-	for _, r := range groupReadings.of(q)[q.Group(f.Subject.Group)] {
-		isSubject := f.Subject.Topic == readingPlace(r).Topic
-		before, b := r.Log.Around(max(r.Commits.Offset.V, 0))
-		if !isSubject || b == nil || len(before) < leastPassed {
-			continue
+	all := where(groupReadings.of(q)[q.Group(f.Subject.Group)], func(r *audit.Reading) bool { return readingPlace(r).Topic == f.Subject.Topic })
+	isUnread := func(r *audit.Reading) bool { return r.Reached() <= r.Commits.Offset.V }
+	got := where(all, func(r *audit.Reading) bool { return !isUnread(r) })
+	for _, r := range slices.Concat(got, where(all, isUnread)) {
+		isUnusual := f.contrastAt(r, max(r.Commits.Offset.V, 0), "The first batch that the group does not pass")
+		if isUnusual {
+			return
 		}
-		if list := differences(before, b); len(list) > 0 {
-			f.say("The first batch that the group does not pass, at %s, is the first one %s", record{readingPlace(r), b.From}, some(list))
-			f.blameCodec(before, b)
+	}
+	// A consumer that crashes has not committed the batches before the fatal one.
+	for _, r := range where(got, func(r *audit.Reading) bool { return !r.IsConnected() }) {
+		isUnusual := f.contrastAt(r, r.Reached()-1, "The last batch that the group has received")
+		if isUnusual {
 			return
 		}
 	}
 }
 
+// contrastAt adds what is different in the batch with an offset, and reports whether anything is.
+func (f *entry) contrastAt(r *audit.Reading, offset int64, name string) bool {
+	before, b := r.Log.Around(offset)
+	if b == nil || len(before) < leastPassed {
+		return false
+	}
+	list := differences(before, b)
+	if len(list) == 0 {
+		return false
+	}
+	f.say("%s, at %s, is the first one %s", name, record{readingPlace(r), b.From}, some(list))
+	f.blameCodec(before, b)
+	if isGone := f.rule == noMembers || f.rule == recordsWaiting; isGone && r.Reached() > offset {
+		f.Severity = max(f.Severity, warning) // a consumer that is stopped on purpose does not end at just such a batch
+	}
+	return true
+}
+
 // blameCodec replaces the cause of a consumer that fails, if it does so at the first batch with a codec.
 func (f *entry) blameCodec(before []audit.Batch, b *audit.Batch) {
 	isKnown := slices.ContainsFunc(before, func(o audit.Batch) bool { return o.Codec == b.Codec })
-	mayHaveFailed := slices.Contains([]string{stuck.cause, stalled.cause, noMembers.cause}, f.Cause)
+	mayHaveFailed := slices.Contains([]string{stuck.cause, stalled.cause, noMembers.cause, recordsWaiting.cause}, f.Cause)
 	if isKnown || b.Codec == 0 || !mayHaveFailed {
 		return
 	}

@@ -31,7 +31,7 @@ var noMembers = &rule{
 	},
 	doc: doc("For %v, or all the time in which doctor has watched, the coordinator reports a group without members, whose offsets "+
 		"do not move although records wait. It is a notice unless the lag grows, and if traffic only shows that records arrive "+
-		"%v after the last member has left.", emptyTime, abandonedTime),
+		"%v after the last member has left, except at an unusual batch.", emptyTime, abandonedTime),
 	find: findNoMembers,
 }
 

@@ -77,8 +77,7 @@ func diverted(q *inquiry, flow *audit.Flow, r *audit.Relay) {
 	f.in(r.Group).say("%s passed the earlier ones on to %s. Since %s, this client has written nothing there",
 		capital(groupName(r.Group)), quoted(r.Output.Name), clock(flow.First))
 	if !seesAllHosts.of(q) {
-		f.Severity = notice
-		f.say("A consumer elsewhere may read the records")
+		f.say("A consumer elsewhere may read the records, but those of %s wait for them", quoted(r.Output.Name))
 	}
 }
 
