@@ -68,6 +68,8 @@ type Format struct {
 	Place
 	Offset int64   // of the first one; negative if the broker has not returned it
 	Writer *Client // nil if it was only fetched
+	// Braced is the number of those that begin like an object of JSON.
+	Braced int64
 }
 
 // Key is a key with the number of its records.
@@ -227,7 +229,11 @@ func (c *Cluster) sample(x *exchange, p *Partition, data []byte, base int64, cli
 		t.isReadFully = t.isReadFully || isOfFramework(r, client)
 		// A consumer can get records before their producer gets its response.
 		again := offset >= 0 && offset < p.fetched
-		t.count(Format{Format: format.Of(r.Value), Place: p.Place, Offset: offset, Writer: client}, x.Seen, again)
+		v := Format{Format: format.Of(r.Value), Place: p.Place, Offset: offset, Writer: client}
+		if bytes.HasPrefix(r.Value, []byte("{")) {
+			v.Braced = 1
+		}
+		t.count(v, x.Seen, again)
 		if client == nil {
 			p.fetched = offset + 1
 		}
@@ -254,6 +260,7 @@ func (t *Topic) count(v Format, s Seen, again bool) {
 		t.Formats = append(t.Formats, &added)
 	case !again:
 		t.Formats[i].Add(s, 1)
+		t.Formats[i].Braced += v.Braced
 	case t.Formats[i].Place == v.Place && t.Formats[i].Offset == v.Offset:
 		t.Formats[i].Writer = v.Writer
 	}

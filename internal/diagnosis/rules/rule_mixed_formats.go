@@ -12,7 +12,10 @@ import (
 // desertedTime is for how long a group must have had no members after it fetched a rare value.
 const desertedTime = 8 * time.Second
 
-const leastSwitched = 50
+const (
+	leastSwitched = 50
+	leastBroken   = 10
+)
 
 var mixedFormats = &rule{
 	name:     "mixed-formats",
@@ -22,8 +25,9 @@ var mixedFormats = &rule{
 	needs:    traffic.Messages,
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
-		"It is a notice if the last %v values have another format than all before them, or are null, and a warning if as many delete a key again.",
-		leastValues, usualShare, desertedTime, leastSwitched),
+		"It is a notice if the last %v values have another format than all before them, or are null, and a warning if as many delete a key again. "+
+		"So are %v invalid objects among as many values of JSON.",
+		leastValues, usualShare, desertedTime, leastSwitched, leastBroken),
 	find: findMixedFormats,
 }
 
@@ -36,6 +40,9 @@ func findMixedFormats(q *inquiry) {
 		found := len(q.found)
 		if usual != nil {
 			oddValues(q, t, usual)
+		}
+		if len(q.found) == found {
+			brokenJSON(q, t)
 		}
 		if len(q.found) == found {
 			switched(q, t)
@@ -53,6 +60,22 @@ func oddValues(q *inquiry, t *model.Topic, usual *model.Format) {
 			f := oddValue(q, t, odd, stopped).in(stopped.Group)
 			f.Cause, f.client = "poison-record", stopped.Client
 			f.certain = stopped.Delivered.V > odd.Offset // otherwise it has not even seen the record
+		}
+	}
+}
+
+// brokenJSON adds the values of a topic that begin like its usual JSON, but are invalid.
+func brokenJSON(q *inquiry, t *model.Topic) {
+	valid := total(where(t.Formats, func(f *model.Format) bool { return f.Kind == format.JSON }), func(f *model.Format) int64 { return f.Count })
+	for _, odd := range where(t.Formats, func(f *model.Format) bool { return f.Kind != format.JSON }) {
+		if min(valid, odd.Braced) < leastBroken {
+			continue
+		}
+		f := q.add(&odd.Evidence, odd.Writer, "%s of topic %s are invalid JSON", count(odd.Braced, "sampled value"), quoted(t.Name))
+		f.Cause, f.Subject.Topic = "format-switched", t.Name
+		f.say("They begin with a brace, but are truncated or malformed; %s others are valid", number(valid))
+		if odd.Offset >= 0 {
+			q.seeRecord(f, record{odd.Place, odd.Offset})
 		}
 	}
 }
