@@ -57,6 +57,8 @@ type Rewritten struct {
 	Damage
 	// InOrder is the number of those whose original is the one after that of the last one.
 	InOrder int64
+	// Same is the number of those with the same original as the last one.
+	Same int64
 	// Copied is the number of those whose originals another client has written. Copier and Author are the last such pair.
 	Copied         int64
 	Copier, Author *model.Client
@@ -82,6 +84,9 @@ func (w *Rewritten) add(known *content, l *Log, here Ranges, b *Batch, x *exchan
 	}
 	if known.serial == w.serial+1 && known.log == l {
 		w.InOrder++
+	}
+	if known.serial == w.serial {
+		w.Same++
 	}
 	if contents > w.last {
 		w.Rounds++

@@ -25,6 +25,8 @@ type Relay struct {
 	Former   *model.Group
 	// Reordered are the outputs that follow that of a later record with the same key.
 	Reordered Damages
+	// IsCopy reports that all outputs have the values of their inputs.
+	IsCopy bool
 	// Altered is the first output with another value than its input, after at least LeastPassed exact copies.
 	Altered model.Seen
 }
@@ -84,6 +86,7 @@ func (b *Book) Relays() []*Relay {
 		}
 		b.findDrops(t, lineage.strays)
 		t.findDisorder()
+		t.IsCopy = t.copies >= LeastPassed
 		if i := slices.IndexFunc(all, func(r *Relay) bool { return r.Group == t.Group && r.Input == t.Input }); i >= 0 {
 			t.join(all[i])
 			all = slices.Delete(all, i, i+1)

@@ -2,9 +2,11 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -24,7 +26,8 @@ var recordsReread = &rule{
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
 		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends or loses a "+
 		"partition without a commit, so that the next one gets its records again; that is a notice below %v times, "+
-		"unless it has crashed, or ended twice, before any commit.",
+		"unless it has crashed, or ended twice, before any commit. Or a group reads a topic and its copy; that is a notice "+
+		"unless the name of the copy contains the other one.",
 		manyReread, audit.SharedFor, manyRestarts),
 	find: findRecordsReread,
 }
@@ -35,6 +38,32 @@ func findRecordsReread(q *inquiry) {
 			wentBack(q, same)
 		}
 		endedUncommitted(q, same)
+	}
+	for _, r := range where(relays.of(q), func(r *audit.Relay) bool { return r.IsCopy && r.Input != r.Output }) {
+		readWithCopy(q, r)
+	}
+}
+
+// readWithCopy adds the other groups that read both the input and the output of a relay.
+func readWithCopy(q *inquiry, relay *audit.Relay) {
+	from, to := relay.Input.Name, relay.Output.Name
+	for _, same := range groupBy(uses.of(q)[to].readings, func(r *audit.Reading) *model.Group { return r.Group }) {
+		r := same[0]
+		readsBoth := func(o *audit.Reading) bool {
+			return o.Group == r.Group && o.Received.At.Sub(r.Began.At) >= audit.SharedFor
+		}
+		if r.Group == nil || r.Group == relay.Group || !slices.ContainsFunc(uses.of(q)[from].readings, readsBoth) {
+			continue
+		}
+		n := min(relay.Passed, total(same, func(r *audit.Reading) int64 { return r.Delivered }))
+		f := q.add(seenAt(r.Began.Seen, r.Received), r.Client, "%s reads %s and its copy %s: up to %s twice (duplicates)",
+			readerOf(r), quoted(from), quoted(to), count(n, "record")).in(r.Group)
+		f.Subject.Topic, f.Cause, f.apart = to, "", true
+		f.Remedy = "Unless the group needs both topics, narrow the pattern of its subscription."
+		f.say("%s writes the values of the first topic to the second one", capital(groupName(relay.Group)))
+		if n < manyReread || !strings.Contains(to, from) {
+			f.Severity = notice // a pattern does not match both by mistake
+		}
 	}
 }
 

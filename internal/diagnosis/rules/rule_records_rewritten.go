@@ -31,7 +31,8 @@ var recordsRewritten = &rule{
 		"%v times, because a program that starts again can count from the beginning. It is a warning in any order "+
 		"if another client has written the originals. Neither applies to a host that reads several topics. "+
 		"It is also a warning if a group writes that many outputs for records that had one already; see records-dropped. "+
-		"After %v different records, any copies are a notice, and a warning during a fault of their producer. Tombstones do not count.",
+		"After %v different records, any copies are a notice, and a warning during a fault of their producer, or if as many "+
+		"copies of one record replace all others. Tombstones do not count.",
 		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds, leastDistinct),
 	find: findRecordsRewritten,
 }
@@ -53,6 +54,9 @@ func findRecordsRewritten(q *inquiry) {
 			f = q.writtenByTwo(all, copies[0])
 		case total(replays, damaged.records) >= leastRewritten:
 			f = q.replayed(all, replays[0].log)
+		case q.isFrozen(all[0].log):
+			f = q.damage(all, "the same record was stored %s more in %s (duplicates)", times(total(all, damaged.records)), damagedPlaces(all))
+			f.say("The earlier records were different. Since then, the topic gets only this key and value")
 		case areRare(all):
 			f = q.damage(all, "%s stored again in %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
 			f.say("They have the keys and values of earlier records, although the others are all different")
@@ -115,6 +119,18 @@ func (q *inquiry) writtenByTwo(all []damaged, d damaged) *entry {
 		recordsWere(total(all, damaged.records)))
 	f.say("%s repeats the keys and values of %s at %s, with other timestamps", capital(clientName(w.Copier)), clientName(w.Author), w.Author.Host)
 	return f
+}
+
+// isFrozen reports whether one record of a log has taken the place of the different ones in a topic with several keys.
+func (q *inquiry) isFrozen(l *audit.Log) bool {
+	w, all := &l.Rewritten, topicLogs.of(q)[l.Partition.Topic]
+	since, _ := l.Novel()
+	goesOn := func(o *audit.Log) bool { return o != l && o.Writes.Last.Sub(w.First) > sameMoment }
+	if since > 0 || len(q.topicNamed(l.Partition.Topic).Keys) < 2 || slices.ContainsFunc(all, goesOn) {
+		return false // it can be a heartbeat between other records, or a measurement that has become steady
+	}
+	contents := total(all, func(o *audit.Log) int64 { _, n := o.Novel(); return n })
+	return w.Same == w.Records-1 && min(contents, w.Same) >= leastDistinct
 }
 
 // areRare reports whether contents identify the records of a topic, so that those which come again are copies.
