@@ -77,6 +77,7 @@ type end struct {
 	initial uint32
 	seen    bool   // a packet of the side was captured
 	missed  bool   // the other side has acknowledged bytes before that
+	deaf    bool   // it still repeats its SYN long after the other side has accepted that
 	forged  bool   // see Conn.Forged
 	first   int64  // length of the first captured segment, without SYN
 	sent    int64  // bytes before next
@@ -142,6 +143,7 @@ func (f *flow) control(s side, p *pcap.Segment) {
 func (f *flow) add(s side, p *pcap.Segment) {
 	e, o := &f.ends[s], &f.ends[s.other()]
 	f.last, e.seen = p.Time, true
+	e.deaf = p.Flags&(pcap.SYN|pcap.ACK) == pcap.SYN && o.accepts && p.Time.Sub(f.opened) >= minConnectTime
 	if p.Flags&(pcap.SYN|pcap.FIN|pcap.RST) != 0 {
 		f.control(s, p)
 	}
@@ -229,6 +231,9 @@ func (f *flow) begin(s side) {
 // accepted it.
 func (f *flow) refused() (client side, ok bool) {
 	for s := range side(2) {
+		if f.ends[s].deaf && f.ends[s].sent == 0 { // the response does not reach it
+			return s, true
+		}
 		if o := &f.ends[s.other()]; f.ends[s].syn && !f.ends[s].begun && !f.ends[s].accepts && !o.known && !o.missed {
 			return s, true
 		}

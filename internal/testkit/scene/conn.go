@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"time"
 	"cmp"
 	"maps"
 	"net/netip"
@@ -113,6 +114,8 @@ func (s *statement) side() int { return s.end("by") }
 func connect(s *statement) {
 	refused, unanswered := s.flag("refused", false), s.flag("unanswered", false)
 	switch {
+	case s.flag("deaf", false):
+		s.recorder.Miss(s.local(), s.remote(), time.Second)
 	case refused:
 		s.recorder.Refuse(s.local(), s.remote())
 	case unanswered:

@@ -87,7 +87,7 @@
 // uses broker 2, and app@10.0.0.20:9092 an address; otherwise it is the leader of the first partition, or broker
 // 1. With app+b or app@2+b it uses another connection. Connections are opened when needed.
 //
-//	connect [refused] [unanswered]
+//	connect [refused] [unanswered] [deaf]   a deaf client does not get the response
 //	resolve NAME [address=10.0.0.9] [server=10.0.0.2] [ipv6] [code=0] [took=0s] [lost]   with DNS
 //	arp [address=10.0.0.9] [lost]
 //	close [by=broker], reset [by=broker] [forged]   after a forged one, the client goes on with the connection

@@ -71,6 +71,15 @@ func (r *Recorder) Ignore(client, server string) {
 	r.conn(client, server, 1000, 0).packet(Client, pcap.SYN, nil)
 }
 
+// Miss adds an attempt to connect whose client does not get the response, and repeats its SYN after some time.
+func (r *Recorder) Miss(client, server string, after time.Duration) {
+	c := r.conn(client, server, 1000, 5000)
+	c.packet(Client, pcap.SYN, nil)
+	c.packet(Broker, pcap.SYN|pcap.ACK, nil)
+	r.Now = r.Now.Add(after)
+	r.Ignore(client, server)
+}
+
 // Send sends data from one end in as many packets as necessary. The other end
 // acknowledges it.
 func (c *Conn) Send(from int, data []byte) {
