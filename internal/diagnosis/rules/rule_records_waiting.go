@@ -110,10 +110,12 @@ func (f *entry) sayDropped(g *model.Group) {
 }
 
 // mayReplace reports whether a reading began after another one, and is of the same client, or can be of the same group
-// because one is unknown.
+// because one is unknown, or has taken over its committed offset.
 func mayReplace(later, r *audit.Reading) bool {
 	isUnknown := later.Group == nil || r.Group == nil
-	return later.Began.At.After(r.Began.At) && (isUnknown || later.Client == r.Client)
+	goesOn := later.Began.At.After(r.Fetched()) && later.Began.V == r.Commits.Offset.V && later.Began.V > r.Log.Partition.Start.V
+	isSuccessor := isUnknown || goesOn || later.Client == r.Client
+	return later.Began.At.After(r.Began.At) && isSuccessor
 }
 
 // sayAbsence adds what has become of the consumer of a backlog. It reports whether the capture would show another one.
