@@ -215,6 +215,10 @@ func (c *Cluster) leaveGroup(x *exchange) {
 	}
 	leave := func(v tape.Value) {
 		id := v.Get("MemberId").Text()
+		// A member can get its error before the tool gets this response.
+		if m := cmp.Or(g.members[id], g.former(id)); m != nil && m.Client != nil && m.Client.ID != x.client.ID {
+			m.Remover = x.client
+		}
 		corrected := g.overtaken(id, reasonIn(v), x.Event.At)
 		if corrected {
 			return

@@ -84,6 +84,8 @@ type Member struct {
 	// Twin reports that another member with the same name was in the group at the same time.
 	Twin bool
 	Left Departure
+	// Remover is the other client that has sent LeaveGroup for it, or nil.
+	Remover *Client
 	// Worker is nil unless it is one of Connect.
 	Worker *Worker
 

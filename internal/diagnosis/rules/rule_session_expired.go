@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -20,7 +22,8 @@ var sessionExpired = &rule{
 
 func findSessionExpired(q *inquiry) {
 	for _, g := range q.Groups() {
-		all := where(g.Former, func(m *model.Member) bool { return m.Left.How == model.Expired && !pollsSlowly(m) })
+		removedByTool(q, g)
+		all := where(g.Former, func(m *model.Member) bool { return m.Left.How == model.Expired && m.Remover == nil && !pollsSlowly(m) })
 		if len(all) == 0 {
 			continue // no member was removed
 		}
@@ -42,4 +45,19 @@ func findSessionExpired(q *inquiry) {
 			f.Severity = failure
 		}
 	}
+}
+
+// removedByTool adds the members that another client has removed, although they were running.
+func removedByTool(q *inquiry, g *model.Group) {
+	all := where(g.Former, func(m *model.Member) bool {
+		isRefused := func(x *model.Failure) bool { return x.Client == m.Client && x.Error == "UNKNOWN_MEMBER_ID" }
+		return m.Remover != nil && slices.ContainsFunc(q.Failures(), isRefused)
+	})
+	if len(all) == 0 {
+		return
+	}
+	f, _ := q.departed(g, all, "%s removed running %s from %s", clientName(all[0].Remover), consumerNames(all), groupName(g))
+	f.Cause, f.apart = "member-removed", true
+	f.Remedy = "Remove members only after their processes have ended. Longer timeouts do not help."
+	f.say("It sent LeaveGroup in their name, from %s", all[0].Remover.Host)
 }
