@@ -33,7 +33,7 @@ var stalled = &rule{
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
 		streamsStatus, streamsPartitions, streamsRestoring, restartDelayed, transactionTimeout, longRebalance,
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
-		failingRequests, fetchAbandoned, throttled,
+		failingRequests, fetchAbandoned, throttled, unanswered,
 	),
 	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+
 		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit. "+
@@ -80,6 +80,7 @@ func findStalled(q *inquiry) {
 		} else if 2*(u.Delivered.V-offset) > lagOf(u) {
 			f.say("It has received %s beyond that offset, which the group reads again after a restart", count(u.Delivered.V-offset, "record"))
 		}
+		f.admits = isNoBlip
 		f.deleted(all)
 		q.blocker(f, all)
 		if u.Delivered.V > offset { // so the traffic can have the record
@@ -88,6 +89,9 @@ func findStalled(q *inquiry) {
 		q.seeLag(f, u.Group)
 	}
 }
+
+// isNoBlip reports whether a cause is more than a connection that has ended once.
+func isNoBlip(cause *entry) bool { return cause.rule != unanswered || cause.Count >= leastClosed }
 
 // hasGone reports whether the consumer of a reading, which may be nil, has closed its connection and long been silent.
 func (q *inquiry) hasGone(r *audit.Reading) bool {
@@ -183,6 +187,7 @@ func stoppedFetching(q *inquiry) {
 			f := q.reads(seenAt(model.Seen{At: last, Exchange: u.Position.Exchange}, m.Heard), same, "%s makes no progress on %s: no Fetch for %s",
 				reader(u), readPlaces(same), duration(m.Heard.At.Sub(last)))
 			f.say("Consumer %s got their records until then, and still sends heartbeats, so it is blocked or paused", memberName(m))
+			f.admits = isNoBlip
 			f.say("The group is stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
 			q.seeLag(f, u.Group)
 		}
@@ -249,6 +254,7 @@ func leftOutOfCommits(q *inquiry) {
 				readerOf(best), fewPlaces(list), quoted(topic))
 			f.in(best.Group).among(list).say("It has received %s of them in %s, but committed none, so it seems to be stuck there",
 				count(total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"), duration(best.Commits.Offset.At.Sub(first.At)))
+			f.admits = isNoBlip
 			q.seeLag(f, best.Group)
 		}
 	}
