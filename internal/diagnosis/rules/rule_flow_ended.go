@@ -22,8 +22,8 @@ var flowEnded = &rule{
 	needs:    traffic.Messages,
 	follows:  slices.Concat([]*rule{taskFailed, unreadTopic, stuck, slowPoll}, writeFaults()),
 	doc: doc("The last producer of a topic, which had written %v batches over %v, is silent for %v and for %v times its longest pause. "+
-		"Consumers still wait, or its client has gone on receiving records for %v.",
-		steadyBatches, steadyTime, silentTime, silentPauses, consumedSince),
+		"Consumers still wait, or its client has gone on receiving records for %v. One of several counts after %v on an open connection.",
+		steadyBatches, steadyTime, silentTime, silentPauses, consumedSince, waitingWarningTime),
 	find: findFlowEnded,
 }
 
@@ -38,15 +38,20 @@ func findFlowEnded(q *inquiry) {
 	}
 	for _, flow := range flows.of(q) {
 		u, r := uses.of(q)[flow.Topic.Name], input[flow.Client]
-		if !q.hasEnded(flow) || u.lastWrite().After(flow.Last) {
-			continue // the topic still gets records
+		if !q.hasEnded(flow) {
+			continue
+		}
+		isOneOfSeveral := u.lastWrite().After(flow.Last)
+		if isOneOfSeveral && !q.hasDroppedOut(flow, u) {
+			continue // another producer has its work
 		}
 		if slices.ContainsFunc(dropping.of(q), func(r *audit.Relay) bool { return r.Output == flow.Topic && r.Drop == audit.Onward }) {
 			continue // records-dropped has the count
 		}
 		waits := slices.ContainsFunc(u.readings, func(r *audit.Reading) bool { return r.Fetched().Sub(flow.Last) >= silentTime })
 		consumes := r != nil && r.Log.Topic != flow.Topic && r.Received.At.Sub(flow.Last) >= consumedSince
-		if !consumes && (!waits || q.getsRecords(u, flow.Last)) {
+		isMissed := waits && (isOneOfSeveral || !q.getsRecords(u, flow.Last))
+		if !consumes && !isMissed {
 			continue // nobody misses them, or they come from elsewhere
 		}
 		v := seenAt(model.Seen{At: flow.Last}, model.Seen{At: q.Now})
@@ -59,12 +64,22 @@ func findFlowEnded(q *inquiry) {
 		case flow.Client.Connections.Last.Sub(flow.Last) >= silentTime:
 			f.say("It still opens connections, last at %s, but sends no records: it has none, or ends without flushing them",
 				clock(flow.Client.Connections.Last))
+		case isOneOfSeveral:
+			f.say("Its connection is still open, and the other producers of the topic go on")
 		case flow.IsConnected():
 			f.say("Its connection is still open. The consumers wait, and are not at fault")
 		default:
 			f.say("Its connection was closed. The consumers wait, and are not at fault")
 		}
 	}
+}
+
+// hasDroppedOut reports whether a producer has long been silent on an open connection, and no other one has begun in its place.
+func (q *inquiry) hasDroppedOut(flow *audit.Flow, u topicUse) bool {
+	isNewer := func(o *audit.Flow) bool { return flow.Last.Sub(o.First) < steadyTime }
+	isOver := q.Now.Sub(u.lastWrite()) >= silentTime
+	isSilent := flow.IsConnected() && q.Now.Sub(flow.Last) >= waitingWarningTime
+	return isSilent && !isOver && !slices.ContainsFunc(u.flows, isNewer)
 }
 
 // getsRecords reports whether the log of a topic that consumers read has grown long after a time.
