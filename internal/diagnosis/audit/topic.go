@@ -123,7 +123,8 @@ type restart struct {
 func (l *Log) unread(s model.Seen) Damage {
 	d, all := l.Unread.clone(), Ranges{}
 	for _, r := range l.readings {
-		if r.Group != nil && r.Position.Known() {
+		mayHaveRead := r.IsAttached() && l.book.WasLossy(s.At)
+		if r.Group != nil && r.Position.Known() && !mayHaveRead {
 			all.add(Range{r.frontier, l.end()})
 		}
 	}
