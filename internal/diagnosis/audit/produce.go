@@ -277,6 +277,17 @@ func (l *Log) Unstored() [fates]Unstored {
 	return all
 }
 
+// Unverified returns the number of records with acks=0, among the last ones, that are neither known to be stored nor to be missing.
+func (l *Log) Unverified() (n int64) {
+	for _, a := range l.writes.open {
+		isDue := a.Fate == Unconfirmed && a.open > 0 && l.book.cluster.Now.Sub(a.At) >= Patience
+		if isDue && !a.dropped && !l.isAbsent(a) {
+			n += int64(a.open)
+		}
+	}
+	return n
+}
+
 // UnstoredIn returns the sum of the records with some fates in some logs. Error is that of the first log with such records.
 func UnstoredIn(logs []*Log, fates ...Fate) (sum Unstored) {
 	for _, l := range logs {

@@ -27,6 +27,9 @@ type sighting struct {
 
 type twin struct{ written, read *Partition }
 
+// noOffset is the offset of a batch with acks=0.
+const noOffset = -1
+
 // maxSightings is the number of batches that are compared.
 const maxSightings = 4096
 
@@ -58,7 +61,10 @@ func (t *twins) read(x *exchange, p *Partition, data []byte) {
 		return
 	}
 	for h := (record.Batch{}); h.ReadHeader(data) && h.Size > 0 && h.Size <= int64(len(data)); data = data[h.Size:] {
-		s, _ := t.batches.At(batchID{p.Index, h.CRC, h.BaseOffset})
+		s := t.batches.Peek(batchID{p.Index, h.CRC, noOffset})
+		if s == nil {
+			s, _ = t.batches.At(batchID{p.Index, h.CRC, h.BaseOffset})
+		}
 		s.read, s.received = p, x.Seen.At.UnixNano()
 		t.compare(s)
 	}

@@ -136,6 +136,9 @@ func (r *Report) unaudited() (all []string) {
 	if n := r.book.Uncompared(); n > 0 {
 		all = append(all, "duplicates among "+count(n, "record")+" (their contents were not compared)")
 	}
+	if n := total(r.book.Logs(), (*audit.Log).Unverified); n > 0 {
+		all = append(all, "whether at least "+count(n, "record")+" with acks=0 reached the log (no Fetch shows that)")
+	}
 	if r.book.RelaysSampled {
 		all = append(all, "some of the records that programs pass on (there are too many)")
 	}

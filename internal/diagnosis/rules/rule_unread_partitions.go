@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -65,6 +66,10 @@ func findUnreadPartitions(q *inquiry) {
 				f.say("The topic has got more partitions, and the group has not rebalanced since, so no member has the new ones")
 				continue
 			}
+			if r := u.readings[0]; !r.Client.Polled.IsZero() && !slices.ContainsFunc(all, isConfirmed) {
+				q.suspectUnconfirmed(f, r)
+				continue
+			}
 			if r := u.readings[0]; !r.Client.IsMember() && (r.Group == nil || r.Commits.Unmanaged) {
 				f.Cause = "single-partition"
 			}
@@ -75,6 +80,18 @@ func findUnreadPartitions(q *inquiry) {
 			f.Severity = notice
 			f.say("It fetches other partitions of the topic. Nobody in the traffic fetches these, but a consumer elsewhere may")
 		}
+	}
+}
+
+func isConfirmed(l *audit.Log) bool { return l.IsAcknowledged() || l.Unverified() == 0 }
+
+// suspectUnconfirmed adds that unread partitions can be empty. A fetch session from before the capture does not show those.
+func (q *inquiry) suspectUnconfirmed(f *entry, r *audit.Reading) {
+	f.Text = fmt.Sprintf("%s gets none of the records that are sent with acks=0 to %s", capital(readerOf(r)), fewPlaces(f.places))
+	f.Cause = "dropped-without-acks"
+	f.say("Either they are lost on the way to the log, or its fetch session lacks these partitions")
+	if !seesAllHosts.of(q) {
+		f.Severity = notice
 	}
 }
 
