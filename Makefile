@@ -29,20 +29,20 @@ SCREENSHOTS ?= screenshots
 # Programs that the interop tests need, as command:package of Debian.
 TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat chromium-headless-shell:chromium-headless-shell npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
 
-# Tests use the flags of a release, because some of them build one, and would otherwise compile
-# all packages again. They leave out vet, because the target form has run it.
+# Compiling takes most of the time, so tests do without debugging information and without the profile. With
+# -trimpath, both modules could not share their packages. The target form has run vet already.
 test interop lint checks: export CGO_ENABLED := 0
-test interop lint checks: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -vet=off
+test interop lint checks: export GOFLAGS := $(shell go env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false -vet=off
 # The compiler and the tests are faster with fewer garbage collections.
 test interop lint checks: export GOGC := 400
 
 # TestFileSteps compiles the program again, to count statements. It is separate because that
-# would take most of the time of go test ./cmd/kscope. The program is built first, because its profile
-# needs all packages again, and several tests would compile them at the same time.
+# would take most of the time of go test ./cmd/kscope. The program is built first as for a release,
+# because that needs all packages again, and several tests would compile them at the same time.
 .PHONY: test
 test: form tools
 	@$(MAKE) --no-print-directory checks
-	go build -o /dev/null ./cmd/kscope
+	go build -trimpath -pgo=auto -o /dev/null ./cmd/kscope
 	go test ./...
 	go test ./cmd/kscope -run '^TestFileSteps$$' -steps
 	@if command -v $$(go env CC) >/dev/null || [ "$${CI:-}" = true ]; then $(MAKE) --no-print-directory race; else echo "LEFT OUT: race: no C compiler"; fi

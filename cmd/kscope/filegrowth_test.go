@@ -248,7 +248,7 @@ func TestFileSteps(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "kscope")
 	// Compiling takes most of the time of this test, and less without optimizations.
 	build := exec.Command("go", "build", "-pgo=off", "-cover", "-covermode=count", "-coverpkg=github.com/kscope/kscope/...",
-		"-gcflags=github.com/kscope/kscope/...=-N -l", "-o", program, ".")
+		"-gcflags=github.com/kscope/kscope/...=-N -l -dwarf=false", "-o", program, ".")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

@@ -84,6 +84,9 @@ func (r goRun) check(ctx context.Context, program string, t *tree, names []strin
 	// Cached results have absolute paths, and with -trimpath their keys are equal in all clones.
 	cache := filepath.Join(filepath.Dir(program), fmt.Sprintf("cache-%.8x", sha256.Sum256([]byte(t.root))))
 	cmd.Env = append(cmd.Env, "GOOS="+r.os, "GOARCH="+r.arch, "STATICCHECK_CACHE="+cache)
+	if r.os != runtime.GOOS { // no test shares these packages, and only their types matter
+		cmd.Env = append(cmd.Env, "GOFLAGS="+os.Getenv("GOFLAGS")+" '-gcflags=all=-N -l -dwarf=false'")
+	}
 	found, err := complaints(cmd)
 	for _, line := range found {
 		var p struct {

@@ -22,7 +22,7 @@ func Build(ctx context.Context, dir string) (path string, err error) {
 		return "", err
 	}
 	path = filepath.Join(dir, "kscope")
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags="+strings.TrimSpace(string(flags)), "-o", path, "./cmd/kscope")
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-pgo=auto", "-ldflags="+strings.TrimSpace(string(flags)), "-o", path, "./cmd/kscope")
 	cmd.Dir = module
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, text)
