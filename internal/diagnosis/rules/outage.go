@@ -32,6 +32,7 @@ type outage struct {
 	pause    *model.Pause   // nil unless it went on with its connections
 	planned  bool
 	fenced   bool              // it ran, but could not reach the controller
+	serves   bool              // the endpoint has responded between its refusals
 	lapse    *model.Unanswered // the request that shows its beginning; may be nil
 	only     []*model.Client   // that it affects; nil for all
 	// replicated reports that the slow requests of a broker wait for its followers.

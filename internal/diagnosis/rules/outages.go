@@ -104,9 +104,10 @@ func (q *inquiry) isNodeAt(n *model.Node, e *model.Endpoint) bool {
 
 func (q *outageSearch) addEndpoints() {
 	for _, e := range q.Endpoints() {
-		for _, o := range e.Outages {
+		for _, o := range joinBrief(e.Outages) {
 			if !e.Silent || q.isSilenceOfNode(e, o) {
-				q.addOutage(&outage{Period: o.Period, node: q.NodeAt(e), endpoint: e, refusals: o.Refusals, icmp: o.ICMP})
+				isJoined := !slices.Contains(e.Outages, o)
+				q.addOutage(&outage{Period: o.Period, node: q.NodeAt(e), endpoint: e, refusals: o.Refusals, icmp: o.ICMP, serves: isJoined})
 			}
 		}
 	}
@@ -117,6 +118,23 @@ func (q *outageSearch) addEndpoints() {
 			}
 		}
 	}
+}
+
+// joinBrief makes one of outages that are too short for a restart, and follow each other. While an address refuses one host,
+// each response to another host ends an outage.
+func joinBrief(outages []*model.Outage) (all []*model.Outage) {
+	isBrief := func(o *model.Outage) bool { return !o.To.IsZero() && o.To.Sub(o.From) < sameOutage }
+	for i, o := range outages {
+		goesOn := i > 0 && isBrief(outages[i-1]) && o.From.Sub(outages[i-1].To) < leastAbsence
+		if !goesOn || !isBrief(o) {
+			all = append(all, o)
+			continue
+		}
+		joined := *all[len(all)-1] // the model keeps its own
+		joined.To, joined.Refusals = o.To, *merged([]*model.Outage{&joined, o}, func(o *model.Outage) *model.Evidence { return &o.Refusals })
+		all[len(all)-1] = &joined
+	}
+	return all
 }
 
 // isSilenceOfNode reports whether attempts to connect without a response show that their node was gone.

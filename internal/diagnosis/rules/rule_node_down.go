@@ -55,14 +55,14 @@ func findNodeDown(q *inquiry) {
 			f.say("Its machine still accepted connections and acknowledged requests, so the process is frozen or hangs")
 			f.say("Later, %s to connect got no response, as when its queue of connections is full", count(o.refusals.Count, "attempt"))
 		case o.isOnlySilent():
-			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "machine-down"
-			if hosts := o.endpoint.RefusedHosts; len(hosts) == 1 && seesAllHosts.of(q) {
-				f.Text += ", for host " + hosts[0]
-			}
+			f.Text, f.Cause = q.unreachableText(o), "machine-down"
 			f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
 				count(o.refusals.Count, "attempt"))
+		case o.serves:
+			f.Text, f.Cause = q.unreachableText(o), "address-refuses"
+			f.say("%s to connect failed, while the broker responded on other connections", count(o.refusals.Count, "attempt"))
 		case led != nil:
-			f.Text, f.Cause = strings.Replace(f.Text, " down ", " unreachable ", 1), "address-refuses"
+			f.Text, f.Cause = q.unreachableText(o), "address-refuses"
 			f.say("%s to connect failed", count(o.refusals.Count, "attempt"))
 			f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one", led.Place)
 		case o.endpoint != nil:
@@ -86,6 +86,15 @@ func findNodeDown(q *inquiry) {
 		}
 		f.see("report", "--timeline")
 	}
+}
+
+// unreachableText returns an outage as a sentence that does not call the node down.
+func (q *inquiry) unreachableText(o *outage) string {
+	text := capital(strings.Replace(o.text(q.Now), " down ", " unreachable ", 1))
+	if o.endpoint != nil && len(o.endpoint.RefusedHosts) == 1 && seesAllHosts.of(q) {
+		text += ", for host " + o.endpoint.RefusedHosts[0]
+	}
+	return text
 }
 
 // ledThrough returns a partition whose leader was the node of an outage, without an election, or nil.
