@@ -16,7 +16,22 @@ type Loop struct {
 	Hops     int   // the highest number of times
 	// Periodic reports that their first producer repeats contents too, so that these can recur by themselves.
 	Periodic bool
+	periodic *model.Client // that producer; nil if there are several
 }
+
+// repeats notes a producer that has written one of its own contents again.
+func (o *Loop) repeats(known *content) {
+	switch {
+	case known.doubted:
+	case !o.Periodic:
+		o.Periodic, o.periodic = true, known.author
+	case o.periodic != known.author:
+		o.periodic = nil
+	}
+}
+
+// MayRecur is Periodic without the client of the loop. In a late capture, that seems to be the author of the older records.
+func (o *Loop) MayRecur() bool { return o.Periodic && o.periodic != o.Client }
 
 // LeastHops is how often a record must come back to be in a loop, and not only retried.
 const LeastHops = 5
@@ -25,7 +40,7 @@ const LeastHops = 5
 func (o *Loop) meets(known *content, b *Batch) {
 	known.returned = known.log.delivered.Has(known.offset)
 	if b.Writer != nil && b.Writer == known.author && !known.foreign {
-		o.Periodic = o.Periodic || !known.doubted
+		o.repeats(known)
 	}
 }
 
@@ -35,7 +50,7 @@ func (o *Loop) add(known *content, b *Batch, x *exchange) {
 	switch {
 	case known.author == nil && !known.foreign:
 	case b.Writer == known.author && !known.foreign:
-		o.Periodic = o.Periodic || !known.doubted
+		o.repeats(known)
 	case b.Writer != cmp.Or(known.repeater, b.Writer):
 		known.hops = 0 // many producers send the same
 	default:

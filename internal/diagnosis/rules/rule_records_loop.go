@@ -89,7 +89,7 @@ func repeatingLoops(q *inquiry) {
 		if o == nil {
 			continue
 		}
-		isLoop := o.Contents >= loopContents && !o.Periodic
+		isLoop := o.Contents >= loopContents && !o.MayRecur()
 		if !isLoop && o.Foreign < foreignContents {
 			continue // a few states can recur by themselves
 		}
