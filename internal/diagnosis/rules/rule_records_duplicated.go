@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -31,5 +32,22 @@ func findRecordsDuplicated(q *inquiry) {
 		if _, b := all[0].log.Around(all[0].Offsets[0].From); b != nil && !b.IsIdempotent() {
 			f.Cause = "duplicates"
 		}
+		if author, copier := writersOfCopy(all[0].log); author != nil && copier != nil && author.ID != copier.ID {
+			f.Cause = recordsRewritten.cause // idempotence does not help
+			f.say("%s has repeated records of %s with their timestamps, as a restore or a mirror does", capital(clientName(copier)), clientName(author))
+		}
 	}
+}
+
+// writersOfCopy returns the clients that have written the first duplicate in a log and its original. Both may be nil.
+func writersOfCopy(l *audit.Log) (author, copier *model.Client) {
+	if len(l.Copies) == 0 {
+		return nil, nil
+	}
+	_, original := l.Around(l.Copies[0].Original)
+	_, second := l.Around(l.Copies[0].Offset)
+	if original == nil || second == nil {
+		return nil, nil
+	}
+	return original.Writer, second.Writer
 }
