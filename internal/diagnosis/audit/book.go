@@ -122,6 +122,8 @@ func (b *Book) read(x *exchange) {
 		b.listOffsets(x)
 	case "OffsetForLeaderEpoch":
 		b.epochEnds(x)
+	case "InitProducerId":
+		b.initProducer(x)
 	case "EndTxn":
 		b.endTransaction(x)
 	case "WriteTxnMarkers":

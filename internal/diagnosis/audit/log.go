@@ -52,12 +52,14 @@ type Losses struct {
 	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
 	Unread     Damage // see UnreadAtDeletion
 	Corrupt    Damage // delivered in batches with a wrong checksum
+	Unplaced   Damage // acknowledged with the offset of the batch before them
 	Late       Late   // acknowledged
 	// Dropped were aborted with a commit of their input, which a later transaction has passed instead of repeating it.
 	Dropped Damage
 	// Future and Ancient are records whose timestamps are far from the time of the capture.
 	Future, Ancient Misdated
 
+	orphaned Damage
 	restart  restart
 	removals []removal       // the last ones
 	settled  [fates]Unstored // of the attempts that have left writes.open
@@ -129,6 +131,9 @@ func (b *Batch) isSame(o *Batch) bool {
 	hasSameTimes := b.first > 0 && b.first == o.first && b.last == o.last
 	return b.Range == o.Range && (b.crc == o.crc || hasSameTimes)
 }
+
+// displaces reports whether a batch with other records has got the offset of another one.
+func (b *Batch) displaces(o *Batch) bool { return b.From == o.From && b.differs(o) && !b.isRetryOf(o) }
 
 // IsIdempotent reports whether the batch has a producer id.
 func (b *Batch) IsIdempotent() bool { return b.producer >= 0 }
@@ -207,6 +212,8 @@ func (l *Log) acknowledge(b *Batch, x *exchange) bool {
 		known := &l.batches[i]
 		known.Writer, known.acks, known.exchange = b.Writer, b.acks, b.exchange
 		known.Recoded = known.Codec != b.Codec
+	case i > 0 && l.writes.last.conn == x.conn && b.displaces(&l.batches[i]): // with a single batch, the offset means nothing
+		l.own().Unplaced.count(b.Len(), b.Writer, x.end)
 	}
 	l.stored.extend(b.Range)
 	return l.acked.extend(b.Range) > 0

@@ -11,6 +11,7 @@ import (
 type transaction struct {
 	entry
 	began   time.Time
+	conn    *conn // of its last batch
 	written map[*Log]Ranges
 	commits map[*Reading]int64
 	forced  map[*Log]forced // nil unless a client has written a marker for it
@@ -68,7 +69,35 @@ func (b *Book) transaction(producer int64) *transaction {
 func (t *transaction) wrote(l *Log, r Range) {
 	all := t.written[l]
 	all.extend(r)
-	t.written[l] = all
+	t.written[l], t.conn = all, l.book.current.conn
+}
+
+// initProducer adds the start of a producer, for which the coordinator aborts what the last one has left open.
+// If that one still runs, its next request fails, and ends the transaction here.
+func (b *Book) initProducer(x *exchange) {
+	id := x.Body(true).Get("ProducerId")
+	t := b.transactions.Peek(id.Int())
+	if !id.Exists() || t == nil || t.conn == nil {
+		return
+	}
+	during := model.Period{From: t.began, To: x.end.At}
+	if !t.conn.closed || b.WasLossyIn(during) || !b.sawAll(t.conn.client, during) {
+		return
+	}
+	for l, offsets := range t.written {
+		l.own().orphaned.add(offsets, t.conn.client, x.end)
+		b.Aborted += offsets.Len()
+		l.abort(offsets, x)
+	}
+	b.transactions.Remove(t)
+}
+
+// Orphaned returns the records whose producer has ended without a commit, unless aborted records were written again since.
+func (l *Log) Orphaned() Damage {
+	if l.book.rewritten.After(l.orphaned.First) {
+		return Damage{}
+	}
+	return l.orphaned
 }
 
 // transactionErrors returns the errors of EndTxn which show that the coordinator has aborted the transaction.

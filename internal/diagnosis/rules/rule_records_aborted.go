@@ -24,13 +24,15 @@ var recordsAborted = &rule{
 	doc: doc("Records were acknowledged, but their producer is refused when it continues or commits their transaction. "+
 		"They are lost if the same program then commits its input outside a transaction, without reading it again. "+
 		"So are those of an aborted transaction whose input the next one commits, and those that a tool aborts before their producer commits. "+
-		"It is a warning if a producer has itself aborted its last %v transactions for a topic.", abortsInARow),
+		"It is a warning if a producer has itself aborted its last %v transactions for a topic, or has ended %v times inside of one; fewer ends "+
+		"are a notice.", abortsInARow, manyRestarts),
 	find: findRecordsAborted,
 }
 
 func findRecordsAborted(q *inquiry) {
 	alwaysAborts(q)
 	skipsInput(q)
+	endsWithoutCommit(q)
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Forced }) {
 		f := q.damage(all, "%s lost in %s: aborted by %s", recordsWere(total(all, damaged.records)), damagedPlaces(all), clientName(all[0].Client))
 		f.say("It sent WriteTxnMarkers while their transaction was in use. The producer then committed it without an error")
@@ -57,6 +59,23 @@ func skipsInput(q *inquiry) {
 		f := q.damage(all, "%s lost in %s: aborted, and their input was not read again", recordsWere(total(all, damaged.records)), damagedPlaces(all))
 		f.say("%s aborted their transaction, and then committed later offsets of its input", capital(clientName(all[0].Client)))
 		f.Cause = "abort-without-rewind"
+	}
+}
+
+// endsWithoutCommit adds the records that the next start of their producer has aborted.
+func endsWithoutCommit(q *inquiry) {
+	for _, all := range q.damagedLogs((*audit.Log).Orphaned) {
+		c := all[0].Client
+		if roles.of(q).Client(c).Known() {
+			continue // frameworks read their input again
+		}
+		f := q.damage(all, "%s aborted in %s: %s ended without a commit", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all), clientName(c))
+		f.Severity, f.Cause = notice, "transactions-abandoned"
+		f.Remedy = "Commit the last transaction before the process ends. Unless the application repeats them, send these records again."
+		f.say("The next producer with its transactional id aborted them, and the traffic does not show the same records again")
+		if slices.ContainsFunc(all, func(d damaged) bool { return d.Count >= manyRestarts }) {
+			f.Severity = warning
+		}
 	}
 }
 

@@ -22,6 +22,11 @@ var recordsLost = &rule{
 }
 
 func findRecordsLost(q *inquiry) {
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Unplaced }) {
+		f := q.damage(all, "%s lost in %s: two batches got the same offset", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))
+		f.say("The response repeated the offset of the last one on its connection, and a log has room for only one of both")
+		f.Cause, f.Remedy = "", "Look for a proxy or gateway that responds in place of the broker, and for changes of the leader at these times."
+	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.AllLost().Damage }) {
 		n := total(all, damaged.records)
 		acknowledged := total(all, func(d damaged) int64 { return d.log.AllLost().Acknowledged })
