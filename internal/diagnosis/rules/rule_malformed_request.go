@@ -33,6 +33,9 @@ func watchMalformed(kind string) func(*Report, *tally) watcher {
 			if e.Exchange != nil && e.Exchange.Conn.Holes > 0 {
 				return // after a hole, bytes inside of a message can look like the beginning of one
 			}
+			if !isOther && e.isTruncated(kind) {
+				return // without its end, a string with binary data looks like a wrong length
+			}
 			p, what := party{client: e.client}, "a frame without a header"
 			if isOther {
 				p.cause, p.text = "not-kafka", "{who} gets {what} from {nodes} instead of Kafka's protocol"
@@ -43,6 +46,17 @@ func watchMalformed(kind string) func(*Report, *tally) watcher {
 			t.hit(p, what, e.seen(), e.Weight).at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host})
 		}}
 	}
+}
+
+// isTruncated reports whether the capture lacks bytes of the message that seems malformed.
+func (e *event) isTruncated(kind string) bool {
+	switch {
+	case e.Exchange == nil:
+		return false
+	case kind == row.MalformedRequest:
+		return e.Exchange.Request.Missing > 0
+	}
+	return e.Exchange.Response.Missing > 0
 }
 
 // otherProtocol describes what the server has sent instead of a response, or is "". TLS has a rule of its own.

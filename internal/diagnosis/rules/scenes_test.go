@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"os"
@@ -182,4 +183,27 @@ func lateStarts(c *scenes.Capture) (starts []int) {
 	}
 	slices.Sort(starts)
 	return slices.Compact(starts)
+}
+
+// TestTruncatedCommit has binary metadata, as franz-go writes it, in a packet whose end was not captured.
+func TestTruncatedCommit(t *testing.T) {
+	all, err := scenes.Parse("commit", `scene A commit
+  app metadata
+  app call OffsetCommit@8 {"topics":[{"name":"orders","partitions":[{"committedMetadata":"a\u0000b"},{"committedMetadata":"the last one"}]}]}
+case`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	capture, err := all[0].Play(codec, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, p := range capture.Packets {
+		if end := bytes.Index(p.Data, []byte("last one")); end > 0 {
+			capture.Packets[i].Data = p.Data[:end]
+		}
+	}
+	if found := findingsIn(t, capture.Packets); len(found) > 0 {
+		t.Error(scenes.Format(found))
+	}
 }
