@@ -49,6 +49,8 @@ func (g *gap) pattern() Drop {
 		return Aborted
 	case g.after != nil && g.after.stream != last:
 		return AtAnEnd
+	case g.after != nil && last.conn.closed && g.after.outputs[0].At.After(last.conn.last): // its successor has read that record again
+		return AtAnEnd
 	case len(g.records) < LeastDropped:
 		return 0
 	case g.after != nil:
