@@ -146,8 +146,8 @@ func (s *stream) isAt(offset int64) bool {
 func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 	var h record.Batch
 	next := int64(0)
-	if s != nil && s.reading.rewound == OutOfRange && isOffset(r.End) {
-		s.reading.done = min(s.reading.done, r.End) // its commit was beyond the log, so the later records are new to it
+	if s != nil && s.reading.rewound != 0 && isOffset(r.End) {
+		s.reading.done = min(s.reading.done, r.End) // if its commit was beyond the log, the later records are new to it
 	}
 	for data := r.Records; h.ReadHeader(data) && h.Size > 0 && h.Size <= int64(len(data)); data = data[h.Size:] {
 		if !isOffset(h.LastOffset) {

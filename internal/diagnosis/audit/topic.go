@@ -123,7 +123,7 @@ type restart struct {
 func (l *Log) unread(s model.Seen) Damage {
 	d, all := l.Unread.clone(), Ranges{}
 	for _, r := range l.readings {
-		mayHaveRead := r.IsAttached() && l.book.WasLossy(s.At)
+		mayHaveRead := r.IsAttached() && (l.book.WasLossy(s.At) || l.book.HasHoles(r.Client, model.Period{From: r.Position.At, To: s.At}))
 		if r.Group != nil && r.Position.Known() && !mayHaveRead {
 			all.add(Range{r.frontier, l.end()})
 		}
