@@ -212,11 +212,16 @@ func (l *Log) acknowledge(b *Batch, x *exchange) bool {
 		known := &l.batches[i]
 		known.Writer, known.acks, known.exchange = b.Writer, b.acks, b.exchange
 		known.Recoded = known.Codec != b.Codec
-	case i > 0 && l.writes.last.conn == x.conn && b.displaces(&l.batches[i]): // with a single batch, the offset means nothing
+	case i > 0 && l.repeatsOffset(b, x) && b.displaces(&l.batches[i]): // with a single batch, the offset means nothing
 		l.own().Unplaced.count(b.Len(), b.Writer, x.end)
 	}
 	l.stored.extend(b.Range)
 	return l.acked.extend(b.Range) > 0
+}
+
+// repeatsOffset reports whether a batch has got the offset of the last one, on the same connection.
+func (l *Log) repeatsOffset(b *Batch, x *exchange) bool {
+	return l.writes.last.base == b.From && l.writes.last.conn == x.conn
 }
 
 // contradicts reports whether a batch has got offsets that another one had before it was sent.
@@ -228,7 +233,7 @@ func (l *Log) contradicts(i int, b *Batch, x *exchange) bool {
 	if known.Writer == nil && b.isSame(known) {
 		return false // a request can get its time late, as from an agent in a busy program
 	}
-	if l.writes.last.base == b.From && l.writes.last.conn == x.conn {
+	if l.repeatsOffset(b, x) {
 		return false // some services return the same offset for everything
 	}
 	// The broker returns the offset of the first copy for a retry, which can be older than all batches here.

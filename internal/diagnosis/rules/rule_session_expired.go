@@ -51,7 +51,7 @@ func findSessionExpired(q *inquiry) {
 func removedByTool(q *inquiry, g *model.Group) {
 	all := where(g.Former, func(m *model.Member) bool {
 		isRefused := func(x *model.Failure) bool { return x.Client == m.Client && x.Error == "UNKNOWN_MEMBER_ID" }
-		return m.Remover != nil && slices.ContainsFunc(q.Failures(), isRefused)
+		return m.Remover != nil && (m.Left.How == model.Expired || slices.ContainsFunc(q.Failures(), isRefused))
 	})
 	if len(all) == 0 {
 		return

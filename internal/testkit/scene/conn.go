@@ -1,13 +1,13 @@
 package scene
 
 import (
-	"time"
 	"cmp"
 	"maps"
 	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/testkit/synth"
 )
