@@ -61,6 +61,7 @@ func accountOf(log *audit.Log) *account {
 	a.add(Damage{Rule: "records-aborted", text: "aborted: its producer could not commit the transaction"}, log.Failed, nil)
 	a.add(Damage{Rule: "records-aborted", text: "aborted: its producer went on without processing the input again"}, log.Dropped, nil)
 	a.add(Damage{Rule: "records-aborted", text: "aborted: a tool ended its transaction before its producer committed it"}, log.Forced, nil)
+	a.add(Damage{Rule: "records-aborted", text: "aborted: its producer ended without a commit"}, log.Orphaned(), nil)
 	for _, r := range log.Readings() {
 		a.addReading(r)
 	}
