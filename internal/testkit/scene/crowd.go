@@ -13,12 +13,13 @@ const (
 
 // crowd is healthy traffic with many brokers and topics. A nil crowd is empty.
 type crowd struct {
-	stage   *stage
-	brokers []int
-	topics  []string
-	uses    map[[2]string]int // by process and verb
-	users   map[string]int    // number of processes by verb
-	busy    bool
+	producers int // ids that it has used
+	stage     *stage
+	brokers   []int
+	topics    []string
+	uses      map[[2]string]int // by process and verb
+	users     map[string]int    // number of processes by verb
+	busy      bool
 }
 
 func newCrowd(s *stage) *crowd {
@@ -60,7 +61,7 @@ func (c *crowd) before(name, verb string) error {
 	const mostUses, mostUsers = 2, 2
 	format := map[string]string{
 		"metadata": "%s@%d versions",
-		"produce":  "%s produce crowd-%d/0 n=20 producer=1 transactional=false",
+		"produce":  "%s produce crowd-%d/0 n=20 transactional=false",
 		"fetch":    "%s fetch crowd-%d/0",
 	}[verb]
 	if c == nil || c.busy || format == "" {
@@ -77,6 +78,10 @@ func (c *crowd) before(name, verb string) error {
 		c.users[verb]++
 	}
 	c.uses[key]++
+	if verb == "produce" { // a broker would drop the batches of another process with the same id
+		c.producers++
+		format += fmt.Sprint(" producer=", c.producers)
+	}
 	s := c.stage
 	p := s.processNamed(name)
 	step, last, transaction := s.recorder.Step, p.last, p.transactionID
