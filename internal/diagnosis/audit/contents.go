@@ -28,7 +28,9 @@ type summary struct {
 	headers   uint32 // a hash
 	delta     int32  // to the offset of the batch
 	timestamp int64
-	deletes   bool // its value is null; deleting a key again does no harm
+	deletes   bool   // its value is null; deleting a key again does no harm
+	isDated   bool   // see hasOwnTime
+	value     uint32 // a hash
 }
 
 // content is a record that was seen.
@@ -121,7 +123,9 @@ func (c *contents) read(l *Log, h *record.Batch, data []byte, x *exchange) []sum
 func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) summary {
 	const prime = 1099511628211
 	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp, deletes: r.Value == nil}
-	e.hash = (topic*prime+maphash.Bytes(c.seed, r.Key))*prime + maphash.Bytes(c.seed, r.Value)
+	value := maphash.Bytes(c.seed, r.Value)
+	e.hash, e.value = (topic*prime+maphash.Bytes(c.seed, r.Key))*prime+value, uint32(value)
+	e.isDated = hasOwnTime(r.Value, r.Timestamp)
 	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
 		e.headers += uint32(maphash.Bytes(c.seed, key)*prime + maphash.Bytes(c.seed, value))
 	}
@@ -194,6 +198,9 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		offset := b.From + int64(e.delta)
 		if b.Writer == nil && l.read.Has(offset) {
 			continue // it was compared when its producer or another consumer showed it
+		}
+		if !l.read.Has(offset) {
+			l.Topic.Variety.add(e, b, x)
 		}
 		known, _ := l.book.contents.at(e)
 		here := Ranges{{offset, offset + 1}}
@@ -295,12 +302,15 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 	switch {
 	case inBatch || !isCopy || isOnly:
 		// Records with recurring contents can have the same timestamp by chance.
-		known.common = true
 		known.retract()
 		isRenewed := !inBatch || !isSame
 		if isRenewed && !b.Transactional && !e.deletes {
 			l.own().Rewritten.add(known, l, here, b, x)
+			if known.isDated && !known.common && known.headers == e.headers {
+				l.Rewritten.Events++
+			}
 		}
+		known.common = true
 	case !known.common && !b.Transactional: // an aborted transaction is repeated
 		l.duplicate(known, here, b, x)
 	}

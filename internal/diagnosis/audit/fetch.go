@@ -223,7 +223,8 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	if !r.FirstReceived.Known() {
 		r.FirstReceived = x.end
 	}
-	if r.rewound != 0 && got.From < r.done {
+	isCommitted := r.rewound != 0 && got.From < r.done
+	if isCommitted && (again > 0 || !l.isReused(got.From, x)) {
 		r.reread(Range{got.From, min(got.To, r.done)}, x)
 	}
 	if h.Transactional && r.uncommitted {

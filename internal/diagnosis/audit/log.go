@@ -52,8 +52,8 @@ type Losses struct {
 	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
 	Unread     Damage // see UnreadAtDeletion
 	Corrupt    Damage // delivered in batches with a wrong checksum
-	Unplaced   Damage // acknowledged with the offset of the batch before them
-	Late       Late   // acknowledged
+	Unplaced   Unplaced
+	Late       Late // acknowledged
 	// Dropped were aborted with a commit of their input, which a later transaction has passed instead of repeating it.
 	Dropped Damage
 	// Future and Ancient are records whose timestamps are far from the time of the capture.
@@ -98,6 +98,7 @@ type Batch struct {
 
 	acks        int16
 	crc         uint32
+	digest      uint32 // of the keys and values; 0 if they were not read
 	sequence    int32
 	exchange    int32
 	producer    int64
@@ -131,9 +132,6 @@ func (b *Batch) isSame(o *Batch) bool {
 	hasSameTimes := b.first > 0 && b.first == o.first && b.last == o.last
 	return b.Range == o.Range && (b.crc == o.crc || hasSameTimes)
 }
-
-// displaces reports whether a batch with other records has got the offset of another one.
-func (b *Batch) displaces(o *Batch) bool { return b.From == o.From && b.differs(o) && !b.isRetryOf(o) }
 
 // IsIdempotent reports whether the batch has a producer id.
 func (b *Batch) IsIdempotent() bool { return b.producer >= 0 }
@@ -210,10 +208,11 @@ func (l *Log) acknowledge(b *Batch, x *exchange) bool {
 		l.insert(i, b)
 	case l.batches[i].Writer == nil: // a consumer got it first
 		known := &l.batches[i]
-		known.Writer, known.acks, known.exchange = b.Writer, b.acks, b.exchange
+		known.Writer, known.acks, known.exchange, known.digest = b.Writer, b.acks, b.exchange, b.digest
 		known.Recoded = known.Codec != b.Codec
-	case i > 0 && l.repeatsOffset(b, x) && b.displaces(&l.batches[i]): // with a single batch, the offset means nothing
-		l.own().Unplaced.count(b.Len(), b.Writer, x.end)
+	case l.collides(i, b, x):
+		l.own().Unplaced.add(b, &l.batches[i], x)
+		return true
 	}
 	l.stored.extend(b.Range)
 	return l.acked.extend(b.Range) > 0
@@ -320,7 +319,7 @@ func (l *Log) HasRestarted() bool { return !l.restart.at.IsZero() && !l.Topic.Re
 
 // truncate removes the end of the log as lost.
 func (l *Log) truncate(offset int64, s model.Seen) {
-	if t := l.Topic; offset == 0 && l.isOfNewTopic() {
+	if t := l.Topic; offset == 0 && (l.isOfNewTopic() || l.restartsAtTwoBrokers(s.At)) {
 		t.generation++
 		t.Replaced, t.sameUntil, t.hasRestarted = s, l.lastKnown(), true
 		l.renew()

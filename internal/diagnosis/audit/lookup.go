@@ -69,3 +69,8 @@ func (l *Log) Tenure(offset int64, at time.Time) (p model.Period) {
 	}
 	return p
 }
+
+// isReused reports whether another record has had an offset before, so that an old commit can be about that one.
+func (l *Log) isReused(offset int64, x *exchange) bool {
+	return !l.Tenure(offset, x.end.At).From.IsZero()
+}

@@ -131,6 +131,8 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 	l.Transactional = l.Transactional || b.Transactional
 	l.serve(b.To, x)
 	l.fill(b.From, x)
+	records := l.book.contents.read(l, &all.First, sent.Records, x)
+	b.digest = digestOf(records)
 	isNew := l.acknowledge(&b, x)
 	if isNew || w.last.base == b.From && b.producer < 0 {
 		l.book.Acknowledged += b.Len() * x.Weight
@@ -143,7 +145,7 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 	w.last.base, w.last.end, w.last.sent, w.last.client = b.From, b.To, x.At, x.client
 	w.rivals, w.last.conn = w.rivals || w.last.conn != nil && w.last.conn != x.conn, x.conn
 	l.starts(r.Start, x.end)
-	l.store(l.book.contents.read(l, &all.First, sent.Records, x), &b, x)
+	l.store(records, &b, x)
 	return isNew
 }
 

@@ -72,6 +72,8 @@ type Rewritten struct {
 	Damage
 	// InOrder is the number of those whose original is the one after that of the last one.
 	InOrder int64
+	// Events is the number of originals whose values have the time at which they were made, so that they do not recur by chance.
+	Events int64
 	// Same is the number of those with the same original as the last one.
 	Same int64
 	// Copied is the number of those whose originals another client has written. Copier and Author are the last such pair.

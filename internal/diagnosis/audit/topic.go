@@ -16,6 +16,7 @@ type Topic struct {
 	Loop     *Loop // nil before a content comes again
 	// DeletedAgain is the number of tombstones for a key that has had one.
 	DeletedAgain int64
+	Variety      Variety
 
 	generation   int
 	id, formerID [16]byte
@@ -25,6 +26,7 @@ type Topic struct {
 	confirmed    time.Time // when id was last seen
 	sameUntil    time.Time // when the topic of the last generation was last seen
 	calm         time.Time // troubleLasts after the last write that failed
+	restarted    *Log      // the last one that has begun at offset 0 again with the same leader
 	discarded    int64     // see Reading.Discarded
 }
 
@@ -99,6 +101,23 @@ func (l *Log) isOfNewTopic() bool {
 	p, t, last := l.Partition, l.Topic, l.lastKnown()
 	isFirstEpoch := p.Epoch == 0 && !p.EpochSince.IsZero() && t.identified.After(last)
 	return !last.IsZero() && (isFirstEpoch || t.missed.After(last))
+}
+
+// restartsWithin is the time in which the logs of a new topic get their first records.
+const restartsWithin = time.Minute
+
+// restartsAtTwoBrokers adds a log that begins at offset 0 again, and reports whether another one has just done so. If both have kept
+// their leaders, and these are different, neither an election nor a lost disk explains that.
+func (l *Log) restartsAtTwoBrokers(now time.Time) bool {
+	if l.sites != nil || l.server == nil {
+		return false
+	}
+	other := l.Topic.restarted
+	l.Topic.restarted = l
+	if other == nil || other.generation != l.generation || !other.restart.at.After(l.lastKnown()) {
+		return false
+	}
+	return other.server.broker != l.server.broker && now.Sub(other.restart.at) < restartsWithin
 }
 
 // isFormer reports whether an exchange belongs to the former log, because it has waited behind a hole in the capture.

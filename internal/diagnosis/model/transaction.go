@@ -19,6 +19,8 @@ type Transaction struct {
 	Used  time.Time // by the last request that added to it
 	// First has the first offset that the open transaction wrote to each partition.
 	First map[Place]int64
+	// Ended has First of the last transaction whose end the coordinator has confirmed.
+	Ended Value[map[Place]int64]
 	// Overran is the greatest age at which its coordinator has reported a transaction as open close to its timeout.
 	Overran Value[time.Duration]
 	// Claim is the last start of a producer with this id.
@@ -93,6 +95,7 @@ func (c *Cluster) transact(x *exchange) {
 	switch {
 	case !x.succeeded():
 	case x.API == "EndTxn":
+		t.Ended = Value[map[Place]int64]{t.First, x.Seen}
 		t.Client, t.Began, t.First = x.client, Seen{}, nil
 	default:
 		t.begins(x)

@@ -20,7 +20,7 @@ var flowEnded = &rule{
 	kind:     finding.Harm,
 	cause:    "producer-silent",
 	needs:    traffic.Messages,
-	follows:  slices.Concat([]*rule{taskFailed, unreadTopic, stuck, slowPoll}, writeFaults()),
+	follows:  slices.Concat([]*rule{taskFailed, unreadTopic, stuck, slowPoll, openTransaction}, writeFaults()),
 	doc: doc("The last producer of a topic, which had written %v batches over %v, is silent for %v and for %v times its longest pause. "+
 		"Consumers still wait, or its client has gone on receiving records for %v. One of several counts after %v on an open connection.",
 		steadyBatches, steadyTime, silentTime, silentPauses, consumedSince, waitingWarningTime),
@@ -57,6 +57,7 @@ func findFlowEnded(q *inquiry) {
 		v := seenAt(model.Seen{At: flow.Last}, model.Seen{At: q.Now})
 		f := q.add(v, flow.Client, "%s stopped writing to %s at %s", clientName(flow.Client), quoted(flow.Topic.Name), clock(flow.Last))
 		f.Subject.Topic, f.borrows = flow.Topic.Name, true
+		f.admits = func(cause *entry) bool { return cause.rule != openTransaction || cause.Cause == markersMissing }
 		f.say("It had sent %s records/s, and then nothing for %s", perSecond(float64(flow.Records)/flow.Span().Seconds()), duration(v.Span()))
 		switch {
 		case consumes:

@@ -10,8 +10,10 @@ import (
 )
 
 const (
-	lagMultiple          = 2  // of its first lag, with which a consumer falls behind
-	remainingLag percent = 90 // of that lag, with which it does not catch up
+	lagMultiple           = 2  // of its first lag, with which a consumer falls behind
+	remainingLag  percent = 90 // of that lag, with which it does not catch up
+	surge                 = 10 // times the lag of a group that kept up
+	remainingPeak percent = 33 // of the highest lag after that
 )
 
 var lagRemains = &rule{
@@ -23,8 +25,9 @@ var lagRemains = &rule{
 	needs:     traffic.Messages,
 	remainder: true,
 	doc: doc("A consumer reads for %v, but %v of its first lag remain, and its next record has waited as long. The lag is that at its "+
-		"commits, or else at its Fetch requests. Then it is a warning if it grows to %v times as much, and the record has waited %v.",
-		waitingNoticeTime, remainingLag, lagMultiple, waitingWarningTime),
+		"commits, or else at its Fetch requests. Then it is a warning if it grows to %v times as much, and the record has waited %v. "+
+		"At commits, that needs %v times as much, and %v of the peak.",
+		waitingNoticeTime, remainingLag, lagMultiple, waitingWarningTime, surge, remainingPeak),
 	find: findLagRemains,
 }
 
@@ -33,17 +36,30 @@ type course struct {
 	first, last model.Sample
 	age         time.Duration // of the next record, at the last one
 	byCommits   bool
+	peak        int64
+	level       time.Time // the last commit that had kept up; zero if none had
 }
 
 func courseOf(u *model.Cursor) (c course) {
 	p := u.Partition
 	if all := u.History(); len(all) > 1 {
-		c = course{first: all[0], last: all[len(all)-1], byCommits: true}
+		c = course{first: all[0], last: all[len(all)-1], byCommits: true, peak: peakLag(all)}
+		for _, s := range all {
+			if s.Lag() <= c.last.Lag()/surge {
+				c.level = s.At
+			}
+		}
 	} else if !u.Began().At.IsZero() && u.Delivered.Known() {
 		c = course{first: u.Began(), last: model.Sample{At: u.Delivered.At, Committed: u.Delivered.V, End: p.EndAt(u.Delivered.At)}}
 	}
 	c.age, _ = p.Age(c.last.Committed, c.last.At)
 	return c
+}
+
+// isOverrun reports whether a group that kept up has long been working on a backlog, and is far from its end.
+func (c course) isOverrun() bool {
+	isOld := min(c.age, c.last.At.Sub(c.level)) >= waitingWarningTime
+	return !c.level.IsZero() && isOld && remainingPeak.reached(c.last.Lag(), c.peak)
 }
 
 func findLagRemains(q *inquiry) {
@@ -63,6 +79,10 @@ func findLagRemains(q *inquiry) {
 		q.sayBound(f, u.Client)
 		if !courses[0].byCommits && now >= lagMultiple*before && age >= waitingWarningTime {
 			f.Severity = warning
+		}
+		if c := slices.IndexFunc(courses, course.isOverrun); c >= 0 {
+			f.Severity, f.First = warning, courses[c].level
+			f.say("It had kept up until %s. New records wait behind the backlog", clock(f.First))
 		}
 	}
 }

@@ -14,13 +14,22 @@ var malformedRequest = &rule{
 	severity: failure,
 	cause:    "malformed-message",
 	needs:    traffic.Bodies,
-	doc:      doc("A request contradicts the schema of its version. A message whose end was not captured does not."),
+	doc: doc("A request contradicts the schema of its version. A message whose end was not captured does not. " +
+		"It is a notice if the response has no error."),
 	count: &counter{
 		text:  "{who} sends malformed requests: {what}",
 		why:   "The bytes for {nodes} contradicted the schema {times}",
 		start: watchMalformed(row.MalformedRequest), nodes: true,
+		finish: func(_ *inquiry, f *entry, c *evidence) {
+			if c.text == toleratedText {
+				f.Severity, f.aside = notice, true
+			}
+		},
 	},
 }
+
+// toleratedText is for requests that do no harm. Brokers ignore bytes after the last field.
+const toleratedText = "{who} sends malformed requests, which the broker accepts: {what}"
 
 // watchMalformed looks for exchanges with a value of row.Row.Undecoded.
 func watchMalformed(kind string) func(*Report, *tally) watcher {
@@ -42,6 +51,9 @@ func watchMalformed(kind string) func(*Report, *tally) watcher {
 				what = protocolName(e.otherProtocol())
 			} else if e.IsRequest() {
 				what = fmt.Sprintf("%s v%d", e.API, e.Version)
+			}
+			if kind == row.MalformedRequest && e.Received > 0 && len(e.Error) == 0 {
+				p.text = toleratedText
 			}
 			t.hit(p, what, e.seen(), e.Weight).at(e.BrokerAddr, finding.Subject{Client: e.client.Name(), Host: e.Host})
 		}}

@@ -17,7 +17,7 @@ var memberDied = &rule{
 	needs:    traffic.Messages,
 	follows:  timeFaults(slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown),
 	doc: doc("A member stops without leaving its group, and is removed after its session timeout, or after %v if that is unknown. "+
-		"It is a warning if the same program does so again.", shortestSession),
+		"It is a warning if the same program does so again, or a member that has taken over.", shortestSession),
 	find: findMemberDied,
 }
 
@@ -37,7 +37,8 @@ func findMemberDied(q *inquiry) {
 		if len(m.Assigned.V) > 0 {
 			f.say("No member read %s for %s, until the session timed out", places(slices.Clone(m.Assigned.V)), duration(m.Left.Silence))
 		}
-		if len(groupBy(all, identity)) < len(all) && !m.Twin {
+		isAgain := len(groupBy(all, identity)) < len(all) || m.Heard.At.After(all[0].Left.At) && len(m.Assigned.V) > 0
+		if isAgain && !m.Twin {
 			f.Severity = warning
 		}
 	}

@@ -26,7 +26,7 @@ var mixedFormats = &rule{
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
 		"It is a notice if the last %v values have another format than all before them, or are null, and a warning if as many delete a key again. "+
-		"So are %v invalid objects among as many values of JSON.",
+		"It is also one if they are all equal, unlike those before them. So are %v invalid objects among as many values of JSON.",
 		leastValues, usualShare, desertedTime, leastSwitched, leastBroken),
 	find: findMixedFormats,
 }
@@ -41,11 +41,10 @@ func findMixedFormats(q *inquiry) {
 		if usual != nil {
 			oddValues(q, t, usual)
 		}
-		if len(q.found) == found {
-			brokenJSON(q, t)
-		}
-		if len(q.found) == found {
-			switched(q, t)
+		for _, find := range []func(*inquiry, *model.Topic){uniformValues, brokenJSON, switched} {
+			if len(q.found) == found {
+				find(q, t)
+			}
 		}
 	}
 }
@@ -61,6 +60,26 @@ func oddValues(q *inquiry, t *model.Topic, usual *model.Format) {
 			f.Cause, f.client = "poison-record", stopped.Client
 			f.certain = stopped.Delivered.V > odd.Offset // otherwise it has not even seen the record
 		}
+	}
+}
+
+// uniformValues adds a topic whose values were all different, and are now the same for all keys.
+func uniformValues(q *inquiry, t *model.Topic) {
+	all := topicLogs.of(q)[t.Name]
+	if len(all) == 0 {
+		return
+	}
+	v := &all[0].Topic.Variety
+	if min(v.Equal, v.Different) < leastSwitched || !v.HasKeys {
+		return // they can be states; records-rewritten has copies of one record
+	}
+	f := q.add(seenAt(v.Since), v.Client, "all records of topic %s have the same value since %s", quoted(t.Name), clock(v.Since.At))
+	f.Cause, f.Subject.Topic = "format-switched", t.Name
+	f.say("That holds for %s with different keys. Each of the %s before them had another value", count(v.Equal, "record"), number(v.Different))
+	if last := len(t.Formats) - 1; last > 0 && t.Formats[last].First.Sub(v.Since.At).Abs() < changeAfter {
+		f.say("The format changed with them, so their contents seem to be lost in the serializer")
+	} else {
+		f.Severity = notice
 	}
 }
 

@@ -18,6 +18,9 @@ const (
 	hangingTime       = 15 * time.Minute // the longest timeout that brokers allow by default
 )
 
+// markersMissing is the cause of a hold that outlasts its transaction.
+const markersMissing = "markers-missing"
+
 var openTransaction = &rule{
 	name:     "open-transaction",
 	title:    "A transaction blocks consumers",
@@ -55,9 +58,14 @@ func findOpenTransaction(q *inquiry) {
 			f.Subject.Transaction, name = t.ID, "Open transaction "+quoted(short(t.ID))
 		}
 		f.Text = fmt.Sprintf("%s %s %s at offset %d for %s", name, verb, p.Place, h.Offset, duration(h.Span()))
-		mayBeHarmless := lasts && h.Reader == nil && !q.Asked
+		isObscure := f.client == nil && q.report.book.Incomplete() > 0 // it can be a framework that commits so rarely
+		mayBeHarmless := h.Reader == nil && !q.Asked
+		mayBeHarmless = mayBeHarmless && (lasts || isObscure)
 		if mayBeHarmless || f.Last.Sub(f.First) < holdTimeFromStart {
 			f.Severity = notice
+		}
+		if f.Cause == markersMissing {
+			continue // it must not be aborted
 		}
 		isInTime := t != nil && q.openPeriod(t).Length(q.Now) < t.Timeout.V
 		if isInTime && isStillWriting(t, p, &h) {
@@ -115,14 +123,18 @@ func (q *inquiry) isHeld(p *model.Partition) bool {
 // transactionIndex finds open transactions.
 type transactionIndex struct {
 	byFirst map[record]*model.Transaction        // by the first record that they wrote to a partition
+	ended   map[record]*model.Transaction        // the same for the last one of each id that has ended
 	byPlace map[model.Place][]*model.Transaction // by the partitions that coordinators report for them
 }
 
 var openTransactions = &fact[transactionIndex]{func(q *inquiry) transactionIndex {
-	index := transactionIndex{map[record]*model.Transaction{}, map[model.Place][]*model.Transaction{}}
+	index := transactionIndex{map[record]*model.Transaction{}, map[record]*model.Transaction{}, map[model.Place][]*model.Transaction{}}
 	for _, t := range q.Transactions() {
 		for p, offset := range t.First {
 			index.byFirst[record{p, offset}] = t
+		}
+		for p, offset := range t.Ended.V {
+			index.ended[record{p, offset}] = t
 		}
 		for _, p := range t.Status.Places {
 			index.byPlace[p] = append(index.byPlace[p], t)
@@ -138,6 +150,12 @@ func identifyHolder(q *inquiry, f *entry, p *model.Partition, h *model.Hold) *mo
 		f.client = t.Client
 		f.say("%s began the transaction %s", capital(clientName(t.Client)), moment(t.Began))
 		return t // its producer is in the traffic
+	}
+	if t := index.ended[record{p.Place, h.Offset}]; t != nil && h.Last.Sub(t.Ended.At) >= holdTime {
+		f.client, f.Cause = t.Client, markersMissing
+		f.say("%s ended the transaction %s, but the coordinator did not get its marker into the partition",
+			capital(clientName(t.Client)), moment(t.Ended.Seen))
+		return t
 	}
 	if run, ok := p.WriterOf(h.Offset); ok {
 		f.client = run.Client

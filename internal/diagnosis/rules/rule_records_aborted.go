@@ -70,8 +70,7 @@ func endsWithoutCommit(q *inquiry) {
 			continue // frameworks read their input again
 		}
 		f := q.damage(all, "%s aborted in %s: %s ended without a commit", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all), clientName(c))
-		f.Severity, f.Cause = notice, "transactions-abandoned"
-		f.Remedy = "Commit the last transaction before the process ends. Check whether the application repeats aborted records."
+		f.Severity, f.Cause = notice, "ends-in-transaction"
 		f.say("The next producer with its transactional id aborted them, and the traffic does not show the same records again")
 		if slices.ContainsFunc(all, func(d damaged) bool { return d.Count >= manyRestarts }) {
 			f.Severity = warning

@@ -22,10 +22,15 @@ var recordsLost = &rule{
 }
 
 func findRecordsLost(q *inquiry) {
-	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Unplaced }) {
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Unplaced.Damage }) {
 		f := q.damage(all, "%s lost in %s: two batches got the same offset", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))
-		f.say("The response repeated the offset of the last one on its connection, and a log has room for only one of both")
-		f.Cause, f.Remedy = "", "Look for a proxy or gateway that responds in place of the broker, and for changes of the leader at these times."
+		if all[0].log.Unplaced.AsRetries {
+			f.Cause = "sequence-reused"
+			f.say("Both had the same producer id and sequence numbers, but other records. The broker took the second one for a retry, and dropped it")
+		} else {
+			f.Cause = "offset-repeated"
+			f.say("The response repeated the offset of the last one on its connection, and a log has room for only one of both")
+		}
 	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.AllLost().Damage }) {
 		n := total(all, damaged.records)
@@ -67,7 +72,7 @@ func explainLoss(q *inquiry, f *entry, l *audit.Log) {
 		f.say("They were written with acks=1, so the leader acknowledged them before its followers had them")
 	case loss.Offsets[0].From == 0, l.HasRestarted():
 		f.say("The log begins at offset 0 again: the topic was created again, or its leader has lost its disk")
-		f.Remedy = "Look in the log of the controller for a deletion of the topic. Otherwise, check that the brokers keep log.dirs on a lasting disk."
+		f.Cause = "log-restarted"
 	case len(l.Partition.Replicas.V) == 1:
 		f.Cause = "single-replica-loss"
 		f.say("The partition has a single replica, so the broker has lost what it had not flushed, or its disk")

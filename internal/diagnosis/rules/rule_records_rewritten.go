@@ -32,8 +32,8 @@ var recordsRewritten = &rule{
 		"if another client has written the originals. Neither applies to a host that reads several topics. "+
 		"It is also a warning if a group writes that many outputs for records that had one already; see records-dropped. "+
 		"After %v different records, any copies are a notice, and a warning during a fault of their producer, or if as many "+
-		"copies of one record replace all others. Tombstones do not count.",
-		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds, leastDistinct),
+		"copies of one record replace all others. So are copies of %v values that contain their own time, on %v occasions. Tombstones do not count.",
+		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds, leastDistinct, rewrittenRounds, mostAttempts),
 	find: findRecordsRewritten,
 }
 
@@ -52,6 +52,10 @@ func findRecordsRewritten(q *inquiry) {
 			continue
 		case len(copies) > 0:
 			f = q.writtenByTwo(all, copies[0])
+		case areEvents(all):
+			f = q.damage(all, "%s written again to %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+			f.say("They have the keys and values of earlier records, and each value has the millisecond at which it was made")
+			f.say("So the application keeps sending the same events again, or a library that renews the timestamps of retries; consumers get all copies")
 		case total(replays, damaged.records) >= leastRewritten:
 			f = q.replayed(all, replays[0].log)
 		case q.isFrozen(all[0].log):
@@ -131,6 +135,13 @@ func (q *inquiry) isFrozen(l *audit.Log) bool {
 	}
 	contents := total(all, func(o *audit.Log) int64 { _, n := o.Novel(); return n })
 	return w.Same == w.Records-1 && min(contents, w.Same) >= leastDistinct
+}
+
+// areEvents reports whether records that cannot recur by chance were repeated on many occasions, each a few times.
+func areEvents(all []damaged) bool {
+	events := total(all, func(d damaged) int64 { return d.log.Rewritten.Events })
+	isRegular := slices.ContainsFunc(all, func(d damaged) bool { return d.log.Rewritten.Rounds >= mostAttempts })
+	return isRegular && events >= rewrittenRounds && events*mostAttempts >= total(all, damaged.records)
 }
 
 // areRare reports whether contents identify the records of a topic, so that those which come again are copies.

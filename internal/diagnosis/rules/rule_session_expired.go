@@ -57,7 +57,6 @@ func removedByTool(q *inquiry, g *model.Group) {
 		return
 	}
 	f, _ := q.departed(g, all, "%s removed running %s from %s", clientName(all[0].Remover), consumerNames(all), groupName(g))
-	f.Cause, f.apart = "member-removed", true
-	f.Remedy = "Remove members only after their processes have ended. Longer timeouts do not help."
+	f.Cause, f.apart = "removed-by-tool", true
 	f.say("It sent LeaveGroup in their name, from %s", all[0].Remover.Host)
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -40,6 +41,9 @@ func findUnreachableAddress(q *inquiry) {
 		f := q.addUnreachable(e, addr, likelyCallers(clients, e))
 		if n != nil && n.Listed.Known() {
 			f.say("The address is that of %s, which the cluster still had at %s", nodeName(n), clock(n.Listed.At))
+		}
+		if n != nil && slices.ContainsFunc(responding.of(q), func(o *model.Endpoint) bool { return q.NodeAt(o) != nil && q.NodeAt(o) != n }) {
+			f.has("other-brokers-work")
 		}
 		f.outage = &outage{Period: model.Period{From: e.Refusals.First, To: e.Refusals.Last}, endpoint: e, only: clients}
 		q.suggestDoctor(f)

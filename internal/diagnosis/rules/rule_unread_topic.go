@@ -101,7 +101,7 @@ func inWrongCluster(q *inquiry, flow *audit.Flow, r *audit.Reading, cluster stri
 	f := q.add(&flow.Evidence, flow.Client, "%s writes to %s in another cluster than %s reads",
 		clientName(flow.Client), quoted(flow.Topic.Name), readerOf(r))
 	f.Subject.Topic = flow.Topic.Name
-	f.Remedy = "Compare the bootstrap addresses of both. The records stay in this cluster until their retention ends."
+	f.Cause = "clusters-differ"
 	f.say("It sent %s in %s, which nobody in the traffic reads. The consumer waits in %s", count(flow.Records, "record"), duration(flow.Span()), cluster)
 	if flow.Span() < waitingNoticeTime {
 		f.Severity = notice // in a migration, the consumers follow soon

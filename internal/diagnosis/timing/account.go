@@ -158,6 +158,10 @@ func (a *Account) answered(x *exchange) {
 		a.InNetwork += x.transit.Network
 		a.InClients += x.transit.Client
 		c.path.transfers(x)
+	} else if x.transit.Retransmissions > 0 && x.Wait == "" { // repeated segments show no round trip
+		a.Divided++
+		a.InNetwork += x.broker
+		x.broker = 0
 	}
 	if x.Throttle > 0 {
 		c.calm = x.end.At.Add(throttleTime)

@@ -136,6 +136,10 @@ func (l *Ledger) judged(r Record) *Record {
 			r.Damage = append(r.Damage, x.Damage)
 		}
 	}
+	isUnplaced := func(s *Step) bool { return s.Kind == Produced && log.Unplaced.Responses[s.Exchange] }
+	if slices.ContainsFunc(r.Steps, isUnplaced) {
+		r.Damage = append(r.Damage, Damage{Rule: ruleLost, text: "lost: it was acknowledged with the offset of another record"})
+	}
 	r.replaces = !tenure.From.IsZero() && log.Lost.Offsets.Has(r.Offset)
 	if twin, ok := p.account.twins[r.Offset]; ok && tenure.To.IsZero() {
 		r.Twin = twin
@@ -146,6 +150,7 @@ func (l *Ledger) judged(r Record) *Record {
 // unmarked returns the number of damaged records whose offsets the account has not kept.
 func (b *books) unmarked() (n int) {
 	for _, log := range b.book.Logs() {
+		n += int(log.Unplaced.Unlisted)
 		for _, x := range accountOf(log).postings {
 			n += int(x.of.Unlisted)
 		}

@@ -1,0 +1,69 @@
+package audit
+
+import (
+	"bytes"
+	"strconv"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// Variety is how the values of a topic differ from one record to the next, among those that were read.
+type Variety struct {
+	// Equal is the number of the last records with one value, and Different that of those before them without two equal ones in a row.
+	Equal, Different int64
+	// Since and Client are those of the first of the equal ones. The client is nil if it is unknown.
+	Since  model.Seen
+	Client *model.Client
+	// HasKeys reports that the equal ones have different keys.
+	HasKeys bool
+
+	first summary
+}
+
+func (v *Variety) add(e summary, b *Batch, x *exchange) {
+	switch {
+	case e.deletes:
+	case e.value == v.first.value:
+		v.Equal++
+		v.HasKeys = v.HasKeys || e.hash != v.first.hash
+	case v.Equal > 1:
+		*v = Variety{Equal: 1, Since: x.end, Client: b.Writer, first: e}
+	default:
+		*v = Variety{Equal: 1, Different: v.Different + v.Equal, Since: x.end, Client: b.Writer, first: e}
+	}
+}
+
+// datedWithin is the number of bytes of a value in which its time is looked for.
+const datedWithin = 1024
+
+// hasOwnTime reports whether a value has the second of its timestamp, or the one before, with a fraction. That is a number
+// since 1970, or a time of day in any zone with full hours.
+func hasOwnTime(value []byte, millis int64) bool {
+	value = value[:min(len(value), datedWithin)]
+	if millis <= 0 || len(value) < len("00:00:00.000") {
+		return false
+	}
+	var buffer [20]byte
+	for _, second := range [...]int64{millis / 1000, millis/1000 - 1} {
+		if hasFraction(value, strconv.AppendInt(buffer[:0], second, 10)) {
+			return true
+		}
+		if bytes.IndexByte(value, '.') >= 0 && hasFraction(value, time.Unix(second, 0).UTC().AppendFormat(buffer[:0], ":04:05")) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasFraction reports whether milliseconds follow a second in a value. Those of a window are 000.
+func hasFraction(value, second []byte) bool {
+	const digits = 3
+	_, rest, _ := bytes.Cut(value, second)
+	rest = bytes.TrimPrefix(rest, []byte("."))
+	if len(rest) < digits {
+		return false
+	}
+	n, err := strconv.ParseUint(string(rest[:digits]), 10, 16)
+	return err == nil && n > 0
+}
