@@ -7,8 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hashicorp/golang-lru/v2/simplelru"
-
+	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/wire"
 )
 
@@ -118,7 +117,7 @@ type cache struct {
 	patience time.Duration
 
 	mu       sync.Mutex
-	entries  *simplelru.LRU[query, *entry]
+	entries  *bounded.Map[query, entry]
 	pending  int
 	failures int         // since window
 	guesses  map[Use]int // since window; those that are pending or have failed
@@ -138,7 +137,7 @@ type entry struct {
 }
 
 func newCache(s Source) *cache {
-	entries, _ := simplelru.NewLRU[query, *entry](maxCached, nil) // the size is valid
+	entries := bounded.New[query, entry](maxCached)
 	return &cache{source: s, now: time.Now, patience: patience, entries: entries, guesses: map[Use]int{}}
 }
 
@@ -166,8 +165,8 @@ func (c *cache) get(q query, wait bool) (*Schema, error) {
 func (c *cache) entry(q query, wait bool) (*entry, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e, ok := c.entries.Get(q.key())
-	if ok && e.err == nil {
+	e := c.entries.Get(q.key())
+	if e != nil && e.err == nil {
 		return e, nil
 	}
 	now := c.now()
@@ -176,7 +175,7 @@ func (c *cache) entry(q query, wait bool) (*entry, error) {
 		clear(c.guesses)
 	}
 	switch {
-	case ok && now.Before(e.expires):
+	case e != nil && now.Before(e.expires):
 		return e, nil
 	case now.Before(c.until):
 		return nil, c.down
@@ -187,7 +186,7 @@ func (c *cache) entry(q query, wait bool) (*entry, error) {
 	}
 	e = &entry{done: make(chan struct{}), late: make(chan struct{})}
 	time.AfterFunc(c.patience, func() { close(e.late) })
-	c.entries.Add(q.key(), e)
+	c.entries.Put(q.key(), e)
 	if q.guess {
 		c.guesses[q.use]++
 	}
