@@ -36,18 +36,21 @@ const AdviceTitle = "General advice, not a cause:"
 
 // Findings writes the incidents, and then the advice.
 func (p *Printer) Findings(all []Finding) {
-	p.incidents(problemsIn(all))
+	p.incidents(problemsIn(all), mostAlike)
 	if slices.ContainsFunc(all, func(f Finding) bool { return f.Kind == Advice }) {
 		p.Paragraph(AdviceTitle)
 		p.started = false
-		p.incidents(adviceIn(all))
+		p.incidents(adviceIn(all), mostAdvice)
 	}
 }
 
-// mostAlike is the number of incidents of one rule in a text. JSON has all of them.
-const mostAlike = 50
+// A text has mostAlike incidents of one rule, and mostAdvice if they are advice. JSON has all of them.
+const (
+	mostAlike  = 50
+	mostAdvice = 5
+)
 
-func (p *Printer) incidents(all iter.Seq[Incident]) {
+func (p *Printer) incidents(all iter.Seq[Incident], most int) {
 	var shown []replicated
 	more := 0
 	for in := range all {
@@ -58,7 +61,7 @@ func (p *Printer) incidents(all iter.Seq[Incident]) {
 		switch i := slices.IndexFunc(shown, in.isReplicaOf); {
 		case i >= 0:
 			shown[i].hosts = append(shown[i].hosts, in.Subject.Host)
-		case len(shown) < mostAlike:
+		case len(shown) < most:
 			shown = append(shown, replicated{Incident: in})
 		default:
 			more++

@@ -80,8 +80,9 @@ func TestOnlyASingleHarmIsTheTitle(t *testing.T) {
 
 func TestLimitsAreReported(t *testing.T) {
 	effects := slices.Repeat([]finding.Finding{{Rule: "failing", Text: "Requests failed", EffectOf: "down"}}, 5)
-	got := printed(t, view.Options{}, slices.Concat([]finding.Finding{down()}, effects, slices.Repeat([]finding.Finding{down()}, 52))...)
-	for _, want := range []string{"-o json has 2 more effects", "error: -o json has 3 more findings  [down]"} {
+	advice := slices.Repeat([]finding.Finding{{Rule: "tiny", Kind: finding.Advice}}, 9)
+	got := printed(t, view.Options{}, slices.Concat([]finding.Finding{down()}, effects, slices.Repeat([]finding.Finding{down()}, 52), advice)...)
+	for _, want := range []string{"-o json has 2 more effects", "error: -o json has 3 more findings  [down]", "4 more findings  [tiny]"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("the text lacks %q", want)
 		}
