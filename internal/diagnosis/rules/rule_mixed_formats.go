@@ -75,7 +75,7 @@ func uniformValues(q *inquiry, t *model.Topic) {
 	}
 	f := q.add(seenAt(v.Since), v.Client, "all records of topic %s have the same value since %s", quoted(t.Name), clock(v.Since.At))
 	f.Cause, f.Subject.Topic = "format-switched", t.Name
-	f.say("That holds for %s with different keys. Each of the %s before them had another value", count(v.Equal, "record"), number(v.Different))
+	f.say("That holds for %s with different keys. In the %s before them, the value kept changing", count(v.Equal, "record"), number(v.Different))
 	if last := len(t.Formats) - 1; last > 0 && t.Formats[last].First.Sub(v.Since.At).Abs() < changeAfter {
 		f.say("The format changed with them, so their contents seem to be lost in the serializer")
 	} else {

@@ -59,8 +59,8 @@ func findOpenTransaction(q *inquiry) {
 		}
 		f.Text = fmt.Sprintf("%s %s %s at offset %d for %s", name, verb, p.Place, h.Offset, duration(h.Span()))
 		isObscure := f.client == nil && q.report.book.Incomplete() > 0 // it can be a framework that commits so rarely
-		mayBeHarmless := h.Reader == nil && !q.Asked
-		mayBeHarmless = mayBeHarmless && (lasts || isObscure)
+		blocksNobody := h.Reader == nil && !q.Asked
+		mayBeHarmless := blocksNobody && (lasts || isObscure)
 		if mayBeHarmless || f.Last.Sub(f.First) < holdTimeFromStart {
 			f.Severity = notice
 		}

@@ -53,7 +53,7 @@ func findRecordsRewritten(q *inquiry) {
 		case len(copies) > 0:
 			f = q.writtenByTwo(all, copies[0])
 		case areEvents(all):
-			f = q.damage(all, "%s written again to %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+			f = q.writtenAgain(all)
 			f.say("They have the keys and values of earlier records, and each value has the millisecond at which it was made")
 			f.say("So the application keeps sending the same events again, or a library that renews the timestamps of retries; consumers get all copies")
 		case total(replays, damaged.records) >= leastRewritten:
@@ -104,9 +104,13 @@ var inputsAt = &fact[map[string]int]{func(q *inquiry) map[string]int {
 	return all
 }}
 
+func (q *inquiry) writtenAgain(all []damaged) *entry {
+	return q.damage(all, "%s written again to %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+}
+
 // replayed adds the copies in a topic, of which those in one log are in the order of their originals.
 func (q *inquiry) replayed(all []damaged, l *audit.Log) *entry {
-	f := q.damage(all, "%s written again to %s, with new timestamps (duplicates)", recordsWere(total(all, damaged.records)), damagedPlaces(all))
+	f := q.writtenAgain(all)
 	f.say("They repeat the keys and values of earlier records in the same order, between new ones")
 	f.say("The application has sent them again, or a library that renews the timestamps of retries; consumers get all copies")
 	if l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
