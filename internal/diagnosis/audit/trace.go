@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -16,7 +17,6 @@ type traced struct {
 	// unclear reports that an output fits another record as well, or that nothing tells it from the others.
 	unclear bool
 	aborted bool // an output was
-	votes   int
 }
 
 // isSame reports whether two inputs are deliveries of one record.
@@ -50,15 +50,37 @@ func (j *journal) trace() lineage {
 	for _, t := range all.inputs {
 		t.unclear = !slices.ContainsFunc(t.marks[:], hosts[t.client.Host].isRare)
 	}
+	fitting := j.fitting(hosts)
 	for i := range j.outputs {
 		o := &j.outputs[i]
-		switch t := hosts[o.client.Host].source(o); {
+		switch t := hosts[o.client.Host].source(o, fitting[o.outlet()] > 0); {
 		case t == nil:
 			all.strays[o.client] = append(all.strays[o.client], o)
 		case o.isAborted():
 			t.aborted = true
 		default:
 			t.outputs = append(t.outputs, o)
+		}
+	}
+	return all
+}
+
+// outlet is a producer in a topic.
+type outlet struct {
+	client *model.Client
+	topic  *Topic
+}
+
+func (o *output) outlet() outlet { return outlet{o.client, o.log.Topic} }
+
+// fitting returns how many more outputs fit an input than not. Some of any program do, if it has the same keys as another one.
+func (j *journal) fitting(hosts map[string]bearers) map[outlet]int {
+	all := map[outlet]int{}
+	for i := range j.outputs {
+		if o := &j.outputs[i]; len(hosts[o.client.Host].candidates(o)) > 0 {
+			all[o.outlet()]++
+		} else {
+			all[o.outlet()]--
 		}
 	}
 	return all
@@ -76,43 +98,53 @@ func (index bearers) add(in *input) *traced {
 
 func (index bearers) isRare(mark uint32) bool { return mark != 0 && len(index[mark]) <= mostBearers }
 
-// source returns the input of an output, or nil.
-func (index bearers) source(o *output) (best *traced) {
-	all := index.candidates(o)
-	for _, t := range all {
-		isChance := t.votes == 1 && o.At.Sub(t.At) > Prompt // as with the counters of two programs
-		if !isChance && (best == nil || t.fitsBetter(best)) {
-			best = t
-		}
-	}
-	for _, t := range all {
-		if best != nil && t.votes == best.votes && !t.isSame(best) {
-			t.unclear, best.unclear = true, true
-		}
-	}
-	for _, t := range all {
-		t.votes = 0
-	}
-	return best
+// candidate is an input that an output can be made from.
+type candidate struct {
+	*traced
+	marks  int // the rare ones that both have
+	common int // see affinity
 }
 
-// candidates returns the inputs before an output that share a rare mark with it, and sets their votes.
-func (index bearers) candidates(o *output) (all []*traced) {
+func (c candidate) votes() int { return c.marks + c.common }
+
+// source returns the input of an output, or nil. That is one of its own client, unless its program can have several.
+func (index bearers) source(o *output, mayBeSplit bool) *traced {
+	all := slices.DeleteFunc(index.candidates(o), func(c candidate) bool { return !mayBeSplit && c.client != o.client })
+	if len(all) == 0 {
+		return nil
+	}
+	best := slices.MaxFunc(all, func(a, b candidate) int {
+		return cmp.Or(a.votes()-b.votes(), len(b.outputs)-len(a.outputs))
+	})
+	for _, c := range all {
+		if c.votes() == best.votes() && !c.isSame(best.traced) {
+			c.unclear, best.unclear = true, true
+		}
+	}
+	return best.traced
+}
+
+// candidates returns the inputs before an output that share rare marks with it, and not by chance.
+func (index bearers) candidates(o *output) (all []candidate) {
 	for _, mark := range o.marks {
 		if !index.isRare(mark) {
 			continue
 		}
 		for _, t := range index[mark] {
-			if t.At.After(o.At) {
-				continue
+			if i := slices.IndexFunc(all, func(c candidate) bool { return c.traced == t }); i >= 0 {
+				all[i].marks++
+			} else if !t.At.After(o.At) {
+				all = append(all, candidate{traced: t, marks: 1, common: t.affinity(o)})
 			}
-			if t.votes == 0 {
-				all, t.votes = append(all, t), t.affinity(o)
-			}
-			t.votes++
 		}
 	}
-	return all
+	return slices.DeleteFunc(all, func(c candidate) bool { return c.isChance(o) })
+}
+
+// isChance reports whether an output is from the source of the topic, or from a program with the same counter or key.
+func (c candidate) isChance(o *output) bool {
+	isWeak := c.marks == 1 && o.At.Sub(c.At) > Prompt
+	return c.client != o.client && (isWeak || o.log.Topic == c.stream.reading.Log.Topic)
 }
 
 // affinity returns the votes for what an input has in common with an output, but also with many others.
@@ -124,12 +156,4 @@ func (t *traced) affinity(o *output) (votes int) {
 		votes += maxMarks // the other consumers of its host are other programs
 	}
 	return votes
-}
-
-// fitsBetter prefers more votes, and then an input without an output.
-func (t *traced) fitsBetter(o *traced) bool {
-	if t.votes != o.votes {
-		return t.votes > o.votes
-	}
-	return len(t.outputs) < len(o.outputs)
 }
