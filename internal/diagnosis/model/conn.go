@@ -85,6 +85,10 @@ type Endpoint struct {
 	Versions                 Value[map[int]int]
 	// Skew is by how much its clock was last ahead of those of both the capture and a producer; 0 if it was not.
 	Skew Value[time.Duration]
+	// Cluster is the id in its last Metadata, and Former the one before the last of its Switches.
+	Cluster, Former string
+	Switches        Evidence
+	Alternates      bool // it has gone back to the former one
 
 	Unanswered   bounded.History[Unanswered]
 	Refusals     Evidence // attempts to connect that failed

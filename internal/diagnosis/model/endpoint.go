@@ -72,3 +72,12 @@ func (e *Endpoint) Subject() string {
 	}
 	return e.Addr.String()
 }
+
+// answersFor adds the id of a cluster in a response of an endpoint.
+func (c *Cluster) answersFor(e *Endpoint, id string, s Seen) {
+	if e.Cluster != "" && e.Cluster != id {
+		e.Switches.Add(s, 1)
+		e.Alternates, e.Former = e.Alternates || id == e.Former, e.Cluster
+	}
+	c.name(&e.Cluster, id)
+}

@@ -33,6 +33,7 @@ type Failure struct {
 	Records    int64               // in the refused batches
 	Version    int                 // of the last request
 	Timeout    time.Duration       // that the last Produce allowed for the replication
+	Timestamp  int64               // of the last batch that was refused for it; 0 if unknown
 	// Intact and Damaged count the batches that were refused as corrupt, by their checksum in the traffic.
 	Intact, Damaged int64
 
@@ -118,6 +119,10 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 		f.Timeout = milliseconds(x.request().Get("TimeoutMs"))
 		if name == "CORRUPT_MESSAGE" {
 			f.verify(r.records(p.Topic, p.Partition))
+		}
+		if name == "INVALID_TIMESTAMP" {
+			h, _ := record.ReadHeader(r.records(p.Topic, p.Partition))
+			f.Timestamp = h.MaxTimestamp
 		}
 	}
 	if f.last == x.serial { // an exchange counts once, however many partitions have the error

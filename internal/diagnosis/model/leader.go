@@ -90,6 +90,7 @@ func (c *Cluster) metadata(x *exchange) {
 	body := x.response()
 	if id := body.Get("ClusterId").Text(); id != "" {
 		c.IDs.Add(c.budget, kindClusters, prose.Cut(id, maxID))
+		c.answersFor(x.conn.Endpoint, prose.Cut(id, maxID), x.Seen)
 	}
 	c.brokers(x, body.Get("Brokers"))
 	for t := range body.Get("Topics").Elements() {

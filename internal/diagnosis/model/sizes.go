@@ -261,9 +261,9 @@ func (s *sizes) failure(f *Failure) {
 
 func (s *sizes) endpoint(e *Endpoint) {
 	bounded.Struct(s.Meter, e)
-	s.Text(e.Name, e.advertised)
+	s.Text(e.Name, e.advertised, e.Cluster, e.Former)
 	follow(s, (*sizes).node, e.Node)
-	s.evidence(&e.Responses, &e.Refusals)
+	s.evidence(&e.Responses, &e.Refusals, &e.Switches)
 	s.Texts(e.Mechanisms.V)
 	s.Texts(e.RefusedHosts)
 	bounded.Slots(s.Meter, e.Versions.V)

@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -325,6 +326,9 @@ func (f *entry) adopt(effect *entry) {
 	onlyWaits = onlyWaits || holdsBack && effect.Kind == finding.Harm
 	if onlyWaits && f.Remedy != "" {
 		effect.Remedy, effect.Risky = f.Remedy, f.Risky // changing the consumers would not help
+	}
+	if effect.refines && !strings.Contains(f.Remedy, effect.Remedy) {
+		f.Remedy += " " + effect.Remedy
 	}
 	head := f
 	for head.parent != nil {

@@ -86,6 +86,8 @@ func (f *entry) explainWrite(x *model.Failure) {
 	case x.Error == "REQUEST_TIMED_OUT" && x.Timeout > 0 && x.Timeout < shortAckTimeout:
 		f.Cause = "ack-timeout-short"
 		f.say("The requests allow the leader only %s to wait for its followers (TimeoutMs). It has stored the records nevertheless", duration(x.Timeout))
+	case x.Timestamp > 0:
+		f.say("The newest timestamp in the last of these batches is %s the time of the capture", skewText(time.UnixMilli(x.Timestamp).Sub(x.Last)))
 	case x.Damaged > 0:
 		f.say("The checksum of %s is already wrong in the capture", batches(x.Damaged))
 	case x.Intact > 0 && x.Version >= keysInvalid:

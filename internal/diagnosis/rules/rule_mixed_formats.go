@@ -115,6 +115,7 @@ func switched(q *inquiry, t *model.Topic) {
 		return
 	}
 	f.Cause = "only-tombstones"
+	f.say("A null value is a tombstone: in a compacted topic, it deletes its key")
 	if all := topicLogs.of(q)[t.Name]; len(all) > 0 && all[0].Topic.DeletedAgain >= leastSwitched {
 		f.Severity = warning
 		f.say("%s tombstones are for keys that had one already, so they seem to be updates without their values", number(all[0].Topic.DeletedAgain))

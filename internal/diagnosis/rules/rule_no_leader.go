@@ -43,7 +43,9 @@ func findNoLeader(q *inquiry) {
 		} else {
 			f.say("Without a leader, clients can neither write nor read")
 		}
-		if len(p.Replicas.V) > 0 {
+		if len(p.Replicas.V) == 1 {
+			f.say("The only replica is on %s (replication factor 1)", brokersNamed(p.Replicas.V))
+		} else if len(p.Replicas.V) > 1 {
 			f.say("The replicas are on %s", brokersNamed(p.Replicas.V))
 		}
 		wasDown := func(o *outage) bool {
@@ -58,6 +60,7 @@ func findNoLeader(q *inquiry) {
 			f.Cause = "log-directory-failed"
 			f.say("The last leader returned KAFKA_STORAGE_ERROR, so its disk is full or has failed")
 		}
+		f.refines = f.Cause != q.rule.cause && !isHidden
 		q.suggestDoctor(f)
 	}
 }

@@ -49,6 +49,9 @@ func findNodeDown(q *inquiry) {
 			f.say("%s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
 			f.blame(o.icmp)
 		case o.icmp.Reason != "":
+			if o.absence == nil { // a router cannot tell a stopped machine from a lost route
+				f.Text, f.Cause = q.unreachableText(o), "network-outage"
+			}
 			f.say("The node stopped responding, and %s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
 		case o.isOnlySilent() && o.hangs():
 			f.Text, f.Cause = capital(name+" stopped responding at "+clock(o.From)), "broker-paused"

@@ -116,6 +116,9 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	n, restarts := total(all, damaged.records), slices.Max(each(all, func(d damaged) int { return d.reading.Restarts }))
 	f := q.damage(all, "%s read %s of %s again (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
 	f.Cause, f.borrows = "ends-uncommitted", true
+	f.admits = func(cause *entry) bool { // the errors of those who write its input end no consumer
+		return cause.failure == nil || cause.failure.APIs[0] != "Produce" || cause.Subject.Topic != f.Subject.Topic
+	}
 	f.say("A consumer had received but not committed them when it ended or lost the partition, %s. Those that it had processed are processed twice",
 		times(restarts))
 	if stuckGroups.of(q)[all[0].reading.Group] {

@@ -14,11 +14,12 @@ var sharedAddress = &rule{
 	cause:    "shared-address",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
-	doc:      doc("Two brokers have the same address in a Metadata response."),
+	doc:      doc("Two brokers have the same address in a Metadata response, or an address leads to two clusters in turn. One change is a notice."),
 	find:     findSharedAddress,
 }
 
 func findSharedAddress(q *inquiry) {
+	switchingAddresses(q)
 	if q.hasSeveralClusters() {
 		return // their brokers have the same ids
 	}
@@ -35,5 +36,18 @@ func findSharedAddress(q *inquiry) {
 		f := q.add(seenAt(n.SharesWith.Seen), nil, "%s advertise the same address, %s", brokersNamed(all), addressOf(n))
 		f.on(addressOf(n)).say("Clients cannot choose among these brokers, so requests reach one that is not the leader")
 		f.outage = &outage{Period: model.Period{From: q.Start}, node: n}
+	}
+}
+
+// switchingAddresses adds the addresses at which several clusters have responded.
+func switchingAddresses(q *inquiry) {
+	for _, e := range where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Switches.Count > 0 }) {
+		f := q.add(&e.Switches, nil, "the address %s has led to two clusters", e.Subject()).on(e.Subject())
+		f.Cause, f.aside = "two-clusters", true
+		f.say("The cluster id in its Metadata changed %s, last from %s to %s", times(e.Switches.Count), quoted(e.Former), quoted(e.Cluster))
+		f.say("Records and commits in one cluster are missing in the other")
+		if !e.Alternates {
+			f.Severity = notice // as in a migration
+		}
 	}
 }

@@ -64,6 +64,10 @@ func findUnknownTopic(q *inquiry) {
 		} else if names := q.similarTopics(x.Topic, similar); len(names) > 0 {
 			f.say("The cluster has a topic with a similar name: %s", prose.List(each(names, quoted)))
 		}
+		if refusal := refusedCreations.of(q)[x.Topic]; refusal != nil && !appeared {
+			f.Cause = cmp.Or(q.causeOf(refusal), f.Cause)
+			f.say("%s tried to create it, but got %s", capital(clientName(refusal.Client)), refusal.Error)
+		}
 		isTooEarly := x.Count == 1 && q.Now.Sub(x.Last) < topicOnItsWay
 		isLastFetch := x.Count < leastFailures && slices.Equal(x.APIs, []string{"Fetch"}) // a consumer that needs the topic asks again
 		switch {
@@ -75,6 +79,17 @@ func findUnknownTopic(q *inquiry) {
 		f.run("kafka-topics.sh", "--bootstrap-server="+x.Brokers[0], "--list")
 	}
 }
+
+// refusedCreations has a failure of CreateTopics for each topic.
+var refusedCreations = &fact[map[string]*model.Failure]{func(q *inquiry) map[string]*model.Failure {
+	all := map[string]*model.Failure{}
+	for _, x := range q.Failures() {
+		if x.APIs[0] == "CreateTopics" && x.Error != "TOPIC_ALREADY_EXISTS" {
+			all[x.Topic] = x
+		}
+	}
+	return all
+}}
 
 // isOfStreams reports whether a failure is about an internal topic of Kafka Streams. Before the first rebalance,
 // only the client id shows the framework.

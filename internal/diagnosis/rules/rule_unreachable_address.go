@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 
@@ -45,9 +46,22 @@ func findUnreachableAddress(q *inquiry) {
 		if n != nil && slices.ContainsFunc(responding.of(q), func(o *model.Endpoint) bool { return q.NodeAt(o) != nil && q.NodeAt(o) != n }) {
 			f.has("other-brokers-work")
 		}
+		if f.Cause == q.rule.cause && e.Silent && q.reachesNeighbour(e) {
+			f.Cause = "network-outage"
+			f.say("Another broker in the same subnet responds, so a firewall seems to drop the packets, unless advertised.listeners has a wrong address")
+		}
 		f.outage = &outage{Period: model.Period{From: e.Refusals.First, To: e.Refusals.Last}, endpoint: e, only: clients}
 		q.suggestDoctor(f)
 	}
+}
+
+// reachesNeighbour reports whether another broker responds at an advertised address near that of an endpoint.
+func (q *inquiry) reachesNeighbour(e *model.Endpoint) bool {
+	const hostBits = 8
+	subnet := netip.PrefixFrom(e.Addr.Addr(), e.Addr.Addr().BitLen()-hostBits)
+	return slices.ContainsFunc(responding.of(q), func(o *model.Endpoint) bool {
+		return o.HasWorked && subnet.Contains(o.Addr.Addr()) && q.NodeAt(o) != q.NodeAt(e)
+	})
 }
 
 // addUnreachable adds the finding about an endpoint, which one of some clients has tried.

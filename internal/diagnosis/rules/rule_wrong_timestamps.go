@@ -29,11 +29,7 @@ var wrongTimestamps = &rule{
 
 func findWrongTimestamps(q *inquiry) {
 	for _, e := range where(q.Endpoints(), func(e *model.Endpoint) bool { return e.Skew.Known() }) {
-		way := "ahead of"
-		if e.Skew.V < 0 {
-			way = "behind"
-		}
-		f := q.add(seenAt(e.Skew.Seen), nil, "the clock of %s is %s %s that of a producer", q.endpointName(e), duration(e.Skew.V.Abs()), way)
+		f := q.add(seenAt(e.Skew.Seen), nil, "the clock of %s is %s that of a producer", q.endpointName(e), skewText(e.Skew.V))
 		f.on(e.Subject()).Cause = "broker-clock"
 		f.say("It gives records its own time (LogAppendTime). The capture has the time of the producer, but can be from the same machine")
 	}
@@ -56,6 +52,13 @@ func findWrongTimestamps(q *inquiry) {
 		f.Severity = notice
 		f.say("Retention by time deletes records as soon as their timestamps are older than retention.ms")
 	}
+}
+
+func skewText(d time.Duration) string {
+	if d < 0 {
+		return duration(d.Abs()) + " behind"
+	}
+	return duration(d) + " ahead of"
 }
 
 func misdated(q *inquiry, all []damaged, m audit.Misdated, when string) *entry {
