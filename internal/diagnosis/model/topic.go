@@ -88,12 +88,15 @@ type KeyForm struct {
 	Client *Client // that wrote the first one
 }
 
+// NoKeys is the text of a KeyForm for records without keys.
+const NoKeys = "absent"
+
 // formOfKey adds a produced key to the runs.
 func (t *Topic) formOfKey(key []byte, client *Client, s Seen) {
 	text := "plain"
 	switch kind := format.Prefix(key).Kind; {
 	case kind == format.Empty:
-		text = "absent"
+		text = NoKeys
 	case key[0] == '"' || key[0] == '{':
 		text = "JSON"
 	case kind == format.Confluent && len(key) > 8: // shorter ones can be numbers

@@ -36,6 +36,12 @@ func findCommitAhead(q *inquiry) {
 		excess := slices.Max(each(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
 		f := q.add(v, all[0].Client, "%s commits offsets of %s that it has not received", readerOf(all[0]), fewPlaces(list)).in(all[0].Group).among(list)
 		f.say("Its commit was ahead %s, by up to %s. After a restart or a rebalance, the group resumes there", howOften(v), count(excess, "offset"))
+		lacksCommit := func(r *audit.Reading) bool {
+			return r.Delivered > 0 && r.Commits.All == 0 && r.Client == f.client
+		}
+		if others := where(same, lacksCommit); others != nil {
+			f.say("It did not commit %s, so it seems to commit offsets for the wrong partition", fewPlaces(each(others, readingPlace)))
+		}
 		isBeyond := func(r *audit.Reading) bool { return r.Commits.Offset.V > r.Log.Partition.End.V }
 		if slices.ContainsFunc(all, isBeyond) {
 			f.say("The committed offset is beyond the end of the log")

@@ -58,6 +58,9 @@ func findFailingRequests(q *inquiry) {
 		f.Severity = severity
 		f.Cause = q.causeOf(x)
 		f.explainWrite(x)
+		if isOutsider(x) {
+			f.say("The client is no member, and the coordinator accepts its offsets only while the group has no active members")
+		}
 		if f.Cause == "" {
 			known, _ := q.report.codec.Catalog.ErrorByName(x.Error)
 			f.Remedy = cmp.Or(known.Meaning, "This error code is unknown. Look it up in the documentation of the broker.")

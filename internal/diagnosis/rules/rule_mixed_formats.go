@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
@@ -14,6 +15,7 @@ const desertedTime = 8 * time.Second
 
 const (
 	leastSwitched = 50
+	leastVaried   = 20
 	leastBroken   = 10
 )
 
@@ -70,7 +72,7 @@ func uniformValues(q *inquiry, t *model.Topic) {
 		return
 	}
 	v := &all[0].Topic.Variety
-	if min(v.Equal, v.Different) < leastSwitched || !v.HasKeys {
+	if !isUniform(v) {
 		return // they can be states; records-rewritten has copies of one record
 	}
 	f := q.add(seenAt(v.Since), v.Client, "all records of topic %s have the same value since %s", quoted(t.Name), clock(v.Since.At))
@@ -81,6 +83,10 @@ func uniformValues(q *inquiry, t *model.Topic) {
 	} else {
 		f.Severity = notice
 	}
+}
+
+func isUniform(v *audit.Variety) bool {
+	return v.Equal >= leastSwitched && v.Different >= leastVaried && v.HasKeys
 }
 
 // brokenJSON adds the values of a topic that begin like its usual JSON, but are invalid.

@@ -18,7 +18,8 @@ var recordsDropped = &rule{
 	follows:  slices.Concat([]*rule{mixedFormats, recordGivenUp}, writeFaults(), readFaults()),
 	doc: doc("A group has written an output for %v records, and commits %v in a row without one. Outputs are found by the keys, "+
 		"values and ids that they share with their inputs, and are missing after %v and twice their longest delay. "+
-		"It is a notice if records are missing here and there, and no finding if they always were, as with a filter.",
+		"It is a notice if records are missing here and there, and no finding if they always were, as with a filter. "+
+		"On the host of the source of its input, consumer and producer must have the same client id.",
 		audit.LeastPassed, audit.LeastDropped, audit.OutputDue),
 	find: findRecordsDropped,
 }

@@ -52,10 +52,14 @@ func findRecordsRewritten(q *inquiry) {
 			continue
 		case len(copies) > 0:
 			f = q.writtenByTwo(all, copies[0])
+		case areEvents(all) && !slices.ContainsFunc(all, lacksCopier):
+			f = q.writtenByTwo(all, all[0])
 		case areEvents(all):
 			f = q.writtenAgain(all)
 			f.say("They have the keys and values of earlier records, and each value has the millisecond at which it was made")
 			f.say("So the application keeps sending the same events again, or a library that renews the timestamps of retries; consumers get all copies")
+		case isUniform(&all[0].log.Topic.Variety):
+			continue // mixed-formats has the values that are all equal
 		case total(replays, damaged.records) >= leastRewritten:
 			f = q.replayed(all, replays[0].log)
 		case q.isFrozen(all[0].log):
@@ -161,7 +165,13 @@ func areRare(all []damaged) bool {
 func isCopied(d damaged) bool {
 	w := &d.log.Rewritten
 	since, all := d.log.Novel()
-	return w.Copied >= leastRewritten && rewrittenOrder.reached(w.Copied, d.Records-w.Anonymous) && rewrittenNovel.reached(since, all)
+	return w.Copied >= leastRewritten && !lacksCopier(d) && rewrittenNovel.reached(since, all)
+}
+
+// lacksCopier reports whether the copies in a log can be from the authors of their originals.
+func lacksCopier(d damaged) bool {
+	w := &d.log.Rewritten
+	return w.Copier == nil || !rewrittenOrder.reached(w.Copied, d.Records-w.Anonymous)
 }
 
 func isReplay(d damaged) bool {
