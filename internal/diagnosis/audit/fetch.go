@@ -147,7 +147,7 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 	var h record.Batch
 	next := int64(0)
 	if s != nil && s.reading.rewound != 0 && isOffset(r.End) {
-		s.reading.done = min(s.reading.done, r.End) // if its commit was beyond the log, the later records are new to it
+		s.reading.limit(r.End)
 	}
 	for data := r.Records; h.ReadHeader(data) && h.Size > 0 && h.Size <= int64(len(data)); data = data[h.Size:] {
 		if !isOffset(h.LastOffset) {
@@ -173,6 +173,13 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 	}
 	if s != nil {
 		s.reading.answer(s, next, r, x)
+	}
+}
+
+// limit corrects a commit beyond the end of the log, whose later records are new to the group.
+func (r *Reading) limit(end int64) {
+	if r.done > end {
+		r.done, r.own().MayBeNew = end, len(r.delivered) == 0
 	}
 }
 

@@ -50,9 +50,11 @@ type Troubles struct {
 	// Reread are records that were delivered after they had been committed, and Rewound is the reason.
 	Reread  Damage
 	Rewound Reason
-	Lookups Lookups
-	Aborted Damage // delivered, although their transaction was aborted
-	Late    Late
+	// MayBeNew reports that only a commit beyond the end of the log covers them.
+	MayBeNew bool
+	Lookups  Lookups
+	Aborted  Damage // delivered, although their transaction was aborted
+	Late     Late
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those

@@ -102,7 +102,8 @@ func (c *Cluster) brokers(x *exchange, list tape.Value) {
 		byAddr[addr], addrs = n, append(addrs, addr)
 	}
 	c.learn(x.client, addrs...)
-	isWhole := len(addrs) == list.Len() && x.Missing == 0
+	isFollowed := x.Missing == 0 || x.response().Get("Topics").Exists()
+	isWhole := len(addrs) == list.Len() && isFollowed
 	if isWhole && len(addrs) > 0 {
 		c.findAbsent(x)
 	}

@@ -281,8 +281,8 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 	case added:
 		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
 	case first.partition == p.Index:
-	case first.of != t.Partitions.V, c.isAdded(p, offset, first):
-		if first.of > 0 || c.isAdded(p, offset, first) {
+	case first.of != t.Partitions.V, c.isAdded(x, p, offset, first):
+		if first.of > 0 || c.isAdded(x, p, offset, first) {
 			own(c, &t.Scatter).Moved.Add(x.Seen, 1)
 		}
 		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
@@ -301,7 +301,10 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 
 // isAdded reports whether the partition of a record is newer than that of its key, although the traffic lacks their former number: it has
 // all records of the one, but not of the other.
-func (c *Cluster) isAdded(p *Partition, offset int64, key *keyPlace) bool {
+func (c *Cluster) isAdded(x *exchange, p *Partition, offset int64, key *keyPlace) bool {
+	if key.client != x.client {
+		return false // it can have another partitioner
+	}
 	old := c.Partition(Place{p.Topic, key.partition})
 	if key.of > 0 || old == nil || old.Index > p.Index {
 		return false

@@ -119,6 +119,18 @@ func TestPartialCapturesAddNoProblems(t *testing.T) {
 	}
 }
 
+// TestTruncatedMetadataShowsMissingBrokers cuts the responses inside their topics, and inside their brokers.
+func TestTruncatedMetadataShowsMissingBrokers(t *testing.T) {
+	s, partition := newScene(t), []string{led(1, 0, "1", "1")}
+	s.cluster([]int{1, 2}, slices.Repeat(partition, 20)...)
+	s.repeat(10, time.Second, func(int) { s.cluster([]int{1}, slices.Repeat(partition, 20)...) })
+	for length, want := range map[int]bool{256: true, 80: false} {
+		if got := outline(findingsIn(t, synth.Snap(s.r.Packets, length))); strings.Contains(got, "node-down") != want {
+			t.Errorf("%d bytes: %q", length, got)
+		}
+	}
+}
+
 // TestMalformed checks that a message that does not decode is reported everywhere, and that the
 // asterisks in its redacted copy are not read as values.
 func TestMalformed(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -31,7 +32,7 @@ func findMixedSubscriptions(q *inquiry) {
 			continue // coordinators respect subscriptions
 		}
 		everyone := members(g)
-		all := where(everyone, func(m *model.Member) bool { return unwanted(m) != nil })
+		all := where(everyone, func(m *model.Member) bool { return unwanted(m) != nil && !q.readsUnwanted(g, m) })
 		if len(all) == 0 {
 			continue // different topics alone do no harm
 		}
@@ -58,6 +59,14 @@ func unwanted(m *model.Member) []model.Place {
 		return nil // the assignment is that for an earlier subscription
 	}
 	return where(m.Assigned.V, func(p model.Place) bool { return !m.Topics.Has(p.Topic) })
+}
+
+// readsUnwanted reports whether the only member of a group fetches such a partition, so that the capture lacks its last subscription.
+func (q *inquiry) readsUnwanted(g *model.Group, m *model.Member) bool {
+	list := unwanted(m)
+	return len(members(g)) == 1 && slices.ContainsFunc(groupReadings.of(q)[g], func(r *audit.Reading) bool {
+		return r.Position.At.After(m.Assigned.At) && slices.Contains(list, readingPlace(r))
+	})
 }
 
 func topicsOf(m *model.Member) string { return some(each(m.Topics, quoted)) }

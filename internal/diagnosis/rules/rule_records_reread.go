@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -74,8 +75,17 @@ func wentBack(q *inquiry, same []*audit.Reading) {
 	}
 	n, r := total(all, damaged.records), all[0].reading
 	f := q.damage(all, "%s went back and read %s of %s again (duplicates)", readerOf(r), count(n, "record"), damagedPlaces(all))
-	f.say("The group had committed these offsets already, so it processes the records twice")
 	f.delays = true
+	if n < manyReread {
+		f.Severity = notice
+	}
+	if r.MayBeNew {
+		f.Text = fmt.Sprintf("%s went back and read %s of %s, which can be duplicates", capital(readerOf(r)), count(n, "record"), damagedPlaces(all))
+		f.Cause = "offset-beyond-end"
+		f.say("Its commit was beyond the end of the log. If the log was truncated or created again, these records are new, and earlier ones are lost")
+		return
+	}
+	f.say("The group had committed these offsets already, so it processes the records twice")
 	f.explainJumps(where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
 	if r.Rewound == audit.Sought {
 		f.blameSeconds(r.Lookups.Time)
@@ -85,9 +95,6 @@ func wentBack(q *inquiry, same []*audit.Reading) {
 	}
 	if r.Rewound == audit.CommitLost {
 		f.Cause = "offsets-deleted" // the traffic has its commits
-	}
-	if n < manyReread {
-		f.Severity = notice
 	}
 }
 
