@@ -13,6 +13,9 @@ type Message struct {
 	Errors       []int16  // all error codes except 0
 	Addresses    []Address
 	Throttle     int32 // how long the broker delays the client, in milliseconds
+	// Whole can be set for a response that lacks no bytes. A batch without its end was then cut by the broker,
+	// and Summary does not count its records.
+	Whole bool
 }
 
 // Address is the address of a node in a message. The host is empty if the node is unknown.
@@ -87,6 +90,7 @@ func (all *Batches) read(b []byte) {
 
 // Reset removes everything.
 func (m *Message) Reset() {
+	m.Whole = false
 	m.Groups = m.Groups[:0]
 	m.Transactions = m.Transactions[:0]
 	m.Topics = m.Topics[:0]

@@ -156,6 +156,9 @@ func (w *summary) records(messages ...*Message) {
 			if b.read(m.Partitions[i].Records); batches == 0 {
 				codec = b.First.Codec
 			}
+			if m.Whole {
+				b.Records -= b.Cut
+			}
 			total, batches = total+b.Records, batches+b.Count
 		}
 	}

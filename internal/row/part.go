@@ -86,7 +86,7 @@ func (r *Reader) Batches(response bool, partition int) *subject.Batches {
 
 // readBatches reads the headers of the batches in both messages.
 func (r *Reader) readBatches(row *Row) {
-	r.batches = r.batches[:0]
+	r.batches, r.scanner.Response.Whole = r.batches[:0], row.Missing == 0
 	for _, m := range [...]*subject.Message{&r.scanner.Request, &r.scanner.Response} {
 		if m == &r.scanner.Response && !hasRecords(m) {
 			break
@@ -96,8 +96,8 @@ func (r *Reader) readBatches(row *Row) {
 				continue
 			}
 			b := &r.batches[len(r.batches)-1]
-			if m == &r.scanner.Response && row.Missing == 0 {
-				b.Records -= b.Cut // the broker has cut the batch at a limit, and the client ignores it
+			if m.Whole {
+				b.Records -= b.Cut // the broker has cut the batch at a limit, and most clients ignore it
 			}
 			if m == &r.scanner.Response && i < len(r.acquired) {
 				b.Records = min(b.Records, r.acquired[i])
