@@ -196,6 +196,7 @@ func (r *Reading) jump(offset int64, reason Reason, x *exchange) {
 func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange) {
 	c, s := &r.Commits, r.stream
 	isReading := r.Client == x.client && s.isOpen()
+	r.enters(offset, x)
 	reached := r.Reached()
 	if before.Known() && before.V >= 0 && offset > before.V {
 		r.Log.book.Committed += min(offset-before.V, offset-min(r.done, offset)) * x.Weight

@@ -122,6 +122,7 @@ func (b *Book) ask(l *Log, offset int64, x *exchange) {
 	if s == nil && !x.Exchange.Conn.Complete && !r.Position.Known() {
 		l.readBefore = max(l.readBefore, offset)
 	}
+	r.enters(offset, x)
 	next := &stream{conn: c, reading: r, next: offset}
 	r.takesTurn(s, next)
 	r.takesOver(s, next)
@@ -149,7 +150,8 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 	if s != nil && s.reading.rewound != 0 && isOffset(r.End) {
 		s.reading.limit(r.End)
 	}
-	for data := r.Records; h.ReadHeader(data) && h.Size > 0 && h.Size <= int64(len(data)); data = data[h.Size:] {
+	data := r.Records
+	for ; h.ReadHeader(data) && h.Size > 0 && h.Size <= int64(len(data)); data = data[h.Size:] {
 		if !isOffset(h.LastOffset) {
 			break
 		}
@@ -171,9 +173,26 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 			s.reading.receive(s, &h, data, x)
 		}
 	}
-	if s != nil {
-		s.reading.answer(s, next, r, x)
+	if s == nil {
+		return
 	}
+	if h.ReadHeader(data) && isOffset(h.BaseOffset) && isOffset(h.LastOffset) {
+		s.reading.begun = Range{max(h.BaseOffset, s.position), h.LastOffset + 1}
+	}
+	s.reading.answer(s, next, r, x)
+}
+
+// enters adds the records before an offset inside of a batch that the broker has cut off. kafka-go uses those that have arrived.
+func (r *Reading) enters(offset int64, x *exchange) {
+	if offset <= r.begun.From || offset >= r.begun.To {
+		return
+	}
+	got := Range{r.begun.From, offset}
+	fresh := got.Len() - r.delivered.Within(got).Len()
+	r.Delivered += fresh
+	r.Log.book.Delivered += fresh * x.Weight
+	r.delivered.add(got)
+	r.frontier = max(r.frontier, offset)
 }
 
 // limit corrects a commit beyond the end of the log, whose later records are new to the group.

@@ -32,6 +32,7 @@ type Reading struct {
 	frontier   int64 // the offsets below it were delivered, are in skips, or cannot be judged
 	anchored   bool  // frontier is known
 	unbroken   int64 // the offset since which the consumer has not jumped
+	begun      Range // the last batch of which it got only the beginning
 	lastRecord int64 // the offset after the last record that it got, which is no marker
 	done       int64 // the highest offset that the group has committed for records that it had got
 	rewound    Reason
@@ -172,7 +173,7 @@ func (r *Reading) inherit(old *Reading) {
 	r.delivered, r.skips, r.skipped, r.Troubles = old.delivered, old.skips, old.skipped, old.Troubles
 	r.frontier, r.anchored = max(r.frontier, old.frontier), old.anchored
 	r.unbroken, r.lastRecord, r.uncommitted, r.outOfRange = old.unbroken, old.lastRecord, old.uncommitted, old.outOfRange
-	r.Began, r.WasPrompt, r.epoch = old.Began, old.WasPrompt, old.epoch
+	r.Began, r.WasPrompt, r.epoch, r.begun = old.Began, old.WasPrompt, old.epoch, old.begun
 	r.FirstReceived, r.Commits.cut, r.Commits.moved = old.FirstReceived, old.Commits.cut, old.Commits.moved
 	if r.stream != nil {
 		r.stream.reading = r
@@ -368,6 +369,7 @@ func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
 	r.own()
 	old := r.frontier
 	gone := Ranges{{offset, beyond}}
+	r.begun = Range{}
 	r.skips, r.delivered, r.rereads = nil, r.delivered.without(gone), r.rereads.without(gone)
 	r.transactional, r.counted, r.open = r.transactional.without(gone), r.counted.without(gone), nil
 	r.done, r.lastRecord, r.Commits.cut = min(r.done, offset), 0, true

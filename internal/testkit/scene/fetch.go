@@ -18,6 +18,7 @@ const sessionID = 77
 
 // reading is a Fetch.
 type reading struct {
+	cut       int // bytes that the last batch lacks
 	process   *process
 	offsets   map[*partition]int
 	session   *session // nil if there is none
@@ -60,6 +61,7 @@ func fetch(s *statement) {
 		r.session.epoch++
 	}
 	most := s.number("max", 1<<20)
+	r.cut = s.number("cut", 0)
 	request["topics"] = byTopic(all, "topic", "partitions", func(p place) object {
 		offset := p.offsetOr(s.process.position(p.partition))
 		r.offsets[p.partition] = offset
@@ -109,7 +111,7 @@ func (r *reading) respond(p *partition, code int) object {
 	}
 	return object{
 		"partitionIndex": p.index, "highWatermark": watermark, "lastStableOffset": stable, "logStartOffset": or(r.start, p.start),
-		"abortedTransactions": choose[any](r.committed, aborted, nil), "preferredReadReplica": r.preferred, "records": data,
+		"abortedTransactions": choose[any](r.committed, aborted, nil), "preferredReadReplica": r.preferred, "records": data[:max(len(data)-r.cut, 0)],
 	}
 }
 
