@@ -58,7 +58,7 @@ func findRecordsRewritten(q *inquiry) {
 			f = q.writtenAgain(all)
 			f.say("They have the keys and values of earlier records, and each value has the millisecond at which it was made")
 			f.say("So the application keeps sending the same events again, or a library that renews the timestamps of retries; consumers get all copies")
-		case isUniform(&all[0].log.Topic.Variety):
+		case areUniform(all):
 			continue // mixed-formats has the values that are all equal
 		case total(replays, damaged.records) >= leastRewritten:
 			f = q.replayed(all, replays[0].log)
@@ -150,6 +150,12 @@ func areEvents(all []damaged) bool {
 	events := total(all, func(d damaged) int64 { return d.log.Rewritten.Events })
 	isRegular := slices.ContainsFunc(all, func(d damaged) bool { return d.log.Rewritten.Rounds >= mostAttempts })
 	return isRegular && events >= rewrittenRounds && events*mostAttempts >= total(all, damaged.records)
+}
+
+// areUniform reports whether the copies in a topic only began when all its values became equal.
+func areUniform(all []damaged) bool {
+	v := &all[0].log.Topic.Variety
+	return isUniform(v) && !slices.ContainsFunc(all, func(d damaged) bool { return d.First.Before(v.Since.At) })
 }
 
 // areRare reports whether contents identify the records of a topic, so that those which come again are copies.
