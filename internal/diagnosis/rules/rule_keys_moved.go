@@ -49,7 +49,7 @@ func keysChanged(q *inquiry, t *model.Topic) {
 	f := q.add(seenAt(now.Seen), now.Client, "the keys of topic %s have changed from %s to %s", quoted(t.Name), before.Text, now.Text)
 	f.Severity, f.Cause, f.Subject.Topic = notice, "key-serializer-changed", t.Name
 	if now.Text == model.NoKeys {
-		f.say("Since %s, records have no keys and go to any partition, so consumers can get those of one entity out of order", clock(now.At))
+		f.say("Since %s, records have no keys and can go to any partition, so consumers can get those of one entity out of order", clock(now.At))
 		return
 	}
 	f.say("That began %s. Partitioners and compaction use the bytes of a key, so new records no longer follow or replace the old ones", moment(now.Seen))

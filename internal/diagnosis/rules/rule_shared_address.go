@@ -45,7 +45,7 @@ func switchingAddresses(q *inquiry) {
 		f := q.add(&e.Switches, nil, "the address %s has led to two clusters", e.Subject()).on(e.Subject())
 		f.Cause, f.aside = "two-clusters", true
 		f.say("The cluster id in its Metadata changed %s, last from %s to %s", times(e.Switches.Count), quoted(e.Former), quoted(e.Cluster))
-		f.say("Records and commits in one cluster are missing in the other")
+		f.say("Unless they are mirrored, records and commits in one cluster are missing in the other")
 		if !e.Alternates {
 			f.Severity = notice // as in a migration
 		}

@@ -48,7 +48,7 @@ func findUnreachableAddress(q *inquiry) {
 		}
 		if f.Cause == q.rule.cause && e.Silent && q.reachesNeighbour(e) {
 			f.Cause = "network-outage"
-			f.say("Another broker in the same subnet responds, so a firewall seems to drop the packets, unless advertised.listeners has a wrong address")
+			f.say("A broker at a nearby address responds, so a firewall seems to drop the packets, unless the machine is off or advertised.listeners is wrong")
 		}
 		f.outage = &outage{Period: model.Period{From: e.Refusals.First, To: e.Refusals.Last}, endpoint: e, only: clients}
 		q.suggestDoctor(f)
