@@ -195,6 +195,18 @@ func (c *conn) end() {
 	}
 }
 
+// isOneWay reports whether the broker has sent packets, although the capture has none. A switch floods single packets
+// of other hosts to all its ports. TCP would keep repeating them if their receiver had not acknowledged them.
+func (c *conn) isOneWay() bool {
+	const leastRepeats = 2
+	f, broker := c.flow, &c.flow.ends[c.client.other()]
+	if broker.seen || broker.missed {
+		return !broker.seen
+	}
+	isQuiet := f.closed.IsZero() && c.assembler.now.Sub(f.last) >= Outage
+	return isQuiet && f.watch != nil && f.watch.genuine && c.assembler.timed() && f.watch.senders[c.client].repeats < leastRepeats
+}
+
 // conclude adds to the description how the connection has ended.
 func (c *conn) conclude() {
 	f, broker := c.flow, &c.flow.ends[c.client.other()]
@@ -207,7 +219,7 @@ func (c *conn) conclude() {
 		c.info.ResponseSize = response.Size()
 	}
 	c.info.ClientBytes, c.info.BrokerBytes = f.ends[c.client].sent, broker.sent
-	c.info.OneWay = broker.missed && !broker.seen
+	c.info.OneWay = c.isOneWay()
 	if t := &c.streams[c.client]; t.solid && !t.Between() {
 		c.info.InRequest = t.Size()
 	}
@@ -283,8 +295,8 @@ func (c *conn) done(x *exchange.Exchange) {
 	} else if a.Observed != nil {
 		e.Transit = Transit{}
 	}
-	if broker := &c.flow.ends[c.client.other()]; !broker.seen {
-		c.info.OneWay = broker.missed
+	if !c.flow.ends[c.client.other()].seen {
+		c.info.OneWay = c.isOneWay()
 	}
 	if e.InvalidSize = c.invalid && x.Outcome == exchange.Lost; e.InvalidSize {
 		c.invalid = false
