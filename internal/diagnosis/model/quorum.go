@@ -142,7 +142,8 @@ func (c *Cluster) vote(x *exchange) {
 	s := c.step(x, firstOf(p, "ReplicaId", "CandidateId").Int(), firstOf(p, "ReplicaEpoch", "CandidateEpoch").Int())
 	s.PreVote, s.Granted = p.Get("PreVote").Bool(), only(x.response()).Get("VoteGranted").Bool()
 	isCurrent := s.Epoch > q.Epoch || s.PreVote && s.Epoch == q.Epoch // a vote has the next epoch
-	if isCurrent || !q.Leader.Known() {
+	isOutlived := q.Leader.At.Sub(s.At) >= pause                      // a request without a response ends much later than it was sent
+	if isCurrent && !isOutlived || !q.Leader.Known() {
 		q.begin(s.At)
 	}
 	q.add(s)
