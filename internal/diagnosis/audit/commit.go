@@ -106,6 +106,9 @@ func (b *Book) groupIn(x *exchange) *model.Group {
 func (r *Reading) commit(offset int64, who committer, x *exchange) {
 	c := &r.Commits
 	before := c.Offset
+	if x.end.At.Before(before.At) {
+		return // it has waited behind a hole in the capture, and a later offset is known
+	}
 	c.Offset = model.Value[int64]{V: offset, Seen: x.end}
 	c.Unmanaged = who == byOther
 	isTool := who == byOther && r.isTool(x.client)
