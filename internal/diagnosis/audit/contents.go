@@ -309,6 +309,9 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 			if known.isDated && !known.common && known.headers == e.headers {
 				l.Rewritten.Events++
 			}
+			if known.headers != e.headers {
+				l.Rewritten.Relabeled++
+			}
 		}
 		known.common = true
 	case !known.common && !b.Transactional: // an aborted transaction is repeated

@@ -15,7 +15,7 @@
 // # Relays
 //
 // The account goes on through a program that reads one topic and writes another. Each record that a host sends is traced
-// to the earlier delivery with which it shares the most rare marks: its key, its value, or words with digits. A group with one
+// to the earlier delivery with which it shares the most rare marks: its key, its value, or words with digits. A [Reader] with one
 // output for each delivery is a [Relay], whose records can be dropped, repeated or reordered. Nothing in the traffic says what
 // a program should write, so it is compared with its own past and its other partitions; see [Drop].
 //

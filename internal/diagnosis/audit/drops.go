@@ -89,7 +89,7 @@ func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 		return
 	}
 	for _, in := range missing {
-		t.Dropped.add(in.stream.reading.Log, &in.passage)
+		t.Dropped.add(in.reading().Log, &in.passage)
 	}
 }
 
@@ -113,7 +113,7 @@ func (t *tally) disguised(strays map[*model.Client][]*output, from time.Time) (n
 func (b *Book) gapsOf(t *tally) (all []*gap) {
 	open, passed, seen := map[*Reading]*gap{}, map[*Reading]*traced{}, map[[maxMarks]uint32]bool{}
 	for _, in := range t.records {
-		r, isRepeat := in.stream.reading, seen[in.marks]
+		r, isRepeat := in.reading(), seen[in.marks]
 		seen[in.marks] = true
 		switch g := open[r]; {
 		case in.outputs != nil:

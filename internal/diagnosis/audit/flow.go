@@ -28,7 +28,7 @@ type Flow struct {
 	width   time.Duration
 	buckets []bucket
 
-	wasPrompt bool // see Late
+	WasPrompt bool // see Late
 }
 
 // bucket is a part of the time of a Flow.

@@ -39,6 +39,15 @@ type input struct {
 	stream *stream
 }
 
+// reading returns the account that has the delivery now. The traffic can show its group or its topic only later.
+func (in *input) reading() *Reading {
+	r := in.stream.reading
+	for r.heir != nil {
+		r = r.heir
+	}
+	return r
+}
+
 // output is one attempt to write a record. Its offset is negative unless the record was stored.
 type output struct {
 	passage

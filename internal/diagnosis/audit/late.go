@@ -36,8 +36,8 @@ func (l *Late) add(offsets Range, made time.Time, x *exchange) {
 func (l *Log) age(f *Flow, b *Batch, x *exchange) {
 	switch millis := x.end.At.UnixMilli() - b.first; {
 	case max(millis, -millis) < Prompt.Milliseconds():
-		f.wasPrompt = true
-	case millis >= LateAfter.Milliseconds() && f.wasPrompt && b.first > f.First.UnixMilli():
+		f.WasPrompt = true
+	case millis >= LateAfter.Milliseconds() && f.WasPrompt && b.first > f.First.UnixMilli():
 		l.own().Late.add(b.Range, time.UnixMilli(b.first), x)
 	}
 }

@@ -27,6 +27,26 @@ func (l *Log) duplicate(known *content, here Ranges, b *Batch, x *exchange) {
 	}
 }
 
+// DuplicatedOutside returns Duplicated without the records that a relay has repeated. Two programs can write the same
+// result in the same millisecond.
+func (l *Log) DuplicatedOutside(relays []*Relay) Damage {
+	d := l.Duplicated.clone()
+	for _, r := range relays {
+		repeated := r.Repeated[l]
+		if repeated == nil {
+			continue
+		}
+		var both Ranges
+		for _, c := range l.Copies {
+			if repeated.Offsets.Has(c.Offset) || repeated.Offsets.Has(c.Original) {
+				both.add(Range{c.Offset, c.Offset + 1})
+			}
+		}
+		d.remove(both)
+	}
+	return d
+}
+
 // retract removes the copies of a content from the duplicates.
 func (c *content) retract() {
 	if c.copies == 0 {

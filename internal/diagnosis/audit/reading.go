@@ -27,7 +27,8 @@ type Reading struct {
 	// WasPrompt reports that it has got a record promptly; see Late.
 	WasPrompt bool
 
-	stream     *stream // the last one
+	heir       *Reading // see inherit
+	stream     *stream  // the last one
 	delivered  Ranges
 	frontier   int64 // the offsets below it were delivered, are in skips, or cannot be judged
 	anchored   bool  // frontier is known
@@ -117,17 +118,25 @@ type skip struct {
 	before *model.Client // that consumer
 }
 
+// Reader is a group, or a consumer without a known group.
+type Reader struct {
+	Group  *model.Group
+	Single *model.Client // nil for a group
+}
+
+// Reader returns whose account the reading is.
+func (r *Reading) Reader() Reader { return keyOf(r.Log, r.Group, r.Client).Reader }
+
 type readingKey struct {
-	log    *Log
-	group  *model.Group
-	client *model.Client
+	Reader
+	log *Log
 }
 
 func keyOf(l *Log, g *model.Group, c *model.Client) readingKey {
 	if g != nil {
 		c = nil
 	}
-	return readingKey{l, g, c}
+	return readingKey{Reader{g, c}, l}
 }
 
 // maxReadings is the number of readings of a log that learn of its truncation.
@@ -178,6 +187,7 @@ func (r *Reading) inherit(old *Reading) {
 	if r.stream != nil {
 		r.stream.reading = r
 	}
+	old.heir = r
 	old.Log.readings = slices.DeleteFunc(old.Log.readings, func(o *Reading) bool { return o == old })
 	r.Log.book.readings.Remove(old)
 }

@@ -81,6 +81,8 @@ type Rewritten struct {
 	Copier, Author *model.Client
 	// Anonymous is the number of those that a consumer has shown first.
 	Anonymous int64
+	// Relabeled is the number of those with other headers than their originals.
+	Relabeled int64
 	// Rounds is the number of times that they began again after new contents.
 	Rounds int
 

@@ -8,9 +8,9 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
-// Relay is the account of a group whose program writes a record for those that it receives from a topic.
+// Relay is the account of a Reader whose program writes a record for those that it receives from a topic.
 type Relay struct {
-	Group         *model.Group
+	Reader
 	Input, Output *Topic          // Output is that of its first record
 	Writers       []*model.Client // of the output
 	// Only has the number of deliveries with their only output in each topic.
@@ -22,9 +22,11 @@ type Relay struct {
 	Drop    Drop
 	// Repeated are the outputs for a record that had one already, from a delivery to Former.
 	Repeated Damages
-	Former   *model.Group
+	Former   Reader
 	// Reordered are the outputs that follow that of a later record with the same key.
 	Reordered Damages
+	// IsDoubtful reports that the outputs can also be those of the source of the input. The other fields then prove nothing.
+	IsDoubtful bool
 	// IsCopy reports that all outputs have the values of their inputs.
 	IsCopy bool
 	// Altered is the first output with another value than its input, after at least LeastPassed exact copies.
@@ -51,14 +53,14 @@ func (all Damages) join(others Damages) {
 	}
 }
 
-// LeastPassed is the number of records with an output from which a group is a relay.
+// LeastPassed is the number of records with an output from which a Reader is a relay.
 const LeastPassed = 30
 
 // noise is the number of records of which one can be traced wrongly, because numbers are equal by chance.
 const noise = 20
 
 type relayKey struct {
-	group *model.Group
+	Reader
 	input *Topic
 }
 
@@ -68,11 +70,11 @@ func (b *Book) Relays() []*Relay {
 	var found []*tally
 	tallies, firsts := map[relayKey]*tally{}, map[origin]*tally{}
 	for _, t := range lineage.inputs {
-		r := t.stream.reading
-		if r.Group == nil || t.At.Before(r.Log.Topic.Replaced.At) {
-			continue // it has no commits, or other records have its offset
+		r := t.reading()
+		if t.At.Before(r.Log.Topic.Replaced.At) {
+			continue // other records have its offset
 		}
-		key := relayKey{r.Group, r.Log.Topic}
+		key := relayKey{r.Reader(), r.Log.Topic}
 		if tallies[key] == nil {
 			tallies[key] = newTally(key, len(found))
 			found = append(found, tallies[key])
@@ -81,19 +83,25 @@ func (b *Book) Relays() []*Relay {
 	}
 	all := slices.Clone(b.relays)
 	for _, t := range found {
-		if t.Passed < LeastPassed || t.surplus*noise > t.Passed || !b.isOneProgram(t) {
+		if t.Passed < LeastPassed || t.surplus*noise > t.Passed {
 			continue
 		}
+		t.IsDoubtful = !b.isOneProgram(t)
 		b.findDrops(t, lineage.strays)
 		t.findDisorder()
 		t.IsCopy = t.copies >= LeastPassed
-		if i := slices.IndexFunc(all, func(r *Relay) bool { return r.Group == t.Group && r.Input == t.Input }); i >= 0 {
+		if i := slices.IndexFunc(all, t.continues); i >= 0 {
 			t.join(all[i])
 			all = slices.Delete(all, i, i+1)
 		}
 		all = append(all, t.Relay)
 	}
 	return all
+}
+
+// continues reports whether the results of an earlier journal belong to a relay.
+func (r *Relay) continues(o *Relay) bool {
+	return r.Reader == o.Reader && r.Input == o.Input && r.IsDoubtful == o.IsDoubtful
 }
 
 // join adds the results of earlier journals.
@@ -135,13 +143,13 @@ type origin struct {
 }
 
 func newTally(key relayKey, serial int) *tally {
-	r := &Relay{Group: key.group, Input: key.input, Only: map[*Topic]int64{}, Dropped: Damages{}, Repeated: Damages{}, Reordered: Damages{}}
+	r := &Relay{Reader: key.Reader, Input: key.input, Only: map[*Topic]int64{}, Dropped: Damages{}, Repeated: Damages{}, Reordered: Damages{}}
 	return &tally{Relay: r, serial: serial, index: map[position]int{}}
 }
 
 // add adds a delivery. The map has the relay that has first written each result.
 func (t *tally) add(in *traced, firsts map[origin]*tally) {
-	at := position{in.stream.reading.Log, in.offset}
+	at := position{in.reading().Log, in.offset}
 	i, isKnown := t.index[at]
 	if !isKnown {
 		i, t.index[at], t.records = len(t.records), len(t.records), append(t.records, in)
@@ -154,10 +162,12 @@ func (t *tally) add(in *traced, firsts map[origin]*tally) {
 	for _, o := range in.outputs {
 		t.wrote(in, o)
 		result := origin{at, o.log.Topic, o.wording}
+		isSecond := slices.Contains(topics, result.topic)
+		isOwnCopy := (isSecond || firsts[result] == t) && o.log.Duplicated.Offsets.Has(o.offset)
 		switch {
-		case !o.isFinal(), o.log.Duplicated.Offsets.Has(o.offset), o.log.Lost.Offsets.Has(o.offset):
+		case !o.isFinal(), isOwnCopy, o.log.Lost.Offsets.Has(o.offset):
 			continue // the account of its log has it
-		case slices.Contains(topics, result.topic):
+		case isSecond:
 			t.surplus++
 			continue
 		case firsts[result] == nil:
@@ -171,11 +181,14 @@ func (t *tally) add(in *traced, firsts map[origin]*tally) {
 
 // repeats adds the second output for a record. Two groups overtake each other, so the one that began later gets all of them.
 func (t *tally) repeats(other *tally, o *output) {
+	if other != t && (t.Group == nil || other.Group == nil) {
+		return // each instance of a program can read all records by design
+	}
 	if other.serial > t.serial {
 		t, other = other, t
 	}
 	t.Repeated.add(o.log, &o.passage)
-	t.Repeated[o.log].Client, t.Former = t.Writers[0], other.Group
+	t.Repeated[o.log].Client, t.Former = t.Writers[0], other.Reader
 }
 
 func (t *tally) wrote(in *traced, o *output) {
@@ -222,7 +235,7 @@ func (t *tally) findDisorder() {
 			continue // retries have their own account
 		}
 		o := in.outputs[0]
-		key := lane{in.stream.reading.Log, o.log, in.key}
+		key := lane{in.reading().Log, o.log, in.key}
 		switch later := lowest[key]; {
 		case !o.isFinal(), o.key != in.key, o.log.writes.epoch > 0:
 		case later != nil && later.offset > in.offset && later.outputs[0].offset < o.offset:

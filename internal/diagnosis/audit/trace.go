@@ -21,7 +21,7 @@ type traced struct {
 
 // isSame reports whether two inputs are deliveries of one record.
 func (t *traced) isSame(o *traced) bool {
-	return t.offset == o.offset && t.stream.reading.Log == o.stream.reading.Log
+	return t.offset == o.offset && t.reading().Log == o.reading().Log
 }
 
 // lineage is the result of tracing a journal.
@@ -144,7 +144,7 @@ func (index bearers) candidates(o *output) (all []candidate) {
 // isChance reports whether an output is from the source of the topic, or from a program with the same counter or key.
 func (c candidate) isChance(o *output) bool {
 	isWeak := c.marks == 1 && o.At.Sub(c.At) > Prompt
-	return c.client != o.client && (isWeak || o.log.Topic == c.stream.reading.Log.Topic)
+	return c.client != o.client && (isWeak || o.log.Topic == c.reading().Log.Topic)
 }
 
 // affinity returns the votes for what an input has in common with an output, but also with many others.

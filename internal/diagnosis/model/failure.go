@@ -23,17 +23,17 @@ type Failure struct {
 
 	APIs       []string // in the order of their first failure
 	Partitions bounded.Set[int32]
-	Brokers    bounded.Set[string] // that returned it
-	Message    string              // of the broker; "" if it sent none
-	Largest    int                 // size of the largest batch that was refused
-	Codec      record.Codec        // of that batch
-	Expanded   int                 // its size without compression; 0 if unknown
-	Batched    bool                // it had several records
-	Smallest   int                 // size of the smallest batch that was refused
-	Records    int64               // in the refused batches
-	Version    int                 // of the last request
-	Timeout    time.Duration       // that the last Produce allowed for the replication
-	Timestamp  int64               // of the last batch that was refused for it; 0 if unknown
+	Brokers    bounded.Set[string]  // that returned it
+	Message    string               // of the broker; "" if it sent none
+	Largest    int                  // size of the largest batch that was refused
+	Codec      record.Codec         // of that batch
+	Expanded   int                  // its size without compression; 0 if unknown
+	Batched    bool                 // it had several records
+	Smallest   int                  // size of the smallest batch that was refused
+	Records    int64                // in the refused batches
+	Version    int                  // of the last request
+	Timeout    Value[time.Duration] // that the last Produce allowed for the replication
+	Timestamp  int64                // the furthest from its time in the last batch that was refused for one; 0 if unknown
 	// Intact and Damaged count the batches that were refused as corrupt, by their checksum in the traffic.
 	Intact, Damaged int64
 
@@ -116,13 +116,18 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 			f.Expanded = c.expandedSize(name, r.records(p.Topic, p.Partition))
 		}
 		f.Records += int64(refused.records) * x.Weight
-		f.Timeout = milliseconds(x.request().Get("TimeoutMs"))
+		if v := x.request().Get("TimeoutMs"); v.Exists() {
+			f.Timeout = Value[time.Duration]{V: milliseconds(v), Seen: x.Seen}
+		}
 		if name == "CORRUPT_MESSAGE" {
 			f.verify(r.records(p.Topic, p.Partition))
 		}
 		if name == "INVALID_TIMESTAMP" {
 			h, _ := record.ReadHeader(r.records(p.Topic, p.Partition))
 			f.Timestamp = h.MaxTimestamp
+			if now := x.Seen.At.UnixMilli(); h.BaseTimestamp > 0 && now-h.BaseTimestamp > h.MaxTimestamp-now {
+				f.Timestamp = h.BaseTimestamp
+			}
 		}
 	}
 	if f.last == x.serial { // an exchange counts once, however many partitions have the error

@@ -70,6 +70,8 @@ type Format struct {
 	Writer *Client // nil if it was only fetched
 	// Braced is the number of those that begin like an object of JSON.
 	Braced int64
+	// Earlier is the number of values in the sample before the first one.
+	Earlier int64
 }
 
 // Key is a key with the number of its records.
@@ -88,8 +90,11 @@ type KeyForm struct {
 	Client *Client // that wrote the first one
 }
 
-// NoKeys is the text of a KeyForm for records without keys.
-const NoKeys = "absent"
+// Some texts of a KeyForm.
+const (
+	NoKeys   = "absent"
+	JSONKeys = "JSON"
+)
 
 // formOfKey adds a produced key to the runs.
 func (t *Topic) formOfKey(key []byte, client *Client, s Seen) {
@@ -98,7 +103,7 @@ func (t *Topic) formOfKey(key []byte, client *Client, s Seen) {
 	case kind == format.Empty:
 		text = NoKeys
 	case key[0] == '"' || key[0] == '{':
-		text = "JSON"
+		text = JSONKeys
 	case kind == format.Confluent && len(key) > 8: // shorter ones can be numbers
 		text = "Confluent's wire format"
 	}
@@ -259,6 +264,9 @@ func (t *Topic) count(v Format, s Seen, again bool) {
 	switch {
 	case i < 0:
 		added := v
+		for _, known := range t.Formats {
+			added.Earlier += known.Count
+		}
 		added.Add(s, 1)
 		t.Formats = append(t.Formats, &added)
 	case !again:

@@ -85,11 +85,19 @@ func sendsLate(w *timing.Flow) bool {
 	switch {
 	case b.Count < boundRequests, !boundShare.reached(int64(w.Age), int64(w.Ages.Max)):
 		return false // it keeps up, or catches up
+	case growth > w.Work.Span()+backlogAge && hasStarted(w):
+		return false // no record can age faster than time passes, so the timestamps are copies
 	case growth >= longBacklogAge:
 		return busyShare.reached(int64(b.Busy), int64(b.Span()))
 	}
 	// Old timestamps can be copies.
 	return w.Youngest < backlogAge && growth >= backlogAge && boundShare.reached(int64(b.Busy), int64(b.Span()))
+}
+
+// hasStarted reports whether a client has connected in the traffic before its first work.
+func hasStarted(w *timing.Flow) bool {
+	opened := &w.Client.Connections
+	return opened.Count > 0 && opened.First.Sub(w.Work.First) < atOnce
 }
 
 // sendsOld reports whether a producer has a backlog throughout, unless its timestamps are copied.

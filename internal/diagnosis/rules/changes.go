@@ -132,7 +132,7 @@ func recordChanges(q *inquiry) (all []change) {
 		}
 	}
 	for _, r := range where(relays.of(q), func(r *audit.Relay) bool { return r.Altered.Known() }) {
-		text := fmt.Sprintf("%s began to change the values that it copies to %s", groupName(r.Group), quoted(r.Output.Name))
+		text := fmt.Sprintf("%s began to change the values that it copies to %s", readerName(r.Reader), quoted(r.Output.Name))
 		all = append(all, change{Seen: r.Altered, text: text, topic: r.Output.Name})
 	}
 	for _, t := range q.report.book.Topics() {

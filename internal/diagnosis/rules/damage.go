@@ -28,22 +28,19 @@ var readings = &fact[[][]*audit.Reading]{func(q *inquiry) [][]*audit.Reading {
 	}
 	all := q.report.book.Readings()
 	sorting.Stable(all, func(a, b *audit.Reading) int { return comparePlaces(readingPlace(a), readingPlace(b)) })
-	return groupBy(all, func(r *audit.Reading) [2]any {
-		if r.Group != nil {
-			return [2]any{r.Group, r.Log.Partition.Topic}
-		}
-		return [2]any{r.Client, r.Log.Partition.Topic}
-	})
+	return groupBy(all, func(r *audit.Reading) [2]any { return [2]any{r.Reader(), r.Log.Partition.Topic} })
 }}
 
 func readingPlace(r *audit.Reading) model.Place { return r.Log.Partition.Place }
 
 // readerOf returns the group of a reading, or else its client.
-func readerOf(r *audit.Reading) string {
+func readerOf(r *audit.Reading) string { return readerName(r.Reader()) }
+
+func readerName(r audit.Reader) string {
 	if r.Group != nil {
 		return groupName(r.Group)
 	}
-	return clientName(r.Client)
+	return clientName(r.Single)
 }
 
 // damaged is the damage of one kind in a partition.

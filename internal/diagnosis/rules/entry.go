@@ -35,6 +35,7 @@ type entry struct {
 	refines   bool            // it shows more than its cause, whose remedy needs its steps too
 	expected  bool            // it happens by design, and so do the warnings that it causes
 	tentative bool            // it is a notice that becomes a warning if it begins with a fault
+	needsHarm bool            // it costs only time, so it is a notice if records flow as usual; see weighHarm
 	silence   time.Duration   // of the member that it is about, or the delay of its records
 	lifetime  time.Duration   // of the connections that it is about, if something limits it
 	input     *model.Group    // whose records its client processes, if it is about the output

@@ -120,15 +120,19 @@ func (c *causes) has(f *entry, now time.Time) bool {
 // it. The same symptom in several topics or at several brokers is one fault. So is the same error of several
 // clients for one group or topic.
 func (c *causes) sibling(f *entry) *entry {
-	if f.Severity == notice || f.Kind == finding.Damage {
-		return nil // each damage has its own count and remedy
+	if f.Kind == finding.Damage || f.Kind == finding.Advice {
+		return nil // each has its own count or remedy
 	}
 	keys := []kinship{{rule: f.rule, cause: f.Cause, client: f.client, group: f.Subject.Group}}
 	if s := &f.Subject; f.client == nil {
-		if s.Topic == "" && s.Node == "" {
-			return nil
-		}
 		keys[0].topic, keys[0].node = s.Topic, s.Node
+		if s.Topic == "" && s.Node == "" {
+			keys = nil
+		}
+	}
+	keys = append(keys, machinesOf(f)...)
+	if keys == nil {
+		return nil
 	}
 	apart := changeAfter
 	if f.Cause == brokerPauses.cause && f.outage != nil { // whichever rule has found the pause
@@ -155,10 +159,24 @@ func (c *causes) sibling(f *entry) *entry {
 			return first
 		}
 	}
-	for _, key := range keys {
-		c.kin[key] = f
+	if f.Severity > notice { // so that a notice can join an incident, but does not begin one
+		for _, key := range keys {
+			c.kin[key] = f
+		}
 	}
 	return nil
+}
+
+// machinesOf returns a kinship for each end of the paths between nodes that have a fault. Nodes connect in both
+// directions, so a machine that is cut off is the client on some paths, and the broker on others.
+func machinesOf(f *entry) (keys []kinship) {
+	if f.outage == nil || f.outage.only != nil {
+		return nil
+	}
+	for _, p := range f.outage.route {
+		keys = append(keys, kinship{rule: f.rule, node: p.Host.String()}, kinship{rule: f.rule, node: p.Broker.Addr().String()})
+	}
+	return keys
 }
 
 type kinship struct {
@@ -240,7 +258,7 @@ func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *en
 			continue
 		}
 		if o.longest > 0 && o.longest*leastDelays < effect.silence {
-			continue // such delays do not end a session
+			continue // such delays neither end a session, nor make a record that late
 		}
 		if found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin)) {
 			found = f
@@ -261,6 +279,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 	sorting.Stable(q.found, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
 	})
+	q.weighHarm()
 	var heads []*entry
 	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}, kin: map[kinship]*entry{}, followed: followed, asked: q.Asked}
 	for _, f := range q.found {

@@ -103,10 +103,18 @@ func (r route) near() string {
 
 // far names the brokers of a route in a first line.
 func (q *inquiry) far(r route) string {
-	if brokers := len(groupBy(r, pathBroker)); brokers > 1 {
+	if brokers := len(groupBy(r, q.brokerOn)); brokers > 1 {
 		return count(brokers, "broker")
 	}
 	return q.brokerAt(r[0].Broker)
+}
+
+// brokerOn returns the node at the end of a path, or else its address. A node can have several listeners.
+func (q *inquiry) brokerOn(p *timing.Path) any {
+	if n := q.NodeAt(q.endpointAt(p.Broker)); n != nil && !q.hasSeveralClusters() {
+		return n
+	}
+	return p.Broker
 }
 
 func (q *inquiry) between(r route) string { return "between " + r.near() + " and " + q.far(r) }
@@ -155,9 +163,6 @@ func (q *inquiry) listParties(f *entry, r route) {
 		f.say("This affects %s", some(each(clients, clientName)))
 	}
 }
-
-// harmless makes a finding a notice that explains no other one: time alone is no problem.
-func (f *entry) harmless() { f.Severity, f.aside = notice, true }
 
 // atOnce is the time within which TCP and requests show the same event.
 const atOnce = time.Second

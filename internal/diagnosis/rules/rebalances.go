@@ -20,7 +20,7 @@ func changeText(c model.Change) string {
 	case model.Left:
 		text += " left"
 	case model.Rejoined:
-		text += " asked for it"
+		text += " asked for a rebalance"
 	default:
 		if pollsSlowly(m) {
 			return text + " did not join in time"

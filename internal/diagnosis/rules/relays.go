@@ -9,12 +9,17 @@ import (
 	"github.com/kscope/kscope/internal/sorting"
 )
 
-// relays are the groups whose programs write a record for each that they receive.
-var relays = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
+// apparentRelays are the groups and single consumers whose hosts write a record for each that they receive.
+var apparentRelays = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
 	if q.hasSeveralClusters() {
 		return nil
 	}
 	return q.report.book.Relays()
+}}
+
+// relays are those of them whose own programs do so.
+var relays = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
+	return where(apparentRelays.of(q), func(r *audit.Relay) bool { return !r.IsDoubtful })
 }}
 
 // byTopic returns the damage of a relay, together for each topic.
@@ -75,17 +80,28 @@ var partlySeen = &fact[map[string]bool]{func(q *inquiry) map[string]bool {
 	return all
 }}
 
-// relaysProof returns a sentence with the records that have gone through programs, or nothing if there are none.
-func (q *inquiry) relaysProof() []string {
-	all := each(where(relays.of(q), q.seesAllOutput), func(r *audit.Relay) string {
-		text := fmt.Sprintf("%s of %s by %s", count(r.Passed, "record"), quoted(r.Input.Name), groupName(r.Group))
-		if r.Filtered > 0 {
-			text += " (at least " + number(r.Filtered) + " more have no output: filtered, or dropped)"
+// relaysProof returns sentences with the records that have gone through programs, and with the programs that were not judged.
+func (q *inquiry) relaysProof() (sentences []string) {
+	var passed, untraced []string
+	for _, r := range apparentRelays.of(q) {
+		way := quoted(r.Input.Name) + " by " + readerName(r.Reader)
+		switch {
+		case r.IsDoubtful:
+			untraced = append(untraced, way+" (its host also writes that topic; give its consumer and producer one client id of their own)")
+		case !q.seesAllOutput(r):
+			untraced = append(untraced, way+" (the capture can lack a broker of its output)")
+		case r.Filtered > 0:
+			passed = append(passed, fmt.Sprintf("%s of %s (at least %s more have no output: filtered, or dropped)",
+				count(r.Passed, "record"), way, number(r.Filtered)))
+		default:
+			passed = append(passed, count(r.Passed, "record")+" of "+way)
 		}
-		return text
-	})
-	if len(all) == 0 {
-		return nil
 	}
-	return []string{"Passed on: " + some(all)}
+	if passed != nil {
+		sentences = append(sentences, "Passed on: "+some(passed))
+	}
+	if untraced != nil {
+		sentences = append(sentences, "Not checked for dropped records: "+some(untraced))
+	}
+	return sentences
 }

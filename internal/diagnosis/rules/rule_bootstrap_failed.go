@@ -25,6 +25,7 @@ var bootstrapFailed = &rule{
 	severity: failure,
 	cause:    "connection-refused",
 	needs:    traffic.Messages,
+	follows:  []*rule{deadPath},
 	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do, "+
 		"or a warning if their clients on that host have stopped working meanwhile. "+
 		"Or a client gets the versions of a controller, which has no Metadata, and sends it nothing else for %v.",

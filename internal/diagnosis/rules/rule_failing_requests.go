@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/prose"
@@ -86,11 +87,16 @@ func (q *inquiry) causeOf(x *model.Failure) string {
 func (f *entry) explainWrite(x *model.Failure) {
 	const keysInvalid = 8 // the version of Produce from which a missing key is INVALID_RECORD
 	switch {
-	case x.Error == "REQUEST_TIMED_OUT" && x.Timeout > 0 && x.Timeout < shortAckTimeout:
+	case x.Error == "REQUEST_TIMED_OUT" && x.Timeout.Known() && x.Timeout.V < shortAckTimeout:
 		f.Cause = "ack-timeout-short"
-		f.say("The requests allow the leader only %s to wait for its followers (TimeoutMs). It has stored the records nevertheless", duration(x.Timeout))
+		f.say("The requests allow the leader only %s to wait for its followers (TimeoutMs). It has stored the records nevertheless", duration(x.Timeout.V))
 	case x.Timestamp > 0:
-		f.say("The newest timestamp in the last of these batches is %s the time of the capture", skewText(time.UnixMilli(x.Timestamp).Sub(x.Last)))
+		skew := time.UnixMilli(x.Timestamp).Sub(x.Last)
+		f.say("The timestamps in the last of these batches are up to %s the time of the capture", skewText(skew))
+		if skew.Abs() < audit.Ahead {
+			f.Cause = "broker-clock"
+			f.say("So the broker at %s has another time than the producer, unless the topic allows nearly no difference", some(x.Brokers))
+		}
 	case x.Damaged > 0:
 		f.say("The checksum of %s is already wrong in the capture", batches(x.Damaged))
 	case x.Intact > 0 && x.Version >= keysInvalid:

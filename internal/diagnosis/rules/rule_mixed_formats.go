@@ -27,8 +27,9 @@ var mixedFormats = &rule{
 	needs:    traffic.Messages,
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
-		"It is a notice if the last %v values have another format than all before them, or are null, and a warning if as many delete a key again. "+
-		"It is also one if they are all equal, unlike those before them. So are %v invalid objects among as many values of JSON.",
+		"It is a notice if the last %v values have another format than all before them, or are null. "+
+		"It is a warning if the keys have got the former format, or if as many values delete a key again after as many that were not null. "+
+		"It is also a notice if they are all equal, unlike those before them. So are %v invalid objects among as many values of JSON.",
 		leastValues, usualShare, desertedTime, leastSwitched, leastBroken),
 	find: findMixedFormats,
 }
@@ -105,26 +106,40 @@ func brokenJSON(q *inquiry, t *model.Topic) {
 	}
 }
 
-// switched adds a topic whose values have all got another format.
+// switched adds a topic whose values have got another format.
 func switched(q *inquiry, t *model.Topic) {
 	if len(t.Formats) != 2 {
 		return
 	}
 	before, now := t.Formats[0], t.Formats[1]
-	if before.Count < leastValues || now.Count < leastSwitched || before.Last.Sub(now.First) > sameMoment {
+	if before.Count < leastValues || now.Count < leastSwitched {
 		return
 	}
-	f := q.add(&now.Evidence, now.Writer, "all values of topic %s are %s since %s", quoted(t.Name), formatText(now.Format), clock(now.First))
+	isComplete, deletedAgain := before.Last.Sub(now.First) <= sameMoment, int64(0)
+	if all := topicLogs.of(q)[t.Name]; len(all) > 0 && now.Kind == format.Empty {
+		deletedAgain = all[0].Topic.DeletedAgain
+	}
+	text := "all values of topic %s are %s since %s"
+	if !isComplete {
+		if deletedAgain < leastSwitched || now.Earlier < leastSwitched {
+			return // the topic has both formats by design
+		}
+		text = "many values of topic %s are %s since %s"
+	}
+	f := q.add(&now.Evidence, now.Writer, text, quoted(t.Name), formatText(now.Format), clock(now.First))
 	f.Severity, f.Cause, f.Subject.Topic = notice, "format-switched", t.Name
-	f.say("The sample has %s of them, after %s that were %s", number(now.Count), number(before.Count), formatText(before.Format))
-	if now.Kind != format.Empty {
-		return
-	}
-	f.Cause = "only-tombstones"
-	f.say("A null value is a tombstone: in a compacted topic, it deletes its key")
-	if all := topicLogs.of(q)[t.Name]; len(all) > 0 && all[0].Topic.DeletedAgain >= leastSwitched {
+	f.say("The sample has %s of them, after %s that were %s", number(now.Count), number(now.Earlier), formatText(before.Format))
+	switch keys := t.KeyForms[0]; {
+	case now.Kind == format.Empty:
+		f.Cause = "only-tombstones"
+		f.say("A null value is a tombstone: in a compacted topic, it deletes its key")
+	case before.Kind == format.JSON && keys.Text == model.JSONKeys && keys.At.Sub(now.First).Abs() < sameMoment:
 		f.Severity = warning
-		f.say("%s tombstones are for keys that had one already, so they seem to be updates without their values", number(all[0].Topic.DeletedAgain))
+		f.say("At the same time, the keys became JSON, so the producer seems to swap keys and values")
+	}
+	if deletedAgain >= leastSwitched {
+		f.Severity = warning
+		f.say("%s tombstones are for keys that had one already, so they seem to be updates without their values", number(deletedAgain))
 	}
 }
 

@@ -55,6 +55,10 @@ func findNoLeader(q *inquiry) {
 		if isOnlyReplica && (!q.hasAll(p.Replicas.V) || slices.ContainsFunc(downtimes.of(q), wasDown)) {
 			f.Cause = "only-replica-down"
 		}
+		if isOnlyReplica && p.Leaderless.To.IsZero() && q.isBackFor(p) {
+			f.Cause = "replica-lost"
+			f.say("That broker is back, but has not become the leader again, so it seems to have lost its copy")
+		}
 		isOfDisk := func(x *model.Failure) bool { return x.Topic == p.Topic }
 		if slices.ContainsFunc(storageErrors.of(q), isOfDisk) {
 			f.Cause = "log-directory-failed"
@@ -63,6 +67,16 @@ func findNoLeader(q *inquiry) {
 		f.refines = f.Cause != q.rule.cause && !isHidden
 		q.suggestDoctor(f)
 	}
+}
+
+// isBackFor reports whether the first replica of a partition is on a broker that had returned long before its last Metadata.
+func (q *inquiry) isBackFor(p *model.Partition) bool {
+	n := q.Node(p.Replicas.V[0])
+	if n == nil || !n.Present() || len(n.Absences) == 0 {
+		return false
+	}
+	back := n.Absences[len(n.Absences)-1].To
+	return back.After(p.Leaderless.From) && p.Leader.At.Sub(back) >= recovery
 }
 
 var storageErrors = &fact[[]*model.Failure]{func(q *inquiry) []*model.Failure {

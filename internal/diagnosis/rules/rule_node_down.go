@@ -31,48 +31,10 @@ var nodeDown = &rule{
 func findNodeDown(q *inquiry) {
 	missingBrokers(q)
 	for _, o := range downtimes.of(q) {
-		name, subject := o.name()
+		_, subject := o.name()
 		f := q.add(o.evidence(q.Now), nil, "%s", o.text(q.Now)).on(subject)
 		f.outage = o
-		switch led := q.ledThrough(o); {
-		case o.pause != nil:
-			f.Severity, f.Cause = warning, "broker-paused"
-			f.say("The broker kept its connections, but responded to nothing, and then to all requests that had waited")
-		case o.fenced:
-			f.Cause = "network-outage"
-			f.say("It still ran, but its packets to the controller got no acknowledgement")
-		case o.planned:
-			f.Severity, f.Cause = notice, plannedStop
-			f.say("The cluster did not have to wait for the node, as in a controlled shutdown")
-		case o.icmp.IsFilter() && o.absence == nil:
-			f.Text = fmt.Sprintf("A firewall rejects connections to %s from %s on", name, clock(o.refusals.First))
-			f.say("%s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
-			f.blame(o.icmp)
-		case o.icmp.Reason != "":
-			if o.absence == nil { // a router cannot tell a stopped machine from a lost route
-				f.Text, f.Cause = q.unreachableText(o), "network-outage"
-			}
-			f.say("The node stopped responding, and %s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
-		case o.isOnlySilent() && o.hangs():
-			f.Text, f.Cause = capital(name+" stopped responding at "+clock(o.From)), "broker-paused"
-			f.say("Its machine still accepted connections and acknowledged requests, so the process is frozen or hangs")
-			f.say("Later, %s to connect got no response, as when its queue of connections is full", count(o.refusals.Count, "attempt"))
-		case o.isOnlySilent():
-			f.Text, f.Cause = q.unreachableText(o), "machine-down"
-			f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
-				count(o.refusals.Count, "attempt"))
-		case o.serves:
-			f.Text, f.Cause = q.unreachableText(o), "address-refuses"
-			f.say("%s to connect failed, while the broker responded on other connections", count(o.refusals.Count, "attempt"))
-		case led != nil:
-			f.Text, f.Cause = q.unreachableText(o), "address-refuses"
-			f.say("%s to connect failed", count(o.refusals.Count, "attempt"))
-			f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one", led.Place)
-		case o.endpoint != nil:
-			f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
-		case !o.To.IsZero() && !q.wasMissed(o):
-			f.Severity = notice // nothing shows how it stopped
-		}
+		q.explainOutage(f, o)
 		if u := o.lapse; u != nil && !o.icmp.IsFilter() && q.wasCutOff(u.Client, model.Period{From: u.At, To: u.At.Add(atOnce)}) {
 			f.Cause = "machine-down"
 			f.say("Not even its TCP acknowledged packets, so its machine was off or cut off from the network")
@@ -83,6 +45,10 @@ func findNodeDown(q *inquiry) {
 		if o.isOnlyUnlisted() && !o.fenced && !q.Asked {
 			f.say("Only Metadata shows this. A broker that runs is also removed if the controller misses its heartbeats")
 		}
+		if q.mayBeRetired(o) {
+			f.needsHarm = true
+			f.say("It has no replica of the partitions in the traffic, so it can have been retired")
+		}
 		q.explainUnlisted(f, o)
 		if f.Cause == q.rule.cause && !o.To.IsZero() {
 			f.Remedy = "The broker is back. Find out from its log, and from that of its machine or container, why it stopped: it can happen again."
@@ -90,6 +56,70 @@ func findNodeDown(q *inquiry) {
 		f.see("report", "--timeline")
 	}
 }
+
+// explainOutage adds how a node was absent, and chooses the cause.
+func (q *inquiry) explainOutage(f *entry, o *outage) {
+	name, _ := o.name()
+	switch led := q.ledThrough(o); {
+	case o.pause != nil:
+		f.Severity, f.Cause = warning, "broker-paused"
+		f.say("The broker kept its connections, but responded to nothing, and then to all requests that had waited")
+	case o.fenced:
+		f.Cause = "network-outage"
+		f.say("It still ran, but its packets to the controller got no acknowledgement")
+	case o.planned:
+		f.Severity, f.Cause = notice, plannedStop
+		f.say("The cluster did not have to wait for the node, as in a controlled shutdown")
+	case o.icmp.IsFilter() && o.absence == nil:
+		f.Text = fmt.Sprintf("A firewall rejects connections to %s from %s on", name, clock(o.refusals.First))
+		f.say("%s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
+		f.blame(o.icmp)
+	case o.icmp.Reason != "":
+		if o.absence == nil { // a router cannot tell a stopped machine from a lost route
+			f.Text, f.Cause = q.unreachableText(o), "network-outage"
+		}
+		f.say("The node stopped responding, and %s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
+	case o.isOnlySilent() && o.hangs():
+		f.Text, f.Cause = capital(name+" stopped responding at "+clock(o.From)), "broker-paused"
+		f.say("Its machine still accepted connections and acknowledged requests, so the process is frozen or hangs")
+		f.say("Later, %s to connect got no response, as when its queue of connections is full", count(o.refusals.Count, "attempt"))
+	case o.isOnlySilent():
+		f.Text, f.Cause = q.unreachableText(o), "machine-down"
+		f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
+			count(o.refusals.Count, "attempt"))
+	case o.serves:
+		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
+		f.say("%s to connect failed, while the broker responded on other connections", count(o.refusals.Count, "attempt"))
+	case led != nil:
+		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
+		f.say("%s to connect failed", count(o.refusals.Count, "attempt"))
+		f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one", led.Place)
+	case o.endpoint != nil:
+		f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
+	case !o.To.IsZero() && !q.wasMissed(o):
+		f.Severity = notice // nothing shows how it stopped
+	}
+}
+
+// mayBeRetired reports whether a broker has left the cluster for good, and no partition in the traffic needs it.
+func (q *inquiry) mayBeRetired(o *outage) bool {
+	if !o.isOnlyUnlisted() || !o.To.IsZero() {
+		return false
+	}
+	replicas := replicasOn.of(q)
+	return len(replicas) > 0 && replicas[o.node.ID] == 0
+}
+
+// replicasOn has the number of replicas on each broker, of the partitions in the traffic.
+var replicasOn = &fact[map[int32]int]{func(q *inquiry) map[int32]int {
+	all := map[int32]int{}
+	for _, p := range q.partitions(func(*model.Partition) bool { return true }) {
+		for _, id := range p.Replicas.V {
+			all[id]++
+		}
+	}
+	return all
+}}
 
 // unreachableText returns an outage as a sentence that does not call the node down.
 func (q *inquiry) unreachableText(o *outage) string {
@@ -184,13 +214,7 @@ func missingBrokers(q *inquiry) {
 	if !q.Asked {
 		return // in a capture, under-replicated and no-leader say so
 	}
-	replicas := map[int32]int{}
-	for _, p := range q.partitions(func(*model.Partition) bool { return true }) {
-		for _, id := range p.Replicas.V {
-			replicas[id]++
-		}
-	}
-	for id, n := range replicas {
+	for id, n := range replicasOn.of(q) {
 		if id < 0 || cmp.Or(q.Node(id), &model.Node{}).Listed.Known() {
 			continue // it is a placeholder, or has been a broker
 		}

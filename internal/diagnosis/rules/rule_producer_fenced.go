@@ -40,6 +40,9 @@ func findProducerFenced(q *inquiry) {
 				f.say("Another producer with the same client id and the same transactional id started %s", moment(r.By.Seen))
 			default:
 				f.say("%s, at %s, started with the same transactional id %s", capital(clientName(r.By.Client)), r.By.Client.Host, moment(r.By.Seen))
+				if by := r.By.Client; by.Batches == 0 && by.ID != r.Client.ID && q.Now.Sub(r.By.At) >= lasting {
+					f.say("The traffic has no records from it, so it can be a tool that ends transactions, such as kafka-transactions.sh")
+				}
 			}
 		}
 	}

@@ -37,7 +37,7 @@ func findRecordsDropped(q *inquiry) {
 		}
 		all := slices.Concat(byTopic(r.Dropped)...)
 		f := q.ofRelay(r, all, "%s dropped %s of %s: they are committed, but missing in %s",
-			groupName(r.Group), count(total(all, damaged.records), "record"), quoted(r.Input.Name), quoted(r.Output.Name))
+			readerName(r.Reader), count(total(all, damaged.records), "record"), quoted(r.Input.Name), quoted(r.Output.Name))
 		f.say("It passed on %s, but not these", count(r.Passed, "other record"))
 		switch r.Drop {
 		case audit.Onward:

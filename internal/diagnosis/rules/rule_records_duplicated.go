@@ -23,7 +23,8 @@ var recordsDuplicated = &rule{
 }
 
 func findRecordsDuplicated(q *inquiry) {
-	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Duplicated }) {
+	rivals := where(relays.of(q), func(r *audit.Relay) bool { return len(r.Repeated) > 0 && r.Former != r.Reader })
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.DuplicatedOutside(rivals) }) {
 		if len(q.topicNamed(all[0].place().Topic).Jobs) > 0 {
 			continue // workers of Connect can write the same status twice, and only the last one counts
 		}

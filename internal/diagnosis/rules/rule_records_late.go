@@ -51,7 +51,6 @@ func findRecordsLate(q *inquiry) {
 		g := all[0].reading.Group
 		f := q.late(all, "%s of %s reached %s up to %s late", count(total(all, damaged.records), "record"), damagedPlaces(all),
 			readerOf(all[0].reading), duration(latest(all).Longest))
-		f.silence = latest(all).Longest
 		if slices.ContainsFunc(all, q.isStillLate) {
 			f.Severity, f.Cause = warning, "lag-growing"
 		}
@@ -107,7 +106,7 @@ func (q *inquiry) isStillLate(d damaged) bool {
 // late adds a finding about late records.
 func (q *inquiry) late(all []damaged, format string, args ...any) *entry {
 	f := q.damage(all, format, args...)
-	f.Records = 0 // they have arrived
+	f.Records, f.silence = 0, latest(all).Longest // they have arrived
 	f.say("These are the batches that took %s or more from their timestamps. The first one is from %s; before it, some took less than %s",
 		duration(audit.LateAfter), clock(f.First), duration(audit.Prompt))
 	return f

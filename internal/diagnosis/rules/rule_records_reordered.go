@@ -40,7 +40,7 @@ func findRecordsReordered(q *inquiry) {
 			if n < leastCrossed || explained[topic] {
 				continue
 			}
-			f := q.ofRelay(r, all, "%s wrote %s to %s out of order", groupName(r.Group), count(n, "record"), quoted(topic))
+			f := q.ofRelay(r, all, "%s wrote %s to %s out of order", readerName(r.Reader), count(n, "record"), quoted(topic))
 			f.Cause, f.apart, explained[topic] = "parallel-processing", true, true
 			f.say("Each follows the output for a later record of %s with the same key, and none was a retry", quoted(r.Input.Name))
 		}

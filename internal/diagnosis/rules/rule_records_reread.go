@@ -60,7 +60,7 @@ func readWithCopy(q *inquiry, relay *audit.Relay) {
 		f := q.add(seenAt(r.Began.Seen, r.Received), r.Client, "%s reads %s and its copy %s: up to %s twice (duplicates)",
 			readerOf(r), quoted(from), quoted(to), count(n, "record")).in(r.Group)
 		f.Subject.Topic, f.Cause, f.apart = to, "reads-copy", true
-		f.say("%s writes the values of the first topic to the second one", capital(groupName(relay.Group)))
+		f.say("%s writes the values of the first topic to the second one", capital(readerName(relay.Reader)))
 		if n < manyReread || !strings.Contains(to, from) {
 			f.Severity = notice // a pattern does not match both by mistake
 		}

@@ -28,9 +28,9 @@ var recordsRewritten = &rule{
 	follows:  slices.Concat([]*rule{recordsLoop, recordsReread, groupRenamed}, writeFaults(), readFaults()),
 	doc: doc("At least %v records of a topic have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
 		"originals, and %v of all different records are newer than the first of them. It is a notice unless the only producer does that "+
-		"%v times, because a program that starts again can count from the beginning. It is a warning in any order "+
+		"%v times with the same headers, because a program that starts again can count from the beginning. It is a warning in any order "+
 		"if another client has written the originals. Neither applies to a host that reads several topics. "+
-		"It is also a warning if a group writes that many outputs for records that had one already; see records-dropped. "+
+		"It is also a warning if a group or a single consumer writes that many outputs for records that had one already; see records-dropped. "+
 		"After %v different records, any copies are a notice, and a warning during a fault of their producer, or if as many "+
 		"copies of one record replace all others. So are copies of %v values that contain their own time, on %v occasions. Tombstones do not count.",
 		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds, leastDistinct, rewrittenRounds, mostAttempts),
@@ -81,15 +81,15 @@ func findRecordsRewritten(q *inquiry) {
 
 // processedTwice adds the outputs of a relay for records that had one already.
 func (q *inquiry) processedTwice(r *audit.Relay, all []damaged) *entry {
-	f := q.ofRelay(r, all, "%s wrote %s to %s again (duplicates)", groupName(r.Group), count(total(all, damaged.records), "record"),
+	f := q.ofRelay(r, all, "%s wrote %s to %s again (duplicates)", readerName(r.Reader), count(total(all, damaged.records), "record"),
 		quoted(all[0].place().Topic))
 	f.Cause = "processed-twice"
-	if r.Former == r.Group {
+	if r.Former == r.Reader {
 		f.say("It received their input from %s again, and wrote another output for it", quoted(r.Input.Name))
 	} else {
 		f.Cause = "two-groups"
 		f.say("%s has read the same records of %s, and has written outputs that differ at most in numbers and ids",
-			capital(groupName(r.Former)), quoted(r.Input.Name))
+			capital(readerName(r.Former)), quoted(r.Input.Name))
 	}
 	if f.Records < leastRewritten {
 		f.Severity = notice
@@ -117,7 +117,11 @@ func (q *inquiry) replayed(all []damaged, l *audit.Log) *entry {
 	f := q.writtenAgain(all)
 	f.say("They repeat the keys and values of earlier records in the same order, between new ones")
 	f.say("The application has sent them again, or a library that renews the timestamps of retries; consumers get all copies")
-	if l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
+	isRelabeled := 2*l.Rewritten.Relabeled > l.Rewritten.Records
+	if isRelabeled {
+		f.say("Their headers differ, so they can also be different records, such as equal responses to several requests")
+	}
+	if isRelabeled || l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
 		f.Severity, f.tentative = notice, true
 	}
 	return f

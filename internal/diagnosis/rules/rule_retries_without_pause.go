@@ -26,8 +26,8 @@ var retriesWithoutPause = &rule{
 	cause:    "retry-storm",
 	needs:    traffic.Messages,
 	follows:  append([]*rule{failingRequests, staleLeader, unknownTopic}, upstream()...),
-	doc: doc("A client repeats a request within %v of a retriable error, %v times. It is a notice below %v times.",
-		leastBackoff, someRetries, manyRetries),
+	doc: doc("A client repeats a request within %v of a retriable error, %v times. It is a notice below %v times, "+
+		"or if that has ended within %v and without harm.", leastBackoff, someRetries, manyRetries, unresolved),
 	count: &counter{
 		text:  "{who} retried failed requests {times} without a pause",
 		why:   "The retries followed within " + duration(leastBackoff) + " of {what}",
@@ -60,7 +60,8 @@ func watchRetriesWithoutPause(r *Report, t *tally) watcher {
 	}}
 }
 
-func fewRetries(_ *inquiry, f *entry, c *evidence) {
+func fewRetries(q *inquiry, f *entry, c *evidence) {
+	f.needsHarm = c.Span() < unresolved && q.Now.Sub(c.Last) > atOnce // as while a leader moves
 	if c.Count < manyRetries {
 		f.Severity = notice
 	}

@@ -34,7 +34,7 @@ var slowBroker = &rule{
 	follows:  append([]*rule{nodeDown, brokerPauses, slowFollower}, networkFaults()...),
 	doc: doc("Without the network and waits by design, %v responses of one kind in %v take %v on average, or %v and %v times as long as "+
 		"those of other brokers or at other times; or single ones take as long as pauses. It is a notice unless they limit a client, "+
-		"take %v, or take %v and are slower than others. Requests to the controller count from %v, also without a response.",
+		"take %v, or take %v, are slower than others and come with harm. Requests to the controller count from %v, also without a response.",
 		slowResponses, slowSpell, slowMean, timing.Slow, slowerFactor, longDelay, 2*slowMean, timing.LeastChange),
 	find: findSlowBroker,
 }
@@ -47,6 +47,8 @@ type slowness struct {
 	delays  []*timing.Delay
 	lost    time.Duration
 	harmful bool
+	// isOnlySlower reports that only a comparison makes it harmful.
+	isOnlySlower bool
 }
 
 // findSlowBroker adds one finding, because a slow broker delays the writes of all that it follows.
@@ -84,6 +86,7 @@ func findSlowBroker(q *inquiry) {
 	}
 	f.outage.replicated = s.isReplicated()
 	f.see("stats", "--by=broker,api", "--network")
+	f.needsHarm = !slices.ContainsFunc(all, func(o slowness) bool { return o.harmful && !o.isOnlySlower })
 	if !s.harmful {
 		f.Severity, f.outage.only = notice, []*model.Client{nil} // it explains slow partitions, but no problems of clients
 	}
@@ -127,11 +130,11 @@ func (q *inquiry) slowSpells(b *timing.Broker) (all []slowness) {
 		if s.Mean() < slowMean && !isSlower {
 			continue // that is its normal speed
 		}
-		harmful := s.Mean() >= longDelay || s.Mean() >= 2*slowMean && isSlower
-		harmful = harmful || s.Mean() >= slowMean && q.isLimited(pathsTo.of(q)[b.Addr])
+		harmful := s.Mean() >= longDelay || s.Mean() >= slowMean && q.isLimited(pathsTo.of(q)[b.Addr])
 		isBusy := boundShare.reached(int64(s.Total), int64(s.Span())) // so that requests queue, however short each one is
 		harmful = harmful || isBusy && q.wroteLate(pathsTo.of(q)[b.Addr], &s.Evidence)
-		all = append(all, slowness{broker: b, class: class, spell: s, lost: s.Total, harmful: harmful})
+		isOnlySlower := !harmful && isSlower && s.Mean() >= 2*slowMean
+		all = append(all, slowness{broker: b, class: class, spell: s, lost: s.Total, harmful: harmful || isOnlySlower, isOnlySlower: isOnlySlower})
 	}
 	return all
 }
@@ -267,10 +270,14 @@ func (q *inquiry) followersOf(b *timing.Broker) []*timing.Follower {
 
 func (q *inquiry) addDelays(s slowness) *entry {
 	f := q.onBroker(s.broker, delayEvidence(s.delays), "%s", q.slownessText(s))
+	f.outage.longest = longestDelay(s.delays)
 	began := each(s.delays, func(d *timing.Delay) string { return clock(d.From) })
 	f.say("Requests waited for the broker %s, at %s", times(len(s.delays)), some(began))
-	switch {
-	case !slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Silent }):
+	switch isSilent := slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Silent }); {
+	case !isSilent && delayedAPIs(s.delays) == "ApiVersions":
+		f.Cause = "listener-full"
+		f.say("Only the first requests of new connections waited, while the broker responded on others, as at a limit such as max.connections")
+	case !isSilent:
 		f.say("The broker responded to other requests meanwhile, so these waited for a disk, a lock or a follower")
 	case s.isReplicated():
 		f.say("These requests also wait for replication, so the broker itself or one of its followers has paused")

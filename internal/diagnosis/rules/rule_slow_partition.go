@@ -25,8 +25,8 @@ var slowPartition = &rule{
 	cause:    "slow-partition",
 	needs:    traffic.Messages,
 	follows:  timeFaults(slowFollower, nodeDown),
-	doc: doc("At least %v requests for a single partition, and %v of them since the first, take %v times as long as the median, and more than %v.",
-		leastSlowRequests, slowShare, row.SlowFactor, row.LeastSlow),
+	doc: doc("At least %v requests for a single partition, and %v of them since the first, take %v times as long as the median, and more than %v. "+
+		"Below %v, it is a notice without harm.", leastSlowRequests, slowShare, row.SlowFactor, row.LeastSlow, longDelay),
 	count: &counter{
 		text:  "{who} take over " + number(row.SlowFactor) + " times as long as usual",
 		why:   "That is true of {n} of the {all} requests since the first slow one, on the broker at {what}",
@@ -77,7 +77,10 @@ func watchSlowPartition(_ *Report, t *tally) watcher {
 	}}
 }
 
-func slowestRequest(_ *inquiry, f *entry, c *evidence) { f.say("The slowest took %s", duration(c.max)) }
+func slowestRequest(_ *inquiry, f *entry, c *evidence) {
+	f.say("The slowest took %s", duration(c.max))
+	f.needsHarm = c.max < longDelay
+}
 
 // usual are the latencies of an API.
 type usual struct {

@@ -14,7 +14,7 @@ var staleLeader = &rule{
 	severity: warning,
 	cause:    "stale-metadata",
 	needs:    traffic.Bodies,
-	follows:  []*rule{sharedAddress, nodeDown},
+	follows:  []*rule{sharedAddress, noLeader, nodeDown},
 	errors:   []string{"NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH"},
 	doc: doc("A client gets NOT_LEADER_OR_FOLLOWER %v times for %v, or for %v without a success or other work afterwards. "+
 		"One refusal for each move of a leader does not count.",

@@ -77,6 +77,7 @@ func findStalled(q *inquiry) {
 				capital(clientName(r.Client)), clock(r.Fetched()))
 		} else if r == nil || !q.explainCommits(f, r) {
 			f.sayOwner(u.Owner)
+			q.sayUnfetched(f, u, r)
 		} else if 2*(u.Delivered.V-offset) > lagOf(u) {
 			f.say("It has received %s beyond that offset, which the group reads again after a restart", count(u.Delivered.V-offset, "record"))
 		}
@@ -96,6 +97,16 @@ func isNoBlip(cause *entry) bool { return cause.rule != unanswered || cause.Coun
 // hasGone reports whether the consumer of a reading, which may be nil, has closed its connection and long been silent.
 func (q *inquiry) hasGone(r *audit.Reading) bool {
 	return r != nil && !r.IsConnected() && q.Now.Sub(r.Client.Work.Last) >= stallTime
+}
+
+// sayUnfetched adds that the member of a cursor no longer asks for its partition. The reading may be nil.
+func (q *inquiry) sayUnfetched(f *entry, u *model.Cursor, r *audit.Reading) {
+	if r == nil || u.Owner == nil || !r.IsAttached() {
+		return // it can fetch from a broker that the traffic lacks
+	}
+	if since := (model.Period{From: r.Fetched(), To: u.Owner.Heard.At}); since.To.Sub(since.From) >= stallTime && r.IsComplete(since) {
+		f.say("It still sends heartbeats, but the last Fetch for that partition was at %s, so it is blocked or has paused it", clock(since.From))
+	}
 }
 
 // sayOwner adds the member that has a stalled partition, which may be nil.

@@ -22,7 +22,7 @@ var unreachableAddress = &rule{
 	cause:    "advertised-listener",
 	needs:    traffic.Messages,
 	asked:    aboutNodes,
-	follows:  []*rule{localAddress},
+	follows:  []*rule{localAddress, deadPath},
 	doc:      doc("At least %v connections fail to an address that a broker has advertised, and that never responds.", leastRefusals),
 	find:     findUnreachableAddress,
 }
@@ -48,7 +48,8 @@ func findUnreachableAddress(q *inquiry) {
 		}
 		if f.Cause == q.rule.cause && e.Silent && q.reachesNeighbour(e) {
 			f.Cause = "network-outage"
-			f.say("A broker at a nearby address responds, so a firewall seems to drop the packets, unless the machine is off or advertised.listeners is wrong")
+			f.say("A broker at a nearby address responds, so a firewall or a route seems to be at fault, " +
+				"unless the machine is off or advertised.listeners is wrong")
 		}
 		f.outage = &outage{Period: model.Period{From: e.Refusals.First, To: e.Refusals.Last}, endpoint: e, only: clients}
 		q.suggestDoctor(f)

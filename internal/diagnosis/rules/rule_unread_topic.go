@@ -75,7 +75,7 @@ func diverted(q *inquiry, flow *audit.Flow, r *audit.Relay) {
 		count(r.Only[flow.Topic], "record"), quoted(r.Input.Name), quoted(r.Output.Name), clientName(flow.Client), quoted(flow.Topic.Name))
 	f.Cause, f.Subject.Topic = "output-diverted", r.Output.Name
 	f.in(r.Group).say("%s passed the earlier ones on to %s. Since %s, this client has written nothing there",
-		capital(groupName(r.Group)), quoted(r.Output.Name), clock(flow.First))
+		capital(readerName(r.Reader)), quoted(r.Output.Name), clock(flow.First))
 	if !seesAllHosts.of(q) {
 		f.say("A consumer elsewhere may read the records, but those of %s wait for them", quoted(r.Output.Name))
 	}
