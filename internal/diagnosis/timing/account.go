@@ -78,7 +78,9 @@ type conn struct {
 	fetched  time.Time // end of the last Fetch; zero if it failed
 	behind   bool      // that has left records in the log
 	received int64     // bytes since the last exchange
-	cut      Sum       // a response that the client has given up
+	arrived  time.Time // the end of the last interval with some
+	trickles int       // the number of such intervals
+	cut      Sum       // a response that the client has given up, or that is still arriving
 	stalls   [2]*Stall
 
 	follower    *Follower     // nil for other clients
@@ -141,7 +143,7 @@ func (a *Account) Add(e *traffic.Event, client *model.Client) {
 		c.path.MostOpen = max(c.path.MostOpen, c.path.open)
 	}
 	c.flow.hears(x)
-	c.last, c.skipped, c.received = x.end.At, x.lacking(), 0
+	c.last, c.skipped, c.received, c.trickles = x.end.At, x.lacking(), 0, 0
 }
 
 // throttleTime is how long after a throttle the delays of a connection can be its effect.
@@ -183,6 +185,9 @@ func (a *Account) answered(x *exchange) {
 	}
 }
 
+// leastTrickles is the number of intervals with parts of a response that show that it is slow, and was not only held back.
+const leastTrickles = 5
+
 // unanswered adds a request without a response.
 func (x *exchange) unanswered() {
 	c, info := x.conn, x.Exchange.Conn
@@ -192,8 +197,10 @@ func (x *exchange) unanswered() {
 	if x.Outcome == string(wire.Unanswered) {
 		c.flow.WithoutAcks = true
 	}
-	if info.InResponse && info.ClosedBy == capture.Client && c.received > 0 {
-		c.cut = one(info.Closed.Sub(x.end.At))
+	isArriving := info.ClosedBy == "" && c.trickles >= leastTrickles && info.Holes == 0
+	isGivenUp := info.ClosedBy == capture.Client && c.received > 0
+	if info.InResponse && (isArriving || isGivenUp) {
+		c.cut = one(cmp.Or(info.Closed, c.arrived).Sub(x.end.At))
 		c.cut.Bytes, c.cut.Busy = c.received, c.cut.Total
 	}
 	c.fetched = time.Time{}
@@ -210,8 +217,10 @@ func (a *Account) Ended(info *capture.Conn) {
 	}
 	isTrickle := c.cut.Total >= capture.Outage && c.cut.Bytes >= leastTransfer
 	if isTrickle && c.stalls[FromBroker] == nil {
-		c.path.Ways[FromBroker].Transfers.add(c.cut, 1, model.Seen{At: info.Closed})
-		c.path.own().Cut++
+		c.path.Ways[FromBroker].Transfers.add(c.cut, 1, model.Seen{At: cmp.Or(info.Closed, c.arrived)})
+		if info.ClosedBy != "" {
+			c.path.own().Cut++
+		}
 	}
 	a.conns.Delete(info.Number)
 }

@@ -177,7 +177,9 @@ func (a *Account) Observed(v *capture.Interval) {
 	c := a.conn(v.Conn)
 	p, at := c.path, model.Seen{At: v.To}
 	p.Timed = v.Timed
-	c.received += v.Sent[FromBroker].Delivered
+	if n := v.Sent[FromBroker].Delivered; n > 0 {
+		c.received, c.arrived, c.trickles = c.received+n, v.To, c.trickles+1
+	}
 	for i := range v.Sent {
 		s, w := &v.Sent[i], &p.Ways[i]
 		a.Segments += int64(s.Segments)
