@@ -118,6 +118,8 @@ type SplitKey struct {
 	Key        []byte
 	Clients    [2]*Client
 	Partitions [2]int32
+	// Quoter is the client that writes the key as a string of JSON, if the other one does not. Otherwise it is nil.
+	Quoter *Client
 }
 
 type keyID struct {
@@ -132,6 +134,7 @@ type keyPlace struct {
 	client    *Client
 	partition int32
 	of        int
+	isQuoted  bool
 	last      keyWrite // in that partition
 }
 
@@ -280,31 +283,48 @@ func (t *Topic) count(v Format, s Seen, again bool) {
 // key adds the key of a produced record.
 func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64) {
 	t, key := p.topic, r.Key
-	hash := t.countKey(key, p.Index)
+	hash, isQuoted := t.countKey(key, p.Index), len(key) > 2 && key[0] == '"' && key[len(key)-1] == '"'
+	if isQuoted { // it stands for the same entity as the plain key
+		hash = hashOfKey(key[1 : len(key)-1])
+	}
 	if c.keys.Len() >= maxKeys {
 		c.keys.Shrink()
 	}
 	first, added := c.keys.At(keyID{t, hash}, maxKeyText)
+	place := func() {
+		first.topic, first.client, first.partition, first.of, first.isQuoted = t, x.client, p.Index, t.Partitions.V, isQuoted
+	}
 	switch {
-	case added:
-		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
+	case added, first.client == x.client && first.isQuoted != isQuoted: // KeyForms has that change
+		place()
 	case first.partition == p.Index:
 	case first.of != t.Partitions.V, c.isAdded(x, p, offset, first):
 		if first.of > 0 || c.isAdded(x, p, offset, first) {
 			own(c, &t.Scatter).Moved.Add(x.Seen, 1)
 		}
-		first.topic, first.client, first.partition, first.of = t, x.client, p.Index, t.Partitions.V
+		place()
 	case first.client == x.client:
 		own(c, &t.Scatter).Scattered.Add(x.Seen, 1)
 		c.spreads(t, x.client)
 	default:
 		own(c, &t.Scatter).SplitCount.Add(x.Seen, 1)
-		c.split(t, SplitKey{key, [2]*Client{first.client, x.client}, [2]int32{first.partition, p.Index}})
+		c.split(t, SplitKey{key, [2]*Client{first.client, x.client}, [2]int32{first.partition, p.Index}, first.quoter(x.client, isQuoted)})
 	}
 	isNew := offset >= 0 && x.Event.At.Sub(time.UnixMilli(r.Timestamp)).Abs() < newRecord
 	if isNew && first.partition == p.Index && first.client == x.client {
 		c.order(x, first, keyWrite{offset, r.Timestamp, x.Conn})
 	}
+}
+
+// quoter returns SplitKey.Quoter for a second client that writes a key.
+func (k *keyPlace) quoter(second *Client, isQuoted bool) *Client {
+	switch {
+	case k.isQuoted == isQuoted:
+		return nil
+	case isQuoted:
+		return second
+	}
+	return k.client
 }
 
 // isAdded reports whether the partition of a record is newer than that of its key, although the traffic lacks their former number: it has
@@ -357,12 +377,16 @@ func (c *Cluster) split(t *Topic, s SplitKey) {
 	t.Split = append(t.Split, s)
 }
 
+func hashOfKey(key []byte) uint64 {
+	h := fnv.New64a()
+	h.Write(key)
+	return h.Sum64()
+}
+
 // countKey finds frequent keys with the algorithm of Misra and Gries. It returns the hash of the key.
 func (t *Topic) countKey(key []byte, partition int32) uint64 {
 	const most = 16
-	h := fnv.New64a()
-	h.Write(key)
-	hash := h.Sum64()
+	hash := hashOfKey(key)
 	t.Keyed++
 	for i := range t.Keys {
 		if t.Keys[i].hash == hash {

@@ -23,7 +23,7 @@ var partitionerMismatch = &rule{
 	needs:    traffic.Messages,
 	timeless: true,
 	doc: doc("Two clients write %v or more of the same keys to different partitions. Their hash functions are named if the "+
-		"partitions fit one.", splitKeys),
+		"partitions fit one. A key in quotes counts as the same one.", splitKeys),
 	find: findPartitionerMismatch,
 }
 
@@ -42,8 +42,31 @@ func findPartitionerMismatch(q *inquiry) {
 		f.say("Records with one key can therefore be read out of order, and are not compacted together")
 		f.Excerpt = fmt.Sprintf("The key %s is in partitions %d and %d.", quote(string(s.Key)), s.Partitions[0], s.Partitions[1])
 		f.see("records", fmt.Sprintf("topic == %q", t.Name))
-		advisePartitioners(q, f, t, s.Clients)
+		switch c, index := pinning(t, s.Clients); {
+		case s.Quoter != nil:
+			f.Cause = "key-serializers-differ"
+			f.say("%s writes them in quotes, as a serializer for JSON does, and the other one does not", capital(clientName(s.Quoter)))
+		case c != nil:
+			f.Cause, f.client = unevenPartitions.cause, c
+			f.say("%s writes all of them to partition %d, so it uses no hash", capital(clientName(c)), index)
+		default:
+			advisePartitioners(q, f, t, s.Clients)
+		}
 	}
+}
+
+// pinning returns that of two clients which has written many split keys to one partition, with its index, or nil.
+func pinning(t *model.Topic, clients [2]*model.Client) (*model.Client, int32) {
+	for i, c := range clients {
+		all := where(t.Split, func(s model.SplitKey) bool { return s.Clients == clients })
+		indexes := func(side int) int {
+			return len(groupBy(all, func(s model.SplitKey) int32 { return s.Partitions[side] }))
+		}
+		if len(all) >= keysForCount && indexes(i) == 1 && indexes(1-i) > 1 {
+			return c, all[0].Partitions[i]
+		}
+	}
+	return nil, 0
 }
 
 // advisePartitioners names the hash functions of two clients, and sets the remedy for those that differ from Java's.
