@@ -180,13 +180,17 @@ const (
 func (q *inquiry) relate(head *entry) {
 	isLoad := head.rule == slowLink || head.rule == slowBroker // which a change of any topic can add to
 	isMinor := head.Severity == notice && !head.rule.remainder
-	if isMinor || head.outage != nil && !isLoad {
+	isOutage := head.outage != nil && !isLoad
+	if isMinor || isOutage && !head.outage.isOnlyUnlisted() {
 		return // there is nothing to explain, or a node was down
 	}
 	all, incident := changes.of(q), append([]*entry{head}, head.effects...)
 	from := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(-settingBefore)) })
 	to := sort.Search(len(all), func(i int) bool { return all[i].At.After(head.First.Add(changeAfter)) })
 	related := where(all[max(from, to-nearChanges):to], func(c change) bool {
+		if isOutage { // the changes of topics and clients are its effects
+			return c.isOfCluster() && head.First.Sub(c.At) < changeBefore
+		}
 		if head.First.Sub(c.At) >= changeBefore {
 			return c.lasts && c.concerns(head)
 		}
@@ -214,9 +218,11 @@ func (q *inquiry) lastChanges() []string {
 	return []string{"Changed: " + strings.Join(last, "; ")}
 }
 
+func (c change) isOfCluster() bool { return c.topic == "" && c.group == "" && c.client == nil }
+
 // concerns reports whether a change is about the subject of a finding.
 func (c change) concerns(f *entry) bool {
-	if c.topic == "" && c.group == "" && c.client == nil {
+	if c.isOfCluster() {
 		return true
 	}
 	if c.client != nil && c.client == f.client {

@@ -30,6 +30,8 @@
 // get to their work. Such a finding is left out if another one has the same harm, and is otherwise an
 // effect of any fault of its client or group. So harm is reported even if no rule knows its cause.
 //
+// A rule can leave it to the accounts whether a fault that costs only time is a warning; see weighHarm.
+//
 // Healthy clients get errors whenever a topic is created, a leader moves or a member joins. A
 // retriable error is therefore only a finding if it lasts, or if the client does not recover.
 package rules

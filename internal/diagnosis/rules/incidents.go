@@ -138,6 +138,9 @@ func (c *causes) sibling(f *entry) *entry {
 	if f.Cause == brokerPauses.cause && f.outage != nil { // whichever rule has found the pause
 		keys[0], apart = kinship{cause: f.Cause, endpoint: f.outage.endpoint}, nearby
 	}
+	if f.Cause == flapping {
+		apart = flapsWithin
+	}
 	if id := f.Subject.Transaction; id != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, transaction: id})
 	}

@@ -15,6 +15,13 @@ import (
 // plannedStop is the cause of an outage that nothing is wrong with.
 const plannedStop = "broker-restart"
 
+// flapping is the cause of leastFlaps outages of a node within flapsWithin of one of them.
+const (
+	flapping    = "broker-flaps"
+	leastFlaps  = 3
+	flapsWithin = 10 * time.Minute
+)
+
 var nodeDown = &rule{
 	name:     "node-down",
 	title:    "A node is down",
@@ -24,7 +31,8 @@ var nodeDown = &rule{
 	asked:    aboutNodes,
 	follows:  []*rule{deadPath},
 	doc: doc("A broker or controller that had responded refuses connections, or Metadata no longer names it, for %v if it returns. "+
-		"It is a warning if the node only pauses, and a notice if it handed over its partitions first or nothing waited for it.", leastAbsence),
+		"It is a warning if the node only pauses, and a notice if it handed over its partitions first or nothing waited for it, "+
+		"as when it has no replica. It is at least a warning if it happens %v times in %v.", leastAbsence, leastFlaps, flapsWithin),
 	find: findNodeDown,
 }
 
@@ -50,7 +58,10 @@ func findNodeDown(q *inquiry) {
 			f.say("It has no replica of the partitions in the traffic, so it can have been retired")
 		}
 		q.explainUnlisted(f, o)
-		if f.Cause == q.rule.cause && !o.To.IsZero() {
+		if again := q.outagesAround(o); f.Cause == q.rule.cause && len(again) >= leastFlaps {
+			f.Severity, f.Cause = max(f.Severity, warning), flapping
+			f.say("It went missing %s, at %s", times(len(again)), some(each(again, func(o *outage) string { return clock(o.From) })))
+		} else if f.Cause == q.rule.cause && !o.To.IsZero() {
 			f.Remedy = "The broker is back. Find out from its log, and from that of its machine or container, why it stopped: it can happen again."
 		}
 		f.see("report", "--timeline")
@@ -99,6 +110,14 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 	case !o.To.IsZero() && !q.wasMissed(o):
 		f.Severity = notice // nothing shows how it stopped
 	}
+}
+
+// outagesAround returns the unplanned outages of the node of one, which began near it.
+func (q *inquiry) outagesAround(o *outage) []*outage {
+	return where(downtimes.of(q), func(other *outage) bool {
+		isSame := o.node != nil && other.node == o.node
+		return isSame && !other.planned && other.From.Sub(o.From).Abs() <= flapsWithin
+	})
 }
 
 // mayBeRetired reports whether a broker has left the cluster for good, and no partition in the traffic needs it.

@@ -74,7 +74,7 @@ func findUnreadPartitions(q *inquiry) {
 				f.Cause = "single-partition"
 			}
 			if q.seesAllReaders(u.readings[0], all) {
-				f.say("It fetches other partitions of the topic. The capture has the traffic of several hosts, and nobody fetches these")
+				f.say("It fetches other partitions of the topic. The capture has the traffic of several hosts, and none of them fetches these")
 				continue
 			}
 			f.Severity = notice
