@@ -31,11 +31,19 @@ func findAssignorMismatch(q *inquiry) {
 			if list := offers[x.Client]; len(list) > 0 {
 				f.say("The client offers %s", prose.List(list))
 			}
-			if g.Assignor.V != "" {
+			if isOtherKind(g) {
+				f.Text, f.Cause = capital(clientName(x.Client)+" cannot join "+groupName(g)+": it is a group of another kind"), "other-kind-of-group"
+				f.say("The members %s have used that id with the protocol %s", names, g.Protocol)
+			} else if g.Assignor.V != "" {
 				f.say("The group of %s uses %s", cmp.Or(names, "the other members"), g.Assignor.V)
 			}
 		}
 	}
+}
+
+// isOtherKind reports whether a group has a protocol that no classic member can join.
+func isOtherKind(g *model.Group) bool {
+	return g.Protocol == model.ShareProtocol || g.Protocol == model.StreamsProtocol
 }
 
 func failedGroup(x *model.Failure) string { return x.Group }

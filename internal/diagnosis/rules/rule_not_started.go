@@ -42,6 +42,7 @@ func findNotStarted(q *inquiry) {
 		case c.LongestWait.Span() >= longRebalanceTime: // that is the reason
 		case c.Open == 0 && c.Connections.Count > 0:
 			q.endedEarly(c, g)
+			q.neverFetches(c, g)
 		default:
 			q.hasNothing(c, g)
 			q.neverFetches(c, g)
@@ -117,9 +118,9 @@ func (q *inquiry) hasNothing(c *model.Client, g *model.Group) {
 	f.say("It has sent heartbeats for %s since it got its empty assignment", duration(idle(m)))
 }
 
-// neverFetches adds a member that has partitions at a broker in the traffic, but has not asked for any record.
+// neverFetches adds a member that has or had partitions at a broker in the traffic, but has not asked for any record.
 func (q *inquiry) neverFetches(c *model.Client, g *model.Group) {
-	for _, m := range g.Members() {
+	for _, m := range members(g) {
 		waited := m.Heard.At.Sub(m.Assigned.At)
 		if m.Client != c || waited < idleWarningTime || !slices.ContainsFunc(m.Assigned.V, q.seesLeader) {
 			continue

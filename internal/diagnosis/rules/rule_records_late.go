@@ -25,7 +25,7 @@ var recordsLate = &rule{
 	follows:   []*rule{memberDied, slowFollower, hotKey, fetchHeld, producerLingers},
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
-		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed.",
+		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed or waits for partitions.",
 		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime),
 	find: findRecordsLate,
 }
@@ -54,13 +54,8 @@ func findRecordsLate(q *inquiry) {
 		if slices.ContainsFunc(all, q.isStillLate) {
 			f.Severity, f.Cause = warning, "lag-growing"
 		}
-		diedThen := func(m *model.Member) bool { return died(m) && m.Left.At.After(f.First) && !m.Heard.At.After(f.Last) }
-		if g != nil && f.silence >= longRebalanceTime && slices.ContainsFunc(g.Former, diedThen) {
-			f.Severity = warning
-		}
-		isDuring := func(x *model.Rebalance) bool { return !x.At.Before(f.First) && !x.At.After(f.Last) }
-		if g != nil && slices.ContainsFunc(g.Rebalances, isDuring) {
-			f.say("The group rebalanced in that time")
+		if g != nil {
+			f.blameMembers(g)
 		}
 		if held := slices.Max(each(all, damaged.held)); 2*held >= latest(all).Longest {
 			f.Cause = "long-transactions"
@@ -68,6 +63,28 @@ func findRecordsLate(q *inquiry) {
 		} else if n := total(all, func(d damaged) int64 { return d.late().Upstream }); boundShare.reached(n, total(all, damaged.records)) {
 			f.blameUpstream(all)
 		}
+	}
+}
+
+// blameMembers adds the changes in a group during a delay of its records. The delay is no pause by design if a member
+// has crashed, or if a new one has waited for its partitions all that time.
+func (f *entry) blameMembers(g *model.Group) {
+	isLong := f.silence >= longRebalanceTime
+	diedThen := func(m *model.Member) bool { return died(m) && m.Left.At.After(f.First) && !m.Heard.At.After(f.Last) }
+	if isLong && slices.ContainsFunc(g.Former, diedThen) {
+		f.Severity = warning
+	}
+	if !slices.ContainsFunc(g.Rebalances, func(x *model.Rebalance) bool { return !x.At.Before(f.First.Add(-atOnce)) && !x.At.After(f.Last) }) {
+		return
+	}
+	f.say("The group rebalanced in that time")
+	hasWaited := func(m *model.Member) bool {
+		isThen := m.Idle.To.After(f.First) && !m.Idle.To.After(f.Last)
+		return isThen && m.Idle.To.Sub(model.Later(m.Idle.From, f.First)) >= longRebalanceTime
+	}
+	if all := where(members(g), hasWaited); isLong && all != nil && f.Severity == notice {
+		f.Severity, f.Cause = warning, "slow-handover"
+		f.say("Consumer %s was ready, but had no partition until %s", memberName(all[0]), clock(all[0].Idle.To))
 	}
 }
 
