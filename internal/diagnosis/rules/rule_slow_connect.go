@@ -25,7 +25,7 @@ var slowConnect = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{deadPath, slowLink, packetLoss, nodeDown},
 	doc: doc("%v connections are only accepted after their SYN was sent again, or never, although the broker responds on others. "+
-		"An ICMP error shows who rejects them. It is a notice if none took %v.", slowOpenings, harmfulOpening),
+		"One is enough after %v. An ICMP error shows who rejects them. It is a notice if none took %v.", slowOpenings, lasting, harmfulOpening),
 	find: findSlowConnect,
 }
 
@@ -38,7 +38,7 @@ func findSlowConnect(q *inquiry) {
 		if q.addUnopened(r) {
 			continue
 		}
-		if all.N < slowOpenings {
+		if all.N < slowOpenings && all.Max < lasting {
 			continue // any network loses a packet
 		}
 		v := merged(r, func(p *timing.Path) *model.Evidence { return &p.Openings.Evidence })

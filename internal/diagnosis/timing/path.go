@@ -200,6 +200,7 @@ func (a *Account) Observed(v *capture.Interval) {
 	}
 	if v.Opening > 0 {
 		p.own().Openings.Sum.sample(v.Opening)
+		p.Openings.Evidence.Add(model.Seen{At: v.Conn.First}, 0)
 		p.Openings.Evidence.Add(at, 1)
 	}
 }
