@@ -170,10 +170,15 @@ func (a *Assembler) failedBefore(f *flow, client side) bool {
 
 // relay counts the first exchanges of a connection that another connection had at the same time, with
 // the same bytes. A proxy on the machine, such as the sidecar of a service mesh, causes that. Both
-// connections are real, so they are only counted.
+// connections are real, so they are only counted, and the exchanges of the client are marked.
 type relay struct {
 	exchanges, same uint8
 	local           bool // the addresses show a proxy
+	// credit rises with each exchange that is the same, also a later one, and falls faster with the others. The
+	// addresses do not show a transparent proxy, and clients that start together soon have different exchanges.
+	credit int8
+	// wanted is the number of further exchanges that are kept, because another connection has repeated one.
+	wanted int8
 }
 
 // relayed is an exchange that another connection may repeat.
@@ -181,39 +186,51 @@ type relayed struct {
 	sums           uint64
 	client, broker netip.AddrPort
 	start, end     time.Time
+	of             *relay
 }
 
 const (
-	maxRelayed = 4   // exchanges of a connection that are compared
+	maxRelayed = 4   // exchanges of a connection that are compared without credit
+	maxCredit  = 8
 	relayedLen = 256 // bytes of each message that are compared
 	relayTime  = 100 * time.Millisecond
 )
 
 func (r relay) forwarded() bool {
-	return r.same == r.exchanges && (r.same == maxRelayed || r.local && r.same > 1)
+	return r.same == r.exchanges && (r.same == maxRelayed || r.local && r.same > 1) || r.credit == maxCredit
 }
 
-// compare compares an exchange with the first ones of other connections.
-func (c *conn) compare(x *exchange.Exchange) {
+func (r relay) isCompared() bool { return r.exchanges < maxRelayed || r.credit > 0 || r.wanted > 0 }
+
+// compare compares an exchange with the last ones of other connections, and reports whether a proxy has forwarded it.
+func (c *conn) compare(x *exchange.Exchange) bool {
 	if x.Request.Frame == nil || x.Response.Frame == nil {
-		return
+		return false
 	}
 	sum := func(b []byte) uint64 { return uint64(crc32.ChecksumIEEE(b[:min(len(b), relayedLen)])) }
 	key := sum(x.Request.Frame)<<32 | sum(x.Response.Frame)
 	client, broker := c.flow.ends[c.client].addr, c.flow.ends[c.client.other()].addr
 	slot := &c.assembler.relayed[key*mix>>56] // the other exchange has just ended, so few are kept
 	o := *slot
-	*slot = relayed{key, client, broker, x.Request.First, x.Response.Last}
-	c.relay.exchanges++
-	if o.sums != key || !x.Request.First.Before(o.start) || x.Response.Last.Sub(o.end).Abs() > relayTime {
-		return
+	*slot = relayed{key, client, broker, x.Request.First, x.Response.Last, &c.relay}
+	r, isFirst := &c.relay, c.relay.exchanges < maxRelayed
+	if isFirst {
+		r.exchanges++
+	}
+	r.wanted = max(r.wanted-1, 0)
+	isSame := o.sums == key && x.Request.First.Before(o.start) && x.Response.Last.Sub(o.end).Abs() <= relayTime
+	if !isSame || o.broker == broker && o.client.Addr() == client.Addr() {
+		r.credit = max(r.credit-2, 0)
+		return false
 	}
 	// The connections of clients that start together can begin with the same exchanges, too.
 	chained := broker.Addr() == o.client.Addr() && client.Addr() != o.client.Addr()
-	c.relay.local = chained || o.broker.Addr().IsLoopback() != broker.Addr().IsLoopback() || o.client.Addr().IsLoopback() != client.Addr().IsLoopback()
-	if c.relay.local || o.broker != broker {
-		c.relay.same++
+	r.local = chained || o.broker.Addr().IsLoopback() != broker.Addr().IsLoopback() || o.client.Addr().IsLoopback() != client.Addr().IsLoopback()
+	if isFirst && (r.local || o.broker != broker) {
+		r.same++
 	}
+	r.credit, o.of.wanted = min(r.credit+1, maxCredit), maxCredit
+	return r.credit > 1
 }
 
 // memo is a map that keeps its last memoSize entries at least, and twice as many at most.

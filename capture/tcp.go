@@ -14,6 +14,8 @@ type Transit struct {
 	Known bool
 	// Unacknowledged reports that the broker's TCP has not acknowledged all of a request without a response.
 	Unacknowledged bool
+	// Forwarded reports that a proxy has passed the exchange on, and that the capture has just had that copy.
+	Forwarded bool
 	// Retransmissions are those on the connection since its last exchange.
 	Retransmissions int32
 	// RoundTrip is the shortest one of the connection so far. ToClient is its part between the place

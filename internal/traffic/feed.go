@@ -206,6 +206,9 @@ func (f *Feed) decode(x *capture.Exchange, weight int64, k *exchange.Skimmer) {
 	defer f.recoverExchange(e)
 	e.Number = x.Number // for the error of a panic
 	e.Exchange, e.Weight, e.hasParts, e.parts = x, weight, false, e.parts[:0]
+	if f.options.Filter != nil || f.options.Conn != 0 {
+		x.Transit.Forwarded = false // the sinks can lack the other copy
+	}
 	if f.needs&Bodies == 0 {
 		f.rows.ReadHeads(&e.Row, x)
 	} else {

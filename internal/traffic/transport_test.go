@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/source/packet"
+	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -44,6 +45,36 @@ func TestTransportOnDemand(t *testing.T) {
 			}
 			if got != c.want {
 				t.Errorf("%s, need %d, %d processors: %d exchanges have the round trip", c.filter, c.need, processors, got)
+			}
+		}
+	}
+}
+
+// TestForwarded checks that the exchanges before a proxy are only marked if the sinks also get those behind it.
+func TestForwarded(t *testing.T) {
+	played := state.Play(t, codec, `client outer host=10.0.0.5 id=app
+client inner host=10.0.0.6 id=app
+repeat 10
+  outer metadata later
+  inner metadata
+  outer respond
+end`)
+	for text, want := range map[string]int{"": 9, `host == "10.0.0.5"`: 0} {
+		for processors := 1; processors <= 2; processors++ {
+			o, got := traffic.Options{Codec: codec, Processors: processors}, 0
+			if text != "" {
+				o.Filter, _ = row.NewFilter(codec, text)
+			}
+			sink := traffic.Func{Need: traffic.Everything, Do: func(e *traffic.Event) {
+				if e.Exchange.Transit.Forwarded && e.Host == "10.0.0.5" {
+					got++
+				}
+			}}
+			if _, err := traffic.Run(t.Context(), packet.Stream{Name: "trace.pcap", Source: synth.Source(played)}, o, sink); err != nil {
+				t.Fatal(err)
+			}
+			if got != want {
+				t.Errorf("filter %q, %d processors: %d exchanges are marked, want %d", text, processors, got, want)
 			}
 		}
 	}

@@ -18,6 +18,9 @@ type Book struct {
 	Totals
 	// Partial reports that exchanges are left out on purpose, so that nothing follows from absence.
 	Partial bool
+	// HasProxy reports that the traffic has exchanges on both sides of a proxy. Their records count once, for the proxy, so
+	// they are holes in the traffic of its clients.
+	HasProxy bool
 	// ClientsEnded is a time at which all clients are known to have ended, or zero.
 	ClientsEnded time.Time
 	// RelaysSampled reports that Relays is about parts of the traffic.
@@ -102,7 +105,10 @@ func (b *Book) Add(e *traffic.Event, client *model.Client) {
 	b.Partial = b.Partial || e.Weight != 1
 	b.findHoles(x)
 	x.conn.first, x.conn.last = cmp.Or(x.conn.first, x.end.At), x.end.At
-	if e.Sent > 0 && e.Undecoded == "" {
+	if e.Exchange.Transit.Forwarded {
+		b.HasProxy = true
+		b.hole(client, model.Period{From: x.At, To: x.end.At})
+	} else if e.Sent > 0 && e.Undecoded == "" {
 		b.read(x)
 	}
 	b.settle()

@@ -64,6 +64,9 @@ func shiftChanges(q *inquiry) (all []change) {
 		case model.Administered:
 			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
 			c.lasts = s.Topic != "" && strings.HasSuffix(s.From, "AlterConfigs")
+			if strings.HasPrefix(s.Topic, "__") {
+				c.topic = "" // all groups or transactions depend on it
+			}
 			if s.From == "AlterConfigs" {
 				c.text += " (that request resets all settings that it does not name)"
 			}

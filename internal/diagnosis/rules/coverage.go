@@ -130,6 +130,8 @@ func (r *Report) unaudited() (all []string) {
 	const absences = "skipped and unstored records"
 	if n := r.book.Incomplete(); r.book.Partial {
 		all = append(all, absences+" (a filter or sampling leaves out exchanges)")
+	} else if r.book.HasProxy {
+		all = append(all, absences+" of "+count(n, "client")+" near holes in the capture or before a proxy (records count once, for the proxy)")
 	} else if n > 0 {
 		all = append(all, absences+" of "+count(n, "client")+" near holes in the capture")
 	}

@@ -37,6 +37,9 @@ func findRecordsAborted(q *inquiry) {
 		f := q.damage(all, "%s lost in %s: aborted by %s", recordsWere(total(all, damaged.records)), damagedPlaces(all), clientName(all[0].Client))
 		f.say("It sent WriteTxnMarkers while their transaction was in use. The producer then committed it without an error")
 		f.Cause = "forced-abort"
+		if d := all[0]; d.Offsets[0].From > 0 && !d.log.HasSeen(audit.Range{To: d.Offsets[0].From}) {
+			f.say("These are the first records of that partition in the traffic, so earlier ones of the transaction can be lost too")
+		}
 	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Failed }) {
 		f := q.damage(all, "%s aborted in %s", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -208,8 +209,7 @@ func isMisspelling(a, b string) bool {
 
 // areNumbered reports whether two names differ only by their numbers, and so are meant for different topics.
 func areNumbered(a, b string) bool {
-	const digits = "0123456789"
-	return strings.Trim(a, digits) == strings.Trim(b, digits)
+	return slices.Equal(strings.FieldsFunc(a, unicode.IsDigit), strings.FieldsFunc(b, unicode.IsDigit))
 }
 
 // typoLength is the most by which a typo changes the length of a name.
