@@ -168,6 +168,7 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 			l.corrupt(b.Range, x)
 		} else if !h.Control && b.Len() > 0 {
 			l.show(&b, &h, data, x)
+			l.writtenIn(h.LeaderEpoch, x)
 		}
 		if s != nil && next > s.position {
 			s.reading.receive(s, &h, data, x)

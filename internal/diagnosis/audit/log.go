@@ -319,14 +319,12 @@ func (l *Log) HasRestarted() bool { return !l.restart.at.IsZero() && !l.Topic.Re
 
 // truncate removes the end of the log as lost.
 func (l *Log) truncate(offset int64, s model.Seen) {
-	if t := l.Topic; offset == 0 && (l.isOfNewTopic() || l.restartsAtTwoBrokers(s.At)) {
-		t.generation++
-		t.Replaced, t.sameUntil, t.hasRestarted = s, l.lastKnown(), true
-		l.renew()
+	if offset == 0 && (l.isOfNewTopic() || l.restartsAtTwoBrokers(s.At)) {
+		l.beginTopic(s, l.lastKnown())
 		return
 	}
 	if offset == 0 {
-		l.own().restart = restart{s.At, l.Lost, l.unread(s)}
+		l.own().restart = restart{s.At, l.lastKnown(), l.Lost, l.unread(s)}
 	}
 	l.own().Lost = l.withLoss(Range{offset, beyond}, s)
 	l.Duplicated.remove(Ranges{{offset, beyond}}.without(l.delivered)) // nobody gets these copies

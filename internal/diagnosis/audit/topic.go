@@ -95,6 +95,23 @@ func (l *Log) renew() {
 	l.cut(0, l.Topic.Replaced, Replaced)
 }
 
+// beginTopic begins the generation of a topic that only its logs show.
+func (l *Log) beginTopic(s model.Seen, sameUntil time.Time) {
+	t := l.Topic
+	t.generation++
+	t.Replaced, t.sameUntil, t.hasRestarted = s, sameUntil, true
+	l.renew()
+}
+
+// writtenIn adds the leader epoch of a batch that a consumer has got. If its log has begun again at the same broker, the
+// first epoch shows a new topic, as in isOfNewTopic.
+func (l *Log) writtenIn(epoch int32, x *exchange) {
+	hasRestarted := l.HasRestarted() && l.sites == nil && !x.end.At.Before(l.restart.at)
+	if epoch == 0 && hasRestarted {
+		l.beginTopic(model.Seen{At: l.restart.at, Exchange: x.Number}, l.restart.sameUntil)
+	}
+}
+
 // isOfNewTopic reports whether a log that begins at offset 0 again belongs to a topic whose former id the traffic lacks.
 // A leader that has lost its records would have a later epoch than the first one.
 func (l *Log) isOfNewTopic() bool {
@@ -133,9 +150,9 @@ func (l *Log) lastKnown() time.Time {
 
 // restart is the state of a log before its offsets began at 0 again.
 type restart struct {
-	at     time.Time
-	lost   Loss
-	unread Damage
+	at, sameUntil time.Time // see Topic
+	lost          Loss
+	unread        Damage
 }
 
 // unread returns the records that a group has not received, although it reads the log.
