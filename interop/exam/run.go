@@ -104,6 +104,9 @@ func (r *run) perform() []pcap.Packet {
 	if r.causes != "" && r.Truth()[r.causes].Most == 0 {
 		r.check(fmt.Errorf("the fault had no effect: no record is %s; the last error of a client is %q", r.causes, r.Journal.LastError))
 	}
+	if n := r.Truth()[lost].Most; r.area == healthy && n > 0 { // kafkajs can report success for records that a former leader has refused
+		r.check(fmt.Errorf("the run is not healthy: %d acknowledged records are not in the log", n))
+	}
 	return r.view(packets)
 }
 
