@@ -174,7 +174,7 @@ func (a *Assembler) failedBefore(f *flow, client side) bool {
 type relay struct {
 	exchanges, same uint8
 	local           bool // the addresses show a proxy
-	// credit rises with each exchange that is the same, also a later one, and falls faster with the others. The
+	// credit rises with each exchange that is the same, also a later one, and falls faster with the others, until it is full. The
 	// addresses do not show a transparent proxy, and clients that start together soon have different exchanges.
 	credit int8
 	// wanted is the number of further exchanges that are kept, because another connection has repeated one.
@@ -190,7 +190,7 @@ type relayed struct {
 }
 
 const (
-	maxRelayed = 4   // exchanges of a connection that are compared without credit
+	maxRelayed = 4 // exchanges of a connection that are compared without credit
 	maxCredit  = 8
 	relayedLen = 256 // bytes of each message that are compared
 	relayTime  = 100 * time.Millisecond
@@ -206,6 +206,9 @@ func (r relay) isCompared() bool { return r.exchanges < maxRelayed || r.credit >
 func (c *conn) compare(x *exchange.Exchange) bool {
 	if x.Request.Frame == nil || x.Response.Frame == nil {
 		return false
+	}
+	if c.relay.credit == maxCredit {
+		return true // the capture can lack the copy, or have it later
 	}
 	sum := func(b []byte) uint64 { return uint64(crc32.ChecksumIEEE(b[:min(len(b), relayedLen)])) }
 	key := sum(x.Request.Frame)<<32 | sum(x.Response.Frame)
@@ -229,7 +232,7 @@ func (c *conn) compare(x *exchange.Exchange) bool {
 	if isFirst && (r.local || o.broker != broker) {
 		r.same++
 	}
-	r.credit, o.of.wanted = min(r.credit+1, maxCredit), maxCredit
+	r.credit, o.of.wanted = r.credit+1, maxCredit
 	return r.credit > 1
 }
 
