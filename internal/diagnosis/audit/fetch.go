@@ -93,6 +93,7 @@ func (b *Book) fetch(x *exchange) {
 			l.serve(r.End, x)
 			l.visible.observe(r.End, x)
 			l.deliver(s, r, x)
+			l.checkEpoch(r.Records, x)
 		case s != nil && r.Error == offsetOutOfRange:
 			s.reading.outOfRange = true
 		case s != nil:
@@ -168,7 +169,6 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 			l.corrupt(b.Range, x)
 		} else if !h.Control && b.Len() > 0 {
 			l.show(&b, &h, data, x)
-			l.writtenIn(h.LeaderEpoch, x)
 		}
 		if s != nil && next > s.position {
 			s.reading.receive(s, &h, data, x)

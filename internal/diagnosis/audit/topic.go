@@ -2,9 +2,11 @@ package audit
 
 import (
 	"cmp"
+	"encoding/binary"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/record"
 )
 
 // Topic is what the logs of a topic have in common.
@@ -103,11 +105,15 @@ func (l *Log) beginTopic(s model.Seen, sameUntil time.Time) {
 	l.renew()
 }
 
-// writtenIn adds the leader epoch of a batch that a consumer has got. If its log has begun again at the same broker, the
-// first epoch shows a new topic, as in isOfNewTopic.
-func (l *Log) writtenIn(epoch int32, x *exchange) {
-	hasRestarted := l.HasRestarted() && l.sites == nil && !x.end.At.Before(l.restart.at)
-	if epoch == 0 && hasRestarted {
+// checkEpoch reads the leader epoch of the batch that some delivered bytes begin with. If its log has begun again at the
+// same broker, the first epoch shows a new topic, as in isOfNewTopic.
+func (l *Log) checkEpoch(data []byte, x *exchange) {
+	if !l.HasRestarted() || l.sites != nil || x.end.At.Before(l.restart.at) {
+		return
+	}
+	// A truncated capture can end inside of the header.
+	const current = 2
+	if len(data) > record.MagicAt && data[record.MagicAt] == current && binary.BigEndian.Uint32(data[record.EpochAt:]) == 0 {
 		l.beginTopic(model.Seen{At: l.restart.at, Exchange: x.Number}, l.restart.sameUntil)
 	}
 }
