@@ -56,7 +56,7 @@ func findNoLeader(q *inquiry) {
 			f.Cause = "only-replica-down"
 		}
 		if isOnlyReplica && p.Leaderless.To.IsZero() && q.isBackFor(p) {
-			f.Cause = "replica-lost"
+			f.Cause = "storage-lost"
 			f.say("That broker is back, but has not become the leader again, so it seems to have lost its copy")
 		}
 		isOfDisk := func(x *model.Failure) bool { return x.Topic == p.Topic }

@@ -44,7 +44,7 @@ func findPartitionerMismatch(q *inquiry) {
 		f.see("records", fmt.Sprintf("topic == %q", t.Name))
 		switch c, index := pinning(t, s.Clients); {
 		case s.Quoter != nil:
-			f.Cause = "key-serializers-differ"
+			f.Cause = "key-serializer-changed"
 			f.say("%s writes them in quotes, as a serializer for JSON does, and the other one does not", capital(clientName(s.Quoter)))
 		case c != nil:
 			f.Cause, f.client = unevenPartitions.cause, c
