@@ -29,7 +29,8 @@ var mixedFormats = &rule{
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
 		"It is a notice if the last %v values have another format than all before them, or are null. "+
 		"It is a warning if the keys have got the former format, or if as many values delete a key again after as many that were not null. "+
-		"It is also a notice if they are all equal, unlike those before them. So are %v invalid objects among as many values of JSON.",
+		"Values that have all become equal are a notice, and a warning with a new format. "+
+		"It is also a warning if %v objects are invalid among as many values of JSON.",
 		leastValues, usualShare, desertedTime, leastSwitched, leastBroken),
 	find: findMixedFormats,
 }
