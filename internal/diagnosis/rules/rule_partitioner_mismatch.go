@@ -57,11 +57,11 @@ func findPartitionerMismatch(q *inquiry) {
 
 // pinning returns that of two clients which has written many split keys to one partition, with its index, or nil.
 func pinning(t *model.Topic, clients [2]*model.Client) (*model.Client, int32) {
+	all := where(t.Split, func(s model.SplitKey) bool { return s.Clients == clients })
+	indexes := func(side int) int {
+		return len(groupBy(all, func(s model.SplitKey) int32 { return s.Partitions[side] }))
+	}
 	for i, c := range clients {
-		all := where(t.Split, func(s model.SplitKey) bool { return s.Clients == clients })
-		indexes := func(side int) int {
-			return len(groupBy(all, func(s model.SplitKey) int32 { return s.Partitions[side] }))
-		}
 		if len(all) >= keysForCount && indexes(i) == 1 && indexes(1-i) > 1 {
 			return c, all[0].Partitions[i]
 		}
