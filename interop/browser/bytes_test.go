@@ -125,6 +125,21 @@ func TestWalking(t *testing.T) {
 	wantMarked(t, p, "pin", "00", "tagged_fields")
 }
 
+// TestRestingPointer checks that the field with the focus stays highlighted if the page moves under the pointer.
+func TestRestingPointer(t *testing.T) {
+	p := page(t, quorum)
+	p.Hover("h1")
+	p.Wait("document.querySelector('h1:hover')")
+	p.Focus("#request .k-grid [tabindex='0']")
+	p.Eval(`new Promise(done => {
+		addEventListener('mouseover', () => done());
+		document.querySelector('h1').style.display = 'none';
+	})`, nil)
+	wantMarked(t, p, "lit", "00 00 00 38", "size")
+	p.Hover(byteAt(4))
+	p.WaitText(".k-tree .lit", "request_api_key")
+}
+
 func TestWalkingTheTree(t *testing.T) {
 	p := page(t, quorum)
 	p.Focus("#response .k-tree [tabindex='0']")

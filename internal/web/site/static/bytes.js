@@ -268,6 +268,7 @@
   const onFocus = (t, at) => {
     const shown = pinned && t && t.section === pinned.section && t.space === pinned.space &&
       t.off < pinned.end && t.end > pinned.off;
+    if (t) resting = true;
     if (t && !shown) point(t, at);
   };
 
