@@ -31,7 +31,7 @@ import (
 //	name    "Fetch", "FetchRequest", "Fetch v17", the path of a field in its
 //	        schema, "NOT_COORDINATOR", "KIP-853", "Kafka 4.0"
 //	detail  distinguishes rows with the same name: keys, codes, versions, and former
-//	        and other names
+//	        and other names; or a number, as for about
 //	where   folder or file of a page, optionally with # and a fragment: the address
 //	        is root + folder + "/index.html" + fragment, or root + file + fragment
 //	about   a sentence, or the number of the row (from 0) with the same sentence
@@ -78,26 +78,33 @@ func readOtherNames() (map[string]string, error) {
 	})
 }
 
-// appendIndex appends the script with the given rows. A repeated sentence is
+// appendIndex appends the script with the given rows. A repeated detail or sentence is
 // replaced by the number of its first row, because many fields have the same.
 func appendIndex(dst []byte, rows []row) []byte {
 	dst = append(dst, "kscope.index = [\n"...)
-	first := map[string]int{}
+	details, sentences := firstRows{}, firstRows{}
 	var b bytes.Buffer
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)
 	for i, r := range rows {
-		var about any = r.about
-		if n, ok := first[r.about]; ok && r.about != "" {
-			about = n
-		} else {
-			first[r.about] = i
-		}
+		detail, about := details.cell(r.detail, i), sentences.cell(r.about, i)
 		b.Reset()
-		_ = encoder.Encode([]any{r.kind, r.name, r.detail, r.where, about}) // strings and numbers can be encoded
+		_ = encoder.Encode([]any{r.kind, r.name, detail, r.where, about}) // strings and numbers can be encoded
 		dst = append(append(dst, bytes.TrimSpace(b.Bytes())...), ",\n"...)
 	}
 	return append(dst, "];\n"...)
+}
+
+// firstRows has the first row with each text of a column.
+type firstRows map[string]int
+
+// cell returns the text of a row, or the number of an earlier row with it.
+func (first firstRows) cell(text string, row int) any {
+	if n, ok := first[text]; ok && text != "" {
+		return n
+	}
+	first[text] = row
+	return text
 }
 
 // apiRows returns a row for each current and former name of an API.

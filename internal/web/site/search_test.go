@@ -88,12 +88,14 @@ func TestSearchIndex(t *testing.T) {
 	}
 	seen := map[row]bool{}
 	for i, cells := range all {
-		about, ok := cells[4].(string)
-		if n, is := cells[4].(float64); is {
-			about, ok = all[int(n)][4].(string)
-		}
-		if !ok || about != rows[i].about {
-			t.Errorf("row %d: %v has the text %q", i, cells, about)
+		for column, want := range map[int]string{2: rows[i].detail, 4: rows[i].about} {
+			text := cells[column]
+			if n, is := text.(float64); is {
+				text = all[int(n)][column]
+			}
+			if text != want {
+				t.Errorf("row %d: %v has the text %q", i, cells, text)
+			}
 		}
 		key := rows[i]
 		key.about = ""

@@ -15,7 +15,8 @@
   // prepare adds the text that queries are compared with. Names in camel case are
   // split into words. Fields are known by the last part of their path. Numbers may be negative, as error codes are.
   const wordsOf = text => ' ' + (text.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|(?<!\w)-\d+|\d+/g) || []).join(' ').toLowerCase() + ' ';
-  const prepare = rows => rows.map(([kind, name, detail, where, about], at) => {
+  const prepare = rows => rows.map(([kind, name, cell, where, about], at) => {
+    const detail = typeof cell === 'number' ? rows[cell][2] : cell;
     const text = typeof about === 'number' ? rows[about][4] : about;
     return {
       kind, name, detail, where, about: text, at,
