@@ -53,6 +53,8 @@ type Jumps struct {
 	Reset   Reset
 	// StartedAtEnd is the offset at which it began, if that was the end and it had no offset.
 	StartedAtEnd Value[int64]
+	// Bypassed is the last time that a new process went on where the former one had ended, beyond the committed offset.
+	Bypassed time.Time
 }
 
 // Repeat is an offset that a consumer went back to.

@@ -161,7 +161,20 @@ func (c *Cluster) moves(x *exchange, u *Cursor, offset int64) {
 	if r := &u.Reset; r.Count > 0 && !r.To.Known() && offset != r.From {
 		r.To = Value[int64]{offset, x.Seen}
 	}
+	if u.bypasses(offset, x) {
+		own(c, &u.Jumps).Bypassed = x.Seen.At
+	}
 	u.Client, u.Position, u.resumes = x.client, Value[int64]{offset, x.Seen}, false
+}
+
+// bypasses reports whether a new member begins at an offset that only a store of its own can have kept.
+func (u *Cursor) bypasses(offset int64, x *exchange) bool {
+	if u.Owner == nil || !u.Owner.Joined.At.After(u.Position.At) {
+		return false
+	}
+	isNewProcess := x.Event.Exchange.Conn.First.After(u.Position.At)
+	wasReached := u.Committed.V < offset && offset <= u.Delivered.V
+	return isNewProcess && wasReached && offset != u.Partition.listed
 }
 
 // abandons reports whether a consumer begins at one end of the log, because its committed offset is

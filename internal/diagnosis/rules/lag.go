@@ -29,8 +29,10 @@ func hasOffset(u *model.Cursor) bool {
 	return ok
 }
 
-// hasOnlyPosition reports whether the group of a cursor reads, but has never committed.
-func hasOnlyPosition(u *model.Cursor) bool { return u.Committed.V < 0 && u.Position.Known() }
+// hasOnlyPosition reports whether the group of a cursor reads, but has never committed, or now stores its offsets elsewhere.
+func hasOnlyPosition(u *model.Cursor) bool {
+	return u.Position.Known() && (u.Committed.V < 0 || u.Bypassed.After(u.Moved))
+}
 
 // progress returns the committed offset of a group, or its position if it has never committed, and
 // since when it is known to be there.
