@@ -19,6 +19,7 @@ const (
 	AtAnEnd                   // the last ones that a consumer got before it ended or lost their partition
 	Aborted                   // those whose outputs were in aborted transactions
 	Lately                    // some here and there, but none at first
+	ByContent                 // several runs of records that a word tells from all others
 	drops
 )
 
@@ -79,6 +80,8 @@ func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 	case sizes[Aborted] == len(missing):
 		t.Drop = Aborted
 	case t.filtersKeys(missing):
+	case isSolid && recur(gaps) && t.differ(missing):
+		t.Drop = ByContent
 	case isSolid:
 		t.Drop = Drop(slices.Index(sizes[:], slices.Max(sizes[:])))
 	case t.beganToFilter(len(missing)):
@@ -167,6 +170,33 @@ func (t *tally) filtersKeys(missing []*traced) bool {
 	blocksFew := repeats == 0 && len(blocked) <= fewKeys
 	passesFirst := repeats == len(missing) && int64(len(passing)) >= t.Passed
 	return blocksFew || passesFirst
+}
+
+// recur reports whether a partition has several gaps.
+func recur(gaps []*gap) bool {
+	readings := map[*Reading]bool{}
+	for _, g := range gaps {
+		readings[g.records[0].reading()] = true
+	}
+	return len(readings) < len(gaps)
+}
+
+// differ reports whether a word is in all records without an output and in none with one, or the other way round.
+func (t *tally) differ(missing []*traced) bool {
+	passed := slices.DeleteFunc(slices.Clone(t.records), func(in *traced) bool { return in.outputs == nil })
+	return ownWords(missing, passed)|ownWords(passed, missing) != 0
+}
+
+// ownWords returns the words that all of some records have, and none of the others.
+func ownWords(all, others []*traced) uint64 {
+	words := ^uint64(0)
+	for _, in := range all {
+		words &= in.words
+	}
+	for _, in := range others {
+		words &^= in.words
+	}
+	return words
 }
 
 // beganToFilter reports whether too many of the first records have passed for a filter that leaves out some of the others.

@@ -18,6 +18,8 @@ type imprint struct {
 	wording uint32
 	// marks are the key, the value, and their first words with digits, such as ids and times. The rest is 0.
 	marks [maxMarks]uint32
+	// words has a bit for each of the other words, such as types and flags.
+	words uint64
 }
 
 func imprintOf(key, value []byte) (p imprint) {
@@ -46,6 +48,7 @@ func (p *imprint) scan(data []byte) {
 			p.mark(crc32.ChecksumIEEE(data[:n]))
 		} else {
 			p.wording = crc32.Update(p.wording, crc32.IEEETable, data[:n])
+			p.words |= 1 << (crc32.ChecksumIEEE(data[:n]) % 64)
 		}
 		data = data[n:]
 	}

@@ -18,7 +18,8 @@ var recordsDropped = &rule{
 	follows:  slices.Concat([]*rule{mixedFormats, recordGivenUp}, writeFaults(), readFaults()),
 	doc: doc("A group has written an output for %v records, and commits %v in a row without one. Outputs are found by the keys, "+
 		"values and ids that they share with their inputs, and are missing after %v and twice their longest delay. "+
-		"It is a notice if records are missing here and there, and no finding if they always were, as with a filter. "+
+		"It is a notice if records are missing here and there, or in several runs with other contents, "+
+		"and no finding if they always were, as with a filter. "+
 		"On the host of the source of its input, consumer and producer must have the same client id.",
 		audit.LeastPassed, audit.LeastDropped, audit.OutputDue),
 	find: findRecordsDropped,
@@ -52,6 +53,9 @@ func findRecordsDropped(q *inquiry) {
 		case audit.Aborted:
 			f.Cause = "abort-without-rewind"
 			f.say("Their outputs were in aborted transactions, and were not written again")
+		case audit.ByContent:
+			f.Severity = notice
+			f.say("A word in their keys or values tells them from all others, so this can be a filter")
 		case audit.Lately:
 			f.Severity = notice
 			f.say("Up to %s, each record had an output. A filter can have met other records since", clock(f.First))
