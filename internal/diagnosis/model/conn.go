@@ -85,10 +85,7 @@ type Endpoint struct {
 	Versions                 Value[map[int]int]
 	// Skew is by how much its clock was last ahead of those of both the capture and a producer; 0 if it was not.
 	Skew Value[time.Duration]
-	// Cluster is the id in its last Metadata, and Former the one before the last of its Switches.
-	Cluster, Former string
-	Switches        Evidence
-	Alternates      bool // it has gone back to the former one
+	Membership
 
 	Unanswered   bounded.History[Unanswered]
 	Refusals     Evidence // attempts to connect that failed
@@ -109,6 +106,7 @@ type Endpoint struct {
 type Outage struct {
 	Period
 	Refusals Evidence
+	Resets   int64     // those of them that got RST
 	ICMP     pcap.ICMP // the last error that one of them got
 }
 
@@ -365,6 +363,9 @@ func (c *Cluster) refusedAt(e *Endpoint, a capture.Attempt) {
 	}
 	o := e.outage()
 	o.Refusals.Add(at, 1)
+	if a.Reset {
+		o.Resets++
+	}
 	o.ICMP = cmp.Or(a.ICMP, o.ICMP)
 }
 

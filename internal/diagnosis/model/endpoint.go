@@ -73,6 +73,14 @@ func (e *Endpoint) Subject() string {
 	return e.Addr.String()
 }
 
+// Membership is the clusters that an endpoint has responded for.
+type Membership struct {
+	// Cluster is the id in its last Metadata, and Former the one before the last of its Switches.
+	Cluster, Former string
+	Switches        Evidence
+	Alternates      bool // it has gone back to the former one
+}
+
 // answersFor adds the id of a cluster in a response of an endpoint.
 func (c *Cluster) answersFor(e *Endpoint, id string, s Seen) {
 	if e.Cluster != "" && e.Cluster != id {

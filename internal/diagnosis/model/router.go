@@ -21,7 +21,8 @@ const (
 // Only Metadata has the id of a cluster. An address belongs to the cluster that has responded there or
 // has advertised it. Brokers can advertise names, so any other address belongs to the cluster from which its
 // client has had Metadata. Traffic that begins late can show addresses without either. These count for the
-// first cluster, and as long as that is a guess, so do all others: its model then has several ids.
+// first cluster, and as long as that is a guess, so do all others: its model then has several ids. An address that is only
+// used for bootstrapping can move to another cluster.
 type Router struct {
 	// IDs are those of the clusters. The first is "" until a response has one.
 	IDs []string
@@ -39,6 +40,7 @@ type Router struct {
 type route struct {
 	cluster int
 	isGuess bool
+	isFixed bool // it is advertised, or has done more than bootstrapping
 }
 
 type recentRoute struct {
@@ -80,15 +82,18 @@ func (r *Router) Route(e *traffic.Event) int {
 	if recent.addr == addr {
 		return recent.cluster
 	}
-	known := r.addresses.Get(addr)
+	known, a := r.addresses.Get(addr), r.apis[e.API]
+	isWork := a != nil && (a.work || a.betweenNodes)
 	if known == nil {
 		cluster, isSure := r.infer(e, addr)
-		if a := r.apis[e.API]; a == nil || !a.work && !a.betweenNodes { // it can be a new bootstrap address
+		if !isWork { // it can be a new bootstrap address
 			return cluster
 		}
-		known = r.assign(addr, route{cluster, !isSure})
+		known = r.assign(addr, route{cluster: cluster, isGuess: !isSure})
 	}
-	*recent = recentRoute{addr, known.cluster}
+	if isWork {
+		known.isFixed, *recent = true, recentRoute{addr, known.cluster}
+	}
 	return known.cluster
 }
 
@@ -138,10 +143,19 @@ func (r *Router) learn(e *traffic.Event, addr netip.AddrPort) {
 			ports = append(ports, uint16(b.Get("Port").Int()))
 		}
 	}
+	isTaken := func(a netip.AddrPort) bool {
+		known := r.addresses.Peek(a)
+		return known != nil && known.isFixed && id != r.IDs[known.cluster]
+	}
+	// A name can stand for any address.
+	if ports == nil && id != r.IDs[r.At(addr)] && !slices.ContainsFunc(addrs, isTaken) {
+		r.addresses.Delete(addr)
+	}
 	cluster := r.clusterOf(id, addr)
-	for _, a := range addrs {
+	for i, a := range addrs {
 		if known := r.addresses.Peek(a); known == nil || id == r.IDs[known.cluster] {
-			r.assign(a, route{cluster: cluster})
+			known = r.assign(a, route{cluster: cluster})
+			known.isFixed = known.isFixed || i > 0
 		}
 	}
 	for _, port := range ports {
@@ -171,10 +185,13 @@ func (r *Router) clusterOf(id string, addr netip.AddrPort) int {
 
 // Cede removes an address that has turned out to be that of another cluster, with the clients that have
 // only set up connections. Some of them belong to this one, but their next requests add them again.
-func (c *Cluster) Cede(e *traffic.Event) {
+func (c *Cluster) Cede(e *traffic.Event, to *Cluster) {
 	endpoint := c.endpoints.Peek(endpointKey{addr: e.Exchange.Conn.Broker})
 	if endpoint != nil && !endpoint.HasWorked {
 		c.endpoints.Remove(endpoint)
+		if endpoint.Cluster != "" {
+			to.endpoint(endpoint.Addr, "").Membership = endpoint.Membership
+		}
 	}
 	conn := c.conns.Peek(e.Conn)
 	if conn == nil {

@@ -58,7 +58,7 @@ func TestCede(t *testing.T) {
 		c := model.New(codec)
 		each(t, statements, func(e *traffic.Event) {
 			if e.API == "Metadata" && e.Body(false).Get("Topics").IsNull() {
-				c.Cede(e)
+				c.Cede(e, model.New(codec))
 			} else {
 				c.Add(e)
 			}

@@ -28,7 +28,7 @@ func (r *Report) route(x *traffic.Event) *Report {
 	}
 	if x.API == "Metadata" { // the exchanges before it went to the cluster that seemed likeliest
 		for _, other := range where(r.parts, func(p *Report) bool { return p != r.parts[i] }) {
-			other.cluster.Cede(x)
+			other.cluster.Cede(x, r.parts[i].cluster)
 		}
 	}
 	if r.router.Guessed && len(r.cluster.IDs) < 2 {
