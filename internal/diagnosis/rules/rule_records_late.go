@@ -15,6 +15,9 @@ import (
 // lastingDelay is a delay that is harm if it goes on for as long, and up to the last records.
 const lastingDelay = 10 * time.Second
 
+// leastStandstills of a high watermark are more than the restarts of a partition's replicas.
+const leastStandstills = 4
+
 var recordsLate = &rule{
 	name:      "records-late",
 	title:     "Records arrive late",
@@ -25,8 +28,9 @@ var recordsLate = &rule{
 	follows:   []*rule{memberDied, slowFollower, hotKey, fetchHeld, producerLingers},
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
-		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed or waits for partitions.",
-		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime),
+		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed or waits for partitions, "+
+		"or if the high watermark holds them back %v times.",
+		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime, leastStandstills),
 	find: findRecordsLate,
 }
 
@@ -96,6 +100,10 @@ func (f *entry) blameUpstream(all []damaged) {
 		f.say("They were acknowledged at once, and the consumer was waiting, but a follower in sync had not copied them, or too few replicas were in sync")
 		if f.silence >= lastingDelay {
 			f.Severity = warning
+		}
+		if n := len(all[0].Offsets); n >= leastStandstills && all[0].Span() >= leastStandstills*f.silence {
+			f.Severity, f.Cause = warning, slowFollower.cause
+			f.say("That happened %s in %s, and the followers caught up each time", times(n), all[0].place())
 		}
 		return
 	}
