@@ -120,6 +120,9 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	if len(all) == 0 {
 		return
 	}
+	if q.report.book.HasProxy && stuckGroups.of(q)[all[0].reading.Group] {
+		return // only the proxy is known to have got them
+	}
 	n, restarts := total(all, damaged.records), slices.Max(each(all, func(d damaged) int { return d.reading.Restarts }))
 	f := q.damage(all, "%s read %s of %s again (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
 	f.Cause, f.borrows = "ends-uncommitted", true
