@@ -70,13 +70,17 @@ type Account struct {
 	// When recent is full, it replaces older. A bounded.Map of another type would add much to the size of the program.
 	recent, older map[Key]*Lookups
 	now           time.Time
+	moves         map[netip.Addr]Move // of the first maxLookups addresses
 }
 
 // New returns an empty Account.
-func New() *Account { return &Account{recent: map[Key]*Lookups{}} }
+func New() *Account { return &Account{recent: map[Key]*Lookups{}, moves: map[netip.Addr]Move{}} }
 
 // Add adds a packet, unless it is no lookup.
 func (a *Account) Add(c *pcap.Control) {
+	if isARP(c) {
+		a.claim(c)
+	}
 	m, ok := parse(c)
 	if !ok {
 		return

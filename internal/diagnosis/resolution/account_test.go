@@ -49,7 +49,7 @@ func TestNeighborDiscovery(t *testing.T) {
 func TestInvalidPackets(t *testing.T) {
 	r, q := synth.Recorder{Now: synth.Start}, synth.Query{Host: host, Server: server, Name: "kafka.test", IPv6: true}
 	r.Answer(q, 0, broker, server)
-	r.ARP(netip.MustParseAddr("10.0.0.5"), netip.MustParseAddr("10.0.0.9"), false)
+	r.ARP(netip.MustParseAddr("10.0.0.5"), netip.MustParseAddr("10.0.0.9"), false, 0)
 	r.Ignore("10.0.0.5:40000", "10.0.0.9:9092")
 	r.Reject(netip.MustParseAddr("10.0.0.1"), 3, 13)
 	r.Ignore("[fd00::5]:40000", "[fd00::9]:9092")

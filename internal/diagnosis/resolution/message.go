@@ -20,11 +20,11 @@ type message struct {
 
 // parse returns false for a packet that is no lookup of an address.
 func parse(c *pcap.Control) (message, bool) {
-	const arp, solicitation, advertisement = "\x08\x00\x06\x04\x00", 135, 136 // IPv4 on a link like Ethernet
+	const solicitation, advertisement = 135, 136
 	switch b := c.Payload; {
 	case c.Protocol == pcap.SkipUDP:
 		return parseDNS(c)
-	case c.Protocol == pcap.SkipARP && len(b) >= 28 && string(b[2:7]) == arp:
+	case isARP(c):
 		sender, target := netip.AddrFrom4([4]byte(b[14:])), netip.AddrFrom4([4]byte(b[24:]))
 		if b[7] == 2 {
 			return neighbor(target, sender, true), true
@@ -37,6 +37,11 @@ func parse(c *pcap.Control) (message, bool) {
 		return neighbor(c.Dst.Addr(), netip.AddrFrom16([16]byte(b[8:])), true), true
 	}
 	return message{}, false
+}
+
+// isARP reports whether a packet is ARP for IPv4, on a link like Ethernet.
+func isARP(c *pcap.Control) bool {
+	return c.Protocol == pcap.SkipARP && len(c.Payload) >= 28 && string(c.Payload[2:7]) == "\x08\x00\x06\x04\x00"
 }
 
 func neighbor(host, target netip.Addr, isResponse bool) message {

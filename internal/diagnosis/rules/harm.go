@@ -2,11 +2,12 @@ package rules
 
 import (
 	"slices"
+	"sort"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/sorting"
 )
 
 // harmless makes a finding a notice that explains no other one: time alone is no problem.
@@ -17,17 +18,30 @@ func (q *inquiry) weighHarm() {
 	if !q.flowsPromptly() {
 		return // the traffic would not show the harm
 	}
-	var troubles model.Evidence // from the first to the last one
-	for _, f := range where(q.found, isTrouble) {
-		troubles.Merge(seenAt(model.Seen{At: f.First}, model.Seen{At: f.Last}))
-	}
+	troubles := union(each(where(q.found, isTrouble), func(f *entry) model.Period { return model.Period{From: f.First, To: f.Last} }))
 	for _, f := range where(q.found, func(f *entry) bool { return f.needsHarm && f.Severity > notice }) {
 		during := model.Period{From: f.First.Add(-audit.LateAfter), To: f.Last.Add(audit.LateAfter)}
-		if !timing.Overlap(periodOf(&troubles), during) {
+		i := sort.Search(len(troubles), func(i int) bool { return !troubles[i].To.Before(during.From) })
+		if i == len(troubles) || troubles[i].From.After(during.To) {
 			f.harmless()
+			if f.excuse != nil {
+				f.excuse()
+			}
 			f.say("The traffic shows no harm in that time: no request timed out, and no record was lost, left waiting or %s late", duration(audit.LateAfter))
 		}
 	}
+}
+
+// union sorts periods, and joins those that overlap.
+func union(periods []model.Period) (all []model.Period) {
+	for _, p := range sorting.Stable(periods, func(a, b model.Period) int { return a.From.Compare(b.From) }) {
+		if last := len(all) - 1; last >= 0 && !p.From.After(all[last].To) {
+			all[last].To = model.Later(all[last].To, p.To)
+		} else {
+			all = append(all, p)
+		}
+	}
+	return all
 }
 
 // isTrouble reports whether a finding is harm, or a fault that needs none.

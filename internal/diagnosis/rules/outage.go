@@ -27,6 +27,7 @@ type outage struct {
 	node     *model.Node     // nil if unknown
 	endpoint *model.Endpoint // nil if no connection was refused
 	refusals model.Evidence
+	resets   int64          // among them
 	icmp     pcap.ICMP      // that one of them got
 	absence  *model.Absence // nil if Metadata does not show it
 	pause    *model.Pause   // nil unless it went on with its connections

@@ -107,7 +107,9 @@ func (q *outageSearch) addEndpoints() {
 		for _, o := range joinBrief(e.Outages) {
 			if !e.Silent || q.isSilenceOfNode(e, o) {
 				isJoined := !slices.Contains(e.Outages, o)
-				q.addOutage(&outage{Period: o.Period, node: q.NodeAt(e), endpoint: e, refusals: o.Refusals, icmp: o.ICMP, serves: isJoined})
+				q.addOutage(&outage{
+					Period: o.Period, node: q.NodeAt(e), endpoint: e, refusals: o.Refusals, resets: o.Resets, icmp: o.ICMP, serves: isJoined,
+				})
 			}
 		}
 	}
@@ -132,6 +134,7 @@ func joinBrief(outages []*model.Outage) (all []*model.Outage) {
 		}
 		joined := *all[len(all)-1] // the model keeps its own
 		joined.To, joined.Refusals = o.To, *merged([]*model.Outage{&joined, o}, func(o *model.Outage) *model.Evidence { return &o.Refusals })
+		joined.Resets += o.Resets
 		all[len(all)-1] = &joined
 	}
 	return all
@@ -231,6 +234,7 @@ func (o *outage) merge(sign *outage) {
 	}
 	o.node, o.absence = cmp.Or(o.node, sign.node), cmp.Or(o.absence, sign.absence)
 	o.refusals.Merge(&sign.refusals)
+	o.resets += sign.resets
 	// Clients may never use an address again, so the first sign of a return counts.
 	if o.To.IsZero() || !sign.To.IsZero() && sign.To.Before(o.To) {
 		o.To = sign.To

@@ -39,7 +39,7 @@ var nodeDown = &rule{
 func findNodeDown(q *inquiry) {
 	missingBrokers(q)
 	for _, o := range downtimes.of(q) {
-		_, subject := o.name()
+		name, subject := o.name()
 		f := q.add(o.evidence(q.Now), nil, "%s", o.text(q.Now)).on(subject)
 		f.outage = o
 		q.explainOutage(f, o)
@@ -55,9 +55,14 @@ func findNodeDown(q *inquiry) {
 		}
 		if q.mayBeRetired(o) {
 			f.needsHarm = true
+			f.excuse = func() {
+				f.Text = capital(name + " left the cluster at " + clock(o.From))
+				f.Remedy = "Nothing, if the broker was retired. Otherwise find out from its log why it is down, and start it."
+			}
 			f.say("It has no replica of the partitions in the traffic, so it can have been retired")
 		}
 		q.explainUnlisted(f, o)
+		q.blameConflict(f, o)
 		if again := q.outagesAround(o); f.Cause == q.rule.cause && len(again) >= leastFlaps {
 			f.Severity, f.Cause = max(f.Severity, warning), flapping
 			f.say("It went missing %s, at %s", times(len(again)), some(each(again, func(o *outage) string { return clock(o.From) })))
@@ -90,6 +95,9 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 			f.Text, f.Cause = q.unreachableText(o), "network-outage"
 		}
 		f.say("The node stopped responding, and %s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
+	case o.isOnlySilent() && o.resets > 0:
+		f.Text, f.Cause = q.unreachableText(o), "machine-down"
+		f.say("Of %s to connect, %s got a reset, and the last ones no response at all", count(o.refusals.Count, "attempt"), number(o.resets))
 	case o.isOnlySilent() && o.hangs():
 		f.Text, f.Cause = capital(name+" stopped responding at "+clock(o.From)), "broker-paused"
 		f.say("Its machine still accepted connections and acknowledged requests, so the process is frozen or hangs")
@@ -112,6 +120,18 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 	}
 }
 
+// blameConflict adds that another machine took the address of a node just before its outage. A container that restarts does so afterwards.
+func (q *inquiry) blameConflict(f *entry, o *outage) {
+	if o.endpoint == nil || o.absence != nil {
+		return // the cluster has missed the node too
+	}
+	addr := o.endpoint.Addr.Addr()
+	if m := q.report.lookups.Move(addr); !m.At.After(o.From) && o.From.Sub(m.At) < changeAfter {
+		f.Text, f.Cause = q.unreachableText(o), "address-conflict"
+		f.say("At %s, ARP moved %s from the machine %s to %s", clock(m.At), addr, m.From, m.To)
+	}
+}
+
 // outagesAround returns the unplanned outages of the node of one, which began near it.
 func (q *inquiry) outagesAround(o *outage) []*outage {
 	return where(downtimes.of(q), func(other *outage) bool {
@@ -122,7 +142,7 @@ func (q *inquiry) outagesAround(o *outage) []*outage {
 
 // mayBeRetired reports whether a broker has left the cluster for good, and no partition in the traffic needs it.
 func (q *inquiry) mayBeRetired(o *outage) bool {
-	if !o.isOnlyUnlisted() || !o.To.IsZero() {
+	if !o.isOnlyUnlisted() || o.fenced || !o.To.IsZero() {
 		return false
 	}
 	replicas := replicasOn.of(q)

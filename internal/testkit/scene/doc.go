@@ -89,7 +89,7 @@
 //
 //	connect [refused] [unanswered] [deaf]   a deaf client does not get the response
 //	resolve NAME [address=10.0.0.9] [server=10.0.0.2] [ipv6] [code=0] [took=0s] [lost]   with DNS
-//	arp [address=10.0.0.9] [lost]
+//	arp [address=10.0.0.9] [lost] [machine=0]
 //	close [by=broker], reset [by=broker] [forged]   after a forged one, the client goes on with the connection
 //	shutdown [by=broker]                 a FIN, after which the other end can still send
 //	exit [silently]                      closes all connections; the next statement begins a new process

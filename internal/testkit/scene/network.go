@@ -57,8 +57,8 @@ func resolve(s *statement) {
 
 func arp(s *statement) {
 	host, neighbor := netip.MustParseAddr(s.process.host), s.ip("address", "10.0.0.9")
-	s.recorder.ARP(host, neighbor, false)
+	s.recorder.ARP(host, neighbor, false, 0)
 	if !s.flag("lost", false) {
-		s.recorder.ARP(host, neighbor, true)
+		s.recorder.ARP(host, neighbor, true, byte(s.number("machine", 0)))
 	}
 }

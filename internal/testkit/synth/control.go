@@ -38,9 +38,9 @@ func (r *Recorder) Reject(from netip.Addr, kind, code byte) {
 	r.Packets = append(r.Packets, Datagram(r.Now, from, s.Src.Addr(), protocol, b))
 }
 
-// ARP adds a request of a host, or the response to it.
-func (r *Recorder) ARP(host, neighbor netip.Addr, isResponse bool) {
-	operation, mac := byte(1), make([]byte, 6)
+// ARP adds a request of a host, or the response to it. The MAC address of its sender ends with machine.
+func (r *Recorder) ARP(host, neighbor netip.Addr, isResponse bool, machine byte) {
+	operation, mac := byte(1), []byte{5: machine}
 	if isResponse {
 		operation, host, neighbor = 2, neighbor, host
 	}
