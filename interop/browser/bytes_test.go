@@ -105,6 +105,7 @@ func TestPinning(t *testing.T) {
 func TestWalking(t *testing.T) {
 	p := page(t, quorum)
 	p.Focus("#request .k-grid [tabindex='0']")
+	p.Press(browser.End, browser.Home) // the pointer can enter a new tab late, but before its first input
 	var walked []string
 	for last, at := -1, 0; at != last; {
 		walked = append(walked, p.Texts(".k-grid .lit")...)
