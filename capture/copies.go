@@ -205,7 +205,7 @@ func (r relay) isCompared() bool { return r.exchanges < maxRelayed || r.credit >
 // compare compares an exchange with the last ones of other connections, and reports whether a proxy has forwarded it.
 func (c *conn) compare(x *exchange.Exchange) bool {
 	if x.Request.Frame == nil || x.Response.Frame == nil {
-		return false
+		return c.relay.credit == maxCredit && x.Outcome == exchange.Open
 	}
 	if c.relay.credit == maxCredit {
 		return true // the capture can lack the copy, or have it later
@@ -233,7 +233,7 @@ func (c *conn) compare(x *exchange.Exchange) bool {
 		r.same++
 	}
 	r.credit, o.of.wanted = r.credit+1, maxCredit
-	return r.credit > 1
+	return r.credit > 1 || chained && o.broker != broker
 }
 
 // memo is a map that keeps its last memoSize entries at least, and twice as many at most.

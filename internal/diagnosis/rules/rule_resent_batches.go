@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -24,7 +25,12 @@ func findResentBatches(q *inquiry) {
 		v := merged(all, func(w *model.Writer) *model.Evidence { return &w.Resent })
 		c, list := all[0].Client, each(all, writerPlace)
 		if slices.ContainsFunc(all, func(w *model.Writer) bool { return q.duplicates(w) > 0 }) {
-			q.add(v, c, "%s sent %s again without idempotence", clientName(c), batches(v.Count)).among(list).admits = leavesDoubt
+			f := q.add(v, c, "%s sent %s again without idempotence", clientName(c), batches(v.Count)).among(list)
+			f.admits = leavesDoubt
+			if repeatingProxies.of(q)[c] {
+				f.Text = fmt.Sprintf("The proxy at %s repeated %s that %s had sent once", c.Host, batches(v.Count), clientName(c))
+				f.Remedy = "Turn off retries and the mirroring of traffic in that proxy."
+			}
 			continue // records-duplicated has the records
 		}
 		f := q.add(v, c, "%s sent %s again, so %s can have duplicates", clientName(c), batches(v.Count), fewPlaces(list)).among(list)
@@ -36,6 +42,22 @@ func findResentBatches(q *inquiry) {
 		f.say("The producer has no idempotence. If the broker received all attempts, it has stored %s twice", count(records, "record"))
 	}
 }
+
+// repeatingProxies has the clients that are the inner side of a proxy, and the only ones with their id that have sent batches again.
+var repeatingProxies = &fact[map[*model.Client]bool]{func(q *inquiry) map[*model.Client]bool {
+	servers, all := map[string]bool{}, map[*model.Client]bool{}
+	for _, e := range responding.of(q) {
+		servers[e.Addr.Addr().String()] = q.report.book.HasProxy
+	}
+	for _, same := range groupBy(q.Writers(), func(w *model.Writer) string { return w.Client.ID }) {
+		outer := where(same, func(w *model.Writer) bool { return !servers[w.Client.Host] })
+		isOnce := len(outer) > 0 && !slices.ContainsFunc(outer, func(w *model.Writer) bool { return w.Resent.Count > 0 })
+		for _, w := range same {
+			all[w.Client] = isOnce && servers[w.Client.Host]
+		}
+	}
+	return all
+}}
 
 // leavesDoubt reports whether a fault can keep a producer from knowing whether its records were stored.
 func leavesDoubt(cause *entry) bool {
