@@ -254,6 +254,9 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	if isCommitted && (again > 0 || !l.isReused(got.From, x)) {
 		r.reread(Range{got.From, min(got.To, r.done)}, x)
 	}
+	if again > 0 && r.Reread.Records > 0 && got.To > r.done {
+		r.beyondCommit.extend(Range{max(got.From, r.done), min(got.To, r.delivered.End())})
+	}
 	if h.Transactional && r.uncommitted {
 		r.pend(h.ProducerID, got)
 		r.checkAborted(x)

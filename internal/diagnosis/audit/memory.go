@@ -117,7 +117,7 @@ func measureReading(m *bounded.Meter, r *Reading) {
 	measureRanges(m, r.delivered)
 	if r.Troubles != &r.Log.book.noTroubles {
 		bounded.Struct(m, r.Troubles)
-		measureRanges(m, r.rereads, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
+		measureRanges(m, r.rereads, r.beyondCommit, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
 		measureRanges(m, r.Shared.Offsets, r.Uncommitted.Offsets, r.Late.Offsets, r.discarded.Offsets, r.doubled)
 		bounded.Struct(m, r.undone)
 		measureRanges(m, slices.Collect(maps.Values(r.open))...)

@@ -71,7 +71,7 @@ type Troubles struct {
 	undoneTo               int64   // the offset in undone
 	undone                 *undone // nil unless the last transaction with its offsets was aborted
 	discarded              Damage
-	rereads                Ranges
+	rereads, beyondCommit  Ranges
 	open                   map[int64]Ranges
 	transactional, counted Ranges // delivered, and those of them in Aborted
 }
@@ -379,7 +379,7 @@ func (r *Reading) cut(offset int64, s model.Seen, reason Reason) {
 	r.own()
 	old := r.frontier
 	gone := Ranges{{offset, beyond}}
-	r.begun = Range{}
+	r.begun, r.beyondCommit = Range{}, r.beyondCommit.without(gone)
 	r.skips, r.delivered, r.rereads = nil, r.delivered.without(gone), r.rereads.without(gone)
 	r.transactional, r.counted, r.open = r.transactional.without(gone), r.counted.without(gone), nil
 	r.done, r.lastRecord, r.Commits.cut = min(r.done, offset), 0, true
@@ -400,6 +400,9 @@ func (r *Reading) reread(got Range, x *exchange) {
 	r.Reread.add(again, x.client, x.end)
 	r.Rewound = r.rewound
 }
+
+// RereadUncommitted returns the number of records after those in Reread that it has also got again.
+func (r *Reading) RereadUncommitted() int64 { return r.beyondCommit.without(r.rereads).Len() }
 
 // Fetched returns the last time at which the consumer is known to have asked for the partition.
 func (r *Reading) Fetched() time.Time {

@@ -86,6 +86,9 @@ func wentBack(q *inquiry, same []*audit.Reading) {
 		return
 	}
 	f.say("The group had committed these offsets already, so it processes the records twice")
+	if more := total(same, (*audit.Reading).RereadUncommitted); more > 0 {
+		f.say("It also got %s again that it had not committed. Those that it had processed are duplicates too", count(more, "record"))
+	}
 	f.explainJumps(where(jumps(), func(j jump) bool { return j.reason == r.Rewound }), r, nil)
 	if r.Rewound == audit.Sought {
 		f.blameSeconds(r.Lookups.Time)
