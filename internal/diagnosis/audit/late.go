@@ -49,6 +49,7 @@ func (r *Reading) age(h *record.Batch, got Range, x *exchange) {
 	case age.Abs() < Prompt:
 		r.WasPrompt = true
 	case age < LateAfter, !r.WasPrompt, !made.After(r.FirstReceived.At):
+	case r.AwaitsCommits() && r.Log.aborted.Has(got.From): // its library drops them
 	case r.Log.isNew(got.From, x): // an earlier stage has taken the time
 	default:
 		r.own().Late.add(got, made, x)

@@ -209,5 +209,8 @@ func (l *Log) abort(offsets Ranges, x *exchange) {
 	}
 	for _, r := range l.readings {
 		r.checkAborted(x)
+		if r.AwaitsCommits() && r.Late.Records > 0 { // a Fetch can overtake the response that shows the abort
+			r.Late.remove(offsets)
+		}
 	}
 }

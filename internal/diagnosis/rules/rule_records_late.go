@@ -82,13 +82,20 @@ func (f *entry) blameMembers(g *model.Group) {
 		return
 	}
 	f.say("The group rebalanced in that time")
+	hasLeft := slices.ContainsFunc(g.Former, func(m *model.Member) bool { return m.Left.At.Sub(f.First).Abs() < changeAfter })
+	waiting := func(m *model.Member) model.Period {
+		if hasLeft && f.Last.Sub(m.Assigned.At).Abs() < changeAfter { // it can have had other partitions
+			return model.Period{From: m.Joined.At, To: m.Assigned.At}
+		}
+		return m.Idle
+	}
 	hasWaited := func(m *model.Member) bool {
-		isThen := m.Idle.To.After(f.First) && !m.Idle.To.After(f.Last)
-		return isThen && m.Idle.To.Sub(model.Later(m.Idle.From, f.First)) >= longRebalanceTime
+		p := waiting(m)
+		return !p.To.After(f.Last) && p.To.Sub(model.Later(p.From, f.First)) >= longRebalanceTime
 	}
 	if all := where(members(g), hasWaited); isLong && all != nil && f.Severity == notice {
 		f.Severity, f.Cause = warning, "slow-handover"
-		f.say("Consumer %s was ready, but had no partition until %s", memberName(all[0]), clock(all[0].Idle.To))
+		f.say("Consumer %s was ready, but only got the partitions at %s", memberName(all[0]), clock(waiting(all[0]).To))
 	}
 }
 
