@@ -20,6 +20,11 @@ type Locks struct {
 	AsOften, Acquired int64
 	Place
 	Offset int64
+	// Rejected counts the records that are never delivered again, and InARow is the most without an accepted one between.
+	Rejected Evidence
+	InARow   int64
+
+	row int64
 }
 
 // share adds a request of a share consumer for records.
@@ -36,6 +41,9 @@ func (c *Cluster) share(x *exchange) {
 	if slices.Contains(x.Failure, "INVALID_RECORD_STATE") && !x.conn.acquired.IsZero() {
 		l.Late = max(l.Late, x.Event.At.Sub(x.conn.acquired))
 	}
+	if x.succeeded() && !x.Event.Exchange.Transit.Forwarded {
+		l.acknowledge(x)
+	}
 	for t := range body.Get("Responses").Elements() {
 		for v := range t.Get("Partitions").Elements() {
 			for r := range v.Get("AcquiredRecords").Elements() {
@@ -46,13 +54,46 @@ func (c *Cluster) share(x *exchange) {
 	}
 }
 
+// offsetsIn returns the length of a range in a message.
+func offsetsIn(r tape.Value) int64 {
+	return min(max(r.Get("LastOffset").Int()-r.Get("FirstOffset").Int()+1, 0), math.MaxInt32)
+}
+
+func (l *Locks) acknowledge(x *exchange) {
+	for t := range x.request().Get("Topics").Elements() {
+		for p := range t.Get("Partitions").Elements() {
+			for r := range p.Get("AcknowledgementBatches").Elements() {
+				l.finish(x, r)
+			}
+		}
+	}
+}
+
+// finish adds a range with a result for each offset, or with one for all.
+func (l *Locks) finish(x *exchange, r tape.Value) {
+	const accept, reject = 1, 3
+	results, records := r.Get("AcknowledgeTypes"), int64(1)
+	if results.Len() == 1 {
+		records = offsetsIn(r)
+	}
+	for result := range results.Elements() {
+		switch result.Int() {
+		case accept:
+			l.row = 0
+		case reject:
+			l.Rejected.Add(x.Seen, records*x.Weight)
+			l.row += records
+			l.InARow = max(l.InARow, l.row)
+		}
+	}
+}
+
 func (l *Locks) acquire(x *exchange, p Place, r tape.Value) {
 	n := int(r.Get("DeliveryCount").Int())
 	if n >= 3 {
 		l.Again.Add(x.Seen, 1)
 	}
-	first := r.Get("FirstOffset").Int()
-	records := min(max(r.Get("LastOffset").Int()-first+1, 0), math.MaxInt32) * x.Weight
+	first, records := r.Get("FirstOffset").Int(), offsetsIn(r)*x.Weight
 	l.Acquired += records
 	if n > l.Deliveries {
 		l.Deliveries, l.Place, l.Offset, l.AsOften = n, p, first, 0

@@ -5,8 +5,12 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
+
+// manyRejected in a row point to a fault of the consumer, and not of the records.
+const manyRejected = 20
 
 var recordsDropped = &rule{
 	name:     "records-dropped",
@@ -20,8 +24,9 @@ var recordsDropped = &rule{
 		"values and ids that they share with their inputs, and are missing after %v and twice their longest delay. "+
 		"It is a notice if records are missing here and there, or in several runs with other contents, "+
 		"and no finding if they always were, as with a filter. "+
-		"On the host of the source of its input, consumer and producer must have the same client id.",
-		audit.LeastPassed, audit.LeastDropped, audit.OutputDue),
+		"On the host of the source of its input, consumer and producer must have the same client id. "+
+		"Or a share group rejects records; that is a notice below %v in a row.",
+		audit.LeastPassed, audit.LeastDropped, audit.OutputDue, manyRejected),
 	find: findRecordsDropped,
 }
 
@@ -30,7 +35,22 @@ var dropping = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
 	return where(relays.of(q), func(r *audit.Relay) bool { return r.Drop != 0 && q.seesAllOutput(r) })
 }}
 
+// rejected adds the records that share groups have given up.
+func rejected(q *inquiry) {
+	for _, g := range where(q.Groups(), func(g *model.Group) bool { return g.Locks.Rejected.Count > 0 }) {
+		l := &g.Locks
+		f := q.add(&l.Rejected, nil, "share %s rejected %s, which it never gets again", groupName(g), count(l.Rejected.Count, "record")).in(g)
+		f.Records = l.Rejected.Count
+		f.say("It rejected up to %s in a row", number(l.InARow))
+		f.Remedy = "Reject only records that can never be processed, and release the others. They stay in their topic until their retention ends."
+		if l.InARow < manyRejected {
+			f.Severity = notice
+		}
+	}
+}
+
 func findRecordsDropped(q *inquiry) {
+	rejected(q)
 	for _, r := range dropping.of(q) {
 		isCounted := func(l *audit.Log) bool { return l.Dropped.Records+l.Failed.Records > 0 }
 		if r.Drop == audit.Aborted && slices.ContainsFunc(topicLogs.of(q)[r.Output.Name], isCounted) {
