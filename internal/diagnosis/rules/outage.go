@@ -89,6 +89,8 @@ func (o *outage) reaches(f *entry) bool {
 		return slices.ContainsFunc(o.route, func(p *timing.Path) bool {
 			return p.Host.String() == f.Subject.Host || f.outage.replicated && fetcherOn(p) != nil
 		})
+	case recordsLost:
+		return o.only == nil
 	case leadersMoved:
 		return o.only == nil && slices.ContainsFunc(o.route, func(p *timing.Path) bool { return isOn(f.node, p.Host) })
 	}

@@ -15,7 +15,7 @@ var recordsLost = &rule{
 	kind:     finding.Damage,
 	cause:    "log-truncated",
 	needs:    traffic.Messages,
-	follows:  []*rule{nodeDown, noLeader, leadersMoved, underReplicated},
+	follows:  []*rule{nodeDown, noLeader, leadersMoved, underReplicated, deadPath},
 	doc: doc("Records that were acknowledged or delivered are no longer in the log: other records get their offsets, " +
 		"a leader reports that their epoch ends before them, or the high watermark stays below them."),
 	find: findRecordsLost,
@@ -24,6 +24,7 @@ var recordsLost = &rule{
 func findRecordsLost(q *inquiry) {
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Unplaced.Damage }) {
 		f := q.damage(all, "%s lost in %s: two batches got the same offset", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all))
+		f.admits = isNoPath
 		if all[0].log.Unplaced.AsRetries {
 			f.Cause = "sequence-reused"
 			f.say("Both had the same producer id and sequence numbers, but other records. The broker took the second one for a retry, and dropped it")
@@ -55,9 +56,13 @@ func findRecordsLost(q *inquiry) {
 		if delivered > 0 {
 			f.say("Consumers had received %s of them already", number(delivered))
 		}
+		f.admits = isNoPath
 		explainLoss(q, f, all[0].log)
 	}
 }
+
+// isNoPath keeps the path of a producer from being the cause of a loss. One between nodes can be; see outage.reaches.
+func isNoPath(cause *entry) bool { return cause.rule != deadPath }
 
 // explainLoss adds what has allowed the loss in a log.
 func explainLoss(q *inquiry, f *entry, l *audit.Log) {
