@@ -86,6 +86,7 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 	case o.planned:
 		f.Severity, f.Cause = notice, plannedStop
 		f.say("The cluster did not have to wait for the node, as in a controlled shutdown")
+		q.blameRemoval(f, o)
 	case o.icmp.IsFilter() && o.absence == nil:
 		f.Text = fmt.Sprintf("A firewall rejects connections to %s from %s on", name, clock(o.refusals.First))
 		f.say("%s to connect failed, the last one with %s", count(o.refusals.Count, "attempt"), o.icmp)
@@ -118,6 +119,17 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 	case !o.To.IsZero() && !q.wasMissed(o):
 		f.Severity = notice // nothing shows how it stopped
 	}
+}
+
+// blameRemoval corrects an outage that only looks like a controlled shutdown.
+func (q *inquiry) blameRemoval(f *entry, o *outage) {
+	i := slices.IndexFunc(q.Shifts, func(s model.Shift) bool { return s.From == "UnregisterBroker" && s.At.Sub(o.From).Abs() < changeAfter })
+	if i < 0 || o.endpoint != nil {
+		return // it has stopped
+	}
+	name, _ := o.name()
+	f.Text, f.Evidence = capital(name+" left the cluster at "+clock(o.From)), nil
+	f.say("%s sent UnregisterBroker %s, so the process can still be running", capital(clientName(q.Shifts[i].Client)), moment(q.Shifts[i].Seen))
 }
 
 // blameConflict adds that another machine took the address of a node just before its outage. A container that restarts does so afterwards.
