@@ -173,7 +173,7 @@ func (u *Cursor) bypasses(offset int64, x *exchange) bool {
 		return false
 	}
 	isNewProcess := x.Event.Exchange.Conn.First.After(u.Position.At)
-	wasReached := u.Committed.V < offset && offset <= u.Delivered.V
+	wasReached := u.Committed.V < offset && offset <= max(u.Delivered.V, u.Position.V) // the capture can lack the records
 	return isNewProcess && wasReached && offset != u.Partition.listed
 }
 
