@@ -123,9 +123,6 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	if len(all) == 0 {
 		return
 	}
-	if q.report.book.HasProxy && stuckGroups.of(q)[all[0].reading.Group] {
-		return // only the proxy is known to have got them
-	}
 	n, restarts := total(all, damaged.records), slices.Max(each(all, func(d damaged) int { return d.reading.Restarts }))
 	f := q.damage(all, "%s read %s of %s again (duplicates)", readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
 	f.Cause, f.borrows = "ends-uncommitted", true
@@ -136,6 +133,10 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 		times(restarts))
 	if stuckGroups.of(q)[all[0].reading.Group] {
 		f.Kind = finding.Harm // it may never get to process them
+		if q.report.book.HasProxy {
+			f.Text = fmt.Sprintf("%s, or only a proxy before it, received %s of %s again",
+				capital(readerOf(all[0].reading)), count(n, "record"), damagedPlaces(all))
+		}
 	}
 	hasCommitted := slices.ContainsFunc(same, func(r *audit.Reading) bool { return r.Commits.Offset.V >= 0 })
 	// A cache is loaded at each start by design, but it neither crashes nor starts again and again.
