@@ -20,9 +20,10 @@ type Locks struct {
 	AsOften, Acquired int64
 	Place
 	Offset int64
-	// Rejected counts the records that are never delivered again, and InARow is the most without an accepted one between.
-	Rejected Evidence
-	InARow   int64
+	// Rejections are the successful requests that reject records. Rejected is the number of these records, and
+	// InARow is their longest run without an accepted one.
+	Rejections       Evidence
+	Rejected, InARow int64
 
 	row int64
 }
@@ -60,12 +61,16 @@ func offsetsIn(r tape.Value) int64 {
 }
 
 func (l *Locks) acknowledge(x *exchange) {
+	before := l.Rejected
 	for t := range x.request().Get("Topics").Elements() {
 		for p := range t.Get("Partitions").Elements() {
 			for r := range p.Get("AcknowledgementBatches").Elements() {
 				l.finish(x, r)
 			}
 		}
+	}
+	if l.Rejected > before {
+		l.Rejections.Add(x.Seen, x.Weight)
 	}
 }
 
@@ -81,7 +86,7 @@ func (l *Locks) finish(x *exchange, r tape.Value) {
 		case accept:
 			l.row = 0
 		case reject:
-			l.Rejected.Add(x.Seen, records*x.Weight)
+			l.Rejected += records * x.Weight
 			l.row += records
 			l.InARow = max(l.InARow, l.row)
 		}

@@ -157,7 +157,7 @@ func (s *sizes) group(g *Group) {
 		s.Text(g.key)
 	}
 	s.evidence(&g.Locks.Again)
-	s.evidence(&g.Locks.Rejected)
+	s.evidence(&g.Locks.Rejections)
 	bounded.Slots(s.Meter, g.members)
 	for _, m := range g.members {
 		s.members(m)

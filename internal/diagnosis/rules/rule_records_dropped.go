@@ -37,11 +37,11 @@ var dropping = &fact[[]*audit.Relay]{func(q *inquiry) []*audit.Relay {
 
 // rejected adds the records that share groups have given up.
 func rejected(q *inquiry) {
-	for _, g := range where(q.Groups(), func(g *model.Group) bool { return g.Locks.Rejected.Count > 0 }) {
+	for _, g := range where(q.Groups(), func(g *model.Group) bool { return g.Locks.Rejected > 0 }) {
 		l := &g.Locks
-		f := q.add(&l.Rejected, nil, "share %s rejected %s, which it never gets again", groupName(g), count(l.Rejected.Count, "record")).in(g)
-		f.Records = l.Rejected.Count
-		f.say("It rejected up to %s in a row", number(l.InARow))
+		f := q.add(&l.Rejections, nil, "share %s rejected %s, which it never gets again", groupName(g), count(l.Rejected, "record")).in(g)
+		f.Records = l.Rejected
+		f.say("It rejected up to %s in a row. Only requests without any error are counted", number(l.InARow))
 		f.Remedy = "Reject only records that can never be processed, and release the others. They stay in their topic until their retention ends."
 		if l.InARow < manyRejected {
 			f.Severity = notice
@@ -75,7 +75,7 @@ func findRecordsDropped(q *inquiry) {
 			f.say("Their outputs were in aborted transactions, and were not written again")
 		case audit.ByContent:
 			f.Severity = notice
-			f.say("A word in their keys or values tells them from all others, so this can be a filter")
+			f.say("A word in their keys or values distinguishes them from all others, so this can be a filter")
 		case audit.Lately:
 			f.Severity = notice
 			f.say("Up to %s, each record had an output. A filter can have met other records since", clock(f.First))
