@@ -23,31 +23,30 @@ import (
 type entry struct {
 	finding.Finding
 	rule      *rule
-	client    *model.Client // whose library the remedy is for; may be nil
-	outage    *outage       // if the finding is about one
-	node      *model.Node   // that has lost its partitions
-	apart     bool          // it is no effect, whatever its rule can follow
-	aside     bool          // it is no cause either
-	certain   bool          // the evidence excludes other explanations, so the remedy has its risky steps
-	move      string        // the command for such a step, or ""
-	delays    bool          // it is damage that also explains a delay
-	borrows   bool          // if it has a cause, only the remedy of that helps
-	refines   bool          // it shows more than its cause, whose remedy needs its steps too
-	expected  bool          // it happens by design, and so do the warnings that it causes
-	tentative bool          // it is a notice that becomes a warning if it begins with a fault
-	needsHarm bool          // it costs only time, so it is a notice if records flow as usual; see weighHarm
-	// excuse changes the texts if there was no harm. It may be nil.
-	excuse   func()
-	silence  time.Duration   // of the member that it is about, or the delay of its records
-	lifetime time.Duration   // of the connections that it is about, if something limits it
-	input    *model.Group    // whose records its client processes, if it is about the output
-	relay    *audit.Relay    // whose input or output it is about, or nil
-	others   []*model.Client // that it is about too
-	places   []model.Place   // the same
-	source   []string        // see Report.Source
-	failure  *model.Failure  // that it is about, or nil
-	parent   *entry          // its cause
-	effects  []*entry
+	client    *model.Client   // whose library the remedy is for; may be nil
+	outage    *outage         // if the finding is about one
+	node      *model.Node     // that has lost its partitions
+	apart     bool            // it is no effect, whatever its rule can follow
+	aside     bool            // it is no cause either
+	certain   bool            // the evidence excludes other explanations, so the remedy has its risky steps
+	move      string          // the command for such a step, or ""
+	delays    bool            // it is damage that also explains a delay
+	borrows   bool            // if it has a cause, only the remedy of that helps
+	refines   bool            // it shows more than its cause, whose remedy needs its steps too
+	expected  bool            // it happens by design, and so do the warnings that it causes
+	tentative bool            // it is a notice that becomes a warning if it begins with a fault
+	needsHarm bool            // it costs only time, so it is a notice if records flow as usual; see weighHarm
+	excuse    func()          // changes the texts in that case; may be nil
+	silence   time.Duration   // of the member that it is about, or the delay of its records
+	lifetime  time.Duration   // of the connections that it is about, if something limits it
+	input     *model.Group    // whose records its client processes, if it is about the output
+	relay     *audit.Relay    // whose input or output it is about, or nil
+	others    []*model.Client // that it is about too
+	places    []model.Place   // the same
+	source    []string        // see Report.Source
+	failure   *model.Failure  // that it is about, or nil
+	parent    *entry          // its cause
+	effects   []*entry
 	// traits are what the traffic shows about its party, and select parts of the remedy.
 	traits []cause.Platform
 	// admits selects its causes among those that its rule can follow; nil for all.
