@@ -19,7 +19,10 @@ def kafka_python(verb, addr, topic, group="", count=0):
         producer.close()
         return
     if verb == "produce":
-        producer = KafkaProducer(bootstrap_servers=addr, acks="all", retry_backoff_ms=10)
+        # By default, it looks for a new leader only after a failed connection, and doubles the pause between those.
+        producer = KafkaProducer(
+            bootstrap_servers=addr, acks="all", retry_backoff_ms=10, metadata_max_age_ms=1000, reconnect_backoff_max_ms=500
+        )
         sent = [producer.send(topic, line.rstrip("\n").encode(), partition=0) for line in sys.stdin]
         for one in sent:
             one.get(timeout=90)
