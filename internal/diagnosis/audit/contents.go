@@ -24,13 +24,14 @@ const (
 
 // summary is a record in a batch.
 type summary struct {
-	hash      uint64 // of its topic, key and value
-	headers   uint32 // a hash
-	delta     int32  // to the offset of the batch
-	timestamp int64
-	deletes   bool   // its value is null; deleting a key again does no harm
-	isDated   bool   // see hasOwnTime
-	value     uint32 // a hash
+	hash       uint64 // of its topic, key and value
+	headers    uint32 // a hash
+	delta      int32  // to the offset of the batch
+	timestamp  int64
+	deletes    bool   // its value is null; deleting a key again does no harm
+	isDated    bool   // see hasOwnTime
+	hasKey     bool   // in its value
+	key, value uint32 // hashes
 }
 
 // content is a record that was seen.
@@ -123,9 +124,9 @@ func (c *contents) read(l *Log, h *record.Batch, data []byte, x *exchange) []sum
 func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) summary {
 	const prime = 1099511628211
 	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp, deletes: r.Value == nil}
-	value := maphash.Bytes(c.seed, r.Value)
-	e.hash, e.value = (topic*prime+maphash.Bytes(c.seed, r.Key))*prime+value, uint32(value)
-	e.isDated = hasOwnTime(r.Value, r.Timestamp)
+	key, value := maphash.Bytes(c.seed, r.Key), maphash.Bytes(c.seed, r.Value)
+	e.hash, e.key, e.value = (topic*prime+key)*prime+value, uint32(key), uint32(value)
+	e.isDated, e.hasKey = hasOwnTime(r.Value, r.Timestamp), hasOwnKey(r.Value, r.Key)
 	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
 		e.headers += uint32(maphash.Bytes(c.seed, key)*prime + maphash.Bytes(c.seed, value))
 	}
@@ -201,6 +202,8 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		}
 		if !l.read.Has(offset) {
 			l.Topic.Variety.add(e, b, x)
+			l.Topic.Keying.add(e, b, x)
+			l.noteKey(e, offset)
 		}
 		known, _ := l.book.contents.at(e)
 		here := Ranges{{offset, offset + 1}}

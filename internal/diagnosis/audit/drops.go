@@ -23,6 +23,9 @@ const (
 	drops
 )
 
+// isFault reports whether no filter has the pattern.
+func (d Drop) isFault() bool { return d != 0 && d < Lately }
+
 const (
 	// LeastDropped is the length of a gap that is no chance.
 	LeastDropped = 5

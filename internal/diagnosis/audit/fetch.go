@@ -156,6 +156,9 @@ func (l *Log) deliver(s *stream, r *subject.Partition, x *exchange) {
 		if !isOffset(h.LastOffset) {
 			break
 		}
+		if s != nil {
+			l.place(&h, max(next, s.position), data[h.Size:], x)
+		}
 		next = h.LastOffset + 1
 		if h.Legacy() && s != nil { // the header of a compressed message has only its last offset
 			h.BaseOffset = max(s.position, s.next)
@@ -210,12 +213,6 @@ func (l *Log) show(b *Batch, h *record.Batch, data []byte, x *exchange) {
 		l.date(b, x.end)
 		l.store(l.book.contents.read(l, h, data, x), b, x)
 	}
-}
-
-// corrupt adds a batch whose bytes have changed since its producer made it.
-func (l *Log) corrupt(offsets Range, x *exchange) {
-	d := &l.own().Corrupt
-	d.add(Ranges{offsets}.without(d.Offsets), x.client, x.end)
 }
 
 // receive adds a batch that the consumer has got.
@@ -274,12 +271,11 @@ func (r *Reading) lacks(before Range, h *record.Batch, x *exchange) {
 		before = Range{} // the capture can lack the request that has moved the position in its session
 	}
 	unread := l.acked.without(r.delivered).without(l.aborted)
-	n := unread.Within(before).Len()
-	if unread.Within(whole).Len() == whole.Len() {
-		n += max(removed, 0)
+	if gone := unread.Within(before); len(gone) > 0 {
+		r.own().Compacted.add(gone, x.client, x.end)
 	}
-	if n > 0 {
-		r.own().Compacted.count(n, x.client, x.end)
+	if removed > 0 && unread.Within(whole).Len() == whole.Len() {
+		r.own().Compacted.count(removed, x.client, x.end)
 	}
 }
 

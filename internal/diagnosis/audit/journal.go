@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -20,6 +21,7 @@ type journal struct {
 	model.Period // it has an end once it is full
 	inputs       []input
 	outputs      []output
+	origins      map[receipt]*Topic     // of the inputs of groups; nil after their echo
 	hosts        map[string]bool        // of the inputs
 	opaque       map[*model.Client]bool // have sent or received batches that could not be read
 	cost         int64
@@ -70,7 +72,9 @@ func (o *output) isFinal() bool {
 func (b *Book) noteInput(s *stream, h *record.Batch, data []byte, x *exchange) {
 	j := &b.journal
 	if j.From.IsZero() || !j.To.IsZero() && model.Elapsed(j.From, x.end.At) >= journalEvery {
-		*j = journal{Period: model.Period{From: x.end.At}, hosts: map[string]bool{}, opaque: map[*model.Client]bool{}}
+		*j = journal{
+			Period: model.Period{From: x.end.At}, origins: map[receipt]*Topic{}, hosts: map[string]bool{}, opaque: map[*model.Client]bool{},
+		}
 	}
 	if !j.To.IsZero() {
 		return
@@ -79,8 +83,31 @@ func (b *Book) noteInput(s *stream, h *record.Batch, data []byte, x *exchange) {
 	b.walk(h, data, x, func(r *record.Record) {
 		if r.Offset >= s.position && isOffset(r.Offset) {
 			j.inputs = append(j.inputs, input{passage{imprintOf(r.Key, r.Value), x.end, x.client, r.Offset}, s})
+			j.noteEcho(&j.inputs[len(j.inputs)-1])
 		}
 	})
+}
+
+// receipt is a content that a group has got.
+type receipt struct {
+	group      *model.Group
+	key, value uint32
+}
+
+// noteEcho adds an input that its group has got from another topic before. Each content counts once.
+func (j *journal) noteEcho(in *input) {
+	r := in.reading()
+	key := receipt{r.Group, in.key, in.value}
+	switch first, isKnown := j.origins[key]; {
+	case r.Group == nil, in.value == 0:
+	case !isKnown:
+		j.origins[key] = r.Log.Topic
+		r.Distinct++
+	case first != nil && first != r.Log.Topic && first == cmp.Or(r.EchoOf, first):
+		r.own().Echoed.add(Ranges{{in.offset, in.offset + 1}}, in.client, in.Seen)
+		r.EchoOf, j.origins[key] = first, nil
+		r.Distinct++
+	}
 }
 
 // noteOutput adds a batch that a producer has sent. The base offset is negative if the log has not got it as a new one.

@@ -52,6 +52,7 @@ type Losses struct {
 	Deleted    Damage // removed from the beginning of the log soon after they were written, and delivered to nobody
 	Unread     Damage // see UnreadAtDeletion
 	Corrupt    Damage // delivered in batches with a wrong checksum
+	Misplaced  Damage // delivered after a batch whose offset is too high; see place
 	Unplaced   Unplaced
 	Late       Late // acknowledged
 	// Dropped were aborted with a commit of their input, which a later transaction has passed instead of repeating it.
@@ -59,10 +60,11 @@ type Losses struct {
 	// Future and Ancient are records whose timestamps are far from the time of the capture.
 	Future, Ancient Misdated
 
-	orphaned Damage
-	restart  restart
-	removals []removal       // the last ones
-	settled  [fates]Unstored // of the attempts that have left writes.open
+	tombstones map[uint32]int64 // see noteKey
+	orphaned   Damage
+	restart    restart
+	removals   []removal       // the last ones
+	settled    [fates]Unstored // of the attempts that have left writes.open
 }
 
 func (l *Log) own() *Losses {
@@ -311,6 +313,7 @@ func (l *Log) forget(r Range, s model.Seen) {
 		*set = set.without(Ranges{r})
 	}
 	l.batches = slices.DeleteFunc(l.batches, func(b Batch) bool { return b.within(r).Len() > 0 })
+	o.tombstones = nil
 	l.writes.epoch++
 }
 

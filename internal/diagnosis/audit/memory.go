@@ -88,6 +88,8 @@ func measureLog(m *bounded.Meter, l *Log) {
 		bounded.Struct(m, l.Losses)
 		measureRanges(m, l.Lost.Offsets, l.Duplicated.Offsets, l.Reordered.Offsets, l.Failed.Offsets, l.Forced.Offsets, l.Deleted.Offsets)
 		measureRanges(m, l.Future.Offsets, l.Ancient.Offsets, l.Corrupt.Offsets, l.Dropped.Offsets, l.Rewritten.Offsets, l.Late.Offsets)
+		measureRanges(m, l.Misplaced.Offsets)
+		bounded.Slots(m, l.tombstones)
 		bounded.Slice(m, l.Copies)
 		bounded.Slice(m, l.removals)
 	}
@@ -106,6 +108,7 @@ func measureLog(m *bounded.Meter, l *Log) {
 func measureTopic(m *bounded.Meter, t *Topic) {
 	bounded.Struct(m, t)
 	m.Text(t.Name)
+	bounded.Slice(m, t.Keying.recent)
 	if t.Loop != nil {
 		bounded.Struct(m, t.Loop)
 	}
@@ -119,6 +122,7 @@ func measureReading(m *bounded.Meter, r *Reading) {
 		bounded.Struct(m, r.Troubles)
 		measureRanges(m, r.rereads, r.beyondCommit, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
 		measureRanges(m, r.Shared.Offsets, r.Uncommitted.Offsets, r.Late.Offsets, r.discarded.Offsets, r.doubled)
+		measureRanges(m, r.Compacted.Offsets, r.Echoed.Offsets)
 		bounded.Struct(m, r.undone)
 		measureRanges(m, slices.Collect(maps.Values(r.open))...)
 	}

@@ -19,6 +19,7 @@ type Reading struct {
 	Received      model.Seen         // the last response with records
 	FirstReceived model.Seen
 	Delivered     int64 // records, once each
+	Distinct      int64 // contents that were compared for Echoed
 	*Troubles
 	Commits Commits
 	Began   model.Value[int64] // the first Position

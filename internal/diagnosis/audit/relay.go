@@ -27,8 +27,6 @@ type Relay struct {
 	Reordered Damages
 	// IsDoubtful reports that the outputs can also be those of the source of the input. The other fields then prove nothing.
 	IsDoubtful bool
-	// IsCopy reports that all outputs have the values of their inputs.
-	IsCopy bool
 	// Altered is the first output with another value than its input, after at least LeastPassed exact copies.
 	Altered model.Seen
 }
@@ -89,7 +87,6 @@ func (b *Book) Relays() []*Relay {
 		t.IsDoubtful = !b.isOneProgram(t)
 		b.findDrops(t, lineage.strays)
 		t.findDisorder()
-		t.IsCopy = t.copies >= LeastPassed
 		if i := slices.IndexFunc(all, t.continues); i >= 0 {
 			t.join(all[i])
 			all = slices.Delete(all, i, i+1)
@@ -107,12 +104,18 @@ func (r *Relay) continues(o *Relay) bool {
 // join adds the results of earlier journals.
 func (r *Relay) join(o *Relay) {
 	r.Passed, r.Filtered = r.Passed+o.Passed, r.Filtered+o.Filtered
-	r.Drop, r.Former = cmp.Or(o.Drop, r.Drop), cmp.Or(r.Former, o.Former)
+	if o.Drop.isFault() && !r.Drop.isFault() {
+		clear(r.Dropped)
+	}
+	if o.Drop.isFault() || !r.Drop.isFault() { // what can be a filter neither hides a fault nor adds to it
+		r.Drop = cmp.Or(o.Drop, r.Drop)
+		r.Dropped.join(o.Dropped)
+	}
+	r.Former = cmp.Or(r.Former, o.Former)
 	for topic, n := range o.Only {
 		r.Only[topic] += n
 	}
 	r.Altered = cmp.Or(o.Altered, r.Altered)
-	r.Dropped.join(o.Dropped)
 	r.Repeated.join(o.Repeated)
 	r.Reordered.join(o.Reordered)
 }

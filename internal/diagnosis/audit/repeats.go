@@ -15,6 +15,9 @@ type Repeats struct {
 	// Uncommitted are those that a consumer got after Restarts, or changes of the member, because the last one had not committed them.
 	Uncommitted Damage
 	Restarts    int
+	// Echoed are those with the key and value of a record that it has got from the topic EchoOf.
+	Echoed Damage
+	EchoOf *Topic
 
 	resumed     int64 // the end of the last range in Uncommitted
 	isRestarted bool  // and no record has been repeated since

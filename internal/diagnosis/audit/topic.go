@@ -19,6 +19,7 @@ type Topic struct {
 	// DeletedAgain is the number of tombstones for a key that has had one.
 	DeletedAgain int64
 	Variety      Variety
+	Keying       Keying
 
 	generation   int
 	id, formerID [16]byte

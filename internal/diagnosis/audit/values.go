@@ -2,6 +2,7 @@ package audit
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"time"
 
@@ -34,7 +35,51 @@ func (v *Variety) add(e summary, b *Batch, x *exchange) {
 	}
 }
 
-// datedWithin is the number of bytes of a value in which its time is looked for.
+// Keying is whether the values of a topic contain their keys, among those that were read.
+type Keying struct {
+	// Own is the number of records with their key in their value, before the first one without it.
+	Own int64
+	// Foreign are the records without it that have the value of a nearby one with it, and Others counts the rest.
+	Foreign Damage
+	Others  int64
+
+	recent []summary // since the first one without its key, and the one before that
+}
+
+const (
+	// LeastKeyed is the number of records that make a habit.
+	LeastKeyed = 50
+	// nearby is the number of records among which a value is looked for.
+	nearby = 64
+)
+
+func (k *Keying) add(e summary, b *Batch, x *exchange) {
+	switch isUnbroken := k.Others+k.Foreign.Records == 0; {
+	case e.deletes, !isUnbroken && k.Own < LeastKeyed:
+		return
+	case isUnbroken && e.hasKey:
+		k.Own, k.recent = k.Own+1, append(k.recent[:0], e)
+		return
+	case !e.hasKey:
+		k.Others++
+	}
+	k.recent = append(k.recent[max(len(k.recent)-nearby, 0):], e)
+	if slices.ContainsFunc(k.recent, func(o summary) bool { return o.value == e.value && o.hasKey }) {
+		before := len(k.recent)
+		k.recent = slices.DeleteFunc(k.recent, func(o summary) bool { return o.value == e.value && !o.hasKey })
+		n := int64(before - len(k.recent))
+		k.Foreign.count(n, b.Writer, x.end)
+		k.Others -= n
+	}
+}
+
+// hasOwnKey reports whether a value contains a key that is too long to be there by chance.
+func hasOwnKey(value, key []byte) bool {
+	const shortest = 4
+	return len(key) >= shortest && bytes.Contains(value[:min(len(value), datedWithin)], key)
+}
+
+// datedWithin is the number of bytes of a value in which its time and its key are looked for.
 const datedWithin = 1024
 
 // hasOwnTime reports whether a value has the second of its timestamp, or the one before, with a fraction. That is a number

@@ -103,6 +103,9 @@ func (c *Cluster) administer(x *exchange) {
 		}
 	}
 	names := slices.Concat(x.Topic, x.Group, x.Detail)
+	if id := request.Get("BrokerId"); id.Exists() {
+		names = append(names, "broker "+strconv.FormatInt(id.Int(), 10))
+	}
 	s := Shift{Seen: x.Seen, Kind: Administered, Place: Place{Index: wholeTopic}, Client: x.client, From: x.API}
 	if len(x.Topic) == 1 {
 		s.Topic = x.Topic[0]

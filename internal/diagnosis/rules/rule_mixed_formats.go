@@ -30,8 +30,9 @@ var mixedFormats = &rule{
 		"It is a notice if the last %v values have another format than all before them, or are null. "+
 		"It is a warning if the keys have got the former format, or if as many values delete a key again after as many that were not null. "+
 		"Values that have all become equal are a notice, and a warning with a new format. "+
-		"It is also a warning if %v objects are invalid among as many values of JSON.",
-		leastValues, usualShare, desertedTime, leastSwitched, leastBroken),
+		"It is also a warning if %v objects are invalid among as many values of JSON, "+
+		"or as many have the value of another key after %v values that contained their own.",
+		leastValues, usualShare, desertedTime, leastSwitched, leastBroken, audit.LeastKeyed),
 	find: findMixedFormats,
 }
 
@@ -45,7 +46,7 @@ func findMixedFormats(q *inquiry) {
 		if usual != nil {
 			oddValues(q, t, usual)
 		}
-		for _, find := range []func(*inquiry, *model.Topic){uniformValues, brokenJSON, switched} {
+		for _, find := range []func(*inquiry, *model.Topic){uniformValues, foreignValues, brokenJSON, switched} {
 			if len(q.found) == found {
 				find(q, t)
 			}
@@ -85,6 +86,22 @@ func uniformValues(q *inquiry, t *model.Topic) {
 	} else {
 		f.Severity = notice
 	}
+}
+
+// foreignValues adds a topic whose values contained their keys, and now are those of other records.
+func foreignValues(q *inquiry, t *model.Topic) {
+	all := topicLogs.of(q)[t.Name]
+	if len(all) == 0 {
+		return
+	}
+	k := &all[0].Topic.Keying
+	if k.Foreign.Records < leastBroken || k.Others > k.Foreign.Records {
+		return // they have only got other keys
+	}
+	f := q.add(&k.Foreign.Evidence, k.Foreign.Client, "at least %s of topic %s have the value of another key",
+		count(k.Foreign.Records, "record"), quoted(t.Name))
+	f.Cause, f.Subject.Topic = "reused-buffer", t.Name
+	f.say("Each of the %s before them had its key in its value. These have the exact value of a nearby record instead", count(k.Own, "record"))
 }
 
 func isUniform(v *audit.Variety) bool {

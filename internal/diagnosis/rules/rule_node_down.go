@@ -123,11 +123,13 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 
 // blameRemoval corrects an outage that only looks like a controlled shutdown.
 func (q *inquiry) blameRemoval(f *entry, o *outage) {
-	i := slices.IndexFunc(q.Shifts, func(s model.Shift) bool { return s.From == "UnregisterBroker" && s.At.Sub(o.From).Abs() < changeAfter })
+	name, _ := o.name()
+	i := slices.IndexFunc(q.Shifts, func(s model.Shift) bool {
+		return s.From == "UnregisterBroker" && strings.HasPrefix(name+" ", s.To+" ") && s.At.Sub(o.From).Abs() < changeAfter
+	})
 	if i < 0 || o.endpoint != nil {
 		return // it has stopped
 	}
-	name, _ := o.name()
 	f.Text, f.Evidence = capital(name+" left the cluster at "+clock(o.From)), nil
 	f.say("%s sent UnregisterBroker %s, so the process can still be running", capital(clientName(q.Shifts[i].Client)), moment(q.Shifts[i].Seen))
 }

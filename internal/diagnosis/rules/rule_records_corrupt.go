@@ -13,7 +13,7 @@ var recordsCorrupt = &rule{
 	kind:     finding.Damage,
 	cause:    "corrupt-records",
 	needs:    traffic.Messages,
-	doc:      doc("The checksum of a batch that a consumer receives does not match its bytes."),
+	doc:      doc("The checksum of a batch that a consumer receives does not match its bytes, or its offset is too high."),
 	find:     findRecordsCorrupt,
 }
 
@@ -25,5 +25,11 @@ func findRecordsCorrupt(q *inquiry) {
 			f.say("The leader of %s is broker %d", p.Place, p.Leader.V)
 		}
 		f.Commands = nil // kscope records leaves out such a batch
+	}
+	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Misplaced }) {
+		f := q.damage(all, "a batch with a wrong offset makes %s skip %s of %s", clientName(all[0].Client),
+			count(total(all, damaged.records), "record"), damagedPlaces(all))
+		f.Cause = "misplaced-batch"
+		f.say("The batch belongs before these records, but has an offset after them. Consumers go on from there")
 	}
 }

@@ -21,7 +21,8 @@ var recordsDeleted = &rule{
 	follows:  []*rule{wrongTimestamps},
 	doc: doc("The start of the log passes records within %v of their acknowledgement, and no consumer has received them. It is a notice "+
 		"if their timestamps are right and the traffic has no consumer of the partition. Or compaction removes acknowledged records "+
-		"before a group reads them; that is a notice unless cleanup.policy has changed. For doctor, the log of a topic that is not only "+
+		"before a group reads them; that is a notice unless cleanup.policy has changed, or it misses the deletion of a key. "+
+		"For doctor, the log of a topic that is not only "+
 		"compacted starts after the offset of a group: by more than %v offsets, or past a record that doctor has seen.", audit.Fresh, markers),
 	find: findRecordsDeleted,
 }
@@ -70,11 +71,14 @@ func compactedUnread(q *inquiry) {
 		i := slices.IndexFunc(q.Shifts, func(s model.Shift) bool {
 			return strings.HasPrefix(s.To, f.Subject.Topic+", ") && strings.Contains(s.To, "cleanup.policy=")
 		})
-		if i < 0 {
+		if n := total(same, (*audit.Reading).MissedDeletions); n > 0 {
+			f.say("Among them, the traffic shows %s with no later record for the key, so the consumer keeps data that was deleted", count(n, "tombstone"))
+		} else if i < 0 {
 			f.Severity = notice // it is the purpose of such a topic
-			continue
 		}
-		f.say("%s changed the cleanup.policy of the topic %s", capital(clientName(q.Shifts[i].Client)), moment(q.Shifts[i].Seen))
+		if i >= 0 {
+			f.say("%s changed the cleanup.policy of the topic %s", capital(clientName(q.Shifts[i].Client)), moment(q.Shifts[i].Seen))
+		}
 	}
 }
 

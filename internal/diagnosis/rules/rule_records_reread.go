@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,30 +41,53 @@ func findRecordsReread(q *inquiry) {
 		}
 		endedUncommitted(q, same)
 	}
-	for _, r := range where(relays.of(q), func(r *audit.Relay) bool { return r.IsCopy && r.Input != r.Output }) {
-		readWithCopy(q, r)
+	echoed := damagedReadings(slices.Concat(readings.of(q)...), func(r *audit.Reading) audit.Damage { return r.Echoed })
+	for _, all := range groupBy(echoed, echoOf) {
+		readWithCopy(q, all)
 	}
 }
 
-// readWithCopy adds the other groups that read both the input and the output of a relay.
-func readWithCopy(q *inquiry, relay *audit.Relay) {
-	from, to := relay.Input.Name, relay.Output.Name
-	for _, same := range groupBy(uses.of(q)[to].readings, func(r *audit.Reading) *model.Group { return r.Group }) {
-		r := same[0]
-		readsBoth := func(o *audit.Reading) bool {
-			return o.Group == r.Group && o.Received.At.Sub(r.Began.At) >= audit.SharedFor
-		}
-		if r.Group == nil || r.Group == relay.Group || !slices.ContainsFunc(uses.of(q)[from].readings, readsBoth) {
-			continue
-		}
-		n := min(relay.Passed, total(same, func(r *audit.Reading) int64 { return r.Delivered }))
-		f := q.add(seenAt(r.Began.Seen, r.Received), r.Client, "%s reads %s and its copy %s: up to %s twice (duplicates)",
-			readerOf(r), quoted(from), quoted(to), count(n, "record")).in(r.Group)
-		f.Subject.Topic, f.Cause, f.apart = to, "reads-copy", true
-		f.say("%s writes the values of the first topic to the second one", capital(readerName(relay.Reader)))
-		if n < manyReread || !strings.Contains(to, from) {
-			f.Severity = notice // a pattern does not match both by mistake
-		}
+// echo is a group with two topics that have the same records. Either can deliver them first.
+type echo struct {
+	group       *model.Group
+	short, long string
+}
+
+func echoOf(d damaged) echo { return newEcho(d.reading.Group, d.reading.EchoOf.Name, d.log.Topic.Name) }
+
+func newEcho(g *model.Group, a, b string) echo {
+	if cmp.Or(len(a)-len(b), strings.Compare(a, b)) > 0 {
+		a, b = b, a
+	}
+	return echo{g, a, b}
+}
+
+// readWithCopy adds a group that gets most records of a topic from a second one too.
+func readWithCopy(q *inquiry, all []damaged) {
+	e, n, v := echoOf(all[0]), total(all, damaged.records), merged(all, func(d damaged) *model.Evidence { return &d.Evidence })
+	isCopier := func(r *audit.Relay) bool {
+		return e == newEcho(e.group, r.Input.Name, r.Output.Name)
+	}
+	copiers := where(apparentRelays.of(q), isCopier)
+	isOwn := strings.HasSuffix(e.long, "-repartition") || slices.ContainsFunc(copiers, func(r *audit.Relay) bool { return r.Group == e.group })
+	if n < audit.LeastPassed || v.Span() < audit.SharedFor || isOwn {
+		return
+	}
+	originals := where(uses.of(q)[e.short].readings, func(r *audit.Reading) bool { return r.Group == e.group })
+	isWhole := boundShare.reached(n, total(originals, func(r *audit.Reading) int64 { return r.Distinct }))
+	isNamesake := strings.Contains(e.long, e.short) // otherwise, no pattern matches both by mistake
+	if copiers == nil && (!isWhole || !isNamesake) {
+		return // a topic for retries has some of the records
+	}
+	f := q.add(v, all[0].Client, "%s reads %s and its copy %s: at least %s twice (duplicates)",
+		groupName(e.group), quoted(e.short), quoted(e.long), count(n, "record")).in(e.group)
+	f.Subject.Topic, f.Cause, f.apart = e.long, "reads-copy", true
+	f.say("It has got the same keys and values from both topics")
+	if copiers != nil {
+		f.say("%s writes the records of %s to the other one", capital(readerName(copiers[0].Reader)), quoted(copiers[0].Input.Name))
+	}
+	if !isNamesake {
+		f.Severity = notice
 	}
 }
 

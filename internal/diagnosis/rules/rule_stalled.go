@@ -197,7 +197,8 @@ func stoppedFetching(q *inquiry) {
 			last := q.lastFetch(u)
 			f := q.reads(seenAt(model.Seen{At: last, Exchange: u.Position.Exchange}, m.Heard), same, "%s makes no progress on %s: no Fetch for %s",
 				reader(u), readPlaces(same), duration(m.Heard.At.Sub(last)))
-			f.say("Consumer %s got their records until then, and still sends heartbeats, so it is blocked or paused", memberName(m))
+			f.say("Consumer %s got their records until then, and still sends heartbeats, so it is blocked or paused, or cannot reach the leader",
+				memberName(m))
 			f.admits = isNoBlip
 			f.say("The group is stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
 			q.seeLag(f, u.Group)

@@ -111,7 +111,7 @@
 //	txncommit PLACES[=OFFSET] [group=NAME]
 //	endtxn [abort]                       and writes the markers
 //	fetch PLACES[=OFFSET] [n=N] [hw=N] [stable=N] [start=N] [committed] [replica=N] [min=1] [wait=500ms]
-//	      [max=BYTES] [cut=BYTES] [session] [rack=TEXT] [prefer=N]
+//	      [max=BYTES] [cut=BYTES] [session] [rack=TEXT] [prefer=N] [first=N]   first is a wrong offset for the first batch
 //	offsets PLACES[=RESULT] [at=latest|earliest|MS] [committed]   ListOffsets; moves the position
 //	join GROUP [assigned=PLACES] [topics=A,B] [protocol=consumer] [session=45s] [poll=5m] [assignor=range]
 //	      [instance=ID] [generation=N] [reason=TEXT] [type=consumer] [leader] [new]

@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"encoding/binary"
 	"math"
 	"strconv"
 	"time"
@@ -18,6 +19,7 @@ const sessionID = 77
 
 // reading is a Fetch.
 type reading struct {
+	first     int // replaces the offset of the first batch
 	cut       int // bytes that the last batch lacks
 	process   *process
 	offsets   map[*partition]int
@@ -61,7 +63,7 @@ func fetch(s *statement) {
 		r.session.epoch++
 	}
 	most := s.number("max", 1<<20)
-	r.cut = s.number("cut", 0)
+	r.cut, r.first = s.number("cut", 0), s.number("first", unset)
 	request["topics"] = byTopic(all, "topic", "partitions", func(p place) object {
 		offset := p.offsetOr(s.process.position(p.partition))
 		r.offsets[p.partition] = offset
@@ -99,6 +101,9 @@ func (r *reading) respond(p *partition, code int) object {
 	end := choose(r.isReplica, p.end, choose(r.committed, stable, watermark))
 	data, next := p.read(offset, r.n, end)
 	r.process.positions[p] = next
+	if r.first != unset && len(data) > 0 {
+		data = append(binary.BigEndian.AppendUint64(nil, uint64(r.first)), data[8:]...)
+	}
 	isNews := r.session == nil || changes(r.session.watermarks, p, watermark)
 	if !isNews && len(data) == 0 {
 		return nil
