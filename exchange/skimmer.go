@@ -1,6 +1,8 @@
 package exchange
 
 import (
+	"slices"
+
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
 	"github.com/kscope/kscope/subject"
@@ -122,12 +124,13 @@ func put[T any](all *[]T, list []T) int32 {
 	return int32(len(list))
 }
 
-// get appends the n elements at a position in all to a list, and moves the position.
+// get copies the n elements at a position in all to an empty list, and moves the position.
 func get[T any](list, all *[]T, at *int32, n int32) {
-	for ; n > 0; n-- {
-		*list = append(*list, (*all)[*at])
-		*at++
+	to, from := slices.Grow(*list, int(n))[:n], (*all)[*at:][:n]
+	for i := range to { // for a few elements, append and copy take several times as long
+		to[i] = from[i]
 	}
+	*list, *at = to, *at+n
 }
 
 // Resume is like Scan for the exchange that is next in a Skimmer, and removes it from there.

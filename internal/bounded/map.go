@@ -20,9 +20,9 @@ type Map[K comparable, V any] struct {
 	bytes, maxBytes int // see Weigh
 
 	size    int
-	crowded bool                   // it was half full when At last added a key
-	near    *[1 << 10]hinted[K, V] // nil before the first call of Near
-	changes int                    // removed or replaced values
+	crowded bool           // it was half full when At last added a key
+	near    []hinted[K, V] // nil before the first call of Near
+	changes int            // removed or replaced values
 }
 
 // weighed is an entry with its size in bytes.
@@ -107,9 +107,9 @@ func (m *Map[K, V]) At(key K) (v *V, added bool) {
 // does not count as a use while the map is at most half full.
 func (m *Map[K, V]) Near(hint int, key K) (v *V, added bool) {
 	if m.near == nil {
-		m.near = new([len(m.near)]hinted[K, V])
+		m.near = make([]hinted[K, V], hints)
 	}
-	h := &m.near[uint(hint)%uint(len(m.near))]
+	h := &m.near[uint(hint)%hints]
 	if h.key == key && h.value != nil && h.changes == m.changes && !m.crowded {
 		return h.value, false
 	}

@@ -44,7 +44,7 @@ type Table[K comparable, V any, P Stored[V]] struct {
 	byKey  map[K]P // can have values that are no longer kept
 	order  []P     // the same
 	kept   int
-	near   *[1 << 10]found[K, P] // nil before the first call of Near
+	near   []found[K, P] // nil before the first call of Near
 }
 
 // found is the last result of Table.Near for a hint.
@@ -91,12 +91,15 @@ func (t *Table[K, V, P]) At(key K, names int) (v P, added bool) {
 	return v, true
 }
 
+// hints is the number of results that Near keeps. They are in a slice, since Go checks a pointer to an array by reading its first bytes.
+const hints = 1 << 10
+
 // Near is like At, but several times as fast if the last call with the same hint had the same key.
 func (t *Table[K, V, P]) Near(hint int, key K, names int) (v P, added bool) {
 	if t.near == nil {
-		t.near = new([len(t.near)]found[K, P])
+		t.near = make([]found[K, P], hints)
 	}
-	h := &t.near[uint(hint)%uint(len(t.near))]
+	h := &t.near[uint(hint)%hints]
 	if h.key == key && h.entry != nil && h.entry.kept {
 		t.budget.Use(h.entry)
 		return h.value, false
@@ -117,7 +120,7 @@ func (t *Table[K, V, P]) Alias(key K, v P) {
 // Remove removes a value that is no longer needed.
 func (t *Table[K, V, P]) Remove(v P) {
 	t.remove(v)
-	if len(t.order) > 2*t.kept+len(t.near) {
+	if len(t.order) > 2*t.kept+hints {
 		t.compact()
 	}
 }
@@ -171,9 +174,7 @@ func (t *Table[K, V, P]) compact() {
 		}
 	}
 	t.byKey, t.order = byKey, slices.Clone(t.Values())
-	if t.near != nil {
-		clear(t.near[:])
-	}
+	clear(t.near)
 }
 
 func (t *Table[K, V, P]) measure(m *Meter) {
@@ -182,9 +183,7 @@ func (t *Table[K, V, P]) measure(m *Meter) {
 	}
 	Slots(m, t.byKey)
 	Slice(m, t.order)
-	if t.near != nil {
-		Struct(m, t.near)
-	}
+	Slice(m, t.near)
 	for _, v := range t.order {
 		t.kind.Measure(m, v)
 	}

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"net/netip"
 	"time"
 
@@ -104,7 +103,10 @@ func (b *Book) Add(e *traffic.Event, client *model.Client) {
 	x.conn.client, x.conn.broker = client, e.Exchange.Conn.Broker
 	b.Partial = b.Partial || e.Weight != 1
 	b.findHoles(x)
-	x.conn.first, x.conn.last = cmp.Or(x.conn.first, x.end.At), x.end.At
+	if x.conn.first.IsZero() {
+		x.conn.first = x.end.At
+	}
+	x.conn.last = x.end.At
 	if e.Exchange.Transit.Forwarded {
 		b.HasProxy = true
 		b.hole(client, model.Period{From: x.At, To: x.end.At})

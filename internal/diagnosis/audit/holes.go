@@ -49,14 +49,14 @@ func (all periods) near(during model.Period) bool {
 // findHoles notes what the capture lacks of an exchange, and of its connection before it.
 func (b *Book) findHoles(x *exchange) {
 	// The packets after a hole wait for the missing ones, while other connections go on.
-	since := model.Period{From: cmp.Or(x.conn.last, x.At), To: b.cluster.Now}
+	since := func() model.Period { return model.Period{From: cmp.Or(x.conn.last, x.At), To: b.cluster.Now} }
 	if lost := x.Exchange.Conn.Holes; lost > x.conn.holes {
 		x.conn.holes = lost
-		b.lossy.add(since)
+		b.lossy.add(since())
 	}
 	x.incomplete = x.hasHole() || x.Outcome == string(kafka.Open) && b.WasLossy(x.At)
 	if x.incomplete {
-		b.hole(x.client, since)
+		b.hole(x.client, since())
 	}
 }
 

@@ -20,6 +20,9 @@ type Value[T any] struct {
 	Seen
 }
 
+// set is an assignment without a temporary copy, which matters for each exchange.
+func (v *Value[T]) set(to T, s Seen) { v.V, v.Seen = to, s }
+
 // Elapsed is to.Sub(from) by the wall clock. It saves the slow check for overflow, which matters for each exchange.
 func Elapsed(from, to time.Time) time.Duration {
 	const most, unit = 1 << 32, time.Second // that many cannot overflow

@@ -194,7 +194,7 @@ func (p *Partition) ends(end int64, s Seen) {
 	if end != p.End.V || !p.End.Known() {
 		p.arrivals.add(arrival{s.At.UnixNano(), end, s.At.UnixNano()})
 	}
-	p.End = Value[int64]{end, s}
+	p.End.set(end, s)
 }
 
 // stabilizes sets the last stable offset, and the high watermark at the same time.
@@ -216,7 +216,7 @@ func (c *Cluster) stabilizes(p *Partition, stable, end int64, s Seen, reader *Co
 		h.Add(s, 1)
 		h.Offset, h.End, h.Reader = stable, end, cmp.Or(reader, h.Reader)
 	}
-	p.Stable = Value[int64]{stable, s}
+	p.Stable.set(stable, s)
 }
 
 // Age returns how long the record at an offset has been in the log at a time. If it was there
@@ -277,7 +277,8 @@ func (p *Partition) wrote(x *exchange, from, to int64) {
 	} else {
 		p.lastRun = (p.lastRun + 1) % maxRuns
 	}
-	p.runs[p.lastRun] = Run{from, to, x.client, x.Seen, to}
+	r := &p.runs[p.lastRun]
+	r.From, r.To, r.Client, r.Seen, r.FirstEnd = from, to, x.client, x.Seen, to
 }
 
 // IsReplaced reports whether another Partition has taken its place, because the name of its topic became known.
