@@ -176,6 +176,7 @@ type Assembler struct {
 	broker     netip.AddrPort // the last one of brokers
 	others     map[Others]int64
 	relayed    [256]relayed
+	proxy      netip.Addr // the last machine that has passed an exchange on
 
 	watched, bare int64    // segments of real systems, and those among them that only acknowledge
 	interval      Interval // the last one

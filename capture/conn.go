@@ -301,7 +301,7 @@ func (c *conn) done(x *exchange.Exchange) {
 	if e.InvalidSize = c.invalid && x.Outcome == exchange.Lost; e.InvalidSize {
 		c.invalid = false
 	}
-	e.Transit.Forwarded = c.relay.isCompared() && c.compare(x)
+	e.Transit.Forwarded = c.isCompared() && c.compare(x)
 	a.Done(e)
 	c.open.remove(x.Request.Frame)
 	a.buffers.Put(x.Request.Frame)

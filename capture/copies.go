@@ -200,7 +200,14 @@ func (r relay) forwarded() bool {
 	return r.same == r.exchanges && (r.same == maxRelayed || r.local && r.same > 1) || r.credit == maxCredit
 }
 
-func (r relay) isCompared() bool { return r.exchanges < maxRelayed || r.credit > 0 || r.wanted > 0 }
+// isCompared includes all connections of a known proxy, because the capture can lack their first copies.
+func (c *conn) isCompared() bool {
+	r, proxy := &c.relay, c.assembler.proxy
+	if proxy.IsValid() && (c.info.Client.Addr() == proxy || c.info.Broker.Addr() == proxy) {
+		return true
+	}
+	return r.exchanges < maxRelayed || r.credit > 0 || r.wanted > 0
+}
 
 // compare compares an exchange with the last ones of other connections, and reports whether a proxy has forwarded it.
 func (c *conn) compare(x *exchange.Exchange) bool {
@@ -233,7 +240,11 @@ func (c *conn) compare(x *exchange.Exchange) bool {
 		r.same++
 	}
 	r.credit, o.of.wanted = r.credit+1, maxCredit
-	return r.credit > 1 || chained && o.broker != broker
+	if chained && o.broker != broker {
+		c.assembler.proxy = broker.Addr()
+		return true
+	}
+	return r.credit > 1
 }
 
 // memo is a map that keeps its last memoSize entries at least, and twice as many at most.
