@@ -18,8 +18,9 @@ type Commits struct {
 	// Rested is the longest time for which a commit stayed one short, although no other record came.
 	Rested time.Duration
 	// Ahead are the commits of offsets that the member had not got, by at most Excess offsets.
-	Ahead  model.Evidence
-	Excess int64
+	Ahead   model.Evidence
+	Excess  int64
+	AheadBy *model.Client // the last such member
 	// Fetched is the last Fetch before the first of them.
 	Fetched time.Time
 	// Back are the commits of members below an earlier one, although they read on.
@@ -220,6 +221,7 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 	switch {
 	case offset > reached && !c.cut:
 		c.Ahead.Add(x.end, 1)
+		c.AheadBy = x.client
 		c.Fetched = cmp.Or(c.Fetched, r.Position.At)
 		c.Excess = max(c.Excess, offset-reached)
 		r.jump(offset, OwnCommit, x)
@@ -268,8 +270,11 @@ func (r *Reading) RestedUntil(now time.Time) time.Duration {
 // Committed returns the number of offsets that were delivered, and are committed.
 func (r *Reading) Committed() int64 { return r.delivered.Within(Range{0, r.Commits.Offset.V}).Len() }
 
-// IsComplete reports whether the capture has all traffic of the consumer in a period.
-func (r *Reading) IsComplete(during model.Period) bool { return r.Log.book.sawAll(r.Client, during) }
+// IsComplete reports whether the capture has all traffic of the consumer in a period, and of the one before it.
+func (r *Reading) IsComplete(during model.Period) bool {
+	b, c := r.Log.book, &r.Commits
+	return b.sawAll(r.Client, during) && !b.HasHoles(c.by[0], during) && !b.HasHoles(c.by[1], during)
+}
 
 // offsetFetch adds the offsets that a client has asked for.
 func (b *Book) offsetFetch(x *exchange) {

@@ -64,7 +64,13 @@ func (l *Log) AllLost() Loss {
 	if l.isHeldBack() {
 		return l.Lost
 	}
-	return l.withLoss(Range{w.last, w.highest}, w.fell)
+	gone := Range{w.last, w.highest}
+	for _, b := range l.batches[l.find(w.highest):] { // no consumer has seen these, but a log has no holes
+		if b.known < w.fell.At.UnixNano() {
+			gone.To = b.To
+		}
+	}
+	return l.withLoss(gone, w.fell)
 }
 
 // isHeldBack reports whether a new leader may only keep the high watermark that it had as a follower, which is one Fetch

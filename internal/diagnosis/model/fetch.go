@@ -169,12 +169,15 @@ func (c *Cluster) moves(x *exchange, u *Cursor, offset int64) {
 
 // bypasses reports whether a new member begins at an offset that only a store of its own can have kept.
 func (u *Cursor) bypasses(offset int64, x *exchange) bool {
-	if u.Owner == nil || !u.Owner.Joined.At.After(u.Position.At) {
+	if u.Group == nil || !u.Position.Known() || !x.Event.Exchange.Conn.First.After(u.Position.At) {
 		return false
 	}
-	isNewProcess := x.Event.Exchange.Conn.First.After(u.Position.At)
-	wasReached := u.Committed.V < offset && offset <= max(u.Delivered.V, u.Position.V) // the capture can lack the records
-	return isNewProcess && wasReached && offset != u.Partition.listed
+	// The capture can lack the join, and the last records of the former member.
+	former := u.Group.Former.Last()
+	hasLeft := former != nil && former.Client == u.Client && former.Left.At.After(u.Position.At)
+	hasJoined := u.Owner != nil && u.Owner.Joined.At.After(u.Position.At)
+	isBeyond := u.Committed.V < min(offset, max(u.Delivered.V, u.Position.V)) && offset != u.Partition.listed
+	return (hasLeft || hasJoined) && isBeyond
 }
 
 // abandons reports whether a consumer begins at one end of the log, because its committed offset is

@@ -56,9 +56,9 @@ type Scatter struct {
 	// Scattered are the records of those clients in another partition than the first one of their key. Moved are
 	// the keys that have gone to another partition after the topic got more.
 	Scattered, Moved Evidence
-	// Crossed are the new records that follow a newer one with their key, which Crosser has sent on another connection.
-	Crossed Evidence
-	Crosser *Client
+	// Crossed are the new records that follow a newer one with their key, which Overtaker has sent on another connection of their host.
+	Crossed            Evidence
+	Crosser, Overtaker *Client
 }
 
 // Format counts the values of one kind in the sample of a topic.
@@ -142,6 +142,7 @@ type keyPlace struct {
 type keyWrite struct {
 	offset, millis int64
 	conn           int
+	client         *Client
 }
 
 const (
@@ -311,8 +312,8 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 		c.split(t, SplitKey{key, [2]*Client{first.client, x.client}, [2]int32{first.partition, p.Index}, first.quoter(x.client, isQuoted)})
 	}
 	isNew := offset >= 0 && x.Event.At.Sub(time.UnixMilli(r.Timestamp)).Abs() < newRecord
-	if isNew && first.partition == p.Index && first.client == x.client {
-		c.order(x, first, keyWrite{offset, r.Timestamp, x.Conn})
+	if isNew && first.partition == p.Index && first.client.Host == x.client.Host { // so both have one clock
+		c.order(x, first, keyWrite{offset, r.Timestamp, x.Conn, x.client})
 	}
 }
 
@@ -341,12 +342,12 @@ func (c *Cluster) isAdded(x *exchange, p *Partition, offset int64, key *keyPlace
 	return isWhole && old.End.V > old.Written
 }
 
-// order compares a new record with the newest one of its key and its client.
+// order compares a new record with the newest one of its key and its host.
 func (c *Cluster) order(x *exchange, key *keyPlace, w keyWrite) {
 	if key.last.overtook(w) {
 		s := own(c, &key.topic.Scatter)
 		s.Crossed.Add(x.Seen, 1)
-		s.Crosser = x.client
+		s.Crosser, s.Overtaker = x.client, key.last.client
 	}
 	if w.millis >= key.last.millis {
 		key.last = w

@@ -23,6 +23,7 @@ type change struct {
 	group  string
 	client *model.Client
 	effect bool // it is mostly an effect, and explains nothing
+	meant  bool // an operator has made it
 	lasts  bool // it is a setting, which can take effect much later
 	shown  bool // the timeline has it in another form
 }
@@ -63,7 +64,7 @@ func shiftChanges(q *inquiry) (all []change) {
 			c.text, c.client = fmt.Sprintf("%s changed from %s to %s", clientName(s.Client), s.From, s.To), s.Client
 		case model.Administered:
 			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
-			c.lasts = s.Topic != "" && strings.HasSuffix(s.From, "AlterConfigs")
+			c.meant, c.lasts = true, s.Topic != "" && strings.HasSuffix(s.From, "AlterConfigs")
 			if strings.HasPrefix(s.Topic, "__") {
 				c.topic = "" // all groups or transactions depend on it
 			}
@@ -204,6 +205,23 @@ func (q *inquiry) relate(head *entry) {
 	}
 	if len(related) > mostChanges {
 		head.see("report", "--timeline")
+	}
+}
+
+// relateEffects adds the last thing that an operator did to the topic or group of each damage or harm in an incident.
+func (q *inquiry) relateEffects(head *entry) {
+	all, said := changes.of(q), slices.Clone(head.Evidence)
+	for _, f := range where(head.effects, func(f *entry) bool { return f.Kind >= finding.Harm && f.Severity > notice }) {
+		to := sort.Search(len(all), func(i int) bool { return all[i].At.After(f.First.Add(sameMoment)) })
+		related := where(all[max(to-nearChanges, 0):to], func(c change) bool {
+			return c.meant && f.First.Sub(c.At) < changeBefore && c.concerns(f)
+		})
+		for _, c := range related[max(len(related)-1, 0):] {
+			if !slices.ContainsFunc(said, func(s string) bool { return strings.Contains(s, c.text) }) {
+				f.say("Changed at %s: %s", clock(c.At), c.text)
+				said = append(said, c.text)
+			}
+		}
 	}
 }
 

@@ -38,6 +38,7 @@ type entry struct {
 	needsHarm bool            // it costs only time, so it is a notice if records flow as usual; see weighHarm
 	excuse    func()          // changes the texts in that case; may be nil
 	silence   time.Duration   // of the member that it is about, or the delay of its records
+	queued    time.Duration   // the part of silence in a request, where short delays add up
 	lifetime  time.Duration   // of the connections that it is about, if something limits it
 	input     *model.Group    // whose records its client processes, if it is about the output
 	relay     *audit.Relay    // whose input or output it is about, or nil

@@ -260,7 +260,7 @@ func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *en
 		if o.route != nil && !o.reaches(effect) {
 			continue
 		}
-		if o.longest > 0 && o.longest*leastDelays < effect.silence {
+		if o.longest > 0 && o.longest*leastDelays < effect.silence-effect.queued {
 			continue // such delays neither end a session, nor make a record that late
 		}
 		if found == nil || o.From.After(found.outage.From) && !o.From.After(t.Add(margin)) {
@@ -317,6 +317,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 	all = slices.Grow(all, len(q.found))
 	for _, head := range heads {
 		q.relate(head)
+		q.relateEffects(head)
 		all = append(all, head.Finding)
 		for _, f := range head.effects {
 			all = append(all, f.Finding)
@@ -346,7 +347,7 @@ func (f *entry) adopt(effect *entry) {
 	holdsBack := f.input != nil || f.rule == streamsRestoring || f.expected
 	onlyWaits := effect.borrows || effect.rule.remainder
 	onlyWaits = onlyWaits || holdsBack && effect.Kind == finding.Harm
-	if onlyWaits && f.Remedy != "" {
+	if onlyWaits && f.Remedy != "" && !effect.outlastsPlan(f) {
 		effect.Remedy, effect.Risky = f.Remedy, f.Risky // changing the consumers would not help
 	}
 	if effect.refines && !strings.Contains(f.Remedy, effect.Remedy) {
@@ -367,6 +368,11 @@ func (f *entry) adopt(effect *entry) {
 		head.Remedy = effect.Remedy // what was planned should not have had this effect
 	}
 	head.Severity, head.effects = max(head.Severity, effect.Severity), append(head.effects, effect)
+}
+
+// outlastsPlan reports whether the cause is a planned stop, whose remedy is to do nothing, although clients still suffer.
+func (f *entry) outlastsPlan(cause *entry) bool {
+	return cause.Cause == plannedStop && f.outlasts(cause)
 }
 
 // outlasts reports whether clients still suffer from a node that has not returned, after the time that they need to do without it.

@@ -24,7 +24,8 @@ var commitAhead = &rule{
 func findCommitAhead(q *inquiry) {
 	isAhead := func(r *audit.Reading) bool {
 		v := &r.Commits.Ahead
-		isSeen := r.IsComplete(model.Period{From: r.Commits.Fetched, To: v.Last})
+		during := model.Period{From: r.Commits.Fetched, To: v.Last}
+		isSeen := r.IsComplete(during) && !q.report.book.HasHoles(r.Commits.AheadBy, during)
 		return v.Count > 0 && isSeen && !q.report.book.WasLossy(v.First) // or a whole connection can be missing
 	}
 	for _, same := range readings.of(q) {
@@ -34,7 +35,8 @@ func findCommitAhead(q *inquiry) {
 		}
 		v, list := merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Ahead }), each(all, readingPlace)
 		excess := slices.Max(each(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
-		f := q.add(v, all[0].Client, "%s commits offsets of %s that it has not received", readerOf(all[0]), fewPlaces(list)).in(all[0].Group).among(list)
+		f := q.add(v, all[0].Commits.AheadBy, "%s commits offsets of %s that it has not received", readerOf(all[0]), fewPlaces(list))
+		f.in(all[0].Group).among(list)
 		f.say("Its commit was ahead %s, by up to %s. After a restart or a rebalance, the group resumes there", howOften(v), count(excess, "offset"))
 		lacksCommit := func(r *audit.Reading) bool {
 			return r.Delivered > 0 && r.Commits.All == 0 && r.Client == f.client

@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -136,8 +137,19 @@ func (q *inquiry) judgeFatal(x *model.Failure) finding.Severity {
 		return notice // nodes repeat a request until it succeeds or is obsolete, as in an election
 	case q.isEssential(x):
 		return failure
-	case x.Count < leastFailures:
+	case x.Count < leastFailures, wasNeedless(x):
 		return notice // a tool has tried something
 	}
 	return warning
+}
+
+// wasNeedless reports whether the cluster already was as a tool wanted it. Reconcilers send such requests at intervals.
+func wasNeedless(x *model.Failure) bool {
+	switch x.Error {
+	case "INVALID_PARTITIONS": // the capture can lack the message
+		return x.APIs[0] == "CreatePartitions" && (x.Message == "" || strings.HasPrefix(x.Message, "Topic already has"))
+	case "GROUP_ID_NOT_FOUND", "RESOURCE_NOT_FOUND", "NO_REASSIGNMENT_IN_PROGRESS", "BROKER_ID_NOT_REGISTERED", "VOTER_NOT_FOUND", "DUPLICATE_VOTER":
+		return true
+	}
+	return false
 }

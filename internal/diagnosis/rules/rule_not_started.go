@@ -62,6 +62,7 @@ func (q *inquiry) heldUp() {
 			f.Cause = "join-waits"
 			f.say("The coordinator of %s responds when all members have joined, or their time for that has ended", groupName(g))
 			f.sayRebalance(g)
+			f.blameInstance(g)
 		}
 		if !s.Answered {
 			f.say("The traffic has no response")
@@ -72,6 +73,19 @@ func (q *inquiry) heldUp() {
 		if s.Span() < longRebalanceTime {
 			f.Severity = notice
 		}
+	}
+}
+
+// blameInstance adds a static member whose session a rebalance has waited for, after one with another id had joined.
+func (f *entry) blameInstance(g *model.Group) {
+	static := where(members(g), func(m *model.Member) bool { return m.Instance != "" })
+	gone := where(static, func(m *model.Member) bool {
+		return m.Left.How == model.Vanished && m.Left.At.Sub(f.Last).Abs() < sameMoment
+	})
+	fresh := where(static, func(m *model.Member) bool { return gone != nil && m.Joined.At.After(gone[0].Heard.At) })
+	if fresh != nil && fresh[0].Instance != gone[0].Instance {
+		f.Cause = "instance-renamed"
+		f.say("The static member %s had ended, and the new one has the instance id %s", quoted(gone[0].Instance), quoted(fresh[0].Instance))
 	}
 }
 

@@ -45,7 +45,10 @@ func findRebalanceLoop(q *inquiry) {
 		for _, m := range all {
 			looping[m] = true
 		}
-		others := where(members(g), func(o *model.Member) bool { return !looping[o] })
+		others := where(members(g), func(o *model.Member) bool {
+			wasGone := o.Left.Known() && o.Left.At.Before(v.First) // such as its own run from before the capture
+			return !looping[o] && !wasGone
+		})
 		if len(others) == 0 {
 			f.Severity = notice
 			continue // no other member suffers

@@ -16,7 +16,7 @@ var recordsDuplicated = &rule{
 	kind:     finding.Damage,
 	cause:    "records-duplicated",
 	needs:    traffic.Messages,
-	follows:  slices.Concat(writeFaults(), readFaults()),
+	follows:  slices.Concat([]*rule{recordsLoop}, writeFaults(), readFaults()),
 	doc: doc("A record is at two offsets, with the same key, value and headers. Both have the same timestamp, or the first " +
 		"got no response, or none for a second before the other. Without a consumer, a gap in the acknowledged offsets shows the first copy."),
 	find: findRecordsDuplicated,

@@ -39,7 +39,7 @@ func findRecordsLate(q *inquiry) {
 		for _, all := range groupBy(inTopic, func(d damaged) *model.Client { return d.Client }) {
 			worst := latest(all)
 			f := q.late(all, "%s acknowledged in %s up to %s late", recordsWere(total(all, damaged.records)), damagedPlaces(all), duration(worst.Longest))
-			f.Cause = "writes-late"
+			f.Cause, f.queued = "writes-late", worst.InRequest
 			if slices.ContainsFunc(all, q.isStillLate) {
 				f.Severity = warning
 			}
@@ -114,7 +114,7 @@ func (f *entry) blameUpstream(all []damaged) {
 		}
 		return
 	}
-	f.Cause = "writes-late"
+	f.Cause, f.queued = "writes-late", l.Late.InRequest
 	f.say("The consumer is not slow: the records were already late when they became visible, so the time was in the producer or the cluster")
 	if c := l.Partition.LastWriter(); c != nil {
 		f.client, f.Subject.Client, f.Subject.Host, f.Subject.User = c, c.Name(), c.Host, c.User

@@ -21,7 +21,8 @@ var recordsReordered = &rule{
 	needs:    traffic.Messages,
 	follows:  writeFaults(),
 	doc: doc("A record that failed is stored after one that the same connection had first sent later. Or %v new records in the sample of a "+
-		"topic, and %v of it, follow one with the same key that their client made at least %v later and sent on another connection. "+
+		"topic, and %v of it, follow one with the same key that their host made at least %v later and sent on another connection; "+
+		"that is a notice for two client ids. "+
 		"Or a group writes that many outputs after those for later records with the same key.",
 		leastCrossed, crossedShare, model.LeastCrossing),
 	find: findRecordsReordered,
@@ -53,6 +54,11 @@ func findRecordsReordered(q *inquiry) {
 		f := q.add(v, t.Crosser, "records with the same key are stored out of order in %s", quoted(t.Name))
 		f.Subject.Topic, f.Cause = t.Name, "several-producers"
 		f.say("%s of %s sampled records follow a newer one with their key, by their timestamps", number(v.Count), number(t.Keyed))
+		if t.Overtaker != t.Crosser {
+			f.say("The records of %s overtake those of %s on the same host", clientName(t.Overtaker), clientName(t.Crosser))
+			f.Severity = notice // two programs need have no common order
+			continue
+		}
 		f.say("%s writes that key through several connections to one broker, so it has several producers", capital(clientName(t.Crosser)))
 	}
 }

@@ -103,6 +103,9 @@ func skippedFetched(q *inquiry, same []*audit.Reading) {
 // explainJumps adds the reasons of a reading's jumps, and takes the cause from the first one.
 func (f *entry) explainJumps(why []jump, r *audit.Reading, records func(jump) int64) {
 	f.Cause, f.certain = why[0].cause, len(why) == 1 && why[0].cause != "offset-out-of-range" // offset-reset has that step
+	if reason := why[0].reason; reason == audit.SetByTool || reason == audit.CommitLost && r.Commits.All > 0 {
+		f.admits = func(cause *entry) bool { return !slices.Contains(readFaults(), cause.rule) } // no member can do that to its offsets
+	}
 	for _, j := range why {
 		if len(why) > 1 {
 			f.say("%s (%s)", j.explain, count(records(j), "record"))

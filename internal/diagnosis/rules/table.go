@@ -30,8 +30,8 @@ func table() []*rule {
 		// Requests.
 		idleDrop, connectionResets, failingRequests, noMembers, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
 		// The account of records, as they are written.
-		wrongTimestamps, recordsLost, recordsAborted, recordsNotStored, recordsDuplicated, recordsReordered,
-		recordsLoop, recordsDeleted, recordsInvisible,
+		wrongTimestamps, recordsLost, recordsAborted, recordsNotStored, recordsLoop, recordsDuplicated,
+		recordsReordered, recordsDeleted, recordsInvisible,
 		// Flows.
 		keysMoved, keysScattered, unevenPartitions, unevenMembers, unreadPartitions, unreadTopic, flowEnded, reassignmentSlow,
 		followerBehind,
