@@ -133,11 +133,11 @@ func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) su
 	return e
 }
 
-// at returns the content of an summary, which it adds if necessary.
-func (c *contents) at(e summary) (known *content, added bool) {
-	known = c.current[e.hash]
+// at returns the content of a summary, which it adds if necessary.
+func (c *contents) at(e summary) *content {
+	known := c.current[e.hash]
 	if known != nil {
-		return known, false
+		return known
 	}
 	known = c.last[e.hash]
 	delete(c.last, e.hash)
@@ -148,10 +148,10 @@ func (c *contents) at(e summary) (known *content, added bool) {
 		c.last, c.current = c.current, map[uint64]*content{}
 	}
 	if known == nil {
-		known, added = &content{summary: e}, true
+		known = &content{summary: e}
 	}
 	c.current[e.hash] = known
-	return known, added
+	return known
 }
 
 // release ends the waiting of the last attempt for the record.
@@ -164,8 +164,8 @@ func (c *content) release() {
 
 // attempt adds a record that was not acknowledged. It reports whether others have the same content.
 func (c *contents) attempt(e summary, a *attempt) (isCommon bool) {
-	known, added := c.at(e)
-	if added {
+	known := c.at(e)
+	if known.sent == 0 && !known.acked { // a consumer can get it before its producer gets the error
 		known.sent = a.At.UnixNano()
 	}
 	isSettled := known.acked || known.log != nil && !known.doubted
@@ -183,7 +183,7 @@ func (c *contents) attempt(e summary, a *attempt) (isCommon bool) {
 // resolve ends the waiting for records that were stored at an unknown offset.
 func (l *Log) resolve(records []summary) {
 	for _, e := range records {
-		known, _ := l.book.contents.at(e)
+		known := l.book.contents.at(e)
 		known.release()
 	}
 }
@@ -205,7 +205,7 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 			l.Topic.Keying.add(e, b, x)
 			l.noteKey(e, offset)
 		}
-		known, _ := l.book.contents.at(e)
+		known := l.book.contents.at(e)
 		here := Ranges{{offset, offset + 1}}
 		if known.isRetried(l, offset) && b.Writer != nil && !b.Transactional {
 			isRetry = true

@@ -138,6 +138,9 @@ func (b *Batch) isSame(o *Batch) bool {
 // IsIdempotent reports whether the batch has a producer id.
 func (b *Batch) IsIdempotent() bool { return b.producer >= 0 }
 
+// IsCopyOf reports whether two batches have a producer id and the same bytes, which include its epoch.
+func (b *Batch) IsCopyOf(o *Batch) bool { return b.isRetryOf(o) && b.crc == o.crc }
+
 // isRetryOf reports whether a broker would take a batch for a copy of another one, and not store it.
 func (b *Batch) isRetryOf(o *Batch) bool {
 	return b.producer >= 0 && b.producer == o.producer && b.sequence == o.sequence

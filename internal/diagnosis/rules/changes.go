@@ -161,7 +161,7 @@ const leastBacklog = 500
 
 func backfill(q *inquiry, same []*audit.Reading) []change {
 	for _, r := range same {
-		backlog := r.Log.Partition.End.V - r.Began.V - r.Log.Partition.Written
+		backlog := r.Log.Partition.EndAt(r.FirstReceived.At.Add(sameMoment)) - r.Began.V
 		if r.Began.Known() && backlog >= leastBacklog && r.Client.Connections.First.After(q.Start) {
 			text := fmt.Sprintf("%s began to read a backlog of %s", readerOf(r), quoted(r.Log.Topic.Name))
 			return []change{{Seen: r.Began.Seen, text: text, topic: r.Log.Topic.Name}}

@@ -32,6 +32,21 @@ func (q *inquiry) weighHarm() {
 	}
 }
 
+// weighHarmless makes a harmless finding a warning if the records of one of its clients were long delayed for just its time.
+// Alone, the one can be chance, and the other a deployment.
+func (q *inquiry) weighHarmless() {
+	delays := where(q.found, func(f *entry) bool { return f.rule == recordsLate && f.silence >= lastingDelay })
+	for _, f := range where(q.found, func(f *entry) bool { return f.aside && f.outage != nil }) {
+		coincides := func(late *entry) bool {
+			apart := late.First.Sub(f.First).Abs() + late.Last.Sub(f.Last).Abs()
+			return f.outage.affects(late.client) && 2*apart < late.silence
+		}
+		if slices.ContainsFunc(delays, coincides) {
+			f.Severity, f.aside = warning, false
+		}
+	}
+}
+
 // union sorts periods, and joins those that overlap.
 func union(periods []model.Period) (all []model.Period) {
 	for _, p := range sorting.Stable(periods, func(a, b model.Period) int { return a.From.Compare(b.From) }) {

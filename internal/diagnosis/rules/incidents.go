@@ -282,6 +282,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 	sorting.Stable(q.found, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(order[a.rule], order[b.rule]), cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
 	})
+	q.weighHarmless()
 	q.weighHarm()
 	var heads []*entry
 	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}, kin: map[kinship]*entry{}, followed: followed, asked: q.Asked}

@@ -18,7 +18,7 @@ var changingGroup = &rule{
 	cause:    "generated-group-id",
 	needs:    traffic.Messages,
 	doc: doc("On one host, %v groups read and commit a partition, each as a new one after the last has stopped. "+
-		"It is a warning if they have the same client id, and the last one reads %v records again.", leastNewGroups, manyReread),
+		"It is a warning if they have the same client id, and the last one skips %v records or reads them again.", leastNewGroups, manyReread),
 	find: findChangingGroup,
 }
 
@@ -41,7 +41,8 @@ func findChangingGroup(q *inquiry) {
 			f.say("The groups are %s", some(each(all, func(r *audit.Reading) string { return quoted(r.Group.Name) })))
 			f.say("None finds the offsets of the last one, so each reads the records again (duplicates), or skips those since the restart")
 			before := all[len(all)-2]
-			if last.Client == before.Client && before.Position.V-last.Began.V >= manyReread {
+			jump := last.Began.V - before.Position.V
+			if last.Client == before.Client && max(jump, -jump) >= manyReread {
 				f.Severity = warning
 			}
 		}

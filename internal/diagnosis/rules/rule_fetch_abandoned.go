@@ -42,5 +42,6 @@ func findFetchAbandoned(q *inquiry) {
 		f := q.add(v, c, "%s gives up on its Fetch after %s, although it tells the broker to wait up to %s",
 			clientName(c), duration(usual), duration(all[0].MaxWait))
 		f.say("It closed its connection to %s %s, before any byte of the response had come", q.endpointsOf(all), howOften(v))
+		f.say("If %s is a proxy or a load balancer, that can be its timeout for idle connections", c.Host)
 	}
 }

@@ -22,7 +22,8 @@ var lookupFailed = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{deadPath, packetLoss, nodeDown},
 	doc: doc("A host that uses Kafka looks up a broker with DNS or ARP, and that fails or takes %v. "+
-		"A name counts if Metadata advertises it, or if it resolves to the address of a broker. It is a notice if fewer than %v lookups were slow.",
+		"A name counts if Metadata advertises it, or if it resolves to the address of a broker. It is a notice if fewer than %v lookups were slow, "+
+		"and no records were late for just that time.",
 		resolution.Slow, leastLate),
 	find: findLookupFailed,
 }

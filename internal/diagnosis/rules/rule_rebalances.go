@@ -25,7 +25,8 @@ var rebalances = &rule{
 	severity: notice,
 	cause:    "rebalance",
 	needs:    traffic.Messages,
-	follows:  timeFaults(workersDisagree, slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown, memberDied),
+	follows: timeFaults(workersDisagree, slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, stuck, nodeDown, memberDied,
+		failingRequests),
 	doc: doc("A group of any protocol rebalances %v times. It is a warning if members ask for as many without coming or going, "+
 		"more often than once in %v, or if %v have no visible reason, more often than once in %v.",
 		manyRebalances, askedInterval, unseenRebalances, unseenInterval),
@@ -45,6 +46,7 @@ func findRebalances(q *inquiry) {
 		}
 		f := q.add(v, client, "%s rebalanced %s", groupName(g), howOften(v))
 		f.Subject = finding.Subject{Group: g.Name}
+		f.admits = func(cause *entry) bool { return cause.rule != failingRequests || q.isFatal(cause.failure) } // the others are effects
 		f.seeMembers(g)
 		if len(changes) > 0 {
 			f.say("The reason was that %s", some(each(changes, changeText)))

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -33,22 +32,25 @@ func findRecordsDuplicated(q *inquiry) {
 		if _, b := all[0].log.Around(all[0].Offsets[0].From); b != nil && !b.IsIdempotent() {
 			f.Cause = "duplicates"
 		}
-		if author, copier := writersOfCopy(all[0].log); author != nil && copier != nil && author.ID != copier.ID {
-			f.Cause = recordsRewritten.cause // idempotence does not help
-			f.say("%s has repeated records of %s with their timestamps, as a restore or a mirror does", capital(clientName(copier)), clientName(author))
-		}
+		f.explainCopy(all[0].log)
 	}
 }
 
-// writersOfCopy returns the clients that have written the first duplicate in a log and its original. Both may be nil.
-func writersOfCopy(l *audit.Log) (author, copier *model.Client) {
+// explainCopy adds what the batches of the first duplicate in a log and of its original show.
+func (f *entry) explainCopy(l *audit.Log) {
 	if len(l.Copies) == 0 {
-		return nil, nil
+		return
 	}
 	_, original := l.Around(l.Copies[0].Original)
 	_, second := l.Around(l.Copies[0].Offset)
-	if original == nil || second == nil {
-		return nil, nil
+	switch {
+	case original == nil, second == nil:
+	case original.Writer != nil && second.Writer != nil && original.Writer.ID != second.Writer.ID:
+		f.Cause = recordsRewritten.cause // idempotence does not help
+		f.say("%s has repeated records of %s with their timestamps, as a restore or a mirror does",
+			capital(clientName(second.Writer)), clientName(original.Writer))
+	case second.IsCopyOf(original):
+		f.Cause = "producer-forgotten"
+		f.say("Both copies have the same producer id, epoch and sequence numbers, so the broker should have dropped the second one")
 	}
-	return original.Writer, second.Writer
 }

@@ -25,7 +25,7 @@ var recordsLate = &rule{
 	kind:      finding.Harm,
 	cause:     "records-late",
 	needs:     traffic.Messages,
-	follows:   []*rule{memberDied, slowFollower, hotKey, fetchHeld, producerLingers},
+	follows:   []*rule{memberDied, slowFollower, hotKey, fetchAbandoned, fetchHeld, producerLingers},
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
 		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed or waits for partitions, "+

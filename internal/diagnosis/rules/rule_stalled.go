@@ -169,7 +169,7 @@ func (q *inquiry) stalledFor(u *model.Cursor) time.Duration {
 	switch {
 	case u.Group.OnlyDescribed():
 		length, least = min(length, u.Committed.At.Sub(u.Moved)), max(q.atMost(stallTime), stallGapsAsked*commitGap(u))
-	case u.Commits.Count < 2 && until.Sub(u.Delivered.At) < stallTime:
+	case u.Commits.Count < 2 && until.Sub(model.Later(u.Delivered.At, u.Position.At)) < stallTime: // the capture can lack the records
 		least = firstCommitTime
 	}
 	if length < least {

@@ -23,12 +23,12 @@ func table() []*rule {
 		assignorMismatch, duplicateInstanceID, mixedSubscriptions, slowPoll, sessionExpired,
 		// Consumers.
 		recordsCorrupt, foreignMember,
-		stuck, rebalanceLoop, memberDied, rebalances, idleMembers, changingGroup, groupRenamed, startsAtLatest, shareLockExpired, shareRedelivery,
+		stuck, rebalanceLoop, memberDied, idleMembers, changingGroup, groupRenamed, startsAtLatest, shareLockExpired, shareRedelivery,
 		recordGivenUp, streamsDied, streamsRestoring, restartDelayed,
 		// What brokers report to tools.
 		belowMinISR, longRebalance, checkFailed, checkTimedOut, notChecked,
 		// Requests.
-		idleDrop, connectionResets, failingRequests, noMembers, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
+		idleDrop, connectionResets, failingRequests, rebalances, noMembers, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
 		// The account of records, as they are written.
 		wrongTimestamps, recordsLost, recordsAborted, recordsNotStored, recordsLoop, recordsDuplicated,
 		recordsReordered, recordsDeleted, recordsInvisible,
