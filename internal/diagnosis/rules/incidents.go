@@ -144,6 +144,9 @@ func (c *causes) sibling(f *entry) *entry {
 	if id := f.Subject.Transaction; id != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, transaction: id})
 	}
+	if f.rule == unanswered && f.Subject.Node != "" {
+		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, node: f.Subject.Node})
+	}
 	if f.lifetime > 0 {
 		keys = append(keys, kinship{rule: f.rule, lifetime: f.lifetime})
 	}

@@ -57,6 +57,9 @@ func findMixedFormats(q *inquiry) {
 // oddValues adds the rare formats of a topic that consumers fail on.
 func oddValues(q *inquiry, t *model.Topic, usual *model.Format) {
 	for _, odd := range where(t.Formats, func(f *model.Format) bool { return f != usual }) {
+		if l := q.report.book.Log(q.Partition(odd.Place)); l != nil && l.Corrupt.Offsets.Has(odd.Offset) {
+			continue // another replica can have it intact, so it must not be skipped
+		}
 		stopped := byCommit.of(q)[record{odd.Place, odd.Offset}]
 		if conflicts(usual.Format, odd.Format) {
 			oddValue(q, t, odd, stopped)

@@ -24,6 +24,7 @@ func findRecordsCorrupt(q *inquiry) {
 		if p := all[0].log.Partition; p.Leader.Known() {
 			f.say("The leader of %s is broker %d", p.Place, p.Leader.V)
 		}
+		f.delays = true
 		f.Commands = nil // kscope records leaves out such a batch
 	}
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return l.Misplaced }) {

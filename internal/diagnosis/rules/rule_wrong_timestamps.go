@@ -63,7 +63,11 @@ func skewText(d time.Duration) string {
 
 func misdated(q *inquiry, all []damaged, m audit.Misdated, when string) *entry {
 	const layout = "2006-01-02 15:04:05"
-	f := q.damage(all, "%s of %s have timestamps %s", count(total(all, damaged.records), "record"), damagedPlaces(all), when)
+	n, have := total(all, damaged.records), "have timestamps"
+	if n == 1 {
+		have = "has a timestamp"
+	}
+	f := q.damage(all, "%s of %s %s %s", count(n, "record"), damagedPlaces(all), have, when)
 	f.Records, f.Offsets = 0, nil // they are intact
 	f.say("A batch that was captured at %s has the timestamp %s", m.Seen.Format(layout), m.Timestamp.Format(layout))
 	return f

@@ -41,6 +41,7 @@ type Flow struct {
 	commit      model.Period // its last one
 	spoke       time.Time    // its latest request
 	silence     model.Period
+	relieved    time.Time // the end of the last response that it has waited for as long as a pause
 }
 
 // Strain is the part of a Flow that most do not need. These share one value, until own gives them theirs.

@@ -28,6 +28,9 @@ func (f *Flow) hears(x *exchange) {
 	default:
 		f.silence.From = x.At
 	}
+	if x.Time+x.Transfer-x.transit.Client >= LeastPause {
+		f.relieved = x.end.At
+	}
 	b := &x.conn.beats
 	if strings.HasSuffix(x.API, "Heartbeat") {
 		f.beats(x, b)
@@ -50,8 +53,10 @@ type beats struct {
 // beats adds a heartbeat.
 func (f *Flow) beats(x *exchange, b *beats) {
 	silence := model.Period{From: model.Later(f.silence.From, b.awaited), To: f.silence.To}
-	isThrottled := silence.From.Before(f.calm) // it can be silent on purpose
-	if isThrottled || x.lacking() != b.lacking || x.transit.Retransmissions > 0 {
+	isThrottled := silence.From.Before(f.calm)           // it can be silent on purpose
+	hasWaited := silence.To.Sub(f.relieved).Abs() < Slow // KafkaJS sends its heartbeats between two Fetch requests
+	isObscure := x.lacking() != b.lacking || x.transit.Retransmissions > 0
+	if isThrottled || hasWaited || isObscure {
 		silence = model.Period{}
 	}
 	gap, first := x.At.Sub(b.last), b.first
