@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 
@@ -179,7 +180,8 @@ func larger(a, b Step) Step {
 
 // Follower is a broker that copies a log.
 type Follower struct {
-	ID int32
+	ID   int32
+	Host netip.Addr // from which it fetches
 	// Best is the last time at which its lag was lowest, and Last the last time at which it got records.
 	Best, Last Lag
 }
@@ -217,6 +219,6 @@ func (l *Log) follows(id int32, now Lag) {
 		}
 	}
 	if len(l.Followers) < maxFollowers {
-		l.Followers = append(l.Followers, Follower{id, now, now})
+		l.Followers = append(l.Followers, Follower{id, l.book.current.Exchange.Conn.Client.Addr(), now, now})
 	}
 }

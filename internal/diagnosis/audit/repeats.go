@@ -77,7 +77,7 @@ func (r *Reading) hasLostMembership() bool {
 	if m == nil || m.Client != r.Client {
 		return false
 	}
-	return m.Left.How == model.Expired && m.Left.At.After(r.Commits.Offset.At)
+	return (m.Left.How == model.Expired || m.Remover != nil) && m.Left.At.After(r.Commits.Offset.At)
 }
 
 // repeat adds offsets that were delivered before.

@@ -60,12 +60,27 @@ func (l *Log) visit(c *conn) {
 	}
 }
 
+// shareMachine reports whether two addresses differ only in their ports.
+func (s *sites) shareMachine() bool {
+	machines := map[netip.Addr]bool{}
+	for _, site := range s.all {
+		machines[site.Addr.Addr()] = true
+	}
+	return len(machines) < len(s.all)
+}
+
 // Conflict returns the addresses of a log if there are several, and their responses do not fit one intact log. That is
 // damage if they belong to one cluster. Otherwise they can have topics with the same name, as a mirror has.
 func (l *Log) Conflict() []Site {
 	s := l.sites
 	if s == nil || s.isHandover {
 		return nil // a client that leaves an address for good follows the leader
+	}
+	isOther := func(site Site) bool { // than a machine that replicates the log
+		return !slices.ContainsFunc(l.Followers, func(f Follower) bool { return f.Host == site.Addr.Addr() })
+	}
+	if i := slices.IndexFunc(s.all, isOther); !slices.ContainsFunc(s.all[i+1:], isOther) && !s.shareMachine() {
+		return nil // they are a leader and its followers
 	}
 	if s.isBehind || l.Topic.hasRestarted || l.AllLost().Records+l.Duplicated.Records > 0 {
 		return s.all

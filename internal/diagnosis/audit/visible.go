@@ -101,7 +101,10 @@ func (l *Log) Invisible(least time.Duration) (d Damage) {
 	return d
 }
 
-// ReadAt returns the address from which consumers get the high watermark. The log must have Invisible records.
+// IsVisible reports whether a consumer has got a high watermark.
+func (l *Log) IsVisible() bool { return l.visible.conn != nil }
+
+// ReadAt returns the address from which consumers get it. IsVisible must be true.
 func (l *Log) ReadAt() netip.AddrPort { return l.visible.conn.broker }
 
 // IsAcknowledged reports whether a producer has got an offset in the log.

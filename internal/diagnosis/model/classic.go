@@ -214,7 +214,7 @@ func (c *Cluster) leaveGroup(x *exchange) {
 		return
 	}
 	leave := func(v tape.Value) {
-		id := v.Get("MemberId").Text()
+		id := cmp.Or(v.Get("MemberId").Text(), g.idOfInstance(v.Get("GroupInstanceId").Text()))
 		// A member can get its error before the tool gets this response.
 		if m := cmp.Or(g.members[id], g.former(id)); m != nil && m.Client != nil && m.Client.ID != x.client.ID {
 			m.Remover = x.client
@@ -236,6 +236,19 @@ func (c *Cluster) leaveGroup(x *exchange) {
 	for v := range request.Get("Members").Elements() {
 		leave(v)
 	}
+}
+
+// idOfInstance returns the member id of a static member, or "". Tools name only its instance.
+func (g *Group) idOfInstance(instance string) string {
+	if instance == "" {
+		return ""
+	}
+	for _, m := range g.Members() {
+		if m.Instance == instance {
+			return m.ID
+		}
+	}
+	return ""
 }
 
 // overtaken corrects the departure of a member that the leader's list already lacks, because the

@@ -123,11 +123,7 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 			f.verify(r.records(p.Topic, p.Partition))
 		}
 		if name == "INVALID_TIMESTAMP" {
-			h, _ := record.ReadHeader(r.records(p.Topic, p.Partition))
-			f.Timestamp = h.MaxTimestamp
-			if now := x.Seen.At.UnixMilli(); h.BaseTimestamp > 0 && now-h.BaseTimestamp > h.MaxTimestamp-now {
-				f.Timestamp = h.BaseTimestamp
-			}
+			f.Timestamp = c.furthestTimestamp(r.records(p.Topic, p.Partition), x.Seen.At.UnixMilli())
 		}
 	}
 	if f.last == x.serial { // an exchange counts once, however many partitions have the error
@@ -229,4 +225,23 @@ func messageBelow(v tape.Value, topic string) string {
 		}
 	}
 	return ""
+}
+
+// furthestTimestamp returns the timestamp in a batch that is furthest from a time. Any one record can fail the batch, so
+// it is 0 if those that can be read are near that time, but are not all.
+func (c *Cluster) furthestTimestamp(batch []byte, now int64) int64 {
+	h, _ := record.ReadHeader(batch)
+	distance := func(t int64) int64 { return max(t-now, now-t) }
+	furthest, unread := h.MaxTimestamp, h.Count
+	c.walk(batch, func(r *record.Record) bool {
+		if r.Timestamp > 0 && distance(r.Timestamp) > distance(furthest) {
+			furthest = r.Timestamp
+		}
+		unread--
+		return true
+	})
+	if unread > 0 && h.Count > 1 && distance(furthest) < LeastSkew.Milliseconds() {
+		return 0
+	}
+	return furthest
 }

@@ -56,6 +56,9 @@ type Scatter struct {
 	// Scattered are the records of those clients in another partition than the first one of their key. Moved are
 	// the keys that have gone to another partition after the topic got more.
 	Scattered, Moved Evidence
+	// OneScattered reports that all Scattered records have the key with the hash lastScattered.
+	OneScattered  bool
+	lastScattered uint64
 	// Crossed are the new records that follow a newer one with their key, which Overtaker has sent on another connection of their host.
 	Crossed            Evidence
 	Crosser, Overtaker *Client
@@ -306,6 +309,7 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 		place()
 	case first.client == x.client:
 		own(c, &t.Scatter).Scattered.Add(x.Seen, 1)
+		t.OneScattered, t.lastScattered = t.Scattered.Count == 1 || t.OneScattered && hash == t.lastScattered, hash
 		c.spreads(t, x.client)
 	default:
 		own(c, &t.Scatter).SplitCount.Add(x.Seen, 1)

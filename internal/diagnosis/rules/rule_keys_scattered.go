@@ -2,10 +2,8 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -23,7 +21,7 @@ var keysScattered = &rule{
 	needs:    traffic.Messages,
 	timeless: true,
 	doc: doc("One client writes %v records, and %v of those with a key in the sample, to another partition than an earlier one "+
-		"with the same key. It is a notice if all records have one key.", scatteredRecords, scatteredShare),
+		"with the same key. It is a notice if they all have one key.", scatteredRecords, scatteredShare),
 	find: findKeysScattered,
 }
 
@@ -38,8 +36,8 @@ func findKeysScattered(q *inquiry) {
 		f.say("%s of %s went to another partition than the first one with their key", number(t.Scattered.Count), count(t.Keyed, "sampled record"))
 		f.say("Records with one key can therefore be read out of order, and are not compacted together")
 		f.see("records", fmt.Sprintf("topic == %q", t.Name))
-		if slices.ContainsFunc(t.Keys, func(k model.Key) bool { return k.Count == t.Keyed }) {
-			f.Severity = notice // that key identifies nothing
+		if t.OneScattered {
+			f.Severity = notice // that key identifies nothing, or is a signal to all partitions
 		}
 	}
 }

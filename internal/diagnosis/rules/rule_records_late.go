@@ -65,7 +65,7 @@ func findRecordsLate(q *inquiry) {
 			f.Cause = "long-transactions"
 			f.say("It reads only committed records, and a transaction was open for %s", duration(held))
 		} else if n := total(all, func(d damaged) int64 { return d.late().Upstream }); boundShare.reached(n, total(all, damaged.records)) {
-			f.blameUpstream(all)
+			q.blameUpstream(f, all)
 		}
 	}
 }
@@ -100,13 +100,17 @@ func (f *entry) blameMembers(g *model.Group) {
 }
 
 // blameUpstream makes a finding about late records one about their way into the log.
-func (f *entry) blameUpstream(all []damaged) {
+func (q *inquiry) blameUpstream(f *entry, all []damaged) {
 	l := all[0].log
 	if l.Late.Records == 0 && l.WasPrompt(all[0].Offsets[0].From) {
 		f.Text, f.Cause = f.Text+": the high watermark stood still", recordsInvisible.cause
 		f.say("They were acknowledged at once, and the consumer was waiting, but a follower in sync had not copied them, or too few replicas were in sync")
 		if f.silence >= lastingDelay {
 			f.Severity = warning
+		}
+		if l.IsVisible() && q.readsFromFollower(l) && q.LeaderChanges == nil {
+			f.say("It fetches from %s, and producers write to %s, so that follower alone can have been behind",
+				q.brokerAt(l.ReadAt()), q.brokerAt(l.WrittenAt()))
 		}
 		if n := len(all[0].Offsets); n >= leastStandstills && all[0].Span() >= leastStandstills*f.silence {
 			f.Severity, f.Cause = warning, slowFollower.cause

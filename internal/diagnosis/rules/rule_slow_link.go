@@ -222,6 +222,8 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 	f.say("%s of %s on average took %s each from the first to the last byte",
 		count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
 	switch inTrip := int64(s.Throughput() * usual.Seconds()); {
+	case s.Bytes < s.N*fullFlight/2:
+		f.say("Such short messages need hardly any bandwidth, so look for a tiny TCP window too, as when a firewall alters its scale")
 	case usual < farAway:
 		f.say("The path is short, so the bandwidth limits them")
 	case fillsWindow(inTrip, w.Window) && !isLossy(p):

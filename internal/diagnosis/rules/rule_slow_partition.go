@@ -57,6 +57,8 @@ func watchSlowPartition(_ *Report, t *tally) watcher {
 		switch {
 		case !ok, e.client.IsNode:
 			return // the broker has waited by design
+		case u == &fetch && e.Missing+int(e.Exchange.Conn.Holes) > 0:
+			return // the capture lacks what tells a long poll
 		case len(e.Partition) != 1, len(e.Topic) != 1:
 			return // another partition could be the slow one
 		}

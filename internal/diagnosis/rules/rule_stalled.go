@@ -69,7 +69,8 @@ func findStalled(q *inquiry) {
 		if f.Remedy != "" {
 			f.Severity, f.Text = notice, fmt.Sprintf("%s has stayed at %s for %s (lag %s)", capital(reader(u)), at, duration(length), lag)
 		}
-		if r := q.readingOf(u); r != nil && isDropped(r) {
+		r := q.readingOf(u)
+		if r != nil && isDropped(r) {
 			f.sayDropped(r.Group)
 		} else if u.Owner == nil && q.hasGone(r) {
 			f.Cause = "member-died"
@@ -82,12 +83,25 @@ func findStalled(q *inquiry) {
 			f.say("It has received %s beyond that offset, which the group reads again after a restart", count(u.Delivered.V-offset, "record"))
 		}
 		f.admits = isNoBlip
+		f.blameCommits(u, r)
 		f.deleted(all)
 		q.blocker(f, all)
 		if u.Delivered.V > offset { // so the traffic can have the record
 			q.seeRecord(f, at)
 		}
 		q.seeLag(f, u.Group)
+	}
+}
+
+// blameCommits adds that a stalled consumer still gets the newest records. The reading may be nil.
+func (f *entry) blameCommits(u *model.Cursor, r *audit.Reading) {
+	keepsUp := r != nil && r.Received.At.After(f.Last.Add(-audit.LateAfter)) && r.Reached() >= u.Partition.EndAt(f.Last.Add(-audit.LateAfter))
+	if !keepsUp || f.Cause != f.rule.cause {
+		return
+	}
+	f.say("It still receives the newest records. So it does not commit what it has processed, or its library only fetches ahead")
+	if m := u.Owner; m != nil && m.Heard.At.Sub(m.Joined.At) >= briefStay { // long enough for a commit
+		f.admits = func(cause *entry) bool { return isNoBlip(cause) && cause.rule != rebalanceLoop }
 	}
 }
 

@@ -304,6 +304,8 @@ const (
 	// A transfer is slow if it takes slowTransfer beyond the round trips in which TCP gathers speed.
 	slowTransfer = 200 * time.Millisecond
 	startTrips   = 3
+	// crawl is the time in which a message of any size is slow.
+	crawl = 3 * time.Second
 )
 
 // transfers adds the long messages of an exchange.
@@ -311,7 +313,8 @@ func (p *Path) transfers(x *exchange) {
 	if !x.transit.Known {
 		return
 	}
-	if x.Sent < leastTransfer && x.Received < leastTransfer || x.transit.Network < x.Transfer {
+	crawls := x.Transfer >= crawl && x.transit.Retransmissions == 0
+	if max(x.Sent, x.Received) < leastTransfer && !crawls || x.transit.Network < x.Transfer {
 		return // they are short, or their receiver did not read
 	}
 	for i, size := range [...]int{x.Sent, x.Received} {
@@ -319,7 +322,7 @@ func (p *Path) transfers(x *exchange) {
 		if i == FromBroker {
 			d = x.Transfer - d
 		}
-		if size >= leastTransfer {
+		if size >= leastTransfer || crawls && d >= crawl {
 			slow := int64(0)
 			if d >= slowTransfer+startTrips*x.transit.RoundTrip {
 				slow = 1

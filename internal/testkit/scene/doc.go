@@ -79,7 +79,8 @@
 //
 // RECORDS are n=1, key=k%d, keys=a,b (in turn), value={"n":%d}, size=BYTES (of each value), header=NAME=TEXT;...,
 // age=0s, timestamp=MS, codec=none, producer=ID, epoch=N, sequence=N, transactional, attributes=BITS and
-// removed=N (by compaction). %d counts the records that were made for the partition. A key or value can be null.
+// removed=N (by compaction). With older=1h, all but the first one are that much older.
+// %d counts the records that were made for the partition. A key or value can be null.
 //
 // # Clients
 //

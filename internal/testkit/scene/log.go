@@ -35,6 +35,7 @@ type batch struct {
 	value, header string
 	size          int
 	timestamp     int
+	older         int // milliseconds by which all records but the first one precede that
 	codec         record.Codec
 	sequence      int
 	leaderEpoch   int
@@ -50,6 +51,7 @@ func (s *statement) records(p *partition, b batch) batch {
 	b.count, b.first = s.number("n", 1), p.made
 	b.keys = s.list("keys", []string{s.text("key", defaultKey(p))})
 	b.value, b.header, b.size = s.text("value", `{"n":%d}`), s.text("header", ""), s.number("size", 0)
+	b.older = int(s.duration("older", 0).Milliseconds())
 	b.timestamp = s.number("timestamp", int(s.recorder.Now.Add(-s.duration("age", 0)).UnixMilli()))
 	b.codec = parsed(&s.words, "codec", record.None, parseCodec)
 	b.attributes, b.removed = s.number("attributes", 0), s.number("removed", 0)
@@ -120,7 +122,8 @@ func (b *batch) record(i int) []byte {
 		}
 		return append(wire.AppendVarint(dst, int32(len(text))), text...)
 	}
-	r := wire.AppendVarint([]byte{0, 0}, int32(i)) // after the attributes and the delta of the timestamp
+	r := wire.AppendVarint([]byte{0}, int32(-min(i, 1)*b.older)) // after the attributes
+	r = wire.AppendVarint(r, int32(i))
 	r = field(field(r, b.keys[number%len(b.keys)], 0), b.value, b.size)
 	if b.header == "" {
 		return append(r, 0)
