@@ -53,8 +53,9 @@ type beats struct {
 // beats adds a heartbeat.
 func (f *Flow) beats(x *exchange, b *beats) {
 	silence := model.Period{From: model.Later(f.silence.From, b.awaited), To: f.silence.To}
-	isThrottled := silence.From.Before(f.calm)           // it can be silent on purpose
-	hasWaited := silence.To.Sub(f.relieved).Abs() < Slow // KafkaJS sends its heartbeats between two Fetch requests
+	isThrottled := silence.From.Before(f.calm) // it can be silent on purpose
+	after := silence.To.Sub(f.relieved)
+	hasWaited := 0 <= after && after < Slow // KafkaJS sends its heartbeats between two Fetch requests
 	isObscure := x.lacking() != b.lacking || x.transit.Retransmissions > 0
 	if isThrottled || hasWaited || isObscure {
 		silence = model.Period{}
