@@ -71,12 +71,6 @@ func (l *Log) WasPrompt(offset int64) bool {
 	return b != nil && b.acks == 1 && b.known/int64(msec)-b.last < Prompt.Milliseconds()
 }
 
-// IsNewer reports whether the timestamp of the very first record is known to be after a time.
-func (l *Log) IsNewer(t time.Time) bool {
-	_, b := l.Around(0)
-	return b != nil && b.first > t.UnixMilli()
-}
-
 // Waiting returns the records in the log that the consumer has neither got nor passed.
 func (r *Reading) Waiting() Ranges {
 	return r.Log.stored.Within(Range{r.Frontier(), beyond}).without(r.Log.aborted)

@@ -87,3 +87,14 @@ func (l *Log) Conflict() []Site {
 	}
 	return nil
 }
+
+// MayBeTwo reports whether the cluster advertises only some of the addresses in a Conflict, and the capture can have lost
+// the Metadata that has led a client to another one.
+func (l *Log) MayBeTwo() bool {
+	all, c := l.Conflict(), l.book.cluster
+	unknown := slices.DeleteFunc(slices.Clone(all), func(s Site) bool {
+		return slices.ContainsFunc(c.Nodes(), func(n *model.Node) bool { return slices.Contains(n.Addrs, s.Addr.String()) })
+	})
+	hasHoles := func(s Site) bool { return l.book.HasHoles(s.Client, model.Period{From: c.Start, To: c.Now}) }
+	return len(unknown) < len(all) && slices.ContainsFunc(unknown, hasHoles)
+}

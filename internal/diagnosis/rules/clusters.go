@@ -66,25 +66,13 @@ var mixture = &fact[string]{func(q *inquiry) string {
 		return router != nil && !router.IsSure(s.Addr) && s.Client.Metadata.Count == 0
 	}
 	for _, l := range q.report.book.Logs() {
-		if all := l.Conflict(); slices.ContainsFunc(all, isStrange) || q.lacksMetadata(all) {
+		if all := l.Conflict(); slices.ContainsFunc(all, isStrange) || l.MayBeTwo() {
 			return fmt.Sprintf("%s have different logs for %s, and can be two clusters, since no Metadata shows that they are one",
 				some(each(all, func(s audit.Site) string { return s.Addr.String() })), l.Partition.Place)
 		}
 	}
 	return ""
 }}
-
-// lacksMetadata reports whether the cluster advertises only some of the addresses of a log, and the capture can have lost
-// the Metadata that has led a client to another one.
-func (q *inquiry) lacksMetadata(all []audit.Site) bool {
-	unknown := where(all, func(s audit.Site) bool {
-		return !slices.ContainsFunc(q.Nodes(), func(n *model.Node) bool { return slices.Contains(n.Addrs, s.Addr.String()) })
-	})
-	hasHoles := func(s audit.Site) bool {
-		return q.report.book.HasHoles(s.Client, model.Period{From: q.Start, To: q.Now})
-	}
-	return len(unknown) < len(all) && slices.ContainsFunc(unknown, hasHoles)
-}
 
 func (q *inquiry) hasSeveralClusters() bool { return mixture.of(q) != "" }
 

@@ -50,7 +50,6 @@ func jumps() []jump {
 func findRecordsSkipped(q *inquiry) {
 	for _, same := range readings.of(q) {
 		skippedFetched(q, same)
-		skippedAtMove(q, same)
 		sums := map[audit.Reason]int64{}
 		all := damagedReadings(same, func(r *audit.Reading) (sum audit.Damage) {
 			for reason, d := range r.Skipped() {
@@ -98,30 +97,6 @@ func skippedFetched(q *inquiry, same []*audit.Reading) {
 		f.Severity = warning
 		f.say("A consumer had fetched them, but its last commit left them out, so they seem to be unprocessed")
 		f.say("The next one looked up the latest offset, and sought to the end instead of that commit")
-	}
-}
-
-// skippedAtMove adds the first records of a new topic, if a tool has made a group begin after them. A group that got
-// other records in their time can have had their copies, as when a producer writes to both topics for a while.
-func skippedAtMove(q *inquiry, same []*audit.Reading) {
-	var all []damaged
-	for _, r := range same {
-		if !r.WasSet() || r.Began.At.Before(r.Commits.Set.At) || !r.Log.WasAcknowledged(0) {
-			continue
-		}
-		former := where(groupReadings.of(q)[r.Group], func(o *audit.Reading) bool { return o.WasPrompt && o.Log.Topic != r.Log.Topic })
-		isLater := func(o *audit.Reading) bool { return o.Received.At.Sub(r.Log.Writes.First) > sameMoment }
-		isMirror := slices.ContainsFunc(apparentRelays.of(q), func(x *audit.Relay) bool { return x.Output == r.Log.Topic })
-		isMove := former != nil && !slices.ContainsFunc(former, isLater) && !isMirror
-		if isMove && r.Log.IsNewer(former[0].Received.At.Add(-sameMoment)) {
-			all = appendRange(all, r, audit.Range{To: r.Began.V})
-		}
-	}
-	if len(all) > 0 {
-		r := all[0].reading
-		f := q.damage(all, "%s skipped %s of %s", readerOf(r), count(total(all, damaged.records), "record"), damagedPlaces(all))
-		f.Severity, f.Cause = warning, "offsets-set"
-		f.say("They are newer than all that it got from its former topics, and a tool has set its first offsets after them")
 	}
 }
 

@@ -45,6 +45,9 @@ type account struct {
 // accountOf returns the present damage of a log.
 func accountOf(log *audit.Log) *account {
 	a := &account{twins: map[int64]int64{}}
+	if log.MayBeTwo() {
+		return a
+	}
 	lost := log.AllLost().Damage
 	a.add(Damage{Rule: ruleLost, text: "lost: the log was truncated, and no longer has the record"}, lost,
 		func(offset int64, tenure model.Period) bool {
@@ -89,6 +92,7 @@ func (a *account) addReading(r *audit.Reading) {
 		add(ruleSkipped, "skipped: %s has passed its offset without receiving it", d)
 	}
 	add(ruleSkipped, "skipped: %s received it, but left it out of its commit and went to the end", r.Discarded())
+	add(ruleDeleted, "deleted: compaction removed it before %s had received it", r.Compacted)
 	add("records-reread", "read again: %s received it after it had committed it", r.Reread)
 	add("records-reread", "read again: %s received it after a consumer had ended without a commit", r.Uncommitted)
 	if r.Shared.Span() >= audit.SharedFor {
