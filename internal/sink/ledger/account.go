@@ -45,9 +45,6 @@ type account struct {
 // accountOf returns the present damage of a log.
 func accountOf(log *audit.Log) *account {
 	a := &account{twins: map[int64]int64{}}
-	if log.MayBeTwo() {
-		return a
-	}
 	lost := log.AllLost().Damage
 	a.add(Damage{Rule: ruleLost, text: "lost: the log was truncated, and no longer has the record"}, lost,
 		func(offset int64, tenure model.Period) bool {
@@ -114,20 +111,23 @@ func (a *account) add(d Damage, of audit.Damage, applies func(int64, model.Perio
 	a.postings = append(a.postings, posting{d, of, applies})
 }
 
-// logOf returns the log of a partition in the account, or nil. The offsets of several clusters do not add up.
+// logOf returns the log of a partition in the account, or nil.
 func (b *books) logOf(p *partition) *audit.Log {
-	if b.book == nil || p == nil || len(b.cluster.IDs) > 1 {
+	if b.book == nil || p == nil {
 		return nil
 	}
 	return b.book.Log(p.modelled)
 }
+
+// isMixed reports whether a log can be that of several clusters, whose offsets do not add up.
+func (b *books) isMixed(log *audit.Log) bool { return len(b.cluster.IDs) > 1 || log.MayBeTwo() }
 
 // judged returns a copy of a record with its Damage and its Twin.
 func (l *Ledger) judged(r Record) *Record {
 	r.Cluster = l.clusterOf(&r)
 	p := r.books.partitions.Peek(r.Place())
 	log := r.books.logOf(p)
-	if log == nil || r.Offset == content.NoOffset {
+	if log == nil || r.Offset == content.NoOffset || r.books.isMixed(log) {
 		return &r
 	}
 	if p.account == nil || p.account.added != l.added {
@@ -151,15 +151,19 @@ func (l *Ledger) judged(r Record) *Record {
 	return &r
 }
 
-// unmarked returns the number of damaged records whose offsets the account has not kept.
-func (b *books) unmarked() (n int) {
+// unmarked returns the number of damaged records whose offsets the account has not kept, and of logs that it cannot judge.
+func (b *books) unmarked() (records, logs int) {
 	for _, log := range b.book.Logs() {
-		n += int(log.Unplaced.Unlisted)
+		if b.isMixed(log) {
+			logs++
+			continue
+		}
+		records += int(log.Unplaced.Unlisted)
 		for _, x := range accountOf(log).postings {
-			n += int(x.of.Unlisted)
+			records += int(x.of.Unlisted)
 		}
 	}
-	return n
+	return records, logs
 }
 
 // has reports whether a rule counts the record.

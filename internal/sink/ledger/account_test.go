@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -111,4 +112,33 @@ func play(t *testing.T, c *scene.Case) (found []finding.Finding, records []liste
 		records = append(records, r)
 	}
 	return report.Findings(), records
+}
+
+func TestNoteForTwoClusters(t *testing.T) {
+	cases, err := scene.Parse("test", `scene The capture lacks the Metadata that leads a client to another cluster
+  write orders/0 n=20
+  app metadata orders
+  shop metadata orders
+  shop metadata orders hidden=response
+  shop metadata orders
+  repeat 3 every 1s
+    app produce orders/0
+    shop@10.0.0.77:9092 produce orders/0 offset={{i + 5}}
+  end
+case
+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	capture, err := cases[0].Play(codec, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	list := ledger.NewList(&out, codec, ledger.ListOptions{Format: ledger.Format{Decoder: content.NewDecoder(codec, nil, false), Output: ledger.JSON}})
+	(&synth.Recorder{Packets: capture.Packets}).Run(t, codec, list)
+	notes := strings.Join(list.Notes(), "\n")
+	if !strings.Contains(notes, "1 partition was not checked for damage") || strings.Contains(out.String(), "records-lost") {
+		t.Errorf("notes %q, records %s", notes, &out)
+	}
 }

@@ -168,7 +168,10 @@ func (l *Ledger) Notes() (all []string) {
 			"positions of consumers were forgotten, so fetches can lack their group")
 		if b.book != nil {
 			note(int(b.book.Uncompared()), "record was not checked for duplicates", "records were not checked for duplicates")
-			note(b.unmarked(), "damaged record is not marked; kscope report counts it", "damaged records are not marked; kscope report counts them")
+			records, logs := b.unmarked()
+			note(records, "damaged record is not marked; kscope report counts it", "damaged records are not marked; kscope report counts them")
+			note(logs, "partition was not checked for damage, because its offsets can be those of two clusters",
+				"partitions were not checked for damage, because their offsets can be those of two clusters")
 		}
 	}
 	if len(l.clusters) > 1 {
