@@ -280,7 +280,7 @@ func (c *Cluster) offsetCommit(x *exchange) {
 	if x.API == "TxnOffsetCommit" {
 		c.transact(x)
 	}
-	c.hears(x, g)
+	member := c.hears(x, g)
 	request, response := x.Message(false), x.Message(true)
 	if x.Missing > 0 { // the result for a partition can be in that part
 		g.lacked = x.Seen.At
@@ -307,6 +307,9 @@ func (c *Cluster) offsetCommit(x *exchange) {
 		}
 		if known && sent.Offset == before+1 {
 			u.Singles++
+		}
+		if member != nil && known && sent.Offset > before {
+			member.Progressed = x.Event.At
 		}
 		u.InTransaction = x.API == "TxnOffsetCommit"
 		u.commits(sent.Offset, x.Seen)

@@ -66,6 +66,7 @@ type Member struct {
 	Joined       Seen    // unknown if that was before the traffic
 	Rejoined     time.Time
 	Heard        Seen
+	Progressed   time.Time // its last commit that moved an offset forward
 	// Session is session.timeout.ms, and Poll the time for a rebalance, which most libraries take
 	// from max.poll.interval.ms. They are 0 if unknown.
 	Session, Poll time.Duration

@@ -12,6 +12,8 @@ import (
 const (
 	// shortestSession stands in for a session timeout that the traffic does not show.
 	shortestSession = 5 * time.Second
+	// autoCommit is the time after its last poll in which a library still commits in the background, with a margin.
+	autoCommit = 6 * time.Second
 	// nearly is the share of a timeout that counts as all of it, because timers start before the requests that show them.
 	nearly percent = 90
 )
@@ -52,9 +54,16 @@ func pollsSlowly(m *model.Member) bool {
 	case !d.Returned && !d.Refused: // its process has ended
 		return false
 	case m.Rejoined.IsZero(): // it joined before the traffic
-		return true
+		return d.Refused || !m.Progressed.After(d.At.Add(autoCommit-m.Poll)) || m.Poll == 0
 	}
 	return m.Poll > 0 && nearly.reached(int64(d.At.Sub(m.Rejoined)), int64(m.Poll))
+}
+
+// wasSentFor reports whether a tool has changed a group, which may be nil, with one of some APIs since a time.
+func (q *inquiry) wasSentFor(g *model.Group, since time.Time, apis ...string) bool {
+	return g != nil && slices.ContainsFunc(q.Shifts, func(s model.Shift) bool {
+		return s.Group == g.Name && slices.Contains(apis, s.From) && !s.At.Before(since)
+	})
 }
 
 // identity is what the memberships of one program have in common.

@@ -42,15 +42,10 @@ func findNoMembers(q *inquiry) {
 	for _, all := range q.byGroup() {
 		if g := all[0].Group; g.OnlyDescribed() {
 			describedEmpty(q, g, all)
-		} else if last := g.Deserted(); last != nil && q.movedTo(g) == "" && !q.wasRetired(g, last.Left.At) {
+		} else if last := g.Deserted(); last != nil && q.movedTo(g) == "" && !q.wasSentFor(g, last.Left.At, "DeleteGroups") {
 			abandoned(q, last, all)
 		}
 	}
-}
-
-// wasRetired reports whether a tool has deleted a group after a time.
-func (q *inquiry) wasRetired(g *model.Group, after time.Time) bool {
-	return slices.ContainsFunc(q.Shifts, func(s model.Shift) bool { return s.From == "DeleteGroups" && s.Group == g.Name && s.At.After(after) })
 }
 
 func hasBacklog(u *model.Cursor) bool { return waiting(u) > markers }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -68,7 +67,7 @@ func findRecordsSkipped(q *inquiry) {
 		f.say("These offsets were never delivered to it")
 		f.explainJumps(why, r, func(j jump) int64 { return sums[j.reason] })
 		q.blamePurge(f, r.Log.Partition.Topic)
-		if why[0].reason == audit.CommitLost && q.wasDeleted(r.Group) {
+		if why[0].reason == audit.CommitLost && q.wasSentFor(r.Group, q.Start, "DeleteGroups", "OffsetDelete") {
 			f.Cause = "offsets-deleted"
 		}
 		if r.Log.Transactional {
@@ -80,13 +79,6 @@ func findRecordsSkipped(q *inquiry) {
 			f.Severity = warning
 		}
 	}
-}
-
-// wasDeleted reports whether a client has deleted a group, which may be nil, or some of its offsets.
-func (q *inquiry) wasDeleted(g *model.Group) bool {
-	return g != nil && slices.ContainsFunc(q.Shifts, func(s model.Shift) bool {
-		return s.Group == g.Name && (s.From == "DeleteGroups" || s.From == "OffsetDelete")
-	})
 }
 
 // skippedFetched adds the records that a library has fetched ahead, and that the next consumer has left out.
