@@ -60,6 +60,11 @@ type output struct {
 
 func (o *output) isAborted() bool { return o.transaction != nil && o.log.aborted.Has(o.offset) }
 
+// retries reports whether an earlier output is a failed attempt to write the same record.
+func (o *output) retries(before *output) bool {
+	return before.offset < 0 && before.log == o.log && before.imprint == o.imprint
+}
+
 // isFinal reports whether all consumers get the record. A producer that starts again has a new epoch, and aborts what was open.
 func (o *output) isFinal() bool {
 	if t := o.transaction; t != nil && (!t.isCommitted || t.epoch != o.epoch) {

@@ -24,6 +24,14 @@ func (t *traced) isSame(o *traced) bool {
 	return t.offset == o.offset && t.reading().Log == o.reading().Log
 }
 
+// abort adds an aborted output, which also ends the failed attempts to write it.
+func (t *traced) abort(o *output) {
+	t.aborted, t.outputs = true, slices.DeleteFunc(t.outputs, o.retries)
+	if len(t.outputs) == 0 {
+		t.outputs = nil
+	}
+}
+
 // lineage is the result of tracing a journal.
 type lineage struct {
 	inputs []*traced // of the hosts that also write, in their order
@@ -57,7 +65,7 @@ func (j *journal) trace() lineage {
 		case t == nil:
 			all.strays[o.client] = append(all.strays[o.client], o)
 		case o.isAborted():
-			t.aborted = true
+			t.abort(o)
 		default:
 			t.outputs = append(t.outputs, o)
 		}
