@@ -211,6 +211,11 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 		c.Back.Add(x.end, 1)
 		c.Stray = x.client
 	}
+	for _, l := range r.listed {
+		if !isReading && l.offset == offset && l.client == x.client { // its first Fetch is still waiting for records
+			r.jump(offset, l.reason, x)
+		}
+	}
 	if !isReading { // it reads in traffic that the capture lacks
 		r.frontier, r.anchored, r.done = max(r.frontier, offset), true, max(r.done, offset)
 		return

@@ -139,9 +139,14 @@ func (b *Book) ask(l *Log, offset int64, x *exchange) {
 // isOpen reports whether a stream, which may be nil, still gets the records of its partition.
 func (s *stream) isOpen() bool { return s != nil && !s.left && !s.conn.closed }
 
-// isAt reports whether a consumer goes on at an offset. It can have discarded the last records that it got.
+// isAt reports whether a consumer goes on at an offset. It can have discarded the last records that it got, unless it
+// has lost its partition meanwhile.
 func (s *stream) isAt(offset int64) bool {
-	return s.position <= offset && offset <= s.next && s.reading.stream == s
+	r := s.reading
+	if offset < s.next && r.Commits.asked.At.After(s.at) && r.hasLostMembership() {
+		return false
+	}
+	return s.position <= offset && offset <= s.next && r.stream == s
 }
 
 // deliver adds the records for a partition in a response. The stream is nil if the position is unknown.
@@ -345,6 +350,7 @@ func (r *Reading) checkAborted(x *exchange) {
 type listing struct {
 	offset int64
 	reason Reason
+	client *model.Client
 }
 
 // The timestamps for the ends of a log.
@@ -364,14 +370,22 @@ func (b *Book) listOffsets(x *exchange) {
 			}
 			l := b.log(request, &request.Partitions[i])
 			i++
-			if r := l.replyTo(x); r != nil && r.Error == 0 && isOffset(r.Offset) {
+			if r := l.replyTo(x); r != nil && r.Error == 0 {
 				l.list(v.Get("Timestamp").Int(), r.Offset, x)
 			}
 		}
 	}
 }
 
+// list adds the result for a timestamp. The offset is negative if no record is that new.
 func (l *Log) list(timestamp, offset int64, x *exchange) {
+	r := l.book.readings.Peek(keyOf(l, l.book.cluster.GroupOf(l.Partition), x.client))
+	if r != nil && timestamp > x.At.Add(model.LeastSkew).UnixMilli() {
+		r.own().Future = model.Value[time.Time]{V: time.UnixMilli(timestamp), Seen: x.start()}
+	}
+	if !isOffset(offset) {
+		return
+	}
 	reason := Sought
 	switch timestamp {
 	case latest:
@@ -381,9 +395,8 @@ func (l *Log) list(timestamp, offset int64, x *exchange) {
 		reason = ToStart
 		l.starts(offset, x.end)
 	}
-	group := l.book.cluster.GroupOf(l.Partition)
-	if r := l.book.readings.Peek(keyOf(l, group, x.client)); r != nil {
-		r.listed = [...]listing{{offset, reason}, r.listed[0]} // some libraries ask for both ends
+	if r != nil {
+		r.listed = [...]listing{{offset, reason, x.client}, r.listed[0]} // some libraries ask for both ends
 		if r.delivered.Has(offset) || offset < r.done {
 			r.own().Lookups = Lookups{r.Lookups.Count + 1, offset, timestamp}
 		}

@@ -56,8 +56,11 @@ type Troubles struct {
 	// MayBeNew reports that only a commit beyond the end of the log covers them.
 	MayBeNew bool
 	Lookups  Lookups
-	Aborted  Damage // delivered, although their transaction was aborted
+	Future   model.Value[time.Time] // the last time that it has looked up before that had come
+	Aborted  Damage                 // delivered, although their transaction was aborted
 	Late     Late
+	// Unfinished are the records before its skips that a consumer had got, but not committed.
+	Unfinished int64
 	// Compacted are acknowledged records that the log no longer had when the consumer got there.
 	Compacted Damage
 	// Starved are the last responses in a row with only the beginning of a batch, and Interrupted those
@@ -209,7 +212,8 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 	if !r.Position.Known() {
 		r.Began, r.IsNew = model.Value[int64]{V: offset, Seen: x.start()}, r.Commits.Offset.V < 0
 	}
-	if c := r.Commits.Offset; reason == ToEnd && s == nil && x.At.Sub(c.At) < commitDue {
+	isAssigned := s == nil || r.hasRebalanced()
+	if c := r.Commits.Offset; reason == ToEnd && isAssigned && x.At.Sub(c.At) < commitDue {
 		left := r.delivered.Within(Range{c.V, offset})
 		r.own().discarded.add(left, x.client, x.start())
 		r.Log.Topic.discarded += left.Len()
@@ -225,6 +229,11 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 	case offset < r.done:
 		r.rewound = reason
 	}
+}
+
+// hasRebalanced reports whether the group has begun a generation since the last commit.
+func (r *Reading) hasRebalanced() bool {
+	return r.Group != nil && len(r.Group.Rebalances) > 0 && r.Group.Rebalances.Last().Generation > r.Commits.generation
 }
 
 // reasonFor returns how a consumer has got to an offset. It is 0 if it can have got there by reading, in
@@ -270,6 +279,9 @@ func (r *Reading) pass(to int64, reason Reason, client *model.Client, s model.Se
 	gone := min(max(r.Log.start, r.frontier), to)
 	if reason == SetByTool || reason == OwnCommit {
 		gone = r.frontier
+	}
+	if r.Commits.All > 0 && reason != OwnCommit {
+		r.own().Unfinished += r.delivered.Within(Range{r.done, r.frontier}).Len()
 	}
 	r.addSkip(skip{Range{r.frontier, gone}, Deleted, client, s, since, r.Client})
 	r.addSkip(skip{Range{gone, to}, reason, client, s, since, r.Client})

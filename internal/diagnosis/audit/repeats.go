@@ -64,20 +64,25 @@ func (r *Reading) takesOver(s, next *stream) {
 	if r.IsConnected() && !isHandover {
 		return // it has gone back by itself, or two consumers take turns
 	}
-	isDue := c.Offset.Known() && r.Received.At.Sub(c.Offset.At) >= commitDue
-	if isDue && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {
+	isDue := r.Received.At.Sub(c.Offset.At) >= commitDue || hasAsked && r.hasLostMembership()
+	if c.Offset.Known() && isDue && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {
 		next.again = Range{max(next.next, r.resumed), r.delivered.End()} // each record counts once
 		r.own().isRestarted = true
 	}
 }
 
-// hasLostMembership reports whether the coordinator has removed the consumer since the last commit.
+// hasLostMembership reports whether the consumer has dropped out of its group since the last commit, and had no chance for another.
 func (r *Reading) hasLostMembership() bool {
+	if r.Group == nil {
+		return false
+	}
 	m := r.Group.Former.Last()
 	if m == nil || m.Client != r.Client {
 		return false
 	}
-	return (m.Left.How == model.Expired || m.Remover != nil) && m.Left.At.After(r.Commits.Offset.At)
+	wasRemoved := m.Left.How == model.Expired || m.Remover != nil
+	wasLate := m.Left.Refused || m.Left.NamesPoll()
+	return (wasRemoved || wasLate) && m.Left.At.After(r.Commits.Offset.At)
 }
 
 // repeat adds offsets that were delivered before.

@@ -109,6 +109,11 @@ type Departure struct {
 	Ousted bool
 }
 
+// NamesPoll reports whether the Reason is that the application did not poll in time.
+func (d *Departure) NamesPoll() bool {
+	return strings.Contains(d.Reason, "poll timeout") || strings.Contains(d.Reason, "poll interval")
+}
+
 // uuidSuffix matches what coordinators append to the client id of a member.
 var uuidSuffix = lazy.Compile(`-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 

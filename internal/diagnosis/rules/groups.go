@@ -3,7 +3,6 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -50,7 +49,7 @@ func pollsSlowly(m *model.Member) bool {
 	case d.How != model.Left:
 		return false
 	case d.Reason != "": // only the Java client sends one
-		return strings.Contains(d.Reason, "poll timeout") || strings.Contains(d.Reason, "poll interval")
+		return d.NamesPoll()
 	case !d.Returned && !d.Refused: // its process has ended
 		return false
 	case m.Rejoined.IsZero(): // it joined before the traffic

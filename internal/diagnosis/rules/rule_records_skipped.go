@@ -18,7 +18,8 @@ var recordsSkipped = &rule{
 	needs:    traffic.Messages,
 	follows:  slices.Concat([]*rule{offsetReset, commitAhead, recordsLost, topicRecreated, wrongTimestamps}, readFaults()),
 	doc: doc("The position of a group passes offsets that were never delivered to it. It is a warning if the consumer or a tool "+
-		"has chosen that, and a notice for a consumer without a known group that goes to the end. It is also a warning to jump over "+
+		"has chosen that, and a notice for a consumer without a known group that goes to the end, unless it has asked for a future time. "+
+		"It is also a warning to jump over "+
 		"%v records that the last consumer had fetched but not committed.", audit.LeastDiscarded),
 	find: findRecordsSkipped,
 }
@@ -48,10 +49,11 @@ func jumps() []jump {
 
 func findRecordsSkipped(q *inquiry) {
 	for _, same := range readings.of(q) {
-		skippedFetched(q, same)
 		sums := map[audit.Reason]int64{}
 		all := damagedReadings(same, func(r *audit.Reading) (sum audit.Damage) {
-			for reason, d := range r.Skipped() {
+			skips, fetched := r.Skipped(), r.Discarded()
+			skips[audit.ToEnd].Join(&fetched)
+			for reason, d := range skips {
 				sums[audit.Reason(reason)] += d.Records
 				sum.Join(&d)
 			}
@@ -64,7 +66,7 @@ func findRecordsSkipped(q *inquiry) {
 		n, r := total(all, damaged.records), all[0].reading
 		all[0].Client = cmp.Or(r.Client, all[0].Client)
 		f := q.damage(all, "%s skipped %s of %s", readerOf(r), count(n, "record"), damagedPlaces(all))
-		f.say("These offsets were never delivered to it")
+		f.sayUndelivered(all)
 		f.explainJumps(why, r, func(j jump) int64 { return sums[j.reason] })
 		q.blamePurge(f, r.Log.Partition.Topic)
 		if why[0].reason == audit.CommitLost && q.wasSentFor(r.Group, q.Start, "DeleteGroups", "OffsetDelete") {
@@ -73,7 +75,10 @@ func findRecordsSkipped(q *inquiry) {
 		if r.Log.Transactional {
 			f.say("The partition has transactions, so offsets that the traffic does not show can also be markers")
 		}
-		if why[0].chosen && r.Group == nil {
+		if t := r.Future; t.Known() && f.First.Sub(t.At).Abs() < changeBefore {
+			f.Severity, f.Cause = warning, "lookup-in-future"
+			f.say("It asked for the first record of a time %s in the future %s", duration(t.V.Sub(t.At)), moment(t.Seen))
+		} else if why[0].chosen && r.Group == nil {
 			f.Severity = notice
 		} else if why[0].chosen {
 			f.Severity = warning
@@ -81,14 +86,16 @@ func findRecordsSkipped(q *inquiry) {
 	}
 }
 
-// skippedFetched adds the records that a library has fetched ahead, and that the next consumer has left out.
-func skippedFetched(q *inquiry, same []*audit.Reading) {
-	all := damagedReadings(same, (*audit.Reading).Discarded)
-	if n := total(all, damaged.records); n > 0 {
-		f := q.damage(all, "%s skipped at least %s of %s", readerOf(all[0].reading), count(n, "uncommitted record"), damagedPlaces(all))
-		f.Severity = warning
-		f.say("A consumer had fetched them, but its last commit left them out, so they seem to be unprocessed")
-		f.say("The next one looked up the latest offset, and sought to the end instead of that commit")
+// sayUndelivered adds how much the consumers have received of the records that they skip, and of those before.
+func (f *entry) sayUndelivered(all []damaged) {
+	fetched := total(all, func(d damaged) int64 { return d.reading.Discarded().Records })
+	if fetched == 0 {
+		f.say("These offsets were never delivered to it")
+	} else {
+		f.say("A consumer had fetched %s of them, but its last commit left these out, so they seem to be unprocessed", number(fetched))
+	}
+	if more := total(all, func(d damaged) int64 { return d.reading.Unfinished }) - fetched; more > 0 {
+		f.say("It had also received %s before them without a commit. Those that it had not processed are skipped too", count(more, "record"))
 	}
 }
 
