@@ -11,7 +11,10 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-const abortsInARow = 5
+const (
+	abortsInARow = 5
+	leastOrphans = 2 // transactions; one can be a crash, after which the program does its work again with other values
+)
 
 var recordsAborted = &rule{
 	name:     "records-aborted",
@@ -24,8 +27,8 @@ var recordsAborted = &rule{
 	doc: doc("Records were acknowledged, but their producer is refused when it continues or commits their transaction. "+
 		"They are lost if the same program then commits its input outside a transaction, without reading it again. "+
 		"So are those of an aborted transaction whose input the next one commits, and those that a tool aborts before their producer commits. "+
-		"It is a warning if a producer has itself aborted its last %v transactions for a topic, or has ended %v times inside of one; fewer ends "+
-		"are a notice.", abortsInARow, manyRestarts),
+		"It is a warning if a producer has itself aborted its last %v transactions for a topic, or has ended %v times inside of one; a single end "+
+		"is a notice.", abortsInARow, leastOrphans),
 	find: findRecordsAborted,
 }
 
@@ -75,7 +78,7 @@ func endsWithoutCommit(q *inquiry) {
 		f := q.damage(all, "%s aborted in %s: %s ended without a commit", acknowledgedWere(total(all, damaged.records)), damagedPlaces(all), clientName(c))
 		f.Severity, f.Cause = notice, "ends-in-transaction"
 		f.say("The next producer with its transactional id aborted them, and the traffic does not show the same records again")
-		if slices.ContainsFunc(all, func(d damaged) bool { return d.Count >= manyRestarts }) {
+		if slices.ContainsFunc(all, func(d damaged) bool { return d.Count >= leastOrphans }) {
 			f.Severity = warning
 		}
 	}
