@@ -28,6 +28,7 @@ var noMembers = &rule{
 	follows: []*rule{
 		taskFailed, tasksUnassigned, mixedFormats, stuck, streamsStatus, streamsPartitions, streamsDied, changingGroup,
 		tlsFailed, authenticationRejected, authenticationMissing, unreachableAddress, bootstrapFailed, assignorMismatch, failingRequests,
+		unanswered,
 	},
 	doc: doc("For %v, or all the time in which doctor has watched, the coordinator reports a group without members, whose offsets "+
 		"do not move although records wait. It is a notice unless the lag grows, and if traffic only shows that records arrive "+
@@ -116,11 +117,12 @@ func lagChange(u *model.Cursor) int64 {
 // abandoned adds a group if records keep arriving after its last member has left.
 func abandoned(q *inquiry, last *model.Member, all []*model.Cursor) {
 	left := last.Left.At
-	all = where(all, func(u *model.Cursor) bool {
+	all = where(all, func(u *model.Cursor) bool { return hasBacklog(u) && u.Moved.Sub(left) < lastCommitTime })
+	keepsGrowing := func(u *model.Cursor) bool {
 		age, _ := u.Partition.Age(u.Partition.End.V-1, q.Now)
-		return hasBacklog(u) && u.Moved.Sub(left) < lastCommitTime && q.Now.Sub(left)-age >= abandonedTime
-	})
-	if len(all) == 0 {
+		return q.Now.Sub(left)-age >= abandonedTime
+	}
+	if !slices.ContainsFunc(all, keepsGrowing) {
 		return // nothing new waits, or a consumer that the traffic lacks reads it
 	}
 	f := unread(q, seenAt(last.Left.Seen, all[0].Partition.End.Seen), all[0].Client, all)

@@ -33,7 +33,7 @@ var stalled = &rule{
 		slowPoll, sessionExpired, duplicateInstanceID, stuck, mixedFormats, mixedSubscriptions, openTransaction, rebalanceLoop,
 		streamsStatus, streamsPartitions, streamsRestoring, restartDelayed, transactionTimeout, longRebalance,
 		unreadPartitions, recordsInvisible, recordsUndelivered, offsetReset, commitShort, notAuthorized, noLeader, noCoordinator, nodeDown,
-		failingRequests, fetchAbandoned, throttled, unanswered,
+		failingRequests, fetchAbandoned, throttled, unanswered, noMembers,
 	),
 	doc: doc("A group with members does not move its offset for %v, and for %v of its usual intervals, although records wait, "+
 		"or although it got records up to its last Fetch. One that still gets records has %v for its second commit. "+
@@ -96,7 +96,7 @@ func findStalled(q *inquiry) {
 // blameCommits adds that a stalled consumer still gets the newest records. The reading may be nil.
 func (f *entry) blameCommits(u *model.Cursor, r *audit.Reading) {
 	keepsUp := r != nil && r.Received.At.After(f.Last.Add(-audit.LateAfter)) && r.Reached() >= u.Partition.EndAt(f.Last.Add(-audit.LateAfter))
-	if !keepsUp || f.Cause != f.rule.cause {
+	if !keepsUp || !r.IsConnected() || f.Cause != f.rule.cause {
 		return
 	}
 	f.say("It still receives the newest records. So it does not commit what it has processed, or its library only fetches ahead")
@@ -128,8 +128,12 @@ func (f *entry) sayOwner(m *model.Member) {
 	if m == nil {
 		return
 	}
+	if m.Left.Known() {
+		f.say("That partition was last assigned to %s, whose membership ended at %s", memberName(m), clock(m.Left.At))
+		return
+	}
 	f.say("That partition is assigned to %s", memberName(m))
-	if m.Closed.IsZero() || m.Left.Known() {
+	if m.Closed.IsZero() {
 		return // it is still running, as far as the traffic shows
 	}
 	f.Cause = "member-died"

@@ -28,7 +28,7 @@ func table() []*rule {
 		// What brokers report to tools.
 		belowMinISR, longRebalance, checkFailed, checkTimedOut, notChecked,
 		// Requests.
-		idleDrop, connectionResets, failingRequests, rebalances, noMembers, resentBatches, unanswered, fetchAbandoned, retriesWithoutPause, noCommits,
+		idleDrop, connectionResets, failingRequests, rebalances, resentBatches, unanswered, noMembers, fetchAbandoned, retriesWithoutPause, noCommits,
 		// The account of records, as they are written.
 		wrongTimestamps, recordsLost, recordsAborted, recordsNotStored, recordsLoop, recordsDuplicated,
 		recordsReordered, recordsDeleted, recordsInvisible,
