@@ -114,6 +114,10 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
 		f.say("%s to connect failed", count(o.refusals.Count, "attempt"))
 		f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one", led.Place)
+	case q.staysLeader(o):
+		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
+		f.say("%s to connect failed, but Metadata still names it as a leader after %s", count(o.refusals.Count, "attempt"), duration(longestSession))
+		f.say("Controllers remove a stopped broker sooner. So it still runs, unless they have no quorum")
 	case o.endpoint != nil:
 		f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
 	case !o.To.IsZero() && !q.wasMissed(o):
@@ -197,6 +201,20 @@ func (q *inquiry) ledThrough(o *outage) *model.Partition {
 		return nil
 	}
 	return slices.MinFunc(all, func(a, b *model.Partition) int { return comparePlaces(a.Place, b.Place) })
+}
+
+// longestSession is more than the time after which a broker is removed by default: 9 s with KRaft, and 18 s with ZooKeeper.
+const longestSession = 20 * time.Second
+
+// staysLeader reports whether the only node with an outage has kept its partitions long into it.
+func (q *inquiry) staysLeader(o *outage) bool {
+	if o.node == nil || o.absence != nil || len(downtimes.of(q)) > 1 {
+		return false
+	}
+	due := o.From.Add(longestSession)
+	return o.To.IsZero() && o.refusals.Last.After(due) && slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool {
+		return p.Leader.V == o.node.ID && p.Leader.At.After(due) && o.node.Listed.At.After(due)
+	})
 }
 
 // isOnlySilent reports whether nothing but unanswered attempts to connect shows an outage. A machine that runs refuses them.
