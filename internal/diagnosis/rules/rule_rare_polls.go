@@ -1,12 +1,18 @@
 package rules
 
 import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-const rarePollCount = 3
+const (
+	rarePollCount = 3
+	queueBackoff  = time.Second // the default of librdkafka
+)
 
 var rarePolls = &rule{
 	name:     "rare-polls",
@@ -36,5 +42,10 @@ func findRarePolls(q *inquiry) {
 		f.say("The consumer let up to %s pass between a response and its next Fetch, %s, and the broker had records at once",
 			duration(s.Max), times(s.Count))
 		f.say("That time is in the application or its library, not in the broker or the network")
+		library := q.libraryOf(w.Client)
+		if (s.Mean()-queueBackoff).Abs() < queueBackoff/20 && (library == cause.Librdkafka || w.Client.Software == "") {
+			f.refines = library == cause.Librdkafka
+			f.say("librdkafka pauses that long whenever its queue is full (fetch.queue.backoff.ms), even if the application is fast")
+		}
 	}
 }
