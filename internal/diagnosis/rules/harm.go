@@ -27,7 +27,7 @@ func (q *inquiry) weighHarm() {
 			if f.excuse != nil {
 				f.excuse()
 			}
-			f.say("The traffic shows no harm in that time: no request timed out, and no record was lost, left waiting or %s late", duration(audit.LateAfter))
+			f.say("The traffic shows no harm from that: no request timed out, and no record was left waiting or %s late", duration(audit.LateAfter))
 		}
 	}
 }
@@ -59,8 +59,14 @@ func union(periods []model.Period) (all []model.Period) {
 	return all
 }
 
-// isTrouble reports whether a finding is harm, or a fault that needs none.
-func isTrouble(f *entry) bool { return f.Kind >= finding.Harm || f.Severity > notice && !f.needsHarm }
+// isTrouble reports whether a finding is harm, or a fault that needs none. A delay only damages records through a timeout or a
+// rebalance, which is a finding too.
+func isTrouble(f *entry) bool {
+	if f.Kind == finding.Damage {
+		return f.delays
+	}
+	return f.Kind == finding.Harm || f.Severity > notice && !f.needsHarm
+}
 
 // flowsPromptly reports whether the traffic has records whose delay would be a finding.
 func (q *inquiry) flowsPromptly() bool {

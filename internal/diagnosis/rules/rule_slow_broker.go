@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
+	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -208,6 +209,7 @@ func (q *inquiry) addSpell(s slowness) *entry {
 			f.say("So they share the cause, or wait for each other")
 		}
 	}
+	q.sayFall(f, pathsTo.of(q)[b.Addr], &spell.Evidence)
 	for _, other := range q.slowSpells(b) {
 		if other.class != s.class && other.harmful {
 			f.say("It also takes %s for %s", duration(other.spell.Mean()), className(other.class))
@@ -237,9 +239,14 @@ func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spel
 		}
 	}
 	for _, follower := range q.followersOf(b) {
-		s := follower.Turns.Worst()
-		isSlow := s.Count >= slowResponses && s.Mean() >= writes.Mean()/3
-		if isSlow && timing.Overlap(periodOf(&s.Evidence), periodOf(&writes.Evidence)) {
+		if s := follower.Held.Worst(); accountsFor(s, writes) {
+			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the follower on broker %d", duration(writes.Mean()), follower.ID)
+			f.say("That follower tells the leader, %s, to wait for %s (replica.fetch.min.bytes), so each Fetch with records takes %s",
+				q.brokerAt(b.Addr), row.SizeText(follower.MinBytes), duration(s.Mean()))
+			f.Cause = "slow-follower"
+			return
+		}
+		if s := follower.Turns.Worst(); accountsFor(s, writes) {
 			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the slow follower on broker %d", duration(writes.Mean()), follower.ID)
 			f.say("That follower takes %s from a response of the leader, %s, to its next Fetch", duration(s.Mean()), q.brokerAt(b.Addr))
 			f.Cause = "slow-follower"
@@ -255,6 +262,12 @@ func (q *inquiry) sayReplication(f *entry, b *timing.Broker, writes *timing.Spel
 		}
 	}
 	f.say("With acks=all, the time includes the replication, so a follower in sync, the network to it, or the disk of the leader is slow")
+}
+
+// accountsFor reports whether the delays of a follower are long enough to explain slow writes, and at their time.
+func accountsFor(s, writes *timing.Spell) bool {
+	isSlow := s.Count >= slowResponses && s.Mean() >= writes.Mean()/3
+	return isSlow && timing.Overlap(periodOf(&s.Evidence), periodOf(&writes.Evidence))
 }
 
 // followersOf returns the followers of a broker, which can use another of its listeners. On loopback, a port can be any broker.

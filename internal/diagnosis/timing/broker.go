@@ -64,7 +64,10 @@ type Follower struct {
 	ID int
 	// Turns are the slow times from a response with records to its next Fetch, which writes with acks=all wait for.
 	Turns Trend
-	// Transfers are the parts of those in which the response was arriving.
+	// Held are the times for which the leader kept records from it, because they were fewer than MinBytes.
+	Held     Trend
+	MinBytes int64
+	// Transfers are the parts of the Turns in which the response was arriving.
 	Transfers Sum
 	// RoundTrip is a part of each; 0 if it is unknown.
 	RoundTrip time.Duration
@@ -197,6 +200,12 @@ func (b *Broker) follows(x *exchange) {
 		if turn >= Slow { // a follower that pauses catches up with many fast ones
 			c.follower.Turns.sample(turn, true, x.end)
 			c.follower.Transfers.sample(c.transfer)
+		}
+	}
+	if c.follower != nil && x.Batches > 0 && x.Service >= Slow {
+		if least := x.Body(false).Get("MinBytes").Int(); least > int64(x.BatchBytes) {
+			c.follower.MinBytes = least
+			c.follower.Held.sample(x.Service, true, x.end)
 		}
 	}
 	c.behind, c.transfer = x.Batches > 0, x.Exchange.Response.Transfer()
