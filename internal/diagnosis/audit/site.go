@@ -73,7 +73,11 @@ func (s *sites) shareMachine() bool {
 // damage if they belong to one cluster. Otherwise they can have topics with the same name, as a mirror has.
 func (l *Log) Conflict() []Site {
 	s := l.sites
-	if s == nil || s.isHandover {
+	if s == nil {
+		return nil
+	}
+	left := l.leftBehind()
+	if s.isHandover && left == nil {
 		return nil // a client that leaves an address for good follows the leader
 	}
 	isOther := func(site Site) bool { // than a machine that replicates the log
@@ -83,15 +87,32 @@ func (l *Log) Conflict() []Site {
 		return nil // they are a leader and its followers
 	}
 	if s.isBehind || l.Topic.hasRestarted || l.AllLost().Records+l.Duplicated.Records > 0 {
-		return s.all
+		return slices.Concat(s.all, left)
 	}
 	return nil
 }
 
-// MayBeTwo reports whether the cluster advertises only some of the addresses in a Conflict, and the capture can have lost
-// the Metadata that has led a client to another one.
-func (l *Log) MayBeTwo() bool {
+// leftBehind returns the consumers that go on waiting at another address than that of the last response, although the log has begun
+// again there. Their fetch sessions leave the log out, since it has no news.
+func (l *Log) leftBehind() (all []Site) {
+	for _, r := range l.readings {
+		isElsewhere := r.IsAttached() && r.stream.conn.broker != l.server.broker
+		if isElsewhere && l.HasRestarted() && r.Fetched().Sub(l.restart.at) >= settling {
+			all = append(all, Site{r.stream.conn.broker, r.Client})
+		}
+	}
+	return all
+}
+
+// MayBeTwo reports whether the addresses in a Conflict can be those of two clusters. That is so if no Metadata shows the cluster of
+// one, or if the cluster advertises only some, and the capture can have lost the Metadata that has led a client to another one.
+func (l *Log) MayBeTwo(router *model.Router) bool {
 	all, c := l.Conflict(), l.book.cluster
+	// The model has at most one id, so each client that has had Metadata uses that cluster.
+	isStrange := func(s Site) bool { return !router.IsSure(s.Addr) && s.Client.Metadata.Count == 0 }
+	if slices.ContainsFunc(all, isStrange) {
+		return true
+	}
 	unknown := slices.DeleteFunc(slices.Clone(all), func(s Site) bool {
 		return slices.ContainsFunc(c.Nodes(), func(n *model.Node) bool { return slices.Contains(n.Addrs, s.Addr.String()) })
 	})

@@ -60,15 +60,11 @@ var mixture = &fact[string]{func(q *inquiry) string {
 	if len(q.IDs) > 1 {
 		return fmt.Sprintf("the traffic has %d clusters that cannot be told apart", len(q.IDs))
 	}
-	// The model has at most one id, so each client that has had Metadata uses that cluster.
-	router := q.report.router
-	isStrange := func(s audit.Site) bool {
-		return router != nil && !router.IsSure(s.Addr) && s.Client.Metadata.Count == 0
-	}
 	for _, l := range q.report.book.Logs() {
-		if all := l.Conflict(); slices.ContainsFunc(all, isStrange) || l.MayBeTwo() {
+		if l.MayBeTwo(q.report.first.router) {
+			addrs := each(l.Conflict(), func(s audit.Site) string { return s.Addr.String() })
 			return fmt.Sprintf("%s have different logs for %s, and can be two clusters, since no Metadata shows that they are one",
-				some(each(all, func(s audit.Site) string { return s.Addr.String() })), l.Partition.Place)
+				some(slices.Compact(slices.Sorted(slices.Values(addrs)))), l.Partition.Place)
 		}
 	}
 	return ""

@@ -120,7 +120,7 @@ func (b *books) logOf(p *partition) *audit.Log {
 }
 
 // isMixed reports whether a log can be that of several clusters, whose offsets do not add up.
-func (b *books) isMixed(log *audit.Log) bool { return len(b.cluster.IDs) > 1 || log.MayBeTwo() }
+func (b *books) isMixed(log *audit.Log) bool { return len(b.cluster.IDs) > 1 || log.MayBeTwo(b.router) }
 
 // judged returns a copy of a record with its Damage and its Twin.
 func (l *Ledger) judged(r Record) *Record {

@@ -26,6 +26,7 @@ type books struct {
 
 	cluster *model.Cluster
 	book    *audit.Book // nil if no damage is shown
+	router  *model.Router
 	shared  bool
 
 	// latest is the model that has the last exchange. A Diagnosis lacks those that the page has sent,
@@ -37,6 +38,7 @@ type books struct {
 func (l *Ledger) addBooks() {
 	own, o := model.New(l.codec), l.options
 	b := &books{
+		router:     l.router,
 		cluster:    own,
 		partitions: bounded.NewWeighed[model.Place, partition](maxPartitions, maxPartitionBytes),
 		producers:  bounded.NewWeighed[int64, transaction](maxProducers, max(o.Memory, maxPartitionBytes)),
