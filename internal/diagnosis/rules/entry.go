@@ -32,6 +32,7 @@ type entry struct {
 	move      string          // the command for such a step, or ""
 	delays    bool            // it is damage that also explains a delay
 	borrows   bool            // if it has a cause, only the remedy of that helps
+	handover  bool            // a rebalance can explain it
 	refines   bool            // it shows more than its cause, whose remedy needs its steps too
 	expected  bool            // it happens by design, and so do the warnings that it causes
 	tentative bool            // it is a notice that becomes a warning if it begins with a fault

@@ -65,7 +65,8 @@ func isTrouble(f *entry) bool {
 	if f.Kind == finding.Damage {
 		return f.delays
 	}
-	return f.Kind == finding.Harm || f.Severity > notice && !f.needsHarm
+	isFault := f.Severity > notice && !f.needsHarm
+	return isFault || f.Kind == finding.Harm && !f.handover
 }
 
 // flowsPromptly reports whether the traffic has records whose delay would be a finding.

@@ -23,7 +23,7 @@ var memberDied = &rule{
 
 func findMemberDied(q *inquiry) {
 	for _, g := range q.Groups() {
-		all := where(g.Former, died)
+		all := where(g.Former, func(m *model.Member) bool { return died(m) && !q.mayLackLeave(m) })
 		if len(all) == 0 {
 			continue
 		}
@@ -42,6 +42,11 @@ func findMemberDied(q *inquiry) {
 			f.Severity = warning
 		}
 	}
+}
+
+// mayLackLeave reports whether the capture has a hole where a member would have left its group.
+func (q *inquiry) mayLackLeave(m *model.Member) bool {
+	return q.report.book.HasHoles(m.Client, model.Period{From: m.Heard.At, To: m.Heard.At})
 }
 
 // readsOn reports whether a former member has gone on reading beside the one that got its partition.

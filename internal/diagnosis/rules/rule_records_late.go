@@ -82,6 +82,7 @@ func (f *entry) blameMembers(g *model.Group) {
 		return
 	}
 	f.say("The group rebalanced in that time")
+	f.handover = true
 	hasLeft := slices.ContainsFunc(g.Former, func(m *model.Member) bool { return m.Left.At.Sub(f.First).Abs() < changeAfter })
 	waiting := func(m *model.Member) model.Period {
 		if hasLeft && f.Last.Sub(m.Assigned.At).Abs() < changeAfter { // it can have had other partitions

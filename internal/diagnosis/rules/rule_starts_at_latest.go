@@ -45,10 +45,13 @@ func findStartsAtLatest(q *inquiry) {
 	}
 }
 
-// hasReadBefore reports whether a group had got records of the partition at whose end it began. Then records-skipped has the count.
+// hasReadBefore reports whether a group had been reading the partition at whose end it began. Then records-skipped has the count.
 func (q *inquiry) hasReadBefore(u *model.Cursor) bool {
 	r := q.readingOf(u)
-	return r != nil && r.FirstReceived.Known() && r.FirstReceived.At.Before(u.StartedAtEnd.At)
+	if r == nil {
+		return false
+	}
+	return r.FirstReceived.Known() && r.FirstReceived.At.Before(u.StartedAtEnd.At) || r.Skipped()[audit.CommitLost].Records > 0
 }
 
 // wasAdded reports whether a group had received records of a topic before that got the partition of a cursor.
