@@ -69,7 +69,13 @@ func (g *gap) pattern() Drop {
 func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 	var missing, solid []*traced
 	var sizes [drops]int
-	gaps := b.gapsOf(t)
+	gaps := slices.DeleteFunc(b.gapsOf(t), func(g *gap) bool {
+		isOpen := !b.isCertain(t, g)
+		if isOpen {
+			t.Open += int64(len(g.records))
+		}
+		return isOpen
+	})
 	for _, g := range gaps {
 		missing = append(missing, g.records...)
 		if p := g.pattern(); p != 0 {
@@ -115,7 +121,7 @@ func (t *tally) disguised(strays map[*model.Client][]*output, from time.Time) (n
 	return n
 }
 
-// gapsOf returns the committed records whose outputs are overdue, and would be in the capture.
+// gapsOf returns the committed records without an output.
 func (b *Book) gapsOf(t *tally) (all []*gap) {
 	open, passed, seen := map[*Reading]*gap{}, map[*Reading]*traced{}, map[[maxMarks]uint32]bool{}
 	for _, in := range t.records {
@@ -136,7 +142,7 @@ func (b *Book) gapsOf(t *tally) (all []*gap) {
 			g.records = append(g.records, in)
 		}
 	}
-	return slices.DeleteFunc(all, func(g *gap) bool { return !b.isCertain(t, g) })
+	return all
 }
 
 // isCertain reports whether the outputs for a gap cannot be elsewhere, earlier or later.

@@ -241,7 +241,7 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 	if again == 0 {
 		r.age(h, got, x)
 	}
-	r.Delivered += records - again
+	r.Delivered, r.Again = r.Delivered+records-again, r.Again+again
 	l.book.Delivered += (records - again) * x.Weight
 	l.book.Again += again * x.Weight
 	r.lastRecord = got.To

@@ -19,6 +19,7 @@ type Reading struct {
 	Received      model.Seen         // the last response with records
 	FirstReceived model.Seen
 	Delivered     int64 // records, once each
+	Again         int64 // further deliveries of these
 	Distinct      int64 // contents that were compared for Echoed
 	*Troubles
 	Commits Commits

@@ -20,11 +20,15 @@ type Relay struct {
 	// Dropped are the other committed records without an output.
 	Dropped Damages
 	Drop    Drop
+	// Open are the committed records whose outputs are not due yet, or can be missing from the capture.
+	Open int64
 	// Repeated are the outputs for a record that had one already, from a delivery to Former.
 	Repeated Damages
 	Former   Reader
 	// Reordered are the outputs that follow that of a later record with the same key.
 	Reordered Damages
+	// Detour is the topic through which another program has passed on one of them, or nil.
+	Detour *Topic
 	// IsDoubtful reports that the outputs can also be those of the source of the input. The other fields then prove nothing.
 	IsDoubtful bool
 	// Altered is the first output with another value than its input, after at least LeastPassed exact copies.
@@ -86,7 +90,7 @@ func (b *Book) Relays() []*Relay {
 		}
 		t.IsDoubtful = !b.isOneProgram(t)
 		b.findDrops(t, lineage.strays)
-		t.findDisorder()
+		t.findDisorder(lineage.onward)
 		if i := slices.IndexFunc(all, t.continues); i >= 0 {
 			t.join(all[i])
 			all = slices.Delete(all, i, i+1)
@@ -103,7 +107,8 @@ func (r *Relay) continues(o *Relay) bool {
 
 // join adds the results of earlier journals.
 func (r *Relay) join(o *Relay) {
-	r.Passed, r.Filtered = r.Passed+o.Passed, r.Filtered+o.Filtered
+	r.Passed, r.Filtered, r.Open = r.Passed+o.Passed, r.Filtered+o.Filtered, r.Open+o.Open
+	r.Detour = cmp.Or(r.Detour, o.Detour)
 	if o.Drop.isFault() && !r.Drop.isFault() {
 		clear(r.Dropped)
 	}
@@ -227,24 +232,46 @@ func (b *Book) isOneProgram(t *tally) bool {
 }
 
 // findDisorder compares the order of the records of each key with that of their outputs.
-func (t *tally) findDisorder() {
+func (t *tally) findDisorder(onward map[position]*output) {
 	type lane struct {
 		from, to *Log
 		key      uint32
 	}
-	lowest := map[lane]*traced{} // the later record whose output is first
+	type step struct{ from, to int64 }
+	lowest := map[lane]step{} // the offsets of the later record whose output is first
 	for _, in := range slices.Backward(t.records) {
 		if in.unclear || len(in.outputs) != 1 || in.key == 0 {
 			continue // retries have their own account
 		}
-		o := in.outputs[0]
+		o := t.follow(in.outputs[0], onward)
 		key := lane{in.reading().Log, o.log, in.key}
-		switch later := lowest[key]; {
+		switch later, hasLater := lowest[key]; {
 		case !o.isFinal(), o.key != in.key, o.log.writes.epoch > 0:
-		case later != nil && later.offset > in.offset && later.outputs[0].offset < o.offset:
+		case hasLater && later.from > in.offset && later.to < o.offset:
 			t.Reordered.add(o.log, &o.passage)
+			if o != in.outputs[0] {
+				t.Detour = in.outputs[0].log.Topic
+			}
 		default:
-			lowest[key] = in
+			lowest[key] = step{in.offset, o.offset}
 		}
 	}
+}
+
+// maxDetour is the number of topics for retries through which a record is followed.
+const maxDetour = 4
+
+// follow returns the record that other programs have made from an output, if that is in a topic to which the relay writes more
+// often. Otherwise it returns the output itself.
+func (t *tally) follow(first *output, onward map[position]*output) *output {
+	o := first
+	for range maxDetour {
+		if o = onward[position{o.log, o.offset}]; o == nil {
+			break
+		}
+		if t.Only[o.log.Topic] > t.Only[first.log.Topic] {
+			return o
+		}
+	}
+	return first
 }

@@ -15,6 +15,8 @@ type Repeats struct {
 	// Uncommitted are those that a consumer got after Restarts, or changes of the member, because the last one had not committed them.
 	Uncommitted Damage
 	Restarts    int
+	// Revoked reports that it was once the same member before and after a rebalance, so it could have committed.
+	Revoked bool
 	// Echoed are those with the key and value of a record that it has got from the topic EchoOf.
 	Echoed Damage
 	EchoOf *Topic
@@ -60,7 +62,7 @@ func (r *Reading) takesOver(s, next *stream) {
 	if r.stream == nil || c.Offset.V != next.next && !isReset {
 		return
 	}
-	isHandover := hasAsked && (r.Client != next.conn.client || r.hasLostMembership())
+	isHandover := hasAsked && (r.Client != next.conn.client || r.hasLostMembership() || r.hasRebalanced())
 	if r.IsConnected() && !isHandover {
 		return // it has gone back by itself, or two consumers take turns
 	}
@@ -68,6 +70,8 @@ func (r *Reading) takesOver(s, next *stream) {
 	if c.Offset.Known() && isDue && r.IsComplete(model.Period{From: c.Offset.At, To: r.Log.book.cluster.Now}) {
 		next.again = Range{max(next.next, r.resumed), r.delivered.End()} // each record counts once
 		r.own().isRestarted = true
+		isSame := r.IsConnected() && r.Client == next.conn.client
+		r.Revoked = r.Revoked || isSame && !r.hasLostMembership()
 	}
 }
 

@@ -37,6 +37,8 @@ type lineage struct {
 	inputs []*traced // of the hosts that also write, in their order
 	// strays are the outputs of each client that fit no input.
 	strays map[*model.Client][]*output
+	// onward has the first stored output for each record.
+	onward map[position]*output
 }
 
 // bearers has the inputs of a host with each mark.
@@ -44,7 +46,7 @@ type bearers map[uint32][]*traced
 
 // trace finds the input of each output: the earlier delivery to its host with which it shares the most rare marks.
 func (j *journal) trace() lineage {
-	all, hosts := lineage{strays: map[*model.Client][]*output{}}, map[string]bearers{}
+	all, hosts := lineage{strays: map[*model.Client][]*output{}, onward: map[position]*output{}}, map[string]bearers{}
 	for i := range j.outputs {
 		if host := j.outputs[i].client.Host; hosts[host] == nil {
 			hosts[host] = bearers{}
@@ -68,6 +70,9 @@ func (j *journal) trace() lineage {
 			t.abort(o)
 		default:
 			t.outputs = append(t.outputs, o)
+			if at := (position{t.reading().Log, t.offset}); all.onward[at] == nil && o.isFinal() {
+				all.onward[at] = o
+			}
 		}
 	}
 	return all

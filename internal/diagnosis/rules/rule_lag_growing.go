@@ -74,8 +74,23 @@ func findLagGrowing(q *inquiry) {
 			f.has("one-partition")
 		}
 		q.sayBound(f, u.Client)
+		q.sayRefetching(f, all)
 		q.saySpares(f, u.Group)
 		q.seeLag(f, u.Group)
+	}
+}
+
+// sayRefetching adds that most records which the consumers of some cursors get are those that they had got before.
+func (q *inquiry) sayRefetching(f *entry, all []*model.Cursor) {
+	var once, again int64
+	for _, r := range each(all, q.readingOf) {
+		if r != nil && r.Reread.Records+r.Uncommitted.Records == 0 { // records-reread has those
+			once, again = once+r.Delivered, again+r.Again
+		}
+	}
+	if again > once {
+		f.Cause = "refetching"
+		f.say("It keeps going back: %s were delivered %s in all", count(once, "record"), times(once+again))
 	}
 }
 

@@ -60,6 +60,9 @@ func findRecordsDropped(q *inquiry) {
 		f := q.ofRelay(r, all, "%s dropped %s of %s: they are committed, but missing in %s",
 			readerName(r.Reader), count(total(all, damaged.records), "record"), quoted(r.Input.Name), quoted(r.Output.Name))
 		f.say("It passed on %s, but not these", count(r.Passed, "other record"))
+		if r.Open > 0 {
+			f.say("The traffic does not show whether it will pass on %s", count(r.Open, "more committed record"))
+		}
 		switch r.Drop {
 		case audit.Onward:
 			f.say("Their output stopped at %s, while it went on reading", clock(f.First))

@@ -43,12 +43,17 @@ func (f *entry) explainCopy(l *audit.Log) {
 	}
 	_, original := l.Around(l.Copies[0].Original)
 	_, second := l.Around(l.Copies[0].Offset)
-	switch {
-	case original == nil, second == nil:
-	case original.Writer != nil && second.Writer != nil && original.Writer.ID != second.Writer.ID:
-		f.Cause = recordsRewritten.cause // idempotence does not help
+	if original == nil || second == nil {
+		return
+	}
+	switch hasWriters := original.Writer != nil && second.Writer != nil; {
+	case hasWriters && original.Writer.ID != second.Writer.ID:
+		f.Cause = sentAgain // idempotence does not help
 		f.say("%s has repeated records of %s with their timestamps, as a restore or a mirror does",
 			capital(clientName(second.Writer)), clientName(original.Writer))
+	case hasWriters && original.Writer.Host != second.Writer.Host:
+		f.Cause = sentAgain
+		f.say("Two instances have sent the same records, at %s and %s", original.Writer.Host, second.Writer.Host)
 	case second.IsCopyOf(original):
 		f.Cause = "producer-forgotten"
 		f.say("Both copies have the same producer id, epoch and sequence numbers, so the broker should have dropped the second one")

@@ -29,8 +29,8 @@ var recordsLate = &rule{
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
 		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed or waits for partitions, "+
-		"or if the high watermark holds them back %v times.",
-		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime, leastStandstills),
+		"or if the high watermark holds them back %v times, or if they wait %v behind a burst of %v records in another topic.",
+		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime, leastStandstills, lastingDelay, leastBacklog),
 	find: findRecordsLate,
 }
 
@@ -60,6 +60,7 @@ func findRecordsLate(q *inquiry) {
 		}
 		if g != nil {
 			f.blameMembers(g)
+			q.blameBurst(f, all[0].reading)
 		}
 		if held := slices.Max(each(all, damaged.held)); 2*held >= latest(all).Longest {
 			f.Cause = "long-transactions"
@@ -97,6 +98,22 @@ func (f *entry) blameMembers(g *model.Group) {
 	if all := where(members(g), hasWaited); isLong && all != nil && f.Severity == notice {
 		f.Severity, f.Cause = warning, "slow-handover"
 		f.say("Consumer %s was ready, but only got the partitions at %s", memberName(all[0]), clock(waiting(all[0]).To))
+	}
+}
+
+// blameBurst adds a backlog in another topic that the consumer of a reading was working off while its records were late.
+func (q *inquiry) blameBurst(f *entry, r *audit.Reading) {
+	for _, o := range groupReadings.of(q)[r.Group] {
+		if o.Client != r.Client || o.Log.Topic == r.Log.Topic || f.handover {
+			continue
+		}
+		p := o.Log.Partition
+		n := p.EndAt(f.First.Add(changeAfter)) - max(p.EndAt(f.First.Add(-changeAfter)), o.Began.V)
+		if n >= leastBacklog && n > o.Delivered/2 && f.silence >= lastingDelay {
+			f.Severity, f.Cause = warning, "shared-consumer"
+			f.say("The same consumer reads %s, which got %s at once at that time", p.Place, count(n, "record"))
+			return
+		}
 	}
 }
 

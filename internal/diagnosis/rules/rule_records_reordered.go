@@ -23,7 +23,7 @@ var recordsReordered = &rule{
 	doc: doc("A record that failed is stored after one that the same connection had first sent later. Or %v new records in the sample of a "+
 		"topic, and %v of it, follow one with the same key that their host made at least %v later and sent on another connection; "+
 		"that is a notice for two client ids. "+
-		"Or a group writes that many outputs after those for later records with the same key.",
+		"Or a group writes that many outputs after those for later records with the same key, also by way of another topic.",
 		leastCrossed, crossedShare, model.LeastCrossing),
 	find: findRecordsReordered,
 }
@@ -43,7 +43,11 @@ func findRecordsReordered(q *inquiry) {
 			}
 			f := q.ofRelay(r, all, "%s wrote %s to %s out of order", readerName(r.Reader), count(n, "record"), quoted(topic))
 			f.Cause, f.apart, explained[topic] = "parallel-processing", true, true
-			f.say("Each follows the output for a later record of %s with the same key, and none was a retry", quoted(r.Input.Name))
+			f.say("Each follows the output for a later record of %s with the same key", quoted(r.Input.Name))
+			if r.Detour != nil {
+				f.Cause = "retry-topic-reorders"
+				f.say("Later records have overtaken those that went through %s", quoted(r.Detour.Name))
+			}
 		}
 	}
 	for _, t := range q.Topics() {

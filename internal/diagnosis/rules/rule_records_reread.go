@@ -28,7 +28,8 @@ var recordsReread = &rule{
 	doc: doc("A group goes back, and receives records again that it had committed. It is a notice below %v records, as when a "+
 		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends or loses a "+
 		"partition without a commit, so that the next one gets its records again; that is a notice below %v times, "+
-		"unless it has crashed, or ended twice, before any commit. Or a group reads a topic and its copy; that is a notice "+
+		"unless it has crashed, or ended twice, before any commit, or was keeping up until a rebalance. "+
+		"Or a group reads a topic and its copy; that is a notice "+
 		"unless the name of the copy contains the other one.",
 		manyReread, audit.SharedFor, manyRestarts),
 	find: findRecordsReread,
@@ -141,6 +142,13 @@ func readSideBySide(q *inquiry, same []*audit.Reading) bool {
 	return true
 }
 
+// forgetsCommit reports whether a member has left processed records uncommitted in a rebalance. If its commits usually have all that it
+// has received, it does not fetch ahead.
+func forgetsCommit(d damaged) bool {
+	c := &d.reading.Commits
+	return d.reading.Revoked && c.Level > 0 && 2*c.Level >= c.All
+}
+
 // endedUncommitted adds the records that a group has got again, because a consumer ended before it committed them.
 func endedUncommitted(q *inquiry, same []*audit.Reading) {
 	all := damagedReadings(same, func(r *audit.Reading) audit.Damage { return r.Uncommitted })
@@ -161,6 +169,11 @@ func endedUncommitted(q *inquiry, same []*audit.Reading) {
 			f.Text = fmt.Sprintf("%s, or only a proxy before it, received %s of %s again",
 				capital(readerOf(all[0].reading)), count(n, "record"), damagedPlaces(all))
 		}
+	}
+	if n >= manyReread && slices.ContainsFunc(all, forgetsCommit) {
+		f.Cause = "no-commit-on-revoke"
+		f.say("It was keeping up, and gave up its partitions in a rebalance without a commit")
+		return
 	}
 	hasCommitted := slices.ContainsFunc(same, func(r *audit.Reading) bool { return r.Commits.Offset.V >= 0 })
 	// A cache is loaded at each start by design, but it neither crashes nor starts again and again.

@@ -18,14 +18,17 @@ const (
 	mostAttempts = 3
 )
 
+// sentAgain is the cause of copies that an application makes itself.
+const sentAgain = "records-rewritten"
+
 var recordsRewritten = &rule{
 	name:     "records-rewritten",
 	title:    "An application sends its records again",
 	severity: warning,
 	kind:     finding.Damage,
-	cause:    "records-rewritten",
+	cause:    sentAgain,
 	needs:    traffic.Messages,
-	follows:  slices.Concat([]*rule{recordsLoop, recordsReread, groupRenamed}, writeFaults(), readFaults()),
+	follows:  slices.Concat([]*rule{recordsLoop, recordsReread, groupRenamed, recordsDuplicated}, writeFaults(), readFaults()),
 	doc: doc("At least %v records of a topic have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
 		"originals, and %v of all different records are newer than the first of them. It is a notice unless the only producer does that "+
 		"%v times with the same headers, because a program that starts again can count from the beginning. It is a warning in any order "+

@@ -18,6 +18,7 @@ const (
 	stuckRecent  = 5 * time.Second // since the last repeat of a consumer without a known group
 	readsOnTime  = 3 * time.Second
 	manyStarts   = 10
+	stuckFactor  = 3 // times the repeats, or their time, after which it has gone on before
 )
 
 var stuck = &rule{
@@ -33,8 +34,9 @@ var stuck = &rule{
 	},
 	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
 		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network. "+
-		"One without a group that looks up that offset each time is a warning, and a notice below %v times.",
-		stuckFetches, stuckTime, readsOnTime, manyStarts),
+		"One without a group that looks up that offset each time is a warning, and a notice below %v times. "+
+		"If it has gone on after such repeats before, it needs %v times as many, or as long.",
+		stuckFetches, stuckTime, readsOnTime, manyStarts, stuckFactor),
 	find: findStuck,
 }
 
@@ -146,6 +148,9 @@ func isStuck(u *model.Cursor) bool {
 	}
 	if u.Committed.V > r.Offset {
 		return false // it has got past the record before, and goes back for another reason
+	}
+	if before := &u.Passed; r.Count < stuckFactor*before.Count && r.Span() < stuckFactor*before.Span() {
+		return false // it has got past another record after about as many attempts
 	}
 	// One without a known group could commit elsewhere, so it must still go back at the end.
 	return u.Committed.Known() || u.Position.At.Sub(r.Last) <= max(r.Span(), stuckRecent)
