@@ -124,6 +124,7 @@ func (c *Conn) record(from Side, f frame.Frame) {
 	h := &c.sides[from]
 	r := &record{from: from, data: f.Data, size: f.Size, offset: f.Offset, first: h.first, last: h.now}
 	h.first = h.now
+	c.HasData = c.HasData || from == Client && r.kind() == applicationData
 	if r.kind() == applicationData || h.protected && r.kind() != changeCipherSpec {
 		if h.probe == 0 {
 			h.probe = r.size

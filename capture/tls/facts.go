@@ -33,6 +33,7 @@ type Facts struct {
 	Alerts       []Alert
 	Closed       bool     // the server closed the connection instead of responding to the hello
 	Abandoned    bool     // the client closed the connection instead of finishing a handshake of TLS 1.3
+	HasData      bool     // the client sent a record of the type for data; in TLS 1.3, its last one of the handshake has that too
 	Bytes        [2]int64 // sent by client and server, with everything that belongs to TLS
 	Decrypted    bool     // the secrets are known
 	// LacksSecret reports for client and server that there is a KeyLog, but that it lacks a secret

@@ -266,7 +266,8 @@ const maxDetour = 4
 func (t *tally) follow(first *output, onward map[position]*output) *output {
 	o := first
 	for range maxDetour {
-		if o = onward[position{o.log, o.offset}]; o == nil {
+		o = onward[position{o.log, o.offset}]
+		if o == nil {
 			break
 		}
 		if t.Only[o.log.Topic] > t.Only[first.log.Topic] {

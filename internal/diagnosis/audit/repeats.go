@@ -62,7 +62,8 @@ func (r *Reading) takesOver(s, next *stream) {
 	if r.stream == nil || c.Offset.V != next.next && !isReset {
 		return
 	}
-	isHandover := hasAsked && (r.Client != next.conn.client || r.hasLostMembership() || r.hasRebalanced())
+	hasRejoined := r.hasLostMembership() || r.hasRebalanced()
+	isHandover := hasAsked && (r.Client != next.conn.client || hasRejoined)
 	if r.IsConnected() && !isHandover {
 		return // it has gone back by itself, or two consumers take turns
 	}

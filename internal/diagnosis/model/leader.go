@@ -47,6 +47,7 @@ func (c *Cluster) syncs(p *Partition, list tape.Value, s Seen) {
 		t.Shrunk = Period{}
 	}
 	t.Shrunk.set(true, s.At)
+	t.StillShrunk = s.At
 	t.Dropped = slices.DeleteFunc(slices.Clone(p.Replicas.V), func(id int32) bool { return !p.isMissing(id) })
 }
 

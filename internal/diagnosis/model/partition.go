@@ -79,6 +79,7 @@ type Trouble struct {
 	// sync. Dropped are these replicas.
 	Leaderless, Shrunk Period
 	Dropped            []int32
+	StillShrunk        time.Time // the last response that showed them missing
 	// Held is the current time in which Stable stays below End, and Longest the longest earlier one.
 	Held, Longest Hold
 	Open          []OpenWrite  // beginning with the oldest one

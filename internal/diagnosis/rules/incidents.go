@@ -147,6 +147,12 @@ func (c *causes) sibling(f *entry) *entry {
 	if f.rule == unanswered && f.Subject.Node != "" {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause, node: f.Subject.Node})
 	}
+	if f.rule == unanswered && len(f.clients()) == 1 { // a limit has several ways to leave a request without a response
+		keys = append(keys, kinship{rule: f.rule, client: f.clients()[0]})
+	}
+	if f.rule == nodeDown && f.outage.isBlip() {
+		keys = append(keys, kinship{rule: f.rule, cause: f.Cause})
+	}
 	if f.lifetime > 0 {
 		keys = append(keys, kinship{rule: f.rule, lifetime: f.lifetime})
 	}
@@ -171,6 +177,14 @@ func (c *causes) sibling(f *entry) *entry {
 		}
 	}
 	return nil
+}
+
+// clients returns the clients that a finding is about.
+func (f *entry) clients() []*model.Client {
+	if f.client == nil {
+		return f.others
+	}
+	return append([]*model.Client{f.client}, f.others...)
 }
 
 // machinesOf returns a kinship for each end of the paths between nodes that have a fault. Nodes connect in both

@@ -31,7 +31,7 @@ var nodeDown = &rule{
 	asked:    aboutNodes,
 	follows:  []*rule{deadPath},
 	doc: doc("A broker or controller that had responded refuses connections, or Metadata no longer names it, for %v if it returns. "+
-		"It is a warning if the node only pauses, and a notice if it handed over its partitions first or nothing waited for it, "+
+		"It is a warning if the node only pauses or is back sooner, and a notice if it handed over its partitions first or nothing waited for it, "+
 		"as when it has no replica. It is at least a warning if it happens %v times in %v.", leastAbsence, leastFlaps, flapsWithin),
 	find: findNodeDown,
 }
@@ -114,6 +114,9 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
 		f.say("%s to connect failed", count(o.refusals.Count, "attempt"))
 		f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one", led.Place)
+	case o.isBlip():
+		f.Severity, f.Text, f.Cause = warning, q.unreachableText(o), "address-refuses"
+		f.say("%s to connect failed. No broker restarts in so short a time", count(o.refusals.Count, "attempt"))
 	case q.staysLeader(o):
 		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
 		f.say("%s to connect failed, but Metadata still names it as a leader after %s", count(o.refusals.Count, "attempt"), duration(longestSession))
@@ -206,13 +209,20 @@ func (q *inquiry) ledThrough(o *outage) *model.Partition {
 // longestSession is more than the time after which a broker is removed by default: 9 s with KRaft, and 18 s with ZooKeeper.
 const longestSession = 20 * time.Second
 
-// staysLeader reports whether the only node with an outage has kept its partitions long into it.
+// isBlip reports whether an address has refused connections for less time than a restart takes.
+func (o *outage) isBlip() bool {
+	isOver := o.endpoint != nil && o.absence == nil && !o.To.IsZero()
+	return isOver && o.To.Sub(o.From) < leastAbsence
+}
+
+// staysLeader reports whether the only node that is still out has kept its partitions long into it.
 func (q *inquiry) staysLeader(o *outage) bool {
-	if o.node == nil || o.absence != nil || len(downtimes.of(q)) > 1 {
+	lasts := func(other *outage) bool { return other != o && other.To.IsZero() }
+	if o.node == nil || o.absence != nil || slices.ContainsFunc(downtimes.of(q), lasts) {
 		return false
 	}
 	due := o.From.Add(longestSession)
-	return o.To.IsZero() && o.refusals.Last.After(due) && slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool {
+	return o.To.IsZero() && slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool {
 		return p.Leader.V == o.node.ID && p.Leader.At.After(due) && o.node.Listed.At.After(due)
 	})
 }

@@ -29,8 +29,9 @@ var recordsLate = &rule{
 	remainder: true,
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
 		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed or waits for partitions, "+
-		"or if the high watermark holds them back %v times, or if they wait %v behind a burst of %v records in another topic.",
-		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime, leastStandstills, lastingDelay, leastBacklog),
+		"or if the high watermark holds them back %v times, or if they wait %v behind a burst of %v records in another topic, "+
+		"or %v after a brief outage.",
+		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime, leastStandstills, lastingDelay, leastBacklog, recovery),
 	find: findRecordsLate,
 }
 
@@ -62,6 +63,7 @@ func findRecordsLate(q *inquiry) {
 			f.blameMembers(g)
 			q.blameBurst(f, all[0].reading)
 		}
+		q.blameRecovery(f)
 		if held := slices.Max(each(all, damaged.held)); 2*held >= latest(all).Longest {
 			f.Cause = "long-transactions"
 			f.say("It reads only committed records, and a transaction was open for %s", duration(held))
@@ -98,6 +100,15 @@ func (f *entry) blameMembers(g *model.Group) {
 	if all := where(members(g), hasWaited); isLong && all != nil && f.Severity == notice {
 		f.Severity, f.Cause = warning, "slow-handover"
 		f.say("Consumer %s was ready, but only got the partitions at %s", memberName(all[0]), clock(waiting(all[0]).To))
+	}
+}
+
+// blameRecovery adds a brief outage at the beginning of a much longer delay.
+func (q *inquiry) blameRecovery(f *entry) {
+	i := slices.IndexFunc(downtimes.of(q), func(o *outage) bool { return o.isBlip() && f.First.Sub(o.From).Abs() < changeAfter })
+	if i >= 0 && f.silence >= recovery {
+		f.Severity, f.Cause = warning, "slow-reconnect"
+		f.say("The delay began with an outage of a broker's address, which was already over at %s", clock(downtimes.of(q)[i].To))
 	}
 }
 

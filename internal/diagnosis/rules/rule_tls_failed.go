@@ -5,6 +5,7 @@ import (
 	gotls "crypto/tls"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/tls"
@@ -19,8 +20,9 @@ var tlsFailed = &rule{
 	severity: failure,
 	cause:    "untrusted-certificate",
 	needs:    traffic.Messages,
-	doc:      doc("A TLS handshake ends with an alert or a closed connection, or a broker responds to a plain request with TLS."),
-	count:    &counter{text: "TLS handshakes of {who} with {nodes} fail", start: watchTLSFailed, finish: explainHandshakes},
+	doc: doc("A TLS handshake ends with an alert or a closed connection, or a broker responds to a plain request with TLS. "+
+		"A client that gives up after %v is a notice below %v times.", leastSetup, leastClosed),
+	count: &counter{text: "TLS handshakes of {who} with {nodes} fail", start: watchTLSFailed, finish: explainHandshakes},
 }
 
 // watchTLSFailed looks for connections on which client and broker do not agree on TLS.
@@ -41,6 +43,9 @@ func watchTLSFailed(_ *Report, t *tally) watcher {
 		case c.NeedsTLS:
 			p.cause, p.text = "tls-required", "the broker at {nodes} expects TLS, but a client sends plaintext"
 			what = "the broker responded to a plaintext request with a TLS alert, so this is a TLS listener"
+		case c.MayHideKafka() && timesOut(c):
+			p.cause, p.text = "connect-timeout", "{who} gives up TLS handshakes with {nodes}"
+			what = "the client closed the connection before its first request, without an alert"
 		case !c.MayHideKafka(), c.TLS.Failure() == nil:
 			return // it has no TLS, is for another protocol, or works
 		case c.TLS.Closed && c.ClosedBy == capture.Client:
@@ -60,8 +65,21 @@ func watchTLSFailed(_ *Report, t *tally) watcher {
 			v.explain = explainRefusal(t, c)
 		} else if p.cause == "tls-parameters" {
 			v.explain = explainVersions(c.TLS)
+		} else if p.cause == "connect-timeout" {
+			v.max = max(v.max, c.Closed.Sub(c.First))
 		}
 	}}
+}
+
+// leastSetup is a little less than the shortest time that a library allows for connecting, which is 1 s in KafkaJS.
+const leastSetup = 900 * time.Millisecond
+
+// timesOut reports whether a client has waited for a handshake, and has then closed the connection unused.
+func timesOut(c *capture.Conn) bool {
+	isUnused := c.Complete && c.Holes == 0 && !c.TLS.HasData
+	isClosed := c.ClosedBy == capture.Client && c.Closed.Sub(c.First) >= leastSetup
+	hasNoReason := c.TLS.Closed || c.TLS.Failure() == nil
+	return isUnused && isClosed && hasNoReason
 }
 
 // isAccepted reports whether the client has gone on after it got the certificate of the broker.
@@ -150,6 +168,12 @@ func tlsCause(f *tls.Facts) string {
 func explainHandshakes(_ *inquiry, f *entry, c *evidence) {
 	f.say("%s", capital(c.details()))
 	f.say("Connections from %s failed %s", c.subject.Host, howOften(&c.Evidence))
+	if c.max > 0 {
+		f.say("It waited up to %s for each", duration(c.max))
+	}
+	if c.max > 0 && c.Count < leastClosed {
+		f.Severity = notice
+	}
 	if c.explain != nil {
 		c.explain(f)
 	}

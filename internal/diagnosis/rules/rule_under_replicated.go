@@ -26,7 +26,7 @@ var underReplicated = &rule{
 	asked:    aboutNodes,
 	follows:  timeFaults(nodeDown, slowFollower, noLeader),
 	doc: doc("Replicas are not in sync for %v, or in the last response, unless their broker returned within %v before that or later. "+
-		"Replicas that a reassignment adds do not count.",
+		"It is a notice if only their return shows that time. Replicas that a reassignment adds do not count.",
 		shrunkFor, catchUpTime),
 	find: findUnderReplicated,
 }
@@ -47,6 +47,11 @@ func findUnderReplicated(q *inquiry) {
 		replicas := len(p.Replicas.V) - len(p.Joining())
 		f.say("From %s on, %s was under-replicated, with %d of %s in sync",
 			clock(p.Shrunk.From), p.Place, replicas-len(p.Dropped), count(replicas, "replica"))
+		wasLong := func(p *model.Partition) bool { return p.StillShrunk.Sub(p.Shrunk.From) >= shrunkFor }
+		if !lasts && !slices.ContainsFunc(same, wasLong) {
+			f.Severity = notice
+			f.say("The replicas are back, and the traffic has no Metadata since %s that shows when they returned", clock(p.StillShrunk))
+		}
 		absent := where(p.Dropped, func(id int32) bool { return !q.hasAll([]int32{id}) })
 		if len(absent) > 0 {
 			f.say("Metadata does not name %s either, which is the sign of a broker that is down", brokersNamed(absent))
