@@ -343,7 +343,8 @@ func (c *Cluster) isAdded(x *exchange, p *Partition, offset int64, key *keyPlace
 		return false
 	}
 	isWhole := 0 <= offset && offset < p.Written
-	return isWhole && old.End.V > old.Written
+	const lossy = 10 // a capture that loses packets can lack one in that many
+	return isWhole && old.End.V-old.Written > old.Written/lossy
 }
 
 // order compares a new record with the newest one of its key and its host.

@@ -33,6 +33,7 @@ type outage struct {
 	pause    *model.Pause   // nil unless it went on with its connections
 	planned  bool
 	fenced   bool              // it ran, but could not reach the controller
+	atMost   bool              // it can have ended long before the traffic shows that
 	serves   bool              // the endpoint has responded between its refusals
 	lapse    *model.Unanswered // the request that shows its beginning; may be nil
 	only     []*model.Client   // that it affects; nil for all

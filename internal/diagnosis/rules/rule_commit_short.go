@@ -39,6 +39,9 @@ func findCommitShort(q *inquiry) {
 		if !slices.ContainsFunc(all, func(r *audit.Reading) bool { return r.RestedUntil(q.Now) >= shortRest }) {
 			continue // it may always be processing the last record
 		}
+		if slices.ContainsFunc(all, func(r *audit.Reading) bool { return !r.IsComplete(periodOf(v)) }) {
+			continue // the capture can lack the records or the commits that would show that
+		}
 		all = where(all, func(r *audit.Reading) bool { return r.Commits.Short.Count > 0 })
 		list := each(all, readingPlace)
 		f := q.add(v, all[0].Client, "%s commits offsets of %s that are one too low", readerOf(all[0]), fewPlaces(list)).in(all[0].Group).among(list)

@@ -267,6 +267,8 @@ func (o *outage) text(now time.Time) string {
 		return name + " lost the controller at " + clock(o.From) + ", and was fenced"
 	case o.planned && o.To.IsZero():
 		return name + " was shut down in order at " + clock(o.From)
+	case o.atMost:
+		return name + " was restarted in order at " + clock(o.From) + ", which took at most " + length
 	case o.planned:
 		return name + " was restarted in order at " + clock(o.From) + ", which took " + length
 	case o.pause != nil:

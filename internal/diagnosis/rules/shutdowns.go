@@ -88,6 +88,11 @@ func (q *outageSearch) addShutdowns() {
 		for _, at := range n.Stopping {
 			q.addHandover(n, at, droppedAt(at))
 		}
+		// Without earlier Metadata, only its own response shows that it was a leader. A leader cannot fall behind.
+		for _, e := range where(q.Endpoints(), func(e *model.Endpoint) bool { return !e.Deposed.IsZero() && q.NodeAt(e) == n }) {
+			isNext := func(p model.Period) bool { return p.From.After(e.Deposed) && p.From.Sub(e.Deposed) < releaseTakes }
+			q.addHandover(n, e.Deposed, where(shrunk[n.ID], isNext))
+		}
 	}
 }
 
@@ -106,5 +111,5 @@ func (q *outageSearch) addHandover(n *model.Node, at time.Time, dropped []model.
 	if hasFailed || first.To.IsZero() && n.Listed.At.Sub(at) > fencing {
 		return // it is still a broker, and has only lost replicas, as when a disk fails
 	}
-	q.outages = append(q.outages, &outage{Period: model.Period{From: at, To: first.To}, node: n, planned: true})
+	q.outages = append(q.outages, &outage{Period: model.Period{From: at, To: first.To}, node: n, planned: true, atMost: true})
 }
