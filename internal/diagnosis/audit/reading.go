@@ -73,6 +73,7 @@ type Troubles struct {
 	RejectedSize int
 	// Visit is the last time in which another consumer committed, before the former one went on.
 	Visit                  Visit
+	unfinishedTo           int64   // the end of those in Unfinished
 	undoneTo               int64   // the offset in undone
 	undone                 *undone // nil unless the last transaction with its offsets was aborted
 	discarded              Damage
@@ -282,7 +283,8 @@ func (r *Reading) pass(to int64, reason Reason, client *model.Client, s model.Se
 		gone = r.frontier
 	}
 	if r.Commits.All > 0 && reason != OwnCommit {
-		r.own().Unfinished += r.delivered.Within(Range{r.done, r.frontier}).Len()
+		r.own().Unfinished += r.delivered.Within(Range{max(r.done, r.unfinishedTo), r.frontier}).Len()
+		r.unfinishedTo = r.frontier
 	}
 	r.addSkip(skip{Range{r.frontier, gone}, Deleted, client, s, since, r.Client})
 	r.addSkip(skip{Range{gone, to}, reason, client, s, since, r.Client})

@@ -44,9 +44,10 @@ func findMemberDied(q *inquiry) {
 	}
 }
 
-// mayLackLeave reports whether the capture has a hole where a member would have left its group.
+// mayLackLeave reports whether the capture has lost packets of a member where it would have left its group.
 func (q *inquiry) mayLackLeave(m *model.Member) bool {
-	return q.report.book.HasHoles(m.Client, model.Period{From: m.Heard.At, To: m.Heard.At})
+	book, at := q.report.book, m.Heard.At
+	return book.WasLossy(at) && book.HasHoles(m.Client, model.Period{From: at, To: at})
 }
 
 // readsOn reports whether a former member has gone on reading beside the one that got its partition.

@@ -75,7 +75,7 @@ func findRecordsSkipped(q *inquiry) {
 		if r.Log.Transactional {
 			f.say("The partition has transactions, so offsets that the traffic does not show can also be markers")
 		}
-		if t := r.Future; t.Known() && f.First.Sub(t.At).Abs() < changeBefore {
+		if t := r.Future; why[0].chosen && f.First.Sub(t.At).Abs() < changeBefore {
 			f.Severity, f.Cause = warning, "lookup-in-future"
 			f.say("It asked for the first record of a time %s in the future %s", duration(t.V.Sub(t.At)), moment(t.Seen))
 		} else if why[0].chosen && r.Group == nil {
