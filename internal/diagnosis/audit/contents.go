@@ -121,6 +121,21 @@ func (c *contents) read(l *Log, h *record.Batch, data []byte, x *exchange) []sum
 	return c.records
 }
 
+// offsetsIn returns the offsets of the records in such a batch, as far as they ascend.
+func (c *contents) offsetsIn(h *record.Batch, data []byte) (all Ranges) {
+	if h.Size < record.HeaderLen {
+		return nil
+	}
+	for c.start(h, data); c.walker.Next() && len(all) < maxContents; {
+		offset := c.walker.Record.Offset
+		if offset < all.End() || !isOffset(offset) {
+			break
+		}
+		all.add(Range{offset, offset + 1})
+	}
+	return all
+}
+
 func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) summary {
 	const prime = 1099511628211
 	e := summary{delta: int32(r.Offset - h.BaseOffset), timestamp: r.Timestamp, deletes: r.Value == nil}

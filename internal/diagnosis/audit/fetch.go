@@ -223,7 +223,7 @@ func (l *Log) show(b *Batch, h *record.Batch, data []byte, x *exchange) {
 // receive adds a batch that the consumer has got.
 func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) {
 	l, got := r.Log, Range{max(h.BaseOffset, s.position), h.LastOffset + 1}
-	r.lacks(Range{max(s.position, s.got), got.From}, h, x)
+	r.lacks(Range{max(s.position, s.got), got.From}, h, data, x)
 	s.got, r.epoch = got.To, h.LeaderEpoch
 	if h.Control {
 		l.read.extend(got)
@@ -266,7 +266,7 @@ func (r *Reading) receive(s *stream, h *record.Batch, data []byte, x *exchange) 
 }
 
 // lacks adds the acknowledged records that are missing before a batch, or in it. Only compaction removes such records.
-func (r *Reading) lacks(before Range, h *record.Batch, x *exchange) {
+func (r *Reading) lacks(before Range, h *record.Batch, data []byte, x *exchange) {
 	l, whole := r.Log, Range{h.BaseOffset, h.LastOffset + 1}
 	removed := whole.Len() - int64(h.Count)
 	if before.Len() == 0 && removed <= 0 || h.Legacy() {
@@ -279,7 +279,12 @@ func (r *Reading) lacks(before Range, h *record.Batch, x *exchange) {
 	if gone := unread.Within(before); len(gone) > 0 {
 		r.own().Compacted.add(gone, x.client, x.end)
 	}
-	if removed > 0 && unread.Within(whole).Len() == whole.Len() {
+	if removed <= 0 || unread.Within(whole).Len() < whole.Len() {
+		return
+	}
+	if gone := (Ranges{whole}).without(l.book.contents.offsetsIn(h, data)); gone.Len() == removed {
+		r.own().Compacted.add(gone, x.client, x.end)
+	} else { // the batch cannot be read
 		r.own().Compacted.count(removed, x.client, x.end)
 	}
 }
