@@ -115,7 +115,7 @@ func (q *outageSearch) addEndpoints() {
 	}
 	for _, e := range q.Endpoints() {
 		for _, p := range e.Pauses {
-			if p.Overdue.Count > 1 { // one connection can be throttled
+			if p.Overdue.Count > 1 && !q.wasInNetwork(e.Addr, p.Period) { // one connection can be throttled
 				q.addOutage(&outage{Period: p.Period, node: q.NodeAt(e), endpoint: e, pause: p, refusals: model.Evidence{First: p.From}})
 			}
 		}
