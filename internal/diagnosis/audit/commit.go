@@ -17,6 +17,8 @@ type Commits struct {
 	Short      model.Evidence
 	// Rested is the longest time for which a commit stayed one short, although no other record came.
 	Rested time.Duration
+	// Resumed reports that a consumer has asked for such a commit, in order to begin there.
+	Resumed bool
 	// Ahead are the commits of offsets that the member had not got, by at most Excess offsets.
 	Ahead   model.Evidence
 	Excess  int64
@@ -39,12 +41,13 @@ type Commits struct {
 	since      model.Value[int64] // the commit before the first one of by[0]
 	by         [2]*model.Client   // the last two consumers that have committed
 
-	sets  int                        // commits like Set
-	setBy Reason                     // of Offset; 0 if the traffic does not show it
-	asked model.Value[*model.Client] // for Offset
-	cut   bool                       // the log was truncated since the last commit
-	moved bool                       // so has the consumer, by a jump
-	short time.Time                  // since when Offset is one short; zero if it is not
+	sets    int                        // commits like Set
+	setBy   Reason                     // of Offset; 0 if the traffic does not show it
+	asked   model.Value[*model.Client] // for Offset
+	cut     bool                       // the log was truncated since the last commit
+	moved   bool                       // so has the consumer, by a jump
+	isShort bool                       // Offset was one short when it was committed
+	short   time.Time                  // since when Offset is one short; zero if it is not
 }
 
 // committer is who has committed an offset.
@@ -223,6 +226,7 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 	r.done = max(r.done, min(offset, reached))
 	c.All++
 	r.rest(x.At)
+	c.isShort = false
 	switch {
 	case offset > reached && !c.cut:
 		c.Ahead.Add(x.end, 1)
@@ -235,7 +239,7 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 	case offset == r.lastRecord-1:
 		c.Short.Add(x.end, 1)
 		if !r.wasQueued(x) {
-			c.short = x.At
+			c.short, c.isShort = x.At, true
 		}
 	case offset >= r.lastRecord:
 		c.Level++
@@ -308,6 +312,7 @@ func (r *Reading) resume(offset int64, x *exchange) {
 	c.Asks++
 	c.asked = model.Value[*model.Client]{V: x.client, Seen: x.end}
 	if c.Offset.Known() && c.Offset.V == offset {
+		c.Resumed = c.Resumed || c.isShort && !r.IsConnected()
 		return
 	}
 	c.Offset, c.setBy = model.Value[int64]{V: offset, Seen: x.end}, 0

@@ -22,7 +22,7 @@ var commitShort = &rule{
 	cause:    "commit-off-by-one",
 	needs:    traffic.Messages,
 	doc: doc("Of at least %v commits of a group, %v are the offset of the last record that it has received, and none is the one after. "+
-		"One of them stays for %v without a new record.", shortCommits, shortShare, shortRest),
+		"One of them stays for %v without a new record, or is the last one of its consumer.", shortCommits, shortShare, shortRest),
 	find: findCommitShort,
 }
 
@@ -36,7 +36,7 @@ func findCommitShort(q *inquiry) {
 		if slices.ContainsFunc(all, func(r *audit.Reading) bool { return r.Commits.Level > 0 }) {
 			continue // it can commit everything
 		}
-		if !slices.ContainsFunc(all, func(r *audit.Reading) bool { return r.RestedUntil(q.Now) >= shortRest }) {
+		if !slices.ContainsFunc(all, func(r *audit.Reading) bool { return r.RestedUntil(q.Now) >= shortRest || r.Commits.Resumed }) {
 			continue // it may always be processing the last record
 		}
 		if slices.ContainsFunc(all, func(r *audit.Reading) bool { return !r.IsComplete(periodOf(v)) }) {
