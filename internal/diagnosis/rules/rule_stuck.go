@@ -35,8 +35,8 @@ var stuck = &rule{
 	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
 		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network. "+
 		"One without a group that looks up that offset each time is a warning, and a notice below %v times. "+
-		"If it has gone on after such repeats before, it needs %v times as many, or as long.",
-		stuckFetches, stuckTime, readsOnTime, manyStarts, stuckFactor),
+		"If it has gone on after such repeats before, it needs %v times as many, or as long, or %v.",
+		stuckFetches, stuckTime, readsOnTime, manyStarts, stuckFactor, stallTime),
 	find: findStuck,
 }
 
@@ -149,7 +149,8 @@ func isStuck(u *model.Cursor) bool {
 	if u.Committed.V > r.Offset {
 		return false // it has got past the record before, and goes back for another reason
 	}
-	if before := &u.Passed; r.Count < stuckFactor*before.Count && r.Span() < stuckFactor*before.Span() {
+	before := &u.Passed
+	if r.Count < stuckFactor*before.Count && r.Span() < min(stuckFactor*before.Span(), stallTime) {
 		return false // it has got past another record after about as many attempts
 	}
 	// One without a known group could commit elsewhere, so it must still go back at the end.
