@@ -40,11 +40,15 @@ type account struct {
 	added    int // see Ledger
 	postings []posting
 	twins    map[int64]int64
+	isMixed  bool // the log can be that of several clusters, whose offsets do not add up
 }
 
 // accountOf returns the present damage of a log.
-func accountOf(log *audit.Log) *account {
-	a := &account{twins: map[int64]int64{}}
+func (b *books) accountOf(log *audit.Log) *account {
+	a := &account{twins: map[int64]int64{}, isMixed: len(b.cluster.IDs) > 1 || log.MayBeTwo(b.router)}
+	if a.isMixed {
+		return a
+	}
 	lost := log.AllLost().Damage
 	a.add(Damage{Rule: ruleLost, text: "lost: the log was truncated, and no longer has the record"}, lost,
 		func(offset int64, tenure model.Period) bool {
@@ -119,20 +123,20 @@ func (b *books) logOf(p *partition) *audit.Log {
 	return b.book.Log(p.modelled)
 }
 
-// isMixed reports whether a log can be that of several clusters, whose offsets do not add up.
-func (b *books) isMixed(log *audit.Log) bool { return len(b.cluster.IDs) > 1 || log.MayBeTwo(b.router) }
-
 // judged returns a copy of a record with its Damage and its Twin.
 func (l *Ledger) judged(r Record) *Record {
 	r.Cluster = l.clusterOf(&r)
 	p := r.books.partitions.Peek(r.Place())
 	log := r.books.logOf(p)
-	if log == nil || r.Offset == content.NoOffset || r.books.isMixed(log) {
+	if log == nil || r.Offset == content.NoOffset {
 		return &r
 	}
 	if p.account == nil || p.account.added != l.added {
-		p.account = accountOf(log)
+		p.account = r.books.accountOf(log)
 		p.account.added = l.added
+	}
+	if p.account.isMixed {
+		return &r
 	}
 	tenure := log.Tenure(r.Offset, r.placedAt)
 	for _, x := range p.account.postings {
@@ -154,12 +158,13 @@ func (l *Ledger) judged(r Record) *Record {
 // unmarked returns the number of damaged records whose offsets the account has not kept, and of logs that it cannot judge.
 func (b *books) unmarked() (records, logs int) {
 	for _, log := range b.book.Logs() {
-		if b.isMixed(log) {
+		a := b.accountOf(log)
+		if a.isMixed {
 			logs++
 			continue
 		}
 		records += int(log.Unplaced.Unlisted)
-		for _, x := range accountOf(log).postings {
+		for _, x := range a.postings {
 			records += int(x.of.Unlisted)
 		}
 	}

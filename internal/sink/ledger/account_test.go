@@ -31,17 +31,8 @@ func TestAgreesWithFindings(t *testing.T) {
 		"records-lost", "records-skipped", "records-duplicated", "records-reordered", "records-deleted", "records-reread",
 		"records-aborted", "aborted-delivered", "topic-recreated",
 	} {
-		name := filepath.Join("../../diagnosis/rules/testdata/scenes", rule+".txt")
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		cases, err := scene.Parse(name, string(text))
-		if err != nil {
-			t.Fatal(err)
-		}
 		equal := 0
-		for _, c := range cases {
+		for _, c := range scenesOf(t, rule) {
 			equal += compareCase(t, c, rule)
 		}
 		if equal == 0 {
@@ -52,7 +43,7 @@ func TestAgreesWithFindings(t *testing.T) {
 
 // compareCase returns the number of findings whose records are all in the traffic.
 func compareCase(t *testing.T, c *scene.Case, rule string) (complete int) {
-	found, records := play(t, c)
+	found, records, _ := play(t, c)
 	found = slices.DeleteFunc(found, func(f finding.Finding) bool { return f.Rule != rule || f.Records == 0 })
 	// A report leaves out deletions and aborts that are by design, or that another rule counts.
 	if len(found) == 0 && rule != "records-deleted" && rule != "aborted-delivered" {
@@ -91,7 +82,7 @@ func count(records []listed, f *finding.Finding) (marked, present int64) {
 	return marked, int64(len(offsets))
 }
 
-func play(t *testing.T, c *scene.Case) (found []finding.Finding, records []listed) {
+func play(t *testing.T, c *scene.Case) (found []finding.Finding, records []listed, notes string) {
 	capture, err := c.Play(codec, false)
 	if err != nil {
 		t.Fatal(err)
@@ -111,34 +102,31 @@ func play(t *testing.T, c *scene.Case) (found []finding.Finding, records []liste
 		}
 		records = append(records, r)
 	}
-	return report.Findings(), records
+	return report.Findings(), records, strings.Join(list.Notes(), "\n")
+}
+
+func scenesOf(t *testing.T, rule string) []*scene.Case {
+	name := filepath.Join("../../diagnosis/rules/testdata/scenes", rule+".txt")
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cases, err := scene.Parse(name, string(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cases
 }
 
 func TestNoteForTwoClusters(t *testing.T) {
-	cases, err := scene.Parse("test", `scene The capture lacks the Metadata that leads a client to another cluster
-  write orders/0 n=20
-  app metadata orders
-  shop metadata orders
-  shop metadata orders hidden=response
-  shop metadata orders
-  repeat 3 every 1s
-    app produce orders/0
-    shop@10.0.0.77:9092 produce orders/0 offset={{i + 5}}
-  end
-case
-`)
-	if err != nil {
-		t.Fatal(err)
+	cases := scenesOf(t, "records-lost")
+	i := slices.IndexFunc(cases, func(c *scene.Case) bool { return strings.Contains(c.Title, "leads a client to another cluster") })
+	if i < 0 {
+		t.Fatal("the scene is missing")
 	}
-	capture, err := cases[0].Play(codec, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var out bytes.Buffer
-	list := ledger.NewList(&out, codec, ledger.ListOptions{Format: ledger.Format{Decoder: content.NewDecoder(codec, nil, false), Output: ledger.JSON}})
-	(&synth.Recorder{Packets: capture.Packets}).Run(t, codec, list)
-	notes := strings.Join(list.Notes(), "\n")
-	if !strings.Contains(notes, "1 partition was not checked for damage") || strings.Contains(out.String(), "records-lost") {
-		t.Errorf("notes %q, records %s", notes, &out)
+	_, records, notes := play(t, cases[i])
+	isDamaged := slices.ContainsFunc(records, func(r listed) bool { return r.Damage != nil })
+	if !strings.Contains(notes, "1 partition was not checked for damage") || isDamaged {
+		t.Errorf("notes %q, records %v", notes, records)
 	}
 }
