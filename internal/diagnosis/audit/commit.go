@@ -114,7 +114,7 @@ func (r *Reading) commit(offset int64, who committer, x *exchange) {
 		return // it has waited behind a hole in the capture, and a later offset is known
 	}
 	c.Offset = model.Value[int64]{V: offset, Seen: x.end}
-	c.Unmanaged = who == byOther
+	c.Unmanaged, c.isShort = who == byOther, c.isShort && before.V == offset
 	isTool := who == byOther && r.isTool(x.client)
 	if !isTool && c.by[0] != x.client {
 		r.changeHands(before, x)
@@ -226,7 +226,6 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 	r.done = max(r.done, min(offset, reached))
 	c.All++
 	r.rest(x.At)
-	c.isShort = false
 	switch {
 	case offset > reached && !c.cut:
 		c.Ahead.Add(x.end, 1)
