@@ -57,7 +57,7 @@ type Troubles struct {
 	// MayBeNew reports that only a commit beyond the end of the log covers them.
 	MayBeNew bool
 	Lookups  Lookups
-	Future   model.Value[time.Time] // the last time that it has looked up before that had come
+	Future   model.Value[time.Time] // the last future time that it has looked up
 	Aborted  Damage                 // delivered, although their transaction was aborted
 	Late     Late
 	// Unfinished are the records before its skips that a consumer had got, but not committed.

@@ -15,7 +15,7 @@ type Repeats struct {
 	// Uncommitted are those that a consumer got after Restarts, or changes of the member, because the last one had not committed them.
 	Uncommitted Damage
 	Restarts    int
-	// Revoked reports that it was once the same member before and after a rebalance, so it could have committed.
+	// Revoked reports that the same member got some of them again after a rebalance, before which it could have committed.
 	Revoked bool
 	// Echoed are those with the key and value of a record that it has got from the topic EchoOf.
 	Echoed Damage

@@ -116,7 +116,7 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 		f.say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one", led.Place)
 	case o.isBlip():
 		f.Severity, f.Text, f.Cause = warning, q.unreachableText(o), "address-refuses"
-		f.say("%s to connect failed. No broker restarts in so short a time", count(o.refusals.Count, "attempt"))
+		f.say("%s to connect failed. A restart of a broker usually takes longer", count(o.refusals.Count, "attempt"))
 	case q.staysLeader(o):
 		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
 		f.say("%s to connect failed, but Metadata still names it as a leader after %s", count(o.refusals.Count, "attempt"), duration(longestSession))
@@ -209,7 +209,7 @@ func (q *inquiry) ledThrough(o *outage) *model.Partition {
 // longestSession is more than the time after which a broker is removed by default: 9 s with KRaft, and 18 s with ZooKeeper.
 const longestSession = 20 * time.Second
 
-// isBlip reports whether an address has refused connections for less time than a restart takes.
+// isBlip reports whether an address has refused connections for less time than a restart usually takes.
 func (o *outage) isBlip() bool {
 	isOver := o.endpoint != nil && o.absence == nil && !o.To.IsZero()
 	return isOver && o.To.Sub(o.From) < leastAbsence

@@ -43,7 +43,7 @@ func findRarePolls(q *inquiry) {
 			duration(s.Max), times(s.Count))
 		f.say("That time is in the application or its library, not in the broker or the network")
 		library := q.libraryOf(w.Client)
-		if (s.Mean()-queueBackoff).Abs() < queueBackoff/20 && (library == cause.Librdkafka || w.Client.Software == "") {
+		if (s.Mean()-queueBackoff).Abs() < queueBackoff/20 && (library == cause.Librdkafka || library == cause.Unknown) {
 			f.refines = library == cause.Librdkafka
 			f.say("librdkafka pauses that long whenever its queue is full (fetch.queue.backoff.ms), even if the application is fast")
 		}

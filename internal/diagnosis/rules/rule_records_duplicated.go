@@ -53,7 +53,7 @@ func (f *entry) explainCopy(l *audit.Log) {
 			capital(clientName(second.Writer)), clientName(original.Writer))
 	case hasWriters && original.Writer.Host != second.Writer.Host:
 		f.Cause = sentAgain
-		f.say("Two instances have sent the same records, at %s and %s", original.Writer.Host, second.Writer.Host)
+		f.say("The copies came from two hosts, at %s and %s", original.Writer.Host, second.Writer.Host)
 	case second.IsCopyOf(original):
 		f.Cause = "producer-forgotten"
 		f.say("Both copies have the same producer id, epoch and sequence numbers, so the broker should have dropped the second one")

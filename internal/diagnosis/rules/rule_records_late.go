@@ -122,7 +122,7 @@ func (q *inquiry) blameBurst(f *entry, r *audit.Reading) {
 		n := p.EndAt(f.First.Add(changeAfter)) - max(p.EndAt(f.First.Add(-changeAfter)), o.Began.V)
 		if n >= leastBacklog && n > o.Delivered/2 && f.silence >= lastingDelay {
 			f.Severity, f.Cause = warning, "shared-consumer"
-			f.say("The same consumer reads %s, which got %s at once at that time", p.Place, count(n, "record"))
+			f.say("The same consumer reads %s, which got %s around that time", p.Place, count(n, "record"))
 			return
 		}
 	}

@@ -35,7 +35,7 @@ var stuck = &rule{
 	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
 		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network. "+
 		"One without a group that looks up that offset each time is a warning, and a notice below %v times. "+
-		"If it has gone on after such repeats before, it needs %v times as many, or as long, or %v.",
+		"If it has passed another record after repeats, the new ones must be %v times as many or as long, or last %v.",
 		stuckFetches, stuckTime, readsOnTime, manyStarts, stuckFactor, stallTime),
 	find: findStuck,
 }
