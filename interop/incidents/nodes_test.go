@@ -147,13 +147,22 @@ func (s *site) stalledFollower(t *testing.T) {
 	}
 }
 
+// kill ends a node in a new capture, which has nothing of the return of the last one.
+func (s *site) kill(t *testing.T, n *lab.Node) {
+	s.AwaitBrokers(3)
+	s.forget(t)
+	s.AwaitBrokers(3)                   // for the leaders before the failure
+	lab.Pause(t.Context(), time.Second) // for some traffic of the node
+	s.cluster.Kill(n)
+	s.AwaitBrokers(2)
+}
+
 func (s *site) killedBroker(t *testing.T) {
 	nodes := s.roles()
 	victim := nodes[1]
 	s.Create(placed("strict", map[string]string{"min.insync.replicas": "3"}, victim, nodes[0], nodes[2]), placed("single", nil, victim))
-	a := s.writer(t, "strict")
-	s.cluster.Kill(victim)
-	s.AwaitBrokers(2)
+	a := s.writer(t, "strict") // its first attempt fails if the stalled follower is still fenced
+	s.kill(t, victim)
 	go func() { _, _ = a.client(t.Context(), send, events(1)) }() // until the broker is back
 	s.await(t, "not-enough-replicas")
 	found := s.report(t).Findings()
@@ -167,11 +176,7 @@ func (s *site) killedBroker(t *testing.T) {
 
 func (s *site) killedController(t *testing.T) {
 	leader := s.roles()[0]
-	s.forget(t) // the return of the last node
-	s.AwaitBrokers(3)
-	lab.Pause(t.Context(), time.Second) // for some traffic of the leader
-	s.cluster.Kill(leader)
-	s.AwaitBrokers(2)
+	s.kill(t, leader)
 	winner := s.roles()[0]
 	found := s.report(t).Findings()
 	expectIncident(t, found, leader)
