@@ -39,8 +39,9 @@ type Failure struct {
 
 	// Recovered reports that a request like the last failed one has succeeded since.
 	Recovered bool
-	// Longest is the longest time from one failure to another without a success between them.
-	Longest time.Duration
+	// Longest is the longest time from one failure to another without a success between them. It began at LongestFrom.
+	Longest     time.Duration
+	LongestFrom time.Time
 
 	api   string    // of the last one
 	part  int       // its partition
@@ -145,7 +146,9 @@ func (c *Cluster) fail(r *results, name string, p *row.Part) {
 		f.watch()
 	}
 	f.last, f.part, f.Version = x.serial, p.Partition, x.Version
-	f.Longest = max(f.Longest, x.Seen.At.Sub(f.since))
+	if length := x.Seen.At.Sub(f.since); length >= f.Longest {
+		f.Longest, f.LongestFrom = length, f.since
+	}
 	if f.Message == "" && x.API != "SaslAuthenticate" { // brokers repeat parts of invalid tokens
 		f.Message = c.errorMessage(x, p.Topic, f.Count <= x.Weight)
 	}

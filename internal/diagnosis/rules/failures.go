@@ -83,6 +83,14 @@ func (q *inquiry) failed(x *model.Failure, format string, args ...any) *entry {
 	return f.among(failedPlaces(x))
 }
 
+// onset returns when a finding began. A briefer failure before its longest one can have had another cause.
+func (f *entry) onset() time.Time {
+	if f.failure != nil {
+		return model.Later(f.First, f.failure.LongestFrom)
+	}
+	return f.First
+}
+
 func failedPlaces(x *model.Failure) []model.Place {
 	return each(x.Partitions, func(i int32) model.Place { return model.Place{Topic: x.Topic, Index: i} })
 }

@@ -244,12 +244,12 @@ func (c *causes) of(f *entry, rules []*rule, now time.Time) *entry {
 		}
 		name := earlier.name
 		isOwn := func(cause *entry) bool {
-			return cause.outage.isAt(f.Subject.Node) && cause.outage.explains(f.First, now)
+			return cause.outage.isAt(f.Subject.Node) && cause.outage.explains(f.onset(), now)
 		}
 		if own := where(c.outages[name], isOwn); len(own) > 0 && c.during(name, f, f.Last, now) != nil {
 			return own[len(own)-1]
 		}
-		if first := c.during(name, f, f.First, now); first != nil && c.during(name, f, f.Last, now) != nil {
+		if first := c.during(name, f, f.onset(), now); first != nil && c.during(name, f, f.Last, now) != nil {
 			return first
 		}
 		candidates := append(links(name, &f.Subject), link{name, "client", " " + f.Subject.Host})
