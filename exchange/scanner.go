@@ -35,12 +35,17 @@ type Scanner struct {
 	// whose end was not captured is not malformed.
 	RequestMalformed, ResponseMalformed bool
 
+	messages [2]scanned // the last request and response
+	*memory
+}
+
+// memory is the part of a Scanner that it shares with its twins.
+type memory struct {
 	codec    *message.Codec
 	subjects *subject.Reader
 	topics   map[[16]byte]string
 	epochs   map[*message.Spec]string // the field with the epoch of a session, or ""
 	sessions map[string]*session      // by connection
-	messages [2]scanned               // the last request and response
 	plain    *message.Spec            // the last request without a session
 
 	topicBytes, sessionBytes int
@@ -65,11 +70,15 @@ func (m *scanned) body(spec *message.Spec) tape.Value {
 
 // NewScanner returns a Scanner that reads messages with a codec.
 func NewScanner(c *message.Codec) *Scanner {
-	return &Scanner{
+	return &Scanner{memory: &memory{
 		codec: c, subjects: subject.NewReader(c.Catalog), topics: map[[16]byte]string{catalog.MetadataTopicID: catalog.MetadataTopic},
 		epochs: map[*message.Spec]string{}, sessions: map[string]*session{},
-	}
+	}}
 }
+
+// Twin returns a Scanner with a last exchange of its own. Each of both knows what the other one has
+// learned, so they must not be used at the same time.
+func (s *Scanner) Twin() *Scanner { return &Scanner{memory: s.memory} }
 
 // flat is a tape.Nester that leaves all fields as bytes.
 type flat struct{}
@@ -142,7 +151,7 @@ func (s *Scanner) Body(response bool) tape.Value {
 func (s *Scanner) learn(m *subject.Message) {
 	for i := range m.Topics {
 		t := &m.Topics[i]
-		if len(t.Name) == 0 || t.ID == ([16]byte{}) || t.Error != 0 || s.topics[t.ID] == string(t.Name) {
+		if !isNamed(t) || t.Error != 0 || s.topics[t.ID] == string(t.Name) {
 			continue
 		}
 		if s.topicBytes < maxTopicBytes && utf8.Valid(t.Name) {
@@ -154,6 +163,8 @@ func (s *Scanner) learn(m *subject.Message) {
 		}
 	}
 }
+
+func isNamed(t *subject.Topic) bool { return len(t.Name) > 0 && t.ID != [16]byte{} }
 
 // Learn adds the names of topics that another Scanner has found.
 func (s *Scanner) Learn(o *Scanner) { maps.Copy(s.topics, o.topics) }

@@ -76,6 +76,21 @@ func (k *Skimmer) skim(to *skimmed, spec *message.Spec, frame []byte) {
 	}
 }
 
+// MayNameTopics reports whether a Scanner can learn the name of a topic from the next exchange.
+func (k *Skimmer) MayNameTopics() bool {
+	request, response := &k.messages[k.next], &k.messages[k.next+1]
+	if request.spec == nil || response.spec == nil {
+		return true
+	}
+	topics := k.all.Topics[k.taken.topics+request.lengths.topics:][:response.lengths.topics]
+	for i := range topics {
+		if isNamed(&topics[i]) {
+			return true
+		}
+	}
+	return false
+}
+
 // warmMessages is the number of messages that warm reads at once.
 const warmMessages = 256
 

@@ -20,22 +20,29 @@ import (
 
 // Reader converts exchanges to rows. It is not safe for concurrent use.
 type Reader struct {
+	*memory
+
+	// These are about the last exchange.
+	scanner   *exchange.Scanner
+	batches   []subject.Batches // of the partitions of both messages, unless the response has no records
+	noBatches subject.Batches
+	acquired  []int // see acquiredRecords; empty for other APIs
+	unnamed   bool  // see LacksNames
+}
+
+// memory is the part of a Reader that it shares with its twins.
+type memory struct {
 	// Inferred has names for the ids of topics that no message names, by the texts of the ids.
 	Inferred map[string]string
 
 	codec       *message.Codec
-	scanner     *exchange.Scanner
 	names       map[string]string // texts that rows have in common
 	nameBytes   int
 	apis        map[int]*api
 	conns       *bounded.Map[*capture.Conn, connText]
 	generations *bounded.Map[string, int64] // of groups
-	batches     []subject.Batches           // of the partitions of both messages, unless the response has no records
-	noBatches   subject.Batches
-	acquired    []int // see acquiredRecords; empty for other APIs
 	orphans     orphans
 	nodes       nodes
-	unnamed     bool // see LacksNames
 
 	// These are in front of the maps, whose hashes would take a fifth of the time.
 	recentNames [256]string
@@ -54,11 +61,15 @@ const maxErrors = 256
 
 // NewReader returns a Reader that reads messages with a codec.
 func NewReader(c *message.Codec) *Reader {
-	return &Reader{codec: c, scanner: exchange.NewScanner(c), names: map[string]string{}, apis: map[int]*api{},
+	m := &memory{codec: c, names: map[string]string{}, apis: map[int]*api{},
 		conns:       bounded.NewWeighed[*capture.Conn, connText](maxNames, maxNameBytes),
 		generations: bounded.NewWeighed[string, int64](maxNames, maxNameBytes), orphans: orphans{codec: c},
 		nodes: nodes{codec: c, names: map[int64]string{}, leaders: map[partition]int64{}, found: map[netip.AddrPort]string{}}}
+	return &Reader{memory: m, scanner: exchange.NewScanner(c)}
 }
+
+// Twin is like that of exchange.Scanner.
+func (r *Reader) Twin() *Reader { return &Reader{memory: r.memory, scanner: r.scanner.Twin()} }
 
 // connText contains the values that the rows of a connection have in common.
 type connText struct {

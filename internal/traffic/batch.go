@@ -119,6 +119,11 @@ func (b *batch) warm(items []item) {
 
 func (b *batch) pass(it *item, f *Feed) {
 	m, rare := it.mirror, it.rare
+	if rare == nil && it.number != 0 {
+		b.passBriefs(it, f)
+		return
+	}
+	f.release()
 	if m == nil && rare.control != nil {
 		f.control(rare.control)
 		return
@@ -138,24 +143,38 @@ func (b *batch) pass(it *item, f *Feed) {
 		f.observed(rare.interval)
 	case it.number == 0:
 		f.ended(&m.Conn)
-	case rare != nil:
+	default:
 		m.name, rare.exchange.Conn = rare.exchange.Exchange.Conn, &m.Conn
 		f.decode(rare.exchange, it.weight, nil)
-	default:
-		x := &b.spread
-		x.Number, x.Conn, x.Service, x.Exchange.Conn, x.Outcome = it.number, &m.Conn, it.service, m.name, exchange.Answered
-		if b.passed < len(b.transits) {
-			x.Transit = b.transits[b.passed]
-			b.passed++
-		}
-		it.request.spread(&x.Request, b.frames)
-		it.response.spread(&x.Response, b.frames)
-		skimmer := b.skimmer
-		if f.panics > b.panics { // it can be at another exchange
-			skimmer = nil
-		}
-		f.decode(x, it.weight, skimmer)
 	}
+}
+
+func (b *batch) passBriefs(it *item, f *Feed) {
+	skimmer := b.skimmer
+	if f.panics > b.panics { // it can be at another exchange
+		skimmer = nil
+	}
+	if x := f.queue.room(int(it.response.to-it.request.from), skimmer); x != nil {
+		b.expand(it, x)
+		f.enqueue(it.weight, skimmer)
+		return
+	}
+	f.release()
+	b.expand(it, &b.spread)
+	f.decode(&b.spread, it.weight, skimmer)
+}
+
+// expand sets an exchange to the next item with briefs.
+func (b *batch) expand(it *item, x *capture.Exchange) {
+	m := it.mirror
+	m.Requests = it.requests
+	x.Number, x.Conn, x.Service, x.Exchange.Conn, x.Outcome = it.number, &m.Conn, it.service, m.name, exchange.Answered
+	if b.passed < len(b.transits) {
+		x.Transit = b.transits[b.passed]
+		b.passed++
+	}
+	it.request.spread(&x.Request, b.frames)
+	it.response.spread(&x.Response, b.frames)
 }
 
 // CopyFrames appends the frames of an exchange to some memory, and lets the exchange use these copies.

@@ -224,6 +224,7 @@ func (r *batcher) handle(b *batch, other bool) {
 			b.pass(&items[i], f)
 		}
 	}
+	f.release()
 	b.items, b.frames = b.items[:0], b.frames[:0]
 	b.transits, b.passed = b.transits[:0], 0
 }

@@ -42,6 +42,7 @@ type Feed struct {
 	rows      *row.Reader
 	event     *Event     // apart, since a sink that points to it would keep all connections after the run
 	bodies    row.Bodies // of event
+	queue     queue
 	selected  int64
 	reread    bool // learnAhead was called
 	filterErr error
@@ -80,11 +81,15 @@ func newFeed(from Source, o Options, to []Sink, cancel func()) *Feed {
 	if f.summary.Provides&Messages != 0 {
 		f.rows = row.NewReader(o.Codec)
 		f.bodies = f.event.Body
+		if f.needs&Bodies != 0 {
+			f.event.decoded = f.rows
+		}
 		f.assembler = capture.NewAssembler(o.Codec, f.exchange)
 		f.assembler.Keys, f.assembler.Ended, f.assembler.Failed = o.Keys, f.ended, f.refused
 		// Live traffic must not wait for a full batch, and a single exchange ends the run.
 		if cmp.Or(o.Processors, runtime.GOMAXPROCS(0)) > 1 && !f.summary.Live && o.Exchange == 0 {
 			f.batcher = newBatcher(f)
+			f.makeQueue()
 			f.assembler.Ended, f.assembler.Failed = f.batcher.ended, f.batcher.refused
 		}
 		f.watchTransport()
@@ -202,23 +207,35 @@ func (f *Feed) exchange(x *capture.Exchange) {
 // decode decodes an exchange as far as necessary, and delivers it. If the Skimmer is not nil, the
 // exchange is next in it.
 func (f *Feed) decode(x *capture.Exchange, weight int64, k *exchange.Skimmer) {
-	e := f.event
+	if f.read(f.event, x, weight, k) {
+		f.complete(f.event)
+	}
+}
+
+// read sets an event to an exchange. It returns false after a panic.
+func (f *Feed) read(e *Event, x *capture.Exchange, weight int64, k *exchange.Skimmer) bool {
 	defer f.recoverExchange(e)
 	e.Number = x.Number // for the error of a panic
 	e.Exchange, e.Weight, e.hasParts, e.parts = x, weight, false, e.parts[:0]
 	if f.options.Filter != nil || f.options.Conn != 0 {
 		x.Transit.Forwarded = false // the sinks can lack the other copy
 	}
-	if f.needs&Bodies == 0 {
+	if e.decoded == nil {
 		f.rows.ReadHeads(&e.Row, x)
 	} else {
-		e.decoded = f.rows
-		if f.rows.Resume(&e.Row, x, k); f.rows.LacksNames() && f.learnAhead() {
-			f.rows.Rename(&e.Row)
-		}
-		if e.Undecoded != "" {
-			f.summary.countUndecoded(&e.Row)
-		}
+		e.decoded.Resume(&e.Row, x, k)
+	}
+	return true
+}
+
+// complete adds the names that an event lacks, and delivers it.
+func (f *Feed) complete(e *Event) {
+	defer f.recoverExchange(e)
+	if r := e.decoded; r != nil && r.LacksNames() && f.learnAhead() {
+		r.Rename(&e.Row)
+	}
+	if e.Undecoded != "" {
+		f.summary.countUndecoded(&e.Row)
 	}
 	f.deliver(e)
 }

@@ -155,6 +155,7 @@ func (f *Feed) close(err error) (*Summary, error) {
 	}
 	f.checkGuards()
 	s.Panics, *f.event = f.panics, Event{}
+	f.queue.close()
 	if f.reported && s.Err == nil && f.errs == nil {
 		return s, ErrReported
 	}
