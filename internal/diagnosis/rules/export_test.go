@@ -26,3 +26,8 @@ func (r *Report) AddRule(name string, do func()) {
 		do()
 	}})
 }
+
+// AddCounter adds a counter that calls a function with the number of each exchange, and whether its client was a node.
+func (r *Report) AddCounter(do func(number int, isOfNode bool)) {
+	r.watchers = append(r.watchers, watcher{exchange: func(e *event) { do(e.Number, e.isOfNode) }})
+}

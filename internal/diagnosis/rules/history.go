@@ -30,6 +30,7 @@ func (r *Report) record(part *Report, x *traffic.Event) {
 	}
 	before := part.times.Totals
 	r.history.Advance(x.End())
-	part.add(x)
-	r.history.Spend(part.event.client, x.End(), &before, &part.times.Totals)
+	e := part.begin(x)
+	e.finish()
+	r.history.Spend(e.client, x.End(), &before, &part.times.Totals)
 }

@@ -47,7 +47,7 @@ type Report struct {
 	tallies    map[*rule]*tally
 	watchers   []watcher
 	selections [256][2]selection // by the key of the API, and whether the exchange is ordinary
-	event      event
+	behind     []event           // see Add; empty in the other parts
 	summary    traffic.Summary
 	forgot     time.Time
 	round      time.Time // when the last one of an Asked cluster began
@@ -97,55 +97,6 @@ func (r *Report) Needs() traffic.Need {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return traffic.Bodies | r.provided&(traffic.Messages|traffic.Connections|traffic.Visits|traffic.Transport)
-}
-
-// Add implements traffic.Sink.
-func (r *Report) Add(x *traffic.Event) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.result = nil
-	if part := r.route(x); r.history == nil {
-		part.add(x)
-	} else {
-		r.record(part, x)
-	}
-	return nil
-}
-
-func (r *Report) add(x *traffic.Event) {
-	e := &r.event
-	e.Event, e.client = x, r.cluster.Add(x)
-	r.book.Add(x, e.client)
-	r.times.Add(x, e.client)
-	for _, watch := range r.watching(x) {
-		watch(e)
-	}
-}
-
-// selection has the functions of the watchers for an API, with or without messages.
-type selection struct {
-	api      string
-	messages bool
-	watch    []func(*event)
-}
-
-// watching returns the functions of the watchers that get an exchange.
-func (r *Report) watching(x *traffic.Event) []func(*event) {
-	s, ordinary := &r.selections[uint8(x.Key)][0], isOrdinary(x)
-	if ordinary {
-		s = &r.selections[uint8(x.Key)][1]
-	}
-	if messages := x.Exchange != nil; s.watch == nil || s.api != x.API || s.messages != messages {
-		s.api, s.messages, s.watch = x.API, messages, s.watch[:0]
-		for _, w := range r.watchers {
-			wanted := w.exchange != nil && (w.api == "" || w.api == x.API)
-			isSpared, isBlind := w.rare && ordinary, !w.rows && !messages
-			if wanted && !isSpared && !isBlind {
-				s.watch = append(s.watch, w.exchange)
-			}
-		}
-	}
-	return s.watch
 }
 
 // Refused implements traffic.ConnSink.

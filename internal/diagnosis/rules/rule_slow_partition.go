@@ -55,7 +55,7 @@ func watchSlowPartition(_ *Report, t *tally) watcher {
 			latency = min(latency, t.Broker)
 		}
 		switch {
-		case !ok, e.client.IsNode:
+		case !ok, e.isOfNode:
 			return // the broker has waited by design
 		case u == &fetch && e.Missing+int(e.Exchange.Conn.Holes) > 0:
 			return // the capture lacks what tells a long poll

@@ -46,10 +46,13 @@ type watcher struct {
 	rare     bool // exchange need not be called if isOrdinary
 }
 
-// event is an exchange as counters see it.
+// event is an exchange as counters see it. If it is ordinary, the model can have later ones already.
 type event struct {
 	*traffic.Event
-	client *model.Client
+	part       *Report // of its cluster
+	client     *model.Client
+	isOfNode   bool // as far as the model knew then
+	isOrdinary bool
 }
 
 // isOrdinary reports whether an exchange has nothing that most counters look for.

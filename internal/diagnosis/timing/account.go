@@ -113,8 +113,13 @@ func (a *Account) conn(info *capture.Conn) *conn {
 	return c
 }
 
-// Add adds the exchange that was last added to the model, with the client that this has returned.
-func (a *Account) Add(e *traffic.Event, client *model.Client) {
+// NeedsModel reports whether Add must get an exchange before the model gets the next one.
+func NeedsModel(e *traffic.Event) bool {
+	return e.Exchange != nil && max(e.Service, e.Exchange.Transit.Broker) >= LeastDelay && e.API == "Produce" // see isUnreplicated
+}
+
+// Add adds an exchange, with the client that the model has returned for it, and whether that was then known to be a node.
+func (a *Account) Add(e *traffic.Event, client *model.Client, isNode bool) {
 	if e.Exchange == nil || a.cluster.Asked {
 		return // only the messages of clients show their times
 	}
@@ -131,7 +136,7 @@ func (a *Account) Add(e *traffic.Event, client *model.Client) {
 		c.fetched = time.Time{} // it can have been a Fetch
 	case e.Received == 0:
 		x.unanswered()
-	case client.IsNode:
+	case isNode:
 		c.path.transfers(x)
 		c.broker.follows(x)
 	default:
