@@ -131,7 +131,7 @@ bench:
 profile:
 	dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \
 	go test ./cmd/kscope -trimpath -pgo=off -run '^$$' -bench '^BenchmarkTraffic$$' -benchtime 20x -o $$dir/test -cpuprofile $$dir/profile; \
-	cd $$dir; go tool pprof -proto -ignore=testkit -output "$(CURDIR)/cmd/kscope/default.pgo" test profile
+	cd $$dir; go tool pprof -symbolize=none -proto -ignore=testkit -output "$(CURDIR)/cmd/kscope/default.pgo" profile
 
 # The race detector compiles all packages again, so that is done without debugging information. It
 # makes tests ten times as slow, so those with much work on one goroutine are left out.
