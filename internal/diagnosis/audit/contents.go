@@ -30,8 +30,10 @@ type summary struct {
 	timestamp  int64
 	deletes    bool   // its value is null; deleting a key again does no harm
 	isDated    bool   // see hasOwnTime
+	repeatsID  bool   // see ids
 	hasKey     bool   // in its value
 	key, value uint32 // hashes
+	id         uint32 // likewise; see idIn
 }
 
 // content is a record that was seen.
@@ -142,6 +144,9 @@ func (c *contents) summarize(topic uint64, r *record.Record, h *record.Batch) su
 	key, value := maphash.Bytes(c.seed, r.Key), maphash.Bytes(c.seed, r.Value)
 	e.hash, e.key, e.value = (topic*prime+key)*prime+value, uint32(key), uint32(value)
 	e.isDated, e.hasKey = hasOwnTime(r.Value, r.Timestamp), hasOwnKey(r.Value, r.Key)
+	if id := idIn(r.Value); id != nil {
+		e.id = uint32(maphash.Bytes(c.seed, id)) | 1
+	}
 	for key, value, ok := r.Headers.Next(); ok; key, value, ok = r.Headers.Next() {
 		e.headers += uint32(maphash.Bytes(c.seed, key)*prime + maphash.Bytes(c.seed, value))
 	}
@@ -218,6 +223,7 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		if !l.read.Has(offset) {
 			l.Topic.Variety.add(e, b, x)
 			l.Topic.Keying.add(e, b, x)
+			e.repeatsID = l.Topic.ids.add(e)
 			l.noteKey(e, offset)
 		}
 		known := l.book.contents.at(e)
@@ -243,7 +249,7 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 		if known.log == nil {
 			l.contents++
 			known.serial = int32(l.contents)
-			known.foreign = w.last.client != nil && offset >= w.last.end
+			known.foreign = l.isForeign(offset)
 		}
 		if b.Writer != nil && !known.common {
 			known.foreign = false
@@ -256,6 +262,16 @@ func (l *Log) store(records []summary, b *Batch, x *exchange) {
 	if b.Writer != nil && !isRetry {
 		w.newest.conn, w.newest.sent = x.conn, x.At
 	}
+}
+
+// isForeign reports whether a new content at an offset can only be that of a producer that the traffic lacks, or of an open request.
+func (l *Log) isForeign(offset int64) bool {
+	w := &l.writes
+	from := w.first
+	if l.book.contents.skipped > 0 {
+		from = w.last.end // those before it can be in a batch that was not read
+	}
+	return w.last.client != nil && offset >= from
 }
 
 // isRetried reports whether an offset has the first copy of a content whose earlier attempts have failed. A consumer
@@ -324,12 +340,7 @@ func (l *Log) repeat(known *content, e summary, b *Batch, here Ranges, x *exchan
 		isRenewed := !inBatch || !isSame
 		if isRenewed && !b.Transactional && !e.deletes {
 			l.own().Rewritten.add(known, l, here, b, x)
-			if known.isDated && !known.common && known.headers == e.headers {
-				l.Rewritten.Events++
-			}
-			if known.headers != e.headers {
-				l.Rewritten.Relabeled++
-			}
+			l.Rewritten.compare(known, e)
 		}
 		known.common = true
 	case !known.common && !b.Transactional: // an aborted transaction is repeated

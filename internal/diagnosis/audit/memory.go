@@ -109,6 +109,7 @@ func measureTopic(m *bounded.Meter, t *Topic) {
 	bounded.Struct(m, t)
 	m.Text(t.Name)
 	bounded.Slice(m, t.Keying.recent)
+	bounded.Slice(m, t.ids.recent)
 	if t.Loop != nil {
 		bounded.Struct(m, t.Loop)
 	}

@@ -42,6 +42,7 @@ type writes struct {
 	shared  bool      // producers that the traffic lacks write to the log
 	rivals  bool      // several connections have had writes acknowledged
 	blind   bool      // an attempt got no response before any offset was acknowledged
+	first   int64     // the end of the first acknowledgement
 	doubted time.Time // when the last such attempt was sent
 	last    struct {  // acknowledgement
 		base, end int64
@@ -142,6 +143,7 @@ func (l *Log) accept(x *exchange, sent *subject.Partition, all *subject.Batches,
 			l.book.transaction(b.producer).wrote(l, b.Range)
 		}
 	}
+	w.first = cmp.Or(w.first, b.To)
 	w.last.base, w.last.end, w.last.sent, w.last.client = b.From, b.To, x.At, x.client
 	w.rivals, w.last.conn = w.rivals || w.last.conn != nil && w.last.conn != x.conn, x.conn
 	l.starts(r.Start, x.end)

@@ -72,8 +72,6 @@ type Rewritten struct {
 	Damage
 	// InOrder is the number of those whose original is the one after that of the last one.
 	InOrder int64
-	// Events is the number of originals whose values have the time at which they were made, so that they do not recur by chance.
-	Events int64
 	// Same is the number of those with the same original as the last one.
 	Same int64
 	// Copied is the number of those whose originals another client has written. Copier and Author are the last such pair.
@@ -86,8 +84,9 @@ type Rewritten struct {
 	// Rounds is the number of times that they began again after new contents.
 	Rounds int
 
-	first, last int64 // the number of different contents in the log, at the first and the last one
-	serial      int32 // of the last original
+	first, last       int64 // the number of different contents in the log, at the first and the last one
+	serial            int32 // of the last original
+	dated, identified int64 // see Events
 }
 
 func (w *Rewritten) add(known *content, l *Log, here Ranges, b *Batch, x *exchange) {
@@ -112,6 +111,28 @@ func (w *Rewritten) add(known *content, l *Log, here Ranges, b *Batch, x *exchan
 	}
 	w.last, w.serial = contents, known.serial
 	w.Damage.add(here, b.Writer, x.end)
+}
+
+// compare adds how a copy is like its original.
+func (w *Rewritten) compare(known *content, e summary) {
+	switch {
+	case known.headers != e.headers:
+		w.Relabeled++
+	case known.common: // each original counts once
+	case known.isDated:
+		w.dated++
+	case e.repeatsID:
+		w.identified++
+	}
+}
+
+// Events returns the number of originals in Rewritten whose values have their time or an id of their own, so that they
+// do not recur by chance.
+func (l *Log) Events() int64 {
+	if l.Topic.ids.areShared {
+		return l.Rewritten.dated
+	}
+	return l.Rewritten.dated + l.Rewritten.identified
 }
 
 // Novel returns the number of different contents that the log has got since the first one came again, and of all.

@@ -21,6 +21,7 @@ type Topic struct {
 	Variety      Variety
 	Keying       Keying
 
+	ids          ids
 	generation   int
 	id, formerID [16]byte
 	hasRestarted bool      // only its logs have shown the last generation

@@ -73,6 +73,44 @@ func (k *Keying) add(e summary, b *Batch, x *exchange) {
 	}
 }
 
+// ids is whether the random ids in the values of a topic are those of events. One of a device or a customer comes again with other values.
+type ids struct {
+	recent    []summary // the last nearby ones that differ
+	areShared bool
+}
+
+// add reports whether a record repeats a nearby event.
+func (d *ids) add(e summary) bool {
+	if e.id == 0 || d.areShared {
+		return false
+	}
+	i := slices.IndexFunc(d.recent, func(o summary) bool { return o.id == e.id })
+	if i < 0 {
+		d.recent = append(d.recent[max(len(d.recent)-nearby, 0):], e)
+		return false
+	}
+	d.areShared = d.recent[i].hash != e.hash
+	return !d.areShared
+}
+
+// idIn returns the first UUID in a value, with or without its dashes, or nil.
+func idIn(value []byte) []byte {
+	const digits = 32
+	from, n := 0, 0
+	for i, c := range value[:min(len(value), datedWithin)] {
+		switch letter := c | ' '; {
+		case '0' <= c && c <= '9', 'a' <= letter && letter <= 'f':
+			n++
+		case c != '-' || n == 0:
+			from, n = i+1, 0
+		}
+		if n == digits {
+			return value[from : i+1]
+		}
+	}
+	return nil
+}
+
 // hasOwnKey reports whether a value contains a key that is too long to be there by chance.
 func hasOwnKey(value, key []byte) bool {
 	const shortest = 4

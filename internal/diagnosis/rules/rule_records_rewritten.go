@@ -35,7 +35,8 @@ var recordsRewritten = &rule{
 		"if another client has written the originals. Neither applies to a host that reads several topics. "+
 		"It is also a warning if a group or a single consumer writes that many outputs for records that had one already; see records-dropped. "+
 		"After %v different records, any copies are a notice, and a warning during a fault of their producer, or if as many "+
-		"copies of one record replace all others. So are copies of %v values that contain their own time, on %v occasions. Tombstones do not count.",
+		"copies of one record replace all others. So are copies of %v values that contain their own time or UUID, on %v occasions. "+
+		"Tombstones do not count.",
 		leastRewritten, rewrittenOrder, rewrittenNovel, rewrittenRounds, leastDistinct, rewrittenRounds, mostAttempts),
 	find: findRecordsRewritten,
 }
@@ -59,7 +60,7 @@ func findRecordsRewritten(q *inquiry) {
 			f = q.writtenByTwo(all, all[0])
 		case areEvents(all):
 			f = q.writtenAgain(all)
-			f.say("They have the keys and values of earlier records, and each value has the millisecond at which it was made")
+			f.say("They have the keys and values of earlier records, and each value has the millisecond at which it was made, or a UUID of its own")
 			f.say("So the application keeps sending the same events again, or a library that renews the timestamps of retries; consumers get all copies")
 		case areUniform(all):
 			continue // mixed-formats has the values that are all equal
@@ -154,7 +155,7 @@ func (q *inquiry) isFrozen(l *audit.Log) bool {
 
 // areEvents reports whether records that cannot recur by chance were repeated on many occasions, each a few times.
 func areEvents(all []damaged) bool {
-	events := total(all, func(d damaged) int64 { return d.log.Rewritten.Events })
+	events := total(all, func(d damaged) int64 { return d.log.Events() })
 	isRegular := slices.ContainsFunc(all, func(d damaged) bool { return d.log.Rewritten.Rounds >= mostAttempts })
 	return isRegular && events >= rewrittenRounds && events*mostAttempts >= total(all, damaged.records)
 }
