@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -28,8 +29,9 @@ var bootstrapFailed = &rule{
 	follows:  []*rule{deadPath},
 	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do, "+
 		"or a warning if their clients on that host have stopped working meanwhile. "+
+		"It is an error if they only try a broker that was shut down in order, for %v. "+
 		"Or a client gets the versions of a controller, which has no Metadata, and sends it nothing else for %v.",
-		leastRefusals, strconv.Itoa(firstUsualPort), strconv.Itoa(lastUsualPort), greetedTime),
+		leastRefusals, strconv.Itoa(firstUsualPort), strconv.Itoa(lastUsualPort), lasting, greetedTime),
 	find: findBootstrapFailed,
 }
 
@@ -41,6 +43,7 @@ type familyPort struct {
 
 func findBootstrapFailed(q *inquiry) {
 	q.atControllers()
+	q.lockedOut()
 	working := map[familyPort]bool{}
 	for _, e := range responding.of(q) {
 		working[familyPort{e.Addr.Port(), e.Addr.Addr().Is4()}] = true
@@ -86,6 +89,25 @@ func (q *inquiry) cutOffAt(hosts []string, failures *model.Evidence) []*model.Cl
 		return nil
 	}
 	return where(all, func(c *model.Client) bool { return failures.First.Sub(c.Work.Last) < changeBefore })
+}
+
+// lockedOut adds the hosts whose clients know no other broker than one that was shut down. Any other outage is a fault itself.
+func (q *inquiry) lockedOut() {
+	for _, o := range where(downtimes.of(q), func(o *outage) bool { return o.planned && o.endpoint != nil && o.To.IsZero() }) {
+		for _, p := range where(pathsTo.of(q)[o.endpoint.Addr], func(p *timing.Path) bool { return p.Failed.Span() >= lasting }) {
+			v, host := &p.Failed, p.Host.String()
+			cutOff := q.cutOffAt([]string{host}, v)
+			asksOthers := func(c *model.Client) bool { return c.IsNode || c.Metadata.Last.After(v.First) }
+			serves := func(e *model.Endpoint) bool { return e.ServesClients && e.Responses.Last.After(v.First.Add(lasting)) }
+			if len(cutOff) == 0 || slices.ContainsFunc(cutOff, asksOthers) || !slices.ContainsFunc(responding.of(q), serves) {
+				continue // they know the cluster, or the capture can lack the other brokers
+			}
+			f := q.add(v, cutOff[0], "clients at %s only try %s, which was shut down", host, q.endpointName(o.endpoint)).on(o.endpoint.Subject())
+			f.Cause, f.others = "single-bootstrap", cutOff
+			f.attempts(v, o.endpoint)
+			f.say("Other brokers respond, but no longer get requests from there. That affects %s", some(each(cutOff, clientName)))
+		}
+	}
 }
 
 // atControllers adds the clients that take a controller for a broker.

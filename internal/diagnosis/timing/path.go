@@ -38,6 +38,8 @@ type Mishaps struct {
 	// Rejected are like those, but got errors of ICMP, of which this is the last one.
 	Rejected model.Evidence
 	ICMP     pcap.ICMP
+	// Failed are all attempts that have failed, once the path had been used.
+	Failed model.Evidence
 	// Cut is the number of responses that were still arriving when their client gave up.
 	Cut int64
 
@@ -210,6 +212,9 @@ const firstRepeat = time.Second
 
 // Refused adds an attempt to connect that has failed. One without a response is reported some seconds later.
 func (a *Account) Refused(attempt capture.Attempt) {
+	if p := a.paths.Peek(pathKey{attempt.Client.Addr(), attempt.Server}); p != nil {
+		p.own().Failed.Add(model.Seen{At: attempt.Time}, 1)
+	}
 	b := a.brokers.Peek(attempt.Server)
 	if attempt.Reset || b == nil {
 		return
