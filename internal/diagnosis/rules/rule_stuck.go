@@ -33,10 +33,11 @@ var stuck = &rule{
 		unknownTopic, messageTooLarge, recordsCorrupt,
 	},
 	doc: doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads on for %v and "+
-		"commits nothing, the cause is the missing commit. If it only reconnects, the cause can also be the network. "+
+		"commits nothing, or for %v in several partitions after earlier commits, the cause is the missing commit. "+
+		"If it only reconnects, the cause can also be the network. "+
 		"One without a group that looks up that offset each time is a warning, and a notice below %v times. "+
 		"If it has passed another record after repeats, the new ones must be %v times as many or as long, or last %v.",
-		stuckFetches, stuckTime, readsOnTime, manyStarts, stuckFactor, stallTime),
+		stuckFetches, stuckTime, readsOnTime, stallTime, manyStarts, stuckFactor, stallTime),
 	find: findStuck,
 }
 
@@ -172,8 +173,12 @@ func neverCommits(all []*model.Cursor) bool {
 	if !u.Committed.Known() || hasOffset(u) && len(all) == 1 {
 		return false // its commits are not in the traffic, or a single record can explain it
 	}
-	if slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Count > 0 || u.Repeat.Conns < 2 }) {
-		return false // it does commit, or seeks back without a restart
+	if slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Repeat.Conns < 2 }) {
+		return false // it seeks back without a restart
 	}
-	return slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Repeat.Longest >= readsOnTime })
+	least := readsOnTime
+	if slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Count > 0 }) {
+		least = stallTime // it has committed before, so it can also be slow to fail
+	}
+	return slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Repeat.Longest >= least })
 }
