@@ -28,11 +28,11 @@ var mixedFormats = &rule{
 	doc: doc("Of %v or more sampled values of a topic, %v have the prefix of a schema registry, but some are JSON or text, or the "+
 		"other way round. A value of any rare format, or null, is an error if a group stalls before it, or has had no members for %v. "+
 		"It is a notice if the last %v values have another format than all before them, or are null. "+
-		"It is a warning if the keys have got the former format, or if as many values delete a key again after as many that were not null. "+
+		"It is a warning if the keys have got the former format, or if %v values delete a key again. Between other values, that takes more. "+
 		"Values that have all become equal are a notice, and a warning with a new format. "+
 		"It is also a warning if %v objects are invalid among as many values of JSON, "+
 		"or as many have the value of another key after %v values that contained their own.",
-		leastValues, usualShare, desertedTime, leastSwitched, leastBroken, audit.LeastKeyed),
+		leastValues, usualShare, desertedTime, leastSwitched, leastVaried, leastBroken, audit.LeastKeyed),
 	find: findMixedFormats,
 }
 
@@ -158,7 +158,7 @@ func switched(q *inquiry, t *model.Topic) {
 		f.Severity = warning
 		f.say("At the same time, the keys became JSON, so the producer seems to swap keys and values")
 	}
-	if deletedAgain >= leastSwitched {
+	if deletedAgain >= leastVaried {
 		f.Severity = warning
 		f.say("%s tombstones are for keys that had one already, so they seem to be updates without their values", number(deletedAgain))
 	}

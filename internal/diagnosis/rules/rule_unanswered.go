@@ -30,7 +30,8 @@ var unanswered = &rule{
 	needs:    traffic.Messages,
 	follows:  append(upstream(), connectionResets, resentBatches, throttled),
 	doc: doc("A request gets no response for %v beyond the time that it allows, or for %v if its connection stays open. "+
-		"If a broker closes the connection instead, it is a notice below %v times. The first such request of each connection counts. "+
+		"If a broker closes the connection instead, it is a notice below %v times, or if it only interrupts Fetch without harm. "+
+		"The first such request of each connection counts. "+
 		"New connections that a running broker closes at once, or never responds on, suggest a limit.",
 		ignoredAfter, ignoredWhileOpen, leastClosed),
 	find: findUnanswered,
@@ -66,6 +67,7 @@ func (q *inquiry) addClosed(e *model.Endpoint, all []model.Unanswered) {
 		f.say("%s ended with a TCP reset (RST)", count(n, "connection"))
 	}
 	f.Cause = "connection-closed"
+	f.needsHarm = !slices.ContainsFunc(all, func(u model.Unanswered) bool { return u.API != "Fetch" })
 	if v.Count < leastClosed {
 		f.Severity = notice
 	}

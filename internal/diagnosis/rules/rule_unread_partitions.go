@@ -176,7 +176,7 @@ func subscribedBy(g *model.Group) (topics []string) {
 // waitsFor returns how long before a time the traffic shows the first write to a log, unless a group has fetched it since.
 func waitsFor(l *audit.Log, g *model.Group, until time.Time) time.Duration {
 	isRecent := func(r *audit.Reading) bool { return r.Group == g && until.Sub(r.Fetched()) < unassignedTime }
-	if l.Writes.Count == 0 || slices.ContainsFunc(l.Readings(), isRecent) {
+	if l.Partition.Written == 0 || l.Writes.Count == 0 || slices.ContainsFunc(l.Readings(), isRecent) {
 		return 0
 	}
 	return until.Sub(l.Writes.First)
