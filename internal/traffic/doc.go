@@ -17,7 +17,7 @@
 // called concurrently, but not always by the same goroutine. An event contains everything about
 // its exchange, and is valid until Add returns. For files, processors take turns: while one
 // assembles the next batch of exchanges, another one decodes the batch that it has assembled and calls the sinks.
-// It decodes several small exchanges in a row, which a sink can also handle together; see [Event.More].
+// It decodes several small exchanges in a row, which a single sink can also handle together; see [Event.More].
 // The list writes whole messages on all processors. The results are the same as with one.
 //
 // # Panics

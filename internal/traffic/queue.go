@@ -21,7 +21,7 @@ type queue struct {
 
 func (f *Feed) makeQueue() {
 	if f.needs&Bodies == 0 || f.options.Filter != nil || f.options.Conn != 0 {
-		return // see Event.More
+		return // the last event of the queue could be left out; see Event.More
 	}
 	for range queuedEvents {
 		f.queue.events = append(f.queue.events, &Event{Exchange: &capture.Exchange{}, decoded: f.rows.Twin()})
@@ -60,7 +60,8 @@ func (f *Feed) enqueue(weight int64, k *exchange.Skimmer) {
 func (f *Feed) release() {
 	q := &f.queue
 	for i, e := range q.events[:q.waiting] {
-		e.More, f.event.Number = i+1 < q.waiting, e.Number
+		e.More = i+1 < q.waiting && len(f.sinks) == 1 // other sinks can ask for the results so far
+		f.event.Number = e.Number
 		f.complete(e)
 	}
 	q.waiting = 0

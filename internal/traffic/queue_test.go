@@ -12,7 +12,7 @@ import (
 )
 
 // readLate returns what a sink sees that reads each event as late as Event.More allows, and the most that it has kept.
-func readLate(t *testing.T, r *synth.Recorder, o traffic.Options) (lines []string, most int) {
+func readLate(t *testing.T, r *synth.Recorder, o traffic.Options, others ...traffic.Sink) (lines []string, most int) {
 	var kept []*traffic.Event
 	sink := traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) {
 		kept = append(kept, e)
@@ -27,7 +27,7 @@ func readLate(t *testing.T, r *synth.Recorder, o traffic.Options) (lines []strin
 		kept = nil
 	}}
 	o.Codec = codec
-	if _, err := traffic.Run(t.Context(), packet.Stream{Source: synth.Source(r.Packets)}, o, sink); err != nil || kept != nil {
+	if _, err := traffic.Run(t.Context(), packet.Stream{Source: synth.Source(r.Packets)}, o, append(others, sink)...); err != nil || kept != nil {
 		t.Fatalf("error %v, and %d events wait for more", err, len(kept))
 	}
 	return lines, most
@@ -77,6 +77,14 @@ func TestManyPartitionsEndTheQueue(t *testing.T) {
 	a.Call("OffsetFetch", 7, `{"groupId":"g","topics":[{"name":"t","partitionIndexes":[`+strings.Repeat("1,", 2000)+`1]}]}`, `{}`)
 	beat(a, 10)
 	if lines, most := readLate(t, r, traffic.Options{Processors: 2}); len(lines) != 13 || most != 2 {
+		t.Errorf("%d events, of which %d were valid at once", len(lines), most)
+	}
+}
+
+func TestNoSinkLagsBehindAnother(t *testing.T) {
+	r := &synth.Recorder{}
+	beat(r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092"), 10)
+	if lines, most := readLate(t, r, traffic.Options{Processors: 2}, &probe{}); len(lines) != 10 || most != 1 {
 		t.Errorf("%d events, of which %d were valid at once", len(lines), most)
 	}
 }
