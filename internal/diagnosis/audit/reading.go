@@ -296,10 +296,21 @@ func (r *Reading) addSkip(s skip) {
 	}
 	r.skips = slices.DeleteFunc(r.skips, func(s skip) bool { return len(Ranges{s.Range}.without(r.delivered)) == 0 })
 	if len(r.skips) == maxSkips {
-		r.settle(&r.skips[0], r.settled())
-		r.skips = slices.Delete(r.skips, 0, 1)
+		r.makeRoom()
 	}
 	r.skips = append(r.skips, s)
+}
+
+// makeRoom settles the oldest skip. One that the consumer has not reached yet takes in the next one instead, if they are alike.
+func (r *Reading) makeRoom() {
+	first, next := &r.skips[0], &r.skips[1]
+	if first.To > r.Position.V && first.To == next.From && first.reason == next.reason {
+		first.To = next.To
+		r.skips = slices.Delete(r.skips, 1, 2)
+		return
+	}
+	r.settle(first, r.settled())
+	r.skips = slices.Delete(r.skips, 0, 1)
 }
 
 // trim settles the oldest skips if the consumer has jumped so often that its ranges must be forgotten.
