@@ -30,6 +30,7 @@ type Client struct {
 	*Errands
 	Batches   int64 // that it produced
 	Records   int64
+	Outlets   int64               // connections with such batches
 	Work      Evidence            // responses of leaders and coordinators
 	LastFetch Seen                // unknown if it failed
 	Polled    time.Time           // its last Fetch in a session on a connection from before the capture

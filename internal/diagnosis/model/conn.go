@@ -25,6 +25,7 @@ type Conn struct {
 	last     time.Time // end of the last response
 	greeted  bool      // ApiVersions got a response
 	served   bool      // so did a request that needs an authentication
+	writes   bool      // it counts in Client.Outlets
 	holes    int64     // at the last response; see capture.Conn
 	gaveUp   bool      // a request without a response was counted
 	offsets  map[*Partition]int64

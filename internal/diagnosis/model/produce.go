@@ -218,6 +218,10 @@ func (c *Cluster) delays(x *exchange, p *Partition, code int16) {
 func (c *Cluster) write(x *exchange, p *Partition, sent *subject.Partition, b *subject.Batches, code int16, base int64) *Writer {
 	x.client.Batches += int64(b.Count) * x.Weight
 	x.client.Records += int64(b.Records) * x.Weight
+	if !x.conn.writes {
+		x.conn.writes = true
+		x.client.Outlets += x.Weight
+	}
 	w, added := c.writers.Near(x.Conn*13+int(p.Index), writerKey{x.client, p}, 0)
 	if added {
 		w.Client, w.Partition, w.ProducerID, w.Irregular = x.client, p, -1, &c.none.irregular

@@ -66,7 +66,7 @@ func renewsProducerIDs(c *model.Client) bool {
 // renewsConnections reports whether a client keeps opening connections for a batch or two.
 func renewsConnections(c *model.Client) bool {
 	n := c.Connections.Count - c.Dropped // it has to replace those
-	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*n {
+	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*min(n, c.Outlets) {
 		return false // the connections are for something else, or are reused
 	}
 	if c.Work.Count > 0 && c.Connections.Last.Sub(c.Work.Last) >= silentTime {
@@ -85,7 +85,7 @@ func sumOf(all []*model.Client) *model.Client {
 		sum.ProducerIDs.Merge(&c.ProducerIDs)
 		sum.Connections.Merge(&c.Connections)
 		sum.Work.Merge(&c.Work)
-		sum.Dropped += c.Dropped
+		sum.Dropped, sum.Outlets = sum.Dropped+c.Dropped, sum.Outlets+c.Outlets
 		sum.Open, sum.Batches, sum.Records = sum.Open+c.Open, sum.Batches+c.Batches, sum.Records+c.Records
 	}
 	return sum
