@@ -141,6 +141,13 @@ func (b *Batch) IsIdempotent() bool { return b.producer >= 0 }
 // IsCopyOf reports whether two batches have a producer id and the same bytes, which include its epoch.
 func (b *Batch) IsCopyOf(o *Batch) bool { return b.isRetryOf(o) && b.crc == o.crc }
 
+// FollowsAtOnce reports whether a batch and an earlier one of its writer were both acknowledged too soon for a timeout, and on
+// the connections that it had by then.
+func (b *Batch) FollowsAtOnce(o *Batch) bool {
+	made := time.UnixMilli(o.first)
+	return time.Unix(0, b.known).Sub(made).Abs() < retryPause && b.Writer.Connections.Last.Before(time.Unix(0, o.known))
+}
+
 // isRetryOf reports whether a broker would take a batch for a copy of another one, and not store it.
 func (b *Batch) isRetryOf(o *Batch) bool {
 	return b.producer >= 0 && b.producer == o.producer && b.sequence == o.sequence

@@ -6,11 +6,21 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/sorting"
 	"github.com/kscope/kscope/internal/traffic"
 )
+
+const (
+	leastLetters         = 20
+	lettersShare percent = 25
+)
+
+// buryingName matches the usual names of dead-letter topics.
+var buryingName = lazy.Compile(`(?i)(^|[._-])(dl[tq]|dead[._-]?letters?)($|[._-])`)
 
 var deadLetters = &rule{
 	name:     "dead-letters",
@@ -19,8 +29,9 @@ var deadLetters = &rule{
 	kind:     finding.Harm,
 	cause:    "dead-letters",
 	needs:    traffic.Messages,
-	doc: doc("A client writes records with the headers that Spring, Connect or Streams add after an exception, or is the producer of " +
-		"dead letters in a task of Connect. It is a notice for a retry topic."),
+	doc: doc("A client writes records with the headers that Spring, Connect or Streams add after an exception, or is the producer of "+
+		"dead letters in a task of Connect. It is a notice for a retry topic. If only the name of a topic suggests dead letters, "+
+		"it is a notice below %v records and %v of those that the client receives.", leastLetters, lettersShare),
 	find: findDeadLetters,
 }
 
@@ -28,6 +39,7 @@ func findDeadLetters(q *inquiry) {
 	topics := where(q.Topics(), func(t *model.Topic) bool {
 		return t.Letters != nil && !roles.of(q).Client(t.Letters.Client).Is("mirrormaker") // it only copies them
 	})
+	q.lettersByName()
 	buried := map[string]bool{}
 	for _, t := range where(topics, func(t *model.Topic) bool { return !isRetryTopic(t) }) {
 		from := t.Letters.Reasons[0].From.Topic
@@ -44,6 +56,28 @@ func findDeadLetters(q *inquiry) {
 		if !buried[t.Letters.Reasons[0].From.Topic] {
 			f := addLetters(q, t, "%s failed, and went to the retry topic %s")
 			f.Severity, f.Kind = notice, finding.Problem
+		}
+	}
+}
+
+// lettersByName adds the consumers that write to a topic with the name of one for dead letters, but without the headers of a framework.
+func (q *inquiry) lettersByName() {
+	for _, flow := range flows.of(q) {
+		name, c := flow.Topic.Name, flow.Client
+		if !buryingName().MatchString(name) || q.topicNamed(name).Letters != nil {
+			continue
+		}
+		inputs := where(slices.Concat(readings.of(q)...), func(r *audit.Reading) bool { return r.Client == c && r.Delivered > 0 })
+		if len(inputs) == 0 || slices.ContainsFunc(inputs, func(r *audit.Reading) bool { return buryingName().MatchString(r.Log.Topic.Name) }) {
+			continue // it can only copy them
+		}
+		received := total(inputs, func(r *audit.Reading) int64 { return r.Delivered })
+		f := q.add(&flow.Evidence, c, "%s sent %s to the dead-letter topic %s", clientName(c), count(flow.Records, "record"), quoted(name))
+		f.Subject.Topic = name
+		f.say("It has received %s in all. Only the name of the topic shows that it could not process these", count(received, "record"))
+		f.see("records", fmt.Sprintf("topic == %q", name), "--trail")
+		if flow.Records < leastLetters || !lettersShare.reached(flow.Records, received) {
+			f.Severity = notice
 		}
 	}
 }

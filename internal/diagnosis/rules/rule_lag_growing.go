@@ -4,8 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -73,10 +75,26 @@ func findLagGrowing(q *inquiry) {
 		if !slices.ContainsFunc(all, func(u *model.Cursor) bool { return sharers.of(q)[u.Client] }) {
 			f.has("one-partition")
 		}
+		q.saySkew(f, all)
 		q.sayBound(f, u.Client)
 		q.sayRefetching(f, all)
 		q.saySpares(f, u.Group)
 		q.seeLag(f, u.Group)
+	}
+}
+
+// saySkew adds that the only partition with a growing lag has got most records of its topic in that time, unlike before.
+func (q *inquiry) saySkew(f *entry, all []*model.Cursor) {
+	p := all[0].Partition
+	logs := topicLogs.of(q)[p.Topic]
+	since := func(p *model.Partition) int64 { return p.End.V - p.EndAt(f.First) }
+	if len(all) > 1 || slices.ContainsFunc(logs, func(l *audit.Log) bool { return l.Partition.EndAt(f.First) == 0 }) {
+		return // the traffic lacks the time before
+	}
+	sum := total(logs, func(l *audit.Log) int64 { return since(l.Partition) })
+	if len(logs) > 1 && sum >= unevenRecords && unevenShare.reached(since(p), sum) {
+		f.Cause = unevenPartitions.cause
+		f.say("In that time, %s got %s of the records of its topic", p.Place, prose.Percent(since(p), sum))
 	}
 }
 
