@@ -110,7 +110,7 @@ func (c *causes) has(f *entry, now time.Time) bool {
 	if c.of(f, []*rule{anyHarm}, now) != nil {
 		return true
 	}
-	if f.rule == notStarted && c.ofParty(f, now, anyFault) != nil {
+	if f.rule == notStarted && f.Severity < failure && c.ofParty(f, now, anyFault) != nil {
 		return true // it adds nothing to its cause
 	}
 	return f.Severity == notice && c.ofParty(f, now, anyHint) != nil
@@ -390,7 +390,7 @@ func (f *entry) adopt(effect *entry) {
 
 // outlastsPlan reports whether the cause is a planned stop, whose remedy is to do nothing, although clients still suffer.
 func (f *entry) outlastsPlan(cause *entry) bool {
-	return cause.Cause == plannedStop && f.outlasts(cause)
+	return cause.Cause == plannedStop && (f.Severity == failure || f.outlasts(cause))
 }
 
 // outlasts reports whether clients still suffer from a node that has not returned, after the time that they need to do without it.

@@ -19,10 +19,10 @@ var notStarted = &rule{
 	needs:     traffic.Messages,
 	remainder: true,
 	follows:   []*rule{memberDied},
-	doc: doc("A client prepares to read or write, but does not get that far. It is told to try again %v times for %v, or ends before it "+
-		"has partitions, or its group has had none at all for %v, or it has had some for that long without a Fetch. "+
+	doc: doc("A client prepares to read or write, but does not get that far. It is told to try again %v times for %v (an error from %v on), "+
+		"or ends before it has partitions, or its group has had none at all for %v, or it has had some for that long without a Fetch. "+
 		"Or a coordinator holds one such request for %v; that is a notice from %v on.",
-		leastFailures, lasting, idleWarningTime, longRebalanceTime, lateJoinTime),
+		leastFailures, lasting, stallTime, idleWarningTime, longRebalanceTime, lateJoinTime),
 	find: findNotStarted,
 }
 
@@ -98,6 +98,9 @@ func (q *inquiry) keptWaiting(c *model.Client, g *model.Group) {
 	f := q.add(&a.Refused, c, "%s cannot go on: %s gets %s for %s", clientName(c), a.RefusedAPI, a.RefusedError, duration(a.Refused.Span())).in(g)
 	f.say("That error usually passes in a moment. It came %s, and the client has neither read nor written since", times(a.Refused.Count))
 	f.Cause = "step-refused"
+	if a.Refused.Span() >= stallTime {
+		f.Severity = failure // no planned change takes that long
+	}
 }
 
 // endedEarly adds a consumer that has ended without ever having a partition.
