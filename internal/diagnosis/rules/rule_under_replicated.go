@@ -63,9 +63,22 @@ func findUnderReplicated(q *inquiry) {
 // isShrunk reports whether replicas of a partition are still missing. Clients may not ask for
 // metadata again after a broker has returned.
 func (q *inquiry) isShrunk(p *model.Partition) bool {
-	isAway := func(id int32) bool { return !q.hasReturned(q.Node(id), p.InSync.At.Add(-catchUpTime)) }
+	isAway := func(id int32) bool {
+		return !rejoined.of(q)[id].After(p.InSync.At) && !q.hasReturned(q.Node(id), p.InSync.At.Add(-catchUpTime))
+	}
 	return p.Shrunk.To.IsZero() && slices.ContainsFunc(p.Dropped, isAway)
 }
+
+// rejoined has the last time at which each broker was in sync again with some partition.
+var rejoined = &fact[map[int32]time.Time]{func(q *inquiry) map[int32]time.Time {
+	all := map[int32]time.Time{}
+	for _, p := range q.Partitions() {
+		for _, id := range p.Dropped {
+			all[id] = model.Later(all[id], p.Shrunk.To)
+		}
+	}
+	return all
+}}
 
 // hasReturned reports whether a broker, which may be nil, came back after a time and has stayed.
 func (q *inquiry) hasReturned(n *model.Node, since time.Time) bool {
