@@ -20,14 +20,15 @@ type Conn struct {
 	// changed, so their last values still hold then.
 	LastFetch time.Time
 
-	opener   *Client   // counts it as open
-	member   *Member   // that has used it last
-	last     time.Time // end of the last response
-	greeted  bool      // ApiVersions got a response
-	served   bool      // so did a request that needs an authentication
-	writes   bool      // it counts in Client.Outlets
-	holes    int64     // at the last response; see capture.Conn
-	gaveUp   bool      // a request without a response was counted
+	opener   *Client       // counts it as open
+	member   *Member       // that has used it last
+	last     time.Time     // end of the last response
+	muted    time.Duration // its throttle, for which the broker does not read
+	greeted  bool          // ApiVersions got a response
+	served   bool          // so did a request that needs an authentication
+	writes   bool          // it counts in Client.Outlets
+	holes    int64         // at the last response; see capture.Conn
+	gaveUp   bool          // a request without a response was counted
 	offsets  map[*Partition]int64
 	acquired time.Time // when a share consumer last got records
 	invited  string    // the member id that the coordinator last offered
@@ -59,6 +60,7 @@ type Unanswered struct {
 	Reset    bool
 	IsCut    bool // the connection ended inside of the response
 	IsQueued bool // TCP has acknowledged it on a new connection, and the broker has not served a newer one instead
+	IsMuted  bool // the broker was not reading from its connection, because of a quota
 	IsFirst  bool // its client had asked for its offsets within startTime, as a new consumer does
 	// Unserved reports that the connection began in the traffic, without an authentication, and that
 	// the broker responded only to ApiVersions. Greeted reports that it did respond to that.
@@ -154,7 +156,7 @@ func (c *Cluster) converse(x *exchange, a *api) {
 	if info := x.Event.Exchange.Conn; conn.last.IsZero() && info.Complete {
 		e.admitted = info.First
 	}
-	conn.last, conn.holes = x.Seen.At, x.Event.Exchange.Conn.Holes
+	conn.last, conn.muted, conn.holes = x.Seen.At, x.Throttle, x.Event.Exchange.Conn.Holes
 	c.responds(x, e)
 	e.Largest = max(e.Largest, x.Sent)
 	if x.API == "ListOffsets" || x.API == "OffsetFetch" {
@@ -288,6 +290,7 @@ func (c *Cluster) unanswered(x *exchange) {
 	}
 	if !conn.last.IsZero() {
 		u.Quiet = max(x.Event.At.Sub(conn.last), 0)
+		u.IsMuted = u.Quiet < conn.muted
 	}
 	conn.Endpoint.Unanswered.Add(c.budget, kindUnanswered, u)
 }

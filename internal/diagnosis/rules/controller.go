@@ -7,7 +7,7 @@ import (
 
 // waitsForController reports whether a broker has left a change of the metadata without a response, although it served other requests.
 func (q *inquiry) waitsForController(u model.Unanswered) bool {
-	if timing.ClassOf(u.API) != timing.Change || !wasIgnored(u) {
+	if timing.ClassOf(u.API) != timing.Change || !wasIgnored(u) || u.IsMuted {
 		return false
 	}
 	during := model.Period{From: u.At, To: u.At.Add(u.Waited)}

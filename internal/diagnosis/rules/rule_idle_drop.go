@@ -58,7 +58,7 @@ func (q *inquiry) wasDropped(u model.Unanswered) bool {
 	default:
 		fits = u.Waited >= discardedAfter
 	}
-	if u.Quiet < leastIdle || !fits {
+	if u.Quiet < leastIdle || u.IsMuted || !fits {
 		return false // the connection was in use, or the client was impatient, or the broker has got the request
 	}
 	e := u.Endpoint
