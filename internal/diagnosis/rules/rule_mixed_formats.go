@@ -179,8 +179,10 @@ func oddValue(q *inquiry, t *model.Topic, odd *model.Format, stopped *model.Curs
 		f.Offset = new(odd.Offset)
 		q.seeRecord(f, at)
 	}
-	if stopped != nil {
+	if usual, _ := usualFormat(t); stopped != nil {
 		f.Severity = failure
+	} else if odd.Count > 1 && !odd.Last.After(usual.First) {
+		f.Severity = notice // the capture can have begun just before a change of the format
 	}
 	if stopped != nil && !isStuck(stopped) { // which has a finding of its own
 		f.say("%s has fetched that record, and not committed past it", capital(reader(stopped)))

@@ -91,6 +91,9 @@ func (q *inquiry) addClosed(e *model.Endpoint, all []model.Unanswered) {
 	} else {
 		f.sayTrait(all)
 	}
+	if f.needsHarm && f.lifetime > 0 && !q.flowsPromptly() {
+		f.Severity = notice // a consumer only asks again, unless an effect shows more
+	}
 }
 
 // hasUnknownHeader reports whether a request follows a header of the PROXY protocol, which its endpoint has never accepted.

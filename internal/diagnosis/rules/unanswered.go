@@ -102,15 +102,16 @@ func (f *entry) sayTrait(all []model.Unanswered) {
 		return // anything can be chance
 	}
 	smallest, answered := slices.Min(each(all, func(u model.Unanswered) int { return u.Size })), all[0].Endpoint.Largest
-	sizes := each(all, func(u model.Unanswered) int64 { return u.Received })
-	least, most := slices.Min(sizes), slices.Max(sizes)
+	sizes := slices.Sorted(slices.Values(each(all, func(u model.Unanswered) int64 { return u.Received })))
+	odd := len(sizes) / 10 // such as a connection from before the fault
+	least, most := sizes[odd], sizes[len(sizes)-1-odd]
 	switch {
 	case smallest >= leastLarge && smallest > answered:
 		f.Cause = "large-requests-dropped"
 		f.say("Each of them had %s or more, and the largest request with a response had %s", row.SizeText(int64(smallest)), row.SizeText(int64(answered)))
 	case least >= leastLarge && !traitMargin.reached(most-least, most) && areCutOff(all):
-		f.Cause = "large-responses-cut"
-		f.say("Each connection ended after nearly the same number of bytes, from %s to %s", row.SizeText(least), row.SizeText(most))
+		f.Cause, f.apart = "large-responses-cut", true
+		f.say("The connections ended after nearly the same number of bytes, from %s to %s", row.SizeText(least), row.SizeText(most))
 	case !slices.ContainsFunc(all, wasIgnored):
 		f.sayAge(all)
 	}
