@@ -17,12 +17,12 @@
 // called concurrently, but not always by the same goroutine. An event contains everything about
 // its exchange, and is valid until Add returns. For files, processors take turns: while one
 // assembles the next batch of exchanges, another one decodes the batch that it has assembled and calls the sinks.
-// It decodes several small exchanges in a row, which a single sink can also handle together; see [Event.More].
+// It decodes several small exchanges in a row, which a [BulkSink] also gets together.
 // The list writes whole messages on all processors. The results are the same as with one.
 //
 // # Panics
 //
-// A panic becomes an error that names the exchange, and the run continues. One in a sink ends that sink. One in the
+// A panic becomes an error that names the exchange, or those of AddAll, and the run continues. One in a sink ends that sink. One in the
 // filter or in decoding leaves out the exchange, and one in the assembler the packet. Sinks recover in
 // their own goroutines with package contain, and release their locks with defer.
 package traffic

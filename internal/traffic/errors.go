@@ -67,10 +67,10 @@ func each[T any](f *Feed, position func() string, do func(T) error) {
 
 // position returns the position of a call that is about no exchange.
 func (f *Feed) position() string {
-	if f.event.Number == 0 {
+	if f.latest == 0 {
 		return "after " + prose.Count(int(f.selected), "exchange")
 	}
-	return "after " + f.event.name()
+	return fmt.Sprint("after exchange ", f.latest)
 }
 
 // check handles the first error of a sink.

@@ -12,7 +12,7 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// Event is an exchange. It is valid until the sink that receives it returns, but see More.
+// Event is an exchange. It is valid until the sink that receives it returns.
 type Event struct {
 	row.Row
 	// Weight is the number of exchanges that the event represents: more than 1 if the source
@@ -22,9 +22,6 @@ type Event struct {
 	Exchange *capture.Exchange
 	// Unknown names the fields of the row that the file of a table has no column for. They are zero.
 	Unknown row.Names
-	// More reports that the next call of the sink adds a further event, unless the run has failed. This one stays
-	// valid during that call, and so on. Exchange.Conn.Requests can count these already.
-	More bool
 
 	decoded  *row.Reader // nil if the messages were not decoded
 	parts    []row.Part

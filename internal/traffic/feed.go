@@ -43,6 +43,7 @@ type Feed struct {
 	event     *Event     // apart, since a sink that points to it would keep all connections after the run
 	bodies    row.Bodies // of event
 	queue     queue
+	latest    int // the number of the last exchange that was decoded for the sinks
 	selected  int64
 	reread    bool // learnAhead was called
 	filterErr error
@@ -225,17 +226,18 @@ func (f *Feed) read(e *Event, x *capture.Exchange, weight int64, k *exchange.Ski
 	} else {
 		e.decoded.Resume(&e.Row, x, k)
 	}
+	if e.Undecoded != "" {
+		f.summary.countUndecoded(&e.Row)
+	}
 	return true
 }
 
 // complete adds the names that an event lacks, and delivers it.
 func (f *Feed) complete(e *Event) {
 	defer f.recoverExchange(e)
+	f.latest = e.Number
 	if r := e.decoded; r != nil && r.LacksNames() && f.learnAhead() {
 		r.Rename(&e.Row)
-	}
-	if e.Undecoded != "" {
-		f.summary.countUndecoded(&e.Row)
 	}
 	f.deliver(e)
 }

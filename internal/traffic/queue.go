@@ -1,8 +1,11 @@
 package traffic
 
 import (
+	"fmt"
+
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/contain"
 )
 
 // The limits of a queue. Its events keep the memory of their largest exchanges.
@@ -17,14 +20,18 @@ const (
 type queue struct {
 	events  []*Event // each has an Exchange and a reader of its own; empty if exchanges must not wait
 	waiting int
+	bulk    BulkSink // the only sink; may be nil
 }
 
 func (f *Feed) makeQueue() {
 	if f.needs&Bodies == 0 || f.options.Filter != nil || f.options.Conn != 0 {
-		return // the last event of the queue could be left out; see Event.More
+		return // the events would have to be selected
 	}
 	for range queuedEvents {
 		f.queue.events = append(f.queue.events, &Event{Exchange: &capture.Exchange{}, decoded: f.rows.Twin()})
+	}
+	if len(f.sinks) == 1 {
+		f.queue.bulk, _ = f.sinks[0].Sink.(BulkSink)
 	}
 }
 
@@ -46,25 +53,38 @@ func (f *Feed) enqueue(weight int64, k *exchange.Skimmer) {
 	if !f.read(e, e.Exchange, weight, k) {
 		return
 	}
-	q.waiting++
-	switch {
-	case len(e.Partition) > queuedPartitions:
+	isLarge := len(e.Partition) > queuedPartitions
+	if isLarge || e.decoded.LacksNames() { // the events before it must not get the names from learnAhead
 		f.release()
+		f.complete(e)
+	} else {
+		q.waiting++
+	}
+	if isLarge {
 		q.close() // such exchanges gain nothing
-	case q.waiting == len(q.events), e.decoded.LacksNames(): // see learnAhead
+	} else if q.waiting == len(q.events) {
 		f.release()
 	}
 }
 
 // release delivers the events that wait.
 func (f *Feed) release() {
-	q := &f.queue
-	for i, e := range q.events[:q.waiting] {
-		e.More = i+1 < q.waiting && len(f.sinks) == 1 // other sinks can ask for the results so far
-		f.event.Number = e.Number
-		f.complete(e)
+	all := f.queue.events[:f.queue.waiting]
+	f.queue.waiting = 0
+	if f.queue.bulk == nil || len(all) < 2 {
+		for _, e := range all {
+			f.complete(e)
+		}
+		return
 	}
-	q.waiting = 0
+	if f.Done() || f.sinks[0].failed {
+		return
+	}
+	first, last := all[0].Number, all[len(all)-1].Number
+	f.selected, f.latest = f.selected+int64(len(all)), last
+	if err := contain.Call(func() error { return f.queue.bulk.AddAll(all) }); err != nil {
+		f.check(&f.sinks[0], at(fmt.Sprintf("exchanges %d to %d", first, last), err))
+	}
 }
 
 // close frees the events, to which sinks can still point.

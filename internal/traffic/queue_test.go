@@ -11,24 +11,34 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// readLate returns what a sink sees that reads each event as late as Event.More allows, and the most that it has kept.
-func readLate(t *testing.T, r *synth.Recorder, o traffic.Options, others ...traffic.Sink) (lines []string, most int) {
-	var kept []*traffic.Event
-	sink := traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) {
-		kept = append(kept, e)
-		most = max(most, len(kept))
-		if e.More {
-			return
-		}
-		for _, e := range kept {
+// bulk is a traffic.BulkSink that passes events to a function.
+type bulk struct {
+	traffic.Func
+	do func([]*traffic.Event)
+}
+
+func newBulk(do func([]*traffic.Event)) bulk {
+	return bulk{traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) { do([]*traffic.Event{e}) }}, do}
+}
+
+func (b bulk) AddAll(all []*traffic.Event) error {
+	b.do(all)
+	return nil
+}
+
+// readBulk returns what such a sink sees, and the most events that it has got at once.
+func readBulk(t *testing.T, r *synth.Recorder, o traffic.Options, others ...traffic.Sink) (lines []string, most int) {
+	sink := newBulk(func(all []*traffic.Event) {
+		most = max(most, len(all))
+		for _, e := range all {
 			lines = append(lines, fmt.Sprintln(e.Number, e.Exchange.Number, e.Topic, e.Partition, e.AllParts(), string(e.AppendSummary(nil)),
 				e.Body(false).Get("GenerationId").Int()))
 		}
-		kept = nil
-	}}
+	})
 	o.Codec = codec
-	if _, err := traffic.Run(t.Context(), packet.Stream{Source: synth.Source(r.Packets)}, o, append(others, sink)...); err != nil || kept != nil {
-		t.Fatalf("error %v, and %d events wait for more", err, len(kept))
+	s, err := traffic.Run(t.Context(), packet.Stream{Source: synth.Source(r.Packets)}, o, append(others, sink)...)
+	if err != nil || s.Selected != int64(len(lines)) {
+		t.Fatalf("error %v; %d events were selected, and %d added", err, s.Selected, len(lines))
 	}
 	return lines, most
 }
@@ -58,14 +68,14 @@ func TestQueuedEventsAreThoseOfOneProcessor(t *testing.T) {
 	beat(a, 5)
 	for _, o := range []traffic.Options{{}, {Conn: 1}} {
 		o.Processors = 1
-		want, _ := readLate(t, r, o)
+		want, _ := readBulk(t, r, o)
 		o.Processors = 2
-		got, most := readLate(t, r, o)
+		got, most := readBulk(t, r, o)
 		if !slices.Equal(got, want) || len(got) != 46 {
 			t.Errorf("%d events:\n%.200s\nwant\n%.200s", len(got), got, want)
 		}
 		if isSelected := o.Conn != 0; most > 1 == isSelected {
-			t.Errorf("connection %d: %d events were valid at once", o.Conn, most)
+			t.Errorf("connection %d: %d events came at once", o.Conn, most)
 		}
 	}
 }
@@ -73,18 +83,33 @@ func TestQueuedEventsAreThoseOfOneProcessor(t *testing.T) {
 func TestManyPartitionsEndTheQueue(t *testing.T) {
 	r := &synth.Recorder{}
 	a := r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
-	beat(a, 2)
+	beat(a, 3)
 	a.Call("OffsetFetch", 7, `{"groupId":"g","topics":[{"name":"t","partitionIndexes":[`+strings.Repeat("1,", 2000)+`1]}]}`, `{}`)
 	beat(a, 10)
-	if lines, most := readLate(t, r, traffic.Options{Processors: 2}); len(lines) != 13 || most != 2 {
-		t.Errorf("%d events, of which %d were valid at once", len(lines), most)
+	if lines, most := readBulk(t, r, traffic.Options{Processors: 2}); len(lines) != 14 || most != 2 {
+		t.Errorf("%d events, of which %d came at once", len(lines), most)
 	}
 }
 
-func TestNoSinkLagsBehindAnother(t *testing.T) {
+func TestSinksGetEachEventInTurn(t *testing.T) {
 	r := &synth.Recorder{}
 	beat(r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092"), 10)
-	if lines, most := readLate(t, r, traffic.Options{Processors: 2}, &probe{}); len(lines) != 10 || most != 1 {
-		t.Errorf("%d events, of which %d were valid at once", len(lines), most)
+	if lines, most := readBulk(t, r, traffic.Options{Processors: 2}, &probe{}); len(lines) != 10 || most != 1 {
+		t.Errorf("%d events, of which %d came at once", len(lines), most)
+	}
+}
+
+func TestPanicEndsBulkSink(t *testing.T) {
+	r := &synth.Recorder{}
+	beat(r.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092"), 30)
+	calls := 0
+	sink := newBulk(func(all []*traffic.Event) {
+		if calls++; len(all) > 1 {
+			panic("defect")
+		}
+	})
+	_, err := traffic.Run(t.Context(), packet.Stream{Source: synth.Source(r.Packets)}, traffic.Options{Codec: codec, Processors: 2}, sink)
+	if err == nil || !strings.HasPrefix(err.Error(), "exchanges 2 to 13: internal error: defect") || calls != 2 {
+		t.Errorf("%d calls, error %v", calls, err)
 	}
 }

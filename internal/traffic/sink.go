@@ -48,6 +48,13 @@ type Adapter interface {
 	Adapt(provided Need)
 }
 
+// BulkSink is a Sink that is faster with several events at once. It gets them only if it is the only sink, because
+// others can ask it for its results so far. A type that embeds one and replaces Add must replace AddAll too.
+type BulkSink interface {
+	// AddAll is like Add for each event. Conn.Requests can count the later ones already.
+	AddAll([]*Event) error
+}
+
 // ConnSink is a Sink that needs Connections. The filter does not apply to them.
 type ConnSink interface {
 	// Ended adds a connection that has ended, also one without exchanges.

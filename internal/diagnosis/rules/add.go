@@ -1,30 +1,33 @@
 package rules
 
 import (
-	"fmt"
-
-	"github.com/kscope/kscope/internal/contain"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Add implements traffic.Sink. The model and the account of records get an exchange at once. The account of time and the
-// counters get several in a row if they can, because the code of all does not fit into the cache for instructions.
-func (r *Report) Add(x *traffic.Event) error {
+// Add implements traffic.Sink.
+func (r *Report) Add(x *traffic.Event) error { return r.AddAll([]*traffic.Event{x}) }
+
+// AddAll implements traffic.BulkSink. The account of time and the counters get several exchanges in a row, after the model and the
+// account of records, because the code of all does not fit into the cache for instructions.
+func (r *Report) AddAll(all []*traffic.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.result = nil
-	part := r.route(x)
-	if r.history != nil {
-		r.record(part, x)
-		return nil
+	for _, x := range all {
+		part := r.route(x)
+		if r.history != nil {
+			r.record(part, x)
+			continue
+		}
+		e := part.begin(x)
+		r.behind = append(r.behind, e)
+		if !e.isOrdinary || timing.NeedsModel(x) {
+			r.catchUp()
+		}
 	}
-	e := part.begin(x)
-	r.behind = append(r.behind, e)
-	if x.More && e.isOrdinary && !timing.NeedsModel(x) {
-		return nil
-	}
-	return r.catchUp()
+	r.catchUp()
+	return nil
 }
 
 // begin adds an exchange to the model and the account of records.
@@ -42,20 +45,12 @@ func (e *event) finish() {
 	}
 }
 
-// catchUp finishes all exchanges that have begun. The error is for a panic.
-func (r *Report) catchUp() error {
-	all, done := r.behind, 0
-	r.behind = all[:0]
-	err := contain.Call(func() error {
-		for ; done < len(all); done++ {
-			all[done].finish()
-		}
-		return nil
-	})
-	if err != nil && done+1 < len(all) {
-		return fmt.Errorf("exchange %d: %w", all[done].Number, err) // traffic.Run would name the last one
+// catchUp finishes all exchanges that have begun.
+func (r *Report) catchUp() {
+	for i := range r.behind {
+		r.behind[i].finish()
 	}
-	return err
+	r.behind = r.behind[:0]
 }
 
 // selection has the functions of the watchers for an API, with or without messages.

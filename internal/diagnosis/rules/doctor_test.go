@@ -88,3 +88,11 @@ func (d *doctor) backlog(_ string, _ int32, offset int64) *traffic.Backlog {
 	b.Offset, b.Written, b.Retention = offset, state.At(0), time.Duration(d.Backlog.Retention)*time.Second
 	return &b
 }
+
+// AddAll hides that of the report, which would pass by Add.
+func (d *doctor) AddAll(all []*traffic.Event) (err error) {
+	for _, e := range all {
+		err = errors.Join(err, d.Add(e))
+	}
+	return err
+}

@@ -47,7 +47,7 @@ type Report struct {
 	tallies    map[*rule]*tally
 	watchers   []watcher
 	selections [256][2]selection // by the key of the API, and whether the exchange is ordinary
-	behind     []event           // see Add; empty in the other parts
+	behind     []event           // see AddAll; empty in the other parts
 	summary    traffic.Summary
 	forgot     time.Time
 	round      time.Time // when the last one of an Asked cluster began
@@ -143,6 +143,7 @@ func (r *Report) Control(c *pcap.Control) {
 }
 
 var (
+	_ traffic.BulkSink    = (*Report)(nil)
 	_ traffic.ControlSink = (*Report)(nil)
 	_ traffic.ConnSink    = (*Report)(nil)
 	_ traffic.PathSink    = (*Report)(nil)
