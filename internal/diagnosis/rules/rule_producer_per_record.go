@@ -66,8 +66,11 @@ func renewsProducerIDs(c *model.Client) bool {
 // renewsConnections reports whether a client keeps opening connections for a batch or two.
 func renewsConnections(c *model.Client) bool {
 	n := c.Connections.Count - c.Dropped // it has to replace those
-	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*min(n, c.Outlets) {
+	if c.Batches*connsPerBatch < n || c.Batches > batchesPerConn*n {
 		return false // the connections are for something else, or are reused
+	}
+	if c.Outlets < producerConns && c.Batches > batchesPerConn*c.Outlets {
+		return false // a few starts of a program that also has connections to coordinators
 	}
 	if c.Work.Count > 0 && c.Connections.Last.Sub(c.Work.Last) >= silentTime {
 		return false // it has stopped writing; with acks=0, no response shows that
