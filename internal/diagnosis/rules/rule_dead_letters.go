@@ -20,7 +20,7 @@ const (
 )
 
 // buryingName matches the usual names of dead-letter topics.
-var buryingName = lazy.Compile(`(?i)(^|[._-])(dl[tq]|dead[._-]?letters?)($|[._-])`)
+var buryingName = lazy.Compile(`(?i)(dl[tq]|dead[._-]?letters?)($|[._-])`)
 
 var deadLetters = &rule{
 	name:     "dead-letters",
@@ -31,7 +31,7 @@ var deadLetters = &rule{
 	needs:    traffic.Messages,
 	doc: doc("A client writes records with the headers that Spring, Connect or Streams add after an exception, or is the producer of "+
 		"dead letters in a task of Connect. It is a notice for a retry topic. If only the name of a topic suggests dead letters, "+
-		"it is a notice below %v records and %v of those that the client receives.", leastLetters, lettersShare),
+		"it is a notice below %v records or %v of those that the client receives.", leastLetters, lettersShare),
 	find: findDeadLetters,
 }
 
@@ -62,14 +62,17 @@ func findDeadLetters(q *inquiry) {
 
 // lettersByName adds the consumers that write to a topic with the name of one for dead letters, but without the headers of a framework.
 func (q *inquiry) lettersByName() {
+	inputsOf := map[*model.Client][]*audit.Reading{}
+	for _, r := range where(slices.Concat(readings.of(q)...), func(r *audit.Reading) bool { return r.Delivered > 0 }) {
+		inputsOf[r.Client] = append(inputsOf[r.Client], r)
+	}
 	for _, flow := range flows.of(q) {
-		name, c := flow.Topic.Name, flow.Client
-		if !buryingName().MatchString(name) || q.topicNamed(name).Letters != nil {
-			continue
+		name, c, inputs := flow.Topic.Name, flow.Client, inputsOf[flow.Client]
+		if len(inputs) == 0 || !buryingName().MatchString(name) || q.topicNamed(name).Letters != nil {
+			continue // it is no consumer, or headers show more
 		}
-		inputs := where(slices.Concat(readings.of(q)...), func(r *audit.Reading) bool { return r.Client == c && r.Delivered > 0 })
-		if len(inputs) == 0 || slices.ContainsFunc(inputs, func(r *audit.Reading) bool { return buryingName().MatchString(r.Log.Topic.Name) }) {
-			continue // it can only copy them
+		if slices.ContainsFunc(inputs, func(r *audit.Reading) bool { return buryingName().MatchString(r.Log.Topic.Name) }) {
+			continue // it can be a mirror
 		}
 		received := total(inputs, func(r *audit.Reading) int64 { return r.Delivered })
 		f := q.add(&flow.Evidence, c, "%s sent %s to the dead-letter topic %s", clientName(c), count(flow.Records, "record"), quoted(name))
