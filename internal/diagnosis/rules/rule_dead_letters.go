@@ -77,7 +77,7 @@ func (q *inquiry) lettersByName() {
 		received := total(inputs, func(r *audit.Reading) int64 { return r.Delivered })
 		f := q.add(&flow.Evidence, c, "%s sent %s to the dead-letter topic %s", clientName(c), count(flow.Records, "record"), quoted(name))
 		f.Subject.Topic = name
-		f.say("It has received %s in all. Only the name of the topic shows that it could not process these", count(received, "record"))
+		f.say("It has received %s in all. Only the name of the topic suggests that it could not process these", count(received, "record"))
 		f.see("records", fmt.Sprintf("topic == %q", name), "--trail")
 		if flow.Records < leastLetters || !lettersShare.reached(flow.Records, received) {
 			f.Severity = notice

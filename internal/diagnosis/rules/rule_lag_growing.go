@@ -83,7 +83,7 @@ func findLagGrowing(q *inquiry) {
 	}
 }
 
-// saySkew adds that the only partition with a growing lag has got most records of its topic in that time, unlike before.
+// saySkew adds that the only partition with a growing lag has got most records of its topic in that time.
 func (q *inquiry) saySkew(f *entry, all []*model.Cursor) {
 	p := all[0].Partition
 	logs := topicLogs.of(q)[p.Topic]
@@ -94,7 +94,8 @@ func (q *inquiry) saySkew(f *entry, all []*model.Cursor) {
 	sum := total(logs, func(l *audit.Log) int64 { return since(l.Partition) })
 	if len(logs) > 1 && sum >= unevenRecords && unevenShare.reached(since(p), sum) {
 		f.Cause = unevenPartitions.cause
-		f.say("In that time, %s got %s of the records of its topic", p.Place, prose.Percent(since(p), sum))
+		f.say("In that time, %s got %s of the records in the %s of its topic that the traffic has",
+			p.Place, prose.Percent(since(p), sum), count(len(logs), "partition"))
 	}
 }
 

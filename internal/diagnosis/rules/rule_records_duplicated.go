@@ -59,6 +59,6 @@ func (f *entry) explainCopy(l *audit.Log) {
 		f.say("Both copies have the same producer id, epoch and sequence numbers, so the broker should have dropped the second one")
 	case hasWriters && second.FollowsAtOnce(original):
 		f.Cause = sentAgain
-		f.say("Both copies were acknowledged at once, without an error or a new connection between them, so they are no retries of the library")
+		f.say("Both copies were acknowledged within a second, without a new connection between them, so they seem to be no retries of the library")
 	}
 }
