@@ -25,7 +25,7 @@ type queue struct {
 
 func (f *Feed) makeQueue() {
 	if f.needs&Bodies == 0 || f.options.Filter != nil || f.options.Conn != 0 {
-		return // the events would have to be selected
+		return // heads alone gain nothing, and AddAll would get events that are not selected
 	}
 	for range queuedEvents {
 		f.queue.events = append(f.queue.events, &Event{Exchange: &capture.Exchange{}, decoded: f.rows.Twin()})
