@@ -129,9 +129,10 @@ func (s *site) rollingRestart(t *testing.T) {
 }
 
 // isAllowedDamage reports whether the defaults of some libraries allow a damage when a leader changes:
-// they write with acks=1, are not idempotent, or give up after a few retries.
+// they write with acks=1, are not idempotent, or give up after a few retries. KafkaJS renews the timestamps of retries.
 func isAllowedDamage(f finding.Finding) bool {
-	return f.Cause == "acks-leader-only" || slices.Contains([]string{"records-not-stored", "records-duplicated", "records-reordered"}, f.Rule)
+	allowed := []string{"records-not-stored", "records-duplicated", "records-rewritten", "records-reordered"}
+	return f.Cause == "acks-leader-only" || slices.Contains(allowed, f.Rule)
 }
 
 func (s *site) stalledFollower(t *testing.T) {
