@@ -63,7 +63,8 @@ type exchange struct {
 	client     *model.Client
 	conn       *conn
 	serial     int64
-	incomplete bool // see findHoles
+	incomplete bool             // see findHoles
+	only       *model.Partition // see AddWrite; nil for other exchanges
 }
 
 // start returns the place of the request.
@@ -91,14 +92,28 @@ type conn struct {
 	lastFetch time.Time // when it sent the last Fetch that succeeded
 }
 
+// CanWait reports whether the next exchange of the model is an acknowledged write to one partition, for which the
+// Book needs nothing else from it.
+func (b *Book) CanWait(e *traffic.Event) bool {
+	isWrite := e.Exchange != nil && e.API == "Produce" && e.Batches > 0
+	if !isWrite || len(e.Error) > 0 || len(e.Partition) != 1 {
+		return false
+	}
+	isWhole := len(e.Message(true).Partitions) == 1 && e.Missing == 0 && e.Exchange.Conn.Holes+e.Exchange.Conn.Skipped == 0
+	return isWhole && len(b.journal.inputs) == 0 && b.cluster.KeepsPartitions()
+}
+
 // Add adds the exchange that was last added to the model, with the client that this has returned.
-func (b *Book) Add(e *traffic.Event, client *model.Client) {
+func (b *Book) Add(e *traffic.Event, client *model.Client) { b.AddWrite(e, client, nil) }
+
+// AddWrite is Add for an exchange that CanWait, with its partition. The model can have later ones of that kind already.
+func (b *Book) AddWrite(e *traffic.Event, client *model.Client, p *model.Partition) {
 	if e.Exchange == nil || b.cluster.Asked {
 		return // only the messages of clients show records
 	}
 	x := &b.current
 	x.Event, x.end, x.client = e, model.Seen{At: e.End(), Exchange: e.Number}, client
-	x.serial++
+	x.serial, x.only = x.serial+1, p
 	x.conn, _ = b.conns.Near(e.Conn, e.Conn, 0)
 	x.conn.client, x.conn.broker = client, e.Exchange.Conn.Broker
 	b.Partial = b.Partial || e.Weight != 1
@@ -170,6 +185,9 @@ func (b *Book) Readings() []*Reading { return b.readings.Values() }
 
 // log returns the log of a partition in a message of the current exchange.
 func (b *Book) log(m *subject.Message, in *subject.Partition) *Log {
+	if p := b.current.only; p != nil {
+		return b.logOf(p)
+	}
 	return b.logOf(b.cluster.PartitionIn(m, in))
 }
 

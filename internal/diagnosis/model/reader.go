@@ -62,6 +62,17 @@ func (c *Cluster) PartitionIn(m *subject.Message, p *subject.Partition) *Partiti
 	return c.partitionIn(&c.current, m, p)
 }
 
+// SharedPartition returns the last partition that the same exchange has named, if both of its messages have. Otherwise it is nil.
+func (c *Cluster) SharedPartition() *Partition {
+	if c.current.mentions[1] == nil {
+		return nil
+	}
+	return c.current.partition
+}
+
+// KeepsPartitions reports whether the next exchange will neither rename nor replace a partition.
+func (c *Cluster) KeepsPartitions() bool { return len(c.twins.found) == 0 }
+
 // GroupOf returns the group for which the client of the last exchange reads a partition, or nil if that is unknown.
 func (c *Cluster) GroupOf(p *Partition) *Group {
 	if u := c.groupCursor(c.current.client, p); u != nil {

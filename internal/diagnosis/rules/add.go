@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -8,8 +10,8 @@ import (
 // Add implements traffic.Sink.
 func (r *Report) Add(x *traffic.Event) error { return r.AddAll([]*traffic.Event{x}) }
 
-// AddAll implements traffic.BulkSink. The account of time and the counters get several exchanges in a row, after the model and the
-// account of records, because the code of all does not fit into the cache for instructions.
+// AddAll implements traffic.BulkSink. The model, the account of records, and that of time with the counters each get several
+// exchanges in a row, because the code of all does not fit into the cache for instructions.
 func (r *Report) AddAll(all []*traffic.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -20,7 +22,7 @@ func (r *Report) AddAll(all []*traffic.Event) error {
 			r.record(part, x)
 			continue
 		}
-		e := part.begin(x)
+		e := r.begin(part, x)
 		r.behind = append(r.behind, e)
 		if !e.isOrdinary || timing.NeedsModel(x) {
 			r.catchUp()
@@ -30,11 +32,35 @@ func (r *Report) AddAll(all []*traffic.Event) error {
 	return nil
 }
 
-// begin adds an exchange to the model and the account of records.
-func (r *Report) begin(x *traffic.Event) event {
-	client := r.cluster.Add(x)
-	r.book.Add(x, client)
-	return event{Event: x, part: r, client: client, isOfNode: client.IsNode, isOrdinary: isOrdinary(x)}
+// begin adds an exchange to the model of a part, and to its account of records unless that can wait.
+func (r *Report) begin(part *Report, x *traffic.Event) event {
+	canWait := part.book.CanWait(x)
+	if !canWait {
+		r.bookWrites()
+	}
+	client := part.cluster.Add(x)
+	if p := part.cluster.SharedPartition(); canWait && p != nil {
+		r.writes = append(r.writes, write{part.book, x, client, p})
+	} else {
+		r.bookWrites()
+		part.book.Add(x, client)
+	}
+	return event{Event: x, part: part, client: client, isOfNode: client.IsNode, isOrdinary: isOrdinary(x)}
+}
+
+// write is an exchange that only the model has.
+type write struct {
+	book      *audit.Book
+	event     *traffic.Event
+	client    *model.Client
+	partition *model.Partition
+}
+
+func (r *Report) bookWrites() {
+	for _, w := range r.writes {
+		w.book.AddWrite(w.event, w.client, w.partition)
+	}
+	r.writes = r.writes[:0]
 }
 
 // finish adds an exchange to the account of time and the counters.
@@ -47,6 +73,7 @@ func (e *event) finish() {
 
 // catchUp finishes all exchanges that have begun.
 func (r *Report) catchUp() {
+	r.bookWrites()
 	for i := range r.behind {
 		r.behind[i].finish()
 	}

@@ -1,9 +1,12 @@
 package rules_test
 
 import (
+	"errors"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/testkit/synth"
@@ -29,6 +32,27 @@ func TestCountersDoNotSeeAhead(t *testing.T) {
 		_, err := traffic.Run(t.Context(), packet.Stream{Source: synth.Source(r.Packets)}, traffic.Options{Codec: codec, Processors: processors}, report)
 		if err != nil || !slices.Equal(ofNodes, []int{6, 7}) {
 			t.Errorf("%d processors: the exchanges of nodes are %v, error %v", processors, ofNodes, err)
+		}
+	}
+}
+
+// TestProcessorsAgree compares the findings with one exchange at a time and with several in a row.
+func TestProcessorsAgree(t *testing.T) {
+	for _, name := range []string{"records-lost", "records-duplicated", "records-rewritten", "records-not-stored", "records-deleted"} {
+		for _, c := range casesIn(t, "testdata/scenes/"+name+".txt") {
+			capture, err := c.Play(codec, false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r, from := newReport(), packet.Stream{Name: "trace.pcap", Source: synth.Source(capture.Packets)}
+			if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec, Processors: 2}, r); err != nil {
+				t.Fatal(err)
+			}
+			var got, want strings.Builder
+			err = errors.Join(finding.WriteJSON(&got, r.Findings()), finding.WriteJSON(&want, findingsIn(t, capture.Packets)))
+			if err != nil || got.String() != want.String() {
+				t.Errorf("%s: error %v, findings\n%s\nwant\n%s", name, err, &got, &want)
+			}
 		}
 	}
 }

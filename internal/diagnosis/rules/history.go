@@ -30,7 +30,8 @@ func (r *Report) record(part *Report, x *traffic.Event) {
 	}
 	before := part.times.Totals
 	r.history.Advance(x.End())
-	e := part.begin(x)
+	e := r.begin(part, x)
+	r.bookWrites()
 	e.finish()
 	r.history.Spend(e.client, x.End(), &before, &part.times.Totals)
 }
