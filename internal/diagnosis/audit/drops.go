@@ -31,7 +31,7 @@ const (
 	LeastDropped = 5
 	// OutputDue is the time, beyond twice the longest one so far, after which an output is missing.
 	OutputDue = 5 * time.Second
-	// passedPerGap is the least number of records with an output for each gap. A filter that leaves out most has long gaps too.
+	// passedPerGap is the least number of records with an output for each long gap. A filter that leaves out most has some too.
 	passedPerGap = 15
 	// leastUnfiltered is the number of gaps that the first records would have had with the later share.
 	leastUnfiltered = 15
@@ -69,6 +69,7 @@ func (g *gap) pattern() Drop {
 func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 	var missing, solid []*traced
 	var sizes [drops]int
+	var long int64 // gaps with a pattern
 	gaps := slices.DeleteFunc(b.gapsOf(t), func(g *gap) bool {
 		isOpen := !b.isCertain(t, g)
 		if isOpen {
@@ -80,9 +81,10 @@ func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 		missing = append(missing, g.records...)
 		if p := g.pattern(); p != 0 {
 			solid, sizes[p] = append(solid, g.records...), sizes[p]+len(g.records)
+			long++
 		}
 	}
-	isSolid := len(solid) >= LeastDropped && 5*len(solid) >= 4*len(missing) && t.Passed >= passedPerGap*int64(len(gaps))
+	isSolid := len(solid) >= LeastDropped && 5*len(solid) >= 4*len(missing) && t.Passed >= passedPerGap*long
 	switch {
 	case missing == nil, t.disguised(strays, missing[0].At)*noise > len(missing):
 		return
@@ -92,6 +94,7 @@ func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 	case isSolid && recur(gaps) && t.differ(missing):
 		t.Drop = ByContent
 	case isSolid:
+		missing = t.since(solid[0].At.Add(-Prompt), missing)
 		t.Drop = Drop(slices.Index(sizes[:], slices.Max(sizes[:])))
 	case t.beganToFilter(len(missing)):
 		t.Drop = Lately
@@ -103,6 +106,13 @@ func (b *Book) findDrops(t *tally, strays map[*model.Client][]*output) {
 	for _, in := range missing {
 		t.Dropped.add(in.reading().Log, &in.passage)
 	}
+}
+
+// since returns the records without an output from a time on. The earlier ones count as filtered.
+func (t *tally) since(from time.Time, missing []*traced) []*traced {
+	later := slices.DeleteFunc(slices.Clone(missing), func(in *traced) bool { return in.At.Before(from) })
+	t.Filtered = int64(len(missing) - len(later))
+	return later
 }
 
 // disguised returns the number of strays from a time on that can be outputs in another form. Those in a topic that has had

@@ -57,13 +57,20 @@ func (j *journal) trace() lineage {
 			all.inputs = append(all.inputs, index.add(&j.inputs[i]))
 		}
 	}
+	frequent := frequentKeys{}
 	for _, t := range all.inputs {
 		t.unclear = !slices.ContainsFunc(t.marks[:], hosts[t.client.Host].isRare)
+		if key := (hostKey{t.client.Host, t.key}); t.key != 0 && !hosts[key.host].isRare(t.key) {
+			frequent[key] = append(frequent[key], t)
+		}
 	}
 	fitting := j.fitting(hosts)
 	for i := range j.outputs {
 		o := &j.outputs[i]
-		switch t := hosts[o.client.Host].source(o, fitting[o.outlet()] > 0); {
+		t := hosts[o.client.Host].source(o, fitting[o.outlet()] > 0)
+		isUntraced := (t == nil || t.key != o.key) && fitting[o.outlet()] > 0
+		switch hasInput := isUntraced && frequent.obscure(o); {
+		case t == nil && hasInput:
 		case t == nil:
 			all.strays[o.client] = append(all.strays[o.client], o)
 		case o.isAborted():
@@ -76,6 +83,25 @@ func (j *journal) trace() lineage {
 		}
 	}
 	return all
+}
+
+type hostKey struct {
+	host string
+	key  uint32
+}
+
+// frequentKeys has the inputs with each key that is too frequent to identify one, from the first that no output has passed.
+type frequentKeys map[hostKey][]*traced
+
+// obscure marks the inputs that an output can be made from, although it shares nothing else with them, and reports whether there are any.
+func (all frequentKeys) obscure(o *output) (found bool) {
+	key := hostKey{o.client.Host, o.key}
+	for ; len(all[key]) > 0 && !all[key][0].At.After(o.At); all[key] = all[key][1:] {
+		if t := all[key][0]; t.outputs == nil {
+			t.unclear, found = true, true
+		}
+	}
+	return found
 }
 
 // outlet is a producer in a topic.
