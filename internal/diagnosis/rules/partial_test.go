@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/rules"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/savefile"
+	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -185,6 +186,26 @@ func TestBrokenFrames(t *testing.T) {
 		(&synth.Recorder{Packets: synth.Snap(s.r.Packets, test.snap)}).Run(t, codec, r, last)
 		if got := outline(r.Findings()); result != test.result || got != test.findings {
 			t.Errorf("%q: %q and %q, want %q and %q", test.response, result, got, test.result, test.findings)
+		}
+	}
+}
+
+func TestShortPacketsHideHowABrokerStopped(t *testing.T) {
+	const script = `partition orders/1 leader=2 replicas=2
+app produce orders/0
+app produce orders/1
+app@2 close by=broker
+repeat 5 every 1s
+app@2 connect refused
+`
+	for _, test := range []struct {
+		work string
+		snap int
+		want finding.Severity
+	}{{"app produce orders/0", 128, finding.Notice}, {"app produce orders/0", 1 << 16, finding.Error}, {"", 128, finding.Error}} {
+		found := findingsIn(t, synth.Snap(state.Play(t, codec, script+test.work+"\nend"), test.snap))
+		if len(found) == 0 || found[0].Rule != "node-down" || found[0].Severity != test.want {
+			t.Errorf("%+v: the findings are %v", test, found)
 		}
 	}
 }

@@ -123,6 +123,10 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 		f.say("Controllers remove a stopped broker sooner. So it still runs, unless they have no quorum")
 	case o.endpoint != nil:
 		f.say("The node stopped responding, and %s to connect failed", count(o.refusals.Count, "attempt"))
+		if q.hidesShutdown(o) {
+			f.Severity = notice
+			f.say("Other brokers went on. The packets are too short to show whether it was shut down in order")
+		}
 	case !o.To.IsZero() && !q.wasMissed(o):
 		f.Severity = notice // nothing shows how it stopped
 	}

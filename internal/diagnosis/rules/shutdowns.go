@@ -51,6 +51,14 @@ func (q *inquiry) wasPlanned(o *outage) bool {
 	return deposed || o.absence != nil && o.absence.From.Sub(o.From) < removalTakes
 }
 
+// hidesShutdown reports whether the capture lacks the ends of all Metadata, and clients have done without the endpoint of an outage.
+func (q *inquiry) hidesShutdown(o *outage) bool {
+	goesOn := func(e *model.Endpoint) bool {
+		return e != o.endpoint && e.HasWorked && e.Responses.Last.Sub(o.From) > removalTakes
+	}
+	return o.node == nil && q.report.summary.Packets.Snap > 0 && slices.ContainsFunc(q.Endpoints(), goesOn)
+}
+
 // stayedListed reports whether Metadata named the node while it was down.
 func (o *outage) stayedListed() bool {
 	listed := o.node.Listed.At
