@@ -88,10 +88,8 @@ func (q *inquiry) lettersByName() {
 // isRetryTopic reports whether the letters in a topic get another attempt.
 func isRetryTopic(t *model.Topic) bool {
 	name := strings.ToLower(t.Name)
-	if strings.HasSuffix(name, "dlt") || strings.HasSuffix(name, "dlq") {
-		return false
-	}
-	return t.Letters.Delayed || strings.Contains(name, "retry")
+	last := name[max(strings.LastIndex(name, "retry"), 0):] // orders-retry-dlt is the end, and orders-dlq-retry is not
+	return !buryingName().MatchString(last) && (t.Letters.Delayed || strings.Contains(name, "retry"))
 }
 
 func addLetters(q *inquiry, t *model.Topic, format string) *entry {
