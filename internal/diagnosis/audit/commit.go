@@ -41,13 +41,14 @@ type Commits struct {
 	since      model.Value[int64] // the commit before the first one of by[0]
 	by         [2]*model.Client   // the last two consumers that have committed
 
-	sets    int                        // commits like Set
-	setBy   Reason                     // of Offset; 0 if the traffic does not show it
-	asked   model.Value[*model.Client] // for Offset
-	cut     bool                       // the log was truncated since the last commit
-	moved   bool                       // so has the consumer, by a jump
-	isShort bool                       // Offset was one short when it was committed
-	short   time.Time                  // since when Offset is one short; zero if it is not
+	sets      int                        // commits like Set
+	setBy     Reason                     // of Offset; 0 if the traffic does not show it
+	asked     model.Value[*model.Client] // for Offset
+	cut       bool                       // the log was truncated since the last commit
+	moved     bool                       // the consumer has jumped since then, to another offset than Offset
+	transacts bool                       // some were in transactions
+	isShort   bool                       // Offset was one short when it was committed
+	short     time.Time                  // since when Offset is one short; zero if it is not
 }
 
 // committer is who has committed an offset.
@@ -81,6 +82,7 @@ func (b *Book) commit(x *exchange) {
 		}
 		if x.API == "TxnOffsetCommit" {
 			b.transaction(body.Get("ProducerId").Int()).commits[r] = sent.Offset
+			r.Commits.transacts = true
 		} else {
 			r.commit(sent.Offset, who, x)
 			r.Commits.generation = body.Get("GenerationIdOrMemberEpoch").Int()

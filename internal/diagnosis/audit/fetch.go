@@ -407,3 +407,6 @@ func (l *Log) list(timestamp, offset int64, x *exchange) {
 		}
 	}
 }
+
+// IsPlaced reports whether a consumer has looked up an offset of the log, or has asked for its records.
+func (r *Reading) IsPlaced() bool { return r.Position.Known() || r.listed != [2]listing{} }

@@ -123,7 +123,7 @@ func measureReading(m *bounded.Meter, r *Reading) {
 		bounded.Struct(m, r.Troubles)
 		measureRanges(m, r.rereads, r.beyondCommit, r.transactional, r.counted, r.Reread.Offsets, r.Aborted.Offsets)
 		measureRanges(m, r.Shared.Offsets, r.Uncommitted.Offsets, r.Late.Offsets, r.discarded.Offsets, r.doubled)
-		measureRanges(m, r.Compacted.Offsets, r.Echoed.Offsets)
+		measureRanges(m, r.Compacted.Offsets, r.Echoed.Offsets, r.Retraced.Offsets)
 		bounded.Struct(m, r.undone)
 		measureRanges(m, slices.Collect(maps.Values(r.open))...)
 	}

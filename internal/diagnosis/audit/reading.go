@@ -210,7 +210,7 @@ func (r *Reading) move(s *stream, offset int64, x *exchange) {
 	reason := r.reasonFor(s, x.client, offset)
 	r.listed, r.unbroken = [2]listing{}, offset
 	r.outOfRange = r.outOfRange && x.At.Before(r.Position.At) // the last Fetch of a process can end after those of its successor
-	r.Commits.moved = true
+	r.Commits.moved = r.Commits.moved || offset != r.Commits.Offset.V
 	if !r.Position.Known() {
 		r.Began, r.IsNew = model.Value[int64]{V: offset, Seen: x.start()}, r.Commits.Offset.V < 0
 	}

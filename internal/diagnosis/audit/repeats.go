@@ -17,12 +17,18 @@ type Repeats struct {
 	Restarts    int
 	// Revoked reports that the same member got some of them again after a rebalance, before which it could have committed.
 	Revoked bool
+	// Retraced are those that a consumer got again before it had committed them. Retreats is the number of
+	// commits to which it has gone back by itself.
+	Retraced Damage
+	Retreats int
 	// Echoed are those with the key and value of a record that it has got from the topic EchoOf.
 	Echoed Damage
 	EchoOf *Topic
 
 	resumed     int64 // the end of the last range in Uncommitted
 	isRestarted bool  // and no record has been repeated since
+	retraced    int64 // the end of the last range in Retraced
+	retreated   int64 // the commit of the last one of Retreats
 	// doubled are those that were repeated since a consumer began beside another one, until it is clear that they share the partition.
 	doubled Ranges
 }
@@ -65,6 +71,7 @@ func (r *Reading) takesOver(s, next *stream) {
 	hasRejoined := r.hasLostMembership() || r.hasRebalanced()
 	isHandover := hasAsked && (r.Client != next.conn.client || hasRejoined)
 	if r.IsConnected() && !isHandover {
+		r.retreats(s, next.next)
 		return // it has gone back by itself, or two consumers take turns
 	}
 	isDue := r.Received.At.Sub(c.Offset.At) >= commitDue || hasAsked && r.hasLostMembership()
@@ -73,6 +80,27 @@ func (r *Reading) takesOver(s, next *stream) {
 		r.own().isRestarted = true
 		isSame := r.IsConnected() && r.Client == next.conn.client
 		r.Revoked = r.Revoked || isSame && !r.hasLostMembership()
+	}
+}
+
+// retreats notes that a consumer goes back from a stream to its commit. One that pauses also drops what it has fetched ahead,
+// but it stops fetching first, or has committed after it got these records.
+func (r *Reading) retreats(s *stream, offset int64) {
+	if r.Commits.transacts {
+		return // it must go back after an abort
+	}
+	now := r.Log.book.cluster.Now
+	_, first := r.Log.Around(offset)
+	if s != r.stream || !s.isOpen() || first == nil {
+		return
+	}
+	isFetching := now.Sub(r.Fetched()) < 2*commitDue && r.Position.V >= r.Log.visible.last
+	if !isFetching || first.known < r.Commits.Offset.At.UnixNano() || r.hasRebalanced() {
+		return
+	}
+	if r.Retreats == 0 || offset != r.retreated {
+		r.own().Retreats++
+		r.retreated = offset
 	}
 }
 
@@ -103,6 +131,10 @@ func (r *Reading) repeat(s *stream, got Ranges, x *exchange) {
 		for _, offsets := range got {
 			r.own().doubled.extend(offsets)
 		}
+	}
+	if again := got.Within(Range{max(r.done, r.retraced, s.again.To), beyond}); len(again) > 0 && s.rival == nil {
+		r.own().Retraced.add(again, x.client, x.end)
+		r.retraced = again.End()
 	}
 	if again := got.Within(s.again); len(again) > 0 {
 		if r.own().isRestarted {

@@ -29,7 +29,7 @@ var lagGrowing = &rule{
 	asked:    aboutClients,
 	follows: timeFaults(
 		taskFailed, tasksUnassigned, failingRequests, fetchAbandoned,
-		slowPoll, sessionExpired, duplicateInstanceID, rebalanceLoop, hotKey, openTransaction, recordsLoop, recordsInvisible,
+		slowPoll, sessionExpired, duplicateInstanceID, commitBack, rebalanceLoop, hotKey, openTransaction, recordsLoop, recordsInvisible,
 		streamsRestoring, restartDelayed, recordsReread, unevenPartitions, unevenMembers, throttled, nodeDown, slowFollower, stalled,
 	),
 	doc: doc("The lag at the commits of a group, in one partition or in all of a consumer, rises by %v records and for %v up to the "+

@@ -3,6 +3,7 @@ package rules
 import (
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -41,6 +42,7 @@ func findRebalanceLoop(q *inquiry) {
 			f.say("There were %s in %s, and a membership lasted %s on average",
 				count(v.Count, "join"), duration(v.Span()), duration(total(ended, stayOf)/n))
 		}
+		q.blameMissingOffsets(f, g)
 		looping := map[*model.Member]bool{}
 		for _, m := range all {
 			looping[m] = true
@@ -57,6 +59,18 @@ func findRebalanceLoop(q *inquiry) {
 		if readOtherTopics(m, others[0]) {
 			f.say("Consumer %s reads %s, but %s reads %s", memberName(m), topicsOf(m), memberName(others[0]), topicsOf(others[0]))
 		}
+	}
+}
+
+// blameMissingOffsets adds the partitions for which a member has asked at each start, but has found neither an offset nor a position.
+func (q *inquiry) blameMissingOffsets(f *entry, g *model.Group) {
+	unplaced := where(groupReadings.of(q)[g], func(r *audit.Reading) bool {
+		isMissing := r.Commits.Offset.V < 0 && r.Commits.Asks >= loopJoins
+		return isMissing && !r.IsPlaced() && q.seesLeader(readingPlace(r))
+	})
+	if unplaced != nil && !q.report.book.HasHoles(f.client, model.Period{From: f.First, To: q.Now}) {
+		f.Cause = "no-offset"
+		f.say("The group has no committed offset for %s, and no member has looked up where to begin", fewPlaces(each(unplaced, readingPlace)))
 	}
 }
 

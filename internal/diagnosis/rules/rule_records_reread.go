@@ -15,6 +15,8 @@ import (
 const (
 	manyReread   = 10
 	manyRestarts = 3
+	// retracedShare is more than the retries of a consumer that mostly succeeds.
+	retracedShare percent = 30
 )
 
 var recordsReread = &rule{
@@ -29,9 +31,10 @@ var recordsReread = &rule{
 		"commit crosses a rebalance. Or two of its consumers read a partition side by side for %v. Or a consumer ends or loses a "+
 		"partition without a commit, so that the next one gets its records again; that is a notice below %v times, "+
 		"unless it has crashed, or ended twice, before any commit, or was keeping up until a rebalance. "+
+		"Or it keeps going back to its commit by itself; that is a notice below as many commits, or %v of its records. "+
 		"Or a group reads a topic and its copy; that is a notice "+
 		"unless the name of the copy contains the other one.",
-		manyReread, audit.SharedFor, manyRestarts),
+		manyReread, audit.SharedFor, manyRestarts, retracedShare),
 	find: findRecordsReread,
 }
 
@@ -41,6 +44,7 @@ func findRecordsReread(q *inquiry) {
 			wentBack(q, same)
 		}
 		endedUncommitted(q, same)
+		retraced(q, same)
 	}
 	echoed := damagedReadings(slices.Concat(readings.of(q)...), func(r *audit.Reading) audit.Damage { return r.Echoed })
 	for _, all := range groupBy(echoed, echoOf) {
@@ -140,6 +144,24 @@ func readSideBySide(q *inquiry, same []*audit.Reading) bool {
 	f.say("%s at %s fetches the same offsets as %s, and both have committed for the group",
 		capital(clientName(r.Rival)), r.Rival.Host, clientName(all[0].Client))
 	return true
+}
+
+// retraced adds the records that a consumer has got again, because it keeps going back to its commit.
+func retraced(q *inquiry, same []*audit.Reading) {
+	retreating := where(same, func(r *audit.Reading) bool { return r.Retreats > 0 })
+	all := damagedReadings(retreating, func(r *audit.Reading) audit.Damage { return r.Retraced })
+	n, retreats := total(all, damaged.records), slices.Max(each(same, func(r *audit.Reading) int { return r.Retreats }))
+	if n < manyReread {
+		return
+	}
+	f := q.damage(all, "%s went back to its last commit and read %s of %s again (duplicates)",
+		readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
+	f.say("It did so after %s, without a rebalance or a pause. Those that it had processed are processed twice", count(retreats, "commit"))
+	delivered := total(all, func(d damaged) int64 { return d.reading.Delivered })
+	if retreats < manyRestarts || !retracedShare.reached(n, delivered) {
+		f.Severity = notice
+		f.say("A handler of errors does that in order to try a record again")
+	}
 }
 
 // forgetsCommit reports whether a member has left processed records uncommitted in a rebalance. If its commits usually have all that it

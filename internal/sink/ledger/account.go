@@ -96,6 +96,9 @@ func (a *account) addReading(r *audit.Reading) {
 	add(ruleDeleted, "deleted: compaction removed it before %s had received it", r.Compacted)
 	add("records-reread", "read again: %s received it after it had committed it", r.Reread)
 	add("records-reread", "read again: %s received it after a consumer had ended without a commit", r.Uncommitted)
+	if r.Retreats > 0 {
+		add("records-reread", "read again: %s received it after it had gone back to its commit", r.Retraced)
+	}
 	if r.Shared.Span() >= audit.SharedFor {
 		add("records-reread", "read twice: two consumers of %s received it", r.Shared)
 	}
