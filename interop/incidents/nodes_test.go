@@ -129,10 +129,12 @@ func (s *site) rollingRestart(t *testing.T) {
 }
 
 // isAllowedDamage reports whether the defaults of some libraries allow a damage when a leader changes:
-// they write with acks=1, are not idempotent, or give up after a few retries. KafkaJS renews the timestamps of retries.
+// they write with acks=1, are not idempotent, give up after a few retries, or read again what they could not commit.
+// Which damage occurs is chance, so the subtest exam checks the counts.
 func isAllowedDamage(f finding.Finding) bool {
-	allowed := []string{"records-not-stored", "records-duplicated", "records-rewritten", "records-reordered"}
-	return f.Cause == "acks-leader-only" || slices.Contains(allowed, f.Rule)
+	isEffect := f.Kind == finding.Damage && f.EffectOf != ""
+	isOfRetries := slices.Contains([]string{"records-not-stored", "records-duplicated", "records-rewritten", "records-reordered"}, f.Rule)
+	return isEffect || isOfRetries || f.Cause == "acks-leader-only"
 }
 
 func (s *site) stalledFollower(t *testing.T) {
