@@ -98,30 +98,36 @@ func (c *Cluster) metadata(x *exchange) {
 		if list := t.Get("Partitions"); list.Len() > 0 {
 			name := x.topicName(t)
 			c.reveal(t.Get("TopicId").Bytes(), name, list.Len())
-			c.identifyTopic(c.topic(name), t.Get("TopicId").Bytes())
+			c.identifyTopic(c.topic(name), t.Get("TopicId").Bytes(), list.Len())
 			c.listTopic(x, name, list)
 		}
 	}
 }
 
-// identifyTopic sets the id of a topic.
-func (c *Cluster) identifyTopic(t *Topic, given []byte) {
+// identifyTopic sets the id of a topic with a number of partitions.
+func (c *Cluster) identifyTopic(t *Topic, given []byte, partitions int) {
 	var id, none [16]byte
 	copy(id[:], given)
 	if id == none || id == t.id {
 		return
 	}
 	if t.id != none {
-		c.renew(t)
+		c.renew(t, int32(partitions))
 	}
 	t.id = id
 }
 
 // renew forgets the leaders and replicas of a deleted topic. Those of a new one with its name have not moved there.
-func (c *Cluster) renew(t *Topic) {
+// Nobody has records to read in the partitions that the new one lacks.
+func (c *Cluster) renew(t *Topic, partitions int32) {
 	for i := range int32(t.mostPartitions) {
-		if p := c.Partition(Place{t.Name, i}); p != nil {
-			p.Leader, p.Epoch, p.Replicas, p.InSync = Value[int32]{}, 0, Value[[]int32]{}, Value[[]int32]{}
+		p := c.Partition(Place{t.Name, i})
+		if p == nil {
+			continue
+		}
+		p.Leader, p.Epoch, p.Replicas, p.InSync = Value[int32]{}, 0, Value[[]int32]{}, Value[[]int32]{}
+		if i >= partitions {
+			p.End, p.Written = Value[int64]{}, 0
 		}
 	}
 	t.mostPartitions = 0

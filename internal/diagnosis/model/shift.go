@@ -99,7 +99,7 @@ func (c *Cluster) administer(x *exchange) {
 	}
 	for _, name := range x.Topic {
 		if t := c.Topic(name); t != nil && x.API == "CreateTopics" {
-			c.renew(t) // old versions of Metadata have no ids
+			c.renew(t, 0) // old versions of Metadata have no ids
 		}
 	}
 	names := slices.Concat(x.Topic, x.Group, x.Detail)

@@ -303,7 +303,7 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 		place()
 	case first.partition == p.Index:
 	case first.of != t.Partitions.V, c.isAdded(x, p, offset, first):
-		if first.of > 0 || c.isAdded(x, p, offset, first) {
+		if 0 < first.of && first.of < t.Partitions.V || c.isAdded(x, p, offset, first) {
 			own(c, &t.Scatter).Moved.Add(x.Seen, 1)
 		}
 		place()

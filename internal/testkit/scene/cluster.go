@@ -206,6 +206,7 @@ func setPartition(s *statement) {
 func recreate(s *statement) {
 	t := s.topic(s.next(""), 1)
 	t.id = s.newTopicID()
+	t.partitions = t.partitions[:min(max(s.number("partitions", len(t.partitions)), 1), len(t.partitions))]
 	for _, p := range t.partitions {
 		p.log, p.epoch = log{made: p.made}, 0
 	}

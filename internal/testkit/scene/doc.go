@@ -71,7 +71,7 @@
 //	network [trip=0s] [at=client] [acks=false] [syns=N] [from=client] [rate=BYTES] [resend=N] [rto=200ms] [drop=SIZE]
 //	      [oneway] [halt=0s] [window=N]  later packets are like those of real systems; see synth.Path
 //	icmp [from=10.0.0.1] [type=3] [code=13]   the exception: sends an error about the last packet
-//	recreate TOPIC                       with a new id and empty logs
+//	recreate TOPIC [partitions=N]        with a new id and empty logs, and at most that many
 //	write PLACES [RECORDS]               unseen records, which a fetch divides as it needs
 //	truncate PLACES=OFFSET               removes the end of the log
 //	delete PLACES=OFFSET                 removes its beginning
