@@ -1,8 +1,6 @@
 package audit
 
 import (
-	"cmp"
-
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -13,6 +11,7 @@ type Damage struct {
 	Offsets        Ranges        // the first ones; none for records without an offset
 	Unlisted       int64         // records with an offset that Offsets has no room for
 	Client         *model.Client // the last one that wrote or read them; nil if unknown
+	Other          *model.Client // another one that did; nil if there is none
 }
 
 // maxExamples is the number of ranges in a Damage. It is high, because the trails of records look up their offsets.
@@ -42,8 +41,13 @@ func (d *Damage) count(records int64, client *model.Client, s model.Seen) {
 	}
 	d.Records += records
 	d.Add(s, 1)
-	if client != nil {
-		d.Client = client
+	d.involve(client)
+}
+
+// involve adds a client, which may be nil.
+func (d *Damage) involve(c *model.Client) {
+	if c != nil && c != d.Client {
+		d.Client, d.Other = c, d.Client
 	}
 }
 
@@ -54,7 +58,9 @@ func (d *Damage) Join(o *Damage) {
 	}
 	d.Merge(&o.Evidence)
 	d.Unlisted += o.Unlisted
-	d.Records, d.Client = d.Records+o.Records, cmp.Or(o.Client, d.Client)
+	d.Records += o.Records
+	d.involve(o.Other)
+	d.involve(o.Client)
 }
 
 // clone returns a Damage that can be added to without changing the original.

@@ -31,11 +31,11 @@ func findRecordsNotStored(q *inquiry) {
 func unstored(q *inquiry, fates ...audit.Fate) {
 	for _, all := range q.damagedLogs(func(l *audit.Log) audit.Damage { return audit.UnstoredIn([]*audit.Log{l}, fates...).Damage }) {
 		logs := each(all, func(d damaged) *audit.Log { return d.log })
-		u, c := audit.UnstoredIn(logs, fates...), all[0].Client
+		u := audit.UnstoredIn(logs, fates...)
 		if u.AtLeast && slices.ContainsFunc(downtimes.of(q), func(o *outage) bool { return o.explains(all[0].Last, q.Now) }) {
 			continue // a broker that stops closes its connections too, and may have stored the records
 		}
-		if isOfFailedTask.of(q)[c] {
+		if isOfFailedTask.of(q)[u.Client] && (u.Other == nil || isOfFailedTask.of(q)[u.Other]) {
 			continue // after its restart, it reads them from its source again
 		}
 		amount, format := recordsWere(u.Records), "%s sent by %s, but never stored in %s"
@@ -45,7 +45,11 @@ func unstored(q *inquiry, fates ...audit.Fate) {
 		if fates[0] == audit.Unconfirmed {
 			format = "%s lost on the way from %s to %s"
 		}
-		f := q.damage(all, format, amount, clientName(c), damagedPlaces(all))
+		senders := clientName(all[0].Client)
+		if u.Other != nil {
+			senders += " and others"
+		}
+		f := q.damage(all, format, amount, senders, damagedPlaces(all))
 		if fates[0] == audit.Unconfirmed {
 			f.explainUnconfirmed(u.Closed)
 		} else {
