@@ -24,7 +24,7 @@ type change struct {
 	client *model.Client
 	effect bool // it is mostly an effect, and explains nothing
 	meant  bool // an operator has made it
-	lasts  bool // it is a setting, which can take effect much later
+	lasts  bool // it can take effect much later, as a setting does
 	shown  bool // the timeline has it in another form
 }
 
@@ -66,7 +66,7 @@ func shiftChanges(q *inquiry) (all []change) {
 			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
 			c.meant, c.lasts = true, s.Topic != "" && strings.HasSuffix(s.From, "AlterConfigs")
 			if strings.HasPrefix(s.Topic, "__") {
-				c.topic = "" // all groups or transactions depend on it
+				c.topic, c.lasts = "", true // all groups or transactions depend on it
 			}
 			if s.From == "AlterConfigs" {
 				c.text += " (that request resets all settings that it does not name)"

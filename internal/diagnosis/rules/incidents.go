@@ -125,8 +125,8 @@ func (c *causes) sibling(f *entry) *entry {
 	}
 	keys := []kinship{{rule: f.rule, cause: f.Cause, client: f.client, group: f.Subject.Group}}
 	if s := &f.Subject; f.client == nil {
-		keys[0].topic, keys[0].node = s.Topic, s.Node
-		if s.Topic == "" && s.Node == "" {
+		keys[0].topic, keys[0].node = s.Topic, cmp.Or(s.Node, s.Host)
+		if s.Topic == "" && keys[0].node == "" {
 			keys = nil
 		}
 	}
