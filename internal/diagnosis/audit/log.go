@@ -176,7 +176,11 @@ func (l *Log) insert(i int, b *Batch) {
 	if len(l.batches) == cap(l.batches) {
 		l.book.budget.Charge((len(l.batches) + 1) * bounded.SizeOf[Batch]())
 	}
-	l.batches = slices.Insert(l.batches, i, *b)
+	l.batches = append(l.batches, *b)
+	if i < len(l.batches)-1 { // slices.Insert takes three times as long at the end
+		copy(l.batches[i+1:], l.batches[i:])
+		l.batches[i] = *b
+	}
 	if n := len(l.batches); n >= leastBatches && n > min(allBatches/(l.book.logs.Len()+1), mostBatches) {
 		l.batches = append(l.batches[:0], l.batches[n/2:]...)
 	}

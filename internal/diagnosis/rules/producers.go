@@ -23,18 +23,25 @@ type size int
 
 func (s size) String() string { return fmt.Sprintf("%d kB", s/1000) }
 
-// perBatch returns the start of a counter about the partitions of Produce requests with records.
-func perBatch(bad func(*event, *subject.Batches) bool) func(*Report, *tally) watcher {
-	return func(_ *Report, t *tally) watcher {
-		return watcher{api: "Produce", exchange: func(e *event) {
-			m := e.Message(false)
-			for i := range m.Partitions {
-				if b := e.BatchesOf(false, i); b.Count > 0 && bad(e, b) {
-					e.count(t, e.RequestTopic(m.Partitions[i].Topic))
+// batchTest is a counter about the partitions of Produce requests with records.
+type batchTest struct {
+	isBad func(*event, *subject.Batches) bool
+	tally *tally
+}
+
+// watchBatches returns one watcher for all such counters.
+func watchBatches(all []batchTest) watcher {
+	return watcher{api: "Produce", exchange: func(e *event) {
+		m := e.Message(false)
+		for i := range m.Partitions {
+			b, topic := e.BatchesOf(false, i), e.RequestTopic(m.Partitions[i].Topic)
+			for _, test := range all {
+				if b.Count > 0 && test.isBad(e, b) {
+					e.count(test.tally, topic)
 				}
 			}
-		}}
-	}
+		}
+	}}
 }
 
 func batchesOf(c *model.Client) int64 { return c.Batches }

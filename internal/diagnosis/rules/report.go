@@ -72,14 +72,18 @@ func New(c *message.Codec, release catalog.Release) *Report {
 	}
 	r.router, r.parts, r.first, r.lookups = model.NewRouter(), []*Report{r}, r, resolution.New()
 	r.book, r.times = audit.New(c, r.cluster), timing.New(r.cluster)
-	for _, rule := range r.rules {
-		if rule.count != nil {
-			r.tallies[rule] = newTally()
-			w := rule.count.start(r, r.tallies[rule])
-			w.rows = rule.needs&traffic.Messages == 0
-			r.watchers = append(r.watchers, w)
+	var tests []batchTest
+	for _, x := range where(r.rules, func(x *rule) bool { return x.count != nil }) {
+		r.tallies[x] = newTally()
+		if x.count.batch != nil {
+			tests = append(tests, batchTest{x.count.batch, r.tallies[x]})
+			continue
 		}
+		w := x.count.start(r, r.tallies[x])
+		w.rows = x.needs&traffic.Messages == 0
+		r.watchers = append(r.watchers, w)
 	}
+	r.watchers = append(r.watchers, watchBatches(tests))
 	return r
 }
 

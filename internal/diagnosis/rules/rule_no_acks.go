@@ -15,7 +15,7 @@ var noAcks = &rule{
 	cause:    "no-acks",
 	needs:    traffic.Messages,
 	doc:      doc("A producer writes with acks=0."),
-	count:    &counter{text: "{who} would not notice lost records: it writes with acks=0", start: perBatch(hasNoAcks), finish: toTopics},
+	count:    &counter{text: "{who} would not notice lost records: it writes with acks=0", batch: hasNoAcks, finish: toTopics},
 }
 
 func hasNoAcks(e *event, _ *subject.Batches) bool { return e.Outcome == string(exchange.Unanswered) }

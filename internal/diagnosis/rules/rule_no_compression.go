@@ -22,7 +22,7 @@ var noCompression = &rule{
 	doc:      doc("%v of the batches of a producer, and at least %v, have %v or more and no compression.", largeShare, largeCount, largeSize),
 	count: &counter{
 		text:  "{who} sends batches of " + largeSize.String() + " and more without compression",
-		least: largeCount, share: largeShare, all: batchesOf, start: perBatch(isLargeAndPlain), finish: toTopics,
+		least: largeCount, share: largeShare, all: batchesOf, batch: isLargeAndPlain, finish: toTopics,
 	},
 }
 

@@ -15,7 +15,7 @@ var notIdempotent = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{resentBatches, noAcks},
 	doc:      doc("A batch has no producer id."),
-	count:    &counter{text: "{who} writes without idempotence", start: perBatch(lacksProducerID), finish: toTopics},
+	count:    &counter{text: "{who} writes without idempotence", batch: lacksProducerID, finish: toTopics},
 }
 
 func lacksProducerID(_ *event, b *subject.Batches) bool { return b.First.ProducerID < 0 }

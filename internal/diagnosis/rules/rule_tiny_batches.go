@@ -23,7 +23,7 @@ var tinyBatches = &rule{
 	doc:      doc("%v of the batches of a producer, at least %v and %v a second, have less than %v.", tinyShare, tinyCount, tinyRate, tinySize),
 	count: &counter{
 		text:  "{who} sends {rate} batches a second of less than " + tinySize.String(),
-		least: tinyCount, share: tinyShare, rate: tinyRate, all: batchesOf, start: perBatch(isTiny), finish: toTopics,
+		least: tinyCount, share: tinyShare, rate: tinyRate, all: batchesOf, batch: isTiny, finish: toTopics,
 	},
 }
 

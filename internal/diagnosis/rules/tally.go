@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/stats"
+	"github.com/kscope/kscope/subject"
 )
 
 // counter is the part of a rule that counts single exchanges. Its text can contain
@@ -34,7 +35,8 @@ type counter struct {
 	all         func(*model.Client) int64 // that could show the problem; nil to use tally.clear
 	nodes       bool                      // it also applies to brokers and controllers
 	start       func(*Report, *tally) watcher
-	finish      func(*inquiry, *entry, *evidence) // adds to a finding; may be nil
+	batch       func(*event, *subject.Batches) bool // replaces start; see batchTest
+	finish      func(*inquiry, *entry, *evidence)   // adds to a finding; may be nil
 }
 
 // watcher are the functions of a counter. Each may be nil.
