@@ -92,7 +92,7 @@ func (k *Skimmer) MayNameTopics() bool {
 }
 
 // warmMessages is the number of messages that warm reads at once.
-const warmMessages = 256
+const warmMessages = 48
 
 // warm brings the next messages into the cache of this processor, with loads that overlap.
 func (k *Skimmer) warm() {

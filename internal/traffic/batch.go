@@ -11,10 +11,10 @@ import (
 
 // A batch fits into the cache of a processor, and takes much longer than to wake one.
 const (
-	batchItems = 2048
+	batchItems = 512
 	batchBytes = 512 << 10
-	batches    = 3
-	warmItems  = 128 // fit into the first level of the cache
+	batches    = 5
+	warmItems  = 24 // fit into the first level of the cache
 )
 
 // batch has results of the assembler, in their order.

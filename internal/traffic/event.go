@@ -86,7 +86,12 @@ func (e *Event) Body(response bool) tape.Value {
 }
 
 // TopicName returns the name of a topic in a Message, or its id if no exchange had the name.
-func (e *Event) TopicName(t *subject.Topic) string { return e.decoded.Topic(t) }
+func (e *Event) TopicName(t *subject.Topic) string {
+	if len(e.Topic) == 1 && e.Topic[0] == string(t.Name) { // quicker than to look it up again
+		return e.Topic[0]
+	}
+	return e.decoded.Topic(t)
+}
 
 // RequestTopic is TopicName for the topic with an index in the request.
 func (e *Event) RequestTopic(i int) string {

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"github.com/kscope/kscope/internal/diagnosis/audit"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -22,9 +20,7 @@ func (r *Report) AddAll(all []*traffic.Event) error {
 			r.record(part, x)
 			continue
 		}
-		e := r.begin(part, x)
-		r.behind = append(r.behind, e)
-		if !e.isOrdinary || timing.NeedsModel(x) {
+		if e := r.begin(part, x); !e.isOrdinary || timing.NeedsModel(x) {
 			r.catchUp()
 		}
 	}
@@ -32,35 +28,32 @@ func (r *Report) AddAll(all []*traffic.Event) error {
 	return nil
 }
 
-// begin adds an exchange to the model of a part, and to its account of records unless that can wait.
-func (r *Report) begin(part *Report, x *traffic.Event) event {
+// begin adds an exchange to the model of a part, and to its account of records unless that can wait. The result is the last of behind.
+func (r *Report) begin(part *Report, x *traffic.Event) *event {
 	canWait := part.book.CanWait(x)
 	if !canWait {
 		r.bookWrites()
 	}
 	client := part.cluster.Add(x)
-	if p := part.cluster.SharedPartition(); canWait && p != nil {
-		r.writes = append(r.writes, write{part.book, x, client, p})
+	written := part.cluster.SharedPartition()
+	if canWait && written != nil {
+		r.unbooked++
 	} else {
 		r.bookWrites()
 		part.book.Add(x, client)
 	}
-	return event{Event: x, part: part, client: client, isOfNode: client.IsNode, isOrdinary: isOrdinary(x)}
+	r.behind = append(r.behind, event{})
+	e := &r.behind[len(r.behind)-1]
+	e.Event, e.part, e.client, e.written, e.isOfNode, e.isOrdinary = x, part, client, written, client.IsNode, isOrdinary(x)
+	return e
 }
 
-// write is an exchange that only the model has.
-type write struct {
-	book      *audit.Book
-	event     *traffic.Event
-	client    *model.Client
-	partition *model.Partition
-}
-
+// bookWrites adds the exchanges that only the model has to the account of records.
 func (r *Report) bookWrites() {
-	for _, w := range r.writes {
-		w.book.AddWrite(w.event, w.client, w.partition)
+	for ; r.unbooked > 0; r.unbooked-- {
+		e := &r.behind[len(r.behind)-r.unbooked]
+		e.part.book.AddWrite(e.Event, e.client, e.written)
 	}
-	r.writes = r.writes[:0]
 }
 
 // finish adds an exchange to the account of time and the counters.

@@ -30,8 +30,7 @@ func (r *Report) record(part *Report, x *traffic.Event) {
 	}
 	before := part.times.Totals
 	r.history.Advance(x.End())
-	e := r.begin(part, x)
-	r.bookWrites()
-	e.finish()
-	r.history.Spend(e.client, x.End(), &before, &part.times.Totals)
+	client := r.begin(part, x).client
+	r.catchUp()
+	r.history.Spend(client, x.End(), &before, &part.times.Totals)
 }

@@ -48,7 +48,7 @@ type Report struct {
 	watchers   []watcher
 	selections [256][2]selection // by the key of the API, and whether the exchange is ordinary
 	behind     []event           // see AddAll; empty in the other parts
-	writes     []write           // likewise
+	unbooked   int               // the last ones of them, which the account of records lacks
 	summary    traffic.Summary
 	forgot     time.Time
 	round      time.Time // when the last one of an Asked cluster began

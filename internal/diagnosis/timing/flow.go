@@ -155,14 +155,10 @@ func (f *Flow) works(x *exchange, class Class, t *Totals) {
 // is part of that time.
 func (f *Flow) gates(x *exchange, gap time.Duration) {
 	risen := x.conn.path.Ways[FromBroker].risen
-	records, slow := one(x.latency()+risen), int64(0)
-	records.N = int64(x.Records)
-	margin := reaction + records.Total/10
+	took := x.latency() + risen
+	margin := reaction + took/10
 	isFresh := x.Records == 1 || f.Age < x.transit.ToClient+risen+margin // otherwise its batches grow instead
-	if records.Total >= Slow && (gap-risen).Abs() < margin && isFresh {
-		slow = records.N
-	}
-	f.Gated.add(records, slow, x.end)
+	f.Gated.share(int64(x.Records), took, took >= Slow && (gap-risen).Abs() < margin && isFresh, x.end)
 }
 
 func (f *Flow) commits(x *exchange, t *Totals) {

@@ -90,14 +90,17 @@ func (t *Trend) add(s Sum, slow int64, at model.Seen) {
 }
 
 // sample adds one time.
-func (t *Trend) sample(d time.Duration, isSlow bool, at model.Seen) {
+func (t *Trend) sample(d time.Duration, isSlow bool, at model.Seen) { t.share(1, d, isSlow, at) }
+
+// share adds one time that counts as a number of samples.
+func (t *Trend) share(n int64, d time.Duration, isSlow bool, at model.Seen) {
 	switch {
 	case isSlow:
-		t.add(one(d), 1, at)
+		t.add(Sum{N: n, Total: d, Max: d}, n, at)
 	case t.spells != nil:
-		t.add(one(d), 0, at)
+		t.add(Sum{N: n, Total: d, Max: d}, 0, at)
 	default:
-		t.All.sample(d)
+		t.All.N, t.All.Total, t.All.Max = t.All.N+n, t.All.Total+d, max(t.All.Max, d)
 	}
 }
 
