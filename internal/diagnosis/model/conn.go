@@ -61,7 +61,9 @@ type Unanswered struct {
 	IsCut    bool // the connection ended inside of the response
 	IsQueued bool // TCP has acknowledged it on a new connection, and the broker has not served a newer one instead
 	IsMuted  bool // the broker was not reading from its connection, because of a quota
-	IsFirst  bool // its client had asked for its offsets within startTime, as a new consumer does
+	// MayBeMuted reports that the capture lacks the last response on its connection, which would show that.
+	MayBeMuted bool
+	IsFirst    bool // its client had asked for its offsets within startTime, as a new consumer does
 	// Unserved reports that the connection began in the traffic, without an authentication, and that
 	// the broker responded only to ApiVersions. Greeted reports that it did respond to that.
 	Unserved, Greeted bool
@@ -276,7 +278,7 @@ func (c *Cluster) unanswered(x *exchange) {
 		ClosedBy: info.ClosedBy, Closed: info.Closed, Reset: info.Reset, IsCut: info.InResponse,
 		Unserved: isAnonymous && !conn.served && !info.InResponse, Greeted: conn.greeted, Served: conn.Endpoint.Responses.Last,
 	}
-	u.IsQueued = c.isQueued(x)
+	u.IsQueued, u.MayBeMuted = c.isQueued(x), conn.last.IsZero() && !info.Complete
 	u.MaxWait = milliseconds(x.request().Get("MaxWaitMs"))
 	u.IsFirst = x.client.Positioned.After(x.Seen.At.Add(-startTime))
 	if info.Via == viaPROXY {

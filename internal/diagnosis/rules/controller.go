@@ -1,6 +1,9 @@
 package rules
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 )
@@ -25,6 +28,10 @@ func (q *inquiry) stalledController() {
 	f := q.add(v, client, "the controller does not respond: %s waited %s for %s", clientName(client), duration(waited), apisOf(all))
 	f.Cause = "no-controller"
 	f.say("Brokers only pass such requests on, and %s responded to others meanwhile", q.endpointsOf(all))
+	if !slices.ContainsFunc(all, func(u model.Unanswered) bool { return !u.MayBeMuted }) {
+		f.Text = strings.Replace(f.Text, "respond:", "respond, or a quota applies:", 1)
+		f.say("The capture lacks the response before on that connection. If it was throttled (controller_mutation_rate), the broker is not reading yet")
+	}
 	f.say("Without a controller, existing partitions go on working, but topics cannot change and leaders cannot be replaced")
 	f.run("kscope", "quorum", "doctor", all[0].Endpoint.Addr.String())
 }
