@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
+	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/subject"
 	"github.com/kscope/kscope/tape"
@@ -57,9 +58,9 @@ type Cluster struct {
 	brokerIDs  []int32   // see relist
 	addrs      uint32    // increases with each new address of a node
 	walker     *record.Walker
-	batch      record.Batch // of the walker
-	tape       tape.Tape    // for the bytes inside of group requests
-	nester     tape.Nester  // for those of Streams and Connect; nil until it is needed
+	batch      record.Batch   // of the walker
+	tape       tape.Tape      // for the bytes inside of group requests
+	nester     *nested.Nester // see nesting
 	current    exchange
 }
 
@@ -123,6 +124,14 @@ func (c *Cluster) read(x *exchange, a *api) {
 	default:
 		c.skim(x)
 	}
+}
+
+// nesting returns the reader for the bytes of Streams, Connect and the metadata log. Most traffic needs none.
+func (c *Cluster) nesting() *nested.Nester {
+	if c.nester == nil {
+		c.nester = nested.New(c.codec, nested.Options{})
+	}
+	return c.nester
 }
 
 // Advance moves the clock forward to a time.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
 )
@@ -68,10 +67,8 @@ type JobStatus struct {
 // connectStruct reads the bytes of a subscription or an assignment of Connect. The result is valid until
 // the next call.
 func (c *Cluster) connectStruct(format string, data []byte) tape.Value {
-	if c.nester == nil {
-		c.nester = nested.New(c.codec, nested.Options{})
-	}
-	c.tape.Read(data, c.nester, func(b tape.Builder) { c.nester.Nest(b, format) })
+	n := c.nesting()
+	c.tape.Read(data, n, func(b tape.Builder) { n.Nest(b, format) })
 	if c.tape.Err != nil || len(c.tape.Findings) > 0 || len(c.tape.Nodes) == 0 {
 		return tape.Value{}
 	}

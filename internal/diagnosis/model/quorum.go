@@ -15,6 +15,7 @@ type Quorum struct {
 	Elections bounded.History[*Election]
 
 	budget *bounded.Budget
+	next   int64 // the offset after the last record of its log that was read
 }
 
 // Election is the time from the first request for votes, or the resignation of a leader, to the
@@ -176,4 +177,5 @@ func (c *Cluster) fetchMetadata(x *exchange) {
 		n.IsController, x.conn.Endpoint.Node = true, n
 		c.Quorum.leads(n.ID, epochIn(leader), x.Seen)
 	}
+	c.fencings(x)
 }

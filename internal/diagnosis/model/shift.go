@@ -29,6 +29,8 @@ const (
 	OtherInSync                     // the same
 	OtherSoftware                   // they are the library and its version
 	Administered                    // From is the API, and To has the names and settings in the request
+	Fenced                          // To is the id of a broker
+	Admitted                        // the same, when it is no longer fenced
 )
 
 // wholeTopic is the index in a Place that stands for all partitions.

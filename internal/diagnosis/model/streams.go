@@ -6,7 +6,6 @@ import (
 
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/tape"
 )
 
@@ -94,10 +93,7 @@ func (c *Cluster) classicTasks(g *Group, m *Member, assignment tape.Value, s See
 	if g.Assignor.V != streamsAssignor {
 		return
 	}
-	if c.nester == nil {
-		c.nester = nested.New(c.codec, nested.Options{})
-	}
-	info := c.insideWith(c.nester, "ConsumerProtocolAssignment", assignment).Get("UserData").Get("AssignmentInfo")
+	info := c.insideWith(c.nesting(), "ConsumerProtocolAssignment", assignment).Get("UserData").Get("AssignmentInfo")
 	read := func(field string) (all []Place) {
 		for t := range info.Get(field).Elements() {
 			all = append(all, Place{strconv.FormatInt(t.Get("topicGroupId").Int(), 10), int32(t.Get("partition").Int())})

@@ -62,6 +62,10 @@ func shiftChanges(q *inquiry) (all []change) {
 			c.text = fmt.Sprintf("the replicas in sync of %s changed from %s to %s", list, s.From, s.To)
 		case model.OtherSoftware:
 			c.text, c.client = fmt.Sprintf("%s changed from %s to %s", clientName(s.Client), s.From, s.To), s.Client
+		case model.Fenced:
+			c.text = "the controller fenced broker " + s.To + ", as it does after a shutdown or without its heartbeats"
+		case model.Admitted:
+			c.text, c.effect = "the controller unfenced broker "+s.To, true
 		case model.Administered:
 			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
 			c.meant, c.lasts = true, s.Topic != "" && strings.HasSuffix(s.From, "AlterConfigs")
