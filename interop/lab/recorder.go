@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"os/exec"
 	"slices"
 	"strings"
@@ -17,8 +18,14 @@ import (
 type Recorder struct {
 	process *process.Process
 	mark    net.Listener // a connection to it ends a part
-	parts   chan []pcap.Packet
+	parts   chan part
 	stderr  *process.Tail
+}
+
+// part is the packets before a connection to the mark.
+type part struct {
+	packets []pcap.Packet
+	from    netip.AddrPort
 }
 
 // Record returns when the capture of some ports has begun. The error is tool.ErrMissing if tcpdump
@@ -28,7 +35,7 @@ func Record(ports []string) (*Recorder, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Recorder{parts: make(chan []pcap.Packet, 1), stderr: process.NewTail(1 << 10)}
+	r := &Recorder{parts: make(chan part, 1), stderr: process.NewTail(1 << 10)}
 	if r.mark, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 		return nil, err
 	}
@@ -54,21 +61,21 @@ func Record(ports []string) (*Recorder, error) {
 
 func (r *Recorder) read(in *pcap.Reader) {
 	defer close(r.parts)
-	var part []pcap.Packet
+	var packets []pcap.Packet
 	var decoder pcap.Decoder
-	mark := r.mark.Addr().(*net.TCPAddr).AddrPort().Port()
+	mark := r.mark.Addr().(*net.TCPAddr).AddrPort()
 	for {
 		var p pcap.Packet
 		var s pcap.Segment
 		if in.Next(&p) != nil {
 			return
 		}
-		if !decoder.Decode(&p, &s) || s.Dst.Port() != mark && s.Src.Port() != mark {
+		if !decoder.Decode(&p, &s) || s.Dst != mark && s.Src != mark {
 			p.Data = slices.Clone(p.Data)
-			part = append(part, p)
-		} else if s.Dst.Port() == mark && s.Flags&pcap.SYN != 0 {
-			r.parts <- part
-			part = nil
+			packets = append(packets, p)
+		} else if s.Dst == mark && s.Flags&pcap.SYN != 0 {
+			r.parts <- part{packets, s.Src}
+			packets = nil
 		}
 	}
 }
@@ -80,14 +87,20 @@ func (r *Recorder) Cut(ctx context.Context) ([]pcap.Packet, error) {
 		return nil, err
 	}
 	defer c.Close()
-	select {
-	case part, ok := <-r.parts:
-		if !ok {
-			return nil, fmt.Errorf("tcpdump has ended: %s", r.stderr)
+	var all []pcap.Packet
+	for {
+		select {
+		case p, ok := <-r.parts:
+			if !ok {
+				return nil, fmt.Errorf("tcpdump has ended: %s", r.stderr)
+			}
+			// Another program can connect to the mark too, as to a port that it has used before.
+			if all = append(all, p.packets...); p.from.String() == c.LocalAddr().String() {
+				return all, nil
+			}
+		case <-ctx.Done():
+			return nil, ctx.Err()
 		}
-		return part, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
 	}
 }
 
