@@ -29,6 +29,7 @@ var bootstrapFailed = &rule{
 	follows:  []*rule{deadPath},
 	doc: doc("At least %v connections fail to a port that ends in %v to %v, and nothing ever responds there. It is a notice if other brokers do, "+
 		"or a warning if their clients on that host have stopped working meanwhile. "+
+		"On a port that has worked in the other version of IP, it is an error if no client falls back to that. "+
 		"It is an error if they only try a broker that was shut down in order, for %v. "+
 		"Or a client gets the versions of a controller, which has no Metadata, and sends it nothing else for %v.",
 		leastRefusals, strconv.Itoa(firstUsualPort), strconv.Itoa(lastUsualPort), lasting, greetedTime),
@@ -44,16 +45,18 @@ type familyPort struct {
 func findBootstrapFailed(q *inquiry) {
 	q.atControllers()
 	q.lockedOut()
-	working := map[familyPort]bool{}
+	working := map[familyPort]time.Time{} // the last response
 	for _, e := range responding.of(q) {
-		working[familyPort{e.Addr.Port(), e.Addr.Addr().Is4()}] = true
+		key := familyPort{e.Addr.Port(), e.Addr.Addr().Is4()}
+		working[key] = model.Later(working[key], e.Responses.Last)
 	}
+	otherFamily := func(e *model.Endpoint) time.Time { return working[familyPort{e.Addr.Port(), !e.Addr.Addr().Is4()}] }
 	failed := where(q.dead(), func(e *model.Endpoint) bool {
-		switch port := e.Addr.Port(); {
+		switch port, worked := e.Addr.Port(), otherFamily(e); {
+		case !worked.IsZero(): // its name has addresses of both families, so the client should fall back
+			return worked.Before(e.Refusals.First) && e.Refusals.Span() >= lasting
 		case port%10000 < firstUsualPort, port%10000 > lastUsualPort:
 			return false // it is probably another service
-		case working[familyPort{port, !e.Addr.Addr().Is4()}]:
-			return false // its name has addresses of both families
 		}
 		return learners.of(q)[e] == nil && q.NodeAt(e) == nil // otherwise, the address is from a broker
 	})
@@ -71,10 +74,14 @@ func findBootstrapFailed(q *inquiry) {
 			f.Cause = "connect-timeout"
 		}
 		f.attempts(v, first)
-		if cutOff := q.cutOffAt(first.RefusedHosts, v); len(cutOff) > 0 {
+		switch cutOff := q.cutOffAt(first.RefusedHosts, v); {
+		case !otherFamily(first).IsZero():
+			f.say("That port responded in the other version of IP until %s, and no client has fallen back to it since", clock(otherFamily(first)))
+			f.Remedy = "Repair the path for that version of IP, or remove its records for the brokers from DNS."
+		case len(cutOff) > 0:
 			f.Severity, f.Cause, f.others = warning, "stale-bootstrap", cutOff
 			f.say("Other brokers respond, but no longer get requests from there. That affects %s", some(each(cutOff, clientName)))
-		} else if len(working) > 0 {
+		case len(working) > 0:
 			f.Severity, f.Cause = notice, "stale-bootstrap"
 			f.say("Other brokers respond, so this may be a part of a bootstrap list")
 		}
