@@ -384,6 +384,9 @@ func (f *entry) adopt(effect *entry) {
 	isSerious := effect.Severity == failure || isLasting
 	if isPlanned && isSerious && head.Severity < effect.Severity {
 		head.Remedy = effect.Remedy // what was planned should not have had this effect
+		if isLasting && !head.outage.To.IsZero() {
+			head.say("Requests still failed %s after its return", duration(effect.Last.Sub(head.outage.To)))
+		}
 	}
 	head.Severity, head.effects = max(head.Severity, effect.Severity), append(head.effects, effect)
 }
@@ -393,12 +396,13 @@ func (f *entry) outlastsPlan(cause *entry) bool {
 	return cause.Cause == plannedStop && (f.Severity == failure || f.outlasts(cause))
 }
 
-// outlasts reports whether clients still suffer from a node that has not returned, after the time that they need to do without it.
+// outlasts reports whether clients still suffer from an outage, after the time that they need to adapt to its beginning or its end.
 func (f *entry) outlasts(cause *entry) bool {
 	o := cause.outage
-	if o == nil || !o.To.IsZero() {
+	if o == nil {
 		return false
 	}
-	isSuffered := f.Kind == finding.Harm || f.failure != nil && !f.failure.Recovered
-	return isSuffered && f.Last.Sub(o.From) > recovery
+	isFailing := f.failure != nil && !f.failure.Recovered
+	isSuffered := isFailing || f.Kind == finding.Harm && o.To.IsZero()
+	return isSuffered && f.Last.Sub(cmp.Or(o.To, o.From)) > recovery
 }
