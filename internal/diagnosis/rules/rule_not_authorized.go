@@ -36,6 +36,10 @@ func findNotAuthorized(q *inquiry) {
 		if !q.isEssential(x) {
 			f.Severity = warning
 		}
+		if x.Client.IsNode {
+			f.Remedy, option = "Give the user of the brokers ClusterAction on the cluster, or add it to super.users.", "--cluster"
+			f.say("That client is a broker. The first ACL for the cluster ends allow.everyone.if.no.acl.found for it")
+		}
 		if option != "" { // an administrator has to run it
 			f.run("kafka-acls.sh", "--bootstrap-server="+x.Brokers[0], "--list", option, "--resource-pattern-type=match",
 				"--command-config=admin.properties")

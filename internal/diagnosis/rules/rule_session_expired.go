@@ -33,6 +33,9 @@ func findSessionExpired(q *inquiry) {
 		case !m.Heard.Known():
 			f.Cause = "member-removed"
 			f.say("The traffic has no earlier heartbeat of %s, so it does not show why", memberName(m))
+		case m.Session > 0 && !missedSession(m):
+			f.say("It had confirmed a heartbeat of %s only %s before, so the session timeout of %s was not the reason",
+				memberName(m), silence, duration(m.Session))
 		case m.Session > 0:
 			f.say("The coordinator confirmed no heartbeat of %s for %s, and the session timeout is %s", memberName(m), silence, duration(m.Session))
 		default:
