@@ -205,6 +205,9 @@ func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r
 	if w := &l.writes; a.Fate == Unanswered {
 		w.blind, w.doubted = w.blind || w.last.client == nil, x.At
 		a.placed = w.last.client == nil // no gap between two acknowledgements can be for it
+		if !x.Exchange.Conn.Complete && !x.At.After(x.conn.first) {
+			a.epoch = -1 // TCP can have sent it again, so the log can have it from before the capture
+		}
 	}
 	if a.Fate != Unconfirmed {
 		l.Topic.calm = x.end.At.Add(troubleLasts)

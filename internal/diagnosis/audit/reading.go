@@ -345,8 +345,8 @@ const LeastDiscarded = 10
 
 // Discarded returns the records that a consumer has got but left out of its last commit, and that the next one has jumped over.
 func (r *Reading) Discarded() Damage {
-	if r.Log.Topic.discarded < LeastDiscarded {
-		return Damage{}
+	if r.Log.Topic.discarded < LeastDiscarded || !r.IsComplete(model.Period{From: r.discarded.First, To: r.discarded.Last}) {
+		return Damage{} // the capture can lack the Fetch at its commit
 	}
 	return r.discarded
 }

@@ -95,7 +95,10 @@ func (r *Reading) retreats(s *stream, offset int64) {
 		return
 	}
 	isFetching := now.Sub(r.Fetched()) < 2*commitDue && r.Position.V >= r.Log.visible.last
-	if !isFetching || first.known < r.Commits.Offset.At.UnixNano() || r.hasRebalanced() {
+	if !isFetching || first.known < r.Commits.Offset.At.UnixNano() {
+		return
+	}
+	if r.hasRebalanced() || !r.IsComplete(model.Period{From: r.Commits.Offset.At, To: now}) {
 		return
 	}
 	if r.Retreats == 0 || offset != r.retreated {
