@@ -177,7 +177,7 @@ func (l *Log) insert(i int, b *Batch) {
 		l.book.budget.Charge((len(l.batches) + 1) * bounded.SizeOf[Batch]())
 	}
 	l.batches = append(l.batches, *b)
-	if i < len(l.batches)-1 { // slices.Insert takes three times as long at the end
+	if i < len(l.batches)-1 { // nearly all go to the end, where slices.Insert is slower
 		copy(l.batches[i+1:], l.batches[i:])
 		l.batches[i] = *b
 	}
