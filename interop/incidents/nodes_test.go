@@ -130,11 +130,11 @@ func (s *site) rollingRestart(t *testing.T) {
 
 // isAllowedDamage reports whether the defaults of some libraries allow a damage when a leader changes:
 // they write with acks=1, are not idempotent, give up after a few retries, or read again what they could not commit.
-// Which damage occurs is chance, so the subtest exam checks the counts.
+// KafkaJS renews the timestamps of retries.
 func isAllowedDamage(f finding.Finding) bool {
-	isEffect := f.Kind == finding.Damage && f.EffectOf != ""
+	isReread := f.Rule == "records-reread" && f.Cause == "ends-uncommitted" && f.EffectOf != ""
 	isOfRetries := slices.Contains([]string{"records-not-stored", "records-duplicated", "records-rewritten", "records-reordered"}, f.Rule)
-	return isEffect || isOfRetries || f.Cause == "acks-leader-only"
+	return isReread || isOfRetries || f.Cause == "acks-leader-only"
 }
 
 func (s *site) stalledFollower(t *testing.T) {
