@@ -79,7 +79,6 @@ const (
 type tally struct {
 	cases   *bounded.Map[party, evidence]
 	cleared *bounded.Map[party, int64] // exchanges without the problem
-	recent  [64]*evidence              // of count, by the connection; comparing parties would take most of its time
 }
 
 // party is a client, or something else with a name.
@@ -168,19 +167,15 @@ func (e *event) hit(t *tally, what string) *evidence {
 
 // count is hit without particulars.
 func (e *event) count(t *tally, what string) {
-	c := &t.recent[uint(e.Conn)%uint(len(t.recent))]
-	if *c == nil || (*c).client != e.client || t.cases.Len() >= maxCases/2 { // then each use counts against eviction
-		*c, _ = t.cases.At(party{client: e.client})
-		(*c).client = e.client
-	}
-	(*c).add(what, e.seen(), e.Weight)
+	c, _ := t.cases.Near(e.Conn, party{client: e.client})
+	c.client = e.client
+	c.add(what, e.seen(), e.Weight)
 }
 
 func (e *event) seen() model.Seen { return model.Seen{At: e.At, Exchange: e.Number} }
 
 // forget removes the cases whose evidence ended before a time.
 func (t *tally) forget(before time.Time) {
-	clear(t.recent[:])
 	for _, c := range t.cases.Values() {
 		if c.Last.Before(before) {
 			t.cases.Delete(c.party)
