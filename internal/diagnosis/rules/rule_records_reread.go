@@ -157,6 +157,7 @@ func retraced(q *inquiry, same []*audit.Reading) {
 	f := q.damage(all, "%s went back to its last commit and read %s of %s again (duplicates)",
 		readerOf(all[0].reading), count(n, "record"), damagedPlaces(all))
 	f.say("It did so after %s, without a rebalance or a pause. Those that it had processed are processed twice", count(retreats, "commit"))
+	f.Remedy = "Find the seek in the application. Keep it if it repeats records that have failed: without it, they would be skipped."
 	delivered := total(all, func(d damaged) int64 { return d.reading.Delivered })
 	if retreats < manyRestarts || !retracedShare.reached(n, delivered) {
 		f.Severity = notice
