@@ -76,7 +76,7 @@ func findBootstrapFailed(q *inquiry) {
 		f.attempts(v, first)
 		switch cutOff := q.cutOffAt(first.RefusedHosts, v); {
 		case !otherFamily(first).IsZero():
-			f.say("That port responded in the other version of IP until %s, and no client has fallen back to it since", clock(otherFamily(first)))
+			f.say("That port responded in the other version of IP until %s. The traffic has no client that fell back to it", clock(otherFamily(first)))
 			f.Remedy = "Repair the path for that version of IP, or remove its records for the brokers from DNS."
 		case len(cutOff) > 0:
 			f.Severity, f.Cause, f.others = warning, "stale-bootstrap", cutOff

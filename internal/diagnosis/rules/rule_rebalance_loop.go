@@ -70,7 +70,7 @@ func (q *inquiry) blameMissingOffsets(f *entry, g *model.Group) {
 	})
 	if unplaced != nil && !q.report.book.HasHoles(f.client, model.Period{From: f.First, To: q.Now}) {
 		f.Cause = "no-offset"
-		f.say("The group has no committed offset for %s, and no member has looked up where to begin", fewPlaces(each(unplaced, readingPlace)))
+		f.say("The group has no committed offset for %s, and the traffic has no lookup of where to begin", fewPlaces(each(unplaced, readingPlace)))
 	}
 }
 
