@@ -9,11 +9,11 @@
 // Each record has a number. The applications write down what they sent, got acknowledged, received
 // and committed, and the log is read at the end. A [Sheet] has this journal, from which it counts:
 //
-//	lost        acknowledged, but not in the log
+//	lost        acknowledged, but not in the log; also a further copy that the group has received, and that the log has lost
 //	not stored  neither acknowledged nor in the log; with acks=0, not in the log
 //	skipped     in the log and never received, though the group has received a later record
 //	deleted     removed by an administrator before the group received it; a report may call it lost or skipped
-//	duplicated  the copies of a record in the log, after the first
+//	duplicated  the copies of a record in the log or in the deliveries, after the first
 //	aborted     received, though its transaction was aborted
 //
 // A count is a range. Its upper end is what happened. Its lower end has only the records whose

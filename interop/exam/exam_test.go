@@ -74,6 +74,7 @@ func TestTruth(t *testing.T) {
 		"late":         {func(s *Sheet) { s.Start = time.Unix(3, 0) }, "1, 1 to 3, 1, 1 to 2"},
 		"early end":    {func(s *Sheet) { s.End = time.Unix(7, 0) }, "1, 2 to 3, 0 to 1, 1 to 2"},
 		"other broker": {func(s *Sheet) { s.Place, s.Watched = AtOneBroker, 1 }, "0 to 1, 0 to 3, 0 to 1, 0 to 2"},
+		"lost copy":    {func(s *Sheet) { s.Journal.Records[0].ReceivedAt = []int64{0, 99} }, "1 to 2, 3, 1, 3"},
 		"consumer":     {func(s *Sheet) { s.Place = AtClient }, "0 to 1, 3, 1, 2"},
 	} {
 		s := sheet("offsets-to-latest", []byte("dssrlsxdrss")...)

@@ -23,7 +23,17 @@ type Entry struct {
 	Failed                       bool        `json:",omitzero"`  // its transaction ended with an error
 	Forwarded                    bool        `json:",omitzero"`  // a consumer wrote it again, with a new timestamp
 	Offsets                      []int64     `json:",omitempty"` // in the log, at the end or before it was deleted
+	ReceivedAt                   []int64     `json:",omitempty"` // its different offsets in the deliveries
 	Deleted                      bool        `json:",omitzero"`
+}
+
+// lostCopies returns the number of its copies that the group has received and that the log no longer has, apart from its only one.
+func (e Entry) lostCopies() int {
+	gone := slices.DeleteFunc(slices.Clone(e.ReceivedAt), func(offset int64) bool { return slices.Contains(e.Offsets, offset) })
+	if len(e.Offsets) == 0 {
+		return max(len(gone)-1, 0)
+	}
+	return len(gone)
 }
 
 // Journal is what the applications have written down.
@@ -62,6 +72,18 @@ func (j *journal) update(records []apps.Record, change func(*Entry)) {
 		if id := idOf(r.Value); id >= 0 {
 			change(&j.Records[id])
 		}
+	}
+}
+
+// receive adds a delivery of some records.
+func (j *journal) receive(records []apps.Record) {
+	for i, r := range records {
+		j.update(records[i:i+1], func(e *Entry) {
+			e.Received = append(e.Received, time.Now())
+			if !slices.Contains(e.ReceivedAt, r.Offset) {
+				e.ReceivedAt = append(e.ReceivedAt, r.Offset)
+			}
+		})
 	}
 }
 

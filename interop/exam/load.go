@@ -250,7 +250,7 @@ func (m *member) resume(h habit) {
 	}
 	stop := r.repeat(func(ctx context.Context) {
 		got, _ := m.call(apps.Next)
-		r.journal.update(got, func(e *Entry) { e.Received = append(e.Received, time.Now()) })
+		r.journal.receive(got)
 		for _, record := range got {
 			positions[record.Partition] = apps.Record{Partition: record.Partition, Offset: record.Offset + 1 + h.shift}
 			if lab.Pause(ctx, h.work); h.after != nil {

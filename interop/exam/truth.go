@@ -58,6 +58,9 @@ func (s *Sheet) Truth() map[class]Count {
 		if s.isPending(e) {
 			add(notStored, 1, 0)
 		}
+		gone := e.lostCopies()
+		add(lost, gone, min(gone, max(written, 1)-1))
+		add(duplicated, gone, min(gone, max(read, 1)-1))
 		switch copies := len(e.Offsets) - 1; {
 		case len(e.Sent) == 0:
 		case e.Failed: // a report can call it anything, because the application cannot know either
