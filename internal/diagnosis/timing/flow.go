@@ -141,9 +141,11 @@ func (f *Flow) works(x *exchange, class Class, t *Totals) {
 	if isGated {
 		f.Work.Gated++
 	}
-	if f.Age > f.Youngest+freshWithin {
+	switch {
+	case len(x.Error) > 0: // the records of a retry get older without a queue
+	case f.Age > f.Youngest+freshWithin:
 		f.own().Backlog.add(x, x.broker, busy)
-	} else if f.Backlog.Count > 0 {
+	case f.Backlog.Count > 0:
 		f.Backlog = Load{}
 	}
 	if gap > -latency {
