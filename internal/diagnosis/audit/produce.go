@@ -309,6 +309,22 @@ func UnstoredIn(logs []*Log, fates ...Fate) (sum Unstored) {
 	return sum
 }
 
+// Contrast returns the last batches that the broker has refused and that were not stored later, and those that it has
+// acknowledged between the first and the last of these.
+func (l *Log) Contrast() (refused, accepted []Batch) {
+	for _, a := range l.writes.open {
+		if a.Fate == Refused && a.open > 0 {
+			refused = append(refused, a.batch)
+			refused[len(refused)-1].Writer = a.client
+		}
+	}
+	if len(refused) == 0 {
+		return nil, nil
+	}
+	from, to := refused[0].known, refused[len(refused)-1].known
+	return refused, slices.DeleteFunc(slices.Clone(l.batches), func(b Batch) bool { return b.Writer == nil || b.known < from || b.known > to })
+}
+
 // judge adds the records of an attempt if they are certainly missing.
 func (l *Log) judge(a *attempt, to *[fates]Unstored) {
 	u, records := &to[a.Fate], int64(a.open)

@@ -302,6 +302,24 @@ func (f *entry) contrastAt(r *audit.Reading, offset int64, name string) bool {
 	return true
 }
 
+// contrastRefused adds what is different in all batches that a partition has refused while it accepted others.
+func (f *entry) contrastRefused(d damaged) {
+	refused, accepted := d.log.Contrast()
+	if len(accepted) < leastPassed {
+		return
+	}
+	smallest := slices.MinFunc(refused, func(a, b audit.Batch) int { return cmp.Compare(a.Size, b.Size) })
+	common := differences(accepted, &smallest)
+	for _, b := range refused {
+		b.Size = smallest.Size
+		own := differences(accepted, &b)
+		common = where(common, func(text string) bool { return slices.Contains(own, text) })
+	}
+	if len(common) > 0 {
+		f.say("Meanwhile %s accepted %s, but none %s", d.place(), batches(int64(len(accepted))), strings.Join(common, " or "))
+	}
+}
+
 // blameCodec replaces the cause of a consumer that fails, if it does so at the first batch with a codec.
 func (f *entry) blameCodec(before []audit.Batch, b *audit.Batch) {
 	isKnown := slices.ContainsFunc(before, func(o audit.Batch) bool { return o.Codec == b.Codec })

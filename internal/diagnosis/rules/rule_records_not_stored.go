@@ -54,6 +54,7 @@ func unstored(q *inquiry, fates ...audit.Fate) {
 			f.explainUnconfirmed(u.Closed)
 		} else {
 			q.explainUnacknowledged(f, audit.UnstoredIn(logs, audit.Refused))
+			f.contrastRefused(all[0])
 		}
 		if u.Open > 0 {
 			f.say("%s more failed too, but the traffic does not show whether the client gave up on them", number(u.Open))
