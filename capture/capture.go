@@ -232,9 +232,12 @@ func (a *Assembler) Add(p *pcap.Segment) {
 	if f.marked < maxMarked && p.Len > 0 {
 		a.mark(f, s, p)
 	}
-	if f.original != nil {
-		a.addCopy(f, s, p)
-		return
+	if g := f.original; g != nil {
+		if g.half != f {
+			a.addCopy(f, s, p)
+			return
+		}
+		f.last, f, s = p.Time, g, s^f.flip
 	}
 	if a.Observed != nil {
 		a.observe(f, s, p)
@@ -258,6 +261,7 @@ func (a *Assembler) find(p *pcap.Segment) (*flow, side) {
 	if f == nil && (p.Flags&pcap.SYN != 0 || p.Len > 0 && !a.repeatsEnded(key, s, p)) && !a.wasRecorded(key, s, p) {
 		f = a.open(key, p)
 		a.revive(f, s, p)
+		a.join(f, s, p)
 	}
 	return f, s
 }
@@ -334,6 +338,12 @@ func (a *Assembler) remove(f *flow) {
 		a.fail(f)
 		f.close()
 		a.copies.ended.set(key.hash(), f)
+	}
+	if f.half != nil {
+		a.remove(f.half)
+	}
+	if g := f.original; g != nil && g.half == f {
+		g.half = nil
 	}
 	f.out, f.ends[0].held, f.ends[1].held = nil, nil, nil
 	f.conn, f.watch = nil, nil

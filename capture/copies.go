@@ -19,6 +19,8 @@ type copies struct {
 	marks  memo[uint64, marked] // by mark.hash
 	ended  memo[uint64, *flow]  // by flowKey.hash
 	failed memo[uint32, *flow]  // by initial sequence number
+
+	halves memo[netip.AddrPort, *flow] // by their ends; see join
 }
 
 // mark is what a segment has in common with its copies.

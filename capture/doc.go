@@ -25,7 +25,8 @@
 // # Copies
 //
 // A connection counts once if it was captured before and after a translation of its addresses, inside
-// and outside a tunnel, or by two machines. It has the addresses that were captured first.
+// and outside a tunnel, or by two machines. It has the addresses that were captured first. So does one whose
+// directions have different addresses, as on a bridge that translates them.
 //
 // Connections with TLS are decrypted by package capture/tls if their secrets are known.
 // Otherwise, a Conn has what their handshakes reveal.

@@ -59,6 +59,7 @@ type flow struct {
 	openedAt, acceptedAt int64 // numbers of the segments
 	marked               int   // segments
 	original             *flow // of which this one is a copy
+	half                 *flow // has the other direction, with translated addresses; its original is this one
 	recorded             bool  // a file of Writer has a copy
 	flip                 side  // 1 if the ends of the original are in the other order
 }

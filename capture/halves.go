@@ -1,0 +1,54 @@
+package capture
+
+import (
+	"net/netip"
+
+	"github.com/kscope/kscope/capture/pcap"
+)
+
+// A bridge that translates addresses, as those of Kubernetes and Docker do, can show one direction of a
+// connection before the translation and the other one after it. This file joins such halves.
+
+// halfWindow is how far the numbers of a segment can be from those of the other direction.
+const halfWindow = 1 << 16
+
+// join makes a connection that a segment has just opened the half of another one, if it is.
+func (a *Assembler) join(f *flow, s side, p *pcap.Segment) {
+	if p.Flags&pcap.ACK != 0 && (a.joinAt(p.Dst, f, s, p) || a.joinAt(p.Src, f, s, p)) {
+		return
+	}
+	a.copies.halves.set(p.Src, f)
+	if p.Flags&pcap.ACK != 0 { // it can be from the server
+		a.copies.halves.set(p.Dst, f)
+	}
+}
+
+// joinAt is join for the last connection with an address that is the same in both directions.
+func (a *Assembler) joinAt(addr netip.AddrPort, f *flow, s side, p *pcap.Segment) bool {
+	g, ok := a.copies.halves.get(addr)
+	if !ok || g.out == nil || g.origin != p.Origin || g.original != nil {
+		return false
+	}
+	for silent := range side(2) {
+		from, to := &g.ends[silent], &g.ends[silent.other()]
+		isOpposite := from.addr == p.Src || to.addr == p.Dst
+		if isOpposite && !from.seen && to.isAnsweredBy(p, from) {
+			a.Stats.Connections--
+			f.original, f.flip, f.marked, g.half = g, silent^s, maxMarked, f
+			return true
+		}
+	}
+	return false
+}
+
+// isAnsweredBy reports whether a segment fits the numbers of an end whose peer has no packets so far.
+func (e *end) isAnsweredBy(p *pcap.Segment, peer *end) bool {
+	if !e.known || !isRandom(p.Seq) || !isRandom(p.Ack) {
+		return false
+	}
+	if p.Flags&pcap.SYN != 0 {
+		return e.syn && p.Ack == e.initial+1
+	}
+	isNear := func(a, b uint32) bool { return a-b+halfWindow <= 2*halfWindow }
+	return isNear(p.Ack, e.next) && isNear(p.Seq, peer.acked)
+}
