@@ -237,7 +237,7 @@ func (a *Assembler) Add(p *pcap.Segment) {
 			a.addCopy(f, s, p)
 			return
 		}
-		f.last, f, s = p.Time, g, s^f.flip
+		f, s = a.whole(f, s, p)
 	}
 	if a.Observed != nil {
 		a.observe(f, s, p)

@@ -35,6 +35,7 @@ func (a *Assembler) joinAt(addr netip.AddrPort, f *flow, s side, p *pcap.Segment
 		if isOpposite && !from.seen && to.isAnsweredBy(p, from) {
 			a.Stats.Connections--
 			f.original, f.flip, f.marked, g.half = g, silent^s, maxMarked, f
+			f.ends[s].seen = true
 			return true
 		}
 	}
@@ -51,4 +52,19 @@ func (e *end) isAnsweredBy(p *pcap.Segment, peer *end) bool {
 	}
 	isNear := func(a, b uint32) bool { return a-b+halfWindow <= 2*halfWindow }
 	return isNear(p.Ack, e.next) && isNear(p.Seq, peer.acked)
+}
+
+// whole returns the connection for a segment of a half, and its side there. A client that resets the half has not taken
+// it for the response to its SYN, so the translation is a fault, and both are separate again.
+func (a *Assembler) whole(f *flow, s side, p *pcap.Segment) (*flow, side) {
+	g := f.original
+	f.last = p.Time
+	server := &g.ends[s.other()^f.flip]
+	if p.Flags&pcap.RST == 0 || f.ends[s].seen || server.begun {
+		return g, s ^ f.flip
+	}
+	a.Stats.Connections++
+	*server = end{addr: server.addr}
+	g.acceptedAt, g.half, f.original = 0, nil, nil
+	return f, s
 }

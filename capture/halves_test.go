@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/testkit/synth"
@@ -35,5 +36,22 @@ func TestHalves(t *testing.T) {
 	}
 	if _, stats := assemble(fromService("10.96.0.1:9092", 1<<20)); stats.Connections != 2 {
 		t.Errorf("directions with other numbers were joined: %+v", stats)
+	}
+}
+
+func TestRejectedHalf(t *testing.T) {
+	r := &synth.Recorder{}
+	talk(t, r, "10.0.0.5:51734")
+	stranger, n := netip.MustParseAddrPort("10.0.0.99:9092"), 0
+	packets := synth.Change(renumber(r.Packets[:3], 0x12345678, 0), func(s *pcap.Segment) {
+		switch n++; n {
+		case 2:
+			s.Src = stranger
+		case 3:
+			s.Dst, s.Flags, s.Time = stranger, pcap.RST, s.Time.Add(2*time.Second)
+		}
+	})
+	if _, failed, _ := ended(t, packets); len(failed) != 1 || failed[0].Reset {
+		t.Errorf("got the attempts %+v, want one without a response", failed)
 	}
 }
