@@ -22,10 +22,11 @@ type change struct {
 	topic  string // what it is about; a change without any of these is about the cluster
 	group  string
 	client *model.Client
-	effect bool // it is mostly an effect, and explains nothing
-	meant  bool // an operator has made it
-	lasts  bool // it can take effect much later, as a setting does
-	shown  bool // the timeline has it in another form
+	outage *outage // after which a node is back
+	effect bool    // it is mostly an effect, and explains nothing
+	meant  bool    // an operator has made it
+	lasts  bool    // it can take effect much later, as a setting does
+	shown  bool    // the timeline has it in another form
 }
 
 // leastStep is the factor by which a rate or a size must rise or fall to be a change.
@@ -33,7 +34,7 @@ const leastStep = 3
 
 // changes are all changes in the order of their times.
 var changes = &fact[[]change]{func(q *inquiry) []change {
-	all := slices.Concat(shiftChanges(q), flowChanges(q), recordChanges(q), memberChanges(q))
+	all := slices.Concat(shiftChanges(q), flowChanges(q), recordChanges(q), memberChanges(q), nodeChanges(q))
 	for _, same := range moves(q.Cluster) {
 		for _, inTopic := range groupBy(same, func(x model.LeaderChange) string { return x.Topic }) {
 			all = append(all, change{Seen: inTopic[0].Seen, text: moveText(inTopic), topic: inTopic[0].Topic, shown: true})
@@ -93,6 +94,10 @@ func flowChanges(q *inquiry) (all []change) {
 		topic := quoted(f.Topic.Name)
 		if f.First.Sub(q.Start) >= settled {
 			add(model.Seen{At: f.First, Exchange: f.Exchanges[0]}, "began to write to %s", topic)
+			if host := q.formerHost(f); host != "" { // access can depend on the address
+				c := &all[len(all)-1]
+				c.text, c.client = c.text+" from host "+f.Client.Host+" instead of "+host, nil
+			}
 		}
 		if q.hasEnded(f) {
 			add(f.Latest, "stopped writing to %s", topic)
@@ -111,6 +116,26 @@ func flowChanges(q *inquiry) (all []change) {
 		}
 	}
 	return all
+}
+
+// formerHost returns the host from which the client id of a flow has written until just before it, or "".
+func (q *inquiry) formerHost(f *audit.Flow) string {
+	all := uses.of(q)[f.Topic.Name].flows
+	i := slices.IndexFunc(all[:min(len(all), nearChanges)], func(o *audit.Flow) bool {
+		return o.Client.ID == f.Client.ID && o.Last.Before(f.First) && f.First.Sub(o.Last) < changeBefore
+	})
+	if i < 0 || q.hasDefaultID(f.Client) {
+		return ""
+	}
+	return all[i].Client.Host
+}
+
+func nodeChanges(q *inquiry) []change {
+	restarts := where(downtimes.of(q), func(o *outage) bool { return !o.To.IsZero() && o.pause == nil && o.absence != nil })
+	return each(restarts, func(o *outage) change {
+		name, _ := o.name()
+		return change{Seen: model.Seen{At: o.To}, text: name + " came back, and can have other settings since", outage: o, lasts: true, shown: true}
+	})
 }
 
 func memberChanges(q *inquiry) (all []change) {
@@ -243,12 +268,17 @@ func (q *inquiry) lastChanges() []string {
 	return []string{"Changed: " + strings.Join(last, "; ")}
 }
 
-func (c change) isOfCluster() bool { return c.topic == "" && c.group == "" && c.client == nil }
+func (c change) isOfCluster() bool {
+	return c.topic+c.group == "" && c.client == nil && c.outage == nil
+}
 
 // concerns reports whether a change is about the subject of a finding.
 func (c change) concerns(f *entry) bool {
 	if c.isOfCluster() {
 		return true
+	}
+	if c.outage != nil {
+		return c.outage.isAt(f.Subject.Node)
 	}
 	if c.client != nil && c.client == f.client {
 		return c.topic == "" || c.At.Sub(f.First).Abs() > sameMoment // otherwise it is the finding itself
