@@ -31,6 +31,7 @@ type outage struct {
 	icmp     pcap.ICMP      // that one of them got
 	absence  *model.Absence // nil if Metadata does not show it
 	pause    *model.Pause   // nil unless it went on with its connections
+	heir     *model.Node    // that has come back at its address, with another id; may be nil
 	planned  bool
 	fenced   bool              // it ran, but could not reach the controller
 	atMost   bool              // it can have ended long before the traffic shows that

@@ -35,6 +35,10 @@ func (q *outageSearch) all() []*outage {
 		q.addAbsences()
 	}
 	for _, o := range q.outages {
+		o.heir = q.heirOf(o)
+		if o.heir != nil {
+			o.To = time.Time{} // only its address responds again
+		}
 		if s := q.isolation(o); s != nil {
 			o.fenced, o.From = true, s.From
 			continue
@@ -53,6 +57,20 @@ func (q *outageSearch) all() []*outage {
 	}
 	q.addShutdowns()
 	return q.outages
+}
+
+// heirOf returns the broker that has taken the address of one that has left, or nil.
+func (q *inquiry) heirOf(o *outage) *model.Node {
+	if o.absence == nil || !o.absence.To.IsZero() || o.node.SharesWith.Known() {
+		return nil
+	}
+	for _, n := range q.Nodes() {
+		hasAddress := slices.ContainsFunc(n.Addrs, func(addr string) bool { return slices.Contains(o.node.Addrs, addr) })
+		if hasAddress && n.Present() && !n.SharesWith.Known() {
+			return n
+		}
+	}
+	return nil
 }
 
 // isolation returns a time in which a broker tried in vain to reach a controller, and after which Metadata lacked it, or nil.

@@ -61,6 +61,10 @@ func findNodeDown(q *inquiry) {
 			}
 			f.say("It has no replica of the partitions in the traffic, so it can have been retired")
 		}
+		if o.heir != nil && replicasOn.of(q)[o.node.ID] > 0 {
+			f.Severity, f.Cause = max(f.Severity, warning), "broker-id-changed"
+			f.say("Its address belongs to %s now, but partitions still have replicas on the old id", nodeName(o.heir))
+		}
 		q.explainUnlisted(f, o)
 		q.blameConflict(f, o)
 		if again := q.outagesAround(o); f.Cause == q.rule.cause && len(again) >= leastFlaps {
