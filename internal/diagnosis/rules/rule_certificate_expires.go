@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -21,7 +22,7 @@ var certificateExpires = &rule{
 	needs:    traffic.Messages,
 	timeless: true,
 	doc:      doc("A certificate ends within %v days. With TLS 1.3, certificates are only visible with `--keylog`.", renewalDays),
-	count:    &counter{text: "the certificate of {who}", why: "Its subject is {what}", start: watchCertificateExpires},
+	count:    &counter{why: "Its subject is {what}", start: watchCertificateExpires, finish: explainCertificate},
 }
 
 func watchCertificateExpires(_ *Report, t *tally) watcher {
@@ -29,9 +30,8 @@ func watchCertificateExpires(_ *Report, t *tally) watcher {
 		if !c.MayHideKafka() {
 			return // it has no TLS, or is for another protocol
 		}
-		host, node := c.Client.Addr().String(), c.Broker.String()
-		subjects := [...]finding.Subject{tls.Client: {Host: host}, tls.Server: {Node: node}}
-		for side, owner := range []string{tls.Client: "the client at " + host, tls.Server: "the broker at " + node} {
+		host := c.Client.Addr().String()
+		for side, owner := range []string{tls.Client: "the client at " + host, tls.Server: "the broker at {nodes}"} {
 			cert := c.TLS.Certificates[side]
 			if cert == nil || cert.Expires.After(c.Last.AddDate(0, 0, renewalDays)) {
 				continue // it is encrypted, or has time
@@ -39,12 +39,21 @@ func watchCertificateExpires(_ *Report, t *tally) watcher {
 			if tls.Side(side) == tls.Server && hasUnknownAuthority(c.TLS) && cert.Expires.After(c.Last) {
 				continue // nothing shows that it is the broker's
 			}
-			verb := " expires on "
-			if cert.Expires.Before(c.Last) {
-				verb = " expired on "
+			// Brokers can share a certificate.
+			p := party{name: cert.Subject, text: "the certificate of " + owner + " expires on " + cert.Expires.Format(time.DateOnly)}
+			v := t.hit(p, cert.Subject, model.Seen{At: c.First}, 1)
+			if tls.Side(side) == tls.Server {
+				v.at(c.Broker.String(), finding.Subject{})
+			} else {
+				v.subject.Host = host
 			}
-			p := party{name: owner + verb + cert.Expires.Format(time.DateOnly)}
-			t.hit(p, cert.Subject, model.Seen{At: c.First}, 1).subject = subjects[side]
+			v.max = max(v.max, c.Last.Sub(cert.Expires))
 		}
 	}}
+}
+
+func explainCertificate(_ *inquiry, f *entry, c *evidence) {
+	if c.max > 0 { // the time since its end
+		f.Text = strings.Replace(f.Text, " expires on ", " expired on ", 1)
+	}
 }
