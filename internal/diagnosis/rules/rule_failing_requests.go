@@ -93,7 +93,8 @@ func (f *entry) explainWrite(x *model.Failure) {
 		f.say("The requests allow the leader only %s to wait for its followers (TimeoutMs). It has stored the records nevertheless", duration(x.Timeout.V))
 	case x.Timestamp > 0:
 		skew := time.UnixMilli(x.Timestamp).Sub(x.Last)
-		f.say("The timestamps in the last of these batches are up to %s the time of the capture", skewText(skew))
+		f.say("The timestamps in the last of these batches reach %s the time of the capture", skewText(skew))
+		f.blameUnit(x.Timestamp, x.Last)
 		if skew.Abs() < audit.Ahead {
 			f.Cause = "broker-clock"
 			f.say("So the broker at %s has another time than the producer, unless the topic allows nearly no difference", some(x.Brokers))

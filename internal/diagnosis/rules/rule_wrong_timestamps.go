@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"math"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -37,7 +38,8 @@ func findWrongTimestamps(q *inquiry) {
 		m := all[0].log.Future
 		ahead := m.Timestamp.Sub(m.Seen)
 		f := misdated(q, all, m, "in the future")
-		f.say("That is %s ahead. Retention keeps these records too long, and windows and lookups by time go wrong", duration(ahead))
+		f.say("That is %s the capture. Retention keeps these records too long, and windows and lookups by time go wrong", skewText(ahead))
+		f.blameUnit(m.Timestamp.UnixMilli(), m.Seen)
 		if ahead < farAhead {
 			f.Severity = notice
 		}
@@ -54,7 +56,20 @@ func findWrongTimestamps(q *inquiry) {
 	}
 }
 
+// blameUnit adds the unit of a timestamp that would be near a time if it had a finer one than milliseconds.
+func (f *entry) blameUnit(timestamp int64, now time.Time) {
+	for unit, near := range map[string]int64{"microseconds": now.UnixMicro(), "nanoseconds": now.UnixNano()} {
+		if timestamp > near/2 && timestamp/2 < near {
+			f.say("They look like %s, but Kafka expects milliseconds", unit)
+		}
+	}
+}
+
+// skewText returns a difference of two times, which stops at the largest duration.
 func skewText(d time.Duration) string {
+	if d == math.MaxInt64 {
+		return "more than 290 years ahead of"
+	}
 	if d < 0 {
 		return duration(d.Abs()) + " behind"
 	}
