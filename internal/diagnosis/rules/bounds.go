@@ -176,8 +176,12 @@ func (q *inquiry) sayBound(f *entry, c *model.Client) {
 	}
 	b := &w.Behind
 	f.sayReadBound(b)
-	if b.Bytes < b.Count*smallFetch {
-		f.say("Responses that leave records waiting are only that small if the consumer or the broker limits them, as with fetch.max.bytes")
+	switch {
+	case b.Bytes >= b.Count*smallFetch, w.Allowed <= 0:
+	case w.Allowed >= leastStep*smallFetch:
+		f.say("Its requests allow %s, so the broker limits the responses: look at its fetch.max.bytes, and at segment.bytes", row.SizeText(w.Allowed))
+	default:
+		f.say("Its requests allow only %s", row.SizeText(w.Allowed))
 	}
 	if b.InCommits < 2*b.Latency && boundShare.reached(int64(b.Latency), int64(b.Latency+b.InClient)) {
 		f.Cause = "fetch-limited"

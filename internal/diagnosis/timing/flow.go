@@ -1,6 +1,7 @@
 package timing
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -52,6 +53,8 @@ type Strain struct {
 	// left FirstLag and LastLag records in the log.
 	Behind            Load
 	FirstLag, LastLag int64
+	// Allowed is the least limit on the bytes in the first of these requests.
+	Allowed int64
 	// Pauses are the times in which it sent nothing, although heartbeats were due.
 	Pauses Spell
 
@@ -244,6 +247,7 @@ func (f *Flow) reads(x *exchange, own time.Duration, t *Totals) {
 	}
 	if f.Behind.Count == 0 {
 		f.own().FirstLag = lag
+		f.Allowed = x.allowed()
 	}
 	f.LastLag = lag
 	f.Behind.add(x, x.broker, x.latency())
@@ -259,6 +263,18 @@ func (f *Flow) awaited(response, fetch time.Time) time.Duration {
 		return 0
 	}
 	return took
+}
+
+// allowed returns the least limit on the bytes in a Fetch request, or 0 if it has no partitions.
+func (x *exchange) allowed() (least int64) {
+	request := x.Body(false)
+	for t := range request.Get("Topics").Elements() {
+		for p := range t.Get("Partitions").Elements() {
+			limit := p.Get("PartitionMaxBytes").Int()
+			least = min(cmp.Or(least, request.Get("MaxBytes").Int(), limit), limit)
+		}
+	}
+	return least
 }
 
 // lag returns the number of offsets that a response leaves in the partitions of which it has records.
