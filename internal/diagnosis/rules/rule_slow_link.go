@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/row"
@@ -28,6 +29,8 @@ const (
 	fullFlight = 8 << 10
 	// longMessage is the size from which a transfer shows the rate of a link that drops packets.
 	longMessage = 64 << 10
+	// leastSegment is less than any path carries in one packet.
+	leastSegment = 256
 	// farAway is the round trip from which the buffers of sockets can limit a transfer.
 	farAway = 20 * time.Millisecond
 	// fixedWindow is the least window, without its scale, of a socket with a fixed buffer: TCP chooses the least scale that fits.
@@ -221,7 +224,10 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 	}
 	f.say("%s of %s on average took %s each from the first to the last byte",
 		count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
-	switch inTrip := int64(s.Throughput() * usual.Seconds()); {
+	switch inTrip, largest := int64(s.Throughput()*usual.Seconds()), w.LargestSince(s.Last.Add(-s.Mean()/2)); {
+	case largest > 0 && largest < leastSegment:
+		f.Text, f.Cause = fmt.Sprintf("TCP sends only tiny segments %s, and reaches %s", q.along(r, way), bitRate(s.Throughput())), "tiny-window"
+		f.say("No segment had more than %s, whereas a slow link carries full ones", row.SizeText(int64(largest)))
 	case s.Bytes < s.N*fullFlight/2:
 		f.say("Such short messages need hardly any bandwidth, so look for a tiny TCP window too, as when a firewall alters its scale")
 	case usual < farAway:
@@ -255,7 +261,8 @@ func fillsWindow(bytes int64, window int) bool {
 func (q *inquiry) addLoad(f *entry, p *timing.Path, way int) {
 	isReassignment := func(s model.Shift) bool {
 		isAtOnset := s.At.After(f.First.Add(-changeBefore)) && s.At.Before(f.First.Add(changeAfter))
-		return isAtOnset && (s.Kind == model.OtherReplicas || s.From == "AlterPartitionReassignments")
+		copies := s.Kind == model.OtherReplicas || s.From == "AlterPartitionReassignments" && !q.keptReplicas(s)
+		return isAtOnset && copies
 	}
 	switch {
 	case way == timing.FromClient:
@@ -269,6 +276,12 @@ func (q *inquiry) addLoad(f *entry, p *timing.Path, way int) {
 			f.has("reassigning")
 		}
 	}
+}
+
+// keptReplicas reports whether Metadata after a reassignment of a topic shows the same brokers, so that only their order has changed.
+func (q *inquiry) keptReplicas(s model.Shift) bool {
+	isShown := slices.ContainsFunc(topicLogs.of(q)[s.Topic], func(l *audit.Log) bool { return l.Partition.Replicas.At.Sub(s.At) > sameMoment })
+	return isShown && !slices.ContainsFunc(q.Shifts, func(o model.Shift) bool { return o.Kind == model.OtherReplicas && o.Topic == s.Topic })
 }
 
 // capacity returns the bytes in a second that a way of a route has carried in a spell. Its connections share the link.

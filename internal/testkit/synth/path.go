@@ -15,6 +15,7 @@ type Path struct {
 	NoAcks    bool // the capture lacks packets without data and flags
 	Syns      int  // that are lost before a connection opens
 	Window    int  // that both ends announce; 0 for the usual one
+	Segment   int  // the most bytes in a segment; 0 for the usual number
 
 	// The rest applies to the data of one end.
 	From    int
@@ -63,7 +64,7 @@ func (c *Conn) sendOn(p Path, from int, data []byte) {
 		c.packet(1-from, pcap.ACK, nil)
 		return
 	}
-	chunks := slices.Collect(slices.Chunk(data, segmentSize))
+	chunks := slices.Collect(slices.Chunk(data, cmp.Or(p.Segment, segmentSize)))
 	for i, chunk := range chunks {
 		if p.Halt > 0 && i > 0 && i == len(chunks)-1 {
 			c.packet(1-from, pcap.ACK, nil)
