@@ -111,6 +111,10 @@ func explainRefusal(t *tally, c *capture.Conn) func(*entry) {
 			f.say("That host accepts the certificates of other brokers. This address presents one for %s, issued by %s",
 				quoted(cert.Subject), quoted(cert.Issuer))
 		}
+		if isUnknown && accepted(trust[3]) > 0 && accepted(trust[0]) == 0 {
+			f.say("That host has accepted a certificate of another issuer at %s; the refused one is issued by %s", broker, quoted(cert.Issuer))
+			f.say("Before you trust it, check that the broker has it, and not something on the path that intercepts TLS")
+		}
 		if isUnknown {
 			return // the client has told the reason
 		}
