@@ -137,7 +137,7 @@ func (q *inquiry) leftWaiting(e *model.Endpoint, ignored []model.Unanswered) []m
 	f := q.add(v, nil, "%s leaves new connections without a response, at least %s", q.endpointName(e), times(v.Count)).on(e.Subject())
 	f.Cause, f.others = "listener-full", clients
 	f.say("TCP accepted them and their first request, and the clients waited up to %s", duration(longestWait(ignored)))
-	f.say("The broker responded on other connections, as at a limit such as max.connections")
+	f.say("The broker responded on other connections, as at a limit such as max.connections, or at that of a proxy before it")
 	if p := slices.MaxFunc(paths, func(a, b *timing.Path) int { return cmp.Compare(a.MostOpen, b.MostOpen) }); p.MostOpen > 1 {
 		f.say("Of the hosts in the traffic, %s held the most connections there: %s, of %s",
 			p.Host, number(int(p.MostOpen)), some(each(p.Clients, clientName)))
