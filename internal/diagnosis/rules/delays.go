@@ -25,7 +25,7 @@ var allBrokers = &fact[[]*timing.Broker]{func(q *inquiry) []*timing.Broker {
 
 // ownDelays returns the delays of a broker that neither the network nor the outage of a node explains.
 func (q *inquiry) ownDelays(b *timing.Broker) []*timing.Delay {
-	return where(b.Delays, func(d *timing.Delay) bool { return !q.wasInNetwork(b.Addr, d.Period) && !q.wasDown(d.Period) })
+	return where(b.Delays, func(d *timing.Delay) bool { return !q.networkExplains(b, d) && !q.wasDown(d.Period) })
 }
 
 // wasDown reports whether a node was down in a period.

@@ -61,6 +61,7 @@ type causes struct {
 	kin      map[kinship]*entry
 	followed map[*rule]bool // the rules that others can follow
 	asked    bool           // see model.Cluster
+	uses     map[string]topicUse
 }
 
 // These stand for the findings of all rules: the causes that are warnings or errors, and the harm that is or is not.
@@ -277,6 +278,9 @@ func (c *causes) during(rule string, effect *entry, t, now time.Time) (found *en
 		if o.route != nil && !o.reaches(effect) {
 			continue
 		}
+		if effect.client == nil && o.spares(c.uses[effect.Subject.Topic]) {
+			continue
+		}
 		if o.longest > 0 && o.longest*leastDelays < effect.silence-effect.queued {
 			continue // such delays neither end a session, nor make a record that late
 		}
@@ -303,6 +307,7 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 	q.weighHarm()
 	var heads []*entry
 	c := causes{linked: map[link][]*entry{}, outages: map[string][]*entry{}, kin: map[kinship]*entry{}, followed: followed, asked: q.Asked}
+	c.uses = uses.of(q)
 	for _, f := range q.found {
 		if w := q.report.Window; w > 0 && cmp.Or(q.report.round, q.Now).Sub(f.Last) > w {
 			continue

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 )
@@ -59,6 +60,15 @@ func (o *outage) explains(t, now time.Time) bool {
 
 // affects reports whether the outage can have effects on a client, which may be nil.
 func (o *outage) affects(c *model.Client) bool { return o.only == nil || slices.Contains(o.only, c) }
+
+// spares reports whether a fault of the network is only that of clients without a part in a topic, which has others.
+func (o *outage) spares(u topicUse) bool {
+	if o.route == nil || len(u.flows)+len(u.readings) == 0 {
+		return false
+	}
+	writes := slices.ContainsFunc(u.flows, func(f *audit.Flow) bool { return o.affects(f.Client) })
+	return !writes && !slices.ContainsFunc(u.readings, func(r *audit.Reading) bool { return o.affects(r.Client) })
+}
 
 // isAt reports whether the node of a subject, which is an id or an address, is that of the outage.
 func (o *outage) isAt(node string) bool {

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
@@ -14,6 +15,31 @@ import (
 func (q *inquiry) wasInNetwork(addr netip.AddrPort, during model.Period) bool {
 	return slices.ContainsFunc(faultyPeriods.of(q)[addr], func(p model.Period) bool { return timing.Overlap(p, during) })
 }
+
+// unseenLoss is the most time that a request loses to a fault which only the paths of other hosts show.
+const unseenLoss = 5 * time.Second
+
+// networkExplains reports whether a delay of a broker can be that of the network.
+func (q *inquiry) networkExplains(b *timing.Broker, d *timing.Delay) bool {
+	if !q.wasInNetwork(b.Addr, d.Period) {
+		return false
+	}
+	overlaps := func(p model.Period) bool { return timing.Overlap(p, d.Period) }
+	isSound := func(p *timing.Path) bool {
+		ofHost := pathsFrom.of(q)[p.Host]
+		return !slices.ContainsFunc(ofHost, func(o *timing.Path) bool { return slices.ContainsFunc(faultsOf(o), overlaps) })
+	}
+	return d.Longest < unseenLoss || q.wasCutOffFrom(b.Addr, d.Period) || !slices.ContainsFunc(d.Paths, isSound)
+}
+
+// pathsFrom has the paths of each host.
+var pathsFrom = &fact[map[netip.Addr][]*timing.Path]{func(q *inquiry) map[netip.Addr][]*timing.Path {
+	all := map[netip.Addr][]*timing.Path{}
+	for _, p := range allPaths.of(q) {
+		all[p.Host] = append(all[p.Host], p)
+	}
+	return all
+}}
 
 var faultyPeriods = &fact[map[netip.AddrPort][]model.Period]{func(q *inquiry) map[netip.AddrPort][]model.Period {
 	all := map[netip.AddrPort][]model.Period{}

@@ -131,13 +131,21 @@ func (q *inquiry) slowSpells(b *timing.Broker) (all []slowness) {
 		if s.Mean() < slowMean && !isSlower {
 			continue // that is its normal speed
 		}
-		harmful := s.Mean() >= longDelay || s.Mean() >= slowMean && q.isLimited(pathsTo.of(q)[b.Addr])
+		isLimiting := isSerial(b, class) || q.isLimited(pathsTo.of(q)[b.Addr])
+		harmful := s.Mean() >= longDelay || s.Mean() >= slowMean && isLimiting
 		isBusy := boundShare.reached(int64(s.Total), int64(s.Span())) // so that requests queue, however short each one is
 		harmful = harmful || isBusy && q.wroteLate(pathsTo.of(q)[b.Addr], &s.Evidence)
 		isOnlySlower := !harmful && isSlower && s.Mean() >= 2*slowMean
 		all = append(all, slowness{broker: b, class: class, spell: s, lost: s.Total, harmful: harmful || isOnlySlower, isOnlySlower: isOnlySlower})
 	}
 	return all
+}
+
+// isSerial reports whether the slow writes of a class have limited their producers, which may write to other brokers meanwhile.
+func isSerial(b *timing.Broker, class timing.Class) bool {
+	s := b.Times[class].Worst()
+	isDuring := class <= timing.ReplicatedWrite && timing.Overlap(periodOf(&b.Serial), periodOf(&s.Evidence))
+	return isDuring && b.Serial.Count >= boundRequests && boundShare.reached(b.Serial.Count, s.Count)
 }
 
 // pausedIn returns the time of a spell in which its broker waited while it or another one paused.
@@ -209,7 +217,10 @@ func (q *inquiry) addSpell(s slowness) *entry {
 			f.say("So they share the cause, or wait for each other")
 		}
 	}
-	q.sayFall(f, pathsTo.of(q)[b.Addr], &spell.Evidence)
+	fell := q.sayFall(f, pathsTo.of(q)[b.Addr], &spell.Evidence)
+	if !fell && isSerial(b, s.class) {
+		f.say("Its producers send one record after each response, so a connection gets only %s records/s through", perSecond(1/spell.Mean().Seconds()))
+	}
 	for _, other := range q.slowSpells(b) {
 		if other.class != s.class && other.harmful {
 			f.say("It also takes %s for %s", duration(other.spell.Mean()), className(other.class))

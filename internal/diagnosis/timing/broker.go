@@ -50,6 +50,8 @@ type Broker struct {
 	Delays []*Delay // the longest maxDelays, in the order of their times
 	// Followers are the first maxFollowers that have fetched records.
 	Followers []*Follower
+	// Serial are the slow writes of one record that a connection has sent as soon as it had its last response.
+	Serial model.Evidence
 	// Halts are the times for which it stopped in the middle of a response.
 	Halts Sum
 	// Crowd is its traffic in the last time with slow responses.
@@ -79,6 +81,7 @@ type Delay struct {
 	Requests model.Evidence
 	Longest  time.Duration
 	APIs     []string
+	Paths    []*Path // of the requests; the first maxClients
 	// Local reports that one of the requests needed no other node, and Silent that the broker responded to no other.
 	Local, Silent bool
 }
@@ -167,6 +170,10 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 	b.Times[class].sample(own, isSlow, x.end)
 	if isSlow {
 		b.Crowd.open(x.end.At)
+		gap := model.Elapsed(x.conn.last, x.At) - x.transit.ToClient
+		if class <= ReplicatedWrite && x.Records == 1 && gap.Abs() < reaction+own/50 {
+			b.Serial.Add(x.end, 1)
+		}
 	}
 	if own < LeastDelay || class >= Login {
 		return
@@ -179,6 +186,9 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 	d.Silent = d.Silent || now.Sub(b.silence.To) < own/4 && b.silence.Length(now) > own*3/4
 	if !slices.Contains(d.APIs, x.API) {
 		d.APIs = append(d.APIs, x.API)
+	}
+	if len(d.Paths) < maxClients && !slices.Contains(d.Paths, x.conn.path) {
+		d.Paths = append(d.Paths, x.conn.path)
 	}
 }
 
