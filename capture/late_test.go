@@ -1,6 +1,7 @@
 package capture_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"slices"
@@ -122,5 +123,26 @@ func TestLateStartAtRecords(t *testing.T) {
 		if x.client != "10.0.0.5:33000" || x.response == 0 {
 			t.Errorf("got %+v, want the heartbeat with its response", x)
 		}
+	}
+}
+
+// TestLongLookalike begins inside of a response, with bytes that fit the beginning of a long request.
+func TestLongLookalike(t *testing.T) {
+	const size = 0x20000
+	head := "\x00\x02\x00\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x02id" // Produce v0
+	body := "\x00\x01\x00\x00\x00\x00" + "\x00\x00\x00\x01\x20\x00"           // the name of its topic ends after the first packets
+	r := &synth.Recorder{}
+	app := r.App(t, codec, "app", "10.0.0.5:51734", "10.0.0.9:9092")
+	start := len(r.Packets)
+	app.Send(synth.Broker, append([]byte("rest"+head+body), bytes.Repeat([]byte("x"), size)...))
+	app.Call("Heartbeat", 4, `{"groupId":"billing"}`, `{}`)
+	got := requests(t, r.Packets[start:])
+	for x := range got {
+		if x.broker != "10.0.0.9:9092" || x.response == 0 {
+			t.Errorf("got the request %+v", x)
+		}
+	}
+	if len(got) != 1 {
+		t.Errorf("got %d requests, want the Heartbeat", len(got))
 	}
 }

@@ -35,6 +35,7 @@ type candidate struct {
 const (
 	maxCandidates = 16
 	maxCandidate  = 64 << 10 // bytes; longer frames are confirmed by their length
+	maxGraded     = 1 << 20  // bytes of a frame that are read for its grade
 )
 
 // recognize looks at a chunk of a connection whose protocol is unknown. It reports whether the
@@ -108,7 +109,7 @@ func (c *conn) grade(s side, m *exchange.Message) grade {
 		return unlikely
 	case t.solid && named(m.Frame):
 		return certain
-	case !a.decodes(m.Frame, m.Size):
+	case !a.decodes(m.Frame[:min(len(m.Frame), maxGraded)], m.Size):
 		if aligned || t.solid {
 			return possible
 		}

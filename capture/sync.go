@@ -60,7 +60,7 @@ func (a *Assembler) known(b []byte, aligned bool) bool {
 		return false
 	}
 	next := frameLen(b)
-	if !a.decodes(b[:min(next, len(b))], next) {
+	if !a.decodes(b[:min(next, len(b), maxProbe)], next) {
 		return false
 	}
 	if next+headLen <= len(b) {
@@ -79,14 +79,13 @@ func named(b []byte) bool { return len(b) > headLen && int16(binary.BigEndian.Ui
 // The request can be of an unknown version, or have a defect.
 func (a *Assembler) fills(b []byte) bool { return named(b) && a.request(b) && frameLen(b) == len(b) }
 
-// maxProbe is how much of a possible request is read. It bounds the time for bytes in which
+// maxProbe is how much of a possible frame a search reads. It bounds the time for bytes in which
 // many positions look like one.
 const maxProbe = 4 << 10
 
 // readable reports whether b, which may be truncated, is a message with a size. Responses look
 // like requests too: the halves of a small correlation id are a valid key and version.
 func (a *Assembler) readable(spec *message.Spec, b []byte, size int) bool {
-	b = b[:min(len(b), maxProbe)]
 	spec.Read(&a.probe, b, message.Frame, nil)
 	err := a.probe.Err
 	if err == nil {
@@ -181,7 +180,7 @@ func (c *conn) response(b []byte) bool {
 func (a *Assembler) answers(head message.RequestHead, b []byte) bool {
 	size := frameLen(b)
 	spec, err := a.codec.APISpec(int(head.APIKey), head.Version, schema.Response)
-	return err != nil || a.readable(spec, b[:min(size, len(b))], size)
+	return err != nil || a.readable(spec, b[:min(size, len(b), maxProbe)], size)
 }
 
 // interrupts reports whether a packet begins with another frame than the one that a search has
