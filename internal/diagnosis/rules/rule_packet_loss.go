@@ -27,7 +27,8 @@ var packetLoss = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mtuBlackHole, deadPath, slowLink},
 	doc: doc("TCP retransmits %v of the segments of a host or a broker, and at least %v. Copies and holes in the capture do not count. "+
-		"It is a notice unless that holds up connections for %v in all, or requests time out.", lostShare, lostSegments, harmfulLoss),
+		"It is a notice unless that holds up a path for %v, or all of them together from %v on, or requests time out.",
+		lostShare, lostSegments, harmfulLoss, heavyLoss),
 	find: findPacketLoss,
 }
 
@@ -62,7 +63,8 @@ func findPacketLoss(q *inquiry) {
 		trickling := sayTrickle(f, r)
 		q.listParties(f, r)
 		f.see("stats", "--by=host,broker", "--network")
-		isHarmful := recovery >= harmfulLoss || trickling || slices.ContainsFunc(r, q.delaysWrites)
+		isLong := longest >= harmfulLoss || recovery >= harmfulLoss && heavyLoss.reached(v.Count, segments)
+		isHarmful := isLong || trickling || slices.ContainsFunc(r, q.delaysWrites)
 		if !isHarmful && q.timeouts(r, v) == nil {
 			f.harmless()
 		}

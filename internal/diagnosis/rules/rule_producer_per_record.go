@@ -20,6 +20,7 @@ const (
 	producerConnInterval = 2 * time.Second
 	connsPerBatch        = 4
 	batchesPerConn       = 2
+	hastyConns           = 2 // in a second; each start of a program opens several
 )
 
 var producerPerRecord = &rule{
@@ -30,8 +31,8 @@ var producerPerRecord = &rule{
 	needs:    traffic.Messages,
 	follows:  append(upstream(), unanswered, producerFenced),
 	doc: doc("A client gets %v producer ids, at least one in %v, and writes at most %v batches with each. Without idempotence, "+
-		"it opens and closes %v connections, at least one in %v, for about as many batches.",
-		manyProducers, producerInterval, batchesPerProducer, producerConns, producerConnInterval),
+		"it opens and closes %v connections, at least one in %v, for about as many batches; that is a notice below %v in a second.",
+		manyProducers, producerInterval, batchesPerProducer, producerConns, producerConnInterval, hastyConns),
 	find: findProducerPerRecord,
 }
 
@@ -50,6 +51,10 @@ func findProducerPerRecord(q *inquiry) {
 		case ids.Count == 0 && renewsConnections(c):
 			f := q.add(conns, c, "%s opened %s for %s", clientName(c), count(conns.Count, "connection"), records)
 			f.say("That took %s, as if the application created a producer for each record", duration(conns.Span()))
+			if conns.Rate() < hastyConns {
+				f.Severity = notice
+				f.say("A job that starts every few seconds looks like this too")
+			}
 		}
 	}
 }
