@@ -24,7 +24,7 @@ var idleDrop = &rule{
 	severity: warning,
 	cause:    "idle-connection-dropped",
 	needs:    traffic.Messages,
-	follows:  []*rule{authenticationExpired, mtuBlackHole, deadPath, nodeDown, brokerPauses},
+	follows:  []*rule{authenticationExpired, mtuBlackHole, deadPath, slowLink, nodeDown, brokerPauses},
 	doc: doc("The first request after %v without traffic gets no response for %v, or its connection is closed, but the broker uses "+
 		"other connections. It is a notice if each broker closed one connection in order.", leastIdle, discardedAfter),
 	find: findIdleDrop,

@@ -55,7 +55,7 @@ func findSlowFollower(q *inquiry) {
 		}
 	}
 	others := where(delayed, func(p *model.Partition) bool {
-		isExplained := suspects[p] != nil || stalled[q.delayer(p)]
+		isExplained := suspects[p] != nil || stalled[q.delayer(p)] || q.isAlwaysSlow(p)
 		// A request without a response may not even have reached the leader.
 		return p.AckDelay >= slowWrite && p.Replicas.Known() && !isExplained
 	})
@@ -69,6 +69,15 @@ func findSlowFollower(q *inquiry) {
 		f.say("The capture does not show whether the leader or a follower was slow; %s is on %s", others[0].Place, brokersNamed(others[0].Replicas.V))
 		q.sayLeader(f, others[0])
 	}
+}
+
+// isAlwaysSlow reports whether the delays of a partition are usual for its leader, which slow-broker then has.
+func (q *inquiry) isAlwaysSlow(p *model.Partition) bool {
+	b := q.report.times.Broker(p.DelayedAt.Addr)
+	return b != nil && slices.ContainsFunc(q.slowSpells(b), func(s slowness) bool {
+		isDuring := s.class == timing.ReplicatedWrite && timing.Overlap(periodOf(&s.spell.Evidence), periodOf(&p.Delayed))
+		return isDuring && 2*s.spell.Mean() > p.AckDelay
+	})
 }
 
 // sayLeader adds what else the leader of a partition did while writes waited.
