@@ -170,6 +170,21 @@ func (q *inquiry) isSilenceOfNode(e *model.Endpoint, o *model.Outage) bool {
 	return (o.To.IsZero() || o.Length(q.Now) >= leastAbsence) && slices.ContainsFunc(e.RefusedHosts, isSound)
 }
 
+// blameNetwork adds the other machines that did not respond to the same host during an outage, if their attempts are too few for one of their own.
+func (q *inquiry) blameNetwork(f *entry, o *outage) {
+	isDuring := func(other *model.Outage) bool {
+		return other.Refusals.Count == 1 && other.Resets == 0 && overlap(other.Period, o.Period, q.Now, 0)
+	}
+	others := where(q.Endpoints(), func(e *model.Endpoint) bool {
+		isAlike := e.Silent && e.Addr.Addr() != o.endpoint.Addr.Addr() && slices.Equal(e.RefusedHosts, o.endpoint.RefusedHosts)
+		return isAlike && slices.ContainsFunc(e.Outages, isDuring)
+	})
+	if len(others) > 0 {
+		f.Cause = "network-outage"
+		f.say("Attempts to connect to %s got no response either, so the network is more likely at fault", some(each(others, q.endpointName)))
+	}
+}
+
 // ignoredAttempts has the number of attempts of each host that got no response from a broker that was working.
 var ignoredAttempts = &fact[map[string]int64]{func(q *inquiry) map[string]int64 {
 	all := map[string]int64{}

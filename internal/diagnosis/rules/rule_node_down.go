@@ -111,6 +111,7 @@ func (q *inquiry) explainOutage(f *entry, o *outage) {
 		f.Text, f.Cause = q.unreachableText(o), "machine-down"
 		f.say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
 			count(o.refusals.Count, "attempt"))
+		q.blameNetwork(f, o)
 	case o.serves:
 		f.Text, f.Cause = q.unreachableText(o), "address-refuses"
 		f.say("%s to connect failed, while the broker responded on other connections", count(o.refusals.Count, "attempt"))
