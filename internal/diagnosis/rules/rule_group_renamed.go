@@ -13,6 +13,8 @@ import (
 // generatedName matches a name with a random part or a time.
 var generatedName = lazy.Compile(`[0-9a-f]{8}`)
 
+var versionSuffix = lazy.Compile(`(?i)[._-](v\d+|new|blue|green)$`)
+
 var groupRenamed = &rule{
 	name:     "group-renamed",
 	title:    "A consumer has changed its group, and lost its position",
@@ -22,6 +24,7 @@ var groupRenamed = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{changingGroup},
 	doc: doc("A client that has followed a partition for a group goes on for a new group, and so repeats or skips %v records. "+
+		"Another client counts if the names of the groups differ only in a suffix such as `-v2`. "+
 		"It is a notice if its id is the default of its library, if the group id is generated, or if the topic is compacted.", manyReread),
 	find: findGroupRenamed,
 }
@@ -46,7 +49,7 @@ func formerReading(r *audit.Reading) (last *audit.Reading) {
 		return nil
 	}
 	for _, o := range r.Log.Readings() {
-		hasEnded := o.Client == r.Client && o.Fetched().Before(r.Began.At)
+		hasEnded := (o.Client == r.Client || succeeds(r, o)) && o.Fetched().Before(r.Began.At)
 		if hasEnded && (last == nil || o.Fetched().After(last.Fetched())) {
 			last = o
 		}
@@ -55,6 +58,14 @@ func formerReading(r *audit.Reading) (last *audit.Reading) {
 		return nil // tools and jobs read what is there
 	}
 	return last
+}
+
+// succeeds reports whether a group is another version of one whose members have just left, by its name.
+func succeeds(r, old *audit.Reading) bool {
+	if old.Group == nil || len(old.Group.Members()) > 0 || r.Began.At.Sub(old.Fetched()) > changeBefore {
+		return false
+	}
+	return versionSuffix().ReplaceAllString(r.Group.Name, "") == versionSuffix().ReplaceAllString(old.Group.Name, "")
 }
 
 // appendRange adds the offsets between two readings, unless there are none.
@@ -79,6 +90,9 @@ func (q *inquiry) renamed(all []damaged, format string) {
 		f.Text = strings.Replace(f.Text, "changed its group", "commits for another group", 1)
 		f.Cause = "commits-other-group"
 		f.say("It is a member of %s, which has no committed offsets, and its commits go to %s", readerOf(r), readerOf(old))
+	} else if old.Client != r.Client {
+		f.Text = strings.Replace(f.Text, "changed its group", "took over from another group", 1)
+		f.say("%s read until %s. Its successor, %s, had no committed offsets", capital(readerOf(old)), clock(old.Fetched()), readerOf(r))
 	} else {
 		f.say("It read for %s until %s. Its new %s had no committed offsets", readerOf(old), clock(old.Fetched()), readerOf(r))
 	}
