@@ -82,6 +82,7 @@ type Trouble struct {
 	StillShrunk        time.Time // the last response that showed them missing
 	// Held is the current time in which Stable stays below End, and Longest the longest earlier one.
 	Held, Longest Hold
+	Brief         int64        // holds of less than briefHold, before the first longer one
 	Open          []OpenWrite  // beginning with the oldest one
 	Released      Value[int64] // the offset of the last hold, and its end
 	HasMarkers    bool         // its leader has reported a producer with transactions
@@ -198,6 +199,8 @@ func (p *Partition) ends(end int64, s Seen) {
 	p.End.set(end, s)
 }
 
+const briefHold = time.Second
+
 // stabilizes sets the last stable offset, and the high watermark at the same time.
 func (c *Cluster) stabilizes(p *Partition, stable, end int64, s Seen, reader *Conn) {
 	if stable < 0 || isOvertaken(stable, s, &p.Stable) {
@@ -208,6 +211,9 @@ func (c *Cluster) stabilizes(p *Partition, stable, end int64, s Seen, reader *Co
 		h.Reader, p.Released = nil, Value[int64]{h.Offset, s}
 		if h.Span() > p.Longest.Span() {
 			p.Longest = *h
+		}
+		if p.Longest.Span() < briefHold {
+			p.Brief++
 		}
 		*h = Hold{}
 	}

@@ -30,7 +30,7 @@ var recordsLate = &rule{
 	doc: doc("Records were acknowledged or delivered within %v of their timestamps, and later ones take %v or more for that. "+
 		"It is a warning if they are up to %v late, for as long, and to the end, or %v late while a member has crashed or waits for partitions, "+
 		"or if the high watermark holds them back %v times, or if they wait %v behind a burst of %v records in another topic, "+
-		"or %v after a brief outage.",
+		"or %v after a brief outage, or repeatedly that long for transactions that had been short.",
 		audit.Prompt, audit.LateAfter, lastingDelay, longRebalanceTime, leastStandstills, lastingDelay, leastBacklog, recovery),
 	find: findRecordsLate,
 }
@@ -67,6 +67,10 @@ func findRecordsLate(q *inquiry) {
 		if held := slices.Max(each(all, damaged.held)); 2*held >= latest(all).Longest {
 			f.Cause = "long-transactions"
 			f.say("It reads only committed records, and a transaction was open for %s", duration(held))
+			if p := all[0].log.Partition; p.Brief >= steadyBatches && held >= lastingDelay && len(all[0].Offsets) > 1 {
+				f.Severity = warning
+				f.say("That happened %s in %s, after %s of less than a second", times(len(all[0].Offsets)), p.Place, count(p.Brief, "transaction"))
+			}
 		} else if n := total(all, func(d damaged) int64 { return d.late().Upstream }); boundShare.reached(n, total(all, damaged.records)) {
 			q.blameUpstream(f, all)
 		}
