@@ -105,6 +105,9 @@ func (c *Cluster) administer(x *exchange) {
 		}
 	}
 	names := slices.Concat(x.Topic, x.Group, x.Detail)
+	for acl := range request.Get("Creations").Elements() {
+		names = append(names, aclText(acl))
+	}
 	if id := request.Get("BrokerId"); id.Exists() {
 		names = append(names, "broker "+strconv.FormatInt(id.Int(), 10))
 	}
@@ -123,6 +126,19 @@ func (c *Cluster) administer(x *exchange) {
 	const longest = 200
 	s.To = prose.Cut(strings.ToValidUTF8(strings.Join(append(names, c.settingsIn(request)...), ", "), "\ufffd"), longest)
 	c.shift(s)
+}
+
+// aclText describes a new ACL, apart from the name of its resource.
+func aclText(acl tape.Value) string {
+	const deny, prefixed = 2, 4
+	permission, pattern := "ALLOW", "literal"
+	if acl.Get("PermissionType").Int() == deny {
+		permission = "DENY"
+	}
+	if acl.Get("ResourcePatternType").Int() == prefixed {
+		pattern = "prefixed"
+	}
+	return permission + " for " + acl.Get("Principal").Text() + " (" + pattern + ")"
 }
 
 // settingsIn returns the settings and quotas that a request sets, without secret values.

@@ -75,6 +75,8 @@ type Format struct {
 	Braced int64
 	// Earlier is the number of values in the sample before the first one.
 	Earlier int64
+	// Other is the first value with another schema than the first one.
+	Other Value[format.Format]
 }
 
 // Key is a key with the number of its records.
@@ -134,6 +136,7 @@ type keyID struct {
 type keyPlace struct {
 	entry
 	topic     *Topic
+	hash      uint64
 	client    *Client
 	partition int32
 	of        int
@@ -277,8 +280,13 @@ func (t *Topic) count(v Format, s Seen, again bool) {
 		added.Add(s, 1)
 		t.Formats = append(t.Formats, &added)
 	case !again:
-		t.Formats[i].Add(s, 1)
-		t.Formats[i].Braced += v.Braced
+		f := t.Formats[i]
+		f.Add(s, 1)
+		f.Braced += v.Braced
+		isOther := v.ID != f.ID || v.UUID != f.UUID
+		if isOther && v.HasSchemaID() && !f.Other.Known() {
+			f.Other.set(v.Format, s)
+		}
 	case t.Formats[i].Place == v.Place && t.Formats[i].Offset == v.Offset:
 		t.Formats[i].Writer = v.Writer
 	}
@@ -296,6 +304,7 @@ func (c *Cluster) key(x *exchange, p *Partition, r *record.Record, offset int64)
 	}
 	first, added := c.keys.At(keyID{t, hash}, maxKeyText)
 	place := func() {
+		first.hash = hash
 		first.topic, first.client, first.partition, first.of, first.isQuoted = t, x.client, p.Index, t.Partitions.V, isQuoted
 	}
 	switch {

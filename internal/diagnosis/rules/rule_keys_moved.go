@@ -1,6 +1,9 @@
 package rules
 
 import (
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -9,6 +12,8 @@ import (
 const (
 	movedKeys  = 2
 	keysInForm = 50
+	pairedKeys = 10
+	mostPairs  = 20 // of topics, because each takes a while
 )
 
 var keysMoved = &rule{
@@ -19,12 +24,14 @@ var keysMoved = &rule{
 	cause:    "partitions-added",
 	needs:    traffic.Messages,
 	follows:  []*rule{mixedFormats},
-	doc: doc("After a topic has got more partitions, %v keys of its sample go to other partitions than before. "+
-		"It is a notice if %v keys in a row have another serialization than as many before them.", movedKeys, keysInForm),
+	doc: doc("After a topic has got more partitions, %v keys of its sample go to other partitions than before, or %v are no longer in the "+
+		"same partition as in another topic of a group. It is a notice if %v keys in a row have another serialization than as many before them.",
+		movedKeys, pairedKeys, keysInForm),
 	find: findKeysMoved,
 }
 
 func findKeysMoved(q *inquiry) {
+	keysParted(q)
 	for _, t := range q.Topics() {
 		keysChanged(q, t)
 		if t.Moved.Count < movedKeys || t.Scattered.Count > t.Moved.Count {
@@ -38,6 +45,34 @@ func findKeysMoved(q *inquiry) {
 			f.First = t.Grown.At
 		}
 	}
+}
+
+// keysParted adds the topics of a group that had their keys in the same partitions until one of them got more.
+func keysParted(q *inquiry) {
+	tried := map[[2]*model.Topic]bool{}
+	for _, g := range q.Groups() {
+		all := slices.Compact(each(groupReadings.of(q)[g], func(r *audit.Reading) *model.Topic { return q.topicNamed(r.Log.Topic.Name) }))
+		for _, t := range where(all, func(t *model.Topic) bool { return t.Grown.Known() && t.Keyed > 0 }) {
+			for _, other := range where(all, func(o *model.Topic) bool { return o.Keyed > 0 && o.Partitions.V < t.Partitions.V }) {
+				if len(tried) < mostPairs && !tried[[...]*model.Topic{t, other}] {
+					tried[[...]*model.Topic{t, other}] = true
+					q.addParted(g, t, other)
+				}
+			}
+		}
+	}
+}
+
+func (q *inquiry) addParted(g *model.Group, t, other *model.Topic) {
+	p := q.Pair(t, other)
+	if p.Mixed > 0 || min(p.Together, p.Apart) < pairedKeys {
+		return
+	}
+	f := q.add(seenAt(t.Grown), nil, "topics %s and %s no longer have their keys in the same partitions", quoted(t.Name), quoted(other.Name))
+	f.Subject.Topic, f.Subject.Group, f.Cause = t.Name, g.Name, "topics-parted"
+	f.say("%s had the same partition in both while they had equally many, and %s have different ones since",
+		count(p.Together, "sampled key"), number(p.Apart))
+	f.say("%s reads both, so a join by partition misses these records", capital(groupName(g)))
 }
 
 // keysChanged adds a topic whose keys have got another form.
