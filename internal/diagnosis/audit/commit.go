@@ -11,8 +11,8 @@ import (
 // Commits compares the commits of a group with the records that it has got.
 type Commits struct {
 	Offset model.Value[int64] // negative if the group has none
-	// Level are the commits of all records that were delivered, and Short those of all but the last one. All
-	// includes the others. Only commits that change the offset count.
+	// Level are the commits of all records that were delivered, and Short those of all but the last one, or that end just before
+	// the end of an earlier batch. All includes the others. Only commits that change the offset count.
 	All, Level int64
 	Short      model.Evidence
 	// Rested is the longest time for which a commit stayed one short, although no other record came.
@@ -244,6 +244,8 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 		}
 	case offset >= r.lastRecord:
 		c.Level++
+	case r.Log.endsBatch(offset):
+		c.Short.Add(x.end, 1)
 	}
 }
 

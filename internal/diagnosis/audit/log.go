@@ -195,6 +195,12 @@ func (l *Log) Around(offset int64) (before []Batch, at *Batch) {
 	return l.batches[:i], at
 }
 
+// endsBatch reports whether an offset is the last one of a batch with several.
+func (l *Log) endsBatch(offset int64) bool {
+	_, b := l.Around(offset)
+	return b != nil && b.From < offset && offset == b.To-1
+}
+
 // Readings returns the readings of the log, which the caller must not change.
 func (l *Log) Readings() []*Reading { return l.readings }
 

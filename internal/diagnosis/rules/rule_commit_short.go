@@ -21,8 +21,9 @@ var commitShort = &rule{
 	severity: warning,
 	cause:    "commit-off-by-one",
 	needs:    traffic.Messages,
-	doc: doc("Of at least %v commits of a group, %v are the offset of the last record that it has received, and none is the one after. "+
-		"One of them stays for %v without a new record, or is the last one of its consumer.", shortCommits, shortShare, shortRest),
+	doc: doc("Of at least %v commits of a group, %v are the offset of the last record that it has received, or of the last one in a batch, "+
+		"and none is after all of them. One of them stays for %v without a new record, or is the last one of its consumer.",
+		shortCommits, shortShare, shortRest),
 	find: findCommitShort,
 }
 
@@ -45,7 +46,8 @@ func findCommitShort(q *inquiry) {
 		all = where(all, func(r *audit.Reading) bool { return r.Commits.Short.Count > 0 })
 		list := each(all, readingPlace)
 		f := q.add(v, all[0].Client, "%s commits offsets of %s that are one too low", readerOf(all[0]), fewPlaces(list)).in(all[0].Group).among(list)
-		f.say("%s of %s are the offset of the last record that it had received, and not that offset plus 1", number(v.Count), count(commits, "commit"))
+		f.say("%s of %s are the offset of the last record that it had received or of a batch, and not that offset plus 1",
+			number(v.Count), count(commits, "commit"))
 		f.say("After each restart or rebalance, it reads the last record of each partition again, and its lag never falls below 1")
 	}
 }
