@@ -43,6 +43,9 @@ func findSessionExpired(q *inquiry) {
 		}
 		if !missedSession(m) {
 			f.Cause = "member-removed"
+		} else if w := q.report.times.Flow(m.Client); w != nil && w.Queued.At.After(m.Heard.At) && leastStep*w.Queued.V >= m.Left.Silence {
+			f.Cause = "heartbeats-behind-fetch"
+			f.say("Its heartbeats wait behind Fetch requests on the same connection, which wait %s for records", duration(w.Queued.V))
 		}
 		if len(all) >= expiriesForError {
 			f.Severity = failure

@@ -57,6 +57,8 @@ type Strain struct {
 	Allowed int64
 	// Pauses are the times in which it sent nothing, although heartbeats were due.
 	Pauses Spell
+	// Queued is the last long poll that a heartbeat on the same connection has followed at once, with the end of that heartbeat.
+	Queued model.Value[time.Duration]
 
 	calm  time.Time // throttleTime after its last throttle
 	isOwn bool

@@ -34,6 +34,13 @@ func (f *Flow) hears(x *exchange) {
 	b := &x.conn.beats
 	if strings.HasSuffix(x.API, "Heartbeat") {
 		f.beats(x, b)
+		if b.poll > 0 && x.At.Sub(x.conn.last) < Slow {
+			f.own().Queued = model.Value[time.Duration]{V: b.poll, Seen: x.end}
+		}
+	}
+	b.poll = 0
+	if x.Wait != "" && x.Service >= LeastPause && x.API == "Fetch" {
+		b.poll = x.Service
 	}
 	// After a pause, a commit can be sent before the heartbeat.
 	if x.API != "OffsetCommit" || x.Time >= LeastDelay || x.transit.Retransmissions > 0 {
@@ -47,6 +54,7 @@ type beats struct {
 	gap     time.Duration // between them
 	first   model.Period  // the silence in the first gap, until the second one shows whether that is usual
 	awaited time.Time     // the end of the last exchange that can have kept the client from sending one
+	poll    time.Duration // for which the last exchange has waited for records, if that was long
 	lacking int64         // see exchange.lacking, at that time
 }
 
