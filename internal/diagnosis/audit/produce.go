@@ -78,6 +78,7 @@ type attempt struct {
 	records []summary // nil if they were not read
 	open    int       // how many of them were neither stored nor sent again
 	floor   int64     // the end of the log when it was sent
+	start   int64     // its first offset then
 	epoch   int       // see writes
 	placed  bool      // the offsets have shown whether it was stored
 	dropped bool      // the broker has closed the connection instead of handling it
@@ -186,7 +187,7 @@ func (l *Log) fill(next int64, x *exchange) {
 // fail adds records that were not acknowledged. The reply is nil if there is no response.
 func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r *subject.Partition) {
 	b := l.book
-	a := &attempt{Fate: Unanswered, Seen: x.start(), client: x.client, epoch: l.writes.epoch}
+	a := &attempt{Fate: Unanswered, Seen: x.start(), client: x.client, epoch: l.writes.epoch, start: l.start}
 	a.floor = l.Partition.EndAt(x.At) // a request without a response is known only much later
 	a.batch = batchOf(&all.First, Range{0, int64(all.Records)}, x.end)
 	if r != nil {
@@ -379,7 +380,7 @@ func (l *Log) isAbsent(a *attempt) bool {
 		end = max(end, v.last)
 	}
 	from := a.floor
-	if from == 0 && len(l.read) > 0 && l.read[0].From <= l.start { // the end was unknown, but the whole log was read
+	if from == 0 && len(l.read) > 0 && l.read[0].From <= a.start { // the end was unknown, but the whole log was read
 		from = l.read[0].From
 	}
 	return end >= 0 && a.epoch == w.epoch && len(Ranges{{from, end}}.without(l.read)) == 0
