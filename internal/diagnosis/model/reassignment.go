@@ -81,7 +81,11 @@ func (c *Cluster) settleAdded(p *Partition) {
 // Joining returns the replicas that a reassignment has added, and that have not been in sync yet. Kafka does not
 // count them as missing.
 func (p *Partition) Joining() []int32 {
-	return slices.DeleteFunc(slices.Clone(p.added.V), func(id int32) bool {
+	all := slices.DeleteFunc(slices.Clone(p.added.V), func(id int32) bool {
 		return !slices.Contains(p.Replicas.V, id) || slices.Contains(p.InSync.V, id)
 	})
+	if len(all) == len(p.Replicas.V) {
+		return nil // it keeps the old replicas until it ends
+	}
+	return all
 }
