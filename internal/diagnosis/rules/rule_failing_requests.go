@@ -59,6 +59,7 @@ func findFailingRequests(q *inquiry) {
 		f.say("That is %s of the client's %s", number(x.Count), count(x.Client.Requests, "request"))
 		f.Severity = severity
 		f.Cause = q.causeOf(x)
+		f.refines = x.Client.IsNode && severity > notice && !x.Recovered // it can be why a node does not come back
 		f.explainWrite(x)
 		if isOutsider(x) {
 			f.say("The client is no member, and the coordinator accepts its offsets only while the group has no active members")
