@@ -132,7 +132,10 @@ func (q *inquiry) formerHost(f *audit.Flow) string {
 }
 
 func nodeChanges(q *inquiry) []change {
-	restarts := where(downtimes.of(q), func(o *outage) bool { return !o.To.IsZero() && o.pause == nil && o.absence != nil })
+	restarts := where(downtimes.of(q), func(o *outage) bool {
+		keptRunning := o.pause != nil || o.fenced
+		return !o.To.IsZero() && o.absence != nil && !keptRunning
+	})
 	return each(restarts, func(o *outage) change {
 		name, _ := o.name()
 		return change{Seen: model.Seen{At: o.To}, text: name + " came back, and can have other settings since", outage: o, lasts: true, shown: true}

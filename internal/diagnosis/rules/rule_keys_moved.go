@@ -54,10 +54,16 @@ func keysParted(q *inquiry) {
 		all := slices.Compact(each(groupReadings.of(q)[g], func(r *audit.Reading) *model.Topic { return q.topicNamed(r.Log.Topic.Name) }))
 		for _, t := range where(all, func(t *model.Topic) bool { return t.Grown.Known() && t.Keyed > 0 }) {
 			for _, other := range where(all, func(o *model.Topic) bool { return o.Keyed > 0 && o.Partitions.V < t.Partitions.V }) {
-				if len(tried) < mostPairs && !tried[[...]*model.Topic{t, other}] {
-					tried[[...]*model.Topic{t, other}] = true
-					q.addParted(g, t, other)
+				pair := [...]*model.Topic{t, other}
+				if tried[pair] {
+					continue
 				}
+				if len(tried) == mostPairs {
+					q.omit("the keys of only %d pairs of topics are compared", mostPairs)
+					return
+				}
+				tried[pair] = true
+				q.addParted(g, t, other)
 			}
 		}
 	}

@@ -27,7 +27,7 @@ var packetLoss = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mtuBlackHole, deadPath, slowLink},
 	doc: doc("TCP retransmits %v of the segments of a host or a broker, and at least %v. Copies and holes in the capture do not count. "+
-		"It is a notice unless that holds up a path for %v, or all of them together from %v on, or requests time out.",
+		"It is a notice unless requests time out, or that holds up a path for %v. From a loss of %v, the times of several paths add up.",
 		lostShare, lostSegments, harmfulLoss, heavyLoss),
 	find: findPacketLoss,
 }
