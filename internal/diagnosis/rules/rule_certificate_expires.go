@@ -22,7 +22,7 @@ var certificateExpires = &rule{
 	needs:    traffic.Messages,
 	timeless: true,
 	doc:      doc("A certificate ends within %v days. With TLS 1.3, certificates are only visible with `--keylog`.", renewalDays),
-	count:    &counter{why: "Its subject is {what}", start: watchCertificateExpires, finish: explainCertificate},
+	count:    &counter{text: "the certificate of {who}", why: "Its subject is {what}", start: watchCertificateExpires, finish: explainCertificate},
 }
 
 func watchCertificateExpires(_ *Report, t *tally) watcher {
@@ -30,8 +30,9 @@ func watchCertificateExpires(_ *Report, t *tally) watcher {
 		if !c.MayHideKafka() {
 			return // it has no TLS, or is for another protocol
 		}
-		host := c.Client.Addr().String()
-		for side, owner := range []string{tls.Client: "the client at " + host, tls.Server: "the broker at {nodes}"} {
+		host, node := c.Client.Addr().String(), c.Broker.String()
+		subjects := [...]finding.Subject{tls.Client: {Host: host}, tls.Server: {Node: node}}
+		for side, owner := range []string{tls.Client: "the client at " + host, tls.Server: "the broker at " + node} {
 			cert := c.TLS.Certificates[side]
 			if cert == nil || cert.Expires.After(c.Last.AddDate(0, 0, renewalDays)) {
 				continue // it is encrypted, or has time
@@ -39,15 +40,9 @@ func watchCertificateExpires(_ *Report, t *tally) watcher {
 			if tls.Side(side) == tls.Server && hasUnknownAuthority(c.TLS) && cert.Expires.After(c.Last) {
 				continue // nothing shows that it is the broker's
 			}
-			// Brokers can share a certificate.
-			p := party{name: cert.Subject, text: "the certificate of " + owner + " expires on " + cert.Expires.Format(time.DateOnly)}
+			p := party{name: owner + " expires on " + cert.Expires.Format(time.DateOnly)}
 			v := t.hit(p, cert.Subject, model.Seen{At: c.First}, 1)
-			if tls.Side(side) == tls.Server {
-				v.at(c.Broker.String(), finding.Subject{})
-			} else {
-				v.subject.Host = host
-			}
-			v.max = max(v.max, c.Last.Sub(cert.Expires))
+			v.subject, v.max = subjects[side], max(v.max, c.Last.Sub(cert.Expires))
 		}
 	}}
 }
