@@ -70,7 +70,7 @@ func (f *entry) contrastRefused(d damaged) {
 		common = where(common, func(text string) bool { return slices.Contains(own, text) })
 	}
 	if len(common) > 0 {
-		f.say("Meanwhile %s accepted %s, but none %s", d.place(), batches(int64(len(accepted))), strings.Join(common, " or "))
+		f.say("Meanwhile %s accepted at least %s, but none of these %s", d.place(), batches(int64(len(accepted))), strings.Join(common, " or "))
 	}
 }
 

@@ -78,7 +78,7 @@ func (q *inquiry) addParted(g *model.Group, t, other *model.Topic) {
 	f.Subject.Topic, f.Subject.Group, f.Cause = t.Name, g.Name, "topics-parted"
 	f.say("%s had the same partition in both while they had equally many, and %s have different ones since",
 		count(p.Together, "sampled key"), number(p.Apart))
-	f.say("%s reads both, so a join by partition misses these records", capital(groupName(g)))
+	f.say("%s reads both, so a join by partition would miss these records", capital(groupName(g)))
 }
 
 // keysChanged adds a topic whose keys have got another form.
