@@ -57,6 +57,7 @@ type sender struct {
 	doubt   uint32 // end of the data whose acknowledgement shows no round trip
 	resent  uint32 // end of the retransmissions
 	pending int    // retransmitted segments that are not acknowledged
+	stamp   uint32 // the timestamp of the first retransmission of the oldest data; 0 if there is none
 
 	waits   instant // since when nothing gets through
 	repeats int     // since then
@@ -210,6 +211,9 @@ func (s *sender) repeat(p *pcap.Segment, end uint32, now instant) bool {
 	}
 	s.pending += count(isNew)
 	s.repeats++
+	if p.Seq == s.acked && s.stamp == 0 {
+		s.stamp = p.Stamp
+	}
 	if p.Len > 0 && p.Seq == s.acked && (s.size == 0 || p.Len < s.size) {
 		s.size = p.Len
 	}
@@ -224,14 +228,24 @@ func count(holds bool) int {
 }
 
 // acknowledge adds a packet of the receiver. Its time means something only if it is timed.
-func (s *sender) acknowledge(ack uint32, now instant, timed bool) {
+func (s *sender) acknowledge(p *pcap.Segment, now instant, timed bool) {
 	switch {
-	case before(s.acked, ack):
-		s.progress(ack, now, timed)
+	case before(s.acked, p.Ack):
+		if s.wasOnlyLate(p) {
+			s.doubt, s.pending = s.acked, 0
+		}
+		s.progress(p.Ack, now, timed)
 	case len(s.flights) == 0: // it responds to a keepalive
 		s.waits, s.repeats = 0, 0
 	}
 	s.lacks = s.hole.size > 0
+}
+
+// wasOnlyLate reports whether an acknowledgement echoes a timestamp from before the retransmissions, so that the first copy has
+// arrived (RFC 3522). That proves no delay if the receiver reports a duplicate, or can be repeating a response that was lost.
+func (s *sender) wasOnlyLate(p *pcap.Segment) bool {
+	isOfFirst := s.stamp != 0 && p.Echo != 0 && before(p.Echo, s.stamp)
+	return isOfFirst && !p.MoreOptions && (p.Len == 0 || s.repeats > 1)
 }
 
 func (s *sender) progress(ack uint32, now instant, timed bool) {
@@ -254,7 +268,7 @@ func (s *sender) progress(ack uint32, now instant, timed bool) {
 	}
 	s.Delivered += int64(ack - s.acked)
 	s.acked, s.waits, s.repeats, s.size, s.pending = ack, 0, 0, 0, 0
-	s.unheard = 0
+	s.unheard, s.stamp = 0, 0
 	s.high, s.doubt, s.resent = further(s.high, ack), further(s.doubt, ack), further(s.resent, ack-maxEarlier)
 	if len(s.flights) > 0 {
 		s.waits = now

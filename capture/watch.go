@@ -60,7 +60,7 @@ func (a *Assembler) observe(f *flow, s side, p *pcap.Segment) {
 		if p.Flags&pcap.SYN != 0 && !w.handshake {
 			w.accept(to, now)
 		}
-		to.acknowledge(p.Ack, now, a.timed())
+		to.acknowledge(p, now, a.timed())
 	}
 	if p.Flags&pcap.SYN == 0 {
 		to.window(p.HasWindow && p.Window == 0, w.from, now)

@@ -23,7 +23,19 @@ type Segment struct {
 	Window    uint16
 	HasWindow bool
 	ID        uint16 // of the IPv4 packet; 0 if there is none
+
+	// Stamp and Echo are the timestamps of TCP: the clock of the sender, and the last value that it has got in order.
+	// They are 0 unless the options begin with them, as is usual after the handshake.
+	Stamp, Echo uint32
+	// MoreOptions reports that others follow the timestamps. These are nearly always selective acknowledgements.
+	MoreOptions bool
 }
+
+// The first bytes and the size of the option with timestamps, including the padding before it.
+const (
+	stampsHead = 0x0101080a
+	stampsSize = 12
+)
 
 const noWindow = 0xffff
 
@@ -218,6 +230,10 @@ func (d *Decoder) tcp(l layer, src, dst netip.Addr) Skip {
 	s.Window, s.HasWindow = binary.BigEndian.Uint16(b[14:]), true
 	if s.Window == noWindow {
 		s.Window, s.HasWindow = 0, false
+	}
+	s.Stamp, s.Echo, s.MoreOptions = 0, 0, false
+	if min(header, len(b)) >= 20+stampsSize && binary.BigEndian.Uint32(b[20:]) == stampsHead {
+		s.Stamp, s.Echo, s.MoreOptions = binary.BigEndian.Uint32(b[24:]), binary.BigEndian.Uint32(b[28:]), header > 20+stampsSize
 	}
 	s.Payload = b[min(header, len(b)):]
 	s.Len = l.full - header

@@ -45,8 +45,9 @@ var slowLink = &rule{
 	needs:    traffic.Messages,
 	follows:  []*rule{mtuBlackHole, deadPath},
 	doc: doc("For %v, most acknowledgements of TCP (at least %v) take much longer than the fastest one, or most long messages "+
-		"(at least %v) arrive slowly; or single acknowledgements are %v late as often. It is a notice unless that takes %v on average, "+
-		"requests time out, or it limits a client, as when the rate of a producer that waits for each response falls by a factor of %v.",
+		"(at least %v) arrive slowly; or single acknowledgements are %v late as often. Fewer are enough if each takes seconds. "+
+		"It is a notice unless that takes %v on average, requests time out, "+
+		"or it limits a client, as when the rate of a producer that waits for each response falls by a factor of %v.",
 		queueTime, lateAcks, slowTransfers, timing.LeastDelay, harmfulDelay, leastFall),
 	find: findSlowLink,
 }
@@ -54,7 +55,9 @@ var slowLink = &rule{
 // isQueued reports whether packets have waited on a way.
 func isQueued(w *timing.Way) bool {
 	s := w.Acks.Worst()
-	return s.Count >= lateAcks && s.Span() >= queueTime
+	isRepeated := s.Count >= slowTransfers && s.Span()-s.Max >= atOnce // one pause holds up all connections at once
+	isDeep := isRepeated && s.Mean() >= queueTime                      // and lets few acknowledgements through
+	return s.Count >= lateAcks && s.Span() >= queueTime || isDeep
 }
 
 // isTrickling reports whether messages have arrived slowly on a way.

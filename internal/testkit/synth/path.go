@@ -13,6 +13,7 @@ type Path struct {
 	RoundTrip time.Duration
 	At        int  // the end at which the packets are captured
 	NoAcks    bool // the capture lacks packets without data and flags
+	Stamps    bool // segments have timestamps
 	Syns      int  // that are lost before a connection opens
 	Window    int  // that both ends announce; 0 for the usual one
 	Segment   int  // the most bytes in a segment; 0 for the usual number
@@ -21,6 +22,7 @@ type Path struct {
 	From    int
 	Rate    int           // bytes in a second; 0 for any number
 	Resend  int           // how often each message is lost before it arrives
+	Late    bool          // the first copy arrives after all, as the timestamps of TCP show
 	Timeout time.Duration // until the first repeat; 0 for the usual one
 	Drop    int           // size from which segments never arrive; 0 for none
 	OneWay  bool          // its acknowledgements are lost too, so that the other end repeats its data
@@ -75,12 +77,16 @@ func (c *Conn) sendOn(p Path, from int, data []byte) {
 		}
 		c.packet(from, pcap.ACK|pcap.PSH, chunk)
 	}
+	c.echo[1-from] = stampOf(r.Now)
 	if isDropped {
 		c.stuck[from], p.Resend = &first, attempts
 	}
 	for i := range p.Resend * min(len(chunks), 1) {
 		r.Now = r.Now.Add(cmp.Or(p.Timeout, firstTimeout) << i)
 		c.packetAt(from, first, chunks[0])
+		if !p.Late {
+			c.echo[1-from] = stampOf(r.Now)
+		}
 		if p.OneWay {
 			c.stuck[from] = &first
 			c.packetAt(1-from, c.tcp.Seq[1-from]-2, []byte{0, 0})
@@ -138,6 +144,9 @@ func (c *Conn) shape(from int, s *pcap.Segment) bool {
 		return true
 	}
 	s.HasWindow, s.Window = true, uint16(cmp.Or(p.Window, openWindow))
+	if p.Stamps {
+		s.Stamp, s.Echo = stampOf(s.Time), c.echo[from]
+	}
 	if c.blocked[from] {
 		s.Window = 0
 	}
@@ -146,3 +155,6 @@ func (c *Conn) shape(from int, s *pcap.Segment) bool {
 	}
 	return !p.NoAcks || s.Len > 0 || s.Flags != pcap.ACK
 }
+
+// stampOf returns a time as a timestamp of TCP.
+func stampOf(t time.Time) uint32 { return uint32(t.Sub(Start).Milliseconds()) + 1 }

@@ -32,6 +32,7 @@ type Conn struct {
 	tcp      pcap.Conn
 	blocked  [2]bool    // the window of an end is closed
 	stuck    [2]*uint32 // the first byte of an end that has never arrived
+	echo     [2]uint32  // the timestamp that each end echoes
 }
 
 // The ends of a connection.
