@@ -34,6 +34,7 @@ type entry struct {
 	borrows   bool            // if it has a cause, only the remedy of that helps
 	handover  bool            // a rebalance can explain it
 	refines   bool            // it shows more than its cause, whose remedy needs its steps too
+	ofPeer    bool            // see blamePeer
 	expected  bool            // it happens by design, and so do the warnings that it causes
 	tentative bool            // it is a notice that becomes a warning if it begins with a fault
 	needsHarm bool            // it costs only time, so it is a notice if records flow as usual; see weighHarm

@@ -74,6 +74,9 @@ func (c *causes) add(f *entry) {
 	if c.followed[f.rule] {
 		c.addAs(f.rule, f)
 	}
+	if f.ofPeer {
+		c.addAs(anyPeerFault, f)
+	}
 	switch isHarm := f.Kind == finding.Harm; {
 	case f.Kind == finding.Damage && !f.delays:
 	case f.rule.timeless:
@@ -322,6 +325,10 @@ func (q *inquiry) incidents() (all []finding.Finding) {
 		if f.borrows && cause == nil {
 			cause = cmp.Or(c.ofGroup(f), c.atOnset(f, q.Now))
 		}
+		if f.isAboutReplicas() && cause == nil {
+			cause = c.during(anyPeerFault.name, f, f.Last, q.Now)
+		}
+		q.blamePeer(f)
 		q.contrastBatch(f)
 		q.complete(f)
 		if cause != nil && !f.apart {

@@ -33,6 +33,9 @@ func findNotEnoughReplicas(q *inquiry) {
 		} else if p := q.failedPartition(x); p.Replicas.Known() {
 			f.say("At %s, %s had %d of %s in sync; they are on %s",
 				clock(p.InSync.At), p.Place, len(p.InSync.V), count(len(p.Replicas.V), "replica"), brokersNamed(p.Replicas.V))
+			if len(p.InSync.V) == len(p.Replicas.V) && x.First.Sub(p.InSync.At) > sameMoment {
+				f.say("That was before the failures, so a replica has dropped out since, or min.insync.replicas is above their number")
+			}
 		}
 		if x.Recovered && x.Longest < lasting {
 			f.Severity = warning

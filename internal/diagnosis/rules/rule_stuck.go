@@ -62,6 +62,7 @@ func findStuck(q *inquiry) {
 		f := stuckAt(q, u)
 		if others := where(all, func(o *model.Cursor) bool { return o != u }); len(others) > 0 {
 			f.say("The consumer also repeats records of %s", places(each(others, cursorPlace)))
+			f.suspectKill(u)
 		}
 	}
 }
@@ -181,4 +182,12 @@ func neverCommits(all []*model.Cursor) bool {
 		least = stallTime // it has committed before, so it can also be slow to fail
 	}
 	return slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Repeat.Longest >= least })
+}
+
+// suspectKill adds the other reason why a consumer repeats several partitions after each start, if it runs for a while each time.
+func (f *entry) suspectKill(u *model.Cursor) {
+	if r := &u.Repeat; r.Conns > 1 && r.Longest >= readsOnTime && f.move == "" {
+		f.say("It went on fetching for up to %s after each start. If its log has no error, it is ended before its first commit, "+
+			"as by a liveness probe or a limit of memory", duration(r.Longest))
+	}
 }

@@ -1,0 +1,58 @@
+package rules
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+)
+
+// anyPeerFault stands for the findings about connections that a broker cannot set up.
+var anyPeerFault = &rule{name: "any fault between nodes"}
+
+// isAboutReplicas reports whether a finding can be the effect of a follower that does not reach its leaders.
+func (f *entry) isAboutReplicas() bool {
+	return slices.Contains([]*rule{underReplicated, notEnoughReplicas, slowFollower, followerBehind}, f.rule)
+}
+
+// blamePeer makes failed handshakes and logins an outage for all clients, if they are those of a broker.
+func (q *inquiry) blamePeer(f *entry) {
+	if !slices.Contains([]*rule{refusedVersion, tlsFailed, authenticationRejected, authenticationMissing}, f.rule) {
+		return
+	}
+	n := brokerMachines.of(q)[f.Subject.Host]
+	isNode := f.client != nil && f.client.IsNode
+	mayBeNode := n != nil && (f.client == nil || !f.client.HasHeaders)
+	if !isNode && !mayBeNode || f.Count < leastRefusals {
+		return
+	}
+	f.outage, f.ofPeer = &outage{Period: model.Period{From: f.First, To: f.Last}, node: n}, true
+	if isNode {
+		f.say("That client is a part of a broker, which needs such connections to copy records and to stay in the cluster")
+		return
+	}
+	f.say("That is the machine of %s. If these are its own connections, it cannot copy records or reach a controller, "+
+		"so compare the settings of that listener on all nodes", nodeName(n))
+}
+
+// brokerMachines has the brokers that share their IP address neither with another node, nor with an application.
+var brokerMachines = &fact[map[string]*model.Node]{func(q *inquiry) map[string]*model.Node {
+	all := map[string]*model.Node{}
+	for _, n := range q.Nodes() {
+		for _, addr := range n.Addrs {
+			ip, err := netip.ParseAddrPort(addr)
+			if err != nil || ip.Addr().IsLoopback() {
+				continue
+			}
+			if other, ok := all[ip.Addr().String()]; ok && other != n {
+				all[ip.Addr().String()] = nil
+			} else {
+				all[ip.Addr().String()] = n
+			}
+		}
+	}
+	for _, c := range q.clients(func(c *model.Client) bool { return c.HasHeaders && !c.IsNode }) {
+		delete(all, c.Host)
+	}
+	return all
+}}
