@@ -28,8 +28,8 @@ const (
 
 	// leastHalt is the silence inside of a message that neither the repeat of one packet nor a usable link explains.
 	leastHalt = 400 * time.Millisecond
-	// haltBytes is more than two packets with offloading. A slow link has a silence before each.
-	haltBytes = 128 << 10
+	// haltBytes is more than a packet with offloading. A slow link has a silence before each.
+	haltBytes = 72 << 10
 	// leastUnheard is the number of needless retransmissions that show that acknowledgements get lost.
 	leastUnheard = 3
 
@@ -45,6 +45,7 @@ type sender struct {
 	known       bool
 	high, acked uint32 // the ends of what was sent and acknowledged
 	fin         bool
+	fresh       bool   // it has sent SYN, and no data was acknowledged
 	id          uint16 // of the last packet with data
 	origin      int
 	flights     []flight // that are not acknowledged, oldest first
@@ -77,6 +78,7 @@ type halts struct {
 	n     int
 	total time.Duration
 	last  instant
+	from  uint32 // the first byte after the first one
 }
 
 // flight is data that was sent at one time.
@@ -93,6 +95,7 @@ type arrival struct{ sent, acked instant }
 func (s *sender) send(p *pcap.Segment, now instant) bool {
 	if !s.known {
 		s.known, s.high, s.acked, s.doubt, s.resent = true, p.Seq, p.Seq, p.Seq, p.Seq
+		s.fresh = p.Flags&pcap.SYN != 0
 	}
 	end := p.Seq + uint32(p.Len)
 	if p.Flags&(pcap.SYN|pcap.FIN) != 0 {
@@ -118,7 +121,10 @@ func (s *sender) resume(p *pcap.Segment, receiver *sender, now instant) {
 	silence := now.since(max(s.sent, receiver.spoke)) // the receiver can have opened its window
 	isFree := p.Seq == s.high && len(s.flights) == 0 && !s.wasBlocked(s.sent)
 	if isFree && silence >= leastHalt+2*(s.latest+receiver.latest) {
-		s.halts = halts{s.halts.n + 1, s.halts.total + silence, now}
+		if s.halts.n == 0 {
+			s.halts.from = p.Seq
+		}
+		s.halts = halts{s.halts.n + 1, s.halts.total + silence, now, s.halts.from}
 	}
 }
 
@@ -129,7 +135,7 @@ func (s *sender) halted(m *exchange.Message) time.Duration {
 		return 0
 	}
 	s.halts = halts{}
-	isRare := h.n == 1 || h.n*haltBytes <= m.Size
+	isRare := h.n == 1 || h.n*haltBytes <= min(m.Size, int(s.high-h.from))
 	if !isRare || h.total > m.Transfer() || h.total < m.Transfer()*3/4 {
 		return 0
 	}
@@ -267,6 +273,7 @@ func (s *sender) progress(ack uint32, now instant, timed bool) {
 		s.hole.size = 0
 	}
 	s.Delivered += int64(ack - s.acked)
+	s.fresh = s.fresh && ack-s.acked == 1
 	s.acked, s.waits, s.repeats, s.size, s.pending = ack, 0, 0, 0, 0
 	s.unheard, s.stamp = 0, 0
 	s.high, s.doubt, s.resent = further(s.high, ack), further(s.doubt, ack), further(s.resent, ack-maxEarlier)
@@ -291,6 +298,7 @@ func (s *sender) endWait(now instant) {
 	}
 	if waited < Outage && s.pending > 0 {
 		s.Lost += s.pending
+		s.LostFirst += s.pending * count(s.fresh)
 		s.Recovery += waited
 	}
 	if s.isStalled(now) {

@@ -51,6 +51,8 @@ type Sending struct {
 	// Recovery is the time for which they have held up the connection.
 	Lost     int
 	Recovery time.Duration
+	// LostFirst are those of them that were sent before any data of the connection had arrived.
+	LostFirst int
 
 	Delivered int64         // bytes that were acknowledged
 	Busy      time.Duration // in which bytes waited for that

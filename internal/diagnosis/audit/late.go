@@ -50,6 +50,7 @@ func (r *Reading) age(h *record.Batch, got Range, x *exchange) {
 		r.WasPrompt = true
 	case age < LateAfter, !r.WasPrompt, !made.After(r.FirstReceived.At):
 	case r.AwaitsCommits() && r.Log.aborted.Has(got.From): // its library drops them
+	case r.Log.Duplicated.Offsets.Has(got.From): // a copy has the timestamp of its original
 	case r.Log.isNew(got.From, x): // an earlier stage has taken the time
 	default:
 		r.own().Late.add(got, made, x)
@@ -93,6 +94,9 @@ func (r *Reading) IsAttached() bool { return r.stream.isOpen() }
 
 // IsRedirected reports whether the last response has sent the consumer to another broker.
 func (r *Reading) IsRedirected() bool { return r.stream != nil && r.stream.left }
+
+// DropsLast reports whether the last record that the consumer got is aborted, so that its library drops it.
+func (r *Reading) DropsLast() bool { return r.AwaitsCommits() && r.Log.aborted.Has(r.lastRecord-1) }
 
 // AwaitsCommits reports whether the consumer reads only committed records.
 func (r *Reading) AwaitsCommits() bool { return !r.uncommitted }

@@ -89,7 +89,7 @@ func administrativeAPIs() []string {
 		"CreateTopics", "DeleteTopics", "CreatePartitions", "DeleteRecords", "AlterConfigs", "IncrementalAlterConfigs",
 		"CreateAcls", "DeleteAcls", "AlterClientQuotas", "AlterUserScramCredentials", "DeleteGroups", "OffsetDelete",
 		"ElectLeaders", "AlterPartitionReassignments", "AlterReplicaLogDirs", "UpdateFeatures", "UnregisterBroker",
-		"AddRaftVoter", "RemoveRaftVoter", "AlterShareGroupOffsets", "DeleteShareGroupOffsets",
+		"AddRaftVoter", "RemoveRaftVoter", "AlterShareGroupOffsets", "DeleteShareGroupOffsets", "ExpireDelegationToken",
 	}
 }
 

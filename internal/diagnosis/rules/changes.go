@@ -70,7 +70,7 @@ func shiftChanges(q *inquiry) (all []change) {
 			c.text, c.effect = "the controller unfenced broker "+s.To, true
 		case model.Administered:
 			c.text = strings.TrimSuffix(fmt.Sprintf("%s sent %s: %s", clientName(s.Client), s.From, s.To), ": ")
-			c.meant, c.lasts = true, s.Topic != "" && strings.HasSuffix(s.From, "AlterConfigs")
+			c.meant, c.lasts = true, strings.HasSuffix(s.From, "AlterConfigs")
 			if strings.HasPrefix(s.Topic, "__") {
 				c.topic, c.lasts = "", true // all groups or transactions depend on it
 			}
@@ -254,7 +254,8 @@ func (q *inquiry) relateEffects(head *entry) {
 	for _, f := range where(head.effects, func(f *entry) bool { return f.Kind >= finding.Harm && f.Severity > notice }) {
 		to := sort.Search(len(all), func(i int) bool { return all[i].At.After(f.First.Add(sameMoment)) })
 		related := where(all[max(to-nearChanges, 0):to], func(c change) bool {
-			return c.meant && f.First.Sub(c.At) < changeBefore && c.concerns(f)
+			isNear := f.First.Sub(c.At) < changeBefore || c.lasts && f.First.Sub(c.At) < settingBefore
+			return c.meant && isNear && c.concerns(f)
 		})
 		for _, c := range related[max(len(related)-1, 0):] {
 			if !slices.ContainsFunc(said, func(s string) bool { return strings.Contains(s, c.text) }) {

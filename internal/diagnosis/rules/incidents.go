@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"net"
 	"slices"
 	"strings"
 	"time"
@@ -153,6 +154,10 @@ func (c *causes) sibling(f *entry) *entry {
 	}
 	if f.rule == unanswered && len(f.clients()) == 1 { // a limit has several ways to leave a request without a response
 		keys = append(keys, kinship{rule: f.rule, client: f.clients()[0]})
+	}
+	if f.rule == unmatchedResponse || f.rule == malformedResponse { // a proxy has a port for each broker
+		host, _, _ := net.SplitHostPort(f.Subject.Node)
+		keys = append(keys, kinship{rule: unmatchedResponse, node: host})
 	}
 	if f.rule == nodeDown && f.outage.isBlip() {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause})

@@ -49,7 +49,8 @@ func findFlowEnded(q *inquiry) {
 			continue // records-dropped has the count
 		}
 		waits := slices.ContainsFunc(u.readings, func(r *audit.Reading) bool { return r.Fetched().Sub(flow.Last) >= silentTime })
-		consumes := r != nil && r.Log.Topic != flow.Topic && r.Received.At.Sub(flow.Last) >= consumedSince
+		hasInput := r != nil && r.Log.Topic != flow.Topic && !r.DropsLast()
+		consumes := hasInput && r.Received.At.Sub(flow.Last) >= consumedSince
 		isMissed := waits && (isOneOfSeveral || !q.getsRecords(u, flow.Last))
 		if !consumes && !isMissed {
 			continue // nobody misses them, or they come from elsewhere

@@ -36,6 +36,7 @@ func findNotEnoughReplicas(q *inquiry) {
 			if len(p.InSync.V) == len(p.Replicas.V) && x.First.Sub(p.InSync.At) > sameMoment {
 				f.say("That was before the failures, so a replica has dropped out since, or min.insync.replicas is above their number")
 			}
+			q.sayTrailing(f, p)
 		}
 		if x.Recovered && x.Longest < lasting {
 			f.Severity = warning

@@ -17,6 +17,9 @@ const (
 	harmfulLoss = time.Second
 	// lossMargin is the time around the losses that a capture shows in which it can miss others.
 	lossMargin = 5 * time.Second
+	// Only new connections have loss if their first requests are nearlyAll lost segments, and otherSegments times as many were sent.
+	nearlyAll     percent = 90
+	otherSegments         = 5
 )
 
 var packetLoss = &rule{
@@ -57,7 +60,11 @@ func findPacketLoss(q *inquiry) {
 		}
 		f := q.onRoute(r, v, "the network loses packets %s", q.between(r))
 		f.say("TCP retransmitted %s of %s (%s) in %s", number(v.Count), count(segments, "segment"), prose.Percent(v.Count, segments), duration(v.Span()))
-		if recovery > 0 {
+		atStart := total(losses, func(l *timing.Loss) int64 { return l.AtStart })
+		if nearlyAll.reached(atStart, v.Count) && segments >= otherSegments*v.Count {
+			f.Text, f.Cause = "The first requests of new connections "+q.along(r, timing.FromClient)+" are dropped", "syn-dropped"
+			f.say("%s of them began a connection, and later ones arrived, as when the listen queue of a broker is full", number(atStart))
+		} else if recovery > 0 {
 			f.say("This packet loss held up connections for at least %s; that time is not the broker's", duration(longest))
 		}
 		trickling := sayTrickle(f, r)

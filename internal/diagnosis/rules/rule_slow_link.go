@@ -223,14 +223,16 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 	if isQueued(w) {
 		f.say("The link is saturated: for %s, up to %s queued in it, and the round trip rose from %s to %s on average",
 			duration(s.Span()), row.SizeText(int64(w.Flight)), duration(usual), duration(s.Mean()))
-		return f
+	} else {
+		f.say("%s of %s on average took %s each from the first to the last byte",
+			count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
 	}
-	f.say("%s of %s on average took %s each from the first to the last byte",
-		count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
+	hasLong := w.Transfers.Worst().N > 0 // short messages have small segments anyway
 	switch inTrip, largest := int64(s.Throughput()*usual.Seconds()), w.LargestSince(s.Last.Add(-s.Mean()/2)); {
-	case largest > 0 && largest < leastSegment:
+	case hasLong && largest > 0 && largest < leastSegment:
 		f.Text, f.Cause = fmt.Sprintf("TCP sends only tiny segments %s, and reaches %s", q.along(r, way), bitRate(s.Throughput())), "tiny-window"
 		f.say("No segment had more than %s, whereas a slow link carries full ones", row.SizeText(int64(largest)))
+	case isQueued(w):
 	case s.Bytes < s.N*fullFlight/2:
 		f.say("Such short messages need hardly any bandwidth, so look for a tiny TCP window too, as when a firewall alters its scale")
 	case usual < farAway:

@@ -56,8 +56,25 @@ func findUnderReplicated(q *inquiry) {
 		if len(absent) > 0 {
 			f.say("Metadata does not name %s either, which is the sign of a broker that is down", brokersNamed(absent))
 		}
+		if q.sayTrailing(f, p) == len(p.Dropped) {
+			f.Cause = "follower-behind"
+		}
 		q.suggestDoctor(f)
 	}
+}
+
+// sayTrailing adds the brokers that a partition lacks although they have been running for a while, and returns their number.
+func (q *inquiry) sayTrailing(f *entry, p *model.Partition) int {
+	running := where(p.Dropped, func(id int32) bool {
+		n := q.Node(id)
+		return n != nil && q.Now.Sub(n.Fetched.At) < fetchesEvery && !q.hasReturned(n, p.InSync.At.Add(-catchUpTime))
+	})
+	if len(running) == 0 || !q.isShrunk(p) {
+		return 0
+	}
+	f.say("The traffic has requests of %s as a follower, so it is not down: look for a replication throttle, a slow disk or a slow link",
+		brokersNamed(running))
+	return len(running)
 }
 
 // isShrunk reports whether replicas of a partition are still missing. Clients may not ask for

@@ -46,6 +46,7 @@ func findUnreadPartitions(q *inquiry) {
 				proven[topic] = true
 				f := addUnread(q, all, g.Members()[0].Client, "no member of %s reads %s", groupName(g)).in(g)
 				f.say("The group subscribes to the topic, but its last assignment lacks these partitions")
+				f.blameAssignor(g, all)
 				q.seeLag(f, g)
 			}
 		}
@@ -81,6 +82,16 @@ func findUnreadPartitions(q *inquiry) {
 			f.say("It fetches other partitions of the topic. Nobody in the traffic fetches these, but a consumer elsewhere may")
 		}
 	}
+}
+
+// blameAssignor adds that a group has read some logs before, so that another rebalance would not help.
+func (f *entry) blameAssignor(g *model.Group, all []*audit.Log) {
+	hasRead := func(r *audit.Reading) bool { return r.Group == g && r.Delivered > 0 }
+	if f.client.Assignor == "" || !slices.ContainsFunc(all[0].Readings(), hasRead) {
+		return
+	}
+	f.Cause = "assignor-omits"
+	f.say("It read some of these records before that, so its assignor %s has left out partitions that it knew", quoted(f.client.Assignor))
 }
 
 func isConfirmed(l *audit.Log) bool { return l.IsAcknowledged() || l.Unverified() == 0 }

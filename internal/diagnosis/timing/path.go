@@ -108,6 +108,7 @@ type passed struct {
 type Loss struct {
 	model.Evidence // counts the lost segments
 	Segments       int64
+	AtStart        int64 // the lost ones with the first request of a connection
 	// Recovery adds up the times for which they have held up their connections. Held counts those at the same time once.
 	Recovery, Held time.Duration
 }
@@ -187,7 +188,7 @@ func (a *Account) Observed(v *capture.Interval) {
 		a.Segments += int64(s.Segments)
 		a.Retransmitted += int64(s.Retransmitted)
 		w.add(s, v)
-		p.loses(s, v)
+		p.loses(i, v)
 		if s.Delivered > 0 {
 			p.passes(i, v)
 		}
@@ -274,7 +275,8 @@ func (w *Way) queues(s *capture.Sending) {
 	}
 }
 
-func (p *Path) loses(s *capture.Sending, v *capture.Interval) {
+func (p *Path) loses(way int, v *capture.Interval) {
+	s := &v.Sent[way]
 	p.unharmed += int64(s.Segments)
 	if s.Lost == 0 {
 		return
@@ -285,6 +287,9 @@ func (p *Path) loses(s *capture.Sending, v *capture.Interval) {
 	}
 	p.loss.Add(model.Seen{At: v.To}, int64(s.Lost))
 	p.loss.Segments += p.unharmed
+	if way == FromClient {
+		p.loss.AtStart += int64(s.LostFirst)
+	}
 	p.loss.Recovery += s.Recovery
 	p.loss.Held += p.recovery.add(s.Recovery, v.To)
 	p.unharmed = 0

@@ -69,7 +69,8 @@
 //	brokers 1,2,3                        those in Metadata; by default 1 and all replicas
 //	partition PLACES [leader=N] [replicas=1,2] [isr=1] [offline=2] [epoch=N]   a new leader begins an epoch
 //	network [trip=0s] [at=client] [acks=false] [syns=N] [from=client] [rate=BYTES] [resend=N] [rto=200ms] [drop=SIZE]
-//	      [oneway] [halt=0s] [window=N] [segment=N] [stamps] [late]  later packets are like those of real systems; see synth.Path
+//	      [oneway] [halt=0s] [burst=N] [window=N] [segment=N] [stamps] [late]
+//	                                     later packets are like those of real systems; see synth.Path
 //	icmp [from=10.0.0.1] [type=3] [code=13]   the exception: sends an error about the last packet
 //	recreate TOPIC [partitions=N]        with a new id and empty logs, and at most that many
 //	write PLACES [RECORDS]               unseen records, which a fetch divides as it needs

@@ -13,7 +13,7 @@ func setNetwork(s *statement) {
 		RoundTrip: s.duration("trip", 0), At: s.end("at"), NoAcks: !s.flag("acks", true), Syns: s.number("syns", 0),
 		From: s.end("from"), Rate: s.number("rate", 0), Resend: s.number("resend", 0), Drop: s.number("drop", 0),
 		Timeout: s.duration("rto", 0), OneWay: s.flag("oneway", false), Halt: s.duration("halt", 0), Window: s.number("window", 0),
-		Segment: s.number("segment", 0), Stamps: s.flag("stamps", false), Late: s.flag("late", false),
+		Segment: s.number("segment", 0), Stamps: s.flag("stamps", false), Late: s.flag("late", false), Burst: s.number("burst", 0),
 	}
 }
 

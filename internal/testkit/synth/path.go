@@ -27,6 +27,7 @@ type Path struct {
 	Drop    int           // size from which segments never arrive; 0 for none
 	OneWay  bool          // its acknowledgements are lost too, so that the other end repeats its data
 	Halt    time.Duration // for which it stops before the last segment of a message that has several
+	Burst   int           // segments after each of which it stops instead; 0 for none
 }
 
 const (
@@ -68,7 +69,7 @@ func (c *Conn) sendOn(p Path, from int, data []byte) {
 	}
 	chunks := slices.Collect(slices.Chunk(data, cmp.Or(p.Segment, segmentSize)))
 	for i, chunk := range chunks {
-		if p.Halt > 0 && i > 0 && i == len(chunks)-1 {
+		if p.Halt > 0 && i > 0 && i%cmp.Or(p.Burst, len(chunks)-1) == 0 {
 			c.packet(1-from, pcap.ACK, nil)
 			r.Now = r.Now.Add(p.Halt)
 		}
