@@ -10,8 +10,12 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// consumedSince is how long after its last write a client must have got records.
-const consumedSince = 5 * time.Second
+const (
+	// consumedSince is how long after its last write a client must have got records.
+	consumedSince = 5 * time.Second
+	// missedBatches is the number that a partition would have got at its former rate, and that chance does not explain.
+	missedBatches = 20
+)
 
 var flowEnded = &rule{
 	name:     "flow-ended",
@@ -22,8 +26,9 @@ var flowEnded = &rule{
 	needs:    traffic.Messages,
 	follows:  slices.Concat([]*rule{taskFailed, unreadTopic, stuck, slowPoll, openTransaction}, writeFaults()),
 	doc: doc("The last producer of a topic, which had written %v batches over %v, is silent for %v and for %v times its longest pause. "+
-		"Consumers still wait, or its client has gone on receiving records for %v. One of several counts after %v on an open connection.",
-		steadyBatches, steadyTime, silentTime, silentPauses, consumedSince, waitingWarningTime),
+		"Consumers still wait, or its client has gone on receiving records for %v. One of several counts after %v on an open connection. "+
+		"So does one partition, if the only producer goes on with keys for others, and would have sent it %v batches.",
+		steadyBatches, steadyTime, silentTime, silentPauses, consumedSince, waitingWarningTime, missedBatches),
 	find: findFlowEnded,
 }
 
@@ -39,6 +44,7 @@ func findFlowEnded(q *inquiry) {
 	for _, flow := range flows.of(q) {
 		u, r := uses.of(q)[flow.Topic.Name], input[flow.Client]
 		if !q.hasEnded(flow) {
+			q.addLeftOut(flow, u)
 			continue
 		}
 		isOneOfSeveral := u.lastWrite().After(flow.Last)
@@ -74,6 +80,38 @@ func findFlowEnded(q *inquiry) {
 			f.say("Its connection was closed. The consumers wait, and are not at fault")
 		}
 	}
+}
+
+// addLeftOut adds the partitions that the only producer of a topic no longer writes to, although its keys used to go there.
+func (q *inquiry) addLeftOut(flow *audit.Flow, u topicUse) {
+	t := q.topicNamed(flow.Topic.Name)
+	isByKey := t.Keyed >= missedBatches && t.KeyForms[0].Text != model.NoKeys && t.Scattered.Count == 0
+	if len(u.flows) > 1 || !isByKey {
+		return // without keys, producers stay at one partition for a while
+	}
+	all := where(topicLogs.of(q)[t.Name], func(l *audit.Log) bool { return q.isLeftOut(l, flow) })
+	if all == nil {
+		return
+	}
+	list, last := each(all, func(l *audit.Log) model.Place { return l.Partition.Place }), all[0].Writes.Last
+	v := seenAt(model.Seen{At: last}, flow.Latest)
+	f := q.add(v, flow.Client, "%s stopped writing to %s at %s, but not to the other partitions", clientName(flow.Client), fewPlaces(list), clock(last))
+	f.among(list).say("It had sent %s batches/s to %s, and then none for %s", perSecond(all[0].Writes.Rate()), list[0], duration(v.Span()))
+	f.say("Its records have keys, so those for there wait or fail in the producer, unless the application has no more with these keys")
+	f.Cause, f.borrows, f.tentative = "partition-left-out", true, true
+}
+
+// isLeftOut reports whether a log has long got nothing from a flow that goes on, and a consumer shows that.
+func (q *inquiry) isLeftOut(l *audit.Log, flow *audit.Flow) bool {
+	w, silence := &l.Writes, flow.Last.Sub(l.Writes.Last)
+	if w.Count < steadyBatches || w.Span() < steadyTime || silence < max(silentTime, silentPauses*flow.LongestPause) {
+		return false // records that come in bursts can miss a partition by chance
+	}
+	if w.Rate()*silence.Seconds() < missedBatches || q.report.book.HasHoles(flow.Client, model.Period{From: w.Last, To: flow.Last}) {
+		return false
+	}
+	waits := func(r *audit.Reading) bool { return r.Fetched().Sub(w.Last) >= silentTime }
+	return slices.ContainsFunc(l.Readings(), waits) && !q.getsRecords(topicUse{readings: l.Readings()}, w.Last)
 }
 
 // hasDroppedOut reports whether a producer has long been silent on an open connection, and no other one has begun in its place.
