@@ -323,14 +323,15 @@ func (p *Path) transfers(x *exchange) {
 	if !x.transit.Known {
 		return
 	}
-	crawls := x.Transfer >= crawl && x.transit.Retransmissions == 0
-	if max(x.Sent, x.Received) < leastTransfer && !crawls || x.transit.Network < x.Transfer {
+	moving := x.Transfer - x.transit.Halted // which shows a fast path, and outweighs the halts that were not recognized
+	crawls := moving >= crawl && x.transit.Retransmissions == 0
+	if max(x.Sent, x.Received) < leastTransfer && !crawls || x.transit.Network < moving {
 		return // they are short, or their receiver did not read
 	}
 	for i, size := range [...]int{x.Sent, x.Received} {
 		d := x.Exchange.Request.Transfer()
 		if i == FromBroker {
-			d = x.Transfer - d
+			d = moving - d
 		}
 		if size >= leastTransfer || crawls && d >= crawl {
 			slow := int64(0)
