@@ -144,7 +144,7 @@ func acknowledgedWere(n int64) string {
 func writeFaults() []*rule {
 	return slices.Concat([]*rule{
 		messageTooLarge, notAuthorized, unknownTopic, producerFenced, transactionTimeout, resentBatches, failingRequests, idleDrop,
-		connectionResets,
+		connectionResets, topicRecreated,
 	}, upstream(), []*rule{staleLeader, leadersMoved, unanswered, throttled})
 }
 

@@ -159,6 +159,9 @@ func (c *causes) sibling(f *entry) *entry {
 		host, _, _ := net.SplitHostPort(f.Subject.Node)
 		keys = append(keys, kinship{rule: unmatchedResponse, node: host})
 	}
+	if f.Cause == certificateExpires.cause { // brokers often share one
+		keys = append(keys, kinship{cause: f.Cause})
+	}
 	if f.rule == nodeDown && f.outage.isBlip() {
 		keys = append(keys, kinship{rule: f.rule, cause: f.Cause})
 	}

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strconv"
 	"time"
@@ -102,19 +103,38 @@ func (q *inquiry) cutOffAt(hosts []string, failures *model.Evidence) []*model.Cl
 func (q *inquiry) lockedOut() {
 	for _, o := range where(downtimes.of(q), func(o *outage) bool { return o.planned && o.endpoint != nil && o.To.IsZero() }) {
 		for _, p := range where(pathsTo.of(q)[o.endpoint.Addr], func(p *timing.Path) bool { return p.Failed.Span() >= lasting }) {
-			v, host := &p.Failed, p.Host.String()
+			v, host := q.failedAlone(p), p.Host.String()
 			cutOff := q.cutOffAt([]string{host}, v)
 			asksOthers := func(c *model.Client) bool { return c.IsNode || c.Metadata.Last.After(v.First) }
 			serves := func(e *model.Endpoint) bool { return e.ServesClients && e.Responses.Last.After(v.First.Add(lasting)) }
-			if len(cutOff) == 0 || slices.ContainsFunc(cutOff, asksOthers) || !slices.ContainsFunc(responding.of(q), serves) {
+			hadMoved := func(c *model.Client) bool { return c.Work.Last.Sub(o.From) > changeAfter }
+			othersWork := slices.ContainsFunc(responding.of(q), serves) || slices.ContainsFunc(cutOff, hadMoved) && !q.isConnected(p.Host)
+			if len(cutOff) == 0 || slices.ContainsFunc(cutOff, asksOthers) || !othersWork {
 				continue // they know the cluster, or the capture can lack the other brokers
 			}
 			f := q.add(v, cutOff[0], "clients at %s only try %s, which was shut down", host, q.endpointName(o.endpoint)).on(o.endpoint.Subject())
 			f.Cause, f.others = "single-bootstrap", cutOff
-			f.attempts(v, o.endpoint)
-			f.say("Other brokers respond, but no longer get requests from there. That affects %s", some(each(cutOff, clientName)))
+			f.attempts(&p.Failed, o.endpoint)
+			f.say("Other brokers have responded since the shutdown, but no longer get requests from there. That affects %s", some(each(cutOff, clientName)))
 		}
 	}
+}
+
+// failedAlone returns the attempts on a path that have failed. If its host has closed all connections, they begin after its last request.
+func (q *inquiry) failedAlone(p *timing.Path) *model.Evidence {
+	v := p.Failed
+	if q.isConnected(p.Host) {
+		return &v
+	}
+	for _, c := range q.clients(func(c *model.Client) bool { return c.Host == p.Host.String() }) {
+		v.First = model.Later(v.First, model.Later(c.Work.Last, c.Metadata.Last))
+	}
+	return &v
+}
+
+// isConnected reports whether a host has an open connection to any broker.
+func (q *inquiry) isConnected(host netip.Addr) bool {
+	return slices.ContainsFunc(pathsFrom.of(q)[host], (*timing.Path).IsOpen)
 }
 
 // atControllers adds the clients that take a controller for a broker.

@@ -29,7 +29,8 @@ func findChangingGroup(q *inquiry) {
 		fresh = append(fresh, first...) // the capture can begin after its start
 		sorting.Stable(fresh, func(a, b *audit.Reading) int { return a.Position.At.Compare(b.Position.At) })
 		for _, onHost := range groupBy(fresh, func(r *audit.Reading) string { return r.Client.Host }) {
-			all := slices.MaxFunc(groupBy(onHost, readingPlace), func(a, b []*audit.Reading) int { return len(a) - len(b) })
+			series := groupBy(onHost, readingPlace)
+			all := slices.MaxFunc(series, func(a, b []*audit.Reading) int { return len(a) - len(b) })
 			if len(all) < leastNewGroups || !followEachOther(all) {
 				continue // several programs read the topic
 			}
@@ -40,13 +41,20 @@ func findChangingGroup(q *inquiry) {
 			f.Subject.Topic = topic
 			f.say("The groups are %s", some(each(all, func(r *audit.Reading) string { return quoted(r.Group.Name) })))
 			f.say("None finds the offsets of the last one, so each reads the records again (duplicates), or skips those since the restart")
-			before := all[len(all)-2]
-			jump := last.Began.V - before.Position.V
-			if last.Client == before.Client && max(jump, -jump) >= manyReread {
+			if total(series, lastLeap) >= manyReread {
 				f.Severity = warning
 			}
 		}
 	}
+}
+
+// lastLeap returns the offsets between the last two readings of a partition, if they have the same client.
+func lastLeap(all []*audit.Reading) int64 {
+	if len(all) < 2 || all[len(all)-1].Client != all[len(all)-2].Client {
+		return 0
+	}
+	leap := all[len(all)-1].Began.V - all[len(all)-2].Position.V
+	return max(leap, -leap)
 }
 
 // followEachOther reports whether each consumer got its first record after the last Fetch of the one before.

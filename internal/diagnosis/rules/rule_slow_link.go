@@ -227,8 +227,9 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 		f.say("%s of %s on average took %s each from the first to the last byte",
 			count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
 	}
-	hasLong := w.Transfers.Worst().N > 0 // short messages have small segments anyway
-	switch inTrip, largest := int64(s.Throughput()*usual.Seconds()), w.LargestSince(s.Last.Add(-s.Mean()/2)); {
+	hasLong := w.Transfers.All.N > 0 // short messages have small segments anyway
+	largest := cmp.Or(w.LargestSince(s.Last.Add(-s.Mean()/2)), w.LargestSince(s.First))
+	switch inTrip := int64(s.Throughput() * usual.Seconds()); {
 	case hasLong && largest > 0 && largest < leastSegment:
 		f.Text, f.Cause = fmt.Sprintf("TCP sends only tiny segments %s, and reaches %s", q.along(r, way), bitRate(s.Throughput())), "tiny-window"
 		f.say("No segment had more than %s, whereas a slow link carries full ones", row.SizeText(int64(largest)))

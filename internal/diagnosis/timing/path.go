@@ -149,6 +149,9 @@ func (p *Path) use(c *model.Client) {
 	}
 }
 
+// IsOpen reports whether a connection that has got a response has not ended.
+func (p *Path) IsOpen() bool { return p.open > 0 }
+
 // RoundTrip returns the shortest one; ok is false if it is unknown.
 func (p *Path) RoundTrip() (d time.Duration, ok bool) {
 	return p.Ways[FromClient].fastest + p.Ways[FromBroker].fastest, p.Ways[FromClient].known
