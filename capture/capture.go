@@ -263,6 +263,9 @@ func (a *Assembler) find(p *pcap.Segment) (*flow, side) {
 		a.revive(f, s, p)
 		a.join(f, s, p)
 	}
+	if f == nil && p.Flags&pcap.RST != 0 {
+		return a.refusedBy(p)
+	}
 	return f, s
 }
 

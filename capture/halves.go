@@ -54,6 +54,22 @@ func (e *end) isAnsweredBy(p *pcap.Segment, peer *end) bool {
 	return isNear(p.Ack, e.next) && isNear(p.Seq, peer.acked)
 }
 
+// refusedBy returns the connection whose SYN a reset from another address responds to, and the side of its server, or nil.
+func (a *Assembler) refusedBy(p *pcap.Segment) (*flow, side) {
+	f, ok := a.copies.halves.get(p.Dst)
+	if !ok || f.out == nil || f.origin != p.Origin || p.Flags&pcap.ACK == 0 {
+		return nil, 0
+	}
+	for server := range side(2) {
+		client := &f.ends[server.other()]
+		isResponse := client.syn && p.Ack == client.initial+1 && isRandom(p.Ack)
+		if isResponse && client.addr == p.Dst && !f.ends[server].seen {
+			return f, server
+		}
+	}
+	return nil, 0
+}
+
 // whole returns the connection for a segment of a half, and its side there. A client that resets the half has not taken
 // it for the response to its SYN, so the translation is a fault, and both are separate again.
 func (a *Assembler) whole(f *flow, s side, p *pcap.Segment) (*flow, side) {

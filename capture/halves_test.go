@@ -55,3 +55,18 @@ func TestRejectedHalf(t *testing.T) {
 		t.Errorf("got the attempts %+v, want one without a response", failed)
 	}
 }
+
+func TestRefusalFromAnotherAddress(t *testing.T) {
+	r := &synth.Recorder{}
+	r.Refuse("10.0.0.5:51734", "10.96.0.1:9092")
+	for shift, isReset := range map[uint32]bool{0: true, 7: false} {
+		packets := synth.Change(renumber(r.Packets, 0x12345678, 0), func(s *pcap.Segment) {
+			if s.Flags&pcap.RST != 0 {
+				s.Src, s.Ack, s.Time = netip.MustParseAddrPort("10.0.0.9:9092"), s.Ack+shift, s.Time.Add(2*time.Second)
+			}
+		})
+		if _, failed, _ := ended(t, packets); len(failed) != 1 || failed[0].Reset != isReset {
+			t.Errorf("with a number that is off by %d: got the attempts %+v", shift, failed)
+		}
+	}
+}
