@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -68,6 +69,9 @@ func findDeadPath(q *inquiry) {
 			f.Text, f.Cause = fmt.Sprintf("%s %s silently went dead (half-open)", conns, q.between(r)), "half-open"
 			f.say("Other connections on the same path worked afterwards, so something in between has dropped the state of these, " +
 				"or the path was interrupted until they were given up")
+		case slices.ContainsFunc(all, q.passesBeside):
+			f.say("Later, packets got through between these machines on another port, so neither is down")
+			f.suspectSize(all)
 		default:
 			f.say("Nothing got through afterwards: the network is partitioned, a firewall drops the packets, or the machine of the %s is down",
 				receiverOf(all[0]))
@@ -81,11 +85,20 @@ func findDeadPath(q *inquiry) {
 	})
 }
 
+// passesBeside reports whether another path between the machines of a stall has delivered data in its direction, long after it began.
+func (q *inquiry) passesBeside(s *timing.Stall) bool {
+	host, broker, since := s.Path.Host, s.Path.Broker.Addr(), s.From.Add(capture.Outage)
+	passes := func(from, to netip.Addr, way int) bool {
+		return slices.ContainsFunc(pathsFrom.of(q)[from], func(p *timing.Path) bool { return p.Broker.Addr() == to && p.Ways[way].LargestSince(since) > 0 })
+	}
+	return passes(host, broker, s.Way) || passes(broker, host, 1-s.Way)
+}
+
 // suspectSize adds that some stalls have not shown the fate of small packets.
 func (f *entry) suspectSize(all []*timing.Stall) {
 	if !slices.ContainsFunc(all, func(s *timing.Stall) bool { return s.Size < largeSegment }) {
 		f.has("large-packets")
-		f.say("TCP repeated only large segments, so a path that dropped just those for a while (an MTU black hole) looks the same")
+		f.say("TCP repeated only large segments, so a path that dropped just those (an MTU black hole) looks the same")
 	}
 }
 

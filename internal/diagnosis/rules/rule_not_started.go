@@ -80,12 +80,16 @@ func (q *inquiry) heldUp() {
 func (f *entry) blameInstance(g *model.Group) {
 	static := where(members(g), func(m *model.Member) bool { return m.Instance != "" })
 	gone := where(static, func(m *model.Member) bool {
-		return m.Left.How == model.Vanished && m.Left.At.Sub(f.Last).Abs() < sameMoment
+		isAwaited := !m.Left.Known() && !m.Closed.IsZero() && m.Closed.Before(f.First)
+		return isAwaited || m.Left.How == model.Vanished && m.Left.At.Sub(f.Last).Abs() < sameMoment
 	})
 	fresh := where(static, func(m *model.Member) bool { return gone != nil && m.Joined.At.After(gone[0].Heard.At) })
 	if fresh != nil && fresh[0].Instance != gone[0].Instance {
 		f.Cause = "instance-renamed"
 		f.say("The static member %s had ended, and the new one has the instance id %s", quoted(gone[0].Instance), quoted(fresh[0].Instance))
+	} else if gone != nil {
+		f.say("The static member %s had ended. It keeps its place for its session timeout of %s, unless a consumer comes back with that instance id",
+			quoted(gone[0].Instance), duration(gone[0].Session))
 	}
 }
 
