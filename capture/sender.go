@@ -26,8 +26,8 @@ const (
 	ackTime      = 45 * time.Millisecond
 	otherAckTime = 210 * time.Millisecond
 
-	// leastHalt is the silence inside of a message that neither the repeat of one packet nor a usable link explains.
-	leastHalt = 400 * time.Millisecond
+	// leastHalt is the silence inside of a message that counts. Neither the repeat of one packet nor a usable link explains twice as much.
+	leastHalt = 200 * time.Millisecond
 	// haltBytes is more than a packet with offloading. A slow link has a silence before each.
 	haltBytes = 72 << 10
 	// leastUnheard is the number of needless retransmissions that show that acknowledgements get lost.
@@ -136,7 +136,10 @@ func (s *sender) halted(m *exchange.Message) time.Duration {
 	}
 	s.halts = halts{}
 	isRare := h.n == 1 || h.n*haltBytes <= min(m.Size, int(s.high-h.from))
-	if !isRare || h.total > m.Transfer() || h.total < m.Transfer()*3/4 {
+	if !isRare || h.total < 2*leastHalt {
+		return 0
+	}
+	if h.total > m.Transfer() || h.total < m.Transfer()*3/4 {
 		return 0
 	}
 	return h.total
