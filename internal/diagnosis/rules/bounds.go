@@ -42,9 +42,9 @@ func isGated(w *timing.Flow) bool {
 	return w.Work.Gated >= boundRequests && boundShare.reached(w.Work.Gated, w.Work.Count)
 }
 
-// sayFall adds the producers on a route whose rate has fallen during some evidence, while they did nothing but wait
-// for one response after the other. It reports whether there are any.
-func (q *inquiry) sayFall(f *entry, r route, during *model.Evidence) (fell bool) {
+// sayFall adds a producer on a route whose rate has fallen during some evidence, while it did nothing but wait
+// for one response after the other. It reports whether there is one.
+func (q *inquiry) sayFall(f *entry, r route, during *model.Evidence) bool {
 	for _, c := range r.clients() {
 		w := q.report.times.Flow(c)
 		if w == nil {
@@ -52,10 +52,10 @@ func (q *inquiry) sayFall(f *entry, r route, during *model.Evidence) (fell bool)
 		}
 		if usual, now := q.ratesAround(w, during); now > 0 && usual >= leastFall*now {
 			f.say("%s waits for each response, so its rate fell from %s to %s records/s", capital(clientName(c)), perSecond(usual), perSecond(now))
-			fell = true
+			return true // one example is enough
 		}
 	}
-	return fell
+	return false
 }
 
 // ratesAround returns the usual rate of a producer and that during some evidence, if it has only waited then, or else zeros.

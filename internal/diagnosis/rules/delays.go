@@ -39,7 +39,7 @@ func (q *inquiry) wasDown(p model.Period) bool {
 }
 
 // isPause reports whether a broker stood still during a delay.
-func isPause(d *timing.Delay) bool { return d.Local && d.Silent }
+func isPause(d *timing.Delay) bool { return d.Local && d.IsSilent() }
 
 // pausesOf has the pauses of the brokers whose pauses are a finding.
 var pausesOf = &fact[map[*timing.Broker][]*timing.Delay]{func(q *inquiry) map[*timing.Broker][]*timing.Delay {

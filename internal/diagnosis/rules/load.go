@@ -22,7 +22,9 @@ const (
 
 // sayLoad adds the context of a finding about a slow broker.
 func (q *inquiry) sayLoad(f *entry, b *timing.Broker) {
-	q.sayLeaders(f, q.NodeAt(q.endpointAt(b.Addr)))
+	if q.sayLeaders(f, q.NodeAt(q.endpointAt(b.Addr))) {
+		f.Cause = "uneven-leaders"
+	}
 	if timing.Overlap(b.Crowd.Period, f.outage.Period) {
 		f.sayCrowd(&b.Crowd)
 	}
@@ -54,16 +56,17 @@ func (f *entry) sayCrowd(c *timing.Crowd) {
 	}
 }
 
-// sayLeaders adds that a node, which may be nil, leads most partitions although others could.
-func (q *inquiry) sayLeaders(f *entry, n *model.Node) {
+// sayLeaders adds that a node, which may be nil, leads most partitions although others could, and reports whether it does.
+func (q *inquiry) sayLeaders(f *entry, n *model.Node) bool {
 	if n == nil || q.hasSeveralClusters() {
-		return
+		return false
 	}
 	all := q.partitions(func(p *model.Partition) bool { return p.Leader.Known() && p.Replicas.Known() })
 	led := where(all, func(p *model.Partition) bool { return p.Leader.V == n.ID })
 	hasOthers := slices.ContainsFunc(q.Nodes(), func(other *model.Node) bool { return other != n && other.Present() })
-	if hasOthers && len(led) >= leastLed && mostShare.reached(int64(len(led)), int64(len(all))) {
-		f.Cause = "uneven-leaders"
-		f.say("It leads %s of the %s in this traffic, although the cluster has other brokers", number(len(led)), count(len(all), "partition"))
+	if !hasOthers || len(led) < leastLed || !mostShare.reached(int64(len(led)), int64(len(all))) {
+		return false
 	}
+	f.say("That broker leads %s of the %s in this traffic, although the cluster has others", number(len(led)), count(len(all), "partition"))
+	return true
 }

@@ -31,7 +31,8 @@ var recordsRewritten = &rule{
 	follows:  slices.Concat([]*rule{recordsLoop, recordsReread, groupRenamed, recordsDuplicated}, writeFaults(), readFaults()),
 	doc: doc("At least %v records of a topic have the keys and values of earlier ones but new timestamps, %v of them in the order of their "+
 		"originals, and %v of all different records are newer than the first of them. It is a notice unless the only producer does that "+
-		"%v times with the same headers, because a program that starts again can count from the beginning. It is a warning in any order "+
+		"%v times with the same headers, or with values that contain their own time or UUID, because a program that starts again can count "+
+		"from the beginning. It is a warning in any order "+
 		"if another client has written the originals. Neither applies to a host that reads several topics. "+
 		"It is also a warning if a group or a single consumer writes that many outputs for records that had one already; see records-dropped. "+
 		"After %v different records, any copies are a notice, and a warning during a fault of their producer, or if as many "+
@@ -125,7 +126,9 @@ func (q *inquiry) replayed(all []damaged, l *audit.Log) *entry {
 	if isRelabeled {
 		f.say("Their headers differ, so they can also be different records, such as equal responses to several requests")
 	}
-	if isRelabeled || l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter() {
+	mayCountAgain := l.Rewritten.Rounds < rewrittenRounds || !l.HasOneWriter()
+	areUnique := total(all, func(d damaged) int64 { return d.log.Events() }) >= leastRewritten
+	if isRelabeled || mayCountAgain && !areUnique {
 		f.Severity, f.tentative = notice, true
 	}
 	return f

@@ -71,6 +71,7 @@ func findSlowBroker(q *inquiry) {
 		f = q.addSpell(s)
 	} else {
 		f = q.addDelays(s)
+		f.needsHarm = true
 	}
 	isAlike := func(o slowness) bool {
 		return o.class == s.class && o.spell != nil && 2*o.spell.Mean() > s.spell.Mean()
@@ -87,7 +88,7 @@ func findSlowBroker(q *inquiry) {
 	}
 	f.outage.replicated = s.isReplicated()
 	f.see("stats", "--by=broker,api", "--network")
-	f.needsHarm = !slices.ContainsFunc(all, func(o slowness) bool { return o.harmful && !o.isOnlySlower })
+	f.needsHarm = f.needsHarm && !slices.ContainsFunc(all, func(o slowness) bool { return o.harmful && !o.isOnlySlower })
 	if !s.harmful {
 		f.Severity, f.outage.only = notice, []*model.Client{nil} // it explains slow partitions, but no problems of clients
 	}
@@ -212,12 +213,13 @@ func (q *inquiry) addSpell(s slowness) *entry {
 		f.say("At other times, the broker takes %s", duration(own.Mean()))
 	}
 	if others := q.othersTake(b, s.class); others.N >= slowResponses {
-		f.say("The other brokers take %s", duration(others.Mean()))
+		f.say("The other brokers take %s on average", duration(others.Mean()))
 		if 2*others.Mean() > spell.Mean() {
 			f.say("So they share the cause, or wait for each other")
 		}
 	}
 	fell := q.sayFall(f, pathsTo.of(q)[b.Addr], &spell.Evidence)
+	f.needsHarm = !fell // a rate that the delay limits is harm
 	if !fell && isSerial(b, s.class) {
 		f.say("Its producers send one record after each response, so a connection gets only %s records/s through", perSecond(1/spell.Mean().Seconds()))
 	}
@@ -297,7 +299,7 @@ func (q *inquiry) addDelays(s slowness) *entry {
 	f.outage.longest = longestDelay(s.delays)
 	began := each(s.delays, func(d *timing.Delay) string { return clock(d.From) })
 	f.say("Requests waited for the broker %s, at %s", times(len(s.delays)), some(began))
-	switch isSilent := slices.ContainsFunc(s.delays, func(d *timing.Delay) bool { return d.Silent }); {
+	switch isSilent := slices.ContainsFunc(s.delays, (*timing.Delay).IsSilent); {
 	case !isSilent && delayedAPIs(s.delays) == "ApiVersions":
 		f.Cause = "listener-full"
 		f.say("Only the first requests of new connections waited, while the broker responded on others, as at a limit such as max.connections")

@@ -87,7 +87,7 @@ func (q *inquiry) sayLeader(f *entry, p *model.Partition) {
 		return // it was evicted
 	}
 	delays := where(b.Delays, func(d *timing.Delay) bool { return timing.Overlap(d.Period, periodOf(&p.Delayed)) })
-	if slices.ContainsFunc(delays, func(d *timing.Delay) bool { return d.Silent }) {
+	if slices.ContainsFunc(delays, (*timing.Delay).IsSilent) {
 		f.say("The leader, %s, sent no other response meanwhile, so it may have paused itself", q.brokerAt(b.Addr))
 	} else if delays != nil {
 		f.say("The leader, %s, responded to other requests meanwhile, so its disk or a follower has stalled", q.brokerAt(b.Addr))

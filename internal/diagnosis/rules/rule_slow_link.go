@@ -79,6 +79,9 @@ func findSlowLink(q *inquiry) {
 		if l := p.Loss(); isLossy(p) && f.Cause == "slow-link" { // a sudden delay lets TCP repeat what was not lost
 			f.say("TCP also had to retransmit %s of %s, as a full queue drops packets", number(l.Count), count(l.Segments, "segment"))
 		}
+		if f.Cause == "slow-link" && len(groupBy(r, pathBroker)) == 1 && len(r) > 1 {
+			q.sayLeaders(f, q.NodeAt(q.endpointAt(p.Broker)))
+		}
 		q.listParties(f, r)
 		if len(others) > 0 {
 			f.say("At the same time, packets were slow %s", some(each(routes(others), q.between)))
@@ -228,7 +231,10 @@ func (q *inquiry) addSlowLink(r route, p *timing.Path, s *timing.Spell, way int)
 			count(s.N, [...]string{"request", "response"}[way]), row.SizeText(s.Bytes/s.N), duration(s.Mean()))
 	}
 	hasLong := w.Transfers.All.N > 0 // short messages have small segments anyway
-	largest := cmp.Or(w.LargestSince(s.Last.Add(-s.Mean()/2)), w.LargestSince(s.First))
+	largest := w.LargestSince(s.Last.Add(-s.Mean() / 2))
+	if isQueued(w) { // its last acknowledgements can be for a short message
+		largest = w.LargestSince(s.First)
+	}
 	switch inTrip := int64(s.Throughput() * usual.Seconds()); {
 	case hasLong && largest > 0 && largest < leastSegment:
 		f.Text, f.Cause = fmt.Sprintf("TCP sends only tiny segments %s, and reaches %s", q.along(r, way), bitRate(s.Throughput())), "tiny-window"

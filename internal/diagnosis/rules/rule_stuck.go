@@ -60,6 +60,7 @@ func findStuck(q *inquiry) {
 			continue
 		}
 		f := stuckAt(q, u)
+		q.suspectTurns(f, u)
 		if others := where(all, func(o *model.Cursor) bool { return o != u }); len(others) > 0 {
 			f.say("The consumer also repeats records of %s", places(each(others, cursorPlace)))
 			f.suspectKill(u)
@@ -191,3 +192,24 @@ func (f *entry) suspectKill(u *model.Cursor) {
 			"as by a liveness probe or a limit of memory", duration(r.Longest))
 	}
 }
+
+// suspectTurns adds that a consumer which keeps starting again has got past such repeats before, so that no record need be at fault.
+func (q *inquiry) suspectTurns(f *entry, u *model.Cursor) {
+	other := mostPassed.of(q)[u.Client]
+	if other == nil || u.Repeat.Conns < 2 || f.move != "" {
+		return
+	}
+	f.say("It got past a record of %s after fetching it %s. If its log has no error, it takes only a few records at each start, "+
+		"and should stay open instead", other.Partition.Place, times(other.Passed.Count))
+}
+
+// mostPassed has the cursor in which each client has gone on after the most repeats, if it seemed to be stuck.
+var mostPassed = &fact[map[*model.Client]*model.Cursor]{func(q *inquiry) map[*model.Client]*model.Cursor {
+	all := map[*model.Client]*model.Cursor{}
+	for _, u := range q.cursors(func(u *model.Cursor) bool { return u.Passed.Count >= stuckFetches }) {
+		if most := all[u.Client]; most == nil || u.Passed.Count > most.Passed.Count {
+			all[u.Client] = u
+		}
+	}
+	return all
+}}

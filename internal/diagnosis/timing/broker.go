@@ -82,9 +82,13 @@ type Delay struct {
 	Longest  time.Duration
 	APIs     []string
 	Paths    []*Path // of the requests; the first maxClients
-	// Local reports that one of the requests needed no other node, and Silent that the broker responded to no other.
-	Local, Silent bool
+	Local    bool    // one of the requests needed no other node
+
+	silence time.Duration // the longest one of the broker, of those for which a request has waited
 }
+
+// IsSilent reports whether the broker responded to nothing for most of the longest wait.
+func (d *Delay) IsSilent() bool { return 2*d.silence > d.Longest }
 
 func (x *exchange) class() Class {
 	if x.API == "Produce" {
@@ -183,7 +187,9 @@ func (b *Broker) add(x *exchange, class Class, own time.Duration, cluster *model
 	d.Longest = max(d.Longest, own)
 	isAlone := class == ReplicatedWrite && x.isUnreplicated(cluster)
 	d.Local = d.Local || class.IsLocal() || isAlone
-	d.Silent = d.Silent || now.Sub(b.silence.To) < own/4 && b.silence.Length(now) > own*3/4
+	if silence := b.silence.Length(now); now.Sub(b.silence.To) < own/4 && silence > own*3/4 {
+		d.silence = max(d.silence, min(silence, own))
+	}
 	if !slices.Contains(d.APIs, x.API) {
 		d.APIs = append(d.APIs, x.API)
 	}
