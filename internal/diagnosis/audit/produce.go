@@ -206,9 +206,10 @@ func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r
 	if w := &l.writes; a.Fate == Unanswered {
 		w.blind, w.doubted = w.blind || w.last.client == nil, x.At
 		a.placed = w.last.client == nil // no gap between two acknowledgements can be for it
-		if !x.Exchange.Conn.Complete && !x.At.After(x.conn.first) {
-			a.epoch = -1 // TCP can have sent it again, so the log can have it from before the capture
-		}
+	}
+	isFirst := !x.Exchange.Conn.Complete && !x.At.After(x.conn.first)
+	if isFirst && (a.Fate == Unanswered || a.error == "OUT_OF_ORDER_SEQUENCE_NUMBER") {
+		a.epoch = mayBeOld
 	}
 	if a.Fate != Unconfirmed {
 		l.Topic.calm = x.end.At.Add(troubleLasts)
@@ -220,6 +221,9 @@ func (l *Log) fail(x *exchange, sent *subject.Partition, all *subject.Batches, r
 	b.budget.Charge(bounded.SizeOf[attempt]() + len(a.records)*bounded.SizeOf[summary]())
 	l.await(a)
 }
+
+// mayBeOld is the epoch of an attempt that TCP can have sent again, so that the log can have it from before the capture.
+const mayBeOld = -1
 
 // maxAttempts is the number of attempts that a log waits for.
 const maxAttempts = 2048
@@ -339,7 +343,7 @@ func (l *Log) judge(a *attempt, to *[fates]Unstored) {
 	switch {
 	case a.dropped:
 		u.AtLeast = u.AtLeast || !absent
-	case a.Fate != Refused && !absent:
+	case a.Fate != Refused && !absent, a.epoch == mayBeOld:
 		return
 	case a.error == "NOT_LEADER_OR_FOLLOWER" && !absent, // the capture can lack the leader that has got them
 		a.Fate != Unconfirmed && !l.gaveUp(a):
