@@ -122,3 +122,13 @@ func TestBlockedRequestBehindAnotherOne(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestQueueIsNoLoss(t *testing.T) {
+	for path, want := range map[synth.Path]int{
+		{Resend: 1, Stamps: true, Late: true}: 0, {Resend: 1, Stamps: true}: 200, {Resend: 1, Late: true}: 200,
+	} {
+		if _, lost, _ := observed(onPath(t, &path)); lost != want {
+			t.Errorf("%+v: %d lost segments, want %d", path, lost, want)
+		}
+	}
+}

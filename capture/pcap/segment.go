@@ -25,7 +25,7 @@ type Segment struct {
 	ID        uint16 // of the IPv4 packet; 0 if there is none
 
 	// Stamp and Echo are the timestamps of TCP: the clock of the sender, and the last value that it has got in order.
-	// They are 0 unless the options begin with them, as is usual after the handshake.
+	// They are 0 unless the options begin with them, as is usual after the handshake. PacketOf leaves them out.
 	Stamp, Echo uint32
 	// MoreOptions reports that others follow the timestamps. These are nearly always selective acknowledgements.
 	MoreOptions bool

@@ -113,11 +113,7 @@ func pad(b []byte) []byte {
 // without checksums, and the payload.
 func AppendSegment(dst []byte, s *Segment) []byte {
 	src, to := s.Src.Addr(), s.Dst.Addr()
-	header := 20
-	if s.Stamp != 0 {
-		header += stampsSize
-	}
-	kind, size := uint16(etherIPv4), header+s.Len
+	kind, size := uint16(etherIPv4), 20+s.Len
 	if src.Is6() {
 		kind = etherIPv6
 	}
@@ -142,11 +138,7 @@ func AppendSegment(dst []byte, s *Segment) []byte {
 	if s.HasWindow {
 		window = s.Window
 	}
-	dst = append(dst, byte(header/4<<4), byte(s.Flags), byte(window>>8), byte(window), 0, 0, 0, 0)
-	if s.Stamp != 0 {
-		dst = binary.BigEndian.AppendUint32(dst, stampsHead)
-		dst = binary.BigEndian.AppendUint64(dst, uint64(s.Stamp)<<32|uint64(s.Echo))
-	}
+	dst = append(dst, 5<<4, byte(s.Flags), byte(window>>8), byte(window), 0, 0, 0, 0)
 	return append(dst, s.Payload...)
 }
 

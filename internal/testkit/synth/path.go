@@ -2,6 +2,7 @@ package synth
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"time"
 
@@ -159,3 +160,17 @@ func (c *Conn) shape(from int, s *pcap.Segment) bool {
 
 // stampOf returns a time as a timestamp of TCP.
 func stampOf(t time.Time) uint32 { return uint32(t.Sub(Start).Milliseconds()) + 1 }
+
+// packetOf is pcap.PacketOf with the timestamps of a segment, which needs IPv4 if it has some.
+func packetOf(s *pcap.Segment) pcap.Packet {
+	if s.Stamp == 0 {
+		return pcap.PacketOf(s)
+	}
+	const headerLengthAt, words = 14 + 20 + 12, 8
+	option := binary.BigEndian.AppendUint64([]byte{1, 1, 8, 10}, uint64(s.Stamp)<<32|uint64(s.Echo))
+	longer := *s
+	longer.Payload, longer.Len = append(option, s.Payload...), len(option)+s.Len
+	p := pcap.PacketOf(&longer)
+	p.Data[headerLengthAt] = words << 4
+	return p
+}

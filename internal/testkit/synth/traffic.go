@@ -120,7 +120,7 @@ func (c *Conn) packet(from int, flags pcap.Flags, data []byte) {
 	}
 	s := c.tcp.Next(from, flags, data, len(data), r.Now)
 	if c.shape(from, &s) {
-		r.Packets = append(r.Packets, pcap.PacketOf(&s))
+		r.Packets = append(r.Packets, packetOf(&s))
 	}
 	r.Now = r.Now.Add(r.Step)
 }
