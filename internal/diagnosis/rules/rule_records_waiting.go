@@ -142,11 +142,21 @@ func (q *inquiry) sayAbsence(f *entry, b backlog) (isCertain bool) {
 		f.say("The connection of %s is still open", clientName(r.Client))
 	default:
 		f.say("The connection of %s has ended, and no other consumer has taken its place", clientName(r.Client))
+		readsOn := func(o *audit.Reading) bool { return hasOwnGroup(o) && o.IsConnected() }
+		if hasOwnGroup(r) && slices.ContainsFunc(r.Log.Readings(), readsOn) {
+			f.say("Its group id seems to be generated, and other such groups go on, as when each instance of a service gets all records")
+			return false
+		}
 	}
 	if !seesAllHosts.of(q) {
 		f.say("The capture would not show a consumer on another host")
 	}
 	return seesAllHosts.of(q)
+}
+
+// hasOwnGroup reports whether a consumer seems to make up the id of its group.
+func hasOwnGroup(r *audit.Reading) bool {
+	return r.Group != nil && generatedName().MatchString(r.Group.Name)
 }
 
 type groupPlace struct {

@@ -47,7 +47,8 @@ var slowLink = &rule{
 	doc: doc("For %v, most acknowledgements of TCP (at least %v) take much longer than the fastest one, or most long messages "+
 		"(at least %v) arrive slowly; or single acknowledgements are %v late as often. Fewer are enough if each takes seconds. "+
 		"It is a notice unless that takes %v on average, requests time out, "+
-		"or it limits a client, as when the rate of a producer that waits for each response falls by a factor of %v.",
+		"or it limits a client, as when the rate of a producer that waits for each response falls by a factor of %v. "+
+		"Slow responses on one path that have ended need late records too, if the traffic would show those.",
 		queueTime, lateAcks, slowTransfers, timing.LeastDelay, harmfulDelay, leastFall),
 	find: findSlowLink,
 }
@@ -89,11 +90,14 @@ func findSlowLink(q *inquiry) {
 		v := merged(all, func(p *timing.Path) *model.Evidence { s, _ := slowestWay(p); return &s.Evidence })
 		f.outage = all.outage(v)
 		f.see("stats", "--by=host,broker", "--network")
-		isLong := slices.ContainsFunc(all, func(p *timing.Path) bool { s, _ := slowestWay(p); return s.Mean() >= harmfulDelay })
-		isHarmful := isLong || q.timeouts(all, v) != nil || q.wroteLate(all, v)
 		fell := q.sayFall(f, all, v)
-		if !isHarmful && !fell && !q.isLimited(all) {
+		isHarmful := fell || q.timeouts(all, v) != nil || q.wroteLate(all, v)
+		switch long := where(all, func(p *timing.Path) bool { s, _ := slowestWay(p); return s.Mean() >= harmfulDelay }); {
+		case isHarmful, q.isLimited(all):
+		case long == nil:
 			f.harmless()
+		default: // a consumer that loads a backlog fills any link
+			f.needsHarm = way == timing.FromBroker && len(all) == 1 && q.Now.Sub(v.Last) >= lasting
 		}
 	}
 }
