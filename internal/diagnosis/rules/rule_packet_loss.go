@@ -17,9 +17,12 @@ const (
 	harmfulLoss = time.Second
 	// lossMargin is the time around the losses that a capture shows in which it can miss others.
 	lossMargin = 5 * time.Second
-	// Only new connections have loss if their first requests are nearlyAll lost segments, and otherSegments times as many were sent.
+)
+
+// Only new connections have loss if nearlyAll lost segments are their first requests, and otherSegments times as many were sent.
+const (
 	nearlyAll     percent = 90
-	otherSegments         = 5
+	otherSegments int64   = 5
 )
 
 var packetLoss = &rule{
