@@ -97,7 +97,7 @@ func (q *inquiry) addLeftOut(flow *audit.Flow, u topicUse) {
 	v := seenAt(model.Seen{At: last}, flow.Latest)
 	f := q.add(v, flow.Client, "%s stopped writing to %s at %s, but not to the other partitions", clientName(flow.Client), fewPlaces(list), clock(last))
 	f.among(list).say("It had sent %s batches/s to %s, and then none for %s", perSecond(all[0].Writes.Rate()), list[0], duration(v.Span()))
-	f.say("Its records have keys, so those for there wait or fail in the producer, unless the application has no more with these keys")
+	f.say("Its records have keys, so some may be waiting or failing in the producer, unless the application no longer uses these keys")
 	f.Cause, f.borrows, f.tentative = "partition-left-out", true, true
 }
 

@@ -60,6 +60,11 @@ func formerReading(r *audit.Reading) (last *audit.Reading) {
 	return last
 }
 
+// hasOwnGroup reports whether a consumer seems to make up the id of its group.
+func hasOwnGroup(r *audit.Reading) bool {
+	return r.Group != nil && generatedName().MatchString(r.Group.Name)
+}
+
 // succeeds reports whether a group is another version of one whose members have just left, by its name.
 func succeeds(r, old *audit.Reading) bool {
 	if old.Group == nil || len(old.Group.Members()) > 0 || r.Began.At.Sub(old.Fetched()) > changeBefore {
@@ -104,7 +109,7 @@ func (q *inquiry) renamed(all []damaged, format string) {
 		f.Severity = notice
 		f.say("Compaction has removed some of these. A program that keeps such a topic in memory reads it at each start")
 	}
-	if generatedName().MatchString(r.Group.Name) {
+	if hasOwnGroup(r) {
 		f.Severity = notice
 		f.say("The group id seems to be generated, as by a program that is meant to start from scratch")
 	}

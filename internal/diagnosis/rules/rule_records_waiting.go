@@ -27,7 +27,8 @@ var recordsWaiting = &rule{
 	needs:     traffic.Messages,
 	remainder: true,
 	doc: doc("Records have waited for %v at the end of the traffic, and the member that has their partition, or a consumer that "+
-		"got earlier ones promptly for %v, does not ask for them. It is a notice below %v, or if the capture can lack another consumer.",
+		"got earlier ones promptly for %v, does not ask for them. It is a notice below %v, if the capture can lack another consumer, "+
+		"or if its group id is generated and other such groups go on.",
 		waitingNoticeTime, steadyTime, waitingWarningTime),
 	find: findRecordsWaiting,
 }
@@ -152,11 +153,6 @@ func (q *inquiry) sayAbsence(f *entry, b backlog) (isCertain bool) {
 		f.say("The capture would not show a consumer on another host")
 	}
 	return seesAllHosts.of(q)
-}
-
-// hasOwnGroup reports whether a consumer seems to make up the id of its group.
-func hasOwnGroup(r *audit.Reading) bool {
-	return r.Group != nil && generatedName().MatchString(r.Group.Name)
 }
 
 type groupPlace struct {

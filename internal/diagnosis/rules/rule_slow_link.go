@@ -48,7 +48,7 @@ var slowLink = &rule{
 		"(at least %v) arrive slowly; or single acknowledgements are %v late as often. Fewer are enough if each takes seconds. "+
 		"It is a notice unless that takes %v on average, requests time out, "+
 		"or it limits a client, as when the rate of a producer that waits for each response falls by a factor of %v. "+
-		"Slow responses on one path that have ended need late records too, if the traffic would show those.",
+		"It is also a notice if the responses on a single path are fast again, and the traffic shows that no record was late.",
 		queueTime, lateAcks, slowTransfers, timing.LeastDelay, harmfulDelay, leastFall),
 	find: findSlowLink,
 }

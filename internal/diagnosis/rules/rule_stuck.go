@@ -188,7 +188,7 @@ func neverCommits(all []*model.Cursor) bool {
 // suspectKill adds the other reason why a consumer repeats several partitions after each start, if it runs for a while each time.
 func (f *entry) suspectKill(u *model.Cursor) {
 	if r := &u.Repeat; r.Conns > 1 && r.Longest >= readsOnTime && f.move == "" {
-		f.say("It went on fetching for up to %s after each start. If its log has no error, it is ended before its first commit, "+
+		f.say("It went on fetching for up to %s after each start. If its log has no error, it may be ended before its first commit, "+
 			"as by a liveness probe or a limit of memory", duration(r.Longest))
 	}
 }
@@ -199,8 +199,8 @@ func (q *inquiry) suspectTurns(f *entry, u *model.Cursor) {
 	if other == nil || u.Repeat.Conns < 2 || f.move != "" {
 		return
 	}
-	f.say("It got past a record of %s after fetching it %s. If its log has no error, it takes only a few records at each start, "+
-		"and should stay open instead", other.Partition.Place, times(other.Passed.Count))
+	f.say("It got past a record of %s after fetching it %s. If its log has no error, it may take only a few records at each start; "+
+		"keep the consumer open instead", other.Partition.Place, times(other.Passed.Count))
 }
 
 // mostPassed has the cursor in which each client has gone on after the most repeats, if it seemed to be stuck.

@@ -84,14 +84,15 @@ func findUnreadPartitions(q *inquiry) {
 	}
 }
 
-// blameAssignor adds that a group has read some logs before, so that another rebalance would not help.
+// blameAssignor adds that a group has read the first of some logs before, so that it is not waiting to learn of it.
 func (f *entry) blameAssignor(g *model.Group, all []*audit.Log) {
 	hasRead := func(r *audit.Reading) bool { return r.Group == g && r.Delivered > 0 }
 	if f.client.Assignor == "" || !slices.ContainsFunc(all[0].Readings(), hasRead) {
 		return
 	}
 	f.Cause = "assignor-omits"
-	f.say("It read some of these records before that, so its assignor %s has left out partitions that it knew", quoted(f.client.Assignor))
+	f.say("It has read %s before, so that partition is not new, and its assignor %s seems to leave it out",
+		all[0].Partition.Place, quoted(f.client.Assignor))
 }
 
 func isConfirmed(l *audit.Log) bool { return l.IsAcknowledged() || l.Unverified() == 0 }
