@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/kscope/kscope/internal/facts"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/schema"
 )
 
@@ -46,7 +47,7 @@ type Catalog struct {
 	local      func() []ClientError
 	phrases    logPhrases
 	loaded     map[string]*schema.Message // schemas from run time, by lower-case name
-	histories  sync.Map                   // message name -> func() *history
+	histories  func(name string) *history
 }
 
 // Builtin returns the catalog that is embedded in the program. Each call
@@ -54,7 +55,7 @@ type Catalog struct {
 func Builtin() *Catalog { return newCatalog(nil) }
 
 func newCatalog(loaded map[string]*schema.Message) *Catalog {
-	return &Catalog{
+	c := &Catalog{
 		addresses:  sync.OnceValue(readAddresses),
 		index:      sync.OnceValue(func() *index { return readIndex(loaded) }),
 		codes:      sync.OnceValue(readErrorCodes),
@@ -73,6 +74,8 @@ func newCatalog(loaded map[string]*schema.Message) *Catalog {
 		local:      sync.OnceValue(readClientErrors),
 		loaded:     loaded,
 	}
+	c.histories = lazy.ByKey(c.readHistory)
+	return c
 }
 
 // index makes the contents of releases.txt and versions.txt searchable.

@@ -3,7 +3,6 @@ package catalog
 import (
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/kscope/kscope/internal/facts"
 	"github.com/kscope/kscope/schema"
@@ -122,8 +121,7 @@ func (h *history) pick(version int16, r Release) Edition {
 
 // history returns the history of a message. Its file is parsed only once.
 func (c *Catalog) history(name string) *history {
-	read, _ := c.histories.LoadOrStore(name, sync.OnceValue(func() *history { return c.readHistory(name) }))
-	return read.(func() *history)()
+	return c.histories(name)
 }
 
 func (c *Catalog) readHistory(name string) *history {

@@ -341,12 +341,7 @@ func (x *Explainer) profile(l *layout.Layout) profile {
 	if l.Schema == nil {
 		return nil
 	}
-	if p, ok := x.profiles.Load(l); ok {
-		return p.(profile)
-	}
-	p := profile(x.codec.Catalog.Meanings(l))
-	x.profiles.Store(l, p)
-	return p
+	return x.profiles(l)
 }
 
 func (p profile) at(op int) catalog.Meaning {

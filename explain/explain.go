@@ -3,6 +3,8 @@ package explain
 import (
 	"sync"
 
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/layout"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
 	"github.com/kscope/kscope/tape"
@@ -16,14 +18,15 @@ type Explainer struct {
 	// inside reads nested fields to find evidence in them, whatever nester is.
 	inside   tape.Nester
 	all      func() []*message.Spec // every version of every message, compiled on first use
-	profiles *sync.Map              // *layout.Layout -> profile
+	profiles func(*layout.Layout) profile
 	// fragments returns the elements of all arrays, built on first use.
 	fragments func() []fragment
 }
 
 // New returns an explainer for the messages of c.
 func New(c *message.Codec) *Explainer {
-	x := &Explainer{codec: c, nester: c.Records, inside: nested.New(c, nested.Options{}), profiles: &sync.Map{}}
+	x := &Explainer{codec: c, nester: c.Records, inside: nested.New(c, nested.Options{})}
+	x.profiles = lazy.ByKey(func(l *layout.Layout) profile { return c.Catalog.Meanings(l) })
 	x.all = sync.OnceValue(x.allSpecs)
 	x.fragments = sync.OnceValue(x.allFragments)
 	return x
