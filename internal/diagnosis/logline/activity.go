@@ -10,6 +10,7 @@ import (
 type activity struct {
 	first, last event
 	lastCertain event // that is of the library or has a response; the application can log while nothing works
+	survived    event // the end of the first spell after which the client went on
 }
 
 // longQuiet is the time after which the records of a client that does not work have expired.
@@ -52,6 +53,25 @@ func (s *spell) laterActivity() event {
 		return a.last
 	}
 	return event{}
+}
+
+// noteSurvival adds a spell to the activity of its client, if that went on afterwards.
+func (s *spell) noteSurvival() {
+	if !s.wentOn.exists() {
+		return
+	}
+	if a := s.history.active[s.writer]; !a.survived.exists() || s.ended.compare(a.survived.moment) < 0 {
+		a.survived = s.ended
+		s.history.active[s.writer] = a
+	}
+}
+
+// followsSurvival reports whether a spell is short and has no success after it, and its client went on after an
+// earlier one. The log then ends too soon to blame an address, as it can during a rolling restart.
+func (s *spell) followsSurvival() bool {
+	earlier := s.history.active[s.writer].survived
+	isUndecided := s.isRare() && !s.writerBack().exists()
+	return isUndecided && earlier.exists() && earlier.compare(s.began.moment) < 0
 }
 
 // lacksReconnection reports whether the client of a spell logs its connections, but no success after the spell.

@@ -159,7 +159,7 @@ func (l *Log) episodeOf(t *tally, s *spell, all []*tally) *episode {
 			e.proof = cmp.Or(e.proof, weak)
 		}
 	}
-	if s.wentOn.exists() && t.doubt != notKafka {
+	if (s.wentOn.exists() || s.followsSurvival()) && t.doubt != notKafka {
 		e.proof = cmp.Or(e.proof, s.history.active[s.writer].first)
 	}
 	if !isStated && s.isNode && e.resumed.exists() && e.resumed.isWithin(e.last.moment, aftermath, manyEntries) {
@@ -197,6 +197,11 @@ func (l *Log) storyOf(all []*tally) *story {
 		for _, s := range t.spells {
 			s.proofs = [...]event{s.worked(responds), s.worked(works)}
 			s.wentOn = s.laterActivity()
+			s.noteSurvival()
+		}
+	}
+	for _, t := range all {
+		for _, s := range t.spells {
 			if e := l.episodeOf(t, s, all); e != nil {
 				parts = append(parts, e)
 			}

@@ -54,6 +54,7 @@ func spelled(steps string) string {
 		"denied":     "ERROR [BrokerLifecycleManager id=1] CLUSTER_AUTHORIZATION_FAILED",
 		"writes":     "INFO writing 1 messages to orders (partition: 0)",
 		"no-dial":    "ERROR kafka.(*Client).Produce: dial tcp 10.0.0.2:9092: connect: connection refused",
+		"no-dial-3":  "ERROR kafka.(*Client).Produce: dial tcp 10.0.0.9:0->10.0.0.3:9092: connect: connection refused",
 		"gives-up":   "ERROR kafka.errors.NoBrokersAvailable",
 		"standby":    "INFO received empty assignments for group, g as member m",
 		"commits":    "INFO committed offsets for group g:",
@@ -113,6 +114,9 @@ func TestStories(t *testing.T) {
 		{"0 started, 60 port", "port-in-use", ""},
 		{"0 writes, 70 no-dial*4, 300 writes", "(broker-missed)", "does not show whether the broker is back"},
 		{"0 writes, 70 no-dial*4, 90 writes", "advertised-listener", ""},
+		{"0 writes, 70 no-dial*4, 300 writes, 310 no-dial-3", "broker-down (broker-missed)", "kscope doctor 10.0.0."},
+		{"0 writes, 70 no-dial*4, 300 writes, 310 no-dial-3*90", "advertised-listener (broker-missed)", ""},
+		{"0 writes, 1 no-dial-3", "advertised-listener", "kscope doctor 10.0.0.3:9092"},
 		{"0 writes, 70 no-dial*90, 900 writes", "advertised-listener", ""},
 		{"0 writes, 1 no-dial*4, 300 no-dial*4, 900 writes", "advertised-listener", ""},
 		{"0 writes, 70 no-dial, 170 no-dial, 270 no-dial, 370 no-dial, 900 writes", "broker-missed", ""},
@@ -132,7 +136,7 @@ func TestStories(t *testing.T) {
 			continue
 		}
 		p := r.Problems[0]
-		if text := fmt.Sprintln(p.State, p.StateReason, p.Episodes, p.Before, p.Doubt, p.Remedy); !strings.Contains(text, c.says) {
+		if text := fmt.Sprintln(p.State, p.StateReason, p.Episodes, p.Before, p.Doubt, p.Remedy, p.Next); !strings.Contains(text, c.says) {
 			t.Errorf("%s: %q is not in %s", c.steps, c.says, text)
 		}
 	}

@@ -179,7 +179,7 @@ func (l *Log) examineVersions(line string) detail {
 var (
 	topicName = lazy.Compile(`(?i)(?:partition |record\(s\) for )([\w.-]+)-\d+\b|\B\{([\w.-]+)=(?-i:[A-Z]+_[A-Z_]+(?:\}|, ?[\w.-]+=[A-Z]+_))|topics?:? \[([\w.-]+)[,\]]|topic: ([\w.-]+), partition|topic(?:\(s\))? ['"]([\w.-]+)['"]|"topic": ?"([\w.-]+)"|topic ([\w.-]+) not (?:present|found)|topic not available: ([\w.-]+)`)
 	groupName = lazy.Compile(`groupId=([^\s\],]+)|"groupId": ?"([^"]+)"|access group: ([\w.-]+)|[Gg]roup "([^"]+)"|rebalance group (\S+)`)
-	address   = lazy.Compile(`node -\d+ \(([\w.-]*)/(?:<unresolved>|[\d.]+)(:\d+)\)|Bootstrap broker ([\w.-]+)(:\d+)|([\w.-]+)(:\d+)/bootstrap|"broker": ?"([\w.-]+)(:\d+)"|dial tcp ([\w.-]+)(:\d+)|node_id=bootstrap\S* host=([\w.-]+)(:\d+)`)
+	address   = lazy.Compile(`node -\d+ \(([\w.-]*)/(?:<unresolved>|[\d.]+)(:\d+)\)|Bootstrap broker ([\w.-]+)(:\d+)|([\w.-]+)(:\d+)/bootstrap|"broker": ?"([\w.-]+)(:\d+)"|dial tcp (?:\S+->)?([\w.-]+)(:\d+)|node_id=bootstrap\S* host=([\w.-]+)(:\d+)`)
 	timestamp = lazy.Compile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d|\b\d\d:\d\d:\d\d(?:[.,]\d+)?|(?:%\d\||"(?:ts|time|timestamp)": ?)(1\d{9})(?:\.?(\d{3}))?`)
 )
 
