@@ -64,8 +64,8 @@ type Cluster struct {
 	codec      *message.Codec
 	apis       map[string]*api
 	recentAPIs [256]*api // by the key
-	brokerIDs  []int32   // see relist
 	addrs      uint32    // increases with each new address of a node
+	listings   map[listingKey]*listing
 	walker     *record.Walker
 	batch      record.Batch   // of the walker
 	tape       tape.Tape      // for the bytes inside of group requests

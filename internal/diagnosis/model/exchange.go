@@ -45,8 +45,13 @@ func (x *exchange) hasError(names ...string) bool {
 
 // topicName returns the name of a topic in a struct that has its name or its id.
 func (x *exchange) topicName(v tape.Value) string {
-	t := subject.Topic{Name: firstOf(v, "Topic", "Name", "TopicName").Bytes()}
-	copy(t.ID[:], v.Get("TopicId").Bytes())
+	return x.nameOf(firstOf(v, "Topic", "Name", "TopicName").Bytes(), v.Get("TopicId").Bytes())
+}
+
+// nameOf returns the name of a topic. One of both arguments can be empty.
+func (x *exchange) nameOf(name, id []byte) string {
+	t := subject.Topic{Name: name}
+	copy(t.ID[:], id)
 	return x.TopicName(&t)
 }
 

@@ -127,7 +127,7 @@ func (c *Cluster) positions(x *exchange) {
 		}
 	}
 	for t := range x.request().Get("Topics").Elements() {
-		topic := x.topicName(t)
+		topic := x.nameOf(t.Get("Topic").Bytes(), t.Get("TopicId").Bytes())
 		for v := range t.Get("Partitions").Elements() {
 			offset := v.Get("FetchOffset")
 			if !offset.Exists() { // the rest was not captured

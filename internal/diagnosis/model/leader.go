@@ -13,9 +13,9 @@ import (
 // may have been created again.
 const epochTime = time.Minute
 
-// leads sets the leader in a struct, unless a later one is known. Old versions have no epoch.
-func (c *Cluster) leads(p *Partition, v tape.Value, s Seen) (isCurrent bool) {
-	leader, epoch := int32(v.Get("LeaderId").Int()), epochIn(v)
+// leads sets the leader, unless a later one is known.
+func (c *Cluster) leads(p *Partition, l leadership, s Seen) (isCurrent bool) {
+	leader, epoch := l.leader, l.epoch
 	if epoch >= 0 && epoch < p.Epoch && s.At.Sub(p.Leader.At) < epochTime {
 		return false
 	}
@@ -36,7 +36,7 @@ func (c *Cluster) leads(p *Partition, v tape.Value, s Seen) (isCurrent bool) {
 }
 
 // syncs sets the replicas in sync.
-func (c *Cluster) syncs(p *Partition, list tape.Value, s Seen) {
+func (c *Cluster) syncs(p *Partition, list []int32, s Seen) {
 	c.relist(p, OtherInSync, &p.InSync, list, s)
 	c.settleAdded(p)
 	if len(p.InSync.V) >= len(p.Replicas.V) || !slices.ContainsFunc(p.Replicas.V, p.isMissing) {
@@ -60,8 +60,8 @@ func (p *Partition) isMissing(replica int32) bool {
 // maxReplicas bounds the replicas of a partition, which are compared with each other.
 const maxReplicas = 1000
 
-// ids appends the ids of the replicas in a list to an empty slice.
-func (c *Cluster) ids(dst []int32, list tape.Value) []int32 {
+// ids returns the ids of the replicas in a list.
+func (c *Cluster) ids(list tape.Value) (dst []int32) {
 	for id := range list.Elements() {
 		if len(dst) == maxReplicas {
 			c.budget.Drop(kindReplicas, list.Len()-maxReplicas)
@@ -98,10 +98,12 @@ func (c *Cluster) metadata(x *exchange) {
 	c.brokers(x, body.Get("Brokers"))
 	for t := range body.Get("Topics").Elements() {
 		if list := t.Get("Partitions"); list.Len() > 0 {
-			name := x.topicName(t)
-			c.reveal(t.Get("TopicId").Bytes(), name, list.Len())
-			c.identifyTopic(c.topic(name), t.Get("TopicId").Bytes(), list.Len())
-			c.listTopic(x, name, list)
+			id := t.Get("TopicId").Bytes()
+			name := x.nameOf(t.Get("Name").Bytes(), id)
+			c.reveal(id, name, list.Len())
+			topic := c.topic(name)
+			c.identifyTopic(topic, id, list.Len())
+			c.listTopic(x, topic, list)
 		}
 	}
 }
@@ -139,20 +141,20 @@ func (c *Cluster) renew(t *Topic, partitions int32) {
 }
 
 // listTopic reads the partitions of a topic in a Metadata response.
-func (c *Cluster) listTopic(x *exchange, name string, list tape.Value) {
-	c.grows(c.topic(name), list.Len(), x.Seen)
+func (c *Cluster) listTopic(x *exchange, t *Topic, list tape.Value) {
+	c.grows(t, list.Len(), x.Seen)
 	for v := range list.Elements() {
-		inSync := v.Get("IsrNodes")
-		if !inSync.Complete() { // the rest was not captured
+		l := c.listingIn(v, x.Version)
+		if l == nil { // the rest was not captured
 			return
 		}
-		p := c.partition(name, int32(v.Get("PartitionIndex").Int()))
+		p := c.partition(t.Name, l.index)
 		before := p.Leader
-		isCurrent := c.leads(p, v, x.Seen)
+		isCurrent := c.leads(p, l.leadership, x.Seen)
 		if isCurrent {
-			c.inferAdded(p, v.Get("ReplicaNodes"), x.Seen)
-			c.relist(p, OtherReplicas, &p.Replicas, v.Get("ReplicaNodes"), x.Seen)
-			c.syncs(p, inSync, x.Seen)
+			c.inferAdded(p, l.replicas, x.Seen)
+			c.relist(p, OtherReplicas, &p.Replicas, l.replicas, x.Seen)
+			c.syncs(p, l.inSync, x.Seen)
 			c.demote(p, before, x.Seen)
 		}
 	}
@@ -184,9 +186,9 @@ func (c *Cluster) alterPartition(x *exchange) {
 				continue
 			}
 			p := c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int()))
-			isCurrent := c.leads(p, v, x.Seen)
+			isCurrent := c.leads(p, leadershipIn(v), x.Seen)
 			if isCurrent {
-				c.syncs(p, v.Get("Isr"), x.Seen)
+				c.syncs(p, c.ids(v.Get("Isr")), x.Seen)
 			}
 		}
 	}

@@ -132,7 +132,7 @@ func (c *Cluster) Size() int { return c.budget.Size() }
 // tidy removes what later traffic can no longer update, because something in its key was evicted. It
 // would seem to be stuck for ever.
 func (c *Cluster) tidy() {
-	c.learned = nil
+	c.learned, c.listings = nil, nil
 	for _, u := range c.cursors.Values() {
 		if u.Partition.obsolete { // nothing is lost
 			c.cursors.Remove(u)

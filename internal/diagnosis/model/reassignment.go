@@ -2,8 +2,6 @@ package model
 
 import (
 	"slices"
-
-	"github.com/kscope/kscope/tape"
 )
 
 // Reassignment is a move of the replicas of a partition, as ListPartitionReassignments reports it.
@@ -20,7 +18,7 @@ func (c *Cluster) listReassignments(x *exchange) {
 	for t := range x.response().Get("Topics").Elements() {
 		for v := range t.Get("Partitions").Elements() {
 			p := c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int()))
-			r, adding := &own(c, &p.Trouble).Reassignment, c.ids(nil, v.Get("AddingReplicas"))
+			r, adding := &own(c, &p.Trouble).Reassignment, c.ids(v.Get("AddingReplicas"))
 			if !slices.Equal(r.Adding, adding) {
 				*r = Reassignment{Adding: adding}
 			}
@@ -40,7 +38,7 @@ func (c *Cluster) reassign(x *exchange) {
 		for v := range t.Get("Partitions").Elements() {
 			p := c.partition(x.topicName(t), int32(v.Get("PartitionIndex").Int()))
 			if !p.Replicas.Known() {
-				own(c, &p.Trouble).added = Value[[]int32]{c.ids(nil, v.Get("Replicas")), x.Seen}
+				own(c, &p.Trouble).added = Value[[]int32]{c.ids(v.Get("Replicas")), x.Seen}
 			}
 		}
 	}
@@ -64,13 +62,12 @@ func (p *Partition) excuse(replicas []int32) {
 }
 
 // inferAdded notes the replicas in a list that a partition did not have before. Only a reassignment adds any.
-func (c *Cluster) inferAdded(p *Partition, list tape.Value, s Seen) {
-	if len(p.Replicas.V) == 0 || list.Len() <= len(p.Replicas.V) {
+func (c *Cluster) inferAdded(p *Partition, list []int32, s Seen) {
+	if len(p.Replicas.V) == 0 || len(list) <= len(p.Replicas.V) {
 		return
 	}
-	c.brokerIDs = c.ids(c.brokerIDs[:0], list)
 	isOld := func(id int32) bool { return slices.Contains(p.Replicas.V, id) && !slices.Contains(p.added.V, id) }
-	added := slices.DeleteFunc(slices.Clone(c.brokerIDs), isOld)
+	added := slices.DeleteFunc(slices.Clone(list), isOld)
 	own(c, &p.Trouble).added = Value[[]int32]{added, s}
 }
 

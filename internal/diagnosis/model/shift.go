@@ -53,13 +53,12 @@ func (c *Cluster) grows(t *Topic, partitions int, s Seen) {
 }
 
 // relist sets a list of the brokers of a partition.
-func (c *Cluster) relist(p *Partition, kind ShiftKind, brokers *Value[[]int32], list tape.Value, s Seen) {
-	c.brokerIDs = c.ids(c.brokerIDs[:0], list)
+func (c *Cluster) relist(p *Partition, kind ShiftKind, brokers *Value[[]int32], list []int32, s Seen) {
 	isNew := func(id int32) bool { return !slices.Contains(brokers.V, id) }
-	if brokers.Known() && (len(c.brokerIDs) != len(brokers.V) || slices.ContainsFunc(c.brokerIDs, isNew)) {
-		c.shift(Shift{Seen: s, Kind: kind, Place: p.Place, From: idsText(brokers.V), To: idsText(c.brokerIDs)})
+	if brokers.Known() && (len(list) != len(brokers.V) || slices.ContainsFunc(list, isNew)) {
+		c.shift(Shift{Seen: s, Kind: kind, Place: p.Place, From: idsText(brokers.V), To: idsText(list)})
 	}
-	*brokers = Value[[]int32]{append(brokers.V[:0], c.brokerIDs...), s}
+	set(brokers, append(brokers.V[:0], list...), s)
 }
 
 func idsText(ids []int32) string {
