@@ -21,13 +21,14 @@ const (
 
 // buffer collects rows until they are sorted and written.
 type buffer struct {
-	exchange dataset.Exchange // the variables of the columns
-	share    row.Share
+	exchange            dataset.Exchange // the variables of the columns
+	share               row.Share
+	ofExchange, ofShare variables
 
 	exchanges, partitions []*vector // the columns of both tables, which have some in common
 	own                   []*vector // those that only partitions has
 	firsts                []int32   // for each exchange the index of its first partition, and then their number
-	classes               map[class][]int32
+	apis, clients         *vector   // see class
 	addresses             map[learned]*Address
 	text                  int // bytes of long texts
 
@@ -39,21 +40,23 @@ type buffer struct {
 type class struct{ api, client string }
 
 func newBuffer() *buffer {
-	b := &buffer{firsts: []int32{0}, classes: map[class][]int32{}, addresses: map[learned]*Address{}}
+	b := &buffer{firsts: []int32{0}, addresses: map[learned]*Address{}}
 	b.exchange.Row = &row.Row{}
 	byVariable := map[any]*vector{}
 	for _, c := range dataset.ExchangeColumns(&b.exchange) {
-		byVariable[c.Value] = &vector{Column: c}
+		byVariable[c.Value] = b.ofExchange.bind(c)
 		b.exchanges = append(b.exchanges, byVariable[c.Value])
 	}
 	for _, c := range dataset.PartitionColumns(&b.exchange, &b.share) {
 		v := byVariable[c.Value]
 		if v == nil {
-			v = &vector{Column: c, ofPartitions: true}
+			v = b.ofShare.bind(c)
+			v.ofPartitions = true
 			b.own = append(b.own, v)
 		}
 		b.partitions = append(b.partitions, v)
 	}
+	b.apis, b.clients = byVariable[&b.exchange.API], byVariable[&b.exchange.Client]
 	return b
 }
 
@@ -68,7 +71,6 @@ func (b *buffer) reset() {
 		clear(v.texts) // otherwise, it would keep text alive
 		v.texts, v.numbers = v.texts[:0], v.numbers[:0]
 	}
-	clear(b.classes)
 	clear(b.addresses)
 	b.firsts, b.text = b.firsts[:1], 0
 }
@@ -105,24 +107,40 @@ func (b *buffer) put(x *dataset.Exchange, partitions []row.Share) {
 func (b *buffer) keep(partitions []row.Share) {
 	x, n := &b.exchange, b.rows()
 	x.Partitions = len(partitions)
-	b.text += addRow(b.exchanges, n)
+	b.text += b.ofExchange.addRow(n)
 	for i := range partitions {
 		b.share = partitions[i]
-		b.text += addRow(b.own, int(b.firsts[n])+i)
+		b.text += b.ofShare.addRow(int(b.firsts[n]) + i)
 	}
 	b.firsts = append(b.firsts, b.firsts[n]+int32(len(partitions)))
-	c := class{x.API, x.Client}
-	b.classes[c] = append(b.classes[c], int32(n))
+}
+
+// sorted returns the indexes of the exchanges in the order of their classes.
+func (b *buffer) sorted() []int32 {
+	classes := map[class][]int32{}
+	for i := range b.rows() {
+		c := class{b.apis.textAt(i), b.clients.textAt(i)}
+		classes[c] = append(classes[c], int32(i))
+	}
+	sorted := make([]int32, 0, b.rows())
+	for _, c := range slices.SortedStableFunc(maps.Keys(classes), func(x, y class) int {
+		return cmp.Or(cmp.Compare(x.api, y.api), cmp.Compare(x.client, y.client))
+	}) {
+		sorted = append(sorted, classes[c]...)
+	}
+	return sorted
 }
 
 // write adds all rows to the files, sorted by their class.
 func (b *buffer) write(exchanges, partitions *largeFile) {
-	var sorted, owners, shares []int32
-	for _, c := range slices.SortedStableFunc(maps.Keys(b.classes), func(x, y class) int {
-		return cmp.Or(cmp.Compare(x.api, y.api), cmp.Compare(x.client, y.client))
-	}) {
-		sorted = append(sorted, b.classes[c]...)
+	sorted, n := b.sorted(), int(b.firsts[b.rows()])
+	for _, v := range b.exchanges {
+		v.complete(len(sorted))
 	}
+	for _, v := range b.own {
+		v.complete(n)
+	}
+	owners, shares := make([]int32, 0, n), make([]int32, 0, n)
 	for _, i := range sorted {
 		for j := b.firsts[i]; j < b.firsts[i+1]; j++ {
 			owners, shares = append(owners, i), append(shares, j)

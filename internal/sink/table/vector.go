@@ -5,8 +5,8 @@ import (
 	"github.com/kscope/kscope/internal/dataset/columnar"
 )
 
-// vector has the values of a column in a buffer. As long as all are the same, as in most columns, it has
-// only one.
+// vector has the values of a column in a buffer, up to their last change. As long as all are the same, as in most
+// columns, it has only one.
 type vector struct {
 	dataset.Column
 	texts        []string
@@ -14,30 +14,37 @@ type vector struct {
 	ofPartitions bool // it has a value for each partition, and not for each exchange
 }
 
-// addRow adds the values of the variables of some columns that have n rows. It returns the size of the long
-// texts among them.
-func addRow(columns []*vector, n int) (text int) {
-	for _, v := range columns {
-		if v.Type != dataset.Text {
-			if number := v.Number(); len(v.numbers) != 1 || v.numbers[0] != number {
-				v.numbers = extend(v.numbers, n, number)
-			}
-		} else if s := v.Text(); len(v.texts) != 1 || v.texts[0] != s {
-			v.texts = extend(v.texts, n, s)
-			if len(s) > shortText {
-				text += len(s)
-			}
-		}
+// addNumber adds the value of the row after n others.
+func (v *vector) addNumber(n int, number int64) { v.numbers = append(extend(v.numbers, n), number) }
+
+// addText is like addNumber. It returns the size of the text if that is long.
+func (v *vector) addText(n int, text string) int {
+	v.texts = append(extend(v.texts, n), text)
+	if len(text) > shortText {
+		return len(text)
 	}
-	return text
+	return 0
 }
 
-// extend appends a value to those of n rows.
-func extend[T any](values []T, n int, next T) []T {
-	for len(values) < n {
-		values = append(values, values[0])
+// textAt returns the text of a row.
+func (v *vector) textAt(row int) string { return v.texts[min(row, len(v.texts)-1)] }
+
+// complete gives each of n rows a value, unless all are the same.
+func (v *vector) complete(n int) {
+	if len(v.texts) > 1 {
+		v.texts = extend(v.texts, n)
 	}
-	return append(values, next)
+	if len(v.numbers) > 1 {
+		v.numbers = extend(v.numbers, n)
+	}
+}
+
+// extend repeats the last value until there are n.
+func extend[T any](values []T, n int) []T {
+	for len(values) < n {
+		values = append(values, values[len(values)-1])
+	}
+	return values
 }
 
 // write adds a row for each of some exchanges, with the partition at the same index.
