@@ -33,7 +33,7 @@ const (
 	usualHeap  = 190 << 20
 	tightHeap  = 320 << 20
 	leastRoom  = 16 << 20
-	mostGrowth = 400
+	mostGrowth = 800
 )
 
 // The least percentages. A page keeps its memory while it is open. A report returns it within seconds, and would
@@ -53,6 +53,15 @@ func collectEarly(leastGrowth int64) {
 	metrics.Read(live)
 	debug.SetGCPercent(growthOf(int64(live[0].Value.Uint64()), leastGrowth))
 	runtime.AddCleanup(new(*int), collectEarly, leastGrowth) // after the next collection
+}
+
+// prepareHeap gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through
+// the state of all its clients in turn, so the faults and the translation of small pages take a tenth of the time.
+func prepareHeap(files int64) {
+	const largeFiles, hugeHeap = 2 << 20, 64 << 20
+	if files >= largeFiles {
+		useHugePages(hugeHeap)
+	}
 }
 
 // thrift is a sink that pauses the reading of a file for the collections of a large heap. A collection that runs beside it

@@ -101,6 +101,8 @@ func (f *outputFlags) apply(p *pipeline) error {
 	}
 	if p.source.Info().Present {
 		limitMemory(p.options.Memory)
+	} else if tables && !f.ui.given() {
+		collectEarly(reportGrowth)
 	}
 	return f.ui.apply(p, f.reveal)
 }

@@ -112,7 +112,9 @@ func (a *app) pipeline(args []string, f *sourceFlags) (*pipeline, error) {
 
 // files returns a source of capture files, with a progress bar.
 func (a *app) files(p *pipeline, names []string) traffic.Source {
-	bar := a.Bar(sizeOf(names), !a.OnTerminal())
+	size := sizeOf(names)
+	prepareHeap(size)
+	bar := a.Bar(size, !a.OnTerminal())
 	p.after = append(p.after, bar.Clear)
 	return &packet.Files{Names: names, Open: a.Open, Progress: bar.At}
 }
