@@ -145,12 +145,13 @@ bench:
 	cd interop && go test -run '^$$' -bench . -benchtime 5x ./program
 	cd interop && go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./topics
 
-# The profile finds calls by their lines in a function, so it gains less as these change. It leaves out the making of the capture.
+# The profile finds calls by their lines in a function, so it gains less as these change.
+# It leaves out the making of the input, and the care of a heap that all runs share.
 .PHONY: profile
 profile:
 	dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \
-	go test ./cmd/kscope -trimpath -pgo=off -run '^$$' -bench '^BenchmarkTraffic$$' -benchtime 20x -o $$dir/test -cpuprofile $$dir/profile; \
-	cd $$dir; go tool pprof -symbolize=none -proto -ignore=testkit -output "$(CURDIR)/cmd/kscope/traffic.pgo" profile
+	go test ./cmd/kscope -trimpath -pgo=off -run '^$$' -bench '^Benchmark(Traffic|Topic)$$' -benchtime 3s -o $$dir/test -cpuprofile $$dir/profile; \
+	cd $$dir; go tool pprof -symbolize=none -proto -ignore='testkit|kscope/mock|gcBgMarkWorker|useHugePages' -output "$(CURDIR)/cmd/kscope/traffic.pgo" profile
 
 # The race detector compiles all packages again, so that is done without debugging information. It
 # makes tests ten times as slow, so those with much work on one goroutine are left out.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bufio"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/testkit/scene"
 	invented "github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/unpack"
 	"github.com/kscope/kscope/message"
 )
 
@@ -33,23 +36,52 @@ case
 
 // BenchmarkTraffic runs the commands that people use for large captures. Its profile is traffic.pgo; see make profile.
 func BenchmarkTraffic(b *testing.B) {
-	name := writeUsualTraffic(b)
+	for _, file := range []struct{ name, path string }{{"usual", writeUsualTraffic(b)}, {"town", writeTownTraffic(b)}} {
+		for _, command := range []string{"capture", "stats", "report"} {
+			b.Run(file.name+"/"+command, func(b *testing.B) {
+				for b.Loop() {
+					runInProcess(b, nil, command, file.path)
+				}
+			})
+		}
+		b.Run(file.name+"/parquet", func(b *testing.B) {
+			for b.Loop() {
+				runInProcess(b, nil, "capture", file.path, "-o", "parquet:"+b.TempDir())
+			}
+		})
+	}
+}
+
+// runInProcess runs a command, and discards its output. The input may be nil.
+func runInProcess(b *testing.B, in *os.File, args ...string) {
 	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer null.Close()
-	for _, command := range []string{"capture", "stats", "report"} {
-		b.Run(command, func(b *testing.B) {
-			for b.Loop() {
-				root := cli.Root(env.New(nil, null, null))
-				root.SetArgs([]string{command, name})
-				if err := root.Execute(); err != nil {
-					b.Fatal(err)
-				}
-			}
-		})
+	root := cli.Root(env.New(in, null, null))
+	root.SetArgs(args)
+	if err := root.ExecuteContext(b.Context()); err != nil {
+		b.Fatal(args, err)
 	}
+}
+
+// writeTownTraffic decompresses the capture of a real cluster with many kinds of clients.
+func writeTownTraffic(b *testing.B) (name string) {
+	in, err := os.Open("../../internal/diagnosis/rules/testdata/town/healthy.pcap.zst")
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer in.Close()
+	plain, err := unpack.Decompress(bufio.NewReader(in))
+	if err != nil {
+		b.Fatal(err)
+	}
+	data, err := io.ReadAll(plain)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return writeBenchFile(b, data)
 }
 
 func writeUsualTraffic(b *testing.B) (name string) {
@@ -61,8 +93,12 @@ func writeUsualTraffic(b *testing.B) (name string) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	name = filepath.Join(b.TempDir(), "trace.pcap")
-	if err := os.WriteFile(name, invented.Pcap(played.Packets), 0o600); err != nil {
+	return writeBenchFile(b, invented.Pcap(played.Packets))
+}
+
+func writeBenchFile(b *testing.B, data []byte) (name string) {
+	name = filepath.Join(b.TempDir(), "input")
+	if err := os.WriteFile(name, data, 0o600); err != nil {
 		b.Fatal(err)
 	}
 	return name
