@@ -13,16 +13,27 @@ type Finish struct {
 }
 
 func (c *Cluster) recallFinishes(g *Group, past *traffic.PastGroup) {
-	const most = 10 // commits
 	for _, x := range past.Cursors {
 		u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(Place{x.Topic, x.Partition})})
 		if u == nil || len(x.Commits) == 0 {
 			continue
 		}
-		first, last := x.Commits[max(len(x.Commits)-most, 0)], x.Commits[len(x.Commits)-1]
+		first, last := riseOf(x.Commits), x.Commits[len(x.Commits)-1]
 		if at := time.UnixMilli(last.At); last.Offset >= u.Partition.End.V && first.At < last.At {
 			rate := float64(last.Offset-first.Offset) / at.Sub(time.UnixMilli(first.At)).Seconds()
 			own(c, &u.Jumps).Finish = Finish{at, rate}
 		}
 	}
+}
+
+// riseOf returns the first of the last few commits between which the offset was neither deleted nor set back.
+func riseOf(commits []traffic.Mark) traffic.Mark {
+	const most = 10
+	i := len(commits) - 1
+	for ; i > max(len(commits)-most, 0); i-- {
+		if before := commits[i-1].Offset; before < 0 || before > commits[i].Offset {
+			break
+		}
+	}
+	return commits[i]
 }
