@@ -1,7 +1,6 @@
 package incident
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -13,26 +12,18 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
+	"github.com/kscope/kscope/internal/testkit/variant"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
 
 var codec = message.New(catalog.Builtin(), "")
 
-// variants are changes of an input. Each key is "RESULT: DESCRIPTION".
-type variants map[string]func()
+type variants = variant.Changes
 
-// vary checks a result for the input that reset makes, and for each variant of that input.
 func vary[R any](t *testing.T, reset func(), result func() R, unchanged string, all variants) {
 	t.Helper()
-	all[unchanged+": unchanged"] = func() {}
-	for name, change := range all {
-		reset()
-		change()
-		if got := fmt.Sprint(result()); !strings.HasPrefix(name, got+": ") {
-			t.Errorf("got %s, want %s", got, name)
-		}
-	}
+	variant.Check(t, reset, result, unchanged, all)
 }
 
 // passAfter returns the input of the rules after some statements of package scene.

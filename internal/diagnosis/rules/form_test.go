@@ -65,6 +65,9 @@ func TestRulesAreApart(t *testing.T) {
 	names, _ := filepath.Glob("*/*.go")
 	owners, files := map[string]string{}, map[string]*ast.File{}
 	for _, name := range names {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
 		f, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {
 			t.Fatal(err)

@@ -36,6 +36,11 @@ func reportAbout(t *testing.T, s state.State) *report.Report {
 		sink = asking(r, s.Given...)
 	}
 	(&synth.Recorder{Packets: s.Packets}).Run(t, codec, sink)
+	t.Cleanup(func() { // a rule that panics has no findings, which many tests expect
+		if err := r.Err(); err != nil {
+			t.Error(err)
+		}
+	})
 	return r
 }
 

@@ -1,0 +1,98 @@
+package past
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/testkit/state"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+)
+
+func millis(second int) int64 { return state.At(second).UnixMilli() }
+
+// hour is a history in which orders/0 gets a record in each second. The group billing has one member, which commits
+// the end of the log every five seconds.
+type hour struct {
+	*traffic.History
+	log     *traffic.PastLog
+	group   *traffic.PastGroup
+	cursor  *traffic.PastCommits
+	present *model.Cluster
+}
+
+var codec = message.New(catalog.Builtin(), "")
+
+func newHour() hour {
+	log, u := &traffic.PastLog{Topic: "orders", End: 3600}, &traffic.PastCommits{Topic: "orders"}
+	for s := 0; s < 3600; s += 5 {
+		log.Probes = append(log.Probes, traffic.Probe{Asked: millis(s), Offset: int64(s), Written: millis(s)})
+		u.Commits = append(u.Commits, traffic.Mark{At: millis(s), Offset: int64(s)})
+	}
+	g := &traffic.PastGroup{Name: "billing", Cursors: []*traffic.PastCommits{u}}
+	h := hour{&traffic.History{From: state.At(0), To: state.At(3600), Step: 10 * time.Minute}, log, g, u,
+		model.New(codec)}
+	h.Logs, h.Groups = []*traffic.PastLog{log}, []*traffic.PastGroup{g}
+	h.has(-100, "a")
+	return h
+}
+
+// has adds a generation of a classic group.
+func (h hour) has(second int, ids ...string) {
+	c := traffic.GroupChange{At: millis(second), Protocol: model.ClassicProtocol, Type: "consumer", Whole: true}
+	for _, id := range ids {
+		c.Members = append(c.Members, traffic.PastMember{ID: id, Client: "app", Host: "10.0.0.5"})
+	}
+	c.Generation = int64(len(h.group.Changes) + 1)
+	h.group.Changes = append(h.group.Changes, c)
+}
+
+// pause removes the commits between two seconds.
+func (h hour) pause(from, to int) {
+	h.cursor.Commits = slices.DeleteFunc(h.cursor.Commits, func(c traffic.Mark) bool {
+		return millis(from) < c.At && c.At < millis(to)
+	})
+}
+
+// commit adds or replaces the commit of a second.
+func (h hour) commit(second int, offset int64) {
+	h.pause(second-1, second+1)
+	i := marks(h.cursor.Commits).upTo(millis(second))
+	h.cursor.Commits = slices.Insert(h.cursor.Commits, i, traffic.Mark{At: millis(second), Offset: offset})
+}
+
+// silence makes the records between two seconds arrive at the second one.
+func (h hour) silence(from, to int) {
+	h.log.Probes = slices.DeleteFunc(h.log.Probes, func(p traffic.Probe) bool {
+		return millis(from) < p.Asked && p.Asked <= millis(to)
+	})
+	h.log.Probes[from/5].Written = millis(to)
+	h.pause(from, to+1)
+}
+
+func (h hour) past() *Past { return New(h.History, h.present) }
+
+// play returns the cursor after a replay, the number of rounds, and the seconds of those that were not calm.
+func (h hour) play() (u *model.Cursor, rounds int, busy []int) {
+	c := model.New(codec)
+	c.Asked = true
+	for at, isCalm := range h.past().Replays[0].Rounds(c) {
+		if rounds++; !isCalm {
+			busy = append(busy, int(at.Sub(state.At(0)).Seconds()))
+		}
+	}
+	return c.Cursors()[0], rounds, busy
+}
+
+// leaps returns the offsets of the leaps of a kind in a replay.
+func (h hour) leaps(kind model.LeapKind) (all []int64) {
+	u, _, _ := h.play()
+	for _, x := range u.Leaps {
+		if x.Kind == kind {
+			all = append(all, x.From, x.To)
+		}
+	}
+	return all
+}

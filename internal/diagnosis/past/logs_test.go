@@ -1,0 +1,130 @@
+package past
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kscope/kscope/internal/diagnosis/history"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/testkit/state"
+	"github.com/kscope/kscope/internal/testkit/variant"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+func TestEndOfALogNeverGoesBack(t *testing.T) {
+	var log traffic.PastLog
+	variant.Check(t, func() {
+		log = traffic.PastLog{End: 90}
+		log.Probes = []traffic.Probe{{Asked: 10, Written: 12}, {Asked: 20, Offset: 40, Written: 22}}
+	}, func() any {
+		return lists.Each(newCurve(&log, 99).ends, func(m traffic.Mark) int64 { return m.Offset })
+	}, "[0 0 1 40 40 41 90]", variant.Changes{
+		"[0 0 1 90]: a timestamp out of order":  func() { log.Probes[0].Written = 50 },
+		"[60 60 61 90]: an offset out of order": func() { log.Probes[0].Offset = 60 },
+		"[6 40 40 41 90]: deleted records":      func() { log.Start, log.Probes[0].Offset = 5, 5 },
+	})
+}
+
+func TestCommitsShowThatTimestampsAreNotTimesOfWriting(t *testing.T) {
+	var h hour
+	variant.Check(t, func() {
+		h = newHour()
+	}, func() any { return h.past().Untimed }, "[]", variant.Changes{
+		"[orders]: no probes":                 func() { h.log.Probes = nil },
+		"[orders]: read before its timestamp": func() { h.commit(100, 900) },
+		"[]: a commit beyond the end": func() {
+			h.commit(100, 9000)
+			h.pause(100, 3600)
+		},
+		"[]: a commit that was taken back": func() {
+			h.commit(100, 900)
+			h.pause(200, 3600)
+		},
+		"[]: an idle topic and group": func() {
+			h.log.Probes = []traffic.Probe{{Asked: millis(0), Offset: 3600, Written: millis(3600)}}
+			h.pause(0, 3600)
+		},
+		"[]: it still exists": func() {
+			h.present = state.Pass(t, "asked", "tool metadata orders=1").Cluster
+		},
+	})
+}
+
+func TestPresentHasTheOffsetsThatHaveNotChanged(t *testing.T) {
+	var h hour
+	var offsets string
+	variant.Check(t, func() {
+		h, offsets = newHour(), "orders/0=600"
+		h.group.Cursors = nil
+	}, func() any {
+		h.present = state.Pass(t, "asked", "tool committed "+offsets).Cluster
+		return h.past().Replays[0].Lag().Peak
+	}, "3000", variant.Changes{
+		"-1: no offset":                  func() { offsets = "orders/0=-1" },
+		"-1: an unknown log":             func() { offsets = "refunds/0=600" },
+		"5: the history has its commits": func() { h = newHour() },
+	})
+}
+
+func TestLagIsOnlyKnownInTheCompleteHistory(t *testing.T) {
+	var h hour
+	variant.Check(t, func() {
+		h = newHour()
+		h.pause(100, 200)
+	}, func() any { return h.past().Replays[0].Lag().Peak }, "99", variant.Changes{
+		"5: before a gap": func() { h.group.Complete = millis(300) },
+	})
+}
+
+func TestLinesShowReadAndGrowingPartitions(t *testing.T) {
+	var h hour
+	variant.Check(t, func() {
+		h = newHour()
+	}, func() any { return len(h.past().Lines(func(string) bool { return true }).Partitions) }, "1",
+		variant.Changes{
+			"1: no group":    func() { h.Groups = nil },
+			"0: no probes":   func() { h.log.Probes = nil },
+			"0: neither":     func() { h.Groups, h.log.Probes = nil, nil },
+			"0: an idle log": func() { h.Groups, h.log.End, h.log.Probes = nil, 0, h.log.Probes[:1] },
+		})
+}
+
+func TestLinesBeginWithTheirEvidence(t *testing.T) {
+	var h hour
+	variant.Check(t, func() {
+		h = newHour()
+	}, func() any {
+		const at = 10 // steps of 15 s
+		lines := h.past().Lines(func(string) bool { return true }).Partitions[0].Lines
+		return variant.Join(lines[history.Written].Offsets[at], lines[history.Committed].Offsets[at],
+			lines[history.Delivered].Offsets[at])
+	}, "151 150 -1", variant.Changes{
+		"-1 150 -1: later probes": func() { h.log.Probes = h.log.Probes[100:] },
+		"151 -1 -1: a gap":        func() { h.group.Complete = millis(300) },
+	})
+}
+
+func TestOneGroupIsEnoughToAwaitOrToReadInALull(t *testing.T) {
+	var h hour
+	variant.Check(t, func() {
+		h = newHour()
+		h.silence(50, 200)
+		idle := &traffic.PastCommits{Topic: "orders", Commits: []traffic.Mark{{At: millis(0), Offset: 49}}}
+		h.Groups = append(h.Groups, &traffic.PastGroup{Name: "idle", Cursors: []*traffic.PastCommits{idle}})
+	}, func() any {
+		lull := h.past().Inflows()[0].Lulls[0]
+		return variant.Join("awaited", lull.IsAwaited, "read", lull.IsRead)
+	}, "awaited true read false", variant.Changes{
+		"awaited false read true: it is behind": func() {
+			h.pause(20, 180)
+			h.commit(180, 50)
+		},
+	})
+}
+
+func TestCommonTimesEndWithEitherList(t *testing.T) {
+	a, b, want := []span{{0, 5}}, []span{{3, 9}, {12, 20}}, []span{{3, 5}}
+	if !slices.Equal(common(a, b), want) || !slices.Equal(common(b, a), want) {
+		t.Errorf("got %v and %v, want %v", common(a, b), common(b, a), want)
+	}
+}

@@ -1,0 +1,129 @@
+package tail
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/testkit/variant"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/record"
+)
+
+// batchAt returns a batch of producer 7 with a timestamp in seconds.
+func batchAt(second int64) *write {
+	b := &write{}
+	b.ProducerID, b.MaxTimestamp, b.Count = 7, 1000*second, 1
+	return b
+}
+
+// logWith returns a record for each timestamp in seconds.
+func logWith(seconds ...int64) (data []byte) {
+	for i, s := range seconds {
+		data = (&record.Single{Offset: int64(i), Timestamp: 1000 * s, Value: []byte("a")}).Append(data)
+	}
+	return data
+}
+
+func TestBriefProducerIsNewAndEndsAtOnce(t *testing.T) {
+	var all []*write
+	variant.Check(t, func() {
+		all = []*write{batchAt(90)}
+	}, func() any {
+		var got traffic.Tail
+		addProducers(&got, all, nil, time.Unix(100, 0))
+		return got.Brief != traffic.Pace{}
+	}, "true", variant.Changes{
+		"false: a new epoch resets the sequence": func() { all[0].ProducerEpoch = 1 },
+		"false: it goes on":                      func() { all = append(all, batchAt(95)) },
+	})
+}
+
+func TestMarkerAbortsTheOpenBatchesOfItsProducer(t *testing.T) {
+	var b, marker *write
+	variant.Check(t, func() {
+		b, marker = batchAt(1), batchAt(2)
+		b.Transactional, marker.Control, marker.isAbort = true, true, true
+	}, func() any {
+		(&log{batches: []*write{b}}).add(marker)
+		return (&entry{batch: b}).isAborted()
+	}, "true", variant.Changes{
+		"false: a commit":          func() { marker.isAbort = false },
+		"false: another producer":  func() { marker.ProducerID++ },
+		"false: no transaction":    func() { b.Transactional = false },
+		"false: an earlier marker": func() { b.Control = true },
+	})
+}
+
+func TestRestartNeedsAnEndedTransaction(t *testing.T) {
+	first, next := batchAt(1), batchAt(3)
+	variant.Check(t, func() {
+		first.marker, next.ProducerEpoch = batchAt(2), 1
+	}, func() any { return restarts([]*write{first, next}).Between }, "1", variant.Changes{
+		"0: the sample lacks its marker": func() { first.marker = nil },
+	})
+}
+
+func TestSampleEndsAtACorruptBatch(t *testing.T) {
+	var data []byte
+	variant.Check(t, func() {
+		data = logWith(1, 2, 3)
+	}, func() any {
+		s := &Sample{Partitions: 1, Grown: map[int32]audit.Range{0: {To: 3}}}
+		next := s.Read(record.NewWalker(&record.Codecs{}), 0, data)
+		return variant.Join(next, s.Tail(time.Unix(9, 0)).Pace != traffic.Pace{})
+	}, "3 true", variant.Changes{
+		"2 false: without the newest record, the pace is unknown": func() { data[len(data)-2]++ },
+	})
+}
+
+func TestOnePartitionShowsEventTimes(t *testing.T) {
+	s, w := &Sample{Partitions: 2}, record.NewWalker(&record.Codecs{})
+	s.Read(w, 0, logWith(90, 20, 91, 21, 92, 22))
+	s.Read(w, 1, logWith(90))
+	if !s.Tail(time.Unix(100, 0)).EventTimes {
+		t.Error("the last partition hides the event times of the first")
+	}
+}
+
+func TestOldRecordsOnlyExpireWithARetention(t *testing.T) {
+	var s Sample
+	now := time.Unix(1_800_000_000, 0)
+	old := []*entry{{isFresh: true, millis: now.Add(-48 * time.Hour).UnixMilli()}}
+	variant.Check(t, func() {
+		s.Retention = time.Hour
+	}, func() any { return len(s.ancient(old, now)) }, "1", variant.Changes{
+		"0: none": func() { s.Retention = 0 },
+	})
+}
+
+func TestLetterThatWasSentBackIsNotDead(t *testing.T) {
+	var s Sample
+	all := []*entry{{isFresh: true, letter: &model.Letter{From: model.Place{Topic: "orders"}}}}
+	variant.Check(t, func() {
+		s.Topic = "orders"
+	}, func() any { return len(s.letters(all)) }, "0", variant.Changes{
+		"1: in another topic": func() { s.Topic = "orders.dlq" },
+	})
+}
+
+func TestCopyHasTheValueTimestampAndHeadersOfItsOriginal(t *testing.T) {
+	var all []*entry
+	variant.Check(t, func() {
+		all = nil
+		for i := range 20 {
+			e := &entry{batch: batchAt(1), offset: int64(i), millis: 1000, format: format.Of([]byte("a"))}
+			e.content, all = uint64(max(i, 1)), append(all, e)
+		}
+	}, func() any {
+		var got traffic.Tail
+		addCopies(&got, all)
+		return len(got.Copies)
+	}, "1", variant.Changes{
+		"0: other headers": func() { all[1].headers++ },
+		"0: no timestamps": func() { all[0].millis, all[1].millis = -1, -1 },
+		"0: empty values":  func() { all[0].format.Kind, all[1].format.Kind = format.Empty, format.Empty },
+	})
+}

@@ -1,0 +1,42 @@
+package state
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/diagnosis/audit"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/resolution"
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+)
+
+var (
+	builtinCodec  = lazy.Value(func() *message.Codec { return message.New(catalog.Builtin(), "") })
+	builtinCauses = lazy.Value(cause.New)
+)
+
+// Pass returns the input of rules and signs after some statements of package scene. The first one can be "asked".
+func Pass(t *testing.T, statements ...string) *check.Pass {
+	t.Helper()
+	text, isAsked := strings.CutPrefix(strings.Join(statements, "\n"), "asked\n")
+	options := map[string]int{"model": model.DefaultMemory, "book": audit.DefaultMemory, "weight": 1}
+	if isAsked {
+		options["asked"] = 1
+	}
+	s := script{statements: text, options: options}.state(t, builtinCodec())
+	return &check.Pass{
+		Cluster: s.Cluster, Book: s.Book, Times: s.Times, Lookups: resolution.New(), Router: model.NewRouter(),
+		Summary: &traffic.Summary{}, Codec: builtinCodec(), Causes: builtinCauses(),
+	}
+}
+
+// Seen returns a message at a second of the traffic.
+func Seen(second int) model.Seen { return model.Seen{At: At(second)} }
+
+// Period returns the time between two seconds of the traffic.
+func Period(from, to int) model.Period { return model.Period{From: At(from), To: At(to)} }
