@@ -14,6 +14,7 @@ import (
 // Hosted services usually refuse these checks, so their lack is no finding.
 var (
 	disks          = &check{words: "disks"}
+	diskGrowth     = &check{words: "how fast some disks fill"}
 	brokerSettings = &check{words: "the settings of brokers", operation: "DescribeConfigs"}
 )
 
@@ -22,12 +23,14 @@ type inventory struct {
 	isCurrent bool
 	shrunk    int // the number of partitions that lacked a replica at that time
 	refusals  map[*check]string
+	// failedOn is the connection on which the broker has reported a directory that is offline, or nil. It logs a
+	// warning each time, and the directory stays offline until a restart, which ends the connection.
+	failedOn *link
 	// controllerProtocol is the security protocol of the controllers; "" if unknown.
 	controllerProtocol string
 }
 
-// takeInventory asks new and returned brokers for their settings and directories. A replica that drops out can be
-// the sign of a failed directory.
+// takeInventory asks new and returned brokers for their settings and directories.
 func (s *survey) takeInventory(ctx context.Context) {
 	s.each(func(n *node) {
 		v := &n.inventory
@@ -38,11 +41,26 @@ func (s *survey) takeInventory(ctx context.Context) {
 		if !v.isCurrent {
 			s.describeBroker(ctx, n)
 		}
-		if shrunk := len(s.moves.shrunk); !v.isCurrent || shrunk > v.shrunk || shrunk == 0 && v.shrunk > 0 {
+		if s.needsDirectories(n) {
 			s.describeDirectories(ctx, n)
 		}
 		v.isCurrent, v.shrunk = true, len(s.moves.shrunk)
 	})
+}
+
+// needsDirectories reports whether the directories of a broker are due, or can have changed. A replica that drops
+// out can be the sign of one that has failed.
+func (s *survey) needsDirectories(n *node) bool {
+	v, shrunk := &n.inventory, len(s.moves.shrunk)
+	switch {
+	case s.OnlyPlacement:
+		return false
+	case !v.isCurrent:
+		return true
+	case v.failedOn != nil:
+		return v.failedOn != n.link
+	}
+	return shrunk > v.shrunk || shrunk == 0 && v.shrunk > 0
 }
 
 // renewInventory makes the next inventory a full one. Only a new handshake shows a certificate that was replaced.
@@ -82,7 +100,11 @@ func software() object {
 // lastDirectories asks again at the end of a survey, which shows how fast logs grow.
 func (s *survey) lastDirectories(ctx context.Context) {
 	s.each(func(n *node) {
-		if n.isReady() && n.inventory.refusals[disks] == "" {
+		switch {
+		case !n.isReady() || n.inventory.refusals[disks] != "":
+		case n.inventory.failedOn == n.link:
+			s.stock(n, diskGrowth, nil, &obstacle{reason: n.name() + " has a failed directory, and is asked only once"})
+		default:
 			s.describeDirectories(ctx, n)
 		}
 	})
@@ -94,6 +116,12 @@ func (s *survey) describeDirectories(ctx context.Context, n *node) {
 		why = new(refusal(disks, n, code))
 	} else if why == nil && r.Get("Results").Len() == 0 { // old versions have no error for a missing permission
 		why = &obstacle{kind: traffic.NotSent, reason: n.name() + " reports none"}
+	}
+	n.inventory.failedOn = nil
+	for d := range r.Get("Results").Elements() {
+		if s.errorIn(d) == "KAFKA_STORAGE_ERROR" {
+			n.inventory.failedOn = n.link
+		}
 	}
 	s.stock(n, disks, x, why)
 }
@@ -125,7 +153,7 @@ func (s *survey) stock(n *node, c *check, x *capture.Exchange, why *obstacle) {
 
 // missingInventory returns the parts of traffic.Survey.Unseen for brokers that have refused a check.
 func (s *survey) missingInventory() (all []string) {
-	for _, c := range []*check{disks, brokerSettings} {
+	for _, c := range []*check{disks, diskGrowth, brokerSettings} {
 		for _, id := range slices.Sorted(maps.Keys(s.nodes)) {
 			if reason := s.nodes[id].inventory.refusals[c]; reason != "" {
 				all = append(all, c.words+" ("+reason+")")

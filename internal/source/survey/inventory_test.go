@@ -16,6 +16,9 @@ import (
 
 // logDirs reports ten bytes for each offset of orders.
 func (c *cluster) logDirs(r *mock.Request, code any) object {
+	if code == "KAFKA_STORAGE_ERROR" {
+		return object{"results": []any{object{"logDir": "/data", "errorCode": code}}}
+	}
 	var all []any
 	for i, p := range c.topics["orders"] {
 		all = append(all, object{"partitionIndex": i, "partitionSize": 10 * p.end})
@@ -74,5 +77,22 @@ func TestRefusedInventoryIsNoFinding(t *testing.T) {
 		}
 		expect(t, summary(r))
 		expect(t, strings.Join(r.Coverage().Unseen, ", "), want)
+	}
+}
+
+// TestFailedDirectoryIsAskedOnce counts the requests for which two brokers would log a warning.
+func TestFailedDirectoryIsAskedOnce(t *testing.T) {
+	for mode, want := range map[string]int{"check": 2, "watch": 2, "placement": 0} {
+		c, r := newCluster(t, "4.4"), report.New(codec, "4.4")
+		c.denied["DescribeLogDirs"] = "KAFKA_STORAGE_ERROR"
+		s := c.source()
+		s.Watch, s.OnlyPlacement = mode == "watch", mode == "placement"
+		shrink := func(int) { c.change(func() { c.topics["orders"][0].inSync = nil }) }
+		if err := c.runWith(s, 4, shrink, r); err != nil {
+			t.Fatal(err)
+		}
+		if got := c.sent["DescribeLogDirs"]; got != want {
+			t.Errorf("%s: %d requests, want %d", mode, got, want)
+		}
 	}
 }
