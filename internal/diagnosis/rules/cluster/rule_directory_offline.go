@@ -28,15 +28,15 @@ func findDirectoryOffline(q *check.Pass) {
 			f := q.Report(&model.Evidence{First: q.Start, Last: q.Now}, nil, "the log directory %s of broker %d is offline",
 				words.Quoted(d.Path), n.ID).On(strconv.Itoa(int(n.ID)))
 			f.Say("The broker runs, but reports KAFKA_STORAGE_ERROR for it: its disk is full or has failed")
+			f.Outage = &check.Outage{Period: model.Period{From: q.Start}, Node: n, Only: []*model.Client{nil}}
 			if b := d.Before; b != nil {
-				f.First = b.At
+				f.First, f.Outage.From = d.At, b.At // it has failed in between
 				f.Say("It still worked at %s", words.Clock(b.At))
 			}
 			if b := d.Before; b != nil && b.Total > 0 {
 				f.Say("It then had %s of %s left", row.SizeText(b.Usable), row.SizeText(b.Total))
 			}
 			f.Keys, f.Certain = []string{f.Subject.Node + " " + d.Path}, true
-			f.Outage = &check.Outage{Period: model.Period{From: f.First}, Node: n, Only: []*model.Client{nil}}
 		}
 	}
 }

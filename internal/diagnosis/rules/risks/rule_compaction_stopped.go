@@ -2,7 +2,6 @@ package risks
 
 import (
 	"math"
-	"slices"
 	"strconv"
 	"time"
 
@@ -64,6 +63,7 @@ func findCompactionStopped(q *check.Pass) {
 		f := q.Report(signs.Present(q), nil, "the log cleaner of broker %d seems not to compact %s",
 			b.broker, words.FewPlaces(places)).Among(places).On(strconv.Itoa(int(b.broker)))
 		f.Say("%s takes %s there, although about %s would hold its keys", b.Place, row.SizeText(b.size), row.SizeText(b.clean))
+		f.Say("A cleaner that has given up on a partition logs the reason with the word \"uncleanable\"")
 		if p := q.Partition(b.Place); p.Held.Count > 1 {
 			f.Say("An open transaction holds it at offset %d, and the cleaner stops there", p.Held.Offset)
 		}
@@ -91,13 +91,21 @@ type bloated struct {
 func bloatedIn(q *check.Pass, t topic) (all []bloated) {
 	segment, keys := retentionOf(t.Settings).segment, keyBytes(q, t)
 	for _, p := range t.partitions {
-		known := lists.Where(p.InSync.V, func(id int32) bool { return q.Node(id).DirectoryOf(p.Place) != nil })
-		sizes := lists.Each(known, func(id int32) int64 { return q.Node(id).DirectoryOf(p.Place).Replicas[p.Place].Size })
-		for i, id := range known {
-			clean := min(slices.Min(sizes), keys)
-			rate, _ := signs.WriteRate(q.Node(id).DirectoryOf(p.Place), p.Place)
-			if segment > 0 && sizes[i] > dirtyFactor*clean+uncleaned*segment+int64(rate*cleanerDelay.Seconds()) {
-				all = append(all, bloated{p.Place, id, sizes[i], clean})
+		clean := keys
+		for _, id := range p.InSync.V { // others can lack records
+			if d := q.Node(id).DirectoryOf(p.Place); d != nil {
+				clean = min(clean, d.Replicas[p.Place].Size)
+			}
+		}
+		for _, id := range p.Replicas.V {
+			d := q.Node(id).DirectoryOf(p.Place)
+			if d == nil || !q.Node(id).Present() {
+				continue
+			}
+			rate, _ := signs.WriteRate(d, p.Place)
+			size, waiting := d.Replicas[p.Place].Size, uncleaned*segment+int64(rate*cleanerDelay.Seconds())
+			if segment > 0 && (size-waiting)/dirtyFactor > clean {
+				all = append(all, bloated{p.Place, id, size, clean})
 			}
 		}
 	}

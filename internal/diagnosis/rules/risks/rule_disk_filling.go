@@ -85,7 +85,7 @@ func judgeDisk(q *check.Pass, n *model.Node, d *model.Directory) {
 		words.Quoted(d.Path), row.SizeText(d.Usable), row.SizeText(d.Total), row.SizeText(d.Size))
 	if fills {
 		f.Text += ", and fills in about " + words.Duration(left)
-		f.Say("That assumes the rate of the last %s", words.Duration(d.At.Sub(d.Before.At)))
+		f.Say("The forecast assumes the rate of the last %s", words.Duration(d.At.Sub(d.Before.At)))
 	}
 	if isCrowded || isFull && !isOwn {
 		f.Is(caseOtherFiles).Say("Other files take %s", row.SizeText(max(used-d.Size, 0)))
@@ -95,7 +95,7 @@ func judgeDisk(q *check.Pass, n *model.Node, d *model.Directory) {
 	}
 	sayLargest(q, f, logs)
 	for _, other := range n.Directories {
-		if other.Usable > d.Usable+other.Total/4 {
+		if other.Usable > d.Usable+d.Total/4 {
 			f.Say("The directory %s of the same broker has %s left", words.Quoted(other.Path), row.SizeText(other.Usable))
 		}
 	}

@@ -17,6 +17,8 @@ const (
 	lateRoll = 10
 	// excess is how many times as much as its limit a log must hold.
 	excess = 3
+	// mostExplained is the number of topics whose settings a finding has.
+	mostExplained = 3
 )
 
 var RetentionIneffective = &check.Rule{
@@ -62,7 +64,9 @@ func findRetentionIneffective(q *check.Pass) {
 	}
 	if all := append(over, open...); all != nil {
 		f := q.Report(signs.Present(q), nil, "retention of %s waits for segments that are closed far too late", topicNames(all))
-		f.Say("%s", why[all[0].Name])
+		for _, t := range all[:min(len(all), mostExplained)] {
+			f.Say("%s", why[t.Name])
+		}
 		f.Say("Brokers only delete whole segments")
 		about(f, all)
 		if over == nil {
@@ -107,7 +111,7 @@ func limitsBeyondDisks(q *check.Pass) {
 	if all == nil {
 		return // all fit
 	}
-	f := q.Report(signs.Present(q), nil, "retention.bytes of %s allows more than the disk holds", topicNames(all))
+	f := q.Report(signs.Present(q), nil, "the retention.bytes of %s allows more than the disk holds", topicNames(all))
 	f.Is(caseBeyondDisk).Say("%s", beyondDisk(q, all[0]))
 	f.Certain = true
 	about(f, all)
@@ -121,10 +125,14 @@ func beyondDisk(q *check.Pass, t topic) string {
 	limit, counts := localRetentionOf(t.Settings).bytes, map[*model.Directory]int64{}
 	for _, p := range t.partitions {
 		for _, id := range p.Replicas.V {
+			counts[q.Node(id).DirectoryOf(p.Place)]++
+		}
+	}
+	for _, p := range t.partitions {
+		for _, id := range p.Replicas.V {
 			d := q.Node(id).DirectoryOf(p.Place)
-			counts[d]++
 			if d != nil && d.Total > 0 && limit > d.Total/counts[d] {
-				return fmt.Sprintf("The limit of %s is for each partition. Broker %d has at least %s of %s on a volume of %s",
+				return fmt.Sprintf("The limit of %s is for each partition. Broker %d has %s of %s on a volume of %s",
 					row.SizeText(limit), id, words.Count(counts[d], "partition"), words.Quoted(t.Name), row.SizeText(d.Total))
 			}
 		}
