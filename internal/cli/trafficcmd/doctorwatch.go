@@ -193,8 +193,9 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 	at := r.Ended.Format(time.DateTime)
 	for _, c := range changes {
 		if c.Event != finding.Ends {
-			begun = append(begun, c.Finding)
-			verbs = append(verbs, map[finding.Event]string{finding.Begins: "began", finding.Changes: "changed"}[c.Event])
+			if begun = append(begun, c.Finding); c.EffectOf == "" {
+				verbs = append(verbs, map[finding.Event]string{finding.Begins: "began", finding.Changes: "changed"}[c.Event])
+			}
 			continue
 		}
 		l.printer.Paragraph(fmt.Sprintf("%s  ended after %s: %s  [%s]", at, report.DurationText(r.Ended.Sub(c.Since)), c.Text, c.Rule))

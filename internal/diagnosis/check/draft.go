@@ -35,6 +35,8 @@ type Draft struct {
 	Exchanges   []int
 	First, Last time.Time
 	Keys        []string
+	// Since is when a cluster that is asked without end has first shown it, or zero.
+	Since time.Time
 
 	// Its parties, for the links to other findings. Each can be nil or empty.
 	Client   *model.Client // whose library the remedy is for

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/lists"
@@ -68,16 +69,32 @@ func (o *Overview) Incidents() iter.Seq[Incident] { return where(o.isWhole, prob
 func (o *Overview) Advice() iter.Seq[Incident] { return where(o.isWhole, adviceIn(o.all)) }
 
 // Verdict returns a sentence without a full stop about the errors and warnings, or "" if there are none.
+// Those that are over are counted apart.
 func (o *Overview) Verdict() string {
-	counts := countSeverities(o.all)
-	counts[Notice] = 0
+	var open, over severities
+	damage := ""
+	for in := range where(func(in *Incident) bool { return in.Severity > Notice }, problemsIn(o.all), adviceIn(o.all)) {
+		if in.Triage.State != Over {
+			open[in.Severity]++
+			continue
+		}
+		if over[in.Severity]++; in.Kind == Damage {
+			damage = ", but records were affected"
+		}
+	}
+	clauses := append(open.clause("needs attention", "need attention"), over.clause("is over", "are over")...)
+	return strings.Join(clauses, "; ") + damage
+}
+
+// clause returns the errors and warnings with one of two predicates, or nil if there are none.
+func (counts severities) clause(singular, plural string) []string {
 	switch counts[Warning] + counts[Error] {
 	case 0:
-		return ""
+		return nil
 	case 1:
-		return prose.List(counts.phrases()) + " needs attention"
+		return []string{prose.List(counts.phrases()) + " " + singular}
 	}
-	return prose.List(counts.phrases()) + " need attention"
+	return []string{prose.List(counts.phrases()) + " " + plural}
 }
 
 func (o *Overview) folded() iter.Seq[Incident] {

@@ -156,3 +156,18 @@ func TestNewsLeaveOutFoldedFindings(t *testing.T) {
 		}
 	}
 }
+
+func TestVerdictCountsPastIncidentsApart(t *testing.T) {
+	over := finding.Triage{State: finding.Over}
+	past := finding.Finding{Severity: finding.Warning, Triage: over}
+	for want, all := range map[string][]finding.Finding{
+		"":                  {{Kind: finding.Damage, Triage: over}},
+		"1 warning is over": {past},
+		"1 error needs attention; 2 warnings are over": {down(), past, past},
+		"1 error is over, but records were affected":   {{Severity: finding.Error, Kind: finding.Damage, Triage: over}},
+	} {
+		if got := finding.OverviewOf(all).Verdict(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -12,7 +12,7 @@ type Event string
 // The events.
 const (
 	Begins  Event = "begin"
-	Changes Event = "change" // its severity, or what it is about
+	Changes Event = "change" // its severity, what it is about, or the effects that follow it
 	Ends    Event = "end"
 )
 
@@ -51,6 +51,25 @@ func (t *Tracker) Open() (all []Finding) {
 
 // Held returns how many of them the last update has only kept because it could not check them.
 func (t *Tracker) Held() int { return t.held }
+
+// Onsets returns a function for the time of the update in which a finding that goes on has begun. That is zero for
+// a finding that is not open.
+func (t *Tracker) Onsets() func(*Finding) time.Time {
+	since := map[part]time.Time{}
+	for i := range t.open {
+		if c := &t.open[i]; c.Triage.State != Over {
+			for _, p := range partsOf(&c.Finding) {
+				since[p] = c.Since
+			}
+		}
+	}
+	return func(f *Finding) (at time.Time) {
+		for _, p := range partsOf(f) {
+			at = cmp.Or(at, since[p])
+		}
+		return at
+	}
+}
 
 // part is a key of a finding, or else its subject.
 type part struct {
@@ -94,18 +113,22 @@ func (t *Tracker) match(all []Finding) (earlier []*Change, taken map[*Change]boo
 func differs(old, f *Finding) bool {
 	s := f.Subject
 	s.Client, s.Host, s.User = old.Subject.Client, old.Subject.Host, old.Subject.User
-	return old.Severity != f.Severity || old.Subject != s
+	hasJoined := old.EffectOf == "" && f.EffectOf != ""
+	return old.Severity != f.Severity || old.Subject != s || hasJoined
 }
 
 // Update returns how the current findings differ from the last ones, as far as their subjects were checked. An effect
-// has EffectOf only if its cause is in the result.
+// that begins or changes follows an event for the first cause of its incident, so that it is not taken for another one.
 func (t *Tracker) Update(all []Finding, now time.Time, sightOf func(*Finding) Sight) (changes []Change) {
 	earlier, continued := t.match(all)
 	var open []Change
+	var silent []Change // the first cause of the current incident, as long as it has no event
 	hasCause := false
 	for i, f := range all {
 		c, old := Change{f, Begins, t.ids + 1, now}, earlier[i]
-		hasCause = hasCause && f.EffectOf != ""
+		if f.EffectOf == "" {
+			silent, hasCause = nil, false
+		}
 		switch {
 		case sightOf(&f) == Unseen:
 			delete(continued, old)
@@ -115,20 +138,23 @@ func (t *Tracker) Update(all []Finding, now time.Time, sightOf func(*Finding) Si
 		default:
 			c.Event, c.ID, c.Since = Changes, old.ID, old.Since
 		}
-		if open = withCause(open, c); old != nil && !differs(&old.Finding, &f) {
-			continue
-		}
 		if hasCause = hasCause || f.EffectOf == ""; !hasCause {
 			c.EffectOf = ""
 		}
-		changes = append(changes, c)
+		var kept *Finding
+		if open, kept = withCause(open, c); old == nil || differs(&old.Finding, kept) {
+			changes, silent = append(append(changes, silent...), c), nil
+		} else if f.EffectOf == "" {
+			silent = []Change{c}
+		}
 	}
 	t.held = 0
 	for i := range t.open {
 		switch c := &t.open[i]; {
 		case continued[c]:
 		case sightOf(&c.Finding) != Checked:
-			open, t.held = withCause(open, *c), t.held+1
+			open, _ = withCause(open, *c)
+			t.held++
 		default:
 			changes = append(changes, Change{c.Finding, Ends, c.ID, c.Since})
 		}
@@ -137,19 +163,20 @@ func (t *Tracker) Update(all []Finding, now time.Time, sightOf func(*Finding) Si
 	return changes
 }
 
-// withCause adds a finding to the last incident that has the rule of its cause, or else as a new one.
-func withCause(open []Change, c Change) []Change {
+// withCause adds a finding to the last incident that has the rule of its cause, or else as a new one. It also
+// returns the finding as it was added.
+func withCause(open []Change, c Change) ([]Change, *Finding) {
 	end := len(open)
 	for i := end - 1; i >= 0 && c.EffectOf != ""; i-- {
 		if open[i].Rule == c.EffectOf {
-			return slices.Insert(open, end, c)
+			return slices.Insert(open, end, c), &c.Finding
 		}
 		if open[i].EffectOf == "" {
 			end = i
 		}
 	}
 	c.EffectOf = ""
-	return append(open, c)
+	return append(open, c), &c.Finding
 }
 
 // SortIncidents returns findings with the most severe incidents first, and keeps the order otherwise.

@@ -19,6 +19,7 @@ func TestTracker(t *testing.T) {
 	again := down
 	again.First = time.Unix(1, 0)
 	moved := finding.Finding{Rule: "leaders-moved", EffectOf: "node-down"}
+	alone, shrunk := finding.Finding{Rule: moved.Rule}, finding.Finding{Rule: "shrunk", EffectOf: "node-down"}
 	type list = []finding.Finding
 	var tracker finding.Tracker
 	for i, step := range []struct {
@@ -37,8 +38,14 @@ func TestTracker(t *testing.T) {
 		{all: list{down, moved}, want: "begin node-down 3, begin leaders-moved 4 of node-down, end stalled 1"},
 		{all: list{down, stalled}, sight: finding.Partly, want: "begin stalled 5", open: "node-down leaders-moved stalled"},
 		{all: list{again, down}, want: "begin node-down 6, end leaders-moved 4 of node-down, end stalled 5"},
-		{all: list{again, moved}, want: "begin leaders-moved 7, end node-down 3"},
+		{all: list{again, moved}, want: "change node-down 6, begin leaders-moved 7 of node-down, end node-down 3"},
 		{all: list{down, down}, want: "begin node-down 8, end leaders-moved 7 of node-down"},
+		{all: list{down, alone}, want: "begin leaders-moved 9, end node-down 8"},
+		{all: list{down, moved}, want: "change node-down 6, change leaders-moved 9 of node-down"},
+		{all: list{down, moved}},
+		{all: list{down, moved, shrunk}, want: "change node-down 6, begin shrunk 10 of node-down"},
+		{all: list{moved, shrunk}, want: "end node-down 6"},
+		{all: list{moved, shrunk}},
 	} {
 		var got, open []string
 		for _, c := range tracker.Update(step.all, time.Unix(int64(i), 0), func(*finding.Finding) finding.Sight { return step.sight }) {
@@ -52,6 +59,19 @@ func TestTracker(t *testing.T) {
 		}
 		if text := strings.Join(open, " "); step.open != "" && text != step.open {
 			t.Errorf("step %d: %q are open, want %q", i, text, step.open)
+		}
+	}
+}
+
+func TestOnsets(t *testing.T) {
+	var tracker finding.Tracker
+	all := []finding.Finding{{Keys: []string{"a"}}, {Keys: []string{"b"}, Triage: finding.Triage{State: finding.Over}}}
+	for i := range int64(2) {
+		tracker.Update(all, time.Unix(i, 0), func(*finding.Finding) finding.Sight { return finding.Checked })
+	}
+	for keys, want := range map[string]time.Time{"a": time.Unix(0, 0), "c a d": time.Unix(0, 0), "b": {}, "c": {}} {
+		if got := tracker.Onsets()(&finding.Finding{Keys: strings.Fields(keys)}); !got.Equal(want) {
+			t.Errorf("%s: got %v, want %v", keys, got, want)
 		}
 	}
 }

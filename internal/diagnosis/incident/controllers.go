@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // controllerOf returns the name that findings about the quorum have for a node that is down, or "".
@@ -15,17 +16,21 @@ func controllerOf(f *item) string {
 	case f.Outage.Node == nil:
 		return "Controller " + f.Subject.Node // it was down from the beginning, so only its id is known
 	}
-	return "Controller " + strconv.Itoa(int(f.Outage.Node.ID))
+	return controllerName(f.Outage.Node.ID)
 }
+
+func controllerName(id int32) string { return "Controller " + strconv.Itoa(int(id)) }
 
 // isDown reports whether a finding is about a node that has not come back.
 func isDown(f *item) bool { return nodeOutages.selects(f) && f.Outage != nil && f.Outage.To.IsZero() }
 
 // takeControllers divides findings about the quorum into the effects of an incident, and the others. A node can be
 // both a broker and a controller, and its end is one fault.
-func takeControllers(head *item, all []finding.Finding) (effects, others []finding.Finding) {
+func takeControllers(head *item, all []finding.Finding, voters ...traffic.Voter) (effects, others []finding.Finding) {
 	name := controllerOf(head)
-	if name == "" || !slices.ContainsFunc(all, func(f finding.Finding) bool { return f.Subject.Node == name }) {
+	isNamed := slices.ContainsFunc(all, func(f finding.Finding) bool { return f.Subject.Node == name })
+	votes := slices.ContainsFunc(voters, func(v traffic.Voter) bool { return controllerName(v.ID) == name })
+	if name == "" || !isNamed && !votes {
 		return nil, all
 	}
 	for _, f := range all {

@@ -35,7 +35,7 @@ func Of(q *check.Pass, drafts []check.Draft) (all []finding.Finding) {
 		relate(q, head)
 		relateEffects(q, head)
 		var taken []finding.Finding
-		taken, quorum = takeControllers(head, quorum)
+		taken, quorum = takeControllers(head, quorum, q.Summary.Voters...)
 		all = append(all, head.finding())
 		for _, f := range head.effects {
 			all = append(all, f.finding())

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -112,17 +113,21 @@ func meanGap(f *item) time.Duration {
 
 // beginningOf returns when a finding began. A consumer that stands still has done so since its next record arrived.
 func beginningOf(q *check.Pass, f *item) time.Time {
+	first := f.First
+	if !f.Since.IsZero() && f.Since.Before(first) {
+		first = f.Since // the evidence of a state is only that of the last round
+	}
 	if !standstills.selects(f) && !expiries.selects(f) {
-		return f.First
+		return first
 	}
 	w := flowOf(q, f)
 	if w.wasNeverThere() {
 		return q.Start
 	}
-	if since := q.Now.Add(-w.waited); w.rhythm.Past == 0 && since.Before(f.First) {
+	if since := q.Now.Add(-w.waited); w.rhythm.Past == 0 && since.Before(first) {
 		return since
 	}
-	return f.First
+	return first
 }
 
 // onsetOf returns New if kscope has seen a time without a finding, and otherwise Ongoing.
@@ -131,7 +136,8 @@ func onsetOf(q *check.Pass, f *item) finding.State {
 	if q.Asked && f.First.Equal(f.Last) && q.Window == 0 {
 		return finding.Ongoing // that is only the time of the last round
 	}
-	if beginningOf(q, f).Sub(q.Start) > min(max(leastBefore, 2*meanGap(f), q.Now.Sub(q.Start)/4), mostBefore) {
+	watched := cmp.Or(f.Since, q.Now).Sub(q.Start) // so that the state stays while a watch goes on
+	if beginningOf(q, f).Sub(q.Start) > min(max(leastBefore, 2*meanGap(f), watched/4), mostBefore) {
 		return finding.New
 	}
 	return finding.Ongoing

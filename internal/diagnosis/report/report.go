@@ -245,6 +245,7 @@ func (r *Report) examine() *result {
 	found := r.detect(q)
 	if q.Asked {
 		found = r.askedPart(q, found)
+		r.watch.date(q, found)
 	}
 	all := incident.Of(q, found)
 	incident.Measure(q, all)

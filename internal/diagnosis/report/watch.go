@@ -3,7 +3,9 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -19,6 +21,7 @@ import (
 type watch struct {
 	finding.Tracker
 	changes []finding.Change
+	first   time.Time // the end of the first round
 	// workers has the group that has last run the jobs in each status topic.
 	workers map[string]string
 }
@@ -36,7 +39,7 @@ func (r *Report) Changes() (all []finding.Change, held int) {
 
 // follow compares the findings of a round with the earlier ones.
 func (r *Report) follow(x *traffic.Round) {
-	r.watch = cmp.Or(r.watch, &watch{})
+	r.watch = cmp.Or(r.watch, &watch{first: x.Ended})
 	groups := map[string]string{}
 	for _, w := range signs.ConnectClusters.Of(r.inquire()) {
 		groups[w.Topic] = w.Name
@@ -45,6 +48,21 @@ func (r *Report) follow(x *traffic.Round) {
 	r.watch.changes = r.watch.Update(r.current().findings, x.Ended, func(f *finding.Finding) finding.Sight {
 		return r.sightOf(f, x)
 	})
+}
+
+// date sets Since of findings. Those of the first round count from its beginning, however long it took.
+func (w *watch) date(q *check.Pass, all []check.Draft) {
+	if w == nil {
+		return
+	}
+	onsetOf := w.Onsets()
+	for i := range all {
+		f := &all[i]
+		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys})
+		if q.Round.Before(w.first) || f.Since.Equal(w.first) {
+			f.Since = q.Start
+		}
+	}
 }
 
 // sightOf returns how well a round has checked the subject of a finding.
@@ -56,6 +74,8 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) finding.Sight {
 		return finding.Checked // it is about the lack of sight
 	case i >= 0 && r.rules[i].IsAboutClients() && r.hasMissed(&f.Subject):
 		return finding.Unseen
+	case i >= 0 && r.rules[i].Needs&(check.Settings|check.Directories) != 0 && r.isAway(f.Subject.Node):
+		return finding.Partly // only the broker itself reports these
 	case f.Rule == apps.TasksUnassigned.Name && r.isEmpty(f.Keys[0]):
 		return finding.Partly // only workers show their assignments
 	case f.Rule == lag.LagGrowing.Name && r.lacksTrend(f.Subject.Group):
@@ -64,6 +84,17 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) finding.Sight {
 		return finding.Partly
 	}
 	return finding.Checked
+}
+
+// isAway reports whether a broker has left the cluster, but still has replicas.
+func (r *Report) isAway(id string) bool {
+	for _, n := range r.cluster.Nodes() {
+		if strconv.Itoa(int(n.ID)) == id && !n.Present() {
+			hasReplica := func(p *model.Partition) bool { return slices.Contains(p.Replicas.V, n.ID) }
+			return slices.ContainsFunc(r.cluster.Partitions(), hasReplica)
+		}
+	}
+	return false
 }
 
 func (r *Report) isEmpty(group string) bool {
