@@ -88,3 +88,21 @@ func TestMoreRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestPageOfSavedCheck(t *testing.T) {
+	cmd, address := serve(t, "doctor ../../internal/checkfile/testdata/v1/node-down.jsonl.gz --ui")
+	t.Cleanup(func() { _ = cmd.Wait() })                                // the end of the context has killed it
+	for page := ""; !strings.Contains(page, `data-rule="node-down"`); { // the file is read meanwhile
+		_, page = fetchPage(t, "GET", address+"sheet")
+	}
+	for _, c := range []struct{ method, path, want string }{
+		{"GET", "", "check of "},
+		{"GET", "topics", "orders-15"},
+		{"GET", "records?topic=orders", "a saved check has no records"},
+		{"POST", "send?address=" + mocktest.Start(t).Addr, "only reads"},
+	} {
+		if _, got := fetchPage(t, c.method, address+c.path); !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %s in\n%s", c.path, c.want, got)
+		}
+	}
+}

@@ -14,7 +14,8 @@
 //	end     the time of the end; without this line, the file is incomplete
 //
 // The last two also have the member survey, with the selection and the checks that were not possible.
-// testdata/members.txt lists all members. Readers ignore those that they do not know.
+// testdata/members.txt lists all members. Readers ignore those that they do not know. Only lists can be null.
+// If the first line has the member without, the check has only the facts for the stop of those nodes.
 //
 // # Secrets
 //

@@ -26,7 +26,7 @@ type File struct {
 
 // Create returns the sink for a file, which is compressed if its name ends with .gz. It only replaces a file that
 // is empty or has another check.
-func Create(name string, c *message.Codec, source traffic.Info) (*File, error) {
+func Create(name string, c *message.Codec, source traffic.Info, without ...int32) (*File, error) {
 	if target, err := filepath.EvalSymlinks(name); err == nil {
 		name = target
 	}
@@ -43,10 +43,10 @@ func Create(name string, c *message.Codec, source traffic.Info) (*File, error) {
 	}
 	if filepath.Ext(name) == ".gz" {
 		packed := gzip.NewWriter(f.file)
-		f.Writer, f.flush = NewWriter(packed, c, source), packed.Close
+		f.Writer, f.flush = NewWriter(packed, c, source, without...), packed.Close
 	} else {
 		plain := bufio.NewWriter(f.file)
-		f.Writer, f.flush = NewWriter(plain, c, source), plain.Flush
+		f.Writer, f.flush = NewWriter(plain, c, source, without...), plain.Flush
 	}
 	return f, nil
 }

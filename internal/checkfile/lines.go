@@ -21,6 +21,8 @@ type header struct {
 	Version int       `json:"kscopeCheck"`
 	Cluster string    `json:"cluster"`
 	Began   time.Time `json:"began"`
+	// Without has the nodes of a check that has only asked whether they can be stopped.
+	Without []int32 `json:"without,omitzero"`
 }
 
 // line is any later one.

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -73,7 +72,7 @@ func NewSource(name string, in io.Reader) (*Source, error) {
 	}
 	s := &Source{name: name, lines: bufio.NewScanner(text), conns: map[conn]*capture.Conn{}}
 	s.lines.Buffer(nil, maxLine)
-	if err := s.next(&s.header); err != nil {
+	if err := next(s, &s.header); err != nil {
 		return nil, s.located(err)
 	}
 	if s.header.Version > Version {
@@ -87,16 +86,23 @@ func (s *Source) Info() traffic.Info {
 	return traffic.Info{Name: s.header.Cluster, Provides: traffic.Everything | traffic.Visits}
 }
 
-// String says of which cluster and time the check is.
-func (s *Source) String() string {
-	return fmt.Sprintf("%s is a check of %s from %s", s.name, s.header.Cluster, s.header.Began.Format("2006-01-02 15:04 -0700"))
+// Without returns the nodes of a check that has only asked whether they can be stopped, and so lacks what most rules
+// need. It is empty for other checks.
+func (s *Source) Without() []int32 { return s.header.Without }
+
+// Title says of which cluster and time the check is.
+func (s *Source) Title() string {
+	return fmt.Sprintf("check of %s from %s", s.header.Cluster, s.header.Began.Format("2006-01-02 15:04 -0700"))
 }
+
+// String returns a sentence with the name and the title.
+func (s *Source) String() string { return s.name + " is a " + s.Title() }
 
 // Read implements traffic.Source.
 func (s *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	for ctx.Err() == nil {
 		var l line
-		err := s.next(&l)
+		err := next(s, &l)
 		switch {
 		case err == nil:
 			err = s.pass(&l, feed)
@@ -117,10 +123,10 @@ func (s *Source) located(err error) error {
 }
 
 // next decodes the next line that is not blank.
-func (s *Source) next(v any) error {
+func next[T any](s *Source, v *T) error {
 	for s.number++; s.lines.Scan(); s.number++ {
 		if text := bytes.TrimSpace(s.lines.Bytes()); len(text) > 0 {
-			return json.Unmarshal(text, v)
+			return decode(text, v)
 		}
 	}
 	switch err := s.lines.Err(); {
@@ -143,6 +149,9 @@ func (s *Source) pass(l *line, feed *traffic.Feed) error {
 		return errors.New("expected the response to the line before")
 	case !l.End.IsZero() && s.rounds == 0:
 		return errors.New("the check has no round")
+	}
+	if err := l.validate(); err != nil {
+		return err
 	}
 	if l.Survey != nil {
 		feed.Update(func(sum *traffic.Summary) { sum.Survey = l.Survey.value() })

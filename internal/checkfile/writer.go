@@ -25,9 +25,10 @@ var (
 )
 
 // NewWriter returns a Writer for a source. Its errors are those of Close, so that they do not end the check.
-func NewWriter(out io.Writer, c *message.Codec, source traffic.Info) *Writer {
+// See Source.Without for the nodes.
+func NewWriter(out io.Writer, c *message.Codec, source traffic.Info, without ...int32) *Writer {
 	w := &Writer{codec: c.Newest(), redactor: exchange.NewRedactor(c), out: json.NewEncoder(out)}
-	w.write(header{Version, source.Name, time.Now()})
+	w.write(header{Version, source.Name, time.Now(), without})
 	return w
 }
 

@@ -28,9 +28,9 @@ func takes(command string) env.Kind {
 		return env.Segments | env.Text | env.Settings
 	case "log state":
 		return env.Segments | env.Address
-	case "doctor":
+	case "doctor", "ui":
 		return env.Address | env.Check
-	case "ui", "describe", "probe", "call", "conform", "proxy", "drill", "produce", "mock", "serve":
+	case "describe", "probe", "call", "conform", "proxy", "drill", "produce", "mock", "serve":
 		return env.Address
 	}
 	if strings.HasPrefix(command, "quorum") {

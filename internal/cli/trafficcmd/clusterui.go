@@ -26,6 +26,7 @@ disks. It prints the address of the page, and runs until Ctrl-C.
 
 Records are read on demand. A search covers whole topics, and can be stopped.
 A problem leads to its record, and a record to its bytes. ? lists the keys.
+A FILE from doctor -w shows the cluster as it was, without records.
 
 It only reads, as doctor and records do. The page is only served to this
 machine, and cannot connect to any other cluster.`
@@ -52,7 +53,7 @@ func (a *app) addSurvey(cmd *cobra.Command) *doctorFlags {
 
 func (a *app) uiCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "ui [ADDR...]",
+		Use:   "ui [ADDR...|FILE]",
 		Short: "browse the problems, groups, topics and records of a cluster",
 		Long:  uiHelp,
 		Example: `  kscope ui localhost:9092
@@ -61,7 +62,7 @@ func (a *app) uiCommand() *cobra.Command {
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
 	f, flags := a.addSurvey(cmd), cmd.Flags()
-	f.values, f.ui.flag = a.AddValues(cmd), "listen"
+	f.values, f.ui.flag, f.ReadsFiles = a.AddValues(cmd), "listen", true
 	flags.StringVar(&f.ui.addr, "listen", anyPort, "`address` of the page on this machine")
 	flags.BoolVar(&f.ui.terminal, "tui", false, "show the cluster on the whole terminal")
 	flags.Var((*env.Seconds)(&f.watch.interval), "interval", "`time` between two updates")
@@ -72,6 +73,9 @@ func (a *app) uiCommand() *cobra.Command {
 	cmd.Flag("topic").Usage = "show only the topic with this `name`, and its groups (repeatable)"
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		f.ui.addr = cmp.Or(f.ui.addr, anyPort)
+		if namesCheck(args) {
+			return a.recheck(cmd.Context(), args, f)
+		}
 		return a.doctor(cmd.Context(), args, f)
 	}
 	return cmd
@@ -119,10 +123,7 @@ func (a *app) browseCluster(ctx context.Context, p *pipeline, source *survey.Sou
 	if err := reader.check(ctx, f.first); err != nil {
 		return err
 	}
-	recorder := &inventory.Recorder{Report: p.diagnosis(), Judges: true}
-	p.add(recorder)
-	p.silent, p.name = true, f.Name
-	f.ui.tabs, f.ui.cluster = live.ClusterTabs(), &live.Cluster{Recorder: recorder, Searches: searches, First: f.first}
+	f.showCluster(p, searches)
 	if f.watch.changed("ui") { // the pages of that flag have always had these routes
 		f.ui.cluster.SendsTo = source.Addrs
 	}
@@ -134,6 +135,14 @@ func (a *app) browseCluster(ctx context.Context, p *pipeline, source *survey.Sou
 		}
 	}
 	return f.ui.browse(ctx, p, false)
+}
+
+// showCluster makes the page or the terminal show the cluster of a pipeline in the place of its traffic.
+func (f *doctorFlags) showCluster(p *pipeline, searches *search.Searches) {
+	recorder := &inventory.Recorder{Report: p.diagnosis(), Judges: true}
+	p.add(recorder)
+	p.silent, p.name = true, f.Name
+	f.ui.tabs, f.ui.cluster = live.ClusterTabs(), &live.Cluster{Recorder: recorder, Searches: searches, First: f.first}
 }
 
 // latestConfig returns a function for the settings of a survey, which reloads them when credentials are replaced.

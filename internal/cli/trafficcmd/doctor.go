@@ -62,6 +62,9 @@ It also warns of what will break, such as a disk that fills or a certificate
 that expires. --without 2 only checks whether broker 2 can be stopped now, and
 exits with 1 if partitions or voters are in the way, or could not be checked.
 
+-w saves the check. Such a FILE takes the place of the address, also with
+--without, --ui and --tui.
+
 It only reads, and creates nothing, not even internal topics. A check that
 was not possible, for example without a permission, is a finding too.
 Ctrl-C ends it early, with the findings so far.
@@ -106,17 +109,14 @@ func (a *app) runDoctor(cmd *cobra.Command, args []string, flags *doctorFlags) e
 	if name := firstChanged(cmd, "registry", "value-schema", "key-schema"); name != "" && !flags.ui.given() {
 		return fmt.Errorf("--%s needs --ui or --tui, which show records", name)
 	}
-	if cmd.Flags().Changed("without") {
-		if err := checkWithout(cmd.Flags().Changed, flags.output); err != nil {
-			return err
-		}
-		return a.without(cmd.Context(), args, flags)
+	if err := flags.ui.excludes(cmd, "output", "fail-on", "junit"); err != nil {
+		return err
 	}
 	if namesCheck(args) {
 		return a.recheck(cmd.Context(), args, flags)
 	}
-	if err := flags.ui.excludes(cmd, "output", "fail-on", "junit"); err != nil {
-		return err
+	if cmd.Flags().Changed("without") {
+		return a.without(cmd.Context(), args, flags)
 	}
 	flags.watch.on = flags.watch.on || flags.ui.given()
 	return a.doctor(cmd.Context(), args, flags)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/checkfile"
+	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -26,10 +27,10 @@ func namesCheck(args []string) bool {
 }
 
 // askingFlags are the flags of doctor that only have an effect while it asks a cluster.
-const askingFlags = `for since without watch metrics interval max-fetch write ui tui
-	group.filter group.exclude topic.filter topic.exclude`
+const askingFlags = `for since watch metrics interval max-fetch write
+	group.filter group.exclude topic.filter topic.exclude registry value-schema key-schema`
 
-// recheck prints the findings of a saved check.
+// recheck shows a saved check.
 func (a *app) recheck(ctx context.Context, args []string, flags *doctorFlags) error {
 	if len(args) > 1 {
 		return fmt.Errorf("expected one saved check, found %q", args)
@@ -54,11 +55,42 @@ func (a *app) recheck(ctx context.Context, args []string, flags *doctorFlags) er
 	}
 	p.source, flags.input = source, args[0]
 	a.Note("%s", source)
-	return a.check(ctx, p, flags)
+	return a.showSaved(ctx, p, source.Without(), flags)
+}
+
+// showSaved chooses the output for a saved check. One that was made without some nodes only has the facts for a stop.
+func (a *app) showSaved(ctx context.Context, p *pipeline, without []int32, flags *doctorFlags) (err error) {
+	switch {
+	case flags.watch.changed("without"):
+		if without, err = flags.stopped(); err != nil {
+			return err
+		}
+	case len(without) == 0 && flags.ui.given():
+		return browseSaved(ctx, p, flags)
+	case len(without) == 0:
+		return a.check(ctx, p, flags)
+	case flags.ui.given() || flags.checkWithout() != nil:
+		return fmt.Errorf("%s was saved with --without, and only shows whether nodes can be stopped; "+
+			"it takes --without, --all and -o json", flags.input)
+	}
+	return a.judgeStop(ctx, p, without, flags)
+}
+
+// browseSaved shows the cluster of a saved check until the user ends that. It never connects to that cluster.
+func browseSaved(ctx context.Context, p *pipeline, flags *doctorFlags) error {
+	searches := &search.Searches{Codec: p.options.Codec}
+	searches.Plan = func(*search.Search) (func(context.Context) error, error) {
+		return nil, errors.New("a saved check has no records; open the cluster itself with kscope ui")
+	}
+	flags.showCluster(p, searches)
+	if err := flags.gate.apply(p, flags.input); err != nil {
+		return err
+	}
+	return flags.ui.browse(ctx, p, false)
 }
 
 // save adds the file of -w to a pipeline. The result returns the error of that file after the run.
-func (f *doctorFlags) save(p *pipeline) (failure func() error) {
+func (f *doctorFlags) save(p *pipeline, without ...int32) (failure func() error) {
 	if f.write == "" {
 		return func() error { return nil }
 	}
@@ -68,7 +100,7 @@ func (f *doctorFlags) save(p *pipeline) (failure func() error) {
 		if f.write == "-" {
 			return nil, errors.New("-w needs the name of a file")
 		}
-		file, err = checkfile.Create(f.write, p.options.Codec, p.source.Info())
+		file, err = checkfile.Create(f.write, p.options.Codec, p.source.Info(), without...)
 		return file, err
 	})
 	return func() error { return file.Err() }

@@ -1,9 +1,9 @@
 package trafficcmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -22,28 +22,33 @@ import (
 const voterTime = 1500 * time.Millisecond
 
 // checkWithout returns an error for flags that would hide a part of the answer, or have no effect on it.
-func checkWithout(changed func(flag string) bool, output string) error {
-	for _, name := range strings.Fields(`watch metrics ui tui for since write group topic client group.filter
+func (f *doctorFlags) checkWithout() error {
+	for _, name := range strings.Fields(`watch metrics ui tui for since group topic client group.filter
 		group.exclude topic.filter topic.exclude allow baseline fail-on junit`) {
-		if changed(name) {
+		if f.watch.changed(name) {
 			return fmt.Errorf("--without checks the whole cluster once; it cannot be used with --%s", name)
 		}
 	}
-	return env.OneOf("--output with --without", output, []string{"list", "json"})
+	return env.OneOf("--output with --without", f.output, []string{"list", "json"})
+}
+
+// stopped returns the nodes of --without.
+func (f *doctorFlags) stopped() (nodes []int32, err error) {
+	for text := range strings.SplitSeq(strings.Join(f.without, ","), ",") {
+		id, err := strconv.ParseUint(strings.TrimSpace(text), 10, 31)
+		if err != nil {
+			return nil, fmt.Errorf("--without %q: expected the id of a broker or controller, such as 2", text)
+		}
+		nodes = append(nodes, int32(id))
+	}
+	return nodes, f.checkWithout()
 }
 
 // without prints whether some nodes can be stopped now.
 func (a *app) without(ctx context.Context, args []string, flags *doctorFlags) error {
-	if namesCheck(args) {
-		return errors.New("--without needs the address of a running cluster, not a saved check")
-	}
-	var nodes []int32
-	for text := range strings.SplitSeq(strings.Join(flags.without, ","), ",") {
-		id, err := strconv.ParseUint(strings.TrimSpace(text), 10, 31)
-		if err != nil {
-			return fmt.Errorf("--without %q: expected the id of a broker or controller, such as 2", text)
-		}
-		nodes = append(nodes, int32(id))
+	nodes, err := flags.stopped()
+	if err != nil {
+		return err
 	}
 	p, err := a.newPipeline("", "")
 	if err != nil {
@@ -57,7 +62,12 @@ func (a *app) without(ctx context.Context, args []string, flags *doctorFlags) er
 		Codec: full.Codec, Addrs: full.Addrs, Config: full.Config, MayConnect: full.MayConnect,
 		Quorum: voterTime, OnlyPlacement: true,
 	}
-	diagnosis := p.diagnosis()
+	return a.judgeStop(ctx, p, nodes, flags)
+}
+
+// judgeStop prints whether some nodes of the cluster in a pipeline can be stopped.
+func (a *app) judgeStop(ctx context.Context, p *pipeline, nodes []int32, flags *doctorFlags) error {
+	diagnosis, unsaved := p.diagnosis(), flags.save(p, nodes...)
 	if err := p.open(); err != nil {
 		return err
 	}
@@ -71,15 +81,15 @@ func (a *app) without(ctx context.Context, args []string, flags *doctorFlags) er
 	if flags.output == "json" {
 		err = json.NewEncoder(a.Out).Encode(stop)
 	} else {
-		_, err = io.WriteString(a.Out, stopText(stop, a.showsAll))
+		_, err = io.WriteString(a.Out, stopText(stop, flags.input != "", a.showsAll))
 	}
-	if err == nil && !stop.Safe {
+	if err = cmp.Or(err, unsaved()); err == nil && !stop.Safe {
 		return env.ErrDamage
 	}
 	return err
 }
 
-func stopText(s *report.Stop, showsAll bool) string {
+func stopText(s *report.Stop, isSaved, showsAll bool) string {
 	var b strings.Builder
 	line := func(format string, args ...any) {
 		b.WriteString("  " + term.OneLine(fmt.Sprintf(format, args...)) + "\n")
@@ -88,17 +98,21 @@ func stopText(s *report.Stop, showsAll bool) string {
 	if len(s.Without) > 1 {
 		name = "nodes " + words.Ids(s.Without)
 	}
+	yes, no := "%s can be stopped now", "Do not stop %s now"
+	if isSaved {
+		yes, no = "%s could be stopped at the time of the check", "It was not safe to stop %s at the time of the check"
+	}
 	switch {
 	case s.Safe:
-		fmt.Fprintf(&b, "%s can be stopped now.\n", words.Capital(name))
+		fmt.Fprintf(&b, yes+".\n", words.Capital(name))
 		line("Checked %s with a replica there.", words.Count(s.Checked, "partition"))
 		if v := s.Voters; v != nil {
 			line("The quorum needs %s and keeps %d.", words.Count(v.Needed, "voter"), len(v.Left))
 		}
 	case len(s.Reasons) == 0:
-		fmt.Fprintf(&b, "It is unknown whether %s can be stopped now.\n", name)
+		fmt.Fprintf(&b, "It is unknown whether "+yes+".\n", name)
 	default:
-		fmt.Fprintf(&b, "Do not stop %s now:\n", name)
+		fmt.Fprintf(&b, no+":\n", name)
 	}
 	for _, reason := range s.Reasons {
 		line("%s", reason)

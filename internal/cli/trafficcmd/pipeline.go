@@ -13,6 +13,7 @@ import (
 
 	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/checkfile"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/prose"
@@ -284,6 +285,9 @@ func (p *pipeline) title() string {
 	}
 	if _, ok := p.source.(*proxySource); ok {
 		return "proxy for " + p.source.Info().Name
+	}
+	if saved, ok := p.source.(*checkfile.Source); ok {
+		return saved.Title()
 	}
 	if info := p.source.Info(); info.Live {
 		return cmp.Or(p.name, info.Name)

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -23,6 +24,7 @@ type Stop struct {
 	Partitions []Stopped       `json:"partitions"`
 	Groups     []string        `json:"groups"` // that would lose their coordinator
 	Voters     *signs.Majority `json:"voters,omitempty"`
+	Time       time.Time       `json:"time"` // for which the answer holds
 }
 
 // Stopped is a partition in the way of a Stop.
@@ -55,7 +57,7 @@ func (r *Report) Without(nodes []int32) (*Stop, error) {
 	s := &Stop{
 		Without: nodes, Checked: len(held), Voters: signs.MajorityWithout(q, nodes...), Partitions: []Stopped{},
 		Reasons: append([]string{}, loss.Clauses(q)...), Groups: append([]string{}, loss.Groups(q)...),
-		Unchecked: append([]string{}, doubts(q, held, nodes)...),
+		Unchecked: append([]string{}, doubts(q, held, nodes)...), Time: q.Now.UTC(),
 	}
 	s.add(q, "offline", loss.Offline)
 	s.add(q, "below-min-isr", loss.Refusing)
@@ -98,6 +100,9 @@ func doubts(q *check.Pass, held []*model.Partition, nodes []int32) (all []string
 		if slices.Contains([]string{"brokers", "leaders", "hidden-topics", "controllers"}, g.Check) {
 			all = lists.AppendNew(all, g.What+": "+g.Reason)
 		}
+	}
+	if slices.ContainsFunc(q.Partitions(), func(p *model.Partition) bool { return !q.Covers(p.Topic) }) {
+		all = append(all, "the other topics: the check was limited to some topics or groups")
 	}
 	unknown := lists.Where(held, func(p *model.Partition) bool { return !q.TopicNamed(p.Topic).MinInSync.Known() })
 	if unknown != nil {

@@ -90,6 +90,7 @@ func TestWithout(t *testing.T) {
 		{survey: traffic.Survey{Voters: voters}, nodes: []int32{2}, want: "would have 1 (down or behind: 7)"},
 		{survey: traffic.Survey{Gaps: gap("hidden-topics")}, nodes: []int32{2}, want: "hidden-topics: denied"},
 		{survey: traffic.Survey{Gaps: gap("lag")}, nodes: []int32{2}},
+		{survey: traffic.Survey{Topics: map[string]bool{"other": true}}, nodes: []int32{2}, want: "the other topics"},
 		{failed: 3, nodes: []int32{2}, want: "whether broker 3 still runs"},
 		{failed: 3, nodes: []int32{3}},
 	} {

@@ -1,0 +1,31 @@
+package checkfile
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// validate returns an error if a line lacks something that every survey provides, and that the sinks rely on.
+func (l *line) validate() error {
+	if l.Round == nil {
+		return nil
+	}
+	if h := l.Round.History; h != nil && (h.From.IsZero() || h.To.Before(h.From)) {
+		return errors.New("round.history: expected the times from and to, in that order")
+	}
+	for i, b := range l.Round.Backlogs {
+		if b.Sample != nil && len(b.Sample.Formats) == 0 {
+			return fmt.Errorf("round.backlogs[%d].sample: expected formats, found none", i)
+		}
+	}
+	isEmpty := func(m traffic.Marked) bool { return len(m.Offsets) == 0 }
+	for i, t := range l.Round.Tails {
+		if slices.ContainsFunc(slices.Concat(t.Future, t.Ancient, t.Copies, t.Repeats, t.Aborted, t.Keys.Left), isEmpty) {
+			return fmt.Errorf("round.tails[%d]: expected offsets for each partition, found none", i)
+		}
+	}
+	return nil
+}
