@@ -120,6 +120,7 @@ func TestDoctor(t *testing.T) {
 	}}))
 	f.fresh()
 	f.canStop()
+	f.unevenLeaders()
 
 	f.run(f.kscope, "call", f.node.Addr, "CreateTopics", "--write",
 		`{"topics":[{"name":"orders","numPartitions":2,"replicationFactor":1},{"name":"ledger","numPartitions":1,"replicationFactor":1}]}`)
@@ -154,6 +155,7 @@ func TestDoctor(t *testing.T) {
 	f.records()
 	f.past()
 	f.groupFaults()
+	f.storage()
 	f.risks()
 }
 

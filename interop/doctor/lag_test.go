@@ -130,6 +130,7 @@ func (f *fixture) join(group string, options ...kgo.Opt) *kgo.Client {
 // exported compares the metrics with Kafka's own tool and with a consumer, and lets Prometheus read them.
 func (f *fixture) exported(jars lab.Jars) {
 	s := f.watch(f.node.Addr, "--interval", "500ms", "--timeout", "120", "--group.exclude", "^billing$")
+	defer s.stop()
 	p, a := f.prometheus(s), f.admin()
 	f.writeHistory(a)
 	for i := 0; i < len(commits); i += 3 {
@@ -218,6 +219,7 @@ func (f *fixture) onlyDescribed(a *lab.Admin) {
 	}
 	lab.Ask(a, request, func(*kmsg.CreateACLsResponse) error { return nil })
 	s := f.watch(f.node.Listeners["SASL"], "--interval", "500ms", "--timeout", "120", "--sasl", "PLAIN", "--user", "alice", "--trust-advertised")
+	defer s.stop()
 	c := commits[3]
 	name := c.series("kscope_consumergroup_lag_seconds", `,method="list-offsets"`)
 	var all series

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,15 +18,18 @@ import (
 
 	"github.com/kscope/kscope/internal/testkit/certs"
 	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/interop/tool"
 )
 
 // withRisks adds a listener with TLS, whose certificate has expired on node 3 and ends within an hour on the others,
-// and a second log directory on node 2.
+// a second log directory on node 2, and a short life of offsets.
 func withRisks(t *testing.T, o lab.Options) lab.Options {
 	authority := certs.Authority(t, "authority")
 	o.Listeners["TLS"] = "SSL"
 	o.Properties["auto.leader.rebalance.enable"] = "false"
 	o.Properties["replica.high.watermark.checkpoint.interval.ms"] = "500" // which finds a failed directory
+	o.Properties["offsets.retention.minutes"] = "600"
+	o.Wrapper = withSmallDisk
 	o.NodeProperties = func(n *lab.Node) map[string]string {
 		template := certs.Server("localhost")
 		template.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
@@ -41,7 +45,7 @@ func withRisks(t *testing.T, o lab.Options) lab.Options {
 		}
 		all := map[string]string{"ssl.keystore.type": "PEM", "ssl.keystore.location": n.DataDir + ".pem"}
 		if n.ID == 2 {
-			all["log.dirs"] = n.DataDir + "," + n.DataDir + "-more"
+			all["log.dirs"] = n.DataDir + "," + secondDir(n)
 		}
 		return all
 	}
@@ -83,13 +87,14 @@ func (f *fixture) risks() {
 		lab.PlacedTopic("risk-single", nil, []*lab.Node{three}),
 		lab.PlacedTopic("risk-capped", least, []*lab.Node{one}),
 		lab.PlacedTopic("_schemas", throttled, []*lab.Node{one, two}),
-		lab.PlacedTopic("on-two", nil, slices.Repeat([][]*lab.Node{{two}}, 4)...),
 	)
 	f.run(f.kscope, "call", one.Addr, "IncrementalAlterConfigs", "--write", `{"resources":[{"resourceType":4,"resourceName":"1",
 		"configs":[{"name":"leader.replication.throttled.rate","value":"9000000"},{"name":"message.max.bytes","value":"2000000"}]}]}`)
 	predicted := f.predict("3")
 	f.beforeFailures()
 
+	events := f.watch(one.Addr, "--interval", "300ms", "--timeout", "120", "-o", "json")
+	events.awaitLine(`"rule":"state-expires"`)
 	f.must(f.cluster.Shutdown(f.Context(), three))
 	lab.Ask(admin, kmsg.NewPtrMetadataRequest(), func(r *kmsg.MetadataResponse) error {
 		if len(r.Brokers) != 2 {
@@ -98,17 +103,59 @@ func (f *fixture) risks() {
 		return nil
 	})
 	f.agrees(admin, predicted)
-	f.must(os.Rename(two.DataDir+"-more", two.DataDir+"-gone"))
+	events.oneIncident()
+	f.breakDisk(admin)
+	f.awaitOffline(admin, "on-two")
 	out, code := f.verdict(one.Addr, "--without", "2")
 	if f.expect(out, `would have [01] \(down or behind: .*3\)`); code != 1 {
 		f.Errorf("exit code %d for a second node", code)
 	}
-	f.awaitOffline(admin, "on-two")
 	out, _ = f.verdict(one.Addr, "--for", "2s")
 	f.expect(out, `Broker 3 is down`, `Raise the replication factor`, `-more" of broker 2 is offline`, `whether that disk is full`)
 	if strings.Contains(out, "error: Controller 3") || strings.Contains(out, "Controller 3 does not keep up") {
 		f.Error("the stopped node is more than one incident")
 	}
+	log, err := os.ReadFile(two.LogPath)
+	f.must(err)
+	if n := strings.Count(string(log), "Unable to describe replica dirs"); n != 1 {
+		f.Errorf("the broker has logged %d warnings, want one for the check and none for --without", n)
+	}
+}
+
+// oneIncident checks the events of a watch after a node has stopped, and ends the watch.
+func (s *service) oneIncident() {
+	defer s.stop()
+	s.expect(s.awaitLine(`"rule":"state-expires"`), `"state":"ongoing"`)
+	s.awaitLine(`"rule":"no-leader"`, `"effectOf":"node-down"`)
+	s.awaitLine(`"rule":"quorum-`, `"effectOf":"node-down"`) // which comes some rounds later
+}
+
+// unevenLeaders leaves all leaders on one broker, as restarts of the others do, and then applies the remedy.
+func (f *fixture) unevenLeaders() {
+	const topic, partitions = "uneven", 9
+	a := f.admin()
+	a.Create(lab.PlacedTopic(topic, nil, slices.Repeat([][]*lab.Node{f.cluster.Nodes}, partitions)...))
+	var moves []string
+	for i := range partitions {
+		moves = append(moves, fmt.Sprintf(`{"partitionIndex":%d,"replicas":[%d,%d,%d]}`, i, i%3+1, (i+1)%3+1, (i+2)%3+1))
+	}
+	f.run(f.kscope, "call", f.node.Addr, "AlterPartitionReassignments", "--write",
+		fmt.Sprintf(`{"topics":[{"name":%q,"partitions":[%s]}]}`, topic, strings.Join(moves, ",")))
+	f.awaitFindings([]string{"--for", "1s"},
+		`^warning: Broker 1 leads 9 of 9 partitions`, `preferred leader of 3\.`, `Fix +Run kafka-leader-election`)
+	f.run(f.kscope, "call", f.node.Addr, "ElectLeaders", "--write", `{"topicPartitions":null}`)
+	f.awaitFindings([]string{"--for", "1s", "--topic", topic}, `^No (problems|errors)`)
+}
+
+// awaitFindings repeats a check until its output has some patterns, because brokers apply changes with a delay.
+func (f *fixture) awaitFindings(args []string, patterns ...string) {
+	f.Helper()
+	var out string
+	isMissing := func(p string) bool { return !regexp.MustCompile("(?m)" + p).MatchString(tool.Findings(out)) }
+	for try := 0; try < 8 && slices.ContainsFunc(patterns, isMissing); try++ {
+		out, _ = f.verdict(f.node.Addr, args...)
+	}
+	f.expect(out, patterns...)
 }
 
 // beforeFailures checks the risks over TLS.

@@ -2,12 +2,14 @@ package doctor_test
 
 import (
 	"bufio"
+	"context"
 	"io"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -32,6 +34,7 @@ type service struct {
 	*fixture
 	addr, log string
 	pid       int
+	stop      func()
 }
 
 // serve starts a program, and waits for its address, which a pattern finds in its output.
@@ -42,12 +45,14 @@ func (f *fixture) serve(pattern, program string, args ...string) *service {
 		f.Fatal(err)
 	}
 	defer log.Close()
-	cmd := exec.CommandContext(f.Context(), program, args...)
+	ctx, stop := context.WithCancel(f.Context())
+	f.Cleanup(stop)
+	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, append(os.Environ(), "KSCOPE_PASSWORD=alice-password")
 	if err := cmd.Start(); err != nil {
 		f.Fatal(err)
 	}
-	s := &service{fixture: f, log: log.Name(), pid: cmd.Process.Pid}
+	s := &service{fixture: f, log: log.Name(), pid: cmd.Process.Pid, stop: stop}
 	f.Cleanup(func() {
 		if _ = cmd.Wait(); f.Failed() { // the context has ended it
 			f.Logf("%s %v\n%s", program, args, s.output())
@@ -73,6 +78,20 @@ func (s *service) output() string {
 		s.Error(err)
 	}
 	return string(text)
+}
+
+// awaitLine returns the first line of the output that has some parts.
+func (s *service) awaitLine(parts ...string) (line string) {
+	s.Helper()
+	s.await(func() string {
+		for line = range strings.Lines(s.output()) {
+			if !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
+				return ""
+			}
+		}
+		return strings.Join(parts, " with ")
+	})
+	return line
 }
 
 func (s *service) get(path string) string {

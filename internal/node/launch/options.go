@@ -33,6 +33,10 @@ type Options struct {
 
 	Classpath []string // Kafka's jars, and other jars and directories
 
+	// Wrapper returns a command that gets the command line of a node as further arguments, and must replace itself
+	// with that. It can be nil, and so can its result.
+	Wrapper func(n *Node) []string
+
 	// Prepared is called when all nodes have their ports, before they start. It can be nil.
 	Prepared func(*Cluster) error
 

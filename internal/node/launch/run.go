@@ -81,6 +81,10 @@ func (c *Cluster) launch(n *Node) error {
 		main = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
 	}
 	cmd := c.java(main, n.config())
+	if c.options.Wrapper != nil {
+		args := append(c.options.Wrapper(n), cmd.Args...)
+		cmd = exec.Command(args[0], args[1:]...)
+	}
 	cmd.Dir, cmd.Stdout, cmd.Stderr = n.Dir, log, log
 	// With the lock, Stop either finds the process or prevents its start.
 	n.mu.Lock()
