@@ -2,10 +2,11 @@ package topic
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -23,20 +24,25 @@ func requested(text string) string {
 	return text
 }
 
-// open returns the topics of a list of names and patterns, in the order of their names. Each must select some.
+// open returns the topics of a list of names and patterns, in the order of their names. Each name must exist,
+// but a pattern without a match only gets a note if there are other topics.
 func (c *Cluster) open(ctx context.Context, text string) (all []*topic, err error) {
 	if err := c.begin(ctx, requested(text)); err != nil {
 		return nil, err
 	}
-	var names []string
+	var names, unmatched []string
 	for part := range strings.SplitSeq(text, ",") {
 		some := []string{strings.TrimSpace(part)}
 		if strings.ContainsAny(part, wildcards) {
 			some = c.matching(some[0])
 		}
 		if names = append(names, some...); len(some) == 0 {
-			return nil, fmt.Errorf("no topic matches %q, in which * is any text and a dot is a dot%s", part, c.listHint())
+			unmatched = append(unmatched, strconv.Quote(part))
 		}
+	}
+	problem := "no topic matches " + strings.Join(unmatched, " or ") + ", in which * is any text and a dot is a dot"
+	if len(names) == 0 {
+		return nil, errors.New(problem + c.listHint())
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
@@ -48,6 +54,9 @@ func (c *Cluster) open(ctx context.Context, text string) (all []*topic, err erro
 			return nil, err
 		}
 		all = append(all, t)
+	}
+	if unmatched != nil {
+		c.Note(problem + "; reading the other topics")
 	}
 	return all, nil
 }
