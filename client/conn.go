@@ -23,6 +23,7 @@ type Conn struct {
 	host     string
 	net      net.Conn
 	in       *frame.Reader
+	bulk     bulkReader // below in
 	opened   Times
 	received bool  // at least one complete frame
 	broken   error // the error that made the connection unusable
@@ -59,7 +60,11 @@ func (c *Conn) CloseWrite() error {
 }
 
 // Reuse lets the next response overwrite a buffer, so that it needs no new memory if it fits.
-func (c *Conn) Reuse(buf []byte) { c.in.Reuse(buf) }
+// From then on, large responses are read in fewer steps, so one that times out can lack the last bytes that arrived.
+func (c *Conn) Reuse(buf []byte) {
+	c.bulk.isOn = true
+	c.in.Reuse(buf)
+}
 
 // Exchange sends a request frame and waits for the response. If the SASL session
 // is about to expire, it authenticates again first (KIP-368). If the response is

@@ -75,6 +75,7 @@ func (c *Conn) connect(ctx context.Context) error {
 		}
 		return c.fail(step, err)
 	}
+	c.bulk.socket = conn
 	c.use(conn)
 	c.opened.Connected = time.Now()
 	return nil
@@ -82,7 +83,8 @@ func (c *Conn) connect(ctx context.Context) error {
 
 // use sets the connection for later reads and writes.
 func (c *Conn) use(conn net.Conn) {
-	c.net, c.in = conn, frame.NewReader(conn, c.cfg.maxResponse())
+	c.bulk.Reader = conn
+	c.net, c.in = conn, frame.NewReader(&c.bulk, c.cfg.maxResponse())
 }
 
 // secure performs the TLS handshake and the SASL authentication.

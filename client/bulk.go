@@ -1,0 +1,36 @@
+package client
+
+import (
+	"io"
+	"math/bits"
+	"net"
+)
+
+// bulkReader reads a large frame in few steps. A broker sends it in many small parts, above all with TLS, and to wake
+// up for each of them takes longer than to read it.
+//
+// It relies on frame.Reader, which only passes a large buffer if the frame fills it.
+type bulkReader struct {
+	io.Reader          // the socket, or TLS on it
+	socket    net.Conn // of TCP
+	isOn      bool
+	awaited   int // bytes that the socket waits for; 0 for any
+}
+
+// Read implements io.Reader.
+func (r *bulkReader) Read(b []byte) (int, error) {
+	const (
+		held  = 20 << 10 // more than the incomplete record that TLS can have taken from the socket
+		least = 32 << 10
+		most  = 512 << 10
+	)
+	awaited := 0
+	if certain := len(b) - held; r.isOn && certain >= least {
+		awaited = min(1<<(bits.Len(uint(certain))-1), most) // a power of two changes rarely
+	}
+	if awaited != r.awaited {
+		r.awaited = awaited
+		setLowWater(r.socket, awaited)
+	}
+	return r.Reader.Read(b)
+}
