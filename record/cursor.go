@@ -85,3 +85,27 @@ func (c *cursor) headers(h *Headers) bool {
 	}
 	return true
 }
+
+// shortVarint returns a varint of up to four bytes, and the position after it. If there is none, the position
+// is beyond the bytes, so that further reads fail too.
+func shortVarint(b []byte, at int) (v, next int) {
+	for shift := uint(0); shift < 28 && uint(at) < uint(len(b)); shift += 7 {
+		c := b[at]
+		v |= int(c&0x7f) << shift
+		if at++; c < 0x80 {
+			return v>>1 ^ -(v & 1), at
+		}
+	}
+	return 0, len(b) + 1
+}
+
+// bytesAt is like shortVarint for n bytes, or for null if n is -1.
+func bytesAt(b []byte, at, n int) (taken []byte, next int) {
+	switch {
+	case n == -1:
+		return nil, at
+	case n < 0 || n > len(b)-at:
+		return nil, len(b) + 1
+	}
+	return b[at : at+n : at+n], at + n
+}

@@ -221,7 +221,34 @@ func (w *Walker) Next() bool {
 		}
 		return false
 	}
-	return w.nextRecord()
+	return w.nextUsual() || w.nextRecord()
+}
+
+// nextUsual is nextRecord for a valid record with short varints. It has no cursor, so that its position stays in
+// a register.
+func (w *Walker) nextUsual() bool {
+	b, r := w.cursor.b, &w.Record
+	size, at := shortVarint(b, w.cursor.pos)
+	if size < 0 || size > len(b)-at {
+		return false
+	}
+	b = b[:at+size]
+	delta, at := shortVarint(b, at+1) // after the attributes
+	r.Timestamp = w.timestamp(w.batch.BaseTimestamp + int64(delta))
+	delta, at = shortVarint(b, at)
+	r.Offset = w.batch.BaseOffset + int64(delta)
+	size, at = shortVarint(b, at)
+	r.Key, at = bytesAt(b, at, size)
+	size, at = shortVarint(b, at)
+	r.Value, at = bytesAt(b, at, size)
+	if at == len(b)-1 && b[at] == 0 {
+		r.Headers = Headers{}
+	} else if in := (cursor{b, at}); !in.headers(&r.Headers) || in.pos != len(b) {
+		return false
+	}
+	w.cursor.pos = len(b)
+	w.count++
+	return true
 }
 
 // nextRecord reads a record of magic 2.
