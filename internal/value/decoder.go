@@ -107,14 +107,23 @@ func NamesSchema(name string) bool {
 
 // MayHaveSchema reports in constant time whether a key or value may have a schema or its id.
 func (d *Decoder) MayHaveSchema(isKey bool, topic string, data []byte, schemaHeaders []Header) bool {
+	switch {
+	case data != nil && (len(schemaHeaders) > 0 || d.HasFile(isKey, topic)):
+		return true
+	case format.BeginsAsText(data):
+		return false
+	}
+	_, mayBeGUID := guidOf(data)
+	return mayBeGUID && d.cache != nil || d.IsBuiltin(isKey, topic, data) || format.Prefix(data).Start > 0
+}
+
+// HasFile reports whether a file has the schema for the keys or values of a topic.
+func (d *Decoder) HasFile(isKey bool, topic string) bool {
 	files := d.Values
 	if isKey {
 		files = d.Keys
 	}
-	if _, ok := guidOf(data); ok && d.cache != nil || d.IsBuiltin(isKey, topic, data) {
-		return true
-	}
-	return data != nil && (len(schemaHeaders) > 0 || len(files) > 0 && cmp.Or(files[topic], files[""]) != nil || format.Prefix(data).Start > 0)
+	return len(files) > 0 && (files[topic] != nil || files[""] != nil)
 }
 
 // IsBuiltin reports whether a key or value has one of the formats that need no schema.
@@ -142,12 +151,12 @@ type Result struct {
 
 // Key decodes the key of a record, which is nil for null. The topic is "" if it is unknown.
 func (d *Decoder) Key(topic string, key []byte, headers []Header) Result {
-	return d.result(d.input("key", topic, key, headers))
+	return d.result("key", topic, key, headers)
 }
 
 // Value is like Key for the value of a record.
 func (d *Decoder) Value(topic string, value []byte, headers []Header) Result {
-	return d.result(d.input("value", topic, value, headers))
+	return d.result("value", topic, value, headers)
 }
 
 // Header decodes the value of a header. That of a header with the id of a schema is the id as
@@ -174,19 +183,29 @@ type input struct {
 	doubtful bool           // the bytes may be a number that resembles a prefix or Protobuf
 }
 
-func (d *Decoder) input(part, topic string, data []byte, headers []Header) input {
-	in, files := input{data: data, use: Use{topic, part}, header: headerOf(headers, part)}, d.Values
+func (d *Decoder) input(part, topic string, data []byte, headers []Header) (in input) {
+	d.prepare(&in, part, topic, data, headers)
+	return in
+}
+
+// prepare fills an empty input in place, because to copy one takes as long as to decode a short text.
+func (d *Decoder) prepare(in *input, part, topic string, data []byte, headers []Header) {
+	if in.data, in.use = data, (Use{topic, part}); len(headers) > 0 {
+		in.header = headerOf(headers, part)
+	}
+	files := d.Values
 	if part == "key" {
 		files, in.doubtful = d.Keys, len(data) == 4 || len(data) == 8 || len(data) == 16
 	}
 	if in.file = files[topic]; in.file == nil || topic == "" {
 		in.file, in.anyTopic, in.builtin = files[""], true, d.builtinOf(part, topic, data)
 	}
-	return in
 }
 
-// result is decode without the plan. Most values are plain JSON or text, and need no tape.
-func (d *Decoder) result(in input) Result {
+// result is decode without the plan. Most values are plain JSON, text or valid Avro, and need no tape.
+func (d *Decoder) result(part, topic string, data []byte, headers []Header) Result {
+	var in input
+	d.prepare(&in, part, topic, data, headers)
 	hasSchema := in.file != nil || in.header.inHeader || in.builtin != nil
 	if n := len(in.data); !hasSchema && n > 0 && n < maxJSON/2 {
 		if in.data[0] != '{' && in.data[0] != '[' && wire.PrintableLen(in.data) == n && in.data[0] != ' ' {
@@ -199,20 +218,37 @@ func (d *Decoder) result(in input) Result {
 			return Result{Format: JSON, JSON: slices.Clip(in.data)}
 		}
 	}
-	_, r := d.decode(in)
+	if data == nil {
+		return null()
+	}
+	var room [4]plan
+	plans, missing := d.plans(room[:0], &in)
+	if p := &plans[0]; missing == nil && p.isDirect() {
+		if json, ok := p.schema.avro.AppendDirect(make([]byte, 0, 64+2*len(data)), data[p.size:]); ok {
+			return Result{Format: Avro, ID: p.id, Type: p.schema.avro.Name, JSON: json}
+		}
+	}
+	_, r := d.try(&in, plans, missing)
 	return r
 }
+
+func null() Result { return Result{Format: Null, JSON: []byte("null")} }
 
 // decode returns the first plan that fits or else the first of all, with its result.
 func (d *Decoder) decode(in input) (chosen plan, r Result) {
 	if in.data == nil {
-		return plan{}, Result{Format: Null, JSON: []byte("null")}
+		return plan{}, null()
 	}
+	var room [4]plan
+	plans, missing := d.plans(room[:0], &in)
+	return d.try(&in, plans, missing)
+}
+
+// try is decode for the results of Decoder.plans.
+func (d *Decoder) try(in *input, plans []plan, missing error) (chosen plan, r Result) {
 	t := d.tapes.Get().(*tape.Tape)
 	defer d.tapes.Put(t)
-	var room [4]plan
 	var doubt error
-	plans, missing := d.plans(room[:0], &in)
 	for i := range plans {
 		p := plans[i]
 		p.layouts = &d.layouts

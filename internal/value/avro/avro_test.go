@@ -104,6 +104,15 @@ func TestTilingPrefixTotal(t *testing.T) {
 		if again, err := s.Append(nil, new(walk.Scan(want, 0))); err != nil || !bytes.Equal(again, data) {
 			t.Fatalf("%s: %s is encoded as %x, %v, want %x", text, want, again, err, data)
 		}
+		if !checkDirect(t, s, data) {
+			t.Fatalf("%s: %x needs a tape", text, data)
+		}
+		for i := range data {
+			changed := bytes.Clone(data)
+			changed[i] ^= 1 << g.IntN(8)
+			checkDirect(t, s, changed)
+			checkDirect(t, s, data[:i])
+		}
 		if laws.Prefix(t, data, s.Read) > 0 {
 			t.Fatalf("%s: a part of %x has no error", text, data)
 		}
@@ -115,6 +124,7 @@ func TestTilingPrefixTotal(t *testing.T) {
 // check requires that the library also accepts what the schema accepts.
 func check(tb testing.TB, s *Schema, text string, data []byte) {
 	t := laws.Total(tb, data, s.Read)
+	checkDirect(tb, s, data)
 	if t.Err != nil {
 		return
 	}

@@ -110,6 +110,9 @@ func Prefix(value []byte) Format {
 	return Format{}
 }
 
+// BeginsAsText reports whether the first byte is printable ASCII, which that of no prefix with an id is.
+func BeginsAsText(value []byte) bool { return len(value) > 0 && value[0] >= ' ' && value[0] <= '~' }
+
 // isTimestamp reports whether a value is an int64 with the milliseconds of a time from 2010
 // to 2049, which begins like a prefix.
 func isTimestamp(value []byte) bool {

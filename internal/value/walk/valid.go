@@ -2,6 +2,8 @@ package walk
 
 import (
 	"bytes"
+	"encoding/binary"
+	"math/bits"
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/wire"
@@ -10,24 +12,70 @@ import (
 // maxNesting is the limit of package json.
 const maxNesting = 10000
 
+// expected is a set of the tokens that can follow.
+type expected uint8
+
+const (
+	aValue expected = 1 << iota
+	aName
+	aColon
+	aComma
+	anEnd // of the innermost container
+)
+
 // Valid reports whether a text is JSON in UTF-8, and whether it has white space outside of strings. It
-// agrees with package json, which takes five times as long.
+// agrees with package json, which takes several times as long. It is one loop because tokens are too short for calls.
 func Valid(text []byte) (ok, isSpaced bool) {
-	v := validator{text: text}
-	end := v.value(0, 0)
-	return end > 0 && v.space(end) == len(text) && utf8.Valid(text), v.isSpaced
+	next, closing, outer := aValue, byte(0), make([]byte, 0, 32)
+	for i := 0; uint(i) < uint(len(text)); {
+		switch c := text[i]; {
+		case c == '"' && next&(aName|aValue) != 0:
+			if i = skipUnescaped(text, i+1); byteAt(text, i) == '"' {
+				i++
+			} else {
+				i = afterString(text, i)
+			}
+			if next&aName != 0 {
+				next = aColon
+			} else {
+				next = aComma | anEnd
+			}
+		case c == ':' && next == aColon:
+			i, next = i+1, aValue
+		case c == ',' && next&aComma != 0 && closing != 0:
+			i, next = i+1, itemBefore(closing)
+		case c == closing && next&anEnd != 0 && len(outer) > 0:
+			closing, outer = outer[len(outer)-1], outer[:len(outer)-1]
+			i, next = i+1, aComma|anEnd
+		case isSpace(c):
+			i, isSpaced = i+1, true
+		case next&aValue == 0:
+			return false, isSpaced
+		case (c == '{' || c == '[') && len(outer) < maxNesting:
+			closing, outer = c+'}'-'{', append(outer, closing)
+			i, next = i+1, itemBefore(closing)|anEnd
+		default:
+			i, next = afterLiteral(text, i), aComma|anEnd
+		}
+		if i == 0 {
+			return false, isSpaced
+		}
+	}
+	return closing == 0 && next == aComma|anEnd && utf8.Valid(text), isSpaced
 }
 
-// validator has methods that take a position, and return the one after what they read, or 0 if it is invalid.
-type validator struct {
-	text     []byte
-	isSpaced bool
+// itemBefore returns the first token of an item in the container that a bracket closes.
+func itemBefore(closing byte) expected {
+	if closing == '}' {
+		return aName
+	}
+	return aValue
 }
 
-// at returns 0 beyond the end.
-func (v *validator) at(i int) byte {
-	if i < len(v.text) {
-		return v.text[i]
+// byteAt returns 0 beyond the end.
+func byteAt(text []byte, i int) byte {
+	if uint(i) < uint(len(text)) {
+		return text[i]
 	}
 	return 0
 }
@@ -36,91 +84,48 @@ func isSpace(c byte) bool {
 	return c <= ' ' && (1<<' '|1<<'\n'|1<<'\t'|1<<'\r')>>uint64(c)&uint64(1) != 0
 }
 
-func (v *validator) space(i int) int {
-	for ; isSpace(v.at(i)); i++ {
-		v.isSpaced = true
+// skipUnescaped advances in a string while eight bytes are left, up to a byte that is not ASCII or needs an escape.
+// Unlike wire.UnescapedLen, it is small enough to be inlined.
+func skipUnescaped(text []byte, i int) int {
+	const each = 0x0101010101010101
+	for ; i <= len(text)-8; i += 8 {
+		// The change of one bit puts the quote next to the control characters.
+		word := binary.LittleEndian.Uint64(text[i : i+8 : i+8])
+		if hits := (((word ^ 2*each) - '!'*each) | ((word ^ '\\'*each) - each)) & (0x80 * each); hits != 0 {
+			return i + bits.TrailingZeros64(hits)/8
+		}
 	}
 	return i
 }
 
-func (v *validator) value(i, depth int) int {
-	i = v.space(i)
-	switch c := v.at(i); c {
-	case '"':
-		return v.string(i)
-	case '{', '[':
-		return v.container(i, c == '{', depth+1)
-	case 't':
-		return v.word(i, "true")
-	case 'f':
-		return v.word(i, "false")
-	case 'n':
-		return v.word(i, "null")
+// The following functions take a position, and return the one after what they read, or 0 if that is invalid.
+
+func afterLiteral(text []byte, i int) int {
+	if text[i] <= '9' {
+		return afterNumber(text, i)
 	}
-	return v.number(i)
+	for _, word := range [...]string{"null", "true", "false"} {
+		if text[i] == word[0] && bytes.HasPrefix(text[i:], []byte(word)) {
+			return i + len(word)
+		}
+	}
+	return 0
 }
 
-func (v *validator) word(i int, word string) int {
-	if !bytes.HasPrefix(v.text[i:], []byte(word)) {
-		return 0
-	}
-	return i + len(word)
-}
-
-func (v *validator) container(i int, isObject bool, depth int) int {
-	closing := v.text[i] + '}' - '{'
-	if i = v.space(i + 1); depth > maxNesting {
-		return 0
-	}
-	if v.at(i) == closing {
-		return i + 1
-	}
-	for {
-		if isObject {
-			if i = v.name(i); i == 0 {
-				return 0
-			}
-		}
-		if i = v.value(i, depth); i == 0 {
-			return 0
-		}
-		if i = v.space(i); v.at(i) == closing {
-			return i + 1
-		}
-		if v.at(i) != ',' {
-			return 0
-		}
-		i++
-	}
-}
-
-// name reads the name of a member with its colon.
-func (v *validator) name(i int) int {
-	if i = v.space(i); v.at(i) != '"' {
-		return 0
-	}
-	if i = v.string(i); i == 0 {
-		return 0
-	}
-	if i = v.space(i); v.at(i) != ':' {
-		return 0
-	}
-	return i + 1
-}
-
-func (v *validator) string(i int) int {
-	for i++; ; i++ {
-		i += wire.UnescapedLen(v.text[i:])
-		switch c := v.at(i); {
+// afterString reads the rest of a string.
+func afterString(text []byte, i int) int {
+	for ; ; i++ {
+		i += wire.UnescapedLen(text[i:])
+		switch c := byteAt(text, i); {
 		case c == '"':
 			return i + 1
 		case c != '\\':
 			return 0
 		}
 		i++
-		if v.at(i) == 'u' && isHex(v.text[i+1:min(i+5, len(v.text))]) {
+		if byteAt(text, i) == 'u' && isHex(text[i+1:min(i+5, len(text))]) {
 			i += 4
-		} else if bytes.IndexByte([]byte(`"\/bfnrt`), v.at(i)) < 0 {
+		} else if bytes.IndexByte([]byte(`"\/bfnrt`), byteAt(text, i)) < 0 {
 			return 0
 		}
 	}
@@ -130,9 +135,9 @@ func isHex(digits []byte) bool {
 	return len(digits) == 4 && len(bytes.Trim(digits, "0123456789abcdefABCDEF")) == 0
 }
 
-func (v *validator) digits(i int) int {
+func afterDigits(text []byte, i int) int {
 	start := i
-	for v.at(i)-'0' < 10 {
+	for byteAt(text, i)-'0' < 10 {
 		i++
 	}
 	if i == start {
@@ -141,25 +146,25 @@ func (v *validator) digits(i int) int {
 	return i
 }
 
-func (v *validator) number(i int) int {
-	if v.at(i) == '-' {
+func afterNumber(text []byte, i int) int {
+	if byteAt(text, i) == '-' {
 		i++
 	}
-	if v.at(i) == '0' {
+	if byteAt(text, i) == '0' {
 		i++
 	} else {
-		i = v.digits(i)
+		i = afterDigits(text, i)
 	}
-	if i > 0 && v.at(i) == '.' {
-		i = v.digits(i + 1)
+	if i > 0 && byteAt(text, i) == '.' {
+		i = afterDigits(text, i+1)
 	}
-	if i == 0 || v.at(i)|0x20 != 'e' {
+	if i == 0 || byteAt(text, i)|0x20 != 'e' {
 		return i
 	}
-	if i++; v.at(i) == '+' || v.at(i) == '-' {
+	if i++; byteAt(text, i) == '+' || byteAt(text, i) == '-' {
 		i++
 	}
-	return v.digits(i)
+	return afterDigits(text, i)
 }
 
 // AppendCompact appends valid JSON without white space.

@@ -42,6 +42,29 @@ func TestValidAgreesWithPackageJSON(t *testing.T) {
 	}
 }
 
+func TestValidOnAllShortSequencesOfTokens(t *testing.T) {
+	var extend func(text string, more int)
+	extend = func(text string, more int) {
+		if ok, _ := walk.Valid([]byte(text)); ok != (json.Valid([]byte(text)) && utf8.ValidString(text)) {
+			t.Fatalf("Valid(%q) = %v", text, ok)
+		}
+		if more == 0 {
+			return
+		}
+		for _, token := range []string{"{", "}", "[", "]", ",", ":", `"a"`, "1"} {
+			extend(text+token, more-1)
+		}
+	}
+	extend("", 5)
+	extend(`{"a":1`, 5)
+	for c := range 256 {
+		const text = `["a long text with !#]" , 1] `
+		for at := range len(text) {
+			extend(text[:at]+string([]byte{byte(c)})+text[at+1:], 0)
+		}
+	}
+}
+
 func checkParts(t *testing.T, text []byte, isSpaced bool) {
 	var want bytes.Buffer
 	_ = json.Compact(&want, text)

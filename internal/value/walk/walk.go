@@ -39,8 +39,11 @@ type Walker struct {
 
 // New returns a Walker for the bytes up to the limit of b.
 func New(b tape.Builder) Walker {
-	return Walker{Builder: b, first: b.Next(), most: min(baseNodes+nodesPerByte*len(b.Upcoming()), maxNodes)}
+	return Walker{Builder: b, first: b.Next(), most: MostNodes(len(b.Upcoming()))}
 }
+
+// MostNodes returns the limit on the nodes of a value with a size in bytes.
+func MostNodes(size int) int { return min(baseNodes+nodesPerByte*size, maxNodes) }
 
 // Leaf reads the next n bytes as a leaf.
 func (w *Walker) Leaf(l *layout.Layout, op, n int) bool {
