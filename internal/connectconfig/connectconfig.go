@@ -14,6 +14,11 @@ func isConfig(key, value []byte) bool {
 	return string(key) == "session-key" && has(`"algorithm"`)
 }
 
+// MayBeKey reports whether a key has the first letter of one with secrets, which rules out most records at once.
+func MayBeKey(key []byte) bool {
+	return len(key) > 0 && (key[0] == 'c' || key[0] == 't' || key[0] == 's')
+}
+
 // Secrets returns the ranges of all strings in the value of such a record, without their quotes.
 // Names of members are not among them. It returns nil for other records.
 func Secrets(key, value []byte) [][2]int {

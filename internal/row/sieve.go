@@ -9,7 +9,7 @@ import (
 )
 
 // Required returns a text that each record has, in some case, which the filter selects together with the
-// names of a row. It is "" if there is none. See content.Decoder.Lacks.
+// names of a row. It is "" if there is none. See content.Sieve.
 func (f *Filter) Required(r *Row) string {
 	f.row, f.named = r, f.named[:0]
 	return f.required(f.program.Node())

@@ -8,27 +8,49 @@ import (
 	"unicode/utf8"
 )
 
+// unprintable has a high bit for each of eight bytes that is below a blank or above a tilde, and perhaps after one.
+func unprintable(b []byte) uint64 {
+	word := binary.LittleEndian.Uint64(b)
+	return (word - ' '*eachByte) | (word + eachByte)
+}
+
 // IsPrintable reports whether all bytes are printable ASCII.
-func IsPrintable(b []byte) bool { return PrintableLen(b) == len(b) }
+func IsPrintable(b []byte) bool {
+	const step = 64
+	switch n := len(b); {
+	case n >= 8 && n <= 16:
+		return (unprintable(b)|unprintable(b[n-8:]))&highBits == 0
+	case n < step:
+		return PrintableLen(b) == n
+	}
+	// The last step overlaps, because a loop over the rest would end at a point that a processor cannot predict.
+	for i, last := 0, len(b)-step; ; i = min(i+step, last) {
+		p := (*[step]byte)(b[i : i+step])
+		if (unprintable(p[:])|unprintable(p[8:])|unprintable(p[16:])|unprintable(p[24:]))&highBits != 0 ||
+			(unprintable(p[32:])|unprintable(p[40:])|unprintable(p[48:])|unprintable(p[56:]))&highBits != 0 {
+			return false
+		}
+		if i == last {
+			return true
+		}
+	}
+}
 
 // PrintableLen returns the number of bytes of printable ASCII that b begins with.
 func PrintableLen(b []byte) int {
-	const each = 0x0101010101010101
-	// The highest bit of a byte is set if it is above 0x7f, below a blank, or DEL, and perhaps after such a byte.
-	marks := func(b []byte) uint64 {
-		w := binary.LittleEndian.Uint64(b)
-		return (w | (w - ' '*each) | (w + each)) & (0x80 * each)
-	}
 	i := 0
-	for ; i <= len(b)-16; i += 16 {
-		two := (*[16]byte)(b[i : i+16])
-		if low, high := marks(two[:8]), marks(two[8:]); low != 0 {
-			return i + bits.TrailingZeros64(low)/8
-		} else if high != 0 {
-			return i + 8 + bits.TrailingZeros64(high)/8
+	for ; i <= len(b)-32; i += 32 {
+		p := (*[32]byte)(b[i : i+32])
+		if (unprintable(p[:])|unprintable(p[8:])|unprintable(p[16:])|unprintable(p[24:]))&highBits != 0 {
+			break
 		}
 	}
-	if len(b) >= 16 && marks(b[len(b)-16:])|marks(b[len(b)-8:]) == 0 {
+	for ; i <= len(b)-8; i += 8 {
+		if hits := unprintable(b[i:i+8]) & highBits; hits != 0 {
+			return i + bits.TrailingZeros64(hits)/8
+		}
+	}
+	if len(b) >= 8 && unprintable(b[len(b)-8:])&highBits == 0 {
 		return len(b)
 	}
 	for i < len(b) && b[i]-' ' < 0x7f-' ' {

@@ -80,6 +80,14 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 	return s, nil
 }
 
+// ownProcess adapts the process to a scan that is its only work.
+func (s *storedScan) ownProcess(f *recordsFlags) {
+	if !f.ui.given() {
+		collectEarly(reportGrowth)
+		s.app.Out.WidenPipe()
+	}
+}
+
 // Write writes records in the place of the progress bar.
 func (s *storedScan) Write(text []byte) (int, error) {
 	if s.isWatched {
@@ -104,6 +112,7 @@ func (a *app) scanLogs(ctx context.Context, p *pipeline, logs []string, f *recor
 	if err != nil {
 		return err
 	}
+	s.ownProcess(f)
 	size := sizeOf(logs)
 	source := &logdir.Source{
 		Files: logs, Damaged: s.damaged, Gone: func(err error) { a.Note("%v any more", err) },

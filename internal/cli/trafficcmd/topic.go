@@ -140,6 +140,7 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	if r.scan, err = r.newScan(o, r.filter, f, nil); err != nil {
 		return err
 	}
+	r.scan.ownProcess(f)
 	r.scan.where = func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
 	q, shown := r.Query, time.Now()
 	q.Progress = func(done, total int64) {

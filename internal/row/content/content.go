@@ -99,7 +99,7 @@ func (d *Decoder) Value(r *Record) Field {
 
 // withoutSecrets returns the value of a record of Connect's config topic if it has secrets to hide, or else nil.
 func (d *Decoder) withoutSecrets(r *Record) []byte {
-	if d.reveal {
+	if d.reveal || !connectconfig.MayBeKey(r.Key) {
 		return nil
 	}
 	return connectconfig.Hide(r.Key, r.Value, d.isSecret, jsonform.Hidden)
@@ -116,9 +116,12 @@ func (d *Decoder) resemblesMetadata(r *Record) bool {
 // cannot be read without one although the Decoder has none.
 func (d *Decoder) LacksSchema(r *Record) bool {
 	const long = 8 // bytes of a number, which resembles a prefix
+	if format.BeginsAsText(r.Value) || d.values.HasSchemas() {
+		return false
+	}
 	start := format.Prefix(r.Value).Start
 	hasID := start > 0 && len(r.Value) > max(start, long) && r.Value[start] != '{'
-	return hasID && !d.values.HasSchemas() && !strings.HasPrefix(r.Topic, "__") && !d.values.IsBuiltin(false, r.Topic, r.Value)
+	return hasID && !strings.HasPrefix(r.Topic, "__") && !d.values.IsBuiltin(false, r.Topic, r.Value)
 }
 
 // Header returns the value of a header.

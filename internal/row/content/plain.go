@@ -2,56 +2,30 @@ package content
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/internal/wire"
-	"github.com/kscope/kscope/record"
+	"github.com/kscope/kscope/jsonform"
 )
 
-// Searchable returns the longest part of a text that Lacks can look for, or "". Outputs add escapes, join the name
-// and the value of a header with =, and change the spaces around the punctuation of JSON.
-func Searchable(text string) (longest string) {
-	if strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' || r == '\\' }) {
-		return ""
-	}
-	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(`="{}[],:`, r) }) {
-		if part = strings.TrimSpace(part); len(part) > len(longest) {
-			longest = part
-		}
-	}
-	return longest
+// isOwn reports whether this package decodes or changes a record, instead of package value alone.
+func (d *Decoder) isOwn(r *Record) bool {
+	return d.internal(r) != nil || d.resemblesMetadata(r) || d.withoutSecrets(r) != nil
 }
 
-// Lacks reports, without decoding a record, that its key, value and headers do not have a text in any case.
-// That is certain for plain text and JSON, so it is false for all other records.
-func Lacks(r *record.Record, text string) bool {
-	if !wire.Lacks(r.Value, text) || !wire.Lacks(r.Key, text) {
-		return false
-	}
-	headers := r.Headers
-	for name, value, ok := headers.Next(); ok; name, value, ok = headers.Next() {
-		if !wire.Lacks(name, text) || !wire.Lacks(value, text) {
-			return false
-		}
-	}
-	return true
-}
-
-// IsPlain reports whether the keys and values of a topic that are text are shown as such.
-func (d *Decoder) IsPlain(topic string) bool {
-	text := []byte("text")
-	return !strings.HasPrefix(topic, "__") && !d.values.MayHaveSchema(true, topic, text, nil) && !d.values.MayHaveSchema(false, topic, text, nil)
-}
-
-// Raw returns the value of a record for other programs: its bytes, or JSON if it has a schema or a secret.
-func (d *Decoder) Raw(r *Record) []byte {
-	isOwn := d.internal(r) != nil || d.resemblesMetadata(r) || d.withoutSecrets(r) != nil
+// isBare reports whether the key or value of a record has neither a schema nor a secret.
+func (d *Decoder) isBare(r *Record, isKey bool, data []byte) bool {
 	var named []value.Header
 	if slices.ContainsFunc(r.Headers, func(h value.Header) bool { return value.NamesSchema(h.Name) }) {
 		named = r.Headers
 	}
-	if !isOwn && !d.values.MayHaveSchema(false, r.Topic, r.Value, named) {
+	return !d.values.MayHaveSchema(isKey, r.Topic, data, named) && !d.isOwn(r)
+}
+
+// Raw returns the value of a record for other programs: its bytes, or JSON if it has a schema or a secret.
+func (d *Decoder) Raw(r *Record) []byte {
+	if d.isBare(r, false, r.Value) {
 		return r.Value
 	}
 	f := d.Value(r)
@@ -59,4 +33,37 @@ func (d *Decoder) Raw(r *Record) []byte {
 		return r.Value
 	}
 	return f.JSON
+}
+
+// AppendMembers is Field.AppendMembers for the key and the value of a record. Most need no Field, which is faster.
+func (d *Decoder) AppendMembers(dst []byte, r *Record) []byte {
+	if isText(r.Key) && d.isBare(r, true, r.Key) {
+		dst = jsonform.AppendString(append(dst, `"key":`...), r.Key)
+	} else {
+		dst = d.Key(r).AppendMembers(dst, "key")
+	}
+	switch {
+	case !d.isBare(r, false, r.Value):
+	case isText(r.Value):
+		return jsonform.AppendString(append(dst, `,"value":`...), r.Value)
+	case isPrintable(r.Value) && r.Value[0] == '{':
+		switch ok, isSpaced := walk.Valid(r.Value); {
+		case ok && isSpaced:
+			dst = append(walk.AppendCompact(append(dst, `,"value":`...), r.Value), jsonFormat...)
+			return Field{Bytes: r.Value}.appendOriginal(dst, "value")
+		case ok:
+			return append(append(append(dst, `,"value":`...), r.Value...), jsonFormat...)
+		}
+	}
+	return d.Value(r).AppendMembers(append(dst, ','), "value")
+}
+
+const jsonFormat = `,"valueFormat":"` + string(value.JSON) + `"`
+
+// isPrintable reports whether there are some bytes, which are printable ASCII and within the limit of JSON.
+func isPrintable(b []byte) bool { return len(b) > 0 && len(b) < walk.MaxJSON/2 && wire.IsPrintable(b) }
+
+// isText reports whether some bytes are printable, and cannot be an object or array.
+func isText(b []byte) bool {
+	return len(b) > 0 && b[0] != '{' && b[0] != '[' && b[0] != ' ' && isPrintable(b)
 }

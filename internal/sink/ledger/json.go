@@ -48,8 +48,7 @@ func (f *Format) appendJSON(dst []byte, r *Record) []byte {
 	d := f.Decoder
 	dst = appendText(appendTime(dst, `{"time":`, r.Time()), `,"topic":`, r.Topic)
 	dst = appendNumber(appendNumber(dst, `,"partition":`, int64(r.Partition)), `,"offset":`, r.Offset)
-	dst = d.Key(&r.Record).AppendMembers(append(dst, ','), "key")
-	dst = d.Value(&r.Record).AppendMembers(append(dst, ','), "value")
+	dst = d.AppendMembers(append(dst, ','), &r.Record)
 	dst = appendList(dst, `,"headers":`, r.Headers, func(dst []byte, h value.Header) []byte {
 		if utf8.ValidString(h.Name) {
 			dst = jsonform.AppendString(append(dst, `{"key":`...), []byte(h.Name))

@@ -42,6 +42,15 @@ type Tally struct {
 	Oldest, Newest  int64 // timestamps; 0 without records
 }
 
+func (t *Tally) count(timestamp int64) {
+	if t.Count++; t.Count == 1 || timestamp < t.Oldest {
+		t.Oldest = timestamp
+	}
+	if timestamp > t.Newest {
+		t.Newest = timestamp
+	}
+}
+
 func (t *Tally) add(o *Tally) {
 	if t.Count == 0 {
 		t.Oldest = o.Oldest
@@ -149,11 +158,11 @@ type scanner struct {
 	found  func(batch.Place) // nil if records are written
 	share  int
 
-	row      row.Row
-	required string // see row.Filter.Required
-	record   Record
-	headers  []value.Header
-	first    []byte // the first record that it has written, as a whole
+	row     row.Row
+	sieve   *content.Sieve // nil if the filter requires no text
+	record  Record
+	headers []value.Header
+	first   []byte // the first record that it has written, as a whole
 
 	// The results since the last commit.
 	Tally
@@ -165,16 +174,17 @@ type scanner struct {
 
 // hit is a selected record with the end of its text.
 type hit struct {
-	batch.Place
-	end int
+	*batch.Batch
+	Offset, Timestamp int64
+	end               int
 }
 
 // enter sets the fields of a batch.
 func (w *scanner) enter(b *batch.Batch) {
 	if w.row.Topic == nil || w.row.Topic[0] != b.Topic {
-		w.row, w.required = row.Row{Topic: row.Names{b.Topic}, Partition: row.Ints{0}, Key: row.NoKey}, ""
-		if w.filter != nil && w.scan.o.Decoder.IsPlain(b.Topic) {
-			w.required = w.filter.Required(&w.row)
+		w.row = row.Row{Topic: row.Names{b.Topic}, Partition: row.Ints{0}, Key: row.NoKey}
+		if w.filter != nil {
+			w.sieve = w.scan.o.Decoder.NewSieve(b.Topic, w.filter.Required(&w.row))
 		}
 	}
 	w.row.Partition[0], w.row.Codec = int(b.Partition), b.Codec.String()
@@ -186,17 +196,25 @@ func (w *scanner) read(b *batch.Batch) {
 	if b.MaxTimestamp < b.Window.Times.From && !b.Legacy() {
 		return
 	}
+	w.enter(b)
+	// The search comes first because it loads the batch into the cache, after which the checksum takes a third of the time.
+	if w.walker.Start(&b.Batch); w.sieve != nil {
+		w.sieve.Start(w.walker)
+	}
 	// The bytes of a damaged batch can be those of another message, with secrets.
 	if sum := record.Checksum(b.Bytes); sum != b.CRC {
 		w.damage(b, &record.ChecksumError{Computed: sum, Stored: b.CRC})
 		return
 	}
-	w.enter(b)
-	for w.walker.Start(&b.Batch); w.walker.Next() && w.err == nil; {
-		if r := &w.walker.Record; b.Window.Has(r) {
-			w.take(b, r)
+	for w.walker.Next() && w.err == nil {
+		r := &w.walker.Record
+		if !b.Window.Has(r) {
+			continue
 		}
-		if len(w.text) > mostText {
+		if w.count(r.Timestamp); w.sieve != nil && w.sieve.Lacks(w.walker) {
+			continue
+		}
+		if w.take(b, r); len(w.text) > mostText {
 			w.commit(false)
 		}
 	}
@@ -211,22 +229,19 @@ func (w *scanner) damage(b *batch.Batch, reason error) {
 
 // take applies the filter to a record, and writes it to the text.
 func (w *scanner) take(b *batch.Batch, from *record.Record) {
-	if w.Count++; w.Count == 1 {
-		w.Oldest = from.Timestamp
-	}
-	w.Oldest, w.Newest = min(w.Oldest, from.Timestamp), max(w.Newest, from.Timestamp)
-	if w.required != "" && content.Lacks(from, w.required) {
-		return
-	}
 	r, o := &w.record, &w.scan.o
-	if w.headers = value.AppendHeaders(w.headers[:0], from.Headers); len(w.headers) == value.MaxHeaders {
+	if r.Headers = r.Headers[:0]; from.Headers.Count > 0 {
+		w.headers = value.AppendHeaders(w.headers[:0], from.Headers)
+		r.Headers = w.headers
+	}
+	if len(r.Headers) == value.MaxHeaders {
 		w.damage(b, fmt.Errorf("the record at offset %d has more headers than are read", from.Offset))
 	}
-	r.Offset, r.Timestamp, r.Key, r.Value, r.Headers = from.Offset, from.Timestamp, from.Key, from.Value, w.headers
+	r.Offset, r.Timestamp, r.Key, r.Value = from.Offset, from.Timestamp, from.Key, from.Value
 	if o.Decoder.LacksSchema(&r.Record) {
 		w.Undecoded++
 	}
-	if !w.selects(r) {
+	if w.filter != nil && !w.selects(r) {
 		return
 	}
 	if w.Selected++; w.found == nil {
@@ -235,13 +250,10 @@ func (w *scanner) take(b *batch.Batch, from *record.Record) {
 			w.first = o.appendWhole(nil, r)
 		}
 	}
-	w.hits = append(w.hits, hit{batch.Place{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, Timestamp: r.Timestamp}, len(w.text)})
+	w.hits = append(w.hits, hit{b, r.Offset, r.Timestamp, len(w.text)})
 }
 
 func (w *scanner) selects(r *Record) bool {
-	if w.filter == nil {
-		return true
-	}
 	w.row.At = time.UnixMilli(r.Timestamp)
 	w.filter.SetRecord(&r.Record)
 	ok, err := w.filter.MatchesRecord(&w.row, nil)
@@ -280,7 +292,7 @@ func (w *scanner) pass() error {
 		return w.scan.output.add(w.hits, w.text)
 	}
 	for _, h := range w.hits {
-		w.found(h.Place)
+		w.found(batch.Place{Topic: h.Topic, Partition: h.Partition, Offset: h.Offset, Timestamp: h.Timestamp})
 	}
 	w.scan.Searched.add(&w.Tally)
 	return nil

@@ -1,0 +1,116 @@
+package content
+
+import (
+	"bytes"
+	"strings"
+
+	"github.com/kscope/kscope/internal/needle"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/wire"
+	"github.com/kscope/kscope/record"
+)
+
+// Searchable returns the longest part of a text that a Sieve can look for, or "". Outputs add escapes, join the name
+// and the value of a header with =, and change the spaces around the punctuation of JSON.
+func Searchable(text string) (longest string) {
+	if strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' || r == '\\' }) {
+		return ""
+	}
+	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(`="{}[],:`, r) }) {
+		if part = strings.TrimSpace(part); len(part) > len(longest) {
+			longest = part
+		}
+	}
+	return longest
+}
+
+// Sieve finds the records of a topic that cannot have a text in any case, which is much faster than a filter.
+// It is not safe for concurrent use.
+type Sieve struct {
+	decoder                *Decoder
+	topic                  string
+	needle                 *needle.Needle
+	plainKeys, plainValues bool // text is shown as such
+
+	// A batch is searched as a whole, because records are too short for that to be fast.
+	records         []byte
+	word, backslash int // the next positions in records, or its length
+	json            []byte
+}
+
+// NewSieve returns a Sieve for a text from Searchable, or nil if all records have to be decoded.
+func (d *Decoder) NewSieve(topic, text string) *Sieve {
+	if text == "" || strings.HasPrefix(topic, "__") {
+		return nil
+	}
+	return &Sieve{
+		decoder: d, topic: topic, needle: needle.New(text),
+		plainKeys: !d.values.HasFile(true, topic), plainValues: !d.values.HasFile(false, topic),
+	}
+}
+
+// Start begins the batch that a Walker has just started.
+func (s *Sieve) Start(w *record.Walker) {
+	s.records = w.Uncompressed()
+	s.word, s.backslash = s.next(0, s.needle.Index), s.next(0, indexBackslash)
+}
+
+func indexBackslash(b []byte) int { return bytes.IndexByte(b, '\\') }
+
+func (s *Sieve) next(from int, index func([]byte) int) int {
+	if i := index(s.records[from:]); i >= 0 {
+		return from + i
+	}
+	return len(s.records)
+}
+
+// Lacks reports whether the key, value and headers of the Walker's record do not have the text. That is only
+// certain for ASCII without escapes, as plain text, JSON or Avro, so it is false for all other records.
+func (s *Sieve) Lacks(w *record.Walker) bool {
+	r, end := &w.Record, len(s.records)-len(w.Uncompressed())
+	if s.word < end {
+		s.word = s.next(end, s.needle.Index)
+		return false
+	}
+	mayEscape := s.backslash < end // or it is a part of a length
+	if mayEscape {
+		s.backslash = s.next(end, indexBackslash)
+	}
+	if r.Headers.Count > 0 && !arePlain(r.Headers, mayEscape) {
+		return false
+	}
+	valueLacks := s.plainValues && isPlain(r.Value, mayEscape) || s.avroLacks(r, false, r.Value)
+	return valueLacks && (s.plainKeys && isPlain(r.Key, mayEscape) || s.avroLacks(r, true, r.Key))
+}
+
+// isPlain reports whether some bytes are printable ASCII without a backslash.
+func isPlain(b []byte, mayEscape bool) bool {
+	return (!mayEscape || indexBackslash(b) < 0) && wire.IsPrintable(b)
+}
+
+func arePlain(headers record.Headers, mayEscape bool) bool {
+	for name, text, ok := headers.Next(); ok; name, text, ok = headers.Next() {
+		if !isPlain(name, mayEscape) || !isPlain(text, mayEscape) || value.NamesSchema(string(name)) {
+			return false
+		}
+	}
+	return true
+}
+
+// avroLacks reports whether a key or value is null, or Avro whose JSON is plain and does not have the text.
+func (s *Sieve) avroLacks(r *record.Record, isKey bool, data []byte) bool {
+	if data == nil {
+		return true
+	}
+	d := s.decoder
+	if !d.values.HasSchemas() || d.isLiteral(data) || d.isOwn(&Record{Topic: s.topic, Key: r.Key, Value: r.Value}) {
+		return false
+	}
+	json, ok := d.values.AppendAvro(s.json[:0], isKey, s.topic, data)
+	if !ok {
+		return false
+	}
+	s.json = json
+	hasOneForm := json[0] == '{' || json[0] == '"' // a number equals texts with other digits
+	return hasOneForm && isPlain(json, true) && s.needle.Index(json) < 0
+}
