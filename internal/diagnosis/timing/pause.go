@@ -13,6 +13,8 @@ const (
 	missedBeats = 2
 	// leastBeat is the gap between heartbeats from which it is their interval, and no hurry.
 	leastBeat = 900 * time.Millisecond
+	// defaultBeat is the interval of most libraries.
+	defaultBeat = 3 * time.Second
 )
 
 // hears adds any request of the client. They come in the order of their ends.
@@ -56,6 +58,9 @@ type beats struct {
 	awaited time.Time     // the end of the last exchange that can have kept the client from sending one
 	poll    time.Duration // for which the last exchange has waited for records, if that was long
 	lacking int64         // see exchange.lacking, at that time
+
+	// previous is the last gap, and interval a long one that came twice in a row.
+	previous, interval time.Duration
 }
 
 // beats adds a heartbeat.
@@ -65,11 +70,16 @@ func (f *Flow) beats(x *exchange, b *beats) {
 	after := silence.To.Sub(f.relieved)
 	hasWaited := 0 <= after && after < Slow // KafkaJS sends its heartbeats between two Fetch requests
 	isObscure := x.lacking() != b.lacking || x.transit.Retransmissions > 0
-	if isThrottled || hasWaited || isObscure {
+	gap, first := x.At.Sub(b.last), b.first
+	if gap >= LeastPause && isAbout(gap, b.previous) {
+		f.learnInterval(b, gap)
+	}
+	isUsual := isAbout(gap, defaultBeat) || isAbout(gap, b.interval)
+	isExplained := isThrottled || hasWaited || isObscure
+	if isUsual || isExplained {
 		silence = model.Period{}
 	}
-	gap, first := x.At.Sub(b.last), b.first
-	b.first = model.Period{}
+	b.first, b.previous = model.Period{}, gap
 	switch {
 	case b.last.IsZero():
 	case b.gap == 0:
@@ -83,6 +93,16 @@ func (f *Flow) beats(x *exchange, b *beats) {
 		b.gap = max(gap, b.gap*3/4) // members hurry in a rebalance
 	}
 	b.last = x.At
+}
+
+func isAbout(gap, usual time.Duration) bool { return (gap - usual).Abs() < usual/10 }
+
+// learnInterval notes a gap that has come again. If the first one is the only pause, it was none.
+func (f *Flow) learnInterval(b *beats, gap time.Duration) {
+	b.interval = gap
+	if p := &f.Pauses; p.N == 1 && b.last.Sub(p.Last) < gap/2 {
+		p.Sum, p.Evidence = Sum{}, model.Evidence{}
+	}
 }
 
 func (f *Flow) pauses(x *exchange, silence model.Period) {
