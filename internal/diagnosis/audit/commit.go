@@ -204,6 +204,10 @@ func (r *Reading) progress(before model.Value[int64], offset int64, x *exchange)
 	isReading := r.Client == x.client && s.isOpen() && !s.unserved
 	r.enters(offset, x)
 	reached := r.Reached()
+	if isReading && offset > reached && r.Log.book.cluster.GroupOf(r.Log.Partition) == nil {
+		// The client is in several groups, so the fetches can have been those for another one.
+		isReading, c.Ahead = false, model.Evidence{}
+	}
 	if before.Known() && before.V >= 0 && offset > before.V {
 		r.Log.book.Committed += min(offset-before.V, offset-min(r.done, offset)) * x.Weight
 	} else if before.V <= 0 {
