@@ -303,7 +303,10 @@ var tailCases = map[string][]tailCase{
 	},
 	"records-rewritten": {
 		{"events", "", "", dated + "}} | " + dated + " + 9}}", "warning"},
-		{"pairs", "", "", "repeat 2 every 9ms | write orders/0 n=2 keys=a,b value=v{{t}} | end", "notice"},
+		{"pairs", "", "", "repeat 2 every 9ms | write orders/0 n=2 keys=a,b value=v{{t}} | end", "notice may be duplicates"},
+		{"pairs and a heartbeat", "", "",
+			"repeat 2 every 9ms | write orders/0 n=2 keys=a,b value=v{{t}} | end | write orders/0 key=c value=up", "notice 24 records"},
+		{"two turns of a cycle", "", "", "write orders/0 n=4 keys=a,b,c,d value=v{{t % 6}}", "none"},
 		{"states", "", "", "write orders/0 n=4 keys=a,b,c,d value=v{{t % 3}}", "none"},
 	},
 	"records-loop": {

@@ -67,7 +67,7 @@ func addCopies(t *traffic.Tail, all []*entry) {
 		return
 	}
 	pairs := lists.Where(contents, func(same []*entry) bool { return len(same) == 2 })
-	arePaired := 5*len(pairs) >= 4*len(contents)
+	arePaired := 5*len(pairs) >= 4*len(contents) && areInterleaved(pairs)
 	var copies, repeats []*entry
 	for _, same := range contents {
 		first, rest := same[0], same[1:]
@@ -81,9 +81,13 @@ func addCopies(t *traffic.Tail, all []*entry) {
 			copies = append(copies, rest...)
 		case first.isDated:
 			repeats, t.Dated = append(repeats, later...), t.Dated+int64(len(later))
-		case arePaired:
+		case arePaired && len(same) == 2:
 			repeats = append(repeats, later...)
 		}
 	}
 	t.Copies, t.Repeats = mark(copies), mark(repeats)
 }
+
+// areInterleaved reports whether most pairs begin after the first one has ended. Otherwise the sample can be two
+// turns of contents that recur in a cycle.
+func areInterleaved(pairs [][]*entry) bool { return pairs[len(pairs)/2][0].millis > pairs[0][1].millis }

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -245,7 +246,13 @@ func repeatsInTails(q *check.Pass) {
 			continue
 		}
 		f := writtenAgain(q, signs.TailDamage(q, t, t.Repeats))
-		f.Say("They have the keys and values of earlier records: a producer sends them again, runs twice, or reads its own output")
+		if t.Dated < leastRewritten {
+			f.Text = fmt.Sprintf("%s of topic %s have the key and value of an earlier one, and may be duplicates",
+				words.Count(signs.MarkedRecords(t.Repeats), "record"), words.Quoted(t.Topic))
+			f.Say("They can be equal events. Otherwise a producer sends them again, or runs twice")
+		} else {
+			f.Say("They have the keys and values of earlier records: a producer sends them again, runs twice, or reads its own output")
+		}
 		signs.SayTail(f, t)
 		if t.Dated < leastRewritten || q.TopicNamed(t.Topic).Letters != nil {
 			f.Is(signs.CaseSampled) // they can be states, or planned retries
