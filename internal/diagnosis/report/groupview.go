@@ -109,14 +109,14 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 			l.OwnerHost = c.Host
 		}
 	}
-	switch n := len(l.History); {
+	switch {
 	case u.FromStart: // without commits, nothing shows whether the group reads
 	case signs.IsStuck(u) || signs.IsStalled(q, u) || signs.IsAtOddRecord(q, u):
 		l.Trend = "stalled"
 	case signs.Growths.Of(q)[u] != nil:
 		l.Trend = "growing"
 	case signs.IsWithinInterval(q, u, l.Age): // the lag is only that between two commits
-	case n > 1 && l.Records > 0 && l.History[n-1].Lag() < l.History[n/2-1].Lag()*9/10:
+	case l.Records > 0 && isShrinking(l.History, l.Records):
 		l.Trend = "shrinking"
 	}
 	if end := u.Partition.End; len(l.History) > 0 && end.At.After(l.History[len(l.History)-1].At) {
@@ -126,6 +126,20 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 		l.FromStart, l.Committed = true, -1
 	}
 	return l
+}
+
+// isShrinking reports whether the lag has fallen in the second half of a history. In a sawtooth, it also falls at
+// each large commit, but not below the last trough.
+func isShrinking(all []model.Sample, now int64) bool {
+	n := len(all)
+	if n < 2 {
+		return false
+	}
+	last, middle := all[n-1].Lag(), all[n/2-1].Lag()
+	isLower := func(s model.Sample) bool { return s.Lag() < last }
+	const leastFalls = 3
+	recent := all[max(min(n/2-1, n-1-leastFalls), 0):]
+	return last < middle*9/10 && now < middle && !slices.ContainsFunc(recent, isLower)
 }
 
 // Election is an election of the controllers with a sentence about it.

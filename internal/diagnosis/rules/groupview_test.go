@@ -65,6 +65,11 @@ func TestGroups(t *testing.T) {
 		{play: start + "app leave", want: "orders/0 1..50 (1)"},
 		{play: start + "app commit orders/0=2", want: "orders/0 2..50 app (2)"},
 		{play: start + "app commit orders/0=20", want: "orders/0 20..50 app shrinking (2)"},
+		{play: start + "app commit orders/0=20; app fetch orders/0 hw=90", want: "orders/0 20..90 app (3)"},
+		{
+			play: start + "repeat 3 every 1s as i; app fetch orders/0 hw={{200 + i}}; app commit orders/0={{i < 2 ? 2 + i : 100}}; end",
+			want: "orders/0 100..202 app (4)",
+		},
 		{play: start + "app commit orders/0=50", want: "orders/0 50..50 app (2)"},
 		{play: start + "wait 20s; app heartbeat", want: "orders/0 1..50 app stalled (1)"},
 		{play: start + "write orders/0 n=50; repeat 3 every 2s; app fetch orders/0=1; end", want: "orders/0 1..50 app stalled (2)"},
