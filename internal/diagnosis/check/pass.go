@@ -50,6 +50,7 @@ type Pass struct {
 	Round      time.Time     // when the last one of an Asked cluster began
 	Named      []string      // the groups that the user has asked about
 	Neighbours int           // further groups, which the replay of one group lacks
+	IsReplay   bool          // of a history, which does not show the restarts of brokers
 
 	Rule  *Rule    // the current one
 	Gaps  []string // what limits have left unchecked

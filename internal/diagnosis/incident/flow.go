@@ -58,6 +58,27 @@ func (w *flow) wasNeverThere() bool {
 	return isEmpty && !w.group.Heard.Known() && !slices.ContainsFunc(w.cursors, hasMoved)
 }
 
+// isJob reports whether a group is without members for most of the time, and reads all that waits in each run.
+func (w *flow) isJob() bool {
+	if w.group == nil || 2*w.rhythm.Wait > 3*w.rhythm.Pause {
+		return false
+	}
+	all := slices.SortedFunc(slices.Values(signs.Members(w.group)), func(a, b *model.Member) int {
+		return a.Joined.At.Compare(b.Joined.At)
+	})
+	var absent time.Duration
+	var known model.Period // from the end of the first membership on, whose beginning can be unknown
+	for i, m := range all {
+		end := model.Later(m.Heard.At, m.Left.At)
+		if i == 0 {
+			known = model.Period{From: end, To: end}
+		}
+		absent += max(m.Joined.At.Sub(known.To), 0)
+		known.To = model.Later(known.To, end)
+	}
+	return 2*absent > known.To.Sub(known.From)
+}
+
 func hasMoved(u *model.Cursor) bool { return u.Commits.Count > 0 || u.Rhythm.Past > 0 }
 
 // allowedWait returns up to which age a waiting record fits a rhythm.

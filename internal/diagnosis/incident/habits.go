@@ -24,7 +24,7 @@ const (
 
 	// Among many consumers, these waits are ordinary.
 	stoppedWait = 30 * time.Second     // if it stands still, and has been prompt
-	pastWait    = time.Minute          // the same in a history, which does not show the restarts of brokers
+	pastWait    = time.Minute          // beyond its rhythm in a history, which does not show the restarts of brokers
 	movingWait  = time.Minute          // if it goes on reading, as after a burst
 	unknownWait = signs.RareCommitTime // if its rhythm is unknown; sinks commit once a minute
 	trickleWait = 5 * time.Minute      // the same with at most fewRecords; the default of max.poll.interval.ms
@@ -44,6 +44,9 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	if g := q.Group(f.Subject.Group); g != nil && backlogs.selects(f) {
 		isWait = isWait || g.Deserted() != nil // its lag grows because it has left
 	}
+	if backlogs.selects(f) || turnovers.selects(f) {
+		isWait = isWait || q.Asked && flowOf(q, f).isJob()
+	}
 	if !isWait && !expiries.selects(f) || provenStalls.selects(f) {
 		return none
 	}
@@ -59,7 +62,11 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	hasCycle := 4*r.Past >= 3*r.Wait // a consumer that is far behind also has long waits in a short past
 	isKnown := hasRecurred || hasCycle && isInCrowd(q, f)
 	isHabit := r.Wait >= leastHabit && isKnown
-	if isHabit && w.waited <= allowedWait(r) {
+	allowed := allowedWait(r)
+	if q.IsReplay {
+		allowed += r.Pause / 2 // in hours, some commit or run fails, and the next one is late
+	}
+	if isHabit && w.waited <= allowed {
 		return folded(finding.Usual, "Consumers that pause as long as they usually do",
 			"Its records usually wait %s for a commit, and the oldest one has waited %s",
 			words.Duration(r.Wait), words.Duration(w.waited))
@@ -100,15 +107,15 @@ func excuseOf(q *check.Pass, f *item) (none finding.Triage) {
 	if imbalances.selects(f) {
 		return excuseImbalance(q, f)
 	}
+	if turnovers.selects(f) || lulls.selects(f) {
+		return excuseRestart(q, f)
+	}
 	isMoving := backlogs.selects(f) || steadyDelays.selects(f)
 	if !isMoving && !standstills.selects(f) || provenStalls.selects(f) {
 		return none
 	}
 	w, state := flowOf(q, f), stateOf(q, f)
 	limit := stoppedWait
-	if isReplay := q.Neighbours > 0; isReplay {
-		limit = pastWait
-	}
 	switch {
 	case isMoving:
 		limit, w.waited = movingWait, max(w.waited, f.Last.Sub(f.First))
@@ -118,12 +125,33 @@ func excuseOf(q *check.Pass, f *item) (none finding.Triage) {
 	default:
 		limit = unknownWait
 	}
+	if q.IsReplay && !isMoving {
+		limit = max(limit, pastWait+cycleOf(w.rhythm))
+	}
 	if w.waited == 0 || w.waited >= limit {
 		return none
 	}
 	return folded(state, "Delays that are still too short to judge",
 		"It has lasted %s. Among %s, up to %s can be ordinary", words.Duration(w.waited),
 		words.Count(neighbours.Of(q).all, "consumer"), words.Duration(limit))
+}
+
+// cycleOf returns the wait of a record after a missed commit, or 0 for a prompt consumer.
+func cycleOf(r model.Rhythm) time.Duration {
+	if r.Wait < leastHabit {
+		return 0
+	}
+	return allowedWait(r)
+}
+
+// excuseRestart is excuseOf for what a deployment or a rolling restart of the brokers leaves in a history.
+func excuseRestart(q *check.Pass, f *item) (none finding.Triage) {
+	length := f.Last.Sub(f.First)
+	if !q.IsReplay || length > restartTime {
+		return none
+	}
+	return folded(stateOf(q, f), "Interruptions as brief as a restart",
+		"It has lasted %s. A restart of brokers or clients can take %s", words.Duration(length), words.Duration(restartTime))
 }
 
 func excuseImbalance(q *check.Pass, f *item) (none finding.Triage) {

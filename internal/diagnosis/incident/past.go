@@ -91,7 +91,7 @@ func periodOf(in []finding.Finding) model.Period {
 func date(in []finding.Finding, replay model.Period) {
 	head, p := &in[0], periodOf(in)
 	goesOn := slices.ContainsFunc(in, func(f finding.Finding) bool {
-		isEvent := f.Offsets != nil || f.Subject.Group == ""
+		isEvent := f.Offsets != nil || f.Kind == finding.Damage || f.Subject.Group == ""
 		recurs := replay.To.Sub(f.Last) <= min(lately, f.Last.Sub(f.First)/4)
 		return f.Triage.State != finding.Over && (!isEvent || recurs)
 	})

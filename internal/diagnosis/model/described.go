@@ -24,6 +24,8 @@ type Status struct {
 	Emptied time.Time
 	// LastGap is the longest time between the last two offsets of a partition in these records.
 	LastGap time.Duration
+	// Former is what else these records show, or nil.
+	Former *FormerWork
 
 	heard    Seen // the last value of Group.Heard that came from the coordinator
 	lineages int  // that were given to members
@@ -134,6 +136,7 @@ func (c *Cluster) describeMembers(x *exchange, g *Group, described tape.Value) {
 	var read []string
 	for v := range members.Elements() {
 		m := c.describedMember(x, g, v)
+		m.HasOldEpoch = v.Get("MemberEpoch").Int() < described.Get("AssignmentEpoch").Int()
 		if stable {
 			c.workerJoins(g, m, v.Get("MemberMetadata"))
 			c.workerSyncs(m, v.Get("MemberAssignment"), x.Seen)

@@ -83,6 +83,8 @@ type Member struct {
 	Among int
 	// Twin reports that another member with the same name was in the group at the same time.
 	Twin bool
+	// HasOldEpoch reports that its coordinator describes it with an epoch before that of the assignment.
+	HasOldEpoch bool
 	// Lineage is the same for the described members of one program and host that have taken each other's place. It
 	// is 0 unless the cluster is Asked.
 	Lineage int

@@ -16,6 +16,8 @@ type Leap struct {
 	Since    time.Time // when the state began that has led to it; zero for Recommitted
 	// InHandover reports that a rebalance has just ended, so that two owners can have committed.
 	InHandover bool
+	// WasAway reports that the group had no members for most of the time before an Outrun or Recreated.
+	WasAway bool
 }
 
 // LeapKind is what has moved a group.
@@ -27,6 +29,8 @@ const (
 	Overtaken                   // the end of the log, and a commit beyond it that the log has reached since
 	Purged                      // a commit, and the start of the log that has passed it during an absence of the group
 	Erased                      // a commit that was deleted, and the end of the log at that time
+	Outrun                      // a commit, and the end of the offsets after it that seem to have been deleted before the next one
+	Recreated                   // both are the last commit in a topic that was deleted
 )
 
 // trailingMarkers can follow the commit of a consumer that has read everything.

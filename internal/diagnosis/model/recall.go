@@ -28,7 +28,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.PastGroup) {
 			g.Status.Emptied = time.UnixMilli(at)
 		}
 	}
-	g.Status.LastGap = lastGap(past)
+	g.Status.LastGap, g.Status.Former = lastGap(past), formerWork(old, past)
 	c.recallMembers(g, old)
 	c.recallFinishes(g, past)
 	for _, o := range replay.cursors.Values() {
@@ -37,6 +37,38 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.PastGroup) {
 			c.recallCursor(u, o)
 		}
 	}
+}
+
+// FormerWork is what a group has read according to its history.
+type FormerWork struct {
+	topics   []string
+	assigned map[string][]Place // to the id of each member, by the last complete rebalance
+}
+
+func formerWork(old *Group, past *traffic.PastGroup) *FormerWork {
+	w := &FormerWork{assigned: map[string][]Place{}}
+	for id, m := range old.members {
+		w.assigned[id] = m.Assigned.V
+	}
+	for _, u := range past.Cursors {
+		if !slices.Contains(w.topics, u.Topic) {
+			w.topics = append(w.topics, u.Topic)
+		}
+	}
+	return w
+}
+
+// HasCommitted reports whether the history of a group has offsets for a topic.
+func (g *Group) HasCommitted(topic string) bool {
+	return g.Status.Former != nil && slices.Contains(g.Status.Former.topics, topic)
+}
+
+// LastAssigned returns the partitions of a member, which a classic coordinator does not describe during a rebalance.
+func (g *Group) LastAssigned(m *Member) []Place {
+	if m.Assigned.Known() || g.Status.Former == nil {
+		return m.Assigned.V
+	}
+	return g.Status.Former.assigned[m.ID]
 }
 
 func lastGap(past *traffic.PastGroup) (longest time.Duration) {

@@ -3,6 +3,7 @@ package past
 import (
 	"sort"
 
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -25,7 +26,8 @@ func (m marks) at(at int64) int64 {
 // curve is the end of a log through time.
 type curve struct {
 	*traffic.PastLog
-	ends marks // empty if the timestamps do not show when the records were written
+	ends     marks           // empty if the timestamps do not show when the records were written
+	settings *model.Settings // of its topic; nil if they are unknown
 }
 
 func newCurve(log *traffic.PastLog, to int64) *curve {

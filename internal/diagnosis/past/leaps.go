@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -16,6 +17,8 @@ const (
 	leastLead = time.Second
 	// witnesses is the number of commits on each side of such a one that show whether the clocks agree.
 	witnesses = 5
+	// mostOutliers of them can seem to be early, because records do not arrive evenly between probes.
+	mostOutliers = 1
 )
 
 // leapBefore returns the offsets that a group can have passed unread when it makes the commit with an index.
@@ -25,30 +28,51 @@ func (r *Replay) leapBefore(t *track, i int) (x model.Leap, ok bool) {
 	}
 	last, next := t.commits[i-1], t.commits[i]
 	x.At, x.Since = time.UnixMilli(next.At), time.UnixMilli(last.At)
-	if last.Offset < 0 {
-		x.Kind, x.From, x.To = model.Erased, t.commits[i-2].Offset, t.log.ends.at(last.At)
+	switch before := t.commits[i-2]; {
+	case last.Offset < 0 && t.log.beginsAfter(before):
+		x.Kind, x.From, x.To = model.Recreated, before.Offset, before.Offset
+		x.WasAway = r.wasAway(before.At, last.At)
+		return x, true
+	case last.Offset < 0:
+		x.Kind, x.From, x.To = model.Erased, before.Offset, t.log.ends.at(last.At)
 		return x, x.To > x.From+markers && next.Offset >= x.To
-	}
-	hasChanged := r.played > 0 && r.Changes[r.played-1].At > last.At // only a new owner begins at the commit
-	if !hasChanged || next.Offset < last.Offset {
+	case t.log.hasDeleted(last.Offset):
+		x.Kind, x.From, x.To = model.Outrun, last.Offset, min(next.Offset, t.log.Start)
+		x.WasAway = r.wasAway(last.At, next.At)
+		return x, x.To > x.From+markers && r.isOutrun(t, i, x.WasAway)
+	case !r.beginsAgain(t, last, next):
 		return x, false
 	}
 	x.Kind, x.From, x.To = model.Overtaken, t.log.atMost(last.At), last.Offset
-	return x, x.From < x.To && t.isAheadAlone(i-1, x.From)
+	return x, x.From < x.To && t.isAheadAlone(i-1)
 }
 
-// isAheadAlone reports whether a commit is older than its last record, unlike the next ones and the last ones up to an
-// end. If the clock of a producer is ahead, they are too.
-func (t *track) isAheadAlone(i int, end int64) bool {
-	lead, first := t.lead(t.commits[i]), i
+// beginsAgain reports whether a consumer can have looked for its position between two commits: it is a new owner, has
+// stood still, or has gone back.
+func (r *Replay) beginsAgain(t *track, last, next traffic.Mark) bool {
+	if next.Offset < last.Offset {
+		return next.Offset >= 0 && last.Offset <= t.log.End // otherwise it is a deletion, or a known reset
+	}
+	hasChanged := r.played > 0 && r.Changes[r.played-1].At > last.At
+	return hasChanged || duration(next.At-last.At) > longPause+t.rhythm.Pause
+}
+
+// isAheadAlone reports whether the commits up to an index are older than their last records, unlike those around
+// them. If the clock of a producer is ahead, they are too.
+func (t *track) isAheadAlone(i int) bool {
+	lead, end, first := t.lead(t.commits[i]), t.log.estimate(t.commits[i].At), i
+	if duration(lead) < leastLead {
+		return false
+	}
 	for first > 0 && t.commits[first-1].Offset > end {
 		first--
+		end = t.log.estimate(t.commits[first].At)
 	}
-	if duration(lead) < leastLead || first < witnesses {
+	if first < witnesses {
 		return false
 	}
 	around := slices.Concat(t.commits[first-witnesses:first], t.commits[i+1:min(i+1+witnesses, len(t.commits))])
-	return !slices.ContainsFunc(around, func(c traffic.Mark) bool { return t.lead(c) > lead/4 })
+	return len(lists.Where(around, func(c traffic.Mark) bool { return t.lead(c) > lead/4 })) <= mostOutliers
 }
 
 // lead estimates the milliseconds from a commit to the timestamp of the record before its offset. It is 0 if that is unknown.

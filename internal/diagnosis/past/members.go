@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
 // seed gives the group the members that it had before its first change, as far as the later ones and the present show them.
-func (r *Replay) seed() {
+// It returns a change without members at that time.
+func (r *Replay) seed() traffic.GroupChange {
 	r.members = map[string]traffic.PastMember{}
 	first := traffic.GroupChange{At: r.begin}
 	if r.present != nil {
@@ -35,9 +38,24 @@ func (r *Replay) seed() {
 			}
 		}
 	}
-	if len(r.members) > 0 {
-		r.change(&first)
+	return first
+}
+
+func (r *Replay) findAbsences() {
+	members := maps.Clone(r.members)
+	for i := range len(r.Changes) - 1 {
+		c := &r.Changes[i]
+		if apply(c, members); len(members) == 0 {
+			r.absences = append(r.absences, span{c.At, r.Changes[i+1].At})
+		}
 	}
+}
+
+// wasAway reports whether the group had no members for most of a time.
+func (r *Replay) wasAway(from, to int64) bool {
+	i := sort.Search(len(r.absences), func(i int) bool { return r.absences[i].to > from })
+	away := lists.Total(common(r.absences[i:], []span{{from, to}}), func(s span) int64 { return s.to - s.from })
+	return 2*away > to-from
 }
 
 func pastMember(m *model.Member) traffic.PastMember {
@@ -51,17 +69,21 @@ func pastMember(m *model.Member) traffic.PastMember {
 	return v
 }
 
-// change plays a change of members.
-func (r *Replay) change(c *traffic.GroupChange) {
+func apply(c *traffic.GroupChange, members map[string]traffic.PastMember) {
 	if c.Whole {
-		clear(r.members)
+		clear(members)
 	}
 	for _, id := range c.Left {
-		delete(r.members, id)
+		delete(members, id)
 	}
 	for _, m := range c.Members {
-		r.members[m.ID] = m
+		members[m.ID] = m
 	}
+}
+
+// change plays a change of members.
+func (r *Replay) change(c *traffic.GroupChange) {
+	apply(c, r.members)
 	whole := *c
 	whole.At = max(c.At, r.Complete)
 	whole.Members = slices.SortedFunc(maps.Values(r.members), func(a, b traffic.PastMember) int { return cmp.Compare(a.ID, b.ID) })

@@ -29,6 +29,7 @@ type track struct {
 	commits marks
 	log     *curve
 	rhythm  model.Rhythm
+	behind  marks // the commits with a backlog; nil until they are needed
 
 	cursor            *model.Cursor
 	played, playedLog int // commits and ends
@@ -37,13 +38,23 @@ type track struct {
 // New prepares a history. The present state of its cluster has the members and offsets that have not changed in it.
 func New(h *traffic.History, present *model.Cluster) *Past {
 	p := &Past{History: h, from: h.From.UnixMilli(), to: h.To.UnixMilli(), curves: map[model.Place]*curve{}}
+	isUntimed := map[string]bool{}
+	for _, log := range h.Logs {
+		now := present.Partition(model.Place{Topic: log.Topic, Index: log.Partition})
+		if now != nil && (now.HasEventTimes() || getsOldRecords(log, now)) {
+			isUntimed[log.Topic] = true
+		}
+	}
 	for _, log := range h.Logs {
 		place := model.Place{Topic: log.Topic, Index: log.Partition}
-		if now := present.Partition(place); now != nil && now.HasEventTimes() {
+		if isUntimed[log.Topic] {
 			log = new(*log)
 			log.Probes = nil
 		}
 		p.curves[place] = newCurve(log, p.to)
+		if t := present.Topic(log.Topic); t != nil {
+			p.curves[place].settings = t.Settings
+		}
 	}
 	cursors := map[*model.Group][]*model.Cursor{}
 	for _, u := range present.Cursors() {
@@ -55,6 +66,16 @@ func New(h *traffic.History, present *model.Cluster) *Past {
 		p.Replays = append(p.Replays, r)
 	}
 	return p
+}
+
+// getsOldRecords reports whether the rounds have seen a record arrive long after the newest timestamp of a log.
+func getsOldRecords(log *traffic.PastLog, p *model.Partition) bool {
+	const leastAge = 30 * time.Second
+	age, hasArrived := p.Age(p.End.V-1, p.End.At)
+	isOlder := func(x traffic.Probe) bool {
+		return x.Offset == log.End && p.End.At.Sub(time.UnixMilli(x.Asked)) >= age+leastAge
+	}
+	return hasArrived && log.Start < log.End && slices.ContainsFunc(log.Probes, isOlder)
 }
 
 func (r *Replay) addTracks(present []*model.Cursor) {

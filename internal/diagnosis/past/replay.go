@@ -28,11 +28,12 @@ type Replay struct {
 	begin   int64
 	tracks  []*track
 
-	cluster *model.Cluster
-	group   *model.Group
-	members map[string]traffic.PastMember
-	played  int   // changes
-	emptied int64 // when the last member has left; 0 unless the group is known to have none
+	cluster  *model.Cluster
+	group    *model.Group
+	members  map[string]traffic.PastMember
+	absences []span // in which the group had no members, and after which it has returned
+	played   int    // changes
+	emptied  int64  // when the last member has left; 0 unless the group is known to have none
 }
 
 // Begin returns the time from which the replay is complete.
@@ -62,11 +63,15 @@ func (r *Replay) Rounds(c *model.Cluster) iter.Seq2[time.Time, bool] {
 func (r *Replay) start(c *model.Cluster) {
 	c.Advance(r.Begin())
 	r.cluster, r.group = c, c.ReplayGroup(r.Name)
+	first := r.seed()
+	r.findAbsences()
 	for _, t := range r.tracks {
 		t.cursor = c.ReplayCursor(r.group, t.Place)
-		t.rhythm = rhythmOf(t.beats(r.Complete, !r.past.Background))
+		t.rhythm = r.rhythmIn(t)
 	}
-	r.seed()
+	if len(r.members) > 0 {
+		r.change(&first)
+	}
 }
 
 // plan returns the times of the rounds, and whether each is one of the even steps.
@@ -159,6 +164,9 @@ func (t *track) poll(now int64, isStep bool) {
 	u.Partition.ReplayEnd(max(ends.at(now), t.commits.at(now)), time.UnixMilli(now))
 	if isStep && t.played > 0 {
 		c := t.commits[t.played-1]
+		if duration(now-c.At) >= longPause && t.log.estimate(now) <= c.Offset+1 { // a marker can follow
+			c.At = now // otherwise the next burst would be a rise since this commit
+		}
 		if end := t.log.estimate(c.At); end >= 0 {
 			u.ReplaySample(model.Sample{At: time.UnixMilli(c.At), Committed: c.Offset, End: max(end, c.Offset)})
 		}

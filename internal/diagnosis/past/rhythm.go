@@ -25,9 +25,9 @@ type beat struct {
 
 func (b beat) weight() int64 { return b.pause * b.count }
 
-// beats returns the commits from a time on that have moved forward.
-func (t *track) beats(from int64, hasEvenProbes bool) (all []beat) {
-	commits := t.commits[t.commits.upTo(from-1):]
+// beats returns the commits of a track that have moved forward.
+func (r *Replay) beats(t *track) (all []beat) {
+	commits := t.commits[t.commits.upTo(r.Complete-1):]
 	stride := len(commits)/mostBeats + 1
 	for i := 1; i < len(commits); i++ {
 		before, c, count := commits[i-1], commits[i], 1
@@ -39,13 +39,26 @@ func (t *track) beats(from int64, hasEvenProbes bool) (all []beat) {
 		}
 		earliest, likely, latest := t.log.arrival(before.Offset)
 		b := beat{pause: max(c.At-max(before.At, earliest), 0), count: int64(count), isProbed: latest <= max(before.At, earliest)}
-		if !hasEvenProbes && duration(c.At-before.At) < longPause {
+		if len(t.log.ends) == 0 || t.log.hasDeleted(before.Offset) {
+			b.isProbed = r.wasAway(before.At, c.At) // the schedule of a job does not depend on its records
+		}
+		if r.past.Background && duration(c.At-before.At) < longPause {
 			likely = latest // only the time with long pauses has them
 		}
 		b.wait = max(b.pause, c.At-likely)
 		all = append(all, b)
 	}
 	return all
+}
+
+// rhythmIn returns the rhythm of a track. Without the times of records, that of rare commits is unknown, because a
+// prompt consumer of rare records has the same ones.
+func (r *Replay) rhythmIn(t *track) model.Rhythm {
+	rhythm := rhythmOf(r.beats(t))
+	if len(t.log.ends) == 0 && rhythm.Pause == longPause {
+		return model.Rhythm{}
+	}
+	return rhythm
 }
 
 // rhythmOf returns the medians of beats by time. The longest pause counts only as a usual one, so that a single

@@ -91,6 +91,7 @@ func (r *Report) forReplay() *Report {
 	facts := check.InHistory &^ check.Checks // the present has the gaps
 	o := Of(lists.Where(r.rules, func(x *check.Rule) bool { return facts.Suffice(x.Needs, x.OrNeeds) }), r.causes, r.codec, r.release)
 	o.Adapt(r.provided)
+	o.isReplay, o.neighbours = true, max(len(r.cluster.Groups())-1, 0)
 	o.summary.Topics, o.summary.Groups = r.summary.Topics, slices.Concat(r.summary.Groups, r.focus.Groups)
 	return o
 }
@@ -99,8 +100,7 @@ func (r *Report) forReplay() *Report {
 func (r *Report) replay(p *past.Past, g *past.Replay) [][]finding.Finding {
 	const leastWindow = time.Minute
 	o, isJudged := r.forReplay(), !p.Background && g.IsActive()
-	o.Window, o.neighbours = max(leastWindow, 2*p.Step), max(len(r.cluster.Groups())-1, 0)
-	o.isOneGroup = true
+	o.Window, o.isOneGroup = max(leastWindow, 2*p.Step), true
 	var all finding.Chronicle
 	var found []finding.Finding
 	for at, isCalm := range g.Rounds(o.cluster) {

@@ -63,6 +63,7 @@ type Report struct {
 	round      time.Time // when the last one of an Asked cluster began
 	watch      *watch    // nil unless such a cluster is asked without end
 	past       *Past     // nil unless the user has asked for its history
+	isReplay   bool      // of a history
 	isOneGroup bool      // it replays the history of a group, and so has only parts of topics
 	neighbours int       // see check.Pass
 	result     *result   // nil after each change
@@ -287,8 +288,8 @@ func (r *Report) inquire() *check.Pass {
 		Summary: &r.summary, Inferred: r.inferred, Router: r.first.router,
 		Codec: r.codec, Release: r.release, Causes: r.causes, Rules: lists.Where(r.rules, r.applies), Provided: r.provided,
 		Source: r.Source, Window: r.Window, Round: r.round, Named: slices.Concat(r.summary.Groups, r.first.focus.Groups),
-		Neighbours: r.neighbours,
-		Clusters:   func() []*check.Pass { return lists.Each(r.first.parts, (*Report).inquire) },
+		Neighbours: r.neighbours, IsReplay: r.isReplay,
+		Clusters: func() []*check.Pass { return lists.Each(r.first.parts, (*Report).inquire) },
 	}
 	if i := slices.Index(r.first.parts, r); i < len(q.Router.IDs) {
 		q.ClusterID = q.Router.IDs[i]

@@ -27,7 +27,7 @@ var IdleMembers = &check.Rule{
 		"a spare, or fewer than half are.",
 		signs.IdleWarningTime,
 		unevenIdleTime, signs.IdleNoticeTime),
-	Cases: []*check.Case{caseEnoughPartitions, caseFewSpares},
+	Cases: []*check.Case{caseEnoughPartitions, caseFewSpares, caseStandby},
 	Find:  findIdleMembers,
 }
 
@@ -35,6 +35,10 @@ var (
 	caseEnoughPartitions = &check.Case{
 		Cause: "uneven-assignment",
 		When:  check.Doc("The group has a partition for each member."),
+	}
+	caseStandby = &check.Case{
+		Severity: check.Notice,
+		When:     check.Doc("The coordinator reports more members than partitions, and no lag of the group grows."),
 	}
 	caseFewSpares = &check.Case{
 		Severity: check.Notice,
@@ -78,12 +82,18 @@ func findIdleMembers(q *check.Pass) {
 		signs.SeeLag(q, f, g)
 		if partitions >= among {
 			f.Is(caseEnoughPartitions)
+		} else if g.OnlyDescribed() && !fallsBehind(q, g) {
+			f.Is(caseStandby)
 		}
 		if hasFewSpares := partitions < among && among <= max(2*partitions-1, partitions+1); hasFewSpares ||
 			signs.Idle(m) < long {
 			f.Is(caseFewSpares)
 		}
 	}
+}
+
+func fallsBehind(q *check.Pass, g *model.Group) bool {
+	return slices.ContainsFunc(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return signs.Growths.Of(q)[u] != nil })
 }
 
 // isNormal reports whether the current rule has nothing to report about a role. A rule that combines

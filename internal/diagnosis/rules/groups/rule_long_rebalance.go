@@ -66,11 +66,55 @@ func findLongRebalance(q *check.Pass) {
 		f.Say("The group is not stable: its state is %s, and its members are %s", s.State, words.MemberNames(g.Members()))
 		if q.Asked {
 			f.Has("waits-for-member")
+			sayAwaited(q, f, g)
 		}
 		if length < signs.LongRebalanceTime {
 			f.Is(caseShortWatch)
 		}
 	}
+}
+
+// sayAwaited adds the members that hold up a rebalance, as far as their epochs or commits show them.
+func sayAwaited(q *check.Pass, f *check.Draft, g *model.Group) {
+	all := lists.Where(g.Members(), func(m *model.Member) bool { return m.HasOldEpoch })
+	if all != nil {
+		f.Text += ", and waits for " + words.ConsumerNames(all)
+		f.Say("Consumer %s at %s has not confirmed its new assignment", words.MemberName(all[0]), all[0].Client.Host)
+		return
+	}
+	stops, last := stopsOf(q, g)
+	all = lists.Where(g.Members(), func(m *model.Member) bool {
+		at, hasPartitions := stops[m]
+		return hasPartitions && last.Sub(at) >= signs.StallTime
+	})
+	if all != nil {
+		m := all[0]
+		f.Text += ", and seems to wait for " + words.ConsumerNames(all)
+		f.Say("Consumer %s at %s has left its records uncommitted since %s, while another member committed until %s",
+			words.MemberName(m), m.Client.Host, words.Clock(stops[m]), words.Clock(last))
+	}
+}
+
+// stopsOf returns since when each member with partitions has not committed although records waited, and the time of
+// the last commit in the group.
+func stopsOf(q *check.Pass, g *model.Group) (stops map[*model.Member]time.Time, last time.Time) {
+	owners := map[model.Place]*model.Member{}
+	for _, m := range g.Members() {
+		for _, p := range g.LastAssigned(m) {
+			owners[p] = m
+		}
+	}
+	ownerOf := func(u *model.Cursor) *model.Member { return owners[u.Partition.Place] }
+	stops = map[*model.Member]time.Time{}
+	for _, all := range lists.GroupBy(lists.Where(signs.GroupCursors.Of(q)[g], signs.HasOffset), ownerOf) {
+		var moved time.Time
+		var waited time.Duration
+		for _, u := range all {
+			moved, waited = model.Later(moved, u.Moved), max(waited, u.Waited(q.Now))
+		}
+		stops[ownerOf(all[0])], last = model.Later(moved, q.Now.Add(-waited)), model.Later(last, moved)
+	}
+	return stops, last
 }
 
 // waitsForMember adds the rebalances of a group that one of its members has held up.

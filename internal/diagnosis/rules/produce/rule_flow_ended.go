@@ -188,8 +188,11 @@ func endedInflows(q *check.Pass) {
 func addLulls(q *check.Pass, flow *model.PastFlow) {
 	for _, x := range flow.Lulls {
 		length := x.Length(q.Now)
+		if length < leastLull {
+			continue
+		}
 		similar := lists.Where(flow.Lulls, func(o model.Lull) bool { return signs.SilentPauses*o.Length(q.Now) > length })
-		if length < leastLull || len(similar) >= usualLulls {
+		if len(similar) >= usualLulls {
 			continue // the topic often pauses for that long
 		}
 		began, records := flow.Began, x.Before

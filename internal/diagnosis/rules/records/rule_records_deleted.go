@@ -25,7 +25,8 @@ var RecordsDeleted = &check.Rule{
 		"happen within %v of their acknowledgement. Or compaction removes acknowledged records before a group reads "+
 		"them; that is a notice unless cleanup.policy has changed, or it misses the deletion of a key. For doctor, "+
 		"the log of a topic that is not only compacted starts after the offset of a group: by more than %v offsets, "+
-		"or past a record that doctor has seen. If the group was away, the finding stays after its return.",
+		"or past a record that doctor has seen. If the group was away, the finding stays after its return. A "+
+		"history shows a commit that passes deleted offsets after an absence, or far faster than the group reads.",
 		audit.Fresh, signs.Markers),
 	Cases: []*check.Case{caseUnwanted, caseCompaction, caseUsualCompaction},
 	Find:  findRecordsDeleted,
@@ -50,6 +51,7 @@ func findRecordsDeleted(q *check.Pass) {
 	if q.Asked {
 		commitsBeforeStart(q)
 		purgedInAbsence(q)
+		outrunGroups(q)
 		return
 	}
 	compactedUnread(q)
@@ -131,6 +133,27 @@ func purgedInAbsence(q *check.Pass) {
 		f.Say("At %s, the committed offset in %s was %d, but the log started at offset %d",
 			words.Clock(x.Since), u.Partition.Place, x.From, x.To)
 		f.Say("The group had been without members since that commit, and has now gone on after the deleted offsets")
+	}
+}
+
+// outrunGroups adds the groups of which only the history shows that the start of the log has passed them.
+func outrunGroups(q *check.Pass) {
+	isUntold := func(u *model.Cursor, _ model.Leap) bool {
+		isSeen := func(x model.Leap) bool { return x.Kind == model.Purged || x.IsSet }
+		return u.Lost() == 0 && u.Reset.Count == 0 && !slices.ContainsFunc(u.Leaps, isSeen)
+	}
+	for _, l := range leapsOf(q, model.Outrun, isUntold) {
+		u, x := l.cursors[0], l.first
+		f := l.report(q, "%s seems to have skipped up to %s of %s",
+			signs.Reader(u), words.Count(l.size, "deleted record"), signs.ReadPlaces(l.cursors))
+		f.Say("Its commit at %s passed the offsets from %d to %d of %s, which the log no longer has",
+			words.Clock(x.At), x.From, x.To-1, u.Partition.Place)
+		if length := words.Duration(x.At.Sub(x.Since)); x.WasAway {
+			f.Say("The group had no members for most of the %s before", length)
+		} else {
+			f.Say("That took %s, far less than the group needs to read as many. A seek looks the same", length)
+		}
+		f.Say("The cluster does not store when it has deleted them. The log of the consumer shows whether its offset was out of range")
 	}
 }
 

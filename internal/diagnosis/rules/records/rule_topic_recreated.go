@@ -28,7 +28,7 @@ var TopicRecreated = &check.Rule{
 var (
 	caseNothingUnread = &check.Case{
 		Severity: check.Notice, Kind: new(finding.Problem),
-		When: check.Doc("No group has records left to read."),
+		When: check.Doc("No group is known to have records left to read."),
 	}
 	caseStranded = &check.Case{
 		Severity: check.Warning, Kind: new(finding.Damage), Cause: "position-outlives-topic",
@@ -47,6 +47,7 @@ var (
 
 func findTopicRecreated(q *check.Pass) {
 	replacedLogs(q)
+	formerLogs(q)
 	reported := map[*audit.Topic]bool{}
 	for _, all := range signs.DamagedLogs(q, (*audit.Log).UnreadAtDeletion) {
 		t := all[0].Log.Topic
@@ -92,6 +93,22 @@ func replacedLogs(q *check.Pass) {
 		f := addRecreated(q, &all[0].Evidence, all[0].Place().Topic)
 		if n := lists.Total(all, lists.With(q, uncommittedIn)); n > 0 {
 			f.Say("A group had not committed %s of the former topic, so it may never have got them", words.Count(n, "record"))
+		} else {
+			f.Is(caseNothingUnread)
+		}
+	}
+}
+
+// formerLogs adds the topics that are newer than commits in the history of a group.
+func formerLogs(q *check.Pass) {
+	isUntold := func(u *model.Cursor, _ model.Leap) bool { return u.Partition.Replaced.Count == 0 }
+	for _, l := range leapsOf(q, model.Recreated, isUntold) {
+		u, x := l.cursors[0], l.first
+		f := addRecreated(q, &l.Evidence, u.Partition.Topic).In(u.Group)
+		f.Say("%s had committed offset %d of %s before the first record that is there now. That commit was deleted at %s",
+			words.Capital(signs.Reader(u)), x.From, u.Partition.Place, words.Clock(x.Since))
+		if x.WasAway {
+			f.Say("The group had been without members, so it has missed any records that were written meanwhile")
 		} else {
 			f.Is(caseNothingUnread)
 		}

@@ -123,6 +123,10 @@ func addSubscribers(q *check.Pass, topic string, similar map[string][]string) {
 			f.Say("Its partitions were listed or assigned earlier, so it was deleted")
 			continue
 		}
+		if g.HasCommitted(topic) {
+			f.Say("The group has committed offsets for it earlier, so it was deleted")
+			continue
+		}
 		f.Say("It was deleted or never created, or the name is wrong")
 		if names := similarTopics(q, topic, similar); len(names) > 0 {
 			f.Say("The cluster has a topic with a similar name: %s", prose.List(lists.Each(names, words.Quoted)))

@@ -1,0 +1,102 @@
+package past
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// A cluster does not store when it has deleted records. This file infers that it did so before a group had read them.
+
+const (
+	// retentionCheck is the default of log.retention.check.interval.ms.
+	retentionCheck = 5 * time.Minute
+	// leapFactor times its pace is more than a consumer with a backlog can read.
+	leapFactor = 20
+)
+
+// hasDeleted reports whether the record at an offset is gone, and not because of compaction.
+func (c *curve) hasDeleted(offset int64) bool { return offset < c.Start && !c.Compacted }
+
+// beginsAfter reports whether a commit is from a former log, because the record at offset 0 is newer.
+func (c *curve) beginsAfter(commit traffic.Mark) bool {
+	isFirst := func(x traffic.Probe) bool { return x.Offset == 0 && duration(x.Written-commit.At) >= leastLead }
+	return commit.Offset > 0 && slices.ContainsFunc(c.Probes, isFirst)
+}
+
+// isOutrun reports whether the deleted records that a commit has passed were probably gone by then.
+func (r *Replay) isOutrun(t *track, i int, wasAway bool) bool {
+	if wasAway {
+		return t.resumesAtStart(i, r.past.to) || t.outstaysRetention(i)
+	}
+	return t.exceedsPace(i)
+}
+
+// resumesAtStart reports whether the log still starts among the offsets that a commit has passed, although retention
+// cannot have moved its start there later.
+func (t *track) resumesAtStart(i int, now int64) bool {
+	log, last, next := t.log, t.commits[i-1], t.commits[i]
+	if next.Offset <= log.Start || len(log.ends) == 0 {
+		return false // programs delete up to the commits of their groups
+	}
+	if _, hasSize := log.settings.Limit("retention.bytes"); hasSize || log.settings == nil {
+		return false
+	}
+	retention, expires := log.settings.Duration("retention.ms")
+	if expires && duration(now-last.At) >= retention {
+		return duration(next.At-log.ends[0].At) >= retention // the deleted ones had expired by then
+	}
+	return duration(next.At-last.At) > 2*t.rhythm.Pause // the start of a job's log is always in one of its pauses
+}
+
+// outstaysRetention reports whether a steady flow has brought far more records during a pause than the log keeps.
+func (t *track) outstaysRetention(i int) bool {
+	log, last, next := t.log, t.commits[i-1], t.commits[i]
+	retention, expires := log.settings.Duration("retention.ms")
+	if _, hasSize := log.settings.Limit("retention.bytes"); hasSize {
+		retention, expires = 0, true
+	}
+	if !expires || duration(next.At-last.At)-retentionCheck <= retention {
+		return false
+	}
+	first := t.commits[max(i-1-witnesses, 0)]
+	isSteady := pace(first, last) < 2*pace(last, next) && 2*(last.At-first.At) < next.At-last.At
+	return isSteady && next.Offset-last.Offset > 2*(log.End-log.Start)
+}
+
+// exceedsPace reports whether a commit is far faster than those around it, whose pace the group later also has with a
+// backlog. Otherwise that pace is only the one of the producers, which can have sent a burst.
+func (t *track) exceedsPace(i int) bool {
+	if i <= witnesses {
+		return false
+	}
+	step := func(j int) int64 { return t.commits[j].Offset - t.commits[j-1].Offset }
+	for j := i - witnesses; j < min(i+1+witnesses, len(t.commits)); j++ {
+		if j != i && leapFactor*step(j) > step(i) {
+			return false
+		}
+	}
+	usual := pace(t.commits[i-1-witnesses], t.commits[i-1])
+	if pace(t.commits[i-1], t.commits[i]) < leapFactor*usual {
+		return false // it has only paused its commits
+	}
+	if t.behind == nil {
+		t.behind = append(marks{}, lists.Where(t.commits, t.isBehind)...)
+	}
+	later := t.behind[t.behind.upTo(t.commits[i].At-1):]
+	if len(later) < witnesses {
+		return false
+	}
+	utmost := pace(later[0], later[witnesses-1])
+	return utmost < 2*usual && usual < 2*utmost
+}
+
+// isBehind reports whether a commit leaves records that have waited for long.
+func (t *track) isBehind(c traffic.Mark) bool {
+	return t.log.ends.at(c.At-longPause.Milliseconds()) > c.Offset+markers
+}
+
+// pace returns the offsets per millisecond between two commits.
+func pace(a, b traffic.Mark) float64 { return float64(b.Offset-a.Offset) / float64(max(b.At-a.At, 1)) }
