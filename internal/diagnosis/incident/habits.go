@@ -141,7 +141,7 @@ func cycleOf(r model.Rhythm) time.Duration {
 	if r.Wait < leastHabit {
 		return 0
 	}
-	return allowedWait(r)
+	return r.Wait + r.Pause*5/4
 }
 
 // excuseRestart is excuseOf for what a deployment or a rolling restart of the brokers leaves in a history.

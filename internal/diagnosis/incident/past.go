@@ -145,6 +145,7 @@ func WithPast(present []finding.Finding, past [][]finding.Finding) (all []findin
 			if isTold || old.Severity > head.Severity && head.Triage.State != finding.Usual {
 				continue
 			}
+			in = slices.Concat(in, untold(rest[i][1:], head, present))
 			for j := range in {
 				in[j].Period.Start = old.Period.Start
 				if t := &in[j].Triage; t.State == finding.Ongoing && old.Triage.State == t.State && !t.Folded {
@@ -157,6 +158,18 @@ func WithPast(present []finding.Finding, past [][]finding.Finding) (all []findin
 		all = append(all, in...)
 	}
 	return finding.SortIncidents(append(all, slices.Concat(rest...)...)), rest
+}
+
+// untold returns the past effects of a present finding that the present lacks, with its triage.
+func untold(effects []finding.Finding, head *finding.Finding, present []finding.Finding) (all []finding.Finding) {
+	for _, old := range effects {
+		isTold := slices.ContainsFunc(present, func(f finding.Finding) bool { return f.IsLike(&old) })
+		if !isTold && old.Severity <= head.Severity {
+			old.Triage, old.Period, old.Leads = head.Triage, head.Period, false
+			all = append(all, old)
+		}
+	}
+	return all
 }
 
 // absorb removes from past incidents what a present one has among its effects. The present knows more causes, so it

@@ -63,3 +63,19 @@ func TestBriefPastLagIsFolded(t *testing.T) {
 		}
 	}
 }
+
+func TestPresentFormKeepsPastEffects(t *testing.T) {
+	head := finding.Finding{Rule: "commit-back", Severity: finding.Warning, Last: time.Unix(9, 0)}
+	head.Subject.Group = "billing"
+	effect, usual := head, head
+	effect.Rule, effect.EffectOf = "lag-growing", head.Rule
+	usual.Severity, usual.Triage.State = finding.Notice, finding.Usual
+	for _, c := range []struct {
+		present []finding.Finding
+		want    int
+	}{{[]finding.Finding{head}, 2}, {[]finding.Finding{head, effect}, 2}, {[]finding.Finding{usual}, 1}} {
+		if all, _ := WithPast(c.present, [][]finding.Finding{{head, effect}}); len(all) != c.want {
+			t.Errorf("with %v: got %v, want %d findings", c.present, all, c.want)
+		}
+	}
+}
