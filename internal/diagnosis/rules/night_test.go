@@ -25,6 +25,7 @@ type night struct {
 	start      int                             // of the log
 	present    string
 	absent     []string // topics
+	set        int      // a second in which a tool commits
 	crowd      int
 
 	compacted, unprobed, background bool
@@ -71,7 +72,7 @@ func (n night) group() (g *traffic.PastGroup, written []int) {
 			}
 			g.Changes = append(g.Changes, c)
 		}
-		if offset := n.commits(s, len(written), last); offset != last && (ids != "" || offset < 0) {
+		if offset := n.commits(s, len(written), last); offset != last && (ids != "" || offset < 0 || s == n.set) {
 			last, u.Last = offset, nightTime(s)
 			u.Commits = append(u.Commits, traffic.Mark{At: u.Last, Offset: int64(offset)})
 		}
@@ -229,6 +230,7 @@ func TestNightsWithDeletions(t *testing.T) {
 	checkNights(t, lost, []night{
 		{name: "purged", members: away, start: 1050, present: week, want: lost + ": had no members"},
 		{name: "kept forever", members: away, start: 1050, present: limited + "retention.ms=-1", want: lost + ": up to 55 "},
+		{name: "set by a tool", members: away, start: 1050, present: week, set: 1090},
 		{name: "only markers", members: away, start: 997, present: week},
 		{name: "purged up to a commit", members: away, start: 1100, present: week},
 		{name: "compacted", members: away, start: 1050, present: week, compacted: true},
@@ -292,6 +294,10 @@ func TestNightsWithFormerLogs(t *testing.T) {
 	checkNights(t, "commit-ahead", []night{
 		{name: "goes back", writes: lost, commits: cut(1005), want: "commit-ahead: lost its end"},
 		{name: "waits", writes: lost, commits: cut(1060), want: "commit-ahead"},
+		{
+			name: "clock is ahead", members: inSpan(1000, 1005, "", "a"),
+			commits: func(_, end, _ int) int { return min(end+8, nightSeconds) },
+		},
 		{name: "reset", writes: inSpan(960, 3600, 0, 1), commits: cut(1005)},
 	})
 }
@@ -303,4 +309,23 @@ func TestNightNamesBusyMember(t *testing.T) {
 		members: inSpan(0, 0, "", "a b"), commits: commitsEvery(5, 3500, 3600), present: rounds, background: true,
 		want: `long-rebalance: seems to wait for consumer "a"`,
 	}})
+}
+
+func TestNightAddsNothingToSeenLoss(t *testing.T) {
+	round := func(members string, offset int) string {
+		return fmt.Sprintf(" | wait 2s | tool call ListGroups@4 | tool members %s | tool committed orders/0=%d"+
+			" | tool offsets orders/0=3600 | tool offsets orders/0=3550 at=earliest", members, offset)
+	}
+	n := night{
+		members: inSpan(3500, 3590, "", "a"), start: 3550, background: true,
+		present: limited + "retention.ms=-1" + round("", 3495) + round("", 3495) + round("a=orders/0", 3595),
+		want:    "records-deleted: was behind the start",
+	}
+	checkNights(t, "records-deleted", []night{n})
+}
+
+func TestPresentHasNoExcuseOfANight(t *testing.T) {
+	const loop = "repeat 12 every 2s as i | tool call ListGroups@4 | tool members a=orders/0 b#{{int(i / 3)}}=orders/1 | " +
+		"tool offsets orders/0=3600 | repeat 12 as j | tool committed orders/0={{3588 + i}} group=g{{j}} | end | end"
+	checkNights(t, "rebalance-loop", []night{{present: loop, background: true, want: "rebalance-loop"}})
 }
