@@ -6,6 +6,10 @@ import (
 	"net"
 )
 
+// ReadInBulk lets the connection read large responses in fewer steps, which takes less processor time. A response that
+// times out can then lack the last bytes that have arrived. It only has an effect on Linux.
+func (c *Conn) ReadInBulk() { c.bulk.isOn = true }
+
 // bulkReader reads a large frame in few steps. A broker sends it in many small parts, above all with TLS, and to wake
 // up for each of them takes longer than to read it.
 //

@@ -42,6 +42,7 @@ func TestReuseReadsFramesThatArriveInParts(t *testing.T) {
 		random, buf := rand.New(rand.NewPCG(1, 2)), make([]byte, 1<<20)
 		for range 100 {
 			size := random.Uint32N(2<<20) >> random.IntN(12)
+			conn.ReadInBulk()
 			conn.Reuse(buf)
 			x, err := conn.Exchange(t.Context(), binary.BigEndian.AppendUint32(nil, size))
 			if err != nil || !bytes.Equal(x.Response.Frame, frameOf(size)) {

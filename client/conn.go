@@ -60,11 +60,7 @@ func (c *Conn) CloseWrite() error {
 }
 
 // Reuse lets the next response overwrite a buffer, so that it needs no new memory if it fits.
-// From then on, large responses are read in fewer steps, so one that times out can lack the last bytes that arrived.
-func (c *Conn) Reuse(buf []byte) {
-	c.bulk.isOn = true
-	c.in.Reuse(buf)
-}
+func (c *Conn) Reuse(buf []byte) { c.in.Reuse(buf) }
 
 // Exchange sends a request frame and waits for the response. If the SASL session
 // is about to expire, it authenticates again first (KIP-368). If the response is

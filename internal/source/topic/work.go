@@ -236,6 +236,7 @@ func (w *worker) send(ctx context.Context, r reply, request object, isAlone bool
 		}
 		b.conn.Tape = &tape.Tape{}
 	}
+	b.conn.ReadInBulk()
 	b.conn.Reuse(r.frame)
 	body, x, err := b.conn.Ask(ctx, w.api, b.conn.Version(w.api, w.versions), request)
 	if r.body, r.err = body, err; err == nil {
