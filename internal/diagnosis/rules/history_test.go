@@ -150,3 +150,14 @@ func TestPastIncidents(t *testing.T) {
 		}
 	}
 }
+
+// Without a topic, a finding is shown to everybody who selects a part of the cluster.
+func TestAbortsHaveTheirOnlyTopic(t *testing.T) {
+	for last, want := range map[string]string{"orders": "orders", "refunds": ""} {
+		aborts := pastAborts(true, 10, 30, 50)
+		aborts[2].Topics = []string{last}
+		if all := (pastCase{aborts: aborts}).findings(t); len(all) != 1 || all[0].Subject.Topic != want {
+			t.Errorf("with %s: got %+v, want one finding about topic %q", last, all, want)
+		}
+	}
+}

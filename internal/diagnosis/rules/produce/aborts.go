@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -33,9 +34,18 @@ func aborted(q *check.Pass, all []traffic.Abort, format string) *check.Draft {
 	began, ended := time.UnixMilli(first.Began), time.UnixMilli(all[len(all)-1].At)
 	f := q.Report(check.SeenAt(model.Seen{At: began}, model.Seen{At: ended}), nil, format, words.Quoted(words.Short(first.ID)))
 	f.Text += words.Repeatedly(int64(len(all)))
-	f.Subject.Transaction = first.ID
+	f.Subject.Transaction, f.Subject.Topic = first.ID, onlyTopic(all)
 	f.Say("The coordinator aborted a transaction for %s after %s; its timeout is %s",
 		words.Some(lists.Each(first.Topics, words.Quoted)), words.Duration(time.UnixMilli(first.At).Sub(began)),
 		words.Duration(first.Timeout))
 	return f
+}
+
+// onlyTopic returns the topic of some transactions, or "" if they have several.
+func onlyTopic(all []traffic.Abort) string {
+	topics := lists.Each(all, func(a traffic.Abort) []string { return a.Topics })
+	if names := slices.Compact(slices.Concat(topics...)); len(names) == 1 {
+		return names[0]
+	}
+	return ""
 }

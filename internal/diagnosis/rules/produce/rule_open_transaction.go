@@ -97,7 +97,7 @@ func findOpenTransaction(q *check.Pass) {
 			continue // it must not be aborted
 		}
 		isInTime := t != nil && signs.OpenPeriod(q, t).Length(q.Now) < t.Timeout.V
-		if isInTime && isStillWriting(t, p, &h) {
+		if isInTime && isStillWriting(q, t, p, &h) {
 			f.Is(caseStillWriting)
 			f.Say("Its producer still writes, and the timeout is %s", words.Duration(t.Timeout.V))
 			continue // it does not hang
@@ -120,13 +120,25 @@ var canFindHanging = check.NewSign(func(q *check.Pass) bool {
 	})
 })
 
-// isStillWriting reports whether the producer of a transaction has added records shortly before the end of a hold.
-func isStillWriting(t *model.Transaction, p *model.Partition, h *model.Hold) bool {
+// isStillWriting reports whether the producer of a transaction has added records shortly before the end of a hold,
+// to any of its partitions.
+func isStillWriting(q *check.Pass, t *model.Transaction, p *model.Partition, h *model.Hold) bool {
 	if len(p.Open) > 0 && p.Open[0].ProducerID == t.Status.ProducerID {
-		return h.Last.Sub(p.Open[0].Wrote) < holdTime
+		return h.Last.Sub(lastWrites.Of(q)[t.Status.ProducerID]) < holdTime
 	}
 	return h.Last.Sub(t.Used) < holdTime && t.Used.Sub(t.Began.At) >= holdTime/2
 }
+
+// lastWrites has for each producer id when leaders last showed that its open transaction has grown.
+var lastWrites = check.NewSign(func(q *check.Pass) map[int64]time.Time {
+	last := map[int64]time.Time{}
+	for _, p := range q.Partitions() {
+		for _, w := range p.Open {
+			last[w.ProducerID] = model.Later(last[w.ProducerID], w.Wrote)
+		}
+	}
+	return last
+})
 
 // isHeld reports whether the current hold of a partition is longer than a normal transaction.
 func isHeld(q *check.Pass, p *model.Partition) bool {
