@@ -110,12 +110,14 @@ func TestOnlyPlainSizesShowThatLimitsDiffer(t *testing.T) {
 }
 
 func TestTransactionWritesOnlyWithItsOwnProducer(t *testing.T) {
-	p := &model.Partition{Trouble: &model.Trouble{Open: []model.OpenWrite{{ProducerID: 7, Wrote: state.At(100)}}}}
+	q := state.Pass(t, "app metadata orders=1")
+	p := q.Partitions()[0]
+	p.Trouble = &model.Trouble{Open: []model.OpenWrite{{ProducerID: 7, Wrote: state.At(100)}}}
 	var x model.Transaction
 	variant.Check(t, func() {
 		x.Status.ProducerID = 7
 	}, func() any {
-		return isStillWriting(&x, p, &model.Hold{Evidence: model.Evidence{Last: state.At(100)}})
+		return isStillWriting(q, &x, p, &model.Hold{Evidence: model.Evidence{Last: state.At(100)}})
 	}, "true", variant.Changes{
 		"false: another producer": func() { x.Status.ProducerID = 8 },
 	})
