@@ -215,3 +215,33 @@ func TestReading(t *testing.T) {
 		}
 	}
 }
+
+func TestJSONInHeadersAndStrings(t *testing.T) {
+	codec := message.New(catalog.Builtin(), "")
+	record := &content.Record{Topic: "orders", Value: []byte(`"K\u00f6ln"`), Headers: []value.Header{
+		{Name: "app.context", Value: []byte(`{"user": "M\u00fcller", "id": 1}`)},
+		{Name: "app.context.id", Value: []byte("two")},
+		{Name: "hop", Value: []byte(`{"n":1}`)},
+		{Name: "hop", Value: []byte(`{"n":2}`)},
+	}}
+	for text, want := range map[string]bool{
+		`müller`:                               true,
+		`köln`:                                 true,
+		`möller`:                               false,
+		`headers.app.context.user == "Müller"`: true,
+		`headers.app.context.absent == nil`:    true,
+		`headers.app.context.id == "two"`:      true,
+		`headers.app.context.id == 1`:          false,
+		`headers.hop.n == 2`:                   true,
+		`headers.hop.n == 3`:                   false,
+	} {
+		f, err := row.NewFilter(codec, text)
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		f.SetRecord(record)
+		if got, err := f.MatchesRecord(&row.Row{}, nil); got != want || err != nil {
+			t.Errorf("%s: %v, %v", text, got, err)
+		}
+	}
+}

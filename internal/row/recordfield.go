@@ -120,9 +120,29 @@ func (f *Filter) valueOf(field *recordField) any {
 		}
 	}
 	if all == nil {
-		return nil
+		return f.insideHeaders(field.steps)
 	}
 	return all
+}
+
+// insideHeaders returns the parts of headers that a path leads to, or nil. Names can have dots, so it begins with
+// the longest one.
+func (f *Filter) insideHeaders(steps []string) any {
+	for n := len(steps) - 1; n > 0; n-- {
+		var all several
+		for _, h := range f.record.Headers {
+			if h.Name == strings.Join(steps[:n], ".") {
+				all = append(all, descend(f.Decoder.Header(h).At(steps[n:])))
+			}
+		}
+		if len(all) == 1 {
+			return all[0]
+		}
+		if all != nil {
+			return all
+		}
+	}
+	return nil
 }
 
 // descend returns the part of a value that some steps lead to, or nil.

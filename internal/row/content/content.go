@@ -1,7 +1,6 @@
 package content
 
 import (
-	"bytes"
 	"strings"
 
 	"github.com/kscope/kscope/catalog"
@@ -9,7 +8,6 @@ import (
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/internal/value/walk"
-	"github.com/kscope/kscope/internal/wire"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/nested"
@@ -169,7 +167,7 @@ func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
 	}
 	for _, h := range r.Headers {
 		dst = append(append(append(append(dst, '\n'), h.Name...), '='), h.Value...)
-		if !wire.IsPrintable(h.Value) { // such as a number
+		if !isPlain(h.Value, true) { // such as a number, or JSON with escapes
 			dst = d.Header(h).appendSearched(append(append(append(dst, '\n'), h.Name...), '='))
 		}
 	}
@@ -192,7 +190,11 @@ func (d *Decoder) isLiteral(b []byte) bool {
 // appendSearched appends the decoded text, or the bytes if there is none.
 func (f Field) appendSearched(dst []byte) []byte {
 	if f.JSON == nil || f.Format == value.Text {
-		return append(append(append(dst, f.Bytes...), '\n'), f.Fields...)
+		dst = append(append(append(dst, f.Bytes...), '\n'), f.Fields...)
+		if isJSON, _ := walk.Valid(f.Bytes); isJSON { // JSON that is no object or array counts as text
+			return appendUnescaped(dst, f.Bytes)
+		}
+		return dst
 	}
 	if f.Format == value.JSON && len(f.Bytes) > len(f.JSON) {
 		dst = append(append(dst, f.Bytes...), '\n')
@@ -200,8 +202,13 @@ func (f Field) appendSearched(dst []byte) []byte {
 	for _, b := range f.Branches {
 		dst = append(append(dst, b.Type...), '\n')
 	}
-	if dst = append(dst, f.JSON...); bytes.IndexByte(f.JSON, '\\') >= 0 {
-		for text := range walk.Strings(f.JSON) { // without their escapes
+	return appendUnescaped(append(dst, f.JSON...), f.JSON)
+}
+
+// appendUnescaped appends a line for each string in valid JSON, if that has any escapes.
+func appendUnescaped(dst, json []byte) []byte {
+	if indexBackslash(json) >= 0 {
+		for text := range walk.Strings(json) {
 			dst = append(append(dst, '\n'), text...)
 		}
 	}
