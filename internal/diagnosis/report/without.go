@@ -111,7 +111,7 @@ func doubts(q *check.Pass, held []*model.Partition, nodes []int32) (all []string
 	}
 	isExplained := slices.ContainsFunc(q.Summary.Gaps, func(g traffic.Gap) bool { return g.Check == "controllers" })
 	if len(q.Summary.Voters) == 0 && !isExplained && slices.ContainsFunc(q.Nodes(), usesKRaft) {
-		all = append(all, "the controllers: brokers report no voters")
+		all = append(all, "the controllers: the check has seen no voters")
 	}
 	for _, n := range signs.Brokers.Of(q) {
 		if n.Visit.Err != nil && !slices.Contains(nodes, n.ID) { // after a crash, it stays in sync for some seconds

@@ -59,6 +59,7 @@ type course struct {
 	byCommits   bool
 	peak        int64
 	level       time.Time // the last commit that had kept up; zero if none had
+	isLevel     bool      // that was its last one, and a tool has asked for it since
 }
 
 func courseOf(u *model.Cursor) (c course) {
@@ -67,7 +68,7 @@ func courseOf(u *model.Cursor) (c course) {
 		c = course{first: all[0], last: all[len(all)-1], byCommits: true, peak: signs.PeakLag(all)}
 		for _, s := range all {
 			if s.Lag() <= c.last.Lag()/surge {
-				c.level = s.At
+				c.level, c.isLevel = s.At, s.Committed == c.last.Committed
 			}
 		}
 	} else if !u.Began().At.IsZero() && u.Delivered.Known() {
@@ -121,6 +122,9 @@ func staysBehind(q *check.Pass, u *model.Cursor) bool {
 	c := courseOf(u)
 	if c.last.Committed <= c.first.Committed || q.Now.Sub(c.last.At) >= signs.WaitingNoticeTime {
 		return false // it has stopped
+	}
+	if c.isLevel {
+		return false // the lag is only that between two commits
 	}
 	if u.Partition.Held.Count > 0 || c.last.Lag() <= signs.Markers {
 		return false // it may have all that it can get
