@@ -9,5 +9,5 @@
 // decided something: without them, their whole condition had another result. Only these tests run again
 // for a clause, and it is noticed if one of them fails. The first run evaluates conditions more than
 // once. A subtest that only passes without that runs for all clauses. Of a slow test, only the innermost
-// subtests in which the clause decided run again, so they must not depend on each other.
+// subtests in which the clause decided run again, and their failure only counts if they pass with the clause.
 package mutate

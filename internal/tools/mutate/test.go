@@ -132,6 +132,13 @@ func (t *test) trials(clause string) (all []trial) {
 	return all
 }
 
+// passesIntact reports whether a trial passes with all clauses. Otherwise its subtests depend on others, and its
+// failure shows nothing.
+func (t trial) passesIntact(ctx context.Context) bool {
+	isWhole := slices.Contains(t.names, t.name) // measure has tried that
+	return isWhole || t.command(ctx, t.names, logVariable+"=").Run() == nil
+}
+
 var failedLine = regexp.MustCompile(`\x16--- FAIL: (\S+)`)
 
 // survives returns why no test notices that the clause with a number is disabled, or "" if one does.
@@ -149,7 +156,7 @@ func survives(ctx context.Context, tests []test, clause string) (why string) {
 		if match := failedLine.FindSubmatch(output); match != nil {
 			t.failed = string(match[1])
 		}
-		if err != nil {
+		if err != nil && t.passesIntact(ctx) {
 			return ""
 		}
 		tried = append(tried, slices.DeleteFunc(t.names, func(name string) bool { return !slices.Contains(t.decided[clause], name) })...)

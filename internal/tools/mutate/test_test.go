@@ -23,3 +23,10 @@ func TestOnlyDecidingSubtestsRunAgain(t *testing.T) {
 		t.Errorf("with parallel subtests: %v", got)
 	}
 }
+
+func TestFailureWithAllClausesDoesNotCount(t *testing.T) {
+	broken := test{program: t.TempDir(), name: "TestA", subtests: 3, decided: map[string][]string{"7": {"TestA/b"}}}
+	if why := survives(t.Context(), []test{broken}, "7"); why == "" {
+		t.Error("a subtest that always fails has noticed a clause")
+	}
+}
