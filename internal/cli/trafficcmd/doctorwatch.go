@@ -198,7 +198,7 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 			}
 			continue
 		}
-		l.printer.Paragraph(fmt.Sprintf("%s  ended after %s: %s  [%s]", at, report.DurationText(r.Ended.Sub(c.Since)), c.Text, c.Rule))
+		l.printer.Paragraph(fmt.Sprintf("%s  %s: %s  [%s]", at, report.EndText(c.Span, r.Ended), c.Text, c.Rule))
 	}
 	if begun != nil {
 		slices.Sort(verbs)

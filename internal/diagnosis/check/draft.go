@@ -37,6 +37,8 @@ type Draft struct {
 	Keys        []string
 	// Since is when a cluster that is asked without end has first shown it, or zero.
 	Since time.Time
+	// Restored reports that a state of nodes was seen to end at Last.
+	Restored bool
 
 	// Its parties, for the links to other findings. Each can be nil or empty.
 	Client   *model.Client // whose library the remedy is for

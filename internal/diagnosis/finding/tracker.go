@@ -12,7 +12,7 @@ type Event string
 // The events.
 const (
 	Begins  Event = "begin"
-	Changes Event = "change" // its severity, what it is about, or the effects that follow it
+	Changes Event = "change" // its severity, its cause, what it is about, its effects, or that it is over
 	Ends    Event = "end"
 )
 
@@ -22,6 +22,15 @@ type Change struct {
 	Event Event
 	ID    int       // the same in all events of a finding, from 1 on
 	Since time.Time // when the finding began
+	Span  Span      // of the problem, which can begin and end earlier than its finding
+
+	causes []string // that it has had
+}
+
+// Span is the time of a problem, as exactly as rounds show it.
+type Span struct {
+	Period
+	AtLeast bool // it was there in the first round
 }
 
 // Sight is how well the subject of a finding was checked.
@@ -39,6 +48,8 @@ type Tracker struct {
 	open []Change
 	ids  int
 	held int
+
+	first, last time.Time // of the updates
 }
 
 // Open returns the findings that have begun and not ended.
@@ -114,18 +125,47 @@ func differs(old, f *Finding) bool {
 	s := f.Subject
 	s.Client, s.Host, s.User = old.Subject.Client, old.Subject.Host, old.Subject.User
 	hasJoined := old.EffectOf == "" && f.EffectOf != ""
-	return old.Severity != f.Severity || old.Subject != s || hasJoined
+	isOther := old.Severity != f.Severity || old.Subject != s
+	return isOther || hasJoined || hasRecovered(old, f)
+}
+
+// hasRecovered reports whether a finding is the first cause of a serious incident that is now over.
+func hasRecovered(old, f *Finding) bool {
+	matters := f.EffectOf == "" && f.Severity > Notice
+	return matters && old.Triage.State != Over && f.Triage.State == Over
+}
+
+// noteCause reports whether the finding has its cause for the first time, so that causes which alternate are told once.
+func (c *Change) noteCause() bool {
+	if slices.Contains(c.causes, c.Cause) {
+		return false
+	}
+	c.causes = append(c.causes, c.Cause)
+	return true
+}
+
+// spanOf returns the time of a problem that is known since start. It has an end if the round has added no evidence.
+func (t *Tracker) spanOf(f *Finding, start time.Time) Span {
+	if !f.First.IsZero() && f.First.Before(start) {
+		start = f.First
+	}
+	s := Span{Period: Period{Start: start}, AtLeast: !start.After(t.first)}
+	if !f.Last.After(t.last) {
+		s.End = f.Last
+	}
+	return s
 }
 
 // Update returns how the current findings differ from the last ones, as far as their subjects were checked. An effect
 // that begins or changes follows an event for the first cause of its incident, so that it is not taken for another one.
 func (t *Tracker) Update(all []Finding, now time.Time, sightOf func(*Finding) Sight) (changes []Change) {
+	t.first = cmp.Or(t.first, now)
 	earlier, continued := t.match(all)
 	var open []Change
 	var silent []Change // the first cause of the current incident, as long as it has no event
 	hasCause := false
 	for i, f := range all {
-		c, old := Change{f, Begins, t.ids + 1, now}, earlier[i]
+		c, old := Change{Finding: f, Event: Begins, ID: t.ids + 1, Since: now}, earlier[i]
 		if f.EffectOf == "" {
 			silent, hasCause = nil, false
 		}
@@ -135,14 +175,17 @@ func (t *Tracker) Update(all []Finding, now time.Time, sightOf func(*Finding) Si
 			continue
 		case old == nil:
 			t.ids++
+			c.Span = t.spanOf(&f, now)
 		default:
 			c.Event, c.ID, c.Since = Changes, old.ID, old.Since
+			c.Span, c.causes = t.spanOf(&f, old.Span.Start), old.causes
 		}
 		if hasCause = hasCause || f.EffectOf == ""; !hasCause {
 			c.EffectOf = ""
 		}
+		hasNewCause := c.noteCause()
 		var kept *Finding
-		if open, kept = withCause(open, c); old == nil || differs(&old.Finding, kept) {
+		if open, kept = withCause(open, c); old == nil || hasNewCause || differs(&old.Finding, kept) {
 			changes, silent = append(append(changes, silent...), c), nil
 		} else if f.EffectOf == "" {
 			silent = []Change{c}
@@ -156,10 +199,11 @@ func (t *Tracker) Update(all []Finding, now time.Time, sightOf func(*Finding) Si
 			open, _ = withCause(open, *c)
 			t.held++
 		default:
-			changes = append(changes, Change{c.Finding, Ends, c.ID, c.Since})
+			c.Event, c.Span.End = Ends, cmp.Or(c.Span.End, now)
+			changes = append(changes, *c)
 		}
 	}
-	t.open = open
+	t.open, t.last = open, now
 	return changes
 }
 

@@ -75,3 +75,33 @@ func TestOnsets(t *testing.T) {
 		}
 	}
 }
+
+func checked(*finding.Finding) finding.Sight { return finding.Checked }
+
+func TestEachCauseIsToldOnce(t *testing.T) {
+	var tracker finding.Tracker
+	got := ""
+	for i, cause := range strings.Fields("a a b a b c") {
+		for _, c := range tracker.Update([]finding.Finding{{Cause: cause}}, time.Unix(int64(i), 0), checked) {
+			got += fmt.Sprintf("%d %s %s; ", i, c.Event, c.Cause)
+		}
+	}
+	if got != "0 begin a; 2 change b; 5 change c; " {
+		t.Error(got)
+	}
+}
+
+func TestRecoveryIsToldOnce(t *testing.T) {
+	for severity, want := range map[finding.Severity]string{finding.Warning: "[2 0 1 0]", finding.Notice: "[2 0 0 0]"} {
+		var tracker finding.Tracker
+		var got []int
+		all := []finding.Finding{{Rule: "a", Severity: severity}, {Rule: "b", Severity: severity, EffectOf: "a"}}
+		for i, state := range []finding.State{finding.New, finding.New, finding.Over, finding.Over} {
+			all[0].Triage.State, all[1].Triage.State = state, state
+			got = append(got, len(tracker.Update(all, time.Unix(int64(i), 0), checked)))
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("%s: got %v events, want %s", severity, got, want)
+		}
+	}
+}

@@ -84,10 +84,12 @@ func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
 			t.State = onsetOf(q, head)
 		}
 	}
-	switch t.State {
-	case finding.Over:
+	switch {
+	case t.State == finding.Over:
 		t.Reason = "It ended at " + words.Clock(end) + ", as far as later traffic shows."
-	case finding.New:
+	case nodeOutages.selects(head) && hasEnded(q, head):
+		t.Reason = "The outage ended at " + words.Clock(head.Last) + ", but nothing shows that all of its effects have."
+	case t.State == finding.New:
 		t.Reason = "It first shows at " + words.Clock(beginningOf(q, head)) + ", and nothing shows that it has ended."
 	default:
 		t.Reason = "It shows from the beginning, so it can be older than " + words.Clock(q.Start) + "."
@@ -154,7 +156,7 @@ func hasEnded(q *check.Pass, f *item) bool {
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
 	case f.parent != nil && f.Rule.State == check.OfNodes:
-		return hasEnded(q, f.parent) && q.Now.Sub(f.Last) >= signs.Lasting
+		return hasEnded(q, f.parent) && (f.Restored || q.Now.Sub(f.Last) >= signs.Lasting)
 	case f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), standstills.selects(f):
 		return false // it is a state, of which the traffic shows only samples
 	case q.Now.Sub(f.Last) < quiet:

@@ -2,6 +2,7 @@ package incident
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -104,5 +105,21 @@ func TestStayOfAConsumerIncludesHandovers(t *testing.T) {
 	}, "50s", variants{
 		"5s: separate runs": func() { first.Left.At = state.At(5) },
 		"none: crash":       func() { last.Left.How, last.Left.Silence = model.Vanished, time.Minute },
+	})
+}
+
+func TestOutageIsOverWithItsEffects(t *testing.T) {
+	q := passAfter(t, "app metadata", "wait 100s", "app metadata")
+	var head, effect *item
+	vary(t, func() {
+		head, effect = outage("node-down"), warning("under-replicated", 0, 100)
+		head.Outage.To, effect.parent, effect.Rule.State = state.At(1), head, check.OfNodes
+	}, func() string {
+		return strings.Join(strings.Fields(courseOf(q, head, []*item{head, effect}).Reason)[:3], " ")
+	}, "The outage ended", variants{
+		"It ended at: the replicas are back": func() { effect.Restored = true },
+		"It ended at: the evidence is old":   func() { effect.Last = state.At(1) },
+		"It shows from: the node is down":    func() { head.Outage.To, effect.Restored = time.Time{}, true },
+		"It shows from: another cause":       func() { head.Rule.Name = "slow-broker" },
 	})
 }

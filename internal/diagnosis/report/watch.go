@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/rules/apps"
 	"github.com/kscope/kscope/internal/diagnosis/rules/lag"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -35,6 +36,21 @@ func (r *Report) Changes() (all []finding.Change, held int) {
 		return nil, 0
 	}
 	return r.watch.changes, r.watch.Held()
+}
+
+// EndText returns the words for the end of a problem, in the round that has ended at a time.
+func EndText(s finding.Span, now time.Time) string {
+	text, length := "ended", s.End.Sub(s.Start)
+	if s.End.Before(now) {
+		text += " at " + words.Clock(s.End)
+	}
+	switch {
+	case length < time.Second:
+		return text // it was a single event
+	case s.AtLeast:
+		return text + " after at least " + words.Duration(length)
+	}
+	return text + " after " + words.Duration(length)
 }
 
 // follow compares the findings of a round with the earlier ones.

@@ -85,6 +85,24 @@ func TestOutageOfCoordinator(t *testing.T) {
 	}
 }
 
+// TestCauseThatShowsLater has a group that is stuck before the records around its offset can be read.
+func TestCauseThatShowsLater(t *testing.T) {
+	c, p, s := withLog(t, 0)
+	p.write(plain, "POISON")
+	p.write(plain, values(50, `{"id":1}`)...)
+	var causes []string
+	c.events(s, 30, func(v service, round int) {
+		c.denied["Fetch"] = map[bool]string{true: "NOT_LEADER_OR_FOLLOWER"}[round < 20]
+		changes, _ := v.Changes()
+		for _, x := range changes {
+			if x.Rule == "stalled" {
+				causes = append(causes, fmt.Sprint(x.Event, " ", x.Severity, " ", x.Cause))
+			}
+		}
+	})
+	expect(t, strings.Join(causes, "\n"), "begin warning consumer-stalled", "change warning poison-record")
+}
+
 func TestNothingBeginsWithoutSight(t *testing.T) {
 	c, p, s := withLog(t, 0)
 	c.groups["billing"].state, c.groups["billing"].members = "Empty", nil

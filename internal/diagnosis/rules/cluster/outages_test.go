@@ -188,3 +188,13 @@ func TestUsualLatencyFollowsALastingChange(t *testing.T) {
 		t.Errorf("slow at first: %t, and in the end: %t", isSlow, isStillSlow)
 	}
 }
+
+func TestReplicasAreRestoredWhenAllAreBack(t *testing.T) {
+	for isr, want := range map[string]bool{"1": false, "1,2": true} {
+		q := state.Pass(t, "partition orders/0 leader=1 replicas=1,2 isr=1", "partition orders/1 leader=1 replicas=1,2 isr=1",
+			"app metadata orders", "wait 20s", "partition orders/0 isr=1,2", "partition orders/1 isr="+isr, "app metadata orders")
+		if all, err := q.Apply(UnderReplicated); err != nil || len(all) != 1 || all[0].Restored != want {
+			t.Errorf("with %s in sync: got %+v", isr, all)
+		}
+	}
+}

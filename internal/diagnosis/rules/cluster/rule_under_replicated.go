@@ -62,6 +62,7 @@ func findUnderReplicated(q *check.Pass) {
 		}
 		f := q.Report(v, nil, "the in-sync replicas (ISR) of %s %s %s",
 			words.FewPlaces(list), verb, signs.BrokersNamed(p.Dropped)).Among(list).On(missingIn(p))
+		f.Restored = !slices.ContainsFunc(same, func(p *model.Partition) bool { return p.Shrunk.To.IsZero() })
 		replicas := len(p.Replicas.V) - len(p.Joining()) - len(p.Observers())
 		f.Say("From %s on, %s was under-replicated, with %d of %s in sync",
 			words.Clock(p.Shrunk.From), p.Place, replicas-len(p.Dropped), words.Count(replicas, "replica"))

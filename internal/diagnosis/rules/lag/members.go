@@ -47,6 +47,19 @@ func lagChange(u *model.Cursor) int64 {
 	return model.Sample{Committed: u.Committed.V, End: u.Partition.End.V}.Lag() - first
 }
 
+// growthWhileEmpty returns by how much the lag of a cursor has grown since its group was seen without members.
+func growthWhileEmpty(u *model.Cursor) int64 {
+	all := u.History()
+	if len(all) == 0 {
+		return 0
+	}
+	// A long history can lack all samples of that time but the last one.
+	for len(all) > 2 && all[0].At.Before(u.Group.Status.Empty.From) {
+		all = all[1:]
+	}
+	return u.Partition.End.V - max(all[0].End, u.Committed.V)
+}
+
 var caseUnsubscribed = &check.Case{
 	Cause: "subscription-changed",
 	When:  check.Doc("No member subscribes to the topic any more."),

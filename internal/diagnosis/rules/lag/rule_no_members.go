@@ -36,7 +36,7 @@ var (
 	}
 	caseLagStays = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The lag does not grow."),
+		When:     check.Doc("The lag does not grow, or is no larger than at first."),
 	}
 	caseStoresOffsets = &check.Case{
 		Severity: check.Notice,
@@ -85,8 +85,12 @@ func describedEmpty(q *check.Pass, g *model.Group, all []*model.Cursor) {
 	}
 	f := unread(q, check.SeenAt(model.Seen{At: s.Empty.From}, s.Seen), nil, all)
 	lasted := signs.Lasted(q, g, s.Empty.From, length)
-	if grown := lists.Total(all, lagChange); grown > 0 && length > 0 {
+	if grown := lists.Total(all, growthWhileEmpty); grown > 0 && length > 0 {
 		f.Say("The lag grew by %s, and the group committed nothing for %s", words.Number(grown), lasted)
+		if lists.Total(all, lagChange) <= 0 {
+			f.Is(caseLagStays)
+			f.Say("The group is no further behind than when it was first seen")
+		}
 	} else if length == 0 {
 		f.Is(caseSeenOnce)
 		f.Say("The group was only seen once, which does not show whether its lag grows")

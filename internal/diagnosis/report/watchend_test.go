@@ -1,0 +1,32 @@
+package report_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+)
+
+// TestEndHasTheTimeOfTheProblem has rounds at the seconds 10 to 40, of which those at 20 and 30 have a finding.
+func TestEndHasTheTimeOfTheProblem(t *testing.T) {
+	at := func(second int) time.Time { return time.Date(2026, 1, 2, 12, 0, second, 0, time.Local) }
+	seen := func(first, last int) []finding.Finding { return []finding.Finding{{First: at(first), Last: at(last)}} }
+	checked := func(*finding.Finding) finding.Sight { return finding.Checked }
+	for want, rounds := range map[string][2][]finding.Finding{
+		"ended after 28 s":                      {seen(12, 19), seen(12, 29)},
+		"ended after 21 s":                      {seen(19, 19), seen(29, 29)},
+		"ended after 20 s":                      {{{}}, {{}}},
+		"ended after at least 30 s":             {seen(10, 19), seen(10, 29)},
+		"ended at 12:00:20 after at least 15 s": {seen(5, 20), seen(5, 20)},
+		"ended at 12:00:19":                     {seen(19, 19), seen(19, 19)},
+	} {
+		var tracker finding.Tracker
+		tracker.Update(nil, at(10), checked)
+		tracker.Update(rounds[0], at(20), checked)
+		tracker.Update(rounds[1], at(30), checked)
+		if got := report.EndText(tracker.Update(nil, at(40), checked)[0].Span, at(40)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
