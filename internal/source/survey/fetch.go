@@ -229,6 +229,9 @@ func (f *fetcher) sampleFrom(ctx context.Context, queues []queue, before int64) 
 	from := func(b *backlog) int64 { return max(b.first-before, b.log.start) }
 	for i, v := range f.fetch(ctx, queues, readCommitted, from) {
 		b := queues[i].all[0]
+		if !v.Exists() {
+			continue // the next round tries again, as after a change of the leader
+		}
 		if i > 0 && len(v.Get("Records").Bytes()) == 0 {
 			continue // it needs to be first
 		}
