@@ -40,12 +40,13 @@ func (r *Report) Changes() (all []finding.Change, held int) {
 
 // EndText returns the words for the end of a problem, in the round that has ended at a time.
 func EndText(s finding.Span, now time.Time) string {
+	const instant = time.Second
 	text, length := "ended", s.End.Sub(s.Start)
 	if s.End.Before(now) {
 		text += " at " + words.Clock(s.End)
 	}
 	switch {
-	case length < time.Second:
+	case length < instant:
 		return text // it was a single event
 	case s.AtLeast:
 		return text + " after at least " + words.Duration(length)
