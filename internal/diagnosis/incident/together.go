@@ -65,6 +65,12 @@ func commonStall(stalls [][]finding.Finding, groups []string, causes *cause.Cata
 	head.Period = finding.Period{Start: head.First.UTC(), End: head.Last.UTC()}
 	head.Triage = finding.Triage{State: finding.Over, Label: c.Title, Reason: fmt.Sprintf("It lasted %s, from %s to %s.",
 		words.Duration(head.Last.Sub(head.First)), words.Clock(head.First), words.Clock(head.Last))}
+	follow(effects, &head)
+	return append([]finding.Finding{head}, effects...)
+}
+
+// follow makes the findings of some incidents the effects of another finding.
+func follow(effects []finding.Finding, head *finding.Finding) {
 	for i := range effects {
 		f := &effects[i]
 		f.Triage, f.Leads = head.Triage, false
@@ -72,5 +78,4 @@ func commonStall(stalls [][]finding.Finding, groups []string, causes *cause.Cata
 			f.EffectOf, f.Remedy, f.Risky = head.Rule, head.Remedy, nil
 		}
 	}
-	return append([]finding.Finding{head}, effects...)
 }

@@ -16,6 +16,8 @@ type Leap struct {
 	Since    time.Time // when the state began that has led to it; zero for Recommitted
 	// InHandover reports that a rebalance has just ended, so that two owners can have committed.
 	InHandover bool
+	// IsLate reports that To was a recent offset, and that the next commit has undone it. Only a history shows that.
+	IsLate bool
 	// WasAway reports that the group had no members for most of the time before an Outrun or Recreated.
 	WasAway bool
 }

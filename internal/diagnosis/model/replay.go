@@ -117,13 +117,14 @@ type PastCommit struct {
 	// IsFirst reports that commits before it can be missing, and IsSet that it is from a tool.
 	IsFirst, IsSet bool
 	WasBeyondEnd   bool // the offset before it
+	IsLate         bool // see Leap
 }
 
 // ReplayCommit adds a commit.
 func (c *Cluster) ReplayCommit(u *Cursor, k PastCommit) {
 	s := Seen{At: k.At}
 	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 {
-		c.leap(u, Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet}, k.WasBeyondEnd && k.Offset < before)
+		c.leap(u, Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate}, k.WasBeyondEnd && k.Offset < before)
 		if !k.IsSet {
 			u.Commits.Add(s, 1)
 		}

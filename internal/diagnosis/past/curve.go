@@ -28,6 +28,8 @@ type curve struct {
 	*traffic.PastLog
 	ends     marks           // empty if the timestamps do not show when the records were written
 	settings *model.Settings // of its topic; nil if they are unknown
+
+	isTransactional bool
 }
 
 func newCurve(log *traffic.PastLog, to int64) *curve {

@@ -19,6 +19,8 @@ const (
 	witnesses = 5
 	// mostOutliers of them can seem to be early, because records do not arrive evenly between probes.
 	mostOutliers = 1
+	// retryTime is how long a commit can be on its way, as while its coordinator moves.
+	retryTime = 30 * time.Second
 )
 
 // leapBefore returns the offsets that a group can have passed unread when it makes the commit with an index.
@@ -91,4 +93,16 @@ func (c *curve) atMost(at int64) int64 {
 		return c.End
 	}
 	return c.Probes[i].Offset
+}
+
+// isLate reports whether the commit with an index, if it goes back, has a recent offset, and the same members have
+// soon undone it with their next commit.
+func (r *Replay) isLate(t *track, i int) bool {
+	if i == 0 || i+1 == len(t.commits) {
+		return false
+	}
+	last, c, next := t.commits[i-1], t.commits[i], t.commits[i+1]
+	oldest := t.commits[max(t.commits.upTo(c.At-retryTime.Milliseconds())-1, 0)]
+	isUndone := next.Offset >= last.Offset && duration(next.At-c.At) <= longPause+t.rhythm.Pause
+	return isUndone && c.Offset >= oldest.Offset && !r.hasChanged(last.At, next.At)
 }

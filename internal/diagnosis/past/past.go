@@ -26,10 +26,12 @@ type Past struct {
 // track is the offset of a group in a partition.
 type track struct {
 	model.Place
-	commits marks
-	log     *curve
-	rhythm  model.Rhythm
-	behind  marks // the commits with a backlog; nil until they are needed
+	commits  marks
+	log      *curve
+	readable *curve           // log without fillers; nil until the replay starts
+	backlog  *traffic.Backlog // in the present; nil if it is unknown
+	rhythm   model.Rhythm
+	behind   marks // the commits with a backlog; nil until they are needed
 
 	cursor            *model.Cursor
 	played, playedLog int // commits and ends
@@ -52,6 +54,7 @@ func New(h *traffic.History, present *model.Cluster) *Past {
 			log.Probes = nil
 		}
 		p.curves[place] = newCurve(log, p.to)
+		p.curves[place].isTransactional = p.hasTransactions(log.Topic, present)
 		if t := present.Topic(log.Topic); t != nil {
 			p.curves[place].settings = t.Settings
 		}
@@ -79,7 +82,7 @@ func getsOldRecords(log *traffic.PastLog, p *model.Partition) bool {
 }
 
 func (r *Replay) addTracks(present []*model.Cursor) {
-	p, seen := r.past, map[model.Place]bool{}
+	p, seen := r.past, map[model.Place]*track{}
 	for _, u := range r.Cursors {
 		t := &track{Place: model.Place{Topic: u.Topic, Index: u.Partition}, commits: u.Commits}
 		if len(t.commits) == 0 {
@@ -90,12 +93,16 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 		} else if len(t.log.ends) == 0 || p.hasOtherTimes(t) {
 			t.log.ends, p.Untimed = nil, lists.AppendNew(p.Untimed, t.Topic)
 		}
-		r.tracks, seen[t.Place] = append(r.tracks, t), true
+		r.tracks, seen[t.Place] = append(r.tracks, t), t
 	}
 	for _, u := range present {
 		place := u.Partition.Place
-		if offset, ok := u.Offset(); ok && !seen[place] && p.curves[place] != nil {
-			r.tracks = append(r.tracks, &track{Place: place, commits: marks{{At: r.begin, Offset: offset}}, log: p.curves[place]})
+		if offset, ok := u.Offset(); ok && seen[place] == nil && p.curves[place] != nil {
+			seen[place] = &track{Place: place, commits: marks{{At: r.begin, Offset: offset}}, log: p.curves[place]}
+			r.tracks = append(r.tracks, seen[place])
+		}
+		if t := seen[place]; t != nil {
+			t.backlog = u.Backlog()
 		}
 	}
 }

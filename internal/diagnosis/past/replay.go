@@ -67,6 +67,7 @@ func (r *Replay) start(c *model.Cluster) {
 	r.findAbsences()
 	for _, t := range r.tracks {
 		t.cursor = c.ReplayCursor(r.group, t.Place)
+		t.readable = r.withoutFillers(t)
 		t.rhythm = r.rhythmIn(t)
 	}
 	if len(r.members) > 0 {
@@ -138,6 +139,7 @@ func (r *Replay) commitUpTo(now int64) {
 			r.cluster.ReplayCommit(t.cursor, model.PastCommit{
 				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: r.isSet(t, c),
 				WasBeyondEnd: len(t.log.Probes) > 0 && t.cursor.Committed.V > t.log.End,
+				IsLate:       r.isLate(t, t.played),
 			})
 		}
 	}
@@ -157,17 +159,17 @@ func (r *Replay) isSet(t *track, c traffic.Mark) bool {
 
 // poll gives a cursor the end of its log at a round.
 func (t *track) poll(now int64, isStep bool) {
-	u, ends := t.cursor, t.log.ends
+	u, ends := t.cursor, t.readable.ends
 	for ; t.playedLog < len(ends) && ends[t.playedLog].At <= now; t.playedLog++ {
 		u.Partition.ReplayEnd(ends[t.playedLog].Offset, time.UnixMilli(ends[t.playedLog].At))
 	}
 	u.Partition.ReplayEnd(max(ends.at(now), t.commits.at(now)), time.UnixMilli(now))
 	if isStep && t.played > 0 {
 		c := t.commits[t.played-1]
-		if duration(now-c.At) >= longPause && t.log.estimate(now) <= c.Offset+1 { // a marker can follow
+		if duration(now-c.At) >= longPause && t.readable.estimate(now) <= c.Offset+1 { // a marker can follow
 			c.At = now // otherwise the next burst would be a rise since this commit
 		}
-		if end := t.log.estimate(c.At); end >= 0 {
+		if end := t.readable.estimate(c.At); end >= 0 {
 			u.ReplaySample(model.Sample{At: time.UnixMilli(c.At), Committed: c.Offset, End: max(end, c.Offset)})
 		}
 	}

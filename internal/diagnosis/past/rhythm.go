@@ -37,7 +37,7 @@ func (r *Replay) beats(t *track) (all []beat) {
 		if i%count != 0 || before.Offset < 0 || c.Offset < before.Offset {
 			continue
 		}
-		earliest, likely, latest := t.log.arrival(before.Offset)
+		earliest, likely, latest := t.readable.arrival(before.Offset)
 		b := beat{pause: max(c.At-max(before.At, earliest), 0), count: int64(count), isProbed: latest <= max(before.At, earliest)}
 		if len(t.log.ends) == 0 || t.log.hasDeleted(before.Offset) {
 			b.isProbed = r.wasAway(before.At, c.At) // the schedule of a job does not depend on its records

@@ -70,7 +70,9 @@ func (r *Report) addHistory(h *traffic.History) {
 	if h.Background {
 		return
 	}
-	v.incidents = append(incident.Together(v.incidents, r.causes), r.replayProducers(p)...)
+	producers := r.replayProducers(p)
+	others := incident.HeldBack(v.incidents, producers, h.Aborts)
+	v.incidents = append(incident.Together(others, r.causes), producers...)
 	slices.SortStableFunc(v.incidents, func(a, b []finding.Finding) int { return a[0].Period.Start.Compare(b[0].Period.Start) })
 	slices.SortStableFunc(v.Groups, func(a, b past.Lag) int { return cmp.Compare(b.Peak, a.Peak) })
 	if len(p.Untimed) > 0 {

@@ -65,6 +65,7 @@ func pastCases() []pastCase {
 		{name: "deleted offset without lag", stall: 10, erased: 1000},
 		{name: "late commit", back: []int{2}, want: "notice commit-back 1001-1001"},
 		{name: "late commits", back: []int{2, 2}, want: "warning commit-back 1001-1006"},
+		{name: "late commit of many records", back: []int{18}, want: "notice commit-back 1001-1001"},
 		{name: "far back", back: []int{500}, want: "warning commit-back 1001-1001"},
 		{name: "timeouts", aborts: pastAborts(false, 10, 30, 900), want: "error transaction-timeout 10-39, error transaction-timeout 900-909"},
 		{name: "crashed producer", aborts: pastAborts(true, 10, 30), want: "notice producer-fenced 10-39"},
@@ -158,6 +159,32 @@ func TestAbortsHaveTheirOnlyTopic(t *testing.T) {
 		aborts[2].Topics = []string{last}
 		if all := (pastCase{aborts: aborts}).findings(t); len(all) != 1 || all[0].Subject.Topic != want {
 			t.Errorf("with %s: got %+v, want one finding about topic %q", last, all, want)
+		}
+	}
+}
+
+func TestPastStallFollowsItsOpenTransaction(t *testing.T) {
+	aborts := pastAborts(false, 1000)
+	aborts[0].At = pastTime(1078)
+	all := pastCase{stall: 80, aborts: aborts}.findings(t)
+	if len(all) < 2 || all[1].EffectOf != "transaction-timeout" || all[1].Remedy != all[0].Remedy {
+		t.Errorf("got %+v, want a stall with the remedy of the transaction", all)
+	}
+}
+
+func TestMemberThatHasStoppedDoesNotGoOnCommitting(t *testing.T) {
+	for until, want := range map[int]bool{1015: false, 1190: true} {
+		h := night{commits: commitsEvery(5, 1000, 1200)}.history()
+		g, other := h.Groups[0], night{commits: commitsEvery(5, until, 1200)}.history().Groups[0].Cursors[0]
+		other.Partition, g.Cursors = 1, append(g.Cursors, other)
+		g.Changes[0].Members[0].Assigned["orders"] = []int32{0, 1}
+		r := newReport()
+		r.Adapt(traffic.Everything | traffic.Visits)
+		if err := r.Round(&traffic.Round{Began: h.To, Ended: h.To, History: h}, &traffic.Summary{}); err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(r.Findings()[0].Evidence); strings.Contains(got, "goes on committing") != want {
+			t.Errorf("with other commits until %d: got %s", until, got)
 		}
 	}
 }

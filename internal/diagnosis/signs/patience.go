@@ -39,6 +39,12 @@ func MovesOthers(q *check.Pass, u *model.Cursor) bool {
 	return u.Owner != nil && min(age, last.Sub(u.Moved)) >= autoCommit
 }
 
+// StillMovesOthers is MovesOthers, unless the member has since made no commit at all for most of the stall.
+func StillMovesOthers(q *check.Pass, u *model.Cursor) bool {
+	silence := Active(u).Sub(lastCommits.Of(q)[u.Owner])
+	return MovesOthers(q, u) && silence <= max(StallTime, StalledFor(q, u)/2)
+}
+
 var lastCommits = check.NewSign(func(q *check.Pass) map[*model.Member]time.Time {
 	all := map[*model.Member]time.Time{}
 	for _, u := range AllCursors.Of(q) {

@@ -165,7 +165,7 @@ func doubtCommits(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	case !u.Group.OnlyDescribed():
 	case u.MayListOffsets():
 		f.Has("annotated-commit")
-	case signs.MovesOthers(q, u):
+	case signs.StillMovesOthers(q, u):
 		f.Has("others-move")
 		f.Say("Its member goes on committing other partitions")
 	case u.Rhythm.Past > 0: // it has committed before

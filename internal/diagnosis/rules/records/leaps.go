@@ -21,6 +21,7 @@ type leaps struct {
 	size    int64 // offsets
 	most    int   // leaps in one partition
 	areSet  bool
+	areLate bool
 }
 
 // leapsOf returns the leaps of a kind for which a condition holds.
@@ -29,7 +30,7 @@ func leapsOf(q *check.Pass, kind model.LeapKind, holds func(*model.Cursor, model
 		return lists.Where(u.Leaps, func(x model.Leap) bool { return x.Kind == kind && holds(u, x) })
 	}
 	for _, same := range signs.ByReader(q, func(u *model.Cursor) bool { return len(of(u)) > 0 }) {
-		l := &leaps{cursors: same, first: of(same[0])[0], areSet: true}
+		l := &leaps{cursors: same, first: of(same[0])[0], areSet: true, areLate: true}
 		for _, u := range same {
 			some := of(u)
 			l.most = max(l.most, len(some))
@@ -53,6 +54,7 @@ func (l *leaps) add(p model.Place, x model.Leap) {
 	l.offsets = append(l.offsets, finding.Range{Partition: p.Index, First: first, Last: end - 1})
 	l.texts = append(l.texts, fmt.Sprintf("from %d to %d in %s", x.From, x.To, p))
 	l.size, l.areSet = l.size+end-first, l.areSet && x.IsSet
+	l.areLate = l.areLate && x.IsLate
 }
 
 // report adds a finding with the offsets that the leaps have passed.

@@ -38,7 +38,7 @@ var (
 	}
 	caseFarBack = &check.Case{
 		Severity: check.Warning,
-		When:     check.Doc("The coordinator reports offsets that are lower by %v.", signs.ManyReread),
+		When:     check.Doc("The coordinator reports offsets that are lower by %v, and no history shows a late commit.", signs.ManyReread),
 	}
 	caseBackOnce = &check.Case{
 		Severity: check.Notice,
@@ -88,10 +88,12 @@ func reportedBack(q *check.Pass) {
 		case l.most >= rivalCommits && lacksMembers(l.cursors[0].Group):
 			f.Is(caseRivals)
 			f.Say("The group has no members, so several programs that assign partitions themselves can use its id")
+		case l.areLate:
+			f.Say("The next commit undid that before any rebalance, so it was probably a late commit, which repeated nothing")
 		default:
 			f.Say("A reset or a seek repeats the records between them. A late commit does so after the next rebalance")
 		}
-		if l.size >= signs.ManyReread {
+		if l.size >= signs.ManyReread && !l.areLate {
 			f.Is(caseFarBack)
 		} else if l.most < backCommits {
 			f.Is(caseBackOnce)
