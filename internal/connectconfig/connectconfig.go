@@ -7,6 +7,9 @@ import (
 
 // isConfig reports whether a record has settings or the key of a session.
 func isConfig(key, value []byte) bool {
+	if !MayBeKey(key) { // callers skip such records, so the two must agree
+		return false
+	}
 	has := func(name string) bool { return bytes.Contains(value, []byte(name)) }
 	if bytes.HasPrefix(key, []byte("connector-")) || bytes.HasPrefix(key, []byte("task-")) {
 		return has(`"connector.class"`) || has(`"task.class"`)
