@@ -12,11 +12,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/testkit/state"
 )
 
 // TestAll compares all.go with the files of the rules.
@@ -103,45 +103,31 @@ func TestCasesAreValid(t *testing.T) {
 	}
 }
 
-// TestEveryCaseHasAScene also checks that the reasons of each finding lead to its severity.
-func TestEveryCaseHasAScene(t *testing.T) {
-	if strings.Contains(flag.Lookup("test.run").Value.String(), "/") {
-		t.Skip("it needs all of its subtests") // make mutate would take the failure for a noticed clause
-	}
-	shown := map[string]bool{}
-	note := func(all []finding.Finding) {
-		for _, f := range all {
-			for i, reason := range f.Why {
-				shown[reason.Text] = true
-				if i == len(f.Why)-1 && reason.Severity != f.Severity {
-					t.Errorf("%s is a %v because of %v", f.Rule, f.Severity, f.Why)
-				}
+// shownCases has the texts of the cases that the tests have passed to noteCases.
+var shownCases sync.Map
+
+// noteCases records the cases of findings, and checks that the reasons of each one lead to its severity.
+func noteCases(t *testing.T, all []finding.Finding) {
+	t.Helper()
+	for _, f := range all {
+		for i, reason := range f.Why {
+			shownCases.Store(reason.Text, true)
+			if i == len(f.Why)-1 && reason.Severity != f.Severity {
+				t.Errorf("%s is a %v because of %v", f.Rule, f.Severity, f.Why)
 			}
 		}
 	}
-	names, _ := filepath.Glob("testdata/scenes/*.txt")
-	for _, name := range names {
-		for _, c := range casesIn(t, name) {
-			r := newReport()
-			playTo(t, c, r)
-			note(r.Findings())
-		}
+}
+
+// TestEveryCaseHasAScene uses the findings of the other tests, so that no scene is played twice.
+func TestEveryCaseHasAScene(t *testing.T) {
+	if flag.Lookup("test.run").Value.String()+flag.Lookup("test.skip").Value.String() != "" {
+		t.Skip("it needs all other tests of the package")
 	}
-	eachRoundsCase(t, func(_ *testing.T, p *played) { note(p.found) })
-	state.Run(t, codec, "testdata/reports", func(t *testing.T, s state.State) map[string]any {
-		r := reportAbout(t, s)
-		note(r.Findings())
-		return reportNames(r)
-	})
-	for _, c := range pastCases() {
-		note(c.findings(t))
-	}
+	t.Parallel() // it resumes after the sequential tests, so those that call noteCases must be sequential
 	for _, r := range sharedRules {
 		for _, c := range r.Cases {
-			for rest := tailCases[r.Name]; len(rest) > 0 && !shown[c.When.String()]; rest = rest[1:] {
-				note(rest[0].report(t).Findings())
-			}
-			if !shown[c.When.String()] {
+			if _, ok := shownCases.Load(c.When.String()); !ok {
 				t.Errorf("%s: no scene has the case %q", r.Name, c.When)
 			}
 		}

@@ -36,6 +36,7 @@ func eachRoundsCase(t *testing.T, do func(*testing.T, *played)) {
 
 func TestGroupsInRounds(t *testing.T) {
 	eachRoundsCase(t, func(t *testing.T, p *played) {
+		noteCases(t, p.found)
 		if problems := p.Check(p.rule, p.found, false); problems != nil {
 			t.Errorf("%s\n%s\n%s", p.Title, strings.Join(problems, "\n"), scenes.Format(p.found))
 		}

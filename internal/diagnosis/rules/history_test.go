@@ -137,7 +137,9 @@ func (c pastCase) findings(t *testing.T) []finding.Finding {
 func TestPastIncidents(t *testing.T) {
 	for _, c := range pastCases() {
 		var got []string
-		for _, f := range c.findings(t) {
+		found := c.findings(t)
+		noteCases(t, found)
+		for _, f := range found {
 			text := fmt.Sprintf("%v %s %.0f-", f.Severity, f.Rule, f.Period.Start.Sub(pastHour).Seconds())
 			if !f.Period.End.IsZero() {
 				text += fmt.Sprintf("%.0f", f.Period.End.Sub(pastHour).Seconds())

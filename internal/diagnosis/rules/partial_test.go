@@ -82,6 +82,9 @@ func joinLast(r *synth.Recorder) {
 
 // TestPartialCapturesAddNoProblems truncates the packets of traffic without problems, and redacts it.
 func TestPartialCapturesAddNoProblems(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const headers = 54
 	compare := func(t *testing.T, whole []pcap.Packet, lengths []int) {
 		known := findingsIn(t, whole)

@@ -24,7 +24,9 @@ import (
 // what can be given.
 func TestReports(t *testing.T) {
 	state.Run(t, codec, "testdata/reports", func(t *testing.T, s state.State) map[string]any {
-		return reportNames(reportAbout(t, s))
+		r := reportAbout(t, s)
+		noteCases(t, r.Findings())
+		return reportNames(r)
 	})
 }
 

@@ -70,7 +70,7 @@ func (p *played) differs(t *testing.T, excuse, format string, args ...any) {
 
 // TestScenes runs the cases in testdata/scenes; package scene describes the format. A file is called RULE.txt
 // or RULE.TOPIC.txt, or all.TOPIC.txt if it is about no rule in particular. A case has the number of its line.
-// To work on one file:
+// With -short, the cases do not run in a crowd, with late starts or from tables. To work on one file:
 //
 //	go test ./internal/diagnosis/rules -run 'TestScenes/^stalled$' -v -show
 func TestScenes(t *testing.T) {
@@ -92,7 +92,7 @@ func TestScenes(t *testing.T) {
 			}
 		})
 	}
-	if tables.check(t); t.Failed() {
+	if tables.check(t); t.Failed() || testing.Short() {
 		return
 	}
 	for _, p := range tables.cases {
@@ -122,6 +122,7 @@ func runCase(t *testing.T, p *played, tables *sceneTables) {
 		t.Fatal(err)
 	}
 	p.found = findingsIn(t, capture.Packets, tables.sinkFor(p))
+	noteCases(t, p.found)
 	if *showScenes {
 		t.Logf("%s: %s\n%s", p.Place, p.Title, scenes.Format(p.found))
 	}
@@ -133,6 +134,9 @@ func runCase(t *testing.T, p *played, tables *sceneTables) {
 	}
 	if problems := p.Check(p.rule, p.found, false); problems != nil {
 		t.Errorf("%s\n%s\n%s", p.Title, strings.Join(problems, "\n"), scenes.Format(p.found))
+		return
+	}
+	if testing.Short() {
 		return
 	}
 	crowded, err := p.Play(codec, true)

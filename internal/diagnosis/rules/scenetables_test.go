@@ -46,6 +46,9 @@ func newSceneTables(t *testing.T) *sceneTables {
 
 // sinkFor returns the sink for the exchanges of a case.
 func (s *sceneTables) sinkFor(p *played) traffic.Sink {
+	if testing.Short() {
+		return traffic.Func{Do: func(*traffic.Event) {}}
+	}
 	index := len(s.cases)
 	s.cases = append(s.cases, p)
 	return traffic.Func{Need: table.Needs, Do: func(e *traffic.Event) {
@@ -61,7 +64,7 @@ func (s *sceneTables) check(t *testing.T) {
 	if err := s.writer.Close(&traffic.Summary{}); err != nil {
 		t.Fatal(err)
 	}
-	if t.Failed() {
+	if t.Failed() || testing.Short() {
 		return
 	}
 	fromRows := map[string]bool{}
