@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -37,6 +38,7 @@ func eachRoundsCase(t *testing.T, do func(*testing.T, *played)) {
 func TestGroupsInRounds(t *testing.T) {
 	eachRoundsCase(t, func(t *testing.T, p *played) {
 		noteCases(t, p.found)
+		phrases.addCase(p)
 		if problems := p.Check(p.rule, p.found, false); problems != nil {
 			t.Errorf("%s\n%s\n%s", p.Title, strings.Join(problems, "\n"), scenes.Format(p.found))
 		}
@@ -72,4 +74,17 @@ end`
 			t.Errorf("%s: got %q, want %q", backlog, got, want)
 		}
 	}
+}
+
+func TestEmptyGroupNamesTheEndOfItsLastMember(t *testing.T) {
+	const rounds = `wait 1m
+repeat 3 every 5s as i
+  tool offsets orders/0={{50 + i}}
+  tool members state=Empty
+  tool committed orders/0=7
+end`
+	r := newReport()
+	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, r)
+	r.Inspect(func(c *model.Cluster) { c.Groups()[0].Status.Emptied = state.At(0) })
+	state.Check(t, reportNames(r), `says("no-members", "last member left at 12:00:00") => true`, t.Name())
 }

@@ -2,6 +2,7 @@ package rules_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"net/netip"
 	"slices"
@@ -48,8 +49,16 @@ func reportAbout(t *testing.T, s state.State) *report.Report {
 
 // reportNames returns what expressions can use. Most are about the findings of a rule, and "none" without any.
 func reportNames(r *report.Report) map[string]any {
+	phrases.addFindings(r.Findings())
 	of := func(rule string) []finding.Finding {
-		return slices.DeleteFunc(r.Findings(), func(f finding.Finding) bool { return f.Rule != rule })
+		all := slices.DeleteFunc(r.Findings(), func(f finding.Finding) bool { return f.Rule != rule })
+		if len(all) == 0 {
+			phrases.miss(phrase{source: rule})
+		}
+		return all
+	}
+	search := func(part string) func(string) bool {
+		return func(text string) bool { return phrases.contains(partsOf(r)[part], phrase{part, text}) }
 	}
 	list := func(part func(finding.Finding) string) func(string) string {
 		return func(rule string) string {
@@ -67,12 +76,13 @@ func reportNames(r *report.Report) map[string]any {
 		"state":  list(func(f finding.Finding) string { return string(f.Triage.State) }),
 		"folded": list(func(f finding.Finding) string { return strconv.FormatBool(f.Triage.Folded) }),
 		"title":  func() string { return finding.Incidents(r.Findings())[0].Rule },
+		"about":  list(func(f finding.Finding) string { text, _ := json.Marshal(f.Subject); return string(text) }),
 		"after":  list(func(f finding.Finding) string { return f.EffectOf }),
 		"says": func(rule, text string) (bool, error) {
 			if len(of(rule)) == 0 {
 				return false, errors.New("there is no such finding:\n" + scenes.Format(r.Findings()))
 			}
-			return strings.Contains(scenes.Format(of(rule)), text), nil
+			return phrases.contains(scenes.Format(of(rule)), phrase{rule, text}), nil
 		},
 		"headOf": func(rule string) (node string) {
 			for _, in := range finding.Incidents(r.Findings()) {
@@ -82,13 +92,9 @@ func reportNames(r *report.Report) map[string]any {
 			}
 			return "none"
 		},
-		"happened": func(text string) bool {
-			return slices.ContainsFunc(r.Timeline(), func(m report.Moment) bool { return strings.Contains(m.Text, text) })
-		},
 		"held":    func() int { _, n := r.Changes(); return n },
 		"verdict": func() string { text, _ := r.Verdict(); return text },
-		"proves":  func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Proof, "\n"), text) },
-		"unseen":  func(text string) bool { return strings.Contains(strings.Join(r.Coverage().Unseen, "\n"), text) },
+		timeline:  search(timeline), proofs: search(proofs), unseen: search(unseen),
 	}
 }
 

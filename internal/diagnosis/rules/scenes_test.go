@@ -123,6 +123,7 @@ func runCase(t *testing.T, p *played, tables *sceneTables) {
 	}
 	p.found = findingsIn(t, capture.Packets, tables.sinkFor(p))
 	noteCases(t, p.found)
+	phrases.addCase(p)
 	if *showScenes {
 		t.Logf("%s: %s\n%s", p.Place, p.Title, scenes.Format(p.found))
 	}

@@ -27,7 +27,7 @@
 //	why: TEXT         a part of the evidence
 //	fix: TEXT         a part of the remedy
 //	see: TEXT         a part of the commands
-//	not: TEXT         not a part of any of these
+//	not: TEXT         not a part of any of these; another test must produce it
 //	cause: ID         in package cause; none for no cause
 //	effect of: RULE   none if the finding begins an incident
 //	count: N          of exchanges

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -59,6 +60,24 @@ func (c *Case) expect(place, text string) error {
 // Expects reports whether the case lists a finding of a rule.
 func (c *Case) Expects(rule string) bool {
 	return slices.ContainsFunc(c.expected, func(e expectation) bool { return strings.HasSuffix(e.head, " "+rule) })
+}
+
+// Forbidden returns the texts that the case lists after "not:", each with the rule of its finding.
+func (c *Case) Forbidden() iter.Seq2[string, string] {
+	return func(yield func(rule, text string) bool) {
+		for _, e := range c.expected {
+			_, rule, _ := strings.Cut(e.head, " ")
+			for _, d := range e.details {
+				if d.label != "not" {
+					continue
+				}
+				text, _ := c.scene.programs.expand(d.text, c.values) // Check reports the error
+				if !yield(rule, text) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // Head returns the severity and the rule of a finding, as a case has them.

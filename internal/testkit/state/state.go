@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -115,6 +116,8 @@ func (s script) clone() script {
 	return s
 }
 
+var questionLine = regexp.MustCompile(`(?m)^\s*\? `)
+
 // run runs the statements after a line of a file.
 func run(t *testing.T, codec *message.Codec, names Names, body, file string, number int) {
 	s := script{cuts: map[int]int{}, options: map[string]int{"model": model.DefaultMemory, "book": audit.DefaultMemory, "weight": 1}}
@@ -148,6 +151,9 @@ func run(t *testing.T, codec *message.Codec, names Names, body, file string, num
 			s.statements += line
 		}
 		known = nil
+	}
+	if !questionLine.MatchString(body) {
+		t.Errorf("%s:%d: the test has no line that begins with ?", file, number)
 	}
 }
 
