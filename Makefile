@@ -17,6 +17,7 @@
 # make mutate       disable N random clauses of the diagnosis, and list those that no test misses; SEED and FILES select them
 # make exam         grade kscope report on new faults of a real cluster; EXAM="-seed 7 -keep /a/folder" has the flags
 # make town         grade report, doctor and --watch on a shared cluster, in 15 minutes; TOWN="-seed 7 -keep /a/folder" has the flags
+# make simulate     grade the diagnosis of lag on simulated groups; SIMULATE="-seed 7 -flows 1000 -mistakes" has the flags
 # make frameworks   run Kafka Streams, Flink and others, healthy and broken; FRAMEWORKS="-run Live/flink -record" has the flags
 # make drills       run each drill with a careless and a careful program of four libraries, and compare whole series with journals
 # make suites       run the tests of kafka-go and franz-go against mock and kfake; SUITES="-v -run Share" has the flags
@@ -38,7 +39,7 @@ TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tsha
 
 # Compiling takes most of the time, so these targets have the same flags, and share their packages. With
 # -trimpath, the two modules could not. Only the target form runs vet.
-SHARING := unit form archive growth checks interop lint engines registry remedies drills frameworks exam town suites soak screenshots
+SHARING := unit form archive growth checks interop lint engines registry remedies drills frameworks exam town simulate suites soak screenshots
 $(SHARING): export CGO_ENABLED := 0
 $(SHARING): export GOFLAGS := $(shell go env GOFLAGS) -trimpath=false -gcflags=all=-dwarf=false -vet=off
 # The compiler and the tests are faster with fewer garbage collections.
@@ -190,6 +191,11 @@ exam: tools
 .PHONY: town
 town: tools
 	go -C interop run ./town/run $(TOWN)
+
+# SIMULATE=-h lists the flags.
+.PHONY: simulate
+simulate:
+	go run ./cmd/simulate $(SIMULATE)
 
 .PHONY: frameworks
 frameworks: tools

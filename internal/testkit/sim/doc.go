@@ -1,0 +1,25 @@
+// Package sim simulates consumer groups in virtual time, and grades the diagnosis against their truth.
+//
+// # Flows
+//
+// A flow is a group that reads its own topic. Draw chooses a Plan from ranges, and Plan.Run computes the ends of the
+// logs and the committed offsets for each tick of two seconds. The package imports no part of the judge.
+//
+// # Truth
+//
+// The peak of a flow is the longest wait of a record if the flow has no fault, apart from a replay. A fault is due when
+// a record has waited four times as long as the peak, and at least four minutes. A fault that is never due does not count.
+//
+// The first pause of a job looks like a death, so a flow only counts when its rhythm is visible: its peak is at most a
+// minute, or the evidence contains two complete waits of two thirds of the peak from before the fault.
+//
+// # Sources
+//
+// Each Source encodes Kafka's messages, and passes them through package traffic to a real report. The simulator
+// takes the place of package survey: it computes the backlogs and the history that a cluster would return.
+//
+// # Limits
+//
+// There is one broker, which never fails. Nothing is deleted, timestamps are the times of writing, and no group replaces
+// another one. Captures have the commits of the groups and the requests of a monitor, but no Produce and no Fetch.
+package sim

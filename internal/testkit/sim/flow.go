@@ -1,0 +1,188 @@
+package sim
+
+import (
+	"math"
+	"sort"
+	"time"
+)
+
+// tick is the step of the simulation. Records are counted for each tick, and commits happen at its end.
+const tick = 2 * time.Second
+
+// counts has a number of records for each tick and partition.
+type counts struct {
+	all        []int32
+	partitions int
+}
+
+func newCounts(ticks, partitions int) counts {
+	return counts{make([]int32, ticks*partitions), partitions}
+}
+
+func (c counts) row(t int) []int32 { return c.all[t*c.partitions:][:c.partitions] }
+
+func (c counts) at(t, partition int) int32 { return c.all[t*c.partitions+partition] }
+
+// roster is a change of the members.
+type roster struct{ tick, members int }
+
+// Flow is the course of a Plan.
+type Flow struct {
+	Plan
+	Truth
+
+	group, topic       string
+	step               time.Duration // the length of a tick
+	ticks              int
+	born               int // the tick in which the group appears
+	written, committed counts
+	rosters            []roster
+	waits              []int32 // in ticks, of the oldest record that is not committed
+}
+
+// Run simulates the flow.
+func (p Plan) Run() *Flow {
+	f := &Flow{Plan: p, group: p.Group(), topic: p.Group() + ".in", step: tick, ticks: int(p.Length/tick) + 1}
+	if p.Rewind == 0 {
+		f.born = int(p.Replay / tick)
+	}
+	f.written, f.committed = newCounts(f.ticks, p.Partitions), newCounts(f.ticks, p.Partitions)
+	f.waits = make([]int32, f.ticks)
+	f.write()
+	replay := f.consume(Trouble{})
+	f.findRhythm(replay)
+	if p.Fault != Healthy {
+		f.Onset = max(f.Onset, replay.To+time.Minute) // the waits of the replay would make the fault due at once
+		f.consume(f.Trouble)
+		f.findDeadline()
+	}
+	return f
+}
+
+// Slower returns the same course with all times multiplied by a factor. Of the Plan, only Length and Onset are adapted.
+func (f *Flow) Slower(factor time.Duration) *Flow {
+	g := *f
+	g.step, g.Length, g.Onset = f.step*factor, f.Length*factor, f.Onset*factor
+	g.Peak, g.Due, g.longWaits = f.Peak*factor, f.Due*factor, nil
+	for _, w := range f.longWaits {
+		g.longWaits = append(g.longWaits, Span{w.From * factor, w.To * factor})
+	}
+	return &g
+}
+
+// rateAt returns the records in a second at a time, given the factor of the daily cycle.
+func (p *Producer) rateAt(at time.Duration, daily float64) float64 {
+	switch {
+	case p.Silence.holds(at):
+		return 0
+	case p.Burst.holds(at):
+		return p.Rate*daily + p.BurstRate
+	}
+	return p.Rate * daily
+}
+
+func (p *Producer) shares() []float64 {
+	all, sum := make([]float64, p.Partitions), 0.0
+	for i := range all {
+		all[i] = math.Pow(p.Skew, -float64(i)/float64(max(p.Partitions-1, 1)))
+		sum += all[i]
+	}
+	for i := range all {
+		all[i] /= sum
+	}
+	return all
+}
+
+func (f *Flow) write() {
+	const ticksOfDailyStep = 64 // a cosine for each tick would take most of the time
+	d, shares, daily := newDice(f.Seed, f.Number, writeStream), f.shares(), 1.0
+	due := make([]float64, f.Partitions) // a record arrives when this reaches 0
+	for i := range due {
+		due[i] = -d.Float64()
+	}
+	for t := 1; t < f.ticks; t++ {
+		at := time.Duration(t) * tick
+		if t%ticksOfDailyStep == 1 {
+			daily = 1 + f.Swing*math.Cos(2*math.Pi*float64(at-f.Noon)/float64(day))
+		}
+		expected, before, row := f.rateAt(at, daily)*tick.Seconds(), f.written.row(t-1), f.written.row(t)
+		for i, share := range shares {
+			row[i] = before[i]
+			if due[i] += expected * share; due[i] >= 0 {
+				row[i] += d.arrivals(&due[i], f.IsRandom)
+			}
+		}
+	}
+}
+
+// arrivals returns the number of records that are due, and subtracts them.
+func (d dice) arrivals(due *float64, isRandom bool) (n int32) {
+	const many = 4 // from which noise with the variance of a Poisson process is close enough
+	if !isRandom || *due > many {
+		n = int32(*due) + 1
+		*due -= float64(n)
+		if isRandom {
+			n = max(n+int32(math.Round((d.Float64()-0.5)*math.Sqrt(12*float64(n)))), 0)
+		}
+		return n
+	}
+	for ; *due >= 0; n++ {
+		*due -= d.ExpFloat64()
+	}
+	return n
+}
+
+func (f *Flow) tickAt(at time.Duration) int { return min(max(int(at/f.step), 0), f.ticks-1) }
+
+func (f *Flow) timeOf(t int) time.Duration { return time.Duration(t) * f.step }
+
+func (f *Flow) exists(at time.Duration) bool { return f.tickAt(at) >= f.born }
+
+// recordsAt returns the number of records of a partition at a time. Those of a tick are spread evenly over it.
+func (f *Flow) recordsAt(partition int, at time.Duration) int32 {
+	t := f.tickAt(at)
+	before := f.written.at(t, partition)
+	added := f.written.at(min(t+1, f.ticks-1), partition) - before
+	return before + min(int32(float64(added+1)*float64(max(at, 0)%f.step)/float64(f.step)), added)
+}
+
+// writtenAt returns the time of a record that exists.
+func (f *Flow) writtenAt(partition int, record int32) time.Duration {
+	t := sort.Search(f.ticks, func(t int) bool { return f.written.at(t, partition) > record })
+	before := f.written.at(t-1, partition)
+	share := float64(record-before+1) / float64(f.written.at(t, partition)-before+1)
+	return f.timeOf(t-1) + time.Duration(share*float64(f.step))
+}
+
+// offsetOf returns the offset of a record, which is also the end of a log with that many.
+func (f *Flow) offsetOf(record int32) int64 {
+	if f.HasMarkers {
+		return 2 * int64(record)
+	}
+	return int64(record)
+}
+
+// commitOf returns the offset that a group commits after some records. It does not include the marker of the last one.
+func (f *Flow) commitOf(records int32) int64 {
+	if records == 0 {
+		return 0
+	}
+	return f.offsetOf(records-1) + 1
+}
+
+// rosterAt returns the index of the members at a time, which is also their generation.
+func (f *Flow) rosterAt(at time.Duration) int {
+	t := f.tickAt(at)
+	return max(sort.Search(len(f.rosters), func(i int) bool { return f.rosters[i].tick > t })-1, 0)
+}
+
+// Wait returns for how long the oldest record that the group has not committed has waited at a time. It can be a tick too low.
+func (f *Flow) Wait(at time.Duration) time.Duration { return f.timeOf(int(f.waits[f.tickAt(at)])) }
+
+// Lag returns the number of records that the group has not committed at a time.
+func (f *Flow) Lag(at time.Duration) (records int64) {
+	for i, committed := range f.committed.row(f.tickAt(at)) {
+		records += int64(f.recordsAt(i, at) - committed)
+	}
+	return records
+}

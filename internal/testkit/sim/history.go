@@ -1,0 +1,120 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// The lookups by time are those that package survey plans, without its search for the beginnings of silences.
+const (
+	backgroundSteps, backgroundPauses = 24, 4
+	askedSteps, askedPauses           = 240, 120
+	longPause                         = 10 * time.Second
+)
+
+// history returns what the cluster has stored about some flows in a span.
+func history(flows []*Flow, s Span, isBackground bool) *traffic.History {
+	h := &traffic.History{From: Clock(s.From), To: Clock(s.To), Background: isBackground, Step: s.To - s.From}
+	if !isBackground {
+		h.Step, h.HasTransactions = (h.Step / askedSteps).Round(time.Second), true
+	}
+	for _, f := range flows {
+		if !f.exists(s.To) {
+			continue
+		}
+		g := &traffic.PastGroup{Name: f.group, Changes: f.pastMembers(s)}
+		for i := range f.Partitions {
+			commits, pauses := f.pastCommits(i, s)
+			g.Cursors = append(g.Cursors, commits)
+			if times := planProbes(pauses, s, h); len(times) > 0 && (len(commits.Commits) > 1 || !isBackground) {
+				h.Logs = append(h.Logs, f.pastLog(i, times, s.To))
+			}
+		}
+		h.Groups = append(h.Groups, g)
+	}
+	return h
+}
+
+// pastMembers returns the changes in a span, and the last one before it, which compaction keeps.
+func (f *Flow) pastMembers(s Span) (all []traffic.GroupChange) {
+	for i := f.rosterAt(s.From); i <= f.rosterAt(s.To); i++ {
+		c := traffic.GroupChange{At: millis(f.timeOf(f.rosters[i].tick)), Protocol: "classic", Type: f.protocolType(), Whole: true}
+		if f.Members > 0 {
+			c.Generation = int64(i + 1)
+		}
+		for m := range f.rosters[i].members {
+			c.Members = append(c.Members, traffic.PastMember{
+				ID: f.memberID(i, m), Client: f.group, Host: memberHost, Poll: 5 * time.Minute, Session: 45 * time.Second,
+				Topics: []string{f.topic}, Assigned: map[string][]int32{f.topic: f.assigned(m)},
+			})
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// pastCommits is like pastMembers for the offsets of a partition. It also returns the long pauses between them.
+func (f *Flow) pastCommits(partition int, s Span) (u *traffic.PastCommits, pauses []Span) {
+	isChange := func(t int) bool { return t == f.born || f.committed.at(t, partition) != f.committed.at(t-1, partition) }
+	first := max(f.tickAt(s.From), f.born)
+	for !isChange(first) {
+		first--
+	}
+	u = &traffic.PastCommits{Topic: f.topic, Partition: int32(partition)}
+	last := f.timeOf(first)
+	pauseUntil := func(at time.Duration) {
+		if at-last >= longPause {
+			pauses = append(pauses, Span{last, at})
+		}
+		last = at
+	}
+	for t, end := first, f.tickAt(s.To); t <= end; t++ {
+		if isChange(t) {
+			pauseUntil(f.timeOf(t))
+			u.Last = millis(last)
+			u.Commits = append(u.Commits, traffic.Mark{At: u.Last, Offset: f.commitOf(f.committed.at(t, partition))})
+		}
+	}
+	pauseUntil(s.To)
+	return u, pauses
+}
+
+// planProbes returns the sorted times for which a partition is asked.
+func planProbes(pauses []Span, s Span, h *traffic.History) (times []time.Duration) {
+	from, step, most := s.From, h.Step, askedPauses
+	if h.Background {
+		if len(pauses) == 0 {
+			return nil
+		}
+		from = max(pauses[0].From, s.From)
+		times, step, most = append(times, s.From), max((s.To-from)/backgroundSteps, longPause), backgroundPauses
+	}
+	for at := from; at < s.To; at += step {
+		times = append(times, at)
+	}
+	slices.SortStableFunc(pauses, func(a, b Span) int { return cmp.Compare(b.To-b.From, a.To-a.From) })
+	for i, p := range pauses {
+		if i < most || p.To == s.To && i < 2*most {
+			times = append(times, p.From, p.To-time.Millisecond)
+		}
+	}
+	slices.Sort(times)
+	return times
+}
+
+func (f *Flow) pastLog(partition int, times []time.Duration, now time.Duration) *traffic.PastLog {
+	end := f.recordsAt(partition, now)
+	log := &traffic.PastLog{Topic: f.topic, Partition: int32(partition), End: f.offsetOf(end)}
+	for _, at := range times {
+		record, written := f.recordsAt(partition, at), now
+		if record < end {
+			written = f.writtenAt(partition, record)
+		}
+		log.Probes = append(log.Probes, traffic.Probe{Asked: millis(at), Offset: f.offsetOf(record), Written: millis(written)})
+	}
+	log.Probes = slices.CompactFunc(log.Probes, func(a, b traffic.Probe) bool { return a.Offset == b.Offset })
+	return log
+}

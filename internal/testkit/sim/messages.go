@@ -1,0 +1,183 @@
+package sim
+
+import (
+	"encoding/binary"
+	"fmt"
+	"time"
+)
+
+// The messages are written directly, in versions without tagged fields, because encoding them from JSON would take
+// longer than the diagnosis.
+
+// api is a key with a version.
+type api struct{ key, version int }
+
+func listOffsets() api    { return api{2, 1} }
+func metadata() api       { return api{3, 1} }
+func offsetCommit() api   { return api{8, 2} }
+func offsetFetch() api    { return api{9, 2} }
+func describeGroups() api { return api{15, 0} }
+func listGroups() api     { return api{16, 0} }
+
+// Values in messages.
+const (
+	null             = -1
+	earliest, latest = -2, -1
+	brokerID         = 1
+	memberHost       = "10.0.0.5"
+)
+
+// buffer is a message that is being written.
+type buffer struct{ data []byte }
+
+func (b *buffer) int16(v int) *buffer {
+	b.data = binary.BigEndian.AppendUint16(b.data, uint16(v))
+	return b
+}
+
+func (b *buffer) int32(v int) *buffer {
+	b.data = binary.BigEndian.AppendUint32(b.data, uint32(v))
+	return b
+}
+
+func (b *buffer) int64(v int64) *buffer {
+	b.data = binary.BigEndian.AppendUint64(b.data, uint64(v))
+	return b
+}
+
+func (b *buffer) text(s string) *buffer {
+	b.int16(len(s))
+	b.data = append(b.data, s...)
+	return b
+}
+
+// sized writes the size of the bytes that a function adds, before these.
+func (b *buffer) sized(add func()) {
+	start := len(b.int32(0).data)
+	add()
+	binary.BigEndian.PutUint32(b.data[start-4:], uint32(len(b.data)-start))
+}
+
+func (o *observer) metadata() {
+	o.exchange(metadata(), o.client, func(request, response *buffer) {
+		request.int32(null)
+		response.int32(1).int32(brokerID).text(o.conn.Broker.Addr().String()).int32(int(o.conn.Broker.Port())).int16(null)
+		response.int32(brokerID).int32(len(o.flows))
+		for _, f := range o.flows {
+			response.int16(0).text(f.topic)
+			response.data = append(response.data, 0) // it is not internal
+			response.int32(f.Partitions)
+			for i := range f.Partitions {
+				response.int16(0).int32(i).int32(brokerID).int32(1).int32(brokerID).int32(1).int32(brokerID)
+			}
+		}
+	})
+}
+
+func (o *observer) listGroups(flows []*Flow) {
+	o.exchange(listGroups(), o.client, func(_, response *buffer) {
+		response.int16(0).int32(len(flows))
+		for _, f := range flows {
+			response.text(f.group).text(f.protocolType())
+		}
+	})
+}
+
+func (f *Flow) protocolType() string {
+	if f.Members == 0 {
+		return ""
+	}
+	return "consumer"
+}
+
+func (f *Flow) memberID(generation, member int) string {
+	return fmt.Sprintf("%s-%d-%d", f.group, generation, member)
+}
+
+// assigned returns the partitions of a member.
+func (f *Flow) assigned(member int) (all []int32) {
+	for i := member; i < f.Partitions; i += f.Members {
+		all = append(all, int32(i))
+	}
+	return all
+}
+
+func (o *observer) describeGroups(flows []*Flow) {
+	o.exchange(describeGroups(), o.client, func(request, response *buffer) {
+		request.int32(len(flows))
+		response.int32(len(flows))
+		for _, f := range flows {
+			request.text(f.group)
+			f.describe(response, f.rosterAt(o.now))
+		}
+	})
+}
+
+func (f *Flow) describe(b *buffer, generation int) {
+	members, state, assignor := f.rosters[generation].members, "Stable", "range"
+	if members == 0 {
+		state, assignor = "Empty", ""
+	}
+	b.int16(0).text(f.group).text(state).text(f.protocolType()).text(assignor).int32(members)
+	for m := range members {
+		b.text(f.memberID(generation, m)).text(f.group).text("/" + memberHost)
+		b.sized(func() { b.int16(0).int32(1).text(f.topic).int32(null) })
+		b.sized(func() {
+			partitions := f.assigned(m)
+			b.int16(0).int32(1).text(f.topic).int32(len(partitions))
+			for _, i := range partitions {
+				b.int32(int(i))
+			}
+			b.int32(null)
+		})
+	}
+}
+
+func (o *observer) offsetFetch(f *Flow) {
+	o.exchange(offsetFetch(), o.client, func(request, response *buffer) {
+		request.text(f.group).int32(null)
+		response.int32(1).text(f.topic).int32(f.Partitions)
+		for i, records := range f.committed.row(f.tickAt(o.now)) {
+			response.int32(i).int64(f.commitOf(records)).text("").int16(0)
+		}
+		response.int16(0)
+	})
+}
+
+func (o *observer) offsetCommit(f *Flow) {
+	o.exchange(offsetCommit(), f.group, func(request, response *buffer) {
+		request.text(f.group).int32(null).text("").int64(null).int32(1).text(f.topic).int32(f.Partitions)
+		response.int32(1).text(f.topic).int32(f.Partitions)
+		for i, records := range f.committed.row(f.tickAt(o.now)) {
+			request.int32(i).int64(f.commitOf(records)).text("")
+			response.int32(i).int16(0)
+		}
+	})
+}
+
+func (o *observer) listOffsets(timestamp int64) {
+	o.exchange(listOffsets(), o.client, func(request, response *buffer) {
+		request.int32(null).int32(len(o.flows))
+		response.int32(len(o.flows))
+		for _, f := range o.flows {
+			request.text(f.topic).int32(f.Partitions)
+			response.text(f.topic).int32(f.Partitions)
+			for i := range f.Partitions {
+				offset := int64(0)
+				if timestamp == latest {
+					offset = f.offsetOf(f.recordsAt(i, o.now))
+				}
+				request.int32(i).int64(timestamp)
+				response.int32(i).int16(0).int64(null).int64(offset)
+			}
+		}
+	})
+}
+
+// Clock returns the time that reports have for a time of the simulation.
+func Clock(at time.Duration) time.Time {
+	const start = 1767225600 // the beginning of 2026
+	return time.Unix(start, 0).Add(at)
+}
+
+func millis(at time.Duration) int64 { return Clock(at).UnixMilli() }

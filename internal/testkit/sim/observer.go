@@ -1,0 +1,228 @@
+package sim
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/incident"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/diagnosis/rules"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/message"
+)
+
+// Lab observes flows as the commands of kscope do.
+type Lab struct {
+	codec  *message.Codec
+	rules  []*check.Rule
+	causes *cause.Catalog
+}
+
+// NewLab returns a Lab with all rules.
+func NewLab() *Lab {
+	return &Lab{message.New(catalog.Builtin(), ""), incident.InOrder(rules.All()), cause.New()}
+}
+
+// observer passes what a cluster with some flows returns to a report. It is a traffic.Source.
+type observer struct {
+	flows   []*Flow
+	byTopic map[string]*Flow
+	script  func(*observer)
+	isAsked bool
+	client  string
+
+	feed              *traffic.Feed
+	now               time.Duration
+	conn              *capture.Conn
+	request, response buffer
+	exchanges, rounds int
+}
+
+func (l *Lab) newReport() *report.Report { return report.Of(l.rules, l.causes, l.codec, "") }
+
+// observe runs a script, whose exchanges are those of kscope if isAsked is set.
+func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func(*observer)) error {
+	o := &observer{flows: flows, byTopic: map[string]*Flow{}, script: script, isAsked: isAsked, client: "monitor"}
+	o.conn = &capture.Conn{Number: 1, Broker: netip.MustParseAddrPort("10.0.0.1:9092")}
+	if isAsked {
+		o.client = "kscope"
+	} else {
+		o.conn.Client = netip.MustParseAddrPort(memberHost + ":40000")
+	}
+	for _, f := range flows {
+		o.byTopic[f.topic] = f
+	}
+	_, err := traffic.Run(context.Background(), o, traffic.Options{Codec: l.codec, Processors: 1}, r)
+	return err
+}
+
+// Info implements traffic.Source.
+func (o *observer) Info() traffic.Info {
+	if o.isAsked {
+		return traffic.Info{Name: "simulation", Provides: traffic.Everything | traffic.Visits}
+	}
+	return traffic.Info{Name: "simulation", Provides: traffic.Everything}
+}
+
+// Read implements traffic.Source.
+func (o *observer) Read(_ context.Context, feed *traffic.Feed) error {
+	o.feed = feed
+	o.script(o)
+	return nil
+}
+
+// exchange passes on the messages whose bodies a function writes.
+func (o *observer) exchange(a api, client string, write func(request, response *buffer)) {
+	const latency = 10 * time.Microsecond
+	o.exchanges++
+	o.request.data, o.response.data = o.request.data[:0], o.response.data[:0]
+	o.request.sized(func() {
+		o.response.sized(func() {
+			write(o.request.int16(a.key).int16(a.version).int32(o.exchanges).text(client), o.response.int32(o.exchanges))
+		})
+	})
+	sent, received := Clock(o.now), Clock(o.now+latency)
+	o.now += latency
+	o.feed.Exchange(&capture.Exchange{Conn: o.conn, Exchange: exchange.Exchange{
+		Request:  exchange.Message{Frame: o.request.data, First: sent, Last: sent},
+		Response: exchange.Message{Frame: o.response.data, First: received, Last: received},
+		Outcome:  exchange.Answered,
+	}})
+}
+
+func (o *observer) groups() []*Flow {
+	return lists.Where(o.flows, func(f *Flow) bool { return f.exists(o.now) })
+}
+
+// round asks the cluster at a time. The history may be nil.
+func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History) {
+	o.now = at
+	if o.rounds++; o.rounds == 1 { // neither of these ever changes
+		o.metadata()
+		o.feed.Visit(traffic.Visit{At: Clock(at), Node: brokerID, Addr: o.conn.Broker.String(), Remote: o.conn.Broker})
+		o.listOffsets(earliest)
+	}
+	groups := o.groups()
+	o.listGroups(groups)
+	o.describeGroups(groups)
+	for _, f := range groups {
+		o.offsetFetch(f)
+	}
+	o.listOffsets(latest)
+	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog}
+	r.HasGroup = func(string) bool { return true }
+	if !hasBacklogs {
+		r.Backlog = func(string, int32, int64) *traffic.Backlog { return nil }
+	}
+	o.feed.Round(r)
+}
+
+// backlog implements traffic.Round.Backlog.
+func (o *observer) backlog(topic string, partition int32, offset int64) *traffic.Backlog {
+	f, first := o.byTopic[topic], int32(max(offset, 0))
+	if f.HasMarkers {
+		first = (first + 1) / 2
+	}
+	end := f.recordsAt(int(partition), o.now)
+	b := &traffic.Backlog{Offset: offset, Method: traffic.Fetched, Records: int64(end - first), Read: f.offsetOf(end)}
+	if first < end {
+		b.Written = time.UnixMilli(millis(f.writtenAt(int(partition), first)))
+	}
+	return b
+}
+
+// Watch describes doctor --watch. Its first round reads the history of the Lead before it.
+type Watch struct {
+	Span
+	Interval time.Duration
+	// Seed determines which rounds are late or missed. With 0, none is.
+	Seed uint64
+	// NoHistory leaves out the history, and NoBacklogs the timestamps of the first unread records.
+	NoHistory, NoBacklogs bool
+}
+
+// Watch calls a function after each round.
+func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *report.Report)) error {
+	const mostMissed = 10
+	r, d := l.newReport(), newDice(w.Seed, flows[0].Number, observerStream)
+	r.Window = 3*w.Interval + w.Interval/2
+	return l.observe(r, flows, true, func(o *observer) {
+		var h *traffic.History
+		if !w.NoHistory {
+			h = history(flows, Span{w.From - Lead, w.From}, true)
+		}
+		for at := w.From; at <= w.To; at, h = at+w.Interval, nil {
+			o.round(at, !w.NoBacklogs, h)
+			look(at, r)
+			switch {
+			case w.Seed == 0:
+			case d.chance(0.005):
+				at += w.Interval * time.Duration(1+d.IntN(mostMissed))
+			case d.chance(0.05):
+				at += d.instant(0, w.Interval)
+			}
+		}
+	})
+}
+
+// Check describes a run of doctor that ends at a time.
+type Check struct {
+	At time.Duration
+	// Past are the flows whose history it reads, for the Lead before its end.
+	Past []*Flow
+	// Since reports that the user has asked for that history.
+	Since bool
+	// NoBacklogs is as in a Watch.
+	NoBacklogs bool
+}
+
+// checkTime is the length of a Check.
+const checkTime = 10 * time.Second
+
+// Check returns the report of a check.
+func (l *Lab) Check(flows []*Flow, c Check) (*report.Report, error) {
+	r := l.newReport()
+	return r, l.observe(r, flows, true, func(o *observer) {
+		for at := c.At - checkTime; at < c.At; at += time.Second {
+			o.round(at, o.rounds == 0 && !c.NoBacklogs, nil)
+		}
+		var h *traffic.History
+		if len(c.Past) > 0 {
+			h = history(c.Past, Span{c.At - Lead, c.At}, !c.Since)
+		}
+		o.round(c.At, !c.NoBacklogs, h)
+	})
+}
+
+// Capture returns the report about the traffic of a span. It has each commit and each new end of a log at its tick.
+func (l *Lab) Capture(f *Flow, s Span) (*report.Report, error) {
+	const ticksOfMonitor = 15
+	r := l.newReport()
+	return r, l.observe(r, []*Flow{f}, false, func(o *observer) {
+		first, last := max(f.tickAt(s.From), f.born, 1), f.tickAt(s.To)
+		o.now = f.timeOf(first)
+		o.metadata()
+		for t := first; t <= last; t++ {
+			o.now = max(o.now, f.timeOf(t))
+			isPolled := (t-first)%ticksOfMonitor == 0 || t == last
+			if isPolled || !slices.Equal(f.written.row(t), f.written.row(t-1)) {
+				o.listOffsets(latest)
+			}
+			if !slices.Equal(f.committed.row(t), f.committed.row(t-1)) {
+				o.offsetCommit(f)
+			}
+			if isPolled {
+				o.describeGroups(o.flows)
+				o.offsetFetch(f)
+			}
+		}
+	})
+}

@@ -1,0 +1,219 @@
+package sim
+
+import (
+	"slices"
+	"time"
+)
+
+// reader is the state of the consumers of a flow while it is simulated.
+type reader struct {
+	*Flow
+	trouble Trouble
+	t       int
+	now     time.Duration
+	fault   Fault // Healthy before the onset
+
+	isUp             bool
+	started, busy    time.Duration // the last start, and the last time at which a scaler had a backlog
+	nextRun, nextDue time.Duration // of a job or the check of a scaler, and of a commit
+
+	read, stored []int32 // records, for each partition
+	oldest       []int   // the tick of the first record that is not stored
+	uncommitted  int
+	isDrained    bool
+	turn, left   int     // the partition that is being read, and the rest of its chunk
+	credit       float64 // the records that it can read now
+	ration       float64 // the same for a group that is too slow
+	replay       Span
+}
+
+// consume fills the commits, the members and the waits of a flow. It returns the time of its replay.
+func (f *Flow) consume(trouble Trouble) Span {
+	n := f.Partitions
+	r := &reader{Flow: f, trouble: trouble, read: make([]int32, n), stored: make([]int32, n), oldest: make([]int, n)}
+	r.nextRun = time.Duration(f.Number) * 37 * time.Second % max(f.Period, 1) // so that jobs do not run together
+	f.rosters = []roster{{tick: f.born}}
+	for r.t = f.born; r.t < f.ticks; r.t++ {
+		if r.now = f.timeOf(r.t); r.now >= trouble.Onset {
+			r.fault = trouble.Fault
+		}
+		r.followReplay()
+		r.live()
+		r.work()
+		copy(f.committed.row(r.t), r.stored)
+		f.waits[r.t] = r.longestWait()
+	}
+	return r.replay
+}
+
+// followReplay begins the replay, and extends its span until the group has read everything and committed it.
+func (r *reader) followReplay() {
+	switch {
+	case r.Replay == 0:
+	case r.t == r.tickAt(r.Replay):
+		r.replay, r.isDrained = Span{r.now, r.Length}, false
+		if r.Rewind > 0 {
+			r.stop(true)
+			for i, records := range r.written.row(r.tickAt(r.now - r.Rewind)) {
+				r.stored[i] = min(r.stored[i], records)
+			}
+			clear(r.oldest)
+		}
+	case r.replay.To == r.Length && r.isDrained && r.uncommitted == 0:
+		r.replay.To = r.now
+	}
+}
+
+// live starts and stops the consumers.
+func (r *reader) live() {
+	switch {
+	case r.fault == Killed:
+		if r.isUp = false; r.now >= r.trouble.Onset+r.trouble.Session {
+			r.setMembers(0)
+		}
+	case r.fault == Hangs && r.isUp:
+	case r.fault == CrashLoop && !r.trouble.Crash.holds(r.now):
+		r.stop(false)
+	case r.Life == Job:
+		r.liveAsJob()
+	case r.Life == Scaler:
+		r.liveAsScaler()
+	case r.isDeploying():
+		r.stop(r.Commit != ByCheckpoint)
+	case r.Rewind == 0 || r.t != r.tickAt(r.Replay): // a tool can only reset an empty group
+		r.start()
+	}
+}
+
+func (r *reader) isDeploying() bool {
+	return slices.ContainsFunc(r.Deployments, func(s Span) bool { return s.From <= r.now && r.now < s.To })
+}
+
+func (r *reader) liveAsJob() {
+	length := r.now - r.started - r.Startup
+	if r.now >= r.nextRun {
+		r.nextRun += r.Period
+		r.start()
+	} else if r.isDrained && length > r.Linger || length > r.Period/2 { // its scheduler has a time limit
+		r.stop(true)
+	}
+}
+
+func (r *reader) liveAsScaler() {
+	if r.now < r.nextRun {
+		return
+	}
+	r.nextRun += r.Period
+	if r.Lag(r.now) >= int64(r.Backlog) {
+		r.busy = r.now
+		r.start()
+	} else if r.now-r.busy >= r.Linger {
+		r.stop(true)
+	}
+}
+
+func (r *reader) start() {
+	if !r.isUp {
+		r.isUp, r.isDrained, r.started, r.nextDue, r.uncommitted = true, false, r.now, r.now+r.Startup+r.Interval, 0
+		copy(r.read, r.stored)
+		r.setMembers(r.Members)
+	}
+}
+
+func (r *reader) stop(commits bool) {
+	if r.isUp && commits {
+		r.commit()
+	}
+	r.isUp = false
+	r.setMembers(0)
+}
+
+func (r *reader) setMembers(n int) {
+	if last := &r.rosters[len(r.rosters)-1]; last.tick == r.t {
+		last.members = n
+	} else if last.members != n {
+		r.rosters = append(r.rosters, roster{r.t, n})
+	}
+}
+
+func (r *reader) commit() {
+	copy(r.stored, r.read)
+	r.uncommitted = 0
+}
+
+// work reads and commits for a tick.
+func (r *reader) work() {
+	isRationed := r.fault == TooSlow || r.fault == CrashLoop
+	if isRationed {
+		// A group can save its ration from one run to the next, but not while it has nothing to do.
+		rate := (1 - r.trouble.Deficit) * r.meanRate()
+		r.ration = min(r.ration+rate*tick.Seconds(), 1+rate*(r.Period+r.trouble.Crash.Period+tick).Seconds())
+	}
+	if !r.isUp || r.fault == Hangs || r.now < r.started+r.Startup {
+		return
+	}
+	r.credit += r.Capacity * tick.Seconds()
+	most := int(r.credit)
+	if isRationed {
+		most = min(most, int(r.ration))
+	}
+	n := r.take(most)
+	r.credit -= float64(int(r.credit))
+	if r.uncommitted += n; isRationed {
+		r.ration -= float64(n)
+	}
+	if r.now >= r.nextDue && r.uncommitted >= r.Count {
+		r.nextDue += r.Interval
+		r.commit()
+	}
+}
+
+// delay returns the age below which the group reads no record.
+func (r *reader) delay() time.Duration {
+	if r.fault != HigherDelay {
+		return r.Delay
+	}
+	grown := r.Delay + time.Duration(r.trouble.Deficit*float64(r.now-r.trouble.Onset))
+	return min(grown, time.Duration(r.trouble.Factor*float64(r.Limit())))
+}
+
+// take reads at most some records, and returns their number.
+func (r *reader) take(most int) int {
+	ends, backlog := r.written.row(r.tickAt(r.now-r.delay())), 0
+	if r.fault == Paused {
+		ends = ends[:len(ends)-1]
+	}
+	for i, end := range ends {
+		backlog += int(max(end-r.read[i], 0))
+	}
+	if r.isDrained = backlog <= most; r.isDrained {
+		for i, end := range ends {
+			r.read[i] = max(r.read[i], end)
+		}
+		return backlog
+	}
+	for rest := most; rest > 0; {
+		if r.left == 0 || r.turn >= len(ends) || r.read[r.turn] >= ends[r.turn] {
+			r.turn, r.left = (r.turn+1)%len(ends), max(r.Chunk, most/len(ends), 1) // smaller chunks look the same after a tick
+		}
+		n := min(rest, r.left, int(max(ends[r.turn]-r.read[r.turn], 0)))
+		r.read[r.turn] += int32(n)
+		rest, r.left = rest-n, r.left-n
+	}
+	return most
+}
+
+func (r *reader) longestWait() int32 {
+	first := r.t
+	for i, end := range r.written.row(r.t) {
+		if r.stored[i] >= end {
+			r.oldest[i] = r.t
+			continue
+		}
+		for r.written.at(r.oldest[i], i) <= r.stored[i] {
+			r.oldest[i]++
+		}
+		first = min(first, r.oldest[i])
+	}
+	return int32(r.t - first)
+}

@@ -1,0 +1,51 @@
+package sim
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// Story writes the plan and the truth of the flow with a number, what each source reports about it, and its wrong grades.
+// Of a watch, it writes the rounds that differ from the one before.
+func (t Trial) Story(w io.Writer, l *Lab, number int) error {
+	if number < 0 || number >= t.Flows {
+		return fmt.Errorf("flow %d is not among the %d flows", number, t.Flows)
+	}
+	flows := t.Town(number)
+	f, last := flows[number%townSize], ""
+	fmt.Fprintf(w, "group %s: %s\n%+v\n%+v\n%+v\n", f.group, f.Kind(), f.Producer, f.Consumer, f.Trouble)
+	rhythm, isVisible := f.RhythmAt(0)
+	fmt.Fprintf(w, "peak %v, rhythm visible %t at %v, fault due at %v\n\n", f.Peak, isVisible, rhythm, f.Due)
+	t.look = func(s Source, at time.Duration, r *report.Report, graded []*Flow) {
+		if !slices.Contains(graded, f) {
+			return
+		}
+		key, text := f.verdict(r)
+		if s != Watched || key != last {
+			fmt.Fprintf(w, "%s at %v: wait %v, lag %d%s\n", s, at.Round(time.Second), f.Wait(at), f.Lag(at), text)
+		}
+		last = key
+	}
+	e := &exam{Trial: t, lab: l, flows: flows}
+	if err := e.run(); err != nil {
+		return err
+	}
+	return Score(lists.Where(e.grades, func(g Grade) bool { return g.Number == f.Number })).WriteMistakes(w)
+}
+
+// verdict returns the lines that a report has about the flow, and a key that only changes with their meaning.
+func (f *Flow) verdict(r *report.Report) (key, text string) {
+	for _, x := range r.Findings() {
+		if x.Subject.Group == f.group {
+			key += fmt.Sprint(x.Severity, x.Rule)
+			text += fmt.Sprintf("\n    %v %s: %s. %s", x.Severity, x.Rule, x.Text, strings.Join(x.Evidence, " "))
+		}
+	}
+	return key, text
+}
