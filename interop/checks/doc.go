@@ -20,6 +20,7 @@
 // # Releases
 //
 // The API of a release is a module in testdata with only the declarations, so that the check
-// needs no history. Its file lost.txt, if there is one, lists the names that later releases
-// have changed; docs/upgrading.md has their replacements.
+// needs no history. The newest release contains the API of the earlier ones, so their modules
+// are removed once apidiff has passed at its commit. A file lost.txt in a module lists names
+// that have changed nevertheless; docs/upgrading.md must have their replacements.
 package main
