@@ -27,13 +27,17 @@
 //	flags.txt                 the commands, flags and output formats that the release adds
 //	json.txtar, members.txt   a script for new outputs; then go test ./cmd/kscope -run Released -record NAME
 //	stored.txtar              small tables, captures, vectors, rules and logs of mock that it wrote, with their totals
+//	check*.jsonl.gz           saved checks, whose totals are in stored.txtar too
+//	baseline.json             the JSON of doctor, for --baseline; report.jsonl is that of report
+//	clusters                  files of named clusters, which clusters.txtar uses
 //	rules.txt, metrics.txt    all names of rules; names, types and labels of metrics
 //	doctor-metrics.txt        the same for the metrics of doctor
 //	tools.txt, routes.txt     the tools of mcp with their arguments; the methods and paths of --ui
+//	cluster-routes.txt        the further ones of ui
 //
 // The others are:
 //
-//	interop/checks/testdata            the Go API: go -C interop run ./checks -release NAME
+//	interop/checks/testdata            the Go API: go -C interop run ./checks -release NAME; it replaces the earlier one
 //	internal/web/site/testdata         new pages and anchors of the web reference
 //	interop/browser/released_test.go   a link to the playground with each new key
 //	internal/node/authority/testdata   the files of the proxy's certificate authority, if their format has changed

@@ -16,6 +16,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/metrics"
 	"github.com/kscope/kscope/internal/source/packet"
+	"github.com/kscope/kscope/internal/testkit/scene"
+	"github.com/kscope/kscope/internal/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
 )
@@ -55,18 +57,25 @@ func TestReleasedRules(t *testing.T) {
 // TestReleasedMetrics checks metrics.txt, which has the type of each metric and the labels of its series.
 func TestReleasedMetrics(t *testing.T) {
 	codec := message.New(catalog.Builtin(), "")
-	report := report.New(codec, codec.Catalog.Latest())
-	m := metrics.New(report)
-	from := &packet.Files{
+	saved := &packet.Files{
 		Names: []string{"testdata/released/4a23664c/saved.pcapng"},
 		Open:  func(name string) (io.ReadCloser, error) { return os.Open(name) },
 	}
+	// The parts of the time of a request need the acknowledgements of TCP, which saved captures lack.
+	acknowledged := packet.Stream{Name: "scene", Source: synth.Source(scene.Record(t, codec, "network\napp metadata took=1s").Packets)}
+	keepsLines(t, "metrics.txt", slices.Concat(metricsOf(t, codec, saved), metricsOf(t, codec, acknowledged)))
+}
+
+// metricsOf returns the metrics of some traffic, without their values.
+func metricsOf(t *testing.T, codec *message.Codec, from traffic.Source) []string {
+	report := report.New(codec, codec.Catalog.Latest())
+	m := metrics.New(report)
 	if _, err := traffic.Run(t.Context(), from, traffic.Options{Codec: codec}, report, m); err != nil {
 		t.Fatal(err)
 	}
 	page := httptest.NewRecorder()
 	m.Handler().ServeHTTP(page, httptest.NewRequest("GET", "/metrics", nil))
-	keepsLines(t, "metrics.txt", withoutValues(page.Body.String()))
+	return withoutValues(page.Body.String())
 }
 
 // withoutValues returns the lines of a page of metrics without the values of series and labels.

@@ -42,6 +42,8 @@ func releases(t *testing.T, f func(t *testing.T, dir string)) {
 //	sum PATH NUMBER       checks the sum of the numbers, or of the lengths of the strings, in stdout
 //	columns OLD NEW       checks that the tables in a folder have the columns of those in another
 //	keep FROM TEXT TO     copies the lines of a file that contain a text
+//	reads PROGRAM ARGS    like exec, but findings can cause the exit code 1
+//	swap FILE OLD NEW     replaces a text in a file
 func TestReleasedScripts(t *testing.T) {
 	releases(t, func(t *testing.T, dir string) {
 		p := scriptParams(t)
@@ -53,7 +55,8 @@ func TestReleasedScripts(t *testing.T) {
 			return setup(e)
 		}
 		p.Cmds["members"], p.Cmds["sum"], p.Cmds["columns"] = members, sum, columns
-		p.Cmds["keep"] = keepLines
+		p.Cmds["keep"], p.Cmds["swap"] = keepLines, swapText
+		p.Cmds["reads"] = reads
 		testscript.Run(t, p)
 	})
 }
@@ -112,6 +115,17 @@ func keepLines(ts *testscript.TestScript, neg bool, args []string) {
 		}
 	}
 	ts.Check(os.WriteFile(ts.MkAbs(args[2]), kept, 0o600))
+}
+
+func swapText(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: swap file old new")
+	}
+	text := ts.ReadFile(args[0])
+	if !strings.Contains(text, args[1]) {
+		ts.Fatalf("%s does not contain %s", args[0], args[1])
+	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(strings.ReplaceAll(text, args[1], args[2])), 0o600))
 }
 
 func columns(ts *testscript.TestScript, neg bool, args []string) {

@@ -101,6 +101,25 @@ func TestReleasedRoutes(t *testing.T) {
 	}
 }
 
+// TestReleasedClusterRoutes checks cluster-routes.txt, which has the further methods and paths of ui. That server passes
+// other methods on to the routes of traffic, so the test needs real requests.
+func TestReleasedClusterRoutes(t *testing.T) {
+	cmd, address := serve(t, "ui testdata/released/596953f2/check.jsonl.gz")
+	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the context has killed it
+	_, unknown := fetchPage(t, "GET", address+"no-such-route")
+	for _, route := range releasedLines(t, "cluster-routes.txt") {
+		method, path, _ := strings.Cut(route, " /")
+		if header, body := fetchPage(t, method, address+path); body == unknown || header.Get("Allow") != "" {
+			t.Errorf("%s is gone", route)
+		}
+	}
+	_, body := fetchPage(t, "GET", address+"topics")
+	var topics []string
+	if err := json.Unmarshal([]byte(body), &topics); err != nil || !slices.Contains(topics, "orders") {
+		t.Errorf("GET /topics returns %s, want a list of names with orders", body)
+	}
+}
+
 func fetchPage(t *testing.T, method, address string) (http.Header, string) {
 	request, err := http.NewRequestWithContext(t.Context(), method, address, nil)
 	if err != nil {

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +18,8 @@ import (
 
 	"github.com/kscope/kscope/internal/cli"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // storedFormat is a format in which users keep the results of kscope, or its rules.
@@ -35,6 +39,14 @@ const exchangeReaders = `
 	reads kscope report $FILE --timeline
 	reads kscope capture $FILE -o $FORMAT`
 
+// baselineReaders are the commands that take the findings of report or doctor as known ones.
+const baselineReaders = `
+	reads kscope report $CAPTURES/produce.pcap --baseline $FILE
+	mock --topic orders
+	reads kscope doctor $NODE --for 1s --topic orders --baseline $FILE
+	proxy --baseline $FILE
+	ui $NODE --baseline $FILE`
+
 var storedFormats = []storedFormat{
 	{samples: "*.pcapng", script: exchangeReaders + `
 		reads kscope capture $FILE -w copy.pcapng
@@ -53,11 +65,13 @@ var storedFormats = []storedFormat{
 	{samples: "decoded.json", script: "stdin $FILE\nreads kscope encode"},
 	{samples: "records.jsonl", script: "mock --topic orders\nstdin $FILE\nreads kscope produce $NODE orders --input json --write"},
 	{samples: "rules.jsonl", script: "mock --rules $FILE"},
-	{samples: "report.jsonl", script: `
-		reads kscope report $CAPTURES/produce.pcap --baseline $FILE
-		mock --topic orders
-		reads kscope doctor $NODE --for 1s --topic orders --baseline $FILE
-		proxy --baseline $FILE`},
+	{samples: "report.jsonl", script: baselineReaders},
+	{samples: "baseline.json", script: baselineReaders},
+	{samples: "check*.jsonl.gz", script: `
+		reads kscope doctor $FILE -o $FORMAT
+		reads kscope doctor $FILE --all
+		reads kscope doctor $FILE --without 1
+		ui $FILE`},
 	{samples: "faults.jsonl", script: "mock\nproxy --rules $FILE"},
 }
 
@@ -65,7 +79,7 @@ var storedFormats = []storedFormat{
 var otherCommands = []string{
 	"call", "completion", "conform", "demo", "describe", "drill", "error", "export", "export wireshark", "help", "list", "log", "log diff",
 	"log state", "log verify", "mcp", "probe", "quorum", "quorum autopsy", "quorum describe", "quorum doctor", "quorum lab", "quorum ready",
-	"quorum tail", "quorum watch", "run", "serve", "show", "site", "ui", "vectors", "version",
+	"quorum tail", "quorum watch", "run", "serve", "show", "site", "vectors", "version",
 }
 
 // oneExchange are the formats of capture that show a single exchange.
@@ -142,6 +156,7 @@ func TestReleasedFiles(t *testing.T) {
 	releases(t, func(t *testing.T, dir string) {
 		p := scriptParams(t)
 		p.Dir, p.UpdateScripts, p.Cmds["reads"] = t.TempDir(), false, reads
+		p.Cmds["ui"] = startUI
 		for i, f := range storedFormats {
 			samples, _ := filepath.Glob(filepath.Join(dir, f.samples))
 			for _, sample := range samples {
@@ -156,6 +171,51 @@ func TestReleasedFiles(t *testing.T) {
 	})
 }
 
+// TestReleasedBaselines checks that each finding in the JSON of a release becomes a known one. Whether it still matches
+// a finding depends on the present verdicts, which can change.
+func TestReleasedBaselines(t *testing.T) {
+	type known struct {
+		Rule, Severity string
+		Subject        finding.Subject
+	}
+	for _, pattern := range []string{"report.jsonl", "baseline.json"} {
+		names, _ := filepath.Glob("testdata/released/*/" + pattern)
+		for _, name := range names {
+			text, err := textfile.Read(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var got, want []known
+			for line := range strings.Lines(string(text)) {
+				var k known
+				if err := json.Unmarshal([]byte(line), &k); err != nil {
+					t.Fatal(err)
+				}
+				if k.Rule != "" {
+					want = append(want, k)
+				}
+			}
+			all, err := finding.ReadJSON(text)
+			for _, f := range all {
+				got = append(got, known{f.Rule, f.Severity.String(), f.Subject})
+			}
+			if err != nil || len(want) == 0 || !slices.Equal(got, want) {
+				t.Errorf("%s: got %v and %v, want %v", name, got, err, want)
+			}
+		}
+	}
+}
+
+// startUI implements the script command ui, which starts kscope ui and sets $PAGE to its address.
+func startUI(ts *testscript.TestScript, neg bool, args []string) {
+	start(ts, "ui", neg, args, func(cmd *exec.Cmd) (io.Reader, func(line string) (string, bool)) {
+		cmd.Args = append([]string{cmd.Path, "ui"}, args...)
+		out, err := cmd.StdoutPipe()
+		ts.Check(err)
+		return out, func(line string) (string, bool) { return line, strings.HasPrefix(line, "http://127.0.0.1:") }
+	}, "PAGE")
+}
+
 var exchangesRead = regexp.MustCompile(`(?m)^note: ([\d,]+) exchanges? (on|in the tables)`)
 
 // reads implements a script command like exec. Findings can cause the exit code 1. All commands
@@ -165,7 +225,7 @@ func reads(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: reads program command [args...]")
 	}
 	err := ts.Exec(args[0], args[1:]...)
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) && exit.ExitCode() == 1 && args[1] == "report" {
+	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) && exit.ExitCode() == 1 && (args[1] == "report" || args[1] == "doctor") {
 		err = nil
 	}
 	ts.Check(err)
