@@ -109,6 +109,9 @@ var every = flag.Int("every", 7, "make each mistake in every nth message")
 // bytes alone lead to the message and the cause. Short messages often become valid ones of
 // another API, so that not all can be right.
 func TestFaultsAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	x := newExplainer()
 	units := []message.Unit{message.Frame, message.Payload, message.Body}
 	common := slices.DeleteFunc(slices.Clone(x.all()), func(s *message.Spec) bool { return !s.IsAPI() || commonness(s) <= 0 })

@@ -13,6 +13,9 @@ import (
 // request has to be named, with the number of missing bytes. Produce has the key 0, so that
 // its header could also begin a response to one of the first requests.
 func TestRequestsCut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	x := newExplainer()
 	const named = 8 // bytes up to the version
 	cuts, wrong := 0, 0

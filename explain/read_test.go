@@ -96,6 +96,9 @@ func specName(r *Reading) string {
 
 // TestRequestsAreFound detects every request as a frame and as a payload.
 func TestRequestsAreFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	x := newExplainer()
 	client := "client-1"
 	for _, s := range x.all() {
@@ -302,6 +305,9 @@ func FuzzExplain(f *testing.F) {
 // in turn each byte of the numbers. Some of them it reads without their name too, which takes
 // much longer.
 func TestEveryCut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	x := newExplainer()
 	for _, name := range []string{"MetadataResponse", "FetchRequest"} {
 		whole := full(t, x, name, 12, message.Frame)

@@ -180,6 +180,9 @@ func checkLossless(t *testing.T, what string, s *message.Spec, tp *tape.Tape, b 
 // TestLawLosslessWhateverTheBytes changes each byte. If the result can be decoded, its JSON
 // must restore it, whether it is canonical or not.
 func TestLawLosslessWhateverTheBytes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	var tp tape.Tape
 	read := 0
 	everyVersion(t, func(t *testing.T, s *message.Spec) {
@@ -199,6 +202,9 @@ func TestLawLosslessWhateverTheBytes(t *testing.T) {
 }
 
 func TestLawPrefix(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	var whole, cut tape.Tape
 	everyVersion(t, func(t *testing.T, s *message.Spec) {
 		b := instance(t, s, sample.Full)

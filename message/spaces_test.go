@@ -111,6 +111,9 @@ func TestLawPrefixOfSpaces(t *testing.T) {
 
 // TestLawLosslessWhateverTheSpaces changes each byte, including compressed ones.
 func TestLawLosslessWhateverTheSpaces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	eachPacked(t, func(s *message.Spec, b []byte) {
 		var tp tape.Tape
 		for i := range b {

@@ -19,6 +19,9 @@ import (
 // TestDamageRevealsNothing puts markers into secrets and records, damages the traffic at random,
 // and searches all outputs for them.
 func TestDamageRevealsNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	c := message.New(catalog.Builtin(), "")
 	packets := markers.Packets(markers.Sessions(t, c), 300, rand.New(rand.NewPCG(5, 6)))
 	in, dir := writeCapture(t, packets, "in.pcapng"), t.TempDir()

@@ -217,6 +217,9 @@ func (h *growthCase) arguments(t *testing.T, n int) []string {
 // TestFileGrowth runs the commands that read files on hostile ones of n, 2n and 4n bytes,
 // and compares the allocated memory.
 func TestFileGrowth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -295,6 +298,9 @@ func statements(t *testing.T, program string, args []string) (n int64) {
 // TestFunctionGrowth calls functions for pasted text and configuration files with repeated
 // pieces of their syntax.
 func TestFunctionGrowth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	c := message.New(catalog.Builtin(), "")
 	engine := session.New(c.Catalog)
 	for name, f := range map[string]func([]byte){

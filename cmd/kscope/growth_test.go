@@ -99,6 +99,9 @@ func respond(conn net.Conn, codec *message.Codec, frames map[string][]byte) {
 // TestGrowth runs the commands that talk to nodes on responses of n, 2n and 4n elements,
 // and compares the allocated memory.
 func TestGrowth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)

@@ -110,6 +110,9 @@ func marked(t *testing.T, c *message.Codec, s *message.Spec) []byte {
 // TestSecretsAreHidden puts a marker into every secret field of every message version
 // and searches all outputs for it.
 func TestSecretsAreHidden(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	c := message.New(catalog.Builtin(), "")
 	var records []string
 	messages := 0

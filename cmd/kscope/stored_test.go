@@ -152,6 +152,9 @@ func (f *storedFormat) expand(root *cobra.Command) string {
 // TestReleasedFiles runs every command that reads a stored format on its samples of every release.
 // The scripts of the releases check the contents.
 func TestReleasedFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	root := cli.Root(env.New(os.Stdin, os.Stdout, os.Stderr))
 	releases(t, func(t *testing.T, dir string) {
 		p := scriptParams(t)

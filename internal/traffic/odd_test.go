@@ -38,6 +38,9 @@ import (
 
 // TestOddTraffic sends seeded scenes of valid but odd messages through all sinks.
 func TestOddTraffic(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for seed := range 2 * len(themes) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkOdd(t, oddChoices(seed, 5000)) })
 	}
@@ -60,6 +63,9 @@ func oddChoices(seed, n int) []byte {
 
 // TestOddTrafficIsValid checks that the scenes reach the sinks, and are not left out as malformed.
 func TestOddTrafficIsValid(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	apis, malformed, all := map[string]bool{}, 0, 0
 	for seed := range 32 {
 		choices := oddChoices(seed, 10000)

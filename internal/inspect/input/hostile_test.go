@@ -46,6 +46,9 @@ func openings() []struct {
 // The bound includes what append discards when it grows a slice. Time depends on the
 // machine, so BenchmarkHostileInput shows it.
 func TestHostileInputIsCheap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	forHostile(1<<17, func(text []byte, f Format) { checkCheap(t, text, f) })
 }
 

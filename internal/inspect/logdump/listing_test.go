@@ -241,6 +241,9 @@ func TestPieces(t *testing.T) {
 // TestLargeTextFile indexes a checkpoint in pieces, which are small and together have the
 // same lines.
 func TestLargeTextFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	text := "0\n50000\n"
 	for i := range 50000 {
 		text += fmt.Sprintf("orders %d 17\n", i)

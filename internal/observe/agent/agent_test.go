@@ -9,6 +9,9 @@ import (
 )
 
 func TestInstall(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	folder, compiled := cache.Folder(t.TempDir()), 0
 	install := func() (string, error) { return Install(t.Context(), folder, "", func() { compiled++ }) }
 	jar, err := install()

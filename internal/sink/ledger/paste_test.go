@@ -88,6 +88,9 @@ func pastes(t *testing.T, one []stored.Batch) (filters []string) {
 }
 
 func TestPastedKeysAndValuesFindTheirRecord(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	random, format := rand.New(rand.NewPCG(5, 9)), ledger.Format{Output: ledger.JSON}
 	var all []stored.Batch
 	for i := range 40 {

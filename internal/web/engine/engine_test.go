@@ -18,6 +18,9 @@ const largest = 6_000_000
 
 // TestCompile compiles the engine and checks the size of the script.
 func TestCompile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	uncached.Mark() // a child process reads the sources
 	p, err := compile(t.Context())
 	if err != nil {
@@ -38,6 +41,9 @@ func TestCompile(t *testing.T) {
 
 // TestPack compares the embedded files with the compiled engine.
 func TestPack(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	uncached.Mark()
 	dir := t.TempDir()
 	if err := Pack(t.Context(), dir); err != nil {

@@ -193,6 +193,9 @@ func TestRoundTrip(t *testing.T) {
 // TestHostile calls every method with random requests and random bytes, and checks
 // that there is always a result.
 func TestHostile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	e := newEngine(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	methods := []string{"decode", "explain", "view", "locate", "value", "set", "splice", "encode", "json", "sample", "compare", "complete", "nonsense"}

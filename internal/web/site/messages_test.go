@@ -32,6 +32,9 @@ func articleText(t testing.TB, page string) string {
 // the output of kscope show, without the title and repeated facts, and that ids are
 // unique.
 func TestSameText(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	s := newSite(t, "")
 	pages := s.messagePages()
 	if len(pages) < 1200 {
@@ -151,6 +154,9 @@ func TestOneRelease(t *testing.T) {
 // TestEveryFile renders all files of sites for a single release: the oldest, one
 // in which some APIs had other names, and the newest.
 func TestEveryFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for _, r := range []catalog.Release{"0.11", "2.8", "4.4"} {
 		s := newSite(t, r)
 		for _, x := range s.subjects {

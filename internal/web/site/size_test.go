@@ -18,6 +18,9 @@ func (c *counter) Write(b []byte) (int, error) {
 
 // TestSizes limits the size of the site, and the sizes of its pages as they are sent.
 func TestSizes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const (
 		most    = 60_000_000 // without the engine
 		typical = 20 << 10   // compressed
