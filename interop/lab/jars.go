@@ -94,7 +94,10 @@ func download(ctx context.Context, pom []byte, dir string) error {
 	if _, err := file.Write(pom); err != nil {
 		return err
 	}
-	err = process.Run(ctx, exec.Command(mvn, "-q", "-B", "-f", file.Name(), "dependency:copy-dependencies", "-DoutputDirectory="+dir))
+	cmd := exec.Command(mvn, "-q", "-B", "-f", file.Name(), "dependency:copy-dependencies", "-DoutputDirectory="+dir)
+	// Maven ends before Java's optimizing compiler pays off.
+	cmd.Env = append(os.Environ(), "MAVEN_OPTS=-XX:TieredStopAtLevel=1 "+os.Getenv("MAVEN_OPTS"))
+	err = process.Run(ctx, cmd)
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("%w: %w", tool.ErrMissing, err)
 	}

@@ -30,11 +30,11 @@ func Cached(ctx context.Context, name string, fill func(dir string) error) (stri
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
 		return "", err
 	}
-	lock := flock.New(dir + ".lock")
-	if _, err := lock.TryLockContext(ctx, 100*time.Millisecond); err != nil {
-		return "", fmt.Errorf("lock %s: %w", lock.Path(), err)
+	unlock, err := lock(ctx, dir)
+	if err != nil {
+		return "", err
 	}
-	defer func() { _ = lock.Unlock() }()
+	defer unlock()
 	if exists() {
 		return dir, nil
 	}
@@ -50,6 +50,15 @@ func Cached(ctx context.Context, name string, fill func(dir string) error) (stri
 		return "", err
 	}
 	return dir, os.Rename(tmp, dir)
+}
+
+// lock waits until no other process uses a directory of the cache.
+func lock(ctx context.Context, dir string) (unlock func(), err error) {
+	file := flock.New(dir + ".lock")
+	if _, err := file.TryLockContext(ctx, 100*time.Millisecond); err != nil {
+		return nil, fmt.Errorf("lock %s: %w", file.Path(), err)
+	}
+	return func() { _ = file.Unlock() }, nil
 }
 
 func cacheDir() (string, error) {

@@ -17,7 +17,26 @@ import (
 //
 // It adds no flag for the compiler to GOFLAGS, so that it shares its packages with the tests.
 func Build(ctx context.Context, dir string) (path string, err error) {
-	return build(ctx, dir)
+	// Linking takes seconds, and the go command omits it if its output is up to date. Otherwise it replaces
+	// the file, so the hard links of running tests keep their program.
+	shared, err := Cached(ctx, "program", func(string) error { return nil })
+	if err != nil {
+		return "", err
+	}
+	unlock, err := lock(ctx, shared)
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
+	built, err := build(ctx, shared)
+	if err != nil {
+		return "", err
+	}
+	path = filepath.Join(dir, "kscope")
+	if os.Link(built, path) != nil { // dir is on another file system
+		err = exec.CommandContext(ctx, "cp", built, path).Run()
+	}
+	return path, err
 }
 
 // BuildOptimized is like [Build], but compiles all packages again with the profile, as for a release. If
