@@ -1,8 +1,9 @@
-# make test         run the steps unit, form, archive, growth, checks, race and interop; STEPS="unit race" selects some
+# make test         run the steps unit, form, archive, checks, race and interop; STEPS="unit race" selects some
+# make test-all     also run growth, and the tests of further releases, libraries and variants
 # make unit         run go test ./..., and list the skipped tests
 # make archive      build an archive without the profile, and use its contents
 # make growth       check that the executed statements grow linearly with the size of files
-# make interop      run the tests with real Kafka clusters, clients and browsers
+# make interop      run the tests with real Kafka clusters, clients and browsers; KSCOPE_ALL=1 adds those of test-all
 # make registry     decode records with Apicurio's schema registry; downloads 100 MB once
 # make remedies     try the remedies of all causes with real clients
 # make engines      ask ClickHouse and a Spark cluster about tables of exchanges; downloads 850 MB once
@@ -48,8 +49,12 @@ unit form archive growth checks interop lint: export GOGC := 400
 # REPORT reduces the output of go test -json to results, failures and skipped tests.
 REPORT := CGO_ENABLED=0 go run -gcflags=all=-dwarf=false ./cmd/testreport
 
+# Many tests wait for a node or a timeout, so a small machine tests more packages at once than it has cores.
+PARALLEL ?= $(shell n=$$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN); echo $$((n > 4 ? n : 4)))
+
 # A step that fails does not stop the others.
-STEPS ?= unit form archive growth checks race interop
+FURTHER_STEPS := growth
+STEPS ?= unit form archive checks race interop $(if $(filter 1,$(KSCOPE_ALL)),$(FURTHER_STEPS))
 .PHONY: test
 test: tools
 	@summary=; status=0; for step in $(STEPS); do \
@@ -58,11 +63,17 @@ test: tools
 		printf -v line '%-4s  %-8s %5d s\n' $$result $$step $$((SECONDS - began)); \
 		printf '%s' "$$line"; summary+=$$line; \
 	done; \
-	printf '== all steps: %d s\n%s' $$SECONDS "$$summary"; exit $$status
+	printf '== all steps: %d s\n%s' $$SECONDS "$$summary"; \
+	$(if $(filter 1,$(KSCOPE_ALL)),,echo "left to make test-all: $(FURTHER_STEPS) and the tests that interop lists";) exit $$status
+
+# The function Further in interop/tool skips a test unless KSCOPE_ALL is 1.
+.PHONY: test-all
+test-all:
+	@KSCOPE_ALL=1 $(MAKE) --no-print-directory test
 
 .PHONY: unit
 unit:
-	go test -json -timeout 30m ./... | $(REPORT)
+	go test -json -p $(PARALLEL) -timeout 30m ./... | $(REPORT)
 
 .PHONY: archive
 archive:
@@ -75,7 +86,7 @@ growth:
 
 .PHONY: interop
 interop:
-	go -C interop test -json -count 1 -timeout 60m ./... | $(REPORT) -logs
+	go -C interop test -json -p $(PARALLEL) -count 1 -timeout 60m ./... | $(REPORT) -logs
 
 # The packages of these engines are too large for every run of the tests.
 .PHONY: engines

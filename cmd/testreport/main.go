@@ -36,11 +36,12 @@ type report struct {
 	running map[string][]string // output by name
 	passed  int
 	skipped []string
+	further map[string][]string // the subtests that are left to make test-all, by package and test
 	failed  []string
 }
 
 func run(w io.Writer, in io.Reader, logs bool) error {
-	r := &report{w: w, logs: logs, running: map[string][]string{}}
+	r := &report{w: w, logs: logs, running: map[string][]string{}, further: map[string][]string{}}
 	lines := bufio.NewScanner(in)
 	lines.Buffer(nil, 64<<20)
 	for lines.Scan() {
@@ -56,11 +57,12 @@ func run(w io.Writer, in io.Reader, logs bool) error {
 	for _, line := range r.skipped {
 		fmt.Fprintln(w, "skip ", line)
 	}
-	fmt.Fprintf(w, "tests: %d passed, %d skipped\n", r.passed, len(r.skipped))
+	skipped := len(r.skipped) + r.listFurther()
+	fmt.Fprintf(w, "tests: %d passed, %d skipped\n", r.passed, skipped)
 	switch {
 	case len(r.failed) > 0:
 		return errors.New("failed: " + strings.Join(r.failed, ", "))
-	case r.passed+len(r.skipped) == 0:
+	case r.passed+skipped == 0:
 		return errors.New("no test has run")
 	}
 	return lines.Err()
@@ -96,6 +98,11 @@ func (r *report) end(e event) {
 		if e.Action == "fail" {
 			r.failed = append(r.failed, strings.TrimSpace(e.name()))
 		}
+	case e.Action == "skip" && strings.HasSuffix(strings.Join(output, ""), furtherReason):
+		test, subtest, _ := strings.Cut(e.Test, "/")
+		e.Test = test
+		r.further[e.name()] = append(r.further[e.name()], subtest)
+		return
 	case e.Action == "skip":
 		reason := strings.Fields(strings.Join(output, ""))
 		r.skipped = append(r.skipped, e.name()+": "+strings.Join(reason, " "))
@@ -107,6 +114,23 @@ func (r *report) end(e event) {
 		}
 	}
 	fmt.Fprint(r.w, strings.Join(output, ""))
+}
+
+// furtherReason is the reason with which Further in interop/tool skips a test.
+const furtherReason = "make test-all runs it\n"
+
+// listFurther prints a line for each test that is left to make test-all, with its skipped subtests. It
+// returns the number of skips.
+func (r *report) listFurther() (n int) {
+	if len(r.further) > 0 {
+		fmt.Fprintln(r.w, "left to make test-all:")
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.further)) {
+		subtests := slices.Sorted(slices.Values(r.further[name]))
+		fmt.Fprintln(r.w, strings.TrimSuffix("  "+name+": "+strings.Join(subtests, ", "), ": "))
+		n += len(subtests)
+	}
+	return n
 }
 
 // flush prints the output of tests that have no result, as after a timeout.

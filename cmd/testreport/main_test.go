@@ -12,6 +12,12 @@ func TestReport(t *testing.T) {
 {"Action":"output","Package":"a","Test":"TestJava","Output":"    a_test.go:9: LEFT OUT: no javac\n"}
 {"Action":"output","Package":"a","Test":"TestJava","Output":"--- SKIP: TestJava (0.00s)\n"}
 {"Action":"skip","Package":"a","Test":"TestJava"}
+{"Action":"output","Package":"a","Test":"TestOld","Output":"    a_test.go:7: make test-all runs it\n"}
+{"Action":"skip","Package":"a","Test":"TestOld"}
+{"Action":"output","Package":"a","Test":"TestEach/3.9","Output":"    a_test.go:7: make test-all runs it\n"}
+{"Action":"skip","Package":"a","Test":"TestEach/3.9"}
+{"Action":"output","Package":"a","Test":"TestEach/2.8","Output":"    a_test.go:7: make test-all runs it\n"}
+{"Action":"skip","Package":"a","Test":"TestEach/2.8"}
 {"Action":"output","Package":"a","Output":"ok a\n"}
 {"Action":"pass","Package":"a"}
 {"Action":"build-output","Output":"c.go:1: syntax error\n"}
@@ -26,7 +32,10 @@ got 1, want 2
 --- NO RESULT: b TestHangs
 panic: test timed out
 skip  a TestJava: a_test.go:9: LEFT OUT: no javac
-tests: 1 passed, 1 skipped
+left to make test-all:
+  a TestEach: 2.8, 3.9
+  a TestOld
+tests: 1 passed, 4 skipped
 `
 	for logs, want := range map[bool]string{false: want, true: "a log\n" + want} {
 		var out strings.Builder

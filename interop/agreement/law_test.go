@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/interop/agreement"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/jsonform"
@@ -50,6 +51,7 @@ func TestLawAgreement(t *testing.T) {
 	}
 	for _, r := range releases {
 		t.Run(r.release, func(t *testing.T) {
+			lab.FurtherIfOld(t, r.release)
 			o, err := oracle.Start(t.Context(), r.release)
 			tool.Require(t, err)
 			defer o.Close()

@@ -22,6 +22,7 @@ var confirmers = []string{"4.4.0", "3.9.1", "2.8.2"}
 // each by the newest release that has its schema. The list of releases is part of
 // the archive.
 func TestVectorsConfirmed(t *testing.T) {
+	tool.Further(t)
 	codec := message.New(catalog.Builtin(), "")
 	left, err := codec.ResolveAll("")
 	if err != nil {

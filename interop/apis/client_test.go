@@ -15,6 +15,7 @@ import (
 // TestEveryAPI sends every supported request to every node. Afterwards the quorum still
 // has all its voters.
 func TestEveryAPI(t *testing.T) {
+	reportOlder(t)
 	for _, r := range shared.all() {
 		for _, e := range r.endpoints(t) {
 			t.Run(e.name, func(t *testing.T) { sendAll(t, r, e) })

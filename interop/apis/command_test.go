@@ -121,6 +121,7 @@ func quorum(t *testing.T, kscope, addr string) string {
 
 // TestProbe checks that probe recognizes the release of every node.
 func TestProbe(t *testing.T) {
+	reportOlder(t)
 	kscope := build(t)
 	var all []endpoint
 	var releases []catalog.Release
@@ -145,7 +146,7 @@ func TestProbe(t *testing.T) {
 		Differences []any
 	}
 	parse(t, out, &got)
-	if len(got.Nodes) != len(all) || len(got.Differences) == 0 {
+	if mixed := len(shared.all()) > 1; len(got.Nodes) != len(all) || (len(got.Differences) > 0) != mixed {
 		t.Fatalf("%d nodes, %d differences", len(got.Nodes), len(got.Differences))
 	}
 	for i, n := range got.Nodes {

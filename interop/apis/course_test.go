@@ -5,17 +5,20 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
 
 // TestCourseClients lists the topics of real brokers with the clients from the course of
 // the web reference.
 func TestCourseClients(t *testing.T) {
+	reportOlder(t)
 	python, err := tool.Path("python3")
 	tool.Require(t, err)
-	for _, c := range []*lab.Cluster{shared.quorum.cluster(t), shared.combined.cluster(t)} {
-		addr := c.Brokers()[0].Addr
+	for _, r := range shared.all() {
+		if r == shared.zooKeeper {
+			continue
+		}
+		addr := r.cluster(t).Brokers()[0].Addr
 		run(t, 0, build(t), "call", addr, "CreateTopics", `{"topics":[{"name":"course","numPartitions":3,"replicationFactor":1}],"timeoutMs":30000}`, "--write")
 		host, port, _ := strings.Cut(addr, ":")
 		const folder = "../../internal/web/site/learn/topics"

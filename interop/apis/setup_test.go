@@ -54,7 +54,16 @@ var shared = fixtures{
 	}),
 }
 
-func (c fixtures) all() []*sharedCluster { return []*sharedCluster{c.quorum, c.combined, c.zooKeeper} }
+// all returns the clusters of this run. Only make test-all has the older releases.
+func (c fixtures) all() []*sharedCluster {
+	if !tool.All() {
+		return []*sharedCluster{c.quorum}
+	}
+	return []*sharedCluster{c.quorum, c.combined, c.zooKeeper}
+}
+
+// reportOlder lists the older releases as a skipped subtest if all omits them.
+func reportOlder(t *testing.T) { t.Run("older releases", func(t *testing.T) { tool.Further(t) }) }
 
 func TestMain(m *testing.M) {
 	var wg sync.WaitGroup

@@ -7,7 +7,10 @@ import (
 	"github.com/kscope/kscope/interop/tool"
 )
 
-// kinds returns a page of each kind.
+// commonKinds is the number of kinds that make test checks with axe-core, which takes seconds for a page.
+const commonKinds = 3
+
+// kinds returns a page of each kind, beginning with the common ones.
 func kinds() []string {
 	return []string{
 		"index.html", quorum, "Fetch/17/index.html", "Fetch/17/full.html", "PartitionRecord/1/index.html", "ApiVersions/3@3.3/index.html",
@@ -22,7 +25,7 @@ func TestKinds(t *testing.T) {
 	axe, err := browser.Axe(t.Context())
 	tool.Require(t, err)
 	withEngine(t)
-	for _, path := range kinds() {
+	for i, path := range kinds() {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
 			l := open(t)
@@ -34,6 +37,9 @@ func TestKinds(t *testing.T) {
 			p.Eval(`[...document.querySelectorAll(".scroll:not(.tall, :has(.k-compare))")].filter(e => e.scrollWidth > e.clientWidth).map(e => e.querySelector("tr").textContent)`, &cut)
 			if len(cut) > 0 {
 				t.Errorf("tables scroll sideways: %q", cut)
+			}
+			if i >= commonKinds {
+				tool.Further(t)
 			}
 			p.Size(1400, 1000)
 			wantAccessible(t, p, axe)

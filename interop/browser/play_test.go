@@ -400,8 +400,11 @@ func TestPlayAccessible(t *testing.T) {
 		{"json", "#in=" + apiVersions, func(p *browser.Page) { p.Click("#p-tab-json") }},
 		{"complaint", "#in=what", func(p *browser.Page) { p.Click("#p-more summary") }},
 	}
-	for _, state := range states {
+	for i, state := range states {
 		t.Run(state.name, func(t *testing.T) {
+			if i > 0 {
+				tool.Further(t)
+			}
 			t.Parallel()
 			p := playground(t, state.fragment)
 			state.make(p)

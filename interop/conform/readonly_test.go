@@ -25,6 +25,7 @@ import (
 func TestReadOnly(t *testing.T) {
 	for _, release := range []string{"4.4.0", "3.9.1"} {
 		t.Run(release, func(t *testing.T) {
+			lab.FurtherIfOld(t, release)
 			c := lab.ForTest(t, lab.Options{Release: release, Combined: true, Properties: map[string]string{
 				"metadata.max.idle.interval.ms": "0", // otherwise the metadata log grows without requests
 			}})

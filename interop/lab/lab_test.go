@@ -93,9 +93,7 @@ func TestQuorum(t *testing.T) {
 func TestCombined(t *testing.T) {
 	for _, release := range []string{"3.3.2", "3.9.1", "4.4.0"} {
 		t.Run(release, func(t *testing.T) {
-			if testing.Short() && release != "4.4.0" {
-				t.Skip("LEFT OUT: short run")
-			}
+			lab.FurtherIfOld(t, release)
 			begin := time.Now()
 			c := lab.ForTest(t, lab.Options{Release: release, Combined: true, Listeners: map[string]string{"EXTRA": "SASL_PLAINTEXT"},
 				Properties: map[string]string{"sasl.enabled.mechanisms": "PLAIN",
@@ -116,6 +114,7 @@ func TestCombined(t *testing.T) {
 }
 
 func TestZooKeeper(t *testing.T) {
+	tool.Further(t)
 	begin := time.Now()
 	c := lab.ForTest(t, lab.Options{Release: "2.8.2", Brokers: 1})
 	t.Logf("ZooKeeper and 1 broker are ready after %v", time.Since(begin).Round(time.Millisecond))

@@ -50,9 +50,11 @@ func TestClients(t *testing.T) {
 		administer(t, kscope, tools)
 	})
 	all := clients(t, tools)
-	for _, release := range []string{"4.4", "2.8"} {
-		t.Run(release, func(t *testing.T) { everyClient(t, kscope, all, release) })
-	}
+	t.Run("4.4", func(t *testing.T) { everyClient(t, kscope, all, "4.4") })
+	t.Run("2.8", func(t *testing.T) {
+		tool.Further(t)
+		everyClient(t, kscope, all, "2.8")
+	})
 	for _, p := range all {
 		t.Run(p.Name, func(t *testing.T) { faulty(t, kscope, p) })
 	}

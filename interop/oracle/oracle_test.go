@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/oracle"
 	"github.com/kscope/kscope/interop/tool"
 )
 
 func start(t *testing.T, release string) *oracle.Oracle {
 	t.Helper()
+	lab.FurtherIfOld(t, release)
 	o, err := oracle.Start(t.Context(), release)
 	tool.Require(t, err)
 	t.Cleanup(func() { _ = o.Close() })

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/interop/mockclients"
+	"github.com/kscope/kscope/interop/tool"
 )
 
 const count, size = 1200, 300 // several requests, each with several records of TLS
@@ -23,6 +24,7 @@ func TestClients(t *testing.T) {
 		t.Run(name, func(t *testing.T) { w.testClient(t, name) })
 	}
 	t.Run("java 2.8", func(t *testing.T) {
+		tool.Further(t)
 		w.checkRecords(t, append(w.java(t, "2.8.2"), w.addr("tls"), "t", "tls", strconv.Itoa(count), strconv.Itoa(size)))
 	})
 	for _, name := range []string{"kafka-python", "aiokafka", "kafkajs"} {
@@ -43,6 +45,9 @@ func (w *world) testClient(t *testing.T, name string) {
 	produce := w.producer(t, name)
 	for _, security := range []string{"plain", "tls", "old", "mutual", "sasl"} {
 		t.Run(security, func(t *testing.T) {
+			if name != "java" && security != "mutual" {
+				tool.Further(t)
+			}
 			command := produce(security, count, size)
 			if security == "mutual" {
 				must(t, os.WriteFile(w.path("start.sh"), []byte("#!/bin/sh\n\"$@\" &\nwait $!\n"), 0o755))

@@ -26,6 +26,7 @@ func frequentSnapshots() map[string]string {
 func TestTail(t *testing.T) {
 	for _, o := range []lab.Options{{Release: "4.4.0"}, {Release: "3.9.1", Static: true}} {
 		t.Run(o.Release, func(t *testing.T) {
+			lab.FurtherIfOld(t, o.Release)
 			o.Controllers, o.Properties = 3, frequentSnapshots()
 			f := newFixture(t, o)
 			f.configure(3, "log.retention.ms", "111111")

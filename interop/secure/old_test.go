@@ -18,6 +18,7 @@ import (
 // TestTokensWithoutHeaders connects to a broker without SaslAuthenticate, which was added
 // in Kafka 1.0 (KIP-152).
 func TestTokensWithoutHeaders(t *testing.T) {
+	tool.Further(t)
 	file := filepath.Join(t.TempDir(), "jaas.conf")
 	text := fmt.Sprintf("KafkaServer { %s };", module("plain.PlainLoginModule", fmt.Sprintf(`user_%s="%s"`, user, password)))
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
