@@ -84,9 +84,10 @@ archive:
 growth:
 	go test -json ./cmd/kscope -run '^TestFileSteps$$' -steps | $(REPORT)
 
+# The tests of quorum wait longest, so they begin first.
 .PHONY: interop
 interop:
-	go -C interop test -json -p $(PARALLEL) -count 1 -timeout 60m ./... | $(REPORT) -logs
+	go -C interop test -json -p $(PARALLEL) -count 1 -timeout 60m ./quorum ./... | $(REPORT) -logs
 
 # The packages of these engines are too large for every run of the tests.
 .PHONY: engines

@@ -98,8 +98,11 @@ func TestAccessibleScript(t *testing.T) {
 		}},
 		{"keys", func(p *browser.Page) { p.Press("?") }},
 	}
-	for _, state := range states {
+	for i, state := range states {
 		t.Run(state.name, func(t *testing.T) {
+			if i > 0 {
+				tool.Further(t)
+			}
 			t.Parallel()
 			p := page(t, quorum+"#f=Topics[0].Partitions[0].ErrorCode")
 			p.Wait("document.querySelector('.pin')")

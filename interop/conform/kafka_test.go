@@ -160,9 +160,9 @@ func TestInterrupted(t *testing.T) {
 
 // TestThreeBrokers runs the checks on clusters with other defaults.
 func TestThreeBrokers(t *testing.T) {
+	tool.Further(t)
 	for _, release := range []string{"3.9.1", "4.4.0"} {
 		t.Run(release, func(t *testing.T) {
-			lab.FurtherIfOld(t, release)
 			addr := lab.ForTest(t, threeBrokers(release)).Nodes[1].Addr
 			awaitBrokers(t, addr, 3)
 			s, all := run(t, addr, client.Config{}, conform.Options{Level: conform.May, Write: true, Timeout: 30 * time.Second})

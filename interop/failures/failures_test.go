@@ -123,6 +123,12 @@ func TestLogsOfRealFailures(t *testing.T) {
 		t.Fatal(err)
 	}
 	all, first := libraries(t.Context()), firstCause()
+	for name := range all {
+		if !tool.All() && !slices.Contains([]string{"java", "librdkafka", "franz-go"}, name) {
+			t.Run(name, func(t *testing.T) { tool.Further(t) })
+			delete(all, name)
+		}
+	}
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, atOnce)
 	for _, f := range failures {

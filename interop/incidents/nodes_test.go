@@ -20,6 +20,7 @@ import (
 
 // nodes disturbs one node after the other, while all libraries read and write.
 func (s *site) nodes(t *testing.T) {
+	tool.Further(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	plays := s.cast(t, []scene{{name: "steady", partitions: 3, run: steady}}, libraryNames...)
 	var running sync.WaitGroup

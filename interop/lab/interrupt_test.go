@@ -39,6 +39,9 @@ func TestInterrupted(t *testing.T) {
 		dirIsGone bool
 	}{{syscall.SIGINT, true}, {syscall.SIGTERM, true}, {syscall.SIGKILL, false}} {
 		t.Run(c.signal.String(), func(t *testing.T) {
+			if c.signal != syscall.SIGINT {
+				tool.Further(t)
+			}
 			if c.signal == syscall.SIGKILL && runtime.GOOS != "linux" {
 				t.Skip("LEFT OUT: only Linux kills children with their parent")
 			}

@@ -63,6 +63,7 @@ func pids(c *lab.Cluster) []int {
 }
 
 func TestQuorum(t *testing.T) {
+	tool.Further(t)
 	begin := time.Now()
 	c := lab.ForTest(t, lab.Options{Release: "4.4.0", Controllers: 3, Brokers: 1})
 	t.Logf("3 controllers and 1 broker are ready after %v", time.Since(begin).Round(time.Millisecond))

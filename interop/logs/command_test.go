@@ -51,6 +51,9 @@ func TestCommandDeep(t *testing.T) {
 	kscope := build(t)
 	for _, recipe := range []string{"modern", "formats"} {
 		t.Run(recipe, func(t *testing.T) {
+			if recipe != "modern" {
+				tool.Further(t)
+			}
 			m := logs.ForTest(t, recipe)
 			o, err := oracle.Start(t.Context(), m.Recipe.Release)
 			tool.Require(t, err)

@@ -37,6 +37,7 @@ func TestEveryRecord(t *testing.T) {
 
 // TestLargeRecords is TestEveryRecord for segments with many batches.
 func TestLargeRecords(t *testing.T) {
+	tool.Further(t)
 	o, err := oracle.Start(t.Context(), "4.4.0")
 	tool.Require(t, err)
 	defer o.Close()

@@ -11,6 +11,7 @@ import (
 )
 
 func TestLargeAndDump(t *testing.T) {
+	tool.Further(t)
 	for _, codec := range []string{"none", "lz4", "zstd"} {
 		path, err := logs.Large(t.Context(), codec, logs.Small())
 		tool.Require(t, err)

@@ -22,6 +22,7 @@ import (
 
 // TestFeatures has the features with which a broker responds to a Fetch without the records that it has.
 func TestFeatures(t *testing.T) {
+	tool.Further(t)
 	tier := compileTier(t)
 	all := start(t, lab.Options{
 		Controllers:    2,
