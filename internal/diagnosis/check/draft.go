@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/prose"
@@ -46,9 +47,10 @@ type Draft struct {
 	Groups   []string // if it is about several
 	Places   []model.Place
 	Outage   *Outage
-	Node     *model.Node  // that has lost its partitions
-	Input    *model.Group // whose records its client processes, if it is about the output
-	Relay    *audit.Relay // whose input or output it is about
+	Node     *model.Node    // that has lost its partitions
+	Input    *model.Group   // whose records its client processes, if it is about the output
+	Relay    *audit.Relay   // whose input or output it is about
+	Standing *flow.Standing // of the flow, if the finding is its state
 	Failure  *model.Failure
 	Refusal  string        // the error with which all of its records were refused
 	Silence  time.Duration // of its member, or the delay of its records

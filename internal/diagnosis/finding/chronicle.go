@@ -107,7 +107,7 @@ func (c *Chronicle) Incidents() (all [][]Finding) {
 	return all
 }
 
-// IsLike reports whether two findings have the same rule, and are at least in part about the same.
+// IsLike reports whether two findings have the same rule or are states of flows, and are at least in part about the same.
 func (f *Finding) IsLike(other *Finding) bool {
-	return f.Rule == other.Rule && slices.ContainsFunc(partsOf(f), func(p part) bool { return slices.Contains(partsOf(other), p) })
+	return f.family() == other.family() && slices.ContainsFunc(partsOf(f), func(p part) bool { return slices.Contains(partsOf(other), p) })
 }

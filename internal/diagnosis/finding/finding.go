@@ -119,6 +119,9 @@ type Finding struct {
 	// Keys name the parts of what it is about. A finding of the same rule that shares one at a later time continues it.
 	// Without any, that one needs the same subject.
 	Keys []string
+	// IsState reports that it is the state of a flow. Such findings continue each other whatever their rules, so that
+	// one fault is one alert while its explanation changes.
+	IsState bool
 
 	Triage Triage
 	Period Period // of its incident; zero without a history

@@ -88,9 +88,17 @@ type part struct {
 	subject   Subject
 }
 
+// family returns what a finding must have in common with one that it continues.
+func (f *Finding) family() string {
+	if f.IsState {
+		return "flow"
+	}
+	return f.Rule
+}
+
 func partsOf(f *Finding) (all []part) {
 	for _, key := range f.Keys {
-		all = append(all, part{rule: f.Rule, key: key})
+		all = append(all, part{rule: f.family(), key: key})
 	}
 	if all == nil {
 		return []part{{rule: f.Rule, subject: f.Subject}}

@@ -1,11 +1,11 @@
 package incident
 
 import (
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
 // AnyRule is the rule of an Allowance for all findings about a subject.
@@ -23,16 +23,7 @@ func (a Allowance) String() string { return strings.TrimSuffix(a.Rule+":"+a.Subj
 // Accepts reports whether the allowance names a finding.
 func (a Allowance) Accepts(f *finding.Finding) bool {
 	isOfRule := a.Rule == f.Rule || a.Rule == AnyRule
-	return isOfRule && (a.Subject == "" || Matches(a.Subject, f.Subject.Names()))
-}
-
-// Matches reports whether one of some names fits a pattern of package path, in which a slash is not special.
-func Matches(pattern string, names []string) bool {
-	withoutSlashes := func(text string) string { return strings.ReplaceAll(text, "/", "\uffff") }
-	return slices.ContainsFunc(names, func(name string) bool {
-		ok, _ := path.Match(withoutSlashes(pattern), withoutSlashes(name)) // a name can be an invalid pattern
-		return ok || name == pattern
-	})
+	return isOfRule && (a.Subject == "" || signs.Matches(a.Subject, f.Subject.Names()))
 }
 
 // allowedIn returns the allowance for each finding of an incident, or nil. Effects have that of their cause, unless

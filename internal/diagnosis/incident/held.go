@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -35,7 +36,7 @@ func hasHeld(cause, effect *finding.Finding, aborts []traffic.Abort) bool {
 	return slices.ContainsFunc(aborts, func(a traffic.Abort) bool {
 		at := time.UnixMilli(a.At)
 		isOfCause := a.ID == cause.Subject.Transaction && !at.After(cause.Last)
-		isEnd := effect.First.Before(at) && !effect.Last.Before(at) && effect.Last.Sub(at) <= unknownWait
+		isEnd := effect.First.Before(at) && !effect.Last.Before(at) && effect.Last.Sub(at) <= signs.RareCommitTime
 		return isOfCause && isEnd && slices.Contains(a.Topics, effect.Subject.Topic)
 	})
 }

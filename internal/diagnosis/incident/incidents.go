@@ -24,7 +24,7 @@ func Of(q *check.Pass, drafts []check.Draft) (all []finding.Finding) {
 	usual, others := setAside(q, found)
 	weighHarmless(others)
 	weighHarm(q, others)
-	heads := append(connect(q, others), connect(q, usual)...)
+	heads := append(joinStops(q, connect(q, others)), connect(q, usual)...)
 	for _, head := range heads {
 		triage(q, head)
 	}

@@ -13,12 +13,13 @@ import (
 type item struct {
 	check.Draft
 	check.Outcome
-	Risky   []risk.Step
-	why     []finding.Reason
-	triage  finding.Triage
-	ofPeer  bool  // see blamePeer
-	parent  *item // its cause
-	effects []*item
+	Risky    []risk.Step
+	why      []finding.Reason
+	triage   finding.Triage
+	ofPeer   bool  // see blamePeer
+	isShared bool  // see joinStops
+	parent   *item // its cause
+	effects  []*item
 }
 
 func newItem(d check.Draft) *item { return &item{Draft: d, Outcome: d.Result(), why: d.Reasons()} }
@@ -34,7 +35,7 @@ func (f *item) finding() finding.Finding {
 	out := finding.Finding{
 		Rule: f.Rule.Name, Severity: f.Severity, Why: f.why, Kind: f.Kind, Cause: f.Cause,
 		Subject: f.Subject, Offset: f.Offset, Title: f.Rule.Title, Keys: f.Keys, Triage: f.triage,
-		Leads: isDown(f), Move: f.Move,
+		Leads: isDown(f) || f.isShared, Move: f.Move, IsState: f.Standing != nil,
 		Text: f.Text, Evidence: f.Evidence, Excerpt: f.Excerpt, Remedy: f.Remedy, Risky: f.Risky, Commands: f.Commands,
 		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked, Extent: f.extent(),
 		Count: f.Count, Exchanges: f.Exchanges, First: f.First, Last: f.Last,

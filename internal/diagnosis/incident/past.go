@@ -4,15 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
-
-// restartTime is the longest time without members that a deployment explains.
-const restartTime = 2 * time.Minute
 
 // InHindsight returns the incidents of a replay with their periods and their last states. Of minor ones that recur, it
 // keeps the longest.
@@ -60,12 +57,12 @@ func isByproduct(lag finding.Finding, all []finding.Finding) bool {
 // isSmallLag reports whether a finding is about a trend in which no record has waited for long.
 func isSmallLag(f *finding.Finding) bool {
 	b := f.Extent.Backlog
-	return slices.Contains(backlogs, f.Rule) && b != nil && b.Wait < stoppedWait.Seconds()
+	return slices.Contains(backlogs, f.Rule) && b != nil && b.Wait < lately.Seconds()
 }
 
 // isFirstWait reports whether a finding is only the time up to the first commit of a group.
 func isFirstWait(f finding.Finding) bool {
-	isBrief := f.Triage.State == finding.Over && f.Last.Sub(f.First) < unknownWait
+	isBrief := f.Triage.State == finding.Over && f.Last.Sub(f.First) < signs.RareCommitTime
 	return isBrief && f.Severity == finding.Notice && slices.Contains(missingCommits, f.Rule)
 }
 
@@ -113,7 +110,7 @@ func date(in []finding.Finding, replay model.Period) {
 	if isRestart && t.State == finding.Over {
 		head.Severity = finding.Notice
 		head.Why = append(head.Why, finding.Reason{Text: "The group was back as soon as after a deployment."})
-		t.Folded, t.Label = t.Folded || length <= handoverTime, "Groups that had no members briefly, as in a deployment"
+		t.Folded, t.Label = t.Folded || length <= signs.HandoverTime, "Groups that had no members briefly, as in a deployment"
 	}
 	if len(in) == 1 && t.State == finding.Over && isSmallLag(head) {
 		head.Severity = finding.Notice

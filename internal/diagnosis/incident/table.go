@@ -41,13 +41,15 @@ var outageProvisos = []proviso{
 	{selector{"rebalances", "rebalance-loop"}, selector{"broker-pauses", "slow-broker"}, isForced},
 }
 
-// Findings that the triage compares with the past and the neighbours of their flows.
+// Findings about flows.
 var (
 	// standstills are consumers that have stopped, and backlogs those that read too slowly.
 	standstills = selector{"stalled", "no-members", "records-waiting"}
 	backlogs    = selector{"lag-growing", "lag-remains"}
-	// provenStalls have a cause that no rhythm excuses.
-	provenStalls = selector{"stalled/poison-record"}
+	// inRequests are waits that the requests of a consumer show, and not its commits.
+	inRequests = selector{"records-waiting", "records-late/lag-growing"}
+	// byFlow are no states of a flow, but are usual if that is.
+	byFlow = slices.Concat(inRequests, expiries, turnovers)
 	// steadyDelays are consumers that get their records late up to the end.
 	steadyDelays = selector{"records-late/lag-growing", "lag-remains"}
 	// brokerBound are backlogs of consumers that spend their time waiting for a broker.

@@ -3,18 +3,11 @@ package incident
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
-)
-
-const (
-	// leastTogether is the number of groups that chance does not let go on within recoveryTime of each other.
-	leastTogether = 3
-	recoveryTime  = 15 * time.Second
 )
 
 // Together joins the past stalls of several groups that have ended at the same time. A history does not show the

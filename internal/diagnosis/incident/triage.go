@@ -56,7 +56,14 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	isKept := func(f *item) bool {
 		return f.Kind == finding.Damage || f.Severity == finding.Error || nodeOutages.selects(f)
 	}
-	if !isInCrowd(q, head) || slices.ContainsFunc(all, isKept) {
+	if slices.ContainsFunc(all, isKept) {
+		return t
+	}
+	if !slices.ContainsFunc(serious, func(f *item) bool { return !doubtOf(q, f).Folded }) {
+		return cmp.Or(doubtOf(q, head), doubtOf(q, serious[0]))
+	}
+	isState := func(f *item) bool { return f.Standing != nil }
+	if !isInCrowd(q, head) || slices.ContainsFunc(serious, isState) {
 		return t
 	}
 	isHarm := func(f *item) bool { return f.Kind == finding.Harm && f.Severity > finding.Notice }
@@ -119,15 +126,16 @@ func beginningOf(q *check.Pass, f *item) time.Time {
 	if !f.Since.IsZero() && f.Since.Before(first) {
 		first = f.Since // the evidence of a state is only that of the last round
 	}
-	if !standstills.selects(f) && !expiries.selects(f) {
-		return first
+	s := f.Standing
+	if own := standingOf(q, f); own != nil && expiries.selects(f) {
+		s = &own.Standing
 	}
-	w := flowOf(q, f)
-	if w.wasNeverThere() {
+	switch {
+	case s == nil:
+	case s.IsStanding() && s.AtLeast:
 		return q.Start
-	}
-	if since := q.Now.Add(-w.waited); w.rhythm.Past == 0 && since.Before(first) {
-		return since
+	case !s.Since.IsZero() && s.Since.Before(first):
+		return s.Since
 	}
 	return first
 }
@@ -155,9 +163,11 @@ func hasEnded(q *check.Pass, f *item) bool {
 	switch {
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
+	case standstills.selects(f) && f.Restored:
+		return true
 	case f.parent != nil && f.Rule.State == check.OfNodes:
 		return hasEnded(q, f.parent) && (f.Restored || q.Now.Sub(f.Last) >= signs.Lasting)
-	case f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), standstills.selects(f):
+	case f.Standing != nil, f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), standstills.selects(f):
 		return false // it is a state, of which the traffic shows only samples
 	case q.Now.Sub(f.Last) < quiet:
 		return false

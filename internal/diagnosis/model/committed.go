@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 )
 
 // Commits returns the offsets that have got a new state in the exchange that was added last.
@@ -35,6 +36,12 @@ func (c *Cluster) decide(x *exchange) {
 				t.showsEnds = false
 			}
 		}
+		if k.State == Stored && !k.IsOvertaken {
+			c.follow(u, x.Seen.At, true)
+		}
+	}
+	for i := range x.commits {
+		x.commits[i].Cursor.settle(x.Seen.At)
 	}
 }
 
@@ -73,6 +80,7 @@ func (c *Cluster) presume(u *Cursor, k *Commit) {
 		c.budget.Charge(bounded.SizeOf[presumption]())
 	}
 	u.stores(k.Offset, k.Sender.Seen)
+	c.follow(u, k.Sender.At, true)
 }
 
 // presumeAll presumes the commits of a transaction whose end can be in a hole of the capture.
@@ -91,6 +99,12 @@ func (u *Cursor) retract() {
 	u.Committed, u.Moved, u.Commits, u.Singles, u.presumed = p.committed, p.moved, p.commits, p.singles, nil
 	isLater := func(s sample) bool { return time.Unix(0, s.at).After(u.Committed.At) }
 	u.history.points = slices.DeleteFunc(u.history.points, isLater)
+	if u.Track != nil {
+		u.Track.Reseat()
+	}
+	if offset, ok := u.Offset(); ok && u.Track != nil {
+		u.Track.Add(flow.Point{At: u.Moved, Offset: offset})
+	}
 }
 
 // confirmed returns the last offset that is not presumed, or -1.
@@ -120,4 +134,7 @@ func (c *Cluster) reported(x *exchange, u *Cursor, offset int64) {
 		u.presumed = nil
 	}
 	c.polled(u, offset, x.Seen)
+	if !c.Asked { // a round asks for the ends of the logs afterwards
+		c.follow(u, x.Seen.At, false)
+	}
 }

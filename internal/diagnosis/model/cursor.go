@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/tape"
@@ -23,7 +24,9 @@ type Cursor struct {
 	Moved   time.Time
 	Commits Evidence // that changed the offset
 	Singles int64    // how many of them added a single record
-	Rhythm  Rhythm
+	// Flow and Track have its progress through time. They are nil while it has neither an offset nor a position.
+	Flow  *Flow
+	Track *flow.Track
 
 	Position  Value[int64] // the offset of the last Fetch
 	Delivered Value[int64] // the offset after the last records that it got
@@ -274,7 +277,6 @@ const lateCommit = 5 * time.Second
 
 // commits sets the committed offset.
 func (u *Cursor) commits(offset int64, s Seen) {
-	u.keepRhythm(offset, s.At)
 	if !u.Committed.Known() || offset != u.Committed.V {
 		u.Moved = s.At
 		u.forgetMetadata()
@@ -400,6 +402,9 @@ func (c *Cluster) committed(x *exchange, name string, v tape.Value) {
 				g.lacksOffsets = true
 			}
 		}
+	}
+	for i := range x.commits {
+		x.commits[i].Cursor.settle(x.Seen.At)
 	}
 }
 

@@ -22,8 +22,6 @@ type Status struct {
 	Empty, Rebalancing Period
 	// Emptied is when the last member left, according to the records of the coordinator. It is zero without these.
 	Emptied time.Time
-	// LastGap is the longest time between the last two offsets of a partition in these records.
-	LastGap time.Duration
 	// Former is what else these records show, or nil.
 	Former *FormerWork
 

@@ -3,6 +3,8 @@ package model
 import (
 	"cmp"
 	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 )
 
 // Cut is a range of offsets that the log of an Asked cluster has lost.
@@ -13,10 +15,10 @@ type Cut struct {
 
 // Rises returns the numbers of offsets by which the end of the log was seen to advance after a time.
 func (p *Partition) Rises(since time.Time) (all []Value[int64]) {
-	points := p.arrivals.points
+	points := p.arrivals.Steps()
 	for i := 1; i < len(points); i++ {
-		if at := time.Unix(0, points[i].at).In(p.End.At.Location()); at.After(since) {
-			all = append(all, Value[int64]{points[i].end - points[i-1].end, Seen{At: at}})
+		if at := time.Unix(0, points[i].Last).In(p.End.At.Location()); at.After(since) {
+			all = append(all, Value[int64]{points[i].End - points[i-1].End, Seen{At: at}})
 		}
 	}
 	return all
@@ -37,7 +39,7 @@ func (c *Cluster) compareEnds(p *Partition, end int64, s Seen) {
 }
 
 func (p *Partition) forgetEnds() {
-	p.End, p.Stable, p.arrivals = Value[int64]{}, Value[int64]{}, series[arrival]{}
+	p.End, p.Stable, p.arrivals = Value[int64]{}, Value[int64]{}, flow.Curve{}
 }
 
 // replaceLog notes what groups with members had left to read in a partition of an Asked cluster whose topic has got
@@ -57,6 +59,7 @@ func (c *Cluster) replaceLog(p *Partition) {
 			own(c, &u.Jumps).Forfeited = end - max(offset, p.Start.V)
 		}
 		u.Committed, u.history = Value[int64]{}, series[sample]{}
+		u.leaveFlow()
 	}
 	p.forgetEnds()
 	p.topic.forgetTail()

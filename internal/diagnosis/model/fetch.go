@@ -174,6 +174,7 @@ func (c *Cluster) moves(x *exchange, u *Cursor, offset int64) {
 		own(c, &u.Jumps).Bypassed = x.Seen.At
 	}
 	u.Client, u.Position, u.resumes = x.client, Value[int64]{offset, x.Seen}, false
+	c.followPosition(x, u)
 }
 
 // bypasses reports whether a new member begins at an offset that only a store of its own can have kept.

@@ -16,8 +16,9 @@ const askedMemory = 4
 // Guesses of the bytes by which the state grows. They only decide when it is measured.
 const (
 	exchangeCost = 64
-	mentionCost  = 128 // of a partition, for its histories
-	textCost     = 48  // of an element of a list, without its characters
+	mentionCost  = 128  // of a partition, for its histories
+	flowCost     = 2048 // with its tallies and its course
+	textCost     = 48   // of an element of a list, without its characters
 )
 
 // The kinds of Cluster.Evicted, in addition to the names of the tables.
@@ -89,7 +90,8 @@ func (c *Cluster) makeTables() {
 	c.topics = table[string](b, s, (*sizes).topic, bounded.Kind[*Topic]{Name: "topics", Release: (*Topic).release})
 	c.partitions = table[Place](b, s, (*sizes).partition, bounded.Kind[*Partition]{Name: "partitions", Release: (*Partition).release})
 	c.groups = table[string](b, s, (*sizes).group, bounded.Kind[*Group]{Name: "groups", Shorten: (*Group).shorten})
-	c.cursors = table[cursorKey](b, s, (*sizes).cursor, bounded.Kind[*Cursor]{Name: "positions of consumers"})
+	c.cursors = table[cursorKey](b, s, (*sizes).cursor, bounded.Kind[*Cursor]{Name: "positions of consumers", Release: (*Cursor).leaveFlow})
+	c.flows = map[flowKey]*Flow{}
 	c.writers = table[writerKey](b, s, (*sizes).writer, bounded.Kind[*Writer]{Name: "positions of producers"})
 	c.transactions = table[string](b, s, (*sizes).transaction, bounded.Kind[*Transaction]{Name: "transactional ids"})
 	c.failures = table[failureKey](b, s, (*sizes).failure, bounded.Kind[*Failure]{Name: "kinds of errors", Release: (*Failure).unwatch})
@@ -139,6 +141,7 @@ func (c *Cluster) tidy() {
 		}
 	}
 	c.cursors.Evict(func(u *Cursor) bool { return !u.Partition.Kept() || u.Group != nil && !u.Group.Kept() })
+	maps.DeleteFunc(c.flows, func(_ flowKey, f *Flow) bool { return f.IsEmpty() })
 	c.failures.Evict(func(f *Failure) bool { return !f.Client.Kept() })
 	c.writers.Evict(func(w *Writer) bool {
 		isOrphan := !w.Client.Kept() || !w.Partition.Kept() && !w.Partition.obsolete

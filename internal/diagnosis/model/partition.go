@@ -3,11 +3,11 @@ package model
 import (
 	"bytes"
 	"cmp"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/subject"
 )
 
@@ -53,7 +53,7 @@ type Partition struct {
 	cursors      []*Cursor          // of groups
 	followers    bounded.Set[int32] // the nodes that have fetched it
 	stamps       stamps
-	arrivals     series[arrival]
+	arrivals     flow.Curve
 	runs         []Run // a ring of the last maxRuns
 	listed       int64 // the last end that ListOffsets returned
 	sampled      int64 // offset up to which records were considered for the sample of the topic
@@ -125,16 +125,6 @@ type Run struct {
 	FirstEnd int64 // offset after that batch
 }
 
-// arrival is when the end of a partition was first seen at an offset.
-type arrival struct {
-	at, end int64 // at is in nanoseconds since 1970
-	first   int64 // when the first offset after the previous arrival was seen
-}
-
-func (a arrival) time() int64 { return a.at }
-
-func (a arrival) replacing(before arrival) arrival { return arrival{a.at, a.end, before.first} }
-
 // LeaderChange is a new leader of a partition.
 type LeaderChange struct {
 	Seen
@@ -196,10 +186,10 @@ func (p *Partition) ends(end int64, s Seen) {
 		return
 	}
 	if end < p.End.V {
-		p.arrivals, p.fetched = series[arrival]{}, 0
+		p.arrivals, p.fetched = flow.Curve{}, 0
 	}
 	if end != p.End.V || !p.End.Known() {
-		addPoint(&p.arrivals, arrival{s.At.UnixNano(), end, s.At.UnixNano()})
+		p.arrivals.Add(s.At, end)
 	}
 	set(&p.End, end, s)
 }
@@ -234,28 +224,11 @@ func (c *Cluster) stabilizes(p *Partition, stable, end int64, s Seen, reader *Co
 // Age returns how long the record at an offset has been in the log at a time. If it was there
 // before the traffic showed the partition, the result is a lower limit, and exact is false.
 func (p *Partition) Age(offset int64, now time.Time) (age time.Duration, exact bool) {
-	all := p.arrivals.points
-	i := slices.IndexFunc(all, func(a arrival) bool { return a.end > offset })
-	if i < 0 {
-		return 0, true
-	}
-	at := time.Unix(0, all[i].at)
-	if i > 0 && all[i].end-all[i-1].end > 1 { // points between them may have been dropped
-		part := float64(all[i].end-offset-1) / float64(all[i].end-all[i-1].end-1)
-		at = at.Add(-time.Duration(part * float64(all[i].at-all[i].first)))
-	}
-	return max(now.Sub(at), 0), i > 0
+	return p.arrivals.Age(offset, now)
 }
 
 // EndAt returns an offset that the log had reached at a time, or 0 if none is known.
-func (p *Partition) EndAt(t time.Time) int64 {
-	for _, a := range slices.Backward(p.arrivals.points) {
-		if a.at <= t.UnixNano() {
-			return a.end
-		}
-	}
-	return 0
-}
+func (p *Partition) EndAt(t time.Time) int64 { return p.arrivals.EndAt(t) }
 
 // maxRuns is the number of ranges of a partition whose writers are known. They only add to an explanation.
 const maxRuns = 8

@@ -7,10 +7,10 @@ const rateTime = 5 * time.Minute
 
 // WriteRate returns the offsets per second by which the log has lately grown.
 func (p *Partition) WriteRate() float64 {
-	if len(p.arrivals.points) == 0 {
+	if len(p.arrivals.Steps()) == 0 {
 		return 0
 	}
-	from := Later(time.Unix(0, p.arrivals.points[0].at), p.End.At.Add(-rateTime))
+	from := Later(time.Unix(0, p.arrivals.Steps()[0].Last), p.End.At.Add(-rateTime))
 	return float64(p.End.V-p.EndAt(from)) / max(p.End.At.Sub(from).Seconds(), 1)
 }
 

@@ -5,15 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-const (
-	// recalledTime is the age up to which past events are a part of the present.
-	recalledTime = 15 * time.Minute
-	// recalledRhythm is the same for commits. A group without later ones is judged by the age of its records.
-	recalledRhythm = 3 * time.Hour
-)
+// recalledTime is the age up to which past events are a part of the present.
+const recalledTime = 15 * time.Minute
 
 // Recall gives a group what a replay of its history up to now has shown.
 func (c *Cluster) Recall(replay *Cluster, past *traffic.PastGroup) {
@@ -28,13 +25,21 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.PastGroup) {
 			g.Status.Emptied = time.UnixMilli(at)
 		}
 	}
-	g.Status.LastGap, g.Status.Former = lastGap(past), formerWork(old, past)
+	g.Status.Former = formerWork(old, past)
 	c.recallMembers(g, old)
 	c.recallFinishes(g, past)
+	tracks := map[*flow.Track]*flow.Track{}
 	for _, o := range replay.cursors.Values() {
 		u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(o.Partition.Place)})
 		if u != nil && o.Committed.Known() {
 			c.recallCursor(u, o)
+			tracks[u.Track] = o.Track
+		}
+	}
+	for key, past := range replay.flows {
+		key.group = g
+		if f := c.flows[key]; f != nil && f.Recalled.IsZero() {
+			f.recall(past, tracks)
 		}
 	}
 }
@@ -71,19 +76,7 @@ func (g *Group) LastAssigned(m *Member) []Place {
 	return g.Status.Former.assigned[m.ID]
 }
 
-func lastGap(past *traffic.PastGroup) (longest time.Duration) {
-	for _, u := range past.Cursors {
-		if n := len(u.Commits); n > 1 {
-			longest = max(longest, time.UnixMilli(u.Commits[n-1].At).Sub(time.UnixMilli(u.Commits[n-2].At)))
-		}
-	}
-	return longest
-}
-
 func (c *Cluster) recallCursor(u, old *Cursor) {
-	if c.Now.Sub(old.Commits.Last) < recalledRhythm && old.Rhythm.Past > u.Rhythm.Past {
-		u.Rhythm = old.Rhythm
-	}
 	isSeen := u.missed == 0 // otherwise its clock was stopped
 	if isSeen && old.Committed.V == u.Committed.V && old.Moved.Before(u.Moved) {
 		u.Moved = old.Moved

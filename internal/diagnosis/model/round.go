@@ -15,6 +15,12 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 		u.backlog = r.Backlog(u.Partition.Topic, u.Partition.Index, u.Committed.V)
 		u.resample(r.Began)
 		c.followBounds(u, r.Began)
+		if !u.Committed.IsOld(r.Began) {
+			c.follow(u, Later(u.Committed.At, u.Partition.End.At), false)
+		}
+	}
+	for _, f := range c.flows {
+		f.Settle(r.Ended)
 	}
 	c.keepWholeLogs(r)
 	c.keepTails(r)

@@ -49,6 +49,9 @@ func (c *Cluster) followSight(r *traffic.Round) {
 			length = u.stoodAt(last.ended)
 		}
 		u.Moved = Later(u.Moved, u.Group.Polled.At.Add(-length))
+		if u.Track != nil {
+			u.Track.Excuse(last.ended, r.Ended)
+		}
 		if isMissed {
 			c.sight.stood[u], u.missed = length, r.Ended.UnixNano()
 		}

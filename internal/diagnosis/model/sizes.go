@@ -59,6 +59,11 @@ func (s *sizes) places(all []Place) {
 
 func (s *sizes) cluster(c *Cluster) {
 	s.Texts(c.IDs)
+	bounded.Slots(s.Meter, c.flows)
+	for _, f := range c.flows {
+		bounded.Struct(s.Meter, f)
+		f.Measure(s.Meter)
+	}
 	s.quotas(c.Quotas)
 	s.quotas(c.WriteQuotas)
 	bounded.Slice(s.Meter, c.LeaderChanges)
@@ -155,7 +160,7 @@ func (s *sizes) partition(p *Partition) {
 	bounded.Slice(s.Meter, p.InSync.V)
 	bounded.Slice(s.Meter, p.followers)
 	bounded.Slice(s.Meter, p.cursors)
-	bounded.Slice(s.Meter, p.arrivals.points)
+	bounded.Slice(s.Meter, p.arrivals.Steps())
 	bounded.Slice(s.Meter, p.runs)
 	for i := range p.runs {
 		s.clients(p.runs[i].Client)

@@ -69,8 +69,8 @@ func (c *Cluster) readings() (all []reading, offsets map[reading]int) {
 // atStart returns a cursor at the start of a log.
 func (c *Cluster) atStart(g *Group, p *Partition, owner *Member) *Cursor {
 	u := &Cursor{Group: g, Partition: p, Owner: owner, Committed: p.Start, FromStart: true, Jumps: &c.none.jumps}
-	if ends := p.arrivals.points; len(ends) > 0 && p.Start.Known() {
-		addPoint(&u.history, sample{ends[0].at, p.Start.V, ends[0].end})
+	if ends := p.arrivals.Steps(); len(ends) > 0 && p.Start.Known() {
+		addPoint(&u.history, sample{ends[0].Last, p.Start.V, ends[0].End})
 	}
 	if b := c.wholeLogs[p.Place]; b != nil {
 		u.backlog = new(*b)

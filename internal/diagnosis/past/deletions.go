@@ -48,7 +48,7 @@ func (t *track) resumesAtStart(i int, now int64) bool {
 	if expires && duration(now-last.At) >= retention {
 		return duration(next.At-log.ends[0].At) >= retention // the deleted ones had expired by then
 	}
-	return duration(next.At-last.At) > 2*t.rhythm.Pause // the start of a job's log is always in one of its pauses
+	return duration(next.At-last.At) > 2*t.pause // the start of a job's log is always in one of its pauses
 }
 
 // outstaysRetention reports whether a steady flow has brought far more records during a pause than the log keeps.

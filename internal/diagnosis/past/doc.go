@@ -4,6 +4,6 @@
 // long pause ends and around each change of members. So a finding ends at its commit, however long the steps are.
 //
 // The end of a log is only known at its probes. Rounds get the offset that it had certainly reached, so that no lag is
-// invented. Unlike a watcher, a replay knows the rhythm of a group from all of its time: the first pause of a periodic
-// job is as usual as the last one. Nothing is judged before the time from which the records of a group are complete.
+// invented. The flows of the group get all commits and probes as points; see package flow.
+// Nothing is judged before the time from which the records of a group are complete.
 package past

@@ -56,7 +56,7 @@ func (r *Replay) beginsAgain(t *track, last, next traffic.Mark) bool {
 		return next.Offset >= 0 && last.Offset <= t.log.End // otherwise it is a deletion, or a known reset
 	}
 	hasChanged := r.played > 0 && r.Changes[r.played-1].At > last.At
-	return hasChanged || duration(next.At-last.At) > longPause+t.rhythm.Pause
+	return hasChanged || duration(next.At-last.At) > longPause+t.pause
 }
 
 // isAheadAlone reports whether the commits up to an index are older than their last records, unlike those around
@@ -103,6 +103,6 @@ func (r *Replay) isLate(t *track, i int) bool {
 	}
 	last, c, next := t.commits[i-1], t.commits[i], t.commits[i+1]
 	oldest := t.commits[max(t.commits.upTo(c.At-retryTime.Milliseconds())-1, 0)]
-	isUndone := next.Offset >= last.Offset && duration(next.At-c.At) <= longPause+t.rhythm.Pause
+	isUndone := next.Offset >= last.Offset && duration(next.At-c.At) <= longPause+t.pause
 	return isUndone && c.Offset >= oldest.Offset && !r.hasChanged(last.At, next.At)
 }

@@ -21,17 +21,20 @@ type Past struct {
 
 	from, to int64
 	curves   map[model.Place]*curve
+	present  *model.Cluster
 }
 
 // track is the offset of a group in a partition.
 type track struct {
 	model.Place
-	commits  marks
-	log      *curve
-	readable *curve           // log without fillers; nil until the replay starts
-	backlog  *traffic.Backlog // in the present; nil if it is unknown
-	rhythm   model.Rhythm
-	behind   marks // the commits with a backlog; nil until they are needed
+	commits   marks
+	log       *curve
+	readable  *curve           // log without fillers; nil until the replay starts
+	backlog   *traffic.Backlog // in the present; nil if it is unknown
+	pause     time.Duration    // the usual one of its flow
+	present   *model.Cursor    // nil if the group has none
+	isUndated bool             // the history lacks its offset, which is only known from the present
+	behind    marks            // the commits with a backlog; nil until they are needed
 
 	cursor            *model.Cursor
 	played, playedLog int // commits and ends
@@ -39,7 +42,7 @@ type track struct {
 
 // New prepares a history. The present state of its cluster has the members and offsets that have not changed in it.
 func New(h *traffic.History, present *model.Cluster) *Past {
-	p := &Past{History: h, from: h.From.UnixMilli(), to: h.To.UnixMilli(), curves: map[model.Place]*curve{}}
+	p := &Past{History: h, from: h.From.UnixMilli(), to: h.To.UnixMilli(), curves: map[model.Place]*curve{}, present: present}
 	isUntimed := map[string]bool{}
 	for _, log := range h.Logs {
 		now := present.Partition(model.Place{Topic: log.Topic, Index: log.Partition})
@@ -98,11 +101,11 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 	for _, u := range present {
 		place := u.Partition.Place
 		if offset, ok := u.Offset(); ok && seen[place] == nil && p.curves[place] != nil {
-			seen[place] = &track{Place: place, commits: marks{{At: r.begin, Offset: offset}}, log: p.curves[place]}
+			seen[place] = &track{Place: place, commits: marks{{At: r.begin, Offset: offset}}, log: p.curves[place], isUndated: true}
 			r.tracks = append(r.tracks, seen[place])
 		}
 		if t := seen[place]; t != nil {
-			t.backlog = u.Backlog()
+			t.backlog, t.present = u.Backlog(), u
 		}
 	}
 }

@@ -11,6 +11,8 @@ import (
 )
 
 const (
+	// longPause is the time without a commit or a change that gets a round of its own.
+	longPause = 10 * time.Second
 	// mostRounds is the number of changes, pauses or jumps of a group up to which each gets its own round.
 	mostRounds = 500
 	// mostSets is the number of commits without members that a tool explains. Programs that assign partitions
@@ -30,6 +32,7 @@ type Replay struct {
 
 	cluster  *model.Cluster
 	group    *model.Group
+	flows    player
 	members  map[string]traffic.PastMember
 	absences []span // in which the group had no members, and after which it has returned
 	played   int    // changes
@@ -68,8 +71,8 @@ func (r *Replay) start(c *model.Cluster) {
 	for _, t := range r.tracks {
 		t.cursor = c.ReplayCursor(r.group, t.Place)
 		t.readable = r.withoutFillers(t)
-		t.rhythm = r.rhythmIn(t)
 	}
+	r.startFlows()
 	if len(r.members) > 0 {
 		r.change(&first)
 	}
@@ -100,7 +103,7 @@ func (r *Replay) plan() map[int64]bool {
 
 // pauseEnds returns the last moments of the unusual pauses in which records have waited.
 func (t *track) pauseEnds() (all []int64) {
-	least := max(longPause, t.rhythm.Pause*3/2)
+	least := max(longPause, t.pause*3/2)
 	for i, c := range t.commits[1:] {
 		before := t.commits[i]
 		if duration(c.At-before.At) >= least && t.log.ends.at(c.At-longPause.Milliseconds()) > before.Offset {
@@ -119,6 +122,7 @@ func (r *Replay) advance(now int64, isStep bool) (isCalm bool) {
 		r.change(c)
 	}
 	r.commitUpTo(now)
+	r.flows.playUpTo(now)
 	isCalm = isStep && before == r.played
 	for _, t := range r.tracks {
 		t.poll(now, isStep)
@@ -173,5 +177,4 @@ func (t *track) poll(now int64, isStep bool) {
 			u.ReplaySample(model.Sample{At: time.UnixMilli(c.At), Committed: c.Offset, End: max(end, c.Offset)})
 		}
 	}
-	u.Rhythm = t.rhythm
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/traffic"
@@ -33,9 +34,9 @@ func (o *Focus) Selects() bool {
 type focus struct {
 	Focus
 	// members has a selected client for each group that has had one, because the group matters most when that is gone.
-	members map[string]flow
+	members map[string]party
 	// matched are the clients with an exchange that the filter has selected for more than its names.
-	matched map[flow]bool
+	matched map[party]bool
 	// These are only kept from one result to the next for a cluster that is asked without end.
 	recurred map[*finding.Finding]bool // of the baseline
 	used     map[incident.Allowance]bool
@@ -44,7 +45,7 @@ type focus struct {
 // SetFocus must be called before the first event.
 func (r *Report) SetFocus(o Focus) {
 	r.focus = focus{
-		Focus: o, members: map[string]flow{}, matched: map[flow]bool{},
+		Focus: o, members: map[string]party{}, matched: map[party]bool{},
 		recurred: map[*finding.Finding]bool{}, used: map[incident.Allowance]bool{},
 	}
 }
@@ -62,7 +63,7 @@ func (o *focus) notice(x *traffic.Event) {
 		return
 	}
 	if !o.passes(parties{x.Group, x.Topic, []string{x.ClientID}, []string{x.Host}}) {
-		o.matched[flow{client: x.ClientID, host: x.Host}] = true
+		o.matched[party{client: x.ClientID, host: x.Host}] = true
 	}
 }
 
@@ -89,7 +90,7 @@ func (o *focus) hasMatched(p parties) bool {
 }
 
 func fits(patterns []string, names ...string) bool {
-	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool { return incident.Matches(p, names) })
+	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool { return signs.Matches(p, names) })
 }
 
 func (o *focus) includes(p parties) bool {
@@ -102,12 +103,12 @@ func (o *focus) includes(p parties) bool {
 }
 
 // flows returns those of all clusters, and of some findings.
-func (r *Report) flows(found []finding.Finding) map[flow]bool {
-	all, o := map[flow]bool{}, &r.focus
+func (r *Report) flows(found []finding.Finding) map[party]bool {
+	all, o := map[party]bool{}, &r.focus
 	for _, p := range r.parts {
 		addFlows(all, p.cluster)
 	}
-	maps.DeleteFunc(o.members, func(group string, _ flow) bool { return !all[flow{group: group}] })
+	maps.DeleteFunc(o.members, func(group string, _ party) bool { return !all[party{group: group}] })
 	for _, x := range o.members {
 		all[x] = true
 	}
@@ -139,7 +140,7 @@ func (r *Report) focused(v *result) *result {
 		flows := r.flows(v.findings)
 		d := newDirectory(flows)
 		isWanted = func(f *finding.Finding) bool { return concernsAll(f) || o.includes(d.around(f)) }
-		v.hidesGroup = func(name string) bool { return !o.includes(partiesOf(d[flow{group: name}]...)) }
+		v.hidesGroup = func(name string) bool { return !o.includes(partiesOf(d[party{group: name}]...)) }
 		v.unmatched = o.unmatched(partiesOf(slices.Collect(maps.Keys(flows))...), d)
 		v.gaps = append(v.gaps, v.unmatched...)
 		v.findings, v.outside = narrow(v.findings, isWanted)

@@ -75,7 +75,7 @@ func TestSelectionNeedsAllOfItsNames(t *testing.T) {
 }
 
 func TestWordInARecordSelectsItsClient(t *testing.T) {
-	app := partiesOf(flow{client: "app", host: "a"})
+	app := partiesOf(party{client: "app", host: "a"})
 	for name, test := range map[string]struct {
 		client, host   string
 		earlier        int
@@ -88,9 +88,9 @@ func TestWordInARecordSelectsItsClient(t *testing.T) {
 		"no match":          {client: "app", host: "a", rejected: true},
 		"too many clients":  {client: "app", host: "a", earlier: mostMatched},
 	} {
-		o := focus{Focus: Focus{Filter: filter(t, "invoice")}, matched: map[flow]bool{}}
+		o := focus{Focus: Focus{Filter: filter(t, "invoice")}, matched: map[party]bool{}}
 		for i := range test.earlier {
-			o.matched[flow{host: fmt.Sprint(i)}] = true
+			o.matched[party{host: fmt.Sprint(i)}] = true
 		}
 		x := traffic.Event{Rejected: test.rejected}
 		x.ClientID, x.Host = test.client, test.host

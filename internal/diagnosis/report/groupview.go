@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -16,8 +17,9 @@ import (
 // Group is the state of a group, for pages and metrics.
 type Group struct {
 	Name, Protocol string
-	Lag            int64 // of all partitions
-	Partitions     []Lag // in their order; only those whose lag is known
+	Lag            int64  // of all partitions
+	Partitions     []Lag  // in their order; only those whose lag is known
+	Flows          []Flow // by their topics
 	Rebalances     []Moment
 	// Unknown are the partitions with a member or an offset whose lag is unknown. The offsets that
 	// are missing for it are negative.
@@ -28,6 +30,12 @@ type Group struct {
 	IsWorkers bool
 	// OldSince is the time of the oldest lag that the last round of doctor has not renewed; it is zero if there is none.
 	OldSince time.Time
+}
+
+// Flow is the state of a group in a topic.
+type Flow struct {
+	Topic string
+	flow.Standing
 }
 
 // Lag is how far a group is behind in a partition.
@@ -70,12 +78,23 @@ func (r *Report) groups() (all []Group) {
 				view.Unknown = append(view.Unknown, unknownLag(q, u))
 			}
 		}
+		view.Flows = flowsOf(q, cursors[g])
 		view.IsWorkers = g.Type == model.ConnectType
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		for _, x := range g.Rebalances {
 			view.Rebalances = append(view.Rebalances, Moment{x.At, "rebalance", RebalanceText(g, x), x.Exchange})
 		}
 		all = append(all, view)
+	}
+	return all
+}
+
+func flowsOf(q *check.Pass, cursors []*model.Cursor) (all []Flow) {
+	for _, u := range cursors {
+		if s := signs.StandingOf(q, u); s != nil && s.Cursors[0] == u {
+			all = append(all, Flow{s.Topic, s.Standing})
+			all[len(all)-1].Stop = nil // it points into the model
+		}
 	}
 	return all
 }
@@ -109,16 +128,7 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 			l.OwnerHost = c.Host
 		}
 	}
-	switch {
-	case u.FromStart: // without commits, nothing shows whether the group reads
-	case signs.IsStuck(u) || signs.IsStalled(q, u) || signs.IsAtOddRecord(q, u):
-		l.Trend = "stalled"
-	case signs.Growths.Of(q)[u] != nil:
-		l.Trend = "growing"
-	case signs.IsWithinInterval(q, u, l.Age): // the lag is only that between two commits
-	case l.Records > 0 && isShrinking(l.History, l.Records):
-		l.Trend = "shrinking"
-	}
+	l.Trend = trendOf(q, u)
 	if end := u.Partition.End; len(l.History) > 0 && end.At.After(l.History[len(l.History)-1].At) {
 		l.History = append(l.History, model.Sample{At: end.At, Committed: l.Committed, End: l.End})
 	}
@@ -128,18 +138,17 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 	return l
 }
 
-// isShrinking reports whether the lag has fallen in the second half of a history. In a sawtooth, it also falls at
-// each large commit, but not below the last trough.
-func isShrinking(all []model.Sample, now int64) bool {
-	n := len(all)
-	if n < 2 {
-		return false
+// trendOf returns the released word for the state of a flow, if that is about a cursor.
+func trendOf(q *check.Pass, u *model.Cursor) string {
+	switch {
+	case signs.IsStuck(u), signs.IsIn(q, u, flow.Stopped) && signs.HasRecords(u):
+		return "stalled"
+	case signs.IsIn(q, u, flow.FallsBehind):
+		return "growing"
+	case signs.IsIn(q, u, flow.CatchesUp):
+		return "shrinking"
 	}
-	last, middle := all[n-1].Lag(), all[n/2-1].Lag()
-	isLower := func(s model.Sample) bool { return s.Lag() < last }
-	const leastFalls = 3
-	recent := all[max(min(n/2-1, n-1-leastFalls), 0):]
-	return last < middle*9/10 && now < middle && !slices.ContainsFunc(recent, isLower)
+	return ""
 }
 
 // Election is an election of the controllers with a sentence about it.

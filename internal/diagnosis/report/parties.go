@@ -10,11 +10,11 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
-// flow is a client that uses a topic, or does so for a group. Each part can be unknown.
-type flow struct{ group, topic, client, host string }
+// party is a client that uses a topic, or does so for a group. Each part can be unknown.
+type party struct{ group, topic, client, host string }
 
-func newFlow(g *model.Group, topic string, c *model.Client) flow {
-	x := flow{topic: topic}
+func newFlow(g *model.Group, topic string, c *model.Client) party {
+	x := party{topic: topic}
 	if g != nil {
 		x.group = g.Name
 	}
@@ -25,7 +25,7 @@ func newFlow(g *model.Group, topic string, c *model.Client) flow {
 }
 
 // addFlows adds everything that has a name in a cluster to a set.
-func addFlows(to map[flow]bool, c *model.Cluster) {
+func addFlows(to map[party]bool, c *model.Cluster) {
 	for _, u := range c.Cursors() {
 		to[newFlow(u.Group, u.Partition.Topic, u.Client)] = true
 	}
@@ -33,10 +33,10 @@ func addFlows(to map[flow]bool, c *model.Cluster) {
 		to[newFlow(nil, w.Partition.Topic, w.Client)] = true
 	}
 	for _, x := range c.Failures() {
-		to[flow{x.Group, x.Topic, x.Client.Name(), x.Client.Host}] = true
+		to[party{x.Group, x.Topic, x.Client.Name(), x.Client.Host}] = true
 	}
 	for _, g := range c.Groups() {
-		to[flow{group: g.Name}] = true
+		to[party{group: g.Name}] = true
 		for _, topic := range signs.SubscribedBy(g) {
 			to[newFlow(g, topic, nil)] = true
 		}
@@ -48,15 +48,15 @@ func addFlows(to map[flow]bool, c *model.Cluster) {
 		to[newFlow(nil, "", x)] = true
 	}
 	for _, t := range c.Topics() {
-		to[flow{topic: t.Name}] = true
+		to[party{topic: t.Name}] = true
 	}
 }
 
 // parties are the names under which a user can ask for a finding.
 type parties struct{ groups, topics, clients, hosts []string }
 
-func partiesOf(all ...flow) parties {
-	names := func(of func(flow) string) []string {
+func partiesOf(all ...party) parties {
+	names := func(of func(party) string) []string {
 		set := map[string]bool{}
 		for _, x := range all {
 			set[of(x)] = true
@@ -65,33 +65,33 @@ func partiesOf(all ...flow) parties {
 		return slices.Sorted(maps.Keys(set))
 	}
 	return parties{
-		names(func(x flow) string { return x.group }), names(func(x flow) string { return x.topic }),
-		names(func(x flow) string { return x.client }), names(func(x flow) string { return x.host }),
+		names(func(x party) string { return x.group }), names(func(x party) string { return x.topic }),
+		names(func(x party) string { return x.client }), names(func(x party) string { return x.host }),
 	}
 }
 
 // directory has the flows of each group, topic and client. A key has only that part.
-type directory map[flow][]flow
+type directory map[party][]party
 
-func newDirectory(all map[flow]bool) directory {
+func newDirectory(all map[party]bool) directory {
 	d := directory{}
 	for x := range all {
-		for _, key := range []flow{{group: x.group}, {topic: x.topic}, {client: x.client, host: x.host}} {
+		for _, key := range []party{{group: x.group}, {topic: x.topic}, {client: x.client, host: x.host}} {
 			d[key] = append(d[key], x)
 		}
 	}
-	delete(d, flow{})
+	delete(d, party{})
 	return d
 }
 
 // flowsIn returns what a finding names itself.
-func flowsIn(f *finding.Finding) []flow {
-	all := []flow{{group: f.Subject.Group, client: f.Subject.Client, host: f.Subject.Host}}
+func flowsIn(f *finding.Finding) []party {
+	all := []party{{group: f.Subject.Group, client: f.Subject.Client, host: f.Subject.Host}}
 	for _, c := range f.Extent.Clients {
-		all = append(all, flow{client: c.Client, host: c.Host})
+		all = append(all, party{client: c.Client, host: c.Host})
 	}
 	for _, topic := range f.Topics() {
-		all = append(all, flow{topic: topic})
+		all = append(all, party{topic: topic})
 	}
 	return all
 }
@@ -100,7 +100,7 @@ func flowsIn(f *finding.Finding) []flow {
 // either for all of its users.
 func (d directory) around(f *finding.Finding) parties {
 	own, s := flowsIn(f), &f.Subject
-	all := slices.Concat(own, d[flow{group: s.Group}])
+	all := slices.Concat(own, d[party{group: s.Group}])
 	for _, x := range own {
 		if s.Group == "" && (x.topic == "" || s.Client == "") {
 			all = append(all, d[x]...)

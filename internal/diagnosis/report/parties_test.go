@@ -8,7 +8,7 @@ import (
 )
 
 func TestFindingBelongsToTheGroupsOfItsNarrowestParty(t *testing.T) {
-	d := newDirectory(map[flow]bool{
+	d := newDirectory(map[party]bool{
 		{group: "billing", topic: "orders", client: "app"}: true,
 		{group: "audit", topic: "orders", client: "spy"}:   true,
 	})

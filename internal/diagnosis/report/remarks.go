@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
@@ -15,7 +16,7 @@ import (
 // unmatched returns a sentence for each name that was not seen, or one if the names exclude each other.
 func (o *focus) unmatched(seen parties, d directory) (all []string) {
 	look := func(kind string, patterns, names []string) {
-		for _, p := range lists.Where(patterns, func(p string) bool { return !incident.Matches(p, names) }) {
+		for _, p := range lists.Where(patterns, func(p string) bool { return !signs.Matches(p, names) }) {
 			text := "no " + kind + " " + words.Quoted(p) + " was seen"
 			if similar := near.Best(p, names); similar != "" {
 				text += inParentheses("similar name: " + words.Quoted(similar))

@@ -82,7 +82,7 @@ func (r *Report) addHistory(h *traffic.History) {
 	if !h.HasTransactions {
 		v.Unseen = append(v.Unseen, "past transactions (--group reads them only if the newest records are transactional)")
 	}
-	r.past = v
+	r.past, r.asks = v, h.From
 	if r.history != nil {
 		v.lines, r.history.Span = p.Lines(func(group string) bool { return troubled[group] }), 0
 	}
@@ -93,6 +93,7 @@ func (r *Report) forReplay() *Report {
 	facts := check.InHistory &^ check.Checks // the present has the gaps
 	o := Of(lists.Where(r.rules, func(x *check.Rule) bool { return facts.Suffice(x.Needs, x.OrNeeds) }), r.causes, r.codec, r.release)
 	o.Adapt(r.provided)
+	o.present, o.MaxLag = r.cluster, r.MaxLag
 	o.isReplay, o.neighbours = true, max(len(r.cluster.Groups())-1, 0)
 	o.summary.Topics, o.summary.Groups = r.summary.Topics, slices.Concat(r.summary.Groups, r.focus.Groups)
 	return o

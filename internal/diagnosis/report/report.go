@@ -34,6 +34,9 @@ type Report struct {
 	Source []string
 	// Suggest adds the settings of the connection to the command of a finding. It may be nil. The same applies.
 	Suggest func(command string) string
+	// MaxLag returns how long the records of a group may wait, or 0 if the user has not stated that. It may be nil. The
+	// same applies.
+	MaxLag func(group string) time.Duration
 
 	codec   *message.Codec
 	release catalog.Release
@@ -60,15 +63,17 @@ type Report struct {
 	summary    traffic.Summary
 	focus      focus // empty in the other parts
 	forgot     time.Time
-	round      time.Time // when the last one of an Asked cluster began
-	watch      *watch    // nil unless such a cluster is asked without end
-	past       *Past     // nil unless the user has asked for its history
-	isReplay   bool      // of a history
-	isOneGroup bool      // it replays the history of a group, and so has only parts of topics
-	neighbours int       // see check.Pass
-	result     *result   // nil after each change
-	remarks    []string  // the end of Coverage.Proof, as of the last result
-	err        error     // of the first result that had one
+	round      time.Time      // when the last one of an Asked cluster began
+	watch      *watch         // nil unless such a cluster is asked without end
+	past       *Past          // nil unless the user has asked for its history
+	isReplay   bool           // of a history
+	isOneGroup bool           // it replays the history of a group, and so has only parts of topics
+	neighbours int            // see check.Pass
+	present    *model.Cluster // the same
+	asks       time.Time      // the same
+	result     *result        // nil after each change
+	remarks    []string       // the end of Coverage.Proof, as of the last result
+	err        error          // of the first result that had one
 }
 
 // result is what the rules have found.
@@ -288,7 +293,7 @@ func (r *Report) inquire() *check.Pass {
 		Summary: &r.summary, Inferred: r.inferred, Router: r.first.router,
 		Codec: r.codec, Release: r.release, Causes: r.causes, Rules: lists.Where(r.rules, r.applies), Provided: r.provided,
 		Source: r.Source, Window: r.Window, Round: r.round, Named: slices.Concat(r.summary.Groups, r.first.focus.Groups),
-		Neighbours: r.neighbours, IsReplay: r.isReplay,
+		Neighbours: r.neighbours, IsReplay: r.isReplay, Present: r.present, Asks: r.asks, MaxLag: r.first.MaxLag,
 		Clusters: func() []*check.Pass { return lists.Each(r.first.parts, (*Report).inquire) },
 	}
 	if i := slices.Index(r.first.parts, r); i < len(q.Router.IDs) {

@@ -75,7 +75,7 @@ func (w *watch) date(q *check.Pass, all []check.Draft) {
 	onsetOf := w.Onsets()
 	for i := range all {
 		f := &all[i]
-		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys})
+		f.Since = onsetOf(&finding.Finding{Rule: f.Rule.Name, Subject: f.Subject, Keys: f.Keys, IsState: f.Standing != nil})
 		if q.Round.Before(w.first) || f.Since.Equal(w.first) {
 			f.Since = q.Start
 		}

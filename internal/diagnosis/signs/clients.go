@@ -2,6 +2,9 @@ package signs
 
 import (
 	"cmp"
+	"path"
+	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -44,3 +47,12 @@ func RoleOf(q *check.Pass, f *check.Draft) framework.Role {
 
 // ConsoleConsumer is the client id of kafka-console-consumer.sh.
 const ConsoleConsumer = "console-consumer"
+
+// Matches reports whether one of some names fits a pattern of package path, in which a slash is not special.
+func Matches(pattern string, names []string) bool {
+	withoutSlashes := func(text string) string { return strings.ReplaceAll(text, "/", "\uffff") }
+	return slices.ContainsFunc(names, func(name string) bool {
+		ok, _ := path.Match(withoutSlashes(pattern), withoutSlashes(name)) // a name can be an invalid pattern
+		return ok || name == pattern
+	})
+}

@@ -35,15 +35,10 @@ func HasOffset(u *model.Cursor) bool {
 	return ok
 }
 
-// hasOnlyPosition reports whether the group of a cursor reads, but has never committed, or now stores its offsets elsewhere.
-func hasOnlyPosition(u *model.Cursor) bool {
-	return u.Position.Known() && (u.Committed.V < 0 || u.Bypassed.After(u.Moved))
-}
-
 // Progress returns the committed offset of a group, or its position if it has never committed, and
 // since when it is known to be there.
 func Progress(u *model.Cursor) (offset int64, since time.Time) {
-	if hasOnlyPosition(u) {
+	if u.HasOnlyPosition() {
 		return u.Position.V, u.Position.At
 	}
 	if at := u.Doubted(); !at.IsZero() {
@@ -55,10 +50,10 @@ func Progress(u *model.Cursor) (offset int64, since time.Time) {
 // LagOf returns the lag of a cursor, which counts from its position if the group has never committed.
 // It is 0 if it is unknown.
 func LagOf(u *model.Cursor) int64 {
-	if hasOnlyPosition(u) && u.MayReadElsewhere() {
+	if u.HasOnlyPosition() && u.MayReadElsewhere() {
 		return 0
 	}
-	if hasOnlyPosition(u) {
+	if u.HasOnlyPosition() {
 		return max(u.Partition.End.V-u.Position.V, 0)
 	}
 	lag, _ := u.Lag()
@@ -90,11 +85,6 @@ func mayBeDone(u *model.Cursor) bool {
 	return !u.Position.Known() || max(u.Position.V, u.Delivered.V)+Markers >= end
 }
 
-// CommitGap returns the mean time between the commits of a cursor, or 0 if it has too few.
-func CommitGap(u *model.Cursor) time.Duration {
-	return u.Commits.Span() / time.Duration(max(u.Commits.Count-1, 1))
-}
-
 // CommitInterval returns how often the programs of a group commit by default, with the beginning of a sentence about that.
 func CommitInterval(q *check.Pass, g *model.Group) (time.Duration, string) {
 	const usual = 5 * time.Second
@@ -104,12 +94,7 @@ func CommitInterval(q *check.Pass, g *model.Group) (time.Duration, string) {
 	return usual, "Consumers commit"
 }
 
-// MayStillCommit reports whether a group that has not moved for some time can be between two commits.
-func MayStillCommit(q *check.Pass, u *model.Cursor, length time.Duration) bool {
-	return IsWithinInterval(q, u, length) || mayCommitRarely(q, u, length)
-}
-
-// IsWithinInterval is MayStillCommit for the default interval of the programs of the group.
+// IsWithinInterval reports whether a group that has not moved for some time can be between two of its default commits.
 func IsWithinInterval(q *check.Pass, u *model.Cursor, length time.Duration) bool {
 	usual, _ := CommitInterval(q, u.Group)
 	return u.Group.OnlyDescribed() && length < usual*3/2

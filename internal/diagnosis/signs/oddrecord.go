@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -33,16 +32,10 @@ func Suspect(u *model.Cursor) int64 {
 	return at.Offset
 }
 
-// IsAtOddRecord reports whether a cursor stands exactly at a suspect, and for longer than its processing explains.
-func IsAtOddRecord(q *check.Pass, u *model.Cursor) bool {
-	const leastStay = 2 * time.Second
-	if Suspect(u) < 0 {
-		return false
-	}
-	usual, _ := CommitInterval(q, u.Group)
-	isLong := StalledFor(q, u) >= leastStay && u.Waited(q.Now) >= StallGaps*usual
-	return isLong && Suspect(u) == SampleOf(u).Offset
-}
+// IsAtOddRecord reports whether a cursor has stopped exactly at a suspect.
+func IsAtOddRecord(q *check.Pass, u *model.Cursor) bool { return isAtSuspect(u) && IsStalled(q, u) }
+
+func isAtSuspect(u *model.Cursor) bool { return Suspect(u) >= 0 && Suspect(u) == SampleOf(u).Offset }
 
 // IsSwitch reports whether all values that a group has read have one format, and those from its offset on another.
 func IsSwitch(s *traffic.Sample) bool {

@@ -4,33 +4,13 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // RareCommitTime is how long records can wait for a healthy group whose rhythm is unknown. Many commit once a minute.
-const RareCommitTime = 75 * time.Second
-
-// mayCommitRarely reports whether the first unread record of a cursor is too young to show a stall.
-func mayCommitRarely(q *check.Pass, u *model.Cursor, length time.Duration) bool {
-	if !q.Asked || u.Age(q.Now).AtLeast || MovesOthers(q, u) {
-		return false // the age is unknown, or commits have left the record out
-	}
-	patience := RareCommitTime
-	if wait := usualWaits.Of(q)[u.Group]; wait > 0 {
-		patience = min(patience, wait*3/2)
-	}
-	return max(length, u.Waited(q.Now)) < patience
-}
-
-// usualWaits has the longest time for which the records of each group usually wait for a commit.
-var usualWaits = check.NewSign(func(q *check.Pass) map[*model.Group]time.Duration {
-	all := map[*model.Group]time.Duration{}
-	for _, u := range AllCursors.Of(q) {
-		all[u.Group] = max(all[u.Group], u.Rhythm.Wait)
-	}
-	return all
-})
+const RareCommitTime = flow.Patience * flow.Strict
 
 // MovesOthers reports whether the member of a cursor has committed other partitions well after its next record was there.
 func MovesOthers(q *check.Pass, u *model.Cursor) bool {
@@ -69,7 +49,7 @@ func IsSettled(q *check.Pass, g *model.Group, least time.Duration) bool {
 }
 
 // DormantTime without progress shows that a group has given up a topic, or belongs to a rare job.
-const DormantTime = 3 * time.Hour
+const DormantTime = flow.Dormant
 
 // WasJustLeft reports whether a cursor stands still behind a growing log, and its next record is younger than DormantTime.
 func WasJustLeft(q *check.Pass, u *model.Cursor) bool {

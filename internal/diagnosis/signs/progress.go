@@ -6,6 +6,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
@@ -33,18 +34,11 @@ func IsWithheld(r *audit.Reading) bool {
 }
 
 const (
-	StallTime      = 15 * time.Second // without progress
-	StallGaps      = 4                // times between two commits
-	stallGapsAsked = 3                // the same if only the coordinator reports the commits
-	// FirstCommitTime applies to a consumer that still gets records, and may commit once a minute.
-	FirstCommitTime = 150 * time.Second
+	StallTime = flow.Strict // without a request that is due
+	StallGaps = 4           // times between two commits
+	// GrowthTime is the least time in which rates are compared.
+	GrowthTime = 8 * time.Second
 )
-
-// IsStalled reports whether a group is certain to make no progress with a cursor.
-func IsStalled(q *check.Pass, u *model.Cursor) bool {
-	length := StalledFor(q, u)
-	return length > 0 && !MayStillCommit(q, u, length) && HasRecords(u)
-}
 
 // HasRecords reports whether the lag of a cursor is known to have records. Only a Fetch tells them from markers.
 func HasRecords(u *model.Cursor) bool {
@@ -62,64 +56,6 @@ func Active(u *model.Cursor) time.Time {
 		return m.Left.At
 	}
 	return u.Group.Heard.At
-}
-
-// StalledFor returns for how long a group has had a member without moving its offset, while records
-// waited. It is 0 if that is normal for the group.
-func StalledFor(q *check.Pass, u *model.Cursor) time.Duration {
-	if Waiting(u) <= Markers || HasSeveralClusters(q) {
-		return 0 // no record is known to wait
-	}
-	if u.Owner == nil && u.Client == nil && u.Commits.Count == 0 {
-		return 0 // the group may no longer read the topic
-	}
-	offset, moved := Progress(u)
-	until := Active(u)
-	age, isExact := u.Partition.Age(offset, until)
-	if written, _ := u.RecordAge(until); !isExact && moved.Before(q.Start) {
-		age = max(age, written) // the history of the group reaches back that far
-	}
-	length, least := min(until.Sub(moved), age), max(StallTime, StallGaps*CommitGap(u))
-	if r := u.Partition.Released; r.Known() && r.V <= offset+Markers {
-		length = min(length, until.Sub(r.At)) // an open transaction has kept the records from it until then
-	}
-	isFetching := until.Sub(model.Later(u.Delivered.At, u.Position.At)) < StallTime // the capture can lack the records
-	switch {
-	case u.Group.OnlyDescribed():
-		length, least = min(length, u.Committed.At.Sub(u.Moved)), max(AtMost(q, StallTime), stallGapsAsked*CommitGap(u))
-		least = max(least, min(StallTime, stallGapsAsked*u.Group.Status.LastGap)) // a short check sees no gap itself
-	case u.Commits.Count < 2 && (isFetching || u.MayReadElsewhere()):
-		least = FirstCommitTime
-	case !knownRhythms.Of(q)[u.Group] && awaitsRecords(q, u, until):
-		usual, _ := CommitInterval(q, u.Group)
-		least = max(least, usual*3/2)
-		if r := q.Book.ReadingOf(u); r == nil || r.Received.At.After(u.Commits.Last) {
-			least = FirstCommitTime // no commit has left them out
-		}
-	}
-	if length < least {
-		return 0 // the next commit may still come
-	}
-	return length
-}
-
-// knownRhythms has the groups that have committed often enough to show their interval.
-var knownRhythms = check.NewSign(func(q *check.Pass) map[*model.Group]bool {
-	all := map[*model.Group]bool{}
-	for _, u := range Cursors(q, func(u *model.Cursor) bool { return u.Commits.Count >= 2 }) {
-		all[u.Group] = true
-	}
-	return all
-})
-
-// awaitsRecords reports whether a consumer can have got all records of a cursor, and still asks for more at a time.
-func awaitsRecords(q *check.Pass, u *model.Cursor, at time.Time) bool {
-	if r := q.Book.ReadingOf(u); r != nil {
-		return at.Sub(r.Fetched()) < StallTime && r.Reached() >= u.Partition.End.V
-	}
-	m := u.Owner // a fetch session from before the traffic leaves out the partitions without new records
-	isOld := m != nil && m.Client != nil && !m.Joined.Known()
-	return isOld && at.Sub(m.Client.LastFetch.At) < StallTime
 }
 
 const (

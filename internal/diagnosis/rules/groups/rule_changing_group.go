@@ -9,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
 )
 
@@ -85,19 +84,16 @@ func followEachOther(all []*audit.Reading) bool {
 	return true
 }
 
-// generatedPart matches a UUID, a time, a random number, or the end of the name of a pod.
-var generatedPart = lazy.Compile(`-[a-z0-9]{0,9}\d[a-z0-9]{0,9}-[b-df-hj-np-tv-z2-9]{5}$|[0-9a-f]{8}[0-9a-f-]*|\d{5,}`)
-
 // leftBehind adds the groups that the earlier starts of a running program have left at their coordinators.
 func leftBehind(q *check.Pass) {
 	generated := lists.Where(signs.ByGroup(q), func(all []*model.Cursor) bool {
 		name := all[0].Group.Name
-		isOwn := q.Asked && generatedPart().MatchString(name) && !strings.HasPrefix(name, signs.ConsoleConsumer)
+		isOwn := q.Asked && signs.GeneratedPart().MatchString(name) && !strings.HasPrefix(name, signs.ConsoleConsumer)
 		return isOwn && slices.ContainsFunc(all, signs.HasOffset)
 	})
 	firsts := lists.Each(generated, func(all []*model.Cursor) *model.Cursor { return all[0] })
 	for _, same := range lists.GroupBy(firsts, func(u *model.Cursor) [2]string {
-		return [2]string{generatedPart().ReplaceAllString(u.Group.Name, ""), u.Partition.Topic}
+		return [2]string{signs.GeneratedPart().ReplaceAllString(u.Group.Name, ""), u.Partition.Topic}
 	}) {
 		running := lists.Where(same, func(u *model.Cursor) bool { return len(u.Group.Members()) > 0 })
 		if len(same) < leastNewGroups || len(running) == 0 || 2*len(running) >= len(same) {

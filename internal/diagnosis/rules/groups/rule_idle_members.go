@@ -93,7 +93,7 @@ func findIdleMembers(q *check.Pass) {
 }
 
 func fallsBehind(q *check.Pass, g *model.Group) bool {
-	return slices.ContainsFunc(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return signs.Growths.Of(q)[u] != nil })
+	return slices.ContainsFunc(signs.GroupCursors.Of(q)[g], func(u *model.Cursor) bool { return signs.Declines(q, u) })
 }
 
 // isNormal reports whether the current rule has nothing to report about a role. A rule that combines

@@ -77,6 +77,6 @@ func workOf(q *check.Pass, g *model.Group) map[model.Place]int64 {
 
 // needsRelief reports whether a member falls behind on several partitions, of which others could take some.
 func needsRelief(q *check.Pass, g *model.Group, m *model.Member) bool {
-	grows := func(u *model.Cursor) bool { return u.Owner == m && signs.Growths.Of(q)[u] != nil }
+	grows := func(u *model.Cursor) bool { return u.Owner == m && signs.Declines(q, u) }
 	return len(lists.Where(signs.GroupCursors.Of(q)[g], grows)) > 1
 }

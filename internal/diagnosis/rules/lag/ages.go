@@ -33,8 +33,8 @@ func sayAge(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	}
 	f.Say("The first unread record of %s is %s old", u.Partition.Place, signs.LagTimeText(u, q.Now))
 	since := q.Now.Add(-u.Waited(q.Now))
-	if u.Rhythm.Past > 0 {
-		since = model.Later(since, u.Moved)
+	if s := signs.StandingOf(q, u); s != nil && u.Flow.HasMoved() {
+		since = model.Later(since, s.Since)
 	}
 	if ageOf(u) < plausible && since.Before(f.First) {
 		f.First = since

@@ -2,7 +2,6 @@ package lag
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -12,53 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/lists"
 )
 
-const (
-	emptyTime         = 8 * time.Second
-	checkpointTime    = 2 * time.Minute  // between the commits of a program that only stores offsets in a group
-	describedLateness = time.Second / 10 // by which the offsets of a round can follow its description
-)
-
 func hasBacklog(u *model.Cursor) bool { return signs.Waiting(u) > signs.Markers }
-
-// isDeserted reports whether the coordinator reports a group without members, and nothing moves its cursors.
-func isDeserted(q *check.Pass, g *model.Group, all []*model.Cursor) bool {
-	s := &g.Status
-	throughout := q.Asked && s.Empty.From.Equal(s.First)
-	if !signs.IsOngoing(s.Empty) || s.Empty.Length(s.At) < emptyTime && !throughout {
-		return false // it has members, or they are just restarting
-	}
-	// Programs that assign partitions themselves commit without being members.
-	return !slices.ContainsFunc(all, func(u *model.Cursor) bool {
-		return u.Commits.Last.Sub(s.Empty.From) > describedLateness
-	})
-}
-
-// onlyStoresOffsets reports whether a group never had members, and may be between two checkpoints.
-func onlyStoresOffsets(g *model.Group) bool {
-	return g.Protocol == model.ClassicProtocol && g.Type == "" && g.Status.Empty.Length(g.Status.At) < checkpointTime
-}
-
-// lagChange returns by how much the lag of a cursor has grown since it was first seen.
-func lagChange(u *model.Cursor) int64 {
-	first, samples := u.FirstLag()
-	if samples == 0 {
-		return 0
-	}
-	return model.Sample{Committed: u.Committed.V, End: u.Partition.End.V}.Lag() - first
-}
-
-// growthWhileEmpty returns by how much the lag of a cursor has grown since its group was seen without members.
-func growthWhileEmpty(u *model.Cursor) int64 {
-	all := u.History()
-	if len(all) == 0 {
-		return 0
-	}
-	// A long history can lack all samples of that time but the last one.
-	for len(all) > 2 && all[0].At.Before(u.Group.Status.Empty.From) {
-		all = all[1:]
-	}
-	return u.Partition.End.V - max(all[0].End, u.Committed.V)
-}
 
 var caseUnsubscribed = &check.Case{
 	Cause: "subscription-changed",

@@ -2,10 +2,12 @@ package lag
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -21,13 +23,14 @@ var LagGrowing = &check.Rule{
 	Cause:    "lag-growing",
 	Needs:    check.Commits | check.Offsets,
 	State:    check.OfClients,
-	Doc: check.Doc("The lag of a group has grown by at least %v records, for at least %v. It is measured at each "+
-		"commit, for each partition and for each consumer. The oldest record must have waited %v, and the group "+
-		"must read at most %v of what is written.",
-		signs.GrowthRecords, signs.GrowthTime, signs.GrowthTime/2, signs.GrowthPace),
+	Doc: check.Doc("A group commits, but its records wait longer and longer, or now wait much longer than before. "+
+		"That is measured at its commits, however slow the decline is. A backlog that the group has worked off twice "+
+		"before is usual. The finding is a notice until the oldest record has waited for the tolerance. That is %v, or "+
+		"%v for a group that is named or was only seen briefly; --max-lag sets it.", flow.Default, flow.Strict),
 	Role: check.RoleBorrows,
 	Cases: []*check.Case{
 		caseSkewed, caseWaitsForCommits, caseWaitsForLookups, caseFetchLimited, caseRefetches, caseSpareMembers,
+		caseTolerable,
 	},
 	Find: findLagGrowing,
 }
@@ -43,34 +46,26 @@ var (
 	}
 )
 
+var caseTolerable = &check.Case{
+	Severity: check.Notice,
+	When:     check.Doc("The oldest record has not waited for the tolerance yet."),
+}
+
 func findLagGrowing(q *check.Pass) {
-	grown := signs.Growths.Of(q)
-	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return grown[u] != nil }) {
-		v := &model.Evidence{}
-		var before, now int64
-		var read, written float64
-		for _, same := range lists.GroupBy(all, func(u *model.Cursor) *signs.Growth { return grown[u] }) {
-			part := grown[same[0]].Part
-			first, last := part[0], part[len(part)-1]
-			for _, u := range same {
-				v.Merge(check.SeenAt(model.Seen{At: first.At}, u.Committed.Seen))
-			}
-			seconds := last.At.Sub(first.At).Seconds()
-			before += first.Lag()
-			now += max(lists.Total(same, signs.LagOf), last.Lag())
-			read += float64(last.Committed-first.Committed) / seconds
-			written += float64(last.End-first.End) / seconds
-		}
-		v.Count = int64(len(v.Exchanges))
+	for _, s := range inState(q, flow.FallsBehind) {
+		all, t := s.Concerned(), &s.Trend
 		u := all[0]
-		f := signs.Reads(q, v, all, "%s falls behind on %s (lag %s)",
-			signs.Reader(u), signs.ReadPlaces(all), words.Number(now))
-		f.Say("The lag grew from %s to %s in %s", words.Number(before), words.Count(now, "record"), words.Duration(v.Span()))
-		f.Say("The group consumes %s records/s; producers write %s/s", words.PerSecond(read), words.PerSecond(written))
-		saySlowdown(f, all)
-		if age := signs.LagTimeText(u, u.Committed.At); age != "" {
-			f.Say("At the last commit, the oldest record of %s had waited %s", u.Partition.Place, age)
+		if u.Partition.Held.Count > 0 && u.Flow.IsPositions {
+			continue // it may have all that it can get
 		}
+		f := signs.Reads(q, trendOf(s, all), all, "%s falls behind on %s (lag %s)",
+			signs.Reader(u), signs.ReadPlaces(all), words.Number(lagOf(all)))
+		f.Say("The lag grew from %s to %s in %s",
+			words.Number(t.Before), words.Count(t.After, "record"), words.Duration(t.To.Sub(t.From)))
+		f.Say("The group consumes %s records/s; producers write %s/s", words.PerSecond(t.Read), words.PerSecond(t.Written))
+		saySlowdown(f, t)
+		sayWait(f, s)
+		attach(f, s)
 		if !slices.ContainsFunc(all, func(u *model.Cursor) bool { return 2*(u.Delivered.V-u.Committed.V) < signs.LagOf(u) }) {
 			f.Say("The consumer has already fetched most of them: they wait in its process, or it commits too low an offset")
 		}
@@ -80,8 +75,10 @@ func findLagGrowing(q *check.Pass) {
 		saySkew(q, f, all)
 		sayBound(q, f, u.Client)
 		sayRefetching(q, f, all)
-		saySpares(q, f, u.Group)
-		signs.SeeLag(q, f, u.Group)
+		if u.Group != nil {
+			saySpares(q, f, u.Group)
+			signs.SeeLag(q, f, u.Group)
+		}
 	}
 }
 
@@ -115,21 +112,26 @@ func sayRefetching(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	}
 }
 
-// saySlowdown adds when the rate at which some cursors advance has fallen, if it has.
-func saySlowdown(f *check.Draft, all []*model.Cursor) {
-	history := all[0].Trend()
-	if len(all) > 1 {
-		history = signs.JointHistory(all)
-	}
-	first, turn, last := history[0], history[signs.Knee(history)], history[len(history)-1]
-	if min(turn.At.Sub(first.At), last.At.Sub(turn.At)) < signs.GrowthTime/2 {
-		return // the traffic lacks the time before the rise
-	}
-	rate := func(a, b model.Sample) float64 { return float64(b.Committed-a.Committed) / b.At.Sub(a.At).Seconds() }
-	if before, after := rate(first, turn), rate(turn, last); before >= signs.LeastFall*after {
+// saySlowdown adds the rate that a flow had before its decline, if that was far higher.
+func saySlowdown(f *check.Draft, t *flow.Trend) {
+	if t.ReadBefore >= signs.LeastFall*t.Read {
 		f.Has("slowed-down")
 		f.Say("Its rate fell from %s to %s records/s at about %s",
-			words.PerSecond(before), words.PerSecond(after), words.Clock(turn.At))
+			words.PerSecond(t.ReadBefore), words.PerSecond(t.Read), words.Clock(t.From))
+	}
+}
+
+// sayWait adds how long the records of a flow that falls behind wait, and how that compares with the tolerance.
+func sayWait(f *check.Draft, s *signs.Standing) {
+	text := "The oldest unread record has waited " + waitText(s)
+	if gain := time.Duration(s.Trend.Growth * float64(time.Minute)); s.Trend.IsLevel {
+		text += ", and that has stopped rising"
+	} else if gain > 0 {
+		text += ", and that rises by " + words.Duration(gain) + " a minute"
+	}
+	f.Say("%s; %s", text, words.Tolerance(s.Tolerance))
+	if !s.IsOverdue {
+		f.Is(caseTolerable)
 	}
 }
 

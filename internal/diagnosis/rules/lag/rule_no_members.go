@@ -1,18 +1,18 @@
 package lag
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 )
-
-const lastCommitTime = time.Second // that can follow this departure
 
 var NoMembers = &check.Rule{
 	Name:     "no-members",
@@ -22,108 +22,105 @@ var NoMembers = &check.Rule{
 	Cause:    "no-members",
 	Needs:    check.Members | check.Commits | check.Offsets,
 	State:    check.OfClients,
-	Doc: check.Doc("A group has no members, and its offsets do not move although records wait. That must last for "+
-		"%v, or for all the time in which doctor has watched.",
-		emptyTime),
-	Cases: []*check.Case{caseSeenOnce, caseLagStays, caseStoresOffsets, caseLastLeft},
+	Doc: check.Doc("A group has no members, and its offsets have stopped although records wait. "+stopDoc,
+		flow.Default, flow.Strict, flow.Patience),
+	Cases: []*check.Case{caseTooEarly, caseUnknownRhythm, caseReplaced, caseRetired},
 	Find:  findNoMembers,
 }
 
 var (
-	caseSeenOnce = &check.Case{
+	caseReplaced = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The group was seen only once."),
+		When:     check.Doc("A group whose name differs only in a version or a generated part has its work."),
 	}
-	caseLagStays = &check.Case{
+	caseRetired = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The lag does not grow, or is no larger than at first."),
-	}
-	caseStoresOffsets = &check.Case{
-		Severity: check.Notice,
-		When:     check.Doc("The group is only used to store offsets."),
-	}
-	caseLastLeft = &check.Case{
-		Severity: check.Notice,
-		When:     check.Doc("Traffic only shows that records arrive %v after the last member has left.", signs.AbandonedTime),
+		When:     check.Doc("The group had not been used for %v when kscope first saw it.", flow.Dormant),
 	}
 )
 
 func findNoMembers(q *check.Pass) {
-	if signs.HasSeveralClusters(q) {
-		return // the offsets of several clusters cannot be told apart
-	}
-	for _, all := range signs.ByGroup(q) {
-		if g := all[0].Group; g.OnlyDescribed() {
-			describedEmpty(q, g, all)
-		} else if last := g.Deserted(); last != nil && movedTo(q, g) == "" &&
-			!signs.WasSentFor(q, g, last.Left.At, "DeleteGroups") {
-			abandoned(q, last, all)
-		}
+	deserted := lists.Where(signs.Standings.Of(q), lists.With(q, isDeserted))
+	for _, same := range lists.GroupBy(deserted, func(s *signs.Standing) *model.Group { return s.Group }) {
+		worst := slices.MaxFunc(same, func(a, b *signs.Standing) int {
+			return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Pause, b.Pause))
+		})
+		addDeserted(q, worst, slices.Concat(lists.Each(same, (*signs.Standing).Concerned)...))
 	}
 }
 
-// unread adds a finding about the cursors of a group without members.
-func unread(q *check.Pass, v *model.Evidence, c *model.Client, all []*model.Cursor) *check.Draft {
-	g := all[0].Group
-	f := q.Report(v, c, "%s has no members, but a lag of %s on %s",
+// isDeserted reports whether the records of a flow wait for a group that is known to have no members.
+func isDeserted(q *check.Pass, s *signs.Standing) bool {
+	g := s.Group
+	if g == nil || len(s.Parts) == 0 || !s.IsStanding() && !s.IsGone() {
+		return false
+	}
+	if g.OnlyDescribed() {
+		empty := g.Status.Empty
+		isRestart := empty.Length(g.Status.At) < emptyTime && !(q.Asked && empty.From.Equal(g.Status.First))
+		return signs.IsOngoing(empty) && (s.State == flow.Stopped || !isRestart)
+	}
+	last := g.Deserted()
+	if last == nil || q.Now.Sub(last.Left.At) < signs.AbandonedTime {
+		return false
+	}
+	return movedTo(q, g) == "" && !signs.WasSentFor(q, g, last.Left.At, "DeleteGroups")
+}
+
+// emptyTime is longer than the restart of a consumer.
+const emptyTime = 8 * time.Second
+
+// addDeserted adds a group without members, by the worst state of its flows.
+func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
+	g, client := s.Group, all[0].Client
+	v := check.SeenAt(model.Seen{At: g.Status.Empty.From}, g.Status.Seen)
+	if last := g.Deserted(); !g.OnlyDescribed() {
+		v = check.SeenAt(last.Left.Seen, model.Seen{At: q.Now, Exchange: all[0].Partition.End.Exchange})
+	} else {
+		all, client = lists.Where(signs.WithUncommitted(q, g, all), func(u *model.Cursor) bool { return !u.FromStart || hasBacklog(u) }), nil
+	}
+	f := q.Report(v, client, "%s has no members, but a lag of %s on %s",
 		words.GroupName(g), words.Count(lists.Total(all, signs.LagOf), "record"), signs.ReadPlaces(all))
 	f.In(g).Among(lists.Each(all, signs.CursorPlace))
-	signs.SeeLag(q, f, g)
-	return f
-}
-
-// describedEmpty adds a group if its coordinator reports it without members.
-func describedEmpty(q *check.Pass, g *model.Group, all []*model.Cursor) {
-	if !isDeserted(q, g, all) {
-		return // something reads for it
-	}
-	s := &g.Status
-	length := s.Empty.Length(s.At)
-	all = lists.Where(signs.WithUncommitted(q, g, all), hasBacklog)
-	if len(all) == 0 {
-		return // it has read everything
-	}
-	f := unread(q, check.SeenAt(model.Seen{At: s.Empty.From}, s.Seen), nil, all)
-	lasted := signs.Lasted(q, g, s.Empty.From, length)
-	if grown := lists.Total(all, growthWhileEmpty); grown > 0 && length > 0 {
-		f.Say("The lag grew by %s, and the group committed nothing for %s", words.Number(grown), lasted)
-		if lists.Total(all, lagChange) <= 0 {
-			f.Is(caseLagStays)
-			f.Say("The group is no further behind than when it was first seen")
-		}
-	} else if length == 0 {
-		f.Is(caseSeenOnce)
-		f.Say("The group was only seen once, which does not show whether its lag grows")
-	} else {
-		f.Is(caseLagStays)
-		f.Say("The lag did not grow, and the group committed nothing for %s", lasted)
-	}
-	if !s.Emptied.IsZero() && s.Emptied.Before(s.First) {
-		f.Say("Its last member left at %s, %s ago", words.ClockBefore(s.Emptied, q.Now), words.Duration(q.Now.Sub(s.Emptied)))
-	}
+	f.Silence = s.Pause
+	sayDeparture(q, f, s)
 	sayAge(q, f, all)
 	deleted(f, all)
 	fromStart(f, all)
-	if onlyStoresOffsets(g) {
-		f.Is(caseStoresOffsets)
-		f.Remedy = "Watch the group for longer than the interval of its checkpoints."
-		f.Say("The group is only used to store offsets, as by Flink, which can commit minutes apart")
+	switch s.State {
+	case flow.Replaced:
+		f.Is(caseReplaced)
+		f.Say("Group %s reads the topic in its place", words.Quoted(s.Successor))
+	case flow.Retired:
+		f.Is(caseRetired)
+	default:
+		sayPause(f, s)
 	}
+	attach(f, s)
+	signs.SeeLag(q, f, g)
 }
 
-// abandoned adds a group if records keep arriving after its last member has left.
-func abandoned(q *check.Pass, last *model.Member, all []*model.Cursor) {
-	left := last.Left.At
-	all = lists.Where(all, func(u *model.Cursor) bool { return hasBacklog(u) && u.Moved.Sub(left) < lastCommitTime })
-	keepsGrowing := func(u *model.Cursor) bool {
-		age, _ := u.Partition.Age(u.Partition.End.V-1, q.Now)
-		return q.Now.Sub(left)-age >= signs.AbandonedTime
+// sayDeparture adds since when a group has had neither members nor commits.
+func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
+	g, status := s.Group, &s.Group.Status
+	if !g.OnlyDescribed() {
+		last := g.Deserted()
+		f.Say("The last member, %s, left %s. The traffic has no other one in the %s since",
+			words.MemberName(last), words.Moment(last.Left.Seen), words.Duration(q.Now.Sub(last.Left.At)))
+		return
 	}
-	if !slices.ContainsFunc(all, keepsGrowing) {
-		return // nothing new waits, or a consumer that the traffic lacks reads it
+	if length := words.Duration(s.Pause); s.AtLeast {
+		f.Say("Records have waited without a commit for at least %s", length)
+	} else {
+		f.Say("Records have waited without a commit for %s", length)
 	}
-	f := unread(q, check.SeenAt(last.Left.Seen, all[0].Partition.End.Seen), all[0].Client, all)
-	f.Is(caseLastLeft)
-	f.Say("The last member, %s, left %s. The traffic has no other one in the %s since",
-		words.MemberName(last), words.Moment(last.Left.Seen), words.Duration(q.Now.Sub(left)))
+	if !status.Emptied.IsZero() && status.Emptied.Before(status.First) {
+		f.Say("Its last member left at %s, %s ago", words.ClockBefore(status.Emptied, q.Now), words.Duration(q.Now.Sub(status.Emptied)))
+	}
+	if g.Protocol == model.ClassicProtocol && g.Type == "" {
+		f.Say("The group is only used to store offsets, as by Flink, which can commit minutes apart")
+		if s.State == flow.NotKnown {
+			f.Remedy = "Watch the group for longer than the interval of its checkpoints."
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -65,7 +66,5 @@ func timeLeft(q *check.Pass, u *model.Cursor) time.Duration {
 // isLeftBehind reports whether a group does not catch up. One that begins with the oldest records, or gets old
 // timestamps, has old ones too.
 func isLeftBehind(q *check.Pass, u *model.Cursor) bool {
-	isWanted := hasBacklog(u) && lagChange(u) > 0 && !onlyStoresOffsets(u.Group) // or else it may be abandoned
-	hasStopped := isWanted && isDeserted(q, u.Group, signs.GroupCursors.Of(q)[u.Group])
-	return hasStopped || signs.IsStalled(q, u) || signs.Growths.Of(q)[u] != nil
+	return signs.IsIn(q, u, flow.Stopped) || signs.IsIn(q, u, flow.FallsBehind)
 }

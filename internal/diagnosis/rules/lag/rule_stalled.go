@@ -1,7 +1,6 @@
 package lag
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -9,6 +8,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -25,14 +25,12 @@ var Stalled = &check.Rule{
 	Cause:    "consumer-stalled",
 	Needs:    check.Commits | check.Offsets,
 	State:    check.OfClients,
-	Doc: check.Doc("A group has members and unread records, but its committed offset has not moved for %v and for "+
-		"%v of its usual commit intervals. Records that it has fetched but not committed count as unread. If the "+
-		"group still fetches, kscope waits %v for a second commit. A partition that is fetched but not committed "+
-		"for that long is reported too. Unless doctor has seen how often the group commits, the first unread record "+
-		"must be %v old.",
-		signs.StallTime, signs.StallGaps, signs.FirstCommitTime, signs.RareCommitTime),
+	Doc: check.Doc("A group has members and unread records, but its committed offset has stopped in some or all "+
+		"partitions. Records that it has fetched but not committed count as unread. Traffic also shows a member that "+
+		"no longer fetches or commits a partition, and a stop that has ended. "+stopDoc,
+		flow.Default, flow.Strict, flow.Patience),
 	Cases: []*check.Case{
-		caseAnnotated, caseMayCommit, caseOnlyMarkers, caseUnsubscribed, caseReaderGone, caseCommitsFail, caseOtherGroup,
+		caseTooEarly, caseUnknownRhythm, caseAnnotated, caseOnlyMarkers, caseUnsubscribed, caseReaderGone, caseCommitsFail, caseOtherGroup,
 		caseOwnerClosed, caseStaticOwner, caseReceiving, caseUnknownTopics, caseOddRecord,
 	},
 	Find: findStalled,
@@ -42,10 +40,6 @@ var (
 	caseAnnotated = &check.Case{
 		Severity: check.Notice, Cause: "progress-in-metadata",
 		When: check.Doc("The metadata of the offset keeps changing."),
-	}
-	caseMayCommit = &check.Case{
-		Severity: check.Notice,
-		When:     check.Doc("The group may still commit in its usual interval."),
 	}
 	caseOnlyMarkers = &check.Case{
 		Severity: check.Notice,
@@ -65,6 +59,7 @@ func findStalled(q *check.Pass) {
 	stoppedFetching(q)
 	leftOutOfCommits(q)
 	onlyHeartbeats(q)
+	endedStops(q)
 	isExplained := func(u *model.Cursor) bool {
 		return signs.IsStuck(u) || signs.UnseenBy(q, u).Records > 0 || signs.IsWithheld(q.Book.ReadingOf(u))
 	}
@@ -78,6 +73,7 @@ func findStalled(q *check.Pass) {
 // addStall adds the stalled cursors of a group in one topic.
 func addStall(q *check.Pass, all []*model.Cursor) {
 	putClearestFirst(q, all)
+	s := signs.StandingOf(q, all[0])
 	u, lag := all[0], words.Number(lists.Total(all, signs.LagOf))
 	offset, _ := signs.Progress(u)
 	at, length := signs.Record{Place: u.Partition.Place, Offset: offset}, signs.StalledFor(q, u)
@@ -88,14 +84,17 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 		scope, there = "on "+signs.ReadPlaces(all), "at "+at.String()
 	}
 	f := signs.Reads(q, v, all, "%s makes no progress %s (lag %s)", signs.Reader(u), scope, lag)
+	f.Silence = length
+	attach(f, s)
 	onlyAnnotates := len(lists.Where(all, isAnnotated)) == len(all)
 	switch {
 	case onlyAnnotates:
 		f.Is(caseAnnotated)
 		f.Say("The metadata of that offset has changed %s, so the consumer still commits", words.Times(u.Annotated.Count))
-	case signs.MayStillCommit(q, u, length) && !signs.IsAtOddRecord(q, u):
-		f.Is(caseMayCommit)
+	case s.Lacks == flow.LacksRhythm:
 		awaitCommit(q, f, u.Group)
+	case s.State != flow.Stopped:
+		f.Remedy = "Watch the group for longer."
 	case !slices.ContainsFunc(all, signs.HasRecords):
 		f.Is(caseOnlyMarkers)
 		f.Remedy = "Watch the group while records arrive, or capture its traffic."
@@ -105,7 +104,8 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 		f.Say("The group has been stuck %s for %s", there, stoodText(q, u, length))
 		doubtCommits(q, f, u)
 	}
-	if onlyAnnotates || f.Holds(caseMayCommit) || f.Holds(caseOnlyMarkers) {
+	sayPause(f, s)
+	if onlyAnnotates || s.State != flow.Stopped || f.Holds(caseOnlyMarkers) {
 		f.Text = fmt.Sprintf("%s has stayed at %s for %s (lag %s)",
 			words.Capital(signs.Reader(u)), at, stoodText(q, u, length), lag)
 	}
@@ -141,7 +141,7 @@ func putClearestFirst(q *check.Pass, all []*model.Cursor) {
 		switch {
 		case signs.IsAtOddRecord(q, u):
 			return 0
-		case !signs.MayStillCommit(q, u, signs.StalledFor(q, u)):
+		case signs.StalledFor(q, u) >= signs.StandingOf(q, u).Limit:
 			return 1
 		}
 		return 2
@@ -168,7 +168,7 @@ func doubtCommits(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	case signs.StillMovesOthers(q, u):
 		f.Has("others-move")
 		f.Say("Its member goes on committing other partitions")
-	case u.Rhythm.Past > 0: // it has committed before
+	case u.Flow.HasMoved(): // it has committed before
 	case !slices.ContainsFunc(signs.GroupCursors.Of(q)[u.Group], hasMoved):
 		f.Has("no-commit-seen")
 	}
@@ -207,108 +207,35 @@ func sayUnfetched(q *check.Pass, f *check.Draft, u *model.Cursor, r *audit.Readi
 	}
 }
 
-// stoppedFetching adds the stalled groups of which the traffic shows no lag. Consumers keep fetching
-// while they wait for records, so this needs no producers in the traffic.
-func stoppedFetching(q *check.Pass) {
-	for _, all := range signs.ByGroup(q) {
-		if slices.ContainsFunc(all, func(u *model.Cursor) bool { return signs.StalledFor(q, u) > 0 }) {
-			continue // the finding with the lag says more
+// endedStops adds the longest stop of each flow that the traffic shows with its end. Rounds and replays have found it
+// while it lasted.
+func endedStops(q *check.Pass) {
+	for _, s := range signs.Standings.Of(q) {
+		if q.Asked || s.Stop == nil || !hadSameMembers(s) {
+			continue // the pause of a group without members can be that of a job
 		}
-		latest := map[*model.Client]*model.Member{}
-		for _, m := range all[0].Group.Members() {
-			if other := latest[m.Client]; other == nil || m.Heard.At.After(other.Heard.At) {
-				latest[m.Client] = m
-			}
+		all := lists.Where(s.Cursors, func(u *model.Cursor) bool { return slices.Contains(s.Stop.Tracks, u.Track) })
+		if len(all) == 0 || all[0].Partition.Longest.Span() > s.Stop.To.Sub(s.Stop.From)/2 {
+			continue // an open transaction can have kept the records from it
 		}
-		hasStopped := func(u *model.Cursor) bool { return hasStopped(q, latest[u.Client], u) }
-		for _, same := range lists.GroupBy(lists.Where(all, hasStopped), signs.CursorClient) {
-			u, m := same[0], latest[same[0].Client]
-			last := lastFetch(q, u)
-			f := signs.Reads(q, check.SeenAt(model.Seen{At: last, Exchange: u.Position.Exchange}, m.Heard), same,
-				"%s makes no progress on %s: no Fetch for %s",
-				signs.Reader(u), signs.ReadPlaces(same), words.Duration(m.Heard.At.Sub(last)))
-			f.Say("Consumer %s got their records until then, and still sends heartbeats, so it is blocked or paused, "+
-				"or cannot reach the leader",
-				words.MemberName(m))
-			f.Say("The group is stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
-			signs.SeeLag(q, f, u.Group)
+		v := check.SeenAt(model.Seen{At: s.Stop.From}, model.Seen{At: s.Stop.To})
+		f := signs.Reads(q, v, all, "%s made no progress on %s for %s", signs.Reader(all[0]), signs.ReadPlaces(all), words.Duration(v.Span()))
+		f.Silence, f.Count, f.Restored = v.Span(), 1, s.State == flow.KeepsUp
+		f.Say("Its committed offset stood still from %s to %s, although it had members and records waited",
+			words.Clock(v.First), words.Clock(v.Last))
+		if !f.Restored {
+			f.Say("It moves again, and its oldest unread record has waited %s", waitText(s))
 		}
+		signs.SeeLag(q, f, s.Group)
 	}
 }
 
-// lastFetch returns when the client of a cursor last asked for its partition. It can go on with others.
-// The result is zero if its last Fetch has failed.
-func lastFetch(q *check.Pass, u *model.Cursor) time.Time {
-	if r := q.Book.ReadingOf(u); r != nil && r.Client == u.Client && r.IsAttached() {
-		return r.Fetched()
+// hadSameMembers reports whether a group has had members throughout its stop.
+func hadSameMembers(s *signs.Standing) bool {
+	if s.Group == nil || s.Cursors[0].Flow.IsPositions || s.Group.OnlyDescribed() {
+		return false
 	}
-	return u.Client.LastFetch.At
+	return slices.ContainsFunc(signs.Members(s.Group), func(m *model.Member) bool {
+		return m.Joined.At.Before(s.Stop.From) && !m.Heard.At.Before(s.Stop.To)
+	})
 }
-
-// hasStopped reports whether the member that read with a cursor has stayed in its group without a Fetch.
-func hasStopped(q *check.Pass, m *model.Member, u *model.Cursor) bool {
-	if m == nil || u.Commits.Count < 2 {
-		return false // it has left, or its usual pace is unknown
-	}
-	if u.Client == nil || lastFetch(q, u).IsZero() || u.MayReadElsewhere() {
-		return false // it may fetch from a broker that the traffic lacks
-	}
-	last, least := lastFetch(q, u), max(signs.StallTime, signs.StallGaps*signs.CommitGap(u))
-	if u.Partition.Leader.At.After(last) && newLeaders.Of(q)[u.Partition.Place] {
-		return false // the traffic may lack the new leader
-	}
-	if last.Sub(u.Delivered.At) > least {
-		return false // the partition had no records anyway
-	}
-	if changed := model.Later(m.Rejoined, m.Assigned.At); changed.After(u.Delivered.At) || changed.After(last) {
-		return false // it may have lost the partition, even while its last Fetch was open
-	}
-	return m.Heard.At.Sub(last) >= least && m.Heard.At.Sub(u.Moved) >= least
-}
-
-// leftOutOfCommits adds the partitions that a consumer reads, but never commits, unlike others of their topic. Some
-// libraries commit only what has changed, so a capture that begins late does not show the group of a stuck partition.
-func leftOutOfCommits(q *check.Pass) {
-	for topic, use := range signs.Uses.Of(q) {
-		for _, same := range lists.GroupBy(use.Readings, func(r *audit.Reading) *model.Client { return r.Client }) {
-			best := slices.MaxFunc(same, func(a, b *audit.Reading) int { return cmp.Compare(a.Commits.All, b.Commits.All) })
-			all := lists.Where(same, func(r *audit.Reading) bool { return isLeftOut(r, best) })
-			if len(all) == 0 {
-				continue
-			}
-			list, first := lists.Each(all, signs.ReadingPlace), all[0].FirstReceived
-			f := q.Report(check.SeenAt(first, best.Commits.Offset.Seen), best.Client,
-				"%s makes no progress on %s: it commits only other partitions of %s",
-				signs.ReaderOf(best), words.FewPlaces(list), words.Quoted(topic))
-			f.In(best.Group).Among(list).Say("It has received %s of them in %s, but committed none, so it seems to be stuck there",
-				words.Count(lists.Total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"),
-				words.Duration(best.Commits.Offset.At.Sub(first.At)))
-			signs.SeeLag(q, f, best.Group)
-		}
-	}
-}
-
-// isLeftOut reports whether a consumer has long had records of a partition without a commit, unlike those of another one.
-func isLeftOut(r, other *audit.Reading) bool {
-	if r.Group != nil || r.Delivered <= signs.Markers || other.Commits.All < signs.StallGaps {
-		return false // its offset is known, or nothing shows that a commit is due
-	}
-	if slices.ContainsFunc(r.Log.Readings(), func(o *audit.Reading) bool { return o.Group == other.Group }) {
-		return false // the group has the partition through another consumer
-	}
-	waited := model.Period{From: r.FirstReceived.At, To: other.Commits.Offset.At}
-	gap := waited.To.Sub(other.FirstReceived.At) / time.Duration(other.Commits.All-1)
-	if waited.To.Sub(waited.From) < max(signs.StallTime, signs.StallGaps*gap) {
-		return false // the next commit may still have it
-	}
-	return r.IsComplete(waited) && r.Fetched().Sub(waited.From) >= signs.StallTime // otherwise it can have lost the partition
-}
-
-// newLeaders has the partitions whose leader has changed.
-var newLeaders = check.NewSign(func(q *check.Pass) map[model.Place]bool {
-	all := map[model.Place]bool{}
-	for _, c := range q.LeaderChanges {
-		all[c.Place] = true
-	}
-	return all
-})

@@ -23,7 +23,7 @@ const (
 // isOverloaded reports whether the lag of a group grows in a partition, although it makes progress.
 func isOverloaded(q *check.Pass, p *model.Partition) bool {
 	return slices.ContainsFunc(signs.CursorsByTopic.Of(q)[p.Topic], func(u *model.Cursor) bool {
-		return u.Partition == p && signs.Growths.Of(q)[u] != nil
+		return u.Partition == p && signs.Declines(q, u)
 	})
 }
 

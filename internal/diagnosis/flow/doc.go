@@ -1,0 +1,35 @@
+// Package flow decides whether a consumer keeps up. It imports no source and no rule.
+//
+// A [Flow] is a reader on a topic. In each partition, it has two curves: when the offsets were written, and when they
+// were consumed. The distances between them are the lag and the wait.
+//
+//	offset │        written ╭───────
+//	       │          ╭─────╯  ↕ lag
+//	       │    ╭─────╯◄─wait─►╭──── consumed
+//	       │╭───╯    ╭─────────╯
+//	       └──────────────────────── time
+//
+// Sources only add points: ends to a [Curve], and offsets to a [Track]. [Judge] returns the state.
+//
+// # The sawtooth
+//
+// The wait rises between two commits, and falls at each. A commit therefore has two measures:
+//
+//	pause   for how long the offset has stood still although a record waited
+//	delay   how long the last record that the commit has passed was in the log
+//
+// The pauses are the rhythm of a reader: its commit interval, its checkpoints, or the period of a job. A pause far
+// above that rhythm is a stop. A flow is at rest if its last commits have left no delay. The time between two rests
+// is an excursion, in which rising delays are a decline, and a falling lag is a recovery.
+//
+// # Memory
+//
+// A Flow does not keep its commits. It has a tally of the pauses and the backlogs that have ended, and a thinned
+// series for the present excursion. So nothing that goes on can become a habit, and its size has a bound.
+//
+// # Uncertainty
+//
+// Pauses count only as far as they are certain: up to the last time at which the offset was seen, and from the latest
+// time at which the record can have arrived. The same bounds apply to the past and the present, so that sparse points
+// delay a verdict, but do not invent one.
+package flow

@@ -1,0 +1,308 @@
+package flow
+
+import (
+	"slices"
+	"time"
+)
+
+// Head is the present of a partition.
+type Head struct {
+	Track *Track
+	// Offset is that of the first unread record, and Waiting the number of records from there on. It is 0 if
+	// they can all be markers.
+	Offset, Waiting int64
+	// Seen is the last time at which the offset is known to have been there.
+	Seen time.Time
+	// Excused is a time before which the reader could not make progress; zero if there is none.
+	Excused time.Time
+}
+
+// Present is what a source knows about a flow now, apart from its points.
+type Present struct {
+	Heads []Head
+	// Now is the time of the judgement, and Start the beginning of the time that the user has asked about.
+	Now, Start time.Time
+	// IsOld reports that the offsets could not be renewed.
+	IsOld bool
+
+	// HasReader reports that a consumer is there. Otherwise LastSeen is the last sign of one, or zero.
+	HasReader bool
+	LastSeen  time.Time
+	// IsUnused reports that the reader is known to have given up the topic, or never to have read it.
+	IsUnused bool
+	// Successor is the name of a reader that has its work, or "".
+	Successor string
+
+	// Interval is the time between the commits of such a reader by default.
+	Interval time.Duration
+	// Patience replaces the pause that is a stop while the rhythm is unknown, if other evidence shows more.
+	Patience time.Duration
+	// IsVisit reports that the reader has only come for a moment, so that its commits do not show its rhythm.
+	IsVisit bool
+	// Hindsight has the habits from all of a history that is being replayed, or nil.
+	Hindsight *Habits
+}
+
+// Judge returns the state of a flow. It changes neither argument.
+func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
+	j := &judge{Flow: f, Present: p, habits: f.Habits(), patience: tolerance.Wait}
+	j.Tolerance = tolerance.within(time.Duration(p.Now.UnixNano() - min(f.first, p.Start.UnixNano())))
+	if tolerance.Basis != ByUser {
+		j.patience *= Patience
+	}
+	if p.Hindsight != nil {
+		// A single long pause is no habit in hindsight either.
+		once := j.habits.pauses.once
+		j.habits = *p.Hindsight
+		j.habits.pauses.once = once
+	}
+	j.Usual, j.HasHabit = j.habits.pauses.usual, j.habits.pauses.isKnown
+	j.Limit = j.limit(j.habits.pauses, p.IsVisit)
+	j.measure()
+	j.decide()
+	if tolerance.Basis == ByUser && !j.IsGone() {
+		j.IsOverdue = j.Wait > tolerance.Wait
+	}
+	if j.State != Stopped {
+		j.Stop = j.pastStop()
+	}
+	return j.Standing
+}
+
+type judge struct {
+	*Flow
+	*Present
+	Standing
+	habits   Habits
+	patience time.Duration
+}
+
+// limit returns the pause that is a stop.
+func (j *judge) limit(r rhythm, isVisit bool) time.Duration {
+	limit := max(j.Tolerance.Wait, percent(max(r.usual, r.once), overduePercent))
+	switch {
+	case j.Tolerance.Basis == ByUser:
+		return max(j.Tolerance.Wait, percent(r.usual, overduePercent))
+	case r.isKnown && !isVisit:
+		return limit
+	case j.Patience > 0:
+		return max(limit, j.Patience)
+	}
+	return max(limit, j.patience, percent(j.Interval, backlogPercent))
+}
+
+// measure sets the waits and the pauses of the present.
+func (j *judge) measure() {
+	j.Pauses = make([]time.Duration, len(j.Heads))
+	for i, h := range j.Heads {
+		if h.Waiting <= 0 {
+			continue
+		}
+		t, seen := h.Track, h.Seen.UnixNano()
+		a := t.arrival(max(h.Offset, t.unread))
+		j.Lag, j.AtLeast = j.Lag+h.Waiting, j.AtLeast || !a.isKnown
+		j.Wait = max(j.Wait, time.Duration(seen-min(a.likely, seen)))
+		from := max(t.moved, a.latest)
+		// An offset that has not moved since it was first seen can have stood since its record arrived, unless
+		// commits are only too rare for that time.
+		if !t.hasMoved && (!j.HasReader || time.Duration(seen-t.moved) >= percent(j.Interval, backlogPercent)) {
+			from = a.latest
+		}
+		if !h.Excused.IsZero() {
+			from = max(from, h.Excused.UnixNano())
+		}
+		if j.Pauses[i] = t.stood(span{from, seen}); t.isQueued && !t.hasMoved {
+			j.Pauses[i] = t.stood(span{max(from, t.moved), seen}) // it can have waited for its turn before, too
+		}
+		if j.Pauses[i] > j.Pause {
+			j.Pause, j.Since = j.Pauses[i], time.Unix(0, from)
+		}
+	}
+}
+
+func (j *judge) decide() {
+	switch {
+	case j.isGone():
+	case j.Pause >= j.Limit && j.showsReader():
+		j.State, j.IsOverdue = Stopped, true
+		j.selectStanding(j.Limit / 2)
+	case j.IsOld:
+		j.State, j.Lacks = NotKnown, LacksOffsets
+	case j.Lag == 0:
+		j.State, j.Since = KeepsUp, time.Time{}
+	case j.isBehind() && j.hasTrend():
+	case j.isUnusualPause():
+		j.selectStanding(j.Pause / 2)
+	default:
+		j.withoutTrend()
+	}
+}
+
+// isGone sets the state of a reader that is not expected to come back.
+func (j *judge) isGone() bool {
+	if j.HasReader {
+		return false
+	}
+	active := j.lastActivity()
+	isOnSchedule := j.HasHabit && j.habits.pauses.usual > j.Tolerance.Wait && j.Pause < j.Limit
+	hasWorked := j.last > j.Start.Add(-Dormant).UnixNano() || j.LastSeen.After(j.Start)
+	switch {
+	case j.Present.Successor != "" && (j.Lag > 0 || j.last == 0) && !isOnSchedule && j.Pause >= j.Wait/2:
+		j.State, j.Standing.Successor = Replaced, j.Present.Successor
+	case j.IsUnused:
+		j.State = Retired
+	case hasWorked || isOnSchedule || j.Tolerance.Basis == ByName:
+		return false
+	case j.Wait-j.Now.Sub(j.Start) >= Dormant, !active.IsZero() && j.Start.Sub(active) >= Dormant:
+		j.State = Retired
+	default:
+		return false
+	}
+	j.selectStanding(0)
+	j.Since = active
+	return true
+}
+
+// lastActivity returns the last commit or sign of the reader, or zero if none is known.
+func (j *judge) lastActivity() time.Time {
+	last := j.LastSeen
+	for _, h := range j.Heads {
+		if at := time.Unix(0, h.Track.moved); h.Track.hasMoved && at.After(last) {
+			last = at
+		}
+	}
+	return last
+}
+
+// showsReader reports whether anything excludes that the reader was abandoned long ago.
+func (j *judge) showsReader() bool {
+	return j.HasReader || !j.AtLeast || !j.lastActivity().IsZero() || j.Tolerance.Basis == ByName || j.Tolerance.Basis == ByUser
+}
+
+// selectStanding sets the parts that have stood still for a time.
+func (j *judge) selectStanding(least time.Duration) {
+	for i, h := range j.Heads {
+		if h.Waiting > 0 && j.Pauses[i] >= least {
+			j.Parts = append(j.Parts, i)
+		}
+	}
+	j.IsWhole = time.Duration(j.Now.UnixNano()-j.last) >= j.Pause/2
+	if j.IsWhole { // partitions with rare records have only begun to wait later
+		j.Parts = j.Parts[:0]
+		for i, h := range j.Heads {
+			if h.Waiting > 0 {
+				j.Parts = append(j.Parts, i)
+			}
+		}
+	}
+}
+
+// isBehind reports whether the last commits have left a backlog that is larger than the usual ones.
+func (j *judge) isBehind() bool {
+	if !slices.ContainsFunc(j.Heads, isBehind) || len(j.course.moving()) == 0 {
+		return false
+	}
+	return j.AtLeast || j.Wait > j.usualWait()
+}
+
+func isBehind(h Head) bool { return h.Waiting > 0 && (h.Track.isBehind || h.Track.isQueued) }
+
+// usualWait returns up to which wait the habits explain a backlog. Pauses that began with the excursion are a part of it.
+func (j *judge) usualWait() time.Duration {
+	return max(percent(j.habits.backlog, backlogPercent), percent(j.habits.pauses.usual, overduePercent))
+}
+
+// hasTrend sets the state of a flow that catches up or falls behind.
+func (j *judge) hasTrend() bool {
+	c := &j.course
+	isLevel := c.isLevel(j.Tolerance.Wait)
+	part, ok := c.recovery()
+	if ok && !isLevel {
+		j.State, j.Trend, j.Since = CatchesUp, part.trend(), time.Unix(0, c.samples[0].at)
+		const longest = 365 * 24 * time.Hour
+		left := min(float64(j.Lag)/part.perSecond(-part.rise()), longest.Seconds())
+		j.Until = j.Now.Add(time.Duration(left * float64(time.Second)))
+		j.selectBehind()
+		return true
+	}
+	// A flow that has stopped, or loses records, is only better when it catches up.
+	wasStopped := c.longestPause() >= j.Limit && c.samples[0].isRest
+	part, ok = c.decline()
+	if !ok && !wasStopped && !c.isLossy {
+		return false
+	}
+	if !ok {
+		part = stretch{c.samples[0], c.samples[len(c.samples)-1]}
+	}
+	j.State, j.Trend, j.Since = FallsBehind, part.trend(), time.Unix(0, part.from.at)
+	j.Trend.IsLevel, j.Trend.ReadBefore = isLevel, j.pace.perSecond()
+	observed := time.Duration(j.Now.UnixNano() - j.first)
+	j.IsOverdue = j.Wait > min(j.Tolerance.Wait, observed/2)
+	j.selectBehind()
+	return true
+}
+
+func (j *judge) selectBehind() {
+	for i, h := range j.Heads {
+		if isBehind(h) {
+			j.Parts = append(j.Parts, i)
+		}
+	}
+}
+
+// isUnusualPause sets the state of a flow whose pause is no stop yet, but is not known to be usual.
+func (j *judge) isUnusualPause() bool {
+	isKnown := j.HasHabit && !j.IsVisit
+	switch {
+	case !j.showsReader():
+		j.Lacks = LacksActivity
+	case isKnown && j.Pause >= max(percent(j.Usual, overduePercent), Strict/2):
+		j.Lacks = LacksTime
+		if j.habits.pauses.once > j.Usual {
+			j.Lacks = LacksRhythm
+		}
+	case !isKnown && (j.Pause >= percent(j.Interval, backlogPercent) || j.last == 0 && (j.AtLeast || j.Wait > Strict)):
+		j.Lacks = LacksRhythm
+	default:
+		return false
+	}
+	j.State = NotKnown
+	if j.Lacks != LacksActivity {
+		j.Until = j.Now.Add(j.Limit - j.Pause)
+	}
+	return true
+}
+
+// withoutTrend sets the state of a flow that moves as usual.
+func (j *judge) withoutTrend() {
+	j.State, j.Since = KeepsUp, time.Time{}
+	if !j.isBehind() {
+		if j.Wait > percent(j.Usual, overduePercent) {
+			j.Usual = max(j.Usual, j.habits.backlog)
+		}
+		return
+	}
+	all := j.course.samples
+	switch last := all[len(all)-1]; {
+	case j.course.isLevel(j.Tolerance.Wait):
+		j.Usual, j.HasHabit, j.IsDelayed = last.delay+j.Usual, true, true
+		j.selectBehind()
+	case j.AtLeast || last.delay > Strict:
+		j.State, j.Lacks, j.Trend = NotKnown, LacksTrend, stretch{all[0], last}.trend()
+		j.Until = j.Now.Add(max(max(j.Wait, j.Tolerance.Wait)-j.Trend.To.Sub(j.Trend.From), leastDecline))
+		j.selectBehind()
+	}
+}
+
+// pastStop returns the longest pause that has ended, if it was a stop by the rhythm before it, and is one in hindsight.
+func (j *judge) pastStop() *Stop {
+	s := j.stop
+	if s == nil {
+		return nil
+	}
+	hindsight := rhythm{usual: j.habits.pauses.usual, isKnown: true}
+	if length := s.To.Sub(s.From); length < j.limit(s.before, false) || length < j.limit(hindsight, false) {
+		return nil
+	}
+	return s
+}

@@ -1,0 +1,103 @@
+package flow
+
+import "time"
+
+// State is the answer to whether a flow keeps up. Later ones are worse.
+type State int
+
+// The states.
+const (
+	Retired  State = iota // it has long had no reader
+	Replaced              // another reader has its work
+	KeepsUp
+	NotKnown
+	CatchesUp
+	FallsBehind
+	Stopped
+)
+
+// String returns the state in words.
+func (s State) String() string {
+	return [...]string{"retired", "replaced", "keeps up", "not known yet", "catches up", "falls behind", "stopped"}[s]
+}
+
+// Lack is what is missing for a state.
+type Lack int
+
+// The reasons for NotKnown.
+const (
+	LacksNothing  Lack = iota
+	LacksOffsets       // the present ones
+	LacksActivity      // no point shows the reader, so it can have stopped, or be abandoned
+	LacksRhythm        // it stands still, and has not yet paused twice
+	LacksTime          // it pauses for longer than usual, but is within the tolerance
+	LacksTrend         // it moves, and is behind
+)
+
+// Standing is the state of a flow with its figures. Times that do not apply are zero.
+type Standing struct {
+	State State
+	Lacks Lack
+	// Since is the onset of a stop or a decline, or the last activity of a reader that is gone.
+	Since time.Time
+	// Until is the expected end of catching up, or the time at which the state will be known.
+	Until time.Time
+
+	// Wait is the age of the oldest unread record. If AtLeast is set, the true one is unknown, and can be far higher.
+	Wait    time.Duration
+	AtLeast bool
+	Lag     int64 // the records that wait
+	// Pause is for how long a partition has stood still although a record waited, and Limit the pause that is a stop.
+	Pause, Limit time.Duration
+	Pauses       []time.Duration // of each head
+	// Usual is the usual wait. It is only known if HasHabit is set.
+	Usual    time.Duration
+	HasHabit bool
+	// IsDelayed reports that the flow keeps up at a constant distance.
+	IsDelayed bool
+
+	Tolerance Tolerance
+	// IsOverdue reports that the wait is beyond the tolerance, and that nothing shows that it will end.
+	IsOverdue bool
+
+	// Parts are the indexes of the heads that stand still, or are behind. IsWhole reports that no other one moves.
+	Parts   []int
+	IsWhole bool
+
+	Trend Trend
+	// Stop is an earlier stop of a flow that moves again, or nil.
+	Stop      *Stop
+	Successor string
+}
+
+// Trend is the course of a flow that catches up or falls behind.
+type Trend struct {
+	From, To      time.Time
+	Before, After int64   // the lag at these times
+	Read, Written float64 // records per second
+	// ReadBefore is the rate up to the last rest; 0 if that is unknown.
+	ReadBefore float64
+	// Growth is the time that the delay gains in each second; 0 if that is unknown.
+	Growth float64
+	// IsLevel reports that the delay has stopped rising.
+	IsLevel bool
+}
+
+// IsStanding reports whether the state is about a flow that does not move, rather than about its speed.
+func (s *Standing) IsStanding() bool {
+	return s.State == Stopped || s.Lacks == LacksRhythm || s.Lacks == LacksTime || s.Lacks == LacksActivity
+}
+
+// IsGone reports whether the reader is not expected to read any more.
+func (s *Standing) IsGone() bool { return s.State == Retired || s.State == Replaced }
+
+func (s stretch) trend() Trend {
+	t := Trend{
+		From: time.Unix(0, s.from.at), To: time.Unix(0, s.to.at), Before: s.from.lag, After: s.to.lag,
+		Read: s.perSecond(s.read()), Written: s.perSecond(s.written()),
+	}
+	if s.from.isMeasured && s.to.isMeasured {
+		t.Growth = s.perSecond(int64(s.to.delay-s.from.delay)) / float64(time.Second)
+	}
+	return t
+}

@@ -1,0 +1,126 @@
+package flow
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+)
+
+// span is the time between two moments, in nanoseconds since 1970.
+type span struct{ from, to int64 }
+
+func (s span) length() time.Duration { return time.Duration(s.to - s.from) }
+
+// isSame reports whether two waits are one event, as when the partitions of a reader stand still together.
+func (s span) isSame(o span) bool {
+	common := time.Duration(min(s.to, o.to) - max(s.from, o.from))
+	return 2*common > min(s.length(), o.length()) && 8*common > max(s.length(), o.length())
+}
+
+// tally counts waits that have ended, in classes whose lengths grow by half or a third.
+type tally struct{ classes []class } // the longest first
+
+type class struct {
+	index   int
+	count   int           // of separate events
+	longest time.Duration // of these
+	weight  float64       // the seconds of the life of the flow that they stand for
+	last    span
+}
+
+// memory is the time after which a wait no longer counts. It includes a week with its weekend.
+const memory = 8 * 24 * time.Hour
+
+func classOf(length time.Duration) int {
+	n := uint64(max(length, 0) / resolution)
+	if size := bits.Len64(n); size >= 2 {
+		return 2*size - 2 + int(n>>(size-2)&1)
+	}
+	return int(n)
+}
+
+func (t *tally) add(s span, weight time.Duration) {
+	index, isNew := classOf(s.length()), true
+	for i := range t.classes {
+		c := &t.classes[i]
+		if index == 0 || c.count == 0 || !c.last.isSame(s) {
+			continue
+		}
+		if c.index >= index {
+			isNew = false
+		} else {
+			c.count, c.last = c.count-1, span{c.last.to, c.last.to} // the event was longer than its first part
+		}
+		break
+	}
+	i, found := slices.BinarySearchFunc(t.classes, index, func(c class, index int) int { return index - c.index })
+	if !found {
+		t.classes = slices.Insert(t.classes, i, class{index: index, last: span{s.to, s.to}})
+	}
+	c := &t.classes[i]
+	c.longest, c.weight = max(c.longest, s.length()), c.weight+weight.Seconds()
+	if isNew {
+		c.count, c.last = c.count+1, s
+	}
+	if first := &t.classes[0]; time.Duration(s.to-first.last.to) > max(memory, 4*first.longest) {
+		t.classes = slices.Delete(t.classes, 0, 1)
+	}
+}
+
+// recurring returns the longest wait that has ended at least twice, or 0.
+func (t *tally) recurring() time.Duration {
+	count := 0
+	for _, c := range t.classes {
+		if count += c.count; c.count > 0 && count >= 2 {
+			return c.longest
+		}
+	}
+	return 0
+}
+
+// rhythm is what the pauses of a flow show.
+type rhythm struct {
+	// usual is the longest pause that recurs, and is typical.
+	usual   time.Duration
+	isKnown bool
+	// once is a longer pause that has taken most of the time, so that it may be the first of a job. It is 0 without one.
+	once time.Duration
+}
+
+// rhythm returns the habit among pauses. Two outages in a night are none: the rarer a pause is, the more of the time
+// it must take.
+func (t *tally) rhythm() (r rhythm) {
+	var total float64
+	for _, c := range t.classes {
+		total += c.weight
+	}
+	count := 0
+	for _, c := range t.classes {
+		if c.count == 0 {
+			continue
+		}
+		count += c.count
+		share := 1.0
+		if total > 0 {
+			share = t.weightFrom(c.longest/2) / total
+		}
+		if count >= 2 && float64(count)*share >= 0.5 {
+			r.usual, r.isKnown = c.longest, true
+			return r
+		}
+		if count == 1 && share > 0.5 {
+			r.once = c.longest
+		}
+	}
+	return r
+}
+
+// weightFrom returns the weight of the waits that have at least a length.
+func (t *tally) weightFrom(length time.Duration) (sum float64) {
+	for _, c := range t.classes {
+		if c.longest >= length {
+			sum += c.weight
+		}
+	}
+	return sum
+}

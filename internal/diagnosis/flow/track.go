@@ -1,0 +1,303 @@
+package flow
+
+import (
+	"slices"
+	"time"
+)
+
+// Track is the progress of a flow in one partition.
+type Track struct {
+	// Reader identifies the consumer of the partition. One consumer works off its partitions in turn. Nil stands for
+	// an unknown one, which can be any.
+	Reader any
+
+	flow  *Flow
+	log   *Curve // the ends that were seen
+	dated Curve  // by timestamps; it only counts for the offsets from before log
+
+	offset    int64
+	isSeated  bool  // it has an offset
+	hasMoved  bool  // so moved is the time of a commit, and not of the first sight
+	moved     int64 // when it got the offset
+	unread    int64 // the offsets before it are no records, or were read
+	confirmed int64 // when the offset was last seen
+	next      nextRecord
+	// excused is the time since the last move in which the reader could not make progress, and excusedUntil its end.
+	excused      time.Duration
+	excusedUntil int64
+
+	delay      time.Duration // at the last commit that shows it
+	isMeasured bool          // otherwise delay is a lower limit
+	isBehind   bool          // the last commit has left a backlog
+	isQueued   bool          // its reader is working off other partitions first
+	isFresh    bool          // it has moved since the last sample
+	isGone     bool
+}
+
+// nextRecord keeps the arrival of the first unread record, which thinning would blur during a long stop.
+type nextRecord struct {
+	offset int64
+	arrival
+}
+
+// Point is an offset of a reader at a time.
+type Point struct {
+	At     time.Time
+	Offset int64
+	// IsExact reports that At is the time of the commit. Otherwise that is any time since the last point.
+	IsExact bool
+	// Unread is an offset before which no record waits, or 0. Markers and aborted records do not wait.
+	Unread int64
+	// Written is the timestamp of the first unread record, or zero.
+	Written time.Time
+	// Start is the first offset of the log.
+	Start int64
+}
+
+// Add adds a point. The next call of Flow.Settle completes it.
+func (t *Track) Add(p Point) {
+	at, lastSeen := p.At.UnixNano(), t.confirmed
+	t.date(p)
+	if p.IsExact {
+		t.confirmed = at
+	}
+	switch {
+	case !t.isSeated:
+		t.seat(p)
+	case p.Offset > t.offset:
+		t.advance(p)
+	case p.Offset < t.offset:
+		t.moveTo(p)
+		t.unread = 0
+		t.measure(t.offset, p, 0)
+	}
+	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
+	a := t.arrival(t.unread)
+	if !a.isKnown || a.latest == never {
+		return
+	}
+	// A timestamp is more exact than the round that has found its record, unless it is the time of an earlier event.
+	if written := p.Written.UnixNano(); !p.Written.IsZero() && written > lastSeen && written < a.latest {
+		a.earliest, a.likely, a.latest = written, written, written
+	}
+	t.next = nextRecord{t.unread, a}
+}
+
+// seat sets the first offset.
+func (t *Track) seat(p Point) {
+	t.moveTo(p)
+	t.isSeated, t.hasMoved = true, p.IsExact
+	if t.flow.first == 0 || t.moved < t.flow.first {
+		t.flow.first = t.moved
+	}
+	if p.IsExact {
+		t.measure(t.offset, p, 0)
+	}
+}
+
+func (t *Track) moveTo(p Point) {
+	t.offset, t.moved, t.hasMoved, t.excused = p.Offset, p.At.UnixNano(), true, 0
+}
+
+// Reseat forgets the offset, so that the next point is no progress.
+func (t *Track) Reseat() { *t = Track{Reader: t.Reader, flow: t.flow, log: t.log} }
+
+// Excuse adds a time in which the reader could not make progress.
+func (t *Track) Excuse(from, to time.Time) { t.excuse(span{from.UnixNano(), to.UnixNano()}) }
+
+func (t *Track) excuse(s span) {
+	s.from = max(s.from, t.moved, t.excusedUntil)
+	t.excused, t.excusedUntil = t.excused+max(s.length(), 0), max(t.excusedUntil, s.to)
+}
+
+// stood returns the length of a pause without the time that is excused.
+func (t *Track) stood(s span) time.Duration {
+	excused := min(t.excused, max(time.Duration(t.excusedUntil-s.from), 0))
+	return max(s.length()-excused, 0)
+}
+
+// Wait returns the age of the first unread record at a time. It fails if that is unknown.
+func (t *Track) Wait(now time.Time) (wait time.Duration, ok bool) {
+	a := t.arrival(t.unread)
+	return time.Duration(max(now.UnixNano()-a.likely, 0)), a.isKnown && t.isSeated
+}
+
+// date adds the timestamp in a point. It only counts if the arrival of its record was not seen, because timestamps
+// can be the times of events.
+func (t *Track) date(p Point) {
+	if p.Written.IsZero() || t.log.arrival(p.Offset).isKnown {
+		return
+	}
+	all, from := t.dated.steps, p.Written
+	if n := len(all); n > 0 {
+		from = time.Unix(0, all[n-1].Last)
+	}
+	t.dated.Extend(from, p.Written, p.Offset)
+	t.dated.Extend(p.Written, p.Written, p.Offset+1)
+	if len(t.dated.steps) >= mostSteps {
+		t.dropRead()
+	}
+}
+
+// Dated returns the timestamps that the track has.
+func (t *Track) Dated() Curve { return t.dated }
+
+// DateAll replaces the timestamps with those of a history. The track does not change them.
+func (t *Track) DateAll(c Curve) { t.dated.steps = slices.Clip(c.steps) }
+
+// Remove takes the track out of its flow.
+func (t *Track) Remove() { t.isGone = true }
+
+// dropRead limits the timestamps to a few of the unread records.
+func (t *Track) dropRead() {
+	i := slices.IndexFunc(t.dated.steps, func(s Step) bool { return s.End >= t.offset })
+	if i < 0 {
+		i = len(t.dated.steps)
+	}
+	t.dated.steps = slices.Clone(t.dated.steps[max(i-1, 0):])
+	t.dated.thin(keptSteps)
+}
+
+// bridge returns the step from the last timestamp to the first end that was seen, and the offset at which it begins.
+func (t *Track) bridge() (s Step, from int64) {
+	last, first := t.dated.steps[len(t.dated.steps)-1], t.log.steps[0]
+	s = Step{First: min(last.Last, first.Last), Last: first.Last, End: first.End}
+	s.Blur = time.Duration(s.Last - s.First)
+	return s, last.End
+}
+
+// arrival returns when the record at an offset was written.
+func (t *Track) arrival(offset int64) arrival {
+	if t.next.isKnown && offset == t.next.offset && t.next.blur() == 0 {
+		return t.next.arrival
+	}
+	seen := t.log.arrival(offset)
+	if seen.isKnown || len(t.dated.steps) == 0 {
+		return seen
+	}
+	a := t.dated.arrival(offset)
+	if a.latest == never && len(t.log.steps) > 0 {
+		s, from := t.bridge()
+		return s.arrival(from, offset)
+	}
+	if a.likely > seen.latest {
+		return seen // the clock of its producer is ahead
+	}
+	a.latest = min(a.latest, seen.latest)
+	return a
+}
+
+// end returns the likely end of the log at a time, and by how many offsets that can be wrong.
+func (t *Track) end(at int64) (end, blur int64, ok bool) {
+	if end, blur, ok = t.log.estimate(at); ok || len(t.dated.steps) == 0 {
+		return end, blur, ok
+	}
+	if len(t.log.steps) == 0 || t.dated.upTo(at) < len(t.dated.steps) {
+		return t.dated.estimate(at)
+	}
+	s, from := t.bridge()
+	end, blur = s.estimate(min(from, s.End), at)
+	return end, blur, true
+}
+
+// advance adds a commit that has moved the offset forward.
+func (t *Track) advance(p Point) {
+	f, at, before := t.flow, p.At.UnixNano(), t.offset
+	gap := time.Duration(at - t.moved)
+	pause, isKnown := t.pause(p, gap)
+	if isKnown {
+		f.pauses.add(span{t.confirmed - int64(pause), t.confirmed}, gap)
+	}
+	t.moveTo(p)
+	f.last = max(f.last, at)
+	if !t.measure(before, p, pause) {
+		return
+	}
+	read := p.Offset - before
+	if p.Start > before && p.Offset-p.Start < p.Start-before && t.isBehind {
+		// Retention has deleted most of these offsets before the reader got there.
+		read, f.course.isLossy = max(p.Offset-p.Start, 0), true
+	}
+	f.next.read += read
+	f.next.pause = max(f.next.pause, pause)
+}
+
+// briefPause is shorter than any limit, so that a wrong guess of it changes no state.
+const briefPause = 5 * time.Second
+
+// pause returns for how long the offset had stood still before a commit although a record waited. It fails if the points
+// do not show that.
+func (t *Track) pause(p Point, gap time.Duration) (length time.Duration, ok bool) {
+	first := t.unread
+	if first >= p.Offset {
+		return 0, true
+	}
+	a := t.arrival(first)
+	certain := t.stood(span{max(t.moved, a.latest), t.confirmed})
+	if certain >= Strict && p.Offset-first > markers {
+		t.flow.noteStop(t, first, t.confirmed-int64(t.stood(span{max(t.moved, t.arrival(first+markers).latest), t.confirmed})))
+	}
+	// At an even pace, the first of n records arrives after an nth of the time.
+	n := p.Offset - first
+	guess := time.Duration(scale(int64(t.stood(span{t.moved, t.confirmed})), n-1, n))
+	switch {
+	case !a.isKnown && a.latest > t.confirmed:
+		return guess, true // there are only commits
+	case a.blur() <= slack || 2*certain >= gap:
+		return certain, true
+	}
+	return max(certain, guess), guess <= briefPause
+}
+
+// measure sets the delay after a commit. It fails if the curves do not reach back to it.
+func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
+	at := p.At.UnixNano()
+	end, blur, hasEnd := t.end(at)
+	if !hasEnd {
+		return false
+	}
+	a := t.arrival(p.Offset - 1)
+	least, likely := time.Duration(max(at-a.latest, 0)), time.Duration(max(at-a.likely, 0))
+	switch {
+	case !a.isKnown:
+		t.delay, t.isMeasured = least, false
+	case a.blur() <= max(slack, likely/4), before < a.from:
+		// Between sparse points, only the commit that passes one shows a delay.
+		t.delay, t.isMeasured = likely, true
+	default:
+		t.delay = max(min(t.delay, time.Duration(at-a.earliest)), least)
+	}
+	var earlier time.Duration // by which the commit can have been
+	if t.confirmed != 0 {
+		earlier = time.Duration(max(at-t.confirmed, 0))
+	}
+	usual := slack + earlier + pause/3 // a checkpoint takes some time to complete
+	left := end + blur - p.Offset
+	isLarge := !a.isKnown && left > max(p.Offset-before, markers)
+	t.isBehind, t.isQueued, t.isFresh = left > 0 && t.delay > usual || isLarge, false, true
+	t.flow.isPending, t.flow.next.blur = true, max(t.flow.next.blur, earlier)
+	return true
+}
+
+// isBusy reports whether the reader of a track is working off a backlog in it.
+func (t *Track) isBusy() bool {
+	const leastBacklog = 10 * time.Second
+	return t.isFresh && t.isBehind && (!t.isMeasured || t.delay >= leastBacklog)
+}
+
+// recall gives a track the past that a replay of its partition has.
+func (t *Track) recall(old *Track) {
+	own := *t
+	// The history is read after the offsets of its round, so it can have later commits.
+	if old.offset >= t.offset {
+		*t = *old
+		t.Reader, t.flow, t.log, t.confirmed = own.Reader, own.flow, own.log, max(own.confirmed, old.confirmed)
+		t.unread = max(t.unread, own.unread)
+		t.excuse(span{own.excusedUntil - int64(own.excused), own.excusedUntil})
+	}
+	t.dated = old.dated
+	t.dropRead()
+	if own.next.isKnown && own.next.offset == t.unread {
+		t.next = own.next
+	}
+}

@@ -1,0 +1,133 @@
+package model
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/bounded"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+)
+
+// Flow is the progress of a reader on a topic. Commits, rounds and histories only add points to it.
+type Flow struct {
+	flow.Flow
+	// IsPositions reports that it has the positions of Fetch requests, because the commits of the reader are unknown.
+	IsPositions bool
+	// Recalled is the beginning of the history that it includes, or zero.
+	Recalled time.Time
+	// Hindsight has the habits from all of a history that is being replayed, or nil.
+	Hindsight *flow.Habits
+}
+
+// flowKey has a group, or else the number of a connection.
+type flowKey struct {
+	group       *Group
+	conn        int
+	topic       string
+	isPositions bool
+}
+
+// join gives a cursor a track in a flow, which reads the ends of a partition.
+func (c *Cluster) join(u *Cursor, key flowKey, p *Partition) {
+	u.leaveFlow()
+	f := c.flows[key]
+	if f == nil {
+		f = &Flow{IsPositions: key.isPositions}
+		c.flows[key] = f
+		c.budget.Charge(flowCost)
+	}
+	u.Flow, u.Track = f, f.NewTrack(&p.arrivals)
+	c.budget.Charge(bounded.SizeOf[flow.Track]())
+}
+
+func (u *Cursor) leaveFlow() {
+	if u.Track != nil {
+		u.Track.Remove()
+		u.Flow, u.Track = nil, nil
+	}
+}
+
+// follow adds the committed offset of a cursor to its flow. If the time is exact, it is that of the commit.
+func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
+	offset, ok := u.Offset()
+	hasPositions := u.Flow != nil && u.Flow.IsPositions
+	switch {
+	case !ok && !hasPositions:
+		u.leaveFlow()
+		return
+	case !ok, u.HasOnlyPosition(), !u.Kept():
+		return
+	case u.Flow == nil, hasPositions:
+		c.join(u, flowKey{group: u.Group, topic: u.Partition.Topic}, u.Partition)
+	}
+	p := flow.Point{At: at, Offset: offset, IsExact: isExact, Unread: u.Unread(offset), Start: u.Partition.Start.V}
+	if b := u.Backlog(); b != nil && b.Records == 0 && b.Written.IsZero() {
+		p.Unread = b.Read
+	} else if b != nil && !u.Partition.HasEventTimes() {
+		p.Written = b.Written
+	}
+	u.Track.Reader = nil
+	if u.Owner != nil {
+		u.Track.Reader = u.Owner
+	}
+	u.Track.Add(p)
+}
+
+// HasOnlyPosition reports whether the group of a cursor reads, but has never committed, or now stores its offsets elsewhere.
+func (u *Cursor) HasOnlyPosition() bool {
+	return u.Position.Known() && (u.Committed.V < 0 || u.Bypassed.After(u.Moved))
+}
+
+// followPosition adds the offset of a Fetch to the flow of a reader whose commits are unknown.
+func (c *Cluster) followPosition(x *exchange, u *Cursor) {
+	if u.Committed.Known() && !u.HasOnlyPosition() || !u.Kept() {
+		return
+	}
+	if u.Flow == nil || !u.Flow.IsPositions {
+		key := flowKey{group: u.Group, topic: u.Partition.Topic, isPositions: true}
+		if u.Group == nil {
+			key.conn = x.Conn
+		}
+		c.join(u, key, u.Partition)
+	}
+	// The position is that of the request. Its response can wait for records.
+	at := x.began().At
+	u.Track.Add(flow.Point{At: at, Offset: u.Position.V, IsExact: true})
+	u.Flow.Settle(at)
+}
+
+// settle completes the commit of a cursor in its flow. The cursor may be nil.
+func (u *Cursor) settle(at time.Time) {
+	if u != nil && u.Flow != nil && !u.Flow.IsPositions && !u.isBuffering(u.Committed.V) {
+		u.Flow.Settle(at)
+	}
+}
+
+// ForgetFlows lets a replay begin its flows again.
+func (c *Cluster) ForgetFlows() { clear(c.flows) }
+
+// ReplayTrack gives the cursor of a replay its track. The present partition, which may be nil, has the ends that the
+// rounds have seen, and the curve has the timestamps of the history.
+func (c *Cluster) ReplayTrack(u *Cursor, present *Partition, dated flow.Curve) {
+	if present == nil {
+		present = &Partition{}
+	}
+	c.join(u, flowKey{group: u.Group, topic: u.Partition.Topic}, present)
+	u.Track.DateAll(dated)
+}
+
+func (f *Flow) recall(past *Flow, tracks map[*flow.Track]*flow.Track) {
+	if f.Recall(&past.Flow, func(t *flow.Track) *flow.Track { return tracks[t] }) {
+		f.Recalled = past.Recalled
+	}
+}
+
+// Waited returns for how long the first record after the committed offset has been in the log. Unlike Age, it
+// prefers the time of its arrival to its timestamp.
+func (u *Cursor) Waited(now time.Time) time.Duration {
+	if lag, _ := u.Lag(); lag > 0 && u.Track != nil {
+		if wait, ok := u.Track.Wait(now); ok {
+			return wait
+		}
+	}
+	return u.Age(now).Duration
+}

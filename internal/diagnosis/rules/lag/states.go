@@ -1,0 +1,106 @@
+package lag
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// The rules stalled, no-members, lag-growing and lag-remains detect nothing. Each selects the flows in some states,
+// and explains these.
+
+// stopDoc is the end of the description of a rule about a stop.
+const stopDoc = "A stop is a pause of more than twice the usual one, and of at least the tolerance. That is %v, or " +
+	"%v for a group that is named or was only seen briefly; --max-lag sets it. While the usual pause is unknown, " +
+	"a stop takes %v times as long."
+
+var (
+	caseTooEarly = &check.Case{
+		Severity: check.Tentative,
+		When:     check.Doc("The pause is longer than usual, but no stop yet."),
+	}
+	caseUnknownRhythm = &check.Case{
+		Severity: check.Notice,
+		When:     check.Doc("Nothing shows yet how long the group usually pauses."),
+	}
+)
+
+// attach makes a finding the state of a flow.
+func attach(f *check.Draft, s *signs.Standing) {
+	f.Standing = &s.Standing
+	sayRestarts(f, s)
+}
+
+// sayPause adds how a pause compares with the rhythm of its flow and with the tolerance.
+func sayPause(f *check.Draft, s *signs.Standing) {
+	switch s.Lacks {
+	case flow.LacksTime:
+		f.Is(caseTooEarly)
+	case flow.LacksRhythm, flow.LacksActivity:
+		f.Is(caseUnknownRhythm)
+	}
+	if s.HasHabit && s.Usual >= time.Second {
+		f.Say("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
+	}
+	if s.State == flow.NotKnown && !s.Until.IsZero() {
+		f.Say("It counts as stopped after %s, which is at %s", words.Duration(s.Limit), words.Clock(s.Until))
+	} else if s.State == flow.Stopped {
+		f.Say("It counts as stopped after %s; %s", words.Duration(s.Limit), words.Tolerance(s.Tolerance))
+	}
+}
+
+// sayRestarts adds the members that have come and gone while a flow was in trouble, as in a crash loop.
+func sayRestarts(f *check.Draft, s *signs.Standing) {
+	const least = 3
+	if s.Group == nil || !s.IsOverdue {
+		return
+	}
+	// A loop that is down at the moment began before this pause, but not before its oldest record.
+	since := f.Last.Add(-max(2*s.Wait, f.Last.Sub(s.Since)))
+	runs := lists.Where(s.Group.Former, func(m *model.Member) bool { return m.Joined.At.After(since) })
+	if len(runs) >= least {
+		f.Has("restarts")
+		f.Say("Its consumers have joined and left %s since %s, as in a crash loop",
+			words.Times(len(runs)), words.Clock(runs[0].Joined.At))
+	}
+}
+
+// inState returns the flows that are in one of some states.
+func inState(q *check.Pass, states ...flow.State) []*signs.Standing {
+	return lists.Where(signs.Standings.Of(q), func(s *signs.Standing) bool { return slices.Contains(states, s.State) })
+}
+
+// trendOf returns the evidence for the course of some cursors.
+func trendOf(s *signs.Standing, all []*model.Cursor) *model.Evidence {
+	v := check.SeenAt(model.Seen{At: s.Trend.From})
+	for _, u := range all {
+		v.Merge(check.SeenAt(u.Committed.Seen))
+	}
+	v.Merge(check.SeenAt(all[0].Position.Seen))
+	v.Count = int64(len(v.Exchanges))
+	return v
+}
+
+// lagOf returns the lag of some cursors, which counts from their positions if their commits are unknown.
+func lagOf(all []*model.Cursor) int64 {
+	return lists.Total(all, func(u *model.Cursor) int64 {
+		if u.Flow.IsPositions {
+			return max(u.Partition.End.V-u.Position.V, 0)
+		}
+		return signs.LagOf(u)
+	})
+}
+
+// waitText returns the age of the oldest unread record of a flow.
+func waitText(s *signs.Standing) string {
+	if s.AtLeast {
+		return "at least " + words.Duration(s.Wait)
+	}
+	return words.Duration(s.Wait)
+}

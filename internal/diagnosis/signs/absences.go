@@ -1,0 +1,129 @@
+package signs
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/lazy"
+)
+
+// describeAbsence adds what is known about a group that has no member for some cursors.
+func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
+	u, g := all[0], all[0].Group
+	if HasMembers(g) {
+		topics := SubscribedBy(g)
+		p.IsUnused = len(topics) > 0 && !slices.Contains(topics, u.Partition.Topic)
+		return
+	}
+	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
+	p.Successor = successorOf(q, u, p.LastSeen)
+	p.IsUnused = !IsNamed(q, g.Name) && (isLeftOver(all, p.LastSeen) || wasOnlySet(q, all, p.LastSeen))
+	if !q.Asked && IsVisit(q, g, nil) {
+		p.IsVisit, p.Patience = true, flow.Patience*flow.Default
+	}
+}
+
+// isLeftOver reports whether a temporary group, as of a test, has ended together with the writing to its topic.
+func isLeftOver(all []*model.Cursor, left time.Time) bool {
+	isWritten := func(u *model.Cursor) bool { return u.Partition.WriteRate() > 0 }
+	return !left.IsZero() && generatedID().MatchString(all[0].Group.Name) && !slices.ContainsFunc(all, isWritten)
+}
+
+// wasOnlySet reports whether retention has passed the offsets of a group that has neither had a member nor moved them.
+// The age of its records does not show then for how long it has been away.
+func wasOnlySet(q *check.Pass, all []*model.Cursor, left time.Time) bool {
+	f := all[0].Flow
+	isPassed := func(u *model.Cursor) bool { return u.Committed.V+Markers < u.Partition.Start.V }
+	hasPast := !q.Asked || !f.Recalled.IsZero()
+	isIdle := hasPast && left.IsZero() && !f.HasMoved()
+	return isIdle && slices.ContainsFunc(all, isPassed)
+}
+
+// GeneratedPart matches a UUID, a time, a random number, or the end of the name of a pod.
+var GeneratedPart = lazy.Compile(generatedIDs + `|\d{5,}`)
+
+// generatedID is GeneratedPart without short numbers, which can also be those of tenants.
+var generatedID = lazy.Compile(generatedIDs)
+
+const generatedIDs = `-[a-z0-9]{0,9}\d[a-z0-9]{0,9}-[b-df-hj-np-tv-z2-9]{5}$|[0-9a-f]{8}[0-9a-f-]*`
+
+// kin is what the groups have in common that one program uses after another.
+type kin struct{ stem, topic string }
+
+func kinOf(u *model.Cursor) kin {
+	return kin{GeneratedPart().ReplaceAllString(Unversioned(u.Group), ""), u.Partition.Topic}
+}
+
+// heirs has a cursor of the newest group with members for each kin.
+var heirs = check.NewSign(func(q *check.Pass) map[kin]*model.Cursor {
+	all, seen := map[kin]*model.Cursor{}, map[*model.Flow]bool{}
+	for _, u := range cmp.Or(q.Present, q.Cluster).Cursors() {
+		if u.Flow == nil || u.Group == nil || seen[u.Flow] {
+			continue
+		}
+		seen[u.Flow] = true
+		key := kinOf(u)
+		if old := all[key]; HasMembers(u.Group) && (old == nil || u.Flow.First().After(old.Flow.First())) {
+			all[key] = u
+		}
+	}
+	return all
+})
+
+// successorOf returns the name of the group that reads a topic in place of that of a cursor, or "". Both must have
+// the same name but for a generated part or a version, because unrelated services also begin and end at the same time.
+func successorOf(q *check.Pass, u *model.Cursor, left time.Time) string {
+	heir := heirs.Of(q)[kinOf(u)]
+	if heir == nil || heir.Group.Name == u.Group.Name {
+		return ""
+	}
+	began := heir.Flow.First()
+	isNew := began.After(q.Start.Add(StallTime)) || !heir.Flow.Recalled.IsZero()
+	hasTakenOver := isNew && !left.IsZero() && left.Sub(began) < flow.Patience*flow.Default
+	if hasTakenOver || generatedID().MatchString(u.Group.Name) {
+		return heir.Group.Name
+	}
+	return ""
+}
+
+const (
+	// visitTime is the longest stay of a job or a tool.
+	visitTime = 90 * time.Second
+	// HandoverTime is the longest time between two instances of a service in a deployment.
+	HandoverTime = 30 * time.Second
+)
+
+// IsVisit reports whether a consumer has come and gone within the traffic, like a job or a tool. Its group or its
+// client may be nil.
+func IsVisit(q *check.Pass, g *model.Group, c *model.Client) bool {
+	stay, ok := lastStay(g, c)
+	if !ok || stay.To.Sub(stay.From) > visitTime {
+		return false
+	}
+	// A service that is started together with the capture has no backlog, and no time in which it was away.
+	hadBacklog := func(u *model.Cursor) bool { return u.Began().Lag() > Markers }
+	return stay.From.Sub(q.Start) >= StallTime || g != nil && slices.ContainsFunc(GroupCursors.Of(q)[g], hadBacklog)
+}
+
+// lastStay returns when a consumer that has ended was there. It fails if the consumer is still there, if it has
+// crashed, or if the traffic lacks its arrival.
+func lastStay(g *model.Group, c *model.Client) (stay model.Period, ok bool) {
+	if g != nil && len(g.Former) > 0 {
+		last := g.Former.Last()
+		from := last.Joined.At
+		for _, m := range slices.Backward(g.Former) { // a new instance continues the stay of the old one
+			if from.Sub(m.Left.At) < HandoverTime && m.Joined.At.Before(from) {
+				from = m.Joined.At
+			}
+		}
+		return model.Period{From: from, To: last.Left.At}, !from.IsZero() && len(g.Members()) == 0 && !Died(last)
+	}
+	if c == nil || c.Connections.Count == 0 || c.Open > 0 {
+		return stay, false
+	}
+	return model.Period{From: c.Connections.Last, To: c.Work.Last}, true
+}

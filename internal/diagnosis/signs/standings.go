@@ -1,0 +1,248 @@
+package signs
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// Standing is the state of a flow of the model. No other code decides whether a consumer keeps up.
+type Standing struct {
+	flow.Standing
+	Group     *model.Group // nil for a single connection
+	Topic     string
+	Cursors   []*model.Cursor // in the order of its heads
+	HasReader bool
+	IsVisit   bool
+}
+
+// Concerned returns the cursors that the state is about.
+func (s *Standing) Concerned() []*model.Cursor {
+	return lists.Each(s.Parts, func(i int) *model.Cursor { return s.Cursors[i] })
+}
+
+// Concerns reports whether the state is about a cursor.
+func (s *Standing) Concerns(u *model.Cursor) bool {
+	_, found := slices.BinarySearch(s.Parts, s.index(u))
+	return found
+}
+
+// PauseOf returns for how long a cursor of the flow has stood still although a record waited.
+func (s *Standing) PauseOf(u *model.Cursor) time.Duration { return s.Pauses[s.index(u)] }
+
+func (s *Standing) index(u *model.Cursor) int {
+	i, _ := slices.BinarySearchFunc(s.Cursors, u, func(a, b *model.Cursor) int { return words.ComparePlaces(a.Partition.Place, b.Partition.Place) })
+	return i
+}
+
+// Standings has the state of each flow, in the order of their partitions.
+var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
+	if HasSeveralClusters(q) {
+		return nil // the offsets of several clusters cannot be told apart
+	}
+	tracked := Cursors(q, func(u *model.Cursor) bool { return u.Flow != nil })
+	for _, same := range lists.GroupBy(tracked, func(u *model.Cursor) *model.Flow { return u.Flow }) {
+		u := same[0]
+		p := presentOf(q, same)
+		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader, IsVisit: p.IsVisit}
+		s.Standing = flow.Judge(&u.Flow.Flow, p, toleranceOf(q, same))
+		all = append(all, s)
+	}
+	return all
+})
+
+var standingsByFlow = check.NewSign(func(q *check.Pass) map[*model.Flow]*Standing {
+	all := map[*model.Flow]*Standing{}
+	for _, s := range Standings.Of(q) {
+		all[s.Cursors[0].Flow] = s
+	}
+	return all
+})
+
+// StandingOf returns the state of the flow of a cursor, or nil if it has none.
+func StandingOf(q *check.Pass, u *model.Cursor) *Standing { return standingsByFlow.Of(q)[u.Flow] }
+
+// IsIn reports whether a cursor is a reason for a state of its flow.
+func IsIn(q *check.Pass, u *model.Cursor, state flow.State) bool {
+	s := StandingOf(q, u)
+	return s != nil && s.State == state && s.Concerns(u)
+}
+
+// IsStalled reports whether a group is certain to make no progress with a cursor, although it has a member.
+func IsStalled(q *check.Pass, u *model.Cursor) bool {
+	return IsIn(q, u, flow.Stopped) && StandingOf(q, u).HasReader && HasRecords(u)
+}
+
+// Declines reports whether a cursor falls behind beyond the tolerance.
+func Declines(q *check.Pass, u *model.Cursor) bool {
+	return IsIn(q, u, flow.FallsBehind) && StandingOf(q, u).IsOverdue
+}
+
+// StalledFor returns for how long a group has had a member without moving its offset, while records
+// waited. It is 0 if that is normal for the group.
+func StalledFor(q *check.Pass, u *model.Cursor) time.Duration {
+	s := StandingOf(q, u)
+	if s == nil || u.Group == nil || !s.HasReader {
+		return 0
+	}
+	if !s.IsStanding() || !s.Concerns(u) || !isRead(u) {
+		return 0
+	}
+	if s.State != flow.Stopped && s.Pause < AtMost(q, StallTime) {
+		return 0 // the next commit may still come
+	}
+	return s.PauseOf(u)
+}
+
+// isRead reports whether anything shows that the group of a cursor still reads its partition.
+func isRead(u *model.Cursor) bool { return u.Owner != nil || u.Client != nil || u.Commits.Count > 0 }
+
+// IsNamed reports whether the user has asked about a group.
+func IsNamed(q *check.Pass, group string) bool {
+	return group != "" && slices.ContainsFunc(q.Named, func(pattern string) bool { return Matches(pattern, []string{group}) })
+}
+
+// Tolerance returns how long the records of a group may wait. The name is empty for other readers.
+func Tolerance(q *check.Pass, group string) flow.Tolerance {
+	return tolerance(q, group, IsNamed(q, group), q.Start)
+}
+
+func tolerance(q *check.Pass, group string, isStrict bool, observed time.Time) flow.Tolerance {
+	var stated time.Duration
+	if q.MaxLag != nil {
+		stated = q.MaxLag(group)
+	}
+	return flow.ToleranceFor(stated, isStrict, q.Now.Sub(observed))
+}
+
+func toleranceOf(q *check.Pass, all []*model.Cursor) flow.Tolerance {
+	u, name := all[0], ""
+	if u.Group != nil {
+		name = u.Group.Name
+	}
+	return tolerance(q, name, IsNamed(q, name), cmp.Or(u.Flow.Recalled, q.Start))
+}
+
+// presentOf returns what the model knows about the reader of some cursors.
+func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
+	u, g := all[0], all[0].Group
+	p := &flow.Present{Now: q.Now, Start: cmp.Or(q.Asks, q.Start), Hindsight: u.Flow.Hindsight, HasReader: true}
+	for _, u := range all {
+		h := headOf(q, u)
+		p.Heads, p.IsOld = append(p.Heads, h), p.IsOld || isOld(q, u, &h)
+	}
+	p.Interval, _ = CommitInterval(q, g)
+	if g == nil {
+		return p
+	}
+	p.HasReader = HasMembers(g) && slices.ContainsFunc(all, isRead)
+	switch {
+	case !p.HasReader:
+		describeAbsence(q, p, all)
+	case slices.ContainsFunc(all, isAtSuspect):
+		// An odd record is evidence of its own, and a short check must not miss it.
+		p.Patience, p.Interval = StallGaps*p.Interval, oddStay
+	case !q.Asked:
+		p.Patience = patienceInTraffic(q, all, p.Interval)
+	}
+	return p
+}
+
+// oddStay is the time in which a consumer gets past a record that is merely unusual.
+const oddStay = time.Second
+
+// HasMembers reports whether a group is known to have members.
+func HasMembers(g *model.Group) bool {
+	if g.OnlyDescribed() {
+		return !IsOngoing(g.Status.Empty)
+	}
+	return g.Heard.Known() && g.Deserted() == nil
+}
+
+func headOf(q *check.Pass, u *model.Cursor) flow.Head {
+	offset, _ := Progress(u)
+	if u.Flow.IsPositions {
+		offset = u.Position.V
+	}
+	h := flow.Head{Track: u.Track, Offset: u.Unread(offset), Waiting: certainRecords(u), Seen: lastSight(q, u), Excused: u.Doubted()}
+	if r := u.Partition.Released; r.Known() && r.V <= offset+Markers {
+		h.Excused = model.Later(h.Excused, r.At) // an open transaction has kept the records from it until then
+	}
+	if u.Group != nil && u.Group.Protocol == model.ShareProtocol {
+		h.Excused = u.Moved // records after its offset can have been acknowledged
+	}
+	return h
+}
+
+// certainRecords returns the records that wait for a cursor, or 0 if a consumer at the end can have such a lag.
+func certainRecords(u *model.Cursor) int64 {
+	n := Waiting(u)
+	if u.Flow.IsPositions && !u.MayReadElsewhere() {
+		n = u.Partition.End.V - max(u.Position.V, u.Partition.Start.V)
+	}
+	// A single one is no proof either, because some programs commit the offset of their last record.
+	if b := u.Backlog(); n > Markers || n > 1 && b != nil && b.Method == traffic.Fetched {
+		return n
+	}
+	return 0
+}
+
+// lastSight returns up to when the traffic would have shown a commit of a cursor.
+func lastSight(q *check.Pass, u *model.Cursor) time.Time {
+	switch g := u.Group; {
+	case g == nil:
+		return u.Position.At
+	case g.OnlyDescribed():
+		return u.Committed.At
+	case g.Deserted() != nil:
+		return q.Now
+	}
+	return model.Later(Active(u), u.Committed.At)
+}
+
+// isOld reports whether the offset of a cursor can have moved unseen.
+func isOld(q *check.Pass, u *model.Cursor, h *flow.Head) bool {
+	if q.Asked {
+		return !u.OldSince(q.Round).IsZero()
+	}
+	return h.Waiting > 0 && q.Now.Sub(h.Seen) > flow.Default
+}
+
+// firstCommitTime applies to a consumer that still gets records, and may commit once a minute.
+const firstCommitTime = 150 * time.Second
+
+// patienceInTraffic returns the pause that is a stop for members whose rhythm is unknown. Their requests show
+// whether they still read. It is 0 if the traffic lacks these.
+func patienceInTraffic(q *check.Pass, all []*model.Cursor, interval time.Duration) time.Duration {
+	if all[0].Group.OnlyDescribed() {
+		return 0
+	}
+	waiting := lists.Where(all, func(u *model.Cursor) bool { return certainRecords(u) > 0 })
+	hasCommitted := slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Count >= 2 })
+	if !hasCommitted && slices.ContainsFunc(waiting, lists.With(q, mayCommitLater)) {
+		return max(firstCommitTime, interval*3/2)
+	}
+	return StallTime
+}
+
+// mayCommitLater reports whether a consumer still asks for the records of a cursor, and no commit has left them out.
+func mayCommitLater(q *check.Pass, u *model.Cursor) bool {
+	until := Active(u)
+	if until.Sub(model.Later(u.Delivered.At, u.Position.At)) < StallTime || u.MayReadElsewhere() {
+		return true
+	}
+	if r := q.Book.ReadingOf(u); r != nil {
+		isAtEnd := until.Sub(r.Fetched()) < StallTime && r.Reached() >= u.Partition.End.V
+		return isAtEnd && r.Received.At.After(u.Commits.Last)
+	}
+	m := u.Owner // a fetch session from before the traffic leaves out the partitions without new records
+	isOld := m != nil && m.Client != nil && !m.Joined.Known()
+	return isOld && until.Sub(m.Client.LastFetch.At) < StallTime
+}
