@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -150,11 +151,18 @@ func (c *course) isLevel(least time.Duration) bool {
 	last := all[len(all)-1]
 	length := max(last.delay, least, time.Duration(last.at-all[0].at)/4)
 	from := before(all, length)
-	differs := func(s sample) bool {
-		margin := max(last.delay/10, slack) + max(s.blur, last.blur) + c.recurringPause()
-		return s.at >= from.at && (!s.isMeasured || (s.delay-last.delay).Abs() > margin)
+	all = all[slices.Index(all, from):]
+	if time.Duration(last.at-from.at) < length || slices.ContainsFunc(all, func(s sample) bool { return !s.isMeasured }) {
+		return false
 	}
-	return time.Duration(last.at-from.at) >= length && !slices.ContainsFunc(all, differs)
+	// The lows of both halves are compared. With few commits, none of them needs to be at a trough of the sawtooth.
+	middle := max(slices.Index(all, before(all, time.Duration(last.at-from.at)/2)), 1)
+	margin := max(last.delay/20, slack/2) + last.blur + c.recurringPause()/time.Duration(min(middle, len(all)-middle)+1)
+	return (lowestDelay(all[:middle]) - lowestDelay(all[middle:])).Abs() <= margin
+}
+
+func lowestDelay(all []sample) time.Duration {
+	return slices.MinFunc(all, func(a, b sample) int { return cmp.Compare(a.delay, b.delay) }).delay
 }
 
 // leastSamples are needed for a trend.
@@ -164,7 +172,10 @@ const leastSamples = 3
 func (c *course) recovery() (s stretch, ok bool) {
 	all := c.samples[c.highest():]
 	whole := stretch{all[0], all[len(all)-1]}
-	if len(all) < 2 || -whole.rise() <= c.noise(whole) || c.isLossy {
+	// A gap in the arrivals also lowers the lag for a moment. The longer the flow was behind, the longer that can be.
+	const leastShare = 8
+	least := max(leastDecline, time.Duration(whole.to.at-c.moving()[0].at)/leastShare)
+	if whole.length() < least || -whole.rise() <= c.noise(whole) || c.isLossy {
 		return s, false
 	}
 	s = stretch{before(all, whole.length()/2), whole.to}

@@ -83,7 +83,7 @@ func (j *judge) limit(r rhythm, isVisit bool) time.Duration {
 	switch {
 	case j.Tolerance.Basis == ByUser:
 		return max(j.Tolerance.Wait, percent(r.usual, overduePercent))
-	case r.isKnown && !isVisit:
+	case r.isKnown && (!isVisit || r.usual >= Strict):
 		return limit
 	case j.Patience > 0:
 		return max(limit, j.Patience)
@@ -252,7 +252,7 @@ func (j *judge) selectBehind() {
 
 // isUnusualPause sets the state of a flow whose pause is no stop yet, but is not known to be usual.
 func (j *judge) isUnusualPause() bool {
-	isKnown := j.HasHabit && !j.IsVisit
+	isKnown := j.HasHabit && (!j.IsVisit || j.Usual >= Strict)
 	switch {
 	case !j.showsReader():
 		j.Lacks = LacksActivity
@@ -300,8 +300,11 @@ func (j *judge) pastStop() *Stop {
 	if s == nil {
 		return nil
 	}
-	hindsight := rhythm{usual: j.habits.pauses.usual, isKnown: true}
-	if length := s.To.Sub(s.From); length < j.limit(s.before, false) || length < j.limit(hindsight, false) {
+	least := max(j.limit(s.before, false), percent(j.habits.pauses.usual, overduePercent))
+	if j.Tolerance.Basis != ByUser {
+		least = max(least, Default) // its length is known, so no observation is too short for the default
+	}
+	if s.To.Sub(s.From) < least {
 		return nil
 	}
 	return s

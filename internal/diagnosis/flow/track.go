@@ -90,6 +90,11 @@ func (t *Track) seat(p Point) {
 	if t.flow.first == 0 || t.moved < t.flow.first {
 		t.flow.first = t.moved
 	}
+	if end, _, ok := t.end(t.moved); ok {
+		for i := range t.flow.course.samples { // its backlog is no rise of the lag
+			t.flow.course.samples[i].lag += max(end-t.offset, 0)
+		}
+	}
 	if p.IsExact {
 		t.measure(t.offset, p, 0)
 	}
@@ -234,7 +239,7 @@ func (t *Track) pause(p Point, gap time.Duration) (length time.Duration, ok bool
 	}
 	a := t.arrival(first)
 	certain := t.stood(span{max(t.moved, a.latest), t.confirmed})
-	if certain >= Strict && p.Offset-first > markers {
+	if certain >= Strict {
 		t.flow.noteStop(t, first, t.confirmed-int64(t.stood(span{max(t.moved, t.arrival(first+markers).latest), t.confirmed})))
 	}
 	// At an even pace, the first of n records arrives after an nth of the time.

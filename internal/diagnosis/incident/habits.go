@@ -38,6 +38,10 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	if f.Standing == nil && !byFlow.selects(f) {
 		return none
 	}
+	isVisit := goneReaders.selects(f) && inRequests.selects(f) && signs.IsVisit(q, q.Group(f.Subject.Group), f.Client)
+	if isVisit && !signs.IsNamed(q, f.Subject.Group) {
+		return folded(finding.Usual, "Consumers that came and went, like jobs or tools", "It was only there for a moment, like a job or a tool")
+	}
 	s := f.Standing
 	if own := standingOf(q, f); s == nil && own != nil {
 		s = &own.Standing
@@ -53,19 +57,24 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 		return none // a flow that is in use loses records
 	case s.IsDelayed && !signs.IsNamed(q, f.Subject.Group):
 		return folded(finding.Usual, "Consumers with a constant delay", "Its records usually wait %s", words.Duration(s.Usual))
-	case s.State == flow.KeepsUp && f.Standing == nil && isPeriodic(q, f, s):
+	case s.State == flow.KeepsUp && f.Standing == nil && fitsRhythm(q, f, s):
 		return folded(finding.Usual, "Consumers that pause as long as they usually do",
 			"Its records usually wait up to %s for a commit, and the oldest one has waited %s", words.Duration(s.Usual), words.Duration(s.Wait))
 	}
 	return none
 }
 
-// isPeriodic reports whether the pauses of a flow are those of a job, whose members come and go.
-func isPeriodic(q *check.Pass, f *item, s *flow.Standing) bool {
-	const leastRuns = 2
-	isAway := func(m *model.Member) bool { return m.Left.At.Sub(m.Joined.At) < s.Usual }
+// fitsRhythm reports whether the usual pauses of a flow explain a wait, or members that come and go as those of a job.
+func fitsRhythm(q *check.Pass, f *item, s *flow.Standing) bool {
+	if s.Usual < signs.WaitingNoticeTime {
+		return false
+	}
+	if inRequests.selects(f) {
+		return max(f.Silence, s.Wait) <= s.Limit
+	}
 	runs := q.Group(f.Subject.Group).Former
-	return s.Usual >= signs.WaitingNoticeTime && len(runs) >= leastRuns && slices.ContainsFunc(runs, isAway)
+	isBrief := func(m *model.Member) bool { return m.Left.At.Sub(m.Joined.At) < s.Usual }
+	return q.Asked && len(runs) > 1 && slices.ContainsFunc(runs, isBrief)
 }
 
 // doubtOf returns why it is too early to judge a finding without a cause, or the zero value.
@@ -76,7 +85,7 @@ func doubtOf(q *check.Pass, f *item) (none finding.Triage) {
 	}
 	if s := f.Standing; s != nil {
 		switch {
-		case s.State != flow.NotKnown || s.IsOverdue:
+		case s.State != flow.NotKnown || f.Severity > finding.Notice:
 			return none
 		case s.Lacks == flow.LacksActivity:
 			return folded(finding.Ongoing, "Groups that had no members in all of the time",
@@ -89,9 +98,7 @@ func doubtOf(q *check.Pass, f *item) (none finding.Triage) {
 	}
 	waited, tolerance := max(f.Silence, f.Last.Sub(f.First)), signs.Tolerance(q, f.Subject.Group)
 	switch s := standingOf(q, f); {
-	case goneReaders.selects(f) && signs.IsVisit(q, q.Group(f.Subject.Group), f.Client):
-		return folded(stateOf(q, f), "Consumers that came and went, like jobs or tools", "It was only there for a moment, like a job or a tool")
-	case s != nil && s.State == flow.CatchesUp && !goneReaders.selects(f):
+	case s != nil && s.State == flow.CatchesUp:
 		return folded(stateOf(q, f), "Consumers that catch up", "Its backlog will end at about %s", words.Clock(s.Until))
 	case waited < tolerance.Wait && tolerance.Wait > flow.Strict:
 		return folded(stateOf(q, f), label, "It has lasted %s; %s", words.Duration(waited), words.Tolerance(tolerance))

@@ -59,23 +59,23 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	if slices.ContainsFunc(all, isKept) {
 		return t
 	}
-	if !slices.ContainsFunc(serious, func(f *item) bool { return !doubtOf(q, f).Folded }) {
-		return cmp.Or(doubtOf(q, head), doubtOf(q, serious[0]))
-	}
-	isState := func(f *item) bool { return f.Standing != nil }
-	if !isInCrowd(q, head) || slices.ContainsFunc(serious, isState) {
-		return t
-	}
+	isShared := isInCrowd(q, head)
 	isHarm := func(f *item) bool { return f.Kind == finding.Harm && f.Severity > finding.Notice }
-	if t.State == finding.Over && !slices.ContainsFunc(serious, isHarm) {
+	if isShared && t.State == finding.Over && !slices.ContainsFunc(serious, isHarm) {
 		t.Folded = true
 		t.Reason += " The traffic shows no lasting harm."
 		return t
 	}
-	if !slices.ContainsFunc(serious, func(f *item) bool { return !excuseOf(q, f).Folded }) {
-		return excuseOf(q, head)
+	excuses := lists.Each(serious, func(f *item) finding.Triage {
+		if doubt := doubtOf(q, f); doubt.Folded || !isShared {
+			return doubt
+		}
+		return excuseOf(q, f)
+	})
+	if slices.ContainsFunc(excuses, func(t finding.Triage) bool { return !t.Folded }) {
+		return t
 	}
-	return t
+	return excuses[0]
 }
 
 // courseOf returns whether an incident is new, ongoing or over.

@@ -42,6 +42,7 @@ type Cursor struct {
 	began    Sample // its first Fetch, which stands in for a commit if the first one comes late
 	// FromStart reports that the group has no offset, and Committed is the start of the log; see Cluster.Uncommitted.
 	FromStart    bool
+	hasOldEnd    bool         // at its last commit; see isBuffering
 	resumes      bool         // a consumer has asked for the committed offset, and has not fetched since
 	wasOwned     bool         // by a member that the coordinator has described
 	listsOffsets bool         // see MayListOffsets
@@ -282,7 +283,8 @@ func (u *Cursor) commits(offset int64, s Seen) {
 		u.forgetMetadata()
 	}
 	u.Committed = Value[int64]{offset, s}
-	if end := u.Partition.End; end.Known() && offset >= 0 && !u.isBuffering(offset) {
+	u.hasOldEnd = u.isBuffering(offset)
+	if end := u.Partition.End; end.Known() && offset >= 0 && !u.hasOldEnd {
 		isLate := !u.began.At.IsZero() && s.At.Sub(u.began.At) >= lateCommit
 		if isLate && len(u.history.points) == 0 {
 			addPoint(&u.history, sample{u.began.At.UnixNano(), u.began.Committed, u.began.End})

@@ -3,6 +3,7 @@ package signs
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -22,15 +23,25 @@ func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
 	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
 	p.Successor = successorOf(q, u, p.LastSeen)
 	p.IsUnused = !IsNamed(q, g.Name) && (isLeftOver(all, p.LastSeen) || wasOnlySet(q, all, p.LastSeen))
-	if !q.Asked && IsVisit(q, g, nil) {
-		p.IsVisit, p.Patience = true, flow.Patience*flow.Default
+	if q.Asked {
+		return
+	}
+	// Traffic can begin in the last moments of a job.
+	p.IsVisit = p.LastSeen.Sub(u.Flow.First()) < flow.Default
+	if IsVisit(q, g, nil) {
+		p.IsVisit, p.Patience = true, flow.Dormant
 	}
 }
 
-// isLeftOver reports whether a temporary group, as of a test, has ended together with the writing to its topic.
+// isLeftOver reports whether a group was temporary: that of Kafka's console consumer, or that of a test which has
+// ended together with the writing to its topic.
 func isLeftOver(all []*model.Cursor, left time.Time) bool {
 	isWritten := func(u *model.Cursor) bool { return u.Partition.WriteRate() > 0 }
-	return !left.IsZero() && generatedID().MatchString(all[0].Group.Name) && !slices.ContainsFunc(all, isWritten)
+	name := all[0].Group.Name
+	if strings.HasPrefix(name, ConsoleConsumer+"-") {
+		return true
+	}
+	return !left.IsZero() && generatedID().MatchString(name) && !slices.ContainsFunc(all, isWritten)
 }
 
 // wasOnlySet reports whether retention has passed the offsets of a group that has neither had a member nor moved them.

@@ -95,6 +95,12 @@ func StalledFor(q *check.Pass, u *model.Cursor) time.Duration {
 	if !s.IsStanding() || !s.Concerns(u) || !isRead(u) {
 		return 0
 	}
+	if u.Flow.IsPositions && !u.HasOnlyPosition() {
+		return 0 // the traffic lacks its commits
+	}
+	if s.Lacks == flow.LacksRhythm && !u.Group.OnlyDescribed() {
+		return 0 // its requests show that it still reads
+	}
 	if s.State != flow.Stopped && s.Pause < AtMost(q, StallTime) {
 		return 0 // the next commit may still come
 	}
@@ -142,7 +148,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 	if g == nil {
 		return p
 	}
-	p.HasReader = HasMembers(g) && slices.ContainsFunc(all, isRead)
+	p.HasReader = (HasMembers(g) || hasJustLeft(q, g)) && slices.ContainsFunc(all, isRead)
 	switch {
 	case !p.HasReader:
 		describeAbsence(q, p, all)
@@ -151,6 +157,8 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 		p.Patience, p.Interval = StallGaps*p.Interval, oddStay
 	case !q.Asked:
 		p.Patience = patienceInTraffic(q, all, p.Interval)
+	case slices.ContainsFunc(all, func(u *model.Cursor) bool { return certainRecords(u) > 0 && MovesOthers(q, u) }):
+		p.Patience = StallTime // commits have left its records out
 	}
 	return p
 }
@@ -158,12 +166,18 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 // oddStay is the time in which a consumer gets past a record that is merely unusual.
 const oddStay = time.Second
 
+// hasJustLeft reports whether the traffic ends soon after the last member of a group, which then stands for its state.
+func hasJustLeft(q *check.Pass, g *model.Group) bool {
+	last := g.Former.Last()
+	return !g.OnlyDescribed() && last != nil && q.Now.Sub(last.Left.At) < AbandonedTime
+}
+
 // HasMembers reports whether a group is known to have members.
 func HasMembers(g *model.Group) bool {
 	if g.OnlyDescribed() {
 		return !IsOngoing(g.Status.Empty)
 	}
-	return g.Heard.Known() && g.Deserted() == nil
+	return len(g.Members()) > 0 || g.Heard.Known() && len(g.Former) == 0
 }
 
 func headOf(q *check.Pass, u *model.Cursor) flow.Head {
@@ -226,10 +240,13 @@ func patienceInTraffic(q *check.Pass, all []*model.Cursor, interval time.Duratio
 	}
 	waiting := lists.Where(all, func(u *model.Cursor) bool { return certainRecords(u) > 0 })
 	hasCommitted := slices.ContainsFunc(all, func(u *model.Cursor) bool { return u.Commits.Count >= 2 })
-	if !hasCommitted && slices.ContainsFunc(waiting, lists.With(q, mayCommitLater)) {
+	switch {
+	case hasCommitted:
+		return StallTime
+	case slices.ContainsFunc(waiting, lists.With(q, mayCommitLater)):
 		return max(firstCommitTime, interval*3/2)
 	}
-	return StallTime
+	return max(StallTime, interval*3/2)
 }
 
 // mayCommitLater reports whether a consumer still asks for the records of a cursor, and no commit has left them out.

@@ -58,6 +58,9 @@ func hasStopped(q *check.Pass, m *model.Member, u *model.Cursor) bool {
 	if m == nil || u.Commits.Count < 2 {
 		return false // it has left, or its usual pace is unknown
 	}
+	if s := signs.StandingOf(q, u); s != nil && !s.IsStanding() && len(s.Parts) > 0 {
+		return false // it works off a backlog, of which it has fetched enough for now
+	}
 	if u.Client == nil || lastFetch(q, u).IsZero() || u.MayReadElsewhere() {
 		return false // it may fetch from a broker that the traffic lacks
 	}

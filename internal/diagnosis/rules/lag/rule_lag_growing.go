@@ -55,8 +55,8 @@ func findLagGrowing(q *check.Pass) {
 	for _, s := range inState(q, flow.FallsBehind) {
 		all, t := s.Concerned(), &s.Trend
 		u := all[0]
-		if u.Partition.Held.Count > 0 && u.Flow.IsPositions {
-			continue // it may have all that it can get
+		if u.Partition.Held.Count > 0 && u.Flow.IsPositions || slices.ContainsFunc(all, signs.IsStuck) {
+			continue // it may have all that it can get, or does not advance at all
 		}
 		f := signs.Reads(q, trendOf(s, all), all, "%s falls behind on %s (lag %s)",
 			signs.Reader(u), signs.ReadPlaces(all), words.Number(lagOf(all)))

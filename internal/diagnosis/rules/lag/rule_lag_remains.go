@@ -19,7 +19,7 @@ var LagRemains = &check.Rule{
 	Doc: check.Doc("A consumer reads, and does not fall behind, but its oldest unread record has waited %v. It "+
 		"catches up, keeps a constant distance, or has not shown a trend yet.", signs.WaitingNoticeTime),
 	Cases: []*check.Case{
-		caseWaitsForCommits, caseWaitsForLookups, caseFetchLimited, caseSpareMembers, caseBeyondMaxLag,
+		caseWaitsForCommits, caseWaitsForLookups, caseFetchLimited, caseSpareMembers, caseBeyondMaxLag, caseKeepsRestarting,
 	},
 	Find: findLagRemains,
 }
@@ -27,6 +27,12 @@ var LagRemains = &check.Rule{
 var caseBeyondMaxLag = &check.Case{
 	Severity: check.Warning,
 	When:     check.Doc("The record has waited for longer than --max-lag allows."),
+}
+
+var caseKeepsRestarting = &check.Case{
+	Severity: check.Warning,
+	When: check.Doc("The trend is unknown, but the wait is beyond the tolerance, and members have come and gone %v times.",
+		leastRestarts),
 }
 
 func findLagRemains(q *check.Pass) {
@@ -75,6 +81,10 @@ func sayOutlook(f *check.Draft, s *signs.Standing) {
 		f.Say("It reads as fast as records arrive, so it keeps that distance, as the consumer of a retry topic does")
 	case s.Lacks == flow.LacksTrend:
 		f.Say("Whether that grows, shrinks or is constant will show by %s", words.Clock(s.Until))
+		if runs := restarts(f, s); runs != nil && !s.IsOverdue && s.Wait > s.Tolerance.Wait {
+			f.Is(caseKeepsRestarting)
+			sayRestarts(f, runs)
+		}
 	}
 	if s.IsOverdue {
 		f.Is(caseBeyondMaxLag)

@@ -60,9 +60,9 @@ func isDeserted(q *check.Pass, s *signs.Standing) bool {
 		isRestart := empty.Length(g.Status.At) < emptyTime && !(q.Asked && empty.From.Equal(g.Status.First))
 		return signs.IsOngoing(empty) && (s.State == flow.Stopped || !isRestart)
 	}
-	last := g.Deserted()
-	if last == nil || q.Now.Sub(last.Left.At) < signs.AbandonedTime {
-		return false
+	last, isEmpty := g.Former.Last(), g.Deserted() != nil || signs.IsOngoing(g.Status.Empty)
+	if s.HasReader || last == nil || !isEmpty {
+		return false // the traffic can lack members
 	}
 	return movedTo(q, g) == "" && !signs.WasSentFor(q, g, last.Left.At, "DeleteGroups")
 }
@@ -74,7 +74,7 @@ const emptyTime = 8 * time.Second
 func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	g, client := s.Group, all[0].Client
 	v := check.SeenAt(model.Seen{At: g.Status.Empty.From}, g.Status.Seen)
-	if last := g.Deserted(); !g.OnlyDescribed() {
+	if last := g.Former.Last(); !g.OnlyDescribed() {
 		v = check.SeenAt(last.Left.Seen, model.Seen{At: q.Now, Exchange: all[0].Partition.End.Exchange})
 	} else {
 		all, client = lists.Where(signs.WithUncommitted(q, g, all), func(u *model.Cursor) bool { return !u.FromStart || hasBacklog(u) }), nil
@@ -104,7 +104,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	g, status := s.Group, &s.Group.Status
 	if !g.OnlyDescribed() {
-		last := g.Deserted()
+		last := g.Former.Last()
 		f.Say("The last member, %s, left %s. The traffic has no other one in the %s since",
 			words.MemberName(last), words.Moment(last.Left.Seen), words.Duration(q.Now.Sub(last.Left.At)))
 		return

@@ -104,7 +104,6 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 		f.Say("The group has been stuck %s for %s", there, stoodText(q, u, length))
 		doubtCommits(q, f, u)
 	}
-	sayPause(f, s)
 	if onlyAnnotates || s.State != flow.Stopped || f.Holds(caseOnlyMarkers) {
 		f.Text = fmt.Sprintf("%s has stayed at %s for %s (lag %s)",
 			words.Capital(signs.Reader(u)), at, stoodText(q, u, length), lag)
@@ -125,6 +124,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 		f.Say("It has received %s beyond that offset, which the group reads again after a restart",
 			words.Count(u.Delivered.V-offset, "record"))
 	}
+	sayPause(f, s)
 	blameCommits(f, u, r)
 	deleted(f, all)
 	blocker(q, f, all)

@@ -34,7 +34,9 @@ var (
 // attach makes a finding the state of a flow.
 func attach(f *check.Draft, s *signs.Standing) {
 	f.Standing = &s.Standing
-	sayRestarts(f, s)
+	if runs := restarts(f, s); s.IsOverdue && runs != nil {
+		sayRestarts(f, runs)
+	}
 }
 
 // sayPause adds how a pause compares with the rhythm of its flow and with the tolerance.
@@ -55,20 +57,28 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 	}
 }
 
-// sayRestarts adds the members that have come and gone while a flow was in trouble, as in a crash loop.
-func sayRestarts(f *check.Draft, s *signs.Standing) {
-	const least = 3
-	if s.Group == nil || !s.IsOverdue {
-		return
+// leastRestarts are more than a deployment.
+const leastRestarts = 3
+
+// restarts returns the members that have come and gone while a flow was behind, or nil if there are few.
+func restarts(f *check.Draft, s *signs.Standing) []*model.Member {
+	if s.Group == nil {
+		return nil
 	}
-	// A loop that is down at the moment began before this pause, but not before its oldest record.
-	since := f.Last.Add(-max(2*s.Wait, f.Last.Sub(s.Since)))
+	// A loop that reads half of the records is twice as old as its oldest one.
+	since := f.Last.Add(-2 * s.Wait)
+	if !s.Since.IsZero() && s.Since.Before(since) {
+		since = s.Since
+	}
 	runs := lists.Where(s.Group.Former, func(m *model.Member) bool { return m.Joined.At.After(since) })
-	if len(runs) >= least {
-		f.Has("restarts")
-		f.Say("Its consumers have joined and left %s since %s, as in a crash loop",
-			words.Times(len(runs)), words.Clock(runs[0].Joined.At))
+	if len(runs) < leastRestarts {
+		return nil
 	}
+	return runs
+}
+
+func sayRestarts(f *check.Draft, runs []*model.Member) {
+	f.Say("Its consumers have joined and left %s since %s, as in a crash loop", words.Times(len(runs)), words.Clock(runs[0].Joined.At))
 }
 
 // inState returns the flows that are in one of some states.
