@@ -7,7 +7,7 @@ import "time"
 type History struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
-	// Background reports that the user has not asked for it. It then has only some groups, to explain their present.
+	// Background reports that the user has not asked for it. It then explains the present, and can lack groups.
 	Background bool `json:"background,omitzero"`
 	// Gaps are sentences without a full stop about what could not be read.
 	Gaps   []string     `json:"gaps,omitzero"`

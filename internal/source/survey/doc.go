@@ -50,7 +50,12 @@
 //
 // The last round of a survey with an end reads the history, and so do the first round and each renewal of one without.
 // It fetches the logs of the coordinators for package journal, and probes the other logs with ListOffsets by time.
-// Without Since, it only does that for suspicious groups, and a failure is no gap. The check history is never an error.
+// The check history is never an error.
+//
+// Without Since, the history is in the background: it has up to 3 hours, takes up to half of the timeout, and a failure
+// is no gap. Suspicious groups are first, with up to 16 MiB. All others follow with up to 32 MiB, if FetchLimit and the
+// time allow that. A renewal only reads the groups that are suspicious or new. The probes are at the longest pauses
+// between commits, and at 10 s, 20 s, 40 s and so on before the present. If time runs out, those that were made count.
 //
 // # Checks
 //

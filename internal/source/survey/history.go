@@ -16,8 +16,9 @@ import (
 
 // Limits of the history that the user has not asked for.
 const (
-	backgroundTime  = 3 * time.Hour
-	backgroundBytes = 16 << 20
+	backgroundTime = 3 * time.Hour
+	suspectBytes   = 16 << 20 // of the logs that have suspicious groups
+	otherBytes     = 32 << 20 // of the other logs
 )
 
 // inquiry is one reading of the history.
@@ -25,52 +26,83 @@ type inquiry struct {
 	*survey
 	result  *traffic.History
 	options journal.Options
+	probers map[partition]*prober
 	left    int64     // bytes
 	until   time.Time // zero without a limit
 }
 
 // readHistory prepares the history for the end of this round: the one that the user has asked for, once, and otherwise
-// that of the suspicious groups.
+// the recent one of the groups that are suspicious or new.
 func (s *survey) readHistory(ctx context.Context) {
 	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: time.Now().Truncate(time.Millisecond)}
-	q := &inquiry{survey: s, result: h, left: s.FetchLimit}
-	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected}
-	groups := s.Groups
+	q := &inquiry{survey: s, result: h, left: s.FetchLimit, probers: map[partition]*prober{}}
+	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
+	for name, id := range s.topicIDs {
+		q.options.TopicNames[id] = name
+	}
+	suspects, others := s.dueGroups()
 	if h.Background = s.Since.IsZero() || s.past.isRead; h.Background {
-		groups, h.From = s.suspects(), h.To.Add(-backgroundTime)
-		q.left = min(s.FetchLimit-(s.fetched-s.past.fetched), backgroundBytes)
-		q.until = h.To.Add(cmp.Or(s.config().Timeout, client.DefaultTimeout) / 2)
-		q.options.WantsGroup = func(name string) bool {
-			_, found := slices.BinarySearch(groups, name)
-			return found
-		}
-		if len(groups) == 0 || slices.Contains(s.past.denied, journal.Offsets) || q.left <= 0 {
+		h.From, q.left = h.To.Add(-backgroundTime), s.FetchLimit-(s.fetched-s.past.fetched)
+		h.Step, q.until = backgroundTime, h.To.Add(cmp.Or(s.config().Timeout, client.DefaultTimeout)/2)
+		if len(suspects)+len(others) == 0 || !q.mayGoOn(ctx) {
 			return
 		}
+		s.once(func() { q.readRecent(ctx, suspects, others) })
+	} else {
+		s.once(func() { q.read(ctx, s.Groups) })
 	}
-	s.once(func() { q.read(ctx, groups) })
+	slices.SortStableFunc(h.Groups, func(a, b *traffic.PastGroup) int { return cmp.Compare(a.Name, b.Name) })
 	s.past.history, s.past.isRead = h, true
+}
+
+// readRecent reads the history of two sorted lists of groups. The others only get the bytes and the time that the
+// suspects have left.
+func (q *inquiry) readRecent(ctx context.Context, suspects, others []string) {
+	q.options.WantsGroup = func(name string) bool { return isIn(suspects, name) || isIn(others, name) }
+	var done []partition
+	read := func(groups []string, bytes int64) {
+		if len(groups) == 0 {
+			return
+		}
+		if q.mayGoOn(ctx) {
+			logs := lists.Where(q.journals(ctx, journal.Offsets, groups), func(p partition) bool { return !slices.Contains(done, p) })
+			spared := max(q.left-bytes, 0)
+			q.left -= spared
+			q.readJournals(ctx, logs)
+			q.left, done = q.left+spared, append(done, logs...)
+		}
+		if !q.isOver(ctx) {
+			q.probeLogs(ctx, lists.Where(q.result.Groups, func(g *traffic.PastGroup) bool { return isIn(groups, g.Name) }))
+		}
+	}
+	read(suspects, suspectBytes)
+	read(others, otherBytes)
+}
+
+func isIn(sorted []string, name string) bool {
+	_, found := slices.BinarySearch(sorted, name)
+	return found
+}
+
+// mayGoOn reports whether the limits and the permissions allow more records of groups.
+func (q *inquiry) mayGoOn(ctx context.Context) bool {
+	return q.left > 0 && !q.isOver(ctx) && !slices.Contains(q.past.denied, journal.Offsets)
 }
 
 // read reads the history of some groups, or of everything if there are none.
 func (q *inquiry) read(ctx context.Context, groups []string) {
 	h := q.result
-	q.options.TopicNames = map[string]string{}
-	for name, id := range q.topicIDs {
-		q.options.TopicNames[id] = name
-	}
 	logs := q.journals(ctx, journal.Offsets, groups)
 	if h.HasTransactions = len(groups) == 0; h.HasTransactions {
 		logs = append(logs, q.journals(ctx, journal.Transactions, nil)...)
 	}
 	q.readJournals(ctx, logs)
 	isTransactional := func(t traffic.Tail) bool { return t.Shape.Transactional }
-	if !h.HasTransactions && !h.Background && slices.ContainsFunc(q.tails.found, isTransactional) {
+	if !h.HasTransactions && slices.ContainsFunc(q.tails.found, isTransactional) {
 		h.HasTransactions = true
 		q.readJournals(ctx, q.journals(ctx, journal.Transactions, nil)) // with the bytes that the groups have left
 	}
-	slices.SortStableFunc(h.Groups, func(a, b *traffic.PastGroup) int { return cmp.Compare(a.Name, b.Name) })
-	q.probeLogs(ctx)
+	q.probeLogs(ctx, h.Groups)
 	q.progress("", 0, 0)
 }
 

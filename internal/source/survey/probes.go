@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -18,6 +19,8 @@ const (
 	leastStep             = 5 * time.Second
 	backgroundSteps       = 24 // in a history that the user has not asked for
 	backgroundPauses      = 4  // that are probed in each of its partitions
+	// leastDistance from the present is that of the newest probe there. It doubles from each probe to the next.
+	leastDistance = 10 * time.Second
 
 	longPause     = 10 * time.Second // between two commits or records, whose ends are probed
 	exactSilences = 3                // of a partition, whose beginnings are searched
@@ -29,6 +32,7 @@ const (
 // prober chooses the times for which a partition is asked.
 type prober struct {
 	*traffic.PastLog
+	hasEnd   bool
 	planned  []int64
 	halvings int // that are left
 }
@@ -38,9 +42,9 @@ type pause struct{ from, to int64 }
 
 func longerFirst(a, b pause) int { return cmp.Compare(b.to-b.from, a.to-a.from) }
 
-// pauses returns the partitions to probe, with the times in which a group has not moved there: long ones, those without
-// an offset, and those with a change of members.
-func (q *inquiry) pauses() map[partition][]pause {
+// pauses returns the partitions to probe, with the times in which one of some groups has not moved there: long ones,
+// those without an offset, and those with a change of members.
+func (q *inquiry) pauses(groups []*traffic.PastGroup) map[partition][]pause {
 	h, all := q.result, map[partition][]pause{}
 	for topic, list := range q.topics {
 		if h.Background || !q.isSelected(topic) || strings.HasPrefix(topic, "__") {
@@ -50,7 +54,7 @@ func (q *inquiry) pauses() map[partition][]pause {
 			all[partition{topic, p.index}] = nil
 		}
 	}
-	for _, g := range h.Groups {
+	for _, g := range groups {
 		for _, u := range g.Cursors {
 			p, to := partition{u.Topic, u.Partition}, h.To.UnixMilli()
 			if q.topics[u.Topic] == nil {
@@ -58,6 +62,9 @@ func (q *inquiry) pauses() map[partition][]pause {
 			}
 			if h.Background && (len(u.Commits) < 2 || u.Last < h.From.UnixMilli()) {
 				continue // it has no rhythm
+			}
+			if _, ok := all[p]; !ok && h.Background {
+				all[p] = nil // a group can fall behind without any pause
 			}
 			for _, c := range slices.Backward(u.Commits) {
 				isLast := to == h.To.UnixMilli() && c.At < to && !h.Background // it shows whether the lag has grown since
@@ -79,51 +86,92 @@ func hasChanged(g *traffic.PastGroup, p pause) bool {
 	return i < len(g.Changes) && g.Changes[i].At < p.to
 }
 
-// plan returns a prober for each partition.
-func (q *inquiry) plan(ctx context.Context) map[partition]*prober {
-	h, pauses, all := q.result, q.pauses(), map[partition]*prober{}
+// plan returns a prober for each partition that has an end.
+func (q *inquiry) plan(ctx context.Context, groups []*traffic.PastGroup) map[partition]*prober {
+	h, pauses, all := q.result, q.pauses(groups), map[partition]*prober{}
 	places := slices.SortedFunc(maps.Keys(pauses), func(a, b partition) int {
 		return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index))
 	})
 	steps := min(max(evenProbes/max(len(places), 1), leastSteps), mostSteps)
-	mostPauses, halvings := steps/2, exactSilences*mostHalvings
-	if h.Background {
-		steps, mostPauses, halvings = 1, backgroundPauses, 0
+	if !h.Background {
+		h.Step = max(h.To.Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
 	}
-	h.Step = max(h.To.Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
 	ends := q.lookUpAll(ctx, places, latest)
 	for _, p := range places {
-		log := &traffic.PastLog{Topic: p.topic, Partition: p.index, End: ends[p].Offset, Compacted: q.retention[p.topic].compacts}
-		x := &prober{PastLog: log, halvings: halvings}
-		for at := h.From; at.Before(h.To); at = at.Add(h.Step) {
-			x.planned = append(x.planned, at.UnixMilli())
-		}
-		if h.Background {
-			x.spread(pauses[p], h)
+		x := q.probers[p]
+		if x == nil {
+			log := &traffic.PastLog{Topic: p.topic, Partition: p.index, End: ends[p].Offset, Compacted: q.retention[p.topic].compacts}
+			x, h.Logs = &prober{PastLog: log}, append(h.Logs, log)
+			_, x.hasEnd = ends[p]
+			q.probers[p] = x
 		}
 		slices.SortStableFunc(pauses[p], longerFirst)
-		for i, v := range pauses[p] {
-			if i < mostPauses || v.to == h.To.UnixMilli() && i < 2*mostPauses {
-				x.planned = append(x.planned, v.from, v.to-1)
-				if !h.Background {
-					x.planned = append(x.planned, min(v.from+afterCommit.Milliseconds(), v.to-1))
-				}
-			}
+		if h.Background {
+			x.planRecent(pauses[p], h)
+		} else {
+			x.planAll(pauses[p], steps/2, h)
 		}
-		slices.Sort(x.planned)
-		if _, hasEnd := ends[p]; hasEnd {
+		if x.hasEnd {
 			all[p] = x
 		}
-		h.Logs = append(h.Logs, log)
 	}
 	return all
 }
 
-// probeLogs finds out when the logs have reached their offsets. A request can only name a partition once.
-func (q *inquiry) probeLogs(ctx context.Context) {
-	all, total := q.plan(ctx), 0
+// longest returns the first n of some sorted pauses, and those of the next n that still go on.
+func longest(all []pause, n int, h *traffic.History) (chosen []pause) {
+	for i, v := range all {
+		if i < n || v.to == h.To.UnixMilli() && i < 2*n {
+			chosen = append(chosen, v)
+		}
+	}
+	return chosen
+}
+
+// planAll plans the probes for a history that the user has asked for.
+func (x *prober) planAll(pauses []pause, mostPauses int, h *traffic.History) {
+	for at := h.From; at.Before(h.To); at = at.Add(h.Step) {
+		x.planned = append(x.planned, at.UnixMilli())
+	}
+	for _, v := range longest(pauses, mostPauses, h) {
+		x.planned = append(x.planned, v.from, v.to-1, min(v.from+afterCommit.Milliseconds(), v.to-1))
+	}
+	slices.Sort(x.planned)
+	x.halvings = exactSilences * mostHalvings
+}
+
+// planRecent plans the probes for a history in the background. The most useful ones are first, because time can run out.
+func (x *prober) planRecent(pauses []pause, h *traffic.History) {
+	from, to, chosen := h.From.UnixMilli(), h.To.UnixMilli(), longest(pauses, backgroundPauses, h)
+	x.planned = nil
+	// These show whether records have waited in the pauses, and so the rhythm.
+	for _, v := range chosen {
+		x.planned = append(x.planned, v.from)
+	}
+	// These show a decline and its onset, each with a precision that suits its age.
+	for distance := leastDistance.Milliseconds(); to-distance > from; distance *= 2 {
+		x.planned = append(x.planned, to-distance)
+	}
+	x.planned = append(x.planned, from)
+	for _, v := range chosen {
+		x.planned = append(x.planned, v.to-1)
+	}
+	if len(pauses) == 0 {
+		return
+	}
+	// Even steps show how long records wait in the other pauses.
+	from = max(from, slices.MinFunc(pauses, func(a, b pause) int { return cmp.Compare(a.from, b.from) }).from)
+	for at := from; at < to; at += max((to-from)/backgroundSteps, longPause.Milliseconds()) {
+		x.planned = append(x.planned, at)
+	}
+}
+
+// probeLogs finds out when the logs of some groups have reached their offsets. A request can only name a partition once.
+// If time runs out, the logs keep the probes that they have.
+func (q *inquiry) probeLogs(ctx context.Context, groups []*traffic.PastGroup) {
+	all, total := q.plan(ctx, groups), 0
 	places := slices.Collect(maps.Keys(all))
-	for len(all) > 0 {
+	for len(all) > 0 && !q.isOver(ctx) {
 		times, left := map[partition]int64{}, 0
 		for p, x := range all {
 			if at, ok := x.next(); ok {
@@ -136,7 +184,7 @@ func (q *inquiry) probeLogs(ctx context.Context) {
 		q.progress("lookups", int64(total-left), int64(total))
 		found := q.lookUp(ctx, times)
 		for p := range times {
-			if v, ok := found[p]; ok && !q.isOver(ctx) {
+			if v, ok := found[p]; ok {
 				all[p].add(v, q.result.To.UnixMilli())
 			} else {
 				all[p].Probes = nil
@@ -145,28 +193,25 @@ func (q *inquiry) probeLogs(ctx context.Context) {
 		}
 	}
 	starts := q.lookUpAll(ctx, places, earliest) // last, because retention goes on
-	for _, log := range q.result.Logs {
-		start, ok := starts[partition{log.Topic, log.Partition}]
-		if log.Start = start.Offset; !ok {
-			log.Probes = nil
+	for _, p := range places {
+		if start, ok := starts[p]; ok {
+			q.probers[p].Start = start.Offset
+		} else {
+			q.probers[p].Probes = nil
 		}
 	}
 }
 
-// spread plans even steps from the first of some pauses on, which show how long records wait.
-func (x *prober) spread(all []pause, h *traffic.History) {
-	first := slices.MinFunc(all, func(a, b pause) int { return cmp.Compare(a.from, b.from) })
-	from, to := max(first.from, h.From.UnixMilli()), h.To.UnixMilli()
-	for at := from; at < to; at += max((to-from)/backgroundSteps, longPause.Milliseconds()) {
-		x.planned = append(x.planned, at)
-	}
+// covers reports whether a probe for a time would repeat the result of another.
+func (x *prober) covers(at int64) bool {
+	n := sort.Search(len(x.Probes), func(i int) bool { return x.Probes[i].Asked > at })
+	return n > 0 && at <= x.Probes[n-1].Written
 }
 
 // next returns the time of the next probe, or false if there is none.
 func (x *prober) next() (at int64, ok bool) {
 	for len(x.planned) > 0 {
-		at, x.planned = x.planned[0], x.planned[1:]
-		if n := len(x.Probes); n == 0 || at > x.Probes[n-1].Written { // otherwise the result is the same
+		if at, x.planned = x.planned[0], x.planned[1:]; !x.covers(at) {
 			return at, true
 		}
 	}

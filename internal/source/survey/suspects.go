@@ -23,6 +23,7 @@ type past struct {
 type conduct struct {
 	members    uint32 // the sum of the checksums of their ids
 	isUnsteady bool   // it was not stable, or its members have changed
+	wasDue     bool   // a reading of the history has included it
 	positions  []position
 }
 
@@ -48,9 +49,9 @@ func (p *past) notePosition(group string, at position) {
 	}
 }
 
-// suspects returns the sorted groups whose past can change a finding: those that were unsteady since the last call or
-// have old records waiting, and those that the user has named.
-func (s *survey) suspects() (names []string) {
+// dueGroups returns the groups whose history is to be read, in two sorted lists. The suspects were unsteady since the
+// last call, have old records waiting, or were named by the user. The others are those that no call has returned yet.
+func (s *survey) dueGroups() (suspects, others []string) {
 	hasWaited := func(at position) bool {
 		b := s.backlogs[at]
 		return b != nil && !b.Written.IsZero() && time.Since(b.Written) >= longPause
@@ -58,10 +59,13 @@ func (s *survey) suspects() (names []string) {
 	maps.DeleteFunc(s.past.groups, func(name string, _ *conduct) bool { return !s.polled[name] })
 	for name, c := range s.past.groups {
 		if c.isUnsteady || slices.Contains(s.Groups, name) || slices.ContainsFunc(c.positions, hasWaited) {
-			names = append(names, name)
+			suspects = append(suspects, name)
+		} else if !c.wasDue {
+			others = append(others, name)
 		}
-		c.isUnsteady = false
+		c.isUnsteady, c.wasDue = false, true
 	}
-	slices.Sort(names)
-	return names
+	slices.Sort(suspects)
+	slices.Sort(others)
+	return suspects, others
 }
