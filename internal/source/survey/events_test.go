@@ -45,22 +45,23 @@ var outages = map[string]func(c *cluster, isAway bool){
 }
 
 // TestOutageOfCoordinator has no sight from the rounds 30 to 59. A record arrives in a given round, and the group may commit it.
+// Its rhythm is unknown, so a stop takes five times the tolerance, which grows with the length of the watch.
 func TestOutageOfCoordinator(t *testing.T) {
 	for name, test := range map[string]struct {
 		written, commits int
 		want             []string
 	}{
-		"stalled before":     {written: 1, want: []string{"1…: begin 1 notice stalled: …", "76: change 1 warning stalled: …"}},
+		"stalled before":     {written: 1, want: []string{"1…: begin 1 notice stalled: …", "1…: change 1 warning stalled: …"}},
 		"stalled until then": {written: 1, commits: 60, want: []string{"1…: begin 1 notice stalled: …", "63: end 1 …"}},
 		"commits later":      {written: 28, commits: 95},
 		"written meanwhile":  {written: 31, commits: 95},
-		"stalled since":      {written: 24, want: []string{"99: begin 1 warning stalled: …"}},
+		"stalled since":      {written: 24, want: []string{"99: begin 1 notice stalled: …", "2…: change 1 warning stalled: …"}},
 	} {
 		for how, outage := range outages {
 			t.Run(name+", "+how, func(t *testing.T) {
 				c, p, s := withLog(t, 0)
 				fetches := 0
-				expect(t, c.events(s, 102, func(v service, round int) {
+				expect(t, c.events(s, 230, func(v service, round int) {
 					outage(c, round >= 30 && round < 60)
 					switch round {
 					case test.written:
@@ -111,7 +112,7 @@ func TestNothingBeginsWithoutSight(t *testing.T) {
 			p.write(plain, values(10, "x")...)
 			p.start = 5
 		}
-	}), "15: begin 1 warning records-deleted: …", "15: begin 2 … no-members: …")
+	}), "15: begin 1 warning records-deleted: …", "1…: begin 2 … no-members: …")
 }
 
 func TestLeaderlessTimeIsNoStall(t *testing.T) {
@@ -171,7 +172,8 @@ func TestFailedTasks(t *testing.T) {
 
 // TestExpiringRecords has records that are two hours old, by the clock of the test.
 func TestExpiringRecords(t *testing.T) {
-	const stalled, expiring = "1…: begin 1 warning stalled: …", "records-expiring: Retention can delete records of orders/0 "
+	const stalled, expiring = "8: begin 1 warning stalled: …", "records-expiring: Retention can delete records of orders/0 "
+	stopped := []string{"0: begin 1 notice no-members: …", "1: change 1 warning no-members: …", "1: begin 2 warning " + expiring + "…"}
 	for name, test := range map[string]struct {
 		hours              float64
 		policy             string
@@ -179,15 +181,15 @@ func TestExpiringRecords(t *testing.T) {
 		reads, cannotFetch bool
 		want               []string
 	}{
-		"stalled":       {hours: 2.5, want: []string{stalled, "1…: begin 2 warning " + expiring + `in … that group "billing" has not read`}},
+		"stalled":       {hours: 2.5, want: []string{stalled, "8: begin 2 warning " + expiring + `in … that group "billing" has not read`}},
 		"overdue":       {hours: 1, want: []string{stalled, "…" + expiring + "at any time…"}},
 		"has time":      {hours: 3, want: []string{stalled}},
 		"compacted":     {hours: 1, policy: "compact", want: []string{stalled}},
 		"not read":      {hours: 1, cannotFetch: true, grows: true, want: []string{stalled}},
-		"catches up":    {hours: 1, reads: true},
-		"abandoned":     {hours: 1, isEmpty: true, want: []string{"0: begin 1 notice no-members: …"}},
-		"stopped":       {hours: 1, isEmpty: true, grows: true, want: []string{"0: …", "1: change 1 warning no-members: …", "1: begin 2 warning " + expiring + "…"}},
-		"self-assigned": {hours: 1, isEmpty: true, reads: true, grows: true, want: []string{"0: begin 1 notice no-members: …", "1: end 1 …"}},
+		"catches up":    {hours: 1, reads: true, want: []string{"1: begin 1 notice lag-remains: …"}},
+		"abandoned":     {hours: 1, isEmpty: true, want: stopped},
+		"stopped":       {hours: 1, isEmpty: true, grows: true, want: stopped},
+		"self-assigned": {hours: 1, isEmpty: true, reads: true, grows: true, want: []string{"0: begin 1 notice no-members: …", "1: change 1 notice lag-remains: …"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, p, s := withLog(t, 0)
@@ -213,15 +215,15 @@ func TestExpiringRecords(t *testing.T) {
 
 // TestTrendAfterOutage has no sight from the rounds 20 to 39. Producers write 10 records a second.
 func TestTrendAfterOutage(t *testing.T) {
-	const begins = ": begin 1 warning lag-growing: …"
+	const begins, behind = ": begin 1 warning lag-growing: …", "51: begin 1 notice lag-remains: …"
 	for name, test := range map[string]struct {
 		before, after int64 // records that the group reads in a second
 		want          []string
 	}{
-		"rejoins":     {before: 10, after: 10},
+		"rejoins":     {before: 10, after: 10, want: []string{behind, "58: end 1 notice …"}},
 		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "7…: end 1 …"}},
 		"slow always": {before: 3, after: 3, want: []string{"…" + begins}},
-		"slow since":  {before: 10, after: 3, want: []string{"6…" + begins}},
+		"slow since":  {before: 10, after: 3, want: []string{behind, "5…: change 1 warning lag-growing: …"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "")

@@ -12,8 +12,11 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/history"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/partitioner"
 	"github.com/kscope/kscope/internal/source/journal"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // ask returns the report about the story, after changes of the source.
@@ -95,11 +98,11 @@ func TestHistory(t *testing.T) {
 			if s.work(!s.in(1000, 1130)); s.now == 1100 {
 				s.commit(1050)
 			}
-		}, "warning stalled 1000-1100, warning stalled 1100-1130", ""},
+		}, "warning lag-growing 1000-1130", ""},
 		{"rare commits", func(s *story) { s.member("a", true); s.work(s.now%120 == 0) }, "", ""},
 		{"outage", func(s *story) { s.serve(!s.in(1000, 1603)) }, "warning no-members 1001-1603", ""},
 		{"deployments", func(s *story) { s.serve(s.now%400 < 385 || s.now > 3500) }, "", ""},
-		{"slow deployment", func(s *story) { s.serve(!s.in(1000, 1060)) }, "notice no-members 1001-1060", ""},
+		{"deployment within the tolerance", func(s *story) { s.serve(!s.in(1000, 1060)) }, "", ""},
 		{"periodic job", func(s *story) { s.serve(s.now%600 < 20) }, "", ""},
 		{"missed runs", func(s *story) { s.serve(s.now%200 < 20 && !s.in(1100, 2000)) }, "warning no-members 1020-2000", ""},
 		{"slow consumer", func(s *story) {
@@ -129,7 +132,7 @@ func TestHistory(t *testing.T) {
 			if s.work(!s.in(1000, 1101)); s.in(1000, 1010) {
 				s.commit(s.now + 50)
 			}
-		}, "warning commit-ahead 1009-1105, warning stalled 1065-1105", "was 1059"},
+		}, "warning commit-ahead 1009-1105", "was 1059"},
 		{"late first commit", func(s *story) { s.member("a", true); s.work(s.now >= 60) }, "", ""},
 		{"own assignment", func(s *story) { s.member("a", s.now < 100); s.work(true) }, "", ""},
 		{"timeout", aborting(25, 2, 3, 5, 0), "error transaction-timeout 500-525", `"pay"`},
@@ -228,15 +231,15 @@ func TestPlainCheckRecalls(t *testing.T) {
 		step       func(*story)
 		want       string
 	}{
-		{"periodic job", "no-members", func(s *story) { s.serve(s.now%600 < 20) }, "notice usual"},
+		{"periodic job", "no-members", func(s *story) { s.serve(s.now%600 < 20) }, "none"},
 		{"dead service", "no-members", func(s *story) { s.serve(s.now < 3000) }, "ongoing"},
 		{"overdue job", "no-members", func(s *story) { s.serve(s.now%200 < 20 && s.now < 2500) }, "ongoing"},
 		{"stall", "stalled", func(s *story) { s.member("a", true); s.work(s.now <= 3000) }, "warning ongoing 3000"},
-		{"delay for retries", "stalled", func(s *story) {
+		{"delay for retries", "lag-remains", func(s *story) {
 			if s.member("a", true); s.now > 100 && s.now%40 == 20 {
 				s.commit(s.now - 100)
 			}
-		}, "notice usual"},
+		}, "notice"},
 		{"slow loop", "slow-poll", looping("classic", 60, 3000, lastSecond), "error ongoing"},
 		{"old loop", "slow-poll", looping("classic", 60, 1000, 1300), "none"},
 		{"deployments", "rebalance-loop", func(s *story) { s.serve(s.now%250 > 5) }, "none"},
@@ -246,6 +249,9 @@ func TestPlainCheckRecalls(t *testing.T) {
 		s, got := newStory(t), "none"
 		s.play(c.step)
 		for _, f := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Findings() {
+			if f.Severity > finding.Notice && (c.want == "none" || c.want == "notice") {
+				t.Errorf("%s: got %s %s", c.name, f.Text, f.Evidence)
+			}
 			if f.Rule == c.rule {
 				got = fmt.Sprintf("%v %s %.0f", f.Severity, f.Triage.State, f.First.Sub(s.began).Seconds())
 			}
@@ -253,6 +259,107 @@ func TestPlainCheckRecalls(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
+	}
+}
+
+// recent returns the histories that a survey without Since reads in some rounds.
+func (s *story) recent(rounds int, change func(*survey.Source)) []*traffic.History {
+	source, r := s.source(), &histories{Report: report.New(codec, "4.4")}
+	source.TimeLag, source.FetchLimit = true, 256<<20
+	change(source)
+	if err := s.runWith(source, rounds, nil, r); err != nil {
+		s.t.Fatal(err)
+	}
+	return r.all
+}
+
+// histories is a Report that keeps the histories of its rounds.
+type histories struct {
+	*report.Report
+	all []*traffic.History
+}
+
+func (h *histories) Round(r *traffic.Round, s *traffic.Summary) error {
+	if r.History != nil {
+		h.all = append(h.all, r.History)
+	}
+	return h.Report.Round(r, s)
+}
+
+// healthy has no record that waits, so that nothing is suspicious.
+func healthy(s *story) {
+	if s.serve(true); s.now == lastSecond-1 {
+		s.commit(lastSecond)
+	}
+}
+
+func TestWatchReadsHealthyGroupOnce(t *testing.T) {
+	s := newStory(t)
+	s.play(healthy)
+	all := s.recent(45, func(src *survey.Source) { src.Watch = true })
+	if len(all) != 1 || len(all[0].Groups) != 1 || len(all[0].Logs) != 1 {
+		t.Fatalf("got %+v", all)
+	}
+	var ages []int64
+	for _, p := range all[0].Logs[0].Probes {
+		ages = append(ages, (all[0].To.UnixMilli()-p.Asked)/1000)
+	}
+	expect(t, fmt.Sprint(ages), "[… 2560 1280 640 320 160 80 40 20…]")
+}
+
+func TestPlainCheckFindsSlowDecline(t *testing.T) {
+	s := newStory(t)
+	s.play(func(s *story) {
+		if s.member("a", true); s.now%5 == 0 {
+			s.commit(s.now - max(s.now-1800, 0)/20)
+		}
+	})
+	expect(t, summary(s.ask(plainCheck)), "warning lag-growing: …")
+}
+
+// TestSuspectsAreFirst has a healthy group, and one without members whose log is longer than the limit allows.
+func TestSuspectsAreFirst(t *testing.T) {
+	const name = "archive"
+	s := newStory(t)
+	log := s.topics[journal.Offsets][partitioner.OfGroup(name, 3)]
+	if log == s.offsets {
+		t.Fatal("the groups have the same log")
+	}
+	s.groups[name] = &group{"classic", "Empty", "orders", []int64{lastSecond}, nil}
+	key := s.encode("OffsetCommitKey", 0, object{"group": name, "topic": "orders", "partition": 0})
+	s.play(func(s *story) {
+		healthy(s)
+		s.appendTo(log, 0, key, s.encode("OffsetCommitValue", 3, object{"offset": s.now + 1}))
+	})
+	var size int64
+	for _, b := range log.log {
+		size += int64(len(b.bytes))
+	}
+	h := s.recent(2, func(src *survey.Source) { src.FetchLimit = size + size/10 })[0]
+	if len(h.Groups) != 2 || h.Groups[0].Complete != 0 || h.Groups[1].Complete == 0 {
+		t.Errorf("got %s", lists.Each(h.Groups, func(g *traffic.PastGroup) string { return fmt.Sprint(g.Name, " from ", g.Complete) }))
+	}
+}
+
+func TestProbesOutlastTheirTime(t *testing.T) {
+	const timeout = 4 * time.Second // of which the history gets half
+	s := newStory(t)
+	s.play(healthy)
+	lookups := 0
+	s.before = func(api string) {
+		if api == "Fetch" {
+			lookups = 0
+		}
+		if api != "ListOffsets" {
+			return
+		}
+		if lookups++; lookups == 9 { // only the probes are as many in a row
+			<-time.After(timeout / 2)
+		}
+	}
+	h := s.recent(1, func(src *survey.Source) { src.Config.Timeout = timeout })[0]
+	if len(h.Logs) != 1 || len(h.Logs[0].Probes) == 0 || h.Logs[0].Probes[0].Offset == 0 {
+		t.Errorf("got %+v, want only the newest probes", lists.Each(h.Logs, func(x *traffic.PastLog) traffic.PastLog { return *x }))
 	}
 }
 

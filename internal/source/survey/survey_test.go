@@ -120,7 +120,7 @@ var states = map[string]struct {
 			c.topics["orders"][1].start = 30
 		},
 		then: func(c *cluster) { c.change(func() { c.topics["orders"][1].end = 150 }) },
-		want: []string{`warning no-members: Group "billing" has no members, but a lag of 140 records on orders/1. The lag grew by 50…20 records were deleted…`},
+		want: []string{`notice no-members: Group "billing" has no members, but a lag of 140 records on orders/1. …20 records were deleted…`},
 	},
 	"no coordinator": {
 		before: func(c *cluster, _ *survey.Source) { c.topics["__consumer_offsets"] = []*partition{replicated(-1)} },
@@ -172,7 +172,7 @@ var states = map[string]struct {
 			c.groups["billing"], c.topics["orders"][1].start = &group{"classic", "Empty", "orders", []int64{100}, nil}, 30
 		},
 		then: func(c *cluster) { c.change(func() { c.topics["orders"][1].end = 150 }) },
-		want: []string{`warning no-members: …a lag of 120 records on orders/1. The lag grew by 50…no offset for orders/1, where the lag counts from the start…`},
+		want: []string{`notice no-members: …a lag of 120 records on orders/1. …no offset for orders/1, where the lag counts from the start…`},
 	},
 	"transactions that end": {
 		before: func(c *cluster, _ *survey.Source) { c.txn, c.topics["orders"][0].holds = "pay-1", 10 },

@@ -49,24 +49,24 @@ func TestTrends(t *testing.T) {
 		want    []string
 	}{
 		"healthy":                 {seconds: 20, step: every(5)},
-		"healthy, briefly":        {seconds: 6, step: every(5), want: []string{"notice stalled: …Consumers commit every 5 s by default…"}},
+		"healthy, briefly":        {seconds: 6, step: every(5)},
 		"healthy, between rounds": {seconds: 11, step: every(5)},
 		"catches up":              {seconds: 20, before: func(g *group) { g.offsets[0] = 0 }, step: func(g *group, _ int, end int64) { g.offsets[0] = min(g.offsets[0]+104, end) }},
 		"streams":                 {seconds: 20, before: func(g *group) { g.kind = "streams" }, want: []string{"notice stalled: …Kafka Streams commits every 30 s…"}},
 		"may commit rarely":       {seconds: 20, want: []string{"notice stalled: …once a minute…"}},
-		"stuck": {seconds: 20, before: func(g *group) { g.offsets[0] = 95 }, step: func(g *group, _ int, _ int64) { g.offsets[0] = 100 }, want: []string{
-			`warning stalled: Group "billing" makes no progress at orders/0, offset 100 (lag 2,000). …assigned to "billing-0"…`,
+		"stuck": {seconds: 80, before: func(g *group) { g.offsets[0] = 95 }, step: func(g *group, _ int, _ int64) { g.offsets[0] = 100 }, want: []string{
+			`warning stalled: Group "billing" makes no progress at orders/0, offset 100 (lag 8,000). …assigned to "billing-0"…`,
 		}},
 		"slow": {seconds: 20, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{
 			`warning uneven-partitions: Partition orders/0 gets 100…`,
-			`effect lag-growing: Group "billing" falls behind on orders/0 (lag 1,600). …from 0 to 1,600 records in …20 records/s; producers write 100/s…`,
+			`effect lag-growing: Group "billing" falls behind on orders/0 (lag 1,600). …to 1,600 records in …20 records/s; producers write 100/s…`,
 		}},
-		"slow, briefly": {seconds: 4, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{"warning lag-growing: …"}},
+		"slow, briefly": {seconds: 12, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{"warning uneven-partitions: …", "effect lag-growing: …"}},
 		"starts late": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: func(g *group, round int, _ int64) {
 			if round == 18 {
 				g.state, g.members = "Stable", [][]any{{0, 1}}
 			}
-		}},
+		}, want: []string{"notice stalled: …"}},
 		"commits without members": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: every(5)},
 		"idle member": {seconds: 3, before: func(g *group) { g.members = append(g.members, []any{}) }, step: every(1), want: []string{
 			`notice idle-members: Consumer "billing-2" of group "billing" got no partition. The group has 3 members for the 2 partitions of "orders"…`,

@@ -194,7 +194,7 @@ func TestDeletedOffset(t *testing.T) {
 	c := newCluster(t, "")
 	c.change(func() { c.groups["billing"] = &group{"classic", "Empty", "orders", []int64{100, 0}, nil} })
 	v := c.watch(c.source(), 2, func(v service, _ int) {
-		expect(t, summary(v.Report), "notice no-members: …only seen once…")
+		expect(t, summary(v.Report), "notice no-members: …a lag of 100 records on orders/1…")
 		c.change(func() { c.groups["billing"].offsets, c.topics["orders"][1].start = []int64{100}, 100 })
 	})
 	expect(t, summary(v.Report))
@@ -281,7 +281,7 @@ func TestChangeOfFormat(t *testing.T) {
 			p.write(plain, values(100, "text")...)
 		})
 		round := 0
-		s.Watch, s.Pause = false, func(context.Context) bool { round++; return round <= 3 }
+		s.Watch, s.Pause = false, func(context.Context) bool { round++; return round <= 9 }
 		r := &clock{Report: report.New(codec, "4.4"), round: func() int { return round }, now: time.Now().Add(time.Hour)}
 		if _, err := traffic.Run(t.Context(), s, traffic.Options{Codec: codec}, r); err != nil {
 			t.Fatal(err)
