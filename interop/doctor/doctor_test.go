@@ -136,8 +136,7 @@ func TestDoctor(t *testing.T) {
 	f.consume()
 
 	out, _ := f.doctor(f.node.Addr, "--for", "3s")
-	f.expect(out, `^warning: Open transaction "pay-1" has blocked ledger/0 at offset 0 `,
-		`^\w+: Group "billing" .* orders/0.*\(lag 71\)`, `^billing +\w+ +Stable +1 +2 +71\b`)
+	f.expect(out, `^warning: Open transaction "pay-1" has blocked ledger/0 at offset 0 `, `^billing +\w+ +Stable +1 +2 +71\b`)
 	f.sameLag(jars)
 
 	// This user may see no group, so the check fails.

@@ -65,7 +65,7 @@ func (f *fixture) groupFaults() {
 	}
 	var out string
 	isMissing := func(p string) bool { return !regexp.MustCompile(p).MatchString(out) }
-	for i := 0; i < 5 && slices.ContainsFunc(want, isMissing); i++ { // a busy machine has few rounds
+	for i := 0; i < 8 && slices.ContainsFunc(want, isMissing); i++ { // a stop takes several checks, and a busy machine has few rounds
 		more, _ := f.doctor(f.node.Addr, args...)
 		out += more
 	}
