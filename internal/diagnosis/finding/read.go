@@ -24,6 +24,7 @@ type stored struct {
 	Event                       Event
 
 	Group, Partitions json.RawMessage // of the lines that doctor has for groups
+	History           json.RawMessage // of the line that doctor has with --since
 }
 
 // ReadJSON returns the findings in the JSON of report or doctor, without their evidence and remedies. The objects
@@ -45,7 +46,7 @@ func ReadJSON(text []byte) (all []Finding, err error) {
 	}
 }
 
-// appendStored appends the next value of a decoder, unless that describes a group.
+// appendStored appends the next value of a decoder, unless that describes a group or the history.
 func appendStored(all []Finding, d *json.Decoder) ([]Finding, error) {
 	const expected = "expected a finding from -o json of report or doctor"
 	var s stored
@@ -58,7 +59,7 @@ func appendStored(all []Finding, d *json.Decoder) ([]Finding, error) {
 		return nil, fmt.Errorf("%s, but %s has the type %s", expected, cmp.Or(mismatch.Field, "the value"), mismatch.Value)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", expected, err)
-	case s.Rule == "" && s.Group != nil && s.Partitions != nil:
+	case s.Rule == "" && s.Group != nil && s.Partitions != nil, s.Rule == "" && s.History != nil:
 		return all, nil
 	case s.Rule == "":
 		return nil, errors.New(expected + `, found an object without "rule"`)
