@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -25,6 +26,8 @@ type Coverage struct {
 	Checked string
 	// Proof are sentences with the sums of the accounts.
 	Proof []string
+	// Tolerance is a sentence about the time lag that needs no attention, or "" if no consumer was checked.
+	Tolerance string
 	// Unseen are the things that this traffic cannot show, with the reason for each.
 	Unseen []string
 	// Gaps are sentences about evidence that was there, but was not used.
@@ -45,8 +48,29 @@ func (r *Report) Coverage() (c Coverage) {
 	default:
 		c = r.coverage(r.current().gaps)
 	}
-	c.Remarks = r.focusRemarks()
+	c.Remarks, c.Tolerance = r.focusRemarks(), r.toleranceText()
 	return c
+}
+
+// toleranceText returns a sentence with the tolerances that apply to consumers, or "" if there are none.
+func (r *Report) toleranceText() string {
+	var all []flow.Tolerance
+	for _, part := range r.parts {
+		for _, s := range part.standings() {
+			all = append(all, s.Tolerance)
+		}
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	slices.SortFunc(all, func(a, b flow.Tolerance) int {
+		return cmp.Or(cmp.Compare(a.Basis, b.Basis), cmp.Compare(b.Wait, a.Wait))
+	})
+	// Each consumer has been observed for another time. The longest one stands for the others.
+	all = slices.CompactFunc(all, func(a, b flow.Tolerance) bool {
+		return a == b || a.Basis == flow.ByBrevity && b.Basis == a.Basis
+	})
+	return "Time lag: " + strings.Join(lists.Each(all, words.Tolerance), "; ")
 }
 
 // coverage is Coverage for the cluster of the Report itself, with the gaps of its rules.
@@ -218,6 +242,9 @@ func (r *Report) Verdict() (verdict string, notes []string) {
 	s, unmatched, outside := r.summary, r.unmatched(), r.outsideOfTLS()
 	r.mu.Unlock()
 	notes = append([]string{"Checked " + c.Checked}, c.Proof...)
+	if c.Tolerance != "" {
+		notes = append(notes, c.Tolerance)
+	}
 	if len(c.Unseen) > 0 {
 		notes = append(notes, "Not judged: "+prose.List(c.Unseen))
 	}

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -20,6 +21,7 @@ type Group struct {
 	Lag            int64  // of all partitions
 	Partitions     []Lag  // in their order; only those whose lag is known
 	Flows          []Flow // by their topics
+	Status         Status // the worst one of Flows
 	Rebalances     []Moment
 	// Unknown are the partitions with a member or an offset whose lag is unknown. The offsets that
 	// are missing for it are negative.
@@ -36,6 +38,41 @@ type Group struct {
 type Flow struct {
 	Topic string
 	flow.Standing
+	Status Status
+}
+
+// Status is a state for display. The zero value is that of a group or a partition without one.
+type Status struct {
+	State  flow.State
+	Text   string // such as "catches up"
+	Detail string // such as "done in about 5 min"; it can be ""
+}
+
+// IsBad reports whether the state is that of a group that falls behind or has stopped.
+func (s Status) IsBad() bool { return s.State >= flow.FallsBehind }
+
+// String returns the text with its detail.
+func (s Status) String() string {
+	if s.Detail == "" {
+		return s.Text
+	}
+	return s.Text + inParentheses(s.Detail)
+}
+
+// Worse returns the worse of two statuses, or the receiver if they have the same state.
+func (s Status) Worse(other Status) Status {
+	if s.Text == "" || other.State > s.State {
+		return other
+	}
+	return s
+}
+
+// StatusIn returns the status of a group in a topic.
+func (g *Group) StatusIn(topic string) Status {
+	if i := slices.IndexFunc(g.Flows, func(f Flow) bool { return f.Topic == topic }); i >= 0 {
+		return g.Flows[i].Status
+	}
+	return Status{}
 }
 
 // Lag is how far a group is behind in a partition.
@@ -46,7 +83,8 @@ type Lag struct {
 	AgeText                 string
 	Owner                   string // the member; "" if unknown
 	OwnerID, OwnerHost      string
-	Trend                   string // growing, shrinking, stalled or ""
+	Trend                   string // growing, shrinking, stalled or ""; only for JSON
+	Status                  Status // without a detail; zero if the state of the topic is about other partitions
 	History                 []model.Sample
 	Backlog                 Backlog
 	// FromStart reports that the group has no offset, so that the lag counts from the start of the log.
@@ -79,6 +117,7 @@ func (r *Report) groups() (all []Group) {
 			}
 		}
 		view.Flows = flowsOf(q, cursors[g])
+		view.Status = worstOf(view.Flows)
 		view.IsWorkers = g.Type == model.ConnectType
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		for _, x := range g.Rebalances {
@@ -92,16 +131,112 @@ func (r *Report) groups() (all []Group) {
 func flowsOf(q *check.Pass, cursors []*model.Cursor) (all []Flow) {
 	for _, u := range cursors {
 		if s := signs.StandingOf(q, u); s != nil && s.Cursors[0] == u {
-			all = append(all, Flow{s.Topic, s.Standing})
+			all = append(all, Flow{s.Topic, s.Standing, Status{s.State, s.State.String(), detailOf(s, q.Now)}})
 			all[len(all)-1].Stop = nil // it points into the model
 		}
 	}
 	return all
 }
 
+// States calls a function with the state of each group in each topic. It is cheaper than Groups. The function must
+// not use the Report.
+func (r *Report) States(visit func(group, topic string, state flow.State)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.standings() {
+		if s.Group != nil {
+			visit(s.Group.Name, s.Topic, s.State)
+		}
+	}
+}
+
+// standings returns the states of the selected groups and topics, and those of consumers without a group.
+func (r *Report) standings() []*signs.Standing {
+	covered := map[*model.Group]bool{nil: true}
+	for _, g := range r.coveredGroups() {
+		covered[g] = true
+	}
+	return lists.Where(signs.Standings.Of(r.inquire()), func(s *signs.Standing) bool {
+		return covered[s.Group] && r.summary.Covers(s.Topic)
+	})
+}
+
+// worstOf returns the status of a group. Its detail names the topic, unless all topics have that state.
+func worstOf(all []Flow) Status {
+	if len(all) == 0 {
+		return Status{}
+	}
+	worst := slices.MaxFunc(all, func(a, b Flow) int { return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Wait, b.Wait)) })
+	s := worst.Status
+	if s.Detail != "" && slices.ContainsFunc(all, func(f Flow) bool { return f.State != s.State }) {
+		s.Detail = worst.Topic + ": " + s.Detail
+	}
+	return s
+}
+
+// detailOf returns the figure that goes with a state, or "" if it has none.
+func detailOf(s *signs.Standing, now time.Time) string {
+	since := words.ClockBefore(s.Since.Local(), now.Local())
+	left := words.Duration(max(s.Until.Sub(now).Round(time.Second), time.Second))
+	switch s.State {
+	case flow.KeepsUp:
+		return habitText(s)
+	case flow.CatchesUp:
+		return "done in about " + left
+	case flow.FallsBehind:
+		return "since " + since
+	case flow.Stopped:
+		if !s.IsWhole && len(s.Parts) < len(s.Cursors) {
+			return fmt.Sprintf("since %s in %d of %d partitions", since, len(s.Parts), len(s.Cursors))
+		}
+		return "since " + since
+	case flow.Replaced:
+		return "by " + words.Quoted(s.Successor)
+	case flow.Retired:
+		if !s.Since.IsZero() {
+			return "last active " + since
+		}
+	case flow.NotKnown:
+		return lackText(s.Lacks, left)
+	}
+	return ""
+}
+
+func habitText(s *signs.Standing) string {
+	switch {
+	case s.AtLeast:
+		return "time lag unknown" // the usual one would be taken for the present one
+	case !s.HasHabit || s.Usual < time.Second:
+		return ""
+	case s.IsDelayed:
+		return "constant time lag " + words.Duration(s.Usual)
+	}
+	return "usual time lag " + words.Duration(s.Usual)
+}
+
+// lackText returns what is missing for a state, or in how much time it will be known.
+func lackText(lack flow.Lack, left string) string {
+	switch lack {
+	case flow.LacksOffsets:
+		return "no current offsets"
+	case flow.LacksActivity:
+		return "no consumer was seen"
+	}
+	return "known within " + left
+}
+
+// statusAt returns the status of a flow, unless that is only about other partitions than that of a cursor.
+func statusAt(q *check.Pass, u *model.Cursor) Status {
+	s := signs.StandingOf(q, u)
+	if s == nil || s.State > flow.KeepsUp && len(s.Parts) > 0 && !s.Concerns(u) {
+		return Status{}
+	}
+	return Status{State: s.State, Text: s.State.String()}
+}
+
 func unknownLag(q *check.Pass, u *model.Cursor) Lag {
 	l := lagView(q, u)
-	l.Records, l.FromStart = -1, false
+	l.Records, l.FromStart, l.Status = -1, false, Status{}
 	if !u.Committed.Known() {
 		l.Committed = -1
 	}
@@ -128,7 +263,7 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 			l.OwnerHost = c.Host
 		}
 	}
-	l.Trend = trendOf(q, u)
+	l.Trend, l.Status = trendOf(q, u), statusAt(q, u)
 	if end := u.Partition.End; len(l.History) > 0 && end.At.After(l.History[len(l.History)-1].At) {
 		l.History = append(l.History, model.Sample{At: end.At, Committed: l.Committed, End: l.End})
 	}

@@ -55,6 +55,7 @@ func (e *Exporter) Round(r *traffic.Round, sum *traffic.Summary) error {
 	found := e.report.Findings()
 	s.addFindings(found)
 	s.addUsual(found)
+	e.report.States(s.addState)
 	_, held := e.report.Changes()
 	s.add(heldFindings, "", float64(held))
 	e.report.Inspect(func(c *model.Cluster) { s.addCluster(c, sum.Topics) })

@@ -15,6 +15,7 @@ const (
 	subjects
 	heldFindings
 	usualLag
+	lagState
 	brokers
 	brokerInfo
 	partitions
@@ -74,6 +75,7 @@ func (m metric) describe() (name, help string) {
 		lagUnexamined:  {"kscope_consumergroup_lag_unexamined", "Offsets in a topic that count as records, because they were not read."},
 		lagUncommitted: {"kscope_consumergroup_lag_uncommitted", "Offsets in a partition that a group should read, but has no commit for."},
 		usualLag:       {"kscope_consumergroup_usual", "1 if the lag of a group in a topic is usual, known or allowed, and the group has no warning."},
+		lagState:       {"kscope_consumergroup_lag_state", "1 for the state of a group in a topic, such as keeps up, falls behind or stopped."},
 		retention:      {"kscope_consumergroup_retention_seconds", "Time until retention can delete the first record that a group has not committed."},
 	}[m]
 	return d[0], d[1]

@@ -20,7 +20,7 @@ type Labels struct{ text string }
 // Set implements pflag.Value.
 func (l *Labels) Set(text string) error {
 	// Prometheus rejects a whole scrape if a series has a label twice.
-	taken := strings.Fields("address check connector consumergroup effect_of id method node partition rule severity topic")
+	taken := strings.Fields("address check connector consumergroup effect_of id lag_state method node partition rule severity topic")
 	valid := regexp.MustCompile(`^_?[a-zA-Z]\w*$`)
 	var pairs []string
 	for pair := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {

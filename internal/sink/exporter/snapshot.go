@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -78,6 +79,10 @@ func (s *snapshot) addUsual(all []finding.Finding) {
 	for _, l := range slices.Sorted(maps.Keys(usual)) {
 		s.add(usualLag, l, 1)
 	}
+}
+
+func (s *snapshot) addState(group, topic string, state flow.State) {
+	s.add(lagState, labels("consumergroup", group, "topic", topic, "lag_state", state.String()), 1)
 }
 
 func (s *snapshot) addBrokers(c *model.Cluster) {

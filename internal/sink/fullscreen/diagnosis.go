@@ -222,10 +222,12 @@ func (s groupItems) Range() (first, end int) {
 	return 0, len(s.groups)
 }
 
-func groupTitle(width int) string { return groupColumns(width, "GROUP", "MEMBERS", "LAG", "PROBLEM") }
+func groupTitle(width int) string {
+	return groupColumns(width, "GROUP", "MEMBERS", "LAG", "STATUS", "PROBLEM")
+}
 
-func groupColumns(width int, name, members, lag, problem string) string {
-	return fmt.Sprintf("%-*s %7s %14s  %s", width/3, prose.Cut(name, width/3), members, lag, problem)
+func groupColumns(width int, name, members, lag, status, problem string) string {
+	return fmt.Sprintf("%-*s %7s %14s  %-13s  %s", width/4, prose.Cut(name, width/4), members, lag, status, problem)
 }
 
 // group returns an item. One that has gone since the last Range is empty.
@@ -242,7 +244,7 @@ func (s groupItems) Line(number, width int) string {
 	if g.Problem != nil {
 		problem = g.Problem.Severity.String() + ": " + g.Problem.Rule
 	}
-	return s.render.Plain(groupColumns(width, term.OneLine(g.Name), strconv.Itoa(g.Members), lagCell(g), problem))
+	return s.render.Plain(groupColumns(width, term.OneLine(g.Name), strconv.Itoa(g.Members), lagCell(g), g.Status.Text, problem))
 }
 
 // lagCell returns the lag of a group, as far as it is known.
@@ -266,6 +268,9 @@ func (s groupItems) Detail(number int, _ string) string {
 		if f := g.Problem; f != nil {
 			out.Block(finding.Block{Severity: f.Severity.String(), Title: f.Text})
 		}
+		if g.Status.Text != "" {
+			out.Paragraph("Status: " + g.Status.String() + ".")
+		}
 		if !g.OldSince.IsZero() {
 			out.Paragraph("Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last round could not check this group.")
 		}
@@ -284,7 +289,7 @@ func (s groupItems) Detail(number int, _ string) string {
 func lagGrid(g *live.Standing) *term.Grid {
 	t := &term.Grid{Columns: []term.GridColumn{
 		{Title: "PARTITION"}, {Title: "COMMITTED", Right: true, Rank: 2}, {Title: "END", Right: true, Rank: 3},
-		{Title: "LAG", Right: true}, {Title: "TIME LAG", Right: true}, {Title: "TREND"}, {Title: "MEMBER", Rank: 1},
+		{Title: "LAG", Right: true}, {Title: "TIME LAG", Right: true}, {Title: "STATUS"}, {Title: "MEMBER", Rank: 1},
 	}}
 	shown, more := dashboard.WorstLags(&g.Group)
 	for _, l := range shown {
@@ -293,7 +298,8 @@ func lagGrid(g *live.Standing) *term.Grid {
 			committed = "none"
 		}
 		t.Rows = append(t.Rows, []string{
-			term.OneLine(l.Place.String()), committed, prose.Number(int(l.End)), prose.Number(int(l.Records)), l.AgeText, l.Trend, term.OneLine(l.Owner),
+			term.OneLine(l.Place.String()), committed, prose.Number(int(l.End)), prose.Number(int(l.Records)), l.AgeText,
+			l.Status.Text, term.OneLine(l.Owner),
 		})
 	}
 	if more > 0 {

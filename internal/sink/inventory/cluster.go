@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/sink/lagtable"
 )
 
 // Cluster is the state after a round. Brokers are in the order of their ids, and the others in that of their names.
@@ -99,6 +101,7 @@ type Lag struct {
 	Partial   bool          `json:"lagPartial,omitempty"`
 	FromStart bool          `json:"lagFromStart,omitempty"`
 	Trend     string        `json:"trend,omitempty"`
+	Status    report.Status `json:"-"`
 	Age       time.Duration `json:"-"` // the highest that is known
 	AgeText   string        `json:"-"` // also if Seconds is only known roughly
 	BeyondEnd bool          `json:"-"` // see lagtable.MarkBeyondEnd
@@ -117,12 +120,13 @@ type Group struct {
 	State    string `json:"state,omitempty"`
 	Assignor string `json:"assignor,omitempty"`
 	Lag
-	Topics     []string   `json:"topics"`
-	Members    []Member   `json:"members"`
-	Partitions []Progress `json:"partitions"`
-	OldSince   time.Time  `json:"-"` // see report.Group
-	History    []Point    `json:"-"` // of the lag
-	Problems   Problems   `json:"-"`
+	Topics     []string        `json:"topics"`
+	Members    []Member        `json:"members"`
+	Partitions []Progress      `json:"partitions"`
+	Flows      []lagtable.Flow `json:"flows"`
+	OldSince   time.Time       `json:"-"` // see report.Group
+	History    []Point         `json:"-"` // of the lag
+	Problems   Problems        `json:"-"`
 }
 
 // Member is a member of a Group.

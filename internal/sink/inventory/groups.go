@@ -17,8 +17,9 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 	slices.SortFunc(lags, func(a, b report.Lag) int { return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index)) })
 	g := &Group{
 		Name: view.Name, Protocol: view.Protocol, State: view.State, Assignor: of.Assignor.V, OldSince: view.OldSince,
-		Lag: lagOf(lags...), Topics: []string{}, Partitions: []Progress{},
+		Lag: lagOf(lags...), Topics: []string{}, Partitions: []Progress{}, Flows: lagtable.FlowsOf(view),
 	}
+	g.Status = view.Status
 	if view.IsWorkers {
 		g.Protocol = model.ConnectType
 	}
@@ -46,7 +47,9 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(byTopic)) {
 		if t := c.Topic(name); t != nil {
-			t.Readers = append(t.Readers, Reader{g.Name, lagOf(byTopic[name]...)})
+			r := Reader{g.Name, lagOf(byTopic[name]...)}
+			r.Status = view.StatusIn(name)
+			t.Readers = append(t.Readers, r)
 		}
 		g.Topics = append(g.Topics, name)
 	}
@@ -78,6 +81,7 @@ func progressOf(m *model.Cluster, l report.Lag, owners []string) Progress {
 		return &offset
 	}
 	p := Progress{Topic: l.Topic, Partition: l.Index, Committed: known(l.Committed), End: known(l.End), Lag: lagOf(l), Members: owners}
+	p.Status = l.Status
 	p.History = lists.Each(l.History, func(s model.Sample) Point { return Point{s.At, s.Lag()} })
 	if log := m.Partition(l.Place); log != nil && l.Records > 0 && l.Backlog.Records > 0 {
 		p.Next = new(max(l.Committed, log.Start.V))

@@ -34,6 +34,7 @@ func WriteJSON(w io.Writer, groups []report.Group) error {
 		Partitions  []partition `json:"partitions"`
 		LagSeconds  *float64    `json:"lagSeconds"`
 		Uncommitted int64       `json:"lagUncommitted,omitempty"`
+		Flows       []Flow      `json:"flows"`
 	}
 	known := func(n int64) *int64 {
 		if n < 0 {
@@ -45,6 +46,7 @@ func WriteJSON(w io.Writer, groups []report.Group) error {
 	out.SetEscapeHTML(false)
 	for _, g := range groups {
 		line := group{Group: g.Name, Protocol: g.Protocol, State: g.State, Workers: g.IsWorkers, Partitions: []partition{}}
+		line.Flows = FlowsOf(&g)
 		if g.State != "" {
 			line.Members = new(g.Members)
 		}

@@ -57,9 +57,9 @@ func (t *Table) AppendIfChanged() error {
 func stateOf(groups []report.Group) string {
 	var text strings.Builder
 	for _, g := range groups {
-		fmt.Fprintln(&text, g.Name, g.State, g.Members)
+		fmt.Fprintln(&text, g.Name, g.State, g.Members, g.Status.Text)
 		for _, l := range partitionsOf(g) {
-			fmt.Fprintln(&text, l.Place, l.Committed, l.End, l.Trend, l.OwnerID, l.Backlog.Method)
+			fmt.Fprintln(&text, l.Place, l.Committed, l.End, l.Status.Text, l.OwnerID, l.Backlog.Method)
 		}
 	}
 	return text.String()
@@ -118,7 +118,8 @@ func starred(lag string, applies bool) string {
 func groupGrid(groups []report.Group) *term.Grid {
 	t := &term.Grid{Columns: []term.GridColumn{
 		{Title: "GROUP"}, {Title: "PROTOCOL", Rank: 3}, {Title: "STATE", Rank: 1}, {Title: "MEMBERS", Right: true, Rank: 1},
-		{Title: "PARTITIONS", Right: true, Rank: 2}, {Title: "LAG", Right: true}, {Title: "TIME LAG", Right: true}, {Title: "TREND"},
+		{Title: "PARTITIONS", Right: true, Rank: 2}, {Title: "LAG", Right: true}, {Title: "TIME LAG", Right: true},
+		{Title: "STATUS"}, {Title: "DETAIL", Rank: 4},
 	}}
 	for _, g := range groups {
 		lag, members, total := prose.Number(int(g.Lag)), strconv.Itoa(g.Members), TotalOf(g)
@@ -136,7 +137,7 @@ func groupGrid(groups []report.Group) *term.Grid {
 		}
 		t.Rows = append(t.Rows, []string{
 			term.OneLine(g.Name), g.Protocol, term.OneLine(g.State), members, strconv.Itoa(len(g.Partitions) + len(g.Unknown)),
-			lag, total.AgeText, total.Trend,
+			lag, total.AgeText, g.Status.Text, term.OneLine(g.Status.Detail),
 		})
 	}
 	return t
@@ -146,7 +147,7 @@ func partitionGrid(groups []report.Group) *term.Grid {
 	t := &term.Grid{Columns: []term.GridColumn{
 		{Title: "GROUP", Rank: 3}, {Title: "PARTITION"}, {Title: "COMMITTED", Right: true, Rank: 2}, {Title: "END", Right: true, Rank: 2},
 		{Title: "LAG", Right: true}, {Title: "RECORDS", Right: true, Rank: 2}, {Title: "TIME LAG", Right: true},
-		{Title: "TREND", Rank: 1}, {Title: "MEMBER", Rank: 1}, {Title: "HOST", Rank: 2}, {Title: "ID", Rank: 3},
+		{Title: "STATUS", Rank: 1}, {Title: "MEMBER", Rank: 1}, {Title: "HOST", Rank: 2}, {Title: "ID", Rank: 3},
 	}}
 	number := func(n int64) string {
 		if n < 0 {
@@ -165,7 +166,7 @@ func partitionGrid(groups []report.Group) *term.Grid {
 			}
 			t.Rows = append(t.Rows, []string{
 				term.OneLine(g.Name), term.OneLine(l.Place.String()), number(l.Committed), number(l.End),
-				lag, records, ageText(l), l.Trend, term.OneLine(l.Owner),
+				lag, records, ageText(l), l.Status.Text, term.OneLine(l.Owner),
 				term.OneLine(l.OwnerHost), term.OneLine(shortID(l)),
 			})
 		}

@@ -9,7 +9,7 @@ import (
 
 // Total describes the partitions of a group together.
 type Total struct {
-	Trend     string        // the worst one
+	Trend     string        // the worst one, for JSON
 	Age       time.Duration // of the oldest unread record that is known
 	AgeText   string
 	Seconds   *float64 // nil if a partition can have an older one

@@ -30,6 +30,7 @@ type group struct {
 
 	// The state of the group, for all exchanges.
 	Problem  *finding.Finding // or nil
+	Status   report.Status
 	Lag      []report.Lag
 	MoreLag  int             // partitions that are not shown
 	Story    []report.Moment // the last rebalances
@@ -150,7 +151,7 @@ func (t *timelines) with(all []Standing) *timelines {
 		if n := before[g.Name]; n > 0 {
 			s := &all[len(all)-n]
 			g.Lag, g.MoreLag = dashboard.WorstLags(&s.Group)
-			g.OldSince = s.OldSince
+			g.OldSince, g.Status = s.OldSince, s.Status
 			g.Problem, g.Story = s.Problem, s.Rebalances[max(len(s.Rebalances)-mostRebalances, 0):]
 		}
 	}

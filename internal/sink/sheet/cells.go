@@ -162,4 +162,8 @@ func timeLag(l inventory.Lag) Cell {
 	return unknown()
 }
 
-func trend(l inventory.Lag) Cell { return text(l.Trend).toned(Warning, l.Trend != "shrinking") }
+// status returns whether a group keeps up. Worse states have higher numbers.
+func status(l inventory.Lag) Cell {
+	s := l.Status
+	return Cell{Text: s.Text, Number: float64(s.State)}.toned(Warning, s.IsBad())
+}

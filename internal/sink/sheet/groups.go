@@ -23,9 +23,11 @@ func ofGroups(c *inventory.Cluster, name string) *Sheet {
 		return nil
 	}
 	s.Title, s.Problems, s.Records = "Group "+name, g.Problems, nextRecord(g.Partitions)
+	keeping := status(g.Lag)
+	keeping.Text = g.Status.String()
 	s.Facts = []Fact{
 		{"State", groupState(g)}, {"Members", memberCount(g)}, {"Lag", s.lag(g.Lag)}, {"Time lag", timeLag(g.Lag)},
-		{"Protocol", text(g.Protocol)}, {"Assignor", text(g.Assignor)},
+		{"Status", keeping}, {"Protocol", text(g.Protocol)}, {"Assignor", text(g.Assignor)},
 	}
 	if !g.OldSince.IsZero() {
 		s.Alerts = []string{"Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last round could not check this group."}
@@ -47,7 +49,7 @@ func urgency(g *inventory.Group) float64 {
 func (s *Sheet) groups(c *inventory.Cluster) *Table {
 	t := &Table{Title: "Groups", Empty: "No group is visible.", Columns: []Column{
 		left("Group", 0), left("State", 3), right("Members", 1), right("Lag", 0), right("Time lag", 0),
-		left("History", 2), left("Trend", 4), left("Problem", 0), left("Topics", 5),
+		left("History", 4), left("Status", 2), left("Problem", 0), left("Topics", 5),
 	}}
 	worstFirst := func(a, b *inventory.Group) int {
 		if urgency(a)+urgency(b) == 0 {
@@ -61,7 +63,7 @@ func (s *Sheet) groups(c *inventory.Cluster) *Table {
 			lag.Text, lag.Tone = lag.Text+" (old)", Warning
 		}
 		t.add(g.Name, nextRecord(g.Partitions), link(Group, g.Name), groupState(g), memberCount(g), lag, timeLag(g.Lag),
-			history(g.History), trend(g.Lag), problem(g.Problems), names(Topic, g.Topics))
+			history(g.History), status(g.Lag), problem(g.Problems), names(Topic, g.Topics))
 	}
 	return t
 }
@@ -118,7 +120,7 @@ func (s *Sheet) members(g *inventory.Group) *Table {
 func (s *Sheet) progress(g *inventory.Group) *Table {
 	t := &Table{Title: "Partitions", Empty: "No offsets or assignments are known.", Columns: []Column{
 		left("Partition", 0), right("Committed", 2), right("End", 5), right("Lag", 0), right("Time lag", 0),
-		left("History", 4), left("Trend", 3), left("Member", 1), left("Topic", 6),
+		left("History", 4), left("Status", 3), left("Member", 1), left("Topic", 6),
 	}}
 	label := labels(g.Members)
 	var top int64
@@ -131,7 +133,7 @@ func (s *Sheet) progress(g *inventory.Group) *Table {
 		top = max(top, past.Top)
 		owners := strings.Join(lists.Each(p.Members, func(id string) string { return label[id] }), ", ")
 		t.add(name, cmp.Or(next, Ref{Record, name}), link(Record, name).at(i), number(p.Committed).to(next), number(p.End),
-			s.lag(p.Lag), timeLag(p.Lag), past, trend(p.Lag), text(owners), link(Topic, p.Topic))
+			s.lag(p.Lag), timeLag(p.Lag), past, status(p.Lag), text(owners), link(Topic, p.Topic))
 	}
 	for _, r := range t.Rows {
 		r.Cells[t.column("History")].Top = top

@@ -116,11 +116,13 @@ func partitions(of *inventory.Topic) *Table {
 
 func (s *Sheet) readers(c *inventory.Cluster, of *inventory.Topic) *Table {
 	t := &Table{Title: "Groups", Empty: "No group is known to read it.", Columns: []Column{
-		left("Group", 0), left("State", 2), right("Members", 1), right("Lag", 0), right("Time lag", 0), left("Trend", 0),
+		left("Group", 0), left("State", 2), right("Members", 1), right("Lag", 0), right("Time lag", 0), left("Status", 0),
+		left("Detail", 3),
 	}}
 	for _, r := range of.Readers {
 		g := c.Group(r.Group)
-		t.add(g.Name, Ref{}, link(Group, g.Name), groupState(g), memberCount(g), s.lag(r.Lag), timeLag(r.Lag), trend(r.Lag))
+		t.add(g.Name, Ref{}, link(Group, g.Name), groupState(g), memberCount(g), s.lag(r.Lag), timeLag(r.Lag),
+			status(r.Lag), text(r.Status.Detail))
 	}
 	return t
 }

@@ -1,0 +1,45 @@
+package lagtable
+
+import (
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+)
+
+// Flow is the JSON of the state of a group in a topic.
+type Flow struct {
+	Topic string    `json:"topic"`
+	State string    `json:"state"`
+	Since time.Time `json:"since,omitzero"`
+	Until time.Time `json:"until,omitzero"`
+	// Wait is nil without current offsets, and UsualWait until the group has shown a habit.
+	Wait         *float64   `json:"waitSeconds"`
+	IsLowerBound bool       `json:"waitIsLowerBound"`
+	UsualWait    *float64   `json:"usualWaitSeconds"`
+	Tolerance    float64    `json:"toleranceSeconds"`
+	Basis        flow.Basis `json:"toleranceBasis"`
+	Successor    string     `json:"successor,omitempty"`
+}
+
+// FlowsOf returns the states of a group by their topics. The result is not nil.
+func FlowsOf(g *report.Group) []Flow {
+	seconds := func(d time.Duration) float64 { return d.Round(time.Millisecond).Seconds() }
+	moment := func(t time.Time) time.Time { return t.UTC().Round(time.Millisecond) }
+	all := []Flow{}
+	for i := range g.Flows {
+		f := &g.Flows[i]
+		v := Flow{
+			Topic: f.Topic, State: f.State.String(), Since: moment(f.Since), Until: moment(f.Until), IsLowerBound: f.AtLeast,
+			Tolerance: seconds(f.Tolerance.Wait), Basis: f.Tolerance.Basis, Successor: f.Successor,
+		}
+		if f.Lacks != flow.LacksOffsets {
+			v.Wait = new(seconds(f.Wait))
+		}
+		if f.HasHabit {
+			v.UsualWait = new(seconds(f.Usual))
+		}
+		all = append(all, v)
+	}
+	return all
+}
