@@ -55,6 +55,11 @@ findings when they begin and end. --metrics adds the metrics of kafka_exporter,
 the lag in seconds and the findings for Prometheus. --ui and --tui watch too,
 and open the view of kscope ui.
 
+Its STATUS says whether a group keeps up, catches up, falls behind, has stopped,
+or was replaced or retired. A time lag that is usual for the group, or within
+the tolerance of 60s, is no warning. A short check and --group lower that to as
+little as 15s. --max-lag sets your own limit, which also applies to usual lags.
+
 --since finds past incidents in the commits, members and transactions that the
 cluster has stored, and watches the present for only 3s.
 
@@ -76,6 +81,7 @@ or another error. --fail-on changes that for a build.`,
   kscope doctor localhost:9092 --ui
   kscope doctor localhost:9092 --group billing --for 5s    # the lag of each partition
   kscope doctor localhost:9092 --since 2h                  # what has happened
+  kscope doctor localhost:9092 --max-lag 2m --max-lag 'batch-*=2h'
   kscope doctor --command-config client.properties -o html > incident.html
   kscope doctor localhost:9092 -w check.jsonl.gz           # later: kscope doctor check.jsonl.gz
   kscope doctor localhost:9092 --watch --metrics :9308`,

@@ -16,10 +16,11 @@ import (
 	"github.com/kscope/kscope/internal/textfile"
 )
 
-// focusFlags select findings, and declare some as known.
+// focusFlags select findings, declare some as known, and limit the time lag.
 type focusFlags struct {
 	groups, topics, clients []string
 	allow, baselines        []string
+	maxLag                  lagLimits
 }
 
 func (f *focusFlags) add(cmd *cobra.Command) {
@@ -32,10 +33,11 @@ func (f *focusFlags) add(cmd *cobra.Command) {
 		"accept the findings of `RULE[:SUBJECT]`, such as message-too-large:uploads or '*:old-group' (repeatable)")
 	flags.StringArrayVar(&f.baselines, "baseline", nil,
 		"accept the findings in `file`, an earlier -o json of report or doctor, unless they are worse now (repeatable)")
+	flags.Var(&f.maxLag, "max-lag", maxLagUsage)
 }
 
 func (f *focusFlags) given() bool {
-	return len(slices.Concat(f.groups, f.topics, f.clients, f.allow, f.baselines)) > 0
+	return len(slices.Concat(f.groups, f.topics, f.clients, f.allow, f.baselines))+len(f.maxLag) > 0
 }
 
 // apply checks the flags, and passes them to the rules of a pipeline.
@@ -65,6 +67,7 @@ func (f *focusFlags) apply(p *pipeline) (err error) {
 		return fmt.Errorf("--baseline: %w", err)
 	}
 	p.diagnosis().SetFocus(o)
+	p.report.MaxLag = f.maxLag.of
 	return nil
 }
 

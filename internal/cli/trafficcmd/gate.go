@@ -101,6 +101,7 @@ func (f *gateFlags) judge(p *pipeline, s *traffic.Summary, gaps []string, usual 
 	}
 	v := f.gate.Judge(p.report.Findings(), blind)
 	p.app.noteUnused(p.report)
+	f.maxLag.noteUnused(p.app, p.report)
 	if n := len(v.Allowed); n > 0 && f.baselines == nil {
 		p.app.Note("%s allowed", prose.CountOf(n, "finding is", "findings are"))
 	}

@@ -1,0 +1,83 @@
+package trafficcmd
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/lists"
+)
+
+const maxLagUsage = "highest time lag, as `[GROUP=]DURATION`, such as 5m or 'batch-*=2h'; " +
+	"a higher one is a warning even if it is usual, and a lower one is not (repeatable)"
+
+// lagLimit is a value of --max-lag.
+type lagLimit struct {
+	group string // a name or a pattern; "" for all groups
+	most  time.Duration
+}
+
+// lagLimits is the flag --max-lag.
+type lagLimits []lagLimit
+
+// Set implements pflag.Value.
+func (all *lagLimits) Set(text string) error {
+	at := strings.LastIndexByte(text, '=') // the name of a group can contain one too
+	var most env.Seconds
+	switch err := most.Set(text[at+1:]); {
+	case at == 0:
+		return errors.New("expected a group before =, as in billing=5m")
+	case err != nil:
+		return errors.New("expected DURATION or GROUP=DURATION, such as 90s, 2h or billing=5m")
+	case most <= 0:
+		return errors.New("the duration must be greater than 0")
+	}
+	*all = append(*all, lagLimit{text[:max(at, 0)], time.Duration(most)})
+	return nil
+}
+
+// String implements pflag.Value.
+func (all *lagLimits) String() string {
+	return strings.Join(lists.Each(*all, func(l lagLimit) string {
+		return strings.TrimPrefix(l.group+"="+l.most.String(), "=")
+	}), ",")
+}
+
+// Type implements pflag.Value.
+func (*lagLimits) Type() string { return "stringArray" }
+
+// of returns the limit for a group, or 0 if it has none. Its name takes precedence over a pattern, and that over the
+// value for all groups. Among equals, the last one applies.
+func (all *lagLimits) of(group string) time.Duration {
+	var general, matched time.Duration
+	for _, l := range slices.Backward(*all) {
+		switch {
+		case l.group == group:
+			return l.most
+		case l.group == "" && general == 0:
+			general = l.most
+		case group != "" && matched == 0 && signs.Matches(l.group, []string{group}):
+			matched = l.most
+		}
+	}
+	return cmp.Or(matched, general)
+}
+
+// noteUnused prints the groups that were not seen, because a misspelled one would leave its group without the limit.
+func (all *lagLimits) noteUnused(a *app, r *report.Report) {
+	named := lists.Where(*all, func(l lagLimit) bool { return l.group != "" })
+	if len(named) == 0 {
+		return
+	}
+	seen := lists.Each(r.Groups(), func(g report.Group) string { return g.Name })
+	for _, l := range named {
+		if !signs.Matches(l.group, seen) {
+			a.Note("--max-lag: no group matches %q", l.group)
+		}
+	}
+}
