@@ -24,6 +24,9 @@ type sample struct {
 // course has all of its time.
 type course struct {
 	samples []sample
+	// opening is from before the first commit, or zero. Its figures can be at any height of the sawtooth, so it only
+	// shows a rise.
+	opening sample
 	// base is the last sample with about the lowest delay, which is least. It is zero without a measured one.
 	base    sample
 	least   time.Duration
@@ -41,6 +44,8 @@ func (c *course) add(s sample) {
 		*c = course{samples: c.samples[:0]}
 	} else if n := len(c.samples); n > 0 {
 		s.done = c.samples[n-1].done + s.read
+	} else {
+		s.done = s.read
 	}
 	if s.isMeasured && (c.base.at == 0 || s.delay < c.least) {
 		c.least = s.delay
@@ -198,6 +203,9 @@ func (c *course) decline() (s stretch, ok bool) {
 		}
 	}
 	s = stretch{c.samples[c.lowest()], last}
+	if c.opening.at != 0 && c.opening.lag < s.from.lag {
+		s.from = c.opening
+	}
 	// The lag of a constant delay follows the traffic.
 	hasSlowed := !s.from.isMeasured || !last.isMeasured || last.delay-s.from.delay > s.length()/20+slack
 	return s, hasSlowed && s.length() >= leastDecline && s.rise() > max(c.noise(s), leastRecords)

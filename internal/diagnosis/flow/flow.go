@@ -56,6 +56,9 @@ func (f *Flow) Measure(m *bounded.Meter) {
 // Settle completes the points of a commit or a round. The partitions that move together make one sample of the flow.
 func (f *Flow) Settle(now time.Time) {
 	at := now.UnixNano()
+	if f.sampled == 0 && f.course.opening.at == 0 && !f.isPending {
+		f.open(at)
+	}
 	if !f.isPending || time.Duration(at-f.sampled) < sampleStep {
 		return
 	}
@@ -81,6 +84,20 @@ func (f *Flow) Settle(now time.Time) {
 	}
 	f.course.add(s)
 	f.next, f.isPending, f.sampled = sample{}, false, at
+}
+
+// open notes the first sight of a flow between two commits.
+func (f *Flow) open(at int64) {
+	s := sample{at: at, isMeasured: true}
+	for _, t := range f.tracks {
+		end, _, ok := t.end(at)
+		if !ok || !t.isSeated {
+			return
+		}
+		a := t.arrival(t.unread)
+		s.lag, s.delay, s.isMeasured = s.lag+max(end-t.offset, 0), max(s.delay, time.Duration(at-a.likely)), s.isMeasured && a.isKnown
+	}
+	f.course.opening = s
 }
 
 // pace is the rate at which a flow has lately read while it kept up.

@@ -54,7 +54,7 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 		// A single long pause is no habit in hindsight either.
 		once := j.habits.pauses.once
 		j.habits = *p.Hindsight
-		j.habits.pauses.once = once
+		j.habits.pauses.once, j.Tolerance = once, tolerance
 	}
 	j.Usual, j.HasHabit = j.habits.pauses.usual, j.habits.pauses.isKnown
 	j.Limit = j.limit(j.habits.pauses, p.IsVisit)

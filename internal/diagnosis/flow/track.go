@@ -90,6 +90,7 @@ func (t *Track) seat(p Point) {
 	if t.flow.first == 0 || t.moved < t.flow.first {
 		t.flow.first = t.moved
 	}
+	t.flow.course.opening = sample{}
 	if end, _, ok := t.end(t.moved); ok {
 		for i := range t.flow.course.samples { // its backlog is no rise of the lag
 			t.flow.course.samples[i].lag += max(end-t.offset, 0)

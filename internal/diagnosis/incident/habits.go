@@ -38,16 +38,16 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	if f.Standing == nil && !byFlow.selects(f) {
 		return none
 	}
-	isVisit := goneReaders.selects(f) && inRequests.selects(f) && signs.IsVisit(q, q.Group(f.Subject.Group), f.Client)
-	if isVisit && !signs.IsNamed(q, f.Subject.Group) {
-		return folded(finding.Usual, "Consumers that came and went, like jobs or tools", "It was only there for a moment, like a job or a tool")
-	}
 	s := f.Standing
 	if own := standingOf(q, f); s == nil && own != nil {
 		s = &own.Standing
 	}
 	switch {
-	case s == nil, s.IsOverdue:
+	case s != nil && s.IsOverdue:
+		return none
+	case inRequests.selects(f) && isVisit(q, f):
+		return folded(finding.Usual, "Consumers that came and went, like jobs or tools", "It was only there for a moment, like a job or a tool")
+	case s == nil:
 		return none
 	case s.State == flow.Replaced:
 		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has its work", words.Quoted(s.Successor))
@@ -62,6 +62,11 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 			"Its records usually wait up to %s for a commit, and the oldest one has waited %s", words.Duration(s.Usual), words.Duration(s.Wait))
 	}
 	return none
+}
+
+func isVisit(q *check.Pass, f *item) bool {
+	g := f.Subject.Group
+	return goneReaders.selects(f) && !signs.IsNamed(q, g) && signs.IsVisit(q, q.Group(g), f.Client)
 }
 
 // fitsRhythm reports whether the usual pauses of a flow explain a wait, or members that come and go as those of a job.

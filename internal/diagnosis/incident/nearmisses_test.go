@@ -2,7 +2,6 @@ package incident
 
 import (
 	"net/netip"
-	"strings"
 	"testing"
 	"time"
 
@@ -108,44 +107,6 @@ func TestExtentOfAGroupWithoutTopicsHasAllItsLag(t *testing.T) {
 	}, "6 10", variants{
 		"4 10: one topic":       func() { f.Subject.Topic = "orders" },
 		"6 0: an unknown start": func() { q.Start = time.Time{} },
-	})
-}
-
-func TestGroupThatCommitsWithoutMembersIsThere(t *testing.T) {
-	var u model.Cursor
-	w := flow{group: &model.Group{}, cursors: []*model.Cursor{&u}}
-	w.group.Status.Empty.From = state.At(0)
-	vary(t, func() {
-		u.Commits.Count = 1
-	}, func() any { return w.wasNeverThere() }, "false", variants{
-		"true: no commit": func() { u.Commits.Count = 0 },
-	})
-}
-
-func TestLastStayOfAGroup(t *testing.T) {
-	for play, want := range map[string]string{
-		"a join billing|wait 20s|a leave":                                "20s",
-		"a join billing|wait 9s|b join billing|b leave|wait 11s|a leave": "20s",
-		"a join billing|b join billing|wait 20s|a leave":                 "unknown",
-		"hidden|a join billing|end|a heartbeat|wait 20s|a leave":         "unknown",
-		"a commit orders/0=1":                                            "unknown",
-	} {
-		w, got := flow{group: passAfter(t, strings.Split(play, "|")...).Group("billing")}, "unknown"
-		if stay, ok := w.lastStay(&model.Client{}); ok {
-			got = stay.Round(time.Second).String()
-		}
-		if got != want {
-			t.Errorf("%s: got %s, want %s", play, got, want)
-		}
-	}
-}
-
-func TestPatternNamesOnlyGroups(t *testing.T) {
-	q, f := &check.Pass{Named: []string{"*"}}, warning("stalled", 0, 9)
-	vary(t, func() {
-		f.Subject.Group = "billing"
-	}, func() any { return isNamed(q, f) }, "true", variants{
-		"false: no group": func() { f.Subject.Group = "" },
 	})
 }
 

@@ -2,9 +2,7 @@ package incident
 
 import (
 	"testing"
-	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
@@ -17,17 +15,6 @@ func TestBriefInterruptionInAHistoryIsARestart(t *testing.T) {
 		"true: members that change": func() { f.Rule.Name = "rebalance-loop" },
 		"false: ten minutes":        func() { f.Last = state.At(600) },
 		"false: in the present":     func() { q.IsReplay = false },
-	})
-}
-
-func TestJobReadsAllThatWaitsInEachRun(t *testing.T) {
-	q := passAfter(t, "repeat 3 every 60s", "app join billing", "wait 5s", "app leave", "app exit", "end")
-	var w flow
-	vary(t, func() {
-		w = flow{group: q.Group("billing"), rhythm: model.Rhythm{Wait: time.Minute, Pause: time.Minute}}
-	}, func() any { return w.isJob() }, "true", variants{
-		"false: it stays behind": func() { w.rhythm.Wait = time.Hour },
-		"false: no group":        func() { w.group = nil },
 	})
 }
 

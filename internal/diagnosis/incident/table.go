@@ -31,6 +31,7 @@ var subjectProvisos = []proviso{
 
 // outageProvisos has what a finding needs in addition to the same time in order to follow from any outage.
 var outageProvisos = []proviso{
+	{selector{"unknown-topic"}, selector{"slow-broker"}, causeIs("*/slow-controller", "*/no-controller")},
 	{slices.Concat(standstills, backlogs, steadyDelays,
 		selector{"unknown-topic", "flow-ended", "stuck", "slow-poll"}), selector{"*"}, hitsNeighbours},
 	{selector{"*"}, nodeOutages, endsWithFailover},

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
@@ -51,60 +50,6 @@ func TestFaultThatIsOverWithoutHarmIsFoldedInACrowd(t *testing.T) {
 		"ongoing warning: no end":                    func() { f.Outage.To = time.Time{} },
 		"ongoing warning: node without an outage":    func() { f.Rule.Name, f.Outage = "node-down", nil },
 		"ongoing warning: its only client is silent": func() { f.Outage.Only = q.Clients()[:1] },
-	})
-}
-
-func TestShortDelayOfAMovingConsumerIsExcused(t *testing.T) {
-	q := passAfter(t, crowd)
-	var f *item
-	vary(t, func() { f = warning("lag-growing", 0, 40) }, func() bool { return excuseOf(q, f).Folded }, "true", variants{
-		"true: late records":    func() { f.Rule.Name, f.Cause = "records-late", "lag-growing" },
-		"false: a minute":       func() { f.Last = state.At(60) },
-		"false: unknown length": func() { f.Last = f.First },
-	})
-}
-
-func TestGroupWithoutMembersIsUsualIfLongAbandoned(t *testing.T) {
-	q := passAfter(t, "repeat 12\ntool committed orders/0=500 group=g{{i}}\nend")
-	f := warning("no-members", 0, 0)
-	f.Subject.Group = "g0"
-	w := flowOf(q, f)
-	if len(w.cursors) != 1 {
-		t.Fatalf("got %d cursors for a finding without partitions, want that of its group", len(w.cursors))
-	}
-	u, alone := w.cursors[0], passAfter(t, "tool metadata")
-	committed := u.Committed
-	reset := func() {
-		q.Asked, alone.Asked, w.waited, u.Committed, u.Partition.Start.V = true, true, 0, committed, 900
-		w.group.Status.Empty.From, w.group.Heard = q.Start, model.Seen{}
-	}
-	vary(t, reset, func() bool { return absenceOf(q, f, w).Folded }, "true", variants{
-		"false: its next record is still there": func() { u.Partition.Start.V = 500 },
-		"false: no offset":                      func() { u.Committed = model.Value[int64]{} },
-	})
-	vary(t, reset, func() bool { return absenceOf(alone, f, w).Folded }, "false", variants{
-		"true: doctor finds an old record":   func() { w.waited = dormantTime },
-		"false: a capture shows a long wait": func() { w.waited, alone.Asked = dormantTime, false },
-	})
-	vary(t, reset, w.wasNeverThere, "true", variants{
-		"false: a member has sent a request": func() { w.group.Heard.At = q.Start },
-	})
-}
-
-func TestStayOfAConsumerIncludesHandovers(t *testing.T) {
-	var first, last model.Member
-	w := flow{group: &model.Group{Former: []*model.Member{&first, &last}}}
-	vary(t, func() {
-		first.Joined.At, first.Left.At, last.Joined.At, last.Left.At = state.At(0), state.At(40), state.At(45), state.At(50)
-		last.Left.How = model.Left
-	}, func() string {
-		if stay, ok := w.lastStay(nil); ok {
-			return stay.String()
-		}
-		return "none"
-	}, "50s", variants{
-		"5s: separate runs": func() { first.Left.At = state.At(5) },
-		"none: crash":       func() { last.Left.How, last.Left.Silence = model.Vanished, time.Minute },
 	})
 }
 

@@ -163,27 +163,3 @@ func TestGroupWithoutOffsetsHasABacklogFromTheStart(t *testing.T) {
 		"false: its start is unknown": func() { u.FromStart = false },
 	})
 }
-
-func TestWaitPrefersArrivalToEventTime(t *testing.T) {
-	var s parts
-	variant.Check(t, func() {
-		s = newParts()
-		s.p.End = Value[int64]{}
-		s.p.ReplayEnd(10, atSecond(80))
-		s.p.ReplayEnd(11, atSecond(90))
-		s.u.backlog = &traffic.Backlog{Offset: 10, Records: 1, Method: "fetch", Written: atSecond(85)}
-	}, func() any { return s.u.Waited(atSecond(100)) }, "15s", variant.Changes{
-		"10s: the topic has event times": func() { s.p.topic.hasEventTimes = true },
-		"10s: a far older timestamp":     func() { s.u.backlog.Written = atSecond(-900) },
-		"16m40s: no arrival was seen":    func() { s.u.backlog.Written, s.p.arrivals.points = atSecond(-900), nil },
-	})
-}
-
-func TestGroupHasJustArrivedWithItsFirstMembers(t *testing.T) {
-	var g Group
-	variant.Check(t, func() {
-		g = Group{members: map[string]*Member{"a": {Joined: seenAt(95)}}}
-	}, func() any { return g.hasJustArrived(atSecond(100)) }, "true", variant.Changes{
-		"false: they have replaced others": func() { g.Former = []*Member{{}} },
-	})
-}

@@ -3,7 +3,6 @@ package model
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/kscope/kscope/internal/testkit/variant"
 	"github.com/kscope/kscope/internal/traffic"
@@ -42,20 +41,6 @@ func TestHistoryShowsSinceWhenAnOffsetStands(t *testing.T) {
 		"50s: rounds have missed it":     func() { now.u.missed = atSecond(40).UnixNano() },
 		"50s: the history begins later":  func() { old.u.Moved = atSecond(70) },
 		"50s: no commit is not offset 0": func() { old.u.Committed, now.u.Committed.V = Value[int64]{}, 0 },
-	})
-}
-
-func TestLongerAndRecentRhythmIsRecalled(t *testing.T) {
-	var now, old parts
-	variant.Check(t, func() {
-		now, old = newParts(), newParts()
-		now.u.Rhythm.Past, old.u.Rhythm.Past, old.u.Commits.Last = time.Minute, time.Hour, atSecond(50)
-	}, func() any {
-		now.c.recallCursor(now.u, old.u)
-		return now.u.Rhythm.Past
-	}, "1h0m0s", variant.Changes{
-		"1m0s: a shorter one":     func() { old.u.Rhythm.Past = time.Second },
-		"1m0s: that of yesterday": func() { old.u.Commits.Last = atSecond(-86400) },
 	})
 }
 

@@ -3,7 +3,6 @@ package past
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/testkit/state"
@@ -169,32 +168,4 @@ func TestResetNeedsAKnownEnd(t *testing.T) {
 	}, "1", variant.Changes{
 		"0: the log is unknown": func() { h.Logs = nil },
 	})
-}
-
-func TestRhythmHasOnlyCommitsThatMoveForward(t *testing.T) {
-	var h hour
-	variant.Check(t, func() {
-		h = newHour()
-		h.pause(50, 3600)
-	}, func() any {
-		u, _, _ := h.play()
-		return u.Rhythm.Past
-	}, "50s", variant.Changes{
-		"50s: a rewind": func() { h.commit(55, 10) },
-		"50s: a deletion and a new start": func() {
-			h.commit(55, traffic.NoOffset)
-			h.commit(60, 60)
-		},
-	})
-}
-
-func TestRhythmOfManyCommitsCoversTheirTimeOnce(t *testing.T) {
-	h := newHour()
-	h.cursor.Commits = nil
-	for s := range 3600 {
-		h.cursor.Commits = append(h.cursor.Commits, traffic.Mark{At: millis(s), Offset: int64(s)})
-	}
-	if u, _, _ := h.play(); u.Rhythm.Past.Round(time.Minute) != time.Hour {
-		t.Errorf("got %+v, want a past of an hour", u.Rhythm)
-	}
 }

@@ -65,7 +65,7 @@ func TestGroups(t *testing.T) {
 		{play: start + "app fetch orders/0 hw=60", want: "orders/0 1..60 app (2)"},
 		{play: start + "app leave", want: "orders/0 1..50 (1)"},
 		{play: start + "app commit orders/0=2", want: "orders/0 2..50 app (2)"},
-		{play: start + "app commit orders/0=20", want: "orders/0 20..50 app shrinking (2)"},
+		{play: start + "app commit orders/0=20", want: "orders/0 20..50 app (2)"},
 		{play: start + "app commit orders/0=20; app fetch orders/0 hw=90", want: "orders/0 20..90 app (3)"},
 		{
 			play: start + "repeat 3 every 1s as i; app fetch orders/0 hw={{200 + i}}; app commit orders/0={{i < 2 ? 2 + i : 100}}; end",

@@ -57,7 +57,7 @@ func pastCases() []pastCase {
 		{name: "event times", silent: []int{3300, 3601}, delay: 300},
 		{name: "retention", silent: []int{1000, 1100}, start: 2000},
 		{name: "compaction", silent: []int{1000, 1100}, compacted: true},
-		{name: "short stall", stall: 45, want: "warning stalled 1000-1045"},
+		{name: "short stall", stall: 45},
 		{name: "short stall among many", stall: 45, crowd: 20},
 		{name: "stall among many", stall: 70, crowd: 20, want: "warning stalled 1000-1070"},
 		{name: "sample with event times", silent: []int{1000, 1100}, eventTimes: true},

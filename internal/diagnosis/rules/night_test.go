@@ -148,14 +148,14 @@ func TestOrdinaryNights(t *testing.T) {
 	checkNights(t, "", []night{
 		{name: "missed commit", commits: commitsEvery(60, 61, 195)},
 		{name: "two missed commits", commits: commitsEvery(60, 61, 240), want: "stalled"},
-		{name: "two missed commits among many", commits: commitsEvery(60, 61, 240), crowd: 20},
+		{name: "two missed commits among many", commits: commitsEvery(60, 61, 240), crowd: 20, want: "stalled"},
 		{name: "four missed commits among many", commits: commitsEvery(60, 61, 360), crowd: 20, want: "stalled"},
 		{name: "coordinator moves", members: rejoining(1000, 1080), crowd: 20},
 		{name: "long loop", members: rejoining(1000, 1300), crowd: 20, want: "rebalance-loop"},
 		{name: "producer restarts", writes: inSpan(1000, 1100, 0, 1), crowd: 20},
 		{name: "producer stays away", writes: inSpan(1000, 1200, 0, 1), crowd: 20, want: "flow-ended"},
 		{name: "job", members: runsEvery(60, 10)},
-		{name: "crashes", members: runsEvery(60, 40), want: "rebalance-loop no-members"},
+		{name: "crashes", members: runsEvery(60, 40), want: "rebalance-loop"},
 	})
 	slowly := func(s, end, last int) int { return min(last+3, end) }
 	checkNights(t, "lag-growing", []night{
@@ -200,7 +200,7 @@ func TestRandomOrdinaryNights(t *testing.T) {
 
 // watching returns rounds in which the log grows, and the offset stays.
 func watching(members string, offset, end int) string {
-	return fmt.Sprintf("repeat 11 every 2s as i | tool call ListGroups@4 | tool members %s | tool committed orders/0=%d | "+
+	return fmt.Sprintf("repeat 35 every 2s as i | tool call ListGroups@4 | tool members %s | tool committed orders/0=%d | "+
 		"tool offsets orders/0={{%d + 2 * i}} | end", members, offset, end)
 }
 

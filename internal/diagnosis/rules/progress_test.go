@@ -27,7 +27,7 @@ func TestTopicIDs(t *testing.T) {
 	tell(t, []story{
 		{"it commits by name", "warning lag-growing", "falls behind on orders/0", behind(0)},
 		{"the name is marked", "warning lag-growing", "its name follows from the commits", behind(0)},
-		{"it commits another topic", "", "", behind(5000)},
+		{"it commits another topic", "warning lag-growing", "falls behind on " + ordersID, behind(5000)},
 		{"the name comes later", "", "", func(s *scene) {
 			s.repeat(40, second, func(i int) {
 				if i == 5 {

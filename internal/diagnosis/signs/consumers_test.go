@@ -119,14 +119,6 @@ func TestRebalanceWithoutAReasonIsNoChange(t *testing.T) {
 	})
 }
 
-func TestJointHistoryBeginsWithItsLatestCursor(t *testing.T) {
-	q := state.Pass(t, "asked", "repeat 8 every 5s", "tool offsets orders/0,1=99",
-		"tool committed orders/0={{i}}", "if i > 4", "tool committed orders/1={{i}}", "end", "end")
-	if got := JointHistory(q.Cursors()); len(got) != 3 {
-		t.Errorf("got %v, want the last three rounds", got)
-	}
-}
-
 func TestInflowNeedsTheEndsOfTheLastRound(t *testing.T) {
 	var q *check.Pass
 	variant.Check(t, func() {

@@ -125,7 +125,7 @@ func tolerance(q *check.Pass, group string, isStrict bool, observed time.Time) f
 	if q.MaxLag != nil {
 		stated = q.MaxLag(group)
 	}
-	return flow.ToleranceFor(stated, isStrict, q.Now.Sub(observed))
+	return flow.ToleranceFor(stated, isStrict, cmp.Or(q.Present, q.Cluster).Now.Sub(observed)) // a replay knows all of its time
 }
 
 func toleranceOf(q *check.Pass, all []*model.Cursor) flow.Tolerance {
@@ -245,21 +245,27 @@ func patienceInTraffic(q *check.Pass, all []*model.Cursor, interval time.Duratio
 		return StallTime
 	case slices.ContainsFunc(waiting, lists.With(q, mayCommitLater)):
 		return max(firstCommitTime, interval*3/2)
+	case slices.ContainsFunc(waiting, func(u *model.Cursor) bool { return awaitsRecords(q, u, Active(u)) }):
+		return max(StallTime, interval*3/2)
 	}
-	return max(StallTime, interval*3/2)
+	return StallTime
 }
 
 // mayCommitLater reports whether a consumer still asks for the records of a cursor, and no commit has left them out.
 func mayCommitLater(q *check.Pass, u *model.Cursor) bool {
-	until := Active(u)
+	until, r := Active(u), q.Book.ReadingOf(u)
 	if until.Sub(model.Later(u.Delivered.At, u.Position.At)) < StallTime || u.MayReadElsewhere() {
 		return true
 	}
+	return awaitsRecords(q, u, until) && (r == nil || r.Received.At.After(u.Commits.Last))
+}
+
+// awaitsRecords reports whether a consumer can have got all records of a cursor, and still asks for more at a time.
+func awaitsRecords(q *check.Pass, u *model.Cursor, at time.Time) bool {
 	if r := q.Book.ReadingOf(u); r != nil {
-		isAtEnd := until.Sub(r.Fetched()) < StallTime && r.Reached() >= u.Partition.End.V
-		return isAtEnd && r.Received.At.After(u.Commits.Last)
+		return at.Sub(r.Fetched()) < StallTime && r.Reached() >= u.Partition.End.V
 	}
 	m := u.Owner // a fetch session from before the traffic leaves out the partitions without new records
 	isOld := m != nil && m.Client != nil && !m.Joined.Known()
-	return isOld && until.Sub(m.Client.LastFetch.At) < StallTime
+	return isOld && at.Sub(m.Client.LastFetch.At) < StallTime
 }

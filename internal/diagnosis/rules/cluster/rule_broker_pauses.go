@@ -54,6 +54,7 @@ func findBrokerPauses(q *check.Pass) {
 		}
 		v, longest := delayEvidence(all), words.Duration(longestDelay(all))
 		f := onBroker(q, b, v, "%s paused %s, for up to %s", signs.BrokerAt(q, b.Addr), words.Times(len(all)), longest)
+		f.Outage.Longest = longestDelay(all)
 		if len(all) == 1 {
 			f.Text = fmt.Sprintf("%s paused for %s", words.Capital(signs.BrokerAt(q, b.Addr)), longest)
 		}

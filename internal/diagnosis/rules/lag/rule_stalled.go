@@ -78,7 +78,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	offset, _ := signs.Progress(u)
 	at, length := signs.Record{Place: u.Partition.Place, Offset: offset}, signs.StalledFor(q, u)
 	v := check.SeenAt(u.Committed.Seen, u.Partition.End.Seen)
-	v.First, v.Last = signs.Active(u).Add(-length), signs.Active(u)
+	v.First, v.Last = model.Later(signs.Active(u), u.Committed.At).Add(-length), signs.Active(u)
 	scope, there := "at "+at.String(), "there"
 	if len(all) > 1 {
 		scope, there = "on "+signs.ReadPlaces(all), "at "+at.String()

@@ -51,7 +51,7 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 		f.Say("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
 	}
 	if s.State == flow.NotKnown && !s.Until.IsZero() {
-		f.Say("It counts as stopped after %s, which is at %s", words.Duration(s.Limit), words.Clock(s.Until))
+		f.Say("It counts as stopped after %s, from %s on", words.Duration(s.Limit), words.Clock(s.Until))
 	} else if s.State == flow.Stopped {
 		f.Say("It counts as stopped after %s; %s", words.Duration(s.Limit), words.Tolerance(s.Tolerance))
 	}

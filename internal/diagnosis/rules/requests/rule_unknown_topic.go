@@ -103,8 +103,9 @@ func findUnknownTopic(q *check.Pass) {
 		}
 		isTooEarly := x.Count == 1 && q.Now.Sub(x.Last) < topicOnItsWay
 		isLastFetch := x.Count < signs.LeastFailures && slices.Equal(x.APIs, []string{"Fetch"}) // a consumer that needs the topic asks again
+		isLookAtDeleted := x.Count == 1 && q.TopicNamed(x.Topic).Partitions.Known() && !x.Client.HasTransferred
 		switch {
-		case !isEssential(q, x), isTooEarly, isLastFetch, appeared && x.Longest < starting:
+		case !isEssential(q, x), isTooEarly, isLastFetch, isLookAtDeleted, appeared && x.Longest < starting:
 			f.Is(casePassing)
 		case appeared:
 			f.Is(caseAppearsLate)
