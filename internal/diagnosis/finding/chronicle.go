@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -16,9 +17,10 @@ type Chronicle struct {
 // episode is a finding from its first to its last evidence.
 type episode struct {
 	Finding
-	cause *episode // the first finding of its incident, or nil
-	round int      // the last one that had it
-	state State    // in that round
+	cause *episode  // the first finding of its incident, or nil
+	round int       // the last one that had it
+	state State     // in that round
+	other time.Time // since when rounds have explained it by another rule; zero if the last one has not
 }
 
 // Add adds the findings of a round.
@@ -68,6 +70,12 @@ func (e *episode) update(f *Finding) (isTaken bool) {
 	isAsLarge := f.Extent.Partitions >= e.Extent.Partitions && f.Records >= e.Records
 	if a, b := f.Extent.Backlog, e.Extent.Backlog; a != nil && b != nil && f.Kind == Harm {
 		isAsLarge = isAsLarge && 2*a.Lag >= b.Lag
+	}
+	if f.Rule == e.Rule {
+		e.other = time.Time{}
+	} else { // the explanation stays that has held for longer
+		e.other = cmp.Or(e.other, f.Last)
+		isAsLarge = f.Last.Sub(e.other) > e.other.Sub(e.First)
 	}
 	if isTaken = f.Severity > e.Severity || f.Severity == e.Severity && isAsLarge; isTaken {
 		e.Finding = *f

@@ -28,6 +28,8 @@ type Present struct {
 	// HasReader reports that a consumer is there. Otherwise LastSeen is the last sign of one, or zero.
 	HasReader bool
 	LastSeen  time.Time
+	// NeedsReader reports that the offsets only move while a consumer is known to be there.
+	NeedsReader bool
 	// IsUnused reports that the reader is known to have given up the topic, or never to have read it.
 	IsUnused bool
 	// Successor is the name of a reader that has its work, or "".
@@ -105,7 +107,8 @@ func (j *judge) measure() {
 		from := max(t.moved, a.latest)
 		// An offset that has not moved since it was first seen can have stood since its record arrived, unless
 		// commits are only too rare for that time.
-		if !t.hasMoved && (!j.HasReader || time.Duration(seen-t.moved) >= percent(j.Interval, backlogPercent)) {
+		watched := t.stood(span{t.moved, seen})
+		if !t.hasMoved && (watched >= percent(j.Interval, backlogPercent) || j.NeedsReader && !j.HasReader && watched > 0) {
 			from = a.latest
 		}
 		if !h.Excused.IsZero() {
@@ -235,7 +238,7 @@ func (j *judge) hasTrend() bool {
 		part = stretch{c.samples[0], c.samples[len(c.samples)-1]}
 	}
 	j.State, j.Trend, j.Since = FallsBehind, part.trend(), time.Unix(0, part.from.at)
-	j.Trend.IsLevel, j.Trend.ReadBefore = isLevel, j.pace.perSecond()
+	j.Trend.IsLevel, j.Trend.ReadBefore = isLevel && c.isLevel(part.length()*2/3), j.pace.perSecond()
 	observed := time.Duration(j.Now.UnixNano() - j.first)
 	j.IsOverdue = j.Wait > min(j.Tolerance.Wait, observed/2)
 	j.selectBehind()

@@ -70,7 +70,7 @@ func ToleranceFor(stated time.Duration, isNamed bool, observed time.Duration) To
 
 // within returns the tolerance for a shorter observation. It grows more slowly than any wait, so that no stop ends by it.
 func (t Tolerance) within(observed time.Duration) Tolerance {
-	if short := max(observed/shortShare, Strict).Truncate(time.Second); short < t.Wait && t.Basis != ByUser {
+	if short := max(observed/shortShare, Strict); short < t.Wait && t.Basis != ByUser {
 		return Tolerance{short, ByBrevity}
 	}
 	return t

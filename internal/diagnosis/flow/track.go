@@ -255,7 +255,7 @@ func (t *Track) pause(p Point, gap time.Duration) (length time.Duration, ok bool
 	return max(certain, guess), guess <= briefPause
 }
 
-// measure sets the delay after a commit. It fails if the curves do not reach back to it.
+// measure sets the delay after a commit. It fails if the curves do not show that.
 func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	at := p.At.UnixNano()
 	end, blur, hasEnd := t.end(at)
@@ -270,6 +270,8 @@ func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	case a.blur() <= max(slack, likely/4), before < a.from:
 		// Between sparse points, only the commit that passes one shows a delay.
 		t.delay, t.isMeasured = likely, true
+	case !t.isMeasured && least <= slack:
+		return false // it can have kept up, or not
 	default:
 		t.delay = max(min(t.delay, time.Duration(at-a.earliest)), least)
 	}

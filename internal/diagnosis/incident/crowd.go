@@ -90,7 +90,7 @@ func excuseOf(q *check.Pass, f *item) (none finding.Triage) {
 	switch {
 	case imbalances.selects(f):
 		return excuseImbalance(q, f, state)
-	case (turnovers.selects(f) || lulls.selects(f)) && q.IsReplay && length <= restartTime:
+	case interruptions.selects(f) && q.IsReplay && length <= restartTime:
 		// That is what a deployment or a rolling restart of the brokers leaves in a history.
 		return folded(state, "Interruptions as brief as a restart",
 			"It has lasted %s. A restart of brokers or clients can take %s", words.Duration(length), words.Duration(restartTime))

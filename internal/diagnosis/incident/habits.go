@@ -26,7 +26,10 @@ func standingOf(q *check.Pass, f *item) (worst *signs.Standing) {
 	for _, u := range signs.GroupCursors.Of(q)[q.Group(f.Subject.Group)] {
 		s := signs.StandingOf(q, u)
 		isMeant := len(f.Places) == 0 || slices.Contains(f.Places, u.Partition.Place)
-		if s != nil && isMeant && (worst == nil || s.State > worst.State) {
+		if s == nil || !isMeant {
+			continue
+		}
+		if worst == nil || s.State > worst.State {
 			worst = s
 		}
 	}

@@ -36,7 +36,8 @@ func joinStops(q *check.Pass, heads []*item) []*item {
 // isUnexplainedStop reports whether a finding is about a whole flow that has stopped at a known time.
 func isUnexplainedStop(f *item) bool {
 	if s := f.Standing; s != nil {
-		return s.State == flow.Stopped && s.IsWhole && !s.AtLeast && f.HasUsualCause()
+		isTimed := s.IsWhole && !s.AtLeast
+		return s.State == flow.Stopped && isTimed && f.HasUsualCause()
 	}
 	return sharedStalls.selects(f) && f.Silence > 0 && f.Severity > finding.Notice // it has ended
 }
@@ -53,7 +54,7 @@ func (f *item) lead(q *check.Pass, others []*item, groups []string) {
 	c, _ := q.Causes.ByID("shared-outage")
 	f.isShared, f.Cause, f.Remedy, f.Risky = true, c.ID, c.Remedy(cause.Unknown), nil
 	f.Say("%s stopped within %s of each other, so they probably wait for the same thing",
-		words.Some(lists.Each(groups, words.Quoted)), words.Duration(max(stopOf(others[len(others)-1]).Sub(stopOf(f)), time.Second)))
+		words.Some(lists.Each(groups, words.Quoted)), words.Duration(stopOf(others[len(others)-1]).Sub(stopOf(f))))
 	for _, other := range others {
 		effects := other.effects
 		other.effects, other.Remedy, other.Risky = nil, f.Remedy, nil

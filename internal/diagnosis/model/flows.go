@@ -97,7 +97,10 @@ func (c *Cluster) followPosition(x *exchange, u *Cursor) {
 
 // settle completes the commit of a cursor in its flow. The cursor may be nil.
 func (u *Cursor) settle(at time.Time) {
-	if u != nil && u.Flow != nil && !u.Flow.IsPositions && !u.hasOldEnd {
+	if u == nil || u.Flow == nil {
+		return
+	}
+	if !u.Flow.IsPositions && !u.hasOldEnd {
 		u.Flow.Settle(at)
 	}
 }

@@ -69,7 +69,7 @@ func (c *Cluster) followBounds(u *Cursor, began time.Time) {
 func (u *Cursor) wasAway() bool {
 	empty := u.Group.Status.Empty
 	if empty.lasts() {
-		return !u.Group.onlyStores() && !empty.From.Before(u.Commits.Last)
+		return !u.Group.OnlyStores() && !empty.From.Before(u.Commits.Last)
 	}
 	return empty.To.After(u.Commits.Last)
 }

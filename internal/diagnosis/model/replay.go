@@ -27,7 +27,7 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 	hasReturned := s.Empty.lasts() && s.Empty.Length(seen.At) >= briefAbsence
 	g.Protocol, g.Type = change.Protocol, change.Type
 	s.First, s.Seen, s.State = cmp.Or(s.First, seen.At), seen, "Stable"
-	s.Empty.set(len(change.Members) == 0 && !g.onlyStores(), seen.At)
+	s.Empty.set(len(change.Members) == 0 && !g.OnlyStores(), seen.At)
 	s.Emptied = time.Time{}
 	if s.Empty.lasts() {
 		s.State, s.Emptied = "Empty", s.Empty.From
@@ -56,8 +56,8 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 	}
 }
 
-// onlyStores reports whether a group has never had members, because its programs assign partitions themselves.
-func (g *Group) onlyStores() bool { return g.Protocol == ClassicProtocol && g.Type == "" }
+// OnlyStores reports whether a group has never had members, because its programs assign partitions themselves.
+func (g *Group) OnlyStores() bool { return g.Protocol == ClassicProtocol && g.Type == "" }
 
 func (c *Cluster) pastMember(g *Group, v *traffic.PastMember, s Seen) *Member {
 	m, _ := g.member(v.ID)

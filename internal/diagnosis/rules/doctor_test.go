@@ -25,9 +25,10 @@ type doctor struct {
 type given struct {
 	traffic.Survey
 	Findings []finding.Finding // of the Survey, whose JSON lacks them
-	Watch    int               // the window
-	Gone     []string          // groups that no longer exist after the first round
-	Reached  []int32           // brokers to which it has connected
+	MaxLag   int
+	Watch    int      // the window
+	Gone     []string // groups that no longer exist after the first round
+	Reached  []int32  // brokers to which it has connected
 	Tails    []traffic.Tail
 	// Backlog follows each committed offset. Its first record was written at the start.
 	Backlog *struct {
@@ -43,6 +44,7 @@ func asking(r *report.Report, settings ...string) *doctor {
 		d.err = errors.Join(d.err, json.Unmarshal([]byte(text), &d.given))
 	}
 	d.Survey.Findings = d.given.Findings
+	r.MaxLag = func(string) time.Duration { return time.Duration(d.given.MaxLag) * time.Second }
 	r.Window = time.Duration(d.Watch) * time.Second
 	return d
 }

@@ -20,6 +20,7 @@ func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
 		p.IsUnused = len(topics) > 0 && !slices.Contains(topics, u.Partition.Topic)
 		return
 	}
+	p.NeedsReader = !g.OnlyStores()
 	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
 	p.Successor = successorOf(q, u, p.LastSeen)
 	p.IsUnused = !IsNamed(q, g.Name) && (isLeftOver(all, p.LastSeen) || wasOnlySet(q, all, p.LastSeen))

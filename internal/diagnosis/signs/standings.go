@@ -202,7 +202,8 @@ func certainRecords(u *model.Cursor) int64 {
 		n = u.Partition.End.V - max(u.Position.V, u.Partition.Start.V)
 	}
 	// A single one is no proof either, because some programs commit the offset of their last record.
-	if b := u.Backlog(); n > Markers || n > 1 && b != nil && b.Method == traffic.Fetched {
+	isFetched := u.Backlog() != nil && u.Backlog().Method == traffic.Fetched
+	if n > Markers || n > 1 && isFetched {
 		return n
 	}
 	return 0

@@ -42,7 +42,7 @@ func findLagRemains(q *check.Pass) {
 		if s.IsOverdue && len(all) == 0 {
 			all = s.Cursors
 		}
-		if !isBehind && !s.IsOverdue || all[0].Partition.Held.Count > 0 && !s.IsOverdue {
+		if !s.IsOverdue && (!isBehind || all[0].Partition.Held.Count > 0) {
 			continue // it keeps up, or may have all that it can get
 		}
 		u := all[0]

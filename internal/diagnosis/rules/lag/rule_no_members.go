@@ -47,12 +47,45 @@ func findNoMembers(q *check.Pass) {
 		})
 		addDeserted(q, worst, slices.Concat(lists.Each(same, (*signs.Standing).Concerned)...))
 	}
+	isTold := map[*model.Group]bool{}
+	for _, s := range deserted {
+		isTold[s.Group] = true
+	}
+	for _, all := range signs.ByGroup(q) {
+		if g := all[0].Group; !isTold[g] && g.OnlyDescribed() && !signs.HasMembers(g) {
+			neverCommitted(q, g, signs.WithUncommitted(q, g, all))
+		}
+	}
+}
+
+// neverCommitted adds the partitions with records for which a group without members has no offset, and so no curve.
+func neverCommitted(q *check.Pass, g *model.Group, all []*model.Cursor) {
+	hasMoved := func(u *model.Cursor) bool { return u.Commits.Last.After(g.Status.Empty.From) }
+	left := lists.Where(all, func(u *model.Cursor) bool { return u.FromStart && hasBacklog(u) })
+	if len(left) == 0 || slices.ContainsFunc(all, hasMoved) {
+		return // programs that assign partitions themselves can leave some out
+	}
+	f := unread(q, check.SeenAt(model.Seen{At: g.Status.Empty.From}, g.Status.Seen), nil, left)
+	f.Is(caseUnknownRhythm)
+	sayAge(q, f, left)
+	fromStart(f, left)
+}
+
+// unread adds a finding about the cursors of a group without members.
+func unread(q *check.Pass, v *model.Evidence, c *model.Client, all []*model.Cursor) *check.Draft {
+	g := all[0].Group
+	f := q.Report(v, c, "%s has no members, but a lag of %s on %s",
+		words.GroupName(g), words.Count(lists.Total(all, signs.LagOf), "record"), signs.ReadPlaces(all))
+	f.In(g).Among(lists.Each(all, signs.CursorPlace))
+	signs.SeeLag(q, f, g)
+	return f
 }
 
 // isDeserted reports whether the records of a flow wait for a group that is known to have no members.
 func isDeserted(q *check.Pass, s *signs.Standing) bool {
 	g := s.Group
-	if g == nil || len(s.Parts) == 0 || !s.IsStanding() && !s.IsGone() {
+	stands := s.IsStanding() || s.IsGone()
+	if g == nil || len(s.Parts) == 0 || !stands {
 		return false
 	}
 	if g.OnlyDescribed() {
@@ -79,9 +112,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	} else {
 		all, client = lists.Where(signs.WithUncommitted(q, g, all), func(u *model.Cursor) bool { return !u.FromStart || hasBacklog(u) }), nil
 	}
-	f := q.Report(v, client, "%s has no members, but a lag of %s on %s",
-		words.GroupName(g), words.Count(lists.Total(all, signs.LagOf), "record"), signs.ReadPlaces(all))
-	f.In(g).Among(lists.Each(all, signs.CursorPlace))
+	f := unread(q, v, client, all)
 	f.Silence = s.Pause
 	sayDeparture(q, f, s)
 	sayAge(q, f, all)
@@ -97,7 +128,6 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 		sayPause(f, s)
 	}
 	attach(f, s)
-	signs.SeeLag(q, f, g)
 }
 
 // sayDeparture adds since when a group has had neither members nor commits.
@@ -109,15 +139,17 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 			words.MemberName(last), words.Moment(last.Left.Seen), words.Duration(q.Now.Sub(last.Left.At)))
 		return
 	}
-	if length := words.Duration(s.Pause); s.AtLeast {
+	switch length := words.Duration(s.Pause); {
+	case s.Pause < briefestPause:
+	case s.AtLeast:
 		f.Say("Records have waited without a commit for at least %s", length)
-	} else {
+	default:
 		f.Say("Records have waited without a commit for %s", length)
 	}
 	if !status.Emptied.IsZero() && status.Emptied.Before(status.First) {
 		f.Say("Its last member left at %s, %s ago", words.ClockBefore(status.Emptied, q.Now), words.Duration(q.Now.Sub(status.Emptied)))
 	}
-	if g.Protocol == model.ClassicProtocol && g.Type == "" {
+	if g.OnlyStores() {
 		f.Say("The group is only used to store offsets, as by Flink, which can commit minutes apart")
 		if s.State == flow.NotKnown {
 			f.Remedy = "Watch the group for longer than the interval of its checkpoints."

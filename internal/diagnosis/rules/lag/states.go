@@ -20,6 +20,9 @@ const stopDoc = "A stop is a pause of more than twice the usual one, and of at l
 	"%v for a group that is named or was only seen briefly; --max-lag sets it. While the usual pause is unknown, " +
 	"a stop takes %v times as long."
 
+// briefestPause is the shortest one that is worth a sentence.
+const briefestPause = time.Second
+
 var (
 	caseTooEarly = &check.Case{
 		Severity: check.Tentative,
@@ -47,7 +50,7 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 	case flow.LacksRhythm, flow.LacksActivity:
 		f.Is(caseUnknownRhythm)
 	}
-	if s.HasHabit && s.Usual >= time.Second {
+	if s.HasHabit && s.Usual >= briefestPause {
 		f.Say("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
 	}
 	if s.State == flow.NotKnown && !s.Until.IsZero() {
