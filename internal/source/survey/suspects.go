@@ -49,7 +49,7 @@ func (p *past) notePosition(group string, at position) {
 	}
 }
 
-// dueGroups returns the groups whose history is to be read, in two sorted lists. The suspects were unsteady since the
+// dueGroups returns the groups whose history must be read, in two sorted lists. The suspects were unsteady since the
 // last call, have old records waiting, or were named by the user. The others are those that no call has returned yet.
 func (s *survey) dueGroups() (suspects, others []string) {
 	hasWaited := func(at position) bool {
