@@ -34,7 +34,7 @@ func TestLiveTasks(t *testing.T) {
 	v := overview(t)
 	v.WaitText(".incident .picture", "committed up to 7")
 	v.click(".l-overview tbody [href^='#tab=groups']")
-	v.WaitText(".l-lag", "stalled")
+	v.WaitText(".l-lag", "stopped")
 	v.click(".l-lag [href^='#tab=records']")
 	v.WaitText(".l-records .l-fault", "is stuck")
 	v.click("[href*='bytes=']")
