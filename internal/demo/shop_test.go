@@ -103,6 +103,8 @@ func TestFindings(t *testing.T) {
 		mixed  = "mixed-formats  payments"
 		stuck  = "stuck billing payments"
 		passed = "record-given-up billing payments"
+		paused = "stalled billing payments" // until the group gave up the record
+		late   = "records-late analytics clicks"
 	)
 	c := message.New(catalog.Builtin(), "")
 	y := play(t, c, cycle+time.Minute)
@@ -117,8 +119,8 @@ func TestFindings(t *testing.T) {
 		{refunds, []string{behind, rare}},
 		{30 * time.Second, []string{mixed, stuck, behind, rare}},
 		{lasts, []string{mixed, stuck, behind, rare}},
-		{cycle, []string{mixed, passed, rare, "records-late analytics clicks"}},
-		{cycle + time.Minute, []string{mixed, passed, stuck, behind, rare}},
+		{cycle, []string{mixed, passed, paused, rare, late}},
+		{cycle + time.Minute, []string{mixed, passed, paused, stuck, behind, rare, late}},
 	} {
 		r := y.diagnose(t, c, test.at)
 		var got, texts []string
