@@ -195,10 +195,13 @@ func worstOf(all []Flow) Status {
 	return s
 }
 
+// detailUnit is the shortest time in a detail. Shorter ones would change with each refresh.
+const detailUnit = time.Second
+
 // detailOf returns the figure that goes with a state, or "" if it has none.
 func detailOf(s *signs.Standing, now time.Time) string {
 	since := words.ClockBefore(s.Since.Local(), now.Local())
-	left := words.Duration(max(s.Until.Sub(now).Round(time.Second), time.Second))
+	left := words.Duration(max(s.Until.Sub(now).Round(detailUnit), detailUnit))
 	switch s.State {
 	case flow.KeepsUp:
 		return habitText(s)
@@ -227,7 +230,7 @@ func habitText(s *signs.Standing) string {
 	switch {
 	case s.AtLeast:
 		return "time lag unknown" // the usual one would be taken for the present one
-	case !s.HasHabit || s.Usual < time.Second:
+	case !s.HasHabit || s.Usual < detailUnit:
 		return ""
 	case s.IsDelayed:
 		return "constant time lag " + words.Duration(s.Usual)
@@ -249,10 +252,13 @@ func lackText(lack flow.Lack, left string) string {
 // statusAt returns the status of a flow, unless that is only about other partitions than that of a cursor.
 func statusAt(q *check.Pass, u *model.Cursor) Status {
 	s := signs.StandingOf(q, u)
-	if s != nil && signs.IsStuck(u) {
+	if s == nil {
+		return Status{}
+	}
+	if signs.IsStuck(u) {
 		s = withStuck(s)
 	}
-	if s == nil || s.State > flow.KeepsUp && len(s.Parts) > 0 && !s.Concerns(u) {
+	if s.State > flow.KeepsUp && len(s.Parts) > 0 && !s.Concerns(u) {
 		return Status{}
 	}
 	return Status{State: s.State, Text: s.State.String()}
