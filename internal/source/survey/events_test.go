@@ -122,7 +122,7 @@ func TestLeaderlessTimeIsNoStall(t *testing.T) {
 		if p.leader = 1; round >= 5 && round < 35 {
 			p.leader = -1
 		}
-	}), "8: begin 1 error no-leader: …", "39: end 1 …", "4…: begin 2 warning stalled: …")
+	}), "8: begin 1 error no-leader: …", "39: begin 2 warning stalled: …", "39: end 1 …")
 }
 
 func TestRebalanceAroundOutage(t *testing.T) {

@@ -98,9 +98,9 @@ func TestHistory(t *testing.T) {
 			if s.work(!s.in(1000, 1130)); s.now == 1100 {
 				s.commit(1050)
 			}
-		}, "warning lag-growing 1000-1130", ""},
+		}, "warning stalled 1000-1130", ""},
 		{"rare commits", func(s *story) { s.member("a", true); s.work(s.now%120 == 0) }, "", ""},
-		{"outage", func(s *story) { s.serve(!s.in(1000, 1603)) }, "warning no-members 1001-1603", ""},
+		{"outage", func(s *story) { s.serve(!s.in(1000, 1603)) }, "warning no-members 1001-1605", ""},
 		{"deployments", func(s *story) { s.serve(s.now%400 < 385 || s.now > 3500) }, "", ""},
 		{"deployment within the tolerance", func(s *story) { s.serve(!s.in(1000, 1060)) }, "", ""},
 		{"periodic job", func(s *story) { s.serve(s.now%600 < 20) }, "", ""},

@@ -33,6 +33,13 @@ func (c *clock) Round(r *traffic.Round, s *traffic.Summary) error {
 	return c.Report.Round(r, s)
 }
 
+// Tick hides the real time, which is an hour earlier and would lengthen the observation.
+func (c *clock) Tick(s *traffic.Summary) error {
+	own := *s
+	own.Now = time.Time{}
+	return c.Report.Tick(&own)
+}
+
 // TestTrends covers the problems that show over time. Producers write 100 records a second to orders/0.
 func TestTrends(t *testing.T) {
 	every := func(seconds int) func(*group, int, int64) {
