@@ -203,8 +203,10 @@ func (c *course) decline() (s stretch, ok bool) {
 		}
 	}
 	s = stretch{c.samples[c.lowest()], last}
-	if c.opening.at != 0 && c.opening.lag < s.from.lag {
-		s.from = c.opening
+	// A reader that has only waited for its constant delay rises up to its first commit, and no further.
+	whole := stretch{c.opening, last}
+	if c.opening.at != 0 && whole.rise() > s.rise() && 2*s.perSecond(s.rise()) >= whole.perSecond(whole.rise()) {
+		s = whole
 	}
 	// The lag of a constant delay follows the traffic.
 	hasSlowed := !s.from.isMeasured || !last.isMeasured || last.delay-s.from.delay > s.length()/20+slack

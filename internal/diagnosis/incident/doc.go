@@ -16,9 +16,12 @@
 // # Triage
 //
 // Each incident gets a state with a reason, and becomes a folded notice if nobody needs to act. That has two steps.
-// Before the linking, findings that fit the past of their flow are set aside, so that a periodic job is no effect of
-// an outage. After it, an incident in a cluster with many consumers is folded if it is over and did no harm, or if it
-// has only delays that are too short to judge. Errors, outages of nodes and damage in an active flow are never folded.
+// Before the linking, findings that the state of their flow makes usual are set aside, so that a periodic job is no
+// effect of an outage. After it, an incident is folded if its flows are not known yet to have a problem. These states
+// come from package flow, and do not depend on other consumers; groups that stop together only share an incident.
+//
+// In a cluster with many consumers, an incident is also folded if it is over and did no harm, or if it is an imbalance
+// from which nobody suffers. Errors, outages of nodes and damage in an active flow are never folded.
 //
 // Accept then makes the incidents usual that the user has allowed, or that a Baseline has in much the same size.
 package incident

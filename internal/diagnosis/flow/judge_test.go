@@ -1,0 +1,210 @@
+package flow
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+func at(second float64) time.Time {
+	return time.Unix(1_800_000_000, 0).Add(time.Duration(second * float64(time.Second)))
+}
+
+// story is a reader of some partitions, second by second.
+type story struct {
+	seconds, partitions int
+	writes              func(second, partition int) int64
+	// commits returns the offset at a second. ends has those of the log up to that second.
+	commits   func(second, partition int, last int64, ends []int64) int64
+	tolerance Tolerance
+}
+
+func steady(n int64) func(int, int) int64 { return func(int, int) int64 { return n } }
+
+// every commits the end at an interval, except from one second up to another.
+func every(interval, from, to int) func(int, int, int64, []int64) int64 {
+	return func(s, _ int, last int64, ends []int64) int64 {
+		if s%interval != 0 || from <= s && s < to {
+			return last
+		}
+		return ends[s]
+	}
+}
+
+// paced reads at most some records in every fifth second, and another number from a second on.
+func paced(before int64, from int, after int64) func(int, int, int64, []int64) int64 {
+	return func(s, _ int, last int64, ends []int64) int64 {
+		switch {
+		case s%5 != 0:
+			return last
+		case s < from:
+			return min(last+before, ends[s])
+		}
+		return min(last+after, ends[s])
+	}
+}
+
+// delayed reads each record after some seconds, and after another number from a second on.
+func delayed(before, from, after int) func(int, int, int64, []int64) int64 {
+	return func(s, _ int, last int64, ends []int64) int64 {
+		delay := before
+		if s >= from {
+			delay = after
+		}
+		if s%5 != 0 || s < delay {
+			return last
+		}
+		return max(last, ends[s-delay])
+	}
+}
+
+// play calls a function with the state after each second.
+func (c story) play(each func(second int, s *Standing)) {
+	var f Flow
+	n := max(c.partitions, 1)
+	logs, ends, offsets, tracks := make([]Curve, n), make([][]int64, n), make([]int64, n), make([]*Track, n)
+	for i := range n {
+		tracks[i] = f.NewTrack(&logs[i])
+		logs[i].Add(at(-1), 0)
+		tracks[i].Add(Point{At: at(-1)})
+	}
+	if c.tolerance.Wait == 0 {
+		c.tolerance = Tolerance{Default, ByDefault}
+	}
+	for s := range c.seconds {
+		p := &Present{Now: at(float64(s)), Start: at(-3600), HasReader: true, Interval: 5 * time.Second}
+		for i, t := range tracks {
+			end := logs[i].EndAt(p.Now) + c.writes(s, i)
+			if end > logs[i].EndAt(p.Now) {
+				logs[i].Add(p.Now, end)
+			}
+			ends[i] = append(ends[i], end)
+			if offset := c.commits(s, i, offsets[i], ends[i]); offset != offsets[i] {
+				offsets[i] = offset
+				t.Add(Point{At: p.Now, Offset: offset, IsExact: true})
+			}
+			p.Heads = append(p.Heads, Head{Track: t, Offset: offsets[i], Waiting: end - offsets[i], Seen: p.Now})
+		}
+		f.Settle(p.Now)
+		each(s, new(Judge(&f, p, c.tolerance)))
+	}
+}
+
+func burst(second int, n int64) func(int, int) int64 {
+	return func(s, _ int) int64 {
+		if s == second {
+			return n
+		}
+		return 1
+	}
+}
+
+func TestStates(t *testing.T) {
+	const never = 1 << 30
+	inTurn := func(s, p int, last int64, ends []int64) int64 {
+		if s < 100 {
+			return ends[s]
+		}
+		if (s-100)/200 != p {
+			return last
+		}
+		return min(last+6, ends[s])
+	}
+	onePaused := func(s, p int, last int64, ends []int64) int64 {
+		if p == 1 && s >= 300 {
+			return last
+		}
+		return every(5, 0, 0)(s, p, last, ends)
+	}
+	crashLoop := func(s, _ int, last int64, ends []int64) int64 {
+		if s >= 300 && s%70 >= 13 {
+			return last
+		}
+		return min(last+27, ends[s])
+	}
+	for name, c := range map[string]struct {
+		story
+		want State
+		// overdue is the second by which it must be overdue, and from which it stays so; 0 if it must never be.
+		overdue int
+	}{
+		"prompt":                  {story{seconds: 900, writes: steady(10), commits: every(5, 0, 0)}, KeepsUp, 0},
+		"checkpoints":             {story{seconds: 2000, writes: steady(10), commits: every(180, 0, 0)}, KeepsUp, 0},
+		"first checkpoint":        {story{seconds: 170, writes: steady(10), commits: every(180, 0, 1)}, NotKnown, 0},
+		"a missed checkpoint":     {story{seconds: 2000, writes: steady(10), commits: every(180, 800, 950)}, KeepsUp, 0},
+		"no more checkpoints":     {story{seconds: 3000, writes: steady(10), commits: every(180, 800, never)}, Stopped, 1130},
+		"deployment":              {story{seconds: 900, writes: steady(10), commits: every(5, 300, 345)}, KeepsUp, 0},
+		"hang":                    {story{seconds: 9000, writes: steady(10), commits: every(5, 300, never)}, Stopped, 360},
+		"paused partition":        {story{seconds: 900, partitions: 3, writes: steady(10), commits: onePaused}, Stopped, 360},
+		"5 % too slow":            {story{seconds: 9000, writes: steady(20), commits: paced(200, 300, 95)}, FallsBehind, 1550},
+		"crash loop":              {story{seconds: 3000, writes: steady(10), commits: crashLoop}, FallsBehind, 560},
+		"constant delay":          {story{seconds: 2000, writes: steady(10), commits: delayed(120, 0, 120)}, KeepsUp, 0},
+		"higher constant delay":   {story{seconds: 9000, writes: steady(10), commits: delayed(30, 600, 300)}, FallsBehind, 700},
+		"burst":                   {story{seconds: 400, writes: burst(100, 3000), commits: paced(25, 0, 25)}, CatchesUp, 0},
+		"one partition at a time": {story{seconds: 450, partitions: 3, writes: burst(100, 1000), commits: inTurn}, CatchesUp, 0},
+	} {
+		var last State
+		c.play(func(second int, s *Standing) {
+			last = s.State
+			isWrong := s.IsOverdue && c.overdue == 0 || !s.IsOverdue && c.overdue > 0 && second >= c.overdue
+			if isWrong && !t.Failed() {
+				t.Errorf("%s: at second %d, got %+v", name, second, *s)
+			}
+		})
+		if last != c.want {
+			t.Errorf("%s: got %v, want %v", name, last, c.want)
+		}
+	}
+}
+
+func TestSingleOutageIsNoHabit(t *testing.T) {
+	story{seconds: 700, partitions: 6, writes: steady(10), commits: every(5, 300, 560)}.play(func(second int, s *Standing) {
+		if second < 699 {
+			return
+		}
+		if s.Usual > 5*time.Second || s.Stop == nil || len(s.Stop.Tracks) != 6 || !s.Stop.To.Equal(at(560)) {
+			t.Errorf("got the usual wait %v and the stop %+v, want at most 5s, and 6 partitions up to second 560", s.Usual, s.Stop)
+		}
+	})
+}
+
+func TestRecoveryHasItsEnd(t *testing.T) {
+	story{seconds: 400, writes: burst(100, 3000), commits: paced(25, 0, 25)}.play(func(second int, s *Standing) {
+		if second == 399 && s.Until.Sub(at(850)).Abs() > 15*time.Second { // 3,000 records at 5 - 1 a second
+			t.Errorf("got the end at %v, want about 850s", s.Until.Sub(at(0)))
+		}
+	})
+}
+
+func TestStatedToleranceAlsoLimitsUsualWaits(t *testing.T) {
+	c := story{seconds: 1000, writes: steady(10), commits: every(180, 0, 0), tolerance: ToleranceFor(100*time.Second, false, 0)}
+	c.play(func(second int, s *Standing) {
+		if second > 540 && (s.State != KeepsUp || s.IsOverdue != (s.Wait > 100*time.Second)) {
+			t.Fatalf("at second %d, got %+v", second, *s)
+		}
+	})
+}
+
+func TestThinnedCurveBoundsEachArrival(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	var c Curve
+	var times []time.Time
+	now := at(0)
+	c.Add(now, 0)
+	for range 2000 {
+		now = now.Add(time.Second + time.Duration(random.ExpFloat64()*random.ExpFloat64()*float64(20*time.Second)))
+		for range 1 + random.IntN(5) {
+			times = append(times, now)
+		}
+		c.Add(now, int64(len(times)))
+	}
+	if len(c.steps) >= mostSteps {
+		t.Errorf("got %d steps, want fewer than %d", len(c.steps), mostSteps)
+	}
+	for offset, want := range times {
+		const rounding = int64(time.Millisecond)
+		if a := c.arrival(int64(offset)); want.UnixNano() < a.earliest-rounding || want.UnixNano() > a.latest+rounding {
+			t.Fatalf("offset %d arrived at %d, outside of %+v", offset, want.UnixNano(), a)
+		}
+	}
+}
