@@ -48,24 +48,29 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	switch {
 	case s != nil && s.IsOverdue:
 		return none
-	case inRequests.selects(f) && isVisit(q, f):
+	case inRequests.selects(f) && !hasRhythm(s) && isVisit(q, f):
 		return folded(finding.Usual, "Consumers that came and went, like jobs or tools", "It was only there for a moment, like a job or a tool")
 	case s == nil:
 		return none
 	case s.State == flow.Replaced:
 		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has its work", words.Quoted(s.Successor))
+	case expiries.selects(f) && q.Now.Sub(s.Since) < flow.Dormant:
+		return none // however temporary it looks, it was just in use
 	case s.State == flow.Retired:
 		return folded(finding.Usual, "Groups that are no longer used", "It has no members, and nothing shows that it has lately read")
 	case expiries.selects(f):
 		return none // a flow that is in use loses records
 	case s.IsDelayed && !signs.IsNamed(q, f.Subject.Group):
 		return folded(finding.Usual, "Consumers with a constant delay", "Its records usually wait %s", words.Duration(s.Usual))
-	case s.State == flow.KeepsUp && f.Standing == nil && fitsRhythm(q, f, s):
+	case f.Standing == nil && hasRhythm(s) && fitsRhythm(q, f, s):
 		return folded(finding.Usual, "Consumers that pause as long as they usually do",
-			"Its records usually wait up to %s for a commit, and the oldest one has waited %s", words.Duration(s.Usual), words.Duration(s.Wait))
+			"Its records usually wait up to %s for a commit", words.Duration(s.Usual))
 	}
 	return none
 }
+
+// hasRhythm reports whether a flow, which may be nil, usually pauses for longer than a prompt consumer does.
+func hasRhythm(s *flow.Standing) bool { return s != nil && s.Usual >= signs.WaitingNoticeTime }
 
 func isVisit(q *check.Pass, f *item) bool {
 	g := f.Subject.Group
@@ -74,11 +79,14 @@ func isVisit(q *check.Pass, f *item) bool {
 
 // fitsRhythm reports whether the usual pauses of a flow explain a wait, or members that come and go as those of a job.
 func fitsRhythm(q *check.Pass, f *item, s *flow.Standing) bool {
-	if s.Usual < signs.WaitingNoticeTime {
+	if s.State != flow.KeepsUp && s.Lacks != flow.LacksOffsets {
 		return false
 	}
+	if goneReaders.selects(f) {
+		return f.Last.Sub(f.First) <= s.Limit
+	}
 	if inRequests.selects(f) {
-		return max(f.Silence, s.Wait) <= s.Limit
+		return f.Silence <= s.Limit
 	}
 	runs := q.Group(f.Subject.Group).Former
 	isBrief := func(m *model.Member) bool { return m.Left.At.Sub(m.Joined.At) < s.Usual }

@@ -35,7 +35,7 @@ var (
 	}
 	caseRetired = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The group had not been used for %v when kscope first saw it.", flow.Dormant),
+		When:     check.Doc("The group was temporary, or had not been used for %v when kscope first saw it.", flow.Dormant),
 	}
 )
 
