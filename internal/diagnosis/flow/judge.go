@@ -28,6 +28,8 @@ type Present struct {
 	// HasReader reports that a consumer is there. Otherwise LastSeen is the last sign of one, or zero.
 	HasReader bool
 	LastSeen  time.Time
+	// IsNamed reports that the user has asked about the reader, and so expects it to read.
+	IsNamed bool
 	// NeedsReader reports that the offsets only move while a consumer is known to be there.
 	NeedsReader bool
 	// IsUnused reports that the reader is known to have given up the topic, or never to have read it.
@@ -154,7 +156,7 @@ func (j *judge) isGone() bool {
 		j.State, j.Standing.Successor = Replaced, j.Present.Successor
 	case j.IsUnused:
 		j.State = Retired
-	case hasWorked || isOnSchedule || j.Tolerance.Basis == ByName:
+	case hasWorked || isOnSchedule || j.IsNamed:
 		return false
 	case j.Wait-j.Now.Sub(j.Start) >= Dormant, !active.IsZero() && j.Start.Sub(active) >= Dormant:
 		j.State = Retired
@@ -179,7 +181,7 @@ func (j *judge) lastActivity() time.Time {
 
 // showsReader reports whether anything excludes that the reader was abandoned long ago.
 func (j *judge) showsReader() bool {
-	return j.HasReader || !j.AtLeast || !j.lastActivity().IsZero() || j.Tolerance.Basis == ByName || j.Tolerance.Basis == ByUser
+	return j.HasReader || !j.AtLeast || !j.lastActivity().IsZero() || j.IsNamed || j.Tolerance.Basis == ByUser
 }
 
 // selectStanding sets the parts that have stood still for a time.

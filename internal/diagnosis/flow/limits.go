@@ -51,7 +51,7 @@ const (
 	ByDefault Basis = "default"
 	// ByUser is a limit for all waits, also for those that are usual.
 	ByUser Basis = "max-lag"
-	// ByName is that of a subject about which the user has asked. Such a reader is not retired either.
+	// ByName is that of a subject about which the user has asked.
 	ByName Basis = "named"
 	// ByBrevity is that of an observation in which the default could hardly be exceeded.
 	ByBrevity Basis = "short-observation"
