@@ -3,7 +3,7 @@
 // # Flows
 //
 // A flow is a group that reads its own topic. Draw chooses a Plan from ranges, and Plan.Run computes the ends of the
-// logs and the committed offsets for each tick of two seconds. The package imports no part of the judge.
+// logs and the committed offsets for each tick of two seconds.
 //
 // # Truth
 //

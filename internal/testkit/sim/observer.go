@@ -152,7 +152,7 @@ type Watch struct {
 // Watch calls a function after each round.
 func (l *Lab) Watch(flows []*Flow, w Watch, look func(at time.Duration, r *report.Report)) error {
 	const mostMissed = 10
-	r, d := l.newReport(), newDice(w.Seed, flows[0].Number, observerStream)
+	r, d := l.newReport(), flows[0].townDice(w.Seed)
 	r.Window = 3*w.Interval + w.Interval/2
 	return l.observe(r, flows, true, func(o *observer) {
 		var h *traffic.History

@@ -104,7 +104,11 @@ func (r *reader) liveAsScaler() {
 		return
 	}
 	r.nextRun += r.Period
-	if r.Lag(r.now) >= int64(r.Backlog) {
+	lag := 0
+	for i, end := range r.written.row(r.t) {
+		lag += int(end - r.stored[i])
+	}
+	if lag >= r.Backlog {
 		r.busy = r.now
 		r.start()
 	} else if r.now-r.busy >= r.Linger {

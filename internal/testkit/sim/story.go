@@ -12,13 +12,12 @@ import (
 )
 
 // Story writes the plan and the truth of the flow with a number, what each source reports about it, and its wrong grades.
-// Of a watch, it writes the rounds that differ from the one before.
+// Of a watch, it writes the rounds that differ from the one before. The flow is alone in its cluster, which is faster.
 func (t Trial) Story(w io.Writer, l *Lab, number int) error {
 	if number < 0 || number >= t.Flows {
 		return fmt.Errorf("flow %d is not among the %d flows", number, t.Flows)
 	}
-	flows := t.Town(number)
-	f, last := flows[number%townSize], ""
+	f, last := Draw(t.Seed, uint64(number), t.Length).Run(), ""
 	fmt.Fprintf(w, "group %s: %s\n%+v\n%+v\n%+v\n", f.group, f.Kind(), f.Producer, f.Consumer, f.Trouble)
 	rhythm, isVisible := f.RhythmAt(0)
 	fmt.Fprintf(w, "peak %v, rhythm visible %t at %v, fault due at %v\n\n", f.Peak, isVisible, rhythm, f.Due)
@@ -27,20 +26,36 @@ func (t Trial) Story(w io.Writer, l *Lab, number int) error {
 			return
 		}
 		key, text := f.verdict(r)
-		if s != Watched || key != last {
+		isDue := f.Due > 0 && at >= f.Due && at < f.Due+t.Interval
+		if s != Watched || key != last || isDue {
 			fmt.Fprintf(w, "%s at %v: wait %v, lag %d%s\n", s, at.Round(time.Second), f.Wait(at), f.Lag(at), text)
 		}
 		last = key
 	}
-	e := &exam{Trial: t, lab: l, flows: flows}
+	e := &exam{Trial: t, lab: l, flows: []*Flow{f}}
 	if err := e.run(); err != nil {
 		return err
 	}
 	return Score(lists.Where(e.grades, func(g Grade) bool { return g.Number == f.Number })).WriteMistakes(w)
 }
 
+// StandingIn returns the state of the flow among the groups of a report, or false if they lack it.
+func (f *Flow) StandingIn(groups []report.Group) (report.Flow, bool) {
+	for i := range groups {
+		if g := &groups[i]; g.Name == f.group && len(g.Flows) > 0 {
+			return g.Flows[0], true
+		}
+	}
+	return report.Flow{}, false
+}
+
 // verdict returns the lines that a report has about the flow, and a key that only changes with their meaning.
 func (f *Flow) verdict(r *report.Report) (key, text string) {
+	if s, ok := f.StandingIn(r.Groups()); ok {
+		key = s.State.String()
+		text = fmt.Sprintf("\n    %v: wait %v, usual %v, pause %v of %v", s.State,
+			s.Wait.Round(time.Second), s.Usual.Round(time.Second), s.Pause.Round(time.Second), s.Limit.Round(time.Second))
+	}
 	for _, x := range r.Findings() {
 		if x.Subject.Group == f.group {
 			key += fmt.Sprint(x.Severity, x.Rule)

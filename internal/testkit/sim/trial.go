@@ -65,6 +65,11 @@ func (t Trial) Town(number int) (flows []*Flow) {
 	return flows
 }
 
+// townDice returns the same random numbers for all flows of a town.
+func (f *Flow) townDice(seed uint64) dice {
+	return newDice(seed, f.Number-f.Number%townSize, observerStream)
+}
+
 // Run grades all flows.
 func (t Trial) Run(l *Lab) (all Score, err error) {
 	for i := 0; i < t.Flows && err == nil; i += townSize {
@@ -75,12 +80,12 @@ func (t Trial) Run(l *Lab) (all Score, err error) {
 	return all, err
 }
 
-// Warnings returns the warnings and errors about the group of a flow. A reset of its offsets is left out, because a
-// report of the duplicates is true.
+// Warnings returns the warnings and errors about the group of a flow. A reset of its offsets is left out, because that
+// report is true.
 func (f *Flow) Warnings(all []finding.Finding) (about []finding.Finding) {
 	for i := range all {
 		x := &all[i]
-		isReset := f.Rewind > 0 && x.Kind == finding.Damage
+		isReset := f.Rewind > 0 && x.Rule == "commit-back"
 		if x.Subject.Group == f.group && x.Severity > finding.Notice && !isReset {
 			about = append(about, *x)
 		}
@@ -197,7 +202,7 @@ func (e *exam) check(s Source, at time.Duration, graded []*Flow) error {
 // checkHealth grades checks at random times, for the flows that are healthy then.
 func (e *exam) checkHealth(s Source) (err error) {
 	const checks = 2
-	d := newDice(e.Seed, e.flows[0].Number, observerStream)
+	d := e.flows[0].townDice(e.Seed)
 	for range checks {
 		at := d.instant(Lead, Lead+e.Length)
 		healthy := lists.Where(e.flows, func(f *Flow) bool { return f.exists(at) && at < f.HealthyUntil() })
