@@ -17,6 +17,7 @@ type Flow struct {
 	course      course
 	stop        *Stop
 	pace        pace
+	reachesEnd  bool // a commit has left no lag
 
 	next      sample // what the commits since the last sample add to the next one
 	isPending bool   // there are such commits
@@ -217,6 +218,7 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 		return false
 	}
 	f.first, f.last = replay.first, max(f.last, replay.last)
+	f.reachesEnd = f.reachesEnd || replay.reachesEnd
 	f.pauses, f.backlogs, f.stop = replay.pauses, replay.backlogs, nil
 	if len(replay.course.samples) > 0 {
 		f.course, f.sampled, f.pace = replay.course, replay.sampled, replay.pace

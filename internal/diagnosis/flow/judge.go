@@ -49,7 +49,7 @@ type Present struct {
 
 // Judge returns the state of a flow. It changes neither argument.
 func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
-	j := &judge{Flow: f, Present: p, habits: f.Habits(), patience: tolerance.Wait}
+	j := &judge{Flow: f, Present: p.withSingles(), habits: f.Habits(), patience: tolerance.Wait}
 	j.Tolerance = tolerance.within(time.Duration(p.Now.UnixNano() - min(f.first, p.Start.UnixNano())))
 	if tolerance.Basis != ByUser {
 		j.patience *= Patience
@@ -71,6 +71,18 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 		j.Stop = j.pastStop()
 	}
 	return j.Standing
+}
+
+// withSingles returns the present with the single records that only the points can tell from the lag of a reader at the end.
+func (p *Present) withSingles() *Present {
+	with := *p
+	with.Heads = slices.Clone(p.Heads)
+	for i, h := range with.Heads {
+		if h.Waiting == 0 && h.Track.hasOneWaiting(p.Now.UnixNano()) {
+			with.Heads[i].Waiting = 1
+		}
+	}
+	return &with
 }
 
 type judge struct {

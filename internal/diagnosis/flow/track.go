@@ -22,6 +22,10 @@ type Track struct {
 	unread    int64 // the offsets before it are no records, or were read
 	confirmed int64 // when the offset was last seen
 	next      nextRecord
+	// leftover is the end at the last prompt commit. The few offsets up to it are probably markers, which do not wait.
+	leftover int64
+	// hasRecord reports that a point had the timestamp of a record after the offset.
+	hasRecord bool
 	// excused is the time since the last move in which the reader could not make progress, and excusedUntil its end.
 	excused      time.Duration
 	excusedUntil int64
@@ -72,6 +76,7 @@ func (t *Track) Add(p Point) {
 		t.measure(t.offset, p, 0)
 	}
 	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
+	t.hasRecord = !p.Written.IsZero()
 	a := t.arrival(t.unread)
 	if !a.isKnown || a.latest == never {
 		return
@@ -96,13 +101,15 @@ func (t *Track) seat(p Point) {
 			t.flow.course.samples[i].lag += max(end-t.offset, 0)
 		}
 	}
-	if p.IsExact {
+	// Before the first record, no commit shows how prompt the reader is.
+	if end, _, _ := t.end(t.moved); p.IsExact && end > 0 {
 		t.measure(t.offset, p, 0)
 	}
 }
 
 func (t *Track) moveTo(p Point) {
 	t.offset, t.moved, t.hasMoved, t.excused = p.Offset, p.At.UnixNano(), true, 0
+	t.leftover, t.hasRecord = 0, false
 }
 
 // Reseat forgets the offset, so that the next point is no progress.
@@ -235,6 +242,9 @@ const briefPause = 5 * time.Second
 // do not show that.
 func (t *Track) pause(p Point, gap time.Duration) (length time.Duration, ok bool) {
 	first := t.unread
+	if t.leftover > first && time.Duration(t.arrival(t.leftover).latest-t.moved) > slack {
+		first = t.leftover // otherwise the silence after a marker would be a pause
+	}
 	if first >= p.Offset {
 		return 0, true
 	}
@@ -262,7 +272,7 @@ func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	if !hasEnd {
 		return false
 	}
-	a := t.arrival(p.Offset - 1)
+	a, former := t.arrival(p.Offset-1), t.delay
 	least, likely := time.Duration(max(at-a.latest, 0)), time.Duration(max(at-a.likely, 0))
 	switch {
 	case !a.isKnown:
@@ -282,9 +292,22 @@ func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	usual := slack + earlier + pause/3 // a checkpoint takes some time to complete
 	left := end + blur - p.Offset
 	isLarge := !a.isKnown && left > max(p.Offset-before, markers)
-	t.isBehind, t.isQueued, t.isFresh = left > 0 && t.delay > usual || isLarge, false, true
+	// After missed rounds, any delay seems usual. Only a lower one shows that a backlog has ended.
+	isLate := t.delay > usual || t.isBehind && t.delay >= former
+	t.isBehind, t.isQueued, t.isFresh = left > 0 && isLate || isLarge, false, true
+	t.flow.reachesEnd = t.flow.reachesEnd || left <= 0
+	if p.IsExact && !t.isBehind && left <= markers {
+		t.leftover = end
+	}
 	t.flow.isPending, t.flow.next.blur = true, max(t.flow.next.blur, earlier)
 	return true
+}
+
+// hasOneWaiting reports whether a record waits although the lag is low. A program that commits the offset of its last
+// record always seems to leave one, but never reaches the end, and leaves no more than that record and its marker.
+func (t *Track) hasOneWaiting(at int64) bool {
+	end, _, _ := t.end(at)
+	return t.hasRecord && (t.flow.reachesEnd || end-t.offset > markers)
 }
 
 // isBusy reports whether the reader of a track is working off a backlog in it.
@@ -300,7 +323,7 @@ func (t *Track) recall(old *Track) {
 	if old.offset >= t.offset {
 		*t = *old
 		t.Reader, t.flow, t.log, t.confirmed = own.Reader, own.flow, own.log, max(own.confirmed, old.confirmed)
-		t.unread = max(t.unread, own.unread)
+		t.unread, t.hasRecord = max(t.unread, own.unread), own.hasRecord && own.offset == old.offset
 		t.excuse(span{own.excusedUntil - int64(own.excused), own.excusedUntil})
 	}
 	t.dated = old.dated
