@@ -1,0 +1,204 @@
+package sim_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/testkit/sim"
+)
+
+const (
+	lawSeed   = 2
+	lawLength = 2 * time.Hour
+)
+
+func newLab(t *testing.T) *sim.Lab {
+	if testing.Short() {
+		t.Skip("the simulation takes about a second")
+	}
+	return sim.NewLab()
+}
+
+// draw returns the first flows for which a condition holds.
+func draw(n int, holds func(*sim.Flow) bool) (all []*sim.Flow) {
+	for number := uint64(0); len(all) < n; number++ {
+		if f := sim.Draw(lawSeed, number, lawLength).Run(); holds(f) {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// isStop reports whether a whole flow stops after its rhythm was visible, and is due well before the end.
+func isStop(f *sim.Flow) bool {
+	isVisible := f.Due > 0 && f.Due < f.Length-time.Hour/2 && f.ShowsRhythm(sim.Span{From: f.Length - sim.Lead, To: f.Length})
+	return isVisible && (f.Fault == sim.Killed || f.Fault == sim.Hangs)
+}
+
+// isBusy reports whether a flow gets a record each second, so that its lag cannot be taken for markers.
+func isBusy(f *sim.Flow) bool { return f.Rate >= 1 }
+
+func check(t *testing.T, lab *sim.Lab, flows []*sim.Flow, c sim.Check) *report.Report {
+	t.Helper()
+	r, err := lab.Check(flows, c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func watch(t *testing.T, lab *sim.Lab, flows []*sim.Flow, w sim.Watch, look func(time.Duration, *report.Report)) {
+	t.Helper()
+	if err := lab.Watch(flows, w, look); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func stateOf(f *sim.Flow, r *report.Report) flow.State {
+	s, _ := f.StandingIn(r.Groups())
+	return s.State
+}
+
+// verdictOf returns the state of a flow with the rules and severities of its warnings.
+func verdictOf(f *sim.Flow, r *report.Report) string {
+	return fmt.Sprint(stateOf(f, r), lists.Each(f.Warnings(r.Findings()), func(x finding.Finding) string {
+		return fmt.Sprint(x.Severity, " ", x.Rule)
+	}))
+}
+
+// A check and the first round of a watch have the same evidence, if they read the same history.
+func TestAgreementOfCheckAndNewWatch(t *testing.T) {
+	lab := newLab(t)
+	for _, f := range draw(40, func(*sim.Flow) bool { return true }) {
+		one, at := []*sim.Flow{f}, f.Length-time.Second
+		want := stateOf(f, check(t, lab, one, sim.Check{At: at, Past: one}))
+		watch(t, lab, one, sim.Watch{Span: sim.Span{From: at, To: at}, Interval: time.Minute}, func(_ time.Duration, r *report.Report) {
+			if got := stateOf(f, r); got != want {
+				t.Errorf("flow %d: a watch has %q, and a check %q", f.Number, got, want)
+			}
+		})
+	}
+}
+
+func TestAgreementOnStops(t *testing.T) {
+	lab, flows := newLab(t), draw(12, isStop)
+	watched, end := map[*sim.Flow]flow.State{}, sim.Lead+lawLength
+	watch(t, lab, flows, sim.Watch{Span: sim.Span{From: sim.Lead, To: end}, Interval: time.Minute}, func(at time.Duration, r *report.Report) {
+		for _, f := range flows {
+			if at == end {
+				watched[f] = stateOf(f, r)
+			}
+		}
+	})
+	plain, since := check(t, lab, flows, sim.Check{At: end, Past: flows}), check(t, lab, flows, sim.Check{At: end, Past: flows, Since: true})
+	for _, f := range flows {
+		captured, err := lab.Capture(f, sim.Span{From: end - sim.Lead, To: end})
+		got := []flow.State{stateOf(f, plain), watched[f], stateOf(f, since), stateOf(f, captured)}
+		if err != nil || len(slices.Compact(slices.Clone(got))) > 1 {
+			t.Errorf("flow %d: a check, a watch, --since and traffic have %q (%v)", f.Number, got, err)
+		}
+	}
+}
+
+func TestIndependence(t *testing.T) {
+	const subjects = 8
+	lab, flows := newLab(t), draw(subjects, func(*sim.Flow) bool { return true })
+	others := draw(20, func(f *sim.Flow) bool { return f.Number >= subjects && f.Fault == sim.Healthy })
+	for _, f := range flows {
+		one := []*sim.Flow{f}
+		for _, c := range []sim.Check{{At: f.Length}, {At: f.Length, Past: one}, {At: f.Length, Past: one, Since: true}} {
+			alone, among := verdictOf(f, check(t, lab, one, c)), verdictOf(f, check(t, lab, append(one, others...), c))
+			if alone != among {
+				t.Errorf("flow %d (history %t, since %t): %s alone, but %s among others", f.Number, c.Past != nil, c.Since, alone, among)
+			}
+		}
+	}
+}
+
+// The law only holds for stops. A flow that is too slow seems to catch up while its producer is silent, and the
+// restarts of a crash loop can be a second alert.
+func TestPersistenceOfStops(t *testing.T) {
+	lab := newLab(t)
+	goesOn := func(f *sim.Flow) bool {
+		return f.Due > 0 && f.Deficit == 0 && f.ShowsRhythm(sim.Span{To: f.Length})
+	}
+	flows := draw(20, goesOn)
+	worst, ended := map[*sim.Flow]finding.Severity{}, map[*sim.Flow]bool{}
+	w := sim.Watch{Span: sim.Span{From: sim.Lead, To: sim.Lead + lawLength}, Interval: time.Minute, Seed: lawSeed}
+	watch(t, lab, flows, w, func(at time.Duration, r *report.Report) {
+		found := r.Findings()
+		changes, _ := r.Changes()
+		for _, f := range lists.Where(flows, func(f *sim.Flow) bool { return at >= f.Due && !ended[f] }) {
+			severity := finding.Notice
+			for _, x := range f.Warnings(found) {
+				severity = max(severity, x.Severity)
+			}
+			isNewAlert := slices.ContainsFunc(changes, func(c finding.Change) bool {
+				return c.Event == finding.Begins && len(f.Warnings([]finding.Finding{c.Finding})) > 0
+			})
+			if ended[f] = severity < worst[f] || isNewAlert && worst[f] > finding.Notice; ended[f] {
+				t.Errorf("flow %d (%s) at %v: %v after %v; new alert: %t", f.Number, f.Fault, at, severity, worst[f], isNewAlert)
+			}
+			worst[f] = severity
+		}
+	})
+}
+
+func TestScale(t *testing.T) {
+	const factor, interval = 60, time.Minute
+	lab := newLab(t)
+	// A stop depends on the pauses between commits, so these must exceed the tolerance at both speeds.
+	isSlow := func(f *sim.Flow) bool {
+		return max(f.Interval, f.Period) > 5*flow.Default && f.Replay == 0 && isBusy(f)
+	}
+	for _, f := range draw(6, isSlow) {
+		states := func(f *sim.Flow, interval time.Duration) (all []flow.State) {
+			w := sim.Watch{Span: sim.Span{From: f.Length / 2, To: f.Length}, Interval: interval, NoHistory: true}
+			watch(t, lab, []*sim.Flow{f}, w, func(_ time.Duration, r *report.Report) { all = append(all, stateOf(f, r)) })
+			return all
+		}
+		rhythm, ok := f.RhythmAt(f.Length / 2)
+		fast, slow := states(f, interval), states(f.Slower(factor), factor*interval)
+		for i := int((rhythm-f.Length/2)/interval) + 1; ok && i < len(fast); i++ {
+			if ok = fast[i] == slow[i]; !ok {
+				t.Errorf("flow %d in round %d: %q, but %q if it is slower", f.Number, i, fast[i], slow[i])
+			}
+		}
+	}
+}
+
+// The law only holds for busy flows. Without further evidence, the judge takes a lag of up to two offsets for markers.
+func TestHonesty(t *testing.T) {
+	const blur = 15 * time.Second
+	lab, flows, at := newLab(t), draw(40, isBusy), sim.Lead+lawLength
+	for _, c := range []sim.Check{{At: at, NoBacklogs: true}, {At: at}, {At: at, Past: flows, NoBacklogs: true}, {At: at, Past: flows}} {
+		groups := check(t, lab, flows, c).Groups()
+		for _, f := range flows {
+			if s, ok := f.StandingIn(groups); ok && !s.AtLeast && s.Wait < f.Wait(at)/2-blur {
+				t.Errorf("flow %d (history %t, backlogs %t): got a wait of %v, want %v", f.Number, c.Past != nil, !c.NoBacklogs, s.Wait, f.Wait(at))
+			}
+		}
+	}
+}
+
+// The limits are what this small sample gets, with a margin. They detect a large regression; make simulate measures the rates.
+func TestRates(t *testing.T) {
+	trial := sim.Trial{Seed: lawSeed, Flows: 40, Length: 2 * time.Hour, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
+	score, err := trial.Run(newLab(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range trial.Sources {
+		r := score.Rates(s, "")
+		t.Logf("%s: %+v", s, r)
+		if 10*r.Named < 9*r.Faults || r.Faults == 0 || r.Needless > 3 {
+			t.Errorf("%s: got %+v, want nine tenths of the faults, and at most three needless warnings", s, r)
+		}
+	}
+}
