@@ -47,6 +47,10 @@ func findUnevenMembers(q *check.Pass) {
 		if g.OnlyDescribed() && !needsRelief(q, g, m) {
 			continue // among all groups of a cluster, many are uneven without harm
 		}
+		hasMost := func(p model.Place) bool { return 2*delivered[p] > sum }
+		if g.OnlyDescribed() && slices.ContainsFunc(m.Assigned.V, hasMost) {
+			continue // no assignor can divide a partition
+		}
 		f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), m.Client, "consumer %s has %s of the work of %s",
 			words.MemberName(m), prose.Percent(load(m), sum), words.GroupName(g))
 		f.In(g).Say("It has %s of the group's %s, and the load of the %s is uneven",
