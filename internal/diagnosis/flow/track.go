@@ -54,6 +54,8 @@ type Point struct {
 	Unread int64
 	// Written is the timestamp of the first unread record, or zero.
 	Written time.Time
+	// IsRecord reports that this timestamp is known not to be that of a marker.
+	IsRecord bool
 	// Start is the first offset of the log.
 	Start int64
 }
@@ -76,7 +78,7 @@ func (t *Track) Add(p Point) {
 		t.measure(t.offset, p, 0)
 	}
 	t.confirmed, t.unread = max(t.confirmed, at), max(t.unread, t.offset, p.Unread)
-	t.hasRecord = !p.Written.IsZero()
+	t.hasRecord = p.IsRecord
 	a := t.arrival(t.unread)
 	if !a.isKnown || a.latest == never {
 		return

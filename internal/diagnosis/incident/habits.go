@@ -54,7 +54,7 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 		return none
 	case s.State == flow.Replaced:
 		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has its work", words.Quoted(s.Successor))
-	case expiries.selects(f) && q.Now.Sub(s.Since) < flow.Dormant:
+	case expiries.selects(f) && hadMembers(q, f):
 		return none // however temporary it looks, it was just in use
 	case s.State == flow.Retired:
 		return folded(finding.Usual, "Groups that are no longer used", "It has no members, and nothing shows that it has lately read")
@@ -71,6 +71,12 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 
 // hasRhythm reports whether a flow, which may be nil, usually pauses for longer than a prompt consumer does.
 func hasRhythm(s *flow.Standing) bool { return s != nil && s.Usual >= signs.WaitingNoticeTime }
+
+// hadMembers reports whether the group of a finding is known to have had members lately.
+func hadMembers(q *check.Pass, f *item) bool {
+	g := q.Group(f.Subject.Group)
+	return q.Now.Sub(model.Later(g.Heard.At, g.Status.Emptied)) < flow.Dormant
+}
 
 func isVisit(q *check.Pass, f *item) bool {
 	g := f.Subject.Group

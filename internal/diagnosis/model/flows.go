@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // Flow is the progress of a reader on a topic. Commits, rounds and histories only add points to it.
@@ -63,7 +64,7 @@ func (c *Cluster) follow(u *Cursor, at time.Time, isExact bool) {
 	if b := u.Backlog(); b != nil && b.Records == 0 && b.Written.IsZero() {
 		p.Unread = b.Read
 	} else if b != nil && !u.Partition.HasEventTimes() {
-		p.Written = b.Written
+		p.Written, p.IsRecord = b.Written, b.Method == traffic.Fetched && !b.Written.IsZero()
 	}
 	u.Track.Reader = nil
 	if u.Owner != nil {
