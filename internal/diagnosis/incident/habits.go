@@ -54,7 +54,7 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 		return none
 	case s.State == flow.Replaced:
 		return folded(finding.Usual, "Groups that a newer one has replaced", "Group %s has its work", words.Quoted(s.Successor))
-	case expiries.selects(f) && hadMembers(q, f):
+	case expiries.selects(f) && s.Wait < flow.Dormant && hadMembers(q, f):
 		return none // however temporary it looks, it was just in use
 	case s.State == flow.Retired:
 		return folded(finding.Usual, "Groups that are no longer used", "It has no members, and nothing shows that it has lately read")
