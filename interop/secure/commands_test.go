@@ -100,7 +100,7 @@ func (s *secured) commands(t *testing.T) {
 }
 
 func (sh shell) followDoctor(t *testing.T, connection string) {
-	report, shown := sh.run(t, "kscope doctor "+connection+" --group billing --for 5s --timeout 60 -o json"), ""
+	report, shown := sh.run(t, "kscope doctor "+connection+" --group billing --for 10s --timeout 60 -o json"), ""
 	for line := range strings.Lines(report) {
 		var finding struct{ Commands []string }
 		if err := json.Unmarshal([]byte(line), &finding); err != nil {
