@@ -120,15 +120,6 @@ func (u *Cursor) History() (all []Sample) {
 	return all
 }
 
-// FirstLag returns the lag at the beginning of History, and the length of that.
-func (u *Cursor) FirstLag() (lag int64, samples int) {
-	all := u.history.points
-	if len(all) == 0 {
-		return 0, 0
-	}
-	return max(all[0].end-all[0].committed, 0), len(all)
-}
-
 // Offset returns the committed offset. If it is unknown, or the group has none, ok is false.
 func (u *Cursor) Offset() (offset int64, ok bool) {
 	if !u.Committed.Known() || u.Committed.V < 0 {
