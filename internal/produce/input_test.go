@@ -87,6 +87,9 @@ func TestInput(t *testing.T) {
 		text, want string
 	}{
 		{Lines, plain, "\ufeffa\r\n\r\n b", "a|line 2: empty lines are skipped| b|"},
+		{Unstated, plain, "{}\n \t\n[]", "{}|line 2: empty lines are skipped|[]|"},
+		{Lines, plain, "a\n \nb", "a| |b|"},
+		{Unstated, InputOptions{Separator: ":"}, "a:1\rb:2", "line 1: a carriage return alone ends no line, and stays in the record|1\rb:2|"},
 		{Lines, plain, "ab\n\x00\x07", "ab|line 2: expected text"},
 		{Unstated, plain, "{\n}", "line 1: the value begins like JSON"},
 		{Unstated, plain, "[INFO] a\n{name}\n[2026-01-02] b\n[1,2", "[INFO] a|{name}|[2026-01-02] b|line 4: the value begins like JSON"},
