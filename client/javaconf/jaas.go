@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // login is the login module that sasl.jaas.config configures:
@@ -50,6 +52,9 @@ func (l *login) unused() []string {
 func parseLogin(text string) (*login, error) {
 	t := &jaasReader{rest: text}
 	l, err := t.login()
+	if err != nil && strings.Contains(text, textfile.NoBreakSpace) {
+		return nil, fmt.Errorf("%w; the text has a no-break space (U+00A0) instead of a space", err)
+	}
 	if err != nil {
 		return nil, err
 	}

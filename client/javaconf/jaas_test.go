@@ -24,6 +24,7 @@ func TestParseLogin(t *testing.T) {
 		``:                             "expected a login module at word 1, found the end",
 		`a.B`:                          "expected a control flag at word 2, found the end",
 		`a.B needed k=v;`:              "expected required, requisite, sufficient or optional after the login module, found something else at word 2",
+		"a.B requiredÂ\u00a0k=v;":      "; the text has a no-break space", // UTF-8 that is read as ISO 8859-1
 		`a.B required k="v"`:           "expected an option, or a semicolon at the end at word 5, found the end",
 		`a.B required k "hush";`:       "expected = after the option at word 3",
 		`a.B required k=#hush;`:        "expected the value of option k at word 4, found a character that needs quotes",

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // parseYAML adds the settings of a file such as Spring's application.yml. Nested names are
@@ -26,7 +27,7 @@ func (p *Properties) parseYAML(text []byte) error {
 		case err == io.EOF:
 			return nil
 		case err != nil:
-			return &Error{p.name, "", err}
+			return &Error{p.name, "", textfile.ExplainYAML(text, err)}
 		case len(document.Content) == 0:
 			continue
 		}

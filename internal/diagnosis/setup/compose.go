@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // service is one of a Compose file.
@@ -75,7 +76,7 @@ var errTooManyEntries = fmt.Errorf("its anchors lead to more than %d entries", m
 func (c *compose) services(text []byte) (all []*service, err error) {
 	var document yaml.Node
 	if err := yaml.Unmarshal(text, &document); err != nil {
-		return nil, errors.New(strings.TrimPrefix(err.Error(), "yaml: "))
+		return nil, textfile.ExplainYAML(text, errors.New(strings.TrimPrefix(err.Error(), "yaml: ")))
 	}
 	if len(document.Content) == 0 {
 		return nil, errors.New("it is empty")

@@ -171,6 +171,18 @@ func TestAnchorsCannotTakeLong(t *testing.T) {
 	}
 }
 
+func TestPastedYAML(t *testing.T) {
+	for text, want := range map[string]string{
+		"```yaml\n" + single + "```\n":                       "; line 1 is a fence of Markdown",
+		"services:\n\t# a\n  kafka:\n\timage: a\n":           "; line 4 is indented with a tab",
+		"services:\n  kafka:\n    image:\u00a0a\n    ports:": "; line 3 has a no-break space",
+	} {
+		if got := summary(t, text, setup.Options{}); !strings.Contains(got, want) {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
 func TestKinds(t *testing.T) {
 	for text, want := range map[string]setup.Kind{
 		single:                                   setup.Compose,
