@@ -36,5 +36,9 @@
 // the rules do not apply. Findings only explain them, and decide where the account alone cannot.
 //
 // The result is unknown if the account cannot count the damage, or if the writes show that records can have expired
-// before they were sent. Such a drill does not pass.
+// before they were sent. Such a drill does not pass. The signs of expired records are these:
+//
+//   - The producer gives up a write before the response, and goes on with later records.
+//   - It begins a new epoch, although no broker has rejected a sequence number.
+//   - The timestamps of its records have a hole, after which it sends records that were queued during the fault.
 package drill

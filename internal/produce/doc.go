@@ -9,6 +9,9 @@
 // member checksum tells these apart; see content.Checksum. A line without it is taken only where the readings agree, or
 // where the manual has always defined one.
 //
+// The first line that names the topic of the target is looked up there, to tell that topic from one with the same name in
+// another cluster. Only a flag makes a registry encode an unedited copy of plain JSON.
+//
 // # Guarantees
 //
 // A key, value or header from JSON has the bytes of the original record, or those of its edit. If they are missing, or if an

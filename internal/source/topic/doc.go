@@ -18,4 +18,7 @@
 //
 // Each request has the epoch of the leader, because a former leader would answer without an error.
 // Offsets that could not be read are in the Result, with the reason.
+//
+// In the list of topics, the time of the newest record needs Kafka 3.0. For a partition that is entirely
+// in tiered storage, it comes from the last batch.
 package topic
