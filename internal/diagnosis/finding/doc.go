@@ -17,4 +17,12 @@
 //	  Fix   The remedy.
 //	  Write a line for a file of configs
 //	  See   a command that shows more
+//
+// # Events
+//
+// In a watch, [Alerts] reports when a finding begins, changes and ends. A finding changes with its severity or subject,
+// when it gets a cause that it has not had before, and when it is a warning or an error that is over.
+//
+// When an incident gains an effect, its cause changes first, and the effect follows. An effect that outlasts its cause
+// changes too. Incidents that turn out to be one continue with the number of the most severe and oldest one.
 package finding

@@ -33,4 +33,17 @@
 // Pauses count only as far as they are certain: up to the last time at which the offset was seen, and from the latest
 // time at which the record can have arrived. The same bounds apply to the past and the present, so that sparse points
 // delay a verdict, but do not invent one.
+//
+// The arrival of a record is the time at which a source first saw it. Its timestamp only counts if that is within the
+// time since the point before, or if the record is older than the first point. The onset of a decline is an estimate
+// from its rate.
+//
+// # Stops
+//
+// A pause becomes usual after such pauses have ended twice. These long pauses are no stop:
+//
+//   - A partition waits while its consumer works off a backlog in another one.
+//   - A reader leaves its last records while the topic is silent, and has done so twice before. Autoscalers with a
+//     threshold do that, and consumers that commit after a number of records.
+//   - The lag is at most [Markers], and no point shows that a record waits.
 package flow

@@ -7,4 +7,13 @@
 // invented. The flows of the group get all commits and probes as points; see package flow.
 // Nothing is judged before the time from which the records of a group are complete. A group has no replay if its
 // commits do not lead to the offsets that its coordinator returns now.
+//
+// # What is inferred
+//
+// A log has no times but the timestamps of its records. The lag of a topic is not judged if these keep going back, or if
+// old ones arrive during the check, because they are then the times of events. Between two probes, a short silence of a
+// topic without consumers can be missed.
+//
+// Probes do not distinguish records from markers and aborted records; see fillers.go. No log shows when records were
+// deleted; see deletions.go. Compaction also removes the older failures of a task of Connect.
 package history

@@ -6,7 +6,7 @@
 // A finding becomes an effect of a listed cause if both have a subject in common, or if the cause is a node that
 // was down at that time. The same error of several clients for one group or topic is one incident. An incident has
 // the severity of its worst finding. The exception is a node that was stopped in order, because the warnings that
-// it causes are expected.
+// it causes are expected. They stay warnings if records are damaged, or if requests still fail after signs.Recovery.
 //
 // Some rules have the remainders of the accounts: records that wait or are late, and clients that do not get to
 // their work. Such a finding is left out if another one has the same harm, and is otherwise an effect of any fault
@@ -24,6 +24,9 @@
 // imbalance from which nobody suffers. Errors, outages of nodes and damage in an active flow are never folded. limits.go
 // has the thresholds with their reasons.
 //
+// In a capture, two more kinds of consumers are usual: one that comes for a moment and leaves its group properly, and a
+// group that has no members at any time. The second can also be a service that has died before the capture began.
+//
 // A group or topic that the user has named is a complaint. It raises the notices about it that lack only a sign of harm,
 // and marks the findings that can explain it.
 //
@@ -36,4 +39,16 @@
 //	present round     → Store.Add    ┴→ Link → Together → WithLogs → Accept → outputs
 //
 // [Accept] makes the incidents usual that the user has allowed, or that a Baseline has in much the same size.
+//
+// # Baselines
+//
+// An incident is known if the baseline has all of its warnings and errors, and none is clearly worse; see worse.go.
+//
+//   - A group with another name only continues one of the baseline if that has no members any more, and the baseline
+//     lacks the new name. Otherwise the group of one tenant would excuse the next.
+//   - The lag of a group that has not moved since the baseline can grow without limit.
+//   - A finding that the baseline has folded is still known if it is a warning now, because a shorter check sees less
+//     of its past.
+//   - Older files lack figures or subjects. Their findings are compared by severity and counts, or by the names in
+//     their texts.
 package incident

@@ -20,7 +20,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/sink/metrics"
@@ -182,7 +181,7 @@ func TestDocumentation(t *testing.T) {
 		t.Fatal(err)
 	}
 	want, _, _ := strings.Cut(string(text), mark)
-	want += mark + "\n"
+	want += mark
 	entries := map[string]string{}
 	all, causes := report.Descriptions(), cause.New()
 	slices.SortFunc(all, func(a, b report.Description) int { return strings.Compare(a.Name, b.Name) })
@@ -193,16 +192,10 @@ func TestDocumentation(t *testing.T) {
 		if rule.Title == "" {
 			t.Errorf("%s has no title", rule.Name)
 		}
-		when, _, _ := strings.Cut(rule.Evidence+" ", ". ")
-		entry := prose.Wrap("**"+rule.Title+".** "+when+".", 120)
-		entries[familyOf(t, rule.Name)] += fmt.Sprintf("\n#### %s\n%s\n", rule.Name, entry)
-	}
-	anchor := strings.NewReplacer(" ", "-", ",", "")
-	for _, f := range families {
-		want += fmt.Sprintf("- [%s](#%s)\n", f.heading, anchor.Replace(strings.ToLower(f.heading)))
+		entries[familyOf(t, rule.Name)] += fmt.Sprintf("- `%s`: %s\n", rule.Name, rule.Title)
 	}
 	for _, f := range families {
-		want += "\n### " + f.heading + "\n" + entries[f.folder]
+		want += "\n### " + f.heading + "\n\n" + entries[f.folder]
 	}
 	if *updatePage {
 		if err := os.WriteFile(name, []byte(want), 0o666); err != nil {

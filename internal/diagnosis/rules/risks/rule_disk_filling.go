@@ -39,8 +39,8 @@ var DiskFilling = &check.Rule{
 	Role:     check.RoleTimeless,
 	Doc: check.Doc("The volume of a log directory is nearly full, or will be full within %v despite retention. The "+
 		"limit is %v if the volume is already %v full. A volume that is %v full is always "+
-		"reported. The longer forecast covers at most %v times the time that was watched.",
-		soon, tightTime, tight, nearlyFull, reach),
+		"reported. A forecast needs %v of watching, and the longer one covers at most %v times the time that was watched.",
+		soon, tightTime, tight, nearlyFull, signs.GrowthSpan, reach),
 	Cases: []*check.Case{caseOtherFiles, caseSteady},
 	Find:  findDiskFilling,
 }
