@@ -71,7 +71,7 @@ func TestSettingsOfOtherClients(t *testing.T) {
 	t.Setenv("KAFKA_PASSWORD", "hush")
 	for text, want := range map[string]string{
 		"metadata.broker.list=a:1\nsecurity.protocol=sasl_plaintext\nsasl.mechanisms=PLAIN\nsasl.username=al\nsasl.password=é\\u\\": `a:1 PLAIN al é\u\`,
-		"security.protocol=SASL_PLAINTEXT\nsasl.jaas.config=M required username=a password=b;":                                      "x: sasl.mechanism: missing; the default is GSSAPI, for which there are no settings",
+		"security.protocol=SASL_PLAINTEXT\nsasl.jaas.config=M required username=a password=b;":                                      "x: sasl.mechanism: missing; the default is GSSAPI, for which there are no configs",
 		plain + "sasl.username=al": "x: line 3: sasl.username: sasl.password is missing",
 		ssl + "ssl.ca.location=.\nssl.certificate.location=cert.pem\nssl.key.location=key.pem": "TLS 1.3 roots=true certs=1 insecure=false",
 		ssl + "ssl.ca.pem=" + strings.ReplaceAll(cert, "\n", `\n`):                             "TLS 1.3 roots=true certs=0 insecure=false",
@@ -90,7 +90,7 @@ func TestSettingsOfOtherClients(t *testing.T) {
 			spring + `properties.sasl.jaas.config=M required username='al' password='${kafka.password}';`: "a:1 PLAIN al hush",
 		spring + "consumer.security.protocol=SSL\n" + spring + "ssl.trust-store-type=PEM\n" + spring + "ssl.trust-store-location=classpath:cert.pem": "TLS 1.3 roots=true certs=0 insecure=false",
 		plain + spring + "jaas.enabled=true\n" + spring + "jaas.options.username=al\n" + spring + `jaas.options.password=a"b`:                        `PLAIN al a"b`,
-		spring + "bootstrap-servers=${NO_SUCH_VARIABLE}": "x: line 1: spring.kafka.bootstrap-servers: the placeholder NO_SUCH_VARIABLE is neither an environment variable nor a setting",
+		spring + "bootstrap-servers=${NO_SUCH_VARIABLE}": "x: line 1: spring.kafka.bootstrap-servers: the placeholder NO_SUCH_VARIABLE is neither an environment variable nor a config",
 	} {
 		if got := evaluate(t, "x", text); got != want {
 			t.Errorf("%s\ngot  %s\nwant %s", text, got, want)
@@ -118,11 +118,11 @@ func TestEverySettingIsUsedOrReported(t *testing.T) {
 		"acks=all":                                                       "line 1: acks: ignored, because it does not apply to single requests",
 		"ssl.ca.location=a":                                              "line 1: ssl.ca.location: ignored, because security.protocol is PLAINTEXT",
 		ssl + "sasl.username=a":                                          "line 2: sasl.username: ignored, because security.protocol is SSL",
-		ssl + "ssl.crl.location=a":                                       "line 2: ssl.crl.location: ignored: it is not supported, or has no effect with the other settings",
-		"app.sasl.mechanism=PLAIN":                                       "line 1: app.sasl.mechanism: unknown setting, ignored; did you mean sasl.mechanism?",
-		ssl + "KAFKA_SASL_MECHANISM=PLAIN":                               "line 2: KAFKA_SASL_MECHANISM: unknown setting, ignored; did you mean sasl.mechanism?",
-		spring + "ssl.other=b":                                           "line 1: spring.kafka.ssl.other: unknown setting, ignored",
-		"MIIEvQIBADANBg":                                                 "line 1: ignored, because it does not begin with the name of a setting",
+		ssl + "ssl.crl.location=a":                                       "line 2: ssl.crl.location: ignored: it is not supported, or has no effect with the other configs",
+		"app.sasl.mechanism=PLAIN":                                       "line 1: app.sasl.mechanism: unknown config, ignored; did you mean sasl.mechanism?",
+		ssl + "KAFKA_SASL_MECHANISM=PLAIN":                               "line 2: KAFKA_SASL_MECHANISM: unknown config, ignored; did you mean sasl.mechanism?",
+		spring + "ssl.other=b":                                           "line 1: spring.kafka.ssl.other: unknown config, ignored",
+		"MIIEvQIBADANBg":                                                 "line 1: ignored, because it does not begin with the name of a config",
 		ssl + "security.protocol=PLAINTEXT":                              "line 1: security.protocol: ignored, because line 2 sets it again",
 		ssl + spring + "security.protocol=PLAIN":                         "line 2: spring.kafka.security.protocol: ignored, because security.protocol takes precedence",
 		ssl + "enable.ssl.certificate.verification=false":                "line 2: enable.ssl.certificate.verification: any certificate is accepted, so the connection can be intercepted",

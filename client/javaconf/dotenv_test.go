@@ -52,7 +52,7 @@ func TestFilesAreUnderstoodOrRefused(t *testing.T) {
 func TestOtherSettingsOfAnApplicationAreNoTypos(t *testing.T) {
 	got := outcome("a.yml", "spring.kafka.producer.properties.retry.backoff.ms: 1\nlogging.level.org.springframework.security: DEBUG\n"+
 		"spring.kafka.properties.sasl.mechansim: PLAIN")
-	if strings.Count(got, "unknown setting") != 1 || !strings.Contains(got, "did you mean sasl.mechanism") {
+	if strings.Count(got, "unknown config") != 1 || !strings.Contains(got, "did you mean sasl.mechanism") {
 		t.Errorf("got %s", got)
 	}
 }

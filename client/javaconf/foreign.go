@@ -72,6 +72,6 @@ func (s *settings) checkSwitch() {
 		return
 	}
 	if key, isOn := s.switchOfTLS(); isOn {
-		s.refuse(key, fmt.Errorf("it asks for TLS, but is no setting of Kafka; set %s to SSL or SASL_SSL", protocolKey))
+		s.refuse(key, fmt.Errorf("it asks for TLS, but is no config of Kafka; set %s to SSL or SASL_SSL", protocolKey))
 	}
 }

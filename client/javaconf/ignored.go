@@ -36,7 +36,7 @@ func (s *settings) ignored() []*Error {
 		if name := cmp.Or(e.written, key); settingName().MatchString(name) {
 			all = append(all, &Error{e.where, name, s.whyIgnored(key)})
 		} else {
-			all = append(all, &Error{e.where, "", errors.New("ignored, because it does not begin with the name of a setting")})
+			all = append(all, &Error{e.where, "", errors.New("ignored, because it does not begin with the name of a config")})
 		}
 	}
 	return all
@@ -59,7 +59,7 @@ func (s *settings) whyIgnored(key string) error {
 		}
 		return fmt.Errorf("ignored, because security.protocol is %s", protocol)
 	}
-	return errors.New("ignored: it is not supported, or has no effect with the other settings")
+	return errors.New("ignored: it is not supported, or has no effect with the other configs")
 }
 
 // unknown returns the reason for a key that is not the name of a setting of connections.
@@ -75,9 +75,9 @@ func unknown(key string, known []string) error {
 	}
 	switch {
 	case meant != "":
-		return errors.New("unknown setting, ignored" + near.Hint(meant))
+		return errors.New("unknown config, ignored" + near.Hint(meant))
 	case securityWord().MatchString(key):
-		return errors.New("unknown setting, ignored")
+		return errors.New("unknown config, ignored")
 	}
 	return ErrUnrelated
 }

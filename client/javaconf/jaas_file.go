@@ -25,7 +25,7 @@ const clientSection = "KafkaClient"
 // jaasFile matches the text of a JAAS file for clients.
 var jaasFile = lazy.Compile(`(?m)^\s*` + clientSection + `\s*\{`)
 
-var errJAASFile = errors.New("this is a JAAS file; name it in a file of settings as " + jaasFileKey + "=PATH, with security.protocol and sasl.mechanism")
+var errJAASFile = errors.New("this is a JAAS file; name it in a config file as " + jaasFileKey + "=PATH, with security.protocol and sasl.mechanism")
 
 // systemProperty returns a system property of Java and its place: the settings, or a variable
 // from which Kafka's tools get it.

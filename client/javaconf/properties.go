@@ -98,7 +98,7 @@ func Parse(name string, data []byte) (*Properties, error) {
 	return p, nil
 }
 
-var errStore = errors.New("this is a binary or PEM file, not a file of settings; " +
+var errStore = errors.New("this is a binary or PEM file, not a config file; " +
 	"name a key store in one with ssl.keystore.location=FILE, or a trust store with ssl.truststore.location=FILE")
 
 // isStore reports whether a file begins like PEM, or with control characters as PKCS #12, JKS and DER do.

@@ -170,9 +170,9 @@ config.providers.directory.class=org.apache.kafka.common.config.provider.Directo
 
 func TestMisspelled(t *testing.T) {
 	for text, want := range map[string]string{
-		"security.protocl=SSL": "x: line 1: security.protocl: unknown setting, ignored; did you mean security.protocol?",
-		"a=1\nsasl.mechanim=PLAIN\nssl.truststore.pasword=secret": "x: line 2: sasl.mechanim: unknown setting, ignored; did you mean sasl.mechanism? " +
-			"x: line 3: ssl.truststore.pasword: unknown setting, ignored; did you mean ssl.truststore.password?",
+		"security.protocl=SSL": "x: line 1: security.protocl: unknown config, ignored; did you mean security.protocol?",
+		"a=1\nsasl.mechanim=PLAIN\nssl.truststore.pasword=secret": "x: line 2: sasl.mechanim: unknown config, ignored; did you mean sasl.mechanism? " +
+			"x: line 3: ssl.truststore.pasword: unknown config, ignored; did you mean ssl.truststore.password?",
 		"security.protocol=SSL\nssl.provider=x\nsecurity.providers=x\nsasl.login.retry.backoff.ms=1": "",
 		"clent.id=a\nmy.ssl.key=b\nsasl.x.y=c":                                                       "",
 	} {

@@ -37,7 +37,7 @@ func (s *settings) sasl() *client.Mechanism {
 		}
 	}
 	if _, named := s.entries[key]; !named && err == nil && (l == nil || l.options["username"] != "") {
-		s.refuse(key, errors.New("missing; the default is GSSAPI, for which there are no settings"))
+		s.refuse(key, errors.New("missing; the default is GSSAPI, for which there are no configs"))
 	}
 	if l == nil {
 		s.refuse(jaasKey, cmp.Or(err, fmt.Errorf("missing, but %s requires it", name)))

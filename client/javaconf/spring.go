@@ -108,7 +108,7 @@ func (p *Properties) lookUp(match []string) (string, error) {
 	if otherwise, ok := strings.CutPrefix(match[2], ":"); ok {
 		return otherwise, nil
 	}
-	return "", fmt.Errorf("the placeholder %s is neither an environment variable nor a setting", name)
+	return "", fmt.Errorf("the placeholder %s is neither an environment variable nor a config", name)
 }
 
 // springLogin converts spring.kafka.jaas.* to sasl.jaas.config, unless that is set.

@@ -161,7 +161,7 @@ func TestToolsReturnNoSettings(t *testing.T) {
 			}
 		}
 	}
-	if text, failed := call("explain_error", `{"file":"config"}`); !failed || !strings.Contains(text, "has settings") {
+	if text, failed := call("explain_error", `{"file":"config"}`); !failed || !strings.Contains(text, "has configs") {
 		t.Error(text)
 	}
 	if text, failed := call("decode", `{"file":"sasl.bin","as":"SaslAuthenticateRequest@1"}`); failed {

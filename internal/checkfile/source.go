@@ -148,7 +148,7 @@ func (s *Source) pass(l *line, feed *traffic.Feed) error {
 	case !isResponse && s.request != nil:
 		return errors.New("expected the response to the line before")
 	case !l.End.IsZero() && s.rounds == 0:
-		return errors.New("the check has no round")
+		return errors.New("the check has no complete poll of the cluster")
 	}
 	if err := l.validate(); err != nil {
 		return err

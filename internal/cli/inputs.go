@@ -79,7 +79,7 @@ func readers(k env.Kind) (string, []reader) {
 	case env.Schema:
 		return "a schema of records", []reader{{"records ADDR TOPIC --value-schema %s", "decode values with it"}}
 	case env.Settings:
-		return "a file of settings", []reader{{"doctor --command-config %s", "connect with them"}}
+		return "a config file", []reader{{"doctor --command-config %s", "connect with them"}}
 	case env.Setup:
 		return "a file with the configs of brokers", []reader{{"doctor %s", "check whether they start and can be reached"}}
 	case env.Check:

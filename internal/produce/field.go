@@ -86,7 +86,8 @@ func literal(text []byte) []byte {
 }
 
 func (f *field) errDiffers() error {
-	return fmt.Errorf("%s differs from its bytes in %s; remove %[1]s to write these, or the other members %[1]s* to write it", f.name, f.member)
+	return fmt.Errorf("%s differs from its bytes in %s; to write the bytes, remove the field %[1]s; "+
+		"to write the new %[1]s, remove the other fields that begin with %[1]s", f.name, f.member)
 }
 
 func (f *field) errLost() error {

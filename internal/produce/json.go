@@ -34,11 +34,11 @@ var knownMember = lazy.Compile(`^((key|value)(Base64|Raw|Hidden|Format|Type|Sche
 func (o object) check() error {
 	for _, name := range slices.Sorted(maps.Keys(o)) {
 		if !knownMember().MatchString(name) {
-			return fmt.Errorf("expected the members key, value and headers, found %q", prose.Cut(name, excerptWidth))
+			return fmt.Errorf("expected the fields key, value and headers, found %q", prose.Cut(name, excerptWidth))
 		}
 	}
 	if o["value"] == nil && o.encoded("value") == "" && !o.isTombstone() {
-		return errors.New(`expected the member value or valueBase64; a tombstone is "value":null`)
+		return errors.New(`expected the field value or valueBase64; a tombstone is "value":null`)
 	}
 	return nil
 }
@@ -166,14 +166,14 @@ func (in *Input) header(o object) (h value.Header, err error) {
 		return h, err
 	}
 	if o["tombstone"] != nil {
-		return h, errors.New(`a header has no member tombstone; write "value":null`)
+		return h, errors.New(`a header has no field tombstone; write "value":null`)
 	}
 	name, err := in.headerPart(o, "key", content.HeaderName)
 	if err != nil {
 		return h, err
 	}
 	if h.Name = string(name); name == nil {
-		return h, errors.New("expected the name of the header in the member key")
+		return h, errors.New("expected the name of the header in the field key")
 	}
 	h.Value, err = in.headerPart(o, "value", func(b []byte) content.Field {
 		return in.Decoder.Header(value.Header{Name: h.Name, Value: b})

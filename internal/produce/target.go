@@ -113,7 +113,7 @@ func (in *Input) place(r *Record) error {
 	switch r.Partition = t.Partition; {
 	case r.Partition >= 0:
 	case t.Partitioner == Original && !hasPartition:
-		return errors.New("--partitioner original needs the member partition")
+		return errors.New("--partitioner original needs the field partition")
 	case t.Partitioner == Original, t.Partitioner == Automatic && hasPartition && o.isOwn && !o.hasNewKey:
 		if r.Partition = o.partition; int(r.Partition) >= t.Partitions {
 			return fmt.Errorf("the topic has no partition %d; --partitioner key chooses another one", r.Partition)

@@ -110,7 +110,7 @@ func (f *Feed) Round(r *Round) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if s := f.summarize(); !f.closed {
-		each(f, func() string { return "end of a round" }, func(to RoundSink) error { return to.Round(r, s) })
+		each(f, func() string { return "end of a poll" }, func(to RoundSink) error { return to.Round(r, s) })
 	}
 }
 

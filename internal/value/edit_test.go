@@ -49,7 +49,7 @@ func TestEdit(t *testing.T) {
 		{`"int"`, "00", `2147483648`, "line 1, column 6: f: expected int, found 2147483648"},
 		{`["null","long"]`, "00", `"7"`, `f: expected null or long, found "7"`},
 		{`"int"`, "00", "1,\n\"g\":1", "line 2, column 5: g: R has no such field"},
-		{`"int"`, "00", `1,"f":2`, "f: the object has this member twice"},
+		{`"int"`, "00", `1,"f":2`, "f: the object has this field twice"},
 		{`"int"`, "00", `1,`, "line 1, column 8: invalid character"},
 		{decimal, "0200", `"1.234"`, "expected a decimal with at most 4 digits, 2 after the point"},
 		{decimal, "0200", `100`, "expected a decimal"},

@@ -65,7 +65,7 @@ var forms = []struct{ topic, data, header, headerValue, want string }{
 	{data: "\x00\x00\x00\x00\x02\x02\x08", want: "offset 0x0005: expected a message of the schema, found the indexes [4]"},
 	{data: "\x00\x00\x00\x00\x03{\"a\":[1]}", want: `{"a":[1]}`},
 	{data: "\x00\x00\x00\x00\x03{\"a\":[1,-1]}", want: "offset 0x000d: a[1]: expected at least 0, found -1"},
-	{data: "\x00\x00\x00\x00\x03{}", want: `offset 0x0005: expected the member "a", found an object without it`},
+	{data: "\x00\x00\x00\x00\x03{}", want: `offset 0x0005: expected the field "a", found an object without it`},
 	{data: "\x0a\x01c", header: "__value_schema_id", headerValue: "\x01" + uuid + "\x04\x02\x00", want: `{"c":"c"}`},
 	{data: "\x00\x02x", header: "apicurio.value.globalId", headerValue: "\x00\x00\x00\x00\x00\x00\x00\x01", want: `{"n":null,"s":"x"}`},
 	{topic: "avro", data: "\x00\x02x", want: `{"n":null,"s":"x"}`},

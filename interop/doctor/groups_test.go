@@ -60,7 +60,7 @@ func (f *fixture) groupFaults() {
 	defer cancel()
 	members.Go(func() { f.keepVisiting(ctx, writer) })
 	want := []string{
-		`g-odd.*dead-letter.*"rule":"stalled"`, `"rule":"unread-partitions".*g-grown/1`,
+		`g-odd.*dead letter.*"rule":"stalled"`, `"rule":"unread-partitions".*g-grown/1`,
 		`consumer_byte_rate=5.*"rule":"throttled"`, `"rule":"rebalance-loop".*visitor`, `"memberHost":"127.0.0.1"`,
 	}
 	var out string

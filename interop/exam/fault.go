@@ -63,7 +63,7 @@ const (
 	blamesNetwork    = `network|packets|\bpath\b|\blink\b`
 	blamesSlowBroker = `broker \S+( at \S+| \S+)? (is slow|was slow|paused|stalled)`
 	blamesBroker     = blamesSlowBroker + `|broker \S+( at \S+| \S+)? (died|is down|stopped|failed)`
-	blamesConsumer   = `(consumer|group|member) .*(too slow|is slow)|bad record|cannot process`
+	blamesConsumer   = `(consumer|group|member) .*(too slow|is slow)|poison pill|cannot process`
 	tunesMachines    = `process faster|add consumers|compare the disks`
 )
 

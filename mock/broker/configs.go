@@ -94,7 +94,7 @@ func (s settings) size(of resource) (bytes int) {
 func (b *Broker) store(of resource, s settings) refusal {
 	total := b.settingBytes - b.settings[of].size(of) + s.size(of)
 	if total > maxSettings {
-		return refusal{"POLICY_VIOLATION", "The settings of all resources are too large."}
+		return refusal{"POLICY_VIOLATION", "The configs of all resources are too large."}
 	}
 	b.settingBytes, b.settings[of] = total, s
 	if len(s) == 0 {
@@ -121,7 +121,7 @@ func (b *Broker) configure(r *mock.Request, of resource, s settings, changes tap
 		case d == nil && (of.kind == topicKind || of.kind == groupKind):
 			return refusal{"INVALID_CONFIG", "Unknown config name: " + name[:min(len(name), maxTopicName)]}
 		case d == nil:
-			caveats = append(caveats, "not kept: settings other than those of topics and groups")
+			caveats = append(caveats, "not kept: configs other than those of topics and groups")
 			continue
 		}
 		if refused := b.change(of, s, d, change); refused.code != "" {

@@ -242,7 +242,7 @@ func (f *ConnectFlags) noteIgnored(ignored []*javaconf.Error) {
 		unrelated = append(unrelated[:most], fmt.Sprintf("%d more", n-most))
 	}
 	if n > 0 {
-		f.app.Note("%s: %s no effect on kscope: %s", f.File, prose.CountOf(n, "setting has", "settings have"), prose.List(unrelated))
+		f.app.Note("%s: %s no effect on kscope: %s", f.File, prose.CountOf(n, "config has", "configs have"), prose.List(unrelated))
 	}
 }
 

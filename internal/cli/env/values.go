@@ -33,7 +33,7 @@ func (a *Env) AddValues(cmd *cobra.Command) *ValueFlags {
 	flags.StringArrayVar(&f.values, "value-schema", nil, "schema of values as `[TOPIC=]FILE`: .avsc, .proto, a descriptor set or a JSON Schema; FILE#NAME selects a message; or short, int, long, float, double or uuid")
 	flags.StringArrayVar(&f.keys, "key-schema", nil, "schema of keys as `[TOPIC=]FILE`, like --value-schema")
 	if flags.Lookup("command-config") == nil {
-		flags.String("command-config", "", "properties `file` with the URL, credentials and TLS settings of the schema registry")
+		flags.String("command-config", "", "properties `file` with the URL, credentials and TLS configs of the schema registry")
 	}
 	return f
 }

@@ -38,8 +38,8 @@ decode and encode messages, explain errors and logs, report on captures, find
 records, and check a cluster.
 
 It only reads. It opens only files below the folders of --root, and connects only
-to the cluster and the registry that are given here. Secrets stay hidden, and files
-of settings are not read.`,
+to the cluster and the registry that are given here. Secrets stay hidden, and config
+files are not read.`,
 		Example: `  kscope mcp
   kscope mcp --root /var/captures --no-values
   kscope mcp --cluster localhost:9092 --registry http://localhost:8081`,
@@ -55,7 +55,7 @@ of settings are not read.`,
 	flags.StringArrayVar(&folders, "root", []string{"."}, "`folder` whose files the tools may read (repeatable)")
 	flags.StringVarP(&s.cluster, "cluster", "b", "", "`address` or name of the cluster that the tools may ask")
 	flags.StringVar(&s.registry, "registry", "", "`URL` of the schema registry for keys and values")
-	flags.StringVar(&s.config, "command-config", "", "properties `file` with the settings of the cluster and the registry")
+	flags.StringVar(&s.config, "command-config", "", "properties `file` with the configs of the cluster and the registry")
 	flags.BoolVar(&s.noValues, "no-values", false, "leave out the keys, values and headers of records")
 	env.Must(cmd.RegisterFlagCompletionFunc("cluster", env.CompleteClusters))
 	return []*cobra.Command{cmd}

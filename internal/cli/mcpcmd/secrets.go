@@ -63,7 +63,7 @@ func checkDecodable(path string) error {
 }
 
 func errSettings(path string) error {
-	return fmt.Errorf("%s has settings or keys, which no tool reads", path)
+	return fmt.Errorf("%s has configs or keys, which no tool reads", path)
 }
 
 // checkType returns an error if decode would return a secret of a file, or the file itself, because of the

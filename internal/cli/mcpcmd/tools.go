@@ -138,8 +138,8 @@ func (s *server) addTrafficTools(to *mcp.Server) {
 			c.set("by", a.By)
 		})
 	add(s, to, "find_records", "Find records in a capture, with who produced, fetched and committed each, or in a log directory or a topic of the cluster. "+
-		"Use it for a record that is missing, or that blocks a group.", findRecords)
-	add(s, to, "check_cluster", "Find problems of the running cluster, and the lag of its groups. Use it when consumers are stuck or behind. It needs --cluster.",
+		"Use it for a record that is missing, or a poison pill that blocks a consumer group.", findRecords)
+	add(s, to, "check_cluster", "Find problems of the running cluster, and the consumer lag of its groups. Use it when consumers are stuck or behind. It needs --cluster.",
 		func(c *call, a struct {
 			Group   string `json:"group,omitempty" jsonschema:"check only this group"`
 			Topic   string `json:"topic,omitempty" jsonschema:"check only this topic"`
@@ -203,7 +203,7 @@ type recordArguments struct {
 	From      string `json:"from,omitempty" jsonschema:"for the cluster: start, an offset, or a time such as -2h; default the newest records"`
 	To        string `json:"to,omitempty" jsonschema:"for the cluster: the last offset or time"`
 	Count     uint32 `json:"count,omitempty" jsonschema:"for the cluster: the number of records, which notes call -n"`
-	Cursor    string `json:"cursor,omitempty" jsonschema:"for the cluster: the next page, as the member more of a result has it"`
+	Cursor    string `json:"cursor,omitempty" jsonschema:"for the cluster: the next page, as the field more of a result has it"`
 	Page
 }
 

@@ -26,8 +26,11 @@ func (a *app) listCommand() *cobra.Command {
 topics, the releases of Kafka, the error codes, or the rules of report and doctor.
 --release limits the list to one release. JSON output has one object per line.
 
-list clusters prints the names that stand for an address with its settings. Each
+list clusters prints the names that stand for an address with its configs. Each
 is a client's file NAME.properties in kscope/clusters of the configuration folder.
+
+The KIND of a rule is damage for data loss, duplicates or reordering, harm for
+delayed or refused records, problem for their causes, and advice for the rest.
 
 The EFFECT of an API is "writes" if any of its requests can change the cluster.
 For example, Fetch writes when a follower sends it, but not when a consumer

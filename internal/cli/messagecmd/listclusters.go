@@ -17,7 +17,7 @@ func (a *app) listClusters(output string) error {
 	folder, _ := env.ClusterFolder() // it was just read
 	pattern := filepath.Join(folder, "NAME.properties")
 	if len(all) == 0 {
-		a.Note("no cluster has a name; save the settings of a client, with bootstrap.servers, as %s", pattern)
+		a.Note("no cluster has a name; save the configs of a client, with bootstrap.servers, as %s", pattern)
 		return nil
 	}
 	r := &env.RowSet{Columns: env.Columns("CLUSTER", "name", "DEFAULT", "default", "ADDRESSES", "addresses",
@@ -32,7 +32,7 @@ func (a *app) listClusters(output string) error {
 		isDefault := c.Name == os.Getenv(env.ClusterVariable)
 		r.Add(c.Name, isDefault, orNull(s.Addresses), orNull(s.Protocol), orNull(s.Mechanism), orNull(s.Registry))
 	}
-	defer a.Note("the settings are in %s", pattern)
+	defer a.Note("the configs are in %s", pattern)
 	return cmp.Or(a.writeRows(r, output), damage)
 }
 

@@ -20,13 +20,15 @@ import (
 )
 
 const uiHelp = `Ui shows a running cluster on a web page, or with --tui on the whole terminal:
-its problems; groups with their members, hosts, assignments and lag; topics with
-their partitions, sizes, changed settings and groups; and brokers with their
-disks. It prints the address of the page, and runs until Ctrl-C.
+its problems; consumer groups with their members, assignments and consumer lag;
+topics with their partitions, ISR, sizes, changed configs and groups; and
+brokers with their disks. It prints the address of the page, and runs until
+Ctrl-C.
 
-Records are read on demand. A search covers whole topics, and can be stopped.
-A problem leads to its record, and a record to its bytes. ? lists the keys.
-A FILE from doctor -w shows the cluster as it was, without records.
+Records are read on demand. A search covers whole topics, and can be stopped. A
+problem leads to its record, such as a poison pill, and a record to its bytes. ?
+lists the keys. A FILE from doctor -w shows the cluster as it was, without
+records.
 
 It only reads: unlike doctor --ui and records --ui, it has no routes that write.
 The page is only served to this machine, and cannot connect to any other cluster.`
@@ -48,7 +50,7 @@ func (a *app) addSurvey(cmd *cobra.Command) *doctorFlags {
 	f.AddTrust(cmd)
 	f.Observes = true
 	cmd.Flag("timeout").Usage = "timeout of each step, such as 500ms or 10, in seconds (default 3s to connect, 10s for a response)"
-	cmd.Flags().Uint32Var(&f.maxFetch, "max-fetch", defaultFetch, "`MiB` of records that a round may read; 0 reads none")
+	cmd.Flags().Uint32Var(&f.maxFetch, "max-fetch", defaultFetch, "`MiB` of records that each poll may read; 0 reads none")
 	return f
 }
 

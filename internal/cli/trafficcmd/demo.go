@@ -24,7 +24,7 @@ func (a *app) demoCommand() *cobra.Command {
 	var f outputFlags
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "watch a small shop of clients and a fake broker, without any set-up",
+		Short: "watch a small shop of clients and a fake broker, without set-up",
 		Long: `Demo starts the fake broker of kscope mock and a small shop of clients, which
 send it real requests on free ports of this machine. It prints the address of a
 web page with their traffic, and runs until Ctrl-C.
@@ -97,7 +97,7 @@ func (s *demoSource) Read(ctx context.Context, feed *traffic.Feed) error {
 		return err
 	}
 	s.note("the broker is fake, but the clients of the shop send it real requests, through " + shop.Addr() + "; Ctrl-C ends the demo")
-	s.note("open the page: within 30 s, it shows that shipping rebalances, analytics falls behind, and a bad record blocks billing")
+	s.note("open the page: within 30 s, it shows that shipping rebalances, analytics falls behind, and a poison pill blocks billing")
 	s.note("for your own program, use kscope run --ui -- COMMAND, kscope proxy BROKER --ui, or kscope capture -i INTERFACE --ui")
 	shop.Run(ctx)
 	return shop.Close()

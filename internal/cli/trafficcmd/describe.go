@@ -19,16 +19,17 @@ import (
 	"github.com/kscope/kscope/internal/source/topic"
 )
 
-const describeHelp = `Describe prints the groups, topics and brokers of a running cluster at once, with
-the facts that kscope ui shows. With a NAME, it prints the members, hosts and lag
-of a group; the groups, changed settings, leaders and replicas of a topic; or the
-disks and changed settings of a broker. Topics can be a list with patterns.
+const describeHelp = `Describe prints the groups, topics and brokers of a running cluster at once,
+with the facts that kscope ui shows. With a NAME, it prints the members, hosts
+and consumer lag of a group; the groups, changed configs, leaders, replicas and
+ISR of a topic; or the disks and changed configs of a broker. Topics can be a
+list with patterns.
 
 For a topic, it also reads the newest 50 records, and prints the formats of their
 keys and values. With --registry, it adds the schemas and their newest versions.
 
 -o json prints a line for each group, topic or broker, with all its details and
-settings, or else one object for the cluster. Values that are unknown are null.
+configs, or else one object for the cluster. Values that are unknown are null.
 
 It only reads, and does not look for problems; kscope doctor does.
 

@@ -41,14 +41,14 @@ func (a *app) doctorCommand() *cobra.Command {
 	flags := doctorFlags{period: 20 * time.Second}
 	cmd := &cobra.Command{
 		Use:        "doctor [ADDR...] [FILE...]",
-		Short:      "find problems of a cluster, a log or a capture, and show consumer lag",
+		Short:      "show consumer lag, and the problems of a cluster, log or capture",
 		SuggestFor: []string{"lag", "groups", "health", "diagnose"},
-		Long: `Doctor watches a running cluster and says what is wrong: groups that are stuck,
-fall behind or have no members, members without partitions, transactions that
-block consumers, partitions without a leader or enough replicas, advertised
-addresses that do not work from here, failed tasks of Connect, and problems of
-the controllers. A table with the lag of the groups follows; --group shows each
-partition.
+		Long: `Doctor watches a running cluster and reports what is wrong: consumer groups that
+are stuck at a poison pill, fall behind or have no members, records that go to a
+dead letter queue (DLQ), transactions that block consumers, partitions without a
+leader or enough in-sync replicas (ISR), advertised addresses that do not work
+from here, failed tasks of Connect, and problems of the controllers. A table has
+the consumer lag of each group; --group shows each partition.
 
 A FILE is the log of an application or a broker, a capture, or a saved check.
 With an address, the problems in logs are linked with those of the cluster. A log
@@ -115,7 +115,7 @@ func (a *app) addDoctorFlags(cmd *cobra.Command, flags *doctorFlags) {
 	f.Lookup("timeout").Usage = "timeout of each step, such as 500ms or 10, in seconds (default 3s to connect, 10s for a response)"
 	f.Var((*env.Seconds)(&flags.period), "for", "`time` to watch the cluster; at least 1s is used")
 	f.Uint32Var(&flags.maxFetch, "max-fetch", defaultFetch,
-		"`MiB` of records that a round may read for time lags, samples and history; 0 reads none")
+		"`MiB` of records that each poll may read for time lags, samples and history; 0 reads none")
 	f.StringVar(&flags.since, "since", "", "also find the incidents since this `time`, such as 2h, 22:30 or 2026-12-26T22:30")
 	flags.watch.add(cmd)
 	f.StringArrayVar(&flags.without, "without", nil, "only check whether the nodes with these `ids` can be stopped now, such as 2 or 2,5")

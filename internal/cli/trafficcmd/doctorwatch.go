@@ -36,7 +36,7 @@ func (w *watchFlags) add(cmd *cobra.Command) {
 	w.interval, w.changed = 15*time.Second, f.Changed
 	f.BoolVar(&w.on, "watch", false, "run until stopped, and print findings when they begin and end")
 	f.StringVar(&w.metrics, "metrics", "", "serve metrics for Prometheus at this `address`, such as :9308; implies --watch")
-	f.Var((*env.Seconds)(&w.interval), "interval", "`time` between the rounds of --watch; 5s with --ui and --tui")
+	f.Var((*env.Seconds)(&w.interval), "interval", "`time` between the polls of --watch; 5s with --ui and --tui")
 	w.scrapes.add(cmd)
 	for kind, names := range map[string]*nameFilter{"group": &w.groups, "topic": &w.topics} {
 		f.Var(&names.include, kind+".filter", "check only the "+kind+"s whose names contain a match of this `regexp`")
@@ -179,7 +179,7 @@ type findingLog struct {
 func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 	if !l.started {
 		l.started = true
-		l.app.Note("watching; the first round has checked %s", l.report.Extent())
+		l.app.Note("watching; the first poll has checked %s", l.report.Extent())
 	}
 	changes, _ := l.report.Changes()
 	if l.asJSON {

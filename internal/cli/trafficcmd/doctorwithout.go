@@ -139,7 +139,7 @@ func writeStopped(b *strings.Builder, all []report.Stopped, showsAll bool) {
 		return strings.Join(lists.Each(list, func(id int32) string { return strconv.Itoa(int(id)) }), ",")
 	}
 	b.WriteString("\n")
-	table := &term.Table{Out: b, Held: [][]string{{"PARTITION", "EFFECT", "REPLICAS", "IN SYNC", "MIN ISR", "FIX"}}}
+	table := &term.Table{Out: b, Held: [][]string{{"PARTITION", "EFFECT", "REPLICAS", "ISR", "MIN ISR", "FIX"}}}
 	for _, p := range shown {
 		fix, least := "wait for the other replicas", "?"
 		if p.Lasting {

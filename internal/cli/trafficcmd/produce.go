@@ -71,10 +71,10 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.StringVarP(&f.separator, "key-separator", "K", "", "`text` between the key and the value of a line; \\t is a tab")
 	flags.StringArrayVarP(&f.headers, "header", "H", nil, "add the header `NAME=VALUE` to each record (repeatable)")
 	flags.StringVar(&f.compression, "compression", "none", "`codec` of the batches: "+strings.Join(compressions(), ", "))
-	flags.StringVar(&f.partitioner, "partitioner", "", "`source` of each partition: key, or original for the member partition of JSON")
+	flags.StringVar(&f.partitioner, "partitioner", "", "`source` of each partition: key, or original for the field partition of JSON")
 	flags.StringVar(&f.schemaID, "schema-id", "", "encode all values with the schema `ID`, or with the latest one of the topic")
 	flags.BoolVar(&f.verbatim, "verbatim", false, "write text and bytes as they are, without any schema")
-	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone, also in a selection of members")
+	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone, also in a selection of fields")
 	env.Complete(cmd, "partitioner", partitioners())
 	env.Complete(cmd, "input", produceInputs())
 	env.Complete(cmd, "compression", compressions())
@@ -133,7 +133,7 @@ func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 		return nil, err
 	}
 	if o.Format == produce.JSON && o.Separator != "" {
-		return nil, errors.New("--key-separator is for lines; JSON has the member key")
+		return nil, errors.New("--key-separator is for lines; JSON has the field key")
 	}
 	if f.cmd.Flags().Changed("key") && !f.cmd.Flags().Changed("cert") {
 		return nil, errors.New("--key is the private key for --cert, which is missing; for the key of a record, write -K : and the line KEY:VALUE")

@@ -51,7 +51,7 @@ func (a *app) proxyCommand() *cobra.Command {
 	var f proxyFlags
 	cmd := &cobra.Command{
 		Use:   "proxy BROKER...",
-		Short: "forward clients to a cluster, and list their requests as they happen",
+		Short: "forward clients to a cluster, and list their requests live",
 		Long: `Proxy forwards connections between clients and brokers, and lists the requests
 with their responses until Ctrl-C. --listen leads to the first BROKER that
 works, and the next ports to each broker. Responses contain addresses of brokers:
@@ -65,12 +65,12 @@ which the last line reports. --filter is an expression over the fields that
 kscope capture --fields lists. With --ui, the requests are on a web page, as for
 kscope capture --ui, and with --tui in a list for the arrow keys.
 
-If the brokers use TLS, pass the settings of a client, such as --command-config.
+If the brokers use TLS, pass the configs of a client, such as --command-config.
 Clients can then connect with or without TLS. Those with TLS must trust a
-certificate that proxy creates the first time. Without such settings, proxy
+certificate that proxy creates the first time. Without such configs, proxy
 forwards TLS as it is; the list has the requests if --keylog has the secrets of
 the client. Clients authenticate with SASL as without proxy. A client certificate
-in the settings is presented for all clients, which then have its rights.
+in the configs is presented for all clients, which then have its rights.
 
 --fault injects a fault into the responses to some requests, to test how clients
 react. Such exchanges are marked in the list and in the file of -w. With --ui,

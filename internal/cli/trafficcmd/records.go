@@ -43,24 +43,26 @@ or JSON Schema.
 With only ADDR, it lists the topics. With a TOPIC, it prints the newest records;
 a search, --from or --to covers all of it. It only reads: it joins no group and
 creates no topic. Records of aborted and open transactions are marked. With
---group, it begins at the committed offsets of a group, and needs no TOPIC.
+--group, it begins at the committed offsets of a consumer group, where a poison
+pill would be, and needs no TOPIC.
 TOPIC can be a list with commas, and have the wildcards * and ?. A single record
 is printed whole on a terminal.
 
 With --ui, a program that has the token of the page can write to the cluster,
 with the routes send and produce. kscope ui refuses them.
 
-Plain words search keys, values and headers in any case, and in files also names.
-key:order-7 selects a key, and orders/2@41 a place. Any key or value can be pasted.
-A FILTER can also compare key, value, parts of them such as value.customer.id,
-headers.NAME, offset, partition, time, size, valueFormat and valueSchemaId. In
-traffic, it also has producer and the fields of exchanges; kscope capture --fields
-lists them.
+Plain words search keys, values and headers in any case, and in files also
+names. key:order-7 selects a key, and orders/2@41 an offset. Any key or value
+can be pasted. A FILTER can also compare key, value, parts of them such as
+value.customer.id, headers.NAME, offset, partition, time, size, valueFormat and
+valueSchemaId. In traffic, it also has producer and the fields of exchanges;
+kscope capture --fields lists them.
 
-A table shows the text that a search has found, and a column for each part that a
-filter compares. --columns takes the same fields, and also exception and
-exceptionMessage for dead letters. In -o csv, an apostrophe precedes text that a
-spreadsheet would run as a formula, or whose digits it would change.
+A table shows the text that a search has found, and a column for each part that
+a filter compares. --columns takes the same fields, and also exception and
+exceptionMessage for a dead letter queue (DLQ). In -o csv, an apostrophe
+precedes text that a spreadsheet would run as a formula, or whose digits it
+would change.
 
 FILE and -i are those of kscope capture. A record that was produced and fetched
 is one record. --trail adds who produced, fetched and committed it, with refusals,

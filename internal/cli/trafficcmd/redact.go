@@ -16,7 +16,7 @@ func (a *app) redactCommand() *cobra.Command {
 		Use:   "redact IN OUT [FILTER]",
 		Short: "copy a capture without secrets and the contents of records",
 		Long: `Redact copies the exchanges of a capture file to a pcapng file that can be
-shared. Asterisks replace passwords, keys, tokens, proofs, the values of settings
+shared. Asterisks replace passwords, keys, tokens, proofs, the values of configs
 that Kafka does not define, and the keys, values and header values of records,
 also of compressed ones. They also replace all bytes that cannot be decoded, such
 as damaged records and unknown versions; a note counts these messages. Sizes,

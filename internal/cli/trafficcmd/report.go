@@ -41,8 +41,9 @@ others. Each finding has its evidence, and a remedy for the client's library.
 Effects follow their cause. Usual and harmless findings get one line for each
 kind, unless --all is given. FILE and FILTER are those of kscope capture.
 
---group, --topic and --client select findings after the diagnosis, and so does
-a FILTER of such names. --baseline and --allow fold the findings that you know.
+--group, --topic and --client select findings after the diagnosis, and so does a
+FILTER of such names. --baseline and --allow summarize the findings that you
+know.
 
 --timeline lists the events in their order instead. -o html writes one file for
 a ticket, with pictures of partitions, clients and elections, but without
@@ -207,7 +208,7 @@ func printInquest(out *finding.Printer, in *report.Inquest) {
 
 // addAll adds the flag --all to a command that prints findings.
 func (a *app) addAll(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&a.showsAll, "all", false, "print folded findings in full, and the reasons for each severity")
+	cmd.Flags().BoolVar(&a.showsAll, "all", false, "print summarized findings in full, and the reasons for each severity")
 }
 
 func printEncrypted(to *term.Screen, out *finding.Printer, e *report.Encrypted) error {

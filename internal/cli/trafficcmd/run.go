@@ -38,7 +38,7 @@ func (a *app) runCommand() *cobra.Command {
 		Short: "start a program and show its Kafka traffic, also with TLS",
 		Long: `Run starts a program and shows the Kafka requests of it and its children, with
 TLS and mutual TLS too. It needs no privileges, and no change to the program or
-its settings. When the program has ended, run prints the problems that kscope
+its configs. When the program has ended, run prints the problems that kscope
 report would find.
 
 The program keeps its input, output, signals and exit code. The list of

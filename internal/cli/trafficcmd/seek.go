@@ -25,8 +25,9 @@ type seekFlags struct {
 }
 
 const seekHelp = `Seek moves the committed offsets of a consumer group, to skip a poison pill or
-to replay records. It shows the old and new offsets, and the first records that
-are skipped or repeated. Without --write, it changes nothing.
+all of its consumer lag, or to replay records. It shows the old and new offsets,
+and the first records that are skipped or repeated. Without --write, it changes
+nothing.
 
 OFFSET is that of the next record to read. Several partitions of one topic can
 follow each other. A time selects the first record from then on, or else the

@@ -48,7 +48,7 @@ func (f *topicFlags) add(a *app, cmd *cobra.Command) {
 	f.ReadsFiles, cmd.ValidArgsFunction = true, f.CompleteTopicArgument
 	f.OmitsAddress = func(args []string) bool { return !flags.Changed("interface") && f.beginsWithTopic(args) }
 	flags.Lookup("timeout").Usage = "timeout of each step, and for a partition that fails, such as 500ms or 10, in seconds (default 20s)"
-	flags.Lookup("command-config").Usage = "properties `file` with the settings of the cluster and the schema registry"
+	flags.Lookup("command-config").Usage = "properties `file` with the configs of the cluster and the schema registry"
 }
 
 // addressSyntax matches an address with a port, a list of them, or one with the scheme of a listener.
@@ -236,7 +236,7 @@ const foreignFlags = `-t, --topic: name the topic after the address: kscope reco
 --until: write --to
 -L: leave out the topic to list all
 -r: write --registry URL
--X, -F, --consumer.config, --consumer-property: write the settings to a file for --command-config
+-X, -F, --consumer.config, --consumer-property: write the configs to a file for --command-config
 -G: kscope joins no group and commits nothing; --group NAME reads what a group has not consumed
 --isolation-level: write --read-committed`
 

@@ -20,7 +20,7 @@ type remedy struct {
 func (r *remedy) isGeneral() bool { return r.libraries == nil && r.in == nil && r.on == nil }
 
 // javaNames ends a remedy with settings for a client whose library is unknown.
-const javaNames = " These are the settings of the Java client; other libraries can have other names, or lack them."
+const javaNames = " These are the configs of the Java client; other libraries can have other names, or lack them."
 
 // Steps returns what to change, with the settings of a library and the advice for some platforms: a text
 // with the harmless steps, and those that can do harm. Where the names of settings differ, the name in Java

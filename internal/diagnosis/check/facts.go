@@ -41,7 +41,7 @@ var factNames = []struct {
 	{Releases, "releases", "the releases and features of brokers"},
 	{Certificates, "certificates", "certificates"},
 	{Directories, "directories", "disks"},
-	{Settings, "settings", "the settings of topics and brokers"},
+	{Settings, "settings", "the configs of topics and brokers"},
 	{Quotas, "quotas", "quotas"},
 	{ACLs, "acls", "ACLs"},
 	{Offsets, "offsets", "the ends of logs"},

@@ -93,7 +93,7 @@ func describes(old, f *finding.Finding) bool {
 	s := &f.Subject
 	party := cmp.Or(s.Group, s.Client, s.Topic, s.Node)
 	all := strings.FieldsFunc(old.Text, func(r rune) bool { return strings.ContainsRune(` ",()`, r) })
-	return slices.Contains(all, party) || withoutNumbers(old.Text) == withoutNumbers(f.Text)
+	return slices.Contains(all, party) || strings.EqualFold(withoutNumbers(old.Text), withoutNumbers(f.Text))
 }
 
 // Earlier returns the findings of the baseline that describe the same problem of the same flow as a current one.

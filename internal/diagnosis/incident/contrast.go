@@ -64,6 +64,6 @@ func (f *item) blameCodec(before []audit.Batch, b *audit.Batch) {
 	f.Cause = "missing-codec"
 	f.doubt()
 	if b.Recoded {
-		f.Say("Its producer did not use that codec, so the setting compression.type of the topic or the broker has chosen it")
+		f.Say("Its producer did not use that codec, so the config compression.type of the topic or the broker has chosen it")
 	}
 }

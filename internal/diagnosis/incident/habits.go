@@ -63,7 +63,7 @@ func habitOf(q *check.Pass, f *item) (none finding.Triage) {
 	case s.IsDelayed && !signs.IsNamed(q, f.Subject.Group):
 		return folded(finding.Usual, "Consumers with a constant delay", "Its records usually wait %s", words.Duration(s.Usual))
 	case f.Standing == nil && hasRhythm(s) && fitsRhythm(q, f, s):
-		return folded(finding.Usual, "Consumers that pause as long as they usually do",
+		return folded(finding.Usual, "Pauses that are normal for the consumer group",
 			"Its records usually wait up to %s for a commit", words.Duration(s.Usual))
 	}
 	return none

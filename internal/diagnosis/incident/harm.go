@@ -32,7 +32,7 @@ func weighHarm(q *check.Pass, found []*item) {
 			if f.Excuse != nil {
 				f.Text, f.Remedy = f.Excuse.Text, f.Excuse.Remedy
 			}
-			f.Say("The traffic shows no harm from that: no request timed out, and no record was left waiting or %s late",
+			f.Say("The traffic shows no delay from that: no request timed out, and no record was left waiting or %s late",
 				words.Duration(audit.LateAfter))
 		}
 	}

@@ -56,12 +56,12 @@ var limits = []limit{
 		"%v groups share an incident if they stop within %v, or go on within %v, because chance rarely does that.",
 		leastTogether, stopTime, recoveryTime)},
 	{among(imbalances), check.Doc(
-		"Unless its group or topic is named, it is folded if no consumer suffers from it, or if traffic has it less than once in %v. "+
+		"Unless its group or topic is named, it is summarized if no consumer suffers from it, or if traffic has it less than once in %v. "+
 			"Most clusters have such findings at any time.", trickleGap)},
 	{among(interruptions), check.Doc(
-		"In a history, it is folded if it ended within %v, because a rolling restart takes that long.", restartTime)},
+		"In a history, it is summarized if it ended within %v, because a rolling restart takes that long.", restartTime)},
 	{isFoldable, check.Doc(
-		"Unless its group or topic is named, it is folded if it is over and did no harm. In traffic, that needs %v consumers, "+
+		"Unless its group or topic is named, it is summarized if it is over and caused no data loss or delay. In traffic, that needs %v consumers, "+
 			"of which %v work: a capture of fewer was probably made because of them.", leastCrowd, leastWitnesses)},
 	{isEvent, check.Doc(
 		"It is over after %v without evidence, and %v times its usual gap, because clients retry within that time. It "+

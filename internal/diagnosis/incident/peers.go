@@ -29,7 +29,7 @@ func blamePeer(q *check.Pass, f *item) {
 		return
 	}
 	f.Say("That is the machine of %s. If these are its own connections, it cannot copy records or reach a controller, "+
-		"so compare the settings of that listener on all nodes", words.NodeName(n))
+		"so compare the configs of that listener on all nodes", words.NodeName(n))
 }
 
 // brokerMachines has the brokers that share their IP address neither with another node, nor with an application.

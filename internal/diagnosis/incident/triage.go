@@ -47,7 +47,7 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	head := all[0]
 	if head.Kind == finding.Advice {
 		return finding.Triage{
-			State: finding.Usual, Reason: "It follows from the settings of the client.", Label: head.Rule.Title,
+			State: finding.Usual, Reason: "It follows from the configs of the client.", Label: head.Rule.Title,
 		}
 	}
 	// Notices do not keep a fault alive, nor do they make it matter.
@@ -65,7 +65,7 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	isHarm := func(f *item) bool { return f.Kind == finding.Harm && f.Severity > finding.Notice }
 	if isShared && t.State == finding.Over && !slices.ContainsFunc(serious, isHarm) {
 		t.Folded = true
-		t.Reason += " The traffic shows no lasting harm."
+		t.Reason += " The traffic shows no data loss or lasting delay."
 		return t
 	}
 	excuses := lists.Each(serious, func(f *item) finding.Triage {
@@ -103,7 +103,7 @@ func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
 	case !head.halt().IsZero() && head.halt().Before(q.Start):
 		t.Reason = "It began at " + words.ClockBefore(head.halt(), q.Now) + ", and nothing shows that it has ended."
 	default:
-		t.Reason = "It shows from the beginning, so it can be older than " + words.Clock(q.Start) + "."
+		t.Reason = "It began at " + words.ClockBefore(earliestSign(q, head), q.Now) + " or earlier."
 	}
 	return t
 }
@@ -146,6 +146,15 @@ func beginningOf(q *check.Pass, f *item) time.Time {
 	case f.Standing != nil && s.State == flow.Stopped && goneReaders.selects(f):
 		return s.Since // a group that only stores offsets has never had members
 	case !s.Since.IsZero() && s.Since.Before(first):
+		return s.Since
+	}
+	return first
+}
+
+// earliestSign returns the first time at which a finding is known to have held, which can be before kscope looked.
+func earliestSign(q *check.Pass, f *item) time.Time {
+	first := cmp.Or(beginningOf(q, f), q.Start)
+	if s := f.Standing; s != nil && !s.Since.IsZero() && s.Since.Before(first) {
 		return s.Since
 	}
 	return first

@@ -64,7 +64,7 @@ func TestOutageIsOverWithItsEffects(t *testing.T) {
 	}, "The outage ended", variants{
 		"It ended at: the replicas are back": func() { effect.Restored = true },
 		"It ended at: the evidence is old":   func() { effect.Last = state.At(1) },
-		"It shows from: the node is down":    func() { head.Outage.To, effect.Restored = time.Time{}, true },
-		"It shows from: another cause":       func() { head.Rule.Name = "slow-broker" },
+		"It began at: the node is down":      func() { head.Outage.To, effect.Restored = time.Time{}, true },
+		"It began at: another cause":         func() { head.Rule.Name = "slow-broker" },
 	})
 }

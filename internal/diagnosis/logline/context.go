@@ -69,6 +69,6 @@ func (l *Log) withSetting(t *tally) *tally {
 	}
 	other := t.as(namedSetting, "")
 	other.clue.found = summary(message)
-	other.detail = "The message is about the setting " + name + ": its value is invalid, or this release of the library does not accept it."
+	other.detail = "The message is about the config " + name + ": its value is invalid, or this release of the library does not accept it."
 	return other
 }

@@ -17,7 +17,7 @@ func TestTheWholeEntryDecides(t *testing.T) {
 		{"INFO Error processing CreatableTopic(name='orders" + replicas, "replication-factor", "Compare the replication factor"},
 		{"INFO Error processing CreatableTopic(name='__consumer_offsets" + replicas, "replication-factor", "set offsets.topic.replication.factor=1"},
 		{"kafka.errors.UnrecognizedBrokerVersion: UnrecognizedBrokerVersion", "tls-required", ""},
-		{"kafka.errors.UnrecognizedBrokerVersion: api_version (3, 2, 3) is not known", namedSetting, "the setting api_version"},
+		{"kafka.errors.UnrecognizedBrokerVersion: api_version (3, 2, 3) is not known", namedSetting, "the config api_version"},
 		{"kafka.errors.UnrecognizedBrokerVersion: the zebra has eaten everything", "tls-required", otherReason},
 		{"[WARN] read from broker errored (is SASL missing?); err: EOF", "sasl-required", libraryGuess},
 		{"which happens when SASL is required but not provided: is SASL missing?", "sasl-required", libraryGuess},

@@ -16,7 +16,7 @@ const (
 	byWords    = "This is only a guess: the error is unknown, and its words resemble those of this cause."
 	bySubject  = "This is only a guess: the error is unknown, and this is the usual cause of errors about its subject."
 	byFault    = "This is only a guess: the error is a fault of the kind that programs have, and arose in the code of the library."
-	bySetting  = "This is only a guess: the error is unknown, but it names a setting."
+	bySetting  = "This is only a guess: the error is unknown, but it names a config."
 )
 
 // addGuesses returns the problems with those that are guessed from unknown failures, and lists

@@ -22,7 +22,7 @@ const (
 	Markup     Kind = "XML or HTML"
 	OwnOutput  Kind = "the output of kscope"
 	PEM        Kind = "a certificate or key"
-	Properties Kind = "a file of settings"
+	Properties Kind = "a config file"
 	Prose      Kind = "prose"
 	SourceCode Kind = "source code"
 	Table      Kind = "a table of data"

@@ -119,7 +119,7 @@ func TestStories(t *testing.T) {
 		{"0 connects, 70 refused, 75 connects, 170 refused, 175 connects, 270 refused, 275 connects, 370 refused, 375 connects", "broker-away", ""},
 		{"0 connects, 0 member, 70 closed*20", "broker-down", ""},
 		{"0 connects, 0 closed, 900 connects, 900 closed", "connection-closed", "security_protocol"},
-		{"0 connects, 900 closed", "connection-closed", "has worked with its settings"},
+		{"0 connects, 900 closed", "connection-closed", "has worked with its configs"},
 		{"0 refused*3, 9 connects", "(advertised-listener)", "over"},
 		{"0 metadata, 0 finds, 0 no-node*20, 900 metadata, 900 no-node*20, 920 finds", "advertised-listener", ""},
 		{"0 joins, 70 no-node*5, 80 finds", "(broker-away)", "Broker 2"},

@@ -55,7 +55,7 @@ func (r *Report) Verdict() Verdict {
 	}
 	if outside := r.outsideOfTLS(); outside != "" {
 		v.Notes = []string{"Checked " + outside,
-			"Not judged: requests, errors, records and groups (they need the secrets of TLS; see --keylog)"}
+			"Not checked: requests, errors, records and groups (they need the secrets of TLS; see --keylog)"}
 	} else if r.summary.Selected == 0 {
 		v.Notes = nil
 	} else {
@@ -187,7 +187,7 @@ func (c *Coverage) notes() []string {
 		notes = append(notes, c.Tolerance)
 	}
 	if len(c.Unseen) > 0 {
-		notes = append(notes, "Not judged: "+prose.List(c.Unseen))
+		notes = append(notes, "Not checked: "+prose.List(c.Unseen))
 	}
 	return slices.Concat(notes, lists.Each(c.Gaps, words.Capital), c.Remarks)
 }

@@ -81,8 +81,8 @@ func TestTimeline(t *testing.T) {
 	want := []string{
 		"Broker 2 at 10.0.0.10:9092 stopped responding",
 		"The cluster removed broker 2",
+		"The in-sync replicas (ISR) of orders/0 changed from [1, 2] to [1]",
 		"The leader of orders/0 moved from broker 2 to broker 1",
-		"The replicas in sync of orders/0 changed from [1, 2] to [1]",
 		"Consumer app joined group billing",
 		`Group "billing" rebalanced to generation 2, because "late" joined; it took 60 µs; orders/1 moved from "app" to "late"`,
 	}

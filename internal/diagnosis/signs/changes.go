@@ -13,7 +13,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/value/format"
 )
 
 // Change is something that is different from before. Alone, it is no finding.
@@ -62,7 +61,7 @@ func shiftChanges(q *check.Pass) (all []Change) {
 		case model.OtherReplicas:
 			c.Text = fmt.Sprintf("the replicas of %s changed from %s to %s (reassignment)", list, s.From, s.To)
 		case model.OtherInSync:
-			c.Text = fmt.Sprintf("the replicas in sync of %s changed from %s to %s", list, s.From, s.To)
+			c.Text = fmt.Sprintf("the in-sync replicas (ISR) of %s changed from %s to %s", list, s.From, s.To)
 		case model.OtherSoftware:
 			c.Text, c.Client = fmt.Sprintf("%s changed from %s to %s", words.ClientName(s.Client), s.From, s.To), s.Client
 		case model.Fenced:
@@ -76,7 +75,7 @@ func shiftChanges(q *check.Pass) (all []Change) {
 				c.Topic, c.Lasts = "", true // all groups or transactions depend on it
 			}
 			if s.From == "AlterConfigs" {
-				c.Text += " (that request resets all settings that it does not name)"
+				c.Text += " (that request resets all configs that it does not name)"
 			}
 		}
 		all = append(all, c)
@@ -142,7 +141,7 @@ func nodeChanges(q *check.Pass) []Change {
 	return lists.Each(restarts, func(o *check.Outage) Change {
 		name, _ := o.Name()
 		return Change{
-			Seen: model.Seen{At: o.To}, Text: name + " came back, and can have other settings since", Outage: o,
+			Seen: model.Seen{At: o.To}, Text: name + " came back, and can have other configs since", Outage: o,
 			Lasts: true, Shown: true,
 		}
 	})
@@ -191,20 +190,32 @@ func recordChanges(q *check.Pass) (all []Change) {
 
 func formatChanges(q *check.Pass) (all []Change) {
 	for _, t := range q.Topics() {
-		add := func(at time.Time, f format.Format) {
+		add := func(at time.Time, text string, args ...any) {
 			if at.Sub(t.Formats[0].First) >= ChangeAfter { // otherwise both can be older than the capture
-				text := fmt.Sprintf("topic %s got its first value that is %s", words.Quoted(t.Name), FormatText(f))
+				text := "topic " + words.Quoted(t.Name) + " got " + fmt.Sprintf(text, args...)
 				all = append(all, Change{Seen: model.Seen{At: at}, Text: text, Topic: t.Name})
 			}
 		}
 		for _, f := range t.Formats {
-			add(f.First, f.Format)
+			switch {
+			case t.Tail == nil:
+				add(f.First, "its first value that is %s", FormatText(f.Format))
+			case isNewInSample(f, t.Tail.V.Records):
+				add(f.First, "a value that is %s, after %s in other formats", FormatText(f.Format), words.Number(f.Earlier))
+			}
 			if f.Other != nil {
-				add(f.Other.At, f.Other.V)
+				add(f.Other.At, "its first value that is %s", FormatText(f.Other.V))
 			}
 		}
 	}
 	return all
+}
+
+// isNewInSample reports whether a format was absent from the beginning of a sample for several times its later gaps.
+// Every format has a first value in a sample, also one that the topic has always had.
+func isNewInSample(f *model.Format, records int64) bool {
+	const leastGaps = 5
+	return f.Earlier >= LeastValues && f.Earlier*f.Count >= leastGaps*(records-f.Earlier)
 }
 
 // A consumer reads a backlog if it begins LeastBacklog records before the end, on a connection that was opened in the traffic.

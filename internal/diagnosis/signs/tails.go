@@ -12,7 +12,7 @@ import (
 // CaseSampled makes one notice of the findings of a rule about all topics.
 var CaseSampled = &check.Case{
 	Name: "sampled", Severity: check.Notice, Role: check.RoleAside | check.RoleSuspect,
-	When: check.Doc("Only the logs of a running cluster show it, and no harm is certain."),
+	When: check.Doc("Only the logs of a running cluster show it, and no data loss or delay is certain."),
 }
 
 // Tails are the samples of the newest records of topics.

@@ -143,8 +143,12 @@ func Moment(s model.Seen) string {
 	return fmt.Sprintf("at %s (exchange %d)", Clock(s.At), s.Exchange)
 }
 
-// Capital returns a text with its first letter in upper case.
+// Capital returns a text with its first letter in upper case, unless it begins with a name such as orders/1 or
+// metadata.version, whose case matters.
 func Capital(text string) string {
+	if word, _, _ := strings.Cut(text, " "); strings.ContainsAny(strings.TrimRight(word, "."), "/._") {
+		return strings.ToValidUTF8(text, "\ufffd")
+	}
 	first, size := utf8.DecodeRuneInString(text)
 	return string(unicode.ToUpper(first)) + strings.ToValidUTF8(text[size:], "\ufffd")
 }

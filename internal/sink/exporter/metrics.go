@@ -42,17 +42,17 @@ const (
 // describe returns the name and the help of a metric. Those that end with _total are counters, and the others gauges.
 func (m metric) describe() (name, help string) {
 	d := [metricCount][2]string{
-		roundEnd:  {"kscope_round_timestamp_seconds", "End of the last round."},
-		roundTime: {"kscope_round_duration_seconds", "Length of the last round."},
-		rounds:    {"kscope_rounds_total", "Rounds that have ended."},
-		requests:  {"kscope_round_requests_total", "Requests of all rounds to brokers."},
-		fetched:   {"kscope_round_fetched_bytes_total", "Size of the records that rounds have read."},
-		success:   {"kscope_round_success", "1 if the last round is recent, and had responses for all topics and groups that the user may see."},
-		unchecked: {"kscope_round_unchecked", "Topics, groups or brokers for which a check was not possible in the last round."},
+		roundEnd:  {"kscope_round_timestamp_seconds", "End of the last poll."},
+		roundTime: {"kscope_round_duration_seconds", "Length of the last poll."},
+		rounds:    {"kscope_rounds_total", "Polls of the cluster that have ended."},
+		requests:  {"kscope_round_requests_total", "Requests of all polls to brokers."},
+		fetched:   {"kscope_round_fetched_bytes_total", "Size of the records that polls have read."},
+		success:   {"kscope_round_success", "1 if the last poll is recent, and had responses for all topics and groups that the user may see."},
+		unchecked: {"kscope_round_unchecked", "Topics, groups or brokers for which a check was not possible in the last poll."},
 		findings:  {"kscope_findings", "Problems that the rules of kscope doctor currently find."},
 		subjects:  {"kscope_finding", "The same by their subject."},
 
-		heldFindings: {"kscope_findings_unchecked", "Those that are from earlier rounds, because their subjects could not be checked since."},
+		heldFindings: {"kscope_findings_unchecked", "Those that are from earlier polls, because their subjects could not be checked since."},
 
 		brokers:         {"kafka_brokers", "Brokers in the cluster."},
 		brokerInfo:      {"kafka_broker_info", "Id and advertised address of a broker."},
@@ -61,7 +61,7 @@ func (m metric) describe() (name, help string) {
 		startOffset:     {"kafka_topic_partition_oldest_offset", "First offset of a partition."},
 		leader:          {"kafka_topic_partition_leader", "Id of the leader of a partition."},
 		replicas:        {"kafka_topic_partition_replicas", "Replicas of a partition."},
-		inSync:          {"kafka_topic_partition_in_sync_replica", "Replicas of a partition that are in sync."},
+		inSync:          {"kafka_topic_partition_in_sync_replica", "In-sync replicas (ISR) of a partition."},
 		preferred:       {"kafka_topic_partition_leader_is_preferred", "1 if the first replica is the leader."},
 		underReplicated: {"kafka_topic_partition_under_replicated_partition", "1 if a replica is not in sync."},
 		members:         {"kafka_consumergroup_members", "Members of a group."},

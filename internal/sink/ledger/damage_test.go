@@ -126,7 +126,7 @@ func TestNoteForTwoClusters(t *testing.T) {
 	}
 	_, records, notes := play(t, cases[i])
 	isDamaged := slices.ContainsFunc(records, func(r listed) bool { return r.Damage != nil })
-	if !strings.Contains(notes, "1 partition was not checked for damage") || isDamaged {
+	if !strings.Contains(notes, "1 partition was not checked for data loss") || isDamaged {
 		t.Errorf("notes %q, records %v", notes, records)
 	}
 }

@@ -171,9 +171,10 @@ func (l *Ledger) Notes() (all []string) {
 		if b.book != nil {
 			note(int(b.book.Uncompared()), "record was not checked for duplicates", "records were not checked for duplicates")
 			records, logs := b.unmarked()
-			note(records, "damaged record is not marked; kscope report counts it", "damaged records are not marked; kscope report counts them")
-			note(logs, "partition was not checked for damage, because its offsets can be those of two clusters",
-				"partitions were not checked for damage, because their offsets can be those of two clusters")
+			note(records, "record with a fault, such as a loss or duplicate, is not marked; kscope report counts it",
+				"records with faults, such as losses or duplicates, are not marked; kscope report counts them")
+			note(logs, "partition was not checked for data loss or duplicates, because its offsets can be those of two clusters",
+				"partitions were not checked for data loss or duplicates, because their offsets can be those of two clusters")
 		}
 	}
 	if len(l.clusters) > 1 {

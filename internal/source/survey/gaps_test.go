@@ -60,7 +60,7 @@ func TestGaps(t *testing.T) {
 		},
 		"storage, once": {
 			faults: []fault.Rule{{API: "ListOffsets", Nth: 1, Error: "KAFKA_STORAGE_ERROR"}},
-			want:   []string{"warning check-failed: Broker 1 returned KAFKA_STORAGE_ERROR. …did not happen in every round…"},
+			want:   []string{"warning check-failed: Broker 1 returned KAFKA_STORAGE_ERROR. …did not happen in every poll…"},
 		},
 		"leader moves at the end": {faults: []fault.Rule{{API: "ListOffsets", Nth: lastRound, Error: "NOT_LEADER_OR_FOLLOWER"}}},
 		"never the leader": {

@@ -15,7 +15,7 @@ import (
 var (
 	disks          = &check{words: "disks"}
 	diskGrowth     = &check{words: "how fast some disks fill"}
-	brokerSettings = &check{words: "the settings of brokers", operation: "DescribeConfigs"}
+	brokerSettings = &check{words: "the configs of brokers", operation: "DescribeConfigs"}
 )
 
 // inventory is the state of the questions about a broker itself.

@@ -141,9 +141,9 @@ func (c *checker) object(r *rule, n *walk.Node) *misfit {
 	}
 	c.spend(len(n.Text) / (4 * bytesPerStep)) // white space
 	if i := slices.Index(present, false); i >= 0 {
-		return &misfit{offset: n.Offset, format: "the member %q", args: []any{r.required[i]}}
+		return &misfit{offset: n.Offset, format: "the field %q", args: []any{r.required[i]}}
 	}
-	return r.count(n, count, "minProperties", "maxProperties", "member")
+	return r.count(n, count, "minProperties", "maxProperties", "field")
 }
 
 func (c *checker) member(r *rule, n *walk.Node) *misfit {

@@ -82,7 +82,7 @@ func (m *Message) appendAny(dst []byte, n *walk.Node) ([]byte, error) {
 		return m.fields[1].appendTagged(dst, protowire.BytesType, data), nil
 	}
 	if given, _ := packed.Base64(); !bytes.Equal(given, data) {
-		return nil, decoded.Errorf("it differs from the member value; remove one of them")
+		return nil, decoded.Errorf("it differs from the field value; remove one of them")
 	}
 	return dst, nil
 }

@@ -40,7 +40,7 @@ func (n *Node) Unique() error {
 	seen := make(map[string]bool, len(n.Inner))
 	for i := range n.Inner {
 		if seen[n.Inner[i].Name] {
-			return n.Inner[i].Errorf("the object has this member twice")
+			return n.Inner[i].Errorf("the object has this field twice")
 		}
 		seen[n.Inner[i].Name] = true
 	}

@@ -20,7 +20,7 @@ var UserNotAuthorized = &check.Rule{
 	Needs:    check.ACLs | check.Members | check.Commits | check.Offsets,
 	State:    check.OfClients,
 	Doc: check.Doc("`doctor` has the login of an application, and brokers refuse it the group or one of its topics. " +
-		"The login belongs to the group that is the group.id of its settings."),
+		"The login belongs to the group that is the group.id of its config."),
 	Cases: []*check.Case{caseOwnGroupRefused, caseInferredLogin},
 	Find:  findUserNotAuthorized,
 }
@@ -32,7 +32,7 @@ var (
 	}
 	caseInferredLogin = &check.Case{
 		Severity: check.Warning,
-		When:     check.Doc("The group is not in the settings, but stands still, and the login may join it or has the client id of a member."),
+		When:     check.Doc("The group is not in the client config, but stands still, and the login may join it or has the client id of a member."),
 	}
 )
 
@@ -46,10 +46,10 @@ func findUserNotAuthorized(q *check.Pass) {
 		own = q.Group(refusals.OwnGroup)
 	}
 	if refusals.HidesOwnGroup || own != nil && own.RefusesOwnUser {
-		f := q.Report(signs.Throughout(q), nil, "the user of these settings lacks the permission Read on group %s",
+		f := q.Report(signs.Throughout(q), nil, "the user in the client config lacks the permission Read on group %s",
 			words.Quoted(refusals.OwnGroup))
 		f.In(own).Is(caseOwnGroupRefused)
-		f.Say("That is the group.id of the settings. Consumers get GROUP_AUTHORIZATION_FAILED when they join it")
+		f.Say("That is the group.id of that config. Consumers get GROUP_AUTHORIZATION_FAILED when they join it")
 		allowRead(q, f, group(refusals.OwnGroup))
 	}
 	if refusals.Topics == nil {

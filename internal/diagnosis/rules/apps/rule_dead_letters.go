@@ -21,7 +21,8 @@ var DeadLetters = &check.Rule{
 	Cause:    "dead-letters",
 	Needs:    check.Records,
 	OrNeeds:  check.Failures,
-	Doc: check.Doc("A client writes records with the headers that Spring, Connect or Streams add after an exception, or "+
+	Doc: check.Doc("An application sends records that it cannot process to a dead letter queue (DLQ) or a retry topic. "+
+		"Its client writes records with the headers that Spring, Connect or Streams add after an exception, or "+
 		"is the producer of dead letters in a task of Connect. If only the name of a topic suggests dead "+
 		"letters, it is a notice below %v records or %v of those that the client receives. "+
 		"Doctor reads a sample of the records that arrive while it runs. With --since, each burst of %v records or more "+

@@ -14,7 +14,7 @@ import (
 
 var casePassingGap = &check.Case{
 	Severity: check.Warning,
-	When:     check.Doc("The check is optional, or it has worked in one of the last two rounds."),
+	When:     check.Doc("The check is optional, or it has worked in one of the last two polls of the cluster."),
 }
 
 // gapsWith returns the checks that some obstacles have prevented, grouped by their reason.
@@ -55,7 +55,7 @@ func addGaps(q *check.Pass, gaps []traffic.Gap, format string, args ...any) *che
 		f.Say("Not checked: %s", checksOf(missing))
 	}
 	if len(delayed) > 0 {
-		f.Say("That did not happen in every round, and affected %s", checksOf(delayed))
+		f.Say("That did not happen in every poll of the cluster, and affected %s", checksOf(delayed))
 	}
 	return f
 }

@@ -11,7 +11,7 @@ import (
 
 var caseMissingListener = &check.Case{
 	Severity: check.Error, Cause: "missing-listener",
-	When: check.Doc("Metadata lacks the broker, although it is still a replica in sync."),
+	When: check.Doc("Metadata lacks the broker, although it is still an in-sync replica."),
 }
 
 // hiddenLeaders are the partitions whose leader runs, but lacks the listener of a client. Metadata then names no leader.
@@ -46,7 +46,7 @@ func explainUnlisted(q *check.Pass, f *check.Draft, o *check.Outage) {
 			words.Clock(o.From))
 		f.Is(caseMissingListener)
 		f.Evidence = nil
-		f.Say("Metadata no longer names the broker, but at %s it was a replica in sync of %s",
+		f.Say("Metadata no longer names the broker, but at %s it was an in-sync replica of %s",
 			words.Clock(p.InSync.At), p.Place)
 		f.Say("Metadata only has the brokers with a listener of the same name as the one that the client has connected to")
 		return

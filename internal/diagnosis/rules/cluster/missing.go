@@ -37,7 +37,7 @@ func missingBrokers(q *check.Pass) {
 		}
 		if !q.Asked && isReplaced(q, id) {
 			f.Outage.Only = []*model.Client{nil} // only findings about the cluster itself
-			f.Say("All of these partitions have another leader, and several replicas in sync")
+			f.Say("All of these partitions have another leader, and several in-sync replicas")
 		}
 	}
 }

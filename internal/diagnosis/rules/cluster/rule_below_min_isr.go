@@ -16,7 +16,7 @@ var BelowMinISR = &check.Rule{
 	Needs:    check.Replicas,
 	Traits:   model.MinInSync,
 	State:    check.OfNodes,
-	Doc:      check.Doc("A partition has fewer replicas in sync than its min.insync.replicas requires."),
+	Doc:      check.Doc("A partition has fewer in-sync replicas (ISR) than its min.insync.replicas requires."),
 	Cases:    []*check.Case{caseNoSpare, caseFewReplicas, caseCapped, caseStrict},
 	Find:     findBelowMinISR,
 }

@@ -21,13 +21,13 @@ const (
 
 var ISRFlaps = &check.Rule{
 	Name:     "isr-flaps",
-	Title:    "A replica keeps dropping out of sync",
+	Title:    "A replica keeps dropping out of the ISR",
 	Severity: check.Warning,
 	Cause:    "isr-flaps",
 	Needs:    check.Replicas,
 	State:    check.OfNodes,
-	Doc: check.Doc("The same replicas of a partition drop out of sync %v times over at least %v, and more often than "+
-		"once in %v.", leastDrops, flapTime, flapGap),
+	Doc: check.Doc("The same replicas of a partition drop out of the in-sync replicas (ISR) %v times over at least %v, "+
+		"and more often than once in %v.", leastDrops, flapTime, flapGap),
 	Find: findISRFlaps,
 }
 

@@ -39,7 +39,7 @@ func findNotEnoughReplicas(q *check.Pass) {
 		if x.Recovered {
 			verb = "could not"
 		}
-		f := signs.Failed(q, x, "%s %s write to %s: fewer replicas in sync than min.insync.replicas",
+		f := signs.Failed(q, x, "%s %s write to %s: fewer in-sync replicas than min.insync.replicas",
 			words.ClientName(x.Client), verb, signs.Target(x))
 		if strings.HasPrefix(x.Message, "Unable to verify the partition") {
 			f.Text = words.Capital(words.ClientName(x.Client) + " " + verb + " write to " + signs.Target(x) +

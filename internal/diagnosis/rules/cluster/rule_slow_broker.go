@@ -301,7 +301,7 @@ func sayReplication(q *check.Pass, f *check.Draft, b *timing.Broker, writes *tim
 			return
 		}
 	}
-	f.Say("With acks=all, the time includes the replication, so a follower in sync, the network to it, " +
+	f.Say("With acks=all, the time includes the replication, so an in-sync follower, the network to it, " +
 		"or the disk of the leader is slow")
 }
 

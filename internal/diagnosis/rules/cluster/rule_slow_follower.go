@@ -108,7 +108,7 @@ func delays(q *check.Pass, all []*model.Partition, format string, delay func(*mo
 	}
 	f := q.Report(v, nil, "writes with acks=all to %s "+format, words.FewPlaces(list),
 		words.Duration(slices.Max(lists.Each(all, delay)))).Among(list)
-	f.Say("%s took a second or more. The leader responds when all replicas in sync have the records",
+	f.Say("%s took a second or more. The leader responds when all in-sync replicas have the records",
 		words.Count(v.Count, "write"))
 	return f
 }

@@ -27,7 +27,7 @@ var SlowPartition = &check.Rule{
 	Needs:    check.Requests,
 	Doc: check.Doc("Requests for one partition take much longer than the others. At least %v requests must be "+
 		"slow, and %v of those since the first slow one. A slow request takes %v times as long as the median, and "+
-		"more than %v. Below %v, it is a notice without harm, and writes in transactions do not count.",
+		"more than %v. Below %v, it is a notice unless records are delayed, and writes in transactions do not count.",
 		leastSlowRequests, slowShare, row.SlowFactor, row.LeastSlow, longDelay),
 	Cases: []*check.Case{caseShortRequests},
 	Count: &check.Counter{

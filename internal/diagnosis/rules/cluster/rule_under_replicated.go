@@ -21,9 +21,9 @@ var UnderReplicated = &check.Rule{
 	Cause:    "replicas-out-of-sync",
 	Needs:    check.Replicas,
 	State:    check.OfNodes,
-	Doc: check.Doc("Replicas have been out of sync for %v, or still are at the end. The latter does not count if "+
-		"their broker has returned within %v before the last response, or later. Replicas that a reassignment adds "+
-		"do not count, nor do the observers in the settings of a topic.",
+	Doc: check.Doc("Replicas have been missing from the in-sync replicas (ISR) for %v, or still are at the end. "+
+		"The latter does not count if their broker has returned within %v before the last response, or later. Replicas that a reassignment adds "+
+		"do not count, nor do the observers in the configs of a topic.",
 		shrunkFor, catchUpTime),
 	Cases: []*check.Case{caseOnlyReturn, caseTrailing, caseThrottled, caseObservers},
 	Find:  findUnderReplicated,
@@ -107,7 +107,7 @@ func sayRunning(q *check.Pass, f *check.Draft, same []*model.Partition) {
 		return // one of them is meant to be in sync
 	}
 	f.Is(caseObservers)
-	f.Say("Connections to %s work. No partition has it in sync or as its preferred leader, as with observers",
+	f.Say("Connections to %s work. No partition has it in its ISR or as its preferred leader, as with observers",
 		signs.BrokersNamed(missing))
 }
 

@@ -15,7 +15,8 @@ import (
 
 var caseOddRecord = &check.Case{
 	Cause: "poison-record", Role: check.RoleRefines,
-	When: check.Doc("The first unread record, or one of the same poll, has a rare or a new format, or %v times the usual size.", signs.OddSize),
+	When: check.Doc("The first unread record, or one of the same poll, looks like a poison pill: "+
+		"it has a rare or a new format, or %v times the usual size.", signs.OddSize),
 }
 
 // blameRecord makes a suspect the cause of a certain stall. One that only follows in the same poll counts if all

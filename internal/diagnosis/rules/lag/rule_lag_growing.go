@@ -23,7 +23,7 @@ var LagGrowing = &check.Rule{
 	Cause:    "lag-growing",
 	Needs:    check.Commits | check.Offsets,
 	State:    check.OfClients,
-	Doc: check.Doc("A group commits, but its records wait longer and longer, or now wait much longer than before. "+
+	Doc: check.Doc("A group commits, but its consumer lag grows: records wait longer and longer, or much longer than before. "+
 		"That is measured at its commits, however slow the decline is. A backlog that the group has worked off twice "+
 		"before is usual. The finding is a notice until the oldest record has waited for the tolerance, or soon will if that is %v.",
 		flow.Strict),

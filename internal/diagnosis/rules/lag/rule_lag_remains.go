@@ -16,8 +16,8 @@ var LagRemains = &check.Rule{
 	Cause:    "lag-growing",
 	Needs:    check.Commits | check.Offsets,
 	Role:     check.RoleRemainder,
-	Doc: check.Doc("A consumer reads, and does not fall behind, but its oldest unread record has waited %v. It "+
-		"catches up, keeps a constant distance, or has not shown a trend yet.", signs.WaitingNoticeTime),
+	Doc: check.Doc("The consumer lag of a group that reads does not grow, but its oldest unread record has waited %v. "+
+		"It catches up, keeps a constant distance, or has not shown a trend yet.", signs.WaitingNoticeTime),
 	Cases: []*check.Case{
 		caseWaitsForCommits, caseWaitsForLookups, caseFetchLimited, caseSpareMembers, caseBeyondMaxLag, caseKeepsRestarting,
 	},

@@ -217,7 +217,7 @@ func blameUpstream(q *check.Pass, f *check.Draft, all []signs.Damaged) {
 	if latest(all).FromArrival || l.LateRecords().Records == 0 && l.WasPrompt(all[0].Offsets[0].From) {
 		f.Is(caseWatermark)
 		f.Text = f.Text + ": the high watermark stood still"
-		f.Say("They were acknowledged at once, and the consumer was waiting, but a follower in sync had not copied them, " +
+		f.Say("They were acknowledged at once, and the consumer was waiting, but an in-sync follower had not copied them, " +
 			"or too few replicas were in sync")
 		if f.Silence >= signs.LastingDelay {
 			f.Is(caseLongWatermark)

@@ -71,7 +71,7 @@ func findRecordsWaiting(q *check.Pass) {
 		f.Records = 0 // they can still be read
 		if cluster := movedTo(q, oldest.Reading.Group); cluster != "" {
 			f.Is(caseOtherCluster)
-			f.Say("The group has gone on in %s. Whether it resumed at the same records there is not judged", cluster)
+			f.Say("The group has gone on in %s. Whether it resumed at the same records there is not checked", cluster)
 			continue
 		}
 		isCertain := sayAbsence(q, f, oldest)

@@ -25,7 +25,7 @@ var Stalled = &check.Rule{
 	Cause:    "consumer-stalled",
 	Needs:    check.Commits | check.Offsets,
 	State:    check.OfClients,
-	Doc: check.Doc("A group has members and unread records, but its committed offset has stopped in some or all " +
+	Doc: check.Doc("A consumer group has members and consumer lag, but its committed offset has stopped in some or all " +
 		"partitions. Records that it has fetched but not committed count as unread. Traffic also shows a member that " +
 		"no longer fetches or commits a partition, and a stop that has ended."),
 	Cases: []*check.Case{

@@ -22,8 +22,8 @@ var Stuck = &check.Rule{
 	Kind:     finding.Harm,
 	Cause:    "poison-record",
 	Needs:    check.Requests,
-	Doc: check.Doc("A consumer fetches the same offset %v times over %v, and does not commit past it. If it reads "+
-		"on for %v and commits nothing, or for %v in several partitions after earlier commits, the cause is the "+
+	Doc: check.Doc("A consumer fetches the same offset %v times over %v, and does not commit past it, as with a poison pill. "+
+		"If it reads on for %v and commits nothing, or for %v in several partitions after earlier commits, the cause is the "+
 		"missing commit. If it only reconnects, the cause can also be the network. A consumer without a group that "+
 		"keeps seeking to that offset gets a warning, or a notice if it does so fewer than %v times. If a consumer "+
 		"has passed an earlier record after retries, the new retries must be %v times as many or as long, or last "+

@@ -23,7 +23,7 @@ var DeadPath = &check.Rule{
 	Needs:    check.Connections,
 	Doc: check.Doc("TCP retransmits data, keepalives or FIN for %v without an acknowledgement. If the host has "+
 		"packet loss or a queue, that must last for %v and never succeed. The connections are half-open if new ones "+
-		"work, and single flows are dropped if older ones do. An ICMP error shows who rejects them. Only one "+
+		"work, and single connections are dropped if older ones do. An ICMP error shows who rejects them. Only one "+
 		"direction has failed if the receiver keeps repeating data that has arrived. If new ones stop at a segment "+
 		"of the same size, a filter may drop its contents.",
 		capture.Outage, signs.LongStall),
@@ -93,7 +93,7 @@ func findDeadPath(q *check.Pass) {
 			f.Is(caseSingleFlows)
 			f.Text = fmt.Sprintf("No packets got through on %s %s for up to %s",
 				conns, between(q, r), words.Duration(longestStall(all)))
-			f.Say("Other connections between the same hosts kept working, so the network drops single flows")
+			f.Say("Other connections between the same hosts kept working, so the network drops single connections")
 		case len(lists.GroupBy(oneWay, func(s *timing.Stall) int { return s.Way })) == 1:
 			f.Is(caseOneWay)
 			f.Text = fmt.Sprintf("No packets got through %s for up to %s",

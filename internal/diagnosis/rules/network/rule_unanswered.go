@@ -27,7 +27,7 @@ var Unanswered = &check.Rule{
 	Cause:    "request-timeout",
 	Needs:    check.Connections,
 	Doc: check.Doc("A request gets no response for %v beyond the time that it allows, or for %v if its connection stays open. "+
-		"If a broker closes the connection instead, it is a notice below %v times, or if it only interrupts Fetch without harm. "+
+		"If a broker closes the connection instead, it is a notice below %v times, or if it only interrupts Fetch and delays nothing. "+
 		"The first such request of each connection counts. "+
 		"New connections that a running broker closes at once, or never responds on, suggest a limit.",
 		signs.IgnoredAfter, signs.IgnoredWhileOpen, signs.LeastClosed),
@@ -70,7 +70,7 @@ var (
 	}
 	caseFetchesAgain = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("A limit on that age only interrupts Fetch, and the traffic could not show harm."),
+		When:     check.Doc("A limit on that age only interrupts Fetch, and the traffic could not show a delay."),
 	}
 	caseTurnedAway = &check.Case{
 		Cause: "connection-limit",

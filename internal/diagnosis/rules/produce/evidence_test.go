@@ -198,3 +198,22 @@ func TestLullInterruptsAFlowOnce(t *testing.T) {
 		},
 	})
 }
+
+func TestSampledValueBeginsWhenItWasWritten(t *testing.T) {
+	var q *check.Pass
+	var tail *traffic.Tail
+	var start, written time.Time
+	variant.Check(t, func() {
+		q, tail, _ = sampled(t)
+		q.Rule, start = MixedFormats, signs.Throughout(q).First
+		written = start.Add(time.Minute)
+	}, func() any {
+		f := q.Report(&model.Evidence{First: written}, nil, "a value")
+		weighSampled(q, f, q.Topic("orders"))
+		return f.First.Sub(start)
+	}, "1m0s", variant.Changes{
+		"-1h0m0s: before the check": func() { written = start.Add(-time.Hour) },
+		"0s: times of events":       func() { tail.EventTimes = true },
+		"0s: no timestamp":          func() { written = time.UnixMilli(0) },
+	})
+}

@@ -52,7 +52,7 @@ var caseLeftOut = &check.Case{
 
 var caseInterrupted = &check.Case{
 	Severity: check.Warning,
-	When:     check.Doc("The history shows one such silence of %v, within a longer flow, and a group that has waited.", leastLull),
+	When:     check.Doc("The history shows one such silence of %v, between longer periods of writing, and a group that has waited.", leastLull),
 }
 
 func findFlowEnded(q *check.Pass) {

@@ -40,7 +40,7 @@ var MixedFormats = &check.Rule{
 var (
 	caseRareFormat = &check.Case{
 		Cause: "poison-record",
-		When:  check.Doc("A group fails at a value of any rare format, or at null."),
+		When:  check.Doc("A group fails at a poison pill: a value of any rare format, or null."),
 	}
 	caseGroupStops = &check.Case{
 		Severity: check.Error,
@@ -286,7 +286,11 @@ func weighSampled(q *check.Pass, f *check.Draft, t *model.Topic) {
 	if t.Tail == nil {
 		return // the traffic shows when they were written
 	}
-	f.First, f.Last = signs.Throughout(q).First, q.Now
+	const oldestWrite = 365 * 24 * time.Hour // older timestamps are missing, or have the wrong unit
+	if t.Tail.V.EventTimes || q.Now.Sub(f.First) > oldestWrite {
+		f.First = signs.Throughout(q).First // the timestamps are not the times of writing
+	}
+	f.Last = q.Now
 	f.Say("These counts and offsets are from a sample of the newest %s, so there can be earlier ones",
 		words.Count(t.Tail.V.Records, "record"))
 	if !f.Holds(caseGroupStops) {

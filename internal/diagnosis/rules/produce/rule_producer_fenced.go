@@ -45,7 +45,7 @@ var caseRisingEpochs = &check.Case{
 
 var caseIdleSuccessor = &check.Case{
 	Severity: check.Warning,
-	When: check.Doc("A steady flow or an aborted transaction within %v is the last in a topic, "+
+	When: check.Doc("The last records of a topic, within %v, were written steadily or were aborted, "+
 		"and a new producer with its transactional id has begun no transaction.", recentTakeover),
 }
 

@@ -34,8 +34,8 @@ var UnreadTopic = &check.Rule{
 	Doc: check.Doc("A client has switched from a topic with consumers to one without, and has written %v batches "+
 		"there over %v. Or a consumer gets nothing from another topic meanwhile; that is a notice unless the names "+
 		"are similar, or the same in two clusters. Or a group reads the other topics with its prefix for %v; that "+
-		"is a notice unless the flow is newer than the group. Doctor needs similar names; that is a notice unless "+
-		"the other topic is empty or its flow has ended.",
+		"is a notice unless the writes began after the group. Doctor needs similar names; that is a notice unless "+
+		"the other topic is empty or no longer gets records.",
 		unreadBatches, unreadTime, signs.WaitingWarningTime),
 	Cases: []*check.Case{
 		caseDiverted, caseWrongCluster, caseMigration, caseStalePattern, caseOlderFlow, caseUnrelated,
@@ -63,7 +63,7 @@ var (
 	}
 	caseOlderFlow = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The flow is not newer than that group, or the capture can lack other hosts."),
+		When:     check.Doc("The writes did not begin after that group, or the capture can lack other hosts."),
 	}
 	caseUnrelated = &check.Case{
 		Severity: check.Notice,

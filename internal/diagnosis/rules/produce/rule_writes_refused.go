@@ -17,12 +17,12 @@ const catchingUp = 2
 
 var WritesRefused = &check.Rule{
 	Name:     "writes-refused",
-	Title:    "The settings of a topic reject its usual records",
+	Title:    "The configs of a topic reject its usual records",
 	Severity: check.Warning,
 	Kind:     finding.Harm,
 	Cause:    "message-too-large",
 	Needs:    check.Settings | check.Records | check.Offsets,
-	Doc: check.Doc("A topic gets no more records, and its settings would reject most of its newest ones. "+
+	Doc: check.Doc("A topic gets no more records, and its configs would reject most of its newest ones. "+
 		"It had got %v batches over %v, and is silent for %v and for %v times its longest pause. "+
 		"The batches exceed max.message.bytes, unless a case applies.",
 		signs.SteadyBatches, signs.SteadyTime, signs.SilentTime, signs.SilentPauses),

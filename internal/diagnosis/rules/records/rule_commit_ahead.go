@@ -35,7 +35,7 @@ var caseRarelyAhead = &check.Case{
 
 var casePastEnd = &check.Case{
 	Cause: "commit-beyond-end",
-	When:  check.Doc("Doctor finds a committed offset beyond the end of the log, in any round or in the history."),
+	When:  check.Doc("Doctor finds a committed offset beyond the end of the log, in any poll or in the history."),
 }
 
 var caseAfterOutage = &check.Case{

@@ -53,7 +53,7 @@ func swellingLoops(q *check.Pass) {
 			continue
 		}
 		f := addLoop(q, &flow.Evidence, flow.Client, flow.Topic)
-		f.Say("It receives what it has written, and its records grew steadily from %s to %s, as if each round added to them",
+		f.Say("It receives what it has written, and its records grew steadily from %s to %s, as if each pass added to them",
 			row.SizeText(int64(sizes[0])), row.SizeText(int64(sizes[len(sizes)-1])))
 		f.Say("It wrote %s in %s", words.Count(flow.Records, "record"), words.Duration(flow.Span()))
 		f.See("records", fmt.Sprintf("topic == %q", flow.Topic.Name))

@@ -21,7 +21,7 @@ var RecordsLost = &check.Rule{
 	Needs:    check.Offsets,
 	Doc: check.Doc("Records that were acknowledged or delivered are no longer in the log: other records get their offsets, " +
 		"a leader reports that their epoch ends before them, or the high watermark stays below them. " +
-		"For doctor, the end of a log is lower than before in two rounds."),
+		"For doctor, the end of a log is lower than before in two polls."),
 	Cases: []*check.Case{
 		caseSequenceReused, caseOffsetRepeated, caseLeaderOnly, caseLogRestarted, caseSingleReplica,
 	},
@@ -110,7 +110,7 @@ func explainLoss(q *check.Pass, f *check.Draft, l *audit.Log) {
 		f.Is(caseSingleReplica)
 		f.Say("The partition has a single replica, so the broker has lost what it had not flushed, or its disk")
 	default:
-		f.Say("All replicas in sync had them. So a replica that was not in sync became the leader (an unclean election), " +
+		f.Say("All in-sync replicas had them. So a replica outside the ISR became the leader (an unclean election), " +
 			"or the last one lost data")
 	}
 }

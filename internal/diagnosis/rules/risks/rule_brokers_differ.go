@@ -14,12 +14,12 @@ import (
 
 var BrokersDiffer = &check.Rule{
 	Name:     "brokers-differ",
-	Title:    "Brokers have different settings",
+	Title:    "Brokers have different configs",
 	Severity: check.Notice,
 	Cause:    "settings-differ",
 	Needs:    check.Settings,
 	State:    check.OfNodes,
-	Doc: check.Doc("Brokers differ in a setting that is not about their identity, addresses, files or threads, " +
+	Doc: check.Doc("Brokers differ in a config that is not about their identity, addresses, files or threads, " +
 		"or only some have a rack."),
 	Find: findBrokersDiffer,
 }

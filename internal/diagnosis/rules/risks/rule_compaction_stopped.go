@@ -33,7 +33,7 @@ var CompactionStopped = &check.Rule{
 	State:    check.OfNodes,
 	Role:     check.RoleTimeless,
 	Doc: check.Doc("The log cleaner is off, or a replica of a compacted topic is far larger than expected. It must "+
-		"be %v segments larger than %v times the size of another replica in sync, or of the offsets of all groups.",
+		"be %v segments larger than %v times the size of another in-sync replica, or of the offsets of all groups.",
 		uncleaned, dirtyFactor),
 	Cases: []*check.Case{caseCleanerOff},
 	Find:  findCompactionStopped,
@@ -41,7 +41,7 @@ var CompactionStopped = &check.Rule{
 
 var caseCleanerOff = &check.Case{
 	Cause: "log-cleaner-off",
-	When:  check.Doc("The settings of a broker turn its cleaner off."),
+	When:  check.Doc("The configs of a broker turn its cleaner off."),
 }
 
 func findCompactionStopped(q *check.Pass) {

@@ -12,7 +12,7 @@ import (
 
 var TightLimit = &check.Rule{
 	Name:     "tight-limit",
-	Title:    "A setting is unusually low",
+	Title:    "A config is unusually low",
 	Severity: check.Notice,
 	Cause:    "setting-too-low",
 	Needs:    check.Settings,
@@ -40,7 +40,7 @@ var brokerFloors = []floor{
 	{"transaction.max.timeout.ms", 60_000, "producers with the default transaction.timeout.ms cannot start"},
 	{"transactional.id.expiration.ms", 3_600_000, "a transactional producer fails after a longer pause"},
 	{"producer.id.expiration.ms", 120_000, "brokers can forget a producer that still retries"},
-	{"replica.lag.time.max.ms", 2000, "followers drop out of sync in each short pause"},
+	{"replica.lag.time.max.ms", 2000, "followers drop out of the ISR in each short pause"},
 }
 
 var topicFloors = []floor{

@@ -25,7 +25,7 @@ func findUncleanElections(q *check.Pass) {
 	})
 	if all != nil {
 		f := q.Report(signs.Present(q), nil, "unclean leader elections can lose acknowledged records of %s", topicNames(all))
-		f.Say("With unclean.leader.election.enable=true, a replica that is behind takes over if those in sync fail")
+		f.Say("With unclean.leader.election.enable=true, a replica that is behind takes over if the in-sync replicas fail")
 		about(f, all)
 	}
 }

@@ -39,7 +39,7 @@ response headers have tagged fields in flexible versions only
           |   +-- client_id nullable_string = null (int16 len=-1) [0x000c, 2B] always a non-flexible int16-prefixed string
           |   +-- tagged_fields uvarint = 0 [0x000e, 1B] number of tagged fields in the header
           +-- HeartbeatRequest struct [0x000f, 10B] message body, version 4
-              +-- GroupId string = "g" (compact, len+1=2) [0x000f, 2B] Name of the group, as in the group.id setting.
+              +-- GroupId string = "g" (compact, len+1=2) [0x000f, 2B] Name of the group, as in the group.id config.
               +-- GenerationId int32 = 7 [0x0011, 4B] Number of the classic group's last rebalance; -1 for none.
               +-- MemberId string = "m" (compact, len+1=2) [0x0015, 2B] Id of the member; empty when it has none yet.
               +-- GroupInstanceId string = null (compact, len+1=0) [0x0017, 1B] Configured name of a static member, which stays the same across restarts; null for a dynamic one.
@@ -81,7 +81,7 @@ a heartbeat with an unknown member id gets UNKNOWN_MEMBER_ID
           |   +-- client_id nullable_string = null (int16 len=-1) [0x000c, 2B] always a non-flexible int16-prefixed string
           |   +-- tagged_fields uvarint = 0 [0x000e, 1B] number of tagged fields in the header
           +-- HeartbeatRequest struct [0x000f, 10B] message body, version 4
-              +-- GroupId string = "g" (compact, len+1=2) [0x000f, 2B] Name of the group, as in the group.id setting.
+              +-- GroupId string = "g" (compact, len+1=2) [0x000f, 2B] Name of the group, as in the group.id config.
               +-- GenerationId int32 = 7 [0x0011, 4B] Number of the classic group's last rebalance; -1 for none.
               +-- MemberId string = "m" (compact, len+1=2) [0x0015, 2B] Id of the member; empty when it has none yet.
               +-- GroupInstanceId string = null (compact, len+1=0) [0x0017, 1B] Configured name of a static member, which stays the same across restarts; null for a dynamic one.
