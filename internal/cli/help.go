@@ -51,6 +51,7 @@ func (a *app) addHelp(root *cobra.Command) {
 	ofCommand := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		if cmd != root {
+			cmd.Long = fitted(cmd.Long)
 			ofCommand(cmd, args)
 			return
 		}

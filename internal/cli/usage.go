@@ -1,16 +1,19 @@
 package cli
 
 import (
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 )
 
-// helpWidth is the width to which the help wraps the texts of flags.
+// helpWidth is the width to which the help wraps its texts.
 const helpWidth = 80
 
 // setUsage lets the help show the flags of a command before those for services and connections.
@@ -50,6 +53,21 @@ func indented(text string) string {
 	const indent = "  "
 	return indent + strings.ReplaceAll(prose.Wrap(text, helpWidth-len(indent)), "\n", "\n"+indent) + "\n"
 }
+
+// paragraph matches consecutive lines that are not indented.
+var paragraph = lazy.Compile(`(?m)^\S.*(\n\S.*)*`)
+
+// fitted wraps the paragraphs of a text again if they are wider than the help. Indented lines stay as they are.
+func fitted(text string) string {
+	return paragraph().ReplaceAllStringFunc(text, func(p string) string {
+		if slices.ContainsFunc(strings.Split(p, "\n"), isTooWide) {
+			return prose.Wrap(p, helpWidth)
+		}
+		return p
+	})
+}
+
+func isTooWide(line string) bool { return utf8.RuneCountInString(line) > helpWidth }
 
 func forHelp(f pflag.Flag) *pflag.Flag {
 	switch kind := f.Value.Type(); {

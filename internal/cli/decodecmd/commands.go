@@ -25,7 +25,7 @@ func ExplainLogs(e *env.Env, files []string, output string) error {
 	if err != nil {
 		return err
 	}
-	return (&app{e}).explainErrors(c.Catalog, files, output)
+	return (&app{e}).explainErrors(c.Catalog, files, output, false)
 }
 
 // ReadLogs returns the problems in some files, of which none may be empty.

@@ -20,17 +20,18 @@ import (
 
 func (a *app) errorCommand() *cobra.Command {
 	var output string
+	var all bool
 	var negative digits
 	cmd := &cobra.Command{
 		Use:   "error [CODE|NAME|RULE|LOG LINE|FILE]...",
 		Short: "explain error codes, and find the causes in logs",
 		Long: `error reads a log of Kafka's clients or brokers, and lists each problem in it once,
 with its count, its first time, its cause and a remedy. Causes come before their
-effects, and remedies name the settings of the library that printed the line.
+effects, and remedies name the configs of the library that printed the line.
 
 The log is text in the arguments, files, or stdin. It can have any size, JSON lines,
 stack traces, and the prefixes of Docker, Kubernetes and journald, and be compressed
-with gzip. Dumps of settings and routine lines are skipped. For an unknown error,
+with gzip. Dumps of configs and routine lines are skipped. For an unknown error,
 kscope guesses the cause from its words or its stack trace, and adds the label
 Doubt. Other unknown errors are listed with their deepest exception.
 
@@ -41,8 +42,9 @@ For error codes, error prints the meaning, the APIs that return them, whether
 clients may retry, and the first release that has them. It accepts codes, present
 and former names, Java exceptions, and the local errors of librdkafka.
 
-RULE is the name in brackets after a finding, such as stuck. error prints when it
-is reported, with all thresholds, and its usual cause. kscope list rules has all.
+RULE is the name in brackets after a finding, such as stuck. error prints its
+usual cause and the fix, and then when it is reported, with all thresholds.
+kscope list rules has all rules.
 
 -o json writes an object for each problem, and then one for each error code.`,
 		Example: `  kscope error app.log
@@ -60,10 +62,11 @@ is reported, with all thresholds, and its usual cause. kscope list rules has all
 			if err != nil {
 				return err
 			}
-			return a.explainErrors(c.Catalog, append(args, negative.codes()...), output)
+			return a.explainErrors(c.Catalog, append(args, negative.codes()...), output, all)
 		},
 	}
 	env.AddOutput(cmd, &output, []string{"text", "json"})
+	cmd.Flags().BoolVar(&all, "all", false, "for a RULE, list all rules from which it can follow")
 	// Negative codes would be parsed as flags, so their digits are defined as flags.
 	for d := '0'; d <= '9'; d++ {
 		name := "digit-" + string(d)
@@ -91,14 +94,14 @@ func (d *digits) codes() (all []string) {
 }
 
 // explainErrors looks up each argument, or else reads the arguments as files or as a log.
-func (a *app) explainErrors(c *catalog.Catalog, args []string, output string) error {
+func (a *app) explainErrors(c *catalog.Catalog, args []string, output string, all bool) error {
 	causes := cause.New()
 	codes, unknown := findErrors(c, args)
 	if unknown == nil && len(args) > 0 && !isClientTimeout(args) {
 		return a.writeCodes(codes, causes, output)
 	}
 	if rule, ok := findRule(causes, args); ok {
-		return a.writeRule(rule, causes, output)
+		return a.writeRule(rule, causes, output, all)
 	}
 	if isSetup, err := a.explainSetup(args, output); isSetup {
 		return err

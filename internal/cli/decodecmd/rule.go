@@ -39,8 +39,8 @@ func ruleNames() (names []string) {
 	return names
 }
 
-// writeRule prints when a rule reports a finding, and its usual cause with the remedy for Java.
-func (a *app) writeRule(d report.Description, causes *cause.Catalog, output string) error {
+// writeRule prints the causes of a rule with the remedy for Java, and then when it reports a finding.
+func (a *app) writeRule(d report.Description, causes *cause.Catalog, output string, all bool) error {
 	c, hasCause := causes.ByID(d.Cause)
 	if output == "json" {
 		object := map[string]any{"id": d.Name, "title": d.Title, "severity": d.Severity.String()}
@@ -56,29 +56,57 @@ func (a *app) writeRule(d report.Description, causes *cause.Catalog, output stri
 		return env.WriteJSON(a.Out, object)
 	}
 	b := finding.Block{Severity: d.Severity.String(), Title: d.Title, Rule: d.Name}
-	if d.Evidence != "" {
-		b.Add("When", d.Evidence, "It is found in "+prose.List(sourcesOf(d))+".")
-	}
-	if len(d.Cases) > 1 {
-		b.Add("Cases", "If several hold, the later one decides.")
-	}
-	for _, variant := range d.Cases {
-		b.Add("Cases", variant.String())
-	}
-	b.Add("Limit", d.Limits...)
 	if hasCause {
 		b.Add(finding.Cause, c.Meaning(cause.Java))
 	}
-	if len(d.Follows) > 0 {
-		b.Add(finding.Cause, "It can follow from "+prose.List(d.Follows)+".")
+	if others := otherCauses(d, causes); len(others) > 0 {
+		b.Add(finding.Cause, "Other causes, which kscope error NAME explains: "+prose.List(others)+".")
 	}
 	if hasCause {
 		b.AddRemedy(c.Steps(cause.Java))
 		b.Add(finding.See, c.Next(cause.Place{}).String())
 	}
+	addConditions(&b, d)
+	b.Add("After", followsText(d.Follows, all))
 	out := env.NewPrinter(a.Out)
 	out.Block(b)
 	return out.Flush()
+}
+
+// otherCauses returns the ids of the causes that cases put in place of the usual one.
+func otherCauses(d report.Description, causes *cause.Catalog) (ids []string) {
+	for _, variant := range d.Cases {
+		if _, ok := causes.ByID(variant.Cause); ok && variant.Cause != d.Cause {
+			ids = lists.AppendNew(ids, variant.Cause)
+		}
+	}
+	return ids
+}
+
+// addConditions adds when a rule reports a finding, with its cases and thresholds.
+func addConditions(b *finding.Block, d report.Description) {
+	if d.Evidence != "" {
+		b.Add("When", d.Evidence, "It is found in "+prose.List(sourcesOf(d))+".")
+	}
+	for _, variant := range d.Cases {
+		b.Add("Cases", variant.String())
+	}
+	if len(d.Cases) > 1 {
+		b.Add("Cases", "If several cases apply, the last one sets the severity or cause.")
+	}
+	b.Add("Limit", d.Limits...)
+}
+
+// followsText returns a sentence about the rules that can explain another one, or "" if there are none.
+func followsText(rules []string, all bool) string {
+	const most = 5
+	switch {
+	case len(rules) == 0:
+		return ""
+	case len(rules) > most && !all:
+		return "It can follow from " + prose.Count(len(rules), "other rule") + "; --all lists them."
+	}
+	return "It can follow from " + prose.List(rules) + "."
 }
 
 func sourcesOf(d report.Description) []string {

@@ -31,13 +31,14 @@ const mockAddress = "127.0.0.1:9092"
 const mockKeys = `  api             name or key of an API; default: any
   versions        "3", "0-4" or "2+"
   clientId        client id in the request header
-  request         fields that the request must have: {"topics":[{"name":"orders"}]}
+  request         fields that it must have: {"topics":[{"name":"orders"}]}
   nth             only the first, second, ... matching request
   times, every    number of requests, and only every second, third, ... one
   chance          probability, such as 0.1; seed selects other requests
 
   answer          source of the response: node (default), mirror, defaults,
-                  smallest, typical, full, edge:min, edge:max, edge:null, random:SEED
+                  smallest, typical, full, edge:min, edge:max, edge:null,
+                  random:SEED
   body            the whole response, or "@FILE"; ${request.topics[0].name} in a
                   string inserts a value of the request
   error           name or number of an error code, for all error codes
@@ -88,11 +89,11 @@ func (a *app) mockCommand() *cobra.Command {
 		Long: `mock runs a fake broker that supports every version of every API of a release.
 ADDR defaults to ` + mockAddress + `; port 0 selects a free port. Clients can produce,
 consume and form groups. Topics are created when clients ask for them, and all
-data is lost at the end. It keeps settings of topics, added partitions and
+data is lost at the end. It keeps configs of topics, added partitions and
 deletions, and refuses batches above max.message.bytes. Other requests, or all
 requests with --stateless, get a response without errors that contains what they
 asked for. If that leaves out a change, such as a reassignment, the line of
-the exchange says "not kept". It says "not enforced" for settings without effect.
+the exchange says "not kept". It says "not enforced" for configs without effect.
 
 mock prints its address to stdout and a line for each exchange to stderr. --log
 appends requests and responses to a file as JSON Lines, which decode --stream

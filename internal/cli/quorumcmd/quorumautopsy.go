@@ -16,7 +16,7 @@ func (a *app) quorumAutopsyCommand() *cobra.Command {
 	var flags *env.QuorumFlags
 	cmd := &cobra.Command{
 		Use:   "autopsy [ADDR...]",
-		Short: "find which controllers have the most metadata if there is no leader",
+		Short: "find the controllers with the most metadata if there is no leader",
 		Long: `autopsy is for a quorum without a leader. It finds the exact end of the metadata
 log of each controller that responds, which controllers can become the leader,
 and what would be lost without the others. Pass the addresses of all controllers.

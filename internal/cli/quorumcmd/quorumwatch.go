@@ -18,7 +18,7 @@ func (a *app) quorumWatchCommand() *cobra.Command {
 	w := &quorumWatch{app: a, every: time.Second}
 	cmd := &cobra.Command{
 		Use:   "watch [ADDR...]",
-		Short: "show the quorum continuously, with elections and failures as they happen",
+		Short: "show the quorum continuously, with its elections and failures",
 		Long: `watch shows the table of kscope quorum describe and keeps it current. Above it,
 there is a line for each change: elections, controllers that stop responding or
 respond again, voters that fall behind, are added or removed. Ctrl-C ends it.

@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/internal/cli/env"
+)
+
+func helpText(t *testing.T, args ...string) string {
+	t.Helper()
+	var out strings.Builder
+	e := env.New(os.Stdin, os.Stdout, os.Stderr)
+	e.Out.Text = &out
+	root := Root(e)
+	root.SetOut(&out)
+	root.SetArgs(args)
+	if err := root.Execute(); err != nil || out.Len() == 0 {
+		t.Fatalf("kscope %s: printed %d bytes, error %v", strings.Join(args, " "), out.Len(), err)
+	}
+	return out.String()
+}
+
+func TestOverviewsFitTerminal(t *testing.T) {
+	for _, args := range []string{"--help", "help all", "help connections"} {
+		for line := range strings.SplitSeq(helpText(t, strings.Fields(args)...), "\n") {
+			if isTooWide(line) {
+				t.Errorf("kscope %s: a line exceeds %d columns: %s", args, helpWidth, line)
+			}
+		}
+	}
+}
+
+// TestHelpOfCommandsFitsTerminal excepts commands and JSON, which users copy as one line.
+func TestHelpOfCommandsFitsTerminal(t *testing.T) {
+	var visit func(*cobra.Command)
+	visit = func(parent *cobra.Command) {
+		for _, cmd := range parent.Commands() {
+			args := append([]string{"help"}, strings.Fields(cmd.CommandPath())[1:]...)
+			for line := range strings.SplitSeq(helpText(t, args...), "\n") {
+				isCopied := strings.HasPrefix(line, "  kscope ") || strings.HasPrefix(line, "  {")
+				if isTooWide(line) && !isCopied {
+					t.Errorf("%s: a line exceeds %d columns: %s", cmd.CommandPath(), helpWidth, line)
+				}
+			}
+			visit(cmd)
+		}
+	}
+	visit(Root(env.New(os.Stdin, os.Stdout, os.Stderr)))
+}
