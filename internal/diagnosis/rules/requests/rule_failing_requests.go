@@ -181,6 +181,8 @@ func wasNeedless(x *model.Failure) bool {
 	switch x.Error {
 	case "INVALID_PARTITIONS": // the capture can lack the message
 		return x.APIs[0] == "CreatePartitions" && (x.Message == "" || strings.HasPrefix(x.Message, "Topic already has"))
+	case "SECURITY_DISABLED": // consoles ask for the ACLs, and this tells them that there are none
+		return x.APIs[0] == "DescribeAcls"
 	case "GROUP_ID_NOT_FOUND", "RESOURCE_NOT_FOUND", "NO_REASSIGNMENT_IN_PROGRESS", "BROKER_ID_NOT_REGISTERED", "VOTER_NOT_FOUND", "DUPLICATE_VOTER":
 		return true
 	}
