@@ -87,7 +87,8 @@ func nameStyle(l layout.Layer, container bool) style {
 // has the attribute data-theme with the value light or dark. Paper is white. All
 // colours are variables, which other CSS can use: the backgrounds --k-ground,
 // --k-panel, --k-wash, --k-lit, --k-pin, --k-new and --k-gone, --k-line for
-// borders, --k-link, and one for each style, such as --k-request and --k-faint.
+// borders, --k-link, --k-warning for text and --k-amber for areas, and one for each
+// style, such as --k-request and --k-faint.
 func Style() string {
 	var b strings.Builder
 	light := colors("light", func(light, _ string) string { return light })
@@ -112,13 +113,14 @@ func colors(scheme string, of func(light, dark string) string) string {
 	for _, l := range looks {
 		vars += ";--" + l.class + ":" + of(l.light, l.dark)
 	}
+	vars += ";--k-warning:" + of("#a54a00", "#ffbe55") + ";--k-amber:" + of("#fbb624", "#f0a020")
 	return vars + ";--k-line:" + of("#d5dae1", "#333a44") + ";--k-link:" + of("#0b57b0", "#7db4ff")
 }
 
 // paper returns the variables for printing: black on white, where cues
 // distinguish the layers.
 func paper() string {
-	vars := "color-scheme:light;--k-line:#999;--k-link:#000"
+	vars := "color-scheme:light;--k-line:#999;--k-link:#000;--k-warning:#000;--k-amber:#bbb"
 	for _, g := range grounds {
 		vars += ";--k-" + g.name + ":#fff"
 	}

@@ -3,6 +3,7 @@ package term
 import (
 	"bytes"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -163,4 +164,37 @@ func Shorten(name string, width int) string {
 	}
 	all := []rune(name)
 	return string(all[:(width-1)/2]) + "…" + string(all[len(all)-width/2:])
+}
+
+// ShortenEach is like Shorten for several names. If two would look the same, it shows the part in which they differ.
+func ShortenEach(names []string, width int) []string {
+	short := make([]string, len(names))
+	alike := map[string][]int{}
+	for i, name := range names {
+		short[i] = Shorten(name, width)
+		alike[short[i]] = append(alike[short[i]], i)
+	}
+	for _, same := range alike {
+		first := []rune(names[same[0]])
+		common := len(first)
+		for _, i := range same {
+			common = min(common, commonPrefix(first, []rune(names[i])))
+		}
+		if !slices.ContainsFunc(same, func(i int) bool { return names[i] != names[same[0]] }) {
+			continue
+		}
+		for _, i := range same {
+			name, head := []rune(names[i]), width/4
+			rest := string(name[max(common-head, head):]) // a few characters before the difference
+			short[i] = string(name[:head]) + "…" + ansi.Truncate(rest, width-head-1, "…")
+		}
+	}
+	return short
+}
+
+func commonPrefix(a, b []rune) (n int) {
+	for n < min(len(a), len(b)) && a[n] == b[n] {
+		n++
+	}
+	return n
 }

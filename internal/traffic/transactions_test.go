@@ -74,6 +74,6 @@ func committedIn(t *testing.T, statements string) map[string]int64 {
 		"the trail":   int64(strings.Count(trails.String(), "committed by group billing")),
 		"stats":       sum(statistics.String(), `commit by billing +(\d+)`),
 		"the metric":  40 - sum(page(t, o.metrics.Handler(), "/"), `(?m)^kscope_group_lag_records\{.*\} (\S+)$`),
-		"the page":    sum(page(t, server, server.Path()+"panel?name=groups"), `(?m)^<tr[^>]*><th scope="row">.*?<td class="n">(?:<a.*?>)?(\d+)<`),
+		"the page":    sum(page(t, server, server.Path()+"panel?name=groups"), `(?m)^<tr data-row="Partitions .*? n">(?:<a.*?>)?(\d+)<`),
 	}
 }

@@ -104,7 +104,7 @@ func TestLive(t *testing.T) {
 	p.Click("#l-chips button")
 	p.Wait("!document.getElementById('l-count').textContent")
 
-	p.Press("3")
+	p.Press("2")
 	p.WaitText("#l-panel h2", "mailers")
 	p.Click("#l-panel h2 [href^='#tab=exchanges']")
 	p.WaitText("#l-count", "5,000 match")
@@ -152,11 +152,11 @@ func TestLiveAccessible(t *testing.T) {
 			p.Click("#response .k-tree [id='response:ErrorCode']")
 		},
 		"connections": func(p *browser.Page) {
-			p.Press("7")
+			p.Press("4")
 			p.WaitText("#l-panel td", "mail")
 		},
 		"groups": func(p *browser.Page) {
-			p.Press("3")
+			p.Press("2")
 			p.WaitText("#l-panel h2", "mailers")
 		},
 		"overview": func(p *browser.Page) {
@@ -250,7 +250,7 @@ func recordsPage(t testing.TB, batches int) *browser.Page {
 		}
 	}
 	p := pageOf(t, r)
-	p.Press("2")
+	p.Press("5")
 	p.WaitText(".l-pages", "000 records")
 	return p
 }

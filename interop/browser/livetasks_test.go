@@ -36,7 +36,7 @@ func TestLiveTasks(t *testing.T) {
 	v.click(".l-overview tbody [href^='#tab=groups']")
 	v.WaitText(".l-lag", "stopped")
 	v.click(".l-lag [href^='#tab=records']")
-	v.WaitText(".l-records .l-fault", "is stuck")
+	v.WaitText(".l-records .l-finding.error", "is stuck")
 	v.click("[href*='bytes=']")
 	v.sees("#l-detail.bytes .k-tree .pin", "oops", 3)
 	v.WaitText("#l-detail h2", "#2")
@@ -85,7 +85,7 @@ func TestLiveTimeline(t *testing.T) {
 func TestLivePause(t *testing.T) {
 	codec := open(t).codec
 	p, add := servePage(t, scene.Record(t, codec, "shop produce orders/0 n=3"), true)
-	p.Press("2")
+	p.Press("5")
 	p.WaitText(".l-pages", "3 records")
 	p.Press("p")
 	p.Wait("document.querySelector('#l-hold[aria-pressed=true]')")

@@ -136,7 +136,7 @@ func TestDoctor(t *testing.T) {
 	f.consume()
 
 	out, _ := f.doctor(f.node.Addr, "--for", "3s")
-	f.expect(out, `^warning: Open transaction "pay-1" has blocked ledger/0 at offset 0 `, `^billing +\w+ +Stable +1 +2 +71\b`)
+	f.expect(out, `^warning: Open transaction "pay-1" has blocked ledger/0 at offset 0 `, `^billing +(\w+ +)?Stable +1 +71\b`)
 	f.sameLag(jars)
 
 	// This user may see no group, so the check fails.
@@ -191,6 +191,6 @@ func (f *fixture) sameLag(jars lab.Jars) {
 		f.Fatalf("Kafka's tool prints\n%s", theirs)
 	}
 	for _, row := range rows {
-		f.expect(ours, fmt.Sprintf(`^billing +orders/%s +%s +%s +%s .*billing-1 +127.0.0.1 +\S+$`, row[1], row[2], row[3], row[4]))
+		f.expect(ours, fmt.Sprintf(`^billing +orders/%s +%s +%s +%s .*billing-1 +127.0.0.1$`, row[1], row[2], row[3], row[4]))
 	}
 }

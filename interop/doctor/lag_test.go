@@ -140,7 +140,7 @@ func (f *fixture) exported(jars lab.Jars) {
 	old := f.join("old")
 	f.join("new", kgo.ServerSideBalancer(), kgo.Balancers(kgo.StickyBalancer()))
 	out, _ := f.doctor(f.node.Addr, "--for", "1s", "--topic", "payments")
-	f.expect(out, `^old +classic +Stable +1 +2 +8 +\d\d min`, `^new +consumer +Stable +1 +2 +9 +\d\d min`)
+	f.expect(out, `^old +classic +Stable +1 +8 +\d\d min`, `^new +consumer +Stable +1 +9 +\d\d min`)
 
 	all := s.round()
 	f.sameSeries(jars, all)

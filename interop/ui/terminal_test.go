@@ -32,14 +32,15 @@ func (s *shop) terminal(t *testing.T) {
 		{"?", `sort by the next column`},
 		{"Escape", `prod › Topics`},
 		{"/ orders", `Topics \(2\)`},
-		{"Enter Enter", `retention.ms +259200000 \(3 d\).*LEADER +REPLICAS +IN SYNC`},
+		{"Enter Enter", `retention.ms +259200000 \(3 d\).*LEADER +REPLICAS +ISR`},
 		{"r", `VALUE *\n[^\n]+ orders/1 +1499 +order-2999`},
 		{"g start Enter", `VALUE *\n[^\n]+ orders/0 +0 +order-0000`},
 		{"5 / order-0000 Enter", `2 matches · searched`},
 		{"Enter", `Header reason.*no stock`},
 		{"3 Escape", `Topics \(5\)`},
 		{"Home s s s", `by records *\nTOPIC[^\n]*\norders `},
-		{"r", `Records of clicks.*have the key tenant-0`}, // the selection has stayed on its row
+		{"r", `Records of orders`}, // the selection has moved to the top
+		{"3 / clicks Enter r", `Records of clicks.*have the key tenant-0`},
 		{"2 Enter", `Lag since.*billing-1 +127.0.0.1 +40 +payments/0.*payments/0 +20 +60 +40`},
 		{"4 Enter", `DISK USED`},
 		{"1 / billing Enter", `Group "billing".*r record `},

@@ -14,7 +14,6 @@ import (
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/internal/sink/inventory"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/source/topic"
 )
@@ -130,7 +129,7 @@ func (a *app) describe(ctx context.Context, args []string, f *doctorFlags, value
 			err = cmp.Or(err, env.WriteJSON(a.Out, item))
 		}
 	} else if err == nil {
-		err = s.Write(a.Out, a.Out.Width())
+		err = s.Write(a.Out, a.Out.Width(), sheet.Painter(a.Out.Colors))
 		for _, text := range s.Notes {
 			a.Note("%s", text)
 		}
@@ -149,7 +148,7 @@ func (a *app) describe(ctx context.Context, args []string, f *doctorFlags, value
 }
 
 func isUndecided(g *inventory.Group) bool {
-	return slices.ContainsFunc(g.Flows, func(f lagtable.StateJSON) bool { return f.State == flow.NotKnown.String() })
+	return slices.ContainsFunc(g.Flows, func(f inventory.StateJSON) bool { return f.State == flow.NotKnown.String() })
 }
 
 // surveyOnce returns the cluster after one round that asks for what a sheet needs.

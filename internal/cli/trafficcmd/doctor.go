@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/sink/search"
@@ -219,7 +220,7 @@ func (a *app) check(ctx context.Context, p *pipeline, flags *doctorFlags) error 
 	p.appendix = a.withHistory(report, table.AppendIfChanged)
 	err = p.conclude(s, flags.output, false)
 	if flags.output == "json" {
-		err = cmp.Or(lagtable.WriteJSON(a.Out, report.Groups()), a.writeHistoryJSON(report), err)
+		err = cmp.Or(inventory.WriteLagJSON(a.Out, report.Groups()), a.writeHistoryJSON(report), err)
 	}
 	return flags.gate.judge(p, cmp.Or(unsaved(), err))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/internal/checkfile"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -142,6 +143,9 @@ func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (e
 	switch {
 	case format == "html":
 		ticket := dashboard.Ticket{Source: p.title(), Gaps: gaps, All: a.showsAll}
+		if saved, ok := p.source.(*checkfile.Source); ok { // the page has its time
+			ticket.Source = saved.Info().Name
+		}
 		err = ticket.Write(a.Out, p.report)
 	case timeline:
 		err = a.timeline(p.report.Timeline(), format)

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/report"
 	scenes "github.com/kscope/kscope/internal/testkit/scene"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/synth"
@@ -45,15 +44,13 @@ func TestGroupsInRounds(t *testing.T) {
 	})
 }
 
-func TestStalledGroupComesFirstAndBeginsWithItsRecord(t *testing.T) {
+func TestStalledGroupBeginsWithItsRecord(t *testing.T) {
 	r := newReport()
 	playTo(t, casesIn(t, "testdata/groups/stalled.txt")[0], asking(r, `{"Backlog":{"Method":"fetch"}}`))
 	if got := r.Findings()[0].First; !got.Equal(state.At(0)) {
 		t.Errorf("the first sign is at %v, want %v", got, state.At(0))
 	}
-	groups := append([]report.Group{{Name: "audit"}}, r.Groups()...)
-	r.PutTroubledFirst(groups)
-	if g := groups[0]; g.Name != "billing" || g.Partitions[0].OwnerHost != "10.0.0.5" {
+	if g := r.Groups()[0]; g.Name != "billing" || g.Partitions[0].OwnerHost != "10.0.0.5" {
 		t.Errorf("the first group is %+v", g)
 	}
 }

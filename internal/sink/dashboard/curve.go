@@ -2,27 +2,40 @@ package dashboard
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/chart"
+	"github.com/kscope/kscope/internal/sink/sheet"
 )
 
-// Curve returns the picture of a number at some ascending times, or nil if they are fewer than two.
-func Curve(title, unit string, times []time.Time, values []int64) *Picture {
-	last := len(times) - 1
-	if last < 1 {
+// Curve returns the picture of the chart of a sheet, or nil if that has fewer than two points.
+func Curve(c sheet.Chart) *Picture {
+	if len(c.Points) < 2 {
 		return nil
 	}
-	a := artist{Data: &chart.Data{Start: times[0], End: times[last], Step: time.Millisecond}}
-	p, y := a.picture(title, nil), newScale(0, slices.Max(values))
-	points := make([]string, len(times))
-	for i, at := range times {
-		points[i] = fmt.Sprintf("%g %g", a.at(at), y.at(values[i]))
+	first, last, top := c.Points[0], c.Points[len(c.Points)-1], int64(sheet.LeastTop)
+	for _, p := range c.Points {
+		top = max(top, p.Value)
+	}
+	a := artist{Data: &chart.Data{Start: first.At, End: last.At, Step: time.Millisecond}}
+	picture, y := a.picture(c.Title, nil), newScale(0, top)
+	points := make([]string, len(c.Points))
+	for i, p := range c.Points {
+		points[i] = fmt.Sprintf("%g %g", a.at(p.At), y.at(p.Value))
 	}
 	line := "M" + strings.Join(points, "L")
-	p.Unit, p.Levels, p.About = unit, y.levels(number), "from "+number(values[0])+" to "+number(values[last])
-	p.Paths = []series{{Hue: "area", Path: line + "V100H0z"}, {Hue: "delivered", Path: line}}
-	return p
+	picture.Unit, picture.Levels, picture.About = c.Unit, y.levels(number), "from "+number(first.Value)+" to "+number(last.Value)
+	picture.Paths = []series{{Hue: "area", Path: line + "V100H0z"}, {Hue: "delivered", Path: line}}
+	return picture
+}
+
+// spark returns the points of a line in SVG for the history of a cell, in a picture of 30 by 100 units.
+func spark(c sheet.Cell) string {
+	const width, height = 30, 100
+	var b strings.Builder
+	for x, value := range c.Samples(width + 1) {
+		fmt.Fprintf(&b, "%d,%.0f ", x, height-height*float64(value)/float64(c.Top))
+	}
+	return b.String()
 }

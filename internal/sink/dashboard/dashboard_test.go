@@ -70,6 +70,7 @@ func TestPage(t *testing.T) {
 			break
 		}
 		chart, _, _ := strings.Cut(after, "</svg>")
+		chart += strings.Repeat("</svg>", strings.Count(chart, "<svg")) // a picture has another one inside
 		for d := xml.NewDecoder(strings.NewReader("<svg" + chart + "</svg>")); ; {
 			if _, err := d.Token(); err == io.EOF {
 				break

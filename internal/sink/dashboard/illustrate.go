@@ -95,15 +95,16 @@ func (a artist) harmedBy(in *finding.Incident) []*chart.Partition {
 	if worst == nil {
 		return nil
 	}
-	isMeasured := func(p *chart.Partition) bool {
-		return p.Lines[chart.Written].Last() != chart.Unknown && p.Lines[chart.Committed].Last() != chart.Unknown
-	}
 	if in.Subject.Group == "" || len(in.Offsets) > 0 || !isMeasured(worst) {
 		return []*chart.Partition{worst}
 	}
 	return slices.DeleteFunc(slices.Clone(a.Partitions), func(p *chart.Partition) bool {
 		return p.Topic != worst.Topic || !concerns(&in.Finding, p) || !isMeasured(p)
 	})
+}
+
+func isMeasured(p *chart.Partition) bool {
+	return p.Lines[chart.Written].Last() != chart.Unknown && p.Lines[chart.Committed].Last() != chart.Unknown
 }
 
 // flow draws the records that were written to some partitions of a topic, and those that one group has committed.

@@ -10,8 +10,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/web/site"
 	"github.com/kscope/kscope/stats"
-	"github.com/kscope/kscope/view"
 )
 
 //go:embed page.html
@@ -26,25 +26,24 @@ var pageJS string
 // data is what the template shows.
 type data struct {
 	*Page
-	Style         template.CSS
-	Script        template.JS
-	Total         *stats.Group
-	Start, End    time.Time
-	Seconds       float64
-	Summary       string // who writes and reads how much
-	Clients       int
-	Timeline      timeline
-	APIs          []apiRow
-	Axis          []tick
-	OtherAPIs     int
-	Flows         *flows
-	Topics        []*Topic
-	Software      []*software
-	Failures      []*failure
-	Problems      Problems
-	Worst         string // how many problems have the highest severity
-	Release       string
-	Width, Height float64
+	Style      template.CSS
+	Script     template.JS
+	Total      *stats.Group
+	Start, End time.Time
+	Seconds    float64
+	Summary    string // who writes and reads how much
+	Clients    int
+	Pictures   []*Picture
+	APIs       []apiRow
+	Axis       []tick
+	OtherAPIs  int
+	Flows      *flows
+	Topics     []*Topic
+	Software   []*software
+	Failures   []*failure
+	Problems   Problems
+	Worst      string // how many problems have the highest severity
+	Release    string
 }
 
 // Write writes the page as HTML.
@@ -67,15 +66,15 @@ func (p *Page) Write(w io.Writer) error {
 		return err
 	}
 	d := data{
-		Page: p, Style: template.CSS(view.Style() + pageCSS + problemsCSS), Script: template.JS(pageJS), Total: &p.apis.Total, Clients: len(p.hosts.Groups()),
-		Release: string(p.release), Width: chartWidth, Height: chartHeight,
+		Page: p, Style: template.CSS(site.FrameStyle() + pageCSS + SharedStyle()), Script: template.JS(pageJS), Total: &p.apis.Total, Clients: len(p.hosts.Groups()),
+		Release: string(p.release),
 	}
 	if d.Total.Exchanges > 0 {
 		groups := p.apis.Groups()
 		line := &d.Total.Timeline
 		length := time.Duration(len(line.Bins())) * line.Step()
 		d.Start, d.End, d.Seconds = line.Start(), line.Start().Add(length), length.Seconds()
-		d.Timeline = p.timeline(groups)
+		d.Pictures = p.pictures(groups)
 		d.APIs, d.Axis = p.apiTable(groups)
 		d.OtherAPIs = len(groups) - len(d.APIs)
 		d.Summary = p.summary()

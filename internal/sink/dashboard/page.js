@@ -1,5 +1,6 @@
 // Shows the titles of charts at once and next to the pointer. Without this script, browsers
 // show them after a while.
+if (window.parent !== window) document.querySelector(".top").remove(); // the live page has its own
 const tip = document.createElement("div");
 tip.className = "tip";
 tip.hidden = true;

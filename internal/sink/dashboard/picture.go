@@ -23,6 +23,7 @@ type Picture struct {
 	Legend        []series // without paths
 	Ticks, Levels []tick
 	Marks         []mark
+	Hovers        []hover
 }
 
 // mark is a vertical line at the time of an event.

@@ -1,7 +1,6 @@
 package dashboard
 
 import (
-	"cmp"
 	_ "embed" // for the files of the page
 	"html/template"
 	"io"
@@ -10,9 +9,11 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/web/site"
-	"github.com/kscope/kscope/view"
 )
 
 //go:embed ticket.html
@@ -30,37 +31,37 @@ type Ticket struct {
 
 // Limits of a Ticket.
 const (
-	mostGroups    = 100
-	mostElections = 10
-	mostInTicket  = 50 // incidents with a picture
-	mostOpen      = 5  // with more groups, they and the timeline open on demand
+	mostGroups     = 100
+	mostPartitions = 50 // of a group
+	mostElections  = 10
+	mostInTicket   = 50 // incidents with a picture
+	mostOpen       = 5  // with more groups, they and the timeline open on demand
 )
 
 // ticketData is what the template shows.
 type ticketData struct {
 	*Ticket
-	Style      template.CSS
-	Totals     string
-	Tone       string // the worst severity, or "" without errors and warnings
-	IsPartial  bool
-	Inquest    *report.Inquest
-	Course     *course
-	Problems   Problems
-	Entries    []Entry
-	Checked    []string
-	Groups     []ticketGroup
-	Elections  []ticketElection
-	Timeline   *Timeline
-	MoreGroups int
-	IsOpen     bool
-	Encrypted  *report.Encrypted
-	Evidence   string // the command that shows an exchange, or ""
+	Style     template.CSS
+	Totals    string
+	Tone      string // the worst severity, or "" without errors and warnings
+	IsPartial bool
+	Inquest   *report.Inquest
+	Course    *course
+	Problems  Problems
+	Entries   []Entry
+	Checked   []string
+	Table     *sheet.Sheet // of the groups
+	Groups    []ticketGroup
+	Elections []ticketElection
+	Timeline  *Timeline
+	IsOpen    bool
+	Encrypted *report.Encrypted
+	Evidence  string // the command that shows an exchange, or ""
 }
 
 type ticketGroup struct {
-	report.Group
-	Shown []report.Lag
-	More  int
+	*inventory.Group
+	Table *sheet.Table // of its partitions
 }
 
 type ticketElection struct {
@@ -70,28 +71,18 @@ type ticketElection struct {
 
 // Write writes the page, with the groups, the elections and the timeline of a report that keeps its history.
 func (t *Ticket) Write(w io.Writer, r *report.Report) error {
-	page, err := NewTemplate(template.FuncMap{
-		"count": func(n int64) string { return prose.Number(int(n)) },
-		"line":  LagLine,
-	}).Parse(ticketHTML)
+	page, err := NewTemplate(template.FuncMap{"sentences": report.Sentences}).Parse(ticketHTML)
 	if err != nil {
 		return err
 	}
-	d := ticketData{Ticket: t, Style: template.CSS(view.Style() + pageCSS + ProblemsStyle() + ticketCSS + site.ElectionStyle())}
+	d := ticketData{Ticket: t, Style: template.CSS(site.FrameStyle() + pageCSS + SharedStyle() + ticketCSS + site.ElectionStyle())}
 	d.addIncidents(r)
 	d.Timeline = TimelineOf(r, Focus{})
 	if r.Source != nil {
 		d.Evidence = prose.Command(slices.Concat([]string{"kscope", "capture"}, r.Source, []string{"--exchange", "N"})...)
 	}
-	groups := slices.DeleteFunc(r.Groups(), func(g report.Group) bool { return len(g.Partitions)+len(g.Rebalances) == 0 })
-	slices.SortStableFunc(groups, func(a, b report.Group) int { return cmp.Compare(b.Lag, a.Lag) })
-	groups, d.MoreGroups = first(groups, mostGroups)
-	r.PutTroubledFirst(groups)
-	d.IsOpen, d.Encrypted = t.All || len(groups) <= mostOpen, r.Encrypted()
-	for i := range groups {
-		shown, more := WorstLags(&groups[i])
-		d.Groups = append(d.Groups, ticketGroup{groups[i], shown, more})
-	}
+	d.addGroups(r)
+	d.Encrypted = r.Encrypted()
 	elections, _ := first(r.Elections(), mostElections)
 	for _, e := range elections {
 		diagram, err := site.DrawElection(steps(&e.Election))
@@ -101,6 +92,17 @@ func (t *Ticket) Write(w io.Writer, r *report.Report) error {
 		d.Elections = append(d.Elections, ticketElection{e, diagram})
 	}
 	return page.Execute(w, d)
+}
+
+// addGroups adds the table of the groups, and the partitions of each.
+func (d *ticketData) addGroups(r *report.Report) {
+	all := lists.Where(inventory.GroupsOf(r, r.Findings()), func(g *inventory.Group) bool { return len(g.Partitions)+len(g.Rebalances) > 0 })
+	d.Table, d.IsOpen = sheet.OfGroups(all), d.All || len(all) <= mostOpen
+	d.Table.Limit(mostGroups)
+	all, _ = first(all, mostGroups)
+	for _, g := range all {
+		d.Groups = append(d.Groups, ticketGroup{g, sheet.OfPartitions(g, mostPartitions).Tables[0]})
+	}
 }
 
 // addIncidents adds the verdict, the incidents, and what was checked.
@@ -119,7 +121,10 @@ func (d *ticketData) addIncidents(r *report.Report) {
 	for i := range d.Entries {
 		e, in := &d.Entries[i], &d.Problems.Incidents[i]
 		e.Anchor, e.Facts = anchorOf(i), a.factsOf(in)
-		e.IsOpen = e.IsOpen || d.All || in.Severity > finding.Notice || in.Explains
+		e.IsOpen = e.IsUrgent || d.All || len(d.Entries) == 1
+		if !in.Period.Start.IsZero() { // the facts have its times
+			e.Lines = slices.DeleteFunc(e.Lines, func(l finding.Line) bool { return l.Label == finding.Status })
+		}
 		worst = max(worst, in.Severity)
 	}
 	if worst > finding.Notice {

@@ -8,29 +8,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/chart"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/stats"
 )
 
-// The size of time charts in the units of their SVG. The page stretches them.
-const (
-	chartWidth  = 1200.0
-	chartHeight = 100.0
-)
-
-// hues are the CSS variables of the colors that tell series apart, the last one for others.
-var hues = [...]string{"response", "batch", "body", "record", "header", "tags", "request"}
-
-const otherHue = "faint"
-
-// timeline is a group of charts with the same time axis.
-type timeline struct {
-	Ticks  []tick
-	Charts []timeChart
-	Legend []series
-	Bins   []hover
-}
+// hues are the classes of the colors that tell series apart.
+var hues = [...]string{"hue-response", "hue-batch", "hue-body", "hue-record", "hue-header", "hue-tags", "hue-request"}
 
 // tick is a mark on an axis, at a position in percent.
 type tick struct {
@@ -38,97 +24,85 @@ type tick struct {
 	Text string
 }
 
-// timeChart is a bar chart with values over time.
-type timeChart struct {
-	Title, Top string // the largest value
-	Class      string
-	Series     []series
-}
-
 // series is a path in one color.
 type series struct{ Name, Hue, Path string }
 
 // hover is an interval of the time axis with the text that describes it.
 type hover struct {
-	X, Width float64
-	Text     string
+	At, Width float64
+	Text      string
 }
 
-// timeline returns the charts of requests, data and errors.
-func (p *Page) timeline(groups []*stats.Group) timeline {
+// layer is a series with a value for each interval.
+type layer struct {
+	name, hue string
+	values    []int64
+}
+
+// pictures returns those of requests, data and errors.
+func (p *Page) pictures(groups []*stats.Group) []*Picture {
 	total := &p.apis.Total.Timeline
-	requests := requestChart(total, groups)
-	t := timeline{Ticks: timeTicks(total.Start(), time.Duration(len(total.Bins()))*total.Step(), 8), Legend: requests.Series}
-	t.Charts = append(t.Charts, requests, singleChart(total, "Data", "response", func(b stats.Bin) int64 { return b.Bytes }, sizePerSecond))
+	only := func(hue string, of func(stats.Bin) int64) layer { return layer{"", hue, lists.Each(total.Bins(), of)} }
+	all := []*Picture{
+		stacked(total, "Requests", number, requestLayers(total, groups)...),
+		stacked(total, "Data", row.SizeText, only("hue-response", func(b stats.Bin) int64 { return b.Bytes })),
+	}
 	if p.apis.Total.Failed > 0 {
-		t.Charts = append(t.Charts, singleChart(total, "Errors", "error", func(b stats.Bin) int64 { return b.Failed }, perSecond))
+		all = append(all, stacked(total, "Errors", number, only("hue-error", func(b stats.Bin) int64 { return b.Failed })))
 	}
-	bins := total.Bins()
-	width := chartWidth / float64(len(bins))
-	for i, b := range bins {
-		at := total.Start().Add(time.Duration(i) * total.Step())
-		text := fmt.Sprintf("%s: %s, %s, %s", clock(at, total.Step()), prose.Count(int(b.Exchanges), "request"), row.SizeText(b.Bytes), prose.Count(int(b.Failed), "error"))
-		t.Bins = append(t.Bins, hover{float64(i) * width, width, text})
-	}
-	return t
+	return all
 }
 
-// requestChart returns the chart of requests, with a series for each of the most frequent APIs.
-func requestChart(total *stats.Timeline, groups []*stats.Group) timeChart {
-	bins := total.Bins()
-	rest := make([]int64, len(bins))
-	top := int64(1)
-	for i, b := range bins {
-		rest[i], top = b.Exchanges, max(top, b.Exchanges)
-	}
-	c := timeChart{Title: "Requests", Class: "tall", Top: perSecond(float64(top) / total.Step().Seconds())}
-	base := make([]float64, len(bins))
+// requestLayers returns one for each of the most frequent APIs, and one for the others.
+func requestLayers(total *stats.Timeline, groups []*stats.Group) (all []layer) {
+	exchanges := func(b stats.Bin) int64 { return b.Exchanges }
+	rest := lists.Each(total.Bins(), exchanges)
 	groups = slices.SortedStableFunc(slices.Values(groups), func(a, b *stats.Group) int { return cmp.Compare(b.Exchanges, a.Exchanges) })
 	for i, g := range groups[:min(len(groups), len(hues))] {
-		values := make([]int64, len(bins))
+		values := make([]int64, len(rest))
 		for j, b := range g.Timeline.Align(total) {
 			values[j] = b.Exchanges
 			rest[j] -= b.Exchanges
 		}
-		c.Series = append(c.Series, series{g.Key[0], hues[i], bars(values, base, top)})
+		all = append(all, layer{g.Key[0], hues[i], values})
 	}
 	if len(groups) > len(hues) {
-		c.Series = append(c.Series, series{"others", otherHue, bars(rest, base, top)})
+		all = append(all, layer{"others", "hue-faint", rest})
 	}
-	return c
+	return all
 }
 
-// singleChart returns a chart with one value of each interval. The function text describes the
-// largest one, in a second.
-func singleChart(total *stats.Timeline, title, hue string, of func(stats.Bin) int64, text func(float64) string) timeChart {
-	bins := total.Bins()
-	values := make([]int64, len(bins))
-	top := int64(1)
+// stacked returns a picture with a bar for each interval, in which the layers stand on each other.
+func stacked(total *stats.Timeline, title string, text func(int64) string, layers ...layer) *Picture {
+	const leastHeight = 0.7 // so that any value is visible
+	bins, step := total.Bins(), total.Step()
+	a := artist{Data: &chart.Data{Start: total.Start(), End: total.Start().Add(time.Duration(len(bins)) * step), Step: step}}
+	p, sums := a.picture(title, nil), make([]int64, len(bins))
 	for i, b := range bins {
-		values[i] = of(b)
-		top = max(top, values[i])
+		sums[i] = lists.Total(layers, func(l layer) int64 { return l.values[i] })
+		about := fmt.Sprintf("%s: %s, %s, %s", clock(a.Start.Add(time.Duration(i)*step), step),
+			prose.Count(int(b.Exchanges), "request"), row.SizeText(b.Bytes), prose.Count(int(b.Failed), "error"))
+		p.Hovers = append(p.Hovers, hover{a.sampleAt(i), a.sampleAt(1), about})
 	}
-	return timeChart{Title: title, Top: text(float64(top) / total.Step().Seconds()), Series: []series{{title, hue, bars(values, make([]float64, len(bins)), top)}}}
-}
-
-// bars returns the path of bars that stand on those of earlier series.
-func bars(values []int64, base []float64, top int64) string {
-	width := chartWidth / float64(len(values))
-	gap := min(width*0.15, 2)
-	var b strings.Builder
-	for i, v := range values {
-		if v <= 0 {
-			continue
+	y := newScale(0, slices.Max(sums))
+	p.Unit, p.Levels, p.About = "in each "+strings.Replace(row.DurationText(int64(step)), ".0 ", " ", 1), y.levels(text), "up to "+text(slices.Max(sums))+"; "
+	below := make([]int64, len(bins))
+	for _, l := range layers {
+		var path strings.Builder
+		for i, v := range l.values {
+			if bottom := y.at(below[i]); v > 0 {
+				below[i] += v
+				fmt.Fprintf(&path, "M%g %gH%gV%.2fH%[1]gz", a.sampleAt(i), bottom, a.sampleAt(i+1), min(y.at(below[i]), bottom-leastHeight))
+			}
 		}
-		h := max(float64(v)/float64(top)*chartHeight, 0.7) // visible, however small
-		y := chartHeight - base[i] - h
-		fmt.Fprintf(&b, "M%.1f %.1fh%.1fv%.1fh%.1fz", float64(i)*width+gap/2, y, width-gap, h, gap-width)
-		base[i] += h
+		if l.name == "" {
+			p.Paths = append(p.Paths, series{Hue: l.hue, Path: path.String()})
+		} else {
+			p.add(l.hue, path.String(), l.name)
+		}
 	}
-	return b.String()
+	return p
 }
-
-func sizePerSecond(n float64) string { return row.SizeText(int64(n)) + "/s" }
 
 func perSecond(n float64) string {
 	if n < 10 {

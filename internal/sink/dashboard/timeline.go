@@ -10,12 +10,13 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 )
 
 // Limits of a Timeline.
 const (
-	mostPictures = 24 // of partitions, and of clients
+	mostPictures = 24 // of groups, of partitions, and of clients
 	mostMoments  = 500
 	markGap      = 5.5 // percent of the axis, which the number of a mark needs on a phone
 )
@@ -23,11 +24,11 @@ const (
 // Timeline is the partitions, the clients and the events of a report on one axis of time. The template
 // "timeline" shows it.
 type Timeline struct {
-	Period              string   // with date and time zone
-	Axis                *Picture // with the events alone; nil if there are none
-	Partitions, Clients []*Picture
-	Events              []Event
-	Notes               []string
+	Period                      string   // with date and time zone
+	Axis                        *Picture // with the events alone; nil if there are none
+	Groups, Partitions, Clients []*Picture
+	Events                      []Event
+	Notes                       []string
 }
 
 // Event is a moment with the number of its mark, or 0 if the one before it has the same.
@@ -59,6 +60,9 @@ func TimelineOf(r *report.Report, focus Focus) *Timeline {
 	marks := t.addEvents(a, r.Timeline())
 	partitions := a.partitions(focus)
 	clients := a.clients(focus, partitions)
+	for _, parts := range limit(t, flowsIn(partitions), "group") {
+		t.Groups = append(t.Groups, a.flow(parts, marks))
+	}
 	for _, p := range limit(t, partitions, "partition") {
 		t.Partitions = append(t.Partitions, a.partition(p, marks))
 	}
@@ -69,6 +73,12 @@ func TimelineOf(r *report.Report, focus Focus) *Timeline {
 		t.Notes = append(t.Notes, "Only the first partitions and clients in the traffic have a history.")
 	}
 	return t
+}
+
+// flowsIn returns the partitions of each group and topic that has several, in the order of the first ones.
+func flowsIn(all []*chart.Partition) [][]*chart.Partition {
+	flows := lists.GroupBy(lists.Where(all, isMeasured), func(p *chart.Partition) [3]string { return [3]string{p.Cluster, p.Group, p.Topic} })
+	return lists.Where(flows, func(parts []*chart.Partition) bool { return len(parts) > 1 && parts[0].Group != "" })
 }
 
 // limit returns what has room for a picture, and adds a note on the rest.
@@ -87,9 +97,9 @@ func (t *Timeline) addEvents(a artist, all []report.Moment) (marks []mark) {
 	if more > 0 {
 		t.Notes = append(t.Notes, "kscope report --timeline prints "+prose.Count(more, "later event")+".")
 	}
-	notices := map[string]bool{}
+	severities := map[string]finding.Severity{}
 	for i := range a.findings {
-		notices[a.findings[i].Text] = a.findings[i].Severity == finding.Notice
+		severities[a.findings[i].Text] = a.findings[i].Severity
 	}
 	var each []float64
 	for _, m := range all {
@@ -97,15 +107,19 @@ func (t *Timeline) addEvents(a artist, all []report.Moment) (marks []mark) {
 		if day := m.Time.Format(time.DateOnly); day != a.Start.Format(time.DateOnly) || day != a.End.Format(time.DateOnly) {
 			e.Day = m.Time.Format("Jan 2")
 		}
-		if m.Kind == "finding" && notices[m.Text] {
-			e.Kind = "notice"
+		severity, isKnown := severities[m.Text]
+		if !isKnown {
+			severity = finding.Warning // its text has changed since
+		}
+		if m.Kind == "finding" {
+			e.Kind = severity.String()
 		}
 		at := a.at(m.Time)
 		if len(marks) == 0 || at-marks[len(marks)-1].At >= markGap {
 			e.Mark = len(marks) + 1
 			marks = append(marks, mark{At: at, Label: strconv.Itoa(e.Mark), Text: m.Time.Format(time.TimeOnly) + " " + m.Text})
 		}
-		if e.Kind == "finding" {
+		if m.Kind == "finding" && severity > finding.Notice {
 			marks[len(marks)-1].Class = "finding"
 		}
 		t.Events, each = append(t.Events, e), append(each, at)

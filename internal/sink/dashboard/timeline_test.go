@@ -63,7 +63,7 @@ func TestTicketHasPictures(t *testing.T) {
 		">committed up to 40<":                            2,
 		">committed: not seen<":                           1,
 		", 12:00:00 to 12:00:10 ":                         1,
-		">Time lag<":                                      1,
+		">Time lag<":                                      2, // of the groups, and of the partitions
 		"<b>app":                                          0,
 		"NaN":                                             0,
 		"ZgotmplZ":                                        0,

@@ -3,8 +3,6 @@ package fullscreen
 import (
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/sink/sheet"
@@ -64,24 +62,15 @@ func (d *Diagnosis) linkTo(key string, ref sheet.Ref) tui.Link {
 
 // painter returns a function that escapes a text, and colours it if the terminal allows that.
 func (d *Diagnosis) painter() func(text, tone string) string {
-	var styles map[string]ansi.Style
+	var paint func(text, tone string) string
 	d.render(func(screen *term.Screen, _ *finding.Printer) error {
-		if screen.Colors {
-			styles = map[string]ansi.Style{
-				sheet.Error:   ansi.Style{}.ForegroundColor(ansi.Red),
-				sheet.Warning: ansi.Style{}.ForegroundColor(ansi.Yellow),
-				sheet.Faint:   ansi.Style{}.Faint(),
-			}
-		}
+		paint = sheet.Painter(screen.Colors)
 		return nil
 	})
 	return func(text, tone string) string {
 		if strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
 			text = d.render.Plain(text)
 		}
-		if style := styles[tone]; style != nil && text != "" {
-			return style.Styled(text)
-		}
-		return text
+		return paint(text, tone)
 	}
 }

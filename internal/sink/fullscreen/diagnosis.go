@@ -4,16 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/sink/dashboard"
-	"github.com/kscope/kscope/internal/sink/lagtable"
+	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/live"
+	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/term/tui"
 )
@@ -32,14 +33,15 @@ func (r Render) Plain(text string) string {
 
 // Diagnosis is the problems and the groups of a store, as the terminal shows them at the moment.
 type Diagnosis struct {
-	render    Render
-	store     *live.Store
-	watch     live.Watch
-	problems  dashboard.Problems
-	incidents []finding.Incident // with the advice
-	folds     []*finding.Fold
-	filter    string // of incidents and folds
-	groups    []live.Standing
+	render     Render
+	store      *live.Store
+	watch      live.Watch
+	problems   dashboard.Problems
+	incidents  []finding.Incident // with the advice
+	folds      []*finding.Fold
+	filter     string // of incidents and folds
+	groups     []*inventory.Group
+	groupLines []string // see groupItems.linesIn
 }
 
 // NewDiagnosis returns the diagnosis of a store.
@@ -62,12 +64,15 @@ func (d *Diagnosis) Problems(preface func() string) *tui.List {
 
 // Groups returns the list of the groups.
 func (d *Diagnosis) Groups() *tui.List {
-	return &tui.List{Name: GroupsList, Items: groupItems{d}, Preview: true, Title: groupTitle}
+	items := &groupItems{Diagnosis: d}
+	return &tui.List{Name: GroupsList, Items: items, Preview: true, Title: func(width int) string { return items.linesIn(width)[0] }}
 }
 
 func (d *Diagnosis) update() {
 	d.watch.Update(d.store, func() {
-		d.problems, d.groups = d.store.Problems(), d.store.Standings()
+		if d.problems = d.store.Problems(); d.store.Cluster == nil { // a cluster has sheets
+			d.groups, d.groupLines = d.store.Groups(), nil
+		}
 		d.selectProblems()
 	})
 }
@@ -125,15 +130,15 @@ func (d *Diagnosis) linksOf(f *finding.Finding, causes ...finding.Finding) []tui
 
 // stalledAt returns a filter for the first unread records of the stalled partitions of a subject's group, or "".
 func (d *Diagnosis) stalledAt(s finding.Subject) string {
-	i := slices.IndexFunc(d.groups, func(g live.Standing) bool { return g.Name == s.Group })
+	i := slices.IndexFunc(d.groups, func(g *inventory.Group) bool { return g.Name == s.Group })
 	if i < 0 {
 		return ""
 	}
 	at := finding.Finding{Subject: s}
 	for _, l := range d.groups[i].Partitions {
-		if l.Trend == "stalled" && l.Topic == cmp.Or(at.Subject.Topic, l.Topic) {
+		if l.Trend == "stalled" && l.Committed != nil && l.Topic == cmp.Or(at.Subject.Topic, l.Topic) {
 			at.Subject.Topic = l.Topic
-			at.Offsets = append(at.Offsets, finding.Range{Partition: l.Index, First: l.Committed, Last: l.Committed})
+			at.Offsets = append(at.Offsets, finding.Range{Partition: l.Partition, First: *l.Committed, Last: *l.Committed})
 		}
 	}
 	return live.RecordsOf(&at)
@@ -166,15 +171,18 @@ func (s problemItems) fold(number int) *finding.Fold {
 // Line implements tui.Items.
 func (s problemItems) Line(number, width int) string {
 	if f := s.fold(number); f != nil {
-		columns := finding.Columns(prose.Number(f.Count), f.State)
-		return s.render.Plain(columns + term.OneLine(f.Line(width-len(columns))))
+		columns, count := finding.Columns(finding.Notice.String(), f.State), ""
+		if f.Count > 1 {
+			count = " (" + prose.Number(f.Count) + " in all)"
+		}
+		return s.painter()(columns+term.OneLine(f.Line(width-len(columns)-len(count)))+count, sheet.Faint)
 	}
 	if number >= len(s.incidents) {
 		return "What was checked"
 	}
 	in := &s.incidents[number]
 	columns := finding.Columns(in.Severity.String(), in.Triage.State)
-	return s.render.Plain(columns + term.OneLine(in.Brief(width-len(columns))))
+	return s.painter()(columns+term.OneLine(in.Brief(width-len(columns))), in.Severity.String())
 }
 
 // Detail implements tui.Items.
@@ -194,6 +202,9 @@ func (s problemItems) Detail(number int, _ string) string {
 	})
 }
 
+// CopyText implements tui.TextCopier.
+func (s problemItems) CopyText(number int) string { return ansi.Strip(s.Detail(number, "")) }
+
 // Links implements tui.Linker.
 func (s problemItems) Links(number int) []tui.Link {
 	if number >= len(s.incidents) {
@@ -212,113 +223,3 @@ func (s problemItems) Key(number int) string {
 	}
 	return fmt.Sprintf("%s %q", s.incidents[number].Rule, s.incidents[number].Subject)
 }
-
-// groupItems are the groups as items of a list, with the worst first.
-type groupItems struct{ *Diagnosis }
-
-// Range implements tui.Items.
-func (s groupItems) Range() (first, end int) {
-	s.update()
-	return 0, len(s.groups)
-}
-
-func groupTitle(width int) string {
-	return groupColumns(width, "GROUP", "MEMBERS", "LAG", "STATUS", "PROBLEM")
-}
-
-func groupColumns(width int, name, members, lag, status, problem string) string {
-	return fmt.Sprintf("%-*s %7s %14s  %-13s  %s", width/4, prose.Cut(name, width/4), members, lag, status, problem)
-}
-
-// group returns an item. One that has gone since the last Range is empty.
-func (s groupItems) group(number int) *live.Standing {
-	if number >= len(s.groups) {
-		return &live.Standing{}
-	}
-	return &s.groups[number]
-}
-
-// Line implements tui.Items.
-func (s groupItems) Line(number, width int) string {
-	g, problem := s.group(number), ""
-	if g.Problem != nil {
-		problem = g.Problem.Severity.String() + ": " + g.Problem.Rule
-	}
-	return s.render.Plain(groupColumns(width, term.OneLine(g.Name), strconv.Itoa(g.Members), lagCell(g), g.Status.Text, problem))
-}
-
-// lagCell returns the lag of a group, as far as it is known.
-func lagCell(g *live.Standing) string {
-	lag := prose.Number(int(g.Lag))
-	switch {
-	case len(g.Partitions) == 0:
-		return "unknown"
-	case !g.OldSince.IsZero():
-		return lag + " (old)"
-	case lagtable.HasUnknownLag(g.Group):
-		return "at least " + lag
-	}
-	return lag
-}
-
-// Detail implements tui.Items.
-func (s groupItems) Detail(number int, _ string) string {
-	g := s.group(number)
-	return s.render(func(screen *term.Screen, out *finding.Printer) error {
-		if f := g.Problem; f != nil {
-			out.Block(finding.Block{Severity: f.Severity.String(), Title: f.Text})
-		}
-		if g.Status.Text != "" {
-			out.Paragraph("Status: " + g.Status.String() + ".")
-		}
-		if !g.OldSince.IsZero() {
-			out.Paragraph("Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last round could not check this group.")
-		}
-		err := out.Flush()
-		if len(g.Partitions) > 0 {
-			err = cmp.Or(err, lagGrid(g).Write(screen, screen.Width()))
-		}
-		for _, m := range slices.Backward(g.Rebalances) {
-			out.Paragraph(m.Time.Format("15:04:05 ") + m.Text + ".")
-		}
-		return cmp.Or(err, out.Flush())
-	})
-}
-
-// lagGrid returns the partitions of a group with the most lag.
-func lagGrid(g *live.Standing) *term.Grid {
-	t := &term.Grid{Columns: []term.GridColumn{
-		{Title: "PARTITION"}, {Title: "COMMITTED", Right: true, Rank: 2}, {Title: "END", Right: true, Rank: 3},
-		{Title: "LAG", Right: true}, {Title: "TIME LAG", Right: true}, {Title: "STATUS"}, {Title: "MEMBER", Rank: 1},
-	}}
-	shown, more := dashboard.WorstLags(&g.Group)
-	for _, l := range shown {
-		committed := prose.Number(int(l.Committed))
-		if l.FromStart {
-			committed = "none"
-		}
-		t.Rows = append(t.Rows, []string{
-			term.OneLine(l.Place.String()), committed, prose.Number(int(l.End)), prose.Number(int(l.Records)), l.WaitText(),
-			l.Status.Text, term.OneLine(l.Owner),
-		})
-	}
-	if more > 0 {
-		t.Rows = append(t.Rows, []string{prose.Number(more) + " more", "", "", "", "", "", ""})
-	}
-	return t
-}
-
-// Links implements tui.Linker.
-func (s groupItems) Links(number int) []tui.Link {
-	g := s.group(number)
-	if g.Problem != nil {
-		return s.linksOf(g.Problem)
-	}
-	if !slices.Contains(s.store.Tabs, "exchanges") {
-		return nil
-	}
-	return Links("", fmt.Sprintf("group == %q", g.Name))
-}
-
-// Key implements tui.Keyed.
-func (s groupItems) Key(number int) string { return s.group(number).Name }

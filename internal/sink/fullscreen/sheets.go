@@ -43,7 +43,7 @@ func (d *Diagnosis) sheetList(ref sheet.Ref) *tui.List {
 	s.Range()
 	return &tui.List{
 		Name: s.sheet.Title, Items: s, Stays: true, Instant: true, FilterHelp: wordsHelp,
-		Keys:  []tui.Key{{Name: "s", About: "sort", Help: "sort by the next column of numbers", Do: s.sortByNext}},
+		Keys:  []tui.Key{{Name: "s", About: "sort", Help: "sort by the next column of numbers", Do: s.sortByNext, Rewinds: true}},
 		Title: s.titleIn, Notes: s.notes,
 	}
 }
@@ -77,7 +77,12 @@ func (s *sheetItems) draw() {
 	s.sheet.Filter(s.drawn.filter)
 	s.sheet.Sort(s.drawn.order)
 	paint := s.painter()
-	s.title = paint(strings.Join(s.head(), "\n"), "")
+	head := lists.Each(s.head(), func(line string) string { return paint(line, "") })
+	if all := s.sheet.Problems; len(all) > 0 {
+		severity := all[0].Severity.String()
+		head = slices.Insert(head, 1, paint(severity+": "+term.OneLine(all[0].Text), severity))
+	}
+	s.title = strings.Join(head, "\n")
 	for _, t := range s.sheet.Tables {
 		lines := t.Lines(s.drawn.width, paint)
 		if s.ref.Name == "" {
@@ -115,10 +120,7 @@ func (s *sheetItems) head() []string {
 		values := sheet.Cell{History: points}.Samples(max(width/3, 2))
 		top := slices.Max(lists.Each(points, func(p inventory.Point) int64 { return p.Value }))
 		all = append(all, fmt.Sprintf("%s since %s: %s up to %s %s",
-			of.Chart.Title, points[0].At.Format("15:04"), term.Sparkline(values), prose.Number(int(top)), of.Chart.Unit))
-	}
-	if len(of.Problems) > 0 {
-		all = append(all, of.Problems[0].Severity.String()+": "+term.OneLine(of.Problems[0].Text))
+			of.Chart.Title, points[0].At.Format("15:04"), term.ScaledSparkline(values, sheet.LeastTop), prose.Number(int(top)), of.Chart.Unit))
 	}
 	return all
 }
@@ -151,6 +153,14 @@ func (s *sheetItems) IsHeading(number int) bool { return s.line(number).row == n
 func (s *sheetItems) Key(number int) string {
 	if l := s.line(number); l.row != nil {
 		return l.table.Title + " " + l.row.Key
+	}
+	return ""
+}
+
+// CopyText implements tui.TextCopier.
+func (s *sheetItems) CopyText(number int) string {
+	if row := s.line(number).row; row != nil {
+		return term.OneLine(row.Cells[0].Text)
 	}
 	return ""
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/acl"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 )
 
 // Cluster is the state after a round. Brokers are in the order of their ids, and the others in that of their names.
@@ -110,7 +109,7 @@ type LagSum struct {
 	Status    report.Status `json:"-"`
 	Wait      time.Duration `json:"-"` // the highest that is known
 	WaitText  string        `json:"-"` // also if Seconds is only known roughly
-	BeyondEnd bool          `json:"-"` // see lagtable.MarkBeyondEnd
+	BeyondEnd bool          `json:"-"` // a committed offset is beyond the end of its log, and counts as 0
 }
 
 // Reader is a group with its lag in one topic.
@@ -126,15 +125,16 @@ type Group struct {
 	State    string `json:"state,omitempty"`
 	Assignor string `json:"assignor,omitempty"`
 	LagSum
-	Topics     []string             `json:"topics"`
-	Members    []Member             `json:"members"`
-	Partitions []Progress           `json:"partitions"`
-	Flows      []lagtable.StateJSON `json:"flows"`
-	ACLs       []*acl.ACL           `json:"acls"`            // that apply to it
-	Tasks      []Task               `json:"tasks,omitempty"` // of a group of Connect workers
-	OldSince   time.Time            `json:"-"`               // see report.Group
-	History    []Point              `json:"-"`               // of the lag
-	Problems   Problems             `json:"-"`
+	Topics     []string        `json:"topics"`
+	Members    []Member        `json:"members"`
+	Partitions []Progress      `json:"partitions"`
+	Flows      []StateJSON     `json:"flows"`
+	ACLs       []*acl.ACL      `json:"acls"`            // that apply to it
+	Tasks      []Task          `json:"tasks,omitempty"` // of a group of Connect workers
+	OldSince   time.Time       `json:"-"`               // see report.Group
+	History    []Point         `json:"-"`               // of the lag
+	Rebalances []report.Moment `json:"-"`
+	Problems   Problems        `json:"-"`
 }
 
 // Member is a member of a Group.
@@ -164,9 +164,12 @@ type Progress struct {
 	Committed *int64 `json:"committed"`
 	End       *int64 `json:"end"`
 	LagSum
-	Members []string `json:"memberIds,omitempty"` // several in a share group
-	Next    *int64   `json:"-"`                   // the first unread offset that the log has
-	History []Point  `json:"-"`
+	Members []string       `json:"memberIds,omitempty"` // several in a share group
+	Next    *int64         `json:"-"`                   // the first unread offset that the log has
+	History []Point        `json:"-"`
+	Backlog report.Backlog `json:"-"`
+	// Owner is the member that reads it. Traffic can show that without an assignment. Its ID is "" if it is unknown.
+	Owner Member `json:"-"`
 }
 
 // Topic returns the topic with a name, or nil.

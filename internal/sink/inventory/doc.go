@@ -2,7 +2,8 @@
 // describe all read this description, and its types are the JSON of that command.
 //
 // A [Recorder] is a sink that copies a [Cluster] from the model of the diagnosis after each round of a survey. A
-// Cluster never changes, so its readers need no lock, and all its figures are from the same round.
+// Cluster never changes, so its readers need no lock, and all its figures are from the same round. [GroupsOf]
+// describes only the groups, and also does so for traffic.
 //
 // A number or a list that is unknown is nil, and null in JSON. A sum is unknown if one of its parts is, except for
 // the lag of a group, which is then marked as partial.

@@ -5,19 +5,65 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 )
+
+// GroupsOf returns the groups of a report in the order of [WorstFirst], with their problems among some findings.
+// Unlike a Recorder, it needs no survey.
+func GroupsOf(r *report.Report, found []finding.Finding) []*Group {
+	c, views := &Cluster{}, viewsOf(r)
+	r.Inspect(func(m *model.Cluster) { c.addGroups(m, views) })
+	c.addProblems(found)
+	return WorstFirst(c.Groups)
+}
+
+// WorstFirst returns groups by their severity, and then by their time lag. Those that are no longer in use or never
+// commit are last, because their time lag grows forever.
+func WorstFirst(all []*Group) []*Group {
+	return slices.SortedStableFunc(slices.Values(all), func(a, b *Group) int {
+		return cmp.Or(cmp.Compare(b.urgency(), a.urgency()), cmp.Compare(b.Wait, a.Wait))
+	})
+}
+
+func (g *Group) urgency() int {
+	switch severity := g.Severity(); {
+	case severity > finding.Notice:
+		return int(severity)
+	case g.Status.State < flow.KeepsUp:
+		return int(finding.Notice) - 1
+	}
+	return int(finding.Notice)
+}
+
+// Severity returns that of the worst problem of a group. A group that falls behind or has stopped has at least a warning.
+func (g *Group) Severity() finding.Severity {
+	worst := finding.Notice
+	if g.Status.IsBad() {
+		worst = finding.Warning
+	}
+	if len(g.Problems) > 0 {
+		worst = max(worst, g.Problems[0].Severity)
+	}
+	return worst
+}
+
+func (c *Cluster) addGroups(m *model.Cluster, views []report.Group) {
+	slices.SortFunc(views, func(a, b report.Group) int { return cmp.Compare(a.Name, b.Name) })
+	for i := range views {
+		c.addGroup(m, &views[i])
+	}
+}
 
 // addGroup adds a group, also as a reader of its topics.
 func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
-	of, lags := cmp.Or(m.Group(view.Name), &model.Group{}), slices.Concat(view.Partitions, view.Unknown)
-	slices.SortFunc(lags, func(a, b report.Lag) int { return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index)) })
+	of, lags := cmp.Or(m.Group(view.Name), &model.Group{}), partitionsOf(*view)
 	g := &Group{
 		Name: view.Name, Protocol: view.Protocol, State: view.State, Assignor: of.Assignor.V, OldSince: view.OldSince,
-		LagSum: lagOf(lags...), Topics: []string{}, Partitions: []Progress{}, Flows: lagtable.FlowsOf(view),
+		LagSum: lagOf(lags...), Topics: []string{}, Partitions: []Progress{}, Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
 	g.Status = view.Status
 	g.History = lists.Each(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
@@ -82,30 +128,10 @@ func progressOf(m *model.Cluster, l report.Lag, owners []string) Progress {
 		return &offset
 	}
 	p := Progress{Topic: l.Topic, Partition: l.Index, Committed: known(l.Committed), End: known(l.End), LagSum: lagOf(l), Members: owners}
-	p.Status = l.Status
+	p.Status, p.Backlog, p.Owner = l.Status, l.Backlog, Member{ID: l.OwnerID, Client: l.Owner, Host: l.OwnerHost}
 	p.History = lists.Each(l.History, func(s model.Sample) Point { return Point{s.At, s.Lag()} })
 	if log := m.Partition(l.Place); log != nil && l.Records > 0 && l.Backlog.Records > 0 {
 		p.Next = new(max(l.Committed, log.Start.V))
 	}
 	return p
-}
-
-// lagOf adds up some partitions, as the table of doctor does for a group.
-func lagOf(all ...report.Lag) LagSum {
-	var g report.Group
-	for _, l := range all {
-		if l.Records < 0 {
-			g.Unknown = append(g.Unknown, l)
-		} else {
-			g.Partitions, g.Lag = append(g.Partitions, l), g.Lag+l.Records
-		}
-	}
-	if g.Partitions == nil {
-		return LagSum{}
-	}
-	t := lagtable.TotalOf(g)
-	return LagSum{
-		Records: new(g.Lag), Seconds: t.Seconds, Partial: lagtable.HasUnknownLag(g), FromStart: t.FromStart,
-		Trend: t.Trend, Wait: t.Wait, WaitText: t.WaitText, BeyondEnd: t.BeyondEnd,
-	}
 }

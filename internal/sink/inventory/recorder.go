@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"cmp"
-	"slices"
 	"sync"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -80,16 +78,13 @@ func (r *Recorder) Round(x *traffic.Round, s *traffic.Summary) error {
 
 // describe copies the model. Offsets from before the beginning of the round count as unknown.
 func (r *Recorder) describe(s *traffic.Survey, began time.Time) *Cluster {
-	c, groups := &Cluster{Groups: []*Group{}}, lagtable.Groups(r.Report)
+	c, groups := &Cluster{Groups: []*Group{}}, viewsOf(r.Report)
 	r.Report.Inspect(func(m *model.Cluster) {
 		if len(m.IDs) == 1 {
 			c.ID = m.IDs[0]
 		}
 		c.Brokers, c.Topics, c.Measured = brokersOf(m), topicsOf(m, s, began), measured(m)
-		slices.SortFunc(groups, func(a, b report.Group) int { return cmp.Compare(a.Name, b.Name) })
-		for i := range groups {
-			c.addGroup(m, &groups[i])
-		}
+		c.addGroups(m, groups)
 		c.addACLs(m.ACLs.V)
 		c.addTasks(m)
 	})

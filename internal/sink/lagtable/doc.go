@@ -1,2 +1,2 @@
-// Package lagtable prints the lag of groups and of their partitions, as tables or as JSON.
+// Package lagtable prints the tables of groups (package sheet) in the output of doctor.
 package lagtable

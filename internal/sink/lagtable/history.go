@@ -2,17 +2,14 @@ package lagtable
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/term"
 )
-
-// pointsInColumn is the number of points of a curve that share a character.
-const pointsInColumn = 3
 
 // Clock returns a function that formats the times in the history of a report, or nil if it has none.
 func Clock(r *report.Report) func(time.Time) string {
@@ -34,46 +31,17 @@ func WritePast(out *term.Screen, r *report.Report) error {
 	if p == nil {
 		return nil
 	}
-	var curves [][]string
-	for _, g := range p.Groups {
-		if g.Peak >= 0 {
-			peak := words.Number(g.Peak)
-			if g.AtLeast {
-				peak = "at least " + peak
-			}
-			curves = append(curves, []string{g.Group, peak, clock(g.PeakAt), plot(g.Curve)})
+	var err error
+	if s := sheet.OfHistory(p, clock); len(s.Tables[0].Rows) > 0 {
+		s.Limit(mostGroups)
+		fmt.Fprintln(out)
+		if err = write(out, s); s.Tables[0].More > 0 {
+			fmt.Fprintf(out, "-o json has %s more.\n", prose.Number(s.Tables[0].More))
 		}
 	}
-	err := writeRows(out, curves, mostGroups, "GROUP", "HIGHEST LAG", "AT", "LAG SINCE "+clock(p.From))
 	fmt.Fprintf(out, "\n%s.\n", p.Extent())
 	if len(p.Unseen) > 0 {
-		fmt.Fprintf(out, "Not judged: %s.\n", prose.List(p.Unseen))
-	}
-	return err
-}
-
-// plot draws a curve. Its scale has a minimum, so that the few records between two commits look flat.
-func plot(curve []int64) string {
-	const leastScale = 100
-	columns := []int64{leastScale}
-	for some := range slices.Chunk(curve, pointsInColumn) {
-		columns = append(columns, slices.Max(some)+1) // so that only unknown times are blank
-	}
-	return string([]rune(term.Sparkline(columns))[1:])
-}
-
-func writeRows(out *term.Screen, rows [][]string, most int, head ...string) error {
-	if len(rows) == 0 {
-		return nil
-	}
-	fmt.Fprintln(out)
-	t := &term.Table{Out: out, Width: out.Width(), Held: [][]string{head}}
-	for _, row := range rows[:min(len(rows), most)] {
-		t.Row(row...)
-	}
-	err := t.Close()
-	if more := len(rows) - most; more > 0 {
-		fmt.Fprintf(out, "-o json has %s more.\n", prose.Number(more))
+		fmt.Fprintf(out, "Not checked: %s.\n", prose.List(p.Unseen))
 	}
 	return err
 }

@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -23,7 +26,8 @@ type Table struct {
 	Note     func(format string, args ...any)
 	Detailed bool // show all groups, and each partition
 
-	printed *string // what the table was about, without the ages; nil before the first round
+	hasNoted bool    // that groups are left out
+	printed  *string // what the table was about, without the ages; nil before the first round
 }
 
 // Needs implements traffic.Sink.
@@ -40,136 +44,65 @@ func (t *Table) Round(*traffic.Round, *traffic.Summary) error {
 	if t.printed != nil {
 		return nil
 	}
-	groups := Groups(t.Report)
+	groups := t.groups()
 	t.printed = new(stateOf(groups))
 	return t.print(groups, "", "\n")
 }
 
 // AppendIfChanged prints the table again, unless only the ages would differ.
 func (t *Table) AppendIfChanged() error {
-	groups := Groups(t.Report)
+	groups := t.groups()
 	if t.printed != nil && *t.printed == stateOf(groups) {
 		return nil
 	}
 	return t.print(groups, "\n", "")
 }
 
-func stateOf(groups []report.Group) string {
-	var text strings.Builder
-	for _, g := range groups {
-		fmt.Fprintln(&text, g.Name, g.State, g.Members, g.Status.Text)
-		for _, l := range partitionsOf(g) {
-			fmt.Fprintln(&text, l.Place, l.Committed, l.End, l.Status.Text, l.OwnerID, l.Wait.Method)
-		}
-	}
-	return text.String()
+func (t *Table) groups() []*inventory.Group {
+	return lists.Where(inventory.GroupsOf(t.Report, t.Report.Findings()), func(g *inventory.Group) bool {
+		return t.Detailed || len(g.Partitions) > 0 || g.Protocol == model.ConnectType
+	})
 }
 
-// print prints the lag of the groups with the most of it, or that of each partition. Each table is between two texts.
-func (t *Table) print(groups []report.Group, before, after string) error {
-	if !t.Detailed {
-		groups = slices.DeleteFunc(groups, func(g report.Group) bool { return len(g.Partitions)+len(g.Unknown) == 0 && !g.IsWorkers })
-	}
+// stateOf returns a text that changes with the groups, but not with their order.
+func stateOf(groups []*inventory.Group) string {
+	offset := func(n *int64) int64 { return *cmp.Or(n, new(int64(-1))) }
+	all := lists.Each(groups, func(g *inventory.Group) string {
+		var text strings.Builder
+		fmt.Fprintln(&text, g.Name, g.State, len(g.Members), g.Status.Text, g.Severity())
+		for _, p := range g.Partitions {
+			fmt.Fprintln(&text, p.Topic, p.Partition, offset(p.Committed), offset(p.End), p.Status.Text, p.Owner.ID, p.Seconds != nil)
+		}
+		return text.String()
+	})
+	slices.Sort(all)
+	return strings.Join(all, "")
+}
+
+// print prints the first groups, or all of them with their partitions, between two texts.
+func (t *Table) print(groups []*inventory.Group, before, after string) error {
 	if len(groups) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(groups, func(x, y report.Group) int { return cmp.Compare(y.Lag, x.Lag) })
 	shown := groups
 	if !t.Detailed {
 		shown = groups[:min(len(groups), mostGroups)]
 	}
-	t.Report.PutTroubledFirst(shown)
-	tables := []*term.Grid{groupGrid(shown)}
-	if partitions := partitionGrid(shown); t.Detailed && len(partitions.Rows) > 0 {
-		tables = append(tables, partitions)
+	fmt.Fprint(t.Out, before)
+	err := write(t.Out, sheet.OfCheck(shown, t.Detailed))
+	fmt.Fprint(t.Out, after)
+	if more := len(groups) - len(shown); more > 0 && !t.hasNoted {
+		t.hasNoted = true
+		t.Note("%s left out; --group shows any group, and kscope describe lists them all", prose.CountOf(more, "more group is", "more groups are"))
 	}
-	for i, grid := range tables {
-		fmt.Fprint(t.Out, before)
-		grid.Compact()
-		if err := grid.Write(t.Out, t.Out.Width()); err != nil {
-			return err
-		}
-		if i == len(tables)-1 && slices.ContainsFunc(shown, countsFromStart) {
-			fmt.Fprintln(t.Out, fromStartNote)
-		}
-		fmt.Fprint(t.Out, after)
-	}
-	if more := len(groups) - len(shown); more > 0 {
-		t.Note("%s no higher lag; --group shows any group", prose.CountOf(more, "more group has", "more groups have"))
-	}
-	return nil
+	return err
 }
 
-const fromStartNote = `* Partitions without a committed offset count from the start of their log.
-  A consumer with auto.offset.reset=latest skips the records that were there before it.`
-
-func isFromStart(l report.Lag) bool { return l.FromStart && l.Records > 0 }
-
-func countsFromStart(g report.Group) bool { return slices.ContainsFunc(g.Partitions, isFromStart) }
-
-// starred marks a lag that fromStartNote applies to.
-func starred(lag string, applies bool) string {
-	if applies {
-		return lag + "*"
+// write writes the tables of a sheet with its notes.
+func write(out *term.Screen, s *sheet.Sheet) error {
+	err := s.Write(out, out.Width(), sheet.Painter(out.Colors))
+	for _, note := range report.Sentences(s.Notes) {
+		fmt.Fprintln(out, prose.Wrap(note, cmp.Or(out.Width(), len(note))))
 	}
-	return lag
-}
-
-func groupGrid(groups []report.Group) *term.Grid {
-	t := &term.Grid{Columns: []term.GridColumn{
-		{Title: "GROUP"}, {Title: "PROTOCOL", Rank: 3}, {Title: "STATE", Rank: 1}, {Title: "MEMBERS", Right: true, Rank: 1},
-		{Title: "PARTITIONS", Right: true, Rank: 2}, {Title: "LAG", Right: true}, {Title: "TIME LAG", Right: true},
-		{Title: "STATUS"}, {Title: "DETAIL", Rank: 4},
-	}}
-	for _, g := range groups {
-		lag, members, total := prose.Number(int(g.Lag)), strconv.Itoa(g.Members), TotalOf(g)
-		if len(g.Partitions) == 0 {
-			lag = "-"
-		} else if HasUnknownLag(g) {
-			lag = "at least " + lag
-		}
-		lag = MarkBeyondEnd(starred(lag, total.FromStart), total.BeyondEnd)
-		if g.State == "" {
-			members = "-"
-		}
-		if g.IsWorkers {
-			g.Protocol = "connect"
-		}
-		t.Rows = append(t.Rows, []string{
-			term.OneLine(g.Name), g.Protocol, term.OneLine(g.State), members, strconv.Itoa(len(g.Partitions) + len(g.Unknown)),
-			lag, total.WaitText, g.Status.Text, term.OneLine(g.Status.Detail),
-		})
-	}
-	return t
-}
-
-func partitionGrid(groups []report.Group) *term.Grid {
-	t := &term.Grid{Columns: []term.GridColumn{
-		{Title: "GROUP", Rank: 3}, {Title: "PARTITION"}, {Title: "COMMITTED", Right: true, Rank: 2}, {Title: "END", Right: true, Rank: 2},
-		{Title: "LAG", Right: true}, {Title: "RECORDS", Right: true, Rank: 2}, {Title: "TIME LAG", Right: true},
-		{Title: "STATUS", Rank: 1}, {Title: "MEMBER", Rank: 1}, {Title: "HOST", Rank: 2}, {Title: "ID", Rank: 3},
-	}}
-	number := func(n int64) string {
-		if n < 0 {
-			return "-"
-		}
-		return prose.Number(int(n))
-	}
-	for _, g := range groups {
-		for _, l := range partitionsOf(g) {
-			lag := MarkBeyondEnd(starred(number(l.Records), isFromStart(l)), isBeyondEnd(l))
-			records := "" // unless they are fewer than the offsets
-			if b := &l.Backlog; b.Records < l.Records && b.Unexamined > 0 {
-				records = "at most " + number(b.Records)
-			} else if b.Records < l.Records {
-				records = number(b.Records)
-			}
-			t.Rows = append(t.Rows, []string{
-				term.OneLine(g.Name), term.OneLine(l.Place.String()), number(l.Committed), number(l.End),
-				lag, records, l.WaitText(), l.Status.Text, term.OneLine(l.Owner),
-				term.OneLine(l.OwnerHost), term.OneLine(shortID(l)),
-			})
-		}
-	}
-	return t
+	return err
 }

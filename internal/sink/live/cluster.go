@@ -49,6 +49,11 @@ func ClusterTabs() []string {
 	return []string{"overview", "groups", "topics", "brokers", "records", "timeline"}
 }
 
+// TrafficTabs returns those of other stores. A tab that both have has the same position, and so the same key.
+func TrafficTabs() []string {
+	return []string{"overview", "groups", "topics", "connections", "records", "timeline", "exchanges", "statistics"}
+}
+
 // clusterRoutes returns the routes of a cluster, which precede those of traffic.
 func (v *Server) clusterRoutes() *http.ServeMux {
 	mux, ofTraffic := http.NewServeMux(), v.mux
@@ -85,10 +90,7 @@ const overviewRows, sheetRows = 8, 250
 // sheetPage is the data for sheet.html.
 type sheetPage struct {
 	*sheet.Sheet
-	Order     string // see sheet.Sheet.Sort
 	Picture   *dashboard.Picture
-	Incidents *dashboard.Problems // only on the overview, after the first round
-	Checked   []string
 	Unchecked []string
 	Notices   inventory.Problems // that are folded, and not among Problems
 }
@@ -101,23 +103,18 @@ func (v *Server) sheet(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c = v.store.Cluster.For(sheet.Ref{Kind: kind, Name: r.FormValue("name")}, c, time.Second)
-	p := sheetPage{Sheet: sheet.Shown(c, sheet.Ref{Kind: kind, Name: r.FormValue("name")}), Order: r.FormValue("sort")}
+	p := sheetPage{Sheet: sheet.Shown(c, sheet.Ref{Kind: kind, Name: r.FormValue("name")}), Unchecked: c.Unchecked}
 	p.Filter(r.FormValue("filter"))
-	p.Sort(p.Order)
-	p.foldNotices()
+	p.Sort(r.FormValue("sort"))
 	if kind == "" {
-		p.Limit(overviewRows)
-	} else if p.Unchecked = c.Unchecked; r.FormValue("all") == "" {
+		v.execute(w, "overview.html", v.overviewOf(p.Sheet))
+		return
+	}
+	if r.FormValue("all") == "" {
 		p.Limit(sheetRows)
 	}
-	if kind == "" && !c.Time.IsZero() {
-		p.Incidents = new(v.store.Problems())
-		p.Incidents.Illustrate(v.store.report)
-		p.Checked, p.Incidents.Notes = p.Incidents.Notes, nil
-	}
-	times := lists.Each(p.Chart.Points, func(p inventory.Point) time.Time { return p.At })
-	values := lists.Each(p.Chart.Points, func(p inventory.Point) int64 { return p.Value })
-	p.Picture = dashboard.Curve(p.Chart.Title, p.Chart.Unit, times, values)
+	p.foldNotices()
+	p.Picture = dashboard.Curve(p.Chart)
 	v.execute(w, "sheet.html", p)
 }
 
@@ -130,32 +127,13 @@ func (p *sheetPage) foldNotices() {
 	}
 }
 
-// Direction returns the value of aria-sort for a column, or "".
-func (p sheetPage) Direction(c sheet.Column) string {
-	switch title, isReversed := strings.CutPrefix(p.Order, "-"); {
-	case title != c.Title:
-		return ""
-	case c.Right == isReversed:
-		return "ascending"
-	}
-	return "descending"
-}
-
-// refAddress returns the fragment for a sheet or for records.
-func refAddress(ref sheet.Ref) string {
-	if ref.Kind == sheet.Record {
-		return requestAddress(search.Request{Topics: ref.Name})
-	}
-	return Address(string(ref.Kind)+"s", ref.Kind, ref.Name)
-}
-
 // clusterFunctions returns the functions of the templates for a cluster.
 func (s *Store) clusterFunctions() template.FuncMap {
 	return template.FuncMap{
 		"cluster": func() *Cluster { return s.Cluster },
 		"columns": func() string { return s.Columns },
-		"ref":     refAddress, "request": requestAddress, "spark": spark, "lower": strings.ToLower,
-		"percent": func(share float64) string { return fmt.Sprintf("%.0f%%", 100*share) },
+		"ref":     s.refAddress, "request": requestAddress, "lower": strings.ToLower,
+		"sorts": func() bool { return s.Cluster != nil },
 		"recordsOf": func(f *finding.Finding) template.HTML {
 			switch ref := sheet.RecordsOf(s.Cluster.Current(), f); {
 			case ref.Name == "":
@@ -167,14 +145,4 @@ func (s *Store) clusterFunctions() template.FuncMap {
 			}
 		},
 	}
-}
-
-// spark returns the points of a line in SVG for the history of a cell, in a picture of 30 by 100 units.
-func spark(c sheet.Cell) string {
-	const width, height = 30, 100
-	var b strings.Builder
-	for x, value := range c.Samples(width + 1) {
-		fmt.Fprintf(&b, "%d,%.0f ", x, height-height*float64(value)/float64(c.Top))
-	}
-	return b.String()
 }

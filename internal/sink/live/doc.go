@@ -52,6 +52,8 @@
 //	GET  bytes     a record of that search with its fields
 //	POST stop      stops a search: run
 //
+// After [Server.Precede], the page of traffic has that of a cluster below cluster/.
+//
 // Without topic and run, records has those of the [Reading]. So does draft, and events reports its end
 // unless the parameter rounds is given.
 //

@@ -6,17 +6,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/sink/dashboard"
+	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/sink/sheet"
 )
 
 // Limits of the panel of groups, and the resolution of its timelines.
 const (
-	mostGroups  = 40
-	mostMembers = 40
-	timeWidth   = 1000
+	mostGroups     = 40
+	mostMembers    = 40
+	mostPartitions = 50
+	timeWidth      = 1000
 )
 
 // group is a consumer group with a timeline for each of its clients.
@@ -29,12 +30,8 @@ type group struct {
 	More       int // members that are not shown
 
 	// The state of the group, for all exchanges.
-	Problem  *finding.Finding // or nil
-	Status   report.Status
-	Lag      []report.Lag
-	MoreLag  int             // partitions that are not shown
-	Story    []report.Moment // the last rebalances
-	OldSince time.Time       // see report.Group
+	Sheet *sheet.Sheet    // nil if the diagnosis lacks the group
+	Story []report.Moment // the last rebalances
 }
 
 // Filter returns one for the exchanges of the group and of its members, whose fetches do not name it.
@@ -73,8 +70,9 @@ var layers = map[string]int{"beat": 0, "commit": 1, "sync": 2, "join": 3, "leave
 // timelines are groups over the time from Start to End.
 type timelines struct {
 	Start, End time.Time
-	Only       string // see newTimelines
-	IsAll      bool   // there is no filter
+	Only       string       // see newTimelines
+	IsAll      bool         // there is no filter
+	List       *sheet.Table // nil for a single group
 	Groups     []*group
 	More       int // groups that are not shown
 }
@@ -129,7 +127,7 @@ func (t *timelines) shows(group string) bool { return t.Only == "" || t.Only == 
 
 // with adds the state of the groups, and keeps the first ones in that order. Without a filter, it also adds the
 // groups that have no exchanges.
-func (t *timelines) with(all []Standing) *timelines {
+func (t *timelines) with(all []*inventory.Group) *timelines {
 	const mostRebalances = 20
 	before := map[string]int{} // how many groups follow each, and itself
 	known := map[string]bool{}
@@ -147,13 +145,16 @@ func (t *timelines) with(all []Standing) *timelines {
 	if more := len(t.Groups) - mostGroups; more > 0 {
 		t.Groups, t.More = t.Groups[:mostGroups], more
 	}
+	var listed []*inventory.Group
 	for _, g := range t.Groups {
 		if n := before[g.Name]; n > 0 {
-			s := &all[len(all)-n]
-			g.Lag, g.MoreLag = dashboard.WorstLags(&s.Group)
-			g.OldSince, g.Status = s.OldSince, s.Status
-			g.Problem, g.Story = s.Problem, s.Rebalances[max(len(s.Rebalances)-mostRebalances, 0):]
+			of := all[len(all)-n]
+			g.Sheet, g.Story = sheet.OfPartitions(of, mostPartitions), of.Rebalances[max(len(of.Rebalances)-mostRebalances, 0):]
+			listed = append(listed, of)
 		}
+	}
+	if len(listed) > 1 {
+		t.List = sheet.OfGroups(listed).Tables[0]
 	}
 	return t
 }

@@ -74,7 +74,7 @@ type hitsPage struct {
 type hitDetail struct {
 	*search.Hit
 	Problems []*finding.Finding
-	Parts    []recordPart
+	Parts    recordParts
 	Article  template.HTML
 	Err      error // why it has no article
 }
@@ -145,7 +145,7 @@ func (s *Store) HitText(h *search.Hit) string {
 	for _, f := range h.Facts() {
 		text += f.Label + ": " + f.Value + "\n"
 	}
-	return text + partLines(d.Parts)
+	return text + d.Parts.text()
 }
 
 // hitBytes writes the bytes of a record of a search, as the web reference shows them.

@@ -12,6 +12,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/sink/ledger"
+	"github.com/kscope/kscope/internal/sink/search"
+	"github.com/kscope/kscope/internal/sink/sheet"
 )
 
 // Address returns the fragment for a tab of the page, with keys and their values. Empty values are left out.
@@ -53,6 +55,25 @@ func (s *Store) named(kind, name, text string) template.HTML {
 		return s.link(text, "records", "filter", fmt.Sprintf("topic == %q", name))
 	}
 	return s.link(text, "timeline", kind, name)
+}
+
+// refAddress returns the fragment for a sheet or for records, or "" for the zero Ref.
+func (s *Store) refAddress(ref sheet.Ref) string {
+	place, offset, isRecord := strings.Cut(ref.Name, "@")
+	topic, partition, _ := strings.Cut(place, "/")
+	switch {
+	case ref.Kind == "":
+		return ""
+	case s.Cluster != nil && ref.Kind == sheet.Record:
+		return requestAddress(search.Request{Topics: ref.Name})
+	case s.Cluster != nil || ref.Kind == sheet.Group:
+		return Address(string(ref.Kind)+"s", ref.Kind, ref.Name)
+	case ref.Kind == sheet.Topic:
+		return Address("records", "filter", fmt.Sprintf("topic == %q", ref.Name))
+	case isRecord:
+		return Address("records", "filter", offsetFilter(topic, partition, offset))
+	}
+	return Address("timeline", "topic", topic, "partition", partition)
 }
 
 func (s *Store) partitionLink(p model.Place) template.HTML {

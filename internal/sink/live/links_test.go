@@ -45,7 +45,7 @@ func TestLinks(t *testing.T) {
 		{"panel", "name", "groups"}:      {"7 → " + record, "Timeline → tab=timeline&group=orders"},
 		{"panel", "name", "timeline"}:    {"exchange 2 → tab=exchanges&exchange=2", "offset 7 → " + record},
 		{"panel", "name", "connections"}: {"script → tab=timeline&client=script"},
-		{"records", "record", "8"}:       {"Bytes → tab=exchanges&exchange=2&bytes=8", "script → tab=timeline&client=script", "Cause and fix → tab=overview"},
+		{"records", "record", "8"}:       {"Bytes → tab=exchanges&exchange=2&bytes=8", "script → tab=timeline&client=script", "Cause and fix → tab=overview&rule=stuck"},
 		{"exchange", "number", "1"}:      {`orders → tab=records&filter=topic == "orders"`, "Records → tab=records&filter=number == 2"},
 	} {
 		_, body := p.get(request[0], request[1], request[2])
@@ -79,5 +79,17 @@ func TestValueHasLettersForEscapes(t *testing.T) {
 	_, body := p.get("records", "record", "1")
 	if _, value, _ := strings.Cut(body, "<h3>Value"); !strings.Contains(value, "Zoë😀") || !strings.Contains(value, `\\u00eb\u202e`) {
 		t.Error(value)
+	}
+}
+
+func TestValueIsColoredText(t *testing.T) {
+	p := play(t, `shop produce orders/0 value='{"<b>":{"a":["<i>,",1]},"b":{}}'`)
+	_, body := p.get("records", "record", "1")
+	const want = `<div class="l-json"><div><b></b><span class="bracket">{</span></div>` +
+		`<details open><summary>  <b>&#34;&lt;b&gt;&#34;: </b>{</summary><details open><summary>    <b>&#34;a&#34;: </b>[</summary>` +
+		`<div>      <b></b><span class="string">&#34;&lt;i&gt;,&#34;</span>,</div><div>      <b></b><span class="literal">1</span></div>` +
+		`<div>    ]</div></details><div>  },</div></details><div>  <b>&#34;b&#34;: </b><span class="bracket">{}</span></div>`
+	if !strings.Contains(body, want) {
+		t.Error(body)
 	}
 }

@@ -8,10 +8,13 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/dashboard"
@@ -25,10 +28,10 @@ const mostConnections = 500
 var panels = map[string]func(*Server, *selected, dashboard.Focus) any{
 	"connections": func(v *Server, _ *selected, _ dashboard.Focus) any { return v.store.connections() },
 	"topics":      func(v *Server, _ *selected, _ dashboard.Focus) any { return v.store.topics() },
-	"overview":    func(v *Server, _ *selected, _ dashboard.Focus) any { return v.overview() },
+	"overview":    func(v *Server, _ *selected, _ dashboard.Focus) any { return v.trafficOverview() },
 	"problems":    func(v *Server, _ *selected, _ dashboard.Focus) any { return v.store.Problems() },
 	"groups": func(v *Server, s *selected, f dashboard.Focus) any {
-		return newTimelines(s, f.Group).with(v.store.Standings())
+		return newTimelines(s, f.Group).with(v.store.Groups())
 	},
 	"timeline": func(v *Server, _ *selected, f dashboard.Focus) any {
 		return map[string]any{"Focus": f, "Timeline": dashboard.TimelineOf(v.store.report, f)}
@@ -77,17 +80,27 @@ func (s *Store) Problems() dashboard.Problems {
 // add an exchange.
 const countEvery = 2 * time.Second
 
-// counted returns the number of problems a short time ago.
-func (s *Store) counted() int {
+// counted returns the tally of the problems a short time ago.
+func (s *Store) counted() (problems int, severity string) {
 	if s.Cluster != nil {
-		return len(s.Problems().All())
+		return tally(s.Problems())
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now(); now.Sub(s.count.at) > countEvery || s.ended && s.count.changes != s.changes {
-		s.count = count{now, s.changes, len(s.problems.Get().All())}
+		problems, severity = tally(s.problems.Get())
+		s.count = count{now, s.changes, problems, severity}
 	}
-	return s.count.problems
+	return s.count.problems, s.count.severity
+}
+
+// tally returns the number of problems that are not folded, and their highest severity.
+func tally(p dashboard.Problems) (problems int, severity string) {
+	all := p.All()
+	if len(all) == 0 {
+		return 0, ""
+	}
+	return len(all), slices.Max(lists.Each(all, func(in finding.Incident) finding.Severity { return in.Severity })).String()
 }
 
 // count is the number of problems at one time.
@@ -95,6 +108,7 @@ type count struct {
 	at       time.Time
 	changes  int64
 	problems int
+	severity string
 }
 
 func (s *Store) statistics(to *bytes.Buffer) error {
@@ -151,11 +165,10 @@ func (s *Store) functions() template.FuncMap {
 		"count": func(n int64) string { return prose.Number(int(n)) },
 		"size":  row.SizeText,
 		"title": func(word string) string { return strings.ToUpper(word[:1]) + word[1:] },
-		"line":  dashboard.LagLine,
 
 		"has": s.has, "link": s.link, "action": s.action, "text": s.linked, "step": s.linkedStep,
-		"group": named("group"), "topic": named("topic"), "client": named("client"), "partition": s.partitionLink,
-		"evidence": ExchangesOf, "records": RecordsOf, "offset": offsetFilter,
+		"group": named("group"), "topic": named("topic"), "client": named("client"),
+		"evidence": ExchangesOf, "records": RecordsOf,
 
 		"names": func(all stats.Counts) string {
 			return strings.Join(frequent(all, func(name string) string { return name }), ", ")

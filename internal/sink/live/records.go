@@ -1,8 +1,6 @@
 package live
 
 import (
-	"bytes"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strconv"
@@ -12,11 +10,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/ledger"
-	"github.com/kscope/kscope/internal/value"
 )
 
 // Limits of the tab Records.
@@ -45,15 +40,9 @@ type recordPage struct {
 type recordDetail struct {
 	*ledger.Record
 	Problems []*finding.Finding
-	Parts    []recordPart
+	Parts    recordParts
 	Story    ledger.Trail
 	Exchange int // the first one that contains it, or 0
-}
-
-// recordPart is the exception, the key, the value or a header.
-type recordPart struct {
-	Name, Kind, Text, Problem string
-	IsShort                   bool // it fits beside its name
 }
 
 // copyRecords returns the next records after an ID.
@@ -131,6 +120,9 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	for _, id := range listed {
 		if found := s.record(id); found != nil {
 			line := recordRow{Name: strconv.Itoa(id), IsOpen: open != nil && open.ID == id, Mark: about.mark(found)}
+			if problems := about.of(found); problems != nil {
+				line.Tone = problems[0].Severity.String()
+			}
 			p.Table.add(line, p.Table.Cells(nil, found.Listed()))
 		}
 	}
@@ -154,11 +146,9 @@ func (s *Store) recordNotes() []string {
 type recordFindings []*finding.Finding
 
 func (s *Store) recordFindings() (all recordFindings) {
-	for _, in := range s.problems.Get().WithFolded() {
-		for _, f := range slices.Concat([]finding.Finding{in.Finding}, in.Causes, in.Effects) {
-			if f.Offset != nil || f.Offsets != nil {
-				all = append(all, &f)
-			}
+	for _, f := range s.problems.Get().Findings() {
+		if f.Offset != nil || f.Offsets != nil {
+			all = append(all, &f)
 		}
 	}
 	return all
@@ -195,27 +185,6 @@ func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDeta
 	}
 	d.Parts = s.partsOf(&r.Record)
 	return d
-}
-
-func (s *Store) partsOf(r *content.Record) (all []recordPart) {
-	add := func(name string, f content.Field) {
-		text := f.Text()
-		var indented bytes.Buffer
-		if f.Format != value.Text && len(text) < detailText && json.Indent(&indented, []byte(text), "", "  ") == nil {
-			text = content.Unescaped(indented.String())
-		}
-		isShort := name != "Value" && len(text) <= shortText && !strings.Contains(text, "\n") && f.Problem() == ""
-		all = append(all, recordPart{name, f.Kind(), prose.Cut(text, detailText), f.Problem(), isShort})
-	}
-	if failure := column.FailureOf(r.Headers).String(); failure != "" {
-		all = append(all, recordPart{Name: "Exception", Kind: "from the headers", Text: prose.Cut(failure, detailText)})
-	}
-	add("Key", s.Decoder.Key(r))
-	add("Value", s.Decoder.Value(r))
-	for _, h := range r.Headers {
-		add("Header "+h.Name, s.Decoder.Header(h))
-	}
-	return all
 }
 
 // hint returns a suffix for a count of 0 if a filter, which may be nil, has a misspelled name or searches records.

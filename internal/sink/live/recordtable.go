@@ -27,6 +27,7 @@ type recordRow struct {
 	Name   string // identifies it in the address of the page
 	IsOpen bool
 	Mark   string // a word for what is wrong with it, or ""
+	Tone   string // the severity of its problem, or ""
 	Cells  []recordCell
 }
 

@@ -123,7 +123,7 @@ func (v *RecordView) Detail(position int) string {
 	for _, note := range d.Story.Notes {
 		fmt.Fprintln(&b, term.OneLine(note))
 	}
-	return b.String() + partLines(d.Parts)
+	return b.String() + d.Parts.text()
 }
 
 func problemLines(all []*finding.Finding) (text string) {
@@ -131,18 +131,6 @@ func problemLines(all []*finding.Finding) (text string) {
 		text += fmt.Sprintf("%s: %s\n", f.Severity, term.OneLine(f.Text))
 	}
 	return text
-}
-
-func partLines(all []recordPart) string {
-	var b strings.Builder
-	for _, p := range all {
-		if p.IsShort {
-			fmt.Fprintf(&b, "%s (%s): %s\n", term.OneLine(p.Name), p.Kind, p.Text)
-			continue
-		}
-		fmt.Fprintf(&b, "\n%s (%s) %s\n%s\n", term.OneLine(p.Name), p.Kind, term.OneLine(p.Problem), p.Text)
-	}
-	return b.String()
 }
 
 // HasRecords reports whether the store has a record.

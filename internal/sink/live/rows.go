@@ -121,6 +121,7 @@ type update struct {
 	Encrypted int      `json:"encrypted,omitempty"` // how many of All are connections with TLS, and no exchanges
 	Listens   []string `json:"listens,omitempty"`   // addresses for clients
 	Problems  int      `json:"problems,omitempty"`
+	Severity  string   `json:"severity,omitempty"` // of the worst one
 
 	Round  string `json:"round,omitempty"`  // when the last one of doctor ended
 	Missed bool   `json:"missed,omitempty"` // that round lacks something
@@ -152,7 +153,7 @@ func (v *Server) events(w http.ResponseWriter, r *http.Request) {
 		}
 		text := ""
 		if u := v.store.update(&s); u.changes != last {
-			u.Problems = v.store.counted()
+			u.Problems, u.Severity = v.store.counted()
 			if reading != nil {
 				reading.describe(&u)
 			}

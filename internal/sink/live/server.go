@@ -20,7 +20,6 @@ import (
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/value"
-	"github.com/kscope/kscope/view"
 )
 
 //go:embed static
@@ -38,9 +37,10 @@ type Server struct {
 	Inject func(filter string, r fault.Rule) error
 	// Values decodes the keys and values of records. It may be nil.
 	Values *value.Decoder
-	// Preface returns a line for the top of the overview, or "". It may be nil.
+	// Preface returns a line for the top of the overview. It may be nil.
 	Preface func() string
 
+	sibling    string // see Precede
 	store      *Store
 	token      string
 	explainer  *explain.Explainer
@@ -150,11 +150,14 @@ func isLocal(host string) bool {
 }
 
 func (v *Server) page(w http.ResponseWriter, _ *http.Request) {
-	v.execute(w, "page.html", map[string]any{"Source": v.store.source, "Fields": append(row.Fields(), row.RecordFields()...), "Live": v.store.Live, "Tabs": v.store.Tabs})
+	v.execute(w, "page.html", map[string]any{
+		"Source": v.store.source, "Fields": append(row.Fields(), row.RecordFields()...), "Live": v.store.Live, "Tabs": v.store.Tabs,
+		"Sibling": v.sibling,
+	})
 }
 
 func (v *Server) style(w http.ResponseWriter, _ *http.Request) {
-	all := []byte(view.Style() + dashboard.ProblemsStyle())
+	all := []byte(dashboard.SharedStyle())
 	for _, name := range []string{"live.css", "cluster.css"} {
 		text, err := embedded.ReadFile("static/" + name)
 		if err != nil {

@@ -148,7 +148,7 @@ func NewStore(c *message.Codec, source string, release catalog.Release, report *
 		codec: c, source: source, page: page, report: report, problems: problems,
 		Decoder: content.NewDecoder(c, nil, false), ledger: ledger.NewLedger(c, ledger.Options{KeepRows: true, Diagnosis: report}),
 		topicNames: map[[16]byte]string{}, clients: map[string]bool{},
-		Tabs:   []string{"overview", "records", "groups", "topics", "timeline", "exchanges", "connections", "statistics"},
+		Tabs:   TrafficTabs(),
 		recent: map[subject]*entry{}, usual: map[string]*stats.Histogram{}, conns: connections{all: map[int]*connection{}},
 	}, err
 }

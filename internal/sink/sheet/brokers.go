@@ -18,7 +18,7 @@ func ofBrokers(c *inventory.Cluster, name string) *Sheet {
 	}
 	return &Sheet{
 		Title: "Broker " + b.Name(), Problems: b.Problems, Tables: []*Table{disks(b), settings(b.Settings), hosted(c, b)},
-		Notes: []string{"settings that can be secrets are left out"},
+		Notes: []string{"configs that can be secrets are left out"},
 		Facts: []Fact{
 			{"Address", text(b.Address)}, {"State", brokerState(b)}, {"Rack", text(b.Rack)}, {"Leaders", count(b.Leaders)},
 			{"Replicas", count(b.Replicas)}, {"Out of sync", behind(b)}, {"Size", size(b.Bytes)},

@@ -9,7 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/inventory"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 )
 
 // The tones of cells.
@@ -44,6 +43,9 @@ func (c Cell) toned(tone string, applies bool) Cell {
 	}
 	return c
 }
+
+// withSeverity gives a cell the color of an error or a warning.
+func (c Cell) withSeverity(s finding.Severity) Cell { return c.toned(s.String(), s > finding.Notice) }
 
 func number(n *int64) Cell {
 	if n == nil {
@@ -103,9 +105,11 @@ func ranges(all []int32) string {
 	return strings.Join(parts, ",")
 }
 
+// LeastTop is the lowest top of the scale of a history, so that the few records between two commits look flat.
+const LeastTop = 100
+
 // history returns an empty cell if there is nothing to draw.
 func history(all []inventory.Point) Cell {
-	const leastTop = 20 // so that a few records do not look like a peak
 	var top int64
 	for _, p := range all {
 		top = max(top, p.Value)
@@ -113,7 +117,7 @@ func history(all []inventory.Point) Cell {
 	if len(all) < 2 || top == 0 {
 		return Cell{}
 	}
-	return Cell{History: all, Top: max(top, leastTop), Number: float64(all[len(all)-1].Value - all[0].Value)}
+	return Cell{History: all, Top: max(top, LeastTop), Number: float64(all[len(all)-1].Value - all[0].Value)}
 }
 
 // Samples returns the history at a number of times that are evenly apart.
@@ -137,7 +141,8 @@ func problem(all inventory.Problems) Cell {
 	return Cell{Text: all[0].Rule, Number: float64(all[0].Severity), Tone: all[0].Severity.String()}
 }
 
-const fromStartNote = "in a lag with *, partitions without a committed offset count from the start of their log"
+const fromStartNote = "in a lag with *, partitions without a committed offset count from the start of their log; " +
+	"a consumer with auto.offset.reset=latest skips the records that were there before it"
 
 // lag returns a lag in records, and adds the note that it needs.
 func (s *Sheet) lag(l inventory.LagSum) Cell {
@@ -148,7 +153,11 @@ func (s *Sheet) lag(l inventory.LagSum) Cell {
 	if l.FromStart {
 		c.Text, s.Notes = c.Text+"*", lists.AppendNew(s.Notes, fromStartNote)
 	}
-	c.Text = lagtable.MarkBeyondEnd(c.Text, l.BeyondEnd)
+	if l.BeyondEnd && c.Text == "0" { // the group has not read such a partition
+		c.Text = "beyond end"
+	} else if l.BeyondEnd {
+		c.Text += ", some beyond end"
+	}
 	return c.toned(Warning, l.BeyondEnd)
 }
 
@@ -156,7 +165,8 @@ func timeLag(l inventory.LagSum) Cell {
 	switch {
 	case l.WaitText != "":
 		return Cell{Text: l.WaitText, Number: l.Wait.Seconds()}
-	case l.Seconds != nil && !l.BeyondEnd:
+	case l.BeyondEnd:
+	case l.Seconds != nil, l.Records != nil && *l.Records == 0 && !l.Partial:
 		return Cell{Text: "0 s", Tone: Faint}
 	}
 	return unknown()

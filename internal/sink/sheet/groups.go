@@ -8,68 +8,112 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/sink/inventory"
+	"github.com/kscope/kscope/internal/term"
 )
 
 func ofGroups(c *inventory.Cluster, name string) *Sheet {
-	s := &Sheet{Title: "Groups"}
 	if name == "" {
-		s.Tables = []*Table{s.groups(c)}
-		return s
+		return OfGroups(inventory.WorstFirst(c.Groups))
 	}
 	g := c.Group(name)
 	if g == nil {
 		return nil
 	}
-	s.Title, s.Problems, s.Records = "Group "+name, g.Problems, nextRecord(g.Partitions)
-	keeping := status(g.LagSum)
-	keeping.Text = g.Status.String()
-	s.Facts = []Fact{
-		{"State", groupState(g)}, {"Members", memberCount(g)}, {"Lag", s.lag(g.LagSum)}, {"Time lag", timeLag(g.LagSum)},
-		{"Status", keeping}, {"Protocol", text(g.Protocol)}, {"Assignor", text(g.Assignor)},
-	}
-	if !g.OldSince.IsZero() {
-		s.Alerts = []string{"Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last round could not check this group."}
-	}
-	s.Chart = Chart{"Lag", "records", g.History}
-	s.Tables = slices.Concat([]*Table{s.members(g)}, tasks(g), []*Table{s.progress(g)}, s.access(g.ACLs))
+	s := about(g)
+	partitions := s.partitions(g).without("Group", "Host") // the members have their hosts
+	s.Tables = slices.Concat([]*Table{s.members(g)}, tasks(g), []*Table{partitions}, s.access(g.ACLs))
 	return s
 }
 
-// urgency puts the problem of a group with members before that of one that may be abandoned.
-func urgency(g *inventory.Group) float64 {
-	if severity := problem(g.Problems).Number; severity > 0 {
-		return 2*severity + float64(min(len(g.Members), 1))
-	}
-	return 0
+// OfGroups returns the list of some groups, in their order.
+func OfGroups(all []*inventory.Group) *Sheet {
+	s := &Sheet{Title: "Groups"}
+	s.Tables = []*Table{s.groups(all)}
+	return s.compacted()
 }
 
-// groups returns all groups. Those with problems are first; the others keep their places while their lag changes.
-func (s *Sheet) groups(c *inventory.Cluster) *Table {
-	t := &Table{Title: "Groups", Empty: "No group is visible.", Columns: []Column{
-		left("Group", 0), left("State", 3), right("Members", 1), right("Lag", 0), right("Time lag", 0),
-		left("History", 4), left("Status", 2), left("Problem", 0), left("Topics", 5),
-	}}
-	worstFirst := func(a, b *inventory.Group) int {
-		if urgency(a)+urgency(b) == 0 {
-			return 0
-		}
-		return cmp.Or(cmp.Compare(urgency(b), urgency(a)), cmp.Compare(b.Wait, a.Wait))
+// OfPartitions returns the sheet of a group with only the table of its partitions. If they are more than a number,
+// it has those with the most lag.
+func OfPartitions(g *inventory.Group, most int) *Sheet {
+	s := about(g)
+	if s.Tables = []*Table{s.partitions(g).without("Group", "Topic")}; len(g.Partitions) > most {
+		s.Sort("Lag")
+		s.Limit(most)
 	}
-	for _, g := range slices.SortedStableFunc(slices.Values(c.Groups), worstFirst) {
+	return s.compacted()
+}
+
+// OfCheck returns the list of some groups, and with details that of all their partitions. It has no histories,
+// because a check lasts only seconds.
+func OfCheck(all []*inventory.Group, detailed bool) *Sheet {
+	s := &Sheet{Title: "Groups"}
+	s.Tables = []*Table{s.groups(all).without("History")}
+	if t := s.partitions(all...); detailed && len(t.Rows) > 0 {
+		s.Tables = append(s.Tables, t.without("History", "Topic"))
+	}
+	return s.compacted()
+}
+
+// about returns the sheet of a group without tables.
+func about(g *inventory.Group) *Sheet {
+	s := &Sheet{Ref: Ref{Group, g.Name}, Title: "Group " + g.Name, Problems: g.Problems, Records: nextRecord(g.Partitions)}
+	keeping := groupStatus(g)
+	keeping.Text = g.Status.String()
+	s.Facts = []Fact{
+		{"Status", keeping}, {"Lag", s.lag(g.LagSum)}, {"Time lag", timeLag(g.LagSum)}, {"Members", memberCount(g)},
+		{"State", groupState(g)}, {"Protocol", text(g.Protocol)}, {"Assignor", text(g.Assignor)},
+	}
+	if !g.OldSince.IsZero() {
+		s.Alerts = []string{"Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last poll could not check this group."}
+	}
+	s.Chart = Chart{"Lag", "records", g.History}
+	return s
+}
+
+func (s *Sheet) groups(all []*inventory.Group) *Table {
+	t := &Table{Title: "Groups", Empty: "No group is visible.", Columns: []Column{
+		left("Group", 0), left("Protocol", 6), left("State", 3), right("Members", 2), right("Lag", 0), right("Time lag", 0),
+		left("History", 5), left("Status", 0), left("Detail", 4), left("Topics", 6),
+	}}
+	for _, g := range all {
 		lag := s.lag(g.LagSum)
 		if !g.OldSince.IsZero() {
 			lag.Text, lag.Tone = lag.Text+" (old)", Warning
 		}
-		t.add(g.Name, nextRecord(g.Partitions), link(Group, g.Name), groupState(g), memberCount(g), lag, timeLag(g.LagSum),
-			history(g.History), status(g.LagSum), problem(g.Problems), names(Topic, g.Topics))
+		t.add(g.Name, nextRecord(g.Partitions), link(Group, g.Name).withSeverity(g.Severity()), text(g.Protocol), groupState(g),
+			memberCount(g), lag, timeLag(g.LagSum), history(g.History), groupStatus(g), groupDetail(g), names(Topic, g.Topics))
+	}
+	if !slices.ContainsFunc(all, func(g *inventory.Group) bool { return cmp.Or(g.Protocol, classic) != classic }) {
+		t.without("Protocol")
 	}
 	return t
 }
 
+// classic is the protocol that needs no mention.
+const classic = "classic"
+
+// groupStatus returns whether a group keeps up. If it does not, the cell has the color of its problem.
+func groupStatus(g *inventory.Group) Cell {
+	if g.Status.IsBad() {
+		return status(g.LagSum).withSeverity(g.Severity())
+	}
+	return status(g.LagSum)
+}
+
+// groupDetail returns the figure that goes with the status, or a problem that the status does not show.
+func groupDetail(g *inventory.Group) Cell {
+	if other := problem(g.Problems); other.Text != "" && !g.Status.IsBad() {
+		other.Text = other.Tone + ": " + other.Text
+		return other
+	}
+	return Cell{Text: g.Status.Detail, Tone: Faint}
+}
+
 func groupState(g *inventory.Group) Cell {
-	return text(cmp.Or(g.State, "-")).toned(Faint, len(g.Members) == 0)
+	return text(g.State).toned(Faint, len(g.Members) == 0)
 }
 
 func memberCount(g *inventory.Group) Cell {
@@ -117,26 +161,65 @@ func (s *Sheet) members(g *inventory.Group) *Table {
 	return t.withBars("Lag")
 }
 
-func (s *Sheet) progress(g *inventory.Group) *Table {
+func (s *Sheet) partitions(groups ...*inventory.Group) *Table {
 	t := &Table{Title: "Partitions", Empty: "No offsets or assignments are known.", Columns: []Column{
-		left("Partition", 0), right("Committed", 2), right("End", 5), right("Lag", 0), right("Time lag", 0),
-		left("History", 4), left("Status", 3), left("Member", 1), left("Topic", 6),
+		left("Group", 4), left("Partition", 0), right("Committed", 2), right("End", 5), right("Lag", 0), right("Records", 3),
+		right("Time lag", 0), left("History", 4), left("Status", 1), left("Member", 2), left("Host", 3), left("Topic", 6),
 	}}
-	label := labels(g.Members)
 	var top int64
-	for i, p := range g.Partitions {
-		name, next := place(p.Topic, p.Partition), nextRecord(g.Partitions[i:i+1])
-		past := Cell{}
-		if len(g.History) > 1 { // a single round has two samples too
-			past = history(p.History)
+	for _, g := range groups {
+		label := labels(g.Members)
+		for i, p := range g.Partitions {
+			name, next := place(p.Topic, p.Partition), nextRecord(g.Partitions[i:i+1])
+			past, keeping := Cell{}, status(p.LagSum)
+			if len(g.History) > 1 || len(p.History) > 2 { // a single round has two samples
+				past = history(p.History)
+			}
+			if top = max(top, past.Top); p.Status.IsBad() {
+				keeping = keeping.withSeverity(g.Severity())
+			}
+			owners := strings.Join(lists.Each(p.Members, func(id string) string { return label[id] }), ", ")
+			t.add(name, cmp.Or(next, Ref{Record, name}), link(Group, g.Name), link(Record, name).at(i), number(p.Committed).to(next),
+				number(p.End), s.lag(p.LagSum), backlog(p), timeLag(p.LagSum), past, keeping,
+				text(cmp.Or(owners, label[p.Owner.ID], p.Owner.Client)), text(p.Owner.Host), link(Topic, p.Topic))
 		}
-		top = max(top, past.Top)
-		owners := strings.Join(lists.Each(p.Members, func(id string) string { return label[id] }), ", ")
-		t.add(name, cmp.Or(next, Ref{Record, name}), link(Record, name).at(i), number(p.Committed).to(next), number(p.End),
-			s.lag(p.LagSum), timeLag(p.LagSum), past, status(p.LagSum), text(owners), link(Topic, p.Topic))
 	}
 	for _, r := range t.Rows {
 		r.Cells[t.column("History")].Top = top
 	}
 	return t.withBars("Lag")
+}
+
+// backlog returns the records in a lag, if they are fewer than its offsets.
+func backlog(p inventory.Progress) Cell {
+	b := p.Backlog
+	if p.Records == nil || b.Records >= *p.Records {
+		return Cell{}
+	}
+	c := number(&b.Records)
+	if b.Unexamined > 0 {
+		c.Text = "at most " + c.Text
+	}
+	return c
+}
+
+// OfHistory returns the highest lag of each group in a history, with its curve. Clock formats a time.
+func OfHistory(h *report.History, clock func(time.Time) string) *Sheet {
+	const pointsInCharacter = 3
+	t := &Table{Title: "Groups", Columns: []Column{left("Group", 0), right("Highest lag", 0), left("At", 0), left("Lag since "+clock(h.From), 1)}}
+	for _, g := range h.Groups {
+		if g.Peak < 0 {
+			continue
+		}
+		peak := number(&g.Peak)
+		if g.AtLeast {
+			peak.Text = "at least " + peak.Text
+		}
+		var curve []int64
+		for some := range slices.Chunk(g.Curve, pointsInCharacter) {
+			curve = append(curve, slices.Max(some)+1) // so that only unknown times are blank
+		}
+		t.add(g.Group, Ref{}, link(Group, g.Group), peak, text(clock(g.PeakAt)), text(term.ScaledSparkline(curve, LeastTop)))
+	}
+	return &Sheet{Title: "Groups", Tables: []*Table{t}}
 }

@@ -13,11 +13,11 @@ import (
 
 // settings returns those that were changed. A filter also finds the others.
 func settings(all []inventory.Setting) *Table {
-	t := &Table{Title: "Settings", Empty: "No changed setting is visible.", Columns: []Column{
-		left("Setting", 0), left("Value", 0), left("Source", 3),
+	t := &Table{Title: "Configs", Empty: "No changed config is visible.", Columns: []Column{
+		left("Config", 0), left("Value", 0), left("Source", 3),
 	}}
 	if all == nil {
-		t.Empty = "The settings are unknown."
+		t.Empty = "The configs are unknown."
 	}
 	for _, s := range all {
 		value := s.Value

@@ -67,8 +67,9 @@ type Table struct {
 	Title, Empty string
 	Columns      []Column
 	Rows         []Row
-	Hidden       []Row // that only a filter shows
-	More         int   // rows that Limit has removed
+	Hidden       []Row  // that only a filter shows
+	More         int    // rows that Limit has removed
+	Order        string // the argument of Sort
 }
 
 // Column is a column of a table.
@@ -112,13 +113,21 @@ func Of(c *inventory.Cluster, ref Ref) (*Sheet, error) {
 		return nil, fmt.Errorf("found no %s %q%s", ref.Kind, ref.Name, hint)
 	}
 	s.Ref, s.Alerts = ref, append(Alerts(c), s.Alerts...)
-	s.Facts = slices.DeleteFunc(s.Facts, func(f Fact) bool { return f.Text == "" })
 	for _, t := range s.Tables {
-		if t.compact(); c.Time.IsZero() {
+		if c.Time.IsZero() {
 			t.Empty = ""
 		}
 	}
-	return s, nil
+	return s.compacted(), nil
+}
+
+// compacted removes the facts and the columns without values.
+func (s *Sheet) compacted() *Sheet {
+	s.Facts = slices.DeleteFunc(s.Facts, func(f Fact) bool { return f.Text == "" })
+	for _, t := range s.Tables {
+		t.compact()
+	}
+	return s
 }
 
 // Shown is like Of for a view, which shows an error as a sheet, because the next round can have the name.
@@ -126,13 +135,13 @@ func Shown(c *inventory.Cluster, ref Ref) *Sheet {
 	s, err := Of(c, ref)
 	if err == nil {
 		if !c.Measured.IsZero() && ref.Kind != Group {
-			s.Notes = append(s.Notes, "sizes and settings are from "+c.Measured.Format(time.TimeOnly))
+			s.Notes = append(s.Notes, "sizes and configs are from "+c.Measured.Format(time.TimeOnly))
 		}
 		return s
 	}
 	s = &Sheet{Ref: ref, Title: ref.Name, Alerts: Alerts(c)}
 	if !c.Time.IsZero() {
-		s.Alerts = append(s.Alerts, "The last round "+err.Error())
+		s.Alerts = append(s.Alerts, "The last poll "+err.Error())
 	}
 	return s
 }
@@ -155,14 +164,22 @@ func (t *Table) add(key string, records Ref, cells ...Cell) {
 // compact removes the columns without values.
 func (t *Table) compact() {
 	for i := len(t.Columns) - 1; i > 0 && t.Hidden == nil; i-- {
-		if slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Cells[i].Text != "" || r.Cells[i].History != nil }) {
-			continue
+		if !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Cells[i].Text != "" || r.Cells[i].History != nil }) {
+			t.without(t.Columns[i].Title)
 		}
+	}
+}
+
+// without removes some columns.
+func (t *Table) without(titles ...string) *Table {
+	for _, title := range titles {
+		i := t.column(title)
 		t.Columns = slices.Delete(t.Columns, i, i+1)
 		for j := range t.Rows {
 			t.Rows[j].Cells = slices.Delete(t.Rows[j].Cells, i, i+1)
 		}
 	}
+	return t
 }
 
 func (t *Table) column(title string) int {
@@ -201,13 +218,14 @@ func (s *Sheet) Filter(text string) {
 
 // Sort sorts the tables that have a column: the highest number first, or else by text. A minus before its title
 // reverses that.
-func (s *Sheet) Sort(title string) {
-	title, isReversed := strings.CutPrefix(title, "-")
+func (s *Sheet) Sort(order string) {
+	title, isReversed := strings.CutPrefix(order, "-")
 	for _, t := range s.Tables {
 		i := t.column(title)
 		if i < 0 {
 			continue
 		}
+		t.Order = order
 		slices.SortStableFunc(t.Rows, func(a, b Row) int {
 			if isReversed {
 				a, b = b, a
@@ -215,6 +233,17 @@ func (s *Sheet) Sort(title string) {
 			return cmp.Or(cmp.Compare(b.Cells[i].Number, a.Cells[i].Number), cmp.Compare(a.Cells[i].Text, b.Cells[i].Text))
 		})
 	}
+}
+
+// Direction returns ascending or descending for the column that a table is sorted by, and otherwise "".
+func (t *Table) Direction(c Column) string {
+	switch title, isReversed := strings.CutPrefix(t.Order, "-"); {
+	case title != c.Title:
+		return ""
+	case c.Right == isReversed:
+		return "ascending"
+	}
+	return "descending"
 }
 
 // Limit keeps the first rows of each table.

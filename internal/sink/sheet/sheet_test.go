@@ -5,8 +5,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
 )
 
@@ -46,22 +49,22 @@ func TestText(t *testing.T) {
 		filter, order, want string
 	}{
 		{Ref{}, "", "", `Brokers: 1 of 2.*Problem: 1 offline`},
-		{Ref{Group, ""}, "", "", `\nbilling .*\nabandoned .*\na\\nb .* at least 900`},
+		{Ref{Group, ""}, "", "", `\nabandoned .*\nbilling .*\na\\nb .* at least 900`},
 		{Ref{Group, ""}, "", "Lag", `10,000.*900.*55`},
 		{Ref{Group, ""}, "", "-Lag", `55.*900.*10,000`},
-		{Ref{Group, ""}, "STALL bill", "", `PROBLEM\nbilling[^\n]*\n$`},
+		{Ref{Group, ""}, "STALL bill", "", `DETAIL\nbilling[^\n]*warning: stalled\n$`},
 		{Ref{Group, "billing"}, "", "", `app-01234567 +- +orders/0-2,7 .*app-abcdefab +- +none`},
 		{Ref{Group, "abandoned"}, "", "", `The members are unknown`},
 		{Ref{Topic, ""}, "", "", `PARTITIONS.*\nlong-\S+…\S+-changelog .*\norders +1 +- +- +1 offline`},
 		{Ref{Topic, "orders"}, "", "", `Retention: unlimited.*SOURCE\nretention.ms +\d+ +topic\n\n.*\n0 +none`},
 		{Ref{Topic, "orders"}, "policy", "", `cleanup.policy +delete +default`},
-		{Ref{Broker, "2"}, "", "", `absent.*The disks are unknown.*The settings are unknown.*orders +0 +1 +1 offline`},
+		{Ref{Broker, "2"}, "", "", `absent.*The disks are unknown.*The configs are unknown.*orders +0 +1 +1 offline`},
 	} {
 		var out strings.Builder
 		s := Shown(damaged(), c.ref)
 		s.Filter(c.filter)
 		s.Sort(c.order)
-		if err := s.Write(&out, 80); err != nil || !regexp.MustCompile("(?s)"+c.want).MatchString(out.String()) {
+		if err := s.Write(&out, 80, nil); err != nil || !regexp.MustCompile("(?s)"+c.want).MatchString(out.String()) {
 			t.Errorf("%v: %v in\n%s", c, err, &out)
 		}
 	}
@@ -85,6 +88,65 @@ func TestRecordsOf(t *testing.T) {
 	} {
 		if got := RecordsOf(damaged(), &f); got.Name != want {
 			t.Errorf("got %q, want %q", got.Name, want)
+		}
+	}
+}
+
+func waiting(name string, state flow.State, wait time.Duration, problems ...*finding.Finding) *inventory.Group {
+	sum := inventory.LagSum{Records: new(int64(1)), Wait: wait, Status: report.Status{State: state, Text: state.String(), Detail: "detail"}}
+	return &inventory.Group{Name: name, LagSum: sum, Problems: problems}
+}
+
+func TestGroupsHaveOneStatusInTheOrderOfTheirWait(t *testing.T) {
+	c := &inventory.Cluster{Groups: []*inventory.Group{
+		waiting("a", flow.Retired, time.Hour), waiting("b", flow.KeepsUp, time.Second), waiting("c", flow.CatchesUp, 9*time.Minute),
+		waiting("d", flow.KeepsUp, 0, &finding.Finding{Rule: "rebalances", Severity: finding.Warning}), waiting("e", flow.FallsBehind, time.Minute),
+		waiting("f", flow.Stopped, time.Second, &finding.Finding{Rule: "stuck", Severity: finding.Error}),
+	}}
+	paint := func(text, tone string) string {
+		if tone == Error || tone == Warning {
+			return tone[:1] + "(" + text + ")"
+		}
+		return text
+	}
+	const want = `GROUP MEMBERS LAG TIME LAG STATUS DETAIL
+e(f) - 1 - e(stopped) detail
+w(e) - 1 - w(falls behind) detail
+w(d) - 1 - keeps up w(warning: rebalances)
+c - 1 - catches up detail
+b - 1 - keeps up detail
+a - 1 - retired detail`
+	lines := Shown(c, Ref{Kind: Group}).Tables[0].Lines(0, paint)
+	if got := regexp.MustCompile(" +").ReplaceAllString(strings.Join(lines, "\n"), " "); got != want {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestOverviewBeginsWithTheBusiestTopics(t *testing.T) {
+	writes := func(name string, n int64) *inventory.Topic {
+		written := []inventory.Point{{At: time.Unix(0, 0)}, {At: time.Unix(1, 0), Value: n}}
+		return &inventory.Topic{Name: name, Internal: name[0] == '_', Records: &n, Written: written}
+	}
+	c := &inventory.Cluster{Topics: []*inventory.Topic{writes("__offsets", 900), writes("a", 1), writes("b", 50), writes("c", 0)}}
+	c.Topics[3].Partitions = []inventory.Partition{{}} // without a leader
+	got := ""
+	for _, r := range Shown(c, Ref{}).Tables[1].Rows {
+		got += r.Key + " "
+	}
+	if want := "c b a __offsets "; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestShortenedNamesDiffer(t *testing.T) {
+	c := &inventory.Cluster{}
+	for _, region := range []string{"eu-central-1", "eu-central-2", "us-east-1"} {
+		c.Topics = append(c.Topics, &inventory.Topic{Name: "com.acme.fulfilment.warehouse." + region + ".picking-task-completed.changelog.v2"})
+	}
+	lines := Shown(c, Ref{Kind: Topic}).Tables[0].Lines(60, nil)
+	for i, want := range []string{"central-1", "central-2", "us-east-1"} {
+		if line := lines[i+1]; !strings.Contains(line, want) || utf8.RuneCountInString(line) > 60 {
+			t.Errorf("got %q, want %s in it", line, want)
 		}
 	}
 }

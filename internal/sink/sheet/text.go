@@ -7,18 +7,27 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/view"
 )
 
+// Painter returns a function that gives a text the color of a tone, as findings have it, unless colors is false.
+func Painter(colors bool) func(text, tone string) string {
+	tones := map[string]view.Tone{Error: view.Bad, Warning: view.Notice, Faint: view.Aside}
+	return func(text, tone string) string { return view.Options{Color: colors}.Paint(tones[tone], text) }
+}
+
 // Write writes a sheet as text, in a width or in any for 0. It leaves out the problems, alerts and notes.
-func (s *Sheet) Write(w io.Writer, width int) error {
+// For paint, see [Table.Lines].
+func (s *Sheet) Write(w io.Writer, width int, paint func(text, tone string) string) error {
 	var parts []string
 	if s.Facts != nil {
 		parts = append(parts, term.OneLine(s.Title)+"\n"+s.FactLines(width))
 	}
 	for _, t := range s.Tables {
-		parts = append(parts, strings.Join(t.Lines(width, nil), "\n"))
+		parts = append(parts, strings.Join(t.Lines(width, paint), "\n"))
 	}
 	for _, t := range s.Texts {
 		parts = append(parts, term.OneLine(t.Title)+"\n"+strings.Join(t.Lines, "\n"))
@@ -61,14 +70,18 @@ func (t *Table) Lines(width int, paint func(text, tone string) string) []string 
 	// A single long name must not displace the important columns.
 	const important, readable = 2, 32
 	room := min(t.room(width, 0), max(t.room(width, important), readable))
-	for _, r := range t.Rows {
+	names := term.ShortenEach(lists.Each(t.Rows, func(r Row) string { return term.OneLine(r.Cells[0].Text) }), room)
+	for number, r := range t.Rows {
 		cells := make([]string, len(r.Cells))
 		for i, c := range r.Cells {
 			if len(c.List) > 1 && width > 0 && len(c.Text) > width/listShare {
 				c.Text = fmt.Sprintf("%s +%d", c.List[0].Name, len(c.List)-1)
 			}
-			if cells[i] = term.Shorten(term.OneLine(c.Text), room); c.History != nil {
-				cells[i] = strings.TrimSuffix(term.Sparkline(append(c.Samples(sparkWidth), c.Top)), "█")
+			if cells[i] = term.Shorten(term.OneLine(c.Text), room); i == 0 {
+				cells[i] = names[number]
+			}
+			if c.History != nil {
+				cells[i] = term.ScaledSparkline(c.Samples(sparkWidth), c.Top)
 			} else if paint != nil {
 				cells[i] = paint(cells[i], c.Tone)
 			}

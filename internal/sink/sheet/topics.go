@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -58,6 +59,19 @@ func topics(c *inventory.Cluster) *Table {
 	return table.withBars("Size")
 }
 
+// busiestFirst sorts a table of topics by their problems, and then by their rates. The internal ones stay last.
+func busiestFirst(t *Table) *Table {
+	trouble, rate := t.column("Problem"), t.column("Records/s")
+	key := func(r Row) []float64 {
+		if r.Cells[0].Tone == Faint { // it is internal
+			return []float64{r.Cells[trouble].Number, -1}
+		}
+		return []float64{r.Cells[trouble].Number, r.Cells[rate].Number}
+	}
+	slices.SortStableFunc(t.Rows, func(a, b Row) int { return slices.Compare(key(b), key(a)) })
+	return t
+}
+
 // growth returns by how much a value has grown in a second.
 func growth(from, to inventory.Point) float64 {
 	return float64(to.Value-from.Value) / to.At.Sub(from.At).Seconds()
@@ -102,7 +116,7 @@ func health(all []inventory.Partition) Cell {
 
 func partitions(of *inventory.Topic) *Table {
 	t := &Table{Title: "Partitions", Columns: []Column{
-		left("Partition", 0), right("Leader", 0), left("Replicas", 0), left("In sync", 0),
+		left("Partition", 0), right("Leader", 0), left("Replicas", 0), left("ISR", 0),
 		right("Start", 3), right("End", 2), right("Records", 0), right("Size", 1),
 	}}
 	for i, p := range of.Partitions {
@@ -117,15 +131,15 @@ func partitions(of *inventory.Topic) *Table {
 	return t.withBars("Records")
 }
 
+// readers returns the groups of a topic, with their lag and their problems in that topic.
 func (s *Sheet) readers(c *inventory.Cluster, of *inventory.Topic) *Table {
-	t := &Table{Title: "Groups", Empty: "No group is known to read it.", Columns: []Column{
-		left("Group", 0), left("State", 2), right("Members", 1), right("Lag", 0), right("Time lag", 0), left("Status", 0),
-		left("Detail", 3),
-	}}
-	for _, r := range of.Readers {
-		g := c.Group(r.Group)
-		t.add(g.Name, Ref{}, link(Group, g.Name), groupState(g), memberCount(g), s.lag(r.LagSum), timeLag(r.LagSum),
-			status(r.LagSum), text(r.Status.Detail))
-	}
+	all := lists.Each(of.Readers, func(r inventory.Reader) *inventory.Group {
+		g := *c.Group(r.Group)
+		g.LagSum, g.Partitions = r.LagSum, nil
+		g.Problems = lists.Where(g.Problems, func(f *finding.Finding) bool { return cmp.Or(f.Subject.Topic, of.Name) == of.Name })
+		return &g
+	})
+	t := s.groups(inventory.WorstFirst(all)).without("History", "Topics")
+	t.Empty = "No group is known to read it."
 	return t
 }

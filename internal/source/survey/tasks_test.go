@@ -22,7 +22,7 @@ func TestTasksInTheSheetOfWorkers(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	err := sheet.Shown(r.Current(), sheet.Ref{Kind: sheet.Group, Name: "workers"}).Write(&out, 0)
+	err := sheet.Shown(r.Current(), sheet.Ref{Kind: sheet.Group, Name: "workers"}).Write(&out, 0, nil)
 	if want := `\nsink +RUNNING +workers-0 *\nsink +0 +FAILED +workers-0 +a.Inner\n`; err != nil || !regexp.MustCompile(want).MatchString(out.String()) {
 		t.Errorf("got %v and\n%s", err, &out)
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 )
 
 // waits returns the time lag of the only group in each output.
@@ -23,7 +22,7 @@ func (v service) waits(t *testing.T) map[string]float64 {
 		Partitions []struct{ LagSeconds float64 }
 		Flows      []struct{ WaitSeconds float64 }
 	}
-	if err := lagtable.WriteJSON(&line, v.Groups()); err != nil {
+	if err := inventory.WriteLagJSON(&line, v.Groups()); err != nil {
 		t.Fatal(err)
 	}
 	if err := json.Unmarshal(line.Bytes(), &g); err != nil {
@@ -36,7 +35,7 @@ func (v service) waits(t *testing.T) map[string]float64 {
 	}
 	return map[string]float64{
 		"flow": g.Flows[0].WaitSeconds, "group": g.LagSeconds, "partition": g.Partitions[0].LagSeconds, "metric": metric,
-		"table": lagtable.TotalOf(v.Groups()[0]).Wait.Round(time.Millisecond).Seconds(),
+		"table": inventory.GroupsOf(v.Report, nil)[0].Wait.Round(time.Millisecond).Seconds(),
 	}
 }
 

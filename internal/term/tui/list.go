@@ -3,6 +3,7 @@ package tui
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,7 @@ type Key struct {
 	Name, About string
 	Help        string // replaces About in the list of keys, unless it is ""
 	Do          func()
+	Rewinds     bool // it selects the first item, as a new order needs
 	// Ask replaces Do for a key that needs a text, such as a name. About is then the label of the prompt.
 	Ask func(text string) error
 }
@@ -212,6 +214,7 @@ func (l *List) press(key string) tea.Cmd {
 	moves := map[string]int{
 		"up": -1, "down": 1, "k": -1, "j": 1, "pgup": -l.rows(), "pgdown": l.rows(), "space": l.rows(), "home": -all, "end": all,
 	}
+	copies := slices.IndexFunc(l.copyKeys(), func(k copyKey) bool { return k.name == key })
 	switch by, open := moves[key], l.detail != nil; {
 	case key == "q" || key == "ctrl+c":
 		return tea.Quit
@@ -222,8 +225,8 @@ func (l *List) press(key string) tea.Cmd {
 		l.Follow = l.selected >= end-1 && !l.Preview && !l.Stays
 	case open && (key == "esc" || key == "left" || key == "enter"):
 		l.detail, l.helping = nil, false
-	case copyKeys[key].form != "" && l.canCopy() && first < end && !l.isGone && !l.helping:
-		return l.copy(copyKeys[key])
+	case copies >= 0 && first < end && !l.isGone && !l.helping:
+		return l.copy(l.copyKeys()[copies])
 	case key == "?":
 		l.helping = true
 		l.open()
@@ -247,6 +250,9 @@ func (l *List) press(key string) tea.Cmd {
 			l.prompt = prompt{active: true, applied: l.prompt.applied, key: k}
 		} else {
 			k.Do()
+		}
+		if k.Rewinds {
+			l.selected, l.top, l.key = first, first, ""
 		}
 	}
 	return nil
@@ -336,7 +342,7 @@ func (l *List) help(end int) string {
 			links += "  " + link.Key + " " + strings.ToLower(link.To)
 		}
 	}
-	if l.canCopy() && end > 0 {
+	if l.copyKeys() != nil && end > 0 {
 		links += "  c copy"
 	}
 	switch {

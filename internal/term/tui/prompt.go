@@ -112,8 +112,8 @@ func (l *List) keysText() string {
 			keys = append(keys, Key{Name: link.Key, About: "the " + strings.ToLower(link.To) + " of the line"})
 		}
 	}
-	if l.canCopy() {
-		keys = append(keys, Key{Name: "c", About: "copy " + copyKeys["c"].what}, Key{Name: "v", About: "copy " + copyKeys["v"].what})
+	for _, k := range l.copyKeys() {
+		keys = append(keys, Key{Name: k.name, About: "copy " + k.what})
 	}
 	if len(l.Views) > 1 {
 		keys = append(keys, Key{Name: "Tab", About: "next view of an open line: " + strings.Join(l.Views, ", ")})

@@ -103,7 +103,7 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     const encrypted = live.state.encrypted ?? 0, exchanges = all - encrypted;
     const parts = listed ? [`${live.number(exchanges)} exchange${exchanges === 1 ? '' : 's'}`] : [ended ? 'finished' : 'watching'];
     if (encrypted) parts.push(`${live.number(encrypted)} encrypted connection${encrypted === 1 ? '' : 's'}`);
-    if (round) parts.push(`${missed ? 'incomplete' : 'last'} round at ${round}`);
+    if (round) parts.push(`${missed ? 'incomplete update at' : 'updated'} ${round}`);
     if (gone) parts.push(`the first ${live.number(gone)} removed`);
     if (listed && !ended) parts.push(rate >= 1 ? `${live.number(Math.round(rate))}/s` : 'live');
     if (error) parts.push(error);
@@ -111,6 +111,7 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     $('state').className = error || missed ? 'failed' : ended ? '' : 'on';
     $('count').textContent = live.query() || live.arrangement.marked ? `${live.number(count)} match${live.state.hint ?? ''}` : '';
     $('problems').textContent = live.state.problems ? live.number(live.state.problems) : '';
+    $('problems').className = live.state.severity ?? '';
     const {listens} = live.state;
     const waiting = `Waiting for Kafka requests${listens ? `: connect a client with bootstrap.servers=${listens[0]}` : '…'}`;
     const text = error || notes || (all || !listed ? '' : ended ? 'There are no Kafka requests in this capture.' : waiting);
@@ -119,7 +120,6 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     $('empty').classList.toggle('alone', listed && !all);
   };
 
-  $('theme').onclick = () => kscope.pressed.t();
-  $('keys').onclick = () => kscope.pressed['?']();
+  if ($('sibling')?.matches('[data-first]') && !location.hash) location.replace($('sibling').href);
   document.addEventListener('DOMContentLoaded', listen);
 }

@@ -109,5 +109,5 @@
     choose(next);
   });
   tabs.forEach((tab, i) => kscope.pressed[i + 1] = () => choose(tab));
-  kscope.keys.unshift([`1 … ${tabs.length}`, 'overview, records and the other tabs']);
+  kscope.keys.unshift([`1 … ${tabs.length}`, 'overview, groups and the other tabs']);
 }

@@ -33,11 +33,23 @@
     old.querySelectorAll('details').forEach(d => known.set(d.dataset.key, [...known.get(d.dataset.key) ?? [], d.open]));
     next.querySelectorAll('details').forEach(d => d.open = known.get(d.dataset.key)?.shift() ?? d.open);
   };
+  /**
+   * keepOrder sorts the next rows like those of the table under the pointer, so that a click finds its row.
+   * @param {Element} old
+   * @param {Element} next
+   */
+  const keepOrder = (old, next) => {
+    const rows = (/** @type {Element | null | undefined} */ body) => Array.from(body?.querySelectorAll('tr') ?? []);
+    const order = rows(old.querySelector('.sheet tbody:hover')).map(r => r.dataset.row);
+    const known = rows(next).filter(r => r.dataset.row && order.includes(r.dataset.row));
+    known[0]?.parentElement?.prepend(...known.sort((a, b) => order.indexOf(a.dataset.row) - order.indexOf(b.dataset.row)));
+  };
   /** @type {(panel: Element, html: string) => void} */
   const draw = (panel, html) => {
     const next = document.createElement('div');
     next.innerHTML = html; // the server has escaped it
     keepOpen(panel, next);
+    keepOrder(panel, next);
     patch(panel, next);
   };
   live.draw = draw;

@@ -232,6 +232,6 @@
   document.addEventListener('DOMContentLoaded', () => {
     const field = el('div', {class: 'x k-search', role: 'search'}, input, hits, count);
     field.addEventListener('focusout', e => field.contains(e.relatedTarget) || open(false));
-    document.querySelector('header.top')?.append(field);
+    document.querySelector('header.top:has(>nav)')?.append(field);
   });
 }

@@ -1,4 +1,4 @@
-package lagtable
+package inventory
 
 import (
 	"time"

@@ -1,13 +1,13 @@
-package lagtable
+package inventory
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 )
 
-// Groups returns the groups of a report for a table. An end below the committed offset is unknown if it is older than
+// viewsOf returns the groups of a report. An end below the committed offset is unknown if it is older than
 // the commit, because the log can have grown since.
-func Groups(r *report.Report) []report.Group {
+func viewsOf(r *report.Report) []report.Group {
 	type cursor struct {
 		group string
 		model.Place
@@ -31,15 +31,3 @@ func Groups(r *report.Report) []report.Group {
 }
 
 func isBeyondEnd(l report.Lag) bool { return l.End >= 0 && l.Committed > l.End }
-
-// MarkBeyondEnd returns the text of a lag, with a remark if a committed offset is beyond the end of its log. Such a
-// partition counts as 0, although the group has not read it.
-func MarkBeyondEnd(lag string, applies bool) string {
-	switch {
-	case !applies:
-		return lag
-	case lag == "0":
-		return "beyond end"
-	}
-	return lag + ", some beyond end"
-}

@@ -1,4 +1,4 @@
-package lagtable
+package inventory
 
 import (
 	"encoding/json"
@@ -9,8 +9,8 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// WriteJSON writes a line of JSON for each group. Numbers that are unknown are null.
-func WriteJSON(w io.Writer, groups []report.Group) error {
+// WriteLagJSON writes the line of JSON that doctor has for each group. Numbers that are unknown are null.
+func WriteLagJSON(w io.Writer, groups []report.Group) error {
 	type partition struct {
 		Topic     string `json:"topic"`
 		Partition int32  `json:"partition"`

@@ -1,4 +1,4 @@
-package lagtable_test
+package inventory_test
 
 import (
 	"encoding/json"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/sink/lagtable"
+	"github.com/kscope/kscope/internal/sink/inventory"
 )
 
 func TestUnknownWaitIsNotSmall(t *testing.T) {
@@ -19,7 +19,7 @@ func TestUnknownWaitIsNotSmall(t *testing.T) {
 		`"waitSeconds":2,"waitIsLowerBound":true,"usualWaitSeconds":null,`: {State: flow.NotKnown, Wait: 2 * time.Second, AtLeast: true},
 		`"state":"not known yet","waitSeconds":null,`:                      {State: flow.NotKnown, Lacks: flow.LacksOffsets},
 	} {
-		got, err := json.Marshal(lagtable.FlowsOf(&report.Group{Flows: []report.TopicState{{Topic: "orders", Standing: s}}}))
+		got, err := json.Marshal(inventory.FlowsOf(&report.Group{Flows: []report.TopicState{{Topic: "orders", Standing: s}}}))
 		if err != nil || !strings.Contains(string(got), want) {
 			t.Errorf("got %s, %v; want %s", got, err, want)
 		}

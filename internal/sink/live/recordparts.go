@@ -1,0 +1,118 @@
+package live
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/column"
+	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/value"
+)
+
+// recordParts are the contents of a record that is open.
+type recordParts struct {
+	Exception  string // of a dead letter, or ""
+	Key, Value recordPart
+	Headers    []recordPart
+}
+
+// recordPart is the key, the value or a header.
+type recordPart struct {
+	Name, Kind, Text, Problem string
+	IsShort                   bool // it fits beside its name
+	isJSON                    bool // Text is whole, and indented
+}
+
+func (s *Store) partsOf(r *content.Record) recordParts {
+	all := recordParts{
+		Exception: prose.Cut(column.FailureOf(r.Headers).String(), detailText),
+		Key:       partOf("Key", s.Decoder.Key(r)), Value: partOf("Value", s.Decoder.Value(r)),
+	}
+	all.Value.IsShort = false
+	for _, h := range r.Headers {
+		all.Headers = append(all.Headers, partOf(h.Name, s.Decoder.Header(h)))
+	}
+	return all
+}
+
+func partOf(name string, f content.Field) recordPart {
+	text := f.Text()
+	var indented bytes.Buffer
+	isJSON := f.Format != value.Text && len(text) < detailText && json.Indent(&indented, []byte(text), "", "  ") == nil
+	if isJSON {
+		text = content.Unescaped(indented.String())
+	}
+	p := recordPart{Name: name, Kind: f.Kind(), Text: prose.Cut(text, detailText), Problem: f.Problem()}
+	p.IsShort, p.isJSON = len(text) <= shortText && !strings.Contains(text, "\n") && p.Problem == "", isJSON && p.Text == text
+	return p
+}
+
+// Beginning returns what stands for a long header until it is opened.
+func (p recordPart) Beginning() string {
+	return prose.Cut(strings.Join(strings.Fields(p.Text), " "), shortText)
+}
+
+// text returns the parts for a terminal. Long headers are last, because a stack trace would displace the value.
+func (all recordParts) text() string {
+	headers := lists.Each(all.Headers, func(h recordPart) recordPart {
+		h.Name = "Header " + h.Name
+		return h
+	})
+	var exception []recordPart
+	if all.Exception != "" {
+		exception = []recordPart{{Name: "Exception", Kind: "from the headers", Text: all.Exception}}
+	}
+	short := lists.Where(headers, func(h recordPart) bool { return h.IsShort })
+	long := lists.Where(headers, func(h recordPart) bool { return !h.IsShort })
+	var b strings.Builder
+	for _, p := range slices.Concat(exception, []recordPart{all.Key}, short, []recordPart{all.Value}, long) {
+		if p.IsShort {
+			fmt.Fprintf(&b, "%s (%s): %s\n", term.OneLine(p.Name), p.Kind, p.Text)
+			continue
+		}
+		fmt.Fprintf(&b, "\n%s (%s) %s\n%s\n", term.OneLine(p.Name), p.Kind, term.OneLine(p.Problem), p.Text)
+	}
+	return b.String()
+}
+
+// jsonLine matches a line of indented JSON: its indentation, a name with its colon, a value or a bracket, and a comma.
+var jsonLine = lazy.Compile(`(?s)^( *)("(?:[^"\\]|\\.)*": )?(.*?)(,?)$`)
+
+// JSON returns an object or an array with colors, in which each inner one can be closed. It is "" for other parts.
+func (p recordPart) JSON() template.HTML {
+	if !p.isJSON || !strings.Contains(p.Text, "\n") {
+		return ""
+	}
+	var b strings.Builder
+	for line := range strings.SplitSeq(p.Text, "\n") {
+		m := jsonLine().FindStringSubmatch(line)
+		indent, name, token, comma := m[1], template.HTMLEscapeString(m[2]), m[3], m[4]
+		switch isInner := indent != ""; {
+		case isInner && (token == "{" || token == "["):
+			fmt.Fprintf(&b, `<details open><summary>%s<b>%s</b>%s</summary>`, indent, name, token)
+		case isInner && (token == "}" || token == "]"):
+			fmt.Fprintf(&b, `<div>%s</div></details>`, line)
+		default:
+			fmt.Fprintf(&b, `<div>%s<b>%s</b><span class="%s">%s</span>%s</div>`, indent, name, classOf(token), template.HTMLEscapeString(token), comma)
+		}
+	}
+	return template.HTML(b.String())
+}
+
+func classOf(token string) string {
+	switch {
+	case strings.HasPrefix(token, `"`):
+		return "string"
+	case strings.ContainsAny(token, "{}[]"):
+		return "bracket"
+	}
+	return "literal"
+}
