@@ -31,6 +31,7 @@ type Shop struct {
 	served chan error
 	proxy  *proxy.Proxy
 	addr   string
+	direct string // the address of the broker
 	actors []actor
 	failed func(error)
 }
@@ -77,12 +78,15 @@ func Open(c *message.Codec, o proxy.Options, failed func(error)) (*Shop, error) 
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	s.addr = addr.String()
+	s.addr, s.direct = addr.String(), l.Addr().String()
 	return s, nil
 }
 
 // Addr returns the address at which clients connect.
 func (s *Shop) Addr() string { return s.addr }
+
+// BrokerAddr returns the address of the broker itself, for a client that the proxy must not observe.
+func (s *Shop) BrokerAddr() string { return s.direct }
 
 // Run lets the clients act until the context ends. Each has its own pace, so that a response that
 // is delayed for one of them does not stop the others.

@@ -1,7 +1,6 @@
 package browser_test
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"flag"
@@ -11,14 +10,9 @@ import (
 	"image/png"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"testing"
-
-	"github.com/kscope/kscope/interop/tool"
 )
 
 var pictures = flag.String("pictures", "", "store the pictures of the README in a `folder`")
@@ -38,19 +32,7 @@ func TestPictures(t *testing.T) {
 		store(t, "begin-quorum-epoch.png", p.Screenshot(960))
 	})
 	t.Run("report", pictureOfReport)
-	t.Run("ui", pictureOfCluster)
-	t.Run("demo", func(t *testing.T) {
-		p := open(t).Page(t, demo(t))
-		p.Size(1360, 810)
-		p.Scheme("light")
-		p.Open("")
-		p.WaitText("#l-panel .problems", "analytics")
-		p.WaitText("#l-panel", "is stuck")
-		p.WaitText("#l-problems", "2")
-		p.Wait("/lag [5-9]\\d/.test(document.querySelector('.picture').textContent)") // so that the picture shows it
-		p.Eval("document.querySelectorAll('.problems article details').forEach(d => d.open = true)", nil)
-		store(t, "demo.png", p.Screenshot(810))
-	})
+	t.Run("demo", picturesOfDemo)
 }
 
 func pictureOfReport(t *testing.T) {
@@ -60,57 +42,21 @@ func pictureOfReport(t *testing.T) {
 	store(t, "report.png", p.Screenshot(1000))
 }
 
-// pictureOfCluster shows the broker of the demo in kscope ui.
-func pictureOfCluster(t *testing.T) {
-	_, notes := startPage(t, "demo")
-	broker := ""
-	for address := regexp.MustCompile(`127\.0\.0\.1:\d+`); broker == "" && notes.Scan(); {
-		broker = address.FindString(notes.Text())
-	}
-	page, _ := startPage(t, "ui", broker, "--interval", "2s")
-	p := open(t).Page(t, page)
+func picturesOfDemo(t *testing.T) {
+	p := openDemo(t)
 	p.Size(1360, 810)
 	p.Scheme("light")
-	p.Open("")
-	p.WaitText("#l-panel .problems", "analytics")
-	p.WaitText("#l-panel .problems", "billing")
-	p.WaitText("#l-panel .problems", "need attention")
+	p.WaitText("#l-panel .problems article", "analytics")
+	p.WaitText("#l-panel .problems", "format")
+	p.Wait("document.querySelectorAll('.problems article:is(.error,.warning)').length == 2")
 	p.Eval("document.querySelectorAll('.problems details').forEach(d => d.open = false)", nil)
 	store(t, "ui.png", p.Screenshot(810))
-}
 
-// demo starts kscope demo, and returns the address of its page.
-func demo(t *testing.T) string {
-	t.Helper()
-	address, _ := startPage(t, "demo")
-	return address
-}
-
-// startPage starts kscope, and returns the address of its page and its notes.
-func startPage(t *testing.T, args ...string) (string, *bufio.Scanner) {
-	t.Helper()
-	program, err := tool.Build(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.CommandContext(t.Context(), program, args...)
-	notes, err := cmd.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the context has killed it
-	address, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.TrimRight(address, "/\n"), bufio.NewScanner(notes)
+	p.Click("#l-sibling")
+	p.WaitText("#l-panel", "is stuck")
+	p.Wait("/lag [5-9]\\d/.test(document.querySelector('.picture').textContent)") // so that the picture shows it
+	p.Eval("document.querySelectorAll('.problems article details').forEach(d => d.open = true)", nil)
+	store(t, "demo.png", p.Screenshot(810))
 }
 
 // store writes a screenshot with 256 colors, which makes it much smaller.

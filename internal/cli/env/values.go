@@ -22,6 +22,9 @@ type ValueFlags struct {
 	cmd          *cobra.Command
 	registry     string
 	values, keys []string
+
+	// Source replaces the registry of the flags, unless it is nil.
+	Source value.Source
 }
 
 // AddValues adds the flags for schemas to a command. If the command has connection flags, they
@@ -61,6 +64,9 @@ func (f *ValueFlags) Decoder(logs ...string) (*value.Decoder, error) {
 
 // source returns nil if there is no registry.
 func (f *ValueFlags) source(logs []string) (value.Source, error) {
+	if f.Source != nil {
+		return f.Source, nil
+	}
 	path, context := registry.CutContext(f.registry)
 	if info, err := os.Stat(path); err == nil && (info.IsDir() || strings.HasSuffix(path, ".log")) {
 		if log := registry.OpenLog(path); log != nil {

@@ -2,11 +2,13 @@ package trafficcmd
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/demo"
+	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
@@ -27,15 +29,15 @@ func (a *app) demoCommand() *cobra.Command {
 		Short: "watch a small shop of clients and a fake broker, without set-up",
 		Long: `Demo starts the fake broker of kscope mock and a small shop of clients, which
 send it real requests on free ports of this machine. It prints the address of a
-web page with their traffic, and runs until Ctrl-C.
+web page, and runs until Ctrl-C. That is the page of kscope ui for this broker.
+Its link Traffic shows each request, as kscope run --ui does. So does --tui.
 
 In the first half minute, the group shipping rebalances, analytics falls behind,
-and a JSON record among Avro ones blocks billing. The page finds these problems
-in the traffic, with the rules of kscope report. They end after eight minutes,
-and return every ten.
+and a poison pill blocks billing: a JSON record among Avro ones. The problems
+end after eight minutes, and return every ten.
 
-To watch your own program, use kscope run --ui -- COMMAND, kscope proxy BROKER
---ui, or kscope capture -i INTERFACE --ui.`,
+For your own cluster, use kscope ui ADDR. For your own program, use kscope run
+--ui -- COMMAND, kscope proxy BROKER --ui, or kscope capture -i INTERFACE --ui.`,
 		Example: `  kscope demo
   kscope demo --ui=127.0.0.1:8081
   kscope demo -w shop.pcapng`,
@@ -63,6 +65,10 @@ func (a *app) demo(ctx context.Context, f *outputFlags) error {
 	p.diagnosis().Window, f.ui.keep, f.ui.keepRecords = window, demoExchanges, demoRecords
 	start := time.Now()
 	f.ui.preface = func() string { return "Demo script: " + demo.Next(time.Since(start)) }
+	f.ui.serves = func(page *live.Server) {
+		mount := page.Precede()
+		s.watch = func(ctx context.Context, addr string) error { return a.watchShop(ctx, addr, f.ui.preface, mount) }
+	}
 	if err := new(faultFlags).compile(a, s.codec, &s.options, &f.ui); err != nil { // for the buttons of the page
 		return err
 	}
@@ -76,17 +82,37 @@ func (a *app) demo(ctx context.Context, f *outputFlags) error {
 	return err
 }
 
+// demoMaxLag is the time lag at which the demo warns. The usual tolerance would keep visitors waiting for minutes.
+const demoMaxLag = 10 * time.Second
+
+// watchShop runs kscope ui for the broker of the demo, and passes its page to a function.
+func (a *app) watchShop(ctx context.Context, addr string, preface func() string, mount func(*live.Server)) error {
+	quiet, cmd := *a.Env, &cobra.Command{}
+	quiet.Quiet = true
+	inner := &app{Env: &quiet, compared: a.compared}
+	f := inner.addSurvey(cmd)
+	f.values, f.Name = inner.AddValues(cmd), demoName
+	f.values.Source, f.gate.maxLag = demo.Registry{}, lagLimits{{most: demoMaxLag}}
+	f.watch.interval, f.watch.changed = time.Second, func(flag string) bool { return flag == "interval" }
+	f.ui = uiFlags{addr: anyPort, preface: preface, serves: mount, isMounted: true}
+	return inner.doctor(ctx, []string{addr}, f)
+}
+
+const demoName = "demo shop"
+
 // demoSource is a traffic.Source that runs the shop.
 type demoSource struct {
 	app     *app
 	codec   *message.Codec
 	options proxy.Options
 	silent  bool // because the list has the whole terminal
+	// watch shows the broker at an address until the context ends. It is nil without a page.
+	watch func(ctx context.Context, addr string) error
 }
 
 // Info implements traffic.Source.
 func (s *demoSource) Info() traffic.Info {
-	return traffic.Info{Name: "demo shop with a fake broker", Provides: traffic.Everything, Live: true, Present: true}
+	return traffic.Info{Name: demoName, Provides: traffic.Everything, Live: true, Present: true}
 }
 
 // Read implements traffic.Source.
@@ -97,9 +123,18 @@ func (s *demoSource) Read(ctx context.Context, feed *traffic.Feed) error {
 		return err
 	}
 	s.note("the broker is fake, but the clients of the shop send it real requests, through " + shop.Addr() + "; Ctrl-C ends the demo")
-	s.note("open the page: within 30 s, it shows that shipping rebalances, analytics falls behind, and a poison pill blocks billing")
-	s.note("for your own program, use kscope run --ui -- COMMAND, kscope proxy BROKER --ui, or kscope capture -i INTERFACE --ui")
+	s.note("open the page: within a minute, it shows that analytics falls behind, and that a poison pill blocks billing")
+	s.note("for your own cluster, use kscope ui ADDR; for your own program, kscope run --ui -- COMMAND")
+	var watching sync.WaitGroup
+	if s.watch != nil {
+		watching.Go(func() {
+			if err := s.watch(ctx, shop.BrokerAddr()); err != nil && ctx.Err() == nil {
+				s.note("the page of the cluster has ended: " + err.Error())
+			}
+		})
+	}
 	shop.Run(ctx)
+	watching.Wait()
 	return shop.Close()
 }
 

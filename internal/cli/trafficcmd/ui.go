@@ -46,6 +46,8 @@ type uiFlags struct {
 	tabs        []string                       // see live.Store; nil for all
 	tab, filter string                         // of the first view; "" for the overview
 	cluster     *live.Cluster                  // see live.Store
+	serves      func(*live.Server)             // gets the server before its first request; may be nil
+	isMounted   bool                           // serves makes the page reachable, so it needs no address
 	flag        string                         // that has the address, unless it is --ui
 
 	// These are set by apply.
@@ -257,6 +259,15 @@ func (a *app) listen(f *uiFlags, codec *message.Codec, store *live.Store) (serve
 	}
 	page.Client, page.Inject, page.Values, page.Preface = f.client, f.inject, f.decoder, f.preface
 	page.Suggest = a.KeepConnection
+	if f.serves != nil {
+		f.serves(page)
+	}
+	if f.isMounted {
+		return func(ctx context.Context) error {
+			<-ctx.Done()
+			return nil
+		}, nil
+	}
 	l, err := net.Listen("tcp", f.addr)
 	if err != nil {
 		return nil, err

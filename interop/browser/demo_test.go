@@ -1,0 +1,56 @@
+package browser_test
+
+import (
+	"bufio"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/interop/browser"
+	"github.com/kscope/kscope/interop/tool"
+)
+
+// openDemo starts kscope demo, and opens the address that it prints.
+func openDemo(t *testing.T) *browser.Page {
+	t.Helper()
+	program, err := tool.Build(t.Context(), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(program, "demo") // with the context of the test, the page would report the end of its server
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _, _ = cmd.Process.Kill(), cmd.Wait() })
+	address, err := bufio.NewReader(out).ReadString('\n')
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := open(t).Page(t, strings.TrimRight(address, "/\n"))
+	p.Open("")
+	return p
+}
+
+// TestDemoBeginsWithTheCluster goes from the page of kscope ui to a record in Avro, and to the traffic, whose tabs have the same keys.
+func TestDemoBeginsWithTheCluster(t *testing.T) {
+	p := openDemo(t)
+	p.WaitText("[aria-label=Brokers]", "127.0.0.1")
+	p.WaitText("[aria-label=Groups]", "billing")
+	p.Follow("tab=records&topic=payments/0@0")
+	p.WaitText(".l-json", "cents")
+	ofCluster := p.Texts("[role=tab]")
+
+	p.Click("#l-sibling")
+	p.WaitText("#l-tab-exchanges", "Exchanges")
+	p.WaitText("[aria-label=Groups]", "billing")
+	ofTraffic := p.Texts("[role=tab]")
+	for _, i := range []int{1, 2, 4, 5} {
+		if ofCluster[i] != ofTraffic[i] {
+			t.Errorf("the tabs are %q and %q", ofCluster, ofTraffic)
+		}
+	}
+}
