@@ -114,15 +114,13 @@ func (in *Input) Next(r *Record) error {
 
 // nextLine returns the next line that is not empty.
 func (in *Input) nextLine() ([]byte, error) {
-	// A line of spaces looks empty in an editor, and would be a poison pill among JSON.
-	keepsSpaces := in.Format == Lines && in.Separator == ""
 	for {
 		in.line++
 		switch text, err := in.lines.next(); {
 		case err != nil:
 			return nil, err
 		case in.Format == JSON && len(bytes.TrimSpace(text)) == 0:
-		case len(text) == 0, !keepsSpaces && len(bytes.TrimSpace(text)) == 0:
+		case len(text) == 0, in.Separator != "" && len(bytes.TrimSpace(text)) == 0:
 			in.first = in.line
 			in.noteOnce("empty lines are skipped")
 		default:
@@ -147,6 +145,9 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 		return errors.New("expected text, found a zero byte; binary values need --input json with valueBase64")
 	case in.Format == Unstated && bytes.HasPrefix(text, []byte(`{"time":`)) && recordJSON().Match(text):
 		return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
+	}
+	if in.Format == Unstated && len(bytes.TrimSpace(text)) == 0 { // it looks empty in an editor
+		in.noteOnce("a line of only spaces is a record too")
 	}
 	if in.Format == Unstated && in.line <= parsedLines && bytes.IndexByte(text, '\r') >= 0 {
 		in.noteOnce("a carriage return alone ends no line, and stays in the record")

@@ -87,7 +87,7 @@ func TestInput(t *testing.T) {
 		text, want string
 	}{
 		{Lines, plain, "\ufeffa\r\n\r\n b", "a|line 2: empty lines are skipped| b|"},
-		{Unstated, plain, "{}\n \t\n[]", "{}|line 2: empty lines are skipped|[]|"},
+		{Unstated, plain, "{}\n \t\n[]", "{}|line 2: a line of only spaces is a record too| \t|[]|"},
 		{Lines, plain, "a\n \nb", "a| |b|"},
 		{Unstated, InputOptions{Separator: ":"}, "a:1\rb:2", "line 1: a carriage return alone ends no line, and stays in the record|1\rb:2|"},
 		{Lines, plain, "ab\n\x00\x07", "ab|line 2: expected text"},
