@@ -122,9 +122,6 @@ func (d *ticketData) addIncidents(r *report.Report) {
 		e, in := &d.Entries[i], &d.Problems.Incidents[i]
 		e.Anchor, e.Facts = anchorOf(i), a.factsOf(in)
 		e.IsOpen = e.IsUrgent || d.All || len(d.Entries) == 1
-		if !in.Period.Start.IsZero() { // the facts have its times
-			e.Lines = slices.DeleteFunc(e.Lines, func(l finding.Line) bool { return l.Label == finding.Status })
-		}
 		worst = max(worst, in.Severity)
 	}
 	if worst > finding.Notice {
