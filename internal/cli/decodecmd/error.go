@@ -100,8 +100,8 @@ func (a *app) explainErrors(c *catalog.Catalog, args []string, output string, al
 	if unknown == nil && len(args) > 0 && !isClientTimeout(args) {
 		return a.writeCodes(codes, causes, output)
 	}
-	if rule, ok := findRule(causes, args); ok {
-		return a.writeRule(rule, causes, output, all)
+	if rules := findRules(causes, args); rules != nil {
+		return a.writeRules(rules, causes, output, all)
 	}
 	if isSetup, err := a.explainSetup(args, output); isSetup {
 		return err

@@ -1,6 +1,7 @@
 package decodecmd
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,13 +13,25 @@ import (
 	"github.com/kscope/kscope/internal/prose"
 )
 
+// findRules returns the rule for each argument, or nil if one of them is something else.
+func findRules(causes *cause.Catalog, args []string) (all []report.Description) {
+	for _, arg := range args {
+		d, ok := findRule(causes, arg)
+		if !ok {
+			return nil
+		}
+		all = append(all, d)
+	}
+	return all
+}
+
 // findRule returns the rule with the name that a finding has in brackets. The problems of logs have the
 // id of their cause there, for which the result has no evidence.
-func findRule(causes *cause.Catalog, args []string) (report.Description, bool) {
-	if len(args) != 1 || isLogFile(args[0]) {
+func findRule(causes *cause.Catalog, arg string) (report.Description, bool) {
+	if isLogFile(arg) {
 		return report.Description{}, false
 	}
-	name := strings.Trim(args[0], "[]")
+	name := strings.Trim(arg, "[]")
 	all := report.Descriptions()
 	if i := slices.IndexFunc(all, func(d report.Description) bool { return d.Name == name }); i >= 0 {
 		return all[i], true
@@ -37,6 +50,18 @@ func ruleNames() (names []string) {
 		names = append(names, d.Name)
 	}
 	return names
+}
+
+func (a *app) writeRules(rules []report.Description, causes *cause.Catalog, output string, all bool) error {
+	for i, d := range rules {
+		if i > 0 && output != "json" {
+			fmt.Fprintln(a.Out)
+		}
+		if err := a.writeRule(d, causes, output, all); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // writeRule prints the causes of a rule with the remedy for Java, and then when it reports a finding.
