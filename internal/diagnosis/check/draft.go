@@ -91,6 +91,11 @@ func (f *Draft) Say(format string, args ...any) {
 	f.Evidence = append(f.Evidence, fmt.Sprintf(format, args...)+".")
 }
 
+// SayFirst is like Say for a sentence that names the cause, because a page shows only the beginning of the evidence.
+func (f *Draft) SayFirst(format string, args ...any) {
+	f.Evidence = slices.Insert(f.Evidence, 0, fmt.Sprintf(format, args...)+".")
+}
+
 // In sets the group of the subject. It may be nil.
 func (f *Draft) In(g *model.Group) *Draft {
 	if g != nil {

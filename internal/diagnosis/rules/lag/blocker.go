@@ -46,12 +46,10 @@ func blocker(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 			break
 		}
 	}
-	if _, total := signs.UsualValue(signs.SampleOf(all[0])); text == "" && total >= signs.LeastValues {
-		text = fmt.Sprintf("The value at %s does not stand out among the %s around it, by format or size",
-			at, words.Count(total, "value"))
-	}
-	if text != "" {
-		f.Say("%s", text)
+	if _, total := signs.UsualValue(signs.SampleOf(all[0])); text != "" {
+		f.SayFirst("%s", text)
+	} else if total >= signs.LeastValues {
+		f.Say("The value at %s does not stand out among the %s around it, by format or size", at, words.Count(total, "value"))
 	}
 	command := []string{"kscope", "records", q.Summary.Name}
 	if strings.HasPrefix(at.Topic, "-") {
