@@ -83,7 +83,7 @@ type accused struct {
 
 var suspicions = []suspicion{
 	{"a stop or a growing lag", []string{"stalled", "no-members", "no-commits", "lag-growing", "lag-remains"},
-		[]string{"lag", "offsets"}, (*accused).isJudged},
+		[]string{"lag", "offsets"}, (*accused).isJudgedWhole},
 	{"rebalances", []string{"rebalances", "rebalance-loop", "long-rebalance", "slow-poll"},
 		[]string{"members"}, (*accused).hasMembers},
 	{"partitions without a member", []string{"unread-partitions", "mixed-subscriptions", "not-started"},
@@ -102,6 +102,10 @@ var suspicions = []suspicion{
 func (a *accused) isJudged() bool {
 	lacksState := func(g Group) bool { return len(g.Flows) == 0 || g.Status.State == flow.NotKnown }
 	return len(a.groups) > 0 && !slices.ContainsFunc(a.groups, lacksState)
+}
+
+func (a *accused) isJudgedWhole() bool {
+	return a.isJudged() && !slices.ContainsFunc(a.groups, func(g Group) bool { return g.uncommitted() > 0 })
 }
 
 func (a *accused) hasMembers() bool {

@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
 )
 
 // Group is the state of a group, for pages and metrics.
@@ -68,6 +69,11 @@ func (g *Group) StatusIn(topic string) Status {
 	return Status{}
 }
 
+// uncommitted returns the number of partitions with records but without a committed offset, which no state covers.
+func (g *Group) uncommitted() int {
+	return len(lists.Where(g.Partitions, func(l Lag) bool { return l.FromStart && l.Records > 0 }))
+}
+
 // Lag is how far a group is behind in a partition.
 type Lag struct {
 	model.Place
@@ -112,6 +118,9 @@ func (r *Report) groups() (all []Group) {
 		}
 		view.Flows = flowsOf(q, cursors[g])
 		view.Status = worstOf(view.Flows)
+		if n := view.uncommitted(); n > 0 && view.Status.State == flow.KeepsUp {
+			view.Status.Detail = "but no commit in " + prose.Count(n, "partition")
+		}
 		view.IsWorkers = g.Type == model.ConnectType
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		view.Recent = r.recentLag(g.Name, view.Lag)

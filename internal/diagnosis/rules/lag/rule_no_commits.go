@@ -34,6 +34,7 @@ var NoCommits = &check.Rule{
 		noCommitsTime, signs.StallGaps),
 	Cases: []*check.Case{
 		caseOnlyOldRecords, caseReadsOn, caseCommitsFail, caseOtherGroup, caseTriesToCommit, caseRestarts, caseForLong,
+		caseOnlyOthers,
 	},
 	Find: findNoCommits,
 }
@@ -56,6 +57,11 @@ var (
 		When: check.Doc("Records have been arriving for %v, the members are not known to be newer, and the group id is not generated.",
 			fruitlessTime),
 	}
+	caseOnlyOthers = &check.Case{
+		Severity: check.Warning,
+		When: check.Doc("That holds only for some partitions, and their member has committed another one at least %v after a record arrived.",
+			noCommitsTime),
+	}
 	caseTriesToCommit = &check.Case{
 		Severity: check.Warning,
 		When:     check.Doc("The commits fail, or go to another group."),
@@ -66,8 +72,12 @@ func findNoCommits(q *check.Pass) {
 	readsWithoutCommits(q)
 	for _, all := range signs.ByGroup(q) {
 		g := all[0].Group
-		if !g.OnlyDescribed() || slices.ContainsFunc(all, signs.HasOffset) {
-			continue // the requests of its members show more, or it does commit
+		if !g.OnlyDescribed() {
+			continue // the requests of its members show more
+		}
+		if slices.ContainsFunc(all, signs.HasOffset) {
+			addLeftOut(q, all)
+			continue
 		}
 		if runs := endedRuns(q, g); len(runs) >= fruitlessRuns && slices.ContainsFunc(all, mayHaveWork) {
 			addRestarts(q, all, runs)
@@ -102,6 +112,33 @@ func findNoCommits(q *check.Pass) {
 			f.Text += ", so its lag is unknown"
 		}
 	}
+}
+
+// addLeftOut adds the partitions without an offset whose member commits its other ones. A consumer that has started
+// at the end of an idle log has no offset either, so only records that have arrived since count.
+func addLeftOut(q *check.Pass, all []*model.Cursor) {
+	g := all[0].Group
+	left := lists.Where(all, func(u *model.Cursor) bool {
+		if signs.HasOffset(u) || u.Owner == nil {
+			return false
+		}
+		rises := u.Partition.Rises(u.Moved)
+		return len(rises) > 0 && slices.ContainsFunc(all, func(o *model.Cursor) bool {
+			return o.Owner == u.Owner && signs.HasOffset(o) && o.Commits.Last.Sub(rises[0].At) >= noCommitsTime
+		})
+	})
+	if len(left) == 0 {
+		return
+	}
+	since, ok := fruitlessSince(q, left)
+	if !ok {
+		return
+	}
+	v := check.SeenAt(model.Seen{At: since}, g.Polled)
+	f := signs.Reads(q, v, left, "%s has not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(left))
+	f.Is(caseOnlyOthers)
+	f.Say("Records keep arriving there, and the same consumer commits its other partitions")
+	f.Say("It is stuck at the first records, or has paused the partition. Its lag counts from the start of the log")
 }
 
 // numberedName matches the name of a group that ends with a random number or the id of a process.
