@@ -64,6 +64,19 @@ func (r *Replay) Lag() Course {
 	return l
 }
 
+// LastLags calls a function with the lag at evenly spaced times in the last part of the history, as far as it is known.
+// The steps of Lag would be too coarse for that, and have their highest values.
+func (r *Replay) LastLags(length time.Duration, visit func(at time.Time, lag int64)) {
+	to := r.history.to
+	from := max(to-length.Milliseconds(), r.begin)
+	for i := int64(1); i <= lagSteps && from < to; i++ {
+		at := from + scale(to-from, i, lagSteps)
+		if lag := r.lagAt(at); lag >= 0 {
+			visit(time.UnixMilli(at), lag)
+		}
+	}
+}
+
 // beforeLargestStep returns the moment before the commit that has passed most offsets since a time.
 func (t *track) beforeLargestStep(begin int64) int64 {
 	at, most := begin, int64(0)

@@ -20,13 +20,9 @@ func (r *Report) keepRecentLag(p *history.History, g *history.Replay) {
 	if r.Window == 0 {
 		return // only a watch continues them
 	}
-	curve := g.Lag().Curve
-	step := p.To.Sub(p.From) / time.Duration(len(curve))
-	for i, lag := range curve {
-		if at := p.From.Add(time.Duration(i)*step + step/2); lag >= 0 && p.To.Sub(at) <= recentTime {
-			r.recentLags[g.Name] = append(r.recentLags[g.Name], LagPoint{at, lag})
-		}
-	}
+	g.LastLags(recentTime, func(at time.Time, lag int64) {
+		r.recentLags[g.Name] = append(r.recentLags[g.Name], LagPoint{at.In(p.To.Location()), lag})
+	})
 }
 
 // recentLag returns the points before the present lag of a group. A history lacks the partitions whose records it could

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/term"
 )
@@ -32,7 +33,7 @@ func WritePast(out *term.Screen, r *report.Report) error {
 		return nil
 	}
 	var err error
-	if s := sheet.OfHistory(p, clock); len(s.Tables[0].Rows) > 0 {
+	if s := sheet.OfHistory(p, inventory.GroupsOf(r, nil), clock); len(s.Tables[0].Rows) > 0 {
 		s.Limit(mostGroups)
 		fmt.Fprintln(out)
 		if err = write(out, s); s.Tables[0].More > 0 {

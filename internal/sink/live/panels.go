@@ -8,13 +8,11 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/sink/dashboard"
@@ -81,34 +79,42 @@ func (s *Store) Problems() dashboard.Problems {
 const countEvery = 2 * time.Second
 
 // counted returns the tally of the problems a short time ago.
-func (s *Store) counted() (problems int, severity string) {
+func (s *Store) counted() tally {
 	if s.Cluster != nil {
-		return tally(s.Problems())
+		return tallyOf(s.Problems())
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now(); now.Sub(s.count.at) > countEvery || s.ended && s.count.changes != s.changes {
-		problems, severity = tally(s.problems.Get())
-		s.count = count{now, s.changes, problems, severity}
+		s.count = count{now, s.changes, tallyOf(s.problems.Get())}
 	}
-	return s.count.problems, s.count.severity
+	return s.count.problems
 }
 
-// tally returns the number of problems that are not folded, and their highest severity.
-func tally(p dashboard.Problems) (problems int, severity string) {
-	all := p.All()
-	if len(all) == 0 {
-		return 0, ""
+// tally is the numbers of the problems that are not folded.
+type tally struct {
+	Problems int    `json:"problems,omitempty"`
+	Urgent   int    `json:"urgent,omitempty"`   // errors and warnings
+	Severity string `json:"severity,omitempty"` // of the worst one
+}
+
+func tallyOf(p dashboard.Problems) (t tally) {
+	worst := finding.Notice
+	for _, in := range p.All() {
+		if t.Problems++; in.Severity > finding.Notice {
+			t.Urgent++
+		}
+		worst = max(worst, in.Severity)
+		t.Severity = worst.String()
 	}
-	return len(all), slices.Max(lists.Each(all, func(in finding.Incident) finding.Severity { return in.Severity })).String()
+	return t
 }
 
 // count is the number of problems at one time.
 type count struct {
 	at       time.Time
 	changes  int64
-	problems int
-	severity string
+	problems tally
 }
 
 func (s *Store) statistics(to *bytes.Buffer) error {

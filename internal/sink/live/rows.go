@@ -120,8 +120,7 @@ type update struct {
 
 	Encrypted int      `json:"encrypted,omitempty"` // how many of All are connections with TLS, and no exchanges
 	Listens   []string `json:"listens,omitempty"`   // addresses for clients
-	Problems  int      `json:"problems,omitempty"`
-	Severity  string   `json:"severity,omitempty"` // of the worst one
+	tally
 
 	Round  string `json:"round,omitempty"`  // when the last one of doctor ended
 	Missed bool   `json:"missed,omitempty"` // that round lacks something
@@ -153,7 +152,7 @@ func (v *Server) events(w http.ResponseWriter, r *http.Request) {
 		}
 		text := ""
 		if u := v.store.update(&s); u.changes != last {
-			u.Problems, u.Severity = v.store.counted()
+			u.tally = v.store.counted()
 			if reading != nil {
 				reading.describe(&u)
 			}

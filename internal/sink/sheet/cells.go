@@ -120,15 +120,19 @@ func history(all []inventory.Point) Cell {
 	return Cell{History: all, Top: max(top, LeastTop), Number: float64(all[len(all)-1].Value - all[0].Value)}
 }
 
-// Samples returns the history at a number of times that are evenly apart.
+// Samples returns the history at a number of times that are evenly apart. It interpolates, because a partition whose
+// offset stands still has points only at the two ends.
 func (c Cell) Samples(n int) []int64 {
 	all, values := c.History, make([]int64, n)
 	start, length := all[0].At, all[len(all)-1].At.Sub(all[0].At).Seconds()
 	for i := range values {
-		for len(all) > 1 && all[1].At.Sub(start).Seconds() <= length*(float64(i)/float64(n-1)) {
+		at := length * (float64(i) / float64(n-1))
+		for len(all) > 1 && all[1].At.Sub(start).Seconds() <= at {
 			all = all[1:]
 		}
-		values[i] = all[0].Value
+		if values[i] = all[0].Value; len(all) > 1 {
+			values[i] += int64(growth(all[0], all[1]) * (at - all[0].At.Sub(start).Seconds()))
+		}
 	}
 	return values
 }

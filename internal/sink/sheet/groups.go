@@ -8,10 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/sink/inventory"
-	"github.com/kscope/kscope/internal/term"
 )
 
 func ofGroups(c *inventory.Cluster, name string) *Sheet {
@@ -201,25 +199,4 @@ func backlog(p inventory.Progress) Cell {
 		c.Text = "at most " + c.Text
 	}
 	return c
-}
-
-// OfHistory returns the highest lag of each group in a history, with its curve. Clock formats a time.
-func OfHistory(h *report.History, clock func(time.Time) string) *Sheet {
-	const pointsInCharacter = 3
-	t := &Table{Title: "Groups", Columns: []Column{left("Group", 0), right("Highest lag", 0), left("At", 0), left("Lag since "+clock(h.From), 1)}}
-	for _, g := range h.Groups {
-		if g.Peak < 0 {
-			continue
-		}
-		peak := number(&g.Peak)
-		if g.AtLeast {
-			peak.Text = "at least " + peak.Text
-		}
-		var curve []int64
-		for some := range slices.Chunk(g.Curve, pointsInCharacter) {
-			curve = append(curve, slices.Max(some)+1) // so that only unknown times are blank
-		}
-		t.add(g.Group, Ref{}, link(Group, g.Group), peak, text(clock(g.PeakAt)), text(term.ScaledSparkline(curve, LeastTop)))
-	}
-	return &Sheet{Title: "Groups", Tables: []*Table{t}}
 }

@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	past "github.com/kscope/kscope/internal/diagnosis/history"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
 )
@@ -148,5 +150,22 @@ func TestShortenedNamesDiffer(t *testing.T) {
 		if line := lines[i+1]; !strings.Contains(line, want) || utf8.RuneCountInString(line) > 60 {
 			t.Errorf("got %q, want %s in it", line, want)
 		}
+	}
+}
+
+func TestHistoryOfAStallIsARamp(t *testing.T) {
+	c := history([]inventory.Point{{At: time.Unix(0, 0)}, {At: time.Unix(100, 0)}, {At: time.Unix(400, 0), Value: 600}})
+	if got, want := c.Samples(5), []int64{0, 0, 200, 400, 600}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestHistoryLacksPartitionsWithoutCommits(t *testing.T) {
+	h := &report.History{Groups: []past.Course{{Group: "audit"}, {Group: "billing", Peak: 7}}}
+	now := []*inventory.Group{{Name: "audit", LagSum: inventory.LagSum{FromStart: true}}, {Name: "billing"}}
+	s := OfHistory(h, now, func(time.Time) string { return "" })
+	rows := s.Tables[0].Rows
+	if rows[0].Cells[1].Text != "at least 0" || rows[1].Cells[1].Text != "7" || len(s.Notes) != 1 {
+		t.Errorf("got %v with the notes %q", rows, s.Notes)
 	}
 }

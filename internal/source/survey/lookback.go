@@ -52,7 +52,7 @@ func (q *inquiry) explainEmptiness(ctx context.Context) {
 	}
 	for _, committed := range q.commits {
 		if len(committed) > 0 {
-			q.miss(ctx, journal.Offsets, obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not keep its commits there"})
+			q.miss(ctx, journal.Offsets, obstacle{kind: traffic.NotSent, node: -1, reason: "the cluster does not keep its commits in " + journal.Offsets})
 			return
 		}
 	}

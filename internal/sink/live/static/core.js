@@ -110,7 +110,7 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     $('state').textContent = parts.join(' · ');
     $('state').className = error || missed ? 'failed' : ended ? '' : 'on';
     $('count').textContent = live.query() || live.arrangement.marked ? `${live.number(count)} match${live.state.hint ?? ''}` : '';
-    $('problems').textContent = live.state.problems ? live.number(live.state.problems) : '';
+    $('problems').textContent = live.state.problems ? live.number(live.state.urgent ?? live.state.problems) : '';
     $('problems').className = live.state.severity ?? '';
     const {listens} = live.state;
     const waiting = `Waiting for Kafka requests${listens ? `: connect a client with bootstrap.servers=${listens[0]}` : '…'}`;
