@@ -85,6 +85,14 @@ order-7  a, b                -              -`},
 }
 
 // Whatever the width, a line fits, and shows what the search has found.
+func TestEscapedMatchIsNotRepeated(t *testing.T) {
+	const value = `{"id":"order-1248","remark":"at the door","customer":{"name":"Zo\u00eb","items":[{"sku":248}]}}`
+	_, line := linesOf(setOf(t, column.Table, "", "Zoë"), 0, recordOf("k", value))
+	if !strings.Contains(line, `{"id":"order-1248"`) || !strings.Contains(line, "Zoë") || strings.Count(line, "sku") != 1 {
+		t.Errorf("got %s", line)
+	}
+}
+
 func TestMatchIsVisible(t *testing.T) {
 	letter := []string{
 		"kafka_dlt-exception-fqcn", "org.springframework.kafka.listener.ListenerExecutionFailedException",

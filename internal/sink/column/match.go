@@ -139,7 +139,11 @@ func (s *Set) Fit(c Cell, width int) string {
 	// Spare room goes to the beginning.
 	const leastBeginning = 24
 	if spare := cmp.Or(width, ValueWidth) - widthOf(near); spare >= leastBeginning && strings.HasPrefix(near, cutMark) {
-		if beginning := cutEnd(c.Text, spare); spansOf(beginning, s.sought) == nil {
+		before := c.Text
+		if lead := strings.TrimPrefix(c.Near[:first.from], cutMark); lead != "" {
+			before, _, _ = strings.Cut(before, lead) // the match itself can be escaped there
+		}
+		if beginning := cutEnd(before, spare); spansOf(beginning, s.sought) == nil {
 			return strings.TrimSuffix(beginning, cutMark) + near
 		}
 	}
