@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -170,29 +169,6 @@ func (c *Cluster) addNodes() {
 	for range c.options.Brokers {
 		add(Broker)
 	}
-}
-
-// addPorts finds free ports. It closes them only at the end, so that no port is
-// chosen twice.
-func (c *Cluster) addPorts() error {
-	var held []net.Listener
-	defer func() {
-		for _, l := range held {
-			_ = l.Close()
-		}
-	}()
-	for _, n := range c.Nodes {
-		for _, name := range c.listenerNames(n) {
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				return err
-			}
-			held = append(held, l)
-			n.Listeners[name] = l.Addr().String()
-		}
-		n.Addr = n.Listeners[c.listenerNames(n)[0]]
-	}
-	return nil
 }
 
 // randomID returns a UUID in Kafka's text form. It does not begin with a dash,
