@@ -33,7 +33,7 @@ func WritePast(out *term.Screen, r *report.Report) error {
 		return nil
 	}
 	var err error
-	if s := sheet.OfHistory(p, inventory.GroupsOf(r, nil), clock); len(s.Tables[0].Rows) > 0 {
+	if s := sheet.OfHistory(p, inventory.GroupsOf(r, nil), clock, out.Width()); len(s.Tables[0].Rows) > 0 {
 		s.Limit(mostGroups)
 		fmt.Fprintln(out)
 		if err = write(out, s); s.Tables[0].More > 0 {

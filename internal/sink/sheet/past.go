@@ -10,10 +10,14 @@ import (
 	"github.com/kscope/kscope/internal/term"
 )
 
-// OfHistory returns the highest lag of each group in a history, with its curve. Now are the groups at its end, and
-// clock formats a time.
-func OfHistory(h *report.History, now []*inventory.Group, clock func(time.Time) string) *Sheet {
-	const pointsInCharacter = 3
+// OfHistory returns the highest lag of each group in a history, with its curve. Now are the groups at its end,
+// clock formats a time, and width is that of the terminal, or 0.
+func OfHistory(h *report.History, now []*inventory.Group, clock func(time.Time) string, width int) *Sheet {
+	const wide = 100 // a narrower terminal would leave out the longer curve
+	pointsInCharacter := 3
+	if width > 0 && width < wide {
+		pointsInCharacter = 6
+	}
 	t := &Table{Title: "Groups", Columns: []Column{left("Group", 0), right("Highest lag", 0), left("At", 0), left("Lag since "+clock(h.From), 1)}}
 	s, isPartial := &Sheet{Title: "Groups", Tables: []*Table{t}}, map[string]bool{}
 	for _, g := range now {

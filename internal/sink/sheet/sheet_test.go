@@ -163,9 +163,17 @@ func TestHistoryOfAStallIsARamp(t *testing.T) {
 func TestHistoryLacksPartitionsWithoutCommits(t *testing.T) {
 	h := &report.History{Groups: []past.Course{{Group: "audit"}, {Group: "billing", Peak: 7}}}
 	now := []*inventory.Group{{Name: "audit", LagSum: inventory.LagSum{FromStart: true}}, {Name: "billing"}}
-	s := OfHistory(h, now, func(time.Time) string { return "" })
+	s := OfHistory(h, now, func(time.Time) string { return "" }, 0)
 	rows := s.Tables[0].Rows
 	if rows[0].Cells[1].Text != "at least 0" || rows[1].Cells[1].Text != "7" || len(s.Notes) != 1 {
 		t.Errorf("got %v with the notes %q", rows, s.Notes)
+	}
+}
+
+func TestHistoryKeepsItsCurveIn80Columns(t *testing.T) {
+	g := past.Course{Group: strings.Repeat("long-", 12), Peak: 4280, Curve: slices.Repeat([]int64{4280}, 120)}
+	s := OfHistory(&report.History{Groups: []past.Course{g}}, nil, func(time.Time) string { return "05:48:33" }, 80)
+	if line := s.Tables[0].Lines(80, nil)[1]; !strings.HasSuffix(line, " "+strings.Repeat("█", 20)) || utf8.RuneCountInString(line) > 80 {
+		t.Errorf("got %q", line)
 	}
 }
