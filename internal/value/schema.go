@@ -49,6 +49,9 @@ type Definition struct {
 	Notes []string
 	// Apicurio is set if the schema is from that registry, whose serializers differ in details.
 	Apicurio bool
+	// Rules returns the rules for writing. It is nil if they are unknown, as those of a file are.
+	// It is called for each value that is written, from any goroutine.
+	Rules func() ([]Rule, error)
 }
 
 // Reference is a schema that another one refers to by its name.
@@ -69,6 +72,9 @@ type Schema struct {
 
 	notes    []error // for each of its values
 	apicurio bool
+
+	rules       func() ([]Rule, error) // see Definition
+	annotations []string               // only for Avro; see annotationsOf
 }
 
 // FormatOf returns the format that the text of a schema is for.
@@ -142,7 +148,10 @@ func parse(name string, d Definition, imported func(path string) ([]byte, error)
 			s.notes = append(s.notes, named(name, errors.New(Printable(prose.Cut(text, 600)))))
 		}
 	}
-	s.apicurio = d.Apicurio
+	s.apicurio, s.rules = d.Apicurio, d.Rules
+	if s.avro != nil {
+		s.annotations = annotationsOf(d)
+	}
 	return s, nil
 }
 
@@ -222,5 +231,7 @@ func (s *Schema) Select(message string) (*Schema, error) {
 	if m == nil {
 		return nil, fmt.Errorf("there is no message %q, only %s", message, prose.Cut(prose.List(s.proto.Names()), 200))
 	}
-	return &Schema{proto: s.proto, message: m, isNamed: true, notes: s.notes}, nil
+	selected := *s
+	selected.message, selected.isNamed = m, true
+	return &selected, nil
 }

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/sr"
-
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/value"
 )
@@ -46,7 +44,7 @@ func qualify(context, name string) string {
 
 // candidate is the schema that an id has in one context.
 type candidate struct {
-	sr.Schema
+	entry
 	context  string
 	subjects []string // without the context; may be incomplete
 }
@@ -81,6 +79,7 @@ func choose(all []candidate, use value.Use) (_ candidate, notes []string, _ erro
 		if c.Schema.Schema != chosen.Schema.Schema || !slices.Equal(c.References, chosen.References) {
 			rivals = append(rivals, c.context)
 		}
+		chosen.Rules = chosen.Rules.with(c.Rules) // any of them can be the writer's
 	}
 	const hint = "/contexts/.NAME at the end of --registry selects a context"
 	switch others := prose.Cut(prose.List(rivals), 200); {

@@ -87,7 +87,7 @@ func newClient(t *testing.T, settings javaconf.Registry) *Client {
 }
 
 func logOfContents(context string) *Log {
-	l := &Log{Context: context, byID: map[value.ID][]candidate{}, byVersion: map[version]sr.Schema{}}
+	l := &Log{Context: context, byID: map[value.ID][]candidate{}, byVersion: map[version]entry{}}
 	l.once.Do(func() {
 		for _, s := range contents {
 			data, _ := json.Marshal(s)

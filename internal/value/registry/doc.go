@@ -6,4 +6,7 @@
 //
 // Each context of a registry counts its own ids. Both sources choose among the schemas of an id by
 // the subject of the topic, and add a note or fail if that leaves a doubt.
+//
+// A definition has the rules that may apply to writing: all that are not disabled, except those for reading and
+// migration. Unknown lists, kinds and modes count as such rules, and do not affect reading.
 package registry

@@ -32,7 +32,7 @@ type Log struct {
 	err  error
 
 	byID      map[value.ID][]candidate
-	byVersion map[version]sr.Schema
+	byVersion map[version]entry
 	size      int
 	damaged   bool
 }
@@ -98,11 +98,11 @@ func (l *Log) Schema(id value.ID, use value.Use) (value.Definition, error) {
 			return value.Definition{}, err
 		}
 	}
-	return define(s, notes, func(v version) (sr.Schema, error) {
+	return define(s, notes, func(v version) (entry, error) {
 		if s, ok := l.byVersion[v]; ok {
 			return s, nil
 		}
-		return sr.Schema{}, missing
+		return entry{}, missing
 	})
 }
 
@@ -112,7 +112,7 @@ func (l *Log) read() {
 		return
 	}
 	defer segment.CloseAll(files)
-	l.byID, l.byVersion = map[value.ID][]candidate{}, map[version]sr.Schema{}
+	l.byID, l.byVersion = map[value.ID][]candidate{}, map[version]entry{}
 	w := record.NewWalker(&record.NewLayouts().Codecs)
 	for _, f := range files {
 		r := segment.NewReader(f, f.Size)
@@ -138,6 +138,7 @@ func (l *Log) add(data []byte) {
 		ID                    int64
 		SchemaType            sr.SchemaType
 		References            []sr.SchemaReference
+		RuleSet               ruleSet
 	}
 	if json.Unmarshal(data, &stored) != nil || stored.Schema == "" {
 		return
@@ -153,14 +154,14 @@ func (l *Log) add(data []byte) {
 		s.Schema = known.Schema.Schema
 	} else {
 		l.size += len(s.Schema)
-		known.subjects = nil
+		known.subjects, known.Rules = nil, nil
 	}
 	if l.size += len(data) - len(s.Schema); l.size > maxStored {
 		l.err = fmt.Errorf("it has more than %d MiB of schemas", maxStored>>20)
 	}
-	known.Schema, known.subjects = s, append(known.subjects, name)
+	known.Schema, known.subjects, known.Rules = s, append(known.subjects, name), known.Rules.with(stored.RuleSet)
 	if guid, ok := value.ParseGUID(stored.GUID); ok {
 		l.byID[guid] = []candidate{*known}
 	}
-	l.byVersion[version{qualify(context, name), stored.Version}] = s
+	l.byVersion[version{qualify(context, name), stored.Version}] = entry{s, stored.RuleSet}
 }

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -39,20 +40,23 @@ func (c *Client) Schema(id value.ID, use value.Use) (value.Definition, error) {
 		}
 	}
 	ctx = sr.WithParams(ctx, sr.ShowDeleted) // old records outlive their subjects
-	d, err := define(s, notes, func(v version) (sr.Schema, error) {
-		inner, err := c.api.SchemaByVersion(ctx, v.subject, v.number)
-		return inner.Schema, c.explain(err)
+	d, err := define(s, notes, func(v version) (entry, error) {
+		inner, err := c.byVersion(ctx, v.subject, v.number)
+		return inner.entry, c.explain(err)
 	})
+	if id.Kind == value.Number && use.Topic != "" {
+		known, _ := d.Rules()
+		d.Rules = c.withSubject(known, s, int(id.Number), use)
+	}
 	d.Apicurio = strings.Contains(c.name, "/apis/ccompat/")
 	return d, err
 }
 
 // Newest implements [value.Subjects].
 func (c *Client) Newest(use value.Use) (value.ID, error) {
-	const latest = -1
 	ctx, cancel := context.WithTimeout(context.Background(), c.Timeout)
 	defer cancel()
-	s, err := c.api.SchemaByVersion(ctx, use.Subject(), latest)
+	s, err := c.byVersion(ctx, use.Subject(), latest)
 	refusal, isRefused := errors.AsType[*sr.ResponseError](err)
 	switch {
 	case isRefused && refusal.StatusCode == http.StatusNotFound, err == nil && s.ID <= 0:
@@ -63,6 +67,33 @@ func (c *Client) Newest(use value.Use) (value.ID, error) {
 	return value.ID{Kind: value.Number, Number: int64(s.ID)}, nil
 }
 
+// registered is a schema with its place in the registry.
+type registered struct {
+	entry
+	Subject string
+	ID      int
+}
+
+func (c *Client) byID(ctx context.Context, id int) (s entry, err error) {
+	err = c.api.Do(ctx, http.MethodGet, "/schemas/ids/"+strconv.Itoa(id), nil, &s)
+	return s, err
+}
+
+// latest is the number of the newest version.
+const latest = -1
+
+func (c *Client) byVersion(ctx context.Context, subject string, number int) (s registered, err error) {
+	if subject == "" || subject == "." || subject == ".." { // the path would lead to another resource
+		return s, &sr.ResponseError{StatusCode: http.StatusNotFound}
+	}
+	name := strconv.Itoa(number)
+	if number == latest {
+		name = "latest"
+	}
+	err = c.api.Do(ctx, http.MethodGet, "/subjects/"+url.PathEscape(subject)+"/versions/"+name, nil, &s)
+	return s, err
+}
+
 // candidates returns the schemas that an id has: at least one, or an error.
 func (c *Client) candidates(ctx context.Context, id value.ID, use value.Use) ([]candidate, error) {
 	root, _, isApicurio := strings.Cut(c.name, "/apis/ccompat/")
@@ -70,14 +101,14 @@ func (c *Client) candidates(ctx context.Context, id value.ID, use value.Use) ([]
 	var err error
 	switch {
 	case id.Kind == value.GUID:
-		var found sr.SubjectSchema
-		found, err = c.api.SchemaByGUID(ctx, id.String())
-		s.Schema = found.Schema
+		var found registered
+		err = c.api.Do(ctx, http.MethodGet, "/schemas/guids/"+id.String(), nil, &found)
+		s.entry = found.entry
 		s.context, _ = splitSubject(found.Subject)
 	case id.Kind == value.GlobalID && isApicurio:
 		s.Schema, err = c.global(ctx, root, id.Number)
 	case id.Kind == value.GlobalID, isApicurio, strings.Contains(c.name, "/contexts/"): // the registry adds that context to all subjects
-		s.Schema, err = c.api.SchemaByID(ctx, int(id.Number))
+		s.entry, err = c.byID(ctx, int(id.Number))
 	default:
 		return c.search(ctx, int(id.Number), use)
 	}
@@ -93,9 +124,9 @@ func isRefusal(err error) bool {
 // search requests an id with its subject, as deserializers do. The registry then falls back to
 // other schemas with the id without saying so, so that each of its contexts is asked too.
 func (c *Client) search(ctx context.Context, id int, use value.Use) ([]candidate, error) {
-	s, err := c.api.SchemaByID(sr.WithParams(ctx, sr.Subject(use.Subject())), id)
+	s, err := c.byID(sr.WithParams(ctx, sr.Subject(use.Subject())), id)
 	if isRefusal(err) && use.Topic != "" { // some registries require that the subject has the id
-		s, err = c.api.SchemaByID(ctx, id)
+		s, err = c.byID(ctx, id)
 	}
 	if err != nil && !isRefusal(err) {
 		return nil, err
@@ -116,7 +147,7 @@ func (c *Client) search(ctx context.Context, id int, use value.Use) ([]candidate
 	if all = slices.DeleteFunc(all, func(c candidate) bool { return c.context == "" }); len(all) > 0 {
 		return c.confirmed(ctx, all, id, use), nil
 	}
-	return []candidate{{Schema: s, context: defaultContext}}, err
+	return []candidate{{entry: s, context: defaultContext}}, err
 }
 
 // confirmed adds the subject of a use to candidates whose subjects the registry did not list.
@@ -126,7 +157,7 @@ func (c *Client) confirmed(ctx context.Context, all []candidate, id int, use val
 		if s.subjects != nil || s.context == defaultContext || use.Topic == "" {
 			continue
 		}
-		if _, err := c.api.SchemaByID(sr.WithParams(ctx, sr.Subject(qualify(s.context, use.Subject()))), id); err == nil {
+		if _, err := c.byID(sr.WithParams(ctx, sr.Subject(qualify(s.context, use.Subject()))), id); err == nil {
 			all[i].subjects = []string{use.Subject()}
 		}
 	}
@@ -152,14 +183,14 @@ func (c *Client) listContexts(ctx context.Context) ([]string, error) {
 // inContext returns a candidate without a context if the id is missing in one.
 func (c *Client) inContext(ctx context.Context, id int, name string) (candidate, error) {
 	ctx = sr.WithParams(ctx, sr.Subject(qualify(name, "")))
-	s, err := c.api.SchemaByID(ctx, id)
+	s, err := c.byID(ctx, id)
 	if isRefusal(err) {
 		return candidate{}, nil
 	}
 	if err != nil {
 		return candidate{}, err
 	}
-	found := candidate{Schema: s, context: name}
+	found := candidate{entry: s, context: name}
 	subjects, _ := c.api.SubjectsByID(sr.WithParams(ctx, sr.ShowDeleted), id) // without them, the choice has a note
 	for _, subject := range subjects {
 		_, plain := splitSubject(subject)

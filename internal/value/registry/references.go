@@ -20,10 +20,10 @@ type version struct {
 
 // define returns a schema with all those that it refers to, which find returns. A reference is in
 // the context of the schema that has it. Only Avro cannot be read if one is missing.
-func define(s candidate, notes []string, find func(version) (sr.Schema, error)) (value.Definition, error) {
+func define(s candidate, notes []string, find func(version) (entry, error)) (value.Definition, error) {
 	d := value.Definition{Text: []byte(s.Schema.Schema), Notes: notes,
 		Format: map[sr.SchemaType]value.Format{sr.TypeAvro: value.Avro, sr.TypeProtobuf: value.Protobuf, sr.TypeJSON: value.JSONSchema}[s.Type]}
-	seen, size := map[sr.SchemaReference]bool{}, len(d.Text)
+	seen, size, rules := map[sr.SchemaReference]bool{}, len(d.Text), s.Rules
 	var add func(context string, references []sr.SchemaReference) error
 	add = func(context string, references []sr.SchemaReference) error {
 		for _, r := range references {
@@ -42,15 +42,16 @@ func define(s candidate, notes []string, find func(version) (sr.Schema, error)) 
 				d.Notes = append(d.Notes, err.Error())
 				continue
 			}
-			size += len(inner.Schema)
+			size, rules = size+len(inner.Schema.Schema), rules.with(inner.Rules.of(r.Subject))
 			own, _ := splitSubject(r.Subject)
 			if err := add(own, inner.References); err != nil {
 				return err
 			}
-			d.References = append(d.References, value.Reference{Name: r.Name, Text: []byte(inner.Schema)})
+			d.References = append(d.References, value.Reference{Name: r.Name, Text: []byte(inner.Schema.Schema)})
 		}
 		return nil
 	}
 	err := add(s.context, s.References)
+	d.Rules = func() ([]value.Rule, error) { return rules, nil }
 	return d, err
 }

@@ -25,7 +25,7 @@ func (c *Client) Versions(ctx context.Context, subject string, most int) (all []
 	}
 	slices.Sort(numbers)
 	for _, n := range slices.Backward(numbers[max(len(numbers)-most, 0):]) {
-		s, err := c.api.SchemaByVersion(ctx, subject, n)
+		s, err := c.byVersion(ctx, subject, n)
 		if err != nil {
 			return all, c.explain(err)
 		}
