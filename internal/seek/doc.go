@@ -1,16 +1,21 @@
-// Package seek moves the committed offsets of a group in one topic.
+// Package seek moves the committed offsets of a group.
 //
 // [NewPlan] only reads. It returns the old and the new offset of each partition, or an error if one of them is unknown
-// or the new one is outside the log. [Plan.Write] is the only function that changes the cluster.
+// or the new one is outside the log. [Plan.Write] is the only function that changes the cluster. [Plan.Targets] and
+// [Plan.Undo] are the requests with which a later run applies the plan, or reverts it.
 //
 // # Races
 //
-// Write checks again that the group has no members, and that its offsets are those of the plan, so that [Plan.Undo]
+// Write checks again that the group has no members, and that its offsets are those of the plan, so that the undo
 // restores them. It then commits without a member id, which the coordinator only accepts while the group is empty.
 // So a member that joins in between makes the commit fail.
 //
 // Consumers that choose their partitions themselves are no members. They only show by their commits, before or after
 // the write.
+//
+// A coordinator accepts any offset, so Write measures the logs before and after the commit, and prints nothing in
+// between. A position such as the start or a time follows a start that has moved. A fixed offset that has left the log
+// is refused before the commit, and is a failure after it.
 //
 // # Failures
 //

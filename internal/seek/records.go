@@ -1,8 +1,10 @@
 package seek
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/kscope/kscope/internal/lists"
@@ -22,9 +24,9 @@ func (p *Plan) Passing(d Direction) []*Move {
 	return lists.Where(p.Moves, func(m *Move) bool { return m.Direction() == d && m.Records > 0 })
 }
 
-// Query returns the query for the records of some moves, the oldest first.
-func (p *Plan) Query(moves []*Move, count int) topic.Query {
-	q := topic.Query{Topic: p.Topic, Partition: topic.All, Window: batch.Everything(), Ranges: map[int32]batch.Range{}, Count: count, Oldest: true}
+// Query returns the query for the records of some moves in one topic, the oldest first.
+func Query(moves []*Move, count int) topic.Query {
+	q := topic.Query{Topic: moves[0].Topic, Partition: topic.All, Window: batch.Everything(), Ranges: map[int32]batch.Range{}, Count: count, Oldest: true}
 	for _, m := range moves {
 		q.Ranges[m.Partition] = m.between()
 	}
@@ -37,29 +39,88 @@ func (p *Plan) Query(moves []*Move, count int) topic.Query {
 // Count reads the records that are skipped or repeated, because markers and compaction take offsets too. The numbers
 // stay inexact if there are too many records, or if they cannot be read.
 func (p *Plan) Count(ctx context.Context) {
-	moves := append(p.Passing(Skipped), p.Passing(Repeated)...)
+	moves := lists.Where(p.Moves, func(m *Move) bool { return !m.IsExact })
 	if total := lists.Total(moves, func(m *Move) int64 { return m.Records }); total == 0 || total > mostCounted {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, countTime)
 	defer cancel()
-	c := &counter{record.NewWalker(&p.cluster.Codec.Records.Codecs), map[int32]int64{}}
-	if r, err := p.cluster.Read(ctx, p.Query(moves, topic.All), c); err != nil || r.Unread != nil {
-		return
+	for _, same := range ByTopic(moves) {
+		found, err := p.read(ctx, Query(same, topic.All))
+		if err != nil {
+			continue
+		}
+		for _, m := range same {
+			m.Records, m.IsExact = found[m.Partition].records, true
+		}
 	}
-	for _, m := range moves {
-		m.Records, m.IsExact = c.records[m.Partition], true
+}
+
+// shift sets the new offset of a move by a number of records, or by as many as the log has. It reads them, because a
+// difference of offsets would include markers and compacted records.
+func (p *Plan) shift(ctx context.Context, m *Move) error {
+	by := m.target.Shift
+	if m.setNew(m.Old); m.Old == None {
+		return nil
 	}
+	if !m.allows(m.Old) {
+		return fmt.Errorf("cannot count records from the offset of the group: %w", m.outside(m.Old))
+	}
+	q := Query([]*Move{m}, max(by, -by))
+	q.Ranges[m.Partition], q.Oldest = batch.Range{From: m.Old, To: m.Log.To}, by > 0
+	if by < 0 {
+		q.Ranges[m.Partition] = batch.Range{From: m.Log.From, To: m.Old}
+	}
+	found, err := p.read(ctx, q)
+	if err != nil {
+		return fmt.Errorf("the records of %s cannot be counted; name an offset instead, as in %[1]s@%d: %w", m.Name(), max(m.Old+int64(by), 0), err)
+	}
+	passed := found[m.Partition]
+	switch m.Records = passed.records; {
+	case passed.records == 0:
+	case by > 0:
+		m.New = passed.offsets.To
+	default:
+		m.New = passed.offsets.From
+	}
+	return nil
+}
+
+// read returns what each partition has of a query, or an error unless all of it was read.
+func (p *Plan) read(ctx context.Context, q topic.Query) (map[int32]span, error) {
+	c := &counter{record.NewWalker(&p.cluster.Codec.Records.Codecs), map[int32]span{}}
+	switch r, err := p.cluster.Read(ctx, q, c); {
+	case err != nil:
+		return nil, err
+	case r.Unread != nil:
+		return nil, cmp.Or(r.Unread[0].Err, errors.New("the reading has not ended"))
+	case r.Removed != nil:
+		return nil, errors.New("some have just been removed")
+	}
+	return c.spans, nil
+}
+
+// span is some records of a partition.
+type span struct {
+	records int64
+	offsets batch.Range
 }
 
 // counter is a batch.Sink that counts the records of each partition.
 type counter struct {
-	walker  *record.Walker
-	records map[int32]int64
+	walker *record.Walker
+	spans  map[int32]span
 }
 
 func (c *counter) Add(all []batch.Batch) error {
-	return c.Find(all, func(p batch.Place) { c.records[p.Partition]++ })
+	return c.Find(all, func(p batch.Place) {
+		s := c.spans[p.Partition]
+		if s.records++; s.records == 1 {
+			s.offsets.From = p.Offset
+		}
+		s.offsets.To = p.Offset + 1
+		c.spans[p.Partition] = s
+	})
 }
 
 func (c *counter) Find(all []batch.Batch, found func(batch.Place)) (err error) {

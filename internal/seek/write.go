@@ -1,15 +1,14 @@
 package seek
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/source/topic"
-	"github.com/kscope/kscope/schema"
-	"github.com/kscope/kscope/tape"
 )
 
 // Result is what a write has left in a partition. It is "" if nothing was to be written.
@@ -17,27 +16,32 @@ type Result string
 
 // The results.
 const (
-	Moved       Result = "moved"       // the new offset was read back
-	Accepted    Result = "accepted"    // by the coordinator, but the offset could not be read back
+	Moved       Result = "moved"       // the new offset was read back, and is in the log
+	Accepted    Result = "accepted"    // by the coordinator, but the offset or the log could not be read back
 	Overwritten Result = "overwritten" // it was accepted, but another offset was read back
 	NotMoved    Result = "not moved"   // it was refused, or not sent
 	Unknown     Result = "unknown"     // it was sent without a clear response, and can still take effect
+	Outside     Result = "outside"     // the new offset has left the log; the reason says where the group is
 )
 
 // ErrIncomplete reports that a change has another result than Moved.
 var ErrIncomplete = errors.New("not all offsets are as planned")
 
-// object is a struct of a request.
-type object = map[string]any
+// mostRepairs limits the commits that follow a start which keeps moving.
+const mostRepairs = 3
 
 // Write moves the offsets, and sets their results. Any error but ErrIncomplete means that nothing was sent.
 // From the first request on, it ignores the end of the context, so that the results are known.
 func (p *Plan) Write(ctx context.Context) error {
+	defer p.holdNotes()()
 	if err := p.recheck(ctx); err != nil {
 		return err
 	}
-	ctx = context.WithoutCancel(ctx)
 	changes := p.Changes()
+	if changes == nil {
+		return nil
+	}
+	ctx, p.coordinator.MayBeMissing = context.WithoutCancel(ctx), true // a group can end with its last offset
 	for _, m := range changes {
 		m.Result, m.Reason = NotMoved, "it was not sent after the failure of another partition"
 	}
@@ -46,11 +50,17 @@ func (p *Plan) Write(ctx context.Context) error {
 	if have(commits, Accepted) {
 		p.send(ctx, "OffsetDelete", lists.Where(changes, func(m *Move) bool { return m.New == None }))
 	}
-	p.readBack(ctx)
-	if !have(changes, Moved) {
+	p.settle(ctx)
+	p.tellFollowed()
+	if !have(p.Written(), Moved) {
 		return ErrIncomplete
 	}
 	return nil
+}
+
+// Written returns the moves that have a result.
+func (p *Plan) Written() []*Move {
+	return lists.Where(p.Moves, func(m *Move) bool { return m.Result != "" })
 }
 
 // have reports whether all of some moves have a result.
@@ -58,127 +68,157 @@ func have(moves []*Move, r Result) bool {
 	return lists.Where(moves, func(m *Move) bool { return m.Result != r }) == nil
 }
 
-// recheck returns an error if the group has changed since the plan was made.
+// holdNotes keeps the notes of the cluster until release is called. Printing can block for any time, during which a
+// measurement would become stale.
+func (p *Plan) holdNotes() (release func()) {
+	var held []string
+	note := p.cluster.Note
+	p.cluster.Note = func(text string) { held = append(held, text) }
+	return func() {
+		p.cluster.Note = note
+		for _, text := range held {
+			note(text)
+		}
+	}
+}
+
+// recheck returns an error if a log or the group has changed since the plan was made, unless a move can follow.
 func (p *Plan) recheck(ctx context.Context) error {
-	g, err := p.coordinator.Describe(ctx)
-	if err != nil {
+	failures := p.measure(ctx, p.Moves)
+	for _, m := range p.Moves {
+		switch {
+		case failures[m] != nil:
+			return failures[m]
+		case m.isExpired(m.New) && p.followsStart(m):
+			m.setNew(m.Log.From)
+		case !m.allows(m.New):
+			return fmt.Errorf("the log has just changed: %w", m.outside(m.New))
+		}
+	}
+	if err := p.describe(ctx); err != nil {
 		return err
 	}
-	p.Group = g
-	if err := errors.Join(p.checkGroup(), p.Obstacle()); err != nil {
+	if err := p.Obstacle(); err != nil {
 		return err
 	}
 	for _, m := range p.Moves {
-		if now := p.committed(g, m.Partition); now != m.Old {
+		if now := p.committed(m); now != m.Old {
 			return &BusyError{fmt.Sprintf("the offset of %s has just changed from %s to %s, so a consumer or a tool still commits for group %q",
-				p.Name(m), Text(m.Old), Text(now), g.Name)}
+				m.Name(), Text(m.Old), Text(now), p.Group.Name)}
 		}
 	}
 	return context.Cause(ctx)
 }
 
-// send writes some moves with one request, and sets their results as far as the response shows them.
-func (p *Plan) send(ctx context.Context, api string, moves []*Move) {
-	if len(moves) == 0 {
-		return
-	}
-	r, isSent, err := p.call(ctx, api, moves)
-	entries := map[int64]tape.Value{}
-	for entry := range r.Get("Topics").Index(0).Get("Partitions").Elements() {
-		entries[entry.Get("PartitionIndex").Int()] = entry
-	}
-	for _, m := range moves {
-		entry := entries[int64(m.Partition)]
-		if r.Get("ErrorCode").Int() != 0 { // that of the whole group
-			entry = r
-		}
-		switch {
-		case !isSent:
-			m.Result, m.Reason = NotMoved, err.Error()
-		case err != nil:
-			m.Result, m.Reason = Unknown, err.Error()
-		case !entry.Exists():
-			m.Result, m.Reason = Unknown, "the response lacks the partition"
-		default:
-			m.Result, m.Reason = resultOf(api, p.cluster.Codec.Catalog.ErrorName(int16(entry.Get("ErrorCode").Int())))
-		}
-	}
-	if err != nil {
-		p.coordinator.Close()
-	}
+// followsStart reports whether the new start of the log is what the target of a move means once its offset has expired.
+func (p *Plan) followsStart(m *Move) bool {
+	return p.restores || m.target.Offset < 0 && m.target.Offset != Shifted
 }
 
-// call sends an OffsetCommit or an OffsetDelete, and returns the body of the response.
-func (p *Plan) call(ctx context.Context, api string, moves []*Move) (r tape.Value, isSent bool, err error) {
-	conn := p.coordinator.Conn()
-	version := conn.Version(api, schema.Versions{Hi: 9}) // later commits lack the name of the topic
-	if version < 0 {
-		return r, false, fmt.Errorf("the broker does not support %s", api)
-	}
-	spec, err := p.cluster.Codec.Spec(api+"Request", version)
-	if err != nil {
-		return r, false, err
-	}
-	// The defaults are those of a tool: no member, no generation, no leader epoch and no metadata.
-	partitions := lists.Each(moves, func(m *Move) object {
-		if m.New == None {
-			return object{"partitionIndex": m.Partition}
+var errRecreated = errors.New("its topic was deleted and created again")
+
+// measure renews the logs of the moves that have a new offset, and returns the errors of those for which it cannot.
+func (p *Plan) measure(ctx context.Context, moves []*Move) map[*Move]error {
+	failures := map[*Move]error{}
+	for _, same := range ByTopic(lists.Where(moves, func(m *Move) bool { return m.New != None })) {
+		extents, failure := p.cluster.Extents(ctx, same[0].Topic, lists.Each(same, func(m *Move) int32 { return m.Partition }), -1)
+		for i, m := range same {
+			err := failure
+			if err == nil {
+				err = m.update(extents[i])
+			}
+			if err != nil {
+				failures[m] = fmt.Errorf("the log of %s cannot be checked again: %w", m.Name(), err)
+			}
 		}
-		return object{"partitionIndex": m.Partition, "committedOffset": m.New}
-	})
-	request, err := json.Marshal(object{"groupId": p.Group.Name, "topics": []object{{"name": p.Topic, "partitions": partitions}}})
-	if err != nil {
-		return r, false, err
 	}
-	d, err := conn.Call(ctx, spec, string(request))
-	if err != nil {
-		return r, true, err
-	}
-	return d.Response.Body(), true, nil
+	return failures
 }
 
-// resultOf returns the meaning of the error code of a partition.
-func resultOf(api, code string) (Result, string) {
-	result, reason := NotMoved, "the coordinator has refused it"
-	switch code {
-	case "":
-		return Accepted, ""
-	// A coordinator also returns these for a record that it has appended, but could not replicate in time.
-	case "REQUEST_TIMED_OUT", "COORDINATOR_NOT_AVAILABLE", "NOT_COORDINATOR", "UNKNOWN_SERVER_ERROR":
-		result, reason = Unknown, "the coordinator has failed or moved"
-	case "UNKNOWN_MEMBER_ID", "ILLEGAL_GENERATION", "REBALANCE_IN_PROGRESS", "STALE_MEMBER_EPOCH", "NON_EMPTY_GROUP", "GROUP_SUBSCRIBED_TO_TOPIC":
-		reason = "a member has joined the group since the check"
-	case "TOPIC_AUTHORIZATION_FAILED":
-		reason = "the user lacks the permission Read on the topic"
-	case "GROUP_AUTHORIZATION_FAILED":
-		if reason = "the user lacks the permission Read on the group"; api == "OffsetDelete" {
-			reason = "the user lacks the permission Delete on the group"
-		}
+func (m *Move) update(e topic.Extent) error {
+	switch {
+	case e.Err != nil:
+		return e.Err
+	case e.TopicID != m.topicID && e.TopicID != "" && m.topicID != "":
+		return errRecreated
 	}
-	return result, reason + " (" + code + ")"
+	m.Log = e.Log
+	return nil
+}
+
+// settle sets the final results. It moves an offset that has just expired on to the start of the log, whatever its
+// target, because that skips nothing, whereas auto.offset.reset can skip all records.
+func (p *Plan) settle(ctx context.Context) {
+	for repairs := 0; ; repairs++ {
+		p.readBack(ctx)
+		expired := p.checkLogs(ctx)
+		if expired == nil || repairs == mostRepairs || p.coordinator.Conn() == nil {
+			return
+		}
+		for _, m := range expired {
+			m.setNew(m.Log.From)
+		}
+		p.send(ctx, "OffsetCommit", expired)
+	}
 }
 
 // readBack compares the offsets of the group with the plan, and corrects the results.
 func (p *Plan) readBack(ctx context.Context) {
 	g, err := p.coordinator.Describe(ctx)
-	if errors.Is(err, topic.ErrNoGroup) { // it can end with its last offset
-		g, err = &topic.Group{Name: p.Group.Name, Type: p.Group.Type}, nil
-	}
 	if err != nil {
 		for _, m := range lists.Where(p.Moves, func(m *Move) bool { return m.Result == Accepted }) {
-			m.Reason = "the offset could not be read back: " + err.Error()
+			m.Found, m.Reason = nil, "the offset could not be read back: "+err.Error()
 		}
 		return
 	}
+	g.Type = cmp.Or(g.Type, p.Group.Type)
 	p.Group = g
-	for _, m := range p.Changes() {
-		switch m.Found = new(p.committed(g, m.Partition)); {
-		case *m.Found == m.New:
+	for _, m := range p.Written() {
+		m.Found = new(p.committed(m))
+		hasMetadata := m.metadata() == "" || m.metadata() == p.commit(m).Metadata
+		switch wasThere := m.Result == Accepted || m.Result == Moved; {
+		case *m.Found == m.New && hasMetadata:
 			m.Result, m.Reason = Moved, ""
-		case m.Result == Accepted && len(g.Members) > 0:
+		case wasThere && len(g.Members) > 0:
 			m.Result, m.Reason = Overwritten, "a member has joined after the write, and has committed"
-		case m.Result == Accepted:
+		case wasThere:
 			m.Result, m.Reason = Overwritten, "a consumer that is no member, or a tool, has committed after the write"
+		}
+	}
+}
+
+// checkLogs corrects the results of new offsets that their logs no longer have, and returns the moves that have expired.
+func (p *Plan) checkLogs(ctx context.Context) (expired []*Move) {
+	arrived := lists.Where(p.Moves, func(m *Move) bool {
+		return m.Result == Moved || m.Result == "" && p.committed(m) == m.New
+	})
+	failures := p.measure(ctx, arrived)
+	for _, m := range arrived {
+		switch err := failures[m]; {
+		case errors.Is(err, errRecreated):
+			m.Result, m.Reason = Outside, errRecreated.Error()
+		case err != nil:
+			m.Result, m.Reason = Accepted, err.Error()
+		case !m.allows(m.New):
+			m.Result, m.Reason = Outside, m.outside(m.New).Error()+"; consumers apply auto.offset.reset"
+			if m.isExpired(m.New) {
+				expired = append(expired, m)
+			}
+		default:
+			continue
+		}
+		m.Found = new(m.New)
+	}
+	return expired
+}
+
+// tellFollowed reports the moves that have followed the start of their log. That is a failure for a fixed offset.
+func (p *Plan) tellFollowed() {
+	for _, m := range lists.Where(p.Moves, func(m *Move) bool { return m.New != m.planned }) {
+		p.cluster.Note(fmt.Sprintf("the start of %s has moved to %d since the plan, which had the offset %d; the log has lost up to %s in between",
+			m.Name(), m.New, m.planned, prose.Count(int(m.New-m.planned), "record")))
+		if m.Result == Moved && !p.followsStart(m) {
+			m.Result, m.Reason = Outside, fmt.Sprintf("offset %d has expired during the write, so the group was moved on to the start of the log", m.planned)
 		}
 	}
 }

@@ -164,6 +164,11 @@ func (k *seeker) move(t *testing.T, admin *lab.Admin, kind string) {
 			same(t, to, ours, k.theirs(t, kind, flag))
 		})
 	}
+	// Partition 0 starts with a marker at 2, and has further ones at 5 and 8.
+	for by, want := range map[string]int64{"+2": 5, "+3": 7, "+5": 10, "-1": 3} {
+		_, ours := k.seek(t, kind+" ledger/0 --to "+by)
+		same(t, by+" records", ours, []int64{want})
+	}
 	at := k.middle.UTC().Format("2006-01-02T15:04:05.000Z")
 	planned := k.theirs(t, kind, "--to-datetime", at)
 	p, ours := k.seek(t, kind+" ledger --write --to "+at)

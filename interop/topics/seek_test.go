@@ -71,6 +71,25 @@ func seekCoordinators(f *fixture) {
 	f.allow(kmsg.ACLResourceTypeGroup, "replayer", kmsg.ACLOperationRead)
 	f.awaitSeek("replayer replay/0@5 --write"+login, "moved group")
 	f.expectSeek("replayer", "replay/0@none --write"+login, "Delete on the group (GROUP_AUTHORIZATION_FAILED)"+failed, 5)
+
+	f.addr = other.Addr
+	f.expectSeek("replayer", "replay/0@none --write", "replay/0@5 --write --restore", -1)
+	f.expectSeek("replayer", "replay/0@5 --write --restore", "moved group", 5)
+	seekRecords(f)
+	f.addr = other.Listeners["SASL"]
+	f.allow(kmsg.ACLResourceTypeTopic, "unread", kmsg.ACLOperationRead)
+	f.awaitSeek("replayer unread --to end"+login, "will fail there: the user lacks the permission Delete on the group")
+}
+
+// seekRecords moves a group by records and in two topics, and then restores a group that is gone to an offset that is gone.
+func seekRecords(f *fixture) {
+	f.Create(lab.NewTopic("unread", 1, nil))
+	f.expectSeek("replayer", "replay --to +2 --write", "skips 2 records", 7)
+	f.expectSeek("replayer", "replay --to -6 --write", "repeats 6 records", 1)
+	f.expectSeek("replayer", "replay/0@3 --write --old 2", "make a new preview\nexit status 1", 1)
+	f.expectSeek("replayer", "replay unread --to end", "replay/0@9 unread/0@0 --write --old=1,none", 1)
+	f.DeleteRecords("replay", 4)
+	f.expectSeek("gone", "replay/0@1 --write --restore", "the offset to restore has expired", 4)
 }
 
 func (f *fixture) allow(kind kmsg.ACLResourceType, name string, operation kmsg.ACLOperation) {

@@ -19,9 +19,10 @@ import (
 
 type seekFlags struct {
 	*env.ConnectFlags
-	values     *env.ValueFlags
-	to, output string
-	write      bool
+	values                    *env.ValueFlags
+	to, output                string
+	old, metadata             []string
+	write, restore, allTopics bool
 }
 
 const seekHelp = `Seek moves the committed offsets of a consumer group, to skip a poison pill or
@@ -29,17 +30,19 @@ all of its consumer lag, or to replay records. It shows the old and new offsets,
 and the first records that are skipped or repeated. Without --write, it changes
 nothing.
 
-OFFSET is that of the next record to read. Several partitions of one topic can
+OFFSET is that of the next record to read. Several topics and partitions can
 follow each other. A time selects the first record from then on, or else the
-end. The offset none removes the commit, so that auto.offset.reset applies.
+end. +1 and -100 move each partition by that many records, including aborted
+ones. The offset none removes the commit, so that auto.offset.reset applies.
 
 It refuses a group that has members or does not exist, and an offset outside the
 log. It prints the command that undoes the change before it writes, and then
-reads the offsets back. It works for classic, consumer and streams groups; share
-groups need kafka-share-groups.sh.
+checks the offsets and the logs again. It works for classic, consumer and
+streams groups; share groups need kafka-share-groups.sh.
 
-Exit codes: 0 success, 1 the group is in use and nothing is changed, 2 any other
-error. After a failed write, it lists the result of each partition.`
+Exit codes: 0 success, 1 the group is in use or has moved, and nothing is
+changed, 2 any other error. After a failed write, it lists the result of each
+partition.`
 
 func (a *app) seekCommand() *cobra.Command {
 	var f seekFlags
@@ -48,14 +51,19 @@ func (a *app) seekCommand() *cobra.Command {
 		Short: "move the offsets of a consumer group, to skip or replay records",
 		Long:  seekHelp,
 		Example: `  kscope seek prod billing payments/1@6747
-  kscope seek prod billing payments --to 12:00 --write
+  kscope seek prod billing payments/1 --to +1
+  kscope seek prod billing payments refunds --to 12:00 --write
   kscope seek localhost:9092 billing payments/0 payments/2 --to start -o json`,
 		Args: env.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.seek(cmd.Context(), args, &f) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.to, "to", "", "new `position`: start, end, none, an offset, or a time such as -2h, 12:30 or 2026-12-26T12:30")
+	flags.StringVar(&f.to, "to", "", "new `position`: start, end, none, an offset, a number of records such as +1 or -100, or a time such as -2h, 12:30 or 2026-12-26T12:30")
 	flags.BoolVar(&f.write, "write", false, "move the offsets, instead of only showing them")
+	flags.BoolVar(&f.allTopics, "all-topics", false, "move all topics in which the group has offsets")
+	flags.StringSliceVar(&f.old, "old", nil, "old `offsets` in the preview, one for each partition; refuse to skip other records than it has shown")
+	flags.BoolVar(&f.restore, "restore", false, "for an undo: create the group if it is missing, and take the start of the log for an expired offset")
+	flags.StringArrayVar(&f.metadata, "metadata", nil, "for an undo: metadata of a commit, as `TOPIC/PARTITION:BASE64`")
 	env.AddOutput(cmd, &f.output, []string{"table", "json"})
 	env.Complete(cmd, "to", []string{"start", "end", "none"})
 	cmd.SetFlagErrorFunc(translateResetFlag)
@@ -73,7 +81,7 @@ func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 	if f.hasAddress(args) {
 		addrs, args = args[:1], args[1:]
 	}
-	request, err := seekRequest(args, f.to, time.Now())
+	request, err := f.request(args, time.Now())
 	if err != nil {
 		return err
 	}
@@ -96,7 +104,7 @@ func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 	if err := s.showPlan(ctx); err != nil {
 		return err
 	}
-	err = s.run(ctx, args[1:])
+	err = s.run(ctx)
 	if _, isBusy := errors.AsType[*seek.BusyError](err); isBusy {
 		a.Tell("kscope: nothing is changed: " + err.Error())
 		return env.ErrDamage
@@ -105,23 +113,25 @@ func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 }
 
 // run writes a plan that was shown, or prints the command that would.
-func (s *seeking) run(ctx context.Context, places []string) error {
-	err := s.Obstacle()
-	if s.flags.write && s.Changes() != nil && err == nil {
-		undo := s.command(s.Undo())
+func (s *seeking) run(ctx context.Context) error {
+	if err := s.Obstacle(); err != nil || !s.flags.write {
+		return cmp.Or(s.showPreview(err), err)
+	}
+	undo := ""
+	if s.Changes() != nil {
+		undo = s.command(s.Undo())
 		if err := s.showUndo(undo); err != nil {
 			return fmt.Errorf("nothing is changed, because the undo could not be printed: %w", err)
 		}
-		if err = s.Write(ctx); err != nil && !errors.Is(err, seek.ErrIncomplete) {
-			return cmp.Or(s.showJSON("", err), s.unsent(err))
-		}
-		return cmp.Or(s.showResults(undo, err), err)
 	}
-	var to []string
-	if s.flags.to != "" {
-		to = []string{"--to=" + s.flags.to}
+	err := s.Write(ctx) // also without changes, because the log can have moved
+	switch {
+	case err != nil && !errors.Is(err, seek.ErrIncomplete):
+		return cmp.Or(s.showJSON("", err), s.unsent(err))
+	case s.Written() == nil:
+		return s.showPreview(nil)
 	}
-	return cmp.Or(s.showPreview(s.command(places, to...), err), err)
+	return cmp.Or(s.showResults(undo, err), err)
 }
 
 // unsent adds to an error before the write that the undo is not needed.
@@ -132,11 +142,11 @@ func (s *seeking) unsent(err error) error {
 	return err
 }
 
-// command returns the command that writes some places, with the connection of this one.
-func (s *seeking) command(places []string, flags ...string) string {
+// command returns the command that writes a request, with the connection of this one.
+func (s *seeking) command(r seek.Request) string {
 	head := []string{"kscope", "seek", strings.Join(s.cluster.Addrs, ",")}
-	args, flags := append([]string{s.Group.Name}, places...), append(flags, "--write")
-	if strings.HasPrefix(s.Group.Name, "-") || strings.HasPrefix(s.Topic, "-") { // it would be a flag
+	args, flags := seekArguments(r)
+	if slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) { // it would be a flag
 		return s.KeepConnection(prose.Command(slices.Concat(head, flags, []string{"--"}, args)...))
 	}
 	return s.KeepConnection(prose.Command(slices.Concat(head, args, flags)...))

@@ -18,7 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/traffic/batch"
 )
 
-// shownRecords is the number of skipped records that seek prints, and of repeated ones.
+// shownRecords is the number of skipped records of a topic that seek prints, and of repeated ones.
 const shownRecords = 5
 
 // seeking is one run of seek.
@@ -40,18 +40,20 @@ func (s *seeking) showPlan(ctx context.Context) (err error) {
 		{Title: "START", Right: true, Rank: 1}, {Title: "END", Right: true, Rank: 1}, {Title: "EFFECT"},
 	}}
 	for _, m := range s.Moves {
-		grid.Rows = append(grid.Rows, []string{s.Name(m), seek.Text(m.Old), seek.Text(m.New), seek.Text(m.Log.From), seek.Text(m.Log.To), effectOf(m)})
+		grid.Rows = append(grid.Rows, []string{m.Name(), seek.Text(m.Old), seek.Text(m.New), seek.Text(m.Log.From), seek.Text(m.Log.To), effectOf(m)})
 	}
 	if !s.isJSON() {
 		err = grid.Write(s.Out, s.Out.Width())
 	}
 	s.records = map[seek.Direction][]byte{}
 	for _, d := range []seek.Direction{seek.Skipped, seek.Repeated} {
-		if moves := s.Passing(d); moves != nil && err == nil {
-			err = s.showRecords(ctx, d, moves)
+		for _, moves := range seek.ByTopic(s.Passing(d)) {
+			if err == nil {
+				err = s.showRecords(ctx, d, moves)
+			}
 		}
 	}
-	for _, text := range s.Caveats() {
+	for _, text := range s.Caveats(ctx) {
 		s.Note("%s", text)
 	}
 	return cmp.Or(err, context.Cause(ctx))
@@ -61,6 +63,8 @@ func effectOf(m *seek.Move) string {
 	switch {
 	case !m.Changes():
 		return "no change"
+	case m.Old == m.New:
+		return "restores the metadata"
 	case m.New == seek.None:
 		return "auto.offset.reset applies"
 	case m.Old == seek.None:
@@ -89,17 +93,20 @@ func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*se
 		return err
 	}
 	r.scan.out, r.scan.where = &text, func(b *batch.Batch) string { return partitionName(b.Topic, b.Partition) }
-	r.Query = s.Query(moves, shownRecords)
+	r.Query = seek.Query(moves, shownRecords)
 	r.Result, err = s.cluster.Read(ctx, r.Query, r.scan)
 	if err = cmp.Or(err, r.scan.Finish()); err != nil && ctx.Err() == nil {
 		s.Note("the %s records could not be read: %v", d, err)
 	}
 	_ = r.tellGaps()
 	defer r.scan.noteUndecoded()
-	if s.records[d] = text.Bytes(); s.isJSON() {
+	if s.records[d] = append(s.records[d], text.Bytes()...); s.isJSON() {
 		return nil
 	}
 	title := fmt.Sprintf("%s: %s", d, recordsOf(moves...))
+	if len(seek.ByTopic(s.Moves)) > 1 {
+		title += " of " + moves[0].Topic
+	}
 	if n := r.scan.Added.Selected; n > 0 && int64(n) < lists.Total(moves, func(m *seek.Move) int64 { return m.Records }) {
 		title += fmt.Sprintf("; the first %d:", n)
 	}
@@ -108,11 +115,11 @@ func (s *seeking) showRecords(ctx context.Context, d seek.Direction, moves []*se
 }
 
 func (s *seeking) scope(moves []*seek.Move) string {
-	return fmt.Sprintf("group %q in %s of %s", s.Group.Name, prose.Count(len(moves), "partition"), s.Topic)
+	return fmt.Sprintf("group %q in %s of %s", s.Group.Name, prose.Count(len(moves), "partition"), seek.Topics(moves))
 }
 
 // showPreview ends the output of a run that writes nothing. The obstacle may be nil.
-func (s *seeking) showPreview(command string, obstacle error) (err error) {
+func (s *seeking) showPreview(obstacle error) (err error) {
 	switch changes := s.Changes(); {
 	case s.isJSON():
 		return s.showJSON("", obstacle)
@@ -121,7 +128,7 @@ func (s *seeking) showPreview(command string, obstacle error) (err error) {
 	case !s.flags.write:
 		fmt.Fprintln(s.Out)
 		s.Paragraph("would move " + s.scope(changes) + "; nothing is changed without --write:")
-		_, err = fmt.Fprintf(s.Out, "  %s\n", command)
+		_, err = fmt.Fprintf(s.Out, "  %s\n", s.command(s.Targets()))
 	}
 	return err
 }
@@ -138,7 +145,7 @@ func (s *seeking) showUndo(command string) (err error) {
 
 // showResults prints what a write has left.
 func (s *seeking) showResults(undo string, failure error) error {
-	changes := s.Changes()
+	changes := s.Written()
 	if n := len(s.Group.Members); n > 0 && failure == nil {
 		s.Note("%s joined after the write", prose.CountOf(n, "member has", "members have"))
 	}
@@ -156,14 +163,15 @@ func (s *seeking) showResults(undo string, failure error) error {
 			now = "its offset is " + seek.Text(*m.Found)
 		}
 		switch m.Result {
+		case seek.Moved:
 		case seek.Accepted:
 			now = m.Reason
 		case seek.Unknown:
 			now += ", but the write can still take effect: " + m.Reason
-		case seek.NotMoved, seek.Overwritten:
+		default:
 			now += ": " + m.Reason
 		}
-		fmt.Fprintf(&b, "%s: %s; %s\n", s.Name(m), m.Result, term.OneLine(now))
+		fmt.Fprintf(&b, "%s: %s; %s\n", m.Name(), m.Result, term.OneLine(now))
 	}
 	_, err := s.Out.Write([]byte(b.String()))
 	return err
@@ -183,7 +191,7 @@ func (s *seeking) showJSON(undo string, failure error) error {
 	partitions, members := []any{}, []any{}
 	for _, m := range s.Moves {
 		p := map[string]any{
-			"partition": m.Partition, "old": env.IDJSON(m.Old), "new": env.IDJSON(m.New), "start": m.Log.From, "end": m.Log.To,
+			"topic": m.Topic, "partition": m.Partition, "old": env.IDJSON(m.Old), "new": env.IDJSON(m.New), "start": m.Log.From, "end": m.Log.To,
 			"effect": orNull(string(m.Direction())), "records": m.Records, "exact": m.IsExact,
 			"result": orNull(string(m.Result)), "reason": orNull(m.Reason),
 		}
@@ -196,8 +204,14 @@ func (s *seeking) showJSON(undo string, failure error) error {
 		members = append(members, map[string]any{"client": m.Client, "host": m.Host})
 	}
 	all := map[string]any{
-		"group": s.Group.Name, "type": s.Group.Type, "topic": s.Topic, "members": members, "partitions": partitions,
-		"undo": orNull(undo), "error": nil,
+		"group": s.Group.Name, "type": cmp.Or(s.Group.Type, topic.ClassicGroup), "topic": nil, "members": members, "partitions": partitions,
+		"undo": orNull(undo), "command": nil, "error": nil,
+	}
+	if len(seek.ByTopic(s.Moves)) == 1 {
+		all["topic"] = s.Moves[0].Topic
+	}
+	if !s.flags.write && s.Changes() != nil {
+		all["command"] = s.command(s.Targets())
 	}
 	if failure != nil {
 		all["error"] = failure.Error()

@@ -24,6 +24,9 @@ type finalError struct{ error }
 
 // Coordinator is the connection to the coordinator of one group. It is not safe for concurrent use.
 type Coordinator struct {
+	// MayBeMissing makes Describe return a group without a type instead of ErrNoGroup, if the coordinator responds.
+	MayBeMissing bool
+
 	cluster  *Cluster
 	group    string
 	conn     *readonly.Conn // nil if the coordinator is unknown
@@ -88,6 +91,9 @@ func (k *Coordinator) attempt(ctx context.Context) (*Group, error) {
 		return nil, err
 	}
 	if g.Type == "" && len(g.Offsets) == 0 {
+		if k.MayBeMissing {
+			return g, nil
+		}
 		return nil, k.missing(ctx)
 	}
 	g.Type = cmp.Or(g.Type, ClassicGroup) // some services describe only groups with members

@@ -10,6 +10,7 @@ import (
 // Extent is the log of a partition.
 type Extent struct {
 	Partition int32
+	TopicID   string      // "" for brokers before 2.8
 	Log       batch.Range // from the start to the high watermark
 	// At is the offset of the first record at or after a time, or the end if there is none.
 	At  int64
@@ -43,10 +44,19 @@ func (c *Cluster) Extents(ctx context.Context, name string, indexes []int32, tim
 	}
 	all := make([]Extent, len(some))
 	for i, p := range some {
-		all[i] = Extent{Partition: p.index, Log: p.log, At: p.log.To, Err: cmp.Or(err, p.err)}
+		all[i] = Extent{Partition: p.index, TopicID: t.id, Log: p.log, At: p.log.To, Err: cmp.Or(err, p.err)}
 		if offset, ok := found[p]; ok && offset >= 0 {
 			all[i].At = min(max(offset, p.log.From), p.log.To)
 		}
 	}
 	return all, err
+}
+
+// KeepsStart reports whether the configs of a topic show that retention never moves the start of its logs.
+func (c *Cluster) KeepsStart(ctx context.Context, name string) bool {
+	if c.seed == nil && c.connect(ctx) != nil {
+		return false
+	}
+	s := c.settings(ctx, name)
+	return s["cleanup.policy"] == "compact" || s["retention.ms"] == "-1" && s["retention.bytes"] == "-1"
 }

@@ -27,6 +27,8 @@ type Group struct {
 	Members  []Member
 	// Offsets has the commits by topic and partition. It is empty for a share group.
 	Offsets map[string]map[int32]Commit
+	// Operations has a bit for each operation of ACLs that the user may apply to the group. It is 0 if that is unknown.
+	Operations int64
 }
 
 // Member is a member of a group.
@@ -56,6 +58,7 @@ func (k *Coordinator) readMembers(ctx context.Context, g *Group) error {
 			continue
 		}
 		g.Type, g.Protocol = kind.name, v.Get("ProtocolType").Text()
+		g.Operations = max(v.Get("AuthorizedOperations").Int(), 0)
 		for m := range v.Get("Members").Elements() {
 			g.Members = append(g.Members, Member{m.Get("ClientId").Text(), strings.TrimPrefix(m.Get("ClientHost").Text(), "/")})
 		}
@@ -66,7 +69,9 @@ func (k *Coordinator) readMembers(ctx context.Context, g *Group) error {
 
 // describedBy returns the entry of the group in the response of an API. It does not exist for a group of another type.
 func (k *Coordinator) describedBy(ctx context.Context, conn *readonly.Conn, api string) (none tape.Value, err error) {
-	r, _, err := conn.Ask(ctx, api, conn.Version(api, from(0)), object{"groups": []any{k.group}, "groupIds": []any{k.group}})
+	r, _, err := conn.Ask(ctx, api, conn.Version(api, from(0)), object{
+		"groups": []any{k.group}, "groupIds": []any{k.group}, "includeAuthorizedOperations": true,
+	})
 	if err != nil {
 		return none, err
 	}

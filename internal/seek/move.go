@@ -1,0 +1,124 @@
+package seek
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic/batch"
+)
+
+// Move is the change of one partition.
+type Move struct {
+	Topic     string
+	Partition int32
+	Old, New  int64       // offsets, or None
+	Log       batch.Range // as it was measured last
+	// Records is the number of those between both offsets. Unless IsExact is set, it is that of the offsets.
+	Records int64
+	IsExact bool
+
+	// These are set by Plan.Write.
+	Result Result
+	Reason string // why the result is not Moved
+	Found  *int64 // the offset that was read back, or None; nil if that has failed
+
+	target      Target
+	topicID     string
+	oldMetadata string
+	planned     int64 // New as the plan has shown it
+}
+
+// Name returns the topic and the partition.
+func (m *Move) Name() string { return fmt.Sprintf("%s/%d", m.Topic, m.Partition) }
+
+// Changes reports whether the move has to be written.
+func (m *Move) Changes() bool {
+	return m.Old != m.New || m.metadata() != "" && m.metadata() != m.oldMetadata
+}
+
+// metadata returns that of the new commit. It describes the offset that it was committed with, and no other.
+func (m *Move) metadata() string {
+	if m.New != m.target.Offset || m.New == None {
+		return ""
+	}
+	return m.target.Metadata
+}
+
+// setNew sets the new offset, and estimates the records up to it.
+func (m *Move) setNew(offset int64) {
+	m.New = offset
+	m.Records = m.between().Len()
+	m.IsExact = m.Records == 0
+}
+
+// Direction is the effect of a move on the records between its offsets.
+type Direction string
+
+// The directions.
+const (
+	Skipped  Direction = "skipped"
+	Repeated Direction = "repeated"
+)
+
+// Direction returns "" unless the move is from one offset to another.
+func (m *Move) Direction() Direction {
+	switch {
+	case m.Old == None || m.New == None || m.Old == m.New:
+		return ""
+	case m.New > m.Old:
+		return Skipped
+	}
+	return Repeated
+}
+
+// between returns the offsets that the move passes, as far as the log has them.
+func (m *Move) between() batch.Range {
+	if m.Direction() == "" {
+		return batch.Range{}
+	}
+	return batch.Range{From: max(min(m.Old, m.New), m.Log.From), To: min(max(m.Old, m.New), m.Log.To)}
+}
+
+// allows reports whether a consumer can continue at an offset.
+func (m *Move) allows(offset int64) bool {
+	return offset == None || offset >= m.Log.From && offset <= m.Log.To
+}
+
+// isExpired reports whether an offset is before the start of the log.
+func (m *Move) isExpired(offset int64) bool { return offset != None && offset < m.Log.From }
+
+// outside returns the error for an offset that the log lacks.
+func (m *Move) outside(offset int64) error {
+	return fmt.Errorf("offset %d is outside the log of %s, which has its start at %d and its end at %d", offset, m.Name(), m.Log.From, m.Log.To)
+}
+
+// Text returns an offset as users write it.
+func Text(offset int64) string {
+	if offset == None {
+		return "none"
+	}
+	return strconv.FormatInt(offset, 10)
+}
+
+// ByTopic returns the moves of each topic.
+func ByTopic(moves []*Move) [][]*Move {
+	return lists.GroupBy(moves, func(m *Move) string { return m.Topic })
+}
+
+// Topics returns the first topics of some moves, as a part of a sentence.
+func Topics(moves []*Move) string {
+	return some(lists.Each(ByTopic(moves), func(same []*Move) string { return same[0].Topic }), "topic")
+}
+
+func names(moves []*Move) string { return some(lists.Each(moves, (*Move).Name), "partition") }
+
+// some returns a list of the first names, and the number of the others.
+func some(names []string, unit string) string {
+	const most = 6
+	if more := len(names) - most; more > 0 {
+		names = append(names[:most:most], prose.Count(more, "more "+unit))
+	}
+	return prose.List(names)
+}
