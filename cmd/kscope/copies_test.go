@@ -72,10 +72,14 @@ func asJavaScript(text []byte) []byte {
 // TestEditedCopies sends records through records, a tool and produce. The topic gets the intended bytes or nothing.
 func TestEditedCopies(t *testing.T) {
 	const count = 300
-	addr, dir, random := serveTopics(t, "source", "target"), t.TempDir(), rand.New(rand.NewPCG(7, 2))
+	targets := make([]string, count) // one for each record, because their formats differ
+	for i := range targets {
+		targets[i] = "target" + strconv.Itoa(i)
+	}
+	addr, dir, random := serveTopics(t, append(targets, "source")...), t.TempDir(), rand.New(rand.NewPCG(7, 2))
 	schema := filepath.Join(dir, "t.avsc")
 	check(t, os.WriteFile(schema, []byte(taggedSchema), 0o600))
-	client, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.ConsumeTopics("target"))
+	client, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.ConsumeTopics(targets...))
 	check(t, err)
 	defer client.Close()
 
@@ -96,7 +100,7 @@ func TestEditedCopies(t *testing.T) {
 	var want []string
 	describe := func(r *kgo.Record) string { return fmt.Sprintf("%s: %#v %#v", r.Headers[0].Value, r.Key, r.Value) }
 	for i, v := range values {
-		line, args, isDecoded := plain[i], []string{"produce", addr, "target", "--input", "json", "--write"}, v.isAvro && random.IntN(3) > 0
+		line, args, isDecoded := plain[i], []string{"produce", addr, targets[i], "--input", "json", "--write"}, v.isAvro && random.IntN(3) > 0
 		if isDecoded {
 			line = decoded[i]
 		}
@@ -115,17 +119,60 @@ func TestEditedCopies(t *testing.T) {
 		t.Errorf("%d of %d records are stored", len(want), count)
 	}
 
-	last := &kgo.Record{Topic: "target", Headers: []kgo.RecordHeader{{Key: "case", Value: []byte("last")}}}
-	check(t, client.ProduceSync(t.Context(), last).FirstErr())
+	var last []*kgo.Record
+	for _, name := range targets {
+		last = append(last, &kgo.Record{Topic: name})
+	}
+	check(t, client.ProduceSync(t.Context(), last...).FirstErr())
 	var got []string
-	for want = append(want, describe(last)); !slices.Contains(got, describe(last)); {
+	for left := len(last); left > 0; {
 		fetches := client.PollFetches(t.Context())
 		check(t, fetches.Err())
-		fetches.EachRecord(func(r *kgo.Record) { got = append(got, describe(r)) })
+		for r := range fetches.RecordsAll() {
+			if len(r.Headers) == 0 {
+				left--
+			} else {
+				got = append(got, describe(r))
+			}
+		}
 	}
-	for i := range min(len(got), len(want)) {
-		if got[i] != want[i] {
-			t.Fatalf("record %d:\n got %s\nwant %s", i, got[i], want[i])
+	slices.Sort(got)
+	slices.Sort(want)
+	for i := range max(len(got), len(want)) {
+		if i >= min(len(got), len(want)) || got[i] != want[i] {
+			t.Fatalf("\n got %q\nwant %q", got[i:min(i+1, len(got))], want[i:min(i+1, len(want))])
+		}
+	}
+}
+
+// TestEditedPlaces edits where and when a record was stored.
+func TestEditedPlaces(t *testing.T) {
+	addr, dir := servePartitions(t, map[string]int{"source": 3, "target": 3}), t.TempDir()
+	_, err := runWithInput(t, dir, []byte("k:v"), "produce", addr, "source/2", "-K", ":", "--write")
+	check(t, err)
+	line, err := runWithInput(t, dir, nil, "records", addr, "source", "-o", "json")
+	check(t, err)
+	for _, c := range []struct{ member, json, args, want string }{
+		{"partition", "1", "target", "target/1@0"},
+		{"partition", "0", "source", "source/0@0"},
+		{"partition", "1", "target/0", "partition was edited, but the command chooses"},
+		{"partition", "3", "target", "the topic has no partition 3"},
+		{"topic", `"target"`, "target", "stored 1 record"},
+		{"topic", `"other"`, "target", "topic was edited"},
+		{"offset", "7", "target", "offset was edited"},
+		{"timestamp", "7", "target", "unless you add --keep-timestamps"},
+		{"timestamp", "7", "source --keep-timestamps", "source/2@1"},
+		{"timestamp", "1790000000000000", "target --keep-timestamps", "from 1970 to 2262"},
+		{"time", `"2020-01-02T03:04:05Z"`, "target --keep-timestamps", "time was edited"},
+	} {
+		var members map[string]json.RawMessage
+		check(t, json.Unmarshal(line, &members))
+		members[c.member] = json.RawMessage(c.json)
+		edited, err := json.Marshal(members)
+		check(t, err)
+		out, _ := runWithInput(t, dir, edited, append([]string{"produce", addr, "--input", "json", "--write"}, strings.Fields(c.args)...)...)
+		if !strings.Contains(string(out), c.want) {
+			t.Errorf("%s=%s, %s: got %s, want %s", c.member, c.json, c.args, out, c.want)
 		}
 	}
 }
@@ -146,7 +193,7 @@ func editLine(t *testing.T, random *rand.Rand, line []byte, r *kgo.Record, v tag
 	case edit == 2:
 		members["tombstone"], r.Value = []byte("true"), nil
 	case edit == 3 && !isBytes:
-		members["value"], r.Value = []byte("null"), nil
+		members["value"], r.Value, mayFail = []byte("null"), nil, r.Value != nil
 	case edit == 4:
 		keep(`^(key.*|value.*|headers|checksum)$`)
 	case edit == 5 && (isBytes || r.Value == nil):
@@ -176,6 +223,11 @@ func serveTopics(t *testing.T, names ...string) string {
 	for _, name := range names {
 		topics[name] = 1
 	}
+	return servePartitions(t, topics)
+}
+
+// servePartitions returns the address of a broker with some topics, and their numbers of partitions.
+func servePartitions(t *testing.T, topics map[string]int) string {
 	node, err := mock.New(message.New(catalog.Builtin(), ""), mock.Options{Handler: broker.New(broker.Options{Topics: topics})})
 	check(t, err)
 	l, err := net.Listen("tcp", "127.0.0.1:0")

@@ -27,11 +27,12 @@ const leaderPause = 250 * time.Millisecond
 
 // link connects franz-go with the settings of kscope, and observes the requests of a round.
 type link struct {
-	o           *Options
-	compression string
-	isPlain     bool // without idempotence
-	attempts    attempts
-	failure     atomic.Pointer[error] // the last one of a connection
+	o               *Options
+	compression     string
+	keepsTimestamps bool
+	isPlain         bool // without idempotence
+	attempts        attempts
+	failure         atomic.Pointer[error] // the last one of a connection
 }
 
 func (l *link) newClient() (*kgo.Client, error) {
@@ -45,11 +46,13 @@ func (l *link) newClient() (*kgo.Client, error) {
 		kgo.SeedBrokers(l.o.Addrs...), kgo.ClientID(l.o.Config.ClientID), kgo.Dialer(l.dial), kgo.WithHooks(l),
 		kgo.DisableClientMetrics(), kgo.MetadataMinAge(leaderPause),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.StopProducerOnDataLossDetected(), kgo.UnknownTopicRetries(-1),
-		kgo.RecordDeliveryTimeout(max(l.o.Patience, time.Second)),
 		kgo.ProducerBatchCompression(Compressions()[l.compression]),
 		// The rounds determine the batches.
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ManualFlushing(),
 		kgo.ProducerBatchMaxBytes(mostText), kgo.MaxBufferedRecords(2 * roundRecords),
+	}
+	if !l.keepsTimestamps { // franz-go measures this time from the timestamp of a record
+		options = append(options, kgo.RecordDeliveryTimeout(max(l.o.Patience, time.Second)))
 	}
 	if l.isPlain {
 		options = append(options, kgo.DisableIdempotentWrite())

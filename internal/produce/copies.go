@@ -10,6 +10,7 @@ import (
 // copies are the records that a run has stored, which return as its input if that follows the same topic.
 type copies struct {
 	start       time.Time
+	areAlike    bool               // they have the timestamps of their originals
 	byPartition map[int32]*written // nil unless the input is JSON
 }
 
@@ -47,10 +48,10 @@ func (c *copies) has(o *origin) (bool, error) {
 	}
 	i, _ := slices.BinarySearchFunc(w.batches, o.offset, func(b batch, offset int64) int { return cmp.Compare(b.last, offset) })
 	isListed := i < len(w.batches) && w.batches[i].first <= o.offset
-	if isListed && w.batches[i].timestamp == o.timestamp {
+	if isListed && w.batches[i].timestamp == o.timestamp && !c.areAlike {
 		return true, nil
 	}
-	isRecent := o.timestamp < 0 || o.timestamp > c.start.Add(-skew).UnixMilli()
+	isRecent := c.areAlike || o.timestamp < 0 || o.timestamp > c.start.Add(-skew).UnixMilli()
 	if (isListed || o.offset < w.batches[0].first) && o.isOwn && isRecent {
 		return false, errors.New("this command has written that record itself, and would copy it again and again; read the topic without -f")
 	}

@@ -3,19 +3,21 @@
 // The producer is that of franz-go, with acks=all, and with idempotence unless the cluster refuses it. It creates no topic
 // and registers no schema.
 //
-// # Intent
+// # The way of a line
 //
-// A line of JSON can be a copy, an edit or a selection of members, and null in it can be a tombstone or undecoded bytes. Its
-// member checksum tells these apart; see content.Checksum. A line without it is taken only where the readings agree, or
-// where the manual has always defined one.
+//	json.go       parses it, and finds the members that were edited; see content.Checksums
+//	field.go      decides for the key and the value whether the line means their original bytes, new JSON, or null
+//	encode.go     encodes new JSON as the types that the line names, with a schema from schemas.go
+//	tombstone.go  takes the key of a tombstone from the topic
+//	part.go       compares the format with that of the topic
+//	origin.go     chooses the partition and the timestamp
 //
-// The first line that names the topic of the target is looked up there, to tell that topic from one with the same name in
-// another cluster. Only a flag makes a registry encode an unedited copy of plain JSON.
+// Each step refuses a line that has several meanings, and names the flag or the member that decides it.
 //
 // # Guarantees
 //
-// A key, value or header from JSON has the bytes of the original record, or those of its edit. If they are missing, or if an
-// edit cannot be applied to them, the line is an error. A number that a tool has rounded is restored, or reported.
+// A key, value or header from JSON has the bytes of the original record, or those of its edit. An edit of a member that
+// describes the record is applied or refused. A number that a tool has rounded is restored or refused.
 //
 // Records are sent in rounds, with at most one batch for each partition. A round begins when the one before is
 // acknowledged, so after a failure no record has overtaken another one of its partition. A [Receipt] then lists the lines

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/base64"
+	"encoding/json"
+	"errors"
 	"fmt"
-	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
@@ -15,53 +17,78 @@ import (
 	"github.com/kscope/kscope/jsonform"
 )
 
-// field is what an object has about a key or a value.
+// field is what a line has about a key or a value.
 type field struct {
-	o        object
+	line     *line
 	name     string
 	shown    []byte // its JSON; nil if the member is missing
 	member   string // with the original bytes, or ""
 	original []byte
-	format   value.Format
 	sum      content.Checksum // "" if it is missing
+	newKey   []byte           // of the record of a value, if it was edited
 
+	// What the line names, or the zero values.
+	format   value.Format
+	schemaID string
+	names    value.Names
+
+	// Input.resolve sets these.
+	isCopy   bool   // of original
+	json     []byte // with exact numbers; nil if it is unknown
 	isEdited bool   // as far as that is known
-	newKey   []byte // of the record of a value, if it was edited
 }
 
 func isNull(text []byte) bool { return text == nil || string(text) == "null" }
 
-// encoded returns the name of the member with the bytes of a key or value, or "".
-func (o object) encoded(name string) string {
-	for _, member := range []string{name + "Base64", name + "Raw"} {
-		if !isNull(o[member]) {
-			return member
-		}
-	}
-	return ""
-}
+// isNull reports whether a field that is resolved means null.
+func (f *field) isNull() bool { return !f.isCopy && f.json == nil }
 
-func (o object) field(name string, sum content.Checksum) (f *field, err error) {
-	f = &field{o: o, name: name, shown: o[name], member: o.encoded(name), sum: sum}
-	f.format = cmp.Or(value.Format(o.text(name+"Format")), value.Text)
+func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
+	f = &field{line: l, name: name, shown: l.object[name], member: l.encoded(name), sum: sum}
 	switch {
-	case !isNull(o[name+"Hidden"]), f.member == "" && bytes.Contains(f.shown, []byte(jsonform.Hidden)):
+	case !isNull(l.object[name+"Hidden"]), f.member == "" && bytes.Contains(f.shown, []byte(jsonform.Hidden)):
 		return nil, fmt.Errorf("the %s has hidden secrets; read it with kscope records --reveal", name)
 	case walk.Count(f.shown) > walk.MaxTree && f.member != "":
 		return nil, fmt.Errorf("%s has more than %s, too many to compare; remove it to write the bytes of %s",
 			name, prose.Count(walk.MaxTree, "value"), f.member)
+	case l.isEdited(name + "Format"):
+		return nil, fmt.Errorf("%sFormat was edited, but the schema determines the format; %[1]sSchemaId chooses one", name)
 	case f.member == "":
-		return f, nil
+		return f, f.parseNames()
 	}
-	if f.original, err = base64.StdEncoding.DecodeString(o.text(f.member)); err != nil || o[f.member][0] != '"' {
+	if f.original, err = base64.StdEncoding.DecodeString(l.text(f.member)); err != nil || l.object[f.member][0] != '"' {
 		return nil, fmt.Errorf("%s: expected a string in base64", f.member)
 	}
-	return f, nil
+	if raw := name + "Raw"; !isNull(l.object[raw]) && l.text(raw) != l.text(f.member) {
+		return nil, fmt.Errorf("%s and %s have different bytes; remove one of them", f.member, raw)
+	}
+	return f, f.parseNames()
 }
 
-// isPlain reports whether the JSON of the field needs no schema.
+func (f *field) parseNames() error {
+	o := f.line.object
+	for _, member := range []string{f.name + "Format", f.name + "Type"} {
+		if !isNull(o[member]) && o[member][0] != '"' {
+			return fmt.Errorf("%s: expected a string", member)
+		}
+	}
+	f.format, f.names.Type = cmp.Or(value.Format(o.text(f.name+"Format")), value.Text), o.text(f.name+"Type")
+	f.schemaID = string(literal(o[f.name+"SchemaId"]))
+	if text := o[f.name+"Branches"]; text != nil && json.Unmarshal(text, &f.names.Branches) != nil {
+		return fmt.Errorf(`%sBranches: expected an object such as {"event":"shop.Paid"}`, f.name)
+	}
+	return nil
+}
+
+// isRenamed reports whether a member that names the schema or a type was edited.
+func (f *field) isRenamed() bool {
+	return slices.ContainsFunc(content.Naming(), func(end string) bool { return f.line.isEdited(f.name + end) })
+}
+
+// isPlain reports whether the JSON of the field was printed without a schema.
 func (f *field) isPlain() bool {
-	return (f.format == value.Text || f.format == value.JSON) && f.o.text(f.name+"SchemaId") == ""
+	hasID := f.schemaID != "" && !(f.line.isEdited(f.name+"SchemaId") && f.sum.IsOfBytes(f.original))
+	return (f.format == value.Text || f.format == value.JSON) && !hasID
 }
 
 // wasShown reports whether the checksum is that of a text or of JSON.
@@ -90,252 +117,121 @@ func (f *field) errDiffers() error {
 		"to write the new %[1]s, remove the other fields that begin with %[1]s", f.name, f.member)
 }
 
-func (f *field) errLost() error {
-	return fmt.Errorf("%s is null because it has bytes that were not decoded, but %[1]sBase64 with these is missing", f.name)
-}
+// decoder decodes the original bytes of a field.
+type decoder func(original []byte) content.Field
 
-// compareWith returns the JSON of a field with the exact numbers of the original, or nil if it is unchanged.
-func (in *Input) compareWith(f *field, original []byte) (edited []byte, err error) {
-	r, before, after := newRestorer(original, f.shown), walk.Scan(original, 0), walk.Scan(f.shown, 0)
-	if !r.same(&before, &after) {
-		r.restored, f.isEdited = nil, true
-		edited = r.append(nil, &before, &after)
-		in.noteSuspect(edited, original)
-	}
-	if r.restored != nil {
-		in.noteOnce("a tool has rounded long numbers, so they are restored from %s: %s becomes %s; remove %[1]s if that is an edit",
-			f.member, plainly(r.restored), r.restored)
-	}
-	return edited, cmp.Or(r.err, r.checkStrings(edited, original), r.checkStrings(f.newKey, original))
-}
-
-func (in *Input) noteRestored(f *field) {
-	in.noteOnce("a tool has rounded long numbers, so they are restored from %s", f.member)
-}
-
-func (in *Input) noteSuspect(text, original []byte) {
-	if number := suspectIn(text, original); number != nil {
-		in.noteOnce("%s may have been rounded, as jq 1.6 and JavaScript do; the numbers of a record are only restored from valueRaw", number)
-	}
-}
-
-// bytesOf returns the bytes for the key or the value of a record that has its headers.
-func (in *Input) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
+// resolve decides what a field means. The function decode uses the schemas of this side.
+func (in *Input) resolve(f *field, decode decoder) error {
 	switch {
 	case f.member == "" && isNull(f.shown):
-		return nil, in.checkNull(p, f)
+		f.isEdited = f.wasShown()
+		return nil
 	case f.member == "":
-		return in.fromJSON(p, r, f)
-	case f.isOnlyBytes() && in.Schemas.replaces(p):
-		return nil, fmt.Errorf("--schema-id needs JSON, but the line has only %s; read it with --registry or --value-schema", f.member)
+		return in.resolveJSON(f)
 	case f.isOnlyBytes():
-		return f.original, cmp.Or(in.checkRewrite(p, r, f), in.checkSchema(p, r, f))
+		f.isCopy = true
+		return nil
 	case f.sum == content.WasBytes:
-		return nil, f.errDiffers()
+		f.isEdited = true
+		return f.errDiffers()
 	case f.isPlain():
-		return in.fromPlain(p, r, f)
+		return in.resolvePlain(f)
 	}
-	return in.fromDecoded(p, r, f)
+	return in.resolveDecoded(f, decode)
 }
 
-// checkNull returns an error if null may stand for bytes that a selection has left out.
-func (in *Input) checkNull(p *part, f *field) error {
-	isDecodedNull, _ := f.sum.IsOfDecoded([]byte("null"))
-	_, hasMember := f.o[f.name+"Base64"]
-	switch f.isEdited = f.wasShown(); {
-	case in.Tombstones && !p.isKey:
-	case f.sum == content.WasBytes, isDecodedNull, f.sum == "" && !f.isPlain():
-		if p.isKey {
-			return f.errLost()
-		}
-		return fmt.Errorf(`%w; add "tombstone":true to write a tombstone`, f.errLost())
-	case f.sum != "", hasMember, !f.o.isSelection():
-	case p.isKey:
-		in.noteOnce("the key is null, as a binary one is too without keyBase64; select checksum as well to detect that")
-	default:
-		return fmt.Errorf(`value is null in a part of the JSON of a record, so it can be a tombstone or binary; ` +
-			`select checksum and valueBase64 too, or confirm it with "tombstone":true or --tombstones`)
-	}
-	return nil
-}
-
-// checkRewrite reports that a null value has bytes, where the user may have set it to null to delete the key.
-func (in *Input) checkRewrite(p *part, r *Record, f *field) error {
-	const hint = `"tombstone":true deletes the key`
-	switch isCompacted := in.Target.isCompacted; {
-	case p.isKey, f.shown == nil, in.Verbatim:
-	case isCompacted && in.isOwn(r):
-		return fmt.Errorf("value is null, but the bytes of %s would return to their compacted topic; --verbatim writes them, and %s", f.member, hint)
-	case isCompacted, in.isOwn(r):
-		in.noteOnce("value is null, but the bytes of %s are written; %s", f.member, hint)
-	}
-	return nil
-}
-
-// checkSchema returns an error if the id in the original bytes means another schema in the registry of the target.
-func (in *Input) checkSchema(p *part, r *Record, f *field) error {
-	if in.Schemas.Source == nil || f.o[f.name+"Error"] != nil { // a copy of a corrupt record cannot fit
-		return nil
-	}
-	here := in.decodeOriginal(p, r, f, in.Target.Topic)
-	isOther := here.Err != nil
-	if typ := f.o.text(f.name + "Type"); here.JSON != nil && f.wasShown() && !f.isPlain() {
-		isSame, _ := f.sum.IsOfDecoded(here.JSON)
-		isOther = isOther || !isSame || typ != "" && typ != here.Type
-	}
-	if !isOther || here.ID.Kind == value.NoID {
-		return nil
-	}
-	hint := ""
-	if !p.isKey {
-		hint = "--schema-id latest encodes decoded JSON again, and "
-	}
-	return fmt.Errorf("the %s does not fit schema %s of this registry (%s); %s--verbatim writes its bytes", f.name, here.ID,
-		cmp.Or(here.Problem(), "it decodes to another "+f.name), hint)
-}
-
-func (in *Input) decodeOriginal(p *part, r *Record, f *field, topic string) content.Field {
-	again := content.Record{Topic: topic, Key: r.Key, Value: f.original, Headers: r.Headers}
-	if p.isKey {
-		again.Key = f.original
-	}
-	return in.decode(p, &again)
-}
-
-// fromJSON returns the bytes for a field that has no original ones.
-func (in *Input) fromJSON(p *part, r *Record, f *field) ([]byte, error) {
+// resolveJSON resolves a field that has no original bytes.
+func (in *Input) resolveJSON(f *field) error {
 	text := literal(f.shown)
 	if f.shown[0] != '"' {
 		if normal, _ := walk.Normal(text); f.sum.IsOfBytes(normal) { // a tool has only changed escapes
 			text = normal
 		}
+	} else if _, isText := new(walk.Scan(f.shown, 0)).Str(); !isText {
+		return fmt.Errorf("the %s has half of a surrogate pair, which is no text; %[1]sBase64 takes any bytes", f.name)
 	}
-	if f.sum.IsOfBytes(text) && f.isPlain() {
-		return in.copyPlain(p, r, f, text)
+	f.json = walk.AppendCompact(nil, f.shown)
+	if f.sum.IsOfBytes(text) && (f.format == value.Text || f.format == value.JSON) {
+		if f.original = text; f.isPlain() {
+			f.isCopy = true
+			return nil
+		}
 	}
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
-	if f.isEdited = f.sum != "" && !isSame; isRounded {
-		return nil, fmt.Errorf("a tool has rounded a number in %s, and %[1]sRaw with the exact one is missing", f.name)
+	switch f.isEdited = f.sum != "" && !isSame; {
+	case isRounded && !in.ExactNumbers:
+		return fmt.Errorf("a tool has rounded a number in %s, and %[1]sRaw with the exact one is missing", f.name)
+	case isSame && !isRounded:
+		return nil
 	}
-	if number := suspectIn(f.shown, nil); number != nil && f.isEdited && !in.Verbatim {
-		return nil, fmt.Errorf("the %s has changed, and a tool may have rounded %s; keep %[1]sRaw, which has the exact numbers, "+
-			"or confirm it with --verbatim", f.name, number)
-	}
-	in.noteSuspect(f.shown, nil)
-	if number, err := strconv.ParseInt(f.o.text(f.name+"SchemaId"), 10, 32); err == nil && in.Schemas.Source != nil && !in.Schemas.replaces(p) {
-		e, err := in.Schemas.Encoder(p.isKey, in.Target.Topic, value.ID{Kind: value.Number, Number: number}, f.o.text(f.name+"Type"))
-		if err != nil {
-			return nil, err
-		}
-		return in.encode(p, r, e, f.shown)
-	}
-	if e, err := in.encoder(p); e == nil && err == nil && !f.isPlain() && !in.Verbatim {
-		return nil, fmt.Errorf("expected %sRaw with the bytes, found only decoded %s; --registry or --%[1]s-schema encodes it, "+
-			"and --verbatim writes the JSON", f.name, f.format)
-	}
-	return in.fromNew(p, r, f.shown)
+	return in.checkNumbers(f, f.json, nil)
 }
 
-// fromNew returns the bytes for JSON that has no schema of its own.
-func (in *Input) fromNew(p *part, r *Record, text []byte) ([]byte, error) {
-	e, err := in.encoder(p)
-	if e == nil || err != nil {
-		return literal(text), err
-	}
-	return in.encode(p, r, e, walk.AppendCompact(nil, text))
-}
-
-// copyPlain returns the bytes for text or JSON that is not edited. Only a flag turns such a copy into a conversion.
-func (in *Input) copyPlain(p *part, r *Record, f *field, original []byte) ([]byte, error) {
-	if f.format != value.JSON || !in.isAsked(p) {
-		return original, nil
-	}
-	e, err := in.encoder(p)
-	if e == nil || err != nil {
-		return original, err
-	}
-	return in.encode(p, r, e, in.plain.Value("", original, nil).JSON)
-}
-
-// fromPlain returns the bytes for text or JSON with original bytes.
-func (in *Input) fromPlain(p *part, r *Record, f *field) ([]byte, error) {
+// resolvePlain resolves text or JSON with original bytes.
+func (in *Input) resolvePlain(f *field) error {
 	before := in.plain.Value("", f.original, nil) // whatever schemas this side has
 	if before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree {
-		return nil, f.errDiffers()
+		return f.errDiffers()
 	}
-	switch edited, err := in.compareWith(f, before.JSON); {
-	case err != nil:
-		return nil, err
-	case edited == nil:
-		return in.copyPlain(p, r, f, f.original)
-	case f.sum == "" && f.format != value.JSON, f.sum != "" && !f.sum.IsOfBytes(f.original): // either can be the new one
-		return nil, f.errDiffers()
-	case isNull(edited):
-		return nil, nil
-	default:
-		return in.fromNew(p, r, edited)
+	if err := in.compare(f, before.JSON); err != nil || f.isCopy {
+		return err
 	}
+	if f.sum == "" && f.format != value.JSON || f.sum != "" && !f.sum.IsOfBytes(f.original) { // either can be the new one
+		return f.errDiffers()
+	}
+	return nil
 }
 
-// fromDecoded returns the bytes for a field that was decoded with a schema, and has its original bytes.
-func (in *Input) fromDecoded(p *part, r *Record, f *field) (_ []byte, err error) {
-	topic := r.origin.topic
-	if s := &in.Schemas; topic == "" || !s.HasFile(p.isKey, topic) && s.HasFile(p.isKey, in.Target.Topic) {
-		topic = in.Target.Topic
-	}
+// resolveDecoded resolves a field that was decoded with a schema, and has its original bytes.
+func (in *Input) resolveDecoded(f *field, decode decoder) error {
 	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
-	if isSame && !in.Schemas.replaces(p) {
-		if isRounded {
-			in.noteRestored(f)
-		}
-		return f.original, in.checkSchema(p, r, f)
+	if isRounded && in.ExactNumbers {
+		isSame, isRounded = false, false
 	}
-	before, edited := in.decodeOriginal(p, r, f, topic), f.shown
-	isKnown := f.isDecodedAs(before)
-	if f.isEdited = f.sum != "" && !isSame; isKnown {
-		if edited, err = in.compareWith(f, before.JSON); err != nil {
-			return nil, err
-		}
-		f.isEdited = edited != nil
+	if isSame && !isRounded {
+		f.isCopy, f.json = true, walk.AppendCompact(nil, f.shown)
+		return nil
 	}
-	switch {
+	before := decode(f.original)
+	if f.isDecodedAs(before) {
+		return in.compare(f, before.JSON)
+	}
+	switch f.isEdited = f.sum != "" && !isSame; {
+	case isRounded:
+		in.noteOnce("a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
+		f.isCopy = true
+	case f.sum == "" && in.Verbatim:
+		f.isCopy = true
 	case f.isEdited && isNull(f.shown):
-		return nil, nil
-	case in.Schemas.replaces(p) && isKnown && edited == nil:
-		return in.fromNew(p, r, before.JSON)
-	case in.Schemas.replaces(p) && isKnown:
-		return in.fromNew(p, r, edited)
-	case in.Schemas.replaces(p):
-		return in.fromJSON(p, r, f)
-	case edited == nil:
-		return f.original, in.checkSchema(p, r, f)
-	case !isKnown && f.sum == "" && in.Verbatim:
-		return f.original, nil
-	case !isKnown:
-		return nil, cmp.Or(in.checkSchema(p, r, f), f.errNoSchema(before))
+	case f.name == "value" && in.Schemas.replaces(&in.values): // the schema of the bytes is not needed
+		return in.resolveJSON(f)
+	default:
+		return f.errNoSchema(before)
 	}
-	e := in.Schemas.EditAny(p.isKey, topic, f.original, r.Headers)
-	if e == nil {
-		return nil, fmt.Errorf("the %s was edited, but its schema is missing, or its JSON lacks a part of its bytes, such as unknown fields; "+
-			"remove %s to encode only the JSON, with --registry or --%[1]s-schema", f.name, f.member)
-	}
-	return in.encode(p, r, e, edited)
+	return nil
 }
 
 // isDecodedAs reports whether the schemas of this side decode the original bytes as those of kscope records did.
 func (f *field) isDecodedAs(here content.Field) bool {
-	isJSON := func(format value.Format) bool { return format == value.JSON || format == value.JSONSchema }
-	if here.JSON == nil || walk.Count(here.JSON) > walk.MaxTree || here.Format != f.format && !(isJSON(here.Format) && isJSON(f.format)) {
+	if here.JSON == nil || walk.Count(here.JSON) > walk.MaxTree || !isSameFormat(here.Format, f.format) {
 		return false
 	}
 	isSame, _ := f.sum.IsOfDecoded(here.JSON)
 	return isSame || f.sum == ""
 }
 
+// isSameFormat reports whether two formats are equal, except that JSON can have a schema.
+func isSameFormat(a, b value.Format) bool {
+	isJSON := func(format value.Format) bool { return format == value.JSON || format == value.JSONSchema }
+	return a == b || isJSON(a) && isJSON(b)
+}
+
 func (f *field) errNoSchema(here content.Field) error {
 	hint := fmt.Sprintf("--registry or --%s-schema", f.name)
 	if problem := here.Problem(); here.Err != nil {
 		hint += " with the schema of the record (" + problem + ")"
+	} else if here.JSON != nil && here.Format == f.format {
+		hint += " with the schema of the record, which is another one than here,"
 	}
 	if f.sum == "" {
 		return fmt.Errorf("without checksum, an edit of the decoded %s cannot be detected; %s encodes it, and --verbatim writes the bytes of %s",
@@ -344,29 +240,50 @@ func (f *field) errNoSchema(here content.Field) error {
 	return fmt.Errorf("the decoded %s was edited; %s encodes it as %s, or remove %[1]s to write the bytes of %[4]s", f.name, hint, f.format, f.member)
 }
 
+// checkFields returns an error if the guessed fields of Protobuf, from which no bytes can be made, differ from the original.
+func (f *field) checkFields(decode decoder) error {
+	shown := f.line.object[f.name+"Fields"]
+	if isNull(shown) {
+		return nil
+	}
+	if before := decode(f.original).Fields; before != nil && walk.Count(shown) <= walk.MaxTree {
+		if newRestorer(before, shown).same(new(walk.Scan(before, 0)), new(walk.Scan(shown, 0))) {
+			return nil
+		}
+	}
+	return fmt.Errorf("%sFields differs from the bytes, and cannot be encoded; remove it, or read the record with its schema and edit %[1]s", f.name)
+}
+
 // headerPart returns the bytes for the name or the value of a header.
-func (in *Input) headerPart(o object, name string, decode func([]byte) content.Field) ([]byte, error) {
-	f, err := o.field(name, "")
+func (in *Input) headerPart(l *line, name string, decode decoder) ([]byte, error) {
+	f, err := l.field(name, "")
+	if err == nil {
+		err = f.checkFields(decode)
+	}
 	switch {
 	case err != nil:
 		return nil, err
-	case f.member == "" && !f.isPlain():
-		return nil, fmt.Errorf("expected %sRaw or %[1]sBase64 with the bytes, found only decoded %s", name, f.format)
+	case f.member == "" && (!f.isPlain() || f.names.Type != "" || f.names.Branches != nil):
+		return nil, fmt.Errorf("expected %sRaw or %[1]sBase64 with the bytes, because headers are not encoded", name)
+	case f.member == "" && isNull(f.shown):
+		return nil, nil
 	case f.member == "":
-		in.noteSuspect(f.shown, nil)
-		return literal(f.shown), nil
-	case f.isOnlyBytes():
-		return f.original, nil
+		return literal(f.shown), in.resolveJSON(f)
 	}
 	before := decode(f.original)
+	if err := f.checkNames(before); err != nil || f.isOnlyBytes() {
+		return f.original, err
+	}
 	if before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree {
 		return nil, f.errDiffers()
 	}
-	switch edited, err := in.compareWith(f, before.JSON); {
-	case err != nil, edited == nil:
+	switch err := in.compare(f, before.JSON); {
+	case err != nil, f.isCopy:
 		return f.original, err
+	case f.json == nil:
+		return nil, errors.New(name + ` was set to null; remove the other fields that begin with value, and add "valueBase64":null`)
 	case f.format == value.JSON && f.isPlain():
-		return literal(edited), nil
+		return literal(f.json), nil
 	}
 	return nil, f.errDiffers()
 }

@@ -2,6 +2,7 @@ package produce
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,9 +21,12 @@ type Record struct {
 	content.Record
 	Line int // where it begins, from 1
 
-	origin   *origin       // nil for a line of text
-	encoding *value.Editor // of the value; nil if it is not encoded
-	isEdited bool          // the value
+	origin       *origin          // nil for a line of text
+	wanted       *wantedKey       // nil unless it is a tombstone whose key has to be found
+	encodings    [2]*value.Editor // of the key and the value; nil if one is not encoded
+	isCorrupt    [2]bool          // they are copies that do not fit their schemas
+	hasStoredKey bool             // with the bytes from the topic
+	isEdited     bool             // the value
 }
 
 // LineError is an error in the input.
@@ -53,10 +57,13 @@ type InputOptions struct {
 	Target  *Target
 	Decoder *content.Decoder
 	Schemas Schemas
-	// Verbatim takes the bytes of a line of JSON also if an edit cannot be excluded. Schemas must be empty.
+	// Verbatim takes text and bytes as they are, also if an edit cannot be excluded or the topic has another format.
+	// Schemas must be empty.
 	Verbatim bool
 	// Tombstones takes each null value without bytes as a tombstone.
 	Tombstones bool
+	// ExactNumbers takes long numbers in JSON as they are, also if they look rounded.
+	ExactNumbers bool
 
 	Note func(text string)
 }
@@ -69,7 +76,9 @@ type Input struct {
 	plain        *value.Decoder // without schemas
 	keys, values part
 	kinship      kinship
+	index        keyIndex
 	hasHashed    bool
+	keepsNumbers bool // the tool that has printed the input
 	noted        map[string]bool
 }
 
@@ -80,6 +89,7 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 		in.Schemas.Decoder = in.plain
 	}
 	o.Target.prepare()
+	in.index = keyIndex{homes: map[string][]home{}, room: indexBytes}
 	in.keys, in.values = newPart(true, o.Target), newPart(false, o.Target)
 	return in
 }
@@ -88,27 +98,36 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 // an error too, because the broker would refuse its whole batch.
 func (in *Input) Next(r *Record) error {
 	text, err := in.nextLine()
-	switch *r, in.first = (Record{Line: in.line}), in.line; {
-	case err == io.EOF:
+	*r, in.first = Record{Line: in.line}, in.line
+	if r.Topic = in.Target.Topic; err == nil {
+		err = in.parse(r, text)
+	} else if err == io.EOF {
 		return err
-	case err != nil:
-	case in.Format == JSON:
-		err = in.parseJSON(r, text)
-	default:
-		err = in.parseLine(r, text)
-	}
-	r.Topic, r.Headers = in.Target.Topic, append(r.Headers, in.Headers...)
-	if err == nil {
-		err = in.Target.check(r)
-	}
-	if err == nil {
-		err = in.place(r)
 	}
 	if err != nil {
 		return &LineError{r.Line, err}
 	}
-	in.compare(&in.keys, r)
-	in.compare(&in.values, r)
+	return nil
+}
+
+func (in *Input) parse(r *Record, text []byte) (err error) {
+	if in.Format == JSON {
+		err = in.parseJSON(r, text)
+	} else {
+		err = in.parseLine(r, text)
+	}
+	if r.Headers = append(r.Headers, in.Headers...); err != nil {
+		return err
+	}
+	if err := in.place(r); err != nil {
+		return err
+	}
+	if err := cmp.Or(in.Target.check(r), in.checkFormat(&in.keys, r), in.checkFormat(&in.values, r)); err != nil {
+		return err
+	}
+	if in.Format == JSON && in.Target.mayCompact && r.Key != nil { // a later line can delete it
+		in.index.add(nameOf(in.Decoder.Key(&r.Record)), &r.Record, true)
+	}
 	return nil
 }
 
@@ -149,7 +168,7 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 	if in.Format == Unstated && len(bytes.TrimSpace(text)) == 0 { // it looks empty in an editor
 		in.noteOnce("a line of only spaces is a record too")
 	}
-	if in.Format == Unstated && in.line <= parsedLines && bytes.IndexByte(text, '\r') >= 0 {
+	if in.Format == Unstated && bytes.IndexByte(text, '\r') >= 0 {
 		in.noteOnce("a carriage return alone ends no line, and stays in the record")
 	}
 	key := []byte(nil)
@@ -168,7 +187,7 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 
 // fromText returns the bytes for the key or value of a line.
 func (in *Input) fromText(p *part, r *Record, text []byte) ([]byte, error) {
-	if in.Format == Unstated && (in.line <= parsedLines || !isPaired(text)) && isBrokenJSON(text) {
+	if in.Format == Unstated && isBrokenJSON(text) {
 		return nil, fmt.Errorf("the %s begins like JSON, but is incomplete or invalid; jq -c joins JSON on several lines, "+
 			"and --input lines writes the text", p.name)
 	}
@@ -176,9 +195,11 @@ func (in *Input) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 	if e == nil || err != nil {
 		return text, err
 	}
-	data, err := in.encode(p, r, e, text)
-	if isText := !slices.Contains([]byte("{["), firstByte(text)); err != nil && isText { // such as a key with the schema "string"
-		if quoted, failure := in.encode(p, r, e, quote(text)); failure == nil {
+	data, err := in.encode(p, r, e, text, value.Names{})
+	misfit, _ := errors.AsType[*walk.Misfit](err)
+	isUndecided := misfit != nil && misfit.Fits != nil
+	if isText := !slices.Contains([]byte("{["), firstByte(text)); err != nil && isText && !isUndecided { // such as for the schema "string"
+		if quoted, failure := in.encode(p, r, e, quote(text), value.Names{}); failure == nil {
 			return quoted, nil
 		}
 	}
@@ -195,30 +216,11 @@ func firstByte(text []byte) byte {
 	return 0
 }
 
-// parsedLines is the number of lines whose JSON is always parsed, which takes a third of the time for a line. Further ones come
-// from a program, which can cut them but makes no typing errors.
-const parsedLines = 10_000
-
-// isPaired reports quickly whether a text has the brackets of one whole object or array.
-func isPaired(text []byte) bool {
-	count := func(c byte) int { return bytes.Count(text, []byte{c}) }
-	switch n := len(text); {
-	case n > 0 && text[0] == '{':
-		return text[n-1] == '}' && count('{') == count('}')
-	case n > 0 && text[0] == '[':
-		return text[n-1] == ']' && count('[') == count(']')
-	}
-	return false
-}
-
 var beginsWithName = lazy.Compile(`^[\s\[]*\{\s*"`)
 
 // isBrokenJSON reports whether a text is a piece of JSON, unlike "[INFO] started" or "{name}".
 func isBrokenJSON(text []byte) bool {
-	if c := firstByte(text); c != '{' && c != '[' {
-		return false
-	}
-	if ok, _ := walk.Valid(text); ok {
+	if c := firstByte(text); c != '{' && c != '[' || isJSON(text) {
 		return false
 	}
 	isCut := errors.Is(json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage)), io.ErrUnexpectedEOF)

@@ -18,6 +18,9 @@ import (
 
 // readAll returns the notes, a part of each record, and the error, with | after each but the last.
 func readAll(text string, o InputOptions, part func(*Record) string) (all string) {
+	if o.Target.Settings == nil {
+		o.Target.Settings = map[string]string{"cleanup.policy": "delete", "message.timestamp.type": "CreateTime"}
+	}
 	o.Note = func(text string) { all += text + "|" }
 	o.Decoder = content.NewDecoder(message.New(catalog.Builtin(), ""), o.Schemas.Decoder, true)
 	in := NewInput(strings.NewReader(text), o)
@@ -68,7 +71,7 @@ func TestCopiesKeepTheirBytes(t *testing.T) {
 		members, sums := from.AppendMembers(nil, &want)
 		fmt.Fprintf(&term.Screen{Text: &line}, `{%s,"headers":[%s],"checksum":%s}`, members, from.AppendHeader(nil, h), sums.Append(nil))
 		var got Record
-		o := InputOptions{Format: JSON, Target: &Target{Partitions: 1}, Decoder: to, Note: func(string) {}}
+		o := InputOptions{Format: JSON, Target: &Target{Partitions: 1, Settings: map[string]string{"cleanup.policy": "delete"}}, Decoder: to, Note: func(string) {}}
 		err := NewInput(bytes.NewReader(line.Bytes()), o).Next(&got)
 		if err != nil || describe(got.Record) != describe(want) {
 			t.Fatalf("%d: %s: %v\n got %s\nwant %s", i, &line, err, describe(got.Record), describe(want))
@@ -78,8 +81,9 @@ func TestCopiesKeepTheirBytes(t *testing.T) {
 
 func TestInput(t *testing.T) {
 	plain, avro := InputOptions{}, InputOptions{Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: load(t, first)})}}
-	const twins = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTMsOTAwNzE5OTI1NDc0MDk5Ml0="}` // 2^53+1 and 2^53
-	const odd = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTNd"}`                           // 2^53+1
+	const twins = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTMsOTAwNzE5OTI1NDc0MDk5Ml0="}`                       // 2^53+1 and 2^53
+	const odd = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTNd"}`                                                 // 2^53+1
+	const whole = `{"time":null,"topic":"u","partition":0,"offset":0,"key":"a","headers":[],"timestamp":null,"exchanges":[],` // without a checksum
 	const spaced, number = `"valueFormat":"JSON","valueRaw":"eyJhIjogMS4wfQ=="}`, `"valueFormat":"Avro","valueRaw":"Ag=="}`
 	for _, c := range []struct {
 		format     Format
@@ -93,21 +97,36 @@ func TestInput(t *testing.T) {
 		{Lines, plain, "ab\n\x00\x07", "ab|line 2: expected text"},
 		{Unstated, plain, "{\n}", "line 1: the value begins like JSON"},
 		{Unstated, plain, "[INFO] a\n{name}\n[2026-01-02] b\n[1,2", "[INFO] a|{name}|[2026-01-02] b|line 4: the value begins like JSON"},
-		{Unstated, plain, strings.Repeat("\n", parsedLines) + `{"a":"{"}` + "\n" + `{"a":{}`, `line 1: empty lines are skipped|{"a":"{"}|line 10002: the value begins`},
+		{Unstated, plain, strings.Repeat("\n", 20_000) + `{"a":"{"}` + "\n" + `{"a":,}`, `line 1: empty lines are skipped|{"a":"{"}|line 20002: the value begins`},
 		{Unstated, plain, `  {"id":1},`, "line 1: the value begins like JSON"},
 		{Unstated, InputOptions{Separator: ":"}, `{"id":1}`, "line 1: the key begins like JSON"},
 		{Lines, plain, "{\"id\":\na\rb\r\r\nc\r", "{\"id\":|a\rb\r|c\r|"},
 		{Lines, plain, "\xff\xfea\x00\r\x00b\x00\r\x00\n\x00c\x00", "a\rb|c|"},
 		{Lines, plain, strings.Repeat("a", 3*blockSize) + "\nb", strings.Repeat("a", 3*blockSize) + "|b|"},
-		{JSON, plain, `{"key":"a","value":null}`, "(tombstone)|"},
-		{JSON, plain, `{"key":"a","value":null,"headers":[]}`, "line 1: value is null in a part"},
-		{JSON, plain, `{"key":"a","value":null,"headers":[],"exchanges":[]}`, "(tombstone)|"},
-		{JSON, plain, `{"key":"a","value":null,"valueBase64":null,"headers":[]}`, "(tombstone)|"},
+		{JSON, plain, `{"key":"a","value":null}`, "line 1: value is null, which can stand for"},
+		{JSON, plain, `{"key":"a","value":null,"valueBase64":null}`, "line 1: value is null, which can stand for"},
+		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:null"}`, "(tombstone)|"},
+		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:null","tombstone":false}`, "line 1: value is null, which is a tombstone, but"},
+		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:bytes"}`, "line 1: value is null because it has bytes"},
+		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:c1d04330"}`, "line 1: value has become null"},
+		{JSON, plain, `{"key":"a","value":"b","checksum":"c1d04330:c1d04330","tombstone":true}`, "line 1: value was edited, but"},
+		{JSON, plain, `{"key":null,"value":"a","checksum":"c1d04330:c1d04330"}`, "line 1: key has become null"},
+		{JSON, plain, `{"value":"a","checksum":"c1d04330:c1d04330"}`, "a|"},
+		{JSON, plain, `{"key":null,"value":"a"}`, "line 1: the key is null, as a binary one is too"},
+		{JSON, plain, whole + `"value":null}`, "(tombstone)|"},
+		{JSON, plain, whole + `"value":null,"valueFormat":"JSON"}`, "line 1: value is null, which can stand for"},
+		{JSON, plain, `{"value":"a","value":"b"}`, `line 1: the field "value" occurs twice`},
+		{JSON, plain, `{"valueBase64":"/w==","valueRaw":"/g=="}`, "line 1: valueBase64 and valueRaw have different bytes"},
+		{JSON, plain, `{"value":1,"partition":"1"}`, "line 1: partition: expected a number"},
+		{JSON, plain, `{"value":1,"headers":[{"key":"a","value":"b","timestamp":1}]}`, "line 1: headers[0]: a header has no field timestamp"},
+		{JSON, InputOptions{ExactNumbers: true}, `{"value":[9007199254740992],` + odd, "[9007199254740992]|"},
+		{JSON, plain, `{"value":[9007199254740993]}` + "\n" + `{"value":[9007199254740992]}`, "[9007199254740993]|[9007199254740992]|"},
+		{JSON, plain, `{"value":[2234567890123456800],` + odd, "line 1: the value has 2234567890123456800, which looks"},
 		{JSON, InputOptions{Tombstones: true}, `{"key":"a","value":null,"headers":[]}`, "(tombstone)|"},
 		{JSON, InputOptions{Tombstones: true}, `{"key":"a","value":null,"valueBase64":"/w=="}`, "\xff|"},
 		{JSON, plain, `{"key":"a","value":null,"valueBase64":"/w==","tombstone":true}`, "(tombstone)|"},
 		{JSON, plain, `{"key":"a","value":"b","tombstone":"yes"}`, "line 1: tombstone: expected true or false"},
-		{JSON, plain, `{"value":{"id":1234567890123456800}}`, "line 1: 1234567890123456800 may have been rounded"},
+		{JSON, plain, `{"value":{"id":1234567890123456800}}`, "line 1: the value has 1234567890123456800, which looks"},
 		{JSON, plain, `{"value":[9007199254740992,9007199254740992],` + twins, "line 1: a tool has rounded long numbers, so they are restored"},
 		{JSON, plain, `{"value":[9007199254740992],` + twins, "line 1: a tool has rounded several numbers"},
 		{JSON, plain, `{"value":[9007199254740992,9007199254740993],` + twins, "[9007199254740992,9007199254740993]|"},
@@ -115,7 +134,7 @@ func TestInput(t *testing.T) {
 		{JSON, plain, `{"value":1} {"value":2}`, "line 1: expected the end of the line"},
 		{JSON, plain, `{"value":[9007199254740992],` + odd, "line 1: a tool has rounded long numbers, so they are restored from valueRaw: 9007199254740992 becomes 9007199254740993"},
 		{JSON, plain, `{"value":["9007199254740992"],` + odd, "line 1: a tool has rounded 9007199254740993 to 9007199254740992, and has made text"},
-		{JSON, plain, `{"value":[9007199254740992],"checksum":":00000000"}`, "line 1: the value has changed, and a tool may have rounded"},
+		{JSON, plain, `{"value":[9007199254740992],"checksum":":00000000"}`, "line 1: the value has 9007199254740992, which looks"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}]}`, "1|"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}],"checksum":":00000000"}`, "line 1: headers[0]: value is null"},
 		{JSON, plain, `{"key":"a"}`, "line 1: expected the field value"},
@@ -124,7 +143,7 @@ func TestInput(t *testing.T) {
 		{JSON, plain, "{\"value\":\"\xfc\"}", "line 1: the text is not UTF-8"},
 		{JSON, plain, `{"valueBase64":7}`, "line 1: valueBase64: expected a string"},
 		{JSON, plain, `{"value":{},"valueHidden":true}`, "line 1: the value has hidden secrets"},
-		{JSON, plain, `{"value":{"n":1},"valueFormat":"Avro"}`, "line 1: expected valueRaw"},
+		{JSON, plain, `{"value":{"n":1},"valueFormat":"Avro"}`, "line 1: the line names the format"},
 		{JSON, plain, `{"value":{"a":1},` + spaced, `{"a": 1.0}|`},
 		{JSON, plain, `{"value":{"a":2},` + spaced, `{"a":2}|`},
 		{JSON, avro, `{"value":{"n":1},` + number, "\x02|"},

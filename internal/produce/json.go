@@ -9,21 +9,47 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/walk"
 )
 
 // object is a record or a header.
 type object map[string]json.RawMessage
 
+// names returns those of the members, sorted.
+func (o object) names() []string { return slices.Sorted(maps.Keys(o)) }
+
 // text returns a member that is a string, or else "".
 func (o object) text(name string) (text string) {
 	_ = json.Unmarshal(o[name], &text)
 	return text
+}
+
+// encoded returns the name of the member with the bytes of a key or value, or "".
+func (o object) encoded(name string) string {
+	for _, member := range []string{name + "Base64", name + "Raw"} {
+		if !isNull(o[member]) {
+			return member
+		}
+	}
+	return ""
+}
+
+// line is an object with the sums of its members as they were printed, which a header lacks.
+type line struct {
+	object
+	sums content.MemberSums
+}
+
+// isEdited reports whether a member of content.Placing or content.Naming is known to be new or changed.
+func (l *line) isEdited(name string) bool {
+	return l.sums != "" && !isNull(l.object[name]) && !l.sums.Has(name, l.object[name])
 }
 
 // knownMember matches the members of kscope records -o json.
@@ -32,23 +58,27 @@ var knownMember = lazy.Compile(`^((key|value)(Base64|Raw|Hidden|Format|Type|Sche
 
 // check returns an error for an object that would lose a part because of a misspelled or missing member.
 func (o object) check() error {
-	for _, name := range slices.Sorted(maps.Keys(o)) {
+	for _, name := range o.names() {
 		if !knownMember().MatchString(name) {
 			return fmt.Errorf("expected the fields key, value and headers, found %q", prose.Cut(name, excerptWidth))
 		}
 	}
 	if o["value"] == nil && o.encoded("value") == "" && !o.isTombstone() {
-		return errors.New(`expected the field value or valueBase64; a tombstone is "value":null`)
+		return errors.New(`expected the field value or valueBase64; a tombstone is "tombstone":true`)
 	}
 	return nil
 }
 
 func (o object) isTombstone() bool { return string(o["tombstone"]) == "true" }
 
-// isSelection reports whether an object seems to be a part of a line of kscope records. One with only a key and a value does not.
-func (o object) isSelection() bool {
-	hasAny := slices.ContainsFunc([]string{"headers", "time", "topic", "partition", "offset", "timestamp"}, func(name string) bool { return o[name] != nil })
-	return hasAny && o["exchanges"] == nil // all releases print that, and a copy has no use for it
+// isWhole reports whether an object has the members that all releases of kscope records print.
+func (o object) isWhole() bool {
+	return !slices.ContainsFunc(append(content.Placing(), "key", "value", "headers", "exchanges"), func(name string) bool { return o[name] == nil })
+}
+
+// isWholeTombstone reports whether an object is a tombstone as the releases without checksums have printed it.
+func (o object) isWholeTombstone() bool {
+	return o.isWhole() && !slices.ContainsFunc(o.names(), func(name string) bool { return name != "value" && strings.HasPrefix(name, "value") })
 }
 
 // number returns a member that is an integer with some bits, or -1.
@@ -89,20 +119,37 @@ func (in *Input) readObject(first []byte) (o object, err error) {
 	}
 	lines := &continuation{in, append(first, '\n')}
 	d := json.NewDecoder(io.LimitReader(lines, mostText))
-	if err := d.Decode(&o); err != nil {
+	var text json.RawMessage
+	if err := d.Decode(&text); err != nil {
 		return nil, fmt.Errorf("invalid JSON: %w", err)
 	}
 	rest, _ := io.ReadAll(d.Buffered()) // it is in memory
 	if rest = bytes.TrimSpace(append(rest, lines.rest...)); len(rest) > 0 {
 		return nil, fmt.Errorf("expected the end of the line after the object, found %q", prose.Cut(string(rest), excerptWidth))
 	}
-	for _, member := range o {
-		if !utf8.Valid(member) { // package json would replace the bytes
-			return nil, errors.New("the text is not UTF-8")
-		}
+	if !utf8.Valid(text) { // package json would replace the bytes
+		return nil, errors.New("the text is not UTF-8")
+	}
+	if o, err = parseObject(walk.Skim(text, 0)); err != nil {
+		return nil, err
 	}
 	if text := string(o["tombstone"]); text != "" && text != "true" && text != "false" && text != "null" {
 		return nil, fmt.Errorf("tombstone: expected true or false, found %s", prose.Cut(text, excerptWidth))
+	}
+	return o, nil
+}
+
+// parseObject returns the members of a record or a header.
+func parseObject(n walk.Node) (object, error) {
+	if n.Kind() != "object" {
+		return nil, fmt.Errorf(`expected an object such as {"key":"a","value":"b"}, found %s`, prose.Cut(string(n.Text), excerptWidth))
+	}
+	o := object{}
+	for _, member := range n.Items() {
+		if o[member.Name] != nil {
+			return nil, fmt.Errorf("the field %q occurs twice", prose.Cut(member.Name, excerptWidth))
+		}
+		o[member.Name] = member.Text
 	}
 	return o, o.check()
 }
@@ -115,44 +162,86 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 	if remark := o.text("remark"); remark != "" {
 		in.noteOnce("records with the remark %q become ordinary records", remark)
 	}
-	r.origin = &origin{
-		topic: o.text("topic"), partition: int32(o.number("partition", 32)), offset: o.number("offset", 64), timestamp: o.number("timestamp", 64),
+	keySum, valueSum, sums := content.ParseChecksums(o.text("checksum"))
+	l := &line{o, sums}
+	if r.origin, err = in.origin(l); err != nil {
+		return err
 	}
 	if r.Headers, err = in.headers(o["headers"], o["checksum"] != nil); err != nil {
 		return err
 	}
-	keySum, valueSum := content.ParseChecksums(o.text("checksum"))
-	if r.Key, r.origin.hasNewKey, err = in.member(&in.keys, r, o, keySum); err != nil || o.isTombstone() {
+	key, err := in.resolved(&in.keys, r, l, keySum)
+	if err != nil {
 		return err
 	}
-	r.Value, r.isEdited, err = in.member(&in.values, r, o, valueSum)
+	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
+	if err := in.parseValue(r, l, valueSum); err != nil {
+		return err
+	}
+	switch {
+	case key.isNull():
+		r.Key = nil
+		return in.checkNullKey(key)
+	case r.Value == nil && in.Target.mayCompact:
+		in.want(r, key, valueSum == content.WasNull || o.isWholeTombstone())
+		return nil
+	}
+	r.Key, err = in.bytesOf(&in.keys, r, key)
 	return err
 }
 
-// member returns the key or the value of an object.
-func (in *Input) member(p *part, r *Record, o object, sum content.Checksum) (data []byte, isEdited bool, err error) {
-	f, err := o.field(p.name, sum)
+func (in *Input) parseValue(r *Record, l *line, sum content.Checksum) error {
+	p := &in.values
+	f, err := in.resolved(p, r, l, sum)
+	switch {
+	case l.isTombstone() && f != nil && f.isEdited && !isNull(f.shown):
+		return errors.New(`value was edited, but the line has "tombstone":true`)
+	case l.isTombstone():
+		return nil
+	case err != nil:
+		return err
+	case f.isNull():
+		return in.checkNullValue(f)
+	}
+	r.isEdited = f.isEdited || f.isRenamed()
+	if r.Value, err = in.bytesOf(p, r, f); err != nil {
+		return err
+	}
+	return in.checkRewrite(r, f)
+}
+
+// resolved returns the key or the value of a line. It can return both a field and an error.
+func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*field, error) {
+	f, err := l.field(p.name, sum)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	if !p.isKey && r.origin.hasNewKey {
-		f.newKey = o["key"]
+		f.newKey = l.object["key"]
 	}
-	data, err = in.bytesOf(p, r, f)
-	return data, f.isEdited, err
+	if err := in.resolve(f, in.decoderIn(in.originalTopic(p, r), p, r)); err != nil {
+		return f, err
+	}
+	r.isCorrupt[p.index()] = f.isCopy && !isNull(l.object[p.name+"Error"])
+	return f, f.checkFields(func(original []byte) content.Field {
+		if p.isKey {
+			return content.Field{Result: in.plain.Key("", original, r.Headers)}
+		}
+		return content.Field{Result: in.plain.Value("", original, r.Headers)}
+	})
 }
 
 // headers returns those of a line. If that is from kscope records, a null value has the member valueBase64.
 func (in *Input) headers(text json.RawMessage, isPrinted bool) (all []value.Header, err error) {
-	var list []object
-	if text != nil && json.Unmarshal(text, &list) != nil {
+	if text == nil || isNull(text) && !isPrinted {
+		return nil, nil
+	}
+	list := walk.Skim(text, 0)
+	if list.Kind() != "array" {
 		return nil, errors.New(`headers: expected a list such as [{"key":"a","value":"b"}]`)
 	}
-	for i, o := range list {
-		h, err := in.header(o)
-		if err == nil && isPrinted && h.Value == nil && o["valueBase64"] == nil {
-			err = errors.New(`value is null, as a binary one is too without valueBase64; keep that, or add "valueBase64":null`)
-		}
+	for i, n := range list.Items() {
+		h, err := in.header(n, isPrinted)
 		if err != nil {
 			return nil, fmt.Errorf("headers[%d]: %w", i, err)
 		}
@@ -161,22 +250,29 @@ func (in *Input) headers(text json.RawMessage, isPrinted bool) (all []value.Head
 	return all, nil
 }
 
-func (in *Input) header(o object) (h value.Header, err error) {
-	if err := o.check(); err != nil {
+func (in *Input) header(n walk.Node, isPrinted bool) (h value.Header, err error) {
+	o, err := parseObject(n)
+	if err != nil {
 		return h, err
 	}
-	if o["tombstone"] != nil {
-		return h, errors.New(`a header has no field tombstone; write "value":null`)
+	for _, name := range o.names() {
+		if !strings.HasPrefix(name, "key") && !strings.HasPrefix(name, "value") {
+			return h, fmt.Errorf("a header has no field %s", name)
+		}
 	}
-	name, err := in.headerPart(o, "key", content.HeaderName)
+	l := &line{object: o}
+	name, err := in.headerPart(l, "key", content.HeaderName)
 	if err != nil {
 		return h, err
 	}
 	if h.Name = string(name); name == nil {
 		return h, errors.New("expected the name of the header in the field key")
 	}
-	h.Value, err = in.headerPart(o, "value", func(b []byte) content.Field {
+	h.Value, err = in.headerPart(l, "value", func(b []byte) content.Field {
 		return in.Decoder.Header(value.Header{Name: h.Name, Value: b})
 	})
+	if err == nil && isPrinted && h.Value == nil && o["valueBase64"] == nil {
+		err = errors.New(`value is null, as a binary one is too without valueBase64; keep that, or add "valueBase64":null`)
+	}
 	return h, err
 }

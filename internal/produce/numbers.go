@@ -12,6 +12,50 @@ import (
 	"github.com/kscope/kscope/jsonform"
 )
 
+// compare resolves a field with original bytes that have some JSON. An edit gets the exact numbers of the original.
+func (in *Input) compare(f *field, original []byte) error {
+	r, before, after := newRestorer(original, f.shown), walk.Scan(original, 0), walk.Scan(f.shown, 0)
+	if in.ExactNumbers {
+		r = &restorer{}
+	}
+	var edited []byte
+	if f.isCopy, f.json = r.same(&before, &after), original; !f.isCopy {
+		r.restored, f.isEdited = nil, true
+		edited = r.append(nil, &before, &after)
+		if f.json = edited; isNull(edited) {
+			f.json = nil
+		}
+	}
+	if r.restored != nil {
+		in.noteOnce("a tool has rounded long numbers, so they are restored from %s: %s becomes %s; add --exact-numbers if that is an edit",
+			f.member, plainly(r.restored), r.restored)
+	}
+	return cmp.Or(r.err, r.checkStrings(edited, original), r.checkStrings(f.newKey, original), in.checkNumbers(f, edited, original))
+}
+
+// checkNumbers returns an error if new JSON has a number that a tool may have rounded, and that the original lacks.
+func (in *Input) checkNumbers(f *field, text, original []byte) error {
+	in.keepsNumbers = in.keepsNumbers || !mayRound(f.shown)
+	if in.keepsNumbers || in.ExactNumbers || in.Verbatim {
+		return nil
+	}
+	if number := suspectIn(text, original); number != nil {
+		return fmt.Errorf("the %s has %s, which looks as if jq 1.6 or JavaScript had rounded it; "+
+			"use a tool that keeps long numbers, and confirm it with --exact-numbers", f.name, number)
+	}
+	return nil
+}
+
+// mayRound reports whether a double holds each number in some JSON, as it does after a tool has rounded them.
+func mayRound(text []byte) bool {
+	for _, number := range walk.Numbers(text) {
+		if _, isEqual := walk.Rounded(number); !isEqual {
+			return false
+		}
+	}
+	return true
+}
+
 // restorer compares JSON with what a tool has made of it, and undoes the rounding of numbers.
 type restorer struct {
 	// originals are the numbers that no double holds, by their rounded forms. One is nil if several numbers have that form.
@@ -23,12 +67,9 @@ type restorer struct {
 }
 
 func newRestorer(before, after []byte) *restorer {
-	r := &restorer{originals: map[string][]byte{}, mayRound: true}
-	for _, number := range walk.Numbers(after) {
-		if _, isEqual := walk.Rounded(number); !isEqual {
-			r.mayRound = false
-			return r
-		}
+	r := &restorer{originals: map[string][]byte{}, mayRound: mayRound(after)}
+	if !r.mayRound {
+		return r
 	}
 	all := map[string][]byte{}
 	for _, number := range walk.Numbers(before) {

@@ -45,13 +45,14 @@ func (t *Tally) Add(r *Record) {
 	case r.isEdited:
 		t.edited++
 	}
-	if r.encoding == nil {
+	e := r.encodings[1]
+	if e == nil {
 		return
 	}
 	if t.encoded == nil {
 		t.encoded = map[string]int{}
 	}
-	t.encoded[kindOf(r.encoding)]++
+	t.encoded[kindOf(e)]++
 }
 
 // Details returns a line about the tombstones and the edited and encoded values, or "" if there are none.

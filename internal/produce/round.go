@@ -76,6 +76,9 @@ func (w *writer) deliver(ctx context.Context) map[*kgo.Record]error {
 	for i := range w.round {
 		r, out := &w.round[i], &w.sent[i]
 		*out = kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: r.Key, Value: r.Value, Timestamp: now}
+		if w.keepsTimestamps {
+			out.Timestamp = time.UnixMilli(r.origin.timestamp)
+		}
 		for _, h := range r.Headers {
 			out.Headers = append(out.Headers, kgo.RecordHeader{Key: h.Name, Value: h.Value})
 		}

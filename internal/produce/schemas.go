@@ -4,19 +4,16 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
-	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
-	"github.com/kscope/kscope/internal/value/format"
-	"github.com/kscope/kscope/jsonform"
 )
 
 // Schemas determine how JSON is encoded. The zero value encodes nothing.
 type Schemas struct {
 	*value.Decoder
 	// IsAsked is set if the user has named the registry for this command, and not only in the configuration of a cluster.
+	// That makes no difference for a topic with a schema, but one without is an error for lines of text.
 	IsAsked bool
 	// ID replaces the schema of each value, unless its kind is NoID. Latest does so with the newest one of the subject.
 	ID     value.ID
@@ -65,8 +62,10 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 	switch {
 	case s.replaces(p) && !s.Latest:
 		return s.Encoder(p.isKey, topic, s.ID, newest.Type)
-	case !isAsked && !hasIDs && len(p.newest) > 0:
-		return nil, nil // whatever the registry has, the consumers get plain records
+	case p.isKey && !isAsked && !hasIDs && len(p.newest) > 0:
+		return nil, nil // whatever the registry has, the topic has plain keys
+	case like != nil && p.isKey:
+		return like, nil // with a newer id, it would be another key
 	case like != nil && !(like.HasPrefix() && like.ID.Kind == value.Number) && !s.replaces(p):
 		return like, nil // only the records show such an id
 	}
@@ -83,7 +82,7 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 		return nil, cmp.Or(failure, noSubject)
 	case like != nil && (failure == nil || isOlderFile):
 		return like, nil
-	case failure != nil && !isAsked && !hasIDs:
+	case failure != nil && !isAsked && !hasIDs && (len(p.newest) > 0 || p.isKey):
 		in.noteOnce("the "+p.name+" is not encoded, because it is unknown whether the topic has a schema: %v", failure)
 		return nil, nil
 	case failure != nil, hasIDs:
@@ -92,9 +91,6 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 		return nil, noSubject
 	case !hasFile:
 		return nil, nil
-	case len(p.newest) == 0:
-		const hint = "see --registry and --schema-id"
-		in.noteOnce("the "+p.name+" gets no schema id, which Confluent's deserializers need; %s", hint)
 	}
 	return s.Encoder(p.isKey, topic, value.ID{}, "")
 }
@@ -129,37 +125,4 @@ func (in *Input) decode(p *part, r *content.Record) content.Field {
 		return in.Decoder.Key(r)
 	}
 	return in.Decoder.Value(r)
-}
-
-// encode returns the bytes for some JSON, and replaces the headers about their schema.
-func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte) ([]byte, error) {
-	data, err := e.Encode(text)
-	if err != nil {
-		return nil, fmt.Errorf("the %s does not fit its schema (%s): %w", p.name, kindOf(e), cmp.Or(errors.Unwrap(err), err))
-	}
-	if e.Format == value.UUID && len(p.usual) > 0 && p.usual[0].kind == format.Text { // as Kafka's UUIDSerializer writes it
-		return literal(text), nil
-	}
-	if !p.isKey {
-		r.encoding = e
-	}
-	isOld := func(h value.Header) bool { return h.IsAboutSchemaOf(p.isKey) }
-	if !slices.EqualFunc(slices.DeleteFunc(slices.Clone(r.Headers), func(h value.Header) bool { return !isOld(h) }), e.Headers, isSameHeader) {
-		r.Headers = append(slices.DeleteFunc(r.Headers, isOld), e.Headers...)
-	}
-	if before, after := e.Rounding(text, data); before != "" {
-		in.noteOnce("the schema cannot hold %s, which is stored as %s", before, after)
-	}
-	return data, nil
-}
-
-func isSameHeader(a, b value.Header) bool { return a.Name == b.Name && slices.Equal(a.Value, b.Value) }
-
-func kindOf(e *value.Editor) string { return content.Field{Result: e.Result}.Kind() }
-
-func quote(text []byte) []byte {
-	if !utf8.Valid(text) {
-		return text // it has no JSON
-	}
-	return jsonform.AppendString(nil, text)
 }

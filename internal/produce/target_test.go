@@ -11,6 +11,7 @@ import (
 )
 
 func TestPartitions(t *testing.T) {
+	const timeNote = "line 1: records get the present time; --keep-timestamps gives them the field timestamp|"
 	// Java puts the key a into partition 4 of 6, and the checksum is that of this key.
 	line := func(key, topic string, partition, offset int) string {
 		return fmt.Sprintf(`{"topic":%q,"partition":%d,"offset":%d,"timestamp":100,"key":%q,"value":"v","checksum":"c1d04330:"}`, topic, partition, offset, key)
@@ -35,7 +36,8 @@ func TestPartitions(t *testing.T) {
 		"original is not there": {Original, line("a", "u", 6, 0), "line 1: the topic has no partition 6"},
 	} {
 		o := InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 6, Partition: -1, Partitioner: c.partitioner, Find: find}}
-		if got := readAll(c.line, o, func(r *Record) string { return fmt.Sprint(r.Partition) }); !strings.HasPrefix(got, c.want) {
+		got := readAll(c.line, o, func(r *Record) string { return fmt.Sprint(r.Partition) })
+		if got = strings.TrimPrefix(got, timeNote); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -45,18 +47,6 @@ func TestOtherHashIsNoted(t *testing.T) {
 	for partition, want := range map[int32]string{4: "v|", 3: "line 1: the key selects its partition as in Java, but the newest key"} {
 		target := &Target{Partitions: 6, Partition: -1, Newest: []content.Record{{Partition: partition, Key: []byte("a")}}}
 		if got := readAll("a:v", InputOptions{Separator: ":", Target: target}, valueOf); !strings.HasPrefix(got, want) {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
-func TestTombstoneMustMeetItsKey(t *testing.T) {
-	for partition, want := range map[int32]string{4: "(tombstone)|", 3: "write it to t/3,"} {
-		target := &Target{
-			Topic: "t", Partitions: 6, Partition: -1, Settings: map[string]string{"cleanup.policy": "compact"},
-			Newest: []content.Record{{Partition: partition, Key: []byte("a")}},
-		}
-		if got := readAll(`{"key":"a","value":null}`, InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

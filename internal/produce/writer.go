@@ -51,9 +51,10 @@ type writer struct {
 // Write writes an input until it ends, a record fails, or the context ends. The receipt is valid also with an error.
 // In that case, a goroutine can still wait for the next line.
 func Write(ctx context.Context, in *Input, o *Options) (_ *Receipt, err error) {
-	w := &writer{link: link{o: o, compression: in.Target.Compression}, target: in.Target, keyless: rand.Int32N(int32(in.Target.Partitions))}
-	if in.Format == JSON {
-		w.copies = copies{start: time.Now(), byPartition: map[int32]*written{}}
+	t := in.Target
+	w := &writer{link: link{o: o, compression: t.Compression, keepsTimestamps: t.KeepsTimestamps}, target: t}
+	if w.keyless = rand.Int32N(int32(t.Partitions)); in.Format == JSON {
+		w.copies = copies{start: time.Now(), areAlike: t.KeepsTimestamps, byPartition: map[int32]*written{}}
 	}
 	in.lines.free = make(chan []byte, 2*roundBytes/blockSize)
 	w.free = in.lines.free

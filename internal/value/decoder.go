@@ -139,7 +139,7 @@ type Result struct {
 	// JSON is the value on one line: null for null, a string for text, and decimals and times as
 	// text. It is nil if the bytes were not decoded.
 	JSON []byte
-	// Branches are the named types that unions of Avro have chosen, which JSON does not show.
+	// Branches are the types that unions of Avro have chosen, which JSON does not show.
 	Branches []avro.Branch
 	// Fields is a guess for Protobuf without a schema: JSON with numbers as names.
 	Fields []byte

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value/avro"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/tape"
 )
@@ -19,12 +20,14 @@ type Editor struct {
 	Result           // of that value
 	Headers []Header // about its schema
 
-	plan   plan
-	prefix []byte
+	plan    plan
+	prefix  []byte
+	choices []avro.Choice // in that value
+	isNamed bool          // the message of Protobuf is the choice of the user
 }
 
 // Edit returns the Editor for a key or value. It is nil unless the JSON of the value restores its
-// bytes, because the JSON lacks the branches of unions and the types of unknown fields.
+// bytes, because the JSON lacks such things as the types of unknown fields.
 func (d *Decoder) Edit(isKey bool, topic string, data []byte, headers []Header) *Editor {
 	if e := d.EditAny(isKey, topic, data, headers); e != nil && (e.Format == Avro || e.Format == Protobuf) {
 		return e
@@ -40,12 +43,13 @@ func (d *Decoder) EditAny(isKey bool, topic string, data []byte, headers []Heade
 	}
 	var t tape.Tape
 	t.Read(data, nil, p.read)
-	e := &Editor{Result: r, plan: p, prefix: data[:t.Nodes[p.node].Off]}
+	e := &Editor{Result: r, plan: p, prefix: data[:t.Nodes[p.node].Off], isNamed: p.schema.isNamed}
 	e.Headers = slices.DeleteFunc(slices.Clone(headers), func(h Header) bool { return !h.IsAboutSchemaOf(isKey) })
 	if r.Format == JSONSchema {
 		return e
 	}
-	if again, err := e.Encode(r.JSON); err != nil || !bytes.Equal(again, data) {
+	again, choices, err := e.encode(r.JSON, r.BranchNames())
+	if e.choices = choices; err != nil || !bytes.Equal(again, data) {
 		return nil
 	}
 	return e
@@ -58,38 +62,55 @@ func partName(isKey bool) string {
 	return "value"
 }
 
-// Encode returns the bytes for some JSON. The error has the line and the column.
-func (e *Editor) Encode(text []byte) (data []byte, err error) {
+// JSONError is an error at a place in the JSON for an Editor.
+type JSONError struct {
+	Line, Column int
+	Err          error
+}
+
+// Error implements error.
+func (e *JSONError) Error() string {
+	return fmt.Sprintf("line %d, column %d: %v", e.Line, e.Column, e.Err)
+}
+
+// Unwrap returns the reason.
+func (e *JSONError) Unwrap() error { return e.Err }
+
+// Encode returns the bytes for an edit of the JSON of the Editor's value. See EncodeAs.
+func (e *Editor) Encode(text []byte) ([]byte, error) { return e.EncodeAs(text, Names{Original: e}) }
+
+// encode returns the bytes for some JSON whose unions have some branches, by their paths.
+func (e *Editor) encode(text []byte, branches map[string]string) (data []byte, choices []avro.Choice, err error) {
 	at := func(offset int, err error) error {
 		line, column := prose.Position(text, offset)
-		return fmt.Errorf("line %d, column %d: %w", line, column, err)
+		return &JSONError{line, column, err}
 	}
 	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); ok {
-		return nil, at(max(int(syntax.Offset)-1, 0), syntax)
+		return nil, nil, at(max(int(syntax.Offset)-1, 0), syntax)
 	}
 	if !utf8.Valid(text) {
-		return nil, errors.New("the text is not UTF-8")
+		return nil, nil, errors.New("the text is not UTF-8")
 	}
 	if walk.Count(text) > walk.MaxTree {
-		return nil, fmt.Errorf("the JSON has more than %s", prose.Count(walk.MaxTree, "value"))
+		return nil, nil, fmt.Errorf("the JSON has more than %s", prose.Count(walk.MaxTree, "value"))
 	}
 	root := walk.Scan(text, 0)
 	switch data = append([]byte{}, e.prefix...); e.Format {
 	case Avro:
 		s, _ := e.plan.avroSchema()
-		data, err = s.Append(data, &root)
+		data, choices, err = s.Append(data, &root, branches)
 	case Protobuf:
 		data, err = e.plan.message.Append(data, &root)
 	case JSONSchema:
 		if m := e.plan.schema.json.Check(text); m != nil {
-			return nil, at(m.Offset, fmt.Errorf("%s: expected %s, found %s", cmp.Or(m.Path, "the value"), m.Expected, m.Found))
+			return nil, nil, at(m.Offset, fmt.Errorf("%s: expected %s, found %s", cmp.Or(m.Path, "the value"), m.Expected, m.Found))
 		}
 		data = append(data, text...)
 	default:
 		data, err = appendScalar(data, e.plan.schema.scalar, &root)
 	}
 	if misfit, ok := errors.AsType[*walk.Misfit](err); ok {
-		return nil, at(misfit.Offset, err)
+		return nil, nil, at(max(misfit.Offset, 0), err)
 	}
-	return data, err
+	return data, choices, err
 }

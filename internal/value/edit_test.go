@@ -91,7 +91,7 @@ func TestEditKeepsPrefix(t *testing.T) {
 }
 
 func TestEditWouldLose(t *testing.T) {
-	for typ, data := range map[string]string{`["int","long"]`: "0202", "int32": "08011001"} {
+	for typ, data := range map[string]string{`{"type":"array","items":"int"}`: "0202020400", "int32": "08011001"} {
 		if _, e := editorOf(t, typ, data); e != nil {
 			t.Errorf("%s: %s can be edited as %s", typ, data, e.JSON)
 		}

@@ -58,6 +58,7 @@ func (d *Decoder) Encoder(isKey bool, topic string, id ID, message string) (*Edi
 	case s.json != nil:
 		e.Format = JSONSchema
 	case s.proto != nil && in.file != nil && in.file.message != nil && (in.file.isNamed || message == "" || in.file.proto.Named(message) == nil):
+		e.isNamed = in.file.isNamed
 		return e, e.selectMessage(in.file.message.Name, true)
 	case s.proto != nil:
 		return e, e.selectMessage(message, false)

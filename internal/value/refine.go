@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value/avro"
 	"github.com/kscope/kscope/internal/value/format"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/jsonform"
@@ -125,14 +126,15 @@ func (r *Result) Summary(data []byte) string {
 	return strings.TrimSpace("(" + r.Describe() + ") " + hex.EncodeToString(data))
 }
 
-// Choices describes the first branches, such as "event: shop.Paid". It is "" if there are none.
+// Choices describes the first branches with named types, such as "event: shop.Paid". It is "" if there are none.
 func (r *Result) Choices() string {
 	const shown = 5
 	var parts []string
-	for _, b := range r.Branches[:min(len(r.Branches), shown)] {
+	named := slices.DeleteFunc(slices.Clone(r.Branches), func(b avro.Branch) bool { return b.IsUnnamed })
+	for _, b := range named[:min(len(named), shown)] {
 		parts = append(parts, strings.TrimPrefix(b.Path+": "+b.Type, ": "))
 	}
-	if more := len(r.Branches) - shown; more > 0 {
+	if more := len(named) - shown; more > 0 {
 		parts = append(parts, fmt.Sprint(more, " more"))
 	}
 	return Printable(strings.Join(parts, ", "))
@@ -140,10 +142,10 @@ func (r *Result) Choices() string {
 
 // Label returns Choices as the beginning of a line with the JSON, or "".
 func (r *Result) Label() string {
-	if len(r.Branches) == 0 {
-		return ""
+	if choices := r.Choices(); choices != "" {
+		return "(" + choices + ") "
 	}
-	return "(" + r.Choices() + ") "
+	return ""
 }
 
 // BranchesJSON returns an object with the type at each path of Branches, or nil.

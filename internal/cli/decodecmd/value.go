@@ -119,7 +119,7 @@ func (a *app) writeValue(data []byte, r *value.Result, doc *view.Doc, f *Flags) 
 		tree.View.Output = "tree"
 		return a.writeReading(a.Out, &explain.Reading{Tape: doc.Tape}, doc, &tree)
 	}
-	if len(r.Branches) > 0 {
+	if r.Choices() != "" {
 		fmt.Fprintln(a.Out, strings.TrimSpace(r.Label()))
 	}
 	var text bytes.Buffer
@@ -149,7 +149,7 @@ func (a *app) writeValueJSON(data []byte, r *value.Result) error {
 		}
 		return env.WriteJSON(a.Out, known)
 	}
-	if len(r.Branches) > 0 {
+	if r.Choices() != "" {
 		a.Note("the JSON does not show the types in unions: %s", r.Choices())
 	}
 	_, err := a.Out.Write(append(text, '\n'))

@@ -29,22 +29,25 @@ type produceFlags struct {
 	partitioner, schemaID         string
 	headers                       []string
 	write, verbatim, tombstones   bool
+	keepTimestamps, exactNumbers  bool
 }
 
 const produceHelp = `Produce writes each line of stdin as a record. With --input json, it reads the
 output of kscope records -o json, and writes the same bytes unless they were
-edited. "tombstone":true in such a line deletes its key. Without --write, it only
-checks the input and shows what it would write. Ambiguous input is an error.
+edited. Without --write, it only checks the input and shows what it would write.
+A line with several meanings is an error, which names the flag that decides it.
 
-With --registry or --value-schema, JSON is encoded as Avro, Protobuf or JSON
-Schema: with the schema of an edited record, or else the newest one of the topic.
-A note says if the newest records of the topic have another format.
+With a registry or --value-schema, JSON is encoded as Avro, Protobuf or JSON
+Schema: with the schema that its line names, or else the newest one of the topic.
+A record in another format than the newest ones of the topic needs --verbatim.
+
+"tombstone":true in a line deletes its key. In a compacted topic, produce looks
+that key up, and gives the tombstone its bytes and its partition.
 
 It creates no topic and registers no schema. A record that returns to its topic
-keeps its partition; otherwise keys select partitions as in Java's producer.
-Records get the present time. It waits for all replicas, and is idempotent if the
-cluster allows that. It stops at the first bad line or failure, and then lists the
-lines that are stored.
+keeps its partition; otherwise keys select partitions as in Java's producer. It
+waits for all replicas, and is idempotent if the cluster allows that. It stops at
+the first bad line or failure, and then lists the lines that are stored.
 
 Exit codes: 0 success, 1 a bad line, 2 any other error.`
 
@@ -73,8 +76,10 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.StringVar(&f.compression, "compression", "none", "`codec` of the batches: "+strings.Join(compressions(), ", "))
 	flags.StringVar(&f.partitioner, "partitioner", "", "`source` of each partition: key, or original for the field partition of JSON")
 	flags.StringVar(&f.schemaID, "schema-id", "", "encode all values with the schema `ID`, or with the latest one of the topic")
-	flags.BoolVar(&f.verbatim, "verbatim", false, "write text and bytes as they are, without any schema")
-	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone, also in a selection of fields")
+	flags.BoolVar(&f.verbatim, "verbatim", false, "write text and bytes as they are, whatever format the topic has")
+	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone")
+	flags.BoolVar(&f.keepTimestamps, "keep-timestamps", false, "give each record the field timestamp of its JSON, instead of the present time")
+	flags.BoolVar(&f.exactNumbers, "exact-numbers", false, "take long numbers in JSON as they are, also if they look rounded")
 	env.Complete(cmd, "partitioner", partitioners())
 	env.Complete(cmd, "input", produceInputs())
 	env.Complete(cmd, "compression", compressions())
@@ -124,7 +129,8 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 	o := &produce.InputOptions{
 		Format: produce.Format(f.input), Separator: strings.ReplaceAll(f.separator, `\t`, "\t"),
-		Verbatim: f.verbatim, Tombstones: f.tombstones, Note: func(text string) { a.Note("%s", text) },
+		Verbatim: f.verbatim, Tombstones: f.tombstones, ExactNumbers: f.exactNumbers,
+		Note: func(text string) { a.Note("%s", text) },
 	}
 	err := cmp.Or(env.OneOf("--input", cmp.Or(f.input, string(produce.Lines)), produceInputs()),
 		env.OneOf("--partitioner", cmp.Or(f.partitioner, string(produce.ByKey)), partitioners()),
@@ -138,8 +144,8 @@ func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 	if f.cmd.Flags().Changed("key") && !f.cmd.Flags().Changed("cert") {
 		return nil, errors.New("--key is the private key for --cert, which is missing; for the key of a record, write -K : and the line KEY:VALUE")
 	}
-	if o.Format != produce.JSON && (f.tombstones || f.partitioner == string(produce.Original)) {
-		return nil, errors.New("--tombstones and --partitioner original need --input json")
+	if o.Format != produce.JSON && (f.tombstones || f.keepTimestamps || f.partitioner == string(produce.Original)) {
+		return nil, errors.New("--tombstones, --keep-timestamps and --partitioner original need --input json")
 	}
 	for _, h := range f.headers {
 		name, text, ok := strings.Cut(h, "=")

@@ -9,12 +9,14 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/produce"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/source/topic"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/record"
 )
 
 // Limits on what produce reads of its topic.
@@ -46,6 +48,10 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 	t := &produce.Target{
 		Topic: m[1], Partitions: found.Partitions, Settings: found.Settings,
 		Partition: content.NoPartition, Partitioner: produce.Partitioner(f.partitioner), Compression: f.compression,
+		KeepsTimestamps: f.keepTimestamps,
+	}
+	if t.KeepsTimestamps && t.Settings["message.timestamp.type"] == "LogAppendTime" {
+		return nil, nil, fmt.Errorf("--keep-timestamps: topic %q has message.timestamp.type=LogAppendTime, so the broker replaces them", t.Topic)
 	}
 	if index, err := strconv.Atoi(m[2]); err == nil {
 		t.Partition = int32(index)
@@ -59,6 +65,9 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 	}
 	t.Find = func(partition int32, offset int64) ([]byte, int64, error) {
 		return r.find(context.WithoutCancel(ctx), partition, offset)
+	}
+	t.Scan = func(visit func(*content.Record)) error {
+		return r.scan(context.WithoutCancel(ctx), a.Progress(), visit)
 	}
 	o := &produce.Options{
 		Addrs: cluster.Addrs, Config: cluster.Config, Route: found.Route, Handshake: found.Handshake, Patience: cmp.Or(f.Timeout, deliveryTime),
@@ -104,4 +113,19 @@ func (r targetReader) find(ctx context.Context, partition int32, offset int64) (
 		return nil, 0, produce.ErrNotYet
 	}
 	return nil, 0, cmp.Or(err, errors.New("the record was removed"))
+}
+
+// scan implements produce.Target.Scan.
+func (r targetReader) scan(ctx context.Context, bar *env.Bar, visit func(*content.Record)) error {
+	r.cluster.Note = func(string) {}
+	defer r.cluster.Close()
+	defer bar.Clear()
+	q := topic.Query{Topic: r.name, Partition: topic.All, Window: batch.Everything(), Count: topic.All}
+	q.Progress = func(done, total int64) { bar.Show(done, total, "keys") }
+	one := content.Record{Topic: r.name}
+	return r.cluster.Each(ctx, q, func(p batch.Place, stored *record.Record) {
+		one.Partition, one.Offset, one.Key, one.Value = p.Partition, p.Offset, stored.Key, stored.Value
+		one.Headers = value.AppendSchemaHeaders(one.Headers[:0], stored.Headers)
+		visit(&one)
+	})
 }

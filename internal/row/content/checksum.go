@@ -1,6 +1,7 @@
 package content
 
 import (
+	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
 	"hash/crc32"
@@ -21,8 +22,58 @@ const (
 	WasBytes Checksum = "bytes"
 )
 
-// Checksums are those of the key and the value of a record.
-type Checksums struct{ key, value sums }
+// Checksums are those of the key and the value of a record, and of the other members that describe it.
+type Checksums struct {
+	key, value sums
+	members    [mostMembers]uint32
+	count      int // of members
+}
+
+// mostMembers is the number of Placing, and twice that of Naming.
+const mostMembers = 13
+
+// Placing returns the members of the JSON of a record that say where and when it was stored.
+func Placing() []string { return []string{"time", "topic", "partition", "offset", "timestamp"} }
+
+// Naming returns the ends of the members that name the type of a key or value.
+func Naming() []string { return []string{"Format", "Type", "SchemaId", "Branches"} }
+
+// Cover adds a member of Placing or Naming, as "name":value without spaces.
+func (c *Checksums) Cover(member []byte) {
+	c.members[c.count] = sumOfMember(member)
+	c.count++
+}
+
+// sumOfMember is the same after a tool has passed the member on.
+func sumOfMember(member []byte) uint32 {
+	exact, rounded := walk.Normal(member)
+	if rounded != nil {
+		return crcOf(rounded)
+	}
+	return crcOf(exact)
+}
+
+// memberDigits is the length of the sum of a member, which has 24 bits.
+const memberDigits = 4
+
+func appendMemberSum(dst []byte, sum uint32) []byte {
+	return base64.RawURLEncoding.AppendEncode(dst, []byte{byte(sum >> 16), byte(sum >> 8), byte(sum)})
+}
+
+// MemberSums are the sums of the members that Checksums.Cover has added. Each stands alone, so a selection of the members
+// is no edit. They are "" in the JSON of older releases.
+type MemberSums string
+
+// Has reports whether a member was printed with some JSON.
+func (m MemberSums) Has(name string, json []byte) bool {
+	sum := appendMemberSum(nil, sumOfMember(walk.AppendCompact([]byte(`"`+name+`":`), json)))
+	for ; len(m) >= memberDigits; m = m[memberDigits:] {
+		if string(m[:memberDigits]) == string(sum) {
+			return true
+		}
+	}
+	return false
+}
 
 // sums is a Checksum that needs no allocation.
 type sums struct {
@@ -65,21 +116,26 @@ func (s sums) append(dst []byte) []byte {
 	return append(dst, s.word...)
 }
 
-// Append appends the JSON string KEY:VALUE.
-func (c Checksums) Append(dst []byte) []byte {
-	return append(c.value.append(append(c.key.append(append(dst, '"')), ':')), '"')
+// Append appends the JSON string KEY:VALUE:MEMBERS.
+func (c *Checksums) Append(dst []byte) []byte {
+	dst = append(c.value.append(append(c.key.append(append(dst, '"')), ':')), ':')
+	for _, sum := range c.members[:c.count] {
+		dst = appendMemberSum(dst, sum)
+	}
+	return append(dst, '"')
 }
 
 // HasBytes reports whether the key or the value is printed as null although it has bytes.
-func (c Checksums) HasBytes() bool { return c.key.word == WasBytes || c.value.word == WasBytes }
+func (c *Checksums) HasBytes() bool { return c.key.word == WasBytes || c.value.word == WasBytes }
 
 // ParseChecksums parses the contents of the string that Checksums.Append has written.
-func ParseChecksums(text string) (key, value Checksum) {
+func ParseChecksums(text string) (key, value Checksum, members MemberSums) {
 	before, after, ok := strings.Cut(text, ":")
 	if !ok {
-		return "", ""
+		return "", "", ""
 	}
-	return Checksum(before), Checksum(after)
+	after, rest, _ := strings.Cut(after, ":")
+	return Checksum(before), Checksum(after), MemberSums(rest)
 }
 
 // IsOfBytes reports whether c is the checksum of text or JSON with these bytes, or of null for nil.

@@ -90,6 +90,11 @@ func (f Field) Problem() string {
 // AppendMembers appends the members of a JSON object for a field with a name, such as "value":
 // the decoded field, or else null and the bytes in valueBase64.
 func (f Field) AppendMembers(dst []byte, name string) []byte {
+	return f.appendMembers(dst, name, new(Checksums))
+}
+
+// appendMembers also adds the members of Naming to some checksums.
+func (f Field) appendMembers(dst []byte, name string, c *Checksums) []byte {
 	member := func(suffix string) []byte {
 		return append(append(append(append(dst, '"'), name...), suffix...), `":`...)
 	}
@@ -105,7 +110,10 @@ func (f Field) AppendMembers(dst []byte, name string) []byte {
 	text := func(suffix, text string) {
 		if text != "" {
 			dst = append(dst, ',')
-			dst = jsonform.AppendString(member(suffix), []byte(text))
+			start := len(dst)
+			if dst = jsonform.AppendString(member(suffix), []byte(text)); suffix != "Error" {
+				c.Cover(dst[start:])
+			}
 		}
 	}
 	if f.Format != value.Text && f.Format != value.Null {
@@ -117,7 +125,9 @@ func (f Field) AppendMembers(dst []byte, name string) []byte {
 		text("Error", f.Err.Error())
 	}
 	if f.Branches != nil {
+		start := len(dst) + 1
 		dst = append(fmt.Appendf(dst, `,"%sBranches":`, name), f.BranchesJSON()...)
+		c.Cover(dst[start:])
 	}
 	if f.Fields != nil {
 		dst = append(fmt.Appendf(dst, `,"%sFields":`, name), f.Fields...)

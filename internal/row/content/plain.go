@@ -43,7 +43,8 @@ func (d *Decoder) AppendMembers(dst []byte, r *Record) (_ []byte, c Checksums) {
 		dst, c.key = jsonform.AppendString(append(dst, `"key":`...), r.Key), sumOfBytes(r.Key)
 	} else {
 		key := d.Key(r)
-		dst, c.key = key.AppendMembers(dst, "key"), key.sums()
+		c.key = key.sums()
+		dst = key.appendMembers(dst, "key", &c)
 	}
 	switch {
 	case !d.isBare(r, false, r.Value):
@@ -53,12 +54,14 @@ func (d *Decoder) AppendMembers(dst []byte, r *Record) (_ []byte, c Checksums) {
 	case isPrintable(r.Value) && r.Value[0] == '{':
 		if ok, style := walk.Inspect(r.Value); ok {
 			c.value = sumOfBytes(r.Value)
+			c.Cover([]byte(jsonFormat[1:]))
 			return appendPlainJSON(append(dst, `,"value":`...), r.Value, style), c
 		}
 	}
 	f := d.Value(r)
 	c.value = f.sums()
-	return f.AppendMembers(append(dst, ','), "value"), c
+	dst = f.appendMembers(append(dst, ','), "value", &c)
+	return dst, c
 }
 
 // appendPlainJSON appends a value that is printable JSON, and the members after it.

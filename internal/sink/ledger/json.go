@@ -73,14 +73,24 @@ func appendList[T any](dst []byte, before string, list []T, element func([]byte,
 
 func (f *Format) appendJSON(dst []byte, r *Record) []byte {
 	d := f.Decoder
-	dst = appendText(appendTime(dst, `{"time":`, r.Time()), `,"topic":`, r.Topic)
-	dst = appendNumber(appendNumber(dst, `,"partition":`, int64(r.Partition)), `,"offset":`, r.Offset)
+	var ends [5]int // of the members about the place, and of the text before them
+	ends[0], dst = len(dst), appendTime(dst, `{"time":`, r.Time())
+	ends[1], dst = len(dst), appendText(dst, `,"topic":`, r.Topic)
+	ends[2], dst = len(dst), appendNumber(dst, `,"partition":`, int64(r.Partition))
+	ends[3], dst = len(dst), appendNumber(dst, `,"offset":`, r.Offset)
+	ends[4] = len(dst)
 	dst, checksums := d.AppendMembers(append(dst, ','), &r.Record)
+	for i, end := range ends[1:] {
+		checksums.Cover(dst[ends[i]+1 : end])
+	}
 	if f.OnBytes != nil && checksums.HasBytes() {
 		f.OnBytes()
 	}
 	dst = appendList(dst, `,"headers":`, r.Headers, d.AppendHeader)
-	dst = appendNumber(appendText(dst, `,"producer":`, r.Producer), `,"timestamp":`, r.Timestamp)
+	dst = appendText(dst, `,"producer":`, r.Producer)
+	start := len(dst) + 1
+	dst = appendNumber(dst, `,"timestamp":`, r.Timestamp)
+	checksums.Cover(dst[start:])
 	dst = appendList(dst, `,"exchanges":`, r.Exchanges(), func(dst []byte, n int) []byte { return appendNumber(dst, "", int64(n)) })
 	if r.Cluster != "" {
 		dst = appendText(dst, `,"cluster":`, r.Cluster)

@@ -302,7 +302,7 @@ func TestBounded(t *testing.T) {
 	if strings.Count(text, "\n") != n || l.Early < n-30 || !strings.Contains(fmt.Sprint(l.Notes()), "had left the memory") {
 		t.Errorf("%d lines, %d early, notes %q", strings.Count(text, "\n"), l.Early, l.Notes())
 	}
-	if _, text := s.list(`key == "k3"`, o); !strings.HasSuffix(text, `"offset":3,"key":"k3","value":{},"valueFormat":"JSON","headers":[],"producer":"checkout","timestamp":1000,"exchanges":[4,204],"checksum":"fbbd83b0:297bd0aa"}`+"\n") {
+	if _, text := s.list(`key == "k3"`, o); !strings.Contains(text, `"offset":3,"key":"k3","value":{},"valueFormat":"JSON","headers":[],"producer":"checkout","timestamp":1000,"exchanges":[4,204],"checksum":"fbbd83b0:297bd0aa:`) {
 		t.Error(text)
 	}
 }

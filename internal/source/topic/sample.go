@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/traffic/batch"
@@ -19,27 +20,47 @@ type Sampled struct {
 
 // Sample returns the records of a query with a small Count or Window, the newest first.
 func (c *Cluster) Sample(ctx context.Context, q Query) ([]Sampled, Result, error) {
-	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs)}
+	var all []Sampled
+	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), visit: func(p batch.Place, r *record.Record) {
+		one := Sampled{Place: p, Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value)}
+		for name, value, ok := r.Headers.Next(); ok; name, value, ok = r.Headers.Next() {
+			one.Headers = append(one.Headers, [2][]byte{bytes.Clone(name), bytes.Clone(value)})
+		}
+		all = append(all, one)
+	}}
 	result, err := c.Read(ctx, q, s)
-	slices.SortFunc(s.all, func(a, b Sampled) int {
+	slices.SortFunc(all, func(a, b Sampled) int {
 		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.Offset, a.Offset))
 	})
 	for _, gap := range result.Unread {
 		err = cmp.Or(err, gap.Err)
 	}
-	return s.all, result, err
+	return all, result, err
+}
+
+// Each passes the records of a query to a function, in the order of their partitions. It leaves out aborted ones, and
+// returns an error unless it has read all others.
+func (c *Cluster) Each(ctx context.Context, q Query, visit func(batch.Place, *record.Record)) error {
+	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), visit: visit, skipsAborted: true}
+	result, err := c.Read(ctx, q, s)
+	for _, gap := range result.Unread {
+		err = cmp.Or(err, gap.Err)
+	}
+	return cmp.Or(err, ctx.Err(), s.damage)
 }
 
 // sampler is a batch.Sink that selects all records.
 type sampler struct {
-	walker *record.Walker
-	all    []Sampled
+	walker       *record.Walker
+	visit        func(batch.Place, *record.Record)
+	skipsAborted bool
+	damage       error // of the first batch that has some
 }
 
 func (s *sampler) each(all []batch.Batch, found func(batch.Place, *record.Record)) {
 	for i := range all {
 		b := &all[i]
-		if b.Control {
+		if b.Control || s.skipsAborted && b.Fate == batch.Aborted {
 			continue
 		}
 		for s.walker.Start(&b.Batch); s.walker.Next(); {
@@ -47,18 +68,15 @@ func (s *sampler) each(all []batch.Batch, found func(batch.Place, *record.Record
 				found(batch.Place{Topic: b.Topic, Partition: b.Partition, Offset: r.Offset, Timestamp: r.Timestamp}, r)
 			}
 		}
+		if err := s.walker.Err(); err != nil && s.damage == nil {
+			s.damage = fmt.Errorf("%s/%d@%d: %w", b.Topic, b.Partition, b.FirstOffset(), err)
+		}
 	}
 }
 
 // Add implements batch.Sink.
 func (s *sampler) Add(all []batch.Batch) error {
-	s.each(all, func(p batch.Place, r *record.Record) {
-		one := Sampled{Place: p, Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value)}
-		for name, value, ok := r.Headers.Next(); ok; name, value, ok = r.Headers.Next() {
-			one.Headers = append(one.Headers, [2][]byte{bytes.Clone(name), bytes.Clone(value)})
-		}
-		s.all = append(s.all, one)
-	})
+	s.each(all, s.visit)
 	return nil
 }
 

@@ -101,7 +101,7 @@ func TestTilingPrefixTotal(t *testing.T) {
 		if got := s.AppendJSON(nil, whole, 0); sorted(t, got) != sorted(t, want) {
 			t.Fatalf("%s: got %s, want %s", text, got, want)
 		}
-		if again, err := s.Append(nil, new(walk.Scan(want, 0))); err != nil || !bytes.Equal(again, data) {
+		if again, _, err := s.Append(nil, new(walk.Scan(want, 0)), nil); err != nil || !bytes.Equal(again, data) {
 			t.Fatalf("%s: %s is encoded as %x, %v, want %x", text, want, again, err, data)
 		}
 		if !checkDirect(t, s, data) {

@@ -7,10 +7,11 @@ import (
 	"github.com/kscope/kscope/tape"
 )
 
-// Branch is a value of a named type in a union that also has other types than null.
+// Branch is a value in a union that also has other types than null. Its type is named, or its JSON can fit another branch.
 type Branch struct {
-	Path string // such as "events[0]"; "" for the whole value
-	Type string // full name
+	Path      string // such as "events[0]"; "" for the whole value
+	Type      string // full name, or a word such as "long" or "map"
+	IsUnnamed bool   // it is such a word
 }
 
 // maxBranches limits the bytes of the paths and types of one value.
@@ -39,8 +40,9 @@ type branchFinder struct {
 func (f *branchFinder) visit(node uint32, path []byte) {
 	n := f.nodes[node]
 	op := int(n.Op - f.base)
-	if name, ok := f.choices[op]; ok {
-		f.found, f.size = append(f.found, Branch{string(path), name}), f.size+len(path)+len(name)
+	if b, ok := f.choices[op]; ok {
+		b.Path = string(path)
+		f.found, f.size = append(f.found, b), f.size+len(path)+len(b.Type)
 	}
 	index := int64(0)
 	for i := node + 1; i < n.Next && f.size < maxBranches; i = f.nodes[i].Next {

@@ -36,7 +36,7 @@ func (c *converter) value(dst []byte, s *slot, at, depth int) (_ []byte, end int
 		if n <= 0 || i < 0 || i >= int64(len(*s.inner)) {
 			return dst, refused
 		}
-		if s, at = &(*s.inner)[i], at+n; c.choices[s.op] != "" {
+		if s, at = &(*s.inner)[i], at+n; c.choices[s.op].Type != "" {
 			return dst, refused
 		}
 	}

@@ -23,7 +23,7 @@ type Schema struct {
 	// Confluent's serializers write them.
 	Unsized *Schema
 
-	choices map[int]string // full names of the types that a union chooses from, by their ops
+	choices map[int]Branch // those that Branches lists, without paths, by their ops
 	layout  *layout.Layout
 	root    slot
 	kinds   map[int]kind // of the ops of arrays and maps
@@ -60,7 +60,7 @@ type slot struct {
 	size     int // bytes of a sized value, or symbols of an enum
 	most     int // limit of the bytes of a decimal, or 0
 	inner    *[]slot
-	tag      string              // name of a branch in the JSON of the specification
+	tag      string              // name of the type in the JSON of the specification
 	node     *library.SchemaNode // of a scalar
 	fallback string              // JSON of the default of a field, or ""
 }
@@ -78,7 +78,7 @@ func Parse(text string, references ...string) (*Schema, error) {
 	if c.define(root); len(references) > 0 {
 		root = &root.Fields[len(root.Fields)-1].Type
 	}
-	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}, choices: map[int]string{}}
+	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}, choices: map[int]Branch{}}
 	s.Fingerprint = int64(fingerprint(parsed))
 	c.Schema, s.layout = s, walk.NewLayout(s.Name, "avro", root.Doc)
 	s.count = walk.AddLeaf(s.layout, walk.Place{Name: "count", About: "number of items in this block; 0 ends the list, and a size follows a negative one"}, announcement())
@@ -189,13 +189,17 @@ func (c *compiler) shortName(n *library.SchemaNode, namespace string) string {
 // slot compiles a type at a place. If it is in a union, branch describes that.
 func (c *compiler) slot(n *library.SchemaNode, namespace string, p walk.Place, branch string) slot {
 	n = c.resolve(n, namespace)
+	tag := n.Type
+	if isNamed(n) {
+		tag = fullName(n.Namespace, n.Name)
+	}
 	if v, ok := scalarOf(n); ok {
 		if branch != "" {
 			v.Scalar, p.About = v.After(afterVarint), strings.TrimPrefix(p.About+"; "+branch, "; ")
 		}
-		return slot{name: p.Name, typ: v.Type, kind: v.kind, size: v.size, most: v.most, node: n, op: walk.AddLeaf(c.layout, p, v.Scalar)}
+		return slot{name: p.Name, typ: v.Type, tag: tag, kind: v.kind, size: v.size, most: v.most, node: n, op: walk.AddLeaf(c.layout, p, v.Scalar)}
 	}
-	s := slot{name: p.Name, typ: c.shortName(n, namespace), inner: new([]slot)}
+	s := slot{name: p.Name, typ: c.shortName(n, namespace), tag: tag, inner: new([]slot)}
 	if n.Type == "union" {
 		s.kind, *s.inner = union, c.branches(n, namespace, p)
 		return s
@@ -225,13 +229,15 @@ func (c *compiler) branches(n *library.SchemaNode, namespace string, p walk.Plac
 	for i := range n.Branches {
 		t := c.resolve(&n.Branches[i], namespace)
 		s := c.slot(t, namespace, p, fmt.Sprintf("the first byte selects branch %d of a union", i))
-		if s.tag = t.Type; isNamed(t) {
-			s.tag = fullName(t.Namespace, t.Name)
-		}
 		if isChoice && isNamed(t) {
-			c.choices[s.op] = s.tag
+			c.choices[s.op] = Branch{Type: s.tag}
 		}
 		all = append(all, s)
+	}
+	for i, s := range all {
+		if _, isListed := c.choices[s.op]; isChoice && !isListed && hasLookAlike(all, i) {
+			c.choices[s.op] = Branch{Type: s.tag, IsUnnamed: true}
+		}
 	}
 	return all
 }

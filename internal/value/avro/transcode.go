@@ -23,7 +23,7 @@ func (s *slot) transcode(dst []byte, n *walk.Node) ([]byte, error) {
 	case s.kind == binaryData, s.kind == sized && s.node.Type == "fixed":
 		return s.transcodeBytes(dst, n)
 	}
-	return s.append(dst, n)
+	return new(encoder).contents(s, dst, n)
 }
 
 // transcodeBranch reads null, or an object whose only member has the name of a branch.

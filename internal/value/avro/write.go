@@ -1,6 +1,7 @@
 package avro
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
@@ -15,25 +16,81 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// Append is the inverse of AppendJSON. A union gets its first branch that fits, and a missing field
-// its default. The error is a *walk.Misfit.
-func (s *Schema) Append(dst []byte, n *walk.Node) ([]byte, error) { return s.root.append(dst, n) }
+// Append is the inverse of AppendJSON. A missing field gets its default. A union gets the branch that is named for its path,
+// or else the only one that fits. The choices are the values whose names were used. The error is a *walk.Misfit.
+func (s *Schema) Append(dst []byte, n *walk.Node, names map[string]string) (_ []byte, choices []Choice, err error) {
+	e := encoder{names: names}
+	dst, err = e.value(&s.root, dst, n)
+	return dst, e.choices, err
+}
 
-func (s *slot) append(dst []byte, n *walk.Node) ([]byte, error) {
+// encoder is one call of Append.
+type encoder struct {
+	names     map[string]string
+	path      []byte // of the present value, as in Branch
+	choices   []Choice
+	tried     map[attempt]outcome
+	isDefault bool // the present value is from the schema
+}
+
+func (e *encoder) value(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
+	name, isNamed := e.names[string(e.path)]
 	switch {
 	case s.kind == union:
-		return s.appendBranch(dst, n)
+		return e.branch(s, dst, n, name)
+	case isNamed && !s.isCalled(name):
+		return nil, n.Errorf("the type %s is named for it, but the schema has %s", prose.Cut(name, excerptWidth), s.tag)
+	case isNamed:
+		e.choices = append(e.choices, Choice{Branch: Branch{Path: string(e.path), Type: s.tag}, Text: n.Text})
+	}
+	return e.contents(s, dst, n)
+}
+
+// contents appends a value whose type is no union.
+func (e *encoder) contents(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
+	outer := len(e.path)
+	defer func() { e.path = e.path[:outer] }()
+	index := 0
+	inner := func(of *slot, dst []byte, item *walk.Node) ([]byte, error) {
+		e.path = s.appendStep(e.path[:outer], index, item.Name)
+		index++
+		if item.Offset == fromSchema {
+			e.isDefault = true
+			defer func() { e.isDefault = false }()
+		}
+		return e.value(of, dst, item)
+	}
+	switch {
 	case s.kind < record:
 		if b, ok := s.encode(n); ok {
 			return append(dst, b...), nil
 		}
-	case s.kind == array && n.Kind() == "array", s.kind == mapping && n.Kind() == "object":
-		return s.appendItems(dst, n, (*slot).append)
+	case s.kind == mapping && n.Kind() == "object":
+		dst, err := s.appendItems(dst, n, inner)
+		return dst, cmp.Or(err, n.Unique())
+	case s.kind == array && n.Kind() == "array":
+		return s.appendItems(dst, n, inner)
 	case s.kind == record && n.Kind() == "object":
-		return s.appendFields(dst, s.withDefaults(n), (*slot).append)
+		return s.appendFields(dst, s.withDefaults(n), inner)
 	}
 	return nil, n.Expected(s.expected())
 }
+
+// appendStep appends to the path of a container the step to one of its items.
+func (s *slot) appendStep(path []byte, index int, name string) []byte {
+	switch {
+	case s.kind == array:
+		return append(strconv.AppendInt(append(path, '['), int64(index), 10), ']')
+	case s.kind == mapping:
+		return append(walk.String().JSON(append(path, '['), []byte(name)), ']')
+	case len(path) > 0:
+		path = append(path, '.')
+	}
+	return append(path, name...)
+}
+
+// fromSchema is the offset of a default.
+const fromSchema = -1
 
 // withDefaults returns an object with the defaults of the fields that it lacks.
 func (s *slot) withDefaults(n *walk.Node) *walk.Node {
@@ -45,7 +102,7 @@ func (s *slot) withDefaults(n *walk.Node) *walk.Node {
 	for _, f := range *s.inner {
 		if f.hasPlainDefault() && !slices.ContainsFunc(n.Inner, func(m walk.Node) bool { return m.Name == f.name }) {
 			member := walk.Scan([]byte(f.fallback), 0)
-			member.Name, member.Offset = f.name, n.Offset
+			member.Name, member.Offset = f.name, fromSchema
 			full.Inner = append(full.Inner, member)
 		}
 	}
@@ -83,40 +140,6 @@ func (s *slot) expected() string {
 	return s.typ
 }
 
-// appendBranch selects a container by its outermost level only, because trying all of them could
-// take exponential time.
-func (s *slot) appendBranch(dst []byte, n *walk.Node) ([]byte, error) {
-	var names []string
-	for i := range *s.inner {
-		if b := &(*s.inner)[i]; b.resembles(n) {
-			return b.append(binary.AppendVarint(dst, int64(i)), n)
-		}
-		names = append(names, (*s.inner)[i].expected())
-	}
-	isRecord := func(b slot) bool { return b.kind == record }
-	if i := slices.IndexFunc(*s.inner, isRecord); i >= 0 && n.Kind() == "object" {
-		if !slices.ContainsFunc((*s.inner)[i+1:], isRecord) { // defaults must not choose among several
-			return (*s.inner)[i].append(binary.AppendVarint(dst, int64(i)), n)
-		}
-		return (*s.inner)[i].appendFields(dst, n, (*slot).append) // for its error
-	}
-	return nil, n.Expected(strings.Join(names, " or "))
-}
-
-func (s *slot) resembles(n *walk.Node) bool {
-	switch s.kind {
-	case array:
-		return n.Kind() == "array"
-	case mapping:
-		return n.Kind() == "object"
-	case record:
-		_, err := s.members(n)
-		return n.Kind() == "object" && err == nil
-	}
-	_, ok := s.encode(n)
-	return ok
-}
-
 // members returns the member of an object for each field.
 func (s *slot) members(n *walk.Node) ([]*walk.Node, error) {
 	all := make([]*walk.Node, len(*s.inner))
@@ -133,10 +156,10 @@ func (s *slot) members(n *walk.Node) ([]*walk.Node, error) {
 	return all, n.Unique()
 }
 
-// encoder appends the binary encoding of some JSON.
-type encoder func(s *slot, dst []byte, n *walk.Node) ([]byte, error)
+// appender appends the binary encoding of some JSON.
+type appender func(s *slot, dst []byte, n *walk.Node) ([]byte, error)
 
-func (s *slot) appendFields(dst []byte, n *walk.Node, encode encoder) ([]byte, error) {
+func (s *slot) appendFields(dst []byte, n *walk.Node, encode appender) ([]byte, error) {
 	all, err := s.members(n)
 	for i := 0; i < len(all) && err == nil; i++ {
 		dst, err = encode(&(*s.inner)[i], dst, all[i])
@@ -144,7 +167,7 @@ func (s *slot) appendFields(dst []byte, n *walk.Node, encode encoder) ([]byte, e
 	return dst, err
 }
 
-func (s *slot) appendItems(dst []byte, n *walk.Node, encode encoder) (_ []byte, err error) {
+func (s *slot) appendItems(dst []byte, n *walk.Node, encode appender) (_ []byte, err error) {
 	if len(n.Inner) > 0 {
 		dst = binary.AppendVarint(dst, int64(len(n.Inner)))
 	}

@@ -4,9 +4,11 @@ import (
 	"encoding/base64"
 	"fmt"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
@@ -16,6 +18,9 @@ import (
 type Misfit struct {
 	Offset int // in the JSON
 	Text   string
+	// Fits are the types that the JSON can have, if it has to name one of several.
+	Fits []string
+	Path string // to that JSON
 }
 
 // Error implements error.
@@ -27,7 +32,7 @@ func (n *Node) Errorf(format string, args ...any) error {
 	if n.Name != "" {
 		text = prose.Cut(printable(n.Name), 60) + ": " + text
 	}
-	return &Misfit{n.Offset, text}
+	return &Misfit{Offset: n.Offset, Text: text}
 }
 
 // Expected returns a Misfit for a node that is not of a type.
@@ -47,13 +52,22 @@ func (n *Node) Unique() error {
 	return nil
 }
 
-// Str returns the contents of a string. It reports whether the node is one.
+// Str returns the contents of a string. It reports whether the node is one that UTF-8 can hold, unlike half of a
+// surrogate pair.
 func (n *Node) Str() (string, bool) {
 	if n.Kind() != "string" {
 		return "", false
 	}
-	return n.Unquote(), true
+	text := n.Unquote()
+	if !strings.ContainsRune(text, utf8.RuneError) {
+		return text, true
+	}
+	isHalf := func(escape []byte) bool { return len(escape) == len(`\ud800`) }
+	return text, !slices.ContainsFunc(surrogateOrEscape().FindAll(n.Text, -1), isHalf)
 }
+
+// surrogateOrEscape matches a surrogate pair, half of one, or the start of another escape.
+var surrogateOrEscape = lazy.Compile(`(?i)\\ud[89ab]..\\ud[c-f]..|\\ud[89a-f]..|\\.`)
 
 // Base64 is the inverse of AppendBase64.
 func (n *Node) Base64() ([]byte, bool) {

@@ -1,0 +1,265 @@
+package produce
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/internal/value/walk"
+	"github.com/kscope/kscope/jsonform"
+)
+
+// bytesOf returns the bytes for a key or value that is resolved and not null, of a record that has its headers.
+func (in *Input) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
+	switch {
+	case f.isCopy && !in.converts(p, f):
+		return f.original, in.checkCopy(p, r, f)
+	case f.isCopy && f.json == nil:
+		return nil, fmt.Errorf("another schema or type needs the exact JSON of the %s, but the line has only %s; "+
+			"read it with --registry or --%[1]s-schema, and keep its numbers", f.name, f.member)
+	}
+	f.isCopy = false
+	e, err := in.encoderFor(p, r, f)
+	switch isNamed := f.names.Type != "" || f.names.Branches != nil || f.schemaID != ""; {
+	case err != nil:
+		return nil, err
+	case e != nil:
+		f.names.AreOlder = f.isEdited && !f.line.isEdited(f.name+"Branches")
+		return in.encode(p, r, e, f.json, f.names)
+	case f.isRenamed() || !in.Verbatim && (isNamed || !f.isPlain()):
+		return nil, fmt.Errorf("the line names the format or type of its %s, but there is no schema; --registry or --%[1]s-schema "+
+			"encodes it, and --verbatim writes the JSON", f.name)
+	}
+	return literal(f.json), nil
+}
+
+// converts reports whether a copy has to be encoded from its JSON.
+func (in *Input) converts(p *part, f *field) bool {
+	if in.Schemas.replaces(p) || f.isRenamed() {
+		return true
+	}
+	if !f.isPlain() || f.json == nil {
+		return false
+	}
+	e, err := in.encoder(p)
+	return e != nil || err != nil || f.names.Type != "" && !in.Verbatim
+}
+
+// originalTopic returns the topic whose schemas apply to the original bytes of a line.
+func (in *Input) originalTopic(p *part, r *Record) string {
+	s, topic := &in.Schemas, r.origin.topic
+	if topic == "" || !s.HasFile(p.isKey, topic) && s.HasFile(p.isKey, in.Target.Topic) {
+		return in.Target.Topic
+	}
+	return topic
+}
+
+// decoderIn returns the decoder for the key or value of a record in a topic.
+func (in *Input) decoderIn(topic string, p *part, r *Record) decoder {
+	return func(original []byte) content.Field {
+		again := content.Record{Topic: topic, Key: r.Key, Value: original, Headers: r.Headers}
+		if p.isKey {
+			again.Key = original
+		}
+		return in.decode(p, &again)
+	}
+}
+
+// checkCopy returns an error if the original bytes are not what the line shows, with the schemas of the target.
+func (in *Input) checkCopy(p *part, r *Record, f *field) error {
+	if f.isPlain() && f.names.Type == "" && f.names.Branches == nil && (f.json != nil || in.Schemas.Source == nil) {
+		return nil
+	}
+	here := in.decoderIn(in.Target.Topic, p, r)(f.original)
+	isOther := here.Err != nil && f.line.object[f.name+"Error"] == nil // a copy of a corrupt record cannot fit
+	if here.JSON != nil && f.wasShown() {
+		isSame, _ := f.sum.IsOfDecoded(here.JSON)
+		isOther = isOther || !isSame
+	}
+	if isOther && here.ID.Kind != value.NoID && in.Schemas.Source != nil {
+		return fmt.Errorf("the %s does not fit schema %s of this registry (%s); %s", f.name, here.ID,
+			cmp.Or(here.Problem(), "it decodes to another "+f.name), p.copyHint())
+	}
+	if isOther {
+		here.JSON = nil // a file is for other records
+	}
+	if err := f.checkNames(here); err != nil && !in.Verbatim {
+		return fmt.Errorf("%w; %s", err, p.copyHint())
+	}
+	return nil
+}
+
+func (p *part) copyHint() string {
+	if p.isKey {
+		return "remove keyRaw to encode its JSON again, or add --verbatim to write its bytes"
+	}
+	return "--schema-id latest encodes decoded JSON again, and --verbatim writes its bytes"
+}
+
+// checkNames returns an error if the line names another schema or type than its original bytes have, as far as they are decoded.
+func (f *field) checkNames(here content.Field) error {
+	differs := func(end, named, actual string) error {
+		return fmt.Errorf("%s%s has %q, but the bytes of %s have %q", f.name, end, prose.Cut(named, walk.MaxName), f.member, actual)
+	}
+	_, notNumber := strconv.Atoi(f.schemaID) // only a registry can tell a GUID from other bytes
+	if id := here.ID.String(); f.schemaID != "" && f.schemaID != id && (id != "" || notNumber == nil) {
+		return differs("SchemaId", f.schemaID, id)
+	}
+	if here.JSON == nil || here.Type == "" {
+		return nil
+	}
+	if f.names.Type != "" && f.names.Type != here.Type {
+		return differs("Type", f.names.Type, here.Type)
+	}
+	actual := here.BranchNames()
+	for _, path := range slices.Sorted(maps.Keys(f.names.Branches)) {
+		if named := f.names.Branches[path]; named != actual[path] {
+			return differs("Branches", named, actual[path])
+		}
+	}
+	return nil
+}
+
+// encoderFor returns the encoder for the JSON of a field, or nil if it is written as it is.
+func (in *Input) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err error) {
+	s, isReplaced := &in.Schemas, in.Schemas.replaces(p)
+	hasOwn := f.member != "" && !f.isPlain()
+	if topic := in.originalTopic(p, r); hasOwn && f.isDecodedAs(in.decoderIn(topic, p, r)(f.original)) {
+		f.names.Original = s.EditAny(p.isKey, topic, f.original, r.Headers)
+	}
+	own := f.names.Original
+	if own != nil && own.Format == value.Protobuf {
+		f.names.Type = cmp.Or(f.names.Type, own.Type)
+	}
+	number, notNumber := strconv.ParseInt(f.schemaID, 10, 32)
+	switch {
+	case isReplaced:
+		e, err = in.encoder(p)
+	case hasOwn && own == nil:
+		return nil, fmt.Errorf("the %s was edited, but its schema is missing, or its JSON lacks a part of its bytes, such as unknown "+
+			"fields; remove %s to encode only the JSON, with --registry or --%[1]s-schema", f.name, f.member)
+	case own != nil && (f.schemaID == "" || f.schemaID == own.ID.String()):
+		e = own
+	case notNumber == nil && s.Source != nil:
+		e, err = s.Encoder(p.isKey, in.Target.Topic, value.ID{Kind: value.Number, Number: number}, f.names.Type)
+	default:
+		e, err = in.encoder(p)
+	}
+	if e == nil || err != nil {
+		return nil, err
+	}
+	if f.schemaID != "" && f.schemaID != e.ID.String() && (!isReplaced || f.line.isEdited(f.name+"SchemaId")) {
+		return nil, fmt.Errorf("the line names the schema %s, but the %s would be %s; remove %[2]sSchemaId to accept that",
+			prose.Cut(f.schemaID, excerptWidth), f.name, kindOf(e))
+	}
+	if !isReplaced && !f.isPlain() && f.format != value.Text && !isSameFormat(e.Format, f.format) {
+		return nil, fmt.Errorf("the line has %s, but the %s would be %s; remove %[2]sFormat to accept that", f.format, f.name, kindOf(e))
+	}
+	return in.withType(p, e, &f.names)
+}
+
+// withType returns the encoder for the message of Protobuf that is named, if its schema has that.
+func (in *Input) withType(p *part, e *value.Editor, names *value.Names) (*value.Editor, error) {
+	if e.Format == value.JSONSchema && in.Schemas.replaces(p) { // it has no names
+		names.Type = ""
+	}
+	isSelectable := e.ID.Kind == value.NoID || e.ID.Kind == value.Number && e.HasPrefix()
+	if e.Format != value.Protobuf || names.Type == "" || e.HasType(names.Type) || !isSelectable {
+		return e, nil
+	}
+	return in.Schemas.Encoder(p.isKey, in.Target.Topic, e.ID, names.Type)
+}
+
+// encode returns the bytes for some JSON, and replaces the headers about their schema.
+func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte, names value.Names) ([]byte, error) {
+	data, err := e.EncodeAs(text, names)
+	if names.Type == "" && e.Format == value.Protobuf {
+		err = in.checkMessages(p, e, text, err)
+	}
+	if err != nil {
+		return nil, p.errEncoding(e, err)
+	}
+	if e.Format == value.UUID && len(p.usual) > 0 && p.usual[0].kind == format.Text { // as Kafka's UUIDSerializer writes it
+		return literal(text), nil
+	}
+	before, after := e.Rounding(text, data)
+	if before != "" && !strings.ContainsAny(before, ".eE") {
+		return nil, fmt.Errorf("the schema (%s) cannot hold %s, but only %s", kindOf(e), before, after)
+	} else if before != "" {
+		in.noteOnce("the schema cannot hold %s, which is stored as %s", before, after)
+	}
+	if unchecked := e.Unchecked(); len(unchecked) > 0 {
+		in.noteOnce("not checked in the schema of the "+p.name+": %s", prose.List(unchecked))
+	}
+	if e.ID.Kind == value.NoID && len(p.newest) == 0 && !in.Schemas.HasScalar(p.isKey, in.Target.Topic) && names.Original == nil {
+		in.noteOnce("the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
+	}
+	r.encodings[p.index()] = e
+	r.setSchemaHeaders(p.isKey, e.Headers)
+	return data, nil
+}
+
+// checkMessages replaces the result of encoding JSON as the usual message of Protobuf, if it fits another one.
+func (in *Input) checkMessages(p *part, e *value.Editor, text []byte, result error) error {
+	others := e.OtherMessages(text, lists.Each(in.decodedNewest(p), func(r value.Result) string { return r.Type }))
+	switch {
+	case others == nil:
+		return result
+	case result == nil:
+		all := append([]string{e.Type}, others...)
+		return &walk.Misfit{Text: "it fits several messages: " + prose.Cut(prose.List(all), walk.MaxName), Fits: all}
+	}
+	return &walk.Misfit{Text: fmt.Sprintf("%v; it fits %s", withoutPlace(result), others[0]), Fits: others}
+}
+
+// withoutPlace removes the line and column from an error about JSON, because they are not those of the input.
+func withoutPlace(err error) error {
+	if placed, ok := errors.AsType[*value.JSONError](err); ok {
+		return placed.Err
+	}
+	return err
+}
+
+func (p *part) errEncoding(e *value.Editor, err error) error {
+	hint := ""
+	switch misfit, _ := errors.AsType[*walk.Misfit](err); {
+	case errors.Is(err, value.ErrMoved):
+		hint = fmt.Sprintf("; check %sBranches, and confirm it by removing checksum and %[1]sRaw", p.name)
+	case misfit == nil || misfit.Fits == nil:
+	case e.Format == value.Protobuf:
+		hint = fmt.Sprintf(`; name it with --input json and "%sType":%q, or with --%[1]s-schema FILE#NAME`, p.name, misfit.Fits[0])
+	default:
+		hint = fmt.Sprintf(`; name one with --input json and "%sBranches":{%s:%q}`, p.name, quote([]byte(misfit.Path)), misfit.Fits[0])
+	}
+	return fmt.Errorf("the %s cannot be encoded as %s: %w%s", p.name, kindOf(e), withoutPlace(err), hint)
+}
+
+// setSchemaHeaders replaces the headers about the schema of the key or the value.
+func (r *Record) setSchemaHeaders(isKey bool, headers []value.Header) {
+	isOld := func(h value.Header) bool { return h.IsAboutSchemaOf(isKey) }
+	isSame := func(a, b value.Header) bool { return a.Name == b.Name && slices.Equal(a.Value, b.Value) }
+	if !slices.EqualFunc(lists.Where(r.Headers, isOld), headers, isSame) {
+		r.Headers = append(slices.DeleteFunc(r.Headers, isOld), headers...)
+	}
+}
+
+func kindOf(e *value.Editor) string {
+	return content.Field{Result: value.Result{Format: e.Format, ID: e.ID, Type: e.Type, JSON: []byte{}}}.Kind()
+}
+
+func quote(text []byte) []byte {
+	if !utf8.Valid(text) {
+		return text // it has no JSON
+	}
+	return jsonform.AppendString(nil, text)
+}

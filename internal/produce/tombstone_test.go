@@ -1,0 +1,174 @@
+package produce
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+)
+
+// compacted returns a topic with some records, the oldest first.
+func compacted(partitions int, records ...content.Record) *Target {
+	t := &Target{Topic: "t", Partitions: partitions, Partition: -1, Settings: map[string]string{"cleanup.policy": "compact"}}
+	t.Newest = slices.Clone(records[max(len(records)-20, 0):])
+	slices.Reverse(t.Newest)
+	t.Scan = func(visit func(*content.Record)) error {
+		for _, r := range records {
+			visit(&r)
+		}
+		return nil
+	}
+	return t
+}
+
+// keyForms are the ways in which producers write a key with a number, and the JSON with which a user names it.
+var keyForms = []struct {
+	json  string
+	bytes []func(n int) []byte
+}{
+	{`"c%d"`, []func(int) []byte{func(n int) []byte { return fmt.Appendf(nil, "c%d", n) }}},
+	{`%d`, []func(int) []byte{
+		func(n int) []byte { return fmt.Appendf(nil, "%d", n) },
+		func(n int) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) },
+		func(n int) []byte { return binary.BigEndian.AppendUint32(nil, uint32(n)) },
+	}},
+	{`{"a":"x","n":%d}`, []func(int) []byte{
+		func(n int) []byte { return fmt.Appendf(nil, `{"a":"x","n":%d}`, n) },
+		func(n int) []byte { return fmt.Appendf(nil, `{"n": %d, "a": "x"}`, n) },
+		func(n int) []byte { return []byte{0, 0, 0, 0, 1, 2, 'x', byte(2 * n)} },
+		func(n int) []byte { return []byte{0, 0, 0, 0, 2, byte(2 * n), 2, 'x'} },
+	}},
+}
+
+var keySchemas = texts{"key", []string{
+	`{"type":"record","name":"K","fields":[{"name":"a","type":"string"},{"name":"n","type":"long"}]}`,
+	`{"type":"record","name":"K","fields":[{"name":"n","type":"long"},{"name":"a","type":"string"}]}`,
+}}
+
+// TestTombstonesMeetTheirKeys draws topics whose keys have several formats and partitions. A tombstone is for the only stored
+// form of its key, or is an error.
+func TestTombstonesMeetTheirKeys(t *testing.T) {
+	const count, partitions, keys = 1500, 4, 40
+	random, stored := rand.New(rand.NewPCG(5, 6)), 0
+	values, d := decoderOf(keySchemas)
+	for range count {
+		form, wanted := keyForms[random.IntN(len(keyForms))], 1+random.IntN(keys)
+		var records, homes []content.Record
+		for range keys {
+			n := 1 + random.IntN(keys)
+			r := content.Record{Topic: "t", Partition: random.Int32N(partitions), Key: form.bytes[random.IntN(len(form.bytes))](n), Value: []byte("v")}
+			isSame := func(o content.Record) bool { return o.Partition == r.Partition && bytes.Equal(o.Key, r.Key) }
+			if records = append(records, r); n == wanted && !slices.ContainsFunc(homes, isSame) {
+				homes = append(homes, r)
+			}
+		}
+		m := members{"key": json.RawMessage(fmt.Sprintf(form.json, wanted))}
+		if len(homes) > 0 && random.IntN(2) == 0 { // the line of one record
+			homes = homes[:1]
+			m = membersOfRecord(t, d, homes[0])
+		}
+		m["tombstone"] = true
+		r, line, err := m.next(t, InputOptions{Target: compacted(partitions, records...), Decoder: d, Schemas: Schemas{Decoder: values}})
+		switch {
+		case (err == nil) != (len(homes) == 1):
+			t.Fatalf("%s: the topic has %+v: %v", line, homes, err)
+		case err != nil:
+		case r.Value != nil || r.Partition != homes[0].Partition || !bytes.Equal(r.Key, homes[0].Key):
+			t.Fatalf("%s:\n got %+v\nwant %+v", line, r.Record, homes[0])
+		default:
+			stored++
+		}
+	}
+	if stored < count/3 || stored == count {
+		t.Errorf("%d of %d tombstones are stored", stored, count)
+	}
+}
+
+func TestTombstones(t *testing.T) {
+	// Java puts the key a into partition 4 of 6.
+	at := func(partition int32, key, data string) content.Record {
+		r := content.Record{Topic: "t", Partition: partition, Key: []byte(key)}
+		if data != "" {
+			r.Value = []byte(data)
+		}
+		return r
+	}
+	const line, copied = `{"key":"a","tombstone":true}`, `{"key":"a","value":null,"checksum":"c1d04330:null"}`
+	moved, twice := []content.Record{at(3, "a", "v")}, []content.Record{at(3, "a", "v"), at(1, "a", "v")}
+	denied := func(t *Target) {
+		t.Settings, t.Scan = map[string]string{}, func(func(*content.Record)) error { return errors.New("denied") }
+	}
+	byKey := func(t *Target) { t.Partitioner = ByKey }
+	for name, c := range map[string]struct {
+		records     []content.Record
+		change      func(*Target)
+		lines, want string
+	}{
+		"other partitioner":   {moved, nil, line, "a/3|"},
+		"unknown policy":      {moved, func(t *Target) { t.Settings = map[string]string{} }, line, "a/3|"},
+		"not compacted":       {moved, func(t *Target) { t.Settings["cleanup.policy"] = "delete" }, line, "but the newest key of the topic is in another one"},
+		"missing":             {moved, nil, `{"key":"b","tombstone":true}`, "line 1: the topic has no record with this key, so the tombstone would"},
+		"missing, confirmed":  {nil, byKey, line, "deletes nothing|a/4|"},
+		"wrong flag":          {moved, byKey, line, "line 1: the tombstone would miss its key, which is in partition 3; write it to t/3"},
+		"wrong partition":     {moved, func(t *Target) { t.Partition = 2 }, line, "would miss its key"},
+		"two partitions":      {twice, nil, line, "line 1: the topic has this key in partitions 1 and 3"},
+		"one of two":          {twice, func(t *Target) { t.Partition = 1 }, line, "also has this key in partition 3, where this tombstone does not delete it|a/1|"},
+		"one is deleted":      {append(twice, at(3, "a", "")), nil, line, "a/1|"},
+		"repeated":            {moved, nil, line + "\n" + line, "a/3|a/3|"},
+		"key of the input":    {nil, nil, `{"key":"a","value":1}` + "\n" + line, "a/4|a/4|"},
+		"restored tombstone":  {nil, nil, copied, "a/4|"},
+		"copy for other keys": {[]content.Record{at(0, "b", "v")}, nil, copied, "has no record with this key"},
+		"may not read":        {nil, denied, line, "cannot be read: denied; --partitioner key or TOPIC/PARTITION"},
+		"may not, confirmed":  {nil, func(t *Target) { denied(t); byKey(t) }, line, "may miss their keys, because the topic cannot be read: denied|a/4|"},
+		"binary keys":         {[]content.Record{at(0, "\x00\x00\x00\x00\x07\x02a", "v")}, nil, line, "some of its keys are binary"},
+	} {
+		target := compacted(6, c.records...)
+		if c.change != nil {
+			c.change(target)
+		}
+		got := readAll(c.lines, InputOptions{Format: JSON, Target: target}, func(r *Record) string { return fmt.Sprintf("%s/%d", r.Key, r.Partition) })
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s:\n got %q\nwant %q", name, got, c.want)
+		}
+	}
+}
+
+func TestKeysBeyondTheIndexAreFound(t *testing.T) {
+	var records []content.Record
+	var lines string
+	for i := range int32(5) {
+		records = append(records, content.Record{Partition: i, Key: fmt.Appendf(nil, "k%d", i), Value: []byte("v")})
+		lines = fmt.Sprintf(`{"key":"k%d","tombstone":true}`+"\n", i) + lines
+	}
+	_, d := decoderOf(nil)
+	in := NewInput(strings.NewReader(lines), InputOptions{Format: JSON, Target: compacted(5, records...), Decoder: d})
+	in.index.room = 1
+	for _, want := range slices.Backward(records) {
+		var r Record
+		if err := in.Next(&r); err != nil || r.Partition != want.Partition {
+			t.Errorf("%s: partition %d, %v", want.Key, r.Partition, err)
+		}
+	}
+	if !in.index.isPartial {
+		t.Error("the index has all keys")
+	}
+}
+
+func TestTombstoneGetsTheHeadersOfItsKey(t *testing.T) {
+	headers := []value.Header{{Name: "__key_schema_id", Value: []byte{0, 0, 0, 0, 1}}}
+	values, _ := decoderOf(keySchemas)
+	o := InputOptions{Format: JSON, Schemas: Schemas{Decoder: values}}
+	o.Target = compacted(3, content.Record{Topic: "t", Partition: 2, Key: []byte("\x02x\x02"), Value: []byte("v"), Headers: headers})
+	describe := func(r *Record) string { return fmt.Sprintf("%q %d %q", r.Key, r.Partition, r.Headers) }
+	if got, want := readAll(`{"key":{"n":1,"a":"x"},"tombstone":true}`, o, describe), fmt.Sprintf("%q 2 %q|", "\x02x\x02", headers); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,171 @@
+package value
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/value/avro"
+	"github.com/kscope/kscope/internal/value/walk"
+)
+
+// Names are the types in some JSON that it does not show.
+type Names struct {
+	// Type is as in Result, or "".
+	Type string
+	// Branches are those of unions by their paths. If it is nil, those of Original apply as long as the JSON fits them.
+	Branches map[string]string
+	// Original is the value of which the JSON is a copy or an edit. It may be nil.
+	Original *Editor
+	// AreOlder is set if the JSON was edited after Branches were written.
+	AreOlder bool
+}
+
+// BranchNames returns the type at each path of Branches.
+func (r *Result) BranchNames() map[string]string {
+	names := map[string]string{}
+	for _, b := range r.Branches {
+		names[b.Path] = b.Type
+	}
+	return names
+}
+
+// EncodeAs returns the bytes for some JSON that has the named types. It fails if the JSON fits several branches of a union and
+// none is named, if a name is not applied, and if the schema has rules.
+func (e *Editor) EncodeAs(text []byte, n Names) ([]byte, error) {
+	if err := e.CheckRules(); err != nil {
+		return nil, err
+	}
+	inherited := map[string]string{}
+	if n.Original != nil && e.Format == Avro {
+		inherited = n.Original.BranchNames()
+	}
+	branches := maps.Clone(inherited)
+	maps.Copy(branches, n.Branches)
+	if err := e.addType(branches, n.Type); err != nil {
+		return nil, err
+	}
+	data, choices, err := e.encode(text, branches)
+	if err != nil && n.Branches == nil && len(inherited) > 0 {
+		if data, failure := e.EncodeAs(text, Names{Type: n.Type}); failure == nil {
+			return data, nil
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := n.checkUsed(choices, inherited); err != nil {
+		return nil, err
+	}
+	return data, n.checkMoves(choices)
+}
+
+// HasType reports whether a name is that of the outermost type. The package or namespace is optional.
+func (e *Editor) HasType(name string) bool {
+	if e.Format == Protobuf && e.Type != name && !slices.Contains(e.plan.schema.proto.Names(), e.Type) {
+		return false // nested messages often share their names
+	}
+	return e.Type == name || strings.HasSuffix(e.Type, "."+name)
+}
+
+// addType checks the name of the outermost type. In a union, it selects a branch.
+func (e *Editor) addType(branches map[string]string, name string) error {
+	_, hasBranch := branches[""]
+	switch isUnion := strings.HasPrefix(name, "("); {
+	case name == "", e.HasType(name), isUnion && hasBranch && e.Format == Avro:
+	case !isUnion && !hasBranch && strings.HasPrefix(e.Type, "("):
+		branches[""] = name
+	default:
+		return fmt.Errorf("its type is %s", Printable(prose.Cut(name, walk.MaxName)))
+	}
+	return nil
+}
+
+// checkUsed returns an error for a new name of a branch that no value has got.
+func (n *Names) checkUsed(choices []avro.Choice, inherited map[string]string) error {
+	unused := maps.Clone(n.Branches)
+	for _, c := range choices {
+		delete(unused, c.Path)
+	}
+	for _, path := range slices.Sorted(maps.Keys(unused)) {
+		if !n.AreOlder && unused[path] != inherited[path] {
+			return fmt.Errorf("a branch is named for %q, but there is no such value of a union", prose.Cut(path, walk.MaxName))
+		}
+	}
+	return nil
+}
+
+// ErrMoved reports that an edit may have moved values between places for which different branches are named.
+var ErrMoved = errors.New("the edit may have moved it")
+
+// checkMoves returns ErrMoved for a value whose name is older than an edit, if it also fits a branch whose value may have taken
+// its place. That happens when an array is sorted, or loses its first element.
+func (n *Names) checkMoves(choices []avro.Choice) error {
+	var mayHaveCome func(to avro.Choice, typ string) bool
+	switch {
+	case n.Original != nil:
+		mayHaveCome = compareChoices(n.Original.choices, choices)
+	case n.AreOlder:
+		named := map[string]bool{}
+		for _, typ := range n.Branches {
+			named[typ] = true
+		}
+		mayHaveCome = func(_ avro.Choice, typ string) bool { return named[typ] }
+	default:
+		return nil
+	}
+	for _, c := range choices {
+		if i := slices.IndexFunc(c.Rivals, func(typ string) bool { return mayHaveCome(c, typ) }); i >= 0 {
+			return fmt.Errorf("%s is named %s, but it also fits %s, and %w", Printable(prose.Cut(c.Path, walk.MaxName)), c.Type, c.Rivals[i], ErrMoved)
+		}
+	}
+	return nil
+}
+
+// compareChoices returns a function that reports whether a value of a type may have come to a place in an edit.
+func compareChoices(before, after []avro.Choice) func(to avro.Choice, typ string) bool {
+	type typed struct{ typ, text string }
+	of := func(c avro.Choice) typed { return typed{c.Type, string(walk.Canonical(c.Text))} }
+	old, now := map[string]typed{}, map[string]typed{}
+	for _, c := range after {
+		now[c.Path] = of(c)
+	}
+	existed, left, hasChanged := map[typed]bool{}, map[typed]bool{}, map[string]bool{}
+	for _, c := range before {
+		v := of(c)
+		if old[c.Path], existed[v] = v, true; now[c.Path].text != v.text {
+			left[v], hasChanged[v.typ] = true, true
+		}
+	}
+	return func(to avro.Choice, typ string) bool {
+		was, is := old[to.Path], now[to.Path]
+		switch twin := (typed{typ, is.text}); {
+		case was.typ != is.typ: // the name is as new as the edit
+			return false
+		case was.text == is.text:
+			return left[twin]
+		default:
+			return hasChanged[typ] || existed[twin]
+		}
+	}
+}
+
+// OtherMessages returns those messages of Protobuf besides its own that some JSON fits: of the outermost ones, and of some
+// more. It returns nil if the user has selected the message in a file.
+func (e *Editor) OtherMessages(text []byte, more []string) (names []string) {
+	if ok, _ := walk.Valid(text); !ok || e.Format != Protobuf || e.isNamed || walk.Count(text) > walk.MaxTree {
+		return nil
+	}
+	s, root := e.plan.schema.proto, walk.Scan(text, 0)
+	for _, name := range append(s.Names(), more...) {
+		if m := s.Named(name); m != nil && m.Name != e.Type && !slices.Contains(names, m.Name) {
+			if _, err := m.Append(nil, &root); err == nil {
+				names = append(names, m.Name)
+			}
+		}
+	}
+	return names
+}
