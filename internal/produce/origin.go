@@ -52,7 +52,7 @@ func (in *Input) origin(l *line) (*origin, error) {
 	return o, in.checkTimestamp(l, o)
 }
 
-// checkTimestamp returns an error if the timestamp of a line is to be kept, and cannot be.
+// checkTimestamp returns an error if the timestamp of a line must be kept, and cannot be.
 func (in *Input) checkTimestamp(l *line, o *origin) error {
 	const most = math.MaxInt64 / int64(time.Millisecond) // franz-go counts in nanoseconds
 	t := in.Target

@@ -192,7 +192,7 @@ func (in *Input) chooseHome(r *Record, all []home) (home, error) {
 func errSeveral(t *Target, live []home) error {
 	if slices.ContainsFunc(live, func(h home) bool { return h.key != live[0].key }) {
 		return errors.New("the topic has this key with different bytes, such as with two schema ids; " +
-			`read its records with kscope records -o json, and set "tombstone":true in each that is to be deleted`)
+			`read its records with kscope records -o json, and set "tombstone":true in those to delete`)
 	}
 	return fmt.Errorf("the topic has this key in %s; write a tombstone to each, such as %s/%d", partitionsOf(live), t.Topic, live[0].partition)
 }
