@@ -105,5 +105,8 @@ func (e *Editor) Unchecked() []string {
 
 // constraints returns the names of the unchecked parts in the text of the schema. The caller must not change them.
 func (e *Editor) constraints() []string {
+	if m := e.plan.message; m != nil {
+		return m.Unchecked()
+	}
 	return e.plan.schema.annotations
 }

@@ -2,6 +2,7 @@ package proto
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -53,7 +54,7 @@ func (w *writer) unpacked(dst []byte, types *anyTypes, fields []occurrence) []by
 }
 
 // appendAny is appendFields for an Any. Its value can be bytes, a message, or both if they agree.
-func (m *Message) appendAny(dst []byte, n *walk.Node) ([]byte, error) {
+func (m *Message) appendAny(dst []byte, n *walk.Node, depth int) ([]byte, error) {
 	plain, members := *n, map[string]*walk.Node{}
 	plain.Inner = nil
 	for i, member := range n.Inner {
@@ -61,20 +62,23 @@ func (m *Message) appendAny(dst []byte, n *walk.Node) ([]byte, error) {
 			plain.Inner = append(plain.Inner, member)
 		}
 	}
-	dst, err := m.appendFields(dst, &plain)
+	dst, err := m.appendFields(dst, &plain, depth)
 	decoded, url, packed := members[anyMember], members[m.fields[0].name], members[m.fields[1].name]
-	if err != nil || decoded == nil {
-		return dst, err
+	if err = cmp.Or(n.Unique(), err); err != nil {
+		return nil, err
 	}
 	var inner *Message
 	if url != nil {
 		name, _ := url.Str()
 		inner = m.types.find(name)
 	}
+	if decoded == nil {
+		return dst, m.types.check(inner, n, packed)
+	}
 	if inner == nil {
 		return nil, decoded.Errorf("type_url names no message of the schema")
 	}
-	data, err := inner.Append(nil, decoded)
+	data, err := inner.append(nil, decoded, depth+1)
 	if err != nil || packed == nil && len(data) == 0 {
 		return dst, err
 	}
@@ -85,4 +89,23 @@ func (m *Message) appendAny(dst []byte, n *walk.Node) ([]byte, error) {
 		return nil, decoded.Errorf("it differs from the field value; remove one of them")
 	}
 	return dst, nil
+}
+
+// check returns an error if the bytes of an Any are not a message of its type. The type and the bytes may be nil.
+func (a *anyTypes) check(m *Message, outer, packed *walk.Node) error {
+	if m == nil {
+		return nil
+	}
+	data := []byte{}
+	if packed != nil {
+		data, _ = packed.Base64()
+	}
+	var t tape.Tape
+	if t.Read(data, nil, func(b tape.Builder) { m.Read(b, a.numbers) }); t.Err != nil {
+		return outer.Errorf("the field value is no %s: %v", m.Name, t.Err)
+	}
+	if name := m.lacking(data); name != "" {
+		return outer.Errorf("the field value lacks the required field %s", name)
+	}
+	return nil
 }

@@ -20,7 +20,7 @@ type definition struct {
 	message  *descriptorpb.DescriptorProto
 	enum     *descriptorpb.EnumDescriptorProto
 	compiled *Message
-	features features // of its fields
+	features features // of an enum, or of the fields of a message
 	extended []extension
 	scalar   *walk.Scalar // of an enum, once it is used
 }
@@ -147,7 +147,7 @@ func (c *compiler) define(f *file, scope string, in *descriptorpb.DescriptorProt
 		}
 	}
 	for _, e := range in.EnumType {
-		add(&definition{name: join(scope, e.GetName()), file: f, enum: e})
+		add(&definition{name: join(scope, e.GetName()), file: f, enum: e, features: defaults.with(e.GetOptions())})
 	}
 	for _, e := range in.Extension {
 		c.outside = append(c.outside, extension{e, scope, defaults})
@@ -258,6 +258,10 @@ func (c *compiler) message(d *definition) *Message {
 		c.fail("%s has more than %d fields", d.name, maxFields)
 		return m
 	}
+	m.options = customOptions(d.message.GetOptions())
+	for _, o := range d.message.OneofDecl {
+		m.options = append(m.options, customOptions(o.GetOptions())...)
+	}
 	for _, f := range d.message.Field {
 		c.add(m, f.GetName(), d.name, f, d.features)
 	}
@@ -288,24 +292,39 @@ func (c *compiler) add(m *Message, name, scope string, d *descriptorpb.FieldDesc
 	if d.GetTypeName() != "" {
 		t = c.find(scope, d.GetTypeName())
 	}
+	own := defaults.with(d.GetOptions())
+	if own.required || d.GetLabel() == descriptorpb.FieldDescriptorProto_LABEL_REQUIRED {
+		m.required = append(m.required, requirement{name, protowire.Number(d.GetNumber())})
+	}
+	m.options = append(m.options, customOptions(d.GetOptions())...)
 	switch other := m.byNumber[protowire.Number(d.GetNumber())]; {
 	case other != nil:
 		c.flaw(func() string {
 			return fmt.Sprintf("%s.%s is ignored, because %s has its number", m.Name, name, other.name)
 		})
+		m.omit(name, "another field has its number")
 		return
 	case t == nil && d.GetTypeName() != "":
 		c.flaw(func() string {
 			return fmt.Sprintf("%s.%s is shown as field %d: unknown type %s%s", m.Name, name, d.GetNumber(), d.GetTypeName(), c.missingImports())
 		})
+		m.omit(name, "its type is unknown; an import may be missing")
 		return
 	}
-	f := c.field(m, name, d, t, defaults.with(d.GetOptions()))
+	f := c.field(m, name, d, t, own)
 	m.fields, m.byNumber[f.number] = append(m.fields, f), f
 	m.oneofs = m.oneofs || f.oneof > 0
 	for len(m.byOp) < len(m.layout.Ops) {
 		m.byOp = append(m.byOp, f)
 	}
+}
+
+// omit records why a field cannot be written.
+func (m *Message) omit(name, reason string) {
+	if m.unusable == nil {
+		m.unusable = map[string]string{}
+	}
+	m.unusable[name] = reason
 }
 
 // field compiles a field. Its type t is nil for a scalar.
@@ -323,8 +342,11 @@ func (c *compiler) field(m *Message, name string, d *descriptorpb.FieldDescripto
 		s, f.wire = scalarOf(d.GetType())
 	case t.enum != nil:
 		s, f.enum = t.values(), t.enum
+		f.isClosed, f.isNull = t.features.closed || own.proto2, t.name == "google.protobuf.NullValue"
 	default:
 		f.message, f.wire, f.typ, f.presence = c.message(t), protowire.BytesType, t.message.GetName(), !f.repeated
+		isOfMap := m.entry || isEntry(t.message) // these have lengths in all editions
+		f.isGroup = d.GetType() == descriptorpb.FieldDescriptorProto_TYPE_GROUP || own.delimited && !isOfMap
 	}
 	if f.message != nil {
 		f.op = walk.AddContainer(m.layout, place, f.typ)

@@ -9,4 +9,9 @@
 // durations, dates and decimals are text, and wrappers and Struct are their contents. Extensions
 // have their full names in brackets. An Any of a type that the schema has gets the member
 // "message". Unknown fields, and those of unknown types, have their numbers as names.
+//
+// [Message.Append] refuses what parsers reject or read as another value: a missing required field, a
+// number that a closed enum lacks, a key of a map twice, a time outside its range or with parts of a
+// nanosecond, bytes of an Any that are not of its type, and more than 100 messages in each other.
+// It does not apply custom options, such as those of protovalidate; see [Message.Unchecked].
 package proto

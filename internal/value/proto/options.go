@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 )
 
-// options are those of a file, a message or a field. A descriptor has their values, but the
+// options are those of a file, a message, an enum or a field. A descriptor has their values, but the
 // parser of texts leaves them uninterpreted.
 type options interface {
 	GetFeatures() *descriptorpb.FeatureSet
@@ -45,13 +45,17 @@ func feature(o options, name string) string {
 }
 
 // features are the properties of a field that depend on the syntax or the edition.
-type features struct{ implicit, packed, utf8 bool }
+type features struct {
+	implicit, required, packed, utf8, delimited bool
+	closed                                      bool // for enums that are defined here
+	proto2                                      bool // Java treats all enums as closed in such fields
+}
 
 // defaultsOf returns the features of the fields in a file.
 func defaultsOf(f *file) features {
 	switch f.GetSyntax() {
 	case "", "proto2":
-		return features{}
+		return features{closed: true, proto2: true}
 	case "proto3":
 		return features{implicit: true, packed: true, utf8: true}
 	}
@@ -61,7 +65,13 @@ func defaultsOf(f *file) features {
 // with returns the features as some options change them.
 func (f features) with(o options) features {
 	if v := feature(o, "field_presence"); v != "" {
-		f.implicit = v == "IMPLICIT"
+		f.implicit, f.required = v == "IMPLICIT", v == "LEGACY_REQUIRED"
+	}
+	if v := feature(o, "message_encoding"); v != "" {
+		f.delimited = v == "DELIMITED"
+	}
+	if v := feature(o, "enum_type"); v != "" {
+		f.closed = v == "CLOSED"
 	}
 	if v := feature(o, "utf8_validation"); v != "" {
 		f.utf8 = v != "NONE"

@@ -3,6 +3,7 @@ package proto
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/descriptorpb"
@@ -34,6 +35,18 @@ type Message struct {
 	types    *anyTypes // only for Any
 	// text appends the message as a string, unless its fields are out of range. It may be nil.
 	text func(dst, b []byte) ([]byte, bool)
+
+	required  []requirement
+	unusable  map[string]string // why fields of the schema are not among the fields, by name
+	options   []string          // custom ones of the message and its fields
+	collected sync.Once         // sets unchecked
+	unchecked []string
+}
+
+// requirement is a required field. It can be unusable.
+type requirement struct {
+	name   string
+	number protowire.Number
 }
 
 type field struct {
@@ -46,6 +59,9 @@ type field struct {
 	repeated, isMap   bool
 	presence          bool
 	utf8              bool
+	isGroup           bool     // the message is between two tags, and has no length
+	isClosed          bool     // the enum has no other numbers than those with names
+	isNull            bool     // the enum is NullValue
 	oneof             int      // 0 for none
 	message           *Message // nil for scalars
 	zero              []byte   // JSON of a scalar that is not on the wire

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -14,25 +13,48 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
+// maxDepth is the number of messages in each other that the parsers for Java, Python and C++ accept, besides the outermost.
+const maxDepth = 100
+
 // Append is the inverse of AppendJSON for known fields. As libraries do, it writes them in the
 // order of their numbers, and omits zeros without presence. The error is a *walk.Misfit.
-func (m *Message) Append(dst []byte, n *walk.Node) ([]byte, error) {
+func (m *Message) Append(dst []byte, n *walk.Node) ([]byte, error) { return m.append(dst, n, 0) }
+
+// append is Append for a message inside some others.
+func (m *Message) append(dst []byte, n *walk.Node, depth int) ([]byte, error) {
 	switch {
-	case m.text != nil && n.Kind() != "object":
-		if s, ok := parseSmall(m.Name, n); ok {
-			return s.append(dst), nil
-		}
+	case depth > maxDepth:
+		return nil, n.Errorf("it is inside more than %d messages, which parsers reject", maxDepth)
+	case m.text != nil:
+		return m.appendSmall(dst, n, depth)
 	case m.isValue():
 		i := slices.Index([]string{"null", "number", "string", "boolean", "object", "array"}, n.Kind())
-		return m.fields[i].append(dst, n)
+		return m.fields[i].append(dst, n, depth)
 	case m.bare && len(m.fields) == 1:
-		return m.fields[0].append(dst, n)
+		return m.fields[0].append(dst, n, depth)
 	case n.Kind() == "object" && m.types != nil:
-		return m.appendAny(dst, n)
+		return m.appendAny(dst, n, depth)
 	case n.Kind() == "object":
-		return m.appendFields(dst, n)
+		return m.appendFields(dst, n, depth)
 	}
 	return nil, n.Expected(m.Name)
+}
+
+// appendSmall appends a message that has a text, from that text or from its fields.
+func (m *Message) appendSmall(dst []byte, n *walk.Node, depth int) (_ []byte, err error) {
+	var b []byte
+	if n.Kind() == "object" {
+		b, err = m.appendFields(nil, n, depth)
+	} else if s, ok := parseSmall(m.Name, n); ok {
+		b = s.append(nil)
+	} else {
+		err = n.Expected(m.Name)
+	}
+	s, _ := readSmall(b)
+	if valid, isWithin := rangeOf(m.Name, s); err == nil && !isWithin {
+		err = n.Expected(valid)
+	}
+	return append(dst, b...), err
 }
 
 // isValue reports whether the message has a field for each kind of JSON. It may be nil.
@@ -40,7 +62,7 @@ func (m *Message) isValue() bool {
 	return m != nil && m.Name == "google.protobuf.Value" && len(m.fields) == 6
 }
 
-func (m *Message) appendFields(dst []byte, n *walk.Node) ([]byte, error) {
+func (m *Message) appendFields(dst []byte, n *walk.Node, depth int) ([]byte, error) {
 	type member struct {
 		*field
 		node *walk.Node
@@ -50,10 +72,10 @@ func (m *Message) appendFields(dst []byte, n *walk.Node) ([]byte, error) {
 		node := &n.Inner[i]
 		at := slices.IndexFunc(m.fields, func(f *field) bool { return f.name == node.Name })
 		if at < 0 {
-			return nil, node.Errorf("%s has no such field", m.Name)
+			return nil, node.Errorf("%s", cmp.Or(m.unusable[node.Name], m.Name+" has no such field"))
 		}
 		f := m.fields[at]
-		if node.Kind() == "null" && !f.message.isValue() {
+		if node.Kind() == "null" && !f.holdsNull() {
 			continue
 		}
 		if other := slices.IndexFunc(all, func(o member) bool { return f.oneof > 0 && o.oneof == f.oneof && o.field != f }); other >= 0 {
@@ -64,23 +86,32 @@ func (m *Message) appendFields(dst []byte, n *walk.Node) ([]byte, error) {
 	slices.SortStableFunc(all, func(a, b member) int { return cmp.Compare(a.number, b.number) })
 	err := n.Unique()
 	for i := 0; i < len(all) && err == nil; i++ {
-		dst, err = all[i].append(dst, all[i].node)
+		dst, err = all[i].append(dst, all[i].node, depth)
+	}
+	for i := 0; i < len(m.required) && err == nil; i++ {
+		r := m.required[i]
+		if _, ok := slices.BinarySearchFunc(all, r.number, func(o member, n protowire.Number) int { return cmp.Compare(o.number, n) }); !ok {
+			err = n.Errorf("%s requires the field %q", m.Name, r.name)
+		}
 	}
 	return dst, err
 }
 
-func (f *field) append(dst []byte, n *walk.Node) ([]byte, error) {
+// holdsNull reports whether null is a value of the field, and not its absence.
+func (f *field) holdsNull() bool { return !f.repeated && (f.message.isValue() || f.isNull) }
+
+func (f *field) append(dst []byte, n *walk.Node, depth int) ([]byte, error) {
 	switch {
 	case f.isMap && n.Kind() == "object":
-		return f.appendEntries(dst, n)
+		return f.appendEntries(dst, n, depth)
 	case f.isMap:
 		return nil, n.Expected("an object")
 	case f.repeated && n.Kind() == "array":
-		return f.appendList(dst, n)
+		return f.appendList(dst, n, depth)
 	case f.repeated:
 		return nil, n.Expected("an array")
 	}
-	b, err := f.encode(n)
+	b, err := f.encode(n, depth)
 	isZero := len(b) == 0 || f.wire != protowire.BytesType && !slices.ContainsFunc(b, func(c byte) bool { return c != 0 })
 	if err != nil || isZero && !f.presence {
 		return dst, err
@@ -89,16 +120,20 @@ func (f *field) append(dst []byte, n *walk.Node) ([]byte, error) {
 }
 
 func (f *field) appendTagged(dst []byte, wire protowire.Type, b []byte) []byte {
+	if f.isGroup {
+		dst = append(protowire.AppendTag(dst, f.number, protowire.StartGroupType), b...)
+		return protowire.AppendTag(dst, f.number, protowire.EndGroupType)
+	}
 	if dst = protowire.AppendTag(dst, f.number, wire); wire == protowire.BytesType {
 		return protowire.AppendBytes(dst, b)
 	}
 	return append(dst, b...)
 }
 
-func (f *field) appendList(dst []byte, n *walk.Node) ([]byte, error) {
+func (f *field) appendList(dst []byte, n *walk.Node, depth int) ([]byte, error) {
 	var packed []byte
 	for i := range n.Inner {
-		switch b, err := f.encode(&n.Inner[i]); {
+		switch b, err := f.encode(&n.Inner[i], depth); {
 		case err != nil:
 			return nil, err
 		case f.packs && f.wire != protowire.BytesType:
@@ -113,8 +148,9 @@ func (f *field) appendList(dst []byte, n *walk.Node) ([]byte, error) {
 	return dst, nil
 }
 
-func (f *field) appendEntries(dst []byte, n *walk.Node) ([]byte, error) {
+func (f *field) appendEntries(dst []byte, n *walk.Node, depth int) ([]byte, error) {
 	key, value := f.message.fields[0], f.message.fields[1]
+	names := map[string]string{} // by the bytes of the key, because a number has several spellings
 	for i := range n.Inner {
 		member := &n.Inner[i]
 		k := []byte(member.Name)
@@ -124,19 +160,25 @@ func (f *field) appendEntries(dst []byte, n *walk.Node) ([]byte, error) {
 				return nil, member.Errorf("expected %s as the name", key.typ)
 			}
 		}
-		v, err := value.encode(member)
+		if other, ok := names[string(k)]; ok {
+			return nil, member.Errorf("the map has this key twice, first as %q", prose.Cut(other, 60))
+		}
+		if names[string(k)] = member.Name; depth >= maxDepth { // an entry is a message
+			return f.message.append(nil, member, depth+1)
+		}
+		v, err := value.encode(member, depth+1)
 		if err != nil {
 			return nil, err
 		}
 		dst = f.appendTagged(dst, protowire.BytesType, value.appendTagged(key.appendTagged(nil, key.wire, k), value.wire, v))
 	}
-	return dst, n.Unique()
+	return dst, nil
 }
 
 // encode returns one value without its tag and length.
-func (f *field) encode(n *walk.Node) ([]byte, error) {
+func (f *field) encode(n *walk.Node, depth int) ([]byte, error) {
 	if f.message != nil {
-		return f.message.Append(nil, n)
+		return f.message.append(nil, n, depth+1)
 	}
 	var b []byte
 	text, ok := n.Str()
@@ -166,15 +208,16 @@ func (f *field) encode(n *walk.Node) ([]byte, error) {
 
 func (f *field) encodeEnum(n *walk.Node) ([]byte, error) {
 	name, _ := n.Str()
+	number, err := strconv.ParseInt(string(n.Text), 10, 32)
 	var names []string
 	for _, v := range f.enum.Value {
-		if v.GetName() == name || v.GetName() == "NULL_VALUE" && n.Kind() == "null" {
+		if v.GetName() == name || err == nil && int64(v.GetNumber()) == number || f.isNull && n.Kind() == "null" {
 			return protowire.AppendVarint(nil, uint64(v.GetNumber())), nil
 		}
 		names = append(names, v.GetName())
 	}
-	if v, err := strconv.ParseInt(string(n.Text), 10, 32); err == nil {
-		return protowire.AppendVarint(nil, uint64(v)), nil
+	if err == nil && !f.isClosed { // parsers take other numbers of a closed enum for unknown fields
+		return protowire.AppendVarint(nil, uint64(number)), nil
 	}
 	return nil, n.Expected("one of " + prose.Cut(strings.Join(names, ", "), 200))
 }
@@ -203,31 +246,6 @@ func (f *field) scalar(text string) (b []byte, ok bool) {
 		return protowire.AppendFixed64(nil, v), err == nil
 	}
 	return protowire.AppendVarint(nil, v), err == nil
-}
-
-// parseSmall is the inverse of the text function of a message.
-func parseSmall(name string, n *walk.Node) (s small, ok bool) {
-	var t time.Time
-	switch name {
-	case "google.protobuf.Timestamp":
-		t, ok = n.Time(time.RFC3339)
-		s.n[1], s.n[2] = t.Unix(), int64(t.Nanosecond())
-	case "google.protobuf.Duration":
-		text, _ := n.Str()
-		d, err := time.ParseDuration(text)
-		s.n[1], s.n[2], ok = int64(d/time.Second), int64(d%time.Second), err == nil
-	case "google.type.Date":
-		t, ok = n.Time(time.DateOnly)
-		s.n[1], s.n[2], s.n[3] = int64(t.Year()), int64(t.Month()), int64(t.Day())
-	case "google.type.TimeOfDay":
-		t, ok = n.Time(time.TimeOnly)
-		s.n = [5]int64{0, int64(t.Hour()), int64(t.Minute()), int64(t.Second()), int64(t.Nanosecond())}
-	case "confluent.type.Decimal":
-		if x, scale, isDecimal := n.Decimal(); isDecimal {
-			s.bytes, s.n[2], s.n[3], ok = walk.Complement(x, 0), int64(walk.Digits(x)), int64(scale), true
-		}
-	}
-	return s, ok
 }
 
 func (s *small) append(dst []byte) []byte {
