@@ -18,6 +18,12 @@
 // The laws Tiling, Prefix and Total of package tape hold for values. A missing schema is never
 // an error: the result has a note, and the bytes stay as they are. Memory is bounded.
 //
+// # Writing
+//
+// [Editor.Encode] refuses a value that its schema forbids, and [Editor.Unchecked] names the constraints that it
+// does not check. The rules of a registry are never applied, so [Editor.CheckRules] refuses a schema with
+// rules for writing. They do not affect reading.
+//
 // # Ambiguous bytes
 //
 // Confluent writes a value of the Avro schema "bytes" without its length, and Apicurio with it. Only some
@@ -33,12 +39,14 @@
 //	parts of a schema            100,000 values, descriptors or comments; 200,000 tokens of .proto
 //	nesting in a schema          100 brackets in .proto; 500 in Avro
 //	patterns of a JSON Schema    about 500,000 instructions
+//	enums of a JSON Schema       12 million steps
 //	registry                     256 contexts; 4,096 schemas in memory; 256 MiB in _schemas
 //	failed lookups in 30 s       256 ids; 4 GUIDs for the keys or values of a topic
 //	Avro or Protobuf value       100 levels; 1,024 fields and 8 for each byte, up to 4,194,304; 64 MiB as JSON
 //	parts of a value             decimals of 1,024 bytes; 8 levels of Any; 1 MiB of names of union branches
 //	value compressed by Glue     64 KiB and 256 times its size, up to 16 MiB
-//	check of a JSON Schema       10,000 steps and 100 for each byte, up to 12 million and 4 for each byte
+//	check of a JSON Schema       10,000 steps and 100 for each byte, up to 12 million and 4 for each byte;
+//	                             reading then has as many again for the basic keywords
 //	JSON that is read whole      524,288 values; beyond that, a filter decodes only the parts on its path
 //	values in one message        8,388,608 fields; 64 MiB uncompressed; 1,000 errors
 package value

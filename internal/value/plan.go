@@ -97,7 +97,7 @@ func (p *plan) data(b tape.Builder) {
 	default:
 		p.format = JSONSchema
 		if text, at, ok := p.json(b); ok {
-			if m := s.json.Check(text); m != nil {
+			if m := s.json.CheckStored(text); m != nil {
 				failAt(b, at+m.Offset, m.Path, m.Expected, m.Found)
 			}
 		}

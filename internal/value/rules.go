@@ -108,5 +108,8 @@ func (e *Editor) constraints() []string {
 	if m := e.plan.message; m != nil {
 		return m.Unchecked()
 	}
+	if s := e.plan.schema.json; s != nil {
+		return s.Unchecked
+	}
 	return e.plan.schema.annotations
 }

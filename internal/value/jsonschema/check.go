@@ -1,7 +1,6 @@
 package jsonschema
 
 import (
-	"math"
 	"slices"
 	"unicode/utf8"
 
@@ -19,11 +18,36 @@ const (
 	bytesPerStep                = 32 // that are only skipped or copied
 )
 
-// Check returns the first mismatch in valid JSON, or nil. It builds no tree of the JSON.
+// Check returns the first mismatch in valid JSON that will be written, or nil. An object must not have a field twice.
 func (s *Schema) Check(text []byte) *Mismatch {
-	c := checker{steps: min(baseSteps+stepsPerByte*len(text), longSteps+longStepsPerByte*len(text))}
+	if m := repeated(new(walk.Scan(text, 0))); m != nil {
+		return m.describe()
+	}
+	return new(checker).run(s.root, text)
+}
+
+// CheckStored is like Check for JSON that is read. It builds no tree of the JSON, and accepts a field twice. If the
+// steps do not suffice, it checks only the basic keywords, because that is no fault of the value.
+func (s *Schema) CheckStored(text []byte) *Mismatch {
+	var c checker
+	if m := c.run(s.root, text); c.steps >= 0 {
+		return m
+	}
+	return (&checker{isQuick: true}).run(s.root, text)
+}
+
+type checker struct {
+	steps, depth int
+	// isQuick skips the keywords that need arithmetic or a further pass over a value, and takes oneOf for anyOf.
+	isQuick    bool
+	isDoubtful bool // an unchecked keyword may forbid the value; see try
+	buffer     []byte
+}
+
+func (c *checker) run(r *rule, text []byte) *Mismatch {
+	c.steps = min(baseSteps+stepsPerByte*len(text), longSteps+longStepsPerByte*len(text))
 	root := walk.Skim(text, 0)
-	switch m := c.check(s.root, &root); {
+	switch m := c.check(r, &root); {
 	case c.steps < 0:
 		return &Mismatch{Expected: "a schema that can be checked in linear time", Found: "too many steps"}
 	case m != nil:
@@ -31,8 +55,6 @@ func (s *Schema) Check(text []byte) *Mismatch {
 	}
 	return nil
 }
-
-type checker struct{ steps, depth int }
 
 // spend reports whether some steps were left.
 func (c *checker) spend(steps int) bool {
@@ -58,9 +80,13 @@ func (c *checker) check(r *rule, n *walk.Node) *misfit {
 		return mismatch(n, "no value here")
 	case r.types != nil && !r.hasType(n, kind):
 		return mismatch(n, "%s", later(r.typeList))
-	case r.values != nil && !c.isAmong(r, n):
-		return mismatch(n, "one of %s", later(r.valueList))
 	}
+	for i := range r.choices {
+		if all := &r.choices[i]; !c.isAmong(all, n) {
+			return mismatch(n, "one of %s", later(all.list))
+		}
+	}
+	c.doubtIf(r.isPartial || r.hasFormat && kind == "string")
 	if m := c.contents(r, n, kind); m != nil {
 		return m
 	}
@@ -71,7 +97,7 @@ func (r *rule) hasType(n *walk.Node, kind string) bool {
 	if slices.Contains(r.types, kind) {
 		return true
 	}
-	return kind == "number" && slices.Contains(r.types, "integer") && n.Number() == math.Trunc(n.Number())
+	return kind == "number" && slices.Contains(r.types, "integer") && isInteger(n.Text, r.draft)
 }
 
 // matches returns true if the steps do not suffice.
@@ -79,22 +105,31 @@ func (c *checker) matches(p *pattern, text string) bool {
 	return !c.spend(1+p.width*len(text)/8) || p.MatchString(text)
 }
 
-func (c *checker) contents(r *rule, n *walk.Node, kind string) *misfit {
+func (c *checker) contents(r *rule, n *walk.Node, kind string) (m *misfit) {
 	switch kind {
 	case "number":
-		return r.bounds(n)
+		return c.number(r, n)
 	case "string":
 		text := n.Unquote()
 		if r.pattern != nil && !c.matches(r.pattern, text) {
 			return mismatch(n, "a string that matches %s", r.pattern)
 		}
-		return r.count(n, utf8.RuneCountInString(text), "minLength", "maxLength", "character")
+		if r.hasLength {
+			return r.characters.check(n, utf8.RuneCountInString(text), "character")
+		}
 	case "array":
-		return c.array(r, n)
+		if m = c.array(r, n); m == nil && r.isUnique && !c.isQuick {
+			m = c.unique(n)
+		}
+		if m == nil && r.contains != nil && !c.isQuick {
+			m = c.contains(r, n)
+		}
 	case "object":
-		return c.object(r, n)
+		if m = c.object(r, n); m == nil && (r.names != nil || r.dependents != nil) && !c.isQuick {
+			m = c.names(r, n)
+		}
 	}
-	return nil
+	return m
 }
 
 // reach pays for an item of a container, and reports whether steps were left.
@@ -120,7 +155,7 @@ func (c *checker) array(r *rule, n *walk.Node) *misfit {
 		}
 	}
 	c.spend(len(n.Text) / (4 * bytesPerStep)) // white space
-	return r.count(n, count, "minItems", "maxItems", "element")
+	return r.elements.check(n, count, "element")
 }
 
 func (c *checker) object(r *rule, n *walk.Node) *misfit {
@@ -143,7 +178,7 @@ func (c *checker) object(r *rule, n *walk.Node) *misfit {
 	if i := slices.Index(present, false); i >= 0 {
 		return &misfit{offset: n.Offset, format: "the field %q", args: []any{r.required[i]}}
 	}
-	return r.count(n, count, "minProperties", "maxProperties", "field")
+	return r.fields.check(n, count, "field")
 }
 
 func (c *checker) member(r *rule, n *walk.Node) *misfit {
@@ -163,119 +198,12 @@ func (c *checker) member(r *rule, n *walk.Node) *misfit {
 	return c.check(own, n)
 }
 
-func (r *rule) count(n *walk.Node, count int, least, most, unit string) *misfit {
-	if limit, ok := r.keywords[least].(float64); ok && float64(count) < limit {
-		return mismatch(n, "at least %s", prose.Count(int(limit), unit))
-	}
-	if limit, ok := r.keywords[most].(float64); ok && float64(count) > limit {
-		return mismatch(n, "at most %s", prose.Count(int(limit), unit))
-	}
-	return nil
-}
-
-func (r *rule) bounds(n *walk.Node) *misfit {
-	if !r.hasBounds {
-		return nil
-	}
-	x := n.Number()
-	for _, b := range [...]struct {
-		inclusive, exclusive, within, beyond string
-		sign                                 float64
-	}{{"minimum", "exclusiveMinimum", "at least", "more than", 1}, {"maximum", "exclusiveMaximum", "at most", "less than", -1}} {
-		limit, ok := r.keywords[b.inclusive].(float64)
-		if ok && b.sign*x < b.sign*limit {
-			return mismatch(n, "%s %v", b.within, limit)
-		}
-		if r.keywords[b.exclusive] != true { // draft 4 has a boolean
-			limit, ok = r.keywords[b.exclusive].(float64)
-		}
-		if ok && b.sign*x <= b.sign*limit {
-			return mismatch(n, "%s %v", b.beyond, limit)
-		}
+func (l limits) check(n *walk.Node, count int, unit string) *misfit {
+	switch {
+	case count < l.least:
+		return mismatch(n, "at least %s", prose.Count(l.least, unit))
+	case count > l.most:
+		return mismatch(n, "at most %s", prose.Count(l.most, unit))
 	}
 	return nil
-}
-
-func (c *checker) combined(r *rule, n *walk.Node) *misfit {
-	for _, inner := range r.all {
-		if m := c.check(inner, n); m != nil || c.steps < 0 {
-			return m
-		}
-	}
-	// A rule that is only partly checked can fit too often, so that oneOf counts as anyOf.
-	for _, choices := range [...][]*rule{r.any, r.one} {
-		if m := c.choice(choices, n); m != nil {
-			return m
-		}
-	}
-	return nil
-}
-
-// choice returns the mismatch of the alternative that fits longest, or nil if one fits.
-func (c *checker) choice(choices []*rule, n *walk.Node) (best *misfit) {
-	var expected []*misfit
-	for _, r := range choices {
-		m := c.check(r, n)
-		c.spend(1) // for the misfit
-		switch {
-		case m == nil:
-			return nil
-		case m.offset == n.Offset && len(expected) < 8:
-			expected = append(expected, m)
-		}
-		if best == nil || m.offset > best.offset {
-			best = m
-		}
-	}
-	if best != nil && best.offset == n.Offset {
-		return mismatch(n, "%s", either(expected))
-	}
-	return best
-}
-
-// isAmong reports whether a value is one of the enum or the const of a rule.
-func (c *checker) isAmong(r *rule, n *walk.Node) bool {
-	if v, ok := scalarOf(n); ok {
-		return r.scalars[v]
-	}
-	return slices.ContainsFunc(r.containers, func(v any) bool { return c.equals(n, v) })
-}
-
-// scalarOf returns a value as package json decodes it, unless it is a container.
-func scalarOf(n *walk.Node) (v any, ok bool) {
-	switch n.Kind() {
-	case "boolean":
-		return n.Text[0] == 't', true
-	case "number":
-		return n.Number(), true
-	case "string":
-		return n.Unquote(), true
-	}
-	return nil, n.Kind() == "null"
-}
-
-// equals returns true if the steps do not suffice.
-func (c *checker) equals(n *walk.Node, v any) bool {
-	if !c.reach(n) {
-		return true
-	}
-	if own, ok := scalarOf(n); ok {
-		return own == v
-	}
-	list, isArray := v.([]any)
-	members, isObject := v.(map[string]any)
-	if kind := n.Kind(); isArray != (kind == "array") || isObject != (kind == "object") {
-		return false
-	}
-	count := 0
-	for i, item := range n.Items() {
-		want, ok := members[item.Name]
-		if count++; i < len(list) {
-			want, ok = list[i], true
-		}
-		if !ok || !c.equals(&item, want) {
-			return false
-		}
-	}
-	return count == len(list)+len(members)
 }

@@ -1,8 +1,10 @@
-// Package jsonschema finds the place at which JSON does not fit a JSON Schema.
+// Package jsonschema finds the place at which JSON does not fit a JSON Schema of the drafts 4 to 2020-12.
 //
-// It checks type, enum, const, properties, patternProperties, additionalProperties, required,
-// items, prefixItems, additionalItems, pattern, the limits of numbers, lengths and counts,
-// allOf, anyOf, oneOf as anyOf, and $ref, beside which other keywords count since draft 2019-09.
-// It accepts what it cannot check: other keywords,
-// patterns that package regexp rejects, and references to missing documents. It opens no URL.
+// Each keyword is checked, or is a known annotation, or is named in [Schema.Unchecked]. That list has format,
+// unevaluatedItems, unevaluatedProperties, dynamic references, unknown keywords, those that the draft of the schema
+// lacks or ignores beside $ref, those with invalid arguments, patterns that package regexp rejects, and references
+// to anchors or to missing documents. The package opens no URL. A schema that names no draft has the keywords of all.
+//
+// An unchecked part never causes a mismatch, also not inside not, oneOf, if or contains. Numbers are compared as
+// exact decimals.
 package jsonschema

@@ -63,9 +63,9 @@ func (f later) String() string { return f() }
 
 func (r *rule) typeList() string { return strings.Join(r.types, " or ") }
 
-func (r *rule) valueList() string {
+func (c *choices) list() string {
 	const longest = 80
-	list, _ := json.Marshal(r.values[:min(len(r.values), longest)])
+	list, _ := json.Marshal(c.values[:min(len(c.values), longest)])
 	return prose.Cut(string(list), longest)
 }
 

@@ -17,12 +17,8 @@ type pattern struct {
 	width int // instructions that can be active for one character
 }
 
-// pattern returns nil if v is not a regular expression that Go supports.
-func (c *compiler) pattern(v any) *pattern {
-	text, ok := v.(string)
-	if !ok {
-		return nil
-	}
+// pattern returns nil if the text is not a regular expression that Go supports.
+func (c *compiler) pattern(text string) *pattern {
 	if p, known := c.patterns[text]; known {
 		return p
 	}

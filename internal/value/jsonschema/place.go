@@ -11,6 +11,9 @@ type place struct {
 	tree  any
 	rule  *rule
 	inner map[string]*place
+
+	draft    draft
+	resource *place // to which # refers: the document, or a schema in it that has its own id
 }
 
 // at returns the place of a member or an element. Its tree is nil if there is none.
@@ -31,9 +34,22 @@ func (p *place) at(step string) *place {
 		p.inner = map[string]*place{}
 	}
 	if p.inner[step] == nil {
-		p.inner[step] = &place{tree: tree}
+		inner := &place{tree: tree, draft: p.draft, resource: p.resource}
+		if inner.hasID() {
+			inner.resource = inner
+		}
+		p.inner[step] = inner
 	}
 	return p.inner[step]
+}
+
+func (p *place) hasID() bool {
+	members, _ := p.tree.(map[string]any)
+	id, _ := members["$id"].(string)
+	if p.draft == draft4 {
+		id, _ = members["id"].(string)
+	}
+	return id != "" && id[0] != '#' && (p.draft >= draft2019 || members["$ref"] == nil)
 }
 
 // follow is like at for a JSON pointer.
