@@ -17,31 +17,43 @@ type network struct {
 	nodes    []*node
 	// hasOtherBrokers reports that a service with an unknown image can be a broker too.
 	hasOtherBrokers bool
+	brokers         []*node // that can be followed
+
+	// These have names in lower case.
+	hosts          map[string]*service
+	nodeHosts      map[string]*node
+	hasUnknownName bool
+}
+
+// index fills the tables of names. The first service with a name gets it.
+func (w *network) index() {
+	w.hosts, w.nodeHosts = map[string]*service{}, map[string]*node{}
+	for _, s := range slices.Backward(w.services) {
+		for _, name := range s.names {
+			w.hosts[strings.ToLower(name)] = s
+			w.hasUnknownName = w.hasUnknownName || strings.Contains(name, hole)
+		}
+	}
+	for _, n := range slices.Backward(w.nodes) {
+		for _, name := range n.service.names {
+			w.nodeHosts[strings.ToLower(name)] = n
+		}
+	}
 }
 
 // serviceAt returns the service with a host name, or nil.
-func (w *network) serviceAt(host string) *service {
-	if i := slices.IndexFunc(w.services, func(s *service) bool { return s.hasName(host) }); i >= 0 {
-		return w.services[i]
-	}
-	return nil
-}
+func (w *network) serviceAt(host string) *service { return w.hosts[strings.ToLower(host)] }
 
 // nodeAt returns the node with a host name, or nil.
-func (w *network) nodeAt(host string) *node {
-	if i := slices.IndexFunc(w.nodes, func(n *node) bool { return n.service.hasName(host) }); i >= 0 {
-		return w.nodes[i]
-	}
-	return nil
-}
+func (w *network) nodeAt(host string) *node { return w.nodeHosts[strings.ToLower(host)] }
 
 // isStranger reports whether a host is a simple name that a container cannot resolve.
 func (w *network) isStranger(from *service, host string) bool {
-	isSimple := host != "" && !strings.ContainsAny(host, ".:"+hole) && !isLoopback(host)
-	hasHole := func(s *service) bool { return strings.Contains(strings.Join(s.names, ""), hole) }
+	isSimple := host != "" && len(host) <= longestName && !strings.ContainsAny(host, ".:"+hole) && !isLoopback(host)
 	// Compose also gives each container a name with that of the project.
-	isOfProject := func(s *service) bool { return strings.Contains(strings.ReplaceAll(host, "_", "-"), "-"+s.name+"-") }
-	isClosed := !from.isOpen && from.mode == "" && !slices.ContainsFunc(w.services, hasHole)
+	dashed := strings.ReplaceAll(host, "_", "-")
+	isOfProject := func(s *service) bool { return len(s.name) < len(host) && strings.Contains(dashed, "-"+s.name+"-") }
+	isClosed := !from.isOpen && from.mode == "" && !w.hasUnknownName
 	return isSimple && isClosed && w.serviceAt(host) == nil && !slices.ContainsFunc(w.services, isOfProject)
 }
 
@@ -106,7 +118,7 @@ func (n *node) conflictWith(earlier, all []*node) *draft {
 		own, other := n.clusterID(), o.clusterID()
 		if n.isKRaft() && own.unknown+other.unknown == "" && own.isSet() && other.isSet() && own.text != other.text {
 			d := n.fails("cluster-id-mismatch", "it has another cluster id than %s", words.Quoted(o.service.name))
-			return d.quote(other).quote(own).writeLine(n.service.lineFor(own.name, other.text))
+			return d.quote(other).quote(own).writeLine(n.service.lineFor(own.name, withoutSecrets(other.text)))
 		}
 	}
 	return nil
@@ -168,7 +180,7 @@ func (w *network) sharesID(n *node) bool {
 // checkZooKeeperAddress checks that a broker does not look for the ZooKeeper of the file where none can be.
 func (w *network) checkZooKeeperAddress(n *node) *draft {
 	s, addrs := n.service, n.get(zooKeeper).list()
-	i := slices.IndexFunc(w.services, func(o *service) bool { return strings.Contains(o.imageLine.text, "zookeeper") })
+	i := slices.IndexFunc(w.services, func(o *service) bool { return strings.Contains(o.imageName, "zookeeper") })
 	if n.isKRaft() || len(addrs) != 1 || i < 0 || s.mode != "" || s.script != "" || w.services[i].mode != "" {
 		return nil
 	}
@@ -196,7 +208,10 @@ func (n *node) asVoter() (voter, bool) {
 func (w *network) withAddresses(all []voter) []voter {
 	return lists.Each(all, func(v voter) voter {
 		for _, n := range w.nodes {
-			if own, ok := n.asVoter(); ok && own.id == v.id {
+			if id, _, _ := n.id(); id != v.id {
+				continue
+			}
+			if own, ok := n.asVoter(); ok {
 				return own
 			}
 		}

@@ -11,7 +11,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kscope/kscope/internal/lazy"
-	"github.com/kscope/kscope/internal/textfile"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/yamldoc"
 )
 
 // service is one of a Compose file.
@@ -29,13 +31,15 @@ type service struct {
 	elsewhere string
 	// isOpen reports that it can reach hosts that the file does not have. isScaled reports that it can run several times.
 	isOpen, isScaled bool
-	hasOtherPorts    bool // than those that could be read
-	isOptional       bool // it has a profile
+	hasOtherPorts    bool  // than those that could be read
+	isOptional       bool  // it has a profile
+	uses             []use // set for services that are no nodes
 
-	imageLine  value
-	image      *image // nil unless it is one of Kafka
-	repository string
-	isLatest   bool
+	imageLine       value
+	imageName       string // with the values of .env, so it is never printed
+	namesKafkaImage bool   // in a variable without a value
+	image           *image // nil unless it is one of Kafka
+	isLatest        bool
 }
 
 // port is a published one.
@@ -61,37 +65,35 @@ func (s *service) lineFor(name, text string) string {
 }
 
 // compose reads a Compose file.
-type compose struct {
-	lines     []string
-	variables map[string]string // of the file .env
-	steps     int
-}
-
-// mostSteps limits the entries that are read, because anchors can multiply them.
-const mostSteps = 200_000
-
-var errTooManyEntries = fmt.Errorf("its anchors lead to more than %d entries", mostSteps)
+type compose struct{ *variables }
 
 // services returns those of a file.
 func (c *compose) services(text []byte) (all []*service, err error) {
-	var document yaml.Node
-	if err := yaml.Unmarshal(text, &document); err != nil {
-		return nil, textfile.ExplainYAML(text, errors.New(strings.TrimPrefix(err.Error(), "yaml: ")))
+	documents, err := yamldoc.Decode(text)
+	if err != nil {
+		return nil, err
 	}
-	if len(document.Content) == 0 {
+	if documents == nil {
 		return nil, errors.New("it is empty")
 	}
-	top := c.mapping(document.Content[0])
-	hasExternal := slices.ContainsFunc(c.mapping(top.get("networks")), func(e entry) bool {
+	top := c.mapping(documents[0].Content[0])
+	isOpen := top.get("include") != nil || slices.ContainsFunc(c.mapping(top.get("networks")), func(e entry) bool {
 		return c.mapping(e.value).get("external") != nil || c.mapping(e.value).get("name") != nil
 	})
-	for _, e := range c.mapping(top.get("services")) {
-		s := c.service(e.key.Value, c.mapping(e.value))
-		s.isOpen = s.isOpen || hasExternal || top.get("include") != nil
-		all = append(all, s)
+	entries := c.mapping(top.get("services"))
+	if len(entries) > mostServices {
+		return nil, fmt.Errorf("it has more than %d services", mostServices)
 	}
-	if c.steps > mostSteps {
-		return nil, errTooManyEntries
+	for _, e := range entries {
+		s := c.service(e.key.Value, c.mapping(e.value))
+		if !c.fits(0) {
+			return nil, fmt.Errorf("line %d: %w", e.key.Line, errTooMuchText)
+		}
+		if err := s.checkSize(e.key.Line); err != nil {
+			return nil, err
+		}
+		s.isOpen = s.isOpen || isOpen
+		all = append(all, s)
 	}
 	return all, nil
 }
@@ -108,9 +110,9 @@ func (m mapping) get(key string) *yaml.Node {
 	return nil
 }
 
-// resolved returns the target of an alias, or nil after too many steps.
-func (c *compose) resolved(n *yaml.Node) *yaml.Node {
-	if c.steps++; n == nil || c.steps > mostSteps {
+// resolved returns the target of an alias, or else the node, which may be nil.
+func resolved(n *yaml.Node) *yaml.Node {
+	if n == nil {
 		return nil
 	}
 	return cmp.Or(n.Alias, n)
@@ -118,64 +120,66 @@ func (c *compose) resolved(n *yaml.Node) *yaml.Node {
 
 // mapping returns the entries of a node, with those of its merge keys after its own, which take precedence.
 func (c *compose) mapping(n *yaml.Node) (all mapping) {
-	const mostDepth = 16 // an anchor can merge itself
 	seen := map[string]bool{}
-	var add func(*yaml.Node, int)
-	add = func(n *yaml.Node, depth int) {
-		if n = c.resolved(n); n == nil || n.Kind != yaml.MappingNode || depth > mostDepth {
+	var add func(*yaml.Node)
+	add = func(n *yaml.Node) {
+		if n = resolved(n); n == nil || n.Kind != yaml.MappingNode {
 			return
 		}
 		var merged []*yaml.Node
 		for pair := range slices.Chunk(n.Content, 2) {
 			if key := pair[0].Value; key == "<<" {
 				merged = append(merged, c.sequence(pair[1])...)
-			} else if v := c.resolved(pair[1]); v != nil && !seen[key] {
-				all, seen[key] = append(all, entry{pair[0], v}), true
+			} else if !seen[key] {
+				all, seen[key] = append(all, entry{pair[0], resolved(pair[1])}), true
 			}
 		}
 		for _, m := range merged {
-			add(m, depth+1)
+			add(m)
 		}
 	}
-	add(n, 0)
+	add(n)
 	return all
 }
 
 // sequence returns the elements of a node, or else the node itself.
 func (c *compose) sequence(n *yaml.Node) (all []*yaml.Node) {
-	if n = c.resolved(n); n == nil {
+	if n = resolved(n); n == nil {
 		return nil
 	}
 	if n.Kind != yaml.SequenceNode {
 		return []*yaml.Node{n}
 	}
-	for _, element := range n.Content {
-		if element = c.resolved(element); element != nil {
-			all = append(all, element)
-		}
-	}
-	return all
+	return lists.Each(n.Content, resolved)
 }
 
 // value returns a scalar, which may be nil, with its variables replaced.
-func (c *compose) value(n *yaml.Node) value {
-	if n == nil {
+func (c *compose) value(n *yaml.Node) value { return c.valueWith(n, c.masked) }
+
+func (c *compose) valueWith(n *yaml.Node, lookup func(variable string) string) value {
+	if n == nil || !c.fits(entryBytes+len(n.Value)) {
 		return value{}
 	}
-	v := value{line: n.Line}
-	if v.line > 0 && v.line <= len(c.lines) {
-		v.source = strings.TrimPrefix(strings.TrimSpace(c.lines[v.line-1]), "- ")
-	}
-	text, missing := interpolate(n.Value, c.variables)
+	v := value{line: n.Line, source: strings.TrimSpace(c.written(n.Value))}
+	text, missing := c.interpolate(n.Value, lookup)
 	if v.text = strings.TrimSpace(text); missing != "" {
 		v.unknown = "the variable " + missing + " has no default"
 	}
 	return v
 }
 
+// readImage sets the image of a service. Only a copy without secrets can be printed.
+func (c *compose) readImage(s *service, n *yaml.Node) {
+	s.imageName = c.valueWith(n, c.plain).text
+	s.imageLine = c.value(n)
+	s.namesKafkaImage = s.imageLine.unknown != "" && strings.Contains(strings.ToLower(n.Value), "kafka_image")
+	s.imageLine.label = "image: "
+}
+
 func (c *compose) service(name string, m mapping) *service {
 	s := &service{name: name, names: []string{name}, variables: map[string]value{}}
-	s.imageLine, s.mode = c.value(m.get("image")), c.value(m.get("network_mode")).text
+	s.mode = c.value(m.get("network_mode")).text
+	c.readImage(s, m.get("image"))
 	for _, key := range []string{"hostname", "container_name"} {
 		s.names = append(s.names, c.value(m.get(key)).text)
 	}
@@ -184,10 +188,9 @@ func (c *compose) service(name string, m mapping) *service {
 	for _, n := range c.sequence(m.get("ports")) {
 		c.addPort(s, n)
 	}
-	for _, n := range append(c.sequence(m.get("entrypoint")), c.sequence(m.get("command"))...) {
-		s.commands = append(s.commands, c.value(n))
-		s.script += n.Value + " "
-	}
+	commands := append(c.sequence(m.get("entrypoint")), c.sequence(m.get("command"))...)
+	s.commands = lists.Each(commands, c.value)
+	s.script = strings.Join(lists.Each(commands, func(n *yaml.Node) string { return n.Value + " " }), "")
 	s.names = slices.DeleteFunc(s.names, func(name string) bool { return name == "" })
 	s.elsewhere, s.isOptional = c.otherSource(s, m), m.get("profiles") != nil
 	s.isOpen = slices.ContainsFunc([]string{"extra_hosts", "external_links", "links", "dns", "extends"}, func(key string) bool { return m.get(key) != nil })
@@ -202,7 +205,8 @@ var configMount = lazy.Compile(`server\.properties|kafka\.properties|/config/?(:
 // otherSource returns service.elsewhere.
 func (c *compose) otherSource(s *service, m mapping) string {
 	mounts := func(n *yaml.Node) bool {
-		return configMount().MatchString(cmp.Or(n.Value, c.value(c.mapping(n).get("target")).text))
+		path := cmp.Or(n.Value, c.valueWith(c.mapping(n).get("target"), c.plain).text)
+		return c.fits(len(path)) && configMount().MatchString(path)
 	}
 	switch {
 	case m.get("env_file") != nil:
@@ -219,9 +223,10 @@ func (c *compose) otherSource(s *service, m mapping) string {
 
 func (c *compose) addEnvironment(s *service, n *yaml.Node) {
 	add := func(name string, v value, isInherited bool) {
-		if v.name = name; isInherited {
-			v.text, v.unknown = "", "the variable "+name+" is taken from the shell"
+		if v.name = prose.Cut(withoutSecrets(name), longestName); isInherited {
+			v.text, v.unknown = "", "the variable "+v.name+" is taken from the shell"
 		}
+		v.label = strings.TrimPrefix(s.lineFor(v.name, ""), "- ")
 		s.variables[name] = v
 	}
 	if s.isList = n != nil && n.Kind == yaml.SequenceNode; !s.isList {
@@ -233,7 +238,7 @@ func (c *compose) addEnvironment(s *service, n *yaml.Node) {
 	for _, element := range c.sequence(n) {
 		v := c.value(element)
 		name, text, hasValue := strings.Cut(v.text, "=")
-		v.text = strings.TrimSpace(text)
+		v.text, v.source = strings.TrimSpace(text), strings.TrimPrefix(strings.TrimPrefix(v.source, name), "=")
 		add(name, v, !hasValue)
 	}
 }
@@ -262,6 +267,7 @@ func (c *compose) addPort(s *service, n *yaml.Node) {
 	if long := c.mapping(n); long != nil {
 		v = c.value(long.get("target"))
 		v.text = c.value(long.get("published")).text + ":" + v.text
+		v.label = "target: "
 	}
 	m := portSyntax().FindStringSubmatch(v.text)
 	if m == nil {

@@ -10,6 +10,9 @@
 // command or the image can supply it. A check that needs such a value is left out, and the result says so, because a
 // false alarm is worse than a miss. The same holds for a check that depends on a release which the file does not show.
 //
+// Findings never copy a line of the file. They print checked configs and addresses, from which secrets.go has removed
+// what can be a secret. limits.go bounds the work.
+//
 // Like Kafka, the check of a node ends at the first mistake that keeps it from starting. interop/setup compares the
 // results with Kafka's own validation.
 package setup

@@ -59,7 +59,7 @@ var (
 
 // setImage recognizes the image of a service, and returns the release of Kafka in it.
 func (s *service) setImage() release {
-	m := imageSyntax().FindStringSubmatch(s.imageLine.text)
+	m := imageSyntax().FindStringSubmatch(s.imageName)
 	if m == nil {
 		return 0
 	}
@@ -67,7 +67,7 @@ func (s *service) setImage() release {
 	if i < 0 {
 		return 0
 	}
-	s.image, s.repository, s.isLatest = images[i], m[1], m[4] == "" && (m[3] == "" || m[3] == "latest")
+	s.image, s.isLatest = images[i], m[4] == "" && (m[3] == "" || m[3] == "latest")
 	numbers := tagSyntax().FindStringSubmatch(m[3])
 	if numbers == nil {
 		return 0
@@ -79,6 +79,14 @@ func (s *service) setImage() release {
 
 func variableOf(prefix, key string) string {
 	return prefix + strings.ToUpper(strings.ReplaceAll(key, ".", "_"))
+}
+
+// imageWith returns the image of a service with another tag, as the file writes it.
+func (s *service) imageWith(tag string) string {
+	if m := imageSyntax().FindStringSubmatch(withoutSecrets(s.imageLine.text)); m != nil {
+		return m[1] + ":" + tag
+	}
+	return s.image.repositories[0] + ":" + tag
 }
 
 // newNode returns the node that a service runs, or nil if it has another image, or only uses the tools of one.
@@ -103,7 +111,6 @@ func newNode(s *service) *node {
 	if s.script != "" && !slices.ContainsFunc([]string{listeners, advertised, roles}, serves) {
 		return nil
 	}
-	n.addDefaults()
 	return n
 }
 

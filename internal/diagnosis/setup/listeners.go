@@ -76,7 +76,7 @@ func meantListener(entry string) []string {
 	if !hasName {
 		name, rest = "PLAINTEXT", name
 	}
-	m := hostAndPort().FindStringSubmatch(strings.TrimLeft(rest, "/ "))
+	m := hostAndPort().FindStringSubmatch(strings.TrimLeft(rest, "/ @"+hidden))
 	return []string{entry, cmp.Or(strings.TrimSpace(name), "PLAINTEXT"), m[1], cmp.Or(m[2], "9092")}
 }
 
@@ -107,7 +107,7 @@ func (n *node) checkEndpoints() *draft {
 	if n.advertising == nil {
 		n.advertising = n.listening
 	}
-	n.hasEndpoints = true
+	n.hasEndpoints, n.serving = true, n.forClients(n.listening)
 	return n.checkProtocols()
 }
 
@@ -242,7 +242,8 @@ func (n *node) configWith(name string) string {
 
 // forClients returns some listeners without those of controllers.
 func (n *node) forClients(all []listener) []listener {
-	return lists.Where(all, func(l listener) bool { return !slices.Contains(n.controllers(), l.name) })
+	controllers := n.controllers()
+	return lists.Where(all, func(l listener) bool { return !slices.Contains(controllers, l.name) })
 }
 
 // checkAdvertised checks the listeners that a broker gives to clients and other brokers.

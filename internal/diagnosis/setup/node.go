@@ -47,7 +47,8 @@ type value struct {
 	text    string // can have holes
 	name    string // as it is written
 	line    int    // 0 if the file does not set it
-	source  string // the text of that line
+	label   string // what precedes the value in that line
+	source  string // the value as it is written there
 	unknown string // why the text is not known, or ""
 }
 
@@ -93,8 +94,26 @@ type node struct {
 	// These are the results of check.
 	listening, advertising []listener
 	hasEndpoints           bool
+	serving                []listener // those of listening that are for clients
 	doubts                 []string
 	mistake                *finding.Finding
+}
+
+// admitConfigs removes the secrets from the configs of a file, and returns an error if one is too large.
+func (n *node) admitConfigs() error {
+	for _, key := range checkedConfigs() {
+		v, ok := n.configs[key]
+		if err := v.checkSize(); err != nil {
+			return err
+		}
+		if ok {
+			n.configs[key] = v.withoutSecrets()
+		}
+	}
+	if n.service != nil {
+		return n.clusterID().checkSize()
+	}
+	return nil
 }
 
 // get returns a config without noting that a check has needed it.
@@ -191,7 +210,7 @@ func (d *draft) at(keys ...string) *draft {
 
 func (d *draft) quote(v value) *draft {
 	if v.line > 0 {
-		d.Evidence = append(d.Evidence, fmt.Sprintf("Line %d has %s", v.line, v.source))
+		d.Evidence = append(d.Evidence, fmt.Sprintf("Line %d has %s", v.line, withoutHoles(v.label+withoutSecrets(v.source))))
 		d.Line, d.quoted = min(cmp.Or(d.Line, v.line), v.line), append(d.quoted, v.line)
 	}
 	return d

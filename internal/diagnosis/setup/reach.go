@@ -29,7 +29,7 @@ type Route struct {
 
 // listenerOn returns the listener for clients on a port of the container, and what it advertises.
 func (n *node) listenerOn(port int) (bound, offered listener, ok bool) {
-	all := n.forClients(n.listening)
+	all := n.serving
 	i := slices.IndexFunc(all, func(l listener) bool { return l.port == port })
 	if i < 0 {
 		return bound, offered, false
@@ -124,8 +124,7 @@ func (r Route) isMistake() bool { return r.mistake != nil && r.mistake.Severity 
 func (w *network) secondStepFromHost(n *node, p port, offered listener) (finding.Answer, *draft) {
 	s, name := n.service, words.Quoted(n.service.name)
 	isBack := func(p port) bool {
-		_, _, ok := n.listenerOn(p.inside)
-		return ok && p.outside == offered.port
+		return p.outside == offered.port && slices.ContainsFunc(n.serving, func(l listener) bool { return l.port == p.inside })
 	}
 	switch {
 	case isLoopback(offered.host) && slices.ContainsFunc(s.ports, isBack):
@@ -166,6 +165,9 @@ func (n *node) unpublished() (Route, bool) {
 
 var (
 	mention = lazy.Compile(`(\w+://)?([A-Za-z0-9][\w.-]*):(\d{2,5})\b`)
+	scheme  = lazy.Compile(`\w+://`)
+	// addressList matches a value that has nothing but addresses.
+	addressList = lazy.Compile(`^((\w+://)?[\w.-]+:\d{2,5}(, ?|$)){1,20}$`)
 	// bootstrapName matches the variables that have addresses of brokers, and not of their metrics or REST APIs.
 	bootstrapName = lazy.Compile(`(?i)bootstrap|broker(s|_?connect|[_.-]?list|[_.-]?urls?|[_.-]?addr\w*)?$|kafka[_.-]?(hosts?|servers?|addr\w*)$`)
 )
@@ -173,18 +175,40 @@ var (
 // use is an address in the variables or the command of a service.
 type use struct {
 	listener
-	value
+	*value
 	isBootstrap bool
 }
 
+// usesOf returns the first use of each address, in variables for brokers and in other ones.
 func usesOf(s *service) (all []use) {
+	seen := map[use]bool{}
 	values := lists.Each(slices.Sorted(maps.Keys(s.variables)), func(name string) value { return s.variables[name] })
 	for _, v := range append(values, s.commands...) {
-		for _, m := range mention().FindAllStringSubmatch(v.text, -1) {
-			port, _ := strconv.Atoi(m[3]) // it has only digits
-			if !strings.HasPrefix(m[1], "http") {
-				all = append(all, use{listener{host: m[2], port: port}, v, bootstrapName().MatchString(v.name)})
+		isBootstrap := bootstrapName().MatchString(v.name)
+		for field := range strings.FieldsSeq(v.text) {
+			for _, l := range addressesIn(field) {
+				if key := (use{listener: l, isBootstrap: isBootstrap}); !seen[key] {
+					all, seen[key] = append(all, use{l, &v, isBootstrap}), true
+				}
 			}
+		}
+	}
+	return all
+}
+
+// addressesIn returns those in a text without spaces, unless they are for HTTP. What precedes an @ can be a user and a
+// password, which look the same.
+func addressesIn(text string) (all []listener) {
+	if !strings.Contains(text, ":") {
+		return nil
+	}
+	if at := strings.LastIndex(text, "@"); at >= 0 {
+		text = scheme().FindString(text[:at]) + text[at+1:]
+	}
+	for _, m := range mention().FindAllStringSubmatch(text, -1) {
+		port, _ := strconv.Atoi(m[3]) // it has only digits
+		if !strings.HasPrefix(m[1], "http") {
+			all = append(all, listener{host: m[2], port: port})
 		}
 	}
 	return all
@@ -195,11 +219,10 @@ func (w *network) fromService(s *service) (all []Route) {
 	if s.mode != "" {
 		return nil // it shares the network of the host or of another container
 	}
-	for _, u := range usesOf(s) {
-		r, ok := w.follow(s, u)
-		isSame := func(o Route) bool { return o.Bootstrap == r.Bootstrap }
-		if ok && !slices.ContainsFunc(all, isSame) {
-			all = append(all, r)
+	seen := map[string]bool{}
+	for _, u := range lists.Where(s.uses, w.mayLeadToNode) {
+		if r, ok := w.follow(s, u); ok && !seen[r.Bootstrap] {
+			all, seen[r.Bootstrap] = append(all, r), true
 		}
 	}
 	if slices.ContainsFunc(all, Route.mayWork) { // a client tries its other addresses if the first step fails
@@ -212,9 +235,13 @@ func (w *network) fromService(s *service) (all []Route) {
 	return all
 }
 
+func (w *network) mayLeadToNode(u use) bool {
+	return w.nodeAt(u.host) != nil || u.isBootstrap && isLoopback(u.host)
+}
+
 // follow returns the route from a service to an address, unless that is not meant to be a broker.
 func (w *network) follow(s *service, u use) (Route, bool) {
-	n, brokers := w.nodeAt(u.host), lists.Where(w.nodes, (*node).canBeFollowed)
+	n, brokers := w.nodeAt(u.host), w.brokers
 	if isLoopback(u.host) && u.isBootstrap { // another port can be a placeholder, or a broker in the same container
 		n = brokerWithPort(brokers, u.port)
 	}
@@ -296,7 +323,7 @@ func (n *node) redirect(d *draft, s *service, u use) *draft {
 	switch {
 	case !ok:
 		d.Remedy = "Give the broker a listener that advertises its service name, and use its address here."
-	case u.value.name == "" || u.unknown != "" || strings.Contains(u.text, "@"): // the rest can be long, or a password
+	case !u.isBootstrap || len(u.text) > longestValue || u.text != u.source || !addressList().MatchString(u.text): // the rest can be a password
 		d.Remedy = fmt.Sprintf("Write %s in place of %s.", inside.address(), u.address())
 	default:
 		d.writeLine(s.lineFor(u.value.name, strings.ReplaceAll(u.text, u.address(), inside.address())))

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"regexp"
@@ -30,18 +31,25 @@ const (
 const brokerKey = `(process\.roles|node\.id|broker\.id|(advertised\.)?listeners|log\.dirs|zookeeper\.connect)`
 
 var (
-	composeKey  = lazy.Compile(`(?m)^["']?services["']?:\s*(#.*)?$`)
-	propertyKey = lazy.Compile(`(?m)^([ \t]*` + brokerKey + `[ \t]*=|` + brokerKey + `[ \t]*:[ \t]*[^\s#])`) // not nested YAML
+	composeKey  = lazy.Compile(`^["']?services["']?:\s*(#|$)`)
+	propertyKey = lazy.Compile(`^([ \t]*` + brokerKey + `[ \t]*=|` + brokerKey + `[ \t]*:[ \t]*[^\s#])`) // not nested YAML
 	// otherKey matches the lines of logs, and the configs of Connect, Schema Registry and REST Proxy, which have listeners too.
-	otherKey = lazy.Compile(`(?m)^(\[?\d{4}-\d\d-\d\d|\s*(kafkastore\.|bootstrap\.servers|listeners\s*=\s*http))`)
+	otherKey = lazy.Compile(`^(\[?\d{4}-\d\d-\d\d|[ \t]*(kafkastore\.|bootstrap\.servers|listeners\s*=\s*http))`)
 )
 
 // KindOf returns the kind of a text.
 func KindOf(text []byte) Kind {
-	switch {
-	case composeKey().Match(text):
-		return Compose
-	case propertyKey().Match(text) && !otherKey().Match(text):
+	hasProperty, hasOther := false, false
+	for line := range bytes.Lines(text) {
+		if len(line) < len("node.id=") { // the shortest that matches
+			continue
+		}
+		if composeKey().Match(line) {
+			return Compose
+		}
+		hasProperty, hasOther = hasProperty || propertyKey().Match(line), hasOther || otherKey().Match(line)
+	}
+	if hasProperty && !hasOther {
 		return Properties
 	}
 	return Other
@@ -77,29 +85,35 @@ func Check(text []byte, o Options) (*Result, error) {
 	if len(text) > MaxSize {
 		return nil, fmt.Errorf("it has more than %d MiB", MaxSize>>20)
 	}
-	lines := strings.Split(string(text), "\n")
 	check := checkProperties
 	if KindOf(text) == Compose {
 		check = checkCompose
 	}
 	r := &Result{}
-	if err := check(r, text, lines, o); err != nil {
+	if err := check(r, text, o); err != nil {
 		return nil, err
 	}
+	r.explainHidden()
 	finding.SortBySeverity(r.Findings)
 	return r, nil
 }
 
-func checkProperties(r *Result, text []byte, lines []string, o Options) error {
+func checkProperties(r *Result, text []byte, o Options) error {
 	p, err := javaconf.Parse("", text)
-	if err != nil {
+	if e, ok := errors.AsType[*javaconf.Error](err); ok {
+		return &javaconf.Error{Where: e.Where, Err: e.Err} // the key can be the second line of a password
+	} else if err != nil {
 		return err
 	}
+	lines := strings.Split(string(text), "\n")
 	n := &node{release: release(o.Release), configs: map[string]value{}}
 	for _, key := range checkedConfigs() {
 		if text, ok := p.Get(key); ok {
 			n.configs[key] = propertyIn(lines, key, text)
 		}
+	}
+	if err := n.admitConfigs(); err != nil {
+		return err
 	}
 	n.check()
 	r.addNode(n)
@@ -123,30 +137,30 @@ var placeholder = lazy.Compile(`\$\{[^}]*\}|\$\w+|\{\{.*?\}\}|<[\w .-]+>`)
 
 // propertyIn returns a value with its last line, which is the one that counts.
 func propertyIn(lines []string, key, text string) value {
-	v := value{name: key, text: strings.TrimSpace(placeholder().ReplaceAllString(text, hole))}
+	v := value{name: key, label: key + "=", text: text}
+	if len(text) <= longestValue { // a longer one is refused
+		v.text = strings.TrimSpace(placeholder().ReplaceAllString(text, hole))
+	}
+	v.source = v.text
 	if strings.Contains(v.text, hole) {
 		v.unknown = key + " has a placeholder"
 	}
 	setting := regexp.MustCompile(`^\s*` + regexp.QuoteMeta(key) + `([\s=:]|$)`)
 	for i, line := range lines {
-		if setting.MatchString(line) {
-			v.line, v.source = i+1, strings.TrimSpace(line)
+		if strings.Contains(line, key) && setting.MatchString(line) {
+			v.line = i + 1
 		}
 	}
 	return v
 }
 
-// mostServices keeps the time for comparing services with each other short.
-const mostServices = 500
-
-func checkCompose(r *Result, text []byte, lines []string, o Options) (err error) {
-	w := &network{}
-	c := &compose{lines: lines, variables: variablesIn(o.Env)}
+func checkCompose(r *Result, text []byte, o Options) (err error) {
+	if len(o.Env) > mostEnvBytes {
+		return fmt.Errorf("its file .env has more than %d KiB", mostEnvBytes>>10)
+	}
+	w, c := &network{}, &compose{newVariables(o.Env, text)}
 	if w.services, err = c.services(text); err != nil {
 		return err
-	}
-	if len(w.services) > mostServices {
-		return fmt.Errorf("it has more than %d services", mostServices)
 	}
 	var clients []*service
 	for _, s := range w.services {
@@ -157,13 +171,24 @@ func checkCompose(r *Result, text []byte, lines []string, o Options) (err error)
 			w.hasOtherBrokers = true
 			r.Unknown = append(r.Unknown, "Service "+words.Quoted(s.name)+" can be a broker, but "+otherImage)
 		default:
-			clients = append(clients, s)
+			s.uses, clients = usesOf(s), append(clients, s)
 		}
 	}
 	if w.nodes == nil {
 		return errors.New("no service can be checked: each " + strings.TrimPrefix(otherImage, "it "))
 	}
+	w.index()
+	if err := w.checkSize(); err != nil {
+		return err
+	}
+	for _, n := range w.nodes {
+		if err := n.admitConfigs(); err != nil {
+			return err
+		}
+		n.addDefaults()
+	}
 	r.addNetwork(w, clients)
+	c.showIn(r)
 	return nil
 }
 
@@ -176,7 +201,7 @@ func (s *service) mayBeBroker() bool {
 			return true
 		}
 	}
-	return s.imageLine.unknown != "" && strings.Contains(strings.ToLower(s.imageLine.source), "kafka_image")
+	return s.namesKafkaImage
 }
 
 func (r *Result) addNetwork(w *network, clients []*service) {
@@ -198,11 +223,12 @@ func (r *Result) addNetwork(w *network, clients []*service) {
 			r.Routes = append(r.Routes, w.fromHost(n)...)
 		}
 	}
+	w.brokers = lists.Where(w.nodes, (*node).canBeFollowed)
 	for _, s := range clients {
 		routes := w.fromService(s)
 		r.Routes = append(r.Routes, routes...)
-		if i := slices.IndexFunc(usesOf(s), func(u use) bool { return u.isBootstrap }); i >= 0 && routes == nil && !finding.HasErrors(r.Findings) {
-			r.Unknown = append(r.Unknown, "It is not known whether service "+words.Quoted(s.name)+" reaches a broker at "+usesOf(s)[i].address())
+		if i := slices.IndexFunc(s.uses, func(u use) bool { return u.isBootstrap }); i >= 0 && routes == nil && !finding.HasErrors(r.Findings) {
+			r.Unknown = append(r.Unknown, "It is not known whether service "+words.Quoted(s.name)+" reaches a broker at "+w.describe(s.uses[i]))
 		}
 	}
 	for i := range r.Routes {
@@ -210,6 +236,14 @@ func (r *Result) addNetwork(w *network, clients []*service) {
 		route.Advertised = withoutHoles(route.Advertised)
 		r.add(route.mistake)
 	}
+}
+
+// describe returns an address of the file, or else its place, because a password can look like another address.
+func (w *network) describe(u use) string {
+	if w.serviceAt(u.host) != nil || isLoopback(u.host) {
+		return u.address()
+	}
+	return fmt.Sprintf("the address in line %d", u.line)
 }
 
 // add adds a finding, which may be nil. One that needs the same lines as an earlier one only adds to that.

@@ -84,50 +84,53 @@ func summary(t *testing.T, text string, o setup.Options) string {
 	return strings.Join(append(all, r.Unknown...), "\n")
 }
 
+// mistakes are changes of the files, with parts of their summaries.
+var mistakes = []struct{ file, old, new, want string }{
+	{single, "", "", ""},
+	{pair, "", "", ""},
+	{legacy, "", "", ""},
+	{"services:\n  kafka:\n    image: apache/kafka\n    ports: [9092:9092]", "", "", ""},
+
+	{single, "PLAINTEXT://kafka:9092", "PLAINTEXT://localhost:9092", `"app" cannot use "kafka"…PLAINTEXT://kafka:9092,HOST://localhost:9092`},
+	{legacy, "zookeeper:2181", "localhost:2181", `localhost is its own container → KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181`},
+	{legacy, "zookeeper:2181", "zk:2181/kafka", `no service has the name zk → KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181/kafka`},
+	{legacy, "PLAINTEXT://kafka:9092", `'"PLAINTEXT://kafka:9092"'`, `a part of its value → KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092`},
+	{single, "example/billing", "example/billing\n    network_mode: host", `not known whether service "app" reaches a broker at kafka:9092`},
+	{single, "=kafka:9092", "=kafka:29092", `advertises localhost:9092 to it → - BOOTSTRAP_SERVERS=kafka:9092`},
+	{single, "=kafka:9092", "=localhost:9092", `localhost is its own container → - BOOTSTRAP_SERVERS=kafka:9092`},
+	{single, "=kafka:9092", "=kafka:9093", `no listener for clients has that port`},
+	{single, "BOOTSTRAP_SERVERS=kafka:9092", "JMX=kafka:9999", ""},
+	{single, "=kafka:9092", "=kafka:1234,kafka:9092", ""},
+	{single, "PLAINTEXT://kafka:9092", "PLAINTEXT://broker:9092", `advertises broker:9092 to it → KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092`},
+	{single, "example/billing", "example/billing\n    networks: [other]", "no network in common"},
+	{single, "9092:29092", "19092:29092", `published on the port 19092 → …HOST://localhost:19092`},
+	{single, "9092:29092", "9092:9092", `error: …its port 29092 is not published → - "9092:29092"`},
+	{single, "HOST://:29092", "HOST://localhost:29092", `only accepts its own container → …HOST://:29092`},
+	{single, ",HOST:PLAINTEXT", "", `HOST has no security protocol → …,HOST:PLAINTEXT`},
+	{single, "1@kafka:9093", "1@kafka:9094", `listens on the port 9093 → KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:9093`},
+	{single, "1@kafka:9093", "1@broker:9093", `no service has the name broker`},
+	{single, "NODE_ID: 1", "NODE_ID: 2", `not among the voters → KAFKA_NODE_ID: 1`},
+	{single, "KAFKA_", "KAFKA_CFG_", `has neither KAFKA_PROCESS_ROLES nor`},
+
+	{single, "HOST://localhost", "HOST://${IP}", ""},
+	{single, "NODE_ID: 1", "NODE_ID: ${ID}", "only checked in part: the variable ID has no default"},
+	{single, "      KAFKA_NODE_ID: 1\n", "    env_file: x\n    labels:\n", "only checked in part: env_file"},
+	{single, "apache/kafka:4.1.0", "example/kafka", "no service can be checked"},
+
+	{pair, "NODE_ID: 2", "NODE_ID: 1", `is only a broker, but its id 1 is that of a voter → KAFKA_NODE_ID: 2`},
+	{pair, "two:9092", "localhost:9092", `other brokers cannot reach "two"…PLAINTEXT://two:9092`},
+	{pair, ":-2", ":-3", `is 3, with 2 brokers → KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 2`},
+	{pair, "NODE_ID: 2", "NODE_ID: 2\n      CLUSTER_ID: other", `another cluster id…CLUSTER_ID: a2Fma2E`},
+	{pair, "  CLUSTER_ID:", "  KAFKA_CLUSTER_ID:", `its image requires CLUSTER_ID`},
+
+	{legacy, "cp-kafka:7.6.0", "cp-kafka:8.0.0", `Kafka 4 has no ZooKeeper mode → KAFKA_PROCESS_ROLES: broker,controller`},
+	{legacy, "cp-kafka:7.6.0", "cp-kafka:latest", `warning: …current image…image: confluentinc/cp-kafka:7.9.0`},
+	{legacy, "      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1\n", "", "error: No consumer group can work"},
+	{legacy, "zookeeper:2181\n", "elsewhere.example:2181\n      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3\n", ""},
+}
+
 func TestMistakesInCompose(t *testing.T) {
-	for _, test := range []struct{ file, old, new, want string }{
-		{single, "", "", ""},
-		{pair, "", "", ""},
-		{legacy, "", "", ""},
-		{"services:\n  kafka:\n    image: apache/kafka\n    ports: [9092:9092]", "", "", ""},
-
-		{single, "PLAINTEXT://kafka:9092", "PLAINTEXT://localhost:9092", `"app" cannot use "kafka"…PLAINTEXT://kafka:9092,HOST://localhost:9092`},
-		{legacy, "zookeeper:2181", "localhost:2181", `localhost is its own container → KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181`},
-		{legacy, "zookeeper:2181", "zk:2181/kafka", `no service has the name zk → KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181/kafka`},
-		{legacy, "PLAINTEXT://kafka:9092", `'"PLAINTEXT://kafka:9092"'`, `a part of its value → KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092`},
-		{single, "example/billing", "example/billing\n    network_mode: host", `not known whether service "app" reaches a broker at kafka:9092`},
-		{single, "=kafka:9092", "=kafka:29092", `advertises localhost:9092 to it → - BOOTSTRAP_SERVERS=kafka:9092`},
-		{single, "=kafka:9092", "=localhost:9092", `localhost is its own container → - BOOTSTRAP_SERVERS=kafka:9092`},
-		{single, "=kafka:9092", "=kafka:9093", `no listener for clients has that port`},
-		{single, "BOOTSTRAP_SERVERS=kafka:9092", "JMX=kafka:9999", ""},
-		{single, "=kafka:9092", "=kafka:1234,kafka:9092", ""},
-		{single, "PLAINTEXT://kafka:9092", "PLAINTEXT://broker:9092", `advertises broker:9092 to it → KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092`},
-		{single, "example/billing", "example/billing\n    networks: [other]", "no network in common"},
-		{single, "9092:29092", "19092:29092", `published on the port 19092 → …HOST://localhost:19092`},
-		{single, "9092:29092", "9092:9092", `error: …its port 29092 is not published → - "9092:29092"`},
-		{single, "HOST://:29092", "HOST://localhost:29092", `only accepts its own container → …HOST://:29092`},
-		{single, ",HOST:PLAINTEXT", "", `HOST has no security protocol → …,HOST:PLAINTEXT`},
-		{single, "1@kafka:9093", "1@kafka:9094", `listens on the port 9093 → KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:9093`},
-		{single, "1@kafka:9093", "1@broker:9093", `no service has the name broker`},
-		{single, "NODE_ID: 1", "NODE_ID: 2", `not among the voters → KAFKA_NODE_ID: 1`},
-		{single, "KAFKA_", "KAFKA_CFG_", `has neither KAFKA_PROCESS_ROLES nor`},
-
-		{single, "HOST://localhost", "HOST://${IP}", ""},
-		{single, "NODE_ID: 1", "NODE_ID: ${ID}", "only checked in part: the variable ID has no default"},
-		{single, "      KAFKA_NODE_ID: 1\n", "    env_file: x\n    labels:\n", "only checked in part: env_file"},
-		{single, "apache/kafka:4.1.0", "example/kafka", "no service can be checked"},
-
-		{pair, "NODE_ID: 2", "NODE_ID: 1", `is only a broker, but its id 1 is that of a voter → KAFKA_NODE_ID: 2`},
-		{pair, "two:9092", "localhost:9092", `other brokers cannot reach "two"…PLAINTEXT://two:9092`},
-		{pair, ":-2", ":-3", `is 3, with 2 brokers → KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 2`},
-		{pair, "NODE_ID: 2", "NODE_ID: 2\n      CLUSTER_ID: other", `another cluster id…CLUSTER_ID: a2Fma2E`},
-		{pair, "  CLUSTER_ID:", "  KAFKA_CLUSTER_ID:", `its image requires CLUSTER_ID`},
-
-		{legacy, "cp-kafka:7.6.0", "cp-kafka:8.0.0", `Kafka 4 has no ZooKeeper mode → KAFKA_PROCESS_ROLES: broker,controller`},
-		{legacy, "cp-kafka:7.6.0", "cp-kafka:latest", `warning: …current image…image: confluentinc/cp-kafka:7.9.0`},
-		{legacy, "      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1\n", "", "error: No consumer group can work"},
-		{legacy, "zookeeper:2181\n", "elsewhere.example:2181\n      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3\n", ""},
-	} {
+	for _, test := range mistakes {
 		got := summary(t, strings.ReplaceAll(test.file, test.old, test.new), setup.Options{})
 		rest, fits := got, (got == "") == (test.want == "")
 		for part := range strings.SplitSeq(test.want, "…") {
@@ -166,7 +169,7 @@ func TestAnchorsCannotTakeLong(t *testing.T) {
 	for i := 1; i < 15; i++ {
 		text += fmt.Sprintf("a%d: &a%[1]d {<<: [%s]}\n", i, strings.Repeat(fmt.Sprintf("*a%d,", i-1), 9))
 	}
-	if got := summary(t, text+"services:\n  kafka: *a14\n", setup.Options{}); !strings.Contains(got, "its anchors lead to more than") {
+	if got := summary(t, text+"services:\n  kafka: *a14\n", setup.Options{}); !strings.Contains(got, "more than 200000 values") {
 		t.Errorf("got %q", got)
 	}
 }

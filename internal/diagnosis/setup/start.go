@@ -141,7 +141,7 @@ func (n *node) latestWithZooKeeper() *draft {
 	d := n.report(finding.Warning, "broker-config", "%s will not start with the current image, which has no ZooKeeper mode", n.title())
 	d.quote(n.service.imageLine).at(zooKeeper).say("It only works as long as an older image with that tag is on the machine")
 	d.Remedy = "Pin a release before Kafka 4, or configure KRaft."
-	return d.writeLine("image: " + n.service.repository + ":" + n.service.image.lastWithZooKeeper)
+	return d.writeLine("image: " + n.service.imageWith(n.service.image.lastWithZooKeeper))
 }
 
 func (n *node) checkID() *draft {

@@ -13,44 +13,93 @@ var reference = lazy.Compile(`\$(?:\$|(\w+)|\{(\w+)(?:(:?[-+?])([^${}]*))?\})`)
 // dollar stands for $$ until all references are replaced.
 const dollar = "\x01"
 
-// interpolate replaces the variables in a text as Compose does, innermost first. The shell of kscope need not be the
-// one that starts the services, so a variable has only its value in .env, or its default. Others leave a hole, and
-// missing is the first of them.
-func interpolate(text string, variables map[string]string) (result, missing string) {
-	const mostDepth = 8
-	for range mostDepth {
-		text = reference().ReplaceAllStringFunc(text, func(match string) string {
-			m := reference().FindStringSubmatch(match)
-			name, operator := m[1]+m[2], m[3]
-			known, isSet := variables[name]
-			if strings.HasPrefix(operator, ":") {
-				isSet = known != ""
-			}
-			switch {
-			case name == "":
-				return dollar
-			case strings.HasSuffix(operator, "+") && isSet, strings.HasSuffix(operator, "-") && !isSet:
-				return m[4]
-			case isSet && !strings.Contains(known, "$"):
-				return known
-			}
-			missing = cmp.Or(missing, name)
-			return hole
-		})
-	}
-	if !strings.Contains(text, hole) {
-		missing = "" // it was in a default that is not used
-	}
-	return strings.ReplaceAll(text, dollar, "$"), missing
+// variables replaces references to those of a file .env, and limits the size of the results.
+type variables struct {
+	mask
+	values    map[string]string
+	concealed map[string]string // the values that have been used, with stand-ins
+	bytes     int               // of all texts so far; they are left out after MaxSize
 }
 
-var assignment = lazy.Compile(`(?m)^\s*(?:export\s+)?(\w+)=(?:"([^"\n]*)"|'([^'\n]*)'|(\S*))`)
+var assignment = lazy.Compile(`(?m)^[ \t]*(?:export[ \t]+)?(\w+)=(?:"([^"\n]*)"|'([^'\n]*)'|(\S*))`)
 
-// variablesIn returns those of a file .env.
-func variablesIn(text []byte) map[string]string {
-	all := map[string]string{}
-	for _, m := range assignment().FindAllStringSubmatch(string(text), -1) {
-		all[m[1]] = m[2] + m[3] + m[4]
+// newVariables returns those of a file .env for a Compose file.
+func newVariables(env, file []byte) *variables {
+	all := &variables{mask: mask{file: file, indexes: map[string]int{}}, values: map[string]string{}, concealed: map[string]string{}}
+	for _, m := range assignment().FindAllStringSubmatch(string(env), -1) {
+		all.values[m[1]] = m[2] + m[3] + m[4]
 	}
 	return all
+}
+
+// fits counts some bytes, and reports whether all so far are within the limit.
+func (all *variables) fits(bytes int) bool {
+	all.bytes += bytes
+	return all.bytes <= MaxSize
+}
+
+// replace replaces the references in a text, innermost first.
+func (all *variables) replace(text string, by func(name, operator, operand string) string) string {
+	const mostDepth = 8
+	for depth := 0; depth < mostDepth && strings.Contains(text, "$"); depth++ {
+		if !all.fits(entryBytes * strings.Count(text, "$")) {
+			return ""
+		}
+		text = reference().ReplaceAllStringFunc(text, func(match string) string {
+			m := reference().FindStringSubmatch(match)
+			if match == "$$" {
+				return dollar
+			}
+			if replaced := by(m[1]+m[2], m[3], m[4]); all.fits(len(replaced)) {
+				return replaced
+			}
+			return ""
+		})
+	}
+	return strings.ReplaceAll(text, dollar, "$")
+}
+
+// interpolate replaces the variables in a text as Compose does, with the values that lookup returns. The shell of kscope
+// need not be the one that starts the services, so a variable has only its value in .env, or its default. Others leave
+// a hole, and missing is the first of them.
+func (all *variables) interpolate(text string, lookup func(name string) string) (result, missing string) {
+	result = all.replace(text, func(name, operator, operand string) string {
+		known, isSet := all.values[name]
+		if strings.HasPrefix(operator, ":") {
+			isSet = known != ""
+		}
+		switch {
+		case strings.HasSuffix(operator, "+") && isSet, strings.HasSuffix(operator, "-") && !isSet:
+			return operand
+		case isSet && all.fits(len(known)) && !strings.Contains(known, "$"):
+			return lookup(name)
+		}
+		missing = cmp.Or(missing, name)
+		return hole
+	})
+	if !strings.Contains(result, hole) {
+		missing = "" // it was in a default that is not used
+	}
+	return result, missing
+}
+
+// plain returns the value of a variable, which must not be printed.
+func (all *variables) plain(name string) string { return all.values[name] }
+
+// masked returns the value of a variable with stand-ins.
+func (all *variables) masked(name string) string {
+	if _, ok := all.concealed[name]; !ok {
+		all.concealed[name] = all.conceal(name, all.values[name])
+	}
+	return all.concealed[name]
+}
+
+// written returns a text with stand-ins that show its references, but not their defaults.
+func (all *variables) written(text string) string {
+	return all.replace(text, func(name, operator, _ string) string {
+		if operator != "" {
+			name += operator + "…"
+		}
+		return all.standIn("$"+name, "${"+name+"}")
+	})
 }

@@ -1,0 +1,61 @@
+package setup
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// The checks compare services, nodes and the entries of their lists with each other. These limits keep that short.
+const (
+	mostServices = 500
+	mostNodes    = 100
+	mostRoutes   = 2000 // published ports of nodes, and their addresses in other services
+	mostEntries  = 20   // of a config, and the names and the networks of a service
+	longestName  = 255  // bytes, as in DNS
+	longestValue = 2048 // bytes of a config
+	mostEnvBytes = 256 << 10
+
+	// entryBytes is what a value or a reference to a variable counts towards MaxSize, besides its text.
+	entryBytes = 32
+)
+
+var errTooMuchText = fmt.Errorf("its values have more than %d MiB, also through aliases and variables", MaxSize>>20)
+
+// checkSize returns an error if a file has too many nodes or routes.
+func (w *network) checkSize() error {
+	routes := lists.Total(w.nodes, func(n *node) int { return len(n.service.ports) }) +
+		lists.Total(w.services, func(s *service) int { return len(lists.Where(s.uses, w.mayLeadToNode)) })
+	switch {
+	case len(w.nodes) > mostNodes:
+		return fmt.Errorf("it has more than %d brokers and controllers", mostNodes)
+	case routes > mostRoutes:
+		return fmt.Errorf("it has more than %d ports and addresses of brokers", mostRoutes)
+	}
+	return nil
+}
+
+// checkSize returns an error if a config is too large to be checked.
+func (v value) checkSize() error {
+	switch {
+	case len(v.text) > longestValue || len(v.source) > longestValue:
+		return fmt.Errorf("line %d: %s has more than %d bytes", v.line, v.name, longestValue)
+	case strings.Count(v.text, ",") >= mostEntries:
+		return fmt.Errorf("line %d: %s has more than %d entries", v.line, v.name, mostEntries)
+	}
+	return nil
+}
+
+// checkSize returns an error if a service has too many names or networks, or too long ones.
+func (s *service) checkSize(line int) error {
+	isLong := func(name string) bool { return len(name) > longestName }
+	switch {
+	case len(s.names) > mostEntries || len(s.networks) > mostEntries:
+		return fmt.Errorf("line %d: the service has more than %d names or networks", line, mostEntries)
+	case slices.ContainsFunc(slices.Concat(s.names, s.networks), isLong):
+		return fmt.Errorf("line %d: the service has a name or network with more than %d bytes", line, longestName)
+	}
+	return nil
+}

@@ -1,0 +1,199 @@
+package setup
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// Text that can be a secret is replaced when it is read, so that no check can print it. No name of a variable decides
+// what is secret.
+
+// hidden stands for a part of a value that cannot belong to the config.
+const hidden = "***"
+
+const voterID = `(\d+|\x00|kscopeq[a-p]+q)@`
+
+var (
+	// nextAddress matches the beginning of a later one in a list, and beforeUser what can precede a user.
+	nextAddress = lazy.Compile(`,\s*(\w+://|` + voterID + `)`)
+	beforeUser  = lazy.Compile(`^[\s,"']*(` + voterID + `)?(\w*:/+)?`)
+	// endedAddress matches one with a space after it, and addressStart the beginning of one.
+	endedAddress = lazy.Compile(`^[\w.\x00-]*:\d+,?\s`)
+	addressStart = lazy.Compile(`^@[\w.\x00-]+:\d`)
+	// foreign matches a character that no checked config has.
+	foreign = lazy.Compile(`[^\w\s.,:/@%*"'\[\]\x00-]`)
+	// laterWord matches a word after a space that is not around a comma.
+	laterWord = lazy.Compile(`[^\s,]\s+([^\s,]+)`)
+	// entryStart matches the beginning of a listener, a voter, a port or a protocol.
+	entryStart = lazy.Compile(`^(\w+://|\d+@|:?\d{1,5}$|:$)`)
+)
+
+// withoutSecrets returns the text of a config without the credentials in an address, and without what follows its
+// entries, such as a comment or the next line after a wrong indent. Kafka refuses both, so the verdict stays the same.
+func withoutSecrets(text string) string {
+	var safe strings.Builder
+	from := 0
+	for _, at := range nextAddress().FindAllStringIndex(text, -1) {
+		safe.WriteString(withoutUser(text[from:at[0]]))
+		from = at[0]
+	}
+	text = safe.String() + withoutUser(text[from:])
+	if at := foreign().FindStringIndex(text); at != nil {
+		text = text[:at[1]] + hidden
+	}
+	for from := 0; ; {
+		m := laterWord().FindStringSubmatchIndex(text[from:])
+		if m == nil {
+			return text
+		}
+		word := text[from+m[2] : from+m[3]]
+		if !entryStart().MatchString(word) && !isKafkaWord(strings.Trim(word, ":#*")) {
+			return text[:from+m[2]] + hidden
+		}
+		from += m[3] - 1
+	}
+}
+
+// withoutUser returns an address without its user and password, which need not be escaped.
+func withoutUser(address string) string {
+	head := beforeUser().FindString(address)
+	rest := address[len(head):]
+	switch at := strings.LastIndex(rest, "@"); {
+	case at < 0 || endedAddress().MatchString(rest) && !addressStart().MatchString(rest[at:]):
+		return address
+	case addressStart().MatchString(rest[at:]):
+		return head + hidden + rest[at:]
+	}
+	return head + hidden + "@" + hidden
+}
+
+// withoutSecrets returns the value of a config as checks may print it.
+func (v value) withoutSecrets() value {
+	text := withoutSecrets(v.text)
+	if text != v.text && strings.Contains(v.text, hole) {
+		v.unknown = v.name + " has a variable without a value" // whose name can be the rest of a password with a $
+	}
+	v.text = text
+	return v
+}
+
+const kafkaWords = " kafka cfg cluster localhost plaintext sasl ssl broker controller true false yes no http https "
+
+// isKafkaWord reports whether a text is empty, or has only words to which the checks give a meaning.
+func isKafkaWord(text string) bool {
+	return !slices.ContainsFunc(wordsIn(text), func(word string) bool { return !strings.Contains(kafkaWords, " "+word+" ") })
+}
+
+// wordsIn returns the runs of letters and digits in a text, in lower case.
+func wordsIn(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// mask replaces the names in the values of .env with stand-ins, unless the Compose file shows them anyway. A stand-in
+// is valid wherever a name is, and equal names have equal ones, so the checks need not know of them.
+type mask struct {
+	file    []byte
+	public  map[string]bool // words; nil until they are needed
+	indexes map[string]int  // of names in lower case, and of references
+	shown   []string        // in place of each stand-in
+}
+
+var (
+	maskedName = lazy.Compile(`[\pL\pN_.%-]+`)
+	numeric    = lazy.Compile(`^(\d{1,10}|\d{1,3}(\.\d{1,3}){3})$`)
+	standIn    = lazy.Compile(`(?i)kscopeq([a-p]{1,8})q(\.q)?`)
+)
+
+// conceal returns the value of a variable with stand-ins.
+func (m *mask) conceal(variable, text string) string {
+	return maskedName().ReplaceAllStringFunc(text, func(name string) string {
+		if m.isPublic(name) {
+			return name
+		}
+		shown := hidden
+		if name == text {
+			shown = "${" + variable + "}"
+		}
+		replaced := m.standIn(strings.ToLower(name), shown)
+		if strings.Contains(name, ".") || len(wordsIn(name)) > 2 {
+			replaced += ".q" // like the name, it can be one outside of the file, or of a container; see isStranger
+		}
+		if name == strings.ToUpper(name) {
+			return strings.ToUpper(replaced)
+		}
+		return replaced
+	})
+}
+
+func (m *mask) isPublic(name string) bool {
+	if m.public == nil {
+		m.public = map[string]bool{}
+		literal := reference().ReplaceAllString(string(m.file), " ") // a default can be the same secret
+		for _, word := range wordsIn(literal + kafkaWords + strings.Join(checkedConfigs(), " ")) {
+			m.public[word] = true
+		}
+	}
+	return numeric().MatchString(name) || !slices.ContainsFunc(wordsIn(name), func(word string) bool { return !m.public[word] })
+}
+
+// standIn returns the one for a key. It has the index in the letters a to p, because digits would be taken for an id.
+func (m *mask) standIn(key, shown string) string {
+	index, ok := m.indexes[key]
+	if !ok {
+		index, m.shown = len(m.shown), append(m.shown, shown)
+		m.indexes[key] = index
+	}
+	letters := ""
+	for ; index > 0; index /= 16 {
+		letters = string(rune('a'+index%16)) + letters
+	}
+	return "kscopeq" + cmp.Or(letters, "a") + "q"
+}
+
+// show returns a text with what is shown for its stand-ins.
+func (m *mask) show(text string) string {
+	if !strings.Contains(text, "kscopeq") && !strings.Contains(text, "KSCOPEQ") {
+		return text
+	}
+	return standIn().ReplaceAllStringFunc(text, func(match string) string {
+		letters, _, _ := strings.Cut(strings.ToLower(match)[len("kscopeq"):], "q")
+		index := int64(0)
+		for _, letter := range letters {
+			index = 16*index + int64(letter-'a')
+		}
+		if index >= int64(len(m.shown)) {
+			return match
+		}
+		return m.shown[index]
+	})
+}
+
+// explainHidden adds to the findings whose lines cannot be copied as they are.
+func (r *Result) explainHidden() {
+	for i := range r.Findings {
+		if f := &r.Findings[i]; strings.Contains(strings.Join(f.Writes, " "), hidden) {
+			f.Remedy = strings.TrimSpace(f.Remedy + " Keep your own text in place of " + hidden + ", which could be a secret.")
+		}
+	}
+}
+
+// showIn replaces the stand-ins in a result.
+func (m *mask) showIn(r *Result) {
+	for i := range r.Findings {
+		f := &r.Findings[i]
+		f.Text, f.Remedy, f.Evidence, f.Writes = m.show(f.Text), m.show(f.Remedy), lists.Each(f.Evidence, m.show), lists.Each(f.Writes, m.show)
+	}
+	for i := range r.Nodes {
+		r.Nodes[i].Advertised = lists.Each(r.Nodes[i].Advertised, m.show)
+	}
+	for i := range r.Routes {
+		route := &r.Routes[i]
+		route.Bootstrap, route.Advertised = m.show(route.Bootstrap), m.show(route.Advertised)
+	}
+	r.Unknown = lists.Each(r.Unknown, m.show)
+}
