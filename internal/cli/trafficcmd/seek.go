@@ -63,7 +63,7 @@ func (a *app) seekCommand() *cobra.Command {
 	flags.BoolVar(&f.allTopics, "all-topics", false, "move all topics in which the group has offsets")
 	flags.StringSliceVar(&f.old, "old", nil, "old `offsets` in the preview, one for each partition; refuse to skip other records than it has shown")
 	flags.BoolVar(&f.restore, "restore", false, "for an undo: create the group if it is missing, and take the start of the log for an expired offset")
-	flags.StringArrayVar(&f.metadata, "metadata", nil, "for an undo: metadata of a commit, as `TOPIC/PARTITION:BASE64`")
+	flags.StringArrayVar(&f.metadata, "metadata", nil, "for an undo: `text` of the metadata of a commit, as TOPIC/PARTITION:BASE64")
 	env.AddOutput(cmd, &f.output, []string{"table", "json"})
 	env.Complete(cmd, "to", []string{"start", "end", "none"})
 	cmd.SetFlagErrorFunc(translateResetFlag)
