@@ -153,10 +153,11 @@ func TestEditedPlaces(t *testing.T) {
 	line, err := runWithInput(t, dir, nil, "records", addr, "source", "-o", "json")
 	check(t, err)
 	for _, c := range []struct{ member, json, args, want string }{
-		{"partition", "1", "target", "target/1@0"},
+		{"partition", "1", "target", "unless you add --partitioner original"},
+		{"partition", "1", "target --partitioner original", "target/1@0"},
 		{"partition", "0", "source", "source/0@0"},
 		{"partition", "1", "target/0", "partition was edited, but the command chooses"},
-		{"partition", "3", "target", "the topic has no partition 3"},
+		{"partition", "3", "source", "the topic has no partition 3"},
 		{"topic", `"target"`, "target", "stored 1 record"},
 		{"topic", `"other"`, "target", "topic was edited"},
 		{"offset", "7", "target", "offset was edited"},

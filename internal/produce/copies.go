@@ -39,7 +39,8 @@ func (c *copies) add(partition int32, offset, timestamp int64) {
 	w.batches = append(w.batches[max(len(w.batches)-most, 0):], batch{offset, offset, timestamp})
 }
 
-// has reports whether this run has stored a record. It is an error if that is only likely.
+// has reports whether this run has stored a record. It is an error if that is only likely. A namesake in another cluster can
+// have the same offset in the same millisecond.
 func (c *copies) has(o *origin) (bool, error) {
 	const skew = time.Minute // of the clock of a broker that sets the timestamps
 	w := c.byPartition[o.partition]
@@ -48,7 +49,7 @@ func (c *copies) has(o *origin) (bool, error) {
 	}
 	i, _ := slices.BinarySearchFunc(w.batches, o.offset, func(b batch, offset int64) int { return cmp.Compare(b.last, offset) })
 	isListed := i < len(w.batches) && w.batches[i].first <= o.offset
-	if isListed && w.batches[i].timestamp == o.timestamp && !c.areAlike {
+	if isListed && w.batches[i].timestamp == o.timestamp && o.isProven && !c.areAlike {
 		return true, nil
 	}
 	isRecent := c.areAlike || o.timestamp < 0 || o.timestamp > c.start.Add(-skew).UnixMilli()

@@ -9,7 +9,7 @@
 //	field.go      decides for the key and the value whether the line means their original bytes, new JSON, or null
 //	encode.go     encodes new JSON as the types that the line names, with a schema from schemas.go
 //	tombstone.go  takes the key of a tombstone from the topic
-//	part.go       compares the format with that of the topic
+//	poison.go     compares the format with that of the topic
 //	origin.go     chooses the partition and the timestamp
 //
 // Each step refuses a line that has several meanings, and names the flag or the member that decides it.

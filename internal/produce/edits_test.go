@@ -279,14 +279,14 @@ func TestNamedTypes(t *testing.T) {
 		{"[" + paid + "," + refunded + "]", `{"value":{"id":1},"valueBranches":{"":"Refunded"}}`, id + "\x01\x02\x02|"},
 		{"[" + paid + "," + refunded + "]", `{"value":{"id":1},"valueType":"shop.Refunded"}`, id + "\x01\x02\x02|"},
 		{"[" + paid + "," + refunded + "]", `{"value":{"id":1},"valueBranches":{"":"Sent"}}`, "the branch Sent is named for it, but the union has"},
-		{paid, `{"value":{"id":1},"valueType":"shop.Refunded"}`, "cannot be encoded as Avro shop.Paid, schema 1: its type is shop.Refunded"},
+		{paid, `{"value":{"id":1},"valueType":"shop.Refunded"}`, "cannot be encoded as Avro shop.Paid, schema 1: it has another type, shop.Refunded"},
 		{paid, `{"value":{"id":1},"valueBranches":{"idd":"long"}}`, `a branch is named for "idd", but there is no such value`},
 		{`["int","long"]`, `{"value":4294967296}`, id + "\x01\x02\x80\x80\x80\x80\x20|"},
 		{`"string"`, `{"value":"\ud800"}`, "half of a surrogate pair"},
 		{`{"type":"map","values":"int"}`, `{"value":{"a":1,"a":2}}`, "has this field twice"},
 		{messages, `{"value":{"id":1}}`, `several messages: Paid and Refunded; name it with --input json and "valueType":"Paid"`},
 		{messages, `{"value":{"id":1},"valueType":"Refunded"}`, id + "\x01\x02\x02\x08\x01|"},
-		{messages, `{"value":{"id":1},"valueType":"Sent"}`, "its type is Sent"},
+		{messages, `{"value":{"id":1},"valueType":"Sent"}`, "it has another type, Sent"},
 		{messages, `{"value":{"why":"a"}}`, "Paid has no such field; it fits Refunded"},
 	} {
 		values, _ := decoderOf(texts{"value", []string{c.schema}})
@@ -305,5 +305,33 @@ func TestUnionsInEachOtherTakeLinearTime(t *testing.T) {
 	o := InputOptions{Target: &Target{Topic: "t", Partitions: 1}, Schemas: Schemas{Decoder: values}}
 	if got := readAll(strings.Repeat(`{"f":`, depth)+"true"+strings.Repeat("}", depth), o, valueOf); !strings.Contains(got, "found true") {
 		t.Error(got)
+	}
+}
+
+func TestOtherSchemaKeepsContents(t *testing.T) {
+	schema := func(typ string) string {
+		return `{"type":"record","name":"A","fields":[{"name":"f","type":"` + typ + `"}]}`
+	}
+	for _, c := range []struct{ old, now, want string }{
+		{"string", "bytes", "is a string in one schema and bytes in the other"},
+		{"bytes", "string", "is a string in one schema and bytes in the other"},
+		{"bytes", "bytes", "\x00\x00\x00\x00\x01\x08PAID|"},
+	} {
+		line := printed(texts{"value", []string{schema(c.old)}}, "\x00\x00\x00\x00\x01\x08PAID")
+		values, _ := decoderOf(texts{"value", []string{schema(c.now)}})
+		o := InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1}, Schemas: Schemas{Decoder: values, Latest: true}}
+		if got := readAll(line, o, valueOf); !strings.Contains(got, c.want) {
+			t.Errorf("%s to %s: got %q, want %q", c.old, c.now, got, c.want)
+		}
+	}
+}
+
+func TestSortedKeyKeepsItsBytes(t *testing.T) {
+	_, d := decoderOf(nil)
+	const key = `{"tenant":"x","id":0}`
+	m := membersOfRecord(t, d, content.Record{Topic: "source", Key: []byte(key), Value: []byte("v")})
+	m["key"] = map[string]any{"id": 0, "tenant": "x"}
+	if r, line, err := m.next(t, InputOptions{Target: &Target{Topic: "t", Partitions: 1}, Decoder: d}); err != nil || string(r.Key) != key {
+		t.Errorf("%s: got %s, %v", line, r.Key, err)
 	}
 }

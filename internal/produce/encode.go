@@ -1,7 +1,9 @@
 package produce
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"maps"
@@ -23,6 +25,7 @@ import (
 func (in *Input) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
 	switch {
 	case f.isCopy && !in.converts(p, f):
+		r.isCopy[p.index()] = true
 		return f.original, in.checkCopy(p, r, f)
 	case f.isCopy && f.json == nil:
 		return nil, fmt.Errorf("another schema or type needs the exact JSON of the %s, but the line has only %s; "+
@@ -35,12 +38,39 @@ func (in *Input) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
 		return nil, err
 	case e != nil:
 		f.names.AreOlder = f.isEdited && !f.line.isEdited(f.name+"Branches")
-		return in.encode(p, r, e, f.json, f.names)
+		data, err := in.encode(p, r, e, f.json, f.names)
+		if err == nil && e != f.names.Original {
+			err = f.checkStrings(e, data)
+		}
+		return data, err
 	case f.isRenamed() || !in.Verbatim && (isNamed || !f.isPlain()):
 		return nil, fmt.Errorf("the line names the format or type of its %s, but there is no schema; --registry or --%[1]s-schema "+
 			"encodes it, and --verbatim writes the JSON", f.name)
 	}
 	return literal(f.json), nil
+}
+
+// checkStrings returns an error if another schema has a string where the original had bytes, or the reverse. The JSON of bytes is
+// a string in base64, so their contents would change. Both formats store these contents as they are.
+func (f *field) checkStrings(e *value.Editor, data []byte) error {
+	isBinary := func(format value.Format) bool { return format == value.Avro || format == value.Protobuf }
+	if f.member == "" || !isBinary(f.format) || !isBinary(e.Format) {
+		return nil
+	}
+	for text := range walk.Strings(f.json) {
+		decoded, err := base64.StdEncoding.DecodeString(text)
+		if err != nil || len(decoded) == 0 {
+			continue
+		}
+		isReplaced := func(old, now []byte) bool {
+			return bytes.Contains(f.original, old) && !bytes.Contains(data, old) && bytes.Contains(data, now) && !bytes.Contains(f.original, now)
+		}
+		if isReplaced([]byte(text), decoded) || isReplaced(decoded, []byte(text)) {
+			return fmt.Errorf("%q is a string in one schema and bytes in the other, so its contents would change in %s; "+
+				"bytes are base64 in JSON, so convert that field, and remove %s", prose.Cut(text, excerptWidth), kindOf(e), f.member)
+		}
+	}
+	return nil
 }
 
 // converts reports whether a copy has to be encoded from its JSON.
@@ -101,7 +131,7 @@ func (in *Input) checkCopy(p *part, r *Record, f *field) error {
 
 func (p *part) copyHint() string {
 	if p.isKey {
-		return "remove keyRaw to encode its JSON again, or add --verbatim to write its bytes"
+		return "remove the other fields that begin with key to encode its JSON again, or add --verbatim to write its bytes"
 	}
 	return "--schema-id latest encodes decoded JSON again, and --verbatim writes its bytes"
 }
@@ -199,7 +229,7 @@ func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte, names 
 		in.noteOnce("the schema cannot hold %s, which is stored as %s", before, after)
 	}
 	if unchecked := e.Unchecked(); len(unchecked) > 0 {
-		in.noteOnce("not checked in the schema of the "+p.name+": %s", prose.List(unchecked))
+		in.noteOnce("not checked in the schema of the "+p.name+": %s", prose.Cut(prose.List(unchecked), walk.MaxName))
 	}
 	if e.ID.Kind == value.NoID && len(p.newest) == 0 && !in.Schemas.HasScalar(p.isKey, in.Target.Topic) && names.Original == nil {
 		in.noteOnce("the %s gets no schema id, which Confluent's deserializers need; see --registry and --schema-id", p.name)
@@ -235,6 +265,8 @@ func (p *part) errEncoding(e *value.Editor, err error) error {
 	switch misfit, _ := errors.AsType[*walk.Misfit](err); {
 	case errors.Is(err, value.ErrMoved):
 		hint = fmt.Sprintf("; check %sBranches, and confirm it by removing checksum and %[1]sRaw", p.name)
+	case errors.Is(err, value.ErrOtherType):
+		hint = fmt.Sprintf("; to change that, remove the other fields that begin with %s", p.name)
 	case misfit == nil || misfit.Fits == nil:
 	case e.Format == value.Protobuf:
 		hint = fmt.Sprintf(`; name it with --input json and "%sType":%q, or with --%[1]s-schema FILE#NAME`, p.name, misfit.Fits[0])

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -90,6 +89,9 @@ func (f *field) isPlain() bool {
 	hasID := f.schemaID != "" && !(f.line.isEdited(f.name+"SchemaId") && f.sum.IsOfBytes(f.original))
 	return (f.format == value.Text || f.format == value.JSON) && !hasID
 }
+
+// isText reports whether the bytes of the field contain its JSON as text.
+func (f *field) isText() bool { return isSameFormat(f.format, value.JSON) }
 
 // wasShown reports whether the checksum is that of a text or of JSON.
 func (f *field) wasShown() bool {
@@ -188,13 +190,15 @@ func (in *Input) resolveDecoded(f *field, decode decoder) error {
 	if isRounded && in.ExactNumbers {
 		isSame, isRounded = false, false
 	}
+	var before content.Field
+	if !isSame || isRounded || f.isText() { // the checksum does not show the spelling of numbers
+		if before = decode(f.original); f.isDecodedAs(before) {
+			return in.compare(f, before.JSON)
+		}
+	}
 	if isSame && !isRounded {
 		f.isCopy, f.json = true, walk.AppendCompact(nil, f.shown)
 		return nil
-	}
-	before := decode(f.original)
-	if f.isDecodedAs(before) {
-		return in.compare(f, before.JSON)
 	}
 	switch f.isEdited = f.sum != "" && !isSame; {
 	case isRounded:
@@ -277,13 +281,8 @@ func (in *Input) headerPart(l *line, name string, decode decoder) ([]byte, error
 	if before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree {
 		return nil, f.errDiffers()
 	}
-	switch err := in.compare(f, before.JSON); {
-	case err != nil, f.isCopy:
+	if err := in.compare(f, before.JSON); err != nil || f.isCopy {
 		return f.original, err
-	case f.json == nil:
-		return nil, errors.New(name + ` was set to null; remove the other fields that begin with value, and add "valueBase64":null`)
-	case f.format == value.JSON && f.isPlain():
-		return literal(f.json), nil
 	}
-	return nil, f.errDiffers()
+	return nil, f.errDiffers() // headers have no checksum, so either can be the new one
 }

@@ -24,7 +24,8 @@ type Record struct {
 	origin       *origin          // nil for a line of text
 	wanted       *wantedKey       // nil unless it is a tombstone whose key has to be found
 	encodings    [2]*value.Editor // of the key and the value; nil if one is not encoded
-	isCorrupt    [2]bool          // they are copies that do not fit their schemas
+	isCorrupt    [2]bool          // they do not fit their schemas
+	isCopy       [2]bool          // they have their original bytes
 	hasStoredKey bool             // with the bytes from the topic
 	isEdited     bool             // the value
 }
@@ -75,7 +76,7 @@ type Input struct {
 	line, first  int            // that was read last, and at which its record begins
 	plain        *value.Decoder // without schemas
 	keys, values part
-	kinship      kinship
+	kinship      *kinship // nil until it is known
 	index        keyIndex
 	hasHashed    bool
 	keepsNumbers bool // the tool that has printed the input
@@ -156,13 +157,11 @@ func (in *Input) noteOnce(format string, args ...any) {
 	}
 }
 
-var recordJSON = lazy.Compile(`^\{"time":[^,]+, ?"topic":[^,]+, ?"partition":[^,]+, ?"offset":`)
-
 func (in *Input) parseLine(r *Record, text []byte) (err error) {
 	switch {
 	case bytes.IndexByte(text, 0) >= 0:
 		return errors.New("expected text, found a zero byte; binary values need --input json with valueBase64")
-	case in.Format == Unstated && bytes.HasPrefix(text, []byte(`{"time":`)) && recordJSON().Match(text):
+	case in.Format == Unstated && isRecordJSON(text):
 		return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
 	}
 	if in.Format == Unstated && len(bytes.TrimSpace(text)) == 0 { // it looks empty in an editor

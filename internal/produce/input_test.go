@@ -3,6 +3,7 @@ package produce
 import (
 	"bytes"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"math/rand/v2"
 	"slices"
@@ -85,6 +86,8 @@ func TestInput(t *testing.T) {
 	const odd = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTNd"}`                                                 // 2^53+1
 	const whole = `{"time":null,"topic":"u","partition":0,"offset":0,"key":"a","headers":[],"timestamp":null,"exchanges":[],` // without a checksum
 	const spaced, number = `"valueFormat":"JSON","valueRaw":"eyJhIjogMS4wfQ=="}`, `"valueFormat":"Avro","valueRaw":"Ag=="}`
+	const edit = "line 1: without checksum, value counts as the edit of the bytes in valueRaw|"
+	spacedSum := fmt.Sprintf("%08x", crc32.Checksum([]byte(`{"a": 1.0}`), crc32.MakeTable(crc32.Castagnoli)))
 	for _, c := range []struct {
 		format     Format
 		options    InputOptions
@@ -113,13 +116,21 @@ func TestInput(t *testing.T) {
 		{JSON, plain, `{"key":null,"value":"a","checksum":"c1d04330:c1d04330"}`, "line 1: key has become null"},
 		{JSON, plain, `{"value":"a","checksum":"c1d04330:c1d04330"}`, "a|"},
 		{JSON, plain, `{"key":null,"value":"a"}`, "line 1: the key is null, as a binary one is too"},
-		{JSON, plain, whole + `"value":null}`, "(tombstone)|"},
-		{JSON, plain, whole + `"value":null,"valueFormat":"JSON"}`, "line 1: value is null, which can stand for"},
+		{JSON, InputOptions{Tombstones: true}, `{"value":null,"checksum":"null:bytes"}`, "line 1: value is null because it has bytes"},
+		{JSON, plain, `{"keyBase64":"/w==","value":"a","checksum":"bytes:c1d04330"}`, "line 1: key was removed, but keyBase64"},
+		{Unstated, plain, `{"exchanges":[],"headers":[],"key":"a","offset":0,"partition":0,"time":null,"timestamp":1,"topic":"u","value":1}`, "line 1: found the JSON of a record"},
+		{Unstated, plain, `{"key":"a","tombstone":true}`, "line 1: found the JSON of a record"},
+		{Unstated, plain, `{"id":"a","tombstone":true}`, `{"id":"a","tombstone":true}|`},
+		{JSON, plain, `{"value":"a","headers":[{"key":"__value_schema_id","valueBase64":"AAAAAAE="}]}`, "line 1: the value could be a poison pill: a header names"},
+		{JSON, plain, `{"value":"a","headers":[{"key":"h","value":{"a":2},` + spaced + "]}", "line 1: headers[0]: value differs from its bytes"},
+		{JSON, InputOptions{ExactNumbers: true}, `{"value":{"a":1},"checksum":"null:` + spacedSum + `",` + spaced, `{"a":1}|`},
+		{JSON, plain, `{"value":{"a":1.00},"checksum":"null:` + spacedSum + `",` + spaced, `{"a":1.00}|`},
+		{JSON, plain, whole + `"value":null}`, "line 1: value is null, which can stand for"},
 		{JSON, plain, `{"value":"a","value":"b"}`, `line 1: the field "value" occurs twice`},
 		{JSON, plain, `{"valueBase64":"/w==","valueRaw":"/g=="}`, "line 1: valueBase64 and valueRaw have different bytes"},
 		{JSON, plain, `{"value":1,"partition":"1"}`, "line 1: partition: expected a number"},
 		{JSON, plain, `{"value":1,"headers":[{"key":"a","value":"b","timestamp":1}]}`, "line 1: headers[0]: a header has no field timestamp"},
-		{JSON, InputOptions{ExactNumbers: true}, `{"value":[9007199254740992],` + odd, "[9007199254740992]|"},
+		{JSON, InputOptions{ExactNumbers: true}, `{"value":[9007199254740992],` + odd, edit + "[9007199254740992]|"},
 		{JSON, plain, `{"value":[9007199254740993]}` + "\n" + `{"value":[9007199254740992]}`, "[9007199254740993]|[9007199254740992]|"},
 		{JSON, plain, `{"value":[2234567890123456800],` + odd, "line 1: the value has 2234567890123456800, which looks"},
 		{JSON, InputOptions{Tombstones: true}, `{"key":"a","value":null,"headers":[]}`, "(tombstone)|"},
@@ -129,7 +140,7 @@ func TestInput(t *testing.T) {
 		{JSON, plain, `{"value":{"id":1234567890123456800}}`, "line 1: the value has 1234567890123456800, which looks"},
 		{JSON, plain, `{"value":[9007199254740992,9007199254740992],` + twins, "line 1: a tool has rounded long numbers, so they are restored"},
 		{JSON, plain, `{"value":[9007199254740992],` + twins, "line 1: a tool has rounded several numbers"},
-		{JSON, plain, `{"value":[9007199254740992,9007199254740993],` + twins, "[9007199254740992,9007199254740993]|"},
+		{JSON, plain, `{"value":[9007199254740992,9007199254740993],` + twins, edit + "[9007199254740992,9007199254740993]|"},
 		{JSON, plain, "{\n \"value\": [\n 1 ]\n}\n\n{\"value\":", "[1]|line 6: invalid JSON"},
 		{JSON, plain, `{"value":1} {"value":2}`, "line 1: expected the end of the line"},
 		{JSON, plain, `{"value":[9007199254740992],` + odd, "line 1: a tool has rounded long numbers, so they are restored from valueRaw: 9007199254740992 becomes 9007199254740993"},
@@ -144,10 +155,10 @@ func TestInput(t *testing.T) {
 		{JSON, plain, `{"valueBase64":7}`, "line 1: valueBase64: expected a string"},
 		{JSON, plain, `{"value":{},"valueHidden":true}`, "line 1: the value has hidden secrets"},
 		{JSON, plain, `{"value":{"n":1},"valueFormat":"Avro"}`, "line 1: the line names the format"},
-		{JSON, plain, `{"value":{"a":1},` + spaced, `{"a": 1.0}|`},
-		{JSON, plain, `{"value":{"a":2},` + spaced, `{"a":2}|`},
+		{JSON, plain, `{"value":{"a":1},` + spaced, `line 1: tools change how numbers are written, so 1 stays 1.0, as in valueRaw; add --exact-numbers if that is an edit|{"a": 1.0}|`},
+		{JSON, plain, `{"value":{"a":2},` + spaced, edit + `{"a":2}|`},
 		{JSON, avro, `{"value":{"n":1},` + number, "\x02|"},
-		{JSON, avro, `{"value":{"n":2},` + number, "\x04|"},
+		{JSON, avro, `{"value":{"n":2},` + number, edit + "\x04|"},
 		{JSON, plain, `{"value":null,` + number, "line 1: without checksum, an edit"},
 		{JSON, plain, `{"value":{"n":2},` + number, "line 1: without checksum, an edit"},
 		{JSON, InputOptions{Verbatim: true}, `{"value":{"n":1},` + number, "\x02|"},

@@ -71,14 +71,19 @@ func (o object) check() error {
 
 func (o object) isTombstone() bool { return string(o["tombstone"]) == "true" }
 
+// isRecordJSON reports whether a line of text seems to be meant for the format JSON.
+func isRecordJSON(text []byte) bool {
+	hasMember := func(name string) bool { return bytes.Contains(text, []byte(name)) }
+	if firstByte(text) != '{' || !hasMember(`"exchanges"`) && !hasMember(`"tombstone"`) || !isJSON(text) {
+		return false
+	}
+	o, err := parseObject(walk.Skim(text, 0))
+	return err == nil && (o.isWhole() || o.isTombstone() && o["key"] != nil)
+}
+
 // isWhole reports whether an object has the members that all releases of kscope records print.
 func (o object) isWhole() bool {
 	return !slices.ContainsFunc(append(content.Placing(), "key", "value", "headers", "exchanges"), func(name string) bool { return o[name] == nil })
-}
-
-// isWholeTombstone reports whether an object is a tombstone as the releases without checksums have printed it.
-func (o object) isWholeTombstone() bool {
-	return o.isWhole() && !slices.ContainsFunc(o.names(), func(name string) bool { return name != "value" && strings.HasPrefix(name, "value") })
 }
 
 // number returns a member that is an integer with some bits, or -1.
@@ -174,6 +179,9 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 	if err != nil {
 		return err
 	}
+	if key.shown == nil && key.isCopy && key.sum != "" && !in.Verbatim {
+		return fmt.Errorf("key was removed, but %s has its bytes; remove that too for no key, or add --verbatim to write them", key.member)
+	}
 	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
 	if err := in.parseValue(r, l, valueSum); err != nil {
 		return err
@@ -183,7 +191,7 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 		r.Key = nil
 		return in.checkNullKey(key)
 	case r.Value == nil && in.Target.mayCompact:
-		in.want(r, key, valueSum == content.WasNull || o.isWholeTombstone())
+		in.want(r, key, valueSum == content.WasNull || in.Tombstones && o.isWhole())
 		return nil
 	}
 	r.Key, err = in.bytesOf(&in.keys, r, key)
@@ -221,6 +229,9 @@ func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*f
 	}
 	if err := in.resolve(f, in.decoderIn(in.originalTopic(p, r), p, r)); err != nil {
 		return f, err
+	}
+	if f.isEdited && f.sum == "" && f.member != "" {
+		in.noteOnce("without checksum, %s counts as the edit of the bytes in %s", p.name, f.member)
 	}
 	r.isCorrupt[p.index()] = f.isCopy && !isNull(l.object[p.name+"Error"])
 	return f, f.checkFields(func(original []byte) content.Field {

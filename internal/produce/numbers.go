@@ -16,7 +16,7 @@ import (
 func (in *Input) compare(f *field, original []byte) error {
 	r, before, after := newRestorer(original, f.shown), walk.Scan(original, 0), walk.Scan(f.shown, 0)
 	if in.ExactNumbers {
-		r = &restorer{}
+		r = &restorer{isLiteral: f.isText()}
 	}
 	var edited []byte
 	if f.isCopy, f.json = r.same(&before, &after), original; !f.isCopy {
@@ -29,6 +29,10 @@ func (in *Input) compare(f *field, original []byte) error {
 	if r.restored != nil {
 		in.noteOnce("a tool has rounded long numbers, so they are restored from %s: %s becomes %s; add --exact-numbers if that is an edit",
 			f.member, plainly(r.restored), r.restored)
+	}
+	if r.respelled[0] != nil && f.isText() {
+		in.noteOnce("tools change how numbers are written, so %s stays %s, as in %s; add --exact-numbers if that is an edit",
+			r.respelled[1], r.respelled[0], f.member)
 	}
 	return cmp.Or(r.err, r.checkStrings(edited, original), r.checkStrings(f.newKey, original), in.checkNumbers(f, edited, original))
 }
@@ -61,9 +65,11 @@ type restorer struct {
 	// originals are the numbers that no double holds, by their rounded forms. One is nil if several numbers have that form.
 	originals map[string][]byte
 	mayRound  bool // the tool has printed no number that a double cannot hold
+	isLiteral bool // it keeps how numbers are written
 
-	restored []byte // the original of the last number that was restored, or nil
-	err      error
+	respelled [2][]byte // the last number that is equal but written in another way, before and after
+	restored  []byte    // the original of the last number that was restored, or nil
+	err       error
 }
 
 func newRestorer(before, after []byte) *restorer {
@@ -105,6 +111,9 @@ func (r *restorer) same(before, after *walk.Node) bool {
 	case "number":
 		near, _ := walk.Rounded(before.Text)
 		isSame := walk.IsSameNumber(before.Text, after.Text)
+		if isSame && !bytes.Equal(before.Text, after.Text) {
+			return r.isRespelled(before.Text, after.Text)
+		}
 		isRounded := !isSame && r.mayRound && walk.IsSameNumber(near, after.Text)
 		if isRounded {
 			r.restored = before.Text
@@ -112,6 +121,16 @@ func (r *restorer) same(before, after *walk.Node) bool {
 		return isSame || isRounded
 	}
 	return bytes.Equal(before.Text, after.Text)
+}
+
+// isRespelled reports whether a tool can have written a number in another way. None adds zeros to a number without an exponent.
+func (r *restorer) isRespelled(before, after []byte) bool {
+	hasExponent := bytes.ContainsAny(before, "eE") || bytes.ContainsAny(after, "eE")
+	if r.isLiteral || !hasExponent && len(after) > len(before) {
+		return false
+	}
+	r.respelled = [2][]byte{before, after}
+	return true
 }
 
 // membersOf returns the members of an object. As in jq, the last of several with a name counts. The node may be nil.

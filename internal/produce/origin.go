@@ -19,7 +19,8 @@ type origin struct {
 	hasNewKey         bool
 	hasNewPartition   bool
 	hasNewTimestamp   bool
-	isOwn             bool // the target is that topic
+	isOfTraffic       bool // so its timestamp is that of the producer, which the broker may have replaced
+	kinship
 }
 
 // origin returns the place of a line. It is an error if that has an edit which cannot be applied.
@@ -27,6 +28,7 @@ func (in *Input) origin(l *line) (*origin, error) {
 	o := &origin{
 		topic: l.text("topic"), partition: int32(l.number("partition", 32)), offset: l.number("offset", 64), timestamp: l.number("timestamp", 64),
 		hasNewPartition: l.isEdited("partition"), hasNewTimestamp: l.isEdited("timestamp"),
+		isOfTraffic: bytes.ContainsAny(l.object["exchanges"], "0123456789"),
 	}
 	t := in.Target
 	shown, _ := time.Parse(time.RFC3339Nano, l.text("time")) // a zero time equals no timestamp
@@ -73,33 +75,38 @@ func (in *Input) checkTimestamp(l *line, o *origin) error {
 }
 
 // kinship is whether the lines that name the topic of the target are from that, or from its namesake in another cluster.
-type kinship struct{ isKnown, isOwn bool }
+type kinship struct {
+	isOwn    bool
+	isProven bool // by a record in the topic
+}
 
-// isOwn reports whether a record returns to its topic. It assumes so unless the first unedited place shows otherwise.
-func (in *Input) isOwn(r *Record) bool {
+// kinshipOf returns whether a record returns to its topic. It assumes so unless the first unedited place shows otherwise.
+func (in *Input) kinshipOf(r *Record) kinship {
 	o, t := r.origin, in.Target
 	switch {
 	case o.topic != t.Topic:
-		return false
-	case in.kinship.isKnown:
-		return in.kinship.isOwn
+		return kinship{}
+	case in.kinship != nil:
+		return *in.kinship
 	case o.hasNewPartition, o.hasNewTimestamp:
-		return true
+		return kinship{isOwn: true}
 	}
-	in.kinship = kinship{true, int(o.partition) < t.Partitions}
-	if in.kinship.isOwn && min(int64(o.partition), o.offset, o.timestamp) >= 0 {
+	k := kinship{isOwn: int(o.partition) < t.Partitions}
+	if k.isOwn && min(int64(o.partition), o.offset, o.timestamp) >= 0 {
 		key, timestamp, err := t.Find(o.partition, o.offset)
-		isSame := timestamp == o.timestamp || key != nil && bytes.Equal(key, r.Key) // a capture lacks the time of the broker
-		in.kinship.isOwn = err == nil && isSame || err != nil && !errors.Is(err, ErrNotYet)
+		k.isProven = err == nil && timestamp == o.timestamp
+		hasKey := err == nil && o.isOfTraffic && key != nil && bytes.Equal(key, r.Key)
+		k.isOwn = k.isProven || hasKey || err != nil && !errors.Is(err, ErrNotYet)
 	}
-	return in.kinship.isOwn
+	in.kinship = &k
+	return k
 }
 
 // statedPartition returns the partition that the command or the line chooses for a record, or -1 if its key does.
 func (in *Input) statedPartition(r *Record) (int32, error) {
 	t, o := in.Target, r.origin
 	if o != nil {
-		o.isOwn = in.isOwn(r)
+		o.kinship = in.kinshipOf(r)
 	}
 	hasPartition := o != nil && o.partition >= 0
 	switch {
@@ -109,6 +116,8 @@ func (in *Input) statedPartition(r *Record) (int32, error) {
 		return 0, errors.New("--partitioner original needs the field partition")
 	case t.Partitioner == ByKey, !hasPartition:
 		return -1, nil
+	case t.Partitioner != Original && o.hasNewPartition && !o.isOwn: // the same edit can have left other lines as they were
+		return 0, errors.New("partition was edited, but keys choose the partitions unless you add --partitioner original")
 	case t.Partitioner == Original, o.hasNewPartition, o.isOwn && !o.hasNewKey:
 		if int(o.partition) >= t.Partitions {
 			return 0, fmt.Errorf("the topic has no partition %d; --partitioner key chooses another one", o.partition)
@@ -134,8 +143,12 @@ func (in *Input) place(r *Record) (err error) {
 		in.compareHash()
 	}
 	isUnasked := t.Partition < 0 && t.Partitioner == Automatic && t.Partitions > 1
-	if isUnasked && o != nil && o.partition >= 0 && o.topic == "" && r.Partition != o.partition {
+	switch {
+	case !isUnasked || o == nil || o.partition < 0 || r.Partition == o.partition:
+	case o.topic == "":
 		return fmt.Errorf("the line has the partition %d, but no topic; --partitioner original keeps it, and --partitioner key does not", o.partition)
+	case t.KeepsTimestamps && !o.hasNewKey: // it is probably a restore
+		in.noteOnce("the record leaves its partition %d; --partitioner original keeps that too", o.partition)
 	}
 	return nil
 }

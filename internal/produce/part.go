@@ -22,10 +22,13 @@ type part struct {
 	decoded []value.Result   // see Input.decodedNewest
 	usual   []shape          // the format of the topic, the most frequent shape first
 	counts  map[shape]int
+	// numberSize is the size of all the newest ones if they are numbers, which resemble texts and prefixes by chance, or 0.
+	numberSize int
 
-	isChosen bool // the following fields are set
-	encoder  *value.Editor
-	err      error
+	isChosen   bool // the following fields are set
+	encoder    *value.Editor
+	hasSubject bool // the encoder is from that
+	err        error
 }
 
 func newPart(isKey bool, t *Target) part {
@@ -36,8 +39,11 @@ func newPart(isKey bool, t *Target) part {
 	for _, r := range t.Newest {
 		if len(p.of(&r)) > 0 {
 			p.newest = append(p.newest, r)
-			p.counts[p.shapeOf(&r)]++
 		}
+	}
+	p.numberSize = p.sizeOfNumbers()
+	for _, r := range p.newest {
+		p.counts[p.shapeOf(&r)]++
 	}
 	// A few records with another format are poison pills. So are many, if they are what the consumers of the others reject.
 	const rare = 5
@@ -50,6 +56,23 @@ func newPart(isKey bool, t *Target) part {
 	p.usual = slices.DeleteFunc(p.usual, func(s shape) bool { return s.strictness() < strictest })
 	slices.SortStableFunc(p.usual, func(a, b shape) int { return p.counts[b] - p.counts[a] })
 	return p
+}
+
+// sizeOfNumbers returns the size of the newest keys or values if that is one of a number, and they have no format in common.
+func (p *part) sizeOfNumbers() int {
+	formats, sizes := map[format.Format]bool{}, map[int]bool{}
+	for _, r := range p.newest {
+		f := format.Prefix(p.of(&r))
+		if f.Kind == format.Binary && wire.IsPrintable(p.of(&r)) {
+			f.Kind = format.Text
+		}
+		formats[f], sizes[len(p.of(&r))] = true, true
+	}
+	isOfNumber := slices.ContainsFunc(format.Scalars(), func(s format.Scalar) bool { return sizes[s.Size()] })
+	if hasFormat := len(formats) == 1 && !formats[format.Format{}]; len(sizes) > 1 || !isOfNumber || hasFormat {
+		return 0
+	}
+	return len(p.of(&p.newest[0]))
 }
 
 func (p *part) of(r *content.Record) []byte {
@@ -77,11 +100,12 @@ type shape struct {
 func (p *part) shapeOf(r *content.Record) shape {
 	const longest = 64
 	data := p.of(r)
-	if slices.ContainsFunc(r.Headers, func(h value.Header) bool { return h.IsAboutSchemaOf(p.isKey) }) {
-		return shape{inHeader: true}
-	}
-	if isJSON(bytes.TrimPrefix(data, []byte("\ufeff"))) {
-		return shape{kind: format.JSON}
+	inHeader := slices.ContainsFunc(r.Headers, func(h value.Header) bool { return h.IsAboutSchemaOf(p.isKey) })
+	switch {
+	case isJSON(bytes.TrimPrefix(data, []byte("\ufeff"))):
+		return shape{format.JSON, inHeader}
+	case inHeader, len(data) == p.numberSize && len(data) > 0 && !wire.IsPrintable(data):
+		return shape{format.Binary, inHeader}
 	}
 	isNumber := len(data) == 4 || len(data) == 8 // which can resemble a prefix
 	if kind := format.Prefix(data).Kind; kind != format.Binary && !(isNumber && p.isKey && !p.hasIDs()) {
@@ -122,77 +146,11 @@ func (s shape) strictness() int {
 func (s shape) String() string {
 	switch {
 	case s.inHeader:
-		return "described by a schema id in the headers"
+		return s.kind.String() + " with a schema id in the headers"
 	case s.hasSchemaID(), s.kind == format.AvroSingle:
 		return "in " + s.kind.String()
 	}
 	return s.kind.String()
-}
-
-// checkFormat returns an error for a key or value that the consumers of the topic may be unable to read.
-func (in *Input) checkFormat(p *part, r *Record) error {
-	if in.Verbatim || p.of(&r.Record) == nil || p.isKey && r.hasStoredKey || len(p.usual) == 0 && in.Schemas.Source == nil {
-		return nil
-	}
-	s, e := p.shapeOf(&r.Record), r.encodings[p.index()]
-	if e != nil && e.HasPrefix() { // also if a short key resembles a number
-		s.kind = format.Prefix(p.of(&r.Record)).Kind
-	}
-	problem := in.compareShape(p, s, e)
-	if problem == "" && e == nil {
-		problem = in.compareSchema(p, r, s)
-	}
-	switch {
-	case problem == "":
-		return nil
-	case e != nil && (in.Schemas.replaces(p) || in.Schemas.HasFile(p.isKey, in.Target.Topic)): // the user has chosen this format
-		in.noteOnce("the "+p.name+" has another format: %s", problem)
-		return nil
-	case e != nil:
-		return fmt.Errorf("the %s would get another format from the registry: %s; %s--verbatim writes it as it is", p.name, problem, p.idHint())
-	case p.hasIDs() && !s.hasSchemaID() && s.kind != format.Binary && in.Schemas.Source == nil:
-		problem += "; --registry or --" + p.name + "-schema encodes it"
-	}
-	return fmt.Errorf("the %s could be a poison pill: %s; --verbatim writes it as it is", p.name, problem)
-}
-
-// compareShape describes how a shape differs from that of the newest records, or returns "". The encoder may be nil.
-func (in *Input) compareShape(p *part, s shape, e *value.Editor) string {
-	if len(p.usual) == 0 || slices.Contains(p.usual, s) {
-		return ""
-	}
-	usual := p.usual[0]
-	switch {
-	case s.kind == format.Empty && usual.strictness() == 0:
-	case e != nil && e.ID.Kind == value.NoID && usual.kind == format.Binary && !usual.inHeader: // it can be text by chance
-	case e != nil && s.hasSchemaID() && (p.counts[s] > 0 || in.hasNewest(p, e.ID)):
-	default:
-		return fmt.Sprintf("it is %s, but %s of the topic %s %s", s, someOf(p.counts[usual], len(p.newest), p.name), verbFor(p.counts[usual]), usual)
-	}
-	return ""
-}
-
-// compareSchema describes why a key or value that kscope has not encoded does not fit the schemas of the topic, or returns "".
-func (in *Input) compareSchema(p *part, r *Record, s shape) string {
-	subject, _ := in.encoder(p) // a copy does not depend on the registry
-	if !p.hasIDs() && (subject == nil || subject.ID.Kind == value.NoID) {
-		return ""
-	}
-	here := in.decode(p, &r.Record)
-	isLike := func(other value.Result) bool { return other.Format == here.Format }
-	switch {
-	case here.ID.Kind == value.NoID && subject != nil:
-		return fmt.Sprintf("it is %s, but the topic has a schema (%s)", s, kindOf(subject))
-	case here.Err != nil && in.Schemas.Source != nil, r.isCorrupt[p.index()]:
-		return "it does not fit its schema"
-	case in.Schemas.Source == nil, in.hasNewest(p, here.ID), subject == nil:
-		return ""
-	case here.JSON == nil:
-		return fmt.Sprintf("its schema %s is unknown (%s)", here.ID, here.Problem())
-	case !isLike(subject.Result) && !slices.ContainsFunc(in.decodedNewest(p), isLike):
-		return fmt.Sprintf("it is %s, but the topic has %s", here.Format, subject.Format)
-	}
-	return ""
 }
 
 // decodedNewest returns the newest keys or values of the topic.

@@ -73,6 +73,7 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 	if id.Kind != value.NoID {
 		var e *value.Editor
 		if e, failure = s.Encoder(p.isKey, topic, id, newest.Type); !errors.Is(failure, value.ErrOtherSchema) {
+			p.hasSubject = failure == nil
 			return e, failure
 		}
 	}

@@ -61,7 +61,7 @@ func TestEncoding(t *testing.T) {
 	}{
 		"newest of the subject":     {Schemas{IsAsked: true}, newest, "", id + "\x01\x02", `{"n":3}`, id + "\x02\x06\x00|"},
 		"configured registry":       {Schemas{}, newest, "", id + "\x01\x02", `{"n":3}`, id + "\x02\x06\x00|"},
-		"configured, plain topic":   {Schemas{}, newest, "", "{}", `{"n":3}`, "line 1: the value would get another format from the registry"},
+		"configured, plain topic":   {Schemas{}, newest, "", "{}", `{"n":3}`, "line 1: the value would be encoded in another format"},
 		"chosen for a plain topic":  {Schemas{Latest: true}, newest, "", "{}", `{"n":3}`, "line 1: the value has another format"},
 		"plain topic, no subject":   {Schemas{}, registry{}, "", "{}", `{"n":3}`, `{"n":3}|`},
 		"down, empty topic":         {Schemas{}, registry{"t-value": -1}, "", "", `{"n":3}`, "line 1: no schema for the value: down"},
@@ -71,7 +71,7 @@ func TestEncoding(t *testing.T) {
 		"corrupt copy":              {Schemas{}, nil, "", id + "\x01\x02", printed(registry{}, id+"\x01\x02\x02"), "line 1: the value could be a poison pill: it does not fit"},
 		"corrupt copy, no schema":   {Schemas{}, registry{}, "", "", printed(registry{}, id+"\x01\x02\x02"), id + "\x01\x02\x02|"},
 		"unknown id":                {Schemas{}, newest, "", id + "\x01\x02", printed(nil, id+"\x09\x02"), "line 1: the value could be a poison pill: its schema 9 is unknown"},
-		"Protobuf for Avro":         {Schemas{}, newest, "", id + "\x01\x02", printed(nil, id+"\x05\x00\x08\x01"), "line 1: the value could be a poison pill: it is Protobuf, but"},
+		"Protobuf for Avro":         {Schemas{}, newest, "", id + "\x01\x02", printed(nil, id+"\x05\x00\x08\x01"), "line 1: the value could be a poison pill: it is Protobuf A, but"},
 		"subject with another name": {Schemas{}, registry{}, "", id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
 		"no subject":                {Schemas{IsAsked: true}, registry{}, "", "", `{"n":3}`, "line 1: no schema for the value: the registry has no subject t-value"},
 		"registry is down":          {Schemas{}, registry{"t-value": -1}, "", id + "\x01\x02", `{"n":3}`, "line 1: no schema for the value: down"},

@@ -62,12 +62,14 @@ func TestCopies(t *testing.T) {
 		origin
 		isCopy, fails bool
 	}{
-		{origin{offset: 6, timestamp: now}, true, false},
-		{origin{offset: 4, timestamp: now, isOwn: true}, false, false},
-		{origin{offset: 7, timestamp: now, isOwn: true}, false, false}, // of another producer
-		{origin{offset: 6, timestamp: now + 1}, false, false},          // in another cluster
-		{origin{offset: 6, timestamp: now + 1, isOwn: true}, false, true},
-		{origin{offset: 6, timestamp: -1, isOwn: true}, false, true},
+		{origin{offset: 6, timestamp: now, kinship: kinship{true, true}}, true, false},
+		{origin{offset: 6, timestamp: now}, false, false}, // a namesake in the same millisecond
+		{origin{offset: 6, timestamp: now, kinship: kinship{isOwn: true}}, false, true},
+		{origin{offset: 4, timestamp: now, kinship: kinship{isOwn: true}}, false, false},
+		{origin{offset: 7, timestamp: now, kinship: kinship{isOwn: true}}, false, false}, // of another producer
+		{origin{offset: 6, timestamp: now + 1}, false, false},                            // in another cluster
+		{origin{offset: 6, timestamp: now + 1, kinship: kinship{isOwn: true}}, false, true},
+		{origin{offset: 6, timestamp: -1, kinship: kinship{isOwn: true}}, false, true},
 	} {
 		if isCopy, err := c.has(&e.origin); isCopy != e.isCopy || (err != nil) != e.fails {
 			t.Errorf("%+v: got %v, %v", e, isCopy, err)

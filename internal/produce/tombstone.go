@@ -20,10 +20,10 @@ func (in *Input) checkNullValue(f *field) error {
 	switch {
 	case string(f.line.object["tombstone"]) == "false":
 		return errors.New(`value is null, which is a tombstone, but the line has "tombstone":false`)
-	case in.Tombstones, f.sum == content.WasNull, f.sum == "" && f.line.isWholeTombstone():
-		return nil
 	case f.sum == content.WasBytes:
 		return errors.New("value is null because it has bytes that were not decoded, but valueBase64 with these is missing; " + hint)
+	case in.Tombstones, f.sum == content.WasNull:
+		return nil
 	case f.sum != "":
 		return errors.New("value has become null, as it does after a typo in jq; " + hint)
 	}
@@ -55,9 +55,9 @@ func (in *Input) checkRewrite(r *Record, f *field) error {
 	const hint = `"tombstone":true deletes the key`
 	switch compacts := in.Target.mayCompact; {
 	case !f.isOnlyBytes(), f.shown == nil, in.Verbatim:
-	case compacts && in.isOwn(r):
+	case compacts && in.kinshipOf(r).isOwn:
 		return fmt.Errorf("value is null, but the bytes of %s would return to their compacted topic; --verbatim writes them, and %s", f.member, hint)
-	case compacts, in.isOwn(r):
+	case compacts, in.kinshipOf(r).isOwn:
 		in.noteOnce("value is null, but the bytes of %s are written; %s", f.member, hint)
 	}
 	return nil

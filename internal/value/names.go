@@ -71,6 +71,9 @@ func (e *Editor) HasType(name string) bool {
 	return e.Type == name || strings.HasSuffix(e.Type, "."+name)
 }
 
+// ErrOtherType reports that the outermost type of a schema is not the one that is named.
+var ErrOtherType = errors.New("it has another type")
+
 // addType checks the name of the outermost type. In a union, it selects a branch.
 func (e *Editor) addType(branches map[string]string, name string) error {
 	_, hasBranch := branches[""]
@@ -79,7 +82,7 @@ func (e *Editor) addType(branches map[string]string, name string) error {
 	case !isUnion && !hasBranch && strings.HasPrefix(e.Type, "("):
 		branches[""] = name
 	default:
-		return fmt.Errorf("its type is %s", Printable(prose.Cut(name, walk.MaxName)))
+		return fmt.Errorf("%w, %s", ErrOtherType, Printable(prose.Cut(name, walk.MaxName)))
 	}
 	return nil
 }

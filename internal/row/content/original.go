@@ -33,7 +33,8 @@ func HeaderName(name []byte) Field {
 
 // appendOriginal appends the member that a copy of a decoded field needs, if its JSON does not restore the bytes.
 func (f Field) appendOriginal(dst []byte, name string) []byte {
-	if f.isRestorable() {
+	// Tools can sort the members of an object, which would make it another key.
+	if hasOrder := name == "key" && f.Format == value.JSON && bytes.IndexByte(f.JSON, ',') >= 0; f.isRestorable() && !hasOrder {
 		return dst
 	}
 	if dst = append(append(dst, `,"`...), name...); f.Bytes == nil {
