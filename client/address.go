@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/urlsecret"
 )
 
 // DefaultPort is the default port of Kafka brokers.
@@ -19,6 +19,9 @@ const DefaultPort = "9092"
 // is optional and defaults to DefaultPort. IPv6 addresses need brackets.
 // A scheme, as in SSL://host:9093, is removed; see [ListenerOf].
 func Addresses(text string) (all []string, err error) {
+	if safe := urlsecret.HideInAddresses(text); safe != text {
+		return nil, fmt.Errorf("address %q: expected host:port, without a login or parameters", safe)
+	}
 	for part := range strings.SplitSeq(text, ",") {
 		part = strings.TrimSpace(part)
 		if part == "" {
@@ -37,17 +40,20 @@ func Addresses(text string) (all []string, err error) {
 }
 
 // ListenerOf returns the security that the schemes in a list of addresses name, such as
-// SASL_SSL:// or kafka+ssl://. Other schemes are names of listeners and say nothing about it.
+// SASL_SSL://, kafka+ssl:// or tls://. Other schemes are names of listeners and say nothing about it.
 func ListenerOf(addresses string) (l Listener) {
 	for part := range strings.SplitSeq(addresses, ",") {
 		scheme, _ := cutScheme(strings.TrimSpace(part))
-		l.TLS = l.TLS || slices.Contains([]string{"SSL", "SASL_SSL", "KAFKA+SSL"}, scheme)
-		l.SASL = l.SASL || scheme == "SASL_SSL" || scheme == "SASL_PLAINTEXT"
+		l.TLS = l.TLS || tlsScheme().MatchString(scheme)
+		l.SASL = l.SASL || strings.HasPrefix(scheme, "SASL") && (tlsScheme().MatchString(scheme) || strings.HasSuffix(scheme, "PLAINTEXT"))
 	}
 	return l
 }
 
-var schemeForm = lazy.Compile(`^([\w.+-]+)://(.+?)/?$`)
+var (
+	schemeForm = lazy.Compile(`^([\w.+-]+)://(.+?)/?$`)
+	tlsScheme  = lazy.Compile(`SSL|TLS|^SECURE|^KAFKAS$`)
+)
 
 // cutScheme returns the scheme of an address in upper case, and the rest. A URL of HTTP stays as
 // it is, because it belongs to another service, such as a REST proxy.

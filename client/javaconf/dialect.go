@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/client/sasl"
 )
 
 // Translate returns a copy in which settings of Spring and Quarkus, and other names for Kafka's settings
@@ -15,7 +16,10 @@ import (
 // addresses. [Properties.Config] translates by itself; Translate is for callers that use Get
 // and Set before it.
 func (p *Properties) Translate() *Properties {
-	t := &Properties{name: p.name, entries: map[string]entry{}, skipped: slices.Clone(p.skipped)}
+	t := &Properties{name: p.name, entries: map[string]entry{}, skipped: slices.Clone(p.skipped), doubts: slices.Clone(p.doubts), budget: new(int)}
+	source := *p // the receiver stays unchanged
+	p, source.budget = &source, t.budget
+	t.hasVariables = p.hasVariables || p.isEnv
 	type candidate struct {
 		name string
 		rank int
@@ -24,7 +28,8 @@ func (p *Properties) Translate() *Properties {
 	var all []candidate
 	bundle := p.springBundle()
 	t.hasSections = p.hasSections || p.isEnv
-	for key, e := range p.entries {
+	for _, key := range p.keysInOrder() {
+		e := p.entries[key]
 		c := candidate{name: key, entry: e}
 		c.written = cmp.Or(e.written, key)
 		if name, ok := synonyms()[key]; ok {
@@ -43,12 +48,13 @@ func (p *Properties) Translate() *Properties {
 			all = append(all, c)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, b.line-a.line) })
+	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, b.order-a.order) })
 	for _, c := range all {
 		first, taken := t.entries[c.name]
 		if !taken {
 			t.entries[c.name] = c.entry
 		} else if first.value.Reveal() != c.value.Reveal() {
+			t.doubtReplaced(c.name, c.entry, first)
 			t.skipped = append(t.skipped, &Error{c.where, c.written, fmt.Errorf("ignored, because %s takes precedence", first.written)})
 		}
 	}
@@ -58,15 +64,26 @@ func (p *Properties) Translate() *Properties {
 		e.written, e.err = bundle.key, fmt.Errorf("the file has no spring.ssl.bundle.jks.%s or spring.ssl.bundle.pem.%[1]s", bundle.name)
 		t.entries["ssl.truststore.location"] = e
 	}
-	if _, ok := t.entries[protocolKey]; !ok {
-		if l := client.ListenerOf(t.entries[bootstrapKey].value.Reveal()); l.TLS || l.SASL {
-			t.Set(protocolKey, l.Protocol(), t.entries[bootstrapKey].where)
-		}
-	}
 	if p.isEnv {
 		t.addProtocol()
 	}
+	t.addScheme()
 	return t
+}
+
+// addScheme takes a missing security.protocol from the addresses.
+func (p *Properties) addScheme() {
+	e := p.entries[bootstrapKey]
+	l := client.ListenerOf(e.value.Reveal())
+	if _, ok := p.entries[protocolKey]; !ok && (l.TLS || l.SASL) {
+		p.derive(protocolKey, l.Protocol(), e)
+	}
+}
+
+// derive adds a setting that follows from a line.
+func (p *Properties) derive(key, value string, from entry) {
+	from.value, from.isDerived = sasl.Hide(value), true
+	p.entries[key] = from
 }
 
 // quarkusName returns Kafka's name for a setting of Quarkus, which has placeholders like Spring.
@@ -99,5 +116,6 @@ func librdkafkaSettings() []string {
 		"sasl.kerberos.keytab", "sasl.kerberos.principal", "sasl.oauthbearer.config", "sasl.oauthbearer.extensions",
 		assertionPrefix+"jwt.template.file", assertionPrefix+"private.key.pem", "sasl.oauthbearer.grant.type", "sasl.oauthbearer.metadata.authentication.type",
 		"sasl.oauthbearer.method", "sasl.password", "sasl.username", "ssl.ca.location", "ssl.ca.pem",
-		"ssl.certificate.location", "ssl.certificate.pem", "ssl.crl.location", "ssl.key.location", "ssl.key.pem")
+		"ssl.certificate.location", "ssl.certificate.pem", "ssl.crl.location", "ssl.key.location", "ssl.key.pem",
+		"ssl.ca.certificate.stores", "ssl.curves.list", "ssl.engine.id", "ssl.engine.location", "ssl.providers", "ssl.sigalgs.list")
 }

@@ -105,8 +105,9 @@ func TestYAML(t *testing.T) {
     properties:
       "[security.protocol]": SSL
 ---
+spring.config.activate.on-profile: other
 spring.kafka.bootstrap-servers: c:3`
-	const want = "a:1 b:2 TLS 1.3 roots=false certs=0 insecure=false\nline 6: this document is ignored: only the first one is read"
+	const want = "a:1 b:2 TLS 1.3 roots=false certs=0 insecure=false\nline 6: this document is ignored, because its profile is not active; $SPRING_PROFILES_ACTIVE selects one"
 	if got := evaluate(t, "application.yml", text); got != want {
 		t.Errorf("got %s", got)
 	}
@@ -119,14 +120,14 @@ func TestEverySettingIsUsedOrReported(t *testing.T) {
 		"ssl.ca.location=a":                                              "line 1: ssl.ca.location: ignored, because security.protocol is PLAINTEXT",
 		ssl + "sasl.username=a":                                          "line 2: sasl.username: ignored, because security.protocol is SSL",
 		ssl + "ssl.crl.location=a":                                       "line 2: ssl.crl.location: ignored: it is not supported, or has no effect with the other configs",
-		"app.sasl.mechanism=PLAIN":                                       "line 1: app.sasl.mechanism: unknown config, ignored; did you mean sasl.mechanism?",
+		ssl + "app.sasl.mechanism=PLAIN":                                 "line 2: app.sasl.mechanism: unknown config, ignored; did you mean sasl.mechanism?",
 		ssl + "KAFKA_SASL_MECHANISM=PLAIN":                               "line 2: KAFKA_SASL_MECHANISM: unknown config, ignored; did you mean sasl.mechanism?",
-		spring + "ssl.other=b":                                           "line 1: spring.kafka.ssl.other: unknown config, ignored",
+		ssl + spring + "ssl.other=b":                                     "line 2: spring.kafka.ssl.other: unknown config, ignored",
 		"MIIEvQIBADANBg":                                                 "line 1: ignored, because it does not begin with the name of a config",
 		ssl + "security.protocol=PLAINTEXT":                              "line 1: security.protocol: ignored, because line 2 sets it again",
 		ssl + spring + "security.protocol=PLAIN":                         "line 2: spring.kafka.security.protocol: ignored, because security.protocol takes precedence",
 		ssl + "enable.ssl.certificate.verification=false":                "line 2: enable.ssl.certificate.verification: any certificate is accepted, so the connection can be intercepted",
-		"security.protocol=PLAINTEXT\nbootstrap.servers=SSL://a:1":       "line 2: bootstrap.servers: the scheme SSL is ignored, because security.protocol is PLAINTEXT",
+		ssl + "bootstrap.servers=SASL_SSL://a:1":                         "line 2: bootstrap.servers: the scheme SASL_SSL is ignored, because security.protocol is SSL",
 		plain + "sasl.jaas.config=M required username=a password=b x=c;": "line 3: sasl.jaas.config: options without an effect on PLAIN are ignored: x",
 	} {
 		if _, got, _ := strings.Cut(evaluate(t, "x", text), "\n"); got != want {

@@ -19,7 +19,8 @@
 //
 //   - librdkafka and kcat: sasl.username, sasl.password, ssl.ca.*, ssl.certificate.*,
 //     ssl.key.*, and those for Kerberos and OAuth. Kafka's names take precedence
-//   - Spring Boot: spring.kafka.*, as properties or YAML, with placeholders and SSL bundles
+//   - Spring Boot: spring.kafka.*, as properties or YAML, with placeholders, SSL bundles and profiles. [Load] also
+//     reads the other files of the application, and both it and [Parse] read variables such as SPRING_PROFILES_ACTIVE
 //   - Quarkus: the settings with the prefix kafka.
 //   - .env: the same names as variables, such as KAFKA_BOOTSTRAP_SERVERS, and common others, such as KAFKA_BROKERS
 //   - Strimzi: its handler for OAUTHBEARER, with the options oauth.*
@@ -29,7 +30,6 @@
 //
 //   - Java classes: ssl.engine.factory.class, sasl.login.class, and callback
 //     handlers and providers other than Kafka's own and those of Amazon MSK and Strimzi
-//   - a setting that turns TLS on under another name than Kafka's, if security.protocol is missing
 //   - other types of key stores
 //   - SSLv3, and an ssl.enabled.protocols that skips a version
 //   - an ssl.cipher.suites that contains no cipher suite of Go. For TLS 1.3, Go
@@ -39,4 +39,15 @@
 //
 // Unlike Java, Go ignores the common name of a certificate when it verifies the
 // host name.
+//
+// # Plain text
+//
+// A connection has no TLS only if security.protocol is from [Properties.Set], if the file states a plain protocol and no
+// line contradicts it, or if every line that can concern the connection is understood. Otherwise the error is
+// [ErrUnclear]. The parsers account for every line, and so does the choice between two lines for one setting.
+//
+// A line can concern the connection if it mentions TLS or a login and is not about another service, if its key has the
+// word kafka and no harmless subject, or if it is an unknown switch among the properties of a client.
+//
+// Errors and notes quote no value from a variable, and no more than the first word of another.
 package javaconf

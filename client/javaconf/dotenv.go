@@ -1,11 +1,12 @@
 package javaconf
 
 import (
-	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
 	"github.com/kscope/kscope/internal/lazy"
 )
@@ -39,19 +40,29 @@ var kafkaLine = lazy.Compile(`(?m)^\s*(bootstrap|security|sasl|ssl|spring|kafka)
 // parseEnvFile adds the variables of a file such as .env.
 func (p *Properties) parseEnvFile(text string) {
 	p.isEnv = true
-	line, counted := 1, 0
-	for _, at := range variableLine().FindAllStringSubmatchIndex(text, -1) {
-		part := func(i int) string { return text[max(at[2*i], 0):max(at[2*i+1], 0)] }
-		line, counted = line+strings.Count(text[counted:at[0]], "\n"), at[0]
-		quoted := strings.NewReplacer(`\n`, "\n", `\"`, `"`, `\\`, `\`).Replace(part(2))
-		p.add(part(1), quoted+part(3)+part(4), line)
-		if isLiteral := at[6] >= 0; !isLiteral && strings.Contains(quoted+part(4), "${") {
-			e := p.entries[part(1)]
-			e.value = sasl.Hide(shellDefault().ReplaceAllString(e.value.Reveal(), "$${$1:"))
-			delete(p.entries, part(1)) // it cannot refer to itself
-			p.entries[part(1)] = p.springValue("", e)
+	line, done := 1, 0
+	skipUpTo := func(end int) {
+		for rest := range strings.Lines(text[done:end]) {
+			if content := strings.TrimSpace(rest); content != "" && content[0] != '#' {
+				p.skip(p.place(line), "", "this line is not of the form NAME=VALUE")
+			}
+			line += strings.Count(rest, "\n")
 		}
 	}
+	unescape := strings.NewReplacer(`\n`, "\n", `\"`, `"`, `\\`, `\`)
+	for _, at := range variableLine().FindAllStringSubmatchIndex(text, -1) {
+		part := func(i int) string { return text[max(at[2*i], 0):max(at[2*i+1], 0)] }
+		skipUpTo(at[0])
+		value := unescape.Replace(part(2)) + part(3) + part(4)
+		e := entry{value: sasl.Hide(value), where: p.place(line), line: line}
+		if isLiteral := at[6] >= 0; !isLiteral && strings.Contains(value, "${") {
+			e.value = sasl.Hide(shellDefault().ReplaceAllString(value, "$${$1:"))
+			e = p.springValue("", e)
+		}
+		p.put(part(1), e.value.Reveal(), e, false) // libraries differ in which of two lines counts
+		line, done = line+strings.Count(part(0), "\n"), at[1]
+	}
+	skipUpTo(len(text))
 }
 
 // variableNames returns Kafka's names for those that applications give their variables after KAFKA_.
@@ -97,42 +108,90 @@ func (p *Properties) variable(variable string) (name string, ok bool) {
 	return name, slices.Contains(known, name) || strings.HasPrefix(name, registryPrefix) || isGeneral && rest != variable
 }
 
-// addProtocol derives security.protocol from variables that only turn TLS on or off. If the file has credentials or
-// certificates without such a variable, its application decides that, so the protocol is an error.
+// switchName matches the variables that only turn TLS on or off, after their prefix.
+var switchName = lazy.Compile(`^((USE|ENABLE|REQUIRE|DISABLE|NO)_?)?(SSL|TLS|SECURE|SECURITY_?PROTOCOL)(_?(ENABLED?|REQUIRED?|MODE|ON|DISABLED?))?$`)
+
+// addProtocol derives security.protocol from the login, and from a scheme or a variable that turns TLS on or off.
 func (p *Properties) addProtocol() {
-	login, hasLogin := p.entries["sasl.username"]
-	if _, ok := p.entries["sasl.mechanism"]; hasLogin && !ok {
-		p.Set("sasl.mechanism", "PLAIN", login.where)
+	if user, _ := p.Get("sasl.username"); user != "" && p.entries["sasl.mechanism"].value.Reveal() == "" {
+		p.derive("sasl.mechanism", "PLAIN", p.entries["sasl.username"])
 	}
-	if _, ok := p.entries[protocolKey]; ok {
-		return
+	if _, ok := p.entries[protocolKey]; !ok {
+		p.deriveProtocol()
 	}
-	key, isOn := p.switchOfTLS()
-	e := p.entries[key]
-	delete(p.entries, key)
-	if key == "" {
-		i := slices.IndexFunc(p.Keys(), func(name string) bool { return securityWord().MatchString(name) && p.isMeantForKafka(name) })
-		if i < 0 {
-			return
+	// A file can have the variables of several clusters, and one of them says nothing about the others.
+	protocol, ok := p.entries[protocolKey]
+	for _, key := range p.keysInOrder() {
+		e := p.entries[key]
+		isAffected := isSecuritySetting(key) && e.value.Reveal() != "" || key == bootstrapKey && p.login(false) != ""
+		if ok && isAffected && ownerOf(e.written) != ownerOf(protocol.written) {
+			p.doubt(protocol.where, protocol.written, fmt.Errorf("it has another prefix than %s", e.written))
 		}
-		e, isOn = p.entries[p.Keys()[i]], true
-		e.err = errors.New("the file has a login or a certificate, but does not say whether to use TLS; " +
-			"add KAFKA_SECURITY_PROTOCOL with SASL_SSL, SSL or SASL_PLAINTEXT")
 	}
-	protocol := "PLAINTEXT"
-	if isOn {
-		protocol = "SSL"
-	}
-	if hasLogin {
-		protocol = "SASL_" + protocol
-	}
-	e.value = sasl.Hide(protocol)
-	p.entries[protocolKey] = e
 }
 
-// isMeantForKafka reports whether a variable is about Kafka, and has a value.
-func (p *Properties) isMeantForKafka(name string) bool {
-	e := p.entries[name]
-	isTranslated := e.written != name && !strings.HasPrefix(name, registryPrefix)
-	return e.line > 0 && e.value.Reveal() != "" && (isTranslated || p.isAboutKafka(name))
+func (p *Properties) deriveProtocol() {
+	key, isOn := p.switchOfTLS()
+	from := p.entries[key]
+	l := client.ListenerOf(p.entries[bootstrapKey].value.Reveal())
+	if key == "" || l.TLS && !isOn {
+		from = p.entries[bootstrapKey]
+	}
+	isStated := key != "" || l.TLS || l.SASL
+	l.TLS = l.TLS || isOn
+	login := p.login(l.TLS)
+	l.SASL = l.SASL || login != ""
+	switch {
+	case !isStated && login == "":
+		return
+	case !isStated: // the protocol keeps the login for a caller that decides about TLS
+		from = p.entries[login]
+		p.doubt(from.where, p.printable(login), errNoProtocol)
+	case key != "" && (isOn || !l.TLS) && from.written == key:
+		delete(p.entries, key)
+	}
+	p.derive(protocolKey, l.Protocol(), from)
+}
+
+// login returns the key of a login for Kafka, or "". With isAny, a mechanism or an unknown variable for SASL counts too.
+func (p *Properties) login(isAny bool) string {
+	for _, key := range p.keysInOrder() {
+		e := p.entries[key]
+		l := newLine(e.written, e.value.Reveal())
+		switch {
+		case l.value == "" && e.err == nil:
+		case key == "sasl.username", key == "sasl.password", key == jaasKey:
+			return key
+		case isAny && strings.HasPrefix(key, "sasl."), isAny && l.isOfKafka() && l.mentionsLogin() && !l.turnsOff():
+			return key
+		}
+	}
+	return ""
+}
+
+// ownerOf returns what precedes KAFKA in a variable, such as TEST_.
+func ownerOf(variable string) string {
+	if owner, _, ok := strings.Cut(strings.ToUpper(variable), "KAFKA"); ok && owner != "SPRING_" {
+		return owner
+	}
+	return ""
+}
+
+// switchOfTLS returns a variable that turns TLS on or off, or "". One that turns it on is preferred, and any value
+// does that which is not known to turn it off. Without KAFKA in its name, a variable can be about another
+// service, so it only counts if it turns TLS on.
+func (p *Properties) switchOfTLS() (key string, isOn bool) {
+	for _, name := range p.Keys() {
+		value, _ := p.Get(name)
+		l := newLine(name, value)
+		switch {
+		case !switchName().MatchString(variablePrefix().ReplaceAllString(strings.ToUpper(name), "")):
+		case value == "" && p.entries[name].err == nil:
+		case !l.turnsOff():
+			return name, true
+		case l.isOfKafka():
+			key = name
+		}
+	}
+	return key, false
 }

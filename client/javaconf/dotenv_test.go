@@ -29,11 +29,11 @@ func TestFilesAreUnderstoodOrRefused(t *testing.T) {
 		{".env", "SPRING_KAFKA_BOOTSTRAP_SERVERS=a:1\nSPRING_KAFKA_PROPERTIES_SECURITY_PROTOCOL=SSL", "[a:1] tls=true sasl=false"},
 		{".env", "KAFKA_BROKER=a:1\nKAFKA_SSL=true\n" + login, "[a:1] tls=true sasl=true []"},
 		{".env", "KAFKA_BROKER=a:1\nKAFKA_USE_TLS=false\n" + login, "[a:1] tls=false sasl=true []"},
-		{".env", "KAFKA_BROKER=a:1\n" + login, "does not say whether to use TLS"},
-		{".env", "KAFKA_BROKER=a:1\nKAFKA_SSL_CA_LOCATION=ca.pem", "does not say whether to use TLS"},
+		{".env", "KAFKA_BROKER=a:1\n" + login, "but no security protocol"},
+		{".env", "KAFKA_BROKER=a:1\nKAFKA_SSL_CA_LOCATION=ca.pem", "but no security protocol"},
 		{".env", "KAFKA_BROKER=${KSCOPE_NO_HOST}:1", "KSCOPE_NO_HOST is neither"},
-		{"a.properties", "bootstrap.servers=a:1\ntls.enabled=true", "tls.enabled: it asks for TLS"},
-		{"a.yml", "kafka:\n  brokers: a:1\n  ssl: true", "kafka.ssl: it asks for TLS"},
+		{"a.properties", "bootstrap.servers=a:1\ntls.enabled=true", "tls.enabled: kscope does not understand"},
+		{"a.yml", "kafka:\n  brokers: a:1\n  ssl: true", "kafka.ssl: kscope does not understand"},
 		{"a.yml", "spring.kafka.bootstrap-servers: a:1\nmail.ssl: true", "[a:1] tls=false"},
 		{"prod.properties", "spring:\n  kafka:\n    bootstrap-servers: a:1\n    security.protocol: SSL", "[a:1] tls=true"},
 		{"a.properties", "ssl.key.password:\n  bootstrap.servers: a:1", "[a:1] tls=false"},
@@ -51,7 +51,7 @@ func TestFilesAreUnderstoodOrRefused(t *testing.T) {
 
 func TestOtherSettingsOfAnApplicationAreNoTypos(t *testing.T) {
 	got := outcome("a.yml", "spring.kafka.producer.properties.retry.backoff.ms: 1\nlogging.level.org.springframework.security: DEBUG\n"+
-		"spring.kafka.properties.sasl.mechansim: PLAIN")
+		"spring.kafka.security.protocol: SSL\nspring.kafka.properties.sasl.mechansim: PLAIN")
 	if strings.Count(got, "unknown config") != 1 || !strings.Contains(got, "did you mean sasl.mechanism") {
 		t.Errorf("got %s", got)
 	}
@@ -65,38 +65,6 @@ func TestQuotesOfVariables(t *testing.T) {
 	for key, want := range map[string]string{"A": "a#b ${c}", "B": "x\ny\"", "C": "a#b"} {
 		if got, _ := p.Get(key); got != want {
 			t.Errorf("%s: got %q, want %q", key, got, want)
-		}
-	}
-}
-
-func TestNoFileLosesItsTLS(t *testing.T) {
-	const env, yml = "KAFKA_BROKERS=a:1\n", "spring.kafka.bootstrap-servers: a:1\n"
-	const ofProd = "---\nspring.config.activate.on-profile: prod\nspring.kafka.security.protocol: SSL\n"
-	for _, test := range []struct{ name, text, want string }{
-		{".env", env + "KAFKA_DISABLE_TLS=false", "TLS"},
-		{".env", env + "KAFKA_DISABLE_TLS=true", "plain"},
-		{".env", env + "KAFKA_SECURE=true", "TLS"},
-		{".env", env + "USE_SSL=true", "TLS"},
-		{".env", env + "DB_USE_SSL=true", "plain"},
-		{".env", env + "KAFKA_SSL_MODE=require", "TLS"},
-		{".env", env + "KAFKA_SSL_MODE=disable", "plain"},
-		{".env", "RPK_BROKERS=a:1\nRPK_TLS_ENABLED=true", "refused"},
-		{"a.yml", "clusters:\n  - brokers: [a:1]\n    TLS: {}", "refused"},
-		{"a.yml", yml + ofProd, "plain"},
-		{"a.yml", yml + "spring.profiles.active: prod\n" + ofProd, "TLS"},
-		{"a.yml", yml + "spring.profiles.active: ${PROFILE:prod}\n" + ofProd, "TLS"},
-		{"a.yml", yml + "---\nspring.kafka.security.protocol: SSL", "refused"},
-		{"a.yml", yml + "x: &s\n  security.protocol: SSL\nspring.kafka.properties:\n  <<: *s", "TLS"},
-		{"a.yml", yml + "x: &s\n  <<: *s", "refused"},
-	} {
-		got := "refused"
-		if p, err := javaconf.Parse(test.name, []byte(test.text)); err == nil {
-			if cfg, _, err := p.Translate().Evaluate(); err == nil {
-				got = map[bool]string{false: "plain", true: "TLS"}[cfg.TLS != nil]
-			}
-		}
-		if got != test.want {
-			t.Errorf("%s\ngot %s, want %s", test.text, got, test.want)
 		}
 	}
 }

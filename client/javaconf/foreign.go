@@ -3,7 +3,6 @@ package javaconf
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/lazy"
 )
@@ -37,41 +36,5 @@ func (p *Properties) checkFormat() error {
 
 // isAboutKafka reports whether an unknown setting can be meant for Kafka. The file of an application has many others.
 func (p *Properties) isAboutKafka(key string) bool {
-	mentions := func(key string) bool { return strings.Contains(strings.ToLower(key), "kafka") }
-	return mentions(key) || !p.hasSections
-}
-
-var (
-	// tlsSwitch matches the names that programs have for turning TLS on or off. It captures what precedes the words
-	// about that, and a negation.
-	tlsSwitch = lazy.Compile(`(?i)^(|.*?[._-])(?:(?:use|enable|require|(disable|no))[._-]?)?` +
-		`(?:ssl|tls|secure|security[._-]?protocol)(?:[._-]?(?:enabled?|required?|mode|on|(disabled?)))?$`)
-	offValue = lazy.Compile(`(?i)^(|false|no|off|0|none|disabled?|(sasl_?)?plaintext)$`)
-)
-
-// switchOfTLS returns a setting that turns TLS on or off, although Kafka has no such name. One that turns it on is
-// preferred, and so is a value that is not known to mean off. The key is "" if there is none.
-func (p *Properties) switchOfTLS() (key string, isOn bool) {
-	for _, name := range p.Keys() {
-		m := tlsSwitch().FindStringSubmatch(name)
-		if name == protocolKey || m == nil || m[1] != "" && !p.isAboutKafka(name) {
-			continue
-		}
-		value, _ := p.Get(name)
-		if isNegated := m[2]+m[3] != ""; offValue().MatchString(value) == isNegated && value != "" {
-			return name, true
-		}
-		key = name
-	}
-	return key, false
-}
-
-// checkSwitch refuses a connection without TLS if the file asks for it under a name that is not supported.
-func (s *settings) checkSwitch() {
-	if _, isStated := s.entries[protocolKey]; isStated {
-		return
-	}
-	if key, isOn := s.switchOfTLS(); isOn {
-		s.refuse(key, fmt.Errorf("it asks for TLS, but is no config of Kafka; set %s to SSL or SASL_SSL", protocolKey))
-	}
+	return mentionsKafka(key) || !p.hasSections
 }

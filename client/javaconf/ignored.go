@@ -15,27 +15,21 @@ import (
 // for producers.
 var ErrUnrelated = errors.New("ignored, because it does not apply to single requests")
 
-var (
-	// securityWord matches the names of security settings, with any prefix and spelling.
-	securityWord = lazy.Compile(`(?i)(^|[._\[-])(ssl|tls|sasl|security|jaas|https)([._-]|$)`)
-	// settingName matches what is certainly a name. A line that has lost its place in a password
-	// or a private key also has a key, which must not be printed.
-	settingName = lazy.Compile(`^([a-z][a-zA-Z0-9_-]*([.\[]+[\w\]-]+)+|[A-Z]+(_[A-Z]+)+|acks|retries|debug)$`)
-)
+// securityWord matches the names of security settings, with any prefix and spelling.
+var securityWord = lazy.Compile(`(?i)(^|[._\[-])(ssl|tls|sasl|security|jaas|https)([._-]|$)`)
 
 // ignored returns the settings that were not read, with the reasons, in the order of the file.
 func (s *settings) ignored() []*Error {
-	keys := slices.DeleteFunc(s.Keys(), func(key string) bool {
-		e := s.entries[key]
-		return s.used[key] || e.line == 0 || e.value.Reveal() == "" && settingName().MatchString(key)
-	})
-	slices.SortStableFunc(keys, func(a, b string) int { return s.entries[a].line - s.entries[b].line })
 	all := slices.Clone(s.skipped)
-	for _, key := range keys {
+	for _, key := range s.keysInOrder() {
 		e := s.entries[key]
-		if name := cmp.Or(e.written, key); settingName().MatchString(name) {
-			all = append(all, &Error{e.where, name, s.whyIgnored(key)})
-		} else {
+		isName := settingName().MatchString(cmp.Or(e.written, key))
+		switch {
+		case s.used[key], e.line == 0, e.isDerived, e.value.Reveal() == "" && isName:
+		case isCondition(key), strings.HasPrefix(key, "spring.profiles."): // they have selected the other lines
+		case isName || s.hasVariables:
+			all = append(all, &Error{e.where, s.printable(key), s.whyIgnored(key)})
+		default:
 			all = append(all, &Error{e.where, "", errors.New("ignored, because it does not begin with the name of a config")})
 		}
 	}

@@ -36,7 +36,7 @@ func (p *Properties) parseLiteral(text []byte) {
 		n++
 		if line = bytes.TrimSpace(line); len(line) > 0 && line[0] != '#' && line[0] != '!' {
 			key, value := splitProperty(line)
-			p.add(string(key), string(value), n)
+			p.put(string(key), string(value), entry{where: p.place(n), line: n}, true)
 		}
 	}
 }

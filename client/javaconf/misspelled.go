@@ -18,7 +18,7 @@ func (p *Properties) Misspelled() (all []*Error) {
 			continue
 		}
 		if meant := near.Best(key, known); meant != "" {
-			all = append(all, &Error{p.entries[key].where, key, errors.New("unknown config, ignored" + near.Hint(meant))})
+			all = append(all, &Error{p.entries[key].where, p.printable(key), errors.New("unknown config, ignored" + near.Hint(meant))})
 		}
 	}
 	return all

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -27,6 +28,12 @@ type Properties struct {
 	isEnv   bool     // the file has environment variables
 	// hasSections reports that the names of its settings for Kafka say so, because it also has those of other parts.
 	hasSections bool
+
+	hasVariables bool     // the settings are translated from environment variables
+	doubts       []*Error // reasons against plain text that the entries do not show
+	count        int      // of the lines that were added
+	afterSecret  bool     // the last of them has a secret
+	budget       *int     // the bytes that placeholders have expanded to
 }
 
 // entry is a value with its origin.
@@ -36,6 +43,11 @@ type entry struct {
 	line    int    // 0 if it is not from the file
 	written string // the key in the file, if Translate may have changed it
 	err     error  // why the value cannot be used
+	order   int    // among the lines of all files
+
+	isDerived     bool // the line has another setting, from which this one follows
+	isExpanded    bool // a part of the value is from a variable or a provider
+	followsSecret bool // the line can be the rest of a secret
 }
 
 // Error reports a setting that cannot be honored.
@@ -54,13 +66,30 @@ func (e *Error) Error() string {
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Load reads a file of settings. See [Parse] for its format.
+// Load reads a file of settings. See [Parse] for its format. For an application of Spring Boot, it also reads the files
+// that belong to it, such as application-prod.yml beside application.yml.
 func Load(file string) (*Properties, error) {
-	text, err := os.ReadFile(file)
+	data, err := readFile(file)
 	if err != nil {
 		return nil, err
 	}
-	return Parse(file, text)
+	return parse(file, data, true)
+}
+
+// maxFile is the maximum size of a file in bytes.
+const maxFile = 4 << 20
+
+func readFile(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	if len(data) > maxFile {
+		return nil, &Error{name, "", fmt.Errorf("it has more than %d MiB", maxFile>>20)}
+	}
+	return data, err
 }
 
 // Parse parses the text of a properties file. The name is used in errors.
@@ -69,19 +98,22 @@ func Load(file string) (*Properties, error) {
 // has a byte order mark or is UTF-16. A file for librdkafka is UTF-8 without escapes. If the
 // name ends with .yml, .yaml or .json, or if its names are nested, the text can be YAML. It can also
 // have environment variables, as .env does. The formats of other programs are errors.
-func Parse(name string, data []byte) (*Properties, error) {
+func Parse(name string, data []byte) (*Properties, error) { return parse(name, data, false) }
+
+// parse is Parse for a text that has a folder with other files, or not.
+func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 	text, err := textfile.Decode(name, data)
 	if err != nil {
 		return nil, err
 	}
-	p := &Properties{name: name}
+	p := &Properties{name: name, budget: new(int)}
 	switch {
 	case isStore(text):
 		err = &Error{name, "", errStore}
 	case jaasFile().Match(text):
 		err = &Error{name, "", errJAASFile}
-	case isYAML(text) && (slices.Contains([]string{".yml", ".yaml", ".json"}, strings.ToLower(filepath.Ext(name))) || isNested(text)):
-		if err = p.parseYAML(text); err == nil {
+	case isYAMLFile(name, text):
+		if err = p.addFile(data, hasFolder, false); err == nil {
 			err = p.checkFormat()
 		}
 	case isEnvFile(name, text):
@@ -90,12 +122,52 @@ func Parse(name string, data []byte) (*Properties, error) {
 	case isForLibrdkafka(text):
 		p.parseLiteral(text)
 	default:
-		err = p.parseJava(text, textfile.IsUnicode(data))
+		err = p.addFile(data, hasFolder, true)
 	}
 	if err != nil {
 		return nil, err
 	}
 	return p, nil
+}
+
+// addFile adds the settings of a file with properties or YAML.
+func (p *Properties) addFile(data []byte, hasFolder, isJava bool) error {
+	own, err := p.documents(p.name, data)
+	if err != nil {
+		return err
+	}
+	has := func(matches func(string) bool) bool {
+		return slices.ContainsFunc(own, func(d document) bool { return d.has(matches) })
+	}
+	isOfClient := has(func(key string) bool { return key == bootstrapKey })
+	isOfApplication := has(isOfSpring) || strings.HasPrefix(filepath.Base(p.name), "application")
+	if has(springKey().MatchString) || isOfApplication && !isOfClient {
+		p.hasSections = has(isOfSpring)
+		return p.addApplication(own, hasFolder)
+	}
+	p.doubts = nil // about the separators of documents, which are comments for Java
+	for i, d := range own {
+		if i > 0 && !isJava {
+			p.skip(d.place(d.line), "", "only the first document is read")
+			continue
+		}
+		for _, v := range d.values {
+			p.put(v.key, v.text, entry{where: d.place(v.line), line: v.line}, isJava)
+		}
+	}
+	return nil
+}
+
+// documents parses a file with properties or YAML.
+func (p *Properties) documents(name string, data []byte) ([]document, error) {
+	text, err := textfile.Decode(name, data)
+	switch {
+	case err != nil:
+		return nil, err
+	case isYAMLFile(name, text):
+		return parseYAML(name, text)
+	}
+	return p.parseJava(name, text, textfile.IsUnicode(data))
 }
 
 var errStore = errors.New("this is a binary or PEM file, not a config file; " +
@@ -107,46 +179,74 @@ func isStore(text []byte) bool {
 	return bytes.HasPrefix(text, []byte("-----BEGIN ")) || slices.ContainsFunc(text[:min(len(text), 8)], isControl)
 }
 
-// parseJava adds the properties of a text in ISO 8859-1 or UTF-8.
-func (p *Properties) parseJava(text []byte, isUTF8 bool) error {
-	line := 0
-	for len(text) > 0 {
+// parseJava returns the properties of a text in ISO 8859-1 or UTF-8. For Spring Boot, the comment #--- begins a document.
+func (p *Properties) parseJava(name string, text []byte, isUTF8 bool) (all []document, _ error) {
+	d := document{file: name, line: 1}
+	var previous []byte
+	for line := 1; len(text) > 0; {
 		logical, rest, lines := logicalLine(text)
-		text = rest
-		line++
-		first := line
-		line += lines - 1
-		if len(logical) == 0 {
+		natural, first := bytes.TrimRight(text[:len(text)-len(rest)], blank+"\n"), line
+		if string(natural) == "#---" || string(natural) == "!---" {
+			if bytes.HasPrefix(bytes.TrimLeft(previous, blank), natural[:1]) || beginsWithComment(rest) {
+				p.doubt(d.place(first), "", errors.New("beside a comment, this line may not begin a document"))
+			}
+			all, d = append(all, d), document{file: name, line: first}
+		}
+		if len(natural) > 0 {
+			previous = natural
+		}
+		if text, line = rest, line+lines; len(logical) == 0 {
 			continue
 		}
 		key, value := splitProperty(logical)
 		k, err := unescape(key, isUTF8)
 		if err != nil {
-			return &Error{p.place(first), "", err}
+			return nil, &Error{d.place(first), "", err}
 		}
 		v, err := unescape(value, isUTF8)
 		if err != nil {
-			return &Error{p.place(first), k, err}
+			return nil, &Error{d.place(first), printableName(k, string(value)), err}
 		}
-		p.add(k, v, first)
-		if !isUTF8 && utf8.Valid(value) && utf8.RuneCount(value) < len(value) && securityWord().MatchString(k) && settingName().MatchString(k) {
-			p.skipped = append(p.skipped, &Error{p.place(first), k, errors.New(`the value looks like UTF-8, but is read as ISO 8859-1, as in Java; write other characters as \uXXXX`)})
+		d.values = append(d.values, leaf{k, v, first})
+		if !isUTF8 && utf8.Valid(value) && utf8.RuneCount(value) < len(value) && securityWord().MatchString(k) && printableName(k, v) != "" {
+			p.skipped = append(p.skipped, &Error{d.place(first), k, errors.New(`the value looks like UTF-8, but is read as ISO 8859-1, as in Java; write other characters as \uXXXX`)})
 		}
 	}
-	return nil
+	return append(all, d), nil
 }
 
-func (p *Properties) place(line int) string { return fmt.Sprintf("%s: line %d", p.name, line) }
+func beginsWithComment(text []byte) bool {
+	text = bytes.TrimLeft(text, blank+"\n")
+	return len(text) > 0 && (text[0] == '#' || text[0] == '!')
+}
 
-// add adds a setting of the file. As in Java, it replaces an earlier one.
-func (p *Properties) add(key, value string, line int) {
-	if e, ok := p.entries[key]; ok && e.value.Reveal() != value && securityWord().MatchString(key) && settingName().MatchString(key) {
-		p.skipped = append(p.skipped, &Error{e.where, key, fmt.Errorf("ignored, because line %d sets it again", line)})
+func (p *Properties) place(line int) string { return document{file: p.name}.place(line) }
+
+// put adds a line with the place in e. It replaces an earlier one with its key, and isMeant reports whether the
+// program that reads the file is known to do that too.
+func (p *Properties) put(key, value string, e entry, isMeant bool) {
+	p.count++
+	e.value, e.order, e.followsSecret = sasl.Hide(value), p.count, p.afterSecret
+	p.afterSecret = secretName().MatchString(key)
+	if old, ok := p.entries[key]; ok && (old.value.Reveal() != value || old.err != nil) {
+		if securityWord().MatchString(key) && printableName(key, value) != "" {
+			p.skipped = append(p.skipped, &Error{old.where, key, fmt.Errorf("ignored, because %s sets it again", strings.TrimPrefix(e.where, p.name+": "))})
+		}
+		if !isMeant {
+			p.doubtReplaced(key, old, e)
+		}
 	}
 	if p.entries == nil {
 		p.entries = map[string]entry{}
 	}
-	p.entries[key] = entry{value: sasl.Hide(value), where: p.place(line), line: line}
+	p.entries[key] = e
+}
+
+// keysInOrder returns the names of the settings in the order of their lines.
+func (p *Properties) keysInOrder() []string {
+	keys := p.Keys()
+	slices.SortStableFunc(keys, func(a, b string) int { return p.entries[a].order - p.entries[b].order })
+	return keys
 }
 
 // Set changes a setting. Errors about it refer to where, such as the name of a flag.

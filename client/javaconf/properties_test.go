@@ -47,8 +47,8 @@ func TestParseProperties(t *testing.T) {
 		})
 	}
 	for text, want := range map[string]string{
-		"a=1\nb=\\\n\n\nsecret=\\u12": `x: line 5: secret: expected four hex digits after \u, found fewer`,
-		`\uwxyz=1`:                    `x: line 1: expected four hex digits after \u, found others`,
+		"a=1\nb=\\\n\n\na.secret=\\u12": `x: line 5: a.secret: expected four hex digits after \u, found fewer`,
+		`\uwxyz=1`:                      `x: line 1: expected four hex digits after \u, found others`,
 	} {
 		_, err := javaconf.Parse("x", []byte(text))
 		expect(t, err, want)

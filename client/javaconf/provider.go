@@ -64,6 +64,7 @@ func (s *settings) resolve(key string, providers map[string]provider) {
 			return ref
 		}
 		v, err := get(m[2], m[3])
+		e.isExpanded = true
 		if err != nil {
 			s.refuse(key, fmt.Errorf("provider %s: %w", m[1], err))
 		}
@@ -87,15 +88,18 @@ func fromFile(path, key string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	p := &Properties{name: path}
-	if err := p.parseJava(text, utf8.Valid(text)); err != nil {
+	documents, err := new(Properties).parseJava(path, text, utf8.Valid(text))
+	if err != nil {
 		return "", err
 	}
-	e, ok := p.entries[key]
-	if !ok {
-		return "", fmt.Errorf("%s has no %s", path, key)
+	for _, d := range slices.Backward(documents) {
+		for _, v := range slices.Backward(d.values) {
+			if v.key == key {
+				return v.text, nil
+			}
+		}
 	}
-	return e.value.Reveal(), nil
+	return "", fmt.Errorf("%s has no %s", path, key)
 }
 
 func fromDirectory(path, key string) (string, error) {

@@ -41,19 +41,17 @@ func (p *Properties) Evaluate() (_ client.Config, ignored []*Error, _ error) {
 		ConnectTimeout: s.millis("socket.connection.setup.timeout.ms"),
 		Bootstrap:      s.addresses(bootstrapKey),
 	}
-	protocol := strings.ToUpper(s.text(protocolKey, "PLAINTEXT"))
-	switch protocol {
-	case "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL":
-	default:
-		s.refuse(protocolKey, fmt.Errorf("%q is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", protocol))
+	protocol, err := s.protocol()
+	if err != nil {
+		return client.Config{}, s.Misspelled(), err
 	}
+	protocol = cmp.Or(protocol, "PLAINTEXT")
 	if strings.HasSuffix(protocol, "SSL") {
 		cfg.TLS = s.tls()
 	}
 	if strings.HasPrefix(protocol, "SASL_") {
 		cfg.SASL = s.sasl()
 	}
-	s.checkSwitch()
 	if s.err != nil {
 		return client.Config{}, s.Misspelled(), s.err
 	}
@@ -93,7 +91,7 @@ func (s *settings) refuse(key string, err error) {
 func (s *settings) note(key string, err error) { s.skipped = append(s.skipped, s.about(key, err)) }
 
 func (s *settings) about(key string, err error) *Error {
-	return &Error{s.where(key), cmp.Or(s.entries[key].written, key), err}
+	return &Error{s.where(key), cmp.Or(s.entries[key].written, key), s.entries[key].withoutSecrets(err)}
 }
 
 // where returns the place of a setting, or the file if the setting is missing.

@@ -69,7 +69,7 @@ func (s *settings) noteUnencrypted(key, where string) {
 // checkEndpoint returns an error unless a token endpoint has a URL of HTTP.
 func checkEndpoint(where, schemes string) error {
 	switch u, err := url.Parse(where); {
-	case err != nil || where == "":
+	case err != nil || !strings.Contains(where, "://"): // what precedes a colon can then be a secret
 		return errors.New("expected a URL of scheme " + schemes)
 	case u.Scheme != "https" && u.Scheme != "http":
 		return fmt.Errorf("expected a URL of scheme %s, found %q", schemes, u.Scheme)

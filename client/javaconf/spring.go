@@ -2,6 +2,7 @@ package javaconf
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -64,25 +65,32 @@ func relaxed(name string) string {
 // placeholder matches ${NAME} and ${NAME:default}, innermost first.
 var placeholder = lazy.Compile(`\$\{([^{}:]+)(:[^{}]*)?\}`)
 
-// Limits of placeholders, which can refer to each other.
+// Limits of the placeholders of a file, which can refer to each other.
 const (
 	maxPlaceholderDepth = 8
-	maxExpanded         = 1 << 20 // bytes
+	maxExpanded         = 1 << 20 // bytes of all values together
+	placeholderCost     = 100     // what each counts besides its value, so that empty ones are limited too
 )
+
+var errExpansion = fmt.Errorf("the placeholders of the file expand to more than %d bytes", maxExpanded)
 
 // springValue returns the entry with Spring's placeholders and locations resolved.
 func (p *Properties) springValue(name string, e entry) entry {
 	value := e.value.Reveal()
-	for range maxPlaceholderDepth {
-		size := len(value)
-		value = placeholder().ReplaceAllStringFunc(value, func(ref string) string {
-			v, err := p.lookUp(placeholder().FindStringSubmatch(ref))
-			if size += len(v); size > maxExpanded {
-				v, err = "", fmt.Errorf("the placeholders expand to more than %d bytes", maxExpanded)
+	for depth := 0; e.err == nil && placeholder().MatchString(value); depth++ {
+		if depth == maxPlaceholderDepth {
+			e.err = fmt.Errorf("its placeholders have more than %d levels", maxPlaceholderDepth)
+		}
+		value = placeholder().ReplaceAllStringFunc(value, func(ref string) (v string) {
+			if e.err == nil {
+				v, e.err = p.lookUp(placeholder().FindStringSubmatch(ref), ref == value && depth == 0)
 			}
-			e.err = cmp.Or(e.err, err)
+			if *p.budget += len(v) + placeholderCost; *p.budget > maxExpanded {
+				v, e.err = "", cmp.Or(e.err, errExpansion)
+			}
 			return v
 		})
+		e.isExpanded = true
 	}
 	if strings.HasSuffix(name, ".location") {
 		if rest, ok := strings.CutPrefix(value, "classpath:"); ok { // the file of the settings is at its root
@@ -94,21 +102,48 @@ func (p *Properties) springValue(name string, e entry) entry {
 	return e
 }
 
-// lookUp returns the value of a placeholder from the environment, the file or its default.
-func (p *Properties) lookUp(match []string) (string, error) {
+// lookUp returns the value of a placeholder from the environment, the file or its default. Unless it is the whole
+// value, it can also be a part of a password.
+func (p *Properties) lookUp(match []string, isWhole bool) (string, error) {
 	name := match[1]
-	for _, variable := range []string{name, strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(name))} {
-		if v, ok := os.LookupEnv(variable); ok {
-			return v, nil
-		}
+	otherwise, hasDefault := strings.CutPrefix(match[2], ":")
+	// In a shell, the default also replaces an empty value.
+	if v, ok := p.property(name); ok && (v != "" || !p.isEnv) {
+		return v, p.errorOf(name)
+	} else if ok || hasDefault {
+		return otherwise, p.errorOf(name)
 	}
-	if v, ok := p.Get(name); ok {
-		return v, nil
-	}
-	if otherwise, ok := strings.CutPrefix(match[2], ":"); ok {
-		return otherwise, nil
+	if !isWhole && !settingName().MatchString(name) {
+		return "", errors.New("a placeholder is neither an environment variable nor a config")
 	}
 	return "", fmt.Errorf("the placeholder %s is neither an environment variable nor a config", name)
+}
+
+// property returns a value of the environment, or else of the file.
+func (p *Properties) property(name string) (string, bool) {
+	if v, ok := fromVariable(name); ok {
+		return v, true
+	}
+	return p.Get(name)
+}
+
+// errorOf returns the reason why the result of property is incomplete, or nil.
+func (p *Properties) errorOf(name string) error {
+	if _, ok := fromVariable(name); ok {
+		return nil
+	}
+	return p.entries[name].err
+}
+
+// fromVariable returns the variable that Spring binds to a name.
+func fromVariable(name string) (string, bool) {
+	upper := strings.ToUpper(strings.ReplaceAll(name, ".", "_"))
+	for _, variable := range []string{name, strings.ReplaceAll(upper, "-", ""), strings.ReplaceAll(upper, "-", "_")} {
+		if v, ok := os.LookupEnv(variable); ok {
+			return v, true
+		}
+	}
+	return "", false
 }
 
 // springLogin converts spring.kafka.jaas.* to sasl.jaas.config, unless that is set.

@@ -3,9 +3,8 @@ package javaconf
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,116 +12,59 @@ import (
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
-	"github.com/kscope/kscope/internal/textfile"
+	"github.com/kscope/kscope/internal/yamldoc"
 )
 
-// parseYAML adds the settings of a file such as Spring's application.yml. Nested names are
-// joined with dots, and lists with commas. A later document only counts if the first one activates its profile.
-func (p *Properties) parseYAML(text []byte) error {
-	d := yaml.NewDecoder(bytes.NewReader(text))
-	steps := 0
-	for first := true; ; first = false {
-		var document yaml.Node
-		switch err := d.Decode(&document); {
-		case err == io.EOF:
-			return nil
-		case err != nil:
-			return &Error{p.name, "", textfile.ExplainYAML(text, err)}
-		case len(document.Content) == 0:
-			continue
-		}
-		f := flattener{steps: &steps}
-		if f.add("", document.Content[0], document.Line); steps > mostNodes {
-			return &Error{p.name, "", fmt.Errorf("it has more than %d values, also through aliases", mostNodes)}
-		}
-		if !first && !p.activates(f.profile()) {
-			if err := p.skipDocument(&f, document.Line); err != nil {
-				return err
-			}
-			continue
-		}
-		for _, v := range f.values {
-			if len(v.key) > maxKey {
-				p.skipped = append(p.skipped, &Error{p.place(v.line), "", fmt.Errorf("ignored, because the name has more than %d bytes", maxKey)})
-			} else {
-				p.add(v.key, v.text, v.line)
-			}
-		}
-	}
-}
-
-// activates reports whether the settings so far activate a profile.
-func (p *Properties) activates(profile string) bool {
-	active, _ := p.Get("spring.profiles.active")
-	active = springDefault().ReplaceAllString(active, "$1")
-	isActive := func(name string) bool { return strings.TrimSpace(name) == profile }
-	return profile != "" && slices.ContainsFunc(strings.Split(active, ","), isActive)
-}
-
-var (
-	springDefault = lazy.Compile(`\$\{[^:}]*:([^}]*)\}`)
-	simpleProfile = lazy.Compile(`^[\w.-]+$`)
-)
-
-// skipDocument notes a later document. It is an error if that asks for TLS, and can apply without being activated.
-func (p *Properties) skipDocument(f *flattener, line int) error {
-	asksForTLS := func(v leaf) bool {
-		return strings.Contains(v.key, "kafka") && strings.HasSuffix(strings.ToUpper(v.text), "SSL")
-	}
-	if !simpleProfile().MatchString(f.profile()) && slices.ContainsFunc(f.values, asksForTLS) {
-		return &Error{p.place(line), "", errors.New("this document asks for TLS, but only the first one and those of its active profiles are read")}
-	}
-	p.skipped = append(p.skipped, &Error{p.place(line), "", errors.New("this document is ignored: only the first one is read")})
-	return nil
-}
-
-// Limits of a YAML file.
+// Limits of a YAML file, in addition to those of package yamldoc. Each name repeats those above it.
 const (
 	maxKey    = 1000 // bytes of a name that is joined from nested ones
-	mostNodes = 1 << 20
-	mostDepth = 1000 // an anchor can merge itself
+	maxLeaves = 5000
 )
 
-// leaf is a value with its joined name.
-type leaf struct {
-	key, text string
-	line      int
-}
-
-// flattener collects the values of a document.
-type flattener struct {
-	values []leaf
-	steps  *int
-	depth  int
-}
-
-// profile returns the condition under which Spring applies the document, or "".
-func (f *flattener) profile() string {
-	for _, v := range f.values {
-		if v.key == "spring.config.activate.on-profile" || v.key == "spring.profiles" {
-			return v.text
+// parseYAML returns the documents of a file such as Spring's application.yml. Nested names are
+// joined with dots, and lists of plain values with commas.
+func parseYAML(name string, text []byte) (all []document, err error) {
+	nodes, err := yamldoc.Decode(text)
+	if err != nil {
+		return nil, &Error{name, "", err}
+	}
+	var f flattener
+	for _, n := range nodes {
+		first := len(f.values)
+		if f.add("", n.Content[0], n.Line); f.err != nil {
+			return nil, &Error{name, "", f.err}
+		}
+		if len(f.values) > first {
+			all = append(all, document{name, n.Line, f.values[first:]})
 		}
 	}
-	return ""
+	return all, nil
+}
+
+// flattener collects the values of documents.
+type flattener struct {
+	values []leaf
+	err    error
 }
 
 func (f *flattener) add(key string, n *yaml.Node, line int) {
-	f.depth++
-	defer func() { f.depth-- }()
-	if *f.steps++; f.depth > mostDepth {
-		*f.steps += mostNodes
-	}
+	isNested := func(element *yaml.Node) bool { return cmp.Or(element.Alias, element).Kind != yaml.ScalarNode }
 	switch n = cmp.Or(n.Alias, n); {
-	case *f.steps > mostNodes:
+	case f.err != nil, key == "" && n.Tag == "!!null":
 	case len(key) > maxKey:
-		f.values = append(f.values, leaf{key, "", line})
-	case n.Kind == yaml.MappingNode:
+		f.err = fmt.Errorf("line %d: the name has more than %d bytes, with those above it", line, maxKey)
+	case len(f.values) == maxLeaves:
+		f.err = fmt.Errorf("line %d: it has more than %d configs, also through aliases", line, maxLeaves)
+	case n.Kind == yaml.MappingNode && len(n.Content) > 0:
 		f.addMapping(key, n)
+	case slices.ContainsFunc(n.Content, isNested):
+		for i, element := range n.Content {
+			f.add(fmt.Sprintf("%s[%d]", key, i), element, element.Line)
+		}
 	case n.Kind == yaml.SequenceNode:
-		*f.steps += len(n.Content)
 		texts := lists.Each(n.Content, func(element *yaml.Node) string { return cmp.Or(element.Alias, element).Value })
 		f.values = append(f.values, leaf{key, strings.Join(texts, ","), line})
-	default:
+	default: // also an empty mapping, with which some programs turn TLS on
 		f.values = append(f.values, leaf{key, n.Value, line})
 	}
 }
@@ -142,10 +84,15 @@ func (f *flattener) addMapping(key string, n *yaml.Node) {
 		}
 	}
 	for pair := range slices.Chunk(n.Content, 2) {
-		if pair[0].Value != "<<" {
-			f.add(strings.TrimPrefix(key+"."+pair[0].Value, "."), pair[1], pair[0].Line)
+		if pair[0].Value != "<<" && f.err == nil {
+			f.add(strings.TrimPrefix(key+"."+cmp.Or(pair[0].Alias, pair[0]).Value, "."), pair[1], pair[0].Line)
 		}
 	}
+}
+
+// isYAMLFile reports whether a file is YAML, by its text and its ending or nested names.
+func isYAMLFile(name string, text []byte) bool {
+	return isYAML(text) && (slices.Contains([]string{".yml", ".yaml", ".json"}, strings.ToLower(filepath.Ext(name))) || isNested(text))
 }
 
 // isYAML reports whether the first setting of a text has a colon before any equals sign.

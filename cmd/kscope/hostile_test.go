@@ -112,7 +112,7 @@ func TestHostileNames(t *testing.T) {
 	if err := os.WriteFile(password, []byte("x"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	login := []string{"--sasl", "PLAIN", "--user", hostile, "--password-file", password}
+	login := []string{"--sasl", "PLAIN", "--plaintext", "--user", hostile, "--password-file", password}
 	commands := [][]string{
 		{"show", hostile}, {"show", "Fetch", "--path", hostile}, {"decode", text}, {"decode", hostile}, {"decode", "00", "--as", hostile},
 		{"decode", "0000001d00030000000000010001" + "9b" + "00000000"}, {"encode", "MetadataRequest@12", text}, {"encode", hostile, "{}"},

@@ -64,7 +64,7 @@ func TestInterruptPassword(t *testing.T) {
 	for _, args := range [][]string{{"call", "127.0.0.1:1", "Metadata"}, {"probe", "127.0.0.1:1"}, {"conform", "127.0.0.1:1"}, {"conform", "127.0.0.1:1", "--write"}} {
 		control, terminal := openTerminal(t)
 		cmd := exec.Command(program)
-		cmd.Args = append(append([]string{"kscope"}, args...), "--sasl", "PLAIN", "--user", "a")
+		cmd.Args = append(append([]string{"kscope"}, args...), "--sasl", "PLAIN", "--plaintext", "--user", "a")
 		cmd.Env = append(os.Environ(), env.PasswordVariable+"=")
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, terminal
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}

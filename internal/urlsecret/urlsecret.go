@@ -49,3 +49,18 @@ func Hide(text string) string {
 	}
 	return safe.String() + text[done:]
 }
+
+// HideInAddresses is like Hide for the addresses of brokers, which need no scheme. It hides all before the last at sign,
+// and all after the first character that begins parameters or the next line of a file.
+func HideInAddresses(text string) string {
+	if at := strings.LastIndexByte(text, '@'); at >= 0 {
+		if strings.ContainsAny(text[:at], "?;=") { // the at sign can be in a parameter
+			return "***"
+		}
+		text = "***" + text[at:]
+	}
+	if i := strings.IndexAny(text, "?;=#\n"); i >= 0 && i+1 < len(text) {
+		return text[:i+1] + "***"
+	}
+	return text
+}

@@ -140,7 +140,7 @@ func TestDoctor(t *testing.T) {
 	f.sameLag(jars)
 
 	// This user may see no group, so the check fails.
-	cmd := exec.CommandContext(t.Context(), f.kscope, "doctor", f.node.Listeners["SASL"], "--timeout", "120", "--for", "3s", "--sasl", "PLAIN", "--user", "alice",
+	cmd := exec.CommandContext(t.Context(), f.kscope, "doctor", f.node.Listeners["SASL"], "--timeout", "120", "--for", "3s", "--sasl", "PLAIN", "--plaintext", "--user", "alice",
 		"--trust-advertised")
 	cmd.Env = append(os.Environ(), "KSCOPE_PASSWORD=alice-password")
 	text, err := cmd.Output()

@@ -53,6 +53,6 @@ func (f *fixture) past() {
 
 	f.expect(f.since(f.node.Addr, "--group", group), `Group "night-shift" skipped 37 offsets`, `from 3 to 40 in night/0`,
 		`"crasher" kept joining and leaving`, `1 active group, and is complete`)
-	f.expect(f.since(f.node.Listeners["SASL"], "--sasl", "PLAIN", "--user", "alice", "--trust-advertised"),
+	f.expect(f.since(f.node.Listeners["SASL"], "--sasl", "PLAIN", "--plaintext", "--user", "alice", "--trust-advertised"),
 		`permission Read on the topic __consumer_offsets`, `is not complete`)
 }

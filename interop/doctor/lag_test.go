@@ -221,7 +221,7 @@ func (f *fixture) onlyDescribed(a *lab.Admin) {
 		})
 	}
 	lab.Ask(a, request, func(*kmsg.CreateACLsResponse) error { return nil })
-	s := f.watch(f.node.Listeners["SASL"], "--interval", "500ms", "--timeout", "120", "--sasl", "PLAIN", "--user", "alice", "--trust-advertised")
+	s := f.watch(f.node.Listeners["SASL"], "--interval", "500ms", "--timeout", "120", "--sasl", "PLAIN", "--plaintext", "--user", "alice", "--trust-advertised")
 	defer s.stop()
 	c := commits[3]
 	name := c.series("kscope_consumergroup_lag_seconds", `,method="list-offsets"`)

@@ -134,7 +134,7 @@ func (f *fixture) lockedOut(jars lab.Jars) {
 
 	out, _ := f.doctor(f.node.Addr, "--for", "1s", "--group", "shipping")
 	f.expect(out, `^warning: Group "shipping" cannot consume: .* User:alice read topic "parcels"`)
-	own, _ := f.doctor(f.node.Listeners["SASL"], "--for", "1s", "--sasl", "PLAIN", "--user", "alice", "--trust-advertised")
+	own, _ := f.doctor(f.node.Listeners["SASL"], "--for", "1s", "--sasl", "PLAIN", "--plaintext", "--user", "alice", "--trust-advertised")
 	f.expect(own, `^warning: Group "shipping" needs the permission Read on topic "parcels"`, `kafka-acls.sh \S+ --command-config=admin.properties --add`)
 	table, _ := f.run(f.kscope, "describe", f.node.Addr, "topic", "parcels")
 	f.expect(table, `^User:alice +\* +Write +parcels`)

@@ -62,7 +62,7 @@ func seekCoordinators(f *fixture) {
 	f.expectSeek("replayr", "replay/0@4 --write", "did you mean replayer?\nexit status 2", -1)
 
 	f.addr = other.Listeners["SASL"]
-	const login, failed = " --sasl PLAIN --user alice --trust-advertised", "\nkscope: not all offsets are as planned\nexit status 2"
+	const login, failed = " --sasl PLAIN --plaintext --user alice --trust-advertised", "\nkscope: not all offsets are as planned\nexit status 2"
 	f.expectSeek("replayer", "replay/0@5 --write"+login, "Describe on it, or it does not exist (GROUP_AUTHORIZATION_FAILED)\nexit status 2", 4)
 	f.allow(kmsg.ACLResourceTypeTopic, "replay", kmsg.ACLOperationRead)
 	f.allow(kmsg.ACLResourceTypeGroup, "replayer", kmsg.ACLOperationDescribe)

@@ -218,7 +218,7 @@ func permissions(f *fixture) {
 	}
 	lab.Ask(f.Admin, acls, func(r *kmsg.CreateACLsResponse) error { return kerr.ErrorForCode(r.Results[0].ErrorCode) })
 	f.addr = f.cluster.Nodes[0].Listeners["SASL"]
-	const login = " --sasl PLAIN --user alice --trust-advertised"
+	const login = " --sasl PLAIN --plaintext --user alice --trust-advertised"
 	f.await("news"+login, "n1 n2 n3 n4")
 	f.expect("times"+login, "", "the user lacks the permission Read on the topic (TOPIC_AUTHORIZATION_FAILED)\nexit status 2")
 	f.expect("nwes"+login, "", "or it does not exist (TOPIC_AUTHORIZATION_FAILED); did you mean news?\nexit status 2")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/urlsecret"
 	"github.com/kscope/kscope/message"
 )
 
@@ -51,7 +52,7 @@ func fileIn(list string) string {
 // ParseAddresses parses a list of addresses. It returns an error for the names of files, which would be looked up as hosts.
 func ParseAddresses(text string) ([]string, error) {
 	if hasFileEnding().MatchString(text) || pathSyntax().MatchString(text) {
-		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q", text)
+		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q", urlsecret.HideInAddresses(text))
 	}
 	if file := fileIn(text); file != "" {
 		return nil, fmt.Errorf("expected an address, found the file %q; write %s:9092 for a host with this name", file, file)
@@ -61,13 +62,16 @@ func ParseAddresses(text string) ([]string, error) {
 
 // secureAddresses is like ParseAddresses, and also returns an error if the schemes name security that cfg lacks.
 func secureAddresses(text string, cfg client.Config) ([]string, error) {
+	all, err := ParseAddresses(text)
 	switch l := client.ListenerOf(text); {
+	case err != nil: // first, because the text can have a password
+		return nil, err
 	case l.TLS && cfg.TLS == nil:
 		return nil, fmt.Errorf("address %q: the scheme requires TLS; add --tls, or set security.protocol in --command-config", text)
 	case l.SASL && cfg.SASL == nil:
 		return nil, fmt.Errorf("address %q: the scheme requires SASL; add --sasl, or set security.protocol in --command-config", text)
 	}
-	return ParseAddresses(text)
+	return all, nil
 }
 
 // Reachable returns the first address that accepts a connection, like Kafka's tools. It

@@ -2,6 +2,7 @@ package env
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -23,7 +24,15 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	if f.Name == "" {
 		f.Group = groupIn(p)
 	}
-	if _, ok := p.Translate().Get("security.protocol"); ok || f.fallback == nil {
+	if f.fallback == nil {
+		return p, nil
+	}
+	switch protocol, err := f.protocolOf(p); {
+	case err != nil && !(errors.Is(err, javaconf.ErrUnclear) && f.fallbackTLS && protocol == ""):
+		return nil, err
+	case protocol != "" && !hasTLS(protocol) && f.fallbackTLS && !f.decidesTLS():
+		return nil, fmt.Errorf("%s has the protocol %s, but the cluster %s has TLS; add --tls or --plaintext", f.File, protocol, f.fallback.Name)
+	case protocol != "":
 		return p, nil
 	}
 	// Applications often take their credentials from elsewhere. The cluster must not be asked without its TLS.

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/client/javaconf"
@@ -81,7 +82,8 @@ type ClusterSummary struct {
 	Registry  string // its URL, or ""
 }
 
-// Summary reads the file. It opens no key store of the brokers.
+// Summary reads the file. It opens no key store of the brokers. With an error that is [javaconf.ErrUnclear], the
+// addresses are valid.
 func (c *NamedCluster) Summary() (s ClusterSummary, err error) {
 	file, err := javaconf.Load(c.File)
 	if err != nil {
@@ -89,13 +91,15 @@ func (c *NamedCluster) Summary() (s ClusterSummary, err error) {
 	}
 	registry, _ := file.Registry() // the commands that need it report the error
 	s.Registry = withoutCredentials(registry.URLs)
+	protocol, unclear := file.Protocol()
+	if unclear != nil && !errors.Is(unclear, javaconf.ErrUnclear) {
+		return s, fmt.Errorf("cluster %s: %w", c.Name, unclear)
+	}
 	p := file.Translate()
-	if s.Protocol = firstWord(p, "security.protocol", "PLAINTEXT"); strings.HasPrefix(s.Protocol, "SASL_") {
-		s.Mechanism = firstWord(p, "sasl.mechanism", "GSSAPI")
+	if s.Protocol = cmp.Or(protocol, "PLAINTEXT"); strings.HasPrefix(s.Protocol, "SASL_") {
+		s.Mechanism = mechanismIn(p)
 	}
-	if secureProtocol().MatchString(s.Protocol) { // an invalid one stays, for its error
-		p.Set("security.protocol", "PLAINTEXT", c.File)
-	}
+	p.Set("security.protocol", "PLAINTEXT", c.File)
 	cfg, err := p.Config()
 	if err != nil {
 		return s, fmt.Errorf("cluster %s: %w", c.Name, err)
@@ -103,24 +107,27 @@ func (c *NamedCluster) Summary() (s ClusterSummary, err error) {
 	if s.Addresses = strings.Join(cfg.Bootstrap, ","); s.Addresses == "" {
 		return s, fmt.Errorf("cluster %s: %s has no bootstrap.servers", c.Name, c.File)
 	}
+	if unclear != nil {
+		return s, fmt.Errorf("cluster %s: %w", c.Name, withDecidingFlags(unclear))
+	}
 	return s, nil
 }
 
-var secureProtocol = lazy.Compile(`^(SSL|SASL_SSL|SASL_PLAINTEXT)$`)
-
-// firstWord returns the beginning of a setting, because a stray backslash continues it with the next line.
-func firstWord(p *javaconf.Properties, key, otherwise string) string {
-	value, _ := p.Get(key)
-	if end := strings.IndexAny(value, " \t="); end >= 0 {
-		value = value[:end]
+// mechanismIn returns sasl.mechanism. Another value than a mechanism can be a secret from a variable or the next line.
+func mechanismIn(p *javaconf.Properties) string {
+	value, _ := p.Get("sasl.mechanism")
+	if value = strings.ToUpper(cmp.Or(value, "GSSAPI")); !slices.Contains(mechanisms(), value) {
+		return "unknown"
 	}
-	return strings.ToUpper(cmp.Or(value, otherwise))
+	return value
 }
 
 // withoutCredentials returns some URLs without the parts that can have credentials. They need not be valid.
 func withoutCredentials(urls []string) string {
 	text := userInfo().ReplaceAllString(strings.Join(urls, ","), "$1")
-	text, _, _ = strings.Cut(text, "?")
+	if i := strings.IndexAny(text, "?#;= \n"); i >= 0 {
+		return text[:i]
+	}
 	return text
 }
 

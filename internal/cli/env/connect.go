@@ -50,12 +50,14 @@ type ConnectFlags struct {
 	// Group is the consumer group in the file of --command-config, or "". Config sets it.
 	Group string
 
-	fallback *NamedCluster // whose addresses are used with File, which can lack security settings
-	named    string        // the addresses of Name
-	repeated []string      // the flags that suggested commands repeat
-	javaFile string        // the settings for Kafka's tools, or "" if they need none
+	fallback    *NamedCluster // whose addresses are used with File, which can lack security settings
+	fallbackTLS bool          // that cluster has TLS
+	named       string        // the addresses of Name
+	repeated    []string      // the flags that suggested commands repeat
+	javaFile    string        // the settings for Kafka's tools, or "" if they need none
 
 	tls       bool
+	plaintext bool
 	ca        string
 	cert, key string
 	sni       string
@@ -117,6 +119,7 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, or the name of a cluster, instead of ADDR")
 	flags.BoolVar(&f.tls, "tls", false, "use TLS; implied by --ca, --cert, --insecure, --sni and --tls-key-log")
+	flags.BoolVar(&f.plaintext, "plaintext", false, "use no TLS, whatever the file has, and allow a password or token without it")
 	flags.StringVar(&f.ca, "ca", "", "PEM `file` with the trusted authorities (default those of the system)")
 	flags.StringVar(&f.cert, "cert", "", "PEM `file` with the client's certificate; requires --key")
 	flags.StringVar(&f.key, "key", "", "PEM `file` with the private key for --cert")
@@ -170,18 +173,7 @@ func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
 	case f.maxResponse < 1 || f.maxResponse > message.MaxFrame:
 		return client.Config{}, fmt.Errorf("--max-response %d is not between 1 and %d", f.maxResponse, message.MaxFrame)
 	}
-	p, err := f.load()
-	if err != nil {
-		return client.Config{}, err
-	}
-	written := p.Keys()
-	p = p.Translate()
-	isForJava := !hasOtherSecurityKeys(p, written)
-	if err := f.override(p); err != nil {
-		return client.Config{}, err
-	}
-	cfg, ignored, err := p.Evaluate()
-	f.noteIgnored(ignored)
+	cfg, isForJava, err := f.evaluate()
 	if err != nil {
 		return client.Config{}, err
 	}
@@ -214,6 +206,34 @@ func (f *ConnectFlags) Config(ctx context.Context) (client.Config, error) {
 	return cfg, err
 }
 
+// evaluate returns the settings that the file can have, and whether Kafka's tools can use that file.
+func (f *ConnectFlags) evaluate() (cfg client.Config, isForJava bool, err error) {
+	p, err := f.load()
+	if err != nil {
+		return cfg, false, err
+	}
+	protocol, err := f.protocolOf(p)
+	if err != nil {
+		f.noteIgnored(p.Misspelled())
+		return cfg, false, err
+	}
+	written := p.Keys()
+	p = p.Translate()
+	isForJava = !hasOtherSecurityKeys(p, written)
+	if err := cmp.Or(f.overrideProtocol(p, protocol), f.overrideStores(p)); err != nil {
+		return cfg, false, err
+	}
+	cfg, ignored, err := p.Evaluate()
+	f.noteIgnored(ignored)
+	if err != nil {
+		return cfg, false, err
+	}
+	if f.first != nil && f.first.TLS != nil && cfg.TLS == nil { // a file is empty while it is being written
+		return cfg, false, fmt.Errorf("%s no longer turns TLS on", f.File)
+	}
+	return cfg, isForJava, f.checkLogin(cfg, protocol)
+}
+
 // Reload is Config for a later time, at which its files can have other credentials. It prints nothing. It keeps the
 // key log of the first result, and its password unless that is from a file.
 func (f *ConnectFlags) Reload(ctx context.Context, first client.Config) (client.Config, error) {
@@ -232,7 +252,7 @@ func (f *ConnectFlags) noteIgnored(ignored []*javaconf.Error) {
 		case (f.Name != "" || f.cmd.Flags().Lookup("registry") != nil) && javaconf.IsForRegistry(e.Key):
 		case f.TakesLogs && f.Group != "" && groupSetting().MatchString(e.Key):
 		case errors.Is(e, javaconf.ErrUnrelated):
-			unrelated = append(unrelated, e.Key)
+			unrelated = append(unrelated, cmp.Or(e.Key, strings.TrimPrefix(e.Where, f.File+": ")))
 		default:
 			f.app.Note("%v", e)
 		}
@@ -246,24 +266,8 @@ func (f *ConnectFlags) noteIgnored(ignored []*javaconf.Error) {
 	}
 }
 
-// override replaces the settings that have flags.
-func (f *ConnectFlags) override(p *javaconf.Properties) error {
-	flag := f.tlsFlag()
-	if flag != "" || f.sasl != "" {
-		configured, _ := p.Get("security.protocol")
-		configured = strings.ToUpper(configured)
-		protocol := "PLAINTEXT"
-		if flag != "" || strings.HasSuffix(configured, "SSL") {
-			protocol = "SSL"
-		}
-		source := flag
-		if f.sasl != "" { // it replaces the mechanism
-			source = "--sasl"
-		} else if strings.HasPrefix(configured, "SASL_") {
-			protocol = "SASL_" + protocol
-		}
-		p.Set("security.protocol", protocol, source)
-	}
+// overrideStores replaces the trust store and the key store that have flags.
+func (f *ConnectFlags) overrideStores(p *javaconf.Properties) error {
 	if f.ca != "" {
 		for key, value := range map[string]string{"type": "PEM", "location": f.ca, "certificates": "", "password": ""} {
 			p.Set("ssl.truststore."+key, value, "--ca")

@@ -68,9 +68,9 @@ func TestConnectFlags(t *testing.T) {
 		},
 		"--insecure":         func(c client.Config) bool { return c.TLS.InsecureSkipVerify && c.TLS.VerifyConnection == nil },
 		"--tls-key-log keys": func(c client.Config) bool { return c.TLS.KeyLogWriter != nil },
-		"--sasl plain --user a --password-file secret":               func(c client.Config) bool { return c.SASL.Name == "PLAIN" && c.TLS == nil },
+		"--sasl plain --plaintext --user a --password-file secret":   func(c client.Config) bool { return c.SASL.Name == "PLAIN" && c.TLS == nil },
 		"--tls --sasl SCRAM-SHA-512 --user a --password-file secret": func(c client.Config) bool { return c.SASL.Name == "SCRAM-SHA-512" && c.TLS != nil },
-		"--sasl OAUTHBEARER --password-file secret":                  func(c client.Config) bool { return c.SASL.Name == "OAUTHBEARER" },
+		"--sasl OAUTHBEARER --tls=false --password-file secret":      func(c client.Config) bool { return c.SASL.Name == "OAUTHBEARER" },
 		"--sasl GSSAPI": func(c client.Config) bool { return c.SASL.Name == "GSSAPI" },
 		"--command-config sasl.properties": func(c client.Config) bool {
 			return c.SASL.Name == "PLAIN" && c.TLS == nil && c.ClientID == "tool" && c.Timeout == 7*time.Second
@@ -97,11 +97,11 @@ func TestConnectFlagErrors(t *testing.T) {
 		"--ca none":                    "--ca: ssl.truststore.location: open none",
 		"--ca key.pem":                 "--ca: ssl.truststore.location: the file contains no certificate",
 		"--sasl SCRAM --user a":        "--sasl \"SCRAM\" is not one of PLAIN, SCRAM-SHA-256",
-		"--sasl PLAIN":                 "--sasl PLAIN requires --user",
-		"--sasl PLAIN --user a":        "--sasl PLAIN requires a password: use --password-file or $KSCOPE_PASSWORD",
-		"--sasl PLAIN --user a --password-file none": "--password-file: open none",
-		"--command-config none":                      "--command-config: open none",
-		"--command-config bad.properties":            "bad.properties: line 2: security.protocol: \"TLS\" is not one of",
+		"--tls --sasl PLAIN":           "--sasl PLAIN requires --user",
+		"--tls --sasl PLAIN --user a":  "--sasl PLAIN requires a password: use --password-file or $KSCOPE_PASSWORD",
+		"--tls --sasl PLAIN --user a --password-file none": "--password-file: open none",
+		"--command-config none":                            "--command-config: open none",
+		"--command-config bad.properties":                  "bad.properties: line 2: security.protocol: \"TLS\" is not one of",
 	} {
 		if cfg, _, err := parseConnect(t, strings.Fields(args)...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %+v, %v", args, cfg, err)
@@ -111,7 +111,7 @@ func TestConnectFlagErrors(t *testing.T) {
 
 func TestPasswordFromEnvironment(t *testing.T) {
 	t.Setenv(PasswordVariable, "secret")
-	if cfg, _, err := parseConnect(t, "--sasl", "PLAIN", "--user", "a"); err != nil || cfg.SASL.Name != "PLAIN" {
+	if cfg, _, err := parseConnect(t, "--tls", "--sasl", "PLAIN", "--user", "a"); err != nil || cfg.SASL.Name != "PLAIN" {
 		t.Errorf("%+v, %v", cfg, err)
 	}
 }

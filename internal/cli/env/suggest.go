@@ -66,7 +66,7 @@ func (f *ConnectFlags) remember(cfg client.Config, isForJava bool) {
 		return
 	}
 	f.javaFile = "JAVA_CLIENT.properties" // Kafka's tools have no flags for security, so the user has to supply it
-	if f.sasl+f.tlsFlag() == "" && isForJava {
+	if f.sasl == "" && !f.decidesTLS() && isForJava {
 		f.javaFile = f.File
 	}
 }

@@ -3,6 +3,7 @@ package env
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -13,8 +14,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/urlsecret"
 )
 
 // AcceptClusters lets all commands with connection flags take the name of a cluster. They receive its addresses
@@ -104,7 +107,7 @@ func (f *ConnectFlags) clusterIn(args []string) (*NamedCluster, error) {
 	all := strings.Split(strings.Join(addrs, ","), ",")
 	for _, name := range all {
 		if c := f.clusterFor(name); c != nil && len(all) > 1 { // the others would receive its credentials
-			return nil, fmt.Errorf("expected the cluster %s alone, found %q", name, all)
+			return nil, fmt.Errorf("expected the cluster %s alone, found %q", name, strings.Split(urlsecret.HideInAddresses(strings.Join(all, ",")), ","))
 		} else if c != nil {
 			return c, nil
 		}
@@ -155,8 +158,11 @@ func isInput(name string) bool {
 // use takes the settings of a cluster, unless --command-config has others, and returns its addresses.
 func (f *ConnectFlags) use(c *NamedCluster) (string, error) {
 	s, err := c.Summary()
+	if errors.Is(err, javaconf.ErrUnclear) && f.decidesTLS() {
+		err = nil
+	}
 	if f.File != "" {
-		f.fallback = c
+		f.fallback, f.fallbackTLS = c, hasTLS(s.Protocol)
 		return s.Addresses, err
 	}
 	f.Name, f.File, f.named = c.Name, c.File, s.Addresses
@@ -175,9 +181,9 @@ func (f *ConnectFlags) useDefault() (err error) {
 		f.Bootstrap = name
 	default:
 		hint := cmp.Or(near.Hint(near.Some(name, ClusterNames(), 1)...), "; see kscope list clusters")
-		return fmt.Errorf("$%s: expected the name of a cluster or host:port, found %q%s", ClusterVariable, name, hint)
+		return fmt.Errorf("$%s: expected the name of a cluster or host:port, found %q%s", ClusterVariable, urlsecret.HideInAddresses(name), hint)
 	}
-	f.app.Note("using %s from $%s", name, ClusterVariable)
+	f.app.Note("using %s from $%s", urlsecret.HideInAddresses(name), ClusterVariable)
 	return err
 }
 

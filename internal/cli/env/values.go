@@ -98,6 +98,9 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 		}
 		return nil, nil
 	}
+	if err := checkRegistry(settings); err != nil {
+		return f.unusable(fmt.Errorf("%s: %w", flag, err))
+	}
 	c, err := registry.NewClient(settings, os.Getenv(RegistryPasswordVariable))
 	if err != nil {
 		return f.unusable(fmt.Errorf("%s: %w", flag, err))

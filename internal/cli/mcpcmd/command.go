@@ -11,6 +11,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
+	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/message"
 )
@@ -65,7 +66,10 @@ func (s *server) serve(cmd *cobra.Command, e *env.Env) (err error) {
 	if s.codec, err = e.Codec(); err != nil {
 		return err
 	}
-	if c := env.ClusterNamed(s.cluster); c != nil && s.config == "" {
+	if c := env.ClusterNamed(s.cluster); c != nil {
+		if s.config != "" { // the name would be taken for a host, without the TLS of the cluster
+			return fmt.Errorf("expected either the cluster %s or --command-config; write %[1]s:9092 for a host with this name", c.Name)
+		}
 		summary, err := c.Summary()
 		if err != nil {
 			return err
@@ -77,7 +81,11 @@ func (s *server) serve(cmd *cobra.Command, e *env.Env) (err error) {
 		if err != nil {
 			return fmt.Errorf("--cluster: %w", err)
 		}
-		s.cluster = strings.Join(addrs, ",")
+		scheme := "" // the commands check it against the configs
+		if l := client.ListenerOf(s.cluster); l.TLS || l.SASL {
+			scheme = l.Protocol() + "://"
+		}
+		s.cluster = scheme + strings.Join(addrs, ",")
 	}
 	if s.program, err = os.Executable(); err != nil {
 		return err

@@ -1,0 +1,81 @@
+package env
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/client/javaconf"
+)
+
+func hasTLS(protocol string) bool { return strings.HasSuffix(protocol, "SSL") }
+
+// decidesTLS reports whether a flag turns TLS on or off.
+func (f *ConnectFlags) decidesTLS() bool { return f.plaintext || f.tlsFlag() != "" }
+
+// protocolOf returns the security.protocol of a file as it is written, or "". Flags can decide what the file leaves
+// unclear, but they do not repair an invalid value.
+func (f *ConnectFlags) protocolOf(p *javaconf.Properties) (string, error) {
+	protocol, err := p.Protocol()
+	if errors.Is(err, javaconf.ErrUnclear) && f.decidesTLS() {
+		return protocol, nil
+	}
+	return protocol, withDecidingFlags(err)
+}
+
+func withDecidingFlags(err error) error {
+	if errors.Is(err, javaconf.ErrUnclear) {
+		return fmt.Errorf("%w; correct the file, or add --tls or --plaintext", err)
+	}
+	return err
+}
+
+// overrideProtocol applies the flags to the protocol of the file.
+func (f *ConnectFlags) overrideProtocol(p *javaconf.Properties, written string) error {
+	l := client.Listener{TLS: hasTLS(written), SASL: strings.HasPrefix(written, "SASL_")}
+	source := f.tlsFlag()
+	switch {
+	case f.plaintext && source != "":
+		return fmt.Errorf("expected either --plaintext or %s", source)
+	case f.plaintext:
+		l.TLS, source = false, "--plaintext"
+	case source != "":
+		l.TLS = true
+	}
+	if f.sasl != "" { // it replaces the mechanism
+		l.SASL, source = false, "--sasl"
+	}
+	if source != "" {
+		p.Set("security.protocol", l.Protocol(), source)
+	}
+	return nil
+}
+
+// checkLogin returns an error if --sasl would reveal a secret, and nothing has asked for a login without TLS. The
+// protocol PLAINTEXT has not, because it is that of a connection without a login.
+func (f *ConnectFlags) checkLogin(cfg client.Config, written string) error {
+	name := strings.ToUpper(f.sasl)
+	switch {
+	case cfg.TLS != nil, !slices.Contains(mechanisms(), name), name == "GSSAPI", strings.HasPrefix(name, "SCRAM-"):
+	case f.plaintext, f.cmd.Flags().Changed("tls"), written == "SASL_PLAINTEXT":
+	case client.ListenerOf(cmp.Or(f.Bootstrap, f.cmd.Flags().Arg(0))).Protocol() == "SASL_PLAINTEXT":
+	default:
+		return fmt.Errorf("--sasl %s would send the password or token without encryption; add --tls, or --plaintext to allow that", name)
+	}
+	return nil
+}
+
+// checkRegistry returns an error for a registry whose URL has no scheme, and so would get http, although it has
+// credentials or certificates.
+func checkRegistry(r javaconf.Registry) error {
+	hasLogin := r.UserInfo.Reveal()+r.Token.Reveal() != "" || r.Tokens != nil || strings.Contains(strings.Join(r.URLs, ","), "@")
+	hasCertificates := r.TLS != nil && (r.TLS.RootCAs != nil || len(r.TLS.Certificates) > 0)
+	lacksScheme := func(url string) bool { return !strings.Contains(url, "://") }
+	if (hasLogin || hasCertificates) && slices.ContainsFunc(r.URLs, lacksScheme) {
+		return errors.New("with a login or a certificate, the URL must begin with https://, or with http:// for no encryption")
+	}
+	return nil
+}

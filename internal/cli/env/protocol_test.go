@@ -1,0 +1,205 @@
+package env
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/client/javaconf"
+	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/term"
+)
+
+// connectWith returns the parsed flags of a command.
+func connectWith(t *testing.T, args string) *ConnectFlags {
+	t.Helper()
+	output, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { output.Close() })
+	cmd := &cobra.Command{Use: "x"}
+	f := (&Env{Err: term.NewScreen(output)}).AddConnect(cmd, SmallResponse)
+	if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func outcome(cfg client.Config, err error) string {
+	if err != nil {
+		return err.Error()
+	}
+	return client.Listener{TLS: cfg.TLS != nil, SASL: cfg.SASL != nil}.Protocol()
+}
+
+func TestFlagsDecideAboutTLS(t *testing.T) {
+	t.Setenv(PasswordVariable, "secret")
+	t.Chdir(files(t, map[string]string{"unclear": "tls.enabled=true", "invalid": "security.protocol=SSL # required",
+		"plain": "security.protocol=PLAINTEXT", "login": "security.protocol=SASL_PLAINTEXT", "tls": "security.protocol=SSL",
+		".env": "KAFKA_USERNAME=a\nKAFKA_PASSWORD=b"}))
+	const login, file, refused = " --sasl PLAIN --user a", "--command-config ", "add --tls, or --plaintext to allow that"
+	for args, want := range map[string]string{
+		login: refused, "--sasl oauthbearer": refused, "--sasl AWS_MSK_IAM": refused, file + "plain" + login: refused,
+		"PLAINTEXT://a:1" + login:         refused,
+		"SASL_PLAINTEXT://a:1" + login:    "SASL_PLAINTEXT",
+		"-b SASL_PLAINTEXT://a:1" + login: "SASL_PLAINTEXT",
+		"--plaintext" + login:             "SASL_PLAINTEXT",
+		file + "login" + login:            "SASL_PLAINTEXT",
+		"--sasl SCRAM-SHA-256 --user a":   "SASL_PLAINTEXT",
+		file + "tls" + login:              "SASL_SSL",
+		file + "tls --tls=false":          "SSL",
+		file + "tls --plaintext":          "PLAINTEXT",
+		file + "unclear --plaintext":      "PLAINTEXT",
+		file + "unclear --tls":            "SSL",
+		file + ".env --tls":               "SASL_SSL",
+		file + ".env --plaintext":         "SASL_PLAINTEXT",
+		file + "unclear --sasl GSSAPI":    "unclear: line 1: tls.enabled: kscope does not understand this line, so it is unclear whether to use TLS; correct the file, or add --tls or --plaintext",
+		file + "invalid --tls":            `"SSL ***" is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL`,
+		"--plaintext --ca cert.pem":       "expected either --plaintext or --ca",
+		"-b tls://a:1":                    "the scheme requires TLS; add --tls, or set security.protocol in --command-config",
+		"-b SSL://a:secret@b:1":           `address "***@b:1": expected host:port, without a login or parameters`,
+	} {
+		got := outcome(connectWith(t, args).Config(t.Context()))
+		if got != want && !(strings.Contains(want, " ") && strings.HasSuffix(got, want)) {
+			t.Errorf("%s: got %s, want %s", args, got, want)
+		}
+	}
+}
+
+func TestFileBesideACluster(t *testing.T) {
+	const address = "bootstrap.servers=a:1\n"
+	t.Chdir(files(t, map[string]string{"secure": address + "security.protocol=SSL", "open": address, "vague": address + "tls=on",
+		"app": "group.id=a", "plain": "security.protocol=PLAINTEXT"}))
+	for _, test := range []struct{ cluster, args, want string }{
+		{"secure", "--command-config app", "SSL"},
+		{"secure", "--command-config vague", "SSL"},
+		{"secure", "--command-config plain", "plain has the protocol PLAINTEXT, but the cluster secure has TLS"},
+		{"secure", "--command-config plain --plaintext", "PLAINTEXT"},
+		{"open", "--command-config vague", "vague: line 2: kscope does not understand"},
+		{"vague", "--command-config plain", "cluster vague: vague: line 2"},
+		{"vague", "--tls", "SSL"},
+	} {
+		f, cfg := connectWith(t, test.args), client.Config{}
+		_, err := f.use(&NamedCluster{test.cluster, test.cluster})
+		if err == nil {
+			cfg, err = f.Config(t.Context())
+		}
+		if got := outcome(cfg, err); !strings.HasPrefix(got, test.want) {
+			t.Errorf("%s %s: got %s, want %s", test.cluster, test.args, got, test.want)
+		}
+	}
+}
+
+func TestReloadKeepsTLS(t *testing.T) {
+	t.Chdir(files(t, map[string]string{"a": "security.protocol=SSL"}))
+	f := connectWith(t, "--command-config a")
+	first, err := f.Config(t.Context())
+	if err != nil || os.Truncate("a", 0) != nil {
+		t.Fatal("no first config", err)
+	}
+	if got := outcome(f.Reload(t.Context(), first)); got != "a no longer turns TLS on" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestRegistryWithALoginNeedsAScheme(t *testing.T) {
+	for url, isRefused := range map[string]bool{"a:1": true, "https://a,b": true, "http://a:1": false} {
+		if err := checkRegistry(javaconf.Registry{URLs: strings.Split(url, ","), UserInfo: sasl.Hide("a:b")}); (err != nil) != isRefused {
+			t.Errorf("%s: got %v", url, err)
+		}
+	}
+}
+
+// filesWithTLS returns a file of each format that asks for TLS, by its name.
+func filesWithTLS() [][2]string {
+	const jaas = `M required username="a" password="hunter2";`
+	return [][2]string{
+		{"a.properties", "bootstrap.servers=a:1\nclient.id=a\nsecurity.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=" + jaas},
+		{"a.properties", "bootstrap.servers=a:1\nsecurity.protocol=SSL\nacks=all"},
+		{"kcat.conf", "metadata.broker.list=a:1\nsecurity.protocol=sasl_ssl\nsasl.password=hunter2\nsasl.mechanisms=PLAIN\nsasl.username=a"},
+		{"kcat.conf", "ssl.ca.location=cert.pem\nsecurity.protocol=ssl"},
+		{".env", "KAFKA_BROKERS=a:1\nKAFKA_SSL=true\nKAFKA_PASSWORD=hunter2\nKAFKA_USERNAME=a"},
+		{".env", "DATABASE_URL=postgres://a:hunter2@db\nKAFKA_BROKERS=a:1\nKAFKA_SECURITY_PROTOCOL=SSL\nKAFKA_TOPIC=a"},
+		{".env", "KAFKA_BROKERS=a:1\nKAFKA_TLS_ENABLED=true"},
+		{".env", "KAFKA_BROKERS=SSL://a:1\nKAFKA_TOPIC=a"},
+		{"application.properties", "spring.kafka.bootstrap-servers=a:1\nspring.kafka.security.protocol=SSL\nspring.datasource.password=hunter2"},
+		{"application.properties", "kafka.bootstrap.servers=a:1\n%prod.kafka.security.protocol=SSL"},
+		{"application.yml", "spring:\n  kafka:\n    bootstrap-servers: a:1\n    security:\n      protocol: SSL\n    consumer:\n      group-id: a"},
+		{"application.yml", "spring:\n  kafka:\n    properties:\n      security.protocol: SASL_SSL\n      sasl.mechanism: PLAIN\n      sasl.jaas.config: " + jaas},
+	}
+}
+
+// damage returns a line with a mistake of people or editors.
+func damage(r *rand.Rand, line string) string {
+	pick := func(all ...string) string { return all[r.IntN(len(all))] }
+	content := strings.TrimLeft(line, " ")
+	indent, end := line[:len(line)-len(content)], strings.IndexAny(content, "=:")
+	key, separator, value := content[:end], content[end:end+1], content[end+1:]
+	switch at := r.IntN(len(key) - 1); r.IntN(12) {
+	case 0:
+		key = key[:at] + pick("", "x", " ", key[at:at+1]+key[at:at+1]) + key[at+1:]
+	case 1:
+		key = key[:at] + key[at+1:at+2] + key[at:at+1] + key[at+2:]
+	case 2:
+		key = pick("TEST_", "app.", "export ", "set ", "- ", "-D", "\u00a0", "producer.") + key
+	case 3:
+		key = strings.NewReplacer("KAFKA", pick("MSK", "CONFLUENT", "BUS"), "kafka", pick("events", "Kafka")).Replace(key)
+	case 4:
+		key = pick(strings.ToUpper(key), strings.ToLower(key), strings.NewReplacer(".", "_", "_", ".").Replace(key), `"`+key+`"`)
+	case 5:
+		separator = pick(":", ": ", "=", " ", " = ", "==", "=>", "", "-")
+	case 6:
+		indent = pick("", " ", "\t", indent+"  ", strings.TrimPrefix(indent, "  "))
+	case 7:
+		value += pick(" # required", ";", ",", " // a", `\`, `"`)
+	case 8:
+		value = " " + pick(`"`, "'", "“") + strings.TrimSpace(value) + pick(`"`, "'", "")
+	case 9:
+		value = pick(strings.ToLower(value), " ${KSCOPE_UNSET}", " $KSCOPE_UNSET")
+	case 10:
+		return line + "\n" + indent + "TEST_" + key + separator + strings.NewReplacer("SASL_SSL", "SASL_PLAINTEXT", "SSL", "PLAINTEXT", "true", "false").Replace(value)
+	case 11:
+		return line + pick(" ", ";", `\n`) + "\x00" // joins the next line
+	}
+	return indent + key + separator + value
+}
+
+func TestDamagedFilesGiveTLSOrARefusal(t *testing.T) {
+	t.Setenv(PasswordVariable, "hunter2")
+	t.Chdir(files(t, map[string]string{}))
+	r, connected := rand.New(rand.NewPCG(1, 2)), 0
+	const runs = 1200
+	for run := range runs {
+		file := filesWithTLS()[run%len(filesWithTLS())]
+		lines := strings.Split(file[1], "\n")
+		for _, i := range r.Perm(len(lines))[:1+r.IntN(2)] {
+			lines[i] = damage(r, lines[i])
+		}
+		text := strings.NewReplacer("\x00\n", "", "\x00", "").Replace(strings.Join(lines, "\n"))
+		flags := [][]string{nil, {"--sasl", "PLAIN", "--user", "a"}, {"--sasl", "GSSAPI"}}[r.IntN(3)]
+		if err := os.WriteFile(file[0], []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		cfg, output, err := parseConnect(t, slices.Concat(flags, []string{"--command-config", file[0]})...)
+		if printed := fmt.Sprint(output, err); err == nil && cfg.TLS == nil || strings.Contains(strings.ToLower(printed), "hunter2") {
+			t.Errorf("%s %v\n%s\ngot %s: %s", file[0], flags, text, outcome(cfg, err), output)
+		}
+		if err == nil {
+			connected++
+		}
+		if err := os.Remove(file[0]); err != nil { // Spring reads it with the other files
+			t.Fatal(err)
+		}
+	}
+	if connected < runs/10 {
+		t.Errorf("only %d of %d files are accepted", connected, runs)
+	}
+}
