@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // Translate returns a copy in which settings of Spring and Quarkus, and other names for Kafka's settings
@@ -99,7 +100,7 @@ func quarkusName(key string) (name string, rank int, ok bool) {
 }
 
 // synonyms returns Kafka's names for those settings of librdkafka that have the same values.
-func synonyms() map[string]string {
+var synonyms = lazy.Value(func() map[string]string {
 	return map[string]string{
 		"metadata.broker.list":           bootstrapKey,
 		"sasl.mechanisms":                "sasl.mechanism",
@@ -107,10 +108,10 @@ func synonyms() map[string]string {
 		"sasl.oauthbearer.client.id":     "sasl.oauthbearer.client.credentials.client.id",
 		"sasl.oauthbearer.client.secret": "sasl.oauthbearer.client.credentials.client.secret",
 	}
-}
+})
 
 // librdkafkaSettings returns the settings of connections that only librdkafka has.
-func librdkafkaSettings() []string {
+var librdkafkaSettings = lazy.Value(func() []string {
 	return append(slices.Sorted(maps.Keys(synonyms())),
 		"enable.sasl.oauthbearer.unsecure.jwt", "enable.ssl.certificate.verification", "https.ca.location", "https.ca.pem",
 		"sasl.kerberos.keytab", "sasl.kerberos.principal", "sasl.oauthbearer.config", "sasl.oauthbearer.extensions",
@@ -118,4 +119,4 @@ func librdkafkaSettings() []string {
 		"sasl.oauthbearer.method", "sasl.password", "sasl.username", "ssl.ca.location", "ssl.ca.pem",
 		"ssl.certificate.location", "ssl.certificate.pem", "ssl.crl.location", "ssl.key.location", "ssl.key.pem",
 		"ssl.ca.certificate.stores", "ssl.curves.list", "ssl.engine.id", "ssl.engine.location", "ssl.providers", "ssl.sigalgs.list")
-}
+})

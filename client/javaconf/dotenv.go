@@ -66,7 +66,7 @@ func (p *Properties) parseEnvFile(text string) {
 }
 
 // variableNames returns Kafka's names for those that applications give their variables after KAFKA_.
-func variableNames() map[string]string {
+var variableNames = lazy.Value(func() map[string]string {
 	all := map[string]string{}
 	for name, variables := range map[string]string{
 		bootstrapKey:               "BROKER BROKERS BROKER_LIST BROKER_URL BROKER_URLS BROKER_ADDRESS BOOTSTRAP BOOTSTRAP_SERVER BOOTSTRAPSERVERS SERVER SERVERS HOSTS URL",
@@ -84,7 +84,7 @@ func variableNames() map[string]string {
 		}
 	}
 	return all
-}
+})
 
 // variablePrefix matches what precedes the name of a setting in a variable that is about Kafka.
 var variablePrefix = lazy.Compile(`^(?:\w*_)?KAFKA_+(?:PROPERTIES_)?`)
@@ -162,7 +162,8 @@ func (p *Properties) login(isAny bool) string {
 		case l.value == "" && e.err == nil:
 		case key == "sasl.username", key == "sasl.password", key == jaasKey:
 			return key
-		case isAny && strings.HasPrefix(key, "sasl."), isAny && l.isOfKafka() && l.mentionsLogin() && !l.turnsOff():
+		case !isAny, l.turnsOff(), l.belongsTo(nil):
+		case strings.HasPrefix(key, "sasl."), l.isOfKafka() && l.hasWord(" sasl jaas username ") && !l.isName():
 			return key
 		}
 	}

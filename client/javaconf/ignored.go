@@ -18,6 +18,9 @@ var ErrUnrelated = errors.New("ignored, because it does not apply to single requ
 // securityWord matches the names of security settings, with any prefix and spelling.
 var securityWord = lazy.Compile(`(?i)(^|[._\[-])(ssl|tls|sasl|security|jaas|https)([._-]|$)`)
 
+// mostExplained limits the slow search for typos in a huge file.
+const mostExplained = 300
+
 // ignored returns the settings that were not read, with the reasons, in the order of the file.
 func (s *settings) ignored() []*Error {
 	all := slices.Clone(s.skipped)
@@ -27,6 +30,8 @@ func (s *settings) ignored() []*Error {
 		switch {
 		case s.used[key], e.line == 0, e.isDerived, e.value.Reveal() == "" && isName:
 		case isCondition(key), strings.HasPrefix(key, "spring.profiles."): // they have selected the other lines
+		case len(all) > mostExplained && !securityWord().MatchString(key):
+			all = append(all, &Error{e.where, s.printable(key), ErrUnrelated})
 		case isName || s.hasVariables:
 			all = append(all, &Error{e.where, s.printable(key), s.whyIgnored(key)})
 		default:

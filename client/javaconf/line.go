@@ -43,8 +43,10 @@ const (
 	fillerWords vocabulary = " admin app application auto bootstrap broker cleanup client cloud cluster consumer dev enable enabled" +
 		" health host image kafka listener on port prod producer properties quarkus server shutdown spring stream test type use "
 	// serviceWords are the parts of applications that have a TLS of their own.
-	serviceWords vocabulary = " cookie database datasource db http jwt logging mail management mongo mongodb mysql postgres redis" +
+	serviceWords vocabulary = " cookie database datasource db http jwt logging mail management mongo mongodb mysql node postgres redis" +
 		" registry session smtp "
+	// switchWords make up the name of a switch for security.
+	switchWords  vocabulary = " auth authentication disable disabled encrypted encryption mode no require required sasl secure security ssl tls "
 	addressWords vocabulary = " addr address addresses dsn endpoint host uri url "
 )
 
@@ -85,6 +87,19 @@ func (l line) turnsOff() bool {
 	return offValue().MatchString(l.value)
 }
 
+// isOnlySwitch reports whether the key only names a switch. One that turns a part of TLS off, such as the verification,
+// shows that TLS is on.
+func (l line) isOnlySwitch() bool {
+	if l.hasWord(" enable enabled ") && !l.mentionsTLS() {
+		return true
+	}
+	words := l.words
+	if len(words) > 1 && words[0] != "verify" && l.hasWord(" ssl tls ") {
+		words = words[1:] // the prefix
+	}
+	return !slices.ContainsFunc(words, func(word string) bool { return !switchWords.has(word) && !fillerWords.has(word) })
+}
+
 // isName reports whether the value is the name of a topic or a group, which can have any word, as can its key.
 func (l line) isName() bool { return l.hasWord(" topic group ") && !l.isSwitch() }
 
@@ -116,7 +131,7 @@ func (l line) belongsTo(services [][]string) bool {
 	if strings.Contains(strings.ToLower(l.value), "kafka") || strings.Contains(l.phrase(), "security protocol") {
 		return false
 	}
-	isOfSpring := strings.HasPrefix(l.key, "server.") || strings.HasPrefix(l.key, "spring.ssl.bundle.")
+	isOfSpring := strings.HasPrefix(l.key, "server.ssl.") || strings.HasPrefix(l.key, "spring.ssl.bundle.")
 	return isOfSpring || l.hasWord(serviceWords) || slices.ContainsFunc(services, func(first []string) bool {
 		return len(first) < len(l.words) && slices.Equal(first, l.words[:len(first)])
 	})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose/near"
 )
 
@@ -25,7 +26,7 @@ func (p *Properties) Misspelled() (all []*Error) {
 }
 
 // securitySettings returns the security settings in AdminClientConfig of Kafka 4.4.
-func securitySettings() []string {
+var securitySettings = lazy.Value(func() []string {
 	return strings.Fields(`
 		security.protocol security.providers
 		ssl.cipher.suites ssl.enabled.protocols ssl.endpoint.identification.algorithm ssl.engine.factory.class
@@ -52,4 +53,4 @@ func securitySettings() []string {
 		sasl.oauthbearer.jwks.endpoint.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.url
 		sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class sasl.oauthbearer.scope
 		sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name sasl.oauthbearer.token.endpoint.url`)
-}
+})

@@ -83,9 +83,9 @@ func (s *settings) doubtAbout(key string, isStated bool, others [][]string) erro
 			return errNoProtocol
 		}
 		return nil
-	case IsForRegistry(key), s.hasVariables && value == "" && !isUnresolved, !isUnresolved && l.turnsOff():
+	case IsForRegistry(key), l.belongsTo(others), s.hasVariables && value == "" && !isUnresolved:
 		return nil
-	case l.belongsTo(others):
+	case !isUnresolved && l.turnsOff() && (isStated || l.isOnlySwitch()):
 		return nil
 	case l.mentionsTLS(), l.isOfKafka() && l.mentionsSecurity() && !isStated:
 		return errNotUnderstood

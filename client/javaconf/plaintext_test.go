@@ -72,6 +72,7 @@ func TestOrdinaryFilesNeedNoFlag(t *testing.T) {
 			"API_URL=https://a/\nCOOKIE_SECURE=true\nMAIL_ENCRYPTION=tls\nREDIS_TLS=true\nDB_USE_SSL=true\nUNUSED=${KSCOPE_UNSET}",
 		dotenv + "KAFKA_TOPIC=security-events\nKAFKA_TOPIC_CERTS=certs\nKAFKA_GROUP_ID=a\nKAFKA_CLIENT_ID=a\nKAFKA_ENABLED=true\nKAFKA_PORT=9092\n" +
 			"KAFKA_AUTO_OFFSET_RESET=earliest\nKAFKA_ENABLE_AUTO_COMMIT=false\nKAFKA_RETRIES=1\nKAFKA_WORKERS=4\nKAFKA_SCHEMA_REGISTRY_URL=https://a",
+		dotenv + "KAFKA_SASL_ENABLED=false\nKAFKA_AUTH=none\nSEARCH_USE_SSL=false\nNODE_TLS_REJECT_UNAUTHORIZED=0",
 		dotenv + "SEARCH_URL=https://b\nSEARCH_CA_CERT=ca.pem\nSEARCH_TLS=true",
 		dotenv + "KAFKA_SSL=false\nKAFKA_SSL_CA_LOCATION=ca.pem\nKAFKA_FLAVOUR=mint\nKAFKA_SASL_MECHANISM=PLAIN\nKAFKA_USERNAME=\nKAFKA_CA_CERT=",
 		dotenv + "KAFKA_DISABLE_TLS=true", dotenv + "KAFKA_SSL_MODE=disable", dotenv + "USE_SSL=false", dotenv + "KAFKA_SSL=${KSCOPE_UNSET:-false}",
@@ -79,7 +80,7 @@ func TestOrdinaryFilesNeedNoFlag(t *testing.T) {
 		java + "acks=all\nenable.idempotence=true\nenable.auto.commit=false\nspecific.avro.reader=true\ninput.file=a\nspring.json.trusted.packages=*",
 		java + "api.version.request=true\nsocket.keepalive.enable=true\nenable.partition.eof=false\nssl.ca.location=ca.pem",
 		java + "security.protocol=SSL\n# a later line counts\n#---\nsecurity.protocol=PLAINTEXT", java + "tls.enabled=false",
-		java + "schema.registry.url=https://a\nschema.registry.ssl.truststore.location=a.jks\nbasic.auth.user.info=a:b",
+		java + "schema.registry.url=https://a\nbasic.auth.user.info=a:b",
 		"== a.properties\nbootstrap.servers=INTERNAL://a:1",
 		yml + `spring:
   application.name: a
@@ -124,11 +125,13 @@ func TestRequestsForTLS(t *testing.T) {
 		dotenv + "KAFKA_SSL=${KSCOPE_UNSET}", dotenv + "A=${KSCOPE_UNSET}\nKAFKA_SSL=${A}", dotenv + "JAVA_OPTS=-Dkafka.security.protocol=SSL",
 		dotenv + "KAFKA_TOPIC=\"a\nKAFKA_SSL=true\nB=\"", "== .env\nBUS_URL=a:1\nKAFKA_BROKERS=${BUS_URL}\nBUS_TLS=true",
 		"== .env\nBUS_URL=a:1\nBUS_TLS=true", "== .env\nRPK_BROKERS=a:1\nRPK_TLS_ENABLED=true", "== .env\nKAFKA_BROKERS=quic://a:1",
+		dotenv + "KAFKA_TLS_SKIP_VERIFY=true", dotenv + "KAFKA_VERIFY_SSL=false", dotenv + "KAFKA_CLEARTEXT=false", "== a.yml\nserver: {tls: true}",
 		// Nothing has asked for a login without TLS.
 		dotenv + envJAAS, dotenv + envLogin + "KAFKA_SSL=", dotenv + envLogin + "SSL=false", dotenv + envLogin + "TEST_KAFKA_SSL=false",
 		dotenv + envLogin + "KAFKA_SCHEMA_REGISTRY_SSL=false", dotenv + envLogin + "TEST_KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT",
 		// The login is incomplete.
 		dotenv + "KAFKA_SSL=true\nKAFKA_SASL_MECHANISM=PLAIN", dotenv + "KAFKA_SSL=true\nKAFKA_PASSWORD=a", dotenv + "KAFKA_SSL=true\nKAFKA_JAAS=a",
+		dotenv + "KAFKA_SSL=true\nKAFKA_AUTH_USERNAME=a",
 		java + "security.protocl=ssl", java + "tsl.enabled=true", java + "security.protocol=PLAINTEXT\ntls.enabled=true", java + "useSsl: yes",
 		java + "client.id=a\\\nsecurity.protocol=ssl", java + "ssl.key.password=a\\\nsecurity.protocol=SSL", java + "export KAFKA_SSL=true",
 		"== a.properties\nsecurity.protocol=PLAINTEXT\nbootstrap.servers=SSL://a:1",
@@ -154,6 +157,7 @@ func TestProfiles(t *testing.T) {
 		yml + "== application.properties\n" + ymlTLS, yml + "== application-default.yaml\n" + ymlTLS,
 		ofProd[1:] + "spring.kafka.bootstrap-servers: b:2\n" + yml + ymlTLS,
 		"== config/application.yml\nspring.kafka.bootstrap-servers: b:2\n" + yml + ymlTLS,
+		"== application-a b.yml\n" + ymlTLS,
 		"== shop.yml\n" + prod + "== shop-prod.yml\n" + ymlTLS,
 		boot + ymlTLS + "#---\nspring.config.activate.on-profile=local\n" + ymlPlain,
 		boot + ymlTLS + "!---\nspring.config.activate.on-profile=local\n" + ymlPlain,
@@ -168,6 +172,21 @@ func TestProfiles(t *testing.T) {
 		yml + prod + ymlTLS + ofProd + ymlPlain, yml + prod + ofProd + "a: [", yml + ymlTLS + "---\n" + ymlPlain,
 		boot + ymlTLS + " #---\nspring.config.activate.on-profile=local\n" + ymlPlain, yml + "spring.profiles.active: '@profile@'\n" + onProfile("prod") + ymlTLS,
 	}})
+}
+
+func TestLinkHasTheProfilesOfItsTarget(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFiles(t, map[string]string{"application.yml": "spring.profiles.active: a", "application-a.yml": ymlTLS})
+	if err := os.Symlink("application.yml", "prod.yml"); err != nil {
+		t.Skip("no symbolic links:", err)
+	}
+	p, err := javaconf.Load("prod.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := p.Protocol(); got != "SSL" {
+		t.Errorf("got %q, %v", got, err)
+	}
 }
 
 func TestVariablesOfSpring(t *testing.T) {
@@ -222,9 +241,10 @@ func TestExpansionIsLimited(t *testing.T) {
 	for text, want := range map[string]string{
 		"a0: &a0 b\n" + aliases.String(): "also through aliases",
 		many.String():                    "more than 5000 configs",
-		"spring.kafka.client-id: ${a0}\n" + placeholders.String(): "expand to more than",
-		"spring.kafka.client-id: ${a}\na: ${a}":                   "more than 8 levels",
-		"#" + strings.Repeat("a", 5<<20):                          "more than 4 MiB",
+		"spring.kafka.client-id: ${a0}\n" + placeholders.String():                          "expand to more than",
+		strings.Repeat("a", 900) + ":\n " + strings.ReplaceAll(many.String(), "\n", "\n "): "names have more than",
+		"spring.kafka.client-id: ${a}\na: ${a}":                                            "more than 8 levels",
+		"#" + strings.Repeat("a", 5<<20):                                                   "more than 4 MiB",
 	} {
 		if got, printed := protocolOf(t, yml+text); got != "refused" || !strings.Contains(printed, want) {
 			t.Errorf("got %s: %.200s, want %s", got, printed, want)

@@ -164,7 +164,10 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 	if named != "" {
 		delete(base.entries, "spring.profiles.active")
 	}
-	if add(append(setting("spring.profiles.active"), strings.Fields(named)...)); len(all) == 0 {
+	if add(setting("spring.profiles.active")); named != "" {
+		add([]string{named})
+	}
+	if len(all) == 0 {
 		add(setting("spring.profiles.default"))
 	}
 	if len(all) == 0 {
@@ -236,14 +239,20 @@ type applicationFiles struct {
 }
 
 func filesAround(name string, own []document, hasFolder bool) applicationFiles {
+	// A named cluster can be a link to the file of an application.
+	if target, err := filepath.EvalSymlinks(name); hasFolder && err == nil && filepath.Base(target) != filepath.Base(name) &&
+		!strings.HasPrefix(filepath.Base(name), "application") {
+		name = target
+	}
 	dir, ending := filepath.Dir(name), filepath.Ext(name)
 	f := applicationFiles{own: own, ownName: filepath.Clean(name), stem: strings.TrimSuffix(filepath.Base(name), ending),
 		folders: []string{dir}, endings: []string{ending}, hasFolder: hasFolder}
 	endings := []string{".yaml", ".yml", ".properties"}
 	if stem, profile, _ := strings.Cut(f.stem, "-"); stem == "application" && slices.Contains(endings, ending) && !strings.HasSuffix(f.stem, "-") {
 		f.stem, f.profile, f.endings = stem, profile, endings
-		if f.folders = []string{dir, filepath.Join(dir, "config")}; filepath.Base(dir) == "config" {
-			f.folders = []string{filepath.Dir(dir), dir}
+		f.folders = []string{dir, filepath.Join(dir, "config")}
+		if whole, err := filepath.Abs(dir); err == nil && filepath.Base(whole) == "config" {
+			f.folders = []string{filepath.Join(dir, ".."), dir}
 		}
 	}
 	return f

@@ -19,7 +19,7 @@ var springKey = lazy.Compile(`^spring\.(?:kafka|cloud\.stream\.kafka\.binder)\.(
 
 // springNames returns Kafka's names for Spring's, which are in lower case and without the dashes
 // and underscores that Spring ignores.
-func springNames() map[string]string {
+var springNames = lazy.Value(func() map[string]string {
 	return map[string]string{
 		"bootstrapservers":             bootstrapKey,
 		"brokers":                      bootstrapKey,
@@ -37,7 +37,7 @@ func springNames() map[string]string {
 		"ssl.truststorepassword":       "ssl.truststore.password",
 		"ssl.truststoretype":           "ssl.truststore.type",
 	}
-}
+})
 
 // springName returns Kafka's name for a setting of Spring. A lower rank takes precedence. As for
 // Spring's own admin client, that is admin, then the common settings; those of other clients

@@ -17,7 +17,8 @@ import (
 
 // Limits of a YAML file, in addition to those of package yamldoc. Each name repeats those above it.
 const (
-	maxKey    = 1000 // bytes of a name that is joined from nested ones
+	maxKey    = 1000      // bytes of a name that is joined from nested ones
+	maxKeys   = 256 << 10 // of all names
 	maxLeaves = 5000
 )
 
@@ -44,15 +45,19 @@ func parseYAML(name string, text []byte) (all []document, err error) {
 // flattener collects the values of documents.
 type flattener struct {
 	values []leaf
+	keys   int // bytes
 	err    error
 }
 
 func (f *flattener) add(key string, n *yaml.Node, line int) {
 	isNested := func(element *yaml.Node) bool { return cmp.Or(element.Alias, element).Kind != yaml.ScalarNode }
+	f.keys += len(key)
 	switch n = cmp.Or(n.Alias, n); {
 	case f.err != nil, key == "" && n.Tag == "!!null":
 	case len(key) > maxKey:
 		f.err = fmt.Errorf("line %d: the name has more than %d bytes, with those above it", line, maxKey)
+	case f.keys > maxKeys:
+		f.err = fmt.Errorf("line %d: its names have more than %d KiB, each with those above it", line, maxKeys>>10)
 	case len(f.values) == maxLeaves:
 		f.err = fmt.Errorf("line %d: it has more than %d configs, also through aliases", line, maxLeaves)
 	case n.Kind == yaml.MappingNode && len(n.Content) > 0:

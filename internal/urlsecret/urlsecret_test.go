@@ -21,3 +21,16 @@ func TestHide(t *testing.T) {
 		}
 	}
 }
+
+func TestHideInAddresses(t *testing.T) {
+	for text, want := range map[string]string{
+		"SSL://a:1, [::1]:2": "SSL://a:1, [::1]:2",
+		"u:p,q@r@a:1":        "***@a:1",
+		"a:1?password=p":     "a:1?***",
+		"a:1?password=p@q":   "***",
+	} {
+		if got := HideInAddresses(text); got != want {
+			t.Errorf("%s: got %s, want %s", text, got, want)
+		}
+	}
+}

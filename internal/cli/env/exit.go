@@ -5,6 +5,8 @@ import (
 	"errors"
 	"strconv"
 	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
 )
 
 // Exit codes.
@@ -28,6 +30,9 @@ type ExitCode int
 // Error implements error.
 func (c ExitCode) Error() string { return "exit code " + strconv.Itoa(int(c)) }
 
+// loginInAddress matches user:password@host:port. Any error can quote it, because it can be in the place of any argument.
+var loginInAddress = lazy.Compile(`[^\s"']+:[^\s"']*(@[\w.-]+:\d+)`)
+
 // Finish prints the error of a command and returns the exit code.
 func (a *Env) Finish(err error) int {
 	if code, ok := errors.AsType[ExitCode](err); ok {
@@ -45,7 +50,7 @@ func (a *Env) Finish(err error) int {
 		return ExitInterrupted
 	}
 	// Some errors of the system and of flags have several lines.
-	a.Tell("kscope: " + strings.Join(strings.Fields(err.Error()), " "))
+	a.Tell("kscope: " + loginInAddress().ReplaceAllString(strings.Join(strings.Fields(err.Error()), " "), "***$1"))
 	if hint := HintFor(err); hint != "" {
 		a.Tell("hint: " + hint)
 	}
