@@ -164,9 +164,11 @@ func TestProfiles(t *testing.T) {
 		"== application.properties\nkafka.bootstrap.servers=a:1\n== application-prod.properties\nkafka.security.protocol=SSL",
 	}, "PLAINTEXT": {
 		yml + onProfile("prod") + ymlTLS, yml + ofProd + ymlTLS, yml + prod + onProfile("prod & eu") + ymlTLS,
+		yml + prod + onProfile("'!prod'") + ymlTLS, yml + prod + onProfile("prod-eu") + ymlTLS,
 		yml + prod + ymlTLS + onProfile("prod") + ymlPlain, ofProd[1:] + ymlPlain + yml + ymlTLS,
 	}, "refused": {
 		boot + "#---\n# a comment\nspring.config.activate.on-profile=prod\n" + ymlTLS,
+		yml + prod + onProfile("PROD") + ymlTLS, yml + prod + onProfile("prdo") + ymlTLS,
 		yml + "spring.config.import: optional:configserver:a", yml + "spring.profiles.active: ${KSCOPE_UNSET}", boot + "spring.profiles.active[0]=a",
 		yml + "---\nspring.config.activate.on-cloud-platform: kubernetes\n" + ymlTLS, yml + onProfile("(a | b) & c") + ymlTLS,
 		yml + prod + ymlTLS + ofProd + ymlPlain, yml + prod + ofProd + "a: [", yml + ymlTLS + "---\n" + ymlPlain,

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // leaf is a setting of a document. In YAML, its key is joined from the nested ones.
@@ -213,10 +214,21 @@ func (p *Properties) applies(d document, profiles []string) bool {
 	if !slices.ContainsFunc(d.values, fails) {
 		return true
 	}
+	isTypo := func(v leaf) bool { return isCondition(v.key) && resembles(v.text, profiles) }
+	asksForTLS := func(v leaf) bool { return line{value: v.text}.hasProtocol() }
+	if slices.ContainsFunc(d.values, isTypo) && slices.ContainsFunc(d.values, asksForTLS) {
+		p.doubt(d.place(d.line), "", errors.New("this document has TLS, and its profile is almost the active one"))
+	}
 	if d.has(mentionsKafka) {
 		p.skipped = append(p.skipped, &Error{d.place(d.line), "", errors.New("this document is ignored, because its profile is not active; $SPRING_PROFILES_ACTIVE selects one")})
 	}
 	return false
+}
+
+// resembles reports whether a condition is one of the profiles with a typo, rather than its negation or a longer name.
+func resembles(condition string, profiles []string) bool {
+	similar := near.Best(condition, profiles)
+	return similar != "" && len(similar) <= len(condition)+1 && !strings.HasPrefix(condition, "!")
 }
 
 // matchesProfiles evaluates a list of expressions without parentheses, such as "prod & !test, staging".
