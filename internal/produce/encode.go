@@ -219,6 +219,12 @@ func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte, names 
 	if err != nil {
 		return nil, p.errEncoding(e, err)
 	}
+	if !p.lacksRules { // an older schema must not get round them
+		if err := in.Schemas.CheckNewestRules(p.isKey, in.Target.Topic); err != nil {
+			return nil, fmt.Errorf("the %s cannot be encoded for this topic: %w", p.name, err)
+		}
+		p.lacksRules = true
+	}
 	if e.Format == value.UUID && len(p.usual) > 0 && p.usual[0].kind == format.Text { // as Kafka's UUIDSerializer writes it
 		return literal(text), nil
 	}

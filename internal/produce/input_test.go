@@ -80,19 +80,25 @@ func TestCopiesKeepTheirBytes(t *testing.T) {
 	}
 }
 
-func TestInput(t *testing.T) {
-	plain, avro := InputOptions{}, InputOptions{Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: load(t, first)})}}
-	const twins = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTMsOTAwNzE5OTI1NDc0MDk5Ml0="}`                       // 2^53+1 and 2^53
-	const odd = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTNd"}`                                                 // 2^53+1
-	const whole = `{"time":null,"topic":"u","partition":0,"offset":0,"key":"a","headers":[],"timestamp":null,"exchanges":[],` // without a checksum
-	const spaced, number = `"valueFormat":"JSON","valueRaw":"eyJhIjogMS4wfQ=="}`, `"valueFormat":"Avro","valueRaw":"Ag=="}`
-	const edit = "line 1: without checksum, value counts as the edit of the bytes in valueRaw|"
-	spacedSum := fmt.Sprintf("%08x", crc32.Checksum([]byte(`{"a": 1.0}`), crc32.MakeTable(crc32.Castagnoli)))
-	for _, c := range []struct {
-		format     Format
-		options    InputOptions
-		text, want string
-	}{
+// inputCase is a text with the beginning of what readAll returns for its values.
+type inputCase struct {
+	format     Format
+	options    InputOptions
+	text, want string
+}
+
+func checkInputs(t *testing.T, all []inputCase) {
+	for _, c := range all {
+		c.options.Format, c.options.Target = c.format, &Target{Topic: "t", Partitions: 1}
+		if got := readAll(c.text, c.options, valueOf); !strings.HasPrefix(got, c.want) {
+			t.Errorf("%q:\n got %q\nwant %q", c.text, got, c.want)
+		}
+	}
+}
+
+func TestLines(t *testing.T) {
+	var plain InputOptions
+	checkInputs(t, []inputCase{
 		{Lines, plain, "\ufeffa\r\n\r\n b", "a|line 2: empty lines are skipped| b|"},
 		{Unstated, plain, "{}\n \t\n[]", "{}|line 2: a line of only spaces is a record too| \t|[]|"},
 		{Lines, plain, "a\n \nb", "a| |b|"},
@@ -106,6 +112,21 @@ func TestInput(t *testing.T) {
 		{Lines, plain, "{\"id\":\na\rb\r\r\nc\r", "{\"id\":|a\rb\r|c\r|"},
 		{Lines, plain, "\xff\xfea\x00\r\x00b\x00\r\x00\n\x00c\x00", "a\rb|c|"},
 		{Lines, plain, strings.Repeat("a", 3*blockSize) + "\nb", strings.Repeat("a", 3*blockSize) + "|b|"},
+		{Unstated, plain, `{"exchanges":[],"headers":[],"key":"a","offset":0,"partition":0,"time":null,"timestamp":1,"topic":"u","value":1}`, "line 1: found the JSON of a record"},
+		{Unstated, plain, `{"key":"a","tombstone":true}`, "line 1: found the JSON of a record"},
+		{Unstated, plain, `{"id":"a","tombstone":true}`, `{"id":"a","tombstone":true}|`},
+	})
+}
+
+func TestJSON(t *testing.T) {
+	plain, avro := InputOptions{}, InputOptions{Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: load(t, first)})}}
+	const twins = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTMsOTAwNzE5OTI1NDc0MDk5Ml0="}`                       // 2^53+1 and 2^53
+	const odd = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTNd"}`                                                 // 2^53+1
+	const whole = `{"time":null,"topic":"u","partition":0,"offset":0,"key":"a","headers":[],"timestamp":null,"exchanges":[],` // without a checksum
+	const spaced, number = `"valueFormat":"JSON","valueRaw":"eyJhIjogMS4wfQ=="}`, `"valueFormat":"Avro","valueRaw":"Ag=="}`
+	const edit = "line 1: without checksum, value counts as the edit of the bytes in valueRaw|"
+	spacedSum := fmt.Sprintf("%08x", crc32.Checksum([]byte(`{"a": 1.0}`), crc32.MakeTable(crc32.Castagnoli)))
+	checkInputs(t, []inputCase{
 		{JSON, plain, `{"key":"a","value":null}`, "line 1: value is null, which can stand for"},
 		{JSON, plain, `{"key":"a","value":null,"valueBase64":null}`, "line 1: value is null, which can stand for"},
 		{JSON, plain, `{"key":"a","value":null,"checksum":"c1d04330:null"}`, "(tombstone)|"},
@@ -118,9 +139,6 @@ func TestInput(t *testing.T) {
 		{JSON, plain, `{"key":null,"value":"a"}`, "line 1: the key is null, as a binary one is too"},
 		{JSON, InputOptions{Tombstones: true}, `{"value":null,"checksum":"null:bytes"}`, "line 1: value is null because it has bytes"},
 		{JSON, plain, `{"keyBase64":"/w==","value":"a","checksum":"bytes:c1d04330"}`, "line 1: key was removed, but keyBase64"},
-		{Unstated, plain, `{"exchanges":[],"headers":[],"key":"a","offset":0,"partition":0,"time":null,"timestamp":1,"topic":"u","value":1}`, "line 1: found the JSON of a record"},
-		{Unstated, plain, `{"key":"a","tombstone":true}`, "line 1: found the JSON of a record"},
-		{Unstated, plain, `{"id":"a","tombstone":true}`, `{"id":"a","tombstone":true}|`},
 		{JSON, plain, `{"value":"a","headers":[{"key":"__value_schema_id","valueBase64":"AAAAAAE="}]}`, "line 1: the value could be a poison pill: a header names"},
 		{JSON, plain, `{"value":"a","headers":[{"key":"h","value":{"a":2},` + spaced + "]}", "line 1: headers[0]: value differs from its bytes"},
 		{JSON, InputOptions{ExactNumbers: true}, `{"value":{"a":1},"checksum":"null:` + spacedSum + `",` + spaced, `{"a":1}|`},
@@ -163,12 +181,7 @@ func TestInput(t *testing.T) {
 		{JSON, plain, `{"value":{"n":2},` + number, "line 1: without checksum, an edit"},
 		{JSON, InputOptions{Verbatim: true}, `{"value":{"n":1},` + number, "\x02|"},
 		{JSON, plain, `{"value":"new","valueBase64":"/w=="}`, "line 1: value differs from its bytes"},
-	} {
-		c.options.Format, c.options.Target = c.format, &Target{Topic: "t", Partitions: 1}
-		if got := readAll(c.text, c.options, valueOf); !strings.HasPrefix(got, c.want) {
-			t.Errorf("%q:\n got %q\nwant %q", c.text, got, c.want)
-		}
-	}
+	})
 }
 
 func TestReceipt(t *testing.T) {

@@ -90,8 +90,6 @@ func (in *Input) compareSchema(p *part, r *Record, s shape) string {
 		return "it does not fit its schema"
 	case in.Schemas.Source == nil, subject == nil, here.ID == subject.ID:
 		return ""
-	case e != nil && subject.CheckRules() != nil: // an older version would get round them
-		return subject.CheckRules().Error()
 	case here.JSON == nil && !in.hasNewest(p, here.ID):
 		return fmt.Sprintf("its schema %s is unknown (%s)", here.ID, here.Problem())
 	case here.JSON != nil && !in.isTypeOfTopic(p, subject, here):

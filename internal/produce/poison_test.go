@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
 )
 
 // TestCopiesInTheSameFormat copies bytes that can resemble text or a prefix to topics that have others of their kind.
@@ -50,6 +51,31 @@ func TestForeignTypeIsRefused(t *testing.T) {
 		o := InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1}, Schemas: Schemas{Decoder: values}}
 		if got := readAll(line, o, valueOf); !strings.Contains(got, "it is Avro shop.Paid, but the topic has Avro shop.Refunded") {
 			t.Error(got)
+		}
+	}
+}
+
+// ruled is a registry whose newest schema has a rule.
+type ruled struct{ texts }
+
+func (r ruled) Schema(id value.ID, use value.Use) (value.Definition, error) {
+	d, err := r.texts.Schema(id, use)
+	if int(id.Number) == len(r.all) {
+		d.Rules = func() ([]value.Rule, error) { return []value.Rule{{Name: "pii", Type: "ENCRYPT"}}, nil }
+	}
+	return d, err
+}
+
+func TestOlderSchemaHasTheRulesOfTheTopic(t *testing.T) {
+	values, _ := decoderOf(ruled{texts{"value", []string{first, first}}})
+	inHeader := content.Record{Topic: "t", Value: []byte{2}, Headers: []value.Header{{Name: "__value_schema_id", Value: []byte{0, 0, 0, 0, 1}}}}
+	for name, o := range map[string]InputOptions{
+		"flag":   {Target: &Target{}, Schemas: Schemas{ID: value.ID{Kind: value.Number, Number: 1}}},
+		"header": {Target: &Target{Newest: []content.Record{inHeader}}},
+	} {
+		o.Schemas.Decoder, o.Target.Topic, o.Target.Partitions = values, "t", 1
+		if got := readAll(`{"n":1}`, o, valueOf); !strings.Contains(got, `"pii" (ENCRYPT)`) {
+			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }

@@ -54,6 +54,8 @@ func TestEdit(t *testing.T) {
 		{decimal, "0200", `"1.234"`, "expected a decimal with at most 4 digits, 2 after the point"},
 		{decimal, "0200", `100`, "expected a decimal"},
 		{logical("long", "timestamp-millis"), "00", `"2026-01-02T03:04:05.0001Z"`, "expected timestamp-millis"},
+		{`["null",` + logical("string", "uuid") + "]", "00", `"nope"`, `expected null or a UUID, found "nope"`},
+		{logical("int", "time-millis"), "00", `86400000`, "expected time-millis"},
 		{"E", "0801", `"C"`, `f: expected one of A, B, found "C"`},
 		{"uint32", "0801", `-1`, "expected uint32, found -1"},
 	} {

@@ -18,7 +18,8 @@ type Sampled struct {
 	Headers    [][2][]byte // names and values
 }
 
-// Sample returns the records of a query with a small Count or Window, the newest first.
+// Sample returns the records of a query with a small Count or Window, the newest first. A Count is about records with values,
+// because tombstones show no format.
 func (c *Cluster) Sample(ctx context.Context, q Query) ([]Sampled, Result, error) {
 	var all []Sampled
 	s := &sampler{walker: record.NewWalker(&record.NewLayouts().Codecs), visit: func(p batch.Place, r *record.Record) {
@@ -28,6 +29,7 @@ func (c *Cluster) Sample(ctx context.Context, q Query) ([]Sampled, Result, error
 		}
 		all = append(all, one)
 	}}
+	s.skipsNull = q.Count != All
 	result, err := c.Read(ctx, q, s)
 	slices.SortFunc(all, func(a, b Sampled) int {
 		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.Offset, a.Offset))
@@ -54,6 +56,7 @@ type sampler struct {
 	walker       *record.Walker
 	visit        func(batch.Place, *record.Record)
 	skipsAborted bool
+	skipsNull    bool
 	damage       error // of the first batch that has some
 }
 
@@ -64,7 +67,7 @@ func (s *sampler) each(all []batch.Batch, found func(batch.Place, *record.Record
 			continue
 		}
 		for s.walker.Start(&b.Batch); s.walker.Next(); {
-			if r := &s.walker.Record; b.Window.Has(r) {
+			if r := &s.walker.Record; b.Window.Has(r) && !(s.skipsNull && r.Value == nil) {
 				found(batch.Place{Topic: b.Topic, Partition: b.Partition, Offset: r.Offset, Timestamp: r.Timestamp}, r)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/value/walk"
 )
@@ -127,6 +128,9 @@ func (s *slot) hasPlainDefault() bool {
 
 // expected describes the JSON of the slot.
 func (s *slot) expected() string {
+	if s.kind == text && s.node.LogicalType == "uuid" {
+		return "a UUID"
+	}
 	switch s.typ {
 	case "enum":
 		return "one of " + prose.Cut(strings.Join(s.node.Symbols, ", "), 200)
@@ -182,6 +186,8 @@ func (s *slot) appendItems(dst []byte, n *walk.Node, encode appender) (_ []byte,
 
 func withLength(b []byte) []byte { return append(binary.AppendVarint(nil, int64(len(b))), b...) }
 
+var uuidSyntax = lazy.Compile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+
 // encode returns the bytes of a scalar.
 func (s *slot) encode(n *walk.Node) (b []byte, ok bool) {
 	switch s.kind {
@@ -196,7 +202,7 @@ func (s *slot) encode(n *walk.Node) (b []byte, ok bool) {
 		return binary.AppendVarint(nil, int64(i)), ok && i >= 0
 	case text:
 		contents, ok := n.Str()
-		return withLength([]byte(contents)), ok
+		return withLength([]byte(contents)), ok && (s.node.LogicalType != "uuid" || uuidSyntax().MatchString(contents))
 	case binaryData:
 		b, ok = s.contents(n)
 		return withLength(b), ok
@@ -248,7 +254,8 @@ func (s *slot) decimal(n *walk.Node) ([]byte, bool) {
 // number returns an int or a long. A time can also be text, unless that is more precise than its unit.
 func (s *slot) number(n *walk.Node) (int64, bool) {
 	if v, err := strconv.ParseInt(string(n.Text), 10, 64); err == nil {
-		return v, true
+		end := map[string]int64{"time-millis": day * 1e3, "time-micros": day * 1e6}[s.typ]
+		return v, end == 0 || v >= 0 && v < end
 	}
 	if s.typ == "date" {
 		t, ok := n.Time(time.DateOnly)
