@@ -129,7 +129,7 @@ func (a *app) redirect(cmd *cobra.Command, err error) {
 	if err != nil && slices.ContainsFunc(all, isNamed) {
 		return
 	}
-	arg = prose.Command(arg)
+	arg = prose.Visible(prose.Command(arg))
 	a.Tell(fmt.Sprintf("hint: %s is %s; try:", arg, name))
 	width := len(slices.MaxFunc(all, func(x, y reader) int { return len(x.command) - len(y.command) }).command)
 	for _, r := range all {

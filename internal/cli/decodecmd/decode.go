@@ -222,7 +222,7 @@ func (a *app) loadAll(x *explain.Explainer, as explain.As, arg, format string) (
 		if env.KindOf(arg) == env.Text {
 			name = arg
 		}
-		a.Note("if this text is a log, %s explains its errors", prose.Command("kscope", "error", name))
+		a.Note("if this text is a log, %s explains its errors", prose.Visible(prose.Command("kscope", "error", name)))
 	}
 	if res.Format != input.FormatRequestLog {
 		return explain.Join(res.Dumps()), nil

@@ -44,7 +44,7 @@ func sortEvidence(args []string, hasCluster bool) (e evidence, err error) {
 		case kind == env.Setup && len(args) == 1 && !hasCluster:
 			e.logs = append(e.logs, arg) // kscope error takes it too
 		case kind == env.Setup:
-			return e, fmt.Errorf("%s has the configs of brokers, and is checked alone: kscope doctor %s", arg, prose.Command(arg))
+			return e, fmt.Errorf("%s has the configs of brokers, and is checked alone: kscope doctor %s", arg, prose.Visible(prose.Command(arg)))
 		case kind&^env.Text != 0, isOtherJSON(arg), slices.Contains([]string{".yml", ".yaml"}, filepath.Ext(arg)):
 			return e, fmt.Errorf("expected an address, a log, a capture or a saved check, found the file %q", arg)
 		default:

@@ -129,7 +129,7 @@ func (f *gateFlags) tell(a *app, v gate.Verdict) {
 	}
 	var words []string
 	for i := range v.Failed {
-		word := prose.Command("--allow", incident.Narrowest(&v.Failed[i]).String())
+		word := prose.Visible(prose.Command("--allow", incident.Narrowest(&v.Failed[i]).String()))
 		if len(words) < most && !slices.Contains(words, word) {
 			words = append(words, word)
 		}

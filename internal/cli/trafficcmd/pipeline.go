@@ -228,7 +228,7 @@ func (p *pipeline) notes(s *traffic.Summary, err error) {
 	if f := p.options.Filter; err == nil && f != nil && s.Selected == 0 && f.Hint() != "" {
 		p.app.Note("nothing matches the words%s", f.Hint())
 	} else if err == nil && f != nil && s.Selected == 0 && p.report != nil {
-		p.app.Note("no exchange matches the filter %s", prose.Command(p.filter))
+		p.app.Note("no exchange matches the filter %s", prose.Visible(prose.Command(p.filter)))
 	}
 	if f := p.options.Filter; err == nil && f != nil && s.Selected == 0 && f.ReadsRecords() {
 		p.app.Note("%s", f.Reading())

@@ -147,7 +147,7 @@ func (s *seeking) command(r seek.Request) string {
 	head := []string{"kscope", "seek", strings.Join(s.cluster.Addrs, ",")}
 	args, flags := seekArguments(r)
 	if slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) { // it would be a flag
-		return s.KeepConnection(prose.Command(slices.Concat(head, flags, []string{"--"}, args)...))
+		return prose.Visible(s.KeepConnection(prose.Command(slices.Concat(head, flags, []string{"--"}, args)...)))
 	}
-	return s.KeepConnection(prose.Command(slices.Concat(head, args, flags)...))
+	return prose.Visible(s.KeepConnection(prose.Command(slices.Concat(head, args, flags)...)))
 }

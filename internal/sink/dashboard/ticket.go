@@ -79,7 +79,7 @@ func (t *Ticket) Write(w io.Writer, r *report.Report) error {
 	d.addIncidents(r)
 	d.Timeline = TimelineOf(r, Focus{})
 	if r.Source != nil {
-		d.Evidence = prose.Command(slices.Concat([]string{"kscope", "capture"}, r.Source, []string{"--exchange", "N"})...)
+		d.Evidence = prose.Visible(prose.Command(slices.Concat([]string{"kscope", "capture"}, r.Source, []string{"--exchange", "N"})...))
 	}
 	d.addGroups(r)
 	d.Encrypted = r.Encrypted()
