@@ -15,7 +15,11 @@ const maxPatterns = 500_000
 type pattern struct {
 	*regexp.Regexp
 	width int // instructions that can be active for one character
+	text  string
 }
+
+// String returns the pattern as the schema has it.
+func (p *pattern) String() string { return p.text }
 
 // pattern returns nil if the text is not a regular expression that Go supports.
 func (c *compiler) pattern(text string) *pattern {
@@ -23,10 +27,14 @@ func (c *compiler) pattern(text string) *pattern {
 		return p
 	}
 	c.patterns[text] = nil
-	if !c.reserve(sizeOfText(text)) {
+	inGo := text
+	if len(text) <= maxPatterns { // a longer one is refused
+		inGo = translate(text)
+	}
+	if !c.reserve(sizeOfText(inGo)) {
 		return nil
 	}
-	tree, err := syntax.Parse(text, syntax.Perl)
+	tree, err := syntax.Parse(inGo, syntax.Perl)
 	if err != nil {
 		return nil
 	}
@@ -34,15 +42,45 @@ func (c *compiler) pattern(text string) *pattern {
 	if !c.reserve(size) {
 		return nil
 	}
-	re, err := regexp.Compile(text)
+	re, err := regexp.Compile(inGo)
 	if err != nil {
 		return nil
 	}
 	if repeats == 1 && strings.HasPrefix(text, "^") { // as in ^[a-z]{1,255}$
 		size = min(size, len(text))
 	}
-	c.patterns[text] = &pattern{re, size}
+	c.patterns[text] = &pattern{re, size, text}
 	return c.patterns[text]
+}
+
+// The contents of classes for \s and \S of ECMA-262. Both end with a range, so that a hyphen after them begins none.
+const (
+	spaces    = `\s\v` + "\u00a0\u1680\u2028\u2029\u202f\u205f\u3000\ufeff\u2000-\u200a"
+	nonSpaces = `\d` + "\x00-\x08\x0e-\x1f!-\u009f\u00a1-\u167f\u1681-\u1fff\u200b-\u2027\u202a-\u202e\u2030-\u205e\u2060-\u2fff" +
+		"\u3001-\ufefe\uff00-\U0010ffff"
+)
+
+// atom matches a quotation, an escape, a class or a dot.
+var atom = regexp.MustCompile(`(?s)\\Q.*?(\\E|$)|\\.|\[\^?\]?(\[:\^?\w+:\]|\\.|[^\]])*(\]|$)|\.`)
+
+var inClass = strings.NewReplacer(`\\`, `\\`, `\s`, spaces, `\S`, nonSpaces)
+
+// translate returns a pattern in which \s, \S and the dot have the meaning of ECMA-262 for Go.
+func translate(text string) string {
+	hasDotAll := strings.Contains(text, "(?s")
+	return atom.ReplaceAllStringFunc(text, func(s string) string {
+		switch {
+		case s == `\s`:
+			return "[" + spaces + "]"
+		case s == `\S`:
+			return "[^" + spaces + "]"
+		case s == "." && !hasDotAll:
+			return "[^\n\r\u2028\u2029]"
+		case s[0] == '[':
+			return inClass.Replace(s)
+		}
+		return s
+	})
 }
 
 // reserve reports whether the limit has room for some more instructions, and notes the error.
