@@ -29,14 +29,14 @@ type network struct {
 func (w *network) index() {
 	w.hosts, w.nodeHosts = map[string]*service{}, map[string]*node{}
 	for _, s := range slices.Backward(w.services) {
-		for _, name := range s.names {
-			w.hosts[strings.ToLower(name)] = s
+		for name := range s.names {
+			w.hosts[name] = s
 			w.hasUnknownName = w.hasUnknownName || strings.Contains(name, hole)
 		}
 	}
 	for _, n := range slices.Backward(w.nodes) {
-		for _, name := range n.service.names {
-			w.nodeHosts[strings.ToLower(name)] = n
+		for name := range n.service.names {
+			w.nodeHosts[name] = n
 		}
 	}
 }

@@ -18,15 +18,15 @@ import (
 
 // service is one of a Compose file.
 type service struct {
-	name      string
-	names     []string // under which other containers reach it
-	variables map[string]value
-	isList    bool   // its environment
-	script    string // its command and entry point
-	commands  []value
-	ports     []port
-	networks  []string
-	mode      string // network_mode
+	name                     string
+	names                    map[string]bool // under which other containers reach it, in lower case
+	variables                map[string]value
+	isList                   bool   // its environment
+	script                   string // its command and entry point
+	commands                 []value
+	ports                    []port
+	networks, sortedNetworks []string
+	mode                     string // network_mode
 	// elsewhere says why a variable that it lacks can have a value, or is "".
 	elsewhere string
 	// isOpen reports that it can reach hosts that the file does not have. isScaled reports that it can run several times.
@@ -48,8 +48,17 @@ type port struct {
 	value
 }
 
-func (s *service) hasName(host string) bool {
-	return slices.ContainsFunc(s.names, func(name string) bool { return strings.EqualFold(name, host) })
+func (s *service) hasName(host string) bool { return s.names[strings.ToLower(host)] }
+
+func (s *service) addName(name string) {
+	if name != "" {
+		s.names[strings.ToLower(name)] = true
+	}
+}
+
+func (s *service) isIn(network string) bool {
+	_, ok := slices.BinarySearch(s.sortedNetworks, network)
+	return ok
 }
 
 func (s *service) publishes(inside int) bool {
@@ -177,11 +186,12 @@ func (c *compose) readImage(s *service, n *yaml.Node) {
 }
 
 func (c *compose) service(name string, m mapping) *service {
-	s := &service{name: name, names: []string{name}, variables: map[string]value{}}
+	s := &service{name: name, names: map[string]bool{}, variables: map[string]value{}}
+	s.addName(name)
 	s.mode = c.value(m.get("network_mode")).text
 	c.readImage(s, m.get("image"))
 	for _, key := range []string{"hostname", "container_name"} {
-		s.names = append(s.names, c.value(m.get(key)).text)
+		s.addName(c.value(m.get(key)).text)
 	}
 	c.addEnvironment(s, m.get("environment"))
 	c.addNetworks(s, m.get("networks"))
@@ -191,7 +201,6 @@ func (c *compose) service(name string, m mapping) *service {
 	commands := append(c.sequence(m.get("entrypoint")), c.sequence(m.get("command"))...)
 	s.commands = lists.Each(commands, c.value)
 	s.script = strings.Join(lists.Each(commands, func(n *yaml.Node) string { return n.Value + " " }), "")
-	s.names = slices.DeleteFunc(s.names, func(name string) bool { return name == "" })
 	s.elsewhere, s.isOptional = c.otherSource(s, m), m.get("profiles") != nil
 	s.isOpen = slices.ContainsFunc([]string{"extra_hosts", "external_links", "links", "dns", "extends"}, func(key string) bool { return m.get(key) != nil })
 	s.isScaled = m.get("scale") != nil || c.mapping(m.get("deploy")).get("replicas") != nil
@@ -223,7 +232,7 @@ func (c *compose) otherSource(s *service, m mapping) string {
 
 func (c *compose) addEnvironment(s *service, n *yaml.Node) {
 	add := func(name string, v value, isInherited bool) {
-		if v.name = prose.Cut(withoutSecrets(name), longestName); isInherited {
+		if v.name = prose.Cut(withoutSecrets(prose.Cut(name, longestValue)), longestName); isInherited {
 			v.text, v.unknown = "", "the variable "+v.name+" is taken from the shell"
 		}
 		v.label = strings.TrimPrefix(s.lineFor(v.name, ""), "- ")
@@ -247,7 +256,7 @@ func (c *compose) addNetworks(s *service, n *yaml.Node) {
 	for _, e := range c.mapping(n) {
 		s.networks = append(s.networks, e.key.Value)
 		for _, alias := range c.sequence(c.mapping(e.value).get("aliases")) {
-			s.names = append(s.names, c.value(alias).text)
+			s.addName(c.value(alias).text)
 		}
 	}
 	if n != nil && n.Kind == yaml.SequenceNode {
@@ -258,6 +267,7 @@ func (c *compose) addNetworks(s *service, n *yaml.Node) {
 	if s.networks == nil {
 		s.networks = []string{"default"}
 	}
+	s.sortedNetworks = slices.Sorted(slices.Values(s.networks))
 }
 
 var portSyntax = lazy.Compile(`^(?:(?:.*:)?(\d{0,5}):)?(\d{1,5})(?:/tcp)?$`)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
 )
 
 // image is how the start script of a family of images turns variables into configs.
@@ -83,7 +84,7 @@ func variableOf(prefix, key string) string {
 
 // imageWith returns the image of a service with another tag, as the file writes it.
 func (s *service) imageWith(tag string) string {
-	if m := imageSyntax().FindStringSubmatch(withoutSecrets(s.imageLine.text)); m != nil {
+	if m := imageSyntax().FindStringSubmatch(withoutRest(withoutUsers(prose.Cut(s.imageLine.text, longestValue)))); m != nil {
 		return m[1] + ":" + tag
 	}
 	return s.image.repositories[0] + ":" + tag

@@ -2,6 +2,7 @@ package setup
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,7 +14,8 @@ const (
 	mostServices = 500
 	mostNodes    = 100
 	mostRoutes   = 2000 // published ports of nodes, and their addresses in other services
-	mostEntries  = 20   // of a config, and the names and the networks of a service
+	mostEntries  = 32   // of a config
+	mostNetworks = 500  // of a service
 	longestName  = 255  // bytes, as in DNS
 	longestValue = 2048 // bytes of a config
 	mostEnvBytes = 256 << 10
@@ -39,22 +41,22 @@ func (w *network) checkSize() error {
 
 // checkSize returns an error if a config is too large to be checked.
 func (v value) checkSize() error {
-	switch {
-	case len(v.text) > longestValue || len(v.source) > longestValue:
+	if len(v.text) > longestValue || len(v.source) > longestValue {
 		return fmt.Errorf("line %d: %s has more than %d bytes", v.line, v.name, longestValue)
-	case strings.Count(v.text, ",") >= mostEntries:
+	}
+	if entries, _ := v.meant(); len(entries) > mostEntries || strings.Count(v.text, ",") >= mostEntries {
 		return fmt.Errorf("line %d: %s has more than %d entries", v.line, v.name, mostEntries)
 	}
 	return nil
 }
 
-// checkSize returns an error if a service has too many names or networks, or too long ones.
+// checkSize returns an error if a service has too many networks, or too long names.
 func (s *service) checkSize(line int) error {
 	isLong := func(name string) bool { return len(name) > longestName }
 	switch {
-	case len(s.names) > mostEntries || len(s.networks) > mostEntries:
-		return fmt.Errorf("line %d: the service has more than %d names or networks", line, mostEntries)
-	case slices.ContainsFunc(slices.Concat(s.names, s.networks), isLong):
+	case len(s.networks) > mostNetworks:
+		return fmt.Errorf("line %d: the service has more than %d networks", line, mostNetworks)
+	case slices.ContainsFunc(slices.AppendSeq(slices.Clone(s.networks), maps.Keys(s.names)), isLong):
 		return fmt.Errorf("line %d: the service has a name or network with more than %d bytes", line, longestName)
 	}
 	return nil

@@ -59,7 +59,8 @@ func securityProtocols() []string { return []string{"PLAINTEXT", "SSL", "SASL_PL
 
 // parseListeners returns the listeners in a value, with the first entry that is none. Such entries are repaired.
 func parseListeners(v value) (all []listener, invalid string) {
-	for _, entry := range v.list() {
+	entries, invalid := v.meant()
+	for _, entry := range entries {
 		m := listenerSyntax().FindStringSubmatch(entry)
 		if m == nil {
 			invalid, m = cmp.Or(invalid, entry), meantListener(entry)
@@ -76,7 +77,7 @@ func meantListener(entry string) []string {
 	if !hasName {
 		name, rest = "PLAINTEXT", name
 	}
-	m := hostAndPort().FindStringSubmatch(strings.TrimLeft(rest, "/ @"+hidden))
+	m := hostAndPort().FindStringSubmatch(strings.TrimLeft(rest[strings.LastIndex(rest, "@")+1:], "/ "))
 	return []string{entry, cmp.Or(strings.TrimSpace(name), "PLAINTEXT"), m[1], cmp.Or(m[2], "9092")}
 }
 
@@ -93,7 +94,7 @@ func (n *node) checkEndpoints() *draft {
 		}
 		if invalid != "" {
 			d := n.fails("listener-config", "%q is no listener", invalid).at(key)
-			return d.say("A listener has the form NAME://HOST:PORT, without quotes or a comment").write(key, joined(all))
+			return d.say("A listener has the form NAME://HOST:PORT, without quotes or a comment").repair(key, joined(all))
 		}
 		if d := n.checkDistinct(key, all); d != nil {
 			return d
@@ -155,7 +156,13 @@ func (n *node) protocolMap() (all map[string]string, invalid string) {
 			}
 		}
 	}
-	for _, entry := range v.list() {
+	entries, joined := v.meant()
+	if slices.ContainsFunc(n.usedNames(), func(name string) bool { return strings.Contains(joined, name+":") }) {
+		invalid = joined // Kafka reads it as one entry with a long name
+	} else {
+		entries = v.list()
+	}
+	for _, entry := range entries {
 		at := strings.LastIndex(entry, ":")
 		name, protocol := strings.TrimSpace(entry[:max(at, 0)]), strings.ToUpper(strings.TrimSpace(entry[at+1:]))
 		if at < 0 || !slices.Contains(securityProtocols(), protocol) {

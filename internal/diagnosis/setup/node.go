@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
 )
 
@@ -50,6 +51,8 @@ type value struct {
 	label   string // what precedes the value in that line
 	source  string // the value as it is written there
 	unknown string // why the text is not known, or ""
+
+	hasHidden bool // the text lacks a part that could be a secret
 }
 
 func (v value) isSet() bool { return v.text != "" }
@@ -73,6 +76,19 @@ func (v value) list() (all []string) {
 		}
 	}
 	return all
+}
+
+var missingComma = lazy.Compile(`(:\w+)[\s;]+(\w)`)
+
+// meant returns the entries of a list, also those with spaces or semicolons between them, and the first part with such.
+func (v value) meant() (all []string, joined string) {
+	for _, part := range v.list() {
+		entries := strings.Split(missingComma().ReplaceAllString(part, "$1,$2"), ",")
+		if all = append(all, entries...); len(entries) > 1 {
+			joined = cmp.Or(joined, part)
+		}
+	}
+	return all, joined
 }
 
 // release is one of Kafka, as 100 times its major plus its minor number. 0 is unknown.
@@ -181,8 +197,9 @@ func (n *node) lineFor(key, text string) string {
 // draft is a finding that is being written.
 type draft struct {
 	finding.Finding
-	node   *node
-	quoted []int // lines
+	node     *node
+	quoted   []int // lines
+	isManual bool  // a line to write would lack a hidden part
 }
 
 // report begins a finding about a node. The cause is one of package cause, and is also its rule.
@@ -226,11 +243,32 @@ func (d *draft) write(key, text string) *draft {
 	if line := d.node.get(key).line; slices.Contains(d.quoted, line) && d.Writes == nil {
 		d.Line = line // of all quoted ones, that has the mistake
 	}
+	if d.node.get(key).hasHidden {
+		return d.leaveToUser(key)
+	}
 	return d.writeLine(d.node.lineFor(key, text))
 }
 
+// repair is write for a text in which invalid entries are repaired, which can lose a value of .env.
+func (d *draft) repair(key, text string) *draft {
+	isLost := func(name string) bool { return !strings.Contains(strings.ToLower(text), strings.ToLower(name)) }
+	if slices.ContainsFunc(standIn().FindAllString(d.node.get(key).text, -1), isLost) {
+		return d.leaveToUser(key)
+	}
+	return d.write(key, text)
+}
+
+// leaveToUser replaces the lines to write with the advice to correct a config.
+func (d *draft) leaveToUser(key string) *draft {
+	d.isManual, d.Writes = true, nil
+	d.Remedy = "Correct " + d.node.nameOf(key) + ". A part of it is not shown, because it could be a secret."
+	return d
+}
+
 func (d *draft) writeLine(line string) *draft {
-	d.Writes = append(d.Writes, withoutHoles(line))
+	if !d.isManual {
+		d.Writes = append(d.Writes, withoutHoles(line))
+	}
 	return d
 }
 

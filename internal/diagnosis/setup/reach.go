@@ -265,7 +265,7 @@ func (w *network) follow(s *service, u use) (Route, bool) {
 		r.mistake = n.redirect(fails("no listener for clients has that port").at(listeners), s, u)
 	case isLoopback(bound.host):
 		r.mistake = n.boundInside(who, bound)
-	case !s.isOpen && !slices.ContainsFunc(s.networks, func(name string) bool { return slices.Contains(n.service.networks, name) }):
+	case !s.isOpen && !slices.ContainsFunc(s.networks, n.service.isIn):
 		r.mistake = fails("they have no network in common")
 		r.mistake.Remedy = "Add " + n.service.networks[0] + " to the networks of " + words.Quoted(s.name) + "."
 	default:

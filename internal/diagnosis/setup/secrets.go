@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // Text that can be a secret is replaced when it is read, so that no check can print it. No name of a variable decides
@@ -16,34 +17,56 @@ import (
 // hidden stands for a part of a value that cannot belong to the config.
 const hidden = "***"
 
-const voterID = `(\d+|\x00|kscopeq[a-p]+q)@`
+const (
+	gap         = `[\s,;"']*`
+	anyVariable = `\x00|kscopeq[a-p]+q`
+	hostPort    = `[\w.\x00-]+:\d`
+)
 
 var (
-	// nextAddress matches the beginning of a later one in a list, and beforeUser what can precede a user.
-	nextAddress = lazy.Compile(`,\s*(\w+://|` + voterID + `)`)
-	beforeUser  = lazy.Compile(`^[\s,"']*(` + voterID + `)?(\w*:/+)?`)
+	// nextAddress matches the beginning of a later listener or voter, and beforeUser what can precede a user.
+	nextAddress = lazy.Compile(`[\s,;]+(\w+://|[\w.\x00-]+@)`)
+	beforeUser  = lazy.Compile(`^` + gap + `((\d+|` + anyVariable + `)@)?(\w*:/+)?`)
+	withScheme  = lazy.Compile(`^` + gap + `\w*:/`)
+	onlyPort    = lazy.Compile(`^:(\d{1,5}|` + anyVariable + `)$`)
+	// wrongVoter matches one with a name for its id, or with the name of a listener before it.
+	wrongVoter = lazy.Compile(`^` + gap + `([\w.-]+|\w+://\d{0,4})@` + hostPort + `[^@]*$`)
 	// endedAddress matches one with a space after it, and addressStart the beginning of one.
 	endedAddress = lazy.Compile(`^[\w.\x00-]*:\d+,?\s`)
-	addressStart = lazy.Compile(`^@[\w.\x00-]+:\d`)
-	// foreign matches a character that no checked config has.
-	foreign = lazy.Compile(`[^\w\s.,:/@%*"'\[\]\x00-]`)
-	// laterWord matches a word after a space that is not around a comma.
-	laterWord = lazy.Compile(`[^\s,]\s+([^\s,]+)`)
-	// entryStart matches the beginning of a listener, a voter, a port or a protocol.
-	entryStart = lazy.Compile(`^(\w+://|\d+@|:?\d{1,5}$|:$)`)
+	addressStart = lazy.Compile(`^@` + hostPort)
+	// foreign matches a character that neither a checked config nor a placeholder has.
+	foreign = lazy.Compile(`[^\w\s.,;:/@%*"'\[\]{}<>()$\x00-]`)
+	// laterWord matches a word after a space or a semicolon that is not around a comma.
+	laterWord = lazy.Compile(`[^\s,;][\s;]+([^\s,;]+)`)
+	// entryStart matches the beginning of a listener, a voter, an address, a port or a protocol.
+	entryStart = lazy.Compile(`^(\w+://|\d+@|[\w.-]+@` + hostPort + `|[\w.-]+:\d{4,5}$|:?\d{1,5}$|:$|\w+:(SASL_)?(PLAINTEXT|SSL)$)`)
+	// pair matches a word, with what follows its first colon that does not end a scheme.
+	pair    = lazy.Compile(`(?:[^\s,;:]*:/+)?[^\s,;:]*(?::([^\s,;]*))?`)
+	hasPort = lazy.Compile(`:-?\d{1,5}([^\w.:-]|$)`)
+	// upperName matches what is meant to be a protocol.
+	upperName = lazy.Compile(`^[A-Z_:"'-]*$`)
 )
 
 // withoutSecrets returns the text of a config without the credentials in an address, and without what follows its
 // entries, such as a comment or the next line after a wrong indent. Kafka refuses both, so the verdict stays the same.
 func withoutSecrets(text string) string {
-	var safe strings.Builder
-	from := 0
-	for _, at := range nextAddress().FindAllStringIndex(text, -1) {
-		safe.WriteString(withoutUser(text[from:at[0]]))
-		from = at[0]
+	text = withoutRest(withoutUsers(text))
+	for _, m := range pair().FindAllStringSubmatchIndex(text, -1) {
+		if m[2] >= 0 && !hasPort().MatchString(text[m[0]:m[1]]) && !isProtocol(standIn().ReplaceAllString(text[m[2]:m[3]], "")) {
+			return text[:m[2]] + hidden // the value of another config, or a password without its host
+		}
 	}
-	text = safe.String() + withoutUser(text[from:])
-	if at := foreign().FindStringIndex(text); at != nil {
+	return text
+}
+
+// isProtocol reports whether a text is empty, or meant to be a security protocol.
+func isProtocol(text string) bool {
+	return isKafkaWord(text) || upperName().MatchString(text) || near.Best(strings.ToUpper(text), securityProtocols()) != ""
+}
+
+// withoutRest returns a text up to the first character or word that belongs to no entry.
+func withoutRest(text string) string {
+	if at := foreign().FindStringIndex(text); at != nil && !isKafkaWord(text[at[1]:]) {
 		text = text[:at[1]] + hidden
 	}
 	for from := 0; ; {
@@ -52,11 +75,27 @@ func withoutSecrets(text string) string {
 			return text
 		}
 		word := text[from+m[2] : from+m[3]]
-		if !entryStart().MatchString(word) && !isKafkaWord(strings.Trim(word, ":#*")) {
+		if !entryStart().MatchString(word) && !isKafkaWord(word) {
 			return text[:from+m[2]] + hidden
 		}
 		from += m[3] - 1
 	}
+}
+
+// withoutUsers returns a list of addresses without their users and passwords.
+func withoutUsers(text string) string {
+	var safe strings.Builder
+	from := 0
+	for _, at := range nextAddress().FindAllStringIndex(text, -1) {
+		address := text[from:at[0]]
+		colon := strings.LastIndex(address, ":")
+		// A text like a voter is the end of a password, unless it follows a whole voter.
+		if text[at[1]-1] != '@' || colon < 0 || onlyPort().MatchString(address[colon:]) && !withScheme().MatchString(address) {
+			safe.WriteString(withoutUser(address))
+			from = at[0]
+		}
+	}
+	return safe.String() + withoutUser(text[from:])
 }
 
 // withoutUser returns an address without its user and password, which need not be escaped.
@@ -64,7 +103,7 @@ func withoutUser(address string) string {
 	head := beforeUser().FindString(address)
 	rest := address[len(head):]
 	switch at := strings.LastIndex(rest, "@"); {
-	case at < 0 || endedAddress().MatchString(rest) && !addressStart().MatchString(rest[at:]):
+	case at < 0 || wrongVoter().MatchString(address) || endedAddress().MatchString(rest) && !addressStart().MatchString(rest[at:]):
 		return address
 	case addressStart().MatchString(rest[at:]):
 		return head + hidden + rest[at:]
@@ -78,7 +117,7 @@ func (v value) withoutSecrets() value {
 	if text != v.text && strings.Contains(v.text, hole) {
 		v.unknown = v.name + " has a variable without a value" // whose name can be the rest of a password with a $
 	}
-	v.text = text
+	v.text, v.hasHidden = text, text != v.text
 	return v
 }
 
@@ -98,15 +137,19 @@ func wordsIn(text string) []string {
 // is valid wherever a name is, and equal names have equal ones, so the checks need not know of them.
 type mask struct {
 	file    []byte
-	public  map[string]bool // words; nil until they are needed
-	indexes map[string]int  // of names in lower case, and of references
-	shown   []string        // in place of each stand-in
+	values  map[string]string // of .env
+	public  map[string]bool   // words; nil until they are needed
+	indexes map[string]int    // of names in lower case, and of references
+	shown   []string          // in place of each stand-in
 }
 
 var (
 	maskedName = lazy.Compile(`[\pL\pN_.%-]+`)
-	numeric    = lazy.Compile(`^(\d{1,10}|\d{1,3}(\.\d{1,3}){3})$`)
-	standIn    = lazy.Compile(`(?i)kscopeq([a-p]{1,8})q(\.q)?`)
+	numeric    = lazy.Compile(`^(\d{1,5}|\d{1,3}(\.\d{1,3}){3})$`)
+	// leading matches the name of a listener or the id of a voter, and leadingVariable a variable for one of them.
+	leading         = lazy.Compile(`(?:^|[\s,;])(?:([\w-]+)://|(\d+)@)`)
+	leadingVariable = lazy.Compile(`(?:NODE|BROKER)_ID[ :="]+\$\{?(\w+)|\$\{(\w+)[^${}]*\}://`)
+	standIn         = lazy.Compile(`(?i)kscopeq([a-p]{1,8})q(\.q)?`)
 )
 
 // conceal returns the value of a variable with stand-ins.
@@ -133,12 +176,28 @@ func (m *mask) conceal(variable, text string) string {
 func (m *mask) isPublic(name string) bool {
 	if m.public == nil {
 		m.public = map[string]bool{}
-		literal := reference().ReplaceAllString(string(m.file), " ") // a default can be the same secret
-		for _, word := range wordsIn(literal + kafkaWords + strings.Join(checkedConfigs(), " ")) {
-			m.public[word] = true
+		m.publish(reference().ReplaceAllString(string(m.file), " ")) // a default can be the same secret
+		m.publish(kafkaWords + strings.Join(checkedConfigs(), " "))
+		isID, isName := map[string]bool{}, map[string]bool{}
+		for _, match := range leadingVariable().FindAllStringSubmatch(string(m.file), -1) {
+			isID[match[1]], isName[match[2]] = true, true
+		}
+		for variable, text := range m.values {
+			if isName[variable] || isID[variable] && strings.Trim(text, "0123456789") == "" {
+				m.publish(text)
+			}
+			for _, match := range leading().FindAllStringSubmatch(text, -1) {
+				m.publish(match[1] + match[2])
+			}
 		}
 	}
 	return numeric().MatchString(name) || !slices.ContainsFunc(wordsIn(name), func(word string) bool { return !m.public[word] })
+}
+
+func (m *mask) publish(text string) {
+	for _, word := range wordsIn(text) {
+		m.public[word] = true
+	}
 }
 
 // standIn returns the one for a key. It has the index in the letters a to p, because digits would be taken for an id.
@@ -173,11 +232,12 @@ func (m *mask) show(text string) string {
 	})
 }
 
-// explainHidden adds to the findings whose lines cannot be copied as they are.
+// explainHidden takes the lines from the findings that cannot be copied as they are.
 func (r *Result) explainHidden() {
 	for i := range r.Findings {
 		if f := &r.Findings[i]; strings.Contains(strings.Join(f.Writes, " "), hidden) {
-			f.Remedy = strings.TrimSpace(f.Remedy + " Keep your own text in place of " + hidden + ", which could be a secret.")
+			f.Remedy = strings.TrimSpace(f.Remedy + " Write " + strings.Join(f.Writes, " and ") + " with your own text in place of " + hidden + ".")
+			f.Writes = nil
 		}
 	}
 }

@@ -32,9 +32,11 @@ var plantings = []struct {
 	{regexp.MustCompile(`$`), []string{
 		" # PW", " $${PW}", "$${PW}", ",$${URL}", ",$${ODD}", "?password=PW", ";password=PW", " -Ddb.password=PW", "$${PW:-PW}", "$${PW:+}$${UNSET:+PW}",
 		"\n          PASSWORD=PW", ",\\\nssl.key.password=PW", ", \\\npassword: PW", " *PW", ` required password="PW";`,
+		",\\\nssl.key.password:PW", "\\\nssl.key.password:PW", ",A://admin:PW", ";PW", " A://admin:PW",
 	}},
 	{regexp.MustCompile(`(://|@|=|: )([\w.]*:\d)`), []string{
 		"${1}u:PW@$2", "${1}u:x,y#PW@$2", "${1}u:x@PW@$2", "${1}u:x$$PW@$2", "${1}u:x PW@$2", "${1}PW:1234@$2", "${1}$${PW}$2",
+		"${1}u:PW,2@x@$2", "${1}u:x;PW@$2",
 	}},
 	{regexp.MustCompile(`(=|: ).*`), []string{"$1$${PW}", "$1$${URL}", "${1}PLAINTEXT://$${PW}:9092"}},
 	{regexp.MustCompile(`: .*`), []string{": *PW"}},
@@ -96,15 +98,54 @@ func plant(file string) (all []string) {
 	return all
 }
 
+func TestListsWithoutCommas(t *testing.T) {
+	const voters = "1@k1:9093,2@k2:9093,3@k3:9093"
+	for _, test := range []struct{ old, new, want string }{
+		{"1@localhost:9093", "1@k1:9093 2@k2:9093 3@k3:9093", `3@k3:9093" is no voter → controller.quorum.voters=` + voters},
+		{"1@localhost:9093", "1@k1:9093;2@k2:9093; 3@k3:9093", "=" + voters},
+		{"1@localhost:9093", "a@k1:9093,b@k2:9093,c@k3:9093", `"a@k1:9093" is no voter → controller.quorum.voters=` + voters},
+		{"1@localhost:9093", "1@u:p@k1:9093,2@k2:9093", `"1@***@k1:9093" is no voter →  Correct`},
+		{"PLAINTEXT,CONTROLLER:PLAINTEXT", "PLAINTEXT CONTROLLER:SSL", "map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL"},
+	} {
+		file := strings.NewReplacer(test.old, test.new, "0.0.0.0", "localhost").Replace(properties)
+		if got := summary(t, file, setup.Options{}); !strings.Contains(got, test.want) {
+			t.Errorf("%s:\n got %s\nwant %s", test.new, got, test.want)
+		}
+	}
+}
+
+func TestSyntaxOfEnv(t *testing.T) {
+	file := strings.Replace(single, "HOST://localhost:9092", "${A:-HOST://localhost:9092}", 1)
+	for _, env := range []string{
+		"A = HOST://localhost:7\r\n", "\ufeffexport A: HOST://localhost:7 # x", "P=7\nA=\"HOST://localhost:${P}\" # x",
+		"A='HOST://localhost:7'\nB=\"x\\\"\nA=y\n\"", "A=HOST://localhost:7\n#A=x",
+	} {
+		if got := summary(t, file, setup.Options{Env: []byte(env)}); !strings.Contains(got, "localhost:7") {
+			t.Errorf("%q: got %q", env, got)
+		}
+	}
+	file = strings.Replace(single, "PLAINTEXT://kafka:9092,HOST://localhost:9092", "${A}", 1)
+	if got := summary(t, file, setup.Options{Env: []byte("A=PLAINTEXT://kafka:9092, HOST://localhost:7")}); !strings.Contains(got, "localhost:7") {
+		t.Errorf("with a space: got %q", got)
+	}
+}
+
 func TestFindingsWithoutTheirSecrets(t *testing.T) {
-	env := []byte("HOST=private\nFAR=private.example\nLIST=PLAINTEXT://kafka:9092,HOST://private:9092,HOST://:1\nIMAGE=apache/kafka:4.1.0-rc1")
+	env := []byte("HOST=private\nFAR=private.example\nLIST=PLAINTEXT://kafka:9092,HOST://private:9092,HOST://:1\nIMAGE=apache/kafka:4.1.0-rc1\n" +
+		"OTHER=EXTERNAL://localhost:9092\nNAME=OUTER\nPIN=84729103")
 	for _, test := range []struct{ old, new, want string }{
 		{"BOOTSTRAP_SERVERS=kafka:9092", "JAVA_OPTS=-Db=kafka:29092 -Dp=x", "→  Write kafka:9092 in place of kafka:29092."},
-		{"HOST://localhost", "HOST://u:p@localhost", `"HOST://***@localhost:9092" is no listener → KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092,HOST://localhost:9092`},
+		{"HOST://localhost", "HOST://u:p@localhost", `"HOST://***@localhost:9092" is no listener →  Correct KAFKA_ADVERTISED_LISTENERS.`},
 		{"PLAINTEXT://kafka", "PLAINTEXT://${HOST}", "advertises ${HOST}:9092 to it"},
 		{"PLAINTEXT://kafka", "PLAINTEXT://${FAR}", ""},
 		{"kafka:9092,HOST://localhost:9092", "${FAR}:9092,HOST://localhost:1", "LISTENERS: PLAINTEXT://${FAR}:9092,HOST://localhost:9092"},
-		{"PLAINTEXT://kafka:9092,HOST://localhost:9092", "${LIST}", "HOST://***:9092 Keep your own text in place of ***"},
+		{"PLAINTEXT://kafka:9092,HOST://localhost:9092", "${LIST}", "→  Write KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092,HOST://***:9092 with your own text"},
+		{"9092,HOST://localhost", "9092;HOST://localhost", "→ KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092,HOST://localhost:9092"},
+		{"9092,HOST://localhost", "9092 HOST://localhost", "→ KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092,HOST://localhost:9092"},
+		{"HOST://localhost", "HOST://<your-ip>", `"HOST://<your-ip>:9092" is no listener`},
+		{"HOST://localhost:9092", "${OTHER}", "the listener EXTERNAL has no security protocol"},
+		{"HOST://localhost", "${NAME}://localhost", "the listener OUTER has no security protocol"},
+		{"HOST://localhost:9092", "HOST://admin:${PIN}", `"HOST://admin:${PIN}" is no listener →  Correct`},
 		{"apache/kafka:4.1.0", "${IMAGE}", ""},
 	} {
 		got := summary(t, strings.Replace(single, test.old, test.new, 1), setup.Options{Env: env})

@@ -235,12 +235,13 @@ func joinedVoters(all []voter) string { return strings.Join(lists.Each(all, vote
 
 var (
 	voterSyntax = lazy.Compile(`^(\d{1,9})@(?:\w+://)?\[?([0-9a-zA-Z\-%._:\x00]*?)\]?:(\d{1,5})$`)
-	looseVoter  = lazy.Compile(`^\W*(?:(\d{1,9})[@:])?([\w.-]*)(?::(\d{1,5}))?`)
+	looseVoter  = lazy.Compile(`^\W*(?:\w+://)?(?:(\d{1,9})[@:]|[\w.-]+@)?([\w.-]*)(?::(\d{1,5}))?`)
 )
 
 // parseVoters returns the voters in a value, with the first entry that is none. Such entries are repaired.
 func parseVoters(v value) (all []voter, invalid string) {
-	for i, entry := range v.list() {
+	entries, invalid := v.meant()
+	for i, entry := range entries {
 		m := voterSyntax().FindStringSubmatch(entry)
 		if m == nil {
 			invalid, m = cmp.Or(invalid, entry), looseVoter().FindStringSubmatch(entry)
@@ -277,7 +278,7 @@ func (n *node) checkVoters() *draft {
 	switch {
 	case invalid != "":
 		d := n.fails("quorum-config", "%q is no voter", invalid).at(voters).say("A voter has the form ID@HOST:PORT")
-		return d.write(voters, joinedVoters(all))
+		return d.repair(voters, joinedVoters(all))
 	case all == nil && n.knows(quorumServers) && !n.get(quorumServers).isSet():
 		d := n.fails("quorum-config", "it lacks the addresses of the controllers").at(roles)
 		if !n.hasRole("controller") {
@@ -310,5 +311,5 @@ func (n *node) checkQuorumServers() *draft {
 	}
 	all, _ := parseVoters(v) // it repairs the addresses, and removes ids
 	d := n.fails("quorum-config", "%q is no address of a controller", v.parts()[i]).at(quorumServers)
-	return d.say("An entry has the form HOST:PORT, without an id").write(quorumServers, strings.Join(lists.Each(all, voter.address), ","))
+	return d.say("An entry has the form HOST:PORT, without an id").repair(quorumServers, strings.Join(lists.Each(all, voter.address), ","))
 }

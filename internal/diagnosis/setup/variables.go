@@ -16,19 +16,29 @@ const dollar = "\x01"
 // variables replaces references to those of a file .env, and limits the size of the results.
 type variables struct {
 	mask
-	values    map[string]string
 	concealed map[string]string // the values that have been used, with stand-ins
 	bytes     int               // of all texts so far; they are left out after MaxSize
 }
 
-var assignment = lazy.Compile(`(?m)^[ \t]*(?:export[ \t]+)?(\w+)=(?:"([^"\n]*)"|'([^'\n]*)'|(\S*))`)
+var (
+	// assignment matches one with a value in double quotes, in single ones, or in none. Source: dotenv/parser.go of compose-go.
+	assignment = lazy.Compile(`(?m)^[ \t]*(?:export[ \t]+)?([\w.\[\]-]+)[ \t]*[=:][ \t]*` +
+		`(?:"((?s:\\.|[^"\\])*)"|'((?s:\\.|[^'\\])*)'|(.*))`)
+	escapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\$`, "$$", `\n`, "\n", `\r`, "\r", `\t`, "\t")
+)
 
 // newVariables returns those of a file .env for a Compose file.
 func newVariables(env, file []byte) *variables {
-	all := &variables{mask: mask{file: file, indexes: map[string]int{}}, values: map[string]string{}, concealed: map[string]string{}}
-	for _, m := range assignment().FindAllStringSubmatch(string(env), -1) {
-		all.values[m[1]] = m[2] + m[3] + m[4]
+	all := &variables{mask: mask{file: file, values: map[string]string{}, indexes: map[string]int{}}, concealed: map[string]string{}}
+	for _, m := range assignment().FindAllStringSubmatch(strings.TrimPrefix(string(env), "\ufeff"), -1) {
+		unquoted, _, _ := strings.Cut(m[4], " #")
+		text := escapes.Replace(m[2]) + strings.TrimSpace(unquoted)
+		if replaced, missing := all.interpolate(text, all.plain); missing == "" && all.fits(0) {
+			text = replaced // otherwise its $ marks it as unknown
+		}
+		all.values[m[1]] = text + strings.ReplaceAll(m[3], `\'`, "'")
 	}
+	all.bytes = 0 // the Compose file need not use them
 	return all
 }
 
