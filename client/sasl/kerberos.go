@@ -23,6 +23,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // The mechanism GSSAPI is Kerberos as in RFC 4752, without a security layer. The
@@ -122,7 +123,7 @@ func (t Ticket) client() (*krb5.Client, error) {
 	}
 	keys, err := keytab.Load(t.Keytab)
 	if err != nil {
-		return nil, fmt.Errorf("keytab %s: %w", t.Keytab, err)
+		return nil, textfile.HideName(fmt.Errorf("keytab %s: %w", t.Keytab, err))
 	}
 	return krb5.NewWithKeytab(user, realm, keys, cfg, krb5.DisablePAFXFAST(true)), nil
 }

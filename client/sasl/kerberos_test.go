@@ -46,7 +46,7 @@ func TestTicketErrors(t *testing.T) {
 		"no-such.conf": {Config: "no-such.conf"},
 		"ticket cache " + empty + ": the file is damaged": {Config: realm, Cache: empty},
 		"ticket cache FILE:no-such-cache: ":               {Config: realm, Cache: "FILE:no-such-cache"},
-		"keytab no-such-keytab: ":                         {Config: realm, Principal: "a", Keytab: "no-such-keytab"},
+		"keytab no-such.keytab: ":                         {Config: realm, Principal: "a", Keytab: "no-such.keytab"},
 		"log in to the realm: ":                           {Config: realm, Principal: "a", Password: sasl.Hide("hush")},
 	} {
 		if _, err := sasl.Kerberos(ticket).Start(t.Context(), "localhost"); err == nil || !strings.Contains(err.Error(), want) {
