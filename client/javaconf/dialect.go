@@ -20,6 +20,7 @@ func (p *Properties) Translate() *Properties {
 	t := &Properties{name: p.name, entries: map[string]entry{}, skipped: slices.Clone(p.skipped), doubts: slices.Clone(p.doubts), budget: new(int)}
 	source := *p // the receiver stays unchanged
 	p, source.budget = &source, t.budget
+	p.rivals, t.isNested, t.isOfSpring = slices.Clone(p.rivals), p.isNested, p.isOfSpring
 	t.hasVariables = p.hasVariables || p.isEnv
 	type candidate struct {
 		name string
@@ -52,13 +53,14 @@ func (p *Properties) Translate() *Properties {
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, b.order-a.order) })
 	for _, c := range all {
 		first, taken := t.entries[c.name]
-		if !taken {
+		if !taken || p.isEnv && ownerOf(c.written) == "" && first.value.Reveal() == c.value.Reveal() && first.err == nil {
 			t.entries[c.name] = c.entry
 		} else if first.value.Reveal() != c.value.Reveal() {
-			t.doubtReplaced(c.name, c.entry, first)
+			p.replace(c.name, c.entry, first)
 			t.skipped = append(t.skipped, &Error{c.where, c.written, fmt.Errorf("ignored, because %s takes precedence", first.written)})
 		}
 	}
+	t.rivals = p.rivals
 	t.springLogin()
 	if bundle.key != "" && !bundle.found {
 		e := p.entries[bundle.key]

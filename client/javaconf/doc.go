@@ -46,8 +46,10 @@
 // line contradicts it, or if every line that can concern the connection is understood. Otherwise the error is
 // [ErrUnclear]. The parsers account for every line, and so does the choice between two lines for one setting.
 //
-// A line can concern the connection if it mentions TLS or a login and is not about another service, if its key has the
-// word kafka and no harmless subject, or if it is an unknown switch among the properties of a client.
+// A line can concern the connection if it mentions TLS, a certificate or a login and is not about a well-known other
+// service, or if its key has the word kafka and no harmless subject. Among the properties of Java and librdkafka, only
+// an unknown line about TLS or security can. For the file of an application, variables of the environment and the
+// application files beside it count too.
 //
 // Errors and notes quote no value from a variable, and no more than the first word of another.
 package javaconf

@@ -1,7 +1,6 @@
 package javaconf
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -96,7 +95,7 @@ func (p *Properties) variable(variable string) (name string, ok bool) {
 	}
 	variable = strings.ToUpper(variable)
 	rest := variablePrefix().ReplaceAllString(variable, "")
-	name = strings.ReplaceAll(strings.ToLower(rest), "_", ".")
+	name = dotted(rest)
 	known := slices.Concat(securitySettings(), librdkafkaSettings(), []string{bootstrapKey})
 	switch isOfKafka := rest != variable; {
 	case isOfKafka && variableNames()[rest] != "":
@@ -118,15 +117,6 @@ func (p *Properties) addProtocol() {
 	}
 	if _, ok := p.entries[protocolKey]; !ok {
 		p.deriveProtocol()
-	}
-	// A file can have the variables of several clusters, and one of them says nothing about the others.
-	protocol, ok := p.entries[protocolKey]
-	for _, key := range p.keysInOrder() {
-		e := p.entries[key]
-		isAffected := isSecuritySetting(key) && e.value.Reveal() != "" || key == bootstrapKey && p.login(false) != ""
-		if ok && isAffected && ownerOf(e.written) != ownerOf(protocol.written) {
-			p.doubt(protocol.where, protocol.written, fmt.Errorf("it has another prefix than %s", e.written))
-		}
 	}
 }
 
@@ -162,8 +152,8 @@ func (p *Properties) login(isAny bool) string {
 		case l.value == "" && e.err == nil:
 		case key == "sasl.username", key == "sasl.password", key == jaasKey:
 			return key
-		case !isAny, l.turnsOff(), l.belongsTo(nil):
-		case strings.HasPrefix(key, "sasl."), l.isOfKafka() && l.hasWord(" sasl jaas username ") && !l.isName():
+		case !isAny, l.turnsOff(), l.isOfRegistry():
+		case strings.HasPrefix(key, "sasl."), mentionsKafka(l.key) && l.hasWord(" sasl jaas username "):
 			return key
 		}
 	}
@@ -172,10 +162,8 @@ func (p *Properties) login(isAny bool) string {
 
 // ownerOf returns what precedes KAFKA in a variable, such as TEST_.
 func ownerOf(variable string) string {
-	if owner, _, ok := strings.Cut(strings.ToUpper(variable), "KAFKA"); ok && owner != "SPRING_" {
-		return owner
-	}
-	return ""
+	variable = strings.ToUpper(variable)
+	return strings.TrimPrefix(variable[:max(strings.LastIndex(variable, "KAFKA"), 0)], "SPRING_")
 }
 
 // switchOfTLS returns a variable that turns TLS on or off, or "". One that turns it on is preferred, and any value
@@ -190,7 +178,7 @@ func (p *Properties) switchOfTLS() (key string, isOn bool) {
 		case value == "" && p.entries[name].err == nil:
 		case !l.turnsOff():
 			return name, true
-		case l.isOfKafka():
+		case mentionsKafka(name) && (key == "" || ownerOf(name) == ""):
 			key = name
 		}
 	}

@@ -5,15 +5,26 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // line is a line whose key is no known config. Its methods estimate what it is about.
 type line struct {
 	key, value string
 	words      []string // of the key
+	own        []string // those after the last mention of Kafka; the others can be any name
 }
 
-func newLine(key, value string) line { return line{key, value, wordsOf(key)} }
+func newLine(key, value string) line {
+	l := line{key: key, value: strings.TrimSpace(value), words: wordsOf(key)}
+	l.own = l.words
+	for i, word := range l.words {
+		if strings.Contains(word, "kafka") && i+1 < len(l.words) {
+			l.own = l.words[i+1:]
+		}
+	}
+	return l
+}
 
 var word = lazy.Compile(`[A-Z]+[a-z]*|[a-z]+`)
 
@@ -30,6 +41,11 @@ func (v vocabulary) has(word string) bool {
 	return strings.Contains(string(v), " "+word+" ") || strings.Contains(string(v), " "+strings.TrimSuffix(word, "s")+" ")
 }
 
+// covers reports whether the list has all words.
+func (v vocabulary) covers(words []string) bool {
+	return !slices.ContainsFunc(words, func(word string) bool { return !v.has(word) })
+}
+
 // These lists have what is known to be harmless. A word that they lack causes a refusal, and never plain text.
 const (
 	// subjectWords show that a config of a client is about something other than its transport.
@@ -42,35 +58,46 @@ const (
 	// fillerWords say nothing by themselves.
 	fillerWords vocabulary = " admin app application auto bootstrap broker cleanup client cloud cluster consumer dev enable enabled" +
 		" health host image kafka listener on port prod producer properties quarkus server shutdown spring stream test type use "
-	// serviceWords are the parts of applications that have a TLS of their own.
-	serviceWords vocabulary = " cookie database datasource db http jwt logging mail management mongo mongodb mysql node postgres redis" +
-		" registry session smtp "
-	// switchWords make up the name of a switch for security.
-	switchWords  vocabulary = " auth authentication disable disabled encrypted encryption mode no require required sasl secure security ssl tls "
-	addressWords vocabulary = " addr address addresses dsn endpoint host uri url "
+	// serviceWords are well-known services with a TLS and a login of their own.
+	serviceWords vocabulary = " cassandra cookie database datasource db elasticsearch http jpa jwt ldap mail minio mongo mongodb mysql" +
+		" opensearch postgres postgresql rabbitmq redis smtp "
+	// A switch for security has one of the securityWords, and otherwise switchWords.
+	securityWords vocabulary = " auth authentication encrypted encryption sasl secure security ssl tls "
+	switchWords   vocabulary = " disable disabled enable enabled mode no on protocol require required use "
 )
 
 var (
-	// protocolValue matches a protocol with TLS in Kafka's spelling, and the name of its config.
-	protocolValue = lazy.Compile(`(?i:sasl.?ssl|security.?protocol|=\s*ssl($|[\s"',;}]))|\bSSL($|[\s"',}])`)
-	// These match any mention of TLS, in the words of a key and in a value.
-	tlsKey   = lazy.Compile(`\b(m?(ssl|tls)|\w*(ssl|tls)\b|(ca|pem)\b|(ca|client)?cert(s|ificates?|file|path)?\b|(trust|key) ?store|security ?protocol)`)
-	tlsValue = lazy.Compile(`(?i)^\W*(m?tls|ssl|secure|encrypted)(v[\d.]+)?($|[\s"',])|(ssl|tls)[\w"]*\s*(=|:\D)|\.(pem|crt|cer|jks|p12|pfx)\b|-----BEGIN`)
+	// protocolValue matches a protocol with TLS that only Kafka has, and the name of its config.
+	protocolValue = lazy.Compile(`(?i)sasl.?ssl|security.?protocol`)
+	// These match any mention of TLS or a login, in the words of a name and in a value.
+	tlsName   = lazy.Compile(`\b(m?(ssl|tls)|\w*(ssl|tls)\b|(ca|pem)\b|(ca|client)?cert(s|ificates?|file|path)?\b|(trust|key) ?store|security ?protocol)`)
+	tlsValue  = lazy.Compile(`(?i)^\W*(m?tls|ssl|secure|encrypted)([v_][\d._]+)?($|[\s"',;])|(ssl|tls)[\w"]*\s*(=|:\D)|[=:\s]ssl($|[\s"',;}])`)
+	certValue = lazy.Compile(`(?i)\.(pem|crt|cer|jks|p12|pfx)\b|-----BEGIN`)
+	loginName = lazy.Compile(`\b(sasl|jaas|user ?name|user$|pass(word|wd)?|secret|credentials?|(api|access|private) ?key|connection ?string|token$)\b`)
 	// securityStem matches words that also have other meanings, such as the encryption of a database.
-	securityStem = lazy.Compile(`(?i)secur|encrypt|plain.?text`)
+	securityStem = lazy.Compile(`(?i)secur|encrypt|(plain|clear).?text`)
 
-	onValue  = lazy.Compile(`(?i)^(true|t|yes|y|on|1|enabled?|required?|always)$`)
-	offValue = lazy.Compile(`(?i)^(false|no|off|0|none|disabled?|(sasl_?)?plaintext)$`)
-	negation = lazy.Compile(`\b(no|non|not|without|skip|disabled?|off|insecure|unencrypted|plain ?(text)?)\b|^no|disable`)
+	onValue       = lazy.Compile(`(?i)^(true|t|yes|y|on|1|enabled?|required?|always)$`)
+	offValue      = lazy.Compile(`(?i)^(false|no|off|0|none|disabled?|(sasl_?)?plaintext)$`)
+	negation      = lazy.Compile(`\b(no|not|without|skip)\b|\bno(ssl|tls|secur)|disable`)
+	variableValue = lazy.Compile(`^[A-Z]+(_[A-Z\d]+)+(=|$)`)
 	// quantity matches a number, or addresses with ports.
 	quantity = lazy.Compile(`^(\d[\d.]*[a-zA-Z]{0,2}|([\w.-]+:\d+[, ]*)+)$`)
+	// ownOfFramework matches configs for Kafka that a framework does not pass to its clients.
+	ownOfFramework = lazy.Compile(`^(spring\.kafka\.listener|(%\w+\.)?quarkus\.kafka\.devservices)\.`)
 )
 
+func mentionsKafka(text string) bool { return strings.Contains(strings.ToLower(text), "kafka") }
+
+func phrase(words []string) string { return strings.Join(words, " ") }
+
 func (l line) hasWord(v vocabulary) bool { return slices.ContainsFunc(l.words, v.has) }
-func (l line) phrase() string            { return strings.Join(l.words, " ") }
-func (l line) isOfKafka() bool           { return strings.Contains(strings.ToLower(l.key), "kafka") }
 func (l line) hasProtocol() bool         { return protocolValue().MatchString(l.value) }
-func (l line) mentionsLogin() bool       { return l.hasWord(" sasl jaas ") }
+
+// isOfKafka reports whether the key or the value mentions Kafka, or a config that only Kafka has.
+func (l line) isOfKafka() bool {
+	return mentionsKafka(l.key) || mentionsKafka(l.value) || l.hasProtocol() || protocolValue().MatchString(l.key)
+}
 
 // isSwitch reports whether the value turns something on or off. A comment or quotes can surround it.
 func (l line) isSwitch() bool {
@@ -79,60 +106,65 @@ func (l line) isSwitch() bool {
 	return onValue().MatchString(first) || offValue().MatchString(first)
 }
 
-// turnsOff reports whether the line turns off what its key mentions.
+// turnsOff reports whether the line turns off what its key mentions. A negation before the word kafka can also be a name.
 func (l line) turnsOff() bool {
-	if negation().MatchString(l.phrase()) {
+	if negation().MatchString(phrase(l.own)) {
 		return onValue().MatchString(l.value)
 	}
-	return offValue().MatchString(l.value)
+	return offValue().MatchString(l.value) && !negation().MatchString(phrase(l.words))
 }
 
 // isOnlySwitch reports whether the key only names a switch. One that turns a part of TLS off, such as the verification,
 // shows that TLS is on.
 func (l line) isOnlySwitch() bool {
-	if l.hasWord(" enable enabled ") && !l.mentionsTLS() {
+	i := slices.IndexFunc(l.own, securityWords.has)
+	return i >= 0 && (fillerWords + switchWords).covers(l.own[:i]) && switchWords.covers(l.own[i+1:])
+}
+
+// namesVariable reports whether the value begins with the name of a variable, as in a list of them.
+func (l line) namesVariable() bool { return variableValue().MatchString(l.value) }
+
+// mentions reports whether an expression matches the words of the key, or with hasValue those of the value. The name of
+// a topic or a group can have any word.
+func (l line) mentions(words lazy.Regexp, hasValue bool) bool {
+	isName := len(l.words) > 0 && vocabulary(" topic group id ").has(l.words[len(l.words)-1])
+	return words().MatchString(phrase(l.words)) || hasValue && !isName && words().MatchString(phrase(wordsOf(l.value)))
+}
+
+func (l line) mentionsLogin() bool { return l.mentions(loginName, l.namesVariable()) }
+
+func (l line) mentionsTLS() bool {
+	isTypo := func(word string) bool { return len(word) > 2 && near.Best(word, []string{"ssl", "tls"}) != "" }
+	return l.hasProtocol() || tlsValue().MatchString(l.value) || certValue().MatchString(l.value) ||
+		l.mentions(tlsName, l.isOfKafka() || l.namesVariable()) ||
+		l.isSwitch() && (securityStem().MatchString(l.key) || slices.ContainsFunc(l.words, isTypo))
+}
+
+// asksForTLS reports whether the line turns TLS on, and does not only say how it would work.
+func (l line) asksForTLS() bool {
+	if l.hasProtocol() || tlsValue().MatchString(l.value) {
 		return true
 	}
 	words := l.words
-	if len(words) > 1 && words[0] != "verify" && l.hasWord(" ssl tls ") {
-		words = words[1:] // the prefix
+	if mentionsKafka(l.value) && l.namesVariable() { // its value is on another line
+		words = wordsOf(l.value)
 	}
-	return !slices.ContainsFunc(words, func(word string) bool { return !switchWords.has(word) && !fillerWords.has(word) })
-}
-
-// isName reports whether the value is the name of a topic or a group, which can have any word, as can its key.
-func (l line) isName() bool { return l.hasWord(" topic group ") && !l.isSwitch() }
-
-func (l line) mentionsTLS() bool {
-	if tlsValue().MatchString(l.value) {
-		return true
+	for len(words) > 1 && switchWords.has(words[len(words)-1]) {
+		words = words[:len(words)-1]
 	}
-	return !l.isName() && (tlsKey().MatchString(l.phrase()) || l.isSwitch() && securityStem().MatchString(l.key))
+	last := phrase(words[max(len(words)-1, 0):])
+	return (strings.HasSuffix(last, "ssl") || strings.HasSuffix(last, "tls") || securityWords.has(last) && securityStem().MatchString(last)) && !l.turnsOff()
 }
 
-func (l line) mentionsSecurity() bool {
-	return !l.isName() && securityStem().MatchString(l.key)
-}
-
-// isHarmless reports whether the line is about something other than the transport.
+// isHarmless reports whether a line about Kafka is about something other than the transport.
 func (l line) isHarmless() bool {
-	if l.hasWord(subjectWords) || quantity().MatchString(l.value) && !l.isSwitch() {
+	if slices.ContainsFunc(l.own, subjectWords.has) || ownOfFramework().MatchString(l.key) || quantity().MatchString(l.value) && !l.isSwitch() {
 		return true
 	}
-	isOther := func(word string) bool { return !fillerWords.has(word) }
-	return !slices.ContainsFunc(l.words, isOther) && !securityStem().MatchString(l.value) && !strings.Contains(l.value, "://")
+	return fillerWords.covers(l.words) && !securityStem().MatchString(l.value) && !strings.Contains(l.value, "://")
 }
 
-// belongsTo reports whether the line is about a service other than Kafka: a well-known one, or one of those given.
-func (l line) belongsTo(services [][]string) bool {
-	if l.isOfKafka() {
-		return l.hasWord(" registry logging management ")
-	}
-	if strings.Contains(strings.ToLower(l.value), "kafka") || strings.Contains(l.phrase(), "security protocol") {
-		return false
-	}
-	isOfSpring := strings.HasPrefix(l.key, "server.ssl.") || strings.HasPrefix(l.key, "spring.ssl.bundle.")
-	return isOfSpring || l.hasWord(serviceWords) || slices.ContainsFunc(services, func(first []string) bool {
-		return len(first) < len(l.words) && slices.Equal(first, l.words[:len(first)])
-	})
+// isOfRegistry reports whether the line is a config for the connection to a schema registry.
+func (l line) isOfRegistry() bool {
+	return !l.hasProtocol() && strings.Contains(phrase(l.own), "schema registry ")
 }

@@ -51,7 +51,7 @@ func TestLogins(t *testing.T) {
 		{strimzi + `oauth.access.token.location=tok oauth.sasl.extension.pool=p;`, "Bearer abc\x01pool=p"},
 		{strimzi + `oauth.token.endpoint.uri="ftp://idp";`, "name it in oauth.access.token.location"},
 		{strimzi + `oauth.token.endpoint.uri="https://idp" oauth.client.id=a;`, "expected one of the options oauth.client.secret"},
-		{strimzi + `oauth.token.endpoint.uri="https://idp" oauth.client.id=a oauth.ssl.truststore.location=none;`, "option oauth.ssl.truststore.location: open none"},
+		{strimzi + `oauth.token.endpoint.uri="https://idp" oauth.client.id=a oauth.ssl.truststore.location=none.jks;`, "option oauth.ssl.truststore.location: open none.jks"},
 		{jwtBearer + endpoint + "https://idp", "sasl.oauthbearer.assertion.private.key.file: missing"},
 		{bearer + endpoint + "https://idp", "it requires sasl.oauthbearer.client.id"},
 		{bearer + "sasl.oauthbearer.metadata.authentication.type=azure_imds", endpoint + "file:PATH"},

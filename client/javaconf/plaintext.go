@@ -39,24 +39,62 @@ func (s *settings) protocol() (string, error) {
 	case strings.HasSuffix(protocol, "SSL"), ok && e.line == 0:
 		return protocol, nil
 	}
-	if d := s.firstDoubt(ok); d != nil {
-		return protocol, &Error{d.Where, d.Key, fmt.Errorf("%w, %w", d.Err, ErrUnclear)}
+	d := s.firstDoubt()
+	if d == nil {
+		return protocol, nil
 	}
-	return protocol, nil
+	advice := "correct that"
+	if !ok || errors.Is(d, errNoProtocol) {
+		advice = "set " + s.nameOfProtocol() + " in the file"
+	}
+	if !ok && !s.isOfClient() && s.login(false) != "" {
+		protocol = "SASL_PLAINTEXT"
+	}
+	return protocol, &Error{d.Where, d.Key, fmt.Errorf("%w, %w; %s", d.Err, ErrUnclear, advice)}
 }
 
-// firstDoubt returns the first reason against plain text, or nil. If the file states a plain protocol, only a line that
-// contradicts it is such a reason. Otherwise every line is one that can concern the connection and is not understood.
-func (s *settings) firstDoubt(isStated bool) *Error {
+// nameOfProtocol returns the name of security.protocol in the format of the file.
+func (s *settings) nameOfProtocol() string {
+	if s.hasVariables {
+		return ownerOf(s.entries[bootstrapKey].written) + "KAFKA_SECURITY_PROTOCOL"
+	}
+	if s.isOfSpring {
+		return "spring.kafka." + protocolKey
+	}
+	if s.hasSections {
+		return "kafka." + protocolKey
+	}
+	return protocolKey
+}
+
+// isOfClient reports whether the file has the properties of Java or librdkafka, whose default is known to be PLAINTEXT.
+func (p *Properties) isOfClient() bool { return !p.hasSections && !p.isNested }
+
+// rival is a line that is not among the entries, although the application may use it.
+type rival struct {
+	name string
+	entry
+	reason error
+}
+
+// firstDoubt returns the first reason against plain text, or nil.
+func (s *settings) firstDoubt() *Error {
 	if len(s.doubts) > 0 {
 		return s.doubts[0]
 	}
-	others := s.otherServices()
+	all := slices.Concat(s.rivals, s.rivalVariables())
 	for _, key := range s.keysInOrder() {
 		if e := s.entries[key]; e.line > 0 && key != protocolKey {
-			if err := s.doubtAbout(key, isStated, others); err != nil {
-				return &Error{e.where, s.printable(key), err}
-			}
+			all = append(all, rival{key, e, nil})
+		}
+	}
+	services := otherServices(all)
+	for _, r := range all {
+		switch err := s.doubtAbout(r.name, r.entry, services); {
+		case err != nil && r.where == "$"+r.name:
+			return &Error{r.where, "", cmp.Or(r.reason, err)}
+		case err != nil:
+			return &Error{r.where, r.printable(r.name), cmp.Or(r.reason, err)}
 		}
 	}
 	return nil
@@ -67,36 +105,74 @@ var (
 	errNoProtocol    = errors.New("the file has a login or a certificate, but no security protocol")
 )
 
-// doubtAbout returns the reason why a line rules out plain text, or nil.
-func (s *settings) doubtAbout(key string, isStated bool, others [][]string) error {
-	value, _ := s.Properties.Get(key)
-	l := newLine(cmp.Or(s.entries[key].written, key), value)
-	isUnresolved := s.entries[key].err != nil
+// lineOf returns an entry as it is written, with the name of its section.
+func lineOf(name string, e entry) line {
+	return newLine(e.section+cmp.Or(e.written, name), e.value.Reveal())
+}
+
+// doubtAbout returns the reason why a line rules out plain text, or nil. If the file states a plain protocol, only a line
+// that contradicts it does. Otherwise every line does that can concern the connection and is not understood.
+func (s *settings) doubtAbout(name string, e entry, services vocabulary) error {
+	l := lineOf(name, e)
+	isKnown := name == bootstrapKey || isSecuritySetting(name) && name != protocolKey
+	protocol, isStated := s.entries[protocolKey]
+	// A file can have several clusters, and the protocol of one says nothing about the others.
+	isElsewhere := isStated && (e.section != protocol.section || s.hasVariables && ownerOf(l.key) != ownerOf(protocol.written))
 	switch {
-	case key == bootstrapKey:
-		return s.doubtAboutSchemes(value, isStated)
-	case l.hasProtocol() && key != "ssl.protocol":
+	case l.value == "" && e.err == nil && (isKnown || s.hasVariables):
+		return nil
+	case isKnown && isElsewhere:
+		return fmt.Errorf("it has another prefix or section than the protocol in %s", strings.TrimPrefix(protocol.where, s.name+": "))
+	case name == bootstrapKey:
+		return s.doubtAboutSchemes(l.value, isStated)
+	case isKnown && l.hasProtocol(), isUnreadSource(dotted(l.key)):
 		return errNotUnderstood // also the rest of a line that a stray quote or backslash has joined to this one
-	case isSecuritySetting(key):
-		// Java and librdkafka ignore these without a protocol. An application can derive the protocol from them.
-		if s.hasSections && !isStated && (value != "" || isUnresolved) {
-			return errNoProtocol
+	case isKnown && !isStated && !s.isOfClient():
+		return errNoProtocol // Java and librdkafka ignore the line, but an application can derive the protocol from it
+	case isKnown, s.isOfOther(name, l, services), e.err == nil && l.turnsOff() && l.isOnlySwitch():
+		return nil
+	case isStated && !(isElsewhere && l.isOfKafka()):
+		isOwn := l.isOfKafka() || s.isOfClient() || l.isOnlySwitch()
+		if isOwn && (l.asksForTLS() || e.err != nil && l.isOnlySwitch()) {
+			return errors.New("it contradicts the protocol")
 		}
-		return nil
-	case IsForRegistry(key), l.belongsTo(others), s.hasVariables && value == "" && !isUnresolved:
-		return nil
-	case !isUnresolved && l.turnsOff() && (isStated || l.isOnlySwitch()):
-		return nil
-	case l.mentionsTLS(), l.isOfKafka() && l.mentionsSecurity() && !isStated:
-		return errNotUnderstood
-	case isStated:
-		return nil
-	case l.mentionsLogin():
-		return errNotUnderstood
-	case (l.isOfKafka() || !s.hasSections && l.isSwitch()) && !l.isHarmless():
+	case s.canConcern(l):
 		return errNotUnderstood
 	}
 	return nil
+}
+
+// canConcern reports whether an unknown line can be about the security of the connection.
+func (s *settings) canConcern(l line) bool {
+	if _, ok := s.entries[bootstrapKey]; ok && s.isOfClient() {
+		return l.mentionsTLS() || l.hasWord(" sasl jaas security ")
+	}
+	return l.mentionsTLS() || l.mentionsLogin() || l.isOfKafka() && (l.hasWord(securityWords) || securityStem().MatchString(l.key)) ||
+		mentionsKafka(l.key) && !l.isHarmless() || s.hasVariables && strings.HasPrefix(l.key, "SPRING_PROFILES_")
+}
+
+// isOfOther reports whether a line belongs to the schema registry, to one of some services, or to a part of Spring.
+func (s *settings) isOfOther(name string, l line, services vocabulary) bool {
+	begins := func(prefixes ...string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	}
+	if l.isOfRegistry() || !l.hasProtocol() && begins("basic.auth.", "bearer.auth.", "logging.level.") {
+		return true
+	}
+	return !l.isOfKafka() && (l.hasWord(services) || s.isOfSpring && begins("server.ssl.", "management.server.ssl.", "spring.ssl.bundle.", "spring.security.oauth2."))
+}
+
+// otherServices returns the well-known services whose names the file does not also use for a client of Kafka.
+func otherServices(lines []rival) vocabulary {
+	all := string(serviceWords)
+	for _, r := range lines {
+		if l := lineOf(r.name, r.entry); mentionsKafka(l.key) || l.hasWord(" broker bootstrap ") {
+			for _, word := range l.words {
+				all = strings.Replace(all, " "+word+" ", " ", 1)
+			}
+		}
+	}
+	return vocabulary(all)
 }
 
 // doubtAboutSchemes is doubtAbout for the addresses. For Kafka, a scheme is the name of a listener, which can have any protocol.
@@ -112,7 +188,7 @@ func (s *settings) doubtAboutSchemes(addresses string, isStated bool) error {
 		if !ok || isStated || strings.Contains(scheme, "PLAINTEXT") || scheme == "KAFKA" || scheme == "TCP" {
 			continue
 		}
-		if s.hasSections || near.Best(scheme, []string{"SSL", "SASL_SSL"}) != "" {
+		if !s.isOfClient() || near.Best(scheme, []string{"SSL", "SASL_SSL"}) != "" {
 			return errors.New("its scheme is no protocol of Kafka")
 		}
 	}
@@ -121,20 +197,6 @@ func (s *settings) doubtAboutSchemes(addresses string, isStated bool) error {
 
 func isSecuritySetting(key string) bool {
 	return slices.Contains(securitySettings(), key) || slices.Contains(librdkafkaSettings(), key) && securityWord().MatchString(key)
-}
-
-// otherServices returns the words with which the names of other services begin: those that have an address of their
-// own, such as SEARCH_URL. If the file has no address for Kafka, any of them can be Kafka.
-func (s *settings) otherServices() (all [][]string) {
-	brokers, _ := s.Properties.Get(bootstrapKey)
-	for key := range s.entries {
-		value, _ := s.Properties.Get(key)
-		words := wordsOf(key)
-		if n := len(words) - 1; n > 0 && addressWords.has(words[n]) && brokers != "" && !strings.Contains(brokers, value) {
-			all = append(all, words[:n])
-		}
-	}
-	return all
 }
 
 // doubt records a reason against plain text that the entries do not show.
@@ -148,20 +210,10 @@ func (p *Properties) skip(where, key, reason string) {
 	p.skipped = append(p.skipped, &Error{where, key, errors.New("ignored: " + reason)})
 }
 
-// doubtReplaced records a line that another one replaces, if it may ask for TLS.
-func (p *Properties) doubtReplaced(name string, old, by entry) {
-	value := strings.TrimSpace(old.value.Reveal())
-	l := newLine(cmp.Or(old.written, name), value)
-	var mayAsk bool
-	switch {
-	case by.written == "%prod."+old.written: // Quarkus defines this order
-	case name == bootstrapKey:
-		mayAsk = client.ListenerOf(value).TLS
-	case isSecuritySetting(name) && name != protocolKey, l.belongsTo(nil):
-	default:
-		mayAsk = l.mentionsTLS() && (old.err != nil || !l.turnsOff())
+// replace records a line that another one replaces.
+func (p *Properties) replace(name string, old, by entry) {
+	if profile, _ := p.property("quarkus.profile"); by.written == "%prod."+old.written && profile == "" {
+		return // Quarkus defines this order
 	}
-	if mayAsk {
-		p.doubt(old.where, printableName(l.key, value), fmt.Errorf("%s has another value for it", strings.TrimPrefix(by.where, p.name+": ")))
-	}
+	p.rivals = append(p.rivals, rival{name, old, fmt.Errorf("%s has another value for it", strings.TrimPrefix(by.where, p.name+": "))})
 }

@@ -56,6 +56,9 @@ const (
 	java     = "== client.properties\nbootstrap.servers=a:1\n"
 	yml      = "== application.yml\nspring.kafka.bootstrap-servers: a:1\n"
 	boot     = "== application.properties\nspring.kafka.bootstrap-servers=a:1\n"
+	ini      = "== a.ini\n[kafka]\nbootstrap.servers = a:1\n"
+	quarkus  = "== application.properties\nkafka.bootstrap.servers=a:1\n"
+	other    = "== a.yml\nbrokers: a:1\n"
 	envLogin = "KAFKA_USERNAME=ann\nKAFKA_PASSWORD=hunter2\n"
 	envJAAS  = "KAFKA_SASL_MECHANISM=PLAIN\nKAFKA_SASL_JAAS_CONFIG='M required username=ann password=hunter2;'\n"
 	ymlTLS   = "spring.kafka.security.protocol: SSL\n"
@@ -70,10 +73,14 @@ func TestOrdinaryFilesNeedNoFlag(t *testing.T) {
 	expectProtocols(t, map[string][]string{"PLAINTEXT": {
 		dotenv + "NODE_ENV=production\nDEBUG=true\nPORT=3000\nDATABASE_URL=postgres://a:b@db/x?sslmode=require\nJWT_SECRET=a\nENCRYPTION_KEY=b\n" +
 			"API_URL=https://a/\nCOOKIE_SECURE=true\nMAIL_ENCRYPTION=tls\nREDIS_TLS=true\nDB_USE_SSL=true\nUNUSED=${KSCOPE_UNSET}",
-		dotenv + "KAFKA_TOPIC=security-events\nKAFKA_TOPIC_CERTS=certs\nKAFKA_GROUP_ID=a\nKAFKA_CLIENT_ID=a\nKAFKA_ENABLED=true\nKAFKA_PORT=9092\n" +
+		dotenv + "KAFKA_TOPIC=security-events\nKAFKA_GROUP_ID=a\nKAFKA_CLIENT_ID=a\nKAFKA_ENABLED=true\nKAFKA_PORT=9092\n" +
 			"KAFKA_AUTO_OFFSET_RESET=earliest\nKAFKA_ENABLE_AUTO_COMMIT=false\nKAFKA_RETRIES=1\nKAFKA_WORKERS=4\nKAFKA_SCHEMA_REGISTRY_URL=https://a",
-		dotenv + "KAFKA_SASL_ENABLED=false\nKAFKA_AUTH=none\nSEARCH_USE_SSL=false\nNODE_TLS_REJECT_UNAUTHORIZED=0",
-		dotenv + "SEARCH_URL=https://b\nSEARCH_CA_CERT=ca.pem\nSEARCH_TLS=true",
+		dotenv + "KAFKA_SASL_ENABLED=false\nKAFKA_AUTH=none\nMINIO_SECURE=false\nBASIC_AUTH_USER_INFO=",
+		dotenv + "KAFKA_SSL=false\nSEARCH_CA_CERT=ca.pem\nSEARCH_TLS=true\nKAFKA_SSL_REJECT_UNAUTHORIZED=true\nSECURITY_HEADERS=true\nKAFKA_ENV=local",
+		dotenv + "KAFKA_SSL=false\nKAFKA_CA_CERT=ca.pem\n" + yml + ymlTLS, java + "print.key=true\ndr_cb=true\nkafka.workers=1",
+		yml + ymlPlain + "rsa.private-key: classpath:a.pem\napp.kafka.orders: a", boot + "#---\n# Kafka\n#---\n" + ymlPlain,
+		yml + "spring.kafka.listener.immediate-stop: true\nspring.rabbitmq.ssl.enabled: true",
+		ini + "security.protocol = PLAINTEXT\n[web]\ntls = true", ini + "[consumer]\ngroup.id = a\n[redis]\ntls = true",
 		dotenv + "KAFKA_SSL=false\nKAFKA_SSL_CA_LOCATION=ca.pem\nKAFKA_FLAVOUR=mint\nKAFKA_SASL_MECHANISM=PLAIN\nKAFKA_USERNAME=\nKAFKA_CA_CERT=",
 		dotenv + "KAFKA_DISABLE_TLS=true", dotenv + "KAFKA_SSL_MODE=disable", dotenv + "USE_SSL=false", dotenv + "KAFKA_SSL=${KSCOPE_UNSET:-false}",
 		dotenv + "KAFKA_SECURITY_PROTOCOL=PLAINTEXT\nTEST_KAFKA_SECURITY_PROTOCOL=PLAINTEXT",
@@ -99,7 +106,7 @@ func TestOrdinaryFilesNeedNoFlag(t *testing.T) {
     template.default-topic: a
 server.ssl: {enabled: true, key-store: "classpath:a.p12", protocol: TLS}
 logging.level.org.apache.kafka: WARN
-app: {kafka.topics: [a, b], security.token-validity: 60}`,
+app: {kafka.topics.user-created: user.created, kafka.topic: certs, security.token-validity: 60}`,
 		"== application.properties\nkafka.bootstrap.servers=a:1\n%dev.kafka.bootstrap.servers=localhost:9092\nquarkus.http.ssl-port=8443\n" +
 			"quarkus.kafka.devservices.enabled=false\nmp.messaging.incoming.a.connector=smallrye-kafka",
 	}, "SASL_PLAINTEXT": {
@@ -113,6 +120,7 @@ func TestRequestsForTLS(t *testing.T) {
 	expectProtocols(t, map[string][]string{"SSL": {
 		dotenv + "KAFKA_DISABLE_TLS=false", dotenv + "KAFKA_DISABLE_TLS=flase", dotenv + "KAFKA_SECURE=true", dotenv + "USE_SSL=true",
 		dotenv + "KAFKA_SSL_MODE=require", dotenv + "KAFKA_SSL=${KSCOPE_EMPTY:-true}", dotenv + "KAFKA_SSL=true\nTEST_KAFKA_SSL=false",
+		dotenv + "NOTIFY_KAFKA_SSL=true", yml + "a.brokerProtocol: ssl\nspring.kafka.security.protocol: ${a.broker-protocol:PLAINTEXT}",
 		"== .env\nKAFKA_BROKERS=tls://a:1", "== .env\nKAFKA_BROKERS=SSL://a:1\nKAFKA_SSL=false",
 		yml + "x: &s\n  security.protocol: SSL\nspring.kafka.properties:\n  <<: *s",
 	}, "SASL_SSL": {
@@ -126,6 +134,24 @@ func TestRequestsForTLS(t *testing.T) {
 		dotenv + "KAFKA_TOPIC=\"a\nKAFKA_SSL=true\nB=\"", "== .env\nBUS_URL=a:1\nKAFKA_BROKERS=${BUS_URL}\nBUS_TLS=true",
 		"== .env\nBUS_URL=a:1\nBUS_TLS=true", "== .env\nRPK_BROKERS=a:1\nRPK_TLS_ENABLED=true", "== .env\nKAFKA_BROKERS=quic://a:1",
 		dotenv + "KAFKA_TLS_SKIP_VERIFY=true", dotenv + "KAFKA_VERIFY_SSL=false", dotenv + "KAFKA_CLEARTEXT=false", "== a.yml\nserver: {tls: true}",
+		// Sections, prefixes and values do not show that a line is harmless.
+		ini + "tls = true\n[metrics]\ntls = false", ini + "tls = true\n[redis]\ntls = true", ini + "ssl.ca.location = ca.pem",
+		ini + "security.protocol = SSL\n[local]\nsecurity.protocol = PLAINTEXT", ini + "[local]\nsecurity.protocol = PLAINTEXT",
+		"== a.conf\nprod {\nsecurity.protocol = SSL\n}\nlocal {\nsecurity.protocol = PLAINTEXT\n}",
+		other + "order-management.kafka.tls.enabled: true", other + "logging.kafka.tls: true", other + "mail: {brokers: a:1, tls: true}",
+		other + "message-service.kafka.transport: strict", other + "topic-manager.kafka.tls.mode: strict",
+		other + "insecure_tls: true", other + "validate_ssl: false", other + "kafka.tls.client-auth: none",
+		other + "env: [{name: KAFKA_TLS_ENABLED, value: 'true'}]", other + "env: [{name: KAFKA_CA_CERT, valueFrom: a}]",
+		other + "ssl.truststore.location: a", other + "sasl: {username: a, password: b}", yml + "spring.cloud.azure.eventhubs.connection-string: a",
+		dotenv + "DEVICE_REGISTRY_KAFKA_CA_CERT=a", dotenv + "APP_URL=http://b\nAPP_BROKER_TLS=true", dotenv + "USE_SLL=true",
+		dotenv + "CLUSTER_API_KEY=a\nCLUSTER_API_SECRET=b", dotenv + "VERIFY_KAFKA_SSL=false", dotenv + envLogin + "KAFKA_UI_KAFKA_SSL=false",
+		"== .env\nTEST_KAFKA_SSL=false\nKAFKA_CA_CERT=a", dotenv + envLogin + "KAFKA_SECURITY_PROTOCOL=SSL",
+		other + "kafka.channel-class: SslChannel", other + "env: [{name: KAFKA_PASSWORD, value: a}]",
+		// The application has other sources.
+		"== prod.yml\n" + ymlPlain + onProfile("prod") + ymlTLS, "== shop-prod.yml\nspring.kafka.client-id: a\n== shop.yml\n" + ymlTLS,
+		quarkus + "== application-staging.properties\nkafka.security.protocol=SSL", quarkus + "quarkus.config.locations=a",
+		quarkus + "quarkus.profile=a\nkafka.security.protocol=SSL\n%prod.kafka.security.protocol=PLAINTEXT",
+		dotenv + "SPRING_PROFILES_ACTIVE=prod", dotenv + "SPRING_CONFIG_IMPORT=a", dotenv + yml + ymlTLS,
 		// Nothing has asked for a login without TLS.
 		dotenv + envJAAS, dotenv + envLogin + "KAFKA_SSL=", dotenv + envLogin + "SSL=false", dotenv + envLogin + "TEST_KAFKA_SSL=false",
 		dotenv + envLogin + "KAFKA_SCHEMA_REGISTRY_SSL=false", dotenv + envLogin + "TEST_KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT",
@@ -210,6 +236,36 @@ func TestVariablesOfSpring(t *testing.T) {
 	}
 }
 
+func TestEnvironmentCanAskForTLS(t *testing.T) {
+	for _, test := range []struct{ variable, value, archive, want string }{
+		{"KAFKA_SSL", "true", dotenv + "KAFKA_SSL=false", "refused"},
+		{"KAFKA_SSL", "false", dotenv, "PLAINTEXT"},
+		{"SECURITY_PROTOCOL", "SSL", dotenv + "SECURITY_PROTOCOL=PLAINTEXT", "refused"},
+		{"KAFKA_SECURITY_PROTOCOL", "SSL", quarkus, "refused"},
+		{"KAFKA_SECURITY_PROTOCOL", "SSL", java, "PLAINTEXT"},
+		{"APP_KAFKA_TLS", "true", yml + "app.kafka.tls: false", "refused"},
+		{"JAVA_TOOL_OPTIONS", "-Dspring.profiles.active=a", yml + onProfile("a") + ymlTLS, "refused"},
+	} {
+		t.Run(test.variable, func(t *testing.T) {
+			t.Setenv(test.variable, test.value)
+			expectProtocols(t, map[string][]string{test.want: {test.archive}})
+		})
+	}
+}
+
+func TestRegistryWithTLSNeedsAScheme(t *testing.T) {
+	for text, isRefused := range map[string]bool{"a:1\nSCHEMA_REGISTRY_TLS=true": true, "a:1\nSCHEMA_REGISTRY_TLS=false": false,
+		"https://a\nSCHEMA_REGISTRY_TLS=true": false} {
+		p, err := javaconf.Parse(".env", []byte("SCHEMA_REGISTRY_URL="+text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := p.Registry(); (err != nil) != isRefused {
+			t.Errorf("%s: got %v", text, err)
+		}
+	}
+}
+
 func TestErrorsHaveNoSecrets(t *testing.T) {
 	t.Setenv("KSCOPE_SECRET", "hunter2")
 	const next, login = "\\\nsasl.password=hunter2", "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=a\n"
@@ -221,6 +277,8 @@ func TestErrorsHaveNoSecrets(t *testing.T) {
 		java + "security.protocol=SSL" + next, java + "request.timeout.ms=1" + next, java + ssl + "ssl.truststore.location=a b" + next,
 		java + ssl + "ssl.enabled.protocols=TLSv1.2,TLSv1.3" + next, java + ssl + "ssl.cipher.suites=A_B,C_D" + next,
 		"== a.properties\nbootstrap.servers=a:1,b:2" + next, java + login + "sasl.password=a\nhunter2.b=c",
+		dotenv + "KAFKA_SSL=1\nKAFKA_SSL_KEY_FILE=-----BEGIN PRIVATE KEY-----\\nhunter2", java + ssl + "ssl.keystore.location=/hunter2",
+		yml + ymlTLS + "spring.kafka.ssl.bundle: k\nspring.ssl.bundle.pem.k.keystore.private-key: base64:hunter2",
 		java + "ssl.truststore.password-hunter2", java + "sasl.password-hunter2=a", yml + "a: *hunter2",
 		java + "config.providers=e\nconfig.providers.e.class=EnvVarConfigProvider\nsecurity.protocol=${e:KSCOPE_SECRET}",
 		java + "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=M required;\nsasl.oauthbearer.token.endpoint.url=hunter2:a@b",
@@ -239,6 +297,11 @@ func TestExpansionIsLimited(t *testing.T) {
 	}
 	for i := range 6000 {
 		fmt.Fprintf(&many, "a%d: b\n", i)
+	}
+	for _, file := range []string{java, dotenv} {
+		if _, printed := protocolOf(t, file+strings.Repeat("A=b\n", 10000)); !strings.Contains(printed, "more than 10000 lines") {
+			t.Errorf("got %.200s", printed)
+		}
 	}
 	for text, want := range map[string]string{
 		"a0: &a0 b\n" + aliases.String(): "also through aliases",

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose/near"
 )
 
@@ -63,7 +64,12 @@ func (p *Properties) addApplication(own []document, hasFolder bool) error {
 			p.addDocument(d)
 		}
 	}
-	p.addSpringVariables()
+	if p.addSpringVariables(); hasFolder && !p.isOfSpring {
+		p.addRivalFiles()
+	}
+	if i := strings.LastIndex(files.stem, "-"); i > 0 && hasFolder { // with spring.config.name, the rest is a profile
+		p.addRivalFile(filepath.Join(files.folders[0], files.stem[:i]+files.endings[0]))
+	}
 	for _, key := range p.keysInOrder() {
 		if isUnreadSource(key) {
 			p.skip(p.entries[key].where, p.printable(key), "it can add configs that kscope does not read")
@@ -78,8 +84,10 @@ func isUnreadSource(key string) bool {
 	if rest, ok := strings.CutPrefix(key, "spring.profiles."); ok {
 		return !slices.Contains([]string{"active", "include", "default", "validate"}, rest) && !strings.HasPrefix(rest, "group.") || strings.Contains(rest, "[")
 	}
-	return strings.HasPrefix(key, "spring.config.") && !isCondition(key) || key == "spring.application.json"
+	return sourceKey().MatchString(key) && !isCondition(key)
 }
+
+var sourceKey = lazy.Compile(`^(%\w+\.)?(spring|quarkus|smallrye|micronaut)\.(config\.|application\.json$)`)
 
 // addDocument adds the settings of a document, which replace earlier ones.
 func (p *Properties) addDocument(d document) {
@@ -96,13 +104,14 @@ func (p *Properties) addDocument(d document) {
 	}
 }
 
-func mentionsKafka(key string) bool { return line{key: key}.isOfKafka() }
-
 // addSpringVariables adds the variables of the environment that Spring Boot binds to settings for Kafka, or to sources of those.
 func (p *Properties) addSpringVariables() {
 	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
 		name, value, _ := strings.Cut(variable, "=")
-		key := strings.ReplaceAll(strings.ToLower(name), "_", ".")
+		key := dotted(name)
+		if strings.Contains(value, "-Dspring.") {
+			p.doubt("$"+name, "", errors.New("it has configs of Spring that kscope does not read"))
+		}
 		if !springKey().MatchString(key) && !isUnreadSource(key) {
 			continue
 		}
@@ -199,6 +208,11 @@ func defaultProfile(keys []string) string {
 
 func isOfSpring(key string) bool { return strings.HasPrefix(key, "spring.") }
 
+// isOfOtherFramework reports whether a key shows that Spring Boot does not read the file, even if it has keys of Spring.
+func isOfOtherFramework(key string) bool {
+	return strings.HasPrefix(key, "quarkus.") || strings.HasPrefix(key, "micronaut.") || strings.HasPrefix(key, "%")
+}
+
 // applies reports whether the conditions of a document hold.
 func (p *Properties) applies(d document, profiles []string) bool {
 	isUnknown := func(v leaf) bool {
@@ -214,10 +228,11 @@ func (p *Properties) applies(d document, profiles []string) bool {
 	if !slices.ContainsFunc(d.values, fails) {
 		return true
 	}
-	isTypo := func(v leaf) bool { return isCondition(v.key) && resembles(v.text, profiles) }
-	asksForTLS := func(v leaf) bool { return line{value: v.text}.hasProtocol() }
+	stem := strings.TrimSuffix(filepath.Base(p.name), filepath.Ext(p.name)) // the name of a cluster
+	isTypo := func(v leaf) bool { return isCondition(v.key) && (resembles(v.text, profiles) || v.text == stem) }
+	asksForTLS := func(v leaf) bool { return newLine(v.key, v.text).asksForTLS() }
 	if slices.ContainsFunc(d.values, isTypo) && slices.ContainsFunc(d.values, asksForTLS) {
-		p.doubt(d.place(d.line), "", errors.New("this document has TLS, and its profile is almost the active one"))
+		p.doubt(d.place(d.line), "", errors.New("this document has TLS, and its profile may be meant to be active"))
 	}
 	if d.has(mentionsKafka) {
 		p.skipped = append(p.skipped, &Error{d.place(d.line), "", errors.New("this document is ignored, because its profile is not active; $SPRING_PROFILES_ACTIVE selects one")})
@@ -250,6 +265,8 @@ type applicationFiles struct {
 	hasFolder        bool
 }
 
+func applicationEndings() []string { return []string{".yaml", ".yml", ".properties"} }
+
 func filesAround(name string, own []document, hasFolder bool) applicationFiles {
 	// A named cluster can be a link to the file of an application.
 	if target, err := filepath.EvalSymlinks(name); hasFolder && err == nil && filepath.Base(target) != filepath.Base(name) &&
@@ -259,7 +276,7 @@ func filesAround(name string, own []document, hasFolder bool) applicationFiles {
 	dir, ending := filepath.Dir(name), filepath.Ext(name)
 	f := applicationFiles{own: own, ownName: filepath.Clean(name), stem: strings.TrimSuffix(filepath.Base(name), ending),
 		folders: []string{dir}, endings: []string{ending}, hasFolder: hasFolder}
-	endings := []string{".yaml", ".yml", ".properties"}
+	endings := applicationEndings()
 	if stem, profile, _ := strings.Cut(f.stem, "-"); stem == "application" && slices.Contains(endings, ending) && !strings.HasSuffix(f.stem, "-") {
 		f.stem, f.profile, f.endings = stem, profile, endings
 		f.folders = []string{dir, filepath.Join(dir, "config")}

@@ -16,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/textfile"
 )
 
@@ -28,6 +29,12 @@ type Properties struct {
 	isEnv   bool     // the file has environment variables
 	// hasSections reports that the names of its settings for Kafka say so, because it also has those of other parts.
 	hasSections bool
+	isNested    bool // it is YAML, JSON, TOML or INI
+	isOfSpring  bool // Spring Boot reads it, whose sources of configs are known
+
+	rivals    []rival
+	spellings map[string]string // the keys by the form in which Spring compares them
+	section   string            // of the last line
 
 	hasVariables bool     // the settings are translated from environment variables
 	doubts       []*Error // reasons against plain text that the entries do not show
@@ -42,6 +49,7 @@ type entry struct {
 	where   string
 	line    int    // 0 if it is not from the file
 	written string // the key in the file, if Translate may have changed it
+	section string // the header above the line, with a dot
 	err     error  // why the value cannot be used
 	order   int    // among the lines of all files
 
@@ -76,11 +84,21 @@ func Load(file string) (*Properties, error) {
 	return parse(file, data, true)
 }
 
-// maxFile is the maximum size of a file in bytes.
-const maxFile = 4 << 20
+// Limits of a file.
+const (
+	maxFile  = 4 << 20 // bytes
+	maxLines = 10000   // unless it is YAML, which has limits of its own
+)
+
+var errLines = fmt.Errorf("it has more than %d lines", maxLines)
+
+func hasTooManyLines(text []byte) bool { return bytes.Count(text, []byte("\n")) > maxLines }
 
 func readFile(name string) ([]byte, error) {
 	f, err := os.Open(name)
+	if strings.Contains(name, "=") { // it can be the contents, or a connection string
+		err = textfile.HideName(err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -107,17 +125,24 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 		return nil, err
 	}
 	p := &Properties{name: name, budget: new(int)}
+	p.isNested = slices.Contains([]string{".toml", ".ini", ".json"}, strings.ToLower(filepath.Ext(name)))
 	switch {
 	case isStore(text):
 		err = &Error{name, "", errStore}
 	case jaasFile().Match(text):
 		err = &Error{name, "", errJAASFile}
 	case isYAMLFile(name, text):
+		p.isNested = true
 		if err = p.addFile(data, hasFolder, false); err == nil {
 			err = p.checkFormat()
 		}
+	case hasTooManyLines(text):
+		err = &Error{name, "", errLines}
 	case isEnvFile(name, text):
 		p.parseEnvFile(string(text))
+		if _, isStated := p.Translate().Get(protocolKey); hasFolder && !isStated { // a variable replaces their lines
+			p.addRivalFiles()
+		}
 		err = p.checkFormat()
 	case isForLibrdkafka(text):
 		p.parseLiteral(text)
@@ -142,7 +167,7 @@ func (p *Properties) addFile(data []byte, hasFolder, isJava bool) error {
 	isOfClient := has(func(key string) bool { return key == bootstrapKey })
 	isOfApplication := has(isOfSpring) || strings.HasPrefix(filepath.Base(p.name), "application")
 	if has(springKey().MatchString) || isOfApplication && !isOfClient {
-		p.hasSections = has(isOfSpring)
+		p.hasSections, p.isOfSpring = has(isOfSpring), has(isOfSpring) && !has(isOfOtherFramework)
 		return p.addApplication(own, hasFolder)
 	}
 	p.doubts = nil // about the separators of documents, which are comments for Java
@@ -166,6 +191,8 @@ func (p *Properties) documents(name string, data []byte) ([]document, error) {
 		return nil, err
 	case isYAMLFile(name, text):
 		return parseYAML(name, text)
+	case hasTooManyLines(text):
+		return nil, &Error{name, "", errLines}
 	}
 	return p.parseJava(name, text, textfile.IsUnicode(data))
 }
@@ -183,11 +210,12 @@ func isStore(text []byte) bool {
 func (p *Properties) parseJava(name string, text []byte, isUTF8 bool) (all []document, _ error) {
 	d := document{file: name, line: 1}
 	var previous []byte
+	hasConditions := conditionLine().Match(text) // without them, all documents apply
 	for line := 1; len(text) > 0; {
 		logical, rest, lines := logicalLine(text)
 		natural, first := bytes.TrimRight(text[:len(text)-len(rest)], blank+"\n"), line
 		if string(natural) == "#---" || string(natural) == "!---" {
-			if bytes.HasPrefix(bytes.TrimLeft(previous, blank), natural[:1]) || beginsWithComment(rest) {
+			if hasConditions && (bytes.HasPrefix(bytes.TrimLeft(previous, blank), natural[:1]) || beginsWithComment(rest)) {
 				p.doubt(d.place(first), "", errors.New("beside a comment, this line may not begin a document"))
 			}
 			all, d = append(all, d), document{file: name, line: first}
@@ -215,6 +243,8 @@ func (p *Properties) parseJava(name string, text []byte, isUTF8 bool) (all []doc
 	return append(all, d), nil
 }
 
+var conditionLine = lazy.Compile(`spring\.(config\.activate\.|profiles[\s=:])`)
+
 func beginsWithComment(text []byte) bool {
 	text = bytes.TrimLeft(text, blank+"\n")
 	return len(text) > 0 && (text[0] == '#' || text[0] == '!')
@@ -226,20 +256,26 @@ func (p *Properties) place(line int) string { return document{file: p.name}.plac
 // program that reads the file is known to do that too.
 func (p *Properties) put(key, value string, e entry, isMeant bool) {
 	p.count++
-	e.value, e.order, e.followsSecret = sasl.Hide(value), p.count, p.afterSecret
+	if strings.HasPrefix(key, "[") || key == "}" { // a header, or the end of a block
+		p.isNested, p.section = true, key+value+"."
+		if len(p.section) > maxKey || key == "}" {
+			p.section = strconv.Itoa(p.count) + "."
+		}
+	}
+	e.value, e.order, e.followsSecret, e.section = sasl.Hide(value), p.count, p.afterSecret, p.section
 	p.afterSecret = secretName().MatchString(key)
-	if old, ok := p.entries[key]; ok && (old.value.Reveal() != value || old.err != nil) {
+	if old, ok := p.entries[key]; ok && (old.value.Reveal() != value || old.err != nil || old.section != e.section) {
 		if securityWord().MatchString(key) && printableName(key, value) != "" {
 			p.skipped = append(p.skipped, &Error{old.where, key, fmt.Errorf("ignored, because %s sets it again", strings.TrimPrefix(e.where, p.name+": "))})
 		}
-		if !isMeant {
-			p.doubtReplaced(key, old, e)
+		if !isMeant || old.section != e.section {
+			p.replace(key, old, e)
 		}
 	}
 	if p.entries == nil {
-		p.entries = map[string]entry{}
+		p.entries, p.spellings = map[string]entry{}, map[string]string{}
 	}
-	p.entries[key] = e
+	p.entries[key], p.spellings[relaxed(key)] = e, key
 }
 
 // keysInOrder returns the names of the settings in the order of their lines.

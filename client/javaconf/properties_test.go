@@ -125,8 +125,8 @@ func TestConfigErrors(t *testing.T) {
 		"security.protocol=SSL\nssl.cipher.suites=TLS_DHE_RSA_X":                     "none of TLS_DHE_RSA_X is supported",
 		"security.protocol=SSL\nssl.endpoint.identification.algorithm=x":             "is neither https nor empty",
 		"security.protocol=SSL\nssl.engine.factory.class=my.Factory":                 "ssl.engine.factory.class: Java classes",
-		"security.protocol=SSL\nssl.truststore.location=no/such/file":                "line 2: ssl.truststore.location: open no/such/file",
-		"security.protocol=SSL\nssl.truststore.location=f\nssl.truststore.type=BKS":  "open f",
+		"security.protocol=SSL\nssl.truststore.location=no/such.jks":                 "line 2: ssl.truststore.location: open no/such.jks",
+		"security.protocol=SSL\nssl.truststore.location=f\nssl.truststore.type=BKS":  "open ***: no such file",
 		"security.protocol=SSL\nssl.truststore.certificates=x":                       "ssl.truststore.type is JKS, but must be PEM",
 		"config.providers=vault\nconfig.providers.vault.class=my.Vault":              "line 2: config.providers.vault.class: Java classes",
 	} {

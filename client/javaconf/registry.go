@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -50,6 +51,9 @@ func (p *Properties) Registry() (Registry, error) {
 		}
 	}
 	r := Registry{URLs: s.list("url"), TLS: s.tls(), Token: sasl.Hide(s.text("bearer.auth.token", ""))}
+	if slices.ContainsFunc(r.URLs, func(url string) bool { return !strings.Contains(url, "://") }) {
+		all.refuseTLSOfRegistry()
+	}
 	const basic, bearer = "basic.auth.credentials.source", "bearer.auth.credentials.source"
 	switch s.oneOf(basic, "USER_INFO", "URL", "USER_INFO", "SASL_INHERIT") {
 	case "USER_INFO":
@@ -71,6 +75,16 @@ func (p *Properties) Registry() (Registry, error) {
 	r.Proxy, r.Headers = s.proxy(), map[string]string{"target-sr-cluster": s.text("bearer.auth.logical.cluster", ""), "Confluent-Identity-Pool-Id": pool}
 	maps.DeleteFunc(r.Headers, func(_, value string) bool { return value == "" })
 	return r, cmp.Or(s.err, all.err)
+}
+
+// refuseTLSOfRegistry refuses a line about the TLS of a registry whose URL has no scheme, and so would get http.
+func (s *settings) refuseTLSOfRegistry() {
+	for _, key := range s.keysInOrder() {
+		_, rest, ok := strings.Cut(dotted(key), "registry")
+		if l := newLine(rest, s.entries[key].value.Reveal()); ok && l.value != "" && l.mentionsTLS() && !(l.turnsOff() && l.isOnlySwitch()) {
+			s.refuse(key, errors.New("with this line, the URL must begin with https://, or with http:// for no encryption"))
+		}
+	}
 }
 
 // inheritBearer is the source of tokens that uses the settings for brokers.

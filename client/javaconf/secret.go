@@ -29,8 +29,9 @@ func printableName(key, value string) string {
 }
 
 // printable returns the key of an entry as it is written, or "" if it can have a part of a secret.
-func (p *Properties) printable(key string) string {
-	e := p.entries[key]
+func (p *Properties) printable(key string) string { return p.entries[key].printable(key) }
+
+func (e entry) printable(key string) string {
 	name := cmp.Or(e.written, key)
 	if e.followsSecret && !hasKnownWord(name) {
 		return ""
@@ -43,7 +44,7 @@ func (p *Properties) printable(key string) string {
 
 func hasKnownWord(key string) bool {
 	l := newLine(key, "")
-	return slices.ContainsFunc([]vocabulary{subjectWords, fillerWords, serviceWords, addressWords}, l.hasWord) || securityWord().MatchString(key)
+	return slices.ContainsFunc([]vocabulary{subjectWords, fillerWords, serviceWords}, l.hasWord) || securityWord().MatchString(key)
 }
 
 // withoutSecrets returns an error about an entry without the parts of its value that can be secrets: all that comes from

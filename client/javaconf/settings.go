@@ -45,6 +45,9 @@ func (p *Properties) Evaluate() (_ client.Config, ignored []*Error, _ error) {
 	if err != nil {
 		return client.Config{}, s.Misspelled(), err
 	}
+	if e := s.entries[protocolKey]; protocol == "SSL" && s.hasVariables && e.line > 0 && s.login(false) != "" {
+		s.refuse(protocolKey, errors.New("SSL has no login, but the file has one; write SASL_SSL, or remove the login"))
+	}
 	protocol = cmp.Or(protocol, "PLAINTEXT")
 	if strings.HasSuffix(protocol, "SSL") {
 		cfg.TLS = s.tls()
@@ -91,7 +94,7 @@ func (s *settings) refuse(key string, err error) {
 func (s *settings) note(key string, err error) { s.skipped = append(s.skipped, s.about(key, err)) }
 
 func (s *settings) about(key string, err error) *Error {
-	return &Error{s.where(key), cmp.Or(s.entries[key].written, key), s.entries[key].withoutSecrets(err)}
+	return &Error{s.where(key), cmp.Or(s.entries[key].written, key), s.entries[key].withoutSecrets(textfile.HideName(err))}
 }
 
 // where returns the place of a setting, or the file if the setting is missing.

@@ -164,6 +164,6 @@ func tokenFile(name string) sasl.TokenSource {
 		if err == nil && len(text) == 0 {
 			err = errors.New(name + ": the file is empty")
 		}
-		return sasl.Hide(string(text)), err
+		return sasl.Hide(string(text)), textfile.HideName(err)
 	}
 }

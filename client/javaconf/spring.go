@@ -59,7 +59,7 @@ func springName(key string) (name string, rank int, ok bool) {
 
 // relaxed returns a name in the form in which Spring compares it.
 func relaxed(name string) string {
-	return strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name))
+	return strings.ReplaceAll(strings.ReplaceAll(strings.ToLower(name), "-", ""), "_", "")
 }
 
 // placeholder matches ${NAME} and ${NAME:default}, innermost first.
@@ -123,6 +123,9 @@ func (p *Properties) lookUp(match []string, isWhole bool) (string, error) {
 func (p *Properties) property(name string) (string, bool) {
 	if v, ok := fromVariable(name); ok {
 		return v, true
+	}
+	if _, ok := p.entries[name]; !ok && !p.isEnv {
+		name = cmp.Or(p.spellings[relaxed(name)], name)
 	}
 	return p.Get(name)
 }

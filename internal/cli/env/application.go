@@ -27,7 +27,11 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	if f.fallback == nil {
 		return p, nil
 	}
-	switch protocol, err := f.protocolOf(p); {
+	protocol, err := f.protocolOf(p)
+	if _, ok := p.Translate().Get("security.protocol"); !ok {
+		protocol = "" // it only shows a login
+	}
+	switch {
 	case err != nil && !(errors.Is(err, javaconf.ErrUnclear) && f.fallbackTLS && protocol == ""):
 		return nil, err
 	case protocol != "" && !hasTLS(protocol) && f.fallbackTLS && !f.decidesTLS():

@@ -108,7 +108,7 @@ func (c *NamedCluster) Summary() (s ClusterSummary, err error) {
 		return s, fmt.Errorf("cluster %s: %s has no bootstrap.servers", c.Name, c.File)
 	}
 	if unclear != nil {
-		return s, fmt.Errorf("cluster %s: %w", c.Name, withDecidingFlags(unclear))
+		return s, fmt.Errorf("cluster %s: %w", c.Name, unclear)
 	}
 	return s, nil
 }
@@ -122,13 +122,18 @@ func mechanismIn(p *javaconf.Properties) string {
 	return value
 }
 
-// withoutCredentials returns some URLs without the parts that can have credentials. They need not be valid.
+// withoutCredentials returns some URLs without the parts that can have credentials. In an invalid one, any part can.
 func withoutCredentials(urls []string) string {
 	text := userInfo().ReplaceAllString(strings.Join(urls, ","), "$1")
 	if i := strings.IndexAny(text, "?#;= \n"); i >= 0 {
-		return text[:i]
+		text = text[:i]
+	}
+	if text != "" && !urlList().MatchString(text) {
+		return "invalid"
 	}
 	return text
 }
+
+var urlList = lazy.Compile(`^((\w+://)?([\pL\pN_.-]+|\[[\w:.%]+\])(:\d{1,5})?(/[\w./~-]*)?(,|$))+$`)
 
 var userInfo = lazy.Compile(`^(\w+://)?.*@`)

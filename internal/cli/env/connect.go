@@ -318,7 +318,7 @@ func pemFile(flag, name string) (string, error) {
 	}
 	text, err := textfile.Read(name)
 	if err != nil {
-		return "", fmt.Errorf("%s: %w", flag, err)
+		return "", fmt.Errorf("%s: %w", flag, textfile.HideName(err))
 	}
 	return string(text), nil
 }
@@ -384,7 +384,7 @@ func (f *ConnectFlags) password(ctx context.Context, mechanism string) (sasl.Sec
 	if f.passwordFile != "" {
 		text, err := textfile.Read(f.passwordFile)
 		if err != nil {
-			return sasl.Secret{}, fmt.Errorf("--password-file: %w", err)
+			return sasl.Secret{}, fmt.Errorf("--password-file: %w", textfile.HideName(err))
 		}
 		return sasl.Hide(strings.TrimRight(string(text), "\r\n")), nil
 	}

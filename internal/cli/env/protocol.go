@@ -28,7 +28,7 @@ func (f *ConnectFlags) protocolOf(p *javaconf.Properties) (string, error) {
 
 func withDecidingFlags(err error) error {
 	if errors.Is(err, javaconf.ErrUnclear) {
-		return fmt.Errorf("%w; correct the file, or add --tls or --plaintext", err)
+		return fmt.Errorf("%w, or add --tls or --plaintext", err)
 	}
 	return err
 }
@@ -48,7 +48,7 @@ func (f *ConnectFlags) overrideProtocol(p *javaconf.Properties, written string) 
 	if f.sasl != "" { // it replaces the mechanism
 		l.SASL, source = false, "--sasl"
 	}
-	if source != "" {
+	if source != "" && !(hasTLS(written) && l.Protocol() == written) {
 		p.Set("security.protocol", l.Protocol(), source)
 	}
 	return nil

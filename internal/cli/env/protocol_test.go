@@ -44,7 +44,8 @@ func TestFlagsDecideAboutTLS(t *testing.T) {
 	t.Setenv(PasswordVariable, "secret")
 	t.Chdir(files(t, map[string]string{"unclear": "tls.enabled=true", "invalid": "security.protocol=SSL # required",
 		"plain": "security.protocol=PLAINTEXT", "login": "security.protocol=SASL_PLAINTEXT", "tls": "security.protocol=SSL",
-		".env": "KAFKA_USERNAME=a\nKAFKA_PASSWORD=b"}))
+		"a.yml": "spring.kafka.properties: {sasl.mechanism: PLAIN, sasl.jaas.config: M required username=a password=b;}",
+		".env":  "KAFKA_USERNAME=a\nKAFKA_PASSWORD=b"}))
 	const login, file, refused = " --sasl PLAIN --user a", "--command-config ", "add --tls, or --plaintext to allow that"
 	for args, want := range map[string]string{
 		login: refused, "--sasl oauthbearer": refused, "--sasl AWS_MSK_IAM": refused, file + "plain" + login: refused,
@@ -59,9 +60,11 @@ func TestFlagsDecideAboutTLS(t *testing.T) {
 		file + "tls --plaintext":          "PLAINTEXT",
 		file + "unclear --plaintext":      "PLAINTEXT",
 		file + "unclear --tls":            "SSL",
+		file + "a.yml --tls":              "SASL_SSL",
+		"--cert cert.pem --key secret":    "; expected the name of a file, not its contents",
 		file + ".env --tls":               "SASL_SSL",
 		file + ".env --plaintext":         "SASL_PLAINTEXT",
-		file + "unclear --sasl GSSAPI":    "unclear: line 1: tls.enabled: kscope does not understand this line, so it is unclear whether to use TLS; correct the file, or add --tls or --plaintext",
+		file + "unclear --sasl GSSAPI":    "unclear: line 1: tls.enabled: kscope does not understand this line, so it is unclear whether to use TLS; set security.protocol in the file, or add --tls or --plaintext",
 		file + "invalid --tls":            `"SSL ***" is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL`,
 		"--plaintext --ca cert.pem":       "expected either --plaintext or --ca",
 		"-b tls://a:1":                    "the scheme requires TLS; add --tls, or set security.protocol in --command-config",
@@ -115,6 +118,21 @@ func TestRegistryWithALoginNeedsAScheme(t *testing.T) {
 		if err := checkRegistry(javaconf.Registry{URLs: strings.Split(url, ","), UserInfo: sasl.Hide("a:b")}); (err != nil) != isRefused {
 			t.Errorf("%s: got %v", url, err)
 		}
+	}
+}
+
+func TestRegistryIsListedWithoutSecrets(t *testing.T) {
+	for urls, want := range map[string]string{"key:secret": "invalid", "https://u:secret%40a": "invalid", "https://u:1,2@a/b": "https://a/b",
+		"a:1,http://[::1]:2?secret": "a:1,http://[::1]:2", "": ""} {
+		if got := withoutCredentials(strings.Split(urls, ",")); got != want {
+			t.Errorf("%s: got %s, want %s", urls, got, want)
+		}
+	}
+}
+
+func TestMissingFileCanBeAConnectionString(t *testing.T) {
+	if _, err := new(Env).Open("Endpoint=sb://a/;SharedAccessKey=secret"); err == nil || strings.Contains(err.Error(), "secret") {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/inspect/vector"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/textfile"
+	"github.com/kscope/kscope/internal/urlsecret"
 	"github.com/kscope/kscope/message"
 )
 
@@ -55,7 +56,7 @@ func (a *Env) Open(name string) (io.ReadCloser, error) {
 	}
 	info, err := os.Stat(name)
 	if err != nil {
-		return nil, fmt.Errorf("%s: there is no such file", name)
+		return nil, fmt.Errorf("%s: there is no such file", urlsecret.HideInAddresses(name))
 	}
 	if info.IsDir() {
 		return nil, fmt.Errorf("%s: is a directory, not a file", name)
@@ -78,7 +79,7 @@ func (a *Env) JsonArg(arg string) (text []byte, err error) {
 	case isFile:
 		text, err = textfile.Read(name)
 		if errors.Is(err, os.ErrNotExist) {
-			err = fmt.Errorf("%s: there is no such file", name)
+			err = fmt.Errorf("%s: there is no such file", urlsecret.HideInAddresses(name))
 		}
 	case arg == "-":
 		name = "stdin"

@@ -161,6 +161,7 @@ func (f *ConnectFlags) use(c *NamedCluster) (string, error) {
 	if errors.Is(err, javaconf.ErrUnclear) && f.decidesTLS() {
 		err = nil
 	}
+	err = withDecidingFlags(err)
 	if f.File != "" {
 		f.fallback, f.fallbackTLS = c, hasTLS(s.Protocol)
 		return s.Addresses, err
