@@ -116,19 +116,20 @@ spring.kafka.bootstrap-servers: c:3`
 func TestEverySettingIsUsedOrReported(t *testing.T) {
 	for text, want := range map[string]string{
 		plain + `sasl.jaas.config=M required username=a password="é";`: `line 3: sasl.jaas.config: the value looks like UTF-8, but is read as ISO 8859-1, as in Java; write other characters as \uXXXX`,
-		"acks=all":                                                       "line 1: acks: ignored, because it does not apply to single requests",
-		"ssl.ca.location=a":                                              "line 1: ssl.ca.location: ignored, because security.protocol is PLAINTEXT",
-		ssl + "sasl.username=a":                                          "line 2: sasl.username: ignored, because security.protocol is SSL",
-		ssl + "ssl.crl.location=a":                                       "line 2: ssl.crl.location: ignored: it is not supported, or has no effect with the other configs",
-		ssl + "app.sasl.mechanism=PLAIN":                                 "line 2: app.sasl.mechanism: unknown config, ignored; did you mean sasl.mechanism?",
-		ssl + "KAFKA_SASL_MECHANISM=PLAIN":                               "line 2: KAFKA_SASL_MECHANISM: unknown config, ignored; did you mean sasl.mechanism?",
-		ssl + spring + "ssl.other=b":                                     "line 2: spring.kafka.ssl.other: unknown config, ignored",
-		"MIIEvQIBADANBg":                                                 "line 1: ignored, because it does not begin with the name of a config",
-		ssl + "security.protocol=PLAINTEXT":                              "line 1: security.protocol: ignored, because line 2 sets it again",
-		ssl + spring + "security.protocol=PLAIN":                         "line 2: spring.kafka.security.protocol: ignored, because security.protocol takes precedence",
-		ssl + "enable.ssl.certificate.verification=false":                "line 2: enable.ssl.certificate.verification: any certificate is accepted, so the connection can be intercepted",
-		ssl + "bootstrap.servers=SASL_SSL://a:1":                         "line 2: bootstrap.servers: the scheme SASL_SSL is ignored, because security.protocol is SSL",
-		plain + "sasl.jaas.config=M required username=a password=b x=c;": "line 3: sasl.jaas.config: options without an effect on PLAIN are ignored: x",
+		"acks=all":                                                          "line 1: acks: ignored, because it does not apply to single requests",
+		"ssl.ca.location=a":                                                 "line 1: ssl.ca.location: ignored, because security.protocol is PLAINTEXT",
+		ssl + "sasl.username=a":                                             "line 2: sasl.username: ignored, because security.protocol is SSL",
+		ssl + "ssl.crl.location=a":                                          "line 2: ssl.crl.location: ignored: it is not supported, or has no effect with the other configs",
+		ssl + "app.sasl.mechanism=PLAIN":                                    "line 2: app.sasl.mechanism: unknown config, ignored; did you mean sasl.mechanism?",
+		ssl + "KAFKA_SASL_MECHANISM=PLAIN":                                  "line 2: KAFKA_SASL_MECHANISM: unknown config, ignored; did you mean sasl.mechanism?",
+		ssl + spring + "ssl.other=b":                                        "line 2: spring.kafka.ssl.other: unknown config, ignored",
+		"MIIEvQIBADANBg":                                                    "line 1: ignored, because it does not begin with the name of a config",
+		ssl + "security.protocol=PLAINTEXT":                                 "line 1: security.protocol: ignored, because line 2 sets it again",
+		ssl + spring + "security.protocol=PLAIN":                            "line 2: spring.kafka.security.protocol: ignored, because security.protocol takes precedence",
+		ssl + "enable.ssl.certificate.verification=false":                   "line 2: enable.ssl.certificate.verification: any certificate is accepted, so the connection can be intercepted",
+		ssl + "bootstrap.servers=SASL_SSL://a:1":                            "line 2: bootstrap.servers: the scheme SASL_SSL is ignored, because security.protocol is SSL",
+		plain + "sasl.jaas.config=M required username=a password=b x=c;":    "line 3: sasl.jaas.config: options without an effect on PLAIN are ignored: x",
+		plain + `sasl.jaas.config=M required username=a password="b"C4d=e;`: "line 3: sasl.jaas.config: options without an effect on PLAIN are ignored: ***",
 	} {
 		if _, got, _ := strings.Cut(evaluate(t, "x", text), "\n"); got != want {
 			t.Errorf("%s\ngot  %s\nwant %s", text, got, want)

@@ -125,7 +125,7 @@ func (t *jaasReader) option() (key, value string, err error) {
 		return "", "", fmt.Errorf("expected = after the option at %s, found something else; values with characters other than letters and digits need quotes", t.place())
 	}
 	t.rest = t.rest[1:]
-	value, err = t.word("the value of option " + key)
+	value, err = t.word("the value of option " + printableOption(key))
 	return key, value, err
 }
 

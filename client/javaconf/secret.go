@@ -14,6 +14,7 @@ var (
 	// settingName matches what is certainly a name. A line that has lost its place in a password
 	// or a private key also has a key, which must not be printed.
 	settingName = lazy.Compile(`^((%\w+\.)?[a-z][a-zA-Z0-9_-]*([.\[]+[\w\]-]+)+|[A-Z]+(_[A-Z]+)+|acks|retries|debug)$`)
+	optionName  = lazy.Compile(`^[a-z][a-zA-Z._]*$`)
 	// secretName matches the key of a secret, and captures what follows it.
 	secretName = lazy.Compile(`(?i)(?:password|secret|jaas.config|user.info)(.*)$`)
 	quoted     = lazy.Compile(`"(?:[^"\\]|\\.)*"`)
@@ -26,6 +27,14 @@ func printableName(key, value string) string {
 		return ""
 	}
 	return key
+}
+
+// printableOption returns the name of a JAAS option, or *** if it looks like the rest of a password with a quote.
+func printableOption(name string) string {
+	if !optionName().MatchString(name) {
+		return "***"
+	}
+	return name
 }
 
 // printable returns the key of an entry as it is written, or "" if it can have a part of a secret.

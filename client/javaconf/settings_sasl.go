@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/node/msk"
 )
 
@@ -48,7 +49,7 @@ func (s *settings) sasl() *client.Mechanism {
 		s.refuse(jaasKey, err)
 	}
 	if unused := l.unused(); hasJAAS && len(unused) > 0 {
-		s.note(jaasKey, fmt.Errorf("options without an effect on %s are ignored: %s", name, strings.Join(unused, ", ")))
+		s.note(jaasKey, fmt.Errorf("options without an effect on %s are ignored: %s", name, strings.Join(lists.Each(unused, printableOption), ", ")))
 	}
 	return m
 }

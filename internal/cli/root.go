@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/sitecmd"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/prose/near"
+	"github.com/kscope/kscope/internal/urlsecret"
 )
 
 // root returns the root command. If it has a command with the given name, it can lack the others.
@@ -95,7 +96,7 @@ func (a *app) noCommand(cmd *cobra.Command, args []string) error {
 			hint = near.Hint("kscope show " + args[0])
 		}
 	}
-	return fmt.Errorf("unknown command %q%s", args[0], cmp.Or(hint, "; see kscope --help"))
+	return fmt.Errorf("unknown command %q%s", urlsecret.HideInAddresses(args[0]), cmp.Or(hint, "; see kscope --help"))
 }
 
 func (a *app) completeGlobals(root *cobra.Command) {
