@@ -33,8 +33,8 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"kscope": mai
 //	proxy -stop                  interrupts it
 //	until FILE TEXT              waits until a file contains a text
 //
-// $REAL is a directory with log files of real brokers, and $CAPTURES one with captures of
-// real connections.
+// $REAL is a directory with log files of real brokers, $CAPTURES one with captures of
+// real connections, and $CHECKS one with saved checks of real groups.
 func TestScripts(t *testing.T) { testscript.Run(t, scriptParams(t)) }
 
 func scriptParams(t *testing.T) testscript.Params {
@@ -47,10 +47,15 @@ func scriptParams(t *testing.T) testscript.Params {
 	if err != nil {
 		t.Fatal(err)
 	}
+	checks, err := filepath.Abs("testdata/checks")
+	if err != nil {
+		t.Fatal(err)
+	}
 	return testscript.Params{
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("REAL", brokers)
 			env.Setenv("CAPTURES", captures)
+			env.Setenv("CHECKS", checks)
 			env.Values[serversKey{}] = new([]*server)
 			return nil
 		},

@@ -133,8 +133,8 @@ func (a *app) describe(ctx context.Context, args []string, f *doctorFlags, value
 		for _, text := range s.Notes {
 			a.Note("%s", text)
 		}
-		if slices.ContainsFunc(c.Groups, isUndecided) {
-			a.Note("one look cannot decide each status; kscope doctor also reads the history of the groups")
+		if showsStatus(ref, f.output) && slices.ContainsFunc(c.Groups, isUndecided) {
+			a.Note("one look cannot decide each status; kscope doctor watches the groups for longer")
 		}
 	}
 	for _, text := range c.Unchecked {
@@ -147,8 +147,14 @@ func (a *app) describe(ctx context.Context, args []string, f *doctorFlags, value
 	return err
 }
 
+// showsStatus reports whether an output has the status of groups, which needs their history.
+func showsStatus(ref sheet.Ref, output string) bool {
+	isListOfTopics := ref.Kind == sheet.Topic && ref.Name == "" && output != "json"
+	return ref.Kind != sheet.Broker && !isListOfTopics
+}
+
 func isUndecided(g *inventory.Group) bool {
-	return slices.ContainsFunc(g.Flows, func(f inventory.StateJSON) bool { return f.State == flow.NotKnown.String() })
+	return slices.ContainsFunc(g.Flows, func(f inventory.StateJSON) bool { return f.State == flow.NotKnown.String() && !f.Until.IsZero() })
 }
 
 // surveyOnce returns the cluster after one round that asks for what a sheet needs.
@@ -165,7 +171,7 @@ func (a *app) surveyOnce(ctx context.Context, addrs []string, ref sheet.Ref, f *
 	if err != nil {
 		return nil, err
 	}
-	source.Watch, source.Brief, source.Quorum = true, true, 0
+	source.Watch, source.Brief, source.Quorum = true, !showsStatus(ref, f.output), 0
 	source.Pause = func(context.Context) bool { return false }
 	switch {
 	case ref.Kind == sheet.Broker:

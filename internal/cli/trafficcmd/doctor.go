@@ -61,7 +61,7 @@ can reach them.
 it come first; if there are none, doctor says what it has ruled out. So does the
 group.id in --command-config, which hides no other finding.
 
-The table comes at once, with the age of the first unread record, and again at
+The table comes first, with the age of the first unread record, and again at
 the end if it has changed. --watch goes on until it is stopped, and prints
 findings when they begin and end. --metrics adds the metrics of kafka_exporter,
 the lag in seconds and the findings for Prometheus. --ui and --tui watch too,
@@ -190,7 +190,8 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 func (a *app) check(ctx context.Context, p *pipeline, flags *doctorFlags) error {
 	report, table := p.diagnosis(), &lagtable.Table{Out: a.Out, Note: a.Note, Detailed: len(flags.gate.groups) > 0}
 	report.Address = p.source.Info().Name
-	if table.Report = report; flags.output == "list" && flags.since == "" { // a report about the past begins with its verdict
+	// A report about the past begins with its verdict, and the reader of a saved check does not wait for it.
+	if table.Report = report; flags.output == "list" && flags.since == "" && flags.input == "" {
 		p.add(table)
 	} else if flags.output == "html" {
 		report.KeepChart(0)

@@ -248,6 +248,11 @@ type Habits struct {
 // Pause returns the usual pause, or 0 if it is unknown.
 func (h Habits) Pause() time.Duration { return h.pauses.usual }
 
+// Overdue returns the pause after which a reader has missed a commit.
+func (h Habits) Overdue() time.Duration {
+	return max(percent(h.pauses.usual, overduePercent), Strict/2)
+}
+
 // Habits returns those that the flow has so far.
 func (f *Flow) Habits() Habits {
 	return Habits{f.pauses.rhythm(), f.backlogs.recurring(), f.lulls.recurring(), f.floor}

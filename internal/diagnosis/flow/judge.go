@@ -15,6 +15,8 @@ type Head struct {
 	Seen time.Time
 	// Excused is a time before which the reader could not make progress; zero if there is none.
 	Excused time.Time
+	// HasOlder reports that the reader has no offset, and that there are records which it may have skipped on purpose.
+	HasOlder bool
 	// IsOvertaken reports that its next records are deleted, so that the oldest one that is left understates the pause.
 	IsOvertaken bool
 	// Refused is since when the reader keeps going back to the record at the offset; zero if it does not.
@@ -40,6 +42,8 @@ type Present struct {
 	IsNamed bool
 	// NeedsReader reports that the offsets only move while a consumer is known to be there.
 	NeedsReader bool
+	// NeverCommits reports that the reader has no offset at all, so that it may keep them elsewhere.
+	NeverCommits bool
 	// IsUnused reports that the reader is known to have given up the topic, or never to have read it.
 	IsUnused bool
 	// Successor is the name of a reader that has its work, or "".
@@ -77,6 +81,11 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 	if j.State == KeepsUp && p.IsPartial {
 		j.State, j.Lacks = NotKnown, LacksOffsets
 	}
+	if j.lacksCommit() {
+		j.Standing = Standing{State: NotKnown, Lacks: LacksCommit, Wait: j.Wait, AtLeast: j.AtLeast || j.hasOlder(), Lag: j.Lag, Pause: j.Pause,
+			Limit: j.Limit, Pauses: j.Pauses, Tolerance: j.Tolerance}
+		return j.Standing
+	}
 	if tolerance.Basis == ByUser && !j.IsGone() {
 		j.IsOverdue = max(j.Wait, j.habits.pauses.usual) > tolerance.Wait // otherwise it would depend on the moment
 	}
@@ -84,6 +93,24 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 		j.Stop = s
 	}
 	return j.Standing
+}
+
+func (p *Present) hasOlder() bool {
+	return slices.ContainsFunc(p.Heads, func(h Head) bool { return h.HasOlder })
+}
+
+// lacksCommit reports whether only a commit could show what the reader does with a partition that has none.
+func (j *judge) lacksCommit() bool {
+	hasOlder := j.hasOlder()
+	switch {
+	case j.IsGone(), j.IsNamed && j.State == Stopped:
+		return false
+	case j.NeverCommits:
+		return hasOlder || j.Lag > 0
+	}
+	// A reader that is at work has had the time to read them.
+	isAtWork := j.HasReader || j.HasMoved()
+	return hasOlder && !isAtWork && j.State == KeepsUp
 }
 
 // withSingles returns the present with the single records that only the points can tell from the lag of a reader at the end.
@@ -138,6 +165,11 @@ func (j *judge) measure() {
 		watched := t.stood(span{t.moved, seen})
 		if !t.hasMoved && (watched >= percent(j.Interval, backlogPercent) || j.NeedsReader && !j.HasReader && watched > 0) {
 			from = a.latest + int64(j.habits.floor)
+		}
+		// The records can also be a burst after a silence, until the reader has missed a commit, or is known to be gone.
+		hasMissed := j.HasHabit && t.stood(span{a.latest, seen}) >= j.habits.Overdue()
+		if hasMissed || j.NeedsReader && !j.HasReader {
+			from = min(from, max(t.moved, t.arrivalAtPace(a)+int64(j.habits.floor)))
 		}
 		if h.IsOvertaken && t.hasMoved {
 			from = t.moved

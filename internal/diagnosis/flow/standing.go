@@ -32,6 +32,7 @@ const (
 	LacksRhythm        // it stands still, and has not yet paused twice
 	LacksTime          // it pauses for longer than usual, but is within the tolerance
 	LacksTrend         // it moves, and is behind
+	LacksCommit        // in a partition with records
 )
 
 // Standing is the state of a flow with its figures. Times that do not apply are zero.

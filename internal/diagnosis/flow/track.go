@@ -21,6 +21,7 @@ type Track struct {
 	moved     int64         // when it got the offset
 	blur      time.Duration // by which that can have been earlier
 	unread    int64         // the offsets before it are no records, or were read
+	seated    mark          // the first offset
 	confirmed int64         // when the offset was last seen
 	spacing   time.Duration // between its last two points
 	next      nextRecord
@@ -41,6 +42,9 @@ type Track struct {
 	isGone     bool
 }
 
+// mark is an offset at a time.
+type mark struct{ at, offset int64 }
+
 // nextRecord keeps the arrival of the first unread record, which thinning would blur during a long stop.
 type nextRecord struct {
 	offset int64
@@ -59,6 +63,8 @@ type Point struct {
 	Written time.Time
 	// IsRecord reports that this timestamp is known not to be that of a marker.
 	IsRecord bool
+	// Since is a time from which the reader is known to have been at its first offset, or zero.
+	Since time.Time
 	// Start is the first offset of the log.
 	Start int64
 }
@@ -97,7 +103,7 @@ func (t *Track) Add(p Point) {
 // seat sets the first offset.
 func (t *Track) seat(p Point) {
 	t.moveTo(p)
-	t.isSeated, t.hasMoved = true, p.IsExact
+	t.isSeated, t.hasMoved, t.seated = true, p.IsExact, mark{t.moved, t.offset}
 	if t.flow.first == 0 || t.moved < t.flow.first {
 		t.flow.first = t.moved
 	}
@@ -110,6 +116,9 @@ func (t *Track) seat(p Point) {
 	// Before the first record, no commit shows how prompt the reader is.
 	if end, _, _ := t.end(t.moved); p.IsExact && end > 0 {
 		t.measure(t.offset, p, 0)
+	}
+	if !p.Since.IsZero() {
+		t.moved = p.Since.UnixNano()
 	}
 }
 
@@ -149,7 +158,18 @@ func (t *Track) stood(s span) time.Duration {
 // unknown, the result is a lower limit.
 func (t *Track) Wait(offset int64, at time.Time) (wait time.Duration, atLeast bool) {
 	a := t.arrival(max(offset, t.unread))
-	return time.Duration(max(at.UnixNano()-a.likely, 0)), !a.isKnown
+	return time.Duration(max(at.UnixNano()-min(a.likely, t.arrivalAtPace(a)), 0)), !a.isKnown
+}
+
+// arrivalAtPace returns when the first unread record has arrived if no point dates it, but the records after it have come at
+// the pace of the commits. That is not before the last commit. Otherwise the result is the latest time of the arrival.
+func (t *Track) arrivalAtPace(a arrival) int64 {
+	read, length := t.offset-t.seated.offset, t.moved-t.seated.at
+	if a.isKnown || read <= 0 || len(t.log.steps) == 0 {
+		return a.latest
+	}
+	unread := max(t.log.steps[0].End-t.unread-1, 0)
+	return min(max(a.latest-int64(min(float64(length)*float64(unread)/float64(read), never)), t.moved), a.latest)
 }
 
 // date adds the timestamp in a point. It only counts if the arrival of its record was not seen, because timestamps

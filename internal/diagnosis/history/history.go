@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,9 +9,6 @@ import (
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/traffic"
 )
-
-// clockError is the time by which the clocks of producers and brokers may differ.
-const clockError = time.Minute
 
 // History is a history, prepared for replays.
 type History struct {
@@ -46,16 +44,10 @@ type track struct {
 // New prepares a history. The present state of its cluster has the members and offsets that have not changed in it.
 func New(h *traffic.History, present *model.Cluster) *History {
 	p := &History{History: h, from: h.From.UnixMilli(), to: h.To.UnixMilli(), curves: map[model.Place]*curve{}, present: present}
-	isUntimed := map[string]bool{}
-	for _, log := range h.Logs {
-		now := present.Partition(model.Place{Topic: log.Topic, Index: log.Partition})
-		if now != nil && (now.HasEventTimes() || getsOldRecords(log, now)) {
-			isUntimed[log.Topic] = true
-		}
-	}
+	p.findEventTimes()
 	for _, log := range h.Logs {
 		place := model.Place{Topic: log.Topic, Index: log.Partition}
-		if isUntimed[log.Topic] {
+		if now := present.Partition(place); now != nil && now.HasEventTimes() {
 			log = new(*log)
 			log.Probes = nil
 		}
@@ -81,6 +73,30 @@ func New(h *traffic.History, present *model.Cluster) *History {
 	return p
 }
 
+// findEventTimes tells the present which timestamps the history contradicts, before any of them dates a record.
+func (p *History) findEventTimes() {
+	logs := map[model.Place]*traffic.LogHistory{}
+	for _, log := range p.Logs {
+		place := model.Place{Topic: log.Topic, Index: log.Partition}
+		logs[place] = log
+		if now := p.present.Partition(place); now != nil && getsOldRecords(log, now) {
+			p.present.SetEventTimes(log.Topic)
+		}
+	}
+	for _, g := range p.Groups {
+		for _, u := range g.Cursors {
+			if log := logs[model.Place{Topic: u.Topic, Index: u.Partition}]; log != nil && isOfOneLog(u.Commits) && p.hasOtherTimes(log, u.Commits) {
+				p.present.SetEventTimes(u.Topic)
+			}
+		}
+	}
+}
+
+// isOfOneLog reports whether commits never go back, as they do if a topic is created again.
+func isOfOneLog(commits marks) bool {
+	return slices.IsSortedFunc(commits, func(a, b traffic.Mark) int { return cmp.Compare(a.Offset, b.Offset) })
+}
+
 // getsOldRecords reports whether the rounds have seen a record arrive long after the newest timestamp of a log.
 func getsOldRecords(log *traffic.LogHistory, p *model.Partition) bool {
 	const leastAge = 30 * time.Second
@@ -100,7 +116,7 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 		}
 		if t.log = p.curves[t.Place]; t.log == nil {
 			t.log = &curve{LogHistory: &traffic.LogHistory{}}
-		} else if len(t.log.ends) == 0 || p.hasOtherTimes(t) {
+		} else if len(t.log.ends) == 0 || p.hasOtherTimes(t.log.LogHistory, t.commits) {
 			t.log.ends, p.Untimed = nil, lists.AppendNew(p.Untimed, t.Topic)
 		}
 		r.tracks, seen[t.Place] = append(r.tracks, t), t
@@ -119,14 +135,14 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 
 // hasOtherTimes reports whether commits show that timestamps can be far from the times of writing: a group has read a
 // record long before its timestamp, or keeps reading although all records are older than the history.
-func (p *History) hasOtherTimes(t *track) bool {
-	log, tolerance := t.log, clockError.Milliseconds()
+func (p *History) hasOtherTimes(log *traffic.LogHistory, commits marks) bool {
+	tolerance := model.ClockError.Milliseconds()
 	isEarly := func(x traffic.Probe) bool {
-		offset := t.commits.at(x.Written - tolerance)
-		return x.Offset < offset && offset <= log.End && offset <= t.commits.at(p.to)
+		offset := commits.at(x.Written - tolerance)
+		return x.Offset < offset && offset <= log.End && offset <= commits.at(p.to)
 	}
 	hasNone := slices.ContainsFunc(log.Probes, func(x traffic.Probe) bool { return x.Offset == log.End && x.Asked <= p.from })
-	moves := len(t.commits) - max(t.commits.upTo(p.from+tolerance), 1)
+	moves := len(commits) - max(commits.upTo(p.from+tolerance), 1)
 	return hasNone && moves > mostSets || slices.ContainsFunc(log.Probes, isEarly)
 }
 

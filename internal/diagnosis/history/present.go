@@ -51,7 +51,7 @@ func (p *History) differs(u *model.Cursor, past *traffic.CommitHistory, begin in
 	hasMoved := u.Commits.Count > 0 && u.Commits.Last.UnixMilli() > begin+brokerClock.Milliseconds()
 	if past == nil || len(past.Commits) == 0 {
 		// The commit can be older than the history, unless the group has read records that are not.
-		return hasMoved || offset <= log.End && offset > log.atMost(begin+clockError.Milliseconds())+flow.Markers
+		return hasMoved || offset <= log.End && offset > log.atMost(begin+model.ClockError.Milliseconds())+flow.Markers
 	}
 	i := past.LastIndex(offset)
 	if i < 0 {

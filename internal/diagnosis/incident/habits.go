@@ -96,7 +96,11 @@ func fitsRhythm(q *check.Pass, f *item, s *flow.Standing) bool {
 	}
 	runs := q.Group(f.Subject.Group).Former
 	isBrief := func(m *model.Member) bool { return m.Left.At.Sub(m.Joined.At) < s.Usual }
-	return q.Asked && len(runs) > 1 && slices.ContainsFunc(runs, isBrief)
+	if !q.Asked || len(runs) < 2 {
+		return false
+	}
+	wasSteady := runs[0].Left.At.Sub(runs[0].Joined.At) > s.Limit // so the pauses are a change, as in a crash loop
+	return !wasSteady && slices.ContainsFunc(runs, isBrief)
 }
 
 // doubtOf returns why it is too early to judge a finding without a cause, or the zero value.

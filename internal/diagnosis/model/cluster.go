@@ -64,6 +64,7 @@ type Cluster struct {
 	learned      bounded.Set[string] // the last Client.Learned, which other clients can share
 	flows        map[flowKey]*Consumption
 	wholeLogs    map[Place]*traffic.Backlog
+	uncommitted  map[cursorKey]*Cursor // with their tracks
 	sight        sight
 	tailed       time.Time // the last round with samples of topics
 	twins        twins

@@ -42,6 +42,8 @@ type Cursor struct {
 	began    Sample // its first Fetch, which stands in for a commit if the first one comes late
 	// FromStart reports that the group has no offset, and Committed is the start of the log; see Cluster.Uncommitted.
 	FromStart    bool
+	NeverCommits bool         // its group has none in any partition
+	origin       int64        // the offset of its track then
 	hasOldEnd    bool         // at its last commit; see isBuffering
 	resumes      bool         // a consumer has asked for the committed offset, and has not fetched since
 	wasOwned     bool         // by a member that the coordinator has described

@@ -33,8 +33,8 @@
 //
 // # Timestamps
 //
-// The timestamp of a record counts as the time at which it was sent, until those of a producer keep going back.
-// They are then event times; see [Partition.HasEventTimes].
+// The timestamp of a record counts as the time at which it was sent, until those of a producer keep going back, or
+// rounds or commits contradict them. They are then event times; see [Partition.HasEventTimes].
 //
 // # Commits and writes
 //

@@ -1,6 +1,13 @@
 package model
 
-import "github.com/kscope/kscope/record"
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/record"
+)
 
 // stamps follows the timestamps of the batches that one producer writes to a partition. Its queue keeps their order
 // however long it is, so timestamps that keep going back are set by the application.
@@ -51,3 +58,50 @@ func (p *Partition) date(b *record.Batch) {
 
 // HasEventTimes reports whether timestamps in the topic are known not to be the times at which the records were sent.
 func (p *Partition) HasEventTimes() bool { return p.topic.hasEventTimes }
+
+// ClockError is the time by which the clocks of producers and brokers may differ.
+const ClockError = time.Minute
+
+// findEventTimes decides whose timestamps a round contradicts, before any of them dates a record.
+func (c *Cluster) findEventTimes(r *traffic.Round) {
+	for _, sample := range r.Tails {
+		if sample.EventTimes {
+			c.SetEventTimes(sample.Topic)
+		}
+	}
+	for _, u := range c.cursors.Values() {
+		p := u.Partition
+		b := r.Backlog(p.Topic, p.Index, u.Committed.V)
+		if b == nil || b.Written.IsZero() {
+			continue
+		}
+		// The age of a record whose arrival the rounds have seen is at most as long as they have lasted.
+		_, hasArrived := p.Age(u.Committed.V, r.Ended)
+		isRecord := b.Records > 0 && u.Committed.V < p.End.V
+		isOlder := hasArrived && isRecord && c.Start.Sub(b.Written) > ClockError
+		if isOlder || b.Written.Sub(r.Ended) > ClockError {
+			c.SetEventTimes(p.Topic)
+		}
+	}
+}
+
+// SetEventTimes notes that the timestamps of a topic are not the times of writing. Its flows begin again, because their
+// habits can be from these.
+func (c *Cluster) SetEventTimes(name string) {
+	t := c.topics.Peek(name)
+	if t == nil || t.hasEventTimes {
+		return
+	}
+	t.hasEventTimes = true
+	maps.DeleteFunc(c.flows, func(key flowKey, _ *Consumption) bool { return key.topic == name })
+	for _, u := range slices.AppendSeq(slices.Clone(c.cursors.Values()), maps.Values(c.uncommitted)) {
+		if u.Partition.Topic != name || u.Track == nil {
+			continue
+		}
+		u.leaveFlow()
+		if !u.FromStart {
+			c.follow(u, u.Moved, false)
+			c.follow(u, Later(u.Committed.At, u.Partition.End.At), false)
+		}
+	}
+}

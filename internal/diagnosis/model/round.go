@@ -11,6 +11,8 @@ import (
 // EndRound adds the backlogs of a round of an Asked cluster, and what it has not seen.
 func (c *Cluster) EndRound(r *traffic.Round) {
 	c.followSight(r)
+	c.keepTails(r)
+	c.findEventTimes(r)
 	for _, u := range c.cursors.Values() {
 		u.backlog = r.Backlog(u.Partition.Topic, u.Partition.Index, u.Committed.V)
 		u.resample(r.Began)
@@ -23,7 +25,6 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 		f.Settle(r.Ended)
 	}
 	c.keepWholeLogs(r)
-	c.keepTails(r)
 }
 
 // resample completes the sample of a round, which asks for the end of the log after the committed offset.

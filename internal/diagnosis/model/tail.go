@@ -31,7 +31,6 @@ func (t *Topic) forgetTail() {
 
 // readTail sets the formats, keys and letters from a sample whose fresh records have arrived in a period.
 func (t *Topic) readTail(sample *traffic.Tail, fresh Period) {
-	t.hasEventTimes = sample.EventTimes
 	for _, f := range sample.Formats {
 		t.Formats = append(t.Formats, &Format{
 			Format: f.Format, Place: Place{t.Name, f.Partition}, Offset: f.Offset, Braced: f.Braced, Earlier: f.Earlier,

@@ -1,16 +1,143 @@
 package model
 
-import "github.com/kscope/kscope/internal/traffic"
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/traffic"
+)
 
 // Uncommitted returns cursors for the partitions that the groups of an Asked cluster should read, but have no offset
-// for: those of the topics that members subscribe to or have partitions of, and of the topics with other offsets. The
-// cursors stand at the start of the log, and are not part of the state. Share groups have none, because brokers
-// give them offsets.
-func (c *Cluster) Uncommitted() (all []*Cursor) {
+// for: those of the topics that members subscribe to or have partitions of, and of the topics with other offsets. Their
+// lag counts from the start of the log, but their tracks begin at the first record that the group was meant to read.
+// Share groups have none, because brokers give them offsets. Those that are new since the last round have no track.
+func (c *Cluster) Uncommitted() []*Cursor {
+	all := c.findUncommitted()
+	for _, u := range all {
+		if old := c.uncommitted[u.key()]; old != nil {
+			u.Flow, u.Track, u.origin = old.Flow, old.Track, old.origin
+		}
+	}
+	return all
+}
+
+func (u *Cursor) key() cursorKey { return cursorKey{group: u.Group, partition: u.Partition} }
+
+// FollowUncommitted adds a round to the tracks of these cursors, after its history has dated the groups.
+func (c *Cluster) FollowUncommitted(r *traffic.Round) {
+	all, former, began := c.Uncommitted(), c.uncommitted, c.beginnings()
+	c.uncommitted = map[cursorKey]*Cursor{}
+	for _, u := range all {
+		c.uncommitted[u.key()] = u
+		delete(former, u.key())
+		if u.Partition.End.Known() && u.Partition.Start.Known() && !u.Group.Polled.IsOld(r.Began) {
+			c.followOrigin(u, began[u.Group])
+		}
+	}
+	for _, old := range former {
+		old.leaveFlow()
+	}
+}
+
+// beginnings returns the time from which the commits of each group are known.
+func (c *Cluster) beginnings() map[*Group]time.Time {
+	all := map[*Group]time.Time{}
+	for key, f := range c.flows {
+		if key.group == nil || f.IsEmpty() {
+			continue
+		}
+		if at, ok := all[key.group]; !ok || f.First().Before(at) {
+			all[key.group] = f.First()
+		}
+	}
+	return all
+}
+
+// followOrigin adds a point to the track of a cursor without an offset. Its group has had none since a time, which can be zero.
+func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
+	g, p := u.Group, u.Partition
+	now := Later(g.Polled.At, p.End.At)
+	if changed, ok := g.LastChange(); ok && (began.IsZero() || changed.Before(began)) {
+		began = changed
+	}
+	point := u.point(now, false)
+	isNewer := !began.IsZero() && point.Written.After(began)
+	if !isNewer && !point.Written.IsZero() && u.keepsGrowing(now) {
+		isNewer = true
+		if u.Flow.Recalled.IsZero() { // the group can be of any age
+			began = point.Written
+		}
+		point.Written = began
+	}
+	isLeftOut := u.Owner == nil && g.Status.State == "Stable"
+	switch steps := p.arrivals.Steps(); {
+	case isNewer, isLeftOut, len(steps) == 0:
+		point.Offset = p.Start.V
+	case u.Track != nil:
+		point = flow.Point{At: now, Offset: u.origin}
+	default: // a consumer with auto.offset.reset=latest has skipped the older records on purpose
+		point = flow.Point{At: now, Offset: max(steps[0].End, p.EndAt(g.Status.First), p.Start.V)}
+	}
+	if u.Track == nil || point.Offset < u.origin {
+		c.join(u, flowKey{group: g, topic: p.Topic}, p)
+		u.origin = point.Offset
+		if isNewer {
+			point.Since = began
+		}
+	}
+	u.Track.Reader, point.Offset = nil, u.origin // retention is no progress
+	if u.Owner != nil {
+		u.Track.Reader = u.Owner
+	}
+	u.Track.Add(point)
+}
+
+// keepsGrowing reports whether the log of a cursor without a commit has grown from the first round on, and for so long that
+// its group would have committed. Then it has presumably done so all the time.
+func (u *Cursor) keepsGrowing(now time.Time) bool {
+	steps := u.Partition.arrivals.Steps()
+	if u.Flow == nil || len(steps) < 2 || u.Partition.End.V-steps[0].End <= flow.Markers {
+		return false
+	}
+	first, second := time.Unix(0, steps[0].Last), time.Unix(0, steps[1].First)
+	return second.Sub(first) < flow.Strict && now.Sub(second) >= u.Flow.Habits().Overdue()
+}
+
+// Meant returns the number of offsets that wait for a cursor without a commit, because its group was meant to read them.
+func (u *Cursor) Meant() int64 {
+	records, _ := u.Records()
+	return min(records, max(u.Partition.End.V-u.origin, 0))
+}
+
+// IsLeftToOther reports whether no member has the partition of a cursor without a commit, and another group reads it as one
+// of only some partitions of the topic.
+func (c *Cluster) IsLeftToOther(u *Cursor) bool {
+	t := c.topics.Peek(u.Partition.Topic)
+	readsOnlySome := func(o *Cursor) bool {
+		if _, hasOffset := o.Offset(); !hasOffset {
+			return false
+		}
+		for i := range t.Partitions.V {
+			left := c.uncommitted[cursorKey{group: o.Group, partition: c.partitions.Peek(Place{t.Name, int32(i)})}]
+			if left != nil && left.Owner == nil {
+				return true
+			}
+		}
+		return false
+	}
+	return u.Owner == nil && t != nil && slices.ContainsFunc(u.Partition.cursors, readsOnlySome)
+}
+
+func (c *Cluster) findUncommitted() (all []*Cursor) {
 	if !c.Asked {
 		return nil // consumers only ask for the offsets of their own partitions
 	}
 	readings, offsets := c.readings()
+	commits := map[*Group]bool{}
+	for r, n := range offsets {
+		commits[r.group] = commits[r.group] || n > 0
+	}
 	for _, r := range readings {
 		t := c.topics.Peek(r.topic)
 		if t == nil || offsets[r] == t.Partitions.V {
@@ -27,6 +154,9 @@ func (c *Cluster) Uncommitted() (all []*Cursor) {
 				all = append(all, c.atStart(r.group, p, u.Owner))
 			}
 		}
+	}
+	for _, u := range all {
+		u.NeverCommits = !commits[u.Group]
 	}
 	return all
 }

@@ -29,7 +29,7 @@ func (u *Cursor) Wait(at time.Time) (w TimeLag) {
 		return w
 	}
 	t := u.Track
-	if t == nil { // a cursor without a flow has only its present point
+	if t == nil || u.NeverCommits { // it has only its present point, and no commit shows where its group has begun
 		t = new(flow.Flow).NewTrack(&u.Partition.arrivals)
 		t.Add(u.point(at, false))
 	}

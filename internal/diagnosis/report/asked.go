@@ -42,6 +42,9 @@ func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {
 	}
 	if r.Window > 0 {
 		r.cluster.Retain(x, x.Began.Add(-max(memory, r.Window)))
+	}
+	r.cluster.FollowUncommitted(x)
+	if r.Window > 0 {
 		r.follow(x)
 	} else {
 		r.keepDamage(x)

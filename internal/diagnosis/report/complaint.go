@@ -105,7 +105,8 @@ func (a *accused) isJudged() bool {
 }
 
 func (a *accused) isJudgedWhole() bool {
-	return a.isJudged() && !slices.ContainsFunc(a.groups, func(g Group) bool { return g.uncommitted() > 0 })
+	lacksCommit := func(l Lag) bool { return l.FromStart && l.Records > 0 }
+	return a.isJudged() && !slices.ContainsFunc(a.groups, func(g Group) bool { return slices.ContainsFunc(g.Partitions, lacksCommit) })
 }
 
 func (a *accused) hasMembers() bool {

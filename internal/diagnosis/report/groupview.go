@@ -12,7 +12,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
-	"github.com/kscope/kscope/internal/prose"
 )
 
 // Group is the state of a group, for pages and metrics.
@@ -22,6 +21,7 @@ type Group struct {
 	Partitions     []Lag        // in their order; only those whose lag is known
 	Flows          []TopicState // by their topics
 	Status         Status       // the worst one of Flows
+	Topic          string       // that has that status
 	Rebalances     []Moment
 	// Unknown are the partitions with a member or an offset whose lag is unknown. The offsets that
 	// are missing for it are negative.
@@ -46,6 +46,7 @@ type TopicState struct {
 // Status is a state for display. The zero value is that of a group or a partition without one.
 type Status struct {
 	State  flow.State
+	Lacks  flow.Lack
 	Text   string // such as "catches up"
 	Detail string // such as "done in about 5 min"; it can be ""
 }
@@ -61,17 +62,12 @@ func (s Status) String() string {
 	return s.Text + inParentheses(s.Detail)
 }
 
-// StatusIn returns the status of a group in a topic.
-func (g *Group) StatusIn(topic string) Status {
+// In returns the state of a group in a topic, or nil.
+func (g *Group) In(topic string) *TopicState {
 	if i := slices.IndexFunc(g.Flows, func(f TopicState) bool { return f.Topic == topic }); i >= 0 {
-		return g.Flows[i].Status
+		return &g.Flows[i]
 	}
-	return Status{}
-}
-
-// uncommitted returns the number of partitions with records but without a committed offset, which no state covers.
-func (g *Group) uncommitted() int {
-	return len(lists.Where(g.Partitions, func(l Lag) bool { return l.FromStart && l.Records > 0 }))
+	return nil
 }
 
 // Lag is how far a group is behind in a partition.
@@ -116,11 +112,8 @@ func (r *Report) groups() (all []Group) {
 				view.Unknown = append(view.Unknown, unknownLag(q, u))
 			}
 		}
-		view.Flows = flowsOf(q, cursors[g])
-		view.Status = worstOf(view.Flows)
-		if n := view.uncommitted(); n > 0 && view.Status.State == flow.KeepsUp {
-			view.Status.Detail = "but no commit in " + prose.Count(n, "partition")
-		}
+		view.Flows = r.flowsOf(q, g)
+		view.Status, view.Topic = worstOf(view.Flows)
 		view.IsWorkers = g.Type == model.ConnectType
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		view.Recent = r.recentLag(g.Name, view.Lag)
@@ -132,13 +125,14 @@ func (r *Report) groups() (all []Group) {
 	return all
 }
 
-func flowsOf(q *check.Pass, cursors []*model.Cursor) (all []TopicState) {
-	for _, u := range cursors {
-		if s := signs.StandingOf(q, u); s != nil && s.Cursors[0] == u {
-			all = append(all, TopicState{s.Topic, s.Standing, Status{s.State, s.State.String(), detailOf(s, q.Now)}})
+func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
+	for _, s := range signs.StandingsOf(q, g) {
+		if r.summary.Covers(s.Topic) {
+			all = append(all, TopicState{s.Topic, s.Standing, Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now)}})
 			all[len(all)-1].Stop = nil // it points into the model
 		}
 	}
+	slices.SortStableFunc(all, func(a, b TopicState) int { return cmp.Compare(a.Topic, b.Topic) })
 	return all
 }
 
@@ -165,17 +159,21 @@ func (r *Report) standings() []*signs.Standing {
 	})
 }
 
-// worstOf returns the status of a group. Its detail names the topic, unless all topics have that state.
-func worstOf(all []TopicState) Status {
+// worstOf returns the status of a group, and the topic that has it. Its detail names the topic, unless all have that state.
+func worstOf(all []TopicState) (s Status, topic string) {
 	if len(all) == 0 {
-		return Status{}
+		return Status{}, ""
 	}
 	worst := slices.MaxFunc(all, func(a, b TopicState) int { return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Wait, b.Wait)) })
-	s := worst.Status
-	if s.Detail != "" && slices.ContainsFunc(all, func(f TopicState) bool { return f.State != s.State }) {
+	s = worst.Status
+	left := lists.Where(all, func(f TopicState) bool { return f.State == flow.Retired && f.Lag > 0 })
+	switch {
+	case s.State == flow.KeepsUp && left != nil: // that can be a mistake
+		s.Detail = "but no longer reads " + words.Some(lists.Each(left, func(f TopicState) string { return f.Topic }))
+	case s.Detail != "" && slices.ContainsFunc(all, func(f TopicState) bool { return f.State != s.State }):
 		s.Detail = worst.Topic + ": " + s.Detail
 	}
-	return s
+	return s, worst.Topic
 }
 
 // detailUnit is the shortest time in a detail. Shorter ones would change with each refresh.
@@ -230,6 +228,8 @@ func lackText(lack flow.Lack, left string) string {
 		return "no current offsets"
 	case flow.LacksActivity:
 		return "no consumer was seen"
+	case flow.LacksCommit:
+		return "no committed offset"
 	}
 	return "needs up to " + left + " more"
 }

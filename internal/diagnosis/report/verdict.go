@@ -115,12 +115,11 @@ func (r *Report) undecided(groups []Group, all []finding.Finding) (names, late [
 		isOpen := func(f TopicState) bool {
 			return f.State == flow.NotKnown && (f.Lacks != flow.LacksActivity || signs.IsNamed(q, g.Name))
 		}
-		neverCommits := g.Members > 0 && g.Lag > 0 && len(g.Flows) == 0
-		if isKnown[g.Name] || !neverCommits && !slices.ContainsFunc(g.Flows, isOpen) {
+		if isKnown[g.Name] || !slices.ContainsFunc(g.Flows, isOpen) {
 			continue
 		}
 		names = append(names, g.Name)
-		isLate := func(f TopicState) bool { return isOpen(f) && f.Wait > f.Limit }
+		isLate := func(f TopicState) bool { return isOpen(f) && f.Wait > f.Limit && f.Lacks != flow.LacksCommit }
 		if i := slices.IndexFunc(g.Flows, isLate); i >= 0 && signs.IsNamed(q, g.Name) {
 			late = append(late, fmt.Sprintf("group %s has a time lag of %s, and the check was too short to show that it catches up",
 				words.Quoted(g.Name), words.Duration(g.Flows[i].Wait)))

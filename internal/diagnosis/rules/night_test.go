@@ -208,7 +208,8 @@ func watching(members string, offset, end int) string {
 func TestNightsWithoutTimes(t *testing.T) {
 	empty := watching("", 3545, 3600)
 	checkNights(t, "", []night{
-		{name: "job", members: runsEvery(60, 10), present: empty, unprobed: true, background: true},
+		{name: "job", members: runsEvery(60, 10), present: strings.Replace(empty, "35", "25", 1), unprobed: true, background: true},
+		{name: "job that misses two runs", members: runsEvery(60, 10), present: empty, unprobed: true, background: true, want: "no-members"},
 		{name: "service", members: inSpan(0, 3550, "a", ""), present: empty, unprobed: true, background: true, want: "no-members"},
 		{
 			name: "rare commits", commits: commitsEvery(59, 0, 0), present: watching("a=orders/0", 3599, 3599),

@@ -23,7 +23,6 @@ func describeAbsence(q *check.Pass, p *flow.Present, all []*model.Cursor) {
 	p.NeedsReader = !g.OnlyStores()
 	p.LastSeen = model.Later(g.Heard.At, g.Status.Emptied)
 	p.Successor = successorOf(q, u, p.LastSeen)
-	p.IsNamed = IsNamed(q, g.Name)
 	p.IsUnused = !p.IsNamed && (isLeftOver(q, all, p.LastSeen) || wasOnlySet(q, all, p.LastSeen))
 	if q.Asked {
 		return

@@ -47,8 +47,15 @@ var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 	if HasSeveralClusters(q) {
 		return nil // the offsets of several clusters cannot be told apart
 	}
-	tracked := Cursors(q, func(u *model.Cursor) bool { return u.Flow != nil })
+	isTracked := func(u *model.Cursor) bool { return u.Flow != nil }
+	tracked := Cursors(q, isTracked)
+	for _, g := range q.Groups() {
+		tracked = append(tracked, lists.Where(uncommitted.Of(q)[g], isTracked)...)
+	}
 	for _, same := range lists.GroupBy(tracked, func(u *model.Cursor) *model.Consumption { return u.Flow }) {
+		if same[len(same)-1].FromStart {
+			slices.SortFunc(same, func(a, b *model.Cursor) int { return words.ComparePlaces(a.Partition.Place, b.Partition.Place) })
+		}
 		u := same[0]
 		p := presentOf(q, same)
 		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader, IsVisit: p.IsVisit}
@@ -65,6 +72,23 @@ var standingsByFlow = check.NewSign(func(q *check.Pass) map[*model.Consumption]*
 	}
 	return all
 })
+
+var standingsByGroup = check.NewSign(func(q *check.Pass) map[*model.Group][]*Standing {
+	all := map[*model.Group][]*Standing{}
+	for _, s := range Standings.Of(q) {
+		all[s.Group] = append(all[s.Group], s)
+	}
+	return all
+})
+
+// StandingsOf returns the states of the flows of a group.
+func StandingsOf(q *check.Pass, g *model.Group) []*Standing { return standingsByGroup.Of(q)[g] }
+
+// SkipsPartitions reports whether a flow goes on, but has stopped in partitions for which it has no offset.
+func (s *Standing) SkipsPartitions() bool {
+	hasOffset := func(u *model.Cursor) bool { return !u.FromStart }
+	return s.State == flow.Stopped && !s.IsWhole && !slices.ContainsFunc(s.Concerned(), hasOffset)
+}
 
 // StandingOf returns the state of the flow of a cursor, or nil if it has none.
 func StandingOf(q *check.Pass, u *model.Cursor) *Standing { return standingsByFlow.Of(q)[u.Flow] }
@@ -109,7 +133,21 @@ func StalledFor(q *check.Pass, u *model.Cursor) time.Duration {
 }
 
 // isRead reports whether anything shows that the group of a cursor still reads its partition.
-func isRead(u *model.Cursor) bool { return u.Owner != nil || u.Client != nil || u.Commits.Count > 0 }
+func isRead(u *model.Cursor) bool {
+	if u.Owner != nil || u.Client != nil {
+		return true
+	}
+	return u.Commits.Count > 0 && !isOfFormerMembers(u)
+}
+
+// isOfFormerMembers reports whether the commits of a cursor are from before the present members, which have other topics.
+func isOfFormerMembers(u *model.Cursor) bool {
+	g := u.Group
+	if g == nil || g.Status.State != "Stable" || !g.StableSince().After(g.Status.First) {
+		return false
+	}
+	return u.Commits.Last.Sub(g.StableSince()) < flow.Strict && !slices.Contains(SubscribedBy(g), u.Partition.Topic)
+}
 
 // IsNamed reports whether the user has asked about a group.
 func IsNamed(q *check.Pass, group string) bool {
@@ -157,6 +195,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 	if g == nil {
 		return p
 	}
+	p.IsNamed, p.NeverCommits = IsNamed(q, g.Name), u.NeverCommits
 	p.HasReader = (HasMembers(g) || hasJustLeft(q, g)) && slices.ContainsFunc(all, isRead)
 	switch {
 	case !p.HasReader:
@@ -202,7 +241,14 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 	if isNewGroup(q, u) {
 		h.Excused = model.Later(h.Excused, u.Flow.First()) // however old its records are
 	}
-	if u.Flow.IsPositions && u.Group != nil {
+	if u.FromStart {
+		records, _ := u.Records()
+		h.HasOlder = records-u.Meant() > flow.Markers
+		if q.IsLeftToOther(u) {
+			h.HasOlder, h.Waiting = false, 0
+		}
+	}
+	if (u.Flow.IsPositions || u.FromStart) && u.Group != nil {
 		h.Excused = model.Later(h.Excused, busyUntil.Of(q)[turn{u.Owner, u.Partition.Topic}])
 	}
 	if IsStuck(u) {
@@ -226,7 +272,7 @@ type turn struct {
 }
 
 // busyUntil has the last commit that has worked off a backlog. A partition that is still to get its first commit is
-// in another flow, so the judge does not see that it waits for its turn.
+// in another flow or not in the history, so the judge does not see that it waits for its turn.
 var busyUntil = check.NewSign(func(q *check.Pass) map[turn]time.Time {
 	all := map[turn]time.Time{}
 	for _, u := range AllCursors.Of(q) {
@@ -242,6 +288,9 @@ var busyUntil = check.NewSign(func(q *check.Pass) map[turn]time.Time {
 // certainRecords returns the records that wait for a cursor, or 0 if a consumer at the end can have such a lag.
 func certainRecords(u *model.Cursor) int64 {
 	n := Waiting(u)
+	if u.FromStart {
+		n = u.Meant()
+	}
 	if u.Flow.IsPositions && !u.MayReadElsewhere() {
 		n = u.Partition.End.V - max(u.Position.V, u.Partition.Start.V)
 	}
@@ -258,6 +307,8 @@ func lastSight(q *check.Pass, u *model.Cursor) time.Time {
 	switch g := u.Group; {
 	case g == nil:
 		return u.Position.At
+	case u.FromStart:
+		return g.Polled.At
 	case g.OnlyDescribed():
 		return u.Committed.At
 	case g.Deserted() != nil:

@@ -33,7 +33,7 @@ func (g *Group) urgency() int {
 	switch severity := g.Severity(); {
 	case severity > finding.Notice:
 		return int(severity)
-	case g.Status.State < flow.KeepsUp:
+	case g.Status.State < flow.KeepsUp, g.Status.Lacks == flow.LacksCommit:
 		return int(finding.Notice) - 1
 	}
 	return int(finding.Notice)
@@ -65,7 +65,6 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 		Name: view.Name, Protocol: view.Protocol, State: view.State, Assignor: of.Assignor.V, OldSince: view.OldSince,
 		LagSum: lagOf(lags...), Topics: []string{}, Partitions: []Progress{}, Flows: FlowsOf(view), Rebalances: view.Rebalances,
 	}
-	g.Status = view.Status
 	g.History = lists.Each(view.Recent, func(p report.LagPoint) Point { return Point{p.At, p.Records} })
 	if view.IsWorkers {
 		g.Protocol = model.ConnectType
@@ -89,13 +88,17 @@ func (c *Cluster) addGroup(m *model.Cluster, view *report.Group) {
 			byMember[id] = append(byMember[id], l)
 		}
 	}
+	g.LagSum = g.judged(view.In(view.Topic), byTopic[view.Topic])
+	g.Status, g.Seconds = view.Status, secondsOf(waitOf(*view)) // JSON has the longest wait of any topic
 	for _, member := range members {
 		g.Members = append(g.Members, memberOf(member, lagOf(byMember[member.ID]...)))
 	}
 	for _, name := range slices.Sorted(maps.Keys(byTopic)) {
 		if t := c.Topic(name); t != nil {
-			r := Reader{g.Name, lagOf(byTopic[name]...)}
-			r.Status = view.StatusIn(name)
+			r := Reader{g.Name, lagOf(byTopic[name]...).judged(view.In(name), byTopic[name])}
+			if f := view.In(name); f != nil {
+				r.Status = f.Status
+			}
 			t.Readers = append(t.Readers, r)
 		}
 		g.Topics = append(g.Topics, name)

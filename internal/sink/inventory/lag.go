@@ -9,21 +9,40 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
-// longestWait returns the wait of a group. It is a lower limit if a partition can have a longer one.
-func longestWait(g report.Group) (longest model.TimeLag) {
-	atLeast := hasUnknownLag(g)
+// certaintyOf returns the method and the certainty that a wait in some partitions has, without its length.
+func certaintyOf(g report.Group) (w model.TimeLag) {
+	w.AtLeast = hasUnknownLag(g)
 	isSurvey := slices.ContainsFunc(g.Partitions, func(l report.Lag) bool { return l.Wait.Method != "" }) // traffic examines none
 	for _, l := range g.Partitions {
-		atLeast = atLeast || l.Wait.AtLeast || isSurvey && !l.Wait.IsExamined()
-		mayBeMarkers := l.Wait.Method == "" && l.Records <= flow.Markers
-		if !mayBeMarkers && l.Wait.Duration >= longest.Duration {
-			longest = l.Wait
+		w.AtLeast = w.AtLeast || l.Wait.AtLeast || isSurvey && !l.Wait.IsExamined()
+		if w.Method != traffic.Searched {
+			w.Method = cmp.Or(l.Wait.Method, w.Method)
 		}
 	}
-	longest.AtLeast = atLeast
-	return longest
+	return w
+}
+
+// waitOf returns the longest wait that the judge has measured in the flows of a group.
+func waitOf(g report.Group) model.TimeLag {
+	w := certaintyOf(g)
+	for i := range g.Flows {
+		w.Duration, w.AtLeast = max(w.Duration, g.Flows[i].Wait), w.AtLeast || g.Flows[i].AtLeast
+	}
+	return w
+}
+
+// judged returns a sum with the time lag of one flow, which has some partitions and may be nil.
+func (l LagSum) judged(f *report.TopicState, all []report.Lag) LagSum {
+	if f == nil || l.Records == nil {
+		return l
+	}
+	wait := certaintyOf(groupOf(all))
+	wait.Duration, wait.AtLeast = f.Wait, wait.AtLeast || f.AtLeast
+	l.Wait, l.WaitText, l.Seconds = wait.Duration, signs.WaitText(wait), secondsOf(wait)
+	return l
 }
 
 // secondsOf returns a wait for JSON, or nil if it is not certain.
@@ -46,9 +65,7 @@ func partitionsOf(g report.Group) []report.Lag {
 	return all
 }
 
-// lagOf adds up some partitions.
-func lagOf(all ...report.Lag) LagSum {
-	var g report.Group
+func groupOf(all []report.Lag) (g report.Group) {
 	for _, l := range all {
 		if l.Records < 0 {
 			g.Unknown = append(g.Unknown, l)
@@ -56,10 +73,21 @@ func lagOf(all ...report.Lag) LagSum {
 			g.Partitions, g.Lag = append(g.Partitions, l), g.Lag+l.Records
 		}
 	}
+	return g
+}
+
+// lagOf adds up some partitions.
+func lagOf(all ...report.Lag) LagSum {
+	g := groupOf(all)
 	if g.Partitions == nil {
 		return LagSum{}
 	}
-	wait := longestWait(g)
+	wait := certaintyOf(g)
+	for _, l := range g.Partitions {
+		if mayBeMarkers := l.Wait.Method == "" && l.Records <= flow.Markers; !mayBeMarkers {
+			wait.Duration = max(wait.Duration, l.Wait.Duration)
+		}
+	}
 	sum := LagSum{
 		Records: new(g.Lag), Partial: hasUnknownLag(g), Wait: wait.Duration, WaitText: signs.WaitText(wait), Seconds: secondsOf(wait),
 		FromStart: slices.ContainsFunc(g.Partitions, func(l report.Lag) bool { return l.FromStart && l.Records > 0 }),

@@ -46,7 +46,7 @@ func WriteLagJSON(w io.Writer, groups []report.Group) error {
 	out.SetEscapeHTML(false)
 	for _, g := range groups {
 		line := group{Group: g.Name, Protocol: g.Protocol, State: g.State, Workers: g.IsWorkers, Partitions: []partition{}}
-		line.Flows, line.LagSeconds = FlowsOf(&g), secondsOf(longestWait(g))
+		line.Flows, line.LagSeconds = FlowsOf(&g), secondsOf(waitOf(g))
 		if g.State != "" {
 			line.Members = new(g.Members)
 		}

@@ -35,6 +35,18 @@ type inquiry struct {
 	until   time.Time   // zero without a limit
 }
 
+// isHistoryDue reports whether a round reads the history. The first one does, so that its states are right at once. A check
+// reads the history that the user has asked for at its end, so that this reaches up to the present.
+func (s *survey) isHistoryDue(isFirst bool) bool {
+	switch {
+	case !s.TimeLag || s.Brief:
+		return false
+	case s.Watch:
+		return s.rounds == 0
+	}
+	return isFirst && s.Since.IsZero()
+}
+
 // readHistory prepares the history for the end of this round: the one that the user has asked for, once, and otherwise
 // the recent one of the groups that are suspicious or new.
 func (s *survey) readHistory(ctx context.Context) {

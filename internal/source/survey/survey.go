@@ -40,7 +40,7 @@ type Source struct {
 	FetchLimit int64
 	// Watch reports that the survey has no end. Otherwise only its first and last round have new backlogs.
 	Watch bool
-	// Brief leaves the history out of such a survey, for sinks that look for no problems.
+	// Brief leaves out the history, for sinks that show no status of a group.
 	Brief bool
 	// Reload returns Config again, with the credentials that files have now. It may be nil.
 	Reload func(context.Context) (client.Config, error)
@@ -171,7 +171,7 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 		}
 		s.followTails(ctx, first)
 		s.reassignments(ctx)
-		if src.Watch && src.TimeLag && !src.Brief && s.rounds == 0 {
+		if s.isHistoryDue(first) {
 			s.readHistory(ctx)
 		}
 		if err := context.Cause(ctx); err != nil && first {
@@ -187,6 +187,7 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	if src.TimeLag && !src.Watch && ctx.Err() == nil {
 		s.examineBacklogs(ctx)
 		s.sampleTails(ctx)
+		s.recall.repeatsSuspects = true // only the rounds can show that their timestamps are the times of events
 		s.readHistory(ctx)
 		if ctx.Err() == nil {
 			s.endRound(ctx)

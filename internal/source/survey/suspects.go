@@ -19,6 +19,8 @@ type recall struct {
 	groups  map[string]*conduct
 	// needsRounds reports that only further rounds can show whether a group has stopped.
 	needsRounds bool
+	// repeatsSuspects makes the groups due again that have old records waiting.
+	repeatsSuspects bool
 }
 
 // conduct is what the rounds have shown of a group.
@@ -66,8 +68,9 @@ func (s *survey) hasWaited(at position) bool {
 func (s *survey) dueGroups() (suspects, others []string) {
 	maps.DeleteFunc(s.recall.groups, func(name string, _ *conduct) bool { return !s.polled[name] })
 	for name, c := range s.recall.groups {
-		isSuspect := c.isEmpty || slices.Contains(s.namedGroups(), name) || slices.ContainsFunc(c.positions, s.hasWaited)
-		if c.isUnsteady || isSuspect && !c.wasDue {
+		hasWaited := slices.ContainsFunc(c.positions, s.hasWaited)
+		isSuspect := c.isEmpty || slices.Contains(s.namedGroups(), name) || hasWaited
+		if c.isUnsteady || isSuspect && !c.wasDue || hasWaited && s.recall.repeatsSuspects {
 			suspects = append(suspects, name)
 		} else if !c.wasDue {
 			others = append(others, name)

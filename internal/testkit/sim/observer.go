@@ -196,14 +196,14 @@ const checkTime = 10 * time.Second
 func (l *Lab) Check(flows []*Flow, c Check) (*report.Report, error) {
 	r := l.newReport()
 	return r, l.observe(r, flows, true, func(o *observer) {
-		for at := c.At - checkTime; at < c.At; at += time.Second {
-			o.round(at, o.rounds == 0 && !c.NoBacklogs, nil)
+		first := c.At - checkTime
+		for at := first; at <= c.At; at += time.Second {
+			var h *traffic.History
+			if isDue := at == first && !c.Since || at == c.At && c.Since; isDue && len(c.History) > 0 {
+				h = history(c.History, Span{c.At - Lead, at}, !c.Since)
+			}
+			o.round(at, !c.NoBacklogs && (at == first || at == c.At), h)
 		}
-		var h *traffic.History
-		if len(c.History) > 0 {
-			h = history(c.History, Span{c.At - Lead, c.At}, !c.Since)
-		}
-		o.round(c.At, !c.NoBacklogs, h)
 	})
 }
 

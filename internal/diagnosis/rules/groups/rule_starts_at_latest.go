@@ -104,7 +104,8 @@ func waitsAtEnd(q *check.Pass, g *model.Group, all []*model.Cursor) {
 		return // their turn may still come
 	}
 	all = lists.Where(signs.WithUncommitted(q, g, all), func(u *model.Cursor) bool {
-		isOld := u.FromStart && isBehind(u) && u.Partition.WriteRate() == 0
+		age, _ := u.TimestampAge(q.Now)
+		isOld := u.FromStart && age >= signs.RareCommitTime && u.Meant() == 0
 		return isOld && signs.MovesOthers(q, u)
 	})
 	if all == nil {
@@ -113,6 +114,6 @@ func waitsAtEnd(q *check.Pass, g *model.Group, all []*model.Cursor) {
 	f := signs.Reads(q, check.SeenAt(model.Seen{At: g.StableSince()}, g.Polled), all,
 		"%s seems to have started at the end of %s, and misses up to %s",
 		words.GroupName(g), signs.ReadPlaces(all), words.Count(lists.Total(all, signs.Waiting), "older record"))
-	f.Say("It commits other partitions, but has no offset there, although the first record is %s old",
-		signs.WaitText(signs.WaitOf(q, all[0])))
+	age, _ := all[0].TimestampAge(q.Now)
+	f.Say("It commits other partitions, but has no offset there, although the first record is %s old", words.Duration(age))
 }

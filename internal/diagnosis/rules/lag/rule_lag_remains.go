@@ -77,8 +77,8 @@ func behindText(s *signs.Standing) string {
 func sayOutlook(f *check.Draft, s *signs.Standing) {
 	switch t := &s.Trend; {
 	case s.State == flow.CatchesUp:
-		f.Say("The lag fell from %s to %s in %s. At that rate, it ends in %s, at about %s",
-			words.Number(t.Before), words.Count(t.After, "record"), words.Duration(t.To.Sub(t.From)),
+		f.Say("The lag fell by %s in %s. At that rate, it ends in %s, at about %s",
+			words.Count(t.Before-t.After, "record"), words.Duration(t.To.Sub(t.From)),
 			words.Duration(s.Until.Sub(f.Last)), words.ClockBefore(s.Until, f.Last))
 		f.Remedy = "Nothing, if that is soon enough. More consumers help if the group has fewer than partitions."
 	case s.IsDelayed:

@@ -59,8 +59,7 @@ var (
 	}
 	caseOnlyOthers = &check.Case{
 		Severity: check.Warning,
-		When: check.Doc("That holds only for some partitions, and their member has committed another one at least %v after a record arrived.",
-			noCommitsTime),
+		When:     check.Doc("That holds only for some partitions, in which the group has stopped."),
 	}
 	caseTriesToCommit = &check.Case{
 		Severity: check.Warning,
@@ -76,7 +75,7 @@ func findNoCommits(q *check.Pass) {
 			continue // the requests of its members show more
 		}
 		if slices.ContainsFunc(all, signs.HasOffset) {
-			addLeftOut(q, all)
+			addLeftOut(q, g)
 			continue
 		}
 		if runs := endedRuns(q, g); len(runs) >= fruitlessRuns && slices.ContainsFunc(all, mayHaveWork) {
@@ -114,31 +113,20 @@ func findNoCommits(q *check.Pass) {
 	}
 }
 
-// addLeftOut adds the partitions without an offset whose member commits its other ones. A consumer that has started
-// at the end of an idle log has no offset either, so only records that have arrived since count.
-func addLeftOut(q *check.Pass, all []*model.Cursor) {
-	g := all[0].Group
-	left := lists.Where(all, func(u *model.Cursor) bool {
-		if signs.HasOffset(u) || u.Owner == nil {
-			return false
+// addLeftOut explains the flows that have stopped in partitions without an offset, although a member has these.
+func addLeftOut(q *check.Pass, g *model.Group) {
+	for _, s := range signs.StandingsOf(q, g) {
+		left := lists.Where(s.Concerned(), func(u *model.Cursor) bool { return u.FromStart && u.Owner != nil })
+		if s.State != flow.Stopped || len(left) == 0 {
+			continue
 		}
-		rises := u.Partition.Rises(u.Moved)
-		return len(rises) > 0 && slices.ContainsFunc(all, func(o *model.Cursor) bool {
-			return o.Owner == u.Owner && signs.HasOffset(o) && o.Commits.Last.Sub(rises[0].At) >= noCommitsTime
-		})
-	})
-	if len(left) == 0 {
-		return
+		v := check.SeenAt(model.Seen{At: s.Since}, g.Polled)
+		f := signs.Reads(q, v, left, "%s has not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(left))
+		f.Is(caseOnlyOthers)
+		f.Say("Records have arrived there since the group began, and it has offsets for other partitions")
+		f.Say("It is stuck at the first records, or has paused the partition. Its lag counts from the start of the log")
+		attach(f, s)
 	}
-	since, ok := fruitlessSince(q, left)
-	if !ok {
-		return
-	}
-	v := check.SeenAt(model.Seen{At: since}, g.Polled)
-	f := signs.Reads(q, v, left, "%s has not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(left))
-	f.Is(caseOnlyOthers)
-	f.Say("Records keep arriving there, and the same consumer commits its other partitions")
-	f.Say("It is stuck at the first records, or has paused the partition. Its lag counts from the start of the log")
 }
 
 // numberedName matches the name of a group that ends with a random number or the id of a process.
@@ -166,7 +154,8 @@ func fruitlessSince(q *check.Pass, all []*model.Cursor) (since time.Time, ok boo
 	hasWaited := func(u *model.Cursor) bool {
 		lag, _ := u.Lag()
 		keepsArriving := lag > flow.Markers && u.Partition.WriteRate() > 0
-		return keepsArriving && signs.WaitOf(q, u).Duration >= fruitlessTime
+		age, _ := u.TimestampAge(q.Now)
+		return keepsArriving && max(signs.WaitOf(q, u).Duration, age) >= fruitlessTime
 	}
 	return since, q.Now.Sub(since) >= least && slices.ContainsFunc(signs.WithUncommitted(q, g, all), hasWaited)
 }

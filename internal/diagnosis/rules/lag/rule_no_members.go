@@ -57,7 +57,7 @@ func findNoMembers(q *check.Pass) {
 	}
 }
 
-// neverCommitted adds the partitions with records for which a group without members has no offset, and so no curve.
+// neverCommitted adds the partitions with records for which a group without members has no offset.
 func neverCommitted(q *check.Pass, g *model.Group, all []*model.Cursor) {
 	hasMoved := func(u *model.Cursor) bool { return u.Commits.Last.After(g.Status.Empty.From) }
 	left := lists.Where(all, func(u *model.Cursor) bool { return u.FromStart && hasBacklog(u) })
@@ -83,7 +83,7 @@ func unread(q *check.Pass, v *model.Evidence, c *model.Client, all []*model.Curs
 // isDeserted reports whether the records of a flow wait for a group that is known to have no members.
 func isDeserted(q *check.Pass, s *signs.Standing) bool {
 	g := s.Group
-	stands := s.IsStanding() || s.IsGone()
+	stands := s.IsStanding() && !s.SkipsPartitions() || s.IsGone()
 	if g == nil || len(s.Parts) == 0 || !stands {
 		return false
 	}

@@ -68,7 +68,7 @@ func findRecordsWaiting(q *check.Pass) {
 		f := signs.Damage(q, list, "%s does not read %s: %s waited for up to %s",
 			signs.ReaderOf(oldest.Reading), signs.DamagedPlaces(list),
 			words.Count(lists.Total(list, signs.Damaged.Size), "record"), words.Duration(oldest.age))
-		f.Records = 0 // they can still be read
+		f.Records, f.Silence = 0, oldest.age // they can still be read
 		if cluster := movedTo(q, oldest.Reading.Group); cluster != "" {
 			f.Is(caseOtherCluster)
 			f.Say("The group has gone on in %s. Whether it resumed at the same records there is not checked", cluster)

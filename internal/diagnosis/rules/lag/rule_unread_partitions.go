@@ -63,6 +63,7 @@ func findUnreadPartitions(q *check.Pass) {
 	proven := map[string]bool{}
 	for _, g := range q.Groups() {
 		ownerless(q, g)
+		unassigned(q, g)
 		assigned, ok := assignedIn(q, g)
 		if !ok {
 			continue
@@ -147,6 +148,22 @@ func ownerless(q *check.Pass, g *model.Group) {
 			f.Say("The group subscribes to the topic and has an offset for %s, but its assignment lacks it", u.Partition.Place)
 		}
 		sayAge(q, f, all)
+	}
+}
+
+// unassigned explains the flows without members that go on in only some partitions.
+func unassigned(q *check.Pass, g *model.Group) {
+	for _, s := range signs.StandingsOf(q, g) {
+		if signs.HasMembers(g) || !s.SkipsPartitions() {
+			continue
+		}
+		all := s.Concerned()
+		f := signs.Reads(q, check.SeenAt(model.Seen{At: s.Since}, g.Polled), all, "%s does not read %s (lag %s)",
+			words.GroupName(g), signs.ReadPlaces(all), words.Number(lagOf(all)))
+		f.Is(caseManualAssignment)
+		f.Say("It commits the other partitions without being a member, so it chooses them itself, and has no offset for these")
+		sayAge(q, f, all)
+		attach(f, s)
 	}
 }
 

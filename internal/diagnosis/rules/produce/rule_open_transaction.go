@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -54,7 +55,7 @@ var (
 	caseBlocksNobody = &check.Case{
 		Severity: check.Notice,
 		When: check.Doc("The traffic has no such consumer, and the transaction is still open or its producer is unknown. Or "+
-			"it was seen for less than %v.", holdTimeFromStart),
+			"it was seen for less than %v, or a consumer that it keeps waiting has not stopped.", holdTimeFromStart),
 	}
 	caseStillWriting = &check.Case{
 		Severity: check.OneLess, Cause: "long-transaction",
@@ -93,6 +94,10 @@ func findOpenTransaction(q *check.Pass) {
 		if mayBeHarmless || f.Last.Sub(f.First) < holdTimeFromStart {
 			f.Is(caseBlocksNobody)
 		}
+		if s := patientReader(q, p, &h); s != nil && !f.Holds(caseHanging) && !f.Holds(caseNoMarker) {
+			f.Is(caseBlocksNobody)
+			f.Say("%s has not stopped, which it does after a wait of %s", words.Capital(signs.Reader(s.Cursors[0])), words.Duration(s.Limit))
+		}
 		if f.Holds(caseNoMarker) {
 			continue // it must not be aborted
 		}
@@ -109,6 +114,25 @@ func findOpenTransaction(q *check.Pass) {
 				fmt.Sprint("--partition=", p.Index))
 		}
 	}
+}
+
+// patientReader returns a flow that a hold keeps waiting, or that usually waits for as long. It returns nil if a flow has stopped
+// in the partition. So the judge decides whether a transaction for each checkpoint is a problem.
+func patientReader(q *check.Pass, p *model.Partition, h *model.Hold) (patient *signs.Standing) {
+	for _, u := range signs.CursorsByTopic.Of(q)[p.Topic] {
+		s := signs.StandingOf(q, u)
+		switch {
+		case s == nil, u.Partition != p:
+		case s.State == flow.Stopped:
+			return nil
+		case s.HasHabit && s.Usual >= holdTime && h.Span() < s.Limit:
+			patient = s
+		case q.Window == 0: // only a watch will see whether it stops
+		case s.HasReader && s.Lag > 0 && u.Committed.V <= h.Offset:
+			patient = s
+		}
+	}
+	return patient
 }
 
 // canFindHanging is false if a broker is known to lack the API that find-hanging needs, as before Kafka 3.0.
