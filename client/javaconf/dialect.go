@@ -21,6 +21,7 @@ func (p *Properties) Translate() *Properties {
 	source := *p // the receiver stays unchanged
 	p, source.budget = &source, t.budget
 	p.rivals, t.isNested, t.isOfSpring = slices.Clone(p.rivals), p.isNested, p.isOfSpring
+	t.inactive, t.target = p.inactive, p.target
 	t.hasVariables = p.hasVariables || p.isEnv
 	type candidate struct {
 		name string
@@ -45,6 +46,12 @@ func (p *Properties) Translate() *Properties {
 		} else if name, ok := bundle.setting(key); ok {
 			c.rank = 2
 			c.name, c.entry = p.bundleValue(name, c.entry)
+		}
+		if c.name == protocolKey && p.isNested { // TOML has quotes
+			c.value = sasl.Hide(strings.Trim(c.value.Reveal(), `"' `))
+		}
+		if isUnset := p.isEnv && c.name == protocolKey && c.value.Reveal() == "" && c.err == nil && !c.isExpanded; isUnset {
+			continue // as in a template
 		}
 		if key != bundle.key || key == "" {
 			all = append(all, c)

@@ -49,7 +49,7 @@
 // A line can concern the connection if it mentions TLS, a certificate or a login and is not about a well-known other
 // service, or if its key has the word kafka and no harmless subject. Among the properties of Java and librdkafka, only
 // an unknown line about TLS or security can. For the file of an application, variables of the environment and the
-// application files beside it count too.
+// files beside it count too; see also [Properties.SetTarget].
 //
 // Errors and notes quote no value from a variable, and no more than the first word of another.
 package javaconf

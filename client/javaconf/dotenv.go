@@ -1,6 +1,8 @@
 package javaconf
 
 import (
+	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,6 +51,7 @@ func (p *Properties) parseEnvFile(text string) {
 		}
 	}
 	unescape := strings.NewReplacer(`\n`, "\n", `\"`, `"`, `\\`, `\`)
+	usedForTLS := map[string]bool{}
 	for _, at := range variableLine().FindAllStringSubmatchIndex(text, -1) {
 		part := func(i int) string { return text[max(at[2*i], 0):max(at[2*i+1], 0)] }
 		skipUpTo(at[0])
@@ -57,6 +60,14 @@ func (p *Properties) parseEnvFile(text string) {
 		if isLiteral := at[6] >= 0; !isLiteral && strings.Contains(value, "${") {
 			e.value = sasl.Hide(shellDefault().ReplaceAllString(value, "$${$1:"))
 			e = p.springValue("", e)
+			for _, name := range shellDefault().FindAllStringSubmatch(value, -1) {
+				if newLine(part(1), "").mentionsTLS() {
+					usedForTLS[name[1]] = true
+				}
+			}
+		}
+		if usedForTLS[part(1)] {
+			p.doubt(e.where, printableName(part(1), value), errors.New("an earlier line about TLS uses it, which libraries resolve differently"))
 		}
 		p.put(part(1), e.value.Reveal(), e, false) // libraries differ in which of two lines counts
 		line, done = line+strings.Count(part(0), "\n"), at[1]
@@ -145,6 +156,9 @@ func (p *Properties) deriveProtocol() {
 
 // login returns the key of a login for Kafka, or "". With isAny, a mechanism or an unknown variable for SASL counts too.
 func (p *Properties) login(isAny bool) string {
+	if slices.ContainsFunc(p.Keys(), p.turnsLoginOff) {
+		return ""
+	}
 	for _, key := range p.keysInOrder() {
 		e := p.entries[key]
 		l := newLine(e.written, e.value.Reveal())
@@ -158,6 +172,37 @@ func (p *Properties) login(isAny bool) string {
 		}
 	}
 	return ""
+}
+
+// turnsLoginOff reports whether a variable is a switch such as KAFKA_SASL_ENABLED=false for the cluster of the file.
+func (p *Properties) turnsLoginOff(key string) bool {
+	e := p.entries[key]
+	l := lineOf(key, e)
+	isOfLogin := l.hasWord(" sasl ") || mentionsKafka(l.key) && l.hasWord(" auth authentication ")
+	return isOfLogin && e.err == nil && l.isOnlySwitch() && l.turnsOff() && ownerOf(l.key) == ownerOf(p.entries[bootstrapKey].written)
+}
+
+// checkAssumedLogin refuses to send a password in plain text with a protocol or a mechanism that the file does not name,
+// unless it understands all lines that can concern the login.
+func (s *settings) checkAssumedLogin() {
+	const mechanismKey = "sasl.mechanism"
+	mechanism, _ := s.Properties.Get(mechanismKey)
+	isAssumed := s.entries[mechanismKey].isDerived || s.entries[protocolKey].isDerived
+	if !s.hasVariables || !isAssumed || strings.HasPrefix(strings.ToUpper(mechanism), "SCRAM-") {
+		return
+	}
+	for _, key := range s.keysInOrder() {
+		e := s.entries[key]
+		l := lineOf(key, e)
+		isKnown := key == bootstrapKey || key == protocolKey || isSecuritySetting(key) || l.value == "" && e.err == nil
+		agrees := l.isOnlySwitch() && l.isSwitch() && l.turnsOff() == l.hasWord(" ssl tls secure ")
+		canConcern := (l.isOfKafka() || l.hasWord(" sasl ")) && !l.isOfRegistry() && s.canConcern(l)
+		if !isKnown && !agrees && canConcern && s.err == nil {
+			prefix := ownerOf(s.entries[bootstrapKey].written) + "KAFKA_"
+			s.err = &Error{e.where, s.printable(key), fmt.Errorf("%w, so it does not send the password without encryption; "+
+				"set %sSECURITY_PROTOCOL and %[2]sSASL_MECHANISM in the file", errNotUnderstood, prefix)}
+		}
+	}
 }
 
 // ownerOf returns what precedes KAFKA in a variable, such as TEST_.

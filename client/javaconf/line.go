@@ -61,6 +61,8 @@ const (
 	// serviceWords are well-known services with a TLS and a login of their own.
 	serviceWords vocabulary = " cassandra cookie database datasource db elasticsearch http jpa jwt ldap mail minio mongo mongodb mysql" +
 		" opensearch postgres postgresql rabbitmq redis smtp "
+	// checkWords show that a switch only says how TLS would check the broker.
+	checkWords vocabulary = " check hostname insecure reject skip validate validation verification verify "
 	// A switch for security has one of the securityWords, and otherwise switchWords.
 	securityWords vocabulary = " auth authentication encrypted encryption sasl secure security ssl tls "
 	switchWords   vocabulary = " disable disabled enable enabled mode no on protocol require required use "
@@ -74,6 +76,8 @@ var (
 	tlsValue  = lazy.Compile(`(?i)^\W*(m?tls|ssl|secure|encrypted)([v_][\d._]+)?($|[\s"',;])|(ssl|tls)[\w"]*\s*(=|:\D)|[=:\s]ssl($|[\s"',;}])`)
 	certValue = lazy.Compile(`(?i)\.(pem|crt|cer|jks|p12|pfx)\b|-----BEGIN`)
 	loginName = lazy.Compile(`\b(sasl|jaas|user ?name|user$|pass(word|wd)?|secret|credentials?|(api|access|private) ?key|connection ?string|token$)\b`)
+	// vendorName matches the other names under which applications know Kafka.
+	vendorName = lazy.Compile(`\b(msk|confluent|redpanda)\b`)
 	// securityStem matches words that also have other meanings, such as the encryption of a database.
 	securityStem = lazy.Compile(`(?i)secur|encrypt|(plain|clear).?text`)
 
@@ -145,6 +149,9 @@ func (l line) asksForTLS() bool {
 	if l.hasProtocol() || tlsValue().MatchString(l.value) {
 		return true
 	}
+	if l.hasWord(" ssl tls ") && onValue().MatchString(l.value) && !l.turnsOff() && !l.hasWord(checkWords) {
+		return true
+	}
 	words := l.words
 	if mentionsKafka(l.value) && l.namesVariable() { // its value is on another line
 		words = wordsOf(l.value)
@@ -161,7 +168,13 @@ func (l line) isHarmless() bool {
 	if slices.ContainsFunc(l.own, subjectWords.has) || ownOfFramework().MatchString(l.key) || quantity().MatchString(l.value) && !l.isSwitch() {
 		return true
 	}
-	return fillerWords.covers(l.words) && !securityStem().MatchString(l.value) && !strings.Contains(l.value, "://")
+	hasMore := strings.HasSuffix(phrase(l.words), "properties") // its value has further configs, or names their file
+	return fillerWords.covers(l.words) && !hasMore && !securityStem().MatchString(l.value) && !strings.Contains(l.value, "://")
+}
+
+// maySelectProfile reports whether the key is spring.profiles.active, perhaps with a mistake.
+func (l line) maySelectProfile() bool {
+	return l.hasWord(" profile ") && vocabulary(" spring profile active ").covers(l.words) && len(l.words) > 1
 }
 
 // isOfRegistry reports whether the line is a config for the connection to a schema registry.

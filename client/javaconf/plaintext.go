@@ -44,7 +44,7 @@ func (s *settings) protocol() (string, error) {
 		return protocol, nil
 	}
 	advice := "correct that"
-	if !ok || errors.Is(d, errNoProtocol) {
+	if !ok && len(s.doubts) == 0 || errors.Is(d, errNoProtocol) {
 		advice = "set " + s.nameOfProtocol() + " in the file"
 	}
 	if !ok && !s.isOfClient() && s.login(false) != "" {
@@ -70,7 +70,7 @@ func (s *settings) nameOfProtocol() string {
 // isOfClient reports whether the file has the properties of Java or librdkafka, whose default is known to be PLAINTEXT.
 func (p *Properties) isOfClient() bool { return !p.hasSections && !p.isNested }
 
-// rival is a line that is not among the entries, although the application may use it.
+// rival is a line that is not among the entries, although the application may use it. Without a name, it is a whole file.
 type rival struct {
 	name string
 	entry
@@ -83,6 +83,9 @@ func (s *settings) firstDoubt() *Error {
 		return s.doubts[0]
 	}
 	all := slices.Concat(s.rivals, s.rivalVariables())
+	if own, _ := s.Properties.Get(bootstrapKey); own == "" || !strings.Contains(own, s.target) {
+		all = append(all, s.inactive...)
+	}
 	for _, key := range s.keysInOrder() {
 		if e := s.entries[key]; e.line > 0 && key != protocolKey {
 			all = append(all, rival{key, e, nil})
@@ -91,7 +94,7 @@ func (s *settings) firstDoubt() *Error {
 	services := otherServices(all)
 	for _, r := range all {
 		switch err := s.doubtAbout(r.name, r.entry, services); {
-		case err != nil && r.where == "$"+r.name:
+		case r.line == 0 && r.name == "", err != nil && r.where == "$"+r.name:
 			return &Error{r.where, "", cmp.Or(r.reason, err)}
 		case err != nil:
 			return &Error{r.where, r.printable(r.name), cmp.Or(r.reason, err)}
@@ -118,6 +121,7 @@ func (s *settings) doubtAbout(name string, e entry, services vocabulary) error {
 	protocol, isStated := s.entries[protocolKey]
 	// A file can have several clusters, and the protocol of one says nothing about the others.
 	isElsewhere := isStated && (e.section != protocol.section || s.hasVariables && ownerOf(l.key) != ownerOf(protocol.written))
+	isUnderstood := name == "spring.profiles.active" && s.entries[name].where == e.where || name == "spring.profiles"
 	switch {
 	case l.value == "" && e.err == nil && (isKnown || s.hasVariables):
 		return nil
@@ -125,7 +129,7 @@ func (s *settings) doubtAbout(name string, e entry, services vocabulary) error {
 		return fmt.Errorf("it has another prefix or section than the protocol in %s", strings.TrimPrefix(protocol.where, s.name+": "))
 	case name == bootstrapKey:
 		return s.doubtAboutSchemes(l.value, isStated)
-	case isKnown && l.hasProtocol(), isUnreadSource(dotted(l.key)):
+	case isKnown && l.hasProtocol(), isUnreadSource(dotted(l.key)), s.isOfSpring && l.maySelectProfile() && !isUnderstood:
 		return errNotUnderstood // also the rest of a line that a stray quote or backslash has joined to this one
 	case isKnown && !isStated && !s.isOfClient():
 		return errNoProtocol // Java and librdkafka ignore the line, but an application can derive the protocol from it
@@ -148,7 +152,7 @@ func (s *settings) canConcern(l line) bool {
 		return l.mentionsTLS() || l.hasWord(" sasl jaas security ")
 	}
 	return l.mentionsTLS() || l.mentionsLogin() || l.isOfKafka() && (l.hasWord(securityWords) || securityStem().MatchString(l.key)) ||
-		mentionsKafka(l.key) && !l.isHarmless() || s.hasVariables && strings.HasPrefix(l.key, "SPRING_PROFILES_")
+		(mentionsKafka(l.key) || l.mentions(vendorName, true)) && !l.isHarmless() || s.hasVariables && strings.HasPrefix(l.key, "SPRING_PROFILES_")
 }
 
 // isOfOther reports whether a line belongs to the schema registry, to one of some services, or to a part of Spring.
@@ -166,7 +170,7 @@ func (s *settings) isOfOther(name string, l line, services vocabulary) bool {
 func otherServices(lines []rival) vocabulary {
 	all := string(serviceWords)
 	for _, r := range lines {
-		if l := lineOf(r.name, r.entry); mentionsKafka(l.key) || l.hasWord(" broker bootstrap ") {
+		if l := lineOf(r.name, r.entry); mentionsKafka(l.key) || strings.EqualFold(l.value, "kafka") || l.hasWord(" broker bootstrap ") {
 			for _, word := range l.words {
 				all = strings.Replace(all, " "+word+" ", " ", 1)
 			}

@@ -1,6 +1,7 @@
 package javaconf_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -199,6 +200,48 @@ func TestProfiles(t *testing.T) {
 		yml + "---\nspring.config.activate.on-cloud-platform: kubernetes\n" + ymlTLS, yml + onProfile("(a | b) & c") + ymlTLS,
 		yml + prod + ymlTLS + ofProd + ymlPlain, yml + prod + ofProd + "a: [", yml + ymlTLS + "---\n" + ymlPlain,
 		boot + ymlTLS + " #---\nspring.config.activate.on-profile=local\n" + ymlPlain, yml + "spring.profiles.active: '@profile@'\n" + onProfile("prod") + ymlTLS,
+	}})
+}
+
+func TestUnreadSourcesAndProfiles(t *testing.T) {
+	const ofProd = "\n== application-prod.yml\n" + ymlTLS
+	expectProtocols(t, map[string][]string{"refused": {
+		quarkus + "== .env\nKAFKA_SECURITY_PROTOCOL=SSL", yml + "== bootstrap.yml\n" + ymlTLS, yml + "== config/kafka/application.yml\n" + ymlTLS,
+		yml + "== bootstrap.yml\nspring.profiles.active: prod" + ofProd, yml + "== bootstrap.yml\na: [",
+		boot + "spring.profile.active=prod" + ofProd, boot + `spring.profiles.active="prod"` + ofProd, boot + "spring.profiles=prod" + ofProd,
+		boot + "SPRING_PROFILES_ACTIVE=prod" + ofProd, yml + "profiles.active: prod" + ofProd,
+		"== application.yml\nspring.application.name: a" + ofProd, "== application.yml\nspring.application.name: a\n" + onProfile("prod") + ymlTLS,
+		dotenv + "USE_MSK_IAM=true", dotenv + "KAFKA_CONSUMER_PROPERTIES=/etc/consumer", dotenv + "KAFKA_SSL=false\nKAFKA_TLS_ACTIVE=true",
+		dotenv + "KAFKA_SSL=${KSCOPE_UNSET:-false}\nKSCOPE_UNSET=true", other + "http_logs: {type: kafka, tls: true}",
+	}, "PLAINTEXT": {
+		yml + "== .env\nKAFKA_SSL=false\nDB_SSL=true", yml + "== .env/pyvenv.cfg\n", yml + "== application-prod.yml\na: [",
+		yml + "app.profile.picture: a", dotenv + "KAFKA_SECURITY_PROTOCOL=", "== a.toml\npassword = \"a\"\nsecurity.protocol = \"PLAINTEXT\"",
+	}})
+}
+
+func TestAnotherAddressCanBeOfAProfile(t *testing.T) {
+	p, err := javaconf.Parse("application.yml", []byte("spring.kafka.bootstrap-servers: a:1\n"+onProfile("prod")+ymlTLS))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for target, isUnclear := range map[string]bool{"a:1": false, "b:1": true} {
+		p.SetTarget(target)
+		if _, err := p.Protocol(); errors.Is(err, javaconf.ErrUnclear) != isUnclear {
+			t.Errorf("%s: got %v", target, err)
+		}
+	}
+}
+
+func TestPasswordInPlainTextIsNotAssumed(t *testing.T) {
+	const plain = dotenv + "KAFKA_SSL=false\n" + envLogin
+	expectProtocols(t, map[string][]string{"refused": {
+		plain + "KAFKA_AUTH_MECHANISM=SCRAM-SHA-512", plain + "KAFKA_SASL=scram-sha-256", plain + "SASL_TYPE=scram-sha-256",
+		dotenv + envLogin + "KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT\nKAFKA_SASL_ALGORITHM=sha512",
+	}, "PLAINTEXT": {
+		plain + "KAFKA_SASL_ENABLED=false", plain + "KAFKA_AUTH=none", plain + "KAFKA_SASL_MECHANISM=PLAIN\nKAFKA_USE_SASL=false",
+	}, "SASL_PLAINTEXT": {
+		plain + "KAFKA_SASL_ENABLED=true\nKAFKA_TOPIC=a\nDB_PASSWORD=a", plain + "TEST_KAFKA_TOPIC=a",
+		plain + "KAFKA_ENV=a\nKAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT\nKAFKA_SASL_MECHANISM=PLAIN",
 	}})
 }
 

@@ -64,11 +64,8 @@ func (p *Properties) addApplication(own []document, hasFolder bool) error {
 			p.addDocument(d)
 		}
 	}
-	if p.addSpringVariables(); hasFolder && !p.isOfSpring {
-		p.addRivalFiles()
-	}
-	if i := strings.LastIndex(files.stem, "-"); i > 0 && hasFolder { // with spring.config.name, the rest is a profile
-		p.addRivalFile(filepath.Join(files.folders[0], files.stem[:i]+files.endings[0]))
+	if p.addSpringVariables(); hasFolder {
+		p.addUnreadFiles(files)
 	}
 	for _, key := range p.keysInOrder() {
 		if isUnreadSource(key) {
@@ -152,6 +149,9 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 		if e.err == nil && strings.ContainsAny(e.value.Reveal(), "@$#{") {
 			e.err = errors.New("it has a placeholder that a build replaces")
 		}
+		if e.err == nil && strings.ContainsAny(e.value.Reveal(), `"';`) {
+			e.err = errors.New("the name of a profile has a quote or a semicolon")
+		}
 		if e.err != nil {
 			p.skip(cmp.Or(base.entries[key].where, p.name), printableName(key, text), e.err.Error())
 		}
@@ -234,6 +234,7 @@ func (p *Properties) applies(d document, profiles []string) bool {
 	if slices.ContainsFunc(d.values, isTypo) && slices.ContainsFunc(d.values, asksForTLS) {
 		p.doubt(d.place(d.line), "", errors.New("this document has TLS, and its profile may be meant to be active"))
 	}
+	p.inactive = append(p.inactive, d.rivals()...)
 	if d.has(mentionsKafka) {
 		p.skipped = append(p.skipped, &Error{d.place(d.line), "", errors.New("this document is ignored, because its profile is not active; $SPRING_PROFILES_ACTIVE selects one")})
 	}

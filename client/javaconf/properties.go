@@ -33,6 +33,8 @@ type Properties struct {
 	isOfSpring  bool // Spring Boot reads it, whose sources of configs are known
 
 	rivals    []rival
+	inactive  []rival           // of profiles, which only count for another address than that of the file
+	target    string            // see SetTarget
 	spellings map[string]string // the keys by the form in which Spring compares them
 	section   string            // of the last line
 
@@ -141,7 +143,7 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 	case isEnvFile(name, text):
 		p.parseEnvFile(string(text))
 		if _, isStated := p.Translate().Get(protocolKey); hasFolder && !isStated { // a variable replaces their lines
-			p.addRivalFiles()
+			p.rivals = append(p.rivals, p.linesBeside("application*")...)
 		}
 		err = p.checkFormat()
 	case isForLibrdkafka(text):
@@ -292,6 +294,10 @@ func (p *Properties) Set(key, value, where string) {
 	}
 	p.entries[key] = entry{value: sasl.Hide(value), where: where}
 }
+
+// SetTarget names the addresses to which the caller will connect. If they are not those of the settings, they can be those of
+// a profile that is not active, so its request for TLS rules out plain text.
+func (p *Properties) SetTarget(addresses string) { p.target = addresses }
 
 // Keys returns the names of the settings, sorted.
 func (p *Properties) Keys() []string { return slices.Sorted(maps.Keys(p.entries)) }

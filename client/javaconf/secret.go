@@ -14,7 +14,8 @@ var (
 	// settingName matches what is certainly a name. A line that has lost its place in a password
 	// or a private key also has a key, which must not be printed.
 	settingName = lazy.Compile(`^((%\w+\.)?[a-z][a-zA-Z0-9_-]*([.\[]+[\w\]-]+)+|[A-Z]+(_[A-Z]+)+|acks|retries|debug)$`)
-	optionName  = lazy.Compile(`^[a-z][a-zA-Z._]*$`)
+	// plainName matches a name in one of the usual styles, unlike most passwords.
+	plainName = lazy.Compile(`^([a-z][a-zA-Z._-]*|[A-Z][A-Z\d]*_[A-Z\d_]+|[A-Z]+)$`)
 	// secretName matches the key of a secret, and captures what follows it.
 	secretName = lazy.Compile(`(?i)(?:password|secret|jaas.config|user.info)(.*)$`)
 	quoted     = lazy.Compile(`"(?:[^"\\]|\\.)*"`)
@@ -31,7 +32,7 @@ func printableName(key, value string) string {
 
 // printableOption returns the name of a JAAS option, or *** if it looks like the rest of a password with a quote.
 func printableOption(name string) string {
-	if !optionName().MatchString(name) {
+	if !plainName().MatchString(name) {
 		return "***"
 	}
 	return name

@@ -48,6 +48,9 @@ func (p *Properties) Evaluate() (_ client.Config, ignored []*Error, _ error) {
 	if e := s.entries[protocolKey]; protocol == "SSL" && s.hasVariables && e.line > 0 && s.login(false) != "" {
 		s.refuse(protocolKey, errors.New("SSL has no login, but the file has one; write SASL_SSL, or remove the login"))
 	}
+	if protocol == "SASL_PLAINTEXT" {
+		s.checkAssumedLogin()
+	}
 	protocol = cmp.Or(protocol, "PLAINTEXT")
 	if strings.HasSuffix(protocol, "SSL") {
 		cfg.TLS = s.tls()
@@ -176,6 +179,9 @@ func (s *settings) oneOf(key, otherwise string, words ...string) string {
 		}
 	}
 	if v != "" || otherwise != "" {
+		if first, _, ok := strings.Cut(v, ":"); ok { // a login can follow
+			v = first + ":***"
+		}
 		s.refuse(key, fmt.Errorf("%q is not one of %s%s", v, strings.Join(words, ", "), near.Hint(near.Some(v, words, 1)...)))
 	}
 	return ""

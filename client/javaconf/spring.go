@@ -113,7 +113,7 @@ func (p *Properties) lookUp(match []string, isWhole bool) (string, error) {
 	} else if ok || hasDefault {
 		return otherwise, p.errorOf(name)
 	}
-	if !isWhole && !settingName().MatchString(name) {
+	if !settingName().MatchString(name) && !(isWhole && plainName().MatchString(name)) {
 		return "", errors.New("a placeholder is neither an environment variable nor a config")
 	}
 	return "", fmt.Errorf("the placeholder %s is neither an environment variable nor a config", name)

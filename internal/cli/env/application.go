@@ -21,6 +21,9 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--command-config: %w", err)
 	}
+	if target := cmp.Or(f.Bootstrap, f.cmd.Flags().Arg(0)); addressSyntax().MatchString(target) {
+		p.SetTarget(target)
+	}
 	if f.Name == "" {
 		f.Group = groupIn(p)
 	}
