@@ -146,7 +146,8 @@ func (l line) mentionsTLS() bool {
 
 // asksForTLS reports whether the line turns TLS on, and does not only say how it would work.
 func (l line) asksForTLS() bool {
-	if l.hasProtocol() || tlsValue().MatchString(l.value) {
+	namesConfig := strings.HasSuffix(l.key, ".tls-configuration-name") && l.value != "" // of Quarkus
+	if l.hasProtocol() || tlsValue().MatchString(l.value) || namesConfig {
 		return true
 	}
 	if l.hasWord(" ssl tls ") && onValue().MatchString(l.value) && !l.turnsOff() && !l.hasWord(checkWords) {

@@ -211,6 +211,7 @@ func TestUnreadSourcesAndProfiles(t *testing.T) {
 		boot + "spring.profile.active=prod" + ofProd, boot + `spring.profiles.active="prod"` + ofProd, boot + "spring.profiles=prod" + ofProd,
 		boot + "SPRING_PROFILES_ACTIVE=prod" + ofProd, yml + "profiles.active: prod" + ofProd,
 		"== application.yml\nspring.application.name: a" + ofProd, "== application.yml\nspring.application.name: a\n" + onProfile("prod") + ymlTLS,
+		quarkus + "kafka.security.protocol=PLAINTEXT\n%prod.kafka.tls-configuration-name=a",
 		dotenv + "USE_MSK_IAM=true", dotenv + "KAFKA_CONSUMER_PROPERTIES=/etc/consumer", dotenv + "KAFKA_SSL=false\nKAFKA_TLS_ACTIVE=true",
 		dotenv + "KAFKA_SSL=${KSCOPE_UNSET:-false}\nKSCOPE_UNSET=true", other + "http_logs: {type: kafka, tls: true}",
 	}, "PLAINTEXT": {
