@@ -60,6 +60,7 @@ type Header struct {
 	CorrelationID int32
 	ClientID      *string
 	Tags          []layout.ExtraTag
+	Added         []byte
 }
 type Names struct {
 	_ func()

@@ -78,6 +78,10 @@ func (_ FieldType) String() string  { panic(0) }
 func (_ FieldType) IsStruct() bool  { panic(0) }
 func (_ FieldType) CanBeNull() bool { panic(0) }
 
+type HeaderRange struct {
+	Versions Versions
+	Header   int16
+}
 type Kind uint8
 
 func (_ Kind) String() string { panic(0) }
@@ -95,12 +99,15 @@ type Message struct {
 	Fields         []*Field
 	Structs        []*Struct
 	Notes          []string
+	Headers        []HeaderRange
+	Unknown        []string
 }
 
-func (_ *Message) Struct(name string) *Struct { panic(0) }
-func (_ *Message) FieldsOf(f *Field) []*Field { panic(0) }
-func (_ *Message) FlexibleAt(v int16) bool    { panic(0) }
-func (_ *Message) APIName() string            { panic(0) }
+func (_ *Message) HeaderAt(v int16) (header int16, ok bool) { panic(0) }
+func (_ *Message) Struct(name string) *Struct               { panic(0) }
+func (_ *Message) FieldsOf(f *Field) []*Field               { panic(0) }
+func (_ *Message) FlexibleAt(v int16) bool                  { panic(0) }
+func (_ *Message) APIName() string                          { panic(0) }
 
 type Struct struct {
 	Name     string

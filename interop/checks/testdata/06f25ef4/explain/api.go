@@ -60,6 +60,11 @@ func (_ *Explainer) ReadRequest(data []byte) (*Reading, error) { panic(0) }
 func (_ *Explainer) All(data []byte, as As, request *message.RequestHead) (iter.Seq2[int, *Reading], error) {
 	panic(0)
 }
+func (_ *Explainer) AllPieces(pieces [][]byte, as As, request *message.RequestHead) (iter.Seq2[int, *Reading], error) {
+	panic(0)
+}
+func (_ *Explainer) Responds(data []byte, request *message.RequestHead) bool { panic(0) }
+func (_ *Explainer) Split(data []byte) []int                                 { panic(0) }
 
 type Hint struct {
 	ID   string

@@ -105,6 +105,7 @@ func (_ *Catalog) HeaderVersions(key int, version int16) (request int16, respons
 func (_ *Catalog) ResponseVersion(key int, requested int16, code int16) int16           { panic(0) }
 func (_ *Catalog) Proposal(kip int) (Proposal, bool)                                    { panic(0) }
 func (_ *Catalog) WithSchemas(paths ...string) (*Catalog, error)                        { panic(0) }
+func (_ *Catalog) UnknownKeys() map[string][]string                                     { panic(0) }
 func (_ *Catalog) Meaning(message string, fieldPath string, t schema.FieldType) Meaning { panic(0) }
 func (_ *Catalog) Meanings(l *layout.Layout) []Meaning                                  { panic(0) }
 func (_ *Catalog) ValueName(m Meaning, value int64) string                              { panic(0) }
