@@ -61,9 +61,11 @@ func TestReleasedMetrics(t *testing.T) {
 		Names: []string{"testdata/released/4a23664c/saved.pcapng"},
 		Open:  func(name string) (io.ReadCloser, error) { return os.Open(name) },
 	}
+	// A time lag is a lower bound only if the traffic lacks the time of a waiting record.
+	stuck := &packet.Files{Names: []string{"../../interop/agents/testdata/stuck.pcap"}, Open: saved.Open}
 	// The parts of the time of a request need the acknowledgements of TCP, which saved captures lack.
 	acknowledged := packet.Stream{Name: "scene", Source: synth.Source(scene.Record(t, codec, "network\napp metadata took=1s").Packets)}
-	keepsLines(t, "metrics.txt", slices.Concat(metricsOf(t, codec, saved), metricsOf(t, codec, acknowledged)))
+	keepsLines(t, "metrics.txt", slices.Concat(metricsOf(t, codec, saved), metricsOf(t, codec, stuck), metricsOf(t, codec, acknowledged)))
 }
 
 // metricsOf returns the metrics of some traffic, without their values.
