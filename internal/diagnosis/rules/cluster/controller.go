@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -25,12 +24,16 @@ func stalledController(q *check.Pass) {
 	}
 	v, client, waited := signs.UnansweredEvidence(all), all[0].Client, signs.LongestWait(all)
 	v.Add(model.Seen{At: all[0].At.Add(waited)}, 0)
-	f := q.Report(v, client, "the controller does not respond: %s waited %s for %s",
-		words.ClientName(client), words.Duration(waited), signs.APIsOf(all))
+	mayBeMuted := !slices.ContainsFunc(all, func(u model.Unanswered) bool { return !u.MayBeMuted })
+	fault := "the controller does not respond"
+	if mayBeMuted {
+		fault += ", or a quota applies"
+	}
+	f := q.Report(v, client, "%s: %s waited %s for %s",
+		fault, words.ClientName(client), words.Duration(waited), signs.APIsOf(all))
 	f.Is(caseNoController)
 	f.Say("Brokers only pass such requests on, and %s responded to others meanwhile", signs.EndpointsOf(q, all))
-	if !slices.ContainsFunc(all, func(u model.Unanswered) bool { return !u.MayBeMuted }) {
-		f.Text = strings.Replace(f.Text, "respond:", "respond, or a quota applies:", 1)
+	if mayBeMuted {
 		f.Say("The capture lacks the response before on that connection. If it was throttled (controller_mutation_rate), " +
 			"the broker is not reading yet")
 	}

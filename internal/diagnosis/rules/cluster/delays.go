@@ -181,6 +181,7 @@ type slowness struct {
 	harmful bool
 	// isOnlySlower reports that only a comparison makes it harmful.
 	isOnlySlower bool
+	alike        int // other brokers with such a spell
 }
 
 func slowSpells(q *check.Pass, b *timing.Broker) (all []slowness) {

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -65,18 +64,20 @@ func runningReassignments(q *check.Pass, all []*model.Partition) {
 	targets := func(p *model.Partition) string { return words.Ids(slices.Sorted(slices.Values(p.Joining()))) }
 	for _, same := range lists.GroupBy(all, targets) {
 		p, list := same[0], lists.Each(same, placeOf)
-		f := q.Report(check.SeenAt(p.InSync.Seen), nil, "a reassignment of %s to %s is running",
-			words.FewPlaces(list), signs.BrokersNamed(p.Joining()))
+		absent := lists.Where(p.Joining(), func(id int32) bool { return !hasAll(q, []int32{id}) })
+		progress, state := copyingOf(q, same, p.Joining()), "is running"
+		if len(absent) == 0 && progress.isFutile() {
+			state = "makes no progress"
+		}
+		f := q.Report(check.SeenAt(p.InSync.Seen), nil, "a reassignment of %s to %s %s", words.FewPlaces(list), signs.BrokersNamed(p.Joining()), state)
 		f.Among(list).On(targets(p)).Say("A new replica is not in sync until it has copied the log, and does not count as missing")
-		if absent := lists.Where(p.Joining(), func(id int32) bool { return !hasAll(q, []int32{id}) }); len(absent) > 0 {
+		if len(absent) > 0 {
 			f.Say("Metadata does not name %s, so the reassignment cannot end", signs.BrokersNamed(absent))
 			f.Remedy = "Start the broker, or cancel the reassignment with kafka-reassign-partitions.sh --cancel."
 			continue
 		}
-		progress := copyingOf(q, same, p.Joining())
 		progress.describe(f)
 		if progress.isFutile() {
-			f.Text = strings.TrimSuffix(f.Text, "is running") + "makes no progress"
 			continue
 		}
 		f.Is(caseRunning)

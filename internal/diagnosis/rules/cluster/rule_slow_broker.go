@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -99,16 +98,13 @@ func findSlowBroker(q *check.Pass) {
 	var f *check.Draft
 	isLimiting := false // a rate that the delay limits is harm
 	if s.spell != nil {
+		isAlike := func(o slowness) bool {
+			return o.class == s.class && o.spell != nil && 2*o.spell.Mean() > s.spell.Mean()
+		}
+		s.alike = len(lists.Where(all[1:], isAlike))
 		f, isLimiting = addSpell(q, s)
 	} else {
 		f = addDelays(q, s)
-	}
-	isAlike := func(o slowness) bool {
-		return o.class == s.class && o.spell != nil && 2*o.spell.Mean() > s.spell.Mean()
-	}
-	if s.spell != nil && len(lists.Where(all, isAlike)) > 1 {
-		f.Text = strings.Replace(f.Text, " is slow: ",
-			" is slow, like "+words.Count(len(lists.Where(all, isAlike))-1, "other")+": ", 1)
 	}
 	for _, other := range all[1:min(len(all), mostSlow+1)] {
 		f.Say("Likewise, %s", slownessText(q, other))
@@ -196,12 +192,16 @@ func slownessText(q *check.Pass, s slowness) string {
 		return fmt.Sprintf("%s stalled %s for up to %s",
 			signs.BrokerAt(q, s.broker.Addr), delayedAPIs(s.delays), words.Duration(longestDelay(s.delays)))
 	}
-	if s.class == timing.Change {
-		return fmt.Sprintf("the controller is slow: changes of metadata at %s take %s",
-			signs.BrokerAt(q, s.broker.Addr), words.Duration(s.spell.Mean()))
+	slow := "slow"
+	if s.alike > 0 {
+		slow += ", like " + words.Count(s.alike, "other")
 	}
-	return fmt.Sprintf("%s is slow: it takes %s for %s",
-		signs.BrokerAt(q, s.broker.Addr), words.Duration(s.spell.Mean()), className(s.class))
+	if s.class == timing.Change {
+		return fmt.Sprintf("the controller is %s: changes of metadata at %s take %s",
+			slow, signs.BrokerAt(q, s.broker.Addr), words.Duration(s.spell.Mean()))
+	}
+	return fmt.Sprintf("%s is %s: it takes %s for %s",
+		signs.BrokerAt(q, s.broker.Addr), slow, words.Duration(s.spell.Mean()), className(s.class))
 }
 
 func addSpell(q *check.Pass, s slowness) (_ *check.Draft, limitsRate bool) {

@@ -2,7 +2,6 @@ package connect
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/capture"
@@ -31,7 +30,6 @@ var CertificateExpires = &check.Rule{
 	Find: findVisitedCertificates,
 	Count: &check.Counter{
 		Text: "the certificate of {who}", Why: "Its subject is {what}", Start: watchCertificateExpires,
-		Finish: explainCertificate,
 	},
 }
 
@@ -50,17 +48,14 @@ func watchCertificateExpires(_ *check.Pass, t *check.Tally) check.Watcher {
 			if tls.Side(side) == tls.Server && hasUnknownAuthority(c.TLS) && cert.Expires.After(c.Last) {
 				continue // nothing shows that it is the broker's
 			}
-			p := check.Party{Name: owner + " expires on " + cert.Expires.Format(time.DateOnly)}
-			v := t.Hit(p, cert.Subject, model.Seen{At: c.First}, 1)
-			v.Subject, v.Max = subjects[side], max(v.Max, c.Last.Sub(cert.Expires))
+			verb := " expires on "
+			if c.Last.After(cert.Expires) {
+				verb = " expired on "
+			}
+			p := check.Party{Name: owner + verb + cert.Expires.Format(time.DateOnly)}
+			t.Hit(p, cert.Subject, model.Seen{At: c.First}, 1).Subject = subjects[side]
 		}
 	}}
-}
-
-func explainCertificate(_ *check.Pass, f *check.Draft, c *check.Hits) {
-	if c.Max > 0 { // the time since its end
-		f.Text = strings.Replace(f.Text, " expires on ", " expired on ", 1)
-	}
 }
 
 func isDue(expires, now time.Time) bool { return !expires.After(now.AddDate(0, 0, renewalDays)) }

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -88,19 +87,21 @@ func renamed(q *check.Pass, all []signs.Damaged, format string) {
 		return
 	}
 	r := all[0].Reading
-	f := signs.Damage(q, all, "%s changed its group, and "+format, words.ClientName(r.Client), words.Count(n, "record"),
-		signs.DamagedPlaces(all))
-	old := signs.FormerReading(r)
-	if old.Commits.Offset.At.After(r.FirstReceived.At) && r.Commits.Offset.V < 0 {
-		f.Text = strings.Replace(f.Text, "changed its group", "commits for another group", 1)
-		f.Is(caseCommitsElsewhere)
+	report := func(change string) *check.Draft {
+		return signs.Damage(q, all, "%s %s, and "+format, words.ClientName(r.Client), change, words.Count(n, "record"), signs.DamagedPlaces(all))
+	}
+	var f *check.Draft
+	switch old := signs.FormerReading(r); {
+	case old.Commits.Offset.At.After(r.FirstReceived.At) && r.Commits.Offset.V < 0:
+		f = report("commits for another group").Is(caseCommitsElsewhere)
 		f.Say("It is a member of %s, which has no committed offsets, and its commits go to %s",
 			signs.ReaderOf(r), signs.ReaderOf(old))
-	} else if old.Client != r.Client {
-		f.Text = strings.Replace(f.Text, "changed its group", "took over from another group", 1)
+	case old.Client != r.Client:
+		f = report("took over from another group")
 		f.Say("%s read until %s. Its successor, %s, had no committed offsets",
 			words.Capital(signs.ReaderOf(old)), words.Clock(old.Fetched()), signs.ReaderOf(r))
-	} else {
+	default:
+		f = report("changed its group")
 		f.Say("It read for %s until %s. Its new %s had no committed offsets",
 			signs.ReaderOf(old), words.Clock(old.Fetched()), signs.ReaderOf(r))
 	}

@@ -3,7 +3,6 @@ package lag
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -60,15 +59,17 @@ func findStuck(q *check.Pass) {
 		u := slices.MaxFunc(all, func(a, b *model.Cursor) int { return cmp.Compare(a.Repeat.Count, b.Repeat.Count) })
 		r := &u.Repeat
 		if signs.NeverCommits(all) {
-			f := signs.Reads(q, &r.Evidence, all, "%s reads %s again and again, because it does not commit",
-				signs.Reader(u), signs.ReadPlaces(all))
+			x, reason := failedCommits.Of(q)[u.Client], "it does not commit"
+			if x != nil {
+				reason = "its commits fail"
+			}
+			f := signs.Reads(q, &r.Evidence, all, "%s reads %s again and again, because %s", signs.Reader(u), signs.ReadPlaces(all), reason)
 			f.Is(caseNeverCommits)
 			f.Say("%s began at %s, %s, as after a restart, and read on for up to %s without a commit",
 				words.Capital(words.ClientName(u.Client)), signs.Record{Place: u.Partition.Place, Offset: r.Offset},
 				words.Times(r.Count), words.Duration(r.Longest))
-			if x := failedCommits.Of(q)[u.Client]; x != nil {
+			if x != nil {
 				f.IsWith(caseCommitsFail, signs.CauseOf(q, x))
-				f.Text = strings.Replace(f.Text, "it does not commit", "its commits fail", 1)
 				f.Say("OffsetCommit failed %s with %s", words.HowOften(&x.Evidence), x.Error)
 			}
 			continue // no record is at fault

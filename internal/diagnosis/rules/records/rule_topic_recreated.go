@@ -2,7 +2,6 @@ package records
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -52,8 +51,12 @@ func findTopicRecreated(q *check.Pass) {
 	for _, all := range signs.DamagedLogs(q, (*audit.Log).UnreadAtDeletion) {
 		t := all[0].Log.Topic
 		reported[t] = true
-		f := signs.Damage(q, all, "%s lost unread, because topic %s was deleted",
-			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), words.Quoted(t.Name))
+		fate := "was deleted"
+		if hasLostStorage(q, t) {
+			fate = "was gone after a restart"
+		}
+		f := signs.Damage(q, all, "%s lost unread, because topic %s %s",
+			words.RecordsWere(lists.Total(all, signs.Damaged.Size)), words.Quoted(t.Name), fate)
 		f.Subject.Partition, f.Commands = "", nil
 		f.Say("A group had not received them yet. A topic with the same name has a new log, which begins at offset 0")
 		sayStranded(q, f, t)
@@ -62,35 +65,41 @@ func findTopicRecreated(q *check.Pass) {
 	for _, l := range signs.Logs.Of(q) {
 		if t := l.Topic; t.Replaced.Known() && t.IsBack() && !reported[t] {
 			reported[t] = true
-			f := addRecreated(q, check.SeenAt(t.Replaced), t.Name).Is(caseNothingUnread)
+			fate := wasRecreated
+			if hasLostStorage(q, t) {
+				fate = "was gone after a restart, and was created again"
+			}
+			f := addRecreated(q, check.SeenAt(t.Replaced), t.Name, fate).Is(caseNothingUnread)
 			sayStranded(q, f, t)
 			blameStorage(q, f, t)
 		}
 	}
 }
 
-// blameStorage explains the new id of a topic with an outage of all brokers. While one runs, the cluster keeps its topics.
-func blameStorage(q *check.Pass, f *check.Draft, t *audit.Topic) {
+// hasLostStorage reports whether all brokers were down when a topic got its new id. While one runs, the cluster keeps its topics.
+func hasLostStorage(q *check.Pass, t *audit.Topic) bool {
 	isSpared := func(n *model.Node) bool {
 		return !slices.ContainsFunc(signs.Downtimes.Of(q), func(o *check.Outage) bool {
 			isThen := o.Node == n && signs.Overlap(o.Period, t.Replacement(), q.Now, 0)
 			return isThen && o.Pause == nil && signs.LedThrough(q, o) == nil
 		})
 	}
-	if len(q.Nodes()) == 0 || slices.ContainsFunc(q.Nodes(), isSpared) {
+	return len(q.Nodes()) > 0 && !slices.ContainsFunc(q.Nodes(), isSpared)
+}
+
+func blameStorage(q *check.Pass, f *check.Draft, t *audit.Topic) {
+	if !hasLostStorage(q, t) {
 		f.Is(caseBrokersRan)
-	} else {
-		f.Is(caseStorageLost)
-		f.Text = strings.Replace(f.Text, "was deleted", "was gone after a restart", 1)
-		f.Text = strings.Replace(f.Text, " and created", ", and was created", 1)
-		f.Say("All brokers were down meanwhile, and the traffic has no DeleteTopics, so they seem to have started without their data")
+		return
 	}
+	f.Is(caseStorageLost)
+	f.Say("All brokers were down meanwhile, and the traffic has no DeleteTopics, so they seem to have started without their data")
 }
 
 // replacedLogs adds the topics that have got another id between rounds.
 func replacedLogs(q *check.Pass) {
 	for _, all := range signs.CutLogs(q, func(p *model.Partition) model.Cut { return p.Replaced }) {
-		f := addRecreated(q, &all[0].Evidence, all[0].Place().Topic)
+		f := addRecreated(q, &all[0].Evidence, all[0].Place().Topic, wasRecreated)
 		if n := lists.Total(all, lists.With(q, uncommittedIn)); n > 0 {
 			f.Say("A group had not committed %s of the former topic, so it may never have got them", words.Count(n, "record"))
 		} else {
@@ -104,7 +113,7 @@ func formerLogs(q *check.Pass) {
 	isUntold := func(u *model.Cursor, _ model.Leap) bool { return u.Partition.Replaced.Count == 0 }
 	for _, l := range leapsOf(q, model.Recreated, isUntold) {
 		u, x := l.cursors[0], l.first
-		f := addRecreated(q, &l.Evidence, u.Partition.Topic).In(u.Group)
+		f := addRecreated(q, &l.Evidence, u.Partition.Topic, wasRecreated).In(u.Group)
 		f.Say("%s had committed offset %d of %s before the first record that is there now. That commit was deleted at %s",
 			words.Capital(signs.Reader(u)), x.From, u.Partition.Place, words.Clock(x.Since))
 		if x.WasAway {
@@ -126,8 +135,10 @@ func uncommittedIn(q *check.Pass, d signs.Damaged) int64 {
 	return n
 }
 
-func addRecreated(q *check.Pass, v *model.Evidence, topic string) *check.Draft {
-	f := q.Report(v, nil, "topic %s was deleted and created again", words.Quoted(topic))
+const wasRecreated = "was deleted and created again"
+
+func addRecreated(q *check.Pass, v *model.Evidence, topic, fate string) *check.Draft {
+	f := q.Report(v, nil, "topic %s %s", words.Quoted(topic), fate)
 	f.Subject.Topic = topic
 	f.Say("Its records are gone, and its offsets begin at 0 again")
 	return f
