@@ -16,6 +16,12 @@ func (l *line) validate() error {
 	if h := l.Round.History; h != nil && (h.From.IsZero() || h.To.Before(h.From)) {
 		return errors.New("round.history: expected the times from and to, in that order")
 	}
+	lacksFormats := func(log *traffic.LogHistory) bool {
+		return log != nil && slices.ContainsFunc(log.Stops, func(s traffic.Stop) bool { return len(s.Sample.Formats) == 0 })
+	}
+	if h := l.Round.History; h != nil && slices.ContainsFunc(h.Logs, lacksFormats) {
+		return errors.New("round.history.logs: expected formats in the sample of each stop, found none")
+	}
 	for i, b := range l.Round.Backlogs {
 		if b.Sample != nil && len(b.Sample.Formats) == 0 {
 			return fmt.Errorf("round.backlogs[%d].sample: expected formats, found none", i)

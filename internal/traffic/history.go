@@ -86,6 +86,13 @@ type LogHistory struct {
 	End       int64   `json:"end"`
 	Compacted bool    `json:"compacted,omitzero"`
 	Probes    []Probe `json:"probes"` // in the order of their times; none if they have failed
+	Stops     []Stop  `json:"stops,omitzero"`
+}
+
+// Stop describes the values at a committed offset at which a group has stayed for long, and which it has left since.
+type Stop struct {
+	Offset int64  `json:"offset"`
+	Sample Sample `json:"sample"`
 }
 
 // LetterHistory is a sample of the newest records that a topic has got in a History.

@@ -16,7 +16,7 @@ const (
 	Ends    Event = "end"
 )
 
-// Change is an Event with the last form of its finding.
+// Change is an Event with the last form of its finding. The end of a state has the form that explains it best.
 type Change struct {
 	Finding
 	Event Event
@@ -26,6 +26,42 @@ type Change struct {
 
 	causes []string // that it has had
 	origin int      // its first Incident, to which it returns when it leaves another one
+	story  story
+}
+
+// story is the explanation of a finding that has held for longest while it was most severe. A repair passes through
+// other states, and the end should name the fault.
+type story struct {
+	Finding
+	rounds int // that have had it
+	run    int // the last rounds that have all had the present one
+}
+
+func isSameExplanation(a, b *Finding) bool { return a.Rule == b.Rule && a.Cause == b.Cause }
+
+// continued returns the story after a round that has changed a finding from one form to another.
+func (s story) continued(old, f *Finding) story {
+	if s.run++; !isSameExplanation(old, f) {
+		s.run = 1
+	}
+	switch {
+	case f.Severity < s.Severity:
+	case isSameExplanation(&s.Finding, f):
+		s.Finding, s.rounds = *f, s.rounds+1
+	case f.Severity > s.Severity, f.Rule == s.Rule, s.run > s.rounds:
+		s.Finding, s.rounds = *f, s.run
+	}
+	return s
+}
+
+// ending returns the last form of a state with the explanation of its story.
+func (c *Change) ending() Finding {
+	if !c.IsState || c.story.Severity == Notice {
+		return c.Finding
+	}
+	f := c.story.Finding
+	f.Episode, f.EffectOf = c.Episode, c.EffectOf
+	return f
 }
 
 // Alerts turns the findings of each round into events. It knows them by their episodes. The zero value has none.
@@ -57,9 +93,9 @@ func (a *Alerts) Update(all []Finding, now time.Time) (changes []Change) {
 		delete(earlier, f.Episode.ID)
 		if old == nil {
 			a.ids++
-			c.Event, c.ID, c.origin = Begins, a.ids, c.Incident
+			c.Event, c.ID, c.origin, c.story = Begins, a.ids, c.Incident, story{f, 1, 1}
 		} else {
-			c.ID, c.causes, c.origin = old.ID, old.causes, old.origin
+			c.ID, c.causes, c.origin, c.story = old.ID, old.causes, old.origin, old.story.continued(&old.Finding, &f)
 		}
 		if f.EffectOf == "" {
 			silent = nil
@@ -73,6 +109,7 @@ func (a *Alerts) Update(all []Finding, now time.Time) (changes []Change) {
 	}
 	for _, c := range a.open {
 		if earlier[c.Episode.ID] != nil {
+			c.Finding = c.ending()
 			c.Event, c.Episode.Span.End = Ends, cmp.Or(c.Episode.Span.End, now)
 			c.Text = cmp.Or(c.OwnText, c.Text) // the others can go on
 			changes = append(changes, c)

@@ -129,6 +129,8 @@ type Finding struct {
 	// IsState reports that it is the state of a flow. Such findings continue each other whatever their rules, so that
 	// one fault is one alert while its explanation changes.
 	IsState bool
+	// Onset is when the judge dates the stop or the decline of that flow, or zero.
+	Onset time.Time
 	// Halt is when a whole flow has stopped without a known cause, or zero.
 	Halt    time.Time
 	Episode Episode

@@ -250,7 +250,23 @@ func (c *course) decline() (s stretch, ok bool) {
 	}
 	// The lag of a constant delay follows the traffic.
 	hasSlowed := !s.from.isMeasured || !last.isMeasured || last.delay-s.from.delay > s.length()/20+slack
-	return s, hasSlowed && s.length() >= leastDecline && s.rise() > max(c.noise(s), leastRecords)
+	return s, hasSlowed && c.rises(s)
+}
+
+// rises reports whether the lag has grown in a stretch by more than chance explains.
+func (c *course) rises(s stretch) bool {
+	return s.length() >= leastDecline && s.rise() > max(c.noise(s), leastRecords)
+}
+
+// sinceStop returns the time after the last pause that has reached a limit, if the flow was at rest before its backlog.
+func (c *course) sinceStop(limit time.Duration) (s stretch, ok bool) {
+	all := c.moving()
+	for _, end := range slices.Backward(all) {
+		if end.pause >= limit {
+			return stretch{end, all[len(all)-1]}, c.samples[0].isRest && !c.isLossy
+		}
+	}
+	return s, false
 }
 
 // lowest returns the index of the last sample with the lowest possible lag.

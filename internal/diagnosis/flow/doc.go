@@ -46,4 +46,6 @@
 //   - A reader leaves its last records while the topic is silent, and has done so twice before. Autoscalers with a
 //     threshold do that, and consumers that commit after a number of records.
 //   - The lag is at most [Markers], and no point shows that a record waits.
+//
+// The backlog that a stop leaves is no decline. The flow only falls behind if its lag then rises further, or stays level.
 package flow

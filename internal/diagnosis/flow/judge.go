@@ -325,6 +325,11 @@ func (j *judge) hasTrend() bool {
 	}
 	// A flow that has stopped, or loses records, is only better when it catches up.
 	wasStopped := c.longestPause() >= j.Limit && c.samples[0].isRest
+	if since, ok := c.sinceStop(j.Limit); ok && !isLevel && !c.rises(since) {
+		j.awaitTrend(since) // the stop explains the backlog, and nothing shows that the reader is too slow
+		j.Since, j.IsOverdue = time.Unix(0, c.samples[0].at), j.Wait > j.Tolerance.Wait
+		return true
+	}
 	part, ok = c.decline()
 	if !ok && !wasStopped && !c.isLossy {
 		return false
@@ -346,7 +351,11 @@ func (j *judge) dateDecline(part stretch) {
 	if t.Growth <= 0 || t.IsLevel {
 		return
 	}
-	length := min(float64(rise)/t.Growth, float64(part.to.at-j.first))
+	earliest := j.first
+	if c := &j.course; c.opening.isRest { // it has kept up until then
+		earliest = c.opening.at
+	}
+	length := min(float64(rise)/t.Growth, float64(part.to.at-earliest))
 	j.Since = time.Unix(0, min(part.to.at-int64(length), part.from.at))
 }
 
@@ -408,10 +417,15 @@ func (j *judge) withoutTrend() {
 		j.Usual, j.HasHabit, j.IsDelayed = last.delay+j.Usual, true, true
 		j.selectBehind()
 	case j.AtLeast || last.delay > Strict:
-		j.State, j.Lacks, j.Trend = NotKnown, LacksTrend, stretch{all[0], last}.trend()
-		j.Until = j.Now.Add(max(max(j.Wait, j.Tolerance.Wait)-j.Trend.To.Sub(j.Trend.From), leastDecline))
-		j.selectBehind()
+		j.awaitTrend(stretch{all[0], last})
 	}
+}
+
+// awaitTrend sets the state of a flow that is behind, if a stretch does not show where that leads.
+func (j *judge) awaitTrend(s stretch) {
+	j.State, j.Lacks, j.Trend = NotKnown, LacksTrend, s.trend()
+	j.Until = j.Now.Add(max(max(j.Wait, j.Tolerance.Wait)-s.length(), leastDecline))
+	j.selectBehind()
 }
 
 // pastStop returns the longest pause that has ended, if it was a stop by the rhythm before it, and is one in hindsight.

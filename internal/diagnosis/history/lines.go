@@ -64,6 +64,19 @@ func (r *Replay) Lag() Course {
 	return l
 }
 
+// EndingWith returns the course with the lag that a later round has measured. If that has partitions without a commit,
+// the earlier lag was higher than the history shows.
+func (c Course) EndingWith(lag int64, at time.Time, lacksCommits bool) Course {
+	c.Curve, c.AtLeast = slices.Clone(c.Curve), c.AtLeast || lacksCommits && lag < c.Peak
+	if last := &c.Curve[len(c.Curve)-1]; lag > *last {
+		*last = lag
+	}
+	if lag > c.Peak {
+		c.Peak, c.PeakAt = lag, at.UTC()
+	}
+	return c
+}
+
 // LastLags calls a function with the lag at evenly spaced times in the last part of the history, as far as it is known.
 // The steps of Lag would be too coarse for that, and have their highest values.
 func (r *Replay) LastLags(length time.Duration, visit func(at time.Time, lag int64)) {

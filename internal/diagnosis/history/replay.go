@@ -70,7 +70,7 @@ func (r *Replay) start(c *model.Cluster) {
 	r.findAbsences()
 	for _, t := range r.tracks {
 		t.cursor = c.ReplayCursor(r.group, t.Place)
-		t.readable = r.withoutFillers(t)
+		t.cursor.Partition.Recorded, t.readable = t.log.LogHistory, r.withoutFillers(t)
 	}
 	r.startFlows()
 	if len(r.members) > 0 {

@@ -3,7 +3,6 @@ package incident
 import (
 	"slices"
 	"sort"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -37,7 +36,7 @@ func relate(q *check.Pass, head *item) {
 			(isLoad || slices.ContainsFunc(incident[:min(len(incident), signs.MostChanges)], lists.With(c, concerns)))
 	})
 	for _, c := range related[max(len(related)-signs.MostChanges, 0):] {
-		head.Say("Changed at %s: %s", words.Clock(c.At), c.Text)
+		head.sayChange(c)
 	}
 	if len(related) > signs.MostChanges {
 		head.See("report", "--timeline")
@@ -46,7 +45,7 @@ func relate(q *check.Pass, head *item) {
 
 // relateEffects adds the last thing that an operator did to the topic or group of each damage or harm in an incident.
 func relateEffects(q *check.Pass, head *item) {
-	all, said := signs.Changes.Of(q), slices.Clone(head.Evidence)
+	all, said := signs.Changes.Of(q), slices.Clone(head.changes)
 	for _, f := range lists.Where(head.effects, func(f *item) bool {
 		return f.Kind >= finding.Harm && f.Severity > finding.Notice
 	}) {
@@ -56,12 +55,17 @@ func relateEffects(q *check.Pass, head *item) {
 			return c.Meant && isNear && concerns(c, f)
 		})
 		for _, c := range related[max(len(related)-1, 0):] {
-			if !slices.ContainsFunc(said, func(s string) bool { return strings.Contains(s, c.Text) }) {
-				f.Say("Changed at %s: %s", words.Clock(c.At), c.Text)
-				said = append(said, c.Text)
+			if !slices.Contains(said, c) {
+				f.sayChange(c)
+				said = append(said, c)
 			}
 		}
 	}
+}
+
+func (f *item) sayChange(c signs.Change) {
+	f.Say("Changed at %s: %s", words.Clock(c.At), c.Text)
+	f.changes = append(f.changes, c)
 }
 
 // isRecordOf reports whether a change is the writing of the very record that a finding is about.

@@ -61,6 +61,9 @@ func backlogIn(q *check.Pass, topics []string, cursors []*model.Cursor) (b *find
 		b.Lag += lag
 		b.Committed += u.Committed.V
 		wait := signs.WaitOf(q, u)
+		if s := signs.StandingOf(q, u); s != nil {
+			wait.Duration, wait.AtLeast = s.Wait, s.AtLeast
+		}
 		b.Wait, b.AtLeast = max(b.Wait, inSeconds(wait.Duration)), b.AtLeast || wait.AtLeast
 	}
 	return b

@@ -72,7 +72,7 @@ func longerOf(a, b []*episode) []*episode {
 }
 
 // Link gives the incidents of the history the causes that their own replays lack: a finding of the present, or the
-// aborted transactions of a producer.
+// aborted transactions of a producer. A repair joins the incident that it has ended.
 func (s *Store) Link(aborts []traffic.Abort) {
 	heads := lists.Where(s.all, func(e *episode) bool { return e.cause == nil })
 	for _, e := range lists.Where(heads, func(e *episode) bool { return e.isReplayed }) {
@@ -85,6 +85,23 @@ func (s *Store) Link(aborts []traffic.Abort) {
 			e.cause, e.EffectOf, e.Remedy, e.Risky = heads[i], heads[i].Rule, heads[i].Remedy, heads[i].Risky
 		}
 	}
+	for _, e := range heads {
+		if i := slices.IndexFunc(s.all, e.repairs); i >= 0 && e.cause == nil {
+			e.cause, e.EffectOf, e.Remedy, e.Risky = s.all[i], s.all[i].Rule, "", nil
+			e.root().Leads = true
+		}
+	}
+}
+
+// repairs reports whether a finding is a move of the offsets at which the group had stalled.
+func (e *episode) repairs(stall *episode) bool {
+	if e.Cause != "offsets-set" || stall.root() == e {
+		return false
+	}
+	isStall := slices.Contains(blockages, stall.Rule) && stall.Severity > finding.Notice
+	isThere := stall.Subject.Group == e.Subject.Group && stall.Subject.Topic == e.Subject.Topic && stall.Subject.Partition == e.Subject.Partition
+	isThen := stall.First.Before(e.First) && e.First.Sub(stall.seen) <= recoveryTime
+	return isStall && isThere && isThen
 }
 
 // goesOnBecause reports whether a finding whose history has no end is about the group of a present one.
@@ -115,6 +132,9 @@ func periodOf(in []*episode) model.Period {
 		if i == 0 || e.Severity > finding.Notice && !slices.Contains(backlogs, e.Rule) {
 			v.Add(model.Seen{At: e.First}, 1)
 			v.Add(model.Seen{At: e.Last}, 1)
+		}
+		if !e.Onset.IsZero() && (i == 0 || e.Severity > finding.Notice) {
+			v.Add(model.Seen{At: e.Onset}, 1)
 		}
 		if start := e.Period.Start; i == 0 && !start.IsZero() {
 			v.Add(model.Seen{At: start.Local()}, 1)

@@ -6,7 +6,9 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 )
 
 // item is a finding on its way into an incident.
@@ -21,6 +23,7 @@ type item struct {
 	explains bool  // see finding.Finding
 	parent   *item // its cause
 	effects  []*item
+	changes  []signs.Change // that its evidence has
 }
 
 func newItem(d check.Draft) *item { return &item{Draft: d, Outcome: d.Result(), why: d.Reasons()} }
@@ -33,6 +36,9 @@ func (f *item) finding() finding.Finding {
 		Text: f.Text, Evidence: f.Evidence, Excerpt: f.Excerpt, Remedy: f.Remedy, Risky: f.Risky, Commands: f.Commands, Writes: f.Writes,
 		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked, Extent: f.extent(),
 		Explains: f.explains, Count: f.Count, Exchanges: f.Exchanges, First: f.First, Last: f.Last,
+	}
+	if s := f.Standing; s != nil && s.State >= flow.FallsBehind {
+		out.Onset = s.Since
 	}
 	if f.parent != nil {
 		out.EffectOf = f.parent.Rule.Name

@@ -90,9 +90,13 @@ func (c coincidence) join(incidents [][]finding.Finding, shared *cause.Cause) {
 	}
 }
 
-// commonStop returns one incident for some stops. The one that has begun its alert first leads it, so that the alert stays.
+// commonStop returns one incident for some stops, each of which keeps its end. Of those that go on, the one that has begun its
+// alert first leads it, so that the alert stays.
 func commonStop(stops [][]finding.Finding, groups int, evidence string, shared *cause.Cause) []finding.Finding {
-	slices.SortStableFunc(stops, func(a, b []finding.Finding) int { return cmp.Compare(a[0].Episode.ID, b[0].Episode.ID) })
+	isOver := func(in []finding.Finding) int { return rank(in[0].Triage.State == finding.Over) }
+	slices.SortStableFunc(stops, func(a, b []finding.Finding) int {
+		return cmp.Or(isOver(a)-isOver(b), a[0].Episode.ID-b[0].Episode.ID)
+	})
 	all := slices.Concat(stops...)
 	head := &all[0]
 	head.Evidence = slices.Concat([]string{evidence, head.Text + "."}, head.Evidence)
@@ -101,15 +105,9 @@ func commonStop(stops [][]finding.Finding, groups int, evidence string, shared *
 	for i := range all[1:] {
 		f := &all[i+1]
 		weigh(head, max(head.Severity, f.Severity), "Its incident includes "+f.Rule+".")
-		if head.Triage.State == finding.Over && f.Triage.State != finding.Over {
-			head.Triage, head.Period.End = f.Triage, f.Period.End
-		}
 		if f.EffectOf == "" {
 			f.EffectOf, f.Remedy, f.Risky = head.Rule, head.Remedy, nil
 		}
-	}
-	for i := range all {
-		all[i].Triage = head.Triage
 	}
 	return all
 }

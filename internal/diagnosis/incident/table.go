@@ -47,6 +47,8 @@ var (
 	// standstills are consumers that have stopped, and backlogs those that read too slowly.
 	standstills = selector{"stalled", "no-members", "records-waiting"}
 	backlogs    = selector{"lag-growing", "lag-remains"}
+	// blockages are stops that a move of the offsets can end.
+	blockages = selector{"stalled"}
 	// inRequests are waits that the requests of a consumer show, and not its commits.
 	inRequests = selector{"records-waiting", "records-late/lag-growing"}
 	// byFlow are no states of a flow, but are usual if that is.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/bounded"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/subject"
 )
 
@@ -35,6 +36,7 @@ const NoLeader = -1
 type Partition struct {
 	entry
 	Place
+	Recorded         *traffic.LogHistory // nil unless this is the partition of a replay
 	Leader           Value[int32]
 	Epoch            int32     // of the leader; 0 if unknown
 	lastRun          int32     // the newest index in runs

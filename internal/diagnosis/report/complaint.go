@@ -105,8 +105,7 @@ func (a *accused) isJudged() bool {
 }
 
 func (a *accused) isJudgedWhole() bool {
-	lacksCommit := func(l Lag) bool { return l.FromStart && l.Records > 0 }
-	return a.isJudged() && !slices.ContainsFunc(a.groups, func(g Group) bool { return slices.ContainsFunc(g.Partitions, lacksCommit) })
+	return a.isJudged() && !slices.ContainsFunc(a.groups, func(g Group) bool { return g.lacksCommits() })
 }
 
 func (a *accused) hasMembers() bool {

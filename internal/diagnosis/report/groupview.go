@@ -70,6 +70,11 @@ func (g *Group) In(topic string) *TopicState {
 	return nil
 }
 
+// lacksCommits reports whether a partition has records, but no committed offset.
+func (g *Group) lacksCommits() bool {
+	return slices.ContainsFunc(g.Partitions, func(l Lag) bool { return l.FromStart && l.Records > 0 })
+}
+
 // Lag is how far a group is behind in a partition.
 type Lag struct {
 	model.Place
@@ -118,7 +123,7 @@ func (r *Report) groups() (all []Group) {
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		view.Recent = r.recentLag(g.Name, view.Lag)
 		for _, x := range g.Rebalances {
-			view.Rebalances = append(view.Rebalances, Moment{x.At, "rebalance", RebalanceText(g, x), x.Exchange})
+			view.Rebalances = append(view.Rebalances, Moment{x.At, "rebalance", RebalanceText(g, x), x.Exchange, g.Name})
 		}
 		all = append(all, view)
 	}

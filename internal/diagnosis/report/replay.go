@@ -33,11 +33,26 @@ type History struct {
 	lines  *chart.Data // nil without KeepChart
 }
 
-// History returns nil until a round has had such a history.
+// History returns nil until a round has had such a history. The course of each group ends with its present lag.
 func (r *Report) History() *History {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.history
+	if r.history == nil {
+		return nil
+	}
+	present := map[string]Group{}
+	for _, g := range r.groups() {
+		present[g.Name] = g
+	}
+	v := *r.history
+	v.Groups = slices.Clone(v.Groups)
+	for i, c := range v.Groups {
+		if g := present[c.Group]; g.Partitions != nil {
+			v.Groups[i] = c.EndingWith(g.Lag, r.cluster.Now, g.lacksCommits())
+		}
+	}
+	slices.SortStableFunc(v.Groups, func(a, b history.Course) int { return cmp.Compare(b.Peak, a.Peak) })
+	return &v
 }
 
 // Extent returns a sentence without a full stop about the time that the history covers.
@@ -82,7 +97,6 @@ func (r *Report) addHistory(h *traffic.History) {
 	r.addUnknownLags(v)
 	r.replayProducers(p, v)
 	v.aborts = h.Aborts
-	slices.SortStableFunc(v.Groups, func(a, b history.Course) int { return cmp.Compare(b.Peak, a.Peak) })
 	if len(p.Untimed) > 0 {
 		topics := words.Some(lists.Each(p.Untimed, words.Quoted))
 		v.Unseen = append(v.Unseen, "the past lag on "+topics+" (the times of writing are unknown)")

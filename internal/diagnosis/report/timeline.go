@@ -23,13 +23,16 @@ type Moment struct {
 	Kind     string    `json:"kind"` // node, election, leader, rebalance, member, transaction, change or finding
 	Text     string    `json:"text"` // a sentence without a full stop
 	Exchange int       `json:"exchange,omitzero"`
+	Group    string    `json:"-"` // of a rebalance or a change
 }
 
 // timeline collects moments.
 type timeline []Moment
 
-func (t *timeline) add(s model.Seen, kind, format string, args ...any) {
-	*t = append(*t, Moment{s.At, kind, words.Capital(fmt.Sprintf(format, args...)), s.Exchange})
+// add returns the new moment, which is valid until the next call.
+func (t *timeline) add(s model.Seen, kind, format string, args ...any) *Moment {
+	*t = append(*t, Moment{Time: s.At, Kind: kind, Text: words.Capital(fmt.Sprintf(format, args...)), Exchange: s.Exchange})
+	return &(*t)[len(*t)-1]
 }
 
 // told are the rules whose findings have moments of their own.
@@ -66,7 +69,7 @@ func (t *timeline) cluster(q *check.Pass) {
 	t.nodes(q)
 	for _, c := range signs.Changes.Of(q) {
 		if !c.Shown {
-			t.add(c.Seen, "change", "%s", c.Text)
+			t.add(c.Seen, "change", "%s", c.Text).Group = c.Group
 		}
 	}
 	for _, g := range q.Groups() {
@@ -111,7 +114,7 @@ func (t *timeline) nodes(q *check.Pass) {
 func (t *timeline) group(g *model.Group) {
 	explained := map[model.Change]bool{}
 	for _, r := range g.Rebalances {
-		t.add(r.Seen, "rebalance", "%s", RebalanceText(g, r))
+		t.add(r.Seen, "rebalance", "%s", RebalanceText(g, r)).Group = g.Name
 		for _, c := range r.Changes {
 			explained[model.Change{Kind: min(c.Kind, model.Left), Member: c.Member}] = true
 		}

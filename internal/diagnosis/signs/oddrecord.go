@@ -51,6 +51,11 @@ func SampleOf(u *model.Cursor) *traffic.Sample {
 	if b := u.Backlog(); b != nil {
 		return b.Sample
 	}
+	if log := u.Partition.Recorded; log != nil {
+		if i := slices.IndexFunc(log.Stops, func(s traffic.Stop) bool { return s.Offset == u.Committed.V }); i >= 0 {
+			return &log.Stops[i].Sample
+		}
+	}
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 )
 
@@ -80,7 +81,8 @@ func (a artist) factsOf(in *finding.Incident) (all []Fact) {
 		return all
 	}
 	peak := int64(0)
-	if harmed := a.harmedBy(in); harmed != nil && in.Subject.Group != "" {
+	isHarmed := func(p *chart.Partition) bool { return concerns(&in.Finding, p) && isMeasured(p) }
+	if harmed := lists.Where(a.Partitions, isHarmed); len(harmed) > 0 && in.Subject.Group != "" {
 		peak = a.HighestLag(chart.Total(harmed), from, to)
 	}
 	wait, atLeast := in.Extent.Delay, ""

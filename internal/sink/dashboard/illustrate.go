@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/chart"
@@ -146,7 +145,7 @@ func (a artist) marksOf(in *finding.Incident, moments []report.Moment) (marks []
 func (a artist) eventsNear(t time.Time, group string, moments []report.Moment) []report.Moment {
 	const most = 3
 	related := lists.Where(moments, func(m report.Moment) bool {
-		isOfGroup := group != "" && m.Kind != "finding" && strings.Contains(m.Text, words.Quoted(group))
+		isOfGroup := group != "" && m.Group == group
 		return (isOfGroup || m.Kind == "node") && !m.Time.Before(a.Start) && !m.Time.After(a.End)
 	})
 	slices.SortStableFunc(related, func(x, y report.Moment) int { return cmp.Compare(x.Time.Sub(t).Abs(), y.Time.Sub(t).Abs()) })

@@ -125,6 +125,7 @@ func (q *inquiry) read(ctx context.Context, groups []string) {
 	q.lookBack(ctx)
 	q.explainEmptiness(ctx)
 	q.probeLogs(ctx, h.Groups)
+	q.readStops(ctx)
 	q.readLetters(ctx)
 	q.progress("", 0, 0)
 }

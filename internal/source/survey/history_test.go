@@ -84,6 +84,28 @@ func aborting(open, epoch int, states ...int) func(*story) {
 	}
 }
 
+func TestRepairedStallKeepsItsCause(t *testing.T) {
+	s := newStory(t)
+	for s.now = 0; s.now < lastSecond; s.now++ {
+		s.member("a", !s.in(1200, 1230))
+		if s.work(!s.in(1000, 1230)); s.now == 1215 {
+			s.commit(1001)
+		}
+		value := "\x00\x00\x00\x00\x01x"
+		if s.now == 1000 {
+			value = `{"a":1}`
+		}
+		s.appendTo(s.topics["orders"][0], 0, nil, []byte(value))
+	}
+	var got []string
+	for _, f := range s.ask().Findings() {
+		if f.Subject.Group != "" {
+			got = append(got, fmt.Sprintf("%s/%s of %q, move %q", f.Rule, f.Cause, f.EffectOf, f.Move))
+		}
+	}
+	expect(t, strings.Join(got, "\n"), `stalled/poison-record of "", move ""`+"\n"+`records-skipped/offsets-set of "stalled", move ""`)
+}
+
 func TestHistory(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -100,16 +122,16 @@ func TestHistory(t *testing.T) {
 			}
 		}, "warning stalled 1000-1130", ""},
 		{"rare commits", func(s *story) { s.member("a", true); s.work(s.now%120 == 0) }, "", ""},
-		{"outage", func(s *story) { s.serve(!s.in(1000, 1603)) }, "warning no-members 1001-1605", ""},
+		{"outage", func(s *story) { s.serve(!s.in(1000, 1603)) }, "warning no-members 1000-1605", ""},
 		{"deployments", func(s *story) { s.serve(s.now%400 < 385 || s.now > 3500) }, "", ""},
 		{"deployment within the tolerance", func(s *story) { s.serve(!s.in(1000, 1060)) }, "", ""},
 		{"periodic job", func(s *story) { s.serve(s.now%600 < 20) }, "", ""},
-		{"missed runs", func(s *story) { s.serve(s.now%200 < 20 && !s.in(1100, 2000)) }, "warning no-members 1020-2000", ""},
+		{"missed runs", func(s *story) { s.serve(s.now%200 < 20 && !s.in(1100, 2000)) }, "warning no-members 1015-2000", ""},
 		{"slow consumer", func(s *story) {
 			if s.work(!s.in(900, 1805)); s.in(900, 1805) && s.now%5 == 0 {
 				s.commit(450 + s.now/2)
 			}
-		}, "warning lag-growing 900-1800", ""},
+		}, "warning lag-growing 897-1800", ""},
 		{"aborted commits", func(s *story) { s.commitInTransaction(s.now, !s.in(1000, 1100)) }, "warning stalled 1000-1100", ""},
 		{"late polls", looping("classic", 60, 1000, 1300), "error slow-poll 1010-1290", "10.0.0.7"},
 		{"late polls in the new protocol", looping("consumer", 60, 1000, 1300), "error slow-poll 1010-1290", "is 60 s"},

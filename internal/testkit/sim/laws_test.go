@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"slices"
 	"testing"
@@ -9,15 +10,16 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/history"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/testkit/sim"
 )
 
-const (
-	lawSeed   = 2
-	lawLength = 2 * time.Hour
-)
+const lawLength = 2 * time.Hour
+
+var lawSeed = flag.Uint64("lawseed", 2, "the seed of the flows for which the laws must hold")
 
 func newLab(t *testing.T) *sim.Lab {
 	if testing.Short() {
@@ -29,7 +31,7 @@ func newLab(t *testing.T) *sim.Lab {
 // draw returns the first flows for which a condition holds.
 func draw(n int, holds func(*sim.Flow) bool) (all []*sim.Flow) {
 	for number := uint64(0); len(all) < n; number++ {
-		if f := sim.Draw(lawSeed, number, lawLength).Run(); holds(f) {
+		if f := sim.Draw(*lawSeed, number, lawLength).Run(); holds(f) {
 			all = append(all, f)
 		}
 	}
@@ -101,7 +103,7 @@ func TestAgreementOnStops(t *testing.T) {
 	for _, f := range flows {
 		captured, err := lab.Capture(f, sim.Span{From: end - sim.Lead, To: end})
 		got := []flow.State{stateOf(f, plain), watched[f], stateOf(f, since), stateOf(f, captured)}
-		if err != nil || len(slices.Compact(slices.Clone(got))) > 1 {
+		if err != nil || slices.ContainsFunc(got, func(s flow.State) bool { return s != flow.Stopped }) {
 			t.Errorf("flow %d: a check, a watch, --since and traffic have %q (%v)", f.Number, got, err)
 		}
 	}
@@ -131,7 +133,7 @@ func TestPersistence(t *testing.T) {
 	flows := draw(40, goesOn)
 	incidents := map[*sim.Flow]int{}
 	worst, ended := map[*sim.Flow]finding.Severity{}, map[*sim.Flow]bool{}
-	w := sim.Watch{Span: sim.Span{From: sim.Lead, To: sim.Lead + lawLength}, Interval: time.Minute, Seed: lawSeed}
+	w := sim.Watch{Span: sim.Span{From: sim.Lead, To: sim.Lead + lawLength}, Interval: time.Minute, Seed: *lawSeed}
 	watch(t, lab, flows, w, func(at time.Duration, r *report.Report) {
 		found := r.Findings()
 		changes, _ := r.Changes()
@@ -225,9 +227,71 @@ func TestHonesty(t *testing.T) {
 	}
 }
 
+// All outputs copy the figures of the judge.
+func TestOneAnswer(t *testing.T) {
+	lab, flows := newLab(t), draw(30, func(f *sim.Flow) bool { return f.Due > 0 })
+	r := check(t, lab, flows, sim.Check{At: sim.Lead + lawLength, History: flows, Since: true})
+	found, courses := r.Findings(), r.History().Groups
+	rows := inventory.GroupsOf(r, found)
+	for _, f := range flows {
+		s, ok := f.StandingIn(r.Groups())
+		if !ok {
+			continue
+		}
+		row := rows[slices.IndexFunc(rows, func(g *inventory.Group) bool { return g.Name == f.Group() })]
+		if row.Status.State != s.State || row.Records != nil && row.Wait != s.Wait {
+			t.Errorf("flow %d: its row has %q and %v, and the judge %q and %v", f.Number, row.Status.State, row.Wait, s.State, s.Wait)
+		}
+		i := slices.IndexFunc(courses, func(c history.Course) bool { return c.Group == f.Group() })
+		if i >= 0 && row.Records != nil && courses[i].Peak < *row.Records {
+			t.Errorf("flow %d: its highest lag is %d, and its lag %d", f.Number, courses[i].Peak, *row.Records)
+		}
+		for _, x := range lists.Where(f.Warnings(found), func(x finding.Finding) bool { return x.IsState && x.Triage.State != finding.Over }) {
+			if s.State == flow.KeepsUp {
+				t.Errorf("flow %d keeps up, but %s goes on", f.Number, x.Rule)
+			}
+			if s.State >= flow.FallsBehind && x.Period.Start.After(s.Since) {
+				t.Errorf("flow %d has been in its state since %v, but %s began at %v", f.Number, s.Since, x.Rule, x.Period.Start)
+			}
+		}
+	}
+}
+
+// From before a stop until after its repair, there is one incident, and it ends with the rule that has explained it.
+func TestWholeLife(t *testing.T) {
+	isSteady := func(f *sim.Flow) bool { return f.Silence.Period+f.Burst.Period == 0 && f.Peak <= flow.Default }
+	isRepairable := func(f *sim.Flow) bool {
+		return isStop(f) && isBusy(f) && isSteady(f) && f.Life == sim.Service && f.Members > 0 && f.Due < f.Length-time.Hour
+	}
+	lab := newLab(t)
+	for _, broken := range draw(10, isRepairable) {
+		plan := broken.Plan
+		plan.Repair = sim.Span{From: broken.Due, To: broken.Due + flow.Default/2}
+		f := plan.Run()
+		var before string
+		var events []finding.Change
+		catchesUp := false
+		w := sim.Watch{Span: sim.Span{From: f.Onset - 2*flow.Default, To: f.Length}, Interval: flow.Strict, Seed: *lawSeed}
+		watch(t, lab, []*sim.Flow{f}, w, func(at time.Duration, r *report.Report) {
+			if found := f.Warnings(r.Findings()); at < plan.Repair.From && found != nil {
+				before = found[0].Rule
+			}
+			catchesUp = stateOf(f, r) == flow.CatchesUp
+			changes, _ := r.Changes()
+			events = append(events, lists.Where(changes, func(c finding.Change) bool { return c.Severity > finding.Notice })...)
+		})
+		story := lists.Each(events, func(c finding.Change) string { return fmt.Sprint(c.Incident, " ", c.Event, " ", c.Rule) })
+		isOther := func(c finding.Change) bool { return c.Incident != events[0].Incident || c.Rule == "lag-growing" }
+		isEnd := func(c finding.Change) bool { return c.Event == finding.Ends && c.Rule == before }
+		if slices.ContainsFunc(events, isOther) || !slices.ContainsFunc(events, isEnd) && !catchesUp {
+			t.Errorf("flow %d (%s, explained by %s) has the events %q", f.Number, f.Fault, before, story)
+		}
+	}
+}
+
 // The limits are what this small sample gets, with a margin. They detect a large regression; make simulate measures the rates.
 func TestRates(t *testing.T) {
-	trial := sim.Trial{Seed: lawSeed, Flows: 40, Length: 2 * time.Hour, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
+	trial := sim.Trial{Seed: *lawSeed, Flows: 40, Length: 2 * time.Hour, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
 	score, err := trial.Run(newLab(t))
 	if err != nil {
 		t.Fatal(err)

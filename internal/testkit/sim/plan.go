@@ -29,7 +29,7 @@ const (
 	ByTransaction Commit = "transaction"
 )
 
-// Fault is what goes wrong in a flow. It lasts from its onset to the end.
+// Fault is what goes wrong in a flow. It lasts from its onset to its repair, or to the end.
 type Fault string
 
 // The faults.
@@ -100,6 +100,8 @@ type Trouble struct {
 	Session time.Duration // for which the members stay after they are killed
 	Crash   Cycle         // holds while the process runs
 	Factor  float64       // the ratio of the higher delay and the wait at which the fault is due
+	// Repair is the time in which the group is stopped to end the fault, or zero. In its middle, a tool skips a record.
+	Repair Span
 }
 
 // Plan has everything that determines a flow.

@@ -42,9 +42,10 @@ func (f *Flow) consume(trouble Trouble) Span {
 		if r.now = f.timeOf(r.t); r.now >= trouble.Onset {
 			r.fault = trouble.Fault
 		}
-		r.followReplay()
-		r.live()
-		r.work()
+		if r.followReplay(); !r.followRepair() {
+			r.live()
+			r.work()
+		}
 		copy(f.committed.row(r.t), r.stored)
 		f.waits[r.t] = r.longestWait()
 	}
@@ -67,6 +68,21 @@ func (r *reader) followReplay() {
 	case r.replay.To == r.Length && r.isDrained && r.uncommitted == 0:
 		r.replay.To = r.now
 	}
+}
+
+// followRepair ends the fault, and reports whether the group is stopped for that.
+func (r *reader) followRepair() bool {
+	repair := r.trouble.Repair
+	if repair.From == 0 || r.now < repair.From {
+		return false
+	}
+	if r.fault = Healthy; r.now >= repair.To {
+		return false
+	}
+	if r.stop(false); r.t == r.tickAt((repair.From+repair.To)/2) {
+		r.stored[0] = min(r.stored[0]+1, r.written.at(r.t, 0))
+	}
+	return true
 }
 
 // live starts and stops the consumers.

@@ -28,7 +28,8 @@ func blameRecord(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 		return
 	}
 	f.Is(caseOddRecord)
-	if signs.IsAtOddRecord(q, u) && !signs.IsSwitch(signs.SampleOf(u)) {
+	// After a stall of the history, that command would move the group back.
+	if signs.IsAtOddRecord(q, u) && !signs.IsSwitch(signs.SampleOf(u)) && !q.IsReplay {
 		signs.SkipRecord(q, f, u, signs.Suspect(u))
 	}
 }

@@ -20,6 +20,7 @@ var LagRemains = &check.Rule{
 		"It catches up, keeps a constant distance, or has not shown a trend yet.", signs.WaitingNoticeTime),
 	Cases: []*check.Case{
 		caseWaitsForCommits, caseWaitsForLookups, caseFetchLimited, caseSpareMembers, caseBeyondMaxLag, caseKeepsRestarting,
+		caseAfterStop,
 	},
 	Find: findLagRemains,
 }
@@ -27,6 +28,11 @@ var LagRemains = &check.Rule{
 var caseBeyondMaxLag = &check.Case{
 	Severity: check.Warning,
 	When:     check.Doc("The record has waited for longer than --max-lag allows, or records usually do."),
+}
+
+var caseAfterStop = &check.Case{
+	Severity: check.Warning,
+	When:     check.Doc("The offsets have moved after a stop, but nothing shows yet that the group catches up."),
 }
 
 var caseKeepsRestarting = &check.Case{
@@ -90,7 +96,11 @@ func sayOutlook(f *check.Draft, s *signs.Standing) {
 			sayRestarts(f, runs)
 		}
 	}
-	if s.IsOverdue {
+	if s.IsOverdue && s.Tolerance.Basis != flow.ByUser {
+		f.Is(caseAfterStop)
+		f.SayFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since))
+		f.Remedy = "Make sure that its consumers run, and watch the group for longer."
+	} else if s.IsOverdue {
 		f.Is(caseBeyondMaxLag)
 		f.Remedy = ""
 		if s.Wait <= s.Tolerance.Wait {
