@@ -61,7 +61,7 @@ func (p *Properties) parseEnvFile(text string) {
 			e.value = sasl.Hide(shellDefault().ReplaceAllString(value, "$${$1:"))
 			e = p.springValue("", e)
 			for _, name := range shellDefault().FindAllStringSubmatch(value, -1) {
-				if newLine(part(1), "").mentionsTLS() {
+				if name[1] != part(1) && newLine(part(1), "").mentionsTLS() {
 					usedForTLS[name[1]] = true
 				}
 			}
@@ -179,7 +179,8 @@ func (p *Properties) turnsLoginOff(key string) bool {
 	e := p.entries[key]
 	l := lineOf(key, e)
 	isOfLogin := l.hasWord(" sasl ") || mentionsKafka(l.key) && l.hasWord(" auth authentication ")
-	return isOfLogin && e.err == nil && l.isOnlySwitch() && l.turnsOff() && ownerOf(l.key) == ownerOf(p.entries[bootstrapKey].written)
+	isSwitch := (switchWords + "sasl auth authentication ").covers(l.own)
+	return isOfLogin && isSwitch && e.err == nil && l.turnsOff() && ownerOf(l.key) == ownerOf(p.entries[bootstrapKey].written)
 }
 
 // checkAssumedLogin refuses to send a password in plain text with a protocol or a mechanism that the file does not name,
@@ -191,15 +192,19 @@ func (s *settings) checkAssumedLogin() {
 	if !s.hasVariables || !isAssumed || strings.HasPrefix(strings.ToUpper(mechanism), "SCRAM-") {
 		return
 	}
+	all := variablesWith(func(l line) bool { return l.isOfKafka() && l.hasWord(" sasl mechanism auth ") })
 	for _, key := range s.keysInOrder() {
-		e := s.entries[key]
+		all = append(all, rival{name: key, entry: s.entries[key]})
+	}
+	for _, r := range all {
+		key, e := r.name, r.entry
 		l := lineOf(key, e)
 		isKnown := key == bootstrapKey || key == protocolKey || isSecuritySetting(key) || l.value == "" && e.err == nil
 		agrees := l.isOnlySwitch() && l.isSwitch() && l.turnsOff() == l.hasWord(" ssl tls secure ")
 		canConcern := (l.isOfKafka() || l.hasWord(" sasl ")) && !l.isOfRegistry() && s.canConcern(l)
 		if !isKnown && !agrees && canConcern && s.err == nil {
 			prefix := ownerOf(s.entries[bootstrapKey].written) + "KAFKA_"
-			s.err = &Error{e.where, s.printable(key), fmt.Errorf("%w, so it does not send the password without encryption; "+
+			s.err = &Error{e.where, r.printableName(), fmt.Errorf("%w, so it does not send the password without encryption; "+
 				"set %sSECURITY_PROTOCOL and %[2]sSASL_MECHANISM in the file", errNotUnderstood, prefix)}
 		}
 	}

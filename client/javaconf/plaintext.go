@@ -77,6 +77,14 @@ type rival struct {
 	reason error
 }
 
+// printableName returns "" for a variable, whose place is its name.
+func (r rival) printableName() string {
+	if r.where == "$"+r.name {
+		return ""
+	}
+	return r.printable(r.name)
+}
+
 // firstDoubt returns the first reason against plain text, or nil.
 func (s *settings) firstDoubt() *Error {
 	if len(s.doubts) > 0 {
@@ -93,11 +101,8 @@ func (s *settings) firstDoubt() *Error {
 	}
 	services := otherServices(all)
 	for _, r := range all {
-		switch err := s.doubtAbout(r.name, r.entry, services); {
-		case r.line == 0 && r.name == "", err != nil && r.where == "$"+r.name:
-			return &Error{r.where, "", cmp.Or(r.reason, err)}
-		case err != nil:
-			return &Error{r.where, r.printable(r.name), cmp.Or(r.reason, err)}
+		if err := s.doubtAbout(r.name, r.entry, services); err != nil || r.line == 0 && r.name == "" {
+			return &Error{r.where, r.printableName(), cmp.Or(r.reason, err)}
 		}
 	}
 	return nil
@@ -136,7 +141,7 @@ func (s *settings) doubtAbout(name string, e entry, services vocabulary) error {
 	case isKnown, s.isOfOther(name, l, services), e.err == nil && l.turnsOff() && l.isOnlySwitch():
 		return nil
 	case isStated && !(isElsewhere && l.isOfKafka()):
-		isOwn := l.isOfKafka() || s.isOfClient() || l.isOnlySwitch()
+		isOwn := l.isOfKafka() || strings.Contains(l.key, "mp.messaging.") || s.isOfClient() || l.isOnlySwitch()
 		if isOwn && (l.asksForTLS() || e.err != nil && l.isOnlySwitch()) {
 			return errors.New("it contradicts the protocol")
 		}

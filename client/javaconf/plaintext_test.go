@@ -220,6 +220,32 @@ func TestUnreadSourcesAndProfiles(t *testing.T) {
 	}})
 }
 
+func TestFilesOfOneProject(t *testing.T) {
+	const (
+		address = "spring.kafka.bootstrap-servers: a:1\n"
+		ofProd  = "== application-prod.yml\n" + ymlTLS
+	)
+	expectProtocols(t, map[string][]string{"SSL": {
+		ofProd + address + "== application.yml\nspring.profiles.active: @profile@",
+		"== application-kafka.yml\n" + address + "== application.yml\nspring.profiles: {active: prod, include: kafka}\n" + ofProd,
+	}, "SASL_SSL": {
+		dotenv + envLogin + "KAFKA_SSL=true\nKAFKA_CLIENT_AUTH=none",
+	}, "PLAINTEXT": {
+		dotenv + "KAFKA_SSL=${KAFKA_SSL:-false}", dotenv + "== .env.production\nKAFKA_SSL=true",
+		"== .env.local\nKAFKA_SSL=false\n== .env\nKAFKA_SSL=true",
+		yml + "spring.kafka.security.protocol: ${MODE:PLAINTEXT}\n== .env\nMODE=PLAINTEXT",
+	}, "refused": {
+		"== .env.production\nKAFKA_BROKERS=a:1\n== .env\nKAFKA_SSL=true", dotenv + "KAFKA_SSL=false\n== .env.local\nKAFKA_SSL=true",
+		yml + "spring.kafka.security.protocol: ${MODE:PLAINTEXT}\n== .env\nMODE=SSL",
+		yml + "spring.profiles.active: ${PROFILE:dev}\n== .env\nPROFILE=prod\n" + ofProd,
+		"== src/main/resources/application.properties\nkafka.bootstrap.servers=a:1\n== .env\nKAFKA_SECURITY_PROTOCOL=SSL",
+		"== bootstrap.yml\n" + address + "== application.yml\n" + ymlTLS, yml + "== bootstrap.yml\nspring.cloud.config.uri: http://a",
+		quarkus + "kafka.security.protocol=PLAINTEXT\nmp.messaging.incoming.a.tls-configuration-name=a",
+	}})
+	t.Setenv("KAFKA_SASL_MECHANISM", "SCRAM-SHA-512")
+	expectProtocols(t, map[string][]string{"refused": {dotenv + envLogin + "KAFKA_SSL=false"}})
+}
+
 func TestAnotherAddressCanBeOfAProfile(t *testing.T) {
 	p, err := javaconf.Parse("application.yml", []byte("spring.kafka.bootstrap-servers: a:1\n"+onProfile("prod")+ymlTLS))
 	if err != nil {

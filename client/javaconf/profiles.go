@@ -44,19 +44,16 @@ const maxProfiles = 100
 
 // addApplication adds the settings of an application in the order of Spring Boot: the files for all profiles, those of
 // the active profiles, and the environment. Files other than that of the documents are read only with hasFolder.
-func (p *Properties) addApplication(own []document, hasFolder bool) error {
+func (p *Properties) addApplication(own []document, hasFolder bool) {
 	files := filesAround(p.name, own, hasFolder)
-	all, err := files.read(p, "")
-	if err != nil {
-		return err
+	all := files.read(p, "")
+	named := files.profile
+	if slices.Contains(new(Properties).activeProfiles(all, ""), named) {
+		named = "" // the application uses it together with the others
 	}
-	profiles := p.activeProfiles(all, files.profile)
+	profiles := p.activeProfiles(all, named)
 	for _, profile := range profiles {
-		more, err := files.read(p, profile)
-		if err != nil {
-			return err
-		}
-		all = append(all, more...)
+		all = append(all, files.read(p, profile)...)
 	}
 	for _, d := range all {
 		// The user has named the file, so its only document is meant.
@@ -73,7 +70,6 @@ func (p *Properties) addApplication(own []document, hasFolder bool) error {
 			delete(p.entries, key)
 		}
 	}
-	return nil
 }
 
 // isUnreadSource reports whether a setting selects files or profiles in a way that is not supported, as an import does.
@@ -84,7 +80,7 @@ func isUnreadSource(key string) bool {
 	return sourceKey().MatchString(key) && !isCondition(key)
 }
 
-var sourceKey = lazy.Compile(`^(%\w+\.)?(spring|quarkus|smallrye|micronaut)\.(config\.|application\.json$)`)
+var sourceKey = lazy.Compile(`^(%\w+\.)?(spring|quarkus|smallrye|micronaut)\.(config\.|application\.json$|cloud\.config\.uri$)`)
 
 // addDocument adds the settings of a document, which replace earlier ones.
 func (p *Properties) addDocument(d document) {
@@ -289,21 +285,22 @@ func filesAround(name string, own []document, hasFolder bool) applicationFiles {
 }
 
 // read returns the documents in the files of a profile, or for "" in those of all profiles.
-func (f applicationFiles) read(p *Properties, profile string) (all []document, err error) {
+func (f applicationFiles) read(p *Properties, profile string) (all []document) {
 	stem := f.stem
 	if profile != "" {
 		stem += "-" + profile
 	}
 	for _, folder := range f.folders {
 		for _, ending := range f.endings {
-			more, err := f.documents(p, filepath.Join(folder, stem+ending))
-			if err != nil {
-				return nil, err
+			name := filepath.Join(folder, stem+ending)
+			more, err := f.documents(p, name)
+			if err != nil { // as with a token that a build replaces
+				p.skip(name, "", "the application reads this file too, but kscope cannot")
 			}
 			all = append(all, more...)
 		}
 	}
-	return all, nil
+	return all
 }
 
 func (f applicationFiles) documents(p *Properties, name string) ([]document, error) {

@@ -142,8 +142,8 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 		err = &Error{name, "", errLines}
 	case isEnvFile(name, text):
 		p.parseEnvFile(string(text))
-		if _, isStated := p.Translate().Get(protocolKey); hasFolder && !isStated { // a variable replaces their lines
-			p.rivals = append(p.rivals, p.linesBeside("application*")...)
+		if hasFolder {
+			p.addFilesOfVariables()
 		}
 		err = p.checkFormat()
 	case isForLibrdkafka(text):
@@ -170,7 +170,8 @@ func (p *Properties) addFile(data []byte, hasFolder, isJava bool) error {
 	isOfApplication := has(isOfSpring) || strings.HasPrefix(filepath.Base(p.name), "application")
 	if has(springKey().MatchString) || isOfApplication && !isOfClient {
 		p.hasSections, p.isOfSpring = has(isOfSpring), has(isOfSpring) && !has(isOfOtherFramework)
-		return p.addApplication(own, hasFolder)
+		p.addApplication(own, hasFolder)
+		return nil
 	}
 	p.doubts = nil // about the separators of documents, which are comments for Java
 	for i, d := range own {
