@@ -183,6 +183,7 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 		return fmt.Errorf("key was removed, but %s has its bytes; remove that too for no key, or add --verbatim to write them", key.member)
 	}
 	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
+	r.origin.hidesNewKey = key.sum == "" || key.isOnlyBytes()
 	if err := in.parseValue(r, l, valueSum); err != nil {
 		return err
 	}
@@ -194,8 +195,10 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 		in.want(r, key, valueSum == content.WasNull || in.Tombstones && o.isWhole())
 		return nil
 	}
-	r.Key, err = in.bytesOf(&in.keys, r, key)
-	return err
+	if r.Key, err = in.bytesOf(&in.keys, r, key); err != nil {
+		return err
+	}
+	return in.checkSpelling(r, key)
 }
 
 func (in *Input) parseValue(r *Record, l *line, sum content.Checksum) error {
@@ -224,8 +227,11 @@ func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*f
 	if err != nil {
 		return nil, err
 	}
+	if !p.isKey {
+		f.derived = l.object["headers"]
+	}
 	if !p.isKey && r.origin.hasNewKey {
-		f.newKey = l.object["key"]
+		f.derived = slices.Concat(f.derived, l.object["key"])
 	}
 	if err := in.resolve(f, in.decoderIn(in.originalTopic(p, r), p, r)); err != nil {
 		return f, err

@@ -20,7 +20,7 @@ func (in *Input) compare(f *field, original []byte) error {
 	}
 	var edited []byte
 	if f.isCopy, f.json = r.same(&before, &after), original; !f.isCopy {
-		r.restored, f.isEdited = nil, true
+		r.restored, r.respelled, f.isEdited = nil, [2][]byte{}, true
 		edited = r.append(nil, &before, &after)
 		if f.json = edited; isNull(edited) {
 			f.json = nil
@@ -34,7 +34,10 @@ func (in *Input) compare(f *field, original []byte) error {
 		in.noteOnce("tools change how numbers are written, so %s stays %s, as in %s; add --exact-numbers if that is an edit",
 			r.respelled[1], r.respelled[0], f.member)
 	}
-	return cmp.Or(r.err, r.checkStrings(edited, original), r.checkStrings(f.newKey, original), in.checkNumbers(f, edited, original))
+	if lost := lostSpelling(edited, original); lost != nil && f.isText() && !in.ExactNumbers {
+		in.noteOnce("tools change how numbers are written, and the edit has %s instead of %s", plainly(lost), lost)
+	}
+	return cmp.Or(r.err, r.checkStrings(edited, original), r.checkStrings(f.derived, original), in.checkNumbers(f, edited, original))
 }
 
 // checkNumbers returns an error if new JSON has a number that a tool may have rounded, and that the original lacks.
@@ -63,9 +66,10 @@ func mayRound(text []byte) bool {
 // restorer compares JSON with what a tool has made of it, and undoes the rounding of numbers.
 type restorer struct {
 	// originals are the numbers that no double holds, by their rounded forms. One is nil if several numbers have that form.
-	originals map[string][]byte
-	mayRound  bool // the tool has printed no number that a double cannot hold
-	isLiteral bool // it keeps how numbers are written
+	originals   map[string][]byte
+	mayRound    bool // the tool has printed no number that a double cannot hold
+	isAmbiguous bool // one of them is nil
+	isLiteral   bool // it keeps how numbers are written
 
 	respelled [2][]byte // the last number that is equal but written in another way, before and after
 	restored  []byte    // the original of the last number that was restored, or nil
@@ -82,7 +86,7 @@ func newRestorer(before, after []byte) *restorer {
 		near, isEqual := walk.Rounded(number)
 		other, isTaken := all[string(near)]
 		if all[string(near)] = number; isTaken && !walk.IsSameNumber(other, number) {
-			r.originals[string(near)] = nil
+			r.originals[string(near)], r.isAmbiguous = nil, true
 		} else if _, isKnown := r.originals[string(near)]; !isEqual && !isKnown {
 			r.originals[string(near)] = number
 		}
@@ -157,9 +161,9 @@ func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
 			dst = r.append(dst, old[member.Name], member)
 		}
 		return walk.Enclose(dst, start, '{', '}')
-	case "array": // its elements can have moved
-		for i := range after.Inner {
-			dst = r.append(append(dst, ','), nil, &after.Inner[i])
+	case "array":
+		for i, old := range r.originalsOf(before, after) {
+			dst = r.append(append(dst, ','), old, &after.Inner[i])
 		}
 		return walk.Enclose(dst, start, '[', ']')
 	case "number":
@@ -172,6 +176,44 @@ func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
 		}
 	}
 	return append(dst, after.Text...)
+}
+
+// originalsOf returns what each element of an edited array has been, or nil. Elements can have moved, so their places
+// show nothing if several numbers have the same rounded form.
+func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
+	all := make([]*walk.Node, len(after.Inner))
+	if before == nil || before.Kind() != "array" || r.isAmbiguous {
+		return all
+	}
+	byValue := map[string]*walk.Node{}
+	for i := range before.Inner {
+		byValue[string(walk.Canonical(before.Inner[i].Text))] = &before.Inner[i]
+	}
+	for i := range all {
+		value := walk.Canonical(after.Inner[i].Text)
+		all[i] = byValue[string(value)]
+		if len(all) == len(before.Inner) && (all[i] == nil || bytes.Equal(value, walk.Canonical(before.Inner[i].Text))) {
+			all[i] = &before.Inner[i]
+		}
+	}
+	return all
+}
+
+// lostSpelling returns a number of some JSON, such as 3.0, that its edit only has without the zeros at its end, or nil.
+func lostSpelling(edited, original []byte) []byte {
+	counts := map[string]int{}
+	for _, number := range walk.Numbers(edited) {
+		counts[string(number)]++
+	}
+	for _, number := range walk.Numbers(original) {
+		counts[string(number)]--
+	}
+	for _, number := range walk.Numbers(original) {
+		if counts[string(number)] < 0 && bytes.HasSuffix(number, []byte("0")) && counts[string(plainly(number))] > 0 {
+			return number
+		}
+	}
+	return nil
 }
 
 // plainly returns a number as jq and JavaScript print it after rounding.

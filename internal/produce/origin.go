@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row/content"
 )
 
 // origin is where the record of a line of JSON was read. Numbers are negative if they are missing.
@@ -17,6 +20,7 @@ type origin struct {
 	partition         int32
 	offset, timestamp int64
 	hasNewKey         bool
+	hidesNewKey       bool // no checksum would show an edit of the key
 	hasNewPartition   bool
 	hasNewTimestamp   bool
 	isOfTraffic       bool // so its timestamp is that of the producer, which the broker may have replaced
@@ -144,11 +148,54 @@ func (in *Input) place(r *Record) (err error) {
 	}
 	isUnasked := t.Partition < 0 && t.Partitioner == Automatic && t.Partitions > 1
 	switch {
-	case !isUnasked || o == nil || o.partition < 0 || r.Partition == o.partition:
+	case !isUnasked || o == nil || o.partition < 0:
+	case r.Partition == o.partition:
+		return in.checkKeptPartition(r)
 	case o.topic == "":
 		return fmt.Errorf("the line has the partition %d, but no topic; --partitioner original keeps it, and --partitioner key does not", o.partition)
-	case t.KeepsTimestamps && !o.hasNewKey: // it is probably a restore
+	case (t.KeepsTimestamps || o.topic == t.Topic) && !o.hasNewKey: // it is probably a restore
 		in.noteOnce("the record leaves its partition %d; --partitioner original keeps that too", o.partition)
+	}
+	return nil
+}
+
+// checkKeptPartition returns an error if a record keeps the partition of its line, although its key may be another one now.
+func (in *Input) checkKeptPartition(r *Record) error {
+	const hint = "add --partitioner key if the key was edited, or else --partitioner original"
+	t, o := in.Target, r.origin
+	if !o.hidesNewKey || o.hasNewPartition || r.hasStoredKey || r.Key == nil || t.partitionOf(r.Key) == o.partition {
+		return nil
+	}
+	if !t.isCompacted {
+		in.noteOnce("the record keeps its partition %d, although Java chooses another one for its key; %s", o.partition, hint)
+		return nil
+	}
+	all, err := in.homesOf([]string{nameOf(in.Decoder.Key(&r.Record))})
+	if err != nil {
+		return fmt.Errorf("the line does not show whether its key was edited, and the topic cannot be read: %w; %s", err, hint)
+	}
+	if !slices.ContainsFunc(all, func(h home) bool { return h.partition == o.partition && h.key == string(r.Key) }) {
+		return fmt.Errorf("the topic does not have this key in partition %d; %s", o.partition, hint)
+	}
+	return nil
+}
+
+// checkSpelling reports a key of JSON that is written without spaces, if those of the topic have some.
+func (in *Input) checkSpelling(r *Record, key *field) error {
+	const problem = "the keys of the topic are JSON with spaces, so this one would be another key; "
+	const hint = `keep keyRaw, or give its exact text as a string, such as "{\"id\": 1}"`
+	isNested := func(text []byte) bool { return strings.ContainsRune("{[", rune(firstByte(text))) && isJSON(text) }
+	hasSpaces := func(x content.Record) bool {
+		return isNested(x.Key) && !bytes.Equal(x.Key, literal(bytes.TrimSpace(x.Key)))
+	}
+	isRespelled := !key.isCopy && isNested(key.shown) && isNested(r.Key)
+	isKnown := func(x content.Record) bool { return bytes.Equal(x.Key, r.Key) }
+	switch newest := in.keys.newest; {
+	case !isRespelled, in.Verbatim, !slices.ContainsFunc(newest, hasSpaces), slices.ContainsFunc(newest, isKnown):
+	case in.Target.mayCompact:
+		return errors.New(problem + hint + "; --verbatim writes it")
+	default:
+		in.noteOnce("%s", problem+hint)
 	}
 	return nil
 }

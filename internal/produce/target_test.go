@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 func TestPartitions(t *testing.T) {
 	const timeNote = "line 1: records get the present time; --keep-timestamps gives them the field timestamp|"
+	const leaves = "line 1: the record leaves its partition "
 	// Java puts the key a into partition 4 of 6, and the checksum is that of this key.
 	line := func(key, topic string, partition, offset int) string {
 		return fmt.Sprintf(`{"topic":%q,"partition":%d,"offset":%d,"timestamp":100,"key":%q,"value":"v","checksum":"c1d04330:"}`, topic, partition, offset, key)
@@ -27,9 +29,9 @@ func TestPartitions(t *testing.T) {
 		"removed record":        {Automatic, line("a", "t", 1, 3), "1|"},
 		"edited key":            {Automatic, strings.Replace(line("a", "t", 1, 0), "c1d04330", "00000000", 1), "4|"},
 		"other topic":           {Automatic, line("a", "u", 1, 0), "4|"},
-		"namesake":              {Automatic, line("a", "t", 1, 1), "4|"},
-		"shorter namesake":      {Automatic, line("a", "t", 1, 2), "4|"},
-		"smaller namesake":      {Automatic, line("a", "t", 6, 0), "4|"},
+		"namesake":              {Automatic, line("a", "t", 1, 1), leaves + "1;"},
+		"shorter namesake":      {Automatic, line("a", "t", 1, 2), leaves + "1;"},
+		"smaller namesake":      {Automatic, line("a", "t", 6, 0), leaves + "6;"},
 		"no topic":              {Automatic, `{"partition":1,"key":"a","value":"v"}`, "line 1: the line has the partition 1, but no topic"},
 		"by key":                {ByKey, line("a", "t", 1, 0), "4|"},
 		"original":              {Original, line("a", "u", 1, 0), "1|"},
@@ -39,6 +41,40 @@ func TestPartitions(t *testing.T) {
 		got := readAll(c.line, o, func(r *Record) string { return fmt.Sprint(r.Partition) })
 		if got = strings.TrimPrefix(got, timeNote); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestUpdatesMeetTheirKeys(t *testing.T) {
+	text, spaced := content.Record{Partition: 1, Key: []byte("a")}, content.Record{Partition: 2, Key: []byte(`{"id": 1}`)}
+	for line, want := range map[string]string{
+		`{"topic":"t","partition":1,"key":"a","value":"v"}`:           "1|",
+		`{"topic":"t","partition":2,"key":"a","value":"v"}`:           "line 1: the topic does not have this key in partition 2",
+		`{"topic":"t","partition":2,"keyBase64":"YQ==","value":"v"}`:  "line 1: the topic does not have this key in partition 2",
+		`{"topic":"t","partition":4,"key":"a","value":"v"}`:           "4|",
+		`{"key":{"id":1},"value":"v"}`:                                "line 1: the keys of the topic are JSON with spaces",
+		`{"topic":"t","partition":2,"key":"{\"id\": 1}","value":"v"}`: "2|",
+	} {
+		o := InputOptions{Format: JSON, Target: compacted(6, text)}
+		if strings.Contains(line, "id") {
+			o.Target = compacted(6, spaced)
+		}
+		if got := readAll(line, o, func(r *Record) string { return fmt.Sprint(r.Partition) }); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestNumbersOfAnEdit(t *testing.T) {
+	for _, c := range []struct{ original, rest, want string }{
+		{`[{"n":1,"p":10.50},{"n":1,"p":3.0}]`, `"value":[{"n":3,"p":10.5},{"n":1,"p":3}]`, `|[{"n":3,"p":10.50},{"n":1,"p":3.0}]|`},
+		{`[1.0,2.50,3]`, `"value":[3,2.5]`, `|[3,2.50]|`},
+		{`{"p":3.0}`, `"value":{"order":{"p":3}}`, "the edit has 3 instead of 3.0"},
+		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},"headers":[{"key":"id","value":"1234567890123456800"}]`, "has made text of it"},
+	} {
+		line := fmt.Sprintf(`{"valueFormat":"JSON","valueRaw":%q,%s}`, base64.StdEncoding.EncodeToString([]byte(c.original)), c.rest)
+		if got := readAll(line, InputOptions{Format: JSON, Target: &Target{Partitions: 1, Partition: -1}}, valueOf); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %q, want %q", line, got, c.want)
 		}
 	}
 }
