@@ -75,6 +75,8 @@ func (o *Overview) Incidents() iter.Seq[Incident] {
 // Advice returns the advice that is shown in full.
 func (o *Overview) Advice() iter.Seq[Incident] { return where(o.isWhole, adviceIn(o.all)) }
 
+func isSeriousDamage(f Finding) bool { return f.Kind == Damage && f.Severity > Notice }
+
 // Verdict returns a sentence without a full stop about the errors and warnings, or "" if there are none.
 // Those that are over are counted apart.
 func (o *Overview) Verdict() string {
@@ -85,7 +87,7 @@ func (o *Overview) Verdict() string {
 			open[in.Severity]++
 			continue
 		}
-		if over[in.Severity]++; in.Kind == Damage {
+		if over[in.Severity]++; in.Kind == Damage || slices.ContainsFunc(in.Effects, isSeriousDamage) {
 			damage = ", but records were affected"
 		}
 	}

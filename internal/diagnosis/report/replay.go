@@ -155,7 +155,7 @@ func (r *Report) forReplay() *Report {
 	o.Adapt(r.provided)
 	o.present, o.MaxLag = r.cluster, r.MaxLag
 	o.isReplay = true
-	o.summary.Related = r.summary.Related
+	o.summary.Name, o.summary.Related = r.summary.Name, r.summary.Related
 	o.summary.Topics, o.summary.Groups = r.summary.Topics, slices.Concat(r.summary.Groups, r.focus.Groups)
 	o.summary.NamedTopics, o.summary.Complaints = r.namedTopics(), r.summary.Complaints
 	return o

@@ -99,6 +99,9 @@ func TestRepairedStallKeepsItsCause(t *testing.T) {
 	}
 	var got []string
 	for _, f := range s.ask().Findings() {
+		if slices.ContainsFunc(f.Commands, func(command string) bool { return strings.Contains(command, "''") }) {
+			t.Errorf("%q lacks the address", f.Commands)
+		}
 		if f.Subject.Group != "" {
 			got = append(got, fmt.Sprintf("%s/%s of %q, move %q", f.Rule, f.Cause, f.EffectOf, f.Move))
 		}
