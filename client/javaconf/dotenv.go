@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/lists"
 )
 
 var (
@@ -192,7 +193,8 @@ func (s *settings) checkAssumedLogin() {
 	if !s.hasVariables || !isAssumed || strings.HasPrefix(strings.ToUpper(mechanism), "SCRAM-") {
 		return
 	}
-	all := variablesWith(func(l line) bool { return l.isOfKafka() && l.hasWord(" sasl mechanism auth ") })
+	isOfLogin := func(r rival) bool { return lineOf(r.name, r.entry).hasWord(" sasl mechanism ") }
+	all := lists.Where(slices.Concat(s.rivals, s.rivalVariables()), isOfLogin)
 	for _, key := range s.keysInOrder() {
 		all = append(all, rival{name: key, entry: s.entries[key]})
 	}

@@ -26,6 +26,8 @@ type document struct {
 	file   string
 	line   int
 	values []leaf
+
+	isUnread bool // it stands for a file with an error
 }
 
 func (d document) place(line int) string { return fmt.Sprintf("%s: line %d", d.file, line) }
@@ -61,9 +63,9 @@ func (p *Properties) addApplication(own []document, hasFolder bool) {
 			p.addDocument(d)
 		}
 	}
-	if p.addSpringVariables(); hasFolder {
-		p.addUnreadFiles(files)
-	}
+	p.addSpringVariables()
+	_, hasCondition := p.entries["spring.profiles"] // in the only document, it may be meant to activate a profile
+	p.profiles, p.knowsProfiles = profiles, p.isOfSpring && (!hasCondition || len(own) > 1)
 	for _, key := range p.keysInOrder() {
 		if isUnreadSource(key) {
 			p.skip(p.entries[key].where, p.printable(key), "it can add configs that kscope does not read")
@@ -297,7 +299,7 @@ func (f applicationFiles) read(p *Properties, profile string) (all []document) {
 			if err != nil { // as with a token that a build replaces
 				p.skip(name, "", "the application reads this file too, but kscope cannot")
 			}
-			all = append(all, more...)
+			all, p.read = append(all, more...), append(p.read, name)
 		}
 	}
 	return all

@@ -32,6 +32,10 @@ type Properties struct {
 	isNested    bool // it is YAML, JSON, TOML or INI
 	isOfSpring  bool // Spring Boot reads it, whose sources of configs are known
 
+	read          []string // the files that were looked for together with it
+	profiles      []string // the active ones
+	knowsProfiles bool
+
 	rivals    []rival
 	inactive  []rival           // of profiles, which only count for another address than that of the file
 	target    string            // see SetTarget
@@ -142,9 +146,6 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 		err = &Error{name, "", errLines}
 	case isEnvFile(name, text):
 		p.parseEnvFile(string(text))
-		if hasFolder {
-			p.addFilesOfVariables()
-		}
 		err = p.checkFormat()
 	case isForLibrdkafka(text):
 		p.parseLiteral(text)
@@ -153,6 +154,9 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if hasFolder {
+		p.addNeighbours()
 	}
 	return p, nil
 }
@@ -167,9 +171,10 @@ func (p *Properties) addFile(data []byte, hasFolder, isJava bool) error {
 		return slices.ContainsFunc(own, func(d document) bool { return d.has(matches) })
 	}
 	isOfClient := has(func(key string) bool { return key == bootstrapKey })
+	p.hasSections = !isOfClient && has(func(key string) bool { return strings.HasPrefix(key, "kafka.") })
 	isOfApplication := has(isOfSpring) || strings.HasPrefix(filepath.Base(p.name), "application")
 	if has(springKey().MatchString) || isOfApplication && !isOfClient {
-		p.hasSections, p.isOfSpring = has(isOfSpring), has(isOfSpring) && !has(isOfOtherFramework)
+		p.hasSections, p.isOfSpring = p.hasSections || has(isOfSpring), has(isOfSpring) && !has(isOfOtherFramework)
 		p.addApplication(own, hasFolder)
 		return nil
 	}

@@ -36,7 +36,7 @@ func parseYAML(name string, text []byte) (all []document, err error) {
 			return nil, &Error{name, "", f.err}
 		}
 		if len(f.values) > first {
-			all = append(all, document{name, n.Line, f.values[first:]})
+			all = append(all, document{file: name, line: n.Line, values: f.values[first:]})
 		}
 	}
 	return all, nil
