@@ -24,7 +24,7 @@ type field struct {
 	member   string // with the original bytes, or ""
 	original []byte
 	sum      content.Checksum // "" if it is missing
-	derived  []byte           // the JSON of the other parts that an edit can have filled from a value
+	derived  []byte           // the JSON of the other parts that an edit can have filled from this one
 
 	// What the line names, or the zero values.
 	format   value.Format

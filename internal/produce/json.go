@@ -227,12 +227,11 @@ func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*f
 	if err != nil {
 		return nil, err
 	}
+	others := [][]byte{l.object["headers"], l.object["value"]}
 	if !p.isKey {
-		f.derived = l.object["headers"]
+		others[1] = l.object["key"]
 	}
-	if !p.isKey && r.origin.hasNewKey {
-		f.derived = slices.Concat(f.derived, l.object["key"])
-	}
+	f.derived = bytes.Join(others, []byte(" "))
 	if err := in.resolve(f, in.decoderIn(in.originalTopic(p, r), p, r)); err != nil {
 		return f, err
 	}

@@ -222,15 +222,20 @@ func plainly(number []byte) []byte {
 	return strconv.AppendFloat(nil, x, 'f', -1, 64)
 }
 
-// checkStrings returns an error if a text has the rounded form of a long integer of the original in a string, as after
+// checkStrings returns an error if a text has the rounded form of a long number of the original in a string, as after
 // tostring in jq.
 func (r *restorer) checkStrings(text, original []byte) error {
 	for _, near := range slices.Sorted(maps.Keys(r.originals)) {
 		exact := r.originals[near]
-		if exact == nil || bytes.ContainsAny(exact, ".eE") {
+		if exact == nil || bytes.ContainsAny(exact, "eE") {
 			continue
 		}
-		if rounded := plainly(exact); bytes.Contains(text, rounded) && !bytes.Contains(original, rounded) {
+		rounded := plainly(exact)
+		inStrings := bytes.Count(text, rounded)
+		for _, number := range walk.Numbers(text) {
+			inStrings -= bytes.Count(number, rounded)
+		}
+		if inStrings > 0 && !bytes.Contains(original, rounded) {
 			return fmt.Errorf("a tool has rounded %s to %s, and has made text of it; use one that keeps it, such as jq 1.7", exact, rounded)
 		}
 	}

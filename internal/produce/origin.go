@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row/content"
 )
@@ -146,6 +147,9 @@ func (in *Input) place(r *Record) (err error) {
 		r.Partition = t.partitionOf(r.Key)
 		in.compareHash()
 	}
+	if err := in.checkUpdate(r); err != nil {
+		return err
+	}
 	isUnasked := t.Partition < 0 && t.Partitioner == Automatic && t.Partitions > 1
 	switch {
 	case !isUnasked || o == nil || o.partition < 0:
@@ -157,6 +161,30 @@ func (in *Input) place(r *Record) (err error) {
 		in.noteOnce("the record leaves its partition %d; --partitioner original keeps that too", o.partition)
 	}
 	return nil
+}
+
+// checkUpdate returns an error if a line of JSON would not replace the value that its key has in a compacted topic.
+func (in *Input) checkUpdate(r *Record) error {
+	t, o := in.Target, r.origin
+	if o == nil || !t.isCompacted || r.Key == nil || r.Value == nil {
+		return nil
+	}
+	isDecided := t.Partition >= 0 || t.Partitioner != Automatic || o.hasNewPartition
+	if isDecided || o.isOwn && !o.hasNewKey && !o.hidesNewKey {
+		return nil
+	}
+	all, err := in.homesOf([]string{nameOf(in.Decoder.Key(&r.Record))})
+	if err != nil {
+		in.noteOnce("records may miss their keys, because the topic cannot be read: %v", err)
+		return nil
+	}
+	own := home{key: string(r.Key), partition: r.Partition}
+	live := lists.Where(all, func(h home) bool { return !h.isDeleted && !h.isOfInput })
+	if len(live) == 0 || slices.ContainsFunc(all, func(h home) bool { return h.key == own.key && h.partition == own.partition }) {
+		return nil
+	}
+	return fmt.Errorf("the topic has this key in %s, so the record would not replace it; edit the whole line of that record, "+
+		"or choose with --partitioner or TOPIC/PARTITION", describe(live, own))
 }
 
 // checkKeptPartition returns an error if a record keeps the partition of its line, although its key may be another one now.

@@ -26,10 +26,11 @@ func (in *Input) checkFormat(p *part, r *Record) error {
 	if problem == "" {
 		problem = in.compareSchema(p, r, s)
 	}
+	isChosen := in.Schemas.replaces(p) || in.Schemas.HasFile(p.isKey, in.Target.Topic) || in.distrustsNewest()
 	switch {
 	case problem == "":
 		return nil
-	case e != nil && (in.Schemas.replaces(p) || in.Schemas.HasFile(p.isKey, in.Target.Topic)): // the user has chosen this format
+	case e != nil && isChosen:
 		in.noteOnce("the "+p.name+" has another format: %s", problem)
 		return nil
 	case e != nil:

@@ -55,6 +55,17 @@ func TestForeignTypeIsRefused(t *testing.T) {
 	}
 }
 
+func TestChosenSchemaRepairsTheKeysOfPills(t *testing.T) {
+	values, _ := decoderOf(texts{"key", []string{first}})
+	pill := content.Record{Topic: "t", Key: []byte(`{"n":1}`), Value: []byte(`{"n":1}`)}
+	o := InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1, Newest: []content.Record{pill}}, Schemas: Schemas{Decoder: values}}
+	o.Schemas.ID = value.ID{Kind: value.Number, Number: 1}
+	got := readAll(`{"key":{"n":1},"value":{"n":1}}`, o, func(r *Record) string { return fmt.Sprintf("%x %x", r.Key, r.Value) })
+	if !strings.HasSuffix(got, "|000000000102 000000000102|") {
+		t.Error(got)
+	}
+}
+
 // ruled is a registry whose newest schema has a rule.
 type ruled struct{ texts }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
@@ -62,7 +63,7 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 	switch {
 	case s.replaces(p) && !s.Latest:
 		return s.Encoder(p.isKey, topic, s.ID, newest.Type)
-	case p.isKey && !isAsked && !hasIDs && len(p.newest) > 0:
+	case p.isKey && !isAsked && !hasIDs && len(p.newest) > 0 && !in.distrustsNewest():
 		return nil, nil // whatever the registry has, the topic has plain keys
 	case like != nil && p.isKey:
 		return like, nil // with a newer id, it would be another key
@@ -94,6 +95,13 @@ func (in *Input) choose(p *part) (*value.Editor, error) {
 		return nil, nil
 	}
 	return s.Encoder(p.isKey, topic, value.ID{}, "")
+}
+
+// distrustsNewest reports whether the user has chosen a schema that the newest values lack. They are then poison pills,
+// whose keys show nothing either.
+func (in *Input) distrustsNewest() bool {
+	hasID := func(v value.Result) bool { return v.ID.Kind != value.NoID }
+	return in.Schemas.replaces(&in.values) && !slices.ContainsFunc(in.decodedNewest(&in.values), hasID)
 }
 
 // likeNewest returns the newest key or value of the topic that has the id of a schema. The encoder writes others like

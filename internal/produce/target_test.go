@@ -47,11 +47,12 @@ func TestPartitions(t *testing.T) {
 
 func TestUpdatesMeetTheirKeys(t *testing.T) {
 	text, spaced := content.Record{Partition: 1, Key: []byte("a")}, content.Record{Partition: 2, Key: []byte(`{"id": 1}`)}
+	text.Value, spaced.Value = []byte("v"), []byte("v")
 	for line, want := range map[string]string{
 		`{"topic":"t","partition":1,"key":"a","value":"v"}`:           "1|",
-		`{"topic":"t","partition":2,"key":"a","value":"v"}`:           "line 1: the topic does not have this key in partition 2",
-		`{"topic":"t","partition":2,"keyBase64":"YQ==","value":"v"}`:  "line 1: the topic does not have this key in partition 2",
-		`{"topic":"t","partition":4,"key":"a","value":"v"}`:           "4|",
+		`{"topic":"t","partition":3,"key":"b","value":"v"}`:           "line 1: the topic does not have this key in partition 3",
+		`{"topic":"t","partition":2,"keyBase64":"YQ==","value":"v"}`:  "line 1: the topic has this key in partition 1,",
+		`{"key":"a","value":"v"}`:                                     "line 1: the topic has this key in partition 1,",
 		`{"key":{"id":1},"value":"v"}`:                                "line 1: the keys of the topic are JSON with spaces",
 		`{"topic":"t","partition":2,"key":"{\"id\": 1}","value":"v"}`: "2|",
 	} {
@@ -59,16 +60,20 @@ func TestUpdatesMeetTheirKeys(t *testing.T) {
 		if strings.Contains(line, "id") {
 			o.Target = compacted(6, spaced)
 		}
-		if got := readAll(line, o, func(r *Record) string { return fmt.Sprint(r.Partition) }); !strings.HasPrefix(got, want) {
+		if got := readAll(line, o, func(r *Record) string { return fmt.Sprint(r.Partition) }); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
 	}
 }
 
 func TestNumbersOfAnEdit(t *testing.T) {
+	const longKey = `"key":{"id":1234567890123456800},"keyFormat":"JSON","keyRaw":"eyJpZCI6MTIzNDU2Nzg5MDEyMzQ1Njc4OX0="`
 	for _, c := range []struct{ original, rest, want string }{
 		{`[{"n":1,"p":10.50},{"n":1,"p":3.0}]`, `"value":[{"n":3,"p":10.5},{"n":1,"p":3}]`, `|[{"n":3,"p":10.50},{"n":1,"p":3.0}]|`},
 		{`[1.0,2.50,3]`, `"value":[3,2.5]`, `|[3,2.50]|`},
+		{`{"p":1.123456789012345678}`, `"value":{"p":"1.1234567890123457"}`, "has made text of it"},
+		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},` + longKey, `|{"id":1234567890123456789}|`},
+		{`{"n":1}`, `"value":{"n":"1234567890123456800"},` + longKey, "has made text of it"},
 		{`{"p":3.0}`, `"value":{"order":{"p":3}}`, "the edit has 3 instead of 3.0"},
 		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},"headers":[{"key":"id","value":"1234567890123456800"}]`, "has made text of it"},
 	} {
