@@ -321,7 +321,7 @@ func TestEnvironmentCanAskForTLS(t *testing.T) {
 		{"KAFKA_SECURITY_PROTOCOL", "SSL", java, "PLAINTEXT"},
 		{"MP_MESSAGING_INCOMING_A_SECURITY_PROTOCOL", "SSL", quarkus, "refused"},
 		{"KAFKA_SECURITY_PROTOCOL", "SSL", "== application.properties\nkafka.bootstrap-servers=a:1", "refused"},
-		{"OLDPWD", "/home/a/kafka-ssl", dotenv, "PLAINTEXT"},
+		{"OLDPWD", filepath.Join("src", "kafka-ssl"), dotenv, "PLAINTEXT"},
 		{"APP_KAFKA_TLS", "true", yml + "app.kafka.tls: false", "refused"},
 		{"JAVA_TOOL_OPTIONS", "-Dspring.profiles.active=a", yml + onProfile("a") + ymlTLS, "refused"},
 	} {
