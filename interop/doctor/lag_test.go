@@ -129,10 +129,11 @@ func (f *fixture) join(group string, options ...kgo.Opt) *kgo.Client {
 
 // exported compares the metrics with Kafka's own tool and with a consumer, and lets Prometheus read them.
 func (f *fixture) exported(jars lab.Jars) {
+	a := f.admin()
+	f.writeHistory(a) // a watch that sees these records arrive does not date them by their timestamps
 	s := f.watch(f.node.Addr, "--interval", "500ms", "--timeout", "120", "--group.exclude", "^billing$")
 	defer s.stop()
-	p, a := f.prometheus(s), f.admin()
-	f.writeHistory(a)
+	p := f.prometheus(s)
 	for i := 0; i < len(commits); i += 3 {
 		a.SetOffsets(commits[i].group, "payments", commits[i].offset, commits[i+1].offset)
 		a.SetOffsets(commits[i].group, "profiles", commits[i+2].offset)
