@@ -217,7 +217,7 @@ func (s *secured) kerberos(t *testing.T) {
 		{sasl.Ticket{Service: "kafka", Principal: user, Password: sasl.Hide("guess")}, "log in to the realm", "does not match the principal"},
 		{sasl.Ticket{Service: "kafka", Principal: "unknown", Password: sasl.Hide("guess")}, "log in to the realm", "no such client principal"},
 		{sasl.Ticket{Service: "unknown", Principal: user, Password: sasl.Hide(password)}, "ticket for unknown/localhost", "sasl.kerberos.service.name"},
-		{sasl.Ticket{Service: "kafka", Principal: user, Keytab: "no-such-file"}, "keytab no-such-file", ""},
+		{sasl.Ticket{Service: "kafka", Principal: user, Keytab: "missing.keytab"}, "keytab missing.keytab", ""},
 	} {
 		err := s.connect(t.Context(), "KERBEROS", client.Config{SASL: sasl.Kerberos(test.ticket)})
 		if err == nil || !strings.Contains(err.Error(), test.err) || !strings.Contains(client.Hint(err), test.hint) || strings.Contains(err.Error(), "guess") {
