@@ -117,8 +117,16 @@ func (v value) withoutSecrets() value {
 	if text != v.text && strings.Contains(v.text, hole) {
 		v.unknown = v.name + " has a variable without a value" // whose name can be the rest of a password with a $
 	}
-	v.text, v.hasHidden = text, text != v.text
+	v.text, v.hasHidden = text, text != v.text && !hidesOnlyMistake(text, v.text)
 	return v
+}
+
+// hidesOnlyMistake reports whether a text lacks only a comment or a wrong last port of its original. A repair drops both.
+func hidesOnlyMistake(text, original string) bool {
+	shown, isCut := strings.CutSuffix(text, hidden)
+	rest, isStart := strings.CutPrefix(original, shown)
+	isPort := strings.HasSuffix(shown, ":") && !strings.ContainsAny(rest, ",;@ \t")
+	return isCut && isStart && (isPort || strings.HasSuffix(shown, " #"))
 }
 
 const kafkaWords = " kafka cfg cluster localhost plaintext sasl ssl broker controller true false yes no http https "

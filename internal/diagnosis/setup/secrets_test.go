@@ -130,6 +130,16 @@ func TestSyntaxOfEnv(t *testing.T) {
 	}
 }
 
+func TestHiddenCommentIsRepaired(t *testing.T) {
+	r, err := setup.Check([]byte("broker.id=2 # private\nzookeeper.connect=a:2181\n"), setup.Options{Release: 309})
+	if err != nil || len(r.Findings) == 0 {
+		t.Fatal(r, err)
+	}
+	if f := r.Findings[0]; strings.Join(f.Writes, "|") != "broker.id=2" || strings.Contains(f.Text, "private") {
+		t.Errorf("got %q with %q", f.Text, f.Writes)
+	}
+}
+
 func TestFindingsWithoutTheirSecrets(t *testing.T) {
 	env := []byte("HOST=private\nFAR=private.example\nLIST=PLAINTEXT://kafka:9092,HOST://private:9092,HOST://:1\nIMAGE=apache/kafka:4.1.0-rc1\n" +
 		"OTHER=EXTERNAL://localhost:9092\nNAME=OUTER\nPIN=84729103")
