@@ -41,7 +41,7 @@ var kafkaLine = lazy.Compile(`(?m)^\s*(bootstrap|security|sasl|ssl|spring|kafka)
 
 // parseEnvFile adds the variables of a file such as .env.
 func (p *Properties) parseEnvFile(text string) {
-	p.isEnv = true
+	p.isEnv, p.unexpanded = true, map[string]sasl.Secret{}
 	line, done := 1, 0
 	skipUpTo := func(end int) {
 		for rest := range strings.Lines(text[done:end]) {
@@ -60,7 +60,7 @@ func (p *Properties) parseEnvFile(text string) {
 		e := entry{value: sasl.Hide(value), where: p.place(line), line: line}
 		if isLiteral := at[6] >= 0; !isLiteral && strings.Contains(value, "${") {
 			e.value = sasl.Hide(shellDefault().ReplaceAllString(value, "$${$1:"))
-			e = p.springValue("", e)
+			p.unexpanded[part(1)], e = e.value, p.springValue("", e)
 			for _, name := range shellDefault().FindAllStringSubmatch(value, -1) {
 				if name[1] != part(1) && newLine(part(1), "").mentionsTLS() {
 					usedForTLS[name[1]] = true

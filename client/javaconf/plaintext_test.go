@@ -78,7 +78,7 @@ func TestOrdinaryFilesNeedNoFlag(t *testing.T) {
 			"KAFKA_AUTO_OFFSET_RESET=earliest\nKAFKA_ENABLE_AUTO_COMMIT=false\nKAFKA_RETRIES=1\nKAFKA_WORKERS=4\nKAFKA_SCHEMA_REGISTRY_URL=https://a",
 		dotenv + "KAFKA_SASL_ENABLED=false\nKAFKA_AUTH=none\nMINIO_SECURE=false\nBASIC_AUTH_USER_INFO=",
 		dotenv + "KAFKA_SSL=false\nSEARCH_CA_CERT=ca.pem\nSEARCH_TLS=true\nKAFKA_SSL_REJECT_UNAUTHORIZED=true\nSECURITY_HEADERS=true\nKAFKA_ENV=local",
-		dotenv + "KAFKA_SSL=false\nKAFKA_CA_CERT=ca.pem\n" + yml + "spring.kafka.security.protocol: ${A:SSL}\n== application-prod.yml\n" + ymlTLS,
+		dotenv + "KAFKA_SSL=false\nKAFKA_CA_CERT=ca.pem\n" + yml + "spring.kafka.ssl-enabled: ${KAFKA_SSL:true}\n== application-prod.yml\n" + ymlTLS,
 		java + "print.key=true\ndr_cb=true\nkafka.workers=1",
 		yml + ymlPlain + "rsa.private-key: classpath:a.pem\napp.kafka.orders: a", boot + "#---\n# Kafka\n#---\n" + ymlPlain,
 		yml + "spring.kafka.listener.immediate-stop: true\nspring.rabbitmq.ssl.enabled: true",
@@ -227,6 +227,8 @@ func TestFilesOfOneProject(t *testing.T) {
 		ofProd  = "== application-prod.yml\n" + ymlTLS
 	)
 	expectProtocols(t, map[string][]string{"SSL": {
+		"== application.properties\nbootstrap.servers=a:1\nspring.profiles.active=a\n== application-a.properties\nsecurity.protocol=SSL",
+		ofProd + address + "== application.yml\nspring.kafka.client-id: ${random.uuid}",
 		ofProd + address + "== application.yml\nspring.profiles.active: @profile@",
 		"== application-kafka.yml\n" + address + "== application.yml\nspring.profiles: {active: prod, include: kafka}\n" + ofProd,
 	}, "SASL_SSL": {
@@ -245,6 +247,10 @@ func TestFilesOfOneProject(t *testing.T) {
 		dotenv + "== src/main/resources/application.yml\n" + ymlTLS, dotenv + "KAFKA_SSL=false\n" + yml + ymlTLS,
 		yml + "== .env.local\nKAFKA_SECURITY_PROTOCOL=SSL", dotenv + "== .env.local\nUSE_TLS=true", other + "== .env\nKAFKA_SSL=true",
 		dotenv + envLogin + "KAFKA_SSL=false\n== .env.local\nKAFKA_SASL_MECHANISM=SCRAM-SHA-512",
+		dotenv + "KAFKA_SSL=false\n" + yml + "spring.profiles.active: prod\n" + ofProd,
+		dotenv + "KAFKA_SSL=false\n" + yml + "spring.kafka.security.protocol: ${MODE:SSL}",
+		"== .env.local\nKAFKA_SSL=${SECURE:-false}\n== .env\nSECURE=true",
+		yml + "spring.kafka.security.protocol: ${a.b}\na.b: ${MODE:PLAINTEXT}\n== .env\nMODE=SSL",
 		"== bootstrap.yml\n" + address + "== application.yml\n" + ymlTLS, yml + "== bootstrap.yml\nspring.cloud.config.uri: http://a",
 		quarkus + "kafka.security.protocol=PLAINTEXT\nmp.messaging.incoming.a.tls-configuration-name=a",
 	}})
@@ -296,6 +302,7 @@ func TestLinkHasTheProfilesOfItsTarget(t *testing.T) {
 func TestVariablesOfSpring(t *testing.T) {
 	for _, test := range []struct{ variable, value, text, want string }{
 		{"SPRING_PROFILES_ACTIVE", "prod", "spring.profiles.active: dev\n" + onProfile("prod") + ymlTLS, "SSL"},
+		{"spring_profiles_active", "prod", onProfile("prod") + ymlTLS, "SSL"},
 		{"SPRING_PROFILES_INCLUDE", "a", onProfile("a") + ymlTLS, "SSL"},
 		{"SPRING_KAFKA_SECURITY_PROTOCOL", "SSL", ymlPlain, "SSL"},
 		{"SPRING_KAFKA_PROPERTIES_SECURITY_PROTOCOL", "SSL", "", "SSL"},

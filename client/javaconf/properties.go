@@ -32,8 +32,9 @@ type Properties struct {
 	isNested    bool // it is YAML, JSON, TOML or INI
 	isOfSpring  bool // Spring Boot reads it, whose sources of configs are known
 
-	read          []string // the files that were looked for together with it
-	profiles      []string // the active ones
+	unexpanded    map[string]sasl.Secret // the values of variables with their placeholders
+	read          []string               // the files that were looked for together with it
+	profiles      []string               // the active ones
 	knowsProfiles bool
 
 	rivals    []rival
@@ -173,7 +174,8 @@ func (p *Properties) addFile(data []byte, hasFolder, isJava bool) error {
 	isOfClient := has(func(key string) bool { return key == bootstrapKey })
 	p.hasSections = !isOfClient && has(func(key string) bool { return strings.HasPrefix(key, "kafka.") })
 	isOfApplication := has(isOfSpring) || strings.HasPrefix(filepath.Base(p.name), "application")
-	if has(springKey().MatchString) || isOfApplication && !isOfClient {
+	hasProfiles := has(func(key string) bool { return strings.HasPrefix(key, "spring.profiles.") })
+	if has(springKey().MatchString) || hasProfiles || isOfApplication && !isOfClient {
 		p.hasSections, p.isOfSpring = p.hasSections || has(isOfSpring), has(isOfSpring) && !has(isOfOtherFramework)
 		p.addApplication(own, hasFolder)
 		return nil

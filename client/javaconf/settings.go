@@ -35,6 +35,10 @@ func (p *Properties) Evaluate() (_ client.Config, ignored []*Error, _ error) {
 	if err != nil {
 		return client.Config{}, p.Misspelled(), err
 	}
+	if e := s.entries["client.id"]; errors.Is(e.err, errUnset) { // such as ${random.uuid}; any other id connects too
+		s.note("client.id", fmt.Errorf("ignored: %w", e.err))
+		delete(s.entries, "client.id")
+	}
 	cfg := client.Config{
 		ClientID:       s.text("client.id", ""),
 		Timeout:        s.millis("request.timeout.ms"),

@@ -1,6 +1,7 @@
 package javaconf
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/client/sasl"
+	"github.com/kscope/kscope/internal/lists"
 )
 
 // Applications also take configs from the environment and from other files. Unless kscope follows such a source or rules
@@ -48,35 +50,52 @@ func (p *Properties) addNeighbours() {
 	}
 	_, isStated := translated.Get(protocolKey)
 	overrides := p.isEnv && isStated // what other files leave to variables
+	var documents []document
 	for _, name := range p.neighbours() {
-		if overrides && filepath.Base(name) == ".env" {
-			continue
+		documents = append(documents, documentsOf(name)...)
+	}
+	active, users := p.profilesWith(documents), p.usersOfVariables()
+	for _, d := range documents {
+		all := d.rivals()
+		if overrides {
+			isReplaced := func(r rival) bool { return filepath.Base(d.file) == ".env" || p.decides(r) }
+			all = slices.DeleteFunc(all, isReplaced)
 		}
-		_, profile, _ := strings.Cut(strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)), "-")
-		for _, d := range documentsOf(name) {
-			all := slices.Concat(d.rivals(), p.filledBy(d).rivals())
-			if overrides {
-				all = slices.DeleteFunc(all, rival.isLeftToVariables)
-			}
-			if (p.knowsProfiles || overrides) && !p.isActive(profile, d) {
-				p.inactive = append(p.inactive, all...)
-			} else {
-				p.rivals = append(p.rivals, all...)
-			}
+		all = append(all, d.filling(users).rivals()...)
+		if (p.knowsProfiles || overrides) && !d.mayApply(active) {
+			p.inactive = append(p.inactive, all...)
+		} else {
+			p.rivals = append(p.rivals, all...)
 		}
 	}
 }
 
-func (r rival) isLeftToVariables() bool {
-	return placeholder().MatchString(r.value.Reveal()) || isUnreadSource(r.name)
+// decides reports whether the variables of the file give a line of another one its value.
+func (p *Properties) decides(r rival) bool {
+	references := placeholder().FindAllStringSubmatch(r.value.Reveal(), -1)
+	isUnset := func(m []string) bool { _, ok := p.entries[m[1]]; return !ok }
+	return references != nil && !slices.ContainsFunc(references, isUnset) || isUnreadSource(r.name) && r.line > 0
 }
 
-// isActive reports whether a document in the file of a profile, which can be "", may apply.
-func (p *Properties) isActive(profile string, d document) bool {
-	active := p.profiles
-	if text, ok := p.property("SPRING_PROFILES_ACTIVE"); ok && p.isEnv {
-		active = strings.Split(strings.ReplaceAll(text, " ", ""), ",")
+// profilesWith returns the profiles that can be active. A file of variables leaves them to the documents of its neighbours.
+func (p *Properties) profilesWith(documents []document) []string {
+	if !p.isEnv {
+		return p.profiles
 	}
+	text, _ := p.property("SPRING_PROFILES_ACTIVE")
+	for _, d := range documents {
+		for _, v := range d.values {
+			if strings.HasPrefix(dotted(v.key), "spring.profiles.") {
+				text += "," + p.springValue("", entry{value: sasl.Hide(v.text)}).value.Reveal()
+			}
+		}
+	}
+	return strings.Split(strings.ReplaceAll(text, " ", ""), ",")
+}
+
+// mayApply reports whether the name of its file and its conditions allow a document for some profiles.
+func (d document) mayApply(active []string) bool {
+	_, profile, _ := strings.Cut(strings.TrimSuffix(filepath.Base(d.file), filepath.Ext(d.file)), "-")
 	fails := func(v leaf) bool { return isCondition(v.key) && !matchesProfiles(v.text, active) }
 	return (profile == "" || slices.Contains(active, profile)) && !slices.ContainsFunc(d.values, fails)
 }
@@ -140,18 +159,26 @@ func documentsOf(name string) []document {
 	return all
 }
 
-// filledBy returns the lines of the file with the values that the variables of a document give to their placeholders.
-func (p *Properties) filledBy(d document) document {
+// usersOfVariables returns the keys of the lines with a placeholder for each name.
+func (p *Properties) usersOfVariables() map[string][]string {
 	users := map[string][]string{}
 	for _, key := range p.keysInOrder() {
-		for _, m := range placeholder().FindAllStringSubmatch(p.entries[key].value.Reveal(), -1) {
-			users[m[1]] = append(users[m[1]], key)
+		for _, m := range placeholder().FindAllStringSubmatch(cmp.Or(p.unexpanded[key].Reveal(), p.entries[key].value.Reveal()), -1) {
+			users[m[1]] = lists.AppendNew(users[m[1]], key)
 		}
 	}
-	filled := document{file: d.file}
+	return users
+}
+
+// filling returns the lines that use the variables of a document, also through other lines, with the values of those.
+func (d document) filling(users map[string][]string) document {
+	filled, isFilled := document{file: d.file}, map[string]bool{}
 	for _, v := range d.values {
-		for _, key := range users[v.key] {
-			filled.values = append(filled.values, leaf{key, v.text, v.line})
+		for left := slices.Clone(users[v.key]); len(left) > 0; left = left[1:] {
+			if key := left[0]; !isFilled[key+"="+v.text] && len(isFilled) < maxLines {
+				filled.values, isFilled[key+"="+v.text] = append(filled.values, leaf{key, v.text, v.line}), true
+				left = append(left, users[key]...)
+			}
 		}
 	}
 	return filled

@@ -74,6 +74,8 @@ const (
 
 var errExpansion = fmt.Errorf("the placeholders of the file expand to more than %d bytes", maxExpanded)
 
+var errUnset = errors.New("neither an environment variable nor a config")
+
 // springValue returns the entry with Spring's placeholders and locations resolved.
 func (p *Properties) springValue(name string, e entry) entry {
 	value := e.value.Reveal()
@@ -114,9 +116,9 @@ func (p *Properties) lookUp(match []string, isWhole bool) (string, error) {
 		return otherwise, p.errorOf(name)
 	}
 	if !settingName().MatchString(name) && !(isWhole && plainName().MatchString(name)) {
-		return "", errors.New("a placeholder is neither an environment variable nor a config")
+		return "", fmt.Errorf("a placeholder is %w", errUnset)
 	}
-	return "", fmt.Errorf("the placeholder %s is neither an environment variable nor a config", name)
+	return "", fmt.Errorf("the placeholder %s is %w", name, errUnset)
 }
 
 // property returns a value of the environment, or else of the file.
@@ -141,7 +143,7 @@ func (p *Properties) errorOf(name string) error {
 // fromVariable returns the variable that Spring binds to a name.
 func fromVariable(name string) (string, bool) {
 	upper := strings.ToUpper(strings.ReplaceAll(name, ".", "_"))
-	for _, variable := range []string{name, strings.ReplaceAll(upper, "-", ""), strings.ReplaceAll(upper, "-", "_")} {
+	for _, variable := range []string{name, strings.ReplaceAll(upper, "-", ""), strings.ReplaceAll(upper, "-", "_"), strings.ReplaceAll(name, ".", "_")} {
 		if v, ok := os.LookupEnv(variable); ok {
 			return v, true
 		}

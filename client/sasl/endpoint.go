@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/pace"
+	"github.com/kscope/kscope/internal/urlsecret"
 )
 
 // TokenEndpoint is an OAuth 2.0 token endpoint with the client credentials to
@@ -93,10 +94,10 @@ func (e TokenEndpoint) attempt(ctx context.Context, values url.Values) (token is
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, e.URL, strings.NewReader(form.Encode()))
 	if err != nil {
-		return issued{}, false, err
+		return issued{}, false, withoutQuery(err)
 	}
 	if r.URL.Scheme != "https" && !e.AllowHTTP {
-		return issued{}, false, fmt.Errorf("token endpoint %s: expected https, because the request contains the client's secret", r.URL.Redacted())
+		return issued{}, false, fmt.Errorf("token endpoint %s: expected https, because the request contains the client's secret", urlsecret.Hide(r.URL.Redacted()))
 	}
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	r.Header.Set("Accept", "application/json")
@@ -114,13 +115,21 @@ func (e TokenEndpoint) attempt(ctx context.Context, values url.Values) (token is
 	response, err := c.Do(r)
 	if err != nil {
 		untrusted := (*tls.CertificateVerificationError)(nil)
-		return issued{}, !errors.As(err, &untrusted), err
+		return issued{}, !errors.As(err, &untrusted), withoutQuery(err)
 	}
 	defer response.Body.Close()
 	token, err = readToken(response)
 	status := response.StatusCode
 	return token, status == http.StatusRequestTimeout || status == http.StatusTooManyRequests ||
 		status >= http.StatusInternalServerError && status != http.StatusNotImplemented && status != http.StatusHTTPVersionNotSupported, err
+}
+
+// withoutQuery hides the parts of the URL in an error that can have a secret.
+func withoutQuery(err error) error {
+	if e, ok := errors.AsType[*url.Error](err); ok {
+		e.URL = urlsecret.Hide(e.URL)
+	}
+	return err
 }
 
 func readToken(response *http.Response) (issued, error) {
@@ -130,7 +139,7 @@ func readToken(response *http.Response) (issued, error) {
 		Error       string          `json:"error"`
 		Description string          `json:"error_description"`
 	}
-	from := response.Request.URL.Redacted()
+	from := urlsecret.Hide(response.Request.URL.Redacted())
 	err := json.NewDecoder(io.LimitReader(response.Body, maxToken)).Decode(&body)
 	switch {
 	case response.StatusCode != http.StatusOK:

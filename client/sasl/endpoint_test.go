@@ -55,3 +55,14 @@ func TestTokenEndpoint(t *testing.T) {
 		t.Error("got a token with a cancelled context")
 	}
 }
+
+func TestQueryOfEndpointIsHidden(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	for _, e := range []TokenEndpoint{{URL: server.URL, AllowHTTP: true}, {URL: server.URL}, {URL: server.URL + "/\x7f"}} {
+		e.URL += "?client_secret=hunter2"
+		if _, err := e.Token(t.Context()); err == nil || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: got %v", e.URL, err)
+		}
+	}
+}
