@@ -26,6 +26,9 @@ func (in *Input) compare(f *field, original []byte) error {
 			f.json = nil
 		}
 	}
+	if f.isCopy && r.isReordered && f.isText() {
+		in.noteOnce("tools sort fields, so their order stays as in %s; remove that and checksum if the order is an edit", f.member)
+	}
 	if r.restored != nil {
 		in.noteOnce("a tool has rounded long numbers, so they are restored from %s: %s becomes %s; add --exact-numbers if that is an edit",
 			f.member, plainly(r.restored), r.restored)
@@ -71,9 +74,10 @@ type restorer struct {
 	isAmbiguous bool // one of them is nil
 	isLiteral   bool // it keeps how numbers are written
 
-	respelled [2][]byte // the last number that is equal but written in another way, before and after
-	restored  []byte    // the original of the last number that was restored, or nil
-	err       error
+	respelled   [2][]byte // the last number that is equal but written in another way, before and after
+	isReordered bool      // an object has its members in another order, or one of them less often
+	restored    []byte    // the original of the last number that was restored, or nil
+	err         error
 }
 
 func newRestorer(before, after []byte) *restorer {
@@ -102,6 +106,7 @@ func (r *restorer) same(before, after *walk.Node) bool {
 	switch before.Kind() {
 	case "object":
 		old, now := membersOf(before), membersOf(after)
+		r.isReordered = r.isReordered || !slices.EqualFunc(before.Inner, after.Inner, func(a, b walk.Node) bool { return a.Name == b.Name })
 		for name, n := range now {
 			if old[name] == nil || !r.same(old[name], n) {
 				return false

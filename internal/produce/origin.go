@@ -170,7 +170,7 @@ func (in *Input) checkUpdate(r *Record) error {
 		return nil
 	}
 	isDecided := t.Partition >= 0 || t.Partitioner != Automatic || o.hasNewPartition
-	if isDecided || o.isOwn && !o.hasNewKey && !o.hidesNewKey {
+	if isDecided || o.isProven && !o.hasNewKey && !o.hidesNewKey {
 		return nil
 	}
 	all, err := in.homesOf([]string{nameOf(in.Decoder.Key(&r.Record))})
@@ -180,7 +180,8 @@ func (in *Input) checkUpdate(r *Record) error {
 	}
 	own := home{key: string(r.Key), partition: r.Partition}
 	live := lists.Where(all, func(h home) bool { return !h.isDeleted && !h.isOfInput })
-	if len(live) == 0 || slices.ContainsFunc(all, func(h home) bool { return h.key == own.key && h.partition == own.partition }) {
+	isReplaced := func(h home) bool { return !h.isDeleted && h.key == own.key && h.partition == own.partition }
+	if len(live) == 0 || slices.ContainsFunc(all, isReplaced) {
 		return nil
 	}
 	return fmt.Errorf("the topic has this key in %s, so the record would not replace it; edit the whole line of that record, "+

@@ -66,6 +66,20 @@ func TestUpdatesMeetTheirKeys(t *testing.T) {
 	}
 }
 
+func TestTombstonesThatHaveMissed(t *testing.T) {
+	partitionOf := func(r *Record) string { return fmt.Sprint(r.Partition) }
+	missed := compacted(6, content.Record{Partition: 1, Key: []byte("a"), Value: []byte("v")}, content.Record{Partition: 4, Key: []byte("a")})
+	if got := readAll(`{"key":"a","value":"w"}`, InputOptions{Format: JSON, Target: missed}, partitionOf); !strings.Contains(got, "would not replace") {
+		t.Errorf("an update: %s", got)
+	}
+	empty := compacted(6)
+	empty.Partitioner = Original
+	saved := `{"partition":1,"key":"a","value":"v"}` + "\n" + `{"partition":4,"key":"a","value":null,"checksum":"c1d04330:null"}`
+	if got := readAll(saved, InputOptions{Format: JSON, Target: empty}, partitionOf); !strings.HasSuffix(got, "misses its key in partition 1|4|") {
+		t.Errorf("a restore: %s", got)
+	}
+}
+
 func TestNumbersOfAnEdit(t *testing.T) {
 	const longKey = `"key":{"id":1234567890123456800},"keyFormat":"JSON","keyRaw":"eyJpZCI6MTIzNDU2Nzg5MDEyMzQ1Njc4OX0="`
 	for _, c := range []struct{ original, rest, want string }{
@@ -74,6 +88,7 @@ func TestNumbersOfAnEdit(t *testing.T) {
 		{`{"p":1.123456789012345678}`, `"value":{"p":"1.1234567890123457"}`, "has made text of it"},
 		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},` + longKey, `|{"id":1234567890123456789}|`},
 		{`{"n":1}`, `"value":{"n":"1234567890123456800"},` + longKey, "has made text of it"},
+		{`{"a": 1, "b": 2}`, `"value":{"b":2,"a":1}`, "their order stays as in valueRaw"},
 		{`{"p":3.0}`, `"value":{"order":{"p":3}}`, "the edit has 3 instead of 3.0"},
 		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},"headers":[{"key":"id","value":"1234567890123456800"}]`, "has made text of it"},
 	} {

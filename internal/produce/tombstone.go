@@ -105,6 +105,11 @@ func (in *Input) aim(r *Record) error {
 			in.index.hint())
 	}
 	h, err := in.chooseHome(r, all)
+	isRestored := w.isTombstone && w.isCopy && (t.Partitioner == Original || !in.index.hadKeys)
+	if err != nil && isRestored {
+		in.noteOnce("the tombstone is copied as it is, although it misses its key in %s", partitionsOf(all))
+		return nil
+	}
 	if err != nil {
 		return err
 	}
