@@ -74,7 +74,8 @@ func (p *Properties) isOfClient() bool { return !p.hasSections && !p.isNested }
 type rival struct {
 	name string
 	entry
-	reason error
+	reason    error
+	isOfOther bool // document, which is not read
 }
 
 // printableName returns "" for a variable, whose place is its name.
@@ -96,12 +97,14 @@ func (s *settings) firstDoubt() *Error {
 	}
 	for _, key := range s.keysInOrder() {
 		if e := s.entries[key]; e.line > 0 && key != protocolKey {
-			all = append(all, rival{key, e, nil})
+			all = append(all, rival{name: key, entry: e})
 		}
 	}
 	services := otherServices(all)
 	for _, r := range all {
-		if err := s.doubtAbout(r.name, r.entry, services); err != nil || r.line == 0 && r.name == "" {
+		isUnread := r.name == "" && r.line == 0
+		selects := r.isOfOther && !s.hasVariables && lineOf(r.name, r.entry).selectsConfigs()
+		if err := s.doubtAbout(r.name, r.entry, services); err != nil || isUnread || selects {
 			return &Error{r.where, r.printableName(), cmp.Or(r.reason, err)}
 		}
 	}
@@ -224,5 +227,5 @@ func (p *Properties) replace(name string, old, by entry) {
 	if profile, _ := p.property("quarkus.profile"); by.written == "%prod."+old.written && profile == "" {
 		return // Quarkus defines this order
 	}
-	p.rivals = append(p.rivals, rival{name, old, fmt.Errorf("%s has another value for it", strings.TrimPrefix(by.where, p.name+": "))})
+	p.rivals = append(p.rivals, rival{name: name, entry: old, reason: fmt.Errorf("%s has another value for it", strings.TrimPrefix(by.where, p.name+": "))})
 }

@@ -251,6 +251,10 @@ func TestFilesOfOneProject(t *testing.T) {
 		dotenv + "KAFKA_SSL=false\n" + yml + "spring.kafka.security.protocol: ${MODE:SSL}",
 		"== .env.local\nKAFKA_SSL=${SECURE:-false}\n== .env\nSECURE=true",
 		yml + "spring.kafka.security.protocol: ${a.b}\na.b: ${MODE:PLAINTEXT}\n== .env\nMODE=SSL",
+		yml + "== .env\nexport SPRING_PROFILES_ACTIVE=prod\n" + ofProd, yml + "== .env\nJAVA_OPTS=-Dspring.profiles.active=prod\n" + ofProd,
+		yml + "== .env\nSPRING_CONFIG_IMPORT=a", yml + "== bootstrap.yml\nspring.profiles.include: prod\n" + ofProd,
+		quarkus + "== .env\nQUARKUS_PROFILE=staging", dotenv + "== .env.local\nMSK_TLS_ENABLED=true",
+		"== .env.local\nKAFKA_SSL=false\n== .env\nKAFKA_SECURITY_PROTOCOL=SSL",
 		"== bootstrap.yml\n" + address + "== application.yml\n" + ymlTLS, yml + "== bootstrap.yml\nspring.cloud.config.uri: http://a",
 		quarkus + "kafka.security.protocol=PLAINTEXT\nmp.messaging.incoming.a.tls-configuration-name=a",
 	}})

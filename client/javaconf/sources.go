@@ -21,7 +21,15 @@ func dotted(variable string) string { return strings.ReplaceAll(strings.ToLower(
 
 // isRival reports whether a line of another source can change the protocol or the login.
 func (l line) isRival() bool {
-	return (l.isOfKafka() || l.isOnlySwitch()) && (l.mentionsTLS() || l.hasWord(" sasl mechanism "))
+	isOwn := l.isOfKafka() || l.mentions(vendorName, false) || l.isOnlySwitch()
+	return isOwn && (l.mentionsTLS() || l.hasWord(" sasl mechanism "))
+}
+
+// selectsConfigs reports whether a line of another source chooses the profiles or the files of an application.
+func (l line) selectsConfigs() bool {
+	key := dotted(l.key)
+	isOfProfiles := strings.HasPrefix(key, "spring.profiles.") || key == "quarkus.profile"
+	return isOfProfiles || isUnreadSource(key) || strings.Contains(l.value, "-Dspring.") || strings.Contains(l.value, "-Dquarkus.")
 }
 
 // rivalVariables returns the variables of the environment that can replace the lines of the file.
@@ -36,7 +44,7 @@ func (p *Properties) rivalVariables() (all []rival) {
 		isPath := strings.ContainsRune(value, filepath.Separator) && !mentionsKafka(name) && !l.hasProtocol() // it can have any words
 		if l.isRival() && !isPath || isInFile && l.mentionsTLS() {
 			e := entry{value: sasl.Hide(value), where: "$" + name, line: 1}
-			all = append(all, rival{name, e, errors.New("the application can take it from the environment")})
+			all = append(all, rival{name: name, entry: e, reason: errors.New("the application can take it from the environment")})
 		}
 	}
 	return all
@@ -58,7 +66,10 @@ func (p *Properties) addNeighbours() {
 	for _, d := range documents {
 		all := d.rivals()
 		if overrides {
-			isReplaced := func(r rival) bool { return filepath.Base(d.file) == ".env" || p.decides(r) }
+			isReplaced := func(r rival) bool {
+				_, isSet := p.entries[r.name]
+				return isSet && filepath.Base(d.file) == ".env" || p.decides(r)
+			}
 			all = slices.DeleteFunc(all, isReplaced)
 		}
 		all = append(all, d.filling(users).rivals()...)
@@ -156,6 +167,13 @@ func documentsOf(name string) []document {
 	if err != nil {
 		return []document{{file: name, isUnread: true}}
 	}
+	for _, d := range all {
+		for i, v := range d.values {
+			if key, text, ok := strings.Cut(v.text, "="); ok && v.key == "export" { // as a shell has it
+				d.values[i].key, d.values[i].text = key, text
+			}
+		}
+	}
 	return all
 }
 
@@ -191,10 +209,9 @@ func (d document) rivals() (all []rival) {
 	}
 	for _, v := range d.values {
 		l := newLine(v.key, v.text)
-		addsConfigs := l.maySelectProfile() && !isCondition(v.key) || isUnreadSource(v.key)
-		if addsConfigs || l.isRival() {
+		if l.maySelectProfile() && !isCondition(v.key) || l.selectsConfigs() || l.isRival() {
 			e := entry{value: sasl.Hide(v.text), where: d.place(v.line), line: v.line}
-			all = append(all, rival{v.key, e, errors.New("the application can use this line too")})
+			all = append(all, rival{v.key, e, errors.New("the application can use this line too"), true})
 		}
 	}
 	return all
