@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -303,6 +304,9 @@ func TestFunctionGrowth(t *testing.T) {
 	}
 	c := message.New(catalog.Builtin(), "")
 	engine := session.New(c.Catalog)
+	// Regular expressions keep their memory in a pool for each processor, which a collection empties.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	for name, f := range map[string]func([]byte){
 		"schema.Parse":     func(b []byte) { _, _ = schema.Parse("a.json", b) },
 		"fault.ParseRules": func(b []byte) { _, _ = fault.ParseRules("a.rules", b) },
@@ -322,6 +326,7 @@ func TestFunctionGrowth(t *testing.T) {
 	} {
 		for _, piece := range []string{"\x00", "[", "{", `"`, `\`, "a=1\n", "a", " ", "\n", "//", "/*", "# a\n", "- a: ", `{"a":`, "1,", "a.b(", "sasl.jaas.config=a b c=d \\\n"} {
 			t.Run(name+" "+piece, func(t *testing.T) {
+				runtime.GC()
 				each := checkLinear(t, "allocated bytes", 16<<10, 1<<20, func(n int) int64 {
 					text := repeated("", piece)(n)
 					return allocated(func() { f(text) })
