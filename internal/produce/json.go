@@ -183,7 +183,7 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 		return fmt.Errorf("key was removed, but %s has its bytes; remove that too for no key, or add --verbatim to write them", key.member)
 	}
 	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
-	r.origin.hidesNewKey = key.sum == "" || key.isOnlyBytes()
+	r.origin.hidesNewKey, r.origin.hasKeySchema = key.sum == "" || key.isOnlyBytes(), key.schemaID != ""
 	if err := in.parseValue(r, l, valueSum); err != nil {
 		return err
 	}

@@ -22,6 +22,7 @@ type home struct {
 	partition int32
 	isDeleted bool // by its newest record
 	isOfInput bool // that record is, so the topic may not have it yet
+	isStored  bool // the topic has it
 }
 
 // keyIndex has the keys of a topic and of the input so far, by their names; see nameOf.
@@ -68,9 +69,10 @@ func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) {
 		i, all, x.room = len(all), append(all, h), x.room-entryBytes-len(name)-len(r.Key)
 		x.homes[name] = all
 	}
-	if h := &all[i]; isOfInput || !h.isOfInput {
+	h := &all[i]
+	h.isStored, x.hadKeys = h.isStored || !isOfInput, x.hadKeys || !isOfInput
+	if isOfInput || !h.isOfInput {
 		h.isDeleted, h.isOfInput = r.Value == nil, isOfInput
-		x.hadKeys = x.hadKeys || !isOfInput
 	}
 }
 

@@ -21,6 +21,7 @@ type origin struct {
 	partition         int32
 	offset, timestamp int64
 	hasNewKey         bool
+	hasKeySchema      bool
 	hidesNewKey       bool // no checksum would show an edit of the key
 	hasNewPartition   bool
 	hasNewTimestamp   bool
@@ -81,8 +82,9 @@ func (in *Input) checkTimestamp(l *line, o *origin) error {
 
 // kinship is whether the lines that name the topic of the target are from that, or from its namesake in another cluster.
 type kinship struct {
-	isOwn    bool
-	isProven bool // by a record in the topic
+	isOwn      bool
+	isProven   bool // by a record in the topic
+	isDoubtful bool // that record is gone, or cannot be read
 }
 
 // kinshipOf returns whether a record returns to its topic. It assumes so unless the first unedited place shows otherwise.
@@ -101,7 +103,8 @@ func (in *Input) kinshipOf(r *Record) kinship {
 		key, timestamp, err := t.Find(o.partition, o.offset)
 		k.isProven = err == nil && timestamp == o.timestamp
 		hasKey := err == nil && o.isOfTraffic && key != nil && bytes.Equal(key, r.Key)
-		k.isOwn = k.isProven || hasKey || err != nil && !errors.Is(err, ErrNotYet)
+		k.isDoubtful = err != nil && !errors.Is(err, ErrNotYet)
+		k.isOwn = k.isProven || hasKey || k.isDoubtful
 	}
 	in.kinship = &k
 	return k
@@ -178,8 +181,11 @@ func (in *Input) checkUpdate(r *Record) error {
 		in.noteOnce("records may miss their keys, because the topic cannot be read: %v", err)
 		return nil
 	}
+	if len(all) == 0 && in.index.undecoded && r.origin.hasKeySchema {
+		in.noteOnce("the topic may have this key with another schema id; --registry checks that")
+	}
 	own := home{key: string(r.Key), partition: r.Partition}
-	live := lists.Where(all, func(h home) bool { return !h.isDeleted && !h.isOfInput })
+	live := lists.Where(all, func(h home) bool { return !h.isDeleted && h.isStored })
 	isReplaced := func(h home) bool { return !h.isDeleted && h.key == own.key && h.partition == own.partition }
 	if len(live) == 0 || slices.ContainsFunc(all, isReplaced) {
 		return nil
@@ -192,7 +198,14 @@ func (in *Input) checkUpdate(r *Record) error {
 func (in *Input) checkKeptPartition(r *Record) error {
 	const hint = "add --partitioner key if the key was edited, or else --partitioner original"
 	t, o := in.Target, r.origin
-	if !o.hidesNewKey || o.hasNewPartition || r.hasStoredKey || r.Key == nil || t.partitionOf(r.Key) == o.partition {
+	if o.hasNewPartition || r.hasStoredKey || r.Key == nil || t.partitionOf(r.Key) == o.partition {
+		return nil
+	}
+	if !o.hidesNewKey {
+		if o.isDoubtful {
+			in.noteOnce("the record keeps its partition %d, but the topic no longer shows that it is from here; "+
+				"for a copy from another cluster, add --partitioner key", o.partition)
+		}
 		return nil
 	}
 	if !t.isCompacted {

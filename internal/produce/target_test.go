@@ -26,7 +26,7 @@ func TestPartitions(t *testing.T) {
 		line, want  string
 	}{
 		"own topic":             {Automatic, line("a", "t", 1, 0), "1|"},
-		"removed record":        {Automatic, line("a", "t", 1, 3), "1|"},
+		"removed record":        {Automatic, line("a", "t", 1, 3), "line 1: the record keeps its partition 1, but"},
 		"edited key":            {Automatic, strings.Replace(line("a", "t", 1, 0), "c1d04330", "00000000", 1), "4|"},
 		"other topic":           {Automatic, line("a", "u", 1, 0), "4|"},
 		"namesake":              {Automatic, line("a", "t", 1, 1), leaves + "1;"},
@@ -71,6 +71,16 @@ func TestTombstonesThatHaveMissed(t *testing.T) {
 	missed := compacted(6, content.Record{Partition: 1, Key: []byte("a"), Value: []byte("v")}, content.Record{Partition: 4, Key: []byte("a")})
 	if got := readAll(`{"key":"a","value":"w"}`, InputOptions{Format: JSON, Target: missed}, partitionOf); !strings.Contains(got, "would not replace") {
 		t.Errorf("an update: %s", got)
+	}
+	twice := `{"topic":"t","partition":1,"key":"a","value":"v"}` + "\n" + `{"key":"a","value":"w"}`
+	stored := compacted(6, content.Record{Partition: 1, Key: []byte("a"), Value: []byte("v")})
+	if got := readAll(twice, InputOptions{Format: JSON, Target: stored}, partitionOf); !strings.Contains(got, "would not replace") {
+		t.Errorf("an update after a copy: %s", got)
+	}
+	expired := `{"topic":"t","partition":4,"key":"a","value":null,"checksum":"c1d04330:null"}`
+	others := compacted(6, content.Record{Key: []byte("b"), Value: []byte("v")})
+	if got := readAll(expired, InputOptions{Format: JSON, Target: others}, partitionOf); !strings.HasSuffix(got, "deletes nothing|4|") {
+		t.Errorf("a tombstone that has expired: %s", got)
 	}
 	empty := compacted(6)
 	empty.Partitioner = Original
@@ -118,7 +128,7 @@ func TestCopies(t *testing.T) {
 		origin
 		isCopy, fails bool
 	}{
-		{origin{offset: 6, timestamp: now, kinship: kinship{true, true}}, true, false},
+		{origin{offset: 6, timestamp: now, kinship: kinship{isOwn: true, isProven: true}}, true, false},
 		{origin{offset: 6, timestamp: now}, false, false}, // a namesake in the same millisecond
 		{origin{offset: 6, timestamp: now, kinship: kinship{isOwn: true}}, false, true},
 		{origin{offset: 4, timestamp: now, kinship: kinship{isOwn: true}}, false, false},

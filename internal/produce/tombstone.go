@@ -97,7 +97,7 @@ func (in *Input) aim(r *Record) error {
 			"--partitioner key or TOPIC/PARTITION writes it unchecked", err)
 	case len(all) == 0 && w.isTombstone && !in.index.hadKeys: // compaction had removed the key before the topic was saved
 		return w.err
-	case len(all) == 0 && isDecided:
+	case len(all) == 0 && (isDecided || w.isTombstone && w.isCopy && r.origin.isOwn): // its key has expired since
 		in.noteOnce("the topic has no record with this key, so the tombstone deletes nothing%s", in.index.hint())
 		return w.err
 	case len(all) == 0:
