@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -64,6 +65,8 @@ func interruptChild(t *testing.T, signal syscall.Signal) (report childReport) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.run=^TestChild$")
 	cmd.Env = append(os.Environ(), childVar+"=1")
+	var printed strings.Builder
+	cmd.Stdout = &printed
 	out, err := cmd.StderrPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -75,7 +78,7 @@ func interruptChild(t *testing.T, signal syscall.Signal) (report childReport) {
 	if err != nil {
 		// without a report, the child has skipped its test
 		if err := cmd.Wait(); err != nil || tool.Required() {
-			t.Fatal("the child failed: ", err)
+			t.Fatalf("the child failed: %v\n%s", err, &printed)
 		}
 		t.Skip("LEFT OUT: the child could not run Kafka here")
 	}
