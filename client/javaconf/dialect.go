@@ -23,40 +23,9 @@ func (p *Properties) Translate() *Properties {
 	p.rivals, t.isNested, t.isOfSpring = slices.Clone(p.rivals), p.isNested, p.isOfSpring
 	t.inactive, t.target = p.inactive, p.target
 	t.hasVariables = p.hasVariables || p.isEnv
-	type candidate struct {
-		name string
-		rank int
-		entry
-	}
-	var all []candidate
 	bundle := p.springBundle()
-	t.hasSections = p.hasSections || p.isEnv
-	for _, key := range p.keysInOrder() {
-		e := p.entries[key]
-		c := candidate{name: key, entry: e}
-		c.written = cmp.Or(e.written, key)
-		if name, ok := synonyms()[key]; ok {
-			c.name, c.rank = name, 1
-		} else if name, ok := p.variable(key); ok {
-			c.name, c.rank = name, 1
-		} else if name, rank, ok := springName(key); ok {
-			c.name, c.rank, c.entry, t.hasSections = name, 2+rank, p.springValue(name, c.entry), true
-		} else if name, rank, ok := quarkusName(key); ok {
-			c.name, c.rank, c.entry, t.hasSections = name, 2+rank, p.springValue(name, c.entry), true
-		} else if name, ok := bundle.setting(key); ok {
-			c.rank = 2
-			c.name, c.entry = p.bundleValue(name, c.entry)
-		}
-		if c.name == protocolKey && p.isNested { // TOML has quotes
-			c.value = sasl.Hide(strings.Trim(c.value.Reveal(), `"' `))
-		}
-		if isUnset := p.isEnv && c.name == protocolKey && c.value.Reveal() == "" && c.err == nil && !c.isExpanded; isUnset {
-			continue // as in a template
-		}
-		if key != bundle.key || key == "" {
-			all = append(all, c)
-		}
-	}
+	all, hasSections := p.candidates(bundle)
+	t.hasSections = p.hasSections || p.isEnv || hasSections
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, b.order-a.order) })
 	for _, c := range all {
 		first, taken := t.entries[c.name]
@@ -79,6 +48,44 @@ func (p *Properties) Translate() *Properties {
 	}
 	t.addScheme()
 	return t
+}
+
+// candidate is a line under Kafka's name for it. A lower rank takes precedence.
+type candidate struct {
+	name string
+	rank int
+	entry
+}
+
+// candidates returns the lines under Kafka's names, and whether any of them had the prefix of a framework.
+func (p *Properties) candidates(bundle *bundle) (all []candidate, hasSections bool) {
+	for _, key := range p.keysInOrder() {
+		e := p.entries[key]
+		c := candidate{name: key, entry: e}
+		c.written = cmp.Or(e.written, key)
+		if name, ok := synonyms()[key]; ok {
+			c.name, c.rank = name, 1
+		} else if name, ok := p.variable(key); ok {
+			c.name, c.rank = name, 1
+		} else if name, rank, ok := springName(key); ok {
+			c.name, c.rank, c.entry, hasSections = name, 2+rank, p.springValue(name, c.entry), true
+		} else if name, rank, ok := quarkusName(key); ok {
+			c.name, c.rank, c.entry, hasSections = name, 2+rank, p.springValue(name, c.entry), true
+		} else if name, ok := bundle.setting(key); ok {
+			c.rank = 2
+			c.name, c.entry = p.bundleValue(name, c.entry)
+		}
+		if c.name == protocolKey && p.isNested { // TOML has quotes
+			c.value = sasl.Hide(strings.Trim(c.value.Reveal(), `"' `))
+		}
+		if isUnset := p.isEnv && c.name == protocolKey && c.value.Reveal() == "" && c.err == nil && !c.isExpanded; isUnset {
+			continue // as in a template
+		}
+		if key != bundle.key || key == "" {
+			all = append(all, c)
+		}
+	}
+	return all, hasSections
 }
 
 // addScheme takes a missing security.protocol from the addresses.
