@@ -262,6 +262,17 @@ func TestFilesOfOneProject(t *testing.T) {
 	expectProtocols(t, map[string][]string{"refused": {dotenv + envLogin + "KAFKA_SSL=false"}})
 }
 
+func TestTooManyValuesForPlaceholders(t *testing.T) {
+	var users, values strings.Builder
+	for i := range 101 {
+		fmt.Fprintf(&users, "a.b%d: ${A:}\n", i)
+		fmt.Fprintf(&values, "A=%d\n", i)
+	}
+	if got, printed := protocolOf(t, yml+users.String()+"== .env\n"+values.String()); got != "refused" {
+		t.Errorf("got %s: %.200s", got, printed)
+	}
+}
+
 func TestAnotherAddressCanBeOfAProfile(t *testing.T) {
 	p, err := javaconf.Parse("application.yml", []byte("spring.kafka.bootstrap-servers: a:1\n"+onProfile("prod")+ymlTLS))
 	if err != nil {

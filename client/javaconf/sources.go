@@ -193,7 +193,10 @@ func (d document) filling(users map[string][]string) document {
 	filled, isFilled := document{file: d.file}, map[string]bool{}
 	for _, v := range d.values {
 		for left := slices.Clone(users[v.key]); len(left) > 0; left = left[1:] {
-			if key := left[0]; !isFilled[key+"="+v.text] && len(isFilled) < maxLines {
+			if len(isFilled) == maxLines { // the rest can ask for TLS
+				return document{file: d.file, isUnread: true}
+			}
+			if key := left[0]; !isFilled[key+"="+v.text] {
 				filled.values, isFilled[key+"="+v.text] = append(filled.values, leaf{key, v.text, v.line}), true
 				left = append(left, users[key]...)
 			}
