@@ -16,6 +16,7 @@ type sample struct {
 	done         int64         // both since its first sample
 	delay        time.Duration // the highest of its partitions
 	pause        time.Duration // the longest since the sample before
+	waited       time.Duration // the longest wait of a record that these commits have passed
 	blur         time.Duration // by which the commit can have been earlier
 	isMeasured   bool          // otherwise delay is a lower limit
 	isRest       bool
@@ -31,6 +32,7 @@ type course struct {
 	base    sample
 	least   time.Duration
 	peak    span // the longest delay
+	worst   Peak // after the rest
 	isLossy bool // retention has deleted unread records
 	// recovered is the lowest lag of the present recovery. It becomes relapse if the lag then reaches a new height.
 	recovered, relapse int64
@@ -61,6 +63,7 @@ func (c *course) add(s sample) {
 		c.thin()
 	}
 	if !s.isRest {
+		c.worst = c.worst.Max(s.peak())
 		c.noteRecovery(s.lag)
 	}
 }

@@ -88,6 +88,9 @@ func (f *Flow) Settle(now time.Time) {
 	if s.isRest {
 		s.delay = restDelay
 	}
+	if f.stop != nil && f.stop.To.UnixNano() > f.sampled { // these commits have ended it
+		f.stop.Peak = f.stop.Peak.Max(s.peak())
+	}
 	if s.isRest && restDelay < f.floor/2 {
 		f.floor = 0 // it was a backlog
 	}
@@ -211,6 +214,7 @@ type Stop struct {
 	From, To time.Time
 	Tracks   []*Track
 	Offset   int64 // at which the first of them stood
+	Peak     Peak
 
 	before rhythm
 }

@@ -11,6 +11,8 @@ type Head struct {
 	// Offset is that of the first unread record, and Waiting the number of records from there on. It is 0 if
 	// they can all be markers.
 	Offset, Waiting int64
+	// Lag is the number of offsets from the committed one to the end, whatever they are.
+	Lag int64
 	// Seen is the last time at which the offset is known to have been there.
 	Seen time.Time
 	// Excused is a time before which the reader could not make progress; zero if there is none.
@@ -81,9 +83,10 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 	if j.State == KeepsUp && p.IsPartial {
 		j.State, j.Lacks = NotKnown, LacksOffsets
 	}
+	j.Peak = f.peakOf(p, j.Wait)
 	if j.lacksCommit() {
 		j.Standing = Standing{State: NotKnown, Lacks: LacksCommit, Wait: j.Wait, AtLeast: j.AtLeast || j.hasOlder(), Lag: j.Lag, Pause: j.Pause,
-			Limit: j.Limit, Pauses: j.Pauses, Tolerance: j.Tolerance}
+			Limit: j.Limit, Pauses: j.Pauses, Tolerance: j.Tolerance, Peak: j.Peak}
 		return j.Standing
 	}
 	if tolerance.Basis == ByUser && !j.IsGone() {

@@ -84,7 +84,7 @@ func (c story) play(each func(second int, s *Standing)) {
 				offsets[i] = offset
 				t.Add(Point{At: p.Now, Offset: offset, IsExact: true})
 			}
-			p.Heads = append(p.Heads, Head{Track: t, Offset: offsets[i], Waiting: end - offsets[i], Seen: p.Now})
+			p.Heads = append(p.Heads, Head{Track: t, Offset: offsets[i], Waiting: end - offsets[i], Lag: end - offsets[i], Seen: p.Now})
 		}
 		f.Settle(p.Now)
 		each(s, new(Judge(&f, p, c.tolerance)))

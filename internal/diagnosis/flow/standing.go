@@ -48,6 +48,8 @@ type Standing struct {
 	Wait    time.Duration
 	AtLeast bool
 	Lag     int64 // the records that wait
+	// Peak is the worst since the flow has last kept up.
+	Peak Peak
 	// Pause is for how long a partition has stood still although a record waited, and Limit the pause that is a stop.
 	Pause, Limit time.Duration
 	Pauses       []time.Duration // of each head

@@ -263,6 +263,7 @@ func (t *Track) advance(p Point) {
 			f.lulls.add(s, 0)
 		}
 	}
+	f.next.waited = max(f.next.waited, t.waitedBefore(pause))
 	t.moveTo(p)
 	f.last = max(f.last, at)
 	read := p.Offset - before

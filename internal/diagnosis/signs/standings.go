@@ -234,6 +234,10 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		offset = u.Position.V
 	}
 	h := flow.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: certainRecords(u), Seen: lastSight(q, u), Excused: u.Doubted()}
+	h.Lag = LagOf(u)
+	if u.Flow.IsPositions {
+		h.Lag = max(u.Partition.End.V-offset, 0)
+	}
 	if r := u.Partition.Released; r.Known() && r.V <= offset+flow.Markers {
 		h.Excused = model.Later(h.Excused, r.At) // an open transaction has kept the records from it until then
 	}

@@ -1,0 +1,41 @@
+package flow
+
+import "time"
+
+// Peak is the worst that a flow has been in some time. Both figures are lower limits, as far as its points are sparse.
+type Peak struct {
+	Lag  int64         // in offsets
+	Wait time.Duration // of a record
+}
+
+// Max returns the higher figures of two peaks.
+func (p Peak) Max(other Peak) Peak { return Peak{max(p.Lag, other.Lag), max(p.Wait, other.Wait)} }
+
+// peak returns the figures of the moment before the commits of a sample.
+func (s *sample) peak() Peak {
+	lag := s.lag - s.lagBlur
+	if s.blur == 0 { // otherwise some of the records that were read can have arrived after the commit
+		lag += s.read
+	}
+	return Peak{max(lag, 0), s.waited}
+}
+
+// waitedBefore returns how long the oldest record that a commit passes has waited. The commit has ended a pause.
+func (t *Track) waitedBefore(pause time.Duration) time.Duration {
+	// The offset can be that of a marker, which has not waited. The pause and the delay leave these out.
+	most := pause + t.arrival(t.unread).blur()
+	if t.isBehind {
+		most += t.delay
+	}
+	wait, _ := t.Wait(t.offset, time.Unix(0, t.confirmed))
+	return min(wait, most)
+}
+
+// peakOf returns the worst of a flow since it has last kept up, given the figures of the present.
+func (f *Flow) peakOf(p *Present, wait time.Duration) Peak {
+	now := Peak{Wait: wait}
+	for _, h := range p.Heads {
+		now.Lag += h.Lag
+	}
+	return now.Max(f.course.worst)
+}
