@@ -3,9 +3,7 @@ package trafficcmd
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -21,8 +19,9 @@ import (
 const describeHelp = `Describe prints the groups, topics and brokers of a running cluster at once,
 with the facts that kscope ui shows. With a NAME, it prints the members, hosts
 and consumer lag of a group; the groups, changed configs, leaders, replicas and
-ISR of a topic; or the disks and changed configs of a broker. Topics can be a
-list with patterns.
+ISR of a topic; or the disks and changed configs of a broker. Without its kind,
+NAME stands for all that have it. Topics and groups can be a list with commas,
+and have the wildcards * and ?.
 
 For a topic, it also reads the newest 50 records, and prints the formats of their
 keys and values. With --registry, it adds the schemas and their newest versions.
@@ -35,43 +34,26 @@ It only reads, and does not look for problems; kscope doctor does.
 Exit codes: 0 success, 1 a request has failed, so that the result is incomplete,
 2 the cluster does not respond, the name does not exist, or another error.`
 
-var describedKinds = []string{string(sheet.Topic), string(sheet.Group), string(sheet.Broker)}
-
-// kindIn returns the kind that a word names in the singular or plural, or "".
-func kindIn(word string) sheet.Kind {
-	if word = strings.TrimSuffix(word, "s"); slices.Contains(describedKinds, word) {
-		return sheet.Kind(word)
-	}
-	return ""
-}
-
-// splitDescribed separates the address in the arguments of describe, if there is one, from the rest.
-func splitDescribed(args []string) (addrs, rest []string) {
-	if len(args) == 0 || kindIn(args[0]) != "" {
-		return nil, args
-	}
-	return args[:1], args[1:]
-}
-
 func (a *app) describeCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "describe [ADDR] [topic|group|broker [NAME]]",
+		Use:   "describe [ADDR] [topic|group|broker] [NAME]",
 		Short: "print the groups, topics or brokers of a cluster, or one of them",
 		Long:  describeHelp,
 		Example: `  kscope describe localhost:9092
   kscope describe prod groups
-  kscope describe prod topic orders
+  kscope describe prod orders
+  kscope describe prod groups 'billing-*'
   kscope describe prod group billing -o json`,
 	}
 	f := a.addSurvey(cmd)
 	values := a.AddValues(cmd)
 	env.AddOutput(cmd, &f.output, []string{"table", "json"})
 	f.OmitsAddress = func(args []string) bool {
-		addrs, _ := splitDescribed(args)
+		addrs, _ := splitDescribed(args, f.ConnectFlags)
 		return addrs == nil
 	}
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
-		switch _, rest := splitDescribed(args); {
+		switch _, rest := splitDescribed(args, f.ConnectFlags); {
 		case len(rest) == 0:
 			return near.Beginning(prefix, describedKinds), cobra.ShellCompDirectiveNoFileComp
 		case len(rest) == 1 && kindIn(rest[0]) == sheet.Topic:
@@ -85,43 +67,14 @@ func (a *app) describeCommand() *cobra.Command {
 	return cmd
 }
 
-// describedRef returns the sheet that the arguments after the address name.
-func describedRef(args []string) (ref sheet.Ref, err error) {
-	if len(args) == 0 {
-		return ref, nil
-	}
-	if ref.Kind = kindIn(args[0]); ref.Kind == "" {
-		hint := map[string]string{
-			"schema": "; topic NAME shows the schemas of a topic",
-			"acl":    "; topic NAME and group NAME show the ACLs that apply to them",
-		}[strings.TrimSuffix(args[0], "s")]
-		return ref, fmt.Errorf("expected topic, group or broker after the address, found %q%s", args[0], hint)
-	}
-	if len(args) > 2 || slices.Contains(args, "") {
-		return ref, fmt.Errorf("expected the name of one %s, found %q", ref.Kind, args[1:])
-	}
-	ref.Name = strings.Join(args[1:], "")
-	return ref, nil
-}
-
-func (a *app) describe(ctx context.Context, args []string, f *doctorFlags, values *env.ValueFlags) error {
-	addrs, rest := splitDescribed(args)
-	ref, err := describedRef(rest)
+// describeSheet prints one sheet, whose name can be a list with patterns.
+func (a *app) describeSheet(ctx context.Context, addrs []string, ref sheet.Ref, f *doctorFlags, values *env.ValueFlags) error {
+	c, err := a.surveyOnce(ctx, addrs, surveyed(ref), f, values)
 	if err != nil {
 		return err
 	}
-	selection := ""
-	if ref.Kind == sheet.Topic && topic.IsSelection(ref.Name) {
-		selection, ref.Name = ref.Name, ""
-	}
-	c, err := a.surveyOnce(ctx, addrs, ref, f, values)
-	if err != nil {
+	if ref, err = narrowed(c, ref); err != nil {
 		return err
-	}
-	if selection != "" {
-		if c.Topics = lists.Where(c.Topics, func(t *inventory.Topic) bool { return topic.Selects(selection, t.Name) }); c.Topics == nil {
-			return fmt.Errorf("no topic matches %q", selection)
-		}
 	}
 	s, err := sheet.Of(c, ref)
 	if err == nil && f.output == "json" {

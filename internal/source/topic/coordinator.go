@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/node/readonly"
@@ -176,20 +174,7 @@ func (k *Coordinator) failure(code string) error {
 
 // missing returns the error for a group that does not exist, with similar names.
 func (k *Coordinator) missing(ctx context.Context) error {
-	c, names := k.cluster, map[string]bool{}
-	ctx, cancel := context.WithTimeout(ctx, c.Config.ConnectTimeout+time.Second)
-	defer cancel()
-	for _, b := range c.brokers { // only for the suggestion, so errors do not matter
-		conn, err := c.dial(ctx, b.addr, len(c.brokers) == 1)
-		if err != nil {
-			continue
-		}
-		r, _, _ := conn.Ask(ctx, "ListGroups", conn.Version("ListGroups", from(0)), object{})
-		for g := range r.Get("Groups").Elements() {
-			names[g.Get("GroupId").Text()] = true
-		}
-		conn.Close()
-	}
-	hint := near.Hint(near.Some(k.group, slices.Sorted(maps.Keys(names)), 3)...)
+	names, _ := k.cluster.groupNames(ctx) // only for the suggestion, so errors do not matter
+	hint := near.Hint(near.Some(k.group, names, 3)...)
 	return fmt.Errorf("%w %q%s", ErrNoGroup, k.group, hint)
 }

@@ -1,0 +1,78 @@
+package topic
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Names are those that a user can see in a cluster, in their order.
+type Names struct {
+	Topics, Groups []string
+	Brokers        []string // ids and addresses
+	// Err is the reason why Groups is incomplete, or nil.
+	Err error
+}
+
+// Names returns the names of the topics, groups and brokers.
+func (c *Cluster) Names(ctx context.Context) (all Names, err error) {
+	if err := c.begin(ctx, ""); err != nil {
+		return all, err
+	}
+	for id, b := range c.brokers {
+		all.Brokers = append(all.Brokers, strconv.Itoa(int(id)), b.addr)
+	}
+	slices.Sort(all.Brokers)
+	all.Topics = slices.Sorted(maps.Keys(c.topics))
+	all.Groups, all.Err = c.groupNames(ctx)
+	return all, nil
+}
+
+// groupNames returns the groups of the brokers that respond, and the error of another one.
+func (c *Cluster) groupNames(ctx context.Context) (all []string, failure error) {
+	type result struct {
+		names []string
+		err   error
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.Config.ConnectTimeout+time.Second)
+	defer cancel()
+	results := make(chan result)
+	for _, b := range c.brokers { // at once, so that a broker that is down does not take the time of the others
+		go func() {
+			names, err := c.groupsOf(ctx, b)
+			if err != nil {
+				err = fmt.Errorf("broker %d: %w", b.id, err)
+			}
+			results <- result{names, err}
+		}()
+	}
+	for range c.brokers {
+		r := <-results
+		all, failure = append(all, r.names...), cmp.Or(failure, r.err)
+	}
+	slices.Sort(all)
+	return slices.Compact(all), failure
+}
+
+func (c *Cluster) groupsOf(ctx context.Context, b *broker) (names []string, err error) {
+	conn, err := c.dial(ctx, b.addr, len(c.brokers) == 1)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	r, _, err := conn.Ask(ctx, "ListGroups", conn.Version("ListGroups", from(0)), object{})
+	if err != nil {
+		return nil, err
+	}
+	for g := range r.Get("Groups").Elements() {
+		names = append(names, g.Get("GroupId").Text())
+	}
+	if code := c.errorIn(r); code != "" {
+		return names, fmt.Errorf("ListGroups returned %s", code)
+	}
+	return names, nil
+}
