@@ -99,6 +99,12 @@ type Sampled struct {
 	Next  int64 `json:"next,omitzero"` // the offset of the first one that the group has not read; negative if there is none
 }
 
+// Wait is something that further rounds can decide.
+type Wait struct {
+	Subject string        // a phrase such as `group "billing"`
+	Left    time.Duration // at most
+}
+
 // RoundSink is a Sink that works in the rounds of a source with Visits.
 type RoundSink interface {
 	// Round is called at the end of each round. Its arguments are valid until it returns.

@@ -7,13 +7,17 @@ import (
 )
 
 // Tail describes the newest records of a topic. Its JSON has no keys or values.
-// A record is fresh if it has arrived since the first round, or since the last Tail.
+// A record is fresh if it has arrived since the first round, or in a watch since the last Tail.
 type Tail struct {
 	Topic   string `json:"topic"`
 	Records int64  `json:"records,omitzero"` // that were read, without aborted ones
 	// Retention is the age at which records are deleted. It is 0 if there is none, or it is unknown.
 	Retention time.Duration `json:"retention,omitzero"`
 	Compacts  bool          `json:"compacts,omitzero"`
+	// Lately is the number of offsets whose timestamps are within the time of the longest check, and HasLetters reports
+	// that the sample has dead letters of any age. They only serve a check that can go on for longer.
+	Lately     int64 `json:"-"`
+	HasLetters bool  `json:"-"`
 
 	Formats []TailFormat `json:"formats,omitempty"` // in the order of their first timestamps
 	Keys    TailKeys     `json:"keys,omitzero"`

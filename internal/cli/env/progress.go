@@ -56,6 +56,14 @@ func (b *Bar) Show(done, total int64, unit string) {
 	}
 }
 
+// Say replaces the bar with a line, which is cut to the width of the terminal.
+func (b *Bar) Say(text string) {
+	if b.on {
+		b.drawn = true
+		fmt.Fprint(b.app.Err.File, "\r", prose.Cut(prose.Visible(text), max(b.app.Err.Width()-1, 1)), "\x1b[K")
+	}
+}
+
 const bars = "########################################" // barSteps of them
 
 // Clear removes the bar from the terminal, so that other text can be written.

@@ -73,8 +73,7 @@ the tolerance of 60s, is no warning. A short check and --group lower that to as
 little as 15s. --max-lag sets your own limit, which also applies to usual lags.
 
 --since finds past incidents in the commits, members and transactions that the
-cluster has stored, and watches the present for 3s, or for 20s if a group with
-waiting records has no history.
+cluster has stored.
 
 It also warns of what will break, such as a disk that fills or a certificate
 that expires. --without 2 only checks whether broker 2 can be stopped now, and
@@ -114,7 +113,8 @@ func (a *app) addDoctorFlags(cmd *cobra.Command, flags *doctorFlags) {
 	flags.ReadsFiles, flags.TakesLogs, flags.Observes = true, true, true
 	f := cmd.Flags()
 	f.Lookup("timeout").Usage = "timeout of each step, such as 500ms or 10, in seconds (default 3s to connect, 10s for a response)"
-	f.Var((*env.Seconds)(&flags.period), "for", "`time` to watch the cluster; at least 1s is used")
+	f.Var((*env.Seconds)(&flags.period), "for", "`time` to watch the cluster, at least 1s (default 2s, or up to 20s while something is undecided)")
+	f.Lookup("for").DefValue = "" // the text describes the default
 	f.Uint32Var(&flags.maxFetch, "max-fetch", defaultFetch,
 		"`MiB` of records that each poll may read for time lags, samples and history; 0 reads none")
 	f.StringVar(&flags.since, "since", "", "also find the incidents since this `time`, such as 2h, 22:30 or 2026-12-26T22:30")
@@ -183,6 +183,7 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	if flags.watch.isOn() {
 		return a.watch(ctx, p, source, flags)
 	}
+	a.paceCheck(source, p.diagnosis(), flags)
 	return a.check(ctx, p, flags)
 }
 
@@ -202,9 +203,6 @@ func (a *app) check(ctx context.Context, p *pipeline, flags *doctorFlags) error 
 	unsaved := flags.save(p)
 	if err := p.open(); err != nil {
 		return err
-	}
-	if a.Err.Width() > 0 && flags.input == "" {
-		a.Note("watching the cluster for %v; Ctrl-C ends that early", flags.period)
 	}
 	s, err := p.read(ctx)
 	if err != nil {
@@ -252,8 +250,8 @@ func (f *doctorFlags) source(ctx context.Context, c *message.Codec, args []strin
 		OwnGroup: f.Group, MayConnect: func(addr string) error { return f.MayConnect(cfg, addrs, addr) },
 		WantsGroup: f.watch.groups.matcher(), WantsTopic: f.watch.topics.matcher(), TimeLag: true, FetchLimit: int64(f.maxFetch) << 20,
 	}
-	if len(f.gate.groups)+len(f.gate.topics) == 0 { // an idle quorum writes a record twice a second
-		source.Quorum = min(max(f.period, 2*time.Second), 5*time.Second)
+	if len(f.gate.groups)+len(f.gate.topics) == 0 {
+		source.Quorum = min(max(f.period, survey.Shortest), 5*time.Second)
 	}
 	return source, nil
 }

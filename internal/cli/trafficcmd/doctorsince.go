@@ -12,9 +12,6 @@ import (
 	"github.com/kscope/kscope/internal/source/survey"
 )
 
-// briefCheck is the time for the present if the user asks about the past.
-const briefCheck = 3 * time.Second
-
 // parseSince returns the time of --since. A time of day that is still to come is that of yesterday.
 func parseSince(text string, now time.Time) (time.Time, error) {
 	covered, isTime, err := parseBound(text, now)
@@ -37,10 +34,6 @@ func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) (err erro
 	}
 	if flags.watch.metrics != "" || flags.watch.on && !flags.ui.given() {
 		return errors.New("--since reports incidents that are over; use it without --watch and --metrics")
-	}
-	if !flags.watch.changed("for") {
-		source.Prolong = survey.For(flags.period - briefCheck) // a group without a history needs the usual time
-		flags.period, source.Pause, source.Quorum = briefCheck, survey.For(briefCheck), min(source.Quorum, briefCheck)
 	}
 	bar := a.Progress()
 	source.Progress = func(unit string, done, total int64) {

@@ -55,6 +55,8 @@ type Pass struct {
 	Asks        time.Time                        // the beginning of the history that the user has asked for, or zero
 	IsReplay    bool                             // of a history, which does not show the restarts of brokers
 
+	Patience
+
 	Rule  *Rule    // the current one
 	Gaps  []string // what limits have left unchecked
 	found []*Draft

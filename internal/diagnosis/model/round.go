@@ -125,6 +125,9 @@ func (u *Cursor) Expiry(now time.Time) (left time.Duration, expires bool) {
 // Retain removes what a round shows to be gone, and what was last seen before a time. Otherwise the state of a cluster
 // that is asked without end would grow, and its findings would stay.
 func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
+	if r.Tails != nil { // in a check, all records since its first round stay fresh
+		c.tailed = r.Ended
+	}
 	if r.Blind {
 		return
 	}

@@ -20,7 +20,6 @@ func (c *Cluster) keepTails(r *traffic.Round) {
 			t.readTail(&sample, Period{Later(c.Start, c.tailed), r.Ended})
 		}
 	}
-	c.tailed = r.Ended
 }
 
 func (t *Topic) forgetTail() {

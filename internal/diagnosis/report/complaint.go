@@ -189,7 +189,8 @@ func (a *accused) silences() []string {
 	isSilent := map[string]bool{}
 	for _, p := range a.q.Partitions() {
 		silent, isKnown := isSilent[p.Topic]
-		stands := p.End.Known() && p.WriteRate() == 0
+		isSlow := a.q.Start.Sub(signs.TailOf(a.q, p.Topic).Pace.Last) < trendTime-a.q.Watched() // for so short a check
+		stands := p.End.Known() && p.WriteRate() == 0 && !isSlow
 		isSilent[p.Topic] = (silent || !isKnown) && stands
 	}
 	topics := lists.Where(a.topics, func(topic string) bool { return isSilent[topic] })

@@ -169,6 +169,7 @@ func (s *Sample) Tail(now time.Time) traffic.Tail {
 
 	all = slices.DeleteFunc(all, (*entry).isAborted)
 	t.Records, t.Formats, t.Letters = int64(len(all)), formats(all, now), s.letters(all)
+	t.HasLetters = slices.ContainsFunc(all, s.isLetter)
 	t.Keys = s.keys(all)
 	t.Sizes = sizes(lists.Where(all, func(e *entry) bool { return e.partition == t.Keys.Busiest }))
 	addCopies(&t, all)

@@ -30,7 +30,7 @@ func formats(all []*entry, now time.Time) (found []traffic.TailFormat) {
 
 // letters counts the fresh dead letters, without those that were sent back to their origin.
 func (s *Sample) letters(all []*entry) (found []traffic.TailLetter) {
-	all = lists.Where(all, func(e *entry) bool { return e.isFresh && e.letter != nil && e.letter.From.Topic != s.Topic })
+	all = lists.Where(all, func(e *entry) bool { return e.isFresh && s.isLetter(e) })
 	class := func(e *entry) string { return cmp.Or(e.letter.Cause, e.letter.Exception) }
 	for _, same := range lists.GroupBy(all, class) {
 		l := same[0].letter
@@ -41,6 +41,8 @@ func (s *Sample) letters(all []*entry) (found []traffic.TailLetter) {
 	}
 	return found
 }
+
+func (s *Sample) isLetter(e *entry) bool { return e.letter != nil && e.letter.From.Topic != s.Topic }
 
 // sizes returns the mean sizes in successive parts of some records, or nil if there are too few.
 func sizes(all []*entry) (means []float64) {

@@ -76,6 +76,9 @@ func epoch(s *quorum.State) int32 {
 	return -1
 }
 
+// HasElection reports whether the epoch has changed during the exam.
+func (e *Exam) HasElection() bool { return epoch(e.Before) != epoch(e.After) }
+
 func electionLoop(e *Exam) []evidence {
 	const normal = 1 // one election can happen at any time
 	before, after := epoch(e.Before), epoch(e.After)

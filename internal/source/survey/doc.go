@@ -43,6 +43,9 @@
 // close to their deletion. To find
 // the tasks of Connect, it reads the first batch of up to 50 topics with "status" in their names.
 //
+// With a [Patience], the last round is after 2 s. If the sinks then have something that further rounds can decide, these
+// follow, and the records are read once more at their end.
+//
 // If no list has a group that was named or that the last round had, each broker is asked for it, because Event Hubs
 // omits groups without members. Brokers before 3.0 need a request for each group. Brokers that share an address
 // behind a router are distinguished by their names in TLS.
@@ -55,13 +58,12 @@
 //
 // # History
 //
-// The last round of a survey with an end reads the history, and so do the first round and each renewal of one without.
+// The first round reads the history, and so do the last round of a survey with an end and each renewal of one without.
 // It fetches the logs of the coordinators for package journal, and probes the other logs with ListOffsets by time.
 // The check history is never an error.
 //
 // If a group is not in the partition of its hash, the other partitions are read. With Since, up to 16 MiB of earlier
-// records are read where the first commit of a group has no predecessor, and a sample of each dead-letter topic. If
-// records wait for a group whose offset the history lacks, further rounds follow; see Prolong.
+// records are read where the first commit of a group has no predecessor, and a sample of each dead-letter topic.
 //
 // Without Since, the history is in the background: it has up to 3 hours, takes up to half of the timeout, and a failure
 // is no gap. Suspicious groups are first, with up to 16 MiB. All others follow with up to 32 MiB, if FetchLimit and the

@@ -67,7 +67,6 @@ func (s *survey) readHistory(ctx context.Context) {
 		s.once(func() { q.readRecent(ctx, suspects, others) })
 	} else {
 		s.once(func() { q.read(ctx, s.Groups) })
-		s.recall.needsRounds = q.lacksWaitingGroup()
 	}
 	slices.SortStableFunc(h.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
 	s.recall.history, s.recall.isRead = h, true

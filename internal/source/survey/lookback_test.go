@@ -1,7 +1,6 @@
 package survey_test
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -102,22 +101,6 @@ func TestResetAfterBusyNeighbour(t *testing.T) {
 	}
 	r := s.ask(recent, func(src *survey.Source) { src.FetchLimit = 2500 << 10 })
 	expect(t, fmt.Sprint(r.Coverage().Gaps), `[the history lacks the previous commit of group "billing"…]`)
-}
-
-func TestGroupWithoutHistoryIsWatchedLonger(t *testing.T) {
-	for _, isHidden := range []bool{true, false} {
-		s, pauses := newStory(t), 0
-		s.play(func(s *story) { s.member("a", true); s.work(s.now <= 3000) })
-		if isHidden {
-			delete(s.topics, journal.Offsets)
-		}
-		s.ask(func(src *survey.Source) {
-			src.Prolong = func(context.Context) bool { pauses++; return pauses < 3 }
-		})
-		if want := map[bool]int{true: 3}[isHidden]; pauses != want {
-			t.Errorf("hidden history %v: got %d further rounds, want %d", isHidden, pauses, want)
-		}
-	}
 }
 
 func TestAbortOfVersion2(t *testing.T) {

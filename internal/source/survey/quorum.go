@@ -29,12 +29,21 @@ func (s *survey) examine(ctx context.Context) <-chan traffic.Survey {
 		options.Follow = func(string) error { return errors.New("only brokers are asked") }
 	}
 	options.Config.Timeout = max(options.Config.ConnectTimeout, controllerTimeout)
-	isSingle := len(s.nodes) == 1
+	isSingle, period := len(s.nodes) == 1, s.Quorum
+	if s.Prolong != nil {
+		period = min(period, Shortest)
+	}
 	result := make(chan traffic.Survey, 1)
 	go func() {
 		cluster := quorum.New(s.codec, []string{addr}, options)
 		defer cluster.Close()
-		exam, err := doctor.Examine(ctx, cluster, s.Quorum)
+		exam, err := doctor.Examine(ctx, cluster, period)
+		if err == nil && period < s.Quorum && isUnsettled(exam, addr) {
+			first := exam.Before
+			if exam, err = doctor.Examine(ctx, cluster, s.Quorum-period); err == nil {
+				exam.Before = first
+			}
+		}
 		if err != nil {
 			result <- withoutControllers(obstacle{kind: traffic.NotSent, node: -1, reason: "the time was too short"})
 			return
@@ -46,6 +55,11 @@ func (s *survey) examine(ctx context.Context) <-chan traffic.Survey {
 		result <- r
 	}()
 	return result
+}
+
+// isUnsettled reports whether an exam has seen an election or a problem, which a longer one can decide.
+func isUnsettled(exam *doctor.Exam, broker string) bool {
+	return exam.HasElection() || finding.HasWarnings(conclusions(exam, broker).Findings)
 }
 
 // awaitExam waits for the end of an exam, and adds its findings to the summary of a survey that has an end.

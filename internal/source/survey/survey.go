@@ -46,12 +46,14 @@ type Source struct {
 	Reload func(context.Context) (client.Config, error)
 	// Pause is called after each round. It waits for the next one, or returns false at the end.
 	Pause func(context.Context) bool
+	// Prolong, unless it is nil, is the Pause of further rounds after the sinks have got the samples and the history.
+	Prolong func(context.Context) bool
+	// Lately is the time for traffic.Tail.Lately, or 0. Topics with records in that time are sampled too.
+	Lately time.Duration
 	// Quorum is the time for which the controllers are examined beside the rounds; 0 leaves them out.
 	Quorum time.Duration
 	// Since is the beginning of the history that the user asks for, or zero. It needs TimeLag, and has its own FetchLimit.
 	Since time.Time
-	// Prolong, unless it is nil, is the Pause of further rounds after that history, if it lacks a group that can be stuck.
-	Prolong func(context.Context) bool
 	// Progress is called while that is read, and with a total of 0 at the end. It may be nil.
 	Progress func(unit string, done, total int64)
 	// OnlyPlacement limits the survey to one round without the offsets and records of logs.
@@ -116,6 +118,7 @@ type survey struct {
 	recall    recall
 
 	began     time.Time // of this round
+	hasRound  bool      // the feed has got one
 	rounds    int       // since the last renewal
 	examining <-chan traffic.Survey
 	exam      traffic.Survey // the last result of that
@@ -161,40 +164,65 @@ func (src *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	if src.OnlyPlacement {
 		return s.placement(ctx)
 	}
-	for first := true; first || src.Pause(ctx); first = false {
-		if !first {
-			s.beginRound(ctx)
-		}
-		s.poll(ctx)
-		if first || src.Watch {
-			s.examineBacklogs(ctx)
-		}
-		s.followTails(ctx, first)
-		s.reassignments(ctx)
-		if s.isHistoryDue(first) {
-			s.readHistory(ctx)
-		}
-		if err := context.Cause(ctx); err != nil && first {
-			return err
-		} else if err != nil {
-			return nil
-		}
-		s.endRound(ctx)
+	if s.round(ctx, true); ctx.Err() != nil && !s.hasRound {
+		return context.Cause(ctx)
 	}
-	if !src.Watch && ctx.Err() == nil {
-		s.lastDirectories(ctx)
-	}
-	if src.TimeLag && !src.Watch && ctx.Err() == nil {
-		s.examineBacklogs(ctx)
-		s.sampleTails(ctx)
-		s.recall.repeatsSuspects = true // only the rounds can show that their timestamps are the times of events
-		s.readHistory(ctx)
-		if ctx.Err() == nil {
-			s.endRound(ctx)
-			s.prolong(ctx)
-		}
+	s.repeat(ctx, src.Pause)
+	if !src.Watch {
+		s.conclude(ctx)
 	}
 	return nil
+}
+
+// round passes the present to the feed, unless the context ends.
+func (s *survey) round(ctx context.Context, isFirst bool) {
+	if !isFirst {
+		s.beginRound(ctx)
+	}
+	s.poll(ctx)
+	if isFirst || s.Watch {
+		s.examineBacklogs(ctx)
+	}
+	s.followTails(ctx, isFirst)
+	s.reassignments(ctx)
+	if s.isHistoryDue(isFirst) {
+		s.readHistory(ctx)
+	}
+	s.endRound(ctx)
+}
+
+// repeat adds a round after each pause, and reports whether there was any.
+func (s *survey) repeat(ctx context.Context, pause func(context.Context) bool) (hasPaused bool) {
+	for ctx.Err() == nil && pause(ctx) {
+		s.round(ctx, false)
+		hasPaused = true
+	}
+	return hasPaused
+}
+
+// conclude ends a survey that has an end.
+func (s *survey) conclude(ctx context.Context) {
+	s.lookClosely(ctx)
+	if s.Prolong != nil && s.repeat(ctx, s.Prolong) {
+		s.lookClosely(ctx)
+	}
+}
+
+// lookClosely adds the disks, the records and the history to the last round.
+func (s *survey) lookClosely(ctx context.Context) {
+	if ctx.Err() == nil {
+		s.lastDirectories(ctx)
+	}
+	if !s.TimeLag || ctx.Err() != nil {
+		return
+	}
+	s.examineBacklogs(ctx)
+	s.sampleTails(ctx)
+	if s.Since.IsZero() || !s.recall.isRead {
+		s.recall.repeatsSuspects = true // only the rounds can show that their timestamps are the times of events
+		s.readHistory(ctx)
+	}
+	s.endRound(ctx)
 }
 
 // poll sends the requests that all rounds have.
@@ -210,8 +238,12 @@ func (s *survey) poll(ctx context.Context) {
 	s.tasks(ctx)
 }
 
-// endRound passes the gaps and the backlogs of a round to the feed.
+// endRound passes the gaps and the backlogs of a round to the feed, unless the context has cut it short.
 func (s *survey) endRound(ctx context.Context) {
+	if ctx.Err() != nil {
+		return
+	}
+	s.hasRound = true
 	if s.Watch {
 		s.followControllers(ctx)
 		s.gaps.keepCurrent()

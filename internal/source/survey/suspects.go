@@ -17,8 +17,6 @@ type recall struct {
 	denied  []string // internal topics
 	fetched int64    // bytes, before this round
 	groups  map[string]*conduct
-	// needsRounds reports that only further rounds can show whether a group has stopped.
-	needsRounds bool
 	// repeatsSuspects makes the groups due again that have old records waiting.
 	repeatsSuspects bool
 }

@@ -29,7 +29,7 @@ const maxTimestamp, maxTimestampVersion = -3, 7
 
 // tails is the state of the samples.
 type tails struct {
-	ends   map[partition]extent     // of the first round, or of the last sample
+	ends   map[partition]extent     // of the first round, or of the last sample of a watch
 	found  []traffic.Tail           // in this round
 	paces  map[string]traffic.Pace  // of the last sample that had each topic
 	shapes map[string]traffic.Shape // the same
@@ -60,7 +60,8 @@ func (s *survey) followTails(ctx context.Context, isFirst bool) {
 // sampleTails describes the newest records of the topics that are most likely to explain a problem.
 func (s *survey) sampleTails(ctx context.Context) {
 	samples := s.newSamples()
-	wanted := s.interests(samples)
+	lately := s.latelyWritten(ctx, samples)
+	wanted := s.interests(samples, lately)
 	queues := s.chooseTails(samples, wanted)
 	l := &look{survey: s, until: time.Now().Add(cmp.Or(s.config().Timeout, client.DefaultTimeout))}
 	l.left.Store(min(s.fetchLeft, allTailBytes))
@@ -71,8 +72,12 @@ func (s *survey) sampleTails(ctx context.Context) {
 	before := s.tails
 	s.tails = tails{ends: s.extents, found: []traffic.Tail{}, paces: map[string]traffic.Pace{}}
 	s.tails.shapes = map[string]traffic.Shape{}
+	if !s.Watch {
+		s.tails.ends = before.ends
+	}
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
 		t := samples[name].Tail(time.Now())
+		t.Lately = lately[name]
 		if _, isWanted := wanted[name]; !isWanted {
 			t.Pace, t.Shape = before.paces[name], before.shapes[name]
 		} else if !samples[name].WasRead() {
@@ -106,16 +111,31 @@ func (s *survey) newSamples() map[string]*tail.Sample {
 	return all
 }
 
+// latelyWritten returns traffic.Tail.Lately for the topics of some samples.
+func (s *survey) latelyWritten(ctx context.Context, samples map[string]*tail.Sample) map[string]int64 {
+	if s.Lately == 0 {
+		return nil
+	}
+	logs := lists.Where(slices.Collect(maps.Keys(s.extents)), func(p partition) bool { return samples[p.topic] != nil })
+	all := map[string]int64{}
+	for p, first := range s.lookUpAll(ctx, logs, time.Now().Add(-s.Lately).UnixMilli()) {
+		if first.Offset >= 0 {
+			all[p.topic] += max(s.extents[p].end-first.Offset, 0)
+		}
+	}
+	return all
+}
+
 // interest orders the topics for the sample. Those without any are left out.
 type interest struct {
 	lag, growth int64
 }
 
-func (s *survey) interests(samples map[string]*tail.Sample) map[string]interest {
+func (s *survey) interests(samples map[string]*tail.Sample, lately map[string]int64) map[string]interest {
 	all := map[string]interest{}
 	for name, sample := range samples {
 		growth := lists.Total(slices.Collect(maps.Values(sample.Grown)), audit.Range.Len)
-		if growth > 0 || s.selected[name] {
+		if growth = max(growth, lately[name]); growth > 0 || s.selected[name] {
 			all[name] = interest{growth: growth}
 		}
 	}

@@ -17,7 +17,8 @@ const leastSilence = 5 * time.Second
 // silentTopics are the topics without new records for which members wait, or that the user has selected.
 var silentTopics = check.NewSign(func(q *check.Pass) []*signs.Inflow {
 	return lists.Where(signs.Inflows.Of(q), func(in *signs.Inflow) bool {
-		isSilent := in.Offsets == 0 || in.Writes == 0 && q.Watched() >= leastSilence
+		hasTime := q.Watched()+q.Left >= leastSilence
+		isSilent := in.Offsets == 0 || in.Writes == 0 && hasTime
 		return isSilent && (readers.Of(q)[in.Topic] || isSelected(q, in.Topic))
 	})
 })
@@ -29,6 +30,8 @@ func saySilence(q *check.Pass, f *check.Draft, in *signs.Inflow) {
 	if in.Offsets == 0 {
 		f.Say("Topic %s has never had a record", words.Quoted(in.Topic))
 	} else {
+		q.Await("topic "+words.Quoted(in.Topic), leastSilence-q.Watched())
+		signs.AwaitRecords(q, in.Topic, 1)
 		f.Say("Topic %s has got no record in %s", words.Quoted(in.Topic), words.Duration(signs.Throughout(q).Span()))
 	}
 }

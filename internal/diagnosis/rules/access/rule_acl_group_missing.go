@@ -41,6 +41,11 @@ func findGroupMissing(q *check.Pass) {
 	if p == nil {
 		return // the ACLs are unknown
 	}
+	for _, in := range lists.Where(signs.Inflows.Of(q), lists.With(q, isUnread)) {
+		if len(consumersOf(p, in.Topic)) > 0 {
+			signs.AwaitRecords(q, in.Topic, 1)
+		}
+	}
 	isTold := map[string]bool{}
 	all := lists.Where(signs.Inflows.Of(q), func(in *signs.Inflow) bool { return in.Writes > 0 || isSelected(q, in.Topic) })
 	for _, in := range append(lists.Where(all, lists.With(q, isUnread)), all...) { // the worse finding about a user is first

@@ -56,6 +56,7 @@ func findCheckpointLate(q *check.Pass) {
 			words.Quoted(t.ID), words.Duration(ageOf(t)))
 		f.Subject.Transaction = t.ID
 		if isLeftOpen(q, t, ageOf(t)) {
+			q.Await("transaction "+words.Quoted(words.Short(t.ID)), q.Left) // its sink can still write
 			f.Say("Its producer no longer writes, so the job may be down. " +
 				"Flink commits or aborts the transaction when the job is restored")
 		} else if isFirstOfSink(t) {

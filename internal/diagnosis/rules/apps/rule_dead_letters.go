@@ -42,6 +42,7 @@ func findDeadLetters(q *check.Pass) {
 		pastLetters(q)
 		return
 	}
+	awaitLetters(q)
 	inflowsByName(q)
 	topics := lists.Where(q.Topics(), func(t *model.Topic) bool {
 		if t.Letters == nil || isInHistory(q, t.Name) || !concernsSelection(q, t.Name, t.Letters.Reasons) {
@@ -152,6 +153,17 @@ func inflowsByName(q *check.Pass) {
 		}
 		if in.Records < leastLetters || source.Records == 0 {
 			f.Is(signs.CaseSampled)
+		}
+	}
+}
+
+// awaitLetters keeps a check going until the possible dead-letter topics have got enough records for a warning.
+func awaitLetters(q *check.Pass) {
+	for _, t := range signs.Tails.Of(q) {
+		if t.HasLetters {
+			signs.AwaitRecords(q, t.Topic, fewLetters)
+		} else if buryingName().MatchString(t.Topic) && concernsSelection(q, t.Topic, nil) {
+			signs.AwaitRecords(q, t.Topic, leastLetters)
 		}
 	}
 }

@@ -35,6 +35,7 @@ func findISRFlaps(q *check.Pass) {
 	if signs.HasSeveralClusters(q) {
 		return // their topics can have the same names
 	}
+	awaitReplicas(q)
 	drops := lists.Where(q.Shifts, func(s model.Shift) bool {
 		return s.Kind == model.OtherInSync && strings.Count(s.To, ",") < strings.Count(s.From, ",") && q.Covers(s.Topic)
 	})
@@ -65,5 +66,22 @@ func findISRFlaps(q *check.Pass) {
 			f.Say("replica.lag.time.max.ms of broker %d is %s", n.ID, words.Duration(limit))
 			break
 		}
+	}
+}
+
+// awaitReplicas keeps a check going while leaders or replicas change, or running brokers are not in sync. Only further rounds
+// show whether these flap, catch up or fall behind.
+func awaitReplicas(q *check.Pass) {
+	if q.Left == 0 {
+		return
+	}
+	isRunning := func(id int32) bool { return hasAll(q, []int32{id}) }
+	isUnsettled := func(p *model.Partition) bool {
+		isNew := signs.IsOngoing(p.Leaderless) && !lacksLeader(q, p)
+		return isNew || slices.ContainsFunc(slices.Concat(p.Dropped, p.Joining()), isRunning)
+	}
+	hasShifted := slices.ContainsFunc(q.Shifts, func(s model.Shift) bool { return s.Kind == model.OtherInSync && q.Covers(s.Topic) })
+	if hasShifted || len(signs.Moves(q.Cluster)) > 0 || signs.Partitions(q, isUnsettled) != nil {
+		q.Await("the leaders and replicas", q.Left)
 	}
 }

@@ -47,6 +47,9 @@ var (
 func findRebalanceLoop(q *check.Pass) {
 	for _, g := range q.Groups() {
 		all := returning(q, g)
+		if all == nil && q.Left > 0 && hasJustReturned(q, g) {
+			q.Await(words.GroupName(g), q.Left)
+		}
 		if all == nil || g.Protocol == model.ShareProtocol {
 			continue // the members of a share group do not disturb each other
 		}
@@ -148,6 +151,16 @@ func turns(all []*model.Member) *model.Evidence {
 	}
 	v.Count++
 	return v
+}
+
+// hasJustReturned reports whether a member has replaced another one so lately that its departure would show a loop, and
+// disturb a member that has stayed.
+func hasJustReturned(q *check.Pass, g *model.Group) bool {
+	return slices.ContainsFunc(g.Former, func(old *model.Member) bool {
+		isHeir := func(m *model.Member) bool { return m.Lineage == old.Lineage && q.Now.Sub(m.Joined.At) < fleetingStay }
+		hasStayed := func(m *model.Member) bool { return m.Joined.At.Before(old.Left.At) }
+		return slices.ContainsFunc(g.Members(), isHeir) && slices.ContainsFunc(g.Members(), hasStayed)
+	})
 }
 
 // isLoop reports whether the members of a lineage are more than a restart, or than deployments in a row.

@@ -136,6 +136,9 @@ func ownerless(q *check.Pass, g *model.Group) {
 			"no member of %s reads %s (lag %s)",
 			words.GroupName(g), signs.ReadPlaces(all), words.Number(lists.Total(all, signs.LagOf)))
 		f.In(g).Among(lists.Each(all, signs.CursorPlace))
+		if last := g.LastCommit(all[0].Partition.Place); q.Now.Sub(last) < q.Longest {
+			q.Await(words.GroupName(g), q.Left) // a consumer outside of the group can commit it again
+		}
 		switch u := all[0]; {
 		case !slices.Contains(subscribed, u.Partition.Topic):
 			f.Is(caseTopicLeft)

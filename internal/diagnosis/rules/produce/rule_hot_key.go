@@ -53,6 +53,10 @@ func findHotKey(q *check.Pass) {
 		}
 		top := slices.MaxFunc(t.Keys, func(a, b model.Key) int { return cmp.Compare(a.Count, b.Count) })
 		p := q.Partition(model.Place{Topic: t.Name, Index: top.Partition})
+		isSkewed := t.Partitions.V > 1 && hotKeyShare.Reached(top.Count, t.Keyed)
+		if isSkewed && p != nil && skewMatters(q, p) {
+			signs.AwaitRecords(q, t.Name, leastInflow)
+		}
 		v, own := loadOf(q, t, p)
 		all := v.Count
 		if all == 0 {

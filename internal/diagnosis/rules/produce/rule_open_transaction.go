@@ -64,6 +64,7 @@ var (
 )
 
 func findOpenTransaction(q *check.Pass) {
+	awaitTransactions(q)
 	for _, p := range signs.Partitions(q, func(p *model.Partition) bool {
 		return isHeld(q, p) || p.Longest.Span() >= signs.EndedHoldTime
 	}) {

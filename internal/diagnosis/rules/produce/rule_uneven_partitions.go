@@ -72,6 +72,9 @@ func unevenInflows(q *check.Pass) {
 			busy, got = busiestOf(in)
 		}
 		areFew := len(in.Partitions) > 1 && len(busy) <= few
+		if areFew && slices.ContainsFunc(busy, lists.With(q, isOverloaded)) {
+			signs.AwaitRecords(q, in.Topic, leastInflow)
+		}
 		if in.Records < leastInflow || !areFew || !slices.ContainsFunc(busy, lists.With(q, skewMatters)) {
 			continue
 		}

@@ -281,12 +281,17 @@ func unreadInflows(q *check.Pass) {
 		return isKnown && (in.Records == 0 || hasEnded)
 	})
 	for _, in := range signs.Inflows.Of(q) {
-		if in.Span() < unreadTime || groups[in.Topic] != nil || signs.CursorsByTopic.Of(q)[in.Topic] != nil {
+		isIdle := in.Records+signs.TailOf(q, in.Topic).Lately == 0
+		if isIdle || groups[in.Topic] != nil || signs.CursorsByTopic.Of(q)[in.Topic] != nil {
 			continue
 		}
 		i := slices.IndexFunc(quiet, func(name string) bool { return isMisspelling(in.Topic, name) })
 		if i < 0 {
 			continue // consumers need no group
+		}
+		if in.Span() < unreadTime {
+			signs.AwaitTopic(q, in.Topic)
+			continue
 		}
 		other := signs.InflowOf(q, quiet[i])
 		f := q.Report(in.Evidence(), nil, "producers write to %s, which no group reads, and %s waits on %s",

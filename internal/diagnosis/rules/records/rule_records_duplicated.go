@@ -97,7 +97,7 @@ func copiesInTails(q *check.Pass) {
 		if !t.Copies[0].Idempotent {
 			f.Is(caseNotIdempotent)
 		}
-		if f.Records < signs.ManyReread || signs.InflowOf(q, t.Topic).Records == 0 {
+		if f.Records < signs.ManyReread || !signs.GetsRecords(q, t.Topic) {
 			f.Is(signs.CaseSampled) // it can be a single retry, or long ago
 		}
 	}

@@ -114,7 +114,10 @@ func repeatingLoops(q *check.Pass) {
 func loopingTails(q *check.Pass) {
 	for _, t := range signs.Tails.Of(q) {
 		g := signs.FirstSubscribers.Of(q)[t.Topic]
-		if g == nil || t.Compacts || signs.InflowOf(q, t.Topic).Records == 0 {
+		if g == nil || t.Compacts {
+			continue
+		}
+		if isOdd := keepRising(t.Sizes) || t.Echoes >= echoContents; !isOdd || !signs.GetsRecords(q, t.Topic) {
 			continue
 		}
 		add := func(sign string) *check.Draft {
@@ -123,7 +126,7 @@ func loopingTails(q *check.Pass) {
 		if keepRising(t.Sizes) {
 			add("its records keep growing").Say("The newest ones grew steadily from %s to %s, and %s reads them",
 				row.SizeText(int64(t.Sizes[0])), row.SizeText(int64(t.Sizes[len(t.Sizes)-1])), words.GroupName(g))
-		} else if t.Echoes >= echoContents {
+		} else {
 			f := add("some records keep coming back")
 			f.Say("Among records that are there once, %s began to recur with the same key and value, and %s reads them",
 				words.Number(t.Echoes), words.GroupName(g))

@@ -242,7 +242,7 @@ func isReplay(d signs.Damaged) bool {
 // repeatsInTails adds the events that the newest records of topics have more than once.
 func repeatsInTails(q *check.Pass) {
 	for _, t := range signs.Tails.Of(q) {
-		if signs.MarkedRecords(t.Repeats) < leastRewritten || signs.InflowOf(q, t.Topic).Records == 0 {
+		if signs.MarkedRecords(t.Repeats) < leastRewritten || !signs.GetsRecords(q, t.Topic) {
 			continue
 		}
 		f := writtenAgain(q, signs.TailDamage(q, t, t.Repeats))

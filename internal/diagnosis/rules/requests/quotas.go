@@ -128,3 +128,12 @@ func entityOf(v model.Quota) (text string, args []string) {
 	add(v.Client, "client id", "clients")
 	return strings.Join(parts, " with "), args
 }
+
+// mayBeLimited reports whether a cursor is behind, and a quota can apply to its consumer.
+func mayBeLimited(q *check.Pass, u *model.Cursor) bool {
+	s := signs.StandingOf(q, u)
+	if s == nil || u.Owner == nil || !s.Concerns(u) {
+		return false
+	}
+	return !s.IsStanding() && len(quotasFor(q, u.Owner.Client.ID)) > 0
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/timing"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lists"
 )
 
 var Throttled = &check.Rule{
@@ -51,6 +52,9 @@ func findThrottled(q *check.Pass) {
 	}
 	for _, all := range signs.ByGroup(q) {
 		l, g := limitOf(q, all), all[0].Group
+		if q.Left > 0 && slices.ContainsFunc(all, lists.With(q, mayBeLimited)) {
+			q.Await(words.GroupName(g), q.Left) // only rounds measure its rate
+		}
 		if l == nil {
 			continue
 		}
@@ -86,6 +90,9 @@ func showQuota(q *check.Pass, f *check.Draft, args []string) {
 func throttledProducers(q *check.Pass) {
 	for _, in := range signs.Inflows.Of(q) {
 		l, t := writeLimitOf(q, in), signs.TailOf(q, in.Topic)
+		if in.Span() < signs.Lasting && (l != nil || hasNearedQuota(q, in.Topic)) {
+			signs.AwaitTopic(q, in.Topic)
+		}
 		if l == nil || in.Span() < signs.Lasting {
 			continue // a burst has no rate
 		}

@@ -2,6 +2,7 @@ package requests
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -48,4 +49,13 @@ func writeRateOf(all []*model.Partition) (offsets float64) {
 		offsets += p.WriteRate()
 	}
 	return offsets
+}
+
+// hasNearedQuota reports whether the timestamps of a topic show a rate that a quota can limit. A throttled producer
+// writes in bursts, which the first rounds can miss.
+func hasNearedQuota(q *check.Pass, topic string) bool {
+	t := signs.TailOf(q, topic)
+	return t.Lately > 0 && slices.ContainsFunc(q.WriteQuotas, func(v model.Quota) bool {
+		return leastOfQuota.Reached(t.Lately*t.Shape.RecordBytes, int64(v.Rate*q.Longest.Seconds()))
+	})
 }

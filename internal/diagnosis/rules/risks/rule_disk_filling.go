@@ -58,6 +58,7 @@ var caseSteady = &check.Case{
 func findDiskFilling(q *check.Pass) {
 	for _, n := range signs.Brokers.Of(q) {
 		for _, d := range lists.Where(n.Directories, func(d *model.Directory) bool { return d.Total > 0 }) {
+			awaitGrowth(q, n, d)
 			judgeDisk(q, n, d)
 		}
 	}
@@ -199,5 +200,20 @@ func sayLargest(q *check.Pass, f *check.Draft, logs []log) {
 			parts = append(parts, localRetentionOf(s).String())
 		}
 		f.Say("Topic %s %s", words.Quoted(l.topic), prose.List(parts))
+	}
+}
+
+// awaitGrowth keeps a check going until it has the rates of a disk, if the growth so far would fill that in time for a finding.
+func awaitGrowth(q *check.Pass, n *model.Node, d *model.Directory) {
+	b := cmp.Or(d.Before, d)
+	grown, horizon, needed := d.Size-b.Size, soon, signs.GrowthSpan
+	if tight.Reached(d.Total-d.Usable, d.Total) {
+		horizon, needed = max(soon, reach*q.Longest), q.Longest
+	}
+	if nearlyFull.Reached(d.Total-d.Usable, d.Total) {
+		grown = max(grown, b.Usable-d.Usable)
+	}
+	if float64(grown)*horizon.Seconds() > float64(d.Usable)*d.At.Sub(b.At).Seconds() {
+		q.Await("the disk of broker "+strconv.Itoa(int(n.ID)), needed-q.Now.Sub(b.At))
 	}
 }

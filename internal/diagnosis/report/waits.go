@@ -1,0 +1,86 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// Waits returns what further rounds of a check can decide in the time that is left of its longest one. It changes no
+// finding, so a saved check needs only its rounds.
+func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	q := r.inquire()
+	q.Patience = check.Patience{Left: left, Longest: longest}
+	hasFinding := map[string]bool{}
+	for _, f := range r.askedPart(q, r.detect(q)) {
+		hasFinding[f.Subject.Group] = true
+	}
+	hasHistory := slices.ContainsFunc(q.Groups(), func(g *model.Group) bool { return g.Status.Former != nil })
+	for _, g := range r.coveredGroups() {
+		isOpen := func(s *signs.Standing) bool {
+			matters := q.Covers(s.Topic) && !s.IsGone()
+			return matters && (needsCommits(q, s, hasHistory) || canChange(s, left))
+		}
+		switch {
+		case isRebalancing(g), !hasHistory && signs.HasMembers(g), slices.ContainsFunc(signs.StandingsOf(q, g), isOpen):
+			q.Await(words.GroupName(g), left)
+		case hasFinding[g.Name]:
+			// Rules take a state for lasting if it has held for most of a check, however short that is.
+			q.Await(words.GroupName(g), longest-q.Now.Sub(lastChange(g)))
+		}
+	}
+	return q.Waits
+}
+
+func isRebalancing(g *model.Group) bool { return signs.IsOngoing(g.Status.Rebalancing) }
+
+// lastChange returns when the history or the rounds have last shown other members of a group, or zero.
+func lastChange(g *model.Group) time.Time {
+	at, _ := g.LastChange()
+	seen := g.Status.Empty.From
+	if signs.HasMembers(g) {
+		seen = g.StableSince()
+	}
+	if seen.After(g.Status.First) {
+		return model.Later(at, seen)
+	}
+	return at
+}
+
+// needsCommits reports whether only rounds can show the commits of a flow that has work.
+func needsCommits(q *check.Pass, s *signs.Standing, hasHistory bool) bool {
+	switch {
+	case !s.Cursors[0].Flow.Recalled.IsZero():
+		return false
+	case hasHistory && !s.HasReader:
+		return false // it has not committed in all of the history
+	}
+	return s.Lag > 0 || signs.InflowOf(q, s.Topic).Records > 0
+}
+
+// canChange reports whether a flow can get a trend or become overdue within a time.
+func canChange(s *signs.Standing, left time.Duration) bool {
+	switch {
+	case s.Lacks == flow.LacksTrend:
+		return true
+	case s.IsOverdue:
+		return false
+	case s.State == flow.FallsBehind:
+		return s.Wait+left >= s.Tolerance.Wait
+	case s.State == flow.NotKnown:
+		// A partition that has never moved gets the whole wait as its pause, once it has been watched for a commit.
+		return !s.Until.IsZero() && s.Wait+left >= s.Limit
+	case s.State == flow.KeepsUp && !s.IsDelayed:
+		hasMissedCommit := s.Pause > s.Usual && s.Pause+left >= s.Limit
+		return hasMissedCommit || s.Wait >= s.Limit
+	}
+	return false
+}
