@@ -20,8 +20,7 @@ func (p *Properties) Translate() *Properties {
 	t := &Properties{name: p.name, entries: map[string]entry{}, skipped: slices.Clone(p.skipped), doubts: slices.Clone(p.doubts), budget: new(int)}
 	source := *p // the receiver stays unchanged
 	p, source.budget = &source, t.budget
-	p.rivals, t.isNested, t.isOfSpring = slices.Clone(p.rivals), p.isNested, p.isOfSpring
-	t.inactive, t.target = p.inactive, p.target
+	t.isNested, t.isOfSpring, t.text, t.hasFolder, t.target = p.isNested, p.isOfSpring, p.text, p.hasFolder, p.target
 	t.hasVariables = p.hasVariables || p.isEnv
 	bundle := p.springBundle()
 	all, hasSections := p.candidates(bundle)
@@ -32,11 +31,9 @@ func (p *Properties) Translate() *Properties {
 		if !taken || p.isEnv && ownerOf(c.written) == "" && first.value.Reveal() == c.value.Reveal() && first.err == nil {
 			t.entries[c.name] = c.entry
 		} else if first.value.Reveal() != c.value.Reveal() {
-			p.replace(c.name, c.entry, first)
 			t.skipped = append(t.skipped, &Error{c.where, c.written, fmt.Errorf("ignored, because %s takes precedence", first.written)})
 		}
 	}
-	t.rivals = p.rivals
 	t.springLogin()
 	if bundle.key != "" && !bundle.found {
 		e := p.entries[bundle.key]

@@ -42,14 +42,18 @@
 //
 // # Plain text
 //
-// A connection has no TLS only if security.protocol is from [Properties.Set], if the file states a plain protocol and no
-// line contradicts it, or if every line that can concern the connection is understood. Otherwise the error is
-// [ErrUnclear]. The parsers account for every line, and so does the choice between two lines for one setting.
+// A connection has no TLS only if security.protocol is from [Properties.Set], or if it passes two checks. Otherwise the
+// error is [ErrUnclear].
 //
-// A line can concern the connection if it mentions TLS, a certificate or a login and is not about a well-known other
-// service, or if its key has the word kafka and no harmless subject. Among the properties of Java and librdkafka, only
-// an unknown line about TLS or security can. For the file of an application, variables of the environment and the
-// files beside it count too; see also [Properties.SetTarget].
+// First, the file states a plain protocol and no setting contradicts it, or every setting that can concern the connection
+// is understood. One can if it mentions TLS or a certificate and is not about a well-known other service, or if it is
+// about Kafka and has no harmless subject.
+//
+// Second, nothing nearby has a sign of TLS or imports other configs. Nearby are all lines of the file, the config files
+// of its project, and the variables that those can use, whether or not an application would. A sign is the value SSL or
+// SASL_SSL under any key, or a key about TLS for Kafka. A file or document with a sign is only excused if it has literal
+// addresses of its own, and the connection goes to those of one without a sign; see [Properties.SetTarget]. The
+// properties of Java and librdkafka have no neighbours, and their own keys keep their meaning.
 //
 // Errors and notes quote no value from a variable, and no more than the first word of another.
 package javaconf

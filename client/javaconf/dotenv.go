@@ -1,7 +1,6 @@
 package javaconf
 
 import (
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -41,7 +40,7 @@ var kafkaLine = lazy.Compile(`(?m)^\s*(bootstrap|security|sasl|ssl|spring|kafka)
 
 // parseEnvFile adds the variables of a file such as .env.
 func (p *Properties) parseEnvFile(text string) {
-	p.isEnv, p.unexpanded = true, map[string]sasl.Secret{}
+	p.isEnv = true
 	line, done := 1, 0
 	skipUpTo := func(end int) {
 		for rest := range strings.Lines(text[done:end]) {
@@ -52,7 +51,6 @@ func (p *Properties) parseEnvFile(text string) {
 		}
 	}
 	unescape := strings.NewReplacer(`\n`, "\n", `\"`, `"`, `\\`, `\`)
-	usedForTLS := map[string]bool{}
 	for _, at := range variableLine().FindAllStringSubmatchIndex(text, -1) {
 		part := func(i int) string { return text[max(at[2*i], 0):max(at[2*i+1], 0)] }
 		skipUpTo(at[0])
@@ -60,17 +58,9 @@ func (p *Properties) parseEnvFile(text string) {
 		e := entry{value: sasl.Hide(value), where: p.place(line), line: line}
 		if isLiteral := at[6] >= 0; !isLiteral && strings.Contains(value, "${") {
 			e.value = sasl.Hide(shellDefault().ReplaceAllString(value, "$${$1:"))
-			p.unexpanded[part(1)], e = e.value, p.springValue("", e)
-			for _, name := range shellDefault().FindAllStringSubmatch(value, -1) {
-				if name[1] != part(1) && newLine(part(1), "").mentionsTLS() {
-					usedForTLS[name[1]] = true
-				}
-			}
+			e = p.springValue("", e)
 		}
-		if usedForTLS[part(1)] {
-			p.doubt(e.where, printableName(part(1), value), errors.New("an earlier line about TLS uses it, which libraries resolve differently"))
-		}
-		p.put(part(1), e.value.Reveal(), e, false) // libraries differ in which of two lines counts
+		p.put(part(1), e.value.Reveal(), e)
 		line, done = line+strings.Count(part(0), "\n"), at[1]
 	}
 	skipUpTo(len(text))
@@ -96,6 +86,9 @@ var variableNames = lazy.Value(func() map[string]string {
 	}
 	return all
 })
+
+// dotted returns the name of the config for a variable.
+func dotted(variable string) string { return strings.ReplaceAll(strings.ToLower(variable), "_", ".") }
 
 // variablePrefix matches what precedes the name of a setting in a variable that is about Kafka.
 var variablePrefix = lazy.Compile(`^(?:\w*_)?KAFKA_+(?:PROPERTIES_)?`)
@@ -193,21 +186,23 @@ func (s *settings) checkAssumedLogin() {
 	if !s.hasVariables || !isAssumed || strings.HasPrefix(strings.ToUpper(mechanism), "SCRAM-") {
 		return
 	}
-	isOfLogin := func(r rival) bool { return lineOf(r.name, r.entry).hasWord(" sasl mechanism ") }
-	all := lists.Where(slices.Concat(s.rivals, s.rivalVariables()), isOfLogin)
+	var all []rawLine
 	for _, key := range s.keysInOrder() {
-		all = append(all, rival{name: key, entry: s.entries[key]})
+		e := s.entries[key]
+		if l := lineOf(key, e); key != bootstrapKey && key != protocolKey && !isSecuritySetting(key) {
+			all = append(all, rawLine{key: l.key, value: l.value, where: e.where})
+		}
 	}
-	for _, r := range all {
-		key, e := r.name, r.entry
-		l := lineOf(key, e)
-		isKnown := key == bootstrapKey || key == protocolKey || isSecuritySetting(key) || l.value == "" && e.err == nil
+	v, _ := s.survey() // protocol has reported the error
+	isOfLogin := func(l rawLine) bool { return !v.isEntry[l.id] && newLine(l.key, "").hasWord(" sasl mechanism ") }
+	for _, raw := range append(all, lists.Where(linesOf(v.parts), isOfLogin)...) {
+		l := v.lineOf(raw)
 		agrees := l.isOnlySwitch() && l.isSwitch() && l.turnsOff() == l.hasWord(" ssl tls secure ")
 		canConcern := (l.isOfKafka() || l.hasWord(" sasl ")) && !l.isOfRegistry() && s.canConcern(l)
-		if !isKnown && !agrees && canConcern && s.err == nil {
+		if l.value != "" && !agrees && canConcern && s.err == nil {
 			prefix := ownerOf(s.entries[bootstrapKey].written) + "KAFKA_"
-			s.err = &Error{e.where, r.printableName(), fmt.Errorf("%w, so it does not send the password without encryption; "+
-				"set %sSECURITY_PROTOCOL and %[2]sSASL_MECHANISM in the file", errNotUnderstood, prefix)}
+			s.err = raw.about(fmt.Errorf("%w, so it does not send the password without encryption; "+
+				"set %sSECURITY_PROTOCOL and %[2]sSASL_MECHANISM in the file", errNotUnderstood, prefix))
 		}
 	}
 }

@@ -21,7 +21,7 @@ func isForLibrdkafka(text []byte) bool {
 	own, found := librdkafkaSettings(), false
 	for line := range bytes.Lines(text) {
 		key, _ := splitProperty(bytes.TrimSpace(line))
-		if string(key) == jaasKey || bytes.HasPrefix(key, []byte("ssl.truststore.")) {
+		if string(key) == jaasKey || bytes.HasPrefix(key, []byte("ssl.truststore.")) || springKey().Match(key) {
 			return false
 		}
 		found = found || slices.Contains(own, string(key))
@@ -36,7 +36,7 @@ func (p *Properties) parseLiteral(text []byte) {
 		n++
 		if line = bytes.TrimSpace(line); len(line) > 0 && line[0] != '#' && line[0] != '!' {
 			key, value := splitProperty(line)
-			p.put(string(key), string(value), entry{where: p.place(n), line: n}, true)
+			p.put(string(key), string(value), entry{where: p.place(n), line: n})
 		}
 	}
 }

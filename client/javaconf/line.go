@@ -103,6 +103,11 @@ func (l line) isOfKafka() bool {
 	return mentionsKafka(l.key) || mentionsKafka(l.value) || l.hasProtocol() || protocolValue().MatchString(l.key)
 }
 
+// isOwn reports whether the line is about Kafka, or is a switch that names nothing else.
+func (l line) isOwn() bool {
+	return l.isOfKafka() || l.mentions(vendorName, false) || l.isOnlySwitch() || strings.Contains(l.key, "mp.messaging.")
+}
+
 // isSwitch reports whether the value turns something on or off. A comment or quotes can surround it.
 func (l line) isSwitch() bool {
 	first, _, _ := strings.Cut(l.value, " ")
@@ -171,11 +176,6 @@ func (l line) isHarmless() bool {
 	}
 	hasMore := strings.HasSuffix(phrase(l.words), "properties") // its value has further configs, or names their file
 	return fillerWords.covers(l.words) && !hasMore && !securityStem().MatchString(l.value) && !strings.Contains(l.value, "://")
-}
-
-// maySelectProfile reports whether the key is spring.profiles.active, perhaps with a mistake.
-func (l line) maySelectProfile() bool {
-	return l.hasWord(" profile ") && vocabulary(" spring profile active ").covers(l.words) && len(l.words) > 1
 }
 
 // isOfRegistry reports whether the line is a config for the connection to a schema registry.

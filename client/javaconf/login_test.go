@@ -65,7 +65,7 @@ func TestLogins(t *testing.T) {
 		{"\x30\x82\x0a\x4f\x02\x01\x03\x30", "with ssl.keystore.location=FILE"},
 		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", "this is a binary or PEM file"},
 		{"-----BEGIN CERTIFICATE-----\nMIIB\n", "this is a binary or PEM file"},
-		{"%prod.kafka.security.protocol=SASL_PLAINTEXT\nkafka.security.protocol=SSL\nkafka.sasl.mechanism=${UNSET_MECHANISM:PLAIN}", "\x00a\x00b"},
+		{"%prod.kafka.security.protocol=SASL_PLAINTEXT\nkafka.security.protocol=PLAINTEXT\nkafka.sasl.mechanism=${UNSET_MECHANISM:PLAIN}", "\x00a\x00b"},
 		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=M required username=a password=b tokenauth=TRUE;", ",tokenauth=true"},
 		{"spring.kafka.security.protocol=SSL\nspring.kafka.ssl.bundle=b", "spring.kafka.ssl.bundle: the file has no spring.ssl.bundle.jks.b"},
 	} {

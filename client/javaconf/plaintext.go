@@ -44,7 +44,11 @@ func (s *settings) protocol() (string, error) {
 		return protocol, nil
 	}
 	advice := "correct that"
-	if !ok && len(s.doubts) == 0 || errors.Is(d, errNoProtocol) {
+	switch {
+	case errors.Is(d, errImport), errors.Is(d, errUnread), errors.Is(d, errTooMany):
+	case errors.Is(d, errSign):
+		advice = "set a protocol with TLS in " + cmp.Or(s.name, "the file")
+	case !ok && len(s.doubts) == 0, errors.Is(d, errNoProtocol):
 		advice = "set " + s.nameOfProtocol() + " in the file"
 	}
 	if !ok && !s.isOfClient() && s.login(false) != "" {
@@ -70,45 +74,24 @@ func (s *settings) nameOfProtocol() string {
 // isOfClient reports whether the file has the properties of Java or librdkafka, whose default is known to be PLAINTEXT.
 func (p *Properties) isOfClient() bool { return !p.hasSections && !p.isNested }
 
-// rival is a line that is not among the entries, although the application may use it. Without a name, it is a whole file.
-type rival struct {
-	name string
-	entry
-	reason    error
-	isOfOther bool // document, which is not read
-}
-
-// printableName returns "" for a variable, whose place is its name.
-func (r rival) printableName() string {
-	if r.where == "$"+r.name {
-		return ""
-	}
-	return r.printable(r.name)
-}
-
 // firstDoubt returns the first reason against plain text, or nil.
 func (s *settings) firstDoubt() *Error {
 	if len(s.doubts) > 0 {
 		return s.doubts[0]
 	}
-	all := slices.Concat(s.rivals, s.rivalVariables())
-	if own, _ := s.Properties.Get(bootstrapKey); own == "" || !strings.Contains(own, s.target) {
-		all = append(all, s.inactive...)
-	}
+	services := s.otherServices()
 	for _, key := range s.keysInOrder() {
 		if e := s.entries[key]; e.line > 0 && key != protocolKey {
-			all = append(all, rival{name: key, entry: e})
+			if err := s.doubtAbout(key, e, services); err != nil {
+				return &Error{e.where, e.printable(key), err}
+			}
 		}
 	}
-	services := otherServices(all)
-	for _, r := range all {
-		isUnread := r.name == "" && r.line == 0
-		selects := r.isOfOther && !s.hasVariables && lineOf(r.name, r.entry).selectsConfigs()
-		if err := s.doubtAbout(r.name, r.entry, services); err != nil || isUnread || selects {
-			return &Error{r.where, r.printableName(), cmp.Or(r.reason, err)}
-		}
+	v, err := s.survey()
+	if err != nil {
+		return err
 	}
-	return nil
+	return v.firstSign()
 }
 
 var (
@@ -129,7 +112,6 @@ func (s *settings) doubtAbout(name string, e entry, services vocabulary) error {
 	protocol, isStated := s.entries[protocolKey]
 	// A file can have several clusters, and the protocol of one says nothing about the others.
 	isElsewhere := isStated && (e.section != protocol.section || s.hasVariables && ownerOf(l.key) != ownerOf(protocol.written))
-	isUnderstood := name == "spring.profiles.active" && s.entries[name].where == e.where || name == "spring.profiles"
 	switch {
 	case l.value == "" && e.err == nil && (isKnown || s.hasVariables):
 		return nil
@@ -137,15 +119,14 @@ func (s *settings) doubtAbout(name string, e entry, services vocabulary) error {
 		return fmt.Errorf("it has another prefix or section than the protocol in %s", strings.TrimPrefix(protocol.where, s.name+": "))
 	case name == bootstrapKey:
 		return s.doubtAboutSchemes(l.value, isStated)
-	case isKnown && l.hasProtocol(), isUnreadSource(dotted(l.key)), s.isOfSpring && l.maySelectProfile() && !isUnderstood:
+	case isKnown && l.hasProtocol():
 		return errNotUnderstood // also the rest of a line that a stray quote or backslash has joined to this one
 	case isKnown && !isStated && !s.isOfClient():
 		return errNoProtocol // Java and librdkafka ignore the line, but an application can derive the protocol from it
 	case isKnown, s.isOfOther(name, l, services), e.err == nil && l.turnsOff() && l.isOnlySwitch():
 		return nil
 	case isStated && !(isElsewhere && l.isOfKafka()):
-		isOwn := l.isOfKafka() || strings.Contains(l.key, "mp.messaging.") || s.isOfClient() || l.isOnlySwitch()
-		if isOwn && (l.asksForTLS() || e.err != nil && l.isOnlySwitch()) {
+		if (l.isOwn() || s.isOfClient()) && (l.asksForTLS() || e.err != nil && l.isOnlySwitch()) {
 			return errors.New("it contradicts the protocol")
 		}
 	case s.canConcern(l):
@@ -159,26 +140,29 @@ func (s *settings) canConcern(l line) bool {
 	if _, ok := s.entries[bootstrapKey]; ok && s.isOfClient() {
 		return l.mentionsTLS() || l.hasWord(" sasl jaas security ")
 	}
-	return l.mentionsTLS() || l.mentionsLogin() || l.isOfKafka() && (l.hasWord(securityWords) || securityStem().MatchString(l.key)) ||
-		(mentionsKafka(l.key) || l.mentions(vendorName, true)) && !l.isHarmless() || s.hasVariables && strings.HasPrefix(l.key, "SPRING_PROFILES_")
+	isOfKafka := l.isOfKafka() || l.hasWord(" sasl jaas cluster broker eventhub ") // other logins are never sent
+	return l.mentionsTLS() || isOfKafka && l.mentionsLogin() || l.isOfKafka() && (l.hasWord(securityWords) || securityStem().MatchString(l.key)) ||
+		(mentionsKafka(l.key) || l.mentions(vendorName, true)) && !l.isHarmless()
 }
 
 // isOfOther reports whether a line belongs to the schema registry, to one of some services, or to a part of Spring.
 func (s *settings) isOfOther(name string, l line, services vocabulary) bool {
 	begins := func(prefixes ...string) bool {
-		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(dotted(name), prefix) })
 	}
 	if l.isOfRegistry() || !l.hasProtocol() && begins("basic.auth.", "bearer.auth.", "logging.level.") {
 		return true
 	}
-	return !l.isOfKafka() && (l.hasWord(services) || s.isOfSpring && begins("server.ssl.", "management.server.ssl.", "spring.ssl.bundle.", "spring.security.oauth2."))
+	_, hasAddress := s.entries[bootstrapKey] // otherwise the server can be the broker
+	return !l.isOfKafka() && (l.hasWord(services) || begins("spring.ssl.bundle.", "spring.security.") ||
+		(s.isOfSpring || hasAddress) && begins("server.ssl.", "management.server.ssl."))
 }
 
 // otherServices returns the well-known services whose names the file does not also use for a client of Kafka.
-func otherServices(lines []rival) vocabulary {
+func (s *settings) otherServices() vocabulary {
 	all := string(serviceWords)
-	for _, r := range lines {
-		if l := lineOf(r.name, r.entry); mentionsKafka(l.key) || strings.EqualFold(l.value, "kafka") || l.hasWord(" broker bootstrap ") {
+	for key, e := range s.entries {
+		if l := lineOf(key, e); mentionsKafka(l.key) || strings.EqualFold(l.value, "kafka") || l.hasWord(" broker bootstrap ") {
 			for _, word := range l.words {
 				all = strings.Replace(all, " "+word+" ", " ", 1)
 			}
@@ -220,12 +204,4 @@ func (p *Properties) doubt(where, key string, err error) {
 func (p *Properties) skip(where, key, reason string) {
 	p.doubt(where, key, errors.New(reason))
 	p.skipped = append(p.skipped, &Error{where, key, errors.New("ignored: " + reason)})
-}
-
-// replace records a line that another one replaces.
-func (p *Properties) replace(name string, old, by entry) {
-	if profile, _ := p.property("quarkus.profile"); by.written == "%prod."+old.written && profile == "" {
-		return // Quarkus defines this order
-	}
-	p.rivals = append(p.rivals, rival{name: name, entry: old, reason: fmt.Errorf("%s has another value for it", strings.TrimPrefix(by.where, p.name+": "))})
 }

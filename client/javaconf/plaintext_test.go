@@ -1,7 +1,6 @@
 package javaconf_test
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -78,7 +77,7 @@ func TestOrdinaryFilesNeedNoFlag(t *testing.T) {
 			"KAFKA_AUTO_OFFSET_RESET=earliest\nKAFKA_ENABLE_AUTO_COMMIT=false\nKAFKA_RETRIES=1\nKAFKA_WORKERS=4\nKAFKA_SCHEMA_REGISTRY_URL=https://a",
 		dotenv + "KAFKA_SASL_ENABLED=false\nKAFKA_AUTH=none\nMINIO_SECURE=false\nBASIC_AUTH_USER_INFO=",
 		dotenv + "KAFKA_SSL=false\nSEARCH_CA_CERT=ca.pem\nSEARCH_TLS=true\nKAFKA_SSL_REJECT_UNAUTHORIZED=true\nSECURITY_HEADERS=true\nKAFKA_ENV=local",
-		dotenv + "KAFKA_SSL=false\nKAFKA_CA_CERT=ca.pem\n" + yml + "spring.kafka.ssl-enabled: ${KAFKA_SSL:true}\n== application-prod.yml\n" + ymlTLS,
+		dotenv + "KAFKA_SSL=false\nKAFKA_CA_CERT=ca.pem\n" + yml + "spring.kafka.ssl-enabled: ${KAFKA_SSL}",
 		java + "print.key=true\ndr_cb=true\nkafka.workers=1",
 		yml + ymlPlain + "rsa.private-key: classpath:a.pem\napp.kafka.orders: a", boot + "#---\n# Kafka\n#---\n" + ymlPlain,
 		yml + "spring.kafka.listener.immediate-stop: true\nspring.rabbitmq.ssl.enabled: true",
@@ -88,7 +87,7 @@ func TestOrdinaryFilesNeedNoFlag(t *testing.T) {
 		dotenv + "KAFKA_SECURITY_PROTOCOL=PLAINTEXT\nTEST_KAFKA_SECURITY_PROTOCOL=PLAINTEXT",
 		java + "acks=all\nenable.idempotence=true\nenable.auto.commit=false\nspecific.avro.reader=true\ninput.file=a\nspring.json.trusted.packages=*",
 		java + "api.version.request=true\nsocket.keepalive.enable=true\nenable.partition.eof=false\nssl.ca.location=ca.pem",
-		java + "security.protocol=SSL\n# a later line counts\n#---\nsecurity.protocol=PLAINTEXT", java + "tls.enabled=false",
+		java + "security.protocol=SSL\n# a later line counts\nsecurity.protocol=PLAINTEXT", java + "tls.enabled=false",
 		java + "schema.registry.url=https://a\nbasic.auth.user.info=a:b",
 		"== a.properties\nbootstrap.servers=INTERNAL://a:1",
 		yml + `spring:
@@ -153,7 +152,7 @@ func TestRequestsForTLS(t *testing.T) {
 		"== prod.yml\n" + ymlPlain + onProfile("prod") + ymlTLS, "== shop-prod.yml\nspring.kafka.client-id: a\n== shop.yml\n" + ymlTLS,
 		quarkus + "== application-staging.properties\nkafka.security.protocol=SSL", quarkus + "quarkus.config.locations=a",
 		quarkus + "quarkus.profile=a\nkafka.security.protocol=SSL\n%prod.kafka.security.protocol=PLAINTEXT",
-		dotenv + "SPRING_PROFILES_ACTIVE=prod", dotenv + "SPRING_CONFIG_IMPORT=a", dotenv + yml + ymlTLS,
+		dotenv + "SPRING_PROFILES_ACTIVE=prod\n== application-prod.yml\n" + ymlTLS, dotenv + "SPRING_CONFIG_IMPORT=a", dotenv + yml + ymlTLS,
 		// Nothing has asked for a login without TLS.
 		dotenv + envJAAS, dotenv + envLogin + "KAFKA_SSL=", dotenv + envLogin + "SSL=false", dotenv + envLogin + "TEST_KAFKA_SSL=false",
 		dotenv + envLogin + "KAFKA_SCHEMA_REGISTRY_SSL=false", dotenv + envLogin + "TEST_KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT",
@@ -190,11 +189,10 @@ func TestProfiles(t *testing.T) {
 		boot + ymlTLS + "#---\nspring.config.activate.on-profile=local\n" + ymlPlain,
 		boot + ymlTLS + "!---\nspring.config.activate.on-profile=local\n" + ymlPlain,
 		"== application.properties\nkafka.bootstrap.servers=a:1\n== application-prod.properties\nkafka.security.protocol=SSL",
-	}, "PLAINTEXT": {
+	}, "refused": {
 		yml + onProfile("prod") + ymlTLS, yml + ofProd + ymlTLS, yml + prod + onProfile("prod & eu") + ymlTLS,
 		yml + prod + onProfile("'!prod'") + ymlTLS, yml + prod + onProfile("prod-eu") + ymlTLS,
 		yml + prod + ymlTLS + onProfile("prod") + ymlPlain, ofProd[1:] + ymlPlain + yml + ymlTLS,
-	}, "refused": {
 		boot + "#---\n# a comment\nspring.config.activate.on-profile=prod\n" + ymlTLS,
 		yml + prod + onProfile("PROD") + ymlTLS, yml + prod + onProfile("prdo") + ymlTLS,
 		yml + "spring.config.import: optional:configserver:a", yml + "spring.profiles.active: ${KSCOPE_UNSET}", boot + "spring.profiles.active[0]=a",
@@ -208,7 +206,7 @@ func TestUnreadSourcesAndProfiles(t *testing.T) {
 	const ofProd = "\n== application-prod.yml\n" + ymlTLS
 	expectProtocols(t, map[string][]string{"refused": {
 		quarkus + "== .env\nKAFKA_SECURITY_PROTOCOL=SSL", yml + "== bootstrap.yml\n" + ymlTLS, yml + "== config/kafka/application.yml\n" + ymlTLS,
-		yml + "== bootstrap.yml\nspring.profiles.active: prod" + ofProd, yml + "== bootstrap.yml\na: [",
+		yml + "== bootstrap.yml\nspring.profiles.active: prod" + ofProd, yml + "== bootstrap.yml\na: [", yml + "== application-prod.yml\na: [",
 		boot + "spring.profile.active=prod" + ofProd, boot + `spring.profiles.active="prod"` + ofProd, boot + "spring.profiles=prod" + ofProd,
 		boot + "SPRING_PROFILES_ACTIVE=prod" + ofProd, yml + "profiles.active: prod" + ofProd,
 		"== application.yml\nspring.application.name: a" + ofProd, "== application.yml\nspring.application.name: a\n" + onProfile("prod") + ymlTLS,
@@ -216,7 +214,7 @@ func TestUnreadSourcesAndProfiles(t *testing.T) {
 		dotenv + "USE_MSK_IAM=true", dotenv + "KAFKA_CONSUMER_PROPERTIES=/etc/consumer", dotenv + "KAFKA_SSL=false\nKAFKA_TLS_ACTIVE=true",
 		dotenv + "KAFKA_SSL=${KSCOPE_UNSET:-false}\nKSCOPE_UNSET=true", other + "http_logs: {type: kafka, tls: true}",
 	}, "PLAINTEXT": {
-		yml + "== .env\nKAFKA_SSL=false\nDB_SSL=true", yml + "== .env/pyvenv.cfg\n", yml + "== application-prod.yml\na: [",
+		yml + "== .env\nKAFKA_SSL=false\nDB_SSL=true", yml + "== .env/pyvenv.cfg\n",
 		yml + "app.profile.picture: a", dotenv + "KAFKA_SECURITY_PROTOCOL=", "== a.toml\npassword = \"a\"\nsecurity.protocol = \"PLAINTEXT\"",
 	}})
 }
@@ -234,10 +232,10 @@ func TestFilesOfOneProject(t *testing.T) {
 	}, "SASL_SSL": {
 		dotenv + envLogin + "KAFKA_SSL=true\nKAFKA_CLIENT_AUTH=none",
 	}, "PLAINTEXT": {
-		dotenv + "KAFKA_SSL=${KAFKA_SSL:-false}", dotenv + "== .env.production\nKAFKA_SSL=true",
-		"== .env.local\nKAFKA_SSL=false\n== .env\nKAFKA_SSL=true",
+		dotenv + "KAFKA_SSL=${KAFKA_SSL:-false}",
 		yml + "spring.kafka.security.protocol: ${MODE:PLAINTEXT}\n== .env\nMODE=PLAINTEXT",
 	}, "refused": {
+		dotenv + "== .env.production\nKAFKA_SSL=true", "== .env.local\nKAFKA_SSL=false\n== .env\nKAFKA_SSL=true",
 		"== .env.production\nKAFKA_BROKERS=a:1\n== .env\nKAFKA_SSL=true", dotenv + "KAFKA_SSL=false\n== .env.local\nKAFKA_SSL=true",
 		yml + "spring.kafka.security.protocol: ${MODE:PLAINTEXT}\n== .env\nMODE=SSL",
 		yml + "spring.profiles.active: ${PROFILE:dev}\n== .env\nPROFILE=prod\n" + ofProd,
@@ -253,37 +251,13 @@ func TestFilesOfOneProject(t *testing.T) {
 		yml + "spring.kafka.security.protocol: ${a.b}\na.b: ${MODE:PLAINTEXT}\n== .env\nMODE=SSL",
 		yml + "== .env\nexport SPRING_PROFILES_ACTIVE=prod\n" + ofProd, yml + "== .env\nJAVA_OPTS=-Dspring.profiles.active=prod\n" + ofProd,
 		yml + "== .env\nSPRING_CONFIG_IMPORT=a", yml + "== bootstrap.yml\nspring.profiles.include: prod\n" + ofProd,
-		quarkus + "== .env\nQUARKUS_PROFILE=staging", dotenv + "== .env.local\nMSK_TLS_ENABLED=true",
+		dotenv + "== .env.local\nMSK_TLS_ENABLED=true",
 		"== .env.local\nKAFKA_SSL=false\n== .env\nKAFKA_SECURITY_PROTOCOL=SSL",
 		"== bootstrap.yml\n" + address + "== application.yml\n" + ymlTLS, yml + "== bootstrap.yml\nspring.cloud.config.uri: http://a",
 		quarkus + "kafka.security.protocol=PLAINTEXT\nmp.messaging.incoming.a.tls-configuration-name=a",
 	}})
 	t.Setenv("KAFKA_SASL_MECHANISM", "SCRAM-SHA-512")
 	expectProtocols(t, map[string][]string{"refused": {dotenv + envLogin + "KAFKA_SSL=false"}})
-}
-
-func TestTooManyValuesForPlaceholders(t *testing.T) {
-	var users, values strings.Builder
-	for i := range 101 {
-		fmt.Fprintf(&users, "a.b%d: ${A:}\n", i)
-		fmt.Fprintf(&values, "A=%d\n", i)
-	}
-	if got, printed := protocolOf(t, yml+users.String()+"== .env\n"+values.String()); got != "refused" {
-		t.Errorf("got %s: %.200s", got, printed)
-	}
-}
-
-func TestAnotherAddressCanBeOfAProfile(t *testing.T) {
-	p, err := javaconf.Parse("application.yml", []byte("spring.kafka.bootstrap-servers: a:1\n"+onProfile("prod")+ymlTLS))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for target, isUnclear := range map[string]bool{"a:1": false, "b:1": true} {
-		p.SetTarget(target)
-		if _, err := p.Protocol(); errors.Is(err, javaconf.ErrUnclear) != isUnclear {
-			t.Errorf("%s: got %v", target, err)
-		}
-	}
 }
 
 func TestPasswordInPlainTextIsNotAssumed(t *testing.T) {

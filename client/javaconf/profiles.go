@@ -9,10 +9,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/kscope/kscope/client/sasl"
-	"github.com/kscope/kscope/internal/lazy"
-	"github.com/kscope/kscope/internal/prose/near"
 )
 
 // leaf is a setting of a document. In YAML, its key is joined from the nested ones.
@@ -26,8 +25,6 @@ type document struct {
 	file   string
 	line   int
 	values []leaf
-
-	isUnread bool // it stands for a file with an error
 }
 
 func (d document) place(line int) string { return fmt.Sprintf("%s: line %d", d.file, line) }
@@ -45,9 +42,9 @@ func isCondition(key string) bool {
 const maxProfiles = 100
 
 // addApplication adds the settings of an application in the order of Spring Boot: the files for all profiles, those of
-// the active profiles, and the environment. Files other than that of the documents are read only with hasFolder.
-func (p *Properties) addApplication(own []document, hasFolder bool) {
-	files := filesAround(p.name, own, hasFolder)
+// the active profiles, and the environment.
+func (p *Properties) addApplication(own []document) {
+	files := filesAround(p.name, own, p.hasFolder)
 	all := files.read(p, "")
 	named := files.profile
 	if slices.Contains(new(Properties).activeProfiles(all, ""), named) {
@@ -64,35 +61,18 @@ func (p *Properties) addApplication(own []document, hasFolder bool) {
 		}
 	}
 	p.addSpringVariables()
-	_, hasCondition := p.entries["spring.profiles"] // in the only document, it may be meant to activate a profile
-	p.profiles, p.knowsProfiles = profiles, p.isOfSpring && (!hasCondition || len(own) > 1)
 	for _, key := range p.keysInOrder() {
-		if isUnreadSource(key) {
-			p.skip(p.entries[key].where, p.printable(key), "it can add configs that kscope does not read")
+		if value, _ := p.Get(key); isImport(key, value) {
+			p.skip(p.entries[key].where, p.printable(key), errImport.Error())
 			delete(p.entries, key)
 		}
 	}
 }
 
-// isUnreadSource reports whether a setting selects files or profiles in a way that is not supported, as an import does.
-func isUnreadSource(key string) bool {
-	if rest, ok := strings.CutPrefix(key, "spring.profiles."); ok {
-		return !slices.Contains([]string{"active", "include", "default", "validate"}, rest) && !strings.HasPrefix(rest, "group.") || strings.Contains(rest, "[")
-	}
-	return sourceKey().MatchString(key) && !isCondition(key)
-}
-
-var sourceKey = lazy.Compile(`^(%\w+\.)?(spring|quarkus|smallrye|micronaut)\.(config\.|application\.json$|cloud\.config\.uri$)`)
-
 // addDocument adds the settings of a document, which replace earlier ones.
 func (p *Properties) addDocument(d document) {
-	first, isConditional := p.count+1, d.has(isCondition)
 	for _, v := range d.values {
-		e := entry{where: d.place(v.line), line: v.line}
-		// Only the file that the user has named can take TLS back, and only for a profile.
-		old := p.entries[v.key]
-		isMeant := d.file == p.name && old.order < first && (isConditional || !strings.HasPrefix(old.where, p.name+":"))
-		p.put(v.key, v.text, e, isMeant)
+		p.put(v.key, v.text, entry{where: d.place(v.line), line: v.line})
 	}
 	if d.file != p.name && d.has(mentionsKafka) {
 		p.skipped = append(p.skipped, &Error{d.file, "", fmt.Errorf("read together with %s, as the application does", filepath.Base(p.name))})
@@ -104,13 +84,10 @@ func (p *Properties) addSpringVariables() {
 	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
 		name, value, _ := strings.Cut(variable, "=")
 		key := dotted(name)
-		if strings.Contains(value, "-Dspring.") {
-			p.doubt("$"+name, "", errors.New("it has configs of Spring that kscope does not read"))
-		}
-		if !springKey().MatchString(key) && !isUnreadSource(key) {
+		if !springKey().MatchString(key) && !isImport(key, value) {
 			continue
 		}
-		p.put(springSpelling(key), value, entry{where: "$" + name, line: 1}, false)
+		p.put(springSpelling(key), value, entry{where: "$" + name, line: 1})
 		if _, _, ok := springName(springSpelling(key)); ok {
 			p.skipped = append(p.skipped, &Error{"$" + name, "", fmt.Errorf("it takes precedence over %s, as in Spring Boot", filepath.Base(p.name))})
 		}
@@ -136,7 +113,7 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 	var included []string
 	for _, d := range documents {
 		for _, v := range d.unconditional() {
-			base.put(v.key, v.text, entry{where: d.place(v.line), line: v.line}, true)
+			base.put(v.key, v.text, entry{where: d.place(v.line), line: v.line})
 			if v.key == "spring.profiles.include" {
 				included = append(included, v.text)
 			}
@@ -147,13 +124,10 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 		if e.err == nil && strings.ContainsAny(e.value.Reveal(), "@$#{") {
 			e.err = errors.New("it has a placeholder that a build replaces")
 		}
-		if e.err == nil && strings.ContainsAny(e.value.Reveal(), `"';`) {
-			e.err = errors.New("the name of a profile has a quote or a semicolon")
-		}
 		if e.err != nil {
 			p.skip(cmp.Or(base.entries[key].where, p.name), printableName(key, text), e.err.Error())
 		}
-		return strings.FieldsFunc(e.value.Reveal(), func(r rune) bool { return r == ',' || r == ' ' })
+		return strings.FieldsFunc(e.value.Reveal(), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 	}
 	setting := func(key string) []string {
 		text, _ := base.property(key)
@@ -168,7 +142,8 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 			}
 		}
 	}
-	add(list("spring.profiles.include", strings.Join(append(included, os.Getenv("SPRING_PROFILES_INCLUDE")), ",")))
+	variable, _ := fromVariable("spring.profiles.include")
+	add(list("spring.profiles.include", strings.Join(append(included, variable), ",")))
 	if named != "" {
 		delete(base.entries, "spring.profiles.active")
 	}
@@ -226,23 +201,10 @@ func (p *Properties) applies(d document, profiles []string) bool {
 	if !slices.ContainsFunc(d.values, fails) {
 		return true
 	}
-	stem := strings.TrimSuffix(filepath.Base(p.name), filepath.Ext(p.name)) // the name of a cluster
-	isTypo := func(v leaf) bool { return isCondition(v.key) && (resembles(v.text, profiles) || v.text == stem) }
-	asksForTLS := func(v leaf) bool { return newLine(v.key, v.text).asksForTLS() }
-	if slices.ContainsFunc(d.values, isTypo) && slices.ContainsFunc(d.values, asksForTLS) {
-		p.doubt(d.place(d.line), "", errors.New("this document has TLS, and its profile may be meant to be active"))
-	}
-	p.inactive = append(p.inactive, d.rivals()...)
 	if d.has(mentionsKafka) {
 		p.skipped = append(p.skipped, &Error{d.place(d.line), "", errors.New("this document is ignored, because its profile is not active; $SPRING_PROFILES_ACTIVE selects one")})
 	}
 	return false
-}
-
-// resembles reports whether a condition is one of the profiles with a typo, rather than its negation or a longer name.
-func resembles(condition string, profiles []string) bool {
-	similar := near.Best(condition, profiles)
-	return similar != "" && len(similar) <= len(condition)+1 && !strings.HasPrefix(condition, "!")
 }
 
 // matchesProfiles evaluates a list of expressions without parentheses, such as "prod & !test, staging".
@@ -299,7 +261,7 @@ func (f applicationFiles) read(p *Properties, profile string) (all []document) {
 			if err != nil { // as with a token that a build replaces
 				p.skip(name, "", "the application reads this file too, but kscope cannot")
 			}
-			all, p.read = append(all, more...), append(p.read, name)
+			all = append(all, more...)
 		}
 	}
 	return all
@@ -312,7 +274,7 @@ func (f applicationFiles) documents(p *Properties, name string) ([]document, err
 	if _, err := os.Lstat(name); !f.hasFolder || err != nil && !errors.Is(err, fs.ErrPermission) {
 		return nil, nil
 	}
-	data, err := readFile(name)
+	data, err := readNeighbour(name)
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/client/sasl"
-	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/textfile"
 )
 
@@ -32,13 +31,8 @@ type Properties struct {
 	isNested    bool // it is YAML, JSON, TOML or INI
 	isOfSpring  bool // Spring Boot reads it, whose sources of configs are known
 
-	unexpanded    map[string]sasl.Secret // the values of variables with their placeholders
-	read          []string               // the files that were looked for together with it
-	profiles      []string               // the active ones
-	knowsProfiles bool
-
-	rivals    []rival
-	inactive  []rival           // of profiles, which only count for another address than that of the file
+	text      sasl.Secret       // of the file
+	hasFolder bool              // other files can be read
 	target    string            // see SetTarget
 	spellings map[string]string // the keys by the form in which Spring compares them
 	section   string            // of the last line
@@ -131,7 +125,7 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Properties{name: name, budget: new(int)}
+	p := &Properties{name: name, text: sasl.Hide(string(text)), hasFolder: hasFolder, budget: new(int)}
 	p.isNested = slices.Contains([]string{".toml", ".ini", ".json"}, strings.ToLower(filepath.Ext(name)))
 	switch {
 	case isStore(text):
@@ -140,7 +134,7 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 		err = &Error{name, "", errJAASFile}
 	case isYAMLFile(name, text):
 		p.isNested = true
-		if err = p.addFile(data, hasFolder, false); err == nil {
+		if err = p.addFile(data, false); err == nil {
 			err = p.checkFormat()
 		}
 	case hasTooManyLines(text):
@@ -151,19 +145,16 @@ func parse(name string, data []byte, hasFolder bool) (*Properties, error) {
 	case isForLibrdkafka(text):
 		p.parseLiteral(text)
 	default:
-		err = p.addFile(data, hasFolder, true)
+		err = p.addFile(data, true)
 	}
 	if err != nil {
 		return nil, err
-	}
-	if hasFolder {
-		p.addNeighbours()
 	}
 	return p, nil
 }
 
 // addFile adds the settings of a file with properties or YAML.
-func (p *Properties) addFile(data []byte, hasFolder, isJava bool) error {
+func (p *Properties) addFile(data []byte, isJava bool) error {
 	own, err := p.documents(p.name, data)
 	if err != nil {
 		return err
@@ -177,17 +168,16 @@ func (p *Properties) addFile(data []byte, hasFolder, isJava bool) error {
 	hasProfiles := has(func(key string) bool { return strings.HasPrefix(key, "spring.profiles.") })
 	if has(springKey().MatchString) || hasProfiles || isOfApplication && !isOfClient {
 		p.hasSections, p.isOfSpring = p.hasSections || has(isOfSpring), has(isOfSpring) && !has(isOfOtherFramework)
-		p.addApplication(own, hasFolder)
+		p.addApplication(own)
 		return nil
 	}
-	p.doubts = nil // about the separators of documents, which are comments for Java
 	for i, d := range own {
 		if i > 0 && !isJava {
 			p.skip(d.place(d.line), "", "only the first document is read")
 			continue
 		}
 		for _, v := range d.values {
-			p.put(v.key, v.text, entry{where: d.place(v.line), line: v.line}, isJava)
+			p.put(v.key, v.text, entry{where: d.place(v.line), line: v.line})
 		}
 	}
 	return nil
@@ -219,19 +209,11 @@ func isStore(text []byte) bool {
 // parseJava returns the properties of a text in ISO 8859-1 or UTF-8. For Spring Boot, the comment #--- begins a document.
 func (p *Properties) parseJava(name string, text []byte, isUTF8 bool) (all []document, _ error) {
 	d := document{file: name, line: 1}
-	var previous []byte
-	hasConditions := conditionLine().Match(text) // without them, all documents apply
 	for line := 1; len(text) > 0; {
 		logical, rest, lines := logicalLine(text)
 		natural, first := bytes.TrimRight(text[:len(text)-len(rest)], blank+"\n"), line
 		if string(natural) == "#---" || string(natural) == "!---" {
-			if hasConditions && (bytes.HasPrefix(bytes.TrimLeft(previous, blank), natural[:1]) || beginsWithComment(rest)) {
-				p.doubt(d.place(first), "", errors.New("beside a comment, this line may not begin a document"))
-			}
 			all, d = append(all, d), document{file: name, line: first}
-		}
-		if len(natural) > 0 {
-			previous = natural
 		}
 		if text, line = rest, line+lines; len(logical) == 0 {
 			continue
@@ -253,18 +235,10 @@ func (p *Properties) parseJava(name string, text []byte, isUTF8 bool) (all []doc
 	return append(all, d), nil
 }
 
-var conditionLine = lazy.Compile(`spring\.(config\.activate\.|profiles[\s=:])`)
-
-func beginsWithComment(text []byte) bool {
-	text = bytes.TrimLeft(text, blank+"\n")
-	return len(text) > 0 && (text[0] == '#' || text[0] == '!')
-}
-
 func (p *Properties) place(line int) string { return document{file: p.name}.place(line) }
 
-// put adds a line with the place in e. It replaces an earlier one with its key, and isMeant reports whether the
-// program that reads the file is known to do that too.
-func (p *Properties) put(key, value string, e entry, isMeant bool) {
+// put adds a line with the place in e. It replaces an earlier one with its key.
+func (p *Properties) put(key, value string, e entry) {
 	p.count++
 	if strings.HasPrefix(key, "[") || key == "}" { // a header, or the end of a block
 		p.isNested, p.section = true, key+value+"."
@@ -278,8 +252,8 @@ func (p *Properties) put(key, value string, e entry, isMeant bool) {
 		if securityWord().MatchString(key) && printableName(key, value) != "" {
 			p.skipped = append(p.skipped, &Error{old.where, key, fmt.Errorf("ignored, because %s sets it again", strings.TrimPrefix(e.where, p.name+": "))})
 		}
-		if !isMeant || old.section != e.section {
-			p.replace(key, old, e)
+		if old.where == e.where { // the check before plain text distinguishes entries by their place
+			p.doubt(e.where, e.printable(key), errors.New("the line has two values for it"))
 		}
 	}
 	if p.entries == nil {
@@ -303,8 +277,8 @@ func (p *Properties) Set(key, value, where string) {
 	p.entries[key] = entry{value: sasl.Hide(value), where: where}
 }
 
-// SetTarget names the addresses to which the caller will connect. If they are not those of the settings, they can be those of
-// a profile that is not active, so its request for TLS rules out plain text.
+// SetTarget names the addresses to which the caller will connect, if they are not those of the settings. They decide
+// whether a request for TLS in another profile rules out plain text.
 func (p *Properties) SetTarget(addresses string) { p.target = addresses }
 
 // Keys returns the names of the settings, sorted.

@@ -21,9 +21,7 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--command-config: %w", err)
 	}
-	if target := cmp.Or(f.Bootstrap, f.cmd.Flags().Arg(0)); addressSyntax().MatchString(target) {
-		p.SetTarget(target)
-	}
+	p.SetTarget(cmp.Or(f.target, f.Bootstrap))
 	if f.Name == "" {
 		f.Group = groupIn(p)
 	}

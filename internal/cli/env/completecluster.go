@@ -117,6 +117,7 @@ func (f *ConnectFlags) namesIn(ctx context.Context, args []string) (c names.Clus
 	if c.Codec, err = f.app.Codec(); err != nil {
 		return c, err
 	}
+	f.target = f.targetOf(args)
 	if c.Config, err = f.Config(ctx); err != nil {
 		return c, err
 	}

@@ -53,6 +53,7 @@ type ConnectFlags struct {
 	fallback    *NamedCluster // whose addresses are used with File, which can lack security settings
 	fallbackTLS bool          // that cluster has TLS
 	named       string        // the addresses of Name
+	target      string        // the addresses on the command line, or ""
 	repeated    []string      // the flags that suggested commands repeat
 	javaFile    string        // the settings for Kafka's tools, or "" if they need none
 

@@ -1,6 +1,7 @@
 package env
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -188,6 +189,74 @@ func damage(r *rand.Rand, line string) string {
 		return line + pick(" ", ";", `\n`) + "\x00" // joins the next line
 	}
 	return indent + key + separator + value
+}
+
+// move returns the files of a project in which a request for TLS is apart from the address. The first is the named one.
+func move(r *rand.Rand) [][2]string {
+	pick := func(all ...string) string { return all[r.IntN(len(all))] }
+	lineOf := func(file, key, value string) string {
+		switch filepath.Ext(file) {
+		case ".yml":
+			return key + ": " + value + "\n"
+		case ".properties":
+			return pick("", "", "%prod.") + key + pick("=", " = ") + value + pick("\n", "\r\n")
+		}
+		variable := strings.ToUpper(strings.NewReplacer(".", "_", "-", "").Replace(key))
+		return pick(variable, "export "+variable, "set "+variable, "JAVA_OPTS=-D"+key) + "=" + value + "\n"
+	}
+	named := pick("application.yml", "application.properties", "config/application-dev.yml", "src/main/resources/application.properties", ".env")
+	text := lineOf(named, pick("spring.kafka.bootstrap-servers", "kafka.bootstrap.servers"), "a:1")
+	text += pick("", lineOf(named, "spring.kafka.security.protocol", pick("PLAINTEXT", "${bus.mode:PLAINTEXT}")))
+	other := pick(named, named, ".env", ".env.prod", ".envrc", "application-prod.yml", "bootstrap.properties", "config/application.yml",
+		"src/main/resources/config/application.yml", "src/test/resources/application-it.properties",
+		"src/main/resources/META-INF/microprofile-config.properties")
+	request := lineOf(other, pick("spring.kafka.security.protocol", "bus.mode", "bus.wire-format", "x"), pick("SSL", "sasl_ssl", `"SASL_SSL"`, "${UNSET:SSL}"))
+	request = pick(request, request, lineOf(other, pick("kafka.ssl", "app.kafka.tls.enabled"), "true"))
+	request += pick("", lineOf(other, "spring.kafka.bootstrap-servers", pick("A:1", "b:1, a:1", "${UNSET:b:1}")))
+	if other != named {
+		return [][2]string{{named, text}, {other, request}}
+	}
+	separator := map[string]string{".yml": "---\n", ".properties": "#---\n"}[filepath.Ext(named)]
+	condition := lineOf(named, "spring.config.activate.on-profile", "other")
+	return [][2]string{{named, pick(request+text, text+separator+condition+request, request+separator+text)}}
+}
+
+func TestMovedRequestsGiveTLSOrARefusal(t *testing.T) {
+	r, unclear := rand.New(rand.NewPCG(3, 4)), 0
+	const runs = 400
+	for range runs {
+		dir, project := t.TempDir(), move(r)
+		for _, file := range project {
+			name := filepath.Join(dir, file[0])
+			if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(file[1]), 0o600)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		cfg, _, err := parseConnect(t, "--command-config", filepath.Join(dir, project[0][0]))
+		if err == nil && cfg.TLS == nil {
+			t.Errorf("plain text with %q", project)
+		}
+		if errors.Is(err, javaconf.ErrUnclear) {
+			unclear++
+		}
+	}
+	if unclear < runs/2 {
+		t.Errorf("only %d of %d projects reach the check", unclear, runs)
+	}
+}
+
+func TestAddressesOfArgumentsAreCompared(t *testing.T) {
+	t.Chdir(files(t, map[string]string{"application.yml": "spring.kafka.bootstrap-servers: a:9092",
+		"application-prod.yml": "spring.kafka: {bootstrap-servers: 'b:9092', security.protocol: SSL}"}))
+	for args, isRefused := range map[string]bool{"": false, "A": false, "a:9092, a": false, "b": true, "b:9092, b:9092": true, "a|b": true, "c:1": true} {
+		f := connectWith(t, "--command-config application.yml")
+		f.cmd.Use = "x [ADDR...]"
+		f.cmd.RunE = func(*cobra.Command, []string) error { _, err := f.Config(t.Context()); return err }
+		f.app.AcceptClusters()
+		if err := f.cmd.RunE(f.cmd, strings.FieldsFunc(args, func(r rune) bool { return r == '|' })); errors.Is(err, javaconf.ErrUnclear) != isRefused {
+			t.Errorf("%q: got %v", args, err)
+		}
+	}
 }
 
 func TestDamagedFilesGiveTLSOrARefusal(t *testing.T) {

@@ -31,7 +31,7 @@ func (a *Env) AcceptClusters() {
 			if err != nil {
 				return err
 			}
-			a.connection = f
+			a.connection, f.target = f, f.targetOf(args)
 			return f.withSimilarCluster(run(cmd, args), args)
 		}
 	}
@@ -88,21 +88,40 @@ func (f *ConnectFlags) omitsAddress(args []string) bool {
 	return len(args) == 0
 }
 
-// clusterIn returns the cluster that the arguments begin with, or nil.
-func (f *ConnectFlags) clusterIn(args []string) (*NamedCluster, error) {
+// targetOf returns the addresses that a flag and some arguments have, separated by commas.
+func (f *ConnectFlags) targetOf(args []string) string {
+	if f.TakesLogs {
+		args = slices.DeleteFunc(slices.Clone(args), NamesFile)
+	}
+	if f.omitsAddress(args) {
+		return f.Bootstrap
+	}
+	return strings.Trim(f.Bootstrap+","+strings.Join(f.addressesIn(args), ","), ",")
+}
+
+// addressesIn returns the arguments that are in the place of addresses.
+func (f *ConnectFlags) addressesIn(args []string) []string {
 	if f.RunsProgram && f.cmd.ArgsLenAtDash() >= 0 {
 		args = args[:min(f.cmd.ArgsLenAtDash(), len(args))]
 	}
-	if len(args) == 0 || f.cmd.Flags().Changed("interface") { // all arguments are then a filter
+	switch {
+	case len(args) == 0 || f.cmd.Flags().Changed("interface"): // all arguments are then a filter
+		return nil
+	case strings.Contains(f.cmd.Use, "ADDR...") || strings.Contains(f.cmd.Use, "BROKER..."):
+		return args
+	}
+	return args[:1]
+}
+
+// clusterIn returns the cluster that the arguments begin with, or nil.
+func (f *ConnectFlags) clusterIn(args []string) (*NamedCluster, error) {
+	addrs := f.addressesIn(args)
+	if addrs == nil {
 		return nil, nil
 	}
 	if f.ReadsFiles && ClusterNamed(args[0]) != nil && isInput(args[0]) && f.Bootstrap == "" {
 		f.app.Note("reading the file %s; for the cluster with this name, write -b %[1]s", args[0])
 		return nil, nil
-	}
-	addrs := args[:1]
-	if strings.Contains(f.cmd.Use, "ADDR...") || strings.Contains(f.cmd.Use, "BROKER...") {
-		addrs = args
 	}
 	all := strings.Split(strings.Join(addrs, ","), ",")
 	for _, name := range all {
