@@ -29,8 +29,8 @@ type Checksums struct {
 	count      int // of members
 }
 
-// mostMembers is the number of Placing, and twice that of Naming.
-const mostMembers = 13
+// mostMembers is the number of Placing, twice that of Naming, and two for bytes.
+const mostMembers = 15
 
 // Placing returns the members of the JSON of a record that say where and when it was stored.
 func Placing() []string { return []string{"time", "topic", "partition", "offset", "timestamp"} }
@@ -43,6 +43,26 @@ func (c *Checksums) Cover(member []byte) {
 	c.members[c.count] = sumOfMember(member)
 	c.count++
 }
+
+// coverField returns the sums of a key or value. It adds its bytes as a member if these sums would not show an edit of them.
+func (c *Checksums) coverField(name string, f *Field) sums {
+	switch {
+	case f.Format == value.Null:
+		return sums{word: WasNull}
+	case f.JSON != nil && f.Bytes != nil && f.ID.Kind == value.NoID && (f.Format == value.Text || f.Format == value.JSON):
+		return sumOfBytes(f.Bytes)
+	case f.Bytes != nil: // they are nil with hidden secrets, which their sum would help to guess
+		c.members[c.count] = sumOfOriginal(name, f.Bytes)
+		c.count++
+	}
+	if f.JSON == nil {
+		return sums{word: WasBytes}
+	}
+	return sumOfDecoded(f.JSON)
+}
+
+// sumOfOriginal differs for a key and a value with the same bytes.
+func sumOfOriginal(name string, data []byte) uint32 { return crcOf(data) + uint32(name[0]) }
 
 // sumOfMember is the same after a tool has passed the member on.
 func sumOfMember(member []byte) uint32 {
@@ -66,7 +86,17 @@ type MemberSums string
 
 // Has reports whether a member was printed with some JSON.
 func (m MemberSums) Has(name string, json []byte) bool {
-	sum := appendMemberSum(nil, sumOfMember(walk.AppendCompact([]byte(`"`+name+`":`), json)))
+	return m.has(sumOfMember(walk.AppendCompact([]byte(`"`+name+`":`), json)))
+}
+
+// HasOriginal reports whether the "key" or the "value" was printed with some bytes. It is false for text and plain JSON,
+// whose Checksum is that of their bytes.
+func (m MemberSums) HasOriginal(name string, data []byte) bool {
+	return m.has(sumOfOriginal(name, data))
+}
+
+func (m MemberSums) has(crc uint32) bool {
+	sum := appendMemberSum(nil, crc)
 	for ; len(m) >= memberDigits; m = m[memberDigits:] {
 		if string(m[:memberDigits]) == string(sum) {
 			return true
@@ -93,18 +123,6 @@ func sumOfDecoded(compact []byte) sums {
 		s.crcs[1], s.count = crcOf(rounded), 2
 	}
 	return s
-}
-
-func (f *Field) sums() sums {
-	switch {
-	case f.Format == value.Null:
-		return sums{word: WasNull}
-	case f.JSON == nil:
-		return sums{word: WasBytes}
-	case f.Bytes != nil && f.ID.Kind == value.NoID && (f.Format == value.Text || f.Format == value.JSON):
-		return sumOfBytes(f.Bytes)
-	}
-	return sumOfDecoded(f.JSON) // also with hidden secrets, because a sum of the bytes would help to guess them
 }
 
 func (s sums) append(dst []byte) []byte {

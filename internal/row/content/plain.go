@@ -43,7 +43,7 @@ func (d *Decoder) AppendMembers(dst []byte, r *Record) (_ []byte, c Checksums) {
 		dst, c.key = jsonform.AppendString(append(dst, `"key":`...), r.Key), sumOfBytes(r.Key)
 	} else {
 		key := d.Key(r)
-		c.key = key.sums()
+		c.key = c.coverField("key", &key)
 		dst = key.appendMembers(dst, "key", &c)
 	}
 	switch {
@@ -59,7 +59,7 @@ func (d *Decoder) AppendMembers(dst []byte, r *Record) (_ []byte, c Checksums) {
 		}
 	}
 	f := d.Value(r)
-	c.value = f.sums()
+	c.value = c.coverField("value", &f)
 	dst = f.appendMembers(append(dst, ','), "value", &c)
 	return dst, c
 }
