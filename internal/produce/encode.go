@@ -23,10 +23,21 @@ import (
 
 // bytesOf returns the bytes for a key or value that is resolved and not null, of a record that has its headers.
 func (in *Input) bytesOf(p *part, r *Record, f *field) ([]byte, error) {
+	data, err := in.copyOrEncode(p, r, f)
+	if e := r.encodings[p.index()]; err == nil && (e == nil || e.Format == value.JSONSchema) {
+		in.noteUnshown(f, data)
+	}
+	return data, err
+}
+
+func (in *Input) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 	switch {
 	case f.isCopy && !in.converts(p, f):
 		r.isCopy[p.index()] = true
 		return f.original, in.checkCopy(p, r, f)
+	case f.isCopy && f.json == nil && f.hasNewBytes:
+		return nil, fmt.Errorf("%s was edited, but another schema or type is encoded from the JSON; edit %s instead, "+
+			"or write the bytes without choosing one", f.member, f.name)
 	case f.isCopy && f.json == nil:
 		return nil, fmt.Errorf("another schema or type needs the exact JSON of the %s, but the line has only %s; "+
 			"read it with --registry or --%[1]s-schema, and keep its numbers", f.name, f.member)
@@ -111,8 +122,8 @@ func (in *Input) checkCopy(p *part, r *Record, f *field) error {
 		return nil
 	}
 	here := in.decoderIn(in.Target.Topic, p, r)(f.original)
-	isOther := here.Err != nil && f.line.object[f.name+"Error"] == nil // a copy of a corrupt record cannot fit
-	if here.JSON != nil && f.wasShown() {
+	isOther := here.Err != nil && (f.line.object[f.name+"Error"] == nil || f.hasNewBytes) // a copy of a corrupt record cannot fit
+	if here.JSON != nil && f.wasShown() && !f.hasNewBytes {
 		isSame, _ := f.sum.IsOfDecoded(here.JSON)
 		isOther = isOther || !isSame
 	}
@@ -164,8 +175,10 @@ func (f *field) checkNames(here content.Field) error {
 func (in *Input) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err error) {
 	s, isReplaced := &in.Schemas, in.Schemas.replaces(p)
 	hasOwn := f.member != "" && !f.isPlain()
-	if topic := in.originalTopic(p, r); hasOwn && f.isDecodedAs(in.decoderIn(topic, p, r)(f.original)) {
-		f.names.Original = s.EditAny(p.isKey, topic, f.original, r.Headers)
+	if hasOwn {
+		if f.names.Original, err = in.originalEditor(p, r, f); err != nil {
+			return nil, err
+		}
 	}
 	own := f.names.Original
 	if own != nil && own.Format == value.Protobuf {
@@ -196,6 +209,18 @@ func (in *Input) encoderFor(p *part, r *Record, f *field) (e *value.Editor, err 
 		return nil, fmt.Errorf("the line has %s, but the %s would be %s; remove %[2]sFormat to accept that", f.format, f.name, kindOf(e))
 	}
 	return in.withType(p, e, &f.names)
+}
+
+// originalEditor returns the encoder of the original bytes, or nil if this side lacks their schema.
+func (in *Input) originalEditor(p *part, r *Record, f *field) (*value.Editor, error) {
+	topic := in.originalTopic(p, r)
+	switch here := in.decoderIn(topic, p, r)(f.original); {
+	case f.isDecodedAs(here):
+		return in.Schemas.EditAny(p.isKey, topic, f.original, r.Headers), nil
+	case f.line.sums == "" && f.sum != "" && here.JSON != nil && here.Type == f.names.Type: // an older release shows no edit of the bytes
+		return nil, f.errDiffers()
+	}
+	return nil, nil
 }
 
 // withType returns the encoder for the message of Protobuf that is named, if its schema has that.

@@ -31,6 +31,8 @@ type field struct {
 	schemaID string
 	names    value.Names
 
+	hasNewBytes bool // the checksum shows that original was edited
+
 	// Input.resolve sets these.
 	isCopy   bool   // of original
 	json     []byte // with exact numbers; nil if it is unknown
@@ -61,7 +63,21 @@ func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
 	if raw := name + "Raw"; !isNull(l.object[raw]) && l.text(raw) != l.text(f.member) {
 		return nil, fmt.Errorf("%s and %s have different bytes; remove one of them", f.member, raw)
 	}
-	return f, f.parseNames()
+	err = f.parseNames()
+	f.hasNewBytes = f.areBytesEdited()
+	return f, err
+}
+
+// areBytesEdited reports whether the bytes are known to differ from the printed ones. It needs no schema, so that no flag can
+// hide such an edit.
+func (f *field) areBytesEdited() bool {
+	switch {
+	case f.sum == "", f.isPlain() && f.sum.IsOfBytes(f.original):
+		return false
+	case f.line.sums != "":
+		return !f.line.sums.HasOriginal(f.name, f.original)
+	}
+	return f.sum == content.WasNull || f.format == value.JSON && f.isPlain() // older releases have no sum of other bytes
 }
 
 func (f *field) parseNames() error {
@@ -124,7 +140,7 @@ type decoder func(original []byte) content.Field
 
 // resolve decides what a field means. The function decode uses the schemas of this side.
 func (in *Input) resolve(f *field, decode decoder) error {
-	switch {
+	switch f.isEdited = f.hasNewBytes; {
 	case f.member == "" && isNull(f.shown):
 		f.isEdited = f.wasShown()
 		return nil
@@ -138,8 +154,24 @@ func (in *Input) resolve(f *field, decode decoder) error {
 		return f.errDiffers()
 	case f.isPlain():
 		return in.resolvePlain(f)
+	case f.hasNewBytes:
+		return in.resolveNewBytes(f, decode)
 	}
 	return in.resolveDecoded(f, decode)
+}
+
+// resolveNewBytes resolves a field that was decoded with a schema, and whose bytes were edited. Its JSON stays unknown, because
+// nothing shows that this side has the schema of these bytes.
+func (in *Input) resolveNewBytes(f *field, decode decoder) error {
+	isSame, isRounded := f.sum.IsOfDecoded(f.shown)
+	if isEdited := !isSame || isRounded && in.ExactNumbers; isEdited {
+		here := decode(f.original).JSON
+		if here == nil || walk.Count(here) > walk.MaxTree || !bytes.Equal(walk.Canonical(here), walk.Canonical(f.shown)) {
+			return f.errDiffers()
+		}
+	}
+	f.isCopy = true
+	return nil
 }
 
 // resolveJSON resolves a field that has no original bytes.
@@ -256,33 +288,4 @@ func (f *field) checkFields(decode decoder) error {
 		}
 	}
 	return fmt.Errorf("%sFields differs from the bytes, and cannot be encoded; remove it, or read the record with its schema and edit %[1]s", f.name)
-}
-
-// headerPart returns the bytes for the name or the value of a header.
-func (in *Input) headerPart(l *line, name string, decode decoder) ([]byte, error) {
-	f, err := l.field(name, "")
-	if err == nil {
-		err = f.checkFields(decode)
-	}
-	switch {
-	case err != nil:
-		return nil, err
-	case f.member == "" && (!f.isPlain() || f.names.Type != "" || f.names.Branches != nil):
-		return nil, fmt.Errorf("expected %sRaw or %[1]sBase64 with the bytes, because headers are not encoded", name)
-	case f.member == "" && isNull(f.shown):
-		return nil, nil
-	case f.member == "":
-		return literal(f.shown), in.resolveJSON(f)
-	}
-	before := decode(f.original)
-	if err := f.checkNames(before); err != nil || f.isOnlyBytes() {
-		return f.original, err
-	}
-	if before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree {
-		return nil, f.errDiffers()
-	}
-	if err := in.compare(f, before.JSON); err != nil || f.isCopy {
-		return f.original, err
-	}
-	return nil, f.errDiffers() // headers have no checksum, so either can be the new one
 }

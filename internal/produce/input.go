@@ -23,6 +23,7 @@ type Record struct {
 
 	origin       *origin          // nil for a line of text
 	wanted       *wantedKey       // nil unless it is a tombstone whose key has to be found
+	keyJSON      []byte           // from which the key was made, or nil
 	encodings    [2]*value.Editor // of the key and the value; nil if one is not encoded
 	isCorrupt    [2]bool          // they do not fit their schemas
 	isCopy       [2]bool          // they have their original bytes
@@ -90,7 +91,7 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 		in.Schemas.Decoder = in.plain
 	}
 	o.Target.prepare()
-	in.index = keyIndex{homes: map[string][]home{}, room: indexBytes}
+	in.index = keyIndex{homes: map[string][]home{}, versions: map[version]*value.Editor{}, room: indexBytes}
 	in.keys, in.values = newPart(true, o.Target), newPart(false, o.Target)
 	return in
 }
@@ -178,6 +179,9 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 		}
 		if r.Key, err = in.fromText(&in.keys, r, key); err != nil {
 			return err
+		}
+		if r.encodings[0] != nil && isJSON(key) {
+			r.keyJSON = key
 		}
 	}
 	r.Value, err = in.fromText(&in.values, r, text)

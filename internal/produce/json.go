@@ -9,13 +9,11 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
@@ -172,18 +170,18 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 	if r.origin, err = in.origin(l); err != nil {
 		return err
 	}
-	if r.Headers, err = in.headers(o["headers"], o["checksum"] != nil); err != nil {
+	if r.Headers, err = in.headers(l); err != nil {
 		return err
 	}
 	key, err := in.resolved(&in.keys, r, l, keySum)
 	if err != nil {
 		return err
 	}
-	if key.shown == nil && key.isCopy && key.sum != "" && !in.Verbatim {
+	if key.shown == nil && key.isCopy && key.sum != "" && !key.hasNewBytes && !in.Verbatim {
 		return fmt.Errorf("key was removed, but %s has its bytes; remove that too for no key, or add --verbatim to write them", key.member)
 	}
 	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
-	r.origin.hidesNewKey, r.origin.hasKeySchema = key.sum == "" || key.isOnlyBytes(), key.schemaID != ""
+	r.origin.hidesNewKey, r.origin.hasKeySchema = key.sum == "" || key.isOnlyBytes() && sums == "", key.schemaID != ""
 	if err := in.parseValue(r, l, valueSum); err != nil {
 		return err
 	}
@@ -198,6 +196,10 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 	if r.Key, err = in.bytesOf(&in.keys, r, key); err != nil {
 		return err
 	}
+	if !key.isCopy {
+		r.keyJSON = key.json
+		r.origin.hasNewKey = r.origin.hasNewKey || key.original != nil && !bytes.Equal(r.Key, key.original) // it was converted
+	}
 	return in.checkSpelling(r, key)
 }
 
@@ -205,7 +207,7 @@ func (in *Input) parseValue(r *Record, l *line, sum content.Checksum) error {
 	p := &in.values
 	f, err := in.resolved(p, r, l, sum)
 	switch {
-	case l.isTombstone() && f != nil && f.isEdited && !isNull(f.shown):
+	case l.isTombstone() && f != nil && (f.isEdited && !isNull(f.shown) || f.hasNewBytes || f.isRenamed()):
 		return errors.New(`value was edited, but the line has "tombstone":true`)
 	case l.isTombstone():
 		return nil
@@ -238,57 +240,12 @@ func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*f
 	if f.isEdited && f.sum == "" && f.member != "" {
 		in.noteOnce("without checksum, %s counts as the edit of the bytes in %s", p.name, f.member)
 	}
-	r.isCorrupt[p.index()] = f.isCopy && !isNull(l.object[p.name+"Error"])
+	isRepair := f.hasNewBytes && in.Schemas.Source != nil // checkCopy decodes it
+	r.isCorrupt[p.index()] = f.isCopy && !isNull(l.object[p.name+"Error"]) && !isRepair
 	return f, f.checkFields(func(original []byte) content.Field {
 		if p.isKey {
 			return content.Field{Result: in.plain.Key("", original, r.Headers)}
 		}
 		return content.Field{Result: in.plain.Value("", original, r.Headers)}
 	})
-}
-
-// headers returns those of a line. If that is from kscope records, a null value has the member valueBase64.
-func (in *Input) headers(text json.RawMessage, isPrinted bool) (all []value.Header, err error) {
-	if text == nil || isNull(text) && !isPrinted {
-		return nil, nil
-	}
-	list := walk.Skim(text, 0)
-	if list.Kind() != "array" {
-		return nil, errors.New(`headers: expected a list such as [{"key":"a","value":"b"}]`)
-	}
-	for i, n := range list.Items() {
-		h, err := in.header(n, isPrinted)
-		if err != nil {
-			return nil, fmt.Errorf("headers[%d]: %w", i, err)
-		}
-		all = append(all, h)
-	}
-	return all, nil
-}
-
-func (in *Input) header(n walk.Node, isPrinted bool) (h value.Header, err error) {
-	o, err := parseObject(n)
-	if err != nil {
-		return h, err
-	}
-	for _, name := range o.names() {
-		if !strings.HasPrefix(name, "key") && !strings.HasPrefix(name, "value") {
-			return h, fmt.Errorf("a header has no field %s", name)
-		}
-	}
-	l := &line{object: o}
-	name, err := in.headerPart(l, "key", content.HeaderName)
-	if err != nil {
-		return h, err
-	}
-	if h.Name = string(name); name == nil {
-		return h, errors.New("expected the name of the header in the field key")
-	}
-	h.Value, err = in.headerPart(l, "value", func(b []byte) content.Field {
-		return in.Decoder.Header(value.Header{Name: h.Name, Value: b})
-	})
-	if err == nil && isPrinted && h.Value == nil && o["valueBase64"] == nil {
-		err = errors.New(`value is null, as a binary one is too without valueBase64; keep that, or add "valueBase64":null`)
-	}
-	return h, err
 }

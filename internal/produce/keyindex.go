@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/kscope/kscope/internal/lists"
@@ -13,6 +14,8 @@ import (
 const (
 	indexBytes = 256 << 20
 	entryBytes = 192 // besides the bytes of the key
+	// mostReads limits how often the topic is read for updates, because each key that had no room needs another read.
+	mostReads = 5
 )
 
 // home is a key in a partition. Compaction treats the same key with other bytes, or in another partition, as another one.
@@ -28,15 +31,24 @@ type home struct {
 // keyIndex has the keys of a topic and of the input so far, by their names; see nameOf.
 type keyIndex struct {
 	homes     map[string][]home
-	room      int  // bytes for further names
-	isRead    bool // the topic
-	isPartial bool // names were left out; those that it has are complete
-	hadKeys   bool // the topic, besides those of the input
-	undecoded bool // some of them have a schema that is unknown
+	versions  map[version]*value.Editor // the schemas of the keys of the topic
+	room      int                       // bytes for further names
+	reads     int                       // of the topic
+	err       error                     // of the last one
+	isPartial bool                      // names of the topic were left out; those that it has are complete
+	hadKeys   bool                      // the topic, besides those of the input
+	undecoded bool                      // some of them have a schema that is unknown
+}
+
+// version is a schema of keys.
+type version struct {
+	id  value.ID
+	typ string
 }
 
 // nameOf returns what the forms of a key have in common: its text, its JSON in one spelling, or else its bytes.
 func nameOf(key content.Field) string {
+	key.Err = nil // a long is still a number if the user names the type int
 	if guess := key.Guess(); guess != "" {
 		key = key.As(guess)
 	}
@@ -57,15 +69,12 @@ func nameOfJSON(text []byte) string {
 func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) {
 	all, isKnown := x.homes[name]
 	if !isKnown && x.room < 0 {
-		x.isPartial = true
+		x.isPartial = x.isPartial || !isOfInput
 		return
 	}
 	i := slices.IndexFunc(all, func(h home) bool { return h.partition == r.Partition && h.key == string(r.Key) })
 	if i < 0 {
-		h := home{key: string(r.Key), partition: r.Partition}
-		for _, about := range lists.Where(r.Headers, func(h value.Header) bool { return h.IsAboutSchemaOf(true) }) {
-			h.headers = append(h.headers, value.Header{Name: about.Name, Value: slices.Clone(about.Value)})
-		}
+		h := home{key: string(r.Key), headers: keyHeaders(r), partition: r.Partition}
 		i, all, x.room = len(all), append(all, h), x.room-entryBytes-len(name)-len(r.Key)
 		x.homes[name] = all
 	}
@@ -76,28 +85,121 @@ func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) {
 	}
 }
 
-// homesOf returns the keys with some names. It reads the topic once, and again only for names that had no room.
-func (in *Input) homesOf(names []string) (all []home, err error) {
-	x := &in.index
-	isMissing := func(name string) bool { _, ok := x.homes[name]; return !ok }
-	if !x.isRead || x.isPartial && slices.ContainsFunc(names, isMissing) {
-		for _, name := range lists.Where(names, isMissing) {
-			x.homes[name] = nil // it gets room
-		}
-		err := in.Target.Scan(func(r *content.Record) {
-			if r.Key != nil {
-				key := in.Decoder.Key(r)
-				x.undecoded = x.undecoded || key.JSON == nil && key.Guess() == ""
-				x.add(nameOf(key), r, false)
-			}
-		})
-		if err != nil {
-			return nil, err
-		}
-		x.isRead = true
+// homesOfKey returns the keys of the topic and of the input that mean the same as that of a record: with its bytes, with the
+// JSON of its line, or in another version of its schema.
+func (in *Input) homesOfKey(r *Record) ([]home, error) {
+	var names []string
+	var key content.Field
+	if r.wanted == nil || r.wanted.err == nil {
+		key = in.Decoder.Key(&r.Record)
+		names = append(names, nameOf(key))
 	}
+	if r.keyJSON != nil {
+		names = append(names, nameOfJSON(r.keyJSON))
+	}
+	if r.wanted == nil && key.Format == value.Text { // enough to refuse an update, but not to choose what to delete
+		names = append(names, withOtherQuotes(r.Key))
+	}
+	if err := in.readKeys(names); err != nil {
+		return nil, err
+	}
+	names = append(names, in.namesInVersions(r, key)...) // the first read has found the versions
+	if err := in.readKeys(names); err != nil {
+		return nil, err
+	}
+	var all []home
+	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		all = append(all, x.homes[name]...)
+		all = append(all, in.index.homes[name]...)
 	}
 	return all, nil
+}
+
+// withOtherQuotes returns a text as a string of JSON, as a serializer for JSON writes it, or the text of such a string.
+func withOtherQuotes(text []byte) string {
+	if isValid, _ := walk.Valid(text); isValid && text[0] == '"' {
+		return string(literal(text))
+	}
+	return string(quote(text))
+}
+
+// readKeys completes the index for some names. It reads the topic once, and again only for names that had no room.
+func (in *Input) readKeys(names []string) error {
+	x := &in.index
+	isMissing := func(name string) bool { _, ok := x.homes[name]; return !ok }
+	if x.err != nil || x.reads > 0 && !(x.isPartial && slices.ContainsFunc(names, isMissing)) {
+		return x.err
+	}
+	for _, name := range lists.Where(names, isMissing) {
+		x.homes[name] = nil // it gets room
+	}
+	x.reads++
+	x.err = in.Target.Scan(func(r *content.Record) {
+		if r.Key == nil {
+			return
+		}
+		key := in.Decoder.Key(r)
+		x.undecoded = x.undecoded || key.JSON == nil && key.Guess() == ""
+		x.add(nameOf(key), r, false)
+		if v := (version{key.ID, key.Type}); hasVersions(key) && x.versions[v] == nil {
+			x.versions[v] = in.Schemas.EditAny(true, in.Target.Topic, slices.Clone(r.Key), keyHeaders(r))
+		}
+	})
+	return x.err
+}
+
+// keyHeaders returns copies of the headers about the schema of a key.
+func keyHeaders(r *content.Record) (all []value.Header) {
+	for _, h := range r.Headers {
+		if h.IsAboutSchemaOf(true) {
+			all = append(all, value.Header{Name: h.Name, Value: slices.Clone(h.Value)})
+		}
+	}
+	return all
+}
+
+// hasVersions reports whether a key has a schema that fills in missing fields.
+func hasVersions(key content.Field) bool {
+	return key.JSON != nil && key.ID.Kind != value.NoID && (key.Format == value.Avro || key.Format == value.Protobuf)
+}
+
+// namesInVersions returns the names of the decoded key of a record in the other schemas of its type that the topic has. A field
+// that only one of two versions has makes no difference as long as it has its default.
+func (in *Input) namesInVersions(r *Record, key content.Field) (names []string) {
+	if !hasVersions(key) || walk.Count(key.JSON) > walk.MaxTree {
+		return nil
+	}
+	own, topic, types := r.encodings[0], in.Target.Topic, value.Names{Branches: key.BranchNames(), AreOlder: true}
+	for v, other := range in.index.versions {
+		if other == nil || v.id == key.ID || v.typ != key.Type {
+			continue
+		}
+		if own == nil {
+			own = in.Schemas.EditAny(true, topic, r.Key, r.Headers)
+		}
+		text, fewer := key.JSON, appendCommon(nil, new(walk.Scan(key.JSON, 0)), new(walk.Scan(other.JSON, 0)))
+		if own != nil {
+			if data, err := own.EncodeAs(fewer, types); err == nil && bytes.Equal(data, r.Key) {
+				text = fewer
+			}
+		}
+		if data, err := other.EncodeAs(text, types); err == nil {
+			names = append(names, nameOf(in.Decoder.Key(&content.Record{Topic: topic, Key: data, Headers: other.Headers})))
+		}
+	}
+	return names
+}
+
+// appendCommon appends some JSON without the members that an example lacks.
+func appendCommon(dst []byte, n, example *walk.Node) []byte {
+	if n.Kind() != "object" || example.Kind() != "object" {
+		return append(dst, n.Text...)
+	}
+	start, known := len(dst), membersOf(example)
+	for i := range n.Inner {
+		if member := &n.Inner[i]; known[member.Name] != nil {
+			dst = appendCommon(append(dst, walk.Member(member.Name)...), member, known[member.Name])
+		}
+	}
+	return walk.Enclose(dst, start, '{', '}')
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/value/walk"
 	"github.com/kscope/kscope/jsonform"
 )
@@ -26,6 +27,9 @@ func (in *Input) compare(f *field, original []byte) error {
 			f.json = nil
 		}
 	}
+	if err := in.checkStrays(r, edited, original); err != nil {
+		return err
+	}
 	if f.isCopy && r.isReordered && f.isText() {
 		in.noteOnce("tools sort fields, so their order stays as in %s; remove that and checksum if the order is an edit", f.member)
 	}
@@ -40,8 +44,34 @@ func (in *Input) compare(f *field, original []byte) error {
 	if lost := lostSpelling(edited, original); lost != nil && f.isText() && !in.ExactNumbers {
 		in.noteOnce("tools change how numbers are written, and the edit has %s instead of %s", plainly(lost), lost)
 	}
-	return cmp.Or(r.err, r.checkStrings(edited, original), r.checkStrings(f.derived, original), in.checkNumbers(f, edited, original))
+	return cmp.Or(r.checkStrings(edited, original), r.checkStrings(f.derived, original), in.checkNumbers(f, edited, original))
 }
+
+// checkStrays returns an error if an edit has the rounded form of a long number at another path, where it can be that number or
+// a new one. It counts as a new one only if it is short, and the long one is still in its place.
+func (in *Input) checkStrays(r *restorer, edited, original []byte) error {
+	const hint = "use one that keeps them, such as jq 1.7, and add --exact-numbers"
+	if r.strays == nil {
+		return nil
+	}
+	gains := gainsOf(edited, original)
+	for _, number := range r.strays {
+		near, _ := walk.Rounded(number)
+		switch exact := r.originals[string(near)]; {
+		case exact == nil:
+			return fmt.Errorf("a tool has rounded several numbers to %s; %s", number, hint)
+		case !isShort(number) || gains[string(exact)] < 0:
+			return fmt.Errorf("the edit has %s in a new place, where it can be a new number, or %s after a tool has rounded long numbers; %s",
+				number, exact, hint)
+		default:
+			in.noteOnce("the new %s stays as it is, although it is also the rounded form of %s", number, exact)
+		}
+	}
+	return nil
+}
+
+// isShort reports whether a number has so few digits that it also occurs without rounding.
+func isShort(number []byte) bool { return len(number) < len("9007199254740992") }
 
 // checkNumbers returns an error if new JSON has a number that a tool may have rounded, and that the original lacks.
 func (in *Input) checkNumbers(f *field, text, original []byte) error {
@@ -75,9 +105,9 @@ type restorer struct {
 	isLiteral   bool // it keeps how numbers are written
 
 	respelled   [2][]byte // the last number that is equal but written in another way, before and after
-	isReordered bool      // an object has its members in another order, or one of them less often
+	isReordered bool      // an object has its members in another order
 	restored    []byte    // the original of the last number that was restored, or nil
-	err         error
+	strays      [][]byte  // the numbers of an edit that are rounded forms of originals, but not at their paths
 }
 
 func newRestorer(before, after []byte) *restorer {
@@ -106,7 +136,11 @@ func (r *restorer) same(before, after *walk.Node) bool {
 	switch before.Kind() {
 	case "object":
 		old, now := membersOf(before), membersOf(after)
-		r.isReordered = r.isReordered || !slices.EqualFunc(before.Inner, after.Inner, func(a, b walk.Node) bool { return a.Name == b.Name })
+		hasNames := slices.EqualFunc(before.Inner, after.Inner, func(a, b walk.Node) bool { return a.Name == b.Name })
+		r.isReordered = r.isReordered || !hasNames && len(before.Inner) == len(after.Inner)
+		if len(after.Inner) > len(before.Inner) { // no tool repeats a member
+			return false
+		}
 		for name, n := range now {
 			if old[name] == nil || !r.same(old[name], n) {
 				return false
@@ -173,11 +207,8 @@ func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
 		return walk.Enclose(dst, start, '[', ']')
 	case "number":
 		near, _ := walk.Rounded(after.Text)
-		if original, ok := r.originals[string(near)]; original != nil {
-			r.restored = original
-			return append(dst, original...)
-		} else if ok {
-			r.err = cmp.Or(r.err, fmt.Errorf("a tool has rounded several numbers to %s; use one that keeps them, such as jq 1.7", after.Text))
+		if _, isRounded := r.originals[string(near)]; isRounded {
+			r.strays = append(r.strays, after.Text)
 		}
 	}
 	return append(dst, after.Text...)
@@ -190,22 +221,43 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 	if before == nil || before.Kind() != "array" || r.isAmbiguous {
 		return all
 	}
-	byValue := map[string]*walk.Node{}
-	for i := range before.Inner {
-		byValue[string(walk.Canonical(before.Inner[i].Text))] = &before.Inner[i]
+	old, now := r.formsOf(before), r.formsOf(after)
+	byForm, gains := map[string]*walk.Node{}, map[string]int{}
+	for i, form := range old {
+		byForm[form] = &before.Inner[i]
+		gains[form]--
 	}
-	for i := range all {
-		value := walk.Canonical(after.Inner[i].Text)
-		all[i] = byValue[string(value)]
-		if len(all) == len(before.Inner) && (all[i] == nil || bytes.Equal(value, walk.Canonical(before.Inner[i].Text))) {
+	for _, form := range now {
+		gains[form]++
+	}
+	hasNew := slices.ContainsFunc(now, func(form string) bool { return gains[form] > 0 })
+	hasLost := slices.ContainsFunc(old, func(form string) bool { return gains[form] < 0 })
+	for i, form := range now {
+		// If elements were also replaced or repeated, one that resembles a rounded one can be new.
+		hasMoved := byForm[form] != nil && (!(hasNew && hasLost) && gains[form] <= 0 || mayRound(byForm[form].Text))
+		switch {
+		case len(now) == len(old) && (form == old[i] || !hasMoved):
 			all[i] = &before.Inner[i]
+		case hasMoved:
+			all[i] = byForm[form]
 		}
 	}
 	return all
 }
 
-// lostSpelling returns a number of some JSON, such as 3.0, that its edit only has without the zeros at its end, or nil.
-func lostSpelling(edited, original []byte) []byte {
+// formsOf returns a text for each element of an array that is the same after the tool has passed it on.
+func (r *restorer) formsOf(array *walk.Node) []string {
+	return lists.Each(array.Inner, func(n walk.Node) string {
+		exact, rounded := walk.Normal(walk.Canonical(n.Text))
+		if r.mayRound && rounded != nil {
+			return string(rounded)
+		}
+		return string(exact)
+	})
+}
+
+// gainsOf returns how much more often an edit has each spelling of a number than its original.
+func gainsOf(edited, original []byte) map[string]int {
 	counts := map[string]int{}
 	for _, number := range walk.Numbers(edited) {
 		counts[string(number)]++
@@ -213,6 +265,12 @@ func lostSpelling(edited, original []byte) []byte {
 	for _, number := range walk.Numbers(original) {
 		counts[string(number)]--
 	}
+	return counts
+}
+
+// lostSpelling returns a number of some JSON, such as 3.0, that its edit only has without the zeros at its end, or nil.
+func lostSpelling(edited, original []byte) []byte {
+	counts := gainsOf(edited, original)
 	for _, number := range walk.Numbers(original) {
 		if counts[string(number)] < 0 && bytes.HasSuffix(number, []byte("0")) && counts[string(plainly(number))] > 0 {
 			return number
@@ -232,26 +290,36 @@ func plainly(number []byte) []byte {
 func (r *restorer) checkStrings(text, original []byte) error {
 	for _, near := range slices.Sorted(maps.Keys(r.originals)) {
 		exact := r.originals[near]
-		if exact == nil || bytes.ContainsAny(exact, "eE") {
+		if exact == nil {
 			continue
 		}
-		rounded := plainly(exact)
-		inStrings := bytes.Count(text, rounded)
-		for _, number := range walk.Numbers(text) {
-			inStrings -= bytes.Count(number, rounded)
-		}
-		if inStrings > 0 && !bytes.Contains(original, rounded) {
-			return fmt.Errorf("a tool has rounded %s to %s, and has made text of it; use one that keeps it, such as jq 1.7", exact, rounded)
+		for _, rounded := range [][]byte{plainly(exact), []byte(near)} { // tools differ in when they write an exponent
+			if isInString(text, rounded) && !bytes.Contains(original, rounded) {
+				return fmt.Errorf("a tool has rounded %s to %s, and has made text of it; use one that keeps it, such as jq 1.7", exact, rounded)
+			}
 		}
 	}
 	return nil
+}
+
+// isInString reports whether a string in some JSON has a number. A short one has to be all of it, because texts have digits by chance.
+func isInString(text, number []byte) bool {
+	if isShort(number) {
+		return bytes.Contains(text, quote(number))
+	}
+	count := bytes.Count(text, number)
+	for _, other := range walk.Numbers(text) {
+		count -= bytes.Count(other, number)
+	}
+	return count > 0
 }
 
 // suspectIn returns a number that looks like a long integer after a tool has rounded it, and that some other JSON lacks, or nil.
 func suspectIn(text, other []byte) []byte {
 	const exactBelow = 1 << 53
 	for _, number := range walk.Numbers(text) {
-		if len(number) < len("9007199254740992") || bytes.ContainsAny(number, ".eE") || bytes.Contains(other, number) {
+		isOfTool := !isShort(number) && !bytes.ContainsAny(number, ".eE") || bytes.Contains(number, []byte("e+")) // none writes 6e23 or 6E+23
+		if !isOfTool || bytes.Contains(other, number) {
 			continue
 		}
 		n := walk.Node{Text: number}

@@ -166,22 +166,33 @@ func (in *Input) place(r *Record) (err error) {
 	return nil
 }
 
-// checkUpdate returns an error if a line of JSON would not replace the value that its key has in a compacted topic.
-func (in *Input) checkUpdate(r *Record) error {
+// mayMissKey reports whether a record is an update in a compacted topic that only the keys of that topic can confirm.
+func (in *Input) mayMissKey(r *Record) bool {
 	t, o := in.Target, r.origin
-	if o == nil || !t.isCompacted || r.Key == nil || r.Value == nil {
+	switch {
+	case !t.isCompacted, r.Key == nil, r.Value == nil, t.Partition >= 0, t.Partitioner != Automatic:
+		return false
+	case o != nil:
+		return !o.hasNewPartition && !(o.isProven && !o.hasNewKey && !o.hidesNewKey)
+	}
+	// Plain text has one spelling, so with one partition a simple write needs no read.
+	return t.Partitions > 1 || r.encodings[0] != nil || !in.keys.arePlainText || !in.keys.isPlainText(&r.Record)
+}
+
+// checkUpdate returns an error if a record would not replace the value that its key has in a compacted topic.
+func (in *Input) checkUpdate(r *Record) error {
+	if !in.mayMissKey(r) {
 		return nil
 	}
-	isDecided := t.Partition >= 0 || t.Partitioner != Automatic || o.hasNewPartition
-	if isDecided || o.isProven && !o.hasNewKey && !o.hidesNewKey {
-		return nil
+	if in.index.reads > mostReads {
+		return errors.New("the topic has too many keys to look up that of each line; --partitioner or TOPIC/PARTITION writes them unchecked")
 	}
-	all, err := in.homesOf([]string{nameOf(in.Decoder.Key(&r.Record))})
+	all, err := in.homesOfKey(r)
 	if err != nil {
 		in.noteOnce("records may miss their keys, because the topic cannot be read: %v", err)
 		return nil
 	}
-	if len(all) == 0 && in.index.undecoded && r.origin.hasKeySchema {
+	if len(all) == 0 && in.index.undecoded && r.origin != nil && r.origin.hasKeySchema {
 		in.noteOnce("the topic may have this key with another schema id; --registry checks that")
 	}
 	own := home{key: string(r.Key), partition: r.Partition}
@@ -190,8 +201,12 @@ func (in *Input) checkUpdate(r *Record) error {
 	if len(live) == 0 || slices.ContainsFunc(all, isReplaced) {
 		return nil
 	}
-	return fmt.Errorf("the topic has this key in %s, so the record would not replace it; edit the whole line of that record, "+
-		"or choose with --partitioner or TOPIC/PARTITION", describe(live, own))
+	hint := "edit the whole line of that record from kscope records -o json"
+	if i := slices.IndexFunc(live, func(h home) bool { return h.key == own.key }); i >= 0 {
+		hint = fmt.Sprintf("write it to %s/%d", in.Target.Topic, live[i].partition)
+	}
+	return fmt.Errorf("the topic has this key in %s, so the record would not replace it; %s, or add --partitioner key for a second key",
+		describe(live, own), hint)
 }
 
 // checkKeptPartition returns an error if a record keeps the partition of its line, although its key may be another one now.
@@ -212,7 +227,7 @@ func (in *Input) checkKeptPartition(r *Record) error {
 		in.noteOnce("the record keeps its partition %d, although Java chooses another one for its key; %s", o.partition, hint)
 		return nil
 	}
-	all, err := in.homesOf([]string{nameOf(in.Decoder.Key(&r.Record))})
+	all, err := in.homesOfKey(r)
 	if err != nil {
 		return fmt.Errorf("the line does not show whether its key was edited, and the topic cannot be read: %w; %s", err, hint)
 	}

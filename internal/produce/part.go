@@ -22,6 +22,8 @@ type part struct {
 	decoded []value.Result   // see Input.decodedNewest
 	usual   []shape          // the format of the topic, the most frequent shape first
 	counts  map[shape]int
+	// arePlainText is set if isPlainText is true for all the newest ones.
+	arePlainText bool
 	// numberSize is the size of all the newest ones if they are numbers, which resemble texts and prefixes by chance, or 0.
 	numberSize int
 
@@ -47,6 +49,7 @@ func newPart(isKey bool, t *Target) part {
 	for _, r := range p.newest {
 		p.counts[p.shapeOf(&r)]++
 	}
+	p.arePlainText = !slices.ContainsFunc(p.newest, func(r content.Record) bool { return !p.isPlainText(&r) })
 	// A few records with another format are poison pills. So are many, if they are what the consumers of the others reject.
 	const rare = 5
 	strictest := 0
@@ -117,6 +120,11 @@ func (p *part) shapeOf(r *content.Record) shape {
 		return shape{kind: format.Text}
 	}
 	return shape{kind: format.Binary}
+}
+
+// isPlainText reports whether a part that is not null is text, and no string of JSON.
+func (p *part) isPlainText(r *content.Record) bool {
+	return p.shapeOf(r) == shape{kind: format.Text} && firstByte(p.of(r)) != '"'
 }
 
 // isJSON reports whether some bytes are an object or an array.

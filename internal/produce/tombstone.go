@@ -54,7 +54,7 @@ func (in *Input) checkNullKey(f *field) error {
 func (in *Input) checkRewrite(r *Record, f *field) error {
 	const hint = `"tombstone":true deletes the key`
 	switch compacts := in.Target.mayCompact; {
-	case !f.isOnlyBytes(), f.shown == nil, in.Verbatim:
+	case !f.isOnlyBytes(), f.shown == nil && !(in.Tombstones && f.wasShown()), f.hasNewBytes, in.Verbatim:
 	case compacts && in.kinshipOf(r).isOwn:
 		return fmt.Errorf("value is null, but the bytes of %s would return to their compacted topic; --verbatim writes them, and %s", f.member, hint)
 	case compacts, in.kinshipOf(r).isOwn:
@@ -77,6 +77,7 @@ func (in *Input) want(r *Record, key *field, isTombstone bool) {
 		r.wanted.err = in.checkCopy(&in.keys, r, key)
 	} else {
 		r.Key, r.wanted.err = in.bytesOf(&in.keys, r, key)
+		r.keyJSON = key.json
 	}
 }
 
@@ -88,6 +89,7 @@ func (in *Input) aim(r *Record) error {
 		return w.err
 	}
 	all, err := in.homesOfKey(r)
+	all = lists.Where(all, func(h home) bool { return w.isCopy && h.key == string(r.Key) || w.hasTypes(in.decodeHome(h)) })
 	switch {
 	case err != nil && isDecided:
 		in.noteOnce("tombstones may miss their keys, because the topic cannot be read: %v", err)
@@ -97,7 +99,7 @@ func (in *Input) aim(r *Record) error {
 			"--partitioner key or TOPIC/PARTITION writes it unchecked", err)
 	case len(all) == 0 && w.isTombstone && !in.index.hadKeys: // compaction had removed the key before the topic was saved
 		return w.err
-	case len(all) == 0 && (isDecided || w.isTombstone && w.isCopy && r.origin.isOwn): // its key has expired since
+	case len(all) == 0 && (isDecided || w.isTombstone && w.isCopy && !w.isEdited): // its key has expired, or was never copied
 		in.noteOnce("the topic has no record with this key, so the tombstone deletes nothing%s", in.index.hint())
 		return w.err
 	case len(all) == 0:
@@ -124,23 +126,6 @@ func (x *keyIndex) hint() string {
 		return " (some of its keys are binary, and need --registry, --key-schema or keyBase64)"
 	}
 	return ""
-}
-
-// homesOfKey returns the keys of the topic that look like that of a tombstone, and have the types that its line names.
-func (in *Input) homesOfKey(r *Record) ([]home, error) {
-	w := r.wanted
-	var names []string
-	if w.err == nil {
-		names = append(names, nameOf(in.Decoder.Key(&r.Record)))
-	}
-	if !w.isCopy {
-		names = append(names, nameOfJSON(w.json))
-	}
-	all, err := in.homesOf(names)
-	return lists.Where(all, func(h home) bool {
-		stored := in.decodeHome(h)
-		return w.isCopy && h.key == string(r.Key) || w.hasTypes(stored)
-	}), err
 }
 
 func (in *Input) decodeHome(h home) content.Field {

@@ -42,7 +42,8 @@ Schema: with the schema that its line names, or else the newest one of the topic
 A record in another format than the newest ones of the topic needs --verbatim.
 
 "tombstone":true in a line deletes its key. In a compacted topic, produce looks
-that key up, and gives the tombstone its bytes and its partition.
+that key up, and gives the tombstone its bytes and its partition. It refuses an
+update that would miss its key there, unless you choose the partition.
 
 It creates no topic and registers no schema. A record that returns to its topic
 keeps its partition; otherwise keys select partitions as in Java's producer. It

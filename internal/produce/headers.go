@@ -1,0 +1,102 @@
+package produce
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/walk"
+)
+
+// headers returns those of a line.
+func (in *Input) headers(record *line) (all []value.Header, err error) {
+	text := record.object["headers"]
+	if text == nil || isNull(text) && !record.isPrinted() {
+		return nil, nil
+	}
+	list := walk.Skim(text, 0)
+	if list.Kind() != "array" {
+		return nil, errors.New(`headers: expected a list such as [{"key":"a","value":"b"}]`)
+	}
+	for i, n := range list.Items() {
+		h, err := in.header(n, record)
+		if err != nil {
+			return nil, fmt.Errorf("headers[%d]: %w", i, err)
+		}
+		all = append(all, h)
+	}
+	return all, nil
+}
+
+// isPrinted reports whether a line is from kscope records, which gives a header with a null value the member valueBase64.
+func (l *line) isPrinted() bool { return l.object["checksum"] != nil }
+
+func (in *Input) header(n walk.Node, record *line) (h value.Header, err error) {
+	o, err := parseObject(n)
+	if err != nil {
+		return h, err
+	}
+	for _, name := range o.names() {
+		if !strings.HasPrefix(name, "key") && !strings.HasPrefix(name, "value") {
+			return h, fmt.Errorf("a header has no field %s", name)
+		}
+	}
+	l := &line{object: o}
+	name, err := in.headerPart(l, record, "key", content.HeaderName)
+	if err != nil {
+		return h, err
+	}
+	if h.Name = string(name); name == nil {
+		return h, errors.New("expected the name of the header in the field key")
+	}
+	h.Value, err = in.headerPart(l, record, "value", func(b []byte) content.Field {
+		return in.Decoder.Header(value.Header{Name: h.Name, Value: b})
+	})
+	if err == nil && record.isPrinted() && h.Value == nil && o["valueBase64"] == nil {
+		err = errors.New(`value is null, as a binary one is too without valueBase64; keep that, or add "valueBase64":null`)
+	}
+	return h, err
+}
+
+// headerPart returns the bytes for the name or the value of a header. Headers have no checksum, so each member that
+// differs from the bytes is an error: either can be the new one.
+func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byte, error) {
+	f, err := l.field(name, "")
+	if err == nil {
+		err = f.checkFields(decode)
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case f.member == "" && (!f.isPlain() || f.names.Type != "" || f.names.Branches != nil):
+		return nil, fmt.Errorf("expected %sRaw or %[1]sBase64 with the bytes, because headers are not encoded", name)
+	case f.member == "" && isNull(f.shown):
+		return nil, nil
+	case f.member == "":
+		return literal(f.shown), in.resolveJSON(f)
+	}
+	// Any bytes can be called binary. Older releases, and readers with other schemas, find other formats.
+	before, hasFormat := decode(f.original), !isNull(l.object[name+"Format"]) && f.format != value.Binary
+	isComparable := record.sums != "" && f.schemaID == ""
+	isDecoded := hasFormat && f.format == before.Format && before.JSON != nil
+	switch err := f.checkNames(before); {
+	case err != nil:
+		return nil, err
+	case f.shown != nil && hasFormat && isComparable && f.format != before.Format:
+		return nil, f.errDiffers()
+	case f.shown == nil, f.isOnlyBytes() && !isDecoded:
+		return f.original, nil
+	case before.JSON == nil || walk.Count(before.JSON) > walk.MaxTree:
+		return nil, f.errDiffers()
+	}
+	if err := in.compare(f, before.JSON); err != nil {
+		return nil, err
+	}
+	if !f.isCopy {
+		return nil, f.errDiffers()
+	}
+	in.noteUnshown(f, f.original)
+	return f.original, nil
+}
