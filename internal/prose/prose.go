@@ -114,17 +114,50 @@ func WrapFunc(s string, width int, measure func(string) int) string {
 // Cut shortens a line to at most width characters, or not at all if width is 0. It ends
 // after a word, unless that word takes a quarter of the line.
 func Cut(line string, width int) string {
-	if width <= 0 || len(line) <= width || utf8.RuneCountInString(line) <= width {
-		return line
+	if end, isCut := CutAt(line, width); isCut {
+		return line[:end] + "…"
 	}
-	end, column := 0, 0
-	for i, r := range line {
-		if column == width-1 && end == 0 || r == ' ' && column > width-width/4 && column < width {
-			end = i
-		}
-		if column++; column == width {
-			break
-		}
+	return line
+}
+
+// CutAt returns the bytes of a line that Cut keeps, and reports whether it shortens the line.
+func CutAt[T string | []byte](line T, width int) (end int, isCut bool) {
+	if width <= 0 || len(line) <= width {
+		return len(line), false
 	}
-	return strings.TrimRight(line[:end], " ") + "…"
+	earliest, last := width-width/4+1, width-1 // the columns at which it can end
+	if !isASCII(line[:width]) {                // otherwise columns are bytes
+		var starts []int
+		for i := range string(line[:min(len(line), utf8.UTFMax*(width+1))]) {
+			if starts = append(starts, i); len(starts) > width {
+				break
+			}
+		}
+		if len(starts) <= width {
+			return len(line), false
+		}
+		earliest, last = starts[min(earliest, width)], starts[last]
+	}
+	for end = last; end >= earliest && line[end] != ' '; {
+		end--
+	}
+	if end < earliest {
+		end = last
+	}
+	for end > 0 && line[end-1] == ' ' {
+		end--
+	}
+	return end, true
+}
+
+func isASCII[T string | []byte](text T) bool {
+	var all uint64
+	for ; len(text) >= 8; text = text[8:] { // the compiler makes one load of these
+		all |= uint64(text[0]) | uint64(text[1])<<8 | uint64(text[2])<<16 | uint64(text[3])<<24 |
+			uint64(text[4])<<32 | uint64(text[5])<<40 | uint64(text[6])<<48 | uint64(text[7])<<56
+	}
+	for i := range len(text) {
+		all |= uint64(text[i])
+	}
+	return all&0x8080808080808080 == 0
 }

@@ -180,6 +180,7 @@ func BenchmarkRecords(b *testing.B) {
 			{"word/" + t, ours + word, kcat + t + " | grep " + word},
 			{"key/" + t, ours + `'key == "` + word + `"'`, kcat + t + ` -K ' ' | grep '^` + word + ` '`},
 			{"field/" + t, ours + "'value.total > 999' -o value", kcat + t + " | jq -c 'select(.total > 999)'"},
+			{"table/" + t, ours + "--from start", kcat + t},
 			{"values/" + t, ours + "--from start -o value", kcat + t},
 			{"library/" + t, ours + "--from start -o value", `KSCOPE_LOOP="$A ` + t + `" $SELF -test.run TestLoop`},
 			{"json/" + t, ours + "--from start -o json", kcat + t + " -J"},

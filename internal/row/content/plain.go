@@ -64,6 +64,27 @@ func (d *Decoder) AppendMembers(dst []byte, r *Record) (_ []byte, c Checksums) {
 	return dst, c
 }
 
+// AppendPlain appends Field.Cell for a key or value that is printable text or an object in JSON, and returns its format.
+// For all others, it returns "".
+func (d *Decoder) AppendPlain(dst []byte, r *Record, isKey bool) ([]byte, value.Format) {
+	data := r.Value
+	if isKey {
+		data = r.Key
+	}
+	switch {
+	case len(data) == 0 || len(data) >= walk.MaxJSON/2 || !d.isBare(r, isKey, data):
+	case isText(data):
+		return append(dst, data...), value.Text
+	case data[0] == '{':
+		if ok, isSpaced := walk.Valid(data); ok && isSpaced {
+			return walk.AppendCompact(dst, data), value.JSON
+		} else if ok {
+			return append(dst, data...), value.JSON
+		}
+	}
+	return dst, ""
+}
+
 // appendPlainJSON appends a value that is printable JSON, and the members after it.
 func appendPlainJSON(dst, text []byte, style walk.Style) []byte {
 	if style.IsSpaced {

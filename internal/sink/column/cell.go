@@ -1,6 +1,7 @@
 package column
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"strings"
@@ -17,7 +18,13 @@ type Cell struct {
 	Text string
 	// Near has the parts that a search has found. Only the last cell of a record has it. See Set.Fit.
 	Near string
+	// Shape is that of the record. Only the last cell has it, and only if that is the value.
+	Shape Shape
+	// Mark is the result of Census.Mark for the shape, which the list sets.
+	Mark string
 }
+
+func (c Cell) label() string { return "[" + c.Mark + "] " }
 
 // Limits on the characters of cells.
 const (
@@ -32,34 +39,72 @@ const (
 const gap = "  "
 
 // Cells appends the cells of a record.
-func (s *Set) Cells(dst []Cell, of Record) []Cell {
-	s.each(of, func(r *reader, i int, v any) {
-		c, width := &s.Columns[i], cellWidth
-		isLast := i == len(s.Columns)-1
+func (s *Set) Cells(dst []Cell, of Record) []Cell { return ParseLine(dst, s.AppendLine(nil, of)) }
+
+// AppendLine appends the cells of a record as a line, in which they can wait in a buffer. It has the text of each
+// cell, and the Near and the Shape of the last one, with tabs between them.
+func (s *Set) AppendLine(dst []byte, of Record) []byte {
+	r := s.reader(of)
+	defer s.readers.Put(r)
+	near := ""
+	for i := range s.Columns {
+		c, width, isLast := &s.Columns[i], cellWidth, i == len(s.Columns)-1
 		if isLast {
 			width = max(s.Width, ValueWidth)
 		}
-		var cell Cell
-		switch text := s.text(v); {
-		case c.Role == Summary:
-			cell = s.summary(r, text, width)
-		case c.Role == Offset && r.Remark != "" && s.Form != View: // views mark it in their own way
-			cell.Text = text + " " + r.Remark
-		case c.Role != Contents:
-			cell.Text = text
-		case !isLast && (c.isPath() || c.Name == "exception") && c.sought == nil && !s.Full: // names of classes differ at their ends
-			cell.Text = term.Shorten(text, width)
-		case !isLast && c.Name == "key":
-			cell.Text = s.cut(text, width)
-		default:
-			cell = Cell{s.cut(text, width), s.near(text, append(c.sought[:len(c.sought):len(c.sought)], s.words...))}
+		if mayHaveNear := s.sought != nil && (isLast || c.Role == Summary); c.plain != nil && !mayHaveNear {
+			if longer, ok := c.plain(dst, s, r, width); ok {
+				dst = append(longer, '\t')
+				continue
+			}
 		}
-		if !isLast && cell.Near != "" {
-			cell = Cell{Text: s.Fit(cell, width)}
-		}
-		dst = append(dst, cell)
-	})
+		cell := s.cell(r, i, width)
+		dst, near = append(append(dst, cell.Text...), '\t'), cell.Near
+	}
+	if dst = append(append(dst, near...), '\t'); s.endsWithValue {
+		dst = r.appendShape(dst)
+	}
+	return append(dst, '\n')
+}
+
+// ParseLine appends the cells in a line of Set.AppendLine.
+func ParseLine(dst []Cell, line []byte) []Cell {
+	parts := strings.Split(string(line[:len(line)-1]), "\t")
+	n := len(parts) - 2
+	for _, text := range parts[:n] {
+		dst = append(dst, Cell{Text: text})
+	}
+	dst[len(dst)-1].Near, dst[len(dst)-1].Shape = parts[n], Shape(parts[n+1])
 	return dst
+}
+
+// cutShape splits a line before its Near, and reports whether that is empty. Otherwise only the shape is valid.
+func cutShape(line []byte) (before, shape []byte, lacksNear bool) {
+	i := bytes.LastIndexByte(line, '\t')
+	return line[:i-1], line[i+1 : len(line)-1], line[i-1] == '\t'
+}
+
+// cell returns the cell of a column, with a width in characters.
+func (s *Set) cell(r *reader, column, width int) (cell Cell) {
+	c, isLast := &s.Columns[column], column == len(s.Columns)-1
+	switch text := s.text(s.valueOf(r, column)); {
+	case c.Role == Summary:
+		cell = s.summary(r, text, width)
+	case c.Role == Offset && r.Remark != "" && s.Form != View: // views mark it in their own way
+		cell.Text = text + " " + term.OneLine(r.Remark)
+	case c.Role != Contents:
+		cell.Text = text
+	case !isLast && (c.isPath || c.Name == "exception") && c.sought == nil && !s.Full: // names of classes differ at their ends
+		cell.Text = term.Shorten(text, width)
+	case !isLast && c.Name == "key":
+		cell.Text = s.cut(text, width)
+	default:
+		cell = Cell{Text: s.cut(text, width), Near: s.near(text, append(c.sought[:len(c.sought):len(c.sought)], s.words...))}
+	}
+	if !isLast && cell.Near != "" {
+		cell = Cell{Text: s.Fit(cell, width)}
+	}
+	return cell
 }
 
 // text returns a result of Column.of on one line.

@@ -25,10 +25,14 @@ type Column struct {
 	Title string
 	Role  Role
 
-	short  string // replaces Title if there is little room, unless it is ""
-	sought []word // that the filter looks for in this field only
+	short      string // replaces Title if there is little room, unless it is ""
+	otherTitle string // replaces both if another column has the same Title
+	isPath     bool   // the title is the user's own text, whose case matters
+	sought     []word // that the filter looks for in this field only
 	// of returns nil for a missing value, json.Number or bool for what is no text, *content.Field, or else what row.Text takes.
 	of func(*reader) any
+	// plain may be nil; see plain.go.
+	plain func(dst []byte, s *Set, r *reader, width int) (_ []byte, ok bool)
 }
 
 // Role is the kind of the cells of a column, which decides how they are shown.
@@ -52,41 +56,41 @@ type reader struct {
 	Record
 	row.Picker
 	decoder *content.Decoder
+	formats [2]string // for its Shape, as far as they are known
+
+	// The texts of an earlier record, which the next ones mostly share.
+	second int64
+	zone   *time.Location
+	clock  string    // of that second, without the milliseconds
+	topic  [2]string // as it is, and on one line
 }
 
 // builtin returns the columns that are no paths of a filter, or that show more than a filter compares.
 func builtin() []Column {
 	return []Column{
-		{Name: "time", Title: "Time", Role: Time, of: func(r *reader) any { return orNil(r.Time) }},
-		{Name: "topic", Title: "Topic", Role: Topic, of: func(r *reader) any { return orNil(r.Topic) }},
-		{Name: "partition", Title: "Partition", short: "Part", Role: Number, of: func(r *reader) any { return natural(int64(r.Partition)) }},
-		{Name: "topicPartition", Title: "Partition", short: "Part", Role: Place, of: placeOf},
-		{Name: "offset", Title: "Offset", Role: Offset, of: func(r *reader) any { return natural(r.Offset) }},
+		{Name: "time", Title: "Time", Role: Time, plain: plainTime, of: func(r *reader) any { return orNil(r.Time) }},
+		{Name: "topic", Title: "Topic", Role: Topic, plain: plainTopic, of: func(r *reader) any { return orNil(r.Topic) }},
+		{Name: "partition", Title: "Partition", short: "Part", Role: Number, plain: plainPartition, of: func(r *reader) any { return natural(int64(r.Partition)) }},
+		{Name: "topicPartition", Title: "Partition", short: "Part", otherTitle: "Topic/Partition", Role: Place, of: placeOf},
+		{Name: "offset", Title: "Offset", Role: Offset, plain: plainOffset, of: func(r *reader) any { return natural(r.Offset) }},
 		{Name: "remark", Title: "Remark", Role: Name, of: func(r *reader) any { return orNil(r.Remark) }},
 		{Name: "producer", Title: "Producer", Role: Minor, of: func(r *reader) any { return orNil(r.Producer) }},
 		{Name: "size", Title: "Size", Role: Number, of: func(r *reader) any { return natural(int64(r.Size())) }},
-		{Name: "key", Title: "Key", Role: Contents, of: func(r *reader) any { return r.Picker.Key() }},
+		{Name: "key", Title: "Key", Role: Contents, plain: plainKey, of: func(r *reader) any { return r.Picker.Key() }},
 		{Name: "value", Title: "Value", Role: Contents, of: func(r *reader) any { return r.Picker.Value() }},
 		{Name: "headers", Title: "Headers", Role: Contents, of: headersOf},
 		{Name: "valueFormat", Title: "Format", Role: Minor, of: func(r *reader) any { return string(r.Picker.Value().Format) }},
 		{Name: "valueSchemaId", Title: "Schema", Role: Name, of: func(r *reader) any { return orNil(r.Picker.Value().ID.String()) }},
 		{Name: "exception", Title: "Exception", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).Class) }},
 		{Name: "exceptionMessage", Title: "Message", Role: Contents, of: func(r *reader) any { return orNil(FailureOf(r.Headers).Message) }},
-		{Name: "summary", Title: "Value", Role: Summary, of: func(r *reader) any { return r.Picker.Value() }},
+		{Name: "summary", Title: "Value", otherTitle: "Summary", Role: Summary, plain: plainSummary, of: func(r *reader) any { return r.Picker.Value() }},
 	}
 }
 
 // ofPath returns the column for a part of the key, the value or the headers.
 func ofPath(p row.Path) Column {
-	short := p.Name[strings.LastIndexByte(p.Name, '.')+1:]
-	if strings.HasSuffix(p.Name, `"]`) {
-		short = strings.TrimSuffix(p.Name[strings.LastIndex(p.Name, `["`)+len(`["`):], `"]`)
-	}
-	return Column{Name: p.Name, Title: p.Name, short: short, Role: Contents, of: func(r *reader) any { return r.Pick(&p) }}
+	return Column{Name: p.Name, Title: p.Name, isPath: true, Role: Contents, of: func(r *reader) any { return r.Pick(&p) }}
 }
-
-// isPath reports whether the title is the user's own text, whose case matters.
-func (c *Column) isPath() bool { return c.Title == c.Name }
 
 // IsRight reports whether pages align the cells to the right.
 func (c Column) IsRight() bool { return c.Role == Number || c.Role == Offset }

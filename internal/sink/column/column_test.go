@@ -84,6 +84,74 @@ order-7  a, b                -              -`},
 	}
 }
 
+func TestTitlesDiffer(t *testing.T) {
+	for names, want := range map[string]string{
+		"value.before.stock,value.after.stock,value.after.id": "before.stock after.stock id",
+		"key.id,value.id,headers.id":                          "key.id value.id headers.id",
+		"value.items[0].sku,value.items[1].sku":               "items[0].sku items[1].sku",
+		`headers["a.b"],value.size,size`:                      "a.b value.size SIZE",
+		"partition,topicPartition,value":                      "PART TOPIC/PARTITION VALUE",
+	} {
+		titles, _ := linesOf(setOf(t, column.Table, names+",summary", ""), 62, recordOf("k", event))
+		if got := strings.Join(strings.Fields(titles), " "); !strings.HasPrefix(got, want+" ") {
+			t.Errorf("%s: got %s, want %s", names, got, want)
+		}
+	}
+	const long = "+value.shipment.first.address.postalCode,value.shipment.other.address.postalCode,value.invoices.first.address.postalCode,value"
+	for width := 90; width < 260; width++ {
+		titles, _ := linesOf(setOf(t, column.Table, long, ""), width, recordOf("k", event))
+		if all := strings.Fields(titles); len(slices.Compact(slices.Sorted(slices.Values(all)))) != len(all) {
+			t.Fatalf("%d columns: %s", width, titles)
+		}
+	}
+}
+
+func TestMarks(t *testing.T) {
+	const framed, other = "\x00\x00\x00\x00\x07\x02\x04\x06\x08\x0a", "\x00\x00\x00\x00\x09\x02\x04\x06\x08\x0a"
+	for _, c := range []struct {
+		records []string // topic, key and value
+		want    string
+	}{
+		{[]string{"a|k|{}", "a|k|" + framed, "a|k|" + other}, "JSON;;"},
+		{[]string{"a|k|{}", "a|k|{ }", `a|k|{"cut":`, "a|k|", "a||[1]"}, ";;text;;"},
+		{[]string{"a|k|{}", "a|k|" + framed}, "JSON;unknown schema"},
+		{[]string{"a|k|{}", "a|k|{}", "b|k|plain"}, ";;"},
+		{[]string{"a|k|{}", "a|k|{}", "a|{}|{}", "a|{}|plain"}, "text key;text key;JSON key;text, JSON key"},
+		{[]string{"a|k|" + framed, "a|k|" + framed, "a|k|\xff\xfe\x01"}, ";;binary"},
+		{[]string{"a|k|A\x20\x00\x00", "a|k|B\xc8\x00\x00", "a|k|AHff"}, ";;"}, // floats
+	} {
+		s, cells := setOf(t, column.Table, "", ""), [][]column.Cell{}
+		for _, text := range c.records {
+			parts := strings.Split(text, "|")
+			r := recordOf(parts[1], parts[2])
+			r.Topic = parts[0]
+			cells = append(cells, s.Cells(nil, r))
+		}
+		var marks []string
+		census := column.CensusAround(0, 1, len(cells), func(i int) []column.Cell { return cells[i] })
+		for _, all := range cells {
+			marks = append(marks, census.Mark(all[len(all)-1].Shape))
+		}
+		if got := strings.Join(marks, ";"); got != c.want {
+			t.Errorf("%q: got %q, want %q", c.records, got, c.want)
+		}
+	}
+}
+
+func TestMarkInTerminalView(t *testing.T) {
+	for width := 20; width < 130; width++ {
+		l := column.Lines{Set: setOf(t, column.View, "", "")}
+		cells := func(i int) []column.Cell {
+			return l.Cells(nil, recordOf("k", map[bool]string{true: event, false: "plain"}[i%200 == 50]))
+		}
+		l.Titles(width, 251, cells)
+		usual, rare := l.Line(249, 251, 0, cells), l.Line(250, 251, 0, cells)
+		if strings.Contains(usual, "[") || ansi.StringWidth(rare) > width || width >= 50 && !strings.Contains(rare, `[JSON] {"`) {
+			t.Fatalf("%d columns:\n%s\n%s", width, usual, rare)
+		}
+	}
+}
+
 // Whatever the width, a line fits, and shows what the search has found.
 func TestEscapedMatchIsNotRepeated(t *testing.T) {
 	const value = `{"id":"order-1248","remark":"at the door","customer":{"name":"Zo\u00eb","items":[{"sku":248}]}}`

@@ -23,9 +23,10 @@ func (s *Set) AppendCSVTitles(dst []byte) []byte {
 // AppendCSV appends the line of a record, in which nothing is shortened. A missing value and null are an empty
 // field, and an empty text is "".
 func (s *Set) AppendCSV(dst []byte, of Record) []byte {
-	start := len(dst)
-	s.each(of, func(_ *reader, _ int, v any) {
-		switch v := v.(type) {
+	start, r := len(dst), s.reader(of)
+	defer s.readers.Put(r)
+	for i := range s.Columns {
+		switch v := s.valueOf(r, i).(type) {
 		case nil:
 		case json.Number:
 			dst = append(dst, v...)
@@ -37,7 +38,7 @@ func (s *Set) AppendCSV(dst []byte, of Record) []byte {
 			dst = appendCSVText(dst, row.Text(v))
 		}
 		dst = append(dst, ',')
-	})
+	}
 	if dst = dst[:len(dst)-1]; len(dst) == start {
 		dst = append(dst, `""`...) // readers skip an empty line
 	}

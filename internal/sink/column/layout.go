@@ -1,7 +1,7 @@
 package column
 
 import (
-	"cmp"
+	"bytes"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/wire"
 )
 
 // Layout aligns cells in lines. If a terminal has too little room for the last column, it leaves out what the user
@@ -44,6 +45,9 @@ func (l *Layout) Measure(cells []Cell) (grows bool) {
 		n, w := widthOf(c.Text), &l.widest[i]
 		if !isLast {
 			n = min(n, cellWidth)
+		} else if c.Mark != "" {
+			c.Text = c.label() + c.Text
+			n = widthOf(c.Text)
 		}
 		grows, w[0] = grows || n > w[0], max(w[0], n)
 		if l.width > 0 {
@@ -72,18 +76,6 @@ func (l *Layout) brief(column int, text string) string {
 	return text[:date-1]
 }
 
-func (l *Layout) title(column int) string {
-	c := &l.set.Columns[column]
-	title := c.Title
-	if l.compact {
-		title = cmp.Or(c.short, title)
-	}
-	if c.isPath() {
-		return term.OneLine(title)
-	}
-	return strings.ToUpper(title)
-}
-
 // room returns the width that remains for the last column.
 func (l *Layout) room() int {
 	room := l.width
@@ -107,7 +99,7 @@ func (l *Layout) arrange() {
 		l.compact = true
 		l.setWidths()
 	}
-	isKept := func(c *Column) bool { return c.isPath() || c.Name == "exception" } // the user is looking for these
+	isKept := func(c *Column) bool { return c.isPath || c.Name == "exception" } // the user is looking for these
 	l.shrink(wanted, readable, func(c *Column) bool { return !isKept(c) })
 	l.shrink(min(wanted, little), readable, isKept)
 	l.shrink(min(wanted, little), least, func(*Column) bool { return true })
@@ -152,11 +144,7 @@ func (l *Layout) AppendTitles(dst []byte) []byte {
 }
 
 func (l *Layout) appendTitles(dst []byte) []byte {
-	titles := make([]Cell, len(l.widths))
-	for i := range titles {
-		titles[i].Text = l.title(i)
-	}
-	return l.appendLine(dst, titles, true)
+	return l.appendLine(dst, l.fittedTitles(), true)
 }
 
 // AppendRow appends the cells of a record without a line feed. It must follow AppendTitles.
@@ -165,6 +153,26 @@ func (l *Layout) AppendRow(dst []byte, cells []Cell) []byte {
 		l.arrange()
 	}
 	return l.appendLine(dst, cells, false)
+}
+
+// AppendPlainRow is AppendRow for a line of Set.AppendLine in a long table. It reports false unless that goes to a pipe
+// or a file, needs no mark, and has ASCII that fits into the columns.
+func (l *Layout) AppendPlainRow(dst []byte, line []byte, c *Census) (_ []byte, ok bool) {
+	const spaces = "                                          " // for the widest column and the gap
+	if l.width > 0 || l.Paint != nil {
+		return dst, false
+	}
+	start := len(dst)
+	for i, width := range l.widths[:len(l.widths)-1] {
+		n := bytes.IndexByte(line, '\t')
+		if n > l.widest[i][0] {
+			return dst, false
+		}
+		dst, line = append(append(dst, line[:n]...), spaces[:width-n+len(gap)]...), line[n+1:]
+	}
+	text, shape, lacksNear := cutShape(line)
+	isPlain := lacksNear && wire.IsPrintable(dst[start:]) && c.markOf(shape) == ""
+	return append(dst, text...), isPlain
 }
 
 func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
@@ -178,12 +186,19 @@ func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
 		}
 		isLast := i == len(cells)-1
 		switch {
+		case isLast && c.Mark != "":
+			mark := cutEnd(c.label(), room)
+			dst = append(dst, l.paint(mark, true)...)
+			if l.width > 0 && room == widthOf(mark) {
+				continue
+			}
+			c.Text = l.set.Fit(c, max(room-widthOf(mark), 0))
 		case isLast:
 			c.Text = l.set.Fit(c, room)
 		case l.widths[i] == 0:
 			continue
 		case l.width > 0 && !isTitle && spansOf(c.Text, l.set.Columns[i].sought) != nil:
-			c.Text = l.set.Fit(Cell{c.Text, c.Text}, l.widths[i])
+			c.Text = l.set.Fit(Cell{Text: c.Text, Near: c.Text}, l.widths[i])
 		case l.width > 0 && !l.set.Columns[i].IsRight():
 			c.Text = term.Shorten(c.Text, l.widths[i])
 		}
@@ -199,12 +214,16 @@ func (l *Layout) appendLine(dst []byte, cells []Cell, isTitle bool) []byte {
 	return dst
 }
 
+func (l *Layout) paint(text string, isMatch bool) string {
+	if l.Paint == nil {
+		return text
+	}
+	return l.Paint(text, isMatch)
+}
+
 func (l *Layout) appendText(dst []byte, text string, mayMatch bool) []byte {
-	switch {
-	case l.Paint == nil:
-		return append(dst, text...)
-	case !mayMatch:
-		return append(dst, l.Paint(text, false)...)
+	if l.Paint == nil || !mayMatch {
+		return append(dst, l.paint(text, false)...)
 	}
 	for _, p := range l.set.Pieces(text) {
 		dst = append(dst, l.Paint(p.Text, p.IsMatch)...)

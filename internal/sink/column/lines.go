@@ -13,6 +13,8 @@ type Lines struct {
 
 	layout          *Layout
 	width, measured int
+	census          *Census
+	counted         [3]int // the block of records for that, the length of the list, and its version
 }
 
 // Titles returns the titles of a list with a number of records, of which it measures the first ones. A function
@@ -21,8 +23,9 @@ func (l *Lines) Titles(width, records int, cells func(index int) []Cell) string 
 	const most = 100
 	if records = min(records, most); l.layout == nil || l.width != width || l.measured != records {
 		l.layout, l.width, l.measured = l.NewLayout(width, time.Now()), width, records
+		census := CensusAround(0, records, records, cells)
 		for i := range records {
-			l.layout.Measure(cells(i))
+			l.layout.Measure(census.Marked(slices.Clone(cells(i))))
 		}
 		l.layout.AppendTitles(nil)
 	}
@@ -30,13 +33,19 @@ func (l *Lines) Titles(width, records int, cells func(index int) []Cell) string 
 	return string(l.layout.appendTitles(nil))
 }
 
-// Line returns the line for the cells of a record, or "" for none. It must follow Titles.
-func (l *Lines) Line(cells []Cell) string {
-	if cells == nil {
+// Line returns the line for an index, or "" if it has no cells. It must follow Titles. The version is a number that
+// changes if records get other indexes.
+func (l *Lines) Line(index, records, version int, cells func(index int) []Cell) string {
+	const block = 100
+	own := slices.Clone(cells(index))
+	if own == nil {
 		return ""
 	}
+	if now := [3]int{index / block * block, records, version}; l.census == nil || now != l.counted {
+		l.census, l.counted = CensusAround(now[0], now[0]+block, records, cells), now
+	}
 	l.layout.Paint = l.Paint
-	return string(l.layout.AppendRow(nil, cells))
+	return string(l.layout.AppendRow(nil, l.census.Marked(own)))
 }
 
 // Marked returns cells whose last one begins with a word such as aborted, unless that is "".

@@ -45,11 +45,12 @@ type Set struct {
 	Options
 	Columns []Column
 
-	words   []word // that the filter looks for anywhere
-	sought  []word // also those of single columns
-	named   []int  // the columns of the user
-	filled  []atomic.Bool
-	readers sync.Pool
+	words         []word // that the filter looks for anywhere
+	sought        []word // also those of single columns
+	named         []int  // the columns of the user
+	filled        []atomic.Bool
+	endsWithValue bool
+	readers       sync.Pool
 }
 
 // nameSyntax matches a name in a list. A path can have commas between quotes.
@@ -89,6 +90,8 @@ func New(o Options) (*Set, error) {
 		}
 		s.Columns = append(s.Columns, c)
 	}
+	entitle(s.Columns)
+	s.endsWithValue = slices.Contains([]string{"summary", "value"}, names[len(names)-1])
 	s.filled = make([]atomic.Bool, len(s.Columns))
 	return s, nil
 }
@@ -128,26 +131,28 @@ func find(name string) (Column, error) {
 // Unfilled returns the paths of the user for which no record has had a value so far.
 func (s *Set) Unfilled() (names []string) {
 	for _, i := range s.named {
-		if s.Columns[i].isPath() && !s.filled[i].Load() {
+		if s.Columns[i].isPath && !s.filled[i].Load() {
 			names = append(names, s.Columns[i].Name)
 		}
 	}
 	return names
 }
 
-// each passes the value of each column to a function.
-func (s *Set) each(of Record, use func(r *reader, column int, v any)) {
+// reader returns one for a record, which the caller must put back.
+func (s *Set) reader(of Record) *reader {
 	r := s.readers.Get().(*reader)
-	defer s.readers.Put(r)
-	r.Record = of
+	r.Record, r.formats = of, [2]string{}
 	r.Set(s.Decoder, of.Record)
-	for i := range s.Columns {
-		v := s.Columns[i].of(r)
-		if v != nil && !s.filled[i].Load() {
-			s.filled[i].Store(true)
-		}
-		use(r, i, v)
+	return r
+}
+
+// valueOf returns the result of Column.of.
+func (s *Set) valueOf(r *reader, column int) any {
+	v := s.Columns[column].of(r)
+	if v != nil && !s.filled[column].Load() {
+		s.filled[column].Store(true)
 	}
+	return v
 }
 
 func (s *Set) isNamed(column int) bool { return slices.Contains(s.named, column) }

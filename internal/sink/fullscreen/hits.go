@@ -194,7 +194,7 @@ func (s *hitItems) hit(number int) *search.Hit {
 // Line implements tui.Items.
 func (s *hitItems) Line(number, width int) string {
 	s.titles(width)
-	return s.lines.Line(s.cells(number))
+	return s.lines.Line(number, len(s.state.Hits), s.state.Matches, s.cells)
 }
 
 // Copy implements tui.Copier.

@@ -3,7 +3,6 @@ package ledger
 import (
 	"bytes"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/row"
@@ -96,8 +95,7 @@ func (f *Format) appendHead(dst []byte) []byte {
 	return dst
 }
 
-// appendRecord appends the line of a record. That of a table has its cells and the last Near, each with a
-// tab after it, and still needs table.appendRows.
+// appendRecord appends the line of a record. That of a table still needs table.appendRows.
 func (f *Format) appendRecord(dst []byte, r *Record) []byte {
 	switch f.Output {
 	case JSON:
@@ -109,20 +107,16 @@ func (f *Format) appendRecord(dst []byte, r *Record) []byte {
 	case Values:
 		return append(append(dst, f.Decoder.Raw(&r.Record)...), '\n')
 	}
-	var room [12]column.Cell
-	cells := f.Columns.Cells(room[:0], r.Listed())
-	for _, c := range cells {
-		dst = append(append(dst, c.Text...), '\t')
-	}
-	return append(append(dst, cells[len(cells)-1].Near...), '\n')
+	return f.Columns.AppendLine(dst, r.Listed())
 }
 
 // measured is the number of records for the widths of the columns.
 const measured = 1000
 
-// table aligns the lines of Format.appendRecord.
+// table aligns the lines of Format.appendRecord, and marks those with a rare format.
 type table struct {
 	layout   *column.Layout
+	census   column.Census
 	cells    []column.Cell
 	hasTitle bool
 }
@@ -134,16 +128,14 @@ func newTable(f *Format) *table {
 }
 
 func (t *table) cellsOf(line []byte) []column.Cell {
-	rest := string(line[:len(line)-1])
-	for i := range t.cells {
-		t.cells[i].Text, rest, _ = strings.Cut(rest, "\t")
-	}
-	t.cells[len(t.cells)-1].Near = rest
-	return t.cells
+	return t.census.Marked(column.ParseLine(t.cells[:0], line))
 }
 
-// measure widens the columns for the first lines of a text.
+// measure counts the formats in a text, and widens the columns for its first lines.
 func (t *table) measure(text []byte) {
+	for line := range bytes.Lines(text) {
+		t.census.AddLine(line)
+	}
 	n := 0
 	for line := range bytes.Lines(text) {
 		if n++; n > measured || t.hasTitle {
@@ -153,13 +145,17 @@ func (t *table) measure(text []byte) {
 	}
 }
 
-// appendRows appends lines, after the titles if they are the first.
+// appendRows appends lines that were measured, after the titles if they are the first.
 func (t *table) appendRows(dst, text []byte) []byte {
 	if !t.hasTitle {
 		dst, t.hasTitle = append(t.layout.AppendTitles(dst), '\n'), true
 	}
 	for line := range bytes.Lines(text) {
-		dst = append(t.layout.AppendRow(dst, t.cellsOf(line)), '\n')
+		longer, ok := t.layout.AppendPlainRow(dst, line, &t.census)
+		if !ok {
+			longer = t.layout.AppendRow(dst, t.cellsOf(line))
+		}
+		dst = append(longer, '\n')
 	}
 	return dst
 }

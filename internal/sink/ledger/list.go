@@ -36,6 +36,7 @@ type List struct {
 	waiting []*Record
 	isAlone bool // the only record is written whole
 	written int
+	ahead   int // the first records, which were measured before they were written
 	table   *table
 	buf     []byte
 	seen    int64 // exchanges at the last tick
@@ -127,13 +128,19 @@ func (l *List) write(r *Record) {
 // line writes a record as a line of a table. The first one measures those that wait.
 func (l *List) line(r *Record) {
 	if l.written == 0 {
+		var lines []byte
 		for _, next := range l.waiting[:min(len(l.waiting), measured)] {
 			if !next.gone {
-				l.table.measure(l.o.appendRecord(nil, l.judged(*next)))
+				lines, l.ahead = l.o.appendRecord(lines, l.judged(*next)), l.ahead+1
 			}
 		}
+		l.table.measure(lines)
 	}
-	l.buf = l.table.appendRows(l.buf, l.o.appendRecord(nil, r))
+	text := l.o.appendRecord(nil, r)
+	if l.written >= l.ahead {
+		l.table.measure(text)
+	}
+	l.buf = l.table.appendRows(l.buf, text)
 }
 
 func (l *List) trail(r *Record) {

@@ -107,6 +107,7 @@ func (v *Server) hits(w http.ResponseWriter, r *http.Request) {
 	} else if !p.IsRunning() {
 		p.Missing = r.FormValue("record")
 	}
+	p.Table.census = column.CensusAround(p.First, p.First+pageRecords, len(p.Hits), func(i int) []column.Cell { return p.Hits[i].Cells(columns) })
 	for _, h := range p.Hits[p.First:min(p.First+pageRecords, len(p.Hits))] {
 		p.Table.add(recordRow{Name: h.Name, IsOpen: p.Open != nil && p.Open.Hit == h, Mark: string(h.Fate)}, h.Cells(columns))
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/ledger"
 )
@@ -117,6 +118,7 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 		p.Open = s.recordDetail(open, about)
 	}
 	p.Table.Set, p.Download = s.columns(f), downloadAddress(r)
+	p.Table.census = s.census(p.Table.Set, ids, p.From)
 	for _, id := range listed {
 		if found := s.record(id); found != nil {
 			line := recordRow{Name: strconv.Itoa(id), IsOpen: open != nil && open.ID == id, Mark: about.mark(found)}
@@ -127,6 +129,16 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	v.execute(w, "records.html", p)
+}
+
+// census returns the formats for the page that begins at an index of some IDs.
+func (s *Store) census(columns *column.Set, ids []int, from int) *column.Census {
+	return column.CensusAround(from, from+pageRecords, len(ids), func(i int) []column.Cell {
+		if found := s.copyRecords(nil, ids[i]-1, 1); len(found) == 1 {
+			return columns.Cells(nil, found[0].Listed())
+		}
+		return nil
+	})
 }
 
 func (s *Store) recordNotes() []string {

@@ -19,7 +19,8 @@ import (
 // recordTable is the data for the template recordtable.
 type recordTable struct {
 	*column.Set
-	Rows []recordRow
+	Rows   []recordRow
+	census *column.Census // of the rows and those around them
 }
 
 // recordRow is a record in a recordTable.
@@ -35,6 +36,7 @@ type recordRow struct {
 type recordCell struct {
 	*column.Column
 	Date   string // before the time of day; a phone has no room for it
+	Format string // if it differs from that of the other records
 	Pieces []column.Piece
 }
 
@@ -59,7 +61,7 @@ func (t *recordTable) add(r recordRow, cells []column.Cell) {
 		if of.HasContents() {
 			pieces = t.Pieces(text)
 		}
-		r.Cells = append(r.Cells, recordCell{of, date, pieces})
+		r.Cells = append(r.Cells, recordCell{of, date, t.census.Mark(c.Shape), pieces})
 	}
 	t.Rows = append(t.Rows, r)
 }

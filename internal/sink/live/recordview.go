@@ -79,12 +79,12 @@ func (v *RecordView) Record(position int) *ledger.Record {
 
 // Title returns the titles of the columns of Line. The text is not escaped.
 func (v *RecordView) Title(width int) string {
-	return v.lines.Titles(width, len(v.ids), func(i int) []column.Cell { return v.cells(v.gone + i) })
+	return v.lines.Titles(width, len(v.ids), v.cells)
 }
 
-// cells returns nil for a record that was removed.
-func (v *RecordView) cells(position int) []column.Cell {
-	r := v.Record(position)
+// cells returns those for an index in ids, or nil for a record that was removed.
+func (v *RecordView) cells(index int) []column.Cell {
+	r := v.Record(v.gone + index)
 	if r == nil {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (v *RecordView) cells(position int) []column.Cell {
 // Line returns an item in one line. The text is not escaped.
 func (v *RecordView) Line(position, width int) string {
 	v.Title(width)
-	return v.lines.Line(v.cells(position))
+	return v.lines.Line(position-v.gone, len(v.ids), v.gone, v.cells)
 }
 
 // Copy returns an item as Store.RecordText does, or "" if it was removed.

@@ -42,17 +42,24 @@ func Inspect(text []byte) (ok bool, s Style) { return inspect(text, true) }
 // inspect is one loop because tokens are too short for calls.
 func inspect(text []byte, withNumbers bool) (ok bool, s Style) {
 	next, closing, outer := aValue, byte(0), make([]byte, 0, 32)
+	unchecked := len(text) // the bytes before it are ASCII
 	for i := 0; uint(i) < uint(len(text)); {
 		switch c := text[i]; {
 		case c == '"' && next&(aName|aValue) != 0:
 			if i = skipUnescaped(text, i+1); byteAt(text, i) == '"' {
 				i++
-			} else {
-				i = afterString(text, i)
+			} else if i, unchecked = afterString(text, i), min(unchecked, i); i == 0 {
+				return false, s
 			}
-			if next&aName != 0 {
+			// Taking the colon or comma here saves half of the turns of the loop.
+			switch after := byteAt(text, i); {
+			case next&aName != 0 && after == ':':
+				i, next = i+1, aValue
+			case next&aName != 0:
 				next = aColon
-			} else {
+			case after == ',' && closing != 0:
+				i, next = i+1, itemBefore(closing)
+			default:
 				next = aComma | anEnd
 			}
 		case c == ':' && next == aColon:
@@ -80,7 +87,7 @@ func inspect(text []byte, withNumbers bool) (ok bool, s Style) {
 			return false, s
 		}
 	}
-	return closing == 0 && next == aComma|anEnd && utf8.Valid(text), s
+	return closing == 0 && next == aComma|anEnd && utf8.Valid(text[unchecked:]), s
 }
 
 // itemBefore returns the first token of an item in the container that a bracket closes.
