@@ -298,7 +298,9 @@ func describe(err error, text string, places []place) error {
 		}
 	}
 	message := withoutGo(e.Message)
-	if strings.HasSuffix(message, `Operator("=")`) {
+	if hint := withOwnOperator(text); hint != "" {
+		message = "unknown operator" + hint
+	} else if strings.HasSuffix(message, `Operator("=")`) {
 		message = "expected ==, found =" + cmp.Or(asFilter(strings.ReplaceAll(text, " = ", "=")), quotesHint(text))
 	} else if strings.HasPrefix(message, "unexpected token") || strings.HasPrefix(message, "unrecognized character") {
 		message += quotesHint(text)

@@ -71,6 +71,19 @@ func (f *Filter) Shown() (parts []Path, words []string) {
 
 // soughtIn returns the texts that the field with an index has to contain.
 func (f *Filter) soughtIn(index int) (texts []string) {
+	for _, c := range f.comparisonsOf(index) {
+		if c.operator == "contains" || c.operator == "endsWith" {
+			texts = append(texts, c.text)
+		}
+	}
+	return texts
+}
+
+// textComparison is an operator with a literal.
+type textComparison struct{ operator, text string }
+
+// comparisonsOf returns those of the field with an index.
+func (f *Filter) comparisonsOf(index int) (all []textComparison) {
 	ast.Find(f.program.Node(), func(n ast.Node) bool {
 		arguments := argumentsOf(n, "compareField")
 		if len(arguments) < 3 {
@@ -81,12 +94,10 @@ func (f *Filter) soughtIn(index int) (texts []string) {
 		if op == nil || field == nil || value == nil || indexIn(field) != index {
 			return false
 		}
-		if op.Value == "contains" || op.Value == "endsWith" {
-			texts = append(texts, f.literals[indexIn(value)].text)
-		}
+		all = append(all, textComparison{op.Value, f.literals[indexIn(value)].text})
 		return false
 	})
-	return texts
+	return all
 }
 
 // Picker returns the parts of a record. It decodes the key and the value once, and is not safe for concurrent use.

@@ -75,15 +75,25 @@ func longer(a, b string) string {
 
 // Unavailable returns the first field of the filter that only traffic has, or "".
 func (f *Filter) Unavailable() (name string) {
+	if slices.ContainsFunc(f.fields, func(field recordField) bool { return field.name == "producer" }) && len(f.terms) == 0 {
+		return "producer"
+	}
+	return f.lacking(isStored)
+}
+
+// UnavailableInJSON returns the first field of the filter that the JSON of records lacks, or "".
+func (f *Filter) UnavailableInJSON() string {
+	return f.lacking(func(field string) bool { return isStored(field) && canonical(field) != "compression" })
+}
+
+// lacking returns the first field of exchanges in the filter that a source does not have, or "".
+func (f *Filter) lacking(has func(field string) bool) (name string) {
 	if len(f.terms) > 0 {
 		return "request and response"
 	}
-	if slices.ContainsFunc(f.fields, func(field recordField) bool { return field.name == "producer" }) {
-		return "producer"
-	}
 	ast.Find(f.program.Node(), func(n ast.Node) bool {
 		id, ok := n.(*ast.IdentifierNode)
-		if ok && find(id.Value) != nil && !isStored(id.Value) {
+		if ok && find(id.Value) != nil && !has(id.Value) {
 			name = id.Value
 		}
 		return name != ""

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/row/content"
@@ -31,14 +33,15 @@ type recordsFlags struct {
 	output, columns     string
 	trail, full, reveal bool
 	whole               bool // see ledger.Format.WholeIfAlone
+	isDump              bool // the records are read from their JSON
 	keep                int  // MiB
 	wait                time.Duration
 }
 
 const recordsHelp = `Records prints one line for each record in a topic of a running cluster, in
-captured traffic, or in the segments of a log directory. Keys and values are
-decoded as text or JSON, and with --registry or --value-schema as Avro, Protobuf
-or JSON Schema.
+captured traffic, in the segments of a log directory, or in a file that it has
+written with -o json. Keys and values are decoded as text or JSON, and with
+--registry or --value-schema as Avro, Protobuf or JSON Schema.
 
 With only ADDR, it lists the topics. With a TOPIC, it prints the newest records;
 a search, --from or --to covers all of it. It only reads: it joins no group and
@@ -56,10 +59,13 @@ names. key:order-7 selects a key, and orders/2@41 an offset. Any key or value
 can be pasted. A FILTER can also compare key, value, parts of them such as
 value.customer.id, headers.NAME, offset, partition, time, size, valueFormat and
 valueSchemaId. In traffic, it also has producer and the fields of exchanges;
-kscope capture --fields lists them.
+kscope capture --fields lists them. Texts have no wildcards. The operators for
+their parts are contains, startsWith, endsWith, and matches for a regular
+expression, as in 'key matches "^order-1[0-9]+$"'.
 
 A table shows the text that a search has found, and a column for each part that
-a filter compares. --columns takes the same fields, and also exception and
+a filter compares. A mark such as [JSON] is on records whose format differs from
+most others. --columns takes the same fields, and also exception and
 exceptionMessage for a dead letter queue (DLQ). In -o csv, an apostrophe
 precedes text that a spreadsheet would run as a formula, or whose digits it
 would change.
@@ -86,6 +92,7 @@ func (a *app) recordsCommand() *cobra.Command {
   kscope records prod readings key:1003 --key-schema long --value-schema double
   kscope records trace.pcap 'key == "order-1010"' --trail
   kscope records -i eth0 'topic == "orders"' -o json
+  kscope records orders.jsonl.gz 'value.total > 100'
   kscope records /var/lib/kafka/orders-2 'offset >= 40'`,
 		Args: func(*cobra.Command, []string) error { return translateOffset(f.output) }, // for the others, see pipeline
 		RunE: func(cmd *cobra.Command, args []string) error { return a.records(cmd, args, &f) },
@@ -146,8 +153,9 @@ func (f *recordsFlags) checkColumns() error {
 }
 
 // noteUnfilled points out the columns that may be misspelled, after a number of records.
-func (a *app) noteUnfilled(columns *column.Set, printed int) {
-	if names := columns.Unfilled(); names != nil && printed > 0 {
+func (a *app) noteUnfilled(columns *column.Set, c *row.Coverage, printed int) {
+	isUntold := func(name string) bool { return !slices.Contains(c.Missing(), name) }
+	if names := lists.Where(columns.Unfilled(), isUntold); names != nil && printed > 0 {
 		a.Note("none of these records has %s", strings.Join(names, " or "))
 	}
 }
@@ -191,6 +199,11 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 	if f.trail && !cmd.Flags().Changed("wait") {
 		f.wait = time.Minute
 	}
+	return a.fileRecords(cmd, args, f)
+}
+
+// fileRecords is records for an interface, captures, log directories or dumps.
+func (a *app) fileRecords(cmd *cobra.Command, args []string, f *recordsFlags) error {
 	p, err := a.pipeline(args, &f.sourceFlags)
 	if err != nil {
 		return err
@@ -198,6 +211,15 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 	logs, err := segmentsIn(p.files)
 	if err != nil {
 		return err
+	}
+	if logs == nil && p.files != nil {
+		dumps, err := a.dumpsIn(p, f)
+		if err != nil {
+			return err
+		}
+		if dumps != nil {
+			return a.dumpRecords(cmd, p, dumps, f)
+		}
 	}
 	switch {
 	case f.ui.given() && logs == nil:
@@ -232,7 +254,7 @@ func (a *app) listRecords(ctx context.Context, p *pipeline, logs []string, f *re
 	if err != nil && list.Count == 0 {
 		return err
 	}
-	a.noteRecords(list.Count, list.Selected, filter)
+	a.noteRecords(list.Count, list.Selected, filter, list.Coverage)
 	for _, text := range list.Notes() {
 		a.Note("%s", text)
 	}
@@ -240,7 +262,7 @@ func (a *app) listRecords(ctx context.Context, p *pipeline, logs []string, f *re
 		a.Note("%s printed before the end, so later exchanges are missing; use a filter, or raise --keep", prose.CountOf(list.Early, "record was", "records were"))
 	}
 	a.noteUndecoded(list.Undecoded)
-	a.noteUnfilled(o.Columns, list.Selected)
+	a.noteUnfilled(o.Columns, list.Coverage, list.Selected)
 	return err
 }
 
@@ -261,15 +283,28 @@ func (p *pipeline) takeFilter(reveal bool) (*row.Filter, *content.Decoder) {
 }
 
 // noteRecords prints how many records there are. The filter may be nil.
-func (a *app) noteRecords(count, selected int, filter *row.Filter) {
+func (a *app) noteRecords(count, selected int, filter *row.Filter, c *row.Coverage) {
 	switch all := prose.Count(count, "record"); {
 	case filter == nil || count == 0:
 		a.Note("%s", all)
+		return
 	case selected == 0:
 		a.Note("nothing matches among %s%s", all, filter.Hint())
-		a.Note("%s", filter.Reading())
 	default:
 		a.Note("%s of %s", prose.Number(selected), all)
+	}
+	a.noteFilter(filter, c, selected)
+}
+
+// noteFilter prints why a filter, which may be nil, has selected nothing. A field that no record has also matters
+// otherwise, because a condition with != then selects all.
+func (a *app) noteFilter(filter *row.Filter, c *row.Coverage, selected int) {
+	notes := c.Notes()
+	if filter != nil && selected == 0 {
+		notes = filter.Reasons(c)
+	}
+	for _, text := range notes {
+		a.Note("%s", text)
 	}
 }
 
@@ -285,7 +320,7 @@ func (a *app) statsByKey(ctx context.Context, p *pipeline, by []string, output s
 		return err
 	}
 	if keys.Selected == 0 {
-		a.noteRecords(keys.Count, keys.Selected, filter)
+		a.noteRecords(keys.Count, keys.Selected, filter, keys.Coverage)
 	}
 	for _, text := range keys.Notes() {
 		a.Note("%s", text)

@@ -20,7 +20,7 @@ func (a *app) browseTraffic(ctx context.Context, p *pipeline, f *recordsFlags) (
 	return f.ui.browse(ctx, p, f.reveal)
 }
 
-// browseStored shows the records that a function scans in some segments.
+// browseStored shows the records that a function scans in some segments, or else in dumps.
 func (a *app) browseStored(ctx context.Context, name string, logs []string, f *recordsFlags, scan func(context.Context) error) error {
 	if f.trail {
 		return errors.New("--trail needs captured traffic for a page")
@@ -29,7 +29,7 @@ func (a *app) browseStored(ctx context.Context, name string, logs []string, f *r
 	if err != nil {
 		return err
 	}
-	if p.values, err = f.values.Decoder(logs[0]); err != nil {
+	if p.values, err = f.values.Decoder(logs[:min(len(logs), 1)]...); err != nil {
 		return err
 	}
 	p.source, p.silent = scanSource{name, scan}, true

@@ -123,8 +123,8 @@ func (s *searcher) plan(to *search.Search) (func(context.Context) error, error) 
 			r.Window.Offsets.To, r.Count = math.MaxInt64, 1
 			err = s.read(ctx, r, sink)
 		}
-		if r.scan.noteUndecoded(); r.scan.Searched.Selected == 0 && r.filter != "" && err == nil {
-			to.Note(r.scan.reading)
+		if r.scan.noteUndecoded(); err == nil {
+			r.noteFilter(r.scan.filter, r.scan.Coverage, r.scan.Searched.Selected)
 		}
 		if cmp.Or(r.tellGaps(), r.scan.damage) != nil && err == nil {
 			return errors.New("some records could not be read")

@@ -19,6 +19,7 @@ import (
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/source/logdir"
 	"github.com/kscope/kscope/internal/traffic/batch"
+	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/segment"
 )
 
@@ -31,12 +32,12 @@ type storedScan struct {
 	where     func(*batch.Batch) string // names its source
 	isWatched bool                      // the output is a terminal
 	isKept    bool                      // the records go to a page, which has columns of its own
-	reading   string                    // of the filter
+	filter    *row.Filter               // for notes; may be nil
 	columns   *column.Set
 	damage    error
 }
 
-// newScan returns a scan with the flags. Without logs, the records are those of a topic.
+// newScan returns a scan with the flags. Without logs, the records are those of a topic or a dump.
 func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs []string) (*storedScan, error) {
 	c, err := a.Codec()
 	if err != nil {
@@ -57,33 +58,44 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 		s.damaged(fmt.Errorf("%s: the batch at offset %d cannot be read: %w", s.where(b), b.FirstOffset(), reason))
 	}
 	if filter != "" {
-		compile := a.newFilter
-		if logs != nil { // their pipeline has printed the notes
-			compile = row.NewFilter
-		}
-		first, err := compile(c, filter)
-		if err != nil {
+		if filter, err = a.storedFilter(c, filter, logs != nil, f.isDump); err != nil {
 			return nil, err
-		}
-		switch name := first.Unavailable(); {
-		case name == "" || logs != nil:
-		case plainWords().MatchString(filter) && !strings.Contains(filter, " "): // such as the word rebalance
-			filter = strconv.Quote(filter)
-		default:
-			return nil, fmt.Errorf("filter: only captured traffic has %s; a topic has key, value, headers, offset, partition, time, size and compression", name)
 		}
 		o.NewFilter = func() *row.Filter {
 			next, _ := row.NewFilter(c, filter) // it is valid
 			next.Decoder, next.InRecords = decoder, logs == nil
 			return next
 		}
-		s.reading = o.NewFilter().Reading()
+		s.filter = o.NewFilter()
 	}
 	if err := o.Choose(f.columns, o.NewFilter()); err != nil {
 		return nil, err
 	}
 	s.Scan, s.columns = ledger.NewScan(s, c, o), o.Columns
 	return s, nil
+}
+
+// storedFilter returns the text of a valid filter for the records of a topic, of segments or of a dump.
+func (a *app) storedFilter(c *message.Codec, text string, isLog, isDump bool) (string, error) {
+	compile := a.newFilter
+	if isLog || isDump { // their pipeline has printed the notes
+		compile = row.NewFilter
+	}
+	f, err := compile(c, text)
+	if err != nil || isLog {
+		return text, err
+	}
+	name, has := f.Unavailable(), "only captured traffic has %s; a topic has key, value, headers, offset, partition, time, size and compression"
+	if isDump {
+		name, has = f.UnavailableInJSON(), "the JSON of records lacks %s; it has key, value, headers, topic, partition, offset, time, size and producer"
+	}
+	switch {
+	case name == "":
+		return text, nil
+	case plainWords().MatchString(text) && !strings.Contains(text, " "): // such as the word rebalance
+		return strconv.Quote(text), nil
+	}
+	return "", fmt.Errorf("filter: "+has, name)
 }
 
 // ownProcess adapts the process to a scan that is its only work.
@@ -127,7 +139,7 @@ func (s *storedScan) noteUndecoded() {
 		s.app.Note("some bytes look like numbers or UUIDs; if they are, %s decodes all of them, also for filters", strings.Join(flags, " "))
 	}
 	if !s.isKept {
-		s.app.noteUnfilled(s.columns, s.Added.Selected)
+		s.app.noteUnfilled(s.columns, s.Coverage, s.Added.Selected)
 	}
 }
 
@@ -146,7 +158,7 @@ func (a *app) scanLogs(ctx context.Context, p *pipeline, logs []string, f *recor
 	s.where = func(*batch.Batch) string { return source.Current }
 	err = cmp.Or(source.Read(ctx, s), s.Finish())
 	if s.bar.Clear(); err == nil || s.Added.Count > 0 {
-		a.noteRecords(s.Added.Count, s.Added.Selected, p.options.Filter)
+		a.noteRecords(s.Added.Count, s.Added.Selected, p.options.Filter, s.Coverage)
 		s.noteUndecoded()
 	}
 	return cmp.Or(err, s.damage)

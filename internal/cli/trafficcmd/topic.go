@@ -254,28 +254,40 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if seen.Oldest > 0 {
 		all += fmt.Sprintf(", from %s to %s", time.UnixMilli(seen.Oldest).Format(time.DateTime), time.UnixMilli(seen.Newest).Format(time.DateTime))
 	}
-	switch hasMore := printed == r.Count && !r.Oldest && offsets > printed; {
+	switch isLimited := printed == r.Count && (r.HasMore || r.Unsearched > 0); {
 	case r.isOne() || isPartial && seen.Count == 0:
-	case hasMore && !r.Follow && !isPartial:
-		r.Note("the newest %s of %s in %s; -n shows more", prose.Count(printed, "record"), prose.Count(offsets, "offset"), scope)
+	case isLimited && !r.Follow && !isPartial:
+		r.noteLimit(scope)
 	case seen.Count == 0 && offsets > 0 && (r.Window != batch.Everything() || len(r.Ranges) > 0):
 		text, _ := r.places(r.Logs)
 		r.Note("no records in this range; the cluster has %s", text)
-	case r.Group != "" && printed == r.Count:
-		r.Note("the first %s in %s; without -n, all are printed", prose.Count(printed, "record"), scope)
 	case r.filter == "" || seen.Count == 0:
 		r.Note("%s", prose.Count(printed, "record")+" in "+scope)
 	case printed == 0:
 		r.Note("nothing matches among %s", all)
-		r.Note("%s", r.scan.reading)
 	default:
 		r.Note("%s of %s", prose.Number(printed), all)
+	}
+	if seen.Count > 0 && !r.isOne() {
+		r.noteFilter(r.scan.filter, r.scan.Coverage, printed)
 	}
 	if n := int(r.Aborted); n > 0 && r.Count != topic.All {
 		r.Note("%s left out", prose.CountOf(n, "aborted record between them was", "aborted records between them were"))
 	} else if n > 0 {
 		r.Note("%s left out", prose.CountOf(n, "aborted record was", "aborted records were"))
 	}
+}
+
+// noteLimit says that -n has left out records.
+func (r *topicReading) noteLimit(scope string) {
+	end, advice := "newest", "-n shows more"
+	if r.Oldest {
+		end, advice = "first", "without -n, all are printed"
+	}
+	if maySelectNone := r.filter != "" || r.Window.Times.To != batch.Unbounded().To; maySelectNone && !r.HasMore {
+		advice = "the search has stopped there, so there can be more"
+	}
+	r.Note("the %s %s of %s in %s; %s", end, prose.Count(r.Count, "record"), prose.Count(int(r.Queried), "offset"), scope, advice)
 }
 
 func (r *topicReading) isOne() bool { return r.Window.Offsets.From >= 0 && r.Window.Offsets.Len() == 1 }

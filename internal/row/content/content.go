@@ -28,6 +28,8 @@ type Record struct {
 	Key, Value []byte
 	Headers    []value.Header
 	Producer   string // the name of the client; "" if it is unknown
+	// Printed has the key and the value of a record that was read from JSON, if their bytes need a schema. It is nil otherwise.
+	Printed *[2]Printed
 }
 
 // Field is a decoded key, value or header.
@@ -66,7 +68,9 @@ func (d *Decoder) internal(r *Record) *nested.Topic {
 }
 
 // Key returns the key of a record.
-func (d *Decoder) Key(r *Record) Field {
+func (d *Decoder) Key(r *Record) Field { return r.asPrinted(0, d.key(r)) }
+
+func (d *Decoder) key(r *Record) Field {
 	if topic := d.internal(r); topic != nil && r.Key != nil {
 		spec, _ := topic.Key(r.Key) // the type is unknown after an error
 		if f, ok := d.message(spec, r.Key, r.Topic == catalog.MetadataTopic); ok {
@@ -77,7 +81,9 @@ func (d *Decoder) Key(r *Record) Field {
 }
 
 // Value returns the value of a record.
-func (d *Decoder) Value(r *Record) Field {
+func (d *Decoder) Value(r *Record) Field { return r.asPrinted(1, d.value(r)) }
+
+func (d *Decoder) value(r *Record) Field {
 	if topic := d.internal(r); topic != nil && r.Value != nil {
 		spec, _ := topic.Value(r.Key, r.Value)
 		if f, ok := d.message(spec, r.Value, r.Topic == catalog.MetadataTopic); ok {
@@ -114,7 +120,7 @@ func (d *Decoder) resemblesMetadata(r *Record) bool {
 // cannot be read without one although the Decoder has none.
 func (d *Decoder) LacksSchema(r *Record) bool {
 	const long = 8 // bytes of a number, which resembles a prefix
-	if format.BeginsAsText(r.Value) || d.values.HasSchemas() {
+	if format.BeginsAsText(r.Value) || d.values.HasSchemas() || r.Printed != nil && r.Printed[1].JSON != nil {
 		return false
 	}
 	start := format.Prefix(r.Value).Start
@@ -155,12 +161,13 @@ func (d *Decoder) message(spec *message.Spec, data []byte, guarded bool) (f Fiel
 // AppendText appends the lines that a search reads: key, value and headers, in lower case.
 func (d *Decoder) AppendText(dst []byte, r *Record) []byte {
 	start := len(dst)
-	if d.internal(r) == nil && d.isLiteral(r.Key) {
+	mayBeLiteral := d.internal(r) == nil && r.Printed == nil
+	if mayBeLiteral && d.isLiteral(r.Key) {
 		dst = append(dst, r.Key...)
 	} else {
 		dst = d.Key(r).appendSearched(dst)
 	}
-	if dst = append(dst, '\n'); d.internal(r) == nil && d.isLiteral(r.Value) && d.withoutSecrets(r) == nil {
+	if dst = append(dst, '\n'); mayBeLiteral && d.isLiteral(r.Value) && d.withoutSecrets(r) == nil {
 		dst = append(dst, r.Value...)
 	} else {
 		dst = d.Value(r).appendSearched(dst)

@@ -11,7 +11,7 @@ import (
 
 // isOwn reports whether this package decodes or changes a record, instead of package value alone.
 func (d *Decoder) isOwn(r *Record) bool {
-	return d.internal(r) != nil || d.resemblesMetadata(r) || d.withoutSecrets(r) != nil
+	return r.Printed != nil || d.internal(r) != nil || d.resemblesMetadata(r) || d.withoutSecrets(r) != nil
 }
 
 // isBare reports whether the key or value of a record has neither a schema nor a secret.

@@ -99,6 +99,9 @@ func (f *Format) appendHead(dst []byte) []byte {
 func (f *Format) appendRecord(dst []byte, r *Record) []byte {
 	switch f.Output {
 	case JSON:
+		if r.line != nil {
+			return append(append(dst, r.line...), '\n')
+		}
 		return append(f.appendJSON(dst, r), '\n')
 	case CSV:
 		return f.Columns.AppendCSV(dst, r.Listed())

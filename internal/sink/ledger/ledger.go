@@ -45,7 +45,8 @@ type Ledger struct {
 	// Released of those that the Ledger does not have any more.
 	Count, Selected, Released int
 	// Unread is the number of batches that are corrupt, too large, or truncated in a request.
-	Unread int
+	Unread   int
+	Coverage *row.Coverage // of the filter
 
 	options       Options
 	onCreate      func(*Record) // may be nil
@@ -82,6 +83,7 @@ func NewLedger(c *message.Codec, o Options) *Ledger {
 		options: o, codec: c, router: model.NewRouter(), lock: &sync.Mutex{}, walker: record.NewWalker(&c.Records.Codecs), seed: maphash.MakeSeed(),
 		unplaced: map[uint64][]*Record{}, placed: map[uint64]*Record{}, repeats: map[uint64]uint64{},
 	}
+	l.Coverage = o.Filter.NewCoverage()
 	l.addCluster()
 	return l
 }
@@ -294,7 +296,7 @@ func (l *Ledger) create(s *sighting, p *partition) *Record {
 	r := newRecord(s, p.Place)
 	l.ids, l.Count, l.size = l.ids+1, l.Count+1, l.size+r.size
 	r.ID, r.clusterState, l.queue = l.ids, l.clusterState, append(l.queue, r)
-	if l.onCreate != nil {
+	if l.Coverage.Add(&r.Record); l.onCreate != nil {
 		l.onCreate(r)
 	}
 	if r.transactional {

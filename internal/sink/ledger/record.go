@@ -29,6 +29,7 @@ type Record struct {
 
 	Delta int32 // its offset in its batch
 
+	line          []byte        // the JSON that it was read from, if that is still its JSON
 	fate          batch.Fate    // for a record of a Scan, which has no steps
 	clusterState  *clusterState // of its cluster
 	transactional bool

@@ -73,7 +73,8 @@ func (t *Tally) add(o *Tally) {
 // Scan writes stored records that a filter selects. They have no trail, so it keeps none of them. It is a
 // batch.Sink that uses all processors, and is not safe for concurrent use.
 type Scan struct {
-	Added, Searched Tally // by Add, and by Find
+	Added, Searched Tally         // by Add, and by Find
+	Coverage        *row.Coverage // of the filter
 
 	o        ScanOptions
 	scanners []*scanner
@@ -91,7 +92,7 @@ func NewScan(out io.Writer, c *message.Codec, o ScanOptions) *Scan {
 	const mostScanners = 8 // each has buffers
 	o.prepare(o.NewFilter())
 	s := &Scan{o: o, output: &output{out: out, o: &o, table: newTable(&o.Format), head: o.appendHead(nil), latest: map[lane]int64{}}}
-	s.turn.L = &s.mu
+	s.turn.L, s.Coverage = &s.mu, o.NewFilter().NewCoverage()
 	for range min(runtime.GOMAXPROCS(0), mostScanners) {
 		s.scanners = append(s.scanners, &scanner{scan: s, walker: record.NewWalker(&c.Records.Codecs), filter: o.NewFilter()})
 	}
@@ -222,10 +223,15 @@ func (w *scanner) read(b *batch.Batch) {
 		if !b.Window.Has(r) {
 			continue
 		}
-		if w.count(r.Timestamp); w.sieve != nil && w.sieve.Lacks(w.walker) {
+		w.count(r.Timestamp)
+		mayMatch := w.sieve == nil || !w.sieve.Lacks(w.walker)
+		if mayMatch || w.scan.Coverage.IsOpen() {
+			w.load(b, r)
+		}
+		if !mayMatch {
 			continue
 		}
-		if w.take(b, r); len(w.text) > mostText {
+		if w.take(b); len(w.text) > mostText {
 			w.commit(false)
 		}
 	}
@@ -238,9 +244,9 @@ func (w *scanner) damage(b *batch.Batch, reason error) {
 	w.damaged = append(w.damaged, func() { w.scan.o.Damaged(b, reason) })
 }
 
-// take applies the filter to a record, and writes it to the text.
-func (w *scanner) take(b *batch.Batch, from *record.Record) {
-	r, o := &w.record, &w.scan.o
+// load sets the record, and adds it to the Coverage.
+func (w *scanner) load(b *batch.Batch, from *record.Record) {
+	r := &w.record
 	if r.Headers = r.Headers[:0]; from.Headers.Count > 0 {
 		w.headers = value.AppendHeaders(w.headers[:0], from.Headers)
 		r.Headers = w.headers
@@ -249,6 +255,12 @@ func (w *scanner) take(b *batch.Batch, from *record.Record) {
 		w.damage(b, fmt.Errorf("the record at offset %d has more headers than are read", from.Offset))
 	}
 	r.Offset, r.Timestamp, r.Key, r.Value = from.Offset, from.Timestamp, from.Key, from.Value
+	w.scan.Coverage.Add(&r.Record)
+}
+
+// take applies the filter to the record, and writes it to the text.
+func (w *scanner) take(b *batch.Batch) {
+	r, o := &w.record, &w.scan.o
 	if o.Decoder.LacksSchema(&r.Record) {
 		w.Undecoded++
 	}
@@ -288,7 +300,9 @@ func guessIn(topic string, f content.Field) Guess {
 }
 
 func (w *scanner) selects(r *Record) bool {
-	w.row.At = time.UnixMilli(r.Timestamp)
+	if w.row.At = time.UnixMilli(r.Timestamp); r.Steps != nil {
+		w.row.At = r.Time()
+	}
 	w.filter.SetRecord(&r.Record)
 	ok, err := w.filter.MatchesRecord(&w.row, nil)
 	if err != nil {

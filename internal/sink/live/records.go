@@ -94,7 +94,7 @@ func (v *Server) records(w http.ResponseWriter, r *http.Request) {
 	p := recordPage{Filter: r.FormValue("filter"), Count: prose.Count(all, "record"), Notes: s.recordNotes(), Newest: number(r, "until")}
 	if f != nil {
 		if p.Count = prose.Number(len(ids)) + " of " + p.Count; len(ids) == 0 {
-			p.Count += hint(f)
+			p.Count += s.emptyHint(f)
 		}
 	}
 	if p.IsPaused = p.Newest > 0; p.IsPaused {
@@ -197,6 +197,20 @@ func (s *Store) recordDetail(r *ledger.Record, about recordFindings) *recordDeta
 	}
 	d.Parts = s.partsOf(&r.Record)
 	return d
+}
+
+// emptyHint is hint for a list of records, which can also say that these lack a field of the filter.
+func (s *Store) emptyHint(f *row.Filter) string {
+	if f.Misspelling != "" || f.Hint() != "" || !f.ReadsRecords() {
+		return hint(f)
+	}
+	c := f.NewCoverage()
+	for some := s.copyRecords(nil, 0, copiedAtOnce); len(some) > 0 && c.IsOpen(); some = s.copyRecords(some, some[len(some)-1].ID, copiedAtOnce) {
+		for i := range some {
+			c.Add(&some[i].Record)
+		}
+	}
+	return "; " + strings.Join(f.Reasons(c), "; ")
 }
 
 // hint returns a suffix for a count of 0 if a filter, which may be nil, has a misspelled name or searches records.

@@ -25,6 +25,8 @@ type Files struct {
 	Names []string // of files, archives and folders
 	// Open opens the standard input, and returns the error for a missing file.
 	Open func(name string) (io.ReadCloser, error)
+	// Stream has the bytes of the only name if that is a pipe which the caller has opened. It may be nil.
+	Stream io.Reader
 	// Progress receives the number of bytes that were read. It may be nil.
 	Progress func(done int64)
 
@@ -97,7 +99,9 @@ func isCapture(content *bufio.Reader) bool {
 func (s *Files) collect(read func(io.Reader, []byte) (int, error)) error {
 	for _, name := range s.Names {
 		var err error
-		if _, missing := os.Stat(name); name != Stdin && missing == nil {
+		if s.Stream != nil {
+			err = s.set.AddStream(s.Info().Name, watched{io.NopCloser(s.Stream), read})
+		} else if _, missing := os.Stat(name); name != Stdin && missing == nil {
 			err = s.set.Add(name)
 		} else if in, failed := s.Open(name); failed != nil {
 			err = failed

@@ -63,7 +63,7 @@ func (l *lane) choose() {
 func (r *reader) limit(ctx context.Context) error {
 	all := make([]*lane, len(r.partitions))
 	for i, p := range r.partitions {
-		all[i] = &lane{partition: p, unsearched: p.want, step: int64(r.Count)}
+		all[i] = &lane{partition: p, unsearched: p.want, step: min(int64(r.Count), mostSteps) + 1} // one more shows whether any are left out
 	}
 	ready, empty := &lanes{oldest: r.Oldest}, all
 	for range r.Count {
@@ -88,7 +88,7 @@ func (r *reader) limit(ctx context.Context) error {
 	}
 	for _, l := range all {
 		if l.err == nil {
-			l.want = l.chosen
+			l.want, r.HasMore, r.Unsearched = l.chosen, r.HasMore || len(l.found) > 0, r.Unsearched+l.unsearched.Len()
 		}
 	}
 	r.Markers, r.Aborted = 0, 0

@@ -51,6 +51,10 @@ type Result struct {
 	Topics      []string
 	Logs        []Gap // the offsets that each partition had at the start
 	Done, Total int64 // offsets of the query
+	// Queried is the number of offsets of the query without its Count. HasMore reports that Count has left out a
+	// record, and Unsearched is the number of offsets that can have further ones.
+	Queried, Unsearched int64
+	HasMore             bool
 	// Markers and Aborted count the offsets of control records, and of records that Committed has left out.
 	Markers, Aborted int64
 	Unstable         []Gap // what is behind an open transaction
@@ -143,7 +147,7 @@ func (r *reader) read(ctx context.Context) error {
 	for i, p := range r.partitions {
 		ends[i] = p.want.To
 	}
-	if r.Count != All {
+	if r.Queried = r.Total; r.Count != All {
 		if err := r.limit(ctx); err != nil {
 			return err
 		}

@@ -1,0 +1,26 @@
+package ledger
+
+import (
+	"cmp"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/traffic/batch"
+)
+
+// AddDumped writes a record from JSON if the filter selects it. As JSON, it keeps its line, so that the checksum
+// still reveals an edit.
+func (s *Scan) AddDumped(d *content.Dumped) error {
+	w, b := s.scanners[0], &batch.Batch{Topic: d.Topic, Partition: d.Partition, Fate: batch.Fate(d.Remark)}
+	w.enter(b)
+	r := &w.record
+	r.Record, r.Timestamp, r.Steps = d.Record, d.Timestamp, []*Step{{Kind: Produced, At: d.Time}}
+	if s.o.Output == JSON && s.o.Decoder.IsCurrent(d) {
+		r.line = d.Line
+	}
+	w.count(d.Timestamp)
+	s.Coverage.Add(&r.Record)
+	w.take(b)
+	err := cmp.Or(w.pass(), w.err)
+	w.Tally, w.hits, w.text = Tally{}, w.hits[:0], w.text[:0]
+	return err
+}

@@ -1,0 +1,78 @@
+package dump
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/textfile"
+	"github.com/kscope/kscope/internal/unpack"
+)
+
+// textOf returns the text of a stream that can be compressed, or in UTF-16.
+func textOf(in io.Reader) (*bufio.Reader, error) {
+	const size = 64 << 10
+	plain, err := unpack.Decompress(bufio.NewReaderSize(in, size))
+	if err != nil {
+		return nil, err
+	}
+	return bufio.NewReaderSize(textfile.NewDecoder(plain), size), nil
+}
+
+// Begins reports whether a stream begins with JSON, and returns a reader for all of its bytes. It waits only for
+// the first ones, so the stream can be a live capture.
+func Begins(in io.Reader) (ok bool, all io.Reader) {
+	const mostBefore = 1024
+	var read bytes.Buffer
+	text, err := textOf(io.TeeReader(in, &read))
+	for n := 0; err == nil && n < mostBefore; n++ {
+		var r rune
+		if r, _, err = text.ReadRune(); !bytes.ContainsRune([]byte(between), r) {
+			ok = r == '{'
+			break
+		}
+	}
+	return ok, io.MultiReader(&read, in)
+}
+
+// Reader reads the records of a stream.
+type Reader struct {
+	// Damaged receives the lines that are not records. If the first object is of another kind, Read fails instead.
+	Damaged func(error)
+	// Add receives each record, whose bytes are only valid during the call.
+	Add func(*content.Dumped) error
+}
+
+// Read reads a stream to its end. The name is for errors.
+func (r *Reader) Read(name string, in io.Reader) error {
+	text, err := textOf(in)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	s := &splitter{in: text}
+	for isFirst := true; ; isFirst = false {
+		object, err := s.next()
+		var record *content.Dumped
+		if err == nil {
+			record, err = parse(object)
+		}
+		_, isInvalid := errors.AsType[invalid](err)
+		switch {
+		case err == io.EOF:
+			return nil
+		case err == nil:
+			if err := r.Add(record); err != nil {
+				return err
+			}
+		case !isInvalid:
+			return fmt.Errorf("%s: line %d: %w", name, s.line, err)
+		case isFirst && errors.Is(err, errOtherJSON):
+			return fmt.Errorf("%s: line %d: %w", name, s.first, err)
+		default:
+			r.Damaged(fmt.Errorf("%s: line %d: %w", name, s.first, err))
+		}
+	}
+}

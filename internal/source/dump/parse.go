@@ -1,0 +1,171 @@
+package dump
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/walk"
+)
+
+var errOtherJSON = errors.New("expected the JSON of kscope records -o json, with the field value and one of key, topic and offset")
+
+// object is a record or a header, with the first error in its fields.
+type object struct {
+	members map[string][]byte
+	err     error
+}
+
+func objectOf(text []byte) *object {
+	o, n := &object{members: make(map[string][]byte, 16)}, walk.Skim(text, 0)
+	for _, member := range n.Items() {
+		o.members[member.Name] = member.Text
+	}
+	return o
+}
+
+// member returns the JSON of a field, or nil if that is missing or null.
+func (o *object) member(name string) []byte {
+	if text := o.members[name]; string(text) != "null" {
+		return text
+	}
+	return nil
+}
+
+// fail does not quote what it has found, which can be a secret.
+func (o *object) fail(name, expected string) {
+	o.err = cmp.Or(o.err, fmt.Errorf("%s: expected %s", name, expected))
+}
+
+func unquote(text []byte) string { return (&walk.Node{Text: text}).Unquote() }
+
+func (o *object) text(name string) string {
+	switch text := o.member(name); {
+	case text == nil:
+	case text[0] == '"':
+		return unquote(text)
+	default:
+		o.fail(name, "a string")
+	}
+	return ""
+}
+
+// number returns -1 for a field that is missing. Some tools write long numbers as strings, or with an exponent.
+func (o *object) number(name string, bits int) int64 {
+	const exact = 1 << 53 // doubles have all integers below it
+	text := string(bytes.Trim(o.member(name), `"`))
+	if text == "" {
+		return -1
+	}
+	if x, err := strconv.ParseFloat(text, 64); err == nil && x > -exact && x < exact {
+		text = strconv.FormatFloat(x, 'f', -1, 64)
+	}
+	n, err := strconv.ParseInt(text, 10, bits)
+	if err != nil {
+		o.fail(name, "an integer")
+	}
+	return max(n, -1)
+}
+
+// bytesOf returns the bytes of a key or value, and what they were decoded as if that has needed a schema.
+func (o *object) bytesOf(name string) ([]byte, content.Printed) {
+	shown, format := o.member(name), value.Format(o.text(name+"Format"))
+	var original []byte
+	for _, member := range []string{name + "Base64", name + "Raw"} {
+		if o.member(member) == nil {
+			continue
+		}
+		var err error
+		if original, err = base64.StdEncoding.DecodeString(o.text(member)); err != nil {
+			o.fail(member, "base64")
+		}
+	}
+	if shown == nil {
+		return original, content.Printed{}
+	}
+	literal := shown
+	if shown[0] == '"' {
+		literal = []byte(unquote(shown))
+	}
+	switch isPlain := format == "" || format == value.Text || format == value.JSON; {
+	case original == nil && isPlain, isPlain && isEdited(original, shown):
+		return literal, content.Printed{}
+	case isPlain:
+		return original, content.Printed{}
+	case original == nil:
+		original = literal
+	}
+	return original, content.Printed{Format: format, Type: o.text(name + "Type"), JSON: shown}
+}
+
+// isEdited reports whether some bytes are JSON with another value than a field shows.
+func isEdited(original, shown []byte) bool {
+	if bytes.Equal(original, shown) {
+		return false
+	}
+	if ok, _ := walk.Valid(original); !ok || shown[0] == '"' || walk.Count(shown) > walk.MaxTree || walk.Count(original) > walk.MaxTree {
+		return false
+	}
+	return !bytes.Equal(walk.AppendCompact(nil, original), shown) && !bytes.Equal(walk.Canonical(original), walk.Canonical(shown))
+}
+
+func (o *object) headers() (all []value.Header) {
+	const expected = `a list such as [{"key":"a","value":"b"}]`
+	text := o.member("headers")
+	if text == nil {
+		return nil
+	}
+	list := walk.Skim(text, 0)
+	if list.Kind() != "array" {
+		o.fail("headers", expected)
+		return nil
+	}
+	for _, n := range list.Items() {
+		if n.Kind() != "object" || len(all) == value.MaxHeaders {
+			o.fail("headers", expected)
+			return nil
+		}
+		h := objectOf(n.Text)
+		name, _ := h.bytesOf("key")
+		data, _ := h.bytesOf("value")
+		if all = append(all, value.Header{Name: string(name), Value: data}); h.err != nil || name == nil {
+			o.fail("headers", expected)
+		}
+	}
+	return all
+}
+
+// parse returns the record in a valid object without white space.
+func parse(text []byte) (*content.Dumped, error) {
+	o := objectOf(text)
+	has := func(name string) bool { return o.members[name] != nil }
+	if !has("value") && !has("valueBase64") || !has("key") && !has("topic") && !has("offset") {
+		return nil, invalid{errOtherJSON}
+	}
+	r := &content.Dumped{Line: text, Timestamp: o.number("timestamp", 64), Remark: o.text("remark"), IsHidden: has("keyHidden") || has("valueHidden")}
+	r.Topic, r.Partition, r.Offset = o.text("topic"), int32(o.number("partition", 32)), o.number("offset", 64)
+	r.Producer, r.Headers = o.text("producer"), o.headers()
+	var printed [2]content.Printed
+	r.Key, printed[0] = o.bytesOf("key")
+	r.Value, printed[1] = o.bytesOf("value")
+	r.IsUndecoded = [2]bool{r.Key != nil && o.member("key") == nil, r.Value != nil && o.member("value") == nil}
+	if printed[0].JSON != nil || printed[1].JSON != nil {
+		r.Printed = &printed
+	}
+	if at := o.text("time"); at != "" {
+		t, err := time.Parse(time.RFC3339Nano, at)
+		if r.Time = t.Local(); err != nil {
+			o.fail("time", "a time such as 2026-12-26T12:30:05Z")
+		}
+	}
+	if o.err != nil {
+		return nil, invalid{o.err}
+	}
+	return r, nil
+}
