@@ -49,11 +49,13 @@
 // is understood. One can if it mentions TLS or a certificate and is not about a well-known other service, or if it is
 // about Kafka and has no harmless subject.
 //
-// Second, nothing nearby has a sign of TLS or imports other configs. Nearby are all lines of the file, the config files
-// of its project, and the variables that those can use, whether or not an application would. A sign is the value SSL or
-// SASL_SSL under any key, or a key about TLS for Kafka. A file or document with a sign is only excused if it has literal
-// addresses of its own, and the connection goes to those of one without a sign; see [Properties.SetTarget]. The
-// properties of Java and librdkafka have no neighbours, and their own keys keep their meaning.
+// Second, nothing nearby has a sign of TLS. Nearby are all lines of the file, the config files of its project, and the
+// variables that those can use, whether or not an application would. A sign is the value SSL or SASL_SSL under any key, or
+// a line that turns TLS on for Kafka. A file or document with a sign is only excused if it is beside the one with the
+// addresses of the connection (see [Properties.SetTarget]), gives their key another value, and either is a profile of
+// that one or has its signs under keys for which that one states a plain protocol. Unless the file states a plain
+// protocol, whatever can hide a sign counts too, such as an import. The properties of Java and librdkafka have no
+// neighbours, and their own keys keep their meaning.
 //
 // Errors and notes quote no value from a variable, and no more than the first word of another.
 package javaconf

@@ -59,8 +59,8 @@ const (
 	fillerWords vocabulary = " admin app application auto bootstrap broker cleanup client cloud cluster consumer dev enable enabled" +
 		" health host image kafka listener on port prod producer properties quarkus server shutdown spring stream test type use "
 	// serviceWords are well-known services with a TLS and a login of their own.
-	serviceWords vocabulary = " cassandra cookie database datasource db elasticsearch http jpa jwt ldap mail minio mongo mongodb mysql" +
-		" opensearch postgres postgresql rabbitmq redis smtp "
+	serviceWords vocabulary = " cassandra cookie database datasource db elasticsearch email http jpa jwt ldap mail minio mongo mongodb mysql" +
+		" opensearch otel postgres postgresql rabbitmq redis smtp "
 	// checkWords show that a switch only says how TLS would check the broker.
 	checkWords vocabulary = " check hostname insecure reject skip validate validation verification verify "
 	// A switch for security has one of the securityWords, and otherwise switchWords.
@@ -85,6 +85,7 @@ var (
 	offValue      = lazy.Compile(`(?i)^(false|no|off|0|none|disabled?|(sasl_?)?plaintext)$`)
 	negation      = lazy.Compile(`\b(no|not|without|skip)\b|\bno(ssl|tls|secur)|disable`)
 	variableValue = lazy.Compile(`^[A-Z]+(_[A-Z\d]+)+(=|$)`)
+	versionedName = lazy.Compile(`^[\w.-]+[._-]v\d+$`)
 	// quantity matches a number, or addresses with ports.
 	quantity = lazy.Compile(`^(\d[\d.]*[a-zA-Z]{0,2}|([\w.-]+:\d+[, ]*)+)$`)
 	// ownOfFramework matches configs for Kafka that a framework does not pass to its clients.
@@ -175,7 +176,12 @@ func (l line) isHarmless() bool {
 		return true
 	}
 	hasMore := strings.HasSuffix(phrase(l.words), "properties") // its value has further configs, or names their file
-	return fillerWords.covers(l.words) && !hasMore && !securityStem().MatchString(l.value) && !strings.Contains(l.value, "://")
+	return (fillerWords.covers(l.words) || l.namesTopic()) && !hasMore && !securityStem().MatchString(l.value) && !strings.Contains(l.value, "://")
+}
+
+// namesTopic reports whether the value is a name with a version, or only repeats the key, as in orders: orders.
+func (l line) namesTopic() bool {
+	return versionedName().MatchString(l.value) || l.value != "" && slices.Equal(wordsOf(l.value), l.own)
 }
 
 // isOfRegistry reports whether the line is a config for the connection to a schema registry.

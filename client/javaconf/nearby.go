@@ -2,6 +2,7 @@ package javaconf
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -15,8 +16,9 @@ import (
 
 // part is a file, a document of one, or a variable of the environment, whether or not an application uses it.
 type part struct {
-	lines     []rawLine
-	isProfile bool // its name or a condition restricts it to a profile
+	lines         []rawLine
+	file          string // absolute and without links; "" for a variable
+	isConditional bool   // it is a document for some profiles
 }
 
 // rawLine is a line as it is written, or an assignment within one.
@@ -33,7 +35,7 @@ const (
 	lineCost      = 50      // what each line counts besides them
 )
 
-// includeKey is the key of a line that matches includeLine.
+// includeKey is the key of a line that can run or import anything.
 const includeKey = "(include)"
 
 var (
@@ -48,28 +50,34 @@ var (
 	lastComment = lazy.Compile(`[ \t]#.*$`)
 	// includeLine matches an import of HOCON or a shell.
 	includeLine = lazy.Compile(`^(include\s*("|\w+\()|(source|\.)\s+[^=:\s])`)
-	// profileFile matches names such as application-prod.yml and .env.production, and commonFile those for all profiles.
-	profileFile = lazy.Compile(`^\.env\.|-`)
-	commonFile  = lazy.Compile(`^(\.env\.(local|dist|defaults?)|microprofile-config\.properties)$`)
+	// plainAssignment matches a line of a shell that runs nothing.
+	plainAssignment = lazy.Compile(`^(export\s+)?\w+=("[^"(\x60]*"|'[^']*'|[^\s"'(;&|\x60])*(\s+#.*)?$`)
 )
 
 // partsOf returns the documents of a file. Only YAML is parsed, because its lines have no meaning by themselves.
-// Their size is subtracted from left.
+// Their size is subtracted from left. With an error, it returns what it can.
 func partsOf(name string, text []byte, isNamed bool, left *int) ([]part, error) {
 	documents, isYAML := []document(nil), isYAMLFile(name, text)
 	var err error
-	switch {
-	case isYAML:
+	if isYAML {
 		documents, err = parseYAML(name, text)
+	}
+	switch {
+	case !isNamed && composeFile().MatchString(filepath.Base(name)):
+		documents = clientsOfCompose(documents)
+	case isYAML && err == nil:
 	case hasTooManyLines(text):
 		err = errLines
 	default:
-		documents = rawDocuments(name, text)
+		documents, isYAML = rawDocuments(name, text), false
+	}
+	file, _ := filepath.Abs(name) // without a working folder, it is like a variable
+	if target, err := filepath.EvalSymlinks(file); err == nil {
+		file = target
 	}
 	var all []part
 	for _, d := range documents {
-		base := filepath.Base(name)
-		p := part{isProfile: d.has(isCondition) || profileFile().MatchString(base) && !commonFile().MatchString(base)}
+		p := part{file: file, isConditional: d.has(isCondition)}
 		for _, v := range d.values {
 			l := rawLine{v.key, v.text, d.place(v.line), d.place(v.line), isNamed}
 			if isYAML { // a line can have several keys
@@ -96,10 +104,10 @@ func rawDocuments(name string, text []byte) []document {
 			all = append(all, document{file: name})
 		} else if text != "" && text[0] != '#' && text[0] != '!' {
 			key, value := splitProperty([]byte(exported().ReplaceAllString(text, "")))
-			if includeLine().MatchString(text) {
-				key = []byte(includeKey)
-			}
 			d := &all[len(all)-1]
+			if includeLine().MatchString(text) || filepath.Base(name) == ".envrc" && !plainAssignment().MatchString(text) {
+				d.values = append(d.values, leaf{includeKey, "", line})
+			}
 			d.values = append(d.values, leaf{string(key), lastComment().ReplaceAllString(string(value), ""), line})
 		}
 	}
@@ -116,6 +124,40 @@ func rawDocuments(name string, text []byte) []document {
 		text = rest
 	}
 	return all
+}
+
+var (
+	composeFile = lazy.Compile(`^(docker-)?compose\b.*\.ya?ml$`)
+	// composeVariable matches the key of the variables of a service, or of one of them.
+	composeVariable = lazy.Compile(`^services\.(.+?)\.environment(?:\.(.+))?$`)
+	nextVariable    = lazy.Compile(`,([\w.-]+=|[A-Z]+_\w)`)
+	brokerVariable  = lazy.Compile(`^KAFKA_(CFG_)?(ADVERTISED_)?LISTENER`)
+)
+
+// clientsOfCompose returns the variables of each service that is no broker. A broker can have TLS on another listener.
+func clientsOfCompose(documents []document) (all []document) {
+	last := ""
+	for _, d := range documents {
+		for _, v := range d.values {
+			m := composeVariable().FindStringSubmatch(v.key)
+			if m == nil {
+				continue
+			}
+			if m[1] != last {
+				all, last = append(all, document{file: d.file}), m[1]
+			}
+			text := m[2] + "=" + v.text
+			if m[2] == "" { // a list, which is joined with commas
+				text = nextVariable().ReplaceAllString(v.text, "\x00$1")
+			}
+			for variable := range strings.SplitSeq(text, "\x00") {
+				if name, value, _ := strings.Cut(variable, "="); value != "" {
+					all[len(all)-1].values = append(all[len(all)-1].values, leaf{name, value, v.line})
+				}
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(d document) bool { return d.has(brokerVariable().MatchString) })
 }
 
 // add adds a line and the assignments within its value, and returns their number.
@@ -135,17 +177,18 @@ func linesOf(parts []part) (all []rawLine) {
 	return all
 }
 
-// nearby returns the parts of the file, of its neighbours and of the environment.
-func (p *Properties) nearby() ([]part, *Error) {
+// nearby returns the parts of the file, of its neighbours and of the environment, and the first neighbour that it has
+// not understood.
+func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 	left := maxNearby
 	all, err := partsOf(p.name, []byte(p.text.Reveal()), true, &left)
 	if err != nil {
-		return nil, &Error{p.name, "", err}
+		return nil, nil, &Error{p.name, "", err}
 	}
 	if p.isOnlyOfClient(all) {
 		// The client defines which of two lines with one of its keys counts.
 		isKnown := func(l rawLine) bool { return l.key == bootstrapKey || isSecuritySetting(l.key) }
-		return []part{{lines: slices.DeleteFunc(linesOf(all), isKnown)}}, nil
+		return []part{{lines: slices.DeleteFunc(linesOf(all), isKnown)}}, nil, nil
 	}
 	for i, name := range p.neighbours() {
 		data, err := readNeighbour(name)
@@ -153,13 +196,13 @@ func (p *Properties) nearby() ([]part, *Error) {
 		more, unparsed := partsOf(name, text, false, &left)
 		switch left -= len(data) / lineCost; { // comments cost little
 		case i == maxNeighbours, left < 0:
-			return nil, &Error{name, "", errTooMany}
-		case errors.Join(err, invalid, unparsed) != nil:
-			return nil, &Error{name, "", errUnread}
+			return nil, nil, &Error{name, "", errTooMany}
+		case errors.Join(err, invalid, unparsed) != nil, otherFormat().MatchString(name), encrypted().Match(data), slices.ContainsFunc(text, isControl):
+			unread = cmp.Or(unread, &Error{name, "", errUnread})
 		}
 		all = append(all, more...)
 	}
-	return append(all, variablesFor(linesOf(all))...), nil
+	return append(all, variablesFor(linesOf(all))...), unread, nil
 }
 
 // applicationKey matches keys that show that no client of Kafka reads a file by itself.
@@ -179,11 +222,18 @@ func readNeighbour(name string) ([]byte, error) {
 	return readFile(name)
 }
 
+const otherEndings = "conf|toml|xml|groovy"
+
 var (
 	// configFile matches the names of the files that frameworks load.
-	configFile = lazy.Compile(`^\.env|^(application|bootstrap|microprofile-config).*\.(properties|ya?ml|conf|json|toml|env)$`)
+	configFile = lazy.Compile(`^\.env|^\.\w+env($|\.)|^(application|bootstrap|microprofile-config).*\.(properties|ya?ml|json|env|` + otherEndings + `)$`)
+	// otherFormat matches those of them that can only be searched, and templateFile those that are only copied.
+	otherFormat  = lazy.Compile(`\.(` + otherEndings + `)$`)
+	templateFile = lazy.Compile(`\.(example|sample|template|dist)($|\.)`)
+	// encrypted matches the headers of git-crypt, Ansible, age, PGP and OpenSSL.
+	encrypted = lazy.Compile(`^(\x00GITCRYPT|\$ANSIBLE_VAULT|age-encryption|-----BEGIN |Salted__|U2FsdGVk)`)
 	// configFolder matches what follows the root of a project in the name of a folder with such files.
-	configFolder = lazy.Compile(`(/src/\w+/resources(/.*)?|/config(/[^/]+)?)$`)
+	configFolder = lazy.Compile(`(/src/[^/]+/resources(/.*)?|/config(/[^/]+)?)$`)
 )
 
 // neighbours returns the config files beside the file and in the standard folders of its project.
@@ -198,7 +248,9 @@ func (p *Properties) neighbours() (all []string) {
 		dir := filepath.Dir(file)
 		root := filepath.FromSlash(configFolder().ReplaceAllString(filepath.ToSlash(dir), "/"))
 		for _, name := range slices.Concat(filesIn(dir), filesIn(root)) {
-			if base := filepath.Base(name); !configFile().MatchString(base) && !isVariant(base, filepath.Base(file)) {
+			base := filepath.Base(name)
+			isConfig := configFile().MatchString(base) || composeFile().MatchString(base) || isVariant(base, filepath.Base(file))
+			if !isConfig || templateFile().MatchString(base) {
 				continue
 			}
 			real, _ := filepath.EvalSymlinks(name) // a broken link is reported when it is read

@@ -39,17 +39,24 @@ func (s *settings) protocol() (string, error) {
 	case strings.HasSuffix(protocol, "SSL"), ok && e.line == 0:
 		return protocol, nil
 	}
-	d := s.firstDoubt()
+	// The default of a placeholder yields to any source, and a switch does not ask for a login without TLS.
+	e := s.entries[protocolKey]
+	d := s.firstDoubt(ok && !e.isExpanded && !(e.isDerived && protocol == "SASL_PLAINTEXT"))
 	if d == nil {
 		return protocol, nil
 	}
-	advice := "correct that"
+	advice, file := "correct that", s.name
+	if file == "" || strings.HasPrefix(d.Where+":", file+":") {
+		file = "the file"
+	}
 	switch {
-	case errors.Is(d, errImport), errors.Is(d, errUnread), errors.Is(d, errTooMany):
+	case errors.Is(d, errTooMany), errors.Is(d, errTwoValues):
+	case errors.Is(d, errSign) && ok:
+		advice = "make it agree with " + e.where
 	case errors.Is(d, errSign):
 		advice = "set a protocol with TLS in " + cmp.Or(s.name, "the file")
-	case !ok && len(s.doubts) == 0, errors.Is(d, errNoProtocol):
-		advice = "set " + s.nameOfProtocol() + " in the file"
+	case !ok, errors.Is(d, errNoProtocol):
+		advice = "set " + s.nameOfProtocol() + " in " + file
 	}
 	if !ok && !s.isOfClient() && s.login(false) != "" {
 		protocol = "SASL_PLAINTEXT"
@@ -74,10 +81,13 @@ func (s *settings) nameOfProtocol() string {
 // isOfClient reports whether the file has the properties of Java or librdkafka, whose default is known to be PLAINTEXT.
 func (p *Properties) isOfClient() bool { return !p.hasSections && !p.isNested }
 
-// firstDoubt returns the first reason against plain text, or nil.
-func (s *settings) firstDoubt() *Error {
-	if len(s.doubts) > 0 {
-		return s.doubts[0]
+// firstDoubt returns the first reason against plain text, or nil. If the file states a plain protocol, it does not matter
+// what kscope cannot read.
+func (s *settings) firstDoubt(isStated bool) *Error {
+	for _, d := range s.doubts {
+		if !isStated || errors.Is(d, errTwoValues) {
+			return d
+		}
 	}
 	services := s.otherServices()
 	for _, key := range s.keysInOrder() {
@@ -91,11 +101,12 @@ func (s *settings) firstDoubt() *Error {
 	if err != nil {
 		return err
 	}
-	return v.firstSign()
+	return v.firstSign(isStated)
 }
 
 var (
 	errNotUnderstood = errors.New("kscope does not understand this line")
+	errTwoValues     = errors.New("the line has two values for it")
 	errNoProtocol    = errors.New("the file has a login or a certificate, but no security protocol")
 )
 

@@ -354,6 +354,8 @@ func TestErrorsHaveNoSecrets(t *testing.T) {
 		"== a.properties\nbootstrap.servers=a:1,b:2" + next, java + login + "sasl.password=a\nhunter2.b=c",
 		dotenv + "KAFKA_SSL=1\nKAFKA_SSL_KEY_FILE=-----BEGIN PRIVATE KEY-----\\nhunter2", java + ssl + "ssl.keystore.location=/hunter2",
 		yml + ymlTLS + "spring.kafka.ssl.bundle: k\nspring.ssl.bundle.pem.k.keystore.private-key: base64:hunter2",
+		yml + "spring.kafka: {security.protocol: SASL_SSL, properties.sasl.mechanism: PLAIN, jaas: {enabled: true, options: {username: u, password: ab,hunterpw}}}",
+		java + "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=M required username=u password=ab hunterpw=;",
 		java + "ssl.truststore.password-hunter2", java + "sasl.password-hunter2=a", yml + "a: *hunter2",
 		java + "config.providers=e\nconfig.providers.e.class=EnvVarConfigProvider\nsecurity.protocol=${e:KSCOPE_SECRET}",
 		java + "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=M required;\nsasl.oauthbearer.token.endpoint.url=hunter2:a@b",

@@ -52,7 +52,10 @@ func (p *Properties) addApplication(own []document) {
 	}
 	profiles := p.activeProfiles(all, named)
 	for _, profile := range profiles {
-		all = append(all, files.read(p, profile)...)
+		more := files.read(p, profile)
+		if all = append(all, more...); len(more) == 0 {
+			p.checkProfile(profile, all)
+		}
 	}
 	for _, d := range all {
 		// The user has named the file, so its only document is meant.
@@ -67,6 +70,22 @@ func (p *Properties) addApplication(own []document) {
 			delete(p.entries, key)
 		}
 	}
+}
+
+// checkProfile records a doubt if a profile without a file has no document either. Another module can have it.
+func (p *Properties) checkProfile(profile string, documents []document) {
+	names := func(v leaf) bool {
+		return isCondition(v.key) && slices.Contains(strings.FieldsFunc(v.text, func(r rune) bool { return strings.ContainsRune(",|&!() ", r) }), profile)
+	}
+	isDefault := profile == "default" || profile == "prod" && !p.isOfSpring
+	if isDefault || slices.ContainsFunc(documents, func(d document) bool { return slices.ContainsFunc(d.values, names) }) {
+		return
+	}
+	name := "a profile" // errors quote no variable
+	if strings.Contains(p.text.Reveal(), profile) && plainName().MatchString(profile) {
+		name = "the profile " + profile
+	}
+	p.doubt(p.name, "", fmt.Errorf("%s is active, but its configs are not in this folder", name))
 }
 
 // addDocument adds the settings of a document, which replace earlier ones.
@@ -278,5 +297,6 @@ func (f applicationFiles) documents(p *Properties, name string) ([]document, err
 	if err != nil {
 		return nil, err
 	}
-	return p.documents(name, data)
+	all, err := p.documents(name, data)
+	return append(all, document{file: name}), err // an empty file shows that its profile has no configs
 }

@@ -202,9 +202,10 @@ var errStore = errors.New("this is a binary or PEM file, not a config file; " +
 
 // isStore reports whether a file begins like PEM, or with control characters as PKCS #12, JKS and DER do.
 func isStore(text []byte) bool {
-	isControl := func(b byte) bool { return b < ' ' && !unicode.IsSpace(rune(b)) }
 	return bytes.HasPrefix(text, []byte("-----BEGIN ")) || slices.ContainsFunc(text[:min(len(text), 8)], isControl)
 }
+
+func isControl(b byte) bool { return b < ' ' && !unicode.IsSpace(rune(b)) }
 
 // parseJava returns the properties of a text in ISO 8859-1 or UTF-8. For Spring Boot, the comment #--- begins a document.
 func (p *Properties) parseJava(name string, text []byte, isUTF8 bool) (all []document, _ error) {
@@ -253,7 +254,7 @@ func (p *Properties) put(key, value string, e entry) {
 			p.skipped = append(p.skipped, &Error{old.where, key, fmt.Errorf("ignored, because %s sets it again", strings.TrimPrefix(e.where, p.name+": "))})
 		}
 		if old.where == e.where { // the check before plain text distinguishes entries by their place
-			p.doubt(e.where, e.printable(key), errors.New("the line has two values for it"))
+			p.doubt(e.where, e.printable(key), errTwoValues)
 		}
 	}
 	if p.entries == nil {

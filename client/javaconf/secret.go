@@ -30,9 +30,9 @@ func printableName(key, value string) string {
 	return key
 }
 
-// printableOption returns the name of a JAAS option, or *** if it looks like the rest of a password with a quote.
-func printableOption(name string) string {
-	if !plainName().MatchString(name) {
+// printableOption returns the name of a JAAS option, or *** if it looks like the rest of a password with a quote or a comma.
+func printableOption(name, value string) string {
+	if value == "" || !plainName().MatchString(name) {
 		return "***"
 	}
 	return name

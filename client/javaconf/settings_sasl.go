@@ -8,7 +8,6 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/sasl"
-	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/node/msk"
 )
 
@@ -49,7 +48,7 @@ func (s *settings) sasl() *client.Mechanism {
 		s.refuse(jaasKey, err)
 	}
 	if unused := l.unused(); hasJAAS && len(unused) > 0 {
-		s.note(jaasKey, fmt.Errorf("options without an effect on %s are ignored: %s", name, strings.Join(lists.Each(unused, printableOption), ", ")))
+		s.note(jaasKey, fmt.Errorf("options without an effect on %s are ignored: %s", name, strings.Join(unused, ", ")))
 	}
 	return m
 }

@@ -18,32 +18,47 @@ var (
 
 var (
 	// tlsProtocol matches SSL and SASL_SSL as a value, a default, an option or a scheme.
-	tlsProtocol = lazy.Compile(`(?i)(^|[\s=:,"'\[(]|:-)(sasl.?)?ssl($|[\s,;"'\])}\\]|://)`)
+	tlsProtocol = lazy.Compile(`(?i)(?:^|[\s=:,"'\[(>]|:-)((?:sasl.?)?ssl)(?:$|[\s,;"'\])}<\\]|://)`)
 	plainValue  = lazy.Compile(`(?i)^(sasl_)?plaintext$`)
 	addressKey  = lazy.Compile(`bootstrap(servers?)?$|brokerlist$|kafka.*(brokers?|brokerurls?|brokeraddress|servers?|hosts)$|kafkaurl$`)
 	importKey   = lazy.Compile(`(^|\.)config\.(import|(additional.?)?location)|^spring\.(cloud\.(.+\.)?config\.|profiles\..*\[)|` +
 		`^(%\w+\.)?(spring|quarkus|smallrye|micronaut)\.(config\.|application\.json$)`)
+	// sourceKey matches the parts of frameworks that can have a source of configs, except for those of noSourceKey.
+	sourceKey   = lazy.Compile(`^spring\.cloud\.|^(quarkus|smallrye|micronaut)\.[\w-]*(config|kubernetes|openshift|vault|consul|secret|cloud|azure|google)`)
+	noSourceKey = lazy.Compile(`^spring\.cloud\.(stream|function|gateway|openfeign|loadbalancer|circuitbreaker)\.`)
 )
 
 // isImport reports whether a line adds configs from elsewhere, or selects them in a way that is not supported.
 func isImport(key, value string) bool {
 	name := dotted(key)
-	isOff := value == "" || strings.HasSuffix(name, ".enabled") && value == "false"
-	return importKey().MatchString(name) && !isCondition(name) && !isOff || key == includeKey
+	return importKey().MatchString(name) && !isCondition(name) && !isDisabled(name, value) || key == includeKey
+}
+
+// canImport is isImport, but also true for a line that only configures a part of a framework that can import.
+func canImport(key, value string) bool {
+	name := dotted(profilePrefix().ReplaceAllString(key, ""))
+	return isImport(key, value) || sourceKey().MatchString(name) && !noSourceKey().MatchString(name) && !isDisabled(name, value)
+}
+
+func isDisabled(name, value string) bool {
+	return value == "" || strings.HasSuffix(name, ".enabled") && value == "false"
 }
 
 // survey is the check before plain text. It does not depend on which sources and profiles an application uses.
 type survey struct {
 	*settings
 	parts    []part
-	isEntry  map[string]bool   // by the id of a line; doubtAbout judges the keys of those
-	isSet    map[string]bool   // by the flat name: the named file or the environment has a value
-	switches map[string]string // by the flat name: the switch for TLS that takes its value from it
+	unread   *Error              // the first neighbour that is not understood
+	values   map[string][]string // by the flat name, from all parts
+	isWanted map[string]bool     // by the flat name: a line about Kafka refers to it
+	isEntry  map[string]bool     // by the id of a line; doubtAbout judges the keys of those
+	isSet    map[string]bool     // by the flat name: the named file or the environment has a value
+	switches map[string]string   // by the flat name: the switch for TLS that takes its value from it
 }
 
 func (s *settings) survey() (*survey, *Error) {
-	parts, err := s.nearby()
-	v := &survey{s, parts, map[string]bool{}, map[string]bool{}, map[string]string{}}
+	parts, unread, err := s.nearby()
+	v := &survey{s, parts, unread, map[string][]string{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]string{}}
 	for key, e := range s.entries {
 		v.isEntry[e.where], v.isEntry[e.where+cmp.Or(e.written, key)] = true, true
 	}
@@ -52,6 +67,10 @@ func (s *settings) survey() (*survey, *Error) {
 	for _, l := range linesOf(parts) {
 		name := flat(l.key)
 		v.isSet[name] = v.isSet[name] || (l.isNamed || l.where == "$"+l.key) && !strings.Contains(l.value, "$")
+		v.values[name] = append(v.values[name], l.value)
+		for _, source := range l.references() {
+			v.isWanted[source] = v.isWanted[source] || mentionsKafka(l.key)
+		}
 		sources[name] = append(sources[name], l.references()...)
 		if on := newLine(l.key, "true"); sources[name] != nil && on.isOwn() && on.mentionsTLS() && !v.isOfOther(l.key, on, serviceWords) &&
 			on.asksForTLS() != newLine(l.key, "false").asksForTLS() && v.switches[name] == "" {
@@ -70,85 +89,62 @@ func (s *settings) survey() (*survey, *Error) {
 
 // finding is what a part has about the transport.
 type finding struct {
-	sign       *Error // the first line that can ask for TLS
-	isPlain    bool   // a line states a plain protocol
-	isProfile  bool
-	addresses  map[string][]string // by their key
-	isVariable bool                // one of them is not literal
+	signs     []rawLine // they ask for TLS for Kafka
+	mentions  []rawLine // they are about TLS, but need not turn it on, or not for Kafka
+	plainKeys []string  // relaxed; their lines state a plain protocol
 }
 
-// firstSign returns the first line nearby that forbids plain text, or nil.
-func (v *survey) firstSign() *Error {
-	for _, l := range linesOf(v.parts) {
-		if isImport(l.key, l.value) {
-			return l.about(errImport)
-		}
-	}
-	own, _ := v.Properties.Get(bootstrapKey)
-	target := normalized(cmp.Or(v.target, own))
-	var signed []finding
-	plainKeys, isStated := map[string]bool{}, false // of the parts without a sign that have the target
-	for _, p := range v.parts {
+// firstSign returns the first line nearby that forbids plain text, or nil. If the application states a plain protocol,
+// only a sign of TLS does, and no mere doubt.
+func (v *survey) firstSign(isStated bool) *Error {
+	o, doubt := v.origin(), v.unread
+	for i, p := range v.parts {
 		f := v.examine(p)
-		if f.sign != nil {
-			signed = append(signed, f)
-			continue
+		switch {
+		case len(f.signs)+len(f.mentions) == 0, v.isExcused(i, f, o):
+		case len(f.signs) > 0:
+			return f.signs[0].about(errSign)
+		default:
+			doubt = cmp.Or(doubt, f.mentions[0].about(errNotUnderstood))
 		}
-		for key, addresses := range f.addresses {
-			if target != nil && !slices.ContainsFunc(target, func(a string) bool { return !slices.Contains(addresses, a) }) {
-				plainKeys[key], isStated = true, isStated || f.isPlain
-			}
-		}
-	}
-	for _, f := range signed {
-		if !f.isElsewhere(target, plainKeys, isStated) {
-			return f.sign
+		if at := slices.IndexFunc(p.lines, func(l rawLine) bool { return canImport(l.key, l.value) }); at >= 0 {
+			doubt = cmp.Or(doubt, p.lines[at].about(errImport))
 		}
 	}
-	return nil
+	if isStated {
+		return nil
+	}
+	return doubt
 }
 
-// isElsewhere reports whether a part with a sign is about another cluster than the target. The part with the target could
-// inherit TLS from it, unless that part states a plain protocol, or this one is a profile that replaces its addresses.
-func (f finding) isElsewhere(target []string, plainKeys map[string]bool, isStated bool) (ok bool) {
-	for key, addresses := range f.addresses {
-		if f.isVariable || slices.ContainsFunc(addresses, func(a string) bool { return slices.Contains(target, a) }) {
-			return false
-		}
-		ok = ok || isStated || f.isProfile && plainKeys[key]
-	}
-	return ok
-}
-
-func (v *survey) examine(p part) finding {
-	f := finding{isProfile: p.isProfile, addresses: map[string][]string{}}
-	var mention *Error
+func (v *survey) examine(p part) (f finding) {
 	for _, raw := range p.lines {
 		l := v.lineOf(raw)
-		isAddress := addressKey().MatchString(flat(raw.key))
-		if isAddress {
-			key, addresses := relaxed(raw.key), normalized(l.value)
-			f.addresses[key] = append(f.addresses[key], addresses...)
-			f.isVariable = f.isVariable || addresses == nil || strings.Contains(raw.value, "$")
-		}
 		switch isOff := plainValue().MatchString(l.value) || l.turnsOff() && l.isOnlySwitch(); {
-		case tlsProtocol().MatchString(raw.value), isAddress && client.ListenerOf(l.value).TLS:
-			f.sign = cmp.Or(f.sign, raw.about(errSign))
+		case v.namesTLS(raw, l):
+			f.signs = append(f.signs, raw)
 		case l.value == "" && (raw.value != "" || raw.id != raw.where+raw.key): // in YAML, an empty mapping can turn TLS on
 		case !l.isOwn() && !raw.isNamed, !l.mentionsTLS(), v.isOfOther(l.key, l, serviceWords):
 		case isOff:
-			f.isPlain = f.isPlain || l.isOfKafka()
+			f.plainKeys = append(f.plainKeys, relaxed(raw.key))
 		case v.isEntry[raw.id] && l.key == raw.key:
-		case l.asksForTLS():
-			f.sign = cmp.Or(f.sign, raw.about(errSign))
+		case l.isOwn() && l.asksForTLS():
+			f.signs = append(f.signs, raw)
 		default:
-			mention = cmp.Or(mention, raw.about(errSign))
+			f.mentions = append(f.mentions, raw)
 		}
 	}
-	if !f.isPlain { // a certificate does not contradict a plain protocol beside it
-		f.sign = cmp.Or(f.sign, mention)
-	}
 	return f
+}
+
+// namesTLS reports whether a value has a protocol of Kafka with TLS. Other services also have ssl in lower case.
+func (v *survey) namesTLS(raw rawLine, l line) bool {
+	for _, m := range tlsProtocol().FindAllStringSubmatch(raw.value, -1) {
+		if m[1] != "ssl" || l.isOwn() || v.isWanted[flat(raw.key)] || (fillerWords + switchWords).covers(l.words) {
+			return true
+		}
+	}
+	return addressKey().MatchString(flat(raw.key)) && client.ListenerOf(l.value).TLS
 }
 
 // lineOf returns a line with the defaults of its placeholders, under the key of the switch that it fills, if any. The
@@ -165,15 +161,6 @@ func (v *survey) lineOf(raw rawLine) line {
 		})
 	}
 	return newLine(cmp.Or(v.switches[flat(raw.key)], raw.key), value)
-}
-
-// normalized returns the addresses of a list in a form that can be compared, or nil if it is invalid.
-func normalized(list string) []string {
-	all, err := client.Addresses(strings.ToLower(list))
-	if err != nil || strings.Contains(list, "$") {
-		return nil
-	}
-	return all
 }
 
 // about returns an error at the line. Any line can be the rest of a secret, because it is not parsed.

@@ -56,19 +56,85 @@ func TestSignsOfTLSNearby(t *testing.T) {
 	}})
 }
 
+const (
+	resources = "\n== src/main/resources/"
+	ymlA      = "spring.kafka.bootstrap-servers: a:1\n"
+	ymlProd   = "\n== application-prod.yml\n"
+	envProd   = "\n== .env.production\nKAFKA_BROKERS=b:1\nKAFKA_SSL=true\n"
+)
+
 func TestSignsOfAnotherCluster(t *testing.T) {
-	const dev, ofDev = "spring.profiles.active: dev\n", "== application-dev.yml\n"
+	const (
+		dev, ofDev = "spring.profiles.active: dev\n", "== application-dev.yml\n"
+		variable   = "spring.kafka.bootstrap-servers: ${KSCOPE_BROKERS}\n" + ymlTLS + "spring.kafka.ssl.trust-store-location: a.jks\n"
+	)
 	expectProtocols(t, map[string][]string{"PLAINTEXT": {
 		yml + onProfile("prod") + ymlOther + ymlTLS, yml + dev + ymlTLS + ofDev + ymlOther + ymlPlain, yml + dev + ymlTLS + onProfile("dev") + ymlOther + ymlPlain,
-		ofDev + "spring.kafka.bootstrap-servers: ${KSCOPE_UNSET:a:1}\n== application-prod.yml\n" + ymlOther + ymlTLS,
-		dotenv + "== .env.production\nKAFKA_BROKERS=b:1\nKAFKA_SSL=true",
+		"== application.yml\nspring.kafka.bootstrap-servers: ${KSCOPE_BROKERS:a:1}" + ymlProd + variable, dotenv + envProd,
+		yml + ymlProd + variable, ofDev + ymlA + ymlPlain + ymlProd + variable, yml + ymlProd + variable + "== .env\nKSCOPE_BROKERS=b:1",
+		yml + onProfile("prod") + "spring.kafka.bootstrapServers: ${A:b:1}\n" + ymlTLS, "== .env.local\nKAFKA_BROKERS=a:1\nKAFKA_SSL=false" + envProd,
 	}, "refused": {
-		yml + dev + ymlTLS + ofDev + ymlPlain, yml + onProfile("prod") + "spring.kafka.bootstrap-servers: ${A:b:1}\n" + ymlTLS,
-		yml + onProfile("prod") + "spring.kafka.bootstrap-servers: b:1, A:1\n" + ymlTLS,
-		yml + onProfile("prod") + ymlOther + ymlTLS + onProfile("eu") + ymlTLS,
+		yml + dev + ymlTLS + ofDev + ymlPlain, yml + onProfile("prod") + ymlOther + ymlTLS + onProfile("eu") + ymlTLS,
+		// The part can have the target.
+		yml + onProfile("prod") + "spring.kafka.bootstrap-servers: b:1, A:1\n" + ymlTLS, yml + ymlProd + variable + "== .env\nKSCOPE_BROKERS=a:1",
+		yml + ymlProd + variable + "== .env\nKSCOPE_BROKERS=$H:${P:-1}\nH=a", dotenv + "== .env.production\nKAFKA_BROKERS=\nKAFKA_SSL=true",
+		dotenv + "== .env.production\nKAFKA_BROKERS=${KAFKA_BROKERS}\nKAFKA_SSL=true",
 		// The address can inherit TLS.
 		"== .env.local\nKAFKA_BROKERS=b:1\n" + dotenv + "KAFKA_SSL=true", yml + dev + "bus.mode: SSL\n" + ofDev + ymlOther,
+		ofDev + ymlA + ymlProd + ymlOther + ymlTLS, "== .env.production.local\nKAFKA_BROKERS=a:1" + envProd, dotenv + envProd + "== .env.local\nKAFKA_BROKERS=a:1",
+		"== application.yml\nspring.config.activate.on-profile: prod\n" + ymlOther + ymlTLS + "---\n" + ymlA,
+		boot + "== application.yml\na: b\n" + onProfile("prod") + ymlOther + ymlTLS, "== bootstrap.yml\n" + ymlA + ymlProd + ymlOther + ymlTLS,
+		// The part is in another folder.
+		"== config/application-prod.yml\n" + ymlA + resources + "application-prod.yml\n" + ymlOther + ymlTLS,
+		"== config/application.yml\n" + ymlA + resources + "application-prod.yml\n" + ymlOther + ymlTLS,
+		"== src/integration-test/resources/application-it.yml\n" + ymlA + resources + "application.yml\n" + ymlTLS,
+		// The address or the protocol has another key, or is not used.
 		yml + onProfile("prod") + "spring.kafka.consumer.bootstrap-servers: b:1\n" + ymlTLS,
+		dotenv + "KAFKA_SSL=false\n== .env.local\nKAFKA_SSL=true\nTEST_KAFKA_BROKERS=b:1",
+		ofDev + ymlA + "app.audit.kafka.security.protocol: PLAINTEXT" + ymlProd + ymlOther + ymlTLS,
+		ofDev + ymlA + ymlPlain + ymlProd + ymlOther + ymlTLS + "spring.kafka.properties.security.protocol: SSL",
+		"== .env.local\nKAFKA_BROKERS=a:1\n== .env\nKAFKA_BROKERS=b:1\nKAFKA_SSL=true\n== .env.example\nKAFKA_BROKERS=a:1\nKAFKA_SSL=false",
+		ofDev + ymlA + ymlProd + ymlOther + ymlTLS + "== src/test/resources/application.yml\n" + ymlA + ymlPlain,
+	}})
+}
+
+func TestDoubtsYieldToAPlainProtocol(t *testing.T) {
+	for _, doubt := range []string{
+		"spring.config.import: optional:file:.env[.properties]", "spring.profiles.include: kafka", "spring.profiles.active: @profile@",
+		"spring.cloud.vault.uri: https://b:1", "== bootstrap.properties\nspring.cloud.kubernetes.secrets.paths=a",
+		"== application.properties\n%prod.quarkus.kubernetes-config.enabled=true", "== .env\nSPRING_CLOUD_BOOTSTRAP_LOCATION=a",
+		"== .envrc\nsource_up", "== .envrc\n[ -f a ] && source a", "== .envrc\nexport A=$(b)", "== .env\nKAFKA_OPTS=-Djavax.net.ssl.trustStore=a.jks",
+		"== .env\n$ANSIBLE_VAULT;1.1;AES256\n6231", "== .env\n\x00GITCRYPT\x00abcdef", "== .env\n\x85\x02abc",
+		"== application.xml\n<properties/>", "== application.groovy\na = 1", "== application-a.yml\na: [",
+	} {
+		expectProtocols(t, map[string][]string{"PLAINTEXT": {yml + ymlPlain + doubt},
+			"refused": {yml + doubt, yml + "spring.kafka.security.protocol: ${KSCOPE_UNSET:PLAINTEXT}\n" + doubt}})
+	}
+	expectProtocols(t, map[string][]string{"refused": {dotenv + envLogin + "KAFKA_SSL=false\nsource secrets"}})
+}
+
+func TestSignsDoNotYieldToAPlainProtocol(t *testing.T) {
+	const compose = "== docker-compose.yml\nservices:\n  app:\n    environment:\n"
+	for _, sign := range []string{
+		"== application.xml\n<entry key=\"spring.kafka.security.protocol\">SSL</entry>", "== application.groovy\nkafka.security.protocol='ssl'",
+		"== application-a.yml\na: [\nsecurity:\n  protocol: ssl", "== .flaskenv\nKAFKA_SSL=true", "== .envrc\n[ -f a ] && export KAFKA_SSL=true",
+		compose + "      KAFKA_SECURITY_PROTOCOL: SSL", compose + "      - A=b\n      - KAFKA_SSL=true\n      - C=d",
+		"app.kafka.transport: ${WIRE:a}\n== .env\nWIRE=ssl", onProfile("prod") + ymlTLS,
+	} {
+		if got, printed := protocolOf(t, yml+ymlPlain+sign); got != "refused" || !strings.Contains(printed, "make it agree with") {
+			t.Errorf("%s\ngot %s: %s", sign, got, printed)
+		}
+	}
+}
+
+func TestHarmlessNeighboursAndLines(t *testing.T) {
+	expectProtocols(t, map[string][]string{"PLAINTEXT": {
+		dotenv + "== .env.example\nKAFKA_SSL=true\n== .env.dist\nKAFKA_SSL=true", dotenv + "== .envrc\nexport A=\"b c\" # d\nE=$F/g",
+		dotenv + "MAIL_ENCRYPTION=ssl\nEMAIL_USE_TLS=True\nOTEL_EXPORTER_OTLP_INSECURE=true", yml + "== .env\nFTP_MODE=ssl",
+		yml + "app.kafka: {orders: orders.v1, user-created: user.created}", yml + "info:\n  version: @project.version@ # of Maven",
+		yml + "spring.cloud.function.definition: a", yml + "spring.profiles.active: a,b\n" + onProfile("b") + "c: d\n== application-a.yml\n",
+		dotenv + "== compose.yaml\nservices:\n  kafka:\n    environment: {KAFKA_LISTENERS: 'SSL://:1', KAFKA_SSL_KEYSTORE_LOCATION: a.jks}\n" +
+			"  app:\n    environment: [KAFKA_BROKERS=kafka:9092, KAFKA_SSL]",
 	}})
 }
 

@@ -26,6 +26,9 @@ const (
 // joined with dots, and lists of plain values with commas.
 func parseYAML(name string, text []byte) (all []document, err error) {
 	nodes, err := yamldoc.Decode(text)
+	if err != nil && mavenToken().Match(text) {
+		nodes, err = yamldoc.Decode(mavenToken().ReplaceAll(text, []byte("$1'$2'$3")))
+	}
 	if err != nil {
 		return nil, &Error{name, "", err}
 	}
@@ -41,6 +44,9 @@ func parseYAML(name string, text []byte) (all []document, err error) {
 	}
 	return all, nil
 }
+
+// mavenToken matches a value such as @project.version@, which is only YAML after a build has replaced it.
+var mavenToken = lazy.Compile(`(?m)^([ \t]*(?:[\w.-]+:|-)[ \t]+)(@[\w.-]+@[^'\n]*?)([ \t]+#.*|[ \t]*)$`)
 
 // flattener collects the values of documents.
 type flattener struct {

@@ -212,7 +212,7 @@ func move(r *rand.Rand) [][2]string {
 		"src/main/resources/META-INF/microprofile-config.properties")
 	request := lineOf(other, pick("spring.kafka.security.protocol", "bus.mode", "bus.wire-format", "x"), pick("SSL", "sasl_ssl", `"SASL_SSL"`, "${UNSET:SSL}"))
 	request = pick(request, request, lineOf(other, pick("kafka.ssl", "app.kafka.tls.enabled"), "true"))
-	request += pick("", lineOf(other, "spring.kafka.bootstrap-servers", pick("A:1", "b:1, a:1", "${UNSET:b:1}")))
+	request += pick("", lineOf(other, "spring.kafka.bootstrap-servers", pick("A:1", "b:1, a:1", "${UNSET:a:1}")))
 	if other != named {
 		return [][2]string{{named, text}, {other, request}}
 	}
