@@ -16,6 +16,9 @@ func TestClusterPage(t *testing.T) {
 	for i := range 12 {
 		b.Add("orders", mocktest.Record{Key: fmt.Append(nil, "order-", i), Value: []byte("<b>new</b>")})
 	}
+	for _, text := range []string{`{"id":1}`, "plain", `{"id":3}`} {
+		b.Add("mixed", mocktest.Record{Value: []byte(text)})
+	}
 	const connector = `{"properties":{"connector.class":"Jdbc","connection.password":"hunter2"}}`
 	b.Add("configs", mocktest.Record{Key: []byte("connector-db"), Value: []byte(connector)})
 	execute(t, "call", b.Addr, "DeleteRecords", `{"topics":[{"name":"orders","partitions":[{"partitionIndex":0,"offset":2}]}]}`, "--write")
@@ -35,6 +38,9 @@ func TestClusterPage(t *testing.T) {
 		{"GET", "records?topic=orders/0@5", "<pre>&lt;b&gt;new"},
 		{"GET", "records?topic=orders/0@1", "no record at offset 1"},
 		{"GET", "bytes?topic=orders/0@1", "orders/0 at 2"},
+		{"GET", "records?topic=mixed&start=0&record=mixed/0@1", ">[text]</b> <code>plain"},
+		{"GET", "records?topic=mixed&filter=value.ID>0", "did you mean value.id?"},
+		{"GET", "records?filter=key:order*", "not as a pattern"},
 		{"GET", "records?topic=ordrs", "did you mean orders?"},
 		{"GET", "records?topic=" + b.Addr, "expected a topic"},
 		{"GET", "records?topic=orders&start=soon", "expected start, end, an offset"},

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/source/dump"
 )
 
 // takes returns the kinds of input that the arguments of a command can have.
@@ -113,11 +114,22 @@ func misplaced(cmd *cobra.Command, failed bool) (arg string, kind env.Kind) {
 	return arg, kind
 }
 
+// hasJSON reports whether a file begins like the JSON of records.
+func (a *app) hasJSON(name string) bool {
+	in, err := a.Open(name)
+	if err != nil {
+		return false
+	}
+	defer in.Close()
+	ok, _ := dump.Begins(in)
+	return ok
+}
+
 // redirect prints the commands for an input that a command does not take. It runs after the command, so that a
 // wrong guess of the kind can never refuse an input.
 func (a *app) redirect(cmd *cobra.Command, err error) {
 	arg, kind := misplaced(cmd, err != nil)
-	if kind == 0 {
+	if kind == 0 || kind == env.Text && cmd.Name() == "records" && a.hasJSON(arg) { // it has read the file
 		return
 	}
 	if kind == env.Dotted {

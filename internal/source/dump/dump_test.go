@@ -56,10 +56,12 @@ func TestRead(t *testing.T) {
 		`{"key":"a","value":{"n":1},"valueRaw":"eyJuIjogMX0="}`:      `-1 a={"n": 1}`,
 		`{"key":"edited","value":{"n":2},"valueRaw":"eyJuIjogMX0="}`: `-1 edited={"n":2}`,
 
-		a[:12] + "\n" + `{"time":null,` + a[1:]: `f: line 1: the record is truncated; 1 a=}"`,
-		a + "\nnote: 1 record\n" + b[:20]:       `1 a=}"; f: line 2: expected a record in JSON, found other text; f: line 3: the record is truncated`,
-		`{"offset":1.5,"value":1}`:              "f: line 1: offset: expected an integer",
-		`{"key":1,"value":1,"headers":[1]}`:     `f: line 1: headers: expected a list such as [{"key":"a","value":"b"}]`,
+		a[:12] + "\n" + `{"time":null,` + a[1:]:                      `f: line 1: the record is truncated; 1 a=}"`,
+		a + "\nnote: 1 record\n" + b[:20]:                            `1 a=}"; f: line 2: expected a record in JSON, found other text; f: line 3: the record is truncated`,
+		`{"offset":1,"value":1,"valueFormat":"a\tb"}`:                "f: line 1: valueFormat: expected a format such as JSON or Avro",
+		`{"offset":1,"value":1,"time":"2026-01-02 03:04:05.5+0100"}`: "1 =1",
+		`{"offset":1.5,"value":1}`:                                   "f: line 1: offset: expected an integer",
+		`{"key":1,"value":1,"headers":[1]}`:                          `f: line 1: headers: expected a list such as [{"key":"a","value":"b"}]`,
 		`{"key":1,"payload":1}`: "failed: f: line 1: expected the JSON of kscope records -o json, " +
 			"with the field value and one of key, topic and offset",
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/row/content"
@@ -73,9 +74,41 @@ func (o *object) number(name string, bits int) int64 {
 	return max(n, -1)
 }
 
+// decoded is the format of a value whose JSON does not name it.
+const decoded value.Format = "decoded"
+
+// format returns "" for a field that is missing.
+func (o *object) format(name string) value.Format {
+	text := strings.TrimSpace(o.text(name))
+	for _, known := range [...]value.Format{
+		"", value.JSON, value.Avro, value.Protobuf, value.JSONSchema, value.Text, value.Binary, value.Integer, value.UUID, value.Mirror,
+		value.Null, content.Message, content.Hidden, decoded,
+	} {
+		if strings.EqualFold(text, string(known)) {
+			return known
+		}
+	}
+	o.fail(name, "a format such as JSON or Avro")
+	return ""
+}
+
+// time returns the zero time for a field that is missing. A text without a zone would be ambiguous.
+func (o *object) time(name string) time.Time {
+	text := strings.Replace(strings.TrimSpace(o.text(name)), " ", "T", 1)
+	for _, layout := range [...]string{time.RFC3339, "2006-01-02T15:04:05Z0700"} {
+		if t, err := time.Parse(layout, text); err == nil {
+			return t.Local()
+		}
+	}
+	if text != "" {
+		o.fail(name, "a time with its zone, such as 2026-12-26T12:30:05Z")
+	}
+	return time.Time{}
+}
+
 // bytesOf returns the bytes of a key or value, and what they were decoded as if that has needed a schema.
 func (o *object) bytesOf(name string) ([]byte, content.Printed) {
-	shown, format := o.member(name), value.Format(o.text(name+"Format"))
+	shown, format := o.member(name), o.format(name+"Format")
 	var original []byte
 	for _, member := range []string{name + "Base64", name + "Raw"} {
 		if o.member(member) == nil {
@@ -92,6 +125,11 @@ func (o *object) bytesOf(name string) ([]byte, content.Printed) {
 	literal := shown
 	if shown[0] == '"' {
 		literal = []byte(unquote(shown))
+	}
+	if format == "" && original != nil && shown[0] != '"' { // a selection of the fields has dropped the format
+		if isJSON, _ := walk.Valid(original); !isJSON {
+			format = decoded
+		}
 	}
 	switch isPlain := format == "" || format == value.Text || format == value.JSON; {
 	case original == nil && isPlain, isPlain && isEdited(original, shown):
@@ -150,19 +188,13 @@ func parse(text []byte) (*content.Dumped, error) {
 	}
 	r := &content.Dumped{Line: text, Timestamp: o.number("timestamp", 64), Remark: o.text("remark"), IsHidden: has("keyHidden") || has("valueHidden")}
 	r.Topic, r.Partition, r.Offset = o.text("topic"), int32(o.number("partition", 32)), o.number("offset", 64)
-	r.Producer, r.Headers = o.text("producer"), o.headers()
+	r.Producer, r.Headers, r.Time = o.text("producer"), o.headers(), o.time("time")
 	var printed [2]content.Printed
 	r.Key, printed[0] = o.bytesOf("key")
 	r.Value, printed[1] = o.bytesOf("value")
 	r.IsUndecoded = [2]bool{r.Key != nil && o.member("key") == nil, r.Value != nil && o.member("value") == nil}
 	if printed[0].JSON != nil || printed[1].JSON != nil {
 		r.Printed = &printed
-	}
-	if at := o.text("time"); at != "" {
-		t, err := time.Parse(time.RFC3339Nano, at)
-		if r.Time = t.Local(); err != nil {
-			o.fail("time", "a time such as 2026-12-26T12:30:05Z")
-		}
 	}
 	if o.err != nil {
 		return nil, invalid{o.err}
