@@ -15,6 +15,7 @@ type sample struct {
 	unsampled    int64         // those of further commits in that time, whose delay was unknown
 	done         int64         // both since its first sample
 	delay        time.Duration // the highest of its partitions
+	bounds       bounds        // of that delay
 	pause        time.Duration // the longest since the sample before
 	waited       time.Duration // the longest wait of a record that these commits have passed
 	blur         time.Duration // by which the commit can have been earlier
@@ -31,9 +32,10 @@ type course struct {
 	// base is the last sample with about the lowest delay, which is least. It is zero without a measured one.
 	base    sample
 	least   time.Duration
-	peak    span // the longest delay
-	worst   Peak // after the rest
-	isLossy bool // retention has deleted unread records
+	peak    span          // the longest delay
+	certain time.Duration // the longest one that the points prove
+	worst   Peak          // after the rest
+	isLossy bool          // retention has deleted unread records
 	// recovered is the lowest lag of the present recovery. It becomes relapse if the lag then reaches a new height.
 	recovered, relapse int64
 }
@@ -50,12 +52,14 @@ func (c *course) add(s sample) {
 	if s.isRest {
 		c.begin(s)
 	}
-	if s.isMeasured && (c.base.at == 0 || s.delay < c.least) {
-		c.least = s.delay
+	// Among many estimates, some are far too low. So only a delay that the flow has certainly had is its lowest.
+	if s.isMeasured && (c.base.at == 0 || s.bounds.most < c.least) {
+		c.least = max(s.bounds.most, s.delay)
 	}
 	if s.isMeasured && s.delay <= c.least+c.least/10+slack {
 		c.base = s
 	}
+	c.certain = max(c.certain, s.bounds.least)
 	if s.delay > c.peak.length() {
 		c.peak = span{s.at - int64(s.delay), s.at}
 	}

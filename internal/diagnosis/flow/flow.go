@@ -13,6 +13,7 @@ type Flow struct {
 	tracks      []*Track
 	first, last int64 // its first point, and its last progress
 	pauses      tally
+	gaps        tally // the pauses as only the commits show them, in case the timestamps turn out to be wrong
 	backlogs    tally // the highest waits of the excursions that no pause explains
 	lulls       tally // the pauses during which its topic was mostly silent
 	course      course
@@ -21,6 +22,8 @@ type Flow struct {
 	stop       *Stop
 	pace       pace
 	reachesEnd bool // a commit has left no lag
+	// passesMarkers reports that a commit has left no lag during a silence. So the reader leaves no markers, if there are any.
+	passesMarkers bool
 
 	next      sample // what the commits since the last sample add to the next one
 	isPending bool   // there are such commits
@@ -51,6 +54,7 @@ func (f *Flow) IsEmpty() bool {
 // Measure adds the memory of the flow and its tracks.
 func (f *Flow) Measure(m *bounded.Meter) {
 	bounded.Slice(m, f.pauses.classes)
+	bounded.Slice(m, f.gaps.classes)
 	bounded.Slice(m, f.backlogs.classes)
 	bounded.Slice(m, f.lulls.classes)
 	bounded.Slice(m, f.course.samples)
@@ -60,6 +64,20 @@ func (f *Flow) Measure(m *bounded.Meter) {
 		bounded.Slice(m, t.dated.steps)
 	}
 }
+
+// ForgetTimestamps drops all that the timestamps of the records have shown.
+func (f *Flow) ForgetTimestamps() {
+	f.backlogs, f.lulls, f.course, f.floor, f.stop = tally{}, tally{}, course{}, 0, nil
+	f.pauses = tally{slices.Clone(f.gaps.classes)}
+	f.next, f.isPending, f.sampled = sample{}, false, 0
+	for _, t := range f.tracks {
+		t.dated, t.next = Curve{}, nextRecord{}
+		t.delay, t.isMeasured, t.isBehind, t.wasLate, t.isQueued = 0, false, false, false, false
+	}
+}
+
+// LastMove returns the time of the last point that shows progress.
+func (f *Flow) LastMove() time.Time { return time.Unix(0, f.last) }
 
 // Settle completes the points of a commit or a round. The partitions that move together make one sample of the flow.
 func (f *Flow) Settle(now time.Time) {
@@ -78,7 +96,8 @@ func (f *Flow) Settle(now time.Time) {
 		if end, blur, ok := t.end(at); ok && t.isSeated {
 			s.lag, s.lagBlur = s.lag+max(end-t.offset, 0), s.lagBlur+blur
 		}
-		if delay, isMeasured, isBehind := t.backlog(at); isBehind {
+		if delay, b, isMeasured, isBehind := t.backlog(at); isBehind {
+			s.bounds = s.bounds.max(b)
 			s.delay, s.isMeasured, s.isRest = max(s.delay, delay), s.isMeasured && isMeasured, false
 		} else if t.isFresh {
 			restDelay = max(restDelay, t.delay)
@@ -86,7 +105,7 @@ func (f *Flow) Settle(now time.Time) {
 		t.isFresh = false
 	}
 	if s.isRest {
-		s.delay = restDelay
+		s.delay, s.bounds = restDelay, bounds{most: restDelay}
 	}
 	if f.stop != nil && f.stop.To.UnixNano() > f.sampled { // these commits have ended it
 		f.stop.Peak = f.stop.Peak.Max(s.peak())
@@ -159,12 +178,13 @@ func (p *pace) perSecond() float64 {
 const sampleStep = 500 * time.Millisecond
 
 // backlog returns the delay of a track that is behind.
-func (t *Track) backlog(at int64) (delay time.Duration, isMeasured, isBehind bool) {
+func (t *Track) backlog(at int64) (delay time.Duration, b bounds, isMeasured, isBehind bool) {
 	if t.isQueued {
-		a := t.arrival(t.unread)
-		return time.Duration(max(at-a.latest, 0)), a.isKnown, true
+		a := t.arrival(t.firstRecord(never))
+		delay = time.Duration(max(at-a.latest, 0))
+		return delay, bounds{delay, time.Duration(at - a.earliest)}, a.isKnown, true
 	}
-	return t.delay, t.isMeasured, t.isBehind
+	return t.delay, t.bounds, t.isMeasured, t.isBehind
 }
 
 // passTurns stops the clocks of the partitions whose reader has spent the time since the last sample on another backlog.
@@ -181,6 +201,9 @@ func (f *Flow) passTurns(at int64) {
 		}
 	}
 	if busy == nil {
+		for _, t := range f.tracks {
+			t.isPassed = t.isPassed || t.isSeated && !t.isFresh && t.arrival(t.unread).latest < f.sampled
+		}
 		return
 	}
 	// A time in which the whole flow stood still is no turn of another partition.
@@ -190,9 +213,9 @@ func (f *Flow) passTurns(at int64) {
 		if t.isFresh || !t.isSeated || !mayShare {
 			continue
 		}
-		if a := t.arrival(t.unread); a.latest < at {
+		if a := t.arrival(t.firstRecord(never)); a.latest < at {
 			t.excuse(span{max(from, a.latest), at})
-			t.isQueued = t.isQueued || goesOn
+			t.isQueued = t.isQueued || goesOn || a.latest < f.sampled
 		}
 	}
 }
@@ -204,7 +227,8 @@ func (f *Flow) endExcursion(rest sample) {
 		return
 	}
 	peak, pause := f.course.peak, max(f.course.longestPause(), rest.pause)
-	if peak.length() > 2*pause && !f.course.isLossy {
+	// Sparse points make any flow seem late now and then.
+	if peak.length() > 2*pause && f.course.certain > pause && !f.course.isLossy {
 		f.backlogs.add(peak, 0)
 	}
 }
@@ -270,7 +294,7 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 	}
 	f.first, f.last = replay.first, max(f.last, replay.last)
 	f.reachesEnd = f.reachesEnd || replay.reachesEnd
-	f.pauses, f.backlogs, f.lulls, f.stop = replay.pauses, replay.backlogs, replay.lulls, nil
+	f.pauses, f.gaps, f.backlogs, f.lulls, f.stop = replay.pauses, replay.gaps, replay.backlogs, replay.lulls, nil
 	if len(replay.course.samples) > 0 {
 		f.course, f.floor, f.sampled, f.pace = replay.course, replay.floor, replay.sampled, replay.pace
 	}

@@ -63,7 +63,7 @@ type Present struct {
 
 // Judge returns the state of a flow. It changes neither argument.
 func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
-	j := &judge{Flow: f, Present: p.withSingles(), habits: f.Habits(), patience: tolerance.Wait}
+	j := &judge{Flow: f, Present: p, habits: f.Habits(), patience: tolerance.Wait}
 	if j.Tolerance = tolerance; !p.GoesOn {
 		j.Tolerance = tolerance.within(time.Duration(p.Now.UnixNano() - min(f.first, p.Start.UnixNano())))
 	}
@@ -116,18 +116,6 @@ func (j *judge) lacksCommit() bool {
 	return hasOlder && !isAtWork && j.State == KeepsUp
 }
 
-// withSingles returns the present with the single records that only the points can tell from the lag of a reader at the end.
-func (p *Present) withSingles() *Present {
-	with := *p
-	with.Heads = slices.Clone(p.Heads)
-	for i, h := range with.Heads {
-		if h.Waiting == 0 && h.Track.hasOneWaiting(p.Now.UnixNano()) {
-			with.Heads[i].Waiting = 1
-		}
-	}
-	return &with
-}
-
 type judge struct {
 	*Flow
 	*Present
@@ -171,8 +159,12 @@ func (j *judge) measure() {
 		}
 		// The records can also be a burst after a silence, until the reader has missed a commit, or is known to be gone.
 		hasMissed := j.HasHabit && t.stood(span{a.latest, seen}) >= j.habits.Overdue()
-		if hasMissed || j.NeedsReader && !j.HasReader {
+		if hasMissed || j.HasHabit && t.growsAtPace(seen) || j.NeedsReader && !j.HasReader {
 			from = min(from, max(t.moved, t.arrivalAtPace(a)+int64(j.habits.floor)))
+		}
+		// After missed rounds, a reader that was prompt, or is gone, has most likely made its last commit in their beginning.
+		if t.unseen > Default+slack && t.isMeasured && a.isKnown && (!t.wasLate && watched >= j.habits.Overdue() || j.NeedsReader && !j.HasReader) {
+			from = min(from, max(t.moved-int64(t.unseen), a.latest+int64(j.habits.floor+j.Usual)))
 		}
 		if h.IsOvertaken && t.hasMoved {
 			from = t.moved
@@ -317,8 +309,10 @@ func (j *judge) usualWait() time.Duration {
 func (j *judge) hasTrend() bool {
 	c := &j.course
 	isLevel := c.isLevel(j.Tolerance.Wait)
+	// A flow that has stopped, or loses records, is only better when it catches up.
+	wasStopped := c.longestPause() >= j.Limit && c.samples[0].isRest
 	part, ok := c.recovery()
-	if ok && !isLevel {
+	if ok && (!isLevel || wasStopped) {
 		j.State, j.Trend, j.Since = CatchesUp, part.trend(), time.Unix(0, c.samples[0].at)
 		const longest = 365 * 24 * time.Hour
 		left := min(float64(j.Lag)/part.perSecond(-part.rise()), longest.Seconds())
@@ -326,15 +320,13 @@ func (j *judge) hasTrend() bool {
 		j.selectBehind()
 		return true
 	}
-	// A flow that has stopped, or loses records, is only better when it catches up.
-	wasStopped := c.longestPause() >= j.Limit && c.samples[0].isRest
 	if since, ok := c.sinceStop(j.Limit); ok && !isLevel && !c.rises(since) {
 		j.awaitTrend(since) // the stop explains the backlog, and nothing shows that the reader is too slow
 		j.Since, j.IsOverdue = time.Unix(0, c.samples[0].at), j.Wait > j.Tolerance.Wait
 		return true
 	}
 	part, ok = c.decline()
-	if !ok && !wasStopped && !c.isLossy {
+	if !ok && !wasStopped && !c.isLossy && !j.hasSlipped() {
 		return false
 	}
 	if !ok {
@@ -346,6 +338,14 @@ func (j *judge) hasTrend() bool {
 	j.IsOverdue = j.Wait+j.outlook() > j.Tolerance.Wait
 	j.selectBehind()
 	return true
+}
+
+// hasSlipped reports whether a flow that was at rest has let a record wait for as long as a stop takes, without hurrying.
+// That needs no trend, for which sparse points or rare records can be too few.
+func (j *judge) hasSlipped() bool {
+	all := j.course.samples
+	whole := stretch{all[0], all[len(all)-1]}
+	return whole.from.isRest && whole.rise() > 0 && j.Wait-j.habits.floor >= j.Limit && !j.pace.isExceeded(whole.read(), whole.length())
 }
 
 // dateDecline moves the onset of a steady decline back, if the points only show its later part.
@@ -390,6 +390,10 @@ func (j *judge) isUnusualPause() bool {
 		if j.habits.pauses.once > j.Usual {
 			j.Lacks = LacksRhythm
 		}
+	case isKnown && j.AtLeast && j.Wait >= j.Limit && !j.isBehind():
+		// Its records can be a burst after a silence, until it misses a commit.
+		j.State, j.Lacks, j.Until = NotKnown, LacksTime, j.Now.Add(j.habits.Overdue()-j.Pause)
+		return true
 	case !isKnown && (j.Pause >= percent(j.Interval, backlogPercent) || j.last == 0 && (j.AtLeast || j.Wait > Strict)):
 		j.Lacks = LacksRhythm
 	default:

@@ -37,6 +37,10 @@ const (
 	leastDecline = 8 * time.Second
 )
 
+// longestTransaction is the time after which a record has its marker. By default, that is transaction.timeout.ms with
+// the interval at which brokers check it.
+const longestTransaction = 70 * time.Second
+
 // Markers is the lag that a reader at the end can have, because transactions end with a control record.
 const Markers = 2
 

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -20,6 +21,7 @@ type Track struct {
 	hasMoved  bool          // so moved is the time of a commit, and not of the first sight
 	moved     int64         // when it got the offset
 	blur      time.Duration // by which that can have been earlier
+	unseen    time.Duration // the time without points before that
 	unread    int64         // the offsets before it are no records, or were read
 	seated    mark          // the first offset
 	confirmed int64         // when the offset was last seen
@@ -34,12 +36,21 @@ type Track struct {
 	excusedUntil int64
 
 	delay      time.Duration // at the last commit that shows it
+	bounds     bounds        // of that delay
 	isMeasured bool          // otherwise delay is a lower limit
 	isBehind   bool          // the last commit has left a backlog
 	wasLate    bool          // it has passed records that had waited unusually long
 	isQueued   bool          // its reader is working off other partitions first
+	isPassed   bool          // its reader has had the time for it, and has read other partitions
 	isFresh    bool          // it has moved since the last sample
 	isGone     bool
+}
+
+// bounds are the lowest and the highest value that the points allow for a delay.
+type bounds struct{ least, most time.Duration }
+
+func (b bounds) max(other bounds) bounds {
+	return bounds{max(b.least, other.least), max(b.most, other.most)}
 }
 
 // mark is an offset at a time.
@@ -114,7 +125,7 @@ func (t *Track) seat(p Point) {
 		}
 	}
 	// Before the first record, no commit shows how prompt the reader is.
-	if end, _, _ := t.end(t.moved); p.IsExact && end > 0 {
+	if end, _, _ := t.end(t.moved); p.IsExact && end > 0 && (p.Offset > 0 || end > Markers) {
 		t.measure(t.offset, p, 0)
 	}
 	if !p.Since.IsZero() {
@@ -134,7 +145,7 @@ func (t *Track) rewind(p Point) {
 
 func (t *Track) moveTo(p Point) {
 	t.offset, t.moved, t.hasMoved, t.excused = p.Offset, p.At.UnixNano(), true, 0
-	t.leftover, t.hasRecord = 0, false
+	t.leftover, t.hasRecord, t.isPassed = 0, false, false
 }
 
 // Reseat forgets the offset, so that the next point is no progress.
@@ -170,6 +181,17 @@ func (t *Track) arrivalAtPace(a arrival) int64 {
 	}
 	unread := max(t.log.steps[0].End-t.unread-1, 0)
 	return min(max(a.latest-int64(min(float64(length)*float64(unread)/float64(read), never)), t.moved), a.latest)
+}
+
+// growsAtPace reports whether the log has grown from its first point up to a time, and not much faster than the commits did.
+func (t *Track) growsAtPace(at int64) bool {
+	all := t.log.steps
+	if len(all) < 2 || t.moved <= t.seated.at {
+		return false
+	}
+	commits := pace{float64(t.offset - t.seated.offset), time.Duration(t.moved - t.seated.at).Seconds()}
+	written := all[len(all)-1].End - all[0].End
+	return written > leastRecords && !commits.isExceeded(written, time.Duration(at-all[0].Last))
 }
 
 // date adds the timestamp in a point. It only counts if the arrival of its record was not seen, because timestamps
@@ -259,11 +281,16 @@ func (t *Track) advance(p Point) {
 	pause, isKnown := t.pause(p, gap)
 	if isKnown {
 		s := span{t.confirmed - int64(pause), t.confirmed}
+		if t.excused > 0 {
+			gap = 0 // the partitions that wait for their turn must not outweigh the one that shows the rhythm
+		}
 		if f.pauses.add(s, gap); t.isLull(s) {
 			f.lulls.add(s, 0)
 		}
 	}
+	f.gaps.add(span{t.confirmed - int64(t.pauseAtPace(p.Offset-before)), t.confirmed}, gap)
 	f.next.waited = max(f.next.waited, t.waitedBefore(pause))
+	f.passesMarkers = f.passesMarkers || before > t.seated.offset && endsSilence(t.log.arrival, before)
 	t.moveTo(p)
 	f.last = max(f.last, at)
 	read := p.Offset - before
@@ -298,10 +325,7 @@ const briefPause = 5 * time.Second
 // pause returns for how long the offset had stood still before a commit although a record waited. It fails if the points
 // do not show that.
 func (t *Track) pause(p Point, gap time.Duration) (length time.Duration, ok bool) {
-	first := t.unread
-	if t.leftover > first && time.Duration(t.arrival(t.leftover).latest-t.moved) > slack {
-		first = t.leftover // otherwise the silence after a marker would be a pause
-	}
+	first := t.firstRecord(p.Offset)
 	if first >= p.Offset {
 		return 0, true
 	}
@@ -310,9 +334,7 @@ func (t *Track) pause(p Point, gap time.Duration) (length time.Duration, ok bool
 	if certain >= Strict {
 		t.flow.noteStop(t, first, t.confirmed-int64(t.stood(span{max(t.moved, t.arrival(first+Markers).latest), t.confirmed})))
 	}
-	// At an even pace, the first of n records arrives after an nth of the time.
-	n := p.Offset - first
-	guess := time.Duration(scale(int64(t.stood(span{t.moved, t.confirmed})), n-1, n))
+	guess := t.pauseAtPace(p.Offset - first)
 	switch {
 	case !a.isKnown && a.latest > t.confirmed:
 		return guess, true // there are only commits
@@ -320,6 +342,11 @@ func (t *Track) pause(p Point, gap time.Duration) (length time.Duration, ok bool
 		return certain, true
 	}
 	return max(certain, guess), guess <= briefPause
+}
+
+// pauseAtPace returns the pause before a commit of n records, of which the first arrives after an nth of the time.
+func (t *Track) pauseAtPace(n int64) time.Duration {
+	return time.Duration(scale(int64(t.stood(span{t.moved, t.confirmed})), n-1, n))
 }
 
 // measure sets the delay after a commit. It fails if the curves do not show that.
@@ -345,7 +372,7 @@ func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 		t.delay = max(min(t.delay, time.Duration(at-a.earliest)), least)
 	}
 	earlier := t.earlier(at)
-	t.blur = earlier
+	t.blur, t.bounds, t.unseen = earlier, t.boundsOf(a, at), span{cmp.Or(t.confirmed, at), at}.length()
 	usual := slack + earlier + pause/3 // a checkpoint takes some time to complete
 	left := end + blur - max(p.Offset, p.Unread)
 	isLarge := !a.isKnown && left > max(p.Offset-before, Markers)
@@ -362,6 +389,11 @@ func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	return true
 }
 
+// boundsOf returns those of the delay of a record that a point at some time shows to be read.
+func (t *Track) boundsOf(a arrival, at int64) bounds {
+	return bounds{max(span{a.latest, t.confirmed}.length(), 0), span{a.earliest, at}.length()}
+}
+
 // earlier returns by how much a commit can have been before the point that shows it. Missed rounds do not add to that,
 // because a reader that has not stopped has gone on committing.
 func (t *Track) earlier(at int64) time.Duration {
@@ -375,12 +407,8 @@ func (t *Track) earlier(at int64) time.Duration {
 	return gap
 }
 
-// hasOneWaiting reports whether a record waits although the lag is low. A program that commits the offset of its last
-// record always seems to leave one, but never reaches the end, and leaves no more than that record and its marker.
-func (t *Track) hasOneWaiting(at int64) bool {
-	end, _, _ := t.end(at)
-	return t.hasRecord && (t.flow.reachesEnd || end-t.offset > Markers)
-}
+// IsPassedOver reports whether the reader has left a record of the track, while it had no backlog in its other partitions.
+func (t *Track) IsPassedOver() bool { return t.isPassed }
 
 // IsBusy reports whether the last commit of a track has worked off a part of a backlog.
 func (t *Track) IsBusy() bool {

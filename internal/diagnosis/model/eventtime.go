@@ -1,8 +1,6 @@
 package model
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/traffic"
@@ -85,23 +83,21 @@ func (c *Cluster) findEventTimes(r *traffic.Round) {
 	}
 }
 
-// SetEventTimes notes that the timestamps of a topic are not the times of writing. Its flows begin again, because their
-// habits can be from these.
+// SetEventTimes notes that the timestamps of a topic are not the times of writing. Its flows forget them.
 func (c *Cluster) SetEventTimes(name string) {
 	t := c.topics.Peek(name)
 	if t == nil || t.hasEventTimes {
 		return
 	}
 	t.hasEventTimes = true
-	maps.DeleteFunc(c.flows, func(key flowKey, _ *Consumption) bool { return key.topic == name })
-	for _, u := range slices.AppendSeq(slices.Clone(c.cursors.Values()), maps.Values(c.uncommitted)) {
-		if u.Partition.Topic != name || u.Track == nil {
-			continue
+	for key, f := range c.flows {
+		if key.topic == name {
+			f.ForgetTimestamps()
 		}
-		u.leaveFlow()
-		if !u.FromStart {
-			c.follow(u, u.Moved, false)
-			c.follow(u, Later(u.Committed.At, u.Partition.End.At), false)
+	}
+	for _, u := range c.uncommitted {
+		if u.Partition.Topic == name {
+			u.leaveFlow() // timestamps have chosen its first offset
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package model
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/bounded"
@@ -17,6 +19,32 @@ type Consumption struct {
 	Recalled time.Time
 	// Hindsight has the habits from all of a history that is being replayed, or nil.
 	Hindsight *flow.Habits
+
+	dropped time.Time // since when its group has only had members with other topics, or zero
+}
+
+// IsDropped reports whether the last members of a group had other topics, and the flow has not moved since.
+func (f *Consumption) IsDropped() bool {
+	return !f.dropped.IsZero() && f.LastMove().Before(f.dropped.Add(flow.Strict))
+}
+
+// followSubscription notes whether the members of a group, which may be nil, subscribe to the topic of its flow. That
+// outlasts them, so that a restart does not revive a topic which they have given up.
+func (f *Consumption) followSubscription(g *Group, topic string, at time.Time) {
+	if g == nil {
+		return
+	}
+	hasOthers := false
+	for _, m := range g.members {
+		if slices.Contains(m.Topics, topic) {
+			f.dropped = time.Time{}
+			return
+		}
+		hasOthers = hasOthers || len(m.Topics) > 0
+	}
+	if hasOthers && f.dropped.IsZero() {
+		f.dropped = at
+	}
 }
 
 // flowKey has a group, or else the number of a connection.
@@ -127,6 +155,6 @@ func (c *Cluster) ReplayTrack(u *Cursor, present *Partition, dated flow.Curve) {
 
 func (f *Consumption) recall(past *Consumption, tracks map[*flow.Track]*flow.Track) {
 	if f.Recall(&past.Flow, func(t *flow.Track) *flow.Track { return tracks[t] }) {
-		f.Recalled = past.Recalled
+		f.Recalled, f.dropped = past.Recalled, cmp.Or(f.dropped, past.dropped)
 	}
 }

@@ -49,6 +49,9 @@ func (c *Cluster) ReplayMembers(g *Group, change *traffic.GroupChange, isFirst b
 	for i, m := range listed {
 		c.owns(g, m, placesIn(change.Members[i].Assigned), seen)
 	}
+	for key, f := range c.flows {
+		f.followSubscription(key.group, key.topic, seen.At)
+	}
 	if hasReturned && len(listed) > 0 {
 		for _, u := range c.cursors.Values() {
 			u.Moved = seen.At // it could not make progress before

@@ -21,7 +21,8 @@ func (c *Cluster) EndRound(r *traffic.Round) {
 			c.follow(u, Later(u.Committed.At, u.Partition.End.At), false)
 		}
 	}
-	for _, f := range c.flows {
+	for key, f := range c.flows {
+		f.followSubscription(key.group, key.topic, r.Ended)
 		f.Settle(r.Ended)
 	}
 	c.keepWholeLogs(r)

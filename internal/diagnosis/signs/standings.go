@@ -60,6 +60,9 @@ var Standings = check.NewSign(func(q *check.Pass) (all []*Standing) {
 		p := presentOf(q, same)
 		s := &Standing{Group: u.Group, Topic: u.Partition.Topic, Cursors: same, HasReader: p.HasReader, IsVisit: p.IsVisit}
 		s.Standing = flow.Judge(&u.Flow.Flow, p, toleranceOf(q, same))
+		if s.IsGone() && u.Flow.IsDropped() {
+			s.Parts = nil // its records do not wait for the group, whatever happens to that
+		}
 		all = append(all, s)
 	}
 	return all
@@ -134,10 +137,13 @@ func StalledFor(q *check.Pass, u *model.Cursor) time.Duration {
 
 // isRead reports whether anything shows that the group of a cursor still reads its partition.
 func isRead(u *model.Cursor) bool {
-	if u.Owner != nil || u.Client != nil {
+	switch {
+	case u.Owner != nil:
 		return true
+	case u.Flow.IsDropped():
+		return false
 	}
-	return u.Commits.Count > 0 && !isOfFormerMembers(u)
+	return u.Client != nil || u.Commits.Count > 0 && !isOfFormerMembers(u)
 }
 
 // isOfFormerMembers reports whether the commits of a cursor are from before the present members, which have other topics.
@@ -200,6 +206,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 	switch {
 	case !p.HasReader:
 		describeAbsence(q, p, all)
+		p.IsUnused = p.IsUnused || u.Flow.IsDropped()
 	case slices.ContainsFunc(all, isAtSuspect):
 		// An odd record is evidence of its own, and a short check must not miss it.
 		p.Patience, p.Interval = StallGaps*p.Interval, oddStay
@@ -234,6 +241,9 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		offset = u.Position.V
 	}
 	h := flow.Head{Track: u.Track, Offset: u.NextOffset(), Waiting: certainRecords(u), Seen: lastSight(q, u), Excused: u.Doubted()}
+	if h.Waiting == 0 && u.Track.HasRecord(q.Now) {
+		h.Waiting = 1
+	}
 	h.Lag = LagOf(u)
 	if u.Flow.IsPositions {
 		h.Lag = max(u.Partition.End.V-offset, 0)
@@ -251,8 +261,12 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		if q.IsLeftToOther(u) {
 			h.HasOlder, h.Waiting = false, 0
 		}
+		if !HasMembers(u.Group) && Waiting(u) <= flow.Markers {
+			h.Waiting = 0 // neither a commit nor a member shows that the group reads that partition
+		}
 	}
-	if (u.Flow.IsPositions || u.FromStart) && u.Group != nil {
+	mayAwaitTurn := u.Flow.IsPositions || u.FromStart && !u.Track.IsPassedOver()
+	if mayAwaitTurn && u.Group != nil {
 		h.Excused = model.Later(h.Excused, busyUntil.Of(q)[turn{u.Owner, u.Partition.Topic}])
 	}
 	if IsStuck(u) {
