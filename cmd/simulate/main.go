@@ -22,9 +22,10 @@ func main() {
 		return err
 	})
 	mistakes := flag.Bool("mistakes", false, "list the missed faults and the needless warnings")
+	exempt := flag.Bool("ungraded", false, "list the faults that are not graded")
 	story := flag.Int("story", -1, "show the course of the flow with this `number` instead")
 	flag.Parse()
-	if err := run(t, *story, *mistakes); err != nil {
+	if err := run(t, *story, *mistakes, *exempt); err != nil {
 		fmt.Fprintln(os.Stderr, "simulate:", err)
 		os.Exit(1)
 	}
@@ -40,7 +41,7 @@ func parseSources(list string) (all []sim.Source, err error) {
 	return all, nil
 }
 
-func run(t sim.Trial, story int, mistakes bool) error {
+func run(t sim.Trial, story int, mistakes, exempt bool) error {
 	if t.Interval < time.Second || t.Length < t.Interval || t.Length > sim.MaxLength {
 		return fmt.Errorf("-interval must be at least 1s, and -for between that and %v", sim.MaxLength)
 	}
@@ -50,6 +51,9 @@ func run(t sim.Trial, story int, mistakes bool) error {
 	score, err := t.Run(sim.NewLab())
 	if err == nil && mistakes {
 		err = score.WriteMistakes(os.Stdout)
+	}
+	if err == nil && exempt {
+		err = score.WriteExempt(os.Stdout)
 	}
 	if err != nil {
 		return err

@@ -5,6 +5,9 @@
 // A flow is a group that reads its own topic. Draw chooses a Plan from ranges, and Plan.Run computes the ends of the
 // logs and the committed offsets for each tick of two seconds.
 //
+// Some flows mislead: a partition has no offset until its first record is read, timestamps are the times of events, or
+// the members give up a second topic, whose offsets then stand still.
+//
 // # Truth
 //
 // The peak of a flow is the longest wait of a record if the flow has no fault, apart from a replay. A fault is due when
@@ -20,6 +23,6 @@
 //
 // # Limits
 //
-// There is one broker, which never fails. Nothing is deleted, timestamps are the times of writing, and no group replaces
+// There is one broker, which never fails. Nothing is deleted, event times keep their order, and no group replaces
 // another one. Captures have the commits of the groups and the requests of a monitor, but no Produce and no Fetch.
 package sim

@@ -38,11 +38,13 @@ type Flow struct {
 	written, committed counts
 	rosters            []roster
 	waits              []int32 // in ticks, of the oldest record that is not committed
+	lastCommit         int     // the tick after which the offsets in its topic stay as they are
 }
 
 // Run simulates the flow.
 func (p Plan) Run() *Flow {
 	f := &Flow{Plan: p, group: p.Group(), topic: p.Group() + ".in", step: tick, ticks: int(p.Length/tick) + 1}
+	f.lastCommit = f.ticks
 	if p.Rewind == 0 {
 		f.born = int(p.Replay / tick)
 	}
@@ -59,10 +61,33 @@ func (p Plan) Run() *Flow {
 	return f
 }
 
-// Slower returns the same course with all times multiplied by a factor. Of the Plan, only Length and Onset are adapted.
+// DroppedTopic returns the name of the topic that the group reads until Dropped.
+func (f *Flow) DroppedTopic() string { return f.group + ".old" }
+
+// byTopic returns a view of the flow for each topic of its group.
+func (f *Flow) byTopic() []*Flow {
+	if f.Dropped.To == 0 {
+		return []*Flow{f}
+	}
+	dropped := *f
+	dropped.topic, dropped.lastCommit = f.DroppedTopic(), f.tickAt(f.Dropped.From)+1
+	return []*Flow{f, &dropped}
+}
+
+// subscription returns the topics of the members of a generation.
+func (f *Flow) subscription(generation int) []string {
+	if f.Dropped.To > 0 && f.rosters[generation].tick <= f.tickAt(f.Dropped.From) {
+		return []string{f.topic, f.DroppedTopic()}
+	}
+	return []string{f.topic}
+}
+
+// Slower returns the same course with all times multiplied by a factor. Of the Plan, only Length, Onset, Dropped and EventAge are adapted.
 func (f *Flow) Slower(factor time.Duration) *Flow {
 	g := *f
 	g.step, g.Length, g.Onset = f.step*factor, f.Length*factor, f.Onset*factor
+	g.Dropped = Span{f.Dropped.From * factor, f.Dropped.To * factor}
+	g.EventAge = f.EventAge * factor
 	g.Peak, g.Due, g.longWaits = f.Peak*factor, f.Due*factor, nil
 	for _, w := range f.longWaits {
 		g.longWaits = append(g.longWaits, Span{w.From * factor, w.To * factor})
@@ -81,9 +106,10 @@ func (p *Producer) rateAt(at time.Duration, daily float64) float64 {
 	return p.Rate * daily
 }
 
-func (p *Producer) shares() []float64 {
+// shares returns the share of the records that each partition gets, if only some are in use.
+func (p *Producer) shares(used int) []float64 {
 	all, sum := make([]float64, p.Partitions), 0.0
-	for i := range all {
+	for i := range used {
 		all[i] = math.Pow(p.Skew, -float64(i)/float64(max(p.Partitions-1, 1)))
 		sum += all[i]
 	}
@@ -95,7 +121,8 @@ func (p *Producer) shares() []float64 {
 
 func (f *Flow) write() {
 	const ticksOfDailyStep = 64 // a cosine for each tick would take most of the time
-	d, shares, daily := newDice(f.Seed, f.Number, writeStream), f.shares(), 1.0
+	d, shares, daily := newDice(f.Seed, f.Number, writeStream), f.shares(f.Partitions), 1.0
+	narrow := f.shares(f.Partitions - 1)
 	due := make([]float64, f.Partitions) // a record arrives when this reaches 0
 	for i := range due {
 		due[i] = -d.Float64()
@@ -107,8 +134,11 @@ func (f *Flow) write() {
 		}
 		expected, before, row := f.rateAt(at, daily)*tick.Seconds(), f.written.row(t-1), f.written.row(t)
 		for i, share := range shares {
+			if at <= f.Widened {
+				share = narrow[i]
+			}
 			row[i] = before[i]
-			if due[i] += expected * share; due[i] >= 0 {
+			if due[i] += expected * share; due[i] >= 0 && share > 0 {
 				row[i] += d.arrivals(&due[i], f.IsRandom)
 			}
 		}
@@ -154,6 +184,11 @@ func (f *Flow) writtenAt(partition int, record int32) time.Duration {
 	return f.timeOf(t-1) + time.Duration(share*float64(f.step))
 }
 
+// stampOf returns the timestamp of a record that exists.
+func (f *Flow) stampOf(partition int, record int32) int64 {
+	return millis(f.writtenAt(partition, record) - f.EventAge)
+}
+
 // offsetOf returns the offset of a record, which is also the end of a log with that many.
 func (f *Flow) offsetOf(record int32) int64 {
 	if f.HasMarkers {
@@ -162,12 +197,25 @@ func (f *Flow) offsetOf(record int32) int64 {
 	return int64(record)
 }
 
-// commitOf returns the offset that a group commits after some records. It does not include the marker of the last one.
-func (f *Flow) commitOf(records int32) int64 {
-	if records == 0 {
-		return 0
+// commitAt returns the offset that the group has at a tick, or null. It does not include the marker of the last record.
+func (f *Flow) commitAt(t, partition int) int64 {
+	switch records := f.committed.at(min(t, f.lastCommit), partition); {
+	case records > 0:
+		return f.offsetOf(records-1) + 1
+	case f.OmitsUnread:
+		return null
 	}
-	return f.offsetOf(records-1) + 1
+	return 0
+}
+
+// commitsAt returns the partitions that have an offset at a tick.
+func (f *Flow) commitsAt(t int) (partitions []int) {
+	for i := range f.Partitions {
+		if f.commitAt(t, i) != null {
+			partitions = append(partitions, i)
+		}
+	}
+	return partitions
 }
 
 // rosterAt returns the index of the members at a time, which is also their generation.

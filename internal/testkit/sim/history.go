@@ -26,16 +26,23 @@ func history(flows []*Flow, s Span, isBackground bool) *traffic.History {
 			continue
 		}
 		g := &traffic.GroupHistory{Name: f.group, Changes: f.pastMembers(s)}
-		for i := range f.Partitions {
-			commits, pauses := f.pastCommits(i, s)
-			g.Cursors = append(g.Cursors, commits)
-			if times := planProbes(pauses, s, h); len(times) > 0 && (len(commits.Commits) > 1 || !isBackground) {
-				h.Logs = append(h.Logs, f.logHistory(i, times, s.To))
-			}
+		for _, view := range f.byTopic() {
+			view.addOffsets(h, g, s)
 		}
 		h.Groups = append(h.Groups, g)
 	}
 	return h
+}
+
+// addOffsets adds the commits of a flow to the history of its group, and the lookups that these lead to.
+func (f *Flow) addOffsets(h *traffic.History, g *traffic.GroupHistory, s Span) {
+	for _, i := range f.commitsAt(f.tickAt(s.To)) {
+		commits, pauses := f.pastCommits(i, s)
+		g.Cursors = append(g.Cursors, commits)
+		if times := planProbes(pauses, s, h); len(times) > 0 && (len(commits.Commits) > 1 || !h.Background) {
+			h.Logs = append(h.Logs, f.logHistory(i, times, s.To))
+		}
+	}
 }
 
 // pastMembers returns the changes in a span, and the last one before it, which compaction keeps.
@@ -46,9 +53,13 @@ func (f *Flow) pastMembers(s Span) (all []traffic.GroupChange) {
 			c.Generation = int64(i + 1)
 		}
 		for m := range f.rosters[i].members {
+			assigned := map[string][]int32{}
+			for _, topic := range f.subscription(i) {
+				assigned[topic] = f.assigned(m)
+			}
 			c.Members = append(c.Members, traffic.RecordedMember{
 				ID: f.memberID(i, m), Client: f.group, Host: memberHost, Poll: 5 * time.Minute, Session: 45 * time.Second,
-				Topics: []string{f.topic}, Assigned: map[string][]int32{f.topic: f.assigned(m)},
+				Topics: f.subscription(i), Assigned: assigned,
 			})
 		}
 		all = append(all, c)
@@ -58,10 +69,13 @@ func (f *Flow) pastMembers(s Span) (all []traffic.GroupChange) {
 
 // pastCommits is like pastMembers for the offsets of a partition. It also returns the long pauses between them.
 func (f *Flow) pastCommits(partition int, s Span) (u *traffic.CommitHistory, pauses []Span) {
-	isChange := func(t int) bool { return t == f.born || f.committed.at(t, partition) != f.committed.at(t-1, partition) }
+	isChange := func(t int) bool { return t == f.born || f.commitAt(t, partition) != f.commitAt(t-1, partition) }
 	first := max(f.tickAt(s.From), f.born)
 	for !isChange(first) {
 		first--
+	}
+	for f.commitAt(first, partition) == null {
+		first++
 	}
 	u = &traffic.CommitHistory{Topic: f.topic, Partition: int32(partition)}
 	last := f.timeOf(first)
@@ -75,7 +89,7 @@ func (f *Flow) pastCommits(partition int, s Span) (u *traffic.CommitHistory, pau
 		if isChange(t) {
 			pauseUntil(f.timeOf(t))
 			u.Last = millis(last)
-			u.Commits = append(u.Commits, traffic.Mark{At: u.Last, Offset: f.commitOf(f.committed.at(t, partition))})
+			u.Commits = append(u.Commits, traffic.Mark{At: u.Last, Offset: f.commitAt(t, partition)})
 		}
 	}
 	pauseUntil(s.To)
@@ -109,11 +123,11 @@ func (f *Flow) logHistory(partition int, times []time.Duration, now time.Duratio
 	end := f.recordsAt(partition, now)
 	log := &traffic.LogHistory{Topic: f.topic, Partition: int32(partition), End: f.offsetOf(end)}
 	for _, at := range times {
-		record, written := f.recordsAt(partition, at), now
+		record, written := min(f.recordsAt(partition, at+f.EventAge), end), millis(now)
 		if record < end {
-			written = f.writtenAt(partition, record)
+			written = f.stampOf(partition, record)
 		}
-		log.Probes = append(log.Probes, traffic.Probe{Asked: millis(at), Offset: f.offsetOf(record), Written: millis(written)})
+		log.Probes = append(log.Probes, traffic.Probe{Asked: millis(at), Offset: f.offsetOf(record), Written: written})
 	}
 	log.Probes = slices.CompactFunc(log.Probes, func(a, b traffic.Probe) bool { return a.Offset == b.Offset })
 	return log

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"time"
+
+	"github.com/kscope/kscope/internal/lists"
 )
 
 // The messages are written directly, in versions without tagged fields, because encoding them from JSON would take
@@ -62,8 +64,8 @@ func (o *observer) metadata() {
 	o.exchange(metadata(), o.client, func(request, response *buffer) {
 		request.int32(null)
 		response.int32(1).int32(brokerID).text(o.conn.Broker.Addr().String()).int32(int(o.conn.Broker.Port())).int16(null)
-		response.int32(brokerID).int32(len(o.flows))
-		for _, f := range o.flows {
+		response.int32(brokerID).int32(len(o.topics))
+		for _, f := range o.topics {
 			response.int16(0).text(f.topic)
 			response.data = append(response.data, 0) // it is not internal
 			response.int32(f.Partitions)
@@ -119,14 +121,24 @@ func (f *Flow) describe(b *buffer, generation int) {
 		state, assignor = "Empty", ""
 	}
 	b.int16(0).text(f.group).text(state).text(f.protocolType()).text(assignor).int32(members)
+	topics := f.subscription(generation)
 	for m := range members {
 		b.text(f.memberID(generation, m)).text(f.group).text("/" + memberHost)
-		b.sized(func() { b.int16(0).int32(1).text(f.topic).int32(null) })
+		b.sized(func() {
+			b.int16(0).int32(len(topics))
+			for _, topic := range topics {
+				b.text(topic)
+			}
+			b.int32(null)
+		})
 		b.sized(func() {
 			partitions := f.assigned(m)
-			b.int16(0).int32(1).text(f.topic).int32(len(partitions))
-			for _, i := range partitions {
-				b.int32(int(i))
+			b.int16(0).int32(len(topics))
+			for _, topic := range topics {
+				b.text(topic).int32(len(partitions))
+				for _, i := range partitions {
+					b.int32(int(i))
+				}
 			}
 			b.int32(null)
 		})
@@ -136,9 +148,15 @@ func (f *Flow) describe(b *buffer, generation int) {
 func (o *observer) offsetFetch(f *Flow) {
 	o.exchange(offsetFetch(), o.client, func(request, response *buffer) {
 		request.text(f.group).int32(null)
-		response.int32(1).text(f.topic).int32(f.Partitions)
-		for i, records := range f.committed.row(f.tickAt(o.now)) {
-			response.int32(i).int64(f.commitOf(records)).text("").int16(0)
+		t := f.tickAt(o.now)
+		views := lists.Where(o.topics, func(view *Flow) bool { return view.group == f.group && view.commitsAt(t) != nil })
+		response.int32(len(views))
+		for _, view := range views {
+			partitions := view.commitsAt(t)
+			response.text(view.topic).int32(len(partitions))
+			for _, i := range partitions {
+				response.int32(i).int64(view.commitAt(t, i)).text("").int16(0)
+			}
 		}
 		response.int16(0)
 	})
@@ -146,10 +164,12 @@ func (o *observer) offsetFetch(f *Flow) {
 
 func (o *observer) offsetCommit(f *Flow) {
 	o.exchange(offsetCommit(), f.group, func(request, response *buffer) {
-		request.text(f.group).int32(null).text("").int64(null).int32(1).text(f.topic).int32(f.Partitions)
-		response.int32(1).text(f.topic).int32(f.Partitions)
-		for i, records := range f.committed.row(f.tickAt(o.now)) {
-			request.int32(i).int64(f.commitOf(records)).text("")
+		t := f.tickAt(o.now)
+		partitions := f.commitsAt(t)
+		request.text(f.group).int32(null).text("").int64(null).int32(1).text(f.topic).int32(len(partitions))
+		response.int32(1).text(f.topic).int32(len(partitions))
+		for _, i := range partitions {
+			request.int32(i).int64(f.commitAt(t, i)).text("")
 			response.int32(i).int16(0)
 		}
 	})
@@ -157,9 +177,9 @@ func (o *observer) offsetCommit(f *Flow) {
 
 func (o *observer) listOffsets(timestamp int64) {
 	o.exchange(listOffsets(), o.client, func(request, response *buffer) {
-		request.int32(null).int32(len(o.flows))
-		response.int32(len(o.flows))
-		for _, f := range o.flows {
+		request.int32(null).int32(len(o.topics))
+		response.int32(len(o.topics))
+		for _, f := range o.topics {
 			request.text(f.topic).int32(f.Partitions)
 			response.text(f.topic).int32(f.Partitions)
 			for i := range f.Partitions {

@@ -34,6 +34,7 @@ func NewLab() *Lab {
 // observer passes what a cluster with some flows returns to a report. It is a traffic.Source.
 type observer struct {
 	flows   []*Flow
+	topics  []*Flow // a view for each
 	byTopic map[string]*Flow
 	script  func(*observer)
 	isAsked bool
@@ -58,6 +59,9 @@ func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func
 		o.conn.Client = netip.MustParseAddrPort(memberHost + ":40000")
 	}
 	for _, f := range flows {
+		o.topics = append(o.topics, f.byTopic()...)
+	}
+	for _, f := range o.topics {
 		o.byTopic[f.topic] = f
 	}
 	_, err := traffic.Run(context.Background(), o, traffic.Options{Codec: l.codec, Processors: 1}, r)
@@ -120,7 +124,7 @@ func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History)
 	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog}
 	r.HasGroup = func(string) bool { return true }
 	if h != nil {
-		r.Tails = lists.Each(groups, func(f *Flow) traffic.Tail {
+		r.Tails = lists.Each(o.topics, func(f *Flow) traffic.Tail {
 			return traffic.Tail{Topic: f.topic, Shape: traffic.Shape{Transactional: f.HasMarkers}}
 		})
 	}
@@ -139,7 +143,7 @@ func (o *observer) backlog(topic string, partition int32, offset int64) *traffic
 	end := f.recordsAt(int(partition), o.now)
 	b := &traffic.Backlog{Offset: offset, Method: traffic.Fetched, Records: int64(end - first), Read: f.offsetOf(end)}
 	if first < end {
-		b.Written = time.UnixMilli(millis(f.writtenAt(int(partition), first)))
+		b.Written = time.UnixMilli(f.stampOf(int(partition), first))
 	}
 	return b
 }
@@ -187,6 +191,8 @@ type Check struct {
 	Since bool
 	// NoBacklogs is as in a Watch.
 	NoBacklogs bool
+	// IsBrief reports that it has a single round.
+	IsBrief bool
 }
 
 // checkTime is the length of a Check.
@@ -197,6 +203,9 @@ func (l *Lab) Check(flows []*Flow, c Check) (*report.Report, error) {
 	r := l.newReport()
 	return r, l.observe(r, flows, true, func(o *observer) {
 		first := c.At - checkTime
+		if c.IsBrief {
+			first = c.At
+		}
 		for at := first; at <= c.At; at += time.Second {
 			var h *traffic.History
 			if isDue := at == first && !c.Since || at == c.At && c.Since; isDue && len(c.History) > 0 {
@@ -221,8 +230,10 @@ func (l *Lab) Capture(f *Flow, s Span) (*report.Report, error) {
 			if isPolled || !slices.Equal(f.written.row(t), f.written.row(t-1)) {
 				o.listOffsets(latest)
 			}
-			if !slices.Equal(f.committed.row(t), f.committed.row(t-1)) {
-				o.offsetCommit(f)
+			for _, view := range o.topics {
+				if t <= view.lastCommit && !slices.Equal(f.committed.row(t), f.committed.row(t-1)) {
+					o.offsetCommit(view)
+				}
 			}
 			if isPolled {
 				o.describeGroups(o.flows)

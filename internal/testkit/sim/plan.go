@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -65,6 +66,10 @@ type Producer struct {
 	Silence    Cycle
 	Burst      Cycle
 	BurstRate  float64 // in addition to Rate
+	// Widened is the time before which the last partition gets no records, or 0.
+	Widened time.Duration
+	// EventAge is the time by which the timestamps are older than their records. It is negative if they are ahead.
+	EventAge time.Duration
 }
 
 func (p *Producer) meanRate() float64 {
@@ -86,8 +91,13 @@ type Consumer struct {
 	Commit   Commit
 	Interval time.Duration // between commits
 	Count    int           // of records between commits
+	// OmitsUnread reports that a partition has no offset until the group has read one of its records, as with librdkafka.
+	OmitsUnread bool
 
 	Deployments []Span
+	// Dropped is the deployment from which the members no longer subscribe to a second topic, or zero. That topic gets the
+	// same records as the first.
+	Dropped Span
 	// Replay is when the group goes back by Rewind, or 0. Without a Rewind, the group is new and reads the whole log.
 	Replay, Rewind time.Duration
 }
@@ -167,7 +177,31 @@ func Draw(seed, number uint64, length time.Duration) Plan {
 	if d.chance(0.5) {
 		p.Trouble = d.trouble(&p)
 	}
+	d.oddities(&p)
 	return p
+}
+
+// oddities adds what makes the offsets or the timestamps of a flow misleading.
+func (d dice) oddities(p *Plan) {
+	p.OmitsUnread = d.chance(0.4)
+	switch {
+	case !p.OmitsUnread || p.Partitions == 1:
+	case p.Fault == Paused:
+		p.Widened = p.Onset
+	case d.chance(0.3):
+		p.Widened = d.instant(0, p.Length)
+	}
+	switch kind := d.Float64(); {
+	case kind < 0.07:
+		p.EventAge = d.duration(5*time.Minute, 2*day)
+	case kind < 0.1:
+		p.EventAge = -d.duration(5*time.Minute, 2*time.Hour)
+	}
+	isSubscriber := p.Life == Service && p.Members > 0 && p.Replay == 0
+	if at := d.instant(Lead/2, cmp.Or(p.Onset, p.Length)-time.Minute); isSubscriber && d.chance(0.1) {
+		p.Dropped = Span{at, at + d.duration(4*time.Second, 35*time.Second)}
+		p.Deployments = append(p.Deployments, p.Dropped)
+	}
 }
 
 func (d dice) producer() Producer {
@@ -271,6 +305,12 @@ func (p *Plan) Group() string {
 // Kind returns the most notable property of the healthy flow.
 func (p *Plan) Kind() string {
 	switch {
+	case p.EventAge != 0:
+		return "event times"
+	case p.Dropped.To > 0:
+		return "drops a topic"
+	case p.Widened > 0:
+		return "new partition"
 	case p.Life != Service:
 		return string(p.Life)
 	case p.Replay > 0:
@@ -290,6 +330,8 @@ func (p *Plan) FaultKind() string {
 		return "no longer started"
 	case p.Fault == Killed && p.Commit == ByCheckpoint:
 		return "checkpointer dies"
+	case p.Fault == Paused && p.Widened > 0:
+		return "new partition unread"
 	}
 	return string(p.Fault)
 }

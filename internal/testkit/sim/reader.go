@@ -61,13 +61,21 @@ func (r *reader) followReplay() {
 		if r.Rewind > 0 {
 			r.stop(true)
 			for i, records := range r.written.row(r.tickAt(r.now - r.Rewind)) {
-				r.stored[i] = min(r.stored[i], records)
+				r.stored[i] = min(r.stored[i], max(records, r.leastStored()))
 			}
 			clear(r.oldest)
 		}
 	case r.replay.To == r.Length && r.isDrained && r.uncommitted == 0:
 		r.replay.To = r.now
 	}
+}
+
+// leastStored returns the lowest number of records that has an offset, which a reset must not take away.
+func (r *reader) leastStored() int32 {
+	if r.OmitsUnread {
+		return 1
+	}
+	return 0
 }
 
 // followRepair ends the fault, and reports whether the group is stopped for that.

@@ -20,16 +20,21 @@ type Rates struct {
 	Named, Faults int
 	Needless      int
 	Healthy       float64 // days in a watch, and otherwise reports
-	Hidden        int     // grades that do not count
+	// Exempt has the numbers of the faults that do not count, and Hidden that of the healthy grades.
+	Exempt map[Exemption]int
+	Hidden int
 }
 
 // Rates returns the totals of the grades of a source. If the kind is not "", it selects them too.
 func (s Score) Rates(source Source, kind string) (r Rates) {
+	r.Exempt = map[Exemption]int{}
 	for _, g := range s {
 		warnings := min(len(g.Rule), 1)
 		switch {
 		case g.Source != source || kind != "" && g.Kind != kind:
-		case g.IsHidden:
+		case g.Exemption != "" && g.IsFault:
+			r.Exempt[g.Exemption]++
+		case g.Exemption != "":
 			r.Hidden++
 		case g.IsFault:
 			r.Named, r.Faults = r.Named+warnings, r.Faults+1
@@ -73,12 +78,26 @@ func (s Score) Write(w io.Writer, sources []Source) error {
 	for _, kind := range s.kinds(true) {
 		row("  "+kind, kind, Rates.named)
 	}
+	for _, reason := range []Exemption{NeverDue, NoRhythm, TooLate} {
+		row("not graded: "+string(reason), "", func(r Rates) string { return fmt.Sprint(r.Exempt[reason]) })
+	}
 	row("needless warnings", "", Rates.needless)
 	for _, kind := range s.kinds(false) {
 		row("  "+kind, kind, Rates.needless)
 	}
-	row("rhythm not visible", "", func(r Rates) string { return fmt.Sprint(r.Hidden) })
+	row("not graded: "+string(NoRhythm), "", func(r Rates) string { return fmt.Sprint(r.Hidden) })
 	fmt.Fprintln(table, "\nNeedless warnings are flows with one for each day of a watch, and for each report of the other sources.")
+	return table.Flush()
+}
+
+// WriteExempt writes a line for each fault that is not graded, with the warning that it has got nevertheless.
+func (s Score) WriteExempt(w io.Writer) error {
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	for _, g := range s {
+		if g.IsFault && g.Exemption != "" {
+			fmt.Fprintf(table, "flow %d\t%s\t%v\t%s\t%s\t%s\n", g.Number, g.Source, g.At.Round(time.Second), g.Kind, g.Exemption, g.Rule)
+		}
+	}
 	return table.Flush()
 }
 

@@ -41,9 +41,16 @@ func (t Trial) Story(w io.Writer, l *Lab, number int) error {
 
 // StandingIn returns the state of the flow among the groups of a report, or false if they lack it.
 func (f *Flow) StandingIn(groups []report.Group) (report.TopicState, bool) {
+	return f.StandingOn(f.topic, groups)
+}
+
+// StandingOn is like StandingIn for any topic of the group.
+func (f *Flow) StandingOn(topic string, groups []report.Group) (report.TopicState, bool) {
 	for i := range groups {
-		if g := &groups[i]; g.Name == f.group && len(g.Flows) > 0 {
-			return g.Flows[0], true
+		for _, s := range groups[i].Flows {
+			if groups[i].Name == f.group && s.Topic == topic {
+				return s, true
+			}
 		}
 	}
 	return report.TopicState{}, false

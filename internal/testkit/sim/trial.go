@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -45,16 +44,26 @@ type Grade struct {
 	Number  uint64 // of the flow
 	IsFault bool
 	Kind    string // of the fault, or of the healthy flow
-	// IsHidden reports that the evidence does not show the rhythm, so that the grade does not count.
-	IsHidden bool
+	// Exemption is the reason why the grade does not count, or "".
+	Exemption Exemption
 	// Weight is the number of days for a healthy flow in a watch, and otherwise 1.
 	Weight float64
 	At     time.Duration // of the warning, or of the last look
 	Rule   string        // of the first warning; "" if there is none
 }
 
+// Exemption is a reason not to grade a flow.
+type Exemption string
+
+// The exemptions.
+const (
+	NeverDue Exemption = "never due"
+	NoRhythm Exemption = "rhythm not visible"
+	TooLate  Exemption = "due after the evidence"
+)
+
 // IsWrong reports whether a fault was missed, or a healthy flow got a warning.
-func (g Grade) IsWrong() bool { return !g.IsHidden && g.IsFault == (g.Rule == "") }
+func (g Grade) IsWrong() bool { return g.Exemption == "" && g.IsFault == (g.Rule == "") }
 
 // Town returns the flows that share a cluster with the one of a number.
 func (t Trial) Town(number int) (flows []*Flow) {
@@ -80,13 +89,14 @@ func (t Trial) Run(l *Lab) (all Score, err error) {
 	return all, err
 }
 
-// Warnings returns the warnings and errors about the group of a flow. A reset of its offsets is left out, because that
-// report is true.
+// Warnings returns the warnings and errors about the group of a flow. A reset of its offsets and a topic that it has
+// dropped are left out, because these reports are true.
 func (f *Flow) Warnings(all []finding.Finding) (about []finding.Finding) {
 	for i := range all {
 		x := &all[i]
 		isReset := f.Rewind > 0 && x.Rule == "commit-back"
-		if x.Subject.Group == f.group && x.Severity > finding.Notice && !isReset {
+		isDropped := x.Subject.Topic == f.DroppedTopic() && x.Cause == "subscription-changed"
+		if x.Subject.Group == f.group && x.Severity > finding.Notice && !isReset && !isDropped {
 			about = append(about, *x)
 		}
 	}
@@ -103,6 +113,11 @@ type exam struct {
 
 func (e *exam) run() (err error) {
 	for _, s := range e.Sources {
+		for _, f := range e.flows {
+			if f.Fault != Healthy && f.Due == 0 {
+				e.exempt(s, f, NeverDue)
+			}
+		}
 		switch s {
 		case Watched:
 			err = errors.Join(err, e.watch())
@@ -121,6 +136,13 @@ func newGrade(s Source, f *Flow, isFault bool) Grade {
 		g.Kind = f.FaultKind()
 	}
 	return g
+}
+
+// exempt adds a fault that a source does not look at.
+func (e *exam) exempt(s Source, f *Flow, reason Exemption) {
+	g := newGrade(s, f, true)
+	g.Exemption, g.At = reason, f.Onset
+	e.grades = append(e.grades, g)
 }
 
 // note adds the findings at a time, unless the grade has a warning already.
@@ -152,7 +174,10 @@ func (e *exam) watch() error {
 	all := lists.Each(e.flows, func(f *Flow) grades {
 		g := grades{healthy: newGrade(Watched, f, false), fault: newGrade(Watched, f, true)}
 		at, ok := f.RhythmAt(0)
-		g.rhythm, g.healthy.IsHidden, g.fault.IsHidden = max(at, Lead, f.timeOf(f.born)), !ok, !ok
+		if !ok {
+			g.healthy.Exemption, g.fault.Exemption = NoRhythm, NoRhythm
+		}
+		g.rhythm = max(at, Lead, f.timeOf(f.born))
 		g.healthy.Weight = float64(max(f.HealthyUntil()-g.rhythm, 0)) / float64(day)
 		return g
 	})
@@ -170,7 +195,11 @@ func (e *exam) watch() error {
 	})
 	for i, f := range e.flows {
 		e.grades = append(e.grades, all[i].healthy)
-		if g := all[i].fault; f.Due > 0 && (g.At >= f.Due || g.Rule != "") { // the watch can end first
+		switch g := all[i].fault; {
+		case f.Due == 0:
+		case g.At < f.Due && g.Rule == "":
+			e.exempt(Watched, f, TooLate)
+		default:
 			e.grades = append(e.grades, g)
 		}
 	}
@@ -180,7 +209,9 @@ func (e *exam) watch() error {
 // add grades a report at the end of some evidence.
 func (e *exam) add(s Source, f *Flow, evidence Span, r *report.Report) {
 	g := newGrade(s, f, evidence.To >= f.HealthyUntil())
-	g.IsHidden = !f.ShowsRhythm(evidence)
+	if !f.ShowsRhythm(evidence) {
+		g.Exemption = NoRhythm
+	}
 	g.note(f, evidence.To, r.Findings())
 	e.show(s, evidence.To, r, f)
 	e.grades = append(e.grades, g)
@@ -240,7 +271,11 @@ func (e *exam) capture() (err error) {
 		if f.Due > 0 {
 			spans = append(spans, Span{f.Onset - length, f.lookAt()})
 		}
-		for _, s := range slices.DeleteFunc(spans, func(s Span) bool { return s.To-s.From > longest }) {
+		for _, s := range spans {
+			if s.To-s.From > longest {
+				e.exempt(Captured, f, TooLate)
+				continue
+			}
 			r, failed := e.lab.Capture(f, s)
 			e.add(Captured, f, s, r)
 			err = errors.Join(err, failed)
