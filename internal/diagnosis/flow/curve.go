@@ -17,13 +17,6 @@ type Step struct {
 	Blur        time.Duration // by which an arrival can differ from an even pace
 }
 
-const (
-	mostSteps = 32
-	keptSteps = 24 // when a curve is full
-	// resolution is the time within which points are merged.
-	resolution = 250 * time.Millisecond
-)
-
 // Steps returns the rises in their order. The first one has all offsets from before the curve.
 func (c *Curve) Steps() []Step { return c.steps }
 
@@ -39,8 +32,8 @@ func (c *Curve) Add(at time.Time, end int64) {
 		}
 	}
 	c.steps = append(c.steps, Step{First: t, Last: t, End: end})
-	if len(c.steps) >= mostSteps {
-		c.thin(keptSteps)
+	if len(c.steps) >= mostPoints {
+		c.thin()
 	}
 }
 
@@ -70,15 +63,13 @@ func (c *Curve) Extend(from, to time.Time, end int64) {
 
 // thin merges the steps whose loss changes the ages of their records least, in proportion to these ages. So silences
 // and bursts outlast an even pace.
-func (c *Curve) thin(kept int) {
-	for len(c.steps) > kept {
+func (c *Curve) thin() {
+	for len(c.steps) > keptPoints {
 		now, best, least := c.steps[len(c.steps)-1].Last, 1, math.Inf(1)
 		for i := 1; i+1 < len(c.steps); i++ {
 			a, b := &c.steps[i], &c.steps[i+1]
-			// A long step has a cost of its own, because the pace within it is lost.
-			const lengthShare = 4
 			loss := float64(c.bend(i)) + float64(b.Last-a.First)/lengthShare
-			if cost := loss / float64(max(now-b.Last, 0)+int64(time.Second)); cost < least {
+			if cost := loss / float64(max(now-b.Last, 0)+int64(second)); cost < least {
 				best, least = i, cost
 			}
 		}

@@ -45,7 +45,21 @@
 //   - A partition waits while its consumer works off a backlog in another one.
 //   - A reader leaves its last records while the topic is silent, and has done so twice before. Autoscalers with a
 //     threshold do that, and consumers that commit after a number of records.
-//   - The lag is at most [Markers], and no point shows that a record waits.
+//   - The lag is at most [Markers], and nothing shows that a record waits: a point with its timestamp, a silence
+//     before it, or a reader that leaves no markers.
 //
 // The backlog that a stop leaves is no decline. The flow only falls behind if its lag then rises further, or stays level.
+//
+// # Order
+//
+// The first of these questions that applies decides the state:
+//
+//  1. Is the reader gone for good? Then it is replaced or retired.
+//  2. Has a pause reached the limit, or does the reader refuse a record? Then it has stopped.
+//  3. Are the offsets old, or does no record wait?
+//  4. Is it behind? Then it catches up or falls behind if its course shows a trend. A flow that was at rest also falls
+//     behind if it lets a record wait for as long as a stop takes, and reads no faster than before.
+//  5. Is the pause unusual? Then the state is not known yet.
+//
+// Otherwise the flow keeps up, unless it is behind at a distance that is not known to be constant.
 package flow

@@ -214,8 +214,8 @@ func TestThinnedCurveBoundsEachArrival(t *testing.T) {
 		}
 		c.Add(now, int64(len(times)))
 	}
-	if len(c.steps) >= mostSteps {
-		t.Errorf("got %d steps, want fewer than %d", len(c.steps), mostSteps)
+	if len(c.steps) >= mostPoints {
+		t.Errorf("got %d steps, want fewer than %d", len(c.steps), mostPoints)
 	}
 	for offset, want := range times {
 		const rounding = int64(time.Millisecond)

@@ -88,7 +88,11 @@ type Trend struct {
 
 // IsStanding reports whether the state is about a flow that does not move, rather than about its speed.
 func (s *Standing) IsStanding() bool {
-	return s.State == Stopped || s.Lacks == LacksRhythm || s.Lacks == LacksTime || s.Lacks == LacksActivity
+	switch s.Lacks {
+	case LacksRhythm, LacksTime, LacksActivity:
+		return true
+	}
+	return s.State == Stopped
 }
 
 // IsGone reports whether the reader is not expected to read any more.
@@ -99,8 +103,8 @@ func (s stretch) trend() Trend {
 		From: time.Unix(0, s.from.at), To: time.Unix(0, s.to.at), Before: s.from.lag, After: s.to.lag,
 		Read: s.perSecond(s.read()), Written: s.perSecond(s.written()),
 	}
-	if s.from.isMeasured && s.to.isMeasured {
-		t.Growth = s.perSecond(int64(s.to.delay-s.from.delay)) / float64(time.Second)
+	if s.hasDelays() {
+		t.Growth = s.perSecond(int64(s.to.delay-s.from.delay)) / float64(second)
 	}
 	// Between sparse points, a delay shows late, and then seems to rise faster than the rates allow.
 	if t.Read < t.Written {

@@ -14,7 +14,7 @@ func (s span) length() time.Duration { return time.Duration(s.to - s.from) }
 // isSame reports whether two waits are one event, as when the partitions of a reader stand still together.
 func (s span) isSame(o span) bool {
 	common := time.Duration(min(s.to, o.to) - max(s.from, o.from))
-	return 2*common > min(s.length(), o.length()) && 8*common > max(s.length(), o.length())
+	return 2*common > min(s.length(), o.length()) && sameShare*common > max(s.length(), o.length())
 }
 
 // tally counts waits that have ended, in classes whose lengths grow by half or a third.
@@ -28,9 +28,7 @@ type class struct {
 	last    span
 }
 
-// memory is the time after which a wait no longer counts. It includes a week with its weekend.
-const memory = 8 * 24 * time.Hour
-
+// classOf returns the index of a class, which consists of the highest bit of a length and the one after it.
 func classOf(length time.Duration) int {
 	n := uint64(max(length, 0) / resolution)
 	if size := bits.Len64(n); size >= 2 {
@@ -62,7 +60,7 @@ func (t *tally) add(s span, weight time.Duration) {
 	if isNew {
 		c.count, c.last = c.count+1, s
 	}
-	if first := &t.classes[0]; time.Duration(s.to-first.last.to) > max(memory, 4*first.longest) {
+	if first := &t.classes[0]; time.Duration(s.to-first.last.to) > max(memory, rememberedWaits*first.longest) {
 		t.classes = slices.Delete(t.classes, 0, 1)
 	}
 }
@@ -79,7 +77,8 @@ func (t *tally) count() (n int) {
 func (t *tally) recurring() time.Duration {
 	count := 0
 	for _, c := range t.classes {
-		if count += c.count; c.count > 0 && count >= 2 {
+		count += c.count
+		if c.count > 0 && count >= leastRecurrences {
 			return c.longest
 		}
 	}
@@ -112,11 +111,11 @@ func (t *tally) rhythm() (r rhythm) {
 		if total > 0 {
 			share = t.weightFrom(c.longest/2) / total
 		}
-		if count >= 2 && float64(count)*share >= 0.5 {
+		if count >= leastRecurrences && float64(count)*share >= typicalShare {
 			r.usual, r.isKnown = c.longest, true
 			return r
 		}
-		if count == 1 && share > 0.5 {
+		if count == 1 && share > typicalShare {
 			r.once = c.longest
 		}
 	}

@@ -18,6 +18,7 @@ func diagnoses() []string {
 	return []string{
 		"internal/diagnosis/model", "internal/diagnosis/audit", "internal/diagnosis/timing", "internal/diagnosis/check",
 		"internal/diagnosis/signs", "internal/diagnosis/rules", "internal/diagnosis/incident", "internal/diagnosis/report",
+		"internal/diagnosis/flow",
 	}
 }
 

@@ -1,0 +1,65 @@
+package flow
+
+import (
+	"math"
+	"time"
+)
+
+// Habits is what a flow has shown to be usual.
+type Habits struct {
+	pauses  rhythm
+	backlog time.Duration // the highest wait that it has worked off at least twice
+	// lull is the longest pause that has ended at least twice during a silence of the topic. A reader that waits for a
+	// number of records has such pauses, however rare they are.
+	lull  time.Duration
+	floor time.Duration // see Flow
+}
+
+// Pause returns the usual pause, or 0 if it is unknown.
+func (h Habits) Pause() time.Duration { return h.pauses.usual }
+
+// Overdue returns the pause after which a reader has missed a commit.
+func (h Habits) Overdue() time.Duration {
+	return max(overdue(h.pauses.usual), leastOverdue)
+}
+
+// Habits returns those that the flow has so far.
+func (f *Flow) Habits() Habits {
+	return Habits{f.pauses.rhythm(), f.backlogs.recurring(), f.lulls.recurring(), f.floor}
+}
+
+// isUnusual reports whether a long pause is known to be beyond the rhythm.
+func (f *Flow) isUnusual(pause time.Duration) bool {
+	if pause <= Strict {
+		return false
+	}
+	r := f.pauses.rhythm()
+	return r.isKnown && pause > overdue(r.usual)
+}
+
+// isAtFloor reports whether a delay is no more than a constant one, which is 0 if there is none.
+func isAtFloor(floor, delay time.Duration) bool {
+	return floor > 0 && delay <= percent(floor, floorPercent)+slack
+}
+
+// pace is the rate at which a flow has lately read while it kept up.
+type pace struct{ records, seconds float64 }
+
+func (p *pace) add(records int64, length time.Duration) {
+	fade := math.Exp2(-length.Seconds() / paceHalfLife.Seconds())
+	p.records, p.seconds = p.records*fade+float64(records), p.seconds*fade+length.Seconds()
+}
+
+// isExceeded reports whether a flow has read far more than it does while it keeps up.
+func (p *pace) isExceeded(records int64, length time.Duration) bool {
+	usual := p.perSecond() * length.Seconds()
+	return usual > 0 && float64(records) > rushFactor*usual+rushDeviations*math.Sqrt(usual)+leastRecords
+}
+
+// perSecond returns 0 if the time was too short.
+func (p *pace) perSecond() float64 {
+	if p.seconds < leastDecline.Seconds()/2 {
+		return 0
+	}
+	return p.records / p.seconds
+}

@@ -1,0 +1,184 @@
+package flow
+
+import (
+	"slices"
+	"time"
+)
+
+// gone returns the state of a reader that is not expected to come back.
+func (j *judge) gone() (s Standing, ok bool) {
+	switch {
+	case j.HasReader:
+		return s, false
+	case j.isReplaced():
+		s = j.in(Replaced, j.lastActivity())
+		s.Successor = j.Present.Successor
+	case j.IsUnused, j.isDormant():
+		s = j.in(Retired, j.lastActivity())
+	default:
+		return s, false
+	}
+	s.Parts, s.IsWhole = j.standingParts(0)
+	return s, true
+}
+
+// isOnSchedule reports whether the reader is a job between two of its runs.
+func (j *judge) isOnSchedule() bool {
+	return j.HasHabit && j.habits.pauses.usual > j.Tolerance.Wait && j.Pause < j.Limit
+}
+
+func (j *judge) isReplaced() bool {
+	if j.Present.Successor == "" || j.isOnSchedule() {
+		return false
+	}
+	hasLeftWork := j.Lag > 0 || !j.HasMoved()
+	return hasLeftWork && j.Pause >= j.Wait/2 // otherwise it still moves
+}
+
+// isDormant reports whether the reader had long been away when the time in question began.
+func (j *judge) isDormant() bool {
+	// A member that has found a backlog of days, and has left without reading, was only a visitor.
+	wasThere := j.LastSeen.After(j.Start) && j.Wait-j.Now.Sub(j.LastSeen) < Dormant
+	hasWorked := j.last > j.Start.Add(-Dormant).UnixNano() || wasThere
+	if hasWorked || j.isOnSchedule() || j.IsNamed {
+		return false
+	}
+	active := j.lastActivity()
+	return j.Wait-j.Now.Sub(j.Start) >= Dormant || !active.IsZero() && j.Start.Sub(active) >= Dormant
+}
+
+// lastActivity returns the last commit or sign of the reader, or zero if none is known.
+func (j *judge) lastActivity() time.Time {
+	last := j.LastSeen
+	for _, h := range j.Heads {
+		if at := time.Unix(0, h.Track.moved); h.Track.hasMoved && at.After(last) {
+			last = at
+		}
+	}
+	return last
+}
+
+// showsReader reports whether anything excludes that the reader was abandoned long ago.
+func (j *judge) showsReader() bool {
+	isExpected := j.IsNamed || j.Tolerance.Basis == ByUser
+	wasSeen := j.HasReader || !j.lastActivity().IsZero()
+	return isExpected || wasSeen || !j.AtLeast
+}
+
+// stopped returns the state of a flow whose pause has reached the limit.
+func (j *judge) stopped() (s Standing, ok bool) {
+	if j.Pause < j.Limit || !j.showsReader() {
+		return s, false
+	}
+	s = j.in(Stopped, j.Since)
+	s.IsOverdue = true
+	s.Parts, s.IsWhole = j.standingParts(j.Limit / 2)
+	return s, true
+}
+
+// refused returns the state of a reader that keeps going back to a record. That is a stop before its pause is one.
+func (j *judge) refused() (s Standing, ok bool) {
+	parts := j.parts(func(_ int, h *Head) bool { return !h.Refused.IsZero() })
+	if parts == nil {
+		return s, false
+	}
+	first := slices.MinFunc(parts, func(a, b int) int { return j.Heads[a].Refused.Compare(j.Heads[b].Refused) })
+	s = j.in(Stopped, j.Heads[first].Refused)
+	s.IsOverdue, s.Parts = true, parts
+	return s, true
+}
+
+// standingParts returns the heads that have stood still for a time, and whether no other one moves.
+func (j *judge) standingParts(least time.Duration) (parts []int, isWhole bool) {
+	if (span{j.last, j.Now.UnixNano()}).length() >= j.Pause/2 {
+		return j.parts(isWaiting), true // partitions with rare records have only begun to wait later
+	}
+	return j.parts(func(i int, h *Head) bool { return h.Waiting > 0 && j.Pauses[i] >= least }), false
+}
+
+// unusualPause returns the state of a flow whose pause is no stop yet, but is not known to be usual.
+func (j *judge) unusualPause() (s Standing, ok bool) {
+	lack, left := j.doubt()
+	if lack == LacksNothing {
+		return s, false
+	}
+	s = j.lacking(lack)
+	if lack != LacksActivity {
+		s.Until = j.Now.Add(left)
+	}
+	s.Parts, s.IsWhole = j.standingParts(j.Pause / 2)
+	return s, true
+}
+
+// doubt returns what is missing to tell the present pause from a stop, and the time after which that will show.
+func (j *judge) doubt() (lack Lack, left time.Duration) {
+	left = j.Limit - j.Pause
+	if !j.showsReader() {
+		return LacksActivity, left
+	}
+	if !showsRhythm(j.HasHabit, j.IsVisit, j.Usual) {
+		hasNeverRead := !j.HasMoved() && (j.AtLeast || j.Wait > Strict)
+		if hasNeverRead || j.Pause >= j.longestInterval() {
+			return LacksRhythm, left
+		}
+		return LacksNothing, 0
+	}
+	hasMissedCommit := j.Pause >= max(overdue(j.Usual), leastOverdue)
+	switch {
+	case hasMissedCommit && j.habits.pauses.once > j.Usual:
+		return LacksRhythm, left // it has paused for longer once before
+	case hasMissedCommit:
+		return LacksTime, left
+	case j.AtLeast && j.Wait >= j.Limit && !j.isBehind():
+		return LacksTime, j.habits.Overdue() - j.Pause // its records can be a burst after a silence, until it misses a commit
+	}
+	return LacksNothing, 0
+}
+
+// Stop is the longest pause of a flow that has ended.
+type Stop struct {
+	From, To time.Time
+	Tracks   []*Track
+	Offset   int64 // at which the first of them stood
+	Peak     Peak
+
+	before rhythm
+}
+
+func (s *Stop) span() span { return span{s.From.UnixNano(), s.To.UnixNano()} }
+
+// noteStop notes a long pause of a track, with the rhythm before it.
+func (f *Flow) noteStop(t *Track, offset int64, s span) {
+	switch old := f.stop; {
+	case s.length() < Strict:
+	case old != nil && s.isSame(old.span()):
+		if !slices.Contains(old.Tracks, t) {
+			old.Tracks = append(old.Tracks, t)
+		}
+		old.From, old.To = time.Unix(0, min(s.from, old.span().from)), time.Unix(0, max(s.to, old.span().to))
+	case old == nil || s.length() > old.span().length():
+		f.stop = &Stop{
+			From: time.Unix(0, s.from), To: time.Unix(0, s.to), Tracks: []*Track{t}, Offset: offset,
+			before: f.pauses.rhythm(),
+		}
+	}
+}
+
+// pastStop returns the longest pause that has ended, if it was a stop by the rhythm before it, and is one in hindsight.
+func (j *judge) pastStop() *Stop {
+	s := j.stop
+	if s == nil {
+		return nil
+	}
+	least := max(j.limit(s.before, false), overdue(j.habits.pauses.usual))
+	if j.Tolerance.Basis != ByUser {
+		least = max(least, Default) // its length is known, so no observation is too short for the default
+		if !s.before.isKnown && j.pauses.count() <= leastRecurrences {
+			least = max(least, Patience*Default) // it can be the only whole interval that was seen
+		}
+	}
+	if s.span().length() < least {
+		return nil
+	}
+	return s
+}

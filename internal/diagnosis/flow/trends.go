@@ -1,0 +1,129 @@
+package flow
+
+import "time"
+
+// isBehind reports whether the last commits have left a backlog that is larger than the usual ones.
+func (j *judge) isBehind() bool {
+	if len(j.course.moving()) == 0 || j.parts(isBehind) == nil {
+		return false
+	}
+	if j.Hindsight != nil && j.isAtFloor() {
+		return false // the replay has only not seen that delay for long enough
+	}
+	// Pauses that began with the excursion are a part of it.
+	usual := max(percent(j.habits.backlog, backlogPercent), overdue(j.habits.pauses.usual))
+	return j.AtLeast || j.Wait > usual
+}
+
+func (j *judge) isAtFloor() bool { return isAtFloor(j.habits.floor, j.Wait-j.Limit) }
+
+// trend returns the state of a flow that is behind, if its course shows where that leads.
+func (j *judge) trend() (s Standing, ok bool) {
+	if !j.isBehind() {
+		return s, false
+	}
+	c := &j.course
+	isLevel, wasStopped := c.isLevel(j.Tolerance.Wait), c.beganAtRest() && c.longestPause() >= j.Limit
+	// The lag of a constant delay only falls with the traffic. After a stop, the delay can stay while the lag is worked off.
+	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
+		return j.catchesUp(part), true
+	}
+	if part, ok := c.sinceStop(j.Limit); ok && !isLevel && !c.rises(part) {
+		s = j.awaitsTrend(part, c.onset()) // the stop explains the backlog, and nothing shows that the reader is too slow
+		s.IsOverdue = j.Wait > j.Tolerance.Wait
+		return s, true
+	}
+	if part, ok := c.decline(); ok {
+		return j.fallsBehind(part, isLevel), true
+	}
+	// A flow that has stopped, slipped or lost records is only better when it catches up.
+	if wasStopped || c.isLossy || j.hasSlipped() {
+		return j.fallsBehind(c.whole(), isLevel), true
+	}
+	return s, false
+}
+
+// hasSlipped reports whether a flow that was at rest has let a record wait for as long as a stop takes, without hurrying.
+// That needs no trend, for which sparse points or rare records can be too few.
+func (j *judge) hasSlipped() bool {
+	whole := j.course.whole()
+	if !j.course.beganAtRest() || j.Wait-j.habits.floor < j.Limit {
+		return false
+	}
+	return whole.rise() > 0 && !j.pace.isExceeded(whole.read(), whole.length())
+}
+
+func (j *judge) catchesUp(part stretch) Standing {
+	s := j.in(CatchesUp, j.course.onset())
+	left := min(float64(j.Lag)/part.perSecond(-part.rise()), longestOutlook.Seconds())
+	s.Trend, s.Until, s.Parts = part.trend(), j.Now.Add(time.Duration(left*float64(second))), j.parts(isBehind)
+	return s
+}
+
+func (j *judge) fallsBehind(part stretch, isLevel bool) Standing {
+	t := part.trend()
+	t.IsLevel = isLevel && j.course.isLevel(part.length()*2/3) // for most of the time, and not only lately
+	t.ReadBefore = j.pace.perSecond()
+	s := j.in(FallsBehind, time.Unix(0, j.onsetOf(part, &t)))
+	s.Trend, s.Parts = t, j.parts(isBehind)
+	s.IsOverdue = j.Wait+j.outlook(&t) > j.Tolerance.Wait
+	return s
+}
+
+// onsetOf returns the beginning of a decline. That of a steady one is earlier, if the points only show its later part.
+func (j *judge) onsetOf(part stretch, t *Trend) int64 {
+	if t.Growth <= 0 || t.IsLevel {
+		return part.from.at
+	}
+	earliest := j.first
+	if opening := j.course.opening; opening.isRest { // it has kept up until then
+		earliest = opening.at
+	}
+	length := min(float64(part.to.delay-j.habits.floor)/t.Growth, float64(part.to.at-earliest))
+	return min(part.to.at-int64(length), part.from.at)
+}
+
+// outlook returns what a decline will add to the wait within a minute, if the user may not look for that long.
+func (j *judge) outlook(t *Trend) time.Duration {
+	isStrict := j.Tolerance.Wait <= Strict && j.Tolerance.Basis != ByUser
+	if !isStrict || j.Hindsight != nil || t.Read >= t.Written {
+		return 0
+	}
+	return time.Duration((1 - t.Read/t.Written) * float64(Default))
+}
+
+// awaitsTrend returns the state of a flow that is behind, if a stretch does not show where that leads.
+func (j *judge) awaitsTrend(part stretch, since time.Time) Standing {
+	s := j.lacking(LacksTrend)
+	s.Since, s.Trend, s.Parts = since, part.trend(), j.parts(isBehind)
+	s.Until = j.Now.Add(max(max(j.Wait, j.Tolerance.Wait)-part.length(), leastDecline))
+	return s
+}
+
+// withoutTrend returns the state of a flow that moves as usual.
+func (j *judge) withoutTrend() Standing {
+	s := j.in(KeepsUp, time.Time{})
+	if !j.isBehind() {
+		if j.isAtFloor() {
+			return j.delayed(j.habits.floor)
+		}
+		if j.Wait > overdue(j.Usual) { // its pauses do not explain that wait
+			s.Usual = max(j.Usual, j.habits.backlog)
+		}
+		return s
+	}
+	switch whole := j.course.whole(); {
+	case j.course.isLevel(j.Tolerance.Wait):
+		return j.delayed(whole.to.delay)
+	case j.AtLeast, whole.to.delay > Strict:
+		return j.awaitsTrend(whole, time.Time{})
+	}
+	return s
+}
+
+// delayed returns the state of a flow that keeps up at a constant distance.
+func (j *judge) delayed(delay time.Duration) Standing {
+	s := j.in(KeepsUp, time.Time{})
+	s.Usual, s.HasHabit, s.IsDelayed, s.Parts = delay+j.Usual, true, true, j.parts(isBehind)
+	return s
+}
