@@ -28,12 +28,13 @@ type course struct {
 	// shows a rise.
 	opening sample
 	// base is the last sample with about the lowest delay, which is least. It is zero without a measured one.
-	base    sample
-	least   time.Duration
-	peak    span          // the longest delay
-	certain time.Duration // the longest one that the points prove
-	worst   Peak          // after the rest
-	isLossy bool          // retention has deleted unread records
+	base       sample
+	least      time.Duration
+	peak       span          // the longest delay
+	certain    time.Duration // the longest one that the points prove
+	worst      Peak          // after the rest
+	usualPause time.Duration // at the rest; 0 if it was unknown
+	isLossy    bool          // retention has deleted unread records
 	// recovered is the lowest lag of the present recovery. It becomes relapse if the lag then reaches a new height.
 	recovered, relapse int64
 }
@@ -128,6 +129,15 @@ func (c *course) beganAtRest() bool { return len(c.samples) > 0 && c.samples[0].
 func (c *course) whole() stretch { return stretch{c.samples[0], c.samples[len(c.samples)-1]} }
 
 func (c *course) onset() time.Time { return time.Unix(0, c.samples[0].at) }
+
+// returnsWith reports whether a sample ends a stop, because it has about the delay of the rest before that. Points that are
+// sparse show a short constant delay as a rest only now and then.
+func (c *course) returnsWith(s sample) bool {
+	if !c.beganAtRest() || !isAtFloor(c.samples[0].delay, s.delay) {
+		return false
+	}
+	return c.longestPause() >= max(Default, 2*s.delay)
+}
 
 // backlogBefore returns the highest wait of the excursion that a rest ends, unless a pause or lost records explain it.
 func (c *course) backlogBefore(rest sample) (peak span, ok bool) {

@@ -1,6 +1,9 @@
 package flow
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Judge returns the state of a flow. It changes neither argument.
 func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
@@ -9,6 +12,7 @@ func Judge(f *Flow, p *Present, tolerance Tolerance) Standing {
 	if s.State == KeepsUp && p.IsPartial {
 		s.State, s.Lacks = NotKnown, LacksOffsets
 	}
+	s.AtLeast = s.AtLeast || slices.ContainsFunc(p.Heads, func(h Head) bool { return h.MayOweOlder })
 	if j.lacksCommit(&s) {
 		return j.withoutCommit()
 	}

@@ -69,7 +69,7 @@ func (f *Flow) add(s sample) {
 	if s.isRest && s.delay < f.floor/2 {
 		f.floor = 0 // it was a backlog
 	}
-	if s.isMeasured && isAtFloor(f.floor, s.delay-s.blur) {
+	if s.isMeasured && (isAtFloor(f.floor, s.delay-s.blur) || f.course.returnsWith(s)) {
 		s.isRest = true
 	}
 	if s.isRest {
@@ -79,6 +79,9 @@ func (f *Flow) add(s sample) {
 		f.pace.add(s.read, time.Duration(s.at-max(f.sampled, f.first)))
 	}
 	f.course.add(s)
+	if s.isRest {
+		f.course.usualPause = f.pauses.rhythm().usual
+	}
 	if f.floor == 0 {
 		f.floor = f.course.constantDelay()
 	}

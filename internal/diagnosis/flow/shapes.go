@@ -123,6 +123,11 @@ func (c *course) rises(s stretch) bool {
 	return s.length() >= leastDecline && s.rise() > max(c.noise(s), leastRecords)
 }
 
+// keepsRising is like rises for the last part of the course, but needs a sample within it. A single rise can be a restart.
+func (c *course) keepsRising(s stretch) bool {
+	return c.rises(s) && s.from.at < c.samples[len(c.samples)-2].at
+}
+
 // sinceStop returns the time after the last pause that has reached a limit, if the flow was at rest before its backlog.
 func (c *course) sinceStop(limit time.Duration) (s stretch, ok bool) {
 	all := c.moving()

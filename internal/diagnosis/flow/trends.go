@@ -10,9 +10,11 @@ func (j *judge) isBehind() bool {
 	if j.Hindsight != nil && j.isAtFloor() {
 		return false // the replay has only not seen that delay for long enough
 	}
-	// Pauses that began with the excursion are a part of it.
-	usual := max(percent(j.habits.backlog, backlogPercent), overdue(j.habits.pauses.usual))
-	return j.AtLeast || j.Wait > usual
+	pause := j.habits.pauses.usual
+	if before := j.course.usualPause; before > 0 && j.Hindsight == nil {
+		pause = min(pause, before) // pauses that began with the excursion are a part of it
+	}
+	return j.AtLeast || j.Wait > max(percent(j.habits.backlog, backlogPercent), overdue(pause))
 }
 
 func (j *judge) isAtFloor() bool { return isAtFloor(j.habits.floor, j.Wait-j.Limit) }
@@ -28,7 +30,7 @@ func (j *judge) trend() (s Standing, ok bool) {
 	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
 		return j.catchesUp(part), true
 	}
-	if part, ok := c.sinceStop(j.Limit); ok && !isLevel && !c.rises(part) {
+	if part, ok := c.sinceStop(j.Limit); ok && !isLevel && !c.keepsRising(part) {
 		s = j.awaitsTrend(part, c.onset()) // the stop explains the backlog, and nothing shows that the reader is too slow
 		s.IsOverdue = j.Wait > j.Tolerance.Wait
 		return s, true

@@ -261,6 +261,8 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		if q.IsLeftToOther(u) {
 			h.HasOlder, h.Waiting = false, 0
 		}
+		isDated := u.Backlog() != nil && !u.Partition.HasEventTimes() && !u.Flow.Recalled.IsZero()
+		h.MayOweOlder = h.HasOlder && !isDated
 		if !HasMembers(u.Group) && Waiting(u) <= flow.Markers {
 			h.Waiting = 0 // neither a commit nor a member shows that the group reads that partition
 		}

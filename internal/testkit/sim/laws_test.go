@@ -65,7 +65,12 @@ func lawAgreementOnStops(t *world) {
 	for _, f := range flows {
 		captured, err := t.lab.Capture(f, sim.Span{From: end - sim.Lead, To: end})
 		got := []flow.State{stateOf(f, plain), watched[f], stateOf(f, since), stateOf(f, captured)}
-		if err != nil || slices.ContainsFunc(got, func(s flow.State) bool { return s != flow.Stopped }) {
+		want := []flow.State{flow.Stopped, flow.Stopped, flow.Stopped, flow.Stopped}
+		if f.EventAge != 0 && got[0] == flow.NotKnown {
+			// Without the times of its records, the seconds of a check do not tell a stop from a burst after a silence.
+			want[0], want[2] = flow.NotKnown, flow.NotKnown
+		}
+		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("flow %d: a check, a watch, --since and traffic have %q (%v)", f.Number, got, err)
 		}
 	}
@@ -188,6 +193,9 @@ func lawHonesty(t *world) {
 	for _, c := range []sim.Check{{At: at, NoBacklogs: true}, {At: at}, {At: at, History: flows, NoBacklogs: true}, {At: at, History: flows}} {
 		groups := t.check(flows, c).Groups()
 		for _, f := range flows {
+			if f.EventAge < 0 && c.History == nil {
+				continue // only a history contradicts a timestamp that was ahead, and is past now
+			}
 			if s, ok := f.StandingIn(groups); ok && !s.AtLeast && s.Wait < f.Wait(at)/2-blur {
 				t.Errorf("flow %d (history %t, backlogs %t): got a wait of %v, want %v", f.Number, c.History != nil, !c.NoBacklogs, s.Wait, f.Wait(at))
 			}

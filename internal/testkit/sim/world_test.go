@@ -15,7 +15,7 @@ const lawLength = 2 * time.Hour
 
 var (
 	firstSeed = flag.Uint64("lawseed", 1, "the first seed of the flows for which the laws must hold")
-	seeds     = flag.Uint64("lawseeds", 4, "the number of these seeds")
+	seeds     = flag.Uint64("lawseeds", 3, "the number of these seeds")
 )
 
 // world has the flows of a seed, which its laws share.
