@@ -16,6 +16,9 @@ func (l *line) validate() error {
 	if h := l.Round.History; h != nil && (h.From.IsZero() || h.To.Before(h.From)) {
 		return errors.New("round.history: expected the times from and to, in that order")
 	}
+	if h := l.Round.History; h != nil && (h.End().Before(h.From) || h.End().After(h.To)) {
+		return errors.New("round.history.until: expected a time between from and to")
+	}
 	lacksFormats := func(log *traffic.LogHistory) bool {
 		return log != nil && slices.ContainsFunc(log.Stops, func(s traffic.Stop) bool { return len(s.Sample.Formats) == 0 })
 	}

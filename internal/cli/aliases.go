@@ -27,7 +27,7 @@ func addAliases(root *cobra.Command) {
 	each("records", forFlag("since", "from"))
 	each("records", forFlag("until", "to"))
 	each("doctor,ui", forFlag("from", "since"))
-	each("quorum tail", forFlag("to", "until"))
+	each("doctor,quorum tail", forFlag("to", "until"))
 	each("mcp", forFlag("bootstrap-server", "cluster"))
 	for _, cmd := range root.Commands() {
 		if cmd.Flags().Lookup("ui") != nil && cmd.Flags().Lookup("listen") == nil {

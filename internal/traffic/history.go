@@ -1,6 +1,9 @@
 package traffic
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // History is what a cluster has stored about the time from From to To. Its lists can begin earlier. Times that are
 // numbers are milliseconds since 1970.
@@ -9,6 +12,10 @@ type History struct {
 	To   time.Time `json:"to"`
 	// Background reports that the user has not asked for it. It then explains the present, and can lack groups.
 	Background bool `json:"background,omitzero"`
+	// Named reports that it is in the background, and has the named groups of a check for their incidents in the time Recent.
+	Named bool `json:"named,omitzero"`
+	// Until is the end of the time that the user has asked about, or zero. The rest only leads to the present.
+	Until time.Time `json:"until,omitzero"`
 	// Gaps are sentences without a full stop about what could not be read.
 	Gaps   []string        `json:"gaps,omitzero"`
 	Groups []*GroupHistory `json:"groups,omitzero"`
@@ -22,6 +29,22 @@ type History struct {
 	Step time.Duration `json:"step"`
 }
 
+// Recent is for how long an incident that is over stays a part of the present.
+const Recent = 15 * time.Minute
+
+// End returns Until, or else To.
+func (h *History) End() time.Time { return cmp.Or(h.Until, h.To) }
+
+// Times returns those from From on at a positive step, which keeps doubling after End.
+func (h *History) Times(step time.Duration) (all []int64) {
+	for at := h.From; at.Before(h.To); at = at.Add(step) {
+		if all = append(all, at.UnixMilli()); at.After(h.End()) {
+			step = max(step, 2*step) // that can overflow
+		}
+	}
+	return all
+}
+
 // GroupHistory is what a coordinator has written about a group.
 type GroupHistory struct {
 	Name string `json:"name"`
@@ -29,6 +52,8 @@ type GroupHistory struct {
 	Complete int64            `json:"complete,omitzero"`
 	Changes  []GroupChange    `json:"changes,omitzero"`
 	Cursors  []*CommitHistory `json:"cursors,omitzero"`
+	// Probed are the times within its backlogs at which its logs have further probes.
+	Probed []int64 `json:"probed,omitzero"`
 }
 
 // CommitHistory are the commits of a group that have changed its offset in a partition.

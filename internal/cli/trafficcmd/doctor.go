@@ -24,6 +24,7 @@ type doctorFlags struct {
 	period   time.Duration
 	output   string
 	since    string
+	until    string
 	maxFetch uint32 // MiB
 	without  []string
 	watch    watchFlags
@@ -73,7 +74,8 @@ the tolerance of 60s, is no warning. A short check and --group lower that to as
 little as 15s. --max-lag sets your own limit, which also applies to usual lags.
 
 --since finds past incidents in the commits, members and transactions that the
-cluster has stored.
+cluster has stored, up to the present or --until. --group alone also shows the
+incidents of its last 15 minutes, which do not change the exit code.
 
 It also warns of what will break, such as a disk that fills or a certificate
 that expires. --without 2 only checks whether broker 2 can be stopped now, and
@@ -118,6 +120,7 @@ func (a *app) addDoctorFlags(cmd *cobra.Command, flags *doctorFlags) {
 	f.Uint32Var(&flags.maxFetch, "max-fetch", defaultFetch,
 		"`MiB` of records that each poll may read for time lags, samples and history; 0 reads none")
 	f.StringVar(&flags.since, "since", "", "also find the incidents since this `time`, such as 2h, 22:30 or 2026-12-26T22:30")
+	f.StringVar(&flags.until, "until", "", "leave out the incidents that began after this `time`, and end the history of --since there")
 	flags.watch.add(cmd)
 	f.StringArrayVar(&flags.without, "without", nil, "only check whether the nodes with these `ids` can be stopped now, such as 2 or 2,5")
 	flags.gate.add(cmd)

@@ -27,7 +27,7 @@ func namesCheck(args []string) bool {
 }
 
 // askingFlags are the flags of doctor that only have an effect while it asks a cluster.
-const askingFlags = `for since watch metrics interval max-fetch write
+const askingFlags = `for since until watch metrics interval max-fetch write
 	group.filter group.exclude topic.filter topic.exclude registry value-schema key-schema`
 
 // recheck shows a saved check.

@@ -27,9 +27,33 @@ func parseSince(text string, now time.Time) (time.Time, error) {
 	return time.UnixMilli(max(covered.From, 0)), nil
 }
 
-// askForHistory applies --since.
+// parseUntil returns the time of --until. A date includes its day. A time of day that is still to come is that of yesterday,
+// if the history has that.
+func parseUntil(text string, since, now time.Time) (time.Time, error) {
+	covered, isTime, err := parseBound(text, now)
+	if err != nil || !isTime {
+		return now, fmt.Errorf("--until: expected a time such as 1h, 23:30 or 2026-12-26T23:30, found %q", text)
+	}
+	if covered.From > now.UnixMilli() && text[0] != '-' {
+		if earlier, _, _ := parseBound(text, now.AddDate(0, 0, -1)); earlier.From > since.UnixMilli() {
+			covered = earlier
+		}
+	}
+	if covered.To-1 <= since.UnixMilli() {
+		return now, fmt.Errorf("--until %s is not after --since", text)
+	}
+	return time.UnixMilli(covered.To - 1), nil
+}
+
+// askForHistory applies --since and --until.
 func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) (err error) {
-	if !flags.watch.changed("since") {
+	hasEnd := flags.watch.changed("until")
+	switch {
+	case hasEnd && !flags.watch.changed("since"):
+		return errors.New("--until needs --since")
+	case hasEnd && flags.watch.isOn():
+		return errors.New("--until leaves out the present; use it without --watch, --metrics, --ui and --tui")
+	case !flags.watch.changed("since"):
 		return nil
 	}
 	if flags.watch.metrics != "" || flags.watch.on && !flags.ui.given() {
@@ -43,7 +67,11 @@ func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) (err erro
 			bar.Show(done, total, unit)
 		}
 	}
-	source.Since, err = parseSince(flags.since, time.Now())
+	now := time.Now()
+	if source.Since, err = parseSince(flags.since, now); err != nil || !hasEnd {
+		return err
+	}
+	source.Until, err = parseUntil(flags.until, source.Since, now)
 	return err
 }
 

@@ -24,6 +24,9 @@ func (a *app) paceCheck(source *survey.Source, r *report.Report, flags *doctorFl
 	if !flags.watch.changed("for") {
 		patience := &survey.Patience{Longest: flags.period, Waits: r.Waits, Show: show}
 		patience.Apply(source)
+		if !source.Until.IsZero() && source.Until.Before(time.Now()) {
+			source.Prolong = nil // the present is not asked for
+		}
 		return
 	}
 	pause, end := source.Pause, time.Time{}

@@ -97,7 +97,7 @@ func (f *gateFlags) judge(p *pipeline, usual error) error {
 	if hasFailed {
 		blind = append(blind, usual.Error())
 	}
-	v := f.gate.Judge(p.report.Findings(), blind)
+	v := f.gate.Judge(p.report.Decisive(), blind)
 	p.app.noteUnused(p.report)
 	f.maxLag.noteUnused(p.app, p.report)
 	if n := len(v.Allowed); n > 0 && f.baselines == nil {

@@ -157,7 +157,7 @@ func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (e
 	if format != "list" || timeline {
 		p.noteVerdict()
 	}
-	if err = cmp.Or(err, p.report.Err()); err == nil && finding.HasErrors(all) {
+	if err = cmp.Or(err, p.report.Err()); err == nil && finding.HasErrors(p.report.Decisive()) {
 		return env.ErrDamage
 	}
 	return err

@@ -33,6 +33,13 @@ type Partition struct {
 	Group          string
 	Reader, Writer string // the last clients; "" if there is none
 	Lines          [stages]Line
+	Detail         *Detail // nil if nothing is known between the steps
+}
+
+// Detail has the offsets of the stages at any time up to its end.
+type Detail struct {
+	Offset func(stage int, at time.Time) int64
+	Until  time.Time
 }
 
 // Unknown is an offset that the traffic has not shown.

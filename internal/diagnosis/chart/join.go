@@ -28,7 +28,9 @@ func (h *Data) Then(later *Data) *Data {
 	both := &Data{Start: h.Start, End: model.Later(h.End, later.End), Asked: h.Asked, IsFull: h.IsFull || later.IsFull}
 	both.Step = max(both.End.Sub(both.Start)/maxSamples, h.Step)
 	add := func(first, second *Partition) {
-		both.Add(new(*cmp.Or(second, first)), func(stage int, at time.Time) int64 {
+		joined := new(*cmp.Or(second, first))
+		joined.Detail = cmp.Or(first, second).Detail
+		both.Add(joined, func(stage int, at time.Time) int64 {
 			if first == nil || second != nil && at.After(h.End) {
 				return later.offsetAt(&second.Lines[stage], at)
 			}

@@ -55,6 +55,15 @@ func (h *Data) HighestLag(p *Partition, from, to time.Time) (highest int64) {
 	return highest
 }
 
+// Resolution returns the shortest step that Between can have.
+func (h *Data) Resolution() time.Duration {
+	const finest = 5 * time.Second // the usual time between commits
+	if slices.ContainsFunc(h.Partitions, func(p *Partition) bool { return p.Detail != nil }) {
+		return min(h.Step, finest)
+	}
+	return h.Step
+}
+
 // Between returns the partitions in the samples that cover a time. Data with clients stays whole.
 func (h *Data) Between(from, to time.Time) *Data {
 	if len(h.Clients) > 0 || h.Step <= 0 || !from.Before(h.End) || !to.After(h.Start) {
@@ -62,15 +71,21 @@ func (h *Data) Between(from, to time.Time) *Data {
 	}
 	part := *h
 	part.Partitions = nil
+	part.Step = min(h.Step, max(h.Resolution(), to.Sub(from)/maxSamples))
 	if from.After(h.Start) {
-		part.Start = h.Start.Add(from.Sub(h.Start).Truncate(h.Step))
+		part.Start = h.Start.Add(from.Sub(h.Start).Truncate(part.Step))
 	}
 	if to.Before(h.End) {
 		part.End = to
 	}
 	for _, p := range h.Partitions {
 		cut := new(*p)
-		part.Add(cut, func(stage int, at time.Time) int64 { return h.offsetAt(&p.Lines[stage], at) })
+		part.Add(cut, func(stage int, at time.Time) int64 {
+			if p.Detail != nil && !at.After(p.Detail.Until) {
+				return p.Detail.Offset(stage, at)
+			}
+			return h.offsetAt(&p.Lines[stage], at)
+		})
 		for stage, l := range p.Lines {
 			cut.Lines[stage].Until = l.Until
 		}

@@ -110,7 +110,7 @@ func (t *Track) measure(before int64, p Point, pause time.Duration) bool {
 	if !hasEnd {
 		return false
 	}
-	a, isAtEnd := t.arrival(p.Offset-1), end+blur <= p.Offset
+	a, isAtEnd := t.arrival(max(p.Offset-1, 0)), end+blur <= p.Offset
 	l, ok := t.latenessOf(a, at, before < a.from, isAtEnd)
 	if !ok {
 		return false

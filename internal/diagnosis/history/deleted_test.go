@@ -84,7 +84,7 @@ func TestSlowGroupLeapsOverDeletedRecords(t *testing.T) {
 }
 
 func TestCommitBeforeTheFirstRecordIsOfAFormerTopic(t *testing.T) {
-	c := newCurve(newHour().log, millis(3600))
+	c := newLog(newHour().log, millis(3600))
 	var commit traffic.Mark
 	variant.Check(t, func() {
 		commit = traffic.Mark{At: millis(-60), Offset: 7}

@@ -21,10 +21,10 @@ const (
 )
 
 // hasDeleted reports whether the record at an offset is gone, and not because of compaction.
-func (c *curve) hasDeleted(offset int64) bool { return offset < c.Start && !c.Compacted }
+func (c *partitionLog) hasDeleted(offset int64) bool { return offset < c.Start && !c.Compacted }
 
 // beginsAfter reports whether a commit is from a former log, because the record at offset 0 is newer.
-func (c *curve) beginsAfter(commit traffic.Mark) bool {
+func (c *partitionLog) beginsAfter(commit traffic.Mark) bool {
 	isFirst := func(x traffic.Probe) bool { return x.Offset == 0 && duration(x.Written-commit.At) >= leastLead }
 	return commit.Offset > 0 && slices.ContainsFunc(c.Probes, isFirst)
 }
@@ -41,7 +41,7 @@ func (r *Replay) isOutrun(t *track, i int, wasAway bool) bool {
 // cannot have moved its start there later.
 func (t *track) resumesAtStart(i int, now int64) bool {
 	log, last, next := t.log, t.commits[i-1], t.commits[i]
-	if next.Offset <= log.Start || len(log.ends) == 0 {
+	if next.Offset <= log.Start || !log.isDated() {
 		return false // programs delete up to the commits of their groups
 	}
 	if _, hasSize := log.settings.Limit("retention.bytes"); hasSize || log.settings == nil {
@@ -49,7 +49,7 @@ func (t *track) resumesAtStart(i int, now int64) bool {
 	}
 	retention, expires := log.settings.Duration("retention.ms")
 	if expires && duration(now-last.At) >= retention {
-		return duration(next.At-log.ends[0].At) >= retention // the deleted ones had expired by then
+		return duration(next.At-log.first().At) >= retention // the deleted ones had expired by then
 	}
 	return duration(next.At-last.At) > 2*t.pause // the start of a job's log is always in one of its pauses
 }
@@ -113,7 +113,7 @@ func (t *track) findChases() (leaps []int) {
 			steps, paces = append(steps, c.Offset-before.Offset), append(paces, pace(before, c))
 		}
 	}
-	ends := t.log.ends
+	ends := t.log.ends.Steps()
 	if len(steps) < leastChases*witnesses || len(ends) < 2 {
 		return nil
 	}
@@ -133,7 +133,7 @@ func (t *track) findChases() (leaps []int) {
 	if len(leaps) < leastChases {
 		return nil
 	}
-	mean, written := pace(t.commits[leaps[0]], t.commits[leaps[len(leaps)-1]]), pace(ends[0], ends[len(ends)-1])
+	mean, written := pace(t.commits[leaps[0]], t.commits[leaps[len(leaps)-1]]), pace(t.log.first(), markOf(ends[len(ends)-1]))
 	if written < 2*usual || mean > 2*written || written > 2*mean {
 		return nil
 	}
@@ -142,7 +142,7 @@ func (t *track) findChases() (leaps []int) {
 
 // isBehind reports whether a commit leaves records that have waited for long.
 func (t *track) isBehind(c traffic.Mark) bool {
-	return t.log.ends.at(c.At-longPause.Milliseconds()) > c.Offset+flow.Markers
+	return t.log.reached(c.At-longPause.Milliseconds()) > c.Offset+flow.Markers
 }
 
 // pace returns the offsets per millisecond between two commits.

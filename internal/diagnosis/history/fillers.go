@@ -26,11 +26,10 @@ func (p *History) hasTransactions(topic string, present *model.Cluster) bool {
 
 // withoutFillers returns the log of a track as its group sees it: the fillers at which it pauses arrive with the
 // record after them.
-func (r *Replay) withoutFillers(t *track) *curve {
-	c := *t.log
-	c.ends = slices.Clone(c.ends)
+func (r *Replay) withoutFillers(t *track) *partitionLog {
+	steps := slices.Clone(t.log.ends.Steps())
 	for i, last := range t.commits {
-		next := traffic.Mark{At: r.history.to, Offset: c.End}
+		next := traffic.Mark{At: r.history.to, Offset: t.log.End}
 		if i+1 < len(t.commits) {
 			next = t.commits[i+1]
 		}
@@ -38,12 +37,20 @@ func (r *Replay) withoutFillers(t *track) *curve {
 			continue
 		}
 		end := r.firstRecord(t, last, next)
-		j := sort.Search(len(c.ends), func(j int) bool { return c.ends[j].Offset > last.Offset })
-		for ; j < len(c.ends) && c.ends[j].Offset <= end; j++ {
-			c.ends[j].Offset = last.Offset
+		j := sort.Search(len(steps), func(j int) bool { return steps[j].End > last.Offset })
+		for ; j < len(steps) && steps[j].End <= end; j++ {
+			steps[j].End = last.Offset
 		}
 	}
-	return &c
+	if slices.Equal(steps, t.log.ends.Steps()) {
+		return t.log // the groups of a topic share it
+	}
+	readable := *t.log
+	readable.ends = flow.Curve{}
+	for _, s := range steps {
+		readable.ends.Extend(time.Unix(0, s.First), time.Unix(0, s.Last), s.End)
+	}
+	return &readable
 }
 
 // firstRecord returns the offset after the likely fillers at which a group has stayed between two commits.
@@ -57,19 +64,19 @@ func (r *Replay) firstRecord(t *track, last, next traffic.Mark) int64 {
 		}
 	}
 	if t.log.isTransactional {
-		return min(t.log.ends.at(last.At), last.Offset+flow.Markers)
+		return min(t.log.reached(last.At), last.Offset+flow.Markers)
 	}
 	return last.Offset
 }
 
 // wakingRecord returns the record that has ended a pause: the log was silent for at least half of the pause, and the
 // same members have committed that record at once. A consumer that hangs would only do so by chance.
-func (r *Replay) wakingRecord(log *curve, last, next traffic.Mark) (offset int64, ok bool) {
+func (r *Replay) wakingRecord(log *partitionLog, last, next traffic.Mark) (offset int64, ok bool) {
 	half := (next.At - last.At) / 2
-	offset = log.ends.at(last.At + half)
-	_, _, from := log.arrival(offset - 1)
-	to, _, _ := log.arrival(offset)
-	isWoken := to-from >= half && duration(next.At-to) <= wakeTime && offset < next.Offset
+	offset = log.reached(last.At + half)
+	_, _, from, _ := log.ends.Arrival(offset - 1)
+	to, _, _, ok := log.ends.Arrival(offset)
+	isWoken := ok && to.Sub(from) >= duration(half) && time.UnixMilli(next.At).Sub(to) <= wakeTime && offset < next.Offset
 	return offset, isWoken && !r.hasChanged(last.At, next.At)
 }
 

@@ -20,7 +20,7 @@ type commit struct {
 	track, index int32
 }
 
-// startFlows gives the cursors of the replay their flows. Unless the history is in the background, these know their
+// startFlows gives the cursors of the replay their flows. If the history is judged, these know their
 // habits from all of its time: the first pause of a periodic job is as usual as the last one.
 func (r *Replay) startFlows() {
 	r.flows = player{r.tracks, r.commitsInOrder()}
@@ -32,7 +32,7 @@ func (r *Replay) startFlows() {
 		habits[t.Topic] = new(t.cursor.Flow.Habits())
 		t.pause = habits[t.Topic].Pause()
 	}
-	if r.history.Background {
+	if !r.history.IsJudged() {
 		return // its only round is at the end
 	}
 	r.flows.commits = all
@@ -52,15 +52,11 @@ func (r *Replay) joinFlows() {
 }
 
 // written returns the timestamps of the records of a track. Without probes, only the rounds have found some.
-func (t *track) written() (c flow.Curve) {
-	all := t.readable.ends
-	if len(all) == 0 && t.present != nil && t.present.Track != nil {
+func (t *track) written() flow.Curve {
+	if !t.log.isDated() && t.present != nil && t.present.Track != nil {
 		return t.present.Track.Dated()
 	}
-	for i, m := range all {
-		c.Extend(time.UnixMilli(all[max(i-1, 0)].At), time.UnixMilli(m.At), m.Offset)
-	}
-	return c
+	return t.readable.ends
 }
 
 // commitsInOrder returns the commits that show the rhythm of the group.

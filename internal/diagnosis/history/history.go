@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/traffic"
@@ -19,17 +20,17 @@ type History struct {
 	// Differing are the groups whose present offsets contradict the history. They have no replay.
 	Differing []string
 
-	from, to int64
-	curves   map[model.Place]*curve
-	present  *model.Cluster
+	from, end, to int64
+	logs          map[model.Place]*partitionLog
+	present       *model.Cluster
 }
 
 // track is the offset of a group in a partition.
 type track struct {
 	model.Place
 	commits   marks
-	log       *curve
-	readable  *curve           // log without fillers; nil until the replay starts
+	log       *partitionLog
+	readable  *partitionLog    // log without fillers; nil until the replay starts
 	backlog   *traffic.Backlog // in the present; nil if it is unknown
 	pause     time.Duration    // the usual one of its flow
 	present   *model.Cursor    // nil if the group has none
@@ -38,12 +39,13 @@ type track struct {
 	chased    []int            // see chasedCommits; nil until they are needed
 
 	cursor            *model.Cursor
-	played, playedLog int // commits and ends
+	played, playedLog int // commits and steps
 }
 
 // New prepares a history. The present state of its cluster has the members and offsets that have not changed in it.
 func New(h *traffic.History, present *model.Cluster) *History {
-	p := &History{History: h, from: h.From.UnixMilli(), to: h.To.UnixMilli(), curves: map[model.Place]*curve{}, present: present}
+	p := &History{History: h, logs: map[model.Place]*partitionLog{}, present: present}
+	p.from, p.end, p.to = h.From.UnixMilli(), h.End().UnixMilli(), h.To.UnixMilli()
 	p.findEventTimes()
 	for _, log := range h.Logs {
 		place := model.Place{Topic: log.Topic, Index: log.Partition}
@@ -51,10 +53,10 @@ func New(h *traffic.History, present *model.Cluster) *History {
 			log = new(*log)
 			log.Probes = nil
 		}
-		p.curves[place] = newCurve(log, p.to)
-		p.curves[place].isTransactional = p.hasTransactions(log.Topic, present)
+		p.logs[place] = newLog(log, p.to)
+		p.logs[place].isTransactional = p.hasTransactions(log.Topic, present)
 		if t := present.Topic(log.Topic); t != nil {
-			p.curves[place].settings = t.Settings
+			p.logs[place].settings = t.Settings
 		}
 	}
 	cursors := map[*model.Group][]*model.Cursor{}
@@ -71,6 +73,14 @@ func New(h *traffic.History, present *model.Cluster) *History {
 		p.Replays = append(p.Replays, r)
 	}
 	return p
+}
+
+// IsJudged reports whether the replays have rounds before their end, in which incidents show.
+func (p *History) IsJudged() bool { return !p.Background || p.Named }
+
+// step returns the time between the even rounds.
+func (p *History) step() time.Duration {
+	return max(p.Step, duration((p.end-p.from)/mostRounds), time.Millisecond)
 }
 
 // findEventTimes tells the present which timestamps the history contradicts, before any of them dates a record.
@@ -114,17 +124,17 @@ func (r *Replay) addTracks(present []*model.Cursor) {
 		if len(t.commits) == 0 {
 			continue // its transactions were aborted
 		}
-		if t.log = p.curves[t.Place]; t.log == nil {
-			t.log = &curve{LogHistory: &traffic.LogHistory{}}
-		} else if len(t.log.ends) == 0 || p.hasOtherTimes(t.log.LogHistory, t.commits) {
-			t.log.ends, p.Untimed = nil, lists.AppendNew(p.Untimed, t.Topic)
+		if t.log = p.logs[t.Place]; t.log == nil {
+			t.log = &partitionLog{LogHistory: &traffic.LogHistory{}}
+		} else if !t.log.isDated() || p.hasOtherTimes(t.log.LogHistory, t.commits) {
+			t.log.ends, p.Untimed = flow.Curve{}, lists.AppendNew(p.Untimed, t.Topic)
 		}
 		r.tracks, seen[t.Place] = append(r.tracks, t), t
 	}
 	for _, u := range present {
 		place := u.Partition.Place
-		if offset, ok := u.Offset(); ok && seen[place] == nil && p.curves[place] != nil {
-			seen[place] = &track{Place: place, commits: marks{{At: r.begin, Offset: offset}}, log: p.curves[place], isUndated: true}
+		if offset, ok := u.Offset(); ok && seen[place] == nil && p.logs[place] != nil {
+			seen[place] = &track{Place: place, commits: marks{{At: r.begin, Offset: offset}}, log: p.logs[place], isUndated: true}
 			r.tracks = append(r.tracks, seen[place])
 		}
 		if t := seen[place]; t != nil {

@@ -35,7 +35,7 @@ func (r *Replay) leapBefore(t *track, i int) (x model.Leap, ok bool) {
 		x.WasAway = r.wasAway(before.At, last.At)
 		return x, true
 	case last.Offset < 0:
-		x.Kind, x.From, x.To = model.Erased, before.Offset, t.log.ends.at(last.At)
+		x.Kind, x.From, x.To = model.Erased, before.Offset, t.log.reached(last.At)
 		return x, x.To > x.From+flow.Markers && next.Offset >= x.To
 	case t.log.hasDeleted(last.Offset):
 		x.Kind, x.From, x.To = model.Outrun, last.Offset, min(next.Offset, t.log.Start)
@@ -61,13 +61,13 @@ func (r *Replay) beginsAgain(t *track, last, next traffic.Mark) bool {
 // isAheadAlone reports whether the commits up to an index are older than their last records, unlike those around
 // them. If the clock of a producer is ahead, they are too.
 func (t *track) isAheadAlone(i int) bool {
-	lead, end, first := t.lead(t.commits[i]), t.log.estimate(t.commits[i].At), i
+	lead, end, first := t.lead(t.commits[i]), t.log.likelyEnd(t.commits[i].At), i
 	if duration(lead) < leastLead {
 		return false
 	}
 	for first > 0 && t.commits[first-1].Offset > end {
 		first--
-		end = t.log.estimate(t.commits[first].At)
+		end = t.log.likelyEnd(t.commits[first].At)
 	}
 	if first < witnesses {
 		return false
@@ -78,15 +78,14 @@ func (t *track) isAheadAlone(i int) bool {
 
 // lead estimates the milliseconds from a commit to the timestamp of the record before its offset. It is 0 if that is unknown.
 func (t *track) lead(c traffic.Mark) int64 {
-	earliest, likely, _ := t.log.arrival(c.Offset - 1)
-	if earliest == 0 {
-		return 0
+	if _, likely, _, ok := t.log.ends.Arrival(c.Offset - 1); ok {
+		return likely.UnixMilli() - c.At
 	}
-	return likely - c.At
+	return 0
 }
 
 // atMost returns an offset that the log had not passed at a time, even if the clocks differ a little.
-func (c *curve) atMost(at int64) int64 {
+func (c *partitionLog) atMost(at int64) int64 {
 	i := sort.Search(len(c.Probes), func(i int) bool { return duration(c.Probes[i].Written-at) >= leastLead/2 })
 	if i == len(c.Probes) {
 		return c.End

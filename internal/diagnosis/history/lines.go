@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,37 +32,75 @@ type Course struct {
 	Deleted []string `json:"-"`
 }
 
-// Lag returns the sum of the partitions of a group. Between the probes of a log, it is an estimate.
-func (r *Replay) Lag() Course {
-	p := r.history
-	l := Course{Group: r.Name, Complete: r.Begin().UTC(), Curve: slices.Repeat([]int64{chart.Unknown}, lagSteps), Peak: chart.Unknown}
-	var times []int64
+// Point is the lag of a group at a time.
+type Point struct {
+	At      time.Time
+	Records int64
+}
+
+// Lags returns the sum of the partitions of a group from a time on, as far as it is known. It has even steps, and the
+// last moment of each long pause. Between the probes of a log, it is an estimate.
+func (r *Replay) Lags(from time.Time) (all []Point) {
+	first, end := max(from.UnixMilli(), r.history.from), r.history.end
+	times := append(slices.Clone(r.Probed), end)
 	for i := range int64(lagSteps) {
-		times = append(times, p.from+scale(p.to-p.from, 2*i+1, 2*lagSteps))
+		times = append(times, first+(end-first)*(2*i+1)/(2*lagSteps))
 	}
 	for _, t := range r.tracks {
 		times = append(times, t.pauseEnds()...)
-		hasLostTimes, commitsLate := t.hasLostTimes(r.begin), r.commitsLate(t)
-		if hasLostTimes || commitsLate { // the commits are then the best evidence of the lag
-			times = append(times, t.beforeLargestStep(r.begin))
+		if len(t.commits) > 1 { // the first commit can be far behind
+			times = append(times, t.commits[1].At-1)
 		}
-		if hasLostTimes {
-			l.Deleted = lists.AppendNew(l.Deleted, t.Topic)
-		}
-		l.AtLeast = l.AtLeast || slices.Contains(p.Untimed, t.Topic) || commitsLate
 	}
-	l.AtLeast = l.AtLeast || l.Deleted != nil || r.begin > p.from
 	slices.Sort(times)
-	for _, at := range append(slices.Compact(times), p.to) {
-		if at < r.begin || at > p.to {
-			continue
-		}
-		i, lag := min(scale(lagSteps, at-p.from, max(p.to-p.from, 1)), lagSteps-1), r.lagAt(at)
-		if l.Curve[i] = max(l.Curve[i], lag); lag > l.Peak {
-			l.Peak, l.PeakAt = lag, time.UnixMilli(at).UTC()
+	for _, at := range slices.Compact(times) {
+		isCovered := max(first, r.begin) <= at && at <= end
+		if lag := r.lagAt(at); lag >= 0 && isCovered {
+			all = append(all, Point{time.UnixMilli(at), lag})
 		}
 	}
-	return l
+	return all
+}
+
+// Course returns the lags of the whole history with the peak that the judge has measured in its rounds. Incidents have
+// that figure, so an estimate only exceeds it while the group is prompt. It is negative for a group without incidents.
+func (r *Replay) Course(judged int64) Course {
+	p, lags := r.history, r.Lags(r.history.From)
+	c := Course{Group: r.Name, Complete: r.Begin().UTC(), Curve: slices.Repeat([]int64{chart.Unknown}, lagSteps)}
+	c.Deleted, c.AtLeast = r.unknownLags()
+	if len(lags) == 0 {
+		c.Peak = chart.Unknown
+		return c
+	}
+	c.Peak = judged
+	isEstimated := judged < 0 || slices.ContainsFunc(r.tracks, r.commitsLate) // the replay has no flow before a commit
+	part := func(at time.Time) *int64 {
+		return &c.Curve[min(lagSteps*(at.UnixMilli()-p.from)/max(p.end-p.from, 1), lagSteps-1)]
+	}
+	for _, v := range lags {
+		isLate := func(t *track) bool { return !t.isPrompt(v.At.UnixMilli()) }
+		if isEstimated || !slices.ContainsFunc(r.tracks, isLate) {
+			c.Peak = max(c.Peak, v.Records)
+		}
+	}
+	for _, v := range lags {
+		*part(v.At) = max(*part(v.At), min(v.Records, c.Peak))
+	}
+	// The judge returns a peak in the rounds after it, so the estimates have the better time.
+	c.PeakAt = slices.MaxFunc(lags, func(a, b Point) int { return cmp.Compare(a.Records, b.Records) }).At.UTC()
+	*part(c.PeakAt) = c.Peak
+	return c
+}
+
+// unknownLags returns Course.Deleted and Course.AtLeast.
+func (r *Replay) unknownLags() (deleted []string, atLeast bool) {
+	for _, t := range r.tracks {
+		if t.hasLostTimes(r.begin) {
+			deleted = lists.AppendNew(deleted, t.Topic)
+		}
+		atLeast = atLeast || slices.Contains(r.history.Untimed, t.Topic) || r.commitsLate(t)
+	}
+	return deleted, atLeast || deleted != nil || r.begin > r.history.from
 }
 
 // EndingWith returns the course with the lag that a later round has measured. If that has partitions without a commit,
@@ -77,35 +116,11 @@ func (c Course) EndingWith(lag int64, at time.Time, lacksCommits bool) Course {
 	return c
 }
 
-// LastLags calls a function with the lag at evenly spaced times in the last part of the history, as far as it is known.
-// The steps of Lag would be too coarse for that, and have their highest values.
-func (r *Replay) LastLags(length time.Duration, visit func(at time.Time, lag int64)) {
-	to := r.history.to
-	from := max(to-length.Milliseconds(), r.begin)
-	for i := int64(1); i <= lagSteps && from < to; i++ {
-		at := from + scale(to-from, i, lagSteps)
-		if lag := r.lagAt(at); lag >= 0 {
-			visit(time.UnixMilli(at), lag)
-		}
-	}
-}
-
-// beforeLargestStep returns the moment before the commit that has passed most offsets since a time.
-func (t *track) beforeLargestStep(begin int64) int64 {
-	at, most := begin, int64(0)
-	for i := max(t.commits.upTo(begin), 1); i < len(t.commits); i++ {
-		if before, c := t.commits[i-1], t.commits[i]; before.Offset >= 0 && c.Offset-before.Offset > most {
-			at, most = c.At-1, c.Offset-before.Offset
-		}
-	}
-	return at
-}
-
 // hasLostTimes reports whether the group has been at deleted records since a time. Nothing shows when these had arrived.
 func (t *track) hasLostTimes(begin int64) bool {
 	since := t.commits[max(t.commits.upTo(begin)-1, 0):]
 	isAtDeleted := func(c traffic.Mark) bool {
-		return c.Offset >= 0 && t.log.hasDeleted(c.Offset+flow.Markers) && t.log.estimate(max(c.At, begin)) < 0
+		return c.Offset >= 0 && t.log.hasDeleted(c.Offset+flow.Markers) && t.log.likelyEnd(max(c.At, begin)) < 0
 	}
 	return slices.ContainsFunc(since, isAtDeleted)
 }
@@ -115,52 +130,58 @@ func (r *Replay) commitsLate(t *track) bool {
 	first := t.commits[0]
 	before := first.At - flow.Default.Milliseconds()
 	i := slices.IndexFunc(r.Changes, func(c traffic.GroupChange) bool { return len(c.Members) > 0 })
-	return i >= 0 && max(r.Changes[i].At, r.begin) < before && t.log.ends.at(before) > t.log.Start
+	return i >= 0 && max(r.Changes[i].At, r.begin) < before && t.log.reached(before) > t.log.Start
 }
 
 func (r *Replay) lagAt(at int64) int64 {
 	sum := int64(chart.Unknown)
 	for _, t := range r.tracks {
-		if offset, end := t.commits.at(at), t.log.estimate(at); min(offset, end) >= 0 {
+		if offset, end := t.commits.at(at), t.log.likelyEnd(at); min(offset, end) >= 0 {
 			sum = max(sum, 0) + max(end-offset, 0)
 		}
 	}
 	return sum
 }
 
-// Lines returns the course of the partitions for pictures. If there are too many, it prefers some groups.
+// Lines returns the course of the partitions for pictures. If there are too many, it prefers some groups, which also have details.
 func (p *History) Lines(prefers func(group string) bool) *chart.Data {
-	h := &chart.Data{Start: p.From, End: p.To, Step: max(p.To.Sub(p.From)/lineSteps, 1), Asked: true}
+	h := &chart.Data{Start: p.From, End: p.End(), Step: max(p.End().Sub(p.From)/lineSteps, 1), Asked: true}
 	isRead := map[model.Place]bool{}
 	for _, isPreferred := range []bool{true, false} {
 		for _, r := range p.Replays {
 			for _, t := range r.tracks {
 				if isRead[t.Place] = true; prefers(r.Name) == isPreferred {
-					addLines(h, t, r.Name, r.begin)
+					addLines(h, t, r.Name, r.begin, isPreferred)
 				}
 			}
 		}
 	}
 	for _, log := range p.Logs {
 		place := model.Place{Topic: log.Topic, Index: log.Partition}
-		if c := p.curves[place]; !isRead[place] && len(c.ends) > 0 && c.ends[0].Offset < log.End {
-			addLines(h, &track{Place: place, log: c}, "", p.from)
+		if c := p.logs[place]; !isRead[place] && c.isDated() && c.first().Offset < log.End {
+			addLines(h, &track{Place: place, log: c}, "", p.from, false)
 		}
 	}
 	return h
 }
 
-func addLines(h *chart.Data, t *track, group string, begin int64) {
-	if h.IsFull = len(h.Partitions) == mostLines; h.IsFull || len(t.log.ends) == 0 {
+func addLines(h *chart.Data, t *track, group string, begin int64, hasDetail bool) {
+	if h.IsFull = len(h.Partitions) == mostLines; h.IsFull || !t.log.isDated() {
 		return
 	}
-	h.Add(&chart.Partition{Place: t.Place, Group: group}, func(stage int, when time.Time) int64 {
+	log, commits := t.log, t.commits // the track has the model of its replay
+	offset := func(stage int, when time.Time) int64 {
 		switch at := when.UnixMilli(); {
-		case stage == chart.Written && at >= t.log.ends[0].At:
-			return max(t.log.estimate(at), min(t.commits.at(at), t.log.End))
+		case stage == chart.Written && at >= log.first().At:
+			return max(log.likelyEnd(at), min(commits.at(at), log.End))
 		case stage == chart.Committed && at >= begin:
-			return t.commits.at(at)
+			return commits.at(at)
 		}
 		return chart.Unknown
-	})
+	}
+	lines := &chart.Partition{Place: t.Place, Group: group}
+	if hasDetail {
+		lines.Detail = &chart.Detail{Offset: offset, Until: h.End}
+	}
+	h.Add(lines, offset)
 }

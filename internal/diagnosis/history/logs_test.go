@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/diagnosis/chart"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/testkit/state"
 	"github.com/kscope/kscope/internal/testkit/variant"
@@ -17,11 +18,11 @@ func TestEndOfALogNeverGoesBack(t *testing.T) {
 		log = traffic.LogHistory{End: 90}
 		log.Probes = []traffic.Probe{{Asked: 10, Written: 12}, {Asked: 20, Offset: 40, Written: 22}}
 	}, func() any {
-		return lists.Each(newCurve(&log, 99).ends, func(m traffic.Mark) int64 { return m.Offset })
-	}, "[0 0 1 40 40 41 90]", variant.Changes{
-		"[0 0 1 90]: a timestamp out of order":  func() { log.Probes[0].Written = 50 },
-		"[60 60 61 90]: an offset out of order": func() { log.Probes[0].Offset = 60 },
-		"[6 40 40 41 90]: deleted records":      func() { log.Start, log.Probes[0].Offset = 5, 5 },
+		return lists.Each(newLog(&log, 99).ends.Steps(), func(s flow.Step) int64 { return s.End })
+	}, "[0 1 40 41 90]", variant.Changes{
+		"[0 1 90]: a timestamp out of order": func() { log.Probes[0].Written = 50 },
+		"[60 61 90]: an offset out of order": func() { log.Probes[0].Offset = 60 },
+		"[6 40 41 90]: deleted records":      func() { log.Start, log.Probes[0].Offset = 5, 5 },
 	})
 }
 
@@ -61,7 +62,7 @@ func TestPresentHasTheOffsetsThatHaveNotChanged(t *testing.T) {
 		if p := h.history(); p.Differing != nil {
 			return "differs"
 		}
-		return h.history().Replays[0].Lag().Peak
+		return h.history().Replays[0].lagAt(millis(3600))
 	}, "3600", variant.Changes{
 		"differs: it has read records of the history": func() { offsets = "orders/0=600" },
 		"differs: the history lacks that commit":      func() { h, offsets = newHour(), "orders/0=3599" },
@@ -71,13 +72,15 @@ func TestPresentHasTheOffsetsThatHaveNotChanged(t *testing.T) {
 	})
 }
 
-func TestLagIsOnlyKnownInTheCompleteHistory(t *testing.T) {
+func TestCourseHasThePeakOfTheJudge(t *testing.T) {
 	var h hour
+	var judged int64
 	variant.Check(t, func() {
-		h = newHour()
+		h, judged = newHour(), 101
 		h.pause(100, 200)
-	}, func() any { return h.history().Replays[0].Lag().Peak }, "99", variant.Changes{
-		"5: before a gap": func() { h.group.Complete = millis(300) },
+	}, func() any { return slices.Max(h.history().Replays[0].Course(judged).Curve) }, "101", variant.Changes{
+		"90: the estimate is above the peak of the judge": func() { judged = 90 },
+		"5: before a gap": func() { h.group.Complete, judged = millis(300), 0 },
 	})
 }
 

@@ -44,7 +44,7 @@ func (p *History) differing(present map[*model.Group][]*model.Cursor) (names []s
 // differs reports whether a present offset contradicts its commits, which may be nil and are complete from a time on.
 func (p *History) differs(u *model.Cursor, past *traffic.CommitHistory, begin int64) bool {
 	offset, ok := u.Offset()
-	log := p.curves[u.Partition.Place]
+	log := p.logs[u.Partition.Place]
 	if !ok || log == nil {
 		return false // its topic is not a part of the history
 	}

@@ -81,10 +81,12 @@ func (r *Replay) start(c *model.Cluster) {
 // plan returns the times of the rounds, and whether each is one of the even steps.
 func (r *Replay) plan() map[int64]bool {
 	p, all := r.history, map[int64]bool{}
-	step := max(p.Step.Milliseconds(), (p.to-p.from)/mostRounds, 1)
+	if !p.IsJudged() {
+		return map[int64]bool{p.to: true}
+	}
 	for i, c := range r.Changes {
 		isLast := i+1 == len(r.Changes)
-		if isLast || len(r.Changes) <= mostRounds || r.Changes[i+1].At-c.At >= step/2 {
+		if isLast || len(r.Changes) <= mostRounds || duration(r.Changes[i+1].At-c.At) >= p.step()/2 {
 			all[c.At], all[r.Changes[min(i+1, len(r.Changes)-1)].At-1] = false, false
 		}
 	}
@@ -93,11 +95,10 @@ func (r *Replay) plan() map[int64]bool {
 			all[at] = false
 		}
 	}
-	for at := p.from; at < p.to; at += step {
+	for _, at := range slices.Concat(p.Times(p.step()), r.Probed, []int64{p.end, p.to}) {
 		all[at] = true
 	}
-	maps.DeleteFunc(all, func(at int64, _ bool) bool { return p.Background || at < r.begin || at > p.to })
-	all[p.to] = true
+	maps.DeleteFunc(all, func(at int64, _ bool) bool { return at < r.begin || at > p.to })
 	return all
 }
 
@@ -106,7 +107,7 @@ func (t *track) pauseEnds() (all []int64) {
 	least := max(longPause, t.pause*3/2)
 	for i, c := range t.commits[1:] {
 		before := t.commits[i]
-		if duration(c.At-before.At) >= least && t.log.ends.at(c.At-longPause.Milliseconds()) > before.Offset {
+		if duration(c.At-before.At) >= least && t.log.reached(c.At-longPause.Milliseconds()) > before.Offset {
 			all = append(all, c.At-1)
 		}
 	}
@@ -126,11 +127,15 @@ func (r *Replay) advance(now int64, isStep bool) (isCalm bool) {
 	isCalm = isStep && before == r.played
 	for _, t := range r.tracks {
 		t.poll(now, isStep)
-		isPrompt := t.log.estimate(now-longPause.Milliseconds()) <= t.commits.at(now)
-		isCalm = isCalm && isPrompt && len(t.cursor.Leaps) == 0
+		isCalm = isCalm && t.isPrompt(now) && len(t.cursor.Leaps) == 0
 	}
 	r.cluster.ReplayRound(r.group, time.UnixMilli(now))
 	return isCalm
+}
+
+// isPrompt reports whether no record seems to have waited for long at a time.
+func (t *track) isPrompt(at int64) bool {
+	return t.log.likelyEnd(at-longPause.Milliseconds()) <= t.commits.at(at)
 }
 
 func (r *Replay) commitUpTo(now int64) {
@@ -163,17 +168,21 @@ func (r *Replay) isSet(t *track, c traffic.Mark) bool {
 
 // poll gives a cursor the end of its log at a round.
 func (t *track) poll(now int64, isStep bool) {
-	u, ends := t.cursor, t.readable.ends
-	for ; t.playedLog < len(ends) && ends[t.playedLog].At <= now; t.playedLog++ {
-		u.Partition.ReplayEnd(ends[t.playedLog].Offset, time.UnixMilli(ends[t.playedLog].At))
+	u, steps := t.cursor, t.readable.ends.Steps()
+	for ; t.playedLog < len(steps) && markOf(steps[t.playedLog]).At <= now; t.playedLog++ {
+		s := steps[t.playedLog]
+		if flatUntil := time.Unix(0, s.First); t.playedLog > 0 && flatUntil.After(u.Partition.End.At) {
+			u.Partition.ReplayEnd(0, flatUntil)
+		}
+		u.Partition.ReplayEnd(s.End, time.Unix(0, s.Last))
 	}
-	u.Partition.ReplayEnd(max(ends.at(now), t.commits.at(now)), time.UnixMilli(now))
+	u.Partition.ReplayEnd(max(t.readable.reached(now), t.commits.at(now)), time.UnixMilli(now))
 	if isStep && t.played > 0 {
 		c := t.commits[t.played-1]
-		if duration(now-c.At) >= longPause && t.readable.estimate(now) <= c.Offset+1 { // a marker can follow
+		if duration(now-c.At) >= longPause && t.readable.likelyEnd(now) <= c.Offset+1 { // a marker can follow
 			c.At = now // otherwise the next burst would be a rise since this commit
 		}
-		if end := t.readable.estimate(c.At); end >= 0 {
+		if end := t.readable.likelyEnd(c.At); end >= 0 {
 			u.ReplaySample(model.Sample{At: time.UnixMilli(c.At), Committed: c.Offset, End: max(end, c.Offset)})
 		}
 	}

@@ -12,17 +12,15 @@ import (
 // span is the time between two moments.
 type span struct{ from, to int64 }
 
-// silences returns the times in which a log is known to have got no record.
-func (c *curve) silences() (all []span) {
-	for i := 1; i < len(c.ends); i++ {
-		a, b := c.ends[i-1], c.ends[i]
-		switch {
-		case a.Offset != b.Offset:
-		case i > 1 && c.ends[i-2].Offset == a.Offset:
-			all[len(all)-1].to = b.At
-		default:
-			all = append(all, span{a.At, b.At})
+// silences returns the times up to an end in which a log is known to have got no record.
+func (c *partitionLog) silences(end int64) (all []span) {
+	steps := c.ends.Steps()
+	for i, s := range steps {
+		silence := span{markOf(s).At, end}
+		if i+1 < len(steps) {
+			silence.to = time.Unix(0, steps[i+1].First).UnixMilli()
 		}
+		all = append(all, silence)
 	}
 	return all
 }
@@ -50,29 +48,31 @@ func (p *History) Inflows() (all []model.TopicHistory) {
 			tracks[t.Topic] = append(tracks[t.Topic], t)
 		}
 	}
-	for _, logs := range lists.GroupBy(p.Logs, func(l *traffic.LogHistory) string { return l.Topic }) {
-		curves := lists.Each(logs, func(l *traffic.LogHistory) *curve { return p.curves[model.Place{Topic: l.Topic, Index: l.Partition}] })
-		if !slices.ContainsFunc(curves, func(c *curve) bool { return len(c.ends) == 0 }) {
-			all = append(all, p.inflow(curves, tracks[logs[0].Topic]))
+	for _, same := range lists.GroupBy(p.Logs, func(l *traffic.LogHistory) string { return l.Topic }) {
+		logs := lists.Each(same, func(l *traffic.LogHistory) *partitionLog {
+			return p.logs[model.Place{Topic: l.Topic, Index: l.Partition}]
+		})
+		if !slices.ContainsFunc(logs, func(c *partitionLog) bool { return !c.isDated() }) {
+			all = append(all, p.inflow(logs, tracks[logs[0].Topic]))
 		}
 	}
 	return all
 }
 
-func (p *History) inflow(curves []*curve, readers []*track) model.TopicHistory {
+func (p *History) inflow(logs []*partitionLog, readers []*track) model.TopicHistory {
 	silent, from := []span{{p.from, p.to}}, p.from
-	for _, c := range curves {
-		silent, from = common(silent, c.silences()), max(from, c.ends[0].At)
+	for _, c := range logs {
+		silent, from = common(silent, c.silences(p.to)), max(from, c.first().At)
 	}
 	if len(silent) > 0 && silent[0].from <= from { // nothing shows a flow before it
 		silent, from = silent[1:], silent[0].to
 	}
-	flow := model.TopicHistory{Topic: curves[0].Topic, Began: time.UnixMilli(from), Steps: p.arrivals(curves)}
+	flow := model.TopicHistory{Topic: logs[0].Topic, Began: time.UnixMilli(from), Steps: p.arrivals(logs)}
 	for _, s := range silent {
-		records := lists.Total(curves, func(c *curve) int64 { return c.ends.at(s.from) - c.ends.at(from) })
+		records := lists.Total(logs, func(c *partitionLog) int64 { return c.reached(s.from) - c.reached(from) })
 		v := model.Lull{Period: model.Period{From: time.UnixMilli(s.from), To: time.UnixMilli(s.to)}, Before: records}
 		for _, t := range readers {
-			offset, end := t.commits.at(s.from+(s.to-s.from)/2), t.log.ends.at(s.from)
+			offset, end := t.commits.at(s.from+(s.to-s.from)/2), t.log.reached(s.from)
 			v.IsAwaited = v.IsAwaited || offset > t.commits.at(from) && end-offset <= 1 // a marker can follow
 			v.IsRead = v.IsRead || t.commits.at(s.to) > offset
 		}
@@ -82,15 +82,15 @@ func (p *History) inflow(curves []*curve, readers []*track) model.TopicHistory {
 }
 
 // arrivals returns the offsets that some logs have got in each step. They are only needed to date dead letters.
-func (p *History) arrivals(curves []*curve) []model.Arrival {
+func (p *History) arrivals(logs []*partitionLog) []model.Arrival {
 	if len(p.Letters) == 0 {
 		return nil
 	}
 	step := max(p.Step.Milliseconds(), (p.to-p.from)/mostRounds, 1)
 	all := make([]model.Arrival, (p.to-p.from)/step+1)
-	for _, c := range curves {
+	for _, c := range logs {
 		before := c.Probes[0].Offset
-		for _, m := range c.ends {
+		for _, m := range lists.Each(c.ends.Steps(), markOf) {
 			if m.Offset <= before {
 				continue
 			}

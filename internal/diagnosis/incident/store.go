@@ -234,6 +234,13 @@ func (e *episode) root() *episode {
 
 // With returns a copy that also has a round.
 func (s *Store) With(r Round) *Store {
+	c := s.Clone()
+	c.Add(r)
+	return c
+}
+
+// Clone returns a copy.
+func (s *Store) Clone() *Store {
 	c, copies := *s, map[*episode]*episode{}
 	c.all = make([]*episode, len(s.all))
 	for i, e := range s.all {
@@ -243,7 +250,6 @@ func (s *Store) With(r Round) *Store {
 	for _, e := range c.all {
 		e.cause = copies[e.cause]
 	}
-	c.Add(r)
 	return &c
 }
 

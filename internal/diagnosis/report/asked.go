@@ -26,7 +26,7 @@ func (r *Report) Visited(v traffic.Visit) {
 }
 
 // memory is how long a cluster that is asked without end has what no round shows any more.
-const memory = 15 * time.Minute
+const memory = traffic.Recent
 
 // Round implements traffic.RoundSink.
 func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {

@@ -20,6 +20,9 @@ func (r *Report) Chart() *chart.Data {
 	if r.recorder == nil {
 		return &chart.Data{Start: r.cluster.Start, End: r.cluster.Now}
 	}
+	if r.history != nil && r.history.isCut() {
+		return r.history.lines
+	}
 	if r.history != nil {
 		return r.history.lines.Then(r.recorder.Data(nil))
 	}

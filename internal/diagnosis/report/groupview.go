@@ -121,7 +121,7 @@ func (r *Report) groups() (all []Group) {
 		view.Status, view.Topic = worstOf(view.Flows)
 		view.IsWorkers = g.Type == model.ConnectType
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
-		view.Recent = r.recentLag(g.Name, view.Lag)
+		view.Recent = continued(r.recentLags[g.Name], view.Lag)
 		for _, x := range g.Rebalances {
 			view.Rebalances = append(view.Rebalances, Moment{x.At, "rebalance", RebalanceText(g, x), x.Exchange, g.Name})
 		}

@@ -29,8 +29,27 @@ type History struct {
 	Unseen   []string         `json:"notJudged,omitzero"`
 	Groups   []history.Course `json:"groups"` // that were active, beginning with the highest lag
 
+	read   time.Time // when the cluster was asked for it
 	aborts []traffic.Abort
 	lines  *chart.Data // nil without KeepChart
+}
+
+// isCut reports whether the history ends before the present.
+func (p *History) isCut() bool { return p.To.Before(p.read) }
+
+// recentTime is the part of a history with which the chart of a group begins. More would crowd out the rounds.
+const recentTime = 30 * time.Minute
+
+// LagPoint is the lag of a group at a time.
+type LagPoint = history.Point
+
+// continued returns the points before a present lag. A history lacks the partitions whose records it could not date. If
+// these have most of the lag, it returns nil, because a chart would show a sudden rise.
+func continued(all []LagPoint, present int64) []LagPoint {
+	if len(all) == 0 || all[len(all)-1].Records < present/2 {
+		return nil
+	}
+	return all
 }
 
 // History returns nil until a round has had such a history. The course of each group ends with its present lag.
@@ -47,8 +66,9 @@ func (r *Report) History() *History {
 	v := *r.history
 	v.Groups = slices.Clone(v.Groups)
 	for i, c := range v.Groups {
-		if g := present[c.Group]; g.Partitions != nil {
-			v.Groups[i] = c.EndingWith(g.Lag, r.cluster.Now, g.lacksCommits())
+		if g := present[c.Group]; g.Partitions != nil && !v.isCut() {
+			peak := lists.Total(g.Flows, func(f TopicState) int64 { return f.Peak.Lag })
+			v.Groups[i] = c.EndingWith(max(g.Lag, peak), r.cluster.Now, g.lacksCommits())
 		}
 	}
 	slices.SortStableFunc(v.Groups, func(a, b history.Course) int { return cmp.Compare(b.Peak, a.Peak) })
@@ -57,7 +77,7 @@ func (r *Report) History() *History {
 
 // Extent returns a sentence without a full stop about the time that the history covers.
 func (p *History) Extent() string {
-	clock := func(t time.Time) string { return words.ClockBefore(t.Local(), p.To.Local()) }
+	clock := func(t time.Time) string { return words.ClockBefore(t.Local(), p.read.Local()) }
 	text := fmt.Sprintf("The history from %s to %s has %s", clock(p.From), clock(p.To), words.Count(len(p.Groups), "active group"))
 	switch {
 	case p.Complete.After(p.From):
@@ -70,20 +90,25 @@ func (p *History) Extent() string {
 	return text + ", and is complete"
 }
 
-// addHistory gives the groups of the model their past. Unless the history is in the background, it also finds its incidents.
+// addHistory gives the groups of the model their past. If the history is judged, it also finds its incidents.
 func (r *Report) addHistory(h *traffic.History) {
 	p := history.New(h, r.cluster)
-	v := &History{From: h.From.UTC(), To: h.To.UTC(), Complete: h.From.UTC(), Gaps: slices.Clone(h.Gaps), Groups: []history.Course{}}
+	v := &History{From: h.From.UTC(), To: h.End().UTC(), Complete: h.From.UTC(), Gaps: slices.Clone(h.Gaps), Groups: []history.Course{}, read: h.To}
+	if h.Named {
+		r.unrecalled = r.store.Clone()
+	}
 	troubled := map[string]bool{}
 	for _, g := range p.Replays {
 		v.Complete = model.Later(v.Complete, g.Begin().UTC())
-		hasIncidents := r.replay(p, g)
-		r.keepRecentLag(p, g)
+		peak, hasIncidents := r.replay(p, g)
+		if r.Window > 0 { // only a watch continues them
+			r.recentLags[g.Name] = g.Lags(h.To.Add(-recentTime))
+		}
 		if h.Background || !g.IsActive() {
 			continue
 		}
-		if lag := g.Lag(); len(g.Cursors) > 0 || r.summary.Topics == nil {
-			v.Groups = append(v.Groups, lag)
+		if len(g.Cursors) > 0 || r.summary.Topics == nil {
+			v.Groups = append(v.Groups, g.Course(peak))
 		}
 		troubled[g.Name] = hasIncidents
 	}
@@ -161,17 +186,25 @@ func (r *Report) forReplay() *Report {
 	return o
 }
 
-// replay plays the history of a group, and reports whether it has incidents.
-func (r *Report) replay(p *history.History, g *history.Replay) bool {
+// replay plays the history of a group. If it has incidents, it returns the highest lag that the judge has measured.
+func (r *Report) replay(p *history.History, g *history.Replay) (peak int64, hasIncidents bool) {
 	const leastWindow = time.Minute
-	o, isJudged := r.forReplay(), !p.Background && g.IsActive()
+	o, isJudged := r.forReplay(), p.IsJudged() && g.IsActive()
 	o.Window, o.isOneGroup = max(leastWindow, 2*p.Step), true
 	var found []finding.Finding
+	peaks := map[string]int64{} // of each topic, since the last round without a finding
 	for at, isCalm := range g.Rounds(o.cluster) {
 		if isJudged && (!isCalm || len(found) > 0) {
+			if len(found) == 0 {
+				clear(peaks)
+			}
 			o.round = at
-			found = o.examine().findings
+			q := o.inquire()
+			found = o.examineWith(q).findings
 			o.store.Add(incident.Round{At: at, Findings: found, IsReplay: true})
+			if !at.After(p.End()) {
+				peak = max(peak, raise(peaks, signs.Standings.Of(q)))
+			}
 		}
 		if at.Before(p.To) {
 			o.cluster.ForgetEvents(at)
@@ -179,7 +212,23 @@ func (r *Report) replay(p *history.History, g *history.Replay) bool {
 	}
 	r.cluster.Recall(o.cluster, g.GroupHistory)
 	r.err = cmp.Or(r.err, o.err)
-	return r.store.Recall(&o.store, model.Period{From: g.Begin(), To: p.To.Local()})
+	if p.Named {
+		since := r.recentSince(g.Name)
+		o.store.Keep(func(v model.Period) bool { return !v.To.Before(since) })
+	}
+	if !r.store.Recall(&o.store, model.Period{From: g.Begin(), To: p.To.Local()}) {
+		return chart.Unknown, false
+	}
+	return peak, true
+}
+
+// raise keeps the highest peak of each topic of a group, as an incident does, and returns their sum.
+func raise(peaks map[string]int64, all []*signs.Standing) (sum int64) {
+	for _, s := range all {
+		peaks[s.Topic] = max(peaks[s.Topic], s.Peak.Lag)
+		sum += peaks[s.Topic]
+	}
+	return sum
 }
 
 // replayProducers stores the incidents of transactions, topics and tasks. They need only one round, as each has its own

@@ -68,18 +68,19 @@ type Report struct {
 	summary        traffic.Summary
 	focus          focus // empty in the other parts
 	forgot         time.Time
-	round          time.Time      // when the last one of an Asked cluster began
-	store          incident.Store // of such a cluster
-	watch          *watch         // nil unless such a cluster is asked without end
-	history        *History       // nil unless the user has asked for its history
-	isReplay       bool           // of a history
-	historyRemarks []string       // about the last history in the background
-	isOneGroup     bool           // it replays the history of a group, and so has only parts of topics
-	present        *model.Cluster // see check.Pass
-	asks           time.Time      // the same
-	result         *result        // nil after each change
-	remarks        []string       // the end of Coverage.Proof, as of the last result
-	err            error          // of the first result that had one
+	round          time.Time       // when the last one of an Asked cluster began
+	store          incident.Store  // of such a cluster
+	watch          *watch          // nil unless such a cluster is asked without end
+	unrecalled     *incident.Store // the store before it got the recent incidents of named groups, or nil
+	history        *History        // nil unless the user has asked for its history
+	isReplay       bool            // of a history
+	historyRemarks []string        // about the last history in the background
+	isOneGroup     bool            // it replays the history of a group, and so has only parts of topics
+	present        *model.Cluster  // see check.Pass
+	asks           time.Time       // the same
+	result         *result         // nil after each change
+	remarks        []string        // the end of Coverage.Proof, as of the last result
+	err            error           // of the first result that had one
 }
 
 // result is what the rules have found.
@@ -263,6 +264,11 @@ func (r *Report) fromStore(s *incident.Store, v *result) *result {
 	if r.history != nil {
 		s.Link(r.history.aborts)
 		v.gaps = append(v.gaps, r.history.Gaps...)
+		if r.history.isCut() {
+			s.Keep(r.history.isAskedFor)
+		}
+	} else if r.unrecalled != nil {
+		s.Link(nil)
 	}
 	v.findings = incident.Together(s.Findings(), r.causes)
 	return v

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -19,9 +20,9 @@ func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
 	defer r.mu.Unlock()
 	q := r.inquire()
 	q.Patience = check.Patience{Left: left, Longest: longest}
-	hasFinding := map[string]bool{}
+	hasFinding := map[string]bool{} // about a state; damage is done, however the group goes on
 	for _, f := range r.askedPart(q, r.detect(q)) {
-		hasFinding[f.Subject.Group] = true
+		hasFinding[f.Subject.Group] = hasFinding[f.Subject.Group] || f.Result().Kind != finding.Damage
 	}
 	hasHistory := slices.ContainsFunc(q.Groups(), func(g *model.Group) bool { return g.Status.Former != nil })
 	for _, g := range r.coveredGroups() {

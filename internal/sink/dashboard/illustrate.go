@@ -77,7 +77,7 @@ func (a artist) around(in *finding.Incident) artist {
 	}
 	const leastSteps = 20
 	from, to := a.spanOf(in)
-	margin := max(to.Sub(from), leastSteps*a.Step)
+	margin := max(to.Sub(from), leastSteps*a.Resolution())
 	a.Data = a.Between(from.Add(-margin), to.Add(margin))
 	return a
 }

@@ -70,6 +70,9 @@
 // time allow that. A renewal only reads the groups that are suspicious or new. The probes are at the longest pauses
 // between commits, and at 10 s, 20 s, 40 s and so on before the present. If time runs out, those that were made count.
 //
+// A check of named groups ends with their history once more, and with the records of their stops. Both this and the
+// history since a time have further probes inside backlogs; see closeups.go.
+//
 // # Checks
 //
 // A gap names one of the checks brokers, leaders, offsets, groups, members, lag, hidden-topics, hidden-groups and

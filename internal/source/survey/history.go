@@ -50,26 +50,55 @@ func (s *survey) isHistoryDue(isFirst bool) bool {
 // readHistory prepares the history for the end of this round: the one that the user has asked for, once, and otherwise
 // the recent one of the groups that are suspicious or new.
 func (s *survey) readHistory(ctx context.Context) {
-	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: time.Now().Truncate(time.Millisecond)}
+	suspects, others := s.dueGroups()
+	q := s.newInquiry(s.Since.IsZero() || s.recall.isRead)
+	switch {
+	case !q.result.Background:
+		s.once(func() { q.read(ctx, s.Groups) })
+	case len(suspects)+len(others) > 0 && q.mayGoOn(ctx):
+		s.once(func() { q.readRecent(ctx, suspects, others) })
+	default:
+		return
+	}
+	q.finish()
+}
+
+// readNamed prepares the history of the named groups with the records of their stops, and reports whether there is one.
+func (s *survey) readNamed(ctx context.Context) bool {
+	q := s.newInquiry(true)
+	q.result.Named, q.result.Step = true, leastStep
+	if !q.mayGoOn(ctx) {
+		return false
+	}
+	s.once(func() {
+		q.readRecent(ctx, slices.Sorted(slices.Values(s.Groups)), nil)
+		q.readStops(ctx)
+	})
+	q.finish()
+	return true
+}
+
+func (s *survey) newInquiry(isBackground bool) *inquiry {
+	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: time.Now().Truncate(time.Millisecond), Background: isBackground}
 	q := &inquiry{survey: s, result: h, left: s.FetchLimit, probers: map[partition]*prober{}}
 	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
 	q.hash, q.options.HidesBatches = s.traits().Groups, !s.traits().Has(model.DenseJournals)
 	for name, id := range s.topicIDs {
 		q.options.TopicNames[id] = name
 	}
-	suspects, others := s.dueGroups()
-	if h.Background = s.Since.IsZero() || s.recall.isRead; h.Background {
+	if isBackground {
 		h.From, q.left = h.To.Add(-backgroundTime), s.FetchLimit-(s.fetched-s.recall.fetched)
 		h.Step, q.until = backgroundTime, h.To.Add(cmp.Or(s.config().Timeout, client.DefaultTimeout)/2)
-		if len(suspects)+len(others) == 0 || !q.mayGoOn(ctx) {
-			return
-		}
-		s.once(func() { q.readRecent(ctx, suspects, others) })
-	} else {
-		s.once(func() { q.read(ctx, s.Groups) })
+	} else if s.Until.Before(h.To) {
+		h.Until = s.Until.Truncate(time.Millisecond)
 	}
-	slices.SortStableFunc(h.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
-	s.recall.history, s.recall.isRead = h, true
+	return q
+}
+
+// finish keeps the history for the end of this round.
+func (q *inquiry) finish() {
+	slices.SortStableFunc(q.result.Groups, func(a, b *traffic.GroupHistory) int { return cmp.Compare(a.Name, b.Name) })
+	q.recall.history, q.recall.isRead = q.result, true
 }
 
 // readRecent reads the history of two sorted lists of groups. The others only get the bytes and the time that the

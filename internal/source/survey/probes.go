@@ -42,6 +42,17 @@ type pause struct{ from, to int64 }
 
 func longerFirst(a, b pause) int { return cmp.Compare(b.to-b.from, a.to-a.from) }
 
+// byInterest orders pauses by their length, beginning with those whose incidents are reported.
+func (q *inquiry) byInterest(a, b pause) int {
+	switch {
+	case q.isAskedFor(a) == q.isAskedFor(b):
+		return longerFirst(a, b)
+	case q.isAskedFor(a):
+		return -1
+	}
+	return 1
+}
+
 // pauses returns the partitions to probe, with the times in which one of some groups has not moved there: long ones,
 // those without an offset, and those with a change of members.
 func (q *inquiry) pauses(groups []*traffic.GroupHistory) map[partition][]pause {
@@ -70,7 +81,7 @@ func (q *inquiry) pauses(groups []*traffic.GroupHistory) map[partition][]pause {
 				isLast := to == h.To.UnixMilli() && c.At < to && !h.Background // it shows whether the lag has grown since
 				isHandover := !h.Background && hasChanged(g, pause{c.At, to})
 				isBreak := to-c.At >= longPause.Milliseconds() || c.Offset == traffic.NoOffset || isHandover
-				if isLast || to > h.From.UnixMilli() && isBreak {
+				if isLast || to > h.From.UnixMilli() && isBreak && c.At < h.End().UnixMilli() {
 					all[p] = append(all[p], pause{c.At, to})
 				}
 				to = c.At
@@ -94,7 +105,7 @@ func (q *inquiry) plan(ctx context.Context, groups []*traffic.GroupHistory) map[
 	})
 	steps := min(max(evenProbes/max(len(places), 1), leastSteps), mostSteps)
 	if !h.Background {
-		h.Step = max(h.To.Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
+		h.Step = max(h.End().Sub(h.From)/time.Duration(steps), leastStep).Round(time.Second)
 	}
 	ends := q.lookUpAll(ctx, places, latest)
 	for _, p := range places {
@@ -105,7 +116,7 @@ func (q *inquiry) plan(ctx context.Context, groups []*traffic.GroupHistory) map[
 			_, x.hasEnd = ends[p]
 			q.probers[p] = x
 		}
-		slices.SortStableFunc(pauses[p], longerFirst)
+		slices.SortStableFunc(pauses[p], q.byInterest)
 		if h.Background {
 			x.planRecent(pauses[p], h)
 		} else {
@@ -130,8 +141,8 @@ func longest(all []pause, n int, h *traffic.History) (chosen []pause) {
 
 // planAll plans the probes for a history that the user has asked for.
 func (x *prober) planAll(pauses []pause, mostPauses int, h *traffic.History) {
-	for at := h.From; at.Before(h.To); at = at.Add(h.Step) {
-		x.planned = append(x.planned, at.UnixMilli())
+	if x.planned = h.Times(h.Step); !h.Until.IsZero() {
+		x.planned = append(x.planned, h.Until.UnixMilli())
 	}
 	for _, v := range longest(pauses, mostPauses, h) {
 		x.planned = append(x.planned, v.from, v.to-1, min(v.from+afterCommit.Milliseconds(), v.to-1))
@@ -166,11 +177,28 @@ func (x *prober) planRecent(pauses []pause, h *traffic.History) {
 	}
 }
 
-// probeLogs finds out when the logs of some groups have reached their offsets. A request can only name a partition once.
-// If time runs out, the logs keep the probes that they have.
+// probeLogs finds out when the logs of some groups have reached their offsets.
 func (q *inquiry) probeLogs(ctx context.Context, groups []*traffic.GroupHistory) {
-	all, total := q.plan(ctx, groups), 0
+	all := q.plan(ctx, groups)
 	places := slices.Collect(maps.Keys(all))
+	q.probe(ctx, all)
+	if !q.result.Background || q.result.Named {
+		q.probeClosely(ctx)
+	}
+	starts := q.lookUpAll(ctx, places, earliest) // last, because retention goes on
+	for _, p := range places {
+		if start, ok := starts[p]; ok {
+			q.probers[p].Start = start.Offset
+		} else {
+			q.probers[p].Probes = nil
+		}
+	}
+}
+
+// probe makes the planned probes, and empties its argument. A request can only name a partition once. If time runs out,
+// the logs keep the probes that they have.
+func (q *inquiry) probe(ctx context.Context, all map[partition]*prober) {
+	total := 0
 	for len(all) > 0 && !q.isOver(ctx) {
 		times, left := map[partition]int64{}, 0
 		for p, x := range all {
@@ -190,14 +218,6 @@ func (q *inquiry) probeLogs(ctx context.Context, groups []*traffic.GroupHistory)
 				all[p].Probes = nil
 				delete(all, p)
 			}
-		}
-	}
-	starts := q.lookUpAll(ctx, places, earliest) // last, because retention goes on
-	for _, p := range places {
-		if start, ok := starts[p]; ok {
-			q.probers[p].Start = start.Offset
-		} else {
-			q.probers[p].Probes = nil
 		}
 	}
 }

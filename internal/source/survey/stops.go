@@ -37,16 +37,24 @@ func (q *inquiry) stops() (chosen []stop) {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b stop) int { return longerFirst(a.pause, b.pause) })
+	slices.SortStableFunc(all, func(a, b stop) int { return q.byInterest(a.pause, b.pause) })
 	offsets := map[partition][]int64{}
 	for _, s := range all {
 		log, known := q.extents[s.partition], offsets[s.partition]
-		hasRecord := q.probers[s.partition] != nil && log.start <= s.offset && s.offset < log.stable
+		hasRecord := q.hasWaitedIn(s) && log.start <= s.offset && s.offset < log.stable
 		if hasRecord && len(chosen) < mostStops && len(known) < mostPartitionStops && !slices.Contains(known, s.offset) {
 			chosen, offsets[s.partition] = append(chosen, s), append(known, s.offset)
 		}
 	}
 	return chosen
+}
+
+// hasWaitedIn reports whether the probes allow that a record has waited in a stop. The longest pauses on a quiet topic are none.
+func (q *inquiry) hasWaitedIn(s stop) bool {
+	x := q.probers[s.partition]
+	return x != nil && !slices.ContainsFunc(x.Probes, func(v traffic.Probe) bool {
+		return v.Offset == s.offset && v.Asked <= s.to && s.to-v.Written < flow.Strict.Milliseconds()
+	})
 }
 
 // readStops describes the records at which groups have stopped, so that a stall keeps its cause after its end.

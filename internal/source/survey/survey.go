@@ -54,6 +54,8 @@ type Source struct {
 	Quorum time.Duration
 	// Since is the beginning of the history that the user asks for, or zero. It needs TimeLag, and has its own FetchLimit.
 	Since time.Time
+	// Until is the end of that time, or zero for the present.
+	Until time.Time
 	// Progress is called while that is read, and with a total of 0 at the end. It may be nil.
 	Progress func(unit string, done, total int64)
 	// OnlyPlacement limits the survey to one round without the offsets and records of logs.
@@ -205,6 +207,10 @@ func (s *survey) conclude(ctx context.Context) {
 	s.lookClosely(ctx)
 	if s.Prolong != nil && s.repeat(ctx, s.Prolong) {
 		s.lookClosely(ctx)
+	}
+	// Only now does the history end with the present that the sinks have.
+	if s.TimeLag && s.Since.IsZero() && len(s.Groups) > 0 && s.readNamed(ctx) {
+		s.endRound(ctx)
 	}
 }
 
