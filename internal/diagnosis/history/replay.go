@@ -53,6 +53,7 @@ func (r *Replay) IsActive() bool {
 func (r *Replay) Rounds(c *model.Cluster) iter.Seq2[time.Time, bool] {
 	return func(yield func(time.Time, bool) bool) {
 		r.start(c)
+		defer r.release()
 		isStep := r.plan()
 		for _, at := range slices.Sorted(maps.Keys(isStep)) {
 			isCalm := r.advance(at, isStep[at])
@@ -75,6 +76,14 @@ func (r *Replay) start(c *model.Cluster) {
 	r.startFlows()
 	if len(r.members) > 0 {
 		r.change(&first)
+	}
+}
+
+// release drops the model, so that a history has only one in memory at a time.
+func (r *Replay) release() {
+	r.cluster, r.group, r.flows = nil, nil, player{}
+	for _, t := range r.tracks {
+		t.cursor, t.readable = nil, nil
 	}
 }
 
