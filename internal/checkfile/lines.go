@@ -131,12 +131,13 @@ type verdict struct {
 	Evidence []string        `json:"evidence"`
 	Cause    string          `json:"cause"`
 	Remedy   string          `json:"remedy"`
+	Fix      string          `json:"fix,omitzero"`
 	Risky    []risk.Step     `json:"risky"`
 }
 
 func storeSurvey(s traffic.Survey) *survey {
 	return &survey{s, lists.Each(s.Findings, func(f finding.Finding) verdict {
-		return verdict{f.Rule, f.Severity.String(), f.Subject, f.Text, f.Evidence, f.Cause, f.Remedy, f.Risky}
+		return verdict{f.Rule, f.Severity.String(), f.Subject, f.Text, f.Evidence.Texts(), f.Cause, f.Remedy, f.Fix, f.Risky}
 	})}
 }
 
@@ -145,7 +146,7 @@ func (s *survey) value() traffic.Survey {
 	for _, v := range s.Controllers {
 		s.Findings = append(s.Findings, finding.Finding{
 			Rule: v.Rule, Severity: severities[v.Severity], Subject: v.Subject, Text: v.Text,
-			Evidence: v.Evidence, Cause: v.Cause, Remedy: v.Remedy, Risky: v.Risky,
+			Evidence: finding.Sentences(v.Evidence...), Cause: v.Cause, Steps: finding.Steps{Remedy: v.Remedy, Fix: v.Fix, Risky: v.Risky},
 		})
 	}
 	return s.Survey

@@ -161,3 +161,20 @@ func isASCII[T string | []byte](text T) bool {
 	}
 	return all&0x8080808080808080 == 0
 }
+
+// Some lists the first of different names: "a, b, c and 4 more".
+func Some(names []string) string {
+	const most = 3
+	var shown []string
+	seen := map[string]bool{}
+	for _, name := range names {
+		if !seen[name] && len(shown) <= most {
+			shown = append(shown, name)
+		}
+		seen[name] = true
+	}
+	if len(seen) > most+1 {
+		shown[most] = Number(len(seen)-most) + " more"
+	}
+	return List(shown)
+}

@@ -27,6 +27,9 @@ const OnTerminal = 20
 // RevealUsage is the help of --reveal.
 const RevealUsage = "show secrets: passwords, keys, tokens and proofs"
 
+// ExplainUsage is the help of --explain.
+const ExplainUsage = "print the long form of findings: all evidence, thresholds, notices and rows"
+
 // ViewFlags are the flags of commands that show bytes.
 type ViewFlags struct {
 	Output string

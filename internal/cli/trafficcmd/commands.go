@@ -10,8 +10,8 @@ import (
 // app is the environment with the methods of this package.
 type app struct {
 	*env.Env
-	compared catalog.Release // see compareWithRelease
-	showsAll bool            // see addAll
+	compared           catalog.Release // see compareWithRelease
+	explains, showsAll bool            // see addForms
 }
 
 // Commands returns the commands of this package.

@@ -12,7 +12,6 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/sink/inventory"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/sink/live"
 	"github.com/kscope/kscope/internal/sink/search"
 	"github.com/kscope/kscope/internal/source/survey"
@@ -124,7 +123,7 @@ func (a *app) addDoctorFlags(cmd *cobra.Command, flags *doctorFlags) {
 	flags.watch.add(cmd)
 	f.StringArrayVar(&flags.without, "without", nil, "only check whether the nodes with these `ids` can be stopped now, such as 2 or 2,5")
 	flags.gate.add(cmd)
-	a.addAll(cmd)
+	a.addForms(cmd)
 	f.Lookup("group").Usage = "check only the group with this `name`, and its topics (repeatable)"
 	f.Lookup("topic").Usage = "check only the topic with this `name` or pattern, and its groups (repeatable)"
 	flags.ui.add(cmd)
@@ -192,12 +191,9 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 
 // check prints the findings of a source that has an end.
 func (a *app) check(ctx context.Context, p *pipeline, flags *doctorFlags) error {
-	report, table := p.diagnosis(), &lagtable.Table{Out: a.Out, Note: a.Note, Detailed: len(flags.gate.groups) > 0}
-	report.Address = p.source.Info().Name
-	// A report about the past begins with its verdict, and the reader of a saved check does not wait for it.
-	if table.Report = report; flags.output == "list" && flags.since == "" && flags.input == "" {
-		p.add(table)
-	} else if flags.output == "html" {
+	report := p.diagnosis()
+	report.Address, p.namesGroups = p.source.Info().Name, len(flags.gate.groups) > 0
+	if flags.output == "html" {
 		report.KeepChart(0)
 	}
 	if err := flags.gate.apply(p, flags.input, flags.write); err != nil {
@@ -219,7 +215,6 @@ func (a *app) check(ctx context.Context, p *pipeline, flags *doctorFlags) error 
 	if flags.since != "" && report.History() == nil {
 		return errors.New("the check was stopped before it had read the history")
 	}
-	p.appendix = a.withHistory(report, table.AppendIfChanged)
 	err = p.conclude(s, flags.output, false)
 	if flags.output == "json" {
 		err = cmp.Or(inventory.WriteLagJSON(a.Out, report.Groups()), a.writeHistoryJSON(report), err)

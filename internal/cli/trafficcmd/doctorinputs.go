@@ -106,7 +106,7 @@ func firstChangedOf(flags *doctorFlags, names string) string {
 // explainLogs prints what kscope error does.
 func (a *app) explainLogs(cmd *cobra.Command, files []string, flags *doctorFlags) (err error) {
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Changed && f.Name != "output" && f.Name != "all" {
+		if f.Changed && !slices.Contains([]string{"output", "explain", "all"}, f.Name) {
 			err = fmt.Errorf("--%s needs an address, a capture or a saved check, but %s is none", f.Name, files[0])
 		}
 	})
@@ -142,6 +142,10 @@ func (a *app) withOnlyLogs(failure error, addr string, flags *doctorFlags) error
 		return cmp.Or(failure, finding.WriteJSON(a.Out, logs.Findings))
 	}
 	out := env.NewPrinter(a.Out)
-	out.Overview(finding.OverviewOf(logs.Findings))
+	if urgent, _ := finding.Urgent(logs.Findings); !a.isLong() {
+		out.Short(urgent)
+	} else {
+		out.Overview(finding.OverviewOf(logs.Findings))
+	}
 	return cmp.Or(failure, out.Flush())
 }

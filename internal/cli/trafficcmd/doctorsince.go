@@ -1,14 +1,12 @@
 package trafficcmd
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/diagnosis/report"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/source/survey"
 )
 
@@ -73,11 +71,6 @@ func (a *app) askForHistory(source *survey.Source, flags *doctorFlags) (err erro
 	}
 	source.Until, err = parseUntil(flags.until, source.Since, now)
 	return err
-}
-
-// withHistory returns an appendix that is followed by the history, if a report has one.
-func (a *app) withHistory(r *report.Report, appendix func() error) func() error {
-	return func() error { return cmp.Or(appendix(), lagtable.WritePast(a.Out, r)) }
 }
 
 // writeHistoryJSON writes an object with the history, if a report has one.

@@ -185,12 +185,23 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 	if l.asJSON {
 		return l.writeJSON(changes, r.Ended)
 	}
+	if !l.app.isLong() {
+		for _, item := range l.report.News() {
+			l.printer.Item(r.Ended, item)
+		}
+		return l.printer.Flush()
+	}
+	return l.writeLong(changes, r.Ended)
+}
+
+// writeLong writes the findings that begin or change with all of their evidence, and a line for those that end.
+func (l *findingLog) writeLong(changes []finding.Change, now time.Time) error {
 	if l.printer.All = l.app.showsAll; !l.printer.All {
 		changes = l.news.Of(changes)
 	}
 	var begun []finding.Finding
 	var verbs []string
-	at := r.Ended.Format(time.DateTime)
+	at := now.Format(time.DateTime)
 	for _, c := range changes {
 		if c.Event != finding.Ends {
 			if begun = append(begun, c.Finding); c.EffectOf == "" {
@@ -198,7 +209,7 @@ func (l *findingLog) Round(r *traffic.Round, _ *traffic.Summary) error {
 			}
 			continue
 		}
-		l.printer.Paragraph(fmt.Sprintf("%s  %s: %s  [%s]", at, report.EndText(c.Episode.Span, r.Ended), c.Text, c.Rule))
+		l.printer.Paragraph(fmt.Sprintf("%s  %s: %s  [%s]", at, report.EndText(c.Episode.Span, now), c.Text, c.Rule))
 	}
 	if begun != nil {
 		slices.Sort(verbs)

@@ -81,7 +81,7 @@ func (a *app) judgeStop(ctx context.Context, p *pipeline, nodes []int32, flags *
 	if flags.output == "json" {
 		err = json.NewEncoder(a.Out).Encode(stop)
 	} else {
-		_, err = io.WriteString(a.Out, stopText(stop, flags.input != "", a.showsAll))
+		_, err = io.WriteString(a.Out, stopText(stop, flags.input != "", a.isLong()))
 	}
 	if err = cmp.Or(err, unsaved()); err == nil && !stop.Safe {
 		return env.ErrDamage

@@ -43,15 +43,14 @@ type pipeline struct {
 	oneNote     bool // print the notes about the source on one line
 	accountJSON bool // print what was omitted as JSON instead of notes
 	lists       bool // exchanges are listed on stdout
+	namesGroups bool // the user has asked about some, so that all of them get a row
 	writesFiles bool // so that the run goes on without stdout
 
 	outputs []output
 	sinks   []traffic.Sink // of the outputs, after open
 	report  *report.Report // see diagnosis
 	after   []func()       // called when the run has ended
-	// appendix prints more between the findings and the last line, if it is not nil.
-	appendix func() error
-	results  []func() // print notes about outputs, after a run without errors
+	results []func()       // print notes about outputs, after a run without errors
 }
 
 // output is a sink that does not exist yet. All outputs are checked before the first one is

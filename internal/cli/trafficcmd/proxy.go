@@ -98,7 +98,7 @@ a button of each exchange injects a fault into the next similar ones.`,
 	flags.StringVar(&f.keyLog, "keylog", "", keyLogUsage)
 	f.fault.add(cmd)
 	f.gate.add(cmd)
-	a.addAll(cmd)
+	a.addForms(cmd)
 	f.connect = a.AddConnect(cmd, env.SmallResponse)
 	f.values = a.AddValues(cmd)
 	return cmd
@@ -165,11 +165,11 @@ func (f *proxyFlags) run(ctx context.Context, p *pipeline) error {
 	if err := f.gate.apply(p, f.record.file); err != nil {
 		return err
 	}
-	if p.app.showsAll {
+	if p.app.isLong() {
 		p.diagnosis()
 	}
 	s, err := f.finish(ctx, p)
-	if (f.gate.given() || p.app.showsAll) && s.Selected > 0 {
+	if (f.gate.given() || p.app.isLong()) && s.Selected > 0 {
 		err = cmp.Or(err, p.print(p.app.Err), p.report.Err())
 	}
 	return f.gate.judge(p, err)

@@ -15,7 +15,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/sink/dashboard"
-	"github.com/kscope/kscope/internal/sink/lagtable"
 	"github.com/kscope/kscope/internal/source/packet"
 	"github.com/kscope/kscope/internal/term"
 	"github.com/kscope/kscope/internal/traffic"
@@ -72,7 +71,7 @@ changes that for a build.`,
 	cmd.Flags().BoolVar(&f.timeline, "timeline", false, "list the events in their order, one sentence each")
 	f.sourceFlags.add(cmd)
 	f.gate.add(cmd)
-	a.addAll(cmd)
+	a.addForms(cmd)
 	f.ui.add(cmd)
 	f.values = a.AddValues(cmd)
 	return cmd
@@ -159,70 +158,6 @@ func (p *pipeline) conclude(s *traffic.Summary, format string, timeline bool) (e
 	}
 	if err = cmp.Or(err, p.report.Err()); err == nil && finding.HasErrors(p.report.Decisive()) {
 		return env.ErrDamage
-	}
-	return err
-}
-
-// print writes the result of the rules for people. Without errors and warnings, it begins with what was checked.
-func (p *pipeline) print(to *term.Screen) error {
-	out, all := env.NewPrinter(to), p.report.Findings()
-	overview := finding.OverviewOf(all)
-	if p.app.showsAll {
-		out.All, overview = true, finding.Unfolded(all)
-	}
-	out.Clock = lagtable.Clock(p.report)
-	v := p.report.Verdict()
-	if v.Answer != finding.HasProblem {
-		out.Paragraph(v.Text+".", report.Sentences(v.Notes)...)
-		out.Overview(overview)
-		printInquest(out, v.Inquest)
-	} else {
-		printInquest(out, v.Inquest) // the findings are about others
-		out.Overview(overview)
-		if gaps := p.report.Coverage().Gaps; len(gaps) > 0 {
-			out.Paragraph("Not everything was checked.", report.Sentences(gaps)...)
-		}
-		for _, text := range p.report.Coverage().Remarks {
-			out.Paragraph(text + ".")
-		}
-	}
-	if err := printEncrypted(to, out, p.report.Encrypted()); err != nil {
-		return err
-	}
-	if p.appendix != nil {
-		if err := cmp.Or(out.Flush(), p.appendix()); err != nil {
-			return err
-		}
-	}
-	if last := p.report.Totals(); last != "" {
-		out.Paragraph(last)
-	}
-	return out.Flush()
-}
-
-func printInquest(out *finding.Printer, in *report.Inquest) {
-	if in == nil {
-		return
-	}
-	lines := report.Sentences(in.Lines)
-	lines[len(lines)-1] = in.Lines[len(lines)-1] + ":"
-	out.Paragraph(in.Title+".", lines...)
-	out.Command(in.Command)
-}
-
-// addAll adds the flag --all to a command that prints findings.
-func (a *app) addAll(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&a.showsAll, "all", false, "print summarized findings in full, and the reasons for each severity")
-}
-
-func printEncrypted(to *term.Screen, out *finding.Printer, e *report.Encrypted) error {
-	if e == nil {
-		return nil
-	}
-	out.Paragraph(e.Title + ":")
-	err := cmp.Or(out.Flush(), e.Table.Write(to, to.Width()))
-	for _, note := range e.Notes {
-		out.Paragraph(note)
 	}
 	return err
 }

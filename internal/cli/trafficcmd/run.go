@@ -77,7 +77,7 @@ or could harm the program, it is not used, and a note says what is missing.`,
 	flags.BoolVar(&f.wait, "wait", false, "go on until the processes that the program leaves in the background have ended (Linux)")
 	f.values = a.AddValues(cmd)
 	f.gate.add(cmd)
-	a.addAll(cmd)
+	a.addForms(cmd)
 	env.Complete(cmd, "disable", program.Methods())
 	return cmd
 }

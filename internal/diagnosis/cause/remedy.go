@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ type remedy struct {
 	in        []Platform // on which it replaces any other
 	on        *platform  // on which it follows the other
 	text      string
+	first     string // its beginning, for the short form
 	risky     []risk.Step
 }
 
@@ -40,6 +42,22 @@ func (c Cause) Steps(l Library, on ...Platform) (harmless string, risky []risk.S
 		harmless += javaNames
 	}
 	return names.translate(harmless), risky
+}
+
+// moreMark ends the part of a remedy that the short form has, if that is not its first sentence.
+const moreMark = " >> "
+
+func firstSentence(text string) string { return strings.TrimSpace(strings.SplitAfter(text, ". ")[0]) }
+
+// Fix returns the first of the harmless steps, and the first of the advice for each platform.
+func (c Cause) Fix(l Library, on ...Platform) string {
+	names := c.settings.names(l, on)
+	var steps []string
+	for _, r := range c.selected(l, on) {
+		// The client can lack the settings of the first steps.
+		steps = append(steps, cmp.Or(names.translate(r.first), firstSentence(names.translate(r.text))))
+	}
+	return strings.TrimSpace(strings.Join(steps, " "))
 }
 
 // Remedy returns the result of Steps as one text, in which each risky step follows its risks.
@@ -120,7 +138,10 @@ func (c Cause) Settings(l Library) (own []string) {
 
 // addRemedy adds a field whose key is "remedy" and some words.
 func (t *tables) addRemedy(c *Cause, words []string, f facts.Field) error {
-	r := remedy{text: f.Text}
+	r := remedy{text: strings.Replace(f.Text, moreMark, " ", 1), first: firstSentence(f.Text)}
+	if first, _, isMarked := strings.Cut(f.Text, moreMark); isMarked {
+		r.first = first
+	}
 	switch {
 	case len(words) > 1 && (words[0] == "in" || words[0] == "on"):
 		for _, id := range words[1:] {

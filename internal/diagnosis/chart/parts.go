@@ -44,17 +44,6 @@ func (l *Line) add(other *Line) {
 	}
 }
 
-// HighestLag returns the highest one in the samples between two times, or 0 if none is known.
-func (h *Data) HighestLag(p *Partition, from, to time.Time) (highest int64) {
-	for i, committed := range p.Lines[Committed].Offsets {
-		at := h.Start.Add(time.Duration(i) * h.Step)
-		if committed != Unknown && !at.Before(from) && at.Before(to.Add(h.Step)) {
-			highest = max(highest, p.Lines[Written].Offsets[i]-committed)
-		}
-	}
-	return highest
-}
-
 // Resolution returns the shortest step that Between can have.
 func (h *Data) Resolution() time.Duration {
 	const finest = 5 * time.Second // the usual time between commits

@@ -17,6 +17,8 @@ type Case struct {
 	Cause    string // id in package cause, or varies
 	Role     Role
 	When     Text
+	// Because is a clause that follows the headline of the short form, to name the cause. It can have two tenses.
+	Because string
 }
 
 // Varies is the cause of a case that takes it from an error code or a message.
@@ -83,6 +85,7 @@ type Outcome struct {
 	Kind      finding.Kind
 	Cause     string
 	Role      Role
+	Because   string
 	Tentative bool // see the level
 	// IfHarmful is the severity without the cases that have RoleSuspect.
 	IfHarmful finding.Severity
@@ -135,6 +138,9 @@ func (f *Draft) derive(step func(*Case, finding.Severity)) Outcome {
 			continue
 		}
 		o.Cause, o.Role = cmp.Or(f.held[i].cause, o.Cause), o.Role|c.Role
+		if c.Because != "" || c.Cause != "" { // the clause of an earlier cause does not fit another one
+			o.Because = c.Because
+		}
 		if c.Kind != nil {
 			o.Kind = *c.Kind
 		}

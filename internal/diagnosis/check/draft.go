@@ -2,7 +2,6 @@ package check
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,21 +21,25 @@ import (
 // Draft is a finding as a rule writes it. It has no severity and no cause, because these follow from its cases.
 // The first fields are those of finding.Finding.
 type Draft struct {
-	Subject     finding.Subject
-	Offset      *int64
-	Text        string
-	Evidence    []string
-	Excerpt     string
-	Remedy      string // replaces that of the cause
-	Commands    []string
-	Writes      []string
-	Records     int64
-	Offsets     []finding.Range
-	Unchecked   []finding.Unchecked
-	Count       int64
-	Exchanges   []int
-	First, Last time.Time
-	Keys        []string
+	Subject       finding.Subject
+	Offset        *int64
+	Text          finding.Phrase // it begins with a small letter, unless that is a name
+	Headline      finding.Phrase // see Head
+	NamesCause    bool
+	IsTimed       bool
+	IsRepair      bool
+	Evidence      finding.Evidence
+	Excerpt       string
+	finding.Steps // replace those of the cause
+	Commands      []string
+	Writes        []string
+	Records       int64
+	Offsets       []finding.Range
+	Unchecked     []finding.Unchecked
+	Count         int64
+	Exchanges     []int
+	First, Last   time.Time
+	Keys          []string
 	// Since is when a cluster that is asked without end has first shown it, or zero.
 	Since time.Time
 	// Restored reports that a state of nodes was seen to end at Last.
@@ -62,7 +65,7 @@ type Draft struct {
 	// What selects the remedy.
 	Traits  []cause.Platform // of its party
 	Certain bool             // the evidence excludes other explanations, so the remedy has its risky steps
-	Move    string           // the command for such a step
+	Move    finding.Move     // the command for such a step
 	Excuse  *Excuse
 
 	Rule   *Rule
@@ -71,12 +74,15 @@ type Draft struct {
 }
 
 // Excuse has the texts for a finding that needs harm, in case there was none.
-type Excuse struct{ Text, Remedy string }
+type Excuse struct {
+	Text   finding.Phrase
+	Remedy string
+}
 
-// Report adds a finding of the current rule. The client may be nil.
+// Report adds a finding of the current rule. The client may be nil. All formats are those of finding.Phrasef.
 func (q *Pass) Report(v *model.Evidence, client *model.Client, format string, args ...any) *Draft {
 	f := &Draft{
-		Rule: q.Rule, Client: client, source: q.Source, Text: words.Capital(fmt.Sprintf(format, args...)),
+		Rule: q.Rule, Client: client, source: q.Source, Text: finding.Phrasef(format, args...),
 		Count: max(v.Count, 1), Exchanges: slices.Sorted(slices.Values(v.Exchanges)), First: v.First, Last: v.Last,
 	}
 	if client != nil {
@@ -86,14 +92,50 @@ func (q *Pass) Report(v *model.Evidence, client *model.Client, format string, ar
 	return f
 }
 
-// Say adds a sentence to the evidence.
-func (f *Draft) Say(format string, args ...any) {
-	f.Evidence = append(f.Evidence, fmt.Sprintf(format, args...)+".")
+// Retitle replaces the text. That is an argument of the format if the new one extends it.
+func (f *Draft) Retitle(format string, args ...any) { f.Text = finding.Phrasef(format, args...) }
+
+// Head sets the headline of the short form, if the text has more than the subject and its symptom.
+func (f *Draft) Head(format string, args ...any) { f.Headline = finding.Phrasef(format, args...) }
+
+// Blame is like Head for a headline that has the cause, so that no other finding needs to follow it.
+func (f *Draft) Blame(format string, args ...any) {
+	f.Head(format, args...)
+	f.NamesCause = true
 }
 
-// SayFirst is like Say for a sentence that names the cause, because a page shows only the beginning of the evidence.
-func (f *Draft) SayFirst(format string, args ...any) {
-	f.Evidence = slices.Insert(f.Evidence, 0, fmt.Sprintf(format, args...)+".")
+// Show adds a decisive sentence to the evidence. The short form has the first ones of these.
+func (f *Draft) Show(format string, args ...any) {
+	f.add(finding.Decisive, finding.Phrasef(format, args...))
+}
+
+// ShowFirst is like Show for a sentence that matters more than those so far.
+func (f *Draft) ShowFirst(format string, args ...any) {
+	earlier := f.Evidence
+	f.Evidence = nil
+	f.Show(format, args...)
+	f.Evidence = append(f.Evidence, earlier...)
+}
+
+// Say adds a supporting sentence. The short form only has these if none is decisive.
+func (f *Draft) Say(format string, args ...any) {
+	f.add(finding.Supporting, finding.Phrasef(format, args...))
+}
+
+// Note adds a sentence about the method, such as a threshold. Only the long form has it.
+func (f *Draft) Note(format string, args ...any) {
+	f.add(finding.Method, finding.Phrasef(format, args...))
+}
+
+// add adds a sentence, which can be empty in the past tense.
+func (f *Draft) add(rank finding.Rank, p finding.Phrase) {
+	ended := p.Map(func(text string) string {
+		if text == "" {
+			return ""
+		}
+		return text + "."
+	})
+	f.Evidence = append(f.Evidence, finding.Fact{Phrase: ended, Rank: rank})
 }
 
 // In sets the group of the subject. It may be nil.
@@ -129,10 +171,15 @@ func (f *Draft) See(command string, args ...string) {
 
 // Run adds a command, unless a name in it could not be shown as it is.
 func (f *Draft) Run(words ...string) {
-	command := prose.Command(words...)
-	if utf8.ValidString(command) && !strings.ContainsFunc(command, func(r rune) bool { return !unicode.IsPrint(r) }) {
+	if command, ok := Command(words...); ok {
 		f.Commands = append(f.Commands, command)
 	}
+}
+
+// Command returns a command for a shell, and reports whether it can be shown as it is.
+func Command(words ...string) (command string, ok bool) {
+	command = prose.Command(words...)
+	return command, utf8.ValidString(command) && !strings.ContainsFunc(command, func(r rune) bool { return !unicode.IsPrint(r) })
 }
 
 // SeenAt returns the evidence of some places.
@@ -158,7 +205,7 @@ func Merged[T any](items []T, of func(T) *model.Evidence) *model.Evidence {
 // Among sets the subject to partitions, and lists those that FewPlaces leaves out.
 func (f *Draft) Among(all []model.Place) *Draft {
 	if len(all) > words.MostNamed {
-		f.Say("The partitions are %s", words.Places(all))
+		f.Note("The partitions {are|were} %s", words.Places(all))
 	}
 	return f.About(all)
 }

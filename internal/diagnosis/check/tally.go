@@ -28,6 +28,7 @@ import (
 //	{times}    {n} times; {requests} is {n} requests
 //	{rate}     {n} in each second
 //	{release}  the release of Kafka to compare with
+//	{is|was}   words in the two tenses of a finding.Phrase
 type Counter struct {
 	Text string
 	Why  string // the first sentence of the evidence, in the same form; may be ""
@@ -236,13 +237,16 @@ func (c *Hits) report(q *Pass, all int64) {
 		words.Count(c.Count, "request"),
 		"{rate}", words.Number(int(c.Rate() + 0.5)), "{release}", string(q.Release),
 	}
-	f := q.Report(&c.Evidence, c.Client, "%s", fill(cmp.Or(p.Text, k.Text), values))
+	filled := func(text string) finding.Phrase {
+		return finding.Tenses(text).Map(func(text string) string { return fill(text, values) })
+	}
+	f := q.Report(&c.Evidence, c.Client, "%s", filled(cmp.Or(p.Text, k.Text)))
 	f.Subject = cmp.Or(more.Subject, f.Subject)
 	if p.Case != nil {
 		f.IsWith(p.Case, cmp.Or(p.Cause, p.Case.Cause))
 	}
 	if k.Why != "" {
-		f.Say("%s", fill(k.Why, values))
+		f.Say("%s", filled(k.Why))
 	}
 	if k.Finish != nil {
 		k.Finish(q, f, c)

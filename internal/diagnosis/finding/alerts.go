@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 )
@@ -33,23 +34,24 @@ type Change struct {
 // other states, and the end should name the fault.
 type story struct {
 	Finding
-	rounds int // that have had it
-	run    int // the last rounds that have all had the present one
+	incident []Finding // of which it is the title, if a Bulletin has the story
+	rounds   int       // that have had it
+	run      int       // the last rounds that have all had the present one
 }
 
 func isSameExplanation(a, b *Finding) bool { return a.Rule == b.Rule && a.Cause == b.Cause }
 
 // continued returns the story after a round that has changed a finding from one form to another.
-func (s story) continued(old, f *Finding) story {
+func (s story) continued(old, f *Finding, incident []Finding) story {
 	if s.run++; !isSameExplanation(old, f) {
 		s.run = 1
 	}
 	switch {
 	case f.Severity < s.Severity:
 	case isSameExplanation(&s.Finding, f):
-		s.Finding, s.rounds = *f, s.rounds+1
+		s.Finding, s.incident, s.rounds = *f, incident, s.rounds+1
 	case f.Severity > s.Severity, f.Rule == s.Rule, s.run > s.rounds:
-		s.Finding, s.rounds = *f, s.run
+		s.Finding, s.incident, s.rounds = *f, incident, s.run
 	}
 	return s
 }
@@ -60,7 +62,7 @@ func (c *Change) ending() Finding {
 		return c.Finding
 	}
 	f := c.story.Finding
-	f.Episode, f.EffectOf = c.Episode, c.EffectOf
+	f.Episode, f.EffectOf, f.Course.Peak = c.Episode, c.EffectOf, c.Course.Peak
 	return f
 }
 
@@ -78,6 +80,19 @@ func (a *Alerts) Open() (all []Finding) {
 	return all
 }
 
+// serious returns the open incidents that are errors or warnings, with their numbers.
+func (a *Alerts) serious() iter.Seq2[int, []Finding] {
+	return func(yield func(int, []Finding) bool) {
+		first := 0
+		for _, in := range Split(a.Open()) {
+			if in[0].Severity > Notice && !yield(a.open[first].Incident, in) {
+				return
+			}
+			first += len(in)
+		}
+	}
+}
+
 // Update returns how the findings of a round differ from those of the last one. An effect that begins or changes
 // follows an event for the first cause of its incident, so that it is not taken for another one.
 func (a *Alerts) Update(all []Finding, now time.Time) (changes []Change) {
@@ -93,9 +108,9 @@ func (a *Alerts) Update(all []Finding, now time.Time) (changes []Change) {
 		delete(earlier, f.Episode.ID)
 		if old == nil {
 			a.ids++
-			c.Event, c.ID, c.origin, c.story = Begins, a.ids, c.Incident, story{f, 1, 1}
+			c.Event, c.ID, c.origin, c.story = Begins, a.ids, c.Incident, story{Finding: f, rounds: 1, run: 1}
 		} else {
-			c.ID, c.causes, c.origin, c.story = old.ID, old.causes, old.origin, old.story.continued(&old.Finding, &f)
+			c.ID, c.causes, c.origin, c.story = old.ID, old.causes, old.origin, old.story.continued(&old.Finding, &f, nil)
 		}
 		if f.EffectOf == "" {
 			silent = nil
@@ -111,7 +126,9 @@ func (a *Alerts) Update(all []Finding, now time.Time) (changes []Change) {
 		if earlier[c.Episode.ID] != nil {
 			c.Finding = c.ending()
 			c.Event, c.Episode.Span.End = Ends, cmp.Or(c.Episode.Span.End, now)
-			c.Text = cmp.Or(c.OwnText, c.Text) // the others can go on
+			if c.OwnText != "" { // the others can go on
+				c.SetText(Plain(c.OwnText), Phrase{})
+			}
 			changes = append(changes, c)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 )
 
@@ -92,22 +93,28 @@ type Finding struct {
 	Why      []Reason // the last one has the severity
 	Kind     Kind
 	Subject  Subject
-	Offset   *int64   // of the record in the partition of the subject that it is about, or nil
-	Text     string   // what is wrong, in about 80 characters without a full stop
-	OwnText  string   // replaces a Text about several findings when this one ends; "" otherwise
-	Evidence []string // sentences with the numbers that show it
+	Offset   *int64 // of the record in the partition of the subject that it is about, or nil
+	Text     string // what is wrong, in about 80 characters without a full stop
+	// Headline is the form of Text for a reader who has to act, or "" if that is Text. It has the name of the subject.
+	Headline string
+	// Because is a clause with the cause, for the case that no other finding has that. It can be "".
+	Because string
+	// NamesCause reports that Headline says why, and IsTimed that the duration of the incident follows it.
+	NamesCause, IsTimed bool
+	// Past has these texts for the time after its end. They are "" if they do not change.
+	Past     struct{ Text, Headline, Because string }
+	OwnText  string // replaces a Text about several findings when this one ends; "" otherwise
+	Evidence Evidence
 	// Excerpt is a sentence that quotes records, which outputs for other readers leave out.
 	Excerpt string
-	Remedy  string // the harmless steps
-	Risky   []risk.Step
-	Cause   string // the id in package cause, or ""
-	// Commands show more, or carry out the remedy. They are for a POSIX shell.
+	Steps
+	Cause string // the id in package cause, or ""
+	// Commands show more, or carry out the remedy. They are for a POSIX shell, and the first one is the most useful.
 	Commands []string
 	// Writes are the lines that the remedy puts into a file of configs. Line is the one there with the mistake, or 0.
 	Writes []string
 	Line   int
-	// Move is the one of them that moves offsets, which is a risky step, or "".
-	Move string
+	Move   Move
 	// Records is the number of records that are damaged, or 0 if that is unknown.
 	Records int64
 	Offsets []Range // of the first ones, in the topic of the subject
@@ -134,7 +141,11 @@ type Finding struct {
 	// Halt is when a whole flow has stopped without a known cause, or zero.
 	Halt    time.Time
 	Episode Episode
+	Peaks   Peaks // of the flows that it harms
+	// IsRepair reports that it is the data loss by which someone has ended a stall.
+	IsRepair bool
 
+	Course Course
 	Triage Triage
 	Period Period // of its incident; zero without a history
 	// Leads reports that it is the title of its incident, unless that has little else than damage which is an error.
@@ -164,8 +175,28 @@ func (f *Finding) Cited() string {
 	return "exchanges " + prose.List(numbers)
 }
 
-// WholeRemedy returns the harmless steps, followed by the others with their risks.
-func (f *Finding) WholeRemedy() string { return risk.After(f.Remedy, f.Risky) }
+// AllCommands returns the commands, followed by the one that moves offsets.
+func (f *Finding) AllCommands() []string {
+	if f.Move.Command == "" {
+		return f.Commands
+	}
+	return append(slices.Clip(f.Commands), f.Move.String())
+}
+
+// PutInPast changes the texts to those for the time after its end. It does not change the evidence of copies.
+func (f *Finding) PutInPast() {
+	f.Text, f.Headline = cmp.Or(f.Past.Text, f.Text), cmp.Or(f.Past.Headline, f.Headline)
+	f.Because = cmp.Or(f.Past.Because, f.Because)
+	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact { return Fact{Plain(x.Past), x.Rank} })
+	f.Evidence = slices.DeleteFunc(f.Evidence, func(x Fact) bool { return x.Now == "" })
+}
+
+// SetText replaces the text and the headline in both tenses, and removes the clause with the cause.
+func (f *Finding) SetText(text, headline Phrase) {
+	f.Text, f.Past.Text = text.Now, text.Past
+	f.Headline, f.Past.Headline = headline.Now, headline.Past
+	f.Because, f.Past.Because = "", ""
+}
 
 // JSON returns the value that represents a finding in JSON.
 func (f *Finding) JSON() any {
@@ -204,11 +235,12 @@ func (f *Finding) JSON() any {
 		Log       string      `json:"log,omitzero"`
 		Writes    []string    `json:"write,omitzero"`
 		Line      int         `json:"line,omitzero"`
+		Course    Course      `json:"course,omitzero"`
 	}{
-		f.Count, exchanges, strings.TrimSpace(strings.Join(f.Evidence, " ") + " " + f.Excerpt), f.WholeRemedy(), f.Rule, f.Severity.String(), f.Text,
-		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.Commands,
+		f.Count, exchanges, strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt), f.WholeRemedy(), f.Rule, f.Severity.String(), f.Text,
+		f.Subject, f.Cause, f.EffectOf, f.First.UTC(), f.Last.UTC(), f.Kind.String(), f.Records, f.Offsets, f.AllCommands(),
 		f.Unchecked, f.Risky, f.Offset, f.Excerpt, f.Triage.State, f.Triage.Reason, f.Triage.Folded && !f.Explains,
-		f.Extent, f.Accepted, f.Period, f.Explains, f.Log, f.Writes, f.Line,
+		f.Extent, f.Accepted, f.Period, f.Explains, f.Log, f.Writes, f.Line, f.Course,
 	}
 }
 

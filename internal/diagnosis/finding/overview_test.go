@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/view"
@@ -94,37 +93,12 @@ func TestFoldsFitOnAScreen(t *testing.T) {
 	}
 }
 
-func TestBriefNamesABroker(t *testing.T) {
-	f := finding.Finding{Text: "Writes waited 1.3 s for the follower on broker 1", Subject: finding.Subject{Node: "1"}}
-	if got, want := f.Brief(30), "broker 1: Writes waited 1.3 s…"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestFirstLineFitsAndNamesTheSubject(t *testing.T) {
-	for n := range 40 {
-		f := down()
-		f.Subject.Group, f.Text = "billing", strings.Repeat("spät ", n)+`group "billing" has a lag`
-		got := printed(t, view.Options{}, f)
-		first, _, _ := strings.Cut(got, "\n")
-		for room, line := range map[int]string{100: first, 60: f.Brief(60)} {
-			if utf8.RuneCountInString(line) > room || !strings.Contains(line, "billing") {
-				t.Errorf("in %d characters: %s", room, line)
-			}
-		}
-		if !strings.Contains(strings.Join(strings.Fields(got), " "), f.Text+" [down]") {
-			t.Errorf("words are missing:\n%s", got)
-		}
-	}
-}
-
 func TestEachFactOnce(t *testing.T) {
 	f, effect := down(), finding.Finding{Rule: "failing", Text: "Requests failed", EffectOf: "down"}
-	f.Evidence = []string{"Broker 2 is down.", "It began at noon. 13 were lost.", "3 were lost."}
-	f.Subject.Host, f.Evidence = "pod-1", append(f.Evidence, "The first is at pod-1.", `Client "a" is at pod-1.`)
+	f.Evidence = finding.Sentences("It began at noon.", "3 were lost.", "3 were lost.")
 	f.Triage = finding.Triage{State: finding.New, Reason: "It began at noon."}
 	got := printed(t, view.Options{}, f, effect, effect)
-	for _, fact := range []string{"is down", "pod-1", "at noon", "Requests failed", " 3 were lost"} {
+	for _, fact := range []string{"is down", "at noon", "Requests failed", " 3 were lost"} {
 		if strings.Count(got, fact) != 1 {
 			t.Errorf("want %q once:\n%s", fact, got)
 		}

@@ -2,7 +2,6 @@ package finding
 
 import (
 	"bufio"
-	"cmp"
 	"io"
 	"iter"
 	"slices"
@@ -104,17 +103,10 @@ func (r *replicated) block() Block {
 // alike writes incidents of one rule, and the number of further ones. A remedy that neighbours share stands
 // once, in the first of them.
 func (p *Printer) alike(all []replicated, more int) {
-	isFix := func(l Line) bool { return l.Label == Fix || l.Label == Risky }
-	isOther := func(l Line) bool { return !isFix(l) }
 	var before []Line
 	for i := range all {
 		b := all[i].block()
-		fix := slices.DeleteFunc(slices.Clone(b.Lines), isOther)
-		if len(fix) > 0 && slices.Equal(fix, before) {
-			at := slices.IndexFunc(b.Lines, isFix)
-			b.Lines = slices.Replace(b.Lines, at, at+len(fix), Line{Label: Fix, Text: "As above."})
-		}
-		before = fix
+		before = b.shareFix(before)
 		if p.All {
 			all[i].addReasons(&b)
 		}
@@ -125,30 +117,30 @@ func (p *Printer) alike(all []replicated, more int) {
 	}
 }
 
-// labelWidth is the column at which the texts of a block begin.
-const labelWidth = 8
+// The columns at which the texts of a block begin, without and with a label.
+const (
+	indent     = 2
+	labelWidth = 8
+)
 
 // Block writes a problem.
 func (p *Printer) Block(b Block) {
 	p.separate()
-	head, title := b.Severity+": ", text{words: b.Title, tone: view.Heading, rule: b.Rule}
-	if b.Of != nil {
-		title.width = p.lineWidth()
-		if b.Title == b.Of.Text {
-			title.words = b.Of.headline(lineWidth - len(head))
-		}
+	tone, title := toneOf(b.Severity), text{words: b.Title, tone: view.Heading, rule: b.Rule}
+	if b.IsOver || b.Severity == Notice.String() {
+		tone, title.tone = view.Plain, view.Plain
 	}
-	p.write(head, toneOf(b.Severity), 2, title)
+	p.write(b.Severity+": ", tone, indent, title)
 	for i, l := range b.Lines {
 		label := b.Heading(i)
-		prefix := "  " + label + strings.Repeat(" ", max(labelWidth-2-len(label), 1))
+		prefix := "  " + label + strings.Repeat(" ", max(labelWidth-indent-len(label), 1))
 		switch {
+		case l.Label == Plainly:
+			p.write("  ", view.Plain, indent, text{words: l.Text})
 		case l.Label == Write:
-			p.lines++
-			p.out.WriteString(p.options.Paint(view.Aside, prefix) + inert(l.Text) + "\n")
+			p.line(p.options.Paint(view.Aside, prefix) + inert(l.Text))
 		case l.IsCommand():
-			p.lines++
-			p.out.WriteString(p.options.Paint(view.Aside, prefix) + p.command(inert(l.Text)) + "\n")
+			p.commandLine(prefix, l)
 		case l.Of != nil:
 			p.write(prefix, view.Aside, labelWidth, text{words: l.Text, rule: l.Of.Rule})
 		default:
@@ -157,19 +149,46 @@ func (p *Printer) Block(b Block) {
 	}
 }
 
+func (p *Printer) line(text string) {
+	p.lines++
+	p.out.WriteString(text + "\n")
+}
+
+// commandLine writes a command. Its comment gets a line of its own if the screen would break it.
+func (p *Printer) commandLine(prefix string, l Line) {
+	command := p.options.Paint(view.Aside, prefix) + p.command(inert(l.Text))
+	switch comment := "# " + l.Comment; {
+	case l.Comment == "":
+		p.line(command)
+	case p.options.Width > 0 && len(prefix+l.Text+"  "+comment) > p.options.Width:
+		p.line(command)
+		p.line(strings.Repeat(" ", labelWidth) + comment)
+	default:
+		p.line(command + "  " + comment)
+	}
+}
+
+// paintSeverity is Paint, and makes errors and warnings bold, because their colours are dark on many terminals.
+func (p *Printer) paintSeverity(tone view.Tone, word string) string {
+	if word = p.options.Paint(tone, word); tone == view.Notice || tone == view.Bad {
+		return p.options.Paint(view.Heading, word)
+	}
+	return word
+}
+
 // shellWord matches a comment, or an argument with its quotes.
 var shellWord = lazy.Compile(`#.*|(?:'[^']*'|\\.|\S)+`)
 
 // command returns the lines of a command, which a shell still reads as one.
 func (p *Printer) command(line string) string {
-	const more, indent = ` \`, labelWidth + 2
+	const more, further = ` \`, labelWidth + indent
 	if !p.FoldsCommands || labelWidth+len(line) <= p.options.Width {
 		return line
 	}
 	folded, column := "", labelWidth
 	for i, word := range shellWord().FindAllString(line, -1) {
 		if i > 0 && column+1+len(word)+len(more) > p.options.Width {
-			folded, column = folded+more+"\n"+strings.Repeat(" ", indent), indent
+			folded, column = folded+more+"\n"+strings.Repeat(" ", further), further
 		} else if i > 0 {
 			word = " " + word
 		}
@@ -192,10 +211,25 @@ func (p *Printer) Paragraph(first string, details ...string) {
 }
 
 // Command writes a command below a paragraph.
-func (p *Printer) Command(line string) {
-	p.lines++
-	p.out.WriteString("    " + p.command(inert(line)) + "\n")
+func (p *Printer) Command(line string) { p.line("    " + p.command(inert(line))) }
+
+// Lines writes sentences without an empty line between them. Unless isJoined, one precedes them, even if there are none.
+func (p *Printer) Lines(isJoined bool, all ...string) {
+	if !isJoined {
+		p.separate()
+	}
+	for _, words := range all {
+		p.write("", view.Plain, 0, text{words: words})
+	}
 }
+
+// Next writes a line with a command that gets more evidence.
+func (p *Printer) Next(command string) {
+	p.line(p.options.Paint(view.Aside, "More  ") + inert(command))
+}
+
+// Continue tells the Printer that others have written before it, so that its first paragraph follows an empty line.
+func (p *Printer) Continue() { p.started = true }
 
 func (p *Printer) separate() {
 	if p.started {
@@ -210,19 +244,18 @@ type text struct {
 	words string
 	tone  view.Tone
 	rule  string
-	width int // replaces that of the options, unless it is 0
 }
 
 // write writes a text after a prefix. Further lines are indented.
 func (p *Printer) write(prefix string, tone view.Tone, indent int, t text) {
-	width := cmp.Or(t.width, p.options.Width)
+	width := p.options.Width
 	lines, room := []string{inert(t.words)}, width-max(len(prefix), indent)
 	if width > 0 && len(lines[0]) > room {
 		lines = strings.Split(prose.Wrap(lines[0], max(room, 1)), "\n")
 	}
 	p.lines += len(lines)
 	margin := "\n" + strings.Repeat(" ", indent)
-	p.out.WriteString(p.options.Paint(tone, prefix))
+	p.out.WriteString(p.paintSeverity(tone, prefix))
 	for i, line := range lines {
 		if i > 0 {
 			p.out.WriteString(margin)

@@ -26,7 +26,7 @@ func printed(t *testing.T, o view.Options, all ...finding.Finding) string {
 func down() finding.Finding {
 	at := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	return finding.Finding{
-		Rule: "down", Severity: finding.Error, Text: "Broker 2 is down", Evidence: []string{"It refused 3 connections."}, Remedy: "Start it.",
+		Rule: "down", Severity: finding.Error, Text: "Broker 2 is down", Evidence: finding.Sentences("It refused 3 connections."), Steps: finding.Steps{Remedy: "Start it."},
 		Subject: finding.Subject{Topic: "orders", Partition: "0"}, Count: 3, First: at, Last: at,
 	}
 }
@@ -34,14 +34,14 @@ func down() finding.Finding {
 func TestDamageComesFirstAndAdviceLast(t *testing.T) {
 	all := []finding.Finding{
 		down(),
-		{Rule: "moved", Text: "The leader moved", EffectOf: "down", Remedy: "Wait."},
+		{Rule: "moved", Text: "The leader moved", EffectOf: "down", Steps: finding.Steps{Remedy: "Wait."}},
 		{Rule: "failing", Text: "Requests failed", EffectOf: "down"},
 		{
 			Rule: "lost", Kind: finding.Damage, Severity: finding.Warning, Text: "7 records were lost", EffectOf: "moved",
-			Evidence: []string{"Offsets 1 to 7.", "They had acks=1."}, Remedy: "Set acks=all.", Commands: []string{"kscope records a.pcap"},
+			Evidence: finding.Sentences("Offsets 1 to 7.", "They had acks=1."), Steps: finding.Steps{Remedy: "Set acks=all."}, Commands: []string{"kscope records a.pcap"},
 		},
-		{Rule: "small", Kind: finding.Advice, Text: "Client a\nerror: \x1b[1mb", Remedy: "Batch."},
-		{Rule: "small", Kind: finding.Advice, Text: "Client c", Remedy: "Batch."},
+		{Rule: "small", Kind: finding.Advice, Text: "Client a\nerror: \x1b[1mb", Steps: finding.Steps{Remedy: "Batch."}},
+		{Rule: "small", Kind: finding.Advice, Text: "Client c", Steps: finding.Steps{Remedy: "Batch."}},
 	}
 	const want = `error: 7 records were lost  [lost]
   Why   Offsets 1 to 7.
@@ -107,7 +107,7 @@ func TestTerminal(t *testing.T) {
 		t.Errorf("text:\n%s", got)
 	}
 	color := view.Options{Color: true}
-	if got := printed(t, color, f); !strings.HasPrefix(got, color.Paint(view.Bad, "error: ")) {
+	if got := printed(t, color, f); !strings.HasPrefix(got, color.Paint(view.Heading, color.Paint(view.Bad, "error: "))) {
 		t.Errorf("text: %q", got)
 	}
 }
@@ -125,8 +125,8 @@ func TestRiskyStepsFollowAllHarmlessOnes(t *testing.T) {
 	cause := down()
 	cause.Risky = []risk.Step{{Risks: []risk.Kind{risk.Loss, risk.Downtime}, Text: "Format it."}}
 	damage := finding.Finding{
-		Rule: "skipped", Kind: finding.Damage, Severity: finding.Error, EffectOf: "down", Remedy: "Commit.",
-		Risky: []risk.Step{{Risks: []risk.Kind{risk.Duplicates}, Text: "Go back."}},
+		Rule: "skipped", Kind: finding.Damage, Severity: finding.Error, EffectOf: "down",
+		Steps: finding.Steps{Remedy: "Commit.", Risky: []risk.Step{{Risks: []risk.Kind{risk.Duplicates}, Text: "Go back."}}},
 	}
 	const want = `  Fix   Start it.
         Commit.
@@ -152,7 +152,7 @@ func TestRiskyStepsFollowAllHarmlessOnes(t *testing.T) {
 func TestReplicasAreOneBlock(t *testing.T) {
 	var all []finding.Finding
 	for _, host := range []string{"a", "b", "c", "d", "e", "f"} {
-		all = append(all, finding.Finding{Rule: "tiny", Text: "Batches are small", Remedy: "Wait.", Subject: finding.Subject{Host: host}})
+		all = append(all, finding.Finding{Rule: "tiny", Text: "Batches are small", Steps: finding.Steps{Remedy: "Wait."}, Subject: finding.Subject{Host: host}})
 	}
 	want := "notice: Batches are small  [tiny]\n  Why   This also occurs at b, c, d and 2 more hosts.\n  Fix   Wait.\n"
 	if got := printed(t, view.Options{}, all...); got != want {

@@ -95,7 +95,7 @@ func (p *Printer) list(all []replicated, more int) {
 	for i := range all {
 		in := &all[i]
 		prefix := "  " + Columns(in.Severity.String(), in.Triage.State)
-		p.write(prefix, toneOf(in.Severity.String()), len(prefix), text{words: in.Brief(p.lineWidth() - len(prefix))})
+		p.write(prefix, toneOf(in.Severity.String()), len(prefix), text{words: in.Summary()})
 	}
 	if more > 0 {
 		p.write("  ", view.Plain, 2, text{words: "and " + prose.Number(more) + " more"})
@@ -126,5 +126,5 @@ func (p *Printer) lineWidth() int { return min(cmp.Or(p.options.Width, lineWidth
 
 func toneOf(severity string) view.Tone {
 	tones := map[string]view.Tone{Error.String(): view.Bad, Warning.String(): view.Notice}
-	return cmp.Or(tones[severity], view.Heading)
+	return tones[severity]
 }

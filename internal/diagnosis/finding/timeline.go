@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -13,11 +12,6 @@ import (
 // mostDated is the number of incidents in a timeline.
 const mostDated = 30
 
-// Span returns when a problem began, and when it ended or was last seen. Both are zero if it has no time.
-func (f *Finding) Span() (from, to time.Time) {
-	return cmp.Or(f.Period.Start, f.First), cmp.Or(f.Period.End, f.Last)
-}
-
 // Dated is an incident in a timeline.
 type Dated struct {
 	Incident
@@ -28,10 +22,9 @@ type Dated struct {
 // too many, it keeps the most severe ones, and counts the others.
 func (o *Overview) Timeline() (all []Dated, more int) {
 	add := func(in Incident, index int) {
-		from, _ := in.Span()
 		isEvent := !in.Period.Start.IsZero() && !in.Triage.Folded
 		switch {
-		case from.IsZero() || in.Kind == Advice || in.Severity == Notice && !isEvent && !in.Explains:
+		case in.Course.IsZero() || in.Kind == Advice || in.Severity == Notice && !isEvent && !in.Explains:
 		case len(all) == mostDated:
 			more++
 		default:
@@ -46,21 +39,17 @@ func (o *Overview) Timeline() (all []Dated, more int) {
 	for in := range o.folded() {
 		add(in, -1)
 	}
-	slices.SortStableFunc(all, func(a, b Dated) int {
-		x, _ := a.Span()
-		y, _ := b.Span()
-		return x.Compare(y)
-	})
+	slices.SortStableFunc(all, func(a, b Dated) int { return a.Course.Onset.Compare(b.Course.Onset) })
 	return all, more
 }
 
 // Times returns a text such as "12:00:03 to 12:04:10" or "12:00:03, ongoing".
 func (in *Incident) Times(clock func(time.Time) string) string {
-	from, to := in.Span()
-	if in.Triage.State == Ongoing {
-		return clock(from) + ", ongoing"
+	c := &in.Course
+	if c.End.IsZero() {
+		return clock(c.Onset) + ", ongoing"
 	}
-	return clock(from) + " to " + clock(to)
+	return clock(c.Onset) + " to " + clock(c.End)
 }
 
 // timeline writes a line for each incident, with its times.
@@ -72,7 +61,7 @@ func (p *Printer) timeline(all []Dated, more int) {
 	for i := range all {
 		in := &all[i]
 		prefix := fmt.Sprintf("  %-*s  %-7s  ", width, in.Times(p.Clock), in.Severity)
-		p.write(prefix, toneOf(in.Severity.String()), len(prefix), text{words: in.Text})
+		p.write(prefix, toneOf(in.Severity.String()), len(prefix), text{words: in.Summary()})
 	}
 	if more > 0 {
 		p.write("  ", view.Plain, 2, text{words: "and " + prose.Number(more) + " more"})

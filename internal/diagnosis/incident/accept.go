@@ -29,7 +29,7 @@ func acceptIncident(in []finding.Finding, allowed []*Allowance, b *Baseline) {
 		var change string
 		known[i], change = b.covers(f)
 		if change != "" && f.Severity > finding.Notice {
-			f.Evidence = append(slices.Clip(f.Evidence), "This is worse than in the baseline, where "+change+".")
+			f.Evidence = f.Evidence.With(finding.Supporting, "This is worse than in the baseline, where "+change+".")
 		}
 		matters := i == 0 || f.Severity > finding.Notice || isLossOfRecords(f)
 		isOpen = isOpen || matters && !known[i]
@@ -49,7 +49,7 @@ func acceptIncident(in []finding.Finding, allowed []*Allowance, b *Baseline) {
 		}
 		f.Accepted.Folds = f.IsAccepted() && !f.Triage.Folded
 		f.Triage, f.Explains = t, false
-		weigh(f, finding.Notice, t.Reason)
+		weigh(f, folding(t))
 	}
 }
 
@@ -64,9 +64,9 @@ func lowerAllowed(in []finding.Finding, allowed []*Allowance) {
 		case a == nil:
 			rest = max(rest, in[i].Severity)
 		case i == 0:
-			weigh(&in[i], min(rest, in[i].Severity), a.reason())
+			weigh(&in[i], allowedUpTo(rest, a))
 		default:
-			weigh(&in[i], finding.Notice, a.reason())
+			weigh(&in[i], allowedUpTo(finding.Notice, a))
 		}
 	}
 }

@@ -24,7 +24,7 @@ func weighComplaint(q *check.Pass, found []*item) {
 	for _, f := range found {
 		isOrdinary := imbalances.selects(f) // healthy applications have them too
 		if f.Severity < f.IfHarmful && !isOrdinary && isOfNamed(q, f) {
-			f.weigh(max(f.Severity, finding.Warning), "It can explain a problem of the group or topic that the user has named.")
+			f.weigh(explainsComplaint)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package incident
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause"
@@ -16,19 +15,19 @@ import (
 // complete adds what all findings have, unless the rule has done so: the client, the remedy and a command.
 func complete(q *check.Pass, f *item) {
 	if c, ok := q.Causes.ByID(f.Cause); ok && f.Remedy == "" {
-		f.Remedy, f.Risky = c.Steps(signs.LibraryOf(q, f.Client), platformsOf(q, f)...)
+		f.Steps = stepsOf(&c, signs.LibraryOf(q, f.Client), platformsOf(q, f)...)
 	}
 	if !f.Certain {
 		f.doubt()
 	}
 	isInferred := q.TopicNamed(f.Subject.Topic).Inferred || q.Inferred[f.Subject.Topic]
 	if isInferred && f.Severity > finding.Notice {
-		f.Say("Some messages have only the id of the topic; its name follows from the commits or the records in others")
+		f.Note("Some messages have only the id of the topic; its name follows from the commits or the records in others")
 	}
 	if c := f.Client; c != nil && c.Software != "" {
-		f.Say("%s uses %s, at %s", words.Capital(words.ClientName(c)), c.Software, c.Host)
+		f.Note("%s uses %s, at %s", words.Capital(words.ClientName(c)), c.Software, c.Host)
 	} else if c != nil && c.ID != "" && c.Host != "" {
-		f.Say("%s is at %s", words.Capital(words.ClientName(c)), c.Host)
+		f.Note("%s is at %s", words.Capital(words.ClientName(c)), c.Host)
 	}
 	hasMessages := q.Provided&traffic.Messages != 0
 	if hasMessages && len(f.Commands) == 0 && len(f.Exchanges) > 0 {
@@ -36,11 +35,14 @@ func complete(q *check.Pass, f *item) {
 	}
 }
 
-// doubt removes the risky steps of a finding, and their command.
-func (f *item) doubt() {
-	f.Certain, f.Risky = false, nil
-	f.Commands = slices.DeleteFunc(f.Commands, func(command string) bool { return command == f.Move })
+func stepsOf(c *cause.Cause, l cause.Library, on ...cause.Platform) (s finding.Steps) {
+	s.Remedy, s.Risky = c.Steps(l, on...)
+	s.Fix = c.Fix(l, on...)
+	return s
 }
+
+// doubt removes the risky steps of a finding, and their command.
+func (f *item) doubt() { f.Certain, f.Risky, f.Move = false, nil, finding.Move{} }
 
 // platformsOf returns the platforms that the names and addresses around a finding suggest.
 func platformsOf(q *check.Pass, f *item) []cause.Platform {
@@ -67,8 +69,8 @@ func platformsOf(q *check.Pass, f *item) []cause.Platform {
 func isUnusual(q *check.Pass, f *item) bool {
 	h := cmp.Or(signs.RoleOf(q, &f.Draft).Habit(f.Rule.Name), signs.RoleOf(q, &f.Draft).Habit(f.Rule.Name+"/"+f.Cause))
 	if h != nil {
-		f.weigh(finding.Notice, "It is normal for its framework.")
-		f.Remedy, f.Role = h.Reason, f.Role|check.RoleExpected
+		f.weigh(normalForFramework)
+		f.Steps, f.Role = finding.Steps{Remedy: h.Reason}, f.Role|check.RoleExpected
 	}
 	return h == nil || h.Noted
 }
@@ -76,6 +78,6 @@ func isUnusual(q *check.Pass, f *item) bool {
 // addDoubt adds what else a finding without a cause can mean in its framework.
 func addDoubt(q *check.Pass, f *item) {
 	if text := signs.RoleOf(q, &f.Draft).Doubt(f.Rule.Name); text != "" {
-		f.Evidence = append(f.Evidence, text)
+		f.Evidence = f.Evidence.With(finding.Supporting, text)
 	}
 }

@@ -50,7 +50,7 @@ func (f *item) contrastAt(r *audit.Reading, offset int64, name string) bool {
 		name, signs.Record{Place: signs.ReadingPlace(r), Offset: b.From}, words.Some(list))
 	f.blameCodec(before, b)
 	if goneReaders.selects(f) && r.Reached() > offset {
-		f.weigh(max(f.Severity, finding.Warning), "A consumer that is stopped on purpose does not end at just such a batch.")
+		f.weigh(endsAtOddBatch)
 	}
 	return true
 }

@@ -40,7 +40,7 @@ func takeControllers(head *item, all []finding.Finding, voters ...traffic.Voter)
 			continue
 		}
 		f.EffectOf, f.Triage = head.Rule.Name, head.triage
-		head.weigh(max(head.Severity, f.Severity), "Its incident includes "+f.Rule+".")
+		head.weigh(including(f.Rule, f.Severity))
 		effects = append(effects, f)
 	}
 	return effects, others

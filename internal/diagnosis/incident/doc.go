@@ -1,5 +1,5 @@
-// Package incident links the findings of rules to incidents. It has the only function that changes a severity,
-// which records each change in the field Why of the finding.
+// Package incident links the findings of rules to incidents. weigh.go has all circumstances that change a severity,
+// and the one function that does so.
 //
 // The code names no rule. links.txt lists which findings can explain which, and table.go what they must share.
 //
@@ -36,7 +36,10 @@
 // are the rounds of a check, of a watch or of a replay. The same matching therefore joins the history to the present:
 //
 //	replay of a group → Store.Recall ┐
-//	present round     → Store.Add    ┴→ Link → Together → WithLogs → Accept → outputs
+//	present round     → Store.Add    ┴→ Link → Together → WithLogs → Accept → Conclude → outputs
+//
+// The judge measures the onset and the peak of a flow, [Measure] copies them to its findings, and the Store keeps the
+// highest peak. [Conclude] makes one finding.Course of these, and adds how the incident has ended.
 //
 // [Accept] makes the incidents usual that the user has allowed, or that a Baseline has in much the same size.
 //

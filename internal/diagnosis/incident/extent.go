@@ -1,11 +1,13 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/lists"
@@ -29,42 +31,53 @@ func (f *item) extent() finding.Extent {
 
 func inSeconds(d time.Duration) float64 { return float64(d.Milliseconds()) / 1e3 }
 
-// Measure completes the extents of findings from the model.
+// Measure completes the extents of findings, and copies the figures of their flows from the judge.
 func Measure(q *check.Pass, all []finding.Finding) {
-	cursors := map[string][]*model.Cursor{}
-	for _, u := range q.Cursors() {
-		if u.Group != nil {
-			cursors[u.Group.Name] = append(cursors[u.Group.Name], u)
-		}
-	}
 	for i := range all {
 		f := &all[i]
 		if f.Count > 0 && f.Kind != finding.Advice && !q.Start.IsZero() {
 			f.Extent.Period = inSeconds(q.Now.Sub(q.Start))
 		}
-		if f.Kind >= finding.Harm {
-			f.Extent.Backlog = backlogIn(q, f.Topics(), cursors[f.Subject.Group])
+		if f.Kind < finding.Harm {
+			continue
+		}
+		for _, s := range flowsOf(q, f) {
+			f.Extent.Backlog = withFlow(f.Extent.Backlog, s)
+			if p, ok := peakOf(f, s); ok {
+				f.Peaks = append(f.Peaks, finding.FlowPeak{Group: s.Group.Name, Topic: s.Topic, Peak: finding.Peak(p)})
+			}
 		}
 	}
 }
 
-// backlogIn returns the sum of the cursors of a group in some topics, or nil if no lag is known.
-func backlogIn(q *check.Pass, topics []string, cursors []*model.Cursor) (b *finding.Backlog) {
-	for _, u := range cursors {
-		lag, ok := u.Lag()
-		if !ok || len(topics) > 0 && !slices.Contains(topics, u.Partition.Topic) {
-			continue
+// flowsOf returns the states of the group of a finding in its topics.
+func flowsOf(q *check.Pass, f *finding.Finding) []*signs.Standing {
+	g, topics := q.Group(f.Subject.Group), f.Topics()
+	if g == nil {
+		return nil
+	}
+	return lists.Where(signs.StandingsOf(q, g), func(s *signs.Standing) bool { return len(topics) == 0 || slices.Contains(topics, s.Topic) })
+}
+
+// peakOf returns the peak of a flow in the time of a finding, if the judge has one for that time.
+func peakOf(f *finding.Finding, s *signs.Standing) (p flow.Peak, ok bool) {
+	switch {
+	case f.Kind == finding.Damage:
+		return p, false
+	case !f.IsState && s.Stop != nil && s.Stop.To.Equal(f.Last):
+		return s.Stop.Peak, true
+	}
+	return s.Peak, f.IsState || f.Triage.State != finding.Over
+}
+
+// withFlow adds the present of a flow to a backlog, which may be nil. Baselines have only the partitions with an offset.
+func withFlow(b *finding.Backlog, s *signs.Standing) *finding.Backlog {
+	for _, u := range s.Cursors {
+		if lag, ok := u.Lag(); ok && !u.FromStart {
+			b = cmp.Or(b, &finding.Backlog{Members: len(s.Group.Members())})
+			b.Lag, b.Committed = b.Lag+lag, b.Committed+u.Committed.V
+			b.Wait, b.AtLeast = max(b.Wait, inSeconds(s.Wait)), b.AtLeast || s.AtLeast
 		}
-		if b == nil {
-			b = &finding.Backlog{Members: len(u.Group.Members())}
-		}
-		b.Lag += lag
-		b.Committed += u.Committed.V
-		wait := signs.WaitOf(q, u)
-		if s := signs.StandingOf(q, u); s != nil {
-			wait.Duration, wait.AtLeast = s.Wait, s.AtLeast
-		}
-		b.Wait, b.AtLeast = max(b.Wait, inSeconds(wait.Duration)), b.AtLeast || wait.AtLeast
 	}
 	return b
 }

@@ -27,10 +27,10 @@ func weighHarm(q *check.Pass, found []*item) {
 		during := model.Period{From: f.First.Add(-audit.LateAfter), To: f.Last.Add(audit.LateAfter)}
 		i := sort.Search(len(troubles), func(i int) bool { return !troubles[i].To.Before(during.From) })
 		if i == len(troubles) || troubles[i].From.After(during.To) {
-			f.weigh(finding.Notice, "It costs only time, and records flowed as usual.")
+			f.weigh(costsOnlyTime)
 			f.Role |= check.RoleAside
 			if f.Excuse != nil {
-				f.Text, f.Remedy = f.Excuse.Text, f.Excuse.Remedy
+				f.Text, f.Headline, f.Steps = f.Excuse.Text, finding.Phrase{}, finding.Steps{Remedy: f.Excuse.Remedy}
 			}
 			f.Say("The traffic shows no delay from that: no request timed out, and no record was left waiting or %s late",
 				words.Duration(audit.LateAfter))
@@ -48,7 +48,7 @@ func weighHarmless(found []*item) {
 			return f.Outage.Affects(late.Client) && 2*apart < late.Silence
 		}
 		if slices.ContainsFunc(delays, coincides) {
-			f.weigh(finding.Warning, "Records of its clients were late for just that time.")
+			f.weigh(coincidesWithLag)
 			f.Role &^= check.RoleAside
 		}
 	}

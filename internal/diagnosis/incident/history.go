@@ -19,6 +19,7 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 	slices.SortFunc(replay.all, func(a, b *episode) int { return a.Episode.ID - b.Episode.ID })
 	for _, in := range replay.incidents() {
 		in = append(in[:1], slices.DeleteFunc(in[1:], (*episode).isFirstWait)...)
+		in = withoutAftermath(in)
 		if periodOf(in).To.Before(history.From) || len(in) == 1 && in[0].isFirstWait() {
 			continue
 		}
@@ -45,6 +46,19 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 	return len(kept) > 0
 }
 
+// withoutAftermath returns an incident without the states that only show how its group has got going again. The first
+// finding keeps their peaks.
+func withoutAftermath(in []*episode) []*episode {
+	head := in[0]
+	isAftermath := func(e *episode) bool {
+		return head.IsState && e.IsState && e.Subject.Group == head.Subject.Group && e.isOver()
+	}
+	for _, e := range lists.Where(in[1:], isAftermath) {
+		head.Peaks, head.Last = head.Peaks.With(e.Peaks), model.Later(head.Last, e.Last)
+	}
+	return append(in[:1], slices.DeleteFunc(in[1:], isAftermath)...)
+}
+
 func (e *episode) isOver() bool { return !e.isOpen || e.state == finding.Over }
 
 // isFirstWait reports whether a finding is only the time up to the first commit of a group.
@@ -65,8 +79,8 @@ func longerOf(a, b []*episode) []*episode {
 		a = b
 	}
 	const again = "This is the longest of several such times."
-	if !slices.Contains(a[0].Evidence, again) {
-		a[0].Evidence = append(slices.Clip(a[0].Evidence), again)
+	if !a[0].recurs {
+		a[0].Evidence, a[0].recurs = a[0].Evidence.With(finding.Supporting, again), true
 	}
 	return a
 }
@@ -82,12 +96,12 @@ func (s *Store) Link(aborts []traffic.Abort) {
 			return explains && cause.root() != e
 		})
 		if i >= 0 {
-			e.cause, e.EffectOf, e.Remedy, e.Risky = heads[i], heads[i].Rule, heads[i].Remedy, heads[i].Risky
+			e.cause, e.EffectOf, e.Steps = heads[i], heads[i].Rule, heads[i].Steps
 		}
 	}
 	for _, e := range heads {
 		if i := slices.IndexFunc(s.all, e.repairs); i >= 0 && e.cause == nil {
-			e.cause, e.EffectOf, e.Remedy, e.Risky = s.all[i], s.all[i].Rule, "", nil
+			e.cause, e.EffectOf, e.Steps, e.IsRepair = s.all[i], s.all[i].Rule, finding.Steps{}, true
 			e.root().Leads = true
 		}
 	}
@@ -95,7 +109,7 @@ func (s *Store) Link(aborts []traffic.Abort) {
 
 // repairs reports whether a finding is a move of the offsets at which the group had stalled.
 func (e *episode) repairs(stall *episode) bool {
-	if e.Cause != "offsets-set" || stall.root() == e {
+	if !slices.Contains(moves, "*/"+e.Cause) || stall.root() == e {
 		return false
 	}
 	isStall := slices.Contains(blockages, stall.Rule) && stall.Severity > finding.Notice
@@ -164,7 +178,7 @@ func dated(in []*episode) []finding.Finding {
 		if in[j].goesOn() {
 			p.To = model.Later(p.To, in[j].seen)
 		}
-		weigh(head, max(head.Severity, all[j].Severity), "Its incident includes "+all[j].Rule+".")
+		weigh(head, including(all[j].Rule, all[j].Severity))
 	}
 	t, period := head.Triage, finding.Period{Start: p.From.UTC()}
 	t.Folded = t.Folded && head.Severity == finding.Notice

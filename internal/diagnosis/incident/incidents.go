@@ -3,7 +3,6 @@ package incident
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -20,7 +19,7 @@ func Of(q *check.Pass, drafts []check.Draft) (all []finding.Finding) {
 	found := lists.Where(lists.Each(drafts, newItem), lists.With(q, isUnusual))
 	slices.SortStableFunc(found, func(a, b *item) int {
 		return cmp.Or(cmp.Compare(rankOf(a.Rule), rankOf(b.Rule)), cmp.Compare(b.Count, a.Count),
-			a.First.Compare(b.First), cmp.Compare(a.Text, b.Text))
+			a.First.Compare(b.First), cmp.Compare(a.Text.Now, b.Text.Now))
 	})
 	usual, others := setAside(q, found)
 	weighComplaint(q, others)
@@ -100,19 +99,20 @@ func (f *item) adopt(effect *item) {
 		effect.doubt() // the record is not at fault
 	}
 	if effect.Tentative && f.Severity > finding.Notice && effect.First.After(f.First) {
-		effect.weigh(finding.Warning, "It began during the fault "+f.Rule.Name+".")
+		effect.weigh(duringFault(f.Rule.Name))
 	}
 	isDraining := f.Standing != nil && f.Standing.State == flow.CatchesUp && f.Severity == finding.Notice
 	if isDraining && lateRecords.selects(effect) {
-		effect.weigh(finding.Notice, "Its group is working off a backlog.")
+		effect.weigh(drainsBacklog)
 	}
 	holdsBack := f.Input != nil || holdUps.selects(f) || f.Plays(check.RoleExpected)
 	onlyWaits := effect.Plays(check.RoleBorrows | check.RoleRemainder)
 	onlyWaits = onlyWaits || holdsBack && effect.Kind == finding.Harm
 	if onlyWaits && f.Remedy != "" && !effect.outlastsPlan(f) {
-		effect.Remedy, effect.Risky = f.Remedy, f.Risky // changing the consumers would not help
+		effect.Steps = f.Steps // changing the consumers would not help
 	}
-	if effect.Plays(check.RoleRefines) && !strings.Contains(f.Remedy, effect.Remedy) {
+	if effect.Plays(check.RoleRefines) && f.Remedy != effect.Remedy && !slices.Contains(f.refinedBy, effect.Cause) {
+		f.Fix, f.refinedBy = effect.FirstSteps(), append(f.refinedBy, effect.Cause)
 		f.Remedy += " " + effect.Remedy
 	}
 	head := f.root()
@@ -120,17 +120,17 @@ func (f *item) adopt(effect *item) {
 	isLasting := effect.outlasts(head)
 	isPassing := effect.Severity == finding.Warning && effect.Kind != finding.Damage && !isLasting
 	if isPlanned && isPassing {
-		effect.weigh(finding.Notice, "It is a passing effect of something that was planned.")
+		effect.weigh(followsPlan)
 	}
 	isSerious := effect.Severity == finding.Error || isLasting
 	if isPlanned && isSerious && head.Severity < effect.Severity {
-		head.Remedy = effect.Remedy // what was planned should not have had this effect
+		head.Remedy, head.Fix = effect.Remedy, effect.Fix // what was planned should not have had this effect
 		if isLasting && !head.Outage.To.IsZero() {
-			head.Say("Requests still failed %s after its return", words.Duration(effect.Last.Sub(head.Outage.To)))
+			head.Show("Requests still failed %s after its return", words.Duration(effect.Last.Sub(head.Outage.To)))
 		}
 	}
 	head.isRaised = head.isRaised || head.Severity == finding.Notice
-	head.weigh(max(head.Severity, effect.Severity), "Its incident includes "+effect.Rule.Name+".")
+	head.weigh(including(effect.Rule.Name, effect.Severity))
 	head.effects = append(head.effects, effect)
 }
 

@@ -33,7 +33,7 @@ func TestRemediesPassBetweenCauseAndEffect(t *testing.T) {
 		"A/A: effect borrows":           func() { f.Role = check.RoleBorrows },
 		"/B: nothing to borrow":         func() { f.Role, cause.Remedy = check.RoleBorrows, "" },
 		"A B/B: effect refines":         func() { f.Role = check.RoleRefines },
-		"A B/B: already refined":        func() { f.Role, cause.Remedy = check.RoleRefines, "A B" },
+		"A B/B: already refined":        func() { f.Role, cause.Remedy, cause.refinedBy = check.RoleRefines, "A B", []string{f.Cause} },
 		"B/B: first error of a restart": func() { cause.Cause, f.Severity = "broker-restart", finding.Error },
 		"A/B: second error of a restart": func() {
 			cause.Cause, cause.Severity, f.Severity = "broker-restart", finding.Error, finding.Error

@@ -1,29 +1,30 @@
 package incident
 
 import (
+	"cmp"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
 )
 
 // item is a finding on its way into an incident.
 type item struct {
 	check.Draft
 	check.Outcome
-	Risky    []risk.Step
-	why      []finding.Reason
-	triage   finding.Triage
-	ofPeer   bool  // see blamePeer
-	isRaised bool  // only by its effects
-	explains bool  // see finding.Finding
-	parent   *item // its cause
-	effects  []*item
-	changes  []signs.Change // that its evidence has
+	why       []finding.Reason
+	triage    finding.Triage
+	ofPeer    bool  // see blamePeer
+	isRaised  bool  // only by its effects
+	explains  bool  // see finding.Finding
+	parent    *item // its cause
+	effects   []*item
+	refinedBy []string       // the causes of the effects whose steps it has
+	changes   []signs.Change // that its evidence has
 }
 
 func newItem(d check.Draft) *item { return &item{Draft: d, Outcome: d.Result(), why: d.Reasons()} }
@@ -33,12 +34,16 @@ func (f *item) finding() finding.Finding {
 		Rule: f.Rule.Name, Severity: f.Severity, Why: f.why, Kind: f.Kind, Cause: f.Cause,
 		Subject: f.Subject, Offset: f.Offset, Title: f.Rule.Title, Keys: f.Keys, Triage: f.triage,
 		Leads: isDown(f), Halt: f.halt(), Move: f.Move, IsState: f.Standing != nil,
-		Text: f.Text, Evidence: f.Evidence, Excerpt: f.Excerpt, Remedy: f.Remedy, Risky: f.Risky, Commands: f.Commands, Writes: f.Writes,
+		NamesCause: f.NamesCause, IsTimed: f.IsTimed, IsRepair: f.IsRepair,
+		Evidence: f.Evidence, Excerpt: f.Excerpt, Steps: f.Steps, Commands: f.Commands, Writes: f.Writes,
 		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked, Extent: f.extent(),
 		Explains: f.explains, Count: f.Count, Exchanges: f.Exchanges, First: f.First, Last: f.Last,
 	}
+	out.SetText(f.Text.Map(words.Capital), cmp.Or(f.Headline, f.Text))
+	because := finding.Tenses(f.Because)
+	out.Because, out.Past.Because = because.Now, because.Past
 	if s := f.Standing; s != nil && s.State >= flow.FallsBehind {
-		out.Onset = s.Since
+		out.Onset, out.Course.IsOlder = s.Since, s.AtLeast
 	}
 	if f.parent != nil {
 		out.EffectOf = f.parent.Rule.Name

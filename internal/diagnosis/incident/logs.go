@@ -38,8 +38,8 @@ func weighPassed(q *check.Pass, in []finding.Finding) {
 	}
 	for i := range in {
 		in[i].Triage.State, in[i].Triage.Reason, in[i].Explains = finding.Over, reason, false
-		in[i].Remedy, in[i].Risky, in[i].Commands = "Nothing, unless the application still logs it.", nil, nil
-		weigh(&in[i], finding.Notice, reason)
+		in[i].Steps, in[i].Commands = finding.Steps{Remedy: "Nothing, unless the application still logs it."}, nil
+		weigh(&in[i], folding(in[i].Triage))
 	}
 }
 
@@ -95,7 +95,7 @@ func giveToCause(q *check.Pass, incidents [][]finding.Finding, own []finding.Fin
 	n := slices.IndexFunc(incidents, func(in []finding.Finding) bool { return slices.ContainsFunc(in, explains) })
 	i := slices.IndexFunc(incidents[n], explains)
 	cause := &incidents[n][i]
-	cause.Evidence = append(slices.Clip(cause.Evidence), "In a log: "+own[0].Title+". "+own[0].Evidence[0])
+	cause.Evidence = cause.Evidence.With(finding.Supporting, "In a log: "+own[0].Title+". "+own[0].Evidence[0].Now)
 	cause.Excerpt = cmp.Or(cause.Excerpt, own[0].Excerpt)
 	incidents[n] = joined(incidents[n], i, own)
 	return incidents
@@ -110,7 +110,7 @@ func joined(in []finding.Finding, cause int, effects []finding.Finding) []findin
 	all := slices.Concat(in, effects)
 	first := &all[len(in)]
 	first.EffectOf, first.Halt = in[cause].Rule, time.Time{}
-	weigh(&all[0], max(all[0].Severity, first.Severity), "Its incident includes "+first.Rule+".")
+	weigh(&all[0], including(first.Rule, first.Severity))
 	for i := range all {
 		all[i].Triage = t
 	}

@@ -17,7 +17,7 @@ func TestLinksBetweenLogsAndRules(t *testing.T) {
 	type all = []finding.Finding
 	logged := func(cause, group string, state finding.State) finding.Finding {
 		return finding.Finding{
-			Rule: cause, Cause: cause, Severity: finding.Error, Log: "app.log:1", Evidence: []string{"app.log has it once."},
+			Rule: cause, Cause: cause, Severity: finding.Error, Log: "app.log:1", Evidence: finding.Sentences("app.log has it once."),
 			Subject: finding.Subject{Group: group}, Triage: finding.Triage{State: state},
 		}
 	}

@@ -99,14 +99,19 @@ func commonStop(stops [][]finding.Finding, groups int, evidence string, shared *
 	})
 	all := slices.Concat(stops...)
 	head := &all[0]
-	head.Evidence = slices.Concat([]string{evidence, head.Text + "."}, head.Evidence)
-	head.OwnText, head.Text = head.Text, words.Count(groups, "group")+" stopped at the same time"
-	head.Leads, head.Cause, head.Remedy, head.Risky, head.Halt = true, shared.ID, shared.Remedy(cause.Unknown), nil, time.Time{}
+	head.Evidence = slices.Concat(finding.Evidence{}.With(finding.Decisive, evidence), finding.Sentences(head.Text+"."), head.Evidence)
+	for i := 1; i < len(head.Evidence); i++ {
+		head.Evidence[i].Rank = finding.Method // these are about one of the groups
+	}
+	text := finding.Plain(words.Count(groups, "group") + " stopped at the same time")
+	head.OwnText, head.NamesCause, head.Steps = head.Text, false, stepsOf(shared, cause.Unknown)
+	head.SetText(text, text)
+	head.Leads, head.Cause, head.Halt = true, shared.ID, time.Time{}
 	for i := range all[1:] {
 		f := &all[i+1]
-		weigh(head, max(head.Severity, f.Severity), "Its incident includes "+f.Rule+".")
+		weigh(head, including(f.Rule, f.Severity))
 		if f.EffectOf == "" {
-			f.EffectOf, f.Remedy, f.Risky = head.Rule, head.Remedy, nil
+			f.EffectOf, f.Steps = head.Rule, head.Steps
 		}
 	}
 	return all

@@ -57,6 +57,7 @@ type episode struct {
 	isReplayed bool
 	history    model.Period  // of its replay
 	state      finding.State // in its last round
+	recurs     bool          // it stands for several minor ones
 	other      time.Time     // since when rounds have explained it by another rule; zero if the last one has not
 }
 
@@ -164,6 +165,7 @@ func (e *episode) update(f *finding.Finding, r *Round, head *episode) {
 			e.cause, e.EffectOf = head, f.EffectOf
 		}
 	}
+	e.Peaks = old.Peaks.With(f.Peaks)
 	if e.isReplayed {
 		e.First, e.Last = old.First, old.Last // the model blurs old times
 	}

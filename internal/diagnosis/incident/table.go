@@ -49,6 +49,8 @@ var (
 	backlogs    = selector{"lag-growing", "lag-remains"}
 	// blockages are stops that a move of the offsets can end.
 	blockages = selector{"stalled"}
+	// moves are the data loss or the duplicates from such a move.
+	moves = selector{"*/offsets-set", "*/stall-skipped"}
 	// inRequests are waits that the requests of a consumer show, and not its commits.
 	inRequests = selector{"records-waiting", "records-late/lag-growing"}
 	// byFlow are no states of a flow, but are usual if that is.

@@ -19,7 +19,7 @@ func setAside(q *check.Pass, found []*item) (usual, others []*item) {
 	for _, f := range found {
 		f.triage = habitOf(q, f)
 		if f.triage.Folded {
-			f.weigh(finding.Notice, f.triage.Reason)
+			f.weigh(folding(f.triage))
 			usual = append(usual, f)
 		} else {
 			others = append(others, f)
@@ -37,7 +37,7 @@ func triage(q *check.Pass, head *item) {
 	for _, f := range all {
 		f.triage = t
 		if t.Folded {
-			f.weigh(finding.Notice, t.Reason)
+			f.weigh(folding(t))
 		}
 		f.explains = canExplain(q, f)
 	}
@@ -84,7 +84,7 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
 	t := finding.Triage{State: finding.Over, Label: head.Rule.Title}
 	if summaries.selects(head) {
-		t.Label = words.Capital(head.Text)
+		t.Label = words.Capital(head.Text.Now)
 	}
 	var end time.Time
 	for _, f := range serious {
@@ -179,6 +179,8 @@ func hasEnded(q *check.Pass, f *item) bool {
 		quiet = 2 * max(lately, f.Interval) // no exchanges show how often it recurs
 	}
 	switch {
+	case f.IsRepair:
+		return true
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
 	case f.Restored && (standstills.selects(f) || expiries.selects(f)):

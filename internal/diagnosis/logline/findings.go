@@ -69,7 +69,7 @@ func loggedAt(at Position, count int, time, text string) finding.Finding {
 	if time != "" {
 		seen += " at " + time
 	}
-	return finding.Finding{Log: fmt.Sprintf("%s:%d", at.File, at.Line), Evidence: []string{seen + "."}, Excerpt: "Found: " + text}
+	return finding.Finding{Log: fmt.Sprintf("%s:%d", at.File, at.Line), Evidence: finding.Sentences(seen + "."), Excerpt: "Found: " + text}
 }
 
 func (p *Problem) finding() finding.Finding {
@@ -85,11 +85,11 @@ func (p *Problem) finding() finding.Finding {
 		f.Subject.Topic = p.Topics[0]
 	}
 	if p.Record != "" {
-		f.Evidence = append(f.Evidence, "The record is "+p.Record+".")
+		f.Evidence = f.Evidence.With(finding.Supporting, "The record is "+p.Record+".")
 	}
 	for _, text := range []string{p.Meaning, p.Doubt} {
 		if text != "" {
-			f.Evidence = append(f.Evidence, text)
+			f.Evidence = f.Evidence.With(finding.Supporting, text)
 		}
 	}
 	if detail := cmp.Or(p.Exception, p.Reason); detail != "" {

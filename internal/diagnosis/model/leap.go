@@ -19,6 +19,8 @@ type Leap struct {
 	InHandover bool
 	// IsLate reports that To was a recent offset, and that the next commit has undone it. Only a history shows that.
 	IsLate bool
+	// Stood is for how long members had stayed at From although a record waited there. Only a history shows that.
+	Stood time.Duration
 	// WasAway reports that the group had no members for most of the time before an Outrun or Recreated.
 	WasAway bool
 }

@@ -47,6 +47,7 @@ func (c *Cluster) Recall(replay *Cluster, past *traffic.GroupHistory) {
 // FormerWork is what a group has read according to its history.
 type FormerWork struct {
 	changed  time.Time // the members, for the last time
+	joins    []time.Time
 	topics   []string
 	assigned map[string][]Place // to the id of each member, by the last complete rebalance
 	stored   map[Place]int64    // the time of the last commit, in milliseconds
@@ -56,6 +57,15 @@ func formerWork(old *Group, past *traffic.GroupHistory) *FormerWork {
 	w := &FormerWork{assigned: map[string][]Place{}, stored: map[Place]int64{}}
 	if n := len(past.Changes); n > 0 {
 		w.changed = time.UnixMilli(past.Changes[n-1].At)
+	}
+	known := map[string]bool{}
+	for i, change := range past.Changes {
+		for _, m := range change.Members {
+			if i > 0 && !known[m.ID] && m.Host != "" {
+				w.joins = append(w.joins, time.UnixMilli(change.At))
+			}
+			known[m.ID] = true
+		}
 	}
 	for id, m := range old.members {
 		w.assigned[id] = m.Assigned.V
@@ -75,6 +85,19 @@ func (g *Group) LastChange() (at time.Time, ok bool) {
 		return at, false
 	}
 	return g.Status.Former.changed, !g.Status.Former.changed.IsZero()
+}
+
+// Joins returns the times at which members have joined a group, in no order. Its history goes back further than its members.
+func (g *Group) Joins() (all []time.Time) {
+	if g.Status.Former != nil {
+		all = slices.Clone(g.Status.Former.joins)
+	}
+	for _, m := range slices.Concat(g.Former, g.Members()) {
+		if m.Joined.Known() {
+			all = append(all, m.Joined.At)
+		}
+	}
+	return all
 }
 
 // HasCommitted reports whether the history of a group has offsets for a topic.

@@ -127,7 +127,12 @@ type RecordedCommit struct {
 func (c *Cluster) ReplayCommit(u *Cursor, k RecordedCommit) {
 	s := Seen{At: k.At}
 	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 {
-		c.leap(u, Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate}, k.WasBeyondEnd && k.Offset < before)
+		x := Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate}
+		if emptied := u.Group.Status.Empty.From; k.IsSet {
+			waited, _ := u.Partition.LeastAge(before, emptied)
+			x.Stood = max(min(emptied.Sub(u.Moved), waited), 0)
+		}
+		c.leap(u, x, k.WasBeyondEnd && k.Offset < before)
 		if !k.IsSet {
 			u.Commits.Add(s, 1)
 		}

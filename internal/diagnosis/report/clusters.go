@@ -67,7 +67,8 @@ func (r *Report) ofAllClusters() *result {
 		one, name := p.examine(), signs.ClusterName(p.inquire())
 		for _, f := range one.findings {
 			f.Subject.Cluster = r.router.IDs[i]
-			f.Evidence = append(f.Evidence, "This is in "+name+".")
+			f.Headline, f.Past.Headline = f.Headline+" in "+name, f.Past.Headline+" in "+name
+			f.Evidence = f.Evidence.With(finding.Supporting, "This is in "+name+".")
 			all.findings = append(all.findings, f)
 		}
 		all.gaps, r.err = append(all.gaps, one.gaps...), cmp.Or(r.err, p.err)

@@ -22,6 +22,7 @@ import (
 // Its sentences have no full stops.
 type Inquest struct {
 	Title   string
+	Silence string   // a sentence about topics without new records, or ""; Lines has it too
 	Lines   []string // what was ruled out, what has changed, and what Command adds
 	Command string   // gets the missing evidence
 }
@@ -161,7 +162,9 @@ func (r *Report) inquest(all []finding.Finding, groups []Group) *Inquest {
 	if phrases := a.ruledOut(all); phrases != nil {
 		in.Lines = append(in.Lines, "Ruled out: "+strings.Join(phrases, "; "))
 	}
-	in.Lines = append(in.Lines, a.silences()...)
+	for _, text := range a.silences() {
+		in.Lines, in.Silence = append(in.Lines, text), text
+	}
 	in.Lines = append(in.Lines, a.changes())
 	lacking, command := r.nextStep(a)
 	in.Lines, in.Command = append(in.Lines, lacking), command

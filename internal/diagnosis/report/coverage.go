@@ -237,24 +237,15 @@ func unseen(c *model.Cluster) (all []string) {
 	return all
 }
 
-// Totals returns the last line of a report: "1 error. 2,616 exchanges, 2026-12-26 09:11 to 09:14 UTC."
+// Totals returns the last line of the long form: "1 error. 2,616 exchanges, 2026-12-26 09:11 to 09:14 UTC."
 // It is "" if there was no traffic.
 func (r *Report) Totals() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	from, to := r.cluster.Start, r.cluster.Now
-	if from.IsZero() {
+	if r.cluster.Start.IsZero() {
 		return ""
 	}
-	const minute = "2006-01-02 15:04"
-	end := to.Format(minute + " MST")
-	if from.Format(time.DateOnly) == to.Format(time.DateOnly) {
-		end = to.Format("15:04 MST")
-	}
-	text := from.Format(minute) + " to " + end + "."
-	if from.Format(minute) == to.Format(minute) {
-		text = to.Format(minute+" MST") + "."
-	}
+	text := periodText(r.cluster.Start, r.cluster.Now) + "."
 	if !r.cluster.Asked { // otherwise the exchanges are those of kscope
 		text = words.Count(r.summary.Selected, "exchange") + ", " + text
 	}
@@ -262,4 +253,39 @@ func (r *Report) Totals() string {
 		text = tally + ". " + text
 	}
 	return text
+}
+
+// Period returns the time that the findings are about, or "" if there was no traffic.
+func (r *Report) Period() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	from, to := r.cluster.Start, r.cluster.Now
+	switch {
+	case from.IsZero():
+		return ""
+	case r.history != nil:
+		from, to = r.history.From.In(to.Location()), r.history.To.In(to.Location())
+	case r.cluster.Asked:
+		from = to
+	}
+	return periodText(from, to)
+}
+
+// IsAsked reports whether the source is a cluster that is asked, whose clients it does not see.
+func (r *Report) IsAsked() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.cluster.Asked
+}
+
+// periodText returns "2026-12-26 09:11 to 09:14 UTC".
+func periodText(from, to time.Time) string {
+	const minute = "2006-01-02 15:04"
+	switch {
+	case from.Format(minute) == to.Format(minute):
+		return to.Format(minute + " MST")
+	case from.Format(time.DateOnly) == to.Format(time.DateOnly):
+		return from.Format(minute) + " to " + to.Format("15:04 MST")
+	}
+	return from.Format(minute) + " to " + to.Format(minute+" MST")
 }

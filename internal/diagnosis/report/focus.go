@@ -149,6 +149,7 @@ func (r *Report) focused(v *result) *result {
 		v.gaps = append(v.gaps, v.unmatched...)
 		v.findings, v.outside = narrow(v.findings, isWanted)
 	}
+	incident.Conclude(r.inquire(), v.findings)
 	v.gone = lists.Where(o.Baseline.Without(o.recurred), func(f finding.Finding) bool {
 		return isWanted(&f) && (o.Omits == nil || !o.Omits(f.Subject))
 	})

@@ -49,6 +49,8 @@ type Status struct {
 	Lacks  flow.Lack
 	Text   string // such as "catches up"
 	Detail string // such as "done in about 5 min"; it can be ""
+	// HasCaveat reports that the group keeps up, but that the detail limits this.
+	HasCaveat bool
 }
 
 // IsBad reports whether the state is that of a group that falls behind or has stopped.
@@ -123,7 +125,7 @@ func (r *Report) groups() (all []Group) {
 		view.Lag = lists.Total(view.Partitions, func(l Lag) int64 { return l.Records })
 		view.Recent = continued(r.recentLags[g.Name], view.Lag)
 		for _, x := range g.Rebalances {
-			view.Rebalances = append(view.Rebalances, Moment{x.At, "rebalance", RebalanceText(g, x), x.Exchange, g.Name})
+			view.Rebalances = append(view.Rebalances, Moment{Time: x.At, Kind: "rebalance", Text: RebalanceText(g, x), Exchange: x.Exchange, Group: g.Name})
 		}
 		all = append(all, view)
 	}
@@ -133,7 +135,8 @@ func (r *Report) groups() (all []Group) {
 func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 	for _, s := range signs.StandingsOf(q, g) {
 		if r.summary.Covers(s.Topic) {
-			all = append(all, TopicState{s.Topic, s.Standing, Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now)}})
+			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == flow.KeepsUp && (s.IsOverdue || s.AtLeast)}
+			all = append(all, TopicState{s.Topic, s.Standing, status})
 			all[len(all)-1].Stop = nil // it points into the model
 		}
 	}
@@ -174,6 +177,7 @@ func worstOf(all []TopicState) (s Status, topic string) {
 	left := lists.Where(all, func(f TopicState) bool { return f.State == flow.Retired && f.Lag > 0 })
 	switch {
 	case s.State == flow.KeepsUp && left != nil: // that can be a mistake
+		s.HasCaveat = true
 		s.Detail = "but no longer reads " + words.Some(lists.Each(left, func(f TopicState) string { return f.Topic }))
 	case s.Detail != "" && slices.ContainsFunc(all, func(f TopicState) bool { return f.State != s.State }):
 		s.Detail = worst.Topic + ": " + s.Detail

@@ -293,9 +293,9 @@ func (r *Report) examineWith(q *check.Pass) *result {
 // completeCommands applies Suggest, so that no rule has to know how the user has connected.
 func (r *Report) completeCommands(all []finding.Finding) {
 	for i := range all {
-		if r.Suggest != nil && all[i].Commands != nil {
+		if r.Suggest != nil {
 			all[i].Commands = lists.Each(all[i].Commands, r.Suggest)
-			all[i].Move = r.Suggest(all[i].Move)
+			all[i].Move.Command = r.Suggest(all[i].Move.Command)
 		}
 	}
 }

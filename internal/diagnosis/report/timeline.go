@@ -19,11 +19,12 @@ import (
 
 // Moment is something that happened.
 type Moment struct {
-	Time     time.Time `json:"time"`
-	Kind     string    `json:"kind"` // node, election, leader, rebalance, member, transaction, change or finding
-	Text     string    `json:"text"` // a sentence without a full stop
-	Exchange int       `json:"exchange,omitzero"`
-	Group    string    `json:"-"` // of a rebalance or a change
+	Time     time.Time        `json:"time"`
+	Kind     string           `json:"kind"` // node, election, leader, rebalance, member, transaction, change or finding
+	Text     string           `json:"text"` // a sentence without a full stop
+	Exchange int              `json:"exchange,omitzero"`
+	Group    string           `json:"-"` // of a rebalance or a change
+	Severity finding.Severity `json:"-"` // of a finding
 }
 
 // timeline collects moments.
@@ -58,7 +59,7 @@ func (r *Report) Timeline() []Moment {
 			if len(f.Exchanges) > 0 {
 				s.Exchange = f.Exchanges[0]
 			}
-			t.add(s, "finding", "%s", f.Text)
+			t.add(s, "finding", "%s", f.Text).Severity = f.Severity
 		}
 	}
 	slices.SortStableFunc(t, func(a, b Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Text, b.Text)) })

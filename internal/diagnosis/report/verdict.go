@@ -12,6 +12,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // Verdict is the result of a Report as a whole. It follows from what the user has asked, and what was covered.
@@ -26,6 +27,8 @@ type Verdict struct {
 	Pending []string
 	// Notes say what was checked, and what was not.
 	Notes []string
+	// Limits are the few of these that a reader of the short form has to know.
+	Limits []string
 	// Inquest is nil unless the user has a complaint that no error or warning explains.
 	Inquest *Inquest
 }
@@ -61,7 +64,37 @@ func (r *Report) Verdict() Verdict {
 	} else {
 		v.Inquest = r.inquest(all, groups)
 	}
+	v.Limits = r.limitsOf(&v, &c)
 	return v
+}
+
+// limitsOf returns Verdict.Limits.
+func (r *Report) limitsOf(v *Verdict, c *Coverage) []string {
+	if r.summary.Selected == 0 {
+		return v.Notes
+	}
+	all := lists.Each(c.Gaps, words.Capital)
+	if v.Answer != finding.Unknown || len(v.Gaps) > 0 { // otherwise the text has them
+		all = append(all, lists.Each(v.Pending, words.Capital)...)
+	}
+	var denied, failed []string
+	for _, g := range r.summary.Gaps {
+		if g.Obstacle == traffic.Denied {
+			denied = append(denied, g.What)
+		} else if g.Lasting {
+			failed = append(failed, g.What)
+		}
+	}
+	if denied != nil {
+		all = append(all, "Not checked, for lack of permissions: "+words.Some(denied))
+	}
+	if failed != nil {
+		all = append(all, "Not checked: "+words.Some(failed))
+	}
+	if !r.cluster.Asked && v.Answer != finding.HasProblem && c.Unseen != nil {
+		all = append(all, "Not checked: "+words.Some(c.Unseen))
+	}
+	return append(all, c.Remarks...)
 }
 
 // ExcuseTLS tells the Report that some encrypted connections are known to be no Kafka traffic.

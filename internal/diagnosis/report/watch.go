@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,9 +22,12 @@ import (
 
 // watch follows the findings of a cluster that is asked without end, so that all outputs have the same ones.
 type watch struct {
-	alerts  finding.Alerts
-	changes []finding.Change
-	first   time.Time // the end of the first round
+	alerts   finding.Alerts
+	changes  []finding.Change
+	bulletin finding.Bulletin
+	items    []finding.Item
+	ended    [][]finding.Finding // the last incidents that no round has any more
+	first    time.Time           // the end of the first round
 	// workers has the group that has last run the jobs in each status topic.
 	workers map[string]string
 }
@@ -69,7 +73,61 @@ func (r *Report) follow(x *traffic.Round) {
 		SightOf: func(f *finding.Finding) incident.Sight { return r.sightOf(f, x) },
 	})
 	r.result = r.focused(r.fromStore(&r.store, v))
-	r.watch.changes = r.watch.alerts.Update(r.result.findings, x.Ended)
+	r.watch.update(r.inquire(), r.result.findings, x.Ended)
+}
+
+// mostEnded is the number of incidents that a watch keeps after their end.
+const mostEnded = 50
+
+// update finds the events of a round, and closes what has ended.
+func (w *watch) update(q *check.Pass, all []finding.Finding, now time.Time) {
+	w.changes = w.alerts.Update(all, now)
+	for i := range w.changes {
+		if c := &w.changes[i]; c.Event == finding.Ends && c.Triage.State != finding.Over {
+			closed := []finding.Finding{c.Finding}
+			incident.Close(q, closed, c.Episode.Span.End)
+			c.Finding = closed[0]
+		}
+	}
+	w.items = w.bulletin.Update(&w.alerts)
+	for _, item := range w.items {
+		if item.Event == finding.Ends && item.Findings[0].Triage.State != finding.Over {
+			incident.Close(q, item.Findings, now)
+		}
+		if item.Event == finding.Ends {
+			w.ended = append(w.ended[max(len(w.ended)+1-mostEnded, 0):], item.Findings)
+		}
+	}
+}
+
+// News returns the events of incidents in the last round of a cluster that is asked without end.
+func (r *Report) News() []finding.Item {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.watch == nil {
+		return nil
+	}
+	return r.watch.items
+}
+
+// WithEnded returns Findings, followed by the last incidents of a watch that are over and no longer among these.
+func (r *Report) WithEnded() []finding.Finding {
+	all := r.Findings()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.watch == nil {
+		return all
+	}
+	isListed := map[int]bool{}
+	for i := range all {
+		isListed[all[i].Episode.ID] = all[i].Severity > finding.Notice
+	}
+	for _, in := range slices.Backward(r.watch.ended) {
+		if !isListed[in[0].Episode.ID] {
+			all = append(all, in...)
+		}
+	}
+	return all
 }
 
 // date sets Since of findings. Those of the first round of a watch count from its beginning, however long it took.
@@ -150,8 +208,7 @@ func keys(f *check.Draft) []string {
 		return f.Keys
 	case f.Unchecked != nil:
 		return slices.Compact(lists.Each(f.Unchecked, func(u finding.Unchecked) string {
-			reason, _, _ := strings.Cut(u.Reason, ": ") // the error behind it changes during an outage
-			return reason
+			return fmt.Sprint(*cmp.Or(u.Node, new(int32(-1))), u.Error) // the reason changes during an outage
 		}))
 	case group == "":
 		return lists.Each(f.Places, model.Place.String)

@@ -112,6 +112,7 @@ var shownCases sync.Map
 // noteCases records the cases of findings, and checks that the reasons of each one lead to its severity.
 func noteCases(t *testing.T, all []finding.Finding) {
 	t.Helper()
+	noteShortForms(all)
 	for _, f := range all {
 		for i, reason := range f.Why {
 			shownCases.Store(reason.Text, true)

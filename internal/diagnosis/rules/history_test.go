@@ -219,7 +219,7 @@ func TestMemberThatHasStoppedDoesNotGoOnCommitting(t *testing.T) {
 		if err := r.Round(&traffic.Round{Began: h.To, Ended: h.To, History: h}, &traffic.Summary{}); err != nil {
 			t.Fatal(err)
 		}
-		if got := fmt.Sprint(r.Findings()[0].Evidence); strings.Contains(got, "goes on committing") != want {
+		if got := fmt.Sprint(r.Findings()[0].Evidence); strings.Contains(got, "went on committing") != want {
 			t.Errorf("with other commits until %d: got %s", until, got)
 		}
 	}

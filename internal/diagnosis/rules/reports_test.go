@@ -157,7 +157,7 @@ func TestGapsOfDoctor(t *testing.T) {
 		summary  traffic.Summary
 		question string
 	}{
-		{gap(traffic.Failed, "", ""), `cause("check-failed"), of("check-failed")[0].Evidence[0] startsWith "Not checked" => broker-error true`},
+		{gap(traffic.Failed, "", ""), `cause("check-failed"), of("check-failed")[0].Evidence[0].Now startsWith "Not checked" => broker-error true`},
 		{gap(traffic.Failed, "NOT_ENOUGH_REPLICAS", ""), `cause("check-failed"), len(of("check-failed")[0].Evidence) => not-enough-replicas 2`},
 		{gap(traffic.Failed, "MEMBER_ID_REQUIRED", ""), `cause("check-failed") => broker-error`},
 		{gap(traffic.Unreachable, "", ""), `after("not-checked") => node-down`},

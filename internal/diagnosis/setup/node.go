@@ -227,14 +227,14 @@ func (d *draft) at(keys ...string) *draft {
 
 func (d *draft) quote(v value) *draft {
 	if v.line > 0 {
-		d.Evidence = append(d.Evidence, fmt.Sprintf("Line %d has %s", v.line, withoutHoles(v.label+withoutSecrets(v.source))))
+		d.Evidence = d.Evidence.With(finding.Supporting, fmt.Sprintf("Line %d has %s", v.line, withoutHoles(v.label+withoutSecrets(v.source))))
 		d.Line, d.quoted = min(cmp.Or(d.Line, v.line), v.line), append(d.quoted, v.line)
 	}
 	return d
 }
 
 func (d *draft) say(format string, args ...any) *draft {
-	d.Evidence = append(d.Evidence, withoutHoles(fmt.Sprintf(format, args...))+".")
+	d.Evidence = d.Evidence.With(finding.Supporting, withoutHoles(fmt.Sprintf(format, args...))+".")
 	return d
 }
 

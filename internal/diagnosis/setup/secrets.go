@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose/near"
@@ -254,7 +255,7 @@ func (r *Result) explainHidden() {
 func (m *mask) showIn(r *Result) {
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		f.Text, f.Remedy, f.Evidence, f.Writes = m.show(f.Text), m.show(f.Remedy), lists.Each(f.Evidence, m.show), lists.Each(f.Writes, m.show)
+		f.Text, f.Remedy, f.Evidence, f.Writes = m.show(f.Text), m.show(f.Remedy), finding.Sentences(lists.Each(f.Evidence.Texts(), m.show)...), lists.Each(f.Writes, m.show)
 	}
 	for i := range r.Nodes {
 		r.Nodes[i].Advertised = lists.Each(r.Nodes[i].Advertised, m.show)

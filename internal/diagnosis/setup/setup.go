@@ -255,7 +255,7 @@ func (r *Result) add(d *draft) {
 		return d.Writes != nil && f.Subject == d.Subject && f.Severity == d.Severity && slices.Equal(f.Writes, d.Writes)
 	})
 	if i >= 0 {
-		r.Findings[i].Evidence = append(r.Findings[i].Evidence, d.Text+" too.")
+		r.Findings[i].Evidence = r.Findings[i].Evidence.With(finding.Supporting, d.Text+" too.")
 		return
 	}
 	r.Findings = append(r.Findings, d.Finding)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/lists"
 )
@@ -42,7 +43,8 @@ func SeeRecord(q *check.Pass, f *check.Draft, r Record) {
 
 // SkipRecord adds the command that moves a group past a record. The caller must be certain of the cause.
 func SkipRecord(q *check.Pass, f *check.Draft, u *model.Cursor, offset int64) {
-	moveOffsets(q, f, u.Group, nil, []string{fmt.Sprintf("%s@%d", u.Partition.Place, offset+1)}, "skips the record, which the group then loses")
+	skip := finding.Move{Label: "Skip", Effect: "skips the record, which the group then loses", Risk: "the group loses the record"}
+	moveOffsets(q, f, u.Group, nil, []string{fmt.Sprintf("%s@%d", u.Partition.Place, offset+1)}, skip)
 }
 
 // MoveToStart adds the command that moves a group to the start of some partitions, as far as they are of the first
@@ -54,11 +56,11 @@ func MoveToStart(q *check.Pass, f *check.Draft, all []*model.Cursor, effect stri
 			places = lists.AppendNew(places, u.Partition.Place.String())
 		}
 	}
-	moveOffsets(q, f, all[0].Group, []string{"--to=start"}, places, effect)
+	moveOffsets(q, f, all[0].Group, []string{"--to=start"}, places, finding.Move{Label: "Reset", Effect: effect, Risk: "the group reads records again"})
 }
 
 // moveOffsets adds kscope seek without --write, so that the command only shows the change.
-func moveOffsets(q *check.Pass, f *check.Draft, g *model.Group, flags, places []string, effect string) {
+func moveOffsets(q *check.Pass, f *check.Draft, g *model.Group, flags, places []string, m finding.Move) {
 	f.Certain = true
 	if role := RoleOf(q, f); role.Is("flink") || role.Is("spark") {
 		return // their offsets are in their checkpoints
@@ -74,10 +76,8 @@ func moveOffsets(q *check.Pass, f *check.Draft, g *model.Group, flags, places []
 	if strings.HasPrefix(g.Name, "-") || strings.HasPrefix(places[0], "-") {
 		args = slices.Concat(flags, []string{"--", g.Name}, places) // it would be a flag
 	}
-	before := len(f.Commands)
-	f.Run(append([]string{"kscope", "seek", addr}, args...)...)
-	if len(f.Commands) > before {
-		f.Commands[before] += "  # stop the group first; --write " + effect
-		f.Move = f.Commands[before]
+	if command, ok := check.Command(append([]string{"kscope", "seek", addr}, args...)...); ok {
+		m.Command = command
+		f.Move = m
 	}
 }

@@ -61,6 +61,14 @@ func Reader(u *model.Cursor) string {
 	return words.ClientName(u.Client)
 }
 
+// HeadName returns the name of the group of a cursor for a headline, or else its client.
+func HeadName(u *model.Cursor) string {
+	if u.Group != nil {
+		return words.Name(u.Group.Name)
+	}
+	return words.ClientName(u.Client)
+}
+
 // ReadPlaces names the partitions of cursors in a first line.
 func ReadPlaces(all []*model.Cursor) string { return words.FewPlaces(lists.Each(all, CursorPlace)) }
 

@@ -32,6 +32,9 @@ func (r Record) String() string {
 	return fmt.Sprintf("%s, offset %d", r.Place, r.Offset)
 }
 
+// Address returns the form that commands take: orders/0@17.
+func (r Record) Address() string { return fmt.Sprintf("%s@%d", r.Place, r.Offset) }
+
 // UsualFormat returns the format of most values of a topic, or nil, and the number of all values
 // that are not empty.
 func UsualFormat(t *model.Topic) (usual *model.Format, all int64) {

@@ -73,20 +73,22 @@ func Outlier(p model.Place, s *traffic.Sample) (Record, string) {
 		return Record{}, ""
 	}
 	if at := (Record{Place: p, Offset: s.Offset}); IsSwitch(s) {
-		return at, fmt.Sprintf("The value at %s is %s, but the %s before it are %s", at,
+		return at, fmt.Sprintf("%s is %s, but the %s before it are %s", at.Address(),
 			FormatText(s.Formats[1].Format), words.Count(s.Formats[0].Count, "value"), FormatText(s.Formats[0].Format))
 	}
 	others := lists.Where(s.Formats, func(v traffic.Sampled) bool { return v.Next >= 0 && v.Format != usual.Format })
 	if others != nil && UsualShare.Reached(usual.Count, all) {
 		odd := slices.MinFunc(others, func(a, b traffic.Sampled) int { return cmp.Compare(a.Next, b.Next) })
 		at := Record{Place: p, Offset: odd.Next}
-		return at, fmt.Sprintf("The value at %s is %s, but %s of the %s around it are %s",
-			at, FormatText(odd.Format), words.Number(usual.Count), words.Count(all, "value"),
-			FormatText(usual.Format))
+		around := "the records around it"
+		if all-usual.Count > 1 {
+			around = words.Number(usual.Count) + " of the " + words.Count(all, "record") + " around it"
+		}
+		return at, fmt.Sprintf("%s is %s, but %s are %s", at.Address(), FormatText(odd.Format), around, FormatText(usual.Format))
 	}
 	if at := (Record{Place: p, Offset: s.Offset}); s.Median > 0 && s.Size >= OddSize*s.Median {
-		return at, fmt.Sprintf("The value at %s has %s, but a usual one around it has %s",
-			at, words.Count(s.Size, "byte"), words.Number(int64(s.Median)))
+		return at, fmt.Sprintf("%s has %s, but a usual value around it has %s",
+			at.Address(), words.Count(s.Size, "byte"), words.Number(int64(s.Median)))
 	}
 	return Record{}, ""
 }

@@ -41,21 +41,7 @@ func NodeName(n *model.Node) string {
 }
 
 // Some lists the first of different names: "a, b, c and 4 more".
-func Some(names []string) string {
-	const most = 3
-	var shown []string
-	seen := map[string]bool{}
-	for _, name := range names {
-		if !seen[name] && len(shown) <= most {
-			shown = append(shown, name)
-		}
-		seen[name] = true
-	}
-	if len(seen) > most+1 {
-		shown[most] = prose.Number(len(seen)-most) + " more"
-	}
-	return prose.List(shown)
-}
+func Some(names []string) string { return prose.Some(names) }
 
 // Places lists partitions.
 func Places(all []model.Place) string {
@@ -104,14 +90,8 @@ func HowOften(v *model.Evidence) string {
 
 // Duration returns a duration in the largest unit that fits it.
 func Duration(d time.Duration) string {
-	const inDays, inHours, inMinutes = 72 * time.Hour, 2 * time.Hour, 5 * time.Minute
-	switch {
-	case d >= inDays:
-		return fmt.Sprintf("%.1f days", d.Hours()/24)
-	case d >= inHours:
-		return fmt.Sprintf("%.1f h", d.Hours())
-	case d >= inMinutes:
-		return fmt.Sprintf("%.0f min", d.Minutes())
+	if d >= time.Minute {
+		return prose.Duration(d)
 	}
 	return cmp.Or(row.DurationText(int64(d)), "0 ms")
 }
@@ -128,12 +108,7 @@ func PerSecond(rate float64) string {
 func Clock(t time.Time) string { return t.Format(time.TimeOnly) }
 
 // ClockBefore is like Clock, with the date unless it is that of a later time.
-func ClockBefore(t, now time.Time) string {
-	if t.Format(time.DateOnly) != now.Format(time.DateOnly) {
-		return t.Format(time.DateTime)
-	}
-	return Clock(t)
-}
+func ClockBefore(t, now time.Time) string { return prose.ClockBefore(t, now) }
 
 // Moment returns "at 12:00:03 (exchange 41)".
 func Moment(s model.Seen) string {
@@ -157,6 +132,16 @@ func Capital(text string) string {
 func Quoted(name string) string {
 	const longest = 120
 	return strconv.Quote(prose.Cut(name, longest))
+}
+
+var plainName = lazy.Compile(`^\w[\w.-]{0,119}$`)
+
+// Name returns a name for the beginning of a headline. It only has quotes if it could be misread without them.
+func Name(name string) string {
+	if plainName().MatchString(name) {
+		return name
+	}
+	return Quoted(name)
 }
 
 var processID = lazy.Compile(`(-[0-9a-f]{8})(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}-`)

@@ -148,7 +148,7 @@ func TestRules(t *testing.T) {
 		var got []string
 		for _, f := range e.Findings() {
 			got = append(got, f.Rule)
-			if text := f.Text + f.Evidence[0] + f.Remedy; strings.ContainsAny(text, "{}%") || f.Evidence[0] == "" || f.Remedy == "" {
+			if text := f.Text + f.Evidence[0].Now + f.Remedy; strings.ContainsAny(text, "{}%") || f.Evidence[0].Now == "" || f.Remedy == "" {
 				t.Errorf("%s: %+v", f.Rule, f)
 			}
 		}

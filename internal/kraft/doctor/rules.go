@@ -53,8 +53,8 @@ func (e *Exam) Findings() (all []finding.Finding) {
 			harmless, risky := c.Steps(cause.Unknown)
 			all = append(all, finding.Finding{
 				Rule: r.name, Severity: r.severity, Subject: finding.Subject{Node: found.who},
-				Text: strings.ReplaceAll(r.text, "{who}", found.who), Evidence: why,
-				Cause: c.ID, Remedy: harmless, Risky: risky,
+				Text: strings.ReplaceAll(r.text, "{who}", found.who), Evidence: finding.Sentences(why...),
+				Cause: c.ID, Steps: finding.Steps{Remedy: harmless, Fix: c.Fix(cause.Unknown), Risky: risky},
 			})
 		}
 	}

@@ -7,8 +7,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/lists"
-	"github.com/kscope/kscope/internal/prose"
 )
 
 // course is the incidents of a Ticket on one axis of time.
@@ -30,8 +28,7 @@ func anchorOf(incident int) string { return "incident-" + strconv.Itoa(incident+
 
 // spanOf returns when an incident began, and when it ended or was last seen.
 func (a artist) spanOf(in *finding.Incident) (from, to time.Time) {
-	from, to = in.Span()
-	return from.In(a.End.Location()), to.In(a.End.Location())
+	return in.Course.Onset.In(a.End.Location()), in.Course.Until().In(a.End.Location())
 }
 
 // courseOf returns the timeline of an overview, or nil if that is empty.
@@ -48,8 +45,8 @@ func (a artist) courseOf(o *finding.Overview) *course {
 	c := &course{Period: period(axis.Start, axis.End), Ticks: axis.picture("", nil).Ticks, More: more}
 	clock := func(t time.Time) string { return words.ClockBefore(t.In(a.End.Location()), a.End) }
 	for _, in := range all {
-		from, to := in.Span()
-		b := bar{Severity: in.Severity.String(), Text: in.Text, Times: in.Times(clock)}
+		from, to := a.spanOf(&in.Incident)
+		b := bar{Severity: in.Severity.String(), Text: in.Summary(), Times: in.Times(clock)}
 		if in.Index >= 0 {
 			b.Anchor = anchorOf(in.Index)
 		}
@@ -71,30 +68,14 @@ func (a artist) factsOf(in *finding.Incident) (all []Fact) {
 		}
 	}
 	from, to := a.spanOf(in)
-	isOngoing := in.Triage.State == finding.Ongoing
-	add(!from.IsZero(), "From", words.ClockBefore(from, a.End))
-	add(!from.IsZero() && !isOngoing, "To", words.ClockBefore(to, a.End))
-	add(!from.IsZero() && isOngoing, "Ongoing at", words.ClockBefore(to, a.End))
-	add(to.Sub(from) >= time.Second, "Duration", words.Duration(to.Sub(from)))
-	add(in.Kind == finding.Damage && in.Records > 0, "Records affected", words.Number(in.Records))
-	if in.Kind != finding.Harm {
-		return all
-	}
-	peak := int64(0)
-	isHarmed := func(p *chart.Partition) bool { return concerns(&in.Finding, p) && isMeasured(p) }
-	if harmed := lists.Where(a.Partitions, isHarmed); len(harmed) > 0 && in.Subject.Group != "" {
-		peak = a.HighestLag(chart.Total(harmed), from, to)
-	}
-	wait, atLeast := in.Extent.Delay, ""
-	if b := in.Extent.Backlog; b != nil && isOngoing { // after an incident, it is that of the present
-		if peak, wait = max(peak, b.Lag), b.Wait; b.AtLeast {
-			atLeast = "at least "
-		}
-		add(peak > 0, "Highest lag", prose.Count(int(peak), "record"))
-		add(wait >= 1, "Time lag", atLeast+words.Duration(time.Duration(wait*float64(time.Second))))
-		return all
-	}
-	add(peak > 0, "Highest lag", "at least "+prose.Count(int(peak), "record")) // it can be between two samples
-	add(wait >= 1, "Longest delay", words.Duration(time.Duration(wait*float64(time.Second))))
+	c := &in.Course
+	add(!c.IsZero(), "From", words.ClockBefore(from, a.End))
+	add(!c.IsZero() && !c.End.IsZero(), "To", words.ClockBefore(to, a.End))
+	add(!c.IsZero() && c.End.IsZero(), "Ongoing at", words.ClockBefore(to, a.End))
+	add(c.Length() >= time.Second, "Duration", words.Duration(c.Length()))
+	add(c.Lost > 0, "Records affected", words.Number(c.Lost))
+	add(c.Peak.Lag > 0, "Highest lag", words.Count(c.Peak.Lag, "record"))
+	add(c.Peak.Wait >= time.Second, "Longest time lag", words.Duration(c.Peak.Wait))
+	add(c.EndText() != "", "Ended by", c.EndText())
 	return all
 }

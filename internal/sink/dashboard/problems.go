@@ -24,7 +24,7 @@ type Problems struct {
 }
 
 // ProblemsOf returns the current result of a report, without quotes of records.
-func ProblemsOf(r *report.Report) Problems { return problemsOf(r, finding.OverviewOf(r.Findings())) }
+func ProblemsOf(r *report.Report) Problems { return problemsOf(r, finding.OverviewOf(r.WithEnded())) }
 
 func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 	p.Incidents, p.Advice = slices.Collect(o.Incidents()), slices.Collect(o.Advice())

@@ -97,29 +97,21 @@ func (t *Timeline) addEvents(a artist, all []report.Moment) (marks []mark) {
 	if more > 0 {
 		t.Notes = append(t.Notes, "kscope report --timeline prints "+prose.Count(more, "later event")+".")
 	}
-	severities := map[string]finding.Severity{}
-	for i := range a.findings {
-		severities[a.findings[i].Text] = a.findings[i].Severity
-	}
 	var each []float64
 	for _, m := range all {
 		e := Event{Moment: m}
 		if day := m.Time.Format(time.DateOnly); day != a.Start.Format(time.DateOnly) || day != a.End.Format(time.DateOnly) {
 			e.Day = m.Time.Format("Jan 2")
 		}
-		severity, isKnown := severities[m.Text]
-		if !isKnown {
-			severity = finding.Warning // its text has changed since
-		}
 		if m.Kind == "finding" {
-			e.Kind = severity.String()
+			e.Kind = m.Severity.String()
 		}
 		at := a.at(m.Time)
 		if len(marks) == 0 || at-marks[len(marks)-1].At >= markGap {
 			e.Mark = len(marks) + 1
 			marks = append(marks, mark{At: at, Label: strconv.Itoa(e.Mark), Text: m.Time.Format(time.TimeOnly) + " " + m.Text})
 		}
-		if m.Kind == "finding" && severity > finding.Notice {
+		if m.Kind == "finding" && m.Severity > finding.Notice {
 			marks[len(marks)-1].Class = "finding"
 		}
 		t.Events, each = append(t.Events, e), append(each, at)

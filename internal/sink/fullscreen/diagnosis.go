@@ -182,7 +182,7 @@ func (s problemItems) Line(number, width int) string {
 	}
 	in := &s.incidents[number]
 	columns := finding.Columns(in.Severity.String(), in.Triage.State)
-	return s.painter()(columns+term.OneLine(in.Brief(width-len(columns))), in.Severity.String())
+	return s.painter()(columns+prose.Cut(term.OneLine(in.Summary()), width-len(columns)), in.Severity.String())
 }
 
 // Detail implements tui.Items.

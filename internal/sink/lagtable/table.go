@@ -4,8 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
@@ -13,96 +14,84 @@ import (
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/term"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
-// mostGroups is the number of groups in the table of all.
-const mostGroups = 20
+const (
+	// mostGroups is the number of rows in a table of the short form, and in that of a history.
+	mostGroups = 20
+	// fewGroups all get a row, also if they are healthy.
+	fewGroups = 5
+)
 
-// Table is a sink that prints the lag after the first round.
-type Table struct {
-	Report   *report.Report
-	Out      *term.Screen
-	Note     func(format string, args ...any)
-	Detailed bool // show all groups, and each partition
-
-	hasNoted bool    // that groups are left out
-	printed  *string // what the table was about, without the ages; nil before the first round
-}
-
-// Needs implements traffic.Sink.
-func (*Table) Needs() traffic.Need { return traffic.Visits }
-
-// Add implements traffic.Sink.
-func (*Table) Add(*traffic.Event) error { return nil }
-
-// Close implements traffic.Sink.
-func (*Table) Close(*traffic.Summary) error { return nil }
-
-// Round implements traffic.RoundSink.
-func (t *Table) Round(*traffic.Round, *traffic.Summary) error {
-	if t.printed != nil {
-		return nil
-	}
-	groups := t.groups()
-	t.printed = new(stateOf(groups))
-	return t.print(groups, "", "\n")
-}
-
-// AppendIfChanged prints the table again, unless only the ages would differ.
-func (t *Table) AppendIfChanged() error {
-	groups := t.groups()
-	if t.printed != nil && *t.printed == stateOf(groups) {
-		return nil
-	}
-	return t.print(groups, "\n", "")
-}
-
-func (t *Table) groups() []*inventory.Group {
-	return lists.Where(inventory.GroupsOf(t.Report, t.Report.Findings()), func(g *inventory.Group) bool {
-		return t.Detailed || len(g.Partitions) > 0 || g.Protocol == model.ConnectType
+// groupsOf returns the groups of a report, the worst first. Those that read nothing are left out unless they are named.
+func groupsOf(r *report.Report, areNamed bool) []*inventory.Group {
+	return lists.Where(inventory.GroupsOf(r, r.Findings()), func(g *inventory.Group) bool {
+		return areNamed || len(g.Partitions) > 0 || g.Protocol == model.ConnectType
 	})
 }
 
-// stateOf returns a text that changes with the groups, but not with their order.
-func stateOf(groups []*inventory.Group) string {
-	offset := func(n *int64) int64 { return *cmp.Or(n, new(int64(-1))) }
-	all := lists.Each(groups, func(g *inventory.Group) string {
-		var text strings.Builder
-		fmt.Fprintln(&text, g.Name, g.State, len(g.Members), g.Status.Text, g.Severity())
-		for _, p := range g.Partitions {
-			fmt.Fprintln(&text, p.Topic, p.Partition, offset(p.Committed), offset(p.End), p.Status.Text, p.Owner.ID, p.Seconds != nil)
-		}
-		return text.String()
-	})
-	slices.Sort(all)
-	return strings.Join(all, "")
-}
-
-// print prints the first groups, or all of them with their partitions, between two texts.
-func (t *Table) print(groups []*inventory.Group, before, after string) error {
+// WriteAll prints all groups after an empty line, and the partitions of those that the user has named.
+func WriteAll(out *term.Screen, r *report.Report, areNamed bool) error {
+	groups := groupsOf(r, areNamed)
 	if len(groups) == 0 {
 		return nil
 	}
-	shown := groups
-	if !t.Detailed {
-		shown = groups[:min(len(groups), mostGroups)]
+	fmt.Fprintln(out)
+	return write(out, sheet.OfCheck(groups, areNamed))
+}
+
+// WriteShort prints the groups in trouble, and sums up the others if they are many. It reports whether it has printed anything.
+func WriteShort(out *term.Screen, r *report.Report, areNamed bool) (hasGroups bool, err error) {
+	shown := groupsOf(r, areNamed)
+	var rest []*inventory.Group
+	if isMany := len(shown) > fewGroups || r.History() != nil; isMany && !areNamed {
+		shown, rest = lists.Where(shown, needsRow), slices.DeleteFunc(shown, needsRow)
 	}
-	fmt.Fprint(t.Out, before)
-	err := write(t.Out, sheet.OfCheck(shown, t.Detailed))
-	fmt.Fprint(t.Out, after)
-	if more := len(groups) - len(shown); more > 0 && !t.hasNoted {
-		t.hasNoted = true
-		t.Note("%s left out; --group shows any group, and kscope describe lists them all", prose.CountOf(more, "more group is", "more groups are"))
+	if len(shown) > mostGroups {
+		shown, rest = shown[:mostGroups], append(slices.Clone(shown[mostGroups:]), rest...)
 	}
-	return err
+	if len(shown) > 0 {
+		err = write(out, sheet.OfStatuses(shown))
+	}
+	if len(rest) > 0 {
+		writeLine(out, summary(rest, len(shown) > 0))
+	}
+	return len(shown)+len(rest) > 0, err
+}
+
+func needsRow(g *inventory.Group) bool {
+	isUndecided := g.Status.State > flow.KeepsUp && g.Status.Lacks != flow.LacksActivity
+	return g.Severity() > finding.Notice || isUndecided || g.Status.HasCaveat
+}
+
+// summary returns a sentence that counts groups by their status.
+func summary(all []*inventory.Group, areFurther bool) string {
+	noun := "group"
+	if areFurther {
+		noun = "more group"
+	}
+	byStatus := lists.GroupBy(all, func(g *inventory.Group) string { return g.Status.Text })
+	if len(byStatus) == 1 && all[0].Status.State == flow.KeepsUp {
+		return prose.CountOf(len(all), noun+" keeps up.", noun+"s keep up.")
+	}
+	return prose.Count(len(all), noun) + ": " + prose.List(lists.Each(byStatus, countText)) + "."
+}
+
+// countText returns the number of some groups with their common status.
+func countText(same []*inventory.Group) string {
+	s := same[0].Status
+	plurals := map[flow.State]string{flow.KeepsUp: "keep up", flow.CatchesUp: "catch up", flow.FallsBehind: "fall behind"}
+	text := cmp.Or(s.Text, "without a status")
+	return prose.CountOf(len(same), text, cmp.Or(plurals[s.State], text))
 }
 
 // write writes the tables of a sheet with its notes.
 func write(out *term.Screen, s *sheet.Sheet) error {
 	err := s.Write(out, out.Width(), sheet.Painter(out.Colors))
 	for _, note := range report.Sentences(s.Notes) {
-		fmt.Fprintln(out, prose.Wrap(note, cmp.Or(out.Width(), len(note))))
+		writeLine(out, note)
 	}
 	return err
 }
+
+func writeLine(out *term.Screen, text string) { fmt.Fprintln(out, prose.Wrap(text, out.Width())) }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/sink/inventory"
 )
@@ -51,6 +52,23 @@ func OfCheck(all []*inventory.Group, detailed bool) *Sheet {
 	s.Tables = []*Table{s.groups(all).without("History")}
 	if t := s.partitions(all...); detailed && len(t.Rows) > 0 {
 		s.Tables = append(s.Tables, t.without("History", "Topic"))
+	}
+	return s.compacted()
+}
+
+// OfStatuses returns the list of some groups with only the columns that a reader needs in order to act.
+func OfStatuses(all []*inventory.Group) *Sheet {
+	s := &Sheet{Title: "Groups"}
+	t := s.groups(all).without("Protocol", "State", "History", "Topics")
+	for i, g := range all {
+		// The findings have the onset and the other problems, and a short time lag needs no reason.
+		isUsual := g.Status.State == flow.KeepsUp && !g.Status.HasCaveat && g.Wait < flow.Strict
+		if t.Rows[i].Cells[t.column("Detail")] = (Cell{Text: g.Status.Detail, Tone: Faint}); g.Status.IsBad() || isUsual {
+			t.Rows[i].Cells[t.column("Detail")] = Cell{}
+		}
+	}
+	if s.Tables = []*Table{t}; s.Notes != nil {
+		s.Notes = []string{"* counts partitions without a committed offset from the start of their log"}
 	}
 	return s.compacted()
 }

@@ -170,10 +170,13 @@ func (t *Table) compact() {
 	}
 }
 
-// without removes some columns.
+// without removes some columns, as far as the table has them.
 func (t *Table) without(titles ...string) *Table {
 	for _, title := range titles {
 		i := t.column(title)
+		if i < 0 {
+			continue
+		}
 		t.Columns = slices.Delete(t.Columns, i, i+1)
 		for j := range t.Rows {
 			t.Rows[j].Cells = slices.Delete(t.Rows[j].Cells, i, i+1)

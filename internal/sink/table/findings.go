@@ -23,7 +23,7 @@ func findingRows(all []finding.Finding, from time.Time, o *Options) (rows []Find
 			Time: f.Last.UnixMicro(), First: f.First.UnixMicro(), Cluster: o.Cluster, Machine: o.Host,
 			Rule: f.Rule, Severity: f.Severity.String(), Cause: f.Cause, EffectOf: f.EffectOf,
 			ClientID: s.Client, ClientIP: s.Host, User: s.User, Group: s.Group, Transaction: s.Transaction, Topic: s.Topic, Partition: int32(partition), Node: s.Node,
-			Count: f.Count, Text: valid(f.Text), Evidence: valid(strings.Join(f.Evidence, " ")), Remedy: valid(f.WholeRemedy()),
+			Count: f.Count, Text: valid(f.Text), Evidence: valid(f.Evidence.String()), Remedy: valid(f.WholeRemedy()),
 		})
 	}
 	return rows

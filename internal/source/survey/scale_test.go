@@ -138,8 +138,10 @@ func BenchmarkFirstTable(b *testing.B) {
 func printFirstTable(b *testing.B, addr string) {
 	s, r := watching(addr), report.New(codec, "4.4")
 	s.Pause, r.Window = func(context.Context) bool { return false }, time.Minute
-	table := &lagtable.Table{Report: r, Out: term.NewScreen(os.Stdout), Note: func(string, ...any) {}}
-	if _, err := traffic.Run(b.Context(), s, traffic.Options{Codec: codec}, r, table); err != nil {
+	if _, err := traffic.Run(b.Context(), s, traffic.Options{Codec: codec}, r); err != nil {
+		b.Fatal(err)
+	}
+	if _, err := lagtable.WriteShort(term.NewScreen(os.Stdout), r, false); err != nil {
 		b.Fatal(err)
 	}
 	if got, want := statuses(r), "map[keeps up:180 stopped:20]"; got != want {

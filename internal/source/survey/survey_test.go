@@ -25,7 +25,7 @@ func summary(r *report.Report) string {
 		if f.Remedy == "" || len(f.Exchanges) > 0 || f.Subject.Client == "kscope" {
 			kind = "INVALID"
 		}
-		lines = append(lines, fmt.Sprintf("%s %s: %s. %s", kind, f.Rule, f.Text, strings.Join(f.Evidence, " ")))
+		lines = append(lines, fmt.Sprintf("%s %s: %s. %s", kind, f.Rule, f.Text, f.Evidence))
 	}
 	return strings.Join(append(lines, r.Coverage().Gaps...), "\n")
 }

@@ -24,8 +24,8 @@ type detail struct{ label, text string }
 // parts returns the texts of a finding of which a detail can be a part, by label.
 func parts(f *finding.Finding) map[string]string {
 	subject, _ := json.Marshal(f.Subject)
-	why := strings.TrimSpace(strings.Join(f.Evidence, " ") + " " + f.Excerpt)
-	see := strings.Join(f.Commands, " ; ")
+	why := strings.TrimSpace(f.Evidence.String() + " " + f.Excerpt)
+	see := strings.Join(f.AllCommands(), " ; ")
 	all := strings.Join([]string{f.Text, why, f.WholeRemedy(), see}, "\n")
 	return map[string]string{"": f.Text, "why": why, "fix": f.WholeRemedy(), "see": see, "not": all, "subject": string(subject)}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -66,7 +65,7 @@ func (f *Flow) verdict(r *report.Report) (key, text string) {
 	for _, x := range r.Findings() {
 		if x.Subject.Group == f.group {
 			key += fmt.Sprint(x.Severity, x.Rule)
-			text += fmt.Sprintf("\n    %v %s: %s. %s", x.Severity, x.Rule, x.Text, strings.Join(x.Evidence, " "))
+			text += fmt.Sprintf("\n    %v %s: %s. %s", x.Severity, x.Rule, x.Text, x.Evidence)
 		}
 	}
 	return key, text

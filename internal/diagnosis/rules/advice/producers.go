@@ -15,9 +15,9 @@ func toTopics(_ *check.Pass, f *check.Draft, c *check.Hits) {
 		names = append(names, words.Quoted(topic.Name))
 	}
 	if len(names) > words.MostNamed {
-		f.Text += " to " + names[0] + " and other topics"
+		f.Retitle("%s to %s and other topics", f.Text, names[0])
 		f.Say("The topics are %s", words.Some(names))
 	} else if len(names) > 0 {
-		f.Text += " to " + words.Some(names)
+		f.Retitle("%s to %s", f.Text, words.Some(names))
 	}
 }

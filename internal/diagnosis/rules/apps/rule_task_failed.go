@@ -215,7 +215,6 @@ func explainTrace(q *check.Pass, f *check.Draft, connector, trace string) {
 	platforms := append(q.Causes.Platforms(connector, trace), "connect") // the name can show MirrorMaker
 	f.IsWith(caseKnownException, c.ID)
 	f.Remedy, _ = c.Steps(cause.Java, platforms...)
-	if !strings.Contains(f.Remedy, "restart the task") {
-		f.Remedy += " Then restart the task."
-	}
+	f.Fix = c.Fix(cause.Java, platforms...)
+	f.Then("The task stays failed until you restart it.")
 }

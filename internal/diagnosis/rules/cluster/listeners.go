@@ -42,7 +42,7 @@ func explainUnlisted(q *check.Pass, f *check.Draft, o *check.Outage) {
 		if !slices.Contains(p.InSync.V, o.Node.ID) || !isHidden && !isCurrent {
 			continue
 		}
-		f.Text = words.Capital(words.NodeName(o.Node) + " runs, but clients get no address for it since " +
+		f.Retitle("%s", words.NodeName(o.Node)+" runs, but clients get no address for it since "+
 			words.Clock(o.From))
 		f.Is(caseMissingListener)
 		f.Evidence = nil

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -30,7 +31,7 @@ func findCheckFailed(q *check.Pass) {
 			f.IsWith(caseKnownError, c.ID)
 		}
 		if e, _ := q.Codec.Catalog.ErrorByName(gaps[0].Error); e.Meaning != "" {
-			f.Evidence = append([]string{e.Meaning}, f.Evidence...)
+			f.Evidence = append(finding.Sentences(e.Meaning), f.Evidence...)
 		}
 	}
 }

@@ -73,7 +73,7 @@ func findNoLeader(q *check.Pass) {
 		isHidden := hiddenLeaders.Of(q)[p.Place]
 		if isHidden {
 			f.Is(caseHiddenLeader)
-			f.Text = "Clients get no address for the leader of " + words.FewPlaces(list)
+			f.Retitle("clients get no address for the leader of %s", words.FewPlaces(list))
 			f.Say("Metadata returns LISTENER_NOT_FOUND: the leader runs, but lacks the listener through which they have connected")
 		} else {
 			f.Say("Without a leader, clients can neither write nor read")

@@ -1,12 +1,12 @@
 package cluster
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -101,7 +101,7 @@ func findNodeDown(q *check.Pass) {
 	missingBrokers(q)
 	for _, o := range signs.Downtimes.Of(q) {
 		name, subject := o.Name()
-		f := q.Report(evidence(o, q.Now), nil, "%s", text(o, q.Now)).On(subject)
+		f := q.Report(evidence(o, q.Now), nil, "%s", text(o, "down", q.Now)).On(subject)
 		f.Outage = o
 		explainOutage(q, f, o)
 		if u := o.Lapse; u != nil && !o.ICMP.IsFilter() &&
@@ -118,7 +118,7 @@ func findNodeDown(q *check.Pass) {
 		if mayBeRetired(q, o) {
 			f.Is(caseRetired)
 			f.Excuse = &check.Excuse{
-				Text:   words.Capital(name + " left the cluster at " + words.Clock(o.From)),
+				Text:   finding.Phrasef("%s left the cluster at %s", name, words.Clock(o.From)),
 				Remedy: "Nothing, if the broker was retired. Otherwise find out from its log why it is down, and start it.",
 			}
 			f.Say("It has no replica of the partitions in the traffic, so it can have been retired")
@@ -156,51 +156,51 @@ func explainOutage(q *check.Pass, f *check.Draft, o *check.Outage) {
 		f.Say("The cluster did not have to wait for the node, as in a controlled shutdown")
 		blameRemoval(q, f, o)
 	case o.ICMP.IsFilter() && o.Absence == nil:
-		f.Text = fmt.Sprintf("A firewall rejects connections to %s from %s on", name, words.Clock(o.Refusals.First))
+		f.Retitle("a firewall rejects connections to %s from %s on", name, words.Clock(o.Refusals.First))
 		f.Say("%s to connect failed, the last one with %s", words.Count(o.Refusals.Count, "attempt"), o.ICMP)
 		signs.Blame(f, o.ICMP)
 	case o.ICMP.Reason != "":
 		if o.Absence == nil { // a router cannot tell a stopped machine from a lost route
 			f.Is(caseUnrouted)
-			f.Text = unreachableText(q, o)
+			callUnreachable(q, f, o)
 		}
 		f.Say("The node stopped responding, and %s to connect failed, the last one with %s",
 			words.Count(o.Refusals.Count, "attempt"), o.ICMP)
 	case isOnlySilent(o) && o.Resets > 0:
 		f.Is(caseMachineSilent)
-		f.Text = unreachableText(q, o)
+		callUnreachable(q, f, o)
 		f.Say("Of %s to connect, %s got a reset, and the last ones no response at all",
 			words.Count(o.Refusals.Count, "attempt"), words.Number(o.Resets))
 	case isOnlySilent(o) && hangs(o):
 		f.Is(caseFrozen)
-		f.Text = words.Capital(name + " stopped responding at " + words.Clock(o.From))
+		f.Retitle("%s", name+" stopped responding at "+words.Clock(o.From))
 		f.Say("Its machine still accepted connections and acknowledged requests, so the process is frozen or hangs")
 		f.Say("Later, %s to connect got no response, as when its queue of connections is full",
 			words.Count(o.Refusals.Count, "attempt"))
 	case isOnlySilent(o):
 		f.Is(caseMachineSilent)
-		f.Text = unreachableText(q, o)
+		callUnreachable(q, f, o)
 		f.Say("%s to connect got no response at all. Its machine is off, or the network or a firewall drops them",
 			words.Count(o.Refusals.Count, "attempt"))
 		blameNetwork(q, f, o)
 	case o.Serves:
 		f.Is(caseStillRuns)
-		f.Text = unreachableText(q, o)
+		callUnreachable(q, f, o)
 		f.Say("%s to connect failed, while the broker responded on other connections",
 			words.Count(o.Refusals.Count, "attempt"))
 	case led != nil:
 		f.Is(caseStillRuns)
-		f.Text = unreachableText(q, o)
+		callUnreachable(q, f, o)
 		f.Say("%s to connect failed", words.Count(o.Refusals.Count, "attempt"))
 		f.Say("The broker itself kept running: it led %s in the same epoch before and afterwards, and a restart begins a new one",
 			led.Place)
 	case signs.IsBlip(o):
 		f.Is(caseBlip)
-		f.Text = unreachableText(q, o)
+		callUnreachable(q, f, o)
 		f.Say("%s to connect failed. A restart of a broker usually takes longer", words.Count(o.Refusals.Count, "attempt"))
 	case staysLeader(q, o):
 		f.Is(caseStillRuns)
-		f.Text = unreachableText(q, o)
+		callUnreachable(q, f, o)
 		f.Say("%s to connect failed, but Metadata still names it as a leader after %s",
 			words.Count(o.Refusals.Count, "attempt"), words.Duration(longestSession))
 		f.Say("Controllers remove a stopped broker sooner. So it still runs, unless they have no quorum")
@@ -225,7 +225,8 @@ func blameRemoval(q *check.Pass, f *check.Draft, o *check.Outage) {
 	if i < 0 || o.Endpoint != nil {
 		return // it has stopped
 	}
-	f.Text, f.Evidence = words.Capital(name+" left the cluster at "+words.Clock(o.From)), nil
+	f.Evidence = nil
+	f.Retitle("%s left the cluster at %s", name, words.Clock(o.From))
 	f.Say("%s sent UnregisterBroker %s, so the process can still be running",
 		words.Capital(words.ClientName(q.Shifts[i].Client)), words.Moment(q.Shifts[i].Seen))
 }
@@ -238,7 +239,7 @@ func blameConflict(q *check.Pass, f *check.Draft, o *check.Outage) {
 	addr := o.Endpoint.Addr.Addr()
 	if m := q.Lookups.Move(addr); !m.At.After(o.From) && o.From.Sub(m.At) < signs.ChangeAfter {
 		f.Is(caseAddressConflict)
-		f.Text = unreachableText(q, o)
+		callUnreachable(q, f, o)
 		f.Say("At %s, ARP moved %s from the machine %s to %s", words.Clock(m.At), addr, m.From, m.To)
 	}
 }
@@ -260,13 +261,12 @@ func mayBeRetired(q *check.Pass, o *check.Outage) bool {
 	return len(replicas) > 0 && replicas[o.Node.ID] == 0
 }
 
-// unreachableText returns an outage as a sentence that does not call the node down.
-func unreachableText(q *check.Pass, o *check.Outage) string {
-	text := words.Capital(strings.Replace(text(o, q.Now), " down ", " unreachable ", 1))
+// callUnreachable gives a finding a text that does not call the node down.
+func callUnreachable(q *check.Pass, f *check.Draft, o *check.Outage) {
+	f.Retitle("%s", text(o, "unreachable", q.Now))
 	if o.Endpoint != nil && len(o.Endpoint.RefusedHosts) == 1 && signs.SeesAllHosts.Of(q) {
-		text += ", for host " + o.Endpoint.RefusedHosts[0]
+		f.Retitle("%s, for host %s", f.Text, o.Endpoint.RefusedHosts[0])
 	}
-	return text
 }
 
 // longestSession is more than the time after which a broker is removed by default: 9 s with KRaft, and 18 s with ZooKeeper.
@@ -308,8 +308,8 @@ func evidence(o *check.Outage, now time.Time) *model.Evidence {
 	return &v
 }
 
-// text returns the outage as a sentence.
-func text(o *check.Outage, now time.Time) string {
+// text returns the outage as a sentence, with a word for the state of its node.
+func text(o *check.Outage, state string, now time.Time) string {
 	name, _ := o.Name()
 	switch length := words.Duration(o.Length(now)); {
 	case o.Fenced:
@@ -323,9 +323,9 @@ func text(o *check.Outage, now time.Time) string {
 	case o.Pause != nil:
 		return name + " stalled for " + length + " from " + words.Clock(o.From)
 	case o.To.IsZero():
-		return name + " is down since " + words.Clock(o.From)
+		return name + " is " + state + " since " + words.Clock(o.From)
 	default:
-		return name + " was down for " + length + " from " + words.Clock(o.From)
+		return name + " was " + state + " for " + length + " from " + words.Clock(o.From)
 	}
 }
 

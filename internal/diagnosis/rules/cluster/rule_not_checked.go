@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -68,7 +67,7 @@ func joinOutage(all [][]traffic.Gap) [][]traffic.Gap {
 	one := slices.IndexFunc(all, func(g []traffic.Gap) bool {
 		return g[0].Obstacle == traffic.Unreachable && g[0].Node != nil
 	})
-	every := slices.IndexFunc(all, func(g []traffic.Gap) bool { return strings.HasPrefix(g[0].Reason, "no broker ") })
+	every := slices.IndexFunc(all, func(g []traffic.Gap) bool { return g[0].Obstacle == traffic.Unreachable && g[0].Node == nil })
 	if one < 0 || every < 0 || one == every {
 		return all
 	}

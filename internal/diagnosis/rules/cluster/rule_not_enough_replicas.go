@@ -42,7 +42,7 @@ func findNotEnoughReplicas(q *check.Pass) {
 		f := signs.Failed(q, x, "%s %s write to %s: fewer in-sync replicas than min.insync.replicas",
 			words.ClientName(x.Client), verb, signs.Target(x))
 		if strings.HasPrefix(x.Message, "Unable to verify the partition") {
-			f.Text = words.Capital(words.ClientName(x.Client) + " " + verb + " write to " + signs.Target(x) +
+			f.Retitle("%s", words.ClientName(x.Client)+" "+verb+" write to "+signs.Target(x)+
 				": the leader cannot verify the transaction")
 			f.Is(caseUnverified)
 		} else if p := failedPartition(q, x); p.Replicas.Known() {

@@ -266,7 +266,7 @@ func mayBuffer(q *check.Pass, s slowness) bool {
 func sayReplication(q *check.Pass, f *check.Draft, b *timing.Broker, writes *timing.Spell) {
 	for _, p := range signs.AllPaths.Of(q) {
 		if c := signs.FetcherOn(p); c != nil && signs.HoldsUp(p, b) {
-			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the network to the follower at %s",
+			f.Retitle("writes with acks=all wait %s for the network to the follower at %s",
 				words.Duration(writes.Mean()), p.Host)
 			f.Say("The leader, %s, responds when %s has copied the records", signs.BrokerAt(q, b.Addr), words.ClientName(c))
 			f.Is(caseFollowerPath)
@@ -276,7 +276,7 @@ func sayReplication(q *check.Pass, f *check.Draft, b *timing.Broker, writes *tim
 	}
 	for _, follower := range followersOf(q, b) {
 		if s := follower.Held.Worst(); accountsFor(s, writes) {
-			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the follower on broker %d",
+			f.Retitle("writes with acks=all wait %s for the follower on broker %d",
 				words.Duration(writes.Mean()), follower.ID)
 			f.Say("That follower tells the leader, %s, to wait for %s (replica.fetch.min.bytes), so each Fetch with records takes %s",
 				signs.BrokerAt(q, b.Addr), row.SizeText(follower.MinBytes), words.Duration(s.Mean()))
@@ -284,7 +284,7 @@ func sayReplication(q *check.Pass, f *check.Draft, b *timing.Broker, writes *tim
 			return
 		}
 		if s := follower.Turns.Worst(); accountsFor(s, writes) {
-			f.Text = fmt.Sprintf("Writes with acks=all wait %s for the slow follower on broker %d",
+			f.Retitle("writes with acks=all wait %s for the slow follower on broker %d",
 				words.Duration(writes.Mean()), follower.ID)
 			f.Say("That follower takes %s from a response of the leader, %s, to its next Fetch",
 				words.Duration(s.Mean()), signs.BrokerAt(q, b.Addr))

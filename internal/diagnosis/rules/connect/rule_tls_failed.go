@@ -102,7 +102,7 @@ func findRefusedVisits(q *check.Pass) {
 		if c := h.Broker; c != nil {
 			f.Say("The certificate is for %s, issued by %s", words.Quoted(c.Subject), words.Quoted(c.Issuer))
 			if h.Refusal == traffic.Expired && c.Expires.Before(q.Now) {
-				f.Text += ": its certificate expired on " + c.Expires.Format(time.DateOnly)
+				f.Retitle("%s: its certificate expired on %s", f.Text, c.Expires.Format(time.DateOnly))
 			}
 		}
 	}

@@ -42,7 +42,7 @@ func findAssignorMismatch(q *check.Pass) {
 			}
 			if isOtherKind(g) {
 				f.Is(caseOtherKind)
-				f.Text = words.Capital(words.ClientName(x.Client) + " cannot join " + words.GroupName(g) +
+				f.Retitle("%s", words.ClientName(x.Client)+" cannot join "+words.GroupName(g)+
 					": it is a group of another kind")
 				f.Say("The members %s have used that id with the protocol %s", names, g.Protocol)
 			} else if g.Assignor.V != "" {

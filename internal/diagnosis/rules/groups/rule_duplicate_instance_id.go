@@ -100,7 +100,7 @@ func takeTurns(q *check.Pass, g *model.Group) {
 			words.Some(lists.Each(same, func(m *model.Member) string { return m.Client.Host })))
 		if !hasReturned {
 			f.Is(caseSameClient)
-			f.Text += ", or one keeps restarting"
+			f.Retitle("%s, or one keeps restarting", f.Text)
 		}
 	}
 }

@@ -78,7 +78,7 @@ func findLongRebalance(q *check.Pass) {
 func sayAwaited(q *check.Pass, f *check.Draft, g *model.Group) {
 	all := lists.Where(g.Members(), func(m *model.Member) bool { return m.HasOldEpoch })
 	if all != nil {
-		f.Text += ", and waits for " + words.ConsumerNames(all)
+		f.Retitle("%s, and waits for %s", f.Text, words.ConsumerNames(all))
 		f.Say("Consumer %s at %s has not confirmed its new assignment", words.MemberName(all[0]), all[0].Client.Host)
 		return
 	}
@@ -89,7 +89,7 @@ func sayAwaited(q *check.Pass, f *check.Draft, g *model.Group) {
 	})
 	if all != nil {
 		m := all[0]
-		f.Text += ", and seems to wait for " + words.ConsumerNames(all)
+		f.Retitle("%s, and seems to wait for %s", f.Text, words.ConsumerNames(all))
 		f.Say("Consumer %s at %s has left its records uncommitted since %s, while another member committed until %s",
 			words.MemberName(m), m.Client.Host, words.Clock(stops[m]), words.Clock(last))
 	}

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -37,8 +36,8 @@ func findMemberDied(q *check.Pass) {
 		}
 		f, m := departed(q, g, all, "%s stopped without leaving %s", words.ConsumerNames(all), words.GroupName(g))
 		if readsOn(q, g, m) {
-			f.Text = words.Capital(fmt.Sprintf("%s lost its place in %s, but goes on reading",
-				words.ConsumerNames(all[len(all)-1:]), words.GroupName(g)))
+			f.Retitle("%s lost its place in %s, but goes on reading",
+				words.ConsumerNames(all[len(all)-1:]), words.GroupName(g))
 			f.Say("The coordinator got no heartbeats of %s for %s", words.MemberName(m), words.Duration(m.Left.Silence))
 			continue
 		}

@@ -1,8 +1,6 @@
 package groups
 
 import (
-	"fmt"
-
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -29,7 +27,7 @@ func findShareRedelivery(q *check.Pass) {
 			at := signs.Record{Place: l.Place, Offset: l.Offset}
 			f := q.Report(&l.Again, nil, "share %s got the record at %s, %s", words.GroupName(g), at, words.Times(l.Deliveries))
 			if l.AsOften > 1 {
-				f.Text = fmt.Sprintf("Share %s got %s %s each",
+				f.Retitle("share %s got %s %s each",
 					words.GroupName(g), words.Count(l.AsOften, "record"), words.Times(l.Deliveries))
 				f.Say("The first one is at %s", at)
 			}

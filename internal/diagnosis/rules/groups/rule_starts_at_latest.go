@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -53,7 +52,7 @@ func findStartsAtLatest(q *check.Pass) {
 		if t := q.TopicNamed(all[0].Partition.Topic); wasAdded(q, all[0], t) ||
 			slices.ContainsFunc(all, lists.With(q, beganLater)) {
 			f.Is(caseNewPartition)
-			f.Text = fmt.Sprintf("%s skipped %s in the new partitions of %s",
+			f.Retitle("%s skipped %s in the new partitions of %s",
 				words.Capital(signs.Reader(all[0])), strings.Replace(missed, "older ", "", 1),
 				words.Quoted(t.Name))
 		}

@@ -33,7 +33,7 @@ func sayAge(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	if ageOf(u) == 0 {
 		return
 	}
-	f.Say("The first unread record of %s is %s old", u.Partition.Place, signs.WaitText(signs.WaitOf(q, u)))
+	f.Say("The first unread record of %s {is|was} %s old", u.Partition.Place, signs.WaitText(signs.WaitOf(q, u)))
 	since := q.Now.Add(-u.Wait(q.Now).Duration)
 	if s := signs.StandingOf(q, u); s != nil && u.Flow.HasMoved() {
 		since = model.Later(since, s.Since)

@@ -1,7 +1,6 @@
 package lag
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,6 +27,7 @@ func blameRecord(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 		return
 	}
 	f.Is(caseOddRecord)
+	f.Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
 	// After a stall of the history, that command would move the group back.
 	if signs.IsAtOddRecord(q, u) && !signs.IsSwitch(signs.SampleOf(u)) && !q.IsReplay {
 		signs.SkipRecord(q, f, u, signs.Suspect(u))
@@ -48,13 +48,13 @@ func blocker(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 		}
 	}
 	if _, total := signs.UsualValue(signs.SampleOf(all[0])); text != "" {
-		f.SayFirst("%s", text)
+		f.ShowFirst("%s", text)
 	} else if total >= signs.LeastValues {
-		f.Say("The value at %s does not stand out among the %s around it, by format or size", at, words.Count(total, "value"))
+		f.Note("The value at %s does not stand out among the %s around it, by format or size", at, words.Count(total, "value"))
 	}
 	command := []string{"kscope", "records", q.Summary.Name}
 	if strings.HasPrefix(at.Topic, "-") {
 		command = append(command, "--") // it would be a flag
 	}
-	f.Run(append(command, fmt.Sprintf("%s@%d", at.Place, at.Offset))...)
+	f.Run(append(command, at.Address())...)
 }

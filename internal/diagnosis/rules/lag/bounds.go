@@ -11,16 +11,16 @@ import (
 
 var (
 	caseWaitsForCommits = &check.Case{
-		Cause: "commit-per-record",
-		When:  check.Doc("The consumer spends its time waiting for commits."),
+		Cause: "commit-per-record", Because: "it {waits|waited} for its commits",
+		When: check.Doc("The consumer spends its time waiting for commits."),
 	}
 	caseWaitsForLookups = &check.Case{
-		Cause: "lookups-per-record",
-		When:  check.Doc("The consumer spends half of its time asking for offsets and metadata."),
+		Cause: "lookups-per-record", Because: "it {keeps|kept} asking for offsets and metadata",
+		When: check.Doc("The consumer spends half of its time asking for offsets and metadata."),
 	}
 	caseFetchLimited = &check.Case{
-		Cause: "fetch-limited",
-		When:  check.Doc("The consumer spends %v of its time waiting for Fetch responses.", signs.BoundShare),
+		Cause: "fetch-limited", Because: "it {waits|waited} for its Fetch responses",
+		When: check.Doc("The consumer spends %v of its time waiting for Fetch responses.", signs.BoundShare),
 	}
 )
 
@@ -38,12 +38,12 @@ func sayBound(q *check.Pass, f *check.Draft, c *model.Client) {
 	w := q.Times.Waiter(c)
 	if w != nil && waitsForCommits(&w.Work) {
 		f.Is(caseWaitsForCommits)
-		f.Say("The consumer spends %s of %s waiting for its %s",
+		f.Show("The consumer spends %s of %s waiting for its %s",
 			words.Duration(w.Work.Busy), words.Duration(w.Work.Span()), words.Count(w.Work.Commits, "commit"))
 	}
 	if w != nil && w.Lookups.N >= signs.BoundRequests && 2*w.Lookups.Total >= max(w.Work.Span(), signs.GrowthTime) {
 		f.Is(caseWaitsForLookups)
-		f.Say("The consumer has sent %s for offsets and metadata, which took %s each",
+		f.Show("The consumer has sent %s for offsets and metadata, which took %s each",
 			words.Count(w.Lookups.N, "request"), words.Duration(w.Lookups.Mean()))
 	}
 	if w == nil || w.Behind.Count < signs.BoundRequests {

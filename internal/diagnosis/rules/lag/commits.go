@@ -12,8 +12,8 @@ import (
 )
 
 var caseSpareMembers = &check.Case{
-	Cause: "idle-beside-lag",
-	When:  check.Doc("Other members have had no partitions for %v.", signs.IdleWarningTime),
+	Cause: "idle-beside-lag", Because: "some members {have|had} no partitions",
+	When: check.Doc("Other members have had no partitions for %v.", signs.IdleWarningTime),
 }
 
 // deleted adds a sentence if the log starts after offsets that a group has committed.
@@ -22,7 +22,7 @@ func deleted(f *check.Draft, all []*model.Cursor) {
 		return max(u.Partition.Start.V-u.Committed.V, 0)
 	})
 	if gone > 0 {
-		f.Say("The log starts after the committed offset, so %s deleted before the group got that far",
+		f.Show("The log starts after the committed offset, so %s deleted before the group got that far",
 			words.RecordsWere(gone))
 	}
 }
@@ -31,7 +31,7 @@ func deleted(f *check.Draft, all []*model.Cursor) {
 func awaitCommit(q *check.Pass, f *check.Draft, g *model.Group) {
 	usual, who := signs.CommitInterval(q, g)
 	f.Remedy = "Watch the group for longer."
-	f.Say("The group may be stuck, or only between two commits. %s every %.0f s by default", who, usual.Seconds())
+	f.Show("The group may be stuck, or only between two commits. %s every %.0f s by default", who, usual.Seconds())
 	if f.Last.Sub(f.First) >= usual*3/2 {
 		f.Say("Some applications commit only once a minute")
 		f.Remedy += " If it should have committed by now, a thread dump of the consumer shows what it waits for."
@@ -61,7 +61,7 @@ func saySpares(q *check.Pass, f *check.Draft, g *model.Group) {
 	})
 	if len(all) > 0 {
 		f.Is(caseSpareMembers)
-		f.Say("Meanwhile, %s sent only heartbeats", words.ConsumerNames(all))
+		f.Show("Meanwhile, %s sent only heartbeats", words.ConsumerNames(all))
 	}
 }
 
@@ -76,7 +76,7 @@ func sayWorkless(q *check.Pass, f *check.Draft, g *model.Group) {
 		return
 	}
 	f.Has("quiet-members")
-	f.Say("Meanwhile, %s of its %s had no records to read", words.Number(len(all)), words.Count(len(g.Members()), "member"))
+	f.Show("Meanwhile, %s of its %s had no records to read", words.Number(len(all)), words.Count(len(g.Members()), "member"))
 	if f.HasUsualCause() && slices.ContainsFunc(all, func(m *model.Member) bool { return len(m.Assigned.V) == 0 }) {
 		f.Is(caseSpareMembers)
 	}
@@ -97,12 +97,12 @@ var committers = check.NewSign(func(q *check.Pass) map[*model.Client]bool {
 
 var (
 	caseCommitsFail = &check.Case{
-		Cause: check.Varies,
-		When:  check.Doc("The consumer commits, but gets an error."),
+		Cause: check.Varies, Because: "its commits {fail|failed}",
+		When: check.Doc("The consumer commits, but gets an error."),
 	}
 	caseOtherGroup = &check.Case{
-		Cause: "commits-other-group",
-		When:  check.Doc("A producer on its host commits the offsets for another group."),
+		Cause: "commits-other-group", Because: "its offsets {go|went} to another group",
+		When: check.Doc("A producer on its host commits the offsets for another group."),
 	}
 )
 
@@ -110,14 +110,14 @@ var (
 func explainCommits(q *check.Pass, f *check.Draft, r *audit.Reading) bool {
 	if x := failedCommits.Of(q)[r.Client]; x != nil {
 		f.IsWith(caseCommitsFail, signs.CauseOf(q, x))
-		f.Say("The consumer does commit, but OffsetCommit failed %s with %s", words.HowOften(&x.Evidence), x.Error)
+		f.Show("The consumer does commit, but OffsetCommit failed %s with %s", words.HowOften(&x.Evidence), x.Error)
 		return true
 	}
 	for _, u := range transactionalCursors.Of(q)[r.Log.Partition] {
 		hasRead := max(r.Commits.Offset.V, r.Began.V) < u.Committed.V && u.Committed.V <= r.Frontier()
 		if hasRead && u.Group != r.Group && u.Client.Host == r.Client.Host {
 			f.Is(caseOtherGroup)
-			f.Say("%s commits these offsets in its transactions for %s, which no consumer in the traffic uses",
+			f.Show("%s commits these offsets in its transactions for %s, which no consumer in the traffic uses",
 				words.Capital(words.ClientName(u.Client)), words.GroupName(u.Group))
 			return true
 		}

@@ -15,8 +15,8 @@ import (
 func hasBacklog(u *model.Cursor) bool { return signs.Waiting(u) > flow.Markers }
 
 var caseUnsubscribed = &check.Case{
-	Cause: "subscription-changed",
-	When:  check.Doc("No member subscribes to the topic any more."),
+	Cause: "subscription-changed", Because: "no member {subscribes|subscribed} to the topic",
+	When: check.Doc("No member subscribes to the topic any more."),
 }
 
 // isDropped reports whether the traffic shows all members of the group of a reading, and none subscribes to its topic.
@@ -32,18 +32,18 @@ func isDropped(r *audit.Reading) bool {
 
 func sayDropped(f *check.Draft, g *model.Group) {
 	f.Is(caseUnsubscribed)
-	f.Say("No member subscribes to the topic any more; the group reads %s",
+	f.Show("No member subscribes to the topic any more; the group reads %s",
 		words.Some(lists.Each(signs.SubscribedBy(g), words.Quoted)))
 }
 
 var (
 	caseOwnerClosed = &check.Case{
-		Cause: "member-died",
-		When:  check.Doc("The member has closed its connection without leaving the group."),
+		Cause: "member-died", Because: "its consumer died without leaving",
+		When: check.Doc("The member has closed its connection without leaving the group."),
 	}
 	caseStaticOwner = &check.Case{
-		Cause: "static-member-gone",
-		When:  check.Doc("That member has an instance id."),
+		Cause: "static-member-gone", Because: "its static member {is|was} gone",
+		When: check.Doc("That member has an instance id."),
 	}
 )
 
@@ -57,12 +57,12 @@ func sayOwner(f *check.Draft, m *model.Member) {
 			words.MemberName(m), words.Clock(m.Left.At))
 		return
 	}
-	f.Say("That partition is assigned to %s", words.MemberName(m))
+	f.Say("That partition {is|was} assigned to %s", words.MemberName(m))
 	if m.Closed.IsZero() {
 		return // it is still running, as far as the traffic shows
 	}
 	f.Is(caseOwnerClosed)
-	f.Say("That consumer closed its connection at %s without leaving the group, so it keeps its partitions until its session ends",
+	f.Show("That consumer closed its connection at %s without leaving the group, so it keeps its partitions until its session ends",
 		words.Clock(m.Closed))
 	if m.Instance != "" {
 		f.Is(caseStaticOwner)

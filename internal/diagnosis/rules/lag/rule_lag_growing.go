@@ -37,12 +37,12 @@ var LagGrowing = &check.Rule{
 
 var (
 	caseSkewed = &check.Case{
-		Cause: "uneven-partitions",
-		When:  check.Doc("One partition gets %v of the records of its topic.", signs.UnevenShare),
+		Cause: "uneven-partitions", Because: "one partition {gets|got} most records",
+		When: check.Doc("One partition gets %v of the records of its topic.", signs.UnevenShare),
 	}
 	caseRefetches = &check.Case{
-		Cause: "refetching",
-		When:  check.Doc("The consumer gets most records more than once."),
+		Cause: "refetching", Because: "it {fetches|fetched} the same records again",
+		When: check.Doc("The consumer gets most records more than once."),
 	}
 )
 
@@ -58,11 +58,13 @@ func findLagGrowing(q *check.Pass) {
 		if u.Partition.Held.Count > 0 && u.Flow.IsPositions || slices.ContainsFunc(all, signs.IsStuck) {
 			continue // it may have all that it can get, or does not advance at all
 		}
-		f := signs.Reads(q, trendOf(s, all), all, "%s falls behind on %s (lag %s)",
-			signs.Reader(u), signs.ReadPlaces(all), words.Number(lagOf(all)))
-		f.Say("The lag grew from %s to %s in %s",
-			words.Number(t.Before), words.Count(t.After, "record"), words.Duration(t.To.Sub(t.From)))
-		f.Say("The group consumes %s records/s; producers write %s/s", words.PerSecond(t.Read), words.PerSecond(t.Written))
+		f := signs.Reads(q, trendOf(s, all), all, "%s {falls|fell} behind on %s%s", signs.Reader(u), signs.ReadPlaces(all), withLag(lagOf(all)))
+		f.Head("%s {is|was} too slow", signs.HeadName(u))
+		if t.After > t.Before { // the delay can rise although the lag falls
+			f.Say("The lag grew from %s to %s in %s",
+				words.Number(t.Before), words.Count(t.After, "record"), words.Duration(t.To.Sub(t.From)))
+		}
+		f.Show("It {reads|read} %s/s of %s, and %s/s {arrive|arrived}", rateText(t.Read), s.Topic, words.PerSecond(t.Written))
 		saySlowdown(f, t)
 		sayWait(f, s)
 		attach(f, s)
@@ -77,8 +79,27 @@ func findLagGrowing(q *check.Pass) {
 		sayRefetching(q, f, all)
 		if u.Group != nil {
 			saySpares(q, f, u.Group)
+			showMembers(f, s)
 			signs.SeeLag(q, f, u.Group)
 		}
+		showLag(q, f, lagOf(all))
+	}
+}
+
+// rateText returns a number of records in a second.
+func rateText(rate float64) string {
+	if text := words.PerSecond(rate); text != "1" {
+		return text + " records"
+	}
+	return "1 record"
+}
+
+// showMembers adds how many consumers share the partitions of a flow, which shows whether more of them can help.
+func showMembers(f *check.Draft, s *signs.Standing) {
+	owners := lists.GroupBy(s.Cursors, func(u *model.Cursor) *model.Member { return u.Owner })
+	isKnown := !slices.ContainsFunc(s.Cursors, func(u *model.Cursor) bool { return u.Owner == nil })
+	if isKnown && s.Group.OnlyDescribed() && f.HasUsualCause() {
+		f.Show("It {has|had} %s for %s", words.Count(len(owners), "consumer"), words.Count(len(s.Cursors), "partition"))
 	}
 }
 
@@ -93,7 +114,7 @@ func saySkew(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	sum := lists.Total(logs, func(l *audit.Log) int64 { return since(l.Partition) })
 	if len(logs) > 1 && sum >= signs.UnevenRecords && signs.UnevenShare.Reached(since(p), sum) {
 		f.Is(caseSkewed)
-		f.Say("In that time, %s got %s of the records in the %s of its topic that the traffic has",
+		f.Show("In that time, %s got %s of the records in the %s of its topic that the traffic has",
 			p.Place, prose.Percent(since(p), sum), words.Count(len(logs), "partition"))
 	}
 }
@@ -108,7 +129,7 @@ func sayRefetching(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	}
 	if again > once {
 		f.Is(caseRefetches)
-		f.Say("It keeps going back: %s were delivered %s in all", words.Count(once, "record"), words.Times(once+again))
+		f.Show("It keeps going back: %s were delivered %s in all", words.Count(once, "record"), words.Times(once+again))
 	}
 }
 
@@ -116,7 +137,7 @@ func sayRefetching(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 func saySlowdown(f *check.Draft, t *flow.Trend) {
 	if t.ReadBefore >= signs.LeastFall*t.Read {
 		f.Has("slowed-down")
-		f.Say("Its rate fell from %s to %s records/s at about %s",
+		f.Show("Its rate fell from %s to %s records/s at about %s",
 			words.PerSecond(t.ReadBefore), words.PerSecond(t.Read), words.Clock(t.From))
 	}
 }
@@ -125,12 +146,12 @@ func saySlowdown(f *check.Draft, t *flow.Trend) {
 func sayWait(f *check.Draft, s *signs.Standing) {
 	const perMinute = time.Minute
 	text := "The oldest unread record has waited " + waitText(s)
-	if gain := time.Duration(s.Trend.Growth * float64(perMinute)); s.Trend.IsLevel {
+	if gain := time.Duration(min(s.Trend.Growth, 1) * float64(perMinute)); s.Trend.IsLevel {
 		text += ", and that has stopped rising"
 	} else if gain > 0 {
 		text += ", and that rises by " + words.Duration(gain) + " a minute"
 	}
-	f.Say("%s; %s", text, words.Tolerance(s.Tolerance))
+	f.Say("%s", finding.Phrase{Now: text + "; " + words.Tolerance(s.Tolerance)})
 	if !s.IsOverdue {
 		f.Is(caseTolerable)
 	}

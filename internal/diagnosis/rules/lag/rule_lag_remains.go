@@ -54,9 +54,10 @@ func findLagRemains(q *check.Pass) {
 		u := all[0]
 		v := trendOf(s, all)
 		v.Count = 1
-		f := signs.Reads(q, v, all, "%s %s on %s (lag %s)", signs.Reader(u), behindText(s), signs.ReadPlaces(all), words.Number(lagOf(all)))
+		f := signs.Reads(q, v, all, "%s %s on %s%s", signs.Reader(u), behindText(s), signs.ReadPlaces(all), withLag(lagOf(all)))
+		f.Head("%s %s", signs.HeadName(u), behindText(s))
 		if s.Lag > 0 || !s.IsOverdue {
-			f.Say("The oldest unread record has waited %s", waitText(s))
+			f.Show("The oldest unread record {has|had} waited %s", waitText(s))
 		}
 		sayOutlook(f, s)
 		attach(f, s)
@@ -67,23 +68,23 @@ func findLagRemains(q *check.Pass) {
 	}
 }
 
-func behindText(s *signs.Standing) string {
+func behindText(s *signs.Standing) finding.Phrase {
 	switch {
 	case s.State == flow.CatchesUp:
-		return "is behind, and catches up"
+		return finding.Tenses("{is|was} behind, and {catches|caught} up")
 	case s.IsOverdue && s.Wait <= s.Tolerance.Wait:
-		return "commits too rarely for --max-lag"
+		return finding.Tenses("{commits|committed} too rarely for --max-lag")
 	case s.IsDelayed:
-		return "is behind by a constant time"
+		return finding.Tenses("{is|was} behind by a constant time")
 	}
-	return "is behind"
+	return finding.Tenses("{is|was} behind")
 }
 
 // sayOutlook adds what will become of a backlog.
 func sayOutlook(f *check.Draft, s *signs.Standing) {
 	switch t := &s.Trend; {
 	case s.State == flow.CatchesUp:
-		f.Say("The lag fell by %s in %s. At that rate, it ends in %s, at about %s",
+		f.Show("The lag fell by %s in %s. At that rate, it ends in %s, at about %s",
 			words.Count(t.Before-t.After, "record"), words.Duration(t.To.Sub(t.From)),
 			words.Duration(s.Until.Sub(f.Last)), words.ClockBefore(s.Until, f.Last))
 		f.Remedy = "Nothing, if that is soon enough. More consumers help if the group has fewer than partitions."
@@ -98,14 +99,14 @@ func sayOutlook(f *check.Draft, s *signs.Standing) {
 	}
 	if s.IsOverdue && s.Tolerance.Basis != flow.ByUser {
 		f.Is(caseAfterStop)
-		f.SayFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since))
+		f.ShowFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since))
 		f.Remedy = "Make sure that its consumers run, and watch the group for longer."
 	} else if s.IsOverdue {
 		f.Is(caseBeyondMaxLag)
 		f.Remedy = ""
 		if s.Wait <= s.Tolerance.Wait {
-			f.Say("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
+			f.Show("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
 		}
-		f.Say("%s", words.Capital(words.Tolerance(s.Tolerance)))
+		f.Show("%s", words.Capital(words.Tolerance(s.Tolerance)))
 	}
 }

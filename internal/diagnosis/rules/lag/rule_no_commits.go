@@ -108,7 +108,7 @@ func findNoCommits(q *check.Pass) {
 		if q.Asked {
 			f.Say("Its lag counts from the start of the log")
 		} else {
-			f.Text += ", so its lag is unknown"
+			f.Retitle("%s, so its lag is unknown", f.Text)
 		}
 	}
 }

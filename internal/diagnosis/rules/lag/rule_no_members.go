@@ -73,8 +73,9 @@ func neverCommitted(q *check.Pass, g *model.Group, all []*model.Cursor) {
 // unread adds a finding about the cursors of a group without members.
 func unread(q *check.Pass, v *model.Evidence, c *model.Client, all []*model.Cursor) *check.Draft {
 	g := all[0].Group
-	f := q.Report(v, c, "%s has no members, but a lag of %s on %s",
-		words.GroupName(g), words.Count(lists.Total(all, signs.LagOf), "record"), signs.ReadPlaces(all))
+	lag := finding.Phrase{Now: "a lag of " + words.Count(lists.Total(all, signs.LagOf), "record"), Past: "a lag"}
+	f := q.Report(v, c, "%s {has|had} no members, but %s on %s", words.GroupName(g), lag, signs.ReadPlaces(all))
+	f.Head("%s {has|had} no consumers", words.Name(g.Name))
 	f.In(g).Among(lists.Each(all, signs.CursorPlace))
 	signs.SeeLag(q, f, g)
 	return f
@@ -115,12 +116,14 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	f.Silence = s.Pause
 	sayDeparture(q, f, s)
 	sayAge(q, f, all)
+	showTopics(f, g, all)
+	showLag(q, f, lists.Total(all, signs.LagOf))
 	deleted(f, all)
 	fromStart(f, all)
 	switch s.State {
 	case flow.Replaced:
 		f.Is(caseReplaced)
-		f.Say("Group %s reads the topic in its place", words.Quoted(s.Successor))
+		f.Show("Group %s reads the topic in its place", words.Quoted(s.Successor))
 	case flow.Retired:
 		f.Is(caseRetired)
 	default:
@@ -129,9 +132,22 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	attach(f, s)
 }
 
+// showTopics adds what waits for a group, and since when it has had no members if that is known.
+func showTopics(f *check.Draft, g *model.Group, all []*model.Cursor) {
+	topics, left := words.Some(lists.Each(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) })), g.Status.Emptied
+	if last := g.Former.Last(); last != nil {
+		left = model.Later(left, last.Left.At)
+	}
+	if left.IsZero() {
+		f.Show("Records {wait|waited} in %s", topics)
+		return
+	}
+	f.Show("Its last member left at %s, and records {wait|waited} in %s", words.ClockBefore(left, f.Last), topics)
+}
+
 // sayDeparture adds since when a group has had neither members nor commits.
 func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
-	g, status := s.Group, &s.Group.Status
+	g := s.Group
 	if !g.OnlyDescribed() {
 		last := g.Former.Last()
 		f.Say("The last member, %s, left %s. The traffic has no other one in the %s since",
@@ -141,15 +157,12 @@ func sayDeparture(q *check.Pass, f *check.Draft, s *signs.Standing) {
 	switch length := words.Duration(s.Pause); {
 	case s.Pause < briefestPause:
 	case s.AtLeast:
-		f.Say("Records have waited without a commit for at least %s", length)
+		f.Say("%s", finding.Phrase{Now: "Records have waited without a commit for at least " + length})
 	default:
-		f.Say("Records have waited without a commit for %s", length)
-	}
-	if !status.Emptied.IsZero() && status.Emptied.Before(status.First) {
-		f.Say("Its last member left at %s, %s ago", words.ClockBefore(status.Emptied, q.Now), words.Duration(q.Now.Sub(status.Emptied)))
+		f.Say("%s", finding.Phrase{Now: "Records have waited without a commit for " + length})
 	}
 	if g.OnlyStores() {
-		f.Say("The group is only used to store offsets, as by Flink, which can commit minutes apart")
+		f.Show("The group is only used to store offsets, as by Flink, which can commit minutes apart")
 		if s.State == flow.NotKnown {
 			f.Remedy = "Watch the group for longer than the interval of its checkpoints."
 		}

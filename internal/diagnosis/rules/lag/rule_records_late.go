@@ -216,7 +216,7 @@ func blameUpstream(q *check.Pass, f *check.Draft, all []signs.Damaged) {
 	l := all[0].Log
 	if latest(all).FromArrival || l.LateRecords().Records == 0 && l.WasPrompt(all[0].Offsets[0].From) {
 		f.Is(caseWatermark)
-		f.Text = f.Text + ": the high watermark stood still"
+		f.Retitle("%s: the high watermark stood still", f.Text)
 		f.Say("They were acknowledged at once, and the consumer was waiting, but an in-sync follower had not copied them, " +
 			"or too few replicas were in sync")
 		if f.Silence >= signs.LastingDelay {

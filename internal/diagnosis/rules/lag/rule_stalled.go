@@ -1,7 +1,6 @@
 package lag
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -45,11 +44,11 @@ var (
 		When:     check.Doc("The lag may be only markers and aborted records."),
 	}
 	caseReaderGone = &check.Case{
-		Cause: "member-died",
-		When:  check.Doc("The connection of the consumer has ended, and no member has taken over."),
+		Cause: "member-died", Because: "its consumer {is|was} gone",
+		When: check.Doc("The connection of the consumer has ended, and no member has taken over."),
 	}
 	caseReceiving = &check.Case{
-		Name: "receiving",
+		Name: "receiving", Because: "it {reads|read}, but {does|did} not commit",
 		When: check.Doc("A member still receives the newest records, and has stayed long enough for a commit."),
 	}
 )
@@ -72,25 +71,55 @@ func findStalled(q *check.Pass) {
 // addStall adds the stalled cursors of a group in one topic.
 func addStall(q *check.Pass, all []*model.Cursor) {
 	putClearestFirst(q, all)
-	s := signs.StandingOf(q, all[0])
-	u, lag := all[0], words.Number(lists.Total(all, signs.LagOf))
-	offset, _ := signs.Progress(u)
-	at, length := signs.Record{Place: u.Partition.Place, Offset: offset}, signs.StalledFor(q, u)
+	u, s := all[0], signs.StandingOf(q, all[0])
+	at, length := stallOf(u), signs.StalledFor(q, u)
 	v := check.SeenAt(u.Committed.Seen, u.Partition.End.Seen)
 	v.Last = model.Later(signs.Active(u), u.Committed.At)
 	v.First = v.Last.Add(-length)
-	scope, there := "at "+at.String(), "there"
+	scope := "at " + at.String()
 	if len(all) > 1 {
-		scope, there = "on "+signs.ReadPlaces(all), "at "+at.String()
+		scope = "on " + signs.ReadPlaces(all)
 	}
-	f := signs.Reads(q, v, all, "%s makes no progress %s (lag %s)", signs.Reader(u), scope, lag)
+	lag := lists.Total(all, signs.LagOf)
+	f := signs.Reads(q, v, all, "%s {makes|made} no progress %s%s", signs.Reader(u), scope, withLag(lag))
+	f.Head("%s {is|was} stuck", signs.HeadName(u))
 	f.Silence = length
 	attach(f, s)
-	onlyAnnotates := len(lists.Where(all, isAnnotated)) == len(all)
+	if isCertain := sayCertainty(q, f, all); !isCertain {
+		f.Retitle("%s {has |}stayed at %s for %s%s", signs.Reader(u), at, stoodText(q, u, length), withLag(lag))
+		f.Head("%s {has|had} not committed for %s", signs.HeadName(u), stoodText(q, u, length))
+		f.IsTimed = false
+	}
+	sayAge(q, f, all)
+	sayReader(q, f, u)
+	sayPause(f, s)
+	sayReturn(q, f, u, length)
+	blameCommits(f, u, q.Book.ReadingOf(u))
+	deleted(f, all)
+	blocker(q, f, all)
+	blameRecord(q, f, all)
+	showPlace(f, all)
+	showLag(q, f, lag)
+	if u.Delivered.V > at.Offset { // so the traffic can have the record
+		signs.SeeRecord(q, f, at)
+	}
+	signs.SeeLag(q, f, u.Group)
+}
+
+// stallOf returns the first record that a cursor has not passed.
+func stallOf(u *model.Cursor) signs.Record {
+	offset, _ := signs.Progress(u)
+	return signs.Record{Place: u.Partition.Place, Offset: offset}
+}
+
+// sayCertainty adds for how long some cursors have stood still, or else why that need not be a stall. It reports
+// whether it is one.
+func sayCertainty(q *check.Pass, f *check.Draft, all []*model.Cursor) bool {
+	u, s := all[0], signs.StandingOf(q, all[0])
 	switch {
-	case onlyAnnotates:
+	case len(lists.Where(all, isAnnotated)) == len(all):
 		f.Is(caseAnnotated)
-		f.Say("The metadata of that offset has changed %s, so the consumer still commits", words.Times(u.Annotated.Count))
+		f.Show("The metadata of that offset has changed %s, so the consumer still commits", words.Times(u.Annotated.Count))
 	case s.Lacks == flow.LacksRhythm:
 		awaitCommit(q, f, u.Group)
 	case s.State != flow.Stopped:
@@ -98,23 +127,28 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	case !slices.ContainsFunc(all, signs.HasRecords):
 		f.Is(caseOnlyMarkers)
 		f.Remedy = "Watch the group while records arrive, or capture its traffic."
-		f.Say("The partition has transactions, and got no new record. The lag may be only markers and aborted records, " +
+		f.Show("The partition has transactions, and got no new record. The lag may be only markers and aborted records, " +
 			"which consumers need not commit")
 	default:
-		f.Say("The group has been stuck %s for %s", there, stoodText(q, u, length))
+		there := "there"
+		if len(all) > 1 {
+			there = "at " + stallOf(u).String()
+		}
+		f.Say("%s", finding.Phrase{Now: "The group has been stuck " + there + " for " + stoodText(q, u, signs.StalledFor(q, u))})
 		doubtCommits(q, f, u)
+		return true
 	}
-	if onlyAnnotates || s.State != flow.Stopped || f.Holds(caseOnlyMarkers) {
-		f.Text = fmt.Sprintf("%s has stayed at %s for %s (lag %s)",
-			words.Capital(signs.Reader(u)), at, stoodText(q, u, length), lag)
-	}
-	sayAge(q, f, all)
-	r := q.Book.ReadingOf(u)
+	return false
+}
+
+// sayReader adds what has become of the consumer of a stalled cursor.
+func sayReader(q *check.Pass, f *check.Draft, u *model.Cursor) {
+	r, offset := q.Book.ReadingOf(u), stallOf(u).Offset
 	if r != nil && isDropped(r) {
 		sayDropped(f, r.Group)
 	} else if u.Owner == nil && hasGone(q, r) {
 		f.Is(caseReaderGone)
-		f.Say("%s read that partition until %s. Its connection has ended, and no member has taken over, "+
+		f.Show("%s read that partition until %s. Its connection has ended, and no member has taken over, "+
 			"as during a long session timeout",
 			words.Capital(words.ClientName(r.Client)), words.Clock(r.Fetched()))
 	} else if r == nil || !explainCommits(q, f, r) {
@@ -124,16 +158,24 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 		f.Say("It has received %s beyond that offset, which the group reads again after a restart",
 			words.Count(u.Delivered.V-offset, "record"))
 	}
-	sayPause(f, s)
-	sayReturn(q, f, u, length)
-	blameCommits(f, u, r)
-	deleted(f, all)
-	blocker(q, f, all)
-	blameRecord(q, f, all)
-	if u.Delivered.V > offset { // so the traffic can have the record
-		signs.SeeRecord(q, f, at)
+}
+
+// showPlace adds where some cursors stand, and which consumer has the first one.
+func showPlace(f *check.Draft, all []*model.Cursor) {
+	u, who := all[0], "the group"
+	if u.Owner != nil {
+		who = "consumer " + words.MemberName(u.Owner)
 	}
-	signs.SeeLag(q, f, u.Group)
+	b := u.Backlog()
+	switch isDated := b != nil && !b.Written.IsZero() && !u.Partition.HasEventTimes(); {
+	case !f.Holds(caseOddRecord) && len(all) > 1:
+		f.Show("%s {stands|stood} at %s, and %s {stand|stood} still", words.Capital(who), stallOf(u).Address(),
+			words.Count(len(all), "partition"))
+	case !f.Holds(caseOddRecord):
+		f.Show("%s {stands|stood} at %s", words.Capital(who), stallOf(u).Address())
+	case isDated && signs.Suspect(u) == stallOf(u).Offset:
+		f.Show("It was written at %s, and {blocks|blocked} %s", words.ClockBefore(b.Written.In(f.Last.Location()), f.Last), who)
+	}
 }
 
 // sayReturn adds that the member of a stalled cursor is too new to be the reason.
@@ -143,7 +185,7 @@ func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Durat
 		return
 	}
 	if stay := q.Now.Sub(m.Joined.At); stay < flow.Strict && length > stay+flow.Strict {
-		f.Say("Its member has only joined at %s, so the group may be about to go on", words.Clock(m.Joined.At))
+		f.Show("Its member has only joined at %s, so the group may be about to go on", words.Clock(m.Joined.At))
 		f.Remedy = "Watch the group for longer."
 	}
 }
@@ -180,7 +222,7 @@ func doubtCommits(q *check.Pass, f *check.Draft, u *model.Cursor) {
 		f.Has("annotated-commit")
 	case signs.StillMovesOthers(q, u):
 		f.Has("others-move")
-		f.Say("Its member goes on committing other partitions")
+		f.Say("Its member {goes|went} on committing other partitions")
 	case u.Flow.HasMoved(): // it has committed before
 	case !slices.ContainsFunc(signs.GroupCursors.Of(q)[u.Group], hasMoved):
 		f.Has("no-commit-seen")
@@ -208,14 +250,14 @@ func hasGone(q *check.Pass, r *audit.Reading) bool {
 // sayUnfetched adds that the member of a cursor no longer asks for its partition. The reading may be nil.
 func sayUnfetched(q *check.Pass, f *check.Draft, u *model.Cursor, r *audit.Reading) {
 	if m := u.Owner; m != nil && sendsOnlyHeartbeats(q, m) && signs.SeesLeader(q, u.Partition.Place) {
-		f.Say("It sends heartbeats, but the traffic has no Fetch of it, so it is blocked or paused")
+		f.Show("It sends heartbeats, but the traffic has no Fetch of it, so it is blocked or paused")
 	}
 	if r == nil || u.Owner == nil || !r.IsAttached() {
 		return // it can fetch from a broker that the traffic lacks
 	}
 	if since := (model.Period{From: r.Fetched(), To: u.Owner.Heard.At}); since.To.Sub(since.From) >= signs.StallTime &&
 		r.IsComplete(since) {
-		f.Say("It still sends heartbeats, but the last Fetch for that partition was at %s, so it is blocked or has paused it",
+		f.Show("It still sends heartbeats, but the last Fetch for that partition was at %s, so it is blocked or has paused it",
 			words.Clock(since.From))
 	}
 }
@@ -233,6 +275,7 @@ func endedStops(q *check.Pass) {
 		}
 		v := check.SeenAt(model.Seen{At: s.Stop.From}, model.Seen{At: s.Stop.To})
 		f := signs.Reads(q, v, all, "%s made no progress on %s for %s", signs.Reader(all[0]), signs.ReadPlaces(all), words.Duration(v.Span()))
+		f.Head("%s was stuck for %s", signs.HeadName(all[0]), words.Duration(v.Span()))
 		f.Silence, f.Count, f.Restored = v.Span(), 1, s.State == flow.KeepsUp || s.State == flow.Stopped
 		f.Say("Its committed offset stood still from %s to %s, although it had members and records waited",
 			words.Clock(v.First), words.Clock(v.Last))

@@ -164,7 +164,7 @@ func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 
 // suspectKill adds the other reason why a consumer repeats several partitions after each start, if it runs for a while each time.
 func suspectKill(f *check.Draft, u *model.Cursor) {
-	if r := &u.Repeat; r.Conns > 1 && r.Longest >= signs.ReadsOnTime && f.Move == "" {
+	if r := &u.Repeat; r.Conns > 1 && r.Longest >= signs.ReadsOnTime && f.Move.Command == "" {
 		f.Say("It went on fetching for up to %s after each start. If its log has no error, it may be ended before its first commit, "+
 			"as by a liveness probe or a limit of memory", words.Duration(r.Longest))
 	}
@@ -173,7 +173,7 @@ func suspectKill(f *check.Draft, u *model.Cursor) {
 // suspectTurns adds that a consumer which keeps starting again has got past such repeats before, so that no record need be at fault.
 func suspectTurns(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	other := mostPassed.Of(q)[u.Client]
-	if other == nil || u.Repeat.Conns < 2 || f.Move != "" {
+	if other == nil || u.Repeat.Conns < 2 || f.Move.Command != "" {
 		return
 	}
 	f.Say("It got past a record of %s after fetching it %s. If its log has no error, it may take only a few records at each start; "+

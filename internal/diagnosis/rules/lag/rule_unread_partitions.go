@@ -1,7 +1,6 @@
 package lag
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -185,7 +184,7 @@ func isConfirmed(l *audit.Log) bool { return l.IsAcknowledged() || l.Unverified(
 
 // suspectUnconfirmed adds that unread partitions can be empty. A fetch session from before the capture does not show those.
 func suspectUnconfirmed(q *check.Pass, f *check.Draft, r *audit.Reading) {
-	f.Text = fmt.Sprintf("%s gets none of the records that are sent with acks=0 to %s",
+	f.Retitle("%s gets none of the records that are sent with acks=0 to %s",
 		words.Capital(signs.ReaderOf(r)), words.FewPlaces(f.Places))
 	f.Is(caseUnconfirmed)
 	f.Say("Either they are lost on the way to the log, or its fetch session lacks these partitions")

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
@@ -12,8 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/lists"
 )
 
-// The rules stalled, no-members, lag-growing and lag-remains detect nothing. Each selects the flows in some states,
-// and explains these.
+// This file has what the rules share that explain the state of a flow.
 
 // briefestPause is the shortest one that is worth a sentence.
 const briefestPause = time.Second
@@ -31,9 +31,21 @@ var (
 
 // attach makes a finding the state of a flow.
 func attach(f *check.Draft, s *signs.Standing) {
-	f.Standing = &s.Standing
+	f.Standing, f.IsTimed = &s.Standing, s.State >= flow.FallsBehind
 	if runs := restarts(f, s); s.IsOverdue && runs != nil {
 		sayRestarts(f, runs)
+	}
+}
+
+// withLag returns the end of a text with a lag. After an incident, its course has the highest one.
+func withLag(lag int64) finding.Phrase {
+	return finding.Phrase{Now: " (lag " + words.Number(lag) + ")"}
+}
+
+// showLag adds the lag of a flow in traffic. For a cluster that is asked, the table of groups has it.
+func showLag(q *check.Pass, f *check.Draft, lag int64) {
+	if !q.Asked {
+		f.Show("%s", finding.Phrase{Now: "Its lag is " + words.Count(lag, "record")})
 	}
 }
 
@@ -46,12 +58,12 @@ func sayPause(f *check.Draft, s *signs.Standing) {
 		f.Is(caseUnknownRhythm)
 	}
 	if s.HasHabit && s.Usual >= briefestPause {
-		f.Say("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
+		f.Note("Its records usually wait up to %s for a commit", words.Duration(s.Usual))
 	}
 	if s.State == flow.NotKnown && !s.Until.IsZero() {
-		f.Say("It counts as stopped after %s, from %s on", words.Duration(s.Limit), words.Clock(s.Until))
+		f.Note("It counts as stopped after %s, from %s on", words.Duration(s.Limit), words.Clock(s.Until))
 	} else if s.State == flow.Stopped {
-		f.Say("It counts as stopped after %s; %s", words.Duration(s.Limit), words.Tolerance(s.Tolerance))
+		f.Note("It counts as stopped after %s; %s", words.Duration(s.Limit), words.Tolerance(s.Tolerance))
 	}
 }
 
@@ -76,7 +88,7 @@ func restarts(f *check.Draft, s *signs.Standing) []*model.Member {
 }
 
 func sayRestarts(f *check.Draft, runs []*model.Member) {
-	f.Say("Its consumers have joined and left %s since %s, as in a crash loop", words.Times(len(runs)), words.Clock(runs[0].Joined.At))
+	f.Show("Its consumers {have |}joined and left %s since %s, as in a crash loop", words.Times(len(runs)), words.Clock(runs[0].Joined.At))
 }
 
 // inState returns the flows that are in one of some states.

@@ -1,7 +1,6 @@
 package network
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -75,39 +74,39 @@ func findDeadPath(q *check.Pass) {
 		switch isRecovered := func(s *timing.Stall) bool { return s.Recovered }; {
 		case again != nil:
 			f.Is(caseSameSegment)
-			f.Text = "A packet of the same size is lost again on a new connection " + along(q, r, again[0].Way)
+			f.Retitle("a packet of the same size is lost again on a new connection %s", along(q, r, again[0].Way))
 			f.Say("%s stopped in turn at a segment of %s bytes, while others as large got through, as if a filter dropped its contents",
 				words.Count(len(again), "connection"), words.Number(again[0].Size))
 		case moved != nil:
-			f.Text = fmt.Sprintf("The address of %s changed from %s to %s, and its connections went dead",
+			f.Retitle("the address of %s changed from %s to %s, and its connections went dead",
 				words.ClientName(moved), r[0].Host, moved.Host)
 			f.Is(caseNewAddress)
 			f.Say("The same member of its group went on from the new address")
 			f.Outage.Only = append(f.Outage.Only, moved)
 		case icmp.Reason != "":
-			f.Text = fmt.Sprintf("Packets of %s %s were rejected for up to %s",
+			f.Retitle("packets of %s %s were rejected for up to %s",
 				conns, between(q, r), words.Duration(longestStall(all)))
 			f.Say("Their sender got %s", icmp)
 			signs.Blame(f, icmp)
 		case isAlone:
 			f.Is(caseSingleFlows)
-			f.Text = fmt.Sprintf("No packets got through on %s %s for up to %s",
+			f.Retitle("no packets got through on %s %s for up to %s",
 				conns, between(q, r), words.Duration(longestStall(all)))
 			f.Say("Other connections between the same hosts kept working, so the network drops single connections")
 		case len(lists.GroupBy(oneWay, func(s *timing.Stall) int { return s.Way })) == 1:
 			f.Is(caseOneWay)
-			f.Text = fmt.Sprintf("No packets got through %s for up to %s",
+			f.Retitle("no packets got through %s for up to %s",
 				along(q, r, oneWay[0].Way), words.Duration(longestStall(all)))
 			f.Say("The other direction worked: the %s kept repeating data that had arrived", receiverOf(oneWay[0]))
 		case slices.ContainsFunc(all, isRecovered):
-			f.Text = fmt.Sprintf("No packets got through %s for up to %s", between(q, r), words.Duration(longestStall(all)))
+			f.Retitle("no packets got through %s for up to %s", between(q, r), words.Duration(longestStall(all)))
 			f.Say("Then packets got through again, so the network was interrupted in one direction or both, " +
 				"or a whole machine stood still")
 			suspectSize(f, all)
 			f.Say("TCP waits twice as long before each retry, so the interruption can have been half as long")
 		case slices.ContainsFunc(all, func(s *timing.Stall) bool { return passedSince(s) > 0 }):
 			f.Is(caseHalfOpen)
-			f.Text = fmt.Sprintf("%s %s silently went dead (half-open)", conns, between(q, r))
+			f.Retitle("%s %s silently went dead (half-open)", conns, between(q, r))
 			f.Say("Other connections on the same path worked afterwards, so something in between has dropped the state of these, " +
 				"or the path was interrupted until they were given up")
 		case slices.ContainsFunc(all, lists.With(q, passesBeside)):

@@ -69,7 +69,7 @@ func findPacketLoss(q *check.Pass) {
 		atStart := lists.Total(losses, func(l *timing.Loss) int64 { return l.AtStart })
 		if nearlyAll.Reached(atStart, v.Count) && segments >= otherSegments*v.Count {
 			f.Is(caseFirstRequests)
-			f.Text = "The first requests of new connections " + along(q, r, timing.FromClient) + " are dropped"
+			f.Retitle("the first requests of new connections %s are dropped", along(q, r, timing.FromClient))
 			f.Say("%s of them began a connection, and later ones arrived, as when the listen queue of a broker is full",
 				words.Number(atStart))
 		} else if recovery > 0 {

@@ -2,7 +2,6 @@ package network
 
 import (
 	"cmp"
-	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -193,7 +192,7 @@ func addSlowLink(q *check.Pass, r check.Route, p *timing.Path, s *timing.Spell, 
 	switch inTrip := int64(s.Throughput() * usual.Seconds()); {
 	case hasLong && largest > 0 && largest < leastSegment:
 		f.Is(caseTinySegments)
-		f.Text = fmt.Sprintf("TCP sends only tiny segments %s, and reaches %s", along(q, r, way), bitRate(s.Throughput()))
+		f.Retitle("TCP sends only tiny segments %s, and reaches %s", along(q, r, way), bitRate(s.Throughput()))
 		f.Say("No segment had more than %s, whereas a slow link carries full ones", row.SizeText(int64(largest)))
 	case signs.IsQueued(w):
 	case s.Bytes < s.N*fullFlight/2:
@@ -202,7 +201,7 @@ func addSlowLink(q *check.Pass, r check.Route, p *timing.Path, s *timing.Spell, 
 		f.Say("The path is short, so the bandwidth limits them")
 	case fillsWindow(inTrip, w.Window) && !signs.IsLossy(p):
 		f.Is(caseSmallWindow)
-		f.Text = fmt.Sprintf("The TCP window limits the traffic %s to %s", along(q, r, way), bitRate(s.Throughput()))
+		f.Retitle("the TCP window limits the traffic %s to %s", along(q, r, way), bitRate(s.Throughput()))
 		f.Say("That is %s in each round trip of %s, which fits the window that the receiver announces, "+
 			"and no queue or loss shows a full link",
 			row.SizeText(inTrip), words.Duration(usual))
@@ -243,7 +242,7 @@ func addLoad(q *check.Pass, f *check.Draft, p *timing.Path, way int) {
 	default:
 		f.Has("replicating")
 		if slices.ContainsFunc(q.Shifts, isReassignment) {
-			f.Text += ", and a reassignment fills it"
+			f.Retitle("%s, and a reassignment fills it", f.Text)
 			f.Has("reassigning")
 		}
 	}

@@ -33,7 +33,7 @@ func aborted(q *check.Pass, all []traffic.Abort, format string) *check.Draft {
 	first := all[0]
 	began, ended := time.UnixMilli(first.Began), time.UnixMilli(all[len(all)-1].At)
 	f := q.Report(check.SeenAt(model.Seen{At: began}, model.Seen{At: ended}), nil, format, words.Quoted(words.Short(first.ID)))
-	f.Text += words.Repeatedly(int64(len(all)))
+	f.Retitle("%s%s", f.Text, words.Repeatedly(int64(len(all))))
 	f.Subject.Transaction, f.Subject.Topic = first.ID, onlyTopic(all)
 	f.Say("The coordinator aborted a transaction for %s after %s; its timeout is %s",
 		words.Some(lists.Each(first.Topics, words.Quoted)), words.Duration(time.UnixMilli(first.At).Sub(began)),

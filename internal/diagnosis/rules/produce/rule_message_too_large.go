@@ -2,7 +2,6 @@ package produce
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -123,7 +122,7 @@ func contrastSize(q *check.Pass, f *check.Draft, x *model.Failure) {
 	for _, p := range writtenPartitions.Of(q)[x.Topic] {
 		isSince := p.Large.At.After(x.First) && p.Large.At.Before(x.Last)
 		if isSince && p.Large.V >= x.Smallest && p.LargeAt != x.Brokers[0] {
-			f.Text = fmt.Sprintf("The broker at %s finds batches of %s too large that others accept",
+			f.Retitle("the broker at %s finds batches of %s too large that others accept",
 				x.Brokers[0], words.ClientName(x.Client))
 			f.Is(caseLimitDiffers)
 			f.Say("Meanwhile, the broker at %s accepted %s for %s, so their message.max.bytes differ",

@@ -88,7 +88,7 @@ func findOpenTransaction(q *check.Pass) {
 		} else if f.Holds(caseHanging) {
 			name = "A hanging transaction"
 		}
-		f.Text = fmt.Sprintf("%s %s %s at offset %d for %s", name, verb, p.Place, h.Offset, heldFor(q, f, &h))
+		f.Retitle("%s %s %s at offset %d for %s", name, verb, p.Place, h.Offset, heldFor(q, f, &h))
 		isObscure := f.Client == nil && q.Book.Incomplete() > 0 // it can be a framework that commits so rarely
 		blocksNobody := h.Reader == nil && !q.Asked
 		mayBeHarmless := blocksNobody && (lasts || isObscure)

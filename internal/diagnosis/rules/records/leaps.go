@@ -2,6 +2,7 @@ package records
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -18,8 +19,9 @@ type leaps struct {
 	first   model.Leap // of the first cursor
 	offsets []finding.Range
 	texts   []string
-	size    int64 // offsets
-	most    int   // leaps in one partition
+	size    int64         // offsets
+	most    int           // leaps in one partition
+	stood   time.Duration // the shortest time before one of them; see model.Leap
 	areSet  bool
 	areLate bool
 }
@@ -31,6 +33,7 @@ func leapsOf(q *check.Pass, kind model.LeapKind, holds func(*model.Cursor, model
 	}
 	for _, same := range signs.ByReader(q, func(u *model.Cursor) bool { return len(of(u)) > 0 }) {
 		l := &leaps{cursors: same, first: of(same[0])[0], areSet: true, areLate: true}
+		l.stood = l.first.Stood
 		for _, u := range same {
 			some := of(u)
 			l.most = max(l.most, len(some))
@@ -54,7 +57,7 @@ func (l *leaps) add(p model.Place, x model.Leap) {
 	l.offsets = append(l.offsets, finding.Range{Partition: p.Index, First: first, Last: end - 1})
 	l.texts = append(l.texts, fmt.Sprintf("from %d to %d in %s", x.From, x.To, p))
 	l.size, l.areSet = l.size+end-first, l.areSet && x.IsSet
-	l.areLate = l.areLate && x.IsLate
+	l.areLate, l.stood = l.areLate && x.IsLate, min(l.stood, x.Stood)
 }
 
 // report adds a finding with the offsets that the leaps have passed.

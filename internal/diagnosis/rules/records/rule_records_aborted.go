@@ -1,7 +1,6 @@
 package records
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -93,8 +92,8 @@ func findRecordsAborted(q *check.Pass) {
 			f.Say("They are lost for consumers of committed records, unless they are written again")
 			continue // the program can still process their input again
 		}
-		f.Text = words.Capital(fmt.Sprintf("%s lost in %s: aborted, although their input was committed",
-			words.RecordsWere(f.Records), signs.DamagedPlaces(all)))
+		f.Retitle("%s lost in %s: aborted, although their input was committed",
+			words.RecordsWere(f.Records), signs.DamagedPlaces(all))
 		f.Is(caseInputCommitted)
 		f.Say("%s committed %s outside the transaction at %s, and did not go back to read these records again",
 			words.Capital(words.GroupName(u.Group)), signs.Record{Place: u.Partition.Place, Offset: u.Committed.V},

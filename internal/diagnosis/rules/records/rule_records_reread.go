@@ -2,7 +2,6 @@ package records
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -179,7 +178,7 @@ func wentBack(q *check.Pass, same []*audit.Reading) {
 		f.Is(caseFewReread)
 	}
 	if r.MayBeNew {
-		f.Text = fmt.Sprintf("%s went back and read %s of %s, which can be duplicates",
+		f.Retitle("%s went back and read %s of %s, which can be duplicates",
 			words.Capital(signs.ReaderOf(r)), words.Count(n, "record"), signs.DamagedPlaces(all))
 		f.Is(caseCommitBeyondEnd)
 		f.Say("Its commit was beyond the end of the log. If the log was truncated or created again, " +
@@ -266,7 +265,7 @@ func endedUncommitted(q *check.Pass, same []*audit.Reading) {
 	if stuckGroups.Of(q)[all[0].Reading.Group] {
 		f.Is(caseNeverProcessed) // it may never get to process them
 		if q.Book.HasProxy {
-			f.Text = fmt.Sprintf("%s, or only a proxy before it, received %s of %s again",
+			f.Retitle("%s, or only a proxy before it, received %s of %s again",
 				words.Capital(signs.ReaderOf(all[0].Reading)), words.Count(n, "record"), signs.DamagedPlaces(all))
 		}
 	}

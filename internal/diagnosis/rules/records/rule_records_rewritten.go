@@ -1,7 +1,6 @@
 package records
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -247,7 +246,7 @@ func repeatsInTails(q *check.Pass) {
 		}
 		f := writtenAgain(q, signs.TailDamage(q, t, t.Repeats))
 		if t.Dated < leastRewritten {
-			f.Text = fmt.Sprintf("%s of topic %s have the key and value of an earlier one, and may be duplicates",
+			f.Retitle("%s of topic %s have the key and value of an earlier one, and may be duplicates",
 				words.Count(signs.MarkedRecords(t.Repeats), "record"), words.Quoted(t.Topic))
 			f.Say("They can be equal events. Otherwise a producer sends them again, or runs twice")
 		} else {

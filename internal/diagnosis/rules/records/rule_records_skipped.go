@@ -26,6 +26,7 @@ var RecordsSkipped = &check.Rule{
 	Cases: []*check.Case{
 		caseOutOfRange, caseTruncated, caseRecreated, caseNoCommit, caseOwnCommit, caseSetByTool, caseSeek,
 		caseImposed, casePurged, caseOffsetsDeleted, caseFutureLookup, caseChosenWithoutGroup, caseChosen, caseUnknownStart,
+		caseRepair,
 	},
 	Find: findRecordsSkipped,
 }
@@ -34,6 +35,10 @@ var (
 	caseOffsetsDeleted = &check.Case{
 		Cause: "offsets-deleted",
 		When:  check.Doc("A client has deleted the group or its offsets."),
+	}
+	caseRepair = &check.Case{
+		Cause: "stall-skipped",
+		When:  check.Doc("The members had stood at that offset for the tolerance, so the move has ended a stall."),
 	}
 	caseUnknownStart = &check.Case{
 		Severity: check.Warning,
@@ -119,6 +124,12 @@ func setForward(q *check.Pass) {
 		f.Records, f.Certain = l.size, true
 		f.Is(caseImposed)
 		f.Is(caseChosen)
+		if u := l.cursors[0]; l.stood >= signs.Tolerance(q, u.Group.Name).Wait {
+			f.Is(caseRepair).IsRepair = true
+			f.Blame("%s skipped %s, at which it was stuck", signs.HeadName(u), words.Count(l.size, "record"))
+			f.Show("Its offset was moved past %s after %s", signs.Record{Place: u.Partition.Place, Offset: l.first.From}.Address(),
+				words.Duration(l.stood))
+		}
 	}
 }
 

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -28,7 +27,7 @@ func findResentBatches(q *check.Pass) {
 		if slices.ContainsFunc(all, func(w *model.Writer) bool { return duplicates(q, w) > 0 }) {
 			f := q.Report(v, c, "%s sent %s again without idempotence", words.ClientName(c), words.Batches(v.Count)).Among(list)
 			if repeatingProxies.Of(q)[c] {
-				f.Text = fmt.Sprintf("The proxy at %s repeated %s that %s had sent once",
+				f.Retitle("the proxy at %s repeated %s that %s had sent once",
 					c.Host, words.Batches(v.Count), words.ClientName(c))
 				f.Remedy = "Turn off retries and the mirroring of traffic in that proxy."
 			}

@@ -134,7 +134,7 @@ func addFuture(q *check.Pass, t *traffic.Tail) {
 
 func misdatedTail(q *check.Pass, t *traffic.Tail, marked []traffic.Marked, when string) *check.Draft {
 	f := addMisdated(q, signs.TailDamage(q, t, marked), when)
-	f.Text = "At least " + f.Text
+	f.Retitle("at least %s", f.Text)
 	f.Say("One has the timestamp %s", time.UnixMilli(marked[0].Millis).In(q.Now.Location()).Format(time.DateTime))
 	return f
 }

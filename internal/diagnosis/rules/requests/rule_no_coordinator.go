@@ -68,7 +68,7 @@ func findNoCoordinator(q *check.Pass) {
 			f.Is(caseFoundLate)
 		case slices.Equal(x.APIs, []string{"OffsetCommit"}):
 			f.Is(caseCommitsRefused)
-			f.Text = words.Capital("the coordinator cannot store the commits of " + words.ClientName(x.Client))
+			f.Retitle("%s", "the coordinator cannot store the commits of "+words.ClientName(x.Client))
 			f.Say("The client does reach its coordinator, which returns this error if the replicas of __consumer_offsets do not confirm a write, " +
 				"or if fewer are in sync than its min.insync.replicas")
 		case !slices.Contains(x.APIs, "FindCoordinator"): // the topic of the coordinator exists

@@ -86,7 +86,7 @@ func judgeDisk(q *check.Pass, n *model.Node, d *model.Directory) {
 	f.Say("The volume of %s has %s of %s left, and the logs in that directory take %s",
 		words.Quoted(d.Path), row.SizeText(d.Usable), row.SizeText(d.Total), row.SizeText(d.Size))
 	if fills {
-		f.Text += ", and fills in about " + words.Duration(left)
+		f.Retitle("%s, and fills in about %s", f.Text, words.Duration(left))
 		f.Say("The forecast assumes the rate of the last %s", words.Duration(d.At.Sub(d.Before.At)))
 	}
 	if isCrowded || isFull && !isOwn {

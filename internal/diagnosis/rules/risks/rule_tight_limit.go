@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -73,6 +74,6 @@ func findTightLimit(q *check.Pass) {
 		}
 	}
 	if names != nil {
-		q.Report(signs.Present(q), nil, "the value of %s is unusually low", words.Some(names)).Evidence = reasons
+		q.Report(signs.Present(q), nil, "the value of %s is unusually low", words.Some(names)).Evidence = finding.Sentences(reasons...)
 	}
 }

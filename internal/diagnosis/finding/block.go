@@ -1,0 +1,189 @@
+package finding
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+)
+
+// The labels of the lines of a Block.
+const (
+	Why    = "Why"
+	Status = "State"
+	Cause  = "Cause"
+	Also   = "Also"
+	Fix    = "Fix"
+	Risky  = "Risky"
+	See    = "See"   // its lines are commands, which are never wrapped
+	Write  = "Write" // neither are these lines for a file
+	Level  = "Level"
+
+	Plainly = ""     // the evidence of the short form has no label
+	Look    = "Look" // its command
+)
+
+// Block is a problem as people read it.
+type Block struct {
+	Severity string // or another word, such as "unknown"
+	Title    string
+	Rule     string // may be ""
+	Lines    []Line
+	Of       *Finding // whose title it has, or nil
+	IsOver   bool     // so that it needs no colour
+}
+
+// Heading returns the label of a line, or "" if it continues the line before it.
+func (b Block) Heading(line int) string {
+	if line > 0 && b.Lines[line].Label == b.Lines[line-1].Label {
+		return ""
+	}
+	return b.Lines[line].Label
+}
+
+// Line is a sentence or a command in a Block. Neighbours with the same label belong together.
+type Line struct {
+	Label, Text string
+	Comment     string   // on a command
+	Of          *Finding // whose first line it is, or nil
+
+	isCommand bool // although its label is not See
+}
+
+// IsCommand reports whether the text is for a shell or a file, and so has to stay as it is.
+func (l Line) IsCommand() bool {
+	return slices.Contains([]string{See, Look, Write}, l.Label) || l.isCommand
+}
+
+// Add adds a line for each text that is not empty, and that the block does not have yet.
+func (b *Block) Add(label string, texts ...string) {
+	for _, text := range texts {
+		if text != "" && !b.has(text) {
+			b.Lines = append(b.Lines, Line{Label: label, Text: text})
+		}
+	}
+}
+
+// has reports whether the title or a line is a text.
+func (b *Block) has(text string) bool {
+	return text == b.Title || slices.ContainsFunc(b.Lines, func(l Line) bool { return l.Text == text })
+}
+
+// shareFix refers to the remedy of the block before, if that is the same. It returns its own.
+func (b *Block) shareFix(before []Line) []Line {
+	isFix := func(l Line) bool { return l.Label == Fix || l.Label == Risky }
+	fix := lists.Where(b.Lines, isFix)
+	if len(fix) > 0 && slices.Equal(fix, before) {
+		at := slices.IndexFunc(b.Lines, isFix)
+		b.Lines = slices.Insert(slices.DeleteFunc(b.Lines, isFix), at, Line{Label: Fix, Text: "As above."})
+	}
+	return fix
+}
+
+// AddRemedy adds the harmless steps of a remedy, and then each of the others with its risks.
+func (b *Block) AddRemedy(harmless string, risky []risk.Step) {
+	b.Add(Fix, harmless)
+	for _, step := range risky {
+		b.Add(Risky, step.String())
+	}
+}
+
+// mostEffects is the number of effects with one rule in a Block. JSON has all of them.
+const mostEffects = 3
+
+// Block returns the long form of an incident. Quotes of records are left out unless excerpts is true.
+func (in *Incident) Block(excerpts bool) Block {
+	b := Block{Severity: in.Severity.String(), Title: in.Text, Rule: in.Rule, Of: &in.Finding, IsOver: in.Triage.State == Over}
+	explain := func(label string, f *Finding) {
+		b.Add(label, f.Evidence.Texts()...)
+		if excerpts {
+			b.Add(label, f.Excerpt)
+		}
+	}
+	explain(Why, &in.Finding)
+	in.addState(&b)
+	first := &in.Finding
+	for i := range in.Causes {
+		first = &in.Causes[i]
+		b.Lines = append(b.Lines, Line{Label: Cause, Text: first.Text, Of: first})
+		explain(Cause, first)
+	}
+	in.addEffects(&b)
+	b.Add(Fix, first.Remedy)
+	for _, line := range first.Writes {
+		b.Lines = append(b.Lines, Line{Label: Write, Text: line})
+	}
+	if in.Kind == Damage { // it has a remedy of its own: the setting that allowed it
+		b.AddRemedy(in.Remedy, in.Risky)
+	}
+	b.AddRemedy("", first.Risky)
+	b.addMove(first)
+	b.addMove(&in.Finding)
+	b.Add(See, in.Commands...)
+	b.Add(See, first.Commands...)
+	return b
+}
+
+// addMove adds the command that moves offsets, after the risks of doing so.
+func (b *Block) addMove(f *Finding) {
+	if command := f.Move.String(); command != "" && !b.has(command) {
+		b.AddRemedy("", f.Risky)
+		b.Lines = append(b.Lines, Line{Label: Risky, Text: command, isCommand: true})
+	}
+}
+
+// addState adds the state with its reason. Advice is about settings, for which a state means nothing.
+func (in *Incident) addState(b *Block) {
+	t := &in.Triage
+	if t.State == "" || in.Kind == Advice {
+		return
+	}
+	text := strings.ToUpper(string(t.State[:1])) + string(t.State[1:]) + "."
+	if t.Reason != "" && !b.has(t.Reason) {
+		text += " " + t.Reason
+	}
+	b.Add(Status, text)
+	c := &in.Course
+	if c.Peak.Lag > 0 && !c.End.IsZero() {
+		b.Add(Status, "Up to "+prose.Count(int(c.Peak.Lag), "record")+" waited, for up to "+prose.Duration(c.Peak.Wait)+".")
+	}
+	if ending := c.EndText(); ending != "" {
+		b.Add(Status, "Ended by: "+ending+".")
+	}
+}
+
+// addReasons adds the steps to the severities of the finding and of its causes.
+func (in *Incident) addReasons(b *Block) {
+	for i, f := range append([]Finding{in.Finding}, in.Causes...) {
+		whose := ""
+		if i > 0 {
+			whose = " for " + f.Rule
+		}
+		for _, r := range f.Why {
+			b.Add(Level, "("+r.Severity.String()+whose+") "+r.Text)
+		}
+	}
+}
+
+func (in *Incident) addEffects(b *Block) {
+	shown, hidden := map[string]int{}, 0
+	for i := range in.Effects {
+		effect := &in.Effects[i]
+		if b.has(effect.Text) {
+			continue
+		}
+		shown[effect.Rule]++
+		switch {
+		case effect.Kind == Advice: // it stands apart
+		case shown[effect.Rule] > mostEffects:
+			hidden++
+		default:
+			b.Lines = append(b.Lines, Line{Label: Also, Text: effect.Text, Of: effect})
+		}
+	}
+	if hidden > 0 {
+		b.Add(Also, "-o json has "+prose.Count(hidden, "more effect")+" like these.")
+	}
+}

@@ -1,0 +1,133 @@
+package finding
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/prose"
+)
+
+// Course is the life of an incident. All of its findings have the same one, and outputs only copy it.
+type Course struct {
+	Onset time.Time // zero if the incident has no time
+	// IsOlder reports that it can have begun before Onset.
+	IsOlder bool
+	// End is zero while it goes on. Seen is the time up to which kscope has looked.
+	End, Seen time.Time
+	Peak      Peak  // of all groups and topics that it has harmed
+	Lost      int64 // the records that were lost, skipped or repeated
+	EndedBy   Ending
+}
+
+// Until returns the end of the incident, or else the last time at which it was seen.
+func (c *Course) Until() time.Time {
+	if c.End.IsZero() {
+		return c.Seen
+	}
+	return c.End
+}
+
+// Length returns for how long the incident has lasted, or 0 if it has no time.
+func (c *Course) Length() time.Duration {
+	if c.Onset.IsZero() {
+		return 0
+	}
+	return max(c.Until().Sub(c.Onset), 0)
+}
+
+// Clock formats a time of the incident. It has the date unless that is the one of Seen.
+func (c *Course) Clock(t time.Time) string { return prose.ClockBefore(t.In(c.Seen.Location()), c.Seen) }
+
+// MarshalJSON implements json.Marshaler.
+func (c Course) MarshalJSON() ([]byte, error) {
+	moment := func(t time.Time) time.Time { return t.UTC().Round(time.Millisecond) }
+	return json.Marshal(struct {
+		Onset       time.Time  `json:"onset,omitzero"`
+		IsOlder     bool       `json:"onsetIsUpperBound,omitzero"`
+		End         time.Time  `json:"end,omitzero"`
+		PeakLag     int64      `json:"peakLag,omitzero"`
+		LongestWait float64    `json:"longestWaitSeconds,omitzero"`
+		Lost        int64      `json:"records,omitzero"`
+		EndedBy     EndingKind `json:"endedBy,omitzero"`
+	}{
+		moment(c.Onset), c.IsOlder, moment(c.End), c.Peak.Lag, c.Peak.Wait.Round(time.Millisecond).Seconds(), c.Lost, c.EndedBy.Kind,
+	})
+}
+
+// IsZero reports whether the incident has no time, as advice and the problems in logs do.
+func (c Course) IsZero() bool { return c.Onset.IsZero() }
+
+// Peak is the highest lag and the longest wait, as the judge of package flow has measured them.
+type Peak struct {
+	Lag  int64
+	Wait time.Duration
+}
+
+// FlowPeak is the Peak of a group in a topic.
+type FlowPeak struct {
+	Group, Topic string
+	Peak
+}
+
+// Peaks has at most one peak for each group and topic.
+type Peaks []FlowPeak
+
+// With returns the higher figures of two lists, and changes neither.
+func (all Peaks) With(others Peaks) Peaks {
+	all = slices.Clone(all)
+	for _, p := range others {
+		i := slices.IndexFunc(all, func(o FlowPeak) bool { return o.Group == p.Group && o.Topic == p.Topic })
+		if i < 0 {
+			all = append(all, p)
+			continue
+		}
+		all[i].Peak = Peak{max(all[i].Lag, p.Lag), max(all[i].Wait, p.Wait)}
+	}
+	return all
+}
+
+// Total returns the sum of the lags, and the longest wait.
+func (all Peaks) Total() (sum Peak) {
+	for _, p := range all {
+		sum = Peak{sum.Lag + p.Lag, max(sum.Wait, p.Wait)}
+	}
+	return sum
+}
+
+// Ending is what has changed at the end of an incident. The zero value is an unknown one.
+type Ending struct {
+	Kind    EndingKind
+	At      time.Time
+	Skipped int64 // the records that OffsetMoved has passed
+}
+
+// EndingKind is a way in which incidents end.
+type EndingKind string
+
+// The kinds.
+const (
+	ConsumerJoined EndingKind = "consumer-joined"
+	OffsetMoved    EndingKind = "offset-moved"
+	CommitsResumed EndingKind = "commits-resumed"
+	BacklogDrained EndingKind = "backlog-drained"
+	BrokerReturned EndingKind = "broker-returned"
+)
+
+// EndText returns a clause about the ending, or "" if that is unknown.
+func (c *Course) EndText() string {
+	at := c.Clock(c.EndedBy.At)
+	switch c.EndedBy.Kind {
+	case ConsumerJoined:
+		return "a consumer joined at " + at
+	case OffsetMoved:
+		return "its offset was moved at " + at + ", which skipped " + prose.Count(int(c.EndedBy.Skipped), "record")
+	case CommitsResumed:
+		return "its commits resumed at " + at
+	case BacklogDrained:
+		return "the backlog drained from " + at + " on"
+	case BrokerReturned:
+		return "the broker returned at " + at
+	}
+	return ""
+}

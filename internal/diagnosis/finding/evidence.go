@@ -1,0 +1,50 @@
+package finding
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// Rank is how much a Fact matters to a reader who has to act.
+type Rank int
+
+// The ranks.
+const (
+	// Supporting facts are in the short form of a finding only if it has no decisive one.
+	Supporting Rank = iota
+	// Decisive facts show the cause, or the extent.
+	Decisive
+	// Method is how kscope has decided: thresholds, usual values and sources. Only the long form has it.
+	Method
+)
+
+// Fact is a sentence of the evidence, with its full stop.
+type Fact struct {
+	Phrase
+	Rank Rank
+}
+
+// Evidence is the facts that show a problem, in the order of the long form.
+type Evidence []Fact
+
+// Sentences returns evidence of supporting facts that have no tenses.
+func Sentences(all ...string) Evidence {
+	return lists.Each(all, func(text string) Fact { return Fact{Phrase: Plain(text)} })
+}
+
+// With returns a copy with a further sentence, so that findings can share their evidence.
+func (e Evidence) With(rank Rank, sentence string) Evidence {
+	return append(slices.Clip(e), Fact{Plain(sentence), rank})
+}
+
+// Texts returns all sentences.
+func (e Evidence) Texts() []string { return lists.Each(e, Fact.String) }
+
+// String returns all sentences as a paragraph.
+func (e Evidence) String() string { return strings.Join(e.Texts(), " ") }
+
+func (e Evidence) of(rank Rank) Evidence {
+	return lists.Where(e, func(f Fact) bool { return f.Rank == rank })
+}

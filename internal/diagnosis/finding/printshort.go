@@ -1,0 +1,83 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/view"
+)
+
+// mostShort is the number of incidents of one rule in the short form. A line names the subjects of the others.
+const mostShort = 5
+
+// Urgent returns the incidents of the short form: the errors and warnings, and what can explain a complaint. Those of
+// a history are in the order of their onsets. It also returns the notices that it leaves out.
+func Urgent(all []Finding) (urgent, notices []Incident) {
+	for in := range where(func(*Incident) bool { return true }, Unfolded(all).Incidents(), adviceIn(all)) {
+		if in.Severity > Notice || in.Explains {
+			urgent = append(urgent, in)
+		} else {
+			notices = append(notices, in)
+		}
+	}
+	isExplained := slices.ContainsFunc(urgent, func(in Incident) bool { return in.Severity > Notice && in.Explains })
+	if isExplained { // the notices would only hide that answer
+		notices = append(lists.Where(urgent, func(in Incident) bool { return in.Severity == Notice }), notices...)
+		urgent = lists.Where(urgent, func(in Incident) bool { return in.Severity > Notice })
+	}
+	if slices.ContainsFunc(urgent, func(in Incident) bool { return !in.Period.Start.IsZero() }) {
+		slices.SortStableFunc(urgent, func(a, b Incident) int { return a.Course.Onset.Compare(b.Course.Onset) })
+	}
+	return urgent, notices
+}
+
+// Short writes incidents in their short form.
+func (p *Printer) Short(all []Incident) {
+	shown, hidden := map[string]int{}, []Incident(nil)
+	var before []Line
+	for i := range all {
+		in := &all[i]
+		if shown[in.Rule]++; shown[in.Rule] > mostShort {
+			hidden = append(hidden, *in)
+			continue
+		}
+		b := in.Short(true)
+		before = b.shareFix(before)
+		p.Block(b)
+	}
+	for _, same := range lists.GroupBy(hidden, func(in Incident) string { return in.Rule }) {
+		title := prose.Number(len(same)) + " more like that"
+		if names := lists.Each(same, func(in Incident) string { return in.name() }); !slices.Contains(names, "") {
+			title += ": " + prose.Some(names)
+		}
+		p.Block(Block{Severity: same[0].Severity.String(), Title: title, Rule: same[0].Rule})
+	}
+}
+
+// NoticesText returns a phrase with the number of some notices and their first rules, or "" if there are none.
+func NoticesText(notices []Incident) string {
+	if len(notices) == 0 {
+		return ""
+	}
+	return prose.Count(len(notices), "notice") + " (" + prose.Some(lists.Each(notices, func(in Incident) string { return in.Rule })) + ")"
+}
+
+// Item writes the line for an event of a watch. It is not wrapped, so that logs have one line for each event.
+func (p *Printer) Item(at time.Time, item Item) {
+	in := incident(item.Findings)
+	word, tone, text := in.Severity.String(), toneOf(in.Severity.String()), in.Summary()
+	switch facts := in.facts(true); {
+	case item.Event == Ends:
+		word, tone = "over", view.Good
+		if ending := in.Course.EndText(); ending != "" {
+			text += "; " + ending
+		}
+	case len(facts) > 0 && in.NamesCause:
+		text += ": " + facts[0]
+	}
+	p.out.WriteString(at.Format(time.DateTime) + "  " + p.paintSeverity(tone, fmt.Sprintf("%-7s", word)) + "  " +
+		inert(text) + "  " + p.options.Paint(view.Aside, "["+in.Rule+"]") + "\n")
+}

@@ -1,0 +1,174 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+)
+
+// The room of the short form. It has the same sentences on a screen of any width.
+const (
+	ShortWidth    = 80
+	EvidenceLines = 3
+)
+
+// Summary returns the headline of an incident: its subject with the symptom, the duration if that is a state of a
+// consumer group, and the cause if that is another finding.
+func (in *Incident) Summary() string {
+	text, c := in.headline(), &in.Course
+	if in.IsTimed && c.Length() >= time.Second {
+		text += ", for "
+		if c.IsOlder {
+			text += "at least "
+		}
+		text += prose.Duration(c.Length())
+	}
+	if root := in.root(); root != &in.Finding {
+		return text + ": " + root.headline()
+	}
+	if in.Because != "" {
+		return text + ": " + in.Because
+	}
+	return text
+}
+
+func (f *Finding) headline() string { return cmp.Or(f.Headline, f.Text) }
+
+// root returns the finding that has the cause of an incident.
+func (in *Incident) root() *Finding {
+	if len(in.Causes) == 0 || in.NamesCause {
+		return &in.Finding
+	}
+	if first := &in.Causes[len(in.Causes)-1]; first.Rule != in.Rule { // otherwise it is the same symptom elsewhere
+		return first
+	}
+	return &in.Finding
+}
+
+// Short returns the short form of an incident: what a reader needs to act. Quotes of records are left out unless
+// excerpts is true.
+func (in *Incident) Short(excerpts bool) Block {
+	b := Block{Severity: in.Severity.String(), Title: in.Summary(), Rule: in.Rule, Of: &in.Finding, IsOver: in.Triage.State == Over}
+	others := append(in.times(), in.further()...)
+	b.AddFitting(max(EvidenceLines-linesOf(others...), 1), in.facts(excerpts)...)
+	b.Add(Plainly, others...)
+	if text := in.Course.EndText(); text != "" {
+		b.Add(Plainly, "Ended by: "+text+".")
+	} else {
+		in.addFix(&b)
+	}
+	in.addCommands(&b)
+	return b
+}
+
+// facts returns the sentences that the short form can have, beginning with the most important one.
+func (in *Incident) facts(excerpts bool) (all []string) {
+	root := in.root()
+	shown := root.Evidence.of(Decisive)
+	if shown == nil {
+		shown = root.Evidence.of(Supporting)
+	}
+	all = shown.Texts()
+	if excerpt := cmp.Or(root.Excerpt, in.Excerpt); excerpts && excerpt != "" {
+		all = slices.Insert(all, 0, excerpt)
+	}
+	if root != &in.Finding {
+		all = append(all, in.Evidence.of(Decisive).Texts()...)
+	}
+	return all
+}
+
+// AddFitting adds the first of some sentences, as far as they fit into a number of lines. The first one always does.
+func (b *Block) AddFitting(lines int, sentences ...string) {
+	for i, text := range sentences {
+		if b.has(text) {
+			continue
+		}
+		if lines -= linesOf(text); lines < 0 && i > 0 {
+			return
+		}
+		b.Add(Plainly, text)
+	}
+}
+
+// linesOf returns the number of lines that sentences take in a block.
+func linesOf(sentences ...string) int {
+	return lists.Total(sentences, func(text string) int { return 1 + strings.Count(prose.Wrap(text, ShortWidth-indent), "\n") })
+}
+
+// times returns a sentence about the time of an incident that is over or has a history, or else nothing.
+func (in *Incident) times() []string {
+	c := &in.Course
+	from, to := c.Clock(c.Onset), c.Clock(c.End)
+	if c.IsOlder {
+		from += " or earlier"
+	}
+	switch {
+	case c.IsZero(), c.End.IsZero() && (in.IsTimed || in.Period.Start.IsZero()):
+		return nil
+	case c.End.IsZero():
+		return []string{"It began at " + from + "."}
+	case c.Peak.Lag > 0:
+		return []string{"From " + from + " to " + to + ", up to " + prose.Count(int(c.Peak.Lag), "record") +
+			" waited, for up to " + prose.Duration(c.Peak.Wait) + "."}
+	case from == to:
+		return []string{"It happened at " + to + "."}
+	}
+	return []string{"It lasted from " + from + " to " + to + "."}
+}
+
+// further returns sentences about the serious findings of an incident that its headline lacks: each kind of data loss,
+// and the other subjects that suffer.
+func (in *Incident) further() (sentences []string) {
+	var losses, subjects []string
+	for _, f := range slices.Concat(in.Causes, in.Effects) {
+		isEnding := f.IsRepair && in.Course.EndedBy.Kind == OffsetMoved
+		switch {
+		case f.Severity == Notice, isEnding, f.Text == in.root().Text:
+		case f.Kind == Damage && f.Rule != in.Rule && !slices.Contains(losses, f.Rule):
+			losses, sentences = append(losses, f.Rule), append(sentences, "Also: "+f.headline()+".")
+		case f.name() != "" && f.name() != in.name() && f.name() != in.root().name():
+			subjects = lists.AppendNew(subjects, f.name())
+		}
+	}
+	if subjects != nil {
+		sentences = append(sentences, "It also "+Phrase{"affects", "affected"}.in(in.Triage.State)+" "+prose.Some(subjects)+".")
+	}
+	return sentences
+}
+
+func (p Phrase) in(s State) string {
+	if s == Over {
+		return p.Past
+	}
+	return p.Now
+}
+
+// addFix adds the first steps against the cause, and those against the data loss that it has led to.
+func (in *Incident) addFix(b *Block) {
+	root := in.root()
+	b.Add(Fix, root.FirstSteps())
+	if in.Kind == Damage {
+		b.Add(Fix, in.FirstSteps())
+	}
+	b.Add(Write, root.Writes...)
+	if root.Remedy == "" && len(root.Risky) > 0 && in.move().Command == "" {
+		b.Add(Risky, root.Risky[0].String())
+	}
+}
+
+func (in *Incident) move() Move { return cmp.Or(in.root().Move, in.Move) }
+
+// addCommands adds a command that shows more, and one that repairs, with its risk.
+func (in *Incident) addCommands(b *Block) {
+	if all := slices.Concat(in.root().Commands, in.Commands); len(all) > 0 {
+		b.Add(Look, all[0])
+	}
+	if m := in.move(); m.Command != "" && in.Triage.State != Over {
+		b.Lines = append(b.Lines, Line{Label: m.Label, Text: m.Command, Comment: "a preview; " + m.Risk, isCommand: true})
+	}
+}

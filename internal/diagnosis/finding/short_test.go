@@ -1,0 +1,140 @@
+package finding_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/view"
+)
+
+var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
+
+func short(t *testing.T, all ...finding.Finding) string {
+	t.Helper()
+	var text strings.Builder
+	p := finding.NewPrinter(&text, view.Options{Width: finding.ShortWidth})
+	urgent, _ := finding.Urgent(all)
+	p.Short(urgent)
+	if err := p.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+// stall returns a warning about a group, five minutes after its onset.
+func stall(group string) finding.Finding {
+	f := finding.Finding{
+		Rule: "stalled", Kind: finding.Harm, Severity: finding.Warning, IsTimed: true, IsState: true, Subject: finding.Subject{Group: group},
+		Steps:    finding.Steps{Remedy: "Look. Then think.", Fix: "Look."},
+		Commands: []string{"kscope records prod orders/0@7", "kscope describe prod"},
+		Course:   finding.Course{Onset: noon, Seen: noon.Add(5 * time.Minute)},
+		Evidence: finding.Evidence{
+			{Phrase: finding.Plain("It is supported."), Rank: finding.Supporting},
+			{Phrase: finding.Phrasef("It {stands|stood} at %d.", 7), Rank: finding.Decisive},
+			{Phrase: finding.Plain("The tolerance is 60 s."), Rank: finding.Method},
+		},
+	}
+	f.SetText(finding.Phrasef("Group %q {makes|made} no progress", group), finding.Phrasef("%s {is|was} stuck", group))
+	return f
+}
+
+func TestShortFormHasOnlyWhatDecides(t *testing.T) {
+	f := stall("billing")
+	f.Move = finding.Move{Label: "Skip", Command: "kscope seek prod billing orders/0@8", Risk: "the group loses the record"}
+	const want = `warning: billing is stuck, for 5 min  [stalled]
+  It stands at 7.
+  Fix   Look.
+  Look  kscope records prod orders/0@7
+  Skip  kscope seek prod billing orders/0@8
+        # a preview; the group loses the record
+`
+	if got := short(t, append(notices(2, finding.Problem, false), f)...); got != want {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestShortFormLeavesOutWholeSentences(t *testing.T) {
+	long := strings.Repeat("word ", 20) + "end."
+	f := down()
+	f.Evidence = finding.Sentences("First "+long, "Second "+long, "Third.")
+	if got := short(t, f); strings.Count(got, "end.") != 1 || strings.Contains(got, "Second") || strings.Contains(got, "Third") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestHeadlineNamesTheCause(t *testing.T) {
+	cause, effect := down(), stall("billing")
+	cause.Headline, effect.EffectOf, effect.Because = "broker 2 is down", "down", "it waits"
+	const want = "error: billing is stuck, for 5 min: broker 2 is down  [stalled]\n  It refused 3 connections.\n  It stands at 7.\n  Fix   Start it.\n"
+	if got := short(t, cause, effect); !strings.HasPrefix(got, want) {
+		t.Errorf("with a cause:\n%s", got)
+	}
+	if effect.EffectOf = ""; !strings.Contains(short(t, effect), "for 5 min: it waits") {
+		t.Errorf("alone:\n%s", short(t, effect))
+	}
+}
+
+func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
+	f := stall("billing")
+	f.Triage.State, f.Move = finding.Over, finding.Move{Label: "Skip", Command: "kscope seek"}
+	f.Course.End, f.Course.Peak = noon.Add(3*time.Minute), finding.Peak{Lag: 370, Wait: 179 * time.Second}
+	f.Course.EndedBy = finding.Ending{Kind: finding.OffsetMoved, At: f.Course.End, Skipped: 1}
+	f.PutInPast()
+	skip := finding.Finding{
+		Rule: "records-skipped", Kind: finding.Damage, Severity: finding.Warning, EffectOf: "stalled", IsRepair: true, Text: "It skipped",
+	}
+	f.Leads = true
+	const want = `warning: billing was stuck, for 180 s  [stalled]
+  It stood at 7.
+  From 12:00:00 to 12:03:00, up to 370 records waited, for up to 179 s.
+  Ended by: its offset was moved at 12:03:00, which skipped 1 record.
+  Look  kscope records prod orders/0@7
+`
+	if got := short(t, f, skip); got != want {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestManyIncidentsOfOneRuleAreNamed(t *testing.T) {
+	var all []finding.Finding
+	for _, name := range strings.Fields("a b c d e f g") {
+		all = append(all, stall(name))
+	}
+	if got := short(t, all...); !strings.HasSuffix(got, "warning: 2 more like that: f and g  [stalled]\n") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestNamesFromUsersHaveNoTenses(t *testing.T) {
+	got := finding.Phrasef("%s {is|was} here%s", "{a|b}", finding.Phrase{Now: " now"})
+	if want := (finding.Phrase{Now: "{a|b} is here now", Past: "{a|b} was here"}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+// The group is stuck for three rounds, is stopped for the repair, catches up, and is then healthy.
+func TestBulletinHasALineForEachTurn(t *testing.T) {
+	state := func(rule string, s finding.Severity, lag int64) []finding.Finding {
+		f := stall("billing")
+		f.Rule, f.Severity, f.Episode.ID, f.Course.Peak.Lag = rule, s, 1, lag
+		return []finding.Finding{f}
+	}
+	var alerts finding.Alerts
+	var bulletin finding.Bulletin
+	var got []string
+	for _, round := range [][]finding.Finding{
+		state("stalled", finding.Notice, 1), state("stalled", finding.Warning, 2), state("stalled", finding.Warning, 3),
+		state("stalled", finding.Warning, 4), state("no-members", finding.Warning, 5), state("lag-remains", finding.Notice, 5), nil,
+	} {
+		alerts.Update(round, noon)
+		for _, item := range bulletin.Update(&alerts) {
+			f := item.Findings[0]
+			got = append(got, string(item.Event)+" "+f.Rule+" "+strings.Repeat("+", int(f.Course.Peak.Lag)))
+		}
+	}
+	if got, want := strings.Join(got, ", "), "begin stalled ++, change no-members +++++, end stalled +++++"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,45 @@
+package finding
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
+)
+
+// Steps is what to do about a problem.
+type Steps struct {
+	Remedy string // the harmless steps
+	Fix    string // the first of them, for the short form; "" if that has all of Remedy
+	Risky  []risk.Step
+}
+
+// WholeRemedy returns the harmless steps, followed by the others with their risks.
+func (s *Steps) WholeRemedy() string { return risk.After(s.Remedy, s.Risky) }
+
+// FirstSteps returns the harmless steps of the short form.
+func (s *Steps) FirstSteps() string { return cmp.Or(s.Fix, s.Remedy) }
+
+// Then adds a harmless step to both forms.
+func (s *Steps) Then(step string) {
+	if s.Fix != "" {
+		s.Fix += " " + step
+	}
+	s.Remedy = strings.TrimSpace(s.Remedy + " " + step)
+}
+
+// Move is a command that previews a move of committed offsets, which is a risky step. The zero value is none.
+type Move struct {
+	Label   string // Skip or Reset
+	Command string // for a POSIX shell
+	Effect  string // of the write, such as "skips the record"
+	Risk    string // for the short form, such as "the group loses the record"
+}
+
+// String returns the command with a comment about its use and its risk, or "" if there is none.
+func (m Move) String() string {
+	if m.Command == "" {
+		return ""
+	}
+	return m.Command + "  # stop the group first; --write " + m.Effect
+}

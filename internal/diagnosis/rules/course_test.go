@@ -1,0 +1,49 @@
+package rules_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// TestCourseOfPastIncidents has one record in each second, so a stop of 300 s has a peak of about 300 records.
+func TestCourseOfPastIncidents(t *testing.T) {
+	members := func(left, joined int) func(int) string {
+		return func(s int) string { return inSpan(left, joined, "", inSpan(0, left, "a", "b")(s))(s) }
+	}
+	skip := func(s, end, last int) int {
+		return inSpan(1290, 1291, last+1, commitsEvery(5, 1000, 1300)(s, end, last))(s)
+	}
+	for want, n := range map[string]night{
+		"billing was stuck, for 5 min; commits-resumed; 0 lost":        {commits: commitsEvery(5, 1000, 1300)},
+		"billing had no consumers, for 5 min; consumer-joined; 0 lost": {members: members(996, 1299)},
+		"billing was stuck, for 5 min; offset-moved; 1 lost":           {members: members(1280, 1298), commits: skip, set: 1290},
+	} {
+		n.present = presentOf(n.history())
+		all := n.findings(t)
+		noteCases(t, all)
+		urgent, _ := finding.Urgent(all)
+		if len(urgent) != 1 {
+			t.Errorf("%s: got %d incidents: %+v", want, len(urgent), urgent)
+			continue
+		}
+		in, c := &urgent[0], &urgent[0].Course
+		if got := fmt.Sprintf("%s; %s; %d lost", in.Summary(), c.EndedBy.Kind, c.Lost); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+		const margin = 10
+		if max(c.Peak.Lag-300, 300-c.Peak.Lag) > margin || (c.Peak.Wait-c.Length()).Abs() > margin*time.Second {
+			t.Errorf("%s: got the peak %+v in %v", want, c.Peak, c.Length())
+		}
+	}
+}
+
+// presentOf returns the statements of a round in which the group of a history has its last member and its last commit.
+func presentOf(h *traffic.History) string {
+	commits, changes := h.Groups[0].Cursors[0].Commits, h.Groups[0].Changes
+	return fmt.Sprintf("partition orders/0 | tool call ListGroups@4 | tool members %s=orders/0 | tool committed orders/0=%d | tool offsets orders/0=%d",
+		changes[len(changes)-1].Members[0].ID, commits[len(commits)-1].Offset, h.Logs[0].End)
+}

@@ -1,0 +1,30 @@
+package prose
+
+import (
+	"fmt"
+	"time"
+)
+
+// Duration returns a duration of a second or more in the largest unit that fits it.
+func Duration(d time.Duration) string {
+	const inDays, inHours, inMinutes, inSeconds = 72 * time.Hour, 2 * time.Hour, 5 * time.Minute, 9950 * time.Millisecond
+	switch {
+	case d >= inDays:
+		return fmt.Sprintf("%.1f days", d.Hours()/24)
+	case d >= inHours:
+		return fmt.Sprintf("%.1f h", d.Hours())
+	case d >= inMinutes:
+		return fmt.Sprintf("%.0f min", d.Minutes())
+	case d >= inSeconds:
+		return fmt.Sprintf("%.0f s", d.Seconds())
+	}
+	return fmt.Sprintf("%.1f s", d.Seconds())
+}
+
+// ClockBefore returns the time of day, with the date unless it is that of a later time.
+func ClockBefore(t, now time.Time) string {
+	if t.Format(time.DateOnly) != now.Format(time.DateOnly) {
+		return t.Format(time.DateTime)
+	}
+	return t.Format(time.TimeOnly)
+}
