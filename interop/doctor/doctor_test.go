@@ -57,7 +57,7 @@ func (f *fixture) run(program string, args ...string) (out, notes string) {
 
 func (f *fixture) doctor(addr string, args ...string) (out, notes string) {
 	f.Helper()
-	out, notes = f.run(f.kscope, append([]string{"doctor", addr, "--timeout", "120"}, args...)...)
+	out, notes = f.run(f.kscope, append([]string{"doctor", addr, "--timeout", "120", "--explain"}, args...)...)
 	f.Logf("doctor %v\n%s%s", args, out, notes)
 	return out, notes
 }
@@ -141,7 +141,7 @@ func TestDoctor(t *testing.T) {
 
 	// This user may see no group, so the check fails.
 	cmd := exec.CommandContext(t.Context(), f.kscope, "doctor", f.node.Listeners["SASL"], "--timeout", "120", "--for", "3s", "--sasl", "PLAIN", "--plaintext", "--user", "alice",
-		"--trust-advertised")
+		"--trust-advertised", "--explain")
 	cmd.Env = append(os.Environ(), "KSCOPE_PASSWORD=alice-password")
 	text, err := cmd.Output()
 	if cmd.ProcessState.ExitCode() != 1 {

@@ -90,7 +90,7 @@ func TestRecordings(t *testing.T) {
 			if _, err := os.Stat(recording("testdata", s.name)); err != nil {
 				t.Fatal("it has not been recorded")
 			}
-			s.report.check(t, "report", k.run(t, "report", recording("testdata", s.name)))
+			s.report.check(t, "report", k.run(t, "report", recording("testdata", s.name), "--explain"))
 		})
 	}
 }
@@ -117,7 +117,7 @@ func TestLive(t *testing.T) {
 				tool.Require(t, err)
 				tool.Require(t, os.WriteFile(recording("testdata", s.name), data, 0o644))
 			}
-			s.report.check(t, "report", st.kscope("report", capture))
+			s.report.check(t, "report", st.kscope("report", capture, "--explain"))
 			s.logged.check(t, "error", st.kscope("error", st.log))
 		})
 	}

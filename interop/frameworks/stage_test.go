@@ -178,7 +178,7 @@ func (s *stage) watch(seconds int, flags ...string) {
 	if flags == nil {
 		flags = []string{"--group", s.name}
 	}
-	s.doctor.check(s.T, "doctor", s.kscope(append([]string{"doctor", s.tools, fmt.Sprintf("--for=%ds", seconds)}, flags...)...))
+	s.doctor.check(s.T, "doctor", s.kscope(append([]string{"doctor", s.tools, "--explain", fmt.Sprintf("--for=%ds", seconds)}, flags...)...))
 }
 
 // kscope runs a command, and keeps its output.

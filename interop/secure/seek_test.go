@@ -227,7 +227,7 @@ func (s *secured) repair(t *testing.T, sh shell, admin *lab.Admin, connection st
 		}
 		return m[1]
 	}
-	doctor := "kscope doctor " + connection + " --group cashier --timeout 60"
+	doctor := "kscope doctor " + connection + " --group cashier --timeout 60 --explain"
 	report := sh.run(t, doctor+" --for 20s")
 	if !printedCommand.MatchString(report) { // a busy machine has had too few polls
 		report = sh.run(t, doctor+" --for 90s")

@@ -48,8 +48,11 @@ func (a *app) doctorCommand() *cobra.Command {
 are stuck at a poison pill, fall behind or have no members, records that go to a
 dead letter queue (DLQ), transactions that block consumers, partitions without a
 leader or enough in-sync replicas (ISR), advertised addresses that do not work
-from here, failed tasks of Connect, and problems of the controllers. A table has
-the consumer lag of each group; --group shows each partition.
+from here, failed tasks of Connect, and problems of the controllers.
+
+A table has the consumer lag of the groups in trouble. Each problem follows with
+its cause, its evidence and a fix, and the verdict is last. --explain adds the
+thresholds, the notices and all groups, or the partitions of --group.
 
 A FILE is the log of an application or a broker, a capture, or a saved check.
 With an address, the problems in logs are linked with those of the cluster. A log
@@ -61,13 +64,12 @@ can reach them.
 it come first; if there are none, doctor says what it has ruled out. So does the
 group.id in --command-config, which hides no other finding.
 
-The table comes first, with the age of the first unread record, and again at
-the end if it has changed. --watch goes on until it is stopped, and prints
-findings when they begin and end. --metrics adds the metrics of kafka_exporter,
-the lag in seconds and the findings for Prometheus. --ui and --tui watch too,
-and open the view of kscope ui.
+--watch goes on until it is stopped, and prints a line when an incident begins,
+changes or ends. --metrics adds the metrics of kafka_exporter, the lag in
+seconds and the findings for Prometheus. --ui and --tui watch too, and open the
+view of kscope ui.
 
-Its STATUS says whether a group keeps up, catches up, falls behind, has stopped,
+The STATUS says whether a group keeps up, catches up, falls behind, has stopped,
 or was replaced or retired. A time lag that is usual for the group, or within
 the tolerance of 60s, is no warning. A short check and --group lower that to as
 little as 15s. --max-lag sets your own limit, which also applies to usual lags.
@@ -95,7 +97,7 @@ be checked, 2 the cluster does not respond, the group or topic does not exist,
 or another error. --fail-on changes that for a build.`,
 		Example: `  kscope doctor localhost:9092
   kscope doctor localhost:9092 --ui
-  kscope doctor localhost:9092 --group billing --for 5s    # the lag of each partition
+  kscope doctor localhost:9092 --group billing --explain   # the lag of each partition
   kscope doctor prod app.log --command-config app.properties
   kscope doctor localhost:9092 --since 2h                  # what has happened
   kscope doctor localhost:9092 --max-lag 2m --max-lag 'batch-*=2h'
