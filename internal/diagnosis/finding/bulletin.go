@@ -50,7 +50,7 @@ func (b *Bulletin) Update(a *Alerts) (items []Item) {
 	for _, number := range slices.Sorted(maps.Keys(before)) {
 		e := before[number]
 		hasJoinedOther := slices.ContainsFunc(e.last, func(f Finding) bool { return f.Severity > Notice && goOn[f.Episode.ID] })
-		if !e.isOver && !hasJoinedOther {
+		if !e.isOver && !hasJoinedOther && !e.isMoment() {
 			items = append(items, e.end())
 		}
 	}
@@ -62,7 +62,7 @@ func (e *entry) update(in []Finding) []Item {
 	wasOver, isNew, now := e.isOver, e.last == nil, incident(in)
 	if e.isOver = now.Triage.State == Over; e.isOver {
 		e.last = in
-		if wasOver {
+		if wasOver || !isNew && e.isMoment() {
 			return nil
 		}
 		return []Item{{Ends, in}}
@@ -81,6 +81,12 @@ func (e *entry) update(in []Finding) []Item {
 		return []Item{{Begins, in}}
 	}
 	return []Item{{Changes, in}}
+}
+
+// isMoment reports whether an incident is a single loss of data, which has no end that is worth a line.
+func (e *entry) isMoment() bool {
+	in := incident(e.last)
+	return in.Kind == Damage && in.First.Equal(in.Last)
 }
 
 // end returns the event for an incident that the last round lacks.

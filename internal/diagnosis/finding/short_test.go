@@ -138,3 +138,20 @@ func TestBulletinHasALineForEachTurn(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestBulletinTellsOfASingleLossOnce(t *testing.T) {
+	skip := stall("billing")
+	skip.Rule, skip.Kind, skip.Episode.ID, skip.First, skip.Last = "records-skipped", finding.Damage, 1, noon, noon
+	over := skip
+	over.Triage.State = finding.Over
+	var alerts finding.Alerts
+	var bulletin finding.Bulletin
+	var got []finding.Item
+	for _, round := range [][]finding.Finding{{skip}, {over}, nil} {
+		alerts.Update(round, noon)
+		got = append(got, bulletin.Update(&alerts)...)
+	}
+	if len(got) != 1 || got[0].Event != finding.Begins {
+		t.Errorf("got %+v", got)
+	}
+}

@@ -17,7 +17,8 @@ import (
 func Conclude(q *check.Pass, all []finding.Finding) {
 	for _, in := range finding.Split(all) {
 		c := measuredCourse(in)
-		if c.Seen = q.Now; in[0].Triage.State != finding.Over {
+		c.Seen = q.Now
+		if in[0].Triage.State != finding.Over {
 			setCourse(in, c)
 			continue
 		}

@@ -51,7 +51,8 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 func withoutAftermath(in []*episode) []*episode {
 	head := in[0]
 	isAftermath := func(e *episode) bool {
-		return head.IsState && e.IsState && e.Subject.Group == head.Subject.Group && e.isOver()
+		isOfGroup := e.IsState && e.Subject.Group == head.Subject.Group
+		return head.IsState && isOfGroup && e.isOver()
 	}
 	for _, e := range lists.Where(in[1:], isAftermath) {
 		head.Peaks, head.Last = head.Peaks.With(e.Peaks), model.Later(head.Last, e.Last)

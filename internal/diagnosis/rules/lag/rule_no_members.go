@@ -130,14 +130,23 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 		sayPause(f, s)
 	}
 	attach(f, s)
+	if lastDeparture(g).Sub(s.Since) > flow.Strict {
+		f.IsTimed = false // it had stopped before, so it has not lacked consumers for that long
+	}
+}
+
+// lastDeparture returns when the last member left a group, or zero if that is unknown.
+func lastDeparture(g *model.Group) time.Time {
+	if last := g.Former.Last(); last != nil {
+		return model.Later(g.Status.Emptied, last.Left.At)
+	}
+	return g.Status.Emptied
 }
 
 // showTopics adds what waits for a group, and since when it has had no members if that is known.
 func showTopics(f *check.Draft, g *model.Group, all []*model.Cursor) {
-	topics, left := words.Some(lists.Each(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) })), g.Status.Emptied
-	if last := g.Former.Last(); last != nil {
-		left = model.Later(left, last.Left.At)
-	}
+	topics := words.Some(lists.Each(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
+	left := lastDeparture(g)
 	if left.IsZero() {
 		f.Show("Records {wait|waited} in %s", topics)
 		return
