@@ -162,6 +162,16 @@ func isASCII[T string | []byte](text T) bool {
 	return all&0x8080808080808080 == 0
 }
 
+// Sentences splits a text of the program after each full stop.
+func Sentences(text string) (all []string) {
+	for s := range strings.SplitAfterSeq(text, ". ") {
+		if s = strings.TrimSpace(s); s != "" {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
 // Some lists the first of different names: "a, b, c and 4 more".
 func Some(names []string) string {
 	const most = 3

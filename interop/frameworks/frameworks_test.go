@@ -118,7 +118,7 @@ func TestLive(t *testing.T) {
 				tool.Require(t, os.WriteFile(recording("testdata", s.name), data, 0o644))
 			}
 			s.report.check(t, "report", st.kscope("report", capture, "--explain"))
-			s.logged.check(t, "error", st.kscope("error", st.log))
+			s.logged.check(t, "error", st.kscope("error", "--explain", st.log))
 		})
 	}
 }

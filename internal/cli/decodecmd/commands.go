@@ -19,13 +19,21 @@ func Commands(e *env.Env) []*cobra.Command {
 	return []*cobra.Command{a.decodeCommand(), a.errorCommand()}
 }
 
-// ExplainLogs prints what kscope error prints for some files, as text or as json.
-func ExplainLogs(e *env.Env, files []string, output string) error {
+// Form selects how problems are printed.
+type Form struct {
+	Output string // json, or else they are text
+	IsLong bool
+
+	listsAll bool // the rules from which a rule can follow
+}
+
+// ExplainLogs prints what kscope error prints for some files.
+func ExplainLogs(e *env.Env, files []string, f Form) error {
 	c, err := e.Codec()
 	if err != nil {
 		return err
 	}
-	return (&app{e}).explainErrors(c.Catalog, files, output, false)
+	return (&app{e}).explainErrors(c.Catalog, files, f)
 }
 
 // ReadLogs returns the problems in some files, of which none may be empty.

@@ -55,8 +55,8 @@ func (a *app) decode(c *message.Codec, arg string, f *Flags) error {
 	pieces, err := a.loadAll(d.reader, d.as, arg, f.input)
 	if e, ok := errors.AsType[*input.Error](err); ok && f.View.Output == "short" && strings.Contains(strings.TrimSpace(e.Text), " ") {
 		if r := logline.Explain(c.Catalog, cause.New(), e.Text); len(r.Problems) > 0 && !r.Problems[0].IsGuess {
-			a.Note("the text contains no bytes; explained as a log line, as by kscope error")
-			return cmp.Or(a.writeReport(r, "text"), env.ErrDamage)
+			a.Note("the text contains no bytes; explained as a log line, as by kscope error --explain")
+			return cmp.Or(a.writeReport(r, Form{IsLong: true}), env.ErrDamage)
 		}
 	}
 	if e, ok := errors.AsType[*input.Error](err); ok && f.input == string(input.FormatAuto) {

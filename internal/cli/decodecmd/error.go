@@ -19,15 +19,15 @@ import (
 )
 
 func (a *app) errorCommand() *cobra.Command {
-	var output string
-	var all bool
+	var f Form
 	var negative digits
 	cmd := &cobra.Command{
 		Use:   "error [CODE|NAME|RULE|LOG LINE|FILE]...",
 		Short: "explain error codes, and find the causes in logs",
 		Long: `error reads a log of Kafka's clients or brokers, and lists each problem in it once,
-with its count, its first time, its cause and a remedy. Causes come before their
-effects, and remedies name the configs of the library that printed the line.
+with its cause, the words that show it, its times and a fix. The most important one
+comes first, and fixes name the configs of the library that printed the line. The
+result fits on one screen. --explain prints all evidence and all steps of each fix.
 
 The log is text in the arguments, files, or stdin. It can have any size, JSON lines,
 stack traces, and the prefixes of Docker, Kubernetes and journald, and be compressed
@@ -62,11 +62,13 @@ kscope list rules has all rules.
 			if err != nil {
 				return err
 			}
-			return a.explainErrors(c.Catalog, append(args, negative.codes()...), output, all)
+			f.IsLong = f.IsLong || f.listsAll
+			return a.explainErrors(c.Catalog, append(args, negative.codes()...), f)
 		},
 	}
-	env.AddOutput(cmd, &output, []string{"text", "json"})
-	cmd.Flags().BoolVar(&all, "all", false, "for a RULE, list all rules from which it can follow")
+	env.AddOutput(cmd, &f.Output, []string{"text", "json"})
+	cmd.Flags().BoolVar(&f.IsLong, "explain", false, env.ExplainUsage)
+	cmd.Flags().BoolVar(&f.listsAll, "all", false, "like --explain; for a RULE, list all rules from which it can follow")
 	// Negative codes would be parsed as flags, so their digits are defined as flags.
 	for d := '0'; d <= '9'; d++ {
 		name := "digit-" + string(d)
@@ -94,16 +96,16 @@ func (d *digits) codes() (all []string) {
 }
 
 // explainErrors looks up each argument, or else reads the arguments as files or as a log.
-func (a *app) explainErrors(c *catalog.Catalog, args []string, output string, all bool) error {
+func (a *app) explainErrors(c *catalog.Catalog, args []string, f Form) error {
 	causes := cause.New()
 	codes, unknown := findErrors(c, args)
 	if unknown == nil && len(args) > 0 && !isClientTimeout(args) {
-		return a.writeCodes(codes, causes, output)
+		return a.writeCodes(codes, causes, f.Output)
 	}
 	if rules := findRules(causes, args); rules != nil {
-		return a.writeRules(rules, causes, output, all)
+		return a.writeRules(rules, causes, f.Output, f.listsAll)
 	}
-	if isSetup, err := a.explainSetup(args, output); isSetup {
+	if isSetup, err := a.explainSetup(args, f); isSetup {
 		return err
 	}
 	r, err := a.readLogs(logline.New(c, causes), args)
@@ -111,7 +113,7 @@ func (a *app) explainErrors(c *catalog.Catalog, args []string, output string, al
 	case r == nil:
 		return err
 	case len(r.Problems) > 0:
-		return cmp.Or(a.writeReport(r, output), err)
+		return cmp.Or(a.writeReport(r, f), err)
 	case err != nil:
 		return err
 	case r.Entries == 0 && len(args) == 0:
@@ -122,11 +124,11 @@ func (a *app) explainErrors(c *catalog.Catalog, args []string, output string, al
 		return unknown
 	case r.IsShort() && (r.Notable > 0 || r.Entries <= 1), r.Unexplained > 0:
 		if len(r.Unknown) > 0 && r.Lines > 1 { // a single line would only be repeated
-			return cmp.Or(a.writeReport(r, output), errNoExplanation)
+			return cmp.Or(a.writeReport(r, f), errNoExplanation)
 		}
 		return errNoExplanation
 	}
-	return a.writeReport(r, output)
+	return a.writeReport(r, f)
 }
 
 var errNoExplanation = errors.New("no explanation: I can't tell what this means; it contains no known error, message or number; the lines before it or the log of the other side may have the cause")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/cli/env"
@@ -16,7 +17,7 @@ import (
 )
 
 // explainSetup checks the arguments if one of them is a Compose file or a server.properties, and reports whether it is.
-func (a *app) explainSetup(args []string, output string) (isSetup bool, err error) {
+func (a *app) explainSetup(args []string, f Form) (isSetup bool, err error) {
 	for _, name := range args {
 		if env.KindOf(name) != env.Setup {
 			continue
@@ -28,14 +29,14 @@ func (a *app) explainSetup(args []string, output string) (isSetup bool, err erro
 		if err != nil {
 			return true, err
 		}
-		return true, a.checkSetup(name, text, output)
+		return true, a.checkSetup(name, text, f)
 	}
 	return false, nil
 }
 
 // checkSetup prints whether the brokers of a Compose file or a server.properties will start, and who can reach them.
 // The error is env.ErrDamage if a finding is an error.
-func (a *app) checkSetup(name string, text []byte, output string) error {
+func (a *app) checkSetup(name string, text []byte, f Form) error {
 	var o setup.Options
 	o.Env, _ = textfile.Read(filepath.Join(filepath.Dir(name), ".env")) // Compose does not need it either
 	var major, minor int
@@ -46,10 +47,13 @@ func (a *app) checkSetup(name string, text []byte, output string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if output == "json" {
+	switch {
+	case f.Output == "json":
 		err = a.writeSetupJSON(r)
-	} else {
+	case f.IsLong:
 		err = a.writeSetup(r)
+	default:
+		err = a.writeSetupShort(r)
 	}
 	if err == nil && finding.HasErrors(r.Findings) {
 		return env.ErrDamage
@@ -66,33 +70,72 @@ func (a *app) writeSetupJSON(r *setup.Result) error {
 	})
 }
 
+// setupTables returns the rows of the nodes and those of the routes, each after their titles.
+func setupTables(r *setup.Result) (nodes, routes [][]string) {
+	starts := map[finding.Answer]string{finding.Fine: "yes", finding.HasProblem: "no", finding.Unknown: "not known"}
+	nodes = [][]string{{"NODE", "STARTS", "ADVERTISES"}}
+	for _, n := range r.Nodes {
+		nodes = append(nodes, lists.Each([]string{cmp.Or(n.Service, "this one"), starts[n.Starts], strings.Join(n.Advertised, ",")}, term.OneLine))
+	}
+	routes = [][]string{{"CLIENT", "CONNECTS TO", "AND THEN TO", "WORKS"}}
+	for _, x := range r.Routes {
+		routes = append(routes, lists.Each([]string{cmp.Or(x.From, "the host"), x.Bootstrap, cmp.Or(x.Advertised, "-"), starts[x.Answer]}, term.OneLine))
+	}
+	return nodes, routes
+}
+
+func unknownSentences(r *setup.Result) []string {
+	return lists.Each(r.Unknown, func(text string) string { return text + "." })
+}
+
+func checkedText(r *setup.Result) string {
+	return "Checked the listeners, protocols, roles, ids, voters and internal topics of " + prose.Count(len(r.Nodes), "node") + ", and no other config."
+}
+
 func (a *app) writeSetup(r *setup.Result) error {
 	out := env.NewPrinter(a.Out)
 	out.Findings(r.Findings)
-	starts := map[finding.Answer]string{finding.Fine: "yes", finding.HasProblem: "no", finding.Unknown: "not known"}
-	rows := [][]string{{"NODE", "STARTS", "ADVERTISES"}}
-	for _, n := range r.Nodes {
-		rows = append(rows, []string{cmp.Or(n.Service, "this one"), starts[n.Starts], strings.Join(n.Advertised, ",")})
-	}
-	routes := [][]string{{"CLIENT", "CONNECTS TO", "AND THEN TO", "WORKS"}}
-	for _, x := range r.Routes {
-		routes = append(routes, []string{cmp.Or(x.From, "the host"), x.Bootstrap, cmp.Or(x.Advertised, "-"), starts[x.Answer]})
-	}
-	for i, table := range [][][]string{rows, routes} {
+	nodes, routes := setupTables(r)
+	for i, table := range [][][]string{nodes, routes} {
 		if len(table) == 1 {
 			continue
 		}
 		if i > 0 || len(r.Findings) > 0 {
 			table = append([][]string{nil}, table...)
 		}
-		inert := lists.Each(table, func(row []string) []string { return lists.Each(row, term.OneLine) })
-		if err := cmp.Or(out.Flush(), a.Table(inert)); err != nil {
+		if err := cmp.Or(out.Flush(), a.Table(table)); err != nil {
 			return err
 		}
 	}
 	fmt.Fprintln(a.Out)
 	out = env.NewPrinter(a.Out)
-	checked := "Checked the listeners, protocols, roles, ids, voters and internal topics of " + prose.Count(len(r.Nodes), "node")
-	out.Paragraph(checked+", and no other config.", lists.Each(r.Unknown, func(text string) string { return text + "." })...)
+	out.Paragraph(checkedText(r), unknownSentences(r)...)
+	return out.Flush()
+}
+
+// writeSetupShort prints one table, and then the mistakes and the verdict, because the last screen stays.
+func (a *app) writeSetupShort(r *setup.Result) error {
+	table, routes := setupTables(r)
+	// A route only matters if its node starts.
+	if len(routes) > 1 && !slices.ContainsFunc(r.Nodes, func(n setup.Node) bool { return n.Starts != finding.Fine }) {
+		table = routes
+	}
+	if err := a.Table(table); err != nil {
+		return err
+	}
+	out := env.NewPrinter(a.Out)
+	out.Continue()
+	urgent, notices := finding.Urgent(r.Findings)
+	if urgent == nil { // a notice is then the only hint at what the user is looking for
+		urgent, notices = notices, nil
+	}
+	out.Short(urgent)
+	out.Lines(false, unknownSentences(r)...)
+	verdict := finding.OverviewOf(r.Findings).Verdict()
+	if verdict == "" {
+		out.Lines(true, "No errors or warnings. "+checkedText(r))
+	} else {
+		out.Lines(true, verdict+". --explain has "+cmp.Or(finding.NoticesText(notices), "the details")+".")
+	}
 	return out.Flush()
 }

@@ -1,6 +1,7 @@
 package quorumcmd
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,7 @@ import (
 
 func (a *app) quorumDoctorCommand() *cobra.Command {
 	var flags *env.QuorumFlags
+	var explains bool
 	period := 5 * time.Second
 	cmd := &cobra.Command{
 		Use:   "doctor [ADDR...]",
@@ -45,16 +47,17 @@ or another error.`,
 			if err != nil {
 				return err
 			}
-			return a.showDiagnosis(exam, flags.Output)
+			return a.showDiagnosis(exam, flags.Output, explains)
 		},
 	}
 	flags = a.AddQuorum(cmd, []string{"list", "json"})
 	cmd.Flags().Var((*env.Seconds)(&period), "for", "`time` between the two readings, such as 10s")
+	cmd.Flags().BoolVar(&explains, "explain", false, env.ExplainUsage)
 	return cmd
 }
 
 // showDiagnosis prints the findings. The error is ErrDamage if one of them is an error.
-func (a *app) showDiagnosis(exam *doctor.Exam, output string) (err error) {
+func (a *app) showDiagnosis(exam *doctor.Exam, output string, isLong bool) (err error) {
 	all, q := exam.Findings(), exam.After.Quorum
 	if n := len(exam.Unidentified()); n > 0 {
 		a.Note("not checked for %s: whether the address leads to the expected node and disk; that needs Kafka 4.0 and ClusterAction on the cluster",
@@ -64,14 +67,20 @@ func (a *app) showDiagnosis(exam *doctor.Exam, output string) (err error) {
 		a.Note("no problems found: %s, %s", leaderText(q.Leader), prose.Count(len(q.Voters), "voter"))
 		return nil
 	}
-	if output == "json" {
+	out := env.NewPrinter(a.Out)
+	switch {
+	case output == "json":
 		err = finding.WriteJSON(a.Out, all)
-	} else {
-		out := env.NewPrinter(a.Out)
+	case isLong:
 		out.Findings(all)
 		out.Paragraph(finding.Tally(all) + ".")
-		err = out.Flush()
+	default:
+		urgent, notices := finding.Urgent(all)
+		out.Short(urgent)
+		verdict := cmp.Or(finding.OverviewOf(all).Verdict(), "No errors or warnings")
+		out.Paragraph(verdict + ". --explain has " + cmp.Or(finding.NoticesText(notices), "the details") + ".")
 	}
+	err = cmp.Or(err, out.Flush())
 	if err == nil && finding.HasErrors(all) {
 		return env.ErrDamage
 	}

@@ -113,7 +113,7 @@ func (a *app) explainLogs(cmd *cobra.Command, files []string, flags *doctorFlags
 	if err := cmp.Or(err, env.OneOf("--output for this file", flags.output, []string{"list", "json"})); err != nil {
 		return err
 	}
-	return decodecmd.ExplainLogs(a.Env, files, flags.output)
+	return decodecmd.ExplainLogs(a.Env, files, decodecmd.Form{Output: flags.output, IsLong: a.isLong()})
 }
 
 // examineCaptures prints what kscope report does.

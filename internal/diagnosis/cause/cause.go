@@ -12,6 +12,7 @@ type Cause struct {
 	ID        string   // such as max-poll-exceeded
 	Subject   string   // from the name of its file, such as groups
 	Title     string   // begins with a capital letter, and has no full stop
+	Past      string   // the title for a problem in a log that is over, or "" if that is the same
 	Errors    []string // names of the Kafka errors of which this is the usual cause
 	Follows   []string // ids of the causes of which this one can be an effect
 	Harmless  bool     // part of normal operation, unless it persists

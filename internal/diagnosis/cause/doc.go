@@ -36,6 +36,8 @@
 //
 // The first three are required. A line with a deeper indentation continues the one before.
 //
+// A cause whose end a log can show also has the field "past", with its title in the past tense.
+//
 // The short form of a finding has the first sentence of a remedy, or all before the mark >>.
 //
 // A risky step says when it is right, and what it costs. It is shown after the harmless steps, and a rule

@@ -171,6 +171,8 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 	switch f.Key {
 	case "title":
 		c.Title = f.Text
+	case "past":
+		c.Past = f.Text
 	case "meaning":
 		c.meaning = f.Text
 	case "next":

@@ -155,6 +155,8 @@ type Finding struct {
 	Explains bool
 	// Log is the file and line in which a log first shows it, or "" if it is not from a log.
 	Log string
+	// Brief replaces the evidence in the short form of a problem in a log. It is nil for other findings.
+	Brief *Brief
 }
 
 // Cited lists the exchanges of a finding: "exchanges 1, 5 and 7 more". It is "" if there are none.

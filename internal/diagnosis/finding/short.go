@@ -20,6 +20,9 @@ const (
 // consumer group, and the cause if that is another finding.
 func (in *Incident) Summary() string {
 	text, c := in.headline(), &in.Course
+	if in.Brief != nil {
+		text = in.withSubject()
+	}
 	if in.IsTimed && c.Length() >= time.Second {
 		text += ", for "
 		if c.IsOlder {
@@ -53,12 +56,17 @@ func (in *Incident) root() *Finding {
 // excerpts is true.
 func (in *Incident) Short(excerpts bool) Block {
 	b := Block{Severity: in.Severity.String(), Title: in.Summary(), Rule: in.Rule, Of: &in.Finding, IsOver: in.Triage.State == Over}
-	others := append(in.times(), in.further()...)
-	b.AddFitting(max(EvidenceLines-linesOf(others...), 1), in.facts(excerpts)...)
-	b.Add(Plainly, others...)
+	isLogged := in.root().Brief != nil
+	if isLogged {
+		in.addBrief(&b, excerpts)
+	} else {
+		others := append(in.times(), in.further()...)
+		b.AddFitting(max(EvidenceLines-linesOf(others...), 1), in.facts(excerpts)...)
+		b.Add(Plainly, others...)
+	}
 	if text := in.Course.EndText(); text != "" {
 		b.Add(Plainly, "Ended by: "+text+".")
-	} else {
+	} else if !isLogged || !b.IsOver {
 		in.addFix(&b)
 	}
 	in.addCommands(&b)
@@ -129,6 +137,7 @@ func (in *Incident) further() (sentences []string) {
 		isEnding := f.IsRepair && in.Course.EndedBy.Kind == OffsetMoved
 		switch {
 		case f.Severity == Notice, isEnding, f.Text == in.root().Text:
+		case f.Brief != nil && in.root().Brief != nil: // loggedEffects has it
 		case f.Kind == Damage && f.Rule != in.Rule && !slices.Contains(losses, f.Rule):
 			losses, sentences = append(losses, f.Rule), append(sentences, "Also: "+f.headline()+".")
 		case f.name() != "" && f.name() != in.name() && f.name() != in.root().name():
@@ -155,7 +164,9 @@ func (in *Incident) addFix(b *Block) {
 	if in.Kind == Damage {
 		b.Add(Fix, in.FirstSteps())
 	}
-	b.Add(Write, root.Writes...)
+	for _, line := range root.Writes { // Add would leave out a line that two services need
+		b.Lines = append(b.Lines, Line{Label: Write, Text: line})
+	}
 	if root.Remedy == "" && len(root.Risky) > 0 && in.move().Command == "" {
 		b.Add(Risky, root.Risky[0].String())
 	}

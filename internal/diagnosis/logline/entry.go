@@ -95,6 +95,7 @@ type clue struct {
 	before  string // the earlier event from which the cause follows
 	inEntry int    // the number of the line
 
+	passage  passage // for the quote of the short form
 	phrase   *pattern
 	isHedged bool // the line states it as a question or a possibility
 }
@@ -339,6 +340,7 @@ func (e *entry) newClue(h *hit, text []byte) clue {
 	c := clue{symptom: h.symptom, inEntry: e.lines, found: string(text[h.start:min(h.end, len(text))]), line: excerpt(text, h.start, h.end)}
 	c.phrase = h.pattern
 	c.context = string(text[max(0, h.start-maxHead/2):min(len(text), h.start+maxHead/2)])
+	c.passage = passage{c.context, c.found}
 	for i, w := range h.wild {
 		c.wild[i] = withoutLengths(string(text[w[0]:w[1]]))
 	}

@@ -23,11 +23,12 @@ func (p *Problem) Severity() finding.Severity {
 const mostUnexplained = 3
 
 // Findings returns the problems and the unknown errors in the form that rules have, each cause with its effects. The rule
-// of a problem is the id of its cause. The files must have been read with their names.
+// of a problem is the id of its cause. The long form needs files that were read with their names.
 func (r *Report) Findings() (all []finding.Finding) {
 	var add func(number int, cause *finding.Finding)
 	add = func(number int, cause *finding.Finding) {
 		f := r.Problems[number-1].finding()
+		f.Brief = r.brief(&r.Problems[number-1])
 		if cause != nil {
 			f.EffectOf = cause.Rule
 		}
@@ -78,6 +79,7 @@ func (p *Problem) finding() finding.Finding {
 	f.Text, f.Severity, f.Explains = p.Title+", according to "+p.First.File, p.Severity(), !p.Harmless
 	f.Triage = finding.Triage{State: p.State, Reason: p.StateReason, Folded: p.Harmless, Label: "Harmless lines in logs"}
 	f.Remedy, f.Risky, f.Extent.Topics = p.Remedy, p.Risky, p.Topics
+	f.Headline, f.Fix = p.headline(), p.fix
 	if len(p.Groups) == 1 {
 		f.Subject.Group = p.Groups[0]
 	}

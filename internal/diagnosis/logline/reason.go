@@ -10,11 +10,15 @@ import (
 
 const otherReason = "No known cause explains this reason. The cause below is only the usual one of the general error, so trust the reason where they differ."
 
+const otherReasonInShort = "The title is only the usual cause of this error. Trust the quoted reason."
+
 var (
 	// reasonAfter matches the text after a general error, without its prefix of classes and codes.
 	reasonAfter = lazy.Compile(`(?:: |\bdue to:? |\bbecause |\bstr=")(?:[\w.$]+(?:Exception|Error): )*(\pL+ \pL.*|\pL+[_.]\w[\w.]* .*)`)
 	// recordAt matches the topic, partition and offset of a record.
 	recordAt = lazy.Compile(`([\w.-]+)-(\d+)(?: at offset |@)(\d+)|topic[:=] ?'?([\w.-]+)'?, partition[:=] ?(\d+), offset[:=] ?(\d+)`)
+	// partitionAt matches a topic with a partition.
+	partitionAt = lazy.Compile(`([\w.-]+)-(\d+)\b`)
 )
 
 // reasonOf returns the words after the general error of a problem, if its explanation does not account for them.

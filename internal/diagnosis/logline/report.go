@@ -64,6 +64,8 @@ type Problem struct {
 	Topics, Groups []string
 	Codes          []catalog.ErrorCode
 	Local          []catalog.ClientError
+
+	digest
 }
 
 // Routine entries are shown if a log has no problems, and either has so few entries that the
@@ -142,6 +144,9 @@ func (l *Log) addProblems(r *Report, shown, all []*tally) {
 		}
 		p := l.problem(t, addressIn(t, all))
 		p.Harmless, p.Undecided, p.Risky = true, false, nil
+		if t.episodes == nil {
+			p.fix = "Nothing, unless it persists."
+		}
 		switch {
 		case t.episodes != nil:
 		case t.isCalm || t.state == finding.Over:
@@ -309,6 +314,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 		Record: t.record, Before: t.clue.before, Interval: t.interval(), IsFatal: t.fatal != nil,
 		isCertain: t.isPersistent() || t.fatal != nil && t.doubt == onlyFailed}
 	p.addStory(t)
+	p.digest = digest{pastTitle: c.Past, quote: t.clue.quote(), last: t.lastSpell().ended, end: t.lastSpell().history.end}
 	for _, name := range t.codes {
 		// Clients reuse the classes of errors for failures of their own, which have other causes.
 		if usual, _ := l.causes.ForError(name); name != t.code && (!hasCause || usual.ID != c.ID) {
@@ -350,14 +356,15 @@ func (p *Problem) addStory(t *tally) {
 func (l *Log) addCause(p *Problem, t *tally, c cause.Cause, addr string) {
 	p.Meaning = c.Meaning(p.Library)
 	p.Remedy, p.Risky = c.Steps(p.Library, l.platformsOf(t)...)
+	p.fix = c.Fix(p.Library, l.platformsOf(t)...)
 	wildcards := strings.NewReplacer("$1", t.clue.wild[0], "$2", t.clue.wild[1])
 	if own := t.clue.symptom.Meaning(p.Library); t.detail != "" {
-		p.Meaning = t.detail
+		p.Meaning, p.isOwn = t.detail, true
 	} else if own != "" && !t.isElsewhere() {
-		p.Meaning = wildcards.Replace(own)
+		p.Meaning, p.isOwn = wildcards.Replace(own), true
 	}
 	if own := t.clue.symptom.Remedy(p.Library); own != "" && !t.isElsewhere() {
-		p.Remedy, p.Risky = wildcards.Replace(own), nil
+		p.Remedy, p.Risky, p.fix = wildcards.Replace(own), nil, ""
 	}
 	if t.state == finding.Over && t.episodes == nil && !p.Harmless {
 		p.Remedy = strings.TrimSpace("Nothing, unless it returns. " + p.Remedy)

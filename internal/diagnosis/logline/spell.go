@@ -14,7 +14,8 @@ type spell struct {
 	history      *history
 	previous     *spell // of the same problem and party
 	began, ended event
-	time, text   string // of the first entry
+	time, text   string  // of the first entry
+	passage      passage // of that entry
 	count        int
 	dropped      int // entries of earlier spells whose place it has taken
 	echoes       int // see tally
@@ -68,7 +69,7 @@ func (l *Log) addToSpell(t *tally, c *clue, p party, now event) *spell {
 	s := l.history.latest[spellKey{t, p}]
 	if s == nil || !s.continuesAt(now.moment) {
 		s = l.newSpell(t, s, p, now)
-		s.text, s.isOpen = c.line, c.symptom.Doubt != "" || c.symptom.Rank < cause.Code
+		s.text, s.passage, s.isOpen = c.line, c.passage, c.symptom.Doubt != "" || c.symptom.Rank < cause.Code
 	}
 	if now.compare(s.ended.moment) > 0 {
 		s.ended = now
@@ -121,7 +122,7 @@ func (t tally) only(spells []*spell) *tally {
 	}
 	if s := spells[0]; s != t.spells[0] {
 		t.began, t.first, t.time = s.began.moment, Position{s.history.file, s.began.line}, s.time
-		t.history, t.clue.line = s.history, s.text
+		t.history, t.clue.line, t.clue.passage = s.history, s.text, s.passage
 	}
 	t.spells, t.count, t.echoes, t.level, t.ended = spells, 0, 0, noLevel, t.began
 	for _, s := range spells {

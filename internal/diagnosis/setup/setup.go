@@ -122,6 +122,7 @@ func checkProperties(r *Result, text []byte, o Options) error {
 	if isAlone := len(all) == 1 && isLoopback(all[0].host); isAlone && n.mistake == nil && n.hasRole("broker") && n.hasRole("controller") {
 		for _, d := range n.checkReplicas(1) {
 			d.Severity = min(d.Severity, finding.Warning)
+			d.Headline = d.Text + ", unless more brokers join"
 			r.add(d.say("That holds unless more brokers join this node"))
 		}
 	}

@@ -1,0 +1,179 @@
+package logline
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/prose"
+)
+
+// digest has the parts of a Problem that only its short form needs.
+type digest struct {
+	pastTitle string // "" if that is the title
+	fix       string // the first of the harmless steps; "" if that is all of them
+	quote     string
+	isOwn     bool   // the meaning is that of the line, and says more than the title
+	last      event  // entry
+	end       moment // of the file with that entry
+}
+
+// String returns "app.log:7", or "line 7" if the file has no name.
+func (at Position) String() string {
+	if at.File != "" {
+		return fmt.Sprintf("%s:%d", at.File, at.Line)
+	}
+	return fmt.Sprintf("line %d", at.Line)
+}
+
+// headline returns the title in the tense of the state.
+func (p *Problem) headline() string {
+	if p.State == finding.Over {
+		return cmp.Or(p.pastTitle, p.Title)
+	}
+	return p.Title
+}
+
+// isPasted reports whether the input is one line without the name of a file, which a quote would only repeat.
+func (r *Report) isPasted(at Position) bool { return r.Lines == 1 && at.File == "" }
+
+// brief returns the evidence of the short form.
+func (r *Report) brief(p *Problem) *finding.Brief {
+	b := &finding.Brief{Subject: p.subject(), Doubt: strings.Replace(p.Doubt, otherReason, otherReasonInShort, 1)}
+	switch {
+	case p.Reason != "":
+		b.Quote = quoted(quoteOf(p.Reason, ""))
+	case r.isPasted(p.First):
+	case p.Exception != "":
+		b.Doubt = strings.Replace(b.Doubt, onlyFailed, "The title only says what failed. The exception can have the reason.", 1)
+		b.Quote = quoted(quoteOf(p.Exception, ""))
+	default:
+		b.Quote = quoted(p.quote)
+	}
+	if r.Entries > 1 || p.First.File != "" {
+		b.When = p.times()
+	}
+	if p.State == finding.Over {
+		return b // the meaning is in the present tense
+	}
+	meaning := prose.Sentences(p.Meaning)
+	switch {
+	case b.When == nil && (p.isOwn || p.Undecided): // the user asks what it means
+		b.Cause = p.Meaning
+	case p.isOwn:
+		b.Cause = beginningOf(meaning)
+	case p.Undecided:
+		b.Cause = "Not known from the log. The command below helps to find it."
+	case b.When == nil && len(finding.Fitting(finding.EvidenceLines, meaning)) == 0:
+		b.Cause = beginningOf(meaning)
+	default:
+		b.Meaning = meaning
+	}
+	return b
+}
+
+// beginningOf returns the sentences that fit into two lines, or more if those are only an introduction.
+func beginningOf(sentences []string) string {
+	n := len(finding.Fitting(2, sentences))
+	if len(strings.Join(sentences[:n], " ")) < finding.ShortWidth/2 {
+		n = min(n+1, len(sentences))
+	}
+	return strings.Join(sentences[:n], " ")
+}
+
+func quoted(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "> " + text
+}
+
+// subject returns the record, or else the partition or the topics, and the groups.
+func (p *Problem) subject() string {
+	var parts []string
+	if m := recordAt().FindStringSubmatch(p.Record); m != nil {
+		parts = append(parts, m[1]+"/"+m[2]+"@"+m[3])
+	} else if m := partitionAt().FindStringSubmatch(p.quote); m != nil && p.Count == 1 && len(p.Topics) == 1 && m[1] == p.Topics[0] {
+		parts = append(parts, "partition "+m[1]+"/"+m[2])
+	} else if p.Topics != nil {
+		parts = append(parts, named("topic", p.Topics))
+	}
+	if p.Groups != nil {
+		parts = append(parts, named("group", p.Groups))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func named(kind string, names []string) string {
+	if len(names) > 1 {
+		kind += "s"
+	}
+	return kind + " " + prose.Some(names)
+}
+
+// times returns sentences about when and how often a problem occurs, and about its end.
+func (p *Problem) times() (all []string) {
+	if n := len(p.Episodes); n > 0 {
+		last := p.Episodes[n-1]
+		if all = append(all, last.String()); n > 1 {
+			all[0] += " That is the last of " + prose.Count(n, "outage") + "."
+		}
+		if last.To == "" || p.State != finding.Over {
+			all = append(all, p.StateReason)
+		}
+		return all
+	}
+	seen := seenAt(p.Count, p.Time, p.First)
+	silence, isTimed := p.end.since(p.last.moment)
+	switch {
+	case p.IsFatal:
+		return []string{seen + ". It ended the process."}
+	case p.State == finding.Over:
+		return []string{seen + ". " + p.StateReason}
+	case !isTimed || p.Time == "":
+		return []string{seen + "."}
+	case p.StateReason != "" && p.Count > 1 && silence <= max(aftermath, p.Interval):
+		return []string{seen + " until the log ends."}
+	case p.Count > 1 && strings.HasPrefix(p.last.String(), clockOf(p.Time)):
+		seen += ", within a second"
+	case p.Count > 1:
+		seen += " to " + withoutDateOf(clockOf(p.Time), p.last.String())
+	}
+	if silence > aftermath { // it may have passed, although no line shows that
+		seen += ", " + prose.Duration(silence) + " before the log ends"
+	}
+	return []string{seen + "."}
+}
+
+// seenAt returns the beginning of a sentence with a count and the first entry.
+func seenAt(count int, time string, first Position) string {
+	switch {
+	case count <= 1 && time == "":
+		return "Once, in " + first.String()
+	case count <= 1:
+		return "Once, at " + clockOf(time) + " (" + first.String() + ")"
+	case time == "":
+		return prose.Count(count, "time") + " from " + first.String() + " on"
+	}
+	return prose.Count(count, "time") + " from " + clockOf(time) + " (" + first.String() + ")"
+}
+
+// clockOf returns a time of a log in the form of the other times in a report.
+func clockOf(written string) string {
+	if m := momentOf([]byte(written), 1); m.clock != noClock {
+		return event{moment: m}.String()
+	}
+	return written
+}
+
+// Seen returns a sentence about when and how often an unknown error occurs.
+func (u Unknown) Seen() string { return seenAt(u.Count, u.Time, u.First) + "." }
+
+// Quote returns the text if it is short, and else its beginning up to the end of a sentence or a clause.
+func (u Unknown) Quote() string {
+	if len(u.Text) <= longestQuote {
+		return u.Text
+	}
+	return quoteOf(u.Text, "")
+}
