@@ -12,15 +12,19 @@ import (
 
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/prose"
 )
 
 // ClusterVariable is an environment variable with the cluster for commands that lack an address.
 const ClusterVariable = "KSCOPE_CLUSTER"
 
 // NamedCluster is a file with the settings of a client in the folder of clusters.
-type NamedCluster struct{ Name, File string }
+type NamedCluster struct {
+	Name, File string
+	others     []string // further files with this name
+}
 
-// clusterEndings are those of the files of clusters, in the order of their precedence.
+// clusterEndings are those of the files of clusters.
 func clusterEndings() []string { return []string{".properties", ".yml", ".yaml", ".env"} }
 
 // clusterName matches no path, flag, list or address with a port.
@@ -38,13 +42,17 @@ func ClusterNamed(name string) *NamedCluster {
 	if err != nil || !clusterName().MatchString(name) {
 		return nil
 	}
+	var files []string
 	for _, ending := range clusterEndings() {
 		file := filepath.Join(dir, name+ending)
 		if _, err := os.Lstat(file); err == nil { // a broken link must not turn the name into a host
-			return &NamedCluster{name, file}
+			files = append(files, file)
 		}
 	}
-	return nil
+	if files == nil {
+		return nil
+	}
+	return &NamedCluster{name, files[0], files[1:]}
 }
 
 // Clusters returns the clusters in the order of their files.
@@ -85,6 +93,9 @@ type ClusterSummary struct {
 // Summary reads the file. It opens no key store of the brokers. With an error that is [javaconf.ErrUnclear], the
 // addresses are valid.
 func (c *NamedCluster) Summary() (s ClusterSummary, err error) {
+	if len(c.others) > 0 { // they can differ in TLS
+		return s, fmt.Errorf("cluster %s: %s has the same name as %s; keep only one file for each name", c.Name, c.File, prose.List(c.others))
+	}
 	file, err := javaconf.Load(c.File)
 	if err != nil {
 		return s, fmt.Errorf("cluster %s: %w", c.Name, err)

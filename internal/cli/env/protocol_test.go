@@ -92,7 +92,7 @@ func TestFileBesideACluster(t *testing.T) {
 		{"vague", "--tls", "SSL"},
 	} {
 		f, cfg := connectWith(t, test.args), client.Config{}
-		_, err := f.use(&NamedCluster{test.cluster, test.cluster})
+		_, err := f.use(&NamedCluster{Name: test.cluster, File: test.cluster})
 		if err == nil {
 			cfg, err = f.Config(t.Context())
 		}
