@@ -198,7 +198,10 @@ func (f *field) encode(n *walk.Node, depth int) ([]byte, error) {
 	case "enum":
 		return f.encodeEnum(n)
 	default:
-		b, ok = f.scalar(string(n.Text))
+		if isNumber, _ := walk.Valid([]byte(text)); !isNumber || f.typ == "bool" { // Protobuf's own JSON has integers in strings
+			text = string(n.Text)
+		}
+		b, ok = f.scalar(text)
 	}
 	if !ok {
 		return nil, n.Expected(f.typ)

@@ -42,6 +42,9 @@ func TestAppend(t *testing.T) {
 	const required, delimited = `R requires the field "id"`, edition + `option features.message_encoding = DELIMITED; message N { int32 n = 1; } `
 	for _, c := range []struct{ head, field, json, want string }{
 		{proto2, "required int32 f = 1", `0`, "0800"},
+		{proto2, "optional int64 f = 1", `"7"`, "0807"},
+		{proto2, "optional int64 f = 1", `"007"`, `f: expected int64, found "007"`},
+		{proto2, "optional bool f = 1", `"true"`, `f: expected bool, found "true"`},
 		{proto2, "required int32 f = 1", `null`, `M requires the field "f"`},
 		{proto2, "optional R f = 1", `{"id":1,"r":{}}`, "r: " + required},
 		{proto2, "repeated R f = 1", `[{"id":1},{}]`, required},
