@@ -74,6 +74,14 @@ func TestEdit(t *testing.T) {
 	}
 }
 
+func TestYearZeroIsNoTimeOfDay(t *testing.T) {
+	d, e := editorOf(t, `{"type":"long","logicalType":"timestamp-millis"}`, "00")
+	data, err := e.Encode([]byte(`{"f":"0000-01-01T00:00:00Z"}`))
+	if got := string(d.Value("t", data, nil).JSON); err != nil || got != `{"f":-62167219200000}` {
+		t.Errorf("got %s, %v", got, err)
+	}
+}
+
 // TestEditKeepsPrefix edits each form of values whose JSON restores them.
 func TestEditKeepsPrefix(t *testing.T) {
 	edited := 0

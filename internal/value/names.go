@@ -1,6 +1,7 @@
 package value
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -136,24 +137,93 @@ func compareChoices(before, after []avro.Choice) func(to avro.Choice, typ string
 	for _, c := range after {
 		now[c.Path] = of(c)
 	}
+	around := compareContainers(before, after)
 	existed, left, hasChanged := map[typed]bool{}, map[typed]bool{}, map[string]bool{}
+	edited := map[typed][]string{} // the innermost containers that have changed around such values, and with no text around any
 	for _, c := range before {
 		v := of(c)
 		if old[c.Path], existed[v] = v, true; now[c.Path].text != v.text {
 			left[v], hasChanged[v.typ] = true, true
 		}
+		if path := around.changed(c); path != "" {
+			edited[v], edited[typed{typ: v.typ}] = append(edited[v], path), append(edited[typed{typ: v.typ}], path)
+		}
 	}
 	return func(to avro.Choice, typ string) bool {
-		was, is := old[to.Path], now[to.Path]
+		was, is, own := old[to.Path], now[to.Path], around.changed(to)
+		// Two containers that have both changed can have changed places, also if the values in them look the same.
+		isApart := func(path string) bool { return !isWithin(path, own) && !isWithin(own, path) }
 		switch twin := (typed{typ, is.text}); {
 		case was.typ != is.typ: // the name is as new as the edit
 			return false
+		case around.isCopy(to, typ):
+			return true
 		case was.text == is.text:
-			return left[twin]
+			return left[twin] || own != "" && slices.ContainsFunc(edited[twin], isApart)
 		default:
-			return hasChanged[typ] || existed[twin]
+			return hasChanged[typ] || existed[twin] || slices.ContainsFunc(edited[typed{typ: typ}], isApart)
 		}
 	}
+}
+
+// isWithin reports whether a path is another one, or leads through it.
+func isWithin(path, outer string) bool {
+	rest, ok := strings.CutPrefix(path, outer)
+	return ok && (outer == "" || rest == "" || rest[0] == '.' || rest[0] == '[')
+}
+
+// containers are those around the choices of a value and of its edit. Equal JSON has the same number.
+type containers struct {
+	old, now map[string]int // by their paths
+	held     map[content]bool
+}
+
+// content is a value of a type at a path inside a container.
+type content struct {
+	container int
+	path, typ string
+}
+
+func compareContainers(before, after []avro.Choice) *containers {
+	numbers := map[string]int{}
+	numbersOf := func(all []avro.Choice) map[string]int {
+		byPath := map[string]int{}
+		for _, c := range all {
+			for o := c.Outer; o != nil && byPath[o.Path] == 0; o = o.Outer {
+				text := string(walk.Canonical(o.Text))
+				numbers[text] = cmp.Or(numbers[text], len(numbers)+1)
+				byPath[o.Path] = numbers[text]
+			}
+		}
+		return byPath
+	}
+	all := &containers{numbersOf(before), numbersOf(after), map[content]bool{}}
+	for _, c := range before {
+		for o := c.Outer; o != nil; o = o.Outer {
+			all.held[content{all.old[o.Path], c.Path[len(o.Path):], c.Type}] = true
+		}
+	}
+	return all
+}
+
+// changed returns the path of the innermost container around a value that the edit has changed. That of the whole value is "".
+func (all *containers) changed(c avro.Choice) string {
+	for o := c.Outer; o != nil; o = o.Outer {
+		if all.old[o.Path] != all.now[o.Path] {
+			return o.Path
+		}
+	}
+	return ""
+}
+
+// isCopy reports whether the edit has made a container around a value equal to one in which that value had a type.
+func (all *containers) isCopy(c avro.Choice, typ string) bool {
+	for o := c.Outer; o != nil; o = o.Outer {
+		if now := all.now[o.Path]; now != all.old[o.Path] && all.held[content{now, c.Path[len(o.Path):], typ}] {
+			return true
+		}
+	}
+	return false
 }
 
 // OtherMessages returns those messages of Protobuf besides its own that some JSON fits: of the outermost ones, and of some

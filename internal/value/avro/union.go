@@ -16,8 +16,16 @@ const excerptWidth = 200
 // Choice is a value that has got the branch that was named for it.
 type Choice struct {
 	Branch
-	Text   []byte   // its JSON
-	Rivals []string // the other branches that it fits
+	Text   []byte     // its JSON
+	Rivals []string   // the other branches that it fits
+	Outer  *Container // nil for the whole value
+}
+
+// Container is a record, an array or a map around a value.
+type Container struct {
+	Path  string
+	Text  []byte // its JSON
+	Outer *Container
 }
 
 // attempt is some JSON in a union. Each is tried once, because unions in each other would take exponential time.
@@ -96,7 +104,7 @@ func (e *encoder) chooseNamed(s *slot, n *walk.Node, name string) outcome {
 	if !o.fits() {
 		o.err = &walk.Misfit{Offset: o.err.Offset, Text: o.err.Text + " (the branch " + o.tag + " is named)"}
 	}
-	own := Choice{Branch{Path: string(e.path), Type: o.tag}, n.Text, tagsThatFit(e.tryAll(s, n, called[0]))}
+	own := Choice{Branch{Path: string(e.path), Type: o.tag}, n.Text, tagsThatFit(e.tryAll(s, n, called[0])), e.around}
 	o.choices = append(o.choices, own)
 	return o
 }

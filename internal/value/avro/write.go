@@ -28,7 +28,8 @@ func (s *Schema) Append(dst []byte, n *walk.Node, names map[string]string) (_ []
 // encoder is one call of Append.
 type encoder struct {
 	names     map[string]string
-	path      []byte // of the present value, as in Branch
+	path      []byte     // of the present value, as in Branch
+	around    *Container // the present value; nil without names
 	choices   []Choice
 	tried     map[attempt]outcome
 	isDefault bool // the present value is from the schema
@@ -42,15 +43,18 @@ func (e *encoder) value(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
 	case isNamed && !s.isCalled(name):
 		return nil, n.Errorf("the type %s is named for it, but the schema has %s", prose.Cut(name, excerptWidth), s.tag)
 	case isNamed:
-		e.choices = append(e.choices, Choice{Branch: Branch{Path: string(e.path), Type: s.tag}, Text: n.Text})
+		e.choices = append(e.choices, Choice{Branch: Branch{Path: string(e.path), Type: s.tag}, Text: n.Text, Outer: e.around})
 	}
 	return e.contents(s, dst, n)
 }
 
 // contents appends a value whose type is no union.
 func (e *encoder) contents(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
-	outer := len(e.path)
-	defer func() { e.path = e.path[:outer] }()
+	outer, around := len(e.path), e.around
+	defer func() { e.path, e.around = e.path[:outer], around }()
+	if len(e.names) > 0 && len(n.Inner) > 0 {
+		e.around = &Container{string(e.path), n.Text, around}
+	}
 	index := 0
 	inner := func(of *slot, dst []byte, item *walk.Node) ([]byte, error) {
 		e.path = s.appendStep(e.path[:outer], index, item.Name)
@@ -267,7 +271,7 @@ func (s *slot) number(n *walk.Node) (int64, bool) {
 	if !ok || perSecond == 0 {
 		return 0, false
 	}
-	if t.Year() == 0 { // a time of day
+	if s.typ[:at] == "time" { // of day, which is in the year 0
 		t = t.AddDate(1970, 0, 0)
 	}
 	unit := 1e9 / perSecond
