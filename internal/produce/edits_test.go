@@ -310,14 +310,14 @@ func TestUnionsInEachOtherTakeLinearTime(t *testing.T) {
 
 func TestOtherSchemaKeepsContents(t *testing.T) {
 	schema := func(typ string) string {
-		return `{"type":"record","name":"A","fields":[{"name":"f","type":"` + typ + `"}]}`
+		return `{"type":"record","name":"A","fields":[{"name":"f","type":"` + typ + `"},{"name":"g","type":"string"}]}`
 	}
 	for _, c := range []struct{ old, now, want string }{
 		{"string", "bytes", "is a string in one schema and bytes in the other"},
 		{"bytes", "string", "is a string in one schema and bytes in the other"},
-		{"bytes", "bytes", "\x00\x00\x00\x00\x01\x08PAID|"},
+		{"bytes", "bytes", "\x00\x00\x00\x00\x01\x08PAID\x0cUNPAID|"},
 	} {
-		line := printed(texts{"value", []string{schema(c.old)}}, "\x00\x00\x00\x00\x01\x08PAID")
+		line := printed(texts{"value", []string{schema(c.old)}}, "\x00\x00\x00\x00\x01\x08PAID\x0cUNPAID")
 		values, _ := decoderOf(texts{"value", []string{schema(c.now)}})
 		o := InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1}, Schemas: Schemas{Decoder: values, Latest: true}}
 		if got := readAll(line, o, valueOf); !strings.Contains(got, c.want) {

@@ -53,6 +53,9 @@ func (in *Input) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 		if err == nil && e != f.names.Original {
 			err = f.checkStrings(e, data)
 		}
+		if err == nil {
+			err = in.checkFile(p, e, data, f.original, e == f.names.Original)
+		}
 		return data, err
 	case f.isRenamed() || !in.Verbatim && (isNamed || !f.isPlain()):
 		return nil, fmt.Errorf("the line names the format or type of its %s, but there is no schema; --registry or --%[1]s-schema "+
@@ -74,7 +77,7 @@ func (f *field) checkStrings(e *value.Editor, data []byte) error {
 			continue
 		}
 		isReplaced := func(old, now []byte) bool {
-			return bytes.Contains(f.original, old) && !bytes.Contains(data, old) && bytes.Contains(data, now) && !bytes.Contains(f.original, now)
+			return bytes.Count(data, old) < bytes.Count(f.original, old) && bytes.Count(data, now) > bytes.Count(f.original, now)
 		}
 		if isReplaced([]byte(text), decoded) || isReplaced(decoded, []byte(text)) {
 			return fmt.Errorf("%q is a string in one schema and bytes in the other, so its contents would change in %s; "+
@@ -223,10 +226,15 @@ func (in *Input) originalEditor(p *part, r *Record, f *field) (*value.Editor, er
 	return nil, nil
 }
 
-// withType returns the encoder for the message of Protobuf that is named, if its schema has that.
+// withType returns the encoder for the type that is named, if the topic has that, or the schema has that message of Protobuf.
 func (in *Input) withType(p *part, e *value.Editor, names *value.Names) (*value.Editor, error) {
 	if e.Format == value.JSONSchema && in.Schemas.replaces(p) { // it has no names
 		names.Type = ""
+	}
+	if e == p.encoder && names.Type != "" && !e.HasType(names.Type) {
+		if named := lists.Where(p.siblings, func(s *value.Editor) bool { return s.HasType(names.Type) }); len(named) == 1 {
+			return named[0], nil
+		}
 	}
 	isSelectable := e.ID.Kind == value.NoID || e.ID.Kind == value.Number && e.HasPrefix()
 	if e.Format != value.Protobuf || names.Type == "" || e.HasType(names.Type) || !isSelectable {
@@ -238,8 +246,8 @@ func (in *Input) withType(p *part, e *value.Editor, names *value.Names) (*value.
 // encode returns the bytes for some JSON, and replaces the headers about their schema.
 func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte, names value.Names) ([]byte, error) {
 	data, err := e.EncodeAs(text, names)
-	if names.Type == "" && e.Format == value.Protobuf {
-		err = in.checkMessages(p, e, text, err)
+	if others := in.otherTypes(p, e, text, names); others != nil {
+		return nil, p.errOtherTypes(e, others, err)
 	}
 	if err != nil {
 		return nil, p.errEncoding(e, err)
@@ -270,19 +278,6 @@ func (in *Input) encode(p *part, r *Record, e *value.Editor, text []byte, names 
 	return data, nil
 }
 
-// checkMessages replaces the result of encoding JSON as the usual message of Protobuf, if it fits another one.
-func (in *Input) checkMessages(p *part, e *value.Editor, text []byte, result error) error {
-	others := e.OtherMessages(text, lists.Each(in.decodedNewest(p), func(r value.Result) string { return r.Type }))
-	switch {
-	case others == nil:
-		return result
-	case result == nil:
-		all := append([]string{e.Type}, others...)
-		return &walk.Misfit{Text: "it fits several messages: " + prose.Cut(prose.List(all), walk.MaxName), Fits: all}
-	}
-	return &walk.Misfit{Text: fmt.Sprintf("%v; it fits %s", withoutPlace(result), others[0]), Fits: others}
-}
-
 // withoutPlace removes the line and column from an error about JSON, because they are not those of the input.
 func withoutPlace(err error) error {
 	if placed, ok := errors.AsType[*value.JSONError](err); ok {
@@ -297,11 +292,8 @@ func (p *part) errEncoding(e *value.Editor, err error) error {
 	case errors.Is(err, value.ErrMoved):
 		hint = fmt.Sprintf("; check %sBranches, and confirm it by removing checksum and %[1]sRaw", p.name)
 	case errors.Is(err, value.ErrOtherType):
-		hint = fmt.Sprintf("; to change that, remove the other fields that begin with %s", p.name)
-	case misfit == nil || misfit.Fits == nil:
-	case e.Format == value.Protobuf:
-		hint = fmt.Sprintf(`; name it with --input json and "%sType":%q, or with --%[1]s-schema FILE#NAME`, p.name, misfit.Fits[0])
-	default:
+		hint = fmt.Sprintf("; %sSchemaId names the schema of that type; to change the type, remove the other fields that begin with %[1]s", p.name)
+	case misfit != nil && misfit.Fits != nil:
 		hint = fmt.Sprintf(`; name one with --input json and "%sBranches":{%s:%q}`, p.name, quote([]byte(misfit.Path)), misfit.Fits[0])
 	}
 	return fmt.Errorf("the %s cannot be encoded as %s: %w%s", p.name, kindOf(e), withoutPlace(err), hint)

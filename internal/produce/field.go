@@ -24,7 +24,6 @@ type field struct {
 	member   string // with the original bytes, or ""
 	original []byte
 	sum      content.Checksum // "" if it is missing
-	derived  []byte           // the JSON of the other parts that an edit can have filled from this one
 
 	// What the line names, or the zero values.
 	format   value.Format
@@ -32,11 +31,23 @@ type field struct {
 	names    value.Names
 
 	hasNewBytes bool // the checksum shows that original was edited
+	isHeader    bool
+	// isPrintedHeader is set in a line of kscope records. Headers have no checksum, so a copy looks like a new one.
+	isPrintedHeader bool
 
 	// Input.resolve sets these.
-	isCopy   bool   // of original
-	json     []byte // with exact numbers; nil if it is unknown
-	isEdited bool   // as far as that is known
+	isCopy    bool   // of original
+	json      []byte // with exact numbers; nil if it is unknown
+	isEdited  bool   // as far as that is known
+	before    []byte // the exact JSON of the original; nil if it is unknown
+	isRounded bool   // the checksum shows that shown has rounded numbers, but before is unknown
+}
+
+func (f *field) label() string {
+	if f.isHeader {
+		return "header"
+	}
+	return f.name
 }
 
 func isNull(text []byte) bool { return text == nil || string(text) == "null" }
@@ -187,7 +198,7 @@ func (in *Input) resolveJSON(f *field) error {
 	f.json = walk.AppendCompact(nil, f.shown)
 	if f.sum.IsOfBytes(text) && (f.format == value.Text || f.format == value.JSON) {
 		if f.original = text; f.isPlain() {
-			f.isCopy = true
+			f.isCopy, f.before = true, f.json
 			return nil
 		}
 	}
@@ -196,9 +207,9 @@ func (in *Input) resolveJSON(f *field) error {
 	case isRounded && !in.ExactNumbers:
 		return fmt.Errorf("a tool has rounded a number in %s, and %[1]sRaw with the exact one is missing", f.name)
 	case isSame && !isRounded:
-		return nil
+		f.before = f.json
 	}
-	return in.checkNumbers(f, f.json, nil)
+	return nil
 }
 
 // resolvePlain resolves text or JSON with original bytes.
@@ -229,13 +240,14 @@ func (in *Input) resolveDecoded(f *field, decode decoder) error {
 		}
 	}
 	if isSame && !isRounded {
-		f.isCopy, f.json = true, walk.AppendCompact(nil, f.shown)
+		f.before = walk.AppendCompact(nil, f.shown)
+		f.isCopy, f.json = true, f.before
 		return nil
 	}
 	switch f.isEdited = f.sum != "" && !isSame; {
 	case isRounded:
 		in.noteOnce("a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
-		f.isCopy = true
+		f.isCopy, f.isRounded = true, true
 	case f.sum == "" && in.Verbatim:
 		f.isCopy = true
 	case f.isEdited && isNull(f.shown):
@@ -283,7 +295,7 @@ func (f *field) checkFields(decode decoder) error {
 		return nil
 	}
 	if before := decode(f.original).Fields; before != nil && walk.Count(shown) <= walk.MaxTree {
-		if newRestorer(before, shown).same(new(walk.Scan(before, 0)), new(walk.Scan(shown, 0))) {
+		if newRestorer(before).same(new(walk.Scan(before, 0)), new(walk.Scan(shown, 0))) {
 			return nil
 		}
 	}

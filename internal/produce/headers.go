@@ -65,6 +65,7 @@ func (in *Input) header(n walk.Node, record *line) (h value.Header, err error) {
 func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byte, error) {
 	f, err := l.field(name, "")
 	if err == nil {
+		f.isHeader, f.isPrintedHeader, in.fields = true, record.isPrinted(), append(in.fields, f)
 		err = f.checkFields(decode)
 	}
 	switch {

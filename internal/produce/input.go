@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/row/content"
@@ -80,13 +81,15 @@ type Input struct {
 	kinship      *kinship // nil until it is known
 	index        keyIndex
 	hasHashed    bool
-	keepsNumbers bool // the tool that has printed the input
+	fields       []*field       // of the present line, for checkNumbers
+	exactPlaces  map[place]bool // at which the input has had a long integer that is not rounded
+	hasRecord    bool           // a line was read before
 	noted        map[string]bool
 }
 
 // NewInput returns an Input that reads from r.
 func NewInput(r io.Reader, o InputOptions) *Input {
-	in := &Input{InputOptions: o, lines: lineReader{r: textfile.NewDecoder(r)}, noted: map[string]bool{}}
+	in := &Input{InputOptions: o, lines: lineReader{r: textfile.NewDecoder(r)}, noted: map[string]bool{}, exactPlaces: map[place]bool{}}
 	if in.plain = value.NewDecoder(value.Options{}); in.Schemas.Decoder == nil {
 		in.Schemas.Decoder = in.plain
 	}
@@ -113,12 +116,15 @@ func (in *Input) Next(r *Record) error {
 }
 
 func (in *Input) parse(r *Record, text []byte) (err error) {
-	if in.Format == JSON {
+	if in.fields = in.fields[:0]; in.Format == JSON {
 		err = in.parseJSON(r, text)
 	} else {
 		err = in.parseLine(r, text)
 	}
 	if r.Headers = append(r.Headers, in.Headers...); err != nil {
+		return err
+	}
+	if err := in.checkNumbers(in.fields); err != nil {
 		return err
 	}
 	if err := in.place(r); err != nil {
@@ -164,7 +170,10 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 		return errors.New("expected text, found a zero byte; binary values need --input json with valueBase64")
 	case in.Format == Unstated && isRecordJSON(text):
 		return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
+	case in.Format == Unstated && !in.hasRecord && hasOnlyRecordMembers(text):
+		in.noteOnce("the whole line becomes the value, although it has the fields of a record; --input json writes that record")
 	}
+	in.hasRecord = true
 	if in.Format == Unstated && len(bytes.TrimSpace(text)) == 0 { // it looks empty in an editor
 		in.noteOnce("a line of only spaces is a record too")
 	}
@@ -194,6 +203,9 @@ func (in *Input) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 		return nil, fmt.Errorf("the %s begins like JSON, but is incomplete or invalid; jq -c joins JSON on several lines, "+
 			"and --input lines writes the text", p.name)
 	}
+	if mayHaveLong(text) {
+		in.addText(p, text)
+	}
 	e, err := in.encoder(p)
 	if e == nil || err != nil {
 		return text, err
@@ -203,10 +215,24 @@ func (in *Input) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 	isUndecided := misfit != nil && misfit.Fits != nil
 	if isText := !slices.Contains([]byte("{["), firstByte(text)); err != nil && isText && !isUndecided { // such as for the schema "string"
 		if quoted, failure := in.encode(p, r, e, quote(text), value.Names{}); failure == nil {
-			return quoted, nil
+			data, err = quoted, nil
 		}
 	}
-	return data, err
+	if err != nil {
+		return nil, err
+	}
+	return data, in.checkFile(p, e, data, nil, false)
+}
+
+// addText passes a part of a line to checkNumbers, unless it is a value that is no JSON, such as a line of a log.
+func (in *Input) addText(p *part, text []byte) {
+	if isValid, _ := walk.Valid(text); !isValid {
+		if !p.isKey || !utf8.Valid(text) {
+			return
+		}
+		text = quote(text)
+	}
+	in.fields = append(in.fields, &field{name: p.name, shown: text, json: text})
 }
 
 // firstByte returns the first byte that is no white space, or 0.

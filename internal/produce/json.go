@@ -79,6 +79,15 @@ func isRecordJSON(text []byte) bool {
 	return err == nil && (o.isWhole() || o.isTombstone() && o["key"] != nil)
 }
 
+// hasOnlyRecordMembers reports whether a line of text has a key, a value, and no member that the JSON of a record lacks.
+func hasOnlyRecordMembers(text []byte) bool {
+	if !isJSON(text) {
+		return false
+	}
+	o, err := parseObject(walk.Skim(text, 0))
+	return err == nil && (o["key"] != nil || o["checksum"] != nil)
+}
+
 // isWhole reports whether an object has the members that all releases of kscope records print.
 func (o object) isWhole() bool {
 	return !slices.ContainsFunc(append(content.Placing(), "key", "value", "headers", "exchanges"), func(name string) bool { return o[name] == nil })
@@ -210,11 +219,17 @@ func (in *Input) parseValue(r *Record, l *line, sum content.Checksum) error {
 	case l.isTombstone() && f != nil && (f.isEdited && !isNull(f.shown) || f.hasNewBytes || f.isRenamed()):
 		return errors.New(`value was edited, but the line has "tombstone":true`)
 	case l.isTombstone():
+		if f != nil {
+			f.json = nil // it is not stored
+		}
 		return nil
 	case err != nil:
 		return err
 	case f.isNull():
 		return in.checkNullValue(f)
+	case sum == content.WasNull:
+		return errors.New("the record was a tombstone, so a value would bring its key back; " +
+			"edit only the other lines, as with if .value then EDIT else . end in jq, or remove checksum to write the value")
 	}
 	r.isEdited = f.isEdited || f.isRenamed()
 	if r.Value, err = in.bytesOf(p, r, f); err != nil {
@@ -229,11 +244,7 @@ func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*f
 	if err != nil {
 		return nil, err
 	}
-	others := [][]byte{l.object["headers"], l.object["value"]}
-	if !p.isKey {
-		others[1] = l.object["key"]
-	}
-	f.derived = bytes.Join(others, []byte(" "))
+	in.fields = append(in.fields, f)
 	if err := in.resolve(f, in.decoderIn(in.originalTopic(p, r), p, r)); err != nil {
 		return f, err
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -123,12 +124,20 @@ func TestNumbersStayAtTheirPaths(t *testing.T) {
 		}
 		m := membersOfRecord(t, d, content.Record{Topic: "source", Key: []byte("k1"), Value: []byte(forms[kind](before))})
 		m["value"] = json.RawMessage(rounded)
+		if random.IntN(2) == 0 {
+			m["value"] = json.RawMessage(roundDecimals(want))
+		}
 		r, line, err := m.next(t, InputOptions{Target: &Target{Topic: "t", Partitions: 1, Partition: -1}, Decoder: d})
 		isDecimal := len(number) > 4 && strings.Contains(number, ".") && before[at] != long[3] // nothing shows that it has lost digits
 		if err != nil && isClear || err == nil && string(r.Value) != want && !(isDecimal && slices.Contains(after, number)) {
 			t.Fatalf("%s: %s\n got %s, %v\nwant %s", forms[kind](before), line, r.Value, err, want)
 		}
 	}
+}
+
+// roundDecimals returns some JSON after Python has passed it on, which keeps integers.
+func roundDecimals(text string) string {
+	return regexp.MustCompile(`\d+\.\d+`).ReplaceAllStringFunc(text, func(number string) string { return string(plainly([]byte(number))) })
 }
 
 func TestRoundedExponents(t *testing.T) {

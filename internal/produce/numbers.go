@@ -2,9 +2,7 @@ package produce
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 
@@ -15,11 +13,12 @@ import (
 
 // compare resolves a field with original bytes that have some JSON. An edit gets the exact numbers of the original.
 func (in *Input) compare(f *field, original []byte) error {
-	r, before, after := newRestorer(original, f.shown), walk.Scan(original, 0), walk.Scan(f.shown, 0)
+	r, before, after := newRestorer(original), walk.Scan(original, 0), walk.Scan(f.shown, 0)
 	if in.ExactNumbers {
 		r = &restorer{isLiteral: f.isText()}
 	}
 	var edited []byte
+	f.before = original
 	if f.isCopy, f.json = r.same(&before, &after), original; !f.isCopy {
 		r.restored, r.respelled, f.isEdited = nil, [2][]byte{}, true
 		edited = r.append(nil, &before, &after)
@@ -44,7 +43,7 @@ func (in *Input) compare(f *field, original []byte) error {
 	if lost := lostSpelling(edited, original); lost != nil && f.isText() && !in.ExactNumbers {
 		in.noteOnce("tools change how numbers are written, and the edit has %s instead of %s", plainly(lost), lost)
 	}
-	return cmp.Or(r.checkStrings(edited, original), r.checkStrings(f.derived, original), in.checkNumbers(f, edited, original))
+	return nil
 }
 
 // checkStrays returns an error if an edit has the rounded form of a long number at another path, where it can be that number or
@@ -73,21 +72,8 @@ func (in *Input) checkStrays(r *restorer, edited, original []byte) error {
 // isShort reports whether a number has so few digits that it also occurs without rounding.
 func isShort(number []byte) bool { return len(number) < len("9007199254740992") }
 
-// checkNumbers returns an error if new JSON has a number that a tool may have rounded, and that the original lacks.
-func (in *Input) checkNumbers(f *field, text, original []byte) error {
-	in.keepsNumbers = in.keepsNumbers || !mayRound(f.shown)
-	if in.keepsNumbers || in.ExactNumbers || in.Verbatim {
-		return nil
-	}
-	if number := suspectIn(text, original); number != nil {
-		return fmt.Errorf("the %s has %s, which looks as if jq 1.6 or JavaScript had rounded it; "+
-			"use a tool that keeps long numbers, and confirm it with --exact-numbers", f.name, number)
-	}
-	return nil
-}
-
-// mayRound reports whether a double holds each number in some JSON, as it does after a tool has rounded them.
-func mayRound(text []byte) bool {
+// fitsDoubles reports whether a double holds each number in some JSON.
+func fitsDoubles(text []byte) bool {
 	for _, number := range walk.Numbers(text) {
 		if _, isEqual := walk.Rounded(number); !isEqual {
 			return false
@@ -96,11 +82,12 @@ func mayRound(text []byte) bool {
 	return true
 }
 
-// restorer compares JSON with what a tool has made of it, and undoes the rounding of numbers.
+// restorer compares JSON with what a tool has made of it, and undoes the rounding of numbers. It decides for each number
+// alone, because tools such as Python round some and keep others.
 type restorer struct {
 	// originals are the numbers that no double holds, by their rounded forms. One is nil if several numbers have that form.
+	// The map is nil if nothing is to be restored.
 	originals   map[string][]byte
-	mayRound    bool // the tool has printed no number that a double cannot hold
 	isAmbiguous bool // one of them is nil
 	isLiteral   bool // it keeps how numbers are written
 
@@ -110,11 +97,8 @@ type restorer struct {
 	strays      [][]byte  // the numbers of an edit that are rounded forms of originals, but not at their paths
 }
 
-func newRestorer(before, after []byte) *restorer {
-	r := &restorer{originals: map[string][]byte{}, mayRound: mayRound(after)}
-	if !r.mayRound {
-		return r
-	}
+func newRestorer(before []byte) *restorer {
+	r := &restorer{originals: map[string][]byte{}}
 	all := map[string][]byte{}
 	for _, number := range walk.Numbers(before) {
 		near, isEqual := walk.Rounded(number)
@@ -157,7 +141,7 @@ func (r *restorer) same(before, after *walk.Node) bool {
 		if isSame && !bytes.Equal(before.Text, after.Text) {
 			return r.isRespelled(before.Text, after.Text)
 		}
-		isRounded := !isSame && r.mayRound && walk.IsSameNumber(near, after.Text)
+		isRounded := !isSame && r.originals != nil && walk.IsSameNumber(near, after.Text)
 		if isRounded {
 			r.restored = before.Text
 		}
@@ -206,8 +190,8 @@ func (r *restorer) append(dst []byte, before, after *walk.Node) []byte {
 		}
 		return walk.Enclose(dst, start, '[', ']')
 	case "number":
-		near, _ := walk.Rounded(after.Text)
-		if _, isRounded := r.originals[string(near)]; isRounded {
+		near, isEqual := walk.Rounded(after.Text)
+		if _, isRounded := r.originals[string(near)]; isRounded && isEqual {
 			r.strays = append(r.strays, after.Text)
 		}
 	}
@@ -234,7 +218,7 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 	hasLost := slices.ContainsFunc(old, func(form string) bool { return gains[form] < 0 })
 	for i, form := range now {
 		// If elements were also replaced or repeated, one that resembles a rounded one can be new.
-		hasMoved := byForm[form] != nil && (!(hasNew && hasLost) && gains[form] <= 0 || mayRound(byForm[form].Text))
+		hasMoved := byForm[form] != nil && (!(hasNew && hasLost) && gains[form] <= 0 || fitsDoubles(byForm[form].Text))
 		switch {
 		case len(now) == len(old) && (form == old[i] || !hasMoved):
 			all[i] = &before.Inner[i]
@@ -249,7 +233,7 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 func (r *restorer) formsOf(array *walk.Node) []string {
 	return lists.Each(array.Inner, func(n walk.Node) string {
 		exact, rounded := walk.Normal(walk.Canonical(n.Text))
-		if r.mayRound && rounded != nil {
+		if r.originals != nil && rounded != nil {
 			return string(rounded)
 		}
 		return string(exact)
@@ -283,49 +267,4 @@ func lostSpelling(edited, original []byte) []byte {
 func plainly(number []byte) []byte {
 	x, _ := strconv.ParseFloat(string(number), 64) // it is a number
 	return strconv.AppendFloat(nil, x, 'f', -1, 64)
-}
-
-// checkStrings returns an error if a text has the rounded form of a long number of the original in a string, as after
-// tostring in jq.
-func (r *restorer) checkStrings(text, original []byte) error {
-	for _, near := range slices.Sorted(maps.Keys(r.originals)) {
-		exact := r.originals[near]
-		if exact == nil {
-			continue
-		}
-		for _, rounded := range [][]byte{plainly(exact), []byte(near)} { // tools differ in when they write an exponent
-			if isInString(text, rounded) && !bytes.Contains(original, rounded) {
-				return fmt.Errorf("a tool has rounded %s to %s, and has made text of it; use one that keeps it, such as jq 1.7", exact, rounded)
-			}
-		}
-	}
-	return nil
-}
-
-// isInString reports whether a string in some JSON has a number. A short one has to be all of it, because texts have digits by chance.
-func isInString(text, number []byte) bool {
-	if isShort(number) {
-		return bytes.Contains(text, quote(number))
-	}
-	count := bytes.Count(text, number)
-	for _, other := range walk.Numbers(text) {
-		count -= bytes.Count(other, number)
-	}
-	return count > 0
-}
-
-// suspectIn returns a number that looks like a long integer after a tool has rounded it, and that some other JSON lacks, or nil.
-func suspectIn(text, other []byte) []byte {
-	const exactBelow = 1 << 53
-	for _, number := range walk.Numbers(text) {
-		isOfTool := !isShort(number) && !bytes.ContainsAny(number, ".eE") || bytes.Contains(number, []byte("e+")) // none writes 6e23 or 6E+23
-		if !isOfTool || bytes.Contains(other, number) {
-			continue
-		}
-		n := walk.Node{Text: number}
-		if _, isEqual := walk.Rounded(number); isEqual && max(n.Number(), -n.Number()) >= exactBelow {
-			return number
-		}
-	}
-	return nil
 }

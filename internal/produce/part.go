@@ -33,10 +33,12 @@ type part struct {
 	encoder    *value.Editor
 	hasSubject bool // the encoder is from that
 	err        error
+	siblings   []*value.Editor                   // for the other types of the newest records, if no subject decides
+	indexes    map[value.ID]map[value.Index]bool // of the newest records; see Input.checkFile
 }
 
 func newPart(isKey bool, t *Target) part {
-	p := part{isKey: isKey, name: "value", counts: map[shape]int{}}
+	p := part{isKey: isKey, name: "value", counts: map[shape]int{}, indexes: map[value.ID]map[value.Index]bool{}}
 	if isKey {
 		p.name = "key"
 	}

@@ -36,6 +36,8 @@ func (in *Input) encoder(p *part) (*value.Editor, error) {
 		p.isChosen = true
 		if p.encoder, p.err = in.choose(p); p.err != nil {
 			p.err = fmt.Errorf("no schema for the %s: %w; %s--verbatim writes it as it is", p.name, p.err, p.idHint())
+		} else if p.encoder != nil {
+			p.siblings = in.siblingsOf(p)
 		}
 	}
 	return p.encoder, p.err
@@ -106,7 +108,7 @@ func (in *Input) distrustsNewest() bool {
 
 // likeNewest returns the newest key or value of the topic that has the id of a schema. The encoder writes others like
 // these, and the error is why there is none.
-func (in *Input) likeNewest(p *part) (e *value.Editor, newest value.Result, err error) {
+func (in *Input) likeNewest(p *part) (_ *value.Editor, newest value.Result, err error) {
 	for _, r := range p.newest {
 		found := in.decode(p, &r)
 		if found.ID.Kind == value.NoID {
@@ -116,17 +118,30 @@ func (in *Input) likeNewest(p *part) (e *value.Editor, newest value.Result, err 
 			newest = found.Result
 			err = fmt.Errorf("the newest %ss of the topic have the schema %s, which is unknown or does not fit them", p.name, found.ID)
 		}
-		isConfluent := found.ID.Kind == value.Number && !p.shapeOf(&r).inHeader
-		isProtobuf := found.Format == value.Protobuf // whose file can name another message than the record has
-		if isConfluent && (in.Schemas.Source != nil || isProtobuf) {
-			if e, err = in.Schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type); err == nil {
-				return e, newest, nil
-			}
-		} else if e = in.Schemas.EditAny(p.isKey, r.Topic, p.of(&r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
+		e, failure := in.encoderLike(p, &r, found.Result)
+		if e != nil {
 			return e, newest, nil
 		}
+		err = cmp.Or(failure, err)
 	}
 	return nil, newest, err
+}
+
+// encoderLike returns the encoder for keys or values like one of the topic. It can be nil without an error.
+func (in *Input) encoderLike(p *part, r *content.Record, found value.Result) (*value.Editor, error) {
+	isConfluent := found.ID.Kind == value.Number && !p.shapeOf(r).inHeader
+	isProtobuf := found.Format == value.Protobuf // whose file can name another message than the record has
+	if isConfluent && (in.Schemas.Source != nil || isProtobuf) {
+		e, err := in.Schemas.Encoder(p.isKey, r.Topic, found.ID, found.Type)
+		if err != nil {
+			return nil, err
+		}
+		return e, nil
+	}
+	if e := in.Schemas.EditAny(p.isKey, r.Topic, p.of(r), r.Headers); e != nil && e.Err == nil && e.ID == found.ID {
+		return e, nil
+	}
+	return nil, nil
 }
 
 func (in *Input) decode(p *part, r *content.Record) content.Field {

@@ -82,7 +82,7 @@ func TestEncoding(t *testing.T) {
 		"JSON Schema":               {Schemas{}, registry{"t-value": 4}, "", "", "{\"n\": 3}\n{}", id + "\x04{\"n\": 3}|line 2: the value cannot be encoded"},
 		"first message":             {Schemas{}, registry{"t-value": 5}, "", "", `{"n":3}`, id + "\x05\x00\x08\x03|"},
 		"message of the topic":      {Schemas{}, registry{"t-value": 5}, "", id + "\x05\x04\x02\x00\x10\x01", `{"m":3}`, id + "\x05\x04\x02\x00\x10\x03|"},
-		"file, id of the topic":     {Schemas{}, nil, first, id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
+		"file, id of the topic":     {Schemas{}, nil, first, id + "\x01\x02", `{"n":3}`, "line 1: the value gets the schema id 1 of other records; if the file is"},
 		"file of an older version":  {Schemas{}, newest, first, id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
 		"file of another schema":    {Schemas{}, nil, first, id + "\x02\x02\x00", `{"n":3}`, "line 1: no schema for the value: the newest values"},
 		"file that is unregistered": {Schemas{}, newest, first, "", `{"n":3}`, "line 1: no schema for the value: schema 2: it is another schema"},

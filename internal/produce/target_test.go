@@ -95,12 +95,12 @@ func TestNumbersOfAnEdit(t *testing.T) {
 	for _, c := range []struct{ original, rest, want string }{
 		{`[{"n":1,"p":10.50},{"n":1,"p":3.0}]`, `"value":[{"n":3,"p":10.5},{"n":1,"p":3}]`, `|[{"n":3,"p":10.50},{"n":1,"p":3.0}]|`},
 		{`[1.0,2.50,3]`, `"value":[3,2.5]`, `|[3,2.50]|`},
-		{`{"p":1.123456789012345678}`, `"value":{"p":"1.1234567890123457"}`, "has made text of it"},
+		{`{"p":1.123456789012345678}`, `"value":{"p":"1.1234567890123457"}`, ", which the "},
 		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},` + longKey, `|{"id":1234567890123456789}|`},
-		{`{"n":1}`, `"value":{"n":"1234567890123456800"},` + longKey, "has made text of it"},
+		{`{"n":1}`, `"value":{"n":"1234567890123456800"},` + longKey, ", which the "},
 		{`{"a": 1, "b": 2}`, `"value":{"b":2,"a":1}`, "their order stays as in valueRaw"},
 		{`{"p":3.0}`, `"value":{"order":{"p":3}}`, "the edit has 3 instead of 3.0"},
-		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},"headers":[{"key":"id","value":"1234567890123456800"}]`, "has made text of it"},
+		{`{"id":1234567890123456789}`, `"value":{"id":1234567890123456800},"headers":[{"key":"id","value":"1234567890123456800"}]`, ", which the "},
 	} {
 		line := fmt.Sprintf(`{"valueFormat":"JSON","valueRaw":%q,%s}`, base64.StdEncoding.EncodeToString([]byte(c.original)), c.rest)
 		if got := readAll(line, InputOptions{Format: JSON, Target: &Target{Partitions: 1, Partition: -1}}, valueOf); !strings.Contains(got, c.want) {

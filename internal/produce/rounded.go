@@ -1,0 +1,183 @@
+package produce
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/value/walk"
+)
+
+// checkNumbers returns an error if the key, the value or a header of a line has a number that a tool has rounded, or may have.
+// It runs after compare has restored those at their own paths.
+func (in *Input) checkNumbers(all []*field) error {
+	hasLong := func(f *field) bool { return f.isRounded || mayHaveLong(f.before) || mayHaveLong(f.json) }
+	if in.ExactNumbers || !slices.ContainsFunc(all, hasLong) {
+		return nil
+	}
+	const hint = "use a tool that keeps long numbers, such as jq 1.7, and confirm it with --exact-numbers"
+	known := originalsIn(all)
+	for _, f := range all {
+		if bytes.Equal(f.json, f.before) {
+			continue
+		}
+		in.learnExact(f)
+		for _, n := range numeralsIn(nil, f.json, numeral{}) {
+			near, isEqual := walk.Rounded(n.text)
+			switch exact := known.rounded[string(near)]; {
+			case !isEqual, known.own[ownNumeral{f, string(near), n.inString}]:
+			case exact != "":
+				return fmt.Errorf("a tool has rounded %s to %s, which the %s has; %s", exact, n.text, f.label(), hint)
+			case n.looksRounded() && !known.exact[string(near)] && !in.exactPlaces[n.placeIn(f)] && !(n.inString && f.isPrintedHeader):
+				return fmt.Errorf("the %s has %s, which looks as if jq 1.6 or JavaScript had rounded it; %s", f.label(), n.text, hint)
+			}
+		}
+	}
+	return nil
+}
+
+// originals are the numbers that the fields of a line had before any tool, by their rounded forms.
+type originals struct {
+	rounded map[string]string // those that no double holds
+	exact   map[string]bool   // the others
+	own     map[ownNumeral]bool
+}
+
+// ownNumeral is a number that a double holds, and that a field already had.
+type ownNumeral struct {
+	field    *field
+	near     string
+	inString bool
+}
+
+func originalsIn(all []*field) originals {
+	o := originals{map[string]string{}, map[string]bool{}, map[ownNumeral]bool{}}
+	for _, f := range all {
+		for _, n := range numeralsIn(nil, f.before, numeral{}) {
+			if near, isEqual := walk.Rounded(n.text); isEqual {
+				o.exact[string(near)], o.own[ownNumeral{f, string(near), n.inString}] = true, true
+			} else if !n.inString || !isShort(plainly(n.text)) { // few tools convert strings, and short numbers occur by chance
+				o.rounded[string(near)] = string(n.text)
+			}
+		}
+		if !f.isRounded {
+			continue
+		}
+		for _, n := range numeralsIn(nil, f.shown, numeral{}) {
+			if near, isEqual := walk.Rounded(n.text); isEqual && !n.inString {
+				o.rounded[string(near)] = "a number of the " + f.name
+			}
+		}
+	}
+	return o
+}
+
+// place is where a tool treats all integers alike: outside the strings of the keys or the values, or in the strings of a member.
+type place struct {
+	field, member        string
+	inString, isEmbedded bool
+}
+
+// learnExact notes the places that have an integer which no double holds. Without that, about one in 250 ids with 19 digits
+// would stop the input.
+func (in *Input) learnExact(f *field) {
+	const mostPlaces = 10_000 // the names of members can be data
+	for _, n := range numeralsIn(nil, f.shown, numeral{}) {
+		if at := n.placeIn(f); !in.exactPlaces[at] && n.isInteger() && len(in.exactPlaces) < mostPlaces {
+			if _, isEqual := walk.Rounded(n.text); !isEqual {
+				in.exactPlaces[at] = true
+			}
+		}
+	}
+}
+
+// numeral is a number in JSON or in one of its strings, without its sign.
+type numeral struct {
+	text       []byte
+	member     []byte // the last name before its string, or nil
+	inString   bool
+	isEmbedded bool // it is a number of the JSON in a string
+	isWhole    bool // it is all of its string or of its field
+	isInWord   bool // such as a hash
+}
+
+func (n *numeral) isInteger() bool { return !bytes.ContainsAny(n.text, ".eE") }
+
+func (n *numeral) placeIn(f *field) place {
+	return place{f.label(), string(n.member), n.inString, n.isEmbedded}
+}
+
+// looksRounded reports whether a number that a double holds looks like a long integer after a tool has rounded it.
+func (n *numeral) looksRounded() bool {
+	const exactBelow = 1 << 53
+	// Text has to look more like it, because times such as 20260102030405060 and round amounts are common there.
+	const leastDigits, leastSignificant = 18, 15
+	isOfTool := n.isInteger() && n.text[0] != '0' || bytes.Contains(n.text, []byte("e+")) // none writes 6e23 or 6E+23
+	isByChance := n.isInWord || len(n.text) < leastDigits || len(bytes.TrimRight(n.text, "0")) < leastSignificant
+	return isOfTool && (&walk.Node{Text: n.text}).Number() >= exactBelow && !(n.inString && !n.isEmbedded && isByChance)
+}
+
+var numeralSyntax = lazy.Compile(`\d+(\.\d+)?(e[-+]\d+)?`)
+
+// numeralsIn appends the numbers of some JSON that can be long or rounded. The JSON is in the string of outer, if that has one.
+func numeralsIn(all []numeral, text []byte, outer numeral) []numeral {
+	var member []byte
+	for at := 0; at < len(text); at++ {
+		if c := text[at]; c != '"' && !isDigit(c) {
+			continue
+		}
+		node, n := walk.Scan(text, at), outer
+		if at += len(node.Text) - 1; node.Kind() == "number" {
+			n.text, n.isEmbedded, n.isWhole = node.Text, n.inString, len(node.Text) == len(bytes.TrimPrefix(text, []byte("-")))
+			if n.isWhole || mayHaveLong(n.text) {
+				all = append(all, n)
+			}
+			continue
+		}
+		if n.inString = true; firstByte(text[at+1:]) == ':' {
+			member = node.Text
+		} else {
+			n.member = member
+		}
+		if mayHaveLong(node.Text) || isDigit(node.Text[1]) || node.Text[1] == '-' {
+			all = numeralsInString(all, []byte(node.Unquote()), n)
+		}
+	}
+	return all
+}
+
+func numeralsInString(all []numeral, text []byte, n numeral) []numeral {
+	if isJSON(text) {
+		return numeralsIn(all, text, n)
+	}
+	isLetter := func(at int) bool { return at >= 0 && at < len(text) && text[at]|0x20-'a' < 26 }
+	for _, span := range numeralSyntax().FindAllIndex(text, -1) {
+		n.text, n.isInWord = text[span[0]:span[1]], isLetter(span[0]-1) || isLetter(span[1])
+		if n.isWhole = len(n.text) == len(bytes.TrimPrefix(text, []byte("-"))); n.isWhole || mayHaveLong(n.text) {
+			all = append(all, n)
+		}
+	}
+	return all
+}
+
+func isDigit(c byte) bool { return c-'0' < 10 }
+
+// mayHaveLong reports quickly whether a text can have a number that is not short, or that has a positive exponent.
+func mayHaveLong(text []byte) bool {
+	const least = len("9007199254740992")
+	for end, run := least-1, 0; end < len(text); end, run = end+least-run, 0 {
+		for ; isDigit(text[end-run]) || text[end-run] == '.'; run++ {
+			if run == least-1 {
+				return true
+			}
+		}
+	}
+	for at := bytes.IndexByte(text, '+'); at >= 0; at = bytes.IndexByte(text, '+') {
+		if at > 1 && text[at-1] == 'e' && isDigit(text[at-2]) {
+			return true
+		}
+		text = text[at+1:]
+	}
+	return false
+}

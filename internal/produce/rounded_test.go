@@ -1,0 +1,116 @@
+package produce
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value/walk"
+)
+
+// TestRoundedIDIsStoredNowhere lets a tool that rounds numbers put the id of a record into each part, under each flag.
+func TestRoundedIDIsStoredNowhere(t *testing.T) {
+	values, reader := decoderOf(texts{"other", []string{first}})
+	_, plain := decoderOf(nil)
+	random := rand.New(rand.NewPCG(14, 15))
+	for range 2000 {
+		id := (1<<54)<<random.IntN(8) + random.Int64N(1<<53)
+		exact := strconv.FormatInt(id, 10)
+		rounded := string(plainly([]byte(exact)))
+		if rounded == exact {
+			continue
+		}
+		originals := [][]byte{
+			fmt.Appendf(nil, `{"n":%d}`, id), fmt.Appendf(nil, `{"n":%d,"m":%s}`, id, rounded), fmt.Appendf(nil, `{"n":"%d"}`, id),
+			binary.AppendVarint([]byte{0, 0, 0, 0, 1}, id),
+		}
+		m := membersOfRecord(t, reader, content.Record{Topic: "source", Key: []byte("k"), Value: originals[random.IntN(len(originals))]})
+		if _, passed := walk.Normal(m["value"].(json.RawMessage)); passed != nil {
+			m["value"] = json.RawMessage(passed)
+		}
+		o := InputOptions{Target: &Target{Topic: "t", Partitions: 1, Partition: -1}, Decoder: plain}
+		if flag := random.IntN(3); flag == 0 {
+			o.Decoder, o.Schemas.Decoder = reader, values
+		} else {
+			o.Verbatim = flag == 1
+		}
+		if _, line, err := m.next(t, o); err != nil {
+			t.Fatalf("%s: %v", line, err)
+		}
+		forms := []any{json.Number(rounded), rounded, "order-" + rounded, members{rounded: 1}, `{"id":` + rounded + "}"}
+		if form := forms[random.IntN(len(forms))]; random.IntN(2) == 0 {
+			m["key"] = form
+		} else {
+			m["headers"] = []members{{"key": "h", "value": form}}
+		}
+		if _, line, err := m.next(t, o); err == nil || !strings.Contains(err.Error(), "has rounded") {
+			t.Fatalf("%s: %v", line, err)
+		}
+	}
+}
+
+func TestNewLongNumbers(t *testing.T) {
+	const exact, rounded = "1234567890123456789", "1234567890123456800"
+	for _, c := range []struct {
+		values    string // E is exact, and R rounded
+		isRefused bool
+	}{
+		{`{"id":R}`, true},
+		{`[-R]`, true},
+		{`{"id":"R"}`, true},
+		{`{"payload":"{\"id\":R}"}`, true},
+		{`{"payload":"{\u0022id\u0022:R}"}`, true},
+		{`{"trace":"E","payload":"{\"id\":R,\"trace\":\"E\"}"}`, true},
+		{`{"trace":"E","id":R}`, true},
+		{`{"amount":1.123456789012345678,"id":R}`, true},
+		{`{"id":E} {"other":R}`, false},
+		{`{"id":"E"} {"id":"R"}`, false},
+		{`["20260102030405060","1000000000000000000","aRb","0R",0.3333333333333333]`, false},
+	} {
+		lines := strings.Fields(strings.NewReplacer("E", exact, "R", rounded).Replace(c.values))
+		inputs := map[Format]string{Lines: strings.Join(lines, "\n"), JSON: `{"value":` + strings.Join(lines, "}\n"+`{"value":`) + "}"}
+		for format, text := range inputs {
+			for _, o := range []InputOptions{{}, {Verbatim: true}, {ExactNumbers: true}} {
+				o.Format, o.Target = format, &Target{Topic: "t", Partitions: 1}
+				got, isRefused := readAll(text, o, valueOf), c.isRefused && !o.ExactNumbers
+				if isRefused && !strings.HasPrefix(got, "line 1: the value has "+rounded) || !isRefused && got != strings.Join(lines, "|")+"|" {
+					t.Errorf("%s, %+v: got %s", text, o, got)
+				}
+			}
+		}
+	}
+	checkInputs(t, []inputCase{
+		{Lines, InputOptions{Separator: ":"}, exact + `:{"id":` + rounded + "}", "line 1: the value has " + rounded},
+		{Lines, InputOptions{Separator: ":"}, rounded + ":a", "line 1: the key has " + rounded},
+		{Lines, InputOptions{Separator: ":"}, "order-" + rounded + ":{}", "line 1: the key has " + rounded},
+		{Lines, InputOptions{}, "order " + rounded, "order " + rounded + "|"},
+		{JSON, InputOptions{}, `{"headers":[{"key":"trace","value":"` + rounded + `"}],` + printed(nil, `"`+rounded+`"`)[1:], `"` + rounded + `"|`},
+	})
+}
+
+func TestEachNumberIsRestoredAlone(t *testing.T) {
+	const original = `{"id":1234567890123456789,"amount":1.123456789012345678,"status":"NEW"}`
+	for _, status := range []string{"NEW", "FIXED"} {
+		want := strings.Replace(original, "NEW", status, 1)
+		line := strings.Replace(printed(nil, original), original, roundDecimals(want), 1)
+		if got := readAll(line, InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1}}, valueOf); !strings.HasSuffix(got, "|"+want+"|") {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestMayHaveLong(t *testing.T) {
+	for before := range 40 {
+		for digits := range 20 {
+			text := strings.Repeat("12 ", 20)[60-before:] + strings.Repeat("7", digits)
+			if mayHaveLong([]byte(text)) != (digits >= 16) || mayHaveLong([]byte(text+", 1234")) != (digits >= 16) {
+				t.Errorf("wrong for %q", text)
+			}
+		}
+	}
+}

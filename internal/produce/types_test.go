@@ -1,0 +1,105 @@
+package produce
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
+)
+
+// TestBranchesMoveWithTheirElements edits arrays whose elements differ beside their unions. A line gives the bytes that its user
+// intends, or an error.
+func TestBranchesMoveWithTheirElements(t *testing.T) {
+	union := lookAlikes()[:2]
+	values, d := decoderOf(texts{"value", []string{fmt.Sprintf(`{"type":"array","items":{"type":"record","name":"Entry",
+		"fields":[{"name":"n","type":"int"},{"name":"event","type":[%s,%s]}]}}`, union[0].schema, union[1].schema)}})
+	type entry struct{ n, branch, id int }
+	encode := func(all []entry) (list []members, data []byte) {
+		data = []byte{0, 0, 0, 0, 1, byte(2 * len(all))}
+		for _, e := range all {
+			list, data = append(list, members{"n": e.n, "event": members{"id": e.id}}), append(data, byte(2*e.n), byte(2*e.branch), byte(2*e.id))
+		}
+		return list, append(data, 0)
+	}
+	random := rand.New(rand.NewPCG(16, 17))
+	for range 1000 {
+		var all []entry
+		for n := range 2 + random.IntN(3) {
+			all = append(all, entry{n, random.IntN(2), random.IntN(2)})
+		}
+		_, original := encode(all)
+		at, other, kind := random.IntN(len(all)), random.IntN(len(all)), random.IntN(6)
+		switch kind {
+		case 0:
+			all[at].n = 9
+		case 1:
+			all[at] = all[other]
+		case 2:
+			all = slices.Delete(all, at, at+1)
+		case 3:
+			all = slices.Insert(all, at, all[other])
+		default:
+			random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+			all[at].n += 10 * (kind - 4)
+			all[at].id += random.IntN(2) * (kind - 4)
+		}
+		m := membersOfRecord(t, d, content.Record{Topic: "source", Value: original})
+		var want []byte
+		m["value"], want = encode(all)
+		r, line, err := m.next(t, InputOptions{Target: &Target{Topic: "t", Partitions: 1}, Decoder: d, Schemas: Schemas{Decoder: values}})
+		if err != nil && kind == 0 || err == nil && !bytes.Equal(r.Value, want) {
+			t.Fatalf("% x\n%s\n got % x, %v\nwant % x", original, line, r.Value, err, want)
+		}
+	}
+}
+
+func topicWith(values ...string) *Target {
+	t := &Target{Topic: "t", Partitions: 1}
+	for _, v := range values {
+		t.Newest = append(t.Newest, content.Record{Topic: "t", Value: []byte(v)})
+	}
+	return t
+}
+
+func TestTopicWithSeveralTypes(t *testing.T) {
+	const id = "\x00\x00\x00\x00"
+	values, _ := decoderOf(texts{"none", []string{lookAlikes()[0].schema, lookAlikes()[1].schema, first}})
+	for line, want := range map[string]string{
+		`{"value":{"id":2}}`:                             `several types of the topic: shop.Paid and shop.Refunded; name it with --input json and "valueType":"shop.Paid"`,
+		`{"value":{"n":2}}`:                              `it fits A; name it with --input json and "valueType":"A"`,
+		`{"value":{"id":2},"valueType":"shop.Refunded"}`: id + "\x02\x04|",
+		`{"value":{"id":2},"valueType":"Paid"}`:          id + "\x01\x04|",
+		`{"value":{"id":2},"valueSchemaId":"2"}`:         id + "\x02\x04|",
+		`{"value":{"id":2},"valueType":"shop.Sent"}`:     "it has another type, shop.Sent; valueSchemaId names",
+	} {
+		o := InputOptions{Format: JSON, Target: topicWith(id+"\x01\x02", id+"\x02\x02", id+"\x03\x02"), Schemas: Schemas{Decoder: values}}
+		if got := readAll(line, o, valueOf); !strings.Contains(got, want) {
+			t.Errorf("%s:\n got %q\nwant %q", line, got, want)
+		}
+	}
+}
+
+func TestFileWithTheIDOfTheTopic(t *testing.T) {
+	const id = "\x00\x00\x00\x00\x05"
+	files := load(t, `{"type":"record","name":"A","fields":[{"name":"n","type":["null","int",{"type":"record","name":"B","fields":[]}]},
+		{"name":"s","type":{"type":"enum","name":"S","symbols":["NEW","CANCELLED","PAID"]}}]}`)
+	for _, c := range []struct {
+		line, want string
+		id         value.ID
+	}{
+		{line: `{"n":3,"s":"NEW"}`, want: "--registry checks that|" + id + "\x02\x06\x00|"},
+		{line: `{"n":3,"s":"PAID"}`, want: `the value has the symbol "PAID", but none of the newest records with schema 5 has`},
+		{line: `{"n":{},"s":"NEW"}`, want: "the value has the branch B, but none"},
+		{`{"n":3,"s":"PAID"}`, id + "\x02\x06\x04|", value.ID{Kind: value.Number, Number: 5}},
+	} {
+		o := InputOptions{Target: topicWith(id + "\x02\x02\x00"), Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: files}), ID: c.id}}
+		if got := readAll(c.line, o, valueOf); !strings.Contains(got, c.want) {
+			t.Errorf("%s:\n got %q\nwant %q", c.line, got, c.want)
+		}
+	}
+}
