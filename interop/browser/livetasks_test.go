@@ -56,11 +56,16 @@ func TestLiveDetails(t *testing.T) {
 	const shown = "[...document.querySelectorAll('.problems dl')].filter(e => e.checkVisibility()).length"
 	p.WaitText(".problems .verdict", "need attention")
 	p.Wait(shown + " == 0")
-	p.Click(".problems summary")
+	p.Wait("[...document.querySelectorAll('.thumbnail')].filter(e => e.checkVisibility()).length == 2")
+	p.Click(".problems .thumbnail")
 	p.Wait(shown + " == 1")
 	add(scene.Record(t, codec, "till produce receipts/0 n=3"))
 	p.WaitText(".l-overview", "receipts")
 	p.Wait(shown + " == 1")
+	p.Click(".problems .explain summary")
+	add(scene.Record(t, codec, "till produce coupons/0 n=3"))
+	p.WaitText(".l-overview", "coupons")
+	p.Wait(shown + " == 2")
 }
 
 // TestLiveTimeline follows a client to its pictures, which an address restores, and checks them on a phone and with axe-core.
@@ -69,7 +74,8 @@ func TestLiveTimeline(t *testing.T) {
 	tool.Require(t, err)
 	v := overview(t)
 	wantAccessible(t, v.Page, axe)
-	v.click(".problems [href$='client=app']")
+	v.click(".problems .explain summary")
+	v.click(".problems .explain [href$='client=app']")
 	v.WaitText(".l-focus", "Client app")
 	v.Eval("location.reload()", nil)
 	v.WaitText(".timeline>div", "time of an average request")

@@ -47,15 +47,15 @@ func picturesOfDemo(t *testing.T) {
 	p.Size(1360, 810)
 	p.Scheme("light")
 	p.WaitText("#l-panel .problems article", "analytics")
-	p.WaitText("#l-panel .problems", "format")
+	p.WaitText("#l-panel .problems", "poison pill")
 	p.Wait("document.querySelectorAll('.problems article:is(.error,.warning)').length == 2")
 	p.Eval("document.querySelectorAll('.problems details').forEach(d => d.open = false)", nil)
 	store(t, "ui.png", p.Screenshot(810))
 
 	p.Click("#l-sibling")
 	p.WaitText("#l-panel", "is stuck")
-	p.Wait("/lag [5-9]\\d/.test(document.querySelector('.picture').textContent)") // so that the picture shows it
-	p.Eval("document.querySelectorAll('.problems article details').forEach(d => d.open = true)", nil)
+	p.Wait("/lag [5-9]\\d/.test(document.querySelector('.problems').textContent)") // so that the picture shows it
+	p.Eval("document.querySelectorAll('.problems article>details').forEach(d => d.open = true)", nil)
 	store(t, "demo.png", p.Screenshot(810))
 }
 

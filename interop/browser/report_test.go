@@ -37,7 +37,7 @@ func TestReportNeedsNoClick(t *testing.T) {
 	p := openReport(t, open(t))
 	p.Size(1440, 900)
 	p.WaitText(".course", "17:46:31, ongoing")
-	p.Wait("document.querySelector('#incident-1 .picture').getBoundingClientRect().bottom < 900")
+	p.Wait("document.querySelector('article .picture').getBoundingClientRect().bottom < 900")
 	p.Wait("[...document.querySelectorAll('article.warning :is(.facts, .picture)')].filter(e => e.checkVisibility()).length == 4")
 	p.Wait("document.scripts.length == 0 && !document.querySelector('[src], link')")
 	wantAccessible(t, p, axe)

@@ -43,7 +43,7 @@ func (s *shop) terminal(t *testing.T) {
 		{"3 / clicks Enter r", `Records of clicks.*have the key tenant-0`},
 		{"2 Enter", `Lag since.*billing-1 +127.0.0.1 +40 +payments/0.*payments/0 +20 +60 +40`},
 		{"4 Enter", `DISK USED`},
-		{"1 / billing Enter", `Group "billing".*r record `},
+		{"1 / billing Enter", `billing .*Fix .*r record `},
 		{"r", `Value \(text\) *\n<payment/>`},
 		{"Tab", `\n0000 .*value bytes = "<payment/>"`},
 		{"Escape", `What was checked`},

@@ -24,6 +24,9 @@ type Recorder struct {
 	// Span is the time that it covers at least before it drops old samples; 0 is for ever.
 	Span     time.Duration
 	Clusters []*model.Cluster
+	// Past is an estimate of the time before the first sample, or nil. Data does not include it. It is dropped
+	// with that sample.
+	Past *Data
 
 	start, next time.Time // of the first and the next sample
 	step        time.Duration
@@ -127,7 +130,7 @@ func (r *Recorder) halve() {
 // drop removes the first samples, and makes room by removing what has no later ones.
 func (r *Recorder) drop(n int) {
 	r.start, r.samples = r.start.Add(time.Duration(n)*r.step), max(r.samples-n, 0)
-	r.isCut = true
+	r.isCut, r.Past = true, nil
 	r.each(func(k key, t *track) {
 		for stage, all := range t.lines {
 			t.lines[stage] = slices.Delete(all, 0, min(n, len(all)))

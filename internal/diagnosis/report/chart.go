@@ -29,6 +29,17 @@ func (r *Report) Chart() *chart.Data {
 	return r.recorder.Data(r.router.IDs)
 }
 
+// PastChart returns the partitions in the last history in the background, which has the onsets of incidents that are
+// older than Chart. It is nil without one.
+func (r *Report) PastChart() *chart.Data {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.recorder == nil {
+		return nil
+	}
+	return r.recorder.Past
+}
+
 // record adds an exchange to the Report of its cluster, and to the history.
 func (r *Report) record(part *Report, x *traffic.Event) {
 	for _, p := range r.parts[len(r.recorder.Clusters):] {

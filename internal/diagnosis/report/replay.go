@@ -114,6 +114,9 @@ func (r *Report) addHistory(h *traffic.History) {
 	}
 	if h.Background {
 		r.historyRemarks = r.differingRemarks(p)
+		if r.recorder != nil && r.history == nil {
+			r.recorder.Past = p.Lines(func(string) bool { return true })
+		}
 		return
 	}
 	if p.Differing != nil {

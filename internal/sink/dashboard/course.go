@@ -1,12 +1,15 @@
 package dashboard
 
 import (
+	"math"
 	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lists"
 )
 
 // course is the incidents of a Ticket on one axis of time.
@@ -20,8 +23,8 @@ type course struct {
 // bar is the time of an incident. Its position and width are in percent.
 type bar struct {
 	Severity, Text, Times string
-	Anchor                string // "" for an incident that is summarized
-	At, Width             float64
+	Anchor                string  // "" for an incident that is summarized
+	At, Width             float64 // 0 if it is outside of the axis
 }
 
 func anchorOf(incident int) string { return "incident-" + strconv.Itoa(incident+1) }
@@ -38,44 +41,72 @@ func (a artist) courseOf(o *finding.Overview) *course {
 	if all == nil {
 		return nil
 	}
-	axis := artist{Data: &chart.Data{Start: a.Start, End: a.End, Step: time.Millisecond}}
-	if earliest, _ := a.spanOf(&all[0].Incident); earliest.Before(axis.Start) {
-		axis.Start = earliest
-	}
+	axis := a.axisFor(all)
 	c := &course{Period: period(axis.Start, axis.End), Ticks: axis.picture("", nil).Ticks, More: more}
-	clock := func(t time.Time) string { return words.ClockBefore(t.In(a.End.Location()), a.End) }
 	for _, in := range all {
 		from, to := a.spanOf(&in.Incident)
-		b := bar{Severity: in.Severity.String(), Text: in.Summary(), Times: in.Times(clock)}
+		b := bar{Severity: in.Severity.String(), Text: in.Summary(), Times: in.Times(in.Course.Clock)}
 		if in.Index >= 0 {
 			b.Anchor = anchorOf(in.Index)
 		}
-		b.Width = max(percent(float64(to.Sub(from)), float64(axis.length())), leastWidth)
-		b.At = min(axis.at(from), 100-b.Width)
+		if !to.Before(axis.Start) && !from.After(axis.End) {
+			b.Width = max(math.Round(100*(axis.at(to)-axis.at(from)))/100, leastWidth)
+			b.At = min(axis.at(from), 100-b.Width)
+		}
 		c.Bars = append(c.Bars, b)
 	}
 	return c
 }
 
+// axisFor returns an artist for the time of the errors and warnings, or else of all incidents, with a margin.
+func (a artist) axisFor(all []finding.Dated) artist {
+	const leastMargin, marginsInLength = 5 * time.Second, 10
+	if serious := lists.Where(all, func(in finding.Dated) bool { return in.Severity > finding.Notice }); len(serious) > 0 {
+		all = serious
+	}
+	from, to := a.spanOf(&all[0].Incident) // it has the first onset
+	for i := range all {
+		_, until := a.spanOf(&all[i].Incident)
+		to = model.Later(to, until)
+	}
+	margin := max(to.Sub(from)/marginsInLength, leastMargin)
+	axis := &chart.Data{Start: from.Add(-margin), End: to.Add(margin), Step: time.Millisecond}
+	if axis.End.After(a.End) { // it must not show a time that kscope has not seen
+		axis.End = model.Later(a.End, to)
+	}
+	if axis.Start.Before(a.Start) && !from.Before(a.Start) {
+		axis.Start = a.Start
+	}
+	return artist{Data: axis}
+}
+
 // Fact is a figure of an incident.
 type Fact struct{ Label, Text string }
 
-// factsOf returns when an incident was, and what it has cost. A value that is unknown is left out.
-func (a artist) factsOf(in *finding.Incident) (all []Fact) {
+// factsOf returns when an incident was, and what it has cost. It leaves out what is unknown, or in the headline.
+func factsOf(in *finding.Incident) (all []Fact) {
 	add := func(holds bool, label, text string) {
 		if holds {
 			all = append(all, Fact{label, text})
 		}
 	}
-	from, to := a.spanOf(in)
 	c := &in.Course
-	add(!c.IsZero(), "From", words.ClockBefore(from, a.End))
-	add(!c.IsZero() && !c.End.IsZero(), "To", words.ClockBefore(to, a.End))
-	add(!c.IsZero() && c.End.IsZero(), "Ongoing at", words.ClockBefore(to, a.End))
-	add(c.Length() >= time.Second, "Duration", words.Duration(c.Length()))
-	add(c.Lost > 0, "Records affected", words.Number(c.Lost))
+	if c.IsZero() {
+		return nil
+	}
+	add(!c.IsOlder, "From", c.Clock(c.Onset))
+	add(c.IsOlder, "From", c.Clock(c.Onset)+" or earlier")
+	add(!c.End.IsZero(), "To", c.Clock(c.End))
+	add(c.End.IsZero(), "Ongoing at", c.Clock(c.Seen))
+	add(c.Length() >= time.Second && !in.IsTimed && !c.IsOlder, "Duration", words.Duration(c.Length()))
 	add(c.Peak.Lag > 0, "Highest lag", words.Count(c.Peak.Lag, "record"))
 	add(c.Peak.Wait >= time.Second, "Longest time lag", words.Duration(c.Peak.Wait))
-	add(c.EndText() != "", "Ended by", c.EndText())
+	add(c.Lost > 0, "Records affected", words.Number(c.Lost))
 	return all
+}
+
+// linesBesideFacts returns the short form of an incident without the sentence that has the same figures as factsOf.
+func linesBesideFacts(in finding.Incident) []finding.Line {
+	in.Course.Onset = time.Time{}
+	return in.Short(false).Lines
 }

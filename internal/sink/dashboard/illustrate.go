@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/chart"
@@ -16,30 +18,46 @@ import (
 )
 
 // mostIllustrated is the number of incidents that get a picture on a live page.
-const mostIllustrated = 10
+const mostIllustrated = 25
 
-// Illustrate adds the pictures of the incidents, from a report that keeps its history.
-func (p *Problems) Illustrate(r *report.Report) { p.illustrate(artistOf(r), nil, mostIllustrated) }
-
-func (p *Problems) illustrate(a artist, moments []report.Moment, most int) {
-	shown, _ := first(p.Incidents, most)
-	p.pictures = nil
-	for i := range shown {
-		picture := a.incident(&shown[i], moments)
-		isSame := func(o *Picture) bool { return o != nil && picture != nil && o.Title == picture.Title }
-		if slices.ContainsFunc(p.pictures, isSame) && shown[i].Period.Start.IsZero() { // past incidents have their own marks
-			picture = nil
-		}
-		p.pictures = append(p.pictures, picture)
-	}
+// Album draws the pictures of a live page. It keeps those of incidents that are over, because the report drops its
+// samples after some time. The zero value is empty, and it is safe for concurrent use.
+type Album struct {
+	mu   sync.Mutex
+	kept map[ending]*Picture
 }
 
-// Picture returns that of the incident with an index, or nil.
-func (p Problems) Picture(i int) *Picture {
-	if i >= len(p.pictures) {
-		return nil
+// ending identifies an incident that is over.
+type ending struct {
+	key string
+	at  int64
+}
+
+// Illustrate adds the pictures of the incidents, from a report that keeps its history.
+func (b *Album) Illustrate(p *Problems, r *report.Report) {
+	a, kept := illustratorOf(r), map[ending]*Picture{}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	shown, _ := first(p.Incidents, mostIllustrated)
+	p.pictures = make([]*Picture, len(shown))
+	for i := range shown {
+		c := &shown[i].Course
+		key := ending{KeyOf(&shown[i]), c.End.UnixMilli()}
+		// Shortly after the end, new samples still show the recovery.
+		const recovery = time.Minute
+		if p.pictures[i] = b.kept[key]; p.pictures[i] == nil || !c.Onset.Before(a.Start) || a.End.Sub(c.End) < recovery {
+			p.pictures[i] = a.incident(&shown[i], nil)
+		}
+		if p.isAsked && !c.End.IsZero() {
+			kept[key] = p.pictures[i]
+		}
 	}
-	return p.pictures[i]
+	b.kept = kept
+}
+
+// illustratorOf returns the artist for the pictures of incidents.
+func illustratorOf(r *report.Report) artist {
+	return artist{Data: r.Chart(), past: r.PastChart(), findings: r.WithEnded(), hasNoLag: true}
 }
 
 // noticeable is the delay from which the time of a client can show something about an incident.
@@ -47,14 +65,21 @@ const noticeable = 50 * time.Millisecond
 
 // incident returns the curves of what an incident harms, or else its client if that is slow, or nil.
 func (a artist) incident(in *finding.Incident, moments []report.Moment) *Picture {
+	harm := harmOf(in)
+	a = a.reducedTo(harm, &in.Course)
+	if end := in.Course.End; !end.IsZero() && end.Before(a.Start) {
+		return nil // the samples are of a later time
+	}
 	a = a.around(in)
 	marks, legend := a.marksOf(in, moments)
 	var picture *Picture
-	switch harmed := a.harmedBy(in); {
+	switch harmed := a.harmedBy(harm); {
 	case len(harmed) > 1:
 		picture = a.flow(harmed, marks)
+		picture.Outline = a.outlineOf(chart.Total(harmed))
 	case len(harmed) == 1:
 		picture = a.partition(harmed[0], marks)
+		picture.Outline = a.outlineOf(harmed[0])
 	default:
 		i := slices.IndexFunc(a.Clients, func(c *chart.Client) bool {
 			return c.Name == in.Subject.Client && allows(in.Subject.Host, c.Host) && chart.Sum(c.Steps).Delay() >= noticeable
@@ -72,46 +97,115 @@ func (a artist) incident(in *finding.Incident, moments []report.Moment) *Picture
 
 // around returns an artist for the time of an incident and some more, so that a brief one shows in a long history.
 func (a artist) around(in *finding.Incident) artist {
-	if in.Period.Start.IsZero() {
+	if in.Course.IsZero() || !a.Asked {
 		return a
 	}
-	const leastSteps = 20
+	const leastSteps = 12
 	from, to := a.spanOf(in)
-	margin := max(to.Sub(from), leastSteps*a.Resolution())
+	margin := max(to.Sub(from)/3, leastSteps*a.Resolution())
 	a.Data = a.Between(from.Add(-margin), to.Add(margin))
 	return a
 }
 
-// harmedBy returns the partitions of the group and topic that an incident harms most. For an incident about some
-// records or without a group, that is a single partition.
-func (a artist) harmedBy(in *finding.Incident) []*chart.Partition {
-	var worst *chart.Partition
-	for _, p := range a.Partitions {
-		if in.Kind >= finding.Harm && concerns(&in.Finding, p) && (worst == nil || p.Lag() > worst.Lag()) {
-			worst = p
-		}
+// harmOf returns the finding of an incident whose records a picture shows, or nil.
+func harmOf(in *finding.Incident) *finding.Finding {
+	if in.Kind >= finding.Harm {
+		return &in.Finding
 	}
-	if worst == nil {
+	if i := slices.IndexFunc(in.Effects, func(f finding.Finding) bool { return f.Kind >= finding.Harm }); i >= 0 {
+		return &in.Effects[i]
+	}
+	return nil
+}
+
+// reducedTo returns an artist with only the partitions that a finding is about, and with their past if the course of its
+// incident needs that. The finding may be nil.
+func (a artist) reducedTo(harm *finding.Finding, c *finding.Course) artist {
+	isHarmed := func(p *chart.Partition) bool {
+		if harm == nil || !concerns(harm, p) {
+			return false
+		}
+		return harm.Peaks == nil || slices.ContainsFunc(harm.Peaks, func(peak finding.FlowPeak) bool { return peak.Topic == p.Topic })
+	}
+	reduced := func(all chart.Data) *chart.Data {
+		all.Partitions = lists.Where(all.Partitions, isHarmed)
+		return &all
+	}
+	if a.Data = reduced(*a.Data); a.past != nil && !c.IsZero() && c.Onset.Before(a.Start) {
+		a.Data = reduced(*a.past).Between(c.Onset.Add(-max(c.Length()/2, time.Minute)), a.past.End).Then(a.Data)
+	}
+	return a
+}
+
+// harmedBy returns the partitions of the group that a finding harms. For one about some records or without a group,
+// that is only the partition with the most lag.
+func (a artist) harmedBy(harm *finding.Finding) []*chart.Partition {
+	if len(a.Partitions) == 0 {
 		return nil
 	}
-	if in.Subject.Group == "" || len(in.Offsets) > 0 || !isMeasured(worst) {
-		return []*chart.Partition{worst}
+	if all := lists.Where(a.Partitions, isMeasured); harm.Subject.Group != "" && len(harm.Offsets) == 0 && len(all) > 0 {
+		return all
 	}
-	return slices.DeleteFunc(slices.Clone(a.Partitions), func(p *chart.Partition) bool {
-		return p.Topic != worst.Topic || !concerns(&in.Finding, p) || !isMeasured(p)
-	})
+	return []*chart.Partition{slices.MaxFunc(a.Partitions, func(p, q *chart.Partition) int {
+		return cmp.Compare(slices.Max(lagsOf(p)), slices.Max(lagsOf(q)))
+	})}
+}
+
+// lagsOf returns the lag in each sample, or chart.Unknown.
+func lagsOf(p *chart.Partition) []int64 {
+	all := slices.Clone(p.Lines[chart.Written].Offsets)
+	for i, committed := range p.Lines[chart.Committed].Offsets {
+		if all[i] == chart.Unknown || committed == chart.Unknown {
+			all[i] = chart.Unknown
+		} else {
+			all[i] = max(all[i]-committed, 0)
+		}
+	}
+	return all
+}
+
+func (a artist) outlineOf(p *chart.Partition) *series {
+	return a.outline("The consumer lag", 1, lagsOf(p))
+}
+
+// outline returns the area below values that are some steps apart, or nil if they have no shape. It has gaps where they
+// are unknown.
+func (a artist) outline(name string, steps int, values []int64) *series {
+	y := scale{high: slices.Max(append(values, 0))}
+	if y.high == 0 {
+		return nil
+	}
+	var b strings.Builder
+	isOpen := false
+	for i, v := range append(values, chart.Unknown) {
+		switch x := a.sampleAt(i * steps); {
+		case v != chart.Unknown && isOpen:
+			fmt.Fprintf(&b, "L%g %.0f", x, y.at(v))
+		case v != chart.Unknown:
+			fmt.Fprintf(&b, "M%g 100V%.0f", x, y.at(v))
+		case isOpen:
+			b.WriteString("V100z")
+		}
+		isOpen = v != chart.Unknown
+	}
+	return &series{Name: name + ", " + period(a.Start, a.End), Path: b.String()}
 }
 
 func isMeasured(p *chart.Partition) bool {
 	return p.Lines[chart.Written].Last() != chart.Unknown && p.Lines[chart.Committed].Last() != chart.Unknown
 }
 
-// flow draws the records that were written to some partitions of a topic, and those that one group has committed.
+// flow draws the records that were written to some partitions, and those that one group has committed.
 func (a artist) flow(parts []*chart.Partition, marks []mark) *Picture {
 	sum := chart.Total(parts)
-	p, y := a.picture(fmt.Sprintf("%s of %s, read by group %q", prose.Count(len(parts), "partition"), sum.Topic, sum.Group), marks), offsetScale(sum, nil)
+	var topics []string
+	for _, part := range parts {
+		topics = lists.AppendNew(topics, part.Topic)
+	}
+	title := fmt.Sprintf("%s of %s, read by group %q", prose.Count(len(parts), "partition"), prose.Some(topics), sum.Group)
+	p, y := a.picture(title, marks), offsetScale(sum, nil)
 	p.Unit, p.Levels = "records", y.levels(number)
-	p.add("behind", a.lag(sum, y), "lag, "+number(sum.Lag())+" at the end")
+	p.add("behind", a.lag(sum, y), a.lagLegend(sum))
 	p.add("written", a.line(&sum.Lines[chart.Written], y), "written")
 	p.add("committed", a.line(&sum.Lines[chart.Committed], y), "committed")
 	return p
@@ -121,7 +215,7 @@ func (a artist) flow(parts []*chart.Partition, marks []mark) *Picture {
 // with a line of the legend for each event.
 func (a artist) marksOf(in *finding.Incident, moments []report.Moment) (marks []mark, legend []string) {
 	from, to := a.spanOf(in)
-	if at := a.at(from); at >= markGap { // otherwise it can have begun before the data
+	if at := a.at(from); at >= markGap && !in.Course.IsOlder { // otherwise it can have begun before the data
 		marks = append(marks, mark{At: at, Class: "finding", Label: "start", Text: words.Clock(from)})
 	}
 	isFree := func(at float64) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 	"github.com/kscope/kscope/internal/web/site"
@@ -90,7 +91,7 @@ func worst(all []finding.Incident) string {
 	if len(all) == 0 {
 		return ""
 	}
-	severity := all[0].Severity
+	severity := slices.Max(lists.Each(all, func(in finding.Incident) finding.Severity { return in.Severity }))
 	all = slices.DeleteFunc(all, func(in finding.Incident) bool { return in.Severity != severity })
 	return prose.Count(len(all), severity.String())
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row"
 )
@@ -24,6 +25,7 @@ type Picture struct {
 	Ticks, Levels []tick
 	Marks         []mark
 	Hovers        []hover
+	Outline       *series // the small form of the picture of an incident, or nil
 }
 
 // mark is a vertical line at the time of an event.
@@ -36,9 +38,12 @@ type mark struct {
 type artist struct {
 	*chart.Data
 	findings []finding.Finding
+	past     *chart.Data // before Data, or nil
+	// hasNoLag leaves the lag out of legends, because an incident has figures of its own.
+	hasNoLag bool
 }
 
-func artistOf(r *report.Report) artist { return artist{r.Chart(), r.Findings()} }
+func artistOf(r *report.Report) artist { return artist{Data: r.Chart(), findings: r.WithEnded()} }
 
 func (a artist) length() time.Duration { return max(a.End.Sub(a.Start), a.Step) }
 
@@ -119,7 +124,7 @@ func (a artist) partition(p *chart.Partition, marks []mark) *Picture {
 		}
 	}
 	if p.Lines[chart.Committed].Last() != chart.Unknown {
-		picture.add("behind", a.lag(p, y), "lag "+number(p.Lag()))
+		picture.add("behind", a.lag(p, y), a.lagLegend(p))
 	}
 	for _, g := range gaps {
 		picture.add("gap", a.bands(g, &p.Lines[chart.Written], y), g.text)
@@ -128,6 +133,13 @@ func (a artist) partition(p *chart.Partition, marks []mark) *Picture {
 	areas := slices.DeleteFunc(slices.Clone(picture.Paths), isLine)
 	picture.Paths = append(areas, picture.Paths[:len(picture.Paths)-len(areas)]...) // lines are drawn over them
 	return picture
+}
+
+func (a artist) lagLegend(p *chart.Partition) string {
+	if a.hasNoLag {
+		return "lag"
+	}
+	return "lag, " + number(p.Lag()) + " at the end"
 }
 
 func offsetScale(p *chart.Partition, gaps []gap) scale {
@@ -259,6 +271,7 @@ func (a artist) client(c *chart.Client, marks []mark) *Picture {
 	if !c.Divided {
 		names[chart.InBroker] = "in the broker and the network"
 	}
+	p.Outline = a.outline("The time of an average request", steps, lists.Each(joined, func(s chart.Spent) int64 { return int64(s.Delay()) }))
 	below := make([]time.Duration, len(joined))
 	for part, hue := range [...]string{"in-client", "in-network", "in-broker", "waited"} {
 		var path strings.Builder

@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -20,15 +21,41 @@ type Problems struct {
 	Notes             []string // what was checked, and what was left out
 	Excerpts          bool     // whether the page may quote records
 
-	pictures []*Picture // see Illustrate
+	isAsked  bool       // they are those of a cluster
+	pictures []*Picture // see Album
 }
 
 // ProblemsOf returns the current result of a report, without quotes of records.
-func ProblemsOf(r *report.Report) Problems { return problemsOf(r, finding.OverviewOf(r.WithEnded())) }
+func ProblemsOf(r *report.Report) Problems {
+	p := problemsOf(r, finding.OverviewOf(r.WithEnded()))
+	if p.isAsked {
+		slices.SortStableFunc(p.Incidents, func(a, b finding.Incident) int { return compareLasting(&a, &b) })
+	}
+	return p
+}
+
+// compareLasting orders incidents only by what stays the same from one poll to the next. Those that are over follow the
+// others, beginning with the latest one.
+func compareLasting(a, b *finding.Incident) int {
+	rank := func(in *finding.Incident) []int {
+		return []int{oneIf(in.Triage.State == finding.Over), oneIf(!in.Explains), -int(in.Severity)}
+	}
+	if order := slices.Compare(rank(a), rank(b)); order != 0 {
+		return order
+	}
+	return cmp.Or(b.Course.End.Compare(a.Course.End), a.Course.Onset.Compare(b.Course.Onset), cmp.Compare(a.Episode.ID, b.Episode.ID))
+}
+
+func oneIf(holds bool) int {
+	if holds {
+		return 1
+	}
+	return 0
+}
 
 func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 	p.Incidents, p.Advice = slices.Collect(o.Incidents()), slices.Collect(o.Advice())
-	p.Folds, p.Alarm = o.Folds, o.Verdict()
+	p.Folds, p.Alarm, p.isAsked = o.Folds, o.Verdict(), r.IsAsked()
 	v := r.Verdict()
 	p.Verdict, p.Notes = v.Text, v.Notes
 	if in := v.Inquest; in != nil {
@@ -44,6 +71,12 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 // All returns the incidents, followed by the advice, without the folded ones.
 func (p Problems) All() []finding.Incident { return slices.Concat(p.Incidents, p.Advice) }
 
+// Counted returns those of All that a number beside a tab counts. A cluster keeps the incidents that are over, but
+// they need no attention.
+func (p Problems) Counted() []finding.Incident {
+	return slices.DeleteFunc(p.All(), func(in finding.Incident) bool { return p.isAsked && in.Triage.State == finding.Over })
+}
+
 // Findings returns those of the incidents, including the folded ones, without advice.
 func (p Problems) Findings() (found []finding.Finding) {
 	all := slices.Clone(p.Incidents)
@@ -58,9 +91,11 @@ func (p Problems) Findings() (found []finding.Finding) {
 	return found
 }
 
-// Entry is an incident on a page: a line with details that open on demand.
+// Entry is an incident on a page: a headline that opens to the short form, and that to the long one.
 type Entry struct {
 	finding.Block
+	Long     finding.Block
+	Key      string
 	Picture  *Picture
 	IsOpen   bool
 	IsUrgent bool // it is an error or a warning, or it concerns what the user asked about
@@ -69,36 +104,38 @@ type Entry struct {
 	Facts  []Fact
 }
 
-// Gist returns the causes in one line, or else the evidence.
-func (e Entry) Gist() string {
-	var causes, evidence []string
-	for _, l := range e.Lines {
-		if l.Label == finding.Cause && l.Of != nil {
-			causes = append(causes, l.Text+".")
-		} else if l.Label == finding.Why {
-			evidence = append(evidence, l.Text)
-		}
+// KeyOf returns what identifies an incident while its texts and its position change.
+func KeyOf(in *finding.Incident) string {
+	if in.Episode.ID != 0 { // it outlasts the rule and the member
+		return fmt.Sprintf("%d %s", in.Episode.ID, in.Subject.Group)
 	}
-	return cmp.Or(strings.Join(causes, " "), strings.Join(evidence, " "))
+	return fmt.Sprintf("%s %q", in.Rule, in.Subject)
 }
 
-// Entry returns the entry of advice or of a folded incident.
-func (p Problems) Entry(in finding.Incident) Entry { return Entry{Block: in.Block(p.Excerpts)} }
+// Headline returns that of a finding outside of its incident.
+func Headline(f *finding.Finding) string { return (&finding.Incident{Finding: *f}).Summary() }
+
+// Entry returns the entry of an incident, without a picture.
+func (p Problems) Entry(in finding.Incident) Entry {
+	return Entry{Block: in.Short(p.Excerpts), Long: in.Block(p.Excerpts), Key: KeyOf(&in)}
+}
 
 // Entries returns those of the incidents.
 func (p Problems) Entries() (all []Entry) {
-	for i := range p.Incidents {
-		in := &p.Incidents[i]
-		isUrgent := in.Severity > finding.Notice || in.Explains || in.Unchecked != nil
-		all = append(all, Entry{Block: in.Block(p.Excerpts), Picture: p.Picture(i), IsUrgent: isUrgent})
+	for i, in := range p.Incidents {
+		e := p.Entry(in)
+		if e.IsUrgent = in.Severity > finding.Notice || in.Explains || in.Unchecked != nil; i < len(p.pictures) {
+			e.Picture = p.pictures[i]
+		}
+		all = append(all, e)
 	}
 	return all
 }
 
-// Urgent returns the entries that need no click to be seen. A single one is open.
+// Urgent returns the entries that need no click to be seen. A single one is open unless it is over.
 func (p Problems) Urgent() []Entry {
 	all := lists.Where(p.Entries(), func(e Entry) bool { return e.IsUrgent })
-	if len(all) == 1 {
+	if len(all) == 1 && !(p.isAsked && all[0].IsOver) {
 		all[0].IsOpen = true
 	}
 	return all
@@ -122,7 +159,7 @@ func (p Problems) Notices() *Notices {
 	n.Gist = strings.Join(slices.Concat(
 		lists.Each(n.Entries, func(e Entry) string { return e.Title }),
 		lists.Each(p.Folds, func(f *finding.Fold) string { return f.Label }),
-		lists.Each(p.Advice, func(in finding.Incident) string { return in.Text }),
+		lists.Each(p.Advice, func(in finding.Incident) string { return in.Summary() }),
 	), " · ")
 	return n
 }

@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	_ "embed" // for the files of the page
 	"html/template"
 	"io"
@@ -107,7 +108,7 @@ func (d *ticketData) addGroups(r *report.Report) {
 
 // addIncidents adds the verdict, the incidents, and what was checked.
 func (d *ticketData) addIncidents(r *report.Report) {
-	v, a := r.Verdict(), artistOf(r)
+	v, a := r.Verdict(), illustratorOf(r)
 	overview := finding.OverviewOf(a.findings)
 	if d.All {
 		overview = finding.Unfolded(a.findings)
@@ -115,17 +116,25 @@ func (d *ticketData) addIncidents(r *report.Report) {
 	d.Problems = problemsOf(r, overview)
 	d.Totals, d.Inquest, d.Checked = r.Totals(), v.Inquest, report.Sentences(slices.Concat(v.Notes, d.Gaps))
 	d.IsPartial = d.Problems.Alarm != "" && len(v.Gaps) > 0 // otherwise the verdict says so
-	d.Problems.illustrate(a, r.Timeline(), mostInTicket)
+	moments := r.Timeline()
 	d.Entries = d.Problems.Entries()
 	worst := finding.Notice
 	for i := range d.Entries {
 		e, in := &d.Entries[i], &d.Problems.Incidents[i]
-		e.Anchor, e.Facts = anchorOf(i), a.factsOf(in)
+		e.Anchor, e.Facts, e.Lines = anchorOf(i), factsOf(in), linesBesideFacts(*in)
+		if i < mostInTicket {
+			e.Picture = a.incident(in, moments)
+		}
 		e.IsOpen = e.IsUrgent || d.All || len(d.Entries) == 1
 		worst = max(worst, in.Severity)
 	}
 	if worst > finding.Notice {
 		d.Tone = worst.String()
+	}
+	if r.History() != nil { // a post-mortem tells them in the order of its timeline
+		slices.SortStableFunc(d.Entries, func(x, y Entry) int {
+			return cmp.Or(cmp.Compare(oneIf(y.IsUrgent), oneIf(x.IsUrgent)), x.Of.Course.Onset.Compare(y.Of.Course.Onset))
+		})
 	}
 	d.Course = a.courseOf(overview)
 }

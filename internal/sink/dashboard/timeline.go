@@ -3,8 +3,10 @@ package dashboard
 import (
 	"cmp"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/chart"
@@ -57,7 +59,7 @@ func TimelineOf(r *report.Report, focus Focus) *Timeline {
 	if a.Start.IsZero() {
 		return t
 	}
-	marks := t.addEvents(a, r.Timeline())
+	marks := t.addEvents(a, a.withIncidents(r.Timeline()))
 	partitions := a.partitions(focus)
 	clients := a.clients(focus, partitions)
 	for _, parts := range limit(t, flowsIn(partitions), "group") {
@@ -90,9 +92,32 @@ func limit[T any](t *Timeline, all []T, unit string) []T {
 	return shown
 }
 
+// withIncidents returns the moments of a cluster with the onset and the end of each error and warning, in the place of
+// their findings. Unlike these, they stay when they are over.
+func (a artist) withIncidents(all []report.Moment) []report.Moment {
+	all = slices.DeleteFunc(all, func(m report.Moment) bool {
+		return m.Time.IsZero() || a.IsCut && m.Time.Before(a.Start) || a.Asked && m.Kind == "finding" && m.Severity > finding.Notice
+	})
+	if !a.Asked {
+		return all
+	}
+	for in := range finding.Unfolded(a.findings).Incidents() {
+		if in.Severity == finding.Notice || in.Course.IsZero() {
+			continue
+		}
+		from, to := a.spanOf(&in)
+		all = append(all, report.Moment{Time: from, Kind: "finding", Severity: in.Severity, Text: in.Summary()})
+		if c := &in.Course; c.End.After(c.Onset) {
+			text := strings.TrimSuffix("Over: "+in.Summary()+"; "+c.EndText(), "; ")
+			all = append(all, report.Moment{Time: to, Kind: "end", Text: text})
+		}
+	}
+	slices.SortStableFunc(all, func(x, y report.Moment) int { return x.Time.Compare(y.Time) })
+	return all
+}
+
 // addEvents adds the moments, and returns their marks. Those that are close share one.
 func (t *Timeline) addEvents(a artist, all []report.Moment) (marks []mark) {
-	all = slices.DeleteFunc(all, func(m report.Moment) bool { return m.Time.IsZero() || a.IsCut && m.Time.Before(a.Start) })
 	all, more := first(all, mostMoments)
 	if more > 0 {
 		t.Notes = append(t.Notes, "kscope report --timeline prints "+prose.Count(more, "later event")+".")
@@ -105,6 +130,10 @@ func (t *Timeline) addEvents(a artist, all []report.Moment) (marks []mark) {
 		}
 		if m.Kind == "finding" {
 			e.Kind = m.Severity.String()
+		}
+		if a.IsCut && m.Time.Before(a.Start) { // the axis no longer has its time
+			t.Events = append(t.Events, e)
+			continue
 		}
 		at := a.at(m.Time)
 		if len(marks) == 0 || at-marks[len(marks)-1].At >= markGap {
@@ -140,18 +169,24 @@ func period(from, to time.Time) string {
 	return from.Format(date) + " to " + to.Format(date+" MST")
 }
 
-// partitions returns those in a focus: first those that findings are about, and then those with the most lag.
+// partitions returns those in a focus: first those that findings are about, and then those with far more lag than
+// others. Those of folded findings are last, because the lag of an abandoned group grows forever.
 func (a artist) partitions(focus Focus) []*chart.Partition {
+	const usualLag = 1000
 	all := slices.DeleteFunc(slices.Clone(a.Partitions), func(p *chart.Partition) bool { return !focus.has(p) })
 	ranks := map[*chart.Partition]int{}
 	for _, p := range all {
 		harms := func(f finding.Finding) bool { return f.Kind >= finding.Harm && concerns(&f, p) }
-		if i := slices.IndexFunc(a.findings, harms); i >= 0 {
+		switch i := slices.IndexFunc(a.findings, func(f finding.Finding) bool { return !f.Triage.Folded && harms(f) }); {
+		case i >= 0:
 			ranks[p] = len(a.findings) - i
+		case slices.ContainsFunc(a.findings, harms):
+			ranks[p] = -1
 		}
 	}
+	magnitude := func(p *chart.Partition) int { return bits.Len64(uint64(p.Lag() / usualLag)) }
 	slices.SortStableFunc(all, func(p, q *chart.Partition) int {
-		return cmp.Or(cmp.Compare(ranks[q], ranks[p]), cmp.Compare(q.Lag(), p.Lag()))
+		return cmp.Or(cmp.Compare(ranks[q], ranks[p]), cmp.Compare(magnitude(q), magnitude(p)))
 	})
 	return all
 }

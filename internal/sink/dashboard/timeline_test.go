@@ -91,8 +91,9 @@ func TestTicketBeginsWithTimelineAndOpenWarnings(t *testing.T) {
 	}
 	rest := b.String()
 	for _, text := range []string{
-		"<h1>prod</h1>", "1 warning needs attention", `<a href="#incident-1">Group &#34;billing&#34;`, ", ongoing</time>",
+		"<h1>prod</h1>", "1 warning needs attention", `<a href="#incident-1">billing is stuck`, ", ongoing</time>",
 		`<article id="incident-1"`, " open>", "<small>Highest lag</small> <b>300 records</b>", "<dt>Fix</dt>",
+		"<summary>All evidence and steps</summary>", "<dt>Why</dt>",
 		"2 partitions of orders, read by group &#34;billing&#34;", `<h2 id="groups">`, `<h2 id="checked">`,
 	} {
 		var ok bool

@@ -88,7 +88,7 @@ func (d *Diagnosis) selectProblems() {
 		}
 		d.folds = nil
 		d.incidents = slices.DeleteFunc(d.incidents, func(in finding.Incident) bool {
-			return !strings.Contains(strings.ToLower(fmt.Sprintln(in.Severity, in.Rule, in.Text)), word)
+			return !strings.Contains(strings.ToLower(fmt.Sprintln(in.Severity, in.Rule, in.Summary(), in.Text)), word)
 		})
 	}
 }
@@ -103,11 +103,14 @@ func (d *Diagnosis) Status() string {
 	}
 	d.update()
 	var heads []finding.Finding
-	for _, in := range d.problems.All() {
+	for _, in := range d.problems.Counted() {
 		heads = append(heads, finding.Finding{Severity: in.Severity})
 	}
 	for _, f := range d.problems.Folds {
 		heads = append(heads, slices.Repeat([]finding.Finding{{Severity: finding.Notice}}, f.Count)...)
+	}
+	if heads == nil && len(d.problems.Incidents) > 0 {
+		return "all over"
 	}
 	return cmp.Or(finding.Tally(heads), "no findings")
 }
@@ -182,28 +185,43 @@ func (s problemItems) Line(number, width int) string {
 	}
 	in := &s.incidents[number]
 	columns := finding.Columns(in.Severity.String(), in.Triage.State)
-	return s.painter()(columns+prose.Cut(term.OneLine(in.Summary()), width-len(columns)), in.Severity.String())
+	tone := in.Severity.String()
+	if in.Triage.State == finding.Over {
+		tone = ""
+	}
+	return s.painter()(columns+prose.Cut(term.OneLine(in.Summary()), width-len(columns)), tone)
 }
 
-// Detail implements tui.Items.
-func (s problemItems) Detail(number int, _ string) string {
+// Preview implements tui.Previewer. It is the short form, which fits below the list on a small terminal.
+func (s problemItems) Preview(number int) string { return s.text(number, false) }
+
+// Detail implements tui.Items. The long form follows the short one, so that the fix needs no scrolling.
+func (s problemItems) Detail(number int, _ string) string { return s.text(number, true) }
+
+func (s problemItems) text(number int, isLong bool) string {
 	return s.render(func(_ *term.Screen, out *finding.Printer) error {
 		out.FoldsCommands = true
+		var all []finding.Incident
 		if number < len(s.incidents) {
-			out.Block(s.incidents[number].Block(true))
+			all = s.incidents[number : number+1]
 		} else if f := s.fold(number); f != nil {
-			for _, in := range f.Incidents() {
-				out.Block(in.Block(true))
-			}
+			all = f.Incidents()
 		} else {
 			out.Paragraph(s.Line(number, 0)+".", report.Sentences(s.problems.Notes)...)
+			return out.Flush()
+		}
+		if out.Short(all); isLong {
+			out.Paragraph("All evidence and steps:")
+			for i := range all {
+				out.Block(all[i].Block(true))
+			}
 		}
 		return out.Flush()
 	})
 }
 
 // CopyText implements tui.TextCopier.
-func (s problemItems) CopyText(number int) string { return ansi.Strip(s.Detail(number, "")) }
+func (s problemItems) CopyText(number int) string { return ansi.Strip(s.Preview(number)) }
 
 // Links implements tui.Linker.
 func (s problemItems) Links(number int) []tui.Link {
@@ -221,5 +239,5 @@ func (s problemItems) Key(number int) string {
 	if number >= len(s.incidents) {
 		return "checked"
 	}
-	return fmt.Sprintf("%s %q", s.incidents[number].Rule, s.incidents[number].Subject)
+	return dashboard.KeyOf(&s.incidents[number])
 }

@@ -1,14 +1,19 @@
 package fullscreen
 
 import (
+	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/term"
+	"github.com/kscope/kscope/internal/term/tui"
 	"github.com/kscope/kscope/view"
 )
 
@@ -32,6 +37,40 @@ func TestGroupsMarkOldValues(t *testing.T) {
 		}
 	}
 }
+
+// With many problems, the list and the title leave the least room.
+func TestFixNeedsNoScrolling(t *testing.T) {
+	line := strings.Repeat("word ", 14)
+	f := finding.Finding{Severity: finding.Warning, Headline: line + "is stuck", Commands: []string{"kscope records prod payments/1@1568"}}
+	for i := range 30 {
+		f.Evidence = f.Evidence.With(finding.Decisive, fmt.Sprint(line, i, "."))
+	}
+	f.Remedy, f.Move = line+"and restart it.", finding.Move{Label: "Skip", Command: "kscope seek prod billing payments/1@1569", Risk: line}
+	narrow := func(write func(*term.Screen, *finding.Printer) error) string {
+		return render(func(s *term.Screen, _ *finding.Printer) error {
+			return write(s, finding.NewPrinter(s, view.Options{Width: 80}))
+		})
+	}
+	d := &Diagnosis{render: narrow, incidents: slices.Repeat([]finding.Incident{{Finding: f}}, 20)}
+	list := &tui.List{Name: ProblemsList, Items: fixedItems{problemItems{d}}, Preview: true, Title: func(int) string { return "prod\nverdict" }}
+	tabs := &tui.Tabs{Lists: []*tui.List{list, {Name: GroupsList, Items: list.Items}}}
+	for _, m := range []tea.Msg{tea.WindowSizeMsg{Width: 80, Height: 24}, tea.KeyPressMsg{Code: tea.KeyEnter}} {
+		tabs.Update(m)
+		if got := tabs.View().Content; !strings.Contains(got, "restart it.") || !strings.Contains(got, f.Move.Command) {
+			t.Errorf("after %v:\n%s", m, got)
+		}
+	}
+	if detail := list.Items.Detail(0, ""); !strings.Contains(detail, "29.") {
+		t.Errorf("the long form is missing:\n%s", detail)
+	}
+}
+
+// fixedItems are problems without a store.
+type fixedItems struct{ problemItems }
+
+func (s fixedItems) Range() (first, end int) { return 0, len(s.incidents) }
+
+func (fixedItems) Links(int) []tui.Link { return nil }
 
 func TestStalledAt(t *testing.T) {
 	d := Diagnosis{groups: []*inventory.Group{{Name: "g", Partitions: []inventory.Progress{

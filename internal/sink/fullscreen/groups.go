@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/sink/dashboard"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
 	"github.com/kscope/kscope/internal/term"
@@ -59,7 +60,7 @@ func (s *groupItems) Detail(number int, _ string) string {
 	of := sheet.OfPartitions(g, mostPartitions)
 	return s.render(func(screen *term.Screen, out *finding.Printer) error {
 		if len(g.Problems) > 0 {
-			out.Block(finding.Block{Severity: g.Problems[0].Severity.String(), Title: g.Problems[0].Text})
+			out.Block(finding.Block{Severity: g.Problems[0].Severity.String(), Title: dashboard.Headline(g.Problems[0])})
 		}
 		if g.Status.Text != "" {
 			out.Paragraph("Status: " + g.Status.String() + ".")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
@@ -25,8 +26,17 @@ func GroupsOf(r *report.Report, found []finding.Finding) []*Group {
 // commit are last, because their time lag grows forever.
 func WorstFirst(all []*Group) []*Group {
 	return slices.SortedStableFunc(slices.Values(all), func(a, b *Group) int {
-		return cmp.Or(cmp.Compare(b.urgency(), a.urgency()), cmp.Compare(b.Wait, a.Wait))
+		return cmp.Or(cmp.Compare(b.urgency(), a.urgency()), cmp.Compare(b.notableWait(), a.notableWait()))
 	})
+}
+
+// notableWait returns the time lag of a group, or 0 if that only shows how long ago it has committed. Otherwise healthy
+// groups would swap places at each poll.
+func (g *Group) notableWait() time.Duration {
+	if g.Wait < time.Minute && !g.Status.IsBad() {
+		return 0
+	}
+	return g.Wait
 }
 
 func (g *Group) urgency() int {

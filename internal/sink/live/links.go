@@ -127,9 +127,10 @@ func RecordsOf(f *finding.Finding) string {
 	return fmt.Sprintf("topic == %q && (%s)", f.Subject.Topic, strings.Join(ranges, " || "))
 }
 
-// mentions finds a quoted name with the word before it, a partition with its offsets, an exchange, or a name
+// mentions finds a quoted name with the word before it, a record, a partition with its offsets, an exchange, or a name
 // without quotes after its kind.
 var mentions = lazy.Compile(`(?:(?P<word>\w+) )?(?P<name>"(?:[^"\\]|\\.)*")` +
+	`|(?P<record>(?P<topicAt>[\w.-]+)/(?P<indexAt>\d{1,9})@(?P<at>\d+))` +
 	`|(?P<place>(?P<topic>[\w.-]+)/(?P<index>\d{1,9}))\b(?:(?:, |: [\d,]+ records? at )(?P<offsets>offsets? (?P<first>\d+)(?: to (?P<last>\d+))?))?` +
 	`|(?P<exchange>\bexchange (?P<number>\d+))|\b(?P<kind>[cC]onsumer|[gG]roup) (?P<bare>[\w.-]*\w)`)
 
@@ -144,8 +145,8 @@ func (s *Store) linked(sentence string) template.HTML {
 			out, done = out+template.HTML(template.HTMLEscapeString(sentence[done:at[i]]))+link, at[i+1]
 		}
 		name, _ := strconv.Unquote(part("name"))
-		index, _ := strconv.ParseInt(part("index"), 10, 32)
-		place := model.Place{Topic: part("topic"), Index: int32(index)}
+		index, _ := strconv.ParseInt(part("index")+part("indexAt"), 10, 32)
+		place := model.Place{Topic: part("topic") + part("topicAt"), Index: int32(index)}
 		if kind := s.kindOf(name, part("word")); kind != "" {
 			replace("name", s.named(kind, name, part("name")))
 		}
@@ -158,12 +159,25 @@ func (s *Store) linked(sentence string) template.HTML {
 		if !s.knows(place) {
 			continue
 		}
+		if part("record") != "" {
+			replace("record", s.offsetsLink(part("record"), place, part("at"), ""))
+			continue
+		}
 		replace("place", s.partitionLink(place))
 		if part("offsets") != "" {
 			replace("offsets", s.offsetsLink(part("offsets"), place, part("first"), part("last")))
 		}
 	}
 	return out + template.HTML(template.HTMLEscapeString(sentence[done:]))
+}
+
+// linkedHeadline is like linked for the headline of a finding, which can begin with the bare name of its group.
+func (s *Store) linkedHeadline(headline string, f *finding.Finding) template.HTML {
+	group := f.Subject.Group
+	if rest, ok := strings.CutPrefix(headline, group+" "); ok && group != "" && !strings.HasPrefix(rest, `"`) {
+		return s.named("group", group, group) + " " + s.linked(rest)
+	}
+	return s.linked(headline)
 }
 
 func (s *Store) knows(p model.Place) (ok bool) {

@@ -57,6 +57,25 @@ func TestLinks(t *testing.T) {
 	}
 }
 
+func TestHeadlineLinksItsGroupAndRecord(t *testing.T) {
+	p := play(t, `
+		app join billing assigned=orders/0,1
+		app commit orders/0=0 orders/1=0
+		repeat 60 every 3s
+			shop produce orders/0,1 n=2
+			app heartbeat
+		end`)
+	_, body := p.get("panel", "name", "overview")
+	short, _, _ := strings.Cut(body, `class="explain"`)
+	for _, want := range []string{
+		"billing → tab=groups&group=billing\n", `orders/0@0 → tab=records&filter=topic == "orders" && partition == 0 && offset == 0`,
+	} {
+		if !strings.Contains(linksIn(short), want) {
+			t.Errorf("%s is missing in %s", want, short)
+		}
+	}
+}
+
 // TestBytesOfEqualRecords checks that each of some equal records has its own place, in a request and in a response.
 func TestBytesOfEqualRecords(t *testing.T) {
 	for _, statements := range []string{

@@ -24,7 +24,7 @@ func (v *Server) overviewOf(s *sheet.Sheet) overview {
 	if o.Problems.Verdict == "" || v.store.Cluster != nil {
 		o.Checked, o.Problems.Notes = o.Problems.Notes, nil
 	}
-	o.Problems.Illustrate(v.store.report)
+	v.store.album.Illustrate(&o.Problems, v.store.report)
 	return o
 }
 

@@ -100,7 +100,7 @@ type tally struct {
 
 func tallyOf(p dashboard.Problems) (t tally) {
 	worst := finding.Notice
-	for _, in := range p.All() {
+	for _, in := range p.Counted() {
 		if t.Problems++; in.Severity > finding.Notice {
 			t.Urgent++
 		}
@@ -173,6 +173,7 @@ func (s *Store) functions() template.FuncMap {
 		"title": func(word string) string { return strings.ToUpper(word[:1]) + word[1:] },
 
 		"has": s.has, "link": s.link, "action": s.action, "text": s.linked, "step": s.linkedStep,
+		"headline": s.linkedHeadline, "headlineOf": dashboard.Headline,
 		"group": named("group"), "topic": named("topic"), "client": named("client"),
 		"evidence": ExchangesOf, "records": RecordsOf,
 

@@ -63,6 +63,7 @@ type Store struct {
 	source   string
 	report   *report.Report
 	problems *pace.Value[dashboard.Problems]
+	album    dashboard.Album
 	guard    contain.Guard // for the handlers of the page
 
 	mu              sync.RWMutex // for everything below

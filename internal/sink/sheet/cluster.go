@@ -32,6 +32,6 @@ func ofCluster(c *inventory.Cluster) *Sheet {
 		{"Fullest disk", fullest(volumes...)},
 		{"Records/s", rate(c.Topics...)},
 	}
-	s.Tables = []*Table{s.groups(inventory.WorstFirst(c.Groups)), busiestFirst(topics(c)), brokers(c)}
+	s.Tables = []*Table{s.groups(inventory.WorstFirst(c.Groups)), busiestFirst(topics(c), c), brokers(c)}
 	return s
 }

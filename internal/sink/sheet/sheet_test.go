@@ -124,6 +124,23 @@ a - 1 - retired detail`
 	}
 }
 
+func TestSimilarRowsKeepTheirPlaces(t *testing.T) {
+	for _, jitter := range []int64{-30, 30} {
+		writes := func(name string, n int64) *inventory.Topic {
+			return &inventory.Topic{Name: name, Records: &n, Written: []inventory.Point{{At: time.Unix(0, 0)}, {At: time.Unix(100, 0), Value: n}}}
+		}
+		c := &inventory.Cluster{
+			Groups: []*inventory.Group{waiting("a", flow.KeepsUp, time.Second+time.Duration(jitter)*time.Millisecond), waiting("b", flow.KeepsUp, time.Second)},
+			Topics: []*inventory.Topic{writes("a", 1000+jitter), writes("b", 1000)},
+		}
+		for _, table := range Shown(c, Ref{}).Tables[:2] {
+			if first := table.Rows[0].Key; first != "a" {
+				t.Errorf("with %d, %s begin with %s", jitter, table.Title, first)
+			}
+		}
+	}
+}
+
 func TestOverviewBeginsWithTheBusiestTopics(t *testing.T) {
 	writes := func(name string, n int64) *inventory.Topic {
 		written := []inventory.Point{{At: time.Unix(0, 0)}, {At: time.Unix(1, 0), Value: n}}

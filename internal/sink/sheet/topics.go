@@ -59,17 +59,30 @@ func topics(c *inventory.Cluster) *Table {
 	return table.withBars("Size")
 }
 
-// busiestFirst sorts a table of topics by their problems, and then by their rates. The internal ones stay last.
-func busiestFirst(t *Table) *Table {
-	trouble, rate := t.column("Problem"), t.column("Records/s")
-	key := func(r Row) []float64 {
-		if r.Cells[0].Tone == Faint { // it is internal
-			return []float64{r.Cells[trouble].Number, -1}
-		}
-		return []float64{r.Cells[trouble].Number, r.Cells[rate].Number}
+// busiestFirst sorts a table of the topics of a cluster by their problems, and then by their activity. The internal ones
+// stay last.
+func busiestFirst(t *Table, c *inventory.Cluster) *Table {
+	trouble, activities := t.column("Problem"), map[string]float64{}
+	for _, topic := range c.Topics {
+		activities[topic.Name] = activity(topic)
 	}
+	key := func(r Row) []float64 { return []float64{r.Cells[trouble].Number, activities[r.Key]} }
 	slices.SortStableFunc(t.Rows, func(a, b Row) int { return slices.Compare(key(b), key(a)) })
 	return t
+}
+
+// activity returns the order of magnitude of the rate of a topic in its whole history. Topics with similar rates have the
+// same one, so that they do not swap places at each poll.
+func activity(t *inventory.Topic) float64 {
+	const idle = -100
+	last := len(t.Written) - 1
+	switch {
+	case t.Internal:
+		return idle - 1
+	case last < 1 || t.Records == nil:
+		return idle
+	}
+	return max(math.Round(math.Log10(growth(t.Written[0], t.Written[last]))), idle)
 }
 
 // growth returns by how much a value has grown in a second.

@@ -34,6 +34,12 @@ type Headed interface {
 	IsHeading(number int) bool
 }
 
+// Previewer is Items with a shorter text for List.Preview.
+type Previewer interface {
+	// Preview returns the part of the detail of an item that needs no key to be seen.
+	Preview(number int) string
+}
+
 // Key is a key with an action, which must not block.
 type Key struct {
 	Name, About string
@@ -290,7 +296,12 @@ func (l *List) below(items int) []string {
 	case items == 0 || !l.Preview:
 		return nil
 	}
-	all := append([]string{ansi.Style{}.Faint().Styled(strings.Repeat("─", l.width))}, l.text()...)
+	all := []string{ansi.Style{}.Faint().Styled(strings.Repeat("─", l.width))}
+	if p, ok := l.Items.(Previewer); ok {
+		all = append(all, lines(ansi.Hardwrap(p.Preview(l.selected), l.width, true))...)
+	} else {
+		all = append(all, l.text()...)
+	}
 	if room := l.rows() - l.listed(items); len(all) > room && room > 0 {
 		all[room-1] = ansi.Style{}.Faint().Styled("… Enter shows the rest")
 	}

@@ -21,6 +21,9 @@ import (
 
 // Lab observes flows as the commands of kscope do.
 type Lab struct {
+	// ChartSpan is the time that the charts of reports cover at least. With 0, they have none.
+	ChartSpan time.Duration
+
 	codec  *message.Codec
 	rules  []*check.Rule
 	causes *cause.Catalog
@@ -28,7 +31,7 @@ type Lab struct {
 
 // NewLab returns a Lab with all rules.
 func NewLab() *Lab {
-	return &Lab{message.New(catalog.Builtin(), ""), incident.InOrder(rules.All()), cause.New()}
+	return &Lab{codec: message.New(catalog.Builtin(), ""), rules: incident.InOrder(rules.All()), causes: cause.New()}
 }
 
 // observer passes what a cluster with some flows returns to a report. It is a traffic.Source.
@@ -47,7 +50,13 @@ type observer struct {
 	exchanges, rounds int
 }
 
-func (l *Lab) newReport() *report.Report { return report.Of(l.rules, l.causes, l.codec, "") }
+func (l *Lab) newReport() *report.Report {
+	r := report.Of(l.rules, l.causes, l.codec, "")
+	if l.ChartSpan > 0 {
+		r.KeepChart(l.ChartSpan)
+	}
+	return r
+}
 
 // observe runs a script, whose exchanges are those of kscope if isAsked is set.
 func (l *Lab) observe(r *report.Report, flows []*Flow, isAsked bool, script func(*observer)) error {

@@ -120,6 +120,12 @@ const live = {filter: '', state: {all: 0, gone: 0, bare: 0, count: 0, first: 0}}
     $('empty').classList.toggle('alone', listed && !all);
   };
 
+  // A click on the row of a problem opens it. Its summary is only a part of that row, because it cannot contain links.
+  document.addEventListener('click', ({target}) => {
+    if (!(target instanceof Element) || target.closest('a, summary, .incident') || !getSelection()?.isCollapsed) return;
+    target.closest('.problems article')?.querySelector('details')?.toggleAttribute('open');
+  });
+
   if ($('sibling')?.matches('[data-first]') && !location.hash) location.replace($('sibling').href);
   document.addEventListener('DOMContentLoaded', listen);
 }
