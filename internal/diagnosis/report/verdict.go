@@ -142,7 +142,9 @@ func (r *Report) undecided(groups []Group, all []finding.Finding) (names, late [
 	}
 	q, isKnown := r.inquire(), map[string]bool{}
 	for i := range all {
-		isKnown[all[i].Subject.Group] = isKnown[all[i].Subject.Group] || all[i].IsAccepted() || all[i].Severity > finding.Notice
+		if f := &all[i]; f.IsAccepted() || f.Severity > finding.Notice && f.Triage.State != finding.Over {
+			isKnown[f.Subject.Group] = true
+		}
 	}
 	for _, g := range groups {
 		isOpen := func(f TopicState) bool {

@@ -110,7 +110,11 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	if last := g.Former.Last(); !g.OnlyDescribed() {
 		v = check.SeenAt(last.Left.Seen, model.Seen{At: q.Now, Exchange: all[0].Partition.End.Exchange})
 	} else {
-		all, client = lists.Where(signs.WithUncommitted(q, g, all), func(u *model.Cursor) bool { return !u.FromStart || hasBacklog(u) }), nil
+		isListed := func(u *model.Cursor) bool { return !u.FromStart || hasBacklog(u) }
+		if listed := lists.Where(signs.WithUncommitted(q, g, all), isListed); len(listed) > 0 {
+			all = listed
+		}
+		client = nil
 	}
 	f := unread(q, v, client, all)
 	f.Silence = s.Pause
