@@ -74,7 +74,7 @@ func (p *pipeline) verdictLine(v *report.Verdict, all []finding.Finding) string 
 // moreLine returns the sentences about what the short form leaves out.
 func (p *pipeline) moreLine(notices []finding.Incident) string {
 	var sentences []string
-	if p.report.IsAsked() {
+	if p.report.IsAsked() && !p.report.HasLogs() {
 		sentences = append(sentences, "Errors of clients were not checked.")
 	}
 	if text := finding.NoticesText(notices); text != "" {

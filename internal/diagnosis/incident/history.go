@@ -104,6 +104,9 @@ func (s *Store) Link(aborts []traffic.Abort) {
 		if i := slices.IndexFunc(s.all, e.repairs); i >= 0 && e.cause == nil {
 			e.cause, e.EffectOf, e.Steps, e.IsRepair = s.all[i], s.all[i].Rule, finding.Steps{}, true
 			e.root().Leads = true
+			if stall := e.cause; stall.isReplayed && !stall.Last.After(e.Last) {
+				stall.state = finding.Over // also if the group has no consumers yet
+			}
 		}
 	}
 }

@@ -74,6 +74,23 @@ func TestHistoryKeepsTheWorstFormOfAFault(t *testing.T) {
 	})
 }
 
+func TestRepairEndsAStallBeforeTheConsumersReturn(t *testing.T) {
+	var skip finding.Finding
+	vary(t, func() {
+		skip = during("records-skipped", hour-5, hour-5)
+		skip.Cause, skip.Kind, skip.Triage.State = "stall-skipped", finding.Damage, finding.Over
+	}, func() any {
+		empty := stateDuring("no-members", hour-20, hour+10)
+		empty.Severity = finding.Notice
+		past := recall(&Store{}, []finding.Finding{stateDuring("stalled", hour-300, hour-10)})
+		past.all[0].isOpen = true
+		all := withPresent(past, empty, skip)
+		return variant.Join(all[0].Rule, all[0].Triage.State == finding.Over)
+	}, "stalled true", variants{
+		"stalled false: another partition": func() { skip.Subject.Partition = "1" },
+	})
+}
+
 func TestEventsOfAHistoryStayApart(t *testing.T) {
 	var a, b finding.Finding
 	vary(t, func() {

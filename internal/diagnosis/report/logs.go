@@ -19,6 +19,9 @@ type Logs struct {
 // SetLogs must be called before the first event.
 func (r *Report) SetLogs(l *Logs) { r.logs = l }
 
+// HasLogs reports whether the user has given some.
+func (r *Report) HasLogs() bool { return r.logs != nil }
+
 // withLogs links the findings of the logs with the others.
 func (r *Report) withLogs(v *result) *result {
 	if r.logs == nil {
