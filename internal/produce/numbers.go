@@ -86,7 +86,7 @@ func fitsDoubles(text []byte) bool {
 // alone, because tools such as Python round some and keep others.
 type restorer struct {
 	// originals are the numbers that no double holds, by their rounded forms. One is nil if several numbers have that form.
-	// The map is nil if nothing is to be restored.
+	// The map is nil if there is nothing to restore.
 	originals   map[string][]byte
 	isAmbiguous bool // one of them is nil
 	isLiteral   bool // it keeps how numbers are written
