@@ -38,7 +38,8 @@
 //
 // A cause whose end a log can show also has the field "past", with its title in the past tense.
 //
-// The short form of a finding has the first sentence of a remedy, or all before the mark >>.
+// The short form of a finding has the first sentence of a remedy, and the second too if they are the two sides of a
+// condition ("If ... Otherwise ..."). If that is no step to take, the mark >> ends the part for the short form.
 //
 // A risky step says when it is right, and what it costs. It is shown after the harmless steps, and a rule
 // only shows it if its evidence excludes the other explanations. A test looks for risky steps without a mark.

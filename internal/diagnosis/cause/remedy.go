@@ -44,10 +44,21 @@ func (c Cause) Steps(l Library, on ...Platform) (harmless string, risky []risk.S
 	return names.translate(harmless), risky
 }
 
-// moreMark ends the part of a remedy that the short form has, if that is not its first sentence.
-const moreMark = " >> "
+// moreMark ends the part of a remedy that the short form has, if that is not its firstStep.
+const moreMark = " >>"
 
-func firstSentence(text string) string { return strings.TrimSpace(strings.SplitAfter(text, ". ")[0]) }
+// firstStep returns the first sentence of a remedy. If that only applies under a condition, the sentence for the other
+// case belongs to it.
+func firstStep(text string) string {
+	sentences := strings.SplitAfter(strings.TrimSpace(text), ". ")
+	begins := func(i int, words ...string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(sentences[i], w) })
+	}
+	if len(sentences) > 1 && begins(0, "If ", "Nothing", "No action") && begins(1, "Otherwise", "If ") {
+		return strings.TrimSpace(sentences[0] + sentences[1])
+	}
+	return strings.TrimSpace(sentences[0])
+}
 
 // Fix returns the first of the harmless steps, and the first of the advice for each platform.
 func (c Cause) Fix(l Library, on ...Platform) string {
@@ -55,7 +66,7 @@ func (c Cause) Fix(l Library, on ...Platform) string {
 	var steps []string
 	for _, r := range c.selected(l, on) {
 		// The client can lack the settings of the first steps.
-		steps = append(steps, cmp.Or(names.translate(r.first), firstSentence(names.translate(r.text))))
+		steps = append(steps, cmp.Or(names.translate(r.first), firstStep(names.translate(r.text))))
 	}
 	return strings.TrimSpace(strings.Join(steps, " "))
 }
@@ -138,7 +149,7 @@ func (c Cause) Settings(l Library) (own []string) {
 
 // addRemedy adds a field whose key is "remedy" and some words.
 func (t *tables) addRemedy(c *Cause, words []string, f facts.Field) error {
-	r := remedy{text: strings.Replace(f.Text, moreMark, " ", 1), first: firstSentence(f.Text)}
+	r := remedy{text: strings.Replace(f.Text, moreMark, "", 1), first: firstStep(f.Text)}
 	if first, _, isMarked := strings.Cut(f.Text, moreMark); isMarked {
 		r.first = first
 	}

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -161,6 +162,24 @@ func TestRemediesNameWhatHasTheEffect(t *testing.T) {
 		}
 		if c.ID == "batched-too-large" && !strings.Contains(c.Remedy(Sarama), "Producer.MaxMessageBytes") {
 			t.Errorf("%s does not name the limit of sarama: %s", c.ID, c.Remedy(Sarama))
+		}
+	}
+}
+
+func TestFixIsAStep(t *testing.T) {
+	c := New()
+	for id, want := range map[string]string{
+		"disk-full":         "Add space, or move partitions to other disks.",
+		"broker-missed":     "Nothing, if a restart was planned. Otherwise check that the broker runs.",
+		"wrong-correlation": "The correlation ids are wrong or in another order. Look for a proxy or a broker that is not Apache Kafka.",
+	} {
+		if found, _ := c.ByID(id); found.Fix(Java) != want {
+			t.Errorf("%s: got %q, want %q", id, found.Fix(Java), want)
+		}
+	}
+	for _, found := range c.All() {
+		if text := found.GeneralRemedy() + fmt.Sprint(found.Advice()); strings.Contains(text, ">>") {
+			t.Errorf("%s shows its mark: %s", found.ID, text)
 		}
 	}
 }
