@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -25,6 +26,7 @@ type Draft struct {
 	Offset        *int64
 	Text          finding.Phrase // it begins with a small letter, unless that is a name
 	Headline      finding.Phrase // see Head
+	Clause        finding.Phrase // see Explain
 	NamesCause    bool
 	IsTimed       bool
 	IsRepair      bool
@@ -32,6 +34,7 @@ type Draft struct {
 	Excerpt       string
 	finding.Steps // replace those of the cause
 	Commands      []string
+	Repairs       []string
 	Writes        []string
 	Records       int64
 	Offsets       []finding.Range
@@ -104,6 +107,14 @@ func (f *Draft) Blame(format string, args ...any) {
 	f.NamesCause = true
 }
 
+// Explain adds a clause with the cause to the text, after a colon. In the short form, it gives way to the clause of a
+// case, or to a finding that is the cause.
+func (f *Draft) Explain(format string, args ...any) *Draft {
+	f.Headline, f.Clause = cmp.Or(f.Headline, f.Text), finding.Phrasef(format, args...)
+	f.Retitle("%s: %s", f.Text, f.Clause)
+	return f
+}
+
 // Show adds a decisive sentence to the evidence. The short form has the first ones of these.
 func (f *Draft) Show(format string, args ...any) {
 	f.add(finding.Decisive, finding.Phrasef(format, args...))
@@ -125,6 +136,11 @@ func (f *Draft) Say(format string, args ...any) {
 // Note adds a sentence about the method, such as a threshold. Only the long form has it.
 func (f *Draft) Note(format string, args ...any) {
 	f.add(finding.Method, finding.Phrasef(format, args...))
+}
+
+// Shorten sets how the short form has the last sentence, which would repeat a part of the headline there.
+func (f *Draft) Shorten(format string, args ...any) {
+	f.Evidence[len(f.Evidence)-1].Short = finding.Phrasef(format+".", args...)
 }
 
 // add adds a sentence, which can be empty in the past tense.
@@ -173,6 +189,13 @@ func (f *Draft) See(command string, args ...string) {
 func (f *Draft) Run(words ...string) {
 	if command, ok := Command(words...); ok {
 		f.Commands = append(f.Commands, command)
+	}
+}
+
+// Repair is like Run for a command that changes something.
+func (f *Draft) Repair(words ...string) {
+	if command, ok := Command(words...); ok {
+		f.Commands, f.Repairs = append(f.Commands, command), append(f.Repairs, command)
 	}
 }
 

@@ -22,7 +22,8 @@ const (
 	Level  = "Level"
 
 	Plainly = ""     // the evidence of the short form has no label
-	Look    = "Look" // its command
+	Look    = "Look" // its command that shows more
+	Run     = "Run"  // and one that changes something
 )
 
 // Block is a problem as people read it.
@@ -54,7 +55,7 @@ type Line struct {
 
 // IsCommand reports whether the text is for a shell or a file, and so has to stay as it is.
 func (l Line) IsCommand() bool {
-	return slices.Contains([]string{See, Look, Write}, l.Label) || l.isCommand
+	return slices.Contains([]string{See, Look, Run, Write}, l.Label) || l.isCommand
 }
 
 // Add adds a line for each text that is not empty, and that the block does not have yet.

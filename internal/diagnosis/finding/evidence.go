@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -23,7 +24,8 @@ const (
 // Fact is a sentence of the evidence, with its full stop.
 type Fact struct {
 	Phrase
-	Rank Rank
+	Rank  Rank
+	Short Phrase // replaces it in the short form, unless it is zero
 }
 
 // Evidence is the facts that show a problem, in the order of the long form.
@@ -36,7 +38,7 @@ func Sentences(all ...string) Evidence {
 
 // With returns a copy with a further sentence, so that findings can share their evidence.
 func (e Evidence) With(rank Rank, sentence string) Evidence {
-	return append(slices.Clip(e), Fact{Plain(sentence), rank})
+	return append(slices.Clip(e), Fact{Phrase: Plain(sentence), Rank: rank})
 }
 
 // Texts returns all sentences.
@@ -45,6 +47,12 @@ func (e Evidence) Texts() []string { return lists.Each(e, Fact.String) }
 // String returns all sentences as a paragraph.
 func (e Evidence) String() string { return strings.Join(e.Texts(), " ") }
 
-func (e Evidence) of(rank Rank) Evidence {
-	return lists.Where(e, func(f Fact) bool { return f.Rank == rank })
+// short returns the sentences of a rank as the short form has them.
+func (e Evidence) short(rank Rank) (all []string) {
+	for _, f := range e {
+		if f.Rank == rank {
+			all = append(all, cmp.Or(f.Short.Now, f.Now))
+		}
+	}
+	return all
 }

@@ -111,6 +111,7 @@ type Finding struct {
 	Cause string // the id in package cause, or ""
 	// Commands show more, or carry out the remedy. They are for a POSIX shell, and the first one is the most useful.
 	Commands []string
+	Repairs  []string // those of Commands that change something
 	// Writes are the lines that the remedy puts into a file of configs. Line is the one there with the mistake, or 0.
 	Writes []string
 	Line   int
@@ -189,7 +190,7 @@ func (f *Finding) AllCommands() []string {
 func (f *Finding) PutInPast() {
 	f.Text, f.Headline = cmp.Or(f.Past.Text, f.Text), cmp.Or(f.Past.Headline, f.Headline)
 	f.Because = cmp.Or(f.Past.Because, f.Because)
-	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact { return Fact{Plain(x.Past), x.Rank} })
+	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact { return Fact{Plain(x.Past), x.Rank, Plain(x.Short.Past)} })
 	f.Evidence = slices.DeleteFunc(f.Evidence, func(x Fact) bool { return x.Now == "" })
 }
 

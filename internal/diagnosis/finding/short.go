@@ -31,7 +31,7 @@ func (in *Incident) Summary() string {
 		text += prose.Duration(c.Length())
 	}
 	if root := in.root(); root != &in.Finding {
-		return text + ": " + root.headline()
+		return text + ": " + root.asCauseOf(&in.Finding)
 	}
 	if in.Because != "" {
 		return text + ": " + in.Because
@@ -40,6 +40,17 @@ func (in *Incident) Summary() string {
 }
 
 func (f *Finding) headline() string { return cmp.Or(f.Headline, f.Text) }
+
+// asCauseOf returns the clause that follows the headline of an effect.
+func (f *Finding) asCauseOf(effect *Finding) string {
+	switch {
+	case f.Because == "":
+		return f.headline()
+	case f.name() == effect.name():
+		return f.Because // the headline would only repeat the subject and its symptom
+	}
+	return f.headline() + ", because " + f.Because
+}
 
 // root returns the finding that has the cause of an incident.
 func (in *Incident) root() *Finding {
@@ -76,16 +87,14 @@ func (in *Incident) Short(excerpts bool) Block {
 // facts returns the sentences that the short form can have, beginning with the most important one.
 func (in *Incident) facts(excerpts bool) (all []string) {
 	root := in.root()
-	shown := root.Evidence.of(Decisive)
-	if shown == nil {
-		shown = root.Evidence.of(Supporting)
+	if all = root.Evidence.short(Decisive); all == nil {
+		all = root.Evidence.short(Supporting)
 	}
-	all = shown.Texts()
 	if excerpt := cmp.Or(root.Excerpt, in.Excerpt); excerpts && excerpt != "" {
 		all = slices.Insert(all, 0, excerpt)
 	}
 	if root != &in.Finding {
-		all = append(all, in.Evidence.of(Decisive).Texts()...)
+		all = append(all, in.Evidence.short(Decisive)...)
 	}
 	return all
 }
@@ -130,7 +139,7 @@ func (in *Incident) times() []string {
 }
 
 // further returns sentences about the serious findings of an incident that its headline lacks: each kind of data loss,
-// and the other subjects that suffer.
+// and the other groups and connectors that suffer.
 func (in *Incident) further() (sentences []string) {
 	var losses, subjects []string
 	for _, f := range slices.Concat(in.Causes, in.Effects) {
@@ -140,7 +149,7 @@ func (in *Incident) further() (sentences []string) {
 		case f.Brief != nil && in.root().Brief != nil: // loggedEffects has it
 		case f.Kind == Damage && f.Rule != in.Rule && !slices.Contains(losses, f.Rule):
 			losses, sentences = append(losses, f.Rule), append(sentences, "Also: "+f.headline()+".")
-		case f.name() != "" && f.name() != in.name() && f.name() != in.root().name():
+		case f.Subject.Group+f.Subject.Connector != "" && f.name() != in.name() && f.name() != in.root().name():
 			subjects = lists.AppendNew(subjects, f.name())
 		}
 	}
@@ -174,12 +183,21 @@ func (in *Incident) addFix(b *Block) {
 
 func (in *Incident) move() Move { return cmp.Or(in.root().Move, in.Move) }
 
-// addCommands adds a command that shows more, and one that repairs, with its risk.
+// addCommands adds a command that shows more, and one that repairs. A repair that needs two commands has the room of both.
 func (in *Incident) addCommands(b *Block) {
-	if all := slices.Concat(in.root().Commands, in.Commands); len(all) > 0 {
-		b.Add(Look, all[0])
+	const room = 2
+	root := in.root()
+	isRepair := func(command string) bool {
+		return slices.Contains(root.Repairs, command) || slices.Contains(in.Repairs, command)
 	}
-	if m := in.move(); m.Command != "" && in.Triage.State != Over {
+	looks := slices.DeleteFunc(slices.Concat(root.Commands, in.Commands), isRepair)
+	looks = looks[:min(len(looks), 1)]
+	b.Add(Look, looks...)
+	switch m := in.move(); {
+	case in.Triage.State == Over: // nothing is left to repair
+	case m.Command != "":
 		b.Lines = append(b.Lines, Line{Label: m.Label, Text: m.Command, Comment: "a preview; " + m.Risk, isCommand: true})
+	default:
+		b.Add(Run, root.Repairs[:min(len(root.Repairs), room-len(looks))]...)
 	}
 }

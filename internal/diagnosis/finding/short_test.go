@@ -155,3 +155,30 @@ func TestBulletinTellsOfASingleLossOnce(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestClauseOfACauseReplacesItsHeadlineForTheSameSubject(t *testing.T) {
+	for group, want := range map[string]string{
+		"billing": "for 5 min: it may not read  [", "mailer": "for 5 min: it fails, because it may not read",
+	} {
+		cause, effect := down(), stall("billing")
+		cause.Subject, cause.Headline, cause.Because = finding.Subject{Group: group}, "it fails", "it may not read"
+		effect.EffectOf = cause.Rule
+		if got := short(t, cause, effect); !strings.Contains(got, want) {
+			t.Errorf("%s:\n%s", group, got)
+		}
+	}
+}
+
+func TestCommandThatChangesSomethingIsNoLook(t *testing.T) {
+	f := stall("billing")
+	f.Commands, f.Repairs = []string{"add", "remove", "list"}, []string{"add", "remove"}
+	if got := short(t, f); !strings.HasSuffix(got, "  Look  list\n  Run   add\n") {
+		t.Errorf("got\n%s", got)
+	}
+	if f.Commands = f.Repairs; !strings.HasSuffix(short(t, f), "Look.\n  Run   add\n        remove\n") {
+		t.Errorf("without a look:\n%s", short(t, f))
+	}
+	if f.Triage.State = finding.Over; strings.Contains(short(t, f), "add") {
+		t.Errorf("after its end:\n%s", short(t, f))
+	}
+}

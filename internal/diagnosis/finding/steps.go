@@ -2,7 +2,6 @@ package finding
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 )
@@ -19,14 +18,6 @@ func (s *Steps) WholeRemedy() string { return risk.After(s.Remedy, s.Risky) }
 
 // FirstSteps returns the harmless steps of the short form.
 func (s *Steps) FirstSteps() string { return cmp.Or(s.Fix, s.Remedy) }
-
-// Then adds a harmless step to both forms.
-func (s *Steps) Then(step string) {
-	if s.Fix != "" {
-		s.Fix += " " + step
-	}
-	s.Remedy = strings.TrimSpace(s.Remedy + " " + step)
-}
 
 // Move is a command that previews a move of committed offsets, which is a risky step. The zero value is none.
 type Move struct {

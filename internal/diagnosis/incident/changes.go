@@ -65,6 +65,9 @@ func relateEffects(q *check.Pass, head *item) {
 
 func (f *item) sayChange(c signs.Change) {
 	f.Say("Changed at %s: %s", words.Clock(c.At), c.Text)
+	if c.Meant && slices.ContainsFunc(f.Evidence, func(x finding.Fact) bool { return x.Rank == finding.Decisive }) {
+		f.Evidence[len(f.Evidence)-1].Rank = finding.Decisive // what an operator did is the first suspect
+	}
 	f.changes = append(f.changes, c)
 }
 

@@ -97,6 +97,9 @@ func (f *item) adopt(effect *item) {
 	effect.parent = f
 	if recordBlames.selects(effect) && !oddRecords.selects(f) {
 		effect.doubt() // the record is not at fault
+		if effect.NamesCause {
+			effect.Headline, effect.NamesCause = finding.Phrase{}, false
+		}
 	}
 	if effect.Tentative && f.Severity > finding.Notice && effect.First.After(f.First) {
 		effect.weigh(duringFault(f.Rule.Name))

@@ -35,12 +35,12 @@ func (f *item) finding() finding.Finding {
 		Subject: f.Subject, Offset: f.Offset, Title: f.Rule.Title, Keys: f.Keys, Triage: f.triage,
 		Leads: isDown(f), Halt: f.halt(), Move: f.Move, IsState: f.Standing != nil,
 		NamesCause: f.NamesCause, IsTimed: f.IsTimed, IsRepair: f.IsRepair,
-		Evidence: f.Evidence, Excerpt: f.Excerpt, Steps: f.Steps, Commands: f.Commands, Writes: f.Writes,
+		Evidence: f.Evidence, Excerpt: f.Excerpt, Steps: f.Steps, Commands: f.Commands, Repairs: f.Repairs, Writes: f.Writes,
 		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked, Extent: f.extent(),
 		Explains: f.explains, Count: f.Count, Exchanges: f.Exchanges, First: f.First, Last: f.Last,
 	}
 	out.SetText(f.Text.Map(words.Capital), cmp.Or(f.Headline, f.Text))
-	because := finding.Tenses(f.Because)
+	because := cmp.Or(finding.Tenses(f.Because), f.Clause)
 	out.Because, out.Past.Because = because.Now, because.Past
 	if s := f.Standing; s != nil && s.State >= flow.FallsBehind {
 		out.Onset, out.Course.IsOlder = s.Since, s.AtLeast

@@ -294,7 +294,7 @@ func (r *Report) examineWith(q *check.Pass) *result {
 func (r *Report) completeCommands(all []finding.Finding) {
 	for i := range all {
 		if r.Suggest != nil {
-			all[i].Commands = lists.Each(all[i].Commands, r.Suggest)
+			all[i].Commands, all[i].Repairs = lists.Each(all[i].Commands, r.Suggest), lists.Each(all[i].Repairs, r.Suggest)
 			all[i].Move.Command = r.Suggest(all[i].Move.Command)
 		}
 	}

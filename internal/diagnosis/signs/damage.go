@@ -106,12 +106,16 @@ func Damage(q *check.Pass, all []Damaged, format string, args ...any) *check.Dra
 		for _, r := range d.Offsets[:min(len(d.Offsets), mostRangesInJSON)] {
 			f.Offsets = append(f.Offsets, finding.Range{Partition: d.Log.Partition.Index, First: r.From, Last: r.To - 1})
 		}
-		if i < mostRanges && (len(all) > 1 || len(d.Offsets) > 0) {
-			f.Say("%s: %s%s", d.Place(), words.Count(d.Records, "record"), OffsetsText(d.Offsets))
+		text := fmt.Sprintf("%s: %s%s", d.Place(), words.Count(d.Records, "record"), OffsetsText(d.Offsets))
+		if len(all) == 1 && len(d.Offsets) > 0 {
+			f.Say("%s", text)
+			f.Shorten("This concerns %s", offsetsNamed(d.Offsets))
+		} else if len(all) > 1 && i < mostRanges {
+			f.Note("%s", text) // these would leave no room for the reason
 		}
 	}
 	if rest := all[min(len(all), mostRanges):]; len(rest) > 0 {
-		f.Say("%s in %s",
+		f.Note("%s in %s",
 			words.Count(lists.Total(rest, Damaged.Size), "more record"), words.Count(len(rest), "other partition"))
 	}
 	first := all[0]
@@ -136,9 +140,13 @@ func OffsetsText(all audit.Ranges) string {
 	if len(all) == 0 {
 		return ""
 	}
-	unit := " at offsets "
+	return " at " + offsetsNamed(all)
+}
+
+func offsetsNamed(all audit.Ranges) string {
+	unit := "offsets "
 	if all.Len() == 1 {
-		unit = " at offset "
+		unit = "offset "
 	}
 	return unit + words.Some(lists.Each(all, func(r audit.Range) string {
 		if r.Len() == 1 {

@@ -68,14 +68,14 @@ func Contrast(f *check.Draft, t *model.Topic, r Record, odd format.Format) bool 
 	if usual == nil || usual.Kind == odd.Kind {
 		return false
 	}
-	f.Say("The value at %s is %s, but %s of %s are %s",
+	f.Show("The value at %s is %s, but %s of %s are %s",
 		r, FormatText(odd), words.Number(usual.Count), words.Count(all, "sampled value"), FormatText(usual.Format))
 	return true
 }
 
 // Wrote adds the producer of the record that a finding is about.
 func Wrote(f *check.Draft, c *model.Client, at time.Time) {
-	f.Say("%s wrote that record at %s", words.Capital(words.ClientName(c)), words.Clock(at))
+	f.Show("%s wrote that record at %s", words.Capital(words.ClientName(c)), words.Clock(at))
 }
 
 const (

@@ -13,7 +13,7 @@ import (
 
 // RemovedVersions counts the requests with a version that the release no longer has.
 var RemovedVersions = &check.Counter{
-	Text:  "{who} uses {what}, which Kafka {release} does not support",
+	Text:  "{who} {uses|used} {what}, which Kafka {release} does not support",
 	Why:   "The client sent {requests} with a version that this release has removed",
 	Start: watchRefusedVersion, Nodes: true,
 }

@@ -54,12 +54,19 @@ func (e *Exam) Findings() (all []finding.Finding) {
 			all = append(all, finding.Finding{
 				Rule: r.name, Severity: r.severity, Subject: finding.Subject{Node: found.who},
 				Text: strings.ReplaceAll(r.text, "{who}", found.who), Evidence: finding.Sentences(why...),
-				Cause: c.ID, Steps: finding.Steps{Remedy: harmless, Fix: c.Fix(cause.Unknown), Risky: risky},
+				Headline: small(strings.ReplaceAll(r.text, "{who}", small(found.who))),
+				Cause:    c.ID, Steps: finding.Steps{Remedy: harmless, Fix: c.Fix(cause.Unknown), Risky: risky},
 			})
 		}
 	}
 	finding.SortBySeverity(all)
 	return all
+}
+
+// small returns a text with a small first letter. None of these texts begins with a name.
+func small(text string) string {
+	first := min(len(text), 1)
+	return strings.ToLower(text[:first]) + text[first:]
 }
 
 var rules = []rule{

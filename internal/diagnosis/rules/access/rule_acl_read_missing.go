@@ -46,8 +46,8 @@ func findReadMissing(q *check.Pass) {
 			who = userName(first.Principal)
 		}
 		what := words.Some(lists.Each(l.refusals, func(r *refusal) string { return resourceName(r.Resource) }))
-		f := q.Report(l.evidence(), nil, "%s cannot consume: the ACLs do not let %s read %s", words.GroupName(l.Group), who, what)
-		f.In(l.Group)
+		f := q.Report(l.evidence(), nil, "%s cannot consume", words.GroupName(l.Group))
+		f.In(l.Group).Explain("the ACLs do not let %s read %s", who, what)
 		if len(l.topics) == 1 {
 			f.About(lists.Each(l.cursors, signs.CursorPlace))
 		}
@@ -74,11 +74,11 @@ func findReadMissing(q *check.Pass) {
 func sayUsers(f *check.Draft, l *lockout) {
 	names := words.Some(lists.Each(l.users, userName))
 	if l.isNamed {
-		f.Say("Brokers do not report the user of a member. The ACLs of the group name %s", names)
+		f.Note("Brokers do not report the user of a member. The ACLs of the group name %s", names)
 	} else {
-		f.Say("Brokers do not report the user of a member. By the ACLs of groups and topics, it can be %s", names)
+		f.Note("Brokers do not report the user of a member. By the ACLs of groups and topics, it can be %s", names)
 	}
-	f.Say("ACLs do not apply to super.users")
+	f.Note("ACLs do not apply to super.users")
 }
 
 // hasOtherRights reports whether something suggests that the refusals do not apply to the members.

@@ -169,7 +169,7 @@ func change(q *check.Pass, f *check.Draft, action string, a *acl.ACL) {
 		command = append(command, "--resource-pattern-type=prefixed")
 	}
 	if isReachable(a) {
-		f.Run(command...)
+		f.Repair(command...)
 	}
 }
 

@@ -198,13 +198,13 @@ func addPastLetters(q *check.Pass, topic string, a model.Arrival, sample *model.
 	v := check.SeenAt(model.Seen{At: a.From}, model.Seen{At: a.To})
 	f := q.Report(v, nil, format, words.Count(a.Records, "record"), words.Quoted(topic))
 	f.Subject.Topic, f.Keys, f.Restored = topic, []string{topic + "@" + a.From.String()}, q.Now.Sub(a.To) >= flow.Strict
-	f.Say("That is the number of its offsets with timestamps from %s to %s",
+	f.Note("That is the number of its offsets with timestamps from %s to %s",
 		words.ClockBefore(a.From, q.Now), words.ClockBefore(a.To, q.Now))
 	if sample.Count == 0 {
 		f.Say("Only the name of the topic suggests that a consumer could not process them")
 		return f
 	}
-	f.Say("The details are from a sample of its newest %s", words.Count(sample.Count, "dead letter"))
+	f.Note("The details are from a sample of its newest %s", words.Count(sample.Count, "dead letter"))
 	describeLetters(f, topic, sample, true)
 	return f
 }

@@ -52,7 +52,7 @@ func findCheckpointLate(q *check.Pass) {
 		t := slices.MaxFunc(same, func(a, b *model.Transaction) int { return cmp.Compare(ageOf(a), ageOf(b)) })
 		open := signs.OpenPeriod(q, t)
 		v := check.SeenAt(model.Seen{At: open.From}, model.Seen{At: open.To})
-		f := q.Report(v, t.Client, "no checkpoint of Flink has committed transaction %s for %s",
+		f := q.Report(v, t.Client, "no checkpoint of Flink {has committed|committed} transaction %s for %s",
 			words.Quoted(t.ID), words.Duration(ageOf(t)))
 		f.Subject.Transaction = t.ID
 		if isLeftOpen(q, t, ageOf(t)) {

@@ -117,10 +117,10 @@ func addLetters(q *check.Pass, t *model.Topic, format string) *check.Draft {
 	f := q.Report(&all.Evidence, all.Client, format, countOf(t), words.Quoted(t.Name))
 	in := signs.InflowOf(q, t.Name)
 	if t.Tail != nil {
-		f.Say("That count is from a sample of the records that arrived during the check")
+		f.Note("That count is from a sample of the records that arrived during the check")
 	}
 	if in.Offsets > all.Count {
-		f.Say("The topic has got %s since it was created", words.Count(in.Offsets, "record"))
+		f.Note("The topic has got %s since it was created", words.Count(in.Offsets, "record"))
 	}
 	l := describeLetters(f, t.Name, all, t.Tail != nil)
 	isTrickle := all.Count < fewLetters || !trickleShare.Reached(in.Records, signs.InflowOf(q, l.From.Topic).Records)

@@ -64,7 +64,7 @@ func findStreamsDied(q *check.Pass) {
 		} else {
 			f.Say("A stop in order commits first, so the instance has probably failed on one of them, or was killed")
 		}
-		f.Say("The traffic has no other instance in the %s since", words.Duration(q.Now.Sub(ended)))
+		f.Note("The traffic has no other instance in the %s since", words.Duration(q.Now.Sub(ended)))
 	}
 }
 

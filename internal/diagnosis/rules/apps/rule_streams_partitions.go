@@ -47,7 +47,7 @@ func findStreamsPartitions(q *check.Pass) {
 				words.MemberName(m), words.Moment(m.Assigning))
 		} else if signs.IsOngoing(g.Status.Empty) && hasOutgrown(q, g, unfit) {
 			f = q.Report(check.SeenAt(g.Status.Seen), nil,
-				"%s is not running, and its input has more partitions than its internal topics", applicationName(g))
+				"%s {is|was} not running, and its input {has|had} more partitions than its internal topics", applicationName(g))
 			f.Is(caseOutgrown)
 			f.Say("The group has no offsets for the additional partitions, so they were probably added later")
 		} else {

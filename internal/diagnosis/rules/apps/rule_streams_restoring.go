@@ -49,22 +49,22 @@ func findStreamsRestoring(q *check.Pass) {
 		})
 		done := lists.Total(all, func(u *model.Cursor) int64 { return u.Position.V - u.Began().Committed })
 		left := lists.Total(all, func(u *model.Cursor) int64 { return u.Began().End - u.Position.V })
-		f := q.Report(v, c, "%s restores state from %s", words.ClientName(c), signs.ReadPlaces(all))
-		f.Say("It has read %s offsets in %s, and %s remain", words.Number(done), words.Duration(v.Span()), words.Number(left))
+		f := q.Report(v, c, "%s {restores|restored} state from %s", words.ClientName(c), signs.ReadPlaces(all))
+		f.Say("It {has |}read %s offsets in %s, and %s {remain|remained}", words.Number(done), words.Duration(v.Span()), words.Number(left))
 		if done > 0 {
 			rest := min(float64(v.Span())*float64(left)/float64(done), float64(longestEstimate))
-			f.Say("At that pace, it needs %s more", words.Duration(time.Duration(rest)))
+			f.Say("At that pace, it {needs|needed} %s more", words.Duration(time.Duration(rest)))
 		}
 		g := signs.Roles.Of(q).Input(c)
 		active, standby := tasksFor(q, g, all)
 		f.In(g)
 		switch {
 		case len(active) > 0:
-			f.Say("For these partitions, the instance has the active %s. A task processes no input until its state is complete",
+			f.Say("For these partitions, the instance {has|had} the active %s. A task processes no input until its state is complete",
 				taskNames(active))
 		case len(standby) > 0:
 			f.Is(caseStandby)
-			f.Say("For these partitions, the instance has only the standby %s, so no input waits", taskNames(standby))
+			f.Say("For these partitions, the instance {has|had} only the standby %s, so no input {waits|waited}", taskNames(standby))
 		}
 	}
 }

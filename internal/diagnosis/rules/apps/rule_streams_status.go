@@ -158,7 +158,7 @@ func notReady(q *check.Pass, g *model.Group) {
 		return // it works, or is just starting
 	}
 	f := q.Report(check.SeenAt(model.Seen{At: s.Rebalancing.From}, s.Seen), nil,
-		"%s gets no tasks, because its topics are not ready", applicationName(g)).In(g)
+		"%s {gets|got} no tasks, because its topics {are|were} not ready", applicationName(g)).In(g)
 	f.Is(caseNotReady)
 	f.Say("The state of the group has been %s for %s", s.State, signs.Lasted(q, g, s.Rebalancing.From, length))
 	inputs := inputsOf(q, g)

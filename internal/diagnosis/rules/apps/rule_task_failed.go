@@ -152,7 +152,7 @@ func addFailedJobs(q *check.Pass, w signs.Workers, same []*model.JobStatus) {
 	explainTrace(q, f, s.Connector, s.Trace)
 	if api := w.API(s.Connector); api != "" {
 		f.Run("curl", api+"/status")
-		f.Run("curl", "-X", "POST", api+"/restart?includeTasks=true&onlyFailed=true")
+		f.Repair("curl", "-X", "POST", api+"/restart?includeTasks=true&onlyFailed=true")
 	}
 }
 
@@ -216,5 +216,5 @@ func explainTrace(q *check.Pass, f *check.Draft, connector, trace string) {
 	f.IsWith(caseKnownException, c.ID)
 	f.Remedy, _ = c.Steps(cause.Java, platforms...)
 	f.Fix = c.Fix(cause.Java, platforms...)
-	f.Then("The task stays failed until you restart it.")
+	f.Remedy += " The task stays failed until you restart it." // the short form has that in its headline
 }

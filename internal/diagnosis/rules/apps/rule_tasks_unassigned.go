@@ -104,7 +104,7 @@ func addDelay(q *check.Pass, w signs.Workers, last *model.Member, lost []model.J
 		return // the worker had none
 	}
 	f := addLost(q, w, check.SeenAt(assigned, last.Heard), what, lost)
-	f.Say("The leader waits for up to %s in case that the worker returns (scheduled.rebalance.max.delay.ms)",
+	f.Say("The leader {waits|waited} for up to %s in case that the worker returns (scheduled.rebalance.max.delay.ms)",
 		words.Duration(delay))
 	if !w.Group.OnlyDescribed() {
 		f.Say("It announced this delay %s, and the other workers waited for at least %s",
@@ -123,7 +123,7 @@ func addUnassigned(q *check.Pass, w signs.Workers, last *model.Member, lost []mo
 	}
 	lost = lists.Each(stopped, func(s *model.JobStatus) model.Job { return s.Job })
 	f := addLost(q, w, check.SeenAt(stopped[0].Seen, last.Heard), words.Some(lists.Each(lost, jobName)), lost)
-	f.Say("The state has been UNASSIGNED for %s, and the leader announces no delay",
+	f.Say("The state {has been|was} UNASSIGNED for %s, and the leader {announces|announced} no delay",
 		words.Duration(last.Heard.At.Sub(stopped[0].Since)))
 	f.Is(caseNoDelay)
 	if stopped[0].Since.Before(q.Start) {
@@ -133,7 +133,7 @@ func addUnassigned(q *check.Pass, w signs.Workers, last *model.Member, lost []mo
 }
 
 func addLost(q *check.Pass, w signs.Workers, v *model.Evidence, what string, lost []model.Job) *check.Draft {
-	f := q.Report(v, nil, "no worker of %s runs %s", words.GroupName(w.Group), what).In(w.Group)
+	f := q.Report(v, nil, "no worker of %s {runs|ran} %s", words.GroupName(w.Group), what).In(w.Group)
 	f.Keys = []string{w.Group.Name}
 	for _, j := range lost {
 		f.In(sinkGroup(q, j)) // so that it explains the lag there

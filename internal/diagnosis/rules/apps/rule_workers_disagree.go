@@ -40,11 +40,11 @@ func findWorkersDisagree(q *check.Pass) {
 			continue
 		}
 		m := behind[0]
-		f := q.Report(&m.Worker.Disagrees, m.Client, "the workers of %s seem to read different config topics",
+		f := q.Report(&m.Worker.Disagrees, m.Client, "the workers of %s {seem|seemed} to read different config topics",
 			words.GroupName(w.Group)).In(w.Group)
-		f.Say("The worker %s stays at offset %d of its config topic, while the group is at %d",
+		f.Say("The worker %s {stays|stayed} at offset %d of its config topic, while the group {is|was} at %d",
 			words.Quoted(signs.WorkerID(m)), m.Worker.Read, m.Worker.Agreed)
-		f.Say("It starts no tasks in this state, and asks for one rebalance after the other")
+		f.Say("It {starts|started} no tasks in this state, and {asks|asked} for one rebalance after the other")
 		signs.SeeMembers(f, w.Group)
 	}
 }

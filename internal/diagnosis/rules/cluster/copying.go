@@ -47,13 +47,13 @@ func (c copying) isFutile() bool { return c.lacking > 0 && c.copied <= c.written
 
 func (c copying) describe(f *check.Draft) {
 	if c.lacking > 0 {
-		f.Say("The replicas lack %s and copy %s, while their leaders get %s",
+		f.Say("The replicas {lack|lacked} %s and {copy|copied} %s, while their leaders {get|got} %s",
 			row.SizeText(c.lacking), signs.ByteRate(c.copied), signs.ByteRate(c.written))
 	}
 	if c.lacking > 0 && !c.isFutile() {
-		f.Say("At these rates, they need %s", words.Duration(signs.TimeFor(c.lacking, c.copied-c.written)))
+		f.Say("At these rates, they {need|needed} %s", words.Duration(signs.TimeFor(c.lacking, c.copied-c.written)))
 	}
 	if c.throttle != "" {
-		f.Say("Replication is throttled: %s", c.throttle)
+		f.Say("Replication {is|was} throttled: %s", c.throttle)
 	}
 }

@@ -98,18 +98,18 @@ func sayNetwork(q *check.Pass, f *check.Draft, addr netip.AddrPort) {
 	for _, p := range signs.PathsTo.Of(q)[addr] {
 		d, ok := p.RoundTrip()
 		if ok && !p.Timed {
-			f.Say("The round trip took %s at first, but the capture has no packets without data: "+
+			f.Note("The round trip took %s at first, but the capture has no packets without data: "+
 				"a later delay in the network looks the same", words.Duration(d))
 			return
 		}
 		if ok {
-			f.Say("These times are without the network, whose round trip takes %s: they are those of the broker, "+
+			f.Note("These times are without the network, whose round trip takes %s: they are those of the broker, "+
 				"or of a proxy before it",
 				words.Duration(d))
 			return
 		}
 	}
-	f.Say("The traffic does not show the round trip, so these times include the network")
+	f.Note("The traffic does not show the round trip, so these times include the network")
 }
 
 // othersTake returns the times of the other brokers for a class of requests.

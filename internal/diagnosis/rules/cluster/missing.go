@@ -22,18 +22,18 @@ func missingBrokers(q *check.Pass) {
 		if !q.Asked && !staysAway(q, id) {
 			continue
 		}
-		f := q.Report(&model.Evidence{First: q.Start, Last: q.Now}, nil, "broker %d is down", id).On(strconv.Itoa(int(id)))
+		f := q.Report(&model.Evidence{First: q.Start, Last: q.Now}, nil, "broker %d {is|was} down", id).On(strconv.Itoa(int(id)))
 		unit := "partition"
 		if q.Summary.Topics != nil {
 			unit = "selected partition"
 		}
-		f.Say("The broker has replicas of %s, but Metadata does not name it", words.Count(n, unit))
+		f.Say("The broker has replicas of %s, but Metadata {does|did} not name it", words.Count(n, unit))
 		f.Outage = &check.Outage{Period: model.Period{From: q.Start}}
 		if q.Asked {
 			sayRegistration(q, f, id)
 		} else {
 			f.Is(caseAlreadyDown)
-			f.Say("The traffic does not show when it stopped, or whether that was planned")
+			f.Note("The traffic does not show when it stopped, or whether that was planned")
 		}
 		if !q.Asked && isReplaced(q, id) {
 			f.Outage.Only = []*model.Client{nil} // only findings about the cluster itself

@@ -52,13 +52,13 @@ func findBelowMinISR(q *check.Pass) {
 	}) {
 		p, list := same[0], lists.Each(same, placeOf)
 		f := q.Report(check.SeenAt(p.InSync.Seen), nil,
-			"too few replicas of %s are in sync: %d of %d, but min.insync.replicas is %d",
+			"too few replicas of %s {are|were} in sync: %d of %d, but min.insync.replicas is %d",
 			words.FewPlaces(list), len(p.InSync.V), len(p.Replicas.V), least(p)).Among(list)
 		if least(p) >= len(p.Replicas.V) {
 			f.Is(caseNoSpare)
 		}
 		if len(p.InSync.V) < len(p.Replicas.V)-len(p.Joining()) {
-			f.Say("Leaders refuse writes with acks=all")
+			f.Say("Leaders {refuse|refused} writes with acks=all")
 			f.Say("Since Kafka 3.7, the high watermark stops too, so consumers get none of the records with acks=1 either")
 			if f.Holds(caseNoSpare) {
 				f.Remedy = "Writes resume when all replicas are back in sync. Raise the replication factor above " +

@@ -55,7 +55,7 @@ func findBrokerPauses(q *check.Pass) {
 		f := onBroker(q, b, v, "%s paused %s, for up to %s", signs.BrokerAt(q, b.Addr), words.Times(len(all)), longest)
 		f.Outage.Longest = longestDelay(all)
 		if len(all) == 1 {
-			f.Retitle("%s paused for %s", words.Capital(signs.BrokerAt(q, b.Addr)), longest)
+			f.Retitle("%s paused for %s", signs.BrokerAt(q, b.Addr), longest)
 		}
 		began := lists.Each(all, func(d *timing.Delay) string { return words.Clock(d.From) })
 		f.Say("The broker stalled at %s: it responded to nothing, and %s requests waited",

@@ -25,9 +25,9 @@ var DirectoryOffline = &check.Rule{
 func findDirectoryOffline(q *check.Pass) {
 	for _, n := range signs.Brokers.Of(q) {
 		for _, d := range lists.Where(n.Directories, (*model.Directory).IsOffline) {
-			f := q.Report(&model.Evidence{First: q.Start, Last: q.Now}, nil, "the log directory %s of broker %d is offline",
+			f := q.Report(&model.Evidence{First: q.Start, Last: q.Now}, nil, "the log directory %s of broker %d {is|was} offline",
 				words.Quoted(d.Path), n.ID).On(strconv.Itoa(int(n.ID)))
-			f.Say("The broker runs, but reports KAFKA_STORAGE_ERROR for it: its disk is full or has failed")
+			f.Say("The broker {runs|ran}, but {reports|reported} KAFKA_STORAGE_ERROR for it: its disk {is|was} full or {has|had} failed")
 			f.Outage = &check.Outage{Period: model.Period{From: q.Start}, Node: n, Only: []*model.Client{nil}}
 			if b := d.Before; b != nil {
 				f.First, f.Outage.From = d.At, b.At // it has failed in between

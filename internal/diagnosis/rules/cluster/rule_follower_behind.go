@@ -40,6 +40,8 @@ func findFollowerBehind(q *check.Pass) {
 }
 
 func addBehind(q *check.Pass, v *model.Evidence, id int32, list []model.Place) *check.Draft {
-	f := q.Report(v, nil, "the follower on broker %d falls behind on %s", id, words.FewPlaces(list))
+	f := q.Report(v, nil, "the follower on broker %d {falls|fell} behind on %s", id, words.FewPlaces(list))
+	f.Head("replication of %s {falls|fell} behind", words.FewPlaces(list))
+	f.Clause = finding.Phrasef("the follower on broker %d {is|was} too slow", id)
 	return f.Among(list).On(strconv.Itoa(int(id)))
 }

@@ -59,11 +59,11 @@ func findISRFlaps(q *check.Pass) {
 	}
 	slices.SortStableFunc(places, words.ComparePlaces)
 	places = slices.Compact(places)
-	f := q.Report(times(worst), nil, "the in-sync replicas (ISR) of %s keep shrinking and expanding", words.FewPlaces(places))
-	f.Among(places).Say("Those of %s went from %s to %s %s", worst[0].Place, worst[0].From, worst[0].To, words.HowOften(times(worst)))
+	f := q.Report(times(worst), nil, "the in-sync replicas (ISR) of %s {keep|kept} shrinking and expanding", words.FewPlaces(places))
+	f.Among(places).Show("Those of %s went from %s to %s %s", worst[0].Place, worst[0].From, worst[0].To, words.HowOften(times(worst)))
 	for _, n := range signs.Brokers.Of(q) {
 		if limit, ok := n.Settings.Duration("replica.lag.time.max.ms"); ok {
-			f.Say("replica.lag.time.max.ms of broker %d is %s", n.ID, words.Duration(limit))
+			f.Show("replica.lag.time.max.ms of broker %d is %s", n.ID, words.Duration(limit))
 			break
 		}
 	}

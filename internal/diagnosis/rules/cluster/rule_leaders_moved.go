@@ -70,7 +70,7 @@ func flappingLeaders(q *check.Pass) map[model.Place]bool {
 		}
 	}
 	if list != nil {
-		f := q.Report(v, nil, "the leader of %s keeps changing: %s in %s",
+		f := q.Report(v, nil, "the leader of %s {keeps|kept} changing: %s in %s",
 			words.FewPlaces(list), words.Times(most), words.Duration(v.Span())).Among(list)
 		f.Is(caseLeadersFlap)
 	}

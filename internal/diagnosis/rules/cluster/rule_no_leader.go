@@ -65,23 +65,23 @@ func findNoLeader(q *check.Pass) {
 	}) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Leaderless, p.Leader.Seen })
 		p, list := same[0], lists.Each(same, placeOf)
-		text := "there is no leader for " + words.FewPlaces(list)
+		text := finding.Phrasef("there {is|was} no leader for %s", words.FewPlaces(list))
 		if !p.Leaderless.To.IsZero() {
-			text = "for " + words.Duration(v.Span()) + " there was no leader for " + words.FewPlaces(list)
+			text = finding.Phrasef("for %s there was no leader for %s", words.Duration(v.Span()), words.FewPlaces(list))
 		}
 		f := q.Report(v, nil, "%s", text).Among(list)
 		isHidden := hiddenLeaders.Of(q)[p.Place]
 		if isHidden {
 			f.Is(caseHiddenLeader)
-			f.Retitle("clients get no address for the leader of %s", words.FewPlaces(list))
-			f.Say("Metadata returns LISTENER_NOT_FOUND: the leader runs, but lacks the listener through which they have connected")
+			f.Retitle("clients {get|got} no address for the leader of %s", words.FewPlaces(list))
+			f.Show("Metadata returns LISTENER_NOT_FOUND: the leader runs, but lacks the listener through which they have connected")
 		} else {
-			f.Say("Without a leader, clients can neither write nor read")
+			f.Show("Without a leader, clients {can|could} neither write nor read")
 		}
 		if len(p.Replicas.V) == 1 {
-			f.Say("The only replica is on %s (replication factor 1)", signs.BrokersNamed(p.Replicas.V))
+			f.Show("The only replica is on %s (replication factor 1)", signs.BrokersNamed(p.Replicas.V))
 		} else if len(p.Replicas.V) > 1 {
-			f.Say("The replicas are on %s", signs.BrokersNamed(p.Replicas.V))
+			f.Show("The replicas are on %s", signs.BrokersNamed(p.Replicas.V))
 		}
 		wasDown := func(o *check.Outage) bool {
 			return o.Node != nil && o.Node.ID == p.Replicas.V[0] && signs.Explains(o, v.First, q.Now)
@@ -92,12 +92,12 @@ func findNoLeader(q *check.Pass) {
 		}
 		if isOnlyReplica && p.Leaderless.To.IsZero() && isBackFor(q, p) {
 			f.Is(caseCopyLost)
-			f.Say("That broker is back, but has not become the leader again, so it seems to have lost its copy")
+			f.Show("That broker is back, but has not become the leader again, so it seems to have lost its copy")
 		}
 		isOfDisk := func(x *model.Failure) bool { return x.Topic == p.Topic }
 		if slices.ContainsFunc(signs.StorageErrors.Of(q), isOfDisk) {
 			f.Is(caseDiskFailed)
-			f.Say("The last leader returned KAFKA_STORAGE_ERROR, so its disk is full or has failed")
+			f.Show("The last leader returned KAFKA_STORAGE_ERROR, so its disk is full or has failed")
 		}
 		sayOfflineDirectory(q, f, p)
 		if !f.HasUsualCause() && !isHidden {
@@ -111,7 +111,7 @@ func sayOfflineDirectory(q *check.Pass, f *check.Draft, p *model.Partition) {
 	for _, n := range signs.Brokers.Of(q) {
 		isMissing := slices.Contains(p.Replicas.V, n.ID) && n.DirectoryOf(p.Place) == nil
 		if isMissing && slices.ContainsFunc(n.Directories, (*model.Directory).IsOffline) {
-			f.Is(caseDirectoryOffline).Say("The replica on broker %d is in a log directory that is offline", n.ID)
+			f.Is(caseDirectoryOffline).Show("The replica on broker %d is in a log directory that is offline", n.ID)
 			f.Certain = true
 		}
 	}

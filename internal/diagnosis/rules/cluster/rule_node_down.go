@@ -114,6 +114,7 @@ func findNodeDown(q *check.Pass) {
 		}
 		if o.IsOnlyUnlisted() && !o.Fenced && !q.Asked {
 			f.Say("Only Metadata shows this. A broker that runs is also removed if the controller misses its heartbeats")
+			f.Shorten("It can also be running, without contact to the controller")
 		}
 		if mayBeRetired(q, o) {
 			f.Is(caseRetired)
@@ -156,7 +157,7 @@ func explainOutage(q *check.Pass, f *check.Draft, o *check.Outage) {
 		f.Say("The cluster did not have to wait for the node, as in a controlled shutdown")
 		blameRemoval(q, f, o)
 	case o.ICMP.IsFilter() && o.Absence == nil:
-		f.Retitle("a firewall rejects connections to %s from %s on", name, words.Clock(o.Refusals.First))
+		f.Retitle("a firewall {rejects|rejected} connections to %s from %s on", name, words.Clock(o.Refusals.First))
 		f.Say("%s to connect failed, the last one with %s", words.Count(o.Refusals.Count, "attempt"), o.ICMP)
 		signs.Blame(f, o.ICMP)
 	case o.ICMP.Reason != "":
@@ -208,7 +209,7 @@ func explainOutage(q *check.Pass, f *check.Draft, o *check.Outage) {
 		f.Say("The node stopped responding, and %s to connect failed", words.Count(o.Refusals.Count, "attempt"))
 		if hidesShutdown(q, o) {
 			f.Is(caseHiddenShutdown)
-			f.Say("Other brokers went on. The packets are too short to show whether it was shut down in order")
+			f.Note("Other brokers went on. The packets are too short to show whether it was shut down in order")
 		}
 	case !o.To.IsZero() && !wasMissed(q, o):
 		f.Is(caseNotMissed) // nothing shows how it stopped

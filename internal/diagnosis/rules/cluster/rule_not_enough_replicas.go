@@ -35,22 +35,27 @@ var (
 
 func findNotEnoughReplicas(q *check.Pass) {
 	for _, x := range signs.Failures(q) {
-		verb := "cannot"
+		verb := finding.Tenses("{cannot|could not}")
 		if x.Recovered {
-			verb = "could not"
+			verb = finding.Plain(verb.Past)
 		}
-		f := signs.Failed(q, x, "%s %s write to %s: fewer in-sync replicas than min.insync.replicas",
-			words.ClientName(x.Client), verb, signs.Target(x))
-		if strings.HasPrefix(x.Message, "Unable to verify the partition") {
-			f.Retitle("%s", words.ClientName(x.Client)+" "+verb+" write to "+signs.Target(x)+
-				": the leader cannot verify the transaction")
-			f.Is(caseUnverified)
-		} else if p := failedPartition(q, x); p.Replicas.Known() {
+		f := signs.Failed(q, x, "%s %s write to %s", words.ClientName(x.Client), verb, signs.Target(x))
+		isUnverified := strings.HasPrefix(x.Message, "Unable to verify the partition")
+		if isUnverified {
+			f.Explain("the leader {cannot|could not} verify the transaction").Is(caseUnverified)
+		} else {
+			f.Explain("fewer in-sync replicas than min.insync.replicas")
+			f.Clause = finding.Tenses("too few replicas {are|were} in sync")
+		}
+		if p := failedPartition(q, x); !isUnverified && p.Replicas.Known() {
 			f.Say("At %s, %s had %d of %s in sync; they are on %s",
 				words.Clock(p.InSync.At), p.Place, len(p.InSync.V), words.Count(len(p.Replicas.V), "replica"),
 				signs.BrokersNamed(p.Replicas.V))
+			f.Shorten("At %s, %s had %d of %s in sync", words.Clock(p.InSync.At), p.Place,
+				len(p.InSync.V), words.Count(len(p.Replicas.V), "replica"))
 			if len(p.InSync.V) == len(p.Replicas.V) && x.First.Sub(p.InSync.At) > signs.SameMoment {
 				f.Say("That was before the failures, so a replica has dropped out since, or min.insync.replicas is above their number")
+				f.Shorten("One has dropped out since, or min.insync.replicas is above their number")
 			}
 			sayTrailing(q, f, p)
 		}

@@ -44,15 +44,16 @@ func findReassignmentSlow(q *check.Pass) {
 		r, list := &same[0].Reassignment, lists.Each(same, placeOf)
 		i := slices.IndexFunc(trailingFollowers.Of(q), func(t trailing) bool { return slices.Contains(r.Adding, t.ID) })
 		if i < 0 {
-			f := q.Report(&r.Evidence, nil, "the reassignment of %s has been running for %s",
+			f := q.Report(&r.Evidence, nil, "the reassignment of %s {has been running|ran} for %s",
 				words.FewPlaces(list), words.Duration(r.Span())).Among(list)
 			f.Is(caseRunning)
 			f.Say("It adds broker %s. The traffic does not show whether that makes progress", words.Ids(r.Adding))
 			continue
 		}
 		t := trailingFollowers.Of(q)[i]
-		f := q.Report(&r.Evidence, nil, "the reassignment of %s makes no progress: broker %d falls behind",
+		f := q.Report(&r.Evidence, nil, "the reassignment of %s {makes|made} no progress: broker %d {falls|fell} behind",
 			words.FewPlaces(list), t.ID).Among(list)
+		f.Head("the reassignment of %s to broker %d {makes|made} no progress", words.FewPlaces(list), t.ID)
 		f.Say("It has been running for %s, and only ends when the new replica has caught up", words.Duration(r.Span()))
 		describeTrailing(f, t)
 		f.Outage = &check.Outage{Period: model.Period{From: q.Start}, Node: q.Node(t.ID), Only: []*model.Client{nil}}
@@ -70,7 +71,7 @@ func runningReassignments(q *check.Pass, all []*model.Partition) {
 			state = "makes no progress"
 		}
 		f := q.Report(check.SeenAt(p.InSync.Seen), nil, "a reassignment of %s to %s %s", words.FewPlaces(list), signs.BrokersNamed(p.Joining()), state)
-		f.Among(list).On(targets(p)).Say("A new replica is not in sync until it has copied the log, and does not count as missing")
+		f.Among(list).On(targets(p)).Note("A new replica is not in sync until it has copied the log, and does not count as missing")
 		if len(absent) > 0 {
 			f.Say("Metadata does not name %s, so the reassignment cannot end", signs.BrokersNamed(absent))
 			f.Remedy = "Start the broker, or cancel the reassignment with kafka-reassign-partitions.sh --cancel."

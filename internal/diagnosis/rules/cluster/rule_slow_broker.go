@@ -207,9 +207,13 @@ func slownessText(q *check.Pass, s slowness) string {
 func addSpell(q *check.Pass, s slowness) (_ *check.Draft, limitsRate bool) {
 	b, spell := s.broker, s.spell
 	f := onBroker(q, b, &spell.Evidence, "%s", slownessText(q, s))
+	if s.class != timing.Change && s.class != timing.ReplicatedWrite { // these can have another subject
+		f.Head("%s {is|was} slow, at %s for %s", signs.BrokerAt(q, b.Addr), words.Duration(spell.Mean()), className(s.class))
+	}
 	f.Outage.Longest = spell.Max
 	f.Say("That is the mean latency of %s in %s from %s on; the longest took %s",
 		words.Count(spell.N, "response"), words.Duration(spell.Span()), words.Clock(spell.First), words.Duration(spell.Max))
+	f.Shorten("That is the mean from %s on; the longest took %s", words.Clock(spell.First), words.Duration(spell.Max))
 	if own := b.Times[s.class].Otherwise(); own.N >= signs.SlowResponses && own.Mean() < spell.Mean() {
 		f.Say("At other times, the broker takes %s", words.Duration(own.Mean()))
 	}
@@ -266,7 +270,7 @@ func mayBuffer(q *check.Pass, s slowness) bool {
 func sayReplication(q *check.Pass, f *check.Draft, b *timing.Broker, writes *timing.Spell) {
 	for _, p := range signs.AllPaths.Of(q) {
 		if c := signs.FetcherOn(p); c != nil && signs.HoldsUp(p, b) {
-			f.Retitle("writes with acks=all wait %s for the network to the follower at %s",
+			f.Retitle("writes with acks=all {wait|waited} %s for the network to the follower at %s",
 				words.Duration(writes.Mean()), p.Host)
 			f.Say("The leader, %s, responds when %s has copied the records", signs.BrokerAt(q, b.Addr), words.ClientName(c))
 			f.Is(caseFollowerPath)
@@ -276,17 +280,17 @@ func sayReplication(q *check.Pass, f *check.Draft, b *timing.Broker, writes *tim
 	}
 	for _, follower := range followersOf(q, b) {
 		if s := follower.Held.Worst(); accountsFor(s, writes) {
-			f.Retitle("writes with acks=all wait %s for the follower on broker %d",
+			f.Retitle("writes with acks=all {wait|waited} %s for the follower on broker %d",
 				words.Duration(writes.Mean()), follower.ID)
-			f.Say("That follower tells the leader, %s, to wait for %s (replica.fetch.min.bytes), so each Fetch with records takes %s",
+			f.Say("That follower {tells|told} the leader, %s, to wait for %s (replica.fetch.min.bytes), so each Fetch with records {takes|took} %s",
 				signs.BrokerAt(q, b.Addr), row.SizeText(follower.MinBytes), words.Duration(s.Mean()))
 			f.Is(caseFollowerWaits)
 			return
 		}
 		if s := follower.Turns.Worst(); accountsFor(s, writes) {
-			f.Retitle("writes with acks=all wait %s for the slow follower on broker %d",
+			f.Retitle("writes with acks=all {wait|waited} %s for the slow follower on broker %d",
 				words.Duration(writes.Mean()), follower.ID)
-			f.Say("That follower takes %s from a response of the leader, %s, to its next Fetch",
+			f.Say("That follower {takes|took} %s from a response of the leader, %s, to its next Fetch",
 				words.Duration(s.Mean()), signs.BrokerAt(q, b.Addr))
 			f.Is(caseFollowerSlow)
 			if signs.RoundTripShare.Reached(int64(follower.RoundTrip), int64(s.Mean())) {

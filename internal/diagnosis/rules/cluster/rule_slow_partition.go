@@ -31,8 +31,8 @@ var SlowPartition = &check.Rule{
 		leastSlowRequests, slowShare, row.SlowFactor, row.LeastSlow, longDelay),
 	Cases: []*check.Case{caseShortRequests},
 	Count: &check.Counter{
-		Text:  "{who} take over " + words.Number(row.SlowFactor) + " times as long as usual",
-		Why:   "That is true of {n} of the {all} requests since the first slow one, on the broker at {what}",
+		Text:  "{who} {take|took} over " + words.Number(row.SlowFactor) + " times as long as usual",
+		Why:   "That {is|was} true of {n} of the {all} requests since the first slow one, on the broker at {what}",
 		Least: leastSlowRequests, Share: slowShare, Start: watchSlowPartition, Finish: slowestRequest,
 	},
 }

@@ -39,9 +39,9 @@ func findStaleLeader(q *check.Pass) {
 		if x.Count <= movesDuring(q, x) {
 			continue // each move of a leader costs one refusal
 		}
-		f := signs.Failed(q, x, "%s keeps asking a broker that is not the leader of %s",
+		f := signs.Failed(q, x, "%s {keeps|kept} asking a broker that {is|was} not the leader of %s",
 			words.ClientName(x.Client), cmp.Or(signs.Target(x), "its partitions"))
-		f.Say("The requests went to %s", words.Some(x.Brokers))
+		f.Note("The requests went to %s", words.Some(x.Brokers))
 		if p := failedPartition(q, x); p.Leader.Known() && p.Leader.V != model.NoLeader {
 			f.Say("Metadata named broker %d as the leader of %s %s", p.Leader.V, p.Place, words.Moment(p.Leader.Seen))
 			if asked := &x.Client.Metadata; asked.Count >= signs.LeastFailures &&

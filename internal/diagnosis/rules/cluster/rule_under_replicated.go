@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -56,9 +57,9 @@ func findUnderReplicated(q *check.Pass) {
 	for _, same := range lists.GroupBy(all, missingIn) {
 		v := during(same, func(p *model.Partition) (model.Period, model.Seen) { return p.Shrunk, p.InSync.Seen })
 		p, list, lasts := same[0], lists.Each(same, placeOf), slices.ContainsFunc(same, lists.With(q, isShrunk))
-		verb := "lacked"
+		verb := finding.Plain("lacked")
 		if lasts {
-			verb = "lack"
+			verb.Now = "lack"
 		}
 		f := q.Report(v, nil, "the in-sync replicas (ISR) of %s %s %s",
 			words.FewPlaces(list), verb, signs.BrokersNamed(p.Dropped)).Among(list).On(missingIn(p))

@@ -74,12 +74,13 @@ func findUnevenLeaders(q *check.Pass) {
 	if len(q.LeaderChanges) > 0 && !isManual {
 		return // they have just moved, and the controller returns them within minutes
 	}
-	f := q.Report(signs.Present(q), nil, "broker %d leads %s of %s, in a cluster of %d brokers",
+	f := q.Report(signs.Present(q), nil, "broker %d {leads|led} %s of %s, in a cluster of %d brokers",
 		n.ID, words.Number(led[n.ID]), words.Count(len(all), "partition"), len(signs.Brokers.Of(q))).On(strconv.Itoa(int(n.ID)))
 	if len(q.LeaderChanges) == 0 {
 		f.First = q.Start
 	}
 	f.Say("It is the preferred leader of %s. Leaders take all writes, and usually all reads", words.Number(preferred[n.ID]))
+	f.Shorten("It is the preferred leader of %s of them", words.Number(preferred[n.ID]))
 	if !isDisplaced {
 		f.Is(casePreferredUneven)
 	} else if isManual {

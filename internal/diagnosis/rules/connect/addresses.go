@@ -119,7 +119,7 @@ func attempts(f *check.Draft, v *model.Evidence, e *model.Endpoint) {
 	case e.Silent:
 		f.Say("%s to connect got no response", words.Count(v.Count, "attempt"))
 	default:
-		f.Say("Nothing listens there: connections were refused %s", words.HowOften(v))
+		f.Say("Nothing {listens|listened} there: connections were refused %s", words.HowOften(v))
 	}
 }
 

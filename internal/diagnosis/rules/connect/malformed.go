@@ -21,7 +21,7 @@ var (
 )
 
 // toleratedText is for requests that do no harm. Brokers ignore bytes after the last field.
-const toleratedText = "{who} sends malformed requests, which the broker accepts: {what}"
+const toleratedText = "{who} {sends|sent} malformed requests, which the broker accepts: {what}"
 
 // watchMalformed looks for exchanges with a value of row.Row.Undecoded.
 func watchMalformed(kind string) func(*check.Pass, *check.Tally) check.Watcher {
@@ -39,7 +39,7 @@ func watchMalformed(kind string) func(*check.Pass, *check.Tally) check.Watcher {
 			}
 			p, what := check.Party{Client: e.Sender}, "a frame without a header"
 			if isOther {
-				p.Case, p.Text = caseNotKafka, "{who} gets {what} from {nodes} instead of Kafka's protocol"
+				p.Case, p.Text = caseNotKafka, "{who} {gets|got} {what} from {nodes} instead of Kafka's protocol"
 				what = protocolName(otherProtocol(e))
 			} else if e.IsRequest() {
 				what = fmt.Sprintf("%s v%d", e.API, e.Version)

@@ -24,7 +24,7 @@ var AuthenticationMissing = &check.Rule{
 func findAuthenticationMissing(q *check.Pass) {
 	for client, all := range signs.Unauthenticated.Of(q) {
 		v, e := signs.UnansweredEvidence(all), all[0].Endpoint
-		f := q.Report(v, client, "%s does not log in, but the broker requires SASL",
+		f := q.Report(v, client, "%s {does|did} not log in, but the broker requires SASL",
 			words.ClientName(client)).On(e.Addr.String())
 		f.Say("%s closed the connection at the first %s request, %s",
 			words.Capital(signs.EndpointName(q, e)), all[0].API, words.HowOften(v))

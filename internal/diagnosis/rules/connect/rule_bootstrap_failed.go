@@ -104,7 +104,7 @@ func findBootstrapFailed(q *check.Pass) {
 			v.Merge(&e.Refusals)
 		}
 		addrs := words.Some(lists.Each(list, func(e *model.Endpoint) string { return e.Addr.String() }))
-		f := q.Report(v, nil, "clients at %s cannot connect to %s",
+		f := q.Report(v, nil, "clients at %s {cannot|could not} connect to %s",
 			words.Some(first.RefusedHosts), addrs).On(first.Addr.String())
 		if first.ICMP.Reason != "" {
 			f.Is(caseNoRoute)
@@ -159,7 +159,7 @@ func lockedOut(q *check.Pass) {
 			if len(cutOff) == 0 || slices.ContainsFunc(cutOff, asksOthers) || !othersWork {
 				continue // they know the cluster, or the capture can lack the other brokers
 			}
-			f := q.Report(v, cutOff[0], "clients at %s only try %s, which was shut down",
+			f := q.Report(v, cutOff[0], "clients at %s only {try|tried} %s, which was shut down",
 				host, signs.EndpointName(q, o.Endpoint)).On(o.Endpoint.Subject())
 			f.Is(caseOnlyBroker)
 			f.Others = cutOff
@@ -194,7 +194,7 @@ func atControllers(q *check.Pass) {
 		if q.Now.Sub(g.At) < greetedTime || q.Book.HasHoles(c, model.Period{From: g.At, To: q.Now}) {
 			continue // its next request can still come, or is not in the capture
 		}
-		f := q.Report(check.SeenAt(g.Seen), c, "%s connects to %s, which is a controller and no broker",
+		f := q.Report(check.SeenAt(g.Seen), c, "%s {connects|connected} to %s, which is a controller and no broker",
 			words.ClientName(c), g.V).On(g.V.String())
 		f.Is(caseController)
 		f.Say("That listener offers no Metadata, and the client sent nothing after ApiVersions")

@@ -19,7 +19,7 @@ var LocalAddress = &check.Rule{
 	Cases:    []*check.Case{caseWorksAnyway},
 	Find:     findLocalAddress,
 	Count: &check.Counter{
-		Text:  "brokers advertise {what} to {who} on another machine",
+		Text:  "brokers {advertise|advertised} {what} to {who} on another machine",
 		Why:   "For the client, that is its own machine. It got the address {times}",
 		Start: watchLocalAddress, Finish: worksAnyway,
 	},

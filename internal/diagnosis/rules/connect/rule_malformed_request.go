@@ -15,7 +15,7 @@ var MalformedRequest = &check.Rule{
 		"count."),
 	Cases: []*check.Case{caseTolerated},
 	Count: &check.Counter{
-		Text:  "{who} sends malformed requests: {what}",
+		Text:  "{who} {sends|sent} malformed requests: {what}",
 		Why:   "The bytes for {nodes} contradicted the schema {times}",
 		Start: watchMalformed(row.MalformedRequest), Nodes: true,
 	},

@@ -15,7 +15,7 @@ var MalformedResponse = &check.Rule{
 	Doc:      check.Doc("A response contradicts the schema of its version, or has another protocol, such as HTTP."),
 	Cases:    []*check.Case{caseNotKafka},
 	Count: &check.Counter{
-		Text:  "{who} gets malformed responses from {nodes}: {what}",
+		Text:  "{who} {gets|got} malformed responses from {nodes}: {what}",
 		Why:   "The bytes contradicted the schema {times}",
 		Start: watchMalformed(row.MalformedResponse), Nodes: true, Finish: explainOtherProtocol,
 	},

@@ -15,7 +15,7 @@ var OtherProtocol = &check.Rule{
 	Needs:    check.Requests,
 	Doc:      check.Doc("A connection to an address that responds as a broker begins with another protocol, such as HTTP."),
 	Count: &check.Counter{
-		Text:  "{who} does not speak Kafka's protocol to {nodes}",
+		Text:  "{who} {does|did} not speak Kafka's protocol to {nodes}",
 		Why:   "It sent {what}. That happened {times}",
 		Start: watchOtherProtocol,
 	},

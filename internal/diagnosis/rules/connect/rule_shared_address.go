@@ -49,7 +49,7 @@ func findSharedAddress(q *check.Pass) {
 			all = append(all, n.ID, n.SharesWith.V.ID)
 		}
 		n := same[0]
-		f := q.Report(check.SeenAt(n.SharesWith.Seen), nil, "%s advertise the same address, %s",
+		f := q.Report(check.SeenAt(n.SharesWith.Seen), nil, "%s {advertise|advertised} the same address, %s",
 			signs.BrokersNamed(all), addressOf(n))
 		f.On(addressOf(n)).Say("Clients cannot choose among these brokers, so requests reach one that is not the leader")
 		f.Outage = &check.Outage{Period: model.Period{From: q.Start}, Node: n}

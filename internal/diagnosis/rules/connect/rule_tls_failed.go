@@ -32,7 +32,7 @@ var TLSFailed = &check.Rule{
 	},
 	Find: findRefusedVisits,
 	Count: &check.Counter{
-		Text: "TLS handshakes of {who} with {nodes} fail", Start: watchTLSFailed, Finish: explainHandshakes,
+		Text: "TLS handshakes of {who} with {nodes} {fail|failed}", Start: watchTLSFailed, Finish: explainHandshakes,
 	},
 }
 
@@ -94,7 +94,7 @@ func findRefusedVisits(q *check.Pass) {
 		if cases[h.Refusal] == nil {
 			continue
 		}
-		f := addVisit(q, n, "TLS handshakes with %s at %s fail", words.NodeName(n), n.Visit.Addr).Is(cases[h.Refusal])
+		f := addVisit(q, n, "TLS handshakes with %s at %s {fail|failed}", words.NodeName(n), n.Visit.Addr).Is(cases[h.Refusal])
 		if h.Refusal == traffic.NoTLS {
 			f.Remedy = "Give that listener TLS like those of the other brokers. If it has TLS, check its limit of " +
 				"connections, and whether a router at that address reaches the broker."
@@ -124,20 +124,20 @@ func watchTLSFailed(_ *check.Pass, t *check.Tally) check.Watcher {
 		}
 		switch {
 		case c.NeedsTLS:
-			p.Case, p.Text = casePlaintext, "the broker at {nodes} expects TLS, but a client sends plaintext"
+			p.Case, p.Text = casePlaintext, "the broker at {nodes} expects TLS, but a client {sends|sent} plaintext"
 			what = "the broker responded to a plaintext request with a TLS alert, so this is a TLS listener"
 		case c.MayHideKafka() && timesOut(c):
-			p.Case, p.Text = caseHandshakeTimeout, "{who} gives up TLS handshakes with {nodes}"
+			p.Case, p.Text = caseHandshakeTimeout, "{who} {gives|gave} up TLS handshakes with {nodes}"
 			what = "the client closed the connection before its first request, without an alert"
 		case !c.MayHideKafka(), c.TLS.Failure() == nil:
 			return // it has no TLS, is for another protocol, or works
 		case c.TLS.Closed && c.ClosedBy == capture.Client:
 			return // the client did not wait for the response
 		case c.TLS.Closed && t.Cleared(listener) > 0:
-			p.Case, p.Text = caseListenerGone, "{nodes} closes new connections before the TLS handshake"
+			p.Case, p.Text = caseListenerGone, "{nodes} {closes|closed} new connections before the TLS handshake"
 			what = "earlier handshakes there got a response, so the broker may be down behind a router, or at its limit of connections"
 		case c.TLS.Closed:
-			p.Case, p.Text = caseNoTLS, "a client uses TLS, but the listener at {nodes} seems not to"
+			p.Case, p.Text = caseNoTLS, "a client {uses|used} TLS, but the listener at {nodes} {seems|seemed} not to"
 			what = "the " + c.TLS.Failure().Error()
 		default:
 			p.Case, what = alertCase(c.TLS), "the "+c.TLS.Failure().Error()
@@ -251,7 +251,7 @@ func alertCase(f *tls.Facts) *check.Case {
 
 func explainHandshakes(_ *check.Pass, f *check.Draft, c *check.Hits) {
 	f.Say("%s", words.Capital(c.Details()))
-	f.Say("Connections from %s failed %s", c.Subject.Host, words.HowOften(&c.Evidence))
+	f.Note("Connections from %s failed %s", c.Subject.Host, words.HowOften(&c.Evidence))
 	if c.Max > 0 {
 		f.Say("It waited up to %s for each", words.Duration(c.Max))
 	}

@@ -12,7 +12,7 @@ var UnmatchedResponse = &check.Rule{
 	Needs:    check.Requests,
 	Doc:      check.Doc("A response matches no request, although the connection was captured completely."),
 	Count: &check.Counter{
-		Text:  "{who} sends responses that match no request",
+		Text:  "{who} {sends|sent} responses that {match|matched} no request",
 		Why:   "The correlation id was not that of an open request {times}, on connections from {what}",
 		Start: watchUnmatchedResponse,
 	},

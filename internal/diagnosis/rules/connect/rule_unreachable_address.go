@@ -80,7 +80,7 @@ func reachesNeighbour(q *check.Pass, e *model.Endpoint) bool {
 
 // addUnreachable adds the finding about an endpoint, which one of some clients has tried.
 func addUnreachable(q *check.Pass, e *model.Endpoint, addr string, likely []*model.Client) *check.Draft {
-	const text = "%s cannot connect to %s, as advertised"
+	const text = "%s {cannot|could not} connect to %s, as advertised"
 	if len(likely) == 1 {
 		f := q.Report(&e.Refusals, likely[0], text, words.ClientName(likely[0]), addr).On(addr)
 		attempts(f, &e.Refusals, e)
@@ -90,7 +90,7 @@ func addUnreachable(q *check.Pass, e *model.Endpoint, addr string, likely []*mod
 		"a client at "+words.Some(lists.Each(likely, func(c *model.Client) string { return c.Host })), addr).On(addr)
 	f.Subject.Host = likely[0].Host
 	attempts(f, &e.Refusals, e)
-	f.Say("The attempts do not show which client: %s learned the address",
+	f.Note("The attempts do not show which client: %s learned the address",
 		words.Some(lists.Each(likely, func(c *model.Client) string { return words.Quoted(c.Name()) })))
 	return f
 }
@@ -114,7 +114,7 @@ func likelyCallers(clients []*model.Client, e *model.Endpoint) []*model.Client {
 func failedVisits(q *check.Pass) {
 	for _, n := range neverReached(q) {
 		if n.Visit.Handshake.Refusal == "" && !advertisesItsOwnMachine(q, n) { // other rules have the reason
-			addVisit(q, n, "%s advertises the address %s, which does not work from here", words.NodeName(n), n.Visit.Addr)
+			addVisit(q, n, "%s advertises the address %s, which {does|did} not work from here", words.NodeName(n), n.Visit.Addr)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func findUnusedAddress(q *check.Pass) {
 		if len(needed) == 0 {
 			continue // the addresses work, or lead nothing
 		}
-		f := q.Report(&asked, c, "%s sends nothing to %s, which brokers advertise",
+		f := q.Report(&asked, c, "%s {sends|sent} nothing to %s, which brokers advertise",
 			words.ClientName(c), words.Some(needed)).On(needed[0])
 		f.Say("The client asked for metadata and coordinators %s", words.HowOften(&asked))
 		f.Say("Either the address does not work from there, or the capture lacks that traffic")

@@ -36,7 +36,7 @@ func findAssignorMismatch(q *check.Pass) {
 			offers[m.Client] = m.Assignors
 		}
 		for _, x := range all {
-			f := signs.Failed(q, x, "%s cannot join %s: no common assignor", words.ClientName(x.Client), words.GroupName(g))
+			f := signs.Failed(q, x, "%s {cannot|could not} join %s: no common assignor", words.ClientName(x.Client), words.GroupName(g))
 			if list := offers[x.Client]; len(list) > 0 {
 				f.Say("The client offers %s", prose.List(list))
 			}

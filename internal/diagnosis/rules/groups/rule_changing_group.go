@@ -51,8 +51,9 @@ func findChangingGroup(q *check.Pass) {
 			}
 			last := all[len(all)-1]
 			v := check.SeenAt(lists.Each(all, func(r *audit.Reading) model.Seen { return r.Position.Seen })...)
-			f := q.Report(v, last.Client, "a consumer of %s has a new group id at each start: %s in %s",
+			f := q.Report(v, last.Client, "a consumer of %s {has|had} a new group id at each start: %s in %s",
 				words.Quoted(topic), words.Count(len(all), "group"), words.Duration(v.Span()))
+			f.Head("a consumer of %s {has|had} a new group id at each start", words.Quoted(topic))
 			f.Subject.Topic = topic
 			f.Say("The groups are %s",
 				words.Some(lists.Each(all, func(r *audit.Reading) string { return words.Quoted(r.Group.Name) })))
@@ -103,6 +104,7 @@ func leftBehind(q *check.Pass) {
 		f := q.Report(check.SeenAt(model.Seen{At: g.Status.First}, g.Status.Seen), g.Members()[0].Client,
 			"a consumer of %s seems to have a new group id at each start: %s, of which %s have no members",
 			words.Quoted(topic), words.Count(len(same), "group"), words.Number(len(same)-len(running)))
+		f.Head("a consumer of %s seems to have a new group id at each start", words.Quoted(topic))
 		f.Subject.Topic, f.Keys = topic, []string{topic}
 		f.Groups = lists.Each(same, func(u *model.Cursor) string { return u.Group.Name })
 		f.Say("The groups are %s", words.Some(lists.Each(f.Groups, words.Quoted)))

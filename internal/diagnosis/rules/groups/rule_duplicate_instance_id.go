@@ -69,7 +69,7 @@ func findDuplicateInstanceID(q *check.Pass) {
 
 // sharedInstance adds a finding about clients that were refused for an instance id, which is "" if it is unknown.
 func sharedInstance(q *check.Pass, v *model.Evidence, g *model.Group, instance string, refused []*model.Client) *check.Draft {
-	f := q.Report(v, refused[0], "two consumers of %s have the same group.instance.id", words.GroupName(g)).In(g)
+	f := q.Report(v, refused[0], "two consumers of %s {have|had} the same group.instance.id", words.GroupName(g)).In(g)
 	names := lists.Each(refused, func(c *model.Client) string { return words.Quoted(c.Name()) })
 	if instance != "" {
 		f.Say("That id is %s", words.Quoted(instance))
@@ -100,7 +100,7 @@ func takeTurns(q *check.Pass, g *model.Group) {
 			words.Some(lists.Each(same, func(m *model.Member) string { return m.Client.Host })))
 		if !hasReturned {
 			f.Is(caseSameClient)
-			f.Retitle("%s, or one keeps restarting", f.Text)
+			f.Retitle("%s, or one {keeps|kept} restarting", f.Text)
 		}
 	}
 }

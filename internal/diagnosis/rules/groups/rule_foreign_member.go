@@ -132,7 +132,7 @@ func listedGuest(q *check.Pass, g *model.Group) {
 		return // it takes nothing from the other one
 	}
 	f := q.Report(evidence, guest.Client,
-		"%s shares %s with %s, and takes the records of %s",
+		"%s {shares|shared} %s with %s, and {takes|took} the records of %s",
 		words.ClientName(guest.Client), words.GroupName(g), words.MemberName(host), words.FewPlaces(taken))
 	f.In(g).Among(taken).Is(caseOnlyListed)
 	f.Say("Their client ids suggest two programs, and each record goes to only one member of a group")

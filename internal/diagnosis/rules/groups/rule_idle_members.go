@@ -76,9 +76,9 @@ func findIdleMembers(q *check.Pass) {
 		v.Count = 1
 		f := q.Report(v, m.Client, "%s of %s got no partition", words.ConsumerNames(all), words.GroupName(g)).In(g)
 		listConsumers(f, all)
-		f.Say("The group has %s for the %s of %s",
+		f.Say("The group {has|had} %s for the %s of %s",
 			words.Count(max(among, 1), "member"), words.Count(partitions, "partition"), signs.TopicsOf(m))
-		f.Say("Consumer %s was idle for %s", words.MemberName(m), signs.Lasted(q, g, m.Idle.From, signs.Idle(m)))
+		f.Note("Consumer %s was idle for %s", words.MemberName(m), signs.Lasted(q, g, m.Idle.From, signs.Idle(m)))
 		signs.SeeLag(q, f, g)
 		if partitions >= among {
 			f.Is(caseEnoughPartitions)

@@ -61,9 +61,9 @@ func findLongRebalance(q *check.Pass) {
 			continue // it waits for its topics, not for its members
 		}
 		v := check.SeenAt(model.Seen{At: s.Rebalancing.From}, s.Seen)
-		f := q.Report(v, nil, "%s has been rebalancing for %s",
+		f := q.Report(v, nil, "%s {has been|was} rebalancing for %s",
 			words.GroupName(g), signs.Lasted(q, g, s.Rebalancing.From, length)).In(g)
-		f.Say("The group is not stable: its state is %s, and its members are %s", s.State, words.MemberNames(g.Members()))
+		f.Say("The group {is|was} not stable: its state {is|was} %s, and its members {are|were} %s", s.State, words.MemberNames(g.Members()))
 		if q.Asked {
 			f.Has("waits-for-member")
 			sayAwaited(q, f, g)
@@ -78,8 +78,8 @@ func findLongRebalance(q *check.Pass) {
 func sayAwaited(q *check.Pass, f *check.Draft, g *model.Group) {
 	all := lists.Where(g.Members(), func(m *model.Member) bool { return m.HasOldEpoch })
 	if all != nil {
-		f.Retitle("%s, and waits for %s", f.Text, words.ConsumerNames(all))
-		f.Say("Consumer %s at %s has not confirmed its new assignment", words.MemberName(all[0]), all[0].Client.Host)
+		f.Retitle("%s, and {waits|waited} for %s", f.Text, words.ConsumerNames(all))
+		f.Show("Consumer %s at %s {has|had} not confirmed its new assignment", words.MemberName(all[0]), all[0].Client.Host)
 		return
 	}
 	stops, last := stopsOf(q, g)
@@ -89,8 +89,8 @@ func sayAwaited(q *check.Pass, f *check.Draft, g *model.Group) {
 	})
 	if all != nil {
 		m := all[0]
-		f.Retitle("%s, and seems to wait for %s", f.Text, words.ConsumerNames(all))
-		f.Say("Consumer %s at %s has left its records uncommitted since %s, while another member committed until %s",
+		f.Retitle("%s, and {seems|seemed} to wait for %s", f.Text, words.ConsumerNames(all))
+		f.Show("Consumer %s at %s {has |}left its records uncommitted since %s, while another member committed until %s",
 			words.MemberName(m), m.Client.Host, words.Clock(stops[m]), words.Clock(last))
 	}
 }

@@ -36,7 +36,7 @@ func findMemberDied(q *check.Pass) {
 		}
 		f, m := departed(q, g, all, "%s stopped without leaving %s", words.ConsumerNames(all), words.GroupName(g))
 		if readsOn(q, g, m) {
-			f.Retitle("%s lost its place in %s, but goes on reading",
+			f.Retitle("%s lost its place in %s, but {goes|went} on reading",
 				words.ConsumerNames(all[len(all)-1:]), words.GroupName(g))
 			f.Say("The coordinator got no heartbeats of %s for %s", words.MemberName(m), words.Duration(m.Left.Silence))
 			continue

@@ -46,11 +46,11 @@ func findMixedSubscriptions(q *check.Pass) {
 		}
 		m := all[len(all)-1]
 		f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), m.Client,
-			"%s does not read %s: its members subscribe to different topics",
-			words.GroupName(g), words.FewPlaces(unwanted(m))).In(g)
-		f.Say("Consumer %s got %s, but subscribes to %s", words.MemberName(m), words.Places(unwanted(m)), signs.TopicsOf(m))
+			"%s {does|did} not read %s", words.GroupName(g), words.FewPlaces(unwanted(m))).In(g)
+		f.Explain("its members {subscribe|subscribed} to different topics")
+		f.Say("Consumer %s got %s, but {subscribes|subscribed} to %s", words.MemberName(m), words.Places(unwanted(m)), signs.TopicsOf(m))
 		if i := slices.IndexFunc(everyone, func(o *model.Member) bool { return readOtherTopics(m, o) }); i >= 0 {
-			f.Say("Consumer %s subscribes to %s", words.MemberName(everyone[i]), signs.TopicsOf(everyone[i]))
+			f.Say("Consumer %s {subscribes|subscribed} to %s", words.MemberName(everyone[i]), signs.TopicsOf(everyone[i]))
 		}
 		stays := func(m *model.Member) bool { return !m.Left.Known() || m.Heard.At.Sub(m.Assigned.At) >= deploymentTime }
 		if !slices.ContainsFunc(all, stays) {

@@ -20,8 +20,8 @@ var ShareLockExpired = &check.Rule{
 func findShareLockExpired(q *check.Pass) {
 	for _, x := range signs.Failures(q) {
 		g := groupNamed(q, x.Group)
-		f := signs.Failed(q, x, "%s acknowledges after its acquisition lock has expired", words.ClientName(x.Client))
-		f.Say("It is a member of %s", words.GroupName(g))
+		f := signs.Failed(q, x, "%s {acknowledges|acknowledged} after its acquisition lock {has|had} expired", words.ClientName(x.Client))
+		f.Note("It is a member of %s", words.GroupName(g))
 		if l := &g.Locks; l.Duration.Known() && l.Late > 0 {
 			f.Say("The consumer held records for up to %s, but the lock lasts %s",
 				words.Duration(l.Late), words.Duration(l.Duration.V))

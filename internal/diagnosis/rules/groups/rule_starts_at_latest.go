@@ -47,13 +47,13 @@ func findStartsAtLatest(q *check.Pass) {
 		if slices.ContainsFunc(all, func(u *model.Cursor) bool { return !u.Partition.Start.Known() }) {
 			missed = "up to " + missed
 		}
-		f := signs.Reads(q, v, all, "%s started at the end, and misses %s", signs.Reader(all[0]), missed)
+		f := signs.Reads(q, v, all, "%s started at the end, and {misses|missed} %s", signs.Reader(all[0]), missed)
 		f.Say("The group had no committed offset for %s, so the consumer asked for the latest one", signs.ReadPlaces(all))
 		if t := q.TopicNamed(all[0].Partition.Topic); wasAdded(q, all[0], t) ||
 			slices.ContainsFunc(all, lists.With(q, beganLater)) {
 			f.Is(caseNewPartition)
 			f.Retitle("%s skipped %s in the new partitions of %s",
-				words.Capital(signs.Reader(all[0])), strings.Replace(missed, "older ", "", 1),
+				signs.Reader(all[0]), strings.Replace(missed, "older ", "", 1),
 				words.Quoted(t.Name))
 		}
 		signs.MoveToStart(q, f, all, "reads the older records, and all later ones again")

@@ -51,9 +51,9 @@ func findUnevenMembers(q *check.Pass) {
 		if g.OnlyDescribed() && slices.ContainsFunc(m.Assigned.V, hasMost) {
 			continue // no assignor can divide a partition
 		}
-		f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), m.Client, "consumer %s has %s of the work of %s",
+		f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), m.Client, "consumer %s {has|had} %s of the work of %s",
 			words.MemberName(m), prose.Percent(load(m), sum), words.GroupName(g))
-		f.In(g).Say("It has %s of the group's %s, and the load of the %s is uneven",
+		f.In(g).Say("It {has|had} %s of the group's %s, and the load of the %s {is|was} uneven",
 			words.Number(len(m.Assigned.V)),
 			words.Count(lists.Total(seen, func(m *model.Member) int { return len(m.Assigned.V) }), "partition"),
 			words.Count(len(seen), "member"))

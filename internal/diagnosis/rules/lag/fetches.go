@@ -34,12 +34,13 @@ func stoppedFetching(q *check.Pass) {
 			u, m := same[0], latest[same[0].Client]
 			last := lastFetch(q, u)
 			f := signs.Reads(q, check.SeenAt(model.Seen{At: last, Exchange: u.Position.Exchange}, m.Heard), same,
-				"%s makes no progress on %s: no Fetch for %s",
+				"%s {makes|made} no progress on %s: no Fetch for %s",
 				signs.Reader(u), signs.ReadPlaces(same), words.Duration(m.Heard.At.Sub(last)))
-			f.Say("Consumer %s got their records until then, and still sends heartbeats, so it is blocked or paused, "+
-				"or cannot reach the leader",
+			f.Head("%s {is|was} stuck, and {fetches|fetched} nothing", signs.HeadName(u))
+			f.Say("Consumer %s got their records until then, and still {sends|sent} heartbeats, so it {is|was} blocked or paused, "+
+				"or {cannot|could not} reach the leader",
 				words.MemberName(m))
-			f.Say("The group is stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
+			f.Say("The group {is|was} stuck at offset %d of %s", u.Committed.V, u.Partition.Place)
 			signs.SeeLag(q, f, u.Group)
 		}
 	}
@@ -90,7 +91,7 @@ func leftOutOfCommits(q *check.Pass) {
 			}
 			list, first := lists.Each(all, signs.ReadingPlace), all[0].FirstReceived
 			f := q.Report(check.SeenAt(first, best.Commits.Offset.Seen), best.Client,
-				"%s makes no progress on %s: it commits only other partitions of %s",
+				"%s {makes|made} no progress on %s: it {commits|committed} only other partitions of %s",
 				signs.ReaderOf(best), words.FewPlaces(list), words.Quoted(topic))
 			f.In(best.Group).Among(list).Say("It has received %s of them in %s, but committed none, so it seems to be stuck there",
 				words.Count(lists.Total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"),

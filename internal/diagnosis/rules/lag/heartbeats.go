@@ -47,7 +47,7 @@ func onlyHeartbeats(q *check.Pass) {
 			continue
 		}
 		c := all[0].Client
-		f := q.Report(&c.Work, c, "%s has sent heartbeats for %s, but no Fetch and no commit",
+		f := q.Report(&c.Work, c, "%s {has |}sent heartbeats for %s, but no Fetch and no commit",
 			words.GroupName(g), words.Duration(c.Work.Span())).In(g)
 		f.Is(caseUnknownTopics)
 		f.Say("Meanwhile, nobody in the traffic reads the new records of %s", words.Some(unread))

@@ -28,7 +28,7 @@ func findFetchHeld(q *check.Pass) {
 		if s.Count < heldFetches {
 			continue // it gets its records at once
 		}
-		f := q.Report(&s.Evidence, w.Client, "records reach %s up to %s late, because of its fetch.min.bytes",
+		f := q.Report(&s.Evidence, w.Client, "records {reach|reached} %s up to %s late, because of its fetch.min.bytes",
 			words.ClientName(w.Client), words.Duration(s.Max))
 		f.Say("Each Fetch tells the broker to wait for %s (MinBytes) for up to %s (MaxWaitMs), and %s had %s on average",
 			row.SizeText(w.MinBytes), words.Duration(w.MaxWait), words.Count(s.N, "response"), row.SizeText(s.Bytes/s.Count))

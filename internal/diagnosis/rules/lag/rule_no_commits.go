@@ -92,10 +92,11 @@ func findNoCommits(q *check.Pass) {
 			continue // no record has waited for that long
 		}
 		v := check.SeenAt(model.Seen{At: all[0].Moved}, g.Polled)
-		f := signs.Reads(q, v, all, "%s has not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(all))
+		f := signs.Reads(q, v, all, "%s {has|had} not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(all))
+		f.Head("%s {does|did} not commit %s", words.Name(g.Name), signs.ReadPlaces(all))
 		if since, ok := fruitlessSince(q, all); ok {
 			f.Is(caseForLong).First = since
-			f.Say("Its members have been there for at least %s, and records keep arriving", words.Duration(q.Now.Sub(since)))
+			f.Say("Its members {have|had} been there for at least %s, and records {keep|kept} arriving", words.Duration(q.Now.Sub(since)))
 			f.Say("They cannot read the records, are stuck at the first ones, or store their offsets elsewhere")
 		} else if signs.IsWithinInterval(q, all[0], v.Span()) {
 			awaitCommit(q, f, g)
@@ -106,7 +107,7 @@ func findNoCommits(q *check.Pass) {
 			}
 		}
 		if q.Asked {
-			f.Say("Its lag counts from the start of the log")
+			f.Note("Its lag counts from the start of the log")
 		} else {
 			f.Retitle("%s, so its lag is unknown", f.Text)
 		}
@@ -121,7 +122,8 @@ func addLeftOut(q *check.Pass, g *model.Group) {
 			continue
 		}
 		v := check.SeenAt(model.Seen{At: s.Since}, g.Polled)
-		f := signs.Reads(q, v, left, "%s has not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(left))
+		f := signs.Reads(q, v, left, "%s {has|had} not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(left))
+		f.Head("%s {does|did} not commit %s", words.Name(g.Name), signs.ReadPlaces(left))
 		f.Is(caseOnlyOthers)
 		f.Say("Records have arrived there since the group began, and it has offsets for other partitions")
 		f.Say("It is stuck at the first records, or has paused the partition. Its lag counts from the start of the log")
@@ -179,8 +181,9 @@ func endedRuns(q *check.Pass, g *model.Group) (most []*model.Member) {
 
 func addRestarts(q *check.Pass, all []*model.Cursor, runs []*model.Member) {
 	g := all[0].Group
-	f := signs.Reads(q, check.SeenAt(runs[0].Left.Seen, g.Polled), all, "%s restarts, but has not committed an offset for %s",
+	f := signs.Reads(q, check.SeenAt(runs[0].Left.Seen, g.Polled), all, "%s {restarts|restarted}, but {has|had} not committed an offset for %s",
 		words.GroupName(g), signs.ReadPlaces(all))
+	f.Head("%s {keeps|kept} restarting, and never {commits|committed} %s", words.Name(g.Name), signs.ReadPlaces(all))
 	f.Is(caseRestarts)
 	f.Say("Consumer %s has left and joined again %s", words.MemberName(runs[0]), words.Times(len(runs)))
 	f.Say("Unless it stores its offsets elsewhere, each start reads all records again, or jumps to the end")
@@ -202,8 +205,9 @@ func readsWithoutCommits(q *check.Pass) {
 			continue // its first commit may still come
 		}
 		v, list := check.SeenAt(all[0].FirstReceived, g.Heard), lists.Each(all, signs.ReadingPlace)
-		f := q.Report(v, all[0].Client, "%s has not committed an offset for %s",
+		f := q.Report(v, all[0].Client, "%s {has|had} not committed an offset for %s",
 			words.GroupName(g), words.FewPlaces(list)).In(g).Among(list)
+		f.Head("%s {does|did} not commit %s", words.Name(g.Name), words.FewPlaces(list))
 		f.Is(caseReadsOn)
 		f.Say("It has received %s in %s. Unless it stores its offsets elsewhere, a restart reads them again, or skips to the end",
 			words.Count(lists.Total(all, func(r *audit.Reading) int64 { return r.Delivered }), "record"),

@@ -166,8 +166,9 @@ func keptWaiting(q *check.Pass, c *model.Client, g *model.Group) {
 	if q.Codec.Catalog.ErrorKind(a.RefusedError, a.RefusedAPI) != catalog.NormalError {
 		return // the rules about failures have it
 	}
-	f := q.Report(&a.Refused, c, "%s cannot go on: %s gets %s for %s",
+	f := q.Report(&a.Refused, c, "%s {cannot|could not} go on: %s {gets|got} %s for %s",
 		words.ClientName(c), a.RefusedAPI, a.RefusedError, words.Duration(a.Refused.Span())).In(g)
+	f.Head("%s {is|was} held up by %s for %s", words.ClientName(c), a.RefusedError, words.Duration(a.Refused.Span()))
 	f.Say("That error usually passes in a moment. It came %s, and the client has neither read nor written since",
 		words.Times(a.Refused.Count))
 	f.Is(caseRefused)
@@ -204,7 +205,7 @@ func hasNothing(q *check.Pass, c *model.Client, g *model.Group) {
 		return
 	}
 	m := all[0]
-	f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), c, "%s has no partitions at all, and reads nothing",
+	f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), c, "%s {has|had} no partitions at all, and {reads|read} nothing",
 		words.GroupName(g)).In(g)
 	f.Is(caseNoPartitions)
 	if len(m.Topics) == 0 {
@@ -227,7 +228,7 @@ func lacksTopics(q *check.Pass, g *model.Group) {
 		return
 	}
 	f := q.Report(check.SeenAt(model.Seen{At: g.StableSince()}, g.Status.Seen), all[0].Client,
-		"%s has no partitions at all, and reads nothing", words.GroupName(g)).In(g)
+		"%s {has|had} no partitions at all, and {reads|read} nothing", words.GroupName(g)).In(g)
 	f.Is(caseNoPartitions)
 	if len(topics) == 0 {
 		f.Is(caseNoNames)
@@ -250,17 +251,17 @@ func neverFetches(q *check.Pass, c *model.Client, g *model.Group) {
 			continue
 		}
 		list := slices.Clone(m.Assigned.V)
-		f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), c, "%s has had %s for %s, but fetches nothing",
+		f := q.Report(check.SeenAt(m.Assigned.Seen, m.Heard), c, "%s {has |}had %s for %s, but {fetches|fetched} nothing",
 			words.ClientName(c), words.FewPlaces(list), words.Duration(waited))
 		f.In(g).Among(list)
 		asksOn := func(r *audit.Reading) bool { return r.Commits.Offset.V < 0 && r.Commits.Asks >= signs.LeastFailures }
 		if slices.ContainsFunc(signs.GroupReadings.Of(q)[g], asksOn) {
 			f.Is(caseAsksForOffsets)
-			f.Say("It asks again and again for the offsets of %s, which has none, and does not look up where to begin",
+			f.Say("It {asks|asked} again and again for the offsets of %s, which {has|had} none, and {does|did} not look up where to begin",
 				words.GroupName(g))
 		} else {
 			f.Is(caseOnlyHeartbeats)
-			f.Say("It sends heartbeats, so it is paused, or blocked before its first poll")
+			f.Say("It {sends|sent} heartbeats, so it {is|was} paused, or blocked before its first poll")
 		}
 		return
 	}

@@ -25,9 +25,10 @@ var ProducerBehind = &check.Rule{
 
 func findProducerBehind(q *check.Pass) {
 	for _, w := range lists.Where(signs.AllFlows.Of(q), signs.SendsLate) {
-		f := q.Report(&w.Backlog.Evidence, w.Client, "%s cannot keep up: its records wait %s to be sent",
+		f := q.Report(&w.Backlog.Evidence, w.Client, "%s {cannot|could not} keep up: its records {wait|waited} %s to be sent",
 			words.ClientName(w.Client), words.Duration(w.Age))
-		f.Say("The records queue in the producer, and can time out there. At first they waited %s",
+		f.Head("the records of %s {wait|waited} %s to be sent", words.ClientName(w.Client), words.Duration(w.Age))
+		f.Say("The records {queue|queued} in the producer, and {can|could} time out there. At first they waited %s",
 			words.Duration(w.Youngest))
 		signs.SayWriteBound(f, &w.Backlog)
 	}

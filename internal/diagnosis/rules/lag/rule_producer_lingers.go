@@ -48,7 +48,7 @@ func findProducerLingers(q *check.Pass) {
 			f.Is(caseTimer)
 		case w.Client.SetsEventTimes: // the age of its records is no time in the producer
 		case lingered.Count >= lingeredWrites && lingered.Span() >= 2*lingered.Mean(): // one pause delays a request to each broker
-			f := q.Report(&lingered.Evidence, w.Client, "%s seems to hold records for %s before it sends them",
+			f := q.Report(&lingered.Evidence, w.Client, "%s {seems|seemed} to hold records for %s before it sends them",
 				words.ClientName(w.Client), words.Duration(lingered.Mean()))
 			f.Say("In %s, the oldest record had that age, although the producer was waiting for no response",
 				words.Count(lingered.Count, "request"))

@@ -47,12 +47,12 @@ func findRarePolls(q *check.Pass) {
 		if waitsForCommits(&w.Work) {
 			continue // that time is the broker's
 		}
-		f := q.Report(&s.Evidence, w.Client, "records wait for %s, which fetches only every %s",
+		f := q.Report(&s.Evidence, w.Client, "records {wait|waited} for %s, which {fetches|fetched} only every %s",
 			words.ClientName(w.Client), words.Duration(s.Mean()))
 		f.About(lists.Each(signs.Cursors(q, func(u *model.Cursor) bool { return u.Client == w.Client }), signs.CursorPlace))
 		f.Say("The consumer let up to %s pass between a response and its next Fetch, %s, and the broker had records at once",
 			words.Duration(s.Max), words.Times(s.Count))
-		f.Say("That time is in the application or its library, not in the broker or the network")
+		f.Note("That time is in the application or its library, not in the broker or the network")
 		library := signs.LibraryOf(q, w.Client)
 		if (s.Mean()-queueBackoff).Abs() < queueBackoff/20 && (library == cause.Librdkafka || library == cause.Unknown) {
 			if library == cause.Librdkafka {

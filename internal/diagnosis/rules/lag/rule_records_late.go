@@ -216,7 +216,7 @@ func blameUpstream(q *check.Pass, f *check.Draft, all []signs.Damaged) {
 	l := all[0].Log
 	if latest(all).FromArrival || l.LateRecords().Records == 0 && l.WasPrompt(all[0].Offsets[0].From) {
 		f.Is(caseWatermark)
-		f.Retitle("%s: the high watermark stood still", f.Text)
+		f.Explain("the high watermark stood still")
 		f.Say("They were acknowledged at once, and the consumer was waiting, but an in-sync follower had not copied them, " +
 			"or too few replicas were in sync")
 		if f.Silence >= signs.LastingDelay {
@@ -264,7 +264,7 @@ func late(q *check.Pass, all []signs.Damaged, format string, args ...any) *check
 	if latest(all).FromArrival {
 		since = "arrival in the log"
 	}
-	f.Say("These are the batches that took %s or more from their %s. The first one is from %s; before it, "+
+	f.Note("These are the batches that took %s or more from their %s. The first one is from %s; before it, "+
 		"some took less than %s",
 		words.Duration(audit.LateAfter), since, words.Clock(f.First), words.Duration(audit.Prompt))
 	return f

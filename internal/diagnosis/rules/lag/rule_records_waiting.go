@@ -65,13 +65,15 @@ func findRecordsWaiting(q *check.Pass) {
 		}
 		oldest := slices.MaxFunc(all, func(a, b backlog) int { return cmp.Compare(a.age, b.age) })
 		list := lists.Each(all, func(b backlog) signs.Damaged { return b.Damaged })
-		f := signs.Damage(q, list, "%s does not read %s: %s waited for up to %s",
+		f := signs.Damage(q, list, "%s {does|did} not read %s: %s waited for up to %s",
 			signs.ReaderOf(oldest.Reading), signs.DamagedPlaces(list),
 			words.Count(lists.Total(list, signs.Damaged.Size), "record"), words.Duration(oldest.age))
+		f.Head("%s {leaves|left} %s of %s unread for up to %s", signs.ReaderOf(oldest.Reading),
+			words.Count(f.Records, "record"), signs.DamagedPlaces(list), words.Duration(oldest.age))
 		f.Records, f.Silence = 0, oldest.age // they can still be read
 		if cluster := movedTo(q, oldest.Reading.Group); cluster != "" {
 			f.Is(caseOtherCluster)
-			f.Say("The group has gone on in %s. Whether it resumed at the same records there is not checked", cluster)
+			f.Show("The group has gone on in %s. Whether it resumed at the same records there is not checked", cluster)
 			continue
 		}
 		isCertain := sayAbsence(q, f, oldest)
@@ -133,9 +135,9 @@ func mayReplace(later, r *audit.Reading) bool {
 func sayAbsence(q *check.Pass, f *check.Draft, b backlog) (isCertain bool) {
 	r := b.Reading
 	if r.Position.Known() {
-		f.Say("The last Fetch for %s was at %s", b.Place(), words.Clock(r.Fetched()))
+		f.Show("The last Fetch for %s was at %s", b.Place(), words.Clock(r.Fetched()))
 	} else {
-		f.Say("The traffic has no Fetch for %s", b.Place())
+		f.Show("The traffic has no Fetch for %s", b.Place())
 	}
 	switch {
 	case b.owner != nil:
@@ -147,21 +149,21 @@ func sayAbsence(q *check.Pass, f *check.Draft, b backlog) (isCertain bool) {
 		return true
 	case r.IsConnected() && r.Polled().Sub(r.Fetched()) >= signs.WaitingNoticeTime:
 		f.Is(caseStillThere)
-		f.Say("%s goes on fetching other partitions, so it has paused this one, or has lost it",
+		f.Show("%s {goes|went} on fetching other partitions, so it {has|had} paused this one, or {has|had} lost it",
 			words.Capital(words.ClientName(r.Client)))
 	case r.IsConnected():
 		f.Is(caseStillThere)
-		f.Say("The connection of %s is still open", words.ClientName(r.Client))
+		f.Show("The connection of %s {is|was} still open", words.ClientName(r.Client))
 	default:
-		f.Say("The connection of %s has ended, and no other consumer has taken its place", words.ClientName(r.Client))
+		f.Show("The connection of %s has ended, and no other consumer has taken its place", words.ClientName(r.Client))
 		readsOn := func(o *audit.Reading) bool { return signs.HasOwnGroup(o) && o.IsConnected() }
 		if signs.HasOwnGroup(r) && slices.ContainsFunc(r.Log.Readings(), readsOn) {
-			f.Say("Its group id seems to be generated, and other such groups go on, as when each instance of a service gets all records")
+			f.Show("Its group id seems to be generated, and other such groups go on, as when each instance of a service gets all records")
 			return false
 		}
 	}
 	if !signs.SeesAllHosts.Of(q) {
-		f.Say("The capture would not show a consumer on another host")
+		f.Show("The capture would not show a consumer on another host")
 	}
 	return signs.SeesAllHosts.Of(q)
 }

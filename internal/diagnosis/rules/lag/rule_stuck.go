@@ -37,8 +37,8 @@ var Stuck = &check.Rule{
 
 var (
 	caseNeverCommits = &check.Case{
-		Cause: "missing-commits",
-		When:  check.Doc("The consumer reads on each time, but commits nothing."),
+		Cause: "missing-commits", Because: "it {does|did} not commit",
+		When: check.Doc("The consumer reads on each time, but commits nothing."),
 	}
 	caseStartsOver = &check.Case{
 		Severity: check.Warning, Cause: "starts-over",
@@ -63,7 +63,8 @@ func findStuck(q *check.Pass) {
 			if x != nil {
 				reason = "its commits fail"
 			}
-			f := signs.Reads(q, &r.Evidence, all, "%s reads %s again and again, because %s", signs.Reader(u), signs.ReadPlaces(all), reason)
+			f := signs.Reads(q, &r.Evidence, all, "%s {reads|read} %s again and again, because %s", signs.Reader(u), signs.ReadPlaces(all), reason)
+			f.Head("%s {reads|read} %s again and again", signs.HeadName(u), signs.ReadPlaces(all))
 			f.Is(caseNeverCommits)
 			f.Say("%s began at %s, %s, as after a restart, and read on for up to %s without a commit",
 				words.Capital(words.ClientName(u.Client)), signs.Record{Place: u.Partition.Place, Offset: r.Offset},
@@ -112,7 +113,7 @@ func startsOver(q *check.Pass, u *model.Cursor, all []*model.Cursor) bool {
 	if r.Lookups.Offset != v.Offset || 2*r.Lookups.Count < v.Count {
 		return false
 	}
-	f := signs.Reads(q, &v.Evidence, all, "%s reads %s again and again, from the same offset",
+	f := signs.Reads(q, &v.Evidence, all, "%s {reads|read} %s again and again, from the same offset",
 		signs.Reader(u), signs.ReadPlaces(all))
 	f.Is(caseStartsOver)
 	f.Say("It looked up where to begin, and began at %s, %s. The traffic has no group that keeps its position",
@@ -127,18 +128,19 @@ func startsOver(q *check.Pass, u *model.Cursor, all []*model.Cursor) bool {
 func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 	r, p := &u.Repeat, u.Partition
 	at := signs.Record{Place: p.Place, Offset: r.Offset}
-	who := signs.Reader(u)
+	who, name := signs.Reader(u), signs.HeadName(u)
 	if g := signs.GroupOf(q, u); g != nil {
-		who = words.GroupName(g)
+		who, name = words.GroupName(g), words.Name(g.Name)
 	}
-	f := signs.Reads(q, &r.Evidence, []*model.Cursor{u}, "%s is stuck at %s (lag %s)",
+	f := signs.Reads(q, &r.Evidence, []*model.Cursor{u}, "%s {is|was} stuck at %s (lag %s)",
 		who, at, words.Number(max(p.End.V, u.Delivered.V)-r.Offset))
+	f.Head("%s {is|was} stuck at %s", name, at.Address())
 	f.Offset = new(r.Offset)
 	isOdd := r.HasValue && signs.Contrast(f, q.TopicNamed(p.Topic), at, r.Format)
 	if run, ok := p.WriterOf(r.Offset); ok && r.Offset < run.FirstEnd {
 		signs.Wrote(f, run.Client, run.At)
 	} else if ok {
-		f.Say("%s wrote that record", words.Capital(words.ClientName(run.Client)))
+		f.Show("%s wrote that record", words.Capital(words.ClientName(run.Client)))
 	}
 	text, reconnects := "fetched that record "+words.HowOften(&r.Evidence), int64(r.Conns) >= r.Count-1
 	if reconnects {
@@ -147,7 +149,7 @@ func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 	if u.Committed.Known() {
 		text += ", and never committed past it"
 	}
-	f.Say("%s %s", words.Capital(words.ClientName(u.Client)), text)
+	f.Show("%s %s", words.Capital(words.ClientName(u.Client)), text)
 	signs.SeeRecord(q, f, at)
 	// A consumer that starts again asks for its offset. One that has lost a response only reconnects.
 	restarts := u.Group != nil && u.Group.Polled.At.After(r.First)
@@ -157,6 +159,7 @@ func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 	}
 	// A consumer also repeats a good record while its database is down, or if the record does not arrive.
 	if isOdd && !mayBeNetwork {
+		f.Blame("%s {is|was} stuck at a poison pill", name)
 		signs.SkipRecord(q, f, u, r.Offset)
 	}
 	return f
@@ -165,7 +168,7 @@ func stuckAt(q *check.Pass, u *model.Cursor) *check.Draft {
 // suspectKill adds the other reason why a consumer repeats several partitions after each start, if it runs for a while each time.
 func suspectKill(f *check.Draft, u *model.Cursor) {
 	if r := &u.Repeat; r.Conns > 1 && r.Longest >= signs.ReadsOnTime && f.Move.Command == "" {
-		f.Say("It went on fetching for up to %s after each start. If its log has no error, it may be ended before its first commit, "+
+		f.Show("It went on fetching for up to %s after each start. If its log has no error, it may be ended before its first commit, "+
 			"as by a liveness probe or a limit of memory", words.Duration(r.Longest))
 	}
 }
@@ -176,7 +179,7 @@ func suspectTurns(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	if other == nil || u.Repeat.Conns < 2 || f.Move.Command != "" {
 		return
 	}
-	f.Say("It got past a record of %s after fetching it %s. If its log has no error, it may take only a few records at each start; "+
+	f.Show("It got past a record of %s after fetching it %s. If its log has no error, it may take only a few records at each start; "+
 		"keep the consumer open instead", other.Partition.Place, words.Times(other.Passed.Count))
 }
 

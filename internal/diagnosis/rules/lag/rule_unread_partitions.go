@@ -73,8 +73,8 @@ func findUnreadPartitions(q *check.Pass) {
 			})
 			if len(all) > 0 {
 				proven[topic] = true
-				f := addUnread(q, all, g.Members()[0].Client, "no member of %s reads %s", words.GroupName(g)).In(g)
-				f.Say("The group subscribes to the topic, but its last assignment lacks these partitions")
+				f := addUnread(q, all, g.Members()[0].Client, "no member of %s {reads|read} %s", words.GroupName(g)).In(g)
+				f.Say("The group {subscribes|subscribed} to the topic, but its last assignment {lacks|lacked} these partitions")
 				blameAssignor(f, g, all)
 				signs.SeeLag(q, f, g)
 			}
@@ -91,7 +91,7 @@ func findUnreadPartitions(q *check.Pass) {
 			return !isRead && waitsFor(l, nil, until) >= unfetchedTime
 		})
 		if len(all) > 0 {
-			f := addUnread(q, all, u.Readings[0].Client, "%s does not read %s",
+			f := addUnread(q, all, u.Readings[0].Client, "%s {does|did} not read %s",
 				signs.ReaderOf(u.Readings[0])).In(u.Readings[0].Group)
 			if hasMissedGrowth(q, u.Readings[0].Group, all) {
 				f.Say("The topic has got more partitions, and the group has not rebalanced since, so no member has the new ones")
@@ -132,7 +132,7 @@ func ownerless(q *check.Pass, g *model.Group) {
 	})
 	for _, all := range lists.GroupBy(left, func(u *model.Cursor) string { return u.Partition.Topic }) {
 		f := q.Report(check.SeenAt(model.Seen{At: since}, g.Status.Seen), g.Members()[0].Client,
-			"no member of %s reads %s (lag %s)",
+			"no member of %s {reads|read} %s (lag %s)",
 			words.GroupName(g), signs.ReadPlaces(all), words.Number(lists.Total(all, signs.LagOf)))
 		f.In(g).Among(lists.Each(all, signs.CursorPlace))
 		if last := g.LastCommit(all[0].Partition.Place); q.Now.Sub(last) < q.Longest {
@@ -143,7 +143,7 @@ func ownerless(q *check.Pass, g *model.Group) {
 			f.Is(caseTopicLeft)
 			f.Say("The group has offsets for the topic, but subscribes only to %s", words.Some(lists.Each(subscribed, words.Quoted)))
 		case u.FromStart:
-			f.Say("The group subscribes to the topic, but its assignment lacks these partitions")
+			f.Say("The group {subscribes|subscribed} to the topic, but its assignment {lacks|lacked} these partitions")
 			f.Say("It has no offset for %s, as if that was added after its last rebalance", u.Partition.Place)
 		default:
 			f.Is(caseAssignorOmits)
@@ -160,7 +160,7 @@ func unassigned(q *check.Pass, g *model.Group) {
 			continue
 		}
 		all := s.Concerned()
-		f := signs.Reads(q, check.SeenAt(model.Seen{At: s.Since}, g.Polled), all, "%s does not read %s (lag %s)",
+		f := signs.Reads(q, check.SeenAt(model.Seen{At: s.Since}, g.Polled), all, "%s {does|did} not read %s (lag %s)",
 			words.GroupName(g), signs.ReadPlaces(all), words.Number(lagOf(all)))
 		f.Is(caseManualAssignment)
 		f.Say("It commits the other partitions without being a member, so it chooses them itself, and has no offset for these")
@@ -184,8 +184,8 @@ func isConfirmed(l *audit.Log) bool { return l.IsAcknowledged() || l.Unverified(
 
 // suspectUnconfirmed adds that unread partitions can be empty. A fetch session from before the capture does not show those.
 func suspectUnconfirmed(q *check.Pass, f *check.Draft, r *audit.Reading) {
-	f.Retitle("%s gets none of the records that are sent with acks=0 to %s",
-		words.Capital(signs.ReaderOf(r)), words.FewPlaces(f.Places))
+	f.Retitle("%s {gets|got} none of the records that {are|were} sent with acks=0 to %s",
+		signs.ReaderOf(r), words.FewPlaces(f.Places))
 	f.Is(caseUnconfirmed)
 	f.Say("Either they are lost on the way to the log, or its fetch session lacks these partitions")
 	if !signs.SeesAllHosts.Of(q) {

@@ -90,7 +90,7 @@ func outage(r check.Route, v *model.Evidence) *check.Outage {
 // listParties ends the evidence about a route with the names that its first line leaves out.
 func listParties(q *check.Pass, f *check.Draft, r check.Route) {
 	if f.Subject.Node == "" {
-		f.Say("The paths lead to %s",
+		f.Note("The paths lead to %s",
 			words.Some(lists.Each(r, func(p *timing.Path) string { return signs.BrokerAt(q, p.Broker) })))
 	}
 	if clients := r.Clients(); len(clients) > 1 {

@@ -42,7 +42,7 @@ func findConnectionResets(q *check.Pass) {
 		return c.Resets.Count >= leastResets || c.Forged.Count >= leastForged
 	}) {
 		if c.Forged.Count >= leastForged {
-			f := q.Report(&c.Forged, c, "a third party resets the connections of %s", words.ClientName(c))
+			f := q.Report(&c.Forged, c, "a third party {resets|reset} the connections of %s", words.ClientName(c))
 			f.Say("From %s on, TCP resets (RST) had the address of the %s, which then went on using those connections",
 				words.Clock(f.First), c.Impersonated)
 			f.Say("So they came from another machine with that address, or from a device on the path")
@@ -56,7 +56,7 @@ func findConnectionResets(q *check.Pass) {
 		if side == "client" && !c.Outlives(signs.PeriodOf(&c.Resets)) {
 			continue // a process that ends with unread data resets its connections
 		}
-		f := q.Report(&c.Resets, c, "connections of %s are reset again and again", words.ClientName(c))
+		f := q.Report(&c.Resets, c, "connections of %s {are|were} reset again and again", words.ClientName(c))
 		f.Say("Working connections ended with a TCP reset (RST) at least %s in %s, and open requests had to be repeated",
 			words.Times(c.Resets.Count), words.Duration(c.Resets.Span()))
 		f.Say("The resets came from the side of the %s, which can also be a device on the path to it", side)

@@ -74,7 +74,7 @@ func findDeadPath(q *check.Pass) {
 		switch isRecovered := func(s *timing.Stall) bool { return s.Recovered }; {
 		case again != nil:
 			f.Is(caseSameSegment)
-			f.Retitle("a packet of the same size is lost again on a new connection %s", along(q, r, again[0].Way))
+			f.Retitle("a packet of the same size {is|was} lost again on a new connection %s", along(q, r, again[0].Way))
 			f.Say("%s stopped in turn at a segment of %s bytes, while others as large got through, as if a filter dropped its contents",
 				words.Count(len(again), "connection"), words.Number(again[0].Size))
 		case moved != nil:
@@ -103,7 +103,7 @@ func findDeadPath(q *check.Pass) {
 			f.Say("Then packets got through again, so the network was interrupted in one direction or both, " +
 				"or a whole machine stood still")
 			suspectSize(f, all)
-			f.Say("TCP waits twice as long before each retry, so the interruption can have been half as long")
+			f.Note("TCP waits twice as long before each retry, so the interruption can have been half as long")
 		case slices.ContainsFunc(all, func(s *timing.Stall) bool { return passedSince(s) > 0 }):
 			f.Is(caseHalfOpen)
 			f.Retitle("%s %s silently went dead (half-open)", conns, between(q, r))

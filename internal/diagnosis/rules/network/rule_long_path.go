@@ -95,7 +95,7 @@ func addFarBrokers(q *check.Pass) {
 	}
 	for _, r := range routes(lists.Where(signs.AllPaths.Of(q), isFurther)) {
 		d, _ := r[0].RoundTrip()
-		f := onRoute(q, r, &model.Evidence{First: q.Start, Last: q.Now}, "the round trip %s takes %s",
+		f := onRoute(q, r, &model.Evidence{First: q.Start, Last: q.Now}, "the round trip %s {takes|took} %s",
 			between(q, r), words.Duration(d))
 		f.Say("The network latency to the nearest broker is %s. The time is in the network, not in the broker",
 			words.Duration(nearest[r[0].Host]))
@@ -124,9 +124,9 @@ func addFarWork(q *check.Pass, w *timing.Waiter, l *timing.Load) *check.Draft {
 
 func addFar(q *check.Pass, w *timing.Waiter, l *timing.Load, rate string) *check.Draft {
 	roundTrip := words.Duration(signs.MeanOf(l, l.RoundTrips))
-	f := q.Report(&l.Evidence, w.Client, "a round trip of %s limits %s to %s", roundTrip, words.ClientName(w.Client), rate)
+	f := q.Report(&l.Evidence, w.Client, "a round trip of %s {limits|limited} %s to %s", roundTrip, words.ClientName(w.Client), rate)
 	longest, _ := l.Path.RoundTrip()
-	f.Say("TCP shows a network latency of %s to %s", words.Duration(longest), signs.BrokerAt(q, l.Path.Broker))
+	f.Note("TCP shows a network latency of %s to %s", words.Duration(longest), signs.BrokerAt(q, l.Path.Broker))
 	return f
 }
 

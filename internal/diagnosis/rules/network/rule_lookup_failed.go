@@ -119,7 +119,7 @@ func addLostNeighbor(q *check.Pass, l *resolution.Lookups) *check.Draft {
 	if l.Neighbor.Is6() {
 		protocol = "neighbor discovery"
 	}
-	f := q.Report(&v, nil, "host %s does not find the broker at %s on its link: %s gets no response",
+	f := q.Report(&v, nil, "host %s {does|did} not find the broker at %s on its link: %s {gets|got} no response",
 		l.Host, l.Neighbor, protocol)
 	f.Say("It repeated its requests in vain %s, from %s to %s",
 		words.Times(v.Count), words.Clock(v.First), words.Clock(v.Last))
@@ -132,7 +132,7 @@ func addLostNeighbor(q *check.Pass, l *resolution.Lookups) *check.Draft {
 }
 
 func addUnresolved(q *check.Pass, l *resolution.Lookups) *check.Draft {
-	f := q.Report(&l.Failed, nil, "host %s cannot resolve %s, the name of a broker", l.Host, words.Quoted(l.Name))
+	f := q.Report(&l.Failed, nil, "host %s {cannot|could not} resolve %s, the name of a broker", l.Host, words.Quoted(l.Name))
 	f.Say("DNS lookups failed at least %s, from %s on", words.HowOften(&l.Failed), words.Clock(l.Failed.First))
 	if l.Error == "" {
 		f.Say("The name server %s did not respond", l.Server)
@@ -149,7 +149,7 @@ func addUnresolved(q *check.Pass, l *resolution.Lookups) *check.Draft {
 }
 
 func addLateName(q *check.Pass, l *resolution.Lookups) *check.Draft {
-	f := q.Report(&l.Late, nil, "host %s waits up to %s for DNS to resolve %s, the name of a broker",
+	f := q.Report(&l.Late, nil, "host %s {waits|waited} up to %s for DNS to resolve %s, the name of a broker",
 		l.Host, words.Duration(l.Longest), words.Quoted(l.Name))
 	f.Say("%s took %s or more, which delays new connections",
 		words.Count(l.Late.Count, "lookup"), words.Duration(resolution.Slow))

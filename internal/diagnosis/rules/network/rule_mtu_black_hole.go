@@ -25,7 +25,7 @@ var MTUBlackHole = &check.Rule{
 func findMTUBlackHole(q *check.Pass) {
 	stalledRoutes(q, isTooLarge, func(r check.Route, all []*timing.Stall) {
 		s := all[0]
-		f := onRoute(q, r, stallEvidence(all), "large packets %s never arrive, but small ones do", along(q, r, s.Way))
+		f := onRoute(q, r, stallEvidence(all), "large packets %s never {arrive|arrived}, but small ones {do|did}", along(q, r, s.Way))
 		messages := [...]string{"requests", "responses"}[s.Way]
 		if s.Missing {
 			f.Say("TCP waited up to %s for missing parts of large %s, on %s",

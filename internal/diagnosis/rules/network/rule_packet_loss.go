@@ -63,13 +63,13 @@ func findPacketLoss(q *check.Pass) {
 		for _, l := range losses {
 			recovery, longest = recovery+l.Recovery, max(longest, l.Held)
 		}
-		f := onRoute(q, r, v, "the network loses packets %s", between(q, r))
+		f := onRoute(q, r, v, "the network {loses|lost} packets %s", between(q, r))
 		f.Say("TCP retransmitted %s of %s (%s) in %s",
 			words.Number(v.Count), words.Count(segments, "segment"), prose.Percent(v.Count, segments), words.Duration(v.Span()))
 		atStart := lists.Total(losses, func(l *timing.Loss) int64 { return l.AtStart })
 		if nearlyAll.Reached(atStart, v.Count) && segments >= otherSegments*v.Count {
 			f.Is(caseFirstRequests)
-			f.Retitle("the first requests of new connections %s are dropped", along(q, r, timing.FromClient))
+			f.Retitle("the first requests of new connections %s {are|were} dropped", along(q, r, timing.FromClient))
 			f.Say("%s of them began a connection, and later ones arrived, as when the listen queue of a broker is full",
 				words.Number(atStart))
 		} else if recovery > 0 {

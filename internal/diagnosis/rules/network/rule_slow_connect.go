@@ -77,7 +77,7 @@ func addUnopened(q *check.Pass, r check.Route) bool {
 	if v.Count < signs.SlowOpenings {
 		return false
 	}
-	f := onRoute(q, hosts, v, "new connections %s do not open", along(q, hosts, timing.FromClient))
+	f := onRoute(q, hosts, v, "new connections %s {do|did} not open", along(q, hosts, timing.FromClient))
 	f.Outage = outage(r, v)
 	if !slices.ContainsFunc(r, lists.With(q, dropsMuch)) {
 		f.Is(caseOnlyOpening)

@@ -141,7 +141,7 @@ func addJitter(q *check.Pass) {
 	for _, r := range routes(lists.Where(signs.AllPaths.Of(q), isUneven)) {
 		s := spikes(r[0])
 		usual, _ := r[0].RoundTrip()
-		f := onRoute(q, r, &s.Evidence, "the network delay %s jumps to %s again and again",
+		f := onRoute(q, r, &s.Evidence, "the network delay %s {jumps|jumped} to %s again and again",
 			between(q, r), words.Duration(s.Mean()))
 		f.Say("In %s, TCP waited that long for an acknowledgement at least %s, and up to %s; the round trip can be %s",
 			words.Duration(s.Span()), words.Times(s.N), words.Duration(s.Max), words.Duration(usual))
@@ -175,10 +175,10 @@ func addSlowLink(q *check.Pass, r check.Route, p *timing.Path, s *timing.Spell, 
 		f.Is(caseDelayRose)
 		return f
 	}
-	f := onRoute(q, r, &s.Evidence, "the network %s carries only %s", along(q, r, way), bitRate(capacity(r, s, way)))
+	f := onRoute(q, r, &s.Evidence, "the network %s {carries|carried} only %s", along(q, r, way), bitRate(capacity(r, s, way)))
 	addLoad(q, f, p, way)
 	if signs.IsQueued(w) {
-		f.Say("The link is saturated: for %s, up to %s queued in it, and the round trip rose from %s to %s on average",
+		f.Say("The link {is|was} saturated: for %s, up to %s queued in it, and the round trip rose from %s to %s on average",
 			words.Duration(s.Span()), row.SizeText(int64(w.Flight)), words.Duration(usual), words.Duration(s.Mean()))
 	} else {
 		f.Say("%s of %s on average took %s each from the first to the last byte",
@@ -192,7 +192,7 @@ func addSlowLink(q *check.Pass, r check.Route, p *timing.Path, s *timing.Spell, 
 	switch inTrip := int64(s.Throughput() * usual.Seconds()); {
 	case hasLong && largest > 0 && largest < leastSegment:
 		f.Is(caseTinySegments)
-		f.Retitle("TCP sends only tiny segments %s, and reaches %s", along(q, r, way), bitRate(s.Throughput()))
+		f.Retitle("TCP {sends|sent} only tiny segments %s, and {reaches|reached} %s", along(q, r, way), bitRate(s.Throughput()))
 		f.Say("No segment had more than %s, whereas a slow link carries full ones", row.SizeText(int64(largest)))
 	case signs.IsQueued(w):
 	case s.Bytes < s.N*fullFlight/2:
@@ -201,7 +201,7 @@ func addSlowLink(q *check.Pass, r check.Route, p *timing.Path, s *timing.Spell, 
 		f.Say("The path is short, so the bandwidth limits them")
 	case fillsWindow(inTrip, w.Window) && !signs.IsLossy(p):
 		f.Is(caseSmallWindow)
-		f.Retitle("the TCP window limits the traffic %s to %s", along(q, r, way), bitRate(s.Throughput()))
+		f.Retitle("the TCP window {limits|limited} the traffic %s to %s", along(q, r, way), bitRate(s.Throughput()))
 		f.Say("That is %s in each round trip of %s, which fits the window that the receiver announces, "+
 			"and no queue or loss shows a full link",
 			row.SizeText(inTrip), words.Duration(usual))
@@ -242,7 +242,7 @@ func addLoad(q *check.Pass, f *check.Draft, p *timing.Path, way int) {
 	default:
 		f.Has("replicating")
 		if slices.ContainsFunc(q.Shifts, isReassignment) {
-			f.Retitle("%s, and a reassignment fills it", f.Text)
+			f.Retitle("%s, and a reassignment {fills|filled} it", f.Text)
 			f.Has("reassigning")
 		}
 	}

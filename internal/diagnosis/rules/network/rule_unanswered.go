@@ -167,7 +167,7 @@ func turnedAway(q *check.Pass) map[string]bool {
 		}
 		v, host := signs.UnansweredEvidence(all), all[0].Client.Host
 		hosts[host] = true
-		f := q.Report(v, nil, "new connections from host %s are closed at once, %s", host, words.Times(v.Count))
+		f := q.Report(v, nil, "new connections from host %s {are|were} closed at once, %s", host, words.Times(v.Count))
 		f.Is(caseTurnedAway)
 		f.Subject.Host, f.Others = host, clientsOf(all)
 		f.Say("%s closed them before any response, but went on serving other connections, "+
@@ -192,7 +192,7 @@ func leftWaiting(q *check.Pass, e *model.Endpoint, ignored []model.Unanswered) [
 		return ignored // nothing shows that the broker works, or that its responses would arrive
 	}
 	clients := clientsOf(ignored)
-	f := q.Report(v, nil, "%s leaves new connections without a response, at least %s",
+	f := q.Report(v, nil, "%s {leaves|left} new connections without a response, at least %s",
 		signs.EndpointName(q, e), words.Times(v.Count)).On(e.Subject())
 	f.Is(caseLeftWaiting)
 	f.Others = clients

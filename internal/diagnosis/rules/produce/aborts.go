@@ -38,6 +38,9 @@ func aborted(q *check.Pass, all []traffic.Abort, format string) *check.Draft {
 	f.Say("The coordinator aborted a transaction for %s after %s; its timeout is %s",
 		words.Some(lists.Each(first.Topics, words.Quoted)), words.Duration(time.UnixMilli(first.At).Sub(began)),
 		words.Duration(first.Timeout))
+	if first.Fenced { // the timeout was not the reason
+		f.Shorten("The coordinator aborted a transaction for %s", words.Some(lists.Each(first.Topics, words.Quoted)))
+	}
 	return f
 }
 

@@ -71,7 +71,7 @@ func findHotKey(q *check.Pass) {
 			continue // other records even it out, or no other partition is known
 		}
 		v.Count = int64(len(v.Exchanges))
-		f := q.Report(&v, nil, "partition %s gets %s of the records, because most have the same key",
+		f := q.Report(&v, nil, "partition %s {gets|got} %s of the records, because most {have|had} the same key",
 			p.Place, prose.Percent(own, all))
 		known, isHarmless := "The traffic shows %s of the topic", top.Count == t.Keyed || isReadPromptly(q, p)
 		if t.Tail != nil {
@@ -80,7 +80,7 @@ func findHotKey(q *check.Pass) {
 		f.At(p.Place).Say(known+", and this one got %s of %s, so one consumer has most of the work",
 			words.Count(partitions, "partition"), words.Number(own), words.Count(all, "record"))
 		if t.Tail != nil {
-			f.Say("The share of the key is from a sample of the newest %s there", words.Count(t.Keyed, "record"))
+			f.Note("The share of the key is from a sample of the newest %s there", words.Count(t.Keyed, "record"))
 		}
 		if top.Text != "" { // a saved check lacks it
 			f.Excerpt = "The key is " + quote(top.Text) + "."
@@ -116,7 +116,7 @@ func addFetchedKey(q *check.Pass, t *model.Topic, top model.Key) {
 		return check.SeenAt(r.FirstReceived, r.Received)
 	})
 	place := model.Place{Topic: t.Name, Index: top.Partition}
-	f := q.Report(v, nil, "one key in %s has %s of the records that consumers get from the topic",
+	f := q.Report(v, nil, "one key in %s {has|had} %s of the records that consumers {get|got} from the topic",
 		place, prose.Percent(top.Count, t.Keyed))
 	f.At(place).Say("One consumer therefore has most of the work")
 	f.Is(caseOnlyFetched)

@@ -43,7 +43,7 @@ func findKeysScattered(q *check.Pass) {
 			continue
 		}
 		c := t.Spreading.Last()
-		f := q.Report(&t.Scattered, c, "%s writes the same keys to different partitions of %s",
+		f := q.Report(&t.Scattered, c, "%s {writes|wrote} the same keys to different partitions of %s",
 			words.ClientName(c), words.Quoted(t.Name))
 		f.Subject.Topic = t.Name
 		f.Say("%s of %s went to another partition than the first one with their key",
@@ -62,7 +62,7 @@ func scatteredInTails(q *check.Pass) {
 		if n := signs.MarkedRecords(t.Keys.Left); n < scatteredRecords || !scatteredShare.Reached(n, t.Records) {
 			continue
 		}
-		f := signs.InTail(q, t, "producers write the same keys to different partitions of %s", words.Quoted(t.Topic))
+		f := signs.InTail(q, t, "producers {write|wrote} the same keys to different partitions of %s", words.Quoted(t.Topic))
 		saySplit(f, t)
 		if !t.Compacts || strings.HasSuffix(t.Topic, "-changelog") { // each task of Streams has a store of its own
 			f.Is(signs.CaseSampled)

@@ -64,7 +64,7 @@ func findMessageTooLarge(q *check.Pass) {
 	for _, c := range signs.Clients(q, func(c *model.Client) bool {
 		return c.Cut.Count >= leastCut && c.Smallest >= int(signs.LargeRequest)
 	}) {
-		f := q.Report(&c.Cut, c, "requests of %s are cut off: the broker closes the connection at %s",
+		f := q.Report(&c.Cut, c, "requests of %s {are|were} cut off: the broker {closes|closed} the connection at %s",
 			words.ClientName(c), row.SizeText(int64(c.Smallest)))
 		f.Is(caseSocketLimit)
 		f.Say("That happened %s, each time before a request of that size or more had arrived. "+
@@ -72,7 +72,7 @@ func findMessageTooLarge(q *check.Pass) {
 			words.HowOften(&c.Cut))
 	}
 	for _, x := range signs.Failures(q) {
-		f := signs.Failed(q, x, "%s sends batches that are too large for %s",
+		f := signs.Failed(q, x, "%s {sends|sent} batches that {are|were} too large for %s",
 			words.ClientName(x.Client), cmp.Or(signs.Target(x), "the broker"))
 		f.IsWith(caseSizeError, signs.CauseOf(q, x))
 		switch size := row.SizeText(int64(x.Largest)); {
@@ -122,7 +122,7 @@ func contrastSize(q *check.Pass, f *check.Draft, x *model.Failure) {
 	for _, p := range writtenPartitions.Of(q)[x.Topic] {
 		isSince := p.Large.At.After(x.First) && p.Large.At.Before(x.Last)
 		if isSince && p.Large.V >= x.Smallest && p.LargeAt != x.Brokers[0] {
-			f.Retitle("the broker at %s finds batches of %s too large that others accept",
+			f.Retitle("the broker at %s {finds|found} batches of %s too large that others {accept|accepted}",
 				x.Brokers[0], words.ClientName(x.Client))
 			f.Is(caseLimitDiffers)
 			f.Say("Meanwhile, the broker at %s accepted %s for %s, so their message.max.bytes differ",

@@ -226,12 +226,13 @@ func switched(q *check.Pass, t *model.Topic) {
 func oddValue(q *check.Pass, t *model.Topic, odd *model.Format, stopped *model.Cursor) *check.Draft {
 	at := signs.Record{Place: odd.Place, Offset: odd.Offset}
 	f := q.Report(&odd.Evidence, odd.Writer, "the record at %s has another format than the others", at).At(odd.Place)
+	f.Head("%s has another format than the other records", at.Address())
 	signs.Contrast(f, t, at, odd.Format)
 	if odd.Writer != nil {
 		signs.Wrote(f, odd.Writer, odd.First)
 	}
 	if odd.Count > 1 {
-		f.Say("The sample of the topic has %s in that format", words.Count(odd.Count-1, "more value"))
+		f.Show("The sample of the topic has %s in that format", words.Count(odd.Count-1, "more value"))
 	}
 	if odd.Offset >= 0 {
 		f.Offset = new(odd.Offset)
@@ -244,9 +245,9 @@ func oddValue(q *check.Pass, t *model.Topic, odd *model.Format, stopped *model.C
 	}
 	weighSampled(q, f, t)
 	if stopped != nil && !stopped.Delivered.Known() {
-		f.Say("%s has stopped exactly at that record", words.Capital(signs.Reader(stopped)))
+		f.Show("%s has stopped exactly at that record", words.Capital(signs.Reader(stopped)))
 	} else if stopped != nil && !signs.IsStuck(stopped) { // which has a finding of its own
-		f.Say("%s has fetched that record, and not committed past it", words.Capital(signs.Reader(stopped)))
+		f.Show("%s has fetched that record, and not committed past it", words.Capital(signs.Reader(stopped)))
 	}
 	return f
 }
@@ -291,7 +292,7 @@ func weighSampled(q *check.Pass, f *check.Draft, t *model.Topic) {
 		f.First = signs.Throughout(q).First // the timestamps are not the times of writing
 	}
 	f.Last = q.Now
-	f.Say("These counts and offsets are from a sample of the newest %s, so there can be earlier ones",
+	f.Note("These counts and offsets are from a sample of the newest %s, so there can be earlier ones",
 		words.Count(t.Tail.V.Records, "record"))
 	if !f.Holds(caseGroupStops) {
 		f.Is(signs.CaseSampled)

@@ -68,25 +68,26 @@ func findOpenTransaction(q *check.Pass) {
 	for _, p := range signs.Partitions(q, func(p *model.Partition) bool {
 		return isHeld(q, p) || p.Longest.Span() >= signs.EndedHoldTime
 	}) {
-		h, verb, lasts := p.Held, "has blocked", isHeld(q, p)
+		h, verb, lasts := p.Held, finding.Tenses("{has |}blocked"), isHeld(q, p)
 		if !lasts {
-			h, verb = p.Longest, "blocked"
+			h, verb = p.Longest, finding.Plain("blocked")
 		}
 		h.Last = h.Until()
 		f := q.Report(&h.Evidence, nil, "").At(p.Place)
 		f.Say("The last stable offset stayed there, %s before the high watermark", words.Count(h.End-h.Offset, "record"))
+		f.Shorten("Consumers with read_committed {cannot|could not} get the %s after it", words.Count(h.End-h.Offset, "record"))
 		if h.Reader != nil {
 			f.Is(caseBlocksReader)
-			f.Say("%s reads only committed records, so it gets none of them", words.Capital(words.ClientName(h.Reader.Client)))
+			f.Note("%s reads only committed records, so it {gets|got} none of them", words.Capital(words.ClientName(h.Reader.Client)))
 		} else {
-			f.Say("Consumers that read only committed records get none of them while the transaction is open")
+			f.Note("Consumers that read only committed records {get|got} none of them while the transaction {is|was} open")
 		}
-		name := "An open transaction"
+		name := "an open transaction"
 		t := identifyHolder(q, f, p, &h)
 		if t != nil {
-			f.Subject.Transaction, name = t.ID, "Open transaction "+words.Quoted(words.Short(t.ID))
+			f.Subject.Transaction, name = t.ID, "open transaction "+words.Quoted(words.Short(t.ID))
 		} else if f.Holds(caseHanging) {
-			name = "A hanging transaction"
+			name = "a hanging transaction"
 		}
 		f.Retitle("%s %s %s at offset %d for %s", name, verb, p.Place, h.Offset, heldFor(q, f, &h))
 		isObscure := f.Client == nil && q.Book.Incomplete() > 0 // it can be a framework that commits so rarely
@@ -97,7 +98,7 @@ func findOpenTransaction(q *check.Pass) {
 		}
 		if s := patientReader(q, p, &h); s != nil && !f.Holds(caseHanging) && !f.Holds(caseNoMarker) {
 			f.Is(caseBlocksNobody)
-			f.Say("%s has not stopped, which it does after a wait of %s", words.Capital(signs.Reader(s.Cursors[0])), words.Duration(s.Limit))
+			f.Note("%s has not stopped, which it does after a wait of %s", words.Capital(signs.Reader(s.Cursors[0])), words.Duration(s.Limit))
 		}
 		if f.Holds(caseNoMarker) {
 			continue // it must not be aborted
@@ -241,7 +242,7 @@ func identifyHolder(q *check.Pass, f *check.Draft, p *model.Partition, h *model.
 			sayHanging(f, time.UnixMilli(last))
 		}
 	case h.FromStart:
-		f.Say("The transaction began before the partition was first seen")
+		f.Note("The transaction began before the partition was first seen")
 	}
 	return nil
 }

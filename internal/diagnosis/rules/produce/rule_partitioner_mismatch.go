@@ -51,11 +51,11 @@ func findPartitionerMismatch(q *check.Pass) {
 			continue // a client may have placed a single key by hand
 		}
 		s := t.Split[0]
-		f := q.Report(&t.SplitCount, s.Clients[1], "clients %s and %s write the same keys to different partitions of %s",
+		f := q.Report(&t.SplitCount, s.Clients[1], "clients %s and %s {write|wrote} the same keys to different partitions of %s",
 			words.Quoted(s.Clients[0].Name()), words.Quoted(s.Clients[1].Name()), words.Quoted(t.Name))
 		f.Subject.Topic = t.Name
 		if a, b := s.Clients[0], s.Clients[1]; a.Host != b.Host {
-			f.Say("The first is at %s, and the second at %s", a.Host, b.Host)
+			f.Note("The first is at %s, and the second at %s", a.Host, b.Host)
 		}
 		f.Say("Records with one key can therefore be read out of order, and are not compacted together")
 		f.Excerpt = fmt.Sprintf("The key %s is in partitions %d and %d.",

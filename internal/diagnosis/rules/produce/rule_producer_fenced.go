@@ -145,7 +145,7 @@ func risingEpochs(q *check.Pass) {
 
 // addRestarts adds a finding about such a producer. Its transactional id may be nil.
 func addRestarts(q *check.Pass, t *traffic.Tail, r traffic.Restarts, id *model.Transaction) {
-	f := signs.InTail(q, t, "a transactional producer of %s keeps being replaced: it started again %s",
+	f := signs.InTail(q, t, "a transactional producer of %s {keeps|kept} being replaced: it started again %s",
 		words.Quoted(t.Topic), words.Times(r.Within+r.Between)).Is(caseRisingEpochs)
 	f.Say("The epoch of producer %d rises in a sample of the newest records, as when two instances share a transactional id "+
 		"and fence each other, or one keeps restarting", r.Producer)
@@ -178,7 +178,7 @@ func idleSuccessors(q *check.Pass) {
 			continue // an idle application was restarted
 		}
 		f := q.Report(check.SeenAt(model.Seen{At: last}, model.Seen{At: q.Now}), nil,
-			"a new producer took over the transactional id %s, and %s gets no more records",
+			"a new producer took over the transactional id %s, and %s {gets|got} no more records",
 			words.Quoted(words.Short(id.ID)), words.Quoted(t.Topic)).Is(caseIdleSuccessor)
 		f.Subject.Topic, f.Subject.Transaction = t.Topic, id.ID
 		f.Say("That id wrote the last records, %s ago, and the new producer has begun no transaction",

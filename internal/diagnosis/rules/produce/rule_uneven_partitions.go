@@ -106,9 +106,9 @@ func busiestOf(in *signs.Inflow) (busy []*model.Partition, got int64) {
 }
 
 func addUneven(q *check.Pass, v *model.Evidence, client *model.Client, busy []model.Place, share string) *check.Draft {
-	text, who := "partition %s gets %s of the records of its topic", "one consumer has"
+	text, who := "partition %s {gets|got} %s of the records of its topic", "one consumer has"
 	if len(busy) > 1 {
-		text, who = "%s get %s of the records of their topic", "few consumers have"
+		text, who = "%s {get|got} %s of the records of their topic", "few consumers have"
 	}
 	f := q.Report(v, client, text, words.FewPlaces(busy), share).Among(busy)
 	f.Say("The topic has %s, so the load is uneven, and %s most of the work",

@@ -137,7 +137,7 @@ func readerElsewhere(q *check.Pass, flow *audit.Production) (*audit.Reading, str
 func compareReceived(a, b *audit.Reading) int { return a.Received.At.Compare(b.Received.At) }
 
 func inWrongCluster(q *check.Pass, flow *audit.Production, r *audit.Reading, cluster string) {
-	f := q.Report(&flow.Evidence, flow.Client, "%s writes to %s in another cluster than %s reads",
+	f := q.Report(&flow.Evidence, flow.Client, "%s {writes|wrote} to %s in another cluster than %s reads",
 		words.ClientName(flow.Client), words.Quoted(flow.Topic.Name), signs.ReaderOf(r))
 	f.Subject.Topic = flow.Topic.Name
 	f.Is(caseWrongCluster)
@@ -182,7 +182,7 @@ func leftOutOfFamily(q *check.Pass, flow *audit.Production) {
 	f.Subject.Topic = name
 	f.Say("%s sent %s to it in %s",
 		words.Capital(words.ClientName(flow.Client)), words.Count(flow.Records, "record"), words.Duration(flow.Span()))
-	f.Say("The traffic does not show whether the group subscribes with a pattern")
+	f.Note("The traffic does not show whether the group subscribes with a pattern")
 	if flow.First.Sub(r.Began.At) < unreadTime || !signs.SeesAllHosts.Of(q) {
 		f.Is(caseOlderFlow)
 	}
@@ -242,7 +242,7 @@ func misdirected(q *check.Pass, flow *audit.Production, idle []*audit.Reading) {
 	if !isRelated && busyTopics.Of(q) > 1 {
 		return // among many topics, some are always unread and others quiet
 	}
-	f := q.Report(&flow.Evidence, flow.Client, "%s writes to %s, which nobody reads, and %s waits on %s",
+	f := q.Report(&flow.Evidence, flow.Client, "%s {writes|wrote} to %s, which nobody {reads|read}, and %s {waits|waited} on %s",
 		words.ClientName(flow.Client), words.Quoted(name), signs.ReaderOf(r), words.Quoted(signs.ReadingPlace(r).Topic))
 	f.Subject.Topic = name
 	if !isRelated {
@@ -294,7 +294,7 @@ func unreadInflows(q *check.Pass) {
 			continue
 		}
 		other := signs.InflowOf(q, quiet[i])
-		f := q.Report(in.Evidence(), nil, "producers write to %s, which no group reads, and %s waits on %s",
+		f := q.Report(in.Evidence(), nil, "producers {write|wrote} to %s, which no group {reads|read}, and %s {waits|waited} on %s",
 			words.Quoted(in.Topic), words.GroupName(groups[other.Topic]), words.Quoted(other.Topic))
 		f.Subject.Topic = other.Topic
 		f.Say("The first topic got %s in %s, and the second one gets none",

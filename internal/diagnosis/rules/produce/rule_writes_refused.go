@@ -74,7 +74,7 @@ func lastArrival(q *check.Pass, in *signs.Inflow, pace traffic.Pace) (at time.Ti
 func addRefusal(q *check.Pass, t *traffic.Tail, last time.Time) {
 	add := func(what string) *check.Draft {
 		f := q.Report(check.SeenAt(model.Seen{At: last}, model.Seen{At: q.Now}), nil,
-			"topic %s gets no more records, and would reject its newest ones %s", words.Quoted(t.Topic), what)
+			"topic %s {gets|got} no more records, and would reject its newest ones %s", words.Quoted(t.Topic), what)
 		f.Subject.Topic = t.Topic
 		f.Say("It had got about %s records/s, and then nothing for %s",
 			words.PerSecond(t.Pace.Rate()), words.Duration(q.Now.Sub(last)))

@@ -63,7 +63,7 @@ func findCommitAhead(q *check.Pass) {
 		v := check.Merged(all, func(r *audit.Reading) *model.Evidence { return &r.Commits.Ahead })
 		list := lists.Each(all, signs.ReadingPlace)
 		excess := slices.Max(lists.Each(all, func(r *audit.Reading) int64 { return r.Commits.Excess }))
-		f := q.Report(v, all[0].Commits.AheadBy, "%s commits offsets of %s that it has not received",
+		f := q.Report(v, all[0].Commits.AheadBy, "%s {commits|committed} offsets of %s that it {has|had} not received",
 			signs.ReaderOf(all[0]), words.FewPlaces(list))
 		f.In(all[0].Group).Among(list)
 		f.Say("Its commit was ahead %s, by up to %s. After a restart or a rebalance, the group resumes there",
@@ -88,7 +88,7 @@ func findCommitAhead(q *check.Pass) {
 func commitsBeyondEnd(q *check.Pass) {
 	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return u.Excess() > 0 }) {
 		u, p := all[0], all[0].Partition
-		f := signs.Reads(q, check.SeenAt(u.Committed.Seen, p.End.Seen), all, "%s is ahead of the end of the log on %s, by %s",
+		f := signs.Reads(q, check.SeenAt(u.Committed.Seen, p.End.Seen), all, "%s {is|was} ahead of the end of the log on %s, by %s",
 			signs.Reader(u), signs.ReadPlaces(all), words.Count(lists.Total(all, (*model.Cursor).Excess), "offset"))
 		f.Is(casePastEnd).First = u.Moved
 		f.Say("The committed offset in %s is %d, but the log ends at offset %d", p.Place, u.Committed.V, p.End.V)

@@ -69,7 +69,7 @@ func findCommitShort(q *check.Pass) {
 		}
 		all = lists.Where(all, func(r *audit.Reading) bool { return r.Commits.Short.Count > 0 })
 		list := lists.Each(all, signs.ReadingPlace)
-		f := q.Report(v, all[0].Client, "%s commits offsets of %s that are one too low",
+		f := q.Report(v, all[0].Client, "%s {commits|committed} offsets of %s that {are|were} one too low",
 			signs.ReaderOf(all[0]), words.FewPlaces(list)).In(all[0].Group).Among(list)
 		f.Say("%s of %s are the offset of the last record that it had received or of a batch, and not that offset plus 1",
 			words.Number(v.Count), words.Count(commits, "commit"))

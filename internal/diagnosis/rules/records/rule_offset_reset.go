@@ -42,12 +42,13 @@ func findOffsetReset(q *check.Pass) {
 		v := check.Merged(all, func(u *model.Cursor) *model.Evidence { return &u.Reset.Evidence })
 		u := slices.MaxFunc(all, func(a, b *model.Cursor) int { return cmp.Compare(resetDistance(a), resetDistance(b)) })
 		if !u.Reset.To.Known() {
-			f := signs.Reads(q, v, all, "%s cannot read %s: its offset is out of range", signs.Reader(u), signs.ReadPlaces(all))
-			f.Is(caseNotReset)
+			f := signs.Reads(q, v, all, "%s {cannot|could not} read %s", signs.Reader(u), signs.ReadPlaces(all))
+			f.Explain("its offset {is|was} out of range").Is(caseNotReset)
 			describeReset(f, u)
 			continue // it has not moved, so nothing was skipped
 		}
-		f := signs.Reads(q, v, all, "%s was reset in %s: its offset was out of range", signs.Reader(u), signs.ReadPlaces(all))
+		f := signs.Reads(q, v, all, "%s was reset in %s", signs.Reader(u), signs.ReadPlaces(all))
+		f.Explain("its offset was out of range")
 		describeReset(f, u)
 		blamePurge(q, f, u.Partition.Topic)
 		if u.Partition.Start.Known() && resetDistance(u) > 0 && u.Reset.To.V > u.Partition.Start.V {

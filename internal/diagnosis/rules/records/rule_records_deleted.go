@@ -117,10 +117,10 @@ func commitsBeforeStart(q *check.Pass) {
 	for _, all := range signs.ByReader(q, func(u *model.Cursor) bool { return u.Lost() > 0 }) {
 		u, p := all[0], all[0].Partition
 		f := signs.Reads(q, check.SeenAt(u.Committed.Seen, p.Start.Seen), all,
-			"%s is behind the start of the log on %s: up to %s deleted before it got that far",
+			"%s {is|was} behind the start of the log on %s: up to %s deleted before it got that far",
 			signs.Reader(u), signs.ReadPlaces(all), words.RecordsWere(lists.Total(all, (*model.Cursor).Lost)))
 		f.Say("The committed offset in %s is %d, but the log starts at offset %d", p.Place, u.Committed.V, p.Start.V)
-		f.Say("Deleted offsets cannot be read, so the count can include markers and aborted records")
+		f.Note("Deleted offsets cannot be read, so the count can include markers and aborted records")
 		signs.SeeLag(q, f, u.Group)
 	}
 }
@@ -155,7 +155,7 @@ func outrunGroups(q *check.Pass) {
 		} else {
 			f.Say("That took %s, far less than the group needs to read as many. A seek looks the same", length)
 		}
-		f.Say("The cluster does not store when it has deleted them. The log of the consumer shows whether its offset was out of range")
+		f.Note("The cluster does not store when it has deleted them. The log of the consumer shows whether its offset was out of range")
 		f.Restored = true
 	}
 }

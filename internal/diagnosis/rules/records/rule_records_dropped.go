@@ -83,9 +83,11 @@ func findRecordsDropped(q *check.Pass) {
 		f := ofRelay(q, r, all, "%s dropped %s of %s: they are committed, but missing in %s",
 			signs.ReaderName(r.Reader), words.Count(lists.Total(all, signs.Damaged.Size), "record"), words.Quoted(r.Input.Name),
 			words.Quoted(r.Output.Name))
-		f.Say("It passed on %s, but not these", words.Count(r.Passed, "other record"))
+		f.Head("%s dropped %s on the way from %s to %s", signs.ReaderName(r.Reader), words.Count(f.Records, "record"),
+			words.Quoted(r.Input.Name), words.Quoted(r.Output.Name))
+		f.Note("It passed on %s, but not these", words.Count(r.Passed, "other record"))
 		if r.Open > 0 {
-			f.Say("The traffic does not show whether it will pass on %s", words.Count(r.Open, "more committed record"))
+			f.Note("The traffic does not show whether it will pass on %s", words.Count(r.Open, "more committed record"))
 		}
 		switch r.Drop {
 		case audit.Onward:

@@ -31,7 +31,7 @@ var caseStaleFollower = &check.Case{
 func findRecordsInvisible(q *check.Pass) {
 	for _, same := range signs.ByReader(q, func(u *model.Cursor) bool { return signs.UnseenBy(q, u).Records > 0 }) {
 		all := lists.Each(same, lists.With(q, signs.UnseenBy))
-		f := signs.Damage(q, all, "%s gets none of %s of %s, although it keeps fetching", signs.Reader(same[0]),
+		f := signs.Damage(q, all, "%s {gets|got} none of %s of %s, although it {keeps|kept} fetching", signs.Reader(same[0]),
 			words.Count(lists.Total(all, signs.Damaged.Size), "acknowledged record"), signs.DamagedPlaces(all)).In(same[0].Group)
 		f.Records = 0
 		f.Say("They were written with acks=1, and no message shows that they have become visible, so the high watermark may stand")
@@ -40,18 +40,18 @@ func findRecordsInvisible(q *check.Pass) {
 	}
 	for _, all := range signs.InvisibleRecords.Of(q) {
 		n := lists.Total(all, signs.Damaged.Size)
-		f := signs.Damage(q, all, "consumers cannot see %s of %s",
+		f := signs.Damage(q, all, "consumers {cannot|could not} see %s of %s",
 			words.Count(n, "acknowledged record"), signs.DamagedPlaces(all))
 		f.Records = 0 // they can still arrive
 		if signs.ReadsFromFollower(q, all[0].Log) {
 			addr := all[0].Log.ReadAt()
 			f.Is(caseStaleFollower)
-			f.On(addr.String()).Say("They fetch from %s, which has had no new records for %s",
+			f.On(addr.String()).Say("They {fetch|fetched} from %s, which {has |}had no new records for %s",
 				signs.BrokerAt(q, addr), words.Duration(all[0].Span()))
 			f.Say("That is a follower: producers write to %s", signs.BrokerAt(q, all[0].Log.WrittenAt()))
 			continue
 		}
-		f.Say("The high watermark has not moved for %s, so the followers have not replicated them. The consumers are not at fault",
+		f.Say("The high watermark {has|had} not moved for %s, so the followers {have|had} not replicated them. The consumers {are|were} not at fault",
 			words.Duration(all[0].Span()))
 	}
 }

@@ -87,7 +87,7 @@ func comesBack(q *check.Pass, flow *audit.Production) bool {
 }
 
 func addLoop(q *check.Pass, v *model.Evidence, c *model.Client, t *audit.Topic) *check.Draft {
-	f := q.Report(v, c, "topic %s feeds itself: %s writes its records back in a loop",
+	f := q.Report(v, c, "topic %s {feeds|fed} itself: %s {writes|wrote} its records back in a loop",
 		words.Quoted(t.Name), words.ClientName(c))
 	f.Subject.Topic = t.Name
 	return f

@@ -83,7 +83,7 @@ func findRecordsLost(q *check.Pass) {
 			f.Say("The log went back to an offset from before the capture, so older records are gone too")
 		}
 		if 0 < acknowledged && acknowledged < n {
-			f.Say("The traffic has the acknowledgements of %s of them", words.Number(acknowledged))
+			f.Note("The traffic has the acknowledgements of %s of them", words.Number(acknowledged))
 		}
 		if delivered > 0 {
 			f.Say("Consumers had received %s of them already", words.Number(delivered))

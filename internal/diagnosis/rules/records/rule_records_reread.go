@@ -150,7 +150,7 @@ func readWithCopy(q *check.Pass, all []signs.Damaged) {
 	if copiers == nil && (!isWhole || !isNamesake) {
 		return // a topic for retries has some of the records
 	}
-	f := q.Report(v, all[0].Client, "%s reads %s and its copy %s: at least %s twice (duplicates)",
+	f := q.Report(v, all[0].Client, "%s {reads|read} %s and its copy %s: at least %s twice (duplicates)",
 		words.GroupName(e.group), words.Quoted(e.short), words.Quoted(e.long), words.Count(n, "record")).In(e.group)
 	f.Is(caseReadsCopy)
 	f.Subject.Topic = e.long
@@ -179,7 +179,7 @@ func wentBack(q *check.Pass, same []*audit.Reading) {
 	}
 	if r.MayBeNew {
 		f.Retitle("%s went back and read %s of %s, which can be duplicates",
-			words.Capital(signs.ReaderOf(r)), words.Count(n, "record"), signs.DamagedPlaces(all))
+			signs.ReaderOf(r), words.Count(n, "record"), signs.DamagedPlaces(all))
 		f.Is(caseCommitBeyondEnd)
 		f.Say("Its commit was beyond the end of the log. If the log was truncated or created again, " +
 			"these records are new, and earlier ones are lost")
@@ -213,6 +213,7 @@ func readSideBySide(q *check.Pass, same []*audit.Reading) bool {
 	f := signs.Damage(q, all, "two consumers of %s both read %s: %s twice (duplicates)",
 		signs.ReaderOf(r), signs.DamagedPlaces(all),
 		words.Count(lists.Total(all, signs.Damaged.Size), "record"))
+	f.Head("two consumers of %s read the same %s of %s", signs.ReaderOf(r), words.Count(f.Records, "record"), signs.DamagedPlaces(all))
 	f.Is(caseSideBySide)
 	f.Say("%s at %s fetches the same offsets as %s, and both have committed for the group",
 		words.Capital(words.ClientName(r.Rival)), r.Rival.Host, words.ClientName(all[0].Client))
@@ -266,7 +267,7 @@ func endedUncommitted(q *check.Pass, same []*audit.Reading) {
 		f.Is(caseNeverProcessed) // it may never get to process them
 		if q.Book.HasProxy {
 			f.Retitle("%s, or only a proxy before it, received %s of %s again",
-				words.Capital(signs.ReaderOf(all[0].Reading)), words.Count(n, "record"), signs.DamagedPlaces(all))
+				signs.ReaderOf(all[0].Reading), words.Count(n, "record"), signs.DamagedPlaces(all))
 		}
 	}
 	if n >= signs.ManyReread && slices.ContainsFunc(all, forgetsCommit) {

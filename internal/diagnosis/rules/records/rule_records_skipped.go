@@ -88,7 +88,7 @@ func findRecordsSkipped(q *check.Pass) {
 			f.Is(caseOffsetsDeleted)
 		}
 		if r.Log.Transactional {
-			f.Say("The partition has transactions, so offsets that the traffic does not show can also be markers")
+			f.Note("The partition has transactions, so offsets that the traffic does not show can also be markers")
 		}
 		if t := r.Future; why[0].chosen && f.First.Sub(t.At).Abs() < signs.ChangeBefore {
 			f.Is(caseFutureLookup)

@@ -58,7 +58,7 @@ func findRecordsUndelivered(q *check.Pass) {
 			continue
 		}
 		r, list := all[0], lists.Each(all, signs.ReadingPlace)
-		f := q.Report(&r.Starved, r.Client, "%s gets no records from %s, although some are waiting",
+		f := q.Report(&r.Starved, r.Client, "%s {gets|got} no records from %s, although some {are|were} waiting",
 			signs.ReaderOf(r), words.FewPlaces(list)).In(r.Group).Among(list)
 		f.Say("The broker responded %s to a Fetch for offset %d of %s with only the beginning of a batch",
 			words.HowOften(&r.Starved), r.Position.V, list[0])
@@ -73,11 +73,10 @@ func getsEmptyResponses(q *check.Pass) {
 			continue
 		}
 		r, list, v := all[0], lists.Each(all, signs.ReadingPlace), all[0].Withheld()
-		f := q.Report(&v, r.Client, "%s gets no records from %s: the broker responds without them",
-			signs.ReaderOf(r), words.FewPlaces(list))
-		f.In(r.Group).Among(list)
+		f := q.Report(&v, r.Client, "%s {gets|got} no records from %s", signs.ReaderOf(r), words.FewPlaces(list))
+		f.In(r.Group).Among(list).Explain("the broker {responds|responded} without them")
 		f.Is(caseWithheld)
-		f.Say("It keeps asking for offset %d of %s, and the log ends at %d", r.Position.V, list[0], r.Log.Partition.End.V)
+		f.Say("It {keeps|kept} asking for offset %d of %s, and the log {ends|ended} at %d", r.Position.V, list[0], r.Log.Partition.End.V)
 		f.Say("At least %s in %s had no records of that partition, no error and no throttle, and named no other replica",
 			words.Count(v.Count, "response"), words.Duration(v.Span()))
 	}
@@ -92,21 +91,21 @@ func givesUpFetches(q *check.Pass) {
 		}
 		r, list := all[0], lists.Each(all, signs.ReadingPlace)
 		if !r.GaveUp {
-			f := q.Report(&r.Interrupted, r.Client, "%s is stuck at %s: each response is cut off",
+			f := q.Report(&r.Interrupted, r.Client, "%s {is|was} stuck at %s",
 				signs.ReaderOf(r), signs.Record{Place: list[0], Offset: r.Position.V})
-			f.In(r.Group).Among(list)
+			f.In(r.Group).Among(list).Explain("each response {is|was} cut off")
 			f.Say("It asked for that offset %s, and the connection was closed while the response was arriving",
 				words.HowOften(&r.Interrupted))
 			f.Is(caseResponsesCut)
 			continue
 		}
-		reason := "each Fetch times out"
+		reason := finding.Tenses("each Fetch {times|timed} out")
 		isLimit := 2*r.Rejected > r.Interrupted.Count && r.RejectedSize >= int(signs.LargeRequest)
 		if isLimit {
-			reason = "it refuses a response of " + row.SizeText(int64(r.RejectedSize))
+			reason = finding.Phrasef("it {refuses|refused} a response of %s", row.SizeText(int64(r.RejectedSize)))
 		}
-		f := q.Report(&r.Interrupted, r.Client, "%s gets no records from %s: %s",
-			signs.ReaderOf(r), words.FewPlaces(list), reason).In(r.Group).Among(list)
+		f := q.Report(&r.Interrupted, r.Client, "%s {gets|got} no records from %s", signs.ReaderOf(r), words.FewPlaces(list))
+		f.In(r.Group).Among(list).Explain("%s", reason)
 		f.Is(caseGivesUp)
 		f.Say("It asked for offset %d of %s %s, and closed the connection while the response was arriving",
 			r.Position.V, list[0], words.HowOften(&r.Interrupted))

@@ -99,9 +99,9 @@ func findFailingRequests(q *check.Pass) {
 		if q.IsClaimed(x) {
 			continue // another rule has the finding
 		}
-		f := signs.Failed(q, x, "%s gets %s for %s",
+		f := signs.Failed(q, x, "%s {gets|got} %s for %s",
 			words.ClientName(x.Client), x.Error, cmp.Or(signs.Target(x), prose.List(x.APIs)))
-		f.Say("That is %s of the client's %s", words.Number(x.Count), words.Count(x.Client.Requests, "request"))
+		f.Note("That is %s of the client's %s", words.Number(x.Count), words.Count(x.Client.Requests, "request"))
 		f.Is(verdict).IsWith(caseErrorCause, signs.CauseOf(q, x))
 		if x.Client.IsNode && verdict == caseEssential && !x.Recovered {
 			f.Is(caseNodeFails)

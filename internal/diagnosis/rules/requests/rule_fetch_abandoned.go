@@ -44,7 +44,7 @@ func findFetchAbandoned(q *check.Pass) {
 			continue // a consumer that ends closes its connections too
 		}
 		v := signs.UnansweredEvidence(all)
-		f := q.Report(v, c, "%s gives up on its Fetch after %s, although it tells the broker to wait up to %s",
+		f := q.Report(v, c, "%s {gives|gave} up on its Fetch after %s, although it {tells|told} the broker to wait up to %s",
 			words.ClientName(c), words.Duration(usual), words.Duration(all[0].MaxWait))
 		f.Say("It closed its connection to %s %s, before any byte of the response had come",
 			signs.EndpointsOf(q, all), words.HowOften(v))

@@ -46,7 +46,7 @@ func findNotAuthorized(q *check.Pass) {
 			who = "user " + words.Quoted(x.Client.User)
 		}
 		what, option := resourceOf(x)
-		f := signs.Failed(q, x, "%s is not authorized for %s", who, what)
+		f := signs.Failed(q, x, "%s {is|was} not authorized for %s", who, what)
 		f.IsWith(caseResource, signs.CauseOf(q, x))
 		if !isEssential(q, x) {
 			f.Is(caseInessential)

@@ -29,7 +29,7 @@ var Throttled = &check.Rule{
 	Find:  findThrottled,
 	Cases: []*check.Case{caseThrottleOver, caseUnknownUser, signs.CaseSampled},
 	Count: &check.Counter{
-		Text:  "{who} is throttled by a quota",
+		Text:  "{who} {is|was} throttled by a quota",
 		Why:   "Brokers delayed the client {times}, after {what}",
 		Start: watchThrottled, Finish: throttleTime,
 	},
@@ -68,9 +68,9 @@ func findThrottled(q *check.Pass) {
 		f.Has("consumer-quota")
 		entity, args := entityOf(l.Quota)
 		f.Say("The quota of %s is consumer_byte_rate=%.0f, on each broker", entity, l.Rate)
-		f.Say("Its partitions on broker %d get about %s bytes/s", l.cursors[0].Partition.Leader.V, words.Number(int64(l.written)))
+		f.Say("Its partitions on broker %d {get|got} about %s bytes/s", l.cursors[0].Partition.Leader.V, words.Number(int64(l.written)))
 		if l.fits(l.Quota) {
-			f.Say("It reads about %s bytes/s there", words.Number(int64(l.read)))
+			f.Say("It {reads|read} about %s bytes/s there", words.Number(int64(l.read)))
 		}
 		if l.isGuess {
 			f.Is(caseUnknownUser)
@@ -103,7 +103,7 @@ func throttledProducers(q *check.Pass) {
 		if !fallsBehind && !isSuspect {
 			continue // among many topics, some have that rate by chance
 		}
-		f := signs.InTail(q, t, "the producers of %s seem to be throttled by a quota", words.Quoted(in.Topic))
+		f := signs.InTail(q, t, "the producers of %s {seem|seemed} to be throttled by a quota", words.Quoted(in.Topic))
 		f.Has("producer-quota")
 		entity, args := entityOf(l.Quota)
 		f.Say("The topic gets about %s bytes/s on broker %d, and the quota of %s is producer_byte_rate=%.0f",

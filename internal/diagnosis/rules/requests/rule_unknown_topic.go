@@ -81,7 +81,7 @@ func findUnknownTopic(q *check.Pass) {
 		if isOfStreams(q, x) && (appeared || x.Longest < signs.InternalTopicsTime) {
 			continue // Kafka Streams creates it when it assigns tasks, and one that is made by hand may not fit
 		}
-		text := "%s asks for %s, which does not exist"
+		text := "%s {asks|asked} for %s, which {does|did} not exist"
 		if appeared {
 			text = "%s asked for %s, which did not exist until later"
 		}
@@ -118,7 +118,7 @@ func findUnknownTopic(q *check.Pass) {
 func addSubscribers(q *check.Pass, topic string, similar map[string][]string) {
 	for _, g := range lists.Where(q.Groups(), func(g *model.Group) bool { return slices.Contains(signs.SubscribedBy(g), topic) }) {
 		f := q.Report(check.SeenAt(model.Seen{At: g.Status.First}, model.Seen{At: q.Now}), nil,
-			"%s subscribes to topic %s, which does not exist", words.GroupName(g), words.Quoted(topic))
+			"%s {subscribes|subscribed} to topic %s, which {does|did} not exist", words.GroupName(g), words.Quoted(topic))
 		f.In(g).Is(caseSubscribed).Subject.Topic = topic
 		if q.Partition(model.Place{Topic: topic}) != nil {
 			f.Say("Its partitions were listed or assigned earlier, so it was deleted")

@@ -80,14 +80,14 @@ func judgeDisk(q *check.Pass, n *model.Node, d *model.Directory) {
 	if !fills && !isFull {
 		return // it has time
 	}
-	f := q.Report(signs.Present(q), nil, "the disk of broker %d is %.0f %% full",
+	f := q.Report(signs.Present(q), nil, "the disk of broker %d {is|was} %.0f %% full",
 		n.ID, math.Floor(100*float64(used)/float64(d.Total))).On(strconv.Itoa(int(n.ID)))
 	f.Keys, f.Certain = []string{f.Subject.Node + " " + d.Path}, true
 	f.Say("The volume of %s has %s of %s left, and the logs in that directory take %s",
 		words.Quoted(d.Path), row.SizeText(d.Usable), row.SizeText(d.Total), row.SizeText(d.Size))
 	if fills {
 		f.Retitle("%s, and fills in about %s", f.Text, words.Duration(left))
-		f.Say("The forecast assumes the rate of the last %s", words.Duration(d.At.Sub(d.Before.At)))
+		f.Note("The forecast assumes the rate of the last %s", words.Duration(d.At.Sub(d.Before.At)))
 	}
 	if isCrowded || isFull && !isOwn {
 		f.Is(caseOtherFiles).Say("Other files take %s", row.SizeText(max(used-d.Size, 0)))

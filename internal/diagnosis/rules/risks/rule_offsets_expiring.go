@@ -154,7 +154,7 @@ func addExpiry(q *check.Pass, all []expiry, kept time.Duration) {
 	case byHistory:
 		f.Say("Its last member left %s ago", words.Duration(kept-e.left))
 	case byWatching:
-		f.Say("It has been empty for at least %s", words.Duration(kept-e.left))
+		f.Note("It has been empty for at least %s", words.Duration(kept-e.left))
 	case byTimestampAge:
 		f.Is(caseOnlyTimestampAge)
 		f.Say("It is unknown since when it is empty. Its first unread record is %s old", words.Duration(kept-e.left))
