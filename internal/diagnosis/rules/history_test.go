@@ -37,7 +37,9 @@ type pastCase struct {
 
 func pastAborts(fenced bool, seconds ...int) (all []traffic.Abort) {
 	for _, s := range seconds {
-		all = append(all, traffic.Abort{ID: "pay", Began: pastTime(s), At: pastTime(s + 9), Fenced: fenced, Topics: []string{"orders"}})
+		all = append(all, traffic.Abort{
+			ID: "pay", Began: pastTime(s), At: pastTime(s + 9), Timeout: 8 * time.Second, Fenced: fenced, Topics: []string{"orders"},
+		})
 	}
 	return all
 }

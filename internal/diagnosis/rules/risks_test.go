@@ -59,6 +59,7 @@ func TestLinesToWrite(t *testing.T) {
 	} {
 		r := reportOn(t, "tool@127.0.0.1:9092 metadata"+test.settings, true, traffic.Summary{})
 		r.Visited(traffic.Visit{Node: 1, At: state.At(0), Addr: test.addr, Err: test.err})
+		noteCases(t, r.Findings())
 		var got []string
 		for _, f := range r.Findings() {
 			for _, line := range f.Writes {

@@ -2,7 +2,9 @@ package rules_test
 
 import (
 	"flag"
+	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -10,17 +12,30 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
+	quorumdoctor "github.com/kscope/kscope/internal/kraft/doctor"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/testkit/golden"
+	"github.com/kscope/kscope/internal/testkit/quorums"
 	"github.com/kscope/kscope/view"
 )
 
 var formsFile = flag.String("forms", "", "write each different short form that the selected tests have found to this `file`")
 
+var (
+	tenseMark   = regexp.MustCompile(`\{[a-z ]*\|[a-z ]*\}`)
+	capitalized = regexp.MustCompile(`(^|: )(An?|The|Open|Broker|Client|Consumer|Controller|Group|Node|Topic) `)
+)
+
 // shortForm is an incident as the short form prints it.
 type shortForm struct {
 	rule, kind string
+	cause      string
 	severity   finding.Severity
-	isAlone    bool // it has no cause or effect
+	isAlone    bool // no other finding is its cause
+	isOver     bool
+	namesCause bool
+	hasCommand bool
+	headline   string
 	text       string
 }
 
@@ -39,7 +54,10 @@ func noteShortForms(all []finding.Finding) {
 		incidents = append(incidents, finding.Incident{Finding: f})
 	}
 	for _, in := range incidents {
-		kind := []string{in.Rule, in.Cause, in.Severity.String(), in.Because}
+		if in.Text == "" {
+			continue // a test of links has given only its rule
+		}
+		kind := []string{in.Rule, in.Cause, in.Severity.String(), in.Because, in.EffectOf, fmt.Sprint(in.NamesCause)}
 		for _, reason := range in.Why {
 			kind = append(kind, reason.Text)
 		}
@@ -49,9 +67,13 @@ func noteShortForms(all []finding.Finding) {
 		if in.Triage.State == finding.Over {
 			kind = append(kind, "over")
 		}
-		form := shortForm{rule: in.Rule, kind: strings.Join(kind, "/"), severity: in.Severity, isAlone: in.EffectOf == ""}
+		form := shortForm{
+			rule: in.Rule, kind: strings.Join(kind, "/"), cause: in.Cause, severity: in.Severity,
+			isAlone: in.EffectOf == "" && len(in.Causes) == 0, isOver: in.Triage.State == finding.Over, namesCause: in.NamesCause,
+			hasCommand: len(in.Commands) > 0,
+		}
 		if !slices.ContainsFunc(shortForms.all, func(o shortForm) bool { return o.kind == form.kind }) {
-			form.text = printShort(in)
+			form.headline, form.text = in.Summary(), printShort(in)
 			shortForms.all = append(shortForms.all, form)
 		}
 	}
@@ -65,12 +87,13 @@ func printShort(in finding.Incident) string {
 	return text.String()
 }
 
-// TestShortForms uses the findings of the other tests, like TestEveryCaseHasAScene. The golden file has the first
-// and most severe finding of each rule. To read all kinds of findings in some scenes:
+// TestShortForms uses the findings of the other tests, like TestEveryCaseHasAScene. The golden file has a typical
+// finding of each rule. To read all kinds of findings in some scenes:
 //
 //	go test -short ./internal/diagnosis/rules -run 'TestScenes/^stalled|TestShortForms' -forms forms.txt
 func TestShortForms(t *testing.T) {
 	t.Parallel()
+	noteQuorumForms()
 	shortForms.Lock()
 	defer shortForms.Unlock()
 	all := slices.Clone(shortForms.all)
@@ -79,6 +102,12 @@ func TestShortForms(t *testing.T) {
 	for _, form := range all {
 		if texts = append(texts, form.text); strings.Contains(form.text, "%!") {
 			t.Errorf("a format does not fit its arguments:\n%s", form.text)
+		}
+		if tenseMark.MatchString(form.text) {
+			t.Errorf("a text with tenses is no format:\n%s", form.text)
+		}
+		if capitalized.MatchString(form.headline) {
+			t.Errorf("a headline has a capital letter that begins no name: %s", form.headline)
 		}
 	}
 	if *formsFile != "" {
@@ -91,22 +120,43 @@ func TestShortForms(t *testing.T) {
 	}
 	texts = nil
 	for _, rule := range report.Descriptions() {
-		if form, ok := typicalForm(all, rule.Name); ok {
+		if form, ok := typicalForm(all, rule); ok {
 			texts = append(texts, form.text)
 		} else {
-			t.Logf("no test of this package has a finding of %s", rule.Name)
+			t.Errorf("no test of this package has a finding of %s", rule.Name)
 		}
 	}
 	golden.File(t, "testdata/short.txt", []byte(strings.Join(texts, "\n")))
 }
 
-// typicalForm returns the first of the most severe forms of a rule. It prefers one that is no effect.
-func typicalForm(all []shortForm, rule string) (best shortForm, ok bool) {
-	for _, form := range all {
-		isBetter := form.severity > best.severity || form.severity == best.severity && form.isAlone && !best.isAlone
-		if form.rule == rule && (!ok || isBetter) {
-			best, ok = form, true
+// typicalForm returns the first form of a rule among those that show most of what its reader usually gets.
+func typicalForm(all []shortForm, rule report.Description) (_ shortForm, ok bool) {
+	all = lists.Where(all, func(f shortForm) bool { return f.rule == rule.Name })
+	for _, isPreferred := range []func(shortForm) bool{
+		func(f shortForm) bool { return f.severity > finding.Notice }, // the short form has hardly any notices
+		func(f shortForm) bool { return f.isAlone },                   // otherwise its lines are those of another rule
+		func(f shortForm) bool { return !f.isOver },                   // so that it has a fix
+		func(f shortForm) bool { return f.namesCause },
+		func(f shortForm) bool { return f.hasCommand },
+		func(f shortForm) bool { return f.cause == rule.Cause },
+		func(f shortForm) bool { return f.severity == finding.Error },
+	} {
+		if preferred := lists.Where(all, isPreferred); len(preferred) > 0 {
+			all = preferred
 		}
 	}
-	return best, ok
+	if len(all) == 0 {
+		return shortForm{}, false
+	}
+	return all[0], true
+}
+
+// noteQuorumForms adds the findings about controllers, which a report gets from its source.
+func noteQuorumForms() {
+	for _, c := range quorums.Cases {
+		for _, f := range c.Exam().Findings() {
+			f.Rule = quorumdoctor.Prefix + f.Rule
+			noteShortForms([]finding.Finding{f})
+		}
+	}
 }
