@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -36,4 +37,19 @@ func failedPartition(q *check.Pass, x *model.Failure) *model.Partition {
 		return &model.Partition{}
 	}
 	return cmp.Or(q.Partition(signs.FailedPlaces(x)[0]), &model.Partition{})
+}
+
+// leaderlessFor is how long a partition may lack a leader when it is created, or while its leader changes.
+const leaderlessFor = 3 * time.Second
+
+func lacksLeader(q *check.Pass, p *model.Partition) bool {
+	switch period := p.Leaderless; {
+	case period.From.IsZero():
+		return false // it has always had one
+	case period.Length(p.Leader.At) >= leaderlessFor:
+		return true
+	case !period.To.IsZero():
+		return false // the next one was elected in time
+	}
+	return len(p.Dropped) > 0 || !hasAll(q, p.Replicas.V) // otherwise it is new
 }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -12,9 +11,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 )
-
-// leaderlessFor is how long a partition may lack a leader when it is created, or while its leader changes.
-const leaderlessFor = 3 * time.Second
 
 var NoLeader = &check.Rule{
 	Name:     "no-leader",
@@ -125,16 +121,4 @@ func isBackFor(q *check.Pass, p *model.Partition) bool {
 	}
 	back := n.Absences[len(n.Absences)-1].To
 	return back.After(p.Leaderless.From) && p.Leader.At.Sub(back) >= signs.Recovery
-}
-
-func lacksLeader(q *check.Pass, p *model.Partition) bool {
-	switch period := p.Leaderless; {
-	case period.From.IsZero():
-		return false // it has always had one
-	case period.Length(p.Leader.At) >= leaderlessFor:
-		return true
-	case !period.To.IsZero():
-		return false // the next one was elected in time
-	}
-	return len(p.Dropped) > 0 || !hasAll(q, p.Replicas.V) // otherwise it is new
 }

@@ -9,17 +9,10 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
-)
-
-const (
-	holdTime          = 10 * time.Second
-	holdTimeFromStart = 3 * time.Second  // of a transaction that was open when its partition was first seen
-	hangingTime       = 15 * time.Minute // the longest timeout that brokers allow by default
 )
 
 var OpenTransaction = &check.Rule{
@@ -118,25 +111,6 @@ func findOpenTransaction(q *check.Pass) {
 	}
 }
 
-// patientReader returns a flow that a hold keeps waiting, or that usually waits for as long. It returns nil if a flow has stopped
-// in the partition. So the judge decides whether a transaction for each checkpoint is a problem.
-func patientReader(q *check.Pass, p *model.Partition, h *model.Hold) (patient *signs.Standing) {
-	for _, u := range signs.CursorsByTopic.Of(q)[p.Topic] {
-		s := signs.StandingOf(q, u)
-		switch {
-		case s == nil, u.Partition != p:
-		case s.State == flow.Stopped:
-			return nil
-		case s.HasHabit && s.Usual >= holdTime && h.Span() < s.Limit:
-			patient = s
-		case q.Window == 0: // only a watch will see whether it stops
-		case s.HasReader && s.Lag > 0 && u.Committed.V <= h.Offset:
-			patient = s
-		}
-	}
-	return patient
-}
-
 // canFindHanging is false if a broker is known to lack the API that find-hanging needs, as before Kafka 3.0.
 var canFindHanging = check.NewSign(func(q *check.Pass) bool {
 	const produce, describeTransactions = 0, 65 // controllers lack both
@@ -176,31 +150,6 @@ func isHeld(q *check.Pass, p *model.Partition) bool {
 	inAllRounds := q.Asked && h.Count > 1
 	return inAllRounds || length >= holdTimeFromStart
 }
-
-// transactionIndex finds open transactions.
-type transactionIndex struct {
-	byFirst map[signs.Record]*model.Transaction  // by the first record that they wrote to a partition
-	ended   map[signs.Record]*model.Transaction  // the same for the last one of each id that has ended
-	byPlace map[model.Place][]*model.Transaction // by the partitions that coordinators report for them
-}
-
-var openTransactions = check.NewSign(func(q *check.Pass) transactionIndex {
-	index := transactionIndex{
-		map[signs.Record]*model.Transaction{}, map[signs.Record]*model.Transaction{}, map[model.Place][]*model.Transaction{},
-	}
-	for _, t := range q.Transactions() {
-		for p, offset := range t.First {
-			index.byFirst[signs.Record{Place: p, Offset: offset}] = t
-		}
-		for p, offset := range t.Ended.V {
-			index.ended[signs.Record{Place: p, Offset: offset}] = t
-		}
-		for _, p := range t.Status.Places {
-			index.byPlace[p] = append(index.byPlace[p], t)
-		}
-	}
-	return index
-})
 
 // identifyHolder adds what is known about the transaction that holds a partition, and returns it or nil.
 func identifyHolder(q *check.Pass, f *check.Draft, p *model.Partition, h *model.Hold) *model.Transaction {
