@@ -28,15 +28,15 @@ var (
 
 // shortForm is an incident as the short form prints it.
 type shortForm struct {
-	rule, kind string
-	cause      string
-	severity   finding.Severity
-	isAlone    bool // no other finding is its cause
-	isOver     bool
-	namesCause bool
-	hasCommand bool
-	headline   string
-	text       string
+	rule, kind    string
+	cause         string
+	severity      finding.Severity
+	isAlone       bool // no other finding is its cause
+	isOver        bool
+	namesCause    bool
+	hasCatalogFix bool
+	headline      string
+	text          string
 }
 
 // shortForms has the first one of each kind that the tests have found.
@@ -70,7 +70,7 @@ func noteShortForms(all []finding.Finding) {
 		form := shortForm{
 			rule: in.Rule, kind: strings.Join(kind, "/"), cause: in.Cause, severity: in.Severity,
 			isAlone: in.EffectOf == "" && len(in.Causes) == 0, isOver: in.Triage.State == finding.Over, namesCause: in.NamesCause,
-			hasCommand: len(in.Commands) > 0,
+			hasCatalogFix: in.Fix != "",
 		}
 		if !slices.ContainsFunc(shortForms.all, func(o shortForm) bool { return o.kind == form.kind }) {
 			form.headline, form.text = in.Summary(), printShort(in)
@@ -137,7 +137,7 @@ func typicalForm(all []shortForm, rule report.Description) (_ shortForm, ok bool
 		func(f shortForm) bool { return f.isAlone },                   // otherwise its lines are those of another rule
 		func(f shortForm) bool { return !f.isOver },                   // so that it has a fix
 		func(f shortForm) bool { return f.namesCause },
-		func(f shortForm) bool { return f.hasCommand },
+		func(f shortForm) bool { return f.hasCatalogFix }, // rules write remedies for their rare cases
 		func(f shortForm) bool { return f.cause == rule.Cause },
 		func(f shortForm) bool { return f.severity == finding.Error },
 	} {
