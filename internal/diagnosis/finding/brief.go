@@ -42,7 +42,7 @@ func (in *Incident) addBrief(b *Block, excerpts bool) {
 	}
 	facts := brief.Meaning
 	if root != &in.Finding {
-		facts = slices.Concat(in.Evidence.of(Decisive).Texts(), facts)
+		facts = slices.Concat(in.Evidence.short(Decisive), facts)
 	}
 	b.Add(Plainly, strings.Join(Fitting(room, facts), " "))
 	b.Add(Plainly, rest...)
