@@ -30,8 +30,8 @@ type Change struct {
 	story  story
 }
 
-// story is the explanation of a finding that has held for longest while it was most severe. A repair passes through
-// other states, and the end should name the fault.
+// story is the explanation of a finding that has held for longest while it was serious. A repair passes through
+// other states, even worse ones, and the end should name the fault.
 type story struct {
 	Finding
 	incident []Finding // of which it is the title, if a Bulletin has the story
@@ -50,7 +50,7 @@ func (s story) continued(old, f *Finding, incident []Finding) story {
 	case f.Severity < s.Severity:
 	case isSameExplanation(&s.Finding, f):
 		s.Finding, s.incident, s.rounds = *f, incident, s.rounds+1
-	case f.Severity > s.Severity, f.Rule == s.Rule, s.run > s.rounds:
+	case s.Severity == Notice && f.Severity > Notice, f.Rule == s.Rule, s.run > s.rounds:
 		s.Finding, s.incident, s.rounds = *f, incident, s.run
 	}
 	return s

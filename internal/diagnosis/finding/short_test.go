@@ -126,7 +126,7 @@ func TestBulletinHasALineForEachTurn(t *testing.T) {
 	var got []string
 	for _, round := range [][]finding.Finding{
 		state("stalled", finding.Notice, 1), state("stalled", finding.Warning, 2), state("stalled", finding.Warning, 3),
-		state("stalled", finding.Warning, 4), state("no-members", finding.Warning, 5), state("lag-remains", finding.Notice, 5), nil,
+		state("stalled", finding.Warning, 4), state("no-members", finding.Error, 5), state("lag-remains", finding.Notice, 5), nil,
 	} {
 		alerts.Update(round, noon)
 		for _, item := range bulletin.Update(&alerts) {

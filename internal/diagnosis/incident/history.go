@@ -117,7 +117,9 @@ func (e *episode) repairs(stall *episode) bool {
 		return false
 	}
 	isStall := slices.Contains(blockages, stall.Rule) && stall.Severity > finding.Notice
-	isThere := stall.Subject.Group == e.Subject.Group && stall.Subject.Topic == e.Subject.Topic && stall.Subject.Partition == e.Subject.Partition
+	a, b := stall.Subject, e.Subject
+	overlaps := a.Partition == b.Partition || a.Partition == "" || b.Partition == "" // a subject has none if it has several
+	isThere := a.Group == b.Group && a.Topic == b.Topic && overlaps
 	isThen := stall.First.Before(e.First) && e.First.Sub(stall.seen) <= recoveryTime
 	return isStall && isThere && isThen
 }

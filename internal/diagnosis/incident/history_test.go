@@ -87,7 +87,8 @@ func TestRepairEndsAStallBeforeTheConsumersReturn(t *testing.T) {
 		all := withPresent(past, empty, skip)
 		return variant.Join(all[0].Rule, all[0].Triage.State == finding.Over)
 	}, "stalled true", variants{
-		"stalled false: another partition": func() { skip.Subject.Partition = "1" },
+		"stalled true: one of its partitions": func() { skip.Subject.Partition = "1" },
+		"stalled false: another topic":        func() { skip.Subject.Topic = "refunds" },
 	})
 }
 
