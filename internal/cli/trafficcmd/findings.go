@@ -48,7 +48,7 @@ func (p *pipeline) printShort(to *term.Screen) (err error) {
 	if in != nil && in.Silence != "" {
 		out.Lines(true, in.Silence+".")
 	}
-	out.Lines(true, p.moreLine(notices))
+	out.Lines(true, p.moreLine(notices, urgent != nil))
 	if in != nil && in.Silence == "" {
 		out.Next(in.Command)
 	}
@@ -72,13 +72,16 @@ func (p *pipeline) verdictLine(v *report.Verdict, all []finding.Finding) string 
 }
 
 // moreLine returns the sentences about what the short form leaves out.
-func (p *pipeline) moreLine(notices []finding.Incident) string {
+func (p *pipeline) moreLine(notices []finding.Incident, hasProblems bool) string {
 	var sentences []string
 	if p.report.IsAsked() && !p.report.HasLogs() {
 		sentences = append(sentences, "Errors of clients were not checked.")
 	}
 	if text := finding.NoticesText(notices); text != "" {
 		return strings.Join(append(sentences, "--explain has "+text+"."), " ")
+	}
+	if !hasProblems {
+		return strings.Join(append(sentences, "--explain lists the checks."), " ")
 	}
 	return strings.Join(append(sentences, "--explain has the details."), " ")
 }

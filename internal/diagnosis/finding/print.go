@@ -251,7 +251,7 @@ func (p *Printer) write(prefix string, tone view.Tone, indent int, t text) {
 	width := p.options.Width
 	lines, room := []string{inert(t.words)}, width-max(len(prefix), indent)
 	if width > 0 && len(lines[0]) > room {
-		lines = strings.Split(prose.Wrap(lines[0], max(room, 1)), "\n")
+		lines = strings.Split(wrap(lines[0], max(room, 1)), "\n")
 	}
 	p.lines += len(lines)
 	margin := "\n" + strings.Repeat(" ", indent)
@@ -271,6 +271,15 @@ func (p *Printer) write(prefix string, tone view.Tone, indent int, t text) {
 		p.out.WriteString(gap + p.options.Paint(view.Aside, name))
 	}
 	p.out.WriteByte('\n')
+}
+
+// amount matches a number with a unit that is no word.
+var amount = lazy.Compile(`(\d) ((?:[µm]?s|min|h|[kMG]?B)\b|%)`)
+
+// wrap breaks a text into lines, but not within an amount.
+func wrap(text string, width int) string {
+	const glue = "\x1b" // inert has removed it from all texts
+	return strings.ReplaceAll(prose.Wrap(amount().ReplaceAllString(text, "${1}"+glue+"${2}"), width), glue, " ")
 }
 
 // inert escapes the characters with which names from the traffic could add lines or colours.

@@ -34,8 +34,22 @@ func Urgent(all []Finding) (urgent, notices []Incident) {
 	return urgent, notices
 }
 
-// Short writes incidents in their short form.
+// lastScreen is the number of lines that a small terminal still shows before a verdict.
+const lastScreen = 19
+
+// Short writes incidents in their short form. If the first one matters most, and has left the screen, its headline is repeated.
 func (p *Printer) Short(all []Incident) {
+	start := p.lines
+	p.short(all)
+	if len(all) < 2 || p.lines-start <= lastScreen {
+		return
+	}
+	if first, last := &all[0], &all[len(all)-1]; first.Severity > last.Severity || first.Explains && !last.Explains {
+		p.Lines(false, "Begin with the first "+first.Severity.String()+" above: "+first.Summary()+".")
+	}
+}
+
+func (p *Printer) short(all []Incident) {
 	shown, hidden := map[string]int{}, []Incident(nil)
 	var before []Line
 	for i := range all {

@@ -114,7 +114,7 @@ func (b *Block) AddFitting(lines int, sentences ...string) {
 
 // linesOf returns the number of lines that sentences take in a block.
 func linesOf(sentences ...string) int {
-	return lists.Total(sentences, func(text string) int { return 1 + strings.Count(prose.Wrap(text, ShortWidth-indent), "\n") })
+	return lists.Total(sentences, func(text string) int { return 1 + strings.Count(wrap(text, ShortWidth-indent), "\n") })
 }
 
 // times returns a sentence about the time of an incident that is over or has a history, or else nothing.
@@ -153,7 +153,10 @@ func (in *Incident) further() (sentences []string) {
 			subjects = lists.AppendNew(subjects, f.name())
 		}
 	}
-	if subjects != nil {
+	if facts := in.facts(false); facts != nil { // the first one is always printed
+		subjects = slices.DeleteFunc(subjects, func(name string) bool { return strings.Contains(facts[0], `"`+name+`"`) })
+	}
+	if len(subjects) > 0 {
 		sentences = append(sentences, "It also "+Phrase{"affects", "affected"}.in(in.Triage.State)+" "+prose.Some(subjects)+".")
 	}
 	return sentences

@@ -182,3 +182,27 @@ func TestCommandThatChangesSomethingIsNoLook(t *testing.T) {
 		t.Errorf("after its end:\n%s", short(t, f))
 	}
 }
+
+func TestWorstIncidentIsNamedOnTheLastScreen(t *testing.T) {
+	worst := stall("billing")
+	worst.Severity = finding.Error
+	all := []finding.Finding{worst, stall("a")}
+	const reminder = "Begin with the first error above: billing is stuck"
+	if got := short(t, all...); strings.Contains(got, reminder) {
+		t.Errorf("although it is visible:\n%s", got)
+	}
+	all = append(all, stall("b"), stall("c"), stall("d"))
+	if got := short(t, all...); !strings.Contains(got, reminder) {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestAmountsAreNotWrapped(t *testing.T) {
+	for n := 60; n < 80; n++ {
+		f := stall("billing")
+		f.Evidence = finding.Sentences(strings.Repeat("x", n) + " for 76 s, or 5 % of it.")
+		if got := short(t, f); !strings.Contains(got, "76 s") || !strings.Contains(got, "5 %") {
+			t.Fatalf("got\n%s", got)
+		}
+	}
+}

@@ -111,6 +111,7 @@ func explainCommits(q *check.Pass, f *check.Draft, r *audit.Reading) bool {
 	if x := failedCommits.Of(q)[r.Client]; x != nil {
 		f.IsWith(caseCommitsFail, signs.CauseOf(q, x))
 		f.Show("The consumer does commit, but OffsetCommit failed %s with %s", words.HowOften(&x.Evidence), x.Error)
+		f.Shorten("OffsetCommit failed %s with %s", words.HowOften(&x.Evidence), x.Error)
 		return true
 	}
 	for _, u := range transactionalCursors.Of(q)[r.Log.Partition] {
