@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -39,7 +40,7 @@ type shortForm struct {
 	text          string
 }
 
-// shortForms has the first one of each kind that the tests have found.
+// shortForms has one of each kind that the tests have found. It is the first by its text, because tests range over maps.
 var shortForms struct {
 	sync.Mutex
 	all []shortForm
@@ -70,11 +71,13 @@ func noteShortForms(all []finding.Finding) {
 		form := shortForm{
 			rule: in.Rule, kind: strings.Join(kind, "/"), cause: in.Cause, severity: in.Severity,
 			isAlone: in.EffectOf == "" && len(in.Causes) == 0, isOver: in.Triage.State == finding.Over, namesCause: in.NamesCause,
-			hasCatalogFix: in.Fix != "",
+			hasCatalogFix: in.Fix != "", headline: in.Summary(), text: printShort(in),
 		}
-		if !slices.ContainsFunc(shortForms.all, func(o shortForm) bool { return o.kind == form.kind }) {
-			form.headline, form.text = in.Summary(), printShort(in)
+		switch i := slices.IndexFunc(shortForms.all, func(o shortForm) bool { return o.kind == form.kind }); {
+		case i < 0:
 			shortForms.all = append(shortForms.all, form)
+		case form.text < shortForms.all[i].text:
+			shortForms.all[i] = form
 		}
 	}
 }
@@ -97,7 +100,7 @@ func TestShortForms(t *testing.T) {
 	shortForms.Lock()
 	defer shortForms.Unlock()
 	all := slices.Clone(shortForms.all)
-	slices.SortStableFunc(all, func(a, b shortForm) int { return strings.Compare(a.rule, b.rule) })
+	slices.SortFunc(all, func(a, b shortForm) int { return cmp.Or(cmp.Compare(a.rule, b.rule), cmp.Compare(a.text, b.text)) })
 	var texts []string
 	for _, form := range all {
 		if texts = append(texts, form.text); strings.Contains(form.text, "%!") {

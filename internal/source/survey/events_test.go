@@ -223,7 +223,7 @@ func TestTrendAfterOutage(t *testing.T) {
 		"rejoins":     {before: 10, after: 10, want: []string{behind, "58: end 1 notice …"}},
 		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "7…: end 1 …"}},
 		"slow always": {before: 3, after: 3, want: []string{"…" + begins}},
-		"slow since":  {before: 10, after: 3, want: []string{behind, "5…: change 1 warning lag-growing: …"}},
+		"slow since":  {before: 10, after: 3, want: []string{"51" + begins}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "")

@@ -106,7 +106,7 @@ func TestRepairedStallKeepsItsCause(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s/%s of %q, move %q", f.Rule, f.Cause, f.EffectOf, f.Move))
 		}
 	}
-	expect(t, strings.Join(got, "\n"), `stalled/poison-record of "", move ""`+"\n"+`records-skipped/offsets-set of "stalled", move ""`)
+	expect(t, strings.Join(got, "\n"), `stalled/poison-record of "", move ""`+"\n"+`records-skipped/stall-skipped of "stalled", move ""`)
 }
 
 func TestHistory(t *testing.T) {

@@ -66,7 +66,7 @@ func TestTrends(t *testing.T) {
 		}},
 		"slow": {seconds: 20, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{
 			`warning uneven-partitions: Partition orders/0 gets 100…`,
-			`effect lag-growing: Group "billing" falls behind on orders/0 (lag 1,600). …to 1,600 records in …20 records/s; producers write 100/s…`,
+			`effect lag-growing: Group "billing" falls behind on orders/0 (lag 1,600). …to 1,600 records in …20 records/s of orders, and 100/s arrive…`,
 		}},
 		"slow, briefly": {seconds: 12, step: func(g *group, _ int, _ int64) { g.offsets[0] += 20 }, want: []string{"warning uneven-partitions: …", "effect lag-growing: …"}},
 		"starts late": {seconds: 20, before: func(g *group) { g.state, g.members = "Empty", nil }, step: func(g *group, round int, _ int64) {

@@ -207,11 +207,11 @@ func TestDeletedOffset(t *testing.T) {
 func TestBlocker(t *testing.T) {
 	json, framed := `{"id":1}`, "\x00\x00\x00\x00\x07\x02a"
 	for want, all := range map[string][]string{
-		`offset 10 is text, but 19 of the 20 values around it are JSON… orders/0@10`: append(append(values(10, json), "oops"), values(9, json)...),
-		`offset 13 is text, but 13 of the 14 values… orders/0@13`:                    append(values(13, json), "oops"),
-		`offset 13 is …(schema id 8), but 13 of …(schema id 7)… orders/0@13`:         append(values(13, framed), "\x00\x00\x00\x00\x08\x02a"),
-		`offset 10 has 40 bytes, but a usual one around it has 4… orders/0@10`:       append(append(values(10, "text"), strings.Repeat("text", 10)), values(5, "text")...),
-		`offset 10 does not stand out among the 20 values… orders/0@10`:              append([]string{"read before"}, values(19, json)...),
+		`orders/0@10 is text, but the records around it are JSON… orders/0@10`:       append(append(values(10, json), "oops"), values(9, json)...),
+		`orders/0@13 is text, but the records around it are JSON… orders/0@13`:       append(values(13, json), "oops"),
+		`orders/0@13 is …(schema id 8), but the records …(schema id 7)… orders/0@13`: append(values(13, framed), "\x00\x00\x00\x00\x08\x02a"),
+		`orders/0@10 has 40 bytes, but a usual value around it has 4… orders/0@10`:   append(append(values(10, "text"), strings.Repeat("text", 10)), values(5, "text")...),
+		`orders/0, offset 10 does not stand out among the 20 values… orders/0@10`:    append([]string{"read before"}, values(19, json)...),
 	} {
 		c, p, s := withLog(t, 10)
 		c.change(func() { p.write(plain, all...) })
@@ -222,7 +222,7 @@ func TestBlocker(t *testing.T) {
 			t.Fatal(err)
 		}
 		expect(t, summary(report.Report), "warning stalled: …")
-		expect(t, summary(report.Report)+" "+report.Findings()[0].Commands[0], "…The value at orders/0, "+want)
+		expect(t, summary(report.Report)+" "+report.Findings()[0].Commands[0], "…"+want)
 	}
 }
 
@@ -272,7 +272,7 @@ func TestOptionsOfKafkaExporter(t *testing.T) {
 // TestChangeOfFormat has a long backlog in a new format, so that only the values before it show the old one.
 func TestChangeOfFormat(t *testing.T) {
 	for old, want := range map[string]string{
-		`{"id":1}`:                   "…offset 10 is text, but the 10 values before it are JSON…",
+		`{"id":1}`:                   "…orders/0@10 is text, but the 10 values before it are JSON…",
 		strings.Repeat("long", 5000): "…offset 10 does not stand out…", // these fill a response
 	} {
 		c, p, s := withLog(t, 10)

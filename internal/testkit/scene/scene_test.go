@@ -95,7 +95,7 @@ func TestErrors(t *testing.T) {
 
 func TestCheck(t *testing.T) {
 	found := []finding.Finding{
-		{Rule: "a", Severity: finding.Warning, Text: "It is late", Evidence: []string{"It took 5 s."}},
+		{Rule: "a", Severity: finding.Warning, Text: "It is late", Evidence: finding.Sentences("It took 5 s.")},
 		{Rule: "b", Severity: finding.Notice},
 	}
 	for _, test := range [][3]string{
