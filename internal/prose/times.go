@@ -7,15 +7,15 @@ import (
 
 // Duration returns a duration of a second or more in the largest unit that fits it.
 func Duration(d time.Duration) string {
-	const inDays, inHours, inMinutes, inSeconds = 72 * time.Hour, 2 * time.Hour, 5 * time.Minute, 9950 * time.Millisecond
+	const daysFrom, hoursFrom, minutesFrom, wholeFrom = 72 * time.Hour, 2 * time.Hour, 5 * time.Minute, 9950 * time.Millisecond
 	switch {
-	case d >= inDays:
+	case d >= daysFrom:
 		return fmt.Sprintf("%.1f days", d.Hours()/24)
-	case d >= inHours:
+	case d >= hoursFrom:
 		return fmt.Sprintf("%.1f h", d.Hours())
-	case d >= inMinutes:
+	case d >= minutesFrom:
 		return fmt.Sprintf("%.0f min", d.Minutes())
-	case d >= inSeconds:
+	case d >= wholeFrom:
 		return fmt.Sprintf("%.0f s", d.Seconds())
 	}
 	return fmt.Sprintf("%.1f s", d.Seconds())
