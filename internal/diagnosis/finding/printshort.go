@@ -34,8 +34,8 @@ func Urgent(all []Finding) (urgent, notices []Incident) {
 	return urgent, notices
 }
 
-// lastScreen is the number of lines that a small terminal still shows before a verdict.
-const lastScreen = 19
+// lastScreen is the number of lines that a small terminal still shows, besides a verdict and the commands that it wraps.
+const lastScreen = 16
 
 // Short writes incidents in their short form. If the first one matters most, and has left the screen, its headline is repeated.
 func (p *Printer) Short(all []Incident) {
