@@ -133,7 +133,7 @@ func expect(t *testing.T, text string, patterns ...string) {
 
 func (w *world) testJavaFailures(t *testing.T) {
 	java := w.java(t, mockclients.Release)
-	expect(t, w.failure(t, append(java, w.addr("tls"), "t", "distrust", "2", "10")...), `(?m)^error: TLS handshakes (.*\n +)+Why .*does not trust`)
+	expect(t, w.failure(t, append(java, w.addr("tls"), "t", "distrust", "2", "10")...), `(?m)^error: TLS handshakes (.*\n +)+The client .*does not trust`)
 	closed := closedPort(t)
 	expect(t, w.failure(t, append(java, closed, "t", "refused", "2", "10")...), "could not connect to "+closed)
 }

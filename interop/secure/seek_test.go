@@ -244,7 +244,9 @@ func (s *secured) repair(t *testing.T, sh shell, admin *lab.Admin, connection st
 	if len(before) != poison || len(after) != records-poison-1 || after[0] != poison+1 {
 		t.Errorf("the group has processed %v, and then %v", before, after)
 	}
-	if out := sh.refused(t, 0, doctor+" --for 1s"); !regexp.MustCompile(`payments/0 +40 +40 +0 `).MatchString(out) || strings.Contains(out, "[stalled]") {
+	repaired := regexp.MustCompile(`payments/0 +40 +40 +0 `)
+	out := sh.refused(t, 0, doctor+" --for 1s")
+	if !repaired.MatchString(out) || strings.Contains(out, "makes no progress") {
 		t.Errorf("after the repair:\n%s", out)
 	}
 }
