@@ -153,9 +153,8 @@ func (in *Incident) further() (sentences []string) {
 			subjects = lists.AppendNew(subjects, f.name())
 		}
 	}
-	if facts := in.facts(false); facts != nil { // the first one is always printed
-		subjects = slices.DeleteFunc(subjects, func(name string) bool { return strings.Contains(facts[0], `"`+name+`"`) })
-	}
+	named := strings.FieldsFunc(in.headline(), func(r rune) bool { return strings.ContainsRune(` ,"`, r) })
+	subjects = slices.DeleteFunc(subjects, func(name string) bool { return slices.Contains(named, name) })
 	if len(subjects) > 0 {
 		sentences = append(sentences, "It also "+Phrase{"affects", "affected"}.in(in.Triage.State)+" "+prose.Some(subjects)+".")
 	}

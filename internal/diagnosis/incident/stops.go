@@ -54,17 +54,19 @@ func Together(all []finding.Finding, causes *cause.Catalog) []finding.Finding {
 	incidents := finding.Split(slices.Clone(all))
 	shared, _ := causes.ByID("shared-outage")
 	for _, c := range coincidences {
-		c.join(incidents, &shared)
+		// A group whose consumers have left waits for nothing, so it has little in common with one that hangs.
+		c.join(incidents, false, &shared)
+		c.join(incidents, true, &shared)
 	}
 	return slices.Concat(incidents...)
 }
 
 // join moves the incidents that coincide into the first of them, and leaves the others empty.
-func (c coincidence) join(incidents [][]finding.Finding, shared *cause.Cause) {
+func (c coincidence) join(incidents [][]finding.Finding, areDeserted bool, shared *cause.Cause) {
 	at := func(i int) time.Time { return c.of(&incidents[i][0]) }
 	var stops []int
 	for i, in := range incidents {
-		if in != nil && !at(i).IsZero() {
+		if in != nil && !at(i).IsZero() && isDeserted(&in[0]) == areDeserted {
 			stops = append(stops, i)
 		}
 	}
@@ -80,32 +82,42 @@ func (c coincidence) join(incidents [][]finding.Finding, shared *cause.Cause) {
 			continue
 		}
 		same := lists.Each(stops[:n], func(i int) []finding.Finding { return incidents[i] })
-		evidence := fmt.Sprintf("%s %s within %s of each other, so they probably waited for the same thing.",
-			words.Some(lists.Each(groups, words.Quoted)), c.verb, words.Duration(at(stops[n-1]).Sub(at(stops[0]))))
+		clause := fmt.Sprintf(" %s within %s of each other, so they probably waited for the same thing.",
+			c.verb, words.Duration(at(stops[n-1]).Sub(at(stops[0]))))
+		evidence := finding.Fact{
+			Phrase: finding.Plain(words.Some(lists.Each(groups, words.Quoted)) + clause), Short: finding.Plain("They" + clause),
+			Rank: finding.Decisive,
+		}
 		for _, i := range stops[:n] {
 			incidents[i] = nil
 		}
-		incidents[slices.Min(stops[:n])] = commonStop(same, len(groups), evidence, shared)
+		incidents[slices.Min(stops[:n])] = commonStop(same, groups, evidence, shared)
 		stops = stops[n:]
 	}
 }
 
+func isDeserted(f *finding.Finding) bool { return f.Rule == "no-members" }
+
 // commonStop returns one incident for some stops, each of which keeps its end. Of those that go on, the one that has begun its
 // alert first leads it, so that the alert stays.
-func commonStop(stops [][]finding.Finding, groups int, evidence string, shared *cause.Cause) []finding.Finding {
+func commonStop(stops [][]finding.Finding, groups []string, evidence finding.Fact, shared *cause.Cause) []finding.Finding {
 	isOver := func(in []finding.Finding) int { return rank(in[0].Triage.State == finding.Over) }
 	slices.SortStableFunc(stops, func(a, b []finding.Finding) int {
 		return cmp.Or(isOver(a)-isOver(b), a[0].Episode.ID-b[0].Episode.ID)
 	})
 	all := slices.Concat(stops...)
 	head := &all[0]
-	head.Evidence = slices.Concat(finding.Evidence{}.With(finding.Decisive, evidence), finding.Sentences(head.Text+"."), head.Evidence)
+	head.Evidence = slices.Concat(finding.Evidence{evidence}, finding.Sentences(head.Text+"."), head.Evidence)
 	for i := 1; i < len(head.Evidence); i++ {
 		head.Evidence[i].Rank = finding.Method // these are about one of the groups
 	}
-	text := finding.Plain(words.Count(groups, "group") + " stopped at the same time")
-	head.OwnText, head.NamesCause, head.Steps = head.Text, false, stepsOf(shared, cause.Unknown)
-	head.SetText(text, text)
+	symptom := " lost their consumers at the same time"
+	if !isDeserted(head) { // otherwise they have to be started in any case
+		symptom, head.Steps = " stopped at the same time", stepsOf(shared, cause.Unknown)
+	}
+	head.OwnText, head.NamesCause = head.Text, false
+	head.SetText(finding.Plain(words.Count(len(groups), "group")+" stopped at the same time"),
+		finding.Plain(words.Some(lists.Each(groups, words.Name))+symptom))
 	head.Leads, head.Cause, head.Halt = true, shared.ID, time.Time{}
 	for i := range all[1:] {
 		f := &all[i+1]

@@ -11,7 +11,8 @@ import (
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
-// Each word is a group with the seconds in which its stop begins and ends, or 0 if it goes on. The stop of x has a cause.
+// Each word is a group with the seconds in which its stop begins and ends, or 0 if it goes on. The stop of x has a cause,
+// and n has no members.
 func TestTogether(t *testing.T) {
 	causes := cause.New()
 	for stops, want := range map[string]string{
@@ -19,6 +20,7 @@ func TestTogether(t *testing.T) {
 		"a10-0 b15-0 c21-0":               "a b c",
 		"a10-0 a11-0 b12-0":               "a a b",
 		"a10-0 b10-0 x10-0":               "a b x",
+		"a10-0 b10-0 n10-0":               "a b n",
 		"a10-100 b30-110 c50-115":         "abc",
 		"a10-100 b30-110 c50-116":         "a b c",
 		"d70-120 a10-100 b30-110 c50-116": "dbc a",
@@ -33,6 +35,9 @@ func TestTogether(t *testing.T) {
 			f.Subject.Group, f.Episode.ID = word[:1], i
 			if word[0] != 'x' {
 				f.Halt = state.At(from)
+			}
+			if word[0] == 'n' {
+				f.Rule = "no-members"
 			}
 			if to > 0 {
 				f.Triage.State = finding.Over
