@@ -41,9 +41,18 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 			e.Episode.ID, e.history, e.Period.Start = s.ids, history, periodOf(in).From.UTC()
 		}
 	}
-	s.all = append(s.all, slices.Concat(kept...)...)
+	recalled := slices.Concat(kept...)
+	s.all = append(lists.Where(s.all, func(e *episode) bool { return !s.isRetold(e, recalled) }), recalled...)
 	slices.SortStableFunc(s.all, func(a, b *episode) int { return a.Period.Start.Compare(b.Period.Start) })
 	return len(kept) > 0
+}
+
+// isRetold reports whether a history has the same damage as a round before it. No later round would remove the copy.
+func (s *Store) isRetold(e *episode, recalled []*episode) bool {
+	isSame := func(o *episode) bool { return o.IsLike(&e.Finding) && o.First.Equal(e.First) }
+	isEffect := func(o *episode) bool { return o.cause == e }
+	isOfRound := e.Kind == finding.Damage && !e.isReplayed
+	return isOfRound && slices.ContainsFunc(recalled, isSame) && !slices.ContainsFunc(s.all, isEffect)
 }
 
 // withoutAftermath returns an incident without the states that only show how its group has got going again. The first

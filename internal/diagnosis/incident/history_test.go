@@ -92,6 +92,16 @@ func TestRepairEndsAStallBeforeTheConsumersReturn(t *testing.T) {
 	})
 }
 
+func TestHistoryAfterARoundRepeatsNoDamage(t *testing.T) {
+	lost := during("records-deleted", 100, 400)
+	lost.Kind = finding.Damage
+	var s Store
+	s.Add(Round{At: state.At(hour), Findings: []finding.Finding{lost}})
+	if got := outline(withPresent(recall(&s, []finding.Finding{lost}), lost)); got != "records-deleted" {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestEventsOfAHistoryStayApart(t *testing.T) {
 	var a, b finding.Finding
 	vary(t, func() {
