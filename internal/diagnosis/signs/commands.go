@@ -41,6 +41,15 @@ func SeeRecord(q *check.Pass, f *check.Draft, r Record) {
 	f.See("records", fmt.Sprintf("%s && offset == %d", PlaceFilter(r.Place), r.Offset), "--trail")
 }
 
+// SeeStored adds the command that reads a record from a cluster that is asked.
+func SeeStored(q *check.Pass, f *check.Draft, r Record) {
+	command := []string{"kscope", "records", q.Summary.Name}
+	if strings.HasPrefix(r.Topic, "-") {
+		command = append(command, "--") // it would be a flag
+	}
+	f.Run(append(command, r.Address())...)
+}
+
 // SkipRecord adds the command that moves a group past a record. The caller must be certain of the cause.
 func SkipRecord(q *check.Pass, f *check.Draft, u *model.Cursor, offset int64) {
 	skip := finding.Move{Label: "Skip", Effect: "skips the record, which the group then loses", Risk: "the group loses the record"}

@@ -2,7 +2,6 @@ package lag
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -52,9 +51,5 @@ func blocker(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	} else if total >= signs.LeastValues {
 		f.Note("The value at %s does not stand out among the %s around it, by format or size", at, words.Count(total, "value"))
 	}
-	command := []string{"kscope", "records", q.Summary.Name}
-	if strings.HasPrefix(at.Topic, "-") {
-		command = append(command, "--") // it would be a flag
-	}
-	f.Run(append(command, at.Address())...)
+	signs.SeeStored(q, f, at)
 }

@@ -240,6 +240,9 @@ func oddValue(q *check.Pass, t *model.Topic, odd *model.Format, stopped *model.C
 	}
 	if usual, _ := signs.UsualFormat(t); stopped != nil {
 		f.Is(caseGroupStops)
+		if q.Asked && odd.Offset >= 0 {
+			signs.SeeStored(q, f, at)
+		}
 	} else if odd.Count > 1 && !odd.Last.After(usual.First) {
 		f.Is(caseOlderFormat) // the capture can have begun just before a change of the format
 	}
