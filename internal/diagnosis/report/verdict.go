@@ -94,6 +94,14 @@ func (r *Report) limitsOf(v *Verdict, c *Coverage) []string {
 	if !r.cluster.Asked && v.Answer != finding.HasProblem && c.Unseen != nil {
 		all = append(all, "Not checked: "+words.Some(c.Unseen))
 	}
+	if h := r.history; h != nil {
+		if h.Complete.After(h.From) {
+			all = append(all, h.Extent())
+		}
+		if h.Unseen != nil {
+			all = append(all, "Not checked: "+words.Some(h.Unseen))
+		}
+	}
 	return append(all, c.Remarks...)
 }
 

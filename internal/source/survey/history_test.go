@@ -209,7 +209,7 @@ func TestIncompleteHistory(t *testing.T) {
 		if got := s.ended(r); got != "warning stalled 3300-3400" || !strings.Contains(fmt.Sprint(r.Coverage().Gaps), gap) {
 			t.Errorf("%s: got %q with the gaps %q", gap, got, r.Coverage().Gaps)
 		}
-		if p := r.History(); p.Complete.UnixMilli() < s.at(2000) || !strings.Contains(p.Extent(), "only complete") {
+		if p := r.History(); p.Complete.UnixMilli() < s.at(2000) || !strings.Contains(fmt.Sprint(r.Verdict().Limits), "only complete") {
 			t.Errorf("%s: %s", gap, p.Extent())
 		}
 	}
