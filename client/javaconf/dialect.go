@@ -2,6 +2,7 @@ package javaconf
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -21,7 +22,7 @@ func (p *Properties) Translate() *Properties {
 	source := *p // the receiver stays unchanged
 	p, source.budget = &source, t.budget
 	t.isNested, t.isOfSpring, t.text, t.hasFolder, t.target = p.isNested, p.isOfSpring, p.text, p.hasFolder, p.target
-	t.hasVariables = p.hasVariables || p.isEnv
+	t.hasVariables, t.profiles = p.hasVariables || p.isEnv, p.profiles
 	bundle := p.springBundle()
 	all, hasSections := p.candidates(bundle)
 	t.hasSections = p.hasSections || p.isEnv || hasSections
@@ -37,7 +38,7 @@ func (p *Properties) Translate() *Properties {
 	t.springLogin()
 	if bundle.key != "" && !bundle.found {
 		e := p.entries[bundle.key]
-		e.written, e.err = bundle.key, fmt.Errorf("the file has no spring.ssl.bundle.jks.%s or spring.ssl.bundle.pem.%[1]s", bundle.name)
+		e.written, e.err = bundle.key, errors.New("the file has no bundle with this name in spring.ssl.bundle.jks or spring.ssl.bundle.pem")
 		t.entries["ssl.truststore.location"] = e
 	}
 	if p.isEnv {

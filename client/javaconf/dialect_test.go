@@ -123,7 +123,7 @@ func TestEverySettingIsUsedOrReported(t *testing.T) {
 		ssl + "app.sasl.mechanism=PLAIN":                                    "line 2: app.sasl.mechanism: unknown config, ignored; did you mean sasl.mechanism?",
 		ssl + "KAFKA_SASL_MECHANISM=PLAIN":                                  "line 2: KAFKA_SASL_MECHANISM: unknown config, ignored; did you mean sasl.mechanism?",
 		ssl + spring + "ssl.other=b":                                        "line 2: spring.kafka.ssl.other: unknown config, ignored",
-		"MIIEvQIBADANBg":                                                    "line 1: ignored, because it does not begin with the name of a config",
+		"MIIEvQIBADANBg\nclient.id=a":                                       "line 1: ignored, because it does not begin with the name of a config",
 		ssl + "security.protocol=PLAINTEXT":                                 "line 1: security.protocol: ignored, because line 2 sets it again",
 		ssl + spring + "security.protocol=PLAIN":                            "line 2: spring.kafka.security.protocol: ignored, because security.protocol takes precedence",
 		ssl + "enable.ssl.certificate.verification=false":                   "line 2: enable.ssl.certificate.verification: any certificate is accepted, so the connection can be intercepted",

@@ -53,9 +53,9 @@
 // variables that those can use, whether or not an application would. A sign is the value SSL or SASL_SSL under any key, or
 // a line that turns TLS on for Kafka. A file or document with a sign is only excused if it is beside the one with the
 // addresses of the connection (see [Properties.SetTarget]), gives their key another value, and either is a profile of
-// that one or has its signs under keys for which that one states a plain protocol. Unless the file states a plain
-// protocol, whatever can hide a sign counts too, such as an import. The properties of Java and librdkafka have no
-// neighbours, and their own keys keep their meaning.
+// that one or has its signs under keys for which that one states a plain protocol. There is no excuse if its profile can
+// be the selected one. Whatever can hide a sign counts too, such as an import, even if the file states a plain protocol.
+// The properties of Java and librdkafka have no neighbours, and their own keys keep their meaning.
 //
 // Errors and notes quote no value from a variable, and no more than the first word of another.
 package javaconf

@@ -1,6 +1,8 @@
 package javaconf
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -21,19 +23,23 @@ var (
 	shellDefault = lazy.Compile(`\$\{(\w+):?-`)
 )
 
-// isEnvFile reports whether a file has the name of one with environment variables, or begins with such a variable and
-// has no settings of Kafka.
+// isEnvFile reports whether a file has the name of one with environment variables, or has such a variable before
+// any config, and has no settings of Kafka. A script can begin with commands.
 func isEnvFile(name string, text []byte) bool {
 	if kafkaLine().Match(text) {
 		return false
 	}
-	for line := range strings.Lines(string(text)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			base := filepath.Base(name)
-			return variableName().MatchString(line) || filepath.Ext(base) == ".env" || strings.HasPrefix(base, ".env.")
+	for line := range bytes.Lines(text) {
+		line = bytes.TrimSpace(line)
+		if variableName().Match(line) {
+			return true
+		}
+		if key, _ := splitProperty(line); settingName().Match(key) {
+			break
 		}
 	}
-	return false
+	base := filepath.Base(name)
+	return filepath.Ext(base) == ".env" || strings.HasPrefix(base, ".env.")
 }
 
 var kafkaLine = lazy.Compile(`(?m)^\s*(bootstrap|security|sasl|ssl|spring|kafka)\.[\w.-]+\s*[=:]`)
@@ -45,7 +51,7 @@ func (p *Properties) parseEnvFile(text string) {
 	skipUpTo := func(end int) {
 		for rest := range strings.Lines(text[done:end]) {
 			if content := strings.TrimSpace(rest); content != "" && content[0] != '#' {
-				p.skip(p.place(line), "", "this line is not of the form NAME=VALUE")
+				p.skip(p.place(line), "", unseen{errors.New("this line is not of the form NAME=VALUE")}) // a shell would run it
 			}
 			line += strings.Count(rest, "\n")
 		}

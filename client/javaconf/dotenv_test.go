@@ -32,6 +32,7 @@ func TestFilesAreUnderstoodOrRefused(t *testing.T) {
 		{".env", "KAFKA_BROKER=a:1\n" + login, "but no security protocol"},
 		{".env", "KAFKA_BROKER=a:1\nKAFKA_SSL_CA_LOCATION=ca.pem", "but no security protocol"},
 		{".env", "KAFKA_BROKER=${KSCOPE_NO_HOST}:1", "KSCOPE_NO_HOST is neither"},
+		{"a.properties", "metadata.broker.list=a:1\nCLUSTER_ID=b", "[a:1] tls=false"},
 		{"a.properties", "bootstrap.servers=a:1\ntls.enabled=true", "tls.enabled: kscope does not understand"},
 		{"a.yml", "kafka:\n  brokers: a:1\n  ssl: true", "kafka.ssl: kscope does not understand"},
 		{"a.yml", "spring.kafka.bootstrap-servers: a:1\nmail.ssl: true", "[a:1] tls=false"},

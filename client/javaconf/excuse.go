@@ -21,6 +21,10 @@ type origin struct {
 // origin returns nil unless the line that is in effect has the addresses, and no other part gives them to its key.
 func (v *survey) origin() (o *origin) {
 	e := v.entries[bootstrapKey]
+	_, _, isOfQuarkus := quarkusName(e.written)
+	if _, named := splitName(v.name); len(v.doubts) > 0 || isOfQuarkus && !v.isOfSpring && named == "" {
+		return nil // the profile is unknown or assumed, so any part can be in effect
+	}
 	target := normalized(cmp.Or(v.target, e.value.Reveal()))
 	hasTarget := func(l rawLine) bool {
 		if l.where != e.where || l.key != e.written {
@@ -43,7 +47,7 @@ func (v *survey) origin() (o *origin) {
 // isExcused reports whether the signs of a part are about another cluster: no order of the parts combines them with the
 // target. The part must replace the addresses whenever it applies, or else the origin must replace its signs.
 func (v *survey) isExcused(index int, f finding, o *origin) bool {
-	if o == nil {
+	if o == nil || v.parts[index].isFor(v.selected) {
 		return false
 	}
 	p, home := v.parts[index], v.parts[o.index]
@@ -61,22 +65,45 @@ func (v *survey) isExcused(index int, f finding, o *origin) bool {
 // profileFile matches a name such as application-prod.yml or .env.production, and captures its stem and its profile.
 var profileFile = lazy.Compile(`^(?:(\.env)(\..+)?|([^.-]+)(-.+)?\.\w+)$`)
 
-// isProfileOf reports whether a part takes precedence over one for all profiles. Within a file, the later one does.
-func (p part) isProfileOf(base part, isLater bool) bool {
-	split := func(p part) (stem, profile string) {
-		if m := profileFile().FindStringSubmatch(filepath.Base(p.file)); m != nil {
-			return m[1] + m[3], m[2] + m[4]
-		}
+// splitName returns the stem and the profile in the name of a file.
+func splitName(file string) (stem, profile string) {
+	m := profileFile().FindStringSubmatch(filepath.Base(file))
+	if m == nil {
 		return "", ""
 	}
-	stem, profile := split(p)
-	if baseStem, baseProfile := split(base); stem == "" || stem != baseStem || baseProfile != "" || base.isConditional {
+	return m[1] + m[3], m[2] + m[4]
+}
+
+// hasProfile reports whether a file is read only with some profile.
+func hasProfile(file string) bool {
+	_, profile := splitName(file)
+	return !slices.Contains([]string{"", ".local", ".default", ".defaults"}, profile)
+}
+
+// isFor reports whether the name or a condition of a part has one of some profiles.
+func (p part) isFor(profiles []string) bool {
+	has := func(name string) bool { return slices.Contains(profiles, name) }
+	_, profile := splitName(p.file)
+	return profile != "" && has(profile[1:]) ||
+		slices.ContainsFunc(p.lines, func(l rawLine) bool { return isCondition(l.key) && slices.ContainsFunc(profilesIn(l.value), has) })
+}
+
+// isIdle reports whether a part is for a profile that nothing selects. With a doubt, the selection is unknown.
+func (v *survey) isIdle(p part) bool {
+	isOfProfile := p.isConditional || hasProfile(p.file) && p.file != v.parts[0].file
+	return isOfProfile && len(v.doubts) == 0 && !p.isFor(v.profiles) && !p.isFor(v.selected)
+}
+
+// isProfileOf reports whether a part takes precedence over one for all profiles. Within a file, the later one does.
+func (p part) isProfileOf(base part, isLater bool) bool {
+	stem, _ := splitName(p.file)
+	if baseStem, baseProfile := splitName(base.file); stem == "" || stem != baseStem || baseProfile != "" || base.isConditional {
 		return false
 	}
 	if p.file == base.file {
 		return p.isConditional && isLater
 	}
-	return !slices.Contains([]string{"", ".local", ".default", ".defaults"}, profile) // these are read with any profile
+	return hasProfile(p.file)
 }
 
 // Limits of canBe, beyond which a value can be anything.

@@ -67,7 +67,7 @@ func TestLogins(t *testing.T) {
 		{"-----BEGIN CERTIFICATE-----\nMIIB\n", "this is a binary or PEM file"},
 		{"%prod.kafka.security.protocol=SASL_PLAINTEXT\nkafka.security.protocol=PLAINTEXT\nkafka.sasl.mechanism=${UNSET_MECHANISM:PLAIN}", "\x00a\x00b"},
 		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=M required username=a password=b tokenauth=TRUE;", ",tokenauth=true"},
-		{"spring.kafka.security.protocol=SSL\nspring.kafka.ssl.bundle=b", "spring.kafka.ssl.bundle: the file has no spring.ssl.bundle.jks.b"},
+		{"spring.kafka.security.protocol=SSL\nspring.kafka.ssl.bundle=b", "spring.kafka.ssl.bundle: the file has no bundle with this name"},
 	} {
 		if got := firstToken(t, c[0]); !strings.Contains(got, c[1]) {
 			t.Errorf("%s\ngot %q, want %q", c[0], got, c[1])

@@ -39,8 +39,9 @@ const (
 const includeKey = "(include)"
 
 var (
-	errUnread  = errors.New("the application can read this file, and kscope cannot")
-	errTooMany = errors.New("the project has too many configs to check")
+	errUnread  = unseen{errors.New("the application can read this file, and kscope cannot")}
+	errFormat  = errors.New("the application can read this file, and kscope does not understand its format")
+	errTooMany = unseen{errors.New("the project has too many configs to check")}
 )
 
 var (
@@ -128,26 +129,26 @@ func rawDocuments(name string, text []byte) []document {
 
 var (
 	composeFile = lazy.Compile(`^(docker-)?compose\b.*\.ya?ml$`)
-	// composeVariable matches the key of the variables of a service, or of one of them.
-	composeVariable = lazy.Compile(`^services\.(.+?)\.environment(?:\.(.+))?$`)
-	nextVariable    = lazy.Compile(`,([\w.-]+=|[A-Z]+_\w)`)
-	brokerVariable  = lazy.Compile(`^KAFKA_(CFG_)?(ADVERTISED_)?LISTENER`)
+	// composeKey matches the key of the variables of a service or of one of them, or else another key of a service.
+	composeKey     = lazy.Compile(`^services\.(?:(.+?)\.environment(?:\.(.+))?|([^.]+)\.(.+))$`)
+	nextVariable   = lazy.Compile(`,([\w.-]+=|[A-Z]+_\w)`)
+	brokerVariable = lazy.Compile(`^KAFKA_(CFG_)?(ADVERTISED_)?LISTENERS$`)
 )
 
-// clientsOfCompose returns the variables of each service that is no broker. A broker can have TLS on another listener.
+// clientsOfCompose returns the variables and the other lines of each service that is no broker. A broker can have TLS on another listener.
 func clientsOfCompose(documents []document) (all []document) {
 	last := ""
 	for _, d := range documents {
 		for _, v := range d.values {
-			m := composeVariable().FindStringSubmatch(v.key)
+			m := composeKey().FindStringSubmatch(v.key)
 			if m == nil {
 				continue
 			}
-			if m[1] != last {
-				all, last = append(all, document{file: d.file}), m[1]
+			if service := m[1] + m[3]; service != last {
+				all, last = append(all, document{file: d.file}), service
 			}
-			text := m[2] + "=" + v.text
-			if m[2] == "" { // a list, which is joined with commas
+			text := m[2] + m[4] + "=" + v.text
+			if m[2]+m[4] == "" { // a list, which is joined with commas
 				text = nextVariable().ReplaceAllString(v.text, "\x00$1")
 			}
 			for variable := range strings.SplitSeq(text, "\x00") {
@@ -190,19 +191,44 @@ func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 		isKnown := func(l rawLine) bool { return l.key == bootstrapKey || isSecuritySetting(l.key) }
 		return []part{{lines: slices.DeleteFunc(linesOf(all), isKnown)}}, nil, nil
 	}
-	for i, name := range p.neighbours() {
+	names := p.neighbours()
+	for i := 0; i < len(names); i++ {
+		name := names[i]
 		data, err := readNeighbour(name)
 		text, invalid := textfile.Decode(name, data)
 		more, unparsed := partsOf(name, text, false, &left)
 		switch left -= len(data) / lineCost; { // comments cost little
 		case i == maxNeighbours, left < 0:
 			return nil, nil, &Error{name, "", errTooMany}
-		case errors.Join(err, invalid, unparsed) != nil, otherFormat().MatchString(name), encrypted().Match(data), slices.ContainsFunc(text, isControl):
-			unread = cmp.Or(unread, &Error{name, "", errUnread})
+		case errors.Join(err, invalid, unparsed) != nil, encrypted().Match(data), slices.ContainsFunc(text, isControl):
+			unread = &Error{name, "", errUnread}
+		case otherFormat().MatchString(name):
+			unread = cmp.Or(unread, &Error{name, "", errFormat})
 		}
-		all = append(all, more...)
+		all, names = append(all, more...), p.withEnvFiles(names, filepath.Dir(name), more)
 	}
 	return append(all, variablesFor(linesOf(all))...), unread, nil
+}
+
+// withEnvFiles adds to some names the other files from which the services of a Compose file take variables.
+func (p *Properties) withEnvFiles(names []string, dir string, services []part) []string {
+	for _, l := range linesOf(services) {
+		if !strings.HasPrefix(l.key, "env_file") {
+			continue
+		}
+		for name := range strings.SplitSeq(l.value, ",") {
+			if !filepath.IsAbs(name) {
+				name = filepath.Join(dir, name)
+			}
+			info, err := os.Stat(name)
+			isSame := func(other string) bool { known, _ := os.Stat(other); return os.SameFile(info, known) }
+			canExist := err == nil || strings.Contains(name, "$") // a name with a variable is reported when it is read
+			if canExist && len(names) <= maxNeighbours && !isSame(p.name) && !slices.ContainsFunc(names, isSame) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 // applicationKey matches keys that show that no client of Kafka reads a file by itself.

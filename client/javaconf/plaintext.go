@@ -50,7 +50,9 @@ func (s *settings) protocol() (string, error) {
 		file = "the file"
 	}
 	switch {
-	case errors.Is(d, errTooMany), errors.Is(d, errTwoValues):
+	case isUnseen(d):
+		advice = "use a file of the client alone"
+	case errors.Is(d, errTwoValues):
 	case errors.Is(d, errSign) && ok:
 		advice = "make it agree with " + e.where
 	case errors.Is(d, errSign):
@@ -81,11 +83,17 @@ func (s *settings) nameOfProtocol() string {
 // isOfClient reports whether the file has the properties of Java or librdkafka, whose default is known to be PLAINTEXT.
 func (p *Properties) isOfClient() bool { return !p.hasSections && !p.isNested }
 
+// unseen is a doubt about configs that kscope has not searched for signs of TLS. A stated protocol does not settle it,
+// because they can replace that protocol.
+type unseen struct{ error }
+
+func isUnseen(err error) bool { return errors.As(err, new(unseen)) }
+
 // firstDoubt returns the first reason against plain text, or nil. If the file states a plain protocol, it does not matter
-// what kscope cannot read.
+// what kscope has searched without understanding it.
 func (s *settings) firstDoubt(isStated bool) *Error {
 	for _, d := range s.doubts {
-		if !isStated || errors.Is(d, errTwoValues) {
+		if !isStated || isUnseen(d) || errors.Is(d, errTwoValues) {
 			return d
 		}
 	}
@@ -97,6 +105,9 @@ func (s *settings) firstDoubt(isStated bool) *Error {
 			}
 		}
 	}
+	if len(s.entries) > 0 && !slices.ContainsFunc(s.Keys(), settingName().MatchString) {
+		return &Error{s.name, "", errNoConfig}
+	}
 	v, err := s.survey()
 	if err != nil {
 		return err
@@ -106,6 +117,7 @@ func (s *settings) firstDoubt(isStated bool) *Error {
 
 var (
 	errNotUnderstood = errors.New("kscope does not understand this line")
+	errNoConfig      = unseen{errors.New("no line has the name of a config, as in an encrypted file")}
 	errTwoValues     = errors.New("the line has two values for it")
 	errNoProtocol    = errors.New("the file has a login or a certificate, but no security protocol")
 )
@@ -212,7 +224,7 @@ func (p *Properties) doubt(where, key string, err error) {
 }
 
 // skip records a part of the file that is not read, and so can be the one that turns TLS on.
-func (p *Properties) skip(where, key, reason string) {
-	p.doubt(where, key, errors.New(reason))
-	p.skipped = append(p.skipped, &Error{where, key, errors.New("ignored: " + reason)})
+func (p *Properties) skip(where, key string, reason error) {
+	p.doubt(where, key, reason)
+	p.skipped = append(p.skipped, &Error{where, key, fmt.Errorf("ignored: %w", reason)})
 }

@@ -356,7 +356,7 @@ func TestErrorsHaveNoSecrets(t *testing.T) {
 		yml + ymlTLS + "spring.kafka.ssl.bundle: k\nspring.ssl.bundle.pem.k.keystore.private-key: base64:hunter2",
 		yml + "spring.kafka: {security.protocol: SASL_SSL, properties.sasl.mechanism: PLAIN, jaas: {enabled: true, options: {username: u, password: ab,hunterpw}}}",
 		java + "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=M required username=u password=ab hunterpw=;",
-		java + "ssl.truststore.password-hunter2", java + "sasl.password-hunter2=a", yml + "a: *hunter2",
+		yml + ymlTLS + "spring.kafka.ssl.bundle: ${KSCOPE_SECRET}", java + "ssl.truststore.password-hunter2", java + "sasl.password-hunter2=a", yml + "a: *hunter2",
 		java + "config.providers=e\nconfig.providers.e.class=EnvVarConfigProvider\nsecurity.protocol=${e:KSCOPE_SECRET}",
 		java + "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=M required;\nsasl.oauthbearer.token.endpoint.url=hunter2:a@b",
 	} {

@@ -50,8 +50,8 @@ func (p *Properties) addApplication(own []document) {
 	if slices.Contains(new(Properties).activeProfiles(all, ""), named) {
 		named = "" // the application uses it together with the others
 	}
-	profiles := p.activeProfiles(all, named)
-	for _, profile := range profiles {
+	p.profiles = p.activeProfiles(all, named)
+	for _, profile := range p.profiles {
 		more := files.read(p, profile)
 		if all = append(all, more...); len(more) == 0 {
 			p.checkProfile(profile, all)
@@ -59,14 +59,15 @@ func (p *Properties) addApplication(own []document) {
 	}
 	for _, d := range all {
 		// The user has named the file, so its only document is meant.
-		if d.file == p.name && len(own) == 1 || p.applies(d, profiles) {
+		if d.file == p.name && len(own) == 1 || p.applies(d, p.profiles) {
 			p.addDocument(d)
 		}
 	}
 	p.addSpringVariables()
+	p.checkProfileOfQuarkus()
 	for _, key := range p.keysInOrder() {
 		if value, _ := p.Get(key); isImport(key, value) {
-			p.skip(p.entries[key].where, p.printable(key), errImport.Error())
+			p.skip(p.entries[key].where, p.printable(key), errImport)
 			delete(p.entries, key)
 		}
 	}
@@ -75,17 +76,40 @@ func (p *Properties) addApplication(own []document) {
 // checkProfile records a doubt if a profile without a file has no document either. Another module can have it.
 func (p *Properties) checkProfile(profile string, documents []document) {
 	names := func(v leaf) bool {
-		return isCondition(v.key) && slices.Contains(strings.FieldsFunc(v.text, func(r rune) bool { return strings.ContainsRune(",|&!() ", r) }), profile)
+		return isCondition(v.key) && slices.Contains(profilesIn(v.text), profile)
 	}
 	isDefault := profile == "default" || profile == "prod" && !p.isOfSpring
 	if isDefault || slices.ContainsFunc(documents, func(d document) bool { return slices.ContainsFunc(d.values, names) }) {
 		return
 	}
-	name := "a profile" // errors quote no variable
-	if strings.Contains(p.text.Reveal(), profile) && plainName().MatchString(profile) {
-		name = "the profile " + profile
+	where, name := p.name, "a profile" // errors quote no variable
+	for _, d := range documents {
+		for _, v := range d.values {
+			if strings.HasPrefix(v.key, "spring.profiles.") && slices.Contains(profilesIn(v.text), profile) && plainName().MatchString(profile) {
+				where, name = d.place(v.line), "the profile "+profile
+			}
+		}
 	}
-	p.doubt(p.name, "", fmt.Errorf("%s is active, but its configs are not in this folder", name))
+	p.doubt(where, "", unseen{fmt.Errorf("%s is active, but its configs are not in this folder", name)})
+}
+
+// profilesIn returns the names in a list, a condition or the default of a placeholder.
+func profilesIn(text string) []string {
+	return strings.FieldsFunc(strings.ReplaceAll(text, ":-", ":"), func(r rune) bool { return strings.ContainsRune(`,|&!(){}:"' `, r) })
+}
+
+// checkProfileOfQuarkus records a doubt if the application selects another profile than the one that was read.
+func (p *Properties) checkProfileOfQuarkus() {
+	const key = "quarkus.profile"
+	text, _ := p.property(key)
+	if text == "" || p.isOfSpring || slices.Contains(p.profiles, p.springValue(key, entry{value: sasl.Hide(text)}).value.Reveal()) {
+		return
+	}
+	where := p.entries[key].where
+	if _, ok := fromVariable(key); ok {
+		where = "$QUARKUS_PROFILE"
+	}
+	p.skip(where, key, unseen{errors.New("kscope reads only the profile prod, or the one in the name of the file")})
 }
 
 // addDocument adds the settings of a document, which replace earlier ones.
@@ -144,7 +168,8 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 			e.err = errors.New("it has a placeholder that a build replaces")
 		}
 		if e.err != nil {
-			p.skip(cmp.Or(base.entries[key].where, p.name), printableName(key, text), e.err.Error())
+			p.skip(cmp.Or(base.entries[key].where, p.name), printableName(key, text), e.err)
+			return nil
 		}
 		return strings.FieldsFunc(e.value.Reveal(), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 	}
@@ -176,7 +201,7 @@ func (p *Properties) activeProfiles(documents []document, named string) (all []s
 		add([]string{defaultProfile(base.Keys())})
 	}
 	if len(all) > maxProfiles {
-		p.skip(p.name, "", fmt.Sprintf("it has more than %d profiles", maxProfiles))
+		p.skip(p.name, "", unseen{fmt.Errorf("it has more than %d profiles", maxProfiles)})
 	}
 	return all
 }
@@ -213,7 +238,7 @@ func (p *Properties) applies(d document, profiles []string) bool {
 		return isCondition(v.key) && (!isProfile || isMixed || v.text == "" || strings.ContainsAny(v.text, "()$#@"))
 	}
 	if i := slices.IndexFunc(d.values, isUnknown); i >= 0 {
-		p.skip(d.place(d.values[i].line), "", "kscope cannot evaluate this condition of a document")
+		p.skip(d.place(d.values[i].line), "", errors.New("kscope cannot evaluate this condition of a document"))
 		return false
 	}
 	fails := func(v leaf) bool { return isCondition(v.key) && !matchesProfiles(v.text, profiles) }
@@ -278,7 +303,7 @@ func (f applicationFiles) read(p *Properties, profile string) (all []document) {
 			name := filepath.Join(folder, stem+ending)
 			more, err := f.documents(p, name)
 			if err != nil { // as with a token that a build replaces
-				p.skip(name, "", "the application reads this file too, but kscope cannot")
+				p.skip(name, "", errUnread)
 			}
 			all = append(all, more...)
 		}

@@ -36,6 +36,7 @@ type Properties struct {
 	target    string            // see SetTarget
 	spellings map[string]string // the keys by the form in which Spring compares them
 	section   string            // of the last line
+	profiles  []string          // the active ones
 
 	hasVariables bool     // the settings are translated from environment variables
 	doubts       []*Error // reasons against plain text that the entries do not show
@@ -105,6 +106,10 @@ func readFile(name string) ([]byte, error) {
 	}
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	// A pipe is empty if its command has failed, or if it was read before. That must not mean plain text.
+	if info, _ := f.Stat(); len(data) == 0 && info != nil && info.Mode()&os.ModeNamedPipe != 0 {
+		return nil, &Error{name, "", errors.New("the pipe is empty")}
+	}
 	if len(data) > maxFile {
 		return nil, &Error{name, "", fmt.Errorf("it has more than %d MiB", maxFile>>20)}
 	}
@@ -173,7 +178,7 @@ func (p *Properties) addFile(data []byte, isJava bool) error {
 	}
 	for i, d := range own {
 		if i > 0 && !isJava {
-			p.skip(d.place(d.line), "", "only the first document is read")
+			p.skip(d.place(d.line), "", errors.New("only the first document is read"))
 			continue
 		}
 		for _, v := range d.values {

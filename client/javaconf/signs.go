@@ -13,7 +13,7 @@ import (
 
 var (
 	errSign   = errors.New("this line can ask for TLS")
-	errImport = errors.New("it can add configs that kscope does not read")
+	errImport = unseen{errors.New("it can add configs that kscope does not read")}
 )
 
 var (
@@ -54,11 +54,12 @@ type survey struct {
 	isEntry  map[string]bool     // by the id of a line; doubtAbout judges the keys of those
 	isSet    map[string]bool     // by the flat name: the named file or the environment has a value
 	switches map[string]string   // by the flat name: the switch for TLS that takes its value from it
+	selected []string            // the profiles in lines that kscope has not applied
 }
 
 func (s *settings) survey() (*survey, *Error) {
 	parts, unread, err := s.nearby()
-	v := &survey{s, parts, unread, map[string][]string{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]string{}}
+	v := &survey{s, parts, unread, map[string][]string{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]string{}, nil}
 	for key, e := range s.entries {
 		v.isEntry[e.where], v.isEntry[e.where+cmp.Or(e.written, key)] = true, true
 	}
@@ -68,6 +69,9 @@ func (s *settings) survey() (*survey, *Error) {
 		name := flat(l.key)
 		v.isSet[name] = v.isSet[name] || (l.isNamed || l.where == "$"+l.key) && !strings.Contains(l.value, "$")
 		v.values[name] = append(v.values[name], l.value)
+		if strings.Contains(name, "profile") && !isCondition(l.key) && !v.isEntry[l.id] {
+			v.selected = append(v.selected, profilesIn(l.value)...)
+		}
 		for _, source := range l.references() {
 			v.isWanted[source] = v.isWanted[source] || mentionsKafka(l.key)
 		}
@@ -95,9 +99,10 @@ type finding struct {
 }
 
 // firstSign returns the first line nearby that forbids plain text, or nil. If the application states a plain protocol,
-// only a sign of TLS does, and no mere doubt.
+// only a sign of TLS does, or a source that can hide one.
 func (v *survey) firstSign(isStated bool) *Error {
-	o, doubt := v.origin(), v.unread
+	var hidden, doubt *Error
+	o := v.origin()
 	for i, p := range v.parts {
 		f := v.examine(p)
 		switch {
@@ -107,14 +112,15 @@ func (v *survey) firstSign(isStated bool) *Error {
 		default:
 			doubt = cmp.Or(doubt, f.mentions[0].about(errNotUnderstood))
 		}
-		if at := slices.IndexFunc(p.lines, func(l rawLine) bool { return canImport(l.key, l.value) }); at >= 0 {
-			doubt = cmp.Or(doubt, p.lines[at].about(errImport))
+		at := slices.IndexFunc(p.lines, func(l rawLine) bool { return canImport(l.key, l.value) })
+		if at >= 0 && !(isStated && v.isIdle(p)) {
+			hidden = cmp.Or(hidden, p.lines[at].about(errImport))
 		}
 	}
-	if isStated {
-		return nil
+	if isStated && (v.unread == nil || !isUnseen(v.unread)) {
+		return hidden
 	}
-	return doubt
+	return cmp.Or(hidden, v.unread, doubt)
 }
 
 func (v *survey) examine(p part) (f finding) {

@@ -22,8 +22,8 @@ func TestSignsOfTLSNearby(t *testing.T) {
 	const bare = "== application.properties\nbootstrap.servers=a:1\n"
 	expectProtocols(t, map[string][]string{"refused": {
 		// The parser has replaced the line.
-		"== setenv.bat\nset KAFKA_SECURITY_PROTOCOL=SSL\r\nset KAFKA_BROKERS=a:1", "== a.sh\nset -e\nexport KAFKA_SSL=true\nexport KAFKA_BROKERS=a:1",
-		"== .envrc\nuse flake\nexport KAFKA_SSL=true\nexport KAFKA_BROKERS=a:1", "== Dockerfile\nFROM a\nENV KAFKA_SSL true\nENV KAFKA_BROKERS a:1",
+		"== setenv.bat\nset KAFKA_SECURITY_PROTOCOL=SSL\r\nset KAFKA_BROKERS=a:1",
+		"== Dockerfile\nFROM a\nENV KAFKA_SSL true\nENV KAFKA_BROKERS a:1",
 		"== a.service\n[Service]\nEnvironment=KAFKA_SECURITY_PROTOCOL=SSL\nEnvironment=KAFKA_BROKERS=a:1", "== a\n-X security.protocol=SSL\n-X client.id=a",
 		dotenv + "KAFKA_SSL=false\nJAVA_OPTS=-Duse.ssl=true", "== .env\nKAFKA_URL=kafka+ssl://a:1\nKAFKA_URL=a:1\nKAFKA_SSL=false",
 		dotenv + "BUS_TLS=true\nBUS_TLS=", yml + "a: {kafka.ssl: true, kafka.ssl: false}",
@@ -45,6 +45,7 @@ func TestSignsOfTLSNearby(t *testing.T) {
 		"== application.conf\ninclude \"prod.conf\"\nkafka.bootstrap.servers = a:1", dotenv + "== .envrc\nsource secrets",
 		yml + onProfile("prod") + ymlOther + "spring.config.import: a",
 	}, "SSL": {
+		"== a.sh\nset -e\nexport KAFKA_SSL=true\nexport KAFKA_BROKERS=a:1", "== .envrc\nuse flake\nexport KAFKA_SSL=true\nexport KAFKA_BROKERS=a:1",
 		boot + "sasl.username=a\n" + bootTLS + bootLocal + ymlPlain, boot + "spring.profiles.include=prod\t" + bootProd + bootTLS,
 		yml + "spring.profiles.include: >\n  common,\n  prod\n" + bootProd + bootTLS,
 	}, "PLAINTEXT": {
@@ -100,17 +101,65 @@ func TestSignsOfAnotherCluster(t *testing.T) {
 
 func TestDoubtsYieldToAPlainProtocol(t *testing.T) {
 	for _, doubt := range []string{
-		"spring.config.import: optional:file:.env[.properties]", "spring.profiles.include: kafka", "spring.profiles.active: @profile@",
-		"spring.cloud.vault.uri: https://b:1", "== bootstrap.properties\nspring.cloud.kubernetes.secrets.paths=a",
-		"== application.properties\n%prod.quarkus.kubernetes-config.enabled=true", "== .env\nSPRING_CLOUD_BOOTSTRAP_LOCATION=a",
-		"== .envrc\nsource_up", "== .envrc\n[ -f a ] && source a", "== .envrc\nexport A=$(b)", "== .env\nKAFKA_OPTS=-Djavax.net.ssl.trustStore=a.jks",
-		"== .env\n$ANSIBLE_VAULT;1.1;AES256\n6231", "== .env\n\x00GITCRYPT\x00abcdef", "== .env\n\x85\x02abc",
-		"== application.xml\n<properties/>", "== application.groovy\na = 1", "== application-a.yml\na: [",
+		"spring.profiles.active: @profile@", "== .env\nKAFKA_OPTS=-Djavax.net.ssl.trustStore=a.jks", "== application.xml\n<properties/>",
+		"== application.groovy\na = 1", onProfile("(a | b)") + "c: d", ymlProd + "spring.config.import: a", onProfile("prod") + "spring.config.import: a",
 	} {
 		expectProtocols(t, map[string][]string{"PLAINTEXT": {yml + ymlPlain + doubt},
 			"refused": {yml + doubt, yml + "spring.kafka.security.protocol: ${KSCOPE_UNSET:PLAINTEXT}\n" + doubt}})
 	}
-	expectProtocols(t, map[string][]string{"refused": {dotenv + envLogin + "KAFKA_SSL=false\nsource secrets"}})
+}
+
+func TestUnseenConfigsCanReplaceAPlainProtocol(t *testing.T) {
+	const prod = "spring.profiles.active: prod"
+	for _, source := range []string{
+		"spring.config.import: optional:file:.env[.properties]", "spring.profiles.include: kafka", prod + ymlProd + "spring.config.import: a",
+		prod + ymlProd + "== bootstrap-prod.yml\nspring.cloud.config.uri: http://b:1", "== .env\nAPP_PROFILE=prod" + ymlProd + "spring.config.import: a",
+		"spring.cloud.vault.uri: https://b:1", "== bootstrap.properties\nspring.cloud.kubernetes.secrets.paths=a",
+		"== application.properties\n%prod.quarkus.kubernetes-config.enabled=true", "== .env\nSPRING_CLOUD_BOOTSTRAP_LOCATION=a",
+		"== .envrc\nsource_up", "== .envrc\n[ -f a ] && source a", "== .envrc\nexport A=$(b)",
+		"== .env\n$ANSIBLE_VAULT;1.1;AES256\n6231", "== .env\n\x00GITCRYPT\x00abcdef", "== .env\n\x85\x02abc",
+		"== application-a.yml\na: [", "== application.xml\n<properties/>\n== application-a.yml\na: [",
+	} {
+		for _, stated := range []string{"", ymlPlain} {
+			if got, printed := protocolOf(t, yml+stated+source); got != "refused" || !strings.Contains(printed, "use a file of the client alone") {
+				t.Errorf("%s%s\ngot %s: %s", stated, source, got, printed)
+			}
+		}
+	}
+	const plain = dotenv + "KAFKA_SSL=false\n"
+	expectProtocols(t, map[string][]string{"refused": {
+		plain + envLogin + "source secrets", plain + "[ -f a ] && . a", plain + `eval "$(a)"`, "== a.sh\nset -a\nKAFKA_SSL=false\n[ -f a ] && . a",
+		plain + "== compose.yaml\nservices.app.env_file: ${STAGE}.env",
+		yml + ymlPlain + "---\nspring.config: {activate.on-cloud-platform: kubernetes, import: a}",
+		yml + ymlPlain + "spring.profiles.active: ${KSCOPE_UNSET}" + ymlProd + "spring.config.import: a",
+		quarkus + "kafka.security.protocol=PLAINTEXT\nquarkus.config.locations=a",
+		"== a.properties\n$ANSIBLE_VAULT;1.1;AES256\n6231", "== a.properties\nc2VjdXJpdHkucHJvdG9jb2w9U1NMCg==",
+	}})
+}
+
+func TestProfileThatCanBeSelectedHasNoExcuse(t *testing.T) {
+	const (
+		secure  = ymlProd + ymlOther + ymlTLS
+		plain   = "kafka.security.protocol=PLAINTEXT\n"
+		staging = "== application-staging.properties\nkafka.bootstrap.servers=b:1\nkafka.security.protocol=SSL\n"
+	)
+	expectProtocols(t, map[string][]string{"refused": {
+		yml + "== .env\nSPRING_PROFILES_ACTIVE=${A:-prod}" + secure, yml + "== bootstrap.yml\nspring.profiles.active: prod" + secure,
+		yml + ymlPlain + "spring.profiles.active: @profile@" + secure, yml + ymlPlain + onProfile("(prod | eu)") + ymlOther + ymlTLS,
+		quarkus + staging, quarkus + plain + staging,
+		quarkus + "kafka.security.protocol=SSL" + bootProd + "kafka.bootstrap.servers=b:1\n" + plain,
+	}, "PLAINTEXT": {
+		yml + "== .env\nSPRING_PROFILES_ACTIVE=dev" + secure, quarkus + "quarkus.profile=prod",
+		"== application-dev.properties\nkafka.bootstrap.servers=a:1\n" + plain + staging,
+	}})
+	for archive, want := range map[string]string{
+		quarkus + plain + "quarkus.profile=staging":        "application.properties: line 3: quarkus.profile: ",
+		yml + ymlPlain + "spring.profiles.active: staging": "application.yml: line 3: the profile staging ",
+	} {
+		if got, printed := protocolOf(t, archive); got != "refused" || !strings.Contains(printed, want) {
+			t.Errorf("%s\ngot %s: %s", archive, got, printed)
+		}
+	}
 }
 
 func TestSignsDoNotYieldToAPlainProtocol(t *testing.T) {
@@ -119,6 +168,8 @@ func TestSignsDoNotYieldToAPlainProtocol(t *testing.T) {
 		"== application.xml\n<entry key=\"spring.kafka.security.protocol\">SSL</entry>", "== application.groovy\nkafka.security.protocol='ssl'",
 		"== application-a.yml\na: [\nsecurity:\n  protocol: ssl", "== .flaskenv\nKAFKA_SSL=true", "== .envrc\n[ -f a ] && export KAFKA_SSL=true",
 		compose + "      KAFKA_SECURITY_PROTOCOL: SSL", compose + "      - A=b\n      - KAFKA_SSL=true\n      - C=d",
+		compose + "      KAFKA_LISTENER_CONCURRENCY: 3\n      KAFKA_SSL: true", compose + "    command: [--spring.kafka.security.protocol=SSL]",
+		compose + "    env_file: [missing, deploy/a.env]\n== deploy/a.env\nKAFKA_SSL=true",
 		"app.kafka.transport: ${WIRE:a}\n== .env\nWIRE=ssl", onProfile("prod") + ymlTLS,
 	} {
 		if got, printed := protocolOf(t, yml+ymlPlain+sign); got != "refused" || !strings.Contains(printed, "make it agree with") {
@@ -132,6 +183,7 @@ func TestHarmlessNeighboursAndLines(t *testing.T) {
 		dotenv + "== .env.example\nKAFKA_SSL=true\n== .env.dist\nKAFKA_SSL=true", dotenv + "== .envrc\nexport A=\"b c\" # d\nE=$F/g",
 		dotenv + "MAIL_ENCRYPTION=ssl\nEMAIL_USE_TLS=True\nOTEL_EXPORTER_OTLP_INSECURE=true", yml + "== .env\nFTP_MODE=ssl",
 		yml + "app.kafka: {orders: orders.v1, user-created: user.created}", yml + "info:\n  version: @project.version@ # of Maven",
+		dotenv + "== compose.yaml\nservices:\n  app: {image: a, env_file: ./.env, depends_on: [kafka]}" + envProd,
 		yml + "spring.cloud.function.definition: a", yml + "spring.profiles.active: a,b\n" + onProfile("b") + "c: d\n== application-a.yml\n",
 		dotenv + "== compose.yaml\nservices:\n  kafka:\n    environment: {KAFKA_LISTENERS: 'SSL://:1', KAFKA_SSL_KEYSTORE_LOCATION: a.jks}\n" +
 			"  app:\n    environment: [KAFKA_BROKERS=kafka:9092, KAFKA_SSL]",
