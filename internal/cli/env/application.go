@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/kscope/kscope/client/javaconf"
@@ -12,12 +13,30 @@ import (
 
 // The file of --command-config is often that of an application, and then has more than a way to connect.
 
+// pipedConfig is a file of --command-config that can be read only once.
+type pipedConfig struct {
+	name string
+	*javaconf.Properties
+}
+
+// loadConfig reads a file of --command-config. The connection and the registry both need it, so it keeps that of a pipe.
+func (a *Env) loadConfig(name string) (*javaconf.Properties, error) {
+	if name == a.piped.name {
+		return a.piped.Properties, nil
+	}
+	p, err := javaconf.Load(name)
+	if info, _ := os.Stat(name); err == nil && info != nil && !info.Mode().IsRegular() {
+		a.piped = pipedConfig{name, p}
+	}
+	return p, err
+}
+
 // load reads the settings of the connection, and sets Group.
 func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	if f.File == "" {
 		return &javaconf.Properties{}, nil
 	}
-	p, err := javaconf.Load(f.File)
+	p, err := f.app.loadConfig(f.File)
 	if err != nil {
 		return nil, fmt.Errorf("--command-config: %w", err)
 	}

@@ -53,6 +53,7 @@ type ConnectFlags struct {
 	fallback    *NamedCluster // whose addresses are used with File, which can lack security settings
 	fallbackTLS bool          // that cluster has TLS
 	named       string        // the addresses of Name
+	files       []string      // each value of --command-config
 	target      string        // the addresses on the command line, or ""
 	repeated    []string      // the flags that suggested commands repeat
 	javaFile    string        // the settings for Kafka's tools, or "" if they need none
@@ -116,6 +117,8 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	a.connectors = append(a.connectors, f)
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.StringVar(&f.File, "command-config", "", "`file` with the configs of a client: properties of Java or librdkafka, Spring's YAML, or .env")
+	file := flags.Lookup("command-config")
+	file.Value = recorded{file.Value, &f.files}
 	flags.StringVar(&f.clientID, "client-id", "", "client `id` of requests (default kscope)")
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, or the name of a cluster, instead of ADDR")
@@ -232,14 +235,14 @@ func (f *ConnectFlags) evaluate() (cfg client.Config, isForJava bool, err error)
 	if f.first != nil && f.first.TLS != nil && cfg.TLS == nil { // a file is empty while it is being written
 		return cfg, false, fmt.Errorf("%s no longer turns TLS on", f.File)
 	}
-	return cfg, isForJava, f.checkLogin(cfg, protocol)
+	return cfg, isForJava, cmp.Or(f.checkLostFlags(cfg), f.checkLogin(cfg, protocol))
 }
 
 // Reload is Config for a later time, at which its files can have other credentials. It prints nothing. It keeps the
 // key log of the first result, and its password unless that is from a file.
 func (f *ConnectFlags) Reload(ctx context.Context, first client.Config) (client.Config, error) {
 	again := *f
-	again.app, again.first = &Env{Quiet: true}, &first
+	again.app, again.first = &Env{Quiet: true, piped: f.app.piped}, &first
 	return again.Config(ctx)
 }
 

@@ -29,6 +29,7 @@ type Env struct {
 
 	connectors []*ConnectFlags // see AcceptClusters
 	connection *ConnectFlags   // of the running command, or nil
+	piped      pipedConfig     // see loadConfig
 
 	unknownKeys *sync.Once // a command can ask for several codecs, also through copies of its Env
 }

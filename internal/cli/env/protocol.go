@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/client/javaconf"
 )
@@ -50,6 +52,35 @@ func (f *ConnectFlags) overrideProtocol(p *javaconf.Properties, written string) 
 	}
 	if source != "" && !(hasTLS(written) && l.Protocol() == written) {
 		p.Set("security.protocol", l.Protocol(), source)
+	}
+	return nil
+}
+
+// recorded is the value of a flag that also keeps those that it replaces.
+type recorded struct {
+	pflag.Value
+	all *[]string
+}
+
+// Set implements pflag.Value.
+func (r recorded) Set(text string) error {
+	*r.all = append(*r.all, text)
+	return r.Value.Set(text)
+}
+
+// checkLostFlags returns an error for plain text if a flag that can turn TLS on has no effect: it is repeated, or empty
+// as with an unset variable of the shell.
+func (f *ConnectFlags) checkLostFlags(cfg client.Config) error {
+	if cfg.TLS != nil || f.plaintext {
+		return nil
+	}
+	if slices.ContainsFunc(f.files, func(name string) bool { return name != f.files[0] }) {
+		return withDecidingFlags(fmt.Errorf("only the last --command-config is read, %w; name one file", javaconf.ErrUnclear))
+	}
+	for _, name := range []string{"command-config", "ca", "cert", "key", "sni"} {
+		if flag := f.cmd.Flags().Lookup(name); flag != nil && flag.Changed && flag.Value.String() == "" {
+			return withDecidingFlags(fmt.Errorf("--%s is empty, %w; give it a value", name, javaconf.ErrUnclear))
+		}
 	}
 	return nil
 }

@@ -67,6 +67,11 @@ func TestFlagsDecideAboutTLS(t *testing.T) {
 		file + ".env --plaintext":         "SASL_PLAINTEXT",
 		file + "unclear --sasl GSSAPI":    "unclear: line 1: tls.enabled: kscope does not understand this line, so it is unclear whether to use TLS; set security.protocol in the file, or add --tls or --plaintext",
 		file + "invalid --tls":            `"SSL ***" is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL`,
+		file + "tls " + file + "plain":    "only the last --command-config is read, so it is unclear whether to use TLS; name one file, or add --tls or --plaintext",
+		file + "plain " + file + "tls":    "SSL",
+		"--command-config=":               "--command-config is empty, so it is unclear whether to use TLS; give it a value, or add --tls or --plaintext",
+		"--ca=":                           "--ca is empty, so it is unclear whether to use TLS; give it a value, or add --tls or --plaintext",
+		"--ca= --plaintext":               "PLAINTEXT",
 		"--plaintext --ca cert.pem":       "expected either --plaintext or --ca",
 		"-b tls://a:1":                    "the scheme requires TLS; add --tls, or set security.protocol in --command-config",
 		"-b SSL://a:secret@b:1":           `address "***@b:1": expected host:port, without a login or parameters`,
@@ -111,6 +116,32 @@ func TestReloadKeepsTLS(t *testing.T) {
 	}
 	if got := outcome(f.Reload(t.Context(), first)); got != "a no longer turns TLS on" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestPipeKeepsTLS(t *testing.T) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	name := fmt.Sprintf("/dev/fd/%d", r.Fd())
+	if _, err := os.Stat(name); err != nil {
+		t.Skip("pipes have no names:", err)
+	}
+	if _, err := w.WriteString("security.protocol=SSL"); errors.Join(err, w.Close()) != nil {
+		t.Fatal("no config in the pipe", err)
+	}
+	f := connectWith(t, "--command-config "+name)
+	if _, err := f.app.AddValues(f.cmd).Decoder(); err != nil {
+		t.Fatal(err)
+	}
+	first, err := f.Config(t.Context())
+	if got, again := outcome(first, err), outcome(f.Reload(t.Context(), first)); got != "SSL" || again != "SSL" {
+		t.Errorf("got %s, and then %s", got, again)
+	}
+	if got := outcome(connectWith(t, "--command-config "+name).Config(t.Context())); !strings.HasSuffix(got, "the pipe is empty") {
+		t.Errorf("another command got %s", got)
 	}
 }
 
@@ -213,6 +244,10 @@ func move(r *rand.Rand) [][2]string {
 	request := lineOf(other, pick("spring.kafka.security.protocol", "bus.mode", "bus.wire-format", "x"), pick("SSL", "sasl_ssl", `"SASL_SSL"`, "${UNSET:SSL}"))
 	request = pick(request, request, lineOf(other, pick("kafka.ssl", "app.kafka.tls.enabled"), "true"))
 	request += pick("", lineOf(other, "spring.kafka.bootstrap-servers", pick("A:1", "b:1, a:1", "${UNSET:a:1}")))
+	if r.IntN(4) == 0 { // only an import leads to the request
+		key := pick("spring.config.import", "spring.config.additional-location", "quarkus.config.locations")
+		return [][2]string{{named, text + lineOf(named, key, pick("", "optional:file:")+"etc/"+other)}, {"etc/" + other, request}}
+	}
 	if other != named {
 		return [][2]string{{named, text}, {other, request}}
 	}

@@ -80,7 +80,7 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	}
 	var settings javaconf.Registry
 	if file := f.cmd.Flags().Lookup("command-config").Value.String(); file != "" {
-		p, err := javaconf.Load(file)
+		p, err := f.app.loadConfig(file)
 		if err != nil {
 			return nil, fmt.Errorf("--command-config: %w", err)
 		}
