@@ -106,7 +106,7 @@ func TestEditedCopies(t *testing.T) {
 		}
 		hasSchema := isDecoded && random.IntN(2) == 0
 		if hasSchema {
-			args = append(args, "--value-schema", schema)
+			args = append(args, "--value-schema", schema, "--same-schema")
 		}
 		line, mayFail := editLine(t, random, line, source[i], v, isDecoded, hasSchema)
 		if out, err := runWithInput(t, dir, line, args...); err == nil {

@@ -8,7 +8,7 @@
 //	json.go       parses it, and finds the members that were edited; see content.Checksums
 //	field.go      decides for the key and the value whether the line means their original bytes, new JSON, or null
 //	encode.go     encodes new JSON as the types that the line names, with a schema from schemas.go
-//	types.go      refuses JSON that fits several types of the topic, or whose file may not be the schema of its id
+//	types.go      refuses JSON that can mean several types of the topic, or whose file may not be the schema of its id
 //	rounded.go    refuses a number that a tool has rounded, in any part of the record
 //	keyindex.go   finds the key of an update or a tombstone in a compacted topic
 //	tombstone.go  takes the key of a tombstone from the topic

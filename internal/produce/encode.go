@@ -53,10 +53,10 @@ func (in *Input) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 		if err == nil && e != f.names.Original {
 			err = f.checkStrings(e, data)
 		}
-		if err == nil {
-			err = in.checkFile(p, e, data, f.original, e == f.names.Original)
+		if err == nil && f.names.Type == "" && f.names.Branches[""] == "" && f.schemaID == "" {
+			err = in.checkUnnamed(p, e, f.json)
 		}
-		return data, err
+		return data, cmp.Or(err, in.checkFile(p, e))
 	case f.isRenamed() || !in.Verbatim && (isNamed || !f.isPlain()):
 		return nil, fmt.Errorf("the line names the format or type of its %s, but there is no schema; --registry or --%[1]s-schema "+
 			"encodes it, and --verbatim writes the JSON", f.name)

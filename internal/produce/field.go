@@ -221,7 +221,7 @@ func (in *Input) resolvePlain(f *field) error {
 	if err := in.compare(f, before.JSON); err != nil || f.isCopy {
 		return err
 	}
-	if f.sum == "" && f.format != value.JSON || f.sum != "" && !f.sum.IsOfBytes(f.original) { // either can be the new one
+	if f.sum == "" || !f.sum.IsOfBytes(f.original) { // either can be the new one
 		return f.errDiffers()
 	}
 	return nil

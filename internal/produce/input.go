@@ -3,6 +3,7 @@ package produce
 import (
 	"bytes"
 	"cmp"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -83,7 +84,6 @@ type Input struct {
 	hasHashed    bool
 	fields       []*field       // of the present line, for checkNumbers
 	exactPlaces  map[place]bool // at which the input has had a long integer that is not rounded
-	hasRecord    bool           // a line was read before
 	noted        map[string]bool
 }
 
@@ -94,7 +94,7 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 		in.Schemas.Decoder = in.plain
 	}
 	o.Target.prepare()
-	in.index = keyIndex{homes: map[string][]home{}, versions: map[version]*value.Editor{}, room: indexBytes}
+	in.index = keyIndex{homes: map[string][]home{}, versions: map[version]*value.Editor{}, unknownIDs: map[value.ID]bool{}, room: indexBytes}
 	in.keys, in.values = newPart(true, o.Target), newPart(false, o.Target)
 	return in
 }
@@ -133,8 +133,8 @@ func (in *Input) parse(r *Record, text []byte) (err error) {
 	if err := cmp.Or(in.Target.check(r), in.checkFormat(&in.keys, r), in.checkFormat(&in.values, r)); err != nil {
 		return err
 	}
-	if in.Format == JSON && in.Target.mayCompact && r.Key != nil { // a later line can delete it
-		in.index.add(nameOf(in.Decoder.Key(&r.Record)), &r.Record, true)
+	if in.Format == JSON && in.Target.mayCompact && r.Key != nil {
+		return in.addKey(r)
 	}
 	return nil
 }
@@ -170,10 +170,7 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 		return errors.New("expected text, found a zero byte; binary values need --input json with valueBase64")
 	case in.Format == Unstated && isRecordJSON(text):
 		return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
-	case in.Format == Unstated && !in.hasRecord && hasOnlyRecordMembers(text):
-		in.noteOnce("the whole line becomes the value, although it has the fields of a record; --input json writes that record")
 	}
-	in.hasRecord = true
 	if in.Format == Unstated && len(bytes.TrimSpace(text)) == 0 { // it looks empty in an editor
 		in.noteOnce("a line of only spaces is a record too")
 	}
@@ -211,17 +208,23 @@ func (in *Input) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 		return text, err
 	}
 	data, err := in.encode(p, r, e, text, value.Names{})
-	misfit, _ := errors.AsType[*walk.Misfit](err)
-	isUndecided := misfit != nil && misfit.Fits != nil
-	if isText := !slices.Contains([]byte("{["), firstByte(text)); err != nil && isText && !isUndecided { // such as for the schema "string"
+	if isText := !slices.Contains([]byte("{["), firstByte(text)); err != nil && isText && !isUndecided(err) { // such as for the schema "string"
 		if quoted, failure := in.encode(p, r, e, quote(text), value.Names{}); failure == nil {
-			data, err = quoted, nil
+			data, err = quoted, checkText(p, text, quoted)
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	return data, in.checkFile(p, e, data, nil, false)
+	return data, cmp.Or(in.checkUnnamed(p, e, text), in.checkFile(p, e))
+}
+
+// checkText returns an error if a text was encoded as a string of JSON that its schema takes for base64.
+func checkText(p *part, text, data []byte) error {
+	if decoded, err := base64.StdEncoding.DecodeString(string(text)); err != nil || len(decoded) == 0 || !bytes.HasSuffix(data, decoded) {
+		return nil
+	}
+	return fmt.Errorf("the schema has bytes, so the %s can be these or their base64; write them in base64, with quotes", p.name)
 }
 
 // addText passes a part of a line to checkNumbers, unless it is a value that is no JSON, such as a line of a log.

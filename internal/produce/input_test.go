@@ -114,11 +114,17 @@ func TestLines(t *testing.T) {
 		{Lines, plain, strings.Repeat("a", 3*blockSize) + "\nb", strings.Repeat("a", 3*blockSize) + "|b|"},
 		{Unstated, plain, `{"exchanges":[],"headers":[],"key":"a","offset":0,"partition":0,"time":null,"timestamp":1,"topic":"u","value":1}`, "line 1: found the JSON of a record"},
 		{Unstated, plain, `{"key":"a","tombstone":true}`, "line 1: found the JSON of a record"},
-		{Unstated, plain, `{"key":"a","value":1,"headers":[]}`, "line 1: the whole line becomes the value"},
+		{Unstated, plain, `{"key":"a","value":1,"headers":[]}`, "line 1: found the JSON of a record"},
+		{Unstated, plain, `{"value":1}` + "\n" + `{"key":"a","value":1}`, `{"value":1}|line 2: found the JSON of a record`},
 		{Lines, plain, `{"key":"a","value":1}`, `{"key":"a","value":1}|`},
 		{Unstated, plain, `{"key":"a","value":1,"unit":"m"}`, `{"key":"a","value":1,"unit":"m"}|`},
 		{Unstated, plain, `{"id":"a","tombstone":true}`, `{"id":"a","tombstone":true}|`},
 	})
+}
+
+// sumOf returns the member checksum for a value of text or JSON, and a comma.
+func sumOf(original string) string {
+	return fmt.Sprintf(`"checksum":":%08x",`, crc32.Checksum([]byte(original), crc32.MakeTable(crc32.Castagnoli)))
 }
 
 func TestJSON(t *testing.T) {
@@ -127,8 +133,8 @@ func TestJSON(t *testing.T) {
 	const odd = `"valueFormat":"JSON","valueRaw":"WzkwMDcxOTkyNTQ3NDA5OTNd"}`                                                 // 2^53+1
 	const whole = `{"time":null,"topic":"u","partition":0,"offset":0,"key":"a","headers":[],"timestamp":null,"exchanges":[],` // without a checksum
 	const spaced, number = `"valueFormat":"JSON","valueRaw":"eyJhIjogMS4wfQ=="}`, `"valueFormat":"Avro","valueRaw":"Ag=="}`
-	const edit = "line 1: without checksum, value counts as the edit of the bytes in valueRaw|"
-	spacedSum := fmt.Sprintf("%08x", crc32.Checksum([]byte(`{"a": 1.0}`), crc32.MakeTable(crc32.Castagnoli)))
+	const differs = "line 1: value differs from its bytes in valueRaw"
+	edited := sumOf("[9007199254740993]") + odd
 	checkInputs(t, []inputCase{
 		{JSON, plain, `{"key":"a","value":null}`, "line 1: value is null, which can stand for"},
 		{JSON, plain, `{"key":"a","value":null,"valueBase64":null}`, "line 1: value is null, which can stand for"},
@@ -146,16 +152,16 @@ func TestJSON(t *testing.T) {
 		{JSON, plain, `{"keyBase64":"/w==","value":"a","checksum":"bytes:c1d04330"}`, "line 1: key was removed, but keyBase64"},
 		{JSON, plain, `{"value":"a","headers":[{"key":"__value_schema_id","valueBase64":"AAAAAAE="}]}`, "line 1: the value could be a poison pill: a header names"},
 		{JSON, plain, `{"value":"a","headers":[{"key":"h","value":{"a":2},` + spaced + "]}", "line 1: headers[0]: value differs from its bytes"},
-		{JSON, InputOptions{ExactNumbers: true}, `{"value":{"a":1},"checksum":"null:` + spacedSum + `",` + spaced, `{"a":1}|`},
-		{JSON, plain, `{"value":{"a":1.00},"checksum":"null:` + spacedSum + `",` + spaced, `{"a":1.00}|`},
+		{JSON, InputOptions{ExactNumbers: true}, `{"value":{"a":1},` + sumOf(`{"a": 1.0}`) + spaced, `{"a":1}|`},
+		{JSON, plain, `{"value":{"a":1.00},` + sumOf(`{"a": 1.0}`) + spaced, `{"a":1.00}|`},
 		{JSON, plain, whole + `"value":null}`, "line 1: value is null, which can stand for"},
 		{JSON, plain, `{"value":"a","value":"b"}`, `line 1: the field "value" occurs twice`},
 		{JSON, plain, `{"valueBase64":"/w==","valueRaw":"/g=="}`, "line 1: valueBase64 and valueRaw have different bytes"},
 		{JSON, plain, `{"value":1,"partition":"1"}`, "line 1: partition: expected a number"},
 		{JSON, plain, `{"value":1,"headers":[{"key":"a","value":"b","timestamp":1}]}`, "line 1: headers[0]: a header has no field timestamp"},
-		{JSON, InputOptions{ExactNumbers: true}, `{"value":[9007199254740992],` + odd, edit + "[9007199254740992]|"},
+		{JSON, InputOptions{ExactNumbers: true}, `{"value":[9007199254740992],` + edited, "[9007199254740992]|"},
 		{JSON, plain, `{"value":[9007199254740993]}` + "\n" + `{"value":[9007199254740992]}`, "[9007199254740993]|[9007199254740992]|"},
-		{JSON, plain, `{"value":[2234567890123456800],` + odd, edit + "line 1: the value has 2234567890123456800, which looks"},
+		{JSON, plain, `{"value":[2234567890123456800],` + edited, "line 1: the value has 2234567890123456800, which looks"},
 		{JSON, InputOptions{Tombstones: true}, `{"key":"a","value":null,"headers":[]}`, "(tombstone)|"},
 		{JSON, InputOptions{Tombstones: true}, `{"key":"a","value":null,"valueBase64":"/w=="}`, "\xff|"},
 		{JSON, plain, `{"key":"a","value":null,"valueBase64":"/w==","tombstone":true}`, "(tombstone)|"},
@@ -167,10 +173,15 @@ func TestJSON(t *testing.T) {
 		{JSON, plain, "{\n \"value\": [\n 1 ]\n}\n\n{\"value\":", "[1]|line 6: invalid JSON"},
 		{JSON, plain, `{"value":1} {"value":2}`, "line 1: expected the end of the line"},
 		{JSON, plain, `{"value":[9007199254740992],` + odd, "line 1: a tool has rounded long numbers, so they are restored from valueRaw: 9007199254740992 becomes 9007199254740993"},
-		{JSON, plain, `{"value":["9007199254740992"],` + odd, edit + "line 1: a tool has rounded 9007199254740993 to 9007199254740992, which the value has"},
+		{JSON, plain, `{"value":["9007199254740992"],` + edited, "line 1: a tool has rounded 9007199254740993 to 9007199254740992, which the value has"},
 		{JSON, plain, `{"value":[9007199254740992],"checksum":":00000000"}`, "line 1: the value has 9007199254740992, which looks"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}]}`, "1|"},
 		{JSON, plain, `{"key":"k","value":1,"headers":[{"key":"a","value":null}],"checksum":":00000000"}`, "line 1: headers[0]: value is null"},
+		{JSON, plain, `{"value":1,"timestamp":5}`, "line 1: the line has a timestamp; --keep-timestamps"},
+		{JSON, plain, `{"value":1,"time":"2026-01-02T03:04:05Z"}`, "line 1: the line has a time, but"},
+		{JSON, plain, `{"value":1,"remark":"aborted"}`, "line 1: the transaction of the record is aborted"},
+		{JSON, plain, `{"key":"a","tombstone":true,"remark":"open"}`, "line 1: the transaction of the record is open"},
+		{JSON, plain, `{"value":1,"remark":"lost"}`, `line 1: records with the remark "lost" become ordinary records|1|`},
 		{JSON, plain, `{"key":"a"}`, "line 1: expected the field value"},
 		{JSON, plain, `{"Key":"a","value":1}`, `line 1: expected the fields key, value and headers, found "Key"`},
 		{JSON, plain, `{"value":1,"headers":{"a":"b"}}`, "line 1: headers: expected a list"},
@@ -179,9 +190,9 @@ func TestJSON(t *testing.T) {
 		{JSON, plain, `{"value":{},"valueHidden":true}`, "line 1: the value has hidden secrets"},
 		{JSON, plain, `{"value":{"n":1},"valueFormat":"Avro"}`, "line 1: the line names the format"},
 		{JSON, plain, `{"value":{"a":1},` + spaced, `line 1: tools change how numbers are written, so 1 stays 1.0, as in valueRaw; add --exact-numbers if that is an edit|{"a": 1.0}|`},
-		{JSON, plain, `{"value":{"a":2},` + spaced, edit + `{"a":2}|`},
+		{JSON, plain, `{"value":{"a":2},` + spaced, differs},
 		{JSON, avro, `{"value":{"n":1},` + number, "\x02|"},
-		{JSON, avro, `{"value":{"n":2},` + number, edit + "\x04|"},
+		{JSON, avro, `{"value":{"n":2},` + number, differs},
 		{JSON, plain, `{"value":null,` + number, "line 1: without checksum, an edit"},
 		{JSON, plain, `{"value":{"n":2},` + number, "line 1: without checksum, an edit"},
 		{JSON, InputOptions{Verbatim: true}, `{"value":{"n":1},` + number, "\x02|"},

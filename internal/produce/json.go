@@ -69,23 +69,15 @@ func (o object) check() error {
 
 func (o object) isTombstone() bool { return string(o["tombstone"]) == "true" }
 
-// isRecordJSON reports whether a line of text seems to be meant for the format JSON.
+// isRecordJSON reports whether a line of text can be meant for the format JSON: it has a value, a key or headers, and no member
+// that the JSON of a record lacks.
 func isRecordJSON(text []byte) bool {
-	hasMember := func(name string) bool { return bytes.Contains(text, []byte(name)) }
-	if firstByte(text) != '{' || !hasMember(`"exchanges"`) && !hasMember(`"tombstone"`) || !isJSON(text) {
+	has := func(name string) bool { return bytes.Contains(text, []byte(name)) }
+	if firstByte(text) != '{' || !has(`"value`) && !has(`"tombstone"`) || !has(`"key`) && !has(`"headers"`) && !has(`"checksum"`) || !isJSON(text) {
 		return false
 	}
 	o, err := parseObject(walk.Skim(text, 0))
-	return err == nil && (o.isWhole() || o.isTombstone() && o["key"] != nil)
-}
-
-// hasOnlyRecordMembers reports whether a line of text has a key, a value, and no member that the JSON of a record lacks.
-func hasOnlyRecordMembers(text []byte) bool {
-	if !isJSON(text) {
-		return false
-	}
-	o, err := parseObject(walk.Skim(text, 0))
-	return err == nil && (o["key"] != nil || o["checksum"] != nil)
+	return err == nil && (o["key"] != nil || o.encoded("key") != "" || o["headers"] != nil || o["checksum"] != nil)
 }
 
 // isWhole reports whether an object has the members that all releases of kscope records print.
@@ -171,7 +163,10 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 	if err != nil {
 		return err
 	}
-	if remark := o.text("remark"); remark != "" {
+	if remark := o.text("remark"); remark == "aborted" || remark == "open" {
+		return fmt.Errorf("the transaction of the record is %s, but a copy would count as committed; "+
+			"kscope records --read-committed leaves it out, or remove the field remark to write it", remark)
+	} else if remark != "" {
 		in.noteOnce("records with the remark %q become ordinary records", remark)
 	}
 	keySum, valueSum, sums := content.ParseChecksums(o.text("checksum"))
@@ -190,7 +185,7 @@ func (in *Input) parseJSON(r *Record, first []byte) error {
 		return fmt.Errorf("key was removed, but %s has its bytes; remove that too for no key, or add --verbatim to write them", key.member)
 	}
 	r.Key, r.origin.hasNewKey = key.original, key.isEdited || key.isRenamed()
-	r.origin.hidesNewKey, r.origin.hasKeySchema = key.sum == "" || key.isOnlyBytes() && sums == "", key.schemaID != ""
+	r.origin.hidesNewKey = key.sum == "" || key.isOnlyBytes() && sums == ""
 	if err := in.parseValue(r, l, valueSum); err != nil {
 		return err
 	}
@@ -248,8 +243,8 @@ func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*f
 	if err := in.resolve(f, in.decoderIn(in.originalTopic(p, r), p, r)); err != nil {
 		return f, err
 	}
-	if f.isEdited && f.sum == "" && f.member != "" {
-		in.noteOnce("without checksum, %s counts as the edit of the bytes in %s", p.name, f.member)
+	if f.isEdited && f.sum == "" && f.member != "" { // either can be the new one
+		return f, f.errDiffers()
 	}
 	isRepair := f.hasNewBytes && in.Schemas.Source != nil // checkCopy decodes it
 	r.isCorrupt[p.index()] = f.isCopy && !isNull(l.object[p.name+"Error"]) && !isRepair

@@ -2,6 +2,8 @@ package produce
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/kscope/kscope/internal/lists"
@@ -23,21 +25,23 @@ type home struct {
 	key       string
 	headers   []value.Header // about its schema
 	partition int32
-	isDeleted bool // by its newest record
-	isOfInput bool // that record is, so the topic may not have it yet
-	isStored  bool // the topic has it
+	source    int32 // the partition from which the input has copied it, or -1
+	isDeleted bool  // by its newest record
+	isOfInput bool  // that record is, so the topic may not have it yet
+	isStored  bool  // the topic has it
 }
 
 // keyIndex has the keys of a topic and of the input so far, by their names; see nameOf.
 type keyIndex struct {
-	homes     map[string][]home
-	versions  map[version]*value.Editor // the schemas of the keys of the topic
-	room      int                       // bytes for further names
-	reads     int                       // of the topic
-	err       error                     // of the last one
-	isPartial bool                      // names of the topic were left out; those that it has are complete
-	hadKeys   bool                      // the topic, besides those of the input
-	undecoded bool                      // some of them have a schema that is unknown
+	homes      map[string][]home
+	versions   map[version]*value.Editor // the schemas of the keys of the topic
+	room       int                       // bytes for further names
+	reads      int                       // of the topic
+	err        error                     // of the last one
+	isPartial  bool                      // names of the topic were left out; those that it has are complete
+	hadKeys    bool                      // the topic, besides those of the input
+	undecoded  bool                      // some of them have a schema that is unknown
+	unknownIDs map[value.ID]bool         // of those, as far as they have one
 }
 
 // version is a schema of keys.
@@ -65,16 +69,16 @@ func nameOfJSON(text []byte) string {
 	return string(walk.Canonical(text))
 }
 
-// add adds a record with the name of its key.
-func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) {
+// add adds a record with the name of its key. It returns nil if there is no room.
+func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) *home {
 	all, isKnown := x.homes[name]
 	if !isKnown && x.room < 0 {
 		x.isPartial = x.isPartial || !isOfInput
-		return
+		return nil
 	}
 	i := slices.IndexFunc(all, func(h home) bool { return h.partition == r.Partition && h.key == string(r.Key) })
 	if i < 0 {
-		h := home{key: string(r.Key), headers: keyHeaders(r), partition: r.Partition}
+		h := home{key: string(r.Key), headers: keyHeaders(r), partition: r.Partition, source: -1}
 		i, all, x.room = len(all), append(all, h), x.room-entryBytes-len(name)-len(r.Key)
 		x.homes[name] = all
 	}
@@ -83,6 +87,23 @@ func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) {
 	if isOfInput || !h.isOfInput {
 		h.isDeleted, h.isOfInput = r.Value == nil, isOfInput
 	}
+	return h
+}
+
+// addKey adds the key of a line of JSON, because a later line can delete it. It is an error if keys from several partitions
+// become one: their records have no order, so an old value or tombstone could replace the present value.
+func (in *Input) addKey(r *Record) error {
+	t, o := in.Target, r.origin
+	h := in.index.add(nameOf(in.Decoder.Key(&r.Record)), &r.Record, true)
+	if h == nil || !t.isCompacted || t.Partition >= 0 || t.Partitioner != Automatic || o.partition < 0 || o.hasNewPartition {
+		return nil
+	}
+	if h.source >= 0 && h.source != o.partition {
+		return fmt.Errorf("the input has this key from partitions %d and %d, so an old record could replace the present one; "+
+			"--partitioner original keeps them apart, and --partitioner key merges them", h.source, o.partition)
+	}
+	h.source = o.partition
+	return nil
 }
 
 // homesOfKey returns the keys of the topic and of the input that mean the same as that of a record: with its bytes, with the
@@ -115,6 +136,18 @@ func (in *Input) homesOfKey(r *Record) ([]home, error) {
 	return all, nil
 }
 
+// checkUnknownIDs returns an error if a key that was not found can be in the topic with another schema id.
+func (in *Input) checkUnknownIDs(r *Record) error {
+	own := in.Decoder.Key(&r.Record).ID
+	for id := range in.index.unknownIDs {
+		if own.Kind != value.NoID && id != own {
+			return errors.New("the topic can have this key with another schema id, so that the record would miss it; " +
+				"--registry checks that, and --partitioner key writes it anyway")
+		}
+	}
+	return nil
+}
+
 // withOtherQuotes returns a text as a string of JSON, as a serializer for JSON writes it, or the text of such a string.
 func withOtherQuotes(text []byte) string {
 	if isValid, _ := walk.Valid(text); isValid && text[0] == '"' {
@@ -140,6 +173,9 @@ func (in *Input) readKeys(names []string) error {
 		}
 		key := in.Decoder.Key(r)
 		x.undecoded = x.undecoded || key.JSON == nil && key.Guess() == ""
+		if key.JSON == nil && key.ID.Kind != value.NoID && len(x.unknownIDs) < 2 { // one of two differs from any id
+			x.unknownIDs[key.ID] = true
+		}
 		x.add(nameOf(key), r, false)
 		if v := (version{key.ID, key.Type}); hasVersions(key) && x.versions[v] == nil {
 			x.versions[v] = in.Schemas.EditAny(true, in.Target.Topic, slices.Clone(r.Key), keyHeaders(r))

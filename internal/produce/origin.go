@@ -21,7 +21,6 @@ type origin struct {
 	partition         int32
 	offset, timestamp int64
 	hasNewKey         bool
-	hasKeySchema      bool
 	hidesNewKey       bool // no checksum would show an edit of the key
 	hasNewPartition   bool
 	hasNewTimestamp   bool
@@ -38,6 +37,8 @@ func (in *Input) origin(l *line) (*origin, error) {
 	}
 	t := in.Target
 	shown, _ := time.Parse(time.RFC3339Nano, l.text("time")) // a zero time equals no timestamp
+	// A time that the user has typed, or selected without the place of its record, is like an edit.
+	isChosen := func(name string) bool { return l.sums == "" && !isNull(l.object[name]) && l.object["offset"] == nil }
 	switch {
 	case o.partition < 0 && !isNull(l.object["partition"]):
 		return nil, fmt.Errorf("partition: expected a number from 0, found %s", prose.Cut(string(l.object["partition"]), excerptWidth))
@@ -49,6 +50,10 @@ func (in *Input) origin(l *line) (*origin, error) {
 		return nil, errors.New("time was edited, but a record has only its timestamp; edit that field, and add --keep-timestamps")
 	case o.hasNewTimestamp && !t.KeepsTimestamps:
 		return nil, errors.New("timestamp was edited, but records get the present time unless you add --keep-timestamps")
+	case isChosen("time") && o.timestamp < 0:
+		return nil, errors.New("the line has a time, but a record has only its timestamp; remove it, or add that field and --keep-timestamps")
+	case isChosen("timestamp") && !t.KeepsTimestamps:
+		return nil, errors.New("the line has a timestamp; --keep-timestamps writes it, and without that field records get the present time")
 	case o.hasNewPartition && (t.Partitioner == ByKey || t.Partition >= 0 && t.Partition != o.partition):
 		return nil, errors.New("partition was edited, but the command chooses the partition too")
 	case l.isEdited("topic"): // the record is not from there
@@ -192,14 +197,13 @@ func (in *Input) checkUpdate(r *Record) error {
 		in.noteOnce("records may miss their keys, because the topic cannot be read: %v", err)
 		return nil
 	}
-	if len(all) == 0 && in.index.undecoded && r.origin != nil && r.origin.hasKeySchema {
-		in.noteOnce("the topic may have this key with another schema id; --registry checks that")
-	}
 	own := home{key: string(r.Key), partition: r.Partition}
 	live := lists.Where(all, func(h home) bool { return !h.isDeleted && h.isStored })
 	isReplaced := func(h home) bool { return !h.isDeleted && h.key == own.key && h.partition == own.partition }
-	if len(live) == 0 || slices.ContainsFunc(all, isReplaced) {
+	if slices.ContainsFunc(all, isReplaced) {
 		return nil
+	} else if len(live) == 0 {
+		return in.checkUnknownIDs(r)
 	}
 	hint := "edit the whole line of that record from kscope records -o json"
 	if i := slices.IndexFunc(live, func(h home) bool { return h.key == own.key }); i >= 0 {

@@ -29,16 +29,16 @@ type part struct {
 
 	lacksRules bool // the newest schema of the topic is known to
 
-	isChosen   bool // the following fields are set
-	encoder    *value.Editor
-	hasSubject bool // the encoder is from that
-	err        error
-	siblings   []*value.Editor                   // for the other types of the newest records, if no subject decides
-	indexes    map[value.ID]map[value.Index]bool // of the newest records; see Input.checkFile
+	isChosen    bool // the following fields are set
+	encoder     *value.Editor
+	hasSubject  bool // the encoder is from that
+	err         error
+	isOfRecords bool            // no flag has chosen the encoder, and the topic has no subject
+	siblings    []*value.Editor // for the other types of the newest records
 }
 
 func newPart(isKey bool, t *Target) part {
-	p := part{isKey: isKey, name: "value", counts: map[shape]int{}, indexes: map[value.ID]map[value.Index]bool{}}
+	p := part{isKey: isKey, name: "value", counts: map[shape]int{}}
 	if isKey {
 		p.name = "key"
 	}

@@ -19,6 +19,8 @@ type Schemas struct {
 	// ID replaces the schema of each value, unless its kind is NoID. Latest does so with the newest one of the subject.
 	ID     value.ID
 	Latest bool
+	// FilesHaveIDs confirms that a file is the schema of the id in the records that it decodes.
+	FilesHaveIDs bool
 }
 
 // replaces reports whether the user has chosen the schema for all keys or values.
@@ -36,8 +38,9 @@ func (in *Input) encoder(p *part) (*value.Editor, error) {
 		p.isChosen = true
 		if p.encoder, p.err = in.choose(p); p.err != nil {
 			p.err = fmt.Errorf("no schema for the %s: %w; %s--verbatim writes it as it is", p.name, p.err, p.idHint())
-		} else if p.encoder != nil {
-			p.siblings = in.siblingsOf(p)
+		} else if p.encoder != nil && !in.Schemas.replaces(p) && !in.Schemas.HasFile(p.isKey, in.Target.Topic) {
+			id, _ := in.Schemas.NewestID(p.isKey, in.Target.Topic) // a subject that is unknown decides nothing
+			p.siblings, p.isOfRecords = in.siblingsOf(p), id.Kind == value.NoID
 		}
 	}
 	return p.encoder, p.err

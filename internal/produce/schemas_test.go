@@ -82,7 +82,14 @@ func TestEncoding(t *testing.T) {
 		"JSON Schema":               {Schemas{}, registry{"t-value": 4}, "", "", "{\"n\": 3}\n{}", id + "\x04{\"n\": 3}|line 2: the value cannot be encoded"},
 		"first message":             {Schemas{}, registry{"t-value": 5}, "", "", `{"n":3}`, id + "\x05\x00\x08\x03|"},
 		"message of the topic":      {Schemas{}, registry{"t-value": 5}, "", id + "\x05\x04\x02\x00\x10\x01", `{"m":3}`, id + "\x05\x04\x02\x00\x10\x03|"},
-		"file, id of the topic":     {Schemas{}, nil, first, id + "\x01\x02", `{"n":3}`, "line 1: the value gets the schema id 1 of other records; if the file is"},
+		"file, id of the topic":     {Schemas{}, nil, first, id + "\x01\x02", `{"n":3}`, "line 1: the file of --value-schema can be another version than schema 1"},
+		"file, confirmed":           {Schemas{FilesHaveIDs: true}, nil, first, id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
+		"file, named id":            {Schemas{ID: value.ID{Kind: value.Number, Number: 7}}, nil, first, id + "\x01\x02", `{"n":3}`, id + "\x07\x06|"},
+		"edit with a file":          {Schemas{}, nil, first, "", edited, "line 1: the file of --value-schema can be another version"},
+		"edit, confirmed":           {Schemas{FilesHaveIDs: true}, nil, first, "", edited, id + "\x01\x04|"},
+		"edit, id not registered":   {Schemas{}, texts{}, first, "", edited, "line 1: the file of --value-schema can be another version"},
+		"copy with a file":          {Schemas{}, nil, first, "", old, id + "\x01\x02|"},
+		"text for bytes":            {Schemas{}, texts{"value", []string{`"bytes"`}}, "", "", "\"dGVzdA==\"\ntest", id + "\x01test|line 2: the schema has bytes"},
 		"file of an older version":  {Schemas{}, newest, first, id + "\x01\x02", `{"n":3}`, id + "\x01\x06|"},
 		"file of another schema":    {Schemas{}, nil, first, id + "\x02\x02\x00", `{"n":3}`, "line 1: no schema for the value: the newest values"},
 		"file that is unregistered": {Schemas{}, newest, first, "", `{"n":3}`, "line 1: no schema for the value: schema 2: it is another schema"},
@@ -143,7 +150,7 @@ func TestFileNamesTheMessage(t *testing.T) {
 			t.Fatal(err)
 		}
 		target := &Target{Topic: "t", Partitions: 1, Newest: []content.Record{{Topic: "t", Value: []byte(id + "\x02\x02\x10\x01")}}} // a B
-		o := InputOptions{Target: target, Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: files})}}
+		o := InputOptions{Target: target, Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: files}), FilesHaveIDs: true}}
 		if got := readAll(`{"n":3}`, o, valueOf); !strings.Contains(got, want) {
 			t.Errorf("%q: got %q, want %q", name, got, want)
 		}

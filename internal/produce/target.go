@@ -18,6 +18,7 @@ type Target struct {
 	Partitions int
 	Settings   map[string]string // empty if they are unknown
 	Newest     []content.Record  // some of its records, the newest first
+	HasOlder   bool              // it can have other records than these
 	// Find returns the key and the timestamp of a record. The error is ErrNotYet if the partition ends before it.
 	Find func(partition int32, offset int64) (key []byte, timestamp int64, err error)
 	// Scan passes all records to a function, in the order of their partitions. They are only valid during a call.

@@ -75,8 +75,11 @@ func (in *Input) want(r *Record, key *field, isTombstone bool) {
 	r.wanted = &wantedKey{field: key, isTombstone: isTombstone}
 	if key.isCopy && !key.isRenamed() {
 		r.wanted.err = in.checkCopy(&in.keys, r, key)
-	} else {
-		r.Key, r.wanted.err = in.bytesOf(&in.keys, r, key)
+		r.wanted.isTombstone = isTombstone && !in.converts(&in.keys, key) // otherwise its values have got another key
+		return
+	}
+	r.Key, r.wanted.err = in.bytesOf(&in.keys, r, key)
+	if r.encodings[0] != nil || r.wanted.err != nil { // as text, 1.10 is not 1.1
 		r.keyJSON = key.json
 	}
 }
@@ -100,6 +103,9 @@ func (in *Input) aim(r *Record) error {
 	case len(all) == 0 && w.isTombstone && !in.index.hadKeys: // compaction had removed the key before the topic was saved
 		return w.err
 	case len(all) == 0 && (isDecided || w.isTombstone && w.isCopy && !w.isEdited): // its key has expired, or was never copied
+		if err := in.checkUnknownIDs(r); err != nil && !isDecided {
+			return err
+		}
 		in.noteOnce("the topic has no record with this key, so the tombstone deletes nothing%s", in.index.hint())
 		return w.err
 	case len(all) == 0:
@@ -118,7 +124,36 @@ func (in *Input) aim(r *Record) error {
 	r.Key, r.Partition = []byte(h.key), h.partition
 	r.setSchemaHeaders(true, h.headers)
 	r.hasStoredKey = true
-	return nil
+	return in.checkFound(r)
+}
+
+// checkFound returns an error if the JSON of a tombstone can mean another key than the one that it has found. That the topic
+// has only this one shows nothing, because the other can have been deleted.
+func (in *Input) checkFound(r *Record) error {
+	w := r.wanted
+	if w.isCopy || w.json == nil {
+		return nil
+	}
+	own := in.Schemas.EditAny(true, in.Target.Topic, r.Key, r.Headers)
+	if own == nil {
+		return nil
+	}
+	if _, err := own.EncodeAs(w.json, w.names); isUndecided(err) {
+		return in.keys.errEncoding(own, err)
+	}
+	var others []string
+	for _, other := range in.index.versions {
+		if other == nil || other.Type == own.Type || w.names.Type != "" || w.schemaID == own.ID.String() && other.ID != own.ID {
+			continue
+		}
+		if _, err := other.EncodeAs(w.json, w.names); err == nil || isUndecided(err) {
+			others = append(others, other.Type)
+		}
+	}
+	if slices.Sort(others); others != nil {
+		return in.keys.errOtherTypes(own, slices.Compact(others), nil)
+	}
+	return in.checkFile(&in.keys, own)
 }
 
 func (x *keyIndex) hint() string {

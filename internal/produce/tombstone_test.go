@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -171,5 +172,84 @@ func TestTombstoneGetsTheHeadersOfItsKey(t *testing.T) {
 	describe := func(r *Record) string { return fmt.Sprintf("%q %d %q", r.Key, r.Partition, r.Headers) }
 	if got, want := readAll(`{"key":{"n":1,"a":"x"},"tombstone":true}`, o, describe), fmt.Sprintf("%q 2 %q|", "\x02x\x02", headers); got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestTombstoneDeletesNoOtherKey(t *testing.T) {
+	const id, typed = "\x00\x00\x00\x00", `{"key":{"id":1},"tombstone":true}`
+	paid, refunded := lookAlikes()[0].schema, lookAlikes()[1].schema
+	types, _ := decoderOf(texts{"none", []string{paid, refunded, "[" + paid + "," + refunded + "]"}})
+	file := value.NewDecoder(value.Options{Keys: load(t, paid)})
+	for name, c := range map[string]struct {
+		schemas    Schemas
+		keys       []string
+		line, want string
+	}{
+		"one type":       {Schemas{Decoder: types}, []string{id + "\x01\x02"}, typed, id + "\x01\x02|"},
+		"two types":      {Schemas{Decoder: types}, []string{id + "\x01\x02", id + "\x02\x04"}, typed, "several types of the topic"},
+		"named type":     {Schemas{Decoder: types}, []string{id + "\x01\x02", id + "\x02\x04"}, `{"keyType":"Paid",` + typed[1:], id + "\x01\x02|"},
+		"two branches":   {Schemas{Decoder: types}, []string{id + "\x03\x00\x02"}, typed, "several branches"},
+		"named branch":   {Schemas{Decoder: types}, []string{id + "\x03\x00\x02"}, `{"keyBranches":{"":"Paid"},` + typed[1:], id + "\x03\x00\x02|"},
+		"file":           {Schemas{Decoder: file}, []string{id + "\x01\x02"}, typed, "the file of --key-schema can be another version"},
+		"confirmed file": {Schemas{Decoder: file, FilesHaveIDs: true}, []string{id + "\x01\x02"}, typed, id + "\x01\x02|"},
+		"other spelling": {Schemas{}, []string{"1.1"}, `{"key":1.10,"tombstone":true}`, "would delete nothing"},
+	} {
+		var records []content.Record
+		for _, key := range c.keys {
+			records = append(records, content.Record{Topic: "t", Key: []byte(key), Value: []byte("v")})
+		}
+		o := InputOptions{Format: JSON, Target: compacted(1, records...), Schemas: c.schemas}
+		if got := readAll(c.line, o, func(r *Record) string { return string(r.Key) }); !strings.Contains(got, c.want) {
+			t.Errorf("%s:\n got %q\nwant %q", name, got, c.want)
+		}
+	}
+}
+
+// TestCopiesKeepTheState draws compacted topics with keys in any partition, and copies them to a topic that can have such keys
+// with another schema id, or that encodes them. Each key ends with the values that it had, or the copy is an error.
+func TestCopiesKeepTheState(t *testing.T) {
+	const count = 400
+	random, stored := rand.New(rand.NewPCG(20, 21)), 0
+	_, plain := decoderOf(nil)
+	file := value.NewDecoder(value.Options{Keys: load(t, first)})
+	state := func(all []content.Record) (values []string) {
+		last := map[string]string{}
+		for _, r := range all {
+			last[fmt.Sprint(r.Partition, r.Key)] = string(r.Value)
+		}
+		return slices.DeleteFunc(slices.Sorted(maps.Values(last)), func(v string) bool { return v == "" })
+	}
+	for range count {
+		kind, o := random.IntN(3), InputOptions{Format: JSON}
+		var source, target []content.Record
+		var lines []byte
+		for i := range 1 + random.IntN(4) {
+			n := random.IntN(2)
+			r := content.Record{Topic: "source", Partition: random.Int32N(2), Key: withNumber(1, n)}
+			if kind == 1 {
+				r.Key = fmt.Appendf(nil, `{"n":%d}`, n)
+			}
+			if random.IntN(3) > 0 {
+				r.Value = fmt.Appendf(nil, "v%d", i)
+			}
+			line, _ := json.Marshal(membersOfRecord(t, plain, r))
+			source, lines = append(source, r), append(append(lines, line...), '\n')
+		}
+		if kind == 1 {
+			o.Schemas.Decoder = file
+		} else if kind == 2 {
+			target = []content.Record{{Topic: "t", Key: append([]byte{0, 0, 0, 0, 9}, source[0].Key[5:]...), Value: []byte("old")}}
+		}
+		o.Target = compacted(1, target...)
+		got := readAll(string(lines), o, func(r *Record) string { target = append(target, r.Record); return "" })
+		if !strings.HasSuffix(got, "|") {
+			continue
+		}
+		if stored++; !slices.Equal(state(target), state(source)) {
+			t.Fatalf("%s%s\n got %q\nwant %q", lines, got, state(target), state(source))
+		}
+	}
+	if stored < count/5 || stored == count {
+		t.Errorf("%d of %d topics are copied", stored, count)
 	}
 }

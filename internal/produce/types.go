@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
@@ -11,10 +12,10 @@ import (
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// siblingsOf returns an encoder for each other type of the newest records, if only these records have chosen the encoder.
-// A topic has several types if its subjects are named after them.
+// siblingsOf returns an encoder for each other type of the newest records. A topic has several types if its
+// subjects are named after them, or if the versions of its subject are different records of Avro.
 func (in *Input) siblingsOf(p *part) (all []*value.Editor) {
-	if p.hasSubject || in.Schemas.replaces(p) || in.Schemas.HasFile(p.isKey, in.Target.Topic) {
+	if p.hasSubject && (p.encoder.Format != value.Avro || strings.HasPrefix(p.encoder.Type, "(")) { // the schema has all types
 		return nil
 	}
 	seen := map[string]bool{"": true, p.encoder.Type: true}
@@ -42,13 +43,18 @@ func (in *Input) otherTypes(p *part, e *value.Editor, text []byte, names value.N
 	}
 	for _, sibling := range p.siblings {
 		_, err := sibling.EncodeAs(text, names)
-		misfit, _ := errors.AsType[*walk.Misfit](err)
-		fits := err == nil || misfit != nil && misfit.Fits != nil || sibling.CheckRules() != nil // rules hide whether it does
+		fits := err == nil || isUndecided(err) || sibling.CheckRules() != nil // rules hide whether it does
 		if fits && !slices.Contains(others, sibling.Type) {
 			others = append(others, sibling.Type)
 		}
 	}
 	return others
+}
+
+// isUndecided reports whether an error is about JSON that fits several types or branches.
+func isUndecided(err error) bool {
+	misfit, ok := errors.AsType[*walk.Misfit](err)
+	return ok && misfit.Fits != nil
 }
 
 // errOtherTypes returns the error for JSON that fits other types. The result is that of the encoder.
@@ -66,37 +72,34 @@ func (p *part) errOtherTypes(e *value.Editor, others []string, result error) err
 		p.name, kindOf(e), misfit, misfit.Fits[0], hint)
 }
 
-// checkFile examines data that a file has encoded with the schema id of other records. Only a registry can show that the file is
-// that schema. Avro stores symbols and branches as indexes, so one that none of these records has may not exist in it.
-// The original bytes of the line, which may be nil, count like such a record.
-func (in *Input) checkFile(p *part, e *value.Editor, data, original []byte, isEdit bool) error {
-	if in.Schemas.Source != nil || in.Schemas.replaces(p) || e.ID.Kind == value.NoID {
+// checkUnnamed returns an error for JSON that names no type, if only the newest records have chosen its encoder and do not show
+// that the topic has no other type. A subject can only be named after the type of an object.
+func (in *Input) checkUnnamed(p *part, e *value.Editor, text []byte) error {
+	if e != p.encoder || !p.isOfRecords || firstByte(text) != '{' {
 		return nil
 	}
-	if !isEdit {
-		in.noteOnce("the "+p.name+" gets the schema id %s of other records; if the file is another version of that schema, "+
-			"consumers can read other data; --registry checks that", e.ID)
-	}
-	if p.isKey || e.ID.Kind != value.Number || !e.HasPrefix() { // --schema-id could not confirm it
+	isOther := func(r value.Result) bool { return r.ID.Kind != value.NoID && r.ID != e.ID }
+	if !in.Target.HasOlder && (e.Type != "" || !slices.ContainsFunc(in.decodedNewest(p), isOther)) { // JSON Schema has no names
 		return nil
 	}
-	if p.indexes[e.ID] == nil {
-		p.indexes[e.ID] = map[value.Index]bool{}
-		for i, found := range in.decodedNewest(p) {
-			if found.ID != e.ID {
-				continue
-			}
-			for _, index := range e.Indexes(p.of(&p.newest[i])) {
-				p.indexes[e.ID][index] = true
-			}
-		}
+	flag := fmt.Sprintf("--%s-schema", p.name)
+	if !p.isKey && e.ID.Kind == value.Number && e.HasPrefix() {
+		flag = "--schema-id " + e.ID.String()
 	}
-	own := e.Indexes(original)
-	for _, index := range e.Indexes(data) {
-		if !p.indexes[e.ID][index] && !slices.Contains(own, index) {
-			return fmt.Errorf("the value has %s, but none of the newest records with schema %s has, so the file can be another "+
-				"version; --registry checks that, and --schema-id %[2]s confirms that the file is this schema", index.Text, e.ID)
-		}
+	return fmt.Errorf(`the %s names no type, and without the subject %s-%[1]s the topic can have others than the newest one (%[3]s); `+
+		`%[4]s chooses that, and so does "%[1]sSchemaId":"%[5]s" with --input json`, p.name, in.Target.Topic, kindOf(e), flag, e.ID)
+}
+
+// checkFile returns an error if an encoder, which may be nil, pairs a file with the schema id of other records. Another version
+// of a schema can decode the same bytes, so these records do not show that the file is their schema.
+func (in *Input) checkFile(p *part, e *value.Editor) error {
+	if e == nil || !e.AssumesID || in.Schemas.FilesHaveIDs || in.Schemas.replaces(p) {
+		return nil
 	}
-	return nil
+	hint := "--same-schema confirms that it is that schema"
+	if !p.isKey && e.ID.Kind == value.Number && e.HasPrefix() {
+		hint += ", and --schema-id names its own id"
+	}
+	return fmt.Errorf("the file of --%s-schema can be another version than schema %s of the records, so that consumers read other data; "+
+		"--registry checks that, %s", p.name, e.ID, hint)
 }

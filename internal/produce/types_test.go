@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/row/content"
-	"github.com/kscope/kscope/internal/value"
 )
 
 // TestBranchesMoveWithTheirElements edits arrays whose elements differ beside their unions. A line gives the bytes that its user
@@ -84,22 +83,43 @@ func TestTopicWithSeveralTypes(t *testing.T) {
 	}
 }
 
-func TestFileWithTheIDOfTheTopic(t *testing.T) {
-	const id = "\x00\x00\x00\x00\x05"
-	files := load(t, `{"type":"record","name":"A","fields":[{"name":"n","type":["null","int",{"type":"record","name":"B","fields":[]}]},
-		{"name":"s","type":{"type":"enum","name":"S","symbols":["NEW","CANCELLED","PAID"]}}]}`)
-	for _, c := range []struct {
-		line, want string
-		id         value.ID
+// TestTypeIsNotTakenFromTheNewest draws topics with types that look alike, of which produce sees only the newest records.
+// The key and value of a record keep its type, or are an error.
+func TestTypeIsNotTakenFromTheNewest(t *testing.T) {
+	const id, seen = "\x00\x00\x00\x00", 3
+	kinds := []struct {
+		schemas []string
+		data    string
 	}{
-		{line: `{"n":3,"s":"NEW"}`, want: "--registry checks that|" + id + "\x02\x06\x00|"},
-		{line: `{"n":3,"s":"PAID"}`, want: `the value has the symbol "PAID", but none of the newest records with schema 5 has`},
-		{line: `{"n":{},"s":"NEW"}`, want: "the value has the branch B, but none"},
-		{`{"n":3,"s":"PAID"}`, id + "\x02\x06\x04|", value.ID{Kind: value.Number, Number: 5}},
-	} {
-		o := InputOptions{Target: topicWith(id + "\x02\x02\x00"), Schemas: Schemas{Decoder: value.NewDecoder(value.Options{Values: files}), ID: c.id}}
-		if got := readAll(c.line, o, valueOf); !strings.Contains(got, c.want) {
-			t.Errorf("%s:\n got %q\nwant %q", c.line, got, c.want)
+		{[]string{lookAlikes()[0].schema, lookAlikes()[1].schema}, "\x02"},
+		{[]string{`{"title":"Paid","type":"object"}`, `{"title":"Refunded","type":"object"}`}, `{"id":1}`},
+	}
+	random := rand.New(rand.NewPCG(18, 19))
+	for range 200 {
+		kind := kinds[random.IntN(len(kinds))]
+		var all []string
+		for range 1 + random.IntN(2*seen) {
+			all = append(all, id+[]string{"\x01", "\x01", "\x02"}[random.IntN(3)]+kind.data)
 		}
+		target, want := topicWith(all[:min(len(all), seen)]...), all[random.IntN(len(all))]
+		target.HasOlder = len(all) > seen
+		m, isClear := members{"value": members{"id": 1}}, !target.HasOlder && len(slices.Compact(slices.Clone(all))) == 1
+		if random.IntN(3) == 0 {
+			m["valueSchemaId"], isClear = want[len(id)], true
+		}
+		values, d := decoderOf(texts{"none", kind.schemas})
+		r, line, err := m.next(t, InputOptions{Target: target, Decoder: d, Schemas: Schemas{Decoder: values}})
+		if (err == nil) != isClear || err == nil && string(r.Value) != want {
+			t.Fatalf("%s in %q: got %q, %v; want %q", line, all, r.Value, err, want)
+		}
+	}
+}
+
+func TestSubjectWithSeveralTypes(t *testing.T) {
+	const id = "\x00\x00\x00\x00"
+	values, _ := decoderOf(texts{"value", []string{lookAlikes()[1].schema, lookAlikes()[0].schema}})
+	o := InputOptions{Target: topicWith(id+"\x02\x02", id+"\x01\x02"), Schemas: Schemas{Decoder: values}}
+	if got := readAll(`{"id":2}`, o, valueOf); !strings.Contains(got, "several types of the topic: shop.Paid and shop.Refunded") {
+		t.Error(got)
 	}
 }

@@ -19,6 +19,8 @@ import (
 type Editor struct {
 	Result           // of that value
 	Headers []Header // about its schema
+	// AssumesID is set if the schema is from a file, and neither a registry nor a fingerprint shows that ID belongs to it.
+	AssumesID bool
 
 	plan    plan
 	prefix  []byte
@@ -37,13 +39,15 @@ func (d *Decoder) Edit(isKey bool, topic string, data []byte, headers []Header) 
 
 // EditAny is like Edit, but also for numbers and UUIDs, and for JSON Schema, which the value need not fit.
 func (d *Decoder) EditAny(isKey bool, topic string, data []byte, headers []Header) *Editor {
-	p, r := d.decode(d.input(partName(isKey), topic, data, headers))
+	in := d.input(partName(isKey), topic, data, headers)
+	p, r := d.decode(in)
 	if r.JSON == nil || p.schema == nil || p.schema.builtin != nil || p.packed {
 		return nil
 	}
 	var t tape.Tape
 	t.Read(data, nil, p.read)
 	e := &Editor{Result: r, plan: p, prefix: data[:t.Nodes[p.node].Off], isNamed: p.schema.isNamed}
+	e.AssumesID = p.schema == in.file && r.ID.Kind != NoID && r.ID.Kind != Fingerprint
 	e.Headers = slices.DeleteFunc(slices.Clone(headers), func(h Header) bool { return !h.IsAboutSchemaOf(isKey) })
 	if r.Format == JSONSchema {
 		return e

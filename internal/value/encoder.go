@@ -1,15 +1,11 @@
 package value
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/kscope/kscope/internal/value/avro"
-	"github.com/kscope/kscope/tape"
 )
 
 // Subjects is a Source that knows the versions of subjects.
@@ -63,7 +59,7 @@ func (d *Decoder) Encoder(isKey bool, topic string, id ID, message string) (*Edi
 	e := &Editor{Result: Result{ID: id}, plan: plan{layouts: &d.layouts, envelope: envelope{id: id}, schema: s}}
 	if id.Kind != NoID {
 		e.prefix = binary.BigEndian.AppendUint32([]byte{0}, uint32(id.Number))
-		e.plan.size = len(e.prefix)
+		e.plan.size, e.AssumesID = len(e.prefix), s == in.file
 	}
 	switch {
 	case s == nil:
@@ -128,21 +124,4 @@ func (h Header) IsAboutSchemaOf(isKey bool) bool {
 		return isKey == strings.HasSuffix(h.Name, ".key")
 	}
 	return h.Name == "__"+partName(isKey)+"_schema_id" || strings.HasPrefix(h.Name, "apicurio."+partName(isKey)+".")
-}
-
-// Index is a symbol or a branch of Avro.
-type Index = avro.Index
-
-// Indexes returns those in some data with the prefix of the Editor. It returns nil if the data does not fit its schema.
-func (e *Editor) Indexes(data []byte) []Index {
-	if e.Format != Avro || !bytes.HasPrefix(data, e.prefix) {
-		return nil
-	}
-	var t tape.Tape
-	p := e.plan
-	if t.Read(data, nil, p.read); p.node < 0 || p.isJSON || failure(&t) != nil {
-		return nil
-	}
-	s, _ := p.avroSchema()
-	return s.Indexes(&t, p.node)
 }

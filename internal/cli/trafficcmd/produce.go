@@ -30,6 +30,7 @@ type produceFlags struct {
 	headers                       []string
 	write, verbatim, tombstones   bool
 	keepTimestamps, exactNumbers  bool
+	sameSchema                    bool
 }
 
 const produceHelp = `Produce writes each line of stdin as a record. With --input json, it reads the
@@ -77,6 +78,7 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.StringVar(&f.compression, "compression", "none", "`codec` of the batches: "+strings.Join(compressions(), ", "))
 	flags.StringVar(&f.partitioner, "partitioner", "", "`source` of each partition: key, or original for the field partition of JSON")
 	flags.StringVar(&f.schemaID, "schema-id", "", "encode all values with the schema `ID`, or with the latest one of the topic")
+	flags.BoolVar(&f.sameSchema, "same-schema", false, "confirm that a schema file is the schema of the id that the records have")
 	flags.BoolVar(&f.verbatim, "verbatim", false, "write text and bytes as they are, whatever format the topic has")
 	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone")
 	flags.BoolVar(&f.keepTimestamps, "keep-timestamps", false, "give each record the field timestamp of its JSON, instead of the present time")
@@ -176,7 +178,7 @@ func (f *produceFlags) schemas() (s produce.Schemas, err error) {
 	if s.Decoder, err = f.values.Decoder(); err != nil {
 		return s, err
 	}
-	s.IsAsked, s.Latest = f.cmd.Flags().Changed("registry"), f.schemaID == "latest"
+	s.IsAsked, s.Latest, s.FilesHaveIDs = f.cmd.Flags().Changed("registry"), f.schemaID == "latest", f.sameSchema
 	number, err := strconv.ParseInt(f.schemaID, 10, 32)
 	switch {
 	case f.schemaID == "":

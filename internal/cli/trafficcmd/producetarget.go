@@ -60,7 +60,8 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 		return nil, nil, fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.Topic, index, prose.Count(t.Partitions, "partition"))
 	}
 	r := targetReader{*cluster, t.Topic}
-	if t.Newest, err = r.newest(ctx); err != nil && ctx.Err() == nil {
+	t.Newest, err = r.newest(ctx)
+	if t.HasOlder = err != nil || len(t.Newest) >= comparedRecords; err != nil && t.Newest == nil && ctx.Err() == nil {
 		a.Note("the format of the topic is not checked, because its newest records cannot be read: %v", err)
 	}
 	t.Find = func(partition int32, offset int64) ([]byte, int64, error) {
@@ -89,7 +90,7 @@ func (r targetReader) sample(ctx context.Context, q topic.Query) ([]topic.Sample
 	return r.cluster.Sample(ctx, q)
 }
 
-// newest returns an error only if it has no records.
+// newest can return both records and an error.
 func (r targetReader) newest(ctx context.Context) (all []content.Record, err error) {
 	found, _, err := r.sample(ctx, topic.Query{Partition: topic.All, Window: batch.Everything(), Count: comparedRecords})
 	for _, s := range found {
@@ -97,7 +98,7 @@ func (r targetReader) newest(ctx context.Context) (all []content.Record, err err
 		for _, h := range s.Headers {
 			one.Headers = append(one.Headers, value.Header{Name: string(h[0]), Value: h[1]})
 		}
-		all, err = append(all, one), nil
+		all = append(all, one)
 	}
 	return all, err
 }

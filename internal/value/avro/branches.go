@@ -61,23 +61,3 @@ func (f *branchFinder) visit(node uint32, path []byte) {
 		}
 	}
 }
-
-// Index is a symbol of an enum, or a branch as in Branches, in one field of a schema. Only its position is stored.
-type Index struct {
-	op   int
-	Text string // such as `the symbol "PAID"`
-}
-
-// Indexes returns those in the value that Read has indexed at a node without an error.
-func (s *Schema) Indexes(t *tape.Tape, node int) (all []Index) {
-	w := writer{s, t.Nodes, t.DataOf(node), t.Nodes[node].Op}
-	for i := uint32(node); i < t.Nodes[node].Next; i++ {
-		op := int(t.Nodes[i].Op - w.base)
-		if s.enums[op] {
-			all = append(all, Index{op, "the symbol " + string(w.value(nil, i))})
-		} else if b, ok := s.choices[op]; ok {
-			all = append(all, Index{op, "the branch " + b.Type})
-		}
-	}
-	return all
-}

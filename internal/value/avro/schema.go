@@ -24,7 +24,6 @@ type Schema struct {
 	Unsized *Schema
 
 	choices map[int]Branch // those that Branches lists, without paths, by their ops
-	enums   map[int]bool   // their ops
 	layout  *layout.Layout
 	root    slot
 	kinds   map[int]kind // of the ops of arrays and maps
@@ -79,7 +78,7 @@ func Parse(text string, references ...string) (*Schema, error) {
 	if c.define(root); len(references) > 0 {
 		root = &root.Fields[len(root.Fields)-1].Type
 	}
-	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}, choices: map[int]Branch{}, enums: map[int]bool{}}
+	s := &Schema{Name: c.typeName(c.resolve(root, ""), ""), kinds: map[int]kind{}, choices: map[int]Branch{}}
 	s.Fingerprint = int64(fingerprint(parsed))
 	c.Schema, s.layout = s, walk.NewLayout(s.Name, "avro", root.Doc)
 	s.count = walk.AddLeaf(s.layout, walk.Place{Name: "count", About: "number of items in this block; 0 ends the list, and a size follows a negative one"}, announcement())
@@ -199,9 +198,6 @@ func (c *compiler) slot(n *library.SchemaNode, namespace string, p walk.Place, b
 			v.Scalar, p.About = v.After(afterVarint), strings.TrimPrefix(p.About+"; "+branch, "; ")
 		}
 		op := walk.AddLeaf(c.layout, p, v.Scalar)
-		if v.kind == enum {
-			c.enums[op] = true
-		}
 		return slot{name: p.Name, typ: v.Type, tag: tag, kind: v.kind, size: v.size, most: v.most, node: n, op: op}
 	}
 	s := slot{name: p.Name, typ: c.shortName(n, namespace), tag: tag, inner: new([]slot)}
