@@ -35,6 +35,9 @@ const Recent = 15 * time.Minute
 // End returns Until, or else To.
 func (h *History) End() time.Time { return cmp.Or(h.Until, h.To) }
 
+// IsJudged reports whether the past is searched for incidents. Otherwise it only explains the present.
+func (h *History) IsJudged() bool { return !h.Background || h.Named }
+
 // Times returns those from From on at a positive step, which keeps doubling after End.
 func (h *History) Times(step time.Duration) (all []int64) {
 	for at := h.From; at.Before(h.To); at = at.Add(step) {
@@ -54,29 +57,6 @@ type GroupHistory struct {
 	Cursors  []*CommitHistory `json:"cursors,omitzero"`
 	// Probed are the times within its backlogs at which its logs have further probes.
 	Probed []int64 `json:"probed,omitzero"`
-}
-
-// CommitHistory are the commits of a group that have changed its offset in a partition.
-type CommitHistory struct {
-	Topic     string `json:"topic"`
-	Partition int32  `json:"partition"`
-	Commits   []Mark `json:"commits"` // with NoOffset for a deletion
-	Last      int64  `json:"last"`    // the time of the last commit, which can have repeated the offset
-}
-
-// LastIndex returns the index of the last commit of an offset, or -1.
-func (u *CommitHistory) LastIndex(offset int64) int {
-	i := len(u.Commits) - 1
-	for i >= 0 && u.Commits[i].Offset != offset {
-		i--
-	}
-	return i
-}
-
-// Mark is an offset at a time.
-type Mark struct {
-	At     int64 `json:"at"`
-	Offset int64 `json:"offset"`
 }
 
 // GroupChange is a change of the members of a group.

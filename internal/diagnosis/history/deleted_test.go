@@ -97,7 +97,7 @@ func TestConsumerLooksForItsPositionAgain(t *testing.T) {
 	var r *Replay
 	var last, next traffic.Mark
 	variant.Check(t, func() {
-		r = newHour().history().Replays[0]
+		r = newHour().replay()
 		last, next = traffic.Mark{At: millis(100), Offset: 100}, traffic.Mark{At: millis(105), Offset: 105}
 	}, func() any { return r.beginsAgain(r.tracks[0], last, next) }, "false", variant.Changes{
 		"true: a new owner":       func() { r.played, r.Changes[0].At = 1, millis(102) },
@@ -126,7 +126,7 @@ func TestRetentionOvertakesGroupAgainAndAgain(t *testing.T) {
 		h.trim(3400)
 		reads(3000, 3300, 20)
 		keepsUp(3300)
-	}, func() any { return len(h.history().Replays[0].tracks[0].chasedCommits()) }, "15", variant.Changes{
+	}, func() any { return len(h.replay().tracks[0].chasedCommits()) }, "15", variant.Changes{
 		"0: it also leaps over records that are left": func() { reads(3500, 3600, 20) },
 		"0: too few leaps":                            func() { reads(3000, 3300, 150) },
 		"0: no probes":                                func() { h.log.Probes = nil },

@@ -9,6 +9,8 @@
 // Nothing is judged before the time from which the records of a group are complete. A group has no replay if its
 // commits do not lead to the offsets that its coordinator returns now.
 //
+// The commits and the curves of a group are only in memory from their first use until [Replay.Release].
+//
 // # What is inferred
 //
 // A log has no times but the timestamps of its records. The lag of a topic is not judged if these keep going back, or if

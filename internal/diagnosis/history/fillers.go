@@ -76,8 +76,9 @@ func (r *Replay) wakingRecord(log *partitionLog, last, next traffic.Mark) (offse
 	offset = log.reached(last.At + half)
 	_, _, from, _ := log.ends.Arrival(offset - 1)
 	to, _, _, ok := log.ends.Arrival(offset)
-	isWoken := ok && to.Sub(from) >= duration(half) && time.UnixMilli(next.At).Sub(to) <= wakeTime && offset < next.Offset
-	return offset, isWoken && !r.hasChanged(last.At, next.At)
+	endsSilence := ok && to.Sub(from) >= duration(half)
+	isCommittedAtOnce := time.UnixMilli(next.At).Sub(to) <= wakeTime && offset < next.Offset
+	return offset, endsSilence && isCommittedAtOnce && !r.hasChanged(last.At, next.At)
 }
 
 // hasChanged reports whether the members have changed after a time, and up to another one.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/lists"
 )
 
 // player adds the commits of a group to its flows in the order of their times.
@@ -67,8 +68,10 @@ func (r *Replay) commitsInOrder() (all []commit) {
 	if len(r.absences) == 0 {
 		from = r.begin
 	}
+	first := func(t *track) int { return max(t.commits.upTo(from)-1, 0) }
+	all = slices.Grow(all, lists.Total(r.tracks, func(t *track) int { return len(t.commits) - first(t) }))
 	for i, t := range r.tracks {
-		for j := max(t.commits.upTo(from)-1, 0); j < len(t.commits); j++ {
+		for j := first(t); j < len(t.commits); j++ {
 			all = append(all, commit{t.commits[j].At, int32(i), int32(j)})
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/traffic"
@@ -23,12 +22,14 @@ type History struct {
 	from, end, to int64
 	logs          map[model.Place]*partitionLog
 	present       *model.Cluster
+	unpacker      traffic.Unpacker
 }
 
 // track is the offset of a group in a partition.
 type track struct {
 	model.Place
-	commits   marks
+	past      *traffic.CommitHistory
+	commits   marks // of past; nil unless the track is loaded
 	log       *partitionLog
 	readable  *partitionLog    // log without fillers; nil until the replay starts
 	backlog   *traffic.Backlog // in the present; nil if it is unknown
@@ -40,6 +41,14 @@ type track struct {
 
 	cursor            *model.Cursor
 	played, playedLog int // commits and steps
+}
+
+// load unpacks the commits of a track, and builds the curve of its log.
+func (t *track) load() {
+	if t.commits == nil && t.past != nil {
+		t.commits = t.past.Marks()
+	}
+	t.log.load()
 }
 
 // New prepares a history. The present state of its cluster has the members and offsets that have not changed in it.
@@ -54,6 +63,7 @@ func New(h *traffic.History, present *model.Cluster) *History {
 			log.Probes = nil
 		}
 		p.logs[place] = newLog(log, p.to)
+		p.logs[place].release()
 		p.logs[place].isTransactional = p.hasTransactions(log.Topic, present)
 		if t := present.Topic(log.Topic); t != nil {
 			p.logs[place].settings = t.Settings
@@ -75,12 +85,9 @@ func New(h *traffic.History, present *model.Cluster) *History {
 	return p
 }
 
-// IsJudged reports whether the replays have rounds before their end, in which incidents show.
-func (p *History) IsJudged() bool { return !p.Background || p.Named }
-
 // step returns the time between the even rounds.
 func (p *History) step() time.Duration {
-	return max(p.Step, duration((p.end-p.from)/mostRounds), time.Millisecond)
+	return max(p.Step, duration((p.end-p.from)/mostRounds), tick)
 }
 
 // findEventTimes tells the present which timestamps the history contradicts, before any of them dates a record.
@@ -95,7 +102,8 @@ func (p *History) findEventTimes() {
 	}
 	for _, g := range p.Groups {
 		for _, u := range g.Cursors {
-			if log := logs[model.Place{Topic: u.Topic, Index: u.Partition}]; log != nil && isOfOneLog(u.Commits) && p.hasOtherTimes(log, u.Commits) {
+			log, commits := logs[model.Place{Topic: u.Topic, Index: u.Partition}], p.unpacker.Marks(u)
+			if log != nil && isOfOneLog(commits) && p.hasOtherTimes(log, commits) {
 				p.present.SetEventTimes(u.Topic)
 			}
 		}
@@ -120,21 +128,24 @@ func getsOldRecords(log *traffic.LogHistory, p *model.Partition) bool {
 func (r *Replay) addTracks(present []*model.Cursor) {
 	p, seen := r.history, map[model.Place]*track{}
 	for _, u := range r.Cursors {
-		t := &track{Place: model.Place{Topic: u.Topic, Index: u.Partition}, commits: u.Commits}
-		if len(t.commits) == 0 {
+		t := &track{Place: model.Place{Topic: u.Topic, Index: u.Partition}, past: u}
+		commits := p.unpacker.Marks(u)
+		if len(commits) == 0 {
 			continue // its transactions were aborted
 		}
-		if t.log = p.logs[t.Place]; t.log == nil {
+		t.log = p.logs[t.Place]
+		if t.log == nil {
 			t.log = &partitionLog{LogHistory: &traffic.LogHistory{}}
-		} else if !t.log.isDated() || p.hasOtherTimes(t.log.LogHistory, t.commits) {
-			t.log.ends, p.Untimed = flow.Curve{}, lists.AppendNew(p.Untimed, t.Topic)
+		} else if t.log.isUntimed || p.hasOtherTimes(t.log.LogHistory, commits) {
+			t.log.isUntimed, p.Untimed = true, lists.AppendNew(p.Untimed, t.Topic)
 		}
 		r.tracks, seen[t.Place] = append(r.tracks, t), t
 	}
 	for _, u := range present {
 		place := u.Partition.Place
 		if offset, ok := u.Offset(); ok && seen[place] == nil && p.logs[place] != nil {
-			seen[place] = &track{Place: place, commits: marks{{At: r.begin, Offset: offset}}, log: p.logs[place], isUndated: true}
+			past := &traffic.CommitHistory{Commits: marks{{At: r.begin, Offset: offset}}}
+			seen[place] = &track{Place: place, past: past, log: p.logs[place], isUndated: true}
 			r.tracks = append(r.tracks, seen[place])
 		}
 		if t := seen[place]; t != nil {
@@ -156,6 +167,7 @@ func (p *History) hasOtherTimes(log *traffic.LogHistory, commits marks) bool {
 	return hasNone && moves > mostSets || slices.ContainsFunc(log.Probes, isEarly)
 }
 
-func duration(milliseconds int64) time.Duration {
-	return time.Duration(milliseconds) * time.Millisecond
-}
+// tick is the unit of the times in a history.
+const tick = time.Millisecond
+
+func duration(milliseconds int64) time.Duration { return time.Duration(milliseconds) * tick }

@@ -74,6 +74,13 @@ func (h hour) silence(from, to int) {
 
 func (h hour) history() *History { return New(h.History, h.present) }
 
+// replay returns that of billing, for tests of its unexported methods.
+func (h hour) replay() *Replay {
+	r := h.history().Replays[0]
+	r.load()
+	return r
+}
+
 // play returns the cursor after a replay, the number of rounds, and the seconds of those that were not calm.
 func (h hour) play() (u *model.Cursor, rounds int, busy []int) {
 	c := model.New(codec)

@@ -41,6 +41,7 @@ type Point struct {
 // Lags returns the sum of the partitions of a group from a time on, as far as it is known. It has even steps, and the
 // last moment of each long pause. Between the probes of a log, it is an estimate.
 func (r *Replay) Lags(from time.Time) (all []Point) {
+	r.load()
 	first, end := max(from.UnixMilli(), r.history.from), r.history.end
 	times := append(slices.Clone(r.Probed), end)
 	for i := range int64(lagSteps) {
@@ -59,7 +60,7 @@ func (r *Replay) Lags(from time.Time) (all []Point) {
 			all = append(all, Point{time.UnixMilli(at), lag})
 		}
 	}
-	return all
+	return slices.Clone(all) // a watch keeps those of all groups, so spare capacity counts
 }
 
 // Course returns the lags of the whole history with the peak that the judge has measured in its rounds. Incidents have
@@ -150,7 +151,8 @@ func (p *History) Lines(prefers func(group string) bool) *chart.Data {
 	for _, isPreferred := range []bool{true, false} {
 		for _, r := range p.Replays {
 			for _, t := range r.tracks {
-				if isRead[t.Place] = true; prefers(r.Name) == isPreferred {
+				isRead[t.Place] = true
+				if prefers(r.Name) == isPreferred {
 					addLines(h, t, r.Name, r.begin, isPreferred)
 				}
 			}
@@ -158,7 +160,12 @@ func (p *History) Lines(prefers func(group string) bool) *chart.Data {
 	}
 	for _, log := range p.Logs {
 		place := model.Place{Topic: log.Topic, Index: log.Partition}
-		if c := p.logs[place]; !isRead[place] && c.isDated() && c.first().Offset < log.End {
+		if isRead[place] {
+			continue
+		}
+		c := p.logs[place]
+		c.load()
+		if c.isDated() && c.first().Offset < log.End {
 			addLines(h, &track{Place: place, log: c}, "", p.from, false)
 		}
 	}
@@ -166,7 +173,12 @@ func (p *History) Lines(prefers func(group string) bool) *chart.Data {
 }
 
 func addLines(h *chart.Data, t *track, group string, begin int64, hasDetail bool) {
-	if h.IsFull = len(h.Partitions) == mostLines; h.IsFull || !t.log.isDated() {
+	h.IsFull = len(h.Partitions) == mostLines
+	if h.IsFull {
+		return
+	}
+	t.load()
+	if !t.log.isDated() {
 		return
 	}
 	log, commits := t.log, t.commits // the track has the model of its replay

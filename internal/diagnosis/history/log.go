@@ -17,6 +17,15 @@ func (m marks) upTo(at int64) int {
 	return sort.Search(len(m), func(i int) bool { return m[i].At > at })
 }
 
+// lastIndex returns the index of the last mark with an offset, or -1.
+func (m marks) lastIndex(offset int64) int {
+	i := len(m) - 1
+	for i >= 0 && m[i].Offset != offset {
+		i--
+	}
+	return i
+}
+
 // at returns the last offset up to a time, or traffic.NoOffset.
 func (m marks) at(at int64) int64 {
 	if n := m.upTo(at); n > 0 {
@@ -28,14 +37,27 @@ func (m marks) at(at int64) int64 {
 // partitionLog is a log with the curve that its probes give.
 type partitionLog struct {
 	*traffic.LogHistory
-	ends     flow.Curve      // empty if the timestamps do not show when the records were written
+	ends     flow.Curve      // empty if the log is untimed, or not loaded
+	to       int64           // the end of the history
 	settings *model.Settings // of its topic; nil if they are unknown
 
+	isUntimed       bool // the timestamps do not show when the records were written
 	isTransactional bool
 }
 
 func newLog(log *traffic.LogHistory, to int64) *partitionLog {
-	c := &partitionLog{LogHistory: log}
+	c := &partitionLog{LogHistory: log, to: to}
+	c.load()
+	c.isUntimed = !c.isDated()
+	return c
+}
+
+// load builds the curve, which is four times as large as the probes.
+func (c *partitionLog) load() {
+	if c.isUntimed || c.isDated() {
+		return
+	}
+	log, to := c.LogHistory, c.to
 	var last traffic.Mark
 	add := func(at, offset int64) {
 		if !c.isDated() {
@@ -59,8 +81,9 @@ func newLog(log *traffic.LogHistory, to int64) *partitionLog {
 	if len(log.Probes) > 0 {
 		add(to, log.End)
 	}
-	return c
 }
+
+func (c *partitionLog) release() { c.ends = flow.Curve{} }
 
 func (c *partitionLog) isDated() bool { return len(c.ends.Steps()) > 0 }
 

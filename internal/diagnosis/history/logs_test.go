@@ -62,7 +62,7 @@ func TestPresentHasTheOffsetsThatHaveNotChanged(t *testing.T) {
 		if p := h.history(); p.Differing != nil {
 			return "differs"
 		}
-		return h.history().Replays[0].lagAt(millis(3600))
+		return h.replay().lagAt(millis(3600))
 	}, "3600", variant.Changes{
 		"differs: it has read records of the history": func() { offsets = "orders/0=600" },
 		"differs: the history lacks that commit":      func() { h, offsets = newHour(), "orders/0=3599" },

@@ -45,7 +45,8 @@ func (r *Replay) findAbsences() {
 	members := maps.Clone(r.members)
 	for i := range len(r.Changes) - 1 {
 		c := &r.Changes[i]
-		if apply(c, members); len(members) == 0 {
+		apply(c, members)
+		if len(members) == 0 {
 			r.absences = append(r.absences, span{c.At, r.Changes[i+1].At})
 		}
 	}
@@ -91,6 +92,12 @@ func (r *Replay) change(c *traffic.GroupChange) {
 	if len(r.members) > 0 || c.Whole && c.Type == "" { // a group without a type only stores offsets
 		r.emptied = 0
 	}
-	isFirst := c.At <= r.Complete || r.Complete > 0 && r.group.Status.First.IsZero() || !c.Whole && c.Generation == 0 && r.played == 0
-	r.cluster.ReplayMembers(r.group, &whole, isFirst)
+	r.cluster.ReplayMembers(r.group, &whole, r.isFirst(c))
+}
+
+// isFirst reports whether the history lacks the members before a change, so that it shows a state and no event.
+func (r *Replay) isFirst(c *traffic.GroupChange) bool {
+	followsGap := r.Complete > 0 && r.group.Status.First.IsZero()
+	isPartialStart := !c.Whole && c.Generation == 0 && r.played == 0
+	return c.At <= r.Complete || followsGap || isPartialStart
 }

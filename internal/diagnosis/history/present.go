@@ -49,14 +49,18 @@ func (p *History) differs(u *model.Cursor, past *traffic.CommitHistory, begin in
 		return false // its topic is not a part of the history
 	}
 	hasMoved := u.Commits.Count > 0 && u.Commits.Last.UnixMilli() > begin+brokerClock.Milliseconds()
-	if past == nil || len(past.Commits) == 0 {
+	var commits marks
+	if past != nil {
+		commits = p.unpacker.Marks(past)
+	}
+	if len(commits) == 0 {
 		// The commit can be older than the history, unless the group has read records that are not.
 		return hasMoved || offset <= log.End && offset > log.atMost(begin+model.ClockError.Milliseconds())+flow.Markers
 	}
-	i := past.LastIndex(offset)
+	i := commits.lastIndex(offset)
 	if i < 0 {
 		return true
 	}
 	// The log was read after the last round, so it can have later commits.
-	return i+1 < len(past.Commits) && !hasMoved && u.Committed.At.Sub(time.UnixMilli(past.Commits[i+1].At)) > brokerClock
+	return i+1 < len(commits) && !hasMoved && u.Committed.At.Sub(time.UnixMilli(commits[i+1].At)) > brokerClock
 }

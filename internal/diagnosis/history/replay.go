@@ -44,6 +44,7 @@ func (r *Replay) Begin() time.Time { return time.UnixMilli(r.begin) }
 
 // IsActive reports whether the group has done anything in that time. Otherwise its present shows as much as its past.
 func (r *Replay) IsActive() bool {
+	r.load()
 	hasChanged := len(r.Changes) > 0 && r.Changes[len(r.Changes)-1].At > r.begin
 	return hasChanged || slices.ContainsFunc(r.tracks, func(t *track) bool { return max(t.commits.upTo(r.begin), 1) < len(t.commits) })
 }
@@ -53,7 +54,7 @@ func (r *Replay) IsActive() bool {
 func (r *Replay) Rounds(c *model.Cluster) iter.Seq2[time.Time, bool] {
 	return func(yield func(time.Time, bool) bool) {
 		r.start(c)
-		defer r.release()
+		defer r.dropModel()
 		isStep := r.plan()
 		for _, at := range slices.Sorted(maps.Keys(isStep)) {
 			isCalm := r.advance(at, isStep[at])
@@ -65,6 +66,7 @@ func (r *Replay) Rounds(c *model.Cluster) iter.Seq2[time.Time, bool] {
 }
 
 func (r *Replay) start(c *model.Cluster) {
+	r.load()
 	c.Advance(r.Begin())
 	r.cluster, r.group = c, c.ReplayGroup(r.Name)
 	first := r.seed()
@@ -79,8 +81,24 @@ func (r *Replay) start(c *model.Cluster) {
 	}
 }
 
-// release drops the model, so that a history has only one in memory at a time.
-func (r *Replay) release() {
+// load prepares the tracks. Each exported method that reads them begins with it.
+func (r *Replay) load() {
+	for _, t := range r.tracks {
+		t.load()
+	}
+}
+
+// Release frees the commits and the curves of the group, so that a history has those of one group in memory at a time.
+// The methods that need them later load them again. It must not follow [History.Lines], whose result still reads the curves.
+func (r *Replay) Release() {
+	for _, t := range r.tracks {
+		t.commits, t.behind = nil, nil
+		t.log.release()
+	}
+}
+
+// dropModel frees the model, so that a history has only one in memory at a time.
+func (r *Replay) dropModel() {
 	r.cluster, r.group, r.flows = nil, nil, player{}
 	for _, t := range r.tracks {
 		t.cursor, t.readable = nil, nil

@@ -42,8 +42,12 @@ func common(a, b []span) (all []span) {
 
 // Inflows returns when each topic has got no records, as far as the probes show that.
 func (p *History) Inflows() (all []model.TopicHistory) {
+	for _, c := range p.logs {
+		c.load()
+	}
 	tracks := map[string][]*track{}
 	for _, r := range p.Replays {
+		r.load()
 		for _, t := range r.tracks {
 			tracks[t.Topic] = append(tracks[t.Topic], t)
 		}

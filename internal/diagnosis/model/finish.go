@@ -13,12 +13,14 @@ type Finish struct {
 }
 
 func (c *Cluster) recallFinishes(g *Group, past *traffic.GroupHistory) {
+	var unpacker traffic.Unpacker
 	for _, x := range past.Cursors {
 		u := c.cursors.Peek(cursorKey{group: g, partition: c.partitions.Peek(Place{x.Topic, x.Partition})})
-		if u == nil || len(x.Commits) == 0 {
+		commits := unpacker.Marks(x)
+		if u == nil || len(commits) == 0 {
 			continue
 		}
-		first, last := riseOf(x.Commits), x.Commits[len(x.Commits)-1]
+		first, last := riseOf(commits), commits[len(commits)-1]
 		if at := time.UnixMilli(last.At); last.Offset >= u.Partition.End.V && first.At < last.At {
 			rate := float64(last.Offset-first.Offset) / at.Sub(time.UnixMilli(first.At)).Seconds()
 			own(c, &u.Jumps).Finish = Finish{at, rate}

@@ -104,13 +104,13 @@ func (r *Report) addHistory(h *traffic.History) {
 		if r.Window > 0 { // only a watch continues them
 			r.recentLags[g.Name] = g.Lags(h.To.Add(-recentTime))
 		}
-		if h.Background || !g.IsActive() {
-			continue
+		if !h.Background && g.IsActive() {
+			if len(g.Cursors) > 0 || r.summary.Topics == nil {
+				v.Groups = append(v.Groups, g.Course(peak))
+			}
+			troubled[g.Name] = hasIncidents
 		}
-		if len(g.Cursors) > 0 || r.summary.Topics == nil {
-			v.Groups = append(v.Groups, g.Course(peak))
-		}
-		troubled[g.Name] = hasIncidents
+		g.Release()
 	}
 	if h.Background {
 		r.historyRemarks = r.differingRemarks(p)

@@ -85,11 +85,12 @@ func nearCommit(g *traffic.GroupHistory, step pause) int64 {
 
 // commitAt returns the last commit up to a time.
 func commitAt(u *traffic.CommitHistory, at int64) (c traffic.Mark, ok bool) {
-	n := sort.Search(len(u.Commits), func(i int) bool { return u.Commits[i].At > at })
+	commits := u.Marks()
+	n := sort.Search(len(commits), func(i int) bool { return commits[i].At > at })
 	if n == 0 {
 		return c, false
 	}
-	return u.Commits[n-1], true
+	return commits[n-1], true
 }
 
 // backlogSpans returns those of a group that the user can have asked about. They do not overlap.

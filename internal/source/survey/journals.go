@@ -82,6 +82,11 @@ func (q *inquiry) keep(x *stretch, r *journal.Reader) {
 	h := q.result
 	for _, g := range r.Groups {
 		g.Complete = r.Complete
+		if !h.IsJudged() { // otherwise the closer probes keep searching the commits
+			for _, u := range g.Cursors {
+				u.Pack()
+			}
+		}
 	}
 	h.Groups, h.Aborts = append(h.Groups, r.Groups...), append(h.Aborts, r.Aborts...)
 	switch {

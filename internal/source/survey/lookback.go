@@ -67,10 +67,11 @@ func (q *inquiry) lacksPredecessor(g *traffic.GroupHistory) bool {
 	}
 	isNew := len(g.Changes) > 0 && g.Changes[0].Generation == 1
 	return slices.ContainsFunc(g.Cursors, func(u *traffic.CommitHistory) bool {
-		if len(u.Commits) == 0 || u.Commits[0].At < from || u.Commits[0].Offset == traffic.NoOffset {
+		commits := u.Marks()
+		if len(commits) == 0 || commits[0].At < from || commits[0].Offset == traffic.NoOffset {
 			return false
 		}
-		return !isNew || u.Commits[0].At < g.Changes[0].At
+		return !isNew || commits[0].At < g.Changes[0].At
 	})
 }
 

@@ -65,19 +65,21 @@ func (q *inquiry) pauses(groups []*traffic.GroupHistory) map[partition][]pause {
 			all[partition{topic, p.index}] = nil
 		}
 	}
+	var unpacker traffic.Unpacker
 	for _, g := range groups {
 		for _, u := range g.Cursors {
 			p, to := partition{u.Topic, u.Partition}, h.To.UnixMilli()
 			if q.topics[u.Topic] == nil {
 				continue // it was deleted, or the user may not see it
 			}
-			if h.Background && (len(u.Commits) < 2 || u.Last < h.From.UnixMilli()) {
+			commits := unpacker.Marks(u)
+			if h.Background && (len(commits) < 2 || u.Last < h.From.UnixMilli()) {
 				continue // it has no rhythm
 			}
 			if _, ok := all[p]; !ok && h.Background {
 				all[p] = nil // a group can fall behind without any pause
 			}
-			for _, c := range slices.Backward(u.Commits) {
+			for _, c := range slices.Backward(commits) {
 				isLast := to == h.To.UnixMilli() && c.At < to && !h.Background // it shows whether the lag has grown since
 				isHandover := !h.Background && hasChanged(g, pause{c.At, to})
 				isBreak := to-c.At >= longPause.Milliseconds() || c.Offset == traffic.NoOffset || isHandover
@@ -182,7 +184,7 @@ func (q *inquiry) probeLogs(ctx context.Context, groups []*traffic.GroupHistory)
 	all := q.plan(ctx, groups)
 	places := slices.Collect(maps.Keys(all))
 	q.probe(ctx, all)
-	if !q.result.Background || q.result.Named {
+	if q.result.IsJudged() {
 		q.probeClosely(ctx)
 	}
 	starts := q.lookUpAll(ctx, places, earliest) // last, because retention goes on

@@ -29,8 +29,9 @@ func (q *inquiry) stops() (chosen []stop) {
 	var all []stop
 	for _, g := range q.result.Groups {
 		for _, u := range g.Cursors {
-			for i := 1; i < len(u.Commits); i++ {
-				before, after := u.Commits[i-1], u.Commits[i]
+			commits := u.Marks()
+			for i := 1; i < len(commits); i++ {
+				before, after := commits[i-1], commits[i]
 				if after.At > q.result.From.UnixMilli() && after.At-before.At >= flow.Strict.Milliseconds() {
 					all = append(all, stop{position{partition{u.Topic, u.Partition}, before.Offset}, pause{before.At, after.At}})
 				}

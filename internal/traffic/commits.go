@@ -1,0 +1,76 @@
+package traffic
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"slices"
+)
+
+// CommitHistory are the commits of a group that have changed its offset in a partition.
+type CommitHistory struct {
+	Topic     string `json:"topic"`
+	Partition int32  `json:"partition"`
+	// Commits has NoOffset for a deletion. It is nil after Pack, so readers use Marks or an Unpacker.
+	Commits []Mark `json:"commits"`
+	Last    int64  `json:"last"` // the time of the last commit, which can have repeated the offset
+
+	// packed has varints: the number of commits, and then the difference of each from the one before it.
+	packed []byte `json:"-"`
+}
+
+// Mark is an offset at a time.
+type Mark struct {
+	At     int64 `json:"at"`
+	Offset int64 `json:"offset"`
+}
+
+// Pack stores the commits in about a fifth of their bytes. They are most of a history, and are needed for one group at a time.
+func (u *CommitHistory) Pack() {
+	if len(u.Commits) == 0 {
+		return
+	}
+	var before Mark
+	data := binary.AppendVarint(make([]byte, 0, 1<<12), int64(len(u.Commits)))
+	for _, c := range u.Commits {
+		data = binary.AppendVarint(data, c.At-before.At)
+		data = binary.AppendVarint(data, c.Offset-before.Offset)
+		before = c
+	}
+	u.Commits, u.packed = nil, slices.Clone(data)
+}
+
+// Marks returns the commits, packed or not.
+func (u *CommitHistory) Marks() []Mark { return new(Unpacker).Marks(u) }
+
+// MarshalJSON implements [json.Marshaler]. Pack does not change the result.
+func (u *CommitHistory) MarshalJSON() ([]byte, error) {
+	type plain CommitHistory
+	v := plain(*u)
+	v.Commits = u.Marks()
+	return json.Marshal(v)
+}
+
+// Unpacker reads the commits of many cursors with one buffer. The zero value is ready for use.
+type Unpacker struct{ buffer []Mark }
+
+// Marks is like [CommitHistory.Marks], but its result is only valid until the next call.
+func (x *Unpacker) Marks(u *CommitHistory) []Mark {
+	data := u.packed
+	if data == nil {
+		return u.Commits
+	}
+	next := func() int64 {
+		v, size := binary.Varint(data)
+		data = data[size:]
+		return v
+	}
+	var c Mark
+	n := int(next())
+	x.buffer = slices.Grow(x.buffer[:0], n)
+	for range n {
+		c.At += next()
+		c.Offset += next()
+		x.buffer = append(x.buffer, c)
+	}
+	return x.buffer
+}
