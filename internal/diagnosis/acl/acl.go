@@ -2,6 +2,7 @@ package acl
 
 import (
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -81,7 +82,8 @@ func (p Pattern) IsWildcard() bool { return p.Name == Wildcard && !p.Prefixed }
 
 // Selects reports whether the pattern applies to a name.
 func (p Pattern) Selects(name string) bool {
-	return p.IsWildcard() || p.Name == name || p.Prefixed && strings.HasPrefix(name, p.Name)
+	isBelow := p.Prefixed && strings.HasPrefix(name, p.Name)
+	return p.IsWildcard() || p.Name == name || isBelow
 }
 
 // ACL allows or denies an operation.
@@ -101,7 +103,7 @@ func (a *ACL) Covers(op Operation) bool {
 	case a.Denies:
 		return false
 	case op == Describe:
-		return a.Operation == Read || a.Operation == Write || a.Operation == Delete || a.Operation == Alter
+		return slices.Contains([]Operation{Read, Write, Delete, Alter}, a.Operation)
 	}
 	return op == DescribeConfigs && a.Operation == AlterConfigs
 }

@@ -97,7 +97,8 @@ func (l *List) Allows(r Request) bool {
 // Granted returns the patterns in which a principal may use at least one resource of a kind, from some host.
 func (l *List) Granted(principal string, op Operation, kind Kind) (all []Pattern) {
 	for _, a := range l.Of(principal) {
-		if a.Kind != kind || a.Denies || !a.Covers(op) || slices.Contains(all, a.Pattern) {
+		grants := a.Kind == kind && !a.Denies && a.Covers(op)
+		if !grants || slices.Contains(all, a.Pattern) {
 			continue
 		}
 		example := a.Resource

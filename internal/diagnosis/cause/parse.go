@@ -59,7 +59,8 @@ func entries(fsys fs.FS, pattern string, p part, add func(facts.Entry) error) er
 	names, err := fs.Glob(fsys, pattern)
 	for i := 0; err == nil && i < len(names); i++ {
 		var text []byte
-		if text, err = fs.ReadFile(fsys, names[i]); err == nil {
+		text, err = fs.ReadFile(fsys, names[i])
+		if err == nil {
 			err = facts.Entries(path.Base(names[i]), p.of(text), add)
 		}
 	}
@@ -234,7 +235,8 @@ func (t *tables) addSign(e facts.Entry) (err error) {
 	if len(e.Fields) == 3 {
 		s.assignor = e.Fields[2].Text
 	}
-	if s.software, err = regexp.Compile(e.Fields[0].Text); err == nil {
+	s.software, err = regexp.Compile(e.Fields[0].Text)
+	if err == nil {
 		s.clientID, err = regexp.Compile(e.Fields[1].Text)
 	}
 	if err != nil {

@@ -168,7 +168,8 @@ func (t *tables) addRemedy(c *Cause, words []string, f facts.Field) error {
 		}
 	default:
 		var err error
-		if r.libraries, err = parseLibraries(words, f); err != nil {
+		r.libraries, err = parseLibraries(words, f)
+		if err != nil {
 			return err
 		}
 	}

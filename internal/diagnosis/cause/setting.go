@@ -199,7 +199,8 @@ func (s *settings) addDialect(e facts.Entry) (err error) {
 	}
 	for _, f := range e.Fields {
 		if f.Key == "libraries" {
-			if d.libraries, err = parseLibraries(strings.Fields(f.Text), f); err != nil {
+			d.libraries, err = parseLibraries(strings.Fields(f.Text), f)
+			if err != nil {
 				return err
 			}
 			continue

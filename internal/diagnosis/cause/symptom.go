@@ -93,7 +93,7 @@ func (p Phrase) Parts() (parts []string) {
 	rest, atEnd := strings.CutSuffix(string(p), "$")
 	for rest != "" {
 		n := 0
-		for n < len(rest) && rest[n] != '*' && !strings.HasPrefix(rest[n:], "%d") && !strings.HasPrefix(rest[n:], "%3d") && !strings.HasPrefix(rest[n:], "%w") {
+		for n < len(rest) && !startsWithWildcard(rest[n:]) {
 			n++
 		}
 		switch {
@@ -109,6 +109,13 @@ func (p Phrase) Parts() (parts []string) {
 		parts = append(parts, "$")
 	}
 	return parts
+}
+
+func startsWithWildcard(text string) bool {
+	if text[0] != '%' {
+		return text[0] == '*'
+	}
+	return strings.HasPrefix(text, "%d") || strings.HasPrefix(text, "%3d") || strings.HasPrefix(text, "%w")
 }
 
 // MatchesCase reports whether the case of the first part matters.

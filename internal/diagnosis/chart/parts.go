@@ -55,7 +55,8 @@ func (h *Data) Resolution() time.Duration {
 
 // Between returns the partitions in the samples that cover a time. Data with clients stays whole.
 func (h *Data) Between(from, to time.Time) *Data {
-	if len(h.Clients) > 0 || h.Step <= 0 || !from.Before(h.End) || !to.After(h.Start) {
+	overlaps := from.Before(h.End) && to.After(h.Start)
+	if len(h.Clients) > 0 || h.Step <= 0 || !overlaps {
 		return h
 	}
 	part := *h

@@ -182,7 +182,8 @@ func (r *Recorder) follow(u *model.Cursor, cluster int) {
 // track returns the track of a key with a number of lines, or nil if it has none.
 func (r *Recorder) track(in map[key]*track, k key, cluster, lines int) *track {
 	end := k.partition.End
-	if in[k] != nil || !end.Known() || r.isCut && end.At.Before(r.start) {
+	isStale := r.isCut && end.At.Before(r.start)
+	if in[k] != nil || !end.Known() || isStale {
 		return in[k]
 	}
 	if len(in) == maxTracks || k.nameBytes() > maxNames {

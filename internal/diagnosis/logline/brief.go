@@ -94,7 +94,7 @@ func (p *Problem) subject() string {
 	var parts []string
 	if m := recordAt().FindStringSubmatch(p.Record); m != nil {
 		parts = append(parts, m[1]+"/"+m[2]+"@"+m[3])
-	} else if m := partitionAt().FindStringSubmatch(p.quote); m != nil && p.Count == 1 && len(p.Topics) == 1 && m[1] == p.Topics[0] {
+	} else if m := partitionAt().FindStringSubmatch(p.quote); m != nil && p.isOnceAbout(m[1]) {
 		parts = append(parts, "partition "+m[1]+"/"+m[2])
 	} else if p.Topics != nil {
 		parts = append(parts, named("topic", p.Topics))
@@ -103,6 +103,11 @@ func (p *Problem) subject() string {
 		parts = append(parts, named("group", p.Groups))
 	}
 	return strings.Join(parts, ", ")
+}
+
+// isOnceAbout reports whether a problem has one entry, which names no other topic.
+func (p *Problem) isOnceAbout(topic string) bool {
+	return p.Count == 1 && len(p.Topics) == 1 && p.Topics[0] == topic
 }
 
 func named(kind string, names []string) string {
@@ -116,7 +121,8 @@ func named(kind string, names []string) string {
 func (p *Problem) times() (all []string) {
 	if n := len(p.Episodes); n > 0 {
 		last := p.Episodes[n-1]
-		if all = append(all, last.String()); n > 1 {
+		all = append(all, last.String())
+		if n > 1 {
 			all[0] += " That is the last of " + prose.Count(n, "outage") + "."
 		}
 		if last.To == "" || p.State != finding.Over {

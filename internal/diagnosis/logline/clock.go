@@ -25,13 +25,20 @@ const (
 	unixTime
 )
 
+// The units of the times in logs. Some logs have only whole seconds.
+const (
+	millisecond = time.Millisecond
+	wholeSecond = time.Second
+	wholeDay    = 24 * time.Hour
+)
+
 // since returns the time from an earlier moment to m, and whether the log shows it.
 func (m moment) since(earlier moment) (time.Duration, bool) {
 	d := m.at - earlier.at
-	if m.clock == timeOfDay && d < -12*time.Hour { // midnight has passed
-		d += 24 * time.Hour
-	} else if m.clock == timeOfDay && d > 12*time.Hour && m.order < earlier.order {
-		d -= 24 * time.Hour
+	if m.clock == timeOfDay && d < -wholeDay/2 { // midnight has passed
+		d += wholeDay
+	} else if m.clock == timeOfDay && d > wholeDay/2 && m.order < earlier.order {
+		d -= wholeDay
 	}
 	return d, m.clock != noClock && m.clock == earlier.clock
 }
@@ -102,19 +109,20 @@ func momentOf(line []byte, order int) moment {
 	}
 	line = line[:min(len(line), near)]
 	if fits(line, "%0|0000000000.000") {
-		return moment{order, time.Duration(valueOf(line[3:13]))*time.Second + fraction(line[13:]), unixTime}
+		return moment{order, time.Duration(valueOf(line[3:13]))*wholeSecond + fraction(line[13:]), unixTime}
 	}
 	for i := 0; ; i++ {
 		n := bytes.IndexByte(line[i:], ':')
 		if n < 0 {
 			return moment{order: order}
 		}
-		if i += n; i < 2 || !fits(line[i-2:], "00:00:00") {
+		i += n
+		if i < 2 || !fits(line[i-2:], "00:00:00") {
 			continue
 		}
 		t := line[i-2:]
 		seconds := 3600*valueOf(t[:2]) + 60*valueOf(t[3:5]) + valueOf(t[6:8])
-		m := moment{order, time.Duration(seconds)*time.Second + fraction(t[8:]), timeOfDay}
+		m := moment{order, time.Duration(seconds)*wholeSecond + fraction(t[8:]), timeOfDay}
 		if date := line[max(0, i-13):]; fits(date, "0000-00-00") || fits(date, "0000/00/00") {
 			day := time.Date(valueOf(date[:4]), time.Month(valueOf(date[5:7])), valueOf(date[8:10]), 0, 0, 0, 0, time.UTC)
 			m.at, m.clock = m.at+time.Duration(day.UnixNano()), dateAndTime
@@ -154,7 +162,10 @@ func spelledDate(text []byte) (date time.Time, ok bool) {
 // fits reports whether a text begins with a form, in which 0 stands for any digit.
 func fits(text []byte, form string) bool {
 	for i, c := range []byte(form) {
-		if i >= len(text) || text[i] != c && (c != '0' || !isDigit(text[i])) {
+		if i >= len(text) {
+			return false
+		}
+		if matches := text[i] == c || c == '0' && isDigit(text[i]); !matches {
 			return false
 		}
 	}
@@ -172,7 +183,7 @@ func valueOf(digits []byte) (n int) {
 // fraction returns the milliseconds that follow the seconds of a time.
 func fraction(text []byte) time.Duration {
 	if fits(text, ".000") || fits(text, ",000") {
-		return time.Duration(valueOf(text[1:4])) * time.Millisecond
+		return time.Duration(valueOf(text[1:4])) * millisecond
 	}
 	return 0
 }
@@ -193,8 +204,9 @@ func (r *rhythm) add(m moment) {
 		r.began, r.ended, r.burst = m, m, m
 	}
 	pause, ok := m.since(r.ended)
-	if r.ended = m; !ok || pause < 0 {
-		pause = time.Second // so that entries without times count by their number
+	r.ended = m
+	if !ok || pause < 0 {
+		pause = wholeSecond // so that entries without times count by their number
 	}
 	if m.order != r.began.order {
 		r.busy += min(pause, burstGap)
@@ -211,8 +223,8 @@ func (r *rhythm) add(m moment) {
 // interval returns the time after which the problem recurs, or 0 if that varies.
 func (r *rhythm) interval() time.Duration {
 	// Times in whole seconds differ by one.
-	if r.intervals < 2 || r.most-r.least > max(time.Second, r.least/10) {
+	if r.intervals < 2 || r.most-r.least > max(wholeSecond, r.least/10) {
 		return 0
 	}
-	return ((r.least + r.most) / 2).Round(time.Second)
+	return ((r.least + r.most) / 2).Round(wholeSecond)
 }

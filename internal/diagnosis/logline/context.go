@@ -29,12 +29,20 @@ func isHedged(lower []byte, start, end int) bool {
 			before = before[i+len(stop):]
 		}
 	}
-	// A question mark within a word belongs to a URL.
-	if i := bytes.IndexAny(after, `.,:;()"?`); i >= 0 && after[i] == '?' && (i+1 == len(after) || !isWord(after[i+1])) {
+	if isQuestion(after) {
 		return true
 	}
 	// The text of a wildcard is not a part of the statement.
 	return containsAny(lower[start-len(before):min(end, start+reach)], hedges[:]...)
+}
+
+// isQuestion reports whether the first clause of a text ends with a question mark. One within a word belongs to a URL.
+func isQuestion(text []byte) bool {
+	i := bytes.IndexAny(text, `.,:;()"?`)
+	if i < 0 || text[i] != '?' {
+		return false
+	}
+	return i+1 == len(text) || !isWord(text[i+1])
 }
 
 // refine replaces the symptom of a clue if another phrase in its entry selects a more exact one.

@@ -107,9 +107,12 @@ func (e *entry) continuesWith(text []byte, indented bool) bool {
 		return true
 	case hasPrefix(text, "Traceback ("):
 		// Python prints an uncaught exception after any line, which must not hide it.
-		isOther := e.level == info || e.level == debug || e.level == warning && len(e.clues) > 0
-		return e.lines == 1 && (!isOther || e.announces) || e.traceback
-	case e.announces && isException(text), isLink(text), e.traceback && (indented || levelOf(text) == noLevel):
+		isOther := e.isChatter() || e.level == warning && len(e.clues) > 0
+		isOwn := e.lines == 1 && (!isOther || e.announces)
+		return isOwn || e.traceback
+	case e.announces && isException(text), isLink(text):
+		return true
+	case e.traceback && (indented || levelOf(text) == noLevel):
 		return true
 	case e.lines > 1:
 		return false
@@ -118,6 +121,9 @@ func (e *entry) continuesWith(text []byte, indented bool) bool {
 	}
 	return isException(text) && e.level != noLevel && !hasPrefix(text, "Exception in thread")
 }
+
+// isChatter reports whether the level of an entry is INFO or DEBUG.
+func (e *entry) isChatter() bool { return e.level == info || e.level == debug }
 
 // ignores reports whether a trimmed line belongs to a suppressed exception, and the entry has a cause without it.
 // Such an exception arises in the cleanup after the main one.
@@ -136,13 +142,14 @@ func (e *entry) add(text []byte, lvl level, at Position) {
 	}
 	e.lines++
 	e.announces = bytes.HasSuffix(text, []byte(":"))
-	if len(e.record) == 0 && (e.level >= warning || e.exception) && !isFrame(text) && containsAny(text, "offset", "@") {
+	lacksRecord := len(e.record) == 0 && (e.level >= warning || e.exception)
+	if lacksRecord && !isFrame(text) && containsAny(text, "offset", "@") {
 		e.record = append(e.record, text[:min(len(text), maxHead)]...)
 	}
 	switch {
 	case e.lines == 1, hasPrefix(text, "Caused by"), hasPrefix(text, "---> "), isException(text):
 		e.setReason(text)
-	case e.lines == 2 && e.exception && !e.traceback && !isFrame(text) && bytes.IndexByte(e.reason, ' ') < 0:
+	case e.awaitsMessage() && !e.traceback && !isFrame(text):
 		e.setReason(slices.Concat(e.reason, []byte(" "), text))
 	}
 	switch {
@@ -151,6 +158,11 @@ func (e *entry) add(text []byte, lvl level, at Position) {
 	case isException(text):
 		e.traceback, e.exception = false, true
 	}
+}
+
+// awaitsMessage reports whether an entry is at its second line, and the first one has only the class of an exception.
+func (e *entry) awaitsMessage() bool {
+	return e.lines == 2 && e.exception && bytes.IndexByte(e.reason, ' ') < 0
 }
 
 // addFrame notes whether the exception arose in a client library, given the phrases in a frame.
@@ -257,21 +269,26 @@ func (p *pattern) isBetter(o *pattern) bool {
 	switch {
 	case a.Rank != b.Rank:
 		return a.Rank > b.Rank
-	case a.Cause == b.Cause && a.Error == b.Error && a.Doubt == b.Doubt && a.HasMeaning() != b.HasMeaning():
+	case haveSameCause(a, b) && a.Doubt == b.Doubt && a.HasMeaning() != b.HasMeaning():
 		return a.HasMeaning()
 	}
 	return p.order < o.order
 }
 
+func haveSameCause(a, b *cause.Symptom) bool { return a.Cause == b.Cause && a.Error == b.Error }
+
 // explainNumbers adds a clue for a line without a known phrase, if it reports a failure and
 // has an error code or an impossible size.
 func (l *Log) explainNumbers(text []byte) {
 	// A user who selects a line at the level DEBUG asks about the error code in it.
-	isSkipped := l.entry.level == info || l.entry.level == debug && (l.report.Entries >= fewEntries || !l.entry.kafka)
-	if !isNumber(text) && (isSkipped || !slices.ContainsFunc(text, isDigit) || !reportsFailure(l.lower)) {
+	isSelected := l.report.Entries < fewEntries && l.entry.kafka
+	isSkipped := l.entry.level == info || l.entry.level == debug && !isSelected
+	mayHaveCode := !isSkipped && slices.ContainsFunc(text, isDigit) && reportsFailure(l.lower)
+	if !mayHaveCode && !isNumber(text) {
 		return
 	}
-	if l.numbers = appendNumbers(l.numbers[:0], l.lower); len(l.numbers) == 0 {
+	l.numbers = appendNumbers(l.numbers[:0], l.lower)
+	if len(l.numbers) == 0 {
 		return
 	}
 	shown := masked(text)
@@ -322,11 +339,12 @@ func (e *entry) keep(h *hit, text []byte, d detail) {
 	}
 	// A deeper exception can select one of the situations of the same cause.
 	e.clues = slices.DeleteFunc(e.clues, func(c clue) bool {
-		isSame := c.symptom.Cause == s.Cause && c.symptom.Error == s.Error
-		return isSame && s.HasMeaning() && !c.symptom.HasMeaning() && s.Rank >= min(c.symptom.Rank, cause.Generic) && c.detail.text == ""
+		lacksMeaning := !c.symptom.HasMeaning() && c.detail.text == ""
+		isSelective := s.HasMeaning() && s.Rank >= min(c.symptom.Rank, cause.Generic)
+		return haveSameCause(c.symptom, s) && lacksMeaning && isSelective
 	})
 	if len(e.clues) == maxClues || slices.ContainsFunc(e.clues, func(c clue) bool {
-		return c.symptom.Rank > s.Rank || c.symptom.Cause == s.Cause && c.symptom.Error == s.Error
+		return c.symptom.Rank > s.Rank || haveSameCause(c.symptom, s)
 	}) {
 		return
 	}
@@ -380,7 +398,7 @@ func (l *Log) endEntry() {
 	if e.from != nil {
 		l.libraries[e.from.symptom.From]++
 	}
-	if e.level != info && e.level != debug || e.exception {
+	if !e.isChatter() || e.exception {
 		l.report.Notable++
 	}
 	now := event{momentOf(e.head, l.report.Entries), e.at.Line}
@@ -397,6 +415,8 @@ func (l *Log) endEntry() {
 	}
 	l.history.noteActivity(e, now)
 	l.noteUnknown(now)
-	*e = entry{platforms: e.platforms[:0], record: e.record[:0], raw: e.raw, head: e.head, first: e.first, reason: e.reason, clues: e.clues[:0], codes: e.codes[:0],
-		refinements: e.refinements[:0]}
+	*e = entry{
+		platforms: e.platforms[:0], record: e.record[:0], clues: e.clues[:0], codes: e.codes[:0], refinements: e.refinements[:0],
+		raw: e.raw, head: e.head, first: e.first, reason: e.reason,
+	}
 }

@@ -45,8 +45,9 @@ func (e *episode) isLong() bool {
 }
 
 func (e *episode) cause() string {
-	switch isBack := e.back.exists(); {
-	case e.isOrderly && (isBack || !e.hitsClient && !e.isLong()):
+	isBack, isUnnoticed := e.back.exists(), !e.hitsClient && !e.isLong()
+	switch {
+	case e.isOrderly && (isBack || isUnnoticed):
 		return brokerRestart
 	case isBack:
 		return brokerAway
@@ -106,7 +107,8 @@ func (e *episode) add(o *episode) {
 	backs := slices.DeleteFunc([]event{e.back, o.back}, func(b event) bool {
 		return !b.exists() || !e.last.isWithin(b.moment, burstGap, 0)
 	})
-	if e.back = (event{}); len(backs) > 0 {
+	e.back = event{}
+	if len(backs) > 0 {
 		e.back = slices.MinFunc(backs, func(a, b event) int { return a.compare(b.moment) })
 	}
 	e.addr, e.isCertain, e.hitsClient = cmp.Or(e.addr, o.addr), e.isCertain || o.isCertain, e.hitsClient || o.hitsClient
@@ -126,7 +128,8 @@ func (l *Log) isUnreachable(t *tally, s *spell) bool {
 // A proxy or a published port of a container does that while its broker is away.
 func (l *Log) closesAll(t *tally, s *spell, all []*tally) bool {
 	isStorm := t.cause == connectionClosed && s.count > few && s.level >= warning
-	if !isStorm || s.isNode || !s.reached().exists() || !s.proofs[works].exists() {
+	hasWorked := isStorm && s.reached().exists() && s.proofs[works].exists()
+	if !hasWorked || s.isNode {
 		return false
 	}
 	if next := s.history.next(s.began.moment, s.ofBroker(works)...); next.exists() && next.compare(s.ended.moment) < 0 {
@@ -140,7 +143,8 @@ func (l *Log) closesAll(t *tally, s *spell, all []*tally) bool {
 
 // episodeOf returns the episode that a spell suggests, or nil. It has no proof if the broker may never have worked.
 func (l *Log) episodeOf(t *tally, s *spell, all []*tally) *episode {
-	isStated := s.isNode && s.hasID() && (t.cause == brokerRestart || t.cause == brokerDown)
+	isOutage := t.cause == brokerRestart || t.cause == brokerDown
+	isStated := s.isNode && s.hasID() && isOutage
 	if !isStated && !l.isUnreachable(t, s) && !l.closesAll(t, s, all) {
 		return nil
 	}
@@ -152,10 +156,11 @@ func (l *Log) episodeOf(t *tally, s *spell, all []*tally) *episode {
 	if isStated {
 		e.proof, e.isOrderly = s.began, t.cause == brokerRestart
 	}
-	if e.isOrderly && e.back.exists() && e.back.isWithin(e.from.moment, time.Second, 0) {
+	if e.isOrderly && e.back.exists() && e.back.isWithin(e.from.moment, wholeSecond, 0) {
 		return nil // a node that starts replays earlier restarts
 	}
-	if e.isCertain = e.proof.exists(); !e.isCertain && t.doubt != notKafka && !s.mayHaveNewAddress() {
+	e.isCertain = e.proof.exists()
+	if !e.isCertain && t.doubt != notKafka && !s.mayHaveNewAddress() {
 		e.proof = s.proofs[works]
 		// A connection to a wrong address can time out long after the metadata has arrived.
 		if weak := s.proofs[responds]; !s.began.isWithin(weak.moment, spellGap, manyEntries) {
@@ -165,7 +170,8 @@ func (l *Log) episodeOf(t *tally, s *spell, all []*tally) *episode {
 	if (s.wentOn.exists() || s.followsSurvival()) && t.doubt != notKafka {
 		e.proof = cmp.Or(e.proof, s.history.active[s.writer].first)
 	}
-	if !isStated && s.isNode && e.resumed.exists() && e.resumed.isWithin(e.last.moment, aftermath, manyEntries) {
+	resumesSoon := e.resumed.exists() && e.resumed.isWithin(e.last.moment, aftermath, manyEntries)
+	if !isStated && s.isNode && resumesSoon {
 		e.proof = event{} // nodes wait for each other while they start
 	}
 	if len(s.history.brokers) == 1 && !s.isNode { // with which else would the client work?
@@ -176,7 +182,8 @@ func (l *Log) episodeOf(t *tally, s *spell, all []*tally) *episode {
 
 // mayHaveNewAddress reports whether a spell can be of another run of its program, with other bootstrap servers.
 func (s *spell) mayHaveNewAddress() bool {
-	return s.brokerID() == "" && (s.node == bootstrap || s.addr != "" && len(s.history.ids) > 0)
+	isStranger := s.addr != "" && len(s.history.ids) > 0
+	return s.brokerID() == "" && (s.node == bootstrap || isStranger)
 }
 
 // brokerID returns the id of the broker of a spell, or "".
@@ -269,7 +276,9 @@ func (l *Log) episodeFor(st *story, t *tally, s *spell) *episode {
 		return nil
 	case l.isUnreachable(t, s):
 		return st.around(s, s.brokerID(), lateLine)
-	case c.Outage && s.isRare(), t.isGuess && s.isRare() && st.interrupts(s):
+	case c.Outage && s.isRare():
+		return st.around(s, "", aftermath)
+	case t.isGuess && s.isRare() && st.interrupts(s):
 		return st.around(s, "", aftermath)
 	case c.Outage:
 		return st.around(s, "", settled)
@@ -280,11 +289,17 @@ func (l *Log) episodeFor(st *story, t *tally, s *spell) *episode {
 		}
 	}
 	// Brokers that start do not know all topics yet, and those that stop close connections at any step.
-	isGeneral := c.Transient || !s.isNode && (s.rank == cause.Vague || c.Instead[cause.Worked] != "")
-	if !s.isRare() || !isGeneral && (s.level == failure || !l.leadsTo(brokerDown, t.cause)) {
+	isUnspecific := s.rank == cause.Vague || c.Instead[cause.Worked] != ""
+	isGeneral := c.Transient || !s.isNode && isUnspecific
+	mayFollow := isGeneral || s.level != failure && l.leadsTo(brokerDown, t.cause)
+	if !s.isRare() || !mayFollow {
 		return nil
 	}
-	if e := st.around(s, "", lateLine); e != nil && e.back.exists() && (c.Transient || e.isOrderly) {
+	e := st.around(s, "", lateLine)
+	if e == nil || !e.back.exists() {
+		return nil
+	}
+	if c.Transient || e.isOrderly {
 		return e
 	}
 	return nil

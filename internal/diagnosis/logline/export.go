@@ -85,7 +85,8 @@ func (l *Log) readReversed(r io.Reader) error {
 			next++
 			l.report.Lines++
 		}
-		if l.addRows(rows); isLast || err != nil {
+		l.addRows(rows)
+		if isLast || err != nil {
 			return err
 		}
 	}
@@ -111,7 +112,8 @@ func tableOf(text []byte) (t table, ok bool) {
 			})
 		}
 		t.time, t.level = column("timestamp", "time", "date", "datetime"), column("level", "status", "severity", "loglevel")
-		if t.message = column("message", "msg", "content", "log", "line", "raw"); t.time >= 0 && t.message >= 0 {
+		t.message = column("message", "msg", "content", "log", "line", "raw")
+		if t.time >= 0 && t.message >= 0 {
 			return t, true
 		}
 	}
@@ -161,18 +163,21 @@ func (l *Log) readTable(t table, r io.Reader) error {
 	for isHeader := true; ; isHeader = false {
 		fields, err := in.Read()
 		if err != nil {
-			if l.addRows(rows); errors.Is(err, io.EOF) {
+			l.addRows(rows)
+			if errors.Is(err, io.EOF) {
 				return nil
 			}
 			return err
 		}
 		first, _ := in.FieldPos(0)
 		last, _ := in.FieldPos(len(fields) - 1)
-		if l.report.Lines = before + last + strings.Count(fields[len(fields)-1], "\n"); isHeader {
+		l.report.Lines = before + last + strings.Count(fields[len(fields)-1], "\n")
+		if isHeader {
 			continue
 		}
 		rows = append(rows, row{first, t.text(fields)})
-		if size += len(rows[len(rows)-1].text); size > maxExport {
+		size += len(rows[len(rows)-1].text)
+		if size > maxExport {
 			l.addRows(rows)
 			rows, size = nil, 0
 		}

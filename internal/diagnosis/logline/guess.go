@@ -35,8 +35,10 @@ func (l *Log) addGuesses(r *Report, all []*tally) []*tally {
 		}
 		text := summary(u.line)
 		// A line of indented JSON can have only the level.
-		isListed := (u.isError || u.isWarning && u.isKafka && r.IsShort()) && strings.Trim(text, `",`) != ""
-		if isListed && !u.hasPhrase && !slices.ContainsFunc(all, func(o *tally) bool { return o.began == u.began && o.exception == text }) {
+		isNotable := u.isError || u.isKafkaWarning() && r.IsShort()
+		isListed := isNotable && !u.hasPhrase && strings.Trim(text, `",`) != ""
+		isExplained := func(o *tally) bool { return o.began == u.began && o.exception == text }
+		if isListed && !slices.ContainsFunc(all, isExplained) {
 			r.Unknown = append(r.Unknown, Unknown{text, u.count, u.first, u.time, u.fatalEnd() != nil})
 			r.Unexplained += u.count
 		}
@@ -50,7 +52,8 @@ func (l *Log) addGuesses(r *Report, all []*tally) []*tally {
 func (l *Log) replaces(guess, t *tally) bool {
 	c, _ := l.causes.ByID(t.cause)
 	isSame := t.began == guess.began && t.ended == guess.ended && t.count == guess.count
-	return isSame && guess.doubt == byActivity && t.doubt == onlyFailed && slices.Contains(c.Follows, guess.cause)
+	isBetter := guess.doubt == byActivity && t.doubt == onlyFailed
+	return isSame && isBetter && slices.Contains(c.Follows, guess.cause)
 }
 
 // guess returns the probable problem of a failure, or nil. The rules are in the order of their reliability.
@@ -93,7 +96,8 @@ func (l *Log) guess(u *unknown) *tally {
 var isFault = lazy.Compile(`NullPointerException|NullReferenceException|OutOfBoundsException|NoSuchElementException|AssertionError|` +
 	`\b(?:Attribute|Key|Index|UnboundLocal|Name)Error|Cannot read propert|Cannot destructure|is not iterable`)
 
-var statesFailure = lazy.Compile(`(?i)\b(?:warn|err|fail|invalid|unexpected|unknown|illegal|unsupported|unable|cannot|can't|couldn't|not |no |must |missing|denied|refused|exceed|timed out|too )|error|exception`)
+var statesFailure = lazy.Compile(`(?i)\b(?:warn|err|fail|invalid|unexpected|unknown|illegal|unsupported|unable|cannot` +
+	`|can't|couldn't|not |no |must |missing|denied|refused|exceed|timed out|too )|error|exception`)
 
 // causeOf returns the id of the cause of a symptom, or "" for an error without one.
 func (l *Log) causeOf(s *cause.Symptom) string {
@@ -113,8 +117,9 @@ func (l *Log) completion(u *unknown) (found *cause.Symptom) {
 	for p, start := range l.index.starts(line, max(0, len(line)-2*cause.MaxGap)) {
 		s := p.symptom
 		n, total, inWord := p.matchToEnd(line[start:])
-		isCut := inWord || isMarked || n >= long && u.isKafka // a whole line can be the beginning of another one
-		if n < most || !isCut || isMark(s) || s.Rank == cause.Vague || l.causeOf(s) == "" || s.Rank == cause.Generic && !u.isKafka {
+		isDivided := inWord || isMarked
+		isCut := isDivided || n >= long && u.isKafka // a whole line can be the beginning of another one
+		if n < most || !isCut || !l.isDistinct(s, u) {
 			continue
 		}
 		if found == nil || n > most {
@@ -129,6 +134,12 @@ func (l *Log) completion(u *unknown) (found *cause.Symptom) {
 	return &cause.Symptom{Cause: l.causeOf(found)}
 }
 
+// isDistinct reports whether a symptom is specific enough to name the cause of an unknown line.
+func (l *Log) isDistinct(s *cause.Symptom, u *unknown) bool {
+	isWeak := s.Rank == cause.Vague || s.Rank == cause.Generic && !u.isKafka
+	return !isWeak && !isMark(s) && l.causeOf(s) != ""
+}
+
 // matchToEnd returns how many literal bytes of a pattern match a text that ends inside one of its literal
 // parts, or 0, and how many the pattern has. inWord reports whether the end divides a word.
 func (p *pattern) matchToEnd(rest []byte) (n, total int, inWord bool) {
@@ -138,7 +149,8 @@ func (p *pattern) matchToEnd(rest []byte) (n, total int, inWord bool) {
 		}
 	}
 	for i, part := range p.parts {
-		if !isWildcard(part) && len(rest) > 0 && len(rest) < len(part) && part[:len(rest)] == string(rest) {
+		endsInside := len(rest) > 0 && len(rest) < len(part)
+		if endsInside && !isWildcard(part) && part[:len(rest)] == string(rest) {
 			return n + len(rest), total, isWord(part[len(rest)-1]) && isWord(part[len(rest)])
 		}
 		length := p.length(i, rest)
@@ -148,7 +160,8 @@ func (p *pattern) matchToEnd(rest []byte) (n, total int, inWord bool) {
 		if length < 0 {
 			break
 		}
-		if rest = rest[length:]; !isWildcard(part) {
+		rest = rest[length:]
+		if !isWildcard(part) {
 			n += length
 		}
 	}

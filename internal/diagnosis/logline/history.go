@@ -61,7 +61,8 @@ func newHistory(file string) *history {
 
 // pass notes the time of an entry.
 func (h *history) pass(e *entry, now moment) {
-	if e.kafka && e.level <= info && !e.exception && len(e.clues) == 0 {
+	isClean := !e.exception && len(e.clues) == 0
+	if e.kafka && e.level <= info && isClean {
 		h.firstRoutine, h.lastRoutine = cmp.Or(h.firstRoutine, now), now
 	}
 	if now.clock != noClock && now.compare(h.end) > 0 {
@@ -74,7 +75,8 @@ func (h *history) note(e *entry, p party, now event) {
 	h.noteSuccess(e, p, now)
 	h.noteRun(e, p, now)
 	if p.hasID() && len(h.brokers)+len(h.ids) < maxPeers {
-		if h.brokers[p.node] = true; p.addr != "" {
+		h.brokers[p.node] = true
+		if p.addr != "" {
 			h.ids[p.addr] = p.node
 		}
 	}
@@ -96,7 +98,7 @@ func (h *history) note(e *entry, p party, now event) {
 func (h *history) noteSetting(text []byte) {
 	const longest = 9 // digits
 	if value, ok := bytes.CutPrefix(text, []byte("transaction.timeout.ms = ")); ok && digits(value) <= longest {
-		h.dumped = time.Duration(valueOf(value[:digits(value)])) * time.Millisecond
+		h.dumped = time.Duration(valueOf(value[:digits(value)])) * millisecond
 	} else if id, ok := bytes.CutPrefix(text, []byte("transactional.id = ")); ok && string(id) != "null" {
 		h.timeout = h.dumped
 	} else if list, ok := bytes.CutPrefix(text, []byte("bootstrap.servers = ")); ok {
@@ -138,7 +140,8 @@ func (l *Log) revise(c *clue, p party, now event) {
 	start := h.started[p.client]
 	age, ok := now.since(start.moment)
 	const started = "the producer started %v earlier, in line %d, and the timeout of its transactions is %v"
-	switch age = age.Round(time.Second); {
+	age = age.Round(wholeSecond)
+	switch {
 	case !ok || h.timeout == 0:
 	case age < h.timeout:
 		replace(cause.BeforeTimeout, "", started, age, start.line, h.timeout)
@@ -195,7 +198,8 @@ const (
 const few, brief = 8, 8 * time.Second
 
 func (t *tally) isRare() bool {
-	return t.count <= few || t.began.clock != noClock && t.busy <= brief || t.always((*spell).isAtStart)
+	isBrief := t.began.clock != noClock && t.busy <= brief
+	return t.count <= few || isBrief || t.always((*spell).isAtStart)
 }
 
 // isConnectedLater reports whether the client of a spell first worked after it.
@@ -213,7 +217,8 @@ func (s *spell) isConnectedLater() bool {
 // isAtStart reports whether a spell is short, and a success of its writer follows soon.
 func (s *spell) isAtStart() bool {
 	next := s.history.next(s.began.moment, s.own(responds))
-	return s.isRare() && s.relapses < mostRelapses && next.exists() && next.isWithin(s.ended.moment, aftermath, maxExcerpt)
+	worksSoon := next.exists() && next.isWithin(s.ended.moment, aftermath, maxExcerpt)
+	return s.isRare() && s.relapses < mostRelapses && worksSoon
 }
 
 // isStartWarning reports whether a problem has only a few warnings at each start, which name no client. The first
@@ -221,7 +226,10 @@ func (s *spell) isAtStart() bool {
 func (t *tally) isStartWarning() bool {
 	first := t.spells[0]
 	isAlike := func(s *spell) bool {
-		return s.client == "" && s.count <= few && (s.history.firstWork.order > s.ended.order || s.isAtStart())
+		if s.client != "" || s.count > few {
+			return false
+		}
+		return s.history.firstWork.order > s.ended.order || s.isAtStart()
 	}
 	return t.level == warning && first.history.firstWork.order > first.ended.order && t.always(isAlike)
 }
@@ -230,11 +238,12 @@ func (t *tally) isStartWarning() bool {
 func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 	c, _ := l.causes.ByID(t.cause)
 	isWhole := r.Entries > maxExcerpt
-	isOfStop := func(o *tally) bool { return !o.isRunning && o.always((*spell).isRare) && !r.IsShort() && o.fitsStop() }
+	isOfStop := func(o *tally) bool { return !r.IsShort() && o.isOfStop() }
 	hasEffect := func(o *tally) bool {
 		// A client that still had the problem at a stop would have repeated it until then.
 		isUnrelated := isOfStop(o) && !o.began.isWithin(t.ended, brief, maxExcerpt)
-		return !o.routine && o != t && !isUnrelated && l.explains(t, o)
+		isOther := !o.routine && o != t
+		return isOther && !isUnrelated && l.explains(t, o)
 	}
 	switch {
 	case t.routine && isWhole:
@@ -249,7 +258,7 @@ func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 		return onlyBriefly
 	case isOfStop(t):
 		return onlyAtStop
-	case t.always((*spell).isConnectedLater) && t.level < failure && l.leadsTo(t.cause, "no-broker") && !t.isElsewhere():
+	case l.precedesConnection(t):
 		return onlyAtStart
 	case isWhole && t.isStartWarning() && !slices.ContainsFunc(all, hasEffect):
 		return onlyAtStart
@@ -259,12 +268,23 @@ func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 	return onlyBriefly
 }
 
+// isOfStop reports whether a problem has only a few entries, and only while its program stops.
+func (t *tally) isOfStop() bool { return !t.isRunning && t.always((*spell).isRare) && t.fitsStop() }
+
+// precedesConnection reports whether a problem keeps a client from its brokers, but only before that connects.
+func (l *Log) precedesConnection(t *tally) bool {
+	isCandidate := t.level < failure && !t.isElsewhere()
+	return isCandidate && t.always((*spell).isConnectedLater) && l.leadsTo(t.cause, "no-broker")
+}
+
 // isCutShort reports whether a whole log ends during a few retries of a problem that can pass by itself.
 func (l *Log) isCutShort(t *tally, r *Report) bool {
 	c, _ := l.causes.ByID(t.cause)
 	length, isTimed := t.ended.since(t.began)
 	hasRoutine := t.history.firstRoutine.exists() && t.began.order > fewEntries
-	return c.Transient && !t.isFinal && isTimed && length <= brief && hasRoutine && r.Entries-t.ended.order < fewEntries
+	canPass := c.Transient && !t.isFinal
+	isBriefAtEnd := isTimed && length <= brief && r.Entries-t.ended.order < fewEntries
+	return canPass && isBriefAtEnd && hasRoutine
 }
 
 // fitsStop reports whether an orderly stop can cause the entries of a problem. A message with an exact

@@ -123,7 +123,9 @@ func errorSymptoms(c *catalog.Catalog) (all []cause.Symptom) {
 	for _, e := range c.ClientErrors() {
 		s := cause.Symptom{Error: e.Name, Rank: cause.Broad}
 		dotNet := "Local_" + strings.ReplaceAll(e.Name, "_", "") + "$"
-		for _, text := range []string{"Local: " + e.Text, "ERR_" + e.Name + "$", "code=" + e.Name + "$", "KafkaError." + e.Name + "$", "Local" + e.Name + "$", dotNet} {
+		for _, text := range []string{
+			"Local: " + e.Text, "ERR_" + e.Name + "$", "code=" + e.Name + "$", "KafkaError." + e.Name + "$", "Local" + e.Name + "$", dotNet,
+		} {
 			s.Phrases = append(s.Phrases, cause.Phrase(text))
 		}
 		all = append(all, s)
@@ -254,7 +256,8 @@ func (p *pattern) match(lower []byte, start int) (hit, bool) {
 	wildcards := 0
 	for i := 1; i < len(p.parts); i++ {
 		// A wildcard between spaces can be left out with one of them.
-		if p.parts[i] == "*" && i+1 < len(p.parts) && lower[h.end-1] == ' ' && hasPrefix(lower[h.end-1:], p.parts[i+1]) {
+		isInner := p.parts[i] == "*" && i+1 < len(p.parts)
+		if isInner && lower[h.end-1] == ' ' && hasPrefix(lower[h.end-1:], p.parts[i+1]) {
 			h.end, wildcards = h.end-1, wildcards+1
 			continue
 		}
@@ -262,7 +265,8 @@ func (p *pattern) match(lower []byte, start int) (hit, bool) {
 		if n < 0 {
 			return h, false
 		}
-		if part := p.parts[i]; (part == "*" || part == "%d" || part == "%w") && wildcards < len(h.wild) {
+		isCaptured := p.parts[i] == "*" || p.parts[i] == "%d" || p.parts[i] == "%w"
+		if isCaptured && wildcards < len(h.wild) {
 			h.wild[wildcards] = [2]int{h.end, h.end + n}
 			wildcards++
 		}
@@ -300,9 +304,13 @@ func (p *pattern) length(i int, rest []byte) int {
 func (h hit) within(hits []hit) bool {
 	return slices.ContainsFunc(hits, func(o hit) bool {
 		end := o.start + len(o.parts[0])
-		return (!isMark(o.symptom) || o.symptom.Normal) && o.start <= h.start && h.end <= end && h.end-h.start < end-o.start
+		isInside := o.start <= h.start && h.end <= end && h.end-h.start < end-o.start
+		return isInside && o.claimsText()
 	})
 }
+
+// claimsText reports whether a hit displaces others in the same place. Of the marks, only those of normal lines do.
+func (h hit) claimsText() bool { return !isMark(h.symptom) || h.symptom.Normal }
 
 // isMark reports whether the phrases of a symptom only show the origin of a line, and no problem.
 func isMark(s *cause.Symptom) bool {
@@ -313,9 +321,11 @@ func hasPrefix(b []byte, prefix string) bool {
 	return len(b) >= len(prefix) && string(b[:len(prefix)]) == prefix
 }
 
-func isDigit(c byte) bool { return c >= '0' && c <= '9' }
-func isUpper(c byte) bool { return c >= 'A' && c <= 'Z' }
-func isWord(c byte) bool  { return isDigit(c) || isUpper(c) || c >= 'a' && c <= 'z' || c == '_' }
+func isDigit(c byte) bool  { return c >= '0' && c <= '9' }
+func isUpper(c byte) bool  { return c >= 'A' && c <= 'Z' }
+func isLower(c byte) bool  { return c >= 'a' && c <= 'z' }
+func isLetter(c byte) bool { return isUpper(c) || isLower(c) }
+func isWord(c byte) bool   { return isDigit(c) || isLetter(c) || c == '_' }
 
 // digits returns the number of digits with which b begins.
 func digits(b []byte) (n int) {

@@ -35,15 +35,18 @@ func (k Kind) CanQuote() bool { return k != SourceCode && k != OwnOutput }
 var (
 	ownOutput   = lazy.Compile(`"(?:remedy|findings)": ?["\[]|(?m)^(?:error|warning|notice): .*  \[[a-z-]+\]\n  (?:Why|Cause) `)
 	jsonMessage = lazy.Compile(`(?i)"[@_]?(?:message|msg|log|line|event|body|text|textPayload|m|mt)": ?"`)
-	jsonOrigin  = lazy.Compile(`(?i)"[\w.@]*(?:level|severity|logger|loggerName|logger_name|stream|priority|thread|caller|levelname)": ?|"@(?:timestamp|t)"`)
+	jsonOrigin  = lazy.Compile(`(?i)"[\w.@]*(?:level|severity|logger|loggerName|logger_name|stream|priority|thread|caller` +
+		`|levelname)": ?|"@(?:timestamp|t)"`)
 	jsonPhrase  = lazy.Compile(`(?i)"(?:message|msg|log)": ?"[^"]* [^"]*"`)
 	hexLine     = lazy.Compile(`^(?:[[:xdigit:]]{4,8}:? +)?(?:(?:0x)?[[:xdigit:]]{2}[ ,]*){8,}`)
 	assignment  = lazy.Compile(`^(?:export )?([A-Za-z_][\w.-]*) ?=|^\[[\w." -]+\]$`)
 	pairs       = lazy.Compile(`^\w+=\S+ \w+=`)
 	layout      = lazy.Compile(`^(?:[ \t|<]|-- )|[;{}]\s*$`)
 	yamlKey     = lazy.Compile(`^(?:- +)?["']?([\w./-]+)["']?:(?: |$)|^- |^---$`)
-	declaration = lazy.Compile(`^(?:(?:import|package|from|using|func|def|class|public|private|const|let|var|val|fn|use|set -\w+|echo|CREATE|SELECT|FROM|RUN|COPY|ENV|CMD|ENTRYPOINT|WORKDIR)\b[ :({]|#include|#!/)`)
-	statement   = lazy.Compile(`[;{}(\[]$|^[})\]]|^[\w.]+\(.*[),]$|^[\w., ]+ :?= \S|^(?:if|for|while|try|except|with)\b.*:$|^return\b|^(?:fi|done|else:?|end)$`)
+	declaration = lazy.Compile(`^(?:(?:import|package|from|using|func|def|class|public|private|const|let|var|val|fn|use` +
+		`|set -\w+|echo|CREATE|SELECT|FROM|RUN|COPY|ENV|CMD|ENTRYPOINT|WORKDIR)\b[ :({]|#include|#!/)`)
+	statement = lazy.Compile(`[;{}(\[]$|^[})\]]|^[\w.]+\(.*[),]$|^[\w., ]+ :?= \S` +
+		`|^(?:if|for|while|try|except|with)\b.*:$|^return\b|^(?:fi|done|else:?|end)$`)
 )
 
 // KindOf returns the kind of the file that begins with a text, or "" if it can be a log. The logs of scripts have
@@ -117,8 +120,10 @@ func count(lines []string, holds func(string) bool) (n int) {
 }
 
 func isComment(text string) bool {
-	return text == "" || text[0] == '#' && !strings.HasPrefix(text, "#!") && !strings.HasPrefix(text, "#include") ||
-		strings.HasPrefix(text, "//") || strings.HasPrefix(text, "/*")
+	if strings.HasPrefix(text, "#") {
+		return !strings.HasPrefix(text, "#!") && !strings.HasPrefix(text, "#include")
+	}
+	return text == "" || strings.HasPrefix(text, "//") || strings.HasPrefix(text, "/*")
 }
 
 // isLogged reports whether a line has a level with a time or at its beginning, or belongs to a stack trace.
@@ -128,7 +133,8 @@ func isLogged(line string) bool {
 		return true
 	}
 	name, _, _ := bytes.Cut(text, []byte(": "))
-	return frameLength(text) > 0 || isLink(text) || isException(text) && !bytes.ContainsAny(name, " (")
+	isThrown := isException(text) && !bytes.ContainsAny(name, " (")
+	return frameLength(text) > 0 || isLink(text) || isThrown
 }
 
 func isBinary(start []byte) bool {
@@ -146,13 +152,17 @@ func isBinary(start []byte) bool {
 // isJSON reports whether some lines are one value, or have an object each.
 func isJSON(lines []string) bool {
 	first := strings.TrimSpace(lines[0])
-	isStart := first == "{" || first == "[" || strings.HasPrefix(first, `{"`) || strings.HasPrefix(first, `[{`) || strings.HasPrefix(first, `{ "`)
+	isObject := first == "{" || strings.HasPrefix(first, `{"`) || strings.HasPrefix(first, `{ "`)
+	isStart := isObject || first == "[" || strings.HasPrefix(first, `[{`)
 	return isStart && count(lines, func(s string) bool { return !strings.Contains(`{}[]"-0123456789tfn`, s[:1]) }) == 0
 }
 
 // kindOfJSON returns "" if objects have a message with a level or a logger, or one of several words with a time.
 func kindOfJSON(text []byte) Kind {
-	if jsonMessage().Match(text) && jsonOrigin().Match(text) || jsonPhrase().Match(text) && timestamp().Match(text) {
+	if jsonMessage().Match(text) && jsonOrigin().Match(text) {
+		return ""
+	}
+	if jsonPhrase().Match(text) && timestamp().Match(text) {
 		return ""
 	}
 	return JSONData
@@ -161,7 +171,8 @@ func kindOfJSON(text []byte) Kind {
 func isSource(lines []string) bool {
 	declarations := count(lines, declaration().MatchString)
 	code := count(lines, func(s string) bool { return declaration().MatchString(s) || statement().MatchString(s) })
-	return strings.HasPrefix(lines[0], "#!/") || declarations > 0 && code > 1 && 2*code >= len(lines)
+	isMostlyCode := declarations > 0 && code > 1 && 2*code >= len(lines)
+	return strings.HasPrefix(lines[0], "#!/") || isMostlyCode
 }
 
 // hasUniqueKeys reports whether most keys without indentation differ. A script prints the same ones again and again.
@@ -221,7 +232,8 @@ func isLaidOut(text []byte) bool {
 		}
 		if shape := shapeOf(trimmed); shape != 0 {
 			worded++
-			if shapes[shape]++; shapes[shape] > 1 || momentOf(line, 1).clock != noClock {
+			shapes[shape]++
+			if shapes[shape] > 1 || momentOf(line, 1).clock != noClock {
 				recurring++
 			}
 		}
@@ -239,7 +251,8 @@ func isProse(lines []string) bool {
 			first, _ := utf8.DecodeRuneInString(word)
 			return unicode.IsLetter(first) && !strings.ContainsAny(word, "=_/0123456789")
 		})
-		if len(words) >= long && 4*plain >= 3*len(words) && !shapes[shape] && momentOf([]byte(line), 1).clock == noClock {
+		isSentence := len(words) >= long && 4*plain >= 3*len(words)
+		if isSentence && !shapes[shape] && momentOf([]byte(line), 1).clock == noClock {
 			inProse += len(words)
 		}
 		all, shapes[shape] = all+len(words), true

@@ -34,7 +34,7 @@ func levelNamed(word []byte) level {
 // levelOf returns the level of a line: the digit of librdkafka's prefix, the value of a
 // member "level", or the first such word in upper case near the beginning, or else one in brackets.
 func levelOf(line []byte) level {
-	if len(line) > 2 && line[0] == '%' && line[2] == '|' && line[1] >= '0' && line[1] <= '7' {
+	if fits(line, "%0|") && line[1] <= '7' {
 		return [...]level{failure, failure, failure, failure, warning, warning, info, debug}[line[1]-'0']
 	}
 	if _, rest, ok := bytes.Cut(line, []byte("level")); ok {
@@ -58,11 +58,15 @@ func levelOf(line []byte) level {
 			if l := levelNamed(line[start:i]); l != noLevel {
 				return l
 			}
-		} else if start > 0 && line[start-1] == '[' && hasPrefix(line[i:], "]") && bracketed == noLevel {
+		} else if bracketed == noLevel && isBracketed(line, start, i) {
 			bracketed = levelNamed(line[start:i])
 		}
 	}
 	return bracketed
+}
+
+func isBracketed(line []byte, start, end int) bool {
+	return start > 0 && line[start-1] == '[' && hasPrefix(line[end:], "]")
 }
 
 // withoutColors removes the escape sequences of terminals, in place.
@@ -73,7 +77,8 @@ func withoutColors(line []byte) []byte {
 		if !ok && len(out) == 0 {
 			return before
 		}
-		if out = append(out, before...); !ok {
+		out = append(out, before...)
+		if !ok {
 			return out
 		}
 		line = bytes.TrimLeft(rest, "0123456789;")
@@ -90,13 +95,13 @@ func withoutPrefixes(line []byte) []byte {
 		line = bytes.TrimPrefix(after[1:], []byte(" "))
 	case hasPrefix(word, "[pod/"): // kubectl logs --prefix
 		line = rest
-	case len(line) > 16 && isUpper(line[0]) && line[3] == ' ' && line[9] == ':' && line[12] == ':': // journald
+	case startsLikeJournald(line):
 		if _, text, ok := bytes.Cut(line[16:min(len(line), 120)], []byte(": ")); ok {
 			line = line[min(len(line), 120)-len(text):]
 		}
 	}
 	word, rest, _ = bytes.Cut(line, []byte(" "))
-	if len(word) < 20 || word[10] != 'T' || word[13] != ':' || digits(word) != 4 || len(word) > 35 {
+	if !isTimestamp(word) {
 		return line
 	}
 	if hasPrefix(rest, "stdout ") || hasPrefix(rest, "stderr ") { // the files of container runtimes
@@ -108,9 +113,26 @@ func withoutPrefixes(line []byte) []byte {
 	return rest
 }
 
+// startsLikeJournald reports whether a line begins with a time such as "Jan  2 15:04:05".
+func startsLikeJournald(line []byte) bool {
+	hasMonth := len(line) > 16 && isUpper(line[0]) && line[3] == ' '
+	return hasMonth && line[9] == ':' && line[12] == ':'
+}
+
+// isTimestamp reports whether a word looks like a time of RFC 3339.
+func isTimestamp(word []byte) bool {
+	if len(word) < 20 || len(word) > 35 {
+		return false
+	}
+	return word[10] == 'T' && word[13] == ':' && digits(word) == 4
+}
+
 // isEscaped reports whether a line has the escapes of JSON strings.
 func isEscaped(line []byte) bool {
-	return bytes.IndexByte(line, '\\') >= 0 && (line[0] == '{' || bytes.Contains(line, []byte(`\n\t`)) || bytes.Contains(line, []byte(`\"`)))
+	if bytes.IndexByte(line, '\\') < 0 {
+		return false
+	}
+	return line[0] == '{' || bytes.Contains(line, []byte(`\n\t`)) || bytes.Contains(line, []byte(`\"`))
 }
 
 // unescape replaces the escapes of JSON for printable ASCII, tabs and line ends, in place.
@@ -145,7 +167,8 @@ func isFrame(text []byte) bool {
 	if hasPrefix(text, "/") { // Ruby puts the message after the first frame
 		return bytes.HasSuffix(text, []byte("'")) && bytes.Contains(text, []byte(".rb:")) && !bytes.Contains(text, []byte("': "))
 	}
-	return (hasPrefix(text, "at ") || hasPrefix(text, `File "`) || hasPrefix(text, "... ")) && !bytes.Contains(text, []byte("Caused by"))
+	startsLikeFrame := hasPrefix(text, "at ") || hasPrefix(text, `File "`) || hasPrefix(text, "... ")
+	return startsLikeFrame && !bytes.Contains(text, []byte("Caused by"))
 }
 
 // isLink reports whether a trimmed line connects the parts of a stack trace.
@@ -161,11 +184,14 @@ func isLink(text []byte) bool {
 // isException reports whether a trimmed line begins with the class of an exception.
 func isException(text []byte) bool {
 	n := 0
-	for n < len(text) && (isWord(text[n]) || text[n] == '.' || text[n] == '$') {
+	for n < len(text) && isClassPart(text[n]) {
 		n++
 	}
-	return hasPrefix(text, "kafka.errors.") || bytes.HasSuffix(text[:n], []byte("Exception")) || n > len("Error") && bytes.HasSuffix(text[:n], []byte("Error"))
+	isErrorClass := n > len("Error") && bytes.HasSuffix(text[:n], []byte("Error"))
+	return hasPrefix(text, "kafka.errors.") || bytes.HasSuffix(text[:n], []byte("Exception")) || isErrorClass
 }
+
+func isClassPart(c byte) bool { return isWord(c) || c == '.' || c == '$' }
 
 // isSetting reports whether a trimmed line is a part of a dump of settings, such as
 // "max.poll.interval.ms = 300000".
@@ -174,7 +200,8 @@ func isSetting(text []byte) bool {
 	for n < len(text) && (isWord(text[n]) || text[n] == '.') {
 		n++
 	}
-	return n > 0 && !isUpper(text[0]) && bytes.IndexByte(text[:n], '.') > 0 && (hasPrefix(text[n:], " =") || hasPrefix(text[n:], "="))
+	isKey := n > 0 && !isUpper(text[0]) && bytes.IndexByte(text[:n], '.') > 0
+	return isKey && (hasPrefix(text[n:], " =") || hasPrefix(text[n:], "="))
 }
 
 // isAssignment is like isSetting, but for names without a dot, such as "retries = 3".
@@ -210,7 +237,11 @@ func frameLength(text []byte) int {
 		return 0
 	}
 	end := n + bytes.IndexByte(text[n:], ')') + 1
-	if end > n && (text[n] == '(' || hasPrefix(text[n:], " (") && bytes.Contains(text[n:end], []byte(".js:"))) {
+	if end == n {
+		return 0
+	}
+	isOfNodeJS := hasPrefix(text[n:], " (") && bytes.Contains(text[n:end], []byte(".js:"))
+	if text[n] == '(' || isOfNodeJS {
 		return end
 	}
 	return 0
@@ -230,11 +261,13 @@ func withLineEnds(line []byte) []byte {
 		if n < 0 {
 			break
 		}
-		if i += n; line[i-1] != ' ' && line[i-1] != '\t' || frameLength(line[i:]) == 0 {
+		i += n
+		if line[i-1] != ' ' && line[i-1] != '\t' || frameLength(line[i:]) == 0 {
 			continue
 		}
 		end := i + frameLength(line[i:])
-		if before := line[max(0, i-maxHead):i]; !containsAny(line[end:min(len(line), end+maxHead)], "at ", "Caused by") && !containsAny(before, "\n", "at ") {
+		before, after := line[max(0, i-maxHead):i], line[end:min(len(line), end+maxHead)]
+		if !containsAny(after, "at ", "Caused by") && !containsAny(before, "\n", "at ") {
 			if !containsAny(before, "Exception", "Error", "ERROR", "WARN") {
 				line[i-1] = '\t' // a frame after an unknown prefix
 			}

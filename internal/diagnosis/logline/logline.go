@@ -125,7 +125,8 @@ func (l *Log) readLines(in *bufio.Reader) error {
 		if !whole || !l.addShort(line) {
 			l.addLine(bytes.TrimRight(line, "\r\n"), !whole)
 		}
-		if whole = true; err == nil {
+		whole = true
+		if err == nil {
 			continue
 		}
 		whole = !errors.Is(err, bufio.ErrBufferFull)
@@ -142,12 +143,13 @@ func (l *Log) readLines(in *bufio.Reader) error {
 // addLine take too long for a file of many millions of them.
 func (l *Log) addShort(line []byte) bool {
 	const short, shortNumber = 24, 5
-	if e := &l.entry; len(line) > short || e.traceback || e.exception || l.report.Entries < maxExcerpt {
+	inTrace := l.entry.traceback || l.entry.exception
+	if len(line) > short || inTrace || l.report.Entries < maxExcerpt {
 		return false
 	}
 	text, hasDigit := bytes.TrimSpace(line), false
 	for _, c := range text {
-		if c < ' ' || c == '\\' || c == '|' || c == '{' || c == 0xa0 { // escapes and prefixes
+		if mayBeMarkup(c) {
 			return false
 		}
 		hasDigit = hasDigit || isDigit(c)
@@ -155,12 +157,16 @@ func (l *Log) addShort(line []byte) bool {
 	if len(text) == 0 {
 		return true
 	}
-	if len(text) >= len("ERR") && (levelOf(text) != noLevel || isException(text) || isFrame(text) || isLink(text) || isSetting(text)) {
+	if len(text) >= len("ERR") && hasStructure(text) {
 		return false
 	}
 	if len(text) >= cause.MinPrefix {
 		l.search(text)
-		if len(l.hits) > 0 || hasDigit && len(text) > shortNumber && (isNumber(text) || reportsFailure(l.lower)) {
+		if len(l.hits) > 0 {
+			return false
+		}
+		mayHaveCode := hasDigit && len(text) > shortNumber
+		if mayHaveCode && (isNumber(text) || reportsFailure(l.lower)) {
 			return false
 		}
 	}
@@ -169,6 +175,23 @@ func (l *Log) addShort(line []byte) bool {
 	l.report.Notable++
 	return true
 }
+
+// mayBeMarkup reports whether a byte can be a part of an escape or a prefix.
+func mayBeMarkup(c byte) bool {
+	switch c {
+	case '\\', '|', '{', 0xa0:
+		return true
+	}
+	return c < ' '
+}
+
+// hasStructure reports whether a trimmed line has a level, or belongs to a stack trace or a dump of settings.
+func hasStructure(text []byte) bool {
+	return levelOf(text) != noLevel || isOfTrace(text) || isSetting(text)
+}
+
+// isOfTrace reports whether a trimmed line begins like one of a stack trace.
+func isOfTrace(text []byte) bool { return isException(text) || isFrame(text) || isLink(text) }
 
 // addLine adds a line of the file, which can hold a whole stack trace in a string of JSON.
 func (l *Log) addLine(line []byte, continues bool) {
@@ -196,7 +219,8 @@ func (l *Log) addLine(line []byte, continues bool) {
 func (l *Log) addPart(line []byte, lvl level, continues bool) {
 	line = withSingleSpaces(line)
 	text := bytes.TrimSpace(line)
-	if len(text) == 0 || isSetting(text) || line[0] == '\t' && isAssignment(text) {
+	isDumped := len(text) > 0 && line[0] == '\t' && isAssignment(text)
+	if len(text) == 0 || isSetting(text) || isDumped {
 		l.history.noteSetting(text)
 		return
 	}

@@ -33,11 +33,13 @@ func withoutPunctuation(phrase cause.Phrase) cause.Phrase {
 			continue
 		}
 		first, last := part[0], part[len(part)-1]
-		touches := i > 0 && !strings.Contains(neutral, string(first)) || i+1 < len(parts) && parts[i+1] != "$" && !strings.Contains(neutral, string(last))
-		if touches || strings.ContainsAny(part[max(0, len(part)-2):], "[{") {
+		touchesBefore := i > 0 && !strings.Contains(neutral, string(first))
+		touchesAfter := i+1 < len(parts) && parts[i+1] != "$" && !strings.Contains(neutral, string(last))
+		if touchesBefore || touchesAfter || strings.ContainsAny(part[max(0, len(part)-2):], "[{") {
 			return ""
 		}
-		if i > 0 && i+1 < len(parts) && !slices.ContainsFunc([]byte(part), isWord) && part != " " {
+		isInner := i > 0 && i+1 < len(parts)
+		if isInner && !slices.ContainsFunc([]byte(part), isWord) && part != " " {
 			return ""
 		}
 		words, _ := appendWords(nil, nil, []byte(part))
@@ -51,7 +53,11 @@ func withoutPunctuation(phrase cause.Phrase) cause.Phrase {
 }
 
 func isWildcard(part string) bool {
-	return part == "*" || part == "%d" || part == "%3d" || part == "%w" || part == "$"
+	switch part {
+	case "*", "%d", "%3d", "%w", "$":
+		return true
+	}
+	return false
 }
 
 // newLooseIndex returns an index of the phrases of several words, without their punctuation.
@@ -75,13 +81,16 @@ func newLooseIndex(causes *cause.Catalog) *index {
 // is ignored. Other libraries wrap a message differently, and people shorten lines.
 func (l *Log) looseHit(text []byte, best *hit) *hit {
 	e := &l.entry
-	if best != nil && best.symptom.Rank == cause.Exact || e.level != failure && !e.exception && l.report.Entries >= maxExcerpt {
+	isExact := best != nil && best.symptom.Rank == cause.Exact
+	isNotable := e.level == failure || e.exception || l.report.Entries < maxExcerpt
+	if isExact || !isNotable {
 		return best
 	}
 	l.words, l.places = appendWords(l.words[:0], l.places[:0], text[:min(len(text), maxHead)])
 	general, hits := best, l.loose().find(nil, l.words, appendLower(nil, l.words))
 	for _, h := range hits {
-		if isMark(h.symptom) || h.within(hits) || h.start > 0 && l.words[h.start-1] != ' ' {
+		startsInWord := h.start > 0 && l.words[h.start-1] != ' '
+		if isMark(h.symptom) || h.within(hits) || startsInWord {
 			continue
 		}
 		h.start, h.end = l.places[h.start], l.places[h.end]
@@ -102,14 +111,15 @@ func (l *Log) addsTo(h, general *hit) bool {
 	competes := func(o hit) bool {
 		isPart := h.start <= o.start && o.end <= h.end && o.end-o.start < h.end-h.start
 		overlaps := o.start < h.end && h.start < o.end && !isPart
-		return o.symptom == h.symptom || overlaps && (!isMark(o.symptom) || o.symptom.Normal)
+		return o.symptom == h.symptom || overlaps && o.claimsText()
 	}
 	n := len(strings.Fields(strings.Join(slices.DeleteFunc(slices.Clone(h.parts), isWildcard), " ")))
 	switch {
 	case slices.ContainsFunc(l.hits, competes):
 		return false
 	case general == nil:
-		return n >= distinct || n >= likely && (l.entry.kafka || l.entry.level == noLevel && h.symptom.Rank == cause.Exact)
+		isPlausible := l.entry.kafka || l.entry.level == noLevel && h.symptom.Rank == cause.Exact
+		return n >= distinct || n >= likely && isPlausible
 	case general.symptom.Rank == cause.Code:
 		c, _ := l.causes.ByID(l.causeOf(general.symptom))
 		if slices.Contains(c.Follows, l.causeOf(h.symptom)) {

@@ -80,7 +80,8 @@ func (v *vocabulary) nearest(message string) string {
 			weight *= pairWeight
 		}
 		for i, n := range uses {
-			if scores[i] += weight * n / (n + 1); isWord {
+			scores[i] += weight * n / (n + 1)
+			if isWord {
 				words[i]++
 			}
 		}
@@ -89,7 +90,8 @@ func (v *vocabulary) nearest(message string) string {
 	score := scores[best]
 	scores[best] = 0
 	// To call an unknown error harmless would do more harm than to have no explanation.
-	if words[best] < leastWords || score-slices.Max(scores) < leastLead*math.Sqrt(total+1) || score < leastShare*total || v.causes[best].Harmless {
+	isClear := words[best] >= leastWords && score-slices.Max(scores) >= leastLead*math.Sqrt(total+1) && score >= leastShare*total
+	if !isClear || v.causes[best].Harmless {
 		return ""
 	}
 	return v.causes[best].ID
@@ -120,11 +122,13 @@ const commonWords = " the an of to in on for is are was were be been being it it
 func termsOf(text string) []string {
 	terms, before := map[string]bool{}, ""
 	for _, word := range wordsOf(text) {
-		if word = strings.ToLower(word); len(word) < 2 || strings.Contains(commonWords, " "+word+" ") {
+		word = strings.ToLower(word)
+		if len(word) < 2 || strings.Contains(commonWords, " "+word+" ") {
 			continue
 		}
 		word = stem(word)
-		if terms[word] = true; before != "" {
+		terms[word] = true
+		if before != "" {
 			terms[before+" "+word] = true
 		}
 		before = word
@@ -134,13 +138,14 @@ func termsOf(text string) []string {
 
 // wordsOf returns the runs of ASCII letters in a text, with names such as SSLHandshakeException divided.
 func wordsOf(text string) (words []string) {
-	isLower := func(i int) bool { return i < len(text) && text[i] >= 'a' && text[i] <= 'z' }
+	isSmall := func(i int) bool { return i < len(text) && isLower(text[i]) }
+	isCapital := func(i int) bool { return i < len(text) && isUpper(text[i]) }
 	for i := 0; i < len(text); {
 		start := i
-		for i < len(text) && isUpper(text[i]) && (i == start || !isLower(i+1)) {
+		for isCapital(i) && (i == start || !isSmall(i+1)) {
 			i++
 		}
-		for isLower(i) {
+		for isSmall(i) {
 			i++
 		}
 		if i == start {

@@ -87,10 +87,7 @@ func appendNumbers(all []number, lower []byte) []number {
 		if start > 0 && lower[start-1] == '-' {
 			start--
 		}
-		inWord := start > 0 && isWord(lower[start-1]) || i < len(lower) && isWord(lower[i])
-		continues := i+1 < len(lower) && (lower[i] == '.' || lower[i] == ':' || lower[i] == '-') && isDigit(lower[i+1])
-		inTime := i-start <= 3 && start > 1 && isDigit(lower[start-2]) && (lower[start-1] == ':' || lower[start-1] == ',' || lower[start-1] == '.')
-		if inWord || continues || inTime || i-start > 11 {
+		if !standsAlone(lower, start, i) || i-start > 11 {
 			continue
 		}
 		if n, _ := strconv.ParseInt(string(lower[start:i]), 10, 64); n >= math.MinInt32 && n <= math.MaxUint32 {
@@ -98,6 +95,19 @@ func appendNumbers(all []number, lower []byte) []number {
 		}
 	}
 	return all
+}
+
+// standsAlone reports whether the number between two positions is not a part of a word, a time, an address or a release.
+func standsAlone(text []byte, start, end int) bool {
+	followsWord := start > 0 && isWord(text[start-1])
+	precedesWord := end < len(text) && isWord(text[end])
+	if followsWord || precedesWord {
+		return false
+	}
+	continues := end+1 < len(text) && strings.IndexByte(".:-", text[end]) >= 0 && isDigit(text[end+1])
+	followsNumber := start > 1 && isDigit(text[start-2]) && strings.IndexByte(":,.", text[start-1]) >= 0
+	endsTime := followsNumber && end-start <= 3
+	return !continues && !endsTime
 }
 
 // roleOf returns the role of the number between two positions. A number alone in its line is
@@ -124,11 +134,12 @@ func examineSizes(numbers []number, lower []byte, reading bool) detail {
 		switch {
 		case n.role == frameSize && near >= 0 && reading:
 			d.cause, d.text = "frame-too-large", fmt.Sprintf(aboveLimit, n.value, n.value-numbers[near].value)
-		case n.role != limit && n.value>>24 != 0 && misread.IsProtocol(n.value) && (n.role == frameSize || containsAny(lower, "size", "length", "bytes")):
+		case n.looksLikeProtocol() && (n.role == frameSize || containsAny(lower, "size", "length", "bytes")):
 			d.text, d.unsure = misread.Size(n.value), n.role != frameSize && !reading
-		case n.role == frameSize && near < 0 && n.value>>24 != 0 && (reading || isAboutFrames(lower)):
+		case n.isHugeFrame() && near < 0 && mayBeFrame(lower, reading):
 			d.text = misread.Size(n.value)
-			d.unsure = d.unsure || n.value > 0 && n.value < math.MaxInt32/4 && !strings.Contains(d.text, "MiB") // real frames can be that large
+			mayBeReal := n.value > 0 && n.value < math.MaxInt32/4 && !strings.Contains(d.text, "MiB") // real frames can be that large
+			d.unsure = d.unsure || mayBeReal
 		default:
 			d.text = explainField(n)
 		}
@@ -140,7 +151,18 @@ func examineSizes(numbers []number, lower []byte, reading bool) detail {
 	return detail{}
 }
 
-const aboveLimit = "%d is a real size, only %d bytes larger than the limit of the reader. A message is larger than the records in it, so that a limit on these is not enough"
+// looksLikeProtocol reports whether the bytes of a number are those with which another protocol begins.
+func (n number) looksLikeProtocol() bool {
+	return n.role != limit && n.value>>24 != 0 && misread.IsProtocol(n.value)
+}
+
+// isHugeFrame reports whether a number is the size of a frame, and its first byte is not zero.
+func (n number) isHugeFrame() bool { return n.role == frameSize && n.value>>24 != 0 }
+
+func mayBeFrame(lower []byte, reading bool) bool { return reading || isAboutFrames(lower) }
+
+const aboveLimit = "%d is a real size, only %d bytes larger than the limit of the reader. " +
+	"A message is larger than the records in it, so that a limit on these is not enough"
 
 func explainField(n number) string {
 	switch {
@@ -172,7 +194,8 @@ func isNumber(line []byte) bool {
 
 // reportsFailure reports whether a line says that something failed.
 func reportsFailure(lower []byte) bool {
-	return containsAny(lower, "err", "exception", "invalid", "unexpected", "unknown", "illegal", "negative", "too ", "exceed", "cannot", "fail", "unsupported", "out of range", "panic")
+	return containsAny(lower, "err", "exception", "invalid", "unexpected", "unknown", "illegal", "negative", "too ", "exceed", "cannot",
+		"fail", "unsupported", "out of range", "panic")
 }
 
 func containsAny(b []byte, words ...string) bool {

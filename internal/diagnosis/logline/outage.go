@@ -45,7 +45,8 @@ func (l *Log) withOutages(st *story, all []*tally) (rest []*tally) {
 			o = newOutage(e)
 			outages[o.cause], rest = o, append(rest, o)
 		}
-		if o.episodes = append(o.episodes, e); e.isCertain || e.back.exists() {
+		o.episodes = append(o.episodes, e)
+		if e.isCertain || e.back.exists() {
 			o.doubt = ""
 		}
 	}
@@ -115,7 +116,8 @@ func (l *Log) withoutBlame(t *tally) (parts []*tally) {
 			proof = cmp.Or(proof, s.proofs[responds])
 		}
 		// A node also reports the mistakes of clients, for which its own success means nothing.
-		if proof.exists() && !s.isNode && (s.isOpen || s.isBrief() && s.level < failure) {
+		isMild := s.isOpen || s.isBrief() && s.level < failure
+		if proof.exists() && !s.isNode && isMild {
 			cleared, first = append(cleared, s), cmp.Or(first, proof)
 		} else {
 			blamed = append(blamed, s)

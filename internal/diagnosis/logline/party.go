@@ -141,11 +141,13 @@ func addressOf(line []byte) string {
 
 func hostBefore(text []byte) []byte {
 	i := len(text)
-	for i > 0 && (isWord(text[i-1]) || text[i-1] == '.' || text[i-1] == '-') {
+	for i > 0 && isHostPart(text[i-1]) {
 		i--
 	}
 	return text[i:]
 }
+
+func isHostPart(c byte) bool { return isWord(c) || c == '.' || c == '-' }
 
 // isCode reports whether a name is that of a source file or a class.
 func isCode(name []byte) bool {

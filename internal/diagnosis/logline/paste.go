@@ -108,7 +108,9 @@ func (l *Log) gapBetween(line, next []byte) (gap string, ok bool) {
 		l.search(withSingleSpaces(slices.Concat(before, text[:min(len(text), reach)])))
 		spans := func(h hit) bool {
 			isWild := slices.ContainsFunc(h.wild[:], func(w [2]int) bool { return w[0] <= len(before) && len(before) <= w[1] })
-			return !isMark(h.symptom) && h.start < len(before)-len(gap) && h.end > len(before) && !(isWild && isException(text))
+			crosses := h.start < len(before)-len(gap) && h.end > len(before)
+			swallowsException := isWild && isException(text)
+			return !isMark(h.symptom) && crosses && !swallowsException
 		}
 		if slices.ContainsFunc(l.hits, spans) {
 			return gap, true
@@ -118,14 +120,17 @@ func (l *Log) gapBetween(line, next []byte) (gap string, ok bool) {
 }
 
 // heading matches the beginning of a line with a time, a level, or the prefix of librdkafka or JSON.
-var heading = lazy.Compile(`^(?:\W{0,2}(?:\d{2,4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d|(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)[ :\]])|%\d\||\{"|time=|level=|[\w.-]+ +\| |\[pod/|\[sarama\]|[A-Z][a-z]{2} [ \d]\d \d\d:|"?[A-Z][a-z]{2} \d\d?, \d{4} |Exception in thread)`)
+var heading = lazy.Compile(`^(?:\W{0,2}(?:\d{2,4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d` +
+	`|(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)[ :\]])|%\d\||\{"|time=|level=|[\w.-]+ +\| |\[pod/|\[sarama\]` +
+	`|[A-Z][a-z]{2} [ \d]\d \d\d:|"?[A-Z][a-z]{2} \d\d?, \d{4} |Exception in thread)`)
 
 func hasHeading(text []byte) bool { return heading().Match(text[:min(len(text), 80)]) }
 
 // startsEntry reports whether a line begins like an entry or like a line of a stack trace.
 func startsEntry(line []byte) bool {
 	text := bytes.TrimSpace(line)
-	return hasHeading(text) || isFrame(text) || isLink(text) || isException(text) || isSetting(text) && line[0] == '\t'
+	isDumped := isSetting(text) && line[0] == '\t'
+	return hasHeading(text) || isOfTrace(text) || isDumped
 }
 
 // wrapping is the width at which the lines of a text may have been broken.
@@ -158,8 +163,10 @@ func wrappingOf(lines []string) (w wrapping) {
 		}
 		w.isRepeated, last = w.isRepeated || last == i-1, i
 	}
-	w.isHard = exact > 2*inexact && (exact > 1 && w.width >= mail || slices.Contains([]int{80, 100, 120, 132}, w.width))
-	if w.width < narrowest || w.width > widest || !w.isHard && w.width > mail && !w.isRepeated {
+	isTerminal := exact > 1 && w.width >= mail || slices.Contains([]int{80, 100, 120, 132}, w.width)
+	w.isHard = exact > 2*inexact && isTerminal
+	isByChance := !w.isHard && w.width > mail && !w.isRepeated
+	if w.width < narrowest || w.width > widest || isByChance {
 		return wrapping{}
 	}
 	return w

@@ -83,8 +83,10 @@ func withoutAsides(sentence string, start, end int) (string, int, int) {
 				open = append(open, i+1)
 			} else if strings.IndexByte(")]}", sentence[i]) >= 0 && len(open) > 0 {
 				first := open[len(open)-1]
-				isAside := i <= start || first >= end || start < first && i < end
-				if open = open[:len(open)-1]; isAside && i-first > to-from {
+				isInside := start < first && i < end
+				isAside := i <= start || first >= end || isInside
+				open = open[:len(open)-1]
+				if isAside && i-first > to-from {
 					from, to = first, i
 				}
 			}
@@ -93,7 +95,8 @@ func withoutAsides(sentence string, start, end int) (string, int, int) {
 			break
 		}
 		saved := to - from - len(mark)
-		if sentence = sentence[:from] + mark + sentence[to:]; to <= start {
+		sentence = sentence[:from] + mark + sentence[to:]
+		if to <= start {
 			start -= saved
 		}
 		if to <= end {

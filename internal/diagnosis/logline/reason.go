@@ -8,7 +8,8 @@ import (
 	"github.com/kscope/kscope/internal/lazy"
 )
 
-const otherReason = "No known cause explains this reason. The cause below is only the usual one of the general error, so trust the reason where they differ."
+const otherReason = "No known cause explains this reason. The cause below is only the usual one of the general error, " +
+	"so trust the reason where they differ."
 
 const otherReasonInShort = "The title is only the usual cause of this error. Trust the quoted reason."
 
@@ -27,7 +28,9 @@ func (l *Log) reasonOf(t *tally, p *Problem) string {
 	s := t.clue.symptom
 	isGeneral := s.Rank == cause.Code || s.Rank == cause.Broad || s.Error != ""
 	isOpenName := s.Doubt != "" && t.clue.isName()
-	if !isOpenName && (!isGeneral || s.HasMeaning()) || s.Beside || t.detail != "" || t.routine {
+	isUnspecific := isOpenName || isGeneral && !s.HasMeaning()
+	isSettled := s.Beside || t.detail != "" || t.routine
+	if !isUnspecific || isSettled {
 		return ""
 	}
 	reason := l.wordsAfterPhrases(t)

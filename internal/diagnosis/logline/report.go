@@ -100,11 +100,12 @@ func (l *Log) Report() *Report {
 	for _, t := range all {
 		c, _ := l.causes.ByID(t.cause)
 		normal := c.Harmless || t.clue.symptom.Routine
+		isUnremarkable := normal && !r.IsShort() && t.count < manyRepeats
 		same := slices.IndexFunc(shown, t.isSame)
 		switch {
 		case same >= 0:
 			shown[same] = shown[same].with(t)
-		case t.routine && (serious || normal && !r.IsShort() && t.count < manyRepeats):
+		case t.routine && (serious || isUnremarkable):
 			r.Routine += t.count
 		default:
 			shown = append(shown, t)
@@ -130,7 +131,10 @@ func (l *Log) addProblems(r *Report, shown, all []*tally) {
 	var lasting []*tally
 	var passed []Problem
 	for _, t := range shown {
-		isHarm := func(o *tally) bool { return !o.isCalm && doubts[o] == "" && !l.isMinor(o) && l.explains(t, o) }
+		isHarm := func(o *tally) bool {
+			lasts := !o.isCalm && doubts[o] == ""
+			return lasts && !l.isMinor(o) && l.explains(t, o)
+		}
 		// The remark of a node can be the only reason for its failure.
 		isUnrelated := t.state == finding.Usual && (!t.spells[0].isNode || t.clue.symptom.Rank < cause.Code)
 		isCalm := t.isCalm && (isUnrelated || !slices.ContainsFunc(shown, isHarm))
@@ -138,7 +142,9 @@ func (l *Log) addProblems(r *Report, shown, all []*tally) {
 			r.Routine += t.count
 			continue
 		}
-		if c, _ := l.causes.ByID(t.cause); doubts[t] == "" && !isCalm || c.Harmless || t.clue.symptom.Harmless {
+		c, _ := l.causes.ByID(t.cause)
+		isHarmless := c.Harmless || t.clue.symptom.Harmless
+		if doubts[t] == "" && !isCalm || isHarmless {
 			lasting = append(lasting, t)
 			continue
 		}
@@ -187,7 +193,8 @@ func (t *tally) isRecovery() bool {
 func (t *tally) isPersistent() bool {
 	isAboutKafka := !t.isGuess && !slices.Contains([]string{notKafka, byChance, codeGuess, onlyFailed}, t.doubt)
 	neverWorks := func(s *spell) bool { return len(s.history.tracks[s.own(responds)]) == 0 }
-	return isAboutKafka && t.state == finding.Ongoing && t.count >= manyRepeats && t.always(neverWorks)
+	recurs := t.state == finding.Ongoing && t.count >= manyRepeats
+	return isAboutKafka && recurs && t.always(neverWorks)
 }
 
 // causeAmong returns the index of the problem that explains another one, or -1. One in the same file is preferred.
@@ -204,7 +211,8 @@ func (t *tally) isSame(o *tally) bool {
 	// Not every line of a node shows its writer.
 	isOfNodes := func(t *tally) bool { return t.always(func(s *spell) bool { return s.isNode || s.process().isNode }) }
 	isSameCause := o.cause == t.cause && o.code == t.code && o.detail == t.detail
-	if isSameCause && t.ofNode != o.ofNode && t.episodes == nil && o.episodes == nil {
+	hasOutage := t.episodes != nil || o.episodes != nil
+	if isSameCause && t.ofNode != o.ofNode && !hasOutage {
 		return isOfNodes(t) && isOfNodes(o)
 	}
 	return isSameCause
@@ -233,7 +241,9 @@ func (t tally) with(o *tally) *tally {
 	}
 	t.spells, t.episodes = slices.Concat(t.spells, o.spells), slices.Concat(t.episodes, o.episodes)
 	t.busy, t.level = t.busy+o.busy, max(t.level, o.level)
-	t.isFinal, t.isRunning, t.isUnusual = t.isFinal || o.isFinal, t.isRunning || o.isRunning, t.isUnusual || o.isUnusual
+	t.isFinal = t.isFinal || o.isFinal
+	t.isRunning = t.isRunning || o.isRunning
+	t.isUnusual = t.isUnusual || o.isUnusual
 	return &t
 }
 
@@ -278,7 +288,8 @@ func (l *Log) causesFirst(all []*tally, isSelection bool) (sorted []*tally) {
 func addressIn(t *tally, all []*tally) string {
 	addr := t.addr
 	for _, o := range all {
-		if t.addr == "" && o.addr != "" && o.doubt == "" && !o.isElsewhere() {
+		hasAddress := o.addr != "" && o.doubt == "" && !o.isElsewhere()
+		if t.addr == "" && hasAddress {
 			if addr != "" && addr != o.addr {
 				return ""
 			}
@@ -309,8 +320,9 @@ func (l *Log) libraryOf(t *tally) cause.Library {
 func (l *Log) problem(t *tally, addr string) Problem {
 	c, hasCause := l.causes.ByID(t.cause)
 	p := Problem{ID: c.ID, Title: c.Title, Found: withoutLengths(cmp.Or(t.clue.detail.found, t.clue.found)),
-		Line: withoutLengths(t.clue.line), Doubt: t.doubt, Harmless: !t.isGuess && (c.Harmless || t.clue.symptom.Harmless), IsGuess: t.isGuess, Exception: t.exception,
-		Count: t.count - t.echoes, First: t.first, Time: t.time, Library: l.libraryOf(t), Topics: t.topics, Groups: t.groups,
+		Line: withoutLengths(t.clue.line), Doubt: t.doubt, IsGuess: t.isGuess, Exception: t.exception,
+		Harmless: !t.isGuess && (c.Harmless || t.clue.symptom.Harmless),
+		Count:    t.count - t.echoes, First: t.first, Time: t.time, Library: l.libraryOf(t), Topics: t.topics, Groups: t.groups,
 		Record: t.record, Before: t.clue.before, Interval: t.interval(), IsFatal: t.fatal != nil,
 		isCertain: t.isPersistent() || t.fatal != nil && t.doubt == onlyFailed}
 	p.addStory(t)
@@ -329,7 +341,8 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	if hasCause {
 		l.addCause(&p, t, c, addr)
 	}
-	if p.Reason = l.reasonOf(t, &p); p.Reason != "" && hasCause {
+	p.Reason = l.reasonOf(t, &p)
+	if p.Reason != "" && hasCause {
 		p.Doubt, p.Exception = strings.TrimSpace(p.Doubt+" "+otherReason), ""
 	}
 	return p
@@ -337,7 +350,8 @@ func (l *Log) problem(t *tally, addr string) Problem {
 
 // addStory adds the state and the episodes to a problem.
 func (p *Problem) addStory(t *tally) {
-	if p.Also = t.also; !p.Harmless || t.episodes != nil {
+	p.Also = t.also
+	if !p.Harmless || t.episodes != nil {
 		p.State, p.StateReason = t.state, t.reason
 	}
 	if last := t.lastSpell().ended; last.clock != noClock && p.StateReason != "" {
@@ -378,7 +392,8 @@ func (l *Log) addCause(p *Problem, t *tally, c cause.Cause, addr string) {
 	}
 	s := t.clue.symptom
 	p.Next = c.Next(at)
-	p.Undecided = s.Rank == cause.Broad && !s.HasMeaning() && t.detail == "" && !p.Harmless && strings.HasPrefix(p.Next.Command, "kscope ")
+	isAmbiguous := s.Rank == cause.Broad && !s.HasMeaning() && t.detail == ""
+	p.Undecided = isAmbiguous && !p.Harmless && strings.HasPrefix(p.Next.Command, "kscope ")
 	if step := c.Decider(at); step.Command != "" && !s.HasMeaning() {
 		p.Next, p.Undecided = step, true
 	}

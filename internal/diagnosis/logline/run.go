@@ -39,7 +39,8 @@ func (h *history) noteRun(e *entry, p party, now event) {
 	}
 	run.starts, run.ready, run.ends = add(run.starts, isStart), add(run.ready, isReady), add(run.ends, isStop|isFatal)
 	run.isNode = run.isNode || e.isOfNode()
-	if e.shows&isWorking != 0 && len(e.clues) == 0 && p.service == "" && !run.isNode {
+	hasWorked := e.shows&isWorking != 0 && len(e.clues) == 0 && p.service == ""
+	if hasWorked && !run.isNode {
 		run.lastWork = now
 	}
 	if e.shows&isReady != 0 {
@@ -62,7 +63,11 @@ func beside(all []event, m moment) (before, after event) {
 // process returns the runs of the writer of a spell. A client has none if its lines are among those of a node.
 func (s *spell) process() *process {
 	run := s.history.processes[s.container]
-	if run == nil || run.isSeveral || run.isNode && s.isClient || !run.isNode && s.isNode {
+	if run == nil || run.isSeveral {
+		return &process{}
+	}
+	isClientInNode, isNodeInClient := run.isNode && s.isClient, !run.isNode && s.isNode
+	if isClientInNode || isNodeInClient {
 		return &process{}
 	}
 	return run
@@ -72,7 +77,8 @@ func (s *spell) process() *process {
 // reports whether the spell belongs to an earlier run.
 func (s *spell) laterStart() (ready event, isRestart bool) {
 	run := s.process()
-	if _, ready = beside(run.ready, s.ended.moment); !ready.exists() || ready.compare(s.ended.moment) <= 0 {
+	_, ready = beside(run.ready, s.ended.moment)
+	if !ready.exists() || ready.compare(s.ended.moment) <= 0 {
 		return event{}, false
 	}
 	lastStart, _ := beside(run.starts, ready.moment)
@@ -100,13 +106,15 @@ func (s *spell) closingStart() event {
 func (s *spell) racesStart() bool {
 	ready, _ := beside(s.process().ready, s.ended.moment)
 	isAtStart := ready.exists() && s.ended.isWithin(ready.moment, burstGap, fewEntries)
-	return s.isNode && s.level < failure && isAtStart && !s.history.end.isWithin(s.ended.moment, spellGap, manyEntries)
+	isRemark := s.isNode && s.level < failure
+	return isRemark && isAtStart && !s.history.end.isWithin(s.ended.moment, spellGap, manyEntries)
 }
 
 // fatalEnd returns the last entry of a problem with which a process ended, unless that has worked since.
 func (t *tally) fatalEnd() (last *spell) {
 	for _, s := range t.spells {
-		if s.isFatal && s.isLastWord() && (last == nil || s.ended.compare(last.ended.moment) > 0) {
+		isLater := last == nil || s.ended.compare(last.ended.moment) > 0
+		if s.isFatal && s.isLastWord() && isLater {
 			last = s
 		}
 	}
@@ -132,12 +140,13 @@ func (t *tally) lacksReason() bool {
 func (l *Log) noteFatal(all []*tally, r *Report) {
 	for _, t := range all {
 		end := t.fatalEnd()
-		if end == nil || t.state == finding.Over || t.episodes != nil || l.isMinor(t) {
+		if end == nil || t.episodes != nil || !l.canBeFatal(t) {
 			continue
 		}
 		culprit := t
 		if t.lacksReason() {
-			if culprit = l.reasonFor(t, end, all); culprit == nil {
+			culprit = l.reasonFor(t, end, all)
+			if culprit == nil {
 				continue
 			}
 		}
@@ -148,6 +157,9 @@ func (l *Log) noteFatal(all []*tally, r *Report) {
 	}
 }
 
+// canBeFatal reports whether a problem is neither over nor minor.
+func (l *Log) canBeFatal(t *tally) bool { return t.state != finding.Over && !l.isMinor(t) }
+
 // reasonFor returns the most severe problem that explains another one shortly before its fatal end, and of
 // those the latest, or nil.
 func (l *Log) reasonFor(t *tally, end *spell, all []*tally) (found *tally) {
@@ -155,7 +167,8 @@ func (l *Log) reasonFor(t *tally, end *spell, all []*tally) (found *tally) {
 		return s.history == end.history && s.container == end.container && end.began.isWithin(s.ended.moment, aftermath, manyEntries)
 	}
 	for _, o := range all {
-		if o.state == finding.Over || l.isMinor(o) || o.lacksReason() || !slices.ContainsFunc(o.spells, isNear) || !l.explains(o, t) {
+		isCandidate := l.canBeFatal(o) && !o.lacksReason() && slices.ContainsFunc(o.spells, isNear)
+		if !isCandidate || !l.explains(o, t) {
 			continue
 		}
 		if found == nil || cmp.Or(cmp.Compare(o.level, found.level), o.ended.compare(found.ended)) > 0 {
@@ -175,7 +188,8 @@ func compareFatal(a, b *tally) int {
 
 // isBesideFatal reports whether a problem has only warnings in starts that failed for another reason.
 func (l *Log) isBesideFatal(t *tally, all []*tally) bool {
-	if t.fatal != nil || t.level == failure || t.level == noLevel || t.state == finding.Over {
+	mayBeError := t.level == failure || t.level == noLevel
+	if t.fatal != nil || mayBeError || t.state == finding.Over {
 		return false
 	}
 	return slices.ContainsFunc(all, func(o *tally) bool {

@@ -70,7 +70,8 @@ func secrets(line []byte) iter.Seq[span] {
 			if s.end <= s.start {
 				continue
 			}
-			if i = max(i, s.end); !yield(s) {
+			i = max(i, s.end)
+			if !yield(s) {
 				return
 			}
 		}
@@ -137,7 +138,9 @@ func namedValue(line []byte, start, end int) span {
 	switch {
 	case level == ifRandom && !isRandom(value):
 		return span{}
-	case isProse && (isException(value) || level == ifNoWord && isPlainWord(value)):
+	case isProse && isException(value):
+		return span{}
+	case isProse && level == ifNoWord && isPlainWord(value):
 		return span{}
 	}
 	return s
@@ -189,7 +192,8 @@ func quotedAt(line []byte, at, backslashes int) span {
 		if line[i] == quote && run%(2*backslashes+2) == backslashes && isLast {
 			return span{at, i - backslashes, true}
 		}
-		if run++; line[i] != '\\' {
+		run++
+		if line[i] != '\\' {
 			run = 0
 		}
 	}
@@ -235,8 +239,10 @@ func isRandom(text []byte) bool {
 	if len(text) > longestConstant {
 		return true
 	}
-	isLower := func(c byte) bool { return c >= 'a' && c <= 'z' }
-	return len(text) >= shortest && !isPlainWord(text) && (slices.ContainsFunc(text, isDigit) || slices.ContainsFunc(text, isLower))
+	if len(text) < shortest || isPlainWord(text) {
+		return false
+	}
+	return slices.ContainsFunc(text, isDigit) || slices.ContainsFunc(text, isLower)
 }
 
 // masked returns a line with an asterisk for each byte of a secret. It does not change its argument.

@@ -38,8 +38,10 @@ const (
 )
 
 func (s *spell) isBrief() bool {
-	d, ok := s.ended.since(s.began.moment)
-	return ok && d <= brief || !ok && s.count <= few
+	if d, ok := s.ended.since(s.began.moment); ok {
+		return d <= brief
+	}
+	return s.count <= few
 }
 
 func (s *spell) isRare() bool { return s.count <= few || s.isBrief() }
@@ -92,7 +94,8 @@ func (l *Log) newSpell(t *tally, previous *spell, p party, now event) *spell {
 	e, h := &l.entry, l.history
 	s := &spell{party: p, history: h, previous: previous, began: now, ended: now, isAside: true}
 	// Nodes use the classes of the Java client too.
-	s.isClient = !p.isNode && (p.client != "" || e.from != nil && e.from.symptom.From != cause.Java)
+	isOfOtherLibrary := e.from != nil && e.from.symptom.From != cause.Java
+	s.isClient = !p.isNode && (p.client != "" || isOfOtherLibrary)
 	if previous != nil && now.isNear(previous.ended.moment, spellGap, manyEntries) {
 		s.relapses = previous.relapses + 1
 	}

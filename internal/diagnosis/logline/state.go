@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -47,7 +46,8 @@ func (l *Log) judge(t *tally, r *Report) verdict {
 			last = s
 		}
 		isShort := s.ended.isWithin(s.began.moment, longOutage, 5*manyEntries)
-		isCalm = isCalm && isShort && (c.Outage || s.level == warning || s.level == info)
+		isMild := c.Outage || s.level == warning || s.level == info
+		isCalm = isCalm && isShort && isMild
 	}
 	if !back.exists() {
 		return verdict{state: finding.Usual, isCalm: true, reason: "Working programs print such lines now and then."}
@@ -70,8 +70,9 @@ func (s *spell) isUsual(c cause.Cause, r *Report) bool {
 	case !s.isRare():
 		return false
 	case s.isNode:
-		isRemark := s.level == info && (s.isAside || c.Outage) || s.level == warning && c.Transient
-		return isRemark && r.Entries > maxExcerpt
+		isNote := s.level == info && (s.isAside || c.Outage)
+		isRetry := s.level == warning && c.Transient
+		return (isNote || isRetry) && r.Entries > maxExcerpt
 	case s.level == info && c.Outage && s.proofs[responds].exists():
 		return true
 	case s.level == info && s.rank == cause.Broad && s.isAmidSuccesses():
@@ -82,8 +83,10 @@ func (s *spell) isUsual(c cause.Cause, r *Report) bool {
 		// A wrong setting would close the first connection and the next one too.
 		isAmidWork := !s.began.isWithin(h.firstRoutine, settled, maxExcerpt) && !h.lastRoutine.isWithin(s.ended.moment, spellGap, maxExcerpt)
 		// A client finds a connection broken only when it uses it, which can be long after the restart of a broker.
-		isBroken := c.ID == connectionClosed || c.Outage && s.rank == cause.Broad && s.level == noLevel
-		return isBroken && s.isBrief() && s.count <= few && isAmidWork
+		mayBeBroken := c.Outage && s.rank == cause.Broad && s.level == noLevel
+		isBroken := c.ID == connectionClosed || mayBeBroken
+		isShort := s.isBrief() && s.count <= few
+		return isBroken && isShort && isAmidWork
 	}
 }
 
@@ -91,7 +94,10 @@ func (s *spell) isUsual(c cause.Cause, r *Report) bool {
 func (l *Log) isNoise(t *tally) bool {
 	c, _ := l.causes.ByID(t.cause)
 	isRejection := t.clue.symptom.Error != "" && !c.Outage && !c.Transient
-	return t.state == finding.Usual && t.level == info && (c.ID == connectionClosed || t.spells[0].isNode && !isRejection)
+	if t.state != finding.Usual || t.level != info {
+		return false
+	}
+	return c.ID == connectionClosed || t.spells[0].isNode && !isRejection
 }
 
 // endOf returns the success that shows that a spell is over, if there is one. A success only ends the problems
@@ -142,7 +148,7 @@ func judgeLasting(t *tally, r *Report) verdict {
 			v.state = "" // the log shows neither that it lasts nor that it is over
 		}
 		v.reason = fmt.Sprintf("It last occurred at %s, %v before the end of the log. No line shows that it is solved.",
-			last.ended, silence.Round(time.Second))
+			last.ended, silence.Round(wholeSecond))
 	}
 	return v
 }
@@ -170,10 +176,12 @@ func isFlapping(all []*episode) bool {
 	relapses, back := map[string]int{}, map[string]event{}
 	for _, e := range all {
 		b := e.broker()
-		if relapses[b]++; !back[b].exists() || !e.from.isWithin(back[b].moment, longOutage, 0) {
+		relapses[b]++
+		if !back[b].exists() || !e.from.isWithin(back[b].moment, longOutage, 0) {
 			relapses[b] = 0
 		}
-		if back[b] = cmp.Or(e.back, e.last); relapses[b] >= mostRelapses {
+		back[b] = cmp.Or(e.back, e.last)
+		if relapses[b] >= mostRelapses {
 			return true
 		}
 	}

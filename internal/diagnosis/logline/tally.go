@@ -65,8 +65,11 @@ type occurrence struct {
 func (o occurrence) isEchoedBy(next occurrence) bool {
 	const atOnce = 500 * time.Millisecond
 	d, ok := next.since(o.moment)
-	isSameParty := o.container == next.container && o.client == next.client && !differ(o.node, next.node) && !differ(o.addr, next.addr)
-	return ok && d.Abs() <= atOnce && isSameParty && (o.phrase != next.phrase || next.isFatal)
+	isSameWriter := o.container == next.container && o.client == next.client
+	isSameParty := isSameWriter && !differ(o.node, next.node) && !differ(o.addr, next.addr)
+	isAtOnce := ok && d.Abs() <= atOnce
+	isRestated := o.phrase != next.phrase || next.isFatal
+	return isAtOnce && isSameParty && isRestated
 }
 
 // The limits of what is kept about problems.
@@ -128,7 +131,8 @@ func (l *Log) count(c *clue, p party, now event) {
 	if known.Harmless && c.symptom.Error != "" && c.symptom.Rank == cause.Code {
 		e.shows |= isResponse
 	}
-	if !k.routine && !known.Harmless && !known.Transient && (known.Outage || p.addr != "") {
+	isLasting := !k.routine && !known.Harmless && !known.Transient
+	if isLasting && (known.Outage || p.addr != "") {
 		l.history.retract(p, now.moment)
 	}
 	if !c.symptom.Transient {
@@ -167,6 +171,7 @@ func (l *Log) keyOf(c *clue) key {
 	} else if k.cause == "" {
 		k.code = s.Error
 	}
+	isUnspecific := s.Rank == cause.Generic || s.Rank == cause.Vague
 	switch {
 	case s.Network && e.about != nil && !e.broker:
 		k.cause = e.about.symptom.About
@@ -174,7 +179,7 @@ func (l *Log) keyOf(c *clue) key {
 		k.doubt = codeGuess
 	case c.detail.unsure:
 		k.doubt = byChance
-	case (s.Rank == cause.Generic || s.Rank == cause.Vague) && !e.kafka && c.detail.text == "":
+	case isUnspecific && !e.kafka && c.detail.text == "":
 		k.doubt = notKafka
 	case s.Doubt != "" && c.detail.text == "":
 		k.doubt = s.Doubt
@@ -185,12 +190,26 @@ func (l *Log) keyOf(c *clue) key {
 	}
 	known, _ := l.causes.ByID(k.cause)
 	k.ofNode = known.Outage && !known.Harmless && e.isOfNode()
-	isWeak := !e.exception && (s.Rank == cause.Vague || k.doubt != "" && !e.kafka)
-	k.routine = e.level == debug || e.level == info && (known.Harmless || s.Routine || isWeak) || e.level == noLevel && s.Routine && !e.exception
+	k.routine = e.isRoutine(s, known.Harmless, k.doubt != "")
 	if l.tallies[k] == nil && k.detail != "" && l.details >= MaxDetails {
 		k.detail, c.detail = "", detail{}
 	}
 	return k
+}
+
+// isRoutine reports whether a symptom is a part of normal operation at the level of its entry.
+func (e *entry) isRoutine(s *cause.Symptom, isHarmless, isDoubtful bool) bool {
+	switch e.level {
+	case debug:
+		return true
+	case info:
+		isWeak := s.Rank == cause.Vague || isDoubtful && !e.kafka
+		isNormal := isHarmless || s.Routine
+		return isNormal || isWeak && !e.exception
+	case noLevel:
+		return s.Routine && !e.exception
+	}
+	return false
 }
 
 // examineVersions explains the API and version in a line. Its results are kept, because
@@ -215,10 +234,16 @@ func (l *Log) examineVersions(line string) detail {
 
 // The places of names in the lines of clients.
 var (
-	topicName = lazy.Compile(`(?i)(?:partition |record\(s\) for )([\w.-]+)-\d+\b|\B\{([\w.-]+)=(?-i:[A-Z]+_[A-Z_]+(?:\}|, ?[\w.-]+=[A-Z]+_))|topics?:? \[([\w.-]+)[,\]]|topic: ([\w.-]+), partition|topic(?:\(s\))? ['"]([\w.-]+)['"]|"topic": ?"([\w.-]+)"|topic ([\w.-]+) not (?:present|found)|topic not available: ([\w.-]+)`)
+	topicName = lazy.Compile(`(?i)(?:partition |record\(s\) for )([\w.-]+)-\d+\b` +
+		`|\B\{([\w.-]+)=(?-i:[A-Z]+_[A-Z_]+(?:\}|, ?[\w.-]+=[A-Z]+_))|topics?:? \[([\w.-]+)[,\]]|topic: ([\w.-]+), partition` +
+		`|topic(?:\(s\))? ['"]([\w.-]+)['"]|"topic": ?"([\w.-]+)"|topic ([\w.-]+) not (?:present|found)|topic not available: ([\w.-]+)`)
 	groupName = lazy.Compile(`groupId=([^\s\],]+)|"groupId": ?"([^"]+)"|access group: ([\w.-]+)|[Gg]roup "([^"]+)"|rebalance group (\S+)`)
-	address   = lazy.Compile(`node -\d+ \(([\w.-]*)/(?:<unresolved>|[\d.]+)(:\d+)\)|Bootstrap broker ([\w.-]+)(:\d+)|([\w.-]+)(:\d+)/bootstrap|"broker": ?"([\w.-]+)(:\d+)"|dial tcp (?:\S+->)?([\w.-]+)(:\d+)|node_id=bootstrap\S* host=([\w.-]+)(:\d+)`)
-	timestamp = lazy.Compile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?|[A-Z][a-z]{2} \d\d?, \d{4}(?: @)? \d\d:\d\d:\d\d(?:\.\d+)?|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d|\b\d\d:\d\d:\d\d(?:[.,]\d+)?|(?:%\d\||"(?:ts|time|timestamp)": ?)(1\d{9})(?:\.?(\d{3}))?`)
+	address   = lazy.Compile(`node -\d+ \(([\w.-]*)/(?:<unresolved>|[\d.]+)(:\d+)\)|Bootstrap broker ([\w.-]+)(:\d+)` +
+		`|([\w.-]+)(:\d+)/bootstrap|"broker": ?"([\w.-]+)(:\d+)"|dial tcp (?:\S+->)?([\w.-]+)(:\d+)` +
+		`|node_id=bootstrap\S* host=([\w.-]+)(:\d+)`)
+	timestamp = lazy.Compile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?` +
+		`|[A-Z][a-z]{2} \d\d?, \d{4}(?: @)? \d\d:\d\d:\d\d(?:\.\d+)?|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d` +
+		`|\b\d\d:\d\d:\d\d(?:[.,]\d+)?|(?:%\d\||"(?:ts|time|timestamp)": ?)(1\d{9})(?:\.?(\d{3}))?`)
 )
 
 // addNames notes the topic, the group and the address of a bootstrap server in a text.

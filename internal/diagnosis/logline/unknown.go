@@ -40,17 +40,19 @@ type unknown struct {
 // noteUnknown keeps the present entry if it reports a failure, and has at most vague phrases.
 func (l *Log) noteUnknown(now event) {
 	e := &l.entry
-	isError := e.level == failure || e.exception && e.level != debug && (e.level != info || !e.isOfNode())
+	isError := e.isError()
 	isWarning := e.level == warning && e.kafka && len(e.clues) == 0
+	mayBeSelected := !e.isChatter() && l.report.Entries <= maxExcerpt
 	switch {
 	case len(e.clues) > 0 && (e.clues[0].symptom.Rank > cause.Vague || e.clues[0].symptom.Phrases == nil):
 		return
-	case !isError && !isWarning && (e.level == info || e.level == debug || l.report.Entries > maxExcerpt):
+	case !isError && !isWarning && !mayBeSelected:
 		return
 	}
 	id := shapeOf(e.reason)
 	u := l.unknown[id]
-	if u == nil && (len(l.unknown)-l.warnings == MaxUnknown || !isError && l.warnings == MaxUnknown) {
+	isFull := len(l.unknown)-l.warnings == MaxUnknown || !isError && l.warnings == MaxUnknown
+	if u == nil && isFull {
 		if isError && !e.reasonKnown {
 			l.report.Unexplained++
 		}
@@ -68,6 +70,17 @@ func (l *Log) noteUnknown(now event) {
 	l.addToSpell(&u.tally, &u.clue, e.party(), now)
 	u.isError = u.isError || isError
 }
+
+// isError reports whether an entry has that level or an exception. Nodes log exceptions that they expect at the level INFO.
+func (e *entry) isError() bool {
+	if !e.exception {
+		return e.level == failure
+	}
+	isExpected := e.level == debug || e.level == info && e.isOfNode()
+	return !isExpected
+}
+
+func (u *unknown) isKafkaWarning() bool { return u.isWarning && u.isKafka }
 
 func (l *Log) newUnknown() *unknown {
 	e := &l.entry
@@ -113,7 +126,8 @@ var (
 	// member matches the members of JSON and logfmt with the text of an error.
 	member = lazy.Compile(`(?:"(?:message|msg|error|err|exception)": ?"|\b(?:msg|error|err)=")(.*?)"(?:, ?"\w+":|}| \w+=|$)`)
 	// preamble matches the time, level, thread and logger before a message.
-	preamble = lazy.Compile(`^(?:%\d\|[^|]*\|\w*\|[^|]*\||Caused by:|---> |Exception in thread "[^"]*"|.{0,160}?\b(?:WARN|WARNING|ERROR|FATAL|SEVERE|CRITICAL)\b\]?:?(?: \d+ ---)?|.{0,60}?\[(?:warn|warning|error|fatal)\])?` +
+	preamble = lazy.Compile(`^(?:%\d\|[^|]*\|\w*\|[^|]*\||Caused by:|---> |Exception in thread "[^"]*"` +
+		`|.{0,160}?\b(?:WARN|WARNING|ERROR|FATAL|SEVERE|CRITICAL)\b\]?:?(?: \d+ ---)?|.{0,60}?\[(?:warn|warning|error|fatal)\])?` +
 		`(?:[ :|-]+|\[[^\]]*\]+|[a-z]+(?:\.\w+)+(?::\d+)? [:-] )*`)
 	logger = lazy.Compile(` \([a-z]+(?:\.[\w$]+)+(?::\d+)?\)$`)
 )
@@ -157,7 +171,7 @@ func (l *Log) repeatedWarnings(st *story) (all []Unknown) {
 	const least = 3
 	isInEpisode := func(s *spell) bool { return st.around(s, "", aftermath) != nil }
 	for _, u := range l.unknowns() {
-		isUnknown := u.isWarning && u.isKafka && !u.isError && !u.hasPhrase
+		isUnknown := u.isKafkaWarning() && !u.isError && !u.hasPhrase
 		// Healthy programs repeat some warnings while they start.
 		recurs := u.count > few || u.count >= least && !u.ended.isWithin(u.began, spellGap, 0)
 		if isUnknown && recurs && !u.always(isInEpisode) {

@@ -11,7 +11,8 @@ import (
 )
 
 // apiVersion matches an API, by key or name, and a version in broker logs.
-var apiVersion = lazy.Compile(`(?i)(?:api(?: ?key)?(?: with key)?|\{key)[:= ]+(-?\d+|[A-Z][A-Z_]+)(?: \(\w+\))?(?:,| and| with)?(?: unsupported)?(?: ?api)? ?version[:= ]+(-?\d+)`)
+var apiVersion = lazy.Compile(`(?i)(?:api(?: ?key)?(?: with key)?|\{key)[:= ]+(-?\d+|[A-Z][A-Z_]+)(?: \(\w+\))?` +
+	`(?:,| and| with)?(?: unsupported)?(?: ?api)? ?version[:= ]+(-?\d+)`)
 
 // invalidVersion matches the error of a broker that knows the API, but not the version.
 var invalidVersion = lazy.Compile(`(?i)(?:invalid|unsupported) version for API(?: key)? (\w+): (-?\d+)`)
@@ -41,18 +42,24 @@ func versions(c *catalog.Catalog, text string, isTruncated bool) detail {
 	has := releasesWith(c, key, int16(version))
 	switch {
 	case len(has) == 0:
-		f.text = fmt.Sprintf("API key %d, version %d is %s, which no known release has: the client is newer than this program, or the bytes are not a request", key, version, name)
+		f.text = fmt.Sprintf("API key %d, version %d is %s, which no known release has: the client is newer than this program, "+
+			"or the bytes are not a request", key, version, name)
 	case isTruncated:
-		f.text = fmt.Sprintf("The broker knows %s, but the request does not have the layout of this version: the client wrote a field wrong, or left one out", name)
+		f.text = fmt.Sprintf("The broker knows %s, but the request does not have the layout of this version: "+
+			"the client wrote a field wrong, or left one out", name)
 		f.cause = "malformed-message"
 	case has[len(has)-1] != c.Latest():
-		f.text = fmt.Sprintf("%s is in Kafka %s to %s, and newer releases do not have it: the client is too old for the broker, or the broker is older than %s", name, has[0], has[len(has)-1], has[0])
+		f.text = fmt.Sprintf("%s is in Kafka %s to %s, and newer releases do not have it: "+
+			"the client is too old for the broker, or the broker is older than %s", name, has[0], has[len(has)-1], has[0])
 	case isUnknown:
 		f.text = fmt.Sprintf("The broker does not support %s, which Kafka %s has: the broker is older than the client", name, has[0])
 	case has[0] == c.Releases()[0].Release:
-		f.text = fmt.Sprintf("%s is as old as Kafka %s, or older. Unless the broker is even older, the request does not have the layout of this version; the next line of the log has the reason", name, has[0])
+		f.text = fmt.Sprintf("%s is as old as Kafka %s, or older. Unless the broker is even older, "+
+			"the request does not have the layout of this version; the next line of the log has the reason", name, has[0])
 	default:
-		f.text = fmt.Sprintf("%s exists since Kafka %s. Either the broker is older, and the client did not ask for the supported versions, or the request is malformed; the next line of the log has the reason", name, has[0])
+		f.text = fmt.Sprintf("%s exists since Kafka %s. Either the broker is older, "+
+			"and the client did not ask for the supported versions, or the request is malformed; "+
+			"the next line of the log has the reason", name, has[0])
 	}
 	return f
 }

@@ -62,17 +62,20 @@ func parseDNS(c *pcap.Control) (m message, ok bool) {
 		return m, false
 	}
 	m.Host, m.server = c.Src.Addr(), c.Dst.Addr()
-	if m.isResponse = b[2]&response != 0; m.isResponse {
+	m.isResponse = b[2]&response != 0
+	if m.isResponse {
 		m.Host, m.server, m.code = m.server, m.Host, int(b[3]&0x0f)
 	}
 	answers := binary.BigEndian.Uint16(b[6:])
-	if m.Name, b = cutName(b[header:]); m.Name == "" || len(b) < 4 {
+	m.Name, b = cutName(b[header:])
+	if m.Name == "" || len(b) < 4 {
 		return m, false
 	}
 	kind := binary.BigEndian.Uint16(b)
 	m.isIPv6, b = kind == typeAAAA, b[4:]
 	for range min(answers, maxAddrs) {
-		if _, b = cutName(b); len(b) < fixed {
+		_, b = cutName(b)
+		if len(b) < fixed {
 			break
 		}
 		end := min(fixed+int(binary.BigEndian.Uint16(b[8:])), len(b))

@@ -49,12 +49,15 @@ func (w *network) nodeAt(host string) *node { return w.nodeHosts[strings.ToLower
 
 // isStranger reports whether a host is a simple name that a container cannot resolve.
 func (w *network) isStranger(from *service, host string) bool {
-	isSimple := host != "" && len(host) <= longestName && !strings.ContainsAny(host, ".:"+hole) && !isLoopback(host)
+	isSimple := host != "" && len(host) <= longestName && !strings.ContainsAny(host, ".:"+hole)
+	if !isSimple || isLoopback(host) {
+		return false
+	}
 	// Compose also gives each container a name with that of the project.
 	dashed := strings.ReplaceAll(host, "_", "-")
 	isOfProject := func(s *service) bool { return len(s.name) < len(host) && strings.Contains(dashed, "-"+s.name+"-") }
 	isClosed := !from.isOpen && from.mode == "" && !w.hasUnknownName
-	return isSimple && isClosed && w.serviceAt(host) == nil && !slices.ContainsFunc(w.services, isOfProject)
+	return isClosed && w.serviceAt(host) == nil && !slices.ContainsFunc(w.services, isOfProject)
 }
 
 // clusters divides the nodes by their controllers or their ZooKeeper.
@@ -83,7 +86,8 @@ func (w *network) checkCluster(all []*node) (found []*draft) {
 	brokers := lists.Where(all, (*node).isBroker)
 	isScaled := func(n *node) bool { return n.service.isScaled }
 	isDivided := slices.ContainsFunc(found, func(d *draft) bool { return d.Cause == "quorum-config" }) // by wrong voters
-	if len(brokers) > 0 && !w.hasOtherBrokers && !isDivided && !slices.ContainsFunc(all, isScaled) && w.isWhole(brokers[0]) {
+	isCounted := len(brokers) > 0 && !w.hasOtherBrokers && !slices.ContainsFunc(all, isScaled)
+	if isCounted && !isDivided && w.isWhole(brokers[0]) {
 		found = append(found, brokers[0].checkReplicas(len(brokers))...)
 	}
 	return found
@@ -116,7 +120,8 @@ func (n *node) conflictWith(earlier, all []*node) *draft {
 			return d.write(key, strconv.Itoa(id))
 		}
 		own, other := n.clusterID(), o.clusterID()
-		if n.isKRaft() && own.unknown+other.unknown == "" && own.isSet() && other.isSet() && own.text != other.text {
+		areKnown := own.unknown+other.unknown == "" && own.isSet() && other.isSet()
+		if n.isKRaft() && areKnown && own.text != other.text {
 			d := n.fails("cluster-id-mismatch", "it has another cluster id than %s", words.Quoted(o.service.name))
 			return d.quote(other).quote(own).writeLine(n.service.lineFor(own.name, withoutSecrets(other.text)))
 		}
@@ -159,7 +164,8 @@ func (w *network) checkVoterAddresses(n *node) *draft {
 			continue
 		}
 		d := n.report(finding.Error, "quorum-config", "%s cannot reach the controller %s: %s", n.title(), v, problem).at(voters)
-		if all = w.withAddresses(all); all[i] == v {
+		all = w.withAddresses(all)
+		if all[i] == v {
 			d.Remedy = "List the id, the service and the port of each controller."
 			return d
 		}
@@ -181,7 +187,11 @@ func (w *network) sharesID(n *node) bool {
 func (w *network) checkZooKeeperAddress(n *node) *draft {
 	s, addrs := n.service, n.get(zooKeeper).list()
 	i := slices.IndexFunc(w.services, func(o *service) bool { return strings.Contains(o.imageName, "zookeeper") })
-	if n.isKRaft() || len(addrs) != 1 || i < 0 || s.mode != "" || s.script != "" || w.services[i].mode != "" {
+	if n.isKRaft() || len(addrs) != 1 || i < 0 {
+		return nil
+	}
+	// Another network or a script can give the address another meaning.
+	if s.mode != "" || s.script != "" || w.services[i].mode != "" {
 		return nil
 	}
 	host, port, _ := strings.Cut(addrs[0], ":")
@@ -223,7 +233,10 @@ func (w *network) withAddresses(all []voter) []voter {
 func (w *network) checkPeers(n *node, all []*node) *draft {
 	l, ok := named(n.advertising, n.peerName())
 	isAlone := len(lists.Where(all, (*node).isBroker)) < 2
-	if !ok || isAlone || !n.isBroker() || n.service.mode != "" || !n.knows(peerListener, peerProtocol) || !isLoopback(l.host) {
+	if !n.isBroker() || isAlone || n.service.mode != "" {
+		return nil
+	}
+	if !ok || !n.knows(peerListener, peerProtocol) || !isLoopback(l.host) {
 		return nil
 	}
 	d := n.report(finding.Error, "advertised-listener", "The other brokers cannot reach %s, which advertises %s to them",

@@ -132,7 +132,8 @@ func (c *compose) mapping(n *yaml.Node) (all mapping) {
 	seen := map[string]bool{}
 	var add func(*yaml.Node)
 	add = func(n *yaml.Node) {
-		if n = resolved(n); n == nil || n.Kind != yaml.MappingNode {
+		n = resolved(n)
+		if n == nil || n.Kind != yaml.MappingNode {
 			return
 		}
 		var merged []*yaml.Node
@@ -153,7 +154,8 @@ func (c *compose) mapping(n *yaml.Node) (all mapping) {
 
 // sequence returns the elements of a node, or else the node itself.
 func (c *compose) sequence(n *yaml.Node) (all []*yaml.Node) {
-	if n = resolved(n); n == nil {
+	n = resolved(n)
+	if n == nil {
 		return nil
 	}
 	if n.Kind != yaml.SequenceNode {
@@ -171,7 +173,8 @@ func (c *compose) valueWith(n *yaml.Node, lookup func(variable string) string) v
 	}
 	v := value{line: n.Line, source: strings.TrimSpace(c.written(n.Value))}
 	text, missing := c.interpolate(n.Value, lookup)
-	if v.text = strings.TrimSpace(text); missing != "" {
+	v.text = strings.TrimSpace(text)
+	if missing != "" {
 		v.unknown = "the variable " + missing + " has no default"
 	}
 	return v
@@ -202,7 +205,8 @@ func (c *compose) service(name string, m mapping) *service {
 	s.commands = lists.Each(commands, c.value)
 	s.script = strings.Join(lists.Each(commands, func(n *yaml.Node) string { return n.Value + " " }), "")
 	s.elsewhere, s.isOptional = c.otherSource(s, m), m.get("profiles") != nil
-	s.isOpen = slices.ContainsFunc([]string{"extra_hosts", "external_links", "links", "dns", "extends"}, func(key string) bool { return m.get(key) != nil })
+	has := func(key string) bool { return m.get(key) != nil }
+	s.isOpen = slices.ContainsFunc([]string{"extra_hosts", "external_links", "links", "dns", "extends"}, has)
 	s.isScaled = m.get("scale") != nil || c.mapping(m.get("deploy")).get("replicas") != nil
 	s.hasOtherPorts = s.hasOtherPorts || m.get("extends") != nil
 	return s
@@ -232,13 +236,15 @@ func (c *compose) otherSource(s *service, m mapping) string {
 
 func (c *compose) addEnvironment(s *service, n *yaml.Node) {
 	add := func(name string, v value, isInherited bool) {
-		if v.name = prose.Cut(withoutSecrets(prose.Cut(name, longestValue)), longestName); isInherited {
+		v.name = prose.Cut(withoutSecrets(prose.Cut(name, longestValue)), longestName)
+		if isInherited {
 			v.text, v.unknown = "", "the variable "+v.name+" is taken from the shell"
 		}
 		v.label = strings.TrimPrefix(s.lineFor(v.name, ""), "- ")
 		s.variables[name] = v
 	}
-	if s.isList = n != nil && n.Kind == yaml.SequenceNode; !s.isList {
+	s.isList = n != nil && n.Kind == yaml.SequenceNode
+	if !s.isList {
 		for _, e := range c.mapping(n) {
 			add(e.key.Value, c.value(e.value), e.value.Tag == "!!null")
 		}

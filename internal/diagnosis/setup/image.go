@@ -188,7 +188,8 @@ func (n *node) checkImage() *draft {
 		return d.writeLine(s.lineFor(clusterID, exampleClusterID))
 	case s.image.needsAdvertised && n.isBroker() && n.get(advertised).isMissing():
 		all, _ := parseListeners(n.get(listeners))
-		if all = n.forClients(all); all == nil {
+		all = n.forClients(all)
+		if all == nil {
 			all = []listener{{name: "PLAINTEXT", port: 9092}}
 		}
 		d := n.fails("image-config", "its image requires %s", n.nameOf(advertised)).quote(s.imageLine)

@@ -84,7 +84,8 @@ var missingComma = lazy.Compile(`(:\w+)[\s;]+(\w)`)
 func (v value) meant() (all []string, joined string) {
 	for _, part := range v.list() {
 		entries := strings.Split(missingComma().ReplaceAllString(part, "$1,$2"), ",")
-		if all = append(all, entries...); len(entries) > 1 {
+		all = append(all, entries...)
+		if len(entries) > 1 {
 			joined = cmp.Or(joined, part)
 		}
 	}

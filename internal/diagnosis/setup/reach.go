@@ -148,7 +148,8 @@ func (n *node) unpublished() (Route, bool) {
 	s := n.service
 	for _, l := range n.forClients(n.advertising) {
 		bound, _ := named(n.listening, l.name)
-		if !isLoopback(l.host) || s.hasOtherPorts || slices.ContainsFunc(s.ports, func(p port) bool { return p.inside == bound.port && p.outside > 0 }) {
+		publishes := func(p port) bool { return p.inside == bound.port && p.outside > 0 }
+		if !isLoopback(l.host) || s.hasOtherPorts || slices.ContainsFunc(s.ports, publishes) {
 			continue
 		}
 		d := n.report(finding.Notice, "advertised-listener", "Clients on the host cannot reach %s, because its port %d is not published",
@@ -288,7 +289,8 @@ func brokerWithPort(brokers []*node, number int) *node {
 
 // canBeFollowed reports whether a node is a broker in the network of the containers whose listeners are known.
 func (n *node) canBeFollowed() bool {
-	return n.mistake == nil && n.hasEndpoints && n.isBroker() && n.service.mode == ""
+	hasListeners := n.mistake == nil && n.hasEndpoints
+	return hasListeners && n.isBroker() && n.service.mode == ""
 }
 
 func (w *network) secondStep(s *service, n *node, u use, offered listener) (finding.Answer, *draft) {
@@ -323,10 +325,15 @@ func (n *node) redirect(d *draft, s *service, u use) *draft {
 	switch {
 	case !ok:
 		d.Remedy = "Give the broker a listener that advertises its service name, and use its address here."
-	case !u.isBootstrap || len(u.text) > longestValue || u.text != u.source || !addressList().MatchString(u.text): // the rest can be a password
+	case !u.isBootstrap || !u.hasOnlyAddresses(): // the rest can be a password
 		d.Remedy = fmt.Sprintf("Write %s in place of %s.", inside.address(), u.address())
 	default:
 		d.writeLine(s.lineFor(u.value.name, strings.ReplaceAll(u.text, u.address(), inside.address())))
 	}
 	return d
+}
+
+// hasOnlyAddresses reports whether a value is a short list of addresses, and is written without variables.
+func (u use) hasOnlyAddresses() bool {
+	return len(u.text) <= longestValue && u.text == u.source && addressList().MatchString(u.text)
 }

@@ -91,7 +91,8 @@ func withoutUsers(text string) string {
 		address := text[from:at[0]]
 		colon := strings.LastIndex(address, ":")
 		// A text like a voter is the end of a password, unless it follows a whole voter.
-		if text[at[1]-1] != '@' || colon < 0 || onlyPort().MatchString(address[colon:]) && !withScheme().MatchString(address) {
+		followsVoter := colon < 0 || onlyPort().MatchString(address[colon:]) && !withScheme().MatchString(address)
+		if text[at[1]-1] != '@' || followsVoter {
 			safe.WriteString(withoutUser(address))
 			from = at[0]
 		}
@@ -104,7 +105,9 @@ func withoutUser(address string) string {
 	head := beforeUser().FindString(address)
 	rest := address[len(head):]
 	switch at := strings.LastIndex(rest, "@"); {
-	case at < 0 || wrongVoter().MatchString(address) || endedAddress().MatchString(rest) && !addressStart().MatchString(rest[at:]):
+	case at < 0 || wrongVoter().MatchString(address):
+		return address
+	case endedAddress().MatchString(rest) && !addressStart().MatchString(rest[at:]):
 		return address
 	case addressStart().MatchString(rest[at:]):
 		return head + hidden + rest[at:]
@@ -127,7 +130,8 @@ func hidesOnlyMistake(text, original string) bool {
 	shown, isCut := strings.CutSuffix(text, hidden)
 	rest, isStart := strings.CutPrefix(original, shown)
 	isPort := strings.HasSuffix(shown, ":") && !strings.ContainsAny(rest, ",;@ \t")
-	return isCut && isStart && (isPort || strings.HasSuffix(shown, " #"))
+	isMistake := isPort || strings.HasSuffix(shown, " #")
+	return isCut && isStart && isMistake
 }
 
 const kafkaWords = " kafka cfg cluster localhost plaintext sasl ssl broker controller true false yes no http https "
@@ -255,7 +259,8 @@ func (r *Result) explainHidden() {
 func (m *mask) showIn(r *Result) {
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		f.Text, f.Remedy, f.Evidence, f.Writes = m.show(f.Text), m.show(f.Remedy), finding.Sentences(lists.Each(f.Evidence.Texts(), m.show)...), lists.Each(f.Writes, m.show)
+		f.Text, f.Remedy, f.Writes = m.show(f.Text), m.show(f.Remedy), lists.Each(f.Writes, m.show)
+		f.Evidence = finding.Sentences(lists.Each(f.Evidence.Texts(), m.show)...)
 	}
 	for i := range r.Nodes {
 		r.Nodes[i].Advertised = lists.Each(r.Nodes[i].Advertised, m.show)

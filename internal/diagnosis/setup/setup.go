@@ -119,7 +119,9 @@ func checkProperties(r *Result, text []byte, o Options) error {
 	r.addNode(n)
 	all, _ := parseVoters(n.get(voters))
 	// Only brokers on the same machine can join a controller at a loopback address, and such clusters are rare.
-	if isAlone := len(all) == 1 && isLoopback(all[0].host); isAlone && n.mistake == nil && n.hasRole("broker") && n.hasRole("controller") {
+	isAlone := len(all) == 1 && isLoopback(all[0].host)
+	isCombined := n.hasRole("broker") && n.hasRole("controller")
+	if isAlone && isCombined && n.mistake == nil {
 		for _, d := range n.checkReplicas(1) {
 			d.Severity = min(d.Severity, finding.Warning)
 			d.Headline = d.Text + ", unless more brokers join"
@@ -160,7 +162,8 @@ func checkCompose(r *Result, text []byte, o Options) (err error) {
 		return fmt.Errorf("its file .env has more than %d KiB", mostEnvBytes>>10)
 	}
 	w, c := &network{}, &compose{newVariables(o.Env, text)}
-	if w.services, err = c.services(text); err != nil {
+	w.services, err = c.services(text)
+	if err != nil {
 		return err
 	}
 	var clients []*service
@@ -253,7 +256,8 @@ func (r *Result) add(d *draft) {
 		return
 	}
 	i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool {
-		return d.Writes != nil && f.Subject == d.Subject && f.Severity == d.Severity && slices.Equal(f.Writes, d.Writes)
+		isAlike := f.Subject == d.Subject && f.Severity == d.Severity
+		return isAlike && d.Writes != nil && slices.Equal(f.Writes, d.Writes)
 	})
 	if i >= 0 {
 		r.Findings[i].Evidence = r.Findings[i].Evidence.With(finding.Supporting, d.Text+" too.")

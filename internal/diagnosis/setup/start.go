@@ -89,11 +89,16 @@ func (n *node) checkZooKeeper() *draft {
 			n.service.sayPrefix(d)
 		}
 		return n.toKRaft(d)
-	case n.get(controllerNames).isSet() && n.knows(migration) && n.get(migration).text != "true" && n.release/100 != 2:
+	case n.get(controllerNames).isSet() && n.forbidsControllerNames():
 		d := n.fails("listener-config", "a broker with ZooKeeper must not name listeners for controllers")
 		return d.at(controllerNames, zooKeeper).remove(controllerNames)
 	}
 	return nil
+}
+
+// forbidsControllerNames reports whether a broker with ZooKeeper is known not to migrate, and its release is not a 2.x.
+func (n *node) forbidsControllerNames() bool {
+	return n.knows(migration) && n.get(migration).text != "true" && n.release/100 != 2
 }
 
 // likelyRoles returns those that fit the listeners of a node.
@@ -156,10 +161,11 @@ func (n *node) checkID() *draft {
 	}
 	id, key, ok := n.id()
 	other, _ := strconv.Atoi(n.get(brokerID).text)
+	hasOther := n.get(brokerID).isSet() && other != id
 	switch {
 	case !ok && n.isKRaft():
 		return n.fails("broker-config", "it has no %s", n.nameOf(nodeID)).at(roles, key).write(nodeID, strconv.Itoa(n.likelyID()))
-	case ok && key == nodeID && n.get(brokerID).isSet() && other != id:
+	case ok && key == nodeID && hasOther:
 		return n.fails("broker-config", "it has two different ids").at(nodeID, brokerID).remove(brokerID)
 	}
 	return nil

@@ -90,7 +90,8 @@ func HowOften(v *model.Evidence) string {
 
 // Duration returns a duration in the largest unit that fits it.
 func Duration(d time.Duration) string {
-	if d >= time.Minute {
+	const long = time.Minute // shorter ones can need milliseconds
+	if d >= long {
 		return prose.Duration(d)
 	}
 	return cmp.Or(row.DurationText(int64(d)), "0 ms")

@@ -13,23 +13,17 @@ const (
 	maxColumns = 150 // a tab counts as one
 )
 
-// diagnoses are the folders whose code consists of conditions, which are hard to read if they are packed.
-func diagnoses() []string {
-	return []string{
-		"internal/diagnosis/model", "internal/diagnosis/audit", "internal/diagnosis/timing", "internal/diagnosis/check",
-		"internal/diagnosis/signs", "internal/diagnosis/rules", "internal/diagnosis/incident", "internal/diagnosis/report",
-		"internal/diagnosis/flow",
-	}
-}
+// diagnosis is the folder whose code consists of conditions, which are hard to read if they are packed.
+const diagnosis = "internal/diagnosis"
 
-// Form reports packed lines and unnamed thresholds in the model and the rules.
+// Form reports packed lines and unnamed thresholds in the packages of the diagnosis.
 func Form(t *Tree) (found []Finding) {
 	for _, p := range t.Packages {
-		if !slices.ContainsFunc(diagnoses(), func(folder string) bool { return in(p.Dir, folder) }) {
+		if !in(p.Dir, diagnosis) || p.Dir == diagnosis+"/finding" {
 			continue
 		}
 		for _, f := range p.Files {
-			if !f.Test {
+			if !f.Test && !ast.IsGenerated(f.Syntax) {
 				found = append(found, t.form(f)...)
 			}
 		}
