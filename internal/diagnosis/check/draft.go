@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 )
 
@@ -192,10 +193,10 @@ func (f *Draft) Run(words ...string) {
 	}
 }
 
-// Repair is like Run for a command that changes something.
-func (f *Draft) Repair(words ...string) {
+// Repair is like Run for a command that changes something. The risk is a clause about what it does.
+func (f *Draft) Repair(risk string, words ...string) {
 	if command, ok := Command(words...); ok {
-		f.Commands, f.Repairs = append(f.Commands, command), append(f.Repairs, command)
+		f.Commands, f.Repairs = append(f.Commands, command), lists.AppendNew(f.Repairs, finding.Repair(command, risk))
 	}
 }
 

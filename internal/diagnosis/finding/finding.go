@@ -111,7 +111,7 @@ type Finding struct {
 	Cause string // the id in package cause, or ""
 	// Commands show more, or carry out the remedy. They are for a POSIX shell, and the first one is the most useful.
 	Commands []string
-	Repairs  []string // those of Commands that change something
+	Repairs  []string // those of Commands that change something, as results of Repair
 	// Writes are the lines that the remedy puts into a file of configs. Line is the one there with the mistake, or 0.
 	Writes []string
 	Line   int

@@ -190,7 +190,7 @@ func (in *Incident) addCommands(b *Block) {
 	const room = 2
 	root := in.root()
 	isRepair := func(command string) bool {
-		return slices.Contains(root.Repairs, command) || slices.Contains(in.Repairs, command)
+		return slices.ContainsFunc(slices.Concat(root.Repairs, in.Repairs), func(r string) bool { return repairLine(r).Text == command })
 	}
 	looks := slices.DeleteFunc(slices.Concat(root.Commands, in.Commands), isRepair)
 	looks = looks[:min(len(looks), 1)]
@@ -200,6 +200,6 @@ func (in *Incident) addCommands(b *Block) {
 	case m.Command != "":
 		b.Lines = append(b.Lines, Line{Label: m.Label, Text: m.Command, Comment: "a preview; " + m.Risk, isCommand: true})
 	default:
-		b.Add(Run, root.Repairs[:min(len(root.Repairs), room-len(looks))]...)
+		b.Lines = append(b.Lines, lists.Each(root.Repairs[:min(len(root.Repairs), room-len(looks))], repairLine)...)
 	}
 }

@@ -171,11 +171,11 @@ func TestClauseOfACauseReplacesItsHeadlineForTheSameSubject(t *testing.T) {
 
 func TestCommandThatChangesSomethingIsNoLook(t *testing.T) {
 	f := stall("billing")
-	f.Commands, f.Repairs = []string{"add", "remove", "list"}, []string{"add", "remove"}
-	if got := short(t, f); !strings.HasSuffix(got, "  Look  list\n  Run   add\n") {
+	f.Commands, f.Repairs = []string{"add", "remove", "list"}, []string{finding.Repair("add", "grants"), finding.Repair("remove", "lifts")}
+	if got := short(t, f); !strings.HasSuffix(got, "  Look  list\n  Run   add  # grants\n") {
 		t.Errorf("got\n%s", got)
 	}
-	if f.Commands = f.Repairs; !strings.HasSuffix(short(t, f), "Look.\n  Run   add\n        remove\n") {
+	if f.Commands = f.Commands[:2]; !strings.HasSuffix(short(t, f), "Look.\n  Run   add  # grants\n        remove  # lifts\n") {
 		t.Errorf("without a look:\n%s", short(t, f))
 	}
 	if f.Triage.State = finding.Over; strings.Contains(short(t, f), "add") {

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 )
@@ -33,4 +34,16 @@ func (m Move) String() string {
 		return ""
 	}
 	return m.Command + "  # stop the group first; --write " + m.Effect
+}
+
+// riskMark precedes the comment of a repair. No command has a line feed.
+const riskMark = "\n# "
+
+// Repair returns an entry of Finding.Repairs: a command, and a comment with what it does or risks.
+func Repair(command, risk string) string { return command + riskMark + risk }
+
+// repairLine returns the line for a result of Repair.
+func repairLine(repair string) Line {
+	command, risk, _ := strings.Cut(repair, riskMark)
+	return Line{Label: Run, Text: command, Comment: risk}
 }

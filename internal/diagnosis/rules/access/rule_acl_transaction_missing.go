@@ -137,5 +137,5 @@ func report(q *check.Pass, user, text string) *check.Draft {
 
 func addIDs(q *check.Pass, f *check.Draft, user string, ids acl.Pattern) {
 	f.Remedy = "Add an ACL with Write for the transactional.id of the application, or for its prefix."
-	change(q, f, "--add", &acl.ACL{Pattern: ids, Principal: user, Host: acl.Wildcard, Operation: acl.Write})
+	add(q, f, &acl.ACL{Pattern: ids, Principal: user, Host: acl.Wildcard, Operation: acl.Write})
 }

@@ -76,7 +76,7 @@ func (p *permissions) explain(q *check.Pass, f *check.Draft, r *refusal) {
 	case r.deny != nil:
 		f.Say("A DENY of %s overrides every ALLOW", aclName(r.deny))
 		f.Remedy = "If the DENY is not meant for this application, remove it, or replace it with a narrower one."
-		change(q, f, "--remove", r.deny)
+		change(q, f, "--remove", r.deny, "lifts the DENY of "+scope(r.deny, "for"))
 		return
 	case r.mistake != nil:
 		r.mistake.say(f)
@@ -91,7 +91,7 @@ func (p *permissions) explain(q *check.Pass, f *check.Draft, r *refusal) {
 		p.sayMissing(f, r)
 	}
 	f.Remedy = cmp.Or(f.Remedy, "Add the missing ACL.")
-	change(q, f, "--add", &needed)
+	add(q, f, &needed)
 }
 
 // fromOtherHosts returns the hosts from which a request would be allowed.
@@ -134,17 +134,46 @@ func (m *mistake) repair(q *check.Pass, f *check.Draft, host string) {
 	if meant.Host == acl.Wildcard && m.given.Host != acl.Wildcard { // the wildcard would allow more than was meant
 		meant.Host = cmp.Or(host, "ADDRESS")
 	}
-	change(q, f, "--add", &meant)
-	change(q, f, "--remove", m.given)
+	add(q, f, &meant)
+	change(q, f, "--remove", m.given, "removes the ACL that has no effect")
 }
 
 // allow adds the command that allows an operation from all hosts.
 func allow(q *check.Pass, f *check.Draft, user string, op acl.Operation, r acl.Resource) {
-	change(q, f, "--add", &acl.ACL{Pattern: acl.Pattern{Resource: r}, Principal: user, Host: acl.Wildcard, Operation: op})
+	add(q, f, &acl.ACL{Pattern: acl.Pattern{Resource: r}, Principal: user, Host: acl.Wildcard, Operation: op})
+}
+
+// add adds the command that adds an ACL.
+func add(q *check.Pass, f *check.Draft, a *acl.ACL) {
+	verb := "grants "
+	if a.Denies {
+		verb = "denies "
+	}
+	change(q, f, "--add", a, verb+scope(a, "to"))
+}
+
+// scope is like aclName, but spells out wildcards and prefixes, whose reach is the risk of a change.
+func scope(a *acl.ACL, preposition string) string {
+	resources, users := resourceName(a.Resource), userName(a.Principal)
+	switch {
+	case a.Kind == acl.Cluster:
+		resources = "the cluster"
+	case a.Prefixed:
+		resources = "all " + a.Kind.String() + "s with the prefix " + words.Quoted(a.Name)
+	case a.Name == acl.Wildcard:
+		resources = "all " + a.Kind.String() + "s"
+	}
+	if a.Principal == acl.UserType+acl.Wildcard {
+		users = "all users"
+	}
+	if a.Host != acl.Wildcard {
+		users += " from " + words.Quoted(a.Host)
+	}
+	return fmt.Sprintf("%v on %s %s %s", a.Operation, resources, preposition, users)
 }
 
 // change adds the command that adds or removes an ACL. An administrator has to run it.
-func change(q *check.Pass, f *check.Draft, action string, a *acl.ACL) {
+func change(q *check.Pass, f *check.Draft, action string, a *acl.ACL, risk string) {
 	permission := "--allow"
 	if a.Denies {
 		permission = "--deny"
@@ -169,7 +198,7 @@ func change(q *check.Pass, f *check.Draft, action string, a *acl.ACL) {
 		command = append(command, "--resource-pattern-type=prefixed")
 	}
 	if isReachable(a) {
-		f.Repair(command...)
+		f.Repair(risk, command...)
 	}
 }
 

@@ -152,7 +152,8 @@ func addFailedJobs(q *check.Pass, w signs.Workers, same []*model.JobStatus) {
 	explainTrace(q, f, s.Connector, s.Trace)
 	if api := w.API(s.Connector); api != "" {
 		f.Run("curl", api+"/status")
-		f.Repair("curl", "-X", "POST", api+"/restart?includeTasks=true&onlyFailed=true")
+		f.Repair("restarts what has failed; uncommitted records can be duplicated",
+			"curl", "-X", "POST", api+"/restart?includeTasks=true&onlyFailed=true")
 	}
 }
 
