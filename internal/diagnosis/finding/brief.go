@@ -18,9 +18,11 @@ type Brief struct {
 	Subject string   // such as "topic orders, group billing"
 	Quote   string   // the decisive words of the log, which can quote records
 	Meaning []string // sentences, of which the short form has as many as fit
-	When    []string // sentences about its times and its state
-	Cause   string   // what the title does not say about it
-	Doubt   string
+	When    []string // sentences about its times and its state, beginning with the most important one
+	// Gist replaces When if that has no room beside the quote. If it is "", When matters more than the quote.
+	Gist  string
+	Cause string // what the title does not say about it
+	Doubt string
 }
 
 // withSubject returns the headline of a finding that has a Brief.
@@ -34,21 +36,47 @@ func (f *Finding) withSubject() string {
 // addBrief adds the evidence of an incident whose cause is in a log.
 func (in *Incident) addBrief(b *Block, excerpts bool) {
 	root := in.root()
-	brief, rest := root.Brief, slices.Concat(root.Brief.When, in.times(), in.further())
-	room := EvidenceLines - linesOf(rest...)
-	if excerpts && brief.Quote != "" {
-		b.Add(Plainly, brief.Quote)
-		room -= linesOf(brief.Quote)
-	}
+	brief, further := root.Brief, in.further()
+	left := room(EvidenceLines - linesOf(further...)) // data loss is never left out
+	times := left.take(in.times()...)
+	quote, when := brief.within(&left, excerpts)
 	facts := brief.Meaning
 	if root != &in.Finding {
 		facts = slices.Concat(in.Evidence.short(Decisive), facts)
 	}
-	b.Add(Plainly, strings.Join(Fitting(room, facts), " "))
-	b.Add(Plainly, rest...)
+	b.Add(Plainly, quote...)
+	b.Add(Plainly, strings.Join(Fitting(int(left), facts), " "))
+	b.Add(Plainly, slices.Concat(when, times, further)...)
 	b.Add(Cause, brief.Cause)
 	b.Add(Also, in.loggedEffects())
 	b.Add(Doubt, brief.Doubt)
+}
+
+// within returns the quote and the sentences about the times, as far as they fit.
+func (b *Brief) within(left *room, excerpts bool) (quote, when []string) {
+	if excerpts && b.Quote != "" {
+		quote = []string{b.Quote}
+	}
+	if b.Gist == "" {
+		when = left.take(b.When...)
+		return left.take(quote...), when
+	}
+	if quote = left.take(quote...); linesOf(b.When...) > int(*left) {
+		return quote, left.take(b.Gist)
+	}
+	return quote, left.take(b.When...)
+}
+
+// room is the number of lines that are left for evidence.
+type room int
+
+// take returns the first sentences that fit, each on lines of its own, and subtracts these.
+func (r *room) take(sentences ...string) []string {
+	for len(sentences) > 0 && linesOf(sentences...) > int(*r) {
+		sentences = sentences[:len(sentences)-1]
+	}
+	*r -= room(linesOf(sentences...))
+	return sentences
 }
 
 // Fitting returns the first sentences of a paragraph that fit into a number of lines, which can be none.

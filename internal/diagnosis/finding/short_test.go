@@ -206,3 +206,26 @@ func TestAmountsAreNotWrapped(t *testing.T) {
 		}
 	}
 }
+
+func TestEvidenceOfALogIsRanked(t *testing.T) {
+	long := func(name string) string { return name + strings.Repeat(" word", 20) + "." } // two lines
+	for _, c := range []struct {
+		brief finding.Brief
+		want  string
+	}{
+		{finding.Brief{Quote: "Quote.", When: []string{long("When")}, Gist: "Gist."}, "Quote When"},
+		{finding.Brief{Quote: long("Quote"), When: []string{long("When")}, Gist: "Gist."}, "Quote Gist"},
+		{finding.Brief{Quote: long("Quote"), When: []string{"When.", "State."}}, "When State"},
+		{finding.Brief{Quote: long("Quote"), When: []string{"When."}, Meaning: []string{"Meaning."}}, "Quote When"},
+		{finding.Brief{Quote: "Quote.", When: []string{"When."}, Meaning: []string{"Meaning."}}, "Quote Meaning When"},
+	} {
+		in := finding.Incident{Finding: finding.Finding{Text: "It fails", Brief: &c.brief}}
+		var got []string
+		for _, l := range in.Short(true).Lines {
+			got = append(got, strings.TrimSuffix(strings.Fields(l.Text)[0], "."))
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%+v: got %q, want %q", c.brief, got, c.want)
+		}
+	}
+}

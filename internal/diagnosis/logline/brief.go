@@ -52,7 +52,7 @@ func (r *Report) brief(p *Problem) *finding.Brief {
 		b.Quote = quoted(p.quote)
 	}
 	if r.Entries > 1 || p.First.File != "" {
-		b.When = p.times()
+		b.When, b.Gist = p.times()
 	}
 	if p.State == finding.Over {
 		return b // the meaning is in the present tense
@@ -117,8 +117,9 @@ func named(kind string, names []string) string {
 	return kind + " " + prose.Some(names)
 }
 
-// times returns sentences about when and how often a problem occurs, and about its end.
-func (p *Problem) times() (all []string) {
+// times returns sentences about when and how often a problem occurs, and about its end. The gist is for
+// finding.Brief. An outage has none, because its course says more than one of its lines.
+func (p *Problem) times() (all []string, gist string) {
 	if n := len(p.Episodes); n > 0 {
 		last := p.Episodes[n-1]
 		all = append(all, last.String())
@@ -128,19 +129,30 @@ func (p *Problem) times() (all []string) {
 		if last.To == "" || p.State != finding.Over {
 			all = append(all, p.StateReason)
 		}
-		return all
+		return all, ""
 	}
-	seen := seenAt(p.Count, p.Time, p.First)
+	all = []string{p.course(seenAt(p.Count, p.Time, p.First))}
+	switch {
+	case p.State == finding.Over && !p.IsFatal:
+		return all, p.StateReason
+	case p.Time == "":
+		return all, all[0]
+	}
+	return all, p.course(seenSince(p.Count, p.Time))
+}
+
+// course completes the beginning of a sentence about the entries of a problem.
+func (p *Problem) course(seen string) string {
 	silence, isTimed := p.end.since(p.last.moment)
 	switch {
 	case p.IsFatal:
-		return []string{seen + ". It ended the process."}
+		return seen + ". It ended the process."
 	case p.State == finding.Over:
-		return []string{seen + ". " + p.StateReason}
+		return seen + ". " + p.StateReason
 	case !isTimed || p.Time == "":
-		return []string{seen + "."}
+		return seen + "."
 	case p.StateReason != "" && p.Count > 1 && silence <= max(aftermath, p.Interval):
-		return []string{seen + " until the log ends."}
+		return seen + " until the log ends."
 	case p.Count > 1 && strings.HasPrefix(p.last.String(), clockOf(p.Time)):
 		seen += ", within a second"
 	case p.Count > 1:
@@ -149,7 +161,7 @@ func (p *Problem) times() (all []string) {
 	if silence > aftermath { // it may have passed, although no line shows that
 		seen += ", " + prose.Duration(silence) + " before the log ends"
 	}
-	return []string{seen + "."}
+	return seen + "."
 }
 
 // seenAt returns the beginning of a sentence with a count and the first entry.
@@ -157,12 +169,18 @@ func seenAt(count int, time string, first Position) string {
 	switch {
 	case count <= 1 && time == "":
 		return "Once, in " + first.String()
-	case count <= 1:
-		return "Once, at " + clockOf(time) + " (" + first.String() + ")"
 	case time == "":
 		return prose.Count(count, "time") + " from " + first.String() + " on"
 	}
-	return prose.Count(count, "time") + " from " + clockOf(time) + " (" + first.String() + ")"
+	return seenSince(count, time) + " (" + first.String() + ")"
+}
+
+// seenSince is seenAt without the position, for an entry with a time.
+func seenSince(count int, time string) string {
+	if count <= 1 {
+		return "Once, at " + clockOf(time)
+	}
+	return prose.Count(count, "time") + " from " + clockOf(time)
 }
 
 // clockOf returns a time of a log in the form of the other times in a report.

@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 )
 
-// longestQuote is the number of bytes that fit into two lines of the short form.
-const longestQuote = 148
+// A quote has some lines of the short form, into which at most longestQuote bytes fit.
+const quoteLines, longestQuote = 2, 148
 
 var (
 	// sentenceEnd matches what separates a sentence from the next one, and from other fields of JSON or logfmt.
@@ -44,10 +45,16 @@ func quoteOf(line, phrase string) string {
 	end := start + len(phrase)
 	from, to := sentenceAround(line, start, end)
 	quote, start, end := withoutAsides(line[from:to], start-from, end-from)
-	if len(quote) > longestQuote {
-		quote = clausesAround(quote, start, end)
+	for limit := longestQuote; ; limit-- { // long words leave the ends of lines empty
+		part := quote
+		if len(quote) > limit {
+			part = clausesAround(quote, start, end, limit)
+		}
+		part = prose.Cut(strings.ToValidUTF8(strings.TrimSpace(part), "\ufffd"), limit)
+		if len(finding.Fitting(quoteLines, []string{quoted(part)})) > 0 {
+			return part
+		}
 	}
-	return prose.Cut(strings.ToValidUTF8(strings.TrimSpace(quote), "\ufffd"), longestQuote)
 }
 
 // sentenceAround returns the limits of the sentence that has a range of a line.
@@ -107,9 +114,9 @@ func withoutAsides(sentence string, start, end int) (string, int, int) {
 }
 
 // clausesAround returns the clause that has a range of a sentence, with those before it and then those after it that
-// fit into a quote. An ellipsis stands for the others.
-func clausesAround(sentence string, start, end int) string {
-	const room = longestQuote - len("……")
+// fit into a limit. An ellipsis stands for the others.
+func clausesAround(sentence string, start, end, limit int) string {
+	room := limit - len("……")
 	cuts := slices.Concat([][]int{{0, 0}}, clauseEnd().FindAllStringIndex(sentence, -1), [][]int{{len(sentence), len(sentence)}})
 	from, to := start, cuts[slices.IndexFunc(cuts, func(c []int) bool { return c[0] >= end })][0]
 	for _, c := range slices.Backward(cuts) {

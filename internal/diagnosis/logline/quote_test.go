@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 )
 
 func TestQuoteOf(t *testing.T) {
@@ -39,7 +41,9 @@ func TestQuoteIsShortText(t *testing.T) {
 		}
 		start := random.IntN(len(line) + 1)
 		phrase := line[start : start+random.IntN(len(line)-start+1)]
-		if got := quoteOf(line, phrase); !utf8.ValidString(got) || utf8.RuneCountInString(got) > longestQuote {
+		got := quoteOf(line, phrase)
+		fits := len(finding.Fitting(quoteLines, []string{quoted(got)})) > 0
+		if !fits || !utf8.ValidString(got) || utf8.RuneCountInString(got) > longestQuote {
 			t.Fatalf("%q in %q: got %q", phrase, line, got)
 		}
 	}
