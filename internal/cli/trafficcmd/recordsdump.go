@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/sink/column"
 	"github.com/kscope/kscope/internal/sink/ledger"
 	"github.com/kscope/kscope/internal/source/dump"
 	"github.com/kscope/kscope/internal/source/packet"
@@ -69,6 +70,7 @@ func (a *app) dumpRecords(cmd *cobra.Command, p *pipeline, dumps []dumpFile, f *
 type dumpScan struct {
 	*storedScan
 	damagedLines int
+	single       single
 }
 
 // mostDamaged limits the errors about lines, because a file can consist of them.
@@ -93,7 +95,7 @@ func (a *app) scanDumps(ctx context.Context, p *pipeline, dumps []dumpFile, f *r
 			}
 			s.damage = damage
 		}
-		return cmp.Or(ctx.Err(), s.AddDumped(record))
+		return cmp.Or(ctx.Err(), s.add(record))
 	}}
 	for _, d := range dumps {
 		if err = s.read(r, d); err != nil {
@@ -109,7 +111,20 @@ func (a *app) scanDumps(ctx context.Context, p *pipeline, dumps []dumpFile, f *r
 	}
 	a.noteRecords(s.Added.Count, s.Added.Selected, s.filter, s.Coverage)
 	s.noteUndecoded()
+	if s.Added.Selected == 1 {
+		s.single.note(a, "elsewhere in its topic")
+	}
 	return cmp.Or(err, s.damage)
+}
+
+// add writes a record if it is selected. As long as at most one is, it also counts the formats.
+func (s *dumpScan) add(r *content.Dumped) error {
+	before := s.Added.Selected
+	err := s.AddDumped(r)
+	if s.isTable && s.Added.Selected <= 1 {
+		s.single.add(column.ShapeOf(s.decoder, &r.Record), s.Added.Selected > before)
+	}
+	return err
 }
 
 func (s *dumpScan) damagedLine(err error) {

@@ -34,6 +34,8 @@ type storedScan struct {
 	isKept    bool                      // the records go to a page, which has columns of its own
 	filter    *row.Filter               // for notes; may be nil
 	columns   *column.Set
+	decoder   *content.Decoder
+	isTable   bool // people read the output
 	damage    error
 }
 
@@ -72,6 +74,7 @@ func (a *app) newScan(o ledger.ScanOptions, filter string, f *recordsFlags, logs
 		return nil, err
 	}
 	s.Scan, s.columns = ledger.NewScan(s, c, o), o.Columns
+	s.decoder, s.isTable = decoder, o.Output == ledger.Table && !s.isKept
 	return s, nil
 }
 

@@ -168,6 +168,9 @@ func (r *topicReading) read(ctx context.Context, cluster *topic.Cluster, f *reco
 	failure := r.tellGaps()
 	r.noteExtent(err != nil || failure != nil)
 	r.scan.noteUndecoded()
+	if r.isOne() && r.scan.isTable && r.scan.Added.Selected == 1 && len(r.Logs) == 1 {
+		r.noteDifference(ctx, cluster)
+	}
 	return cmp.Or(err, failure, r.scan.damage, r.missingRecord())
 }
 

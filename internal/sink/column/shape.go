@@ -1,8 +1,10 @@
 package column
 
 import (
+	"fmt"
 	"strings"
 
+	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/format"
@@ -57,6 +59,11 @@ func (r *reader) appendShape(dst []byte) []byte {
 	}
 	dst = append(append(dst, r.formats[0]...), ',')
 	return append(append(append(dst, r.formats[1]...), ','), r.topicText()...)
+}
+
+// ShapeOf returns the Shape of a record that no list has.
+func ShapeOf(d *content.Decoder, r *content.Record) Shape {
+	return Shape(formatOf(new(d.Value(r))) + "," + formatOf(new(d.Key(r))) + "," + r.Topic)
 }
 
 // parts returns the formats of the value and the key, and the topic.
@@ -174,6 +181,49 @@ func (c *Census) Marked(cells []Cell) []Cell {
 		cells[n-1].Mark = c.Mark(cells[n-1].Shape)
 	}
 	return cells
+}
+
+// leastCompared is the number of records with one format from which another one is remarkable.
+const leastCompared = 3
+
+// Difference returns a clause such as "its value is JSON, but 40 of the 40 values around it are Avro", or "" unless
+// most records of the topic have another format than one that was added. The place says where the others are.
+func (c *Census) Difference(s Shape, place string) string {
+	c.settle()
+	formats, topic := s.parts()
+	if c.topics[topic] == nil {
+		return ""
+	}
+	for i, part := range [...]string{"value", "key"} {
+		t := c.topics[topic][i]
+		if usual, others := t.usual(); t.isRare(formats[i]) && t[usual] >= leastCompared && 2*t[usual] > others+1 {
+			own := strings.TrimSuffix(formats[i], "?")
+			return fmt.Sprintf("its %s %s, but %s of the %s %s %s", part, predicate("is", "has", own, usual),
+				prose.Number(t[usual]), prose.Count(others, part), place, predicate("are", "have", usual, own))
+		}
+	}
+	return ""
+}
+
+// usual returns the most frequent format, and the number of all records but one.
+func (t tally) usual() (name string, others int) {
+	for format, n := range t {
+		if others += n; n > t[name] {
+			name = format
+		}
+	}
+	return name, others - 1
+}
+
+// predicate returns what values with a format are or have, in contrast to those with another one.
+func predicate(is, has, name, other string) string {
+	switch f := value.Format(other); {
+	case name != unknownSchema:
+		return is + " " + name
+	case f == value.Avro, f == value.Protobuf, f == value.JSONSchema:
+		return has + " the id of an unknown schema"
+	}
+	return has + " a schema id"
 }
 
 // isRare reports whether another format is at least as frequent as one.
