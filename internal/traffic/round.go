@@ -95,8 +95,9 @@ type Sample struct {
 // Sampled counts the values of a Sample that have the same kind and schema.
 type Sampled struct {
 	format.Format
-	Count int64 `json:"count,omitzero"`
-	Next  int64 `json:"next,omitzero"` // the offset of the first one that the group has not read; negative if there is none
+	Schema format.Schema `json:"schema,omitzero"` // only looked up if the Sample has several formats
+	Count  int64         `json:"count,omitzero"`
+	Next   int64         `json:"next,omitzero"` // the offset of the first one that the group has not read; negative if there is none
 }
 
 // Wait is something that further rounds can decide.

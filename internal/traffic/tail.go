@@ -77,6 +77,7 @@ type TailFormat struct {
 	Pace      Pace          `json:"pace"`
 	Braced    int64         `json:"braced,omitzero"`  // those that begin like an object of JSON
 	Earlier   int64         `json:"earlier,omitzero"` // values before the first one
+	Schema    format.Schema `json:"schema,omitzero"`  // only looked up if the Tail has several formats
 }
 
 // TailKeys describes the keys in a Tail.

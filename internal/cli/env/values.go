@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -60,6 +61,19 @@ func (f *ValueFlags) Decoder(logs ...string) (*value.Decoder, error) {
 		return nil, err
 	}
 	return value.NewDecoder(o), nil
+}
+
+// Optional returns a function for a decoder without notes, for output that is complete without schemas. Its first
+// call reads the flags. The decoder is nil if they have no schemas or an error.
+func (f *ValueFlags) Optional() func() *value.Decoder {
+	return sync.OnceValue(func() *value.Decoder {
+		d, err := f.Decoder()
+		if err != nil || !d.HasSchemas() {
+			return nil
+		}
+		d.Note = nil
+		return d
+	})
 }
 
 // source returns nil if there is no registry.

@@ -180,7 +180,7 @@ func (a *app) doctor(ctx context.Context, args []string, flags *doctorFlags) err
 	if err := a.askForHistory(source, flags); err != nil {
 		return err
 	}
-	p.source, p.name = source, flags.Name
+	p.source, p.name, source.Schemas = source, flags.Name, flags.values.Optional()
 	if !flags.ui.given() { // it would delay the first screen and searches
 		collectOften()
 	}

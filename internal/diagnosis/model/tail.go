@@ -33,7 +33,7 @@ func (t *Topic) readTail(sample *traffic.Tail, fresh Period) {
 	for _, f := range sample.Formats {
 		t.Formats = append(t.Formats, &Format{
 			Format: f.Format, Place: Place{t.Name, f.Partition}, Offset: f.Offset, Braced: f.Braced, Earlier: f.Earlier,
-			Evidence: Evidence{Count: f.Pace.Records, First: f.Pace.First, Last: f.Pace.Last},
+			Evidence: Evidence{Count: f.Pace.Records, First: f.Pace.First, Last: f.Pace.Last}, Schema: f.Schema,
 		})
 	}
 	if k := &sample.Keys; k.Keyed > 0 {

@@ -84,6 +84,8 @@ type Format struct {
 	Earlier int64
 	// Other is the first value with another schema than the first one, or nil.
 	Other *Value[format.Format]
+	// Schema is only known for some samples of a cluster.
+	Schema format.Schema
 }
 
 // Key is a key with the number of its records.

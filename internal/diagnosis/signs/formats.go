@@ -2,6 +2,8 @@ package signs
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
@@ -9,6 +11,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/format"
 )
 
@@ -61,6 +64,41 @@ func FormatText(f format.Format) string {
 	return f.Kind.String()
 }
 
+// schemaText is FormatText for values whose schema can be known: "Avro (shop.Payment)".
+func schemaText(f format.Format, s format.Schema) string {
+	switch {
+	case s.Type == "":
+		return FormatText(f)
+	case s.Name == "":
+		return s.Type
+	}
+	return s.Type + " (" + s.Name + ")"
+}
+
+// unlike returns schemaText for the values v, with what sets them apart from others that it would also describe.
+func unlike(v, other traffic.Sampled) string {
+	text := schemaText(v.Format, v.Schema)
+	switch isSame := v.Schema.Type != "" && v.Schema == other.Schema; {
+	case isSame && v.Kind == other.Kind:
+		return text + " with schema id " + v.SchemaID()
+	case isSame:
+		return FormatText(v.Format)
+	case v.Schema.Type == "" && strings.HasPrefix(other.Schema.Type, text):
+		return text + " without a schema id"
+	}
+	return text
+}
+
+// predicate returns "is JSON" or "has schema id 7" for the values v, with the singular or plural of both verbs. The
+// wire format only matters if the other values have another one, or if it is not the usual one.
+func predicate(is, has string, v, other traffic.Sampled) string {
+	isOtherPrefix := other.HasSchemaID() && other.Kind != v.Kind
+	if v.Kind == format.Confluent && v.Schema.Type == "" && !isOtherPrefix {
+		return has + " schema id " + v.SchemaID()
+	}
+	return is + " " + unlike(v, other)
+}
+
 // Contrast adds a sentence if the value of a record differs from most in its topic, and reports
 // whether it does. Rules share this sentence and that of wrote, so that an incident has each once.
 func Contrast(f *check.Draft, t *model.Topic, r Record, odd format.Format) bool {
@@ -68,8 +106,12 @@ func Contrast(f *check.Draft, t *model.Topic, r Record, odd format.Format) bool 
 	if usual == nil || usual.Kind == odd.Kind {
 		return false
 	}
+	one, most := traffic.Sampled{Format: odd}, traffic.Sampled{Format: usual.Format, Schema: usual.Schema}
+	if i := slices.IndexFunc(t.Formats, func(f *model.Format) bool { return f.Format == odd }); i >= 0 {
+		one.Schema = t.Formats[i].Schema
+	}
 	f.Show("The value at %s is %s, but %s of %s are %s",
-		r, FormatText(odd), words.Number(usual.Count), words.Count(all, "sampled value"), FormatText(usual.Format))
+		r, unlike(one, most), words.Number(usual.Count), words.Count(all, "sampled value"), unlike(most, one))
 	return true
 }
 

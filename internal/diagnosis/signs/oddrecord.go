@@ -73,8 +73,7 @@ func Outlier(p model.Place, s *traffic.Sample) (Record, string) {
 		return Record{}, ""
 	}
 	if at := (Record{Place: p, Offset: s.Offset}); IsSwitch(s) {
-		return at, fmt.Sprintf("%s is %s, but the %s before it are %s", at.Address(),
-			FormatText(s.Formats[1].Format), words.Count(s.Formats[0].Count, "value"), FormatText(s.Formats[0].Format))
+		return at, difference(at, s.Formats[1], "the "+words.Count(s.Formats[0].Count, "value")+" before it", s.Formats[0])
 	}
 	others := lists.Where(s.Formats, func(v traffic.Sampled) bool { return v.Next >= 0 && v.Format != usual.Format })
 	if others != nil && UsualShare.Reached(usual.Count, all) {
@@ -84,11 +83,16 @@ func Outlier(p model.Place, s *traffic.Sample) (Record, string) {
 		if all-usual.Count > 1 {
 			around = words.Number(usual.Count) + " of the " + words.Count(all, "record") + " around it"
 		}
-		return at, fmt.Sprintf("%s is %s, but %s are %s", at.Address(), FormatText(odd.Format), around, FormatText(usual.Format))
+		return at, difference(at, odd, around, usual)
 	}
 	if at := (Record{Place: p, Offset: s.Offset}); s.Median > 0 && s.Size >= OddSize*s.Median {
 		return at, fmt.Sprintf("%s has %s, but a usual value around it has %s",
 			at.Address(), words.Count(s.Size, "byte"), words.Number(int64(s.Median)))
 	}
 	return Record{}, ""
+}
+
+// difference returns the sentence about an odd record and some others.
+func difference(at Record, odd traffic.Sampled, others string, usual traffic.Sampled) string {
+	return fmt.Sprintf("%s %s, but %s %s", at.Address(), predicate("is", "has", odd, usual), others, predicate("are", "have", usual, odd))
 }

@@ -36,6 +36,8 @@ type Sample struct {
 	Compacts   bool
 	// Grown has the offsets that each partition with records has got while it was watched. They can be empty.
 	Grown map[int32]audit.Range
+	// Visit receives each record that is read, which is valid until it returns. It may be nil.
+	Visit func(*record.Record)
 
 	logs  map[int32]*log
 	peaks []*entry
@@ -84,8 +86,11 @@ func (s *Sample) Read(w *record.Walker, partition int32, data []byte) (next int6
 		x.Bytes, data = nil, data[b.Size:]
 		l.add(x)
 		for w.Start(&b); !b.Control && w.Next(); {
-			if b.LastOffset-w.Record.Offset < Most {
-				l.records = append(l.records[max(len(l.records)+1-Most, 0):], s.entryOf(x, partition, &w.Record))
+			if b.LastOffset-w.Record.Offset >= Most {
+				continue
+			}
+			if l.records = append(l.records[max(len(l.records)+1-Most, 0):], s.entryOf(x, partition, &w.Record)); s.Visit != nil {
+				s.Visit(&w.Record)
 			}
 		}
 	}

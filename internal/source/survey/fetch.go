@@ -263,8 +263,11 @@ func (f *fetcher) sampleFrom(ctx context.Context, queues []queue, before int64) 
 		if i > 0 && len(v.Get("Records").Bytes()) == 0 {
 			continue // it needs to be first
 		}
-		b.Sample, b.sampled = f.describeValues(b.first, v), true
-		if b.Sample == nil && from(b) < b.first {
+		values := &examples{}
+		b.Sample, b.sampled = f.describeValues(b.first, v, values), true
+		if b.Sample != nil {
+			f.nameSample(queues[i].topic, b, values)
+		} else if from(b) < b.first {
 			missed = append(missed, queues[i])
 		}
 	}
@@ -272,7 +275,7 @@ func (f *fetcher) sampleFrom(ctx context.Context, queues []queue, before int64) 
 }
 
 // describeValues returns the Sample in a response, or nil if that lacks the record at an offset.
-func (f *fetcher) describeValues(offset int64, entry tape.Value) *traffic.Sample {
+func (f *fetcher) describeValues(offset int64, entry tape.Value, values *examples) *traffic.Sample {
 	s := &traffic.Sample{Offset: offset, Size: -1}
 	var sizes []int
 	for x, hasRecords := range batches(entry) {
@@ -287,6 +290,7 @@ func (f *fetcher) describeValues(offset int64, entry tape.Value) *traffic.Sample
 			if r.Offset >= offset-sampleLeast {
 				sizes = append(sizes, len(r.Value))
 				countValue(s, r)
+				values.add(r)
 			}
 		}
 	}

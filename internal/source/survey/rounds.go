@@ -84,6 +84,7 @@ func (s *survey) endRound(ctx context.Context) {
 		return
 	}
 	s.hasRound = true
+	s.awaitSchemas(ctx)
 	if s.Watch {
 		s.followControllers(ctx)
 		s.gaps.keepCurrent()

@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/pace"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/tape"
 )
@@ -37,6 +38,9 @@ type Source struct {
 	// TimeLag adds the backlogs to rounds, for which each reads up to FetchLimit bytes of records.
 	TimeLag    bool
 	FetchLimit int64
+	// Schemas returns the decoder for samples with several formats, or nil if there are no schemas. It is called from
+	// any goroutine, and may be nil.
+	Schemas func() *value.Decoder
 	// Watch reports that the survey has no end. Otherwise only its first and last round have new backlogs.
 	Watch bool
 	// Brief leaves out the history, for sinks that show no status of a group.
@@ -127,12 +131,14 @@ type survey struct {
 
 	unseenQuotas, unseenACLs []string // for traffic.Survey.Unseen
 	hidesOwnGroup            bool
+	hadLateSchema            bool
 
 	mu       sync.Mutex      // for the following, while requests run on several nodes
 	selected map[string]bool // topics; nil for all
 	listed   map[*node][]group
 	stable   map[partition]int64 // the last stable offsets that were below the end
 	gaps     gaps
+	lookups  []*lookup // of this round
 
 	starts     map[partition]int64
 	extents    map[partition]extent

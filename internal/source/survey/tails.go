@@ -59,7 +59,12 @@ func (s *survey) followTails(ctx context.Context, isFirst bool) {
 
 // sampleTails describes the newest records of the topics that are most likely to explain a problem.
 func (s *survey) sampleTails(ctx context.Context) {
-	samples := s.newSamples()
+	samples, values := s.newSamples(), map[string]*examples{}
+	for name, sample := range samples {
+		if values[name] = new(examples); s.Schemas != nil {
+			sample.Visit = values[name].add
+		}
+	}
 	lately := s.latelyWritten(ctx, samples)
 	wanted := s.interests(samples, lately)
 	queues := s.chooseTails(samples, wanted)
@@ -78,6 +83,7 @@ func (s *survey) sampleTails(ctx context.Context) {
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
 		t := samples[name].Tail(time.Now())
 		t.Lately = lately[name]
+		s.nameTail(&t, values[name])
 		if _, isWanted := wanted[name]; !isWanted {
 			t.Pace, t.Shape = before.paces[name], before.shapes[name]
 		} else if !samples[name].WasRead() {

@@ -207,11 +207,11 @@ func TestDeletedOffset(t *testing.T) {
 func TestBlocker(t *testing.T) {
 	json, framed := `{"id":1}`, "\x00\x00\x00\x00\x07\x02a"
 	for want, all := range map[string][]string{
-		`orders/0@10 is text, but the records around it are JSON… orders/0@10`:       append(append(values(10, json), "oops"), values(9, json)...),
-		`orders/0@13 is text, but the records around it are JSON… orders/0@13`:       append(values(13, json), "oops"),
-		`orders/0@13 is …(schema id 8), but the records …(schema id 7)… orders/0@13`: append(values(13, framed), "\x00\x00\x00\x00\x08\x02a"),
-		`orders/0@10 has 40 bytes, but a usual value around it has 4… orders/0@10`:   append(append(values(10, "text"), strings.Repeat("text", 10)), values(5, "text")...),
-		`orders/0, offset 10 does not stand out among the 20 values… orders/0@10`:    append([]string{"read before"}, values(19, json)...),
+		`orders/0@10 is text, but the records around it are JSON… orders/0@10`:        append(append(values(10, json), "oops"), values(9, json)...),
+		`orders/0@13 is text, but the records around it are JSON… orders/0@13`:        append(values(13, json), "oops"),
+		`orders/0@13 has schema id 8, but the records …have schema id 7… orders/0@13`: append(values(13, framed), "\x00\x00\x00\x00\x08\x02a"),
+		`orders/0@10 has 40 bytes, but a usual value around it has 4… orders/0@10`:    append(append(values(10, "text"), strings.Repeat("text", 10)), values(5, "text")...),
+		`orders/0, offset 10 does not stand out among the 20 values… orders/0@10`:     append([]string{"read before"}, values(19, json)...),
 	} {
 		c, p, s := withLog(t, 10)
 		c.change(func() { p.write(plain, all...) })

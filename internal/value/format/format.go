@@ -44,6 +44,12 @@ type Format struct {
 	Start      int      `json:"start,omitzero"`      // length of the prefix
 }
 
+// Schema is what a registry or a file adds to the Format of some values. It is zero if that is unknown.
+type Schema struct {
+	Type string `json:"type,omitzero"` // Avro, Protobuf or JSON Schema
+	Name string `json:"name,omitzero"` // of the record or message; "" if it has none, or the values have several
+}
+
 // HasSchemaID reports whether the value begins with the prefix of a schema registry.
 func (f Format) HasSchemaID() bool {
 	return f.Kind == Confluent || f.Kind == Apicurio || f.Kind == Glue

@@ -1,0 +1,176 @@
+package survey
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value"
+	"github.com/kscope/kscope/internal/value/format"
+	"github.com/kscope/kscope/record"
+)
+
+// The time from the start of a lookup for which the end of a round waits for it. A name only adds to a finding, so a
+// registry that has been late once gets little more than the time to read its cache.
+const (
+	schemaPatience = time.Second
+	latePatience   = 20 * time.Millisecond
+)
+
+// Limits of the examples of one sample. The first one of each format is kept whatever its size.
+const (
+	mostExamples = 64
+	exampleBytes = 64 << 10
+	longestName  = 200
+)
+
+// example is a copy of a value that can have a schema.
+type example struct {
+	format  format.Format
+	data    []byte
+	headers []value.Header
+}
+
+// examples are the values of a sample from which its schemas are found.
+type examples struct {
+	all   []example
+	bytes int
+}
+
+// add keeps a value unless it begins like an earlier one. One schema of Protobuf can have several messages, and the
+// bytes after the prefix select among them.
+func (x *examples) add(r *record.Record) {
+	const selector = 2
+	headers := value.AppendSchemaHeaders(nil, r.Headers)
+	if len(x.all) == mostExamples || len(r.Value) == 0 || format.BeginsAsText(r.Value) && headers == nil {
+		return
+	}
+	f := format.Of(r.Value)
+	head := r.Value[:min(f.Start+selector, len(r.Value))]
+	isFull := len(x.all) >= mostExamples/2 || x.bytes+len(r.Value) > exampleBytes // the rest is for further formats
+	if slices.ContainsFunc(x.all, func(e example) bool { return e.format == f && (isFull || bytes.HasPrefix(e.data, head)) }) {
+		return
+	}
+	for i := range headers {
+		headers[i].Value = bytes.Clone(headers[i].Value)
+	}
+	x.all, x.bytes = append(x.all, example{f, bytes.Clone(r.Value), headers}), x.bytes+len(r.Value)
+}
+
+// schemaOf returns what the schemas of some values have in common. A value that does not fit its schema has none,
+// because its id can be from another registry.
+func schemaOf(d *value.Decoder, topic string, all []example) (common format.Schema) {
+	for i, e := range all {
+		r := d.Value(topic, e.data, e.headers)
+		hasSchema := r.Format == value.Avro || r.Format == value.Protobuf || r.Format == value.JSONSchema
+		if !hasSchema || r.JSON == nil || r.Err != nil || i > 0 && common.Type != string(r.Format) {
+			return format.Schema{}
+		}
+		name := value.Printable(prose.Cut(r.Type, longestName))
+		if isUnion := strings.HasPrefix(name, "("); isUnion || i > 0 && name != common.Name {
+			name = ""
+		}
+		common = format.Schema{Type: string(r.Format), Name: name}
+	}
+	return common
+}
+
+// wanted is the place for the schema of some values.
+type wanted struct {
+	to       *format.Schema
+	examples []example
+}
+
+// of returns the request for the schema of the examples with a matching format.
+func (x *examples) of(to *format.Schema, matches func(format.Format) bool) wanted {
+	return wanted{to, lists.Where(x.all, func(e example) bool { return matches(e.format) })}
+}
+
+// nameSample looks up the schemas in the sample of a backlog. If they are late, a watch samples it again.
+func (s *survey) nameSample(topic string, b *backlog, x *examples) {
+	var all []wanted
+	for i := range b.Sample.Formats {
+		v := &b.Sample.Formats[i]
+		all = append(all, x.of(&v.Schema, func(f format.Format) bool { return f == v.Format }))
+	}
+	s.findSchemas(topic, all, func() { b.sampled = false })
+}
+
+// nameTail looks up the schemas of the newest records of a topic. Tombstones are ordinary there.
+func (s *survey) nameTail(t *traffic.Tail, x *examples) {
+	var all []wanted
+	for i := range t.Formats {
+		if v := &t.Formats[i]; v.Format.Kind != format.Empty {
+			all = append(all, x.of(&v.Schema, func(f format.Format) bool { return f.Kind == v.Format.Kind }))
+		}
+	}
+	s.findSchemas(t.Topic, all, nil)
+}
+
+// lookup finds the schemas of one sample beside the requests to brokers.
+type lookup struct {
+	wanted []wanted
+	began  time.Time
+	done   chan struct{}
+	found  []format.Schema // set when done is closed
+	onLate func()          // may be nil
+}
+
+// findSchemas begins a lookup if a sample has several formats. The results arrive with awaitSchemas.
+func (s *survey) findSchemas(topic string, all []wanted, onLate func()) {
+	if s.Schemas == nil || len(all) < 2 || !slices.ContainsFunc(all, func(w wanted) bool { return w.examples != nil }) {
+		return
+	}
+	l := &lookup{wanted: all, began: time.Now(), done: make(chan struct{}), onLate: onLate}
+	go func() {
+		defer close(l.done)
+		if d := s.Schemas(); d != nil {
+			l.found = lists.Each(all, func(w wanted) format.Schema { return schemaOf(d, topic, w.examples) })
+		}
+	}()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lookups = append(s.lookups, l)
+}
+
+// awaitSchemas adds the schemas to the samples of a round. It drops those that are late, because the sinks then have
+// the samples.
+func (s *survey) awaitSchemas(ctx context.Context) {
+	patience := schemaPatience
+	if s.hadLateSchema {
+		patience = latePatience
+	}
+	for _, l := range s.lookups {
+		wait, cancel := context.WithDeadline(ctx, l.began.Add(patience))
+		if !l.await(wait) {
+			s.hadLateSchema = true
+		}
+		cancel()
+	}
+	s.lookups = nil
+}
+
+// await reports whether the schemas have arrived before the end of a context.
+func (l *lookup) await(ctx context.Context) bool {
+	select {
+	case <-l.done:
+	case <-ctx.Done():
+	}
+	select {
+	case <-l.done:
+		for i, schema := range l.found {
+			*l.wanted[i].to = schema
+		}
+		return true
+	default:
+		if l.onLate != nil {
+			l.onLate()
+		}
+		return false
+	}
+}
