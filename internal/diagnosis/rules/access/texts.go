@@ -159,7 +159,7 @@ func scope(a *acl.ACL, preposition string) string {
 	case a.Kind == acl.Cluster:
 		resources = "the cluster"
 	case a.Prefixed:
-		resources = "all " + a.Kind.String() + "s with the prefix " + words.Quoted(a.Name)
+		resources = a.Kind.String() + "s starting with " + words.Quoted(a.Name)
 	case a.Name == acl.Wildcard:
 		resources = "all " + a.Kind.String() + "s"
 	}
