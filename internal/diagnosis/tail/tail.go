@@ -89,7 +89,8 @@ func (s *Sample) Read(w *record.Walker, partition int32, data []byte) (next int6
 			if b.LastOffset-w.Record.Offset >= Most {
 				continue
 			}
-			if l.records = append(l.records[max(len(l.records)+1-Most, 0):], s.entryOf(x, partition, &w.Record)); s.Visit != nil {
+			l.records = append(l.records[max(len(l.records)+1-Most, 0):], s.entryOf(x, partition, &w.Record))
+			if s.Visit != nil {
 				s.Visit(&w.Record)
 			}
 		}
