@@ -55,7 +55,7 @@ func (s *settings) seconds(name string, otherwise int) int64 {
 	v := s.text(assertionPrefix+name, strconv.Itoa(otherwise))
 	n, err := strconv.ParseUint(v, 10, 31)
 	if err != nil {
-		s.refuse(assertionPrefix+name, fmt.Errorf("expected a number of seconds, found %q", v))
+		s.refuse(assertionPrefix+name, fmt.Errorf("expected a number of seconds, found %q", printableValue(v)))
 	}
 	return int64(n)
 }

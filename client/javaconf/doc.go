@@ -57,5 +57,6 @@
 // be the selected one. Whatever can hide a sign counts too, such as an import, even if the file states a plain protocol.
 // The properties of Java and librdkafka have no neighbours, and their own keys keep their meaning.
 //
-// Errors and notes quote no value from a variable, and no more than the first word of another.
+// Errors and notes quote no value from a variable, and no more than the first word of another. They quote an invalid keyword
+// or number only if it is short or resembles a valid one, and name only known options of JAAS.
 package javaconf

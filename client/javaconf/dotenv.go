@@ -51,7 +51,11 @@ func (p *Properties) parseEnvFile(text string) {
 	skipUpTo := func(end int) {
 		for rest := range strings.Lines(text[done:end]) {
 			if content := strings.TrimSpace(rest); content != "" && content[0] != '#' {
-				p.skip(p.place(line), "", unseen{errors.New("this line is not of the form NAME=VALUE")}) // a shell would run it
+				err := errors.New("this line is not of the form NAME=VALUE")
+				if !loadsNothing().MatchString(content) { // a shell would run it
+					err = unseen{err}
+				}
+				p.skip(p.place(line), "", err)
 			}
 			line += strings.Count(rest, "\n")
 		}

@@ -48,7 +48,7 @@ func (l *login) withPrefix(prefix string) map[string]string {
 // unused returns the printable names of the options that were not read.
 func (l *login) unused() []string {
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(l.options)), func(name string) bool { return slices.Contains(l.used, name) })
-	return lists.Each(names, func(name string) string { return printableOption(name, l.options[name]) })
+	return lists.Each(names, printableOption)
 }
 
 func parseLogin(text string) (*login, error) {
@@ -127,7 +127,7 @@ func (t *jaasReader) option() (key, value string, err error) {
 		return "", "", fmt.Errorf("expected = after the option at %s, found something else; values with characters other than letters and digits need quotes", t.place())
 	}
 	t.rest = t.rest[1:]
-	value, err = t.word("the value of option " + printableOption(key, strings.Trim(t.rest, "; \t\n")))
+	value, err = t.word("the value of option " + printableOption(key))
 	return key, value, err
 }
 

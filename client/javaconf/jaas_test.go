@@ -27,9 +27,9 @@ func TestParseLogin(t *testing.T) {
 		"a.B requiredÂ\u00a0k=v;":      "; the text has a no-break space", // UTF-8 that is read as ISO 8859-1
 		`a.B required k="v"`:           "expected an option, or a semicolon at the end at word 5, found the end",
 		`a.B required k "hush";`:       "expected = after the option at word 3",
-		`a.B required k=#hush;`:        "expected the value of option k at word 4, found a character that needs quotes",
+		`a.B required user=#hush;`:     "expected the value of option user at word 4, found a character that needs quotes",
 		`a.B required k=hush! l=1;`:    "found a character that needs quotes",
-		`a.B required k="hush` + "\n;": "expected a quote at the end of the value of option k, found the end of the line",
+		`a.B required k="hush` + "\n;": "expected a quote at the end of the value of option ***, found the end of the line",
 		`a.B required k="hush`:         "found the end",
 		`a.B required; c.D required;`:  "expected one login module, found more",
 		`a.B required /* hush`:         "expected */ at the end of a comment",

@@ -40,6 +40,7 @@ const includeKey = "(include)"
 
 var (
 	errUnread  = unseen{errors.New("the application can read this file, and kscope cannot")}
+	errMissing = unseen{errors.New("the application reads this file, but it is missing")}
 	errFormat  = errors.New("the application can read this file, and kscope does not understand its format")
 	errTooMany = unseen{errors.New("the project has too many configs to check")}
 )
@@ -51,8 +52,6 @@ var (
 	lastComment = lazy.Compile(`[ \t]#.*$`)
 	// includeLine matches an import of HOCON or a shell.
 	includeLine = lazy.Compile(`^(include\s*("|\w+\()|(source|\.)\s+[^=:\s])`)
-	// plainAssignment matches a line of a shell that runs nothing.
-	plainAssignment = lazy.Compile(`^(export\s+)?\w+=("[^"(\x60]*"|'[^']*'|[^\s"'(;&|\x60])*(\s+#.*)?$`)
 )
 
 // partsOf returns the documents of a file. Only YAML is parsed, because its lines have no meaning by themselves.
@@ -75,6 +74,9 @@ func partsOf(name string, text []byte, isNamed bool, left *int) ([]part, error) 
 	file, _ := filepath.Abs(name) // without a working folder, it is like a variable
 	if target, err := filepath.EvalSymlinks(file); err == nil {
 		file = target
+	}
+	if len(documents) == 0 { // an empty file shows that its profile has no configs
+		documents = []document{{file: name}}
 	}
 	var all []part
 	for _, d := range documents {
@@ -106,7 +108,10 @@ func rawDocuments(name string, text []byte) []document {
 		} else if text != "" && text[0] != '#' && text[0] != '!' {
 			key, value := splitProperty([]byte(exported().ReplaceAllString(text, "")))
 			d := &all[len(all)-1]
-			if includeLine().MatchString(text) || filepath.Base(name) == ".envrc" && !plainAssignment().MatchString(text) {
+			isScript := filepath.Base(name) == ".envrc"
+			if isScript && dotenvCommand().MatchString(text) {
+				d.values = append(d.values, envFileOfDirenv(text, line)...)
+			} else if includeLine().MatchString(text) || isScript && !loadsNothing().MatchString(text) {
 				d.values = append(d.values, leaf{includeKey, "", line})
 			}
 			d.values = append(d.values, leaf{string(key), lastComment().ReplaceAllString(string(value), ""), line})
@@ -200,35 +205,16 @@ func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 		switch left -= len(data) / lineCost; { // comments cost little
 		case i == maxNeighbours, left < 0:
 			return nil, nil, &Error{name, "", errTooMany}
+		case errors.Is(err, errMissing):
+			unread = &Error{name, "", err}
 		case errors.Join(err, invalid, unparsed) != nil, encrypted().Match(data), slices.ContainsFunc(text, isControl):
 			unread = &Error{name, "", errUnread}
 		case otherFormat().MatchString(name):
 			unread = cmp.Or(unread, &Error{name, "", errFormat})
 		}
-		all, names = append(all, more...), p.withEnvFiles(names, filepath.Dir(name), more)
+		all, names = append(all, more...), p.withEnvFiles(names, name, more)
 	}
 	return append(all, variablesFor(linesOf(all))...), unread, nil
-}
-
-// withEnvFiles adds to some names the other files from which the services of a Compose file take variables.
-func (p *Properties) withEnvFiles(names []string, dir string, services []part) []string {
-	for _, l := range linesOf(services) {
-		if !strings.HasPrefix(l.key, "env_file") {
-			continue
-		}
-		for name := range strings.SplitSeq(l.value, ",") {
-			if !filepath.IsAbs(name) {
-				name = filepath.Join(dir, name)
-			}
-			info, err := os.Stat(name)
-			isSame := func(other string) bool { known, _ := os.Stat(other); return os.SameFile(info, known) }
-			canExist := err == nil || strings.Contains(name, "$") // a name with a variable is reported when it is read
-			if canExist && len(names) <= maxNeighbours && !isSame(p.name) && !slices.ContainsFunc(names, isSame) {
-				names = append(names, name)
-			}
-		}
-	}
-	return names
 }
 
 // applicationKey matches keys that show that no client of Kafka reads a file by itself.
@@ -242,7 +228,9 @@ func (p *Properties) isOnlyOfClient(own []part) bool {
 
 // readNeighbour reads a file that the caller has not named. A pipe would block.
 func readNeighbour(name string) ([]byte, error) {
-	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) {
+		return nil, errMissing
+	} else if err != nil || !info.Mode().IsRegular() {
 		return nil, errUnread
 	}
 	return readFile(name)

@@ -30,8 +30,9 @@ func (p *Properties) Protocol() (string, error) {
 // protocol is the only function that allows a connection without TLS.
 func (s *settings) protocol() (string, error) {
 	protocol, ok := s.Get(protocolKey)
-	if protocol = strings.ToUpper(protocol); ok && !slices.Contains([]string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
-		s.refuse(protocolKey, fmt.Errorf("%q is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", protocol))
+	valid := []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
+	if protocol = strings.ToUpper(protocol); ok && !slices.Contains(valid, protocol) {
+		s.refuse(protocolKey, fmt.Errorf("%q is not one of %s", printableValue(protocol, valid...), strings.Join(valid, ", ")))
 	}
 	switch e := s.entries[protocolKey]; {
 	case s.err != nil:

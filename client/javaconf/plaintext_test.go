@@ -357,6 +357,10 @@ func TestErrorsHaveNoSecrets(t *testing.T) {
 		yml + "spring.kafka: {security.protocol: SASL_SSL, properties.sasl.mechanism: PLAIN, jaas: {enabled: true, options: {username: u, password: ab,hunterpw}}}",
 		java + "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=M required username=u password=ab hunterpw=;",
 		yml + ymlTLS + "spring.kafka.ssl.bundle: ${KSCOPE_SECRET}", java + "ssl.truststore.password-hunter2", java + "sasl.password-hunter2=a", yml + "a: *hunter2",
+		java + "security.protocol=hunter2", java + "security.protocol=SASL_SSL\nsasl.mechanism=hunter2", java + "request.timeout.ms=hunter2",
+		java + ssl + "ssl.endpoint.identification.algorithm=hunter2", java + ssl + "ssl.enabled.protocols=hunter2",
+		java + login + "sasl.jaas.config=M required username=u password=ab hunter=cd;", java + login + "sasl.jaas.config=M required password=ab hunter=c!;",
+		java + login + `sasl.jaas.config=M required username=u password="ab"hunter="cd";`, java + login + `sasl.jaas.config=M required password=ab hunter="c`,
 		java + "config.providers=e\nconfig.providers.e.class=EnvVarConfigProvider\nsecurity.protocol=${e:KSCOPE_SECRET}",
 		java + "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=M required;\nsasl.oauthbearer.token.endpoint.url=hunter2:a@b",
 	} {

@@ -78,8 +78,7 @@ func (p *Properties) checkProfile(profile string, documents []document) {
 	names := func(v leaf) bool {
 		return isCondition(v.key) && slices.Contains(profilesIn(v.text), profile)
 	}
-	isDefault := profile == "default" || profile == "prod" && !p.isOfSpring
-	if isDefault || slices.ContainsFunc(documents, func(d document) bool { return slices.ContainsFunc(d.values, names) }) {
+	if p.isDefault(profile) || slices.ContainsFunc(documents, func(d document) bool { return slices.ContainsFunc(d.values, names) }) {
 		return
 	}
 	where, name := p.name, "a profile" // errors quote no variable
@@ -93,9 +92,14 @@ func (p *Properties) checkProfile(profile string, documents []document) {
 	p.doubt(where, "", unseen{fmt.Errorf("%s is active, but its configs are not in this folder", name)})
 }
 
+// isDefault reports whether a profile is active without a selection, and so needs no configs.
+func (p *Properties) isDefault(profile string) bool {
+	return profile == "default" || profile == "prod" && !p.isOfSpring
+}
+
 // profilesIn returns the names in a list, a condition or the default of a placeholder.
 func profilesIn(text string) []string {
-	return strings.FieldsFunc(strings.ReplaceAll(text, ":-", ":"), func(r rune) bool { return strings.ContainsRune(`,|&!(){}:"' `, r) })
+	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,|&!(){}:"' `, r) })
 }
 
 // checkProfileOfQuarkus records a doubt if the application selects another profile than the one that was read.

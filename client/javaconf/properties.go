@@ -83,7 +83,12 @@ func Load(file string) (*Properties, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parse(file, data, true)
+	p, err := parse(file, data, true)
+	// A command that has failed leaves an empty file. Only a device such as /dev/null is meant to be empty.
+	if info, _ := os.Stat(file); err == nil && len(bytes.TrimSpace(data)) == 0 && info != nil && info.Mode()&os.ModeDevice == 0 {
+		p.doubt(file, "", errors.New("the file is empty"))
+	}
+	return p, err
 }
 
 // Limits of a file.

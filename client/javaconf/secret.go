@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/prose/near"
 )
 
 var (
@@ -30,12 +31,29 @@ func printableName(key, value string) string {
 	return key
 }
 
-// printableOption returns the name of a JAAS option, or *** if it looks like the rest of a password with a quote or a comma.
-func printableOption(name, value string) string {
-	if value == "" || !plainName().MatchString(name) {
+// knownOption matches the options of the usual login modules.
+var knownOption = lazy.Compile(`(?i)^(user(name)?|password|tokenauth|serviceName|principal|debug|scope|client(Id|Secret)?|` +
+	`(use)?(keyTab|ticketCache)|storeKey|doNotPrompt|renew(TGT|Ticket)|refreshKrb5Config|isInitiator|` +
+	`(oauth\.|ssl\.|sasl\.|extension_|unsecuredLogin|aws(Role|Profile|Sts|Debug|Max|Add))[a-z._]+)$`)
+
+// printableOption returns the name of a known JAAS option, or else ***. Any other can be the rest of a password with a
+// space, a quote or a comma.
+func printableOption(name string) string {
+	if !knownOption().MatchString(name) {
 		return "***"
 	}
 	return name
+}
+
+// printableValue returns an invalid value if its first word is short or resembles a valid one, or else ***. Any other can be
+// a secret that was pasted into the wrong line.
+func printableValue(value string, valid ...string) string {
+	const longest = 5
+	first := value[:strings.IndexAny(value+" ", ":= \t\n")]
+	if len(first) > longest && near.Best(first, valid) == "" {
+		return "***"
+	}
+	return value
 }
 
 // printable returns the key of an entry as it is written, or "" if it can have a part of a secret.

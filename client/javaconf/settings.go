@@ -153,7 +153,7 @@ func (s *settings) millis(key string) time.Duration {
 	}
 	n, err := strconv.ParseInt(v, 10, 32)
 	if err != nil || n <= 0 {
-		s.refuse(key, fmt.Errorf("expected a number of milliseconds, found %q", v))
+		s.refuse(key, fmt.Errorf("expected a number of milliseconds, found %q", printableValue(v)))
 	}
 	return time.Duration(n) * time.Millisecond
 }
@@ -189,7 +189,7 @@ func (s *settings) oneOf(key, otherwise string, words ...string) string {
 		if first, _, ok := strings.Cut(v, ":"); ok { // a login can follow
 			v = first + ":***"
 		}
-		s.refuse(key, fmt.Errorf("%q is not one of %s%s", v, strings.Join(words, ", "), near.Hint(near.Some(v, words, 1)...)))
+		s.refuse(key, fmt.Errorf("%q is not one of %s%s", printableValue(v, words...), strings.Join(words, ", "), near.Hint(near.Some(v, words, 1)...)))
 	}
 	return ""
 }

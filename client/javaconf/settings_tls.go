@@ -23,7 +23,7 @@ func (s *settings) tls() *tls.Config {
 	case v == "" || strings.EqualFold(v, "none"):
 		skipHostname(cfg)
 	case !strings.EqualFold(v, "https"):
-		s.refuse("ssl.endpoint.identification.algorithm", fmt.Errorf("%q is neither https nor empty", v))
+		s.refuse("ssl.endpoint.identification.algorithm", fmt.Errorf("%q is neither https nor empty", printableValue(v, "https")))
 	}
 	return cfg
 }
@@ -151,7 +151,7 @@ func (s *settings) protocols() (lowest, highest uint16) {
 	for _, name := range names {
 		i := slices.Index(tlsNames(), name)
 		if i < 0 {
-			s.refuse(key, fmt.Errorf("%q is not supported, only %s", name, strings.Join(tlsNames(), ", ")))
+			s.refuse(key, fmt.Errorf("%q is not supported, only %s", printableValue(name, tlsNames()...), strings.Join(tlsNames(), ", ")))
 			return 0, 0
 		}
 		versions = append(versions, tls.VersionTLS10+uint16(i))

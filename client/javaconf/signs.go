@@ -26,6 +26,9 @@ var (
 	// sourceKey matches the parts of frameworks that can have a source of configs, except for those of noSourceKey.
 	sourceKey   = lazy.Compile(`^spring\.cloud\.|^(quarkus|smallrye|micronaut)\.[\w-]*(config|kubernetes|openshift|vault|consul|secret|cloud|azure|google)`)
 	noSourceKey = lazy.Compile(`^spring\.cloud\.(stream|function|gateway|openfeign|loadbalancer|circuitbreaker)\.`)
+	// loadingKey matches those keys of such parts that configure the source itself, unlike those for discovery or deployment.
+	loadingKey = lazy.Compile(`^spring\.cloud\.bootstrap|^(quarkus|smallrye|micronaut)\.[\w-]*config|` +
+		`vault|app.?configuration|secrets?.?manager|param(eter)?.?store|\.(kubernetes|env|app)[.-](secret|config.?map|mapping)`)
 )
 
 // isImport reports whether a line adds configs from elsewhere, or selects them in a way that is not supported.
@@ -34,10 +37,12 @@ func isImport(key, value string) bool {
 	return importKey().MatchString(name) && !isCondition(name) && !isDisabled(name, value) || key == includeKey
 }
 
-// canImport is isImport, but also true for a line that only configures a part of a framework that can import.
-func canImport(key, value string) bool {
+// canImport is isImport, but also true for a line that configures a source of configs. Unless the application states its
+// protocol, any line of a part of a framework that can have one counts.
+func canImport(key, value string, isStated bool) bool {
 	name := dotted(profilePrefix().ReplaceAllString(key, ""))
-	return isImport(key, value) || sourceKey().MatchString(name) && !noSourceKey().MatchString(name) && !isDisabled(name, value)
+	isOfSource := sourceKey().MatchString(name) && !noSourceKey().MatchString(name) && (!isStated || loadingKey().MatchString(name))
+	return isImport(key, value) || isOfSource && !isDisabled(name, value)
 }
 
 func isDisabled(name, value string) bool {
@@ -70,7 +75,7 @@ func (s *settings) survey() (*survey, *Error) {
 		v.isSet[name] = v.isSet[name] || (l.isNamed || l.where == "$"+l.key) && !strings.Contains(l.value, "$")
 		v.values[name] = append(v.values[name], l.value)
 		if strings.Contains(name, "profile") && !isCondition(l.key) && !v.isEntry[l.id] {
-			v.selected = append(v.selected, profilesIn(l.value)...)
+			v.selected = append(v.selected, l.value)
 		}
 		for _, source := range l.references() {
 			v.isWanted[source] = v.isWanted[source] || mentionsKafka(l.key)
@@ -88,6 +93,7 @@ func (s *settings) survey() (*survey, *Error) {
 			}
 		}
 	}
+	v.selected = v.profilesFrom(v.selected...)
 	return v, err
 }
 
@@ -112,9 +118,12 @@ func (v *survey) firstSign(isStated bool) *Error {
 		default:
 			doubt = cmp.Or(doubt, f.mentions[0].about(errNotUnderstood))
 		}
-		at := slices.IndexFunc(p.lines, func(l rawLine) bool { return canImport(l.key, l.value) })
+		at := slices.IndexFunc(p.lines, func(l rawLine) bool { return canImport(l.key, l.value, isStated) })
 		if at >= 0 && !(isStated && v.isIdle(p)) {
 			hidden = cmp.Or(hidden, p.lines[at].about(errImport))
+		}
+		if hidden == nil {
+			hidden = v.missingProfile(p)
 		}
 	}
 	if isStated && (v.unread == nil || !isUnseen(v.unread)) {

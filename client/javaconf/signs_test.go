@@ -137,6 +137,52 @@ func TestUnseenConfigsCanReplaceAPlainProtocol(t *testing.T) {
 	}})
 }
 
+func TestOnlySourcesReplaceAPlainProtocol(t *testing.T) {
+	const (
+		spring, plain = yml + ymlPlain, dotenv + "KAFKA_SSL=false\n"
+		stated        = quarkus + "kafka.security.protocol=PLAINTEXT\n"
+		service       = plain + "== compose.yaml\nservices.app.env_file: "
+	)
+	expectProtocols(t, map[string][]string{"PLAINTEXT": {
+		spring + "spring.cloud.consul: {host: b, discovery.instance-id: a}", spring + "spring.cloud.aws.credentials.secret-key: a",
+		spring + "spring.cloud.kubernetes.discovery.all-namespaces: true", stated + "quarkus.kubernetes.namespace=a",
+		stated + "quarkus.kubernetes.image-pull-secrets=a", stated + "quarkus.google.cloud.project-id=a",
+		plain + "== .envrc\ndotenv", dotenv + "== .envrc\ndotenv .env # a\ndotenv_if_exists .env.local\nPATH_add bin",
+		plain + "== .envrc\ndotenv etc/a\n== etc/a\nA=b", plain + "set -euo pipefail\nexport HOME\nlog-level=debug",
+		service + "[{path: a.env, required: false}, .env]", plain + "== .env.local\nenv_file=a",
+	}, "refused": {
+		yml + "spring.cloud.consul.host: b", spring + "spring.cloud.consul.config.prefix: a", spring + "spring.cloud.aws.secretsmanager.region: a",
+		spring + "spring.cloud.azure.keyvault.secret.endpoint: a", stated + "quarkus.kubernetes.env.secrets=a", stated + "quarkus.openshift.app-config-map=a",
+		plain + "== .envrc\ndotenv etc/a\n== etc/a\nKAFKA_SSL=true", plain + "== .envrc\ndotenv_if_exists a\n== a\nKAFKA_SSL=true",
+		plain + "== .envrc\ndotenv a", plain + "== .envrc\ndotenv $A", plain + "== .envrc\ndotenv; source a", plain + "== .envrc\ndotenv ..",
+		service + "a.env", service + "[.env, a.env]", service + "[{path: a.env, required: false}, {path: b.env}]",
+		service + "[{path: a.env, required: false}]\n== a.env\nKAFKA_SSL=true",
+	}})
+}
+
+func TestNeighbourSelectsAProfile(t *testing.T) {
+	const spring, stated = yml + ymlPlain, quarkus + "kafka.security.protocol=PLAINTEXT\n"
+	const selects, group = "== .env\nSPRING_PROFILES_ACTIVE=prod\n", "spring.profiles.group.prod: secure\n"
+	expectProtocols(t, map[string][]string{"refused": {
+		yml + selects, spring + selects, spring + selects + "== .env.prod\nA=b", stated + "== .env\nQUARKUS_PROFILE=staging",
+		spring + "== .env\nSPRING_PROFILES_ACTIVE=${A:-default}\nA=prod", spring + "== .env\nSPRING_PROFILES_INCLUDE=${KSCOPE_UNSET}",
+		spring + "== .env\nJAVA_OPTS=-Dspring.profiles.active=prod", spring + "== compose.yaml\nservices.app.environment: [SPRING_PROFILES_ACTIVE=prod]",
+		spring + group + selects + ymlProd, yml + group + selects + ymlProd + "== application-secure.yml\n" + ymlOther + ymlTLS,
+	}, "PLAINTEXT": {
+		spring + selects + ymlProd, spring + onProfile("prod") + "a: b\n" + selects, spring + "== .env\nAWS_PROFILE=a\nSPRING_PROFILES_ACTIVE=default",
+		spring + "== .env\nSPRING_PROFILES_ACTIVE=${KSCOPE_UNSET:-prod}" + ymlProd, spring + "== .env.production\nSPRING_PROFILES_ACTIVE=prod",
+		spring + "== src/test/resources/application.yml\nspring.profiles.active: test",
+		stated + "== .env\nQUARKUS_PROFILE=prod", stated + "%dev.quarkus.log.level=DEBUG\n== .env\nQUARKUS_PROFILE=dev",
+	}})
+}
+
+func TestEmptyFileIsUnclear(t *testing.T) {
+	expectProtocols(t, map[string][]string{
+		"refused":   {"== a.properties\n", "== a.properties\n \n", "== .env\n", "== application.yml\n"},
+		"PLAINTEXT": {"== a.properties\n# no configs"},
+	})
+}
+
 func TestProfileThatCanBeSelectedHasNoExcuse(t *testing.T) {
 	const (
 		secure  = ymlProd + ymlOther + ymlTLS
@@ -149,7 +195,7 @@ func TestProfileThatCanBeSelectedHasNoExcuse(t *testing.T) {
 		quarkus + staging, quarkus + plain + staging,
 		quarkus + "kafka.security.protocol=SSL" + bootProd + "kafka.bootstrap.servers=b:1\n" + plain,
 	}, "PLAINTEXT": {
-		yml + "== .env\nSPRING_PROFILES_ACTIVE=dev" + secure, quarkus + "quarkus.profile=prod",
+		yml + "== .env\nSPRING_PROFILES_ACTIVE=dev\n== application-dev.yml" + secure, quarkus + "quarkus.profile=prod",
 		"== application-dev.properties\nkafka.bootstrap.servers=a:1\n" + plain + staging,
 	}})
 	for archive, want := range map[string]string{

@@ -37,7 +37,7 @@ func (s *store) check() error {
 	case s.kind == "PEM":
 		return nil
 	case s.kind != "JKS" && s.kind != "PKCS12":
-		return fmt.Errorf("type %q is not one of JKS, PKCS12, PEM", s.kind)
+		return fmt.Errorf("type %q is not one of JKS, PKCS12, PEM", printableValue(s.kind, "PKCS12"))
 	case bytes.HasPrefix(s.data, []byte(jceksMagic)):
 		return errors.New("type JCEKS is not supported; convert the file to PKCS12 with keytool -importkeystore")
 	case bytes.Contains(s.data, []byte("-----BEGIN ")):

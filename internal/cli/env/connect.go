@@ -232,7 +232,7 @@ func (f *ConnectFlags) evaluate() (cfg client.Config, isForJava bool, err error)
 	if err != nil {
 		return cfg, false, err
 	}
-	if f.first != nil && f.first.TLS != nil && cfg.TLS == nil { // a file is empty while it is being written
+	if f.first != nil && f.first.TLS != nil && cfg.TLS == nil { // a file is incomplete while it is being written
 		return cfg, false, fmt.Errorf("%s no longer turns TLS on", f.File)
 	}
 	return cfg, isForJava, cmp.Or(f.checkLostFlags(cfg), f.checkLogin(cfg, protocol))

@@ -71,6 +71,7 @@ func TestFlagsDecideAboutTLS(t *testing.T) {
 		file + "plain " + file + "tls":    "SSL",
 		"--command-config=":               "--command-config is empty, so it is unclear whether to use TLS; give it a value, or add --tls or --plaintext",
 		"--ca=":                           "--ca is empty, so it is unclear whether to use TLS; give it a value, or add --tls or --plaintext",
+		file + os.DevNull:                 "PLAINTEXT",
 		"--ca= --plaintext":               "PLAINTEXT",
 		"--plaintext --ca cert.pem":       "expected either --plaintext or --ca",
 		"-b tls://a:1":                    "the scheme requires TLS; add --tls, or set security.protocol in --command-config",
@@ -111,7 +112,7 @@ func TestReloadKeepsTLS(t *testing.T) {
 	t.Chdir(files(t, map[string]string{"a": "security.protocol=SSL"}))
 	f := connectWith(t, "--command-config a")
 	first, err := f.Config(t.Context())
-	if err != nil || os.Truncate("a", 0) != nil {
+	if err != nil || os.WriteFile("a", []byte("# half written"), 0o600) != nil {
 		t.Fatal("no first config", err)
 	}
 	if got := outcome(f.Reload(t.Context(), first)); got != "a no longer turns TLS on" {

@@ -76,6 +76,9 @@ func (s *server) serve(cmd *cobra.Command, e *env.Env) (err error) {
 		}
 		s.cluster, s.config = summary.Addresses, c.File
 	}
+	if s.cluster != "" && s.config == "" && cmd.Flags().Changed("command-config") { // as with an unset variable of the shell
+		return errors.New("--command-config is empty, so it is unclear whether to use TLS; give it a value, or remove it")
+	}
 	if s.cluster != "" { // with their ports, so that records cannot take them for a file
 		addrs, err := env.ParseAddresses(s.cluster)
 		if err != nil {
