@@ -74,6 +74,9 @@ func (m members) next(t *testing.T, o InputOptions) (r Record, line []byte, err 
 	if err != nil {
 		t.Fatal(err)
 	}
+	if o.Target.Settings == nil {
+		o.Target.Settings = map[string]string{"cleanup.policy": "delete"}
+	}
 	o.Format, o.Note = JSON, func(string) {}
 	return r, line, NewInput(bytes.NewReader(line), o).Next(&r)
 }

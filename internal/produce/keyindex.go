@@ -136,15 +136,18 @@ func (in *Input) homesOfKey(r *Record) ([]home, error) {
 	return all, nil
 }
 
-// checkUnknownIDs returns an error if a key that was not found can be in the topic with another schema id.
+// checkUnknownIDs returns an error if a key that was not found can be in the topic with another schema id. A key without
+// one only gets a note, and so does one that can be a large number.
 func (in *Input) checkUnknownIDs(r *Record) error {
-	own := in.Decoder.Key(&r.Record).ID
-	for id := range in.index.unknownIDs {
-		if own.Kind != value.NoID && id != own {
-			return errors.New("the topic can have this key with another schema id, so that the record would miss it; " +
-				"--registry checks that, and --partitioner key writes it anyway")
-		}
+	ids := in.index.unknownIDs
+	if len(ids) == 0 || len(ids) == 1 && ids[in.Decoder.Key(&r.Record).ID] {
+		return nil
 	}
+	if in.keys.shapeOf(&r.Record).hasSchemaID() {
+		return errors.New("the topic can have this key with another schema id, so that the record would miss it; " +
+			"--registry checks that, and --partitioner key writes it anyway")
+	}
+	in.noteOnce("records may miss their keys, because some keys of the topic seem to have a schema id; --registry or --key-schema checks that")
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,7 +79,7 @@ func TestTextLinesMeetTheirKeys(t *testing.T) {
 		"other partition":    {6, Automatic, "a", "a|w", "would not replace it; write it to t/0,", 1, nil},
 		"new keys":           {6, Automatic, "b", "a|w\nc|w", "w|w|", 1, nil},
 		"decided":            {6, ByKey, "a", "a|w", "w|", 0, nil},
-		"one partition":      {1, Automatic, "a", "a|w", "w|", 0, nil},
+		"one partition":      {1, Automatic, "a", "a|w", "w|", 1, nil},
 		"other spelling":     {1, Automatic, `{"id": 1}`, `{"id":1}|w`, "in partition 0 with other bytes", 1, nil},
 		"stored with quotes": {1, Automatic, `"a"`, "a|w", "in partition 0 with other bytes", 1, nil},
 		"line with quotes":   {1, Automatic, "a", `"a"|w`, "in partition 0 with other bytes", 1, nil},
@@ -93,6 +94,48 @@ func TestTextLinesMeetTheirKeys(t *testing.T) {
 		if got := readAll(c.lines, InputOptions{Separator: "|", Target: target}, valueOf); !strings.Contains(got, c.want) || reads != c.reads {
 			t.Errorf("%s: got %q after %d reads, want %q after %d", name, got, reads, c.want, c.reads)
 		}
+	}
+}
+
+func TestUpdatesAreNeverUncheckedInSilence(t *testing.T) {
+	record := func(key string) content.Record {
+		return content.Record{Topic: "t", Key: []byte(key), Value: []byte("v")}
+	}
+	after := func(oldest string) *Target {
+		return compacted(1, append([]content.Record{record(oldest)}, slices.Repeat([]content.Record{record("b")}, 20)...)...)
+	}
+	hidden := func(key string) *Target {
+		target := compacted(6, record(key))
+		target.Settings = map[string]string{}
+		return target
+	}
+	long := func(target *Target) *Target {
+		target.IsLong, target.Scan = true, nil
+		return target
+	}
+	for name, c := range map[string]struct {
+		target *Target
+		want   string
+	}{
+		"hidden configs":       {hidden("a"), "line 1: the topic has this key in partition 0, so the record would not replace it if"},
+		"hidden, new key":      {hidden("b"), "w|"},
+		"hidden and long":      {long(hidden("a")), "line 1: the configs of the topic are unknown"},
+		"older with quotes":    {after(`"a"`), "line 1: the topic has this key in partition 0 with other bytes"},
+		"older with a schema":  {after("\x00\x00\x00\x00\x01\x02a"), "line 1: records may miss their keys, because some keys"},
+		"older in a long log":  {long(after(`"a"`)), "line 1: only the newest keys of the topic are checked"},
+		"older with that text": {after("a"), "w|"},
+	} {
+		if got := readAll("a|w", InputOptions{Separator: "|", Target: c.target}, valueOf); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestLargeNumberIsNoKeyWithASchemaID(t *testing.T) {
+	target := compacted(1, content.Record{Topic: "t", Key: []byte{4: 1, 7: 5}, Value: []byte("v")})
+	const line = `{"keyBase64":"AAAAAAIAAAU=","value":"w"}` // it begins like the id 2
+	if got := readAll(line, InputOptions{Format: JSON, Target: target}, valueOf); !strings.HasSuffix(got, "w|") {
+		t.Error(got)
 	}
 }
 

@@ -171,25 +171,35 @@ func (in *Input) place(r *Record) (err error) {
 	return nil
 }
 
-// mayMissKey reports whether a record is an update in a compacted topic that only the keys of that topic can confirm.
+// mayMissKey reports whether a record is an update that only the keys of a topic can confirm, which may be compacted.
 func (in *Input) mayMissKey(r *Record) bool {
 	t, o := in.Target, r.origin
 	switch {
-	case !t.isCompacted, r.Key == nil, r.Value == nil, t.Partition >= 0, t.Partitioner != Automatic:
+	case !t.mayCompact, r.Key == nil, r.Value == nil, t.Partition >= 0, t.Partitioner != Automatic:
 		return false
 	case o != nil:
 		return !o.hasNewPartition && !(o.isProven && !o.hasNewKey && !o.hidesNewKey)
 	}
-	// Plain text has one spelling, so with one partition a simple write needs no read.
-	return t.Partitions > 1 || r.encodings[0] != nil || !in.keys.arePlainText || !in.keys.isPlainText(&r.Record)
+	return true
+}
+
+// hasOneSpelling reports whether a line of text can only miss keys that are older than the newest ones, and in another format.
+func (in *Input) hasOneSpelling(r *Record) bool {
+	return r.origin == nil && in.Target.Partitions == 1 && r.encodings[0] == nil && in.keys.arePlainText && in.keys.isPlainText(&r.Record)
 }
 
 // checkUpdate returns an error if a record would not replace the value that its key has in a compacted topic.
 func (in *Input) checkUpdate(r *Record) error {
-	if !in.mayMissKey(r) {
+	switch t := in.Target; {
+	case !in.mayMissKey(r):
 		return nil
-	}
-	if in.index.reads > mostReads {
+	case t.IsLong && !t.isCompacted:
+		in.noteOnce("the configs of the topic are unknown, and its keys are not looked up; if it is compacted, records may miss their keys")
+		return nil
+	case t.IsLong && in.hasOneSpelling(r):
+		in.noteOnce("only the newest keys of the topic are checked, so records miss older ones in another format")
+		return nil
+	case in.index.reads > mostReads:
 		return errors.New("the topic has too many keys to look up that of each line; --partitioner or TOPIC/PARTITION writes them unchecked")
 	}
 	all, err := in.homesOfKey(r)
@@ -209,8 +219,11 @@ func (in *Input) checkUpdate(r *Record) error {
 	if i := slices.IndexFunc(live, func(h home) bool { return h.key == own.key }); i >= 0 {
 		hint = fmt.Sprintf("write it to %s/%d", in.Target.Topic, live[i].partition)
 	}
-	return fmt.Errorf("the topic has this key in %s, so the record would not replace it; %s, or add --partitioner key for a second key",
-		describe(live, own), hint)
+	effect := "so the record would not replace it"
+	if !in.Target.isCompacted {
+		effect += " if the topic is compacted"
+	}
+	return fmt.Errorf("the topic has this key in %s, %s; %s, or add --partitioner key for a second key", describe(live, own), effect, hint)
 }
 
 // checkKeptPartition returns an error if a record keeps the partition of its line, although its key may be another one now.

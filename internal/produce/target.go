@@ -19,6 +19,7 @@ type Target struct {
 	Settings   map[string]string // empty if they are unknown
 	Newest     []content.Record  // some of its records, the newest first
 	HasOlder   bool              // it can have other records than these
+	IsLong     bool              // Scan takes too long for a check that is seldom needed, or the length is unknown
 	// Find returns the key and the timestamp of a record. The error is ErrNotYet if the partition ends before it.
 	Find func(partition int32, offset int64) (key []byte, timestamp int64, err error)
 	// Scan passes all records to a function, in the order of their partitions. They are only valid during a call.

@@ -190,7 +190,7 @@ func TestTombstoneDeletesNoOtherKey(t *testing.T) {
 		"named type":     {Schemas{Decoder: types}, []string{id + "\x01\x02", id + "\x02\x04"}, `{"keyType":"Paid",` + typed[1:], id + "\x01\x02|"},
 		"two branches":   {Schemas{Decoder: types}, []string{id + "\x03\x00\x02"}, typed, "several branches"},
 		"named branch":   {Schemas{Decoder: types}, []string{id + "\x03\x00\x02"}, `{"keyBranches":{"":"Paid"},` + typed[1:], id + "\x03\x00\x02|"},
-		"file":           {Schemas{Decoder: file}, []string{id + "\x01\x02"}, typed, "the file of --key-schema can be another version"},
+		"file":           {Schemas{Decoder: file}, []string{id + "\x01\x02"}, typed, "--key-schema: the schema file can be another version"},
 		"confirmed file": {Schemas{Decoder: file, FilesHaveIDs: true}, []string{id + "\x01\x02"}, typed, id + "\x01\x02|"},
 		"other spelling": {Schemas{}, []string{"1.1"}, `{"key":1.10,"tombstone":true}`, "would delete nothing"},
 	} {

@@ -90,16 +90,18 @@ func (in *Input) checkUnnamed(p *part, e *value.Editor, text []byte) error {
 		`%[4]s chooses that, and so does "%[1]sSchemaId":"%[5]s" with --input json`, p.name, in.Target.Topic, kindOf(e), flag, e.ID)
 }
 
-// checkFile returns an error if an encoder, which may be nil, pairs a file with the schema id of other records. Another version
-// of a schema can decode the same bytes, so these records do not show that the file is their schema.
+// checkFile returns an error if an encoder, which may be nil, pairs a file with a schema id that the user has not confirmed.
 func (in *Input) checkFile(p *part, e *value.Editor) error {
-	if e == nil || !e.AssumesID || in.Schemas.FilesHaveIDs || in.Schemas.replaces(p) {
+	if e == nil || in.Schemas.FilesHaveIDs || in.Schemas.replaces(p) {
+		return nil
+	}
+	err := e.CheckID()
+	if err == nil {
 		return nil
 	}
 	hint := "--same-schema confirms that it is that schema"
 	if !p.isKey && e.ID.Kind == value.Number && e.HasPrefix() {
 		hint += ", and --schema-id names its own id"
 	}
-	return fmt.Errorf("the file of --%s-schema can be another version than schema %s of the records, so that consumers read other data; "+
-		"--registry checks that, %s", p.name, e.ID, hint)
+	return fmt.Errorf("--%s-schema: %w, %s", p.name, err, hint)
 }

@@ -22,6 +22,7 @@ import (
 // Limits on what produce reads of its topic.
 const (
 	comparedRecords = 20
+	shortLog        = 100_000 // offsets of a topic that is read in about a second
 	comparingTime   = 5 * time.Second
 )
 
@@ -60,8 +61,7 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 		return nil, nil, fmt.Errorf("topic %q has no partition %d: it has %s, from 0", t.Topic, index, prose.Count(t.Partitions, "partition"))
 	}
 	r := targetReader{*cluster, t.Topic}
-	t.Newest, err = r.newest(ctx)
-	if t.HasOlder = err != nil || len(t.Newest) >= comparedRecords; err != nil && t.Newest == nil && ctx.Err() == nil {
+	if err := r.describe(ctx, t); err != nil && t.Newest == nil && ctx.Err() == nil {
 		a.Note("the format of the topic is not checked, because its newest records cannot be read: %v", err)
 	}
 	t.Find = func(partition int32, offset int64) ([]byte, int64, error) {
@@ -90,17 +90,22 @@ func (r targetReader) sample(ctx context.Context, q topic.Query) ([]topic.Sample
 	return r.cluster.Sample(ctx, q)
 }
 
-// newest can return both records and an error.
-func (r targetReader) newest(ctx context.Context) (all []content.Record, err error) {
-	found, _, err := r.sample(ctx, topic.Query{Partition: topic.All, Window: batch.Everything(), Count: comparedRecords})
+// describe sets the newest records and the length of a target. With an error, it can still have some records.
+func (r targetReader) describe(ctx context.Context, t *produce.Target) error {
+	found, result, err := r.sample(ctx, topic.Query{Partition: topic.All, Window: batch.Everything(), Count: comparedRecords})
 	for _, s := range found {
 		one := content.Record{Topic: r.name, Partition: s.Partition, Offset: s.Offset, Key: s.Key, Value: s.Value}
 		for _, h := range s.Headers {
 			one.Headers = append(one.Headers, value.Header{Name: string(h[0]), Value: h[1]})
 		}
-		all = append(all, one)
+		t.Newest = append(t.Newest, one)
 	}
-	return all, err
+	var offsets int64
+	for _, log := range result.Logs {
+		offsets += log.Offsets.To - log.Offsets.From
+	}
+	t.HasOlder, t.IsLong = err != nil || len(found) >= comparedRecords, err != nil || offsets > shortLog
+	return err
 }
 
 // find implements produce.Target.Find.

@@ -27,6 +27,8 @@ type draft struct {
 	Topic     string      `json:"topic"`
 	Partition int32       `json:"partition"`
 	Parts     []draftPart `json:"parts"` // the key, the value and the headers
+	// SameSchema confirms that each schema file is the schema of its id. It is nil in a draft that needs no confirmation.
+	SameSchema *bool `json:"sameSchema,omitempty"`
 }
 
 // draftPart is a key, value or header.
@@ -115,6 +117,9 @@ func (v *Server) draft(w http.ResponseWriter, r *http.Request) {
 		var text bytes.Buffer
 		if e := d.editor(v.Values, i, b); e != nil && json.Indent(&text, e.JSON, "", "  ") == nil {
 			d.Parts[i] = draftPart{Name: d.Parts[i].Name, Form: string(e.Format), Text: text.String(), Original: b}
+			if e.CheckID() != nil {
+				d.SameSchema = new(false)
+			}
 		}
 	}
 	for _, s := range found.Steps {
@@ -125,13 +130,30 @@ func (v *Server) draft(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, d)
 }
 
+// encode returns the bytes of a part. An edit with a schema has to pass the checks of kscope produce.
+func (d *draft) encode(values *value.Decoder, part int) ([]byte, error) {
+	p := &d.Parts[part]
+	e := d.editor(values, part, p.Original)
+	b, err := p.bytes(e)
+	if err != nil || e == nil || p.Form != string(e.Format) || bytes.Equal(b, p.Original) {
+		return b, err
+	}
+	if err := e.CheckID(); err != nil && (d.SameSchema == nil || !*d.SameSchema) {
+		return nil, fmt.Errorf("%s: %w, or confirm that it is that schema (sameSchema)", p.Name, err)
+	}
+	if err := values.CheckNewestRules(part == 0, d.Topic); err != nil {
+		return nil, fmt.Errorf("%s: %w", p.Name, err)
+	}
+	return b, nil
+}
+
 // body returns the JSON of a Produce request. Its batch has no producer id, so that the sequence
 // numbers of the original producer do not matter.
 func (d *draft) body(values *value.Decoder) (string, error) {
 	type object = map[string]any
 	record, headers := object{}, []object{}
 	for i := range d.Parts {
-		b, err := d.Parts[i].bytes(d.editor(values, i, d.Parts[i].Original))
+		b, err := d.encode(values, i)
 		switch {
 		case err != nil:
 			return "", err

@@ -76,14 +76,17 @@ func TestSendAvro(t *testing.T) {
 	})
 	p.server.Values = value.NewDecoder(value.Options{Values: value.Files{"orders": schema}})
 	_, draft := p.get("draft", "record", "1")
-	for n, want := range map[string]int{`2`: http.StatusOK, `true`: http.StatusBadRequest} {
-		edited := strings.Replace(draft, `\"n\": 1`, `\"n\": `+n, 1)
+	for _, c := range []struct {
+		n, sameSchema string
+		want          int
+	}{{"2", "false", http.StatusBadRequest}, {"true", "true", http.StatusBadRequest}, {"2", "true", http.StatusOK}, {"1", "false", http.StatusOK}} {
+		edited := strings.NewReplacer(`\"n\": 1`, `\"n\": `+c.n, `"sameSchema":false`, `"sameSchema":`+c.sameSchema).Replace(draft)
 		r, err := http.PostForm(p.url+"produce", url.Values{"address": {l.Addr().String()}, "json": {edited}, "write": {"true"}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.Body.Close(); r.StatusCode != want {
-			t.Errorf("%s: status %d, want %d", edited, r.StatusCode, want)
+		if r.Body.Close(); r.StatusCode != c.want {
+			t.Errorf("%s: status %d, want %d", edited, r.StatusCode, c.want)
 		}
 	}
 	if _, sent := p.get("copy", "number", "1", "form", "json"); !strings.Contains(sent, `"value": "AAAAAAcE"`) {
