@@ -248,11 +248,14 @@ func (in *Input) resolveDecoded(f *field, decode decoder) error {
 	case isRounded:
 		in.noteOnce("a tool has rounded long numbers, so they are restored from %s; add --exact-numbers if that is an edit", f.member)
 		f.isCopy, f.isRounded = true, true
+	case f.sum == "" && in.Verbatim:
+		in.noteOnce("--verbatim writes the bytes of %s; without checksum or schema, an edit of the decoded %s is not applied", f.member, f.name)
+		f.isCopy = true
 	case f.isEdited && isNull(f.shown):
 	case f.name == "value" && in.Schemas.replaces(&in.values): // the schema of the bytes is not needed
 		return in.resolveJSON(f)
 	default:
-		return f.errNoSchema(before, in.Verbatim)
+		return f.errNoSchema(before)
 	}
 	return nil
 }
@@ -272,17 +275,15 @@ func isSameFormat(a, b value.Format) bool {
 	return a == b || isJSON(a) && isJSON(b)
 }
 
-func (f *field) errNoSchema(here content.Field, isVerbatim bool) error {
+func (f *field) errNoSchema(here content.Field) error {
 	hint := fmt.Sprintf("--registry or --%s-schema", f.name)
-	if isVerbatim {
-		hint += " instead of --verbatim"
-	} else if problem := here.Problem(); here.Err != nil {
+	if problem := here.Problem(); here.Err != nil {
 		hint += " with the schema of the record (" + problem + ")"
 	} else if here.JSON != nil && here.Format == f.format {
 		hint += " with the schema of the record, which is another one than here,"
 	}
 	if f.sum == "" {
-		return fmt.Errorf("without checksum, an edit of the decoded %s cannot be detected; %s checks that, or remove %[1]s to write the bytes of %[3]s",
+		return fmt.Errorf("without checksum, an edit of the decoded %s cannot be detected; %s encodes it, and --verbatim writes the bytes of %s",
 			f.name, hint, f.member)
 	}
 	return fmt.Errorf("the decoded %s was edited; %s encodes it as %s, or remove %[1]s to write the bytes of %[4]s", f.name, hint, f.format, f.member)

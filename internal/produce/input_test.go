@@ -195,7 +195,8 @@ func TestJSON(t *testing.T) {
 		{JSON, avro, `{"value":{"n":2},` + number, differs},
 		{JSON, plain, `{"value":null,` + number, "line 1: without checksum, an edit"},
 		{JSON, plain, `{"value":{"n":2},` + number, "line 1: without checksum, an edit"},
-		{JSON, InputOptions{Verbatim: true}, `{"value":{"n":2},` + number, "line 1: without checksum, an edit"},
+		{JSON, InputOptions{Verbatim: true}, `{"value":{"n":2},` + number, "line 1: --verbatim writes the bytes of valueRaw; " +
+			"without checksum or schema, an edit of the decoded value is not applied|\x02|"},
 		{JSON, InputOptions{Verbatim: true}, `{` + number, "\x02|"},
 		{JSON, plain, `{"value":"new","valueBase64":"/w=="}`, "line 1: value differs from its bytes"},
 	})
