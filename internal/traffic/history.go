@@ -21,6 +21,8 @@ type History struct {
 	Groups []*GroupHistory `json:"groups,omitzero"`
 	Logs   []*LogHistory   `json:"logs,omitzero"`
 	Aborts []Abort         `json:"aborts,omitzero"`
+	// Holds are the longest transactions that were committed, at most one of each id.
+	Holds []Abort `json:"holds,omitzero"`
 	// Letters are the topics that can have got dead letters in that time.
 	Letters []LetterHistory `json:"letters,omitzero"`
 	// HasTransactions reports that the log of transactions was among the sources.
@@ -114,7 +116,7 @@ type Probe struct {
 	Written int64 `json:"written"` // the end of the History then
 }
 
-// Abort is a transaction that has timed out, or that a new producer with its id has ended.
+// Abort is a transaction that has timed out, or that a new producer with its id has ended. See also History.Holds.
 type Abort struct {
 	ID      string        `json:"id"`
 	Began   int64         `json:"began"`

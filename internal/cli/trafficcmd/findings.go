@@ -41,8 +41,8 @@ func (p *pipeline) printShort(to *term.Screen) (err error) {
 	}
 	err = cmp.Or(err, printEncrypted(to, out, p.report.Encrypted()))
 	urgent, notices := finding.Urgent(all)
-	out.Short(urgent)
-	out.Lines(hasTable && urgent == nil, report.Sentences(v.Limits)...)
+	hasReminder := out.Short(urgent)
+	out.Lines(hasReminder || hasTable && urgent == nil, report.Sentences(v.Limits)...)
 	out.Lines(true, p.verdictLine(&v, all))
 	in := v.Inquest
 	if in != nil && in.Silence != "" {

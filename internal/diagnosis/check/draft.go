@@ -16,7 +16,6 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
 )
 
@@ -35,7 +34,7 @@ type Draft struct {
 	Excerpt       string
 	finding.Steps // replace those of the cause
 	Commands      []string
-	Repairs       []string
+	Repairs       []finding.Repair
 	Writes        []string
 	Records       int64
 	Offsets       []finding.Range
@@ -195,8 +194,8 @@ func (f *Draft) Run(words ...string) {
 
 // Repair is like Run for a command that changes something. The risk is a clause about what it does.
 func (f *Draft) Repair(risk string, words ...string) {
-	if command, ok := Command(words...); ok {
-		f.Commands, f.Repairs = append(f.Commands, command), lists.AppendNew(f.Repairs, finding.Repair(command, risk))
+	if command, ok := Command(words...); ok && !slices.Contains(f.Commands, command) {
+		f.Commands, f.Repairs = append(f.Commands, command), append(f.Repairs, finding.Repair{Command: command, Risk: risk})
 	}
 }
 

@@ -43,11 +43,12 @@ func isSameExplanation(a, b *Finding) bool { return a.Rule == b.Rule && a.Cause 
 
 // continued returns the story after a round that has changed a finding from one form to another.
 func (s story) continued(old, f *Finding, incident []Finding) story {
-	if s.run++; !isSameExplanation(old, f) {
+	s.run++
+	if !isSameExplanation(old, f) {
 		s.run = 1
 	}
 	switch {
-	case f.Severity < s.Severity:
+	case f.Severity < s.Severity, f.AwaitsTurn && s.Severity > Notice:
 	case isSameExplanation(&s.Finding, f):
 		s.Finding, s.incident, s.rounds = *f, incident, s.rounds+1
 	case s.Severity == Notice && f.Severity > Notice, f.Rule == s.Rule, s.run > s.rounds:

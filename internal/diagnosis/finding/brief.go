@@ -1,13 +1,11 @@
 package finding
 
 import (
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/view"
 )
 
 // Doubt is the label of the reason why an explanation may be wrong.
@@ -61,7 +59,8 @@ func (b *Brief) within(left *room, excerpts bool) (quote, when []string) {
 		when = left.take(b.When...)
 		return left.take(quote...), when
 	}
-	if quote = left.take(quote...); linesOf(b.When...) > int(*left) {
+	quote = left.take(quote...)
+	if linesOf(b.When...) > int(*left) {
 		return quote, left.take(b.Gist)
 	}
 	return quote, left.take(b.When...)
@@ -111,11 +110,8 @@ func (in *Incident) loggedEffects() string {
 // number of lines, those at the end only get their titles.
 func (p *Printer) Screen(lines int, all []Block) {
 	whole := len(all)
-	for ; whole > 1; whole-- {
-		trial := NewPrinter(io.Discard, view.Options{Width: ShortWidth})
-		if trial.screen(all, whole); trial.lines <= lines {
-			break
-		}
+	for whole > 1 && heightOf(func(trial *Printer) { trial.screen(all, whole) }) > lines {
+		whole--
 	}
 	p.screen(all, whole)
 }

@@ -60,7 +60,8 @@ func (b *Bulletin) Update(a *Alerts) (items []Item) {
 // update returns the event that the findings of a round are for an incident, or nothing.
 func (e *entry) update(in []Finding) []Item {
 	wasOver, isNew, now := e.isOver, e.last == nil, incident(in)
-	if e.isOver = now.Triage.State == Over; e.isOver {
+	e.isOver = now.Triage.State == Over
+	if e.isOver {
 		e.last = in
 		if wasOver || !isNew && e.isMoment() {
 			return nil
@@ -74,10 +75,11 @@ func (e *entry) update(in []Finding) []Item {
 	e.last, e.course.Seen = in, now.Course.Seen
 	e.course.Peak = Peak{max(e.course.Peak.Lag, now.Course.Peak.Lag), max(e.course.Peak.Wait, now.Course.Peak.Wait)}
 	why := explanation{now.Severity, now.root().Rule, now.root().Cause}
-	if slices.Contains(e.told, why) {
+	if slices.Contains(e.told, why) || now.AwaitsTurn && e.told != nil {
 		return nil
 	}
-	if e.told = append(e.told, why); len(e.told) == 1 {
+	e.told = append(e.told, why)
+	if len(e.told) == 1 {
 		return []Item{{Begins, in}}
 	}
 	return []Item{{Changes, in}}

@@ -41,7 +41,8 @@ func (c *Course) Clock(t time.Time) string { return prose.ClockBefore(t.In(c.See
 
 // MarshalJSON implements json.Marshaler.
 func (c Course) MarshalJSON() ([]byte, error) {
-	moment := func(t time.Time) time.Time { return t.UTC().Round(time.Millisecond) }
+	const precision = time.Millisecond
+	moment := func(t time.Time) time.Time { return t.UTC().Round(precision) }
 	return json.Marshal(struct {
 		Onset       time.Time  `json:"onset,omitzero"`
 		IsOlder     bool       `json:"onsetIsUpperBound,omitzero"`
@@ -51,7 +52,7 @@ func (c Course) MarshalJSON() ([]byte, error) {
 		Lost        int64      `json:"records,omitzero"`
 		EndedBy     EndingKind `json:"endedBy,omitzero"`
 	}{
-		moment(c.Onset), c.IsOlder, moment(c.End), c.Peak.Lag, c.Peak.Wait.Round(time.Millisecond).Seconds(), c.Lost, c.EndedBy.Kind,
+		moment(c.Onset), c.IsOlder, moment(c.End), c.Peak.Lag, c.Peak.Wait.Round(precision).Seconds(), c.Lost, c.EndedBy.Kind,
 	})
 }
 
@@ -112,6 +113,8 @@ const (
 	CommitsResumed EndingKind = "commits-resumed"
 	BacklogDrained EndingKind = "backlog-drained"
 	BrokerReturned EndingKind = "broker-returned"
+	// TransactionEnded is the commit or abort of one that has held consumers back.
+	TransactionEnded EndingKind = "transaction-ended"
 )
 
 // EndText returns a clause about the ending, or "" if that is unknown.
@@ -128,6 +131,8 @@ func (c *Course) EndText() string {
 		return "the backlog drained from " + at + " on"
 	case BrokerReturned:
 		return "the broker returned at " + at
+	case TransactionEnded:
+		return "the transaction ended at " + at
 	}
 	return ""
 }

@@ -111,7 +111,7 @@ type Finding struct {
 	Cause string // the id in package cause, or ""
 	// Commands show more, or carry out the remedy. They are for a POSIX shell, and the first one is the most useful.
 	Commands []string
-	Repairs  []string // those of Commands that change something, as results of Repair
+	Repairs  []Repair // those of Commands that change something
 	// Writes are the lines that the remedy puts into a file of configs. Line is the one there with the mistake, or 0.
 	Writes []string
 	Line   int
@@ -145,6 +145,8 @@ type Finding struct {
 	Peaks   Peaks // of the flows that it harms
 	// IsRepair reports that it is the data loss by which someone has ended a stall.
 	IsRepair bool
+	// AwaitsTurn reports a stop that can be what is left of another one, which then explains the incident better.
+	AwaitsTurn bool
 
 	Course Course
 	Triage Triage

@@ -76,20 +76,30 @@ func causeOf(all []Finding, effect int) int {
 }
 
 // lead returns the index of the finding by which an incident is shown: the worst damage, or else
-// the only harm. A cause that harms many is the better title.
+// the only harm. A cause that harms many is the better title, and so is the state of a group, or a headline with the cause.
 func lead(all []Finding) int {
 	damage, harms := -1, []int{}
 	for i := range all {
 		switch f := &all[i]; {
-		case f.Severity == Notice:
+		case f.Severity == Notice, f.IsRepair && i > 0:
 		case f.Kind == Harm:
 			harms = append(harms, i)
 		case f.Kind == Damage && (damage < 0 || isWorse(f, &all[damage])):
 			damage = i
 		}
 	}
-	if all[0].Leads && (damage < 0 || all[damage].Severity < Error || len(harms) > 1) {
+	isHarmWithEffect := len(harms) == 2 && harms[0] == 0
+	if isHarmWithEffect && all[0].Subject.Group == "" && all[harms[1]].IsState {
+		harms = harms[1:] // the group suffers, and the other one is its cause
+	}
+	leads := all[0].Leads || all[0].IsState || all[0].NamesCause
+	hasGraveDamage := damage >= 0 && all[damage].Severity >= Error
+	if leads && (!hasGraveDamage || len(harms) > 1) {
 		return 0
+	}
+	isOfOneGroup := !slices.ContainsFunc(harms, func(i int) bool { return all[i].Subject.Group != all[0].Subject.Group })
+	if i := slices.IndexFunc(harms, func(i int) bool { return all[i].NamesCause }); i >= 0 && isOfOneGroup && !hasGraveDamage {
+		return harms[i]
 	}
 	if damage < 0 && len(harms) == 1 {
 		return harms[0]

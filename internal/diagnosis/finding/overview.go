@@ -44,7 +44,8 @@ func OverviewOf(all []Finding) *Overview {
 	texts := map[string]bool{}
 	exceeds := func(more iter.Seq[Incident]) bool {
 		for in := range more {
-			if texts[in.Text] = true; len(texts) > few {
+			texts[in.Text] = true
+			if len(texts) > few {
 				break
 			}
 		}
@@ -87,7 +88,8 @@ func (o *Overview) Verdict() string {
 			open[in.Severity]++
 			continue
 		}
-		if over[in.Severity]++; in.Kind == Damage || slices.ContainsFunc(in.Effects, isSeriousDamage) {
+		over[in.Severity]++
+		if in.Kind == Damage || slices.ContainsFunc(in.Effects, isSeriousDamage) {
 			damage = ", but records were affected"
 		}
 	}

@@ -170,7 +170,8 @@ func (p *Printer) commandLine(prefix string, l Line) {
 
 // paintSeverity is Paint, and makes errors and warnings bold, because their colours are dark on many terminals.
 func (p *Printer) paintSeverity(tone view.Tone, word string) string {
-	if word = p.options.Paint(tone, word); tone == view.Notice || tone == view.Bad {
+	word = p.options.Paint(tone, word)
+	if tone == view.Notice || tone == view.Bad {
 		return p.options.Paint(view.Heading, word)
 	}
 	return word

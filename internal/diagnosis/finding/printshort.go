@@ -2,6 +2,7 @@ package finding
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -37,28 +38,47 @@ func Urgent(all []Finding) (urgent, notices []Incident) {
 // lastScreen is the number of lines that a small terminal still shows, besides a verdict and the commands that it wraps.
 const lastScreen = 16
 
-// Short writes incidents in their short form. If the first one matters most, and has left the screen, its headline is repeated.
-func (p *Printer) Short(all []Incident) {
+// mostLines is the room for the incidents of the short form. With a table and the verdict, that is three small screens.
+const mostLines = 50
+
+// Short writes incidents in their short form. If they are many, each gets less evidence. If the first one matters most,
+// and has left the screen, its headline begins the last paragraph, which Short then reports.
+func (p *Printer) Short(all []Incident) (hasReminder bool) {
+	room := EvidenceLines
+	for room > 1 && heightOf(func(trial *Printer) { trial.short(all, room) }) > mostLines {
+		room--
+	}
 	start := p.lines
-	p.short(all)
+	p.short(all, room)
 	if len(all) < 2 || p.lines-start <= lastScreen {
-		return
+		return false
 	}
-	if first, last := &all[0], &all[len(all)-1]; first.Severity > last.Severity || first.Explains && !last.Explains {
-		p.Lines(false, "Begin with the first "+first.Severity.String()+" above: "+first.Summary()+".")
+	first, last := &all[0], &all[len(all)-1]
+	hasReminder = first.Severity > last.Severity || first.Explains && !last.Explains
+	if hasReminder {
+		p.Lines(false, "Begin with the first "+first.Severity.String()+": "+first.Summary()+".")
 	}
+	return hasReminder
 }
 
-func (p *Printer) short(all []Incident) {
+// heightOf returns the number of lines that a function writes on a small terminal.
+func heightOf(write func(*Printer)) int {
+	trial := NewPrinter(io.Discard, view.Options{Width: ShortWidth})
+	write(trial)
+	return trial.lines
+}
+
+func (p *Printer) short(all []Incident, room int) {
 	shown, hidden := map[string]int{}, []Incident(nil)
 	var before []Line
 	for i := range all {
 		in := &all[i]
-		if shown[in.Rule]++; shown[in.Rule] > mostShort {
+		shown[in.Rule]++
+		if shown[in.Rule] > mostShort {
 			hidden = append(hidden, *in)
 			continue
 		}
-		b := in.Short(true)
+		b := in.shortIn(room, true)
 		before = b.shareFix(before)
 		p.Block(b)
 	}

@@ -39,11 +39,16 @@ func ReadJSON(text []byte) (all []Finding, groups []string, err error) {
 	}
 	for {
 		rest := bytes.TrimLeft(text[d.InputOffset():], ", \t\r\n")
-		if !isArray && len(rest) == 0 || isArray && string(bytes.TrimSpace(rest)) == "]" {
+		isAtEnd := len(rest) == 0
+		if isArray {
+			isAtEnd = string(bytes.TrimSpace(rest)) == "]"
+		}
+		if isAtEnd {
 			return all, groups, nil
 		}
 		var s stored
-		if all, err = s.appendTo(all, d); err != nil {
+		all, err = s.appendTo(all, d)
+		if err != nil {
 			return nil, nil, fmt.Errorf("line %d: %w", 1+bytes.Count(text[:len(text)-len(rest)], []byte("\n")), err)
 		}
 		if s.Group != nil {
@@ -64,7 +69,7 @@ func (s *stored) appendTo(all []Finding, d *json.Decoder) ([]Finding, error) {
 		return nil, fmt.Errorf("%s, but %s has the type %s", expected, cmp.Or(mismatch.Field, "the value"), mismatch.Value)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", expected, err)
-	case s.Rule == "" && s.Group != nil && s.Partitions != nil, s.Rule == "" && s.History != nil:
+	case s.Rule == "" && s.isGroupOrHistory():
 		return all, nil
 	case s.Rule == "":
 		return nil, errors.New(expected + `, found an object without "rule"`)
@@ -83,4 +88,8 @@ func (s *stored) appendTo(all []Finding, d *json.Decoder) ([]Finding, error) {
 		}
 	}
 	return nil, fmt.Errorf("expected the severity notice, warning or error, found %q", name)
+}
+
+func (s *stored) isGroupOrHistory() bool {
+	return s.Group != nil && s.Partitions != nil || s.History != nil
 }

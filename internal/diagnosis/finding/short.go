@@ -23,7 +23,8 @@ func (in *Incident) Summary() string {
 	if in.Brief != nil {
 		text = in.withSubject()
 	}
-	if in.IsTimed && c.Length() >= time.Second {
+	const leastLength = time.Second
+	if in.IsTimed && c.Length() >= leastLength {
 		text += ", for "
 		if c.IsOlder {
 			text += "at least "
@@ -65,14 +66,17 @@ func (in *Incident) root() *Finding {
 
 // Short returns the short form of an incident: what a reader needs to act. Quotes of records are left out unless
 // excerpts is true.
-func (in *Incident) Short(excerpts bool) Block {
+func (in *Incident) Short(excerpts bool) Block { return in.shortIn(EvidenceLines, excerpts) }
+
+// shortIn is Short with room for some lines of evidence.
+func (in *Incident) shortIn(room int, excerpts bool) Block {
 	b := Block{Severity: in.Severity.String(), Title: in.Summary(), Rule: in.Rule, Of: &in.Finding, IsOver: in.Triage.State == Over}
 	isLogged := in.root().Brief != nil
 	if isLogged {
 		in.addBrief(&b, excerpts)
 	} else {
 		others := append(in.times(), in.further()...)
-		b.AddFitting(max(EvidenceLines-linesOf(others...), 1), in.facts(excerpts)...)
+		b.AddFitting(max(room-linesOf(others...), 1), in.facts(excerpts)...)
 		b.Add(Plainly, others...)
 	}
 	if text := in.Course.EndText(); text != "" {
@@ -87,7 +91,8 @@ func (in *Incident) Short(excerpts bool) Block {
 // facts returns the sentences that the short form can have, beginning with the most important one.
 func (in *Incident) facts(excerpts bool) (all []string) {
 	root := in.root()
-	if all = root.Evidence.short(Decisive); all == nil {
+	all = root.Evidence.short(Decisive)
+	if all == nil {
 		all = root.Evidence.short(Supporting)
 	}
 	if excerpt := cmp.Or(root.Excerpt, in.Excerpt); excerpts && excerpt != "" {
@@ -105,7 +110,8 @@ func (b *Block) AddFitting(lines int, sentences ...string) {
 		if b.has(text) {
 			continue
 		}
-		if lines -= linesOf(text); lines < 0 && i > 0 {
+		lines -= linesOf(text)
+		if lines < 0 && i > 0 {
 			return
 		}
 		b.Add(Plainly, text)
@@ -190,7 +196,7 @@ func (in *Incident) addCommands(b *Block) {
 	const room = 2
 	root := in.root()
 	isRepair := func(command string) bool {
-		return slices.ContainsFunc(slices.Concat(root.Repairs, in.Repairs), func(r string) bool { return repairLine(r).Text == command })
+		return slices.ContainsFunc(slices.Concat(root.Repairs, in.Repairs), func(r Repair) bool { return r.Command == command })
 	}
 	looks := slices.DeleteFunc(slices.Concat(root.Commands, in.Commands), isRepair)
 	looks = looks[:min(len(looks), 1)]
@@ -200,6 +206,6 @@ func (in *Incident) addCommands(b *Block) {
 	case m.Command != "":
 		b.Lines = append(b.Lines, Line{Label: m.Label, Text: m.Command, Comment: "a preview; " + m.Risk, isCommand: true})
 	default:
-		b.Lines = append(b.Lines, lists.Each(root.Repairs[:min(len(root.Repairs), room-len(looks))], repairLine)...)
+		b.Lines = append(b.Lines, lists.Each(root.Repairs[:min(len(root.Repairs), room-len(looks))], Repair.line)...)
 	}
 }

@@ -171,7 +171,7 @@ func TestClauseOfACauseReplacesItsHeadlineForTheSameSubject(t *testing.T) {
 
 func TestCommandThatChangesSomethingIsNoLook(t *testing.T) {
 	f := stall("billing")
-	f.Commands, f.Repairs = []string{"add", "remove", "list"}, []string{finding.Repair("add", "grants"), finding.Repair("remove", "lifts")}
+	f.Commands, f.Repairs = []string{"add", "remove", "list"}, []finding.Repair{{Command: "add", Risk: "grants"}, {Command: "remove", Risk: "lifts"}}
 	if got := short(t, f); !strings.HasSuffix(got, "  Look  list\n  Run   add  # grants\n") {
 		t.Errorf("got\n%s", got)
 	}
@@ -187,7 +187,7 @@ func TestWorstIncidentIsNamedOnTheLastScreen(t *testing.T) {
 	worst := stall("billing")
 	worst.Severity = finding.Error
 	all := []finding.Finding{worst, stall("a")}
-	const reminder = "Begin with the first error above: billing is stuck"
+	const reminder = "Begin with the first error: billing is stuck"
 	if got := short(t, all...); strings.Contains(got, reminder) {
 		t.Errorf("although it is visible:\n%s", got)
 	}

@@ -2,7 +2,6 @@ package finding
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 )
@@ -36,14 +35,10 @@ func (m Move) String() string {
 	return m.Command + "  # stop the group first; --write " + m.Effect
 }
 
-// riskMark precedes the comment of a repair. No command has a line feed.
-const riskMark = "\n# "
-
-// Repair returns an entry of Finding.Repairs: a command, and a comment with what it does or risks.
-func Repair(command, risk string) string { return command + riskMark + risk }
-
-// repairLine returns the line for a result of Repair.
-func repairLine(repair string) Line {
-	command, risk, _ := strings.Cut(repair, riskMark)
-	return Line{Label: Run, Text: command, Comment: risk}
+// Repair is a command that changes something.
+type Repair struct {
+	Command string
+	Risk    string // a clause about what it does
 }
+
+func (r Repair) line() Line { return Line{Label: Run, Text: r.Command, Comment: r.Risk} }

@@ -24,7 +24,8 @@ func (o *Overview) Timeline() (all []Dated, more int) {
 	add := func(in Incident, index int) {
 		isEvent := !in.Period.Start.IsZero() && !in.Triage.Folded
 		switch {
-		case in.Course.IsZero() || in.Kind == Advice || in.Severity == Notice && !isEvent && !in.Explains:
+		case in.Course.IsZero() || in.Kind == Advice:
+		case in.Severity == Notice && !isEvent && !in.Explains:
 		case len(all) == mostDated:
 			more++
 		default:

@@ -21,6 +21,10 @@ func (l lateness) max(o lateness) lateness {
 func (t *Track) advance(p Point) {
 	f, before := t.flow, t.offset
 	pause := t.endPause(p)
+	stood := pause
+	if t.unseen > Default+slack && pause > f.pauses.rhythm().usual {
+		stood += t.unseen // it has presumably stopped during the missed rounds
+	}
 	f.next.waited = max(f.next.waited, t.waitedBefore(pause))
 	if before > t.seated.offset && endsSilence(t.log.arrival, before) {
 		f.passesMarkers = true
@@ -37,7 +41,7 @@ func (t *Track) advance(p Point) {
 		read, f.course.isLossy = max(p.Offset-p.Start, 0), true
 	}
 	f.next.read += read
-	f.next.pause = max(f.next.pause, pause)
+	f.next.pause = max(f.next.pause, stood)
 }
 
 // endPause adds the pause that a commit ends to the habits, and returns it.
@@ -51,12 +55,16 @@ func (t *Track) endPause(p Point) time.Duration {
 		if t.excused > 0 {
 			weight = 0 // the partitions that wait for their turn must not outweigh the one that shows the rhythm
 		}
-		f.pauses.add(t.lasted(pause), weight)
+		if t.isUndated(first) && first < p.Offset {
+			f.pauses.addGuess(t.lasted(pause), weight)
+		} else {
+			f.pauses.addMeasured(t.lasted(pause), weight)
+		}
 		if t.isLull(t.lasted(pause)) {
 			f.lulls.add(t.lasted(pause), 0)
 		}
 	}
-	f.gaps.add(t.lasted(t.pauseAtPace(p.Offset-t.offset)), weight)
+	f.pauses.gaps.add(t.lasted(t.pauseAtPace(p.Offset-t.offset)), weight)
 	return pause
 }
 
@@ -78,12 +86,18 @@ func (t *Track) pause(first int64, p Point) (length time.Duration, ok bool) {
 	a, gap := t.arrival(first), span{t.moved, p.At.UnixNano()}.length()
 	certain, guess := t.stoodWith(first), t.pauseAtPace(p.Offset-first)
 	switch {
-	case !a.isKnown && a.latest > t.confirmed:
-		return guess, true // there are only commits
+	case t.isUndated(first):
+		return guess, true
 	case a.blur() <= slack, 2*certain >= gap:
 		return certain, true
 	}
 	return max(certain, guess), guess <= briefPause
+}
+
+// isUndated reports whether there are only commits for the time of a record.
+func (t *Track) isUndated(offset int64) bool {
+	a := t.arrival(offset)
+	return !a.isKnown && a.latest > t.confirmed
 }
 
 // pauseAtPace returns the pause before a commit of n records, of which the first arrives after an nth of the time.

@@ -40,9 +40,10 @@
 //
 // # Stops
 //
-// A pause becomes usual after such pauses have ended twice. These long pauses are no stop:
+// A pause becomes usual after such pauses have ended twice. Where nothing dates the records, the time between two commits
+// stands in for a pause, until measured ones have shown that it does not recur. These long pauses are no stop:
 //
-//   - A partition waits while its consumer works off a backlog in another one.
+//   - A partition waits while its consumer works off a backlog in another one, until that has had a second turn.
 //   - A reader leaves its last records while the topic is silent, and has done so twice before. Autoscalers with a
 //     threshold do that, and consumers that commit after a number of records.
 //   - The lag is at most [Markers], and nothing shows that a record waits: a point with its timestamp, a silence

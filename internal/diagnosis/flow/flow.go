@@ -11,8 +11,7 @@ import (
 type Flow struct {
 	tracks      []*Track
 	first, last int64 // its first point, and its last progress
-	pauses      tally
-	gaps        tally // the pauses as only the commits show them, in case the timestamps turn out to be wrong
+	pauses      pauses
 	backlogs    tally // the highest waits of the excursions that no pause explains
 	lulls       tally // the pauses during which its topic was mostly silent
 	course      course
@@ -52,8 +51,7 @@ func (f *Flow) IsEmpty() bool {
 
 // Measure adds the memory of the flow and its tracks.
 func (f *Flow) Measure(m *bounded.Meter) {
-	bounded.Slice(m, f.pauses.classes)
-	bounded.Slice(m, f.gaps.classes)
+	f.pauses.measure(m)
 	bounded.Slice(m, f.backlogs.classes)
 	bounded.Slice(m, f.lulls.classes)
 	bounded.Slice(m, f.course.samples)
@@ -67,7 +65,7 @@ func (f *Flow) Measure(m *bounded.Meter) {
 // ForgetTimestamps drops all that the timestamps of the records have shown.
 func (f *Flow) ForgetTimestamps() {
 	f.backlogs, f.lulls, f.course, f.floor, f.stop = tally{}, tally{}, course{}, 0, nil
-	f.pauses = tally{slices.Clone(f.gaps.classes)}
+	f.pauses.forgetTimestamps(f.last)
 	f.next, f.isPending, f.sampled = sample{}, false, 0
 	for _, t := range f.tracks {
 		t.dated, t.next = Curve{}, nextRecord{}
@@ -86,7 +84,7 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 	}
 	f.first, f.last = replay.first, max(f.last, replay.last)
 	f.reachesEnd = f.reachesEnd || replay.reachesEnd
-	f.pauses, f.gaps, f.backlogs, f.lulls, f.stop = replay.pauses, replay.gaps, replay.backlogs, replay.lulls, nil
+	f.pauses, f.backlogs, f.lulls, f.stop = replay.pauses, replay.backlogs, replay.lulls, nil
 	if len(replay.course.samples) > 0 {
 		f.course, f.floor, f.sampled, f.pace = replay.course, replay.floor, replay.sampled, replay.pace
 	}

@@ -3,6 +3,8 @@ package flow
 import (
 	"math"
 	"time"
+
+	"github.com/kscope/kscope/internal/bounded"
 )
 
 // Habits is what a flow has shown to be usual.
@@ -13,6 +15,50 @@ type Habits struct {
 	// number of records has such pauses, however rare they are.
 	lull  time.Duration
 	floor time.Duration // see Flow
+}
+
+// pauses are those of a flow that have ended. If only commits are known, the time between them is a guess of a pause,
+// because it can also have been a silence of the topic.
+type pauses struct {
+	tally          // the measured ones and the guesses
+	measured tally // empty unless there are guesses
+	guessed  int64 // the end of the last guess, or 0
+	gaps     tally // a guess for each commit, in case the timestamps turn out to be wrong
+}
+
+func (p *pauses) addGuess(s span, weight time.Duration) {
+	if p.guessed == 0 {
+		p.measured = p.clone()
+	}
+	p.add(s, weight)
+	p.guessed = max(p.guessed, s.to)
+}
+
+// addMeasured also drops the guesses if a pause of their length would have recurred by now. The measured pauses then
+// stand for their time too.
+func (p *pauses) addMeasured(s span, weight time.Duration) {
+	p.add(s, weight)
+	if p.guessed == 0 {
+		return
+	}
+	p.measured.add(s, weight)
+	mixed, measured := p.rhythm(), p.measured.rhythm()
+	isTested := span{p.guessed, s.to}.length() > rememberedWaits*max(mixed.usual, mixed.once)
+	if isTested && measured.isKnown && measured.once == 0 {
+		p.measured.reweigh(p.weightFrom(0))
+		p.tally, p.measured, p.guessed = p.measured, tally{}, 0
+	}
+}
+
+// forgetTimestamps leaves only guesses, up to a time.
+func (p *pauses) forgetTimestamps(last int64) {
+	p.tally, p.measured, p.guessed = p.gaps.clone(), tally{}, last
+}
+
+func (p *pauses) measure(m *bounded.Meter) {
+	bounded.Slice(m, p.classes)
+	bounded.Slice(m, p.measured.classes)
+	bounded.Slice(m, p.gaps.classes)
 }
 
 // Pause returns the usual pause, or 0 if it is unknown.

@@ -287,3 +287,25 @@ func TestFirstWholeIntervalIsNoStop(t *testing.T) {
 		}
 	})
 }
+
+func TestMeasuredPausesReplaceGuesses(t *testing.T) {
+	var p pauses
+	pause := func(end, length float64) span { return span{at(end - length).UnixNano(), at(end).UnixNano()} }
+	for end := 300.0; end <= 3000; end += 300 {
+		p.addGuess(pause(end, 300), 5*time.Minute)
+	}
+	for end := 3005.0; end <= 4500; end += 5 {
+		p.addMeasured(pause(end, 5), 5*time.Second)
+		want := 5 * time.Minute
+		if end > 3000+rememberedWaits*300 {
+			want = 5 * time.Second
+		}
+		if got := p.rhythm().usual; got != want {
+			t.Fatalf("at %v: got a usual pause of %v, want %v", end, got, want)
+		}
+	}
+	p.addMeasured(pause(6500, 2000), 2000*time.Second)
+	if r := p.rhythm(); r.once != 0 {
+		t.Errorf("a single stop has become most of the time: %+v", r)
+	}
+}

@@ -75,7 +75,8 @@ func (c *course) fall() (s stretch, ok bool) {
 	all := c.samples[c.highest():]
 	whole := stretch{all[0], all[len(all)-1]}
 	least := max(leastDecline, time.Duration(whole.to.at-c.moving()[0].at)/fallShare)
-	if whole.length() < least || -whole.rise() <= c.noise(whole) || c.isLossy {
+	isChance := c.recovered == 0 && -whole.rise() <= c.noise(whole) // a recovery that has shown once needs no new proof
+	if whole.length() < least || isChance || c.isLossy {
 		return s, false
 	}
 	s = stretch{before(all, whole.length()/2), whole.to}

@@ -66,6 +66,8 @@ type Standing struct {
 	// Parts are the indexes of the heads that stand still, or are behind. IsWhole reports that no other one moves.
 	Parts   []int
 	IsWhole bool
+	// AwaitsTurn reports that the reader of the partitions that have stopped is working off a backlog in others.
+	AwaitsTurn bool
 
 	Trend Trend
 	// Stop is an earlier stop that has ended, or nil.

@@ -73,6 +73,7 @@ func (j *judge) stopped() (s Standing, ok bool) {
 	s = j.in(Stopped, j.Since)
 	s.IsOverdue = true
 	s.Parts, s.IsWhole = j.standingParts(j.Limit / 2)
+	s.AwaitsTurn = !s.IsWhole && !slices.ContainsFunc(s.Parts, func(i int) bool { return !j.Heads[i].Track.isQueued })
 	return s, true
 }
 

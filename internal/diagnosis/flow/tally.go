@@ -65,6 +65,16 @@ func (t *tally) add(s span, weight time.Duration) {
 	}
 }
 
+func (t *tally) clone() tally { return tally{slices.Clone(t.classes)} }
+
+// reweigh gives the waits another total weight, in the same proportions.
+func (t *tally) reweigh(total float64) {
+	old := t.weightFrom(0)
+	for i := range t.classes {
+		t.classes[i].weight *= total / max(old, 1)
+	}
+}
+
 // count returns the number of separate waits.
 func (t *tally) count() (n int) {
 	for _, c := range t.classes {
@@ -97,11 +107,7 @@ type rhythm struct {
 // rhythm returns the habit among pauses. Two outages in a night are none: the rarer a pause is, the more of the time
 // it must take.
 func (t *tally) rhythm() (r rhythm) {
-	var total float64
-	for _, c := range t.classes {
-		total += c.weight
-	}
-	count := 0
+	total, count := t.weightFrom(0), 0
 	for _, c := range t.classes {
 		if c.count == 0 {
 			continue

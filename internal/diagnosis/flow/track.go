@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"slices"
 	"time"
 )
 
@@ -32,6 +33,7 @@ type Track struct {
 	// excused is the time since the last move in which the reader could not make progress, and excusedUntil its end.
 	excused      time.Duration
 	excusedUntil int64
+	missedTurns  float64 // how often its reader has gone through its partitions since the last move
 
 	lateness          // at the last commit that shows it
 	isBehind     bool // the last commit has left a backlog
@@ -114,7 +116,9 @@ func (t *Track) seat(p Point) {
 	}
 	t.flow.course.opening = sample{}
 	end, _, ok := t.end(t.moved)
-	if ok {
+	if i := slices.IndexFunc(t.flow.tracks, func(o *Track) bool { return o != t && o.log == t.log }); i >= 0 {
+		t.flow.tracks[i].Remove() // that was the partition before its first commit
+	} else if ok {
 		for i := range t.flow.course.samples { // its backlog is no rise of the lag
 			t.flow.course.samples[i].lag += max(end-t.offset, 0)
 		}
@@ -141,7 +145,7 @@ func (t *Track) rewind(p Point) {
 
 func (t *Track) moveTo(p Point) {
 	t.offset, t.moved, t.hasMoved, t.excused = p.Offset, p.At.UnixNano(), true, 0
-	t.leftover, t.hasRecord, t.isPassedOver = 0, false, false
+	t.leftover, t.hasRecord, t.isPassedOver, t.missedTurns = 0, false, false, 0
 }
 
 // Reseat forgets the offset, so that the next point is no progress.

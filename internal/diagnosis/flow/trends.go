@@ -24,13 +24,16 @@ func (j *judge) trend() (s Standing, ok bool) {
 	if !j.isBehind() {
 		return s, false
 	}
-	c := &j.course
-	isLevel, wasStopped := c.isLevel(j.Tolerance.Wait), c.beganAtRest() && c.longestPause() >= j.Limit
+	c, limit := &j.course, j.Limit
+	if stop := j.pastStop(); stop != nil { // it can have raised the limit, but does not excuse itself
+		limit = min(limit, j.limit(stop.before, false))
+	}
+	isLevel, wasStopped := c.isLevel(j.Tolerance.Wait), c.beganAtRest() && c.longestPause() >= limit
 	// The lag of a constant delay only falls with the traffic. After a stop, the delay can stay while the lag is worked off.
 	if part, ok := c.recovery(); ok && (!isLevel || wasStopped) {
 		return j.catchesUp(part), true
 	}
-	if part, ok := c.sinceStop(j.Limit); ok && !isLevel && !c.keepsRising(part) {
+	if part, ok := c.sinceStop(limit); ok && !isLevel && !c.keepsRising(part) {
 		s = j.awaitsTrend(part, c.onset()) // the stop explains the backlog, and nothing shows that the reader is too slow
 		s.IsOverdue = j.Wait > j.Tolerance.Wait
 		return s, true

@@ -11,7 +11,10 @@ func (t *Track) IsBusy() bool {
 }
 
 // IsPassedOver reports whether the reader has left a record of the track, while it had no backlog in its other partitions.
-func (t *Track) IsPassedOver() bool { return t.isPassedOver }
+func (t *Track) IsPassedOver() bool { return t.isPassedOver || t.hasLostTurn() }
+
+// hasLostTurn reports whether the reader has worked off another partition twice while a record of the track waited.
+func (t *Track) hasLostTurn() bool { return t.missedTurns >= 1 }
 
 // busyReaders returns the readers that have spent the time since the last sample on a backlog, and whether one of these
 // backlogs goes on. Otherwise the turn of the other partitions has come.
@@ -37,7 +40,7 @@ func (f *Flow) passTurns(at int64) {
 	}
 	for _, t := range f.tracks {
 		switch {
-		case t.isFresh, !t.isSeated:
+		case t.isFresh, !t.isSeated, t.hasLostTurn():
 		case busy == nil:
 			t.isPassedOver = t.isPassedOver || t.arrival(t.unread).latest < f.sampled
 		case busy[t.Reader], busy[nil], t.Reader == nil:
@@ -45,8 +48,29 @@ func (f *Flow) passTurns(at int64) {
 				t.excuse(span{max(from, arrived), at})
 				hasMissedTurn := arrived < f.sampled
 				t.isQueued = t.isQueued || goesOn || hasMissedTurn
+				if hasMissedTurn && !goesOn {
+					t.missTurns()
+				}
 			}
 		}
+	}
+}
+
+// missTurns counts the partitions that the reader of a waiting track has just worked off. If these are too many, the
+// track has not waited for its turn at all.
+func (t *Track) missTurns() {
+	var own, done float64
+	for _, o := range t.flow.tracks {
+		if o.Reader == t.Reader || o.Reader == nil || t.Reader == nil {
+			own++
+			if o.isFresh {
+				done++
+			}
+		}
+	}
+	t.missedTurns += done / own
+	if t.hasLostTurn() {
+		t.isQueued, t.excused = false, 0
 	}
 }
 

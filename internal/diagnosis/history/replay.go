@@ -172,10 +172,11 @@ func (r *Replay) commitUpTo(now int64) {
 			if x, ok := r.leapBefore(t, t.played); ok {
 				r.cluster.AddLeap(t.cursor, x)
 			}
+			waited, _ := t.readable.ends.LeastAge(t.cursor.Committed.V, time.UnixMilli(r.emptied))
 			r.cluster.ReplayCommit(t.cursor, model.RecordedCommit{
 				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: r.isSet(t, c),
 				WasBeyondEnd: len(t.log.Probes) > 0 && t.cursor.Committed.V > t.log.End,
-				IsLate:       r.isLate(t, t.played),
+				IsLate:       r.isLate(t, t.played), Waited: waited,
 			})
 		}
 	}

@@ -79,7 +79,12 @@ func measuredCourse(in []finding.Finding) (c finding.Course) {
 		}
 	}
 	// The table of groups has the onset that the judge gives, and a history knows more.
-	if title := finding.Incidents(in)[0]; !title.Onset.IsZero() {
+	title := finding.Incidents(in)[0].Finding
+	isItsState := func(f finding.Finding) bool { return f.IsState && f.Subject.Group == title.Subject.Group }
+	if i := slices.IndexFunc(in, isItsState); i >= 0 && title.IsTimed && !title.IsState {
+		title = in[i]
+	}
+	if !title.Onset.IsZero() {
 		c.Onset, c.IsOlder = title.Onset, title.Course.IsOlder
 	}
 	c.Onset, c.Peak = cmp.Or(in[0].Period.Start, c.Onset), peaks.Total()
@@ -97,6 +102,9 @@ func endingOf(q *check.Pass, in []finding.Finding, c *finding.Course) (none find
 	}
 	if slices.Contains(nodeOutages, head.Rule) {
 		return returnOf(q, head)
+	}
+	if slices.Contains(pastHolds, head.Rule) && len(in) > 1 {
+		return finding.Ending{Kind: finding.TransactionEnded, At: head.Last}
 	}
 	isOfFlow := slices.Contains(standstills, head.Rule) || slices.Contains(backlogs, head.Rule)
 	if title := finding.Incidents(in)[0]; isOfFlow || title.NamesCause && title.IsState {

@@ -50,9 +50,8 @@ func (s *Store) Recall(replay *Store, history model.Period) bool {
 // isRetold reports whether a history has the same damage as a round before it. No later round would remove the copy.
 func (s *Store) isRetold(e *episode, recalled []*episode) bool {
 	isSame := func(o *episode) bool { return o.IsLike(&e.Finding) && o.First.Equal(e.First) }
-	isEffect := func(o *episode) bool { return o.cause == e }
 	isOfRound := e.Kind == finding.Damage && !e.isReplayed
-	return isOfRound && slices.ContainsFunc(recalled, isSame) && !slices.ContainsFunc(s.all, isEffect)
+	return isOfRound && slices.ContainsFunc(recalled, isSame) && !s.hasEffects(e)
 }
 
 // withoutAftermath returns an incident without the states that only show how its group has got going again. The first
@@ -96,13 +95,13 @@ func longerOf(a, b []*episode) []*episode {
 }
 
 // Link gives the incidents of the history the causes that their own replays lack: a finding of the present, or the
-// aborted transactions of a producer. A repair joins the incident that it has ended.
-func (s *Store) Link(aborts []traffic.Abort) {
+// transactions of a producer. A repair joins the incident that it has ended, and so does what has accompanied a stop.
+func (s *Store) Link(ended []traffic.Abort) {
 	heads := lists.Where(s.all, func(e *episode) bool { return e.cause == nil })
 	for _, e := range lists.Where(heads, func(e *episode) bool { return e.isReplayed }) {
 		rules := CausesOf(e.Rule)
 		i := slices.IndexFunc(heads, func(cause *episode) bool {
-			explains := slices.Contains(rules, cause.Rule) && (e.goesOnBecause(cause) || e.wasHeldBy(cause, aborts))
+			explains := slices.Contains(rules, cause.Rule) && (e.goesOnBecause(cause) || e.wasHeldBy(cause, ended))
 			return explains && cause.root() != e
 		})
 		if i >= 0 {
@@ -112,12 +111,35 @@ func (s *Store) Link(aborts []traffic.Abort) {
 	for _, e := range heads {
 		if i := slices.IndexFunc(s.all, e.repairs); i >= 0 && e.cause == nil {
 			e.cause, e.EffectOf, e.Steps, e.IsRepair = s.all[i], s.all[i].Rule, finding.Steps{}, true
-			e.root().Leads = true
 			if stall := e.cause; stall.isReplayed && !stall.Last.After(e.Last) {
 				stall.state = finding.Over // also if the group has no consumers yet
 			}
 		}
+		if i := slices.IndexFunc(s.all, e.accompanies); i >= 0 && e.cause == nil {
+			e.cause, e.EffectOf = s.all[i], s.all[i].Rule
+		}
 	}
+	s.all = lists.Where(s.all, func(e *episode) bool { return !e.isPastHold() || s.hasEffects(e) })
+}
+
+func (e *episode) isPastHold() bool {
+	return e.isReplayed && slices.Contains(pastHolds, e.Rule) && e.isOver()
+}
+
+func (s *Store) hasEffects(e *episode) bool {
+	return slices.ContainsFunc(s.all, func(o *episode) bool { return o.cause == e })
+}
+
+// accompanies reports whether a finding of the history lies within a stop of its group. Its replay can have found it in
+// other rounds than the stop.
+func (e *episode) accompanies(stop *episode) bool {
+	isStop := slices.Contains(standstills, stop.Rule) && stop.Severity > finding.Notice && stop.root() != e
+	isOfGroup := e.isReplayed && slices.Contains(companions, e.Rule) && e.Subject.Group == stop.Subject.Group
+	if !isStop || !isOfGroup {
+		return false
+	}
+	p := periodOf([]*episode{stop})
+	return p.From.Sub(e.First) <= recoveryTime && e.Last.Sub(model.Later(p.To, stop.seen)) <= recoveryTime
 }
 
 // repairs reports whether a finding is a move of the offsets at which the group had stalled.
@@ -125,7 +147,8 @@ func (e *episode) repairs(stall *episode) bool {
 	if !slices.Contains(moves, "*/"+e.Cause) || stall.root() == e {
 		return false
 	}
-	isStall := slices.Contains(blockages, stall.Rule) && stall.Severity > finding.Notice
+	isBlocked := slices.Contains(blockages, stall.Rule) || e.IsRepair && slices.Contains(standstills, stall.Rule)
+	isStall := isBlocked && stall.Severity > finding.Notice
 	a, b := stall.Subject, e.Subject
 	overlaps := a.Partition == b.Partition || a.Partition == "" || b.Partition == "" // a subject has none if it has several
 	isThere := a.Group == b.Group && a.Topic == b.Topic && overlaps
@@ -141,12 +164,12 @@ func (e *episode) goesOnBecause(cause *episode) bool {
 }
 
 // wasHeldBy reports whether a finding has begun during the transactions of a cause, and has ended with the first commit
-// after the abort of one in its topic.
-func (e *episode) wasHeldBy(cause *episode, aborts []traffic.Abort) bool {
+// after the end of one in its topic.
+func (e *episode) wasHeldBy(cause *episode, ended []traffic.Abort) bool {
 	if !e.isOver() || cause.First.Sub(e.First) > recoveryTime {
 		return false
 	}
-	return slices.ContainsFunc(aborts, func(a traffic.Abort) bool {
+	return slices.ContainsFunc(ended, func(a traffic.Abort) bool {
 		at := time.UnixMilli(a.At)
 		isOfCause := a.ID == cause.Subject.Transaction && !at.After(cause.Last)
 		isEnd := e.First.Before(at) && !e.Last.Before(at) && e.Last.Sub(at) <= signs.RareCommitTime

@@ -47,6 +47,10 @@ var (
 	// standstills are consumers that have stopped, and backlogs those that read too slowly.
 	standstills = selector{"stalled", "no-members", "records-waiting"}
 	backlogs    = selector{"lag-growing", "lag-remains"}
+	// companions belong to a stop of their group if they are within its time.
+	companions = slices.Concat(turnovers, expiries)
+	// pastHolds are ordinary for some producers, so they are only kept as the cause of a stop.
+	pastHolds = selector{"open-transaction"}
 	// blockages are stops that a move of the offsets can end.
 	blockages = selector{"stalled"}
 	// moves are the data loss or the duplicates from such a move.

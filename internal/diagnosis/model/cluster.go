@@ -37,10 +37,11 @@ type Cluster struct {
 	Fenced Value[[]int32]
 	// PastLetters are those of the history that the user has asked for.
 	PastLetters []traffic.LetterHistory
-	// JobOutages, Inflows and Aborts are only known in a replay of the history.
+	// JobOutages, Inflows, Aborts and Holds are only known in a replay of the history.
 	JobOutages []JobOutage
 	Inflows    []TopicHistory
 	Aborts     []traffic.Abort
+	Holds      []traffic.Abort
 	// Quotas are those for consumers in an Asked cluster, and WriteQuotas those for producers.
 	Quotas, WriteQuotas []Quota
 	// ACLs are all those of an Asked cluster.

@@ -40,9 +40,12 @@ type Cursor struct {
 	filler   filler
 	backlog  *traffic.Backlog
 	began    Sample // its first Fetch, which stands in for a commit if the first one comes late
+	// Finish has the last commits in the history of a group that has read everything.
+	Finish Finish
 	// FromStart reports that the group has no offset, and Committed is the start of the log; see Cluster.Uncommitted.
 	FromStart    bool
 	NeverCommits bool         // its group has none in any partition
+	WasOwned     bool         // a round has shown a member with that partition
 	origin       int64        // the offset of its track then
 	hasOldEnd    bool         // at its last commit; see isBuffering
 	resumes      bool         // a consumer has asked for the committed offset, and has not fetched since
@@ -55,8 +58,6 @@ type Cursor struct {
 // Jumps is the part of a Cursor that most do not need.
 type Jumps struct {
 	rare
-	// Finish has the last commits in the history of a group that has read everything.
-	Finish Finish
 	// Forfeited is the number of offsets that were left to read when the topic got another id.
 	Forfeited int64
 	Repeat    Repeat

@@ -23,7 +23,7 @@ func (c *Cluster) recallFinishes(g *Group, past *traffic.GroupHistory) {
 		first, last := riseOf(commits), commits[len(commits)-1]
 		if at := time.UnixMilli(last.At); last.Offset >= u.Partition.End.V && first.At < last.At {
 			rate := float64(last.Offset-first.Offset) / at.Sub(time.UnixMilli(first.At)).Seconds()
-			own(c, &u.Jumps).Finish = Finish{at, rate}
+			u.Finish = Finish{at, rate}
 		}
 	}
 }

@@ -121,6 +121,8 @@ type RecordedCommit struct {
 	IsFirst, IsSet bool
 	WasBeyondEnd   bool // the offset before it
 	IsLate         bool // see Leap
+	// Waited is for how long a record had been at the offset before it when the last member left, if IsSet holds.
+	Waited time.Duration
 }
 
 // ReplayCommit adds a commit.
@@ -128,9 +130,8 @@ func (c *Cluster) ReplayCommit(u *Cursor, k RecordedCommit) {
 	s := Seen{At: k.At}
 	if before, ok := u.Offset(); ok && !k.IsFirst && k.Offset >= 0 {
 		x := Leap{Seen: s, From: before, To: k.Offset, IsSet: k.IsSet, IsLate: k.IsLate}
-		if emptied := u.Group.Status.Empty.From; k.IsSet {
-			waited, _ := u.Partition.LeastAge(before, emptied)
-			x.Stood = max(min(emptied.Sub(u.Moved), waited), 0)
+		if k.IsSet {
+			x.Stood = max(min(u.Group.Status.Empty.From.Sub(u.Moved), k.Waited), 0)
 		}
 		c.leap(u, x, k.WasBeyondEnd && k.Offset < before)
 		if !k.IsSet {
@@ -217,5 +218,5 @@ type Lull struct {
 func (c *Cluster) ReplayProducers(h *traffic.History, flows []TopicHistory) {
 	c.Advance(h.From.Local())
 	c.Advance(h.To.Local())
-	c.Inflows, c.Aborts = flows, h.Aborts
+	c.Inflows, c.Aborts, c.Holds = flows, h.Aborts, h.Holds
 }

@@ -16,8 +16,9 @@ func (c *Cluster) Uncommitted() []*Cursor {
 	all := c.findUncommitted()
 	for _, u := range all {
 		if old := c.uncommitted[u.key()]; old != nil {
-			u.Flow, u.Track, u.origin = old.Flow, old.Track, old.origin
+			u.Flow, u.Track, u.origin, u.WasOwned = old.Flow, old.Track, old.origin, old.WasOwned
 		}
+		u.WasOwned = u.WasOwned || u.Owner != nil
 	}
 	return all
 }

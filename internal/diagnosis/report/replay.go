@@ -29,9 +29,9 @@ type History struct {
 	Unseen   []string         `json:"notJudged,omitzero"`
 	Groups   []history.Course `json:"groups"` // that were active, beginning with the highest lag
 
-	read   time.Time // when the cluster was asked for it
-	aborts []traffic.Abort
-	lines  *chart.Data // nil without KeepChart
+	read  time.Time       // when the cluster was asked for it
+	ended []traffic.Abort // the transactions that can have held a group back
+	lines *chart.Data     // nil without KeepChart
 }
 
 // isCut reports whether the history ends before the present.
@@ -124,7 +124,7 @@ func (r *Report) addHistory(h *traffic.History) {
 	}
 	r.addUnknownLags(v)
 	r.replayProducers(p, v)
-	v.aborts = h.Aborts
+	v.ended = slices.Concat(h.Aborts, h.Holds)
 	if len(p.Untimed) > 0 {
 		topics := words.Some(lists.Each(p.Untimed, words.Quoted))
 		v.Unseen = append(v.Unseen, "the past lag on "+topics+" (the times of writing are unknown)")

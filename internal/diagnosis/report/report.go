@@ -262,7 +262,7 @@ func (r *Report) current() *result {
 // fromStore replaces the findings of the last round with those of all times, and adds the gaps of the history.
 func (r *Report) fromStore(s *incident.Store, v *result) *result {
 	if r.history != nil {
-		s.Link(r.history.aborts)
+		s.Link(r.history.ended)
 		v.gaps = append(v.gaps, r.history.Gaps...)
 		if r.history.isCut() {
 			s.Keep(r.history.isAskedFor)
@@ -294,7 +294,10 @@ func (r *Report) examineWith(q *check.Pass) *result {
 func (r *Report) completeCommands(all []finding.Finding) {
 	for i := range all {
 		if r.Suggest != nil {
-			all[i].Commands, all[i].Repairs = lists.Each(all[i].Commands, r.Suggest), lists.Each(all[i].Repairs, r.Suggest)
+			all[i].Commands = lists.Each(all[i].Commands, r.Suggest)
+			all[i].Repairs = lists.Each(all[i].Repairs, func(x finding.Repair) finding.Repair {
+				return finding.Repair{Command: r.Suggest(x.Command), Risk: x.Risk}
+			})
 			all[i].Move.Command = r.Suggest(all[i].Move.Command)
 		}
 	}

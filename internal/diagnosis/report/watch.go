@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/rules/apps"
+	"github.com/kscope/kscope/internal/diagnosis/rules/groups"
 	"github.com/kscope/kscope/internal/diagnosis/rules/lag"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -62,11 +63,11 @@ func EndText(s finding.Span, now time.Time) string {
 // follow compares the findings of a round with the earlier ones.
 func (r *Report) follow(x *traffic.Round) {
 	r.watch = cmp.Or(r.watch, &watch{first: x.Ended})
-	groups := map[string]string{}
+	workers := map[string]string{}
 	for _, w := range signs.ConnectClusters.Of(r.inquire()) {
-		groups[w.Topic] = w.Name
+		workers[w.Topic] = w.Name
 	}
-	r.watch.workers = groups
+	r.watch.workers = workers
 	v := r.ofAllClusters()
 	r.store.Add(incident.Round{
 		At: x.Ended, Findings: v.findings, Window: r.Window,
@@ -159,6 +160,11 @@ func (r *Report) sightOf(f *finding.Finding, x *traffic.Round) incident.Sight {
 		return incident.Partly // only the broker itself reports these
 	case f.Rule == apps.TasksUnassigned.Name && r.isEmpty(f.Keys[0]):
 		return incident.Partly // only workers show their assignments
+	case f.Rule == groups.RebalanceLoop.Name && x.Ended.Sub(f.Last) < signs.LoopInterval:
+		if f.Triage.State == finding.Over {
+			return incident.Unseen // its next turn can still come, and rounds miss short memberships
+		}
+		return incident.Partly
 	case f.Rule == lag.LagGrowing.Name && r.lacksTrend(f.Subject.Group):
 		return incident.Partly
 	case x.Blind, strings.HasPrefix(f.Rule, "quorum-") && slices.ContainsFunc(r.summary.Gaps, lacksControllers):

@@ -112,6 +112,8 @@ func Contrast(f *check.Draft, t *model.Topic, r Record, odd format.Format) bool 
 	}
 	f.Show("The value at %s is %s, but %s of %s are %s",
 		r, unlike(one, most), words.Number(usual.Count), words.Count(all, "sampled value"), unlike(most, one))
+	f.Shorten("%s %s, but %s of %s %s", r.Address(), predicate("is", "has", one, most),
+		words.Number(usual.Count), words.Count(all, "sampled value"), predicate("are", "have", most, one))
 	return true
 }
 

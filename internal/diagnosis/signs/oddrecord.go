@@ -33,9 +33,10 @@ func Suspect(u *model.Cursor) int64 {
 }
 
 // IsAtOddRecord reports whether a cursor has stopped exactly at a suspect.
-func IsAtOddRecord(q *check.Pass, u *model.Cursor) bool { return isAtSuspect(u) && IsStalled(q, u) }
+func IsAtOddRecord(q *check.Pass, u *model.Cursor) bool { return IsAtSuspect(u) && IsStalled(q, u) }
 
-func isAtSuspect(u *model.Cursor) bool { return Suspect(u) >= 0 && Suspect(u) == SampleOf(u).Offset }
+// IsAtSuspect reports whether the next record of a cursor is a suspect.
+func IsAtSuspect(u *model.Cursor) bool { return Suspect(u) >= 0 && Suspect(u) == SampleOf(u).Offset }
 
 // IsSwitch reports whether all values that a group has read have one format, and those from its offset on another.
 func IsSwitch(s *traffic.Sample) bool {

@@ -207,7 +207,7 @@ func presentOf(q *check.Pass, all []*model.Cursor) *flow.Present {
 	case !p.HasReader:
 		describeAbsence(q, p, all)
 		p.IsUnused = p.IsUnused || u.Flow.IsDropped()
-	case slices.ContainsFunc(all, isAtSuspect):
+	case slices.ContainsFunc(all, IsAtSuspect):
 		// An odd record is evidence of its own, and a short check must not miss it.
 		p.Patience, p.Interval = StallGaps*p.Interval, oddStay
 	case !q.Asked:
@@ -263,7 +263,7 @@ func headOf(q *check.Pass, u *model.Cursor) flow.Head {
 		}
 		isDated := u.Backlog() != nil && !u.Partition.HasEventTimes() && !u.Flow.Recalled.IsZero()
 		h.MayOweOlder = h.HasOlder && !isDated
-		if !HasMembers(u.Group) && Waiting(u) <= flow.Markers {
+		if !HasMembers(u.Group) && Waiting(u) <= flow.Markers && !u.WasOwned {
 			h.Waiting = 0 // neither a commit nor a member shows that the group reads that partition
 		}
 	}
@@ -316,7 +316,8 @@ func certainRecords(u *model.Cursor) int64 {
 	}
 	// A single one is no proof either, because some programs commit the offset of their last record.
 	isFetched := u.Backlog() != nil && u.Backlog().Method == traffic.Fetched
-	if n > flow.Markers || n > 1 && isFetched {
+	isProof := n > 1 || u.FromStart
+	if n > flow.Markers || isFetched && isProof {
 		return n
 	}
 	return 0

@@ -61,7 +61,8 @@ func WriteShort(out *term.Screen, r *report.Report, areNamed bool) (hasGroups bo
 
 func needsRow(g *inventory.Group) bool {
 	isUndecided := g.Status.State > flow.KeepsUp && g.Status.Lacks != flow.LacksActivity
-	return g.Severity() > finding.Notice || isUndecided || g.Status.HasCaveat
+	hasFinding := g.Severity() > finding.Notice && g.Status.State != flow.KeepsUp // otherwise its row would add nothing
+	return hasFinding || isUndecided || g.Status.HasCaveat
 }
 
 // summary returns a sentence that counts groups by their status.

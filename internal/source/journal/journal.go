@@ -27,6 +27,7 @@ type Options struct {
 	TopicNames             map[string]string // by the bytes of their ids
 	// HidesBatches reports that coordinators give offsets to batches that no Fetch returns.
 	HidesBatches bool
+	LeastHold    time.Duration // the length of a transaction that can stop a consumer
 
 	nester *nested.Nester
 }
@@ -35,6 +36,7 @@ type Options struct {
 type Reader struct {
 	Groups []*traffic.GroupHistory
 	Aborts []traffic.Abort
+	Holds  []traffic.Abort // see traffic.History
 	// First is the offset of the first batch, and Next the one after the last batch.
 	First, Next int64
 	// Complete is the time from which no record is missing, or 0 if none is.

@@ -12,6 +12,7 @@ import (
 const (
 	empty         = 0
 	ongoing       = 1
+	prepareCommit = 2
 	prepareAbort  = 3
 	completeAbort = 5
 )
@@ -25,6 +26,7 @@ const initRetry = 2 * time.Second
 func (r *Reader) transactionHandler(id string) handler {
 	var last *traffic.Abort // with a new epoch, if nothing else has followed it
 	var epoch int64
+	longest := -1       // the index of its hold
 	var keepsEpoch bool // the producer of the last transaction
 	return func(v tape.Value) {
 		if !v.Exists() {
@@ -35,6 +37,8 @@ func (r *Reader) transactionHandler(id string) handler {
 		switch v.Get("TransactionStatus").Int() {
 		case ongoing:
 			keepsEpoch = v.Get("ClientTransactionVersion").Int() < risingEpochs
+		case prepareCommit:
+			longest = r.noteHold(longest, id, v)
 		case prepareAbort:
 			switch a := r.abortIn(id, v); {
 			case a.Began <= 0, !slices.ContainsFunc(a.Topics, r.options.WantsTopic):
@@ -52,6 +56,26 @@ func (r *Reader) transactionHandler(id string) handler {
 			}
 		}
 	}
+}
+
+// noteHold keeps a transaction that ends now, if it is long enough to stop a consumer, and longer than the one of its id
+// with an index. It returns the index of the longest one, or -1.
+func (r *Reader) noteHold(longest int, id string, v tape.Value) int {
+	began, least := v.Get("TransactionStartTimestampMs").Int(), r.options.LeastHold.Milliseconds()
+	if longest >= 0 {
+		least = r.Holds[longest].At - r.Holds[longest].Began
+	}
+	if began <= 0 || r.now-began < least {
+		return longest
+	}
+	switch a := r.abortIn(id, v); {
+	case !slices.ContainsFunc(a.Topics, r.options.WantsTopic):
+	case longest >= 0:
+		r.Holds[longest] = *a
+	default:
+		longest, r.Holds = len(r.Holds), append(r.Holds, *a)
+	}
+	return longest
 }
 
 func (r *Reader) abortIn(id string, v tape.Value) *traffic.Abort {

@@ -112,7 +112,7 @@ func TestNothingBeginsWithoutSight(t *testing.T) {
 			p.write(plain, values(10, "x")...)
 			p.start = 5
 		}
-	}), "15: begin 1 warning records-deleted: …", "1…: begin 2 … no-members: …")
+	}), "15: begin 1 warning records-deleted: …", "1…: begin 2 … no-members: …", "1…: change 1 warning records-deleted: …")
 }
 
 func TestLeaderlessTimeIsNoStall(t *testing.T) {

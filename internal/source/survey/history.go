@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/partitioner"
@@ -82,6 +83,7 @@ func (s *survey) newInquiry(isBackground bool) *inquiry {
 	h := &traffic.History{From: s.Since.Truncate(time.Millisecond), To: time.Now().Truncate(time.Millisecond), Background: isBackground}
 	q := &inquiry{survey: s, result: h, left: s.FetchLimit, probers: map[partition]*prober{}}
 	q.options = journal.Options{Codec: s.codec, WantsGroup: s.isSelectedGroup, WantsTopic: s.isSelected, TopicNames: map[string]string{}}
+	q.options.LeastHold = flow.Strict
 	q.hash, q.options.HidesBatches = s.traits().Groups, !s.traits().Has(model.DenseJournals)
 	for name, id := range s.topicIDs {
 		q.options.TopicNames[id] = name

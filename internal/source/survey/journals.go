@@ -89,6 +89,7 @@ func (q *inquiry) keep(x *stretch, r *journal.Reader) {
 		}
 	}
 	h.Groups, h.Aborts = append(h.Groups, r.Groups...), append(h.Aborts, r.Aborts...)
+	h.Holds = append(h.Holds, r.Holds...)
 	switch {
 	case r.Complete <= h.From.UnixMilli():
 	case r.Err != nil:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -25,6 +26,13 @@ func isStopPlanned(p *sim.Plan) bool { return p.Fault == sim.Killed || p.Fault =
 
 // isBusy reports whether a flow gets a record each second, so that its lag cannot be taken for markers.
 func isBusy(f *sim.Flow) bool { return f.Rate >= 1 }
+
+// goesOn reports whether a flow has a fault that shows from its due time on. One that is too slow does catch up when
+// its producer writes less, so it must have steady traffic.
+func goesOn(f *sim.Flow) bool {
+	isSteady := isBusy(f) && f.Silence.Period+f.Burst.Period == 0 && f.Swing == 0
+	return f.Due > 0 && !f.IsSparse() && (f.Deficit == 0 || isSteady) && f.ShowsRhythm(sim.Span{To: f.Length})
+}
 
 func stateOf(f *sim.Flow, r *report.Report) flow.State {
 	s, _ := f.StandingIn(r.Groups())
@@ -52,7 +60,8 @@ func lawAgreementOfCheckAndNewWatch(t *world) {
 }
 
 func lawAgreementOnStops(t *world) {
-	flows := t.drawOf(12, isStopPlanned, isStop)
+	// With event times, nothing in a check dates a few unread records.
+	flows := t.drawOf(12, isStopPlanned, func(f *sim.Flow) bool { return isStop(f) && !f.IsSparse() && (f.EventAge == 0 || isBusy(f)) })
 	watched, end := map[*sim.Flow]flow.State{}, sim.Lead+lawLength
 	t.watch(flows, sim.Watch{Span: sim.Span{From: sim.Lead, To: end}, Interval: time.Minute}, func(at time.Duration, r *report.Report) {
 		for _, f := range flows {
@@ -95,12 +104,8 @@ func lawIndependence(t *world) {
 	}
 }
 
-// A fault that goes on gets a warning, and keeps it. A flow that is too slow does catch up in the first silence of its
-// producer, so it must have steady traffic here.
+// A fault that goes on gets a warning, and keeps it.
 func lawPersistence(t *world) {
-	goesOn := func(f *sim.Flow) bool {
-		return f.Due > 0 && (f.Deficit == 0 || isBusy(f) && f.Silence.Period+f.Burst.Period == 0) && f.ShowsRhythm(sim.Span{To: f.Length})
-	}
 	flows := t.draw(40, goesOn)
 	incidents := map[*sim.Flow]int{}
 	worst, ended := map[*sim.Flow]finding.Severity{}, map[*sim.Flow]bool{}
@@ -152,10 +157,11 @@ func lawIndependenceOfAWatch(t *world) {
 	}
 }
 
-// A check can know less about a decline, because its history has few lookups.
+// A check can know less about a decline, because its history has few lookups. It also warns about more if it has not
+// noticed that timestamps are the times of events.
 func lawWatchKnowsWhatACheckKnows(t *world) {
 	end := sim.Lead + lawLength
-	flows := t.draw(30, func(f *sim.Flow) bool { return f.Due > 0 && f.ShowsRhythm(sim.Span{To: f.Length}) })
+	flows := t.draw(30, func(f *sim.Flow) bool { return goesOn(f) && f.EventAge == 0 })
 	checked := t.check(flows, sim.Check{At: end, History: flows}).Findings()
 	t.watch(flows, sim.Watch{Span: sim.Span{From: sim.Lead, To: end}, Interval: time.Minute}, func(at time.Duration, r *report.Report) {
 		for _, f := range flows {
@@ -169,7 +175,10 @@ func lawWatchKnowsWhatACheckKnows(t *world) {
 func lawScale(t *world) {
 	const factor, interval = 64, time.Minute // the judge rounds pauses to classes, which only a power of two preserves
 	// A stop depends on the pauses between commits, so these must exceed the tolerance at both speeds.
-	isSlow := func(p *sim.Plan) bool { return max(p.Interval, p.Period) > 5*flow.Default && p.Replay == 0 }
+	isSlow := func(p *sim.Plan) bool {
+		awaitsTurn := p.Life == sim.Job && p.Fault == sim.Paused // within a run, that is a matter of seconds
+		return max(p.Interval, p.Period) > 5*flow.Default && p.Replay == 0 && !awaitsTurn
+	}
 	for _, f := range t.drawOf(6, isSlow, isBusy) {
 		states := func(f *sim.Flow, interval time.Duration) (all []flow.State) {
 			w := sim.Watch{Span: sim.Span{From: f.Length / 2, To: f.Length}, Interval: interval, NoHistory: true}
@@ -179,7 +188,8 @@ func lawScale(t *world) {
 		rhythm, ok := f.RhythmAt(f.Length / 2)
 		fast, slow := states(f, interval), states(f.Slower(factor), factor*interval)
 		for i := int((rhythm-f.Length/2)/interval) + 1; ok && i < len(fast); i++ {
-			if ok = fast[i] == slow[i]; !ok {
+			isRun := f.Life == sim.Job && max(fast[i], slow[i]) < flow.Stopped // the commits within a run are not slow
+			if ok = fast[i] == slow[i] || isRun; !ok {
 				t.Errorf("flow %d in round %d: %q, but %q if it is slower", f.Number, i, fast[i], slow[i])
 			}
 		}
@@ -233,7 +243,7 @@ func lawOneAnswer(t *world) {
 	}
 }
 
-// From before a stop until after its repair, there is one incident, and it ends with the rule that has explained it.
+// From before a stop until after its repair, there is one incident, and it ends with a rule that has explained it.
 func lawWholeLife(t *world) {
 	isSteady := func(p *sim.Plan) bool {
 		return p.Rate >= 1 && p.Silence.Period+p.Burst.Period == 0 && p.Life == sim.Service && p.Members > 0 && isStopPlanned(p)
@@ -243,27 +253,22 @@ func lawWholeLife(t *world) {
 		plan := broken.Plan
 		plan.Repair = sim.Span{From: broken.Due, To: broken.Due + flow.Default/2}
 		f := plan.Run()
-		var before string
-		var events []finding.Change
-		catchesUp := false
-		w := sim.Watch{Span: sim.Span{From: f.Onset - 2*flow.Default, To: f.Due + time.Hour/2}, Interval: flow.Strict, Seed: t.seed}
+		var before []string // after missed rounds, a stop first looks like a decline
+		var events []finding.Item
+		w := sim.Watch{Span: sim.Span{From: f.Onset - 2*flow.Default, To: f.Due + time.Hour}, Interval: flow.Strict, Seed: t.seed}
 		t.watch([]*sim.Flow{f}, w, func(at time.Duration, r *report.Report) {
 			if found := f.Warnings(r.Findings()); at < plan.Repair.From && found != nil {
-				before = found[0].Rule
+				before = lists.AppendNew(before, fmt.Sprint(finding.Ends, " ", found[0].Rule))
 			}
-			state := stateOf(f, r)
-			catchesUp = state == flow.CatchesUp
-			if state == flow.FallsBehind && at > plan.Repair.From && !t.Failed() {
+			if stateOf(f, r) == flow.FallsBehind && at > plan.Repair.From && !t.Failed() {
 				t.Errorf("flow %d falls behind at %v, after its repair", f.Number, at)
 			}
-			changes, _ := r.Changes()
-			events = append(events, lists.Where(changes, func(c finding.Change) bool { return c.Severity > finding.Notice })...)
+			events = append(events, lists.Where(r.News(), func(e finding.Item) bool { return f.Warnings(e.Findings) != nil })...)
 		})
-		story := lists.Each(events, func(c finding.Change) string { return fmt.Sprint(c.Incident, " ", c.Event, " ", c.Rule) })
-		isOther := func(c finding.Change) bool { return c.Incident != events[0].Incident }
-		isEnd := func(c finding.Change) bool { return c.Event == finding.Ends && c.Rule == before }
-		if slices.ContainsFunc(events, isOther) || !slices.ContainsFunc(events, isEnd) && !catchesUp {
-			t.Errorf("flow %d (%s, explained by %s) has the events %q", f.Number, f.Fault, before, story)
+		story := lists.Each(events, func(e finding.Item) string { return fmt.Sprint(e.Event, " ", e.Findings[0].Rule) })
+		story = slices.DeleteFunc(story, func(text string) bool { return strings.HasPrefix(text, string(finding.Changes)) })
+		if len(story) != 2 || !slices.Contains(before, story[1]) {
+			t.Errorf("flow %d (%s) has the events %q, want a beginning and one of %q", f.Number, f.Fault, story, before)
 		}
 	}
 }

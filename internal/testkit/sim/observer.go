@@ -129,6 +129,7 @@ func (o *observer) round(at time.Duration, hasBacklogs bool, h *traffic.History)
 	for _, f := range groups {
 		o.offsetFetch(f)
 	}
+	o.now = max(o.now, at+time.Millisecond) // so that the times of a flow do not depend on the number of groups
 	o.listOffsets(latest)
 	r := &traffic.Round{Began: Clock(at), Ended: Clock(o.now), History: h, Backlog: o.backlog}
 	r.HasGroup = func(string) bool { return true }

@@ -72,6 +72,10 @@ type Producer struct {
 	EventAge time.Duration
 }
 
+// IsSparse reports whether a topic gets less than a record in five minutes. Hours then show too few commits to tell a
+// habit from a fault.
+func (p *Producer) IsSparse() bool { return p.Rate < 1.0/300 }
+
 func (p *Producer) meanRate() float64 {
 	return p.Rate*(1-p.Silence.share()) + p.BurstRate*p.Burst.share()
 }
@@ -305,6 +309,8 @@ func (p *Plan) Group() string {
 // Kind returns the most notable property of the healthy flow.
 func (p *Plan) Kind() string {
 	switch {
+	case p.IsSparse():
+		return "rare records"
 	case p.EventAge != 0:
 		return "event times"
 	case p.Dropped.To > 0:

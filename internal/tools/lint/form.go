@@ -19,7 +19,7 @@ const diagnosis = "internal/diagnosis"
 // Form reports packed lines and unnamed thresholds in the packages of the diagnosis.
 func Form(t *Tree) (found []Finding) {
 	for _, p := range t.Packages {
-		if !in(p.Dir, diagnosis) || p.Dir == diagnosis+"/finding" {
+		if !in(p.Dir, diagnosis) {
 			continue
 		}
 		for _, f := range p.Files {

@@ -55,6 +55,10 @@ func findDeadLetters(q *check.Pass) {
 	for _, t := range lists.Where(topics, func(t *model.Topic) bool { return !isRetryTopic(t) }) {
 		from := t.Letters.Reasons[0].From.Topic
 		f := addLetters(q, t, "%s could not be processed, and went to the dead-letter topic %s")
+		if t.Tail != nil {
+			f.ShowFirst("%s arrived there during the check", words.Capital(countOf(t)))
+			f.Head("%s {sends|sent} dead letters to %s", senderOf(f), words.Name(t.Name))
+		}
 		retries := lists.Where(topics, func(r *model.Topic) bool {
 			return isRetryTopic(r) && r.Letters.Reasons[0].From.Topic == from
 		})
@@ -102,6 +106,14 @@ func lettersByName(q *check.Pass) {
 	}
 }
 
+// senderOf returns the group of a finding for a headline.
+func senderOf(f *check.Draft) string {
+	if f.Subject.Group == "" {
+		return "a consumer"
+	}
+	return words.Name(f.Subject.Group)
+}
+
 func isRetryTopic(t *model.Topic) bool { return getsRetries(t.Name, t.Letters) }
 
 // countOf returns the number of the letters in a topic. A sample can have only some of them.
@@ -117,6 +129,7 @@ func addLetters(q *check.Pass, t *model.Topic, format string) *check.Draft {
 	f := q.Report(&all.Evidence, all.Client, format, countOf(t), words.Quoted(t.Name))
 	in := signs.InflowOf(q, t.Name)
 	if t.Tail != nil {
+		f.Keys = []string{t.Name} // so that it continues what only the name of the topic has suggested
 		f.Note("That count is from a sample of the records that arrived during the check")
 	}
 	if in.Offsets > all.Count {
@@ -146,7 +159,7 @@ func inflowsByName(q *check.Pass) {
 		}
 		f := q.Report(in.Evidence(), nil, "%s went to the dead-letter topic %s",
 			words.Count(in.Records, "record"), words.Quoted(in.Topic))
-		f.Subject.Topic, f.Count = in.Topic, in.Records
+		f.Subject.Topic, f.Count, f.Keys = in.Topic, in.Records, []string{in.Topic}
 		f.Say("Only the name of the topic suggests that a consumer could not process them")
 		if source.Records > 0 {
 			f.Say("In the same time, %s got %s", words.Quoted(source.Topic), words.Count(source.Records, "record"))

@@ -62,6 +62,7 @@ func findRebalanceLoop(q *check.Pass) {
 		signs.SeeMembers(f, g)
 		ended := lists.Where(all, func(m *model.Member) bool { return m.Left.Known() })
 		if g.OnlyDescribed() {
+			f.Head("a consumer of %s {keeps|kept} rejoining", words.Name(g.Name))
 			sayTurnover(f, all)
 		} else if n := time.Duration(len(ended)); n > 0 {
 			f.Say("There were %s in %s, and a membership lasted %s on average",
@@ -119,15 +120,19 @@ func sayTurnover(f *check.Draft, all []*model.Member) {
 	f.Has("unknown-departure")
 	f.Say("The coordinator listed %s one after the other, and one lasted about %s",
 		words.Count(len(all), "membership"), words.Duration(usualStay(whole)))
+	f.Shorten("%s joined %s, for about %s each",
+		words.Capital(words.ConsumerNames(all)), words.Times(len(all)), words.Duration(usualStay(whole)))
 	if m := whole[0]; m.Poll > 0 {
 		f.Say("The consumer is at %s, and its poll interval is %s", m.Client.Host, words.Duration(m.Poll))
 	}
 	if m := whole[0]; m.Session > 0 && usualStay(whole) < m.Poll {
 		f.Say("It does not report why a member leaves. That is too soon for a late poll, so the consumer restarts, or sends "+
 			"no heartbeat within its session timeout of %s. In kafkajs, a slow handler holds up the heartbeats", words.Duration(m.Session))
+		f.Shorten("It restarts, or sends no heartbeat within %s", words.Duration(m.Session))
 		return
 	}
 	f.Say("It does not report why a member leaves. Usually, that polls too late (max.poll.interval.ms), or restarts")
+	f.Shorten("Usually, it polls too late (max.poll.interval.ms), or restarts")
 }
 
 // usualStay returns the median length of some memberships, of which there must be one.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/flow"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -25,10 +26,25 @@ func blameRecord(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	if f.Result().Severity == finding.Notice || !signs.IsAtOddRecord(q, u) && slices.ContainsFunc(all, isClean) {
 		return
 	}
+	blamePill(q, f, u)
+}
+
+// blameCrashes makes a suspect the cause if the consumers of a group without members have kept ending exactly there.
+func blameCrashes(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor) {
+	at := lists.Where(all, signs.IsAtSuspect)
+	if s.State == flow.Stopped && at != nil && restarts(f, s) != nil {
+		blocker(q, f, at)
+		blamePill(q, f, at[0])
+		f.IsTimed = true
+	}
+}
+
+func blamePill(q *check.Pass, f *check.Draft, u *model.Cursor) {
 	f.Is(caseOddRecord)
 	f.Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
 	// After a stall of the history, that command would move the group back.
-	if signs.IsAtOddRecord(q, u) && !signs.IsSwitch(signs.SampleOf(u)) && !q.IsReplay {
+	isCertain := signs.IsAtSuspect(u) && signs.IsIn(q, u, flow.Stopped) && !signs.IsSwitch(signs.SampleOf(u))
+	if isCertain && !q.IsReplay {
 		signs.SkipRecord(q, f, u, signs.Suspect(u))
 	}
 }

@@ -22,7 +22,7 @@ func deleted(f *check.Draft, all []*model.Cursor) {
 		return max(u.Partition.Start.V-u.Committed.V, 0)
 	})
 	if gone > 0 {
-		f.Show("The log starts after the committed offset, so %s deleted before the group got that far",
+		f.Say("The log starts after the committed offset, so %s deleted before the group got that far",
 			words.RecordsWere(gone))
 	}
 }

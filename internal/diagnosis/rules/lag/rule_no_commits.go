@@ -118,8 +118,8 @@ func findNoCommits(q *check.Pass) {
 func addLeftOut(q *check.Pass, g *model.Group) {
 	for _, s := range signs.StandingsOf(q, g) {
 		left := lists.Where(s.Concerned(), func(u *model.Cursor) bool { return u.FromStart && u.Owner != nil })
-		if s.State != flow.Stopped || len(left) == 0 {
-			continue
+		if s.State != flow.Stopped || len(left) == 0 || slices.ContainsFunc(s.Concerned(), hasCommit) {
+			continue // stalled explains a stop that includes other partitions
 		}
 		v := check.SeenAt(model.Seen{At: s.Since}, g.Polled)
 		f := signs.Reads(q, v, left, "%s {has|had} not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(left))
@@ -130,6 +130,8 @@ func addLeftOut(q *check.Pass, g *model.Group) {
 		attach(f, s)
 	}
 }
+
+func hasCommit(u *model.Cursor) bool { return !u.FromStart }
 
 // numberedName matches the name of a group that ends with a random number or the id of a process.
 var numberedName = lazy.Compile(`\d{3,}$`)

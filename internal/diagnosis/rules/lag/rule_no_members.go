@@ -23,7 +23,7 @@ var NoMembers = &check.Rule{
 	Needs:    check.Members | check.Commits | check.Offsets,
 	State:    check.OfClients,
 	Doc:      check.Doc("A group has no members, and its offsets have stopped although records wait."),
-	Cases:    []*check.Case{caseTooEarly, caseUnknownRhythm, caseReplaced, caseRetired},
+	Cases:    []*check.Case{caseTooEarly, caseUnknownRhythm, caseReplaced, caseRetired, caseOddRecord},
 	Find:     findNoMembers,
 }
 
@@ -137,6 +137,7 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	if lastDeparture(g).Sub(s.Since) > flow.Strict {
 		f.IsTimed = false // it had stopped before, so it has not lacked consumers for that long
 	}
+	blameCrashes(q, f, s, all)
 }
 
 // lastDeparture returns when the last member left a group, or zero if that is unknown.

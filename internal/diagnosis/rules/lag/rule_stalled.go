@@ -98,6 +98,7 @@ func addStall(q *check.Pass, all []*model.Cursor) {
 	deleted(f, all)
 	blocker(q, f, all)
 	blameRecord(q, f, all)
+	sayTurn(f, s, all)
 	showPlace(f, all)
 	showLag(q, f, lag)
 	if u.Delivered.V > at.Offset { // so the traffic can have the record
@@ -186,6 +187,15 @@ func sayReturn(q *check.Pass, f *check.Draft, u *model.Cursor, length time.Durat
 	}
 	if stay := q.Now.Sub(m.Joined.At); stay < flow.Strict && length > stay+flow.Strict {
 		f.Show("Its member has only joined at %s, so the group may be about to go on", words.Clock(m.Joined.At))
+		f.Remedy = "Watch the group for longer."
+	}
+}
+
+// sayTurn adds that the consumer of some stalled cursors is busy with others, if nothing else explains the stall.
+func sayTurn(f *check.Draft, s *signs.Standing, all []*model.Cursor) {
+	if s.AwaitsTurn && f.HasUsualCause() {
+		f.Head("%s {has|had} not got to %s", signs.HeadName(all[0]), signs.ReadPlaces(all))
+		f.Show("Its consumer {is|was} working off a backlog in other partitions")
 		f.Remedy = "Watch the group for longer."
 	}
 }

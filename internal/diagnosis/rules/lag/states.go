@@ -101,6 +101,9 @@ func trendOf(s *signs.Standing, all []*model.Cursor) *model.Evidence {
 	v := check.SeenAt(model.Seen{At: s.Trend.From})
 	for _, u := range all {
 		v.Merge(check.SeenAt(u.Committed.Seen))
+		if u.FromStart { // its offset is the start of the log, which not every round asks for
+			v.Merge(check.SeenAt(u.Group.Polled))
+		}
 	}
 	v.Merge(check.SeenAt(all[0].Position.Seen))
 	v.Count = int64(len(v.Exchanges))

@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -116,7 +117,7 @@ func oddValues(q *check.Pass, t *model.Topic, usual *model.Format) {
 			f := oddValue(q, t, odd, stopped).In(stopped.Group)
 			f.Is(caseRareFormat)
 			f.Client = stopped.Client
-			f.Certain = stopped.Delivered.V > odd.Offset // otherwise it has not even seen the record
+			f.Certain = f.Certain || stopped.Delivered.V > odd.Offset // otherwise it has not even seen the record
 		}
 	}
 }
@@ -242,6 +243,7 @@ func oddValue(q *check.Pass, t *model.Topic, odd *model.Format, stopped *model.C
 		f.Is(caseGroupStops)
 		if q.Asked && odd.Offset >= 0 {
 			signs.SeeStored(q, f, at)
+			blameForStop(q, f, stopped, odd)
 		}
 	} else if odd.Count > 1 && !odd.Last.After(usual.First) {
 		f.Is(caseOlderFormat) // the capture can have begun just before a change of the format
@@ -253,6 +255,16 @@ func oddValue(q *check.Pass, t *model.Topic, odd *model.Format, stopped *model.C
 		f.Show("%s has fetched that record, and not committed past it", words.Capital(signs.Reader(stopped)))
 	}
 	return f
+}
+
+// blameForStop makes a record the poison pill of a group without members, if one of these can have got it.
+func blameForStop(q *check.Pass, f *check.Draft, u *model.Cursor, odd *model.Format) {
+	isLater := func(at time.Time) bool { return at.After(odd.First) }
+	if isLater(u.Group.Status.Emptied) || slices.ContainsFunc(u.Group.Joins(), isLater) {
+		f.In(u.Group).Blame("%s {is|was} stuck at a poison pill", signs.HeadName(u))
+		f.IsTimed = true
+		signs.SkipRecord(q, f, u, odd.Offset)
+	}
 }
 
 // conflicts reports whether a deserializer for one format certainly fails for the other. Other

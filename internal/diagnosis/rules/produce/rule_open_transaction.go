@@ -13,6 +13,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 var OpenTransaction = &check.Rule{
@@ -26,7 +27,7 @@ var OpenTransaction = &check.Rule{
 	Doc: check.Doc("An open transaction has kept the last stable offset below the high watermark for %v, so "+
 		"consumers with read_committed wait. If it was already open when the partition was first seen, the limit is "+
 		"%v. If it has ended, the limit is %v. If its producer still writes to it within its timeout, it is one "+
-		"level less severe, and should not be aborted.",
+		"level less severe, and should not be aborted. A history shows one that was committed if a group has stood still for its time.",
 		holdTime, holdTimeFromStart, signs.EndedHoldTime),
 	Cases: []*check.Case{caseBlocksReader, caseNoMarker, caseHanging, caseBlocksNobody, caseStillWriting},
 	Find:  findOpenTransaction,
@@ -58,6 +59,7 @@ var (
 
 func findOpenTransaction(q *check.Pass) {
 	awaitTransactions(q)
+	pastHolds(q)
 	for _, p := range signs.Partitions(q, func(p *model.Partition) bool {
 		return isHeld(q, p) || p.Longest.Span() >= signs.EndedHoldTime
 	}) {
@@ -83,6 +85,10 @@ func findOpenTransaction(q *check.Pass) {
 			name = "a hanging transaction"
 		}
 		f.Retitle("%s %s %s at offset %d for %s", name, verb, p.Place, h.Offset, heldFor(q, f, &h))
+		if hasStoppedReader(q, p) { // its stop has the time
+			f.Head("%s {blocks|blocked} %s", name, p.Place)
+			f.IsTimed = true
+		}
 		isObscure := f.Client == nil && q.Book.Incomplete() > 0 // it can be a framework that commits so rarely
 		blocksNobody := h.Reader == nil && !q.Asked
 		mayBeHarmless := blocksNobody && (lasts || isObscure)
@@ -108,6 +114,20 @@ func findOpenTransaction(q *check.Pass) {
 			f.Run("kafka-transactions.sh", "--bootstrap-server="+addr, "find-hanging", "--topic="+p.Topic,
 				fmt.Sprint("--partition=", p.Index))
 		}
+	}
+}
+
+// pastHolds adds the long transactions of a history that were committed. The stops that they explain make them matter.
+func pastHolds(q *check.Pass) {
+	for _, a := range q.Holds {
+		v := check.SeenAt(model.Seen{At: time.UnixMilli(a.Began)}, model.Seen{At: time.UnixMilli(a.At)})
+		name, topics := words.Quoted(words.Short(a.ID)), words.Some(lists.Each(a.Topics, words.Name))
+		f := q.Report(v, nil, "open transaction %s blocked %s for %s", name, topics, words.Duration(v.Span()))
+		f.Head("open transaction %s blocked %s", name, topics)
+		f.Subject.Transaction, f.Subject.Topic = a.ID, onlyTopic([]traffic.Abort{a})
+		f.Is(caseBlocksNobody).Is(caseStillWriting)
+		f.IsTimed, f.Restored = true, true
+		f.Show("Consumers with read_committed got none of the later records until it was committed")
 	}
 }
 

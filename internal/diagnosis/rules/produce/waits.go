@@ -2,6 +2,7 @@ package produce
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -50,6 +51,13 @@ func patientReader(q *check.Pass, p *model.Partition, h *model.Hold) (patient *s
 		}
 	}
 	return patient
+}
+
+// hasStoppedReader reports whether a group stands still in a partition of a cluster that is asked.
+func hasStoppedReader(q *check.Pass, p *model.Partition) bool {
+	return q.Asked && slices.ContainsFunc(signs.CursorsByTopic.Of(q)[p.Topic], func(u *model.Cursor) bool {
+		return u.Partition == p && signs.IsStalled(q, u)
+	})
 }
 
 // transactionIndex finds open transactions.

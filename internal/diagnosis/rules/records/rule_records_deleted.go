@@ -119,10 +119,15 @@ func commitsBeforeStart(q *check.Pass) {
 		f := signs.Reads(q, check.SeenAt(u.Committed.Seen, p.Start.Seen), all,
 			"%s {is|was} behind the start of the log on %s: up to %s deleted before it got that far",
 			signs.Reader(u), signs.ReadPlaces(all), words.RecordsWere(lists.Total(all, (*model.Cursor).Lost)))
+		headLoss(f, u, lists.Total(all, (*model.Cursor).Lost))
 		f.Say("The committed offset in %s is %d, but the log starts at offset %d", p.Place, u.Committed.V, p.Start.V)
 		f.Note("Deleted offsets cannot be read, so the count can include markers and aborted records")
 		signs.SeeLag(q, f, u.Group)
 	}
+}
+
+func headLoss(f *check.Draft, u *model.Cursor, n int64) {
+	f.Head("up to %s deleted before %s read them", words.RecordsWere(n), signs.HeadName(u))
 }
 
 // purgedInAbsence adds the groups that were behind the start of the log after a time without members, and have gone on.
@@ -131,6 +136,7 @@ func purgedInAbsence(q *check.Pass) {
 		u, x := l.cursors[0], l.first
 		f := l.report(q, "%s was behind the start of the log on %s: up to %s deleted before it got that far",
 			signs.Reader(u), signs.ReadPlaces(l.cursors), words.RecordsWere(l.size))
+		headLoss(f, u, l.size)
 		f.Say("At %s, the committed offset in %s was %d, but the log started at offset %d",
 			words.Clock(x.Since), u.Partition.Place, x.From, x.To)
 		f.Say("The group had been without members since that commit, and has now gone on after the deleted offsets")
@@ -148,6 +154,7 @@ func outrunGroups(q *check.Pass) {
 		u, x := l.cursors[0], l.first
 		f := l.report(q, "%s seems to have skipped up to %s of %s",
 			signs.Reader(u), words.Count(l.size, "deleted record"), signs.ReadPlaces(l.cursors))
+		f.Head("%s seems to have skipped up to %s", signs.HeadName(u), words.Count(l.size, "deleted record"))
 		f.Say("Its commit at %s passed the offsets from %d to %d of %s, which the log no longer has",
 			words.Clock(x.At), x.From, x.To-1, u.Partition.Place)
 		if length := words.Duration(x.At.Sub(x.Since)); x.WasAway {

@@ -1,0 +1,87 @@
+package survey_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/report"
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// told returns the headline and the ending of each incident that the short form has.
+func told(r *report.Report) string {
+	urgent, _ := finding.Urgent(r.Findings())
+	return strings.Join(lists.Each(urgent, func(in finding.Incident) string {
+		return in.Summary() + " | " + string(in.Course.EndedBy.Kind)
+	}), "\n")
+}
+
+// playPill is like play, but the record of one second has another format than the others.
+func (s *story) playPill(second int, step func(*story)) {
+	for s.now = 0; s.now < lastSecond; s.now++ {
+		step(s)
+		value := "\x00\x00\x00\x00\x01x"
+		if s.now == second {
+			value = `{"a":1}`
+		}
+		s.appendTo(s.topics["orders"][0], 0, nil, []byte(value))
+	}
+}
+
+func TestCommittedTransactionExplainsAPastStall(t *testing.T) {
+	const ongoing, prepareCommit, completeCommit = 1, 2, 4
+	for name, c := range map[string]struct {
+		began int
+		want  string
+	}{
+		"at that time":    {1000, `billing was stuck, for 100 s: open transaction "pay" blocked orders | transaction-ended`},
+		"at another time": {2000, "billing was stuck, for 100 s | commits-resumed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t)
+			s.play(func(s *story) {
+				s.member("a", true)
+				s.work(!s.in(1000, 1100))
+				switch s.now {
+				case c.began:
+					s.transaction(c.began, 1, ongoing)
+				case c.began + 98:
+					s.transaction(c.began, 1, prepareCommit, completeCommit)
+				}
+			})
+			r := s.ask()
+			expect(t, told(r), c.want)
+			if n := len(lists.Where(r.Findings(), func(f finding.Finding) bool { return f.Rule == "open-transaction" })); n > 0 && c.began != 1000 {
+				t.Errorf("got %d findings about a transaction that has stopped nobody", n)
+			}
+		})
+	}
+}
+
+func TestCrashLoopAtAPillIsOneIncident(t *testing.T) {
+	s := newStory(t)
+	s.playPill(1000, func(s *story) {
+		isRunning := !s.in(1002, 1230) || s.now < 1200 && s.now%10 == 0
+		s.member("a", isRunning)
+		s.work(!s.in(1000, 1230))
+		if s.now == 1215 {
+			s.commit(1001)
+		}
+	})
+	if got := told(s.ask()); strings.Contains(got, "\n") || !strings.Contains(got, "poison pill") || !strings.HasSuffix(got, "offset-moved") {
+		t.Errorf("got %q, want one poison pill that a move of the offset has ended", got)
+	}
+}
+
+func TestPlainCheckKnowsThatASkipWasARepair(t *testing.T) {
+	s := newStory(t)
+	s.playPill(3200, func(s *story) {
+		s.member("a", !s.in(3400, 3430))
+		s.work(!s.in(3200, 3430))
+		if s.now == 3415 {
+			s.commit(3201)
+		}
+	})
+	expect(t, told(s.ask(plainCheck)), "billing skipped 1 record, at which it was stuck | ")
+}
