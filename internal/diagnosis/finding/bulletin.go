@@ -69,7 +69,7 @@ func (e *entry) update(in []Finding) []Item {
 		return []Item{{Ends, in}}
 	}
 	if isNew || wasOver {
-		*e = entry{last: in, story: story{Finding: now.Finding}, course: now.Course}
+		*e = entry{last: in, story: story{Finding: now.Finding, incident: in}, course: now.Course}
 	}
 	e.story = e.story.continued(new(incident(e.last).Finding), &now.Finding, in)
 	e.last, e.course.Seen = in, now.Course.Seen

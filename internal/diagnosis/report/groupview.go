@@ -211,6 +211,9 @@ func detailOf(s *signs.Standing, now time.Time) string {
 			return "last active " + since
 		}
 	case flow.NotKnown:
+		if s.Lacks == flow.LacksTrend && s.IsOverdue {
+			return "behind; trend in " + left
+		}
 		return lackText(s.Lacks, left)
 	}
 	return ""

@@ -174,10 +174,11 @@ func lawWatchKnowsWhatACheckKnows(t *world) {
 
 func lawScale(t *world) {
 	const factor, interval = 64, time.Minute // the judge rounds pauses to classes, which only a power of two preserves
-	// A stop depends on the pauses between commits, so these must exceed the tolerance at both speeds.
+	// A stop depends on the pauses between commits, so these must exceed the tolerance at both speeds. The error
+	// of clocks, which event times have to exceed, does not scale.
 	isSlow := func(p *sim.Plan) bool {
 		awaitsTurn := p.Life == sim.Job && p.Fault == sim.Paused // within a run, that is a matter of seconds
-		return max(p.Interval, p.Period) > 5*flow.Default && p.Replay == 0 && !awaitsTurn
+		return max(p.Interval, p.Period) > 5*flow.Default && p.Replay == 0 && !awaitsTurn && p.EventAge == 0
 	}
 	for _, f := range t.drawOf(6, isSlow, isBusy) {
 		states := func(f *sim.Flow, interval time.Duration) (all []flow.State) {

@@ -100,6 +100,7 @@ func sayOutlook(f *check.Draft, s *signs.Standing) {
 	if s.IsOverdue && s.Tolerance.Basis != flow.ByUser {
 		f.Is(caseAfterStop)
 		f.ShowFirst("It had stopped at %s, and its offsets have moved again", words.Clock(s.Since))
+		f.Evidence[0].Short = finding.Plain("It had stopped, and its offsets have moved again.") // its incident can be older
 		f.Remedy = "Make sure that its consumers run, and watch the group for longer."
 	} else if s.IsOverdue {
 		f.Is(caseBeyondMaxLag)

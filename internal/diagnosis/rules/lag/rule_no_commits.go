@@ -11,14 +11,12 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
-	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
 )
 
 const (
 	noCommitsTime = 8 * time.Second
-	fruitlessTime = 2 * time.Minute // twice the longest usual interval of commits
-	fruitlessRuns = 2               // a deployment ends only one
+	fruitlessRuns = 2 // a deployment ends only one
 )
 
 var NoCommits = &check.Rule{
@@ -54,8 +52,7 @@ var (
 	}
 	caseForLong = &check.Case{
 		Severity: check.Warning,
-		When: check.Doc("Records have been arriving for %v, the members are not known to be newer, and the group id is not generated.",
-			fruitlessTime),
+		When:     check.Doc("The group has stopped. Members can store their offsets elsewhere, so that is only said of a group that is named."),
 	}
 	caseOnlyOthers = &check.Case{
 		Severity: check.Warning,
@@ -94,10 +91,10 @@ func findNoCommits(q *check.Pass) {
 		v := check.SeenAt(model.Seen{At: all[0].Moved}, g.Polled)
 		f := signs.Reads(q, v, all, "%s {has|had} not committed an offset for %s", words.GroupName(g), signs.ReadPlaces(all))
 		f.Head("%s {does|did} not commit %s", words.Name(g.Name), signs.ReadPlaces(all))
-		if since, ok := fruitlessSince(q, all); ok {
-			f.Is(caseForLong).First = since
-			f.Say("Its members {have|had} been there for at least %s, and records {keep|kept} arriving", words.Duration(q.Now.Sub(since)))
-			f.Say("They cannot read the records, are stuck at the first ones, or store their offsets elsewhere")
+		if s := stoppedFlow(q, g); s != nil {
+			f.Is(caseForLong)
+			f.Say("Its members cannot read the records, are stuck at the first ones, or store their offsets elsewhere")
+			attach(f, s)
 		} else if signs.IsWithinInterval(q, all[0], v.Span()) {
 			awaitCommit(q, f, g)
 		} else {
@@ -133,35 +130,13 @@ func addLeftOut(q *check.Pass, g *model.Group) {
 
 func hasCommit(u *model.Cursor) bool { return !u.FromStart }
 
-// numberedName matches the name of a group that ends with a random number or the id of a process.
-var numberedName = lazy.Compile(`\d{3,}$`)
-
-// fruitlessSince returns since when the members of a group have had records without a commit, if that is long. Without
-// a history, the age of the records has to stand for that of the members. A group with a generated id is not meant to
-// continue where it has stopped, and needs no commits.
-func fruitlessSince(q *check.Pass, all []*model.Cursor) (since time.Time, ok bool) {
-	g := all[0].Group
-	if !q.Asked || signs.GeneratedPart().MatchString(g.Name) || numberedName().MatchString(g.Name) {
-		return since, false
+// stoppedFlow returns one of a group in which records have waited for too long, or nil.
+func stoppedFlow(q *check.Pass, g *model.Group) *signs.Standing {
+	all := signs.StandingsOf(q, g)
+	if i := slices.IndexFunc(all, func(s *signs.Standing) bool { return s.State == flow.Stopped }); i >= 0 {
+		return all[i]
 	}
-	least := fruitlessTime
-	since, ok = g.LastChange()
-	if !ok {
-		usual, _ := signs.CommitInterval(q, g)
-		since, least = g.Status.First, max(signs.StallTime, signs.StallGaps*usual)
-	}
-	for _, m := range g.Members() {
-		if m.Joined.At.After(since) {
-			since, least = m.Joined.At, fruitlessTime
-		}
-	}
-	hasWaited := func(u *model.Cursor) bool {
-		lag, _ := u.Lag()
-		keepsArriving := lag > flow.Markers && u.Partition.WriteRate() > 0
-		age, _ := u.TimestampAge(q.Now)
-		return keepsArriving && max(signs.WaitOf(q, u).Duration, age) >= fruitlessTime
-	}
-	return since, q.Now.Sub(since) >= least && slices.ContainsFunc(signs.WithUncommitted(q, g, all), hasWaited)
+	return nil
 }
 
 // endedRuns returns the most former memberships of one consumer that had the time for a commit. It is present, or

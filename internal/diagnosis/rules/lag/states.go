@@ -34,6 +34,10 @@ func attach(f *check.Draft, s *signs.Standing) {
 	f.Standing, f.IsTimed = &s.Standing, s.State >= flow.FallsBehind
 	if runs := restarts(f, s); s.IsOverdue && runs != nil {
 		sayRestarts(f, runs)
+		if !s.IsStanding() && f.HasUsualCause() {
+			f.Clause = finding.Tenses("its consumers {keep|kept} restarting")
+			f.Remedy = "Unless its consumers are meant to end, look in their log for why."
+		}
 	}
 }
 
