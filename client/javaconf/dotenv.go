@@ -68,7 +68,7 @@ func (p *Properties) parseEnvFile(text string) {
 		e := entry{value: sasl.Hide(value), where: p.place(line), line: line}
 		if isLiteral := at[6] >= 0; !isLiteral && strings.Contains(value, "${") {
 			e.value = sasl.Hide(shellDefault().ReplaceAllString(value, "$${$1:"))
-			e = p.springValue("", e)
+			e = p.springValue(part(1), e)
 		}
 		p.put(part(1), e.value.Reveal(), e)
 		line, done = line+strings.Count(part(0), "\n"), at[1]

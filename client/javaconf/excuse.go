@@ -82,10 +82,20 @@ func hasProfile(file string) bool {
 
 // isFor reports whether the name or a condition of a part has one of some profiles.
 func (p part) isFor(profiles []string) bool {
-	has := func(name string) bool { return slices.Contains(profiles, name) }
-	_, profile := splitName(p.file)
-	return profile != "" && has(profile[1:]) ||
-		slices.ContainsFunc(p.lines, func(l rawLine) bool { return isCondition(l.key) && slices.ContainsFunc(profilesIn(l.value), has) })
+	return slices.ContainsFunc(p.profiles(), func(name string) bool { return slices.Contains(profiles, name) })
+}
+
+// profiles returns those in the name and in the conditions of a part.
+func (p part) profiles() (all []string) {
+	if _, profile := splitName(p.file); profile != "" {
+		all = append(all, strings.TrimSuffix(profile[1:], ".local"))
+	}
+	for _, l := range p.lines {
+		if isCondition(l.key) {
+			all = append(all, profilesIn(l.value)...)
+		}
+	}
+	return all
 }
 
 // isIdle reports whether a part is for a profile that nothing selects. With a doubt, the selection is unknown.

@@ -49,15 +49,15 @@ func (v vocabulary) covers(words []string) bool {
 // These lists have what is known to be harmless. A word that they lack causes a refusal, and never plain text.
 const (
 	// subjectWords show that a config of a client is about something other than its transport.
-	subjectWords vocabulary = " ack acknowledgement assignment assignor avro backoff backpressure batch binding buffer byte cache class classes commit" +
-		" compression concurrency count crcs create creation debug delay delivery deserializer dlq dlt dns eof event factor fail fetch flight gapless" +
+	subjectWords vocabulary = " ack acknowledgement assignment assignor avro backoff backpressure batch beginning binding buffer byte cache class classes commit" +
+		" compression concurrency count crcs create creation debug delay delivery deserializer dlq dlt dns earliest eof event factor fail fetch flight gapless" +
 		" group guarantee header heartbeat id idempotence interceptor interval isolation jmx json keepalive latest level linger log max" +
 		" message metadata metric min ms nagle name observation offset partition partitioner poll prefix queue rack random replica" +
-		" replication report retries retry schema serde serializer size signal startup state statistic subject telemetry template thread" +
+		" replication report retention retries retry schema serde serializer size signal startup state statistic subject suffix telemetry template thread" +
 		" timeout topic topology transaction version "
 	// fillerWords say nothing by themselves.
-	fillerWords vocabulary = " admin app application auto bootstrap broker cleanup client cloud cluster consumer dev enable enabled" +
-		" health host image kafka listener on port prod producer properties quarkus server shutdown spring stream test type use "
+	fillerWords vocabulary = " admin app application auto bootstrap broker cleanup client cloud cluster consumer dev enable enabled env environment" +
+		" health host image kafka listener namespace on port prod producer properties quarkus server shutdown spring stage stream test type use "
 	// serviceWords are well-known services with a TLS and a login of their own.
 	serviceWords vocabulary = " cassandra cookie database datasource db elasticsearch email http jpa jwt ldap mail minio mongo mongodb mysql" +
 		" opensearch otel postgres postgresql rabbitmq redis smtp "
@@ -148,6 +148,11 @@ func (l line) mentionsTLS() bool {
 	return l.hasProtocol() || tlsValue().MatchString(l.value) || certValue().MatchString(l.value) ||
 		l.mentions(tlsName, l.isOfKafka() || l.namesVariable()) ||
 		l.isSwitch() && (securityStem().MatchString(l.key) || slices.ContainsFunc(l.words, isTypo))
+}
+
+// namesTransport is mentionsTLS without the word security, which is more often about the users of an application.
+func (l line) namesTransport() bool {
+	return newLine(strings.Replace(dotted(l.key), "security", "", 1), l.value).mentionsTLS() || l.hasWord(" protocol transport ")
 }
 
 // asksForTLS reports whether the line turns TLS on, and does not only say how it would work.

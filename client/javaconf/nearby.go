@@ -71,10 +71,7 @@ func partsOf(name string, text []byte, isNamed bool, left *int) ([]part, error) 
 	default:
 		documents, isYAML = rawDocuments(name, text), false
 	}
-	file, _ := filepath.Abs(name) // without a working folder, it is like a variable
-	if target, err := filepath.EvalSymlinks(file); err == nil {
-		file = target
-	}
+	file := realName(name)
 	if len(documents) == 0 { // an empty file shows that its profile has no configs
 		documents = []document{{file: name}}
 	}
@@ -191,12 +188,20 @@ func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 	if err != nil {
 		return nil, nil, &Error{p.name, "", err}
 	}
-	if p.isOnlyOfClient(all) {
+	var names []string
+	isOfClient := p.isOnlyOfClient(all)
+	if isOfClient {
 		// The client defines which of two lines with one of its keys counts.
 		isKnown := func(l rawLine) bool { return l.key == bootstrapKey || isSecuritySetting(l.key) }
-		return []part{{lines: slices.DeleteFunc(linesOf(all), isKnown)}}, nil, nil
+		all = []part{{lines: slices.DeleteFunc(linesOf(all), isKnown)}}
+	} else {
+		names = p.neighbours()
 	}
-	names := p.neighbours()
+	named, usual := newNamedFiles(append(names, p.name)...), len(names)
+	names = append(names, named.in(p.name, linesOf(all))...)
+	if !isOfClient {
+		names = append(names, named.in(p.name, linesOf(variablesFor(linesOf(all))))...)
+	}
 	for i := 0; i < len(names); i++ {
 		name := names[i]
 		data, err := readNeighbour(name)
@@ -209,10 +214,13 @@ func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 			unread = &Error{name, "", err}
 		case errors.Join(err, invalid, unparsed) != nil, encrypted().Match(data), slices.ContainsFunc(text, isControl):
 			unread = &Error{name, "", errUnread}
-		case otherFormat().MatchString(name):
+		case i < usual && otherFormat().MatchString(name): // any other can be for logging
 			unread = cmp.Or(unread, &Error{name, "", errFormat})
 		}
-		all, names = append(all, more...), p.withEnvFiles(names, name, more)
+		all, names = append(all, more...), p.withEnvFiles(append(names, named.in(name, linesOf(more))...), name, more)
+	}
+	if isOfClient {
+		return all, unread, nil
 	}
 	return append(all, variablesFor(linesOf(all))...), unread, nil
 }
@@ -260,8 +268,7 @@ func (p *Properties) neighbours() (all []string) {
 	isSeen := map[string]bool{own: true, target: true}
 	for _, file := range slices.DeleteFunc([]string{own, target}, func(name string) bool { return name == "" }) {
 		dir := filepath.Dir(file)
-		root := filepath.FromSlash(configFolder().ReplaceAllString(filepath.ToSlash(dir), "/"))
-		for _, name := range slices.Concat(filesIn(dir), filesIn(root)) {
+		for _, name := range slices.Concat(filesIn(dir), filesIn(rootOf(dir))) {
 			base := filepath.Base(name)
 			isConfig := configFile().MatchString(base) || composeFile().MatchString(base) || isVariant(base, filepath.Base(file))
 			if !isConfig || templateFile().MatchString(base) {
@@ -275,6 +282,11 @@ func (p *Properties) neighbours() (all []string) {
 		}
 	}
 	return all
+}
+
+// rootOf returns the root of the project that has a folder with config files.
+func rootOf(dir string) string {
+	return filepath.FromSlash(configFolder().ReplaceAllString(filepath.ToSlash(dir), "/"))
 }
 
 // filesIn returns what a folder and the standard folders below it contain.

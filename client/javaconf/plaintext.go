@@ -43,6 +43,9 @@ func (s *settings) protocol() (string, error) {
 	// The default of a placeholder yields to any source, and a switch does not ask for a login without TLS.
 	e := s.entries[protocolKey]
 	d := s.firstDoubt(ok && !e.isExpanded && !(e.isDerived && protocol == "SASL_PLAINTEXT"))
+	if d == nil && protocol == "SASL_PLAINTEXT" && e.isDefault && !s.keepsSecret() {
+		d = &Error{e.where, e.printable(protocolKey), errOnlyDefault}
+	}
 	if d == nil {
 		return protocol, nil
 	}
@@ -54,6 +57,8 @@ func (s *settings) protocol() (string, error) {
 	case isUnseen(d):
 		advice = "use a file of the client alone"
 	case errors.Is(d, errTwoValues):
+	case errors.Is(d, errOnlyDefault):
+		advice = "set its variable"
 	case errors.Is(d, errSign) && ok:
 		advice = "make it agree with " + e.where
 	case errors.Is(d, errSign):
@@ -65,6 +70,14 @@ func (s *settings) protocol() (string, error) {
 		protocol = "SASL_PLAINTEXT"
 	}
 	return protocol, &Error{d.Where, d.Key, fmt.Errorf("%w, %w; %s", d.Err, ErrUnclear, advice)}
+}
+
+// keepsSecret reports whether the mechanism is known to send no password or token.
+func (s *settings) keepsSecret() bool {
+	mechanism, _ := s.Properties.Get("sasl.mechanism")
+	_, hasKerberos := s.entries["sasl.kerberos.service.name"]
+	mechanism = strings.ToUpper(mechanism)
+	return strings.HasPrefix(mechanism, "SCRAM-") || mechanism == "GSSAPI" || mechanism == "" && hasKerberos
 }
 
 // nameOfProtocol returns the name of security.protocol in the format of the file.
@@ -119,6 +132,7 @@ func (s *settings) firstDoubt(isStated bool) *Error {
 var (
 	errNotUnderstood = errors.New("kscope does not understand this line")
 	errNoConfig      = unseen{errors.New("no line has the name of a config, as in an encrypted file")}
+	errOnlyDefault   = errors.New("only the default of a placeholder sends the login without encryption")
 	errTwoValues     = errors.New("the line has two values for it")
 	errNoProtocol    = errors.New("the file has a login or a certificate, but no security protocol")
 )
@@ -172,13 +186,16 @@ func (s *settings) canConcern(l line) bool {
 // isOfOther reports whether a line belongs to the schema registry, to one of some services, or to a part of Spring.
 func (s *settings) isOfOther(name string, l line, services vocabulary) bool {
 	begins := func(prefixes ...string) bool {
-		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(dotted(name), prefix) })
+		return slices.ContainsFunc(prefixes, func(prefix string) bool {
+			return strings.HasPrefix(dotted(profilePrefix().ReplaceAllString(name, "")), prefix)
+		})
 	}
 	if l.isOfRegistry() || !l.hasProtocol() && begins("basic.auth.", "bearer.auth.", "logging.level.") {
 		return true
 	}
 	_, hasAddress := s.entries[bootstrapKey] // otherwise the server can be the broker
-	return !l.isOfKafka() && (l.hasWord(services) || begins("spring.ssl.bundle.", "spring.security.") ||
+	return !l.isOfKafka() && (l.hasWord(services) || begins("spring.ssl.bundle.", "spring.security.", "quarkus.security.", "quarkus.ssl.native") ||
+		s.isOfSpring && begins("app.security.", "application.security.") && !l.namesTransport() ||
 		(s.isOfSpring || hasAddress) && begins("server.ssl.", "management.server.ssl."))
 }
 

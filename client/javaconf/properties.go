@@ -56,6 +56,7 @@ type entry struct {
 	order   int    // among the lines of all files
 
 	isDerived     bool // the line has another setting, from which this one follows
+	isDefault     bool // the value, or a protocol in it, is the default of a placeholder
 	isExpanded    bool // a part of the value is from a variable or a provider
 	followsSecret bool // the line can be the rest of a secret
 }

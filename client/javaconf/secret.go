@@ -18,8 +18,9 @@ var (
 	// plainName matches a name in one of the usual styles, unlike most passwords.
 	plainName = lazy.Compile(`^([a-z][a-zA-Z._-]*|[A-Z][A-Z\d]*_[A-Z\d_]+|[A-Z]+)$`)
 	// secretName matches the key of a secret, and captures what follows it.
-	secretName = lazy.Compile(`(?i)(?:password|secret|jaas.config|user.info)(.*)$`)
-	quoted     = lazy.Compile(`"(?:[^"\\]|\\.)*"`)
+	secretName   = lazy.Compile(`(?i)(?:password|secret|jaas.config|user.info)(.*)$`)
+	passwordName = lazy.Compile(`(?i)(password|secret)$`)
+	quoted       = lazy.Compile(`"(?:[^"\\]|\\.)*"`)
 )
 
 // printableName returns a key, or "" if it can have a part of a secret. A line without a separator is all key.

@@ -2,10 +2,12 @@ package javaconf
 
 import (
 	"errors"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/lists"
 )
 
 var errMissingProfile = unseen{errors.New("it selects a profile whose configs are not nearby")}
@@ -33,6 +35,38 @@ func (v *survey) profilesFrom(values ...string) (all []string) {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// stageVariable matches the variables of the environment with which applications choose their files, such as NODE_ENV.
+var stageVariable = lazy.Compile(`(^|_)(ENV|ENVIRONMENT|STAGE|MODE)$`)
+
+// namedProfiles returns the profiles nearby whose name or file is the value of a line, because code can select them with any key.
+// A part does not select itself.
+func (v *survey) namedProfiles() (all []string) {
+	isNamed := map[string]bool{}
+	for _, variable := range os.Environ() {
+		if name, value, _ := strings.Cut(variable, "="); stageVariable().MatchString(name) {
+			isNamed[strings.ToLower(value)] = true
+		}
+	}
+	for _, p := range v.parts {
+		own := p.profiles()
+		for _, l := range p.lines {
+			values := []string{v.lineOf(l).value}
+			for _, name := range l.configNames() {
+				values = append(values, part{file: name}.profiles()...)
+			}
+			for _, value := range values {
+				if !slices.ContainsFunc(own, func(name string) bool { return strings.EqualFold(name, value) }) {
+					isNamed[strings.ToLower(value)] = true
+				}
+			}
+		}
+	}
+	for _, p := range v.parts {
+		all = append(all, lists.Where(p.profiles(), func(name string) bool { return isNamed[strings.ToLower(name)] })...)
+	}
+	return all
 }
 
 // missingProfile returns an error if a part that kscope has not applied, such as a .env, selects a profile for the

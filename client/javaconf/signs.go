@@ -93,7 +93,7 @@ func (s *settings) survey() (*survey, *Error) {
 			}
 		}
 	}
-	v.selected = v.profilesFrom(v.selected...)
+	v.selected = v.profilesFrom(append(v.selected, v.namedProfiles()...)...)
 	return v, err
 }
 

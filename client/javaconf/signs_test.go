@@ -281,3 +281,55 @@ func TestNeighboursAreLimited(t *testing.T) {
 		}
 	}
 }
+
+func TestNamedFilesAreNeighbours(t *testing.T) {
+	const secure = "\n== etc/a.properties\nsecurity.protocol=SSL"
+	expectProtocols(t, map[string][]string{"refused": {
+		dotenv + "CLIENT_PROPERTIES=etc/a.properties" + secure, dotenv + "KAFKA_SSL=false\nA=${KSCOPE_UNSET:-./etc/a.properties}" + secure,
+		java + "include=etc/a.properties" + secure, yml + "imports: [b.yml, 'file:etc/a.properties']" + secure,
+		dotenv + "A=b.ini\n== b.ini\nnext = etc/a.properties" + secure, dotenv + "== .env.local\nOPTS=\"-Da=etc/a.properties -v\"" + secure,
+		yml + "a: classpath:/b.yml" + resources + "b.yml\nkafka.ssl: true", dotenv + "CONFIG_FILE=a.json\n== a.json\n{\"ssl\":true}",
+		dotenv + "DOTENV_CONFIG_PATH=.env.production" + envProd,
+	}, "PLAINTEXT": {
+		dotenv + "A=missing.properties" + secure, dotenv + "A=.env\nB=b.yml\n== b.yml\nc: b.yml", java + "# etc/a.properties" + secure,
+		yml + "logging.config: classpath:logback.xml\n== logback.xml\n<configuration/>",
+	}})
+}
+
+func TestAnyValueSelectsAProfile(t *testing.T) {
+	expectProtocols(t, map[string][]string{"refused": {
+		dotenv + "NODE_ENV=production" + envProd, dotenv + "A=\"Production\" # b" + envProd, dotenv + "A=${KSCOPE_UNSET:-production}" + envProd,
+		dotenv + "APP_ENV=prod\n== .env.prod.local\nKAFKA_BROKERS=b:1\nKAFKA_SSL=true", yml + "app.stage: prod\n" + onProfile("prod") + ymlOther + ymlTLS,
+	}, "PLAINTEXT": {dotenv + "NODE_ENV=development" + envProd + "NODE_ENV=production"}})
+	t.Setenv("NODE_ENV", "production")
+	expectProtocols(t, map[string][]string{"refused": {dotenv + envProd}})
+}
+
+func TestDefaultSendsNoPassword(t *testing.T) {
+	const protocol = "KAFKA_SECURITY_PROTOCOL=${KSCOPE_UNSET:-SASL_PLAINTEXT}\n"
+	expectProtocols(t, map[string][]string{"refused": {
+		dotenv + envLogin + "KAFKA_SSL=${KSCOPE_UNSET:-false}", dotenv + envLogin + "A=${KSCOPE_UNSET:-false}\nKAFKA_SSL=${A}", dotenv + envJAAS + protocol,
+		"== .env\nKAFKA_BROKERS=${KSCOPE_UNSET:-SASL_PLAINTEXT}://a:1\n" + envLogin,
+		boot + "spring.kafka.security.protocol=${KSCOPE_UNSET:SASL_PLAINTEXT}\nsasl.mechanism=PLAIN\nsasl.username=a\nsasl.password=b",
+	}, "SASL_PLAINTEXT": {
+		dotenv + envLogin + "A=false\nKAFKA_SSL=${A:-true}", dotenv + envLogin + protocol + "KAFKA_SASL_MECHANISM=SCRAM-SHA-256",
+		"== .env\nKAFKA_BROKERS=SASL_PLAINTEXT://${KSCOPE_UNSET:-a}:1\n" + envLogin,
+	}})
+}
+
+func TestLinesAboutOtherThings(t *testing.T) {
+	expectProtocols(t, map[string][]string{"PLAINTEXT": {
+		dotenv + "KAFKA_FROM_BEGINNING=true\nKAFKA_ENV=dev\nKAFKA_NAMESPACE=shop", yml + "app.security.enabled: true",
+		quarkus + "quarkus.ssl.native=true\n%prod.quarkus.security.users.embedded.enabled=true",
+	}, "refused": {
+		dotenv + "KAFKA_ENV=secure", dotenv + "KAFKA_ENV=ssl", yml + "app.security.ssl: true", yml + "app.security.protocol: SSL",
+		yml + "app.kafka.security.enabled: true", yml + "app.security.enabled: true\napp.kafka.ssl: ${app.security.enabled}",
+	}})
+}
+
+func TestPlaceholderInAPasswordIsNotNamed(t *testing.T) {
+	const login = dotenv + "KAFKA_SSL=true\nKAFKA_USERNAME=a\nKAFKA_PASSWORD=x${hunter2.a}"
+	if got, printed := protocolOf(t, login); got != "refused" || strings.Contains(printed, "hunter2") {
+		t.Errorf("got %s: %s", got, printed)
+	}
+}

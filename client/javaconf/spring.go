@@ -85,7 +85,12 @@ func (p *Properties) springValue(name string, e entry) entry {
 		}
 		value = placeholder().ReplaceAllStringFunc(value, func(ref string) (v string) {
 			if e.err == nil {
-				v, e.err = p.lookUp(placeholder().FindStringSubmatch(ref), ref == value && depth == 0)
+				m := placeholder().FindStringSubmatch(ref)
+				v, e.err = p.lookUp(m, ref == value && depth == 0)
+				if errors.Is(e.err, errUnset) && ref != value && passwordName().MatchString(name) { // it can be a part of the password
+					e.err = fmt.Errorf("a placeholder is %w", errUnset)
+				}
+				e.isDefault = e.isDefault || p.isDefaultOf(m[1], v) && (ref == value || strings.Contains(strings.ToUpper(v), "PLAINTEXT"))
 			}
 			if *p.budget += len(v) + placeholderCost; *p.budget > maxExpanded {
 				v, e.err = "", cmp.Or(e.err, errExpansion)
@@ -102,6 +107,12 @@ func (p *Properties) springValue(name string, e entry) entry {
 	}
 	e.value = sasl.Hide(value)
 	return e
+}
+
+// isDefaultOf reports whether the value of a placeholder is its default, or that of another one.
+func (p *Properties) isDefaultOf(name, value string) bool {
+	set, _ := p.property(name)
+	return set != value || p.entries[name].isDefault && os.Getenv(name) == ""
 }
 
 // lookUp returns the value of a placeholder from the environment, the file or its default. Unless it is the whole

@@ -1,0 +1,78 @@
+package javaconf
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
+)
+
+// configName matches the names that a file of configs can have, whichever program reads it.
+var configName = lazy.Compile(`(?i)(^|[/\\])\.env[\w.-]*$|\.(properties|props|ya?ml|json|env|ini|cfg|cnf|config|` + otherEndings + `)$`)
+
+// configNames returns the words of the value that can be names of config files, without a scheme, a variable or an option.
+func (l rawLine) configNames() (all []string) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n,;:=\"'[](){}", r) }
+	whole := strings.Trim(l.value, `"' `) // it can have spaces, or a drive
+	for _, word := range append(strings.FieldsFunc(strings.ReplaceAll(l.value, ":-", ":"), isSeparator), whole) {
+		if strings.Contains(word, ".") && configName().MatchString(word) {
+			all = append(all, word)
+		}
+	}
+	return all
+}
+
+// namedFiles are the existing config files that values name. An application can load any of them.
+type namedFiles struct {
+	isTried map[string]bool // by the folder and the name as it is written
+	isKnown map[string]bool // by the absolute name without links
+}
+
+func newNamedFiles(known ...string) *namedFiles {
+	n := &namedFiles{map[string]bool{}, map[string]bool{}}
+	for _, name := range known {
+		n.isKnown[realName(name)] = true
+	}
+	return n
+}
+
+// in returns those that the lines of some file name, and that are not known yet.
+func (n *namedFiles) in(file string, lines []rawLine) (all []string) {
+	dir := filepath.Dir(realName(file))
+	for _, l := range lines {
+		for _, name := range l.configNames() {
+			if n.isTried[dir+"\x00"+name] {
+				continue
+			}
+			n.isTried[dir+"\x00"+name] = true
+			for _, path := range placesOf(name, dir) {
+				if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && !n.isKnown[realName(path)] {
+					n.isKnown[realName(path)], all = true, append(all, relativeLike(file, path))
+				}
+			}
+		}
+	}
+	return all
+}
+
+// placesOf returns the files that a name in some folder can mean. An absolute one can also be in the class path, or follow a variable.
+func placesOf(name, dir string) []string {
+	root := rootOf(dir)
+	all := []string{realName(name), filepath.Join(dir, name), filepath.Join(root, name), filepath.Join(root, "src/main/resources", name)}
+	if first, rest, ok := strings.Cut(name, "/"); ok && (first == "~" || strings.HasPrefix(first, "$")) {
+		home, _ := os.UserHomeDir() // without one, the name is relative
+		all = append(all, filepath.Join(home, rest), filepath.Join(dir, rest), filepath.Join(os.ExpandEnv(first), rest))
+	}
+	return slices.Compact(all)
+}
+
+// realName returns a name as an absolute one without links, as far as that is possible.
+func realName(name string) string {
+	file, _ := filepath.Abs(name) // without a working folder, it is empty
+	if target, err := filepath.EvalSymlinks(file); err == nil {
+		return target
+	}
+	return file
+}
