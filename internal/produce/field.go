@@ -61,8 +61,8 @@ func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
 	case !isNull(l.object[name+"Hidden"]), f.member == "" && bytes.Contains(f.shown, []byte(jsonform.Hidden)):
 		return nil, fmt.Errorf("the %s has hidden secrets; read it with kscope records --reveal", name)
 	case walk.Count(f.shown) > walk.MaxTree && f.member != "":
-		return nil, fmt.Errorf("%s has more than %s, too many to compare; remove it to write the bytes of %s",
-			name, prose.Count(walk.MaxTree, "value"), f.member)
+		return nil, fmt.Errorf("%s has more than %s, too many to compare; remove it%s to write the bytes of %s",
+			name, prose.Count(walk.MaxTree, "value"), f.flagForBytes(), f.member)
 	case l.isEdited(name + "Format"):
 		return nil, fmt.Errorf("%sFormat was edited, but the schema determines the format; %[1]sSchemaId chooses one", name)
 	case f.member == "":
@@ -111,6 +111,28 @@ func (f *field) isRenamed() bool {
 	return slices.ContainsFunc(content.Naming(), func(end string) bool { return f.line.isEdited(f.name + end) })
 }
 
+// checkNullNames returns an error if a member that named the schema or a type is null now. A selection also has null for
+// one that was never printed, so the original bytes have to show that it was.
+func (f *field) checkNullNames(decode decoder) error {
+	l := f.line
+	for _, end := range content.Naming() {
+		name := f.name + end
+		if string(l.object[name]) != "null" || l.sums == "" || f.member == "" {
+			continue
+		}
+		here := decode(f.original)
+		printed := map[string]string{"Format": string(here.Format), "Type": here.Type, "SchemaId": here.ID.String()}
+		if l.sums.Has(name, quote([]byte(printed[end]))) || end == "Branches" && f.wasShown() && len(here.BranchNames()) > 0 {
+			return errBecameNull(name)
+		}
+	}
+	return nil
+}
+
+func errBecameNull(member string) error {
+	return fmt.Errorf("%s has become null, as it does after a typo in jq; give it a value, or remove it", member)
+}
+
 // isPlain reports whether the JSON of the field was printed without a schema.
 func (f *field) isPlain() bool {
 	hasID := f.schemaID != "" && !(f.line.isEdited(f.name+"SchemaId") && f.sum.IsOfBytes(f.original))
@@ -142,8 +164,19 @@ func literal(text []byte) []byte {
 }
 
 func (f *field) errDiffers() error {
-	return fmt.Errorf("%s differs from its bytes in %s; to write the bytes, remove the field %[1]s; "+
-		"to write the new %[1]s, remove the other fields that begin with %[1]s", f.name, f.member)
+	return fmt.Errorf("%s differs from its bytes in %s; to write the bytes, remove the field %[1]s%[3]s; "+
+		"to write the new %[1]s, remove the other fields that begin with %[1]s", f.name, f.member, f.flagForBytes())
+}
+
+// flagForBytes returns what a hint has to add if it advises to remove the JSON of a field.
+func (f *field) flagForBytes() string {
+	switch {
+	case f.sum == "" || f.hasNewBytes:
+		return ""
+	case f.name == "key":
+		return " (and add --verbatim)"
+	}
+	return " (and add --verbatim for a compacted topic)"
 }
 
 // decoder decodes the original bytes of a field.
@@ -252,6 +285,9 @@ func (in *Input) resolveDecoded(f *field, decode decoder) error {
 		in.noteOnce("--verbatim writes the bytes of %s; without checksum or schema, an edit of the decoded %s is not applied", f.member, f.name)
 		f.isCopy = true
 	case f.isEdited && isNull(f.shown):
+	case f.name == "value" && in.Schemas.replaces(&in.values) && f.sum == "":
+		return fmt.Errorf("without checksum, an edit of %s cannot be detected, because its bytes do not decode here; "+
+			"remove it to encode only value", f.member)
 	case f.name == "value" && in.Schemas.replaces(&in.values): // the schema of the bytes is not needed
 		return in.resolveJSON(f)
 	default:
@@ -286,7 +322,8 @@ func (f *field) errNoSchema(here content.Field) error {
 		return fmt.Errorf("without checksum, an edit of the decoded %s cannot be detected; %s encodes it, and --verbatim writes the bytes of %s",
 			f.name, hint, f.member)
 	}
-	return fmt.Errorf("the decoded %s was edited; %s encodes it as %s, or remove %[1]s to write the bytes of %[4]s", f.name, hint, f.format, f.member)
+	return fmt.Errorf("the decoded %s was edited; %s encodes it as %s, or remove %[1]s to write the bytes of %[4]s%[5]s",
+		f.name, hint, f.format, f.member, f.flagForBytes())
 }
 
 // checkFields returns an error if the guessed fields of Protobuf, from which no bytes can be made, differ from the original.

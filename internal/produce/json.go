@@ -2,6 +2,7 @@ package produce
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -240,7 +241,8 @@ func (in *Input) resolved(p *part, r *Record, l *line, sum content.Checksum) (*f
 		return nil, err
 	}
 	in.fields = append(in.fields, f)
-	if err := in.resolve(f, in.decoderIn(in.originalTopic(p, r), p, r)); err != nil {
+	decode := in.decoderIn(in.originalTopic(p, r), p, r)
+	if err := cmp.Or(f.checkNullNames(decode), in.resolve(f, decode)); err != nil {
 		return f, err
 	}
 	if f.isEdited && f.sum == "" && f.member != "" { // either can be the new one

@@ -147,13 +147,13 @@ func TestKeyOfAnotherNumberTypeIsFound(t *testing.T) {
 	}
 }
 
-func TestRemovedValueIsNoCopyWithTombstones(t *testing.T) {
+func TestRemovedValueIsNoCopy(t *testing.T) {
 	_, d := decoderOf(nil)
 	stored := content.Record{Topic: "t", Key: []byte("a"), Value: []byte(`{"n": 1}`)}
 	m := membersOfRecord(t, d, stored)
 	delete(m, "value")
 	for _, deletes := range []bool{false, true} {
-		if _, line, err := m.next(t, InputOptions{Target: compacted(1, stored), Decoder: d, Tombstones: deletes}); (err != nil) != deletes {
+		if _, line, err := m.next(t, InputOptions{Target: compacted(1, stored), Decoder: d, Tombstones: deletes}); err == nil {
 			t.Errorf("%s with Tombstones %v: %v", line, deletes, err)
 		}
 	}

@@ -176,3 +176,67 @@ func TestUnshownFlawsAreNoted(t *testing.T) {
 		}
 	}
 }
+
+func TestRemovedAndNullMembers(t *testing.T) {
+	values, d := decoderOf(texts{"value", []string{first, second}})
+	const removed = "(removed)"
+	for _, c := range []struct {
+		edit   members
+		policy string
+		o      InputOptions
+		want   string // in the error
+	}{
+		{members{"value": removed}, "compact", InputOptions{}, "value was removed"},
+		{members{"value": removed}, "compact", InputOptions{Verbatim: true}, ""},
+		{members{"value": removed}, "delete", InputOptions{}, ""},
+		{members{"value": removed, "checksum": removed}, "compact", InputOptions{}, ""},
+		{members{"partition": nil}, "delete", InputOptions{}, "partition has become null"},
+		{members{"timestamp": nil}, "delete", InputOptions{}, "timestamp has become null"},
+		{members{"valueSchemaId": nil}, "delete", InputOptions{}, "valueSchemaId has become null"},
+		{members{"valueType": nil}, "delete", InputOptions{}, "valueType has become null"},
+		{members{"valueFormat": nil}, "delete", InputOptions{}, "valueFormat has become null"},
+		{members{"valueBranches": nil, "keySchemaId": nil, "partition": removed}, "delete", InputOptions{}, ""},
+		{members{"valueRaw": withNumber(1, 1)[:5], "checksum": removed}, "delete", InputOptions{Schemas: Schemas{Latest: true}}, "an edit of valueRaw"},
+	} {
+		m := membersOfRecord(t, d, content.Record{Topic: "source", Key: []byte("k"), Value: withNumber(1, 1)})
+		for name, edit := range c.edit {
+			if m[name] = edit; edit == any(removed) {
+				delete(m, name)
+			}
+		}
+		c.o.Decoder, c.o.Schemas.Decoder, c.o.Target = d, values, compacted(1)
+		c.o.Target.Settings = map[string]string{"cleanup.policy": c.policy}
+		r, line, err := m.next(t, c.o)
+		if c.want == "" && (err != nil || !bytes.Equal(r.Value, withNumber(1, 1))) || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: got %q, %v; want %q", line, r.Value, err, c.want)
+		}
+	}
+}
+
+func TestTypedPartitionIsNoted(t *testing.T) {
+	o := InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 3, Partition: -1, Settings: map[string]string{"cleanup.policy": "delete"}}}
+	if got := readAll(`{"topic":"orders","partition":2,"key":"a","value":"v"}`, o, valueOf); !strings.Contains(got, "leaves its partition 2") {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestNegativeZeroSurvivesJavaScript(t *testing.T) {
+	_, d := decoderOf(nil)
+	const original = `{"a":-0.0,"b":[1,-0.0,0]}`
+	for _, c := range []struct {
+		passed, want string
+		isExact      bool
+	}{
+		{`{"a":0,"b":[1,0,0]}`, original, false},
+		{`{"a":0,"b":[2,0,0]}`, `{"a":-0.0,"b":[2,-0.0,0]}`, false},
+		{`{"a":0,"b":[1,-0,0]}`, `{"a":0,"b":[1,-0.0,0]}`, false},
+		{`{"a":0,"b":[1,0,0]}`, `{"a":0,"b":[1,0,0]}`, true},
+	} {
+		m := membersOfRecord(t, d, content.Record{Topic: "source", Value: []byte(original)})
+		m["value"] = json.RawMessage(c.passed)
+		r, _, err := m.next(t, InputOptions{Target: &Target{Topic: "t", Partitions: 1}, Decoder: d, ExactNumbers: c.isExact})
+		if err != nil || string(r.Value) != c.want {
+			t.Errorf("%s: got %s, %v; want %s", c.passed, r.Value, err, c.want)
+		}
+	}
+}

@@ -17,10 +17,11 @@ func (in *Input) compare(f *field, original []byte) error {
 	if in.ExactNumbers {
 		r = &restorer{isLiteral: f.isText()}
 	}
+	r.dropsSigns = !in.ExactNumbers && hasNegativeZero(original) && !hasNegativeZero(f.shown)
 	var edited []byte
 	f.before = original
 	if f.isCopy, f.json = r.same(&before, &after), original; !f.isCopy {
-		r.restored, r.respelled, f.isEdited = nil, [2][]byte{}, true
+		r.restored, r.respelled, r.hasNewSign, f.isEdited = nil, [2][]byte{}, false, true
 		edited = r.append(nil, &before, &after)
 		if f.json = edited; isNull(edited) {
 			f.json = nil
@@ -35,6 +36,9 @@ func (in *Input) compare(f *field, original []byte) error {
 	if r.restored != nil {
 		in.noteOnce("a tool has rounded long numbers, so they are restored from %s: %s becomes %s; add --exact-numbers if that is an edit",
 			f.member, plainly(r.restored), r.restored)
+	}
+	if r.hasNewSign {
+		in.noteOnce("JavaScript prints -0 as 0, so the sign is restored from %s; add --exact-numbers if that is an edit", f.member)
 	}
 	if r.respelled[0] != nil && f.isText() {
 		in.noteOnce("tools change how numbers are written, so %s stays %s, as in %s; add --exact-numbers if that is an edit",
@@ -82,6 +86,30 @@ func fitsDoubles(text []byte) bool {
 	return true
 }
 
+func isNegativeZero(number []byte) bool {
+	return number[0] == '-' && walk.IsSameNumber(number, []byte("-0"))
+}
+
+func hasNegativeZero(text []byte) bool {
+	for _, number := range walk.Numbers(text) {
+		if isNegativeZero(number) {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutZeroSigns returns some JSON with 0 for each negative zero.
+func withoutZeroSigns(text []byte) (dst []byte) {
+	done := 0
+	for at, number := range walk.Numbers(text) {
+		if isNegativeZero(number) {
+			dst, done = append(append(dst, text[done:at]...), '0'), at+len(number)
+		}
+	}
+	return append(dst, text[done:]...)
+}
+
 // restorer compares JSON with what a tool has made of it, and undoes the rounding of numbers. It decides for each number
 // alone, because tools such as Python round some and keep others.
 type restorer struct {
@@ -90,9 +118,11 @@ type restorer struct {
 	originals   map[string][]byte
 	isAmbiguous bool // one of them is nil
 	isLiteral   bool // it keeps how numbers are written
+	dropsSigns  bool // the tool has left no negative zero
 
 	respelled   [2][]byte // the last number that is equal but written in another way, before and after
 	isReordered bool      // an object has its members in another order
+	hasNewSign  bool      // a zero has got its sign back
 	restored    []byte    // the original of the last number that was restored, or nil
 	strays      [][]byte  // the numbers of an edit that are rounded forms of originals, but not at their paths
 }
@@ -136,6 +166,10 @@ func (r *restorer) same(before, after *walk.Node) bool {
 	case "string":
 		return before.Unquote() == after.Unquote()
 	case "number":
+		if r.dropsSigns && isNegativeZero(before.Text) && string(after.Text) == "0" {
+			r.hasNewSign = true
+			return true
+		}
 		near, _ := walk.Rounded(before.Text)
 		isSame := walk.IsSameNumber(before.Text, after.Text)
 		if isSame && !bytes.Equal(before.Text, after.Text) {
@@ -232,7 +266,11 @@ func (r *restorer) originalsOf(before, after *walk.Node) []*walk.Node {
 // formsOf returns a text for each element of an array that is the same after the tool has passed it on.
 func (r *restorer) formsOf(array *walk.Node) []string {
 	return lists.Each(array.Inner, func(n walk.Node) string {
-		exact, rounded := walk.Normal(walk.Canonical(n.Text))
+		text := walk.Canonical(n.Text)
+		if r.dropsSigns {
+			text = withoutZeroSigns(text)
+		}
+		exact, rounded := walk.Normal(text)
 		if r.originals != nil && rounded != nil {
 			return string(rounded)
 		}

@@ -23,6 +23,7 @@ type origin struct {
 	hasNewKey         bool
 	hidesNewKey       bool // no checksum would show an edit of the key
 	hasNewPartition   bool
+	hidesNewPartition bool // the line is typed, or has lost its checksum
 	hasNewTimestamp   bool
 	isOfTraffic       bool // so its timestamp is that of the producer, which the broker may have replaced
 	kinship
@@ -33,9 +34,15 @@ func (in *Input) origin(l *line) (*origin, error) {
 	o := &origin{
 		topic: l.text("topic"), partition: int32(l.number("partition", 32)), offset: l.number("offset", 64), timestamp: l.number("timestamp", 64),
 		hasNewPartition: l.isEdited("partition"), hasNewTimestamp: l.isEdited("timestamp"),
-		isOfTraffic: bytes.ContainsAny(l.object["exchanges"], "0123456789"),
+		isOfTraffic: bytes.ContainsAny(l.object["exchanges"], "0123456789"), hidesNewPartition: !l.isPrinted(),
 	}
 	t := in.Target
+	for _, name := range content.Placing() {
+		isChosenElsewhere := name == "partition" && (t.Partition >= 0 || t.Partitioner == ByKey)
+		if text := l.object[name]; string(text) == "null" && l.sums != "" && !l.sums.Has(name, text) && !isChosenElsewhere {
+			return nil, errBecameNull(name)
+		}
+	}
 	shown, _ := time.Parse(time.RFC3339Nano, l.text("time")) // a zero time equals no timestamp
 	// A time that the user has typed, or selected without the place of its record, is like an edit.
 	isChosen := func(name string) bool { return l.sums == "" && !isNull(l.object[name]) && l.object["offset"] == nil }
@@ -165,7 +172,7 @@ func (in *Input) place(r *Record) (err error) {
 		return in.checkKeptPartition(r)
 	case o.topic == "":
 		return fmt.Errorf("the line has the partition %d, but no topic; --partitioner original keeps it, and --partitioner key does not", o.partition)
-	case (t.KeepsTimestamps || o.topic == t.Topic) && !o.hasNewKey: // it is probably a restore
+	case (t.KeepsTimestamps || o.topic == t.Topic) && !o.hasNewKey, o.hidesNewPartition: // it can be a restore, or a choice
 		in.noteOnce("the record leaves its partition %d; --partitioner original keeps that too", o.partition)
 	}
 	return nil

@@ -115,7 +115,14 @@ func (n *numeral) looksRounded() bool {
 	const leastDigits, leastSignificant = 18, 15
 	isOfTool := n.isInteger() && n.text[0] != '0' || bytes.Contains(n.text, []byte("e+")) // none writes 6e23 or 6E+23
 	isByChance := n.isInWord || len(n.text) < leastDigits || len(bytes.TrimRight(n.text, "0")) < leastSignificant
-	return isOfTool && (&walk.Node{Text: n.text}).Number() >= exactBelow && !(n.inString && !n.isEmbedded && isByChance)
+	return isOfTool && !n.isRound() && (&walk.Node{Text: n.text}).Number() >= exactBelow && !(n.inString && !n.isEmbedded && isByChance)
+}
+
+// isRound reports whether an integer has more zeros than rounding leaves, as milliseconds have that are given in nanoseconds.
+func (n *numeral) isRound() bool {
+	const mostSignificant, leastZeros = 13, 6
+	significant := len(bytes.TrimRight(n.text, "0"))
+	return n.isInteger() && significant <= mostSignificant && len(n.text)-significant >= leastZeros
 }
 
 var numeralSyntax = lazy.Compile(`\d+(\.\d+)?(e[-+]\d+)?`)

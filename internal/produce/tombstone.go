@@ -50,15 +50,21 @@ func (in *Input) checkNullKey(f *field) error {
 	return nil
 }
 
-// checkRewrite reports that a null value has bytes, where the user may have set it to null to delete the key.
+// checkRewrite reports that a value has only bytes, where the user may have removed it or set it to null to delete the key.
 func (in *Input) checkRewrite(r *Record, f *field) error {
 	const hint = `"tombstone":true deletes the key`
+	state := "is null"
+	if f.shown == nil {
+		state = "was removed"
+	}
 	switch compacts := in.Target.mayCompact; {
-	case !f.isOnlyBytes(), f.shown == nil && !(in.Tombstones && f.wasShown()), f.hasNewBytes, in.Verbatim:
+	case !f.isOnlyBytes(), f.shown == nil && f.sum == "", f.hasNewBytes, in.Verbatim:
+	case compacts && f.wasShown():
+		return fmt.Errorf("value was removed, but the bytes of %s would become the value of the key; --verbatim writes them, and %s", f.member, hint)
 	case compacts && in.kinshipOf(r).isOwn:
-		return fmt.Errorf("value is null, but the bytes of %s would return to their compacted topic; --verbatim writes them, and %s", f.member, hint)
+		return fmt.Errorf("value %s, but the bytes of %s would return to their compacted topic; --verbatim writes them, and %s", state, f.member, hint)
 	case compacts, in.kinshipOf(r).isOwn:
-		in.noteOnce("value is null, but the bytes of %s are written; %s", f.member, hint)
+		in.noteOnce("value %s, but the bytes of %s are written; %s", state, f.member, hint)
 	}
 	return nil
 }
