@@ -18,6 +18,7 @@ func Root(e *env.Env) *cobra.Command { return (&app{e}).root("") }
 // Main runs the command in os.Args and returns the exit code.
 func Main() int {
 	e := env.New(os.Stdin, os.Stdout, os.Stderr)
+	e.HideSecretsOf(os.Args[1:])
 	var name string
 	if len(os.Args) > 1 {
 		name = os.Args[1]

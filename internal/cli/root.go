@@ -2,8 +2,10 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/quorumcmd"
 	"github.com/kscope/kscope/internal/cli/sitecmd"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
+	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose/near"
 	"github.com/kscope/kscope/internal/urlsecret"
 )
@@ -45,7 +48,7 @@ func (a *app) root(name string) *cobra.Command {
 		if before := cmd.Flags().Args(); cmd == root && len(before) > 0 {
 			return a.noCommand(root, before) // the flag belongs to an unknown command
 		}
-		return fmt.Errorf("%w%s", err, cmp.Or(flagHint(cmd, err), "; see "+cmd.CommandPath()+" --help"))
+		return fmt.Errorf("%w%s", withoutValue(cmd, err), cmp.Or(flagHint(cmd, err), "; see "+cmd.CommandPath()+" --help"))
 	})
 	f := root.PersistentFlags()
 	f.StringVar(&a.Release, "release", "", "use the messages of this `release` of Kafka, such as 3.9")
@@ -61,6 +64,18 @@ func (a *app) root(name string) *cobra.Command {
 	a.completeGlobals(root)
 	groupByTask(root)
 	return root
+}
+
+// attachedValue matches the errors of package pflag that quote what follows the name of an unknown flag, and captures that.
+var attachedValue = lazy.Compile(`(?s)^(?:unknown shorthand flag: '.+?' in -(.)|(?:unknown flag|bad flag syntax): --[\w.-]*[^\w.-])(.+)`)
+
+// withoutValue returns an error about a flag without its value, which can be a password, as in -pSECRET.
+func withoutValue(cmd *cobra.Command, err error) error {
+	m := attachedValue().FindStringSubmatch(err.Error())
+	if m == nil || m[1] != "" && cmd.Flag(m[1]+m[2]) != nil { // a long flag lacks a hyphen
+		return err
+	}
+	return errors.New(strings.TrimSuffix(m[0], m[2]) + "***")
 }
 
 // check runs before each command.

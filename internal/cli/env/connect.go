@@ -117,8 +117,7 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	a.connectors = append(a.connectors, f)
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.StringVar(&f.File, "command-config", "", "`file` with the configs of a client: properties of Java or librdkafka, Spring's YAML, or .env")
-	file := flags.Lookup("command-config")
-	file.Value = recorded{file.Value, &f.files}
+	KeepValues(flags.Lookup("command-config"), &f.files)
 	flags.StringVar(&f.clientID, "client-id", "", "client `id` of requests (default kscope)")
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, or the name of a cluster, instead of ADDR")

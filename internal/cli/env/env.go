@@ -27,9 +27,10 @@ type Env struct {
 	Color    string
 	Quiet    bool // print no notes
 
-	connectors []*ConnectFlags // see AcceptClusters
-	connection *ConnectFlags   // of the running command, or nil
-	piped      pipedConfig     // see loadConfig
+	connectors []*ConnectFlags  // see AcceptClusters
+	connection *ConnectFlags    // of the running command, or nil
+	piped      pipedConfig      // see loadConfig
+	secrets    []argumentSecret // see HideSecretsOf
 
 	unknownKeys *sync.Once // a command can ask for several codecs, also through copies of its Env
 }
@@ -95,6 +96,9 @@ func (a *Env) Note(format string, args ...any) {
 
 // Tell prints a line to stderr. On a terminal, it is wrapped.
 func (a *Env) Tell(text string) {
+	for _, s := range a.secrets {
+		text = s.hideIn(text)
+	}
 	text = term.OneLine(text)
 	if width := a.Err.Width(); width > 0 {
 		text = prose.Wrap(text, width)

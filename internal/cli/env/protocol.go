@@ -68,6 +68,9 @@ func (r recorded) Set(text string) error {
 	return r.Value.Set(text)
 }
 
+// KeepValues makes a flag append each of its values to a list.
+func KeepValues(flag *pflag.Flag, all *[]string) { flag.Value = recorded{flag.Value, all} }
+
 // checkLostFlags returns an error for plain text if a flag that can turn TLS on has no effect: it is repeated, or empty
 // as with an unset variable of the shell.
 func (f *ConnectFlags) checkLostFlags(cfg client.Config) error {

@@ -1,6 +1,8 @@
 package env
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -41,9 +43,24 @@ func (f *ConnectFlags) arguments(addr string) []string {
 	if addr == f.named && !isInput(f.Name) {
 		words[0] = f.Name
 	} else if f.File != "" {
-		words = append(words, "--command-config="+f.File)
+		words = append(words, "--command-config="+repeatable(f.File))
 	}
 	return append(words, f.repeated...)
+}
+
+// PipePlaceholder stands for a pipe in a suggested command. No file has this name, so the command fails until it is replaced.
+const PipePlaceholder = "GIVE_THE_PIPE_AGAIN"
+
+// descriptorName matches the names of the open files of a process, which can also be regular ones.
+var descriptorName = lazy.Compile(`^/(dev/(stdin$|fd/)|proc/[^/]+/fd/)`)
+
+// repeatable returns the name of a file, or PipePlaceholder if another command would read something else under it.
+func repeatable(name string) string {
+	info, err := os.Stat(name)
+	if err == nil && !info.Mode().IsRegular() && name != os.DevNull || descriptorName().MatchString(filepath.Clean(name)) {
+		return PipePlaceholder
+	}
+	return name
 }
 
 // remember keeps what suggested commands need, so that any goroutine can make them.
@@ -55,6 +72,8 @@ func (f *ConnectFlags) remember(cfg client.Config, isForJava bool) {
 		case slices.Contains([]string{"command-config", "bootstrap-server", "timeout", "max-response"}, name):
 		case name == "tls-key-log": // another command must not write secrets unasked
 			f.repeated = append(f.repeated, "--tls")
+		case slices.Contains([]string{"ca", "cert", "key", "password-file"}, name):
+			f.repeated = append(f.repeated, "--"+name+"="+repeatable(value))
 		case value == flag.NoOptDefVal && value != "":
 			f.repeated = append(f.repeated, "--"+name)
 		default:
@@ -67,7 +86,7 @@ func (f *ConnectFlags) remember(cfg client.Config, isForJava bool) {
 	}
 	f.javaFile = "JAVA_CLIENT.properties" // Kafka's tools have no flags for security, so the user has to supply it
 	if f.sasl == "" && !f.decidesTLS() && isForJava {
-		f.javaFile = f.File
+		f.javaFile = repeatable(f.File)
 	}
 }
 

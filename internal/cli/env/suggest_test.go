@@ -3,10 +3,13 @@ package env
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/kscope/kscope/client"
 )
 
 func TestKeepConnection(t *testing.T) {
@@ -41,6 +44,28 @@ func TestKeepConnection(t *testing.T) {
 		}
 		if got, want := a.KeepConnection(fmt.Sprintf(c.command, "")), fmt.Sprintf(c.command, c.added); got != want {
 			t.Errorf("%s:\n got %s\nwant %s", c.flags, got, want)
+		}
+	}
+}
+
+func TestPipesAreNotRepeated(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("no names for descriptors")
+	}
+	for _, flag := range []string{"command-config", "ca", "cert", "key", "password-file"} {
+		for name, want := range map[string]string{
+			"/dev/stdin": PipePlaceholder, "/dev/fd/63": PipePlaceholder, "/proc/self/fd/11": PipePlaceholder, "/dev/zero": PipePlaceholder,
+			os.DevNull: os.DevNull, "suggest.go": "suggest.go",
+		} {
+			a, cmd := New(os.Stdin, os.Stdout, os.Stderr), &cobra.Command{}
+			a.connection = a.AddConnect(cmd, SmallResponse)
+			if err := cmd.ParseFlags([]string{"--" + flag, name}); err != nil {
+				t.Fatal(err)
+			}
+			a.connection.remember(client.Config{}, true)
+			if got := a.KeepConnection("kscope seek a:1 g t"); got != "kscope seek a:1 --"+flag+"="+want+" g t" {
+				t.Errorf("--%s %s: got %s", flag, name, got)
+			}
 		}
 	}
 }

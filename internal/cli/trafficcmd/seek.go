@@ -115,11 +115,15 @@ func (a *app) seek(ctx context.Context, args []string, f *seekFlags) error {
 // run writes a plan that was shown, or prints the command that would.
 func (s *seeking) run(ctx context.Context) error {
 	if err := s.Obstacle(); err != nil || !s.flags.write {
+		if s.Changes() != nil && !s.flags.write {
+			s.notePipe(s.command(s.Targets()))
+		}
 		return cmp.Or(s.showPreview(err), err)
 	}
 	undo := ""
 	if s.Changes() != nil {
 		undo = s.command(s.Undo())
+		s.notePipe(undo)
 		if err := s.showUndo(undo); err != nil {
 			return fmt.Errorf("nothing is changed, because the undo could not be printed: %w", err)
 		}
@@ -132,6 +136,13 @@ func (s *seeking) run(ctx context.Context) error {
 		return s.showPreview(nil)
 	}
 	return cmp.Or(s.showResults(undo, err), err)
+}
+
+// notePipe explains the placeholder that a suggested command can have.
+func (s *seeking) notePipe(command string) {
+	if strings.Contains(command, env.PipePlaceholder) {
+		s.Note("a pipe can be read only once, so give it again in the place of %s in the command below", env.PipePlaceholder)
+	}
 }
 
 // unsent adds to an error before the write that the undo is not needed.
