@@ -5,6 +5,8 @@
 // end with \n, \r\n or \r. Byte order marks are removed from the beginning of every line,
 // because joined files have one for each part.
 //
+// [NewPlainReader] is for logs, dumps and whatever else users paste. It also removes colors and fences of Markdown.
+//
 // Bytes that are not valid UTF-8 remain as they are, since their meaning depends on the
 // format. A missing newline at the end is not added, because the file may still grow.
 package textfile

@@ -21,6 +21,7 @@ import (
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/textfile"
+	"github.com/kscope/kscope/internal/textkind"
 )
 
 // logName matches words that are meant as files, even if there is none.
@@ -41,7 +42,7 @@ func (a *app) readLogs(l *logline.Log, args []string) (*logline.Report, error) {
 		args = []string{"-"}
 	}
 	if slices.ContainsFunc(args, func(arg string) bool { return !isLogFile(arg) }) {
-		err := l.Read("", textfile.NewReader(strings.NewReader(strings.Join(args, " "))))
+		err := l.Read("", textfile.NewPlainReader(strings.NewReader(strings.Join(args, " "))))
 		return l.Report(), err
 	}
 	var others []error // the files that are not logs
@@ -67,13 +68,13 @@ func readText(l *logline.Log, name string, text io.Reader) error {
 	if errors.Is(readErr, io.EOF) {
 		readErr = nil
 	}
-	kind := logline.KindOf(start)
+	kind := textkind.Of("", start)
 	if kind.CanQuote() {
-		if err := cmp.Or(l.Read(name, in), readErr); err != nil || kind == "" || l.HasError() {
+		if err := cmp.Or(l.Read(name, in), readErr); err != nil || kind == textkind.Log || l.HasError() {
 			return err
 		}
 	}
-	if kind == logline.HexDump {
+	if kind == textkind.HexDump {
 		return fmt.Errorf("this looks like %s, %w; use kscope decode", kind, errNotLog)
 	}
 	return fmt.Errorf("this looks like %s, %w of a client or broker", kind, errNotLog)
@@ -110,13 +111,13 @@ func logText(r io.Reader) (io.Reader, error) {
 		return nil, errors.New("this is a capture file, not a log; use kscope report")
 	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
 		z, err := gzip.NewReader(in)
-		return textfile.NewReader(z), err
+		return textfile.NewPlainReader(z), err
 	case bytes.HasPrefix(start, []byte("\x00\x00\x00\x00")):
 		if len(bytes.Trim(start, "\x00")) > 0 { // rotation by truncation leaves zeros before the text
 			return nil, errors.New("this is binary data, not the text of a log; for the segments of a partition, use kscope log")
 		}
 	}
-	return textfile.NewReader(in), nil
+	return textfile.NewPlainReader(in), nil
 }
 
 func (a *app) writeReport(r *logline.Report, f Form) error {

@@ -25,7 +25,7 @@ func (a *app) explainSetup(args []string, f Form) (isSetup bool, err error) {
 		if len(args) > 1 {
 			return true, fmt.Errorf("%s has the configs of brokers, and is checked alone", name)
 		}
-		text, err := textfile.Read(name)
+		text, err := env.TextOf(name)
 		if err != nil {
 			return true, err
 		}

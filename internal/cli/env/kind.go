@@ -11,9 +11,9 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/internal/checkfile"
 	"github.com/kscope/kscope/internal/diagnosis/setup"
-	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/textfile"
+	"github.com/kscope/kscope/internal/textkind"
 	"github.com/kscope/kscope/internal/unpack"
 	"github.com/kscope/kscope/segment"
 )
@@ -28,19 +28,14 @@ const (
 	Segments                  // a file of a log directory, or a folder with such files
 	Schema                    // of keys or values
 	Settings                  // of a client
-	Hex                       // a text that has only digits
+	Hex                       // bytes as digits
 	Dotted                    // a connection as text, with dots in the place of bytes
 	Text                      // any other, such as a log
 	Check                     // that doctor has saved
 	Setup                     // a Compose file, or the properties of a broker
 )
 
-var (
-	addressSyntax  = lazy.Compile(`^((\w+://)?[\w.\[\]:-]+:\d{4,5}(,\S+)?|localhost)$`)
-	schemaSyntax   = lazy.Compile(`^\s*(syntax\s*=\s*"proto|\{\s*"(\$schema"|type"\s*:\s*"record"))`)
-	settingsSyntax = lazy.Compile(`(?m)^(bootstrap\.servers|security\.protocol)=`)
-	hexSyntax      = lazy.Compile(`^\s*([[:xdigit:]]{2}\s*)+$`)
-)
+var addressSyntax = lazy.Compile(`^((\w+://)?[\w.\[\]:-]+:\d{4,5}(,\S+)?|localhost)$`)
 
 // KindOf returns the kind of input that an argument names, or 0 if that is unknown. It reads only
 // the beginning of regular files, so a pipe stays as it is.
@@ -64,44 +59,53 @@ func KindOf(arg string) Kind {
 		return Check
 	case pcap.IsCapture(head):
 		return Capture
-	case isSegment(segment.Sniff(head, max(info.Size(), int64(len(head))), arg)):
-		return Segments
 	}
-	return kindOfText(arg, head)
-}
-
-func isSegment(k segment.Kind) bool { return k != segment.Other && k != segment.Empty && !k.Text() }
-
-func kindOfText(name string, head []byte) Kind {
-	text, _ := io.ReadAll(textfile.NewReader(bytes.NewReader(head))) // the head can end inside a character
-	switch ext := filepath.Ext(name); {
-	case len(text) == 0, bytes.IndexByte(text, 0) >= 0:
-		return 0
-	case ext == ".avsc", ext == ".proto", schemaSyntax().Match(text):
+	if text := textfile.Plain(head); len(text) == 0 || bytes.IndexByte(text, 0) >= 0 {
+		return kindOfData(arg, head, max(info.Size(), int64(len(head))))
+	}
+	text, _ := TextOf(arg) // the command reports the error
+	switch textkind.Of(arg, text) {
+	case textkind.Binary:
+		return kindOfData(arg, head, max(info.Size(), int64(len(head))))
+	case textkind.Schema:
 		return Schema
-	case isSetup(name):
+	case textkind.Compose, textkind.BrokerConfig:
 		return Setup
-	case ext == ".properties", settingsSyntax().Match(text):
+	case textkind.ClientConfig:
 		return Settings
-	case hexSyntax().Match(text):
+	case textkind.HexDump:
 		return Hex
-	case input.IsDottedStream(text):
+	case textkind.Dotted:
 		return Dotted
 	}
 	return Text
 }
 
-// isSetup reads the whole file, because the examples of Kafka begin with many comments.
-func isSetup(name string) bool {
-	info, err := os.Stat(name)
+// kindOfData returns Segments or 0 for a file with bytes that no text has.
+func kindOfData(name string, head []byte, size int64) Kind {
+	// A crash or a rotation leaves zeros in a log, whose name ends like that of a segment.
+	isLog := len(bytes.Trim(head, "\x00")) > 0 && textkind.Of("", textfile.Plain(head)) == textkind.Log
+	if isLog && !segmentName().MatchString(filepath.Base(name)) {
+		name = ""
+	}
+	if k := segment.Sniff(head, size, name); k != segment.Other && k != segment.Empty && !k.Text() {
+		return Segments
+	}
+	return 0
+}
+
+// TextOf returns the plain text of a file without its compression, up to one byte more than a setup can have.
+func TextOf(name string) ([]byte, error) {
+	f, err := os.Open(name)
 	if err != nil {
-		return false
+		return nil, err
 	}
-	if info.Size() > setup.MaxSize {
-		return setup.KindOf(HeadOf(name)) == setup.Compose // which is then refused for its size
+	defer f.Close()
+	content, err := unpack.Decompress(bufio.NewReader(f))
+	if err != nil {
+		return nil, err
 	}
-	text, _ := textfile.Read(name) // the command reports the error
-	return setup.KindOf(text) != setup.Other
+	return io.ReadAll(io.LimitReader(textfile.NewPlainReader(content), setup.MaxSize+1))
 }
 
 // HeadOf returns the first bytes of a file without its compression, as far as they can be read.

@@ -20,6 +20,7 @@ import (
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/source/stored"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // evidence are the arguments of doctor by their kind.
@@ -75,7 +76,7 @@ var (
 
 // isOtherJSON reports whether a file has the name of JSON, but no lines of a log. It would seem to have no problems.
 func isOtherJSON(name string) bool {
-	return jsonName().MatchString(name) && !logMember().Match(env.HeadOf(name))
+	return jsonName().MatchString(name) && !logMember().Match(textfile.Plain(env.HeadOf(name)))
 }
 
 // gatherLogs reads the logs for the report of a source with an end. It does so first, so that a typo costs no time.

@@ -27,7 +27,7 @@
 // This needs a sign that the entry is about Kafka. Other errors are listed with their deepest exception.
 //
 // A short file is taken for pasted text: markup is removed, and wrapped lines are joined.
-// An export with the newest entry first is reversed, and one in CSV is converted to lines. [KindOf] detects other files.
+// An export with the newest entry first is reversed, and one in CSV is converted to lines.
 //
 // The rest of an entry can change the meaning of a phrase. A second phrase can select a more exact cause, a question
 // or a word such as "might" adds a doubt, and a setting after the name of an ambiguous error becomes the cause.

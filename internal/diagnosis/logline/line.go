@@ -69,23 +69,6 @@ func isBracketed(line []byte, start, end int) bool {
 	return start > 0 && line[start-1] == '[' && hasPrefix(line[end:], "]")
 }
 
-// withoutColors removes the escape sequences of terminals, in place.
-func withoutColors(line []byte) []byte {
-	out := line[:0]
-	for {
-		before, rest, ok := bytes.Cut(line, []byte("\x1b["))
-		if !ok && len(out) == 0 {
-			return before
-		}
-		out = append(out, before...)
-		if !ok {
-			return out
-		}
-		line = bytes.TrimLeft(rest, "0123456789;")
-		line = line[min(1, len(line)):]
-	}
-}
-
 // withoutPrefixes removes what the collectors of logs put before each line, including
 // those of a stack trace.
 func withoutPrefixes(line []byte) []byte {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // MaxLine is the size in bytes of the pieces in which a longer line is read. A phrase is
@@ -73,11 +74,11 @@ func Explain(c *catalog.Catalog, causes *cause.Catalog, text string) *Report {
 // Explain is like the function Explain, but faster for many texts. It does not add the text to the Log.
 func (l *Log) Explain(text string) *Report {
 	other := l.empty()
-	_ = other.Read("", strings.NewReader(text)) // a string cannot fail
+	_ = other.Read("", textfile.NewPlainReader(strings.NewReader(text))) // a string cannot fail
 	return other.Report()
 }
 
-// Read adds the lines of a file, which is UTF-8 with \n at the ends of lines. If it returns
+// Read adds the lines of a file, as [textfile.NewPlainReader] has them. If it returns
 // an error, the lines before it have been added.
 func (l *Log) Read(name string, r io.Reader) error {
 	l.at, l.history = Position{File: name}, newHistory(name)
@@ -199,7 +200,7 @@ func (l *Log) addLine(line []byte, continues bool) {
 	if noBreak := []byte("\u00a0"); bytes.Contains(line, noBreak) { // in text that was copied from a web page
 		line = bytes.ReplaceAll(line, noBreak, []byte(" "))
 	}
-	line = withoutPrefixes(withoutColors(line))
+	line = withoutPrefixes(line)
 	maskEscapes(line)
 	if text, ok := bytes.CutPrefix(line, []byte(`{"log":"`)); ok { // the files of Docker
 		line, _, _ = bytes.Cut(text, []byte(`","stream":"`))

@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
+	"github.com/kscope/kscope/internal/textfile"
 )
 
 // explainer returns Explain with one index for all calls.
@@ -22,7 +23,7 @@ func explainer() func(string) *Report {
 	return func(text string) *Report {
 		l := empty
 		l.tallies, l.unknown, l.libraries = map[key]*tally{}, map[uint64]*unknown{}, map[cause.Library]int{}
-		_ = l.Read("", strings.NewReader(text))
+		_ = l.Read("", textfile.NewPlainReader(strings.NewReader(text)))
 		return l.Report()
 	}
 }

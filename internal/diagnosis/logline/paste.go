@@ -15,7 +15,7 @@ import (
 const MaxPaste = 64 << 10
 
 var (
-	quoting = lazy.Compile("^[ \t]*(?:>[ ]?)+|^[ \t]*(?:```|~~~)[a-z]*$")
+	quoting = lazy.Compile("^[ \t]*(?:>[ ]?)+")
 	tag     = lazy.Compile(`(?i)</?(?:br|code|pre|p|b|strong|em|span|blockquote)(?: ?/| [a-z]+="[^"<>]*")?>`)
 	entity  = lazy.Compile(`&(?:amp;)?(?:[a-z]+|#\d+|#[xX][[:xdigit:]]+);`)
 	strong  = lazy.Compile(`\*\*([^*\s](?:[^*]*[^*\s])?)\*\*`)
@@ -48,7 +48,7 @@ func withoutMarkup(line string) string {
 // restore returns a pasted text as the program has written it. An empty line takes the place of each
 // one that is joined to the line before, so that the numbers of lines remain.
 func (l *Log) restore(text []byte) []byte {
-	lines := strings.Split(string(withoutColors(text)), "\n")
+	lines := strings.Split(string(text), "\n")
 	for i, line := range lines {
 		lines[i] = strings.TrimRight(line, "\r")
 	}

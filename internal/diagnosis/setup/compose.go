@@ -90,6 +90,10 @@ func (c *compose) services(text []byte) (all []*service, err error) {
 		return c.mapping(e.value).get("external") != nil || c.mapping(e.value).get("name") != nil
 	})
 	entries := c.mapping(top.get("services"))
+	if top.get("services") == nil { // reports often quote only what is below that key
+		others := []string{"version", "networks", "volumes"}
+		entries = slices.DeleteFunc(slices.Clone(top), func(e entry) bool { return slices.Contains(others, e.key.Value) })
+	}
 	if len(entries) > mostServices {
 		return nil, fmt.Errorf("it has more than %d services", mostServices)
 	}

@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"regexp"
@@ -13,47 +12,11 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/textkind"
 )
 
 // MaxSize is the size in bytes of the largest file that is checked.
 const MaxSize = 1 << 20
-
-// Kind is a kind of file.
-type Kind int
-
-// The kinds.
-const (
-	Other Kind = iota
-	Compose
-	Properties // of a broker or controller
-)
-
-const brokerKey = `(process\.roles|node\.id|broker\.id|(advertised\.)?listeners|log\.dirs|zookeeper\.connect)`
-
-var (
-	composeKey  = lazy.Compile(`^["']?services["']?:\s*(#|$)`)
-	propertyKey = lazy.Compile(`^([ \t]*` + brokerKey + `[ \t]*=|` + brokerKey + `[ \t]*:[ \t]*[^\s#])`) // not nested YAML
-	// otherKey matches the lines of logs, and the configs of Connect, Schema Registry and REST Proxy, which have listeners too.
-	otherKey = lazy.Compile(`^(\[?\d{4}-\d\d-\d\d|[ \t]*(kafkastore\.|bootstrap\.servers|listeners\s*=\s*http))`)
-)
-
-// KindOf returns the kind of a text.
-func KindOf(text []byte) Kind {
-	hasProperty, hasOther := false, false
-	for line := range bytes.Lines(text) {
-		if len(line) < len("node.id=") { // the shortest that matches
-			continue
-		}
-		if composeKey().Match(line) {
-			return Compose
-		}
-		hasProperty, hasOther = hasProperty || propertyKey().Match(line), hasOther || otherKey().Match(line)
-	}
-	if hasProperty && !hasOther {
-		return Properties
-	}
-	return Other
-}
 
 // Result has the answers for a file.
 type Result struct {
@@ -80,13 +43,13 @@ type Options struct {
 	Env []byte
 }
 
-// Check returns the answers for the text of a file of a kind other than Other.
+// Check returns the answers for the text of a Compose file, or of the properties of a node.
 func Check(text []byte, o Options) (*Result, error) {
 	if len(text) > MaxSize {
 		return nil, fmt.Errorf("it has more than %d MiB", MaxSize>>20)
 	}
 	check := checkProperties
-	if KindOf(text) == Compose {
+	if textkind.Of("", text) == textkind.Compose {
 		check = checkCompose
 	}
 	r := &Result{}

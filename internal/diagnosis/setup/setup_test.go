@@ -176,7 +176,6 @@ func TestAnchorsCannotTakeLong(t *testing.T) {
 
 func TestPastedYAML(t *testing.T) {
 	for text, want := range map[string]string{
-		"```yaml\n" + single + "```\n":                       "; line 1 is a fence of Markdown",
 		"services:\n\t# a\n  kafka:\n\timage: a\n":           "; line 4 is indented with a tab",
 		"services:\n  kafka:\n    image:\u00a0a\n    ports:": "; line 3 has a no-break space",
 	} {
@@ -186,28 +185,9 @@ func TestPastedYAML(t *testing.T) {
 	}
 }
 
-func TestKinds(t *testing.T) {
-	for text, want := range map[string]setup.Kind{
-		single:                                   setup.Compose,
-		"# a comment\nlog.dirs=/tmp\n":           setup.Properties,
-		"bootstrap.servers=a:1\nlisteners=x\n":   setup.Other,
-		"listeners=http://0.0.0.0:8081\n":        setup.Other,
-		"[2026-01-01 12:00] INFO\nbroker.id = 1": setup.Other,
-	} {
-		if got := setup.KindOf([]byte(text)); got != want {
-			t.Errorf("%q: got %d, want %d", text, got, want)
-		}
-	}
-}
-
-func TestKindOf(t *testing.T) {
-	for text, want := range map[string]setup.Kind{
-		"node.id\t= 1":                   setup.Properties,
-		"listeners: PLAINTEXT://:9092":   setup.Properties,
-		"kafka:\n  listeners:\n    a: b": setup.Other, // values of a Helm chart
-	} {
-		if got := setup.KindOf([]byte(text)); got != want {
-			t.Errorf("%q: got %v, want %v", text, got, want)
-		}
+func TestServicesWithoutTheirKey(t *testing.T) {
+	_, services, _ := strings.Cut(single, "services:")
+	if got, want := summary(t, services, setup.Options{}), summary(t, single, setup.Options{}); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

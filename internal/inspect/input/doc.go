@@ -25,8 +25,8 @@
 //	requestlog lines of Kafka's request log (KIP-673), as text for package requestlog
 //	base64     standard or URL alphabet, padded or not, wrapped lines
 //
-// An assignment before a literal (name = …, name := …) is skipped. Byte order marks
-// are skipped, UTF-16 text is accepted if it is ASCII, and no-break spaces count as
+// An assignment before a literal (name = …, name := …) is skipped. Colors and fences of
+// Markdown are skipped, UTF-16 needs its byte order mark, and no-break spaces count as
 // spaces, because editors and web pages insert them.
 //
 // # Detecting the format

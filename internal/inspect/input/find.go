@@ -439,7 +439,7 @@ func withoutEllipsis(literal []byte) (rest []byte, cut bool) {
 }
 
 func parseLiteral(literal []byte, f Format) (Result, error) {
-	d := document{literal, utf8Plain, literal}
+	d := document{original: literal, plain: literal}
 	if row, ok := formOf(f); ok {
 		return d.readAs(row)
 	}

@@ -170,7 +170,7 @@ func (d document) readAs(row form) (Result, error) {
 	if inner, ok := hexInside(got.data); ok {
 		res.Data, res.Note = inner, joinNotes(res.Note, "the literal contains hex")
 	}
-	if d.encoding == utf16LE || d.encoding == utf16BE {
+	if d.isUTF16 {
 		res.Note = joinNotes("the text was UTF-16", res.Note)
 	}
 	if isDump(row.format) {

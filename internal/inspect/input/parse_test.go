@@ -310,11 +310,13 @@ func TestErrors(t *testing.T) {
 // TestErrorOffsets checks that offsets refer to the original bytes in any encoding.
 func TestErrorOffsets(t *testing.T) {
 	for text, want := range map[string]int{
-		"00 0g 00 00":           3,
-		"\ufeff00 0g 00 00":     6,
-		"00\u00a00g 00 00":      4,
-		utf16("00 0g 00 00"):    8,
-		"0000\n00\u00a00g 0000": 9,
+		"00 0g 00 00":               3,
+		"\x1b[0m00 \x1b[0m0g 00 00": 11,
+		"```\r\n00 0g 00 00\r\n```": 8,
+		"\ufeff00 0g 00 00":         6,
+		"00\u00a00g 00 00":          4,
+		utf16("00 0g 00 00"):        8,
+		"0000\n00\u00a00g 0000":     9,
 	} {
 		_, err := Parse([]byte(text), FormatAuto)
 		var e *Error

@@ -28,7 +28,7 @@ func findCommented(text []byte) []piece {
 			body = body[:m[0]]
 			comments++
 		}
-		if len(body) == 0 || bytes.HasPrefix(body, []byte("```")) {
+		if len(body) == 0 {
 			return true
 		}
 		got, err := parseHex(body)

@@ -2,47 +2,39 @@ package input
 
 import (
 	"bytes"
+	"sort"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/kscope/kscope/internal/textfile"
 )
 
-// encoding is the encoding of a document.
-type encoding int
-
-const (
-	asItIs encoding = iota // not decoded
-	utf8Plain
-	utf8Mark // starts with EF BB BF
-	utf16LE  // starts with FF FE
-	utf16BE  // starts with FE FF
-)
-
-// document is an input that is text. The plain text is UTF-8 without a byte order mark,
-// and no-break spaces are replaced by spaces.
+// document is an input that is text. The plain text is that of textfile.Plain, with spaces for no-break spaces.
 type document struct {
-	original []byte
-	encoding encoding
-	plain    []byte
+	original, plain []byte
+	isUTF16         bool
 }
 
 // readDocument decodes text. If b is binary, ok is false and bad is the position of the
 // first byte that is not text.
 func readDocument(b []byte) (d document, bad int, ok bool) {
-	if plain, enc, is := fromUTF16(b); is {
-		return document{b, enc, plain}, 0, true
+	// Many messages begin like UTF-16 without a byte order mark, and most pairs of bytes are characters.
+	hasMark := bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff"))
+	d.isUTF16 = hasMark && len(b)%2 == 0 && 3*bytes.Count(b, []byte{0}) >= len(b)-2
+	bad = firstNonText(b)
+	if bad >= 0 && !d.isUTF16 && b[bad] != '\x1b' {
+		return document{}, bad, false
 	}
-	body, enc := b, utf8Plain
-	if bytes.HasPrefix(b, []byte("\xef\xbb\xbf")) {
-		body, enc = b[3:], utf8Mark
+	d.original, d.plain = b, plainOf(b)
+	if bad >= 0 && (len(d.plain) == 0 || firstNonText(d.plain) >= 0) {
+		return document{}, bad, false
 	}
-	if i := firstNonText(body); i >= 0 {
-		return document{}, i + len(b) - len(body), false
-	}
-	if bytes.IndexByte(body, '\n') < 0 { // some terminals copy lines with carriage returns alone
-		body = bytes.ReplaceAll(body, []byte("\r"), []byte("\n"))
-	}
-	return document{b, enc, bytes.ReplaceAll(body, []byte("\u00a0"), []byte(" "))}, 0, true
+	return d, 0, true
+}
+
+func plainOf(b []byte) []byte {
+	return bytes.ReplaceAll(textfile.Plain(b), []byte(textfile.NoBreakSpace), []byte(" "))
 }
 
 func firstNonText(b []byte) int {
@@ -63,36 +55,6 @@ func firstNonText(b []byte) int {
 	return -1
 }
 
-// fromUTF16 decodes UTF-16, which PowerShell writes on redirection. The text has to
-// start with a byte order mark and be ASCII, because b may be binary.
-func fromUTF16(b []byte) ([]byte, encoding, bool) {
-	if len(b) < 4 || len(b)%2 != 0 {
-		return nil, 0, false
-	}
-	var enc encoding
-	low := 0
-	switch {
-	case b[0] == 0xff && b[1] == 0xfe:
-		enc = utf16LE
-	case b[0] == 0xfe && b[1] == 0xff:
-		enc, low = utf16BE, 1
-	default:
-		return nil, 0, false
-	}
-	plain := make([]byte, 0, len(b)/2-1)
-	for i := 2; i < len(b); i += 2 {
-		c := b[i+low]
-		if c == 0xa0 {
-			c = ' '
-		}
-		if b[i+1-low] != 0 || c >= 0x7f || c < ' ' && !isBlank(c) {
-			return nil, 0, false
-		}
-		plain = append(plain, c)
-	}
-	return plain, enc, true
-}
-
 // locate returns an Error for a position in the plain text.
 func (d document) locate(at int, msg string) *Error {
 	at = min(at, len(d.plain))
@@ -107,23 +69,25 @@ func (d document) locate(at int, msg string) *Error {
 	return e
 }
 
+// originalOffset returns the position in the input of a byte of the plain text. The shortest beginning of the
+// input that yields this byte ends with it.
 func (d document) originalOffset(at int) int {
-	i := 0
-	switch d.encoding {
-	case asItIs:
+	switch {
+	case at == len(d.plain):
+		return len(d.original)
+	case bytes.HasPrefix(d.original, d.plain[:at+1]):
 		return at
-	case utf16LE, utf16BE:
-		return 2 + 2*at
-	case utf8Mark:
-		i = 3
 	}
-	for ; at > 0; at-- {
-		if bytes.HasPrefix(d.original[i:], []byte("\u00a0")) {
-			i++
-		}
-		i++
+	yields := func(n int) bool { return bytes.HasPrefix(plainOf(d.original[:n]), d.plain[:at+1]) }
+	most := at + 1
+	for most < len(d.original) && !yields(most) {
+		most *= 2
 	}
-	return i
+	end := sort.Search(min(most, len(d.original)), yields)
+	if d.isUTF16 || bytes.HasSuffix(d.original[:end], []byte(textfile.NoBreakSpace)) {
+		return end - 2
+	}
+	return end - 1
 }
 
 func isBlank(c byte) bool {

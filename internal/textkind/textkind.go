@@ -1,32 +1,41 @@
-package logline
+package textkind
 
 import (
 	"bytes"
+	"encoding/csv"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/kscope/kscope/internal/diagnosis/logline"
+	"github.com/kscope/kscope/internal/inspect/input"
 	"github.com/kscope/kscope/internal/lazy"
 )
 
-// Kind is a sort of file that is not a log. It continues "this looks like".
+// Kind is a sort of text. It continues "this looks like".
 type Kind string
 
-// The kinds that [KindOf] detects.
+// The kinds.
 const (
-	Binary     Kind = "binary data"
-	Document   Kind = "a document or a program"
-	HexDump    Kind = "bytes in hex"
-	JSONData   Kind = "JSON data"
-	Markup     Kind = "XML or HTML"
-	OwnOutput  Kind = "the output of kscope"
-	PEM        Kind = "a certificate or key"
-	Properties Kind = "a config file"
-	Prose      Kind = "prose"
-	SourceCode Kind = "source code"
-	Table      Kind = "a table of data"
-	YAML       Kind = "YAML"
+	Log          Kind = "a log" // or what can be one
+	BrokerConfig Kind = "the config of a broker"
+	ClientConfig Kind = "the config of a client"
+	Compose      Kind = "a Compose file"
+	Dotted       Kind = "a connection with dots in the place of bytes"
+	Schema       Kind = "a schema of records"
+	Binary       Kind = "binary data"
+	Document     Kind = "a document or a program"
+	HexDump      Kind = "bytes in hex"
+	JSONData     Kind = "JSON data"
+	Markup       Kind = "XML or HTML"
+	OwnOutput    Kind = "the output of kscope"
+	PEM          Kind = "a certificate or key"
+	Properties   Kind = "a config file"
+	Prose        Kind = "prose"
+	SourceCode   Kind = "source code"
+	Table        Kind = "a table of data"
+	YAML         Kind = "YAML"
 )
 
 // CanQuote reports whether the errors in such a file have occurred, like those in the status of a connector or in a mail.
@@ -38,6 +47,7 @@ var (
 	jsonOrigin  = lazy.Compile(`(?i)"[\w.@]*(?:level|severity|logger|loggerName|logger_name|stream|priority|thread|caller` +
 		`|levelname)": ?|"@(?:timestamp|t)"`)
 	jsonPhrase  = lazy.Compile(`(?i)"(?:message|msg|log)": ?"[^"]* [^"]*"`)
+	onlyHex     = lazy.Compile(`^([[:xdigit:]]{2}\s*){8,}$`) // fewer digits can be a number
 	hexLine     = lazy.Compile(`^(?:[[:xdigit:]]{4,8}:? +)?(?:(?:0x)?[[:xdigit:]]{2}[ ,]*){8,}`)
 	assignment  = lazy.Compile(`^(?:export )?([A-Za-z_][\w.-]*) ?=|^\[[\w." -]+\]$`)
 	pairs       = lazy.Compile(`^\w+=\S+ \w+=`)
@@ -49,39 +59,63 @@ var (
 		`|^(?:if|for|while|try|except|with)\b.*:$|^return\b|^(?:fi|done|else:?|end)$`)
 )
 
-// KindOf returns the kind of the file that begins with a text, or "" if it can be a log. The logs of scripts have
-// no fixed form, so a text is a log unless most of its lines have another form.
-func KindOf(start []byte) Kind {
-	const most = 300 // lines
-	if _, ok := tableOf(start); ok {
-		return ""
-	}
-	var lines []string // without empty ones, comments and dumps of settings
-	for line := range bytes.Lines(start) {
-		text := strings.TrimRight(string(line[:min(len(line), maxHead)]), " \t\r\n")
-		isDump := len(lines) > 0 && hasPrefix(line, "\t") && isSetting(bytes.TrimSpace(line)) // as Java logs its settings
-		if !isDump && !isComment(strings.TrimSpace(text)) && len(lines) < most {
-			lines = append(lines, text)
-		}
-	}
-	logged := count(lines, isLogged)
-	switch text := bytes.TrimSpace(start); {
+// Of returns the kind of a text, which can be the beginning of a file. The name can be "".
+func Of(name string, text []byte) Kind {
+	start := text[:min(len(text), logline.MaxPaste)]
+	switch {
 	case isBinary(start):
 		return Binary
-	case len(lines) == 0 && len(text) > 0:
-		return Properties
+	case logline.IsExport(start):
+		return Log
+	}
+	lines := firstLines(text) // the examples of Kafka begin with many comments
+	if kind := kindOfConfig(name, text, lines); kind != Log {
+		return kind
+	}
+	return kindOfForm(start, lines)
+}
+
+// longestLine is how many bytes of a line are examined.
+const longestLine = 2048
+
+// firstLines returns the first lines of a text without empty ones, comments and dumps of settings.
+func firstLines(text []byte) (lines []string) {
+	const most = 300
+	for line := range bytes.Lines(text) {
+		s := strings.TrimRight(string(line[:min(len(line), longestLine)]), " \t\r\n")
+		isDump := len(lines) > 0 && line[0] == '\t' && logline.IsSetting(strings.TrimSpace(s))
+		if !isDump && !isComment(strings.TrimSpace(s)) {
+			lines = append(lines, s)
+		}
+		if len(lines) == most {
+			break
+		}
+	}
+	return lines
+}
+
+// kindOfForm returns the kind that the form of its first lines shows about a text.
+func kindOfForm(start []byte, lines []string) Kind {
+	logged := count(lines, logline.IsLogged)
+	switch text := bytes.TrimSpace(start); {
+	case len(text) == 0:
+		return Log
 	case len(lines) == 0:
-		return ""
-	case ownOutput().Match(start[:min(len(start), 4*maxHead)]) && (text[0] == '{' || 5*logged < len(lines)):
+		return Properties
+	case ownOutput().Match(start[:min(len(start), 4*longestLine)]) && (text[0] == '{' || 5*logged < len(lines)):
 		return OwnOutput
 	case isJSON(lines):
 		return kindOfJSON(start)
-	case 10*logged >= len(lines), isLogged(lines[0]):
-		return ""
+	case 10*logged >= len(lines), logline.IsLogged(lines[0]):
+		return Log
+	case onlyHex().Match(text):
+		return HexDump
+	case input.IsDottedStream(start):
+		return Dotted
 	case logged == 0 && isSource(lines):
 		return SourceCode
 	}
-	if kind := kindOfText(lines); kind != "" || !isLaidOut(start) {
+	if kind := kindOfText(lines); kind != Log || !isLaidOut(start) {
 		return kind
 	}
 	return Document
@@ -97,7 +131,7 @@ func kindOfText(lines []string) Kind {
 		return HexDump
 	case mostly(func(s string) bool { return s[0] == '<' && strings.HasSuffix(s, ">") }):
 		return Markup
-	case mostly(func(s string) bool { return isSetting([]byte(s)) }), mostly(isSingleAssignment) && hasUniqueKeys(lines, assignment):
+	case mostly(logline.IsSetting), mostly(isSingleAssignment) && hasUniqueKeys(lines, assignment):
 		return Properties
 	case mostly(yamlKey().MatchString) && hasUniqueKeys(lines, yamlKey) && !mostly(hasSentenceAsValue):
 		return YAML
@@ -106,7 +140,7 @@ func kindOfText(lines []string) Kind {
 	case isProse(lines):
 		return Prose
 	}
-	return ""
+	return Log
 }
 
 // count returns the number of lines for which a condition holds, without their indentation.
@@ -126,23 +160,12 @@ func isComment(text string) bool {
 	return text == "" || strings.HasPrefix(text, "//") || strings.HasPrefix(text, "/*")
 }
 
-// isLogged reports whether a line has a level with a time or at its beginning, or belongs to a stack trace.
-func isLogged(line string) bool {
-	text := bytes.TrimSpace(withoutPrefixes(withoutColors([]byte(line))))
-	if levelOf(text) != noLevel && (momentOf([]byte(line), 1).clock != noClock || hasHeading(text)) {
-		return true
-	}
-	name, _, _ := bytes.Cut(text, []byte(": "))
-	isThrown := isException(text) && !bytes.ContainsAny(name, " (")
-	return frameLength(text) > 0 || isLink(text) || isThrown
-}
-
 func isBinary(start []byte) bool {
 	start = bytes.TrimLeft(start, "\x00") // rotation by truncation leaves zeros before the text
 	controls := 0
 	for i, c := range start {
 		isHole := c == 0 && start[i-1] == 0 // as a crash leaves in a log
-		if c < ' ' && !isHole && !strings.ContainsRune("\t\n\r\x1b\b", rune(c)) {
+		if c < ' ' && !isHole && !strings.ContainsRune("\t\n\r\b", rune(c)) {
 			controls++
 		}
 	}
@@ -157,13 +180,13 @@ func isJSON(lines []string) bool {
 	return isStart && count(lines, func(s string) bool { return !strings.Contains(`{}[]"-0123456789tfn`, s[:1]) }) == 0
 }
 
-// kindOfJSON returns "" if objects have a message with a level or a logger, or one of several words with a time.
+// kindOfJSON returns Log if objects have a message with a level or a logger, or one of several words with a time.
 func kindOfJSON(text []byte) Kind {
 	if jsonMessage().Match(text) && jsonOrigin().Match(text) {
-		return ""
+		return Log
 	}
-	if jsonPhrase().Match(text) && timestamp().Match(text) {
-		return ""
+	if jsonPhrase().Match(text) && logline.MentionsTime(text) {
+		return Log
 	}
 	return JSONData
 }
@@ -182,8 +205,8 @@ func hasUniqueKeys(lines []string, key lazy.Regexp) bool {
 		if line == "---" { // another document of YAML
 			break
 		}
-		if name := submatch(key, line); name != "" && line[0] != '-' {
-			all, seen[name] = all+1, true
+		if m := key().FindStringSubmatch(line); m != nil && m[1] != "" && line[0] != '-' {
+			all, seen[m[1]] = all+1, true
 		}
 	}
 	return 4*len(seen) >= 3*all
@@ -204,7 +227,9 @@ func hasSentenceAsValue(line string) bool {
 func isTable(lines []string) bool {
 	const words = 3
 	for _, comma := range ",;\t" {
-		rows, err := table{comma: comma}.reader(strings.NewReader(strings.Join(lines, "\n"))).ReadAll()
+		in := csv.NewReader(strings.NewReader(strings.Join(lines, "\n")))
+		in.Comma, in.FieldsPerRecord, in.LazyQuotes = comma, -1, true
+		rows, err := in.ReadAll()
 		if err != nil || len(rows) < 2 || len(rows[0]) < 2 {
 			continue
 		}
@@ -230,10 +255,10 @@ func isLaidOut(text []byte) bool {
 		if isComment(string(trimmed)) || layout().Match(line) {
 			laidOut++
 		}
-		if shape := shapeOf(trimmed); shape != 0 {
+		if shape := logline.Shape(string(trimmed)); shape != 0 {
 			worded++
 			shapes[shape]++
-			if shapes[shape] > 1 || momentOf(line, 1).clock != noClock {
+			if shapes[shape] > 1 || logline.HasTime(string(line)) {
 				recurring++
 			}
 		}
@@ -246,13 +271,13 @@ func isProse(lines []string) bool {
 	const long, least = 9, 15 // words
 	all, inProse, shapes := 0, 0, map[uint64]bool{}
 	for _, line := range lines {
-		words, shape := strings.Fields(line), shapeOf([]byte(line))
+		words, shape := strings.Fields(line), logline.Shape(line)
 		plain := count(words, func(word string) bool {
 			first, _ := utf8.DecodeRuneInString(word)
 			return unicode.IsLetter(first) && !strings.ContainsAny(word, "=_/0123456789")
 		})
 		isSentence := len(words) >= long && 4*plain >= 3*len(words)
-		if isSentence && !shapes[shape] && momentOf([]byte(line), 1).clock == noClock {
+		if isSentence && !shapes[shape] && !logline.HasTime(line) {
 			inProse += len(words)
 		}
 		all, shapes[shape] = all+len(words), true

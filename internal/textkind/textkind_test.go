@@ -1,13 +1,18 @@
-package logline
+package textkind
 
 import (
 	"strings"
 	"testing"
 )
 
-func TestKindOf(t *testing.T) {
+func TestOf(t *testing.T) {
 	for want, texts := range map[Kind][]string{
-		"": {
+		Log: {
+			"10:15:01.120 [main] INFO kafka.server.KafkaConfig - KafkaConfig values:\n\tnode.id = 1\n\tprocess.roles = [broker]\n",
+			"KafkaConfig values:\n\tnode.id = 1\n",
+			"[2026-01-01 12:00] INFO\nbroker.id = 1",
+			"bootstrap.servers=b:9092\n2026-05-04 10:50:00 ERROR no broker\n",
+			"services:\n  kafka:\n    image: apache/kafka\nkafka-1 | [2026-05-04 10:50:00,000] ERROR Exiting Kafka\n",
 			"Connecting to localhost:9092...\nConnected.\nSent 5 messages.\nDone.\n",
 			"connected\n" + strings.Repeat("got {\n  partition: 0,\n  value: 'a'\n}\n", 4),
 			"sent: 1\nsent: 2\nsent: 3\n",
@@ -33,17 +38,22 @@ func TestKindOf(t *testing.T) {
 		JSONData:   {`{"id":1,"at":"2026-05-04T10:50:00Z"}` + "\n" + `{"id":2}`, "{\n  \"name\": \"app\",\n  \"level\": 3\n}\n"},
 		Markup:     {"<project>\n  <name>app</name>\n</project>\n"},
 		OwnOutput:  {`{"found":"Local: Message timed out","remedy":"Look."}`, "error: A broker is down  [broker-down]\n  Why   Found: a\n"},
-		Properties: {"# client\nbootstrap.servers=b:9092\nacks=all\n", "export BROKERS=b:9092\n", "log4j.rootLogger=INFO, out\n"},
+		Properties: {"listeners=http://0.0.0.0:8081\n", "export BROKERS=b:9092\n", "log4j.rootLogger=INFO, out\n"},
 		Prose:      {"# Notes\n\nOur consumers stopped yesterday, and we do not know why. Could you have a look at them when you are back?\n"},
 		SourceCode: {
 			"package a;\nimport a.TimeoutException;\nclass B {\n  void c() { log.error(\"Connection refused\"); }\n}\n",
 			"from kafka import KafkaProducer\np = KafkaProducer()\np.send('orders', b'1')\n", "#!/bin/sh\nkafka-topics.sh --list\n",
 		},
 		Table: {"id,at,amount\n1,2026-05-04 10:50:00,3.5\n2,2026-05-04 10:50:01,4\n"},
-		YAML:  {"spring:\n  kafka:\n    bootstrap-servers: b:9092\nlogging:\n  level:\n    root: INFO\n", "- name: a\n- name: b\n"},
+		YAML: {"spring:\n  kafka:\n    bootstrap-servers: b:9092\nlogging:\n  level:\n    root: INFO\n", "- name: a\n- name: b\n",
+			"kafka:\n  listeners:\n    a: b", "kafka:\n  image: bitnami/kafka\n  replicas: 3\n"}, // values of Helm charts
+		BrokerConfig: {"# 2026-05-04 10:50:00 ERROR a comment\nlog.dirs=/tmp\n", "node.id\t= 1", "listeners: PLAINTEXT://:9092"},
+		ClientConfig: {"# client\nbootstrap.servers=b:9092\nacks=all\n", "bootstrap.servers=a:1\nlisteners=x\n"},
+		Compose:      {"name: a\nservices: # all\n  kafka: {}\n", "  kafka:\n    image: apache/kafka\n    environment:\n      A: b\n"},
+		Schema:       {`{"type": "record", "name": "a"}`, "syntax = \"proto3\";\n"},
 	} {
 		for _, text := range texts {
-			if got := KindOf([]byte(text)); got != want {
+			if got := Of("", []byte(text)); got != want {
 				t.Errorf("%q: got %q, want %q", text, got, want)
 			}
 		}
