@@ -147,6 +147,8 @@ func (p *Problem) course(seen string) string {
 	switch {
 	case p.IsFatal:
 		return seen + ". It ended the process."
+	case p.blocksStart:
+		return seen + ". " + neverStarted
 	case p.State == finding.Over:
 		return seen + ". " + p.StateReason
 	case !isTimed || p.Time == "":

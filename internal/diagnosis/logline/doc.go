@@ -31,7 +31,9 @@
 //
 // The rest of an entry can change the meaning of a phrase. A second phrase can select a more exact cause, a question
 // or a word such as "might" adds a doubt, and a setting after the name of an ambiguous error becomes the cause.
-// Entries of a problem that a writer prints at once in different words count as one event.
+// Entries of a problem that a writer prints at once in different words count as one event. A problem is a part of another
+// one if its entries are always beside those, and name the same file, address or partition. The error of a tool directly
+// before a failed start is the cause of that failure.
 //
 // Time is linear in the size of the log, and memory is bounded.
 //
@@ -50,7 +52,8 @@
 // Many clients log no successes. If failed connections interrupt the routine lines of one for at most 35 s, the episode
 // is of a fourth kind: the client has missed the broker and gone on. Whether the broker is back stays open.
 //
-// Another problem is over if each of its spells precedes a success that it would have prevented. Silence ends nothing,
+// Another problem is over if each of its spells precedes a success that it would have prevented. For a client that has
+// waited in vain, that includes any later line with an offset of the topic, and the first response of a broker. Silence ends nothing,
 // but after 5 minutes of it a problem is no longer new or ongoing.
 //
 // # Runs
@@ -59,6 +62,9 @@
 // The problem that has ended it comes first, unless it has worked since. A successful start ends the problems of
 // earlier runs, and for a node also the warnings of that start. The warnings of a failed start are harmless if
 // it failed for another reason.
+//
+// A start is open if the process was stopped during it, or the log goes on for a minute without its completion. A problem
+// that repeats until then is not harmless at any level. Without a problem, the start itself is an unknown error.
 //
 // # Other conclusions from the history
 //

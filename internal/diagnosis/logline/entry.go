@@ -65,7 +65,8 @@ const (
 	isNodeUp
 	isVersion
 	isAdmin    // an admin client has written the entry, and returns the error to its caller
-	isStart    // of a process
+	isLaunch   // of a process that need not log when it is ready
+	isStart    // of one that does
 	isReady    // its start has succeeded
 	isFatal    // it ends with an error
 	isResponse // it has an error code of normal operation; no mark shows this
@@ -76,7 +77,7 @@ func signOf(subject string) sign {
 	// The order is that of the constants.
 	subjects := []string{
 		"retry", "working", "authenticated", "producer-start", "stop", "bootstrapped", "connected", "node", "node-up", "version",
-		"admin", "start", "ready", "fatal",
+		"admin", "launch", "start", "ready", "fatal",
 	}
 	if i := slices.Index(subjects, subject); i >= 0 {
 		return 1 << i
@@ -414,6 +415,7 @@ func (l *Log) endEntry() {
 		l.history.note(e, p, now)
 	}
 	l.history.noteActivity(e, now)
+	l.history.noteUse(e, now)
 	l.noteUnknown(now)
 	*e = entry{
 		platforms: e.platforms[:0], record: e.record[:0], clues: e.clues[:0], codes: e.codes[:0], refinements: e.refinements[:0],

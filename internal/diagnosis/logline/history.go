@@ -28,7 +28,8 @@ type history struct {
 	ids       map[string]string // of brokers, by their addresses
 
 	processes map[string]*process // by their containers
-	hasError  bool                // the phrase of a problem
+	uses      []*use
+	hasError  bool // the phrase of a problem
 
 	started       map[string]event // the last start of each producer
 	stop          moment           // of the last orderly stop
@@ -248,7 +249,7 @@ func (l *Log) passing(t *tally, all []*tally, r *Report) string {
 	switch {
 	case t.routine && isWhole:
 		return onlyDetails
-	case t.isGuess, t.episodes != nil, t.fatal != nil:
+	case t.isGuess, t.episodes != nil, t.fatal != nil, t.blocksStart():
 		return ""
 	case l.isBesideFatal(t, all):
 		return onlyBeside

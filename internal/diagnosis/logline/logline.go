@@ -26,15 +26,16 @@ type Log struct {
 	loose      func() *index // of the phrases without their punctuation
 	vocabulary func() *vocabulary
 
-	at       Position
-	entry    entry
-	history  *history
-	tallies  map[key]*tally
-	details  int // tallies that were made for a number
-	spells   int
-	warnings int // among the unknown failures
-	versions map[string]detail
-	unknown  map[uint64]*unknown // by the shape of their lines
+	at        Position
+	entry     entry
+	history   *history // of the last file
+	histories []*history
+	tallies   map[key]*tally
+	details   int // tallies that were made for a number
+	spells    int
+	warnings  int // among the unknown failures
+	versions  map[string]detail
+	unknown   map[uint64]*unknown // by the shape of their lines
 	// libraries counts the entries of each library, for those that do not show theirs.
 	libraries map[cause.Library]int
 	platforms []cause.Platform // that any line suggests
@@ -82,6 +83,7 @@ func (l *Log) Explain(text string) *Report {
 // an error, the lines before it have been added.
 func (l *Log) Read(name string, r io.Reader) error {
 	l.at, l.history = Position{File: name}, newHistory(name)
+	l.histories = append(l.histories, l.history)
 	defer l.history.sortTracks()
 	defer l.endEntry()
 	start, err := io.ReadAll(io.LimitReader(r, MaxPaste+1))

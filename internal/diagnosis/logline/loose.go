@@ -35,7 +35,8 @@ func withoutPunctuation(phrase cause.Phrase) cause.Phrase {
 		first, last := part[0], part[len(part)-1]
 		touchesBefore := i > 0 && !strings.Contains(neutral, string(first))
 		touchesAfter := i+1 < len(parts) && parts[i+1] != "$" && !strings.Contains(neutral, string(last))
-		if touchesBefore || touchesAfter || strings.ContainsAny(part[max(0, len(part)-2):], "[{") {
+		beginsValue := strings.ContainsAny(part[max(0, len(part)-2):], "[{") || last == '-' && !isWord(part[max(0, len(part)-2)])
+		if touchesBefore || touchesAfter || beginsValue {
 			return ""
 		}
 		isInner := i > 0 && i+1 < len(parts)

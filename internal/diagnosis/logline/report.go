@@ -52,8 +52,9 @@ type Problem struct {
 	Episodes    []Episode
 	Also        []string // the phrases of other entries in the episodes
 
-	IsFatal   bool // it has ended a process, and no later start succeeded
-	isCertain bool // the failure is, even if its cause is not
+	IsFatal     bool // it has ended a process, and no later start succeeded
+	blocksStart bool // it lasts until the end of a start that never completes
+	isCertain   bool // the failure is, even if its cause is not
 
 	Count   int    // events, each of which can have several entries
 	Last    string // the time of the last entry, if there is a StateReason
@@ -163,6 +164,7 @@ func (l *Log) addProblems(r *Report, shown, all []*tally) {
 		}
 		passed = append(passed, p)
 	}
+	l.addOpenStarts(r, lasting)
 	lasting = l.causesFirst(lasting, r.IsShort())
 	for i, t := range lasting {
 		p := l.problem(t, addressIn(t, all))
@@ -200,10 +202,10 @@ func (t *tally) isPersistent() bool {
 // causeAmong returns the index of the problem that explains another one, or -1. One in the same file is preferred.
 func (l *Log) causeAmong(all []*tally, t *tally) int {
 	isBeside := func(o *tally) bool { return !o.always(func(s *spell) bool { return s.history != t.history }) }
-	if i := slices.IndexFunc(all, func(o *tally) bool { return isBeside(o) && l.explains(o, t) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(o *tally) bool { return isBeside(o) && l.accountsFor(o, t) }); i >= 0 {
 		return i
 	}
-	return slices.IndexFunc(all, func(o *tally) bool { return l.explains(o, t) })
+	return slices.IndexFunc(all, func(o *tally) bool { return l.accountsFor(o, t) })
 }
 
 // isSame reports whether two tallies are shown as one problem.
@@ -272,7 +274,7 @@ func (l *Log) causesFirst(all []*tally, isSelection bool) (sorted []*tally) {
 		}
 		seen[t] = true
 		for _, o := range all {
-			if l.explains(o, t) || isSelection && l.canExplain(o, t) {
+			if l.accountsFor(o, t) || isSelection && l.canExplain(o, t) {
 				add(o)
 			}
 		}
@@ -353,6 +355,9 @@ func (p *Problem) addStory(t *tally) {
 	p.Also = t.also
 	if !p.Harmless || t.episodes != nil {
 		p.State, p.StateReason = t.state, t.reason
+	}
+	if p.blocksStart = t.blocksStart() && !p.Harmless; p.blocksStart {
+		p.StateReason = strings.TrimSpace(p.StateReason + " " + neverStarted)
 	}
 	if last := t.lastSpell().ended; last.clock != noClock && p.StateReason != "" {
 		p.Last = last.String()

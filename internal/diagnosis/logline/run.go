@@ -14,8 +14,10 @@ import (
 // process has the runs of the program that writes a file, or the lines of one container in it.
 type process struct {
 	starts, ready []event
-	ends          []event // orderly stops and fatal errors
-	lastWork      event   // of any client in it
+	ends          []event   // orderly stops and fatal errors
+	lastWork      event     // of any client in it
+	firstResponse event     // of a broker to any client in it
+	pending       openStart // since it was last ready
 	isNode        bool
 	node          string // the id with which it has become ready
 	isSeveral     bool   // several nodes have become ready, so a start may be that of another one
@@ -37,12 +39,16 @@ func (h *history) noteRun(e *entry, p party, now event) {
 		}
 		return append(all, now)
 	}
-	run.starts, run.ready, run.ends = add(run.starts, isStart), add(run.ready, isReady), add(run.ends, isStop|isFatal)
+	run.starts, run.ready, run.ends = add(run.starts, isStart|isLaunch), add(run.ready, isReady), add(run.ends, isStop|isFatal)
 	run.isNode = run.isNode || e.isOfNode()
 	hasWorked := e.shows&isWorking != 0 && len(e.clues) == 0 && p.service == ""
 	if hasWorked && !run.isNode {
 		run.lastWork = now
 	}
+	if hasWorked || e.shows&(isBootstrapped|isProducerStart) != 0 {
+		run.firstResponse = cmp.Or(run.firstResponse, now)
+	}
+	run.noteStart(e, now)
 	if e.shows&isReady != 0 {
 		run.isSeveral, run.node = run.isSeveral || differ(run.node, e.node), cmp.Or(e.node, run.node)
 	}

@@ -29,6 +29,19 @@ func TestRuns(t *testing.T) {
 		{"0 app-begins, 2 app-fails, 60 app-begins, 62 app-ready", "(unknown-host)", "the client started at"},
 		{"0 app-begins, 2 no-seed*9, 12 app-ready, 100 ...", "broker-unreachable", "No line shows that it is solved"},
 		{"0 ..., 1 loading, 1 restarts, 2 has-joined", "(coordinator-moved) <(consumer-crashed)", ""},
+		{"0 begins, 1 duplicate*6, 8 signal, 8 ...", "duplicate-broker-id", "The start never completed"},
+		{"0 begins, 1 ..., 60 duplicate*6", "duplicate-broker-id", "The start never completed"},
+		{"0 no-id, 1 launch, 2 no-format", "cluster-id-invalid <not-formatted", ""},
+		{"0 no-id, 1 ..., 2 launch, 3 no-format", "not-formatted cluster-id-invalid", ""},
+		{"0 no-log4j, 0 ignores", "config-file-missing <named-setting", ""},
+		{"0 no-log4j, 0 ignores-2", "config-file-missing named-setting", ""},
+		{"0 no-log4j, 9 ignores", "config-file-missing named-setting", ""},
+		{"0 no-class", "class-mismatch", ""},
+		{"0 ..., 60 waits, 70 sent", "metadata-timeout", "the client worked at"},
+		{"0 ..., 60 waits, 70 sent-other", "metadata-timeout", "near the end"},
+		{"0 ..., 60 waits, 70 sent, 200 waits, 210 sent", "metadata-timeout", "near the end"},
+		{"60 waits, 70 metadata, 300 ...", "metadata-timeout", "the client worked at"},
+		{"0 metadata, 60 waits, 70 metadata, 300 ...", "metadata-timeout", "No line shows that it is solved"},
 		{"0 ..., 1 no-topic*4", "unknown-topic", "The log ends during the first retries"},
 	} {
 		r := explain(spelled(c.steps))
@@ -39,6 +52,24 @@ func TestRuns(t *testing.T) {
 		p := r.Problems[0]
 		if text := fmt.Sprint(p.State, " ", prose.Count(p.Count, "event"), ". ", p.StateReason, p.Doubt); !strings.Contains(text, c.says) {
 			t.Errorf("%s: %q is not in %s", c.steps, c.says, text)
+		}
+	}
+}
+
+func TestAStartThatNeverCompletes(t *testing.T) {
+	explain := explainer()
+	for steps, want := range map[string]string{
+		"0 begins, 1 ..., 9 signal":                        "it was stopped after 9.0 s",
+		"0 begins, 20 begins, 40 begins, 90 ...":           "has not completed after 90 s",
+		"0 app-begins, 90 ...":                             "has not completed after 90 s",
+		"0 begins, 9 ...":                                  "",
+		"0 launch, 90 ...":                                 "",
+		"0 begins, 1 duplicate*6, 9 started, 900 ...":      "",
+		"0 begins, 1 ..., 9 signal, 20 begins, 25 started": "",
+	} {
+		r := explain(spelled(steps))
+		if got := fmt.Sprint(r.Unknown); !strings.Contains(got, want) || want == "" && len(r.Unknown)+len(r.Problems) > 0 {
+			t.Errorf("%s: got %s and %q, want %q", steps, got, verdicts(r), want)
 		}
 	}
 }

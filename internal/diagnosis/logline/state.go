@@ -32,10 +32,13 @@ func (l *Log) judge(t *tally, r *Report) verdict {
 	var last *spell // that needs an end
 	isCalm := true
 	for _, s := range t.spells {
+		if s.blocksStart() && !t.routine {
+			return judgeLasting(t, r)
+		}
 		if s.isUsual(c, r) || c.Outage && s.racesStart() {
 			continue
 		}
-		end := cmp.Or(l.endOf(t, s), s.closingStart())
+		end := cmp.Or(l.endOf(t, s), s.closingStart(), l.workAfter(t, s))
 		if !end.exists() {
 			return judgeLasting(t, r)
 		}

@@ -82,6 +82,18 @@ func stepTexts() map[string]string {
 		"loading":    "ERROR kafkajs [Consumer] Crash: KafkaJSProtocolError: The coordinator is loading and hence can't process requests",
 		"restarts":   "ERROR kafkajs [Consumer] Restarting the consumer in 300ms",
 		"has-joined": "INFO kafkajs [ConsumerGroup] Consumer has joined the group",
+		"duplicate":  "INFO Unable to register broker 1 because the controller returned error DUPLICATE_BROKER_REGISTRATION" + server,
+		"signal":     "INFO Terminating process due to signal SIGINT",
+		"launch":     "INFO Registered kafka:type=kafka.Log4jController MBean",
+		"no-id":      "kafka-storage: error: argument --cluster-id/-t: expected one argument",
+		"no-format":  "ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\na.RuntimeException: No readable meta.properties files found.",
+		"no-log4j":   "ERROR Could not read configuration file from URL [file:/etc/kafka/log4j.properties].",
+		"ignores":    "ERROR Ignoring configuration file [file:/etc/kafka/log4j.properties].",
+		"ignores-2":  "ERROR Ignoring configuration file [file:/etc/kafka/other.properties].",
+		"no-class":   "Error: Could not find or load main class a.Ready\nCaused by: java.lang.ClassNotFoundException: a.kafka.Ready",
+		"waits":      "ERROR Could not publish\norg.apache.kafka.common.errors.TimeoutException: Topic bills not present in metadata after 60000 ms.",
+		"sent":       "INFO Wrote bill 7 to bills-2 at offset 15",
+		"sent-other": "INFO Wrote bill 7 to bills-old-2 at offset 15",
 		"odd":        "WARN The moon is in phase 3" + server,
 	}
 }

@@ -150,6 +150,9 @@ func (l *Log) count(c *clue, p party, now event) {
 	}
 	if t.count-t.echoes <= MaxNamed {
 		t.addNames(c.context + "\n" + string(e.first))
+		if l.isWait(k.cause) {
+			l.history.watch(p.container, t.topics)
+		}
 	}
 }
 
