@@ -40,7 +40,8 @@ func (s *spell) accompanies(o *spell) bool {
 		return max(a.order-b.order, b.order-a.order) <= adjacent && a.isNear(b.moment, atOnce, adjacent)
 	}
 	isSameWriter := s.history == o.history && s.container == o.container && !differ(s.client, o.client)
-	return isSameWriter && !differ(s.addr, o.addr) && isBeside(s.began, o.began) && isBeside(s.ended, o.ended)
+	isSameParty := isSameWriter && !differ(s.addr, o.addr)
+	return isSameParty && isBeside(s.began, o.began) && isBeside(s.ended, o.ended)
 }
 
 // preparesStartOf reports whether a problem is the message of a tool, which has no level, directly before the start
@@ -50,9 +51,10 @@ func (t *tally) preparesStartOf(fatal *spell) bool {
 	_, start := beside(run.starts, last.ended.moment)
 	_, ready := beside(run.ready, last.ended.moment)
 	_, end := beside(run.ends, last.ended.moment)
-	isOfTool := t.level == noLevel && t.fatal == nil && !last.isClient && last.process() == run
-	isDirectlyBefore := start.exists() && start.order-last.ended.order <= fewEntries
-	return isOfTool && isDirectlyBefore && !ready.exists() && end.order >= fatal.began.order
+	isOfTool := t.level == noLevel && t.fatal == nil && !last.isClient
+	isDirectlyBefore := last.process() == run && start.exists() && start.order-last.ended.order <= fewEntries
+	hasFailed := !ready.exists() && end.order >= fatal.began.order
+	return isOfTool && isDirectlyBefore && hasFailed
 }
 
 // subjectName matches paths, addresses and partitions.

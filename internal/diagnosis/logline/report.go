@@ -356,7 +356,8 @@ func (p *Problem) addStory(t *tally) {
 	if !p.Harmless || t.episodes != nil {
 		p.State, p.StateReason = t.state, t.reason
 	}
-	if p.blocksStart = t.blocksStart() && !p.Harmless; p.blocksStart {
+	p.blocksStart = t.blocksStart() && !p.Harmless
+	if p.blocksStart {
 		p.StateReason = strings.TrimSpace(p.StateReason + " " + neverStarted)
 	}
 	if last := t.lastSpell().ended; last.clock != noClock && p.StateReason != "" {

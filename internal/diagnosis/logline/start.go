@@ -22,6 +22,7 @@ const neverStarted = "The start never completed."
 // noteStart keeps the first start since a process last completed one. It needs an entry at the level INFO, because
 // the entry for its completion has that level.
 func (run *process) noteStart(e *entry, now event) {
+	isOwnStop := e.shows&isStop != 0 && e.node == "" // a node names others that stop
 	switch {
 	case e.shows&isReady != 0, e.shows&isFatal != 0: // the error of a failed start explains it
 		run.pending = openStart{}
@@ -29,7 +30,7 @@ func (run *process) noteStart(e *entry, now event) {
 		run.pending = openStart{began: now, time: timeOf(string(e.head))}
 	case e.shows&isStart != 0:
 		run.pending.isStopped = false
-	case e.shows&isStop != 0 && e.node == "" && run.pending.began.exists() && !run.pending.isStopped: // a node names others that stop
+	case isOwnStop && run.pending.began.exists() && !run.pending.isStopped:
 		run.pending.ended, run.pending.isStopped = now.moment, true
 	}
 }
@@ -41,10 +42,10 @@ func (run *process) openStart(h *history) (_ openStart, ok bool) {
 		start.ended = h.end
 	}
 	length, isTimed := start.ended.since(start.began.moment)
-	isOverdue := isTimed && length > spellGap
+	isDecided := start.isStopped || isTimed && length > spellGap
 	// The nodes of one file cannot be told apart, and a filter can have removed the line of an application that works.
 	isUnclear := run.isSeveral || !run.isNode && run.lastWork.order > start.began.order
-	return start, start.began.exists() && !isUnclear && (start.isStopped || isOverdue)
+	return start, start.began.exists() && !isUnclear && isDecided
 }
 
 // blocksStart reports whether a spell repeats until the end of a start that never completes.

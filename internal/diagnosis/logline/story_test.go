@@ -2,6 +2,7 @@ package logline
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -82,7 +83,14 @@ func stepTexts() map[string]string {
 		"loading":    "ERROR kafkajs [Consumer] Crash: KafkaJSProtocolError: The coordinator is loading and hence can't process requests",
 		"restarts":   "ERROR kafkajs [Consumer] Restarting the consumer in 300ms",
 		"has-joined": "INFO kafkajs [ConsumerGroup] Consumer has joined the group",
-		"duplicate":  "INFO Unable to register broker 1 because the controller returned error DUPLICATE_BROKER_REGISTRATION" + server,
+		"odd":        "WARN The moon is in phase 3" + server,
+	}
+}
+
+// runTexts returns the entries for further steps, about starts and waits.
+func runTexts() map[string]string {
+	return map[string]string{
+		"duplicate":  "INFO Unable to register broker 1 because the controller returned error DUPLICATE_BROKER_REGISTRATION (kafka.server.BrokerServer)",
 		"signal":     "INFO Terminating process due to signal SIGINT",
 		"launch":     "INFO Registered kafka:type=kafka.Log4jController MBean",
 		"no-id":      "kafka-storage: error: argument --cluster-id/-t: expected one argument",
@@ -94,7 +102,6 @@ func stepTexts() map[string]string {
 		"waits":      "ERROR Could not publish\norg.apache.kafka.common.errors.TimeoutException: Topic bills not present in metadata after 60000 ms.",
 		"sent":       "INFO Wrote bill 7 to bills-2 at offset 15",
 		"sent-other": "INFO Wrote bill 7 to bills-old-2 at offset 15",
-		"odd":        "WARN The moon is in phase 3" + server,
 	}
 }
 
@@ -103,6 +110,7 @@ func stepTexts() map[string]string {
 func spelled(steps string) string {
 	var lines []string
 	texts := stepTexts()
+	maps.Copy(texts, runTexts())
 	for step := range strings.SplitSeq(steps, ", ") {
 		at, name, _ := strings.Cut(step, " ")
 		name, times, _ := strings.Cut(name, "*")

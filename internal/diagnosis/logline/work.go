@@ -38,7 +38,7 @@ func (h *history) useOf(container, topic string) *use {
 
 // noteUse adds an entry without a failure to the uses of the topics that it names. Applications have their own words for that.
 func (h *history) noteUse(e *entry, now event) {
-	if len(h.uses) == 0 || len(e.clues) > 0 || e.exception || e.level >= warning {
+	if len(e.clues) > 0 || e.exception || e.level >= warning {
 		return
 	}
 	for _, u := range h.uses {
@@ -61,7 +61,8 @@ func namesTopic(line []byte, topic string) bool {
 		if hasPrefix(rest, "-") && digits(rest[1:]) > 0 {
 			rest = rest[1+digits(rest[1:]):]
 		}
-		if (at == 0 || !isHostPart(line[at-1])) && (len(rest) == 0 || !isHostPart(rest[0])) {
+		begins, ends := at == 0 || !isHostPart(line[at-1]), len(rest) == 0 || !isHostPart(rest[0])
+		if begins && ends {
 			return true
 		}
 	}
@@ -76,7 +77,8 @@ func (l *Log) isWait(id string) bool {
 
 // workAfter returns the entry in which an application did the work for which it waited in a spell, if there is one.
 func (l *Log) workAfter(t *tally, s *spell) event {
-	if s.isNode || s.process().isNode || s.isFatal || s.relapses >= mostRelapses || !l.isWait(t.cause) {
+	isOfNode, isLasting := s.isNode || s.process().isNode, s.isFatal || s.relapses >= mostRelapses
+	if isOfNode || isLasting || !l.isWait(t.cause) {
 		return event{}
 	}
 	return cmp.Or(s.useAfter(t), l.firstResponseAfter(t, s))
@@ -91,7 +93,8 @@ func (s *spell) useAfter(t *tally) (latest event) {
 		}
 		done := u.first
 		if u.first.order < t.ended.order { // a part of the work has always succeeded, so only time shows the end
-			if done = u.last; done.isWithin(t.ended, longOutage, 5*manyEntries) {
+			done = u.last
+			if done.isWithin(t.ended, longOutage, 5*manyEntries) {
 				return event{}
 			}
 		}
