@@ -63,7 +63,12 @@ func (e *entry) update(in []Finding) []Item {
 	e.isOver = now.Triage.State == Over
 	if e.isOver {
 		e.last = in
-		if wasOver || !isNew && e.isMoment() {
+		switch {
+		case wasOver:
+			return nil
+		case e.story.IsState && e.story.Kind != Damage: // what is left of the incident does not explain it
+			return []Item{e.end()}
+		case !isNew && e.isMoment():
 			return nil
 		}
 		return []Item{{Ends, in}}

@@ -104,6 +104,9 @@ func endingOf(q *check.Pass, in []finding.Finding, c *finding.Course) (none find
 		return returnOf(q, head)
 	}
 	if slices.Contains(pastHolds, head.Rule) && len(in) > 1 {
+		if head.Period.Start.IsZero() { // rounds only show when it was last open
+			return finding.Ending{Kind: finding.TransactionEnded, At: c.End}
+		}
 		return finding.Ending{Kind: finding.TransactionEnded, At: head.Last}
 	}
 	isOfFlow := slices.Contains(standstills, head.Rule) || slices.Contains(backlogs, head.Rule)
@@ -123,6 +126,22 @@ func returnOf(q *check.Pass, f *finding.Finding) (none finding.Ending) {
 	return none
 }
 
+// moveOf returns the records that tools have let some flows skip during an incident.
+func moveOf(all []*signs.Standing, c *finding.Course) finding.Ending {
+	e := finding.Ending{Kind: finding.OffsetMoved}
+	for _, s := range all {
+		for _, u := range s.Cursors {
+			for _, x := range u.Leaps {
+				isDuring := x.At.After(c.Onset) && !x.At.After(c.End)
+				if isDuring && x.IsSet && x.To > x.From {
+					e.At, e.Skipped = model.Later(e.At, x.At), e.Skipped+x.To-x.From
+				}
+			}
+		}
+	}
+	return e
+}
+
 // recoveryOf returns how the group of a finding has got going again.
 func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none finding.Ending) {
 	hasMoved := func(s *signs.Standing) bool {
@@ -130,6 +149,9 @@ func recoveryOf(q *check.Pass, f *finding.Finding, c *finding.Course) (none find
 	}
 	if !slices.ContainsFunc(flowsOf(q, f), hasMoved) {
 		return none // it was deleted, replaced or retired
+	}
+	if moved := moveOf(flowsOf(q, f), c); moved.Skipped > 0 {
+		return moved
 	}
 	var joined time.Time
 	for _, at := range q.Group(f.Subject.Group).Joins() {

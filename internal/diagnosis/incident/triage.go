@@ -183,7 +183,7 @@ func hasEnded(q *check.Pass, f *item) bool {
 		return true
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
-	case f.Restored && (standstills.selects(f) || expiries.selects(f)):
+	case f.Restored && slices.Concat(standstills, expiries, pastHolds).selects(f):
 		return true
 	case f.Restored && q.IsReplay:
 		return true // the history has its end

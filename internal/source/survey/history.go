@@ -43,7 +43,7 @@ func (s *survey) isHistoryDue(isFirst bool) bool {
 	case !s.TimeLag || s.Brief:
 		return false
 	case s.Watch:
-		return s.rounds == 0
+		return s.noteRepairs() || s.rounds == 0
 	}
 	return isFirst && s.Since.IsZero()
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/tape"
 )
@@ -28,6 +30,7 @@ type conduct struct {
 	isEmpty    bool
 	wasDue     bool // a reading of the history has included it
 	positions  []position
+	blocked    []position // those of the last round at which members have stood for long
 }
 
 // noteConduct notes the description of a group, which its offsets follow. The caller has the lock.
@@ -58,6 +61,23 @@ func (p *recall) notePosition(group string, at position) {
 func (s *survey) hasWaited(at position) bool {
 	b := s.backlogs[at]
 	return b != nil && !b.Written.IsZero() && time.Since(b.Written) >= longPause
+}
+
+// noteRepairs reports whether a group has left a record at which it was stuck, and has been restarted for that. Only
+// the history shows whether a tool has moved its offset.
+func (s *survey) noteRepairs() (found bool) {
+	isBlocked := func(at position) bool {
+		b := s.backlogs[at]
+		return s.hasWaited(at) && b.Sample != nil && time.Since(b.Written) >= flow.Strict
+	}
+	for _, c := range s.recall.groups {
+		isLeft := func(at position) bool { return !slices.Contains(c.positions, at) }
+		if (c.isUnsteady || c.isEmpty) && slices.ContainsFunc(c.blocked, isLeft) {
+			found, c.isUnsteady = true, true
+		}
+		c.blocked = lists.Where(c.positions, isBlocked)
+	}
+	return found
 }
 
 // dueGroups returns the groups whose history must be read, in two sorted lists. Each is due once, because the rounds

@@ -29,10 +29,10 @@ func blameRecord(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	blamePill(q, f, u)
 }
 
-// blameCrashes makes a suspect the cause if the consumers of a group without members have kept ending exactly there.
+// blameCrashes makes a suspect the cause if the last consumer of a group has ended exactly there, after it was written.
 func blameCrashes(q *check.Pass, f *check.Draft, s *signs.Standing, all []*model.Cursor) {
 	at := lists.Where(all, signs.IsAtSuspect)
-	if s.State == flow.Stopped && at != nil && restarts(f, s) != nil {
+	if s.State == flow.Stopped && at != nil && lastDeparture(s.Group).After(s.Since) {
 		blocker(q, f, at)
 		blamePill(q, f, at[0])
 		f.IsTimed = true
