@@ -55,6 +55,8 @@ type Shape struct {
 	BatchBytes  int64 `json:"batchBytes,omitzero"`  // the median
 	RecordBytes int64 `json:"recordBytes,omitzero"` // the mean
 	Keyless     bool  `json:"keyless,omitzero"`     // most records have a null key
+	// Codec is the compression of the newest batch, or "".
+	Codec string `json:"codec,omitzero"`
 	// Transactional reports that the newest batch is part of a transaction. Producer is then its producer id.
 	Transactional bool  `json:"transactional,omitzero"`
 	Producer      int64 `json:"producer,omitzero"`

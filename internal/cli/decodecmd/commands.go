@@ -52,5 +52,7 @@ func ReadLogs(e *env.Env, files []string) (*logline.Report, error) {
 		}
 		lines = l.Lines()
 	}
-	return l.Report(), nil
+	r := l.Report()
+	r.Last = l.Last()
+	return r, nil
 }

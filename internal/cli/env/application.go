@@ -42,7 +42,7 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	}
 	p.SetTarget(cmp.Or(f.target, f.Bootstrap))
 	if f.Name == "" {
-		f.Group = groupIn(p)
+		f.Group, f.application = groupIn(p), p
 	}
 	if f.fallback == nil {
 		return p, nil
@@ -63,6 +63,18 @@ func (f *ConnectFlags) load() (*javaconf.Properties, error) {
 	f.app.Note("%s has no security.protocol, so the connection has the configs of the cluster %s", f.File, f.fallback.Name)
 	f.Name, f.File, f.fallback = f.fallback.Name, f.fallback.File, nil
 	return f.load()
+}
+
+// Application returns the configs in the file of --command-config, or nil without one. It reads the file unless Config has.
+func (f *ConnectFlags) Application() (*javaconf.Properties, error) {
+	if f.application != nil || f.File == "" || f.Name != "" {
+		return f.application, nil
+	}
+	p, err := f.app.loadConfig(f.File)
+	if err != nil {
+		return nil, fmt.Errorf("--command-config: %w", err)
+	}
+	return p, nil
 }
 
 // groupSetting matches the settings with the consumer group of Kafka's clients, Streams, Spring, Quarkus and .env.

@@ -21,7 +21,6 @@ import (
 	"github.com/kscope/kscope/client/sasl"
 	"github.com/kscope/kscope/internal/node/address"
 	"github.com/kscope/kscope/internal/node/msk"
-	"github.com/kscope/kscope/internal/prose"
 	"github.com/kscope/kscope/internal/textfile"
 	"github.com/kscope/kscope/message"
 )
@@ -50,13 +49,14 @@ type ConnectFlags struct {
 	// Group is the consumer group in the file of --command-config, or "". Config sets it.
 	Group string
 
-	fallback    *NamedCluster // whose addresses are used with File, which can lack security settings
-	fallbackTLS bool          // that cluster has TLS
-	named       string        // the addresses of Name
-	files       []string      // each value of --command-config
-	target      string        // the addresses on the command line, or ""
-	repeated    []string      // the flags that suggested commands repeat
-	javaFile    string        // the settings for Kafka's tools, or "" if they need none
+	application *javaconf.Properties // the file of --command-config, unless it is that of a named cluster
+	fallback    *NamedCluster        // whose addresses are used with File, which can lack security settings
+	fallbackTLS bool                 // that cluster has TLS
+	named       string               // the addresses of Name
+	files       []string             // each value of --command-config
+	target      string               // the addresses on the command line, or ""
+	repeated    []string             // the flags that suggested commands repeat
+	javaFile    string               // the settings for Kafka's tools, or "" if they need none
 
 	tls       bool
 	plaintext bool
@@ -245,27 +245,13 @@ func (f *ConnectFlags) Reload(ctx context.Context, first client.Config) (client.
 	return again.Config(ctx)
 }
 
-// noteIgnored reports the settings of the file that have no effect. Those that are not about
-// connections share one note.
+// noteIgnored reports the settings of the file that are about connections, but have no effect.
 func (f *ConnectFlags) noteIgnored(ignored []*javaconf.Error) {
-	const most = 8
-	var unrelated []string
 	for _, e := range ignored {
-		switch {
-		case (f.Name != "" || f.cmd.Flags().Lookup("registry") != nil) && javaconf.IsForRegistry(e.Key):
-		case f.TakesLogs && f.Group != "" && groupSetting().MatchString(e.Key):
-		case errors.Is(e, javaconf.ErrUnrelated):
-			unrelated = append(unrelated, cmp.Or(e.Key, strings.TrimPrefix(e.Where, f.File+": ")))
-		default:
+		isForRegistry := (f.Name != "" || f.cmd.Flags().Lookup("registry") != nil) && javaconf.IsForRegistry(e.Key)
+		if !isForRegistry && !errors.Is(e, javaconf.ErrUnrelated) {
 			f.app.Note("%v", e)
 		}
-	}
-	n := len(unrelated)
-	if n > most {
-		unrelated = append(unrelated[:most], fmt.Sprintf("%d more", n-most))
-	}
-	if n > 0 {
-		f.app.Note("%s: %s no effect on kscope: %s", f.File, prose.CountOf(n, "config has", "configs have"), prose.List(unrelated))
 	}
 }
 

@@ -139,7 +139,8 @@ func (s *server) addTrafficTools(to *mcp.Server) {
 		})
 	add(s, to, "find_records", "Find records in a capture, with who produced, fetched and committed each, or in a log directory or a topic of the cluster. "+
 		"Use it for a record that is missing, or a poison pill that blocks a consumer group.", findRecords)
-	add(s, to, "check_cluster", "Find problems of the running cluster, and the consumer lag of its groups. Use it when consumers are stuck or behind. It needs --cluster.",
+	add(s, to, "check_cluster", "Find problems of the running cluster, and the consumer lag of its groups. Use it when consumers are stuck or behind. "+
+		"With a group or topic, the last item has facts about it, for causes that no rule knows. It needs --cluster.",
 		func(c *call, a struct {
 			Group   string `json:"group,omitempty" jsonschema:"check only this group"`
 			Topic   string `json:"topic,omitempty" jsonschema:"check only this topic"`
@@ -148,6 +149,7 @@ func (s *server) addTrafficTools(to *mcp.Server) {
 		}) {
 			c.command, c.skip = "doctor", a.Skip
 			c.set("output", "json", "group", a.Group, "topic", a.Topic, "for", fmt.Sprint(cmp.Or(a.Seconds, 10)), "command-config", c.config)
+			c.set("explain", "true")
 			c.connect()
 		})
 }

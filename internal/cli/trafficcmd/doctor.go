@@ -61,7 +61,7 @@ file or a server.properties, doctor says whether the brokers will start, and who
 can reach them.
 
 --group and --topic say that something is wrong there. Findings that can explain
-it come first; if there are none, doctor says what it has ruled out. So does the
+it come first, after some facts about these groups and topics. So does the
 group.id in --command-config, which hides no other finding.
 
 --watch goes on until it is stopped, and prints a line when an incident begins,
@@ -202,7 +202,7 @@ func (a *app) check(ctx context.Context, p *pipeline, flags *doctorFlags) error 
 		return err
 	}
 	unsaved := flags.save(p)
-	if err := p.open(); err != nil {
+	if err := cmp.Or(flags.addSettings(report), p.open()); err != nil {
 		return err
 	}
 	s, err := p.read(ctx)
@@ -219,7 +219,7 @@ func (a *app) check(ctx context.Context, p *pipeline, flags *doctorFlags) error 
 	}
 	err = p.conclude(s, flags.output, false)
 	if flags.output == "json" {
-		err = cmp.Or(inventory.WriteLagJSON(a.Out, report.Groups()), a.writeHistoryJSON(report), err)
+		err = cmp.Or(inventory.WriteLagJSON(a.Out, report.Groups()), a.writeHistoryJSON(report), a.writeFactsJSON(report), err)
 	}
 	return flags.gate.judge(p, cmp.Or(unsaved(), err))
 }

@@ -91,7 +91,7 @@ func (a *app) gatherLogs(files []string, flags *doctorFlags) error {
 	if err != nil {
 		return err
 	}
-	flags.gate.logs = &report.Logs{Files: files, Lines: r.Lines, Findings: r.Findings()}
+	flags.gate.logs = &report.Logs{Files: files, Lines: r.Lines, Last: r.Last, Findings: r.Findings()}
 	return nil
 }
 

@@ -40,16 +40,20 @@ func (p *pipeline) printShort(to *term.Screen) (err error) {
 		}
 	}
 	err = cmp.Or(err, printEncrypted(to, out, p.report.Encrypted()))
+	hasFacts := p.printFacts(out)
 	urgent, notices := finding.Urgent(all)
 	hasReminder := out.Short(urgent)
-	out.Lines(hasReminder || hasTable && urgent == nil, report.Sentences(v.Limits)...)
+	out.Lines(hasReminder || hasTable && urgent == nil && !hasFacts, report.Sentences(v.Limits)...)
 	out.Lines(true, p.verdictLine(&v, all))
 	in := v.Inquest
 	if in != nil && in.Silence != "" {
 		out.Lines(true, in.Silence+".")
 	}
 	out.Lines(true, p.moreLine(notices, urgent != nil))
-	if in != nil && in.Silence == "" {
+	if in != nil && in.IsSymptom {
+		out.Lines(true, in.Title+".")
+	}
+	if in != nil && (in.Silence == "" || in.IsSymptom) {
 		out.Next(in.Command)
 	}
 	return cmp.Or(err, out.Flush())
@@ -58,8 +62,8 @@ func (p *pipeline) printShort(to *term.Screen) (err error) {
 // verdictLine returns the answer, with the source and the time that it is about.
 func (p *pipeline) verdictLine(v *report.Verdict, all []finding.Finding) string {
 	text := cmp.Or(finding.OverviewOf(all).Verdict(), v.Text) + "."
-	if v.Answer == finding.HasProblem && v.Inquest != nil { // the findings are about others
-		text += " " + v.Inquest.Title + "."
+	if in := v.Inquest; v.Answer == finding.HasProblem && in != nil && !in.IsSymptom { // the findings are about others
+		text += " " + in.Title + "."
 	}
 	period := p.report.Period()
 	switch {
@@ -100,8 +104,13 @@ func (p *pipeline) printLong(to *term.Screen) error {
 		out.Overview(overview)
 		printInquest(out, v.Inquest)
 	} else {
-		printInquest(out, v.Inquest) // the findings are about others
-		out.Overview(overview)
+		if in := v.Inquest; in != nil && in.IsSymptom {
+			out.Overview(overview)
+			printInquest(out, in)
+		} else {
+			printInquest(out, in) // the findings are about others
+			out.Overview(overview)
+		}
 		if gaps := p.report.Coverage().Gaps; len(gaps) > 0 {
 			out.Paragraph("Not everything was checked.", report.Sentences(gaps)...)
 		}
@@ -109,6 +118,7 @@ func (p *pipeline) printLong(to *term.Screen) error {
 			out.Paragraph(text + ".")
 		}
 	}
+	p.printFacts(out)
 	err := printEncrypted(to, out, p.report.Encrypted())
 	if p.report.IsAsked() {
 		err = cmp.Or(err, out.Flush(), lagtable.WriteAll(to, p.report, p.namesGroups), lagtable.WritePast(to, p.report))

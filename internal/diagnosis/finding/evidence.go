@@ -41,6 +41,20 @@ func (e Evidence) With(rank Rank, sentence string) Evidence {
 	return append(slices.Clip(e), Fact{Phrase: Plain(sentence), Rank: rank})
 }
 
+// WithFirst returns a copy that begins with a decisive sentence. The short form keeps the sentences that it had.
+func (e Evidence) WithFirst(sentence string) Evidence {
+	all := slices.Concat(Evidence{{Phrase: Plain(sentence), Rank: Decisive}}, e)
+	if e.short(Decisive) != nil {
+		return all
+	}
+	for i := range all {
+		if all[i].Rank == Supporting {
+			all[i].Rank = Decisive
+		}
+	}
+	return all
+}
+
 // Texts returns all sentences.
 func (e Evidence) Texts() []string { return lists.Each(e, Fact.String) }
 

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"iter"
 	"slices"
@@ -221,6 +222,16 @@ func (p *Printer) Lines(isJoined bool, all ...string) {
 	}
 	for _, words := range all {
 		p.write("", view.Plain, 0, text{words: words})
+	}
+}
+
+// List writes a title with some lines, each after its label.
+func (p *Printer) List(title string, all []Line) {
+	const width = labelWidth + indent // "Member" is longer than the labels of a Block
+	p.Lines(false, title)
+	b := Block{Lines: all}
+	for i, l := range all {
+		p.write(fmt.Sprintf("  %-*s", width-indent, b.Heading(i)), view.Aside, width, text{words: l.Text})
 	}
 }
 

@@ -69,3 +69,12 @@ func (f *item) topics() []string {
 	about := finding.Finding{Subject: f.Subject, Extent: f.extent()}
 	return about.Topics()
 }
+
+// IsSymptom reports whether an incident goes on, and only shows that a group does not work well.
+func IsSymptom(in *finding.Incident) bool {
+	isBare := slices.Contains(bareStops, in.Rule) || slices.Contains(bareDelays, in.Rule)
+	hasCause := in.NamesCause || in.Because != "" || slices.ContainsFunc(in.Causes, func(f finding.Finding) bool {
+		return !slices.Contains(bareStops, f.Rule) && !slices.Contains(bareDelays, f.Rule)
+	})
+	return isBare && !hasCause && in.Triage.State != finding.Over
+}

@@ -396,6 +396,7 @@ func (l *Log) endEntry() {
 		return
 	}
 	l.report.Entries++
+	l.recent.add(e.head)
 	if e.from != nil {
 		l.libraries[e.from.symptom.From]++
 	}

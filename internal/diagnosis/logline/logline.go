@@ -40,6 +40,7 @@ type Log struct {
 	libraries map[cause.Library]int
 	platforms []cause.Platform // that any line suggests
 	report    Report
+	recent    recent
 
 	lower   []byte
 	hits    []hit

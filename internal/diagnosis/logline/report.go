@@ -17,9 +17,10 @@ import (
 type Report struct {
 	Problems []Problem // what ended a process first, causes before their effects, and those that last before those that are over
 	Lines    int
-	Entries  int // lines with their stack traces
-	Notable  int // entries with an exception, or without a level below WARN
-	Routine  int // entries that were left out because they are part of normal operation
+	Last     []string // the result of Log.Last, if the caller has added it
+	Entries  int      // lines with their stack traces
+	Notable  int      // entries with an exception, or without a level below WARN
+	Routine  int      // entries that were left out because they are part of normal operation
 	// Unexplained counts the errors and exceptions that are not among the problems.
 	Unexplained int
 	Unknown     []Unknown // the different ones among them, up to MaxUnknown

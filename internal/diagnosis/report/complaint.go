@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
+	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -18,13 +19,15 @@ import (
 	"github.com/kscope/kscope/internal/traffic"
 )
 
-// Inquest is what a check of a cluster has established about a complaint that it cannot explain.
+// Inquest is what a check of a cluster has established about a complaint whose cause it has not found.
 // Its sentences have no full stops.
 type Inquest struct {
 	Title   string
 	Silence string   // a sentence about topics without new records, or ""; Lines has it too
-	Lines   []string // what was ruled out, what has changed, and what Command adds
+	Lines   []string // what was ruled out, and what Command adds
 	Command string   // gets the missing evidence
+	// IsSymptom reports that warnings show the problem, but not why it has happened.
+	IsSymptom bool
 }
 
 func (r *Report) namedGroups() []string {
@@ -150,8 +153,10 @@ func accusedIn(q *check.Pass, groups []Group) *accused {
 // inquest returns Verdict.Inquest.
 func (r *Report) inquest(all []finding.Finding, groups []Group) *Inquest {
 	q := r.inquire()
-	isSettled := func(f finding.Finding) bool { return f.Explains && f.Severity > finding.Notice || f.IsAccepted() }
-	if !q.Asked || r.watch != nil || slices.ContainsFunc(all, isSettled) {
+	answers := lists.Where(finding.Incidents(all), func(in finding.Incident) bool { return in.Explains && in.Severity > finding.Notice })
+	isSettled := slices.ContainsFunc(answers, func(in finding.Incident) bool { return !incident.IsSymptom(&in) })
+	isSettled = isSettled || slices.ContainsFunc(all, func(f finding.Finding) bool { return f.IsAccepted() })
+	if !q.Asked || r.watch != nil || isSettled {
 		return nil
 	}
 	a := accusedIn(q, groups)
@@ -159,13 +164,15 @@ func (r *Report) inquest(all []finding.Finding, groups []Group) *Inquest {
 		return nil // nothing was named, or the verdict says that it is missing
 	}
 	in := &Inquest{Title: "No error or warning explains a problem of " + r.complaintText()}
+	if answers != nil {
+		in.Title, in.IsSymptom = "That is only a symptom; its cause is not known", true
+	}
 	if phrases := a.ruledOut(all); phrases != nil {
 		in.Lines = append(in.Lines, "Ruled out: "+strings.Join(phrases, "; "))
 	}
 	for _, text := range a.silences() {
 		in.Lines, in.Silence = append(in.Lines, text), text
 	}
-	in.Lines = append(in.Lines, a.changes())
 	lacking, command := r.nextStep(a)
 	in.Lines, in.Command = append(in.Lines, lacking), command
 	return in
@@ -201,25 +208,6 @@ func (a *accused) silences() []string {
 		return nil
 	}
 	return []string{"No producer wrote to " + words.Some(lists.Each(topics, words.Quoted)) + " during the check"}
-}
-
-// changes returns a sentence with the last changes of the groups, their topics and the cluster.
-func (a *accused) changes() string {
-	all := lists.Where(signs.Changes.Of(a.q), func(c signs.Change) bool { return a.has(c.Group, c.Topic) })
-	for _, view := range a.groups {
-		g := a.q.Group(view.Name)
-		isListed := slices.ContainsFunc(all, func(c signs.Change) bool { return c.Group == view.Name })
-		if at, ok := g.LastChange(); ok && !isListed {
-			all = append(all, signs.Change{Seen: model.Seen{At: at}, Text: "the members of " + words.GroupName(g) + " changed"})
-		}
-	}
-	if len(all) == 0 {
-		return "No change of members, leaders or partitions was seen"
-	}
-	slices.SortStableFunc(all, func(x, y signs.Change) int { return x.At.Compare(y.At) })
-	return "Changed: " + strings.Join(lists.Each(all[max(len(all)-signs.MostChanges, 0):], func(c signs.Change) string {
-		return "at " + words.ClockBefore(c.At.Local(), a.q.Now.Local()) + ", " + c.Text
-	}), "; ")
 }
 
 // nextStep returns a sentence about the evidence that is missing, and one command that gets all of it.

@@ -13,6 +13,7 @@ import (
 type Logs struct {
 	Files    []string
 	Lines    int
+	Last     []string          // of these
 	Findings []finding.Finding // each cause with its effects
 }
 

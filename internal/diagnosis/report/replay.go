@@ -178,8 +178,8 @@ func (r *Report) addUnknownLags(v *History) {
 
 // forReplay returns an empty Report with the rules that a history has the facts for.
 func (r *Report) forReplay() *Report {
-	facts := check.InHistory &^ check.Checks // the present has the gaps
-	o := Of(lists.Where(r.rules, func(x *check.Rule) bool { return facts.Suffice(x.Needs, x.OrNeeds) }), r.causes, r.codec, r.release)
+	known := check.InHistory &^ check.Checks // the present has the gaps
+	o := Of(lists.Where(r.rules, func(x *check.Rule) bool { return known.Suffice(x.Needs, x.OrNeeds) }), r.causes, r.codec, r.release)
 	o.Adapt(r.provided)
 	o.present, o.MaxLag = r.cluster, r.MaxLag
 	o.isReplay = true

@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/facts"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -65,6 +66,7 @@ type Report struct {
 	encrypted      encrypted         // empty in the other parts
 	otherTLS       int64             // see ExcuseTLS
 	logs           *Logs             // nil unless the user has given some
+	settings       []facts.Setting   // of the application, if the user has given them
 	summary        traffic.Summary
 	focus          focus // empty in the other parts
 	forgot         time.Time
@@ -254,6 +256,7 @@ func (r *Report) current() *result {
 		} else {
 			v.findings = incident.Together(v.findings, r.causes)
 		}
+		r.addSettings(v.findings)
 		r.result = r.focused(r.withLogs(v))
 	}
 	return r.result

@@ -29,7 +29,7 @@ type Verdict struct {
 	Notes []string
 	// Limits are the few of these that a reader of the short form has to know.
 	Limits []string
-	// Inquest is nil unless the user has a complaint that no error or warning explains.
+	// Inquest is nil unless the user has a complaint whose cause no error or warning has.
 	Inquest *Inquest
 }
 

@@ -85,7 +85,11 @@ func shapeOf(batches []*write, all []*entry) (s traffic.Shape) {
 	s.BatchBytes = slices.Sorted(slices.Values(lists.Each(batches, size)))[len(batches)/2]
 	s.RecordBytes = lists.Total(batches, size) / lists.Total(batches, func(b *write) int64 { return int64(max(b.Count, 1)) })
 	s.Keyless = 2*len(lists.Where(all, func(e *entry) bool { return e.isKeyless })) > len(all)
-	if last := batches[len(batches)-1]; last.Transactional {
+	last := batches[len(batches)-1]
+	if last.Codec != 0 {
+		s.Codec = last.Codec.String()
+	}
+	if last.Transactional {
 		s.Transactional, s.Producer = true, last.ProducerID
 	}
 	return s

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/facts"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
@@ -61,6 +62,11 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 	if in := v.Inquest; in != nil {
 		p.Notes = slices.Concat(p.Notes, []string{in.Title}, in.Lines)
 		p.Notes[len(p.Notes)-1] += ": " + in.Command
+	}
+	for _, f := range r.Sheet().Facts {
+		if f.Kind != facts.Log { // a page is shared, and a line can quote records
+			p.Notes = append(p.Notes, f.Text)
+		}
 	}
 	if p.Alarm != "" {
 		p.Verdict = ""

@@ -94,6 +94,7 @@ func findNoCommits(q *check.Pass) {
 		if s := stoppedFlow(q, g); s != nil {
 			f.Is(caseForLong)
 			f.Say("Its members cannot read the records, are stuck at the first ones, or store their offsets elsewhere")
+			f.Remedy = "Check that the application commits or acknowledges its records, and that it gets any."
 			attach(f, s)
 		} else if signs.IsWithinInterval(q, all[0], v.Span()) {
 			awaitCommit(q, f, g)

@@ -1,0 +1,103 @@
+package facts
+
+import (
+	_ "embed"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lazy"
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// Setting is a config in the file of an application, as it is written there.
+type Setting struct{ Name, Value string }
+
+//go:embed settings.txt
+var settingsText string
+
+// known is a config of clients in settings.txt.
+type known struct {
+	name     string
+	defaults []string
+	rules    []string // whose findings it bears on
+}
+
+var knownSettings = lazy.Value(func() (all []known) {
+	for line := range strings.Lines(settingsText) {
+		line, _, _ = strings.Cut(line, "#")
+		if cells := strings.Split(line, "|"); len(cells) == 3 {
+			all = append(all, known{strings.TrimSpace(cells[0]), strings.Fields(cells[1]), strings.Fields(cells[2])})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b known) int { return len(b.name) - len(a.name) })
+	return all
+})
+
+// lookUp returns the config that a name means in any framework, which can add a prefix and spell it differently.
+func (s Setting) lookUp() (k known, ok bool) {
+	dotted := "." + strings.NewReplacer("-", ".", "_", ".", "[", ".", "]", "").Replace(strings.ToLower(s.Name))
+	i := slices.IndexFunc(knownSettings(), func(k known) bool {
+		prefix, ok := strings.CutSuffix(dotted, "."+k.name)
+		return ok && (prefix == "" || clientPrefix().MatchString(prefix))
+	})
+	if i < 0 {
+		return k, false
+	}
+	return knownSettings()[i], true
+}
+
+var (
+	clientPrefix = lazy.Compile(`kafka|messaging|^\.(consumer|producer)$`)
+	// plainValue matches numbers, keywords and the names of classes. Any other value can be a secret.
+	plainValue = lazy.Compile(`^[\w.,*$ -]{1,200}$`)
+)
+
+// isChosen reports whether a setting is a known config of clients with another value than its default.
+func (s Setting) isChosen() bool {
+	k, ok := s.lookUp()
+	isDefault := slices.ContainsFunc(k.defaults, func(value string) bool { return strings.EqualFold(value, s.Value) })
+	return ok && !isDefault && plainValue().MatchString(s.Value)
+}
+
+// String returns the name and the value, without the prefix of Spring.
+func (s Setting) String() string { return strings.TrimPrefix(s.Name, "spring.kafka.") + "=" + s.Value }
+
+// Bearing returns those of some settings that differ from their defaults, and can cause the findings of a rule.
+func Bearing(all []Setting, rule string) []Setting {
+	return lists.Where(all, func(s Setting) bool {
+		k, _ := s.lookUp()
+		return s.isChosen() && slices.Contains(k.rules, rule)
+	})
+}
+
+// addSettings adds the configs of the application that differ from the defaults.
+func (t *sheet) addSettings() {
+	if chosen := lists.Where(t.Settings, Setting.isChosen); chosen != nil {
+		t.add(Config, Chosen, "The application sets %s", strings.Join(lists.Each(chosen, Setting.String), ", "))
+	}
+}
+
+// addTopicConfigs adds those that differ from the defaults of Kafka.
+func (t *sheet) addTopicConfigs() {
+	text := func(all []model.Setting) string {
+		return strings.Join(lists.Each(all, func(s model.Setting) string { return s.Name + "=" + s.Value }), ", ")
+	}
+	isOwn := func(s model.Setting) bool { return s.Source == model.FromTopic }
+	var inherited []model.Setting
+	for _, name := range t.Topics {
+		changed := t.q.TopicNamed(name).Settings.Changed()
+		if own := lists.Where(changed, isOwn); own != nil {
+			t.add(Config, Chosen, "%s has %s", words.Name(name), text(own))
+		}
+		for _, s := range changed {
+			if !isOwn(s) && !slices.Contains(inherited, s) {
+				inherited = append(inherited, s)
+			}
+		}
+	}
+	if inherited != nil {
+		t.add(Config, Shared, "The brokers give topics %s", text(inherited))
+	}
+}

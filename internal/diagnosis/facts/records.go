@@ -1,0 +1,89 @@
+package facts
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/model"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/diagnosis/words"
+	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/prose"
+	"github.com/kscope/kscope/internal/row"
+	"github.com/kscope/kscope/internal/traffic"
+)
+
+// addRecords adds the oldest unread record of each group, and what the newest records of each topic are like.
+func (t *sheet) addRecords() {
+	for _, g := range t.Groups {
+		t.addUnread(g)
+	}
+	for _, name := range t.Topics {
+		t.addNewest(signs.TailOf(t.q, name))
+	}
+}
+
+func (t *sheet) addUnread(g *model.Group) {
+	isDated := func(u *model.Cursor) bool { return u.Backlog() != nil && !u.Backlog().Written.IsZero() }
+	var all []*model.Cursor
+	for _, s := range signs.StandingsOf(t.q, g) {
+		all = append(all, lists.Where(s.Concerned(), isDated)...)
+	}
+	if all == nil {
+		return
+	}
+	u := slices.MinFunc(all, func(a, b *model.Cursor) int { return a.Backlog().Written.Compare(b.Backlog().Written) })
+	text := "The first unread one is " + signs.Record{Place: u.Partition.Place, Offset: u.NextOffset()}.Address()
+	if len(t.Groups) > 1 {
+		text = words.Name(g.Name) + ": " + text
+	}
+	text += ", from " + t.clock(u.Backlog().Written)
+	if s := signs.SampleOf(u); s != nil {
+		text += ", with " + row.SizeText(int64(s.Size))
+	}
+	t.add(Record, Ordinary, "%s", text)
+}
+
+func (t *sheet) addNewest(tail *traffic.Tail) {
+	if len(tail.Formats) == 0 {
+		return
+	}
+	formats := slices.SortedStableFunc(slices.Values(tail.Formats), func(a, b traffic.TailFormat) int {
+		return cmp.Compare(b.Pace.Records, a.Pace.Records)
+	})
+	traits := []string{prose.List(lists.Each(formats, func(f traffic.TailFormat) string { return signs.FormatText(f.Format) }))}
+	for _, x := range []struct {
+		holds bool
+		text  string
+	}{
+		{tail.Shape.Keyless, "without keys"},
+		{tail.Shape.Codec != "", "compressed with " + tail.Shape.Codec},
+		{tail.Shape.Transactional, "in transactions"},
+		{tail.EventTimes, "with the times of events"},
+	} {
+		if x.holds {
+			traits = append(traits, x.text)
+		}
+	}
+	text := "The newest in " + words.Name(tail.Topic) + " are " + strings.Join(traits, ", ")
+	if last := tail.Pace.Last; !last.IsZero() && !tail.EventTimes {
+		text += "; the last is from " + t.clock(last)
+	}
+	t.add(Record, weightIf(len(formats) > 1, Odd), "%s", text)
+}
+
+// addLog adds the last lines that name a group or a topic, or else the very last one.
+func (t *sheet) addLog() {
+	const most = 2
+	names := append(lists.Each(t.Groups, func(g *model.Group) string { return g.Name }), t.Topics...)
+	lines := lists.Where(t.Log, func(line string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(line, name) })
+	})
+	if lines == nil {
+		lines = t.Log[max(len(t.Log)-1, 0):]
+	}
+	for _, line := range lines[max(len(lines)-most, 0):] {
+		t.add(Log, Ordinary, "%s", line)
+	}
+}
