@@ -1,2 +1,2 @@
-// Package setup compares the check of server.properties with Kafka's own validation.
+// Package setup compares the checks of server.properties and Compose files with Kafka's own validation, format and start.
 package setup

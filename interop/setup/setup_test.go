@@ -1,9 +1,11 @@
 package setup_test
 
 import (
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -44,6 +46,11 @@ var valid = []configs{
 		"controller.listener.names": "CONTROLLER", "listeners": "CONTROLLER://:9093",
 	},
 	{"broker.id": "0", "zookeeper.connect": "localhost:2181", "listeners": "PLAINTEXT://:9092,SSL://:9094"},
+	{
+		"process.roles": "broker,controller", "node.id": "1", voters: "1@localhost:9093", "controller.listener.names": "CONTROLLER",
+		"listeners": "PLAINTEXT://:9092,CONTROLLER://0.0.0.0:9093", "advertised.listeners": "PLAINTEXT://a:9092,CONTROLLER://a:9093",
+		"offsets.topic.replication.factor": "1", "auto.create.topics.enable": "true",
+	},
 }
 
 var words = []string{
@@ -78,39 +85,48 @@ func change(r *rand.Rand, c configs) {
 	}
 }
 
-// mistakeIn returns the finding that says that a file does not start, or nil.
-func mistakeIn(t *testing.T, c configs, release int) *finding.Finding {
-	r, err := setup.Check([]byte(c.text()), setup.Options{Release: release})
+// releases are the minor ones since 3.2. A first patch is there if it differs.
+var releases = []string{"3.2.3", "3.3.2", "3.4.1", "3.5.2", "3.6.2", "3.7.2", "3.8.1", "3.9.0", "3.9.1", "4.0.0", "4.1.0", "4.2.0", "4.3.0", lab.Newest}
+
+// check returns the result for a file of a release.
+func check(t *testing.T, text, release string) *setup.Result {
+	t.Helper()
+	var major, minor, patch int
+	if _, err := fmt.Sscanf(release, "%d.%d.%d", &major, &minor, &patch); err != nil {
+		t.Fatal(err)
+	}
+	r, err := setup.Check([]byte(text), setup.Options{Release: 100*major + minor, IsFirstPatch: patch == 0})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Nodes[0].Starts != finding.HasProblem {
-		return nil
-	}
-	return &r.Findings[0]
+	return r
 }
 
-// repaired returns a file after following the advice until there is none, or nil if that does not end.
-func repaired(t *testing.T, c configs, release int) configs {
+var (
+	removal = regexp.MustCompile(`Remove (\S+)\.`)
+	// forUser matches the advice for a value that the file does not show.
+	forUser = regexp.MustCompile(`\b(Set|Correct|Write) `)
+)
+
+// repaired returns configs or variables after following the advice of one run. separator precedes a value.
+func repaired(c configs, r *setup.Result, separator string) configs {
 	c = maps.Clone(c)
-	for range 10 {
-		f := mistakeIn(t, c, release)
-		if f == nil {
-			return c
-		}
-		if _, key, ok := strings.Cut(f.Remedy, "Remove "); ok {
-			delete(c, strings.TrimSuffix(key, "."))
+	for _, f := range r.Findings {
+		for _, m := range removal.FindAllStringSubmatch(f.Remedy, -1) {
+			delete(c, m[1])
 		}
 		for _, line := range f.Writes {
-			key, value, _ := strings.Cut(line, "=")
-			c[key] = value
+			if key, value, ok := strings.Cut(line, separator); ok && f.Severity > finding.Notice {
+				c[key] = value
+			}
 		}
 	}
-	return nil
+	return c
 }
 
-// refusals returns why Kafka refuses each file, or "ok".
-func refusals(t *testing.T, release string, files []configs) []string {
+// ask returns the result of Kafka for each file after the step "validate", "format" or "start": "ok", or why it failed.
+func ask(t *testing.T, release, step string, files []configs) []string {
+	t.Helper()
 	jars, err := lab.Fetch(t.Context(), lab.Kafka(release))
 	tool.Require(t, err)
 	java, err := tool.Path("java")
@@ -119,51 +135,70 @@ func refusals(t *testing.T, release string, files []configs) []string {
 	for _, c := range files {
 		in.WriteString(strings.ReplaceAll(c.text(), "\n", "|") + "\n")
 	}
-	cmd := exec.CommandContext(t.Context(), java, "-Xmx200m", "-XX:TieredStopAtLevel=1", "-cp", jars.Classpath, "testdata/Validate.java")
-	cmd.Stdin = strings.NewReader(in.String())
+	cmd := exec.CommandContext(t.Context(), java, "-Xmx500m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", jars.Classpath,
+		"testdata/Validate.java", step, t.TempDir())
+	var stderr strings.Builder
+	cmd.Stdin, cmd.Stderr = strings.NewReader(in.String()), &stderr
 	out, err := cmd.Output()
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 	if err != nil || len(lines) != len(files) {
-		t.Fatalf("%d results for %d files: %v", len(lines), len(files), err)
+		t.Fatalf("%d results for %d files: %v\n%s", len(lines), len(files), err, stderr.String())
 	}
 	return lines
 }
 
+// passesByAccident reports whether a file has a mistake that the validation overlooks. It does not read the address of
+// ZooKeeper, and only counts the listeners of a controller.
+func passesByAccident(c configs) bool {
+	address, ok := c["zookeeper.connect"]
+	isInvalid := address == "" || strings.ContainsAny(address, `"#`)
+	isRepeated := strings.Contains(c["controller.listener.names"], "CONTROLLER,CONTROLLER")
+	return ok && isInvalid || isRepeated && c["process.roles"] == "controller"
+}
+
 func TestAgreesWithKafka(t *testing.T) {
-	const count, leastPercent = 1500, 97
-	for release, number := range map[string]int{"3.9.1": 309, "4.4.0": 404} {
+	for i, release := range releases {
 		t.Run(release, func(t *testing.T) {
-			r := rand.New(rand.NewPCG(1, uint64(number)))
-			var files, repairs []configs
-			for range count {
-				c := maps.Clone(valid[r.IntN(len(valid))])
-				for range 1 + r.IntN(2) {
-					change(r, c)
-				}
-				files, repairs = append(files, c), append(repairs, repaired(t, c, number))
-			}
-			results := refusals(t, release, slices.Concat(files, repairs))
-			refused, found, solved := 0, 0, 0
-			for i, c := range files {
-				f := mistakeIn(t, c, number)
-				switch {
-				case results[i] == "ok" && f != nil:
-					t.Errorf("false alarm: %s\n%s", f.Text, c.text())
-				case results[i] == "ok":
-				case f == nil:
-					refused++
-					t.Logf("missed: %s\n%s", results[i], c.text())
-				case results[count+i] != "ok":
-					refused, found = refused+1, found+1
-					t.Logf("not repaired: %s\n%s", results[count+i], c.text())
-				default:
-					refused, found, solved = refused+1, found+1, solved+1
-				}
-			}
-			t.Logf("Kafka refuses %d of %d files; kscope finds %d, and its lines repair %d", refused, count, found, solved)
-			if refused < count/3 || refused > count*9/10 || 100*solved < leastPercent*refused {
-				t.Errorf("less than %d %% are found and repaired, or the files are too alike", leastPercent)
-			}
+			lab.FurtherIfOld(t, release)
+			compareValidation(t, release, rand.New(rand.NewPCG(1, uint64(i))))
 		})
+	}
+}
+
+func compareValidation(t *testing.T, release string, r *rand.Rand) {
+	const count, leastPercent = 1500, 97
+	var files, repairs []configs
+	var checked []*setup.Result
+	for range count {
+		c := maps.Clone(valid[r.IntN(len(valid))])
+		for range 1 + r.IntN(2) {
+			change(r, c)
+		}
+		result := check(t, c.text(), release)
+		files, checked, repairs = append(files, c), append(checked, result), append(repairs, repaired(c, result, "="))
+	}
+	results := ask(t, release, "validate", slices.Concat(files, repairs))
+	refused, found, solved, left := 0, 0, 0, 0
+	for i, c := range files {
+		switch isFound := checked[i].Nodes[0].Starts == finding.HasProblem; {
+		case results[i] == "ok" && isFound && passesByAccident(c):
+		case results[i] == "ok" && isFound:
+			t.Errorf("false alarm: %s\n%s", checked[i].Findings[0].Text, c.text())
+		case results[i] == "ok":
+		case !isFound:
+			refused++
+			t.Logf("missed: %s\n%s", results[i], c.text())
+		case results[count+i] != "ok" && forUser.MatchString(checked[i].Findings[0].Remedy):
+			refused, found, left = refused+1, found+1, left+1
+		case results[count+i] != "ok":
+			refused, found = refused+1, found+1
+			t.Logf("not repaired: %s\n%s%s", results[count+i], c.text(), checked[i].Findings[0].Remedy)
+		default:
+			refused, found, solved = refused+1, found+1, solved+1
+		}
+	}
+	t.Logf("Kafka refuses %d of %d files; kscope finds %d, repairs %d, and asks for a value in %d", refused, count, found, solved, left)
+	if refused < count/3 || refused > count*9/10 || 100*solved < leastPercent*(refused-left) || left > refused/10 {
+		t.Errorf("less than %d %% are found and repaired, or the files are too alike", leastPercent)
 	}
 }

@@ -2,7 +2,9 @@ package decodecmd
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -39,13 +41,20 @@ func (a *app) explainSetup(args []string, f Form) (isSetup bool, err error) {
 func (a *app) checkSetup(name string, text []byte, f Form) error {
 	var o setup.Options
 	o.Env, _ = textfile.Read(filepath.Join(filepath.Dir(name), ".env")) // Compose does not need it either
+	override, err := readOverride(name, &o)
+	if err != nil {
+		return err
+	}
 	var major, minor int
 	if _, err := fmt.Sscanf(a.Release, "%d.%d", &major, &minor); err == nil {
-		o.Release = 100*major + minor
+		o.Release, o.IsFirstPatch = 100*major+minor, a.Release == fmt.Sprintf("%d.%d.0", major, minor)
 	}
 	r, err := setup.Check(text, o)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
+	}
+	if override != "" {
+		a.Note("%s is the override file, which Compose merges by default", override)
 	}
 	switch {
 	case f.Output == "json":
@@ -61,6 +70,17 @@ func (a *app) checkSetup(name string, text []byte, f Form) error {
 	return err
 }
 
+// readOverride reads the file that Compose merges into another one by default, and returns its name, or "".
+func readOverride(name string, o *setup.Options) (override string, err error) {
+	for _, base := range setup.OverrideNames(filepath.Base(name)) {
+		override = filepath.Join(filepath.Dir(name), base)
+		if o.Override, err = textfile.Read(override); !errors.Is(err, fs.ErrNotExist) {
+			return override, err
+		}
+	}
+	return "", nil
+}
+
 func (a *app) writeSetupJSON(r *setup.Result) error {
 	if err := finding.WriteJSON(a.Out, r.Findings); err != nil {
 		return err
@@ -72,14 +92,15 @@ func (a *app) writeSetupJSON(r *setup.Result) error {
 
 // setupTables returns the rows of the nodes and those of the routes, each after their titles.
 func setupTables(r *setup.Result) (nodes, routes [][]string) {
-	starts := map[finding.Answer]string{finding.Fine: "yes", finding.HasProblem: "no", finding.Unknown: "not known"}
-	nodes = [][]string{{"NODE", "STARTS", "ADVERTISES"}}
+	works := map[finding.Answer]string{finding.Fine: "yes", finding.HasProblem: "no", finding.Unknown: "not known"}
+	verdicts := map[finding.Answer]string{finding.Fine: "no mistake found", finding.HasProblem: "will not start", finding.Unknown: "not known"}
+	nodes = [][]string{{"NODE", "RESULT", "ADVERTISES"}}
 	for _, n := range r.Nodes {
-		nodes = append(nodes, lists.Each([]string{cmp.Or(n.Service, "this one"), starts[n.Starts], strings.Join(n.Advertised, ",")}, term.OneLine))
+		nodes = append(nodes, lists.Each([]string{cmp.Or(n.Service, "this one"), verdicts[n.Starts], strings.Join(n.Advertised, ",")}, term.OneLine))
 	}
 	routes = [][]string{{"CLIENT", "CONNECTS TO", "AND THEN TO", "WORKS"}}
 	for _, x := range r.Routes {
-		routes = append(routes, lists.Each([]string{cmp.Or(x.From, "the host"), x.Bootstrap, cmp.Or(x.Advertised, "-"), starts[x.Answer]}, term.OneLine))
+		routes = append(routes, lists.Each([]string{cmp.Or(x.From, "the host"), x.Bootstrap, cmp.Or(x.Advertised, "-"), works[x.Answer]}, term.OneLine))
 	}
 	return nodes, routes
 }
@@ -89,7 +110,8 @@ func unknownSentences(r *setup.Result) []string {
 }
 
 func checkedText(r *setup.Result) string {
-	return "Checked the listeners, protocols, roles, ids, voters and internal topics of " + prose.Count(len(r.Nodes), "node") + ", and no other config."
+	return "Checked the listeners, protocols, roles, ids, voters and internal topics of " + prose.Count(len(r.Nodes), "node") +
+		", and the types of common configs."
 }
 
 func (a *app) writeSetup(r *setup.Result) error {

@@ -15,6 +15,7 @@ import (
 type network struct {
 	services []*service
 	nodes    []*node
+	mask     *mask
 	// hasOtherBrokers reports that a service with an unknown image can be a broker too.
 	hasOtherBrokers bool
 	brokers         []*node // that can be followed
@@ -60,71 +61,159 @@ func (w *network) isStranger(from *service, host string) bool {
 	return isClosed && w.serviceAt(host) == nil && !slices.ContainsFunc(w.services, isOfProject)
 }
 
+// quorumKeys returns what identifies the controllers or the ZooKeeper of a node.
+func (n *node) quorumKeys() []string {
+	keys := lists.Each(n.quorum(), func(v voter) string {
+		if n.isOwnContainer(v.host) {
+			return n.service.name
+		}
+		if s := n.network.serviceAt(v.host); s != nil {
+			return s.name
+		}
+		return v.host
+	})
+	if v := n.get(zooKeeper); keys == nil && v.isSet() {
+		return []string{"/" + v.text}
+	}
+	return keys
+}
+
+// sharesQuorum reports whether two nodes are known to have a controller or their ZooKeeper in common.
+func (n *node) sharesQuorum(o *node) bool {
+	return slices.ContainsFunc(n.keys, func(key string) bool { return slices.Contains(o.keys, key) })
+}
+
+// hasKnownQuorum reports whether the file shows to which cluster a node belongs.
+func (n *node) hasKnownQuorum() bool {
+	return n.keys != nil && !strings.Contains(strings.Join(n.keys, ""), hole)
+}
+
 // clusters divides the nodes by their controllers or their ZooKeeper.
 func (w *network) clusters() [][]*node {
-	return lists.GroupBy(w.nodes, func(n *node) string {
-		all, _ := parseVoters(n.get(voters))
-		hosts := lists.Each(all, func(v voter) string { return v.host })
-		if i := slices.IndexFunc(hosts, isLoopback); i >= 0 && n.service.mode == "" {
-			hosts[i] = n.service.name
+	first := map[string]*node{} // of the cluster with a key
+	return lists.GroupBy(w.nodes, func(n *node) *node {
+		leader := n
+		if i := slices.IndexFunc(n.keys, func(key string) bool { return first[key] != nil }); i >= 0 {
+			leader = first[n.keys[i]]
 		}
-		slices.Sort(hosts)
-		return cmp.Or(strings.Join(hosts, ","), n.get(quorumServers).text, n.get(zooKeeper).text, n.service.name)
+		for _, key := range n.keys {
+			first[key] = cmp.Or(first[key], leader)
+		}
+		return leader
 	})
+}
+
+// votersAfterZooKeeper returns a voter for each broker that shares the ZooKeeper of a node, so that they stay one cluster.
+func (w *network) votersAfterZooKeeper(n *node, own voter) (all []voter) {
+	for _, o := range lists.Where(w.nodes, n.sharesQuorum) {
+		if id, _, ok := o.id(); ok {
+			all = append(all, voter{id, listener{host: o.service.name, port: freePort(o.forClients(o.ownListeners()), 9093)}})
+		}
+	}
+	if len(all) < 2 || len(all) > mostEntries {
+		own.host = n.service.name
+		return []voter{own}
+	}
+	return all
 }
 
 // checkCluster returns the mistakes that only show beside the other nodes.
 func (w *network) checkCluster(all []*node) (found []*draft) {
-	for i, n := range all {
+	for _, n := range all {
+		n.cluster = all
 		if n.mistake != nil {
 			continue
 		}
-		if d := cmp.Or(n.conflictWith(all[:i], all), w.checkVoterAddresses(n), w.checkZooKeeperAddress(n), w.checkPeers(n, all)); d != nil {
+		if d := cmp.Or(n.conflictIn(all), w.checkVoterAddresses(n), w.checkZooKeeperAddress(n), w.checkPeers(n, all)); d != nil {
 			found = append(found, d)
 		}
 	}
 	brokers := lists.Where(all, (*node).isBroker)
-	isScaled := func(n *node) bool { return n.service.isScaled }
 	isDivided := slices.ContainsFunc(found, func(d *draft) bool { return d.Cause == "quorum-config" }) // by wrong voters
-	isCounted := len(brokers) > 0 && !w.hasOtherBrokers && !slices.ContainsFunc(all, isScaled)
-	if isCounted && !isDivided && w.isWhole(brokers[0]) {
-		found = append(found, brokers[0].checkReplicas(len(brokers))...)
+	if brokers == nil || isDivided || !w.isWhole(all) {
+		return found
+	}
+	var worst *draft // the broker that is asked first creates a topic, with its own configs
+	for _, n := range brokers {
+		if d := n.checkReplicas(len(brokers)); d != nil && (worst == nil || d.Severity > worst.Severity) {
+			worst, d.others = d, lists.Where(brokers, func(o *node) bool { return o != n })
+		}
+	}
+	if worst != nil {
+		found = append(found, worst)
 	}
 	return found
 }
 
-// isWhole reports whether the controllers or the ZooKeeper of a node are in the file, so that its other brokers are too.
-func (w *network) isWhole(n *node) bool {
-	all, _ := parseVoters(n.get(voters))
-	hosts := lists.Each(all, func(v voter) string { return v.host })
-	for _, addr := range append(n.get(zooKeeper).list(), n.get(quorumServers).list()...) {
-		host, _, _ := strings.Cut(addr, ":")
-		hosts = append(hosts, host)
+// isWhole reports whether the file has all brokers of a cluster, because it has their controllers or their ZooKeeper.
+func (w *network) isWhole(cluster []*node) bool {
+	isOutside := func(host string) bool { return !isLoopback(host) && w.serviceAt(host) == nil }
+	for _, n := range cluster {
+		hosts := lists.Each(n.quorum(), func(v voter) string { return v.host })
+		for _, addr := range n.get(zooKeeper).list() {
+			host, _, _ := strings.Cut(addr, ":")
+			hosts = append(hosts, host)
+		}
+		_, key, _ := n.id()
+		hasCopies := n.service.isScaled || strings.Contains(n.get(key).text, hole) // such an id differs between machines
+		if hasCopies || hosts == nil || slices.ContainsFunc(hosts, isOutside) {
+			return false
+		}
 	}
-	return hosts != nil && !slices.ContainsFunc(hosts, func(host string) bool { return !isLoopback(host) && w.serviceAt(host) == nil })
+	mayJoin := func(n *node) bool { return !n.hasKnownQuorum() && n.mistake == nil }
+	return !w.hasOtherBrokers && !slices.ContainsFunc(w.nodes, mayJoin) && !w.hasOuterZooKeeper(isOutside)
 }
 
-// conflictWith checks the id and the cluster id of a node against those of the earlier ones in its cluster.
-func (n *node) conflictWith(earlier, all []*node) *draft {
+// hasOuterZooKeeper reports whether a ZooKeeper of the file is a part of an ensemble on several machines.
+func (w *network) hasOuterZooKeeper(isOutside func(host string) bool) bool {
+	for _, s := range w.services {
+		for _, name := range []string{"ZOO_SERVERS", "ZOOKEEPER_SERVERS"} {
+			isOuter := func(u use) bool { return u.value.name == name && u.host != "0.0.0.0" && isOutside(u.host) }
+			if s.variables[name].unknown != "" || slices.ContainsFunc(s.uses, isOuter) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isListed reports whether the voters of a node have its id with its address.
+func (n *node) isListed() bool {
+	return slices.ContainsFunc(n.votersIn(voters), func(v voter) bool { return n.hasID(v.id) && n.isAt(v) })
+}
+
+// conflictIn checks the id and the cluster id of a node against those of the others in its cluster. Of two nodes, the
+// later one has the mistake, unless the voters confirm its id.
+func (n *node) conflictIn(all []*node) *draft {
 	id, key, hasID := n.id()
-	for _, o := range earlier {
-		if n.service.isOptional && o.service.isOptional {
+	own := slices.Index(all, n)
+	for i, o := range all {
+		if o == n || n.service.isOptional && o.service.isOptional {
 			continue // they can be alternatives
 		}
-		if other, _, ok := o.id(); ok && hasID && other == id {
+		yields := func() bool { return !n.isListed() && (i < own || o.isListed()) }
+		if hasID && o.hasID(id) && yields() {
 			d := n.fails("duplicate-broker-id", "it has the id %d, like %s", id, words.Quoted(o.service.name)).at(key)
+			if n.hasRole("controller") && slices.ContainsFunc(n.votersIn(voters), n.isAt) {
+				return d.write(key, strconv.Itoa(n.likelyID()))
+			}
 			for _, x := range all {
 				taken, _, _ := x.id()
 				id = max(id, taken+1)
 			}
 			return d.write(key, strconv.Itoa(id))
 		}
-		own, other := n.clusterID(), o.clusterID()
-		areKnown := own.unknown+other.unknown == "" && own.isSet() && other.isSet()
-		if n.isKRaft() && areKnown && own.text != other.text {
-			d := n.fails("cluster-id-mismatch", "it has another cluster id than %s", words.Quoted(o.service.name))
-			return d.quote(other).quote(own).writeLine(n.service.lineFor(own.name, withoutSecrets(other.text)))
-		}
+	}
+	// The first id decides, so that two nodes do not swap theirs.
+	hasClusterID := func(o *node) bool { return o.mistake == nil && o.clusterID().isSet() && o.clusterID().unknown == "" }
+	i := slices.IndexFunc(all, hasClusterID)
+	if !n.isKRaft() || !hasClusterID(n) {
+		return nil
+	}
+	areAlternatives := n.service.isOptional && all[i].service.isOptional
+	if mine, other := n.clusterID(), all[i].clusterID(); mine.text != other.text && !areAlternatives {
+		d := n.fails("cluster-id-mismatch", "it has another cluster id than %s", words.Quoted(all[i].service.name))
+		return d.quote(other).quote(mine).set(n.service, mine.name, withoutSecrets(other.text))
 	}
 	return nil
 }
@@ -138,7 +227,7 @@ func (n *node) clusterID() value {
 
 // checkVoterAddresses checks that each voter of a node is the listener of the controller with its id.
 func (w *network) checkVoterAddresses(n *node) *draft {
-	all, _ := parseVoters(n.get(voters))
+	all := n.quorum()
 	if !n.isKRaft() || n.service.mode != "" {
 		return nil
 	}
@@ -151,7 +240,10 @@ func (w *network) checkVoterAddresses(n *node) *draft {
 		switch own, isKnown := target.asVoter(); {
 		case w.isStranger(n.service, v.host):
 			problem = "no service has the name " + v.host
+		case target.isOnlyBroker() && (target == n || !target.isMeantToVote()): // otherwise that node has the mistake
+			problem = words.Quoted(target.service.name) + " is no controller"
 		case !isKnown:
+		case v.id == noID: // the other addresses can be enough
 		case own.id != v.id && isLoopback(v.host):
 			problem = v.host + " is its own container"
 		case own.id != v.id && w.sharesID(target): // that node has the mistake
@@ -163,24 +255,43 @@ func (w *network) checkVoterAddresses(n *node) *draft {
 		if problem == "" {
 			continue
 		}
-		d := n.report(finding.Error, "quorum-config", "%s cannot reach the controller %s: %s", n.title(), v, problem).at(voters)
-		all = w.withAddresses(all)
-		if all[i] == v {
-			d.Remedy = "List the id, the service and the port of each controller."
-			return d
+		if v.id == noID && len(all) > 1 {
+			continue
 		}
-		return d.write(voters, joinedVoters(all))
+		return w.unreachableVoter(n, all, i, problem)
 	}
 	return nil
+}
+
+// isOnlyBroker reports whether a node, which may be nil, is known to be no controller.
+func (n *node) isOnlyBroker() bool {
+	isKnown := n != nil && n.mistake == nil && n.get(roles).unknown == ""
+	return isKnown && n.isKRaft() && !n.hasRole("controller")
+}
+
+// unreachableVoter returns the finding about one of the voters of a node.
+func (w *network) unreachableVoter(n *node, all []voter, i int, problem string) *draft {
+	v := all[i]
+	key, name := voters, v.String()
+	if v.id == noID {
+		key, name = quorumServers, v.address()
+	}
+	d := n.report(finding.Error, "quorum-config", "%s cannot reach the controller %s: %s", n.title(), name, problem).at(key)
+	d.stop = "it cannot reach the controller " + withoutHoles(name)
+	all = w.withAddresses(all)
+	switch {
+	case all[i] != v:
+		return d.write(voters, joinedVoters(all))
+	case !n.hasRole("controller") && n.isMeantToVote():
+		return d.at(roles).write(roles, "broker,controller")
+	}
+	return d.advise("List the service and the port of each controller in %s", n.nameOf(key))
 }
 
 // sharesID reports whether another node has the id of one.
 func (w *network) sharesID(n *node) bool {
 	id, _, _ := n.id()
-	return slices.ContainsFunc(w.nodes, func(o *node) bool {
-		other, _, ok := o.id()
-		return ok && o != n && other == id
-	})
+	return slices.ContainsFunc(w.nodes, func(o *node) bool { return o != n && o.hasID(id) })
 }
 
 // checkZooKeeperAddress checks that a broker does not look for the ZooKeeper of the file where none can be.
@@ -217,8 +328,12 @@ func (n *node) asVoter() (voter, bool) {
 // withAddresses returns voters with the addresses of the controllers that have their ids.
 func (w *network) withAddresses(all []voter) []voter {
 	return lists.Each(all, func(v voter) voter {
+		if own, ok := w.nodeAt(v.host).asVoter(); ok && own.id == v.id {
+			v.port = own.port // its name can stay
+			return v
+		}
 		for _, n := range w.nodes {
-			if id, _, _ := n.id(); id != v.id {
+			if !n.hasID(v.id) {
 				continue
 			}
 			if own, ok := n.asVoter(); ok {
@@ -236,47 +351,51 @@ func (w *network) checkPeers(n *node, all []*node) *draft {
 	if !n.isBroker() || isAlone || n.service.mode != "" {
 		return nil
 	}
-	if !ok || !n.knows(peerListener, peerProtocol) || !isLoopback(l.host) {
+	if !ok || !n.knows(peerListener, peerProtocol) {
+		return nil
+	}
+	peer := all[slices.IndexFunc(all, func(o *node) bool { return o != n && o.isBroker() })]
+	why, _ := w.whyUnreachable(peer.service, n, l)
+	if why == "" {
 		return nil
 	}
 	d := n.report(finding.Error, "advertised-listener", "The other brokers cannot reach %s, which advertises %s to them",
 		words.Quoted(n.service.name), l.address())
-	d.at(n.advertisingConfig(), peerListener).say("In each container, %s is that container itself", l.host)
-	if inside, ok := n.insideListener(); ok {
+	d.at(n.advertisingConfig(), peerListener).say("%s", why)
+	if inside, ok := n.insideListener(); ok && isLoopback(l.host) {
 		return d.write(peerListener, inside.name)
 	}
-	return n.splitListener(d, l.name)
+	return n.advertiseInside(d, l)
 }
 
 // checkReplicas checks that a number of brokers can create the internal topics.
-func (n *node) checkReplicas(brokers int) (found []*draft) {
-	const usual = 3
-	needs := func(key string) int {
+func (n *node) checkReplicas(brokers int) *draft {
+	needs := func(key string, usual int) int {
 		if v := n.get(key); v.unknown == "" {
-			factor, _ := strconv.Atoi(cmp.Or(v.text, strconv.Itoa(usual))) // Kafka reports one that is no number
+			factor, _ := strconv.Atoi(cmp.Or(v.text, strconv.Itoa(usual))) // checkTypes reports one that is no number
 			return factor
 		}
 		return 0
 	}
 	count := words.Count(brokers, "broker")
 	var d *draft
-	if factor := needs(offsetsReplicas); factor > brokers {
+	if factor := needs(offsetsReplicas, 3); factor > brokers {
 		d = n.report(finding.Error, "replication-factor", "No consumer group can work: %s is %d, with %s", offsetsReplicas, factor, count)
 		d.at(offsetsReplicas).say("Brokers cannot create __consumer_offsets, so producers work, and consumers wait for a coordinator")
 		d.write(offsetsReplicas, strconv.Itoa(brokers))
 	}
-	if factor := needs(stateReplicas); factor > brokers {
+	if factor := needs(stateReplicas, 3); factor > brokers {
 		if d == nil {
 			d = n.report(finding.Notice, "replication-factor", "No transaction can begin: %s is %d, with %s", stateReplicas, factor, count)
 			d.at(stateReplicas).say("That only matters to producers with a transactional.id")
 		}
-		d.write(stateReplicas, strconv.Itoa(brokers)).write(stateMinimum, "1")
+		d.write(stateReplicas, strconv.Itoa(brokers))
+		if needs(stateMinimum, 2) > brokers {
+			d.write(stateMinimum, "1")
+		}
 	}
-	if d == nil {
-		return nil
+	if d != nil && brokers > 1 {
+		d.advise("Give all brokers these lines")
 	}
-	if brokers > 1 {
-		d.Remedy = "Give all brokers these lines."
-	}
-	return []*draft{d}
+	return d
 }

@@ -2,7 +2,6 @@ package setup
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -13,7 +12,6 @@ import (
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose"
-	"github.com/kscope/kscope/internal/yamldoc"
 )
 
 // service is one of a Compose file.
@@ -34,12 +32,14 @@ type service struct {
 	hasOtherPorts    bool  // than those that could be read
 	isOptional       bool  // it has a profile
 	uses             []use // set for services that are no nodes
+	hasUses          bool  // that has been done
 
-	imageLine       value
-	imageName       string // with the values of .env, so it is never printed
-	namesKafkaImage bool   // in a variable without a value
-	image           *image // nil unless it is one of Kafka
-	isLatest        bool
+	imageLine              value
+	imageName              string // with the values of .env, so it is never printed
+	namesKafkaImage        bool   // in a variable without a value
+	image                  *image // nil unless it is one of Kafka
+	isLatest, isFirstPatch bool
+	isBuilt                bool // so the image can have any name and content
 }
 
 // port is a published one.
@@ -67,7 +67,7 @@ func (s *service) publishes(inside int) bool {
 
 // lineFor returns the line that sets a variable, in the style of the others.
 func (s *service) lineFor(name, text string) string {
-	if s.isList {
+	if v := s.variables[name]; v.isListed || s.isList && v.line <= 0 {
 		return "- " + name + "=" + text
 	}
 	return name + ": " + text
@@ -76,33 +76,33 @@ func (s *service) lineFor(name, text string) string {
 // compose reads a Compose file.
 type compose struct{ *variables }
 
-// services returns those of a file.
-func (c *compose) services(text []byte) (all []*service, err error) {
-	documents, err := yamldoc.Decode(text)
+// services returns those of a file and its override file.
+func (c *compose) services(text, override []byte) (all []*service, err error) {
+	top, err := c.roots(text, override)
 	if err != nil {
 		return nil, err
 	}
-	if documents == nil {
-		return nil, errors.New("it is empty")
-	}
-	top := c.mapping(documents[0].Content[0])
-	isOpen := top.get("include") != nil || slices.ContainsFunc(c.mapping(top.get("networks")), func(e entry) bool {
+	isOpen := top.get("include") != nil || slices.ContainsFunc(slices.Concat(c.below(top, "networks")...), func(e entry) bool {
 		return c.mapping(e.value).get("external") != nil || c.mapping(e.value).get("name") != nil
 	})
-	entries := c.mapping(top.get("services"))
-	if top.get("services") == nil { // reports often quote only what is below that key
-		others := []string{"version", "networks", "volumes"}
-		entries = slices.DeleteFunc(slices.Clone(top), func(e entry) bool { return slices.Contains(others, e.key.Value) })
+	defined := c.below(top, "services")
+	if top[0].get("services") == nil { // an excerpt, which can lack other services too
+		isService := func(e entry) bool {
+			m := c.mapping(e.value)
+			return cmp.Or(m.get("image"), m.get("build"), m.get("environment")) != nil && !strings.HasPrefix(e.key.Value, "x-")
+		}
+		defined, isOpen = append(layers{lists.Where(top[0], isService)}, defined...), true
 	}
-	if len(entries) > mostServices {
+	keys := defined.keys()
+	if len(keys) > mostServices {
 		return nil, fmt.Errorf("it has more than %d services", mostServices)
 	}
-	for _, e := range entries {
-		s := c.service(e.key.Value, c.mapping(e.value))
+	for _, key := range keys {
+		s := c.service(key.Value, c.below(defined, key.Value))
 		if !c.fits(0) {
-			return nil, fmt.Errorf("line %d: %w", e.key.Line, errTooMuchText)
+			return nil, fmt.Errorf("line %s: %w", lineNumber(key.Line), errTooMuchText)
 		}
-		if err := s.checkSize(e.key.Line); err != nil {
+		if err := s.checkSize(lineNumber(key.Line)); err != nil {
 			return nil, err
 		}
 		s.isOpen = s.isOpen || isOpen
@@ -175,7 +175,7 @@ func (c *compose) valueWith(n *yaml.Node, lookup func(variable string) string) v
 	if n == nil || !c.fits(entryBytes+len(n.Value)) {
 		return value{}
 	}
-	v := value{line: n.Line, source: strings.TrimSpace(c.written(n.Value))}
+	v := value{line: lineNumber(n.Line), source: strings.TrimSpace(c.written(n.Value))}
 	text, missing := c.interpolate(n.Value, lookup)
 	v.text = strings.TrimSpace(text)
 	if missing != "" {
@@ -189,10 +189,9 @@ func (c *compose) readImage(s *service, n *yaml.Node) {
 	s.imageName = c.valueWith(n, c.plain).text
 	s.imageLine = c.value(n)
 	s.namesKafkaImage = s.imageLine.unknown != "" && strings.Contains(strings.ToLower(n.Value), "kafka_image")
-	s.imageLine.label = "image: "
 }
 
-func (c *compose) service(name string, m mapping) *service {
+func (c *compose) service(name string, m layers) *service {
 	s := &service{name: name, names: map[string]bool{}, variables: map[string]value{}}
 	s.addName(name)
 	s.mode = c.value(m.get("network_mode")).text
@@ -200,9 +199,12 @@ func (c *compose) service(name string, m mapping) *service {
 	for _, key := range []string{"hostname", "container_name"} {
 		s.addName(c.value(m.get(key)).text)
 	}
-	c.addEnvironment(s, m.get("environment"))
-	c.addNetworks(s, m.get("networks"))
-	for _, n := range c.sequence(m.get("ports")) {
+	for i, n := range m.all("environment") {
+		s.isList = s.isList || i == 0 && n.Kind == yaml.SequenceNode
+		c.addEnvironment(s, n)
+	}
+	c.addNetworks(s, m.all("networks"))
+	for _, n := range c.elements(m, "ports") {
 		c.addPort(s, n)
 	}
 	commands := append(c.sequence(m.get("entrypoint")), c.sequence(m.get("command"))...)
@@ -210,17 +212,19 @@ func (c *compose) service(name string, m mapping) *service {
 	s.script = strings.Join(lists.Each(commands, func(n *yaml.Node) string { return n.Value + " " }), "")
 	s.elsewhere, s.isOptional = c.otherSource(s, m), m.get("profiles") != nil
 	has := func(key string) bool { return m.get(key) != nil }
+	s.isBuilt = has("build")
 	s.isOpen = slices.ContainsFunc([]string{"extra_hosts", "external_links", "links", "dns", "extends"}, has)
-	s.isScaled = m.get("scale") != nil || c.mapping(m.get("deploy")).get("replicas") != nil
+	s.isScaled = has("scale") || c.below(m, "deploy").get("replicas") != nil
 	s.hasOtherPorts = s.hasOtherPorts || m.get("extends") != nil
 	return s
 }
 
-// configMount matches the path of a file with configs, or of a folder that can have one.
-var configMount = lazy.Compile(`server\.properties|kafka\.properties|/config/?(:\w+)?$|/etc/kafka/?(:\w+)?$|/docker-entrypoint-initdb`)
+// configMount matches the path of a file with configs or a start script, or of a folder that can have one.
+var configMount = lazy.Compile(`server\.properties|kafka\.properties|/config/?(:\w+)?$|/etc/kafka/?(:\w+)?$|/docker-entrypoint-initdb|` +
+	`/etc/(kafka|confluent)/docker`)
 
 // otherSource returns service.elsewhere.
-func (c *compose) otherSource(s *service, m mapping) string {
+func (c *compose) otherSource(s *service, m layers) string {
 	mounts := func(n *yaml.Node) bool {
 		path := cmp.Or(n.Value, c.valueWith(c.mapping(n).get("target"), c.plain).text)
 		return c.fits(len(path)) && configMount().MatchString(path)
@@ -230,48 +234,60 @@ func (c *compose) otherSource(s *service, m mapping) string {
 		return "env_file can have more variables"
 	case m.get("extends") != nil:
 		return "the service extends another one"
+	case m.get("build") != nil:
+		return "the service builds its image"
 	case s.script != "":
 		return "the service has a command of its own"
-	case slices.ContainsFunc(append(c.sequence(m.get("volumes")), c.sequence(m.get("configs"))...), mounts):
+	case slices.ContainsFunc(append(c.elements(m, "volumes"), c.elements(m, "configs")...), mounts):
 		return "a mounted file can have more configs"
 	}
 	return ""
 }
 
 func (c *compose) addEnvironment(s *service, n *yaml.Node) {
-	add := func(name string, v value, isInherited bool) {
+	add := func(name, raw string, v value, isInherited bool) {
 		v.name = prose.Cut(withoutSecrets(prose.Cut(name, longestValue)), longestName)
 		if isInherited {
 			v.text, v.unknown = "", "the variable "+v.name+" is taken from the shell"
 		}
-		v.label = strings.TrimPrefix(s.lineFor(v.name, ""), "- ")
+		v.label = v.name + ": "
+		if v.isListed {
+			v.label = v.name + "="
+		}
+		if strings.HasPrefix(name, plainPrefix) {
+			v.spellings = c.spellings(raw)
+		}
 		s.variables[name] = v
 	}
-	s.isList = n != nil && n.Kind == yaml.SequenceNode
-	if !s.isList {
+	if n.Kind != yaml.SequenceNode {
 		for _, e := range c.mapping(n) {
-			add(e.key.Value, c.value(e.value), e.value.Tag == "!!null")
+			add(e.key.Value, e.value.Value, c.value(e.value), e.value.Tag == "!!null")
+			if e.value.Tag == "!reset" {
+				delete(s.variables, e.key.Value)
+			}
 		}
 		return
 	}
 	for _, element := range c.sequence(n) {
 		v := c.value(element)
 		name, text, hasValue := strings.Cut(v.text, "=")
-		v.text, v.source = strings.TrimSpace(text), strings.TrimPrefix(strings.TrimPrefix(v.source, name), "=")
-		add(name, v, !hasValue)
+		v.text, v.source, v.isListed = strings.TrimSpace(text), strings.TrimPrefix(strings.TrimPrefix(v.source, name), "="), true
+		add(name, strings.TrimPrefix(element.Value, name+"="), v, !hasValue)
 	}
 }
 
-func (c *compose) addNetworks(s *service, n *yaml.Node) {
-	for _, e := range c.mapping(n) {
-		s.networks = append(s.networks, e.key.Value)
-		for _, alias := range c.sequence(c.mapping(e.value).get("aliases")) {
-			s.addName(c.value(alias).text)
+func (c *compose) addNetworks(s *service, all []*yaml.Node) {
+	for _, n := range all {
+		for _, e := range c.mapping(n) {
+			s.networks = append(s.networks, e.key.Value)
+			for _, alias := range c.sequence(c.mapping(e.value).get("aliases")) {
+				s.addName(c.value(alias).text)
+			}
 		}
-	}
-	if n != nil && n.Kind == yaml.SequenceNode {
-		for _, name := range c.sequence(n) {
-			s.networks = append(s.networks, name.Value)
+		if n.Kind == yaml.SequenceNode {
+			for _, name := range c.sequence(n) {
+				s.networks = append(s.networks, name.Value)
+			}
 		}
 	}
 	if s.networks == nil {

@@ -1,10 +1,12 @@
 // Package setup answers two questions about a server.properties or a Compose file: will its brokers start, and who can
 // reach them?
 //
-//	file → services → nodes with their configs → start.go, cluster.go, reach.go → findings with the lines to write
+//	file → nodes with their configs → start.go, script.go, cluster.go, reach.go → findings with edits
 //
-// It checks listeners, protocols, roles, ids, voters and the replicas of internal topics, and no other config. Nothing in
-// a file is run or connected to.
+// repair.go applies the edits to a copy, and repeats that until no mistake is left.
+//
+// It checks listeners, protocols, roles, ids, voters, the replicas of internal topics, the types of common configs, and
+// what the start scripts of the images require. Nothing in a file is run or connected to.
 //
 // A value is set, unset or not known. It is not known if it has a variable without a default, or if another file, a
 // command or the image can supply it. A check that needs such a value is left out, and the result says so, because a
@@ -13,6 +15,6 @@
 // Findings never copy a line of the file. They print checked configs and addresses, from which secrets.go has removed
 // what can be a secret. limits.go bounds the work.
 //
-// Like Kafka, the check of a node ends at the first mistake that keeps it from starting. interop/setup compares the
-// results with Kafka's own validation.
+// Like Kafka, the check of a node ends at the first mistake that keeps it from starting. The further ones show in the
+// copies. interop/setup compares the results with Kafka's own validation, format and start.
 package setup

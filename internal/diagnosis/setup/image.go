@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,17 +20,18 @@ type image struct {
 	// derivesListeners reports that it listens on the advertised ports unless listeners is set.
 	derivesListeners bool
 	// hasDefaults reports that it adds the variables to a server.properties of its own, which differs between releases.
-	hasDefaults bool
-	// needsClusterID and needsAdvertised report that it refuses to start without these.
-	needsClusterID, needsAdvertised bool
-	majorOffset                     int // by which its major version is above that of Kafka
-	lastWithZooKeeper               string
+	hasDefaults       bool
+	isConfluent       bool // whose script requires more; see checkConfluent
+	majorOffset       int  // by which its major version is above that of Kafka
+	lastWithZooKeeper string
 }
 
 const (
 	plainPrefix      = "KAFKA_"
 	bitnamiPrefix    = "KAFKA_CFG_"
 	clusterID        = "CLUSTER_ID"
+	goneRepository   = "bitnami/kafka"
+	legacyRepository = "bitnamilegacy/kafka"
 	exampleClusterID = "a2Fma2EtY2x1c3Rlci0wMQ"
 )
 
@@ -40,11 +42,11 @@ var images = []*image{
 	},
 	{
 		repositories: []string{"confluentinc/cp-kafka", "confluentinc/cp-server", "confluentinc/cp-enterprise-kafka"},
-		prefix:       plainPrefix, derivesListeners: true, needsClusterID: true, needsAdvertised: true, majorOffset: 4,
+		prefix:       plainPrefix, derivesListeners: true, isConfluent: true, majorOffset: 4,
 		lastWithZooKeeper: "7.9.0",
 	},
 	{
-		repositories: []string{"bitnami/kafka", "bitnamilegacy/kafka"}, prefix: bitnamiPrefix, hasDefaults: true,
+		repositories: []string{goneRepository, legacyRepository}, prefix: bitnamiPrefix, hasDefaults: true,
 		aliases: []string{
 			advertised, brokerID, nodeID, voters, roles, peerListener, listeners, protocols, offsetsReplicas, stateReplicas,
 			stateMinimum, zooKeeper,
@@ -55,7 +57,8 @@ var images = []*image{
 
 var (
 	imageSyntax = lazy.Compile(`^((?:.*/)?([^/:@]+/[^/:@]+))(?::([^@]*))?(@.*)?$`)
-	tagSyntax   = lazy.Compile(`^(\d{1,2})(?:\.(\d{1,2}))?`)
+	safeTag     = lazy.Compile(`^[\w.\x00-]{0,128}$`)
+	tagSyntax   = lazy.Compile(`^(\d{1,2})(?:\.(\d{1,2})(\.0\b)?)?`)
 )
 
 // setImage recognizes the image of a service, and returns the release of Kafka in it.
@@ -75,6 +78,10 @@ func (s *service) setImage() release {
 	}
 	major, _ := strconv.Atoi(numbers[1]) // both have only digits
 	minor, _ := strconv.Atoi(numbers[2])
+	if numbers[2] == "" && major == 3 {
+		minor = 9 // the tag follows the last one
+	}
+	s.isFirstPatch = numbers[3] != "" && !s.image.isConfluent     // whose patches are not those of Kafka
 	return release(100*max(major-s.image.majorOffset, 2) + minor) // the releases before 3.0 do not differ here
 }
 
@@ -82,12 +89,16 @@ func variableOf(prefix, key string) string {
 	return prefix + strings.ToUpper(strings.ReplaceAll(key, ".", "_"))
 }
 
-// imageWith returns the image of a service with another tag, as the file writes it.
+// imageWith returns the image of a service as the file writes it, with another tag unless that is "".
 func (s *service) imageWith(tag string) string {
+	repository := s.image.repositories[0]
 	if m := imageSyntax().FindStringSubmatch(withoutRest(withoutUsers(prose.Cut(s.imageLine.text, longestValue)))); m != nil {
-		return m[1] + ":" + tag
+		if !safeTag().MatchString(m[3]) {
+			m[3] = hidden
+		}
+		repository, tag = m[1], cmp.Or(tag, m[3])
 	}
-	return s.image.repositories[0] + ":" + tag
+	return repository + ":" + cmp.Or(tag, "latest")
 }
 
 // newNode returns the node that a service runs, or nil if it has another image, or only uses the tools of one.
@@ -96,6 +107,7 @@ func newNode(s *service) *node {
 	if s.image == nil {
 		return nil
 	}
+	n.isFirstPatch = s.isFirstPatch
 	for _, key := range checkedConfigs() {
 		v, ok := s.variables[variableOf(s.image.prefix, key)]
 		if !ok && slices.Contains(s.image.aliases, key) {
@@ -108,7 +120,7 @@ func newNode(s *service) *node {
 			n.configs[key] = v
 		}
 	}
-	serves := func(key string) bool { return n.get(key).line > 0 }
+	serves := func(key string) bool { return n.get(key).line != 0 }
 	if s.script != "" && !slices.ContainsFunc([]string{listeners, advertised, roles}, serves) {
 		return nil
 	}
@@ -121,7 +133,7 @@ func (n *node) addDefaults() {
 	switch {
 	case s.image.hasDefaults:
 		n.addOwnFile()
-	case !s.image.needsAdvertised && n.elsewhere == "" && !s.hasConfigs():
+	case !s.image.isConfluent && n.elsewhere == "" && !s.hasConfigs():
 		for key, text := range singleNode() {
 			n.configs[key] = value{text: text}
 		}
@@ -175,30 +187,6 @@ func (n *node) addOwnFile() {
 	}
 }
 
-// checkImage checks what the start script of the image requires.
-func (n *node) checkImage() *draft {
-	s := n.service
-	if s == nil || s.elsewhere != "" || !n.knows(roles) {
-		return nil
-	}
-	switch {
-	case s.image.needsClusterID && n.isKRaft() && s.variables[clusterID].isMissing():
-		d := n.fails("image-config", "its image requires %s", clusterID).quote(s.imageLine).at(roles)
-		d.Remedy = "Give all nodes of the cluster the same id. kafka-storage.sh random-uuid creates one."
-		return d.writeLine(s.lineFor(clusterID, exampleClusterID))
-	case s.image.needsAdvertised && n.isBroker() && n.get(advertised).isMissing():
-		all, _ := parseListeners(n.get(listeners))
-		all = n.forClients(all)
-		if all == nil {
-			all = []listener{{name: "PLAINTEXT", port: 9092}}
-		}
-		d := n.fails("image-config", "its image requires %s", n.nameOf(advertised)).quote(s.imageLine)
-		s.sayPrefix(d)
-		return d.write(advertised, joined(n.routable(all)))
-	}
-	return nil
-}
-
 // sayPrefix adds that the variables of a service are those of another image.
 func (s *service) sayPrefix(d *draft) {
 	for _, key := range checkedConfigs() {
@@ -207,4 +195,23 @@ func (s *service) sayPrefix(d *draft) {
 			return
 		}
 	}
+}
+
+// renameVariables adds the lines that give the variables of Bitnami's image the prefix of this one, and reports whether
+// they include the mode.
+func (s *service) renameVariables(d *draft) bool {
+	has := func(key string) bool { return s.variables[variableOf(bitnamiPrefix, key)].isSet() }
+	if s.image.prefix == bitnamiPrefix || !has(roles) && !has(zooKeeper) {
+		return false
+	}
+	d.advise("Replace %s with %s in all variables", bitnamiPrefix, s.image.prefix)
+	for _, key := range lists.Where(checkedConfigs(), has) {
+		v := s.variables[variableOf(bitnamiPrefix, key)]
+		if v.checkSize() == nil && v.unknown == "" && withoutSecrets(v.text) == v.text {
+			d.write(key, v.text)
+		} else {
+			d.isManual, d.edits = true, nil
+		}
+	}
+	return true
 }

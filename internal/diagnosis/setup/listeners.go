@@ -83,6 +83,23 @@ func meantListener(entry string) []string {
 
 var hostAndPort = lazy.Compile(`^([\w.-]*)\s*(?::\s*(\d{1,5}))?`)
 
+// ownListeners returns the entries of listeners, or nil if they are not known. It also works before checkEndpoints.
+func (n *node) ownListeners() []listener {
+	all, invalid := parseListeners(n.get(listeners))
+	if invalid != "" && n.get(listeners).unknown != "" {
+		return nil
+	}
+	return all
+}
+
+// advertisedEntries returns the listeners from which a new value of advertised.listeners starts.
+func (n *node) advertisedEntries() []listener {
+	if n.get(advertised).isSet() {
+		return n.advertising
+	}
+	return n.forClients(n.advertising)
+}
+
 // checkEndpoints reads the listeners, and checks them as far as that needs no other config than their protocols.
 func (n *node) checkEndpoints() *draft {
 	for _, key := range []string{listeners, advertised} {
@@ -120,7 +137,8 @@ func (n *node) checkDistinct(key string, all []listener) *draft {
 			d.say("A second address needs a listener with a name of its own, which %s maps to a protocol", n.nameOf(protocols))
 			return d.write(key, joined(slices.Delete(slices.Clone(all), i, i+1)))
 		}
-		if key == listeners && slices.ContainsFunc(all[:i], l.collides) {
+		collides := func(o listener) bool { return l.collides(o, n.release) }
+		if key == listeners && slices.ContainsFunc(all[:i], collides) {
 			moved := slices.Clone(all)
 			moved[i].port = freePort(all, l.port)
 			d := n.fails("listener-config", "two listeners have the port %d", l.port).at(key)
@@ -134,11 +152,12 @@ func (n *node) checkDistinct(key string, all []listener) *draft {
 }
 
 // collides reports whether two listeners need the same socket. One for IPv4 and one for IPv6 can share a port.
-func (l listener) collides(o listener) bool {
+func (l listener) collides(o listener, r release) bool {
 	a, errA := netip.ParseAddr(l.host)
 	b, errB := netip.ParseAddr(o.host)
 	isDualStack := errA == nil && errB == nil && a.Is4() != b.Is4()
-	return l.port == o.port && l.port != 0 && !isDualStack
+	mayShare := isDualStack && !r.isBefore(dualStack)
+	return l.port == o.port && l.port != 0 && !mayShare
 }
 
 // protocolMap returns the protocol of each listener, with the first entry that is invalid.
@@ -193,19 +212,36 @@ func (n *node) usedNames() (names []string) {
 	return names
 }
 
-// mapFor returns the value that gives a protocol to each used listener, and to some more.
-func (n *node) mapFor(more ...string) string {
+// mapFor returns the protocol map with its valid entries as they are, and with one for each used listener that has
+// none. A new listener, which can be "", gets the protocol of another one.
+func (n *node) mapFor(added, like string) string {
 	known, _ := n.protocolMap()
-	names := n.usedNames()
-	for _, name := range slices.Concat(lists.Each(n.controllers(), strings.ToUpper), more) {
+	var names []string
+	entries, _ := n.get(protocols).meant()
+	for _, entry := range entries {
+		if name, _, ok := strings.Cut(entry, ":"); ok && known[strings.ToUpper(strings.TrimSpace(name))] != "" {
+			names = lists.AppendNew(names, strings.ToUpper(strings.TrimSpace(name)))
+		}
+	}
+	for _, name := range slices.Concat(n.usedNames(), lists.Each(n.controllers(), strings.ToUpper)) {
 		names = lists.AppendNew(names, name)
 	}
-	return strings.Join(lists.Each(names, func(name string) string {
-		if known[name] == "" && slices.Contains(securityProtocols(), name) {
-			return name + ":" + name
-		}
-		return name + ":" + cmp.Or(known[name], "PLAINTEXT")
-	}), ",")
+	if added != "" {
+		names, known[added] = lists.AppendNew(names, added), known[like]
+	}
+	return strings.Join(lists.Each(names, func(name string) string { return name + ":" + cmp.Or(known[name], protocolIn(name)) }), ",")
+}
+
+// protocolIn returns the security protocol that the name of a listener suggests.
+func protocolIn(name string) string {
+	protocol := "PLAINTEXT"
+	if strings.Contains(name, "SSL") || strings.Contains(name, "TLS") {
+		protocol = "SSL"
+	}
+	if strings.Contains(name, "SASL") {
+		return "SASL_" + protocol
+	}
+	return protocol
 }
 
 func (n *node) checkProtocols() *draft {
@@ -215,7 +251,7 @@ func (n *node) checkProtocols() *draft {
 	known, invalid := n.protocolMap()
 	if invalid != "" {
 		d := n.fails("listener-config", "%q gives no listener a security protocol", invalid).at(protocols)
-		return d.say("An entry has the form NAME:PROTOCOL. The protocols are %s", prose.List(securityProtocols())).write(protocols, n.mapFor())
+		return d.say("An entry has the form NAME:PROTOCOL. The protocols are %s", prose.List(securityProtocols())).write(protocols, n.mapFor("", ""))
 	}
 	for _, name := range n.usedNames() {
 		if known[name] != "" {
@@ -229,7 +265,7 @@ func (n *node) checkProtocols() *draft {
 				return d.write(listeners, joined(others))
 			}
 		}
-		return d.write(protocols, n.mapFor())
+		return d.write(protocols, n.mapFor("", ""))
 	}
 	return nil
 }
@@ -237,7 +273,7 @@ func (n *node) checkProtocols() *draft {
 // configWith returns the first config whose line names a listener.
 func (n *node) configWith(name string) string {
 	switch {
-	case slices.Contains(namesOf(n.listening), name) && n.get(listeners).line > 0:
+	case slices.Contains(namesOf(n.listening), name) && n.get(listeners).line != 0:
 		return listeners
 	case slices.Contains(namesOf(n.advertising), name):
 		return advertised
@@ -251,6 +287,36 @@ func (n *node) configWith(name string) string {
 func (n *node) forClients(all []listener) []listener {
 	controllers := n.controllers()
 	return lists.Where(all, func(l listener) bool { return !slices.Contains(controllers, l.name) })
+}
+
+// checkAdvertisedController checks the advertised listeners that are not for clients.
+func (n *node) checkAdvertisedController() *draft {
+	if !n.isKRaft() || !n.hasEndpoints || !n.knows(roles, controllerNames) {
+		return nil
+	}
+	isSet, offered := n.get(advertised).isSet(), n.forClients(n.advertising)
+	isForController := !n.isBroker() || len(offered) < len(n.advertising)
+	if isSet && n.release.isBefore(dynamicQuorum) && isForController {
+		d := n.fails("listener-config", "before Kafka 3.9, a controller must have no advertised listener").at(roles, advertised)
+		if !n.isBroker() || offered == nil {
+			return d.remove(advertised)
+		}
+		return d.write(advertised, joined(offered))
+	}
+	for _, name := range n.controllers() {
+		l, isAdvertised := named(n.advertising, name)
+		isAdvertised = isAdvertised && isSet
+		if isAdvertised && l.host == "0.0.0.0" {
+			d := n.fails("listener-config", "its controller would advertise 0.0.0.0").at(advertised)
+			return d.write(advertised, joined(n.withoutWildcards()))
+		}
+		isAffected := n.release == dynamicQuorum && n.isFirstPatch // it derives the advertised listener as it is
+		if l, _ := named(n.listening, name); l.host == "0.0.0.0" && !isAdvertised && isAffected {
+			d := n.fails("listener-config", "in Kafka 3.9.0, its controller would advertise 0.0.0.0").at(listeners)
+			return d.write(listeners, joined(with(n.listening, name, func(l *listener) { l.host = "" })))
+		}
+	}
+	return nil
 }
 
 // checkAdvertised checks the listeners that a broker gives to clients and other brokers.
@@ -274,7 +340,7 @@ func (n *node) checkAdvertised() *draft {
 		}
 		if l.host == "0.0.0.0" {
 			d := n.fails("listener-config", "it would advertise 0.0.0.0, to which no client can connect").at(n.advertisingConfig())
-			return d.write(advertised, joined(n.routable(offered)))
+			return d.write(advertised, joined(n.withoutWildcards()))
 		}
 	}
 	return n.checkPeerListener(offered)
@@ -292,6 +358,16 @@ func (n *node) advertisingConfig() string {
 func (n *node) routable(all []listener) []listener {
 	return lists.Each(all, func(l listener) listener {
 		if l.host == "" || l.host == "0.0.0.0" {
+			l.host = n.hostFor(l)
+		}
+		return l
+	})
+}
+
+// withoutWildcards returns the advertised listeners with a host in place of each 0.0.0.0.
+func (n *node) withoutWildcards() []listener {
+	return lists.Each(n.advertisedEntries(), func(l listener) listener {
+		if l.host == "0.0.0.0" {
 			l.host = n.hostFor(l)
 		}
 		return l

@@ -2,12 +2,10 @@ package setup
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
@@ -28,31 +26,48 @@ const (
 	peerProtocol    = "security.inter.broker.protocol"
 	zooKeeper       = "zookeeper.connect"
 	migration       = "zookeeper.metadata.migration.enable"
+	lastUserID      = "reserved.broker.max.id"
+	generatesIDs    = "broker.id.generation.enable"
 	offsetsReplicas = "offsets.topic.replication.factor"
 	stateReplicas   = "transaction.state.log.replication.factor"
 	stateMinimum    = "transaction.state.log.min.isr"
 )
 
 func checkedConfigs() []string {
-	return []string{
+	return slices.Concat([]string{
 		roles, nodeID, brokerID, voters, quorumServers, controllerNames, listeners, advertised, protocols, peerListener,
-		peerProtocol, zooKeeper, migration, offsetsReplicas, stateReplicas, stateMinimum,
-	}
+		peerProtocol, zooKeeper, migration, lastUserID, generatesIDs,
+	}, numbers, switches)
 }
+
+// numbers and switches are the configs of which the type is checked: those in Kafka's own files, and a few common ones.
+var (
+	numbers = []string{
+		offsetsReplicas, stateReplicas, stateMinimum, "default.replication.factor", "min.insync.replicas", "num.partitions",
+		"offsets.topic.num.partitions", "num.network.threads", "num.io.threads", "num.recovery.threads.per.data.dir",
+		"socket.send.buffer.bytes", "socket.receive.buffer.bytes", "socket.request.max.bytes", "message.max.bytes",
+		"replica.fetch.max.bytes", "log.retention.hours", "log.retention.minutes", "log.retention.ms", "log.retention.bytes",
+		"log.segment.bytes", "log.retention.check.interval.ms", "group.initial.rebalance.delay.ms",
+	}
+	switches = []string{"auto.create.topics.enable", "delete.topic.enable", "unclean.leader.election.enable"}
+)
 
 // hole stands for the text of a variable without a value.
 const hole = "\x00"
 
 // value is that of a config or a variable.
 type value struct {
-	text    string // can have holes
-	name    string // as it is written
-	line    int    // 0 if the file does not set it
-	label   string // what precedes the value in that line
-	source  string // the value as it is written there
-	unknown string // why the text is not known, or ""
+	text    string     // can have holes
+	name    string     // as it is written
+	line    lineNumber // 0 if the file does not set it
+	label   string     // what precedes the value in that line
+	source  string     // the value as it is written there
+	unknown string     // why the text is not known, or ""
 
 	hasHidden bool // the text lacks a part that could be a secret
+	isListed  bool // its line is an element of a list
+	// spellings has the entries with variables as they are written, by their texts. That of a hole is its variable.
+	spellings map[string]string
 }
 
 func (v value) isSet() bool { return v.text != "" }
@@ -96,24 +111,38 @@ func (v value) meant() (all []string, joined string) {
 type release int
 
 const (
+	confluentKRaft   release = 304 // is the first that Confluent's image starts without ZooKeeper
+	dualStack        release = 306 // lets IPv4 and IPv6 share a port (KIP-797)
+	anyClusterID     release = 307
+	quorumAddresses  release = 308 // validates controller.quorum.bootstrap.servers
+	dynamicQuorum    release = 309 // has controllers that advertise listeners, and need no voters (KIP-853)
 	withoutZooKeeper release = 400
 	strictLists      release = 402 // refuses empty entries in all lists, and ignores repeated ones (KIP-1161)
 )
 
+// isBefore reports whether a release is known to be older than another one.
+func (r release) isBefore(other release) bool { return r != 0 && r < other }
+
 // node is a broker or a controller.
 type node struct {
-	service *service // nil in a properties file
-	release release
-	configs map[string]value
+	service      *service // nil in a properties file
+	network      *network // likewise
+	release      release
+	isFirstPatch bool // the release is known to end in .0
+	configs      map[string]value
 	// elsewhere says why a config that is not among them is not known, or is "".
 	elsewhere string
+
+	keys    []string // see quorumKeys
+	cluster []*node
+	parsed  map[string][]voter // see votersIn
 
 	// These are the results of check.
 	listening, advertising []listener
 	hasEndpoints           bool
 	serving                []listener // those of listening that are for clients
 	doubts                 []string
-	mistake                *finding.Finding
+	mistake                *draft
 }
 
 // admitConfigs removes the secrets from the configs of a file, and returns an error if one is too large.
@@ -145,12 +174,14 @@ func (n *node) get(key string) value {
 func (n *node) knows(keys ...string) bool {
 	for _, key := range keys {
 		if why := n.get(key).unknown; why != "" {
-			n.doubts = lists.AppendNew(n.doubts, why)
+			n.doubt(why)
 			return false
 		}
 	}
 	return true
 }
+
+func (n *node) doubt(why string) { n.doubts = lists.AppendNew(n.doubts, why) }
 
 func (n *node) hasRole(role string) bool { return slices.Contains(n.get(roles).list(), role) }
 
@@ -166,6 +197,11 @@ func (n *node) id() (id int, key string, ok bool) {
 	}
 	id, err := strconv.Atoi(n.get(key).text)
 	return id, key, err == nil && id >= 0
+}
+
+func (n *node) hasID(id int) bool {
+	own, _, ok := n.id()
+	return ok && own == id
 }
 
 // title returns the name of the node at the beginning of a sentence.
@@ -184,99 +220,5 @@ func (n *node) nameOf(key string) string {
 	if n.service == nil {
 		return key
 	}
-	return n.service.image.prefix + strings.ToUpper(strings.ReplaceAll(key, ".", "_"))
+	return variableOf(n.service.image.prefix, key)
 }
-
-// lineFor returns the line that sets a config.
-func (n *node) lineFor(key, text string) string {
-	if n.service == nil {
-		return key + "=" + text
-	}
-	return n.service.lineFor(n.nameOf(key), text)
-}
-
-// draft is a finding that is being written.
-type draft struct {
-	finding.Finding
-	node     *node
-	quoted   []int // lines
-	isManual bool  // a line to write would lack a hidden part
-}
-
-// report begins a finding about a node. The cause is one of package cause, and is also its rule.
-func (n *node) report(severity finding.Severity, cause, format string, args ...any) *draft {
-	d := &draft{node: n}
-	d.Rule, d.Cause, d.Severity, d.Text = cause, cause, severity, withoutHoles(fmt.Sprintf(format, args...))
-	if n.service != nil {
-		d.Subject.Node = n.service.name
-	}
-	return d
-}
-
-// fails begins the finding about the mistake that keeps a node from starting.
-func (n *node) fails(cause, format string, args ...any) *draft {
-	return n.report(finding.Error, cause, "%s will not start: %s", n.title(), fmt.Sprintf(format, args...))
-}
-
-// at adds the lines with some configs to the evidence.
-func (d *draft) at(keys ...string) *draft {
-	for _, key := range keys {
-		d.quote(d.node.get(key))
-	}
-	return d
-}
-
-func (d *draft) quote(v value) *draft {
-	if v.line > 0 {
-		d.Evidence = d.Evidence.With(finding.Supporting, fmt.Sprintf("Line %d has %s", v.line, withoutHoles(v.label+withoutSecrets(v.source))))
-		d.Line, d.quoted = min(cmp.Or(d.Line, v.line), v.line), append(d.quoted, v.line)
-	}
-	return d
-}
-
-func (d *draft) say(format string, args ...any) *draft {
-	d.Evidence = d.Evidence.With(finding.Supporting, withoutHoles(fmt.Sprintf(format, args...))+".")
-	return d
-}
-
-// write adds the line that gives a config another value.
-func (d *draft) write(key, text string) *draft {
-	if line := d.node.get(key).line; slices.Contains(d.quoted, line) && d.Writes == nil {
-		d.Line = line // of all quoted ones, that has the mistake
-	}
-	if d.node.get(key).hasHidden {
-		return d.leaveToUser(key)
-	}
-	return d.writeLine(d.node.lineFor(key, text))
-}
-
-// repair is write for a text in which invalid entries are repaired, which can lose a value of .env.
-func (d *draft) repair(key, text string) *draft {
-	isLost := func(name string) bool { return !strings.Contains(strings.ToLower(text), strings.ToLower(name)) }
-	if slices.ContainsFunc(standIn().FindAllString(d.node.get(key).text, -1), isLost) {
-		return d.leaveToUser(key)
-	}
-	return d.write(key, text)
-}
-
-// leaveToUser replaces the lines to write with the advice to correct a config.
-func (d *draft) leaveToUser(key string) *draft {
-	d.isManual, d.Writes = true, nil
-	d.Remedy = "Correct " + d.node.nameOf(key) + ". A part of it is not shown, because it could be a secret."
-	return d
-}
-
-func (d *draft) writeLine(line string) *draft {
-	if !d.isManual {
-		d.Writes = append(d.Writes, withoutHoles(line))
-	}
-	return d
-}
-
-// remove advises to remove the line with a config.
-func (d *draft) remove(key string) *draft {
-	d.Remedy = strings.TrimSpace(fmt.Sprintf("%s Remove %s.", d.Remedy, d.node.nameOf(key)))
-	return d
-}
-
-func withoutHoles(text string) string { return strings.ReplaceAll(text, hole, "${…}") }

@@ -24,7 +24,9 @@ type Route struct {
 	Advertised string         `json:"advertised,omitempty"` // "" if the first step fails
 	Answer     finding.Answer `json:"result"`
 
-	mistake *draft // nil if the route is of no interest, although it fails
+	node     *node
+	listener string // the name of the one that the client uses
+	mistake  *draft // nil if the route is of no interest, although it fails
 }
 
 // listenerOn returns the listener for clients on a port of the container, and what it advertises.
@@ -63,7 +65,7 @@ func with(all []listener, name string, change func(*listener)) []listener {
 func (n *node) splitListener(d *draft, name string) *draft {
 	s := n.service
 	bound, _ := named(n.listening, name)
-	offered := with(n.forClients(n.advertising), name, func(l *listener) { l.host, l.port = s.name, bound.port })
+	offered := with(n.advertisedEntries(), name, func(l *listener) { l.host, l.port = s.name, bound.port })
 	i := slices.IndexFunc(s.ports, func(p port) bool { return p.inside == bound.port && p.outside > 0 })
 	if i < 0 {
 		return d.write(advertised, joined(offered))
@@ -72,14 +74,31 @@ func (n *node) splitListener(d *draft, name string) *draft {
 	for slices.Contains(namesOf(n.listening), added.name) {
 		added.name += "2"
 	}
-	d.Remedy = fmt.Sprintf("Containers and the host each need a listener. With these lines, all clients keep their addresses. "+
-		"The last one replaces line %d.", s.ports[i].line)
-	d.write(listeners, joined(append(with(n.listening, name, func(l *listener) { l.host = "" }), added)))
+	d.advise("Containers and the host each need a listener. With these lines, all clients keep their addresses. "+
+		"The port replaces line %s", s.ports[i].line)
+	open := func(l *listener) {
+		if isLoopback(l.host) {
+			l.host = ""
+		}
+	}
+	d.write(listeners, joined(append(with(n.listening, name, open), added)))
 	d.write(advertised, joined(append(offered, listener{added.name, "localhost", s.ports[i].outside})))
-	return d.write(protocols, n.mapFor(added.name)).writeLine(portLine(s.ports[i].outside, added.port))
+	return d.write(protocols, n.mapFor(added.name, name)).publish(s.ports[i].outside, added.port)
 }
 
-func portLine(outside, inside int) string { return fmt.Sprintf(`- "%d:%d"`, outside, inside) }
+// advertiseInside adds the lines that make an advertised listener work for other containers.
+func (n *node) advertiseInside(d *draft, offered listener) *draft {
+	if isLoopback(offered.host) {
+		return n.splitListener(d, offered.name)
+	}
+	bound, _ := named(n.listening, offered.name)
+	return d.write(advertised, joined(with(n.advertisedEntries(), offered.name, func(l *listener) {
+		l.port = bound.port
+		if !n.service.hasName(l.host) {
+			l.host = n.service.name
+		}
+	})))
+}
 
 // boundInside returns the mistake of a listener that only accepts connections from its own container.
 func (n *node) boundInside(who string, l listener) *draft {
@@ -99,7 +118,7 @@ func (w *network) fromHost(n *node) (all []Route) {
 		if !ok || p.outside == 0 {
 			continue
 		}
-		r := Route{To: s.name, Bootstrap: "localhost:" + strconv.Itoa(p.outside), Advertised: offered.address()}
+		r := Route{To: s.name, Bootstrap: "localhost:" + strconv.Itoa(p.outside), Advertised: offered.address(), node: n, listener: offered.name}
 		if isLoopback(bound.host) {
 			r.Advertised, r.Answer, r.mistake = "", finding.HasProblem, n.boundInside("Clients on the host", bound)
 		} else {
@@ -133,7 +152,7 @@ func (w *network) secondStepFromHost(n *node, p port, offered listener) (finding
 		d := n.report(finding.Error, "advertised-listener", "Clients on the host cannot use %s: it advertises %s, but is published on the port %d",
 			name, offered.address(), p.outside)
 		d.quote(p.value).at(advertised).say("The first connection works, and all later ones go to the advertised address")
-		return finding.HasProblem, d.write(advertised, joined(with(n.forClients(n.advertising), offered.name, func(l *listener) { l.port = p.outside })))
+		return finding.HasProblem, d.write(advertised, joined(with(n.advertisedEntries(), offered.name, func(l *listener) { l.port = p.outside })))
 	case offered.host == "" || s.hasName(offered.host) && !strings.Contains(offered.host, "."):
 		d := n.report(finding.Notice, "advertised-listener", "Clients on the host cannot use %s, which advertises only a name for containers", name)
 		d.quote(p.value).at(advertised).say("The first connection works. Later ones go to %s, which the host only knows from its hosts file",
@@ -157,9 +176,9 @@ func (n *node) unpublished() (Route, bool) {
 		d.Remedy = "If there are such clients, add this line to ports."
 		if i := slices.IndexFunc(s.ports, func(p port) bool { return p.outside == l.port }); i >= 0 {
 			d.quote(s.ports[i].value).say("That leads to the port %d of the container, and not to the listener %s", s.ports[i].inside, l.name)
-			d.Severity, d.Remedy = finding.Error, fmt.Sprintf("Replace line %d.", s.ports[i].line)
+			d.Severity, d.Remedy = finding.Error, fmt.Sprintf("Replace line %s.", s.ports[i].line)
 		}
-		return Route{To: s.name, Bootstrap: l.address(), Answer: finding.HasProblem, mistake: d.writeLine(portLine(l.port, bound.port))}, true
+		return Route{To: s.name, Bootstrap: l.address(), Answer: finding.HasProblem, mistake: d.publish(l.port, bound.port)}, true
 	}
 	return Route{}, false
 }
@@ -226,6 +245,7 @@ func (w *network) fromService(s *service) (all []Route) {
 			all, seen[r.Bootstrap] = append(all, r), true
 		}
 	}
+	all = append(all, w.toOtherBrokers(s, all)...)
 	if slices.ContainsFunc(all, Route.mayWork) { // a client tries its other addresses if the first step fails
 		for i := range all {
 			if all[i].Advertised == "" {
@@ -253,8 +273,8 @@ func (w *network) follow(s *service, u use) (Route, bool) {
 	who := "Service " + words.Quoted(s.name)
 	fails := func(why string) *draft {
 		d := n.report(finding.Error, "advertised-listener", "%s cannot reach %s at %s: %s", who, words.Quoted(r.To), r.Bootstrap, why)
-		d.Line = u.line
-		return d.say("Line %d has that address in %s", u.line, cmp.Or(u.value.name, "the command"))
+		d.Line = u.line.inFile()
+		return d.say("Line %s has that address in %s", u.line, cmp.Or(u.value.name, "the command"))
 	}
 	bound, offered, ok := n.listenerOn(u.port)
 	switch {
@@ -270,7 +290,7 @@ func (w *network) follow(s *service, u use) (Route, bool) {
 		r.mistake = fails("they have no network in common")
 		r.mistake.Remedy = "Add " + n.service.networks[0] + " to the networks of " + words.Quoted(s.name) + "."
 	default:
-		r.Advertised = offered.address()
+		r.Advertised, r.node, r.listener = offered.address(), n, offered.name
 		r.Answer, r.mistake = w.secondStep(s, n, u, offered)
 	}
 	return r, true
@@ -293,30 +313,39 @@ func (n *node) canBeFollowed() bool {
 	return hasListeners && n.isBroker() && n.service.mode == ""
 }
 
-func (w *network) secondStep(s *service, n *node, u use, offered listener) (finding.Answer, *draft) {
-	why := ""
+// whyUnreachable returns a sentence about why a container cannot use an advertised listener of a node, or "".
+func (w *network) whyUnreachable(s *service, n *node, offered listener) (why string, isKnown bool) {
 	_, _, hasPort := n.listenerOn(offered.port)
-	switch {
+	isOwn := offered.host == "" || n.service.hasName(offered.host)
+	switch other := w.nodeAt(offered.host); {
 	case isLoopback(offered.host):
-		why = "In a container, " + offered.host + " is that container itself"
+		return "In a container, " + offered.host + " is that container itself", true
 	case w.isStranger(s, offered.host):
-		why = "No service has the name " + offered.host
-	case offered.host != "" && !n.service.hasName(offered.host):
+		return "No service has the name " + offered.host, true
+	case !isOwn && other != nil:
+		return "That is the address of " + words.Quoted(other.service.name), true
+	case isOwn && !hasPort:
+		return "No listener has that port", true
+	}
+	return "", isOwn
+}
+
+func (w *network) secondStep(s *service, n *node, u use, offered listener) (finding.Answer, *draft) {
+	why, isKnown := w.whyUnreachable(s, n, offered)
+	if !isKnown {
 		return finding.Unknown, nil
-	case !hasPort:
-		why = "No listener has that port"
-	default:
+	} else if why == "" {
 		return finding.Fine, nil
 	}
 	d := n.report(finding.Error, "advertised-listener", "Service %s cannot use %s, which advertises %s to it",
 		words.Quoted(s.name), words.Quoted(n.service.name), offered.address())
-	d.say("Line %d has %s in %s. That connection works, and all later ones go to the advertised address",
+	d.say("Line %s has %s in %s. That connection works, and all later ones go to the advertised address",
 		u.line, u.address(), cmp.Or(u.value.name, "the command"))
 	d.at(advertised).say("%s", why)
 	if _, ok := n.insideListener(); ok {
 		return finding.HasProblem, n.redirect(d, s, u)
 	}
-	return finding.HasProblem, n.splitListener(d, offered.name)
+	return finding.HasProblem, n.advertiseInside(d, offered)
 }
 
 // redirect adds the line that gives a service the address of a broker for containers.
@@ -328,12 +357,12 @@ func (n *node) redirect(d *draft, s *service, u use) *draft {
 	case !u.isBootstrap || !u.hasOnlyAddresses(): // the rest can be a password
 		d.Remedy = fmt.Sprintf("Write %s in place of %s.", inside.address(), u.address())
 	default:
-		d.writeLine(s.lineFor(u.value.name, strings.ReplaceAll(u.text, u.address(), inside.address())))
+		d.set(s, u.value.name, strings.ReplaceAll(u.text, u.address(), inside.address()))
 	}
 	return d
 }
 
 // hasOnlyAddresses reports whether a value is a short list of addresses, and is written without variables.
 func (u use) hasOnlyAddresses() bool {
-	return len(u.text) <= longestValue && u.text == u.source && addressList().MatchString(u.text)
+	return len(u.text) <= longestValue && !strings.Contains(u.source, "kscopeq") && addressList().MatchString(u.text)
 }

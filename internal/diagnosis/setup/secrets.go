@@ -154,6 +154,7 @@ type mask struct {
 	public  map[string]bool   // words; nil until they are needed
 	indexes map[string]int    // of names in lower case, and of references
 	shown   []string          // in place of each stand-in
+	keys    []string          // of each stand-in
 }
 
 var (
@@ -190,7 +191,7 @@ func (m *mask) isPublic(name string) bool {
 	if m.public == nil {
 		m.public = map[string]bool{}
 		m.publish(reference().ReplaceAllString(string(m.file), " ")) // a default can be the same secret
-		m.publish(kafkaWords + strings.Join(checkedConfigs(), " "))
+		m.publish(kafkaWords + strings.Join(slices.DeleteFunc(checkedConfigs(), isTyped), " "))
 		isID, isName := map[string]bool{}, map[string]bool{}
 		for _, match := range leadingVariable().FindAllStringSubmatch(string(m.file), -1) {
 			isID[match[1]], isName[match[2]] = true, true
@@ -217,7 +218,7 @@ func (m *mask) publish(text string) {
 func (m *mask) standIn(key, shown string) string {
 	index, ok := m.indexes[key]
 	if !ok {
-		index, m.shown = len(m.shown), append(m.shown, shown)
+		index, m.shown, m.keys = len(m.shown), append(m.shown, shown), append(m.keys, key)
 		m.indexes[key] = index
 	}
 	letters := ""
@@ -228,7 +229,12 @@ func (m *mask) standIn(key, shown string) string {
 }
 
 // show returns a text with what is shown for its stand-ins.
-func (m *mask) show(text string) string {
+func (m *mask) show(text string) string { return withStandIns(text, m.shown) }
+
+// reveal returns a text with the names that its stand-ins hide, in lower case. It must not be printed.
+func (m *mask) reveal(text string) string { return withStandIns(text, m.keys) }
+
+func withStandIns(text string, values []string) string {
 	if !strings.Contains(text, "kscopeq") && !strings.Contains(text, "KSCOPEQ") {
 		return text
 	}
@@ -238,10 +244,10 @@ func (m *mask) show(text string) string {
 		for _, letter := range letters {
 			index = 16*index + int64(letter-'a')
 		}
-		if index >= int64(len(m.shown)) {
+		if index >= int64(len(values)) {
 			return match
 		}
-		return m.shown[index]
+		return values[index]
 	})
 }
 

@@ -3,6 +3,7 @@ package setup
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,21 +40,25 @@ type Node struct {
 type Options struct {
 	// Release is that of Kafka for a properties file, as 100 times its major plus its minor number. 0 is unknown.
 	Release int
+	// IsFirstPatch reports that the release ends in .0.
+	IsFirstPatch bool
 	// Env is the text of the file .env beside a Compose file.
 	Env []byte
+	// Override is the text of the file that Compose merges into it; see OverrideNames.
+	Override []byte
 }
 
 // Check returns the answers for the text of a Compose file, or of the properties of a node.
 func Check(text []byte, o Options) (*Result, error) {
-	if len(text) > MaxSize {
+	if len(text)+len(o.Override) > MaxSize {
 		return nil, fmt.Errorf("it has more than %d MiB", MaxSize>>20)
 	}
 	check := checkProperties
 	if textkind.Of("", text) == textkind.Compose {
 		check = checkCompose
 	}
-	r := &Result{}
-	if err := check(r, text, o); err != nil {
+	r, err := check(text, o)
+	if err != nil {
 		return nil, err
 	}
 	r.explainHidden()
@@ -61,41 +66,50 @@ func Check(text []byte, o Options) (*Result, error) {
 	return r, nil
 }
 
-func checkProperties(r *Result, text []byte, o Options) error {
+func checkProperties(text []byte, o Options) (*Result, error) {
 	p, err := javaconf.Parse("", text)
 	if e, ok := errors.AsType[*javaconf.Error](err); ok {
-		return &javaconf.Error{Where: e.Where, Err: e.Err} // the key can be the second line of a password
+		return nil, &javaconf.Error{Where: e.Where, Err: e.Err} // the key can be the second line of a password
 	} else if err != nil {
-		return err
+		return nil, err
 	}
-	lines := strings.Split(string(text), "\n")
-	n := &node{release: release(o.Release), configs: map[string]value{}}
+	lines, configs := strings.Split(string(text), "\n"), map[string]value{}
 	for _, key := range checkedConfigs() {
 		if text, ok := p.Get(key); ok {
-			n.configs[key] = propertyIn(lines, key, text)
+			configs[key] = propertyIn(lines, key, text)
 		}
 	}
+	return solve(func(edits []edit) (*round, error) {
+		n := &node{release: release(o.Release), isFirstPatch: o.IsFirstPatch, configs: maps.Clone(configs)}
+		for _, e := range edits {
+			e.applyTo(n.configs)
+		}
+		return examineNode(n)
+	})
+}
+
+// examineNode checks the node of a properties file.
+func examineNode(n *node) (*round, error) {
 	if err := n.admitConfigs(); err != nil {
-		return err
+		return nil, err
 	}
 	n.check()
+	r := &round{}
 	r.addNode(n)
-	all, _ := parseVoters(n.get(voters))
+	all := n.votersIn(voters)
 	// Only brokers on the same machine can join a controller at a loopback address, and such clusters are rare.
 	isAlone := len(all) == 1 && isLoopback(all[0].host)
-	isCombined := n.hasRole("broker") && n.hasRole("controller")
-	if isAlone && isCombined && n.mistake == nil {
-		for _, d := range n.checkReplicas(1) {
-			d.Severity = min(d.Severity, finding.Warning)
-			d.Headline = d.Text + ", unless more brokers join"
-			r.add(d.say("That holds unless more brokers join this node"))
-		}
+	runsCombined := n.hasRole("broker") && n.hasRole("controller") && n.mistake == nil
+	if d := n.checkReplicas(1); d != nil && isAlone && runsCombined {
+		d.Severity = min(d.Severity, finding.Warning)
+		d.Headline = d.Text + ", unless more brokers join"
+		r.add(d.say("That holds unless more brokers join this node"))
 	}
 	if n.mistake == nil && !n.isKRaft() && n.release == 0 {
 		r.Unknown = append(r.Unknown, "It uses ZooKeeper, and so needs a release before Kafka 4.0; --release states which one it has")
 		r.Nodes[0].Starts = finding.Unknown
 	}
-	return nil
+	return r, nil
 }
 
 // placeholder matches the variables of config providers, shells and templates.
@@ -110,53 +124,73 @@ func propertyIn(lines []string, key, text string) value {
 	v.source = v.text
 	if strings.Contains(v.text, hole) {
 		v.unknown = key + " has a placeholder"
+		if all := placeholder().FindAllString(text, -1); len(slices.Compact(all)) == 1 && strings.HasPrefix(all[0], "${") {
+			v.spellings = map[string]string{hole: withoutSecrets(all[0])}
+		}
 	}
 	setting := regexp.MustCompile(`^\s*` + regexp.QuoteMeta(key) + `([\s=:]|$)`)
 	for i, line := range lines {
 		if strings.Contains(line, key) && setting.MatchString(line) {
-			v.line = i + 1
+			v.line = lineNumber(i + 1)
 		}
 	}
 	return v
 }
 
-func checkCompose(r *Result, text []byte, o Options) (err error) {
+func checkCompose(text []byte, o Options) (*Result, error) {
 	if len(o.Env) > mostEnvBytes {
-		return fmt.Errorf("its file .env has more than %d KiB", mostEnvBytes>>10)
+		return nil, fmt.Errorf("its file .env has more than %d KiB", mostEnvBytes>>10)
 	}
-	w, c := &network{}, &compose{newVariables(o.Env, text)}
-	w.services, err = c.services(text)
+	c := &compose{newVariables(o.Env, slices.Concat(text, []byte("\n"), o.Override))}
+	services, err := c.services(text, o.Override)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	r, err := solve(func(edits []edit) (*round, error) {
+		return examineNetwork(&network{mask: &c.mask, services: lists.Each(services, func(s *service) *service { return s.edited(edits) })})
+	})
+	if err == nil {
+		c.showIn(r)
+	}
+	return r, err
+}
+
+// examineNetwork checks the services of a Compose file.
+func examineNetwork(w *network) (*round, error) {
+	r := &round{}
 	var clients []*service
 	for _, s := range w.services {
 		switch n := newNode(s); {
 		case n != nil:
-			w.nodes = append(w.nodes, n)
+			n.network, w.nodes = w, append(w.nodes, n)
 		case s.image == nil && s.mayBeBroker():
 			w.hasOtherBrokers = true
 			r.Unknown = append(r.Unknown, "Service "+words.Quoted(s.name)+" can be a broker, but "+otherImage)
 		default:
-			s.uses, clients = usesOf(s), append(clients, s)
+			clients = append(clients, s)
+			if !s.hasUses {
+				s.uses, s.hasUses = usesOf(s), true
+			}
 		}
 	}
 	if w.nodes == nil {
-		return errors.New("no service can be checked: each " + strings.TrimPrefix(otherImage, "it "))
+		return nil, errors.New("no service can be checked: each " + strings.TrimPrefix(otherImage, "it "))
 	}
 	w.index()
 	if err := w.checkSize(); err != nil {
-		return err
+		return nil, err
 	}
 	for _, n := range w.nodes {
 		if err := n.admitConfigs(); err != nil {
-			return err
+			return nil, err
 		}
 		n.addDefaults()
+		n.keys = n.quorumKeys()
 	}
-	r.addNetwork(w, clients)
-	c.showIn(r)
-	return nil
+	r.work = nodeWork*len(w.nodes) + w.countRoutes()
+	r.addNodes(w)
+	r.addRoutes(w, clients)
+	return r, nil
 }
 
 const otherImage = "it lacks the Kafka image of Apache, Confluent or Bitnami"
@@ -171,14 +205,14 @@ func (s *service) mayBeBroker() bool {
 	return s.namesKafkaImage
 }
 
-func (r *Result) addNetwork(w *network, clients []*service) {
+func (r *round) addNodes(w *network) {
 	for _, n := range w.nodes {
 		n.check()
 	}
 	for _, cluster := range w.clusters() {
 		for _, d := range w.checkCluster(cluster) {
-			if d.Cause != "replication-factor" && d.Cause != "advertised-listener" {
-				d.node.mistake = &d.Finding
+			if d.stop != "" {
+				d.node.mistake = d
 			} else {
 				r.add(d)
 			}
@@ -186,15 +220,23 @@ func (r *Result) addNetwork(w *network, clients []*service) {
 	}
 	for _, n := range w.nodes {
 		r.addNode(n)
-		if n.canBeFollowed() {
-			r.Routes = append(r.Routes, w.fromHost(n)...)
-		}
 	}
+	if slices.ContainsFunc(w.nodes, func(n *node) bool { return n.mistake == nil && strings.Contains(n.get(voters).text, hole) }) {
+		r.Unknown = append(r.Unknown, "The number of brokers is not known, so the replication factors were not checked")
+	}
+}
+
+func (r *round) addRoutes(w *network, clients []*service) {
 	w.brokers = lists.Where(w.nodes, (*node).canBeFollowed)
+	for _, n := range w.brokers {
+		r.Routes = append(r.Routes, w.fromHost(n)...)
+	}
+	r.Routes = append(r.Routes, fromHostToOthers(r.Routes)...)
+	hasErrors := slices.ContainsFunc(r.drafts, func(d *draft) bool { return d.Severity == finding.Error })
 	for _, s := range clients {
 		routes := w.fromService(s)
 		r.Routes = append(r.Routes, routes...)
-		if i := slices.IndexFunc(s.uses, func(u use) bool { return u.isBootstrap }); i >= 0 && routes == nil && !finding.HasErrors(r.Findings) {
+		if i := slices.IndexFunc(s.uses, func(u use) bool { return u.isBootstrap }); i >= 0 && routes == nil && !hasErrors {
 			r.Unknown = append(r.Unknown, "It is not known whether service "+words.Quoted(s.name)+" reaches a broker at "+w.describe(s.uses[i]))
 		}
 	}
@@ -202,6 +244,7 @@ func (r *Result) addNetwork(w *network, clients []*service) {
 		route := &r.Routes[i]
 		route.Advertised = withoutHoles(route.Advertised)
 		r.add(route.mistake)
+		route.node, route.listener, route.mistake = nil, "", nil
 	}
 }
 
@@ -210,36 +253,22 @@ func (w *network) describe(u use) string {
 	if w.serviceAt(u.host) != nil || isLoopback(u.host) {
 		return u.address()
 	}
-	return fmt.Sprintf("the address in line %d", u.line)
+	return fmt.Sprintf("the address in line %s", u.line)
 }
 
-// add adds a finding, which may be nil. One that needs the same lines as an earlier one only adds to that.
-func (r *Result) add(d *draft) {
-	if d == nil {
-		return
-	}
-	i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool {
-		isAlike := f.Subject == d.Subject && f.Severity == d.Severity
-		return isAlike && d.Writes != nil && slices.Equal(f.Writes, d.Writes)
-	})
-	if i >= 0 {
-		r.Findings[i].Evidence = r.Findings[i].Evidence.With(finding.Supporting, d.Text+" too.")
-		return
-	}
-	r.Findings = append(r.Findings, d.Finding)
-}
-
-func (r *Result) addNode(n *node) {
+func (r *round) addNode(n *node) {
 	view := Node{Starts: finding.AnswerOf(n.mistake != nil, n.doubts)}
 	if n.service != nil {
 		view.Service = n.service.name
 	}
-	if d := n.latestWithZooKeeper(); d != nil && n.mistake == nil {
-		view.Starts = finding.Unknown
+	if d := n.checkAvailable(); d != nil {
+		if n.mistake == nil {
+			view.Starts = finding.Unknown
+		}
 		r.add(d)
 	}
 	if n.mistake != nil {
-		r.Findings = append(r.Findings, *n.mistake)
+		r.add(n.mistake)
 	} else if n.isBroker() {
 		view.Advertised = lists.Each(n.forClients(n.advertising), func(l listener) string { return withoutHoles(l.String()) })
 	}

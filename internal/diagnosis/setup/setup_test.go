@@ -127,6 +127,19 @@ var mistakes = []struct{ file, old, new, want string }{
 	{legacy, "cp-kafka:7.6.0", "cp-kafka:latest", `warning: …current image…image: confluentinc/cp-kafka:7.9.0`},
 	{legacy, "      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1\n", "", "error: No consumer group can work"},
 	{legacy, "zookeeper:2181\n", "elsewhere.example:2181\n      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3\n", ""},
+
+	{legacy, "zookeeper:2181", `'"zookeeper:2181"'`, "a part of its value → KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181 "},
+	{legacy, "confluentinc/cp-kafka:7.6.0", "bitnami/kafka:3.8.1", "no longer be pulled → image: bitnamilegacy/kafka:3.8.1 "},
+	{legacy, "      KAFKA_ZOO", "      KAFKA_ADVERTISED_PORT: 9092\n      KAFKA_ZOO", "Remove KAFKA_ADVERTISED_PORT."},
+	{legacy, "      KAFKA_ZOO", "      KAFKA_BROKER_ID: 1001\n      KAFKA_ZOO", "reserves → KAFKA_BROKER_ID_GENERATION_ENABLE: false"},
+	{pair, "7.9.0", "7.3.0", "requires ZooKeeper → image: confluentinc/cp-kafka:7.9.0"},
+	{pair, "two:9092", "one:9092", `other brokers cannot reach "two"…PLAINTEXT://two:9092`},
+	{pair, "1@one:9093", "${VOTERS}", "The number of brokers is not known"},
+	{single, "ROLES: broker,controller", "ROLES: broker", "→ KAFKA_PROCESS_ROLES: broker,controller "},
+	{single, "QUORUM_VOTERS: 1@", "QUORUM_BOOTSTRAP_SERVERS: ", "static voters…→ KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:9093 "},
+	{single, "HOST:", "SSL:", "requires KAFKA_SSL_KEYSTORE_FILENAME…KAFKA_SSL_KEY_CREDENTIALS"},
+	{single, "HOST:", "SASL_X:", "requires KAFKA_OPTS…Mount a JAAS file"},
+	{single, "FACTOR: 1", "FACTOR: one", "is no number"},
 }
 
 func TestMistakesInCompose(t *testing.T) {

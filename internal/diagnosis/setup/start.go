@@ -2,12 +2,10 @@ package setup
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/lazy"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/prose/near"
@@ -16,22 +14,64 @@ import (
 // check finds the first mistake that keeps a node from starting.
 func (n *node) check() {
 	for _, step := range []func() *draft{
-		n.checkQuotes, n.checkLists, n.checkRoles, n.checkImage, n.checkID, n.checkEndpoints, n.checkControllerNames, n.checkVoters,
-		n.checkQuorumServers, n.checkAdvertised,
+		n.checkQuotes, n.checkLists, n.checkRoles, n.checkScript, n.checkID, n.checkHasControllerNames, n.checkEndpoints,
+		n.checkControllerNames, n.checkVoters, n.checkQuorumServers, n.checkAdvertisedController, n.checkAdvertised, n.checkFormat,
+		n.checkTypes, // it can lack a line to write, which would end the repairs
 	} {
 		if d := step(); d != nil {
-			n.mistake = &d.Finding
+			// Kafka accepts any name, so quotes and comments often show as another mistake.
+			n.mistake = cmp.Or(n.checkBare(voters, quorumServers, controllerNames, peerListener, peerProtocol, protocols), d)
 			return
 		}
 	}
 }
 
-// checkQuotes checks for quotes around a value, which neither a properties file nor a list in Compose removes.
+// checkQuotes checks the configs that quotes always make invalid.
 func (n *node) checkQuotes() *draft {
-	for _, key := range []string{roles, nodeID, brokerID, listeners, advertised, protocols, offsetsReplicas, stateReplicas, stateMinimum} {
+	keys := []string{roles, nodeID, brokerID, listeners, advertised}
+	if !n.isKRaft() {
+		keys = append(keys, zooKeeper)
+	}
+	return n.checkBare(slices.Concat(keys, numbers, switches)...)
+}
+
+// checkBare checks for quotes around a value and a comment after it. Neither a properties file nor a list in Compose
+// removes the quotes, and a properties file only has comments in lines of their own.
+func (n *node) checkBare(keys ...string) *draft {
+	for _, key := range keys {
 		text := n.get(key).text
+		if before, _, ok := strings.Cut(text, " #"); ok {
+			return n.fails("broker-config", "the comment after %s is a part of its value", n.nameOf(key)).at(key).write(key, strings.TrimSpace(before))
+		}
 		if inner := strings.Trim(text, `"'`); len(text) == len(inner)+2 && text[0] == text[len(text)-1] {
 			return n.fails("broker-config", "the quotes in %s are a part of its value", n.nameOf(key)).at(key).write(key, inner)
+		}
+	}
+	return nil
+}
+
+func isTyped(key string) bool { return slices.Contains(numbers, key) || slices.Contains(switches, key) }
+
+// checkTypes checks the numbers and switches.
+func (n *node) checkTypes() *draft {
+	for _, key := range slices.Concat(numbers, switches) {
+		v := n.get(key)
+		number, err := strconv.ParseInt(v.text, 10, 64)
+		isIgnored := v.text == "" && n.service != nil && n.service.image.hasDefaults
+		switch isSwitch := slices.Contains(switches, key); {
+		case v.line == 0 || isIgnored:
+		case v.unknown != "" || standIn().MatchString(v.text): // such as a long number of .env
+		case v.text == "":
+			return n.fails("broker-config", "%s is empty", n.nameOf(key)).at(key).remove(key)
+		case strings.TrimRight(v.text, ",;") != v.text:
+			d := n.fails("broker-config", "%s ends with a separator", n.nameOf(key))
+			return d.at(key).write(key, strings.TrimRight(v.text, ",;"))
+		case isSwitch && !strings.EqualFold(v.text, "true") && !strings.EqualFold(v.text, "false"):
+			return n.fails("broker-config", "%s is neither true nor false", n.nameOf(key)).at(key).advise("Write true or false as %s", n.nameOf(key))
+		case !isSwitch && err != nil:
+			return n.fails("broker-config", "%s is no number", n.nameOf(key)).at(key).advise("Write only a whole number as %s", n.nameOf(key))
+		case number < 1 && slices.Contains([]string{offsetsReplicas, stateReplicas, stateMinimum}, key):
+			return n.fails("broker-config", "%s is less than 1", n.nameOf(key)).at(key).remove(key)
 		}
 	}
 	return nil
@@ -42,13 +82,17 @@ func (n *node) checkLists() *draft {
 	for _, key := range []string{roles, voters, quorumServers, listeners, advertised, controllerNames} {
 		v := n.get(key)
 		isStrict := n.release >= strictLists || key == roles || key == voters
-		isOld := n.release != 0 && n.release < withoutZooKeeper
+		refusesRepeats := n.release.isBefore(strictLists) && slices.Contains([]string{roles, listeners, advertised}, key)
+		if key == controllerNames { // a controller compares their number with that of its listeners
+			refusesRepeats = n.release.isBefore(strictLists) && n.get(roles).text == "controller"
+		}
 		parts := lists.Where(v.parts(), func(part string) bool { return part != "" })
 		switch {
 		case v.unknown != "" || v.list() == nil:
+		case key == quorumServers && n.release.isBefore(quorumAddresses): // it is ignored
 		case isStrict && len(parts) < len(v.parts()):
 			return n.fails("broker-config", "%s has an empty entry", n.nameOf(key)).at(key).write(key, strings.Join(v.list(), ","))
-		case isOld && len(v.list()) < len(parts) && slices.Contains([]string{roles, listeners, advertised}, key):
+		case refusesRepeats && len(v.list()) < len(parts):
 			return n.fails("broker-config", "%s has an entry twice", n.nameOf(key)).at(key).write(key, strings.Join(v.list(), ","))
 		}
 	}
@@ -66,7 +110,7 @@ func (n *node) checkRoles() *draft {
 				isMeant := func(given string) bool { return near.Best(strings.ToLower(strings.Trim(given, `"'`)), valid) == name }
 				return strings.Contains(strings.ToLower(n.get(roles).text), name) || slices.ContainsFunc(n.get(roles).list(), isMeant)
 			})
-			return n.fails("broker-config", "%q is no role", role).at(roles).write(roles, cmp.Or(strings.Join(meant, ","), "broker,controller"))
+			return n.fails("broker-config", "%q is no role", role).at(roles).write(roles, cmp.Or(strings.Join(meant, ","), n.likelyRoles()))
 		}
 	}
 	if n.isKRaft() {
@@ -87,6 +131,9 @@ func (n *node) checkZooKeeper() *draft {
 		d := n.fails("broker-config", "it has neither %s nor %s", n.nameOf(roles), n.nameOf(zooKeeper))
 		if n.service != nil {
 			n.service.sayPrefix(d)
+			if n.service.renameVariables(d) {
+				return d
+			}
 		}
 		return n.toKRaft(d)
 	case n.get(controllerNames).isSet() && n.forbidsControllerNames():
@@ -101,52 +148,38 @@ func (n *node) forbidsControllerNames() bool {
 	return n.knows(migration) && n.get(migration).text != "true" && n.release/100 != 2
 }
 
-// likelyRoles returns those that fit the listeners of a node.
+// likelyRoles returns those that fit the listeners and voters of a node.
 func (n *node) likelyRoles() string {
-	all, _ := parseListeners(n.get(listeners))
-	switch own := len(n.forClients(all)); {
-	case own == len(all):
-		return "broker"
-	case own == 0:
+	own := n.controllerListeners()
+	switch {
+	case own != nil && len(own) == len(n.ownListeners()) && n.get(advertised).isMissing():
 		return "controller"
+	case n.isMeantToVote() || n.quorum() == nil && n.otherControllers() == nil:
+		return "broker,controller"
 	}
-	return "broker,controller"
+	return "broker"
 }
 
-// toKRaft adds the lines that make a broker a cluster of one node.
+// toKRaft adds the lines that make a broker a controller too. Later rounds add those that follow from them.
 func (n *node) toKRaft(d *draft) *draft {
-	all, _ := parseListeners(n.get(listeners))
-	if all == nil {
-		all = []listener{{name: "PLAINTEXT", port: 9092}}
-	}
-	own, ok := named(all, "CONTROLLER")
-	if !ok {
-		own = listener{name: "CONTROLLER", port: freePort(all, 9093)}
-		all = append(all, own)
-	}
 	id, _, hasID := n.id()
 	if !hasID {
 		id = 1
 	}
-	n.listening, d.Remedy = all, "These lines make it a single node with KRaft, which does not take over the data of a cluster with ZooKeeper."
-	d.write(roles, "broker,controller").write(nodeID, strconv.Itoa(id)).write(voters, fmt.Sprintf("%d@localhost:%d", id, own.port))
-	d.write(controllerNames, own.name).write(listeners, joined(all)).write(protocols, n.mapFor())
-	if n.service != nil && n.service.image.needsClusterID {
-		d.writeLine(n.service.lineFor(clusterID, exampleClusterID))
+	own := voter{id, listener{host: "localhost", port: freePort(n.forClients(n.ownListeners()), 9093)}}
+	if all := n.controllerListeners(); all != nil {
+		own.port = all[0].port
 	}
-	return d
-}
-
-// latestWithZooKeeper returns a warning for a broker with ZooKeeper whose image has no fixed release, or nil.
-func (n *node) latestWithZooKeeper() *draft {
-	isAffected := n.service != nil && n.service.isLatest && n.get(roles).isMissing()
-	if !isAffected || !n.get(zooKeeper).isSet() {
-		return nil
+	all := []voter{own}
+	if n.network != nil {
+		all = n.network.votersAfterZooKeeper(n, own)
 	}
-	d := n.report(finding.Warning, "broker-config", "%s will not start with the current image, which has no ZooKeeper mode", n.title())
-	d.quote(n.service.imageLine).at(zooKeeper).say("It only works as long as an older image with that tag is on the machine")
-	d.Remedy = "Pin a release before Kafka 4, or configure KRaft."
-	return d.writeLine("image: " + n.service.imageWith(n.service.image.lastWithZooKeeper))
+	if n.get(zooKeeper).isSet() {
+		d.advise("The lines configure KRaft, which does not take over the data of a cluster with ZooKeeper")
+	} else if n.service != nil && n.service.image.prefix == plainPrefix && !n.service.image.isConfluent {
+		d.say("With any config in a variable, the image uses none of its defaults")
+	}
+	return d.write(roles, "broker,controller").write(nodeID, strconv.Itoa(id)).write(voters, joinedVoters(all))
 }
 
 func (n *node) checkID() *draft {
@@ -167,15 +200,29 @@ func (n *node) checkID() *draft {
 		return n.fails("broker-config", "it has no %s", n.nameOf(nodeID)).at(roles, key).write(nodeID, strconv.Itoa(n.likelyID()))
 	case ok && key == nodeID && hasOther:
 		return n.fails("broker-config", "it has two different ids").at(nodeID, brokerID).remove(brokerID)
+	case ok && !n.isKRaft():
+		return n.checkReserved(id, key)
 	}
 	return nil
+}
+
+// checkReserved checks that a broker with ZooKeeper has none of the ids that Kafka generates.
+func (n *node) checkReserved(id int, key string) *draft {
+	last, err := strconv.Atoi(cmp.Or(n.get(lastUserID).text, "1000"))
+	if err != nil || id <= last || strings.EqualFold(n.get(generatesIDs).text, "false") {
+		return nil
+	}
+	if !n.knows(lastUserID, generatesIDs) {
+		return nil
+	}
+	return n.fails("broker-config", "its id %d is among those above %d, which Kafka reserves", id, last).at(key, lastUserID).write(generatesIDs, "false")
 }
 
 var digits = lazy.Compile(`\d{1,9}`)
 
 // likelyID returns the id of the voter with the address of a controller, or else one that no voter has.
 func (n *node) likelyID() int {
-	all, _ := parseVoters(n.get(voters))
+	all := n.votersIn(voters)
 	if i := slices.IndexFunc(all, n.isAt); n.hasRole("controller") && len(all) > 0 {
 		return all[max(i, 0)].id
 	}
@@ -186,8 +233,13 @@ func (n *node) likelyID() int {
 	return id
 }
 
-// isAt reports whether a voter has the host of a node.
-func (n *node) isAt(v voter) bool { return n.service != nil && n.service.hasName(v.host) }
+// checkHasControllerNames precedes the check of the protocols, because these names get a default one.
+func (n *node) checkHasControllerNames() *draft {
+	if !n.isKRaft() || !n.knows(roles, controllerNames) || n.controllers() != nil {
+		return nil
+	}
+	return n.fails("listener-config", "it has no %s", n.nameOf(controllerNames)).at(roles).write(controllerNames, n.likelyControllerName())
+}
 
 func (n *node) checkControllerNames() *draft {
 	if !n.isKRaft() || !n.hasEndpoints || !n.knows(roles, controllerNames) {
@@ -197,10 +249,11 @@ func (n *node) checkControllerNames() *draft {
 	missing := slices.IndexFunc(names, func(name string) bool { return !slices.Contains(own, name) })
 	others := n.forClients(n.listening)
 	switch {
-	case names == nil:
-		return n.fails("listener-config", "it has no %s", n.nameOf(controllerNames)).at(roles).write(controllerNames, "CONTROLLER")
 	case !n.hasRole("controller") && len(others) < len(n.listening):
 		d := n.fails("listener-config", "it has a listener for controllers, but is no controller").at(roles, listeners)
+		if n.isMeantToVote() {
+			return d.write(roles, "broker,controller")
+		}
 		if others == nil {
 			others = []listener{{name: "PLAINTEXT", port: 9092}}
 		}
@@ -214,108 +267,33 @@ func (n *node) checkControllerNames() *draft {
 	case !n.hasRole("broker") && others != nil:
 		own := lists.Where(n.listening, func(l listener) bool { return !slices.Contains(others, l) })
 		d := n.fails("listener-config", "it is only a controller, but has the listener %s for clients", others[0].name)
-		return d.at(roles, listeners).write(listeners, joined(own))
+		d.at(roles, listeners)
+		if n.forClients(n.advertising) != nil && n.get(advertised).isSet() {
+			return d.write(roles, "broker,controller") // it is meant to have clients
+		}
+		return d.write(listeners, joined(own))
 	}
 	return nil
+}
+
+// likelyControllerName returns the name of the listener that a node or its controllers have for the quorum.
+func (n *node) likelyControllerName() string {
+	if own := n.controllerListeners(); own != nil {
+		return own[0].name
+	}
+	for _, o := range n.otherControllers() {
+		if names := o.controllers(); names != nil && o.get(controllerNames).unknown == "" {
+			return names[0]
+		}
+	}
+	return "CONTROLLER"
 }
 
 // controllerPort returns a free port for the listener of a controller, if possible that of its voter.
 func (n *node) controllerPort() int {
-	all, _ := parseVoters(n.get(voters))
-	id, _, _ := n.id()
-	if i := slices.IndexFunc(all, func(v voter) bool { return v.id == id }); i >= 0 {
+	all := n.quorum()
+	if i := slices.IndexFunc(all, func(v voter) bool { return n.hasID(v.id) || n.isAt(v) }); i >= 0 {
 		return freePort(n.listening, all[i].port)
 	}
 	return freePort(n.listening, 9093)
-}
-
-// voter is an entry of controller.quorum.voters.
-type voter struct {
-	id int
-	listener
-}
-
-func (v voter) String() string { return strconv.Itoa(v.id) + "@" + v.address() }
-
-func joinedVoters(all []voter) string { return strings.Join(lists.Each(all, voter.String), ",") }
-
-var (
-	voterSyntax = lazy.Compile(`^(\d{1,9})@(?:\w+://)?\[?([0-9a-zA-Z\-%._:\x00]*?)\]?:(\d{1,5})$`)
-	looseVoter  = lazy.Compile(`^\W*(?:\w+://)?(?:(\d{1,9})[@:]|[\w.-]+@)?([\w.-]*)(?::(\d{1,5}))?`)
-)
-
-// parseVoters returns the voters in a value, with the first entry that is none. Such entries are repaired.
-func parseVoters(v value) (all []voter, invalid string) {
-	entries, invalid := v.meant()
-	for i, entry := range entries {
-		m := voterSyntax().FindStringSubmatch(entry)
-		if m == nil {
-			invalid, m = cmp.Or(invalid, entry), looseVoter().FindStringSubmatch(entry)
-		}
-		id, _ := strconv.Atoi(cmp.Or(m[1], strconv.Itoa(i+1))) // both have only digits
-		port, _ := strconv.Atoi(cmp.Or(m[3], "9093"))
-		all = append(all, voter{id, listener{host: cmp.Or(m[2], "localhost"), port: port}})
-	}
-	return all, invalid
-}
-
-// ownVoter returns the entry with which a controller is the only voter, or one more.
-func (n *node) ownVoter() voter {
-	id, _, _ := n.id()
-	v := voter{id, listener{host: "localhost", port: 9093}}
-	if n.service != nil {
-		v.host = n.service.name
-	}
-	if names := n.controllers(); len(names) > 0 {
-		if l, ok := named(n.listening, names[0]); ok {
-			v.port = l.port
-		}
-	}
-	return v
-}
-
-func (n *node) checkVoters() *draft {
-	if !n.isKRaft() || !n.knows(roles, voters) {
-		return nil
-	}
-	all, invalid := parseVoters(n.get(voters))
-	id, key, hasID := n.id()
-	own := slices.IndexFunc(all, func(v voter) bool { return v.id == id })
-	switch {
-	case invalid != "":
-		d := n.fails("quorum-config", "%q is no voter", invalid).at(voters).say("A voter has the form ID@HOST:PORT")
-		return d.repair(voters, joinedVoters(all))
-	case all == nil && n.knows(quorumServers) && !n.get(quorumServers).isSet():
-		d := n.fails("quorum-config", "it lacks the addresses of the controllers").at(roles)
-		if !n.hasRole("controller") {
-			d.Remedy = "Use the ids and addresses of your controllers in this line."
-			return d.write(voters, fmt.Sprintf("%d@controller:9093", id+1))
-		}
-		return d.write(voters, n.ownVoter().String())
-	case all == nil || !hasID:
-	case n.hasRole("controller") && own < 0:
-		d := n.fails("quorum-config", "it is a controller, but its id %d is not among the voters", id).at(key, voters)
-		if len(all) == 1 || slices.ContainsFunc(all, n.isAt) {
-			return d.write(key, strconv.Itoa(n.likelyID()))
-		}
-		d.Remedy = "All nodes need the same voters. If it should only be a broker, remove the role instead."
-		return d.write(voters, joinedVoters(append(all, n.ownVoter())))
-	case !n.hasRole("controller") && own >= 0:
-		d := n.fails("quorum-config", "it is only a broker, but its id %d is that of a voter", id).at(roles, key, voters)
-		return d.write(key, strconv.Itoa(n.likelyID()))
-	}
-	return nil
-}
-
-var serverSyntax = lazy.Compile(`^(?:\w+://)?\[?[0-9a-zA-Z\-%._:]*\]?:\d{1,5}$`)
-
-func (n *node) checkQuorumServers() *draft {
-	v := n.get(quorumServers)
-	i := slices.IndexFunc(v.parts(), func(part string) bool { return !serverSyntax().MatchString(part) })
-	if i < 0 || v.unknown != "" {
-		return nil
-	}
-	all, _ := parseVoters(v) // it repairs the addresses, and removes ids
-	d := n.fails("quorum-config", "%q is no address of a controller", v.parts()[i]).at(quorumServers)
-	return d.say("An entry has the form HOST:PORT, without an id").repair(quorumServers, strings.Join(lists.Each(all, voter.address), ","))
 }

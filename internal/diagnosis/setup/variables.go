@@ -113,3 +113,35 @@ func (all *variables) written(text string) string {
 		return all.standIn("$"+name, "${"+name+"}")
 	})
 }
+
+// listEntry matches one of a list, which can have commas within references.
+var listEntry = lazy.Compile(`(?:\$\{[^{}]*\}|[^,])+`)
+
+// spellings returns value.spellings for a value as it is written.
+func (all *variables) spellings(raw string) map[string]string {
+	if len(raw) > longestValue || !strings.Contains(raw, "$") {
+		return nil
+	}
+	found := map[string]string{}
+	keep := func(text, written string) {
+		if earlier, ok := found[text]; ok && earlier != written {
+			written = "" // it is not known which one is meant
+		}
+		found[text] = written
+	}
+	for _, entry := range listEntry().FindAllString(raw, mostEntries) {
+		entry = strings.TrimSpace(entry)
+		text, _ := all.interpolate(entry, all.masked)
+		isSafe := true
+		for _, m := range reference().FindAllStringSubmatch(entry, -1) {
+			isSafe = isSafe && strings.Contains(text, m[4]) // a default that is not used can be a secret
+			if own, _ := all.interpolate(m[0], all.masked); own == hole && m[4] == "" {
+				keep(hole, m[0])
+			}
+		}
+		if isSafe && text != entry {
+			keep(text, entry)
+		}
+	}
+	return found
+}
