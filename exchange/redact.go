@@ -43,7 +43,7 @@ type Redactor struct {
 
 // NewRedactor returns a Redactor that reads messages with a codec.
 func NewRedactor(c *message.Codec) *Redactor {
-	return &Redactor{Unread: map[Unread]int{}, codec: c, decoder: NewDecoder(c, &nested.Options{})}
+	return &Redactor{Unread: map[Unread]int{}, codec: c, decoder: NewDecoder(c, &nested.Options{Salvage: true})}
 }
 
 // Redact is like [Redactor.Redact] for a single exchange.

@@ -2,6 +2,7 @@ package exchange_test
 
 import (
 	"bytes"
+	"encoding/base64"
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
@@ -37,5 +38,32 @@ func TestBlankTruncated(t *testing.T) {
 	}
 	for n := range len(fetched.Frame) + 1 {
 		check("response", blanked(exchange.Exchange{Request: fetch, Response: cut(fetched, n)}).Response, fetched, n)
+	}
+}
+
+// TestRedactKeepsTopics has members whose bytes do not match their version.
+func TestRedactKeepsTopics(t *testing.T) {
+	c := message.New(catalog.Builtin(), "")
+	const topics, null = "\x00\x00\x00\x01\x00\x06orders", "\xff\xff\xff\xff"
+	const partitions = topics + "\x00\x00\x00\x01\x00\x00\x00\x02"
+	for _, tt := range []struct{ name, protocol, field, kept, hidden string }{
+		{"kafka-go", "consumer", "memberMetadata", "\x00\x01" + topics + null, ""},
+		{"no user data", "consumer", "memberMetadata", "\x00\x00" + topics, ""},
+		{"a later version", "consumer", "memberMetadata", "\x00\x63" + topics + null, "secret"},
+		{"user data", "consumer", "memberMetadata", "\x00\x01" + topics + "\x00\x00\x00\x06", "secret"},
+		{"an assignment with more bytes", "consumer", "memberAssignment", "\x00\x01" + partitions + null, "secret"},
+		{"another protocol", "other", "memberMetadata", "", "\x00\x01" + topics + null},
+	} {
+		data := base64.StdEncoding.EncodeToString([]byte(tt.kept + tt.hidden))
+		x := exchange.Exchange{
+			Request: encode(t, c, "DescribeGroupsRequest", 4, 1, `{"groups":["g"]}`),
+			Response: encode(t, c, "DescribeGroupsResponse", 4, 1,
+				`{"groups":[{"groupId":"g","protocolType":"`+tt.protocol+`","members":[{"`+tt.field+`":"`+data+`"}]}]}`),
+		}
+		stars := bytes.Repeat([]byte("*"), len(tt.hidden))
+		want := bytes.Replace(x.Response.Frame, []byte(tt.kept+tt.hidden), append([]byte(tt.kept), stars...), 1)
+		if got := x.Redact(c).Response.Frame; !bytes.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", tt.name, got, want)
+		}
 	}
 }

@@ -29,6 +29,9 @@ type Options struct {
 	// Enveloped is the request that belongs to the response in an EnvelopeResponse; nil
 	// if it is unknown.
 	Enveloped *message.RequestHead
+	// Salvage makes it read the topics and partitions of a subscription or an assignment that does not match its
+	// version. The rest of the field stays bytes, and gets no note.
+	Salvage bool
 }
 
 // Nester is a tape.Nester for the fields of all messages. Use New to make one.
@@ -85,6 +88,13 @@ func (n *Nester) rules() map[string][]rule {
 			r.read = n.versioned(f.Format)
 		}
 		all[f.Field()] = append(all[f.Field()], r)
+	}
+	if n.opt.Salvage {
+		for field, rules := range all {
+			for _, r := range rules {
+				all[field] = append(all[field], salvages(r)...)
+			}
+		}
 	}
 	for word, read := range formats { // formats inside of formats that are defined in code
 		all[word] = []rule{{name: word, read: read}}

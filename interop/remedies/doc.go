@@ -4,4 +4,6 @@
 // library's own names, and gives them values that a reader would choose. A producer and a consumer with these
 // settings must deliver a record. For common causes, an application also runs with the mistake and with the
 // remedy, and the rules must find the cause only in the first.
+//
+// A check of a group of each library must also have the same findings when it is read from its saved file.
 package remedies

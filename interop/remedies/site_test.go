@@ -44,6 +44,7 @@ func TestRemedies(t *testing.T) {
 	s := newSite(t)
 	t.Run("settings", s.trials)
 	t.Run("cures", s.cures)
+	t.Run("saved checks", s.savedChecks)
 }
 
 func newSite(t *testing.T) *site {
