@@ -48,7 +48,7 @@ func (s story) continued(old, f *Finding, incident []Finding) story {
 		s.run = 1
 	}
 	switch {
-	case f.Severity < s.Severity, f.AwaitsTurn && s.Severity > Notice:
+	case f.Severity < s.Severity, f.IsAftermath && s.Severity > Notice:
 	case isSameExplanation(&s.Finding, f):
 		s.Finding, s.incident, s.rounds = *f, incident, s.rounds+1
 	case s.Severity == Notice && f.Severity > Notice, f.Rule == s.Rule, s.run > s.rounds:

@@ -70,6 +70,8 @@ func (e *entry) update(in []Finding) []Item {
 			return []Item{e.end()}
 		case !isNew && e.isMoment():
 			return nil
+		case e.isMoment(): // it has happened, and its group can still be in trouble
+			return []Item{{Begins, in}}
 		}
 		return []Item{{Ends, in}}
 	}
@@ -80,7 +82,7 @@ func (e *entry) update(in []Finding) []Item {
 	e.last, e.course.Seen = in, now.Course.Seen
 	e.course.Peak = Peak{max(e.course.Peak.Lag, now.Course.Peak.Lag), max(e.course.Peak.Wait, now.Course.Peak.Wait)}
 	why := explanation{now.Severity, now.root().Rule, now.root().Cause}
-	if slices.Contains(e.told, why) || now.AwaitsTurn && e.told != nil {
+	if slices.Contains(e.told, why) || now.IsAftermath && e.told != nil {
 		return nil
 	}
 	e.told = append(e.told, why)

@@ -145,8 +145,8 @@ type Finding struct {
 	Peaks   Peaks // of the flows that it harms
 	// IsRepair reports that it is the data loss by which someone has ended a stall.
 	IsRepair bool
-	// AwaitsTurn reports a stop that can be what is left of another one, which then explains the incident better.
-	AwaitsTurn bool
+	// IsAftermath reports a state that can be what is left of a stop, which then explains the incident better.
+	IsAftermath bool
 
 	Course Course
 	Triage Triage

@@ -97,6 +97,9 @@ func (s *Standing) IsStanding() bool {
 	return s.State == Stopped
 }
 
+// FollowsStop reports whether a flow moves, but has not shown yet that it will recover from a stop.
+func (s *Standing) FollowsStop() bool { return s.AwaitsTurn || s.Lacks == LacksTrend && s.IsOverdue }
+
 // IsGone reports whether the reader is not expected to read any more.
 func (s *Standing) IsGone() bool { return s.State == Retired || s.State == Replaced }
 

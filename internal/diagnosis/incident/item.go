@@ -45,7 +45,7 @@ func (f *item) finding() finding.Finding {
 	if s := f.Standing; s != nil && s.State >= flow.FallsBehind {
 		out.Onset, out.Course.IsOlder = s.Since, s.AtLeast
 	}
-	out.AwaitsTurn = f.Standing != nil && f.Standing.AwaitsTurn && !f.NamesCause
+	out.IsAftermath = f.Standing != nil && f.Standing.FollowsStop() && !f.NamesCause
 	if f.parent != nil {
 		out.EffectOf = f.parent.Rule.Name
 	}

@@ -193,7 +193,7 @@ func (e *episode) prefers(f *finding.Finding, r *Round) bool {
 	case !r.IsReplay:
 		return f.Last.After(e.Last) || e.isOpen && e.state != finding.Over
 	case f.Rule != e.Rule: // the explanation stays that has held for longer
-		return !f.AwaitsTurn && f.Last.Sub(e.other) > e.other.Sub(e.First)
+		return !f.IsAftermath && f.Last.Sub(e.other) > e.other.Sub(e.First)
 	}
 	return isAsLarge(f, &e.Finding)
 }

@@ -108,7 +108,8 @@ func (s *survey) noteCommit(group, topic string, v tape.Value) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.TimeLag && offset >= 0 {
-		s.notePosition(at, group, s.active[group])
+		c := s.recall.groups[group]
+		s.notePosition(at, group, s.active[group] || c != nil && c.isUnsteady) // its members can have crashed there
 		s.recall.notePosition(group, at)
 		r := reading{group, topic}
 		s.commits[r] = append(s.commits[r], at.index)

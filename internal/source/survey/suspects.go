@@ -66,11 +66,12 @@ func (s *survey) hasWaited(at position) bool {
 // noteRepairs reports whether a group has left a record at which it was stuck, and has been restarted for that. Only
 // the history shows whether a tool has moved its offset.
 func (s *survey) noteRepairs() (found bool) {
-	isBlocked := func(at position) bool {
-		b := s.backlogs[at]
-		return s.hasWaited(at) && b.Sample != nil && time.Since(b.Written) >= flow.Strict
-	}
 	for _, c := range s.recall.groups {
+		isBlocked := func(at position) bool {
+			b := s.backlogs[at]
+			isOld := s.hasWaited(at) && time.Since(b.Written) >= flow.Strict
+			return isOld && b.Sample != nil && (!c.isEmpty || len(b.Sample.Formats) > 1) // a job also leaves old records
+		}
 		isLeft := func(at position) bool { return !slices.Contains(c.positions, at) }
 		if (c.isUnsteady || c.isEmpty) && slices.ContainsFunc(c.blocked, isLeft) {
 			found, c.isUnsteady = true, true

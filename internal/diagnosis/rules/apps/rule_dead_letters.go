@@ -132,6 +132,9 @@ func addLetters(q *check.Pass, t *model.Topic, format string) *check.Draft {
 		f.Keys = []string{t.Name} // so that it continues what only the name of the topic has suggested
 		f.Note("That count is from a sample of the records that arrived during the check")
 	}
+	if t.Tail != nil && q.Window > 0 && in.Records > 0 {
+		f.Last = in.Last // a watch only takes a sample every few minutes
+	}
 	if in.Offsets > all.Count {
 		f.Note("The topic has got %s since it was created", words.Count(in.Offsets, "record"))
 	}
