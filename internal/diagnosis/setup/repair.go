@@ -161,9 +161,9 @@ func (p *plan) adopt(drafts []*draft) {
 				owners[e.target] = d
 			}
 		}
-		key := d.Text
+		key := d.Subject.Node + "\n" + d.Text
 		if d.stop != "" {
-			key = "\n" + d.Subject.Node // a node has one finding for all that stops it
+			key = d.Subject.Node // a node has one finding for all that stops it
 		}
 		if earlier := p.byKey[key]; earlier != nil {
 			earlier.continueWith(d)

@@ -78,6 +78,11 @@ func TestLinesOfOneRun(t *testing.T) {
 			changed("kafka #kafka NODE_ID: 1\nkafka ~b #b NODE_ID: 2\nb ~", "#", "PROCESS_ROLES: broker,controller\n",
 				"kafka ~", afterZooKeeper("kafka")+"\n", "b ~", afterZooKeeper("b")),
 		},
+		"two clusters with one mistake": {
+			changed(legacy+changed(second, "  kafka:", "  b:", "//kafka", "//b", ":2181", ":2181/b"),
+				"TOPIC_REPLICATION_FACTOR: 1", "TOPIC_REPLICATION_FACTOR: 3"),
+			"kafka OFFSETS_TOPIC_REPLICATION_FACTOR: 1\nb OFFSETS_TOPIC_REPLICATION_FACTOR: 1",
+		},
 		"a comment": {
 			changed(properties, "0.0.0.0", "localhost", "factor=3", "factor=1 # one broker"), "offsets.topic.replication.factor=1",
 		},
