@@ -22,7 +22,7 @@ func (p *Properties) Translate() *Properties {
 	source := *p // the receiver stays unchanged
 	p, source.budget = &source, t.budget
 	t.isNested, t.isOfSpring, t.text, t.hasFolder, t.target = p.isNested, p.isOfSpring, p.text, p.hasFolder, p.target
-	t.hasVariables, t.profiles = p.hasVariables || p.isEnv, p.profiles
+	t.hasVariables, t.profiles, t.mechanism = p.hasVariables || p.isEnv, p.profiles, p.mechanism
 	bundle := p.springBundle()
 	all, hasSections := p.candidates(bundle)
 	t.hasSections = p.hasSections || p.isEnv || hasSections

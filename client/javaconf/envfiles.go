@@ -28,14 +28,19 @@ func envFileOfDirenv(command string, line int) []leaf {
 	return []leaf{{element + ".path", cmp.Or(m[2], ".env"), line}, {element + ".required", strconv.FormatBool(m[1] == ""), line}}
 }
 
-// withEnvFiles adds to some names the files from which the parts of a Compose file or an .envrc take variables. One that is
-// required and missing is reported when it is read.
-func (p *Properties) withEnvFiles(names []string, file string, parts []part) []string {
-	if base := filepath.Base(file); base != ".envrc" && !composeFile().MatchString(base) {
-		return names
-	}
+// withEnvFiles adds to some names the files from which the parts of a Compose file or an .envrc take variables, and
+// marks those that are Compose files too. One that is required and missing is reported when it is read.
+func (p *Properties) withEnvFiles(names []string, file string, parts []part, isIncluded map[string]bool) []string {
 	for _, part := range parts {
-		for _, name := range part.envFiles(filepath.Dir(file)) {
+		files := part.envFiles(filepath.Dir(file))
+		for _, name := range part.includes(filepath.Dir(file)) {
+			files, isIncluded[realName(name)] = append(files, name), true
+			variables := filepath.Join(filepath.Dir(name), ".env") // Compose fills the placeholders of the file from it
+			if info, err := os.Stat(variables); err == nil && !info.IsDir() {
+				files = append(files, variables)
+			}
+		}
+		for _, name := range files {
 			info, _ := os.Stat(name) // a missing file is the same as no other
 			isSame := func(other string) bool { known, _ := os.Stat(other); return os.SameFile(info, known) }
 			if len(names) <= maxNeighbours && !isSame(p.name) && !slices.ContainsFunc(names, isSame) {
@@ -44,6 +49,22 @@ func (p *Properties) withEnvFiles(names []string, file string, parts []part) []s
 		}
 	}
 	return names
+}
+
+// includes returns the Compose files that a part in some folder includes or extends.
+func (p part) includes(dir string) (all []string) {
+	for _, l := range p.lines {
+		if l.id == "" || l.key != "include" && l.key != "extends.file" {
+			continue
+		}
+		for name := range strings.SplitSeq(l.value, ",") {
+			if !filepath.IsAbs(name) {
+				name = filepath.Join(dir, name)
+			}
+			all = append(all, name)
+		}
+	}
+	return all
 }
 
 // envFiles returns the files of variables that a part in some folder names, except for optional ones that are missing.

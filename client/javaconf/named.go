@@ -17,7 +17,7 @@ func (l rawLine) configNames() (all []string) {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n,;:=\"'[](){}", r) }
 	whole := strings.Trim(l.value, `"' `) // it can have spaces, or a drive
 	for _, word := range append(strings.FieldsFunc(strings.ReplaceAll(l.value, ":-", ":"), isSeparator), whole) {
-		if strings.Contains(word, ".") && configName().MatchString(word) {
+		if strings.Contains(word, ".") && configName().MatchString(strings.ReplaceAll(word, wildcard, "x")) {
 			all = append(all, word)
 		}
 	}
@@ -26,12 +26,19 @@ func (l rawLine) configNames() (all []string) {
 
 // namedFiles are the existing config files that values name. An application can load any of them.
 type namedFiles struct {
-	isTried map[string]bool // by the folder and the name as it is written
-	isKnown map[string]bool // by the absolute name without links
+	isTried  map[string]bool // by the folder and the name as it is written
+	isKnown  map[string]bool // by the absolute name without links
+	unfilled []template
+	values   map[string][]string // by the flat name
+	steps    int                 // of all expansions
 }
 
 func newNamedFiles(known ...string) *namedFiles {
-	n := &namedFiles{map[string]bool{}, map[string]bool{}}
+	n := &namedFiles{isTried: map[string]bool{}, isKnown: map[string]bool{}, values: map[string][]string{}}
+	for _, variable := range os.Environ() {
+		name, value, _ := strings.Cut(variable, "=")
+		n.values[flat(name)] = append(n.values[flat(name)], value)
+	}
 	for _, name := range known {
 		n.isKnown[realName(name)] = true
 	}
@@ -40,6 +47,11 @@ func newNamedFiles(known ...string) *namedFiles {
 
 // in returns those that the lines of some file name, and that are not known yet.
 func (n *namedFiles) in(file string, lines []rawLine) (all []string) {
+	n.keep(file, lines)
+	return n.find(file, lines)
+}
+
+func (n *namedFiles) find(file string, lines []rawLine) (all []string) {
 	dir := filepath.Dir(realName(file))
 	for _, l := range lines {
 		for _, name := range l.configNames() {
@@ -47,7 +59,7 @@ func (n *namedFiles) in(file string, lines []rawLine) (all []string) {
 				continue
 			}
 			n.isTried[dir+"\x00"+name] = true
-			for _, path := range placesOf(name, dir) {
+			for _, path := range matching(placesOf(name, dir)) {
 				if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && !n.isKnown[realName(path)] {
 					n.isKnown[realName(path)], all = true, append(all, relativeLike(file, path))
 				}
@@ -63,7 +75,7 @@ func placesOf(name, dir string) []string {
 	all := []string{realName(name), filepath.Join(dir, name), filepath.Join(root, name), filepath.Join(root, "src/main/resources", name)}
 	if first, rest, ok := strings.Cut(name, "/"); ok && (first == "~" || strings.HasPrefix(first, "$")) {
 		home, _ := os.UserHomeDir() // without one, the name is relative
-		all = append(all, filepath.Join(home, rest), filepath.Join(dir, rest), filepath.Join(os.ExpandEnv(first), rest))
+		all = append(all, filepath.Join(home, rest), filepath.Join(dir, rest))
 	}
 	return slices.Compact(all)
 }

@@ -47,7 +47,9 @@ var (
 
 var (
 	// assignment matches one within a value, as after set, ENV, -X or -D.
-	assignment  = lazy.Compile(`(?:^|[\s"'])(?:-D|--)?([\w.%\[\]-]+)=("[^"]*"|(?:,\s+|[^\s"])*)`)
+	assignment = lazy.Compile(`(?:^|[\s"'])\[?(?:-D|--)?([\w.%\[\]-]+)=("[^"]*"|(?:,\s+|[^\s"])*)`)
+	// nextElement matches the comma before an option or an assignment in a list.
+	nextElement = lazy.Compile(`,\s*(["']?(?:-|[\w.%\[\]-]+=))`)
 	exported    = lazy.Compile(`^export\s+`)
 	lastComment = lazy.Compile(`[ \t]#.*$`)
 	// includeLine matches an import of HOCON or a shell.
@@ -56,14 +58,14 @@ var (
 
 // partsOf returns the documents of a file. Only YAML is parsed, because its lines have no meaning by themselves.
 // Their size is subtracted from left. With an error, it returns what it can.
-func partsOf(name string, text []byte, isNamed bool, left *int) ([]part, error) {
+func partsOf(name string, text []byte, isNamed, isCompose bool, left *int) ([]part, error) {
 	documents, isYAML := []document(nil), isYAMLFile(name, text)
 	var err error
 	if isYAML {
 		documents, err = parseYAML(name, text)
 	}
 	switch {
-	case !isNamed && composeFile().MatchString(filepath.Base(name)):
+	case isCompose:
 		documents = clientsOfCompose(documents)
 	case isYAML && err == nil:
 	case hasTooManyLines(text):
@@ -129,48 +131,25 @@ func rawDocuments(name string, text []byte) []document {
 	return all
 }
 
-var (
-	composeFile = lazy.Compile(`^(docker-)?compose\b.*\.ya?ml$`)
-	// composeKey matches the key of the variables of a service or of one of them, or else another key of a service.
-	composeKey     = lazy.Compile(`^services\.(?:(.+?)\.environment(?:\.(.+))?|([^.]+)\.(.+))$`)
-	nextVariable   = lazy.Compile(`,([\w.-]+=|[A-Z]+_\w)`)
-	brokerVariable = lazy.Compile(`^KAFKA_(CFG_)?(ADVERTISED_)?LISTENERS$`)
-)
-
-// clientsOfCompose returns the variables and the other lines of each service that is no broker. A broker can have TLS on another listener.
-func clientsOfCompose(documents []document) (all []document) {
-	last := ""
-	for _, d := range documents {
-		for _, v := range d.values {
-			m := composeKey().FindStringSubmatch(v.key)
-			if m == nil {
-				continue
-			}
-			if service := m[1] + m[3]; service != last {
-				all, last = append(all, document{file: d.file}), service
-			}
-			text := m[2] + m[4] + "=" + v.text
-			if m[2]+m[4] == "" { // a list, which is joined with commas
-				text = nextVariable().ReplaceAllString(v.text, "\x00$1")
-			}
-			for variable := range strings.SplitSeq(text, "\x00") {
-				if name, value, _ := strings.Cut(variable, "="); value != "" {
-					all[len(all)-1].values = append(all[len(all)-1].values, leaf{name, value, v.line})
-				}
-			}
-		}
-	}
-	return slices.DeleteFunc(all, func(d document) bool { return d.has(brokerVariable().MatchString) })
-}
-
 // add adds a line and the assignments within its value, and returns their number.
 func (p *part) add(l rawLine) int {
 	p.lines = append(p.lines, l)
-	matches := assignment().FindAllStringSubmatch(l.value, -1)
-	for _, m := range matches {
-		p.lines = append(p.lines, rawLine{key: m[1], value: m[2], where: l.where})
+	first := len(p.lines) - 1
+	p.addAssignments(l.value, l.where, maxAssignmentDepth)
+	return len(p.lines) - first
+}
+
+// maxAssignmentDepth allows for a command with a variable that has options.
+const maxAssignmentDepth = 2
+
+func (p *part) addAssignments(value, where string, depth int) {
+	if depth == 0 || !strings.Contains(value, "=") {
+		return
 	}
-	return 1 + len(matches)
+	for _, m := range assignment().FindAllStringSubmatch(nextElement().ReplaceAllString(value, " $1"), -1) {
+		p.lines = append(p.lines, rawLine{key: m[1], value: m[2], where: where})
+		p.addAssignments(m[2], where, depth-1)
+	}
 }
 
 func linesOf(parts []part) (all []rawLine) {
@@ -184,7 +163,7 @@ func linesOf(parts []part) (all []rawLine) {
 // not understood.
 func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 	left := maxNearby
-	all, err := partsOf(p.name, []byte(p.text.Reveal()), true, &left)
+	all, err := partsOf(p.name, []byte(p.text.Reveal()), true, false, &left)
 	if err != nil {
 		return nil, nil, &Error{p.name, "", err}
 	}
@@ -202,11 +181,22 @@ func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 	if !isOfClient {
 		names = append(names, named.in(p.name, linesOf(variablesFor(linesOf(all))))...)
 	}
-	for i := 0; i < len(names); i++ {
+	isIncluded := map[string]bool{}
+	for i := 0; ; i++ {
+		if i == len(names) { // any of the files can fill a placeholder
+			more, ok := named.filled()
+			if !ok {
+				return nil, nil, &Error{p.name, "", errTooMany}
+			}
+			if names = append(names, more...); len(more) == 0 {
+				break
+			}
+		}
 		name := names[i]
+		isCompose := composeFile().MatchString(filepath.Base(name)) || isIncluded[realName(name)]
 		data, err := readNeighbour(name)
 		text, invalid := textfile.Decode(name, data)
-		more, unparsed := partsOf(name, text, false, &left)
+		more, unparsed := partsOf(name, text, false, isCompose, &left)
 		switch left -= len(data) / lineCost; { // comments cost little
 		case i == maxNeighbours, left < 0:
 			return nil, nil, &Error{name, "", errTooMany}
@@ -217,7 +207,10 @@ func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 		case i < usual && otherFormat().MatchString(name): // any other can be for logging
 			unread = cmp.Or(unread, &Error{name, "", errFormat})
 		}
-		all, names = append(all, more...), p.withEnvFiles(append(names, named.in(name, linesOf(more))...), name, more)
+		all, names = append(all, more...), append(names, named.in(name, linesOf(more))...)
+		if isCompose || filepath.Base(name) == ".envrc" {
+			names = p.withEnvFiles(names, name, more, isIncluded)
+		}
 	}
 	if isOfClient {
 		return all, unread, nil

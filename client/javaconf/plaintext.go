@@ -72,11 +72,11 @@ func (s *settings) protocol() (string, error) {
 	return protocol, &Error{d.Where, d.Key, fmt.Errorf("%w, %w; %s", d.Err, ErrUnclear, advice)}
 }
 
-// keepsSecret reports whether the mechanism is known to send no password or token.
+// keepsSecret reports whether the mechanism in effect is known to send no password or token.
 func (s *settings) keepsSecret() bool {
 	mechanism, _ := s.Properties.Get("sasl.mechanism")
 	_, hasKerberos := s.entries["sasl.kerberos.service.name"]
-	mechanism = strings.ToUpper(mechanism)
+	mechanism = strings.ToUpper(cmp.Or(s.Properties.mechanism, mechanism))
 	return strings.HasPrefix(mechanism, "SCRAM-") || mechanism == "GSSAPI" || mechanism == "" && hasKerberos
 }
 

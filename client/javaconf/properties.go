@@ -34,6 +34,7 @@ type Properties struct {
 	text      sasl.Secret       // of the file
 	hasFolder bool              // other files can be read
 	target    string            // see SetTarget
+	mechanism string            // see SetMechanism
 	spellings map[string]string // the keys by the form in which Spring compares them
 	section   string            // of the last line
 	profiles  []string          // the active ones
@@ -292,6 +293,10 @@ func (p *Properties) Set(key, value, where string) {
 // SetTarget names the addresses to which the caller will connect, if they are not those of the settings. They decide
 // whether a request for TLS in another profile rules out plain text.
 func (p *Properties) SetTarget(addresses string) { p.target = addresses }
+
+// SetMechanism names the mechanism of SASL with which the caller will log in, if it is not that of the settings. It decides
+// whether the default of a placeholder can allow a login without TLS.
+func (p *Properties) SetMechanism(name string) { p.mechanism = name }
 
 // Keys returns the names of the settings, sorted.
 func (p *Properties) Keys() []string { return slices.Sorted(maps.Keys(p.entries)) }

@@ -38,21 +38,28 @@ func (v *survey) profilesFrom(values ...string) (all []string) {
 }
 
 // stageVariable matches the variables of the environment with which applications choose their files, such as NODE_ENV.
-var stageVariable = lazy.Compile(`(^|_)(ENV|ENVIRONMENT|STAGE|MODE)$`)
+var stageVariable = lazy.Compile(`(^|_)(ENV|ENVIRONMENT|STAGE|MODE)S?$`)
 
-// namedProfiles returns the profiles nearby whose name or file is the value of a line, because code can select them with any key.
+// elementsOf returns a value, and the elements of a list or the words of a command in it.
+func elementsOf(value string) []string {
+	return append(strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(",;=[]\"' \t\n", r) }), value)
+}
+
+// namedProfiles returns the profiles nearby whose name or file is in the value of a line, because code can select them with any key.
 // A part does not select itself.
 func (v *survey) namedProfiles() (all []string) {
 	isNamed := map[string]bool{}
 	for _, variable := range os.Environ() {
 		if name, value, _ := strings.Cut(variable, "="); stageVariable().MatchString(name) {
-			isNamed[strings.ToLower(value)] = true
+			for _, element := range elementsOf(value) {
+				isNamed[strings.ToLower(element)] = true
+			}
 		}
 	}
 	for _, p := range v.parts {
 		own := p.profiles()
 		for _, l := range p.lines {
-			values := []string{v.lineOf(l).value}
+			values := elementsOf(v.lineOf(l).value)
 			for _, name := range l.configNames() {
 				values = append(values, part{file: name}.profiles()...)
 			}
