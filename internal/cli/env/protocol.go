@@ -21,6 +21,7 @@ func (f *ConnectFlags) decidesTLS() bool { return f.plaintext || f.tlsFlag() != 
 // protocolOf returns the security.protocol of a file as it is written, or "". Flags can decide what the file leaves
 // unclear, but they do not repair an invalid value.
 func (f *ConnectFlags) protocolOf(p *javaconf.Properties) (string, error) {
+	p.SetMechanism(f.sasl)
 	protocol, err := p.Protocol()
 	if errors.Is(err, javaconf.ErrUnclear) && f.decidesTLS() {
 		return protocol, nil

@@ -326,3 +326,18 @@ func TestDamagedFilesGiveTLSOrARefusal(t *testing.T) {
 		t.Errorf("only %d of %d files are accepted", connected, runs)
 	}
 }
+
+func TestFlagReplacesTheMechanismOfADefault(t *testing.T) {
+	t.Setenv(PasswordVariable, "secret")
+	const login = "KAFKA_BROKERS=a:1\nKAFKA_SSL=${KSCOPE_UNSET:-false}\nKAFKA_USERNAME=a\nKAFKA_PASSWORD=b\nKAFKA_SASL_MECHANISM="
+	for _, test := range []struct{ written, flags, want string }{
+		{"SCRAM-SHA-512", "--sasl plain", "only the default of a placeholder"},
+		{"SCRAM-SHA-512", "--sasl PLAIN --plaintext", "SASL_PLAINTEXT"},
+		{"PLAIN", "--sasl SCRAM-SHA-512", "SASL_PLAINTEXT"},
+	} {
+		t.Chdir(files(t, map[string]string{".env": login + test.written}))
+		if got := outcome(connectWith(t, "--command-config .env --user a "+test.flags).Config(t.Context())); !strings.Contains(got, test.want) {
+			t.Errorf("%s with %s: got %s", test.written, test.flags, got)
+		}
+	}
+}
