@@ -49,6 +49,7 @@ func (in *Input) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 		return nil, err
 	case e != nil:
 		f.names.AreOlder = f.isEdited && !f.line.isEdited(f.name+"Branches")
+		f.names.IsForeign = f.isForeignTo(e, in.Schemas.replaces(p))
 		data, err := in.encode(p, r, e, f.json, f.names)
 		if err == nil && e != f.names.Original {
 			err = f.checkStrings(e, data)
@@ -62,6 +63,13 @@ func (in *Input) copyOrEncode(p *part, r *Record, f *field) ([]byte, error) {
 			"encodes it, and --verbatim writes the JSON", f.name)
 	}
 	return literal(f.json), nil
+}
+
+// isForeignTo reports whether the line shows that its JSON is from a schema with named types, which need not be that of an encoder.
+func (f *field) isForeignTo(e *value.Editor, isReplaced bool) bool {
+	hasNames := f.format == value.Avro || f.format == value.Protobuf || f.format == value.Text && f.schemaID != ""
+	isSame := f.schemaID == e.ID.String() && !isReplaced && f.member == "" && !f.line.isEdited(f.name+"SchemaId") // registries share ids
+	return hasNames && !isSame
 }
 
 // checkStrings returns an error if another schema has a string where the original had bytes, or the reverse. The JSON of bytes is
@@ -293,6 +301,10 @@ func (p *part) errEncoding(e *value.Editor, err error) error {
 		hint = fmt.Sprintf("; check %sBranches, and confirm it by removing checksum and %[1]sRaw", p.name)
 	case errors.Is(err, value.ErrOtherType):
 		hint = fmt.Sprintf("; %sSchemaId names the schema of that type; to change the type, remove the other fields that begin with %[1]s", p.name)
+	case errors.Is(err, value.ErrRenamed):
+		hint = fmt.Sprintf("; to accept that, remove the other fields that begin with %s", p.name)
+	case misfit != nil && misfit.IsOfName:
+		hint = fmt.Sprintf(`; "%sBranches":{%s:"TYPE"} names the type that it gets`, p.name, quote([]byte(misfit.Path)))
 	case misfit != nil && misfit.Fits != nil:
 		hint = fmt.Sprintf(`; name one with --input json and "%sBranches":{%s:%q}`, p.name, quote([]byte(misfit.Path)), misfit.Fits[0])
 	}

@@ -188,3 +188,27 @@ func TestEncodedKeyLeavesThePartitionOfItsPill(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstLineDoesNotVouchForOtherKeys(t *testing.T) {
+	proven := kinship{isOwn: true, isProven: true, proof: [3]int64{0, 5, 9}}
+	for name, c := range map[string]struct {
+		origin
+		partition        int32
+		isLong, isMissed bool
+	}{
+		"the proven line":     {origin{offset: 5, timestamp: 9}, 0, false, false},
+		"a later line":        {origin{offset: 6, timestamp: 9}, 0, false, true},
+		"long topic":          {origin{offset: 6, timestamp: 9}, 0, true, false},
+		"without a partition": {origin{partition: -1, offset: 6, timestamp: 9}, 4, true, true},
+		"without an offset":   {origin{offset: -1, timestamp: 9}, 0, true, true},
+	} {
+		_, d := decoderOf(nil)
+		target := compacted(6)
+		target.IsLong, c.kinship = c.isLong, proven
+		in, r := NewInput(strings.NewReader(""), InputOptions{Format: JSON, Target: target, Decoder: d}), &Record{origin: &c.origin}
+		target.mayCompact, r.Key, r.Value, r.Partition = true, []byte("a"), []byte("v"), c.partition
+		if got := in.mayMissKey(r); got != c.isMissed {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}

@@ -95,9 +95,13 @@ func (in *Input) checkTimestamp(l *line, o *origin) error {
 // kinship is whether the lines that name the topic of the target are from that, or from its namesake in another cluster.
 type kinship struct {
 	isOwn      bool
-	isProven   bool // by a record in the topic
-	isDoubtful bool // that record is gone, or cannot be read
+	isProven   bool     // by a record in the topic
+	isDoubtful bool     // that record is gone, or cannot be read
+	proof      [3]int64 // the place of that record
 }
+
+// place returns the partition, the offset and the timestamp.
+func (o *origin) place() [3]int64 { return [3]int64{int64(o.partition), o.offset, o.timestamp} }
 
 // kinshipOf returns whether a record returns to its topic. It assumes so unless the first unedited place shows otherwise.
 func (in *Input) kinshipOf(r *Record) kinship {
@@ -110,7 +114,7 @@ func (in *Input) kinshipOf(r *Record) kinship {
 	case o.hasNewPartition, o.hasNewTimestamp:
 		return kinship{isOwn: true}
 	}
-	k := kinship{isOwn: int(o.partition) < t.Partitions}
+	k := kinship{isOwn: int(o.partition) < t.Partitions, proof: o.place()}
 	if k.isOwn && min(int64(o.partition), o.offset, o.timestamp) >= 0 {
 		key, timestamp, err := t.Find(o.partition, o.offset)
 		k.isProven = err == nil && timestamp == o.timestamp
@@ -185,7 +189,9 @@ func (in *Input) mayMissKey(r *Record) bool {
 	case !t.mayCompact, r.Key == nil, r.Value == nil, t.Partition >= 0, t.Partitioner != Automatic:
 		return false
 	case o != nil:
-		return !o.hasNewPartition && !(o.isProven && !o.hasNewKey && !o.hidesNewKey)
+		// Only one line is proven. It vouches for others if they have their places too, and a read would take long.
+		isFromHere := o.isProven && (o.proof == o.place() || t.IsLong && min(o.offset, o.timestamp) >= 0)
+		return !o.hasNewPartition && !(isFromHere && r.Partition == o.partition && !o.hasNewKey && !o.hidesNewKey)
 	}
 	return true
 }

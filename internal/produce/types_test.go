@@ -2,6 +2,7 @@ package produce
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -121,5 +122,65 @@ func TestSubjectWithSeveralTypes(t *testing.T) {
 	o := InputOptions{Target: topicWith(id+"\x02\x02", id+"\x01\x02"), Schemas: Schemas{Decoder: values}}
 	if got := readAll(`{"id":2}`, o, valueOf); !strings.Contains(got, "several types of the topic: shop.Paid and shop.Refunded") {
 		t.Error(got)
+	}
+}
+
+func TestOtherSchemaKeepsTypes(t *testing.T) {
+	const id = "\x00\x00\x00\x00"
+	record := func(name, fields string) string {
+		return `{"type":"record","name":"` + name + `","fields":[` + fields + `]}`
+	}
+	event := func(types ...string) string {
+		if len(types) == 1 {
+			return record("Ev", `{"name":"e","type":`+types[0]+`}`)
+		}
+		return record("Ev", `{"name":"e","type":[`+strings.Join(types, ",")+`]}`)
+	}
+	messages := func(field string) string {
+		return `syntax = "proto3"; message Ev { ` + field + ` } message Refunded { int32 n = 1; } message Paid { int32 n = 1; }`
+	}
+	const n, null, hint = `{"name":"n","type":"int"}`, `"null"`, `"valueBranches":{"e":"TYPE"}`
+	refunded, empty, paid := record("Refunded", n), record("Refunded", ""), record("Paid", n)
+	for name, c := range map[string]struct {
+		old, now, data, branches, want string
+		isUnknown                      bool
+	}{
+		"optional":        {event(null, refunded), event(null, empty, paid), "\x02\x0e", "", "(it had the type Refunded); " + hint, false},
+		"nested":          {event(refunded), event(empty, paid), "\x0e", "", hint, false},
+		"replaced":        {event(refunded), event(paid), "\x0e", "", "it had the type Refunded, but the schema has Paid", false},
+		"gone":            {event(null, refunded), event(null, paid), "\x02\x0e", "", "it had the type Refunded, but the union has", false},
+		"map":             {event(refunded), event(empty, `{"type":"map","values":"int"}`), "\x0e", "", hint, false},
+		"both fit":        {event(refunded), event(paid, refunded), "\x0e", "", id + "\x02\x02\x0e|", false},
+		"other namespace": {event(refunded), event(paid, record("v2.Refunded", n)), "\x0e", "", id + "\x02\x02\x0e|", false},
+		"named":           {event(refunded), event(empty, paid), "\x0e", `{"e":"Paid"}`, id + "\x02\x02\x0e|", false},
+		"named choice":    {event(refunded, paid), event(empty, paid), "\x00\x0e", "", "(the branch Refunded is named); " + hint, false},
+		"removed name":    {event(refunded, paid), event(empty, paid), "\x00\x0e", "-", hint, false},
+		"unknown":         {event(refunded), event(empty, paid), "\x0e", "", "does not decide between Refunded and Paid; " + hint, true},
+		"unknown, named":  {event(refunded), event(empty, paid), "\x0e", `{"e":"Paid"}`, id + "\x02\x02\x0e|", true},
+		"unknown, single": {event(refunded), event(null, refunded), "\x0e", "", id + "\x02\x02\x0e|", true},
+		"message":         {messages("Refunded e = 1;"), messages("Paid e = 1;"), "\x00\x0a\x02\x08\x07", "", "it was Refunded, and would be Paid", false},
+		"map of messages": {messages("map<int32, Refunded> e = 1;"), messages("map<int32, Paid> e = 1;"), "\x00\x0a\x06\x08\x01\x12\x02\x08\x07", "", "would be Paid", false},
+		"oneof": {messages("Refunded e = 1;"), messages("oneof o { Paid p = 1; Refunded e = 2; }"), "\x00\x0a\x02\x08\x07", "",
+			id + "\x02\x00\x12\x02\x08\x07|", false},
+	} {
+		_, d := decoderOf(texts{"value", []string{c.old}})
+		m := membersOfRecord(t, d, content.Record{Topic: "source", Value: []byte(id + "\x01" + c.data)})
+		if c.branches == "-" {
+			delete(m, "valueBranches")
+		} else if c.branches != "" {
+			m["valueBranches"] = json.RawMessage(c.branches)
+		}
+		if c.isUnknown {
+			c.old = `"boolean"`
+		}
+		values, here := decoderOf(texts{"value", []string{c.old, c.now}})
+		r, _, err := m.next(t, InputOptions{Target: &Target{Topic: "t", Partitions: 1}, Decoder: here, Schemas: Schemas{Decoder: values, Latest: true}})
+		got := string(r.Value) + "|"
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s:\n got %q\nwant %q", name, got, c.want)
+		}
 	}
 }

@@ -51,7 +51,7 @@ func (d *Decoder) EditAny(isKey bool, topic string, data []byte, headers []Heade
 	if r.Format == JSONSchema {
 		return e
 	}
-	again, choices, err := e.encode(r.JSON, r.BranchNames())
+	again, choices, err := e.encode(r.JSON, r.BranchNames(), nil)
 	if e.choices = choices; err != nil || !bytes.Equal(again, data) {
 		return nil
 	}
@@ -92,8 +92,9 @@ func (e *JSONError) Unwrap() error { return e.Err }
 // Encode returns the bytes for an edit of the JSON of the Editor's value. See EncodeAs.
 func (e *Editor) Encode(text []byte) ([]byte, error) { return e.EncodeAs(text, Names{Original: e}) }
 
-// encode returns the bytes for some JSON whose unions have some branches, by their paths.
-func (e *Editor) encode(text []byte, branches map[string]string) (data []byte, choices []avro.Choice, err error) {
+// encode returns the bytes for some JSON whose unions have some branches, by their paths. The former types are
+// those for avro.Schema.Convert.
+func (e *Editor) encode(text []byte, branches map[string]string, former avro.Types) (data []byte, choices []avro.Choice, err error) {
 	at := func(offset int, err error) error {
 		line, column := prose.Position(text, offset)
 		return &JSONError{line, column, err}
@@ -111,7 +112,7 @@ func (e *Editor) encode(text []byte, branches map[string]string) (data []byte, c
 	switch data = append([]byte{}, e.prefix...); e.Format {
 	case Avro:
 		s, _ := e.plan.avroSchema()
-		data, choices, err = s.Append(data, &root, branches)
+		data, choices, err = s.Convert(data, &root, branches, former)
 	case Protobuf:
 		data, err = e.plan.message.Append(data, &root)
 	case JSONSchema:

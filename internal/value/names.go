@@ -23,6 +23,8 @@ type Names struct {
 	Original *Editor
 	// AreOlder is set if the JSON was edited after Branches were written.
 	AreOlder bool
+	// IsForeign is set if the JSON may have been decoded with another schema. It only matters without Original.
+	IsForeign bool
 }
 
 // BranchNames returns the type at each path of Branches.
@@ -35,7 +37,7 @@ func (r *Result) BranchNames() map[string]string {
 }
 
 // EncodeAs returns the bytes for some JSON that has the named types. It fails if the JSON fits several branches of a union and
-// none is named, if a name is not applied, and if the schema has rules.
+// none is named, if a name is not applied, if a type of another schema would lose its name, and if the schema has rules.
 func (e *Editor) EncodeAs(text []byte, n Names) ([]byte, error) {
 	if err := e.CheckRules(); err != nil {
 		return nil, err
@@ -49,8 +51,9 @@ func (e *Editor) EncodeAs(text []byte, n Names) ([]byte, error) {
 	if err := e.addType(branches, n.Type); err != nil {
 		return nil, err
 	}
-	data, choices, err := e.encode(text, branches)
-	if err != nil && n.Branches == nil && len(inherited) > 0 {
+	former := e.formerTypes(&n)
+	data, choices, err := e.encode(text, branches, former)
+	if err != nil && n.Branches == nil && len(inherited) > 0 && former == nil { // only an edit can have changed the branch
 		if data, failure := e.EncodeAs(text, Names{Type: n.Type}); failure == nil {
 			return data, nil
 		}
@@ -58,10 +61,35 @@ func (e *Editor) EncodeAs(text []byte, n Names) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if o := n.Original; o != nil && o != e && o.Format == Protobuf && e.Format == Protobuf {
+		if err := e.plan.message.CheckRenamed(o.plan.message, new(walk.Scan(text, 0))); err != nil {
+			return nil, fmt.Errorf("%w: %w", ErrRenamed, err)
+		}
+	}
 	if err := n.checkUsed(choices, inherited); err != nil {
 		return nil, err
 	}
 	return data, n.checkMoves(choices)
+}
+
+// ErrRenamed reports that a field of Protobuf has another message than in the schema of the original.
+var ErrRenamed = errors.New("a field has changed its message")
+
+// formerTypes returns the types that some JSON had in another schema, as far as they are known. It is nil if there is none.
+func (e *Editor) formerTypes(n *Names) avro.Types {
+	switch o := n.Original; {
+	case e.Format != Avro, o == nil && !n.IsForeign:
+	case o == nil, o.Format == Protobuf:
+		return avro.Types{}
+	case o.Format == Avro && o.plan.schema != e.plan.schema:
+		s, _ := o.plan.avroSchema()
+		all := s.TypesOf(new(walk.Scan(o.JSON, 0)), o.BranchNames())
+		if n.Type != "" && !strings.HasPrefix(n.Type, "(") { // addType has applied it
+			delete(all, "")
+		}
+		return all
+	}
+	return nil
 }
 
 // HasType reports whether a name is that of the outermost type. The package or namespace is optional.

@@ -69,9 +69,15 @@ func (e *encoder) choose(s *slot, n *walk.Node, name string) outcome {
 	if name != "" && n.Kind() != "null" { // null has no rival, and an edit may have replaced the named value
 		return e.chooseNamed(s, n, name)
 	}
+	if former := e.formerName(n); former != "" {
+		return e.chooseFormer(s, n, former)
+	}
 	all := e.tryAll(s, n, -1)
 	switch fitting := tagsThatFit(all); {
 	case len(fitting) == 1, len(fitting) > 1 && e.isDefault:
+		if err := e.checkFit(s, n, fitting[0]); err != nil {
+			return failed(err)
+		}
 		return all[slices.IndexFunc(all, func(o outcome) bool { return o.fits() })]
 	case len(fitting) > 1:
 		o := failed(n.Errorf("it fits several branches of its union: %s", prose.Cut(prose.List(fitting), excerptWidth)))
@@ -97,12 +103,12 @@ func (e *encoder) chooseNamed(s *slot, n *walk.Node, name string) outcome {
 		}
 	}
 	if len(called) != 1 {
-		return failed(n.Errorf("the branch %s is named for it, but the union has %s",
-			prose.Cut(name, excerptWidth), prose.Cut(prose.List(tags), excerptWidth)))
+		return failed(e.ofName(n.Errorf("the branch %s is named for it, but the union has %s",
+			prose.Cut(name, excerptWidth), prose.Cut(prose.List(tags), excerptWidth))))
 	}
 	o := e.try(s, n, called[0])
 	if !o.fits() {
-		o.err = &walk.Misfit{Offset: o.err.Offset, Text: o.err.Text + " (the branch " + o.tag + " is named)"}
+		o.err = e.blame(o.err, "the branch "+o.tag+" is named")
 	}
 	own := Choice{Branch{Path: string(e.path), Type: o.tag}, n.Text, tagsThatFit(e.tryAll(s, n, called[0])), e.around}
 	o.choices = append(o.choices, own)

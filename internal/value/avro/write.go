@@ -20,14 +20,14 @@ import (
 // Append is the inverse of AppendJSON. A missing field gets its default. A union gets the branch that is named for its path,
 // or else the only one that fits. The choices are the values whose names were used. The error is a *walk.Misfit.
 func (s *Schema) Append(dst []byte, n *walk.Node, names map[string]string) (_ []byte, choices []Choice, err error) {
-	e := encoder{names: names}
-	dst, err = e.value(&s.root, dst, n)
-	return dst, e.choices, err
+	return s.Convert(dst, n, names, nil)
 }
 
 // encoder is one call of Append.
 type encoder struct {
 	names     map[string]string
+	former    Types      // nil unless the JSON is from another schema
+	listsAll  bool       // each value is a choice
 	path      []byte     // of the present value, as in Branch
 	around    *Container // the present value; nil without names
 	choices   []Choice
@@ -41,8 +41,10 @@ func (e *encoder) value(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
 	case s.kind == union:
 		return e.branch(s, dst, n, name)
 	case isNamed && !s.isCalled(name):
-		return nil, n.Errorf("the type %s is named for it, but the schema has %s", prose.Cut(name, excerptWidth), s.tag)
-	case isNamed:
+		return nil, e.ofName(n.Errorf("the type %s is named for it, but the schema has %s", prose.Cut(name, excerptWidth), s.tag))
+	case !isNamed && e.formerName(n) != "" && !s.succeeds(e.formerName(n)):
+		return nil, e.ofName(n.Errorf("it had the type %s, but the schema has %s", e.formerName(n), s.tag))
+	case isNamed && !e.listsAll:
 		e.choices = append(e.choices, Choice{Branch: Branch{Path: string(e.path), Type: s.tag}, Text: n.Text, Outer: e.around})
 	}
 	return e.contents(s, dst, n)
@@ -50,6 +52,9 @@ func (e *encoder) value(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
 
 // contents appends a value whose type is no union.
 func (e *encoder) contents(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
+	if e.listsAll {
+		e.choices = append(e.choices, Choice{Branch: Branch{string(e.path), s.tag, !s.hasName()}})
+	}
 	outer, around := len(e.path), e.around
 	defer func() { e.path, e.around = e.path[:outer], around }()
 	if len(e.names) > 0 && len(n.Inner) > 0 {

@@ -21,6 +21,8 @@ type Misfit struct {
 	// Fits are the types that the JSON can have, if it has to name one of several.
 	Fits []string
 	Path string // to that JSON
+	// IsOfName is set if another name for the type at Path can resolve it.
+	IsOfName bool
 }
 
 // Error implements error.
