@@ -3,8 +3,6 @@ package cause
 import (
 	"slices"
 	"strings"
-
-	"github.com/kscope/kscope/internal/lazy"
 )
 
 // Cause is a reason for problems with Kafka. Its slices must not be modified.
@@ -23,6 +21,7 @@ type Cause struct {
 
 	// Instead has the ids of the causes that replace this one if the history of a log meets a condition.
 	Instead map[Condition]string
+	checks  []Check
 	decider string
 	defect  *defect
 
@@ -73,10 +72,6 @@ func (c *Catalog) ForResponse(name, api string) (Cause, bool) {
 // Meaning returns what happens and why, with the settings of a library.
 func (c Cause) Meaning(l Library) string { return c.settings.names(l, nil).replace(c.meaning, false) }
 
-// Place has the values for the command of a next step. The words ADDR, GROUP and TOPIC
-// remain in the command for those that are empty.
-type Place struct{ Addr, Group, Topic string }
-
 // Step is a command that shows more about a problem.
 type Step struct {
 	Command string // for a POSIX shell; "" if the cause has no next step
@@ -92,32 +87,11 @@ func (s Step) String() string {
 }
 
 // Next returns the next step. Values of the place are quoted where a shell requires it.
-func (c Cause) Next(at Place) Step { return Step{at.fill(c.next), c.shows} }
+func (c Cause) Next(at Place) Step { return Step{at.Fill(c.next), c.shows} }
 
 // Decider returns the step that selects one of the situations in the meaning, if a log cannot.
 // Its command is empty for most causes.
 func (c Cause) Decider(at Place) Step {
 	command, shows, _ := strings.Cut(c.decider, " # shows ")
-	return Step{at.fill(command), shows}
-}
-
-func (at Place) fill(command string) string {
-	values := map[string]string{"ADDR": at.Addr, "GROUP": at.Group, "TOPIC": at.Topic}
-	words := strings.Split(command, " ")
-	for i, word := range words {
-		// A value that begins with a hyphen would be read as a flag.
-		if value := values[word]; value != "" && value[0] != '-' {
-			words[i] = quote(value)
-		}
-	}
-	return strings.Join(words, " ")
-}
-
-var plainWord = lazy.Compile(`^[\w.:@/,+-]+$`)
-
-func quote(s string) string {
-	if plainWord().MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	return Step{at.Fill(command), shows}
 }

@@ -105,15 +105,18 @@ func TestNextQuotesValues(t *testing.T) {
 func TestInvalidData(t *testing.T) {
 	const valid = "a\n  title: A\n  meaning: B.\n  remedy: C.\n"
 	for text, want := range map[string]string{
-		"a\n  title: A\n":               "causes.txt:1: a needs",
-		valid + valid:                   "causes.txt:5: a is defined twice",
-		valid + "  remedy cobol: D\n":   `causes.txt:5: unknown library "cobol"`,
-		valid + "  remedy on mars: D\n": `causes.txt:5: unknown platform "mars"`,
-		valid + "  risk fire: D\n":      `causes.txt:5: unknown risk "fire"`,
-		valid + "  remedy: D\n":         "causes.txt:5: expected one general remedy",
-		"a\n  risk loss: D\n":           `causes.txt:2: expected "risk KIND..." after a remedy`,
-		valid + "  nxet: D\n":           `causes.txt:5: unknown key "nxet"`,
-		valid + "  follows: b\n":        "unknown cause b",
+		"a\n  title: A\n":                  "causes.txt:1: a needs",
+		valid + valid:                      "causes.txt:5: a is defined twice",
+		valid + "  remedy cobol: D\n":      `causes.txt:5: unknown library "cobol"`,
+		valid + "  remedy on mars: D\n":    `causes.txt:5: unknown platform "mars"`,
+		valid + "  risk fire: D\n":         `causes.txt:5: unknown risk "fire"`,
+		valid + "  remedy: D\n":            "causes.txt:5: expected one general remedy",
+		"a\n  risk loss: D\n":              `causes.txt:2: expected "risk KIND..." after a remedy`,
+		valid + "  nxet: D\n":              `causes.txt:5: unknown key "nxet"`,
+		valid + "  if it rains: over\n":    `causes.txt:5: unknown question "it rains"`,
+		valid + "  if records arrive: b\n": "unknown cause b",
+		valid + "  then: D.\n":             `causes.txt:5: expected "then" after`,
+		valid + "  follows: b\n":           "unknown cause b",
 	} {
 		_, err := parse(fstest.MapFS{"data/causes/causes.txt": {Data: []byte(text)}})
 		if err == nil || !strings.Contains(err.Error(), want) {

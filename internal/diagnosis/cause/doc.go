@@ -28,6 +28,8 @@
 //	  served: yes, if only a client that brokers serve has this problem, so that its lines end earlier outages
 //	  unlogged: yes, if only a running cluster shows this, so that it is no guess for a log
 //	  if CONDITION: the id of the cause that replaces this one if a log meets the [Condition]
+//	  if QUESTION and QUESTION...: what follows if a cluster shows all of these, as described below
+//	  then: replaces the remedy in that case; the key can go on like that of a remedy
 //	  defect: LIBRARY before VERSION looks like CAUSE with WORD; see [Catalog.Defect]
 //	  decided by: COMMAND # shows TEXT, which replaces next for logs, if they cannot select one of the situations
 //	  hint NAME: the remedy in an error of package client; see package hint
@@ -50,6 +52,22 @@
 // setting, sentences of the remedy that name it are left out. Settings of brokers and
 // topics are not marked. data/libraries.txt lists the names by which libraries identify
 // themselves.
+//
+// In a remedy, GROUP, TOPIC and the NAME in /connectors/NAME stand for their values; see [Cause.At].
+//
+// # Questions
+//
+// A problem in a log has values, such as its topic, its record and its user. An [Ask] is a question about them for the
+// cluster, and a [Check] says what follows from the answers, which are shown as facts:
+//
+//	noted       nothing else, and the next check is tried too
+//	over        the problem has passed
+//	confirmed   the other explanations and the doubt are left out
+//	A title     the same for one of the situations in the meaning
+//	other-id    that cause replaces this one
+//
+// The first check that holds decides. The last two forms do not apply to a line with a meaning of its own, unless it is
+// broad or vague. The fields outage and transient imply checks; see [Cause.Checks].
 //
 // # Logs
 //

@@ -123,7 +123,13 @@ func parse(fsys fs.FS) (*tables, error) {
 		return nil, err
 	}
 	for _, c := range t.causes {
-		for _, id := range slices.AppendSeq(slices.Clone(c.Follows), maps.Values(c.Instead)) {
+		ids := slices.AppendSeq(slices.Clone(c.Follows), maps.Values(c.Instead))
+		for _, k := range c.checks {
+			if k.Result == Replaced {
+				ids = append(ids, k.Other)
+			}
+		}
+		for _, id := range ids {
 			if _, ok := t.ids[id]; !ok {
 				return nil, fmt.Errorf("cause %s names the unknown cause %s", c.ID, id)
 			}
@@ -163,6 +169,10 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 		return t.addRemedy(c, strings.Fields(rest), f)
 	case "risk":
 		return addRisk(c, strings.Fields(rest), f)
+	case "if":
+		return c.addCondition(rest, f)
+	case "then":
+		return t.addThen(c, strings.Fields(rest), f)
 	case "errors":
 		return c.addErrors(strings.Fields(rest), f)
 	case "hint":
@@ -186,12 +196,6 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 		c.Harmless = f.Text == "yes"
 	case "decided by":
 		c.decider = f.Text
-	case "if " + string(Worked), "if " + string(SessionsEnd), "if " + string(BeforeTimeout), "if " + string(AfterTimeout),
-		"if " + string(BetweenNodes), "if " + string(TopicWasGone):
-		if c.Instead == nil {
-			c.Instead = map[Condition]string{}
-		}
-		c.Instead[Condition(f.Key[len("if "):])] = f.Text
 	case "defect":
 		d, err := parseDefect(f)
 		c.defect = d
@@ -207,6 +211,18 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 	default:
 		return f.Errorf("unknown key %q", f.Key)
 	}
+	return nil
+}
+
+// addCondition adds a field "if", which is about the history of a log, or else has questions for a cluster.
+func (c *Cause) addCondition(text string, f facts.Field) error {
+	if !slices.Contains([]Condition{Worked, BetweenNodes, TopicWasGone, SessionsEnd, BeforeTimeout, AfterTimeout}, Condition(text)) {
+		return c.addCheck(text, f)
+	}
+	if c.Instead == nil {
+		c.Instead = map[Condition]string{}
+	}
+	c.Instead[Condition(text)] = f.Text
 	return nil
 }
 

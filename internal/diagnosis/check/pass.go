@@ -50,6 +50,7 @@ type Pass struct {
 	Round       time.Time                        // when the last one of an Asked cluster began
 	Named       []string                         // the groups that the user has asked about
 	NamedTopics []string                         // the same for topics
+	Libraries   map[string]cause.Library         // of the groups whose logs the user has given
 	MaxLag      func(group string) time.Duration // that the user has stated, or 0; it may be nil
 	Present     *model.Cluster                   // the whole cluster, if this is the replay of a group
 	Asks        time.Time                        // the beginning of the history that the user has asked for, or zero

@@ -19,7 +19,8 @@ type Brief struct {
 	When    []string // sentences about its times and its state, beginning with the most important one
 	// Gist replaces When if that has no room beside the quote. If it is "", When matters more than the quote.
 	Gist  string
-	Cause string // what the title does not say about it
+	Facts []string // what the cluster shows about it
+	Cause string   // what the title does not say about it
 	Doubt string
 }
 
@@ -45,6 +46,7 @@ func (in *Incident) addBrief(b *Block, excerpts bool) {
 	b.Add(Plainly, quote...)
 	b.Add(Plainly, strings.Join(Fitting(int(left), facts), " "))
 	b.Add(Plainly, slices.Concat(when, times, further)...)
+	b.Add(Plainly, brief.Facts...)
 	b.Add(Cause, brief.Cause)
 	b.Add(Also, in.loggedEffects())
 	b.Add(Doubt, brief.Doubt)

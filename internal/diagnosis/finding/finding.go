@@ -160,6 +160,8 @@ type Finding struct {
 	Log string
 	// Brief replaces the evidence in the short form of a problem in a log. It is nil for other findings.
 	Brief *Brief
+	// Values are those in the lines of such a problem.
+	Values Values
 }
 
 // Cited lists the exchanges of a finding: "exchanges 1, 5 and 7 more". It is "" if there are none.
@@ -201,6 +203,12 @@ func (f *Finding) SetText(text, headline Phrase) {
 	f.Text, f.Past.Text = text.Now, text.Past
 	f.Headline, f.Past.Headline = headline.Now, headline.Past
 	f.Because, f.Past.Because = "", ""
+}
+
+// SetLogTitle sets the texts of a problem in a log, given the title of its cause.
+func (f *Finding) SetLogTitle(title string) {
+	file := f.Log[:max(strings.LastIndex(f.Log, ":"), 0)]
+	f.Title, f.Headline, f.Text = title, title, title+", according to "+file
 }
 
 // JSON returns the value that represents a finding in JSON.

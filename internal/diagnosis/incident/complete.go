@@ -15,7 +15,8 @@ import (
 // complete adds what all findings have, unless the rule has done so: the client, the remedy and a command.
 func complete(q *check.Pass, f *item) {
 	if c, ok := q.Causes.ByID(f.Cause); ok && f.Remedy == "" {
-		f.Steps = stepsOf(&c, signs.LibraryOf(q, f.Client), platformsOf(q, f)...)
+		c = c.At(cause.Place{Group: f.Subject.Group, Topic: f.Subject.Topic, Connector: f.Subject.Connector})
+		f.Steps = stepsOf(&c, signs.LibraryIn(q, f.Subject.Group, f.Client), platformsOf(q, f)...)
 	}
 	if !f.Certain {
 		f.doubt()

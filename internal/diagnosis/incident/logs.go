@@ -3,13 +3,11 @@ package incident
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
-	"github.com/kscope/kscope/internal/diagnosis/model"
-	"github.com/kscope/kscope/internal/diagnosis/signs"
-	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 )
 
@@ -18,8 +16,19 @@ import (
 // no reliable date or zone, so only the states of two findings must fit, and not their times.
 func WithLogs(q *check.Pass, found, logged []finding.Finding) []finding.Finding {
 	incidents := finding.Split(slices.Clone(found))
+	var blocking, others [][]finding.Finding
 	for _, own := range finding.Split(slices.Clone(logged)) {
-		weighPassed(q, own)
+		if testCause(q, own) {
+			blocking = append(blocking, own)
+		} else {
+			others = append(others, own)
+		}
+	}
+	for i := range blocking {
+		weigh(&blocking[i][0], confirmedByCluster)
+		others, blocking[i] = takeLoggedEffects(q, others, blocking[i])
+	}
+	for _, own := range slices.Concat(blocking, others) {
 		if own[0].Severity == finding.Notice {
 			incidents = append(incidents, own)
 			continue
@@ -30,37 +39,23 @@ func WithLogs(q *check.Pass, found, logged []finding.Finding) []finding.Finding 
 	return finding.SortIncidents(slices.Concat(incidents...))
 }
 
-// weighPassed lowers an incident of a log that passes by itself, if the cluster shows that it has.
-func weighPassed(q *check.Pass, in []finding.Finding) {
-	reason := refutation(q, &in[0])
-	if reason == "" {
-		return
-	}
-	for i := range in {
-		in[i].Triage.State, in[i].Triage.Reason, in[i].Explains = finding.Over, reason, false
-		in[i].Steps, in[i].Commands = finding.Steps{Remedy: "Nothing, unless the application still logs it."}, nil
-		weigh(&in[i], folding(in[i].Triage))
-	}
-}
-
-// refutation returns a sentence about the work that a problem in a log would prevent, or "" if the cluster shows none.
-func refutation(q *check.Pass, logged *finding.Finding) string {
-	c, _ := q.Causes.ByID(logged.Cause)
-	if !q.Asked || !c.Outage && !c.Transient {
-		return ""
-	}
-	commits := func(u *model.Cursor) bool { return u.Flow != nil && u.Flow.HasMoved() && u.Moved.After(q.Start) }
-	isIdle := func(topic string) bool { return signs.InflowOf(q, topic).Records == 0 }
-	topics := logged.Topics()
-	switch {
-	case c.Transient && len(topics) > 0:
-		if !slices.ContainsFunc(topics, isIdle) {
-			return "The cluster has " + words.Some(lists.Each(topics, words.Quoted)) + " now, and records arrive there."
+// takeLoggedEffects moves the incidents of a log that follow from a blocking record into the one about that. The log alone
+// had left open whether they do. The exception is often only in the line with which the consumer gives up.
+func takeLoggedEffects(q *check.Pass, incidents [][]finding.Finding, own []finding.Finding) (rest [][]finding.Finding, _ []finding.Finding) {
+	for _, in := range incidents {
+		isOwn := in[0].Severity > finding.Notice && in[0].Subject.Group == own[0].Subject.Group
+		if isOwn && isListed(q, &in[0], &own[0]) {
+			own = joined(own, 0, in)
+		} else {
+			rest = append(rest, in)
 		}
-	case slices.ContainsFunc(signs.GroupCursors.Of(q)[q.Group(logged.Subject.Group)], commits):
-		return "Its group has since committed, so it has passed, unless only some instances have it."
 	}
-	return ""
+	i := slices.IndexFunc(own, func(f finding.Finding) bool { return f.Values.QuotesReason })
+	if i > 0 && own[0].Brief != nil && !own[0].Values.IsExact {
+		brief := *own[0].Brief
+		brief.Quote, own[0].Brief, own[0].Excerpt = own[i].Brief.Quote, &brief, own[i].Excerpt
+	}
+	return rest, own
 }
 
 // takeEffects moves the incidents that one of a log explains into that.
@@ -142,7 +137,8 @@ func explainsLogged(q *check.Pass, found, logged *finding.Finding) bool {
 	if !canPrecede(found, logged) || found.Triage.Folded {
 		return false
 	}
-	isSpecific := isSame(found, logged) || isDetailOf(q, logged, found) || isListed(q, logged, found)
+	isOne := isSame(found, logged) || isSameRecord(found, logged)
+	isSpecific := isOne || isDetailOf(q, logged, found) || isListed(q, logged, found)
 	if !isAnonymous(found) && !shareSubject(logged, found) {
 		return isSpecific && isAnonymous(logged)
 	}
@@ -171,6 +167,15 @@ func canPrecede(cause, effect *finding.Finding) bool {
 
 func isSame(found, logged *finding.Finding) bool {
 	return found.Cause != "" && found.Cause == logged.Cause
+}
+
+// isSameRecord reports whether a rule has found the fault in the record that a log names.
+func isSameRecord(found, logged *finding.Finding) bool {
+	r := logged.Values.Record
+	if r == nil || found.Offset == nil {
+		return false
+	}
+	return found.Subject.Topic == r.Topic && string(found.Subject.Partition) == strconv.Itoa(int(r.Partition)) && *found.Offset == r.Offset
 }
 
 // isDetailOf reports whether a log only confirms the cause that a rule has found in the records, whose remedy fits them.

@@ -36,6 +36,9 @@ var (
 	coincidesWithLag  = harmful("Records of its clients were late for just that time.")
 )
 
+// confirmedByCluster is the circumstance of a problem in a log that was in doubt.
+var confirmedByCluster = circumstance{finding.Error, finding.Error, "The cluster confirms it."}
+
 func duringFault(rule string) circumstance { return harmful("It began during the fault " + rule + ".") }
 
 // including is the circumstance of the first finding of an incident, which has the severity of the worst one.

@@ -14,6 +14,7 @@ type digest struct {
 	pastTitle string // "" if that is the title
 	fix       string // the first of the harmless steps; "" if that is all of them
 	quote     string
+	values    finding.Values
 	isOwn     bool   // the meaning is that of the line, and says more than the title
 	last      event  // entry
 	end       moment // of the file with that entry

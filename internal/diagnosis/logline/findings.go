@@ -75,8 +75,9 @@ func loggedAt(at Position, count int, time, text string) finding.Finding {
 
 func (p *Problem) finding() finding.Finding {
 	f := loggedAt(p.First, p.Count, p.Time, cmp.Or(p.Line, p.Found))
-	f.Rule, f.Cause, f.Title = cmp.Or(p.ID, "failing-requests"), p.ID, p.Title
-	f.Text, f.Severity, f.Explains = p.Title+", according to "+p.First.File, p.Severity(), !p.Harmless
+	f.Rule, f.Cause, f.Values = cmp.Or(p.ID, "failing-requests"), p.ID, p.values
+	f.SetLogTitle(p.Title)
+	f.Severity, f.Explains = p.Severity(), !p.Harmless
 	f.Triage = finding.Triage{State: p.State, Reason: p.StateReason, Folded: p.Harmless, Label: "Harmless lines in logs"}
 	f.Remedy, f.Risky, f.Extent.Topics = p.Remedy, p.Risky, p.Topics
 	f.Headline, f.Fix = p.headline(), p.fix

@@ -16,8 +16,6 @@ const otherReasonInShort = "The title is only the usual cause of this error. Tru
 var (
 	// reasonAfter matches the text after a general error, without its prefix of classes and codes.
 	reasonAfter = lazy.Compile(`(?:: |\bdue to:? |\bbecause |\bstr=")(?:[\w.$]+(?:Exception|Error): )*(\pL+ \pL.*|\pL+[_.]\w[\w.]* .*)`)
-	// recordAt matches the topic, partition and offset of a record.
-	recordAt = lazy.Compile(`([\w.-]+)-(\d+)(?: at offset |@)(\d+)|topic[:=] ?'?([\w.-]+)'?, partition[:=] ?(\d+), offset[:=] ?(\d+)`)
 	// partitionAt matches a topic with a partition.
 	partitionAt = lazy.Compile(`([\w.-]+)-(\d+)\b`)
 )

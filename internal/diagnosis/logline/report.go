@@ -348,6 +348,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	if p.Reason != "" && hasCause {
 		p.Doubt, p.Exception = strings.TrimSpace(p.Doubt+" "+otherReason), ""
 	}
+	p.values = l.valuesOf(t, &p)
 	return p
 }
 
@@ -375,6 +376,14 @@ func (p *Problem) addStory(t *tally) {
 
 // addCause adds the texts of a cause to a problem.
 func (l *Log) addCause(p *Problem, t *tally, c cause.Cause, addr string) {
+	at := cause.Place{Addr: addr, Codec: codecOf(t), Connector: submatch(connectorName, t.clue.context)}
+	if len(t.topics) > 0 {
+		at.Topic = t.topics[0]
+	}
+	if len(t.groups) > 0 {
+		at.Group = t.groups[0]
+	}
+	c = c.At(at)
 	p.Meaning = c.Meaning(p.Library)
 	p.Remedy, p.Risky = c.Steps(p.Library, l.platformsOf(t)...)
 	p.fix = c.Fix(p.Library, l.platformsOf(t)...)
@@ -389,13 +398,6 @@ func (l *Log) addCause(p *Problem, t *tally, c cause.Cause, addr string) {
 	}
 	if t.state == finding.Over && t.episodes == nil && !p.Harmless {
 		p.Remedy = strings.TrimSpace("Nothing, unless it returns. " + p.Remedy)
-	}
-	at := cause.Place{Addr: addr}
-	if len(t.topics) > 0 {
-		at.Topic = t.topics[0]
-	}
-	if len(t.groups) > 0 {
-		at.Group = t.groups[0]
 	}
 	s := t.clue.symptom
 	p.Next = c.Next(at)

@@ -24,27 +24,28 @@ type key struct {
 type tally struct {
 	key
 	rhythm
-	clue      clue // the first of the highest rank
-	count     int
-	echoes    int        // the entries among these that report the same event as an earlier one
-	latest    occurrence // of the problem
-	first     Position
-	level     level    // the highest
-	history   *history // of the file of the first entry
-	record    string   // that the first entry names
-	deepest   string   // the deepest exception or the message of the entry with the clue
-	time      string
-	library   cause.Library
-	platforms []cause.Platform // that its own entries suggest
-	codes     []string
-	addr      string
-	topics    []string
-	groups    []string
-	exception string // the deepest one, if the clue is in another line and does not name the cause
-	isFinal   bool   // one of its entries is final
-	isUnusual bool   // an entry is not of a kind that healthy programs print
-	isRunning bool   // an entry is not part of an orderly stop
-	isGuess   bool
+	clue       clue // the first of the highest rank
+	count      int
+	echoes     int        // the entries among these that report the same event as an earlier one
+	latest     occurrence // of the problem
+	first      Position
+	level      level    // the highest
+	history    *history // of the file of the first entry
+	record     string   // that the first entry names
+	lastRecord []byte   // the line of the last entry that can name one
+	deepest    string   // the deepest exception or the message of the entry with the clue
+	time       string
+	library    cause.Library
+	platforms  []cause.Platform // that its own entries suggest
+	codes      []string
+	addr       string
+	topics     []string
+	groups     []string
+	exception  string // the deepest one, if the clue is in another line and does not name the cause
+	isFinal    bool   // one of its entries is final
+	isUnusual  bool   // an entry is not of a kind that healthy programs print
+	isRunning  bool   // an entry is not part of an orderly stop
+	isGuess    bool
 
 	spells   []*spell
 	episodes []*episode // if it is an outage
@@ -106,9 +107,7 @@ func (l *Log) count(c *clue, p party, now event) {
 			t.exception = summary(string(e.reason))
 		}
 	}
-	if t.record == "" && t.count < fewEntries && len(e.record) > 0 {
-		t.record = recordIn(masked(e.record))
-	}
+	t.noteRecord(e.record)
 	if t.ended.order != now.order {
 		t.count++
 		t.add(now.moment)

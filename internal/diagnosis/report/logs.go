@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
-	"github.com/kscope/kscope/internal/prose"
 )
 
 // Logs are those of applications or brokers, as evidence besides the traffic.
@@ -45,12 +45,30 @@ func (r *Report) withLogs(v *result) *result {
 	return v
 }
 
+// loggedLibraries returns the library that the problems in the logs show for each group.
+func (r *Report) loggedLibraries() map[string]cause.Library {
+	if r.logs == nil {
+		return nil
+	}
+	all, named := map[string]cause.Library{}, slices.Compact(r.namedGroups())
+	for _, f := range r.logs.Findings {
+		group := f.Subject.Group
+		if group == "" && len(named) == 1 {
+			group = named[0]
+		}
+		if group != "" && all[group] == cause.Unknown {
+			all[group] = cause.Library(f.Values.Library)
+		}
+	}
+	return all
+}
+
 // ForCluster returns the commands of a problem in a log with the address of its cluster. It leaves out those that would
 // only check that again.
 func ForCluster(commands []string, addr string) (all []string) {
 	for _, c := range commands {
 		if !strings.HasPrefix(c, "kscope doctor ") {
-			all = append(all, strings.Replace(c, " ADDR", " "+prose.Command(addr), 1))
+			all = append(all, cause.Place{Addr: addr}.Fill(c))
 		}
 	}
 	return all

@@ -329,7 +329,7 @@ func (r *Report) inquire() *check.Pass {
 		Summary: &r.summary, Inferred: r.inferred, Router: r.first.router,
 		Codec: r.codec, Release: r.release, Causes: r.causes, Rules: lists.Where(r.rules, r.applies), Provided: r.provided,
 		Source: r.Source, Window: r.Window, Round: r.round,
-		Named: r.namedGroups(), NamedTopics: r.namedTopics(),
+		Named: r.namedGroups(), NamedTopics: r.namedTopics(), Libraries: r.first.loggedLibraries(),
 		IsReplay: r.isReplay, Present: r.present, Asks: r.asks, MaxLag: r.first.MaxLag,
 		Clusters: func() []*check.Pass { return lists.Each(r.first.parts, (*Report).inquire) },
 	}

@@ -54,7 +54,9 @@ func TestLinesToWrite(t *testing.T) {
 		{"", "localhost:9092", nil, "only-localhost: advertised.listeners=INSIDE://kafka:19092,HOST://localhost:9092"},
 		{single + "advertised.listeners=A://localhost:9092,B://kafka:19092", "localhost:9092", nil, ""},
 		{"", "127.0.0.1:9092", nil, ""},
-		{"", "kafka:9094", errors.New("refused"), "unreachable-address: advertised.listeners=PLAINTEXT://127.0.0.1:9092"},
+		{"", "kafka:9094", errors.New("refused"), ""}, // the name of the listener is unknown
+		{"\ntool@127.0.0.1:9092 settings 1 advertised.listeners=SSL://kafka:9094,B://kafka:19092", "kafka:9094", errors.New("refused"),
+			"unreachable-address: advertised.listeners=SSL://127.0.0.1:9092,B://kafka:19092"},
 		{single + "offsets.topic.replication.factor=3", "127.0.0.1:9092", nil, "too-few-brokers: offsets.topic.replication.factor=1"},
 	} {
 		r := reportOn(t, "tool@127.0.0.1:9092 metadata"+test.settings, true, traffic.Summary{})

@@ -24,6 +24,7 @@ var formsFile = flag.String("forms", "", "write each different short form that t
 
 var (
 	tenseMark   = regexp.MustCompile(`\{[a-z ]*\|[a-z ]*\}`)
+	placeholder = regexp.MustCompile(`\b(GROUP|TOPIC)\b|/connectors/NAME\b`)
 	capitalized = regexp.MustCompile(`(^|: )(An?|The|Open|Broker|Client|Consumer|Controller|Group|Node|Topic) `)
 )
 
@@ -38,6 +39,7 @@ type shortForm struct {
 	hasCatalogFix bool
 	headline      string
 	text          string
+	unfilled      string // a placeholder for a part of its subject
 }
 
 // shortForms has one of each kind that the tests have found. It is the first by its text, because tests range over maps.
@@ -71,7 +73,7 @@ func noteShortForms(all []finding.Finding) {
 		form := shortForm{
 			rule: in.Rule, kind: strings.Join(kind, "/"), cause: in.Cause, severity: in.Severity,
 			isAlone: in.EffectOf == "" && len(in.Causes) == 0, isOver: in.Triage.State == finding.Over, namesCause: in.NamesCause,
-			hasCatalogFix: in.Fix != "", headline: in.Summary(), text: printShort(in),
+			hasCatalogFix: in.Fix != "", headline: in.Summary(), text: printShort(in), unfilled: unfilledIn(&in.Finding),
 		}
 		switch i := slices.IndexFunc(shortForms.all, func(o shortForm) bool { return o.kind == form.kind }); {
 		case i < 0:
@@ -80,6 +82,17 @@ func noteShortForms(all []finding.Finding) {
 			shortForms.all[i] = form
 		}
 	}
+}
+
+// unfilledIn returns a placeholder in the steps of a finding whose subject has the value, or "".
+func unfilledIn(f *finding.Finding) string {
+	values := map[string]string{"GROUP": f.Subject.Group, "TOPIC": f.Subject.Topic, "/connectors/NAME": f.Subject.Connector}
+	for _, word := range placeholder.FindAllString(strings.Join(append(f.AllCommands(), f.Remedy, f.Fix), " "), -1) {
+		if values[word] != "" {
+			return word
+		}
+	}
+	return ""
 }
 
 func printShort(in finding.Incident) string {
@@ -105,6 +118,9 @@ func TestShortForms(t *testing.T) {
 	for _, form := range all {
 		if texts = append(texts, form.text); strings.Contains(form.text, "%!") {
 			t.Errorf("a format does not fit its arguments:\n%s", form.text)
+		}
+		if form.unfilled != "" {
+			t.Errorf("the value of %s is known:\n%s", form.unfilled, form.text)
 		}
 		if tenseMark.MatchString(form.text) {
 			t.Errorf("a text with tenses is no format:\n%s", form.text)

@@ -30,6 +30,22 @@ func LibraryOf(q *check.Pass, c *model.Client) cause.Library {
 	return l
 }
 
+// LibraryIn is LibraryOf for a client in a group, either of which can be absent. Most libraries do not name themselves
+// to a coordinator, but a log of the group shows them. Without a client, all members of the group must have the same.
+func LibraryIn(q *check.Pass, group string, c *model.Client) cause.Library {
+	own, logged := LibraryOf(q, c), q.Libraries[group]
+	if g := q.Group(group); c == nil && g != nil {
+		all := slices.Compact(lists.Each(Members(g), func(m *model.Member) cause.Library { return LibraryOf(q, m.Client) }))
+		if len(all) == 1 {
+			own = all[0]
+		}
+	}
+	if own == cause.Java && logged == cause.Spring {
+		return logged
+	}
+	return cmp.Or(own, logged)
+}
+
 // HasDefaultID reports whether a client has the id that its library or tool has chosen.
 func HasDefaultID(q *check.Pass, c *model.Client) bool {
 	return c.ID == "" || c.ID == ConsoleConsumer || q.Causes.Detect("", c.ID) != cause.Unknown

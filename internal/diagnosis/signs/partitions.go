@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
+	"github.com/kscope/kscope/internal/traffic"
 )
 
 // WaveLength is the time in which the partitions of a broker move for the same reason.
@@ -95,3 +96,8 @@ const (
 	UnevenRecords               = 200 // in a topic, before its partitions are compared
 	UnevenShare   check.Percent = 85  // of them in one partition
 )
+
+// SeesAllTopics reports whether a topic that Metadata lacks does not exist.
+func SeesAllTopics(q *check.Pass) bool {
+	return !slices.ContainsFunc(q.Summary.Gaps, func(g traffic.Gap) bool { return g.Check == "hidden-topics" })
+}

@@ -180,7 +180,10 @@ func (p *permissions) leastRefused(s *standstill, users []string, host string) [
 
 func (p *permissions) refusalsOf(s *standstill, user, host string) (all []*refusal) {
 	for _, r := range append([]acl.Resource{group(s.Name)}, lists.Each(s.topics, topic)...) {
-		if x := p.refusalOf(acl.Request{Resource: r, Principal: user, Host: host, Operation: acl.Read}); x != nil {
+		// Read includes Describe, which a consumer needs to find its coordinator and its leaders, but a DENY can take that away.
+		read := acl.Request{Resource: r, Principal: user, Host: host, Operation: acl.Read}
+		describe := acl.Request{Resource: r, Principal: user, Host: host, Operation: acl.Describe}
+		if x := cmp.Or(p.refusalOf(read), p.refusalOf(describe)); x != nil {
 			all = append(all, x)
 		}
 	}

@@ -213,6 +213,7 @@ func explainTrace(q *check.Pass, f *check.Draft, connector, trace string) {
 		return // the general remedy applies
 	}
 	c, _ := q.Causes.ByID(problems[i].ID)
+	c = c.At(cause.Place{Connector: connector})
 	platforms := append(q.Causes.Platforms(connector, trace), "connect") // the name can show MirrorMaker
 	f.IsWith(caseKnownException, c.ID)
 	f.Remedy, _ = c.Steps(cause.Java, platforms...)

@@ -96,8 +96,12 @@ func findRefusedVisits(q *check.Pass) {
 		}
 		f := addVisit(q, n, "TLS handshakes with %s at %s {fail|failed}", words.NodeName(n), n.Visit.Addr).Is(cases[h.Refusal])
 		if h.Refusal == traffic.NoTLS {
+			f.Writes = nil // they belong to the remedy that this one replaces
 			f.Remedy = "Give that listener TLS like those of the other brokers. If it has TLS, check its limit of " +
 				"connections, and whether a router at that address reaches the broker."
+		}
+		if h.Refusal == traffic.WrongName {
+			f.Explain("its certificate {is|was} for another name")
 		}
 		if c := h.Broker; c != nil {
 			f.Say("The certificate is for %s, issued by %s", words.Quoted(c.Subject), words.Quoted(c.Issuer))

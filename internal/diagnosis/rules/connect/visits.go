@@ -27,9 +27,11 @@ func addVisit(q *check.Pass, n *model.Node, format string, args ...any) *check.D
 	if working := signs.Responding.Of(q); len(signs.Brokers.Of(q)) == 1 && len(working) == 1 {
 		addr := cmp.Or(working[0].Name, working[0].Addr.String())
 		f.Say("It has just responded at %s", addr)
-		f.Remedy = "Advertise that address, with the name that the listener has now. Clients that need the present address, such as " +
-			"other containers, then need a listener of their own."
-		f.Writes = []string{"advertised.listeners=PLAINTEXT://" + addr}
+		f.Remedy = "Replace " + n.Visit.Addr + " with " + addr + " in advertised.listeners, and restart the broker. Clients that " +
+			"need the present address, such as other containers, then need a listener of their own."
+		if value := advertising(n, addr); value != "" {
+			f.Writes = []string{"advertised.listeners=" + value}
+		}
 	}
 	return f
 }

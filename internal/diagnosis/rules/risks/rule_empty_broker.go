@@ -28,7 +28,7 @@ var EmptyBroker = &check.Rule{
 }
 
 func findEmptyBroker(q *check.Pass) {
-	if !isWhole(q) || !seesAllTopics(q) {
+	if !isWhole(q) || !signs.SeesAllTopics(q) {
 		return // it can have others
 	}
 	total, isUsed, brokers := 0, map[int32]bool{}, signs.Brokers.Of(q)

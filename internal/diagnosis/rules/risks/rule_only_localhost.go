@@ -33,6 +33,9 @@ func findOnlyLocalhost(q *check.Pass) {
 	f.Say("For such a client, localhost is itself. Its first connection works, and all later ones fail")
 	f.Remedy = "Nothing, if all clients run on this machine. Otherwise add a listener for containers, with the name of the " +
 		"broker's container in place of kafka. Keep the entries for a controller. kscope doctor compose.yaml has the exact lines."
+	if own := brokers[0].Settings.Text("advertised.listeners"); own != "" && !strings.HasPrefix(own, "PLAINTEXT://"+addr) {
+		return // the lines would take TLS or SASL from its listener
+	}
 	f.Writes = []string{
 		"listeners=INSIDE://:19092,HOST://:" + port,
 		"advertised.listeners=INSIDE://kafka:19092,HOST://" + addr,

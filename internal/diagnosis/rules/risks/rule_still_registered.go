@@ -34,7 +34,7 @@ func findStillRegistered(q *check.Pass) {
 		}
 		f := q.Report(signs.Present(q), nil, "broker %d does not run, but is still registered", id).On(strconv.Itoa(int(id)))
 		f.Say("New topics can get replicas on it, and are then under-replicated from the start")
-		if !seesAllTopics(q) {
+		if !signs.SeesAllTopics(q) {
 			f.Say("It can have replicas of topics that are hidden from the user")
 		}
 	}

@@ -112,7 +112,7 @@ func sayCordoned(f *check.Draft, all []*model.Node) {
 
 // demands returns those that the settings of a broker have for topics that do not exist yet.
 func demands(q *check.Pass, settings *model.Settings) (all []demand) {
-	if !seesAllTopics(q) {
+	if !signs.SeesAllTopics(q) {
 		return nil // the topics can exist
 	}
 	for _, d := range []demand{

@@ -1,7 +1,6 @@
 package risks
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -11,16 +10,10 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/lists"
 	"github.com/kscope/kscope/internal/row"
-	"github.com/kscope/kscope/internal/traffic"
 )
 
 // isWhole reports whether the user asks about the cluster, and not about some of its topics or groups.
 func isWhole(q *check.Pass) bool { return q.Summary.Topics == nil && len(q.Summary.Groups) == 0 }
-
-// seesAllTopics reports whether a topic that Metadata lacks does not exist.
-func seesAllTopics(q *check.Pass) bool {
-	return !slices.ContainsFunc(q.Summary.Gaps, func(g traffic.Gap) bool { return g.Check == "hidden-topics" })
-}
 
 // topic is a selected topic with its partitions.
 type topic struct {

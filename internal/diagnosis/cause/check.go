@@ -1,0 +1,158 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/kscope/kscope/internal/facts"
+)
+
+// Ask is a kind of question about the values of a problem in a log.
+type Ask string
+
+// The questions, as the data files spell them. Each only holds if the evidence shows it, so a question and its opposite
+// can both fail.
+const (
+	CodecIs        Ask = "the codec is"     // VALUE; [Cause.At] answers it
+	TopicHas       Ask = "the topic has"    // CONFIG, or CONFIG=VALUE|VALUE...
+	BrokersHave    Ask = "the brokers have" // the same, on all of them
+	TopicExists    Ask = "the topic exists"
+	TopicIsMissing Ask = "the topic is missing"
+	TopicIsWhole   Ask = "all replicas are in sync" // and they are at least min.insync.replicas
+	NoTopicNamed   Ask = "no topic is named"
+	RecordsArrive  Ask = "records arrive"
+	GroupCommits   Ask = "the group commits"
+	GroupStands    Ask = "the group stands at the record"
+	GroupHasPassed Ask = "the group has passed the record"
+	TopicAllowed   Ask = "ACLs allow the topic"
+	TopicRefused   Ask = "ACLs refuse the topic"
+	GroupAllowed   Ask = "ACLs allow the group"
+	GroupRefused   Ask = "ACLs refuse the group"
+	LogGoesOn      Ask = "the log goes on without it"
+)
+
+// Asks returns all kinds of questions.
+func Asks() []Ask {
+	return []Ask{
+		CodecIs, TopicHas, BrokersHave, TopicExists, TopicIsMissing, TopicIsWhole, NoTopicNamed, RecordsArrive, GroupCommits,
+		GroupStands, GroupHasPassed, TopicAllowed, TopicRefused, GroupAllowed, GroupRefused, LogGoesOn,
+	}
+}
+
+// Question is an Ask with its arguments.
+type Question struct {
+	Ask    Ask
+	Name   string   // of the config or the codec
+	Values []string // of which the config must have one; nil for any
+}
+
+// Result is what follows for a cause if all questions of a Check hold.
+type Result int
+
+// The results.
+const (
+	Noted     Result = iota // the answers are facts that the reader needs, but decide nothing
+	Refuted                 // the problem is over
+	Confirmed               // the alternatives and doubts do not apply
+	Selected                // the same for one of its situations, which has a title of its own
+	Replaced                // by the cause Other
+)
+
+// Check is a field "if" with questions, and the fields "then" after it.
+type Check struct {
+	Questions []Question
+	Result    Result
+	Other     string // the id of a cause
+
+	title    string
+	remedies []remedy
+}
+
+// HasRemedy reports whether the check changes the remedy.
+func (k Check) HasRemedy() bool { return k.remedies != nil || k.Result == Replaced }
+
+// Checks returns the checks of a cause in their order, after those that its flags imply.
+func (c Cause) Checks() []Check {
+	over := func(asks ...Ask) (k Check) {
+		for _, a := range asks {
+			k.Questions = append(k.Questions, Question{Ask: a})
+		}
+		k.Result = Refuted
+		return k
+	}
+	switch {
+	case c.Transient: // commits in other topics say nothing about a new one
+		return slices.Concat([]Check{over(RecordsArrive), over(NoTopicNamed, GroupCommits)}, c.checks)
+	case c.Outage:
+		return slices.Concat([]Check{over(GroupCommits)}, c.checks)
+	}
+	return c.checks
+}
+
+// Given returns the cause with the texts of one of its checks.
+func (c Cause) Given(k Check) Cause {
+	c.Title = cmp.Or(k.title, c.Title)
+	if len(k.remedies) > 0 && k.remedies[0].text != "" {
+		c.remedies = k.remedies
+	} else if len(k.remedies) > 0 { // it only has some for libraries, and the first that fits applies
+		c.remedies = slices.Concat(c.remedies[:1], k.remedies[1:], c.remedies[1:])
+	}
+	return c
+}
+
+// addCheck adds a field "if QUESTION and QUESTION...".
+func (c *Cause) addCheck(questions string, f facts.Field) error {
+	var k Check
+	for text := range strings.SplitSeq(questions, " and ") {
+		q, ok := parseQuestion(text)
+		if !ok {
+			return f.Errorf("unknown question %q", text)
+		}
+		k.Questions = append(k.Questions, q)
+	}
+	result, isWord := map[string]Result{"noted": Noted, "over": Refuted, "confirmed": Confirmed}[f.Text]
+	switch {
+	case isWord:
+		k.Result = result
+	case strings.IndexFunc(f.Text, unicode.IsUpper) == 0:
+		k.Result, k.title = Selected, f.Text
+	default:
+		k.Result, k.Other = Replaced, f.Text
+	}
+	c.checks = append(c.checks, k)
+	return nil
+}
+
+func parseQuestion(text string) (Question, bool) {
+	for _, a := range Asks() {
+		hasArgument := a == CodecIs || a == TopicHas || a == BrokersHave
+		if !hasArgument && text == string(a) {
+			return Question{Ask: a}, true
+		}
+		if argument, ok := strings.CutPrefix(text, string(a)+" "); ok && hasArgument && !strings.Contains(argument, " ") {
+			name, values, hasValues := strings.Cut(argument, "=")
+			if !hasValues {
+				return Question{a, name, nil}, true
+			}
+			return Question{a, name, strings.Split(values, "|")}, true
+		}
+	}
+	return Question{}, false
+}
+
+// addThen adds a field "then" to the check above it. Its key goes on like that of a remedy.
+func (t *tables) addThen(c *Cause, words []string, f facts.Field) error {
+	if len(c.checks) == 0 {
+		return f.Errorf(`expected "then" after "if QUESTION"`)
+	}
+	k := &c.checks[len(c.checks)-1]
+	own := Cause{remedies: k.remedies}
+	if own.remedies == nil && len(words) > 0 {
+		own.remedies = []remedy{{}} // stands for the general one of the cause
+	}
+	err := t.addRemedy(&own, words, f)
+	k.remedies = own.remedies
+	return err
+}

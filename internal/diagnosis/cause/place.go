@@ -1,0 +1,74 @@
+package cause
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/lazy"
+)
+
+// Place has the values of a problem for its remedy and its next step. The words ADDR, GROUP and TOPIC, and NAME after
+// /connectors/, remain for those that are empty.
+type Place struct {
+	Addr, Group, Topic, Connector string
+	Codec                         string // in lower case
+}
+
+// At returns the cause with the remedies for the values of a place.
+func (c Cause) At(at Place) Cause {
+	isOfCodec := func(k Check) bool { return k.Questions[0].Ask == CodecIs && k.Questions[0].Name == at.Codec }
+	if i := slices.IndexFunc(c.checks, isOfCodec); i >= 0 {
+		c = c.Given(c.checks[i])
+	}
+	c.remedies = slices.Clone(c.remedies)
+	for i := range c.remedies {
+		r := &c.remedies[i]
+		r.text, r.first = at.fillText(r.text), at.fillText(r.first)
+	}
+	return c
+}
+
+var placeholder = lazy.Compile(`\b(?:GROUP|TOPIC)\b|/connectors/NAME\b`)
+
+// fillText leaves out the names that a reader or the translation of settings could take for a part of the sentence.
+func (at Place) fillText(text string) string {
+	return placeholder().ReplaceAllStringFunc(text, func(word string) string {
+		prefix, value := "/connectors/", at.Connector
+		switch word {
+		case "GROUP":
+			prefix, value = "", at.Group
+		case "TOPIC":
+			prefix, value = "", at.Topic
+		}
+		if !plainWord().MatchString(value) {
+			return word
+		}
+		return prefix + value
+	})
+}
+
+// Fill returns a command of the catalog with the values of the place, which are quoted where a shell requires it.
+func (at Place) Fill(command string) string {
+	values := map[string]string{"ADDR": at.Addr, "GROUP": at.Group, "TOPIC": at.Topic}
+	words := strings.Split(command, " ")
+	isQuoted := false // a value that was filled in earlier can have any words
+	for i, word := range words {
+		// A value that begins with a hyphen would be read as a flag.
+		if value := values[word]; value != "" && value[0] != '-' && !isQuoted {
+			words[i] = quote(value)
+		} else if strings.Contains(word, "/") && !isQuoted {
+			words[i] = Place{Connector: at.Connector}.fillText(word)
+		}
+		isQuoted = isQuoted != (strings.Count(strings.ReplaceAll(word, `\'`, ""), "'")%2 == 1)
+	}
+	return strings.Join(words, " ")
+}
+
+var plainWord = lazy.Compile(`^[\w.:@/,+-]+$`)
+
+func quote(s string) string {
+	if plainWord().MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

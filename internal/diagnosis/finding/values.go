@@ -1,0 +1,26 @@
+package finding
+
+// Values are what the lines of a problem in a log name besides its group and topics, so that a cluster can be asked about
+// it. Each can be zero.
+type Values struct {
+	Record    *Record // in its last entry that has one
+	Codec     string  // in lower case
+	User      string  // a principal, such as User:billing
+	Connector string
+	Role      string // of the client: producer or consumer
+	Library   string // a cause.Library
+	Platforms []string
+
+	IsExact      bool // a line selects one of the situations of the cause
+	HasOwnRemedy bool // the remedy is for that line, and not that of the cause
+	QuotesReason bool // the quote of its Brief is an exception, and not only the words that something failed
+	HasWorked    bool // its client had worked for a while before
+	HasCeased    bool // the log goes on without it for longer than it took to recur
+}
+
+// Record is the place of a record.
+type Record struct {
+	Topic     string
+	Partition int32
+	Offset    int64
+}

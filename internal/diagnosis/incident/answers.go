@@ -1,0 +1,120 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kscope/kscope/internal/diagnosis/cause"
+	"github.com/kscope/kscope/internal/diagnosis/check"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
+	"github.com/kscope/kscope/internal/lists"
+)
+
+// testCause asks the cluster the questions that the catalog has for the cause of an incident in a log, and changes the
+// incident according to the answers. It reports whether a group stands at the record in its lines.
+func testCause(q *check.Pass, all []finding.Finding) (blocks bool) {
+	f := &all[0]
+	in := newInquiry(q, f)
+	if in.group == "" {
+		in.group = in.blockedGroup()
+		f.Subject.Group = in.group
+	}
+	for i := range all {
+		newInquiry(q, &all[i]).fillIn(&all[i])
+	}
+	c, _ := q.Causes.ByID(f.Cause)
+	isOpen := needsAction(f)
+	for _, k := range c.Checks() {
+		// The line itself knows better than a config which situation it is.
+		isSettled := in.IsExact && (k.Result == cause.Selected || k.Result == cause.Replaced)
+		facts, holds := in.holds(k)
+		switch {
+		case !holds || !q.Asked || isSettled:
+		case k.Result == cause.Refuted:
+			refute(all, strings.Join(facts, " "))
+			return false
+		case !isOpen:
+		case k.Result == cause.Noted:
+			addFacts(f, finding.Supporting, facts)
+		default:
+			in.confirm(all, c, k, facts)
+			_, blocks = in.groupStands()
+			return blocks
+		}
+	}
+	_, blocks = in.groupStands()
+	return blocks && isOpen
+}
+
+func needsAction(f *finding.Finding) bool {
+	return f.Triage.State != finding.Over && f.Severity > finding.Notice
+}
+
+// fillIn gives the remedy and the command of a problem the values and the library that only the cluster or the user knows.
+func (in *inquiry) fillIn(f *finding.Finding) {
+	f.Commands = lists.Each(f.Commands, in.place().Fill)
+	hasUsualRemedy := needsAction(f) && !in.HasOwnRemedy
+	if c, ok := in.Causes.ByID(f.Cause); ok && hasUsualRemedy {
+		f.Steps = in.steps(c)
+	}
+}
+
+func (in *inquiry) place() cause.Place {
+	codec := cmp.Or(in.Values.Codec, in.TopicNamed(in.topic).Settings.Text("compression.type"))
+	return cause.Place{Group: in.group, Topic: in.topic, Connector: in.Values.Connector, Codec: codec}
+}
+
+func (in *inquiry) steps(c cause.Cause) finding.Steps {
+	c = c.At(in.place())
+	library := cmp.Or(cause.Library(in.Library), signs.LibraryIn(in.Pass, in.group, nil))
+	return stepsOf(&c, library, lists.Each(in.Platforms, func(id string) cause.Platform { return cause.Platform(id) })...)
+}
+
+// refute lowers an incident that has passed.
+func refute(all []finding.Finding, reason string) {
+	for i := range all {
+		all[i].Triage.State, all[i].Triage.Reason, all[i].Explains = finding.Over, reason, false
+		all[i].Steps, all[i].Commands = finding.Steps{Remedy: "Nothing, unless the application still logs it."}, nil
+		weigh(&all[i], folding(all[i].Triage))
+	}
+}
+
+// confirm replaces the possible explanations of an incident with the one that the cluster shows.
+func (in *inquiry) confirm(all []finding.Finding, c cause.Cause, k cause.Check, facts []string) {
+	f := &all[0]
+	if other, ok := in.Causes.ByID(k.Other); ok {
+		for i := range all {
+			if all[i].EffectOf == f.Rule {
+				all[i].EffectOf = other.ID
+			}
+		}
+		c, f.Rule, f.Cause = other, other.ID, other.ID
+	}
+	c = c.Given(k)
+	if k.HasRemedy() && (k.Result != cause.Confirmed || !in.HasOwnRemedy) {
+		f.Steps = in.steps(c)
+	}
+	if k.Result != cause.Confirmed {
+		f.SetLogTitle(c.Title)
+		f.Commands = nil // they would show what is known now
+	}
+	brief := *cmp.Or(f.Brief, &finding.Brief{})
+	if !in.IsExact {
+		f.Evidence, brief.Meaning, brief.Cause = slices.Clip(f.Evidence[:1]), nil, "" // the first says where the lines are
+	}
+	brief.Doubt, f.Brief = "", &brief
+	addFacts(f, finding.Decisive, facts)
+	weigh(f, confirmedByCluster)
+}
+
+func addFacts(f *finding.Finding, rank finding.Rank, facts []string) {
+	for _, text := range facts {
+		f.Evidence = f.Evidence.With(rank, text)
+	}
+	if f.Brief != nil {
+		brief := *f.Brief // the next round begins with the same findings of the log
+		brief.Facts, f.Brief = slices.Concat(brief.Facts, facts), &brief
+	}
+}
