@@ -2,7 +2,7 @@ package trafficcmd
 
 import (
 	"github.com/kscope/kscope/internal/cli/env"
-	"github.com/kscope/kscope/internal/diagnosis/facts"
+	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/diagnosis/words"
@@ -15,9 +15,9 @@ func (f *doctorFlags) addSettings(r *report.Report) error {
 	if p == nil {
 		return err
 	}
-	r.SetSettings(lists.Each(p.Keys(), func(name string) facts.Setting {
+	r.SetSettings(lists.Each(p.Keys(), func(name string) dossier.Setting {
 		value, _ := p.Get(name)
-		return facts.Setting{Name: name, Value: value}
+		return dossier.Setting{Name: name, Value: value}
 	}))
 	return nil
 }
@@ -26,10 +26,10 @@ func (f *doctorFlags) addSettings(r *report.Report) error {
 func (p *pipeline) printFacts(out *finding.Printer) bool {
 	s := p.report.Sheet()
 	if !p.app.isLong() {
-		s.Facts = facts.Short(s.Facts, s.HasProblem)
+		s.Facts = dossier.Short(s.Facts, s.HasProblem)
 	}
-	lines := lists.Each(s.Facts, func(f facts.Fact) finding.Line {
-		if f.Kind != facts.Log {
+	lines := lists.Each(s.Facts, func(f dossier.Fact) finding.Line {
+		if f.Kind != dossier.Log {
 			f.Text += "."
 		}
 		return finding.Line{Label: words.Capital(string(f.Kind)), Text: f.Text}

@@ -101,7 +101,7 @@ func endingOf(q *check.Pass, in []finding.Finding, c *finding.Course) (none find
 		return finding.Ending{Kind: finding.OffsetMoved, At: in[i+1].Last, Skipped: in[i+1].Records}
 	}
 	if slices.Contains(nodeOutages, head.Rule) {
-		return returnOf(q, head)
+		return returnOf(q, head, c.End)
 	}
 	if slices.Contains(pastHolds, head.Rule) && len(in) > 1 {
 		if head.Period.Start.IsZero() { // rounds only show when it was last open
@@ -116,10 +116,10 @@ func endingOf(q *check.Pass, in []finding.Finding, c *finding.Course) (none find
 	return none // its cause has a remedy, which nothing shows to be needless
 }
 
-// returnOf returns the end of the outage of a node.
-func returnOf(q *check.Pass, f *finding.Finding) (none finding.Ending) {
+// returnOf returns the end of the last outage of a node in an incident.
+func returnOf(q *check.Pass, f *finding.Finding, end time.Time) (none finding.Ending) {
 	for _, o := range slices.Backward(signs.Downtimes.Of(q)) {
-		if o.IsAt(f.Subject.Node) && !o.To.IsZero() && !o.From.After(f.Last) {
+		if o.IsAt(f.Subject.Node) && !o.To.IsZero() && !o.From.After(end) {
 			return finding.Ending{Kind: finding.BrokerReturned, At: o.To}
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kscope/kscope/internal/diagnosis/facts"
+	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/lists"
@@ -14,12 +14,12 @@ import (
 // Sheet has the facts about the groups and topics that the user has named.
 type Sheet struct {
 	Subject    string // such as `group "billing"`
-	Facts      []facts.Fact
+	Facts      []dossier.Fact
 	HasProblem bool // a finding can explain the complaint
 }
 
 // SetSettings gives the Report the configs of the application. It must be called before the first event.
-func (r *Report) SetSettings(all []facts.Setting) { r.settings = all }
+func (r *Report) SetSettings(all []dossier.Setting) { r.settings = all }
 
 // Sheet returns the facts of a check with named groups or topics. Any other report has none.
 func (r *Report) Sheet() (s Sheet) {
@@ -31,17 +31,17 @@ func (r *Report) Sheet() (s Sheet) {
 	if !q.Asked || r.watch != nil || len(a.groups)+len(a.topics) == 0 {
 		return s
 	}
-	subject := &facts.Subject{Topics: a.topics, Settings: r.settings}
+	subject := &dossier.Subject{Topics: a.topics, Settings: r.settings}
 	subject.Groups = lists.Each(a.groups, func(g Group) *model.Group { return q.Group(g.Name) })
 	if r.logs != nil {
 		subject.Log = r.logs.Last
 	}
 	for _, f := range lists.Where(all, func(f finding.Finding) bool { return f.Explains && f.Triage.State != finding.Over }) {
 		s.HasProblem, subject.Onset = true, earlier(subject.Onset, f.Course.Onset)
-		told := facts.Bearing(r.settings, f.Rule) // the finding has these
-		subject.Settings = lists.Where(subject.Settings, func(x facts.Setting) bool { return !slices.Contains(told, x) })
+		told := dossier.Bearing(r.settings, f.Rule) // the finding has these
+		subject.Settings = lists.Where(subject.Settings, func(x dossier.Setting) bool { return !slices.Contains(told, x) })
 	}
-	s.Subject, s.Facts = r.complaintText(), facts.Of(q, subject)
+	s.Subject, s.Facts = r.complaintText(), dossier.Of(q, subject)
 	return s
 }
 
@@ -57,11 +57,11 @@ func earlier(a, b time.Time) time.Time {
 func (r *Report) addSettings(all []finding.Finding) {
 	for i := range all {
 		f := &all[i]
-		bearing := facts.Bearing(r.settings, f.Rule)
+		bearing := dossier.Bearing(r.settings, f.Rule)
 		if bearing == nil || !f.Explains {
 			continue
 		}
-		text := "The application sets " + prose.List(lists.Each(bearing, facts.Setting.String)) + "."
+		text := "The application sets " + prose.List(lists.Each(bearing, dossier.Setting.String)) + "."
 		f.Evidence = f.Evidence.WithFirst(text)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/check"
-	"github.com/kscope/kscope/internal/diagnosis/facts"
+	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -66,7 +66,7 @@ type Report struct {
 	encrypted      encrypted         // empty in the other parts
 	otherTLS       int64             // see ExcuseTLS
 	logs           *Logs             // nil unless the user has given some
-	settings       []facts.Setting   // of the application, if the user has given them
+	settings       []dossier.Setting // of the application, if the user has given them
 	summary        traffic.Summary
 	focus          focus // empty in the other parts
 	forgot         time.Time

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kscope/kscope/internal/diagnosis/facts"
+	"github.com/kscope/kscope/internal/diagnosis/dossier"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/lists"
@@ -64,7 +64,7 @@ func problemsOf(r *report.Report, o *finding.Overview) (p Problems) {
 		p.Notes[len(p.Notes)-1] += ": " + in.Command
 	}
 	for _, f := range r.Sheet().Facts {
-		if f.Kind != facts.Log { // a page is shared, and a line can quote records
+		if f.Kind != dossier.Log { // a page is shared, and a line can quote records
 			p.Notes = append(p.Notes, f.Text)
 		}
 	}

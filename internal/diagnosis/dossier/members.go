@@ -1,4 +1,4 @@
-package facts
+package dossier
 
 import (
 	"github.com/kscope/kscope/internal/diagnosis/cause"
