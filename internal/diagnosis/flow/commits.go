@@ -64,7 +64,7 @@ func (t *Track) endPause(p Point) time.Duration {
 			f.lulls.add(t.lasted(pause), 0)
 		}
 	}
-	f.pauses.gaps.add(t.lasted(t.guess(p.Offset-t.offset)), weight)
+	f.pauses.gaps.add(t.lasted(t.pauseAtPace(p.Offset-t.offset)), weight)
 	return pause
 }
 
@@ -87,7 +87,7 @@ func (t *Track) pause(first int64, p Point) (length time.Duration, ok bool) {
 	certain, guess := t.stoodWith(first), t.pauseAtPace(p.Offset-first)
 	switch {
 	case t.isUndated(first):
-		return t.guess(p.Offset - first), true
+		return guess, true
 	case a.blur() <= slack, 2*certain >= gap:
 		return certain, true
 	}
@@ -104,10 +104,6 @@ func (t *Track) isUndated(offset int64) bool {
 func (t *Track) pauseAtPace(n int64) time.Duration {
 	return time.Duration(scale(int64(t.stood(span{t.moved, t.confirmed})), n-1, n))
 }
-
-// guess returns the pause before a commit of n records that nothing dates. Even a single one can have waited for long, so
-// they count as if they had arrived at random times.
-func (t *Track) guess(n int64) time.Duration { return t.pauseAtPace(n + 1) }
 
 // isLull reports whether the log was certainly silent for much of a long pause.
 func (t *Track) isLull(pause span) bool {

@@ -2,7 +2,6 @@ package flow
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/kscope/kscope/internal/bounded"
@@ -27,12 +26,7 @@ type pauses struct {
 	gaps     tally // a guess for each commit, in case the timestamps turn out to be wrong
 }
 
-// addGuess takes one below the tolerance as measured. It hides no stop, and rounds are too far apart to confirm it.
 func (p *pauses) addGuess(s span, weight time.Duration) {
-	if s.length() <= Default {
-		p.addMeasured(s, weight)
-		return
-	}
 	if p.guessed == 0 {
 		p.measured = p.clone()
 	}
@@ -58,8 +52,7 @@ func (p *pauses) addMeasured(s span, weight time.Duration) {
 
 // forgetTimestamps leaves only guesses, up to a time.
 func (p *pauses) forgetTimestamps(last int64) {
-	p.tally, p.measured, p.guessed = p.gaps.clone(), p.gaps.clone(), last
-	p.measured.classes = slices.DeleteFunc(p.measured.classes, func(c class) bool { return c.longest > Default })
+	p.tally, p.measured, p.guessed = p.gaps.clone(), tally{}, last
 }
 
 func (p *pauses) measure(m *bounded.Meter) {
