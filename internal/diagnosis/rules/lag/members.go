@@ -2,6 +2,7 @@ package lag
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -68,4 +69,12 @@ func sayOwner(f *check.Draft, m *model.Member) {
 		f.Is(caseStaticOwner)
 		f.Say("It is a static member, with the instance id %s", words.Quoted(m.Instance))
 	}
+}
+
+// lastDeparture returns when the last member left a group, or zero if that is unknown.
+func lastDeparture(g *model.Group) time.Time {
+	if last := g.Former.Last(); last != nil {
+		return model.Later(g.Status.Emptied, last.Left.At)
+	}
+	return g.Status.Emptied
 }

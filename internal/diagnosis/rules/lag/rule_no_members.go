@@ -140,14 +140,6 @@ func addDeserted(q *check.Pass, s *signs.Standing, all []*model.Cursor) {
 	blameCrashes(q, f, s, all)
 }
 
-// lastDeparture returns when the last member left a group, or zero if that is unknown.
-func lastDeparture(g *model.Group) time.Time {
-	if last := g.Former.Last(); last != nil {
-		return model.Later(g.Status.Emptied, last.Left.At)
-	}
-	return g.Status.Emptied
-}
-
 // showTopics adds what waits for a group, and since when it has had no members if that is known.
 func showTopics(f *check.Draft, g *model.Group, all []*model.Cursor) {
 	topics := words.Some(lists.Each(all, func(u *model.Cursor) string { return words.Name(u.Partition.Topic) }))
