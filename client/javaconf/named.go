@@ -28,13 +28,14 @@ func (l rawLine) configNames() (all []string) {
 type namedFiles struct {
 	isTried  map[string]bool // by the folder and the name as it is written
 	isKnown  map[string]bool // by the absolute name without links
+	isFound  map[string]bool // likewise; a value names it, even if it was known before
 	unfilled []template
 	values   map[string][]string // by the flat name
 	steps    int                 // of all expansions
 }
 
 func newNamedFiles(known ...string) *namedFiles {
-	n := &namedFiles{isTried: map[string]bool{}, isKnown: map[string]bool{}, values: map[string][]string{}}
+	n := &namedFiles{isTried: map[string]bool{}, isKnown: map[string]bool{}, isFound: map[string]bool{}, values: map[string][]string{}}
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
 		n.values[flat(name)] = append(n.values[flat(name)], value)
@@ -60,13 +61,24 @@ func (n *namedFiles) find(file string, lines []rawLine) (all []string) {
 			}
 			n.isTried[dir+"\x00"+name] = true
 			for _, path := range matching(placesOf(name, dir)) {
-				if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && !n.isKnown[realName(path)] {
-					n.isKnown[realName(path)], all = true, append(all, relativeLike(file, path))
+				if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+					continue
+				}
+				real := realName(path)
+				if n.isFound[real] = true; !n.isKnown[real] {
+					n.isKnown[real], all = true, append(all, relativeLike(file, path))
 				}
 			}
 		}
 	}
 	return all
+}
+
+// mark records which of some parts are in a file that a value names.
+func (n *namedFiles) mark(parts []part) {
+	for i, p := range parts {
+		parts[i].isReferenced = n.isFound[p.file]
+	}
 }
 
 // placesOf returns the files that a name in some folder can mean. An absolute one can also be in the class path, or follow a variable.

@@ -19,6 +19,7 @@ type part struct {
 	lines         []rawLine
 	file          string // absolute and without links; "" for a variable
 	isConditional bool   // it is a document for some profiles
+	isReferenced  bool   // a value names its file
 }
 
 // rawLine is a line as it is written, or an assignment within one.
@@ -26,6 +27,7 @@ type rawLine struct {
 	key, value, where string
 	id                string // identifies its entry, if it has one
 	isNamed           bool   // the file that the caller has named has its key
+	section           string // the prefix that its key has in TOML or INI; the parser judges those of the named file
 }
 
 // Limits of all that is nearby.
@@ -78,14 +80,17 @@ func partsOf(name string, text []byte, isNamed, isCompose bool, left *int) ([]pa
 		documents = []document{{file: name}}
 	}
 	var all []part
+	var section string
 	for _, d := range documents {
 		p := part{file: file, isConditional: d.has(isCondition)}
 		for _, v := range d.values {
-			l := rawLine{v.key, v.text, d.place(v.line), d.place(v.line), isNamed}
+			l := rawLine{v.key, v.text, d.place(v.line), d.place(v.line), isNamed, section}
 			if isYAML { // a line can have several keys
 				l.id += v.key
+			} else if !isNamed {
+				section = sectionAfter(v, section)
 			}
-			if *left -= len(v.key) + len(v.text); *left < 0 {
+			if *left -= len(l.section) + len(v.key) + len(v.text); *left < 0 {
 				return nil, errTooMany
 			}
 			*left -= p.add(l) * lineCost
@@ -131,11 +136,12 @@ func rawDocuments(name string, text []byte) []document {
 	return all
 }
 
-// add adds a line and the assignments within its value, and returns their number.
+// add adds a line and the assignments and flags within its value, and returns their number.
 func (p *part) add(l rawLine) int {
 	p.lines = append(p.lines, l)
 	first := len(p.lines) - 1
 	p.addAssignments(l.value, l.where, maxAssignmentDepth)
+	p.addFlags(l)
 	return len(p.lines) - first
 }
 
@@ -212,7 +218,7 @@ func (p *Properties) nearby() (_ []part, unread, _ *Error) {
 			names = p.withEnvFiles(names, name, more, isIncluded)
 		}
 	}
-	if isOfClient {
+	if named.mark(all); isOfClient {
 		return all, unread, nil
 	}
 	return append(all, variablesFor(linesOf(all))...), unread, nil
@@ -348,7 +354,7 @@ func variablesFor(lines []rawLine) (all []part) {
 		isOwn := newLine(name, "").isOwn() || protocolValue().MatchString(value) && !filepath.IsAbs(value) // a path can have any words
 		if isOwn || isUsed[flat(name)] || frameworkVariable().MatchString(name) {
 			var p part
-			p.add(rawLine{name, value, "$" + name, "$" + name, isNamed[name]})
+			p.add(rawLine{name, value, "$" + name, "$" + name, isNamed[name], ""})
 			all = append(all, p)
 		}
 	}

@@ -133,17 +133,21 @@ func (v *survey) firstSign(isStated bool) *Error {
 }
 
 func (v *survey) examine(p part) (f finding) {
+	in := v.scopeOf(p)
 	for _, raw := range p.lines {
-		l := v.lineOf(raw)
-		switch isOff := plainValue().MatchString(l.value) || l.turnsOff() && l.isOnlySwitch(); {
-		case v.namesTLS(raw, l):
+		bare := v.lineOf(raw)
+		l := newLine(raw.section+bare.key, bare.value)
+		isOwn := l.isOwn() || bare.isOwn()
+		switch isOff := plainValue().MatchString(l.value) || l.turnsOff() && (l.isOnlySwitch() || bare.isOnlySwitch()); {
+		case v.namesTLS(raw, bare), v.namesTLS(raw, l):
 			f.signs = append(f.signs, raw)
 		case l.value == "" && (raw.value != "" || raw.id != raw.where+raw.key): // in YAML, an empty mapping can turn TLS on
-		case !l.isOwn() && !raw.isNamed, !l.mentionsTLS(), v.isOfOther(l.key, l, serviceWords):
+		case !l.mentionsTLS(), v.isOfOther(l.key, l, in.services):
+		case !isOwn && !raw.isNamed && !l.endsInSetting() && (!in.isOfKafka || l.turnsOff() && !l.hasWord(checkWords)):
 		case isOff:
 			f.plainKeys = append(f.plainKeys, relaxed(raw.key))
 		case v.isEntry[raw.id] && l.key == raw.key:
-		case l.isOwn() && l.asksForTLS():
+		case (isOwn || in.isOfKafka) && l.asksForTLS():
 			f.signs = append(f.signs, raw)
 		default:
 			f.mentions = append(f.mentions, raw)
