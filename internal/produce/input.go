@@ -22,6 +22,8 @@ import (
 type Record struct {
 	content.Record
 	Line int // where it begins, from 1
+	// IsOutdated is set if a later line has the newest record of its key in a compacted topic. Such a record is not written.
+	IsOutdated bool
 
 	origin       *origin          // nil for a line of text
 	wanted       *wantedKey       // nil unless it is a tombstone whose key has to be found
@@ -70,6 +72,8 @@ type InputOptions struct {
 	Tombstones bool
 	// ExactNumbers takes long numbers in JSON as they are, also if they look rounded.
 	ExactNumbers bool
+	// Overwrites takes a record for its own compacted topic, also if its key has a newer one.
+	Overwrites bool
 
 	Note func(text string)
 }
@@ -83,6 +87,8 @@ type Input struct {
 	keys, values part
 	kinship      *kinship // nil until it is known
 	index        keyIndex
+	tails        tails
+	ahead        lookahead
 	hasHashed    bool
 	fields       []*field       // of the present line, for checkNumbers
 	exactPlaces  map[place]bool // at which the input has had a long integer that is not rounded
@@ -104,24 +110,24 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 // Next sets r to the next record. The error is io.EOF or a *LineError. A record that the topic would refuse is
 // an error too, because the broker would refuse its whole batch.
 func (in *Input) Next(r *Record) error {
-	text, err := in.nextLine()
-	*r, in.first = Record{Line: in.line}, in.line
-	if r.Topic = in.Target.Topic; err == nil {
-		err = in.parse(r, text)
-	} else if err == io.EOF {
-		return err
+	e := in.nextEntry()
+	*r, in.first = Record{Line: e.number}, e.number
+	if r.Topic = in.Target.Topic; e.err == nil {
+		e.err = in.parse(r, e)
+	} else if e.err == io.EOF {
+		return io.EOF
 	}
-	if err != nil {
-		return &LineError{r.Line, err}
+	if e.err != nil {
+		return &LineError{r.Line, e.err}
 	}
 	return nil
 }
 
-func (in *Input) parse(r *Record, text []byte) (err error) {
+func (in *Input) parse(r *Record, e entry) (err error) {
 	if in.fields = in.fields[:0]; in.Format == JSON {
-		err = in.parseJSON(r, text)
+		err = in.parseJSON(r, e.object)
 	} else {
-		err = in.parseLine(r, text)
+		err = in.parseLine(r, e.text)
 	}
 	if r.Headers = append(r.Headers, in.Headers...); err != nil {
 		return err
@@ -131,6 +137,11 @@ func (in *Input) parse(r *Record, text []byte) (err error) {
 	}
 	if err := in.place(r); err != nil {
 		return err
+	}
+	if in.Format == JSON {
+		if err := in.checkOutdated(r, e.object); err != nil || r.IsOutdated {
+			return err
+		}
 	}
 	if err := cmp.Or(in.Target.check(r), in.checkFormat(&in.keys, r), in.checkFormat(&in.values, r)); err != nil {
 		return err

@@ -164,11 +164,7 @@ func parseObject(n walk.Node) (object, error) {
 	return o, o.check()
 }
 
-func (in *Input) parseJSON(r *Record, first []byte) error {
-	l, err := in.readObject(first)
-	if err != nil {
-		return err
-	}
+func (in *Input) parseJSON(r *Record, l *line) (err error) {
 	o := l.object
 	if remark := o.text("remark"); remark == "aborted" || remark == "open" {
 		return fmt.Errorf("the transaction of the record is %s, but a copy would count as committed; "+

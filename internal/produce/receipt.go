@@ -34,11 +34,16 @@ type Receipt struct {
 type Tally struct {
 	Count              int
 	tombstones, edited int
+	outdated           int            // they are not among the others
 	encoded            map[string]int // by the description of the schema
 }
 
 // Add counts a record.
 func (t *Tally) Add(r *Record) {
+	if r.IsOutdated {
+		t.outdated++
+		return
+	}
 	switch t.Count++; {
 	case r.Value == nil:
 		t.tombstones++
@@ -71,6 +76,14 @@ func (t *Tally) Details() string {
 		return ""
 	}
 	return "including " + strings.Join(all, "; ")
+}
+
+// Outdated returns a line about the records that were left out because their keys have newer ones, or "".
+func (t *Tally) Outdated() string {
+	if t.outdated == 0 {
+		return ""
+	}
+	return "skipped " + prose.Count(t.outdated, "outdated record") + ", because later lines have the same keys; --overwrite writes all"
 }
 
 // Offsets are those of the stored records of a partition. Records of other producers can be between them.

@@ -24,6 +24,8 @@ type Target struct {
 	Find func(partition int32, offset int64) (key []byte, timestamp int64, err error)
 	// Scan passes all records to a function, in the order of their partitions. They are only valid during a call.
 	Scan func(visit func(*content.Record)) error
+	// ScanPart is Scan for the offsets of one partition from one to before another.
+	ScanPart func(partition int32, from, to int64, visit func(*content.Record)) error
 
 	Partition   int32 // for all records, unless it is negative
 	Partitioner Partitioner

@@ -27,6 +27,14 @@ func compacted(partitions int, records ...content.Record) *Target {
 		}
 		return nil
 	}
+	t.ScanPart = func(partition int32, from, to int64, visit func(*content.Record)) error {
+		for _, r := range records {
+			if r.Partition == partition && from <= r.Offset && r.Offset < to {
+				visit(&r)
+			}
+		}
+		return nil
+	}
 	return t
 }
 

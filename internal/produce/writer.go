@@ -137,6 +137,10 @@ func (w *writer) run(ctx context.Context, chunks <-chan chunk) (err error) {
 
 // add adds a record to the round, which it sends first if it is full.
 func (w *writer) add(ctx context.Context, r *Record) error {
+	if r.IsOutdated {
+		w.Tally.Add(r)
+		return nil
+	}
 	if r.origin != nil && r.origin.topic == w.target.Topic {
 		if isCopy, err := w.copies.has(r.origin); err != nil {
 			return &LineError{r.Line, err}

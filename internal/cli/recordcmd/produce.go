@@ -30,7 +30,7 @@ type produceFlags struct {
 	headers                       []string
 	write, verbatim, tombstones   bool
 	keepTimestamps, exactNumbers  bool
-	sameSchema                    bool
+	sameSchema, overwrite         bool
 }
 
 const produceHelp = `Produce writes each line of stdin as a record. With --input json, it reads the
@@ -44,7 +44,8 @@ A record in another format than the newest ones of the topic needs --verbatim.
 
 "tombstone":true in a line deletes its key. In a compacted topic, produce looks
 that key up, and gives the tombstone its bytes and its partition. It refuses an
-update that would miss its key there, unless you choose the partition.
+update that would miss its key there, unless you choose the partition, and an old
+record that would undo a newer one of its key, unless you add --overwrite.
 
 It creates no topic and registers no schema. A record that returns to its topic
 keeps its partition; otherwise keys select partitions as in Java's producer. It
@@ -81,6 +82,7 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.BoolVar(&f.sameSchema, "same-schema", false, "confirm that a schema file is the schema of the id that the records have")
 	flags.BoolVar(&f.verbatim, "verbatim", false, "write text and bytes as they are, whatever format the topic has")
 	flags.BoolVar(&f.tombstones, "tombstones", false, "take each null value without bytes as a tombstone")
+	flags.BoolVar(&f.overwrite, "overwrite", false, "return records to their compacted topic, also if their keys have newer ones")
 	flags.BoolVar(&f.keepTimestamps, "keep-timestamps", false, "give each record the field timestamp of its JSON, instead of the present time")
 	flags.BoolVar(&f.exactNumbers, "exact-numbers", false, "take long numbers in JSON as they are, also if they look rounded")
 	env.Complete(cmd, "partitioner", partitioners())
@@ -133,7 +135,7 @@ func (a *app) produce(ctx context.Context, args []string, f *produceFlags) error
 func (a *app) produceInput(f *produceFlags) (*produce.InputOptions, error) {
 	o := &produce.InputOptions{
 		Format: produce.Format(f.input), Separator: strings.ReplaceAll(f.separator, `\t`, "\t"),
-		Verbatim: f.verbatim, Tombstones: f.tombstones, ExactNumbers: f.exactNumbers,
+		Verbatim: f.verbatim, Tombstones: f.tombstones, ExactNumbers: f.exactNumbers, Overwrites: f.overwrite,
 		Note: func(text string) { a.Note("%s", text) },
 	}
 	err := cmp.Or(env.OneOf("--input", cmp.Or(f.input, string(produce.Lines)), produceInputs()),

@@ -46,6 +46,9 @@ func remarksOf(r *produce.Receipt) (lines []string) {
 	if details := r.Details(); details != "" {
 		lines = append(lines, details)
 	}
+	if outdated := r.Outdated(); outdated != "" {
+		lines = append(lines, outdated)
+	}
 	if r.Skipped > 0 {
 		lines = append(lines, "skipped "+prose.Count(r.Skipped, "record")+" that this command has written itself")
 	}
@@ -66,7 +69,7 @@ func (a *app) previewRecords(in *produce.Input) error {
 	var r produce.Record
 	err := in.Next(&r)
 	for ; err == nil; err = in.Next(&r) {
-		if tally.Add(&r); tally.Count > defaultCount {
+		if tally.Add(&r); tally.Count > defaultCount || r.IsOutdated {
 			continue
 		}
 		partition := "any"
@@ -84,6 +87,9 @@ func (a *app) previewRecords(in *produce.Input) error {
 	}
 	if tally.Count > 0 {
 		err = cmp.Or(err, a.Table(rows))
+	}
+	if outdated := tally.Outdated(); outdated != "" {
+		a.Note("%s", outdated)
 	}
 	summary := fmt.Sprintf("would write %s to %s", prose.Count(tally.Count, "record"), in.Target.Topic)
 	if details := tally.Details(); details != "" {

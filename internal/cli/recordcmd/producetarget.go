@@ -68,7 +68,11 @@ func (a *app) produceTarget(ctx context.Context, addrs []string, place string, f
 		return r.find(context.WithoutCancel(ctx), partition, offset)
 	}
 	t.Scan = func(visit func(*content.Record)) error {
-		return r.scan(context.WithoutCancel(ctx), a.Progress(), visit)
+		return r.scan(context.WithoutCancel(ctx), a.Progress(), topic.All, batch.Everything(), visit)
+	}
+	t.ScanPart = func(partition int32, from, to int64, visit func(*content.Record)) error {
+		window := batch.Window{Offsets: batch.Range{From: from, To: to}, Times: batch.Unbounded()}
+		return r.scan(context.WithoutCancel(ctx), a.Progress(), partition, window, visit)
 	}
 	o := &produce.Options{
 		Addrs: cluster.Addrs, Config: cluster.Config, Route: found.Route, Handshake: found.Handshake, Patience: cmp.Or(f.Timeout, deliveryTime),
@@ -121,12 +125,12 @@ func (r targetReader) find(ctx context.Context, partition int32, offset int64) (
 	return nil, 0, cmp.Or(err, errors.New("the record was removed"))
 }
 
-// scan implements produce.Target.Scan.
-func (r targetReader) scan(ctx context.Context, bar *env.Bar, visit func(*content.Record)) error {
+// scan implements produce.Target.Scan and ScanPart.
+func (r targetReader) scan(ctx context.Context, bar *env.Bar, partition int32, window batch.Window, visit func(*content.Record)) error {
 	r.cluster.Note = func(string) {}
 	defer r.cluster.Close()
 	defer bar.Clear()
-	q := topic.Query{Topic: r.name, Partition: topic.All, Window: batch.Everything(), Count: topic.All}
+	q := topic.Query{Topic: r.name, Partition: partition, Window: window, Count: topic.All}
 	q.Progress = func(done, total int64) { bar.Show(done, total, "keys") }
 	one := content.Record{Topic: r.name}
 	return r.cluster.Each(ctx, q, func(p batch.Place, stored *record.Record) {

@@ -67,7 +67,7 @@
       parts.push(el('label', {class: 'l-write'}, same, 'the schema file is the schema of the id in this record'));
     }
     ask(`Send a new record to ${draft.topic}/${draft.partition}`, 'Send', [
-      el('label', {}, 'Broker', address), ...parts, el('label', {class: 'l-write'}, write, 'write it to the topic'),
+      el('label', {}, 'Broker', address), ...parts, el('label', {class: 'l-write'}, write, 'write it to the topic; in a compacted one, it replaces the present value of its key'),
     ], async () => {
       const sent = await post('produce', {address: address.value, json: JSON.stringify(draft), write: write.checked});
       live.showExchange(await sent.json());

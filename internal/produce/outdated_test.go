@@ -1,0 +1,159 @@
+package produce
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/kscope/kscope/internal/row/content"
+)
+
+// history returns a compacted topic with some records, which get their offsets, and the lines of those.
+func history(t *testing.T, partitions int, records []content.Record) (*Target, []members) {
+	_, d := decoderOf(nil)
+	var lines []members
+	for i := range records {
+		records[i].Topic, records[i].Offset = "t", int64(i)
+		m := membersOfRecord(t, d, records[i])
+		m["offset"], m["timestamp"] = i, 1
+		lines = append(lines, m)
+	}
+	target := compacted(partitions, records...)
+	target.Find = func(_ int32, offset int64) ([]byte, int64, error) { return records[offset].Key, 1, nil }
+	return target, lines
+}
+
+// textOf returns lines as records prints them, with the sums of their places.
+func textOf(t *testing.T, lines ...members) (all string) {
+	for _, m := range lines {
+		m = maps.Clone(m)
+		var sums string
+		if err := json.Unmarshal(m["checksum"].(json.RawMessage), &sums); err != nil {
+			t.Fatal(err)
+		}
+		m["checksum"] = strings.Join(strings.Split(sums, ":")[:2], ":")
+		text, err := json.Marshal(m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all += string(text) + "\n"
+	}
+	return all
+}
+
+// TestOldRecordsUndoNothing draws histories, and returns some of their records in any order, edited or as tombstones. Wherever
+// the input stops, each key has its newest value, or what the input has made of that.
+func TestOldRecordsUndoNothing(t *testing.T) {
+	random := rand.New(rand.NewPCG(21, 22))
+	_, d := decoderOf(nil)
+	var written, skipped, refused int
+	for range 1000 {
+		records, newest := make([]content.Record, 1+random.IntN(8)), map[string]int{}
+		for i := range records {
+			n := random.IntN(4)
+			records[i] = content.Record{Partition: int32(n % 2), Key: fmt.Appendf(nil, "k%d", n), Value: fmt.Appendf(nil, "v%d", i)}
+			if newest[string(records[i].Key)] = i; random.IntN(5) == 0 {
+				records[i].Value = nil
+			}
+		}
+		target, all := history(t, 2, records)
+		var lines []members
+		for i, m := range all {
+			if edit := random.IntN(3); records[i].Value != nil && edit == 0 {
+				m["value"] = "edited"
+			} else if edit == 1 {
+				m["tombstone"] = true
+			}
+			if random.IntN(4) > 0 {
+				lines = append(lines, m)
+			}
+		}
+		if random.IntN(4) == 0 {
+			random.Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
+		}
+		text := textOf(t, lines...)
+		in := NewInput(strings.NewReader(text), InputOptions{Format: JSON, Target: target, Decoder: d, Note: func(string) {}})
+		for _, m := range lines {
+			var r Record
+			err := in.Next(&r)
+			last := newest[string(records[m["offset"].(int)].Key)]
+			isHarmless := last == m["offset"] || records[last].Value == nil && r.Value == nil
+			if (err == nil && !r.IsOutdated) != isHarmless {
+				t.Fatalf("%+v\n%s: line %d: %v, %v", records, text, r.Line, r.IsOutdated, err)
+			}
+			if err != nil {
+				refused++
+				break
+			} else if r.IsOutdated {
+				skipped++
+			} else {
+				written++
+			}
+		}
+	}
+	if min(written, skipped, refused) < 100 {
+		t.Errorf("%d lines are written, %d skipped and %d refused", written, skipped, refused)
+	}
+}
+
+func TestOutdatedRecords(t *testing.T) {
+	a, b := []byte("a"), []byte("b")
+	records := []content.Record{{Key: a, Value: []byte("old")}, {Key: b, Value: []byte("x")}, {Key: a, Value: []byte("new")}, {Key: b}}
+	_, lines := history(t, 1, records)
+	with := func(m members, name string, value any) members { m = maps.Clone(m); m[name] = value; return m }
+	hide := func(o *InputOptions) { o.Target.Settings = map[string]string{} }
+	for name, c := range map[string]struct {
+		lines  []members
+		change func(*InputOptions)
+		want   string
+	}{
+		"newest":        {lines[2:3], nil, "new|"},
+		"old":           {lines[:1], nil, "line 1: the key has a newer value at t/0@2, and this line would replace it; --overwrite"},
+		"deleted":       {lines[1:2], nil, "line 1: the key was deleted at t/0@3, and this line would bring it back; --overwrite"},
+		"tombstone":     {[]members{with(lines[0], "tombstone", true)}, nil, "and this line would delete it"},
+		"all":           {lines, nil, "skipped|skipped|new|(tombstone)|"},
+		"newest moves":  {[]members{lines[0], with(lines[2], "key", "c")}, nil, "line 1: the key has a newer value"},
+		"another key":   {[]members{with(lines[0], "key", "c")}, nil, "old|"},
+		"overwrite":     {lines[:2], func(o *InputOptions) { o.Overwrites = true }, "old|x|"},
+		"partitioner":   {lines[:1], func(o *InputOptions) { o.Target.Partitioner = Original }, "line 1: the key has a newer value"},
+		"not compacted": {lines[:1], func(o *InputOptions) { o.Target.Settings["cleanup.policy"] = "delete" }, "old|"},
+		"hidden":        {lines[:1], hide, "would replace it if the topic is compacted"},
+		"hidden, all":   {lines, hide, "old|x|new|(tombstone)|"},
+		"unreadable": {lines[:1], func(o *InputOptions) {
+			o.Target.ScanPart = func(int32, int64, int64, func(*content.Record)) error { return errors.New("timeout") }
+		}, "line 1: the topic does not show whether the key has a newer record: timeout"},
+	} {
+		target, _ := history(t, 1, records)
+		o := InputOptions{Format: JSON, Target: target}
+		if c.change != nil {
+			c.change(&o)
+		}
+		got := readAll(textOf(t, c.lines...), o, func(r *Record) string {
+			if r.IsOutdated {
+				return "skipped"
+			}
+			return valueOf(r)
+		})
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s:\n got %q\nwant %q", name, got, c.want)
+		}
+	}
+}
+
+func TestLookaheadStopsAtAHigherOffset(t *testing.T) {
+	a, v := []byte("a"), []byte("v")
+	target, lines := history(t, 1, []content.Record{{Key: a, Value: v}, {Key: a, Value: v}, {Key: []byte("b"), Value: v}})
+	endless, _ := io.Pipe()
+	_, d := decoderOf(nil)
+	in := NewInput(io.MultiReader(strings.NewReader(textOf(t, lines[0], lines[2])), endless), InputOptions{
+		Format: JSON, Target: target, Decoder: d, Note: func(string) {},
+	})
+	if err := in.Next(new(Record)); err == nil || !strings.Contains(err.Error(), "newer value at t/0@1") {
+		t.Error(err)
+	}
+}
