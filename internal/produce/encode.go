@@ -279,7 +279,7 @@ func (p *part) errEncoding(e *value.Editor, err error) error {
 	case errors.Is(err, value.ErrUnknownRules):
 		hint = "; " + rulesHint
 	case errors.Is(err, value.ErrOtherMeaning):
-		hint = fmt.Sprintf("; convert that field (bytes are base64 in JSON), and remove %sRaw", p.name)
+		hint = fmt.Sprintf("; set or convert that field (bytes are base64 in JSON), and remove %sRaw", p.name)
 	case errors.Is(err, value.ErrRenamed):
 		hint = fmt.Sprintf("; to accept that, remove the other fields that begin with %s", p.name)
 	case misfit != nil && misfit.IsOfName:

@@ -69,6 +69,9 @@ func TestOtherSchemaKeepsUnits(t *testing.T) {
 	timestamp := func(unit string) string {
 		return avroField(fmt.Sprintf(`{"type":"long","logicalType":"timestamp-%s"}`, unit))
 	}
+	connect := func(name string) string {
+		return avroField(`{"type":"long","connect.name":"io.debezium.time.` + name + `"}`)
+	}
 	for _, c := range []struct {
 		old, data, now string
 		hasOld         bool
@@ -79,8 +82,33 @@ func TestOtherSchemaKeepsUnits(t *testing.T) {
 		{timestamp("millis"), far, timestamp("micros"), false, "f can have had another unit"},
 		{timestamp("millis"), far, timestamp("millis"), true, "\x02" + far + "|"},
 		{avroField(`"long"`), second, timestamp("millis"), true, "\x02" + second + "|"},
+		{connect("MicroTimestamp"), second, timestamp("millis"), true, "f had the type io.debezium.time.MicroTimestamp, and would"},
+		{connect("MicroTimestamp"), second, connect("Timestamp"), true, "would have the type io.debezium.time.Timestamp"},
+		{connect("Timestamp"), second, connect("Timestamp") + " ", true, "\x02" + second + "|"},
 	} {
 		if got := convert(c.old, c.data, c.now, c.hasOld); !strings.Contains(got, c.want) {
+			t.Errorf("%s to %s: got %q, want %q", c.old, c.now, got, c.want)
+		}
+	}
+}
+
+func TestOtherSchemaKeepsDefaults(t *testing.T) {
+	proto2 := func(field string) string {
+		return `syntax = "proto2"; enum E { X = 1; Y = 2; } message A { optional ` + field + `; }`
+	}
+	const proto3, five = `syntax = "proto3"; message A { int32 f = 1; }`, "int32 f = 1 [default = 5]"
+	avro := func(fallback string) string { return avroField(`"int","default":` + fallback) }
+	for _, c := range []struct{ old, now, want string }{
+		{proto2(five), proto3, "f is not set, which meant 5, and would mean zero"},
+		{proto2(five), proto2("int32 f = 1 [default = 6]"), "which meant 5, and would mean 6"},
+		{proto2(five), avro("3"), "which meant 5, and would mean 3"},
+		{proto2("E f = 1"), proto2("E f = 1 [default = Y]"), "which meant X, and would mean Y"},
+		{proto2(five), avro("5"), "\x02\x0a|"},
+		{proto2(five), proto2("int64 f = 1 [default = 5]"), "\x02\x00|"},
+		{proto2(five), proto2("int32 g = 2"), "\x02\x00|"},
+		{proto2("int32 f = 1 [default = 0]"), proto3, "\x02\x00|"},
+	} {
+		if got := convert(c.old, "\x00", c.now, true); !strings.Contains(got, c.want) {
 			t.Errorf("%s to %s: got %q, want %q", c.old, c.now, got, c.want)
 		}
 	}

@@ -48,7 +48,7 @@ func compareLeaves(before, after []walk.Leaf) error {
 	byPath, byText := map[string]walk.Leaf{}, map[string][]walk.Leaf{}
 	for _, l := range before {
 		byPath[l.Path] = l
-		if same := byText[string(l.Text)]; !slices.ContainsFunc(same, func(s walk.Leaf) bool { return s.Type == l.Type }) {
+		if same := byText[string(l.Text)]; !l.IsUnset && !slices.ContainsFunc(same, func(s walk.Leaf) bool { return s.Type == l.Type }) {
 			byText[string(l.Text)] = append(same, l)
 		}
 	}
@@ -56,7 +56,11 @@ func compareLeaves(before, after []walk.Leaf) error {
 		was, isKnown := byPath[is.Path]
 		agrees := func(was walk.Leaf) bool { return isReadAlike(was.Type, is) }
 		switch sources := byText[string(is.Text)]; {
-		case isKnown && was.Type != "null" && !agrees(was):
+		case is.IsUnset && was.IsUnset && !hasSameDefault(was, is):
+			return fmt.Errorf("%s is not set, which meant %s, and would mean %s, %w", labelOf(is), defaultOf(was), defaultOf(is), ErrOtherMeaning)
+		case is.IsUnset:
+			continue
+		case isKnown && !was.IsUnset && was.Type != "null" && !agrees(was):
 		case isKnown && bytes.Equal(was.Text, is.Text), sources == nil, slices.ContainsFunc(sources, agrees):
 			continue
 		default:
@@ -66,6 +70,18 @@ func compareLeaves(before, after []walk.Leaf) error {
 	}
 	return nil
 }
+
+// hasSameDefault reports whether a field that is not set keeps its meaning. Null is Avro's form of a field that is not set.
+func hasSameDefault(was, is walk.Leaf) bool {
+	text := strings.Trim(string(is.Text), `"`)
+	return text == string(was.Text) || len(was.Text) == 0 && slices.Contains([]string{"null", "0", "0.0", "false"}, text)
+}
+
+func defaultOf(l walk.Leaf) string {
+	return Printable(prose.Cut(cmp.Or(string(l.Text), "zero"), walk.MaxName))
+}
+
+func labelOf(l walk.Leaf) string { return Printable(prose.Cut(cmp.Or(l.Path, "it"), walk.MaxName)) }
 
 // isReadAlike reports whether the text of a scalar means the same for a former type. Each text stands for itself, except for
 // the base64 of bytes, and for the number of a time, which has the unit of its type.
@@ -83,7 +99,7 @@ func isBase64(typ string) bool { return typ == "bytes" || typ == "fixed" }
 
 // unitOf returns the name of a type for times, or "".
 func unitOf(typ string) string {
-	if typ == "date" || strings.Contains(typ, "time") {
+	if name := strings.ToLower(typ); strings.HasSuffix(name, "date") || strings.Contains(name, "time") {
 		return typ
 	}
 	return ""
@@ -94,6 +110,9 @@ func unitOf(typ string) string {
 func checkAgainstBytes(after []walk.Leaf, original []byte) error {
 	stored := map[string]int{} // how many scalars have some contents
 	for _, l := range after {
+		if l.IsUnset {
+			continue
+		}
 		text, isString := (&walk.Node{Text: l.Text}).Str()
 		if !isString && unitOf(l.Type) != "" && string(l.Text) != "null" {
 			return errMeaning(l, "can have had another unit")
@@ -130,5 +149,5 @@ func occurs(data []byte, contents string, times int) bool {
 }
 
 func errMeaning(l walk.Leaf, was string) error {
-	return fmt.Errorf("%s %s, and would have the type %s, %w", Printable(prose.Cut(cmp.Or(l.Path, "it"), walk.MaxName)), was, l.Type, ErrOtherMeaning)
+	return fmt.Errorf("%s %s, and would have the type %s, %w", labelOf(l), Printable(was), Printable(l.Type), ErrOtherMeaning)
 }

@@ -30,10 +30,20 @@ func (s *Schema) Leaves(n *walk.Node, names map[string]string, former Types) (al
 	_, _ = e.value(&s.root, nil, n) // it is valid
 	for _, c := range e.choices {
 		if c.scalar != "" {
-			all = append(all, walk.Leaf{Path: c.Path, Type: c.scalar, Text: c.Text})
+			all = append(all, walk.Leaf{Path: c.Path, Type: c.scalar, Text: c.Text, IsUnset: c.isDefault})
 		}
 	}
 	return all
+}
+
+// meaning returns the type of a scalar, or what Kafka Connect calls a number without a logical type.
+func (s *slot) meaning() string {
+	if s.node != nil && s.typ == s.tag {
+		if unit, ok := s.node.Props[unitProperty].(string); ok {
+			return unit
+		}
+	}
+	return s.typ
 }
 
 // Convert is Append for JSON that had some types in another schema. Its fit proves nothing, because a type can have lost

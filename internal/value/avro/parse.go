@@ -47,6 +47,9 @@ func parse(text string, references []string) (*library.Schema, error) {
 // defaultProperty has the JSON of a default, so that the library does not check it.
 const defaultProperty = "defaultAsJSON"
 
+// unitProperty has Kafka Connect's name for what a number means, such as io.debezium.time.MicroTimestamp.
+const unitProperty = "connect.name"
+
 // simplify removes the attributes that reading does not need, and checks the limits. The library's
 // check of defaults can take exponential time.
 func simplify(tree any, depth int) error {
@@ -63,6 +66,7 @@ func simplify(tree any, depth int) error {
 			return fmt.Errorf(`invalid schema: "size" must be an integer, not %v`, size)
 		}
 		fallback, hasDefault := v["default"]
+		unit, hasUnit := v[unitProperty].(string)
 		for key, value := range v {
 			switch key {
 			case "type", "fields", "items", "values", "name", "namespace":
@@ -74,6 +78,9 @@ func simplify(tree any, depth int) error {
 		}
 		if text, err := json.Marshal(fallback); hasDefault && err == nil {
 			v[defaultProperty] = string(text)
+		}
+		if hasUnit && len(unit) <= walk.MaxName && (v["type"] == "int" || v["type"] == "long") {
+			v[unitProperty] = unit
 		}
 	case string:
 		if len(v) > walk.MaxName {

@@ -20,7 +20,8 @@ type Choice struct {
 	Rivals []string   // the other branches that it fits
 	Outer  *Container // nil for the whole value
 
-	scalar string // see Leaves
+	scalar    string // see Leaves
+	isDefault bool
 }
 
 // Container is a record, an array or a map around a value.
@@ -112,7 +113,7 @@ func (e *encoder) chooseNamed(s *slot, n *walk.Node, name string) outcome {
 	if !o.fits() {
 		o.err = e.blame(o.err, "the branch "+o.tag+" is named")
 	}
-	own := Choice{Branch{Path: string(e.path), Type: o.tag}, n.Text, tagsThatFit(e.tryAll(s, n, called[0])), e.around, ""}
+	own := Choice{Branch{Path: string(e.path), Type: o.tag}, n.Text, tagsThatFit(e.tryAll(s, n, called[0])), e.around, "", false}
 	o.choices = append(o.choices, own)
 	return o
 }

@@ -54,8 +54,8 @@ func (e *encoder) value(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
 func (e *encoder) contents(s *slot, dst []byte, n *walk.Node) ([]byte, error) {
 	if e.listsAll {
 		c := Choice{Branch: Branch{string(e.path), s.tag, !s.hasName()}, Text: n.Text}
-		if s.kind < record && !e.isDefault {
-			c.scalar = s.typ
+		if s.kind < record {
+			c.scalar, c.isDefault = s.meaning(), e.isDefault
 		}
 		e.choices = append(e.choices, c)
 	}

@@ -1,12 +1,15 @@
 package proto
 
 import (
+	"cmp"
 	"slices"
+
+	"google.golang.org/protobuf/types/descriptorpb"
 
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
-// Leaves returns the scalars of some JSON, which must be valid for Append.
+// Leaves returns the scalars of some JSON and those that its messages lack. The JSON must be valid for Append.
 func (m *Message) Leaves(n *walk.Node) []walk.Leaf { return m.appendLeaves(nil, "", n) }
 
 func (m *Message) appendLeaves(all []walk.Leaf, path string, n *walk.Node) []walk.Leaf {
@@ -30,7 +33,31 @@ func (m *Message) appendLeaves(all []walk.Leaf, path string, n *walk.Node) []wal
 			all = packed.appendLeaves(all, inner, member)
 		}
 	}
+	has := map[string]bool{}
+	for _, member := range n.Inner {
+		has[member.Name] = true
+	}
+	for _, f := range m.fields {
+		if !has[f.name] && f.message == nil && !f.repeated && f.oneof == 0 {
+			all = append(all, walk.Leaf{Path: walk.FieldPath(path, f.name), Type: f.typ, Text: []byte(f.fallback), IsUnset: true})
+		}
+	}
 	return all
+}
+
+// fallbackOf returns what readers get for a scalar that is not set, or "" for zero. For an enum, that is its first value.
+func fallbackOf(d *descriptorpb.FieldDescriptorProto, enum *descriptorpb.EnumDescriptorProto) string {
+	text := cmp.Or(d.GetDefaultValue(), written(d.GetOptions(), "default"))
+	if values := enum.GetValue(); len(values) > 0 && (text == "" || text == values[0].GetName()) {
+		if values[0].GetNumber() == 0 {
+			return ""
+		}
+		return values[0].GetName()
+	}
+	if isText := d.GetType() == descriptorpb.FieldDescriptorProto_TYPE_STRING; !isText && (text == "0" || text == "false") {
+		return ""
+	}
+	return text
 }
 
 func (f *field) appendLeaves(all []walk.Leaf, path string, n *walk.Node) []walk.Leaf {

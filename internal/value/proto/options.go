@@ -2,6 +2,7 @@ package proto
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -23,10 +24,22 @@ func written(o options, name ...string) string {
 	}
 	for _, u := range o.GetUninterpretedOption() {
 		if slices.EqualFunc(u.Name, name, same) {
-			return cmp.Or(u.GetIdentifierValue(), u.GetAggregateValue())
+			return optionText(u)
 		}
 	}
 	return ""
+}
+
+func optionText(u *descriptorpb.UninterpretedOption) string {
+	switch {
+	case u.PositiveIntValue != nil:
+		return fmt.Sprint(u.GetPositiveIntValue())
+	case u.NegativeIntValue != nil:
+		return fmt.Sprint(u.GetNegativeIntValue())
+	case u.DoubleValue != nil:
+		return fmt.Sprint(u.GetDoubleValue())
+	}
+	return cmp.Or(u.GetIdentifierValue(), u.GetAggregateValue(), string(u.GetStringValue()))
 }
 
 // feature returns the value of a feature of editions, such as "IMPLICIT", or "".

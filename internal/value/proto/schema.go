@@ -65,6 +65,7 @@ type field struct {
 	oneof             int      // 0 for none
 	message           *Message // nil for scalars
 	zero              []byte   // JSON of a scalar that is not on the wire
+	fallback          string   // the default of a scalar as the schema has it, or "" for zero
 	// The ops of a value, of a list, and of an element of a packed list.
 	op, list, packed int
 }

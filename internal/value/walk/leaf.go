@@ -7,6 +7,8 @@ type Leaf struct {
 	Path string // such as `items[0].tags["a"]`; "" for the whole value
 	Type string // such as "bytes" or "timestamp-millis"
 	Text []byte
+	// IsUnset marks a field that the JSON lacks. Its text is the default that the schema states, or empty for zero.
+	IsUnset bool
 }
 
 // AppendLeaves appends the scalars of some JSON at a path, with the types of JSON.
@@ -21,7 +23,7 @@ func AppendLeaves(all []Leaf, path string, n *Node) []Leaf {
 			all = AppendLeaves(all, ItemPath(path, i), &n.Inner[i])
 		}
 	default:
-		all = append(all, Leaf{path, n.Kind(), n.Text})
+		all = append(all, Leaf{Path: path, Type: n.Kind(), Text: n.Text})
 	}
 	return all
 }
