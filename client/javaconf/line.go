@@ -78,6 +78,8 @@ const (
 	// A switch for security has one of the securityWords, and otherwise switchWords.
 	securityWords vocabulary = " auth authentication encrypted encryption sasl secure security ssl tls "
 	switchWords   vocabulary = " disable disabled enable enabled mode no on protocol require required use "
+	// transportWords name the connection itself.
+	transportWords vocabulary = " conn connection net network socket transport "
 )
 
 var (
@@ -92,6 +94,7 @@ var (
 	vendorName = lazy.Compile(`\b(msk|confluent|redpanda)\b`)
 	// securityStem matches words that also have other meanings, such as the encryption of a database.
 	securityStem = lazy.Compile(`(?i)secur|encrypt|(plain|clear).?text`)
+	plainStem    = lazy.Compile(`(?i)un(secur|encrypt)|(plain|clear).?text`)
 
 	onValue       = lazy.Compile(`(?i)^(true|t|yes|y|on|1|enabled?|required?|always)$`)
 	offValue      = lazy.Compile(`(?i)^(false|no|off|0|none|disabled?|(sasl_?)?plaintext)$`)
@@ -142,7 +145,7 @@ func (l line) turnsOff() bool {
 // shows that TLS is on.
 func (l line) isOnlySwitch() bool {
 	i := slices.IndexFunc(l.own, securityWords.has)
-	return i >= 0 && (fillerWords + switchWords).covers(l.own[:i]) && switchWords.covers(l.own[i+1:])
+	return i >= 0 && (fillerWords + switchWords + transportWords).covers(l.own[:i]) && switchWords.covers(l.own[i+1:])
 }
 
 // namesVariable reports whether the value begins with the name of a variable, as in a list of them.
@@ -177,6 +180,9 @@ func (l line) asksForTLS() bool {
 	if l.hasWord(" ssl tls ") && onValue().MatchString(l.value) && !l.turnsOff() && !l.hasWord(checkWords) {
 		return true
 	}
+	if l.switchesEncryptionOn() {
+		return true
+	}
 	words := l.words
 	if mentionsKafka(l.value) && l.namesVariable() { // its value is on another line
 		words = wordsOf(l.value)
@@ -186,6 +192,16 @@ func (l line) asksForTLS() bool {
 	}
 	last := phrase(words[max(len(words)-1, 0):])
 	return (strings.HasSuffix(last, "ssl") || strings.HasSuffix(last, "tls") || securityWords.has(last) && securityStem().MatchString(last)) && !l.turnsOff()
+}
+
+// switchesEncryptionOn reports whether the line is a switch that turns encryption on, or plain text off. It does so whatever
+// else its key has, unless that is known to be another subject.
+func (l line) switchesEncryptionOn() bool {
+	name := phrase(l.own)
+	if !l.isSwitch() || !securityStem().MatchString(name) || l.hasWord(checkWords) || slices.ContainsFunc(l.own, subjectWords.has) {
+		return false
+	}
+	return l.turnsOff() == plainStem().MatchString(name)
 }
 
 // isHarmless reports whether a line about Kafka is about something other than the transport.

@@ -170,6 +170,17 @@ func TestRequestsForTLS(t *testing.T) {
 	}})
 }
 
+func TestSwitchesContradictAPlainProtocol(t *testing.T) {
+	const stated = dotenv + "KAFKA_SECURITY_PROTOCOL=PLAINTEXT\n"
+	expectProtocols(t, map[string][]string{"refused": {
+		stated + "KAFKA_ENCRYPT=true", stated + "KAFKA_SECURE_CONNECTION=true", stated + "KAFKA_PLAINTEXT=false", stated + "NET_TLS_ENABLE=true",
+		stated + "KAFKA_ALLOW_UNENCRYPTED=no", stated + "KAFKA_DISABLE_PLAINTEXT=1", stated + "CONNECTION_ENCRYPTED=on",
+	}, "PLAINTEXT": {
+		stated + "KAFKA_ENCRYPT=false", stated + "KAFKA_PLAINTEXT=true", stated + "NET_TLS_ENABLE=false", stated + "KAFKA_INSECURE=true",
+		stated + "KAFKA_ENCRYPT_MESSAGES=true", stated + "DB_ENCRYPT=true",
+	}})
+}
+
 func TestProfiles(t *testing.T) {
 	t.Setenv("KSCOPE_PROFILE", "prod")
 	const prod, ofProd = "spring.profiles.active: prod\n", "\n== application-prod.yml\n"

@@ -41,6 +41,19 @@ func outcome(cfg client.Config, err error) string {
 	return client.Listener{TLS: cfg.TLS != nil, SASL: cfg.SASL != nil}.Protocol()
 }
 
+func TestLoginOfARegistryStaysWithTLS(t *testing.T) {
+	for _, c := range []struct {
+		file, flag string
+		hasLogin   bool
+	}{{"https://a", "http://a", false}, {"https://a", "https://b,HTTP://c", false}, {"https://a", "https://b", true}, {"http://a", "http://b", true}} {
+		f := &ValueFlags{app: connectWith(t, "").app}
+		r := f.withURLs(javaconf.Registry{URLs: []string{c.file}, UserInfo: sasl.Hide("a:b")}, strings.Split(c.flag, ","))
+		if hasLogin := r.UserInfo.Reveal() != ""; hasLogin != c.hasLogin || strings.Join(r.URLs, ",") != c.flag {
+			t.Errorf("%+v: got %v, with a login: %v", c, r.URLs, hasLogin)
+		}
+	}
+}
+
 func TestFlagsDecideAboutTLS(t *testing.T) {
 	t.Setenv(PasswordVariable, "secret")
 	t.Chdir(files(t, map[string]string{"unclear": "tls.enabled=true", "invalid": "security.protocol=SSL # required",

@@ -3,6 +3,7 @@ package env
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 
@@ -104,7 +105,7 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	}
 	flag := "--command-config: schema.registry.url"
 	if f.registry != "" {
-		flag, settings.URLs = "--registry", strings.Split(f.registry, ",")
+		flag, settings = "--registry", f.withURLs(settings, strings.Split(f.registry, ","))
 	}
 	if len(settings.URLs) == 0 {
 		if log := registry.FindLog(logs...); log != nil {
@@ -120,6 +121,20 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 		return f.unusable(fmt.Errorf("%s: %w", flag, err))
 	}
 	return c, nil
+}
+
+// withURLs returns the settings of a file for other URLs. A login that the file gives to https does not follow to http.
+func (f *ValueFlags) withURLs(r javaconf.Registry, urls []string) javaconf.Registry {
+	begins := func(scheme string) func(string) bool {
+		return func(url string) bool { return strings.HasPrefix(strings.ToLower(strings.TrimSpace(url)), scheme) }
+	}
+	hasLogin := r.UserInfo.Reveal()+r.Token.Reveal() != "" || r.Tokens != nil
+	if hasLogin && slices.ContainsFunc(r.URLs, begins("https://")) && slices.ContainsFunc(urls, begins("http://")) {
+		f.app.Note("--registry has no TLS, so it does not get the login that the file has for https")
+		r = javaconf.Registry{Proxy: r.Proxy}
+	}
+	r.URLs = urls
+	return r
 }
 
 // unusable returns the error if the user has named a registry. Otherwise the file may only be
