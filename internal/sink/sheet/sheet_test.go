@@ -56,6 +56,7 @@ func TestText(t *testing.T) {
 		{Ref{Group, ""}, "", "-Lag", `55.*900.*10,000`},
 		{Ref{Group, ""}, "STALL bill", "", `DETAIL\nbilling[^\n]*warning: stalled\n$`},
 		{Ref{Group, "billing"}, "", "", `app-01234567 +- +orders/0-2,7 .*app-abcdefab +- +none`},
+		{Ref{Group, "billing"}, "", "", `\nPARTITION [^\n]*TIME LAG\n`},
 		{Ref{Group, "abandoned"}, "", "", `The members are unknown`},
 		{Ref{Topic, ""}, "", "", `PARTITIONS.*\nlong-\S+…\S+-changelog .*\norders +1 +- +- +1 offline`},
 		{Ref{Topic, "orders"}, "", "", `Retention: unlimited.*SOURCE\nretention.ms +\d+ +topic\n\n.*\n0 +none`},

@@ -27,13 +27,26 @@ func (s *Sheet) Write(w io.Writer, width int, paint func(text, tone string) stri
 		parts = append(parts, term.OneLine(s.Title)+"\n"+s.FactLines(width))
 	}
 	for _, t := range s.Tables {
-		parts = append(parts, strings.Join(t.Lines(width, paint), "\n"))
+		parts = append(parts, strings.Join(t.withoutLinks().Lines(width, paint), "\n"))
 	}
 	for _, t := range s.Texts {
 		parts = append(parts, term.OneLine(t.Title)+"\n"+strings.Join(t.Lines, "\n"))
 	}
 	_, err := io.WriteString(w, strings.Join(parts, "\n\n")+"\n")
 	return err
+}
+
+// withoutLinks returns a table without the column that only leads to the topic of each partition, which text cannot do.
+func (t *Table) withoutLinks() *Table {
+	partition, topic := t.column("Partition"), t.column("Topic")
+	addsName := func(r Row) bool { return !strings.HasPrefix(r.Cells[partition].Text, r.Cells[topic].Text+"/") }
+	if min(partition, topic) < 0 || slices.ContainsFunc(t.Rows, addsName) {
+		return t
+	}
+	plain := *t
+	plain.Columns = slices.Clone(t.Columns)
+	plain.Rows = lists.Each(t.Rows, func(r Row) Row { return Row{r.Key, slices.Clone(r.Cells), r.Records} })
+	return plain.without("Topic")
 }
 
 // FactLines returns the facts on as few lines as a width allows.
