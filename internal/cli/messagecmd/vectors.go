@@ -14,14 +14,7 @@ import (
 	"github.com/kscope/kscope/sample"
 )
 
-func (a *app) vectorsCommand() *cobra.Command {
-	var unit, archive string
-	var seed uint64
-	var random uint
-	cmd := &cobra.Command{
-		Use:   "vectors [MESSAGE...]",
-		Short: "write test vectors: messages as bytes and as JSON",
-		Long: `vectors writes test vectors for every version of the given messages, or of all
+const vectorsHelp = `vectors writes test vectors for every version of the given messages, or of all
 messages. Each line contains a sample as bytes and as JSON:
 
   {"message":"FetchResponse","version":17,"unit":"body","sample":"full","hex":"...","json":{...}}
@@ -34,7 +27,16 @@ produce the same output. decode --stream, encode --stream and verify read it.
 
 --archive writes a zip file with one file of test vectors for each message,
 samples in which each byte is explained, a manifest, instructions for
-authors of clients, and adapters for eleven libraries as examples.`,
+authors of clients, and adapters for eleven libraries as examples.`
+
+func (a *app) vectorsCommand() *cobra.Command {
+	var unit, archive string
+	var seed uint64
+	var random uint
+	cmd := &cobra.Command{
+		Use:   "vectors [MESSAGE...]",
+		Short: "write test vectors: messages as bytes and as JSON",
+		Long:  vectorsHelp,
 		Example: `  kscope vectors > vectors.jsonl
   kscope vectors Fetch Produce@9 --random 10 --seed 42
   kscope vectors --release 3.9 --unit frame
