@@ -24,6 +24,7 @@ const (
 type home struct {
 	key       string
 	headers   []value.Header // about its schema
+	timestamp int64          // of its newest record in the topic
 	partition int32
 	source    int32 // the partition from which the input has copied it, or -1
 	isDeleted bool  // by its newest record
@@ -84,6 +85,9 @@ func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) *home {
 	}
 	h := &all[i]
 	h.isStored, x.hadKeys = h.isStored || !isOfInput, x.hadKeys || !isOfInput
+	if !isOfInput {
+		h.timestamp = r.Timestamp
+	}
 	if isOfInput || !h.isOfInput {
 		h.isDeleted, h.isOfInput = r.Value == nil, isOfInput
 	}

@@ -190,17 +190,17 @@ func TestEncodedKeyLeavesThePartitionOfItsPill(t *testing.T) {
 }
 
 func TestFirstLineDoesNotVouchForOtherKeys(t *testing.T) {
-	proven := kinship{isOwn: true, isProven: true, proof: [3]int64{0, 5, 9}}
+	proven := kinship{isOwn: true, isProven: true}
 	for name, c := range map[string]struct {
 		origin
 		partition        int32
 		isLong, isMissed bool
 	}{
-		"the proven line":     {origin{offset: 5, timestamp: 9}, 0, false, false},
-		"a later line":        {origin{offset: 6, timestamp: 9}, 0, false, true},
-		"long topic":          {origin{offset: 6, timestamp: 9}, 0, true, false},
+		"short topic":         {origin{partition: 4, offset: 6, timestamp: 9}, 4, false, true},
+		"long topic":          {origin{partition: 4, offset: 6, timestamp: 9}, 4, true, false},
+		"former partition":    {origin{offset: 6, timestamp: 9}, 0, true, true},
 		"without a partition": {origin{partition: -1, offset: 6, timestamp: 9}, 4, true, true},
-		"without an offset":   {origin{offset: -1, timestamp: 9}, 0, true, true},
+		"without an offset":   {origin{partition: 4, offset: -1, timestamp: 9}, 4, true, true},
 	} {
 		_, d := decoderOf(nil)
 		target := compacted(6)

@@ -95,13 +95,9 @@ func (in *Input) checkTimestamp(l *line, o *origin) error {
 // kinship is whether the lines that name the topic of the target are from that, or from its namesake in another cluster.
 type kinship struct {
 	isOwn      bool
-	isProven   bool     // by a record in the topic
-	isDoubtful bool     // that record is gone, or cannot be read
-	proof      [3]int64 // the place of that record
+	isProven   bool // by a record in the topic
+	isDoubtful bool // that record is gone, or cannot be read
 }
-
-// place returns the partition, the offset and the timestamp.
-func (o *origin) place() [3]int64 { return [3]int64{int64(o.partition), o.offset, o.timestamp} }
 
 // kinshipOf returns whether a record returns to its topic. It assumes so unless the first unedited place shows otherwise.
 func (in *Input) kinshipOf(r *Record) kinship {
@@ -114,7 +110,7 @@ func (in *Input) kinshipOf(r *Record) kinship {
 	case o.hasNewPartition, o.hasNewTimestamp:
 		return kinship{isOwn: true}
 	}
-	k := kinship{isOwn: int(o.partition) < t.Partitions, proof: o.place()}
+	k := kinship{isOwn: int(o.partition) < t.Partitions}
 	if k.isOwn && min(int64(o.partition), o.offset, o.timestamp) >= 0 {
 		key, timestamp, err := t.Find(o.partition, o.offset)
 		k.isProven = err == nil && timestamp == o.timestamp
@@ -190,10 +186,18 @@ func (in *Input) mayMissKey(r *Record) bool {
 		return false
 	case o != nil:
 		// Only one line is proven. It vouches for others if they have their places too, and a read would take long.
-		isFromHere := o.isProven && (o.proof == o.place() || t.IsLong && min(o.offset, o.timestamp) >= 0)
+		isFromHere := t.IsLong && o.isProven && min(o.offset, o.timestamp) >= 0 && in.hasUsualKey(r)
 		return !o.hasNewPartition && !(isFromHere && r.Partition == o.partition && !o.hasNewKey && !o.hidesNewKey)
 	}
 	return true
+}
+
+// hasUsualKey reports whether producers would still give a key this partition and this schema id.
+func (in *Input) hasUsualKey(r *Record) bool {
+	id := in.Decoder.Key(&r.Record).ID
+	hasOtherID := func(x content.Record) bool { return in.Decoder.Key(&x).ID != id }
+	newest := in.keys.newest[:min(len(in.keys.newest), 1)]
+	return in.Target.partitionOf(r.Key) == r.Partition && !slices.ContainsFunc(newest, hasOtherID)
 }
 
 // hasOneSpelling reports whether a line of text can only miss keys that are older than the newest ones, and in another format.
@@ -221,6 +225,9 @@ func (in *Input) checkUpdate(r *Record) error {
 		return nil
 	}
 	own := home{key: string(r.Key), partition: r.Partition}
+	if err := in.checkNewerElsewhere(r, own, all); err != nil {
+		return err
+	}
 	live := lists.Where(all, func(h home) bool { return !h.isDeleted && h.isStored })
 	isReplaced := func(h home) bool { return !h.isDeleted && h.key == own.key && h.partition == own.partition }
 	if slices.ContainsFunc(all, isReplaced) {

@@ -6,6 +6,7 @@ import (
 	"hash/maphash"
 	"math"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/content"
 )
 
@@ -22,6 +23,7 @@ type tails struct {
 // tail is the end of a partition, as it was before anything returned to it.
 type tail struct {
 	from   int64
+	last   int64                // the offset of its last record, or -1
 	newest map[uint64]successor // by the hash of the key
 	err    error
 }
@@ -31,29 +33,28 @@ type successor struct {
 	isTombstone bool
 }
 
-// successorOf returns the newest record of a key, unless that is at the offset of its origin or before it.
-func (in *Input) successorOf(r *Record) (s successor, ok bool, err error) {
-	all, o := &in.tails, r.origin
+// tailFrom returns the tail of a partition that includes an offset.
+func (in *Input) tailFrom(partition int32, offset int64) *tail {
+	all := &in.tails
 	if all.byPartition == nil {
 		all.seed, all.byPartition = maphash.MakeSeed(), map[int32]*tail{}
 	}
-	t := all.byPartition[o.partition]
+	t := all.byPartition[partition]
 	if t == nil {
-		t = &tail{from: math.MaxInt64, newest: map[uint64]successor{}}
-		all.byPartition[o.partition] = t
-		in.extend(t, o.partition, o.offset+1)
-	} else if o.offset+1 < t.from && t.err == nil { // the input is not in order, so further steps back would follow
-		in.extend(t, o.partition, 0)
+		t = &tail{from: math.MaxInt64, last: -1, newest: map[uint64]successor{}}
+		all.byPartition[partition] = t
+		in.extend(t, partition, offset)
+	} else if offset < t.from && t.err == nil { // the input is not in order, so further steps back would follow
+		in.extend(t, partition, 0)
 	}
-	s, ok = t.newest[maphash.Bytes(all.seed, r.Key)]
-	return s, ok && s.offset > o.offset, t.err
+	return t
 }
 
 // extend lets a tail begin at an earlier offset.
 func (in *Input) extend(t *tail, partition int32, from int64) {
 	all := &in.tails
 	t.err = in.Target.ScanPart(partition, from, t.from, func(r *content.Record) {
-		if r.Key == nil || all.keys > mostSuccessors {
+		if t.last = max(t.last, r.Offset); r.Key == nil || all.keys > mostSuccessors {
 			return
 		}
 		hash := maphash.Bytes(all.seed, r.Key)
@@ -70,26 +71,45 @@ func (in *Input) extend(t *tail, partition int32, from int64) {
 	}
 }
 
+const overwriteHint = "--overwrite writes it anyway"
+
+// returnsToItsKey reports whether a record can undo a newer one, and its line has the place that shows it.
+func (in *Input) returnsToItsKey(r *Record, l *line) bool {
+	t, o := in.Target, r.origin
+	switch {
+	case !t.mayCompact, in.Overwrites, r.Key == nil, o.hasNewKey, o.hasNewPartition:
+	case isNull(l.object["topic"]) || o.isOwn && o.offset < 0:
+		isPrinted := l.object["checksum"] != nil || o.offset >= 0
+		if deletesNothing := r.Value == nil && !r.hasStoredKey; isPrinted && t.isCompacted && !deletesNothing {
+			in.noteOnce("without topic and offset, it is not checked whether the record undoes a newer one of its key")
+		}
+	case !o.isOwn, o.partition >= 0 && o.partition != r.Partition:
+	case t.IsLong && !t.isCompacted && r.Value != nil:
+		in.noteOnce("the configs of the topic are unknown; if it is compacted, an old record replaces the newer value of its key")
+	default:
+		return true
+	}
+	return false
+}
+
 // checkOutdated returns an error if a record that returns to a compacted topic would undo a newer one of its key. If that is
 // in the input too, it marks the record instead, because the input can still fail between the two.
 func (in *Input) checkOutdated(r *Record, l *line) error {
-	const hint = "--overwrite writes it anyway"
-	t, o := in.Target, r.origin
-	switch {
-	case !t.mayCompact, in.Overwrites, r.Key == nil, !o.isOwn, o.offset < 0, o.hasNewKey, o.hasNewPartition, r.Partition != o.partition:
-		return nil
-	case t.IsLong && !t.isCompacted && r.Value != nil:
-		in.noteOnce("the configs of the topic are unknown; if it is compacted, an old record replaces the newer value of its key")
+	if !in.returnsToItsKey(r, l) {
 		return nil
 	}
-	s, isOutdated, err := in.successorOf(r)
+	t, o := in.Target, r.origin
+	rest := in.tailFrom(r.Partition, o.offset)
+	s, isThere := rest.newest[maphash.Bytes(in.tails.seed, r.Key)]
 	switch {
-	case err != nil && o.isProven:
-		return fmt.Errorf("the topic does not show whether the key has a newer record: %w; %s", err, hint)
-	case err != nil: // the line can be from a namesake in another cluster
-		in.noteOnce("old records can replace the newer values of their keys, because the topic cannot be read: %v", err)
+	case rest.err != nil && o.isProven:
+		return fmt.Errorf("the topic does not show whether the key has a newer record: %w; %s", rest.err, overwriteHint)
+	case rest.err != nil: // the line can be from a namesake in another cluster
+		in.noteOnce("old records can replace the newer values of their keys, because the topic cannot be read: %v", rest.err)
 		return nil
-	case !isOutdated, s.isTombstone && r.Value == nil:
+	case !isThere || s.offset < o.offset:
+		return in.checkVanished(r, rest)
+	case s.offset == o.offset, s.isTombstone && r.Value == nil:
 		return nil
 	case in.follows(l, s.offset):
 		r.IsOutdated = t.isCompacted // another topic keeps all records
@@ -104,5 +124,37 @@ func (in *Input) checkOutdated(r *Record, l *line) error {
 	if !t.isCompacted {
 		effect += " if the topic is compacted"
 	}
-	return fmt.Errorf("the key %s at %s/%d@%d, and this line would %s; %s", state, t.Topic, o.partition, s.offset, effect, hint)
+	return fmt.Errorf("the key %s at %s/%d@%d, and this line would %s; %s", state, t.Topic, r.Partition, s.offset, effect, overwriteHint)
+}
+
+// checkVanished returns an error if neither a record nor a newer one of its key is left. Compaction also removes tombstones.
+func (in *Input) checkVanished(r *Record, rest *tail) error {
+	t, o := in.Target, r.origin
+	if hasArrivedSince := rest.last >= 0 && o.offset > rest.last; hasArrivedSince || r.Value == nil {
+		return nil
+	}
+	if _, _, err := t.Find(r.Partition, o.offset); err == nil || errors.Is(err, ErrNotYet) {
+		return nil // the line has another key than its record, or is from elsewhere
+	}
+	if !t.isCompacted {
+		in.noteOnce("the topic no longer has this record; if it is compacted, the line brings a deleted key back")
+		return nil
+	}
+	return fmt.Errorf("the topic no longer has this record or a newer one, so its key was deleted or has expired, "+
+		"and this line would bring it back; %s", overwriteHint)
+}
+
+// checkNewerElsewhere returns an error if a record returns to its topic, which has a later one for another home of its key.
+func (in *Input) checkNewerElsewhere(r *Record, own home, all []home) error {
+	o := r.origin
+	if o == nil || !o.isOwn || o.hasNewKey || o.timestamp < 0 || in.Overwrites {
+		return nil
+	}
+	later := lists.Where(all, func(h home) bool {
+		return h.timestamp > o.timestamp && (h.key != own.key || h.partition != own.partition)
+	})
+	if len(later) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the key has a newer record in %s, and this line would follow it; --partitioner original writes it anyway", describe(later, own))
 }

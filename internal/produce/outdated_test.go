@@ -107,6 +107,10 @@ func TestOutdatedRecords(t *testing.T) {
 	_, lines := history(t, 1, records)
 	with := func(m members, name string, value any) members { m = maps.Clone(m); m[name] = value; return m }
 	hide := func(o *InputOptions) { o.Target.Settings = map[string]string{} }
+	clean := func(o *InputOptions) {
+		o.Target = compacted(1, records[2])
+		o.Target.Find = func(int32, int64) ([]byte, int64, error) { return nil, 0, errors.New("removed") }
+	}
 	for name, c := range map[string]struct {
 		lines  []members
 		change func(*InputOptions)
@@ -119,6 +123,9 @@ func TestOutdatedRecords(t *testing.T) {
 		"all":           {lines, nil, "skipped|skipped|new|(tombstone)|"},
 		"newest moves":  {[]members{lines[0], with(lines[2], "key", "c")}, nil, "line 1: the key has a newer value"},
 		"another key":   {[]members{with(lines[0], "key", "c")}, nil, "old|"},
+		"no partition":  {[]members{with(lines[0], "partition", nil)}, nil, "line 1: the key has a newer value"},
+		"no topic":      {[]members{with(lines[0], "topic", nil)}, nil, "it is not checked whether the record undoes a newer one of its key|old|"},
+		"cleaned":       {lines[1:2], clean, "line 1: the topic no longer has this record or a newer one"},
 		"overwrite":     {lines[:2], func(o *InputOptions) { o.Overwrites = true }, "old|x|"},
 		"partitioner":   {lines[:1], func(o *InputOptions) { o.Target.Partitioner = Original }, "line 1: the key has a newer value"},
 		"not compacted": {lines[:1], func(o *InputOptions) { o.Target.Settings["cleanup.policy"] = "delete" }, "old|"},
@@ -141,6 +148,17 @@ func TestOutdatedRecords(t *testing.T) {
 		})
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s:\n got %q\nwant %q", name, got, c.want)
+		}
+	}
+}
+
+func TestNewerRecordInAnotherPartition(t *testing.T) {
+	a := []byte("a") // Java puts it into partition 4 of 6
+	for _, isLong := range []bool{false, true} {
+		target, lines := history(t, 6, []content.Record{{Key: a, Value: []byte("v"), Timestamp: 1}, {Partition: 4, Key: a, Timestamp: 2}})
+		target.IsLong = isLong
+		if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "newer record in partition 4") {
+			t.Errorf("long: %v: got %q", isLong, got)
 		}
 	}
 }

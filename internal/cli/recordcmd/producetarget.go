@@ -135,6 +135,7 @@ func (r targetReader) scan(ctx context.Context, bar *env.Bar, partition int32, w
 	one := content.Record{Topic: r.name}
 	return r.cluster.Each(ctx, q, func(p batch.Place, stored *record.Record) {
 		one.Partition, one.Offset, one.Key, one.Value = p.Partition, p.Offset, stored.Key, stored.Value
+		one.Timestamp = stored.Timestamp
 		one.Headers = value.AppendSchemaHeaders(one.Headers[:0], stored.Headers)
 		visit(&one)
 	})

@@ -25,6 +25,7 @@ type Record struct {
 	Topic      string
 	Partition  int32
 	Offset     int64
+	Timestamp  int64 // only set for the keys of produce; 0 otherwise
 	Key, Value []byte
 	Headers    []value.Header
 	Producer   string // the name of the client; "" if it is unknown
