@@ -84,6 +84,9 @@ func TestOtherSchemaKeepsUnits(t *testing.T) {
 		{avroField(`"long"`), second, timestamp("millis"), true, "\x02" + second + "|"},
 		{connect("MicroTimestamp"), second, timestamp("millis"), true, "f had the type io.debezium.time.MicroTimestamp, and would"},
 		{connect("MicroTimestamp"), second, connect("Timestamp"), true, "would have the type io.debezium.time.Timestamp"},
+		{avroField(`"long"`), far, timestamp("millis"), true, "f had the type long, and would have the type timestamp-millis"},
+		{connect("Timestamp"), second, timestamp("millis"), true, "\x02" + second + "|"},
+		{connect("MicroTimestamp"), second, connect("MicroTimestamp"), false, "\x02" + second + "|"},
 		{connect("Timestamp"), second, connect("Timestamp") + " ", true, "\x02" + second + "|"},
 	} {
 		if got := convert(c.old, c.data, c.now, c.hasOld); !strings.Contains(got, c.want) {
@@ -103,6 +106,7 @@ func TestOtherSchemaKeepsDefaults(t *testing.T) {
 		{proto2(five), proto2("int32 f = 1 [default = 6]"), "which meant 5, and would mean 6"},
 		{proto2(five), avro("3"), "which meant 5, and would mean 3"},
 		{proto2("E f = 1"), proto2("E f = 1 [default = Y]"), "which meant X, and would mean Y"},
+		{strings.Replace(proto2("E f = 1"), "X = 1", "Z = 0", 1), strings.Replace(proto2("E f = 1"), "X = 1", "X = 0", 1), "meant Z, and would mean X"},
 		{proto2(five), avro("5"), "\x02\x0a|"},
 		{proto2(five), proto2("int64 f = 1 [default = 5]"), "\x02\x00|"},
 		{proto2(five), proto2("int32 g = 2"), "\x02\x00|"},

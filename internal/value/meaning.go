@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/value/avro"
 	"github.com/kscope/kscope/internal/value/walk"
@@ -92,14 +93,32 @@ func isReadAlike(former string, l walk.Leaf) bool {
 	case text[0] == '"':
 		return isBase64(former) == isBase64(l.Type)
 	}
-	return unitOf(former) == unitOf(l.Type) || unitOf(former) == "" || unitOf(l.Type) == ""
+	was, is := unitOf(former), unitOf(l.Type)
+	if most, isLimited := timeDigits()[is]; was == "" && isLimited {
+		return len(l.Text) <= most
+	}
+	return was == is || was == "" || is == ""
 }
 
 func isBase64(typ string) bool { return typ == "bytes" || typ == "fixed" }
 
+// timeDigits are those of a time in the next thousands of years. A plain number with more has a finer unit.
+var timeDigits = lazy.Value(func() map[string]int { return map[string]int{"timestamp-millis": 15, "timestamp-micros": 18} })
+
+// connectUnits has Avro's names for the times of Kafka Connect and Debezium, by the last parts of their names.
+var connectUnits = lazy.Value(func() map[string]string {
+	return map[string]string{
+		"Date": "date", "Time": "time-millis", "MicroTime": "time-micros",
+		"Timestamp": "timestamp-millis", "MicroTimestamp": "timestamp-micros", "NanoTimestamp": "timestamp-nanos",
+	}
+})
+
 // unitOf returns the name of a type for times, or "".
 func unitOf(typ string) string {
-	if name := strings.ToLower(typ); strings.HasSuffix(name, "date") || strings.Contains(name, "time") {
+	if at := strings.LastIndexByte(typ, '.'); at >= 0 {
+		typ = cmp.Or(connectUnits()[typ[at+1:]], typ)
+	}
+	if typ == "date" || strings.Contains(typ, "time") {
 		return typ
 	}
 	return ""
@@ -114,7 +133,8 @@ func checkAgainstBytes(after []walk.Leaf, original []byte) error {
 			continue
 		}
 		text, isString := (&walk.Node{Text: l.Text}).Str()
-		if !isString && unitOf(l.Type) != "" && string(l.Text) != "null" {
+		// JSON has the logical types of Avro as texts, so a number is from another type. Those of Connect are always numbers.
+		if !isString && unitOf(l.Type) == l.Type && string(l.Text) != "null" {
 			return errMeaning(l, "can have had another unit")
 		}
 		decoded, err := base64.StdEncoding.DecodeString(text)

@@ -48,11 +48,8 @@ func (m *Message) appendLeaves(all []walk.Leaf, path string, n *walk.Node) []wal
 // fallbackOf returns what readers get for a scalar that is not set, or "" for zero. For an enum, that is its first value.
 func fallbackOf(d *descriptorpb.FieldDescriptorProto, enum *descriptorpb.EnumDescriptorProto) string {
 	text := cmp.Or(d.GetDefaultValue(), written(d.GetOptions(), "default"))
-	if values := enum.GetValue(); len(values) > 0 && (text == "" || text == values[0].GetName()) {
-		if values[0].GetNumber() == 0 {
-			return ""
-		}
-		return values[0].GetName()
+	if values := enum.GetValue(); len(values) > 0 {
+		return cmp.Or(text, values[0].GetName())
 	}
 	if isText := d.GetType() == descriptorpb.FieldDescriptorProto_TYPE_STRING; !isText && (text == "0" || text == "false") {
 		return ""
