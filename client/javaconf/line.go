@@ -65,7 +65,7 @@ const (
 	subjectWords vocabulary = " ack acknowledgement assignment assignor avro backoff backpressure batch beginning binding buffer byte cache class classes commit" +
 		" compression concurrency count crcs create creation debug delay delivery deserializer dlq dlt dns earliest eof event factor fail fetch flight gapless" +
 		" group guarantee header heartbeat id idempotence interceptor interval isolation jmx json keepalive latest level linger log max" +
-		" message metadata metric min ms nagle name observation offset partition partitioner poll prefix queue rack random replica" +
+		" message metadata metric min ms nagle name observation offset partition partitioner payload pii poll prefix queue rack random replica" +
 		" replication report retention retries retry schema serde serializer size signal startup state statistic subject suffix telemetry template thread" +
 		" timeout topic topology transaction version "
 	// fillerWords say nothing by themselves.
@@ -94,6 +94,7 @@ var (
 	vendorName = lazy.Compile(`\b(msk|confluent|redpanda)\b`)
 	// securityStem matches words that also have other meanings, such as the encryption of a database.
 	securityStem = lazy.Compile(`(?i)secur|encrypt|(plain|clear).?text`)
+	modeName     = lazy.Compile(`(ssl|tls) ?mode`)
 	plainStem    = lazy.Compile(`(?i)un(secur|encrypt)|(plain|clear).?text`)
 
 	onValue       = lazy.Compile(`(?i)^(true|t|yes|y|on|1|enabled?|required?|always)$`)
@@ -198,7 +199,8 @@ func (l line) asksForTLS() bool {
 // else its key has, unless that is known to be another subject.
 func (l line) switchesEncryptionOn() bool {
 	name := phrase(l.own)
-	if !l.isSwitch() || !securityStem().MatchString(name) || l.hasWord(checkWords) || slices.ContainsFunc(l.own, subjectWords.has) {
+	isAbout := securityStem().MatchString(name) || modeName().MatchString(name)
+	if !l.isSwitch() || !isAbout || l.hasWord(checkWords) || slices.ContainsFunc(l.own, subjectWords.has) {
 		return false
 	}
 	return l.turnsOff() == plainStem().MatchString(name)

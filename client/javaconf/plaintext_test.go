@@ -175,9 +175,10 @@ func TestSwitchesContradictAPlainProtocol(t *testing.T) {
 	expectProtocols(t, map[string][]string{"refused": {
 		stated + "KAFKA_ENCRYPT=true", stated + "KAFKA_SECURE_CONNECTION=true", stated + "KAFKA_PLAINTEXT=false", stated + "NET_TLS_ENABLE=true",
 		stated + "KAFKA_ALLOW_UNENCRYPTED=no", stated + "KAFKA_DISABLE_PLAINTEXT=1", stated + "CONNECTION_ENCRYPTED=on",
+		stated + "KAFKA_SSLMODE=require",
 	}, "PLAINTEXT": {
 		stated + "KAFKA_ENCRYPT=false", stated + "KAFKA_PLAINTEXT=true", stated + "NET_TLS_ENABLE=false", stated + "KAFKA_INSECURE=true",
-		stated + "KAFKA_ENCRYPT_MESSAGES=true", stated + "DB_ENCRYPT=true",
+		stated + "KAFKA_ENCRYPT_MESSAGES=true", stated + "DB_ENCRYPT=true", stated + "KAFKA_ENCRYPT_PAYLOAD=true",
 	}})
 }
 

@@ -111,9 +111,8 @@ func (f *ConnectFlags) checkLogin(cfg client.Config, written string) error {
 // checkRegistry returns an error for a registry whose URL has no scheme, and so would get http, although it has
 // credentials or certificates.
 func checkRegistry(r javaconf.Registry) error {
-	hasLogin := r.UserInfo.Reveal()+r.Token.Reveal() != "" || r.Tokens != nil || strings.Contains(strings.Join(r.URLs, ","), "@")
+	hasLogin := r.HasLogin() || strings.Contains(strings.Join(r.URLs, ","), "@")
 	hasCertificates := r.TLS != nil && (r.TLS.RootCAs != nil || len(r.TLS.Certificates) > 0)
-	lacksScheme := func(url string) bool { return !strings.Contains(url, "://") }
 	if (hasLogin || hasCertificates) && slices.ContainsFunc(r.URLs, lacksScheme) {
 		return errors.New("with a login or a certificate, the URL must begin with https://, or with http:// for no encryption")
 	}

@@ -42,14 +42,33 @@ func outcome(cfg client.Config, err error) string {
 }
 
 func TestLoginOfARegistryStaysWithTLS(t *testing.T) {
+	const login, spring = "\nbasic.auth.user.info=a:b", "\nspring.kafka.properties.basic.auth.user.info=a:b\nspring.kafka.properties."
 	for _, c := range []struct {
-		file, flag string
-		hasLogin   bool
-	}{{"https://a", "http://a", false}, {"https://a", "https://b,HTTP://c", false}, {"https://a", "https://b", true}, {"http://a", "http://b", true}} {
+		file, beside, flag string
+		hasLogin           bool
+	}{
+		{"schema.registry.url=https://a" + login, "", "http://a", false},
+		{"schema.registry.url=https://a" + login, "", "https://b,HTTP://c", false},
+		{"schema.registry.url=https://a" + login, "", "https://b", true},
+		{"schema.registry.url=http://a" + login, "", "http://b", true},
+		{"schema.registry.url=http://a" + login, "DOCKER_REGISTRY=https://c", "", true},
+		{spring + "schema.registry.url=http://a", "", "", true},
+		{spring + "schema.registry.url=http://a\nspring.kafka.consumer.properties.schema.registry.url=https://a", "", "", false},
+		{spring + "schema.registry.url=${SR_URL:http://a}", "", "", false},
+		{spring + "schema.registry.url=http://a", "SCHEMA_REGISTRY_SSL=true", "", false},
+	} {
+		t.Chdir(files(t, map[string]string{"application.properties": c.file, ".env": c.beside}))
 		f := &ValueFlags{app: connectWith(t, "").app}
-		r := f.withURLs(javaconf.Registry{URLs: []string{c.file}, UserInfo: sasl.Hide("a:b")}, strings.Split(c.flag, ","))
-		if hasLogin := r.UserInfo.Reveal() != ""; hasLogin != c.hasLogin || strings.Join(r.URLs, ",") != c.flag {
-			t.Errorf("%+v: got %v, with a login: %v", c, r.URLs, hasLogin)
+		p, err := f.app.loadConfig("application.properties")
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := p.Registry()
+		if c.flag != "" {
+			r.URLs = strings.Split(c.flag, ",")
+		}
+		if r = f.withSafeLogin(r); err != nil || r.HasLogin() != c.hasLogin {
+			t.Errorf("%+v: got %v, with a login: %v, %v", c, r.URLs, r.HasLogin(), err)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package env
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -105,7 +106,11 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	}
 	flag := "--command-config: schema.registry.url"
 	if f.registry != "" {
-		flag, settings = "--registry", f.withURLs(settings, strings.Split(f.registry, ","))
+		urls := strings.Split(f.registry, ",")
+		if slices.ContainsFunc(settings.URLs, hasScheme("https")) && slices.ContainsFunc(urls, lacksScheme) {
+			return nil, errors.New("--registry: the file has https, so the URL must begin with https://, or with http:// for no encryption")
+		}
+		flag, settings.URLs = "--registry", urls
 	}
 	if len(settings.URLs) == 0 {
 		if log := registry.FindLog(logs...); log != nil {
@@ -116,26 +121,27 @@ func (f *ValueFlags) source(logs []string) (value.Source, error) {
 	if err := checkRegistry(settings); err != nil {
 		return f.unusable(fmt.Errorf("%s: %w", flag, err))
 	}
-	c, err := registry.NewClient(settings, os.Getenv(RegistryPasswordVariable))
+	c, err := registry.NewClient(f.withSafeLogin(settings), os.Getenv(RegistryPasswordVariable))
 	if err != nil {
 		return f.unusable(fmt.Errorf("%s: %w", flag, err))
 	}
 	return c, nil
 }
 
-// withURLs returns the settings of a file for other URLs. A login that the file gives to https does not follow to http.
-func (f *ValueFlags) withURLs(r javaconf.Registry, urls []string) javaconf.Registry {
-	begins := func(scheme string) func(string) bool {
-		return func(url string) bool { return strings.HasPrefix(strings.ToLower(strings.TrimSpace(url)), scheme) }
+// withSafeLogin returns the settings of a registry without a login that is meant for https, if a URL has http.
+func (f *ValueFlags) withSafeLogin(r javaconf.Registry) javaconf.Registry {
+	if r.WantsTLS == nil || !slices.ContainsFunc(r.URLs, hasScheme("http")) {
+		return r
 	}
-	hasLogin := r.UserInfo.Reveal()+r.Token.Reveal() != "" || r.Tokens != nil
-	if hasLogin && slices.ContainsFunc(r.URLs, begins("https://")) && slices.ContainsFunc(urls, begins("http://")) {
-		f.app.Note("--registry has no TLS, so it does not get the login that the file has for https")
-		r = javaconf.Registry{Proxy: r.Proxy}
-	}
-	r.URLs = urls
-	return r
+	f.app.Note("the registry has http, and does not get its login (%v); --registry http://USER:PASSWORD@HOST sends one", r.WantsTLS)
+	return javaconf.Registry{URLs: r.URLs, TLS: r.TLS, Proxy: r.Proxy}
 }
+
+func hasScheme(scheme string) func(url string) bool {
+	return func(url string) bool { return strings.HasPrefix(strings.ToLower(strings.TrimSpace(url)), scheme+"://") }
+}
+
+func lacksScheme(url string) bool { return !strings.Contains(url, "://") }
 
 // unusable returns the error if the user has named a registry. Otherwise the file may only be
 // meant for brokers, and the error becomes a note when a value needs a schema.
