@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,6 +83,16 @@ func TestSilentNode(t *testing.T) {
 	s := quorum.Read(t.Context(), codec(), append(slices.Clone(q.addrs), l.Addr().String()), quorum.Options{Config: client.Config{Timeout: time.Second}})
 	if len(s.Views) != 3 || s.Views[2].Err == nil || s.Quorum == nil {
 		t.Errorf("%+v", s)
+	}
+}
+
+func TestControllersThatOnlyABrokerReaches(t *testing.T) {
+	failed := &client.Error{Addr: "a:1", Err: client.ErrClosed, Hint: "use another port"}
+	s := &quorum.State{Quorum: &quorum.Quorum{}, Views: []quorum.View{{Addr: "a:1", Err: failed}, {Addr: "b:1", Err: failed}}}
+	err := s.Err()
+	if !strings.HasPrefix(err.Error(), "the broker names the controllers, but none responds") || !errors.Is(err, client.ErrClosed) ||
+		!strings.Contains(client.Hint(err), "a listener of their own") {
+		t.Errorf("%v; hint: %s", err, client.Hint(err))
 	}
 }
 

@@ -95,10 +95,32 @@ func (s *State) Err() error {
 	if slices.ContainsFunc(s.Views, func(v View) bool { return v.Err == nil }) {
 		return nil
 	}
+	if s.Quorum != nil { // a broker has described it
+		return &unreachedError{s.Views[0]}
+	}
 	if len(s.Views) == 1 {
 		return s.Views[0].Err
 	}
 	return viewsError(slices.Clone(s.Views))
+}
+
+// unreachedError reports that a broker has named the controllers, and none has responded.
+type unreachedError struct{ first View }
+
+func (e *unreachedError) Error() string {
+	return "the broker names the controllers, but none responds: " + viewsError{e.first}.Error()
+}
+
+// Unwrap begins with a hint that replaces the one about the port, which the user has not chosen.
+func (e *unreachedError) Unwrap() []error {
+	const hint = "controllers have a listener of their own, often with another protocol or network; pass their addresses, with the settings for it"
+	failed := &client.Error{Addr: e.first.Addr, Err: e.first.Err, Hint: hint}
+	if cause, ok := errors.AsType[*client.Error](e.first.Err); ok {
+		failed.Step = cause.Step
+	} else if e.first.Skipped {
+		return []error{e.first.Err}
+	}
+	return []error{failed}
 }
 
 // viewsError is several views, all of which have an error.

@@ -46,15 +46,16 @@ are unreachable, 2 no controller responds, or another error.`,
 			}
 			defer cluster.Close()
 			s := cluster.Read(ctx)
-			if err := cmp.Or(ctx.Err(), s.Err()); err != nil {
-				return err
+			unreached := s.Err()
+			if ctx.Err() != nil || unreached != nil && s.Quorum == nil { // otherwise a broker has passed the leader's view on
+				return cmp.Or(ctx.Err(), unreached)
 			}
 			if flags.Output == "json" {
 				err = env.WriteJSON(a.Out, quorumStateJSON(s))
 			} else {
 				err = writeQuorum(a.Out, a.Out.Width(), s)
 			}
-			if err == nil && !s.Healthy() {
+			if err = cmp.Or(err, unreached); err == nil && !s.Healthy() {
 				err = env.ErrDamage
 			}
 			return err
@@ -70,12 +71,15 @@ func writeQuorum(w io.Writer, width int, s *quorum.State) error {
 	for _, line := range summary(s) {
 		b.WriteString(prose.Wrap(term.OneLine(line), width) + "\n")
 	}
-	b.WriteByte('\n')
-	views := &term.Table{Out: &b, Width: width, Wraps: true, Held: [][]string{}}
-	for _, row := range viewRows(s) {
-		views.Row(row...)
+	var err error
+	if s.Err() == nil {
+		b.WriteByte('\n')
+		views := &term.Table{Out: &b, Width: width, Wraps: true, Held: [][]string{}}
+		for _, row := range viewRows(s) {
+			views.Row(row...)
+		}
+		err = views.Close()
 	}
-	err := views.Close()
 	if s.Quorum != nil {
 		b.WriteByte('\n')
 		err = errors.Join(err, replicaGrid(s).Write(&b, width))
