@@ -111,7 +111,7 @@ func (p *part) shapeOf(r *content.Record) shape {
 	switch {
 	case isJSON(bytes.TrimPrefix(data, []byte("\ufeff"))):
 		return shape{format.JSON, inHeader}
-	case inHeader, len(data) == p.numberSize && len(data) > 0 && !wire.IsPrintable(data):
+	case inHeader, format.IsShortDouble(data), len(data) == p.numberSize && len(data) > 0 && !wire.IsPrintable(data):
 		return shape{format.Binary, inHeader}
 	}
 	isNumber := len(data) == 4 || len(data) == 8 // which can resemble a prefix

@@ -83,7 +83,7 @@ func Bare(data []byte) Kind {
 	case len(data) == 0:
 		return Empty
 	// A message whose first field is a string begins with a line feed and its length.
-	case wire.IsText(data) && (data[0] != '\n' || len(data) < 2 || data[1] == '\n' || !IsProtobuf(data)):
+	case isText(data) && (data[0] != '\n' || len(data) < 2 || data[1] == '\n' || !IsProtobuf(data)):
 		return Text
 	case IsProtobuf(data):
 		return Protobuf

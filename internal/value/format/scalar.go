@@ -75,6 +75,21 @@ func floatIn(data []byte) float64 {
 // isUsual reports whether a number has the magnitude of a measurement or a price.
 func isUsual(x float64) bool { return 1e-6 <= math.Abs(x) && math.Abs(x) < 1e12 }
 
+// IsShortDouble reports whether some bytes are a double with few digits, such as 8.7. Its mantissa repeats a byte, which
+// can be a letter, but hardly any text is such a number.
+func IsShortDouble(data []byte) bool {
+	const mostDigits = 6
+	if len(data) != Double.Size() || data[0] != '?' && data[0] != '@' { // from 0.00003 to 131,072
+		return false
+	}
+	x := floatIn(data)
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', mostDigits, 64), 64) // it is a number
+	return rounded == x
+}
+
+// isText reports whether some bytes are text, and no number that only resembles it.
+func isText(data []byte) bool { return wire.IsText(data) && !IsShortDouble(data) }
+
 // HasScalarSize reports whether some bytes have the size of a type. It is inlined, for loops over all records.
 func HasScalarSize(data []byte) bool {
 	n := len(data)
@@ -84,7 +99,7 @@ func HasScalarSize(data []byte) bool {
 // ScalarsOf returns the types that have the size of some bytes, or nil if these are text.
 func ScalarsOf(data []byte) []Scalar {
 	switch n := len(data); {
-	case !HasScalarSize(data), wire.IsText(data):
+	case !HasScalarSize(data), isText(data):
 		return nil
 	case n == 2:
 		return []Scalar{Short}
