@@ -25,11 +25,13 @@ type Diff struct {
 	Batches int64  // number of equal batches
 	Last    int64  // last offset of those; -1 for none
 	Note    string // which offsets were skipped, if any
+
+	walkers [2]*record.Walker // nil until they are needed
 }
 
 // Logs compares two logs, each of which consists of segments in order. It returns
 // nil if they are equal. Offsets at the beginning that only one log has are
-// skipped.
+// skipped, and so are the delete horizons that compaction sets.
 func (d *Diff) Logs(a, b []*File) (*Divergence, error) {
 	d.Last = -1
 	x, y := &side{rest: a}, &side{rest: b}
@@ -110,13 +112,61 @@ func (d *Diff) batches(a, b *record.Batch) *Divergence {
 			return nil
 		}
 		v.Text = "bytes: the batches differ; they are too large to find out where"
+	case max(a.DeleteHorizon, b.DeleteHorizon) >= 0 && d.differOnlyInHorizon(a, b):
+		return nil
 	default:
 		at := firstDifference(a.Bytes, b.Bytes)
+		const afterCRC = 21
+		if a.Magic == 2 && b.Magic == 2 && a.CRC == a.Computed && b.CRC == b.Computed && at < afterCRC { // they follow from the rest
+			at = afterCRC + firstDifference(a.Bytes[afterCRC:], b.Bytes[afterCRC:])
+		}
 		v.Positions[0] += int64(at)
 		v.Positions[1] += int64(at)
 		v.Text = "bytes: " + d.bytes(a.Bytes, b.Bytes, at)
 	}
 	return v
+}
+
+// differOnlyInHorizon reports whether two intact batches have the same contents. The cleaner of each replica writes its own time
+// into a batch with a tombstone or a marker, and the timestamps of the records are relative to that.
+func (d *Diff) differOnlyInHorizon(a, b *record.Batch) bool {
+	type header struct {
+		producer               int64
+		epoch                  int16
+		sequence               int32
+		transactional, control bool
+	}
+	headerOf := func(b *record.Batch) header {
+		return header{b.ProducerID, b.ProducerEpoch, b.BaseSequence, b.Transactional, b.Control}
+	}
+	if a.CRC != a.Computed || b.CRC != b.Computed || headerOf(a) != headerOf(b) {
+		return false
+	}
+	if d.walkers[0] == nil {
+		d.walkers = [2]*record.Walker{record.NewWalker(&record.NewLayouts().Codecs), record.NewWalker(&record.NewLayouts().Codecs)}
+	}
+	x, y := d.walkers[0], d.walkers[1]
+	x.Start(a)
+	y.Start(b)
+	for x.Next() {
+		if !y.Next() || !isSameRecord(x.Record, y.Record) {
+			return false
+		}
+	}
+	return !y.Next() && x.Err() == nil && y.Err() == nil
+}
+
+func isSameRecord(a, b record.Record) bool {
+	isSame := func(a, b []byte) bool { return bytes.Equal(a, b) && (a == nil) == (b == nil) }
+	if a.Offset != b.Offset || a.Timestamp != b.Timestamp || !isSame(a.Key, b.Key) || !isSame(a.Value, b.Value) || a.Headers.Count != b.Headers.Count {
+		return false
+	}
+	for name, text, ok := a.Headers.Next(); ok; name, text, ok = a.Headers.Next() {
+		if otherName, otherText, _ := b.Headers.Next(); !isSame(name, otherName) || !isSame(text, otherText) {
+			return false
+		}
+	}
+	return true
 }
 
 func firstDifference(a, b []byte) int {

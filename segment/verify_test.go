@@ -162,6 +162,12 @@ func TestEveryIndexFlip(t *testing.T) {
 func TestDiff(t *testing.T) {
 	log, starts := sample()
 	change := func(f func(b []byte) []byte) []byte { return f(bytes.Clone(log)) }
+	cleaned := func(key string, horizon int) []byte { // its record is from the time 0
+		b := batch(nil, spec{attrs: 1 << 6, time: int64(horizon), records: []rec{{key: key, null: true}}})
+		b[63] = varint(nil, -horizon)[0]
+		return sum(b)
+	}
+	valid := func(key string) []byte { return batch(nil, spec{records: []rec{{key: key}}}) }
 	for _, c := range []struct {
 		name string
 		a, b []byte
@@ -177,6 +183,9 @@ func TestDiff(t *testing.T) {
 		{"damaged", log, change(func(b []byte) []byte { b[starts[1]+8] = 0xff; return b }), "1 70 70 the first log continues with offset 10, the second has a gap of 93 bytes"},
 		{"nothing in common", log[:starts[1]], log[starts[3]:], "0 70 0 the first log ends, the second continues with offset 30"},
 		{"empty", nil, nil, ""},
+		{"horizon", cleaned("a", 5), cleaned("a", 7), ""},
+		{"horizon and key", cleaned("a", 5), cleaned("b", 5), "0 66 66 bytes: 0x61 in the first log, 0x62 in the second, in records[0].key"},
+		{"valid checksums", valid("a"), valid("b"), "0 66 66 bytes: 0x61 in the first log, 0x62 in the second, in records[0].key"},
 		{"longer batch", log, change(func(b []byte) []byte {
 			return append(b[:starts[4]], batch(nil, spec{base: 40, epoch: 2, records: make([]rec, 2)})...)
 		}), "40 450 450 offsets: the batch ends with offset 44 in the first log, with 41 in the second"},

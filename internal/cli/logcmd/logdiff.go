@@ -20,7 +20,10 @@ func (a *app) logDiffCommand() *cobra.Command {
 		Long: `diff compares two segments, or all segments of two partition directories, such
 as those of two replicas. It prints the first difference: an offset, a leader
 epoch, or a byte with its field. If one log begins earlier than the other, its
-additional offsets are skipped. The exit code is 1 if the logs differ.`,
+additional offsets are skipped. The exit code is 1 if the logs differ.
+
+Each replica compacts its own log, so those of a compacted topic can lack other
+records. Their delete horizons are not compared.`,
 		Example: `  kscope log diff broker1/orders-0 broker2/orders-0
   kscope log diff a.log b.log -o json`,
 		Args: env.ArgCount(2, 2),
