@@ -37,6 +37,9 @@ func findRule(causes *cause.Catalog, arg string) (report.Description, bool) {
 		return all[i], true
 	}
 	c, ok := causes.ByID(name)
+	if i := slices.IndexFunc(all, func(d report.Description) bool { return d.Name == "quorum-"+name }); i >= 0 && !ok {
+		return all[i], true // as kscope quorum doctor prints it
+	}
 	d := report.Description{Name: c.ID, Title: c.Title, Severity: finding.Error, Cause: c.ID}
 	if c.Harmless {
 		d.Severity = finding.Notice
