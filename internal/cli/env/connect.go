@@ -54,6 +54,7 @@ type ConnectFlags struct {
 	fallbackTLS bool                 // that cluster has TLS
 	named       string               // the addresses of Name
 	files       []string             // each value of --command-config
+	servers     []string             // all values of --bootstrap-server
 	target      string               // the addresses on the command line, or ""
 	repeated    []string             // the flags that suggested commands repeat
 	javaFile    string               // the settings for Kafka's tools, or "" if they need none
@@ -123,6 +124,7 @@ func (a *Env) AddConnect(cmd *cobra.Command, maxResponse int) *ConnectFlags {
 	flags.StringVar(&f.clientID, "client-id", "", "client `id` of requests (default kscope)")
 	flags.Var((*Seconds)(&f.Timeout), "timeout", "timeout of each step, such as 500ms or 10, in seconds (default 30s)")
 	flags.StringVarP(&f.Bootstrap, "bootstrap-server", "b", "", "`address` of a node, or the name of a cluster, instead of ADDR")
+	KeepValues(flags.Lookup("bootstrap-server"), &f.servers)
 	flags.BoolVar(&f.tls, "tls", false, "use TLS; implied by --ca, --cert, --insecure, --sni and --tls-key-log")
 	flags.BoolVar(&f.plaintext, "plaintext", false, "use no TLS, whatever the file has, and allow a password or token without it")
 	flags.StringVar(&f.ca, "ca", "", "PEM `file` with the trusted authorities (default those of the system)")

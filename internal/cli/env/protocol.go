@@ -72,6 +72,29 @@ func (r recorded) Set(text string) error {
 // KeepValues makes a flag append each of its values to a list.
 func KeepValues(flag *pflag.Flag, all *[]string) { flag.Value = recorded{flag.Value, all} }
 
+// single is the value of a flag that no other may replace.
+type single struct {
+	pflag.Value
+	first *string
+}
+
+// Set implements pflag.Value.
+func (s *single) Set(text string) error {
+	if s.first != nil && *s.first != text {
+		return fmt.Errorf("it already has the value %q, and one applies to the whole command", *s.first)
+	}
+	s.first = &text
+	return s.Value.Set(text)
+}
+
+// Once makes it an error to repeat some flags with other values. Without it, only the last one counts.
+func Once(flags *pflag.FlagSet, names ...string) {
+	for _, name := range names {
+		flag := flags.Lookup(name)
+		flag.Value = &single{Value: flag.Value}
+	}
+}
+
 // checkLostFlags returns an error for plain text if a flag that can turn TLS on has no effect: it is repeated, or empty
 // as with an unset variable of the shell.
 func (f *ConnectFlags) checkLostFlags(cfg client.Config) error {
@@ -80,6 +103,12 @@ func (f *ConnectFlags) checkLostFlags(cfg client.Config) error {
 	}
 	if slices.ContainsFunc(f.files, func(name string) bool { return name != f.files[0] }) {
 		return withDecidingFlags(fmt.Errorf("only the last --command-config is read, %w; name one file", javaconf.ErrUnclear))
+	}
+	canHaveTLS := func(text string) bool {
+		return text != f.servers[len(f.servers)-1] && (!strings.Contains(text, ":") || client.ListenerOf(text).TLS) // it can be a named cluster
+	}
+	if len(f.servers) > 1 && slices.ContainsFunc(f.servers[:len(f.servers)-1], canHaveTLS) {
+		return withDecidingFlags(fmt.Errorf("only the last --bootstrap-server is used, %w; name one cluster", javaconf.ErrUnclear))
 	}
 	if f.cmd.Flags().Changed("plaintext") {
 		return errors.New("--plaintext=false rules out plain text, but nothing turns TLS on; add --tls")

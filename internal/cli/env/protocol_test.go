@@ -82,6 +82,7 @@ func TestFlagsDecideAboutTLS(t *testing.T) {
 	const login, file, refused = " --sasl PLAIN --user a", "--command-config ", "add --tls, or --plaintext to allow that"
 	for args, want := range map[string]string{
 		login: refused, "--sasl oauthbearer": refused, "--sasl AWS_MSK_IAM": refused, file + "plain" + login: refused,
+		"-b prod -b a:1": "name one cluster, or add --tls or --plaintext", "-b b:1 -b a:1": "PLAINTEXT",
 		"PLAINTEXT://a:1" + login:         refused,
 		"SASL_PLAINTEXT://a:1" + login:    "SASL_PLAINTEXT",
 		"-b SASL_PLAINTEXT://a:1" + login: "SASL_PLAINTEXT",

@@ -85,6 +85,7 @@ func (a *app) produceCommand() *cobra.Command {
 	flags.BoolVar(&f.overwrite, "overwrite", false, "return records to their compacted topic, also if their keys have newer ones")
 	flags.BoolVar(&f.keepTimestamps, "keep-timestamps", false, "give each record the field timestamp of its JSON, instead of the present time")
 	flags.BoolVar(&f.exactNumbers, "exact-numbers", false, "take long numbers in JSON as they are, also if they look rounded")
+	env.Once(flags, "key-separator", "partitioner", "schema-id")
 	env.Complete(cmd, "partitioner", partitioners())
 	env.Complete(cmd, "input", produceInputs())
 	env.Complete(cmd, "compression", compressions())

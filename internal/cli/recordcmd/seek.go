@@ -65,6 +65,7 @@ func (a *app) seekCommand() *cobra.Command {
 	flags.BoolVar(&f.restore, "restore", false, "for an undo: create the group if it is missing, and take the start of the log for an expired offset")
 	flags.StringArrayVar(&f.metadata, "metadata", nil, "for an undo: `text` of the metadata of a commit, as TOPIC/PARTITION:BASE64")
 	env.AddOutput(cmd, &f.output, []string{"table", "json"})
+	env.Once(flags, "to")
 	env.Complete(cmd, "to", []string{"start", "end", "none"})
 	cmd.SetFlagErrorFunc(translateResetFlag)
 	f.ConnectFlags = a.AddConnect(cmd, message.MaxFrame)
