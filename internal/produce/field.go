@@ -220,6 +220,9 @@ func (in *Input) resolveNewBytes(f *field, decode decoder) error {
 
 // resolveJSON resolves a field that has no original bytes.
 func (in *Input) resolveJSON(f *field) error {
+	if wasPrinted := f.sum != "" || f.isPrintedHeader; wasPrinted && f.member == "" && f.shown[0] != '"' && f.isText() {
+		f.shown = walk.Unescaped(walk.AppendCompact(nil, f.shown)) // the original had no rare escapes, so they are from a tool
+	}
 	text := literal(f.shown)
 	if f.shown[0] != '"' {
 		if normal, _ := walk.Normal(text); f.sum.IsOfBytes(normal) { // a tool has only changed escapes

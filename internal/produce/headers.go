@@ -78,7 +78,8 @@ func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byt
 	case f.member == "" && isNull(f.shown):
 		return nil, nil
 	case f.member == "":
-		return literal(f.shown), in.resolveJSON(f)
+		err = in.resolveJSON(f)
+		return literal(f.shown), err
 	}
 	// Any bytes can be called binary. Older releases, and readers with other schemas, find other formats.
 	before, hasFormat := decode(f.original), !isNull(l.object[name+"Format"]) && f.format != value.Binary

@@ -184,6 +184,8 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 	switch {
 	case bytes.IndexByte(text, 0) >= 0:
 		return errors.New("expected text, found a zero byte; binary values need --input json with valueBase64")
+	case in.Format == Unstated && in.first == 1 && tableHeading().Match(text):
+		return errors.New("found the table of kscope records; its -o json and --input json copy records, and --input lines writes this text")
 	case in.Format == Unstated && isRecordJSON(text):
 		return errors.New("found the JSON of a record; --input json writes that record, and --input lines this text")
 	}
@@ -266,6 +268,8 @@ func firstByte(text []byte) byte {
 	}
 	return 0
 }
+
+var tableHeading = lazy.Compile(`^TIME +(TOPIC +)?PART(ITION)? +OFFSET +KEY `)
 
 var beginsWithName = lazy.Compile(`^[\s\[]*\{\s*"`)
 

@@ -25,6 +25,7 @@ type home struct {
 	key       string
 	headers   []value.Header // about its schema
 	timestamp int64          // of its newest record in the topic
+	copied    int64          // the offset from which the input has copied it last
 	partition int32
 	source    int32 // the partition from which the input has copied it, or -1
 	isDeleted bool  // by its newest record
@@ -106,7 +107,10 @@ func (in *Input) addKey(r *Record) error {
 		return fmt.Errorf("the input has this key from partitions %d and %d, so an old record could replace the present one; "+
 			"--partitioner original keeps them apart, and --partitioner key merges them", h.source, o.partition)
 	}
-	h.source = o.partition
+	if h.source >= 0 && o.offset >= 0 && o.offset < h.copied && o.topic != t.Topic && !in.Overwrites {
+		return fmt.Errorf("an earlier line has this key from offset %d, so an old record would replace a newer one; %s", h.copied, overwriteHint)
+	}
+	h.source, h.copied = o.partition, o.offset
 	return nil
 }
 

@@ -3,6 +3,7 @@ package produce
 import (
 	"slices"
 
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/value/walk"
 )
 
@@ -18,10 +19,18 @@ func (o object) isReordered(n walk.Node) bool {
 	return slices.IsSorted(names) && (o["checksum"] != nil || o["valueFormat"] != nil && o["offset"] != nil) // a selection has any order
 }
 
+var numberAsName = lazy.Compile(`"\d+"\s*:`)
+
 // noteOrder reports JSON without original bytes whose members a tool can have reordered. Its checksum cannot tell that
 // from an edit, and does not have the old order.
 func (in *Input) noteOrder(f *field) {
-	if f.line.isReordered && f.isText() && walk.Count(f.shown) <= walk.MaxTree && hasOrder(new(walk.Scan(f.shown, 0))) {
+	mayBeSorted := f.line.isReordered || f.sum != "" && numberAsName().Match(f.shown)
+	if !mayBeSorted || !f.isText() || walk.Count(f.shown) > walk.MaxTree || !hasOrder(new(walk.Scan(f.shown, 0))) {
+		return
+	}
+	if !f.line.isReordered {
+		in.noteOnce("the %s has fields with numbers as names, which JavaScript sorts, so it can have other bytes even without an edit", f.label())
+	} else {
 		in.noteOnce("a tool has reordered the fields of the line, so the %s is written in the new order, and can have other bytes "+
 			"even without an edit; use one that keeps the order, such as jq without -S", f.label())
 	}

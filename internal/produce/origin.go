@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
@@ -114,7 +113,8 @@ func (in *Input) kinshipOf(r *Record) kinship {
 	if k.isOwn && min(int64(o.partition), o.offset, o.timestamp) >= 0 {
 		key, timestamp, err := t.Find(o.partition, o.offset)
 		k.isProven = err == nil && timestamp == o.timestamp
-		hasKey := err == nil && o.isOfTraffic && key != nil && bytes.Equal(key, r.Key)
+		// Nothing vouches for the timestamp of a line that has lost its checksum.
+		hasKey := err == nil && (o.isOfTraffic || o.hidesNewPartition) && key != nil && bytes.Equal(key, r.Key)
 		k.isDoubtful = err != nil && !errors.Is(err, ErrNotYet)
 		k.isOwn = k.isProven || hasKey || k.isDoubtful
 	}
@@ -273,26 +273,6 @@ func (in *Input) checkKeptPartition(r *Record) error {
 	}
 	if !slices.ContainsFunc(all, func(h home) bool { return h.partition == o.partition && h.key == string(r.Key) }) {
 		return fmt.Errorf("the topic does not have this key in partition %d; %s", o.partition, hint)
-	}
-	return nil
-}
-
-// checkSpelling reports a key of JSON that is written without spaces, if those of the topic have some.
-func (in *Input) checkSpelling(r *Record, key *field) error {
-	const problem = "the keys of the topic are JSON with spaces, so this one would be another key; "
-	const hint = `keep keyRaw, or give its exact text as a string, such as "{\"id\": 1}"`
-	isNested := func(text []byte) bool { return strings.ContainsRune("{[", rune(firstByte(text))) && isJSON(text) }
-	hasSpaces := func(x content.Record) bool {
-		return isNested(x.Key) && !bytes.Equal(x.Key, literal(bytes.TrimSpace(x.Key)))
-	}
-	isRespelled := !key.isCopy && isNested(key.shown) && isNested(r.Key)
-	isKnown := func(x content.Record) bool { return bytes.Equal(x.Key, r.Key) }
-	switch newest := in.keys.newest; {
-	case !isRespelled, in.Verbatim, !slices.ContainsFunc(newest, hasSpaces), slices.ContainsFunc(newest, isKnown):
-	case in.Target.mayCompact:
-		return errors.New(problem + hint + "; --verbatim writes it")
-	default:
-		in.noteOnce("%s", problem+hint)
 	}
 	return nil
 }

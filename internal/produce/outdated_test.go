@@ -28,15 +28,13 @@ func history(t *testing.T, partitions int, records []content.Record) (*Target, [
 	return target, lines
 }
 
-// textOf returns lines as records prints them, with the sums of their places.
+// textOf returns lines with only the checksums of their keys and values, so that tests can set their places.
 func textOf(t *testing.T, lines ...members) (all string) {
 	for _, m := range lines {
 		m = maps.Clone(m)
-		var sums string
-		if err := json.Unmarshal(m["checksum"].(json.RawMessage), &sums); err != nil {
-			t.Fatal(err)
+		if raw, ok := m["checksum"].(json.RawMessage); ok {
+			m["checksum"] = strings.Join(strings.Split(strings.Trim(string(raw), `"`), ":")[:2], ":")
 		}
-		m["checksum"] = strings.Join(strings.Split(sums, ":")[:2], ":")
 		text, err := json.Marshal(m)
 		if err != nil {
 			t.Fatal(err)
@@ -126,6 +124,8 @@ func TestOutdatedRecords(t *testing.T) {
 		"no partition":  {[]members{with(lines[0], "partition", nil)}, nil, "line 1: the key has a newer value"},
 		"no topic":      {[]members{with(lines[0], "topic", nil)}, nil, "it is not checked whether the record undoes a newer one of its key|old|"},
 		"cleaned":       {lines[1:2], clean, "line 1: the topic no longer has this record or a newer one"},
+		"new timestamp": {[]members{{"topic": "t", "partition": 0, "offset": 0, "timestamp": 2, "key": "a", "value": "old"}}, nil, "the key has a newer value"},
+		"reversed":      {[]members{lines[2], lines[0]}, func(o *InputOptions) { o.Target.Topic = "u" }, "line 2: an earlier line has this key from offset 2"},
 		"overwrite":     {lines[:2], func(o *InputOptions) { o.Overwrites = true }, "old|x|"},
 		"partitioner":   {lines[:1], func(o *InputOptions) { o.Target.Partitioner = Original }, "line 1: the key has a newer value"},
 		"not compacted": {lines[:1], func(o *InputOptions) { o.Target.Settings["cleanup.policy"] = "delete" }, "old|"},

@@ -101,6 +101,7 @@ func (p *part) index() int {
 type shape struct {
 	kind     format.Kind
 	inHeader bool // the id of a schema
+	isQuoted bool // text as a string of JSON
 }
 
 // shapeOf returns the shape of a part that is not null.
@@ -110,16 +111,16 @@ func (p *part) shapeOf(r *content.Record) shape {
 	inHeader := slices.ContainsFunc(r.Headers, func(h value.Header) bool { return h.IsAboutSchemaOf(p.isKey) })
 	switch {
 	case isJSON(bytes.TrimPrefix(data, []byte("\ufeff"))):
-		return shape{format.JSON, inHeader}
+		return shape{kind: format.JSON, inHeader: inHeader}
 	case inHeader, format.IsShortDouble(data), len(data) == p.numberSize && len(data) > 0 && !wire.IsPrintable(data):
-		return shape{format.Binary, inHeader}
+		return shape{kind: format.Binary, inHeader: inHeader}
 	}
 	isNumber := len(data) == 4 || len(data) == 8 // which can resemble a prefix
 	if kind := format.Prefix(data).Kind; kind != format.Binary && !(isNumber && p.isKey && !p.hasIDs()) {
 		return shape{kind: kind}
 	}
 	if start := data[:min(len(data), longest)]; wire.IsPrintable(start) || wire.IsText(bytes.TrimSpace(data)) {
-		return shape{kind: format.Text}
+		return shape{kind: format.Text, isQuoted: firstByte(data) == '"' && isValid(data)}
 	}
 	return shape{kind: format.Binary}
 }
@@ -134,6 +135,11 @@ func isJSON(data []byte) bool {
 	if c := firstByte(data); c != '{' && c != '[' {
 		return false
 	}
+	return isValid(data)
+}
+
+// isValid reports whether some bytes are JSON of any kind.
+func isValid(data []byte) bool {
 	ok, _ := walk.Valid(data)
 	return ok
 }
@@ -148,7 +154,7 @@ func (s shape) strictness() int {
 	switch {
 	case s.hasSchemaID():
 		return 2
-	case s.kind == format.Text, s.kind == format.Binary, s.kind == format.Empty:
+	case s.kind == format.Text && !s.isQuoted, s.kind == format.Binary, s.kind == format.Empty:
 		return 0
 	}
 	return 1
@@ -159,6 +165,8 @@ func (s shape) String() string {
 	switch {
 	case s.inHeader:
 		return s.kind.String() + " with a schema id in the headers"
+	case s.isQuoted:
+		return "text in the quotes of JSON"
 	case s.hasSchemaID(), s.kind == format.AvroSingle:
 		return "in " + s.kind.String()
 	}

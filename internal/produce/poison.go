@@ -59,6 +59,7 @@ func (in *Input) compareShape(p *part, r *Record, s shape) string {
 	isLoose, isBinary := usual.strictness() == 0, slices.Contains(p.usual, shape{kind: format.Binary})
 	switch {
 	case isLoose && s.kind == format.Empty:
+	case s.isQuoted && slices.Contains(p.usual, shape{kind: format.Text}), usual.isQuoted && isValid(data):
 	case isLoose && s.kind == format.Binary && e == nil && !isCopy: // text with colours, or in another character set
 	case isBinary && e != nil && e.ID.Kind == value.NoID:
 	case isBinary && isCopy && (len(data) == p.numberSize || in.fitsFile(p, r)):

@@ -134,6 +134,9 @@ func (w *writer) reason(partition int32, err error) error {
 	if errors.Is(err, kerr.TopicAuthorizationFailed) {
 		return fmt.Errorf("the user lacks the permission Write on the topic (%s)", kerr.TopicAuthorizationFailed.Message)
 	}
+	if errors.Is(err, kerr.LeaderNotAvailable) { // franz-go's text blames an election
+		return fmt.Errorf("the partition has no leader (%s); kscope doctor tells why", kerr.LeaderNotAvailable.Message)
+	}
 	if !errors.Is(err, kgo.ErrClientClosed) && !errors.Is(err, kgo.ErrRecordTimeout) {
 		return err
 	}

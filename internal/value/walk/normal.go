@@ -86,12 +86,18 @@ func hasRareEscape(text []byte) bool {
 	return bytes.IndexByte(text, '\\') >= 0 && (bytes.Contains(text, []byte(`\u`)) || bytes.Contains(text, []byte(`\/`)))
 }
 
+// Unescaped returns a text without white space in one spelling for each string, which can be the text itself.
+func Unescaped(compact []byte) []byte {
+	if hasRareEscape(compact) {
+		return unescaped(compact)
+	}
+	return compact
+}
+
 // Normal returns a text without white space in one spelling for each string and number, which can be the text itself. The
 // second result is the same after a tool has rounded its numbers. It is nil if doubles hold all of them.
 func Normal(compact []byte) (exact, rounded []byte) {
-	if hasRareEscape(compact) {
-		compact = unescaped(compact)
-	}
+	compact = Unescaped(compact)
 	start, differs := 0, false
 	for at, number := range Numbers(compact) {
 		near, isEqual := Rounded(number)
