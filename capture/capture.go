@@ -83,7 +83,7 @@ type Conn struct {
 	// Turns is set when a connection with TLS ends.
 	Turns Turns
 
-	alert [7]byte // the record of TLS that has shown NeedsTLS
+	alert string // the record of TLS that has shown NeedsTLS, as far as the client has read it
 }
 
 // Party is an end of a connection.

@@ -98,9 +98,8 @@ func (c *conn) add(s side, b []byte, first, last time.Time) {
 	if c.state == unknown && !c.recognize(s, b) {
 		return
 	}
-	if s != c.client && c.state == kafka && c.answered.IsZero() && tls.IsAlert(b) {
-		c.info.NeedsTLS = true
-		copy(c.info.alert[:], b)
+	if s != c.client && c.state == kafka && c.answered.IsZero() && (tls.IsAlert(b) || t.Between() && isPartOfAlert(b)) {
+		c.info.NeedsTLS, c.info.alert = true, string(b[:min(len(b), alertLen)])
 	}
 	if !t.solid && !t.Between() && c.interrupts(s, b) {
 		t.Lose()

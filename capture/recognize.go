@@ -77,7 +77,8 @@ func (c *conn) confirms(s side, b []byte) bool {
 	if t.size = nil; len(candidates) == 0 {
 		return false
 	}
-	if len(b) == frame.SizeLen { // some servers write it separately
+	isAlert := t.solid && isPartOfAlert(b)
+	if len(b) == frame.SizeLen && !isAlert { // some servers write it separately
 		t.size = bytes.Clone(b)
 		return false
 	}
@@ -88,13 +89,27 @@ func (c *conn) confirms(s side, b []byte) bool {
 	ok = ok && slices.ContainsFunc(candidates, func(x candidate) bool {
 		return x.head.CorrelationID == id && c.assembler.answers(x.head, b)
 	})
-	if !ok && !(t.solid && tls.IsAlert(b)) {
+	if !ok && !isAlert && !(t.solid && tls.IsAlert(b)) {
 		return false
 	}
 	c.accept(s.other())
 	t.first = t.now
 	t.Add(size)
 	return true
+}
+
+// alertLen is the length of an alert of TLS without encryption.
+const alertLen = 7
+
+// isPartOfAlert reports whether b is only the beginning of such an alert. A client that takes the first four bytes for a
+// size reads no more, so the calls of its program do not show the rest.
+func isPartOfAlert(b []byte) bool {
+	if len(b) < frame.SizeLen || len(b) >= alertLen {
+		return false
+	}
+	whole := [alertLen]byte{4: 2} // the length of the body
+	copy(whole[:], b)
+	return tls.IsAlert(whole[:])
 }
 
 // grade rates a frame that no earlier request of its side leads to.

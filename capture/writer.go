@@ -141,9 +141,9 @@ func (w *Writer) Close(c *Conn) error {
 		return nil
 	}
 	delete(w.conns, c)
-	if c.alert[0] != 0 { // without it, the broker would seem to have closed the connection for no reason
+	if c.alert != "" { // without it, the broker would seem to have closed the connection for no reason
 		at := cmp.Or(c.Closed, c.Last)
-		if err := w.message(&state.Conn, fromBroker, &exchange.Message{Frame: c.alert[:], First: at, Last: at}); err != nil {
+		if err := w.message(&state.Conn, fromBroker, &exchange.Message{Frame: []byte(c.alert), First: at, Last: at}); err != nil {
 			return err
 		}
 	}
