@@ -309,6 +309,11 @@ func (h hit) within(hits []hit) bool {
 	})
 }
 
+// isCancelled reports whether a hit is a part of a phrase of healthy programs, such as one that only recommends a config.
+func (h hit) isCancelled(hits []hit) bool {
+	return slices.ContainsFunc(hits, func(o hit) bool { return o.symptom.Normal && h.within([]hit{o}) })
+}
+
 // claimsText reports whether a hit displaces others in the same place. Of the marks, only those of normal lines do.
 func (h hit) claimsText() bool { return !isMark(h.symptom) || h.symptom.Normal }
 

@@ -256,7 +256,7 @@ func (l *Log) addPart(line []byte, lvl level, continues bool) {
 		for _, h := range l.hits {
 			e.mark(h)
 			l.noteNames(h, part)
-			if on := h.symptom.On; on != "" {
+			if on := h.symptom.On; on != "" && !h.isCancelled(l.hits) {
 				l.platforms, e.platforms = with(l.platforms, on), with(e.platforms, on)
 			}
 		}

@@ -19,6 +19,19 @@ func TestAdviceForThePlatformOfTheLog(t *testing.T) {
 	}
 }
 
+func TestRecommendedProtocolIsNotTheOneInUse(t *testing.T) {
+	const expired = "WARN [Consumer clientId=a, groupId=g] session timed out without receiving a heartbeat response.\n"
+	explain := explainer()
+	for line, want := range map[string]bool{
+		"* Set the consumer configuration group.protocol=consumer to try it out.\n": false,
+		"INFO Starting with group.protocol=consumer\n":                              true,
+	} {
+		if got := texts(explain(line + expired)); strings.Contains(got, "kafka-configs.sh") != want {
+			t.Errorf("%s: got %s", line, got)
+		}
+	}
+}
+
 func TestSettingsOfTheClientWithTheProblem(t *testing.T) {
 	const (
 		streams = "INFO stream-thread [clicks-1-StreamThread-1] State transition from STARTING to RUNNING\n"

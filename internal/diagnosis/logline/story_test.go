@@ -99,6 +99,8 @@ func runTexts() map[string]string {
 		"ignores":    "ERROR Ignoring configuration file [file:/etc/kafka/log4j.properties].",
 		"ignores-2":  "ERROR Ignoring configuration file [file:/etc/kafka/other.properties].",
 		"no-class":   "Error: Could not find or load main class a.Ready\nCaused by: java.lang.ClassNotFoundException: a.kafka.Ready",
+		"no-acl":     "ERROR [Consumer clientId=a, groupId=g] Offset commit failed on partition t-1 at offset 12: Group authorization failed.",
+		"no-beat":    "INFO [Consumer clientId=a, groupId=g] Group coordinator b:9092 is unavailable or invalid due to cause: session timed out without receiving a heartbeat response.",
 		"waits":      "ERROR Could not publish\norg.apache.kafka.common.errors.TimeoutException: Topic bills not present in metadata after 60000 ms.",
 		"sent":       "INFO Wrote bill 7 to bills-2 at offset 15",
 		"sent-other": "INFO Wrote bill 7 to bills-old-2 at offset 15",
@@ -181,6 +183,7 @@ func TestStories(t *testing.T) {
 		{"0 started, 70 stops, 90 started, 300 expires", "session-timeout (broker-restart)", ""},
 		{"0 started, 70 no-voter*400, 115 expires", "broker-down", ""},
 		{"0 ..., 1 drops*9, 15 started, 40 2-stops, 41 cancels, 42 drops, 55 2-is-up", "(broker-restart)", ""},
+		{"0 joins, 20 no-acl*60, 80 no-beat, 81 no-acl*20", "group-acl <session-timeout", ""},
 		{"0 denied", "cluster-acl", "ClusterAction"},
 	} {
 		r := explain(spelled(c.steps))
