@@ -12,6 +12,7 @@ import (
 // is set replaces that of the rule, and that of the earlier cases in its list; roles add up.
 type Case struct {
 	Name     string // for the table of links; most cases need none
+	Title    string // for a case in which that of the rule is not true
 	Severity Level
 	Kind     *finding.Kind
 	Cause    string // id in package cause, or varies
@@ -81,6 +82,7 @@ const (
 
 // Outcome is what the declarations make of a finding.
 type Outcome struct {
+	Title     string
 	Severity  finding.Severity
 	Kind      finding.Kind
 	Cause     string
@@ -130,13 +132,14 @@ func (f *Draft) Reasons() []finding.Reason {
 
 func (f *Draft) derive(step func(*Case, finding.Severity)) Outcome {
 	r := f.Rule
-	o := Outcome{Severity: r.Severity.After(finding.Notice), Kind: r.Kind, Cause: r.Cause, Role: r.Role}
+	o := Outcome{Title: r.Title, Severity: r.Severity.After(finding.Notice), Kind: r.Kind, Cause: r.Cause, Role: r.Role}
 	o.IfHarmful = o.Severity
 	for _, c := range r.Cases {
 		i := slices.IndexFunc(f.held, func(h holding) bool { return h.variant == c })
 		if i < 0 {
 			continue
 		}
+		o.Title = cmp.Or(c.Title, o.Title)
 		o.Cause, o.Role = cmp.Or(f.held[i].cause, o.Cause), o.Role|c.Role
 		if c.Because != "" || c.Cause != "" { // the clause of an earlier cause does not fit another one
 			o.Because = c.Because

@@ -34,6 +34,7 @@ type Draft struct {
 	Excerpt       string
 	finding.Steps // replace those of the cause, and mark the settings of clients as these do
 	Commands      []string
+	LeadCommands  []string
 	Repairs       []finding.Repair
 	Writes        []string
 	Records       int64

@@ -34,7 +34,7 @@ func (t *sheet) addUnread(g *model.Group) {
 		return
 	}
 	u := slices.MinFunc(all, func(a, b *model.Cursor) int { return a.Backlog().Written.Compare(b.Backlog().Written) })
-	text := "The first unread one is " + signs.Record{Place: u.Partition.Place, Offset: u.NextOffset()}.Address()
+	text := "The first unread one is " + firstUnread(u)
 	if len(t.Groups) > 1 {
 		text = words.Name(g.Name) + ": " + text
 	}
@@ -43,6 +43,21 @@ func (t *sheet) addUnread(g *model.Group) {
 		text += ", with " + row.SizeText(int64(s.Size))
 	}
 	t.add(Record, Ordinary, "%s", text)
+}
+
+// firstUnread returns the place of the first record of a backlog. The offset of a group need not have one: it can be
+// that of a marker, or of a record that was aborted, compacted or deleted.
+func firstUnread(u *model.Cursor) string {
+	b, at := u.Backlog(), signs.Record{Place: u.Partition.Place, Offset: u.NextOffset()}
+	switch {
+	case b.First > 0:
+		at.Offset = b.First
+	case b.Sample != nil:
+		at.Offset = b.Sample.Offset
+	case b.Method != traffic.Fetched, b.Records < b.Read-b.Offset, u.Partition.HasMarkers:
+		return "at or after " + at.Address()
+	}
+	return at.Address()
 }
 
 func (t *sheet) addNewest(tail *traffic.Tail) {

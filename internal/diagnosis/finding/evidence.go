@@ -26,6 +26,8 @@ type Fact struct {
 	Phrase
 	Rank  Rank
 	Short Phrase // replaces it in the short form, unless it is zero
+	// IsLead reports that it only points to a record that may be at fault; see [Finding.DropLeads].
+	IsLead bool
 }
 
 // Evidence is the facts that show a problem, in the order of the long form.

@@ -112,6 +112,8 @@ type Finding struct {
 	// Commands show more, or carry out the remedy. They are for a POSIX shell, and the first one is the most useful.
 	Commands []string
 	Repairs  []Repair // those of Commands that change something
+	// LeadCommands are those of Commands that show a record which may be at fault.
+	LeadCommands []string
 	// Writes are the lines that the remedy puts into a file of configs. Line is the one there with the mistake, or 0.
 	Writes []string
 	Line   int
@@ -194,8 +196,18 @@ func (f *Finding) AllCommands() []string {
 func (f *Finding) PutInPast() {
 	f.Text, f.Headline = cmp.Or(f.Past.Text, f.Text), cmp.Or(f.Past.Headline, f.Headline)
 	f.Because = cmp.Or(f.Past.Because, f.Because)
-	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact { return Fact{Plain(x.Past), x.Rank, Plain(x.Short.Past)} })
+	f.Evidence = lists.Each(f.Evidence, func(x Fact) Fact { return Fact{Plain(x.Past), x.Rank, Plain(x.Short.Past), x.IsLead} })
 	f.Evidence = slices.DeleteFunc(f.Evidence, func(x Fact) bool { return x.Now == "" })
+}
+
+// DropLeads removes the facts and commands that point to a record, for a finding whose cause is not the record. They stay
+// if the headline blames it. DropLeads does not change copies.
+func (f *Finding) DropLeads() {
+	if f.NamesCause {
+		return
+	}
+	f.Evidence = lists.Where(f.Evidence, func(x Fact) bool { return !x.IsLead })
+	f.Commands = lists.Where(f.Commands, func(c string) bool { return !slices.Contains(f.LeadCommands, c) })
 }
 
 // SetText replaces the text and the headline in both tenses, and removes the clause with the cause.

@@ -108,9 +108,9 @@ func excuseImbalance(q *check.Pass, f *item, state finding.State) (none finding.
 	}
 	switch {
 	case f.Kind != finding.Harm:
-		return folded(state, f.Rule.Title, "No finding shows a consumer that suffers from it")
+		return folded(state, f.Title, "No finding shows a consumer that suffers from it")
 	case !q.Asked && time.Duration(f.Count)*trickleGap <= q.Now.Sub(q.Start): // rounds count no exchanges
-		return folded(state, f.Rule.Title, "It happens less than once in %s", words.Duration(trickleGap))
+		return folded(state, f.Title, "It happens less than once in %s", words.Duration(trickleGap))
 	}
 	return none
 }

@@ -32,12 +32,12 @@ func newItem(d check.Draft) *item { return &item{Draft: d, Outcome: d.Result(), 
 func (f *item) finding() finding.Finding {
 	out := finding.Finding{
 		Rule: f.Rule.Name, Severity: f.Severity, Why: f.why, Kind: f.Kind, Cause: f.Cause,
-		Subject: f.Subject, Offset: f.Offset, Title: f.Rule.Title, Keys: f.Keys, Triage: f.triage,
+		Subject: f.Subject, Offset: f.Offset, Title: f.Title, Keys: f.Keys, Triage: f.triage,
 		Leads: isDown(f), Halt: f.halt(), Move: f.Move, IsState: f.Standing != nil,
 		NamesCause: f.NamesCause, IsTimed: f.IsTimed, IsRepair: f.IsRepair,
 		Evidence: f.Evidence, Excerpt: f.Excerpt, Steps: f.Steps, Commands: f.Commands, Repairs: f.Repairs, Writes: f.Writes,
 		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked, Extent: f.extent(),
-		Explains: f.explains, Count: f.Count, Exchanges: f.Exchanges, First: f.First, Last: f.Last,
+		LeadCommands: f.LeadCommands, Explains: f.explains, Count: f.Count, Exchanges: f.Exchanges, First: f.First, Last: f.Last,
 	}
 	out.SetText(f.Text.Map(words.Capital), cmp.Or(f.Headline, f.Text))
 	because := cmp.Or(finding.Tenses(f.Because), f.Clause)
@@ -48,6 +48,9 @@ func (f *item) finding() finding.Finding {
 	out.IsAftermath = f.Standing != nil && f.Standing.FollowsStop() && !f.NamesCause
 	if f.parent != nil {
 		out.EffectOf = f.parent.Rule.Name
+		if !recordEffects.selects(f.root()) {
+			out.DropLeads()
+		}
 	}
 	return out
 }

@@ -79,12 +79,21 @@ func takeEffects(q *check.Pass, incidents [][]finding.Finding, own []finding.Fin
 	}
 	for n, in := range incidents {
 		if i, ok := causes[n]; ok {
+			if clearsRecords(q, &own[0]) {
+				in[0].DropLeads()
+			}
 			own = joined(own, i, in)
 		} else {
 			rest = append(rest, in)
 		}
 	}
 	return rest, own
+}
+
+// clearsRecords reports whether a problem in a log is known not to come from a record. An error of the application can.
+func clearsRecords(q *check.Pass, logged *finding.Finding) bool {
+	rules := rulesOf(q, logged)
+	return rules != nil && !slices.ContainsFunc(rules, func(name string) bool { return slices.Contains(recordEffects, name) })
 }
 
 // giveToCause adds an incident of a log to the first one that explains it, or else to the list.

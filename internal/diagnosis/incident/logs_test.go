@@ -84,3 +84,21 @@ func TestLoggedRecordThatWasSkipped(t *testing.T) {
 		}
 	}
 }
+
+func TestLeadsGiveWayToALoggedCause(t *testing.T) {
+	for id, wantsLeads := range map[string]bool{"group-acl": false, "handler-failed": true} {
+		stall := stallOf("billing", "orders")
+		stall.Evidence = finding.Evidence{{Phrase: finding.Plain("The record is odd."), IsLead: true}}
+		stall.Commands, stall.LeadCommands = []string{"kscope records"}, []string{"kscope records"}
+		logged := finding.Finding{
+			Rule: id, Cause: id, Severity: finding.Error, Log: "app.log:1", Evidence: finding.Sentences("app.log has it once."),
+			Subject: finding.Subject{Group: "billing"},
+		}
+		q := &check.Pass{Cluster: model.New(message.New(catalog.Builtin(), "")), Causes: cause.New()}
+		q.Rules = []*check.Rule{{Name: "acl-group-missing", Cause: "group-acl"}}
+		got := WithLogs(q, []finding.Finding{stall}, []finding.Finding{logged})[1]
+		if got.EffectOf != id || len(got.Evidence) > 0 != wantsLeads || len(got.Commands) > 0 != wantsLeads {
+			t.Errorf("%s: got an effect of %q with %q and %q", id, got.EffectOf, got.Evidence, got.Commands)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/acl"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -103,4 +104,16 @@ func wasInDirectory(q *check.Pass, effect, cause *item) bool {
 		}
 	}
 	return effect.Places == nil && cause.Outage.IsAt(effect.Subject.Node)
+}
+
+// mayBeGroupOfUser reports whether the group of an effect can belong to the user of its cause, because no ACL gives it
+// to another one by its name.
+func mayBeGroupOfUser(q *check.Pass, effect, cause *item) bool {
+	if effect.Subject.Group == "" || q.ACLs.V == nil {
+		return true
+	}
+	return !slices.ContainsFunc(q.ACLs.V.On(acl.Resource{Kind: acl.Group, Name: effect.Subject.Group}), func(a *acl.ACL) bool {
+		isOfOther := !a.IsFor(acl.UserType + cause.Subject.User)
+		return isOfOther && !a.Denies && !a.IsWildcard() && a.Covers(acl.Read)
+	})
 }

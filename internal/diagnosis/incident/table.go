@@ -19,6 +19,9 @@ var subjectProvisos = []proviso{
 	{selector{"no-members"}, selector{"group-renamed"}, causeIs("group-renamed/succeeded")},
 	{selector{"stalled"}, selector{"unanswered"}, isRepeated},
 	{selector{"stalled/receiving"}, selector{"rebalance-loop"}, noLink},
+	{selector{"*"}, selector{"acl-group-missing"}, mayBeGroupOfUser},
+	// Of all ACLs, only that of the group lets heartbeats fail.
+	{selector{"session-expired", "member-died"}, selector{"not-authorized"}, causeIs("*/group-acl")},
 
 	{selector{"resent-batches"}, selector{"failing-requests"}, leavesDoubt},
 	{selector{"records-not-stored"}, selector{"*"}, isSameError},
@@ -119,6 +122,11 @@ var (
 	missingSpares = selector{"*/only-replica-down", "*/no-spare-replica"}
 	// recordBlames have advice that skips a record. Of their causes, only oddRecords support that.
 	recordBlames, oddRecords = selector{"stuck"}, selector{"mixed-formats"}
+	// recordEffects can be what a record does to its consumer. Any other cause of a stop shows that no record is at fault.
+	recordEffects = selector{
+		"mixed-formats", "records-corrupt", "message-too-large", "stuck", "slow-poll", "session-expired", "rebalance-loop", "rebalances",
+		"long-rebalance", "member-died", "task-failed", "streams-died", "no-members", "stalled", "lag-growing", "no-commits",
+	}
 	// holdUps keep records from consumers that work.
 	holdUps = selector{"streams-restoring"}
 	// plannedStops are expected to cause warnings.

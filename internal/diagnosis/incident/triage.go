@@ -47,7 +47,7 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	head := all[0]
 	if head.Kind == finding.Advice {
 		return finding.Triage{
-			State: finding.Usual, Reason: "It follows from the configs of the client.", Label: head.Rule.Title,
+			State: finding.Usual, Reason: "It follows from the configs of the client.", Label: head.Title,
 		}
 	}
 	// Notices do not keep a fault alive, nor do they make it matter.
@@ -82,7 +82,7 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 
 // courseOf returns whether an incident is new, ongoing or over.
 func courseOf(q *check.Pass, head *item, serious []*item) finding.Triage {
-	t := finding.Triage{State: finding.Over, Label: head.Rule.Title}
+	t := finding.Triage{State: finding.Over, Label: head.Title}
 	if summaries.selects(head) {
 		t.Label = words.Capital(head.Text.Now)
 	}

@@ -280,3 +280,8 @@ func (p *Partition) wrote(x *exchange, from, to int64) {
 
 // IsReplaced reports whether another Partition has taken its place, because the name of its topic became known.
 func (p *Partition) IsReplaced() bool { return p.obsolete }
+
+// IsCompacted reports whether the topic of a partition is known to be compacted.
+func (p *Partition) IsCompacted() bool {
+	return p.topic.Settings.Lists("cleanup.policy", "compact") || p.Recorded != nil && p.Recorded.Compacted
+}

@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -69,6 +70,20 @@ end`
 		(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r, `{"Backlog":{`+backlog+`}}`))
 		if got := r.Groups()[0].Partitions[0].Trend; got != want {
 			t.Errorf("%s: got %q, want %q", backlog, got, want)
+		}
+	}
+}
+
+func TestFirstUnreadRecordIsNoMarker(t *testing.T) {
+	for backlog, want := range map[string]string{
+		`"Method":"fetch","First":8`:            "The first unread one is orders/0@8,",
+		`"Method":"fetch","Records":1,"Read":9`: "The first unread one is at or after orders/0@7,",
+		`"Method":"list-offsets"`:               "The first unread one is at or after orders/0@7,",
+	} {
+		r := newReport()
+		playTo(t, casesIn(t, "testdata/groups/stalled.txt")[0], asking(r, `{"Backlog":{`+backlog+`}}`))
+		if got := fmt.Sprint(r.Sheet().Facts); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %q in it", backlog, got, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/words"
 	"github.com/kscope/kscope/internal/traffic"
+	"github.com/kscope/kscope/internal/value/format"
 )
 
 // OddSize is the factor by which a value must exceed the usual ones to stand out.
@@ -24,7 +25,7 @@ func Suspect(u *model.Cursor) int64 {
 	if s == nil {
 		return -1
 	}
-	at, text := Outlier(u.Partition.Place, s)
+	at, text := Outlier(u.Partition, s)
 	usual, all := UsualValue(s)
 	if text == "" || rareShare.Reached(all-usual.Count-1, all) && !IsSwitch(s) {
 		return -1
@@ -68,7 +69,8 @@ func UsualValue(s *traffic.Sample) (traffic.Sampled, int64) {
 
 // Outlier returns the first unread value of a sample that differs from most, with a sentence, or else "". A consumer
 // commits after a whole poll, so the record that it fails on need not be the first one.
-func Outlier(p model.Place, s *traffic.Sample) (Record, string) {
+func Outlier(partition *model.Partition, s *traffic.Sample) (Record, string) {
+	p := partition.Place
 	usual, all := UsualValue(s)
 	if all < LeastValues {
 		return Record{}, ""
@@ -76,7 +78,9 @@ func Outlier(p model.Place, s *traffic.Sample) (Record, string) {
 	if at := (Record{Place: p, Offset: s.Offset}); IsSwitch(s) {
 		return at, difference(at, s.Formats[1], "the "+words.Count(s.Formats[0].Count, "value")+" before it", s.Formats[0])
 	}
-	others := lists.Where(s.Formats, func(v traffic.Sampled) bool { return v.Next >= 0 && v.Format != usual.Format })
+	others := lists.Where(s.Formats, func(v traffic.Sampled) bool {
+		return v.Next >= 0 && v.Format != usual.Format && !areUsualTombstones(partition, s, v)
+	})
 	if others != nil && UsualShare.Reached(usual.Count, all) {
 		odd := slices.MinFunc(others, func(a, b traffic.Sampled) int { return cmp.Compare(a.Next, b.Next) })
 		at := Record{Place: p, Offset: odd.Next}
@@ -91,6 +95,13 @@ func Outlier(p model.Place, s *traffic.Sample) (Record, string) {
 			at.Address(), words.Count(s.Size, "byte"), words.Number(int64(s.Median)))
 	}
 	return Record{}, ""
+}
+
+// areUsualTombstones reports whether some values of a sample only delete keys, as is normal in a compacted topic. A
+// consumer that stops exactly at the only tombstone can still be unprepared for it.
+func areUsualTombstones(p *model.Partition, s *traffic.Sample, v traffic.Sampled) bool {
+	isAtOnlyOne := v.Count == 1 && v.Next == s.Offset
+	return v.Kind == format.Empty && p.IsCompacted() && !isAtOnlyOne
 }
 
 // difference returns the sentence about an odd record and some others.

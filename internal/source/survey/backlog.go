@@ -176,6 +176,9 @@ func (s *survey) backlogAt(topic string, index int32, offset int64) *traffic.Bac
 		v.Method = traffic.Searched
 	}
 	v.Method, v.Retention = cmp.Or(v.Method, traffic.Fetched), limits.age
+	if b.Method == traffic.Fetched {
+		v.First = max(b.first, 0)
+	}
 	v.OffsetBytes = float64(b.bytes) / float64(max(b.spanned, 1))
 	if !limits.onlyCompacts {
 		v.Lost = b.lost()

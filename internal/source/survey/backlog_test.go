@@ -229,3 +229,19 @@ func TestLostRecords(t *testing.T) {
 		})
 	}
 }
+
+func TestBacklogNamesItsFirstRecord(t *testing.T) {
+	for name, want := range map[string]int64{"inside a batch": 1, "aborted": 3, "compacted": 3, "only a marker": 0} {
+		c, p, s := withLog(t, logs[name].commit)
+		c.change(func() { logs[name].write(p) })
+		report, err := c.run(s, 2, func(int) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		report.Inspect(func(c *model.Cluster) {
+			if got := c.Cursors()[0].Backlog().First; got != want {
+				t.Errorf("%s: got the offset %d, want %d", name, got, want)
+			}
+		})
+	}
+}

@@ -31,6 +31,7 @@ var (
 		When:     check.Doc("The topic is empty or can have other readers, and the user may need no group."),
 	}
 	caseUnusedGroups = &check.Case{
+		Title:    "A reader of a topic may only join groups that do not exist",
 		Severity: check.Notice,
 		When:     check.Doc("No group reads the topic, and the user may only join groups that do not exist."),
 	}
@@ -96,8 +97,7 @@ func checkGroups(q *check.Pass, p *permissions, user string, in *signs.Inflow) b
 		p.explain(q, f, r)
 	} else {
 		f.Say("A consumer needs Read on its group as well, unless it assigns its partitions itself and commits nothing")
-		f.Remedy = "Add an ACL for the {group.id} of the application, in place of GROUP."
-		allow(q, f, user, acl.Read, r.Resource)
+		allowGroup(q, f, user, p.unclaimedGroups(q, in.Topic))
 	}
 	isMissed := isUnread(q, in) && in.Offsets > 0
 	if isMissed {
@@ -107,6 +107,32 @@ func checkGroups(q *check.Pass, p *permissions, user string, in *signs.Inflow) b
 		f.Is(caseOtherReaders)
 	}
 	return true
+}
+
+// unclaimedGroups returns the groups that stand still in a topic, and whose names no ACL gives to a user. Those that
+// have certainly stopped take precedence.
+func (p *permissions) unclaimedGroups(q *check.Pass, name string) []*standstill {
+	all := lists.Where(standstills.Of(q), func(s *standstill) bool {
+		named, _ := p.grantees(acl.Read, group(s.Name))
+		return named == nil && slices.Contains(s.topics, name)
+	})
+	if stopped := lists.Where(all, func(s *standstill) bool { return s.isStopped }); stopped != nil {
+		return stopped
+	}
+	return all
+}
+
+// allowGroup adds the command that lets a user join its group, which has a name if only one group can be meant.
+func allowGroup(q *check.Pass, f *check.Draft, user string, candidates []*standstill) {
+	if len(candidates) != 1 {
+		f.Remedy = "Add an ACL for the {group.id} of the application, in place of GROUP."
+		allow(q, f, user, acl.Read, group("GROUP"))
+		return
+	}
+	g := candidates[0].Group
+	f.Note("Brokers do not report the user of a member, but %s stands still in that topic, and no ACL names it", words.GroupName(g))
+	f.Remedy = "Add the missing ACL, if the group belongs to that user."
+	allow(q, f, user, acl.Read, group(g.Name))
 }
 
 // checkUnusedGroups is checkGroups for a user that may join some groups.

@@ -36,6 +36,7 @@ var CheckpointLate = &check.Rule{
 }
 
 var caseFirstCheckpoint = &check.Case{
+	Title:    "A sink of Flink waits for its first checkpoint",
 	Severity: check.Notice, Role: check.RoleExpected,
 	When: check.Doc("The first transaction of a sink is not overdue yet."),
 }

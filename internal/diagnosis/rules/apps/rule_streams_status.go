@@ -55,6 +55,7 @@ var (
 		When:  check.Doc("An instance has asked all to stop."),
 	}
 	caseNoTags = &check.Case{
+		Title:    "An instance of Kafka Streams lacks tags",
 		Severity: check.Notice, Cause: "streams-not-ready",
 		When: check.Doc("An instance lacks the tags for placing standby tasks."),
 	}

@@ -22,6 +22,7 @@ var BelowMinISR = &check.Rule{
 }
 
 var caseFewReplicas = &check.Case{
+	Title:    "A topic has fewer replicas than min.insync.replicas",
 	Severity: check.Warning, Role: check.RoleApart,
 	When: check.Doc("The partition has no other replicas."),
 }

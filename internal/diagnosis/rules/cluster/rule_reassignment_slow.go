@@ -27,6 +27,7 @@ var ReassignmentSlow = &check.Rule{
 }
 
 var caseRunning = &check.Case{
+	Title:    "A reassignment is in progress",
 	Severity: check.Notice,
 	When:     check.Doc("The new replica is not known to fall behind, or its broker to be down."),
 }

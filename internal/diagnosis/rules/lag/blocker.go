@@ -50,6 +50,7 @@ func blamePill(q *check.Pass, f *check.Draft, u *model.Cursor) {
 }
 
 // blocker adds how the record at which some stalled cursors wait differs from its neighbours, and a command that shows it.
+// Unless the record is blamed, these are only leads, which give way to another cause.
 func blocker(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	all = lists.Where(all, func(u *model.Cursor) bool { return signs.SampleOf(u) != nil })
 	if len(all) == 0 {
@@ -57,15 +58,18 @@ func blocker(q *check.Pass, f *check.Draft, all []*model.Cursor) {
 	}
 	at, text := signs.Record{Place: all[0].Partition.Place, Offset: signs.SampleOf(all[0]).Offset}, ""
 	for _, u := range all {
-		if odd, difference := signs.Outlier(u.Partition.Place, signs.SampleOf(u)); difference != "" {
+		if odd, difference := signs.Outlier(u.Partition, signs.SampleOf(u)); difference != "" {
 			at, text = odd, difference
 			break
 		}
 	}
 	if _, total := signs.UsualValue(signs.SampleOf(all[0])); text != "" {
 		f.ShowFirst("%s", text)
+		f.Evidence[0].IsLead = true
 	} else if total >= signs.LeastValues {
 		f.Note("The value at %s does not stand out among the %s around it, by format or size", at, words.Count(total, "value"))
 	}
+	before := len(f.Commands)
 	signs.SeeStored(q, f, at)
+	f.LeadCommands = append(f.LeadCommands, f.Commands[before:]...)
 }

@@ -46,6 +46,7 @@ var FlowEnded = &check.Rule{
 }
 
 var caseLeftOut = &check.Case{
+	Title:    "A partition gets no more records",
 	Severity: check.Tentative, Cause: "partition-left-out",
 	When: check.Doc("The producer goes on writing to the other partitions."),
 }

@@ -37,6 +37,7 @@ var HotKey = &check.Rule{
 
 var (
 	caseKeepsUp = &check.Case{
+		Title:    "One key has most records of a partition",
 		Severity: check.Notice,
 		When:     check.Doc("There is no other key, or the consumers keep up."),
 	}

@@ -26,6 +26,7 @@ var TopicRecreated = &check.Rule{
 
 var (
 	caseNothingUnread = &check.Case{
+		Title:    "A topic was deleted or created again",
 		Severity: check.Notice, Kind: new(finding.Problem),
 		When: check.Doc("No group is known to have records left to read."),
 	}

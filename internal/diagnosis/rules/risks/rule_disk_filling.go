@@ -51,6 +51,7 @@ var caseOtherFiles = &check.Case{
 }
 
 var caseSteady = &check.Case{
+	Title:    "A disk is nearly full",
 	Severity: check.Notice,
 	When:     check.Doc("Other files have nearly filled the volume, but it is not seen to fill further."),
 }
