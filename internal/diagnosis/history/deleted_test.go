@@ -132,3 +132,29 @@ func TestRetentionOvertakesGroupAgainAndAgain(t *testing.T) {
 		"0: no probes":                                func() { h.log.Probes = nil },
 	})
 }
+
+func TestOnlyTheLastOfRevisedOffsetsIsSet(t *testing.T) {
+	var h hour
+	variant.Check(t, func() {
+		h = newHour()
+		h.away(1000, 1100)
+		h.commit(1010, 1001)
+		h.commit(1020, 1000)
+		h.commit(1030, 1002)
+	}, func() any { return h.leaps(model.Recommitted) }, "[1000 1002]", variant.Changes{
+		"[]: a program reads on": func() { h.commit(1020, 1001) },
+	})
+}
+
+func TestCompactionHidesTheLagOfAPause(t *testing.T) {
+	var h hour
+	compactUpTo := func(second int) { h.log.Compacted, h.log.Probes = true, h.log.Probes[second/5:] }
+	variant.Check(t, func() {
+		h = newHour()
+		h.away(1000, 1150)
+	}, func() any { deleted, _ := h.replay().unknownLags(); return deleted }, "[]", variant.Changes{
+		"[orders]: its records are gone": func() { compactUpTo(2000) },
+		"[]: they are still there":       func() { compactUpTo(500) },
+		"[]: no pause":                   func() { h = newHour(); compactUpTo(2000) },
+	})
+}

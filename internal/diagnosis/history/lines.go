@@ -123,7 +123,23 @@ func (t *track) hasLostTimes(begin int64) bool {
 	isAtDeleted := func(c traffic.Mark) bool {
 		return c.Offset >= 0 && t.log.hasDeleted(c.Offset+flow.Markers) && t.log.likelyEnd(max(c.At, begin)) < 0
 	}
-	return slices.ContainsFunc(since, isAtDeleted)
+	return slices.ContainsFunc(since, isAtDeleted) || t.hasCompactedPause(since)
+}
+
+// hasCompactedPause reports whether some commits have a pause that can have been a stop, because compaction has removed
+// all records that may have waited in it.
+func (t *track) hasCompactedPause(commits marks) bool {
+	if !t.log.Compacted || !t.log.isDated() {
+		return false
+	}
+	for i := 1; i < len(commits); i++ {
+		last, next := commits[i-1], commits[i]
+		isPause := duration(next.At-last.At) >= flow.Default && last.Offset >= 0 && next.Offset > last.Offset
+		if isPause && t.log.reached(next.At+brokerClock.Milliseconds()) <= last.Offset {
+			return true
+		}
+	}
+	return false
 }
 
 // commitsLate reports whether records have waited for long before the first commit of a track, while the group had members.

@@ -18,6 +18,8 @@ const (
 	// mostSets is the number of commits without members that a tool explains. Programs that assign partitions
 	// themselves make more.
 	mostSets = 2
+	// mostRevisions is that number if one of them takes another one back, as a user does and a program does not.
+	mostRevisions = 10
 	// shutdownTime after leaving can still have the last commit of a member.
 	shutdownTime = 200 * time.Millisecond
 )
@@ -172,9 +174,13 @@ func (r *Replay) commitUpTo(now int64) {
 			if x, ok := r.leapBefore(t, t.played); ok {
 				r.cluster.AddLeap(t.cursor, x)
 			}
+			sets := r.setsAround(t, c)
+			if isRevised(sets) && c != sets[len(sets)-1] {
+				continue // no consumer has used it
+			}
 			waited, _ := t.readable.ends.LeastAge(t.cursor.Committed.V, time.UnixMilli(r.emptied))
 			r.cluster.ReplayCommit(t.cursor, model.RecordedCommit{
-				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: r.isSet(t, c),
+				At: time.UnixMilli(max(c.At, r.Complete)), Offset: c.Offset, IsFirst: c.At <= r.Complete, IsSet: sets != nil,
 				WasBeyondEnd: len(t.log.Probes) > 0 && t.cursor.Committed.V > t.log.End,
 				IsLate:       r.isLate(t, t.played), Waited: waited,
 			})
@@ -182,16 +188,31 @@ func (r *Replay) commitUpTo(now int64) {
 	}
 }
 
-// isSet reports whether a commit is that of a tool.
-func (r *Replay) isSet(t *track, c traffic.Mark) bool {
+// setsAround returns the commits of a tool during the absence of the members in which a commit is made. It returns nil
+// if that is not from a tool.
+func (r *Replay) setsAround(t *track, c traffic.Mark) marks {
 	if r.emptied == 0 || duration(c.At-r.emptied) <= shutdownTime {
-		return false
+		return nil
 	}
 	until := r.history.to
 	if r.played < len(r.Changes) {
 		until = r.Changes[r.played].At - 1
 	}
-	return t.commits.upTo(until)-t.commits.upTo(r.emptied) <= mostSets
+	all := t.commits[t.commits.upTo(r.emptied):max(t.commits.upTo(until), t.played+1)]
+	if len(all) <= mostSets || len(all) <= mostRevisions && isRevised(all) {
+		return all
+	}
+	return nil
+}
+
+// isRevised reports whether one of some commits goes back behind the one before it.
+func isRevised(all marks) bool {
+	for i := 1; i < len(all); i++ {
+		if 0 <= all[i].Offset && all[i].Offset < all[i-1].Offset {
+			return true
+		}
+	}
+	return false
 }
 
 // poll gives a cursor the end of its log at a round.

@@ -68,7 +68,11 @@ func takeLoggedEffects(q *check.Pass, incidents [][]finding.Finding, own []findi
 // takeEffects moves the incidents that one of a log explains into that.
 func takeEffects(q *check.Pass, incidents [][]finding.Finding, own []finding.Finding) (rest [][]finding.Finding, _ []finding.Finding) {
 	causes := map[int]int{} // for the index of an incident
+	_, blocks := newInquiry(q, &own[0]).groupStands()
 	for n, in := range incidents {
+		if blocks && in[0].Triage.State == finding.Over {
+			continue // the group has gone on since then, up to the record that blocks it now
+		}
 		explains := func(f finding.Finding) bool { return in[0].Log == "" && explainsFound(q, &f, &in[0]) }
 		if i := slices.IndexFunc(own, explains); i >= 0 {
 			causes[n] = i

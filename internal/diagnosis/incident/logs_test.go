@@ -102,3 +102,17 @@ func TestLeadsGiveWayToALoggedCause(t *testing.T) {
 		}
 	}
 }
+
+func TestBlockingRecordExplainsNoEarlierStop(t *testing.T) {
+	past, present := stallOf("billing", "orders"), stallOf("billing", "orders")
+	past.Triage.State, present.Triage.State = finding.Over, finding.Ongoing
+	logged := finding.Finding{
+		Rule: "handler-failed", Cause: "handler-failed", Severity: finding.Error, Log: "app.log:1", Subject: finding.Subject{Group: "billing"},
+		Evidence: finding.Sentences("app.log has it once."), Values: finding.Values{Record: &finding.Record{Topic: "orders", Offset: 15}},
+	}
+	q := state.Pass(t, "tool committed orders/0=15 group=billing")
+	got := finding.Split(WithLogs(q, []finding.Finding{past, present}, []finding.Finding{logged}))
+	if len(got) != 2 || len(got[0]) != 2 || got[1][0].Triage.State != finding.Over {
+		t.Errorf("got %+v, want the logged error with the present stop, and the past one alone", got)
+	}
+}

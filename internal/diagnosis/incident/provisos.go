@@ -114,6 +114,7 @@ func mayBeGroupOfUser(q *check.Pass, effect, cause *item) bool {
 	}
 	return !slices.ContainsFunc(q.ACLs.V.On(acl.Resource{Kind: acl.Group, Name: effect.Subject.Group}), func(a *acl.ACL) bool {
 		isOfOther := !a.IsFor(acl.UserType + cause.Subject.User)
-		return isOfOther && !a.Denies && !a.IsWildcard() && a.Covers(acl.Read)
+		letsJoin := !a.Denies && a.Covers(acl.Read)
+		return isOfOther && letsJoin && !a.IsWildcard()
 	})
 }

@@ -56,7 +56,8 @@ func judge(q *check.Pass, all []*item) finding.Triage {
 	})
 	t := courseOf(q, head, serious)
 	isKept := func(f *item) bool {
-		return f.Kind == finding.Damage || f.Severity == finding.Error || nodeOutages.selects(f)
+		isLoss := f.Kind == finding.Damage || q.Asked && moves.selects(f) // the group then skips or repeats records
+		return isLoss || f.Severity == finding.Error || nodeOutages.selects(f)
 	}
 	if slices.ContainsFunc(all, isKept) {
 		return t
@@ -179,8 +180,8 @@ func hasEnded(q *check.Pass, f *item) bool {
 		quiet = 2 * max(lately, f.Interval) // no exchanges show how often it recurs
 	}
 	switch {
-	case f.IsRepair:
-		return true
+	case f.IsRepair, q.Asked && moves.selects(f):
+		return true // a tool has done it once
 	case nodeOutages.selects(f) && f.Outage != nil:
 		return !f.Outage.To.IsZero()
 	case f.Restored && slices.Concat(standstills, expiries, pastHolds).selects(f):
@@ -189,6 +190,8 @@ func hasEnded(q *check.Pass, f *item) bool {
 		return true // the history has its end
 	case f.parent != nil && f.Rule.State == check.OfNodes:
 		return hasEnded(q, f.parent) && (f.Restored || q.Now.Sub(f.Last) >= signs.Lasting)
+	case f.Restored && q.Asked && f.Rule.State == check.OfNodes:
+		return true // the brokers have reported its end
 	case f.Standing != nil, f.Rule.State != 0 && (q.Asked || f.Client == nil), f.Plays(check.RoleTimeless), standstills.selects(f):
 		return false // it is a state, of which the traffic shows only samples
 	case q.Now.Sub(f.Last) < quiet:

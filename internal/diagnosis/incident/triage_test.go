@@ -68,3 +68,14 @@ func TestOutageIsOverWithItsEffects(t *testing.T) {
 		"It began at: another cause":         func() { head.Rule.Name = "slow-broker" },
 	})
 }
+
+func TestDoctorKnowsWhatHasEnded(t *testing.T) {
+	q := passAfter(t, "app metadata")
+	q.Asked = true
+	var f *item
+	vary(t, func() { f = warning("under-replicated", 0, 0); f.Rule.State = check.OfNodes }, func() bool { return hasEnded(q, f) }, "false", variants{
+		"true: the replicas are back": func() { f.Restored = true },
+		"true: offsets were set":      func() { f = warning("records-skipped", 0, 0); f.Cause = "offsets-set" },
+		"false: another skip":         func() { f = warning("records-skipped", 0, 0) },
+	})
+}

@@ -16,6 +16,7 @@ const (
 	byWords    = "This is only a guess: the error is unknown, and its words resemble those of this cause."
 	bySubject  = "This is only a guess: the error is unknown, and this is the usual cause of errors about its subject."
 	byFault    = "This is only a guess: the error is a fault of the kind that programs have, and arose in the code of the library."
+	byRecord   = "This is only a guess: the error is unknown, but the application names a record with it."
 	bySetting  = "This is only a guess: the error is unknown, but it names a config."
 )
 
@@ -88,6 +89,10 @@ func (l *Log) guess(u *unknown) *tally {
 	}
 	if u.isKafka && l.settingIn(message) != "" {
 		return with(&cause.Symptom{Cause: namedSetting}, bySetting)
+	}
+	if u.isError && !u.isKafka && recordOf(masked(u.lastRecord)) != nil {
+		t.record = recordIn(masked(u.lastRecord)) // the same exception can have been about others before
+		return with(&cause.Symptom{Cause: "handler-failed"}, byRecord)
 	}
 	return nil
 }

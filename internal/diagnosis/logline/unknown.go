@@ -65,6 +65,9 @@ func (l *Log) noteUnknown(now event) {
 			l.warnings++
 		}
 	}
+	if len(e.record) > 0 {
+		u.lastRecord = append(u.lastRecord[:0], e.record...)
+	}
 	u.count++
 	u.add(now.moment)
 	l.addToSpell(&u.tally, &u.clue, e.party(), now)

@@ -196,6 +196,8 @@ type TopicHistory struct {
 	Topic string
 	Began time.Time
 	Lulls []Lull // short ones can be missing
+	// HasMarkers reports that it gets transactions, so that it has more offsets than records.
+	HasMarkers bool
 	// Steps are the records in equal parts of the history, which are the same for all topics.
 	Steps []Arrival
 }

@@ -20,7 +20,7 @@ func (r *Report) Chart() *chart.Data {
 	if r.recorder == nil {
 		return &chart.Data{Start: r.cluster.Start, End: r.cluster.Now}
 	}
-	if r.history != nil && r.history.isCut() {
+	if r.history != nil && r.history.IsCut() {
 		return r.history.lines
 	}
 	if r.history != nil {

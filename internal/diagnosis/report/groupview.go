@@ -136,6 +136,9 @@ func (r *Report) flowsOf(q *check.Pass, g *model.Group) (all []TopicState) {
 	for _, s := range signs.StandingsOf(q, g) {
 		if r.summary.Covers(s.Topic) {
 			status := Status{s.State, s.Lacks, s.State.String(), detailOf(s, q.Now), s.State == flow.KeepsUp && (s.IsOverdue || s.AtLeast)}
+			if lost := lists.Total(s.Cursors, (*model.Cursor).Lost); lost > 0 && s.State == flow.KeepsUp {
+				status.Detail, status.HasCaveat = "but up to "+words.RecordsWere(lost)+" deleted unread", true
+			}
 			all = append(all, TopicState{s.Topic, s.Standing, status})
 			all[len(all)-1].Stop = nil // it points into the model
 		}
@@ -255,6 +258,9 @@ func statusAt(q *check.Pass, u *model.Cursor) Status {
 	isElsewhere := len(s.Parts) > 0 && !s.Concerns(u) && !signs.IsStuck(u)
 	if s.State > flow.KeepsUp && isElsewhere {
 		return Status{}
+	}
+	if s.State == flow.KeepsUp && u.Lost() > 0 {
+		return Status{} // it only lacks a backlog because its records are gone
 	}
 	return Status{State: s.State, Text: s.State.String()}
 }

@@ -34,8 +34,8 @@ type History struct {
 	lines *chart.Data     // nil without KeepChart
 }
 
-// isCut reports whether the history ends before the present.
-func (p *History) isCut() bool { return p.To.Before(p.read) }
+// IsCut reports whether the history ends before the present.
+func (p *History) IsCut() bool { return p.To.Before(p.read) }
 
 // recentTime is the part of a history with which the chart of a group begins. More would crowd out the rounds.
 const recentTime = 30 * time.Minute
@@ -66,7 +66,7 @@ func (r *Report) History() *History {
 	v := *r.history
 	v.Groups = slices.Clone(v.Groups)
 	for i, c := range v.Groups {
-		if g := present[c.Group]; g.Partitions != nil && !v.isCut() {
+		if g := present[c.Group]; g.Partitions != nil && !v.IsCut() {
 			peak := lists.Total(g.Flows, func(f TopicState) int64 { return f.Peak.Lag })
 			v.Groups[i] = c.EndingWith(max(g.Lag, peak), r.cluster.Now, g.lacksCommits())
 		}

@@ -269,7 +269,7 @@ func (r *Report) fromStore(s *incident.Store, v *result) *result {
 		s.Link(r.history.ended)
 		s.Forget(r.history.From)
 		v.gaps = append(v.gaps, r.history.Gaps...)
-		if r.history.isCut() {
+		if r.history.IsCut() {
 			s.Keep(r.history.isAskedFor)
 		}
 	} else if r.unrecalled != nil {

@@ -148,6 +148,9 @@ func (r *Report) undecided(groups []Group, all []finding.Finding) (names, late [
 	if !r.cluster.Asked {
 		return nil, nil // the account of records has the consumers in traffic, also without commits
 	}
+	if r.history != nil && r.history.IsCut() {
+		return nil, nil // the present is not asked for
+	}
 	q, isKnown := r.inquire(), map[string]bool{}
 	for i := range all {
 		if f := &all[i]; f.IsAccepted() || f.Severity > finding.Notice && f.Triage.State != finding.Over {

@@ -88,6 +88,21 @@ func TestFirstUnreadRecordIsNoMarker(t *testing.T) {
 	}
 }
 
+func TestStatusHasDeletedRecords(t *testing.T) {
+	const rounds = `repeat 3 every 2s
+  tool call ListGroups@4
+  tool members app=orders/0
+  tool committed orders/0=7
+  tool offsets orders/0=17
+end`
+	r := newReport()
+	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r, `{"Backlog":{"Method":"fetch","Read":17,"Lost":10}}`))
+	g := r.Groups()[0]
+	if got, want := g.Status.String(), "keeps up (but up to 10 records were deleted unread)"; got != want || g.Partitions[0].Status.Text != "" {
+		t.Errorf("got %q and %q for the partition, want %q and nothing", got, g.Partitions[0].Status, want)
+	}
+}
+
 func TestEmptyGroupNamesTheEndOfItsLastMember(t *testing.T) {
 	const rounds = `wait 1m
 repeat 3 every 5s as i

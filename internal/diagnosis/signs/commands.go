@@ -23,6 +23,17 @@ var BrokerAddress = check.NewSign(func(q *check.Pass) string {
 	return ""
 })
 
+// DialedAddress returns the name under which clients know the broker at an address, or else the address. The certificate
+// of a broker is usually only valid for its name.
+func DialedAddress(q *check.Pass, addr string) string {
+	for _, e := range q.Endpoints() {
+		if !e.Shared && e.Addr.String() == addr {
+			return cmp.Or(e.Name, addr)
+		}
+	}
+	return addr
+}
+
 // SeeLag adds a command that shows the present members and lag of a group.
 func SeeLag(q *check.Pass, f *check.Draft, g *model.Group) {
 	if addr := BrokerAddress.Of(q); addr != "" && !q.Asked {

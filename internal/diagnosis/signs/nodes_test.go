@@ -139,3 +139,14 @@ func TestLeaderOfAnUnknownPartitionIsNotSeen(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandsHaveTheNameOfABroker(t *testing.T) {
+	q := state.Pass(t, "app metadata")
+	e := q.Endpoints()[0]
+	e.Name = "kafka-1:9092"
+	for addr, want := range map[string]string{e.Addr.String(): e.Name, "10.9.9.9:1": "10.9.9.9:1"} {
+		if got := DialedAddress(q, addr); got != want {
+			t.Errorf("%s: got %s, want %s", addr, got, want)
+		}
+	}
+}

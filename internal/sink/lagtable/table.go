@@ -24,7 +24,11 @@ const (
 )
 
 // groupsOf returns the groups of a report, the worst first. Those that read nothing are left out unless they are named.
+// A report about a time that has ended has none, because their present state would pass for that of the time.
 func groupsOf(r *report.Report, areNamed bool) []*inventory.Group {
+	if h := r.History(); h != nil && h.IsCut() {
+		return nil
+	}
 	return lists.Where(inventory.GroupsOf(r, r.Findings()), func(g *inventory.Group) bool {
 		return areNamed || len(g.Partitions) > 0 || g.Protocol == model.ConnectType
 	})

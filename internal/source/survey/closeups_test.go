@@ -52,6 +52,9 @@ func TestUntil(t *testing.T) {
 		if got := s.ended(r); got != want || len(r.Findings()) > 1 || finding.HasWarnings(r.Findings()) != (want != "") {
 			t.Errorf("until %d: got %q in %v, want %q", second, got, r.Findings(), want)
 		}
+		if pending := r.Verdict().Pending; pending != nil {
+			t.Errorf("until %d: the verdict is about the present: %q", second, pending)
+		}
 		if p := r.History(); !p.To.Equal(until) || !r.Chart().End.Equal(until) || p.Groups[0].Peak > 75 {
 			t.Errorf("until %d: the chart ends at %v, and the history is %+v", second, r.Chart().End, p)
 		}

@@ -95,3 +95,17 @@ func TestMembersOfAShareGroupShareTheirWork(t *testing.T) {
 		"1: a consumer group": func() { g.Protocol = model.ConsumerProtocol },
 	})
 }
+
+func TestLatePollsGoOnUntilACommit(t *testing.T) {
+	var q *check.Pass
+	var m *model.Member
+	variant.Check(t, func() {
+		q = state.Pass(t, "asked", "tool members app=orders/0", "tool committed orders/0=5", "wait 10s", "tool members state=Empty",
+			"wait 3m", "tool committed orders/0=5")
+		m = q.Group("billing").Former[0]
+	}, func() any { return staysInLoop(q, q.Group("billing"), m) }, "true", variant.Changes{
+		"false: a later commit":   func() { q.Cursors()[0].Commits.Add(state.Seen(60), 1) },
+		"false: it has long gone": func() { m.Left.At = q.Now.Add(-longestAbsence) },
+		"false: a replay":         func() { q.IsReplay = true },
+	})
+}

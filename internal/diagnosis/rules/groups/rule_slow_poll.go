@@ -1,6 +1,9 @@
 package groups
 
 import (
+	"slices"
+	"time"
+
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -60,5 +63,24 @@ func findSlowPoll(q *check.Pass) {
 		if len(all) >= slowPollsForError {
 			f.Is(caseLateAgain)
 		}
+		if m.Left.Overdue && staysInLoop(q, g, m) {
+			f.Last = q.Now
+		}
 	}
+}
+
+// longestAbsence is how long a consumer that has dropped out is expected to return, when it has finished its records.
+// Polls can miss its next memberships, so that is longer than the time between two readings of the history.
+const longestAbsence = 10 * time.Minute
+
+// staysInLoop reports whether a group still gains and loses members without a commit, after one has polled too late.
+// Only the history shows why they leave, and a watch reads that minutes apart.
+func staysInLoop(q *check.Pass, g *model.Group, late *model.Member) bool {
+	hasCommitted := func(u *model.Cursor) bool {
+		return u.Commits.Last.After(late.Left.At) || g.LastCommit(u.Partition.Place).After(late.Left.At)
+	}
+	if q.IsReplay || slices.ContainsFunc(signs.GroupCursors.Of(q)[g], hasCommitted) {
+		return false
+	}
+	return q.Now.Sub(g.Former.Last().Left.At) < longestAbsence
 }

@@ -92,7 +92,11 @@ func restarts(f *check.Draft, s *signs.Standing) []*model.Member {
 }
 
 func sayRestarts(f *check.Draft, runs []*model.Member) {
-	f.Show("Its consumers {have |}joined and left %s since %s, as in a crash loop", words.Times(len(runs)), words.Clock(runs[0].Joined.At))
+	likeness := ", as in a crash loop"
+	if slices.ContainsFunc(runs, signs.PollsSlowly) {
+		likeness = "" // their processes go on
+	}
+	f.Show("Its consumers {have |}joined and left %s since %s%s", words.Times(len(runs)), words.Clock(runs[0].Joined.At), likeness)
 }
 
 // inState returns the flows that are in one of some states.

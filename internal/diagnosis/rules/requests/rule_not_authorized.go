@@ -57,7 +57,7 @@ func findNotAuthorized(q *check.Pass) {
 			f.Say("That client is a broker. The first ACL for the cluster ends allow.everyone.if.no.acl.found for it")
 		}
 		if option != "" { // an administrator has to run it
-			f.Run("kafka-acls.sh", "--bootstrap-server="+x.Brokers[0], "--list", option, "--resource-pattern-type=match",
+			f.Run("kafka-acls.sh", "--bootstrap-server="+signs.DialedAddress(q, x.Brokers[0]), "--list", option, "--resource-pattern-type=match",
 				"--command-config=admin.properties")
 		}
 	}
