@@ -59,7 +59,7 @@ func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
 	f = &field{line: l, name: name, shown: l.object[name], member: l.encoded(name), sum: sum}
 	switch {
 	case !isNull(l.object[name+"Hidden"]), f.member == "" && bytes.Contains(f.shown, []byte(jsonform.Hidden)):
-		return nil, fmt.Errorf("the %s has hidden secrets; read it with kscope records --reveal", name)
+		return nil, errHidden(name)
 	case walk.Count(f.shown) > walk.MaxTree && f.member != "":
 		return nil, fmt.Errorf("%s has more than %s, too many to compare; remove it%s to write the bytes of %s",
 			name, prose.Count(walk.MaxTree, "value"), f.flagForBytes(), f.member)
@@ -77,6 +77,10 @@ func (l *line) field(name string, sum content.Checksum) (f *field, err error) {
 	err = f.parseNames()
 	f.hasNewBytes = f.areBytesEdited()
 	return f, err
+}
+
+func errHidden(name string) error {
+	return fmt.Errorf("the %s has hidden secrets; read it with kscope records --reveal", name)
 }
 
 // areBytesEdited reports whether the bytes are known to differ from the printed ones. It needs no schema, so that no flag can

@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -78,7 +79,7 @@ func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byt
 	case f.member == "" && isNull(f.shown):
 		return nil, nil
 	case f.member == "":
-		err = in.resolveJSON(f)
+		err = cmp.Or(in.checkBareHeader(f), in.resolveJSON(f))
 		return literal(f.shown), err
 	}
 	// Any bytes can be called binary. Older releases, and readers with other schemas, find other formats.
@@ -103,4 +104,21 @@ func (in *Input) headerPart(l, record *line, name string, decode decoder) ([]byt
 	}
 	in.noteUnshown(f, f.original)
 	return f.original, nil
+}
+
+// checkBareHeader reports the value of a header that can have lost its bytes, as in jq's from_entries. In a line of kscope
+// records, only text has neither bytes nor a format.
+func (in *Input) checkBareHeader(f *field) error {
+	binary := value.Header{Name: f.line.text("key"), Value: []byte{0}}
+	switch c := f.shown[0]; {
+	case !f.isPrintedHeader, f.name == "key", f.line.object["valueFormat"] != nil:
+	case c == '{' || c == '[':
+		in.noteOnce("a header has JSON without valueRaw and valueFormat, so it is written without its spaces, as a tool has left it")
+	case c != '"' && in.Decoder.Header(binary).Format == value.Integer:
+		return errors.New("value lacks its bytes, and would be written as text; keep valueRaw, " +
+			`as with map(select(.key != "x")) in jq, or put the number in quotes`)
+	case binary.IsAboutSchemaOf(true) || binary.IsAboutSchemaOf(false):
+		in.noteOnce("a header with the id of a schema has no valueRaw, so it is written as text")
+	}
+	return nil
 }

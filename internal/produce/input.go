@@ -16,6 +16,7 @@ import (
 	"github.com/kscope/kscope/internal/row/content"
 	"github.com/kscope/kscope/internal/value"
 	"github.com/kscope/kscope/internal/value/walk"
+	"github.com/kscope/kscope/jsonform"
 )
 
 // Record is a record of the input. Its partition is negative if any will do.
@@ -90,6 +91,7 @@ type Input struct {
 	tails        tails
 	ahead        lookahead
 	hasHashed    bool
+	cutsKeys     bool           // all the newest keys of the topic are text with the separator
 	fields       []*field       // of the present line, for checkNumbers
 	exactPlaces  map[place]bool // at which the input has had a long integer that is not rounded
 	noted        map[string]bool
@@ -104,6 +106,8 @@ func NewInput(r io.Reader, o InputOptions) *Input {
 	o.Target.prepare()
 	in.index = keyIndex{homes: map[string][]home{}, versions: map[version]*value.Editor{}, unknownIDs: map[value.ID]bool{}, room: indexBytes}
 	in.keys, in.values = newPart(true, o.Target), newPart(false, o.Target)
+	lacksSeparator := func(r content.Record) bool { return !bytes.Contains(r.Key, []byte(o.Separator)) }
+	in.cutsKeys = !o.Verbatim && in.keys.arePlainText && len(in.keys.newest) > 0 && !slices.ContainsFunc(in.keys.newest, lacksSeparator)
 	return in
 }
 
@@ -134,6 +138,9 @@ func (in *Input) parse(r *Record, e entry) (err error) {
 	}
 	if err := in.checkNumbers(in.fields); err != nil {
 		return err
+	}
+	if string(r.Key) == "null" && !r.isCopy[0] || string(r.Value) == "null" && !r.isCopy[1] {
+		in.noteOnce("the key or the value is the text null, as jq also prints it for a missing field or a tombstone")
 	}
 	if err := in.place(r); err != nil {
 		return err
@@ -201,6 +208,9 @@ func (in *Input) parseLine(r *Record, text []byte) (err error) {
 		if key, text, ok = bytes.Cut(text, []byte(in.Separator)); !ok {
 			return fmt.Errorf("expected %q between the key and the value", in.Separator)
 		}
+		if in.cutsKeys && bytes.Contains(text, []byte(in.Separator)) {
+			return fmt.Errorf("the keys of the topic have %q too, so the line has several meanings; choose another --key-separator", in.Separator)
+		}
 		if r.Key, err = in.fromText(&in.keys, r, key); err != nil {
 			return err
 		}
@@ -217,6 +227,9 @@ func (in *Input) fromText(p *part, r *Record, text []byte) ([]byte, error) {
 	if in.Format == Unstated && isBrokenJSON(text) {
 		return nil, fmt.Errorf("the %s begins like JSON, but is incomplete or invalid; jq -c joins JSON on several lines, "+
 			"and --input lines writes the text", p.name)
+	}
+	if bytes.Contains(text, []byte(jsonform.Hidden)) {
+		return nil, errHidden(p.name)
 	}
 	if mayHaveLong(text) {
 		in.addText(p, text)

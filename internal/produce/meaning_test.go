@@ -69,6 +69,9 @@ func TestOtherSchemaKeepsUnits(t *testing.T) {
 	timestamp := func(unit string) string {
 		return avroField(fmt.Sprintf(`{"type":"long","logicalType":"timestamp-%s"}`, unit))
 	}
+	decimal := func(scale string) string {
+		return avroField(`{"type":"bytes","connect.parameters":{"scale":"` + scale + `"}}`)
+	}
 	connect := func(name string) string {
 		return avroField(`{"type":"long","connect.name":"io.debezium.time.` + name + `"}`)
 	}
@@ -85,6 +88,8 @@ func TestOtherSchemaKeepsUnits(t *testing.T) {
 		{connect("MicroTimestamp"), second, timestamp("millis"), true, "f had the type io.debezium.time.MicroTimestamp, and would"},
 		{connect("MicroTimestamp"), second, connect("Timestamp"), true, "would have the type io.debezium.time.Timestamp"},
 		{avroField(`"long"`), far, timestamp("millis"), true, "f had the type long, and would have the type timestamp-millis"},
+		{decimal("2"), "\x02\x07", decimal("4"), true, "f had the type bytes with the scale 2, and would have the type bytes with the scale 4"},
+		{decimal("2"), "\x02\x07", decimal("2") + " ", true, "\x02\x02\x07|"},
 		{connect("Timestamp"), second, timestamp("millis"), true, "\x02" + second + "|"},
 		{connect("MicroTimestamp"), second, connect("MicroTimestamp"), false, "\x02" + second + "|"},
 		{connect("Timestamp"), second, connect("Timestamp") + " ", true, "\x02" + second + "|"},

@@ -163,6 +163,16 @@ func TestNewerRecordInAnotherPartition(t *testing.T) {
 	}
 }
 
+func TestOldTombstoneWithoutTheBytesOfItsKey(t *testing.T) {
+	key := []byte(`{"b": 1}`)
+	target, lines := history(t, 1, []content.Record{{Key: key, Value: []byte("old")}, {Key: key, Value: []byte("new")}})
+	delete(lines[0], "keyRaw")
+	lines[0]["tombstone"] = true
+	if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "would delete it") {
+		t.Error(got)
+	}
+}
+
 func TestLookaheadStopsAtAHigherOffset(t *testing.T) {
 	a, v := []byte("a"), []byte("v")
 	target, lines := history(t, 1, []content.Record{{Key: a, Value: v}, {Key: a, Value: v}, {Key: []byte("b"), Value: v}})

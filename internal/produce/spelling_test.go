@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/value"
 )
 
 func TestKeysAndValuesAreSpelledAsInTheTopic(t *testing.T) {
@@ -52,5 +53,42 @@ func TestNumbersAsNamesGetANote(t *testing.T) {
 	line := strings.Replace(printed(texts{}, `{"20":1,"10":2}`), `"20":1,"10":2`, `"10":2,"20":1`, 1)
 	if got := readAll(line, InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1}}, valueOf); !strings.Contains(got, "JavaScript sorts") {
 		t.Error(got)
+	}
+}
+
+func TestHeadersThatHaveLostTheirBytes(t *testing.T) {
+	_, d := decoderOf(nil)
+	m := membersOfRecord(t, d, content.Record{Topic: "s", Value: []byte("v")})
+	for header, want := range map[string]string{
+		`{"key":"retry_topic-attempts","value":2}`:       "value lacks its bytes, and would be written as text",
+		`{"key":"__value_schema_id","value":"7"}`:        "so it is written as text",
+		`{"key":"h","value":{"a":1}}`:                    "written without its spaces",
+		`{"key":"h","value":2}`:                          "h=2|",
+		`{"key":"h","value":"2"}`:                        "h=2|",
+		string(d.AppendHeader(nil, headerOf(`{"a":1}`))): `h={"a":1}|`,
+	} {
+		m["headers"] = json.RawMessage("[" + header + "]")
+		got := readAll(textOf(t, m), InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1}}, func(r *Record) string {
+			return fmt.Sprintf("%s=%s", r.Headers[0].Name, r.Headers[0].Value)
+		})
+		if got != want && (strings.HasSuffix(want, "|") || !strings.Contains(got, want)) {
+			t.Errorf("%s: got %q, want %q", header, got, want)
+		}
+	}
+}
+
+func headerOf(text string) value.Header { return value.Header{Name: "h", Value: []byte(text)} }
+
+func TestLinesOfTextThatAToolHasDamaged(t *testing.T) {
+	for _, c := range []struct{ key, line, want string }{
+		{"a", `a:password={"_hidden":true}`, "the value has hidden secrets"},
+		{"a", "a:null", "is the text null"},
+		{"user:1", "user:1:off", `the keys of the topic have ":" too`},
+		{"a", "a:12:30", "12:30|"},
+	} {
+		o := InputOptions{Separator: ":", Target: compacted(1, content.Record{Key: []byte(c.key), Value: []byte("v")})}
+		if got := readAll(c.line, o, valueOf); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %q, want %q", c.line, got, c.want)
+		}
 	}
 }

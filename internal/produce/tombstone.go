@@ -131,6 +131,7 @@ func (in *Input) aim(r *Record) error {
 	r.Key, r.Partition = []byte(h.key), h.partition
 	r.setSchemaHeaders(true, h.headers)
 	r.hasStoredKey = true
+	r.origin.hasNewKey = r.origin.hasNewKey && !w.sum.IsOfBytes(r.Key) // its line can only have lost keyRaw
 	return in.checkFound(r)
 }
 

@@ -91,7 +91,8 @@ func isReadAlike(former string, l walk.Leaf) bool {
 	case text == "null", text == `""`:
 		return true
 	case text[0] == '"':
-		return isBase64(former) == isBase64(l.Type)
+		hasScale := func(typ string) bool { return strings.HasPrefix(typ, "bytes ") }
+		return isBase64(former) == isBase64(l.Type) && (former == l.Type || !hasScale(former) || !hasScale(l.Type))
 	}
 	was, is := unitOf(former), unitOf(l.Type)
 	if most, isLimited := timeDigits()[is]; was == "" && isLimited {
@@ -100,7 +101,7 @@ func isReadAlike(former string, l walk.Leaf) bool {
 	return was == is || was == "" || is == ""
 }
 
-func isBase64(typ string) bool { return typ == "bytes" || typ == "fixed" }
+func isBase64(typ string) bool { return strings.HasPrefix(typ, "bytes") || typ == "fixed" }
 
 // timeDigits are those of a time in the next thousands of years. A plain number with more has a finer unit.
 var timeDigits = lazy.Value(func() map[string]int { return map[string]int{"timestamp-millis": 15, "timestamp-micros": 18} })

@@ -66,7 +66,7 @@ func simplify(tree any, depth int) error {
 			return fmt.Errorf(`invalid schema: "size" must be an integer, not %v`, size)
 		}
 		fallback, hasDefault := v["default"]
-		unit, hasUnit := v[unitProperty].(string)
+		unit := unitOf(v)
 		for key, value := range v {
 			switch key {
 			case "type", "fields", "items", "values", "name", "namespace":
@@ -79,7 +79,7 @@ func simplify(tree any, depth int) error {
 		if text, err := json.Marshal(fallback); hasDefault && err == nil {
 			v[defaultProperty] = string(text)
 		}
-		if hasUnit && len(unit) <= walk.MaxName && (v["type"] == "int" || v["type"] == "long") {
+		if unit != "" && len(unit) <= walk.MaxName {
 			v[unitProperty] = unit
 		}
 	case string:
@@ -93,6 +93,19 @@ func simplify(tree any, depth int) error {
 		}
 	}
 	return nil
+}
+
+// unitOf returns what Kafka Connect's properties say about a number, which for a decimal is in bytes, or "".
+func unitOf(object map[string]any) string {
+	name, _ := object[unitProperty].(string)
+	parameters, _ := object["connect.parameters"].(map[string]any)
+	switch scale, hasScale := parameters["scale"]; {
+	case object["type"] == "int" || object["type"] == "long":
+		return name
+	case object["type"] == "bytes" && hasScale:
+		return fmt.Sprint("bytes with the scale ", scale)
+	}
+	return ""
 }
 
 func isInteger(v any) bool {
