@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"unique"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/content"
@@ -25,12 +26,19 @@ type home struct {
 	key       string
 	headers   []value.Header // about its schema
 	timestamp int64          // of its newest record in the topic
-	copied    int64          // the offset from which the input has copied it last
 	partition int32
 	source    int32 // the partition from which the input has copied it, or -1
 	isDeleted bool  // by its newest record
 	isOfInput bool  // that record is, so the topic may not have it yet
 	isStored  bool  // the topic has it
+	copied    copied
+}
+
+// copied is the place of the last record of the input with some key. It is zero if there is none.
+type copied struct {
+	topic     unique.Handle[string]
+	partition int32
+	offset    int64
 }
 
 // keyIndex has the keys of a topic and of the input so far, by their names; see nameOf.
@@ -100,17 +108,33 @@ func (x *keyIndex) add(name string, r *content.Record, isOfInput bool) *home {
 func (in *Input) addKey(r *Record) error {
 	t, o := in.Target, r.origin
 	h := in.index.add(nameOf(in.Decoder.Key(&r.Record)), &r.Record, true)
-	if h == nil || !t.isCompacted || t.Partition >= 0 || t.Partitioner != Automatic || o.partition < 0 || o.hasNewPartition {
+	if h == nil || !t.isCompacted {
+		return nil
+	}
+	if err := in.checkOrder(r, h); err != nil {
+		return err
+	}
+	if t.Partition >= 0 || t.Partitioner != Automatic || o.partition < 0 || o.hasNewPartition {
 		return nil
 	}
 	if h.source >= 0 && h.source != o.partition {
 		return fmt.Errorf("the input has this key from partitions %d and %d, so an old record could replace the present one; "+
 			"--partitioner original keeps them apart, and --partitioner key merges them", h.source, o.partition)
 	}
-	if h.source >= 0 && o.offset >= 0 && o.offset < h.copied && o.topic != t.Topic && !in.Overwrites {
-		return fmt.Errorf("an earlier line has this key from offset %d, so an old record would replace a newer one; %s", h.copied, overwriteHint)
+	h.source = o.partition
+	return nil
+}
+
+// checkOrder returns an error if the input has had a newer record for the same key from the same partition.
+func (in *Input) checkOrder(r *Record, h *home) error {
+	o, before := r.origin, h.copied
+	if o.offset < 0 || in.Overwrites || o.isProven && r.Value == nil { // checkOutdated has compared that with the topic
+		return nil
 	}
-	h.source, h.copied = o.partition, o.offset
+	h.copied = copied{unique.Make(o.topic), o.partition, o.offset}
+	if before.topic == h.copied.topic && before.partition == o.partition && o.offset < before.offset {
+		return fmt.Errorf("an earlier line has this key from offset %d, so an old record would replace a newer one; %s", before.offset, overwriteHint)
+	}
 	return nil
 }
 

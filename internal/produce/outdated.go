@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"math"
+	"slices"
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/row/content"
@@ -77,13 +78,13 @@ const overwriteHint = "--overwrite writes it anyway"
 func (in *Input) returnsToItsKey(r *Record, l *line) bool {
 	t, o := in.Target, r.origin
 	switch {
-	case !t.mayCompact, in.Overwrites, r.Key == nil, o.hasNewKey, o.hasNewPartition:
+	case !t.mayCompact, in.Overwrites, r.Key == nil, o.hasNewKey:
 	case isNull(l.object["topic"]) || o.isOwn && o.offset < 0:
-		isPrinted := l.object["checksum"] != nil || o.offset >= 0
+		isPrinted := l.object["checksum"] != nil || o.offset >= 0 || o.partition >= 0
 		if deletesNothing := r.Value == nil && !r.hasStoredKey; isPrinted && t.isCompacted && !deletesNothing {
 			in.noteOnce("without topic and offset, it is not checked whether the record undoes a newer one of its key")
 		}
-	case !o.isOwn, o.partition >= 0 && o.partition != r.Partition:
+	case !o.isOwn:
 	case t.IsLong && !t.isCompacted && r.Value != nil:
 		in.noteOnce("the configs of the topic are unknown; if it is compacted, an old record replaces the newer value of its key")
 	default:
@@ -99,7 +100,13 @@ func (in *Input) checkOutdated(r *Record, l *line) error {
 		return nil
 	}
 	t, o := in.Target, r.origin
-	rest := in.tailFrom(r.Partition, o.offset)
+	if o.hasNewPartition || o.partition >= 0 && o.partition != r.Partition {
+		if err := in.checkMove(r); err != nil || o.hasNewPartition { // the line no longer has its first partition
+			return err
+		}
+	}
+	from := r.source()
+	rest := in.tailFrom(from, o.offset)
 	s, isThere := rest.newest[maphash.Bytes(in.tails.seed, r.Key)]
 	switch {
 	case rest.err != nil && o.isProven:
@@ -124,7 +131,35 @@ func (in *Input) checkOutdated(r *Record, l *line) error {
 	if !t.isCompacted {
 		effect += " if the topic is compacted"
 	}
-	return fmt.Errorf("the key %s at %s/%d@%d, and this line would %s; %s", state, t.Topic, r.Partition, s.offset, effect, overwriteHint)
+	return fmt.Errorf("the key %s at %s/%d@%d, and this line would %s; %s", state, t.Topic, from, s.offset, effect, overwriteHint)
+}
+
+// source returns the partition that a record is from, which for a line without one is likely that of its key.
+func (r *Record) source() int32 {
+	if r.origin.partition >= 0 {
+		return r.origin.partition
+	}
+	return r.Partition
+}
+
+// checkMove returns an error if a record moves to another partition of its topic, which has a later one for its key.
+func (in *Input) checkMove(r *Record) error {
+	const unchecked = "records that move to another partition can replace newer values of their keys there"
+	if r.origin.timestamp < 0 || in.index.reads > mostReads {
+		in.noteOnce(unchecked)
+		return nil
+	}
+	all, err := in.homesOfKey(r)
+	if err != nil {
+		in.noteOnce(unchecked+", because the topic cannot be read: %v", err)
+	}
+	isLater := func(h home) bool {
+		return h.partition == r.Partition && h.timestamp > r.origin.timestamp && !(h.isDeleted && r.Value == nil)
+	}
+	if slices.ContainsFunc(all, isLater) {
+		return fmt.Errorf("the key has a newer record in partition %d, and this line would undo it; %s", r.Partition, overwriteHint)
+	}
+	return nil
 }
 
 // checkVanished returns an error if neither a record nor a newer one of its key is left. Compaction also removes tombstones.
@@ -133,7 +168,7 @@ func (in *Input) checkVanished(r *Record, rest *tail) error {
 	if hasArrivedSince := rest.last >= 0 && o.offset > rest.last; hasArrivedSince || r.Value == nil {
 		return nil
 	}
-	if _, _, err := t.Find(r.Partition, o.offset); err == nil || errors.Is(err, ErrNotYet) {
+	if _, _, err := t.Find(r.source(), o.offset); err == nil || errors.Is(err, ErrNotYet) {
 		return nil // the line has another key than its record, or is from elsewhere
 	}
 	if !t.isCompacted {

@@ -126,6 +126,9 @@ func TestOutdatedRecords(t *testing.T) {
 		"cleaned":       {lines[1:2], clean, "line 1: the topic no longer has this record or a newer one"},
 		"new timestamp": {[]members{{"topic": "t", "partition": 0, "offset": 0, "timestamp": 2, "key": "a", "value": "old"}}, nil, "the key has a newer value"},
 		"reversed":      {[]members{lines[2], lines[0]}, func(o *InputOptions) { o.Target.Topic = "u" }, "line 2: an earlier line has this key from offset 2"},
+		"reversed restore": {[]members{lines[2], lines[0]}, func(o *InputOptions) {
+			o.Target.Partitioner, o.Target.Find = Original, func(int32, int64) ([]byte, int64, error) { return nil, 0, ErrNotYet }
+		}, "line 2: an earlier line has this key from offset 2"},
 		"overwrite":     {lines[:2], func(o *InputOptions) { o.Overwrites = true }, "old|x|"},
 		"partitioner":   {lines[:1], func(o *InputOptions) { o.Target.Partitioner = Original }, "line 1: the key has a newer value"},
 		"not compacted": {lines[:1], func(o *InputOptions) { o.Target.Settings["cleanup.policy"] = "delete" }, "old|"},
@@ -154,11 +157,14 @@ func TestOutdatedRecords(t *testing.T) {
 
 func TestNewerRecordInAnotherPartition(t *testing.T) {
 	a := []byte("a") // Java puts it into partition 4 of 6
-	for _, isLong := range []bool{false, true} {
+	for name, change := range map[string]func(*Target){
+		"short": func(*Target) {}, "long": func(t *Target) { t.IsLong = true },
+		"by key": func(t *Target) { t.Partitioner = ByKey }, "chosen": func(t *Target) { t.Partition = 4 },
+	} {
 		target, lines := history(t, 6, []content.Record{{Key: a, Value: []byte("v"), Timestamp: 1}, {Partition: 4, Key: a, Timestamp: 2}})
-		target.IsLong = isLong
+		change(target)
 		if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "newer record in partition 4") {
-			t.Errorf("long: %v: got %q", isLong, got)
+			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }
