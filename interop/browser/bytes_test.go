@@ -67,9 +67,9 @@ func TestPointingAtContainers(t *testing.T) {
 
 func TestPointingAtDecompressedBytes(t *testing.T) {
 	p := page(t, compressed)
-	p.Hover("#gzip .k-grid [data-space='1'][data-off='5']")
+	p.Hover("#gzip .k-grid [data-space='1'][data-off='4']")
 	p.Wait("document.querySelector('.k-tree .lit')")
-	wantMarked(t, p, "lit", "06 6b 65 79", "key")
+	wantMarked(t, p, "lit", "0e 6f 72 64 65 72 2d 30", "key")
 	if _, lines := marked(p, "wash"); !slices.Equal(lines, []string{"RecordBatch[0]", "compressedRecords", "Record[0]"}) {
 		t.Errorf("marked parents: %v", lines)
 	}

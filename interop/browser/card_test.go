@@ -20,8 +20,8 @@ func TestCard(t *testing.T) {
 		{"Fetch/17/full.html#f=ErrorCode&in=response", []string{"CORRUPT_MESSAGE"}},
 		{quorum + "#b=0x3-0x4", []string{"2 bytes", "38 00", "as int16", "14336", "Frame.size, RequestHeader.request_api_key"}},
 		{compressed + "#f=[0].baseTimestamp&in=gzip", []string{"(2023-11-14T22:13:20.000Z)", "local time", "0x0000018bcfe56800"}},
-		{compressed + "#f=[0].compressedRecords[0].length&in=gzip", []string{"10011100 00000010", "in decompressed data 1"}},
-		{compressed + "#f=[0].compressedRecords[0].key&in=gzip", []string{`key bytes = "key" (varint len=3)`, "06 6b 65 79"}},
+		{compressed + "#f=[0].compressedRecords[0].length&in=gzip", []string{"01110000", "56 bytes follow", "in decompressed data 1"}},
+		{compressed + "#f=[0].compressedRecords[0].key&in=gzip", []string{`key bytes = "order-0" (varint len=7)`, "0e 6f 72 64 65 72 2d 30"}},
 	} {
 		t.Run(c.path, func(t *testing.T) {
 			t.Parallel()

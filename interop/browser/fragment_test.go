@@ -28,7 +28,7 @@ func TestDeepLinks(t *testing.T) {
 		{quorum, "b=0x1c-0x1d", "00 00", []string{"VoterDirectoryId"}, "2 bytes"},
 		{quorum, "b=0x03-0x05", "38 00 35", []string{"size", "request_api_key"}, "Frame.size, RequestHeader.request_api_key"},
 		{quorum, "b=5&in=response", "00", []string{"correlation_id"}, "1 byte"},
-		{compressed, "b=0x0&space=1&in=lz4", "9c", []string{"length"}, "in decompressed data 1"},
+		{compressed, "b=0x0&space=1&in=lz4", "70", []string{"length"}, "in decompressed data 1"},
 		{quorum, "request:VoterId", "00 00 00 00", []string{"VoterId"}, "VoterId int32 = 0"},
 	} {
 		t.Run(c.fragment, func(t *testing.T) {
