@@ -100,11 +100,7 @@ func (c *Cluster) connect(ctx context.Context) (err error) {
 			addrs = append(addrs, b.addr)
 		}
 	}
-	for _, addr := range addrs {
-		if c.seed, err = readonly.Dial(ctx, c.Codec, addr, c.Config); err == nil {
-			return nil
-		}
-	}
+	c.seed, err = readonly.DialAny(ctx, c.Codec, addrs, c.Config)
 	return err
 }
 
