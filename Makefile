@@ -72,8 +72,10 @@ test: tools
 test-all:
 	@KSCOPE_ALL=1 $(MAKE) --no-print-directory test
 
-# These tests repeat a property on very many or very large inputs, and take a quarter of the time of all.
-EXHAUSTIVE := ^Test(FunctionGrowth|EachSeed|Rates|MemoryOfLongWatch|RequestsOfLaterRounds|EveryCut|RequestsCut|OddTraffic|StateIsLimitedInBytes|HostileInputIsCheap)$$
+# These tests repeat a property on very many or very large inputs, and take a third of the time of all.
+MANY := EachSeed|Rates|EveryCut|RequestsCut|OddTraffic|LawLosslessWhatever.*|LawPrefix|EveryChange|EveryFile|SameText|MistakesInEachFraming|RandomRequests
+LARGE := FunctionGrowth|MemoryOfLongWatch|RequestsOfLaterRounds|StateIsLimitedInBytes|HostileInputIsCheap|LargeTextFile
+EXHAUSTIVE := ^Test($(MANY)|$(LARGE))$$
 .PHONY: unit
 unit:
 	go test -json -p $(PARALLEL) -timeout 30m $(if $(filter 1,$(KSCOPE_ALL)),,-skip '$(EXHAUSTIVE)') ./... | $(REPORT)

@@ -190,9 +190,9 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// TestHostile calls every method with random requests and random bytes, and checks
+// TestRandomRequests calls every method with random requests and random bytes, and checks
 // that there is always a result.
-func TestHostile(t *testing.T) {
+func TestRandomRequests(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
