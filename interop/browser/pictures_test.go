@@ -36,7 +36,6 @@ func TestPictures(t *testing.T) {
 		store(t, "begin-quorum-epoch.png", p.Screenshot(960))
 	})
 	t.Run("terminal", pictureOfPoisonPill)
-	t.Run("report", pictureOfReport)
 	t.Run("demo", picturesOfDemo)
 }
 
@@ -58,13 +57,6 @@ func pictureOfPoisonPill(t *testing.T) {
 		position: "fixed", inset: 0, margin: 0, padding: "%dpx", border: 0, borderRadius: 0, maxWidth: "none",
 		background: "#1c1f26", color: "#e6e6e6", font: "16px/%dpx monospace"}), 0)`, "<pre>"+text+"</pre>", margin, lineHeight), nil)
 	store(t, "poison-pill.png", p.Screenshot(height))
-}
-
-func pictureOfReport(t *testing.T) {
-	p := openReport(t, open(t))
-	p.Size(1360, 1000)
-	p.Scheme("light")
-	store(t, "report.png", p.Screenshot(1000))
 }
 
 func picturesOfDemo(t *testing.T) {
