@@ -28,7 +28,7 @@ var TLSFailed = &check.Rule{
 		"A client that gives up after %v is a notice below %v times.", leastSetup, signs.LeastClosed),
 	Cases: []*check.Case{
 		casePlaintext, caseHandshakeTimeout, caseListenerGone, caseNoTLS, caseExpired, caseParameters,
-		caseClientRefused, caseForeignIssuer, caseOddCertificate, caseWrongName, caseFewTimeouts,
+		caseClientRefused, caseForeignIssuer, caseOddCertificate, caseWrongName, caseFewTimeouts, caseCanceled,
 	},
 	Find: findRefusedVisits,
 	Count: &check.Counter{
@@ -81,6 +81,10 @@ var (
 		Severity: check.Notice,
 		When:     check.Doc("The client gives up fewer than %v times.", signs.LeastClosed),
 	}
+	caseCanceled = &check.Case{
+		Severity: check.Notice,
+		When:     check.Doc("The client ends fewer than %v handshakes without a reason, and its host completes others.", signs.LeastClosed),
+	}
 )
 
 // findRefusedVisits adds the handshakes of kscope itself. That with the first broker has worked.
@@ -121,7 +125,7 @@ func watchTLSFailed(_ *check.Pass, t *check.Tally) check.Watcher {
 		if c.TLS != nil && c.TLS.Version != 0 {
 			t.Clear(listener, 1)
 		}
-		if isAccepted(c) {
+		if isAccepted(c) || c.TLS != nil && c.Requests > 0 {
 			for _, trust := range trustIn(c) {
 				t.Clear(trust, 1)
 			}
@@ -148,7 +152,9 @@ func watchTLSFailed(_ *check.Pass, t *check.Tally) check.Watcher {
 		}
 		v := t.Hit(p, what, model.Seen{At: c.First}, 1)
 		v.At(c.Broker.String(), finding.Subject{Host: host})
-		if p.Case == nil && c.TLS.Certificates[tls.Server] != nil {
+		if p.Case == nil && isCanceled(c.TLS) {
+			v.Explain = explainCanceled(t, v, c)
+		} else if p.Case == nil && c.TLS.Certificates[tls.Server] != nil {
 			v.Explain = explainRefusal(t, c)
 		} else if p.Case == caseParameters {
 			v.Explain = explainVersions(c.TLS)
@@ -219,6 +225,34 @@ func explainRefusal(t *check.Tally, c *capture.Conn) func(*check.Draft) {
 		if isTrusted || name != "" { // some clients do not send the name that they want
 			f.Is(caseWrongName)
 		}
+	}
+}
+
+// isCanceled reports whether the client has ended a handshake without naming a fault.
+func isCanceled(f *tls.Facts) bool {
+	const userCanceled = 90
+	a, hasAlert := errors.AsType[tls.Alert](f.Failure())
+	return !hasAlert || a.Code == userCanceled
+}
+
+// explainCanceled returns a function that weighs such handshakes. Some libraries refuse a certificate like that, but
+// so does any client that is closed while it connects. One that refuses tries again.
+func explainCanceled(t *check.Tally, v *check.Hits, c *capture.Conn) func(*check.Draft) {
+	host, explain := trustIn(c)[2], func(*check.Draft) {}
+	if c.TLS.Certificates[tls.Server] != nil {
+		explain = explainRefusal(t, c)
+	}
+	hasOneReason := len(v.What.Sorted()) == 1
+	return func(f *check.Draft) {
+		if !hasOneReason || f.Count >= signs.LeastClosed || t.Cleared(host) == 0 {
+			explain(f)
+			return
+		}
+		f.Is(caseCanceled)
+		f.Retitle("the client at %s closed a connection during the TLS handshake", host.Name)
+		f.Evidence, f.Writes = nil, nil // they are about a refused certificate
+		f.Say("Other handshakes of that host worked, so the client may only have been closed at that moment")
+		f.Remedy = "If the client logs a failed handshake, check the certificate of that broker. Otherwise nothing is needed."
 	}
 }
 
