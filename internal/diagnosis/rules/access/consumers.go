@@ -75,7 +75,7 @@ func (s *standstill) add(q *check.Pass, all []*model.Cursor) {
 		state = signs.StandingOf(q, all[i])
 	}
 	waits := slices.ContainsFunc(all, hasWork)
-	hasPaused := state != nil && state.IsStanding() && !state.IsGone()
+	hasPaused := state != nil && state.IsStanding() && !state.IsGone() && !goesOnElsewhere(q, state)
 	stands := i < 0 || hasPaused
 	isLeftOut := s.Status.State == "Stable" && !slices.ContainsFunc(all, isOwned)
 	if !isLeftOut && !(waits && stands) {
@@ -84,6 +84,27 @@ func (s *standstill) add(q *check.Pass, all []*model.Cursor) {
 	s.topics, s.cursors = append(s.topics, all[0].Partition.Topic), append(s.cursors, all...)
 	s.hasOffsets = s.hasOffsets || i >= 0
 	s.isStopped = s.isStopped || state != nil && state.State == flow.Stopped
+}
+
+// goesOnElsewhere reports whether the hosts of the partitions that stand still commit other ones of the topic. That
+// needs the permissions on both the group and the topic, and ACLs do not tell partitions apart.
+func goesOnElsewhere(q *check.Pass, s *signs.Standing) bool {
+	var working []string
+	for _, u := range s.Cursors {
+		if !s.Concerns(u) && q.Now.Sub(u.Commits.Last) < s.Pause/2 {
+			working = append(working, hostOf(u))
+		}
+	}
+	isApart := func(u *model.Cursor) bool { return !slices.Contains(working, hostOf(u)) }
+	return working != nil && !slices.ContainsFunc(s.Concerned(), isApart)
+}
+
+// hostOf returns the host of the member that has a partition, or "" if that is unknown.
+func hostOf(u *model.Cursor) string {
+	if u.Owner == nil || u.Owner.Client == nil {
+		return ""
+	}
+	return u.Owner.Client.Host
 }
 
 func hasWork(u *model.Cursor) bool {
