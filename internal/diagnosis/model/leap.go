@@ -15,6 +15,8 @@ type Leap struct {
 	IsSet    bool // by a tool, while the group had no members; only a history shows that
 	Kind     LeapKind
 	Since    time.Time // when the state began that has led to it; zero for Recommitted
+	// IsPolled reports that From and To are from two rounds, so that the commits between them are unknown.
+	IsPolled bool
 	// InHandover reports that a rebalance has just ended, so that two owners can have committed.
 	InHandover bool
 	// IsLate reports that To was a recent offset, and that the next commit has undone it. Only a history shows that.
@@ -105,7 +107,7 @@ func (c *Cluster) polledLeap(u *Cursor, offset int64, s Seen) {
 	wasBeyond := u.Excess() > 0 && offset < before
 	// A consumer that keeps running can have fetched the records before their deletion.
 	wasDeleted := u.Lost() > 0 && offset >= u.Partition.Start.V && !u.Group.Status.Empty.To.Before(u.Moved)
-	c.leap(u, Leap{Seen: s, From: before, To: offset}, wasBeyond || wasDeleted)
+	c.leap(u, Leap{Seen: s, From: before, To: offset, IsPolled: true}, wasBeyond || wasDeleted)
 }
 
 // retainLeaps removes those from before a time.

@@ -24,6 +24,8 @@ type leaps struct {
 	stood   time.Duration // the shortest time before one of them; see model.Leap
 	areSet  bool
 	areLate bool
+	// isPolled reports that one of them is only the difference between two rounds.
+	isPolled bool
 }
 
 // leapsOf returns the leaps of a kind for which a condition holds.
@@ -57,6 +59,7 @@ func (l *leaps) add(p model.Place, x model.Leap) {
 	l.offsets = append(l.offsets, finding.Range{Partition: p.Index, First: first, Last: end - 1})
 	l.texts = append(l.texts, fmt.Sprintf("from %d to %d in %s", x.From, x.To, p))
 	l.size, l.areSet = l.size+end-first, l.areSet && x.IsSet
+	l.isPolled = l.isPolled || x.IsPolled
 	l.areLate, l.stood = l.areLate && x.IsLate, min(l.stood, x.Stood)
 }
 
@@ -64,7 +67,9 @@ func (l *leaps) add(p model.Place, x model.Leap) {
 func (l *leaps) report(q *check.Pass, format string, args ...any) *check.Draft {
 	f := signs.Reads(q, &l.Evidence, l.cursors, format, args...)
 	f.Offsets = l.offsets
-	if l.first.Kind == model.Recommitted {
+	if l.first.Kind == model.Recommitted && l.isPolled {
+		f.Say("Between two polls, the offset moved %s", words.Some(l.texts))
+	} else if l.first.Kind == model.Recommitted {
 		f.Say("The offset moved %s", words.Some(l.texts))
 	}
 	if l.areSet {

@@ -77,6 +77,9 @@ func reportedBack(q *check.Pass) {
 	}
 	for _, l := range leapsOf(q, model.Recommitted, isBack) {
 		how := "by " + words.Number(l.size)
+		if l.isPolled { // the group can have gone on before the next poll
+			how = "by at least " + words.Number(l.size)
+		}
 		if l.most > 1 { // the same offsets can be in each leap
 			how = words.Count(l.most, "time")
 		}
@@ -92,6 +95,9 @@ func reportedBack(q *check.Pass) {
 			f.Say("The next commit undid that before any rebalance, so it was probably a late commit, which repeated nothing")
 		default:
 			f.Say("A reset or a seek repeats the records between them. A late commit does so after the next rebalance")
+			if l.isPolled && l.most < backCommits { // polls miss the moment without members in which a tool resets offsets
+				f.Remedy = "Find out whether someone has reset the offsets, or a consumer has gone back or committed late."
+			}
 		}
 		if l.size >= signs.ManyReread && !l.areLate {
 			f.Is(caseFarBack)
