@@ -66,6 +66,7 @@ type Cluster struct {
 	flows        map[flowKey]*Consumption
 	wholeLogs    map[Place]*traffic.Backlog
 	uncommitted  map[cursorKey]*Cursor // with their tracks
+	withdrawn    map[cursorKey]int64   // the last offsets of those that have had one
 	sight        sight
 	tailed       time.Time // the last round with samples of topics
 	twins        twins

@@ -260,6 +260,9 @@ func (c *Cluster) polled(u *Cursor, offset int64, s Seen) {
 	if c.Asked && changed {
 		u.Commits.Add(s, 1)
 		c.polledLeap(u, offset, s)
+		if offset < 0 {
+			c.noteWithdrawal(u)
+		}
 	}
 	if c.Asked && !changed && len(u.history.points) > 0 {
 		u.Committed.Seen = s

@@ -146,6 +146,9 @@ func (c *Cluster) Retain(r *traffic.Round, since time.Time) {
 		}
 		u.retainLeaps(since)
 		isDeleted := u.Committed.At.Before(r.Began) && !u.Group.Polled.At.Before(r.Began) && !r.Incomplete
+		if isDeleted {
+			c.noteWithdrawal(u)
+		}
 		return isDeleted && (u.Committed.Known() || u.Owner == nil)
 	})
 	topics, replicas := map[*Topic]bool{}, map[int32]bool{}

@@ -217,3 +217,17 @@ func TestUncommitted(t *testing.T) {
 		t.Run("", func(t *testing.T) { check(t, ask(t).round(0, statements).Cluster, question+want) })
 	}
 }
+
+func TestDeletedOffsetLeavesReadRecordsRead(t *testing.T) {
+	const layout, ends = "tool metadata orders=2\n", "tool offsets orders/0,1=0 at=earliest\ntool offsets orders/0,1=%d\n"
+	for _, deleted := range []string{"", " orders/1=-1"} {
+		a := ask(t)
+		for i, own := range []string{" orders/1=90", " orders/1=100", deleted, deleted} {
+			end := 90 + 10*i
+			a.round(10*i, layout+fmt.Sprintf("tool committed orders/0=%d%s\n"+ends, end, own, end)).retain(0).FollowUncommitted(&a.last)
+		}
+		if all := a.Uncommitted(); len(all) != 1 || all[0].Meant() != 20 {
+			t.Errorf("%q: got %d cursors; want one for which the 20 records after its last offset wait", deleted, len(all))
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -39,6 +40,19 @@ func (c *Cluster) FollowUncommitted(r *traffic.Round) {
 	for _, old := range former {
 		old.leaveFlow()
 	}
+	maps.DeleteFunc(c.withdrawn, func(key cursorKey, _ int64) bool { return c.uncommitted[key] == nil })
+}
+
+// noteWithdrawal keeps the offset that a cursor is about to lose, because its group has read the records before that.
+func (c *Cluster) noteWithdrawal(u *Cursor) {
+	offset, ok := u.Offset()
+	if !ok {
+		return
+	}
+	if c.withdrawn == nil {
+		c.withdrawn = map[cursorKey]int64{}
+	}
+	c.withdrawn[u.key()] = offset
 }
 
 // beginnings returns the time from which the commits of each group are known.
@@ -72,7 +86,10 @@ func (c *Cluster) followOrigin(u *Cursor, began time.Time) {
 		point.Written = began
 	}
 	isLeftOut := u.Owner == nil && g.Status.State == "Stable"
+	last, wasRead := c.withdrawn[u.key()]
 	switch steps := p.arrivals.Steps(); {
+	case wasRead && last <= p.End.V:
+		point, isNewer = flow.Point{At: now, Offset: max(last, p.Start.V)}, false
 	case isNewer, isLeftOut, len(steps) == 0:
 		point.Offset = p.Start.V
 	case u.Track != nil:
