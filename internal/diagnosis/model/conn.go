@@ -81,6 +81,8 @@ type Endpoint struct {
 
 	Responses Evidence
 	Largest   int // the size of the largest request that got one
+	// UsesTLS reports that a client has begun a connection to it with TLS.
+	UsesTLS bool
 	// Anonymous and Authenticated report that it has served a connection without and with SASL.
 	Anonymous, Authenticated bool
 	HasWorked                bool            // it has responded as a leader or coordinator

@@ -40,6 +40,7 @@ func (c *Cluster) endpointOf(info *capture.Conn) *Endpoint {
 	if name == "" {
 		return e
 	}
+	e.UsesTLS = true
 	if !e.Shared && name != e.advertised {
 		c.compareNames(e, name)
 	}

@@ -34,6 +34,20 @@ func DialedAddress(q *check.Pass, addr string) string {
 	return addr
 }
 
+// KafkaTool returns the command for one of Kafka's tools. It has a file of configs if the traffic shows that brokers need
+// TLS or a login. For a cluster that is asked, the command line adds the user's own file.
+func KafkaTool(q *check.Pass, script, addr string, args ...string) []string {
+	command := []string{script, "--bootstrap-server=" + addr}
+	isSecured := func(e *model.Endpoint) bool {
+		isThere := e.Name == addr || e.Addr.String() == addr
+		return isThere && (e.UsesTLS || e.Authenticated)
+	}
+	if !q.Asked && slices.ContainsFunc(q.Endpoints(), isSecured) {
+		command = append(command, "--command-config=admin.properties")
+	}
+	return append(command, args...)
+}
+
 // SeeLag adds a command that shows the present members and lag of a group.
 func SeeLag(q *check.Pass, f *check.Draft, g *model.Group) {
 	if addr := BrokerAddress.Of(q); addr != "" && !q.Asked {

@@ -122,9 +122,9 @@ func suggestTransactionTool(q *check.Pass, f *check.Draft, p *model.Partition, t
 	switch {
 	case addr == "" || !canFindHanging.Of(q):
 	case t != nil && (isInTime || !t.Status.At.IsZero()): // find-hanging only lists those that no coordinator has
-		f.Run("kafka-transactions.sh", "--bootstrap-server="+addr, "describe", "--transactional-id="+t.ID)
+		f.Run(signs.KafkaTool(q, "kafka-transactions.sh", addr, "describe", "--transactional-id="+t.ID)...)
 	default:
-		f.Run("kafka-transactions.sh", "--bootstrap-server="+addr, "find-hanging", "--topic="+p.Topic, fmt.Sprint("--partition=", p.Index))
+		f.Run(signs.KafkaTool(q, "kafka-transactions.sh", addr, "find-hanging", "--topic="+p.Topic, fmt.Sprint("--partition=", p.Index))...)
 	}
 }
 

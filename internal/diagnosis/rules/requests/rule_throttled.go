@@ -82,7 +82,7 @@ func findThrottled(q *check.Pass) {
 
 func showQuota(q *check.Pass, f *check.Draft, args []string) {
 	if addr := signs.BrokerAddress.Of(q); addr != "" {
-		f.Run(append([]string{"kafka-configs.sh", "--bootstrap-server=" + addr, "--describe"}, args...)...)
+		f.Run(append(signs.KafkaTool(q, "kafka-configs.sh", addr, "--describe"), args...)...)
 	}
 }
 

@@ -110,7 +110,7 @@ func findUnknownTopic(q *check.Pass) {
 		case appeared:
 			f.Is(caseAppearsLate)
 		}
-		f.Run("kafka-topics.sh", "--bootstrap-server="+signs.DialedAddress(q, x.Brokers[0]), "--list")
+		f.Run(signs.KafkaTool(q, "kafka-topics.sh", signs.DialedAddress(q, x.Brokers[0]), "--list")...)
 	}
 }
 
