@@ -107,6 +107,8 @@ type Finding struct {
 	Evidence Evidence
 	// Excerpt is a sentence that quotes records, which outputs for other readers leave out.
 	Excerpt string
+	// IsExcerptOfLog reports that Excerpt is a line of a log, which only confirms the evidence.
+	IsExcerptOfLog bool
 	Steps
 	Cause string // the id in package cause, or ""
 	// Commands show more, or carry out the remedy. They are for a POSIX shell, and the first one is the most useful.
@@ -141,6 +143,10 @@ type Finding struct {
 	IsState bool
 	// Onset is when the judge dates the stop or the decline of that flow, or zero.
 	Onset time.Time
+	// Prelude is the past headline of another state with which its incident has begun, or "".
+	Prelude string
+	// IsUndated reports that it only shows in a sample or a config, so that First is not its beginning.
+	IsUndated bool
 	// Halt is when a whole flow has stopped without a known cause, or zero.
 	Halt    time.Time
 	Episode Episode

@@ -92,11 +92,15 @@ func (in *Incident) shortIn(room int, excerpts bool) Block {
 func (in *Incident) facts(excerpts bool) (all []string) {
 	root := in.root()
 	all = root.Evidence.short(Decisive)
+	place := 0
+	if root.IsExcerptOfLog {
+		place = len(all) // otherwise a long line would take the room of what decides
+	}
 	if all == nil {
 		all = root.Evidence.short(Supporting)
 	}
 	if excerpt := cmp.Or(root.Excerpt, in.Excerpt); excerpts && excerpt != "" {
-		all = slices.Insert(all, 0, excerpt)
+		all = slices.Insert(all, place, excerpt)
 	}
 	if root != &in.Finding {
 		all = append(all, in.Evidence.short(Decisive)...)
@@ -133,6 +137,8 @@ func (in *Incident) times() []string {
 	switch {
 	case c.IsZero(), c.End.IsZero() && (in.IsTimed || in.Period.Start.IsZero()):
 		return nil
+	case c.End.IsZero() && in.Prelude != "":
+		return []string{"It began at " + from + ", when " + in.Prelude + "."}
 	case c.End.IsZero():
 		return []string{"It began at " + from + "."}
 	case c.Peak.Lag > 0:

@@ -255,3 +255,19 @@ func TestEvidenceOfALogIsRanked(t *testing.T) {
 		}
 	}
 }
+
+func TestLineOfALogDoesNotDisplaceWhatDecides(t *testing.T) {
+	f := stall("billing")
+	f.Excerpt, f.IsExcerptOfLog = "Found: "+strings.Repeat("word ", 40), true
+	if b := finding.Incidents([]finding.Finding{f})[0].Short(true); b.Lines[0].Text != "It stands at 7." {
+		t.Errorf("got %+v", b.Lines)
+	}
+}
+
+func TestBeginningInAnotherStateIsNamed(t *testing.T) {
+	f := stall("billing")
+	f.IsTimed, f.Period.Start, f.Prelude = false, noon, "billing was too slow"
+	if got := short(t, f); !strings.Contains(got, "It began at 12:00:00, when billing was too slow.") {
+		t.Errorf("got\n%s", got)
+	}
+}

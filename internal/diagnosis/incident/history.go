@@ -245,8 +245,23 @@ func dated(in []*episode) []finding.Finding {
 	}
 	for j := range all {
 		all[j].Triage, all[j].Period = t, period
+		if e := in[j]; goesOn && e.followsOtherState(p.From) {
+			all[j].Prelude, all[j].IsTimed = e.opening.headline, false
+			all[j].Evidence = e.Evidence.With(finding.Supporting, "Before that, "+e.opening.headline+".")
+		}
 	}
 	return all
+}
+
+// followsOtherState reports whether an incident has begun with another state of the flow, and not only with another
+// explanation of the same one. The beginning and the duration are then not those of the present state.
+func (e *episode) followsOtherState(began time.Time) bool {
+	if e.opening.rule == "" || e.opening.rule == e.Rule || e.Onset.IsZero() {
+		return false
+	}
+	wasStoppedFirst := isDeserted(&e.Finding) && !e.IsTimed
+	wasSlowFirst := slices.Contains(backlogs, e.opening.rule) && e.Onset.Sub(began) > recoveryTime
+	return wasStoppedFirst || wasSlowFirst && slices.Contains(standstills, e.Rule)
 }
 
 // courseIn returns the state of an incident in a history, with its reason.

@@ -272,3 +272,18 @@ func TestWatchEndsOnlyWhatItHasSeen(t *testing.T) {
 		t.Errorf("got %q, and %q is open", got, outline(w.Open()))
 	}
 }
+
+func TestStopAfterAnotherStateNamesItsBeginning(t *testing.T) {
+	var old, now finding.Finding
+	vary(t, func() {
+		old, now = stateDuring("lag-growing", 100, hour), stateDuring("no-members", hour, hour+10)
+		old.Past.Headline, now.Onset, now.IsTimed = "billing was too slow", state.At(hour-30), true
+	}, func() any {
+		got := withPresent(replayed(old), now)[0]
+		return variant.Join(got.Prelude != "", got.IsTimed)
+	}, "true false", variants{
+		"false true: the same state":         func() { old.Rule = now.Rule },
+		"false true: another explanation":    func() { now.Onset = old.First },
+		"true false: it had stopped already": func() { old.Rule, now.Onset, now.IsTimed = "stalled", old.First, false },
+	})
+}

@@ -43,6 +43,11 @@ func Of(q *check.Pass, drafts []check.Draft) (all []finding.Finding) {
 		}
 		all = append(all, taken...)
 	}
+	for i := range all {
+		if f := &all[i]; !f.IsState && signs.IsThroughout(q, f.First, f.Last) {
+			f.IsUndated, f.Course.IsOlder = true, true
+		}
+	}
 	if len(q.Summary.Findings) == 0 {
 		return all
 	}

@@ -116,7 +116,9 @@ func giveToCause(q *check.Pass, incidents [][]finding.Finding, own []finding.Fin
 func withLogged(in []finding.Finding, i int, own []finding.Finding) []finding.Finding {
 	cause := &in[i]
 	cause.Evidence = cause.Evidence.With(finding.Supporting, "In a log: "+own[0].Title+". "+own[0].Evidence[0].Now)
-	cause.Excerpt = cmp.Or(cause.Excerpt, own[0].Excerpt)
+	if cause.Excerpt == "" {
+		cause.Excerpt, cause.IsExcerptOfLog = own[0].Excerpt, true
+	}
 	return joined(in, i, own)
 }
 

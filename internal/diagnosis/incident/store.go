@@ -62,6 +62,8 @@ type episode struct {
 	state      finding.State // in its last round
 	recurs     bool          // it stands for several minor ones
 	other      time.Time     // since when rounds have explained it by another rule; zero if the last one has not
+	// opening is the form with which a state has begun, if the rule has changed since then.
+	opening struct{ rule, headline string }
 }
 
 // Held returns the number of findings that the last round has only kept because it could not check them.
@@ -145,7 +147,8 @@ func (s *Store) begin(f *finding.Finding, r *Round) *episode {
 
 // spanOf returns the time of a problem that is known since start. It has an end if the round has added no evidence.
 func (s *Store) spanOf(f *finding.Finding, start time.Time) finding.Span {
-	if !f.First.IsZero() && f.First.Before(start) {
+	wasAbsent := f.IsUndated && start.After(s.first) // the rounds before have not found it
+	if !f.First.IsZero() && f.First.Before(start) && !wasAbsent {
 		start = f.First
 	}
 	span := finding.Span{Period: finding.Period{Start: start}, AtLeast: !start.After(s.first)}
@@ -159,6 +162,9 @@ func (s *Store) spanOf(f *finding.Finding, start time.Time) finding.Span {
 func (e *episode) update(f *finding.Finding, r *Round, head *episode) {
 	old := e.Finding
 	if e.prefers(f, r) {
+		if old.IsState && old.Rule != f.Rule && old.Severity > finding.Notice && e.opening.rule == "" {
+			e.opening.rule, e.opening.headline = old.Rule, cmp.Or(old.Past.Headline, old.Headline, old.Past.Text, old.Text)
+		}
 		e.Finding, e.isReplayed = *f, r.IsReplay
 		e.Episode, e.Period, e.EffectOf = old.Episode, old.Period, old.EffectOf
 		if e.cause != nil && !e.cause.isReplayed {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/signs"
 	"github.com/kscope/kscope/internal/testkit/state"
 )
 
@@ -171,5 +172,34 @@ func TestIncidentKeepsItsNumberWhenItGetsACause(t *testing.T) {
 		"change lag-growing 1, end rebalance-loop 1, end lag-growing 1"
 	if text := strings.Join(got, ", "); text != want {
 		t.Error(text)
+	}
+}
+
+func TestSampleIsDatedByTheRoundThatFirstShowsIt(t *testing.T) {
+	for isUndated, want := range map[bool]int{true: 200, false: 0} {
+		var w watch
+		w.round(10, Checked)
+		for _, second := range []int{200, 210} {
+			f := during("partitioner-mismatch", 0, second)
+			f.IsUndated = isUndated
+			w.round(second, Checked, f)
+		}
+		if got := measuredCourse(w.Findings()).Onset; !got.Equal(state.At(want)) {
+			t.Errorf("undated: %t; got %v, want %v", isUndated, got, state.At(want))
+		}
+	}
+}
+
+func TestOnlyAWatchLacksTheBeginningOfASample(t *testing.T) {
+	for _, window := range []time.Duration{0, time.Minute} {
+		q := state.Pass(t, "tool metadata orders", "wait 10s", "tool metadata orders")
+		q.Window = window
+		v := signs.Throughout(q)
+		if got := signs.IsThroughout(q, v.First, v.Last); got != (window > 0) {
+			t.Errorf("window of %v: got %t", window, got)
+		}
+		if signs.IsThroughout(q, v.First.Add(time.Second), v.Last) {
+			t.Errorf("window of %v: evidence with a time of its own is undated", window)
+		}
 	}
 }

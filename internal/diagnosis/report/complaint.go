@@ -214,10 +214,10 @@ func (a *accused) silences() []string {
 func (r *Report) nextStep(a *accused) (sentence, command string) {
 	var lacking, args []string
 	for _, name := range a.q.Named {
-		args = append(args, "--group="+name)
+		args = lists.AppendNew(args, "--group="+name) // a saved check and its replay can both name it
 	}
 	for _, name := range a.q.NamedTopics {
-		args = append(args, "--topic="+name)
+		args = lists.AppendNew(args, "--topic="+name)
 	}
 	if slices.ContainsFunc(a.groups, func(g Group) bool { return g.Status.State == flow.NotKnown && len(g.Flows) > 0 }) {
 		lacking, args = append(lacking, "a longer check"), append(args, "--for=3m")

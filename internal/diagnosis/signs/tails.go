@@ -1,6 +1,8 @@
 package signs
 
 import (
+	"time"
+
 	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/audit"
 	"github.com/kscope/kscope/internal/diagnosis/check"
@@ -36,6 +38,11 @@ func TailOf(q *check.Pass, topic string) *traffic.Tail {
 // Throughout returns the evidence for something that a sample shows, which holds until the next one.
 func Throughout(q *check.Pass) *model.Evidence {
 	return &model.Evidence{Count: 1, First: inflowsSince(q), Last: q.Now}
+}
+
+// IsThroughout reports whether a watch has only these times for some evidence.
+func IsThroughout(q *check.Pass, first, last time.Time) bool {
+	return q.Window > 0 && !q.IsReplay && first.Equal(inflowsSince(q)) && last.Equal(q.Now)
 }
 
 // InTail adds a finding about the newest records of a topic.

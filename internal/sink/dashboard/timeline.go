@@ -106,7 +106,11 @@ func (a artist) withIncidents(all []report.Moment) []report.Moment {
 			continue
 		}
 		from, to := a.spanOf(&in)
-		all = append(all, report.Moment{Time: from, Kind: "finding", Severity: in.Severity, Text: in.Summary()})
+		text := in.Summary()
+		if in.IsUndated {
+			text = "First seen: " + text
+		}
+		all = append(all, report.Moment{Time: from, Kind: "finding", Severity: in.Severity, Text: text})
 		if c := &in.Course; c.End.After(c.Onset) {
 			text := strings.TrimSuffix("Over: "+in.Summary()+"; "+c.EndText(), "; ")
 			all = append(all, report.Moment{Time: to, Kind: "end", Text: text})
