@@ -162,7 +162,8 @@ func (s *Store) spanOf(f *finding.Finding, start time.Time) finding.Span {
 func (e *episode) update(f *finding.Finding, r *Round, head *episode) {
 	old := e.Finding
 	if e.prefers(f, r) {
-		if old.IsState && old.Rule != f.Rule && old.Severity > finding.Notice && e.opening.rule == "" {
+		wasFault := old.IsState && old.Severity > finding.Notice
+		if wasFault && old.Rule != f.Rule && e.opening.rule == "" {
 			e.opening.rule, e.opening.headline = old.Rule, cmp.Or(old.Past.Headline, old.Headline, old.Past.Text, old.Text)
 		}
 		e.Finding, e.isReplayed = *f, r.IsReplay

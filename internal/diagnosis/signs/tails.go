@@ -42,7 +42,8 @@ func Throughout(q *check.Pass) *model.Evidence {
 
 // IsThroughout reports whether a watch has only these times for some evidence.
 func IsThroughout(q *check.Pass, first, last time.Time) bool {
-	return q.Window > 0 && !q.IsReplay && first.Equal(inflowsSince(q)) && last.Equal(q.Now)
+	isWatch := q.Window > 0 && !q.IsReplay
+	return isWatch && first.Equal(inflowsSince(q)) && last.Equal(q.Now)
 }
 
 // InTail adds a finding about the newest records of a topic.

@@ -75,8 +75,8 @@ func (s *standstill) add(q *check.Pass, all []*model.Cursor) {
 		state = signs.StandingOf(q, all[i])
 	}
 	waits := slices.ContainsFunc(all, hasWork)
-	hasPaused := state != nil && state.IsStanding() && !state.IsGone() && !goesOnElsewhere(q, state)
-	stands := i < 0 || hasPaused
+	hasPaused := state != nil && state.IsStanding() && !state.IsGone()
+	stands := i < 0 || hasPaused && !goesOnElsewhere(q, state)
 	isLeftOut := s.Status.State == "Stable" && !slices.ContainsFunc(all, isOwned)
 	if !isLeftOut && !(waits && stands) {
 		return
