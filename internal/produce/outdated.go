@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -78,9 +79,9 @@ const overwriteHint = "--overwrite writes it anyway"
 func (in *Input) returnsToItsKey(r *Record, l *line) bool {
 	t, o := in.Target, r.origin
 	switch {
-	case !t.mayCompact, in.Overwrites, r.Key == nil, o.hasNewKey:
+	case !t.mayCompact, in.Overwrites, r.Key == nil, o.hasNewKey && (!o.isOwn || o.offset < 0 || r.source() != r.Partition):
 	case isNull(l.object["topic"]) || o.isOwn && o.offset < 0:
-		isPrinted := l.object["checksum"] != nil || o.offset >= 0 || o.partition >= 0
+		isPrinted := l.object["checksum"] != nil || o.offset >= 0 || o.partition >= 0 || o.isOwn
 		if deletesNothing := r.Value == nil && !r.hasStoredKey; isPrinted && t.isCompacted && !deletesNothing {
 			in.noteOnce("without topic and offset, it is not checked whether the record undoes a newer one of its key")
 		}
@@ -96,10 +97,10 @@ func (in *Input) returnsToItsKey(r *Record, l *line) bool {
 // checkOutdated returns an error if a record that returns to a compacted topic would undo a newer one of its key. If that is
 // in the input too, it marks the record instead, because the input can still fail between the two.
 func (in *Input) checkOutdated(r *Record, l *line) error {
-	if !in.returnsToItsKey(r, l) {
+	t, o := in.Target, r.origin
+	if o.hasNewKey = o.hasNewKey && !l.sums.HasOriginal("key", r.Key); !in.returnsToItsKey(r, l) {
 		return nil
 	}
-	t, o := in.Target, r.origin
 	if o.hasNewPartition || o.partition >= 0 && o.partition != r.Partition {
 		if err := in.checkMove(r); err != nil || o.hasNewPartition { // the line no longer has its first partition
 			return err
@@ -116,7 +117,7 @@ func (in *Input) checkOutdated(r *Record, l *line) error {
 		return nil
 	case !isThere || s.offset < o.offset:
 		return in.checkVanished(r, rest)
-	case s.offset == o.offset, s.isTombstone && r.Value == nil:
+	case s.offset == o.offset, s.isTombstone && r.Value == nil, o.hasNewKey && in.hadOtherKey(r):
 		return nil
 	case in.follows(l, s.offset):
 		r.IsOutdated = t.isCompacted // another topic keeps all records
@@ -132,6 +133,12 @@ func (in *Input) checkOutdated(r *Record, l *line) error {
 		effect += " if the topic is compacted"
 	}
 	return fmt.Errorf("the key %s at %s/%d@%d, and this line would %s; %s", state, t.Topic, from, s.offset, effect, overwriteHint)
+}
+
+// hadOtherKey reports whether the topic confirms that a key was edited. A line can also only spell it in another way.
+func (in *Input) hadOtherKey(r *Record) bool {
+	key, _, err := in.Target.Find(r.source(), r.origin.offset)
+	return err == nil && !bytes.Equal(key, r.Key)
 }
 
 // source returns the partition that a record is from, which for a line without one is likely that of its key.
@@ -165,7 +172,7 @@ func (in *Input) checkMove(r *Record) error {
 // checkVanished returns an error if neither a record nor a newer one of its key is left. Compaction also removes tombstones.
 func (in *Input) checkVanished(r *Record, rest *tail) error {
 	t, o := in.Target, r.origin
-	if hasArrivedSince := rest.last >= 0 && o.offset > rest.last; hasArrivedSince || r.Value == nil {
+	if hasArrivedSince := rest.last >= 0 && o.offset > rest.last; hasArrivedSince || r.Value == nil || o.hasNewKey {
 		return nil
 	}
 	if _, _, err := t.Find(r.source(), o.offset); err == nil || errors.Is(err, ErrNotYet) {

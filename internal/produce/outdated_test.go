@@ -129,11 +129,12 @@ func TestOutdatedRecords(t *testing.T) {
 		"reversed restore": {[]members{lines[2], lines[0]}, func(o *InputOptions) {
 			o.Target.Partitioner, o.Target.Find = Original, func(int32, int64) ([]byte, int64, error) { return nil, 0, ErrNotYet }
 		}, "line 2: an earlier line has this key from offset 2"},
-		"overwrite":     {lines[:2], func(o *InputOptions) { o.Overwrites = true }, "old|x|"},
-		"partitioner":   {lines[:1], func(o *InputOptions) { o.Target.Partitioner = Original }, "line 1: the key has a newer value"},
-		"not compacted": {lines[:1], func(o *InputOptions) { o.Target.Settings["cleanup.policy"] = "delete" }, "old|"},
-		"hidden":        {lines[:1], hide, "would replace it if the topic is compacted"},
-		"hidden, all":   {lines, hide, "old|x|new|(tombstone)|"},
+		"to a later key": {[]members{with(lines[1], "key", "a")}, nil, "x|"},
+		"overwrite":      {lines[:2], func(o *InputOptions) { o.Overwrites = true }, "old|x|"},
+		"partitioner":    {lines[:1], func(o *InputOptions) { o.Target.Partitioner = Original }, "line 1: the key has a newer value"},
+		"not compacted":  {lines[:1], func(o *InputOptions) { o.Target.Settings["cleanup.policy"] = "delete" }, "old|"},
+		"hidden":         {lines[:1], hide, "would replace it if the topic is compacted"},
+		"hidden, all":    {lines, hide, "old|x|new|(tombstone)|"},
 		"unreadable": {lines[:1], func(o *InputOptions) {
 			o.Target.ScanPart = func(int32, int64, int64, func(*content.Record)) error { return errors.New("timeout") }
 		}, "line 1: the topic does not show whether the key has a newer record: timeout"},
@@ -175,6 +176,19 @@ func TestOldTombstoneWithoutTheBytesOfItsKey(t *testing.T) {
 	delete(lines[0], "keyRaw")
 	lines[0]["tombstone"] = true
 	if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "would delete it") {
+		t.Error(got)
+	}
+}
+
+func TestOldRecordWhoseKeyIsEncodedAgain(t *testing.T) {
+	values, d := decoderOf(texts{"key", []string{first}})
+	records := []content.Record{{Key: withNumber(1, 1), Value: []byte("old")}, {Key: withNumber(1, 1), Value: []byte("new")}}
+	target, _ := history(t, 1, records)
+	m := membersOfRecord(t, d, records[0])
+	m["offset"] = 0
+	maps.DeleteFunc(m, func(name string, _ any) bool { return name != "key" && strings.HasPrefix(name, "key") })
+	got := readAll(textOf(t, m), InputOptions{Format: JSON, Target: target, Schemas: Schemas{Decoder: values}}, valueOf)
+	if !strings.Contains(got, "the key has a newer value") {
 		t.Error(got)
 	}
 }
