@@ -119,6 +119,9 @@ func (s *settings) firstDoubt(isStated bool) *Error {
 			}
 		}
 	}
+	if d := s.signOfSecondCluster(v.services); d != nil {
+		return d
+	}
 	if len(s.entries) > 0 && !slices.ContainsFunc(s.Keys(), settingName().MatchString) {
 		return &Error{s.name, "", errNoConfig}
 	}
@@ -126,6 +129,23 @@ func (s *settings) firstDoubt(isStated bool) *Error {
 		return unsurveyed
 	}
 	return v.firstSign(isStated)
+}
+
+// signOfSecondCluster returns a line that asks for TLS, if the file has the target under another key than its own addresses.
+// A plain protocol in the file is only that of those.
+func (s *settings) signOfSecondCluster(services vocabulary) *Error {
+	target := normalized(s.target)
+	hasTarget := func(key string) bool { return hasAddress(s.entries[key].value.Reveal(), target) }
+	if hasTarget(bootstrapKey) || !slices.ContainsFunc(s.keysInOrder(), hasTarget) {
+		return nil
+	}
+	for _, key := range s.keysInOrder() {
+		e := s.entries[key]
+		if l := lineOf(key, e); !s.isOfOther(key, l, services) && (l.asksForTLS() || hasTarget(key) && l.mentionsTLS()) {
+			return &Error{e.where, e.printable(key), errSign}
+		}
+	}
+	return nil
 }
 
 var (

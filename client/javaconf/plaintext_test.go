@@ -182,6 +182,28 @@ func TestSwitchesContradictAPlainProtocol(t *testing.T) {
 	}})
 }
 
+func TestPlainProtocolIsOnlyThatOfItsCluster(t *testing.T) {
+	const own = "KAFKA_BROKERS=a:1\nKAFKA_SSL=false\n"
+	for _, c := range []struct {
+		lines, target string
+		isRefused     bool
+	}{
+		{"TARGET_BOOTSTRAP_SERVERS=b:1\nTARGET_SSL=true", "b:1", true}, {"KAFKA_SSL_BOOTSTRAP_SERVERS=b:1", "b:1", true},
+		{"TARGET_BOOTSTRAP_SERVERS=b:1\nTARGET_SSL=true", "a:1", false}, {"TARGET_BOOTSTRAP_SERVERS=b:1\nTARGET_SSL=false", "b:1", false},
+	} {
+		name := filepath.Join(t.TempDir(), ".env")
+		writeFiles(t, map[string]string{name: own + c.lines})
+		p, err := javaconf.Load(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.SetTarget(c.target)
+		if _, err := p.Translate().Protocol(); (err != nil) != c.isRefused {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
 func TestProfiles(t *testing.T) {
 	t.Setenv("KSCOPE_PROFILE", "prod")
 	const prod, ofProd = "spring.profiles.active: prod\n", "\n== application-prod.yml\n"
