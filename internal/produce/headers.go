@@ -14,6 +14,9 @@ import (
 // headers returns those of a line.
 func (in *Input) headers(record *line) (all []value.Header, err error) {
 	text := record.object["headers"]
+	if text == nil && record.isPrinted() && record.object["exchanges"] != nil { // it is no selection
+		in.noteOnce("headers was removed, so the record has none")
+	}
 	if text == nil || isNull(text) && !record.isPrinted() {
 		return nil, nil
 	}

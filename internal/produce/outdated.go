@@ -101,8 +101,9 @@ func (in *Input) checkOutdated(r *Record, l *line) error {
 	if o.hasNewKey = o.hasNewKey && !l.sums.HasOriginal("key", r.Key); !in.returnsToItsKey(r, l) {
 		return nil
 	}
-	if o.hasNewPartition || o.partition >= 0 && o.partition != r.Partition {
-		if err := in.checkMove(r); err != nil || o.hasNewPartition { // the line no longer has its first partition
+	isChosen := t.Partitions > 1 && (t.Partition >= 0 || t.Partitioner != Automatic)
+	if lacksSource := o.hasNewPartition || o.partition < 0 && isChosen; lacksSource || r.source() != r.Partition {
+		if err := in.checkMove(r, lacksSource); err != nil || lacksSource {
 			return err
 		}
 	}
@@ -149,8 +150,9 @@ func (r *Record) source() int32 {
 	return r.Partition
 }
 
-// checkMove returns an error if a record moves to another partition of its topic, which has a later one for its key.
-func (in *Input) checkMove(r *Record) error {
+// checkMove returns an error if a record moves to another partition of its topic, which has a later one for its key. If the
+// line lacks its first partition, a later one in any partition counts.
+func (in *Input) checkMove(r *Record, lacksSource bool) error {
 	const unchecked = "records that move to another partition can replace newer values of their keys there"
 	if r.origin.timestamp < 0 || in.index.reads > mostReads {
 		in.noteOnce(unchecked)
@@ -161,10 +163,10 @@ func (in *Input) checkMove(r *Record) error {
 		in.noteOnce(unchecked+", because the topic cannot be read: %v", err)
 	}
 	isLater := func(h home) bool {
-		return h.partition == r.Partition && h.timestamp > r.origin.timestamp && !(h.isDeleted && r.Value == nil)
+		return (lacksSource || h.partition == r.Partition) && h.timestamp > r.origin.timestamp && !(h.isDeleted && r.Value == nil)
 	}
-	if slices.ContainsFunc(all, isLater) {
-		return fmt.Errorf("the key has a newer record in partition %d, and this line would undo it; %s", r.Partition, overwriteHint)
+	if i := slices.IndexFunc(all, isLater); i >= 0 {
+		return fmt.Errorf("the key has a newer record in partition %d, and this line would undo it; %s", all[i].partition, overwriteHint)
 	}
 	return nil
 }

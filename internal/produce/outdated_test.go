@@ -170,6 +170,16 @@ func TestNewerRecordInAnotherPartition(t *testing.T) {
 	}
 }
 
+func TestMoveOfALineWithoutItsPartition(t *testing.T) {
+	a := []byte("a")
+	target, lines := history(t, 6, []content.Record{{Key: a, Value: []byte("v"), Timestamp: 1}, {Key: a, Timestamp: 2}})
+	target.Partitioner = ByKey
+	delete(lines[0], "partition")
+	if got := readAll(textOf(t, lines[0]), InputOptions{Format: JSON, Target: target}, valueOf); !strings.Contains(got, "newer record in partition 0") {
+		t.Error(got)
+	}
+}
+
 func TestOldTombstoneWithoutTheBytesOfItsKey(t *testing.T) {
 	key := []byte(`{"b": 1}`)
 	target, lines := history(t, 1, []content.Record{{Key: key, Value: []byte("old")}, {Key: key, Value: []byte("new")}})

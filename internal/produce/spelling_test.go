@@ -92,3 +92,16 @@ func TestLinesOfTextThatAToolHasDamaged(t *testing.T) {
 		}
 	}
 }
+
+func TestRemovedMembersGetANote(t *testing.T) {
+	_, d := decoderOf(nil)
+	for _, name := range []string{"key", "value", "headers"} {
+		m := membersOfRecord(t, d, content.Record{Topic: "s", Key: []byte("k"), Value: []byte(`{"a": 1}`)})
+		m["exchanges"], m["headers"] = []int{}, []int{}
+		delete(m, name)
+		got := readAll(textOf(t, m), InputOptions{Format: JSON, Target: &Target{Topic: "t", Partitions: 1}}, valueOf)
+		if !strings.HasPrefix(got, "line 1: "+name+" was removed") || !strings.HasSuffix(got, `{"a": 1}|`) {
+			t.Errorf("without %s: got %q", name, got)
+		}
+	}
+}

@@ -37,7 +37,11 @@ func (in *Input) checkNullKey(f *field) error {
 	_, isStated := f.line.object["keyBase64"]
 	isBinary := slices.ContainsFunc(in.keys.usual, func(s shape) bool { return s.kind != format.Text && s.kind != format.JSON })
 	switch {
-	case f.sum == content.WasNull, f.shown == nil && f.isPlain():
+	case f.sum == content.WasNull:
+	case f.shown == nil && f.isPlain():
+		if f.sum != "" && f.line.object["exchanges"] != nil { // it is no selection
+			in.noteOnce("key was removed, as it is after a typo in JavaScript, so the record has none")
+		}
 	case f.sum == content.WasBytes, f.sum == "" && !f.isPlain():
 		return errors.New("key is null because it has bytes that were not decoded, but keyBase64 with these is missing")
 	case f.sum != "":
@@ -66,6 +70,8 @@ func (in *Input) checkRewrite(r *Record, f *field) error {
 		return fmt.Errorf("value %s, but the bytes of %s would return to their compacted topic; --verbatim writes them, and %s", state, f.member, hint)
 	case compacts, in.kinshipOf(r).isOwn:
 		in.noteOnce("value %s, but the bytes of %s are written; %s", state, f.member, hint)
+	case f.shown == nil && f.wasShown():
+		in.noteOnce("value was removed, so the bytes of %s are written", f.member)
 	}
 	return nil
 }
