@@ -3,6 +3,7 @@ package walk
 import (
 	"encoding/base64"
 	"fmt"
+	"math"
 	"math/big"
 	"strconv"
 	"strings"
@@ -89,7 +90,10 @@ func (n *Node) Base64() ([]byte, bool) {
 // Float returns a number with 32 or 64 bits. Those that are not finite are strings.
 func (n *Node) Float(bits int) (float64, bool) {
 	text := string(n.Text)
-	if text == `"NaN"` || text == `"Infinity"` || text == `"-Infinity"` {
+	if text == `"NaN"` {
+		return math.Float64frombits(0x7ff8 << 48), true // as Java writes it; that of Go has another bit
+	}
+	if text == `"Infinity"` || text == `"-Infinity"` {
 		text = n.Unquote()
 	}
 	x, err := strconv.ParseFloat(text, bits)

@@ -3,6 +3,7 @@ package walk_test
 import (
 	"bytes"
 	"encoding/json"
+	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -80,5 +81,12 @@ func checkParts(t *testing.T, text []byte, isSpaced bool) {
 		if got := walk.MemberOf(text, name); !bytes.Equal(got, members[name]) {
 			t.Fatalf("member %q of %q is %q", name, text, got)
 		}
+	}
+}
+
+func TestNaNHasTheBitsOfJava(t *testing.T) {
+	n := walk.Scan([]byte(`"NaN"`), 0)
+	if x, ok := n.Float(64); !ok || math.Float64bits(x) != 0x7ff8000000000000 || math.Float32bits(float32(x)) != 0x7fc00000 {
+		t.Errorf("got %x, %v", math.Float64bits(x), ok)
 	}
 }
