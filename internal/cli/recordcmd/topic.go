@@ -269,6 +269,9 @@ func (r *topicReading) noteExtent(isPartial bool) {
 	if seen.Count > 0 && !r.isOne() {
 		r.NoteFilter(r.scan.filter, r.scan.Coverage, printed)
 	}
+	if n := r.scan.Added.Uncommitted; n > 0 && !r.scan.isTable { // a program that reads them can miss their mark
+		r.Note("%s from aborted or open transactions; --read-committed leaves such records out", prose.CountOf(n, "printed record is", "printed records are"))
+	}
 	if n := int(r.Aborted); n > 0 && r.Count != topic.All {
 		r.Note("%s left out", prose.CountOf(n, "aborted record between them was", "aborted records between them were"))
 	} else if n > 0 {

@@ -40,6 +40,7 @@ var ErrEnough = errors.New("enough records were written")
 type Tally struct {
 	Count, Selected      int
 	Undecoded            int   // records that need a schema, if the Decoder has none
+	Uncommitted          int   // selected records of aborted and open transactions
 	Oldest, Newest       int64 // timestamps; 0 without records
 	KeyGuess, ValueGuess Guess // the first ones
 }
@@ -68,6 +69,7 @@ func (t *Tally) add(o *Tally) {
 	}
 	t.KeyGuess, t.ValueGuess = cmp.Or(t.KeyGuess, o.KeyGuess), cmp.Or(t.ValueGuess, o.ValueGuess)
 	t.Count, t.Selected, t.Undecoded = t.Count+o.Count, t.Selected+o.Selected, t.Undecoded+o.Undecoded
+	t.Uncommitted += o.Uncommitted
 }
 
 // Scan writes stored records that a filter selects. They have no trail, so it keeps none of them. It is a
@@ -271,6 +273,9 @@ func (w *scanner) take(b *batch.Batch) {
 	}
 	if !isSelected {
 		return
+	}
+	if b.Fate == batch.Aborted || b.Fate == batch.Open {
+		w.Uncommitted++
 	}
 	if w.Selected++; w.found == nil {
 		w.text = o.appendRecord(w.text, r)
