@@ -83,15 +83,21 @@ func KindOf(arg string) Kind {
 
 // kindOfData returns Segments or 0 for a file with bytes that no text has.
 func kindOfData(name string, head []byte, size int64) Kind {
-	// A crash or a rotation leaves zeros in a log, whose name ends like that of a segment.
-	isLog := len(bytes.Trim(head, "\x00")) > 0 && textkind.Of("", textfile.Plain(head)) == textkind.Log
-	if isLog && !segmentName().MatchString(filepath.Base(name)) {
-		name = ""
+	isOfBroker := func(name string) bool {
+		k := segment.Sniff(head, size, name)
+		return k != segment.Other && k != segment.Empty && !k.Text()
 	}
-	if k := segment.Sniff(head, size, name); k != segment.Other && k != segment.Empty && !k.Text() {
+	if !isOfBroker(name) {
+		return 0
+	}
+	if segmentName().MatchString(filepath.Base(name)) || isOfBroker("") {
 		return Segments
 	}
-	return 0
+	// A crash or a rotation leaves zeros in a log, whose name ends like that of a segment. This check is the slowest.
+	if len(bytes.Trim(head, "\x00")) > 0 && textkind.Of("", textfile.Plain(head)) == textkind.Log {
+		return 0
+	}
+	return Segments
 }
 
 // TextOf returns the plain text of a file without its compression, up to one byte more than a setup can have.
