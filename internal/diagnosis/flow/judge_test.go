@@ -309,3 +309,21 @@ func TestMeasuredPausesReplaceGuesses(t *testing.T) {
 		t.Errorf("a single stop has become most of the time: %+v", r)
 	}
 }
+
+func TestPartitionThatAwaitsItsTurnStopsWithItsReader(t *testing.T) {
+	const lastCommit = 395
+	inTurn := func(s, p int, last int64, ends []int64) int64 {
+		if s < 100 {
+			return ends[s]
+		}
+		if p != 0 || s > lastCommit {
+			return last
+		}
+		return min(last+2, ends[s])
+	}
+	story{seconds: 600, partitions: 2, writes: steady(3), commits: inTurn}.play(func(second int, s *Standing) {
+		if second == 599 && (s.State != Stopped || s.Since.Sub(at(lastCommit)).Abs() > time.Second) {
+			t.Errorf("got %v since second %v, want a stop since the last commit", s.State, s.Since.Sub(at(0)))
+		}
+	})
+}

@@ -46,7 +46,13 @@ func (j *judge) measure() {
 		j.Usual, j.Limit = j.habits.lull, max(j.Limit, overdue(j.habits.lull))
 	}
 	j.Since = time.Unix(0, longest.onset(since, j.habits.floor))
+	if last := time.Unix(0, j.last); longest.isQueued && j.standsAsWhole() && last.After(j.Since) {
+		j.Since = last // until then, it has only waited for its turn
+	}
 }
+
+// standsAsWhole reports whether no partition has moved for much of the present pause.
+func (j *judge) standsAsWhole() bool { return (span{j.last, j.Now.UnixNano()}).length() >= j.Pause/2 }
 
 // pause returns the pause of a head that has stood still from a time on.
 func (h *Head) pause(from int64) time.Duration {

@@ -91,7 +91,7 @@ func (j *judge) refused() (s Standing, ok bool) {
 
 // standingParts returns the heads that have stood still for a time, and whether no other one moves.
 func (j *judge) standingParts(least time.Duration) (parts []int, isWhole bool) {
-	if (span{j.last, j.Now.UnixNano()}).length() >= j.Pause/2 {
+	if j.standsAsWhole() {
 		return j.parts(isWaiting), true // partitions with rare records have only begun to wait later
 	}
 	return j.parts(func(i int, h *Head) bool { return h.Waiting > 0 && j.Pauses[i] >= least }), false
