@@ -90,10 +90,19 @@ type Lag struct {
 	Backlog                 Backlog
 	// FromStart reports that the group has no offset, so that the lag counts from the start of the log.
 	FromStart bool
+	// HasOlder reports that such a lag has records which the group may have skipped on purpose. Wait leaves them out.
+	HasOlder bool
+}
+
+// WholeWait returns the time lag of all the records in the lag.
+func (l Lag) WholeWait() model.TimeLag {
+	w := l.Wait
+	w.AtLeast = w.AtLeast || l.HasOlder
+	return w
 }
 
 // WaitText returns the time lag with its certainty, or "" if no record is known to wait.
-func (l Lag) WaitText() string { return signs.WaitText(l.Wait) }
+func (l Lag) WaitText() string { return signs.WaitText(l.WholeWait()) }
 
 // Backlog is what doctor has found out about the records in a lag; see the methods of model.Cursor.
 type Backlog struct {
@@ -295,7 +304,7 @@ func lagView(q *check.Pass, u *model.Cursor) Lag {
 		l.History = append(l.History, model.Sample{At: end.At, Committed: l.Committed, End: l.End})
 	}
 	if u.FromStart {
-		l.FromStart, l.Committed = true, -1
+		l.FromStart, l.Committed, l.HasOlder = true, -1, b.Records > u.Meant()
 	}
 	return l
 }

@@ -140,6 +140,7 @@ func progressOf(m *model.Cluster, l report.Lag, owners []string) Progress {
 		}
 		return &offset
 	}
+	l.Wait = l.WholeWait()
 	p := Progress{Topic: l.Topic, Partition: l.Index, Committed: known(l.Committed), End: known(l.End), LagSum: lagOf(l), Members: owners}
 	p.Status, p.Backlog, p.Owner = l.Status, l.Backlog, Member{ID: l.OwnerID, Client: l.Owner, Host: l.OwnerHost}
 	p.History = lists.Each(l.History, func(s model.Sample) Point { return Point{s.At, s.Lag()} })

@@ -84,7 +84,7 @@ func backlogOf(l report.Lag) (v backlogJSON) {
 	if l.Records >= 0 {
 		v.Records, v.Unexamined = new(b.Records), b.Unexamined
 	}
-	v.LagSeconds, v.Method = secondsOf(l.Wait), l.Wait.Method
+	v.LagSeconds, v.Method = secondsOf(l.WholeWait()), l.Wait.Method
 	if b.Expires {
 		v.RetentionSeconds = new(b.Expiry.Round(time.Second).Seconds())
 	}

@@ -146,7 +146,8 @@ func problem(all inventory.Problems) Cell {
 }
 
 const fromStartNote = "in a lag with *, partitions without a committed offset count from the start of their log; " +
-	"a consumer with auto.offset.reset=latest skips the records that were there before it"
+	"a consumer with auto.offset.reset=latest skips the records that were there before it, " +
+	"so they are not in the time lag of its group"
 
 // lag returns a lag in records, and adds the note that it needs.
 func (s *Sheet) lag(l inventory.LagSum) Cell {
