@@ -37,7 +37,7 @@ type Options struct {
 	Keep int
 	// Kept is called with the new name of a capture that had the name of a live recording. It may be nil.
 	Kept func(name string)
-	// Note is called with each sentence about the files of a recording that rotates. It may be nil.
+	// Note is called with each sentence about the files of a recording, or about what they lack. It may be nil.
 	Note func(text string)
 }
 
@@ -55,6 +55,8 @@ type Recording struct {
 	options  Options
 	redactor *exchange.Redactor
 	brokers  *bounded.Map[netip.AddrPort, struct{}]
+	// handshakes counts those of TLS that have failed. They have no exchanges, so the file lacks them.
+	handshakes int
 
 	// A timer writes the buffer, because other sinks can block the pipeline.
 	mu      sync.Mutex
@@ -204,6 +206,9 @@ func (r *Recording) rotate(files *series) error {
 
 // Ended implements traffic.ConnSink.
 func (r *Recording) Ended(c *capture.Conn) {
+	if c.Requests == 0 && c.MayHideKafka() && c.TLS.Failure() != nil {
+		r.handshakes++
+	}
 	_ = r.do(func() error { return r.writer.Close(c) }) // the next call returns the error
 }
 
@@ -255,6 +260,9 @@ func (r *Recording) Close(s *traffic.Summary) error {
 	var err error
 	if keep {
 		err = r.do(r.flush)
+	}
+	if keep && err == nil && r.handshakes > 0 {
+		r.note("%s has only exchanges, so it lacks %s", r.file.name(), prose.Count(r.handshakes, "failed TLS handshake"))
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -12,7 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/file/atomicfile"
 	"github.com/kscope/kscope/internal/sink/savefile"
@@ -189,5 +191,20 @@ func TestWithOriginal(t *testing.T) {
 				t.Errorf("from packet %d on, %q:\n%q, want\n%q", start, names, got, want)
 			}
 		}
+	}
+}
+
+func TestFailedHandshakesAreNamedAsMissing(t *testing.T) {
+	var notes []string
+	name := filepath.Join(t.TempDir(), "trace.pcapng")
+	r := create(t, name, savefile.Options{Live: true, Note: func(text string) { notes = append(notes, text) }})
+	r.Ended(&capture.Conn{TLS: &tls.Facts{Closed: true}})
+	r.Ended(&capture.Conn{TLS: &tls.Facts{}})
+	r.Ended(&capture.Conn{})
+	if err := r.Close(&traffic.Summary{}); err != nil {
+		t.Fatal(err)
+	}
+	if want := name + " has only exchanges, so it lacks 1 failed TLS handshake"; !slices.Equal(notes, []string{want}) {
+		t.Errorf("got %q, want %q", notes, want)
 	}
 }

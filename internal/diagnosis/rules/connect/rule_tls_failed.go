@@ -83,7 +83,7 @@ var (
 	}
 	caseCanceled = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The client ends fewer than %v handshakes without a reason, and its host completes others.", signs.LeastClosed),
+		When:     check.Doc("The client cancels fewer than %v handshakes, or closes them without an alert while its host completes others.", signs.LeastClosed),
 	}
 )
 
@@ -228,11 +228,13 @@ func explainRefusal(t *check.Tally, c *capture.Conn) func(*check.Draft) {
 	}
 }
 
-// isCanceled reports whether the client has ended a handshake without naming a fault.
+// The alerts that name no fault. Package tls has the second code for any alert that it cannot decrypt.
+const userCanceled, encryptedAlert = 90, 255
+
+// isCanceled reports whether the client has ended a handshake without a fault that the traffic shows.
 func isCanceled(f *tls.Facts) bool {
-	const userCanceled = 90
 	a, hasAlert := errors.AsType[tls.Alert](f.Failure())
-	return !hasAlert || a.Code == userCanceled
+	return !hasAlert || a.Code == userCanceled || a.Code == encryptedAlert
 }
 
 // explainCanceled returns a function that weighs such handshakes. Some libraries refuse a certificate like that, but
@@ -243,17 +245,38 @@ func explainCanceled(t *check.Tally, v *check.Hits, c *capture.Conn) func(*check
 		explain = explainRefusal(t, c)
 	}
 	hasOneReason := len(v.What.Sorted()) == 1
+	alert, hasAlert := errors.AsType[tls.Alert](c.TLS.Failure())
 	return func(f *check.Draft) {
-		if !hasOneReason || f.Count >= signs.LeastClosed || t.Cleared(host) == 0 {
+		if !hasOneReason || f.Count >= signs.LeastClosed {
 			explain(f)
+			return
+		}
+		hasOthers := t.Cleared(host) > 0
+		if !hasOthers && !hasAlert || alert.Code == encryptedAlert {
+			explain(f)
+			hedge(f)
 			return
 		}
 		f.Is(caseCanceled)
 		f.Retitle("the client at %s closed a connection during the TLS handshake", host.Name)
 		f.Evidence, f.Writes = nil, nil // they are about a refused certificate
-		f.Say("Other handshakes of that host worked, so the client may only have been closed at that moment")
+		if hasOthers {
+			f.Say("Other handshakes of that host worked, so the client may only have been closed at that moment")
+		} else {
+			f.Say("Its alert was user_canceled, so the client may only have been closed at that moment")
+		}
 		f.Remedy = "If the client logs a failed handshake, check the certificate of that broker. Otherwise nothing is needed."
 	}
+}
+
+// hedge replaces a remedy that takes a closed connection for a refused certificate, unless more has shown the reason.
+func hedge(f *check.Draft) {
+	if f.Result().Cause != f.Rule.Cause {
+		return
+	}
+	f.Writes = nil
+	f.Remedy = "If the client logs a failed handshake, add the authority that signed the certificate to its trust store. " +
+		"Otherwise it was only closed at that moment."
 }
 
 // explainVersions returns a function that adds the versions of a client, if the broker has refused them.
