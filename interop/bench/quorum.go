@@ -14,6 +14,7 @@ import (
 // Limits for kscope quorum describe.
 const (
 	controllers = 5
+	warmUps     = 100 // controllers that have just started use the processors to compile their code
 	maxDescribe = 50 * time.Millisecond
 )
 
@@ -37,7 +38,11 @@ func quorums(ctx context.Context, out io.Writer, binary string) error {
 		for exec.CommandContext(ctx, binary, "quorum", "ready", addr).Run() != nil && ctx.Err() == nil {
 		}
 	}
-	ours, err := alternate(ctx, 15, program{args: append([]string{binary, "quorum", "describe"}, addrs...)})
+	describe := program{args: append([]string{binary, "quorum", "describe"}, addrs...)}
+	if _, err := alternate(ctx, warmUps, describe); err != nil {
+		return err
+	}
+	ours, err := alternate(ctx, 15, describe)
 	if err != nil {
 		return err
 	}
