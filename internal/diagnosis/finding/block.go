@@ -112,7 +112,7 @@ func (in *Incident) Block(excerpts bool) Block {
 		explain(Cause, first)
 	}
 	in.addEffects(&b)
-	b.Add(Fix, first.Remedy)
+	b.Add(Fix, in.timed(first, first.Remedy))
 	for _, line := range first.Writes {
 		b.Lines = append(b.Lines, Line{Label: Write, Text: line})
 	}
@@ -141,19 +141,22 @@ func (in *Incident) addState(b *Block) {
 	if t.State == "" || in.Kind == Advice {
 		return
 	}
-	text := strings.ToUpper(string(t.State[:1])) + string(t.State[1:]) + "."
+	text := sentence(string(t.State))
 	if t.Reason != "" && !b.has(t.Reason) {
 		text += " " + t.Reason
 	}
 	b.Add(Status, text)
 	c := &in.Course
 	if c.Peak.Lag > 0 && !c.End.IsZero() {
-		b.Add(Status, "Up to "+prose.Count(int(c.Peak.Lag), "record")+" waited, for up to "+prose.Duration(c.Peak.Wait)+".")
+		b.Add(Status, sentence(c.peakText()))
 	}
 	if ending := c.EndText(); ending != "" {
 		b.Add(Status, "Ended by: "+ending+".")
 	}
 }
+
+// sentence returns a clause that begins with a word as a sentence.
+func sentence(clause string) string { return strings.ToUpper(clause[:1]) + clause[1:] + "." }
 
 // addReasons adds the steps to the severities of the finding and of its causes.
 func (in *Incident) addReasons(b *Block) {

@@ -85,6 +85,7 @@ func (e *entry) update(in []Finding) []Item {
 	e.story = e.story.continued(new(incident(e.last).Finding), &now.Finding, in)
 	e.last, e.course.Seen = in, now.Course.Seen
 	e.course.Peak = Peak{max(e.course.Peak.Lag, now.Course.Peak.Lag), max(e.course.Peak.Wait, now.Course.Peak.Wait)}
+	e.course.HasMarkers = e.course.HasMarkers || now.Course.HasMarkers
 	why := explanation{now.Severity, now.root().Rule, now.root().Cause}
 	if slices.Contains(e.told, why) || now.IsAftermath && e.told != nil {
 		return nil

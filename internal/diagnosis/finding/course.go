@@ -18,6 +18,17 @@ type Course struct {
 	Peak      Peak  // of all groups and topics that it has harmed
 	Lost      int64 // the records that were lost, skipped or repeated
 	EndedBy   Ending
+	// HasMarkers reports that the lag of Peak includes the markers of transactions, which are no records.
+	HasMarkers bool
+}
+
+// peakText returns a clause about the peak.
+func (c *Course) peakText() string {
+	wait := prose.Duration(c.Peak.Wait)
+	if c.HasMarkers {
+		return "the lag reached " + prose.Number(int(c.Peak.Lag)) + ", and records waited for up to " + wait
+	}
+	return "up to " + prose.Count(int(c.Peak.Lag), "record") + " waited, for up to " + wait
 }
 
 // Until returns the end of the incident, or else the last time at which it was seen.

@@ -142,8 +142,7 @@ func (in *Incident) times() []string {
 	case c.End.IsZero():
 		return []string{"It began at " + from + "."}
 	case c.Peak.Lag > 0:
-		return []string{"From " + from + " to " + to + ", up to " + prose.Count(int(c.Peak.Lag), "record") +
-			" waited, for up to " + prose.Duration(c.Peak.Wait) + "."}
+		return []string{"From " + from + " to " + to + ", " + c.peakText() + "."}
 	case from == to:
 		return []string{"It happened at " + to + "."}
 	}
@@ -183,7 +182,7 @@ func (p Phrase) in(s State) string {
 // addFix adds the first steps against the cause, and those against the data loss that it has led to.
 func (in *Incident) addFix(b *Block) {
 	root := in.root()
-	b.Add(Fix, root.FirstSteps())
+	b.Add(Fix, in.timed(root, root.FirstSteps()))
 	if in.Kind == Damage {
 		b.Add(Fix, in.FirstSteps())
 	}

@@ -97,6 +97,31 @@ func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 	}
 }
 
+func TestFixOfAStateThatIsOverIsForTheNextTime(t *testing.T) {
+	for name, change := range map[string]func(*finding.Finding){
+		"passed":  func(*finding.Finding) {},
+		"ongoing": func(f *finding.Finding) { f.Triage.State = finding.Ongoing },
+		"events":  func(f *finding.Finding) { f.IsCondition = false },
+		"damage":  func(f *finding.Finding) { f.Kind = finding.Damage },
+	} {
+		f := down()
+		f.IsCondition, f.Triage.State = true, finding.Over
+		change(&f)
+		if got := short(t, f); strings.Contains(got, "Fix   Next time: Start it.") != (name == "passed") {
+			t.Errorf("%s: got\n%s", name, got)
+		}
+	}
+}
+
+func TestPeakWithMarkersIsNoNumberOfRecords(t *testing.T) {
+	f := stall("billing")
+	f.Triage.State, f.Course.HasMarkers = finding.Over, true
+	f.Course.End, f.Course.Peak = noon.Add(3*time.Minute), finding.Peak{Lag: 3, Wait: 179 * time.Second}
+	if got := short(t, f); !strings.Contains(got, "the lag reached 3, and records waited") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestManyIncidentsOfOneRuleAreNamed(t *testing.T) {
 	var all []finding.Finding
 	for _, name := range strings.Fields("a b c d e f g") {

@@ -19,6 +19,15 @@ func (s *Steps) WholeRemedy() string { return risk.After(s.Remedy, s.Risky) }
 // FirstSteps returns the harmless steps of the short form.
 func (s *Steps) FirstSteps() string { return cmp.Or(s.Fix, s.Remedy) }
 
+// timed returns the steps against the cause of an incident. They say so if nothing is left to repair.
+func (in *Incident) timed(cause *Finding, steps string) string {
+	hasPassed := in.Triage.State == Over && cause.Kind != Damage && (cause.IsCondition || in.Course.EndedBy.Kind != "")
+	if steps == "" || !hasPassed {
+		return steps
+	}
+	return "Next time: " + steps
+}
+
 // Move is a command that previews a move of committed offsets, which is a risky step. The zero value is none.
 type Move struct {
 	Label   string // Skip or Reset

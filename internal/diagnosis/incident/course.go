@@ -17,7 +17,7 @@ import (
 func Conclude(q *check.Pass, all []finding.Finding) {
 	for _, in := range finding.Split(all) {
 		c := measuredCourse(in)
-		c.Seen = q.Now
+		c.Seen, c.HasMarkers = q.Now, hasMarkers(q, in)
 		if in[0].Triage.State != finding.Over {
 			setCourse(in, c)
 			continue
@@ -92,6 +92,12 @@ func measuredCourse(in []finding.Finding) (c finding.Course) {
 	}
 	c.Onset, c.Peak = cmp.Or(in[0].Period.Start, c.Onset), peaks.Total()
 	return c
+}
+
+// hasMarkers reports whether a topic in the peaks of an incident is known to get transactions.
+func hasMarkers(q *check.Pass, in []finding.Finding) bool {
+	getsTransactions := func(p finding.FlowPeak) bool { return q.HasMarkers(p.Topic) }
+	return slices.ContainsFunc(in, func(f finding.Finding) bool { return slices.ContainsFunc(f.Peaks, getsTransactions) })
 }
 
 // endingOf returns what has changed at the end of an incident, as far as the model shows that.

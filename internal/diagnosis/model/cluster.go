@@ -37,6 +37,8 @@ type Cluster struct {
 	Fenced Value[[]int32]
 	// PastLetters are those of the history that the user has asked for.
 	PastLetters []traffic.LetterHistory
+	// PastTransactional are the topics in which the history shows transactions.
+	PastTransactional []string
 	// JobOutages, Inflows, Aborts and Holds are only known in a replay of the history.
 	JobOutages []JobOutage
 	Inflows    []TopicHistory

@@ -216,6 +216,14 @@ type Lull struct {
 	IsAwaited, IsRead bool
 }
 
+// HasMarkers reports whether a topic is known to get transactions, so that it has more offsets than records.
+func (c *Cluster) HasMarkers(topic string) bool {
+	if slices.Contains(c.PastTransactional, topic) {
+		return true
+	}
+	return slices.ContainsFunc(c.Partitions(), func(p *Partition) bool { return p.Topic == topic && p.HasMarkers })
+}
+
 // ReplayProducers adds what a history shows of producers.
 func (c *Cluster) ReplayProducers(h *traffic.History, flows []TopicHistory) {
 	c.Advance(h.From.Local())

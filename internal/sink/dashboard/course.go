@@ -99,7 +99,8 @@ func factsOf(in *finding.Incident) (all []Fact) {
 	add(!c.End.IsZero(), "To", c.Clock(c.End))
 	add(c.End.IsZero(), "Ongoing at", c.Clock(c.Seen))
 	add(c.Length() >= time.Second && !in.IsTimed && !c.IsOlder, "Duration", words.Duration(c.Length()))
-	add(c.Peak.Lag > 0, "Highest lag", words.Count(c.Peak.Lag, "record"))
+	add(c.Peak.Lag > 0 && !c.HasMarkers, "Highest lag", words.Count(c.Peak.Lag, "record"))
+	add(c.Peak.Lag > 0 && c.HasMarkers, "Highest lag", words.Count(c.Peak.Lag, "offset"))
 	add(c.Peak.Wait >= time.Second, "Longest time lag", words.Duration(c.Peak.Wait))
 	add(c.Lost > 0, "Records affected", words.Number(c.Lost))
 	return all
