@@ -217,4 +217,8 @@ func TestReceipt(t *testing.T) {
 	if !slices.Equal(p.Lines(), want) || p.Count != 3 {
 		t.Errorf("%d records: %q", p.Count, p.Lines())
 	}
+	p.Add(&Record{IsOutdated: true})
+	if got, want := p.Lines()[0], "stored: lines 1-2, 4, except those that were skipped"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

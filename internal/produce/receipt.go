@@ -120,6 +120,10 @@ func (p *Receipt) enter(r *Record, fate Fate, offset int64) {
 
 // Lines returns a text for each fate, with its lines.
 func (p *Receipt) Lines() (all []string) {
+	except := ""
+	if p.outdated+p.Skipped > 0 { // a run goes on across them
+		except = ", except those that were skipped"
+	}
 	for _, fate := range []Fate{Stored, Unknown, NotStored} {
 		var ranges []string
 		for _, r := range p.Runs {
@@ -130,7 +134,7 @@ func (p *Receipt) Lines() (all []string) {
 			}
 		}
 		if text := strings.Join(ranges, ", "); strings.ContainsAny(text, ",-") {
-			all = append(all, fmt.Sprintf("%s: lines %s", fate, text))
+			all = append(all, fmt.Sprintf("%s: lines %s%s", fate, text, except))
 		} else if text != "" {
 			all = append(all, fmt.Sprintf("%s: line %s", fate, text))
 		}
