@@ -189,7 +189,11 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 		return errors.New("expected an address, a capture file, a log directory, - for stdin, or -i and an interface; see kscope records --help")
 	}
 	if name := env.FirstChanged(cmd, forTopics...); name != "" {
-		return fmt.Errorf("--%s needs the address of a cluster, such as localhost:9092; for files, use a filter such as 'offset >= 40'", name)
+		given := "--" + name
+		if short := cmd.Flags().Lookup(name).Shorthand; short != "" {
+			given = "-" + short + " or " + given
+		}
+		return fmt.Errorf("%s needs the address of a cluster, such as localhost:9092; for files, use a filter such as 'offset >= 40'", given)
 	}
 	if most := min(math.MaxInt>>20, 1<<20); f.keep < 1 || f.keep > most {
 		return fmt.Errorf("--keep: expected 1 to %d MiB, found %d", most, f.keep)
