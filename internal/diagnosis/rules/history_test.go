@@ -170,7 +170,7 @@ func (c pastCase) findings(t *testing.T) []finding.Finding {
 func TestRateOfATopicWithTransactionsHasMarkers(t *testing.T) {
 	aborts := pastAborts(false, -100)
 	aborts[0].Topics = []string{"orders"}
-	for want, c := range map[string]pastCase{"records/s": {}, "offsets/s, including the markers": {aborts: aborts}} {
+	for want, c := range map[string]pastCase{"1 record/s in": {}, "offsets/s, including the markers": {aborts: aborts}} {
 		c.silent = []int{1000, 1200}
 		if got := c.findings(t)[0].Evidence.String(); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q in it", got, want)

@@ -105,6 +105,14 @@ func PerSecond(rate float64) string {
 	return Number(int(rate + 0.5))
 }
 
+// RecordsPerSecond returns "1 record/s" or "2.5 records/s".
+func RecordsPerSecond(rate float64) string {
+	if text := PerSecond(rate); text != "1" {
+		return text + " records/s"
+	}
+	return "1 record/s"
+}
+
 // Clock returns the time of day.
 func Clock(t time.Time) string { return t.Format(time.TimeOnly) }
 

@@ -64,7 +64,7 @@ func findLagGrowing(q *check.Pass) {
 			f.Say("The lag grew from %s to %s in %s",
 				words.Number(t.Before), words.Count(t.After, "record"), words.Duration(t.To.Sub(t.From)))
 		}
-		f.Show("It {reads|read} %s/s of %s, and %s/s {arrive|arrived}", rateText(t.Read), s.Topic, words.PerSecond(t.Written))
+		f.Show("It {reads|read} %s of %s, and %s/s {arrive|arrived}", words.RecordsPerSecond(t.Read), s.Topic, words.PerSecond(t.Written))
 		saySlowdown(f, t)
 		sayWait(f, s)
 		attach(f, s)
@@ -84,14 +84,6 @@ func findLagGrowing(q *check.Pass) {
 		}
 		showLag(q, f, lagOf(all))
 	}
-}
-
-// rateText returns a number of records in a second.
-func rateText(rate float64) string {
-	if text := words.PerSecond(rate); text != "1" {
-		return text + " records"
-	}
-	return "1 record"
 }
 
 // showMembers adds how many consumers share the partitions of a flow, which shows whether more of them can help.

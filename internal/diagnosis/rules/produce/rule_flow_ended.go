@@ -216,11 +216,11 @@ func addLulls(q *check.Pass, flow *model.TopicHistory) {
 		f := q.Report(check.SeenAt(model.Seen{At: x.From}, model.Seen{At: x.To}), nil,
 			"topic %s got no records for %s", words.Quoted(flow.Topic), words.Duration(length))
 		f.Subject.Topic = flow.Topic
-		unit := "records/s"
+		pace := words.RecordsPerSecond(rate)
 		if flow.HasMarkers {
-			unit = "offsets/s, including the markers of transactions,"
+			pace = words.PerSecond(rate) + " offsets/s, including the markers of transactions,"
 		}
-		f.Say("By their timestamps, it had got %s %s in the %s before", words.PerSecond(rate), unit, words.Duration(before))
+		f.Say("By their timestamps, it had got %s in the %s before", pace, words.Duration(before))
 		ended := lists.Where(similar, func(o model.Lull) bool { return o.To.Before(q.Now) })
 		isOnly := len(ended) == 1 && ended[0] == x
 		if x.IsAwaited && isOnly && 2*length < q.Now.Sub(flow.Began) {
