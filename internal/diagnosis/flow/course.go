@@ -68,6 +68,14 @@ func (c *course) add(s sample) {
 	}
 }
 
+// include adds the backlog of a partition that the samples so far lack, so that it is no rise of the lag.
+func (c *course) include(backlog int64) {
+	c.opening = sample{}
+	for i := range c.samples {
+		c.samples[i].lag += max(backlog, 0)
+	}
+}
+
 // begin starts a new course at a rest. The first seconds of a decline still pass for rests, so one with a lower lag
 // stays its opening for a while.
 func (c *course) begin(rest sample) {

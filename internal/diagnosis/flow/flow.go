@@ -85,12 +85,19 @@ func (f *Flow) Recall(replay *Flow, pastOf func(*Track) *Track) bool {
 	f.first, f.last = replay.first, max(f.last, replay.last)
 	f.reachesEnd = f.reachesEnd || replay.reachesEnd
 	f.pauses, f.backlogs, f.lulls, f.stop = replay.pauses, replay.backlogs, replay.lulls, nil
-	if len(replay.course.samples) > 0 {
+	hasCourse := len(replay.course.samples) > 0
+	if hasCourse {
 		f.course, f.floor, f.sampled, f.pace = replay.course, replay.floor, replay.sampled, replay.pace
+		f.course.samples = slices.Clone(f.course.samples)
 	}
 	for _, t := range f.tracks {
-		if old := pastOf(t); old != nil && old.isSeated && t.isSeated {
+		if !t.isSeated || t.isGone {
+			continue
+		}
+		if old := pastOf(t); old != nil && old.isSeated {
 			t.recall(old)
+		} else if end, _, ok := t.end(t.confirmed); ok && hasCourse && end > t.offset {
+			f.course.include(end - t.offset) // a history lacks the partitions without a commit
 		}
 	}
 	return true

@@ -114,15 +114,17 @@ func (t *Track) seat(p Point) {
 	if t.flow.first == 0 || t.moved < t.flow.first {
 		t.flow.first = t.moved
 	}
-	t.flow.course.opening = sample{}
 	end, _, ok := t.end(t.moved)
+	counted := end // the offset from which the samples have its lag
 	if i := slices.IndexFunc(t.flow.tracks, func(o *Track) bool { return o != t && o.log == t.log }); i >= 0 {
-		t.flow.tracks[i].Remove() // that was the partition before its first commit
-	} else if ok {
-		for i := range t.flow.course.samples { // its backlog is no rise of the lag
-			t.flow.course.samples[i].lag += max(end-t.offset, 0)
-		}
+		before := t.flow.tracks[i] // that was the partition before its first commit
+		before.Remove()
+		counted, ok = before.offset, before.isSeated
 	}
+	if !ok {
+		counted = t.offset
+	}
+	t.flow.course.include(counted - t.offset)
 	// Before the first record, no commit shows how prompt the reader is.
 	hasRecords := end > Markers || end > 0 && p.Offset > 0
 	if p.IsExact && hasRecords {
