@@ -398,7 +398,7 @@ func (l *Log) endEntry() {
 	l.report.Entries++
 	l.recent.add(e.head)
 	if e.from != nil {
-		l.libraries[e.from.symptom.From]++
+		l.history.libraries[e.from.symptom.From]++
 	}
 	if !e.isChatter() || e.exception {
 		l.report.Notable++

@@ -39,6 +39,8 @@ type history struct {
 	missing       map[writer]event // the last time that a topic was unknown to a client that had worked
 	authenticated bool
 	software      string // the last version of a library
+	// libraries counts the entries of each library, for those that do not show theirs.
+	libraries map[cause.Library]int
 
 	server          string // the bootstrap server, if all dumps of settings have the same single one
 	hasServers      bool
@@ -59,7 +61,7 @@ const maxPeers = 10000
 func newHistory(file string) *history {
 	return &history{file: file, tracks: map[track][]success{}, latest: map[spellKey]*spell{}, brokers: map[string]bool{},
 		ids: map[string]string{}, started: map[string]event{}, missing: map[writer]event{},
-		active: map[writer]activity{}, processes: map[string]*process{}}
+		active: map[writer]activity{}, processes: map[string]*process{}, libraries: map[cause.Library]int{}}
 }
 
 // pass notes the time of an entry.
@@ -170,7 +172,7 @@ func (l *Log) withRhythm(t *tally) *tally {
 // withDefect returns a problem with the defect of its library that prints the same lines: as its cause if the log
 // has such a version, and as a doubt if it has none.
 func (l *Log) withDefect(t *tally) *tally {
-	library := l.libraryOf(t)
+	library := t.likelyLibrary()
 	defect, hasVersion := l.causes.Defect(t.cause, t.clue.context, library, t.history.software)
 	if defect.ID == "" {
 		return t

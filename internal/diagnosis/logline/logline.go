@@ -36,9 +36,7 @@ type Log struct {
 	warnings  int // among the unknown failures
 	versions  map[string]detail
 	unknown   map[uint64]*unknown // by the shape of their lines
-	// libraries counts the entries of each library, for those that do not show theirs.
-	libraries map[cause.Library]int
-	platforms []cause.Platform // that any line suggests
+	platforms []cause.Platform    // that any line suggests
 	report    Report
 	recent    recent
 
@@ -65,7 +63,7 @@ func New(c *catalog.Catalog, causes *cause.Catalog) *Log {
 // empty returns an empty Log with the same phrases.
 func (l *Log) empty() *Log {
 	return &Log{catalog: l.catalog, causes: l.causes, index: l.index, loose: l.loose, vocabulary: l.vocabulary,
-		tallies: map[key]*tally{}, unknown: map[uint64]*unknown{}, versions: map[string]detail{}, libraries: map[cause.Library]int{}}
+		tallies: map[key]*tally{}, unknown: map[uint64]*unknown{}, versions: map[string]detail{}}
 }
 
 // Explain returns the problems in a text.

@@ -22,7 +22,7 @@ func explainer() func(string) *Report {
 	empty := *New(catalog.Builtin(), cause.New())
 	return func(text string) *Report {
 		l := empty
-		l.tallies, l.unknown, l.libraries = map[key]*tally{}, map[uint64]*unknown{}, map[cause.Library]int{}
+		l.tallies, l.unknown = map[key]*tally{}, map[uint64]*unknown{}
 		_ = l.Read("", textfile.NewPlainReader(strings.NewReader(text)))
 		return l.Report()
 	}
@@ -213,6 +213,21 @@ func TestRemediesFitTheLibrary(t *testing.T) {
 		if got := texts(explain(line)); !strings.Contains(got, want) {
 			t.Errorf("%s: no %s in %s", line, want, got)
 		}
+	}
+}
+
+func TestLibraryIsThatOfTheSameFile(t *testing.T) {
+	l := New(catalog.Builtin(), cause.New())
+	for name, text := range map[string]string{
+		"a.log": "INFO immediate metadata update triggered; why: start\nWARN sync group failed; err: UNKNOWN_MEMBER_ID\n",
+		"b.log": strings.Repeat("[sarama] client/metadata fetching metadata\n", 5),
+	} {
+		if err := l.Read(name, strings.NewReader(text)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := texts(l.Report()); !strings.Contains(got, "kgo.SessionTimeout") {
+		t.Errorf("got %s, want the options of franz-go", got)
 	}
 }
 

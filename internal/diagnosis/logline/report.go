@@ -304,16 +304,16 @@ func addressIn(t *tally, all []*tally) string {
 // isElsewhere reports whether a failed connection was to another service than a broker.
 func (t *tally) isElsewhere() bool { return t.clue.symptom.Network && t.cause != t.clue.symptom.Cause }
 
-// libraryOf returns the library that printed a problem. Spring prints many of the lines of
-// Java's client, and has other names for their settings.
-func (l *Log) libraryOf(t *tally) cause.Library {
-	lib := t.library
+// likelyLibrary returns the library that printed a problem. Spring prints many of the lines of
+// Java's client, and has other names for their settings. Other files can be from other programs, so they do not count.
+func (t *tally) likelyLibrary() cause.Library {
+	lib, counts := t.library, t.history.libraries
 	for _, other := range cause.Libraries() {
-		if t.library == cause.Unknown && l.libraries[other] > l.libraries[lib] {
+		if t.library == cause.Unknown && counts[other] > counts[lib] {
 			lib = other
 		}
 	}
-	if lib == cause.Java && l.libraries[cause.Spring] > 0 {
+	if lib == cause.Java && counts[cause.Spring] > 0 {
 		return cause.Spring
 	}
 	return lib
@@ -324,7 +324,7 @@ func (l *Log) problem(t *tally, addr string) Problem {
 	p := Problem{ID: c.ID, Title: c.Title, Found: withoutLengths(cmp.Or(t.clue.detail.found, t.clue.found)),
 		Line: withoutLengths(t.clue.line), Doubt: t.doubt, IsGuess: t.isGuess, Exception: t.exception,
 		Harmless: !t.isGuess && (c.Harmless || t.clue.symptom.Harmless),
-		Count:    t.count - t.echoes, First: t.first, Time: t.time, Library: l.libraryOf(t), Topics: t.topics, Groups: t.groups,
+		Count:    t.count - t.echoes, First: t.first, Time: t.time, Library: t.likelyLibrary(), Topics: t.topics, Groups: t.groups,
 		Record: t.record, Before: t.clue.before, Interval: t.interval(), IsFatal: t.fatal != nil,
 		isCertain: t.isPersistent() || t.fatal != nil && t.doubt == onlyFailed}
 	p.addStory(t)
