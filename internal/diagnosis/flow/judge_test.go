@@ -327,3 +327,19 @@ func TestPartitionThatAwaitsItsTurnStopsWithItsReader(t *testing.T) {
 		}
 	})
 }
+
+func TestDeclineIsSlippingBeforeItHasATrend(t *testing.T) {
+	const onset = 300
+	slowed := func(s, _ int, last int64, ends []int64) int64 {
+		if s < onset {
+			return ends[s]
+		}
+		return last + 4
+	}
+	story{seconds: 400, writes: steady(10), commits: slowed}.play(func(second int, s *Standing) {
+		isCalm := s.State == KeepsUp && !s.IsSlipping
+		if second < onset && !isCalm || second > onset+6 && isCalm {
+			t.Fatalf("at second %d, got %+v", second, *s)
+		}
+	})
+}

@@ -58,6 +58,8 @@ type Standing struct {
 	HasHabit bool
 	// IsDelayed reports that the flow keeps up at a constant distance.
 	IsDelayed bool
+	// IsSlipping reports that it still keeps up, but that its lag is unusual and at its highest. A decline begins like that.
+	IsSlipping bool
 
 	Tolerance Tolerance
 	// IsOverdue reports that the wait is beyond the tolerance, and that nothing shows that it will end.

@@ -123,6 +123,7 @@ func (j *judge) withoutTrend() Standing {
 	case j.AtLeast, whole.to.delay > Strict:
 		return j.awaitsTrend(whole, time.Time{})
 	}
+	s.IsSlipping = j.course.highest() == len(j.course.samples)-1
 	return s
 }
 

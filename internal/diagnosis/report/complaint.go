@@ -109,7 +109,9 @@ func (a *accused) isJudged() bool {
 }
 
 func (a *accused) isJudgedWhole() bool {
-	return a.isJudged() && !slices.ContainsFunc(a.groups, func(g Group) bool { return g.lacksCommits() })
+	isSlipping := func(f TopicState) bool { return f.IsSlipping }
+	isOpen := func(g Group) bool { return g.lacksCommits() || slices.ContainsFunc(g.Flows, isSlipping) }
+	return a.isJudged() && !slices.ContainsFunc(a.groups, isOpen)
 }
 
 func (a *accused) hasMembers() bool {

@@ -70,7 +70,7 @@ func needsCommits(q *check.Pass, s *signs.Standing, hasHistory bool) bool {
 // canChange reports whether a flow can get a trend or become overdue within a time.
 func canChange(s *signs.Standing, left time.Duration) bool {
 	switch {
-	case s.Lacks == flow.LacksTrend:
+	case s.Lacks == flow.LacksTrend, s.IsSlipping:
 		return true
 	case s.IsOverdue:
 		return false
