@@ -83,7 +83,8 @@ var (
 	}
 	caseCanceled = &check.Case{
 		Severity: check.Notice,
-		When:     check.Doc("The client cancels fewer than %v handshakes, or closes them without an alert while its host completes others.", signs.LeastClosed),
+		When: check.Doc("The client cancels fewer than %v handshakes, or closes them without an alert while its host completes others.",
+			signs.LeastClosed),
 	}
 )
 
