@@ -18,6 +18,7 @@ type Cause struct {
 	Outage    bool     // shows while a node is away or starts, and ends when that works
 	Served    bool     // only a client that brokers serve has it
 	Unlogged  bool     // no line shows it, so it is no guess for a log
+	Passing   bool     // its remedy repairs a present state, and is needless after the end of that
 
 	// Instead has the ids of the causes that replace this one if the history of a log meets a condition.
 	Instead map[Condition]string

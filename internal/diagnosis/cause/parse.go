@@ -206,6 +206,8 @@ func (t *tables) set(c *Cause, f facts.Field) error {
 		c.Outage = f.Text == "yes"
 	case "served":
 		c.Served = f.Text == "yes"
+	case "passing":
+		c.Passing = f.Text == "yes"
 	case "unlogged":
 		c.Unlogged = f.Text == "yes"
 	default:

@@ -141,8 +141,6 @@ type Finding struct {
 	// IsState reports that it is the state of a flow. Such findings continue each other whatever their rules, so that
 	// one fault is one alert while its explanation changes.
 	IsState bool
-	// IsCondition reports that it is about any state, and not about events. Its remedy is then needless after its end.
-	IsCondition bool
 	// Onset is when the judge dates the stop or the decline of that flow, or zero.
 	Onset time.Time
 	// Prelude is the past headline of another state with which its incident has begun, or "".

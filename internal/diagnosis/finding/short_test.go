@@ -99,13 +99,12 @@ func TestWhatIsOverHasAnEndingAndNoFix(t *testing.T) {
 
 func TestFixOfAStateThatIsOverIsForTheNextTime(t *testing.T) {
 	for name, change := range map[string]func(*finding.Finding){
-		"passed":  func(*finding.Finding) {},
-		"ongoing": func(f *finding.Finding) { f.Triage.State = finding.Ongoing },
-		"events":  func(f *finding.Finding) { f.IsCondition = false },
-		"damage":  func(f *finding.Finding) { f.Kind = finding.Damage },
+		"passed":   func(*finding.Finding) {},
+		"ongoing":  func(f *finding.Finding) { f.Triage.State = finding.Ongoing },
+		"prevents": func(f *finding.Finding) { f.IsForNow = false },
 	} {
 		f := down()
-		f.IsCondition, f.Triage.State = true, finding.Over
+		f.IsForNow, f.Triage.State = true, finding.Over
 		change(&f)
 		if got := short(t, f); strings.Contains(got, "Fix   Next time: Start it.") != (name == "passed") {
 			t.Errorf("%s: got\n%s", name, got)

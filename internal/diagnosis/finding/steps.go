@@ -11,6 +11,8 @@ type Steps struct {
 	Remedy string // the harmless steps
 	Fix    string // the first of them, for the short form; "" if that has all of Remedy
 	Risky  []risk.Step
+	// IsForNow reports that they repair a present state, so that they are needless after its end.
+	IsForNow bool
 }
 
 // WholeRemedy returns the harmless steps, followed by the others with their risks.
@@ -19,10 +21,9 @@ func (s *Steps) WholeRemedy() string { return risk.After(s.Remedy, s.Risky) }
 // FirstSteps returns the harmless steps of the short form.
 func (s *Steps) FirstSteps() string { return cmp.Or(s.Fix, s.Remedy) }
 
-// timed returns the steps against the cause of an incident. They say so if nothing is left to repair.
+// timed returns some steps against the cause of an incident, and marks those that its end has made needless.
 func (in *Incident) timed(cause *Finding, steps string) string {
-	hasPassed := in.Triage.State == Over && cause.Kind != Damage && (cause.IsCondition || in.Course.EndedBy.Kind != "")
-	if steps == "" || !hasPassed {
+	if steps == "" || in.Triage.State != Over || !cause.IsForNow {
 		return steps
 	}
 	return "Next time: " + steps

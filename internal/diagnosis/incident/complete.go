@@ -15,8 +15,10 @@ import (
 
 // complete adds what all findings have, unless the rule has done so: the client, the remedy and a command.
 func complete(q *check.Pass, f *item) {
-	if c, ok := q.Causes.ByID(f.Cause); ok && f.Remedy == "" {
-		c = c.At(cause.Place{Group: f.Subject.Group, Topic: f.Subject.Topic, Connector: f.Subject.Connector})
+	known, ok := q.Causes.ByID(f.Cause)
+	f.IsForNow = known.Passing // also with a remedy of the rule
+	if ok && f.Remedy == "" {
+		c := known.At(cause.Place{Group: f.Subject.Group, Topic: f.Subject.Topic, Connector: f.Subject.Connector})
 		f.Steps = stepsOf(&c, signs.LibraryIn(q, f.Subject.Group, f.Client), platformsOf(q, f)...)
 	} else if strings.Contains(f.Remedy, "{") {
 		l, on := signs.LibraryIn(q, f.Subject.Group, f.Client), platformsOf(q, f)
@@ -42,7 +44,7 @@ func complete(q *check.Pass, f *item) {
 
 func stepsOf(c *cause.Cause, l cause.Library, on ...cause.Platform) (s finding.Steps) {
 	s.Remedy, s.Risky = c.Steps(l, on...)
-	s.Fix = c.Fix(l, on...)
+	s.Fix, s.IsForNow = c.Fix(l, on...), c.Passing
 	return s
 }
 

@@ -33,8 +33,7 @@ func (f *item) finding() finding.Finding {
 	out := finding.Finding{
 		Rule: f.Rule.Name, Severity: f.Severity, Why: f.why, Kind: f.Kind, Cause: f.Cause,
 		Subject: f.Subject, Offset: f.Offset, Title: f.Title, Keys: f.Keys, Triage: f.triage,
-		Leads: isDown(f), Halt: f.halt(), Move: f.Move,
-		IsState: f.Standing != nil, IsCondition: f.Standing != nil || f.Rule.State != 0 || silences.selects(f),
+		Leads: isDown(f), Halt: f.halt(), Move: f.Move, IsState: f.Standing != nil,
 		NamesCause: f.NamesCause, IsTimed: f.IsTimed, IsRepair: f.IsRepair,
 		Evidence: f.Evidence, Excerpt: f.Excerpt, Steps: f.Steps, Commands: f.Commands, Repairs: f.Repairs, Writes: f.Writes,
 		Records: f.Records, Offsets: f.Offsets, Unchecked: f.Unchecked, Extent: f.extent(),

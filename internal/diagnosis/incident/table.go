@@ -70,11 +70,9 @@ var (
 	brokerBound = selector{"*/fetch-limited", "*/commit-per-record"}
 	// expiries are losses to retention, which only matter to a group that is still in use.
 	expiries = selector{"records-deleted", "records-expiring"}
-	// silences are topics without new records.
-	silences = selector{"flow-ended"}
 	// turnovers are members that come and go. Interruptions also include topics without new records.
 	turnovers     = selector{"rebalance-loop", "rebalances"}
-	interruptions = slices.Concat(turnovers, silences)
+	interruptions = slices.Concat(turnovers, selector{"flow-ended"})
 	// imbalances only matter if a consumer suffers from them.
 	imbalances = selector{"idle-members", "hot-key", "uneven-partitions", "uneven-members", "dead-letters"}
 	// nodeOutages stay incidents after their end, and are the titles of theirs until then.
