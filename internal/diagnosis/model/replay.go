@@ -221,7 +221,16 @@ func (c *Cluster) HasMarkers(topic string) bool {
 	if slices.Contains(c.PastTransactional, topic) {
 		return true
 	}
-	return slices.ContainsFunc(c.Partitions(), func(p *Partition) bool { return p.Topic == topic && p.HasMarkers })
+	t := c.Topic(topic)
+	if t == nil {
+		return false
+	}
+	for i := range t.Partitions.V {
+		if p := c.Partition(Place{topic, int32(i)}); p != nil && p.HasMarkers {
+			return true
+		}
+	}
+	return false
 }
 
 // ReplayProducers adds what a history shows of producers.
