@@ -276,7 +276,7 @@ func hedge(f *check.Draft) {
 		return
 	}
 	f.Writes = nil
-	f.Remedy = "If the client logs a failed handshake, add the authority that signed the certificate to its trust store. " +
+	f.Remedy = "If the client logs a failed handshake, add the authority that signed the certificate to {ssl.truststore.location}. " +
 		"Otherwise it was only closed at that moment."
 }
 
