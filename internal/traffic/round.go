@@ -106,6 +106,7 @@ type Sampled struct {
 type Wait struct {
 	Subject string        // a phrase such as `group "billing"`
 	Left    time.Duration // at most
+	IsNamed bool          // the user has asked about the subject by its name
 }
 
 // RoundSink is a Sink that works in the rounds of a source with Visits.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/flow"
@@ -37,6 +38,11 @@ func (r *Report) Waits(left, longest time.Duration) []traffic.Wait {
 			// Rules take a state for lasting if it has held for most of a check, however short that is.
 			q.Await(words.GroupName(g), longest-q.Now.Sub(lastChange(g)))
 		}
+	}
+	isNamed := func(g *model.Group) bool { return slices.Contains(q.Named, g.Name) }
+	named := lists.Each(lists.Where(r.coveredGroups(), isNamed), words.GroupName)
+	for i, w := range q.Waits {
+		q.Waits[i].IsNamed = slices.Contains(named, w.Subject)
 	}
 	return q.Waits
 }

@@ -55,7 +55,7 @@ func (p *Patience) prolong(ctx context.Context) bool {
 }
 
 // Remaining returns the longest wait for each subject that all calls so far have had. A large cluster always has some new
-// one, for which a later check is as good.
+// one, for which a later check is as good. A subject that the user has named counts whenever it appears.
 func (p *Patience) Remaining(left time.Duration) (all []traffic.Wait) {
 	if left <= 0 {
 		return nil
@@ -63,7 +63,8 @@ func (p *Patience) Remaining(left time.Duration) (all []traffic.Wait) {
 	waits, awaited := p.Waits(left, p.Longest), map[string]bool{}
 	slices.SortStableFunc(waits, func(a, b traffic.Wait) int { return cmp.Compare(b.Left, a.Left) })
 	for _, w := range waits {
-		if isOld := p.awaited == nil || p.awaited[w.Subject]; isOld && !awaited[w.Subject] {
+		counts := p.awaited == nil || p.awaited[w.Subject] || w.IsNamed
+		if counts && !awaited[w.Subject] {
 			all, awaited[w.Subject] = append(all, w), true
 		}
 	}

@@ -107,13 +107,15 @@ func TestFurtherRoundsFindDeadLetters(t *testing.T) {
 func TestNewWaitsDoNotProlongACheck(t *testing.T) {
 	var next []string
 	p := &survey.Patience{Waits: func(time.Duration, time.Duration) []traffic.Wait {
-		return lists.Each(next, func(s string) traffic.Wait { return traffic.Wait{Subject: s, Left: time.Duration(len(s))} })
+		return lists.Each(next, func(s string) traffic.Wait {
+			return traffic.Wait{Subject: s, Left: time.Duration(len(s)), IsNamed: s == "named"}
+		})
 	}}
 	var got []string
-	for _, next = range [][]string{{"a", "bb", "a"}, {"a", "c"}, {"bb", "c"}} {
+	for _, next = range [][]string{{"a", "bb", "a"}, {"a", "c"}, {"bb", "c"}, {"c", "named"}} {
 		got = append(got, subjects(p.Remaining(time.Second)))
 	}
-	if want := []string{"bb, a", "a", ""}; !slices.Equal(got, want) {
+	if want := []string{"bb, a", "a", "", "named"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
