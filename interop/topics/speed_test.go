@@ -131,12 +131,12 @@ func BenchmarkProduce(b *testing.B) {
 		}
 		f.check(errors.Join(out.Flush(), file.Close()))
 	}
-	t := lab.NewTopic("written", partitions, nil)
-	t.ReplicationFactor = 1
-	f.Create(t)
-	env := []string{"K=" + f.kscope, "A=" + f.addr, "D=" + dir}
-	const ours, kcat = "exec $K produce $A written --write ", "exec kcat -P -b $A -t written "
+	const ours, kcat = "exec $K produce $A $T --write ", "exec kcat -P -b $A -t $T "
 	for _, task := range [][3]string{{"keys", ours + "-K '|' < $D/", kcat + "-K '|' < $D/"}, {"text", ours + "< $D/", kcat + "< $D/"}} {
+		t := lab.NewTopic(task[0], partitions, nil) // kscope refuses to write text into a topic with JSON
+		t.ReplicationFactor = 1
+		f.Create(t)
+		env := []string{"K=" + f.kscope, "A=" + f.addr, "D=" + dir, "T=" + task[0]}
 		b.Run(task[0], func(b *testing.B) {
 			c := (&fixture{TB: b}).measure(3, env, task[1]+"all", task[2]+"all", task[1]+"tenth")
 			b.ReportMetric(c[0].processor.Seconds()/c[1].processor.Seconds(), "processor/peer")
