@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -68,10 +67,7 @@ func (s *stage) properties(lines ...string) string {
 
 // startWorker starts a worker whose internal topics begin with NAME-storage, and returns it with the URL of its REST API.
 func (s *stage) startWorker(storage string) (*process.Process, string) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	tool.Require(s, err)
-	url := "http://" + l.Addr().String()
-	l.Close()
+	url := "http://" + lab.FreeAddress(s)
 	lines := []string{
 		"bootstrap.servers=" + s.addr, "group.id=" + s.name, "listeners=" + url, "plugin.discovery=service_load",
 		"key.converter=org.apache.kafka.connect.storage.StringConverter", "value.converter=org.apache.kafka.connect.json.JsonConverter",

@@ -30,6 +30,15 @@ func ForTest(t testing.TB, options Options) *Cluster {
 	return c
 }
 
+// FreeAddress returns a loopback address for a server that a test starts itself. No other test gets its port.
+func FreeAddress(t testing.TB) string {
+	t.Helper()
+	claim, err := launch.ClaimRandomPort()
+	tool.Require(t, err)
+	t.Cleanup(func() { _ = claim.Close() })
+	return claim.LocalAddr().String()
+}
+
 // Start is launch.Start with the jars of options.Release, which it downloads. The error is
 // tool.ErrMissing if Java or Maven is missing.
 func Start(ctx context.Context, options Options) (*Cluster, error) {
@@ -39,7 +48,7 @@ func Start(ctx context.Context, options Options) (*Cluster, error) {
 	if _, err := tool.Path("java"); err != nil {
 		return nil, err
 	}
-	kafka, log := coordinates(options.Release)
+	kafka, log := Coordinates(options.Release)
 	set, err := Fetch(ctx, kafka, log)
 	if err != nil {
 		return nil, err
@@ -75,9 +84,9 @@ func stopOnSignal(c *Cluster) {
 	}()
 }
 
-// coordinates returns the Maven coordinates of the broker and of a logging back end,
+// Coordinates returns the Maven coordinates of the broker and of a logging back end,
 // which is not a dependency of Kafka.
-func coordinates(release string) (kafka, log string) {
+func Coordinates(release string) (kafka, log string) {
 	kafka = "org.apache.kafka:kafka_2.13:" + release
 	if launch.Before(release, 2, 4) {
 		kafka = "org.apache.kafka:kafka_2.12:" + release

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/node/process"
+	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -40,7 +41,7 @@ func kerberosTools() error {
 // both, and a password for the user.
 func startKDC(t *testing.T) *kdc {
 	t.Helper()
-	k := &kdc{dir: t.TempDir(), addr: freePort(t)}
+	k := &kdc{dir: t.TempDir(), addr: lab.FreeAddress(t)}
 	k.config = k.path("krb5.conf")
 	k.env = append(os.Environ(), "KRB5_CONFIG="+k.config, "KRB5_KDC_PROFILE="+k.path("kdc.conf"))
 	k.write(t)
@@ -107,14 +108,4 @@ func run(t *testing.T, cmd *exec.Cmd) {
 	if err := process.Run(t.Context(), cmd); err != nil {
 		t.Fatal(err)
 	}
-}
-
-func freePort(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }

@@ -2,10 +2,8 @@ package setup_test
 
 import (
 	"maps"
-	"net"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -76,22 +74,17 @@ func TestAgreesWithFormat(t *testing.T) {
 
 // onLoopback returns configs with free ports of this machine in place of the addresses of the container.
 func onLoopback(t *testing.T, c configs) configs {
-	ports := map[string]string{}
+	byPort := map[string]string{}
 	for key, value := range c {
 		c[key] = regexp.MustCompile(`(kafka|localhost|0\.0\.0\.0)?:\d{4,5}`).ReplaceAllStringFunc(value, func(address string) string {
 			_, port, _ := strings.Cut(address, ":")
-			if ports[port] == "" {
-				l, err := net.Listen("tcp", "127.0.0.1:0")
-				if err != nil {
-					t.Fatal(err)
-				}
-				ports[port] = strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
-				l.Close()
+			if byPort[port] == "" {
+				byPort[port] = lab.FreeAddress(t)
 			}
-			return "127.0.0.1:" + ports[port]
+			return byPort[port]
 		})
 	}
-	c["test.address"], c["log.cleaner.enable"] = "127.0.0.1:"+ports["9092"], "false"
+	c["test.address"], c["log.cleaner.enable"] = byPort["9092"], "false"
 	return c
 }
 

@@ -127,7 +127,8 @@ func repaired(c configs, r *setup.Result, separator string) configs {
 // ask returns the result of Kafka for each file after the step "validate", "format" or "start": "ok", or why it failed.
 func ask(t *testing.T, release, step string, files []configs) []string {
 	t.Helper()
-	jars, err := lab.Fetch(t.Context(), lab.Kafka(release))
+	kafka, log := lab.Coordinates(release) // a node that ends the process gives the reason only in its log
+	jars, err := lab.Fetch(t.Context(), kafka, log)
 	tool.Require(t, err)
 	java, err := tool.Path("java")
 	tool.Require(t, err)

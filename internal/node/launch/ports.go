@@ -14,7 +14,7 @@ const firstPort, lastPort = 20000, 32767
 func (c *Cluster) addPorts() error {
 	for _, n := range c.Nodes {
 		for _, name := range c.listenerNames(n) {
-			claim, err := claimRandomPort()
+			claim, err := ClaimRandomPort()
 			if err != nil {
 				return err
 			}
@@ -26,8 +26,8 @@ func (c *Cluster) addPorts() error {
 	return nil
 }
 
-// claimRandomPort claims a port from firstPort to lastPort.
-func claimRandomPort() (claim net.PacketConn, err error) {
+// ClaimRandomPort claims a free TCP port for a server that starts later. The claim has its address, and lasts until it is closed.
+func ClaimRandomPort() (claim net.PacketConn, err error) {
 	const attempts = 100
 	for range attempts {
 		if claim, err = claimPort(fmt.Sprint("127.0.0.1:", firstPort+rand.IntN(lastPort-firstPort+1))); err == nil {

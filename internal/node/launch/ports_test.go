@@ -6,7 +6,7 @@ import (
 )
 
 func TestClaimedPortIsOnlyForItsNode(t *testing.T) {
-	claim, err := claimRandomPort()
+	claim, err := ClaimRandomPort()
 	if err != nil {
 		t.Fatal(err)
 	}
