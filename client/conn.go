@@ -157,9 +157,18 @@ func (c *Conn) run(ctx context.Context, first Step, do func() (Step, error)) err
 	if err == nil {
 		return nil
 	}
-	if ctx.Err() != nil {
+	if hasEnded(ctx) {
 		err = context.Cause(ctx)
 	}
 	c.broken = c.plain(err)
 	return c.fail(at, err)
+}
+
+// hasEnded reports whether a context is done. A socket can time out before the timer of an earlier
+// deadline has fired, so it waits for that timer.
+func hasEnded(ctx context.Context) bool {
+	if deadline, ok := ctx.Deadline(); ok && !time.Now().Before(deadline) {
+		<-ctx.Done()
+	}
+	return ctx.Err() != nil
 }

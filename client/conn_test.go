@@ -186,6 +186,25 @@ func TestCancelOfSteps(t *testing.T) {
 	}
 }
 
+// lateTimer is a context that is done some time after its deadline, as on a busy machine.
+type lateTimer struct {
+	context.Context
+	deadline time.Time
+}
+
+func (c lateTimer) Deadline() (time.Time, bool) { return c.deadline, true }
+
+func TestEarlierDeadlineOfContextIsTheCause(t *testing.T) {
+	conn := dial(t, silent(t), client.Config{Timeout: 20 * time.Millisecond, ConnectTimeout: time.Minute})
+	cause := errors.New("the limit of the caller")
+	late, cancel := context.WithTimeoutCause(t.Context(), 100*time.Millisecond, cause)
+	defer cancel()
+	ctx := lateTimer{late, time.Now()}
+	if _, err := conn.Exchange(ctx, []byte{0}); !errors.Is(err, cause) || ctx.Err() == nil {
+		t.Errorf("got %v, and the context has %v", err, ctx.Err())
+	}
+}
+
 func TestUnreachableAddresses(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -64,9 +64,9 @@ func (c *Conn) connect(ctx context.Context) error {
 		c.opened.Resolved = *t
 	}
 	if err != nil {
-		if outer.Err() != nil {
+		if hasEnded(outer) {
 			err = context.Cause(outer)
-		} else if ctx.Err() != nil {
+		} else if hasEnded(ctx) {
 			err = os.ErrDeadlineExceeded
 		}
 		step := Connect
