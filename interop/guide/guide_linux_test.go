@@ -37,6 +37,14 @@ func TestGuide(t *testing.T) {
 	programs := install(t)
 	s := openShop(t)
 	home := s.furnish(t)
+	shell := func(command string) *exec.Cmd {
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
+		cmd.Dir = home
+		cmd.Env = []string{"HOME=" + home, "PATH=" + programs + ":" + os.Getenv("PATH"), "TZ=UTC", "NO_COLOR=1"}
+		return cmd
+	}
+	// The guide shows a release, which contains the agent. Another build compiles it in its first run, and says so.
+	onTerminal(t, shell("kscope run -- sh -c :"))
 	for i, p := range parts {
 		if p.action != "" {
 			s.act(t, p.action)
@@ -44,9 +52,7 @@ func TestGuide(t *testing.T) {
 		if p.command == "" {
 			continue
 		}
-		cmd := exec.CommandContext(t.Context(), "sh", "-c", p.command)
-		cmd.Dir = home
-		cmd.Env = []string{"HOME=" + home, "PATH=" + programs + ":" + os.Getenv("PATH"), "TZ=UTC", "NO_COLOR=1"}
+		cmd := shell(p.command)
 		got := onTerminal(t, cmd)
 		parts[i].output = got
 		if code := cmd.ProcessState.ExitCode(); code != 0 && code != 1 { // 1 is a finding
