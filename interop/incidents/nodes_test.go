@@ -142,8 +142,15 @@ func (s *site) stalledFollower(t *testing.T) {
 	nodes := s.roles()
 	s.Create(placed("delayed", nil, nodes...))
 	a, follower := s.writer(t, "delayed"), nodes[2]
+	s.AwaitBrokers(3) // no write waits for a follower that is not in sync
 	tool.Require(t, syscall.Kill(follower.Pid(), syscall.SIGSTOP))
-	a.do(send, events(1)...) // until the controller has removed the follower
+	// The follower can still copy a write before the signal takes effect. The next one waits until the controller has removed it.
+	const stall = 3 * time.Second
+	for end, took := time.Now().Add(*patience), time.Duration(0); took < stall && time.Now().Before(end); {
+		began := time.Now()
+		a.do(send, events(1)...)
+		took = time.Since(began)
+	}
 	tool.Require(t, syscall.Kill(follower.Pid(), syscall.SIGCONT))
 	s.AwaitBrokers(3)
 	if f := expect(t, s.report(t).Findings(), "slow-follower", "delayed/0"); f.Subject.Node != fmt.Sprint(follower.ID) {
