@@ -12,7 +12,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/internal/base/pace"
 )
 
 func saramaConfig(s Settings) *sarama.Config {
@@ -141,7 +141,7 @@ func (c *saramaClient) open() (err error) {
 	go func() {
 		for ctx.Err() == nil { // each rebalance ends the call
 			if c.group.Consume(ctx, []string{c.Topic}, c) != nil {
-				lab.Pause(ctx, time.Second)
+				pace.Wait(ctx, time.Second)
 			}
 		}
 	}()

@@ -188,7 +188,7 @@ func awaitBrokers(t *testing.T, addr string, n int) {
 		t.Fatal(err)
 	}
 	defer admin.Close()
-	for start := time.Now(); time.Since(start) < time.Minute; lab.Pause(t.Context(), 100*time.Millisecond) {
+	for start := time.Now(); time.Since(start) < time.Minute; time.Sleep(100 * time.Millisecond) {
 		all, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), admin.SeedBrokers()[0])
 		if err == nil && len(all.Brokers) == n {
 			return

@@ -7,10 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kscope/kscope/interop/lab"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kscope/kscope/internal/base/pace"
+	"github.com/kscope/kscope/interop/lab"
 )
 
 // records checks the faults of producers that only the logs show.
@@ -44,7 +46,7 @@ func (f *fixture) records() {
 		for i := 0; ctx.Err() == nil; i++ {
 			writer.Produce(ctx, &kgo.Record{Topic: "clicks", Key: fmt.Append(nil, "user-", i)}, nil)
 			writer.Produce(ctx, hot(), nil)
-			lab.Pause(ctx, 5*time.Millisecond)
+			pace.Wait(ctx, 5*time.Millisecond)
 		}
 	})
 	out, err := exec.CommandContext(ctx, f.kscope, "doctor", f.node.Addr, "--timeout", "120", "--for", "4s", "--all",
@@ -79,6 +81,6 @@ func (f *fixture) hang(a *lab.Admin, topic string) {
 		if i == attempts {
 			f.Fatalf("%v: %s", err, out)
 		}
-		lab.Pause(f.Context(), 200*time.Millisecond)
+		time.Sleep(200 * time.Millisecond)
 	}
 }

@@ -13,8 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/kscope/kscope/interop/lab"
 )
 
 // await calls a function until it returns "", and fails with its last result after some minutes.
@@ -25,7 +23,7 @@ func (f *fixture) await(missing func() string) {
 		if time.Now().After(deadline) {
 			f.Fatal("waited in vain for ", what)
 		}
-		lab.Pause(f.Context(), 200*time.Millisecond)
+		time.Sleep(200 * time.Millisecond)
 	}
 }
 

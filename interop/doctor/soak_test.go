@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
 )
 
@@ -44,7 +45,7 @@ func TestSoak(t *testing.T) {
 		defer running.Unlock()
 		churn(a, i)
 	})
-	until := func(percent time.Duration) { lab.Pause(t.Context(), time.Until(began.Add(*soak*percent/100))) }
+	until := func(percent time.Duration) { time.Sleep(time.Until(began.Add(*soak * percent / 100))) }
 
 	until(20)
 	before := s.round()
@@ -108,7 +109,7 @@ func (f *fixture) repeat(pause time.Duration, do func(int)) (stop func() int) {
 	wg.Go(func() {
 		for ; ctx.Err() == nil; i++ {
 			do(i)
-			lab.Pause(ctx, pause)
+			pace.Wait(ctx, pause)
 		}
 	})
 	f.Cleanup(wg.Wait)
@@ -223,7 +224,7 @@ func TestSize(t *testing.T) {
 // later returns the series after some intervals. It scrapes once in each, as Prometheus would.
 func (s *service) later(rounds int, interval time.Duration) (all series) {
 	for range rounds {
-		lab.Pause(s.Context(), interval)
+		pace.Wait(s.Context(), interval)
 		all = s.scrape()
 	}
 	return all

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -130,7 +131,7 @@ func (f *fixture) fillSlowly(a *lab.Admin) (stop func()) {
 	go func() {
 		for i := 0; i < 1000 && ctx.Err() == nil; i++ {
 			c.Produce(ctx, &kgo.Record{Topic: "on-two", Partition: partition, Value: make([]byte, 1000)}, nil)
-			lab.Pause(ctx, 200*time.Millisecond)
+			pace.Wait(ctx, 200*time.Millisecond)
 		}
 	}()
 	return stop

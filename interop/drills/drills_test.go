@@ -18,6 +18,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
@@ -54,7 +55,7 @@ func TestProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := 0; ctx.Err() == nil; n++ {
-		if lab.Pause(ctx, 100*time.Millisecond); p.Group == "" {
+		if pace.Wait(ctx, 100*time.Millisecond); p.Group == "" {
 			p.send(ctx, call, n)
 		} else if records, _ := call(ctx, apps.Next, nil); len(records) > 0 && !p.commit(ctx, call, records[len(records)-1]) {
 			t.Fatal("the commit has failed")
@@ -67,7 +68,7 @@ func (p *program) send(ctx context.Context, call apps.Client, n int) {
 	if p.Same {
 		n = 0
 	}
-	for ; ctx.Err() == nil; lab.Pause(ctx, 100*time.Millisecond) {
+	for ; ctx.Err() == nil; pace.Wait(ctx, 100*time.Millisecond) {
 		if _, err := call(ctx, apps.Send, []apps.Record{{Value: fmt.Append(nil, n)}}); err == nil || p.Acks == "0" {
 			return
 		}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/mockclients"
@@ -145,7 +146,7 @@ func (f *fixture) series(worker *exec.Cmd, kind, name string) (string, []*chapte
 	defer cancel()
 	feeder := f.client(kgo.DefaultProduceTopic(in.Topic))
 	wg.Go(func() {
-		for ; ctx.Err() == nil; lab.Pause(ctx, feedEvery) {
+		for ; ctx.Err() == nil; pace.Wait(ctx, feedEvery) {
 			id := fmt.Sprint("order-", 100_000+fed.Add(1))
 			feeder.Produce(ctx, kgo.KeyStringRecord(id, id), nil)
 		}

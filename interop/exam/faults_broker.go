@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 )
@@ -18,7 +19,7 @@ func (r *run) signal(n *lab.Node, name string) {
 
 func (r *run) freeze(n *lab.Node, d time.Duration) {
 	r.signal(n, "STOP")
-	lab.Pause(r.ctx, d)
+	pace.Wait(r.ctx, d)
 	r.signal(n, "CONT")
 }
 
@@ -36,7 +37,7 @@ func slowBrokers() []fault {
 		{name: "throttled-processor", lasts: true, role: writer, inject: func(r *run) {
 			for range 25 {
 				r.freeze(r.nodes[0], 900*time.Millisecond)
-				lab.Pause(r.ctx, 30*time.Millisecond)
+				pace.Wait(r.ctx, 30*time.Millisecond)
 			}
 		}, names: slow, symptom: saysLate, never: never},
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
 )
 
@@ -192,7 +193,7 @@ func (l *link) deliver(end int, n *lab.Node, lane chan parcel) {
 		case <-l.ctx.Done():
 			return
 		case p := <-lane:
-			lab.Pause(l.ctx, time.Until(p.due))
+			pace.Wait(l.ctx, time.Until(p.due))
 			l.mu.Lock()
 			l.note(end, p.packet)
 			l.mu.Unlock()

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
-	"github.com/kscope/kscope/interop/lab"
 )
 
 // tick is the time between two events of the producer, each of which makes some records.
@@ -162,7 +162,7 @@ func (r *run) write(l load) {
 		} else {
 			r.transact(records, l.abortEvery > 0 && calls%l.abortEvery == 0)
 		}
-		lab.Pause(ctx, time.Until(due))
+		pace.Wait(ctx, time.Until(due))
 	})
 }
 
@@ -253,7 +253,7 @@ func (m *member) resume(h habit) {
 		r.journal.receive(got)
 		for _, record := range got {
 			positions[record.Partition] = apps.Record{Partition: record.Partition, Offset: record.Offset + 1 + h.shift}
-			if lab.Pause(ctx, h.work); h.after != nil {
+			if pace.Wait(ctx, h.work); h.after != nil {
 				h.after(record)
 			}
 		}

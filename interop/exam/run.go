@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 )
@@ -224,7 +225,7 @@ func (r *run) check(err error) {
 	}
 }
 
-func (r *run) pause(d time.Duration) { lab.Pause(r.ctx, d) }
+func (r *run) pause(d time.Duration) { pace.Wait(r.ctx, d) }
 func (r *run) wait(seconds int)      { r.pause(time.Duration(seconds) * time.Second) }
 func (r *run) background(f func())   { r.others.Go(f) }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/mockclients"
@@ -162,7 +163,7 @@ func (s *Site) RunAll(cases []Case, parallel int, done func(Case, *Sheet, []pcap
 			defer reporting.Unlock()
 			done(c, sheet, packets, err)
 		})
-		lab.Pause(s.ctx, time.Second) // the start of a run takes most of its processor time
+		pace.Wait(s.ctx, time.Second) // the start of a run takes most of its processor time
 	}
 	running.Wait()
 }

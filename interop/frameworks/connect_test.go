@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/node/process"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
@@ -91,7 +92,7 @@ func (s *stage) addSink(url, suffix string, settings map[string]string) {
 	body, _ := json.Marshal(config) // texts cannot fail
 	ctx, cancel := context.WithTimeout(s.Context(), patience)
 	defer cancel()
-	for ; ; lab.Pause(ctx, time.Second) { // the worker refuses requests while it starts or rebalances
+	for ; ; pace.Wait(ctx, time.Second) { // the worker refuses requests while it starts or rebalances
 		request, err := http.NewRequestWithContext(ctx, http.MethodPut, url+"/connectors/"+s.name+"-"+suffix+"/config", bytes.NewReader(body))
 		tool.Require(s, err)
 		request.Header.Set("Content-Type", "application/json")

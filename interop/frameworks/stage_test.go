@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/node/process"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
@@ -110,7 +111,7 @@ func (s *stage) feed(topic string, odd map[int]string) {
 				value = fmt.Sprint(i)
 			}
 			client.ProduceSync(s.Context(), kgo.KeyStringRecord(fmt.Sprint("key-", i), value))
-			lab.Pause(ctx, time.Second)
+			pace.Wait(ctx, time.Second)
 		}
 	}()
 }
@@ -160,7 +161,7 @@ func (s *stage) await(n int, pattern string) {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(s.Context(), patience)
 	defer cancel()
-	for wanted := regexp.MustCompile(pattern); ; lab.Pause(ctx, time.Second/4) {
+	for wanted := regexp.MustCompile(pattern); ; pace.Wait(ctx, time.Second/4) {
 		text, err := os.ReadFile(s.log)
 		tool.Require(s, err)
 		if len(wanted.FindAllIndex(text, n)) == n {

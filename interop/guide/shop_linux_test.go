@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
 )
 
@@ -90,7 +91,7 @@ func await(t *testing.T, event string, hasHappened func() bool) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	for !hasHappened() {
-		if lab.Pause(ctx, orderEvery/5); ctx.Err() != nil {
+		if pace.Wait(ctx, orderEvery/5) != nil {
 			t.Fatalf("wait until %s: %v", event, ctx.Err())
 		}
 	}
@@ -119,7 +120,7 @@ func (s *shop) start(t *testing.T, service func(context.Context, *kgo.Client) er
 // sell writes each order with its payment.
 func (s *shop) sell(ctx context.Context, c *kgo.Client) error {
 	countries := []string{"DE", "FR", "NL"}
-	for ; ; lab.Pause(ctx, orderEvery) {
+	for ; ; pace.Wait(ctx, orderEvery) {
 		n := s.next.Load()
 		key, euros := fmt.Append(nil, "order-", n), 10+n*37%90
 		order := fmt.Appendf(nil, `{"country":%q,"total":%d}`, countries[n%3], euros)

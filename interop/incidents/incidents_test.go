@@ -17,6 +17,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	kafka "github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -122,7 +123,7 @@ func (s *site) clients(t *testing.T, scenes []scene, libraries ...string) {
 		}
 	}
 	for len(missing) > 0 && ctx.Err() == nil {
-		lab.Pause(ctx, 2*time.Second)
+		pace.Wait(ctx, 2*time.Second)
 		found := s.look(t).Findings()
 		for p, end := range missing {
 			if slices.ContainsFunc(found, p.isNamedBy) {

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
@@ -66,7 +67,7 @@ func (s *site) await(t *testing.T, rule string) {
 	ctx, cancel := context.WithTimeout(t.Context(), *patience)
 	defer cancel()
 	for ctx.Err() == nil && !slices.ContainsFunc(s.look(t).Findings(), func(f finding.Finding) bool { return f.Rule == rule }) {
-		lab.Pause(ctx, time.Second)
+		pace.Wait(ctx, time.Second)
 	}
 }
 
@@ -95,7 +96,7 @@ func (s *site) staleLeader(t *testing.T) {
 	for range 8 {
 		_, err := c.SeedBrokers()[0].Request(t.Context(), request)
 		tool.Require(t, err)
-		lab.Pause(t.Context(), time.Second/2)
+		time.Sleep(time.Second / 2)
 	}
 	expect(t, s.report(t).Findings(), "stale-leader", "stubborn", "moved/0", nodes[1].Addr)
 }
@@ -105,7 +106,7 @@ func (s *site) restart(t *testing.T, n *lab.Node) {
 	err := s.cluster.Restart(t.Context(), n)
 	for left := 5; err != nil && left > 0; left-- {
 		t.Log(err)
-		lab.Pause(t.Context(), 15*time.Second)
+		time.Sleep(15 * time.Second)
 		err = s.cluster.Restart(t.Context(), n)
 	}
 	tool.Require(t, err)
@@ -162,8 +163,8 @@ func (s *site) stalledFollower(t *testing.T) {
 func (s *site) kill(t *testing.T, n *lab.Node) {
 	s.AwaitBrokers(3)
 	s.forget(t)
-	s.AwaitBrokers(3)                   // for the leaders before the failure
-	lab.Pause(t.Context(), time.Second) // for some traffic of the node
+	s.AwaitBrokers(3)       // for the leaders before the failure
+	time.Sleep(time.Second) // for some traffic of the node
 	s.cluster.Kill(n)
 	s.AwaitBrokers(2)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
 )
 
@@ -63,7 +64,7 @@ func consumerScenes() []scene {
 			a := p.consumer("api", settings{})
 			for p.ctx.Err() == nil {
 				a.do(topics)
-				lab.Pause(p.ctx, time.Second/20)
+				pace.Wait(p.ctx, time.Second/20)
 			}
 		}},
 	}
@@ -97,7 +98,7 @@ func rebalanceLoop(p *play) {
 		check := p.consumer("healthcheck", s)
 		check.readUntil(0)
 		check.stop()
-		lab.Pause(p.ctx, time.Second)
+		pace.Wait(p.ctx, time.Second)
 	}
 }
 
@@ -107,7 +108,7 @@ func poison(p *play, restarts bool) {
 	a := p.consumer("worker", settings{})
 	for p.ctx.Err() == nil {
 		a.readUntil(7)
-		lab.Pause(p.ctx, time.Second)
+		pace.Wait(p.ctx, time.Second)
 		if a.do(fail); restarts {
 			a.stop()
 			a = p.consumer("worker", settings{})
@@ -133,7 +134,7 @@ func producerScenes() []scene {
 		{name: "timeout", library: kafkaPython, rule: "transaction-timeout", subject: "transaction", partitions: 1, run: func(p *play) {
 			a := p.producer(settings{Transaction: p.name, TransactionMs: 3000})
 			_ = a.do(begin) && a.do(send, events(1)...)
-			lab.Pause(p.ctx, 8*time.Second)
+			pace.Wait(p.ctx, 8*time.Second)
 			_ = a.do(send, events(1)...) && a.do(commit)
 		}},
 		{name: "large", library: franzGo, rule: "message-too-large", subject: "topic", partitions: 1, config: map[string]string{"max.message.bytes": "20000"}, run: func(p *play) {
@@ -174,7 +175,7 @@ func producerScenes() []scene {
 			a := p.producer(settings{Addr: p.addrs(relayed), TimeoutMs: 3000})
 			for p.ctx.Err() == nil {
 				if a.do(send, events(1)...) {
-					lab.Pause(p.ctx, forgetAfter+time.Second)
+					pace.Wait(p.ctx, forgetAfter+time.Second)
 				}
 			}
 		}},
@@ -194,7 +195,7 @@ func accessScenes() []scene {
 				a := p.producer(of(p))
 				a.do(send, events(1)...)
 				a.stop()
-				lab.Pause(p.ctx, time.Second)
+				pace.Wait(p.ctx, time.Second)
 			}
 		}
 	}
@@ -232,14 +233,14 @@ func healthyScenes() []scene {
 			p.fill(events(500)...)
 			defer p.feed(2)()
 			for a := p.consumer("reader", settings{}); p.ctx.Err() == nil && a.call(next) < 550; {
-				lab.Pause(p.ctx, time.Second/70)
+				pace.Wait(p.ctx, time.Second/70)
 			}
 		}},
 		{name: "transactions", library: kafkaJS, partitions: 2, run: func(p *play) {
 			defer p.consumer("reader", settings{Committed: true}).reads()()
 			a := p.producer(settings{Transaction: p.name})
 			defer p.meanwhile(0, func() { _ = a.do(begin) && a.do(send, events(2)...) && a.do(commit) })()
-			lab.Pause(p.ctx, lasting)
+			pace.Wait(p.ctx, lasting)
 		}},
 		{name: "created", library: aioKafka, run: func(p *play) {
 			defer p.feed(2)()
@@ -257,7 +258,7 @@ func deploy(p *play) {
 			running[i-3]()
 		}
 		running = append(running, p.consumer(fmt.Sprint("pod-", i), settings{}).reads())
-		lab.Pause(p.ctx, time.Duration(min(i, 3)+1)*time.Second)
+		pace.Wait(p.ctx, time.Duration(min(i, 3)+1)*time.Second)
 	}
 }
 

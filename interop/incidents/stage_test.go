@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
-	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -104,7 +104,7 @@ func (p *play) consumer(role string, s settings) *app {
 // call returns the offset of the next record, or 0 for other methods. It returns -1 if there is none, or the method fails.
 func (a *app) call(m apps.Method, records ...record) int64 {
 	if !a.isOpen && m != open || a.ctx.Err() != nil {
-		lab.Pause(a.ctx, time.Second/2)
+		pace.Wait(a.ctx, time.Second/2)
 		return -1
 	}
 	got, err := a.client(a.ctx, m, records)
@@ -120,7 +120,7 @@ func (a *app) call(m apps.Method, records ...record) int64 {
 	if a.errors++; a.errors <= 2 && a.ctx.Err() == nil {
 		a.t.Logf("%s: %s: %.200v", a.id, m, err)
 	}
-	lab.Pause(a.ctx, time.Second/5)
+	pace.Wait(a.ctx, time.Second/5)
 	return -1
 }
 
@@ -151,7 +151,7 @@ func (a *app) readUntil(offset int64) {
 func (a *app) readFor(d, each time.Duration) {
 	for end := time.Now().Add(d); a.ctx.Err() == nil && time.Now().Before(end); {
 		if a.call(next) >= 0 {
-			lab.Pause(a.ctx, each)
+			pace.Wait(a.ctx, each)
 		}
 	}
 }
@@ -164,7 +164,7 @@ func (p *play) meanwhile(every time.Duration, step func()) (end func()) {
 		defer close(done)
 		for ctx.Err() == nil {
 			step()
-			lab.Pause(ctx, every)
+			pace.Wait(ctx, every)
 		}
 	})
 	return func() { cancel(); <-done }

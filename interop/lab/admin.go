@@ -28,11 +28,6 @@ func NewAdmin(ctx context.Context, bootstrap, clientID string, fail func(error))
 	return &Admin{c, ctx, fail}, err
 }
 
-// Pause waits for a time, or until ctx ends.
-func Pause(ctx context.Context, d time.Duration) {
-	_ = pace.Wait(ctx, d)
-}
-
 // Ask sends a request, and repeats it until check accepts the response.
 func Ask[R kmsg.Response](a *Admin, request kmsg.Request, check func(R) error) {
 	ctx, cancel := context.WithTimeout(a.ctx, 2*time.Minute)
@@ -46,7 +41,7 @@ func Ask[R kmsg.Response](a *Admin, request kmsg.Request, check func(R) error) {
 		if err == nil {
 			return
 		}
-		if Pause(ctx, time.Second*6/10); ctx.Err() != nil {
+		if pace.Wait(ctx, time.Second*6/10) != nil {
 			a.fail(fmt.Errorf("%T: %w", request, err))
 			return
 		}

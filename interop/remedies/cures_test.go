@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -107,7 +108,7 @@ func (a *app) begin(producer apps.Client) apps.Client {
 
 func commitsLate(a *app) {
 	producer := a.begin(a.open(apps.Settings{Transaction: a.name}))
-	lab.Pause(a.ctx, slow)
+	pace.Wait(a.ctx, slow)
 	a.do(producer, apps.Commit)
 }
 
@@ -160,7 +161,7 @@ func joinsOther(a *app) {
 func processesSlowly(a *app) {
 	producer, consumer := a.writer(), a.consumer()
 	a.await(consumer, a.write(producer))
-	lab.Pause(a.ctx, slow)
+	pace.Wait(a.ctx, slow)
 	a.await(consumer, a.write(producer))
 	a.poll(consumer, time.Second)
 }

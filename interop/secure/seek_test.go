@@ -72,7 +72,7 @@ func (k *seeker) fill(t *testing.T) {
 			err = producer.BeginTransaction()
 		}
 		if i == 7 {
-			lab.Pause(t.Context(), 2*time.Millisecond) // timestamps are milliseconds
+			time.Sleep(2 * time.Millisecond) // timestamps are milliseconds
 			k.middle = time.Now()
 		}
 		for partition := int32(0); err == nil && (partition == 0 || partition == 1 && i < 3); partition++ {
@@ -87,7 +87,7 @@ func (k *seeker) fill(t *testing.T) {
 		}
 	}
 	for !strings.Contains(k.run(t, "kscope records prod ledger -n 13 --read-committed -o json | wc -l"), "13") && t.Context().Err() == nil {
-		lab.Pause(t.Context(), 100*time.Millisecond) // the last marker follows the response
+		time.Sleep(100 * time.Millisecond) // the last marker follows the response
 	}
 }
 

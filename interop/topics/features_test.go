@@ -80,7 +80,7 @@ func compileTier(t *testing.T) string {
 // until repeats a step until it succeeds.
 func (f *fixture) until(what string, step func() bool) {
 	f.Helper()
-	for end := time.Now().Add(3 * time.Minute); !step(); lab.Pause(f.TB.Context(), 100*time.Millisecond) {
+	for end := time.Now().Add(3 * time.Minute); !step(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(end) {
 			f.Fatalf("timed out waiting for %s", what)
 		}

@@ -111,7 +111,7 @@ func (f *fixture) expect(args, values, note string) {
 // await waits until kscope prints some values, because markers and the cleaner come later.
 func (f *fixture) await(args, values string) {
 	f.Helper()
-	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); lab.Pause(f.TB.Context(), 100*time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		if got, _ := f.records(strings.Fields(args)...); got == values {
 			return
 		}

@@ -102,7 +102,7 @@ func (f *fixture) allow(kind kmsg.ACLResourceType, name string, operation kmsg.A
 
 // awaitSeek repeats kscope seek until it prints a text, because ACLs reach the brokers later.
 func (f *fixture) awaitSeek(args, text string) {
-	for end := time.Now().Add(2 * time.Minute); ; lab.Pause(f.TB.Context(), 100*time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		if out := f.seek(args); strings.Contains(out, text) {
 			return
 		} else if time.Now().After(end) {

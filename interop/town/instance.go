@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
-	"github.com/kscope/kscope/interop/lab"
 )
 
 const (
@@ -58,7 +58,7 @@ func (in *instance) run(shift context.Context) {
 	}[in.Kind]
 	for shift.Err() == nil && !in.staysDown() {
 		in.note(program(shift))
-		lab.Pause(shift, restartTime)
+		pace.Wait(shift, restartTime)
 	}
 }
 

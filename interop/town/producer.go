@@ -7,8 +7,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
-	"github.com/kscope/kscope/interop/lab"
 )
 
 const (
@@ -47,7 +47,7 @@ func (in *instance) produce(shift context.Context) error {
 		if in.Regular {
 			next = first.Add(time.Duration(n+1) * in.Every)
 		}
-		lab.Pause(shift, time.Until(next))
+		pace.Wait(shift, time.Until(next))
 	}
 	return nil
 }

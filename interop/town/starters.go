@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/lab"
 )
 
@@ -33,7 +34,7 @@ func (in *instance) autoscale(shift context.Context) error {
 	}
 	defer c.Close()
 	var workers []context.CancelFunc
-	for ; shift.Err() == nil; lab.Pause(shift, in.Every) {
+	for ; shift.Err() == nil; pace.Wait(shift, in.Every) {
 		lag, err := in.requestLag(shift, c)
 		if in.note(err); err != nil {
 			continue

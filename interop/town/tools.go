@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kscope/kscope/interop/lab"
+	"github.com/kscope/kscope/internal/base/pace"
 )
 
 // This file has the clients that neither produce nor belong to a group.
@@ -29,7 +29,7 @@ func (in *instance) cache(shift context.Context) error {
 }
 
 func (in *instance) probe(shift context.Context) error {
-	for ; shift.Err() == nil; lab.Pause(shift, in.Every) {
+	for ; shift.Err() == nil; pace.Wait(shift, in.Every) {
 		for _, addr := range in.town.Addrs() {
 			c, err := in.dialer().DialContext(shift, "tcp", addr)
 			if err == nil {
@@ -47,7 +47,7 @@ func (in *instance) export(shift context.Context) error {
 		return err
 	}
 	defer c.Close()
-	for ; shift.Err() == nil; lab.Pause(shift, in.Every) {
+	for ; shift.Err() == nil; pace.Wait(shift, in.Every) {
 		in.note(requestGroups(shift, c))
 		in.note(requestOffsets(shift, c))
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/interop/apps"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/mockclients"
@@ -98,7 +99,7 @@ func (t *Town) check(err error) {
 	}
 }
 
-func (t *Town) pause(d time.Duration) { lab.Pause(t.ctx, d) }
+func (t *Town) pause(d time.Duration) { pace.Wait(t.ctx, d) }
 func (t *Town) until(at time.Time)    { t.pause(time.Until(at)) }
 
 func (t *Town) populate() error {

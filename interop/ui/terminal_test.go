@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
 
@@ -53,7 +52,7 @@ func (s *shop) terminal(t *testing.T) {
 		}
 		want, end := regexp.MustCompile("(?s)"+step.want), time.Now().Add(2*time.Minute)
 		for screen := []byte(nil); !want.Match(screen); screen = tmux("capture-pane", "-p") {
-			if lab.Pause(t.Context(), 50*time.Millisecond); time.Now().After(end) {
+			if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
 				t.Fatalf("after %q, want %s in\n%s", step.keys, step.want, screen)
 			}
 		}

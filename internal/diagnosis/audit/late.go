@@ -101,7 +101,7 @@ func (l *Log) isNew(offset int64, x *exchange) bool {
 // WasPrompt reports whether the record at an offset is known to have been acknowledged promptly, before its replication.
 func (l *Log) WasPrompt(offset int64) bool {
 	_, b := l.Around(offset)
-	return b != nil && b.acks == 1 && b.known/int64(msec)-b.last < Prompt.Milliseconds()
+	return b != nil && b.acks == 1 && b.known/int64(time.Millisecond)-b.last < Prompt.Milliseconds()
 }
 
 // Waiting returns the records in the log that the consumer has neither got nor passed.

@@ -258,11 +258,9 @@ func (l *Log) contradicts(i int, b *Batch, x *exchange) bool {
 		return false // some services return the same offset for everything
 	}
 	// The broker returns the offset of the first copy for a retry, which can be older than all batches here.
-	mayBeRetry := b.producer >= 0 && known.From >= b.To && b.first*int64(msec) < known.known
+	mayBeRetry := b.producer >= 0 && known.From >= b.To && b.first*int64(time.Millisecond) < known.known
 	return !mayBeRetry
 }
-
-const msec = time.Millisecond
 
 // compare adds a batch that a consumer has got in a response to a request. It reports whether it is new.
 func (l *Log) compare(b *Batch, x *exchange) bool {
@@ -292,7 +290,7 @@ func (l *Log) isSupersededBy(b *Batch) bool {
 		return false
 	}
 	last := &l.batches[len(l.batches)-1]
-	isNewer := b.first > max(last.last, l.lastKnown().UnixMilli()) && b.first*int64(msec) <= b.known
+	isNewer := b.first > max(last.last, l.lastKnown().UnixMilli()) && b.first*int64(time.Millisecond) <= b.known
 	_, known := l.Around(b.From)
 	isOther := known == nil || b.differs(known)
 	return isNewer && isOther && b.From < last.To

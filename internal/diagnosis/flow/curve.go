@@ -69,7 +69,7 @@ func (c *Curve) thin() {
 		for i := 1; i+1 < len(c.steps); i++ {
 			a, b := &c.steps[i], &c.steps[i+1]
 			loss := float64(c.bend(i)) + float64(b.Last-a.First)/lengthShare
-			if cost := loss / float64(max(now-b.Last, 0)+int64(second)); cost < least {
+			if cost := loss / float64(max(now-b.Last, 0)+int64(time.Second)); cost < least {
 				best, least = i, cost
 			}
 		}

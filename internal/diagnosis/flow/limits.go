@@ -88,8 +88,6 @@ const (
 	resolution = 250 * time.Millisecond
 	// sampleStep is the least time between two samples, each of which visits all partitions.
 	sampleStep = 500 * time.Millisecond
-	// second is the unit of rates.
-	second = time.Second
 )
 
 // What bounds the memory.

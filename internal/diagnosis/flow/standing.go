@@ -111,7 +111,7 @@ func (s stretch) trend() Trend {
 		Read: s.perSecond(s.read()), Written: s.perSecond(s.written()),
 	}
 	if s.hasDelays() {
-		t.Growth = s.perSecond(int64(s.to.delay-s.from.delay)) / float64(second)
+		t.Growth = s.perSecond(int64(s.to.delay-s.from.delay)) / float64(time.Second)
 	}
 	// Between sparse points, a delay shows late, and then seems to rise faster than the rates allow.
 	if t.Read < t.Written {

@@ -61,7 +61,7 @@ func (j *judge) hasSlipped() bool {
 func (j *judge) catchesUp(part stretch) Standing {
 	s := j.in(CatchesUp, j.course.onset())
 	left := min(float64(j.Lag)/part.perSecond(-part.rise()), longestOutlook.Seconds())
-	s.Trend, s.Until, s.Parts = part.trend(), j.Now.Add(time.Duration(left*float64(second))), j.parts(isBehind)
+	s.Trend, s.Until, s.Parts = part.trend(), j.Now.Add(time.Duration(left*float64(time.Second))), j.parts(isBehind)
 	return s
 }
 

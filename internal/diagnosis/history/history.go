@@ -87,7 +87,7 @@ func New(h *traffic.History, present *model.Cluster) *History {
 
 // step returns the time between the even rounds.
 func (p *History) step() time.Duration {
-	return max(p.Step, duration((p.end-p.from)/mostRounds), tick)
+	return max(p.Step, duration((p.end-p.from)/mostRounds), time.Millisecond)
 }
 
 // findEventTimes tells the present which timestamps the history contradicts, before any of them dates a record.
@@ -167,7 +167,6 @@ func (p *History) hasOtherTimes(log *traffic.LogHistory, commits marks) bool {
 	return hasNone && moves > mostSets || slices.ContainsFunc(log.Probes, isEarly)
 }
 
-// tick is the unit of the times in a history.
-const tick = time.Millisecond
-
-func duration(milliseconds int64) time.Duration { return time.Duration(milliseconds) * tick }
+func duration(milliseconds int64) time.Duration {
+	return time.Duration(milliseconds) * time.Millisecond
+}

@@ -51,8 +51,7 @@ func worsening(old, f *finding.Finding) string {
 }
 
 func secondsText(s float64) string {
-	const unit = time.Second
-	return words.Duration(time.Duration(s * float64(unit)))
+	return words.Duration(time.Duration(s * float64(time.Second)))
 }
 
 func worseBacklog(old, f *finding.Finding) string {

@@ -25,12 +25,7 @@ const (
 	unixTime
 )
 
-// The units of the times in logs. Some logs have only whole seconds.
-const (
-	millisecond = time.Millisecond
-	wholeSecond = time.Second
-	wholeDay    = 24 * time.Hour
-)
+const wholeDay = 24 * time.Hour
 
 // since returns the time from an earlier moment to m, and whether the log shows it.
 func (m moment) since(earlier moment) (time.Duration, bool) {
@@ -109,7 +104,7 @@ func momentOf(line []byte, order int) moment {
 	}
 	line = line[:min(len(line), near)]
 	if fits(line, "%0|0000000000.000") {
-		return moment{order, time.Duration(valueOf(line[3:13]))*wholeSecond + fraction(line[13:]), unixTime}
+		return moment{order, time.Duration(valueOf(line[3:13]))*time.Second + fraction(line[13:]), unixTime}
 	}
 	for i := 0; ; i++ {
 		n := bytes.IndexByte(line[i:], ':')
@@ -122,7 +117,7 @@ func momentOf(line []byte, order int) moment {
 		}
 		t := line[i-2:]
 		seconds := 3600*valueOf(t[:2]) + 60*valueOf(t[3:5]) + valueOf(t[6:8])
-		m := moment{order, time.Duration(seconds)*wholeSecond + fraction(t[8:]), timeOfDay}
+		m := moment{order, time.Duration(seconds)*time.Second + fraction(t[8:]), timeOfDay}
 		if date := line[max(0, i-13):]; fits(date, "0000-00-00") || fits(date, "0000/00/00") {
 			day := time.Date(valueOf(date[:4]), time.Month(valueOf(date[5:7])), valueOf(date[8:10]), 0, 0, 0, 0, time.UTC)
 			m.at, m.clock = m.at+time.Duration(day.UnixNano()), dateAndTime
@@ -183,7 +178,7 @@ func valueOf(digits []byte) (n int) {
 // fraction returns the milliseconds that follow the seconds of a time.
 func fraction(text []byte) time.Duration {
 	if fits(text, ".000") || fits(text, ",000") {
-		return time.Duration(valueOf(text[1:4])) * millisecond
+		return time.Duration(valueOf(text[1:4])) * time.Millisecond
 	}
 	return 0
 }
@@ -230,5 +225,5 @@ func (r *rhythm) interval() time.Duration {
 	if r.intervals < 2 || r.most-r.least > max(leastJitter, r.least/10) {
 		return 0
 	}
-	return ((r.least + r.most) / 2).Round(wholeSecond)
+	return ((r.least + r.most) / 2).Round(time.Second)
 }

@@ -103,7 +103,7 @@ func (h *history) note(e *entry, p party, now event) {
 func (h *history) noteSetting(text []byte) {
 	const longest = 9 // digits
 	if value, ok := bytes.CutPrefix(text, []byte("transaction.timeout.ms = ")); ok && digits(value) <= longest {
-		h.dumped = time.Duration(valueOf(value[:digits(value)])) * millisecond
+		h.dumped = time.Duration(valueOf(value[:digits(value)])) * time.Millisecond
 	} else if id, ok := bytes.CutPrefix(text, []byte("transactional.id = ")); ok && string(id) != "null" {
 		h.timeout = h.dumped
 	} else if list, ok := bytes.CutPrefix(text, []byte("bootstrap.servers = ")); ok {
@@ -145,7 +145,7 @@ func (l *Log) revise(c *clue, p party, now event) {
 	start := h.started[p.client]
 	age, ok := now.since(start.moment)
 	const started = "the producer started %v earlier, in line %d, and the timeout of its transactions is %v"
-	age = age.Round(wholeSecond)
+	age = age.Round(time.Second)
 	switch {
 	case !ok || h.timeout == 0:
 	case age < h.timeout:

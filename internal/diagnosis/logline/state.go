@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -151,7 +152,7 @@ func judgeLasting(t *tally, r *Report) verdict {
 			v.state = "" // the log shows neither that it lasts nor that it is over
 		}
 		v.reason = fmt.Sprintf("It last occurred at %s, %v before the end of the log. No line shows that it is solved.",
-			last.ended, silence.Round(wholeSecond))
+			last.ended, silence.Round(time.Second))
 	}
 	return v
 }

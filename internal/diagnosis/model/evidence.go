@@ -25,12 +25,12 @@ func set[T any](v *Value[T], to T, s Seen) { v.V, v.Seen = to, s }
 
 // Elapsed is to.Sub(from) by the wall clock. It saves the slow check for overflow, which matters for each exchange.
 func Elapsed(from, to time.Time) time.Duration {
-	const most, unit = 1 << 32, time.Second // that many cannot overflow
+	const most = 1 << 32 // that many seconds cannot overflow
 	seconds := to.Unix() - from.Unix()
 	if seconds > most || seconds < -most {
 		return to.Sub(from)
 	}
-	return time.Duration(seconds)*unit + time.Duration(to.Nanosecond()-from.Nanosecond())
+	return time.Duration(seconds)*time.Second + time.Duration(to.Nanosecond()-from.Nanosecond())
 }
 
 // maxCited is the number of exchanges in Evidence.

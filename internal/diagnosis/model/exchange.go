@@ -66,10 +66,7 @@ func firstOf(v tape.Value, names ...string) (field tape.Value) {
 	return field
 }
 
-func milliseconds(v tape.Value) time.Duration {
-	const unit = time.Millisecond
-	return time.Duration(v.Int()) * unit
-}
+func milliseconds(v tape.Value) time.Duration { return time.Duration(v.Int()) * time.Millisecond }
 
 // validText returns a string as valid UTF-8.
 func validText(v tape.Value) string { return strings.ToValidUTF8(v.Text(), "\ufffd") }

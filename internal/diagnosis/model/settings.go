@@ -99,10 +99,10 @@ func (s *Settings) Limit(name string) (int64, bool) {
 
 // Duration is like Limit for a setting whose name ends in .ms or .minutes. A century counts as no limit.
 func (s *Settings) Duration(name string) (time.Duration, bool) {
-	const millisecond, minute, century = time.Millisecond, time.Minute, 100 * 365 * 24 * time.Hour
-	unit := millisecond
+	const century = 100 * 365 * 24 * time.Hour
+	unit := time.Millisecond
 	if strings.HasSuffix(name, ".minutes") {
-		unit = minute
+		unit = time.Minute
 	}
 	n, ok := s.Limit(name)
 	if !ok || n >= int64(century/unit) {

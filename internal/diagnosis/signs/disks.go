@@ -28,8 +28,8 @@ func ByteRate(rate float64) string { return row.SizeText(int64(rate)) + "/s" }
 
 // TimeFor returns the time for some bytes at a positive rate, up to ten years.
 func TimeFor(bytes int64, rate float64) time.Duration {
-	const unit, longest = time.Second, 10 * 365 * 24 * time.Hour
-	return time.Duration(min(float64(bytes)/rate, longest.Seconds()) * float64(unit))
+	const longest = 10 * 365 * 24 * time.Hour
+	return time.Duration(min(float64(bytes)/rate, longest.Seconds()) * float64(time.Second))
 }
 
 // Throttle describes the limit for copying a partition to a replica that is not in sync, or returns "". It needs

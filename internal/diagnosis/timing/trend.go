@@ -15,9 +15,7 @@ type Sum struct {
 	Busy  time.Duration
 }
 
-const millisecond = time.Millisecond
-
-func milliseconds(n int64) time.Duration { return time.Duration(n) * millisecond }
+func milliseconds(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 
 func one(d time.Duration) Sum { return Sum{N: 1, Total: d, Max: d} }
 
@@ -37,7 +35,7 @@ func (s *Sum) sample(d time.Duration) { s.N, s.Total, s.Max = s.N+1, s.Total+d, 
 func (s Sum) Mean() time.Duration { return s.Total / time.Duration(max(s.N, 1)) }
 
 // Throughput returns the bytes in a second.
-func (s Sum) Throughput() float64 { return float64(s.Bytes) / max(s.Busy, millisecond).Seconds() }
+func (s Sum) Throughput() float64 { return float64(s.Bytes) / max(s.Busy, time.Millisecond).Seconds() }
 
 // Spell is a time in which most samples were slow. The sum has all of them, and the evidence the slow ones.
 type Spell struct {

@@ -38,9 +38,6 @@ func bans() []ban {
 			"internal/observe/relay/seccomp_linux.go",          // x/sys lacks these system calls
 			"internal/observe/trace/breakpoint_linux_amd64.go", // the same
 		}},
-		{pkg: "time", names: []string{"Sleep"}, why: "wait for an event", tests: true, but: []string{
-			"interop/lab", // brokers must be polled until they are ready
-		}},
 	}
 }
 

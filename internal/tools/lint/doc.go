@@ -9,10 +9,8 @@
 //	docs      packages are documented in doc.go, exported names have comments, and
 //	          public packages have an Example with output
 //	sizes     files and functions are short, and statements are not deeply nested
-//	form      in the diagnosis, a line has at most three clauses,
-//	          the head of an if has no effects, and durations have names
 //	state     there are no init functions, and package-level variables do not change
-//	calls     panic, os.Exit, fmt.Print, reflect, unsafe and time.Sleep are only used
+//	calls     panic, os.Exit, fmt.Print, reflect and unsafe are only used
 //	          where calls.go allows them
 //	errors    error texts begin with a lower-case letter and have no full stop
 //	words     there are no unfinished parts, paths of a single machine, or phrases that

@@ -140,9 +140,8 @@ func saySlowdown(f *check.Draft, t *flow.Trend) {
 
 // sayWait adds how long the records of a flow that falls behind wait, and how that compares with the tolerance.
 func sayWait(f *check.Draft, s *signs.Standing) {
-	const perMinute = time.Minute
 	text := "The oldest unread record has waited " + waitText(s)
-	if gain := time.Duration(min(s.Trend.Growth, 1) * float64(perMinute)); s.Trend.IsLevel {
+	if gain := time.Duration(min(s.Trend.Growth, 1) * float64(time.Minute)); s.Trend.IsLevel {
 		text += ", and that has stopped rising"
 	} else if gain > 0 {
 		text += ", and that rises by " + words.Duration(gain) + " a minute"

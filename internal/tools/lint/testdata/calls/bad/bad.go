@@ -5,7 +5,6 @@ import (
 	"log"
 	stop "os"
 	"reflect"
-	"time"
 	"unsafe"
 )
 
@@ -17,7 +16,6 @@ func bad() {
 	log.Fatal()
 	stop.Exit(1)
 	stop.Getenv("")
-	time.Sleep(time.Second)
 	panic("no")
 	println()
 	exit := stop.Exit
