@@ -29,13 +29,13 @@ func NewPage(c *message.Codec, s *message.Spec, k sample.Kind) (*Page, error) {
 	} else if s.APIKey != schema.NoKey {
 		g.fact("Record type", fmt.Sprint(s.APIKey))
 	}
-	g.repeat("Encoded at", version(s.Version))
+	g.fact("Encoded at", version(s.Version))
 	g.fact("Flexible versions", s.Schema.Flexible.String())
 	if s.IsAPI() {
 		g.fact("Header", version(int16(s.HeaderVersion)))
 	}
 	g.fact("Versions", x.versions(c))
-	g.repeat("Size", x.size())
+	g.fact("Size", x.size())
 	return g, nil
 }
 
@@ -53,7 +53,7 @@ func NewAPIPage(c *message.Codec, api catalog.API, v int16, k sample.Kind) (*Pag
 	}
 	g := newPage(request.spec.Schema.APIName(), k, sides)
 	g.fact("API key", fmt.Sprint(api.Key))
-	g.repeat("Encoded at", version(v))
+	g.fact("Encoded at", version(v))
 	g.fact("Flexible versions", request.spec.Schema.Flexible.String())
 	headers, labels := "", [...]string{"req", "resp"}
 	for i, x := range sides {
@@ -67,7 +67,7 @@ func NewAPIPage(c *message.Codec, api catalog.API, v int16, k sample.Kind) (*Pag
 		g.fact(x.title()+" versions", x.versions(c))
 	}
 	for _, x := range sides {
-		g.repeat(x.title()+" size", x.size())
+		g.fact(x.title()+" size", x.size())
 	}
 	return g, nil
 }
@@ -199,8 +199,6 @@ func newPage(title string, k sample.Kind, sides []*exhibit) *Page {
 }
 
 func (g *Page) fact(label, value string) { g.Facts = append(g.Facts, Fact{Label: label, Value: value}) }
-
-func (g *Page) repeat(label, value string) { g.Facts = append(g.Facts, Fact{label, value, true}) }
 
 func version(v int16) string { return fmt.Sprintf("v%d", v) }
 

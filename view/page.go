@@ -25,7 +25,7 @@ type Page struct {
 // Fact is a line of a page's facts.
 type Fact struct {
 	Label, Value string
-	// Repeated means that the title or a summary in HTML contains the value, too.
+	// Repeated leaves the fact out of HTML, for a page whose frame has the value too.
 	Repeated bool
 }
 

@@ -70,9 +70,6 @@ func TestPageOfBeginQuorumEpoch(t *testing.T) {
 	text := show(t, func(b *bytes.Buffer) error { return g.Text(b, Options{}) })
 	sameWords(t, text, fixture(t, "begin-quorum-epoch.words.txt"))
 
-	for i := range g.Facts {
-		g.Facts[i].Repeated = false
-	}
 	markup := show(t, func(b *bytes.Buffer) error { return g.HTML(b, Options{}) })
 	sameWords(t, textOf(markup), fixture(t, "begin-quorum-epoch.words.txt"))
 	for _, name := range []string{"begin-quorum-epoch-request", "begin-quorum-epoch-response"} {

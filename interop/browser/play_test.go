@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/browser"
 	"github.com/kscope/kscope/interop/tool"
 	"github.com/kscope/kscope/message"
@@ -127,7 +128,7 @@ func TestPlayCandidates(t *testing.T) {
 	text := fmt.Sprintf("%x", fullSample(t, "MetadataResponse", 12))
 	p := playground(t, "#in="+text)
 	p.WaitText(verdict, "MetadataResponse@12 in a frame")
-	p.WaitText(verdict, "The bytes do not name their message.")
+	p.WaitText(verdict, "This message is ")
 	p.Wait("document.querySelector('#p-verdict.guessed') && document.querySelector('#bytes .k-tree .k-response')")
 	p.Click(".p-candidates button")
 	p.Wait("document.querySelector('#p-as').value.startsWith('frame:')")
@@ -403,7 +404,7 @@ func TestPlayAccessible(t *testing.T) {
 	for i, state := range states {
 		t.Run(state.name, func(t *testing.T) {
 			if i > 0 {
-				tool.Further(t)
+				testsize.Further(t)
 			}
 			t.Parallel()
 			p := playground(t, state.fragment)

@@ -143,13 +143,7 @@ func (s shown) compare(c *message.Codec, got article) error {
 	if err != nil {
 		return err
 	}
-	want.Title, want.Facts = "", slices.DeleteFunc(want.Facts, func(f view.Fact) bool { return f.Repeated })
-	if s.kind == sample.Smallest || s.kind == sample.Full { // their pages omit the schemas and the rules
-		want.Rules = nil
-		for i := range want.Sections {
-			want.Sections[i].Schema = nil
-		}
-	}
+	want.Title = ""
 	var b bytes.Buffer
 	if err := want.Text(&b, view.Options{}); err != nil {
 		return err

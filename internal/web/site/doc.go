@@ -50,7 +50,6 @@
 //	    <details class="k-fold"> <pre class="k-schema">
 //
 // Markup is most of the site's size, so attributes have quotes only where necessary.
-// Only the pages of typical samples have the schema and the rules.
 //
 // On the root element, data-root is the relative address of the site's root.
 // data-release is the release, if the site covers only one. It has data-engine if the

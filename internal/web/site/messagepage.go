@@ -74,12 +74,6 @@ func (m *messagePage) write(w io.Writer, p *page) error {
 	}
 	changes := m.mark(g)
 	g.Title = "" // the sticky bar has it
-	if m.kind != sample.Typical {
-		for i := range g.Sections {
-			g.Sections[i].Schema = nil // it is on the version's main page
-		}
-		g.Rules = nil
-	}
 	article, err := markup(func(w io.Writer) error { return g.HTML(w, view.Options{}) })
 	if err != nil {
 		return err
@@ -186,13 +180,9 @@ func (m *messagePage) Since() string {
 // are enabled.
 func (m *messagePage) Unstable() bool { return m.site.unstable(m.subject, m.version) }
 
-// Main reports whether the page is the version's main page, which also has its
-// schemas and changes.
-func (m *messagePage) Main() bool { return m.HasSchemas() && m.layout == nil }
-
-// HasSchemas reports whether the page has schemas. Those of other samples would be the
-// same.
-func (m *messagePage) HasSchemas() bool { return m.kind == sample.Typical }
+// Main reports whether the page is the version's main page, which also has the
+// tables of its fields, errors and changes.
+func (m *messagePage) Main() bool { return m.kind == sample.Typical && m.layout == nil }
 
 // ToMain returns the address of the version's main page.
 func (m *messagePage) ToMain(p *page) string { return p.To(m.subject.dir(m.version)) }

@@ -26,7 +26,7 @@
   // candidates returns the reasons for the message that is shown, and the others that
   // are possible.
   const candidates = ([best, ...others], take) => best && el('p', {class: 'p-candidates'},
-    `The bytes do not name their message. This one is ${best.sure}: ${best.why}. `,
+    `This message is ${best.sure}: ${best.why}. `,
     others.length > 0 && 'Or is it ',
     ...others.flatMap((c, i) => [i > 0 && ' ', el('button', {type: 'button', class: 'x', title: c.why, onclick: () => take(c.as)}, c.what.replace(/ in a frame$/, ''))]),
     others.length > 0 && '?');
