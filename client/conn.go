@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"syscall"
 	"time"
 
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/internal/base/oserror"
 	"github.com/kscope/kscope/message"
 )
 
@@ -130,7 +130,7 @@ func (c *Conn) receive(m *exchange.Message) (err error) {
 	m.First = time.Now()
 	m.Frame, err = c.in.Next()
 	m.Last = time.Now()
-	if cut := (*frame.CutError)(nil); errors.As(err, &cut) && errors.Is(cut.Err, syscall.ECONNRESET) {
+	if cut := (*frame.CutError)(nil); errors.As(err, &cut) && oserror.KindOf(cut.Err) == oserror.Reset {
 		cut.Err = io.ErrUnexpectedEOF // both mean that the broker closed the connection
 	}
 	c.received = c.received || err == nil

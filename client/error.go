@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
-	"syscall"
 	"time"
 
 	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/internal/base/oserror"
 )
 
 // Step is a step of connecting or of an exchange, as it appears in error texts.
@@ -93,8 +92,10 @@ func (c *Conn) plain(err error) error {
 			waited = cmp.Or(c.cfg.ConnectTimeout, waited)
 		}
 		return &textError{fmt.Sprintf("timed out after %v%s", waited.Round(time.Millisecond), received), context.DeadlineExceeded}
-	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
+	case oserror.IsClosed(err):
 		return &textError{ErrClosed.Error(), errors.Join(ErrClosed, err)}
+	case oserror.KindOf(err) == oserror.Refused: // Windows has a long text in the user's language
+		return &textError{"connection refused", err}
 	}
 	return err
 }

@@ -8,13 +8,13 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/url"
 	"strings"
 	"syscall"
 
 	"github.com/kscope/kscope/frame"
+	"github.com/kscope/kscope/internal/base/oserror"
 	"github.com/kscope/kscope/internal/diagnosis/cause/hint"
 	"github.com/kscope/kscope/internal/protocol/foreign"
 	"github.com/kscope/kscope/internal/text/prose"
@@ -23,7 +23,7 @@ import (
 // hint returns a suggestion for the error of a step. It refers to settings by
 // their names in Kafka's configuration files.
 func (c *Conn) hint(s Step, err error) string {
-	closed := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+	closed := oserror.IsClosed(err)
 	size := (*frame.SizeError)(nil)
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -36,7 +36,7 @@ func (c *Conn) hint(s Step, err error) string {
 		return hint.OutOfFiles
 	case s == Resolve && !timedOut(err):
 		return hint.UnknownHost
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case oserror.KindOf(err) == oserror.Refused:
 		return hint.Refused
 	case s == Connect && timedOut(err):
 		return hint.NoResponse
@@ -57,7 +57,7 @@ func (c *Conn) hint(s Step, err error) string {
 // outOfFiles reports whether err is due to the limit of open files. The errors of the resolver
 // contain only the text of their cause.
 func outOfFiles(err error) bool {
-	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) || strings.Contains(err.Error(), syscall.EMFILE.Error())
+	return oserror.KindOf(err) == oserror.OutOfFiles || strings.Contains(err.Error(), syscall.EMFILE.Error())
 }
 
 // withoutTLS returns what to do if a listener has no TLS. It does not suggest to send a

@@ -8,11 +8,11 @@ import (
 	"net"
 	"os"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/contain"
+	"github.com/kscope/kscope/internal/base/oserror"
 )
 
 // The ends of a connection.
@@ -129,7 +129,7 @@ func (b *begun) CloseWrite() error {
 
 // end passes the end of a direction on to its receiver.
 func (c *conn) end(to net.Conn, err error) {
-	bySender := err == nil || errors.Is(err, errDisconnect) || errors.Is(err, syscall.ECONNRESET)
+	bySender := err == nil || errors.Is(err, errDisconnect) || oserror.KindOf(err) == oserror.Reset
 	if c.tap != nil && bySender {
 		c.tap.end(c.senderTo(to))
 	}

@@ -10,13 +10,13 @@ import (
 	"net"
 	"strconv"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/base/oserror"
 	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/message"
 )
@@ -179,7 +179,7 @@ func (p *Proxy) listen(addr string) (net.Listener, error) {
 	for p.port = max(p.port, port); tries > 0; tries-- {
 		l, err = net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(p.port)))
 		p.port++
-		if !errors.Is(err, syscall.EADDRINUSE) {
+		if oserror.KindOf(err) != oserror.AddressBusy {
 			break
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
+
+	"github.com/kscope/kscope/internal/base/oserror"
 )
 
 // UntilEnd is like UntilInterrupt for commands that complete files before they end. A closed
@@ -40,7 +42,7 @@ type optional struct {
 func (o *optional) Write(b []byte) (int, error) {
 	if !o.closed {
 		n, err := o.w.Write(b)
-		if o.closed = errors.Is(err, syscall.EPIPE) || errors.Is(err, syscall.EIO); !o.closed {
+		if o.closed = oserror.KindOf(err) == oserror.BrokenPipe || errors.Is(err, syscall.EIO); !o.closed {
 			return n, err
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 
+	"github.com/kscope/kscope/internal/base/oserror"
 	"github.com/kscope/kscope/internal/file/atomicfile"
 )
 
@@ -84,7 +84,7 @@ func openSeries(base string, keep int) (*series, error) {
 		}
 	}
 	err := s.create()
-	if errors.Is(err, syscall.ENOSPC) && s.prune() == nil {
+	if oserror.KindOf(err) == oserror.DiskFull && s.prune() == nil {
 		err = s.create()
 	}
 	return s, err

@@ -5,12 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/base/oserror"
 	"github.com/kscope/kscope/internal/node/readonly"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -46,7 +45,7 @@ func (s *survey) failure(n *node, api string, err error) obstacle {
 	case errors.Is(err, context.DeadlineExceeded):
 		o.kind = traffic.TimedOut
 		o.reason = fmt.Sprintf("%s did not respond to %s within %v", n.name(), api, cmp.Or(s.config().Timeout, client.DefaultTimeout))
-	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
+	case oserror.IsClosed(err):
 		o.reason = fmt.Sprintf("%s closed the connection instead of responding to %s", n.name(), api)
 	default:
 		o.reason = fmt.Sprintf("%s to %s failed: %v", api, n.name(), err)
