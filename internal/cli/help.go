@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/prose/near"
 )
 
@@ -53,7 +54,8 @@ func (a *app) addHelp(root *cobra.Command) {
 	ofCommand := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		if cmd != root {
-			cmd.Long = fitted(cmd.Long)
+			shell := prose.UserShell()
+			cmd.Long, cmd.Example = fitted(shell.Translate(cmd.Long)), shell.Translate(cmd.Example)
 			ofCommand(cmd, args)
 			return
 		}

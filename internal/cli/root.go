@@ -22,6 +22,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/sitecmd"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/secret/urlsecret"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/prose/near"
 )
 
@@ -31,7 +32,7 @@ func (a *app) root(name string) *cobra.Command {
 		Use:               "kscope",
 		Short:             "look up, decode, watch, diagnose and test the Apache Kafka protocol",
 		Long:              rootHelp,
-		Example:           rootExample,
+		Example:           prose.UserShell().Translate(rootExample),
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		Args:              cobra.ArbitraryArgs,

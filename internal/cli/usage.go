@@ -87,6 +87,7 @@ func fitted(text string) string {
 func isTooWide(line string) bool { return utf8.RuneCountInString(line) > helpWidth }
 
 func forHelp(f pflag.Flag) *pflag.Flag {
+	f.Usage = prose.UserShell().Translate(f.Usage)
 	switch kind := f.Value.Type(); {
 	case kind == "bool":
 		f.Value = struct{ pflag.Value }{f.Value} // without the method for which it gets [=true|false]

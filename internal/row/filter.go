@@ -16,6 +16,7 @@ import (
 
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/row/content"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/record"
 	"github.com/kscope/kscope/tape"
@@ -347,7 +348,7 @@ func asFilter(text string) string {
 		}
 		terms = append(terms, m[1]+" == "+m[2])
 	}
-	return "; write '" + strings.Join(terms, " && ") + "'"
+	return "; write " + prose.Command(strings.Join(terms, " && "))
 }
 
 // overload lets an operator compare a field of several values with a single one, or a time with

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/match"
 )
 
@@ -26,9 +27,9 @@ func checkWhere(text string) error {
 		err = fmt.Errorf("condition %q has the syntax of a filter of traffic", text)
 	}
 	if same := asCondition(text); same != nil {
-		return fmt.Errorf("%w; write --where '%s'", err, strings.ReplaceAll(same.String(), "'", `'\''`))
+		return fmt.Errorf("%w; write --where %s", err, prose.UserShell().Quote(same.String()))
 	}
-	return fmt.Errorf("%w; a condition is a list of terms that must all hold, such as 'api=Produce size>1000'", err)
+	return fmt.Errorf("%w; a condition is a list of terms that must all hold, such as %s", err, prose.Command("api=Produce size>1000"))
 }
 
 func resemblesFilter(text string, c match.Condition) bool {

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 var (
@@ -45,8 +46,10 @@ func (s argumentSecret) hideIn(text string) string {
 	if err != nil { // it is not UTF-8, so no message has it unchanged
 		return text
 	}
-	quoted := strconv.Quote(s.text)
-	forms := []string{s.text, quoted[1 : len(quoted)-1], strings.ReplaceAll(s.text, "'", `'\''`)}
+	forms := []string{s.text}
+	for _, quoted := range []string{strconv.Quote(s.text), prose.UserShell().Quote(s.text)} {
+		forms = append(forms, quoted[1:len(quoted)-1])
+	}
 	var safe strings.Builder
 	for at := label.FindStringIndex(text); at != nil; at = label.FindStringIndex(text) {
 		safe.WriteString(text[:at[1]])

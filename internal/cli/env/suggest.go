@@ -16,7 +16,7 @@ import (
 
 // These match a command up to its address.
 var (
-	ownCommand   = lazy.Compile(`^(kscope(?: [a-z]+){1,2}) '?([^\s/']+:\d+)'?( |$)`)
+	ownCommand   = lazy.Compile(`^(kscope(?: [a-z]+){1,2}) ['"]?([^\s/'"]+:\d+)['"]?( |$)`)
 	kafkaCommand = lazy.Compile(`^kafka-[\w-]+\.sh .*?--bootstrap-(?:server|controller)[= ]\S+`)
 )
 

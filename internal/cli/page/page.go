@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/sample"
 	"github.com/kscope/kscope/view"
@@ -41,8 +42,8 @@ func withBatchHint(err error, name string) error {
 	default:
 		return err
 	}
-	return fmt.Errorf("%s is a part of other messages; see kscope show %s --sample typical --path 'TopicData[0].PartitionData[0].Records'",
-		name, request)
+	return fmt.Errorf("%s is a part of other messages; see kscope show %s --sample typical --path %s",
+		name, request, prose.Command("TopicData[0].PartitionData[0].Records"))
 }
 
 // OnTerminal is the number of elements of an array that are shown on a terminal without --full.

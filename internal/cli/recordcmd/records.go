@@ -193,7 +193,7 @@ func (a *app) records(cmd *cobra.Command, args []string, f *recordsFlags) error 
 		if short := cmd.Flags().Lookup(name).Shorthand; short != "" {
 			given = "-" + short + " or " + given
 		}
-		return fmt.Errorf("%s needs the address of a cluster, such as localhost:9092; for files, use a filter such as 'offset >= 40'", given)
+		return fmt.Errorf("%s needs the address of a cluster, such as localhost:9092; for files, use a filter such as %s", given, prose.Command("offset >= 40"))
 	}
 	if most := min(math.MaxInt>>20, 1<<20); f.keep < 1 || f.keep > most {
 		return fmt.Errorf("--keep: expected 1 to %d MiB, found %d", most, f.keep)

@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/internal/cli/env"
 	"github.com/kscope/kscope/internal/cli/trafficcmd"
 	"github.com/kscope/kscope/internal/source/topic"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/traffic/batch"
 	"github.com/kscope/kscope/message"
 )
@@ -92,7 +93,7 @@ func (f *topicFlags) query(place string, hasFilter, hasCount bool, now time.Time
 	m := placeSyntax().FindStringSubmatch(place)
 	switch {
 	case m == nil:
-		return q, fmt.Errorf("expected a topic before a search, such as orders, orders/2@41 or 'orders,*.DLT', found %q", place)
+		return q, fmt.Errorf("expected a topic before a search, such as orders, orders/2@41 or %s, found %q", prose.Command("orders,*.DLT"), place)
 	case topic.IsSelection(place) && (m[1] != place || f.ranges != nil):
 		return q, fmt.Errorf("expected one topic for a partition or an offset, found %q", m[1])
 	case m[3] != "" && f.from != "":

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kscope/kscope/internal/base/lazy"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // Place has the values of a problem for its remedy and its next step. The words ADDR, GROUP, TOPIC, WORKER, REGISTRY
@@ -58,19 +59,21 @@ func (at Place) fillText(text string) string {
 // TOPIC/PARTITION@OFFSET stands for the record, or else for its topic.
 func (at Place) Fill(command string) string {
 	values := map[string]string{"ADDR": at.Addr, "GROUP": at.Group, "TOPIC": at.Topic, "TOPIC/PARTITION@OFFSET": cmp.Or(at.Record, at.Topic)}
-	words := strings.Split(command, " ")
-	isQuoted := false // a value that was filled in earlier can have any words
-	for i, word := range words {
-		// A value that begins with a hyphen would be read as a flag.
-		if value := values[word]; value != "" && value[0] != '-' && !isQuoted {
-			words[i] = quote(value)
-		} else if strings.Contains(word, "/") && !isQuoted {
-			words[i] = Place{Connector: at.Connector, Worker: at.Worker, Registry: at.Registry, Subject: at.Subject}.fillText(word)
+	return commandWord().ReplaceAllStringFunc(command, func(word string) string {
+		switch value := values[word]; {
+		case strings.ContainsAny(word, `'"`): // a value that was filled in earlier can have any words
+			return word
+		case value != "" && value[0] != '-': // it would be read as a flag
+			return quote(value)
+		case strings.Contains(word, "/"):
+			return Place{Connector: at.Connector, Worker: at.Worker, Registry: at.Registry, Subject: at.Subject}.fillText(word)
 		}
-		isQuoted = isQuoted != (strings.Count(strings.ReplaceAll(word, `\'`, ""), "'")%2 == 1)
-	}
-	return strings.Join(words, " ")
+		return word
+	})
 }
+
+// commandWord matches a word of a command with its quotes, in the forms of all shells.
+var commandWord = lazy.Compile(`(?:\\'|'[^']*'|"(?:\\.|[^"\\])*"|[^ ])+`)
 
 var plainWord = lazy.Compile(`^[\w.:@/,+-]+$`)
 
@@ -78,7 +81,7 @@ func quote(s string) string {
 	if plainWord().MatchString(s) {
 		return s
 	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	return prose.UserShell().Quote(s)
 }
 
 var serviceURL = lazy.Compile(`^(https?://([\w.-]+)(?::\d+)?(?:/[\w./-]*)?)(?:$|[\s,\]"'])`)

@@ -9,6 +9,7 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/file/junit"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/prose/near"
 	"github.com/kscope/kscope/view"
 )
@@ -29,7 +30,7 @@ func ParseAllowance(text string, rules []string) (Allowance, error) {
 		return Allowance{}, fmt.Errorf("expected one rule, found %q; repeat the flag for each", rule)
 	}
 	if rule == incident.AnyRule && !hasSubject {
-		return Allowance{}, fmt.Errorf("expected a topic, group or client after %q, as in '*:orders'", text)
+		return Allowance{}, fmt.Errorf("expected a topic, group or client after %q, as in %s", text, prose.Command("*:orders"))
 	}
 	if rule != incident.AnyRule && !slices.Contains(rules, rule) {
 		hint := cmp.Or(near.Hint(near.Some(rule, rules, 3)...), "; a finding has its rule in brackets")

@@ -103,7 +103,7 @@ func (r *Report) coverage(gaps []string) Coverage {
 	}
 	if reason := signs.Mixture.Of(r.inquire()); reason != "" {
 		all.Gaps = append(all.Gaps, reason+", so leaders, replicas, records and lag were not checked; "+
-			`select one with a filter such as 'broker startsWith "10.1."'`)
+			"select one with a filter such as "+prose.Command(`broker startsWith "10.1."`))
 	}
 	evicted := c.Evicted()
 	maps.Copy(evicted, r.book.Evicted())

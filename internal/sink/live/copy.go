@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/exchange"
 	"github.com/kscope/kscope/explain"
 	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/inspect/vector"
+	"github.com/kscope/kscope/internal/text/prose"
 	"github.com/kscope/kscope/internal/text/term"
 	"github.com/kscope/kscope/jsonform"
 	"github.com/kscope/kscope/message"
@@ -106,15 +106,12 @@ func (v *Server) command(e *entry) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	body := strings.ReplaceAll(string(r.AppendJSON(nil, jsonform.Options{})), "'", `'\''`)
+	body := prose.UserShell().Quote(string(r.AppendJSON(nil, jsonform.Options{})))
 	broker := e.Broker
 	if !plainAddress().MatchString(broker) { // it comes from a response, and can be a command or a flag
 		broker = e.BrokerAddr
 	}
-	if strings.HasPrefix(broker, "[") {
-		broker = "'" + broker + "'" // the brackets of IPv6 are a pattern for shells
-	}
-	text := fmt.Sprintf("kscope call %s %s@%d '%s'", broker, e.API, e.Version, body)
+	text := fmt.Sprintf("kscope call %s %s@%d %s", prose.Command(broker), e.API, e.Version, body)
 	if v.store.codec.Effect(r.Tape, r.Spec).Effect == catalog.Writes {
 		text += " --write"
 	}

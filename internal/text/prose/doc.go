@@ -1,2 +1,2 @@
-// Package prose formats numbers, counts, lists and positions for sentences.
+// Package prose formats numbers, counts, lists and positions for sentences, and commands for the user's shell.
 package prose

@@ -10,8 +10,8 @@ import (
 )
 
 func TestCommandWithInvisibleCharacters(t *testing.T) {
-	if _, err := exec.LookPath("sh"); err != nil {
-		t.Skip(err)
+	if err := exec.Command("sh", "-c", "printf x").Run(); err != nil || prose.UserShell() != prose.POSIX {
+		t.Skip("LEFT OUT: the shell is not sh")
 	}
 	for _, word := range []string{"g\u00a0", "\u200b\ufeff1'\t'é", "--metadata=%s\\\r\x1b[0m\xff\ufffd", "\u00a0\n"} {
 		command := prose.Visible(prose.Command("printf", "%s", word))
@@ -25,7 +25,7 @@ func TestCommandWithInvisibleCharacters(t *testing.T) {
 }
 
 func TestCommand(t *testing.T) {
-	got := prose.Command("kscope", "--group=a.b", "", "offset == 1", "it's $(x)", "~")
+	got := prose.POSIX.Command("kscope", "--group=a.b", "", "offset == 1", "it's $(x)", "~")
 	if want := `kscope --group=a.b '' 'offset == 1' 'it'\''s $(x)' '~'`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
