@@ -62,7 +62,7 @@ func sortEvidence(args []string, hasCluster bool) (e evidence, err error) {
 
 func isMissing(name string) bool {
 	_, err := os.Stat(name)
-	return errors.Is(err, os.ErrNotExist)
+	return errors.Is(err, os.ErrNotExist) || err != nil && strings.ContainsAny(name, "*?") // Windows calls such a name invalid
 }
 
 func isPipe(name string) bool {

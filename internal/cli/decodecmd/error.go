@@ -63,7 +63,7 @@ kscope list rules has all rules.
 				return err
 			}
 			f.IsLong = f.IsLong || f.listsAll
-			return a.explainErrors(c.Catalog, append(args, negative.codes()...), f)
+			return a.explainErrors(c.Catalog, append(env.ExpandPaths(args), negative.codes()...), f)
 		},
 	}
 	env.AddOutput(cmd, &f.Output, []string{"text", "json"})

@@ -34,9 +34,15 @@ func Addresses(args []string, cfg client.Config) (all []string, err error) {
 
 var (
 	// hasFileEnding matches the names of captures, logs, schemas and settings. No host has such an ending.
-	hasFileEnding = lazy.Compile(`^[^:]*\.(p?cap(ng)?\d*|log|txt|jsonl?|hex|bin|ya?ml|properties|avsc|proto|t?gz|zst|xz|tar|zip)$`)
-	pathSyntax    = lazy.Compile(`^[^:]*/[^:]*$`)
+	hasFileEnding = lazy.Compile(`^(?:[A-Za-z]:)?[^:]*\.(p?cap(ng)?\d*|log|txt|jsonl?|hex|bin|ya?ml|properties|avsc|proto|t?gz|zst|xz|tar|zip)$`)
+	// pathSyntax matches the paths of all systems. The only colon in them is that of a drive.
+	pathSyntax = lazy.Compile(`^([A-Za-z]:|[^:]*)[/\\][^:]*$`)
 )
+
+// isPath reports whether an argument has the form of a path, which no address has.
+func isPath(arg string) bool {
+	return hasFileEnding().MatchString(arg) || pathSyntax().MatchString(arg)
+}
 
 // fileIn returns the first address of a list that has no port and is the name of a file or a folder, or "".
 func fileIn(list string) string {
@@ -51,7 +57,7 @@ func fileIn(list string) string {
 
 // ParseAddresses parses a list of addresses. It returns an error for the names of files, which would be looked up as hosts.
 func ParseAddresses(text string) ([]string, error) {
-	if hasFileEnding().MatchString(text) || pathSyntax().MatchString(text) {
+	if isPath(text) {
 		return nil, fmt.Errorf("expected an address such as localhost:9092, found the file %q", urlsecret.HideInAddresses(text))
 	}
 	if file := fileIn(text); file != "" {

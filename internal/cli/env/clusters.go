@@ -30,44 +30,72 @@ func clusterEndings() []string { return []string{".properties", ".yml", ".yaml",
 // clusterName matches no path, flag, list or address with a port.
 var clusterName = lazy.Compile(`^[\pL\pN_][\pL\pM\pN_.@+ -]*$`)
 
-// ClusterFolder returns the folder with the files of clusters, which need not exist.
-func ClusterFolder() (string, error) {
-	dir, err := os.UserConfigDir()
-	return filepath.Join(dir, "kscope", "clusters"), err
+// ClusterFolders returns the folders with the files of clusters, which need not exist. The last one is that of Linux,
+// which works on all systems. macOS and Windows have a folder of their own before it.
+func ClusterFolders() ([]string, error) {
+	own, err := os.UserConfigDir()
+	common := os.Getenv("XDG_CONFIG_HOME")
+	if home, err := os.UserHomeDir(); common == "" && err == nil {
+		common = filepath.Join(home, ".config")
+	}
+	var all []string
+	for _, dir := range slices.Compact([]string{own, common}) {
+		if filepath.IsAbs(dir) {
+			all = append(all, filepath.Join(dir, "kscope", "clusters"))
+		}
+	}
+	if all == nil {
+		return nil, cmp.Or(err, errors.New("the folder for configs has no absolute path"))
+	}
+	return all, nil
 }
 
 // ClusterNamed returns the cluster with a name, or nil.
 func ClusterNamed(name string) *NamedCluster {
-	dir, err := ClusterFolder()
-	if err != nil || !clusterName().MatchString(name) {
+	folders, _ := ClusterFolders() // kscope list clusters reports the error
+	return clusterInFolders(folders, name)
+}
+
+// clusterInFolders returns the cluster of the first folder that has a name, or nil.
+func clusterInFolders(folders []string, name string) *NamedCluster {
+	if !clusterName().MatchString(name) {
 		return nil
 	}
-	var files []string
-	for _, ending := range clusterEndings() {
-		file := filepath.Join(dir, name+ending)
-		if _, err := os.Lstat(file); err == nil { // a broken link must not turn the name into a host
-			files = append(files, file)
+	for _, dir := range folders {
+		var files []string
+		for _, ending := range clusterEndings() {
+			file := filepath.Join(dir, name+ending)
+			if _, err := os.Lstat(file); err == nil { // a broken link must not turn the name into a host
+				files = append(files, file)
+			}
+		}
+		if files != nil {
+			return &NamedCluster{name, files[0], files[1:]}
 		}
 	}
-	if files == nil {
-		return nil
-	}
-	return &NamedCluster{name, files[0], files[1:]}
+	return nil
 }
 
 // Clusters returns the clusters in the order of their files.
-func Clusters() (all []NamedCluster, err error) {
-	dir, err := ClusterFolder()
+func Clusters() ([]NamedCluster, error) {
+	folders, err := ClusterFolders()
 	if err != nil {
 		return nil, err
 	}
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	for _, e := range entries {
-		if c := ClusterNamed(strings.TrimSuffix(e.Name(), filepath.Ext(e.Name()))); c != nil && filepath.Base(c.File) == e.Name() {
-			all = append(all, *c)
+	return clustersInFolders(folders)
+}
+
+func clustersInFolders(folders []string) (all []NamedCluster, err error) {
+	for _, dir := range folders {
+		entries, failed := os.ReadDir(dir)
+		if !errors.Is(failed, fs.ErrNotExist) {
+			err = errors.Join(err, failed)
+		}
+		for _, e := range entries {
+			c := clusterInFolders(folders, strings.TrimSuffix(e.Name(), filepath.Ext(e.Name())))
+			if c != nil && c.File == filepath.Join(dir, e.Name()) {
+				all = append(all, *c)
+			}
 		}
 	}
 	return all, err

@@ -155,7 +155,7 @@ func isHost(name string) bool {
 
 // NamesFile reports whether an argument is meant as a file, and not as a host or a cluster. The file need not exist.
 func NamesFile(arg string) bool {
-	if arg == "-" || hasFileEnding().MatchString(arg) || pathSyntax().MatchString(arg) {
+	if arg == "-" || isPath(arg) || isPattern(arg) && !strings.Contains(arg, ":") {
 		return true
 	}
 	return !addressSyntax().MatchString(arg) && isInput(arg)

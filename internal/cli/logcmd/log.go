@@ -314,7 +314,7 @@ func heading(a *app, f *segment.File) {
 
 // logPaths returns the files at the given paths.
 func logPaths(args []string) (paths []string, err error) {
-	for _, arg := range args {
+	for _, arg := range env.ExpandFiles(args) {
 		if arg == "-" {
 			paths = append(paths, arg)
 			continue

@@ -146,7 +146,7 @@ func otherTopic(files []*segment.File) error {
 
 // openState opens the files at the given paths.
 func (a *app) openState(args []string) (files []*segment.File, err error) {
-	for _, arg := range args {
+	for _, arg := range env.ExpandFiles(args) {
 		var some []*segment.File
 		if arg == "-" {
 			some = make([]*segment.File, 1)

@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/text/prose"
 )
 
 // listClusters prints the named clusters. A file with an error does not hide the others.
@@ -14,10 +17,10 @@ func (a *app) listClusters(output string) error {
 	if err != nil {
 		return err
 	}
-	folder, _ := env.ClusterFolder() // it was just read
-	pattern := filepath.Join(folder, "NAME.properties")
+	pattern := func(folder string) string { return filepath.Join(folder, "NAME.properties") }
 	if len(all) == 0 {
-		a.Note("no cluster has a name; save the configs of a client, with bootstrap.servers, as %s", pattern)
+		folders, _ := env.ClusterFolders() // they were just read
+		a.Note("no cluster has a name; save the configs of a client, with bootstrap.servers, as %s", pattern(folders[len(folders)-1]))
 		return nil
 	}
 	r := &env.RowSet{Columns: env.Columns("CLUSTER", "name", "DEFAULT", "default", "ADDRESSES", "addresses",
@@ -32,7 +35,8 @@ func (a *app) listClusters(output string) error {
 		isDefault := c.Name == os.Getenv(env.ClusterVariable)
 		r.Add(c.Name, isDefault, orNull(s.Addresses), orNull(s.Protocol), orNull(s.Mechanism), orNull(s.Registry))
 	}
-	defer a.Note("the configs are in %s", pattern)
+	places := lists.Each(all, func(c env.NamedCluster) string { return pattern(filepath.Dir(c.File)) })
+	defer a.Note("the configs are in %s", prose.List(slices.Compact(places)))
 	return cmp.Or(a.writeRows(r, output), damage)
 }
 

@@ -71,6 +71,8 @@ func (f *SourceFlags) configure(p *Pipeline) (err error) {
 func (a *App) PipelineOf(args []string, f *SourceFlags) (*Pipeline, error) {
 	if f.Interface != "" {
 		args = append([]string{f.Interface}, args...)
+	} else {
+		args = env.ExpandPaths(args)
 	}
 	if len(args) == 0 {
 		return nil, errors.New("expected a capture file, - for stdin, or -i and an interface")
