@@ -147,7 +147,7 @@ func TestRunOutputs(t *testing.T) {
 		{[]string{"--filter", `api == "Fetch"`, "-o", "json"}, `\Anote: 3 exchanges`},
 		{[]string{"-w", trace, "--list", list, "-o", "json"}, `\Anote: 3 exchanges`},
 		{[]string{"--port", "1"}, `\Anote: no Kafka requests\n\z`},
-		{[]string{"--disable", "relay"}, `\Anote: no Kafka requests\n\z`},
+		{[]string{"--disable", "relay"}, `\Anote: only Java clients are observed without the relay, .*run kscope proxy .*\nnote: no Kafka requests\n\z`},
 	} {
 		o := observe(t, c.args...)
 		o.ask("dial %s", addr)

@@ -32,18 +32,19 @@ const manifest = "Manifest-Version: 1.0\r\nPremain-Class: kscope.Agent\r\nBoot-C
 var ErrNoCompiler = errors.New("this kscope has only the source of its agent, and javac was not found")
 
 // Install returns the path of the agent in the cache. If neither that nor this program has it, Install calls
-// compiling, and then Compile. Java is the path of the user's java command, or empty.
+// compiling, and then compiles it. Java is the path of the user's java command, or empty.
 func Install(ctx context.Context, in cache.Folder, java string, compiling func()) (string, error) {
 	jar, err := in.Load(version(), Name)
 	if err != nil || !complete(jar) {
 		jar, err = files.ReadFile("java/" + Name)
 	}
 	if err != nil {
-		if _, err := compiler(java); err != nil {
+		javac, err := compiler(ctx, java)
+		if err != nil {
 			return "", err
 		}
 		compiling()
-		if jar, err = Compile(ctx, java); err != nil {
+		if jar, err = compileWith(ctx, javac); err != nil {
 			return "", err
 		}
 	}
@@ -76,10 +77,14 @@ func version() string {
 
 // Compile compiles the agent with the javac next to a java command, in JAVA_HOME or in PATH.
 func Compile(ctx context.Context, java string) ([]byte, error) {
-	javac, err := compiler(java)
+	javac, err := compiler(ctx, java)
 	if err != nil {
 		return nil, err
 	}
+	return compileWith(ctx, javac)
+}
+
+func compileWith(ctx context.Context, javac string) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "kscope-agent-")
 	if err != nil {
 		return nil, err
@@ -90,11 +95,8 @@ func Compile(ctx context.Context, java string) ([]byte, error) {
 	}
 	// JDK 8 lacks --release.
 	args := []string{"-J-XX:TieredStopAtLevel=1", "-source", "8", "-target", "8", "-nowarn", "-proc:none", "-cp", "classes", "-d", "classes"}
-	cmd := exec.CommandContext(ctx, javac, append(args, sources()...)...)
+	cmd := javacCommand(ctx, javac, append(args, sources()...)...)
 	cmd.Dir = dir
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { // they are meant for the user's program
-		return strings.HasPrefix(v, "JAVA_TOOL_OPTIONS=") || strings.HasPrefix(v, "_JAVA_OPTIONS=") || strings.HasPrefix(v, "JDK_JAVAC_OPTIONS=")
-	})
 	if text, err := cmd.CombinedOutput(); err != nil {
 		first, _, _ := strings.Cut(string(text), "\n")
 		return nil, fmt.Errorf("%s: %w: %s", javac, err, first)
@@ -102,7 +104,16 @@ func Compile(ctx context.Context, java string) ([]byte, error) {
 	return pack(filepath.Join(dir, "classes"))
 }
 
-func compiler(java string) (string, error) {
+func javacCommand(ctx context.Context, javac string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, javac, args...)
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { // they are meant for the user's program
+		return strings.HasPrefix(v, "JAVA_TOOL_OPTIONS=") || strings.HasPrefix(v, "_JAVA_OPTIONS=") || strings.HasPrefix(v, "JDK_JAVAC_OPTIONS=")
+	})
+	return cmd
+}
+
+// compiler returns the first javac that runs. Without a JDK, macOS has one that only reports that Java is missing.
+func compiler(ctx context.Context, java string) (string, error) {
 	var places []string
 	if java != "" {
 		places = append(places, filepath.Join(filepath.Dir(java), "javac"))
@@ -115,7 +126,7 @@ func compiler(java string) (string, error) {
 		places = append(places, filepath.Join(filepath.Dir(path), "javac"))
 	}
 	for _, place := range append(places, "javac") {
-		if path, err := exec.LookPath(place); err == nil {
+		if path, err := exec.LookPath(place); err == nil && javacCommand(ctx, path, "-version").Run() == nil {
 			return filepath.Abs(path)
 		}
 	}

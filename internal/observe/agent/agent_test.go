@@ -3,15 +3,13 @@ package agent
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/kscope/kscope/internal/observe/cache"
 )
 
 func TestInstall(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	folder, compiled := cache.Folder(t.TempDir()), 0
 	install := func() (string, error) { return Install(t.Context(), folder, "", func() { compiled++ }) }
 	jar, err := install()
@@ -33,6 +31,21 @@ func TestInstall(t *testing.T) {
 	}
 	if compiled != 1 {
 		t.Errorf("%d compilations were announced, want 1", compiled)
+	}
+}
+
+// TestCompilerThatDoesNotRun has the javac of a Mac without a JDK.
+func TestCompilerThatDoesNotRun(t *testing.T) {
+	dir := t.TempDir()
+	script := "#!/bin/sh\necho Unable to locate a Java Runtime. >&2\nexit 1\n"
+	if err := os.WriteFile(filepath.Join(dir, "javac"), []byte(script), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir)
+	t.Setenv("JAVA_HOME", "")
+	_, err := Install(t.Context(), cache.Folder(t.TempDir()), "", func() { t.Error("a compilation was announced") })
+	if !errors.Is(err, ErrNoCompiler) {
+		t.Errorf("got %v", err)
 	}
 }
 

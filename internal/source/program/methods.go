@@ -56,7 +56,7 @@ func (u *setup) checkPrivileges() {
 	case !supervisor.Available || !u.plan.Relay || os.Geteuid() == 0:
 	case preflight.IsSetuid(u.path):
 		u.plan.Relay = false
-		u.r.note("the relay is not used, because " + u.path + " would lose its privileges; only Java clients are observed")
+		u.r.note("the relay is not used, because " + u.path + " would lose its privileges")
 	case u.found.Setuid != "":
 		u.r.note("with the relay, " + u.found.Setuid + " gains no privileges; if the program needs it, use --disable relay")
 	}

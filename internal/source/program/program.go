@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"syscall"
 
@@ -50,6 +49,7 @@ type Source struct {
 	hasAgent bool     // JVMs load the agent
 	noAgent  error    // why the agent is not used, if the user does not know it yet
 	otherTLS int64    // encrypted connections that have offered other protocols
+	isUnseen bool     // the user was told that no method sees the program
 	javaSeen bool     // an agent has connected
 	failed   []string // see receiver
 }
@@ -74,6 +74,7 @@ func (s *Source) uses(method string) bool { return !slices.Contains(s.Disabled, 
 func (s *Source) Read(ctx context.Context, feed *traffic.Feed) error {
 	r := newReceiver(feed, s.Note)
 	plan, remove := s.prepare(ctx, r) // takes seconds the first time, in which signals have their usual effect
+	s.noteUnseen(plan.Relay)
 	signals := make(chan os.Signal, 16)
 	supervisor.Notify(signals)
 	defer signal.Stop(signals)
@@ -138,10 +139,11 @@ func (s *Source) Notes(all *traffic.Summary) (notes []string) {
 		return notes
 	case len(s.failed) > 0:
 		return []string{"no Kafka requests; the program could not connect to " + prose.List(s.failed)}
-	case !supervisor.Available && s.noAgent != nil:
+	case !supervisor.Available && s.found.NamesJava && s.noAgent != nil:
 		return []string{"no Kafka requests; " + s.withoutAgent()}
+	case s.isUnseen:
 	case !supervisor.Available && !s.javaSeen:
-		return []string{"no Kafka requests; on " + runtime.GOOS + ", only Java clients are observed: use kscope proxy for others"}
+		return []string{"no Kafka requests; only Java clients are observed on this system: for others, run " + s.proxyCommand()}
 	case s.Exit.Skipped && !s.javaSeen:
 		return []string{"no Kafka requests from kafka-clients; if a JVM has another client, use --disable agent, or kscope proxy for TLS"}
 	case s.mayHaveRejectedAgent():
