@@ -29,6 +29,7 @@ const timeQuestion = `
 import sys, time, duckdb
 views, question = sys.argv[1:3]
 c = duckdb.connect()
+c.execute("SET enable_progress_bar = false")
 for name in "exchanges", "topic_partitions":
     if "FROM " + name in question:
         c.execute(next(s for s in open(views).read().split(";\n") if "CREATE VIEW all_" + name in s))

@@ -175,16 +175,23 @@ func (f *fixture) fresh() {
 	}
 }
 
-// describeGroups returns the output of kafka-consumer-groups.
+// describeGroups returns the output of kafka-consumer-groups, with a table for each group.
 func (f *fixture) describeGroups(jars lab.Jars, groups ...string) string {
-	out, _ := f.run("java", append([]string{"-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", jars.Classpath,
-		"org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", "--bootstrap-server", f.node.Addr, "--describe", "--timeout", "120000"}, groups...)...)
+	args := []string{"--bootstrap-server", f.node.Addr, "--describe", "--timeout", "120000"}
+	for _, group := range groups {
+		args = append(args, "--group", group)
+	}
+	hasAll := func(out string) bool { return strings.Count(out, "CURRENT-OFFSET") == len(groups) }
+	out, err := jars.Tool(f.Context(), "consumer.group.ConsumerGroupCommand", hasAll, args...)
+	if err != nil {
+		f.Fatal(err)
+	}
 	return out
 }
 
 // sameLag compares the offsets and the lag of each partition with those of kafka-consumer-groups.
 func (f *fixture) sameLag(jars lab.Jars) {
-	theirs := f.describeGroups(jars, "--group", "billing")
+	theirs := f.describeGroups(jars, "billing")
 	ours, _ := f.doctor(f.node.Addr, "--for", "1s", "--group", "billing")
 	rows := regexp.MustCompile(`(?m)^billing +orders +(\d+) +(\d+) +(\d+) +(\d+) `).FindAllStringSubmatch(theirs, -1)
 	if len(rows) != 2 {

@@ -165,7 +165,7 @@ func (f *fixture) exported(jars lab.Jars) {
 
 // sameSeries compares the offsets and the lag with those of kafka-consumer-groups.
 func (f *fixture) sameSeries(jars lab.Jars, all series) {
-	theirs := f.describeGroups(jars, "--group", "old", "--group", "new")
+	theirs := f.describeGroups(jars, "old", "new")
 	rows := regexp.MustCompile(`(?m)^(old|new) +(\w+) +(\d+) +(\d+) +(\d+) +(\d+) `).FindAllStringSubmatch(theirs, -1)
 	if len(rows) != len(commits) || len(all.named("kafka_consumergroup_lag")) != len(commits) {
 		f.Fatalf("the lags are %v, and Kafka's tool prints\n%s", all.named("kafka_consumergroup_lag"), theirs)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os/exec"
 	"reflect"
 	"regexp"
 	"slices"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/interop/lab"
 	"github.com/kscope/kscope/interop/tool"
 )
@@ -131,15 +131,13 @@ var toolRow = regexp.MustCompile(`(?m)^\S+ +ledger +(\d) +(\d+) *$`)
 
 // theirs returns the offsets in a dry run of kafka-consumer-groups.sh, or -1 for a partition without a row.
 func (k *seeker) theirs(t *testing.T, group string, target ...string) []int64 {
-	var out strings.Builder
-	cmd := exec.Command("java", append([]string{"-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", k.jars.Classpath,
-		"org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", "--bootstrap-server", k.node.Addr, "--timeout", "120000",
-		"--group", group, "--topic", "ledger", "--reset-offsets", "--dry-run"}, target...)...)
-	if err := (cmdOutput{cmd, &out}).run(t); err != nil {
-		t.Fatalf("%v\n%s", err, &out)
+	args := []string{"--bootstrap-server", k.node.Addr, "--timeout", "120000", "--group", group, "--topic", "ledger", "--reset-offsets", "--dry-run"}
+	out, err := k.jars.Tool(t.Context(), "consumer.group.ConsumerGroupCommand", toolRow.MatchString, append(args, target...)...)
+	if err != nil {
+		t.Fatal(err)
 	}
 	offsets := []int64{-1, -1, -1}
-	for _, row := range toolRow.FindAllStringSubmatch(out.String(), -1) {
+	for _, row := range toolRow.FindAllStringSubmatch(out, -1) {
 		offsets[row[1][0]-'0'], _ = strconv.ParseInt(row[2], 10, 64)
 	}
 	return offsets
@@ -159,7 +157,7 @@ func (k *seeker) move(t *testing.T, admin *lab.Admin, kind string) {
 	admin.SetOffsets(kind, "ledger", 3, 1)
 	for to, flag := range map[string]string{"start": "--to-earliest", "end": "--to-latest"} {
 		t.Run(to, func(t *testing.T) {
-			tool.Further(t)
+			testsize.Further(t)
 			_, ours := k.seek(t, kind+" ledger --to "+to)
 			same(t, to, ours, k.theirs(t, kind, flag))
 		})

@@ -15,6 +15,7 @@ def duckdb():
     import duckdb
 
     connection = duckdb.connect()
+    connection.execute("SET enable_progress_bar = false")  # after two seconds, it would appear among the results
     return lambda sql: connection.execute(sql).fetchall()
 
 

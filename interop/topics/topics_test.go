@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -114,10 +113,11 @@ func sameAsConsoleConsumer(f *fixture, topic string) {
 		ours, err := cmd.Output()
 		f.check(err)
 		// The consumer cannot stop at the end, so a record that only it gets would shift the others.
-		theirs, err := exec.CommandContext(f.TB.Context(), "java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", jars.Classpath,
-			"org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", f.addr, "--topic", topic, "--partition", "0", "--offset", "earliest",
-			"--isolation-level", level, "--timeout-ms", "120000", "--max-messages", fmt.Sprint(strings.Count(string(ours), "\n"))).Output()
-		if err != nil || len(ours) == 0 || string(ours) != string(theirs) {
+		count := strings.Count(string(ours), "\n")
+		hasAll := func(out string) bool { return strings.Count(out, "\n") == count }
+		theirs, err := jars.Tool(f.TB.Context(), "consumer.ConsoleConsumer", hasAll, "--bootstrap-server", f.addr, "--topic", topic,
+			"--partition", "0", "--offset", "earliest", "--isolation-level", level, "--timeout-ms", "120000", "--max-messages", fmt.Sprint(count))
+		if err != nil || len(ours) == 0 || string(ours) != theirs {
 			f.Errorf("%s: %v: kscope has %q, the console consumer %q", level, err, ours, theirs)
 		}
 	}
