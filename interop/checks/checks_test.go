@@ -51,15 +51,19 @@ func TestLinters(t *testing.T) {
 		"d/d.go":       "package d\n\nimport \"sync/atomic\"\n\nvar D [native]atomic.Pointer[int]\n",
 		"d/d_unix.go":  "//go:build unix\n\npackage d\n\nconst native = 1\n",
 		"d/d_other.go": "//go:build !unix\n\npackage d\n\nconst native = 2\n\nfunc unused() {}\n",
-		"b/go.mod":     "module b\n\ngo 1.26\n", "b/other.go": "package b\n\nfunc other() {}\n",
+		"e/e.go":       "package e\n", "e/e_test.go": "package e\n\nimport \"syscall\"\n\nvar _ = syscall.SIGUSR1\n",
+		"e/e_darwin.go":             "package e\n\nimport \"fmt\"\n\nvar E = fmt.Sprintf(\"%d\")\n",
+		".github/workflows/bad.yml": "on: push\njobs:\n  a:\n    steps: []\n",
+		"b/go.mod":                  "module b\n\ngo 1.26\n", "b/other.go": "package b\n\nfunc other() {}\n",
 		"a/old.js": badScript, "a/bad.js": badScript,
 		"a/good.js": "/** @param {string} id */\nkscope.find = id => document.getElementById(id);\n",
 		"b/good.js": "const {Kafka} = require('kafkajs');\nconsole.log(new Kafka({brokers: [process.argv[2]]}));\n",
 		"a/old.py":  badPython, "a/bad.py": badPython, "a/test_bad.py": badPython, "a/good.py": "def twice(n: int) -> int:\n    return 2 * n\n",
 	})
 	want := map[string][]string{
-		"staticcheck": {"a/bad.go", "a/bad_test.go", "a/tagged.go", "b/other.go", "d/d_other.go"},
-		"ports":       {"c/c.go"},
+		"staticcheck": {"a/bad.go", "a/bad_test.go", "a/tagged.go", "b/other.go", "d/d_other.go", "e/e_darwin.go"},
+		"ports":       {"c/c.go", "e/e_test.go", "e/e_darwin.go"},
+		"actionlint":  {".github/workflows/bad.yml"},
 		"eslint":      {"a/bad.js"}, "tsc": {"a/bad.js"},
 		"ruff": {"a/bad.py", "a/test_bad.py"}, "mypy": {"a/bad.py"},
 	}
@@ -68,7 +72,7 @@ func TestLinters(t *testing.T) {
 			problems, err := c.run(t.Context(), tr)
 			tool.Require(t, err)
 			text := strings.Join(problems, "\n")
-			for _, name := range append([]string{"a/old.go", "a/old.js", "a/old.py"}, tr.added...) {
+			for _, name := range append([]string{"a/old.go", "a/old.js", "a/old.py", ".github/workflows/bad.yml"}, tr.added...) {
 				if reported := strings.Contains(text, name); reported != slices.Contains(want[c.name], name) {
 					t.Errorf("%s is reported: %t\n%s", name, reported, text)
 				}

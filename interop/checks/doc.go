@@ -9,10 +9,11 @@
 // # Checks
 //
 //	apidiff      the API has no incompatible change since any release in testdata
-//	ports        the code has no type errors for Windows and macOS
+//	ports        the code and its tests pass the checks of go vet for Windows and macOS
 //	staticcheck  Go files of both modules, including tests
 //	eslint, tsc  scripts; tsc requires types in JSDoc
 //	ruff, mypy   Python; mypy requires type hints, except in tests
+//	actionlint   the workflows for GitHub
 //
 // The linters skip the files in exempt.txt, which are older than these checks. The list only
 // shrinks. A check whose tool cannot be installed is left out with a note, or fails if CI=true.

@@ -27,7 +27,7 @@ type check struct {
 
 func checks() []check {
 	return []check{{"apidiff", apidiff}, {"ports", ports}, {"staticcheck", staticcheck},
-		{"eslint", eslint}, {"tsc", tsc}, {"ruff", ruff}, {"mypy", mypy}}
+		{"eslint", eslint}, {"tsc", tsc}, {"ruff", ruff}, {"mypy", mypy}, {"actionlint", actionlint}}
 }
 
 func main() {

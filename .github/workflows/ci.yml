@@ -1,0 +1,72 @@
+# This workflow is checked with actionlint, but has not run yet. It only calls the targets that a developer calls.
+name: ci
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+          cache-dependency-path: "**/go.sum"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+      - if: runner.os == 'Windows'
+        run: choco install make --no-progress
+      - run: make test form
+
+  # The further tests install packages of Debian, and capture and trace as root.
+  ci:
+    runs-on: ubuntu-latest
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "20"
+      - run: git config --global --add safe.directory "$PWD"
+      - run: bash .ci/run
+
+  archives:
+    if: github.ref_type == 'tag'
+    needs: [test, ci]
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+      - run: make dist VERSION="$GITHUB_REF_NAME"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: kscope-${{ github.ref_name }}
+          path: dist
